@@ -564,8 +564,8 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
  * server does not know (renamed, or kept back by a proxy) and LOADING and its like say nothing. */
 static enum may may_by(enum answer answer, enum server_error error, const char *text)
 {
-	if (answer != ANSWER_REFUSED) /* SENTINEL RESET counts the names that match */
-		return answer == ANSWER_OK && strcmp(text, "0") == 0 ? MAY_YES : MAY_UNKNOWN;
+	if (answer != ANSWER_REFUSED) /* SENTINEL RESET matches no name; a Sentinel answers PUBLISH with 1 */
+		return answer == ANSWER_OK && (strcmp(text, "0") == 0 || strcmp(text, "1") == 0) ? MAY_YES : MAY_UNKNOWN;
 	if (error == ERROR_NOPERM)
 		return MAY_NO;
 	return strncmp(text, "ERR ", 4) == 0 && error != ERROR_UNKNOWN_COMMAND ? MAY_YES : MAY_UNKNOWN;

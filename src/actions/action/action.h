@@ -378,7 +378,9 @@ bool action_main_command(const struct action *a, uint32_t node_id, struct action
 bool action_command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 bool action_set_main_command(struct action *a, const struct model *m, size_t index);
 void action_describe_commands(struct action *a, const struct model *m);
-/* For kind->ask: tests the permission for each command. */
+/* For kind->ask: these two test the permission for one command, which is overwritten, and for each. */
+int action_check_command(const struct model *m, struct action_command *c, uint32_t *node_id,
+			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 int action_check_commands(const struct action *a, const struct model *m, size_t checks_sent, uint32_t *node_id,
 			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /* For kind->next and kind->command_replied: one command at a time, until the first error. */

@@ -63,17 +63,20 @@ void action_describe_commands(struct action *a, const struct model *m)
 
 /*
  * Replaces the arguments with invalid ones, which the server rejects only after its ACL check
- * (server.c:processCommand). Returns false for a command that is optional, or has no such form.
+ * (server.c:processCommand); a Sentinel ignores an invalid hello. Returns false for a command that is optional, or has no such form.
  */
 static bool make_harmless(struct action_command *c)
 {
 	static const struct {
 		const char *word;
 		int at, argc;
-	} forms[] = {{"REPLICAOF", 0, 3}, {"BGSAVE", 0, 2},   {"PAUSE", 1, 3},
-		     {"FAILOVER", 1, 3},  {"FORGET", 1, 3},   {"MEET", 1, 4},
-		     {"REPLICATE", 1, 3}, {"ADDSLOTS", 1, 3}, {"ADDSLOTSRANGE", 1, 4},
-		     {"REMOVE", 1, 3},    {"RESET", 1, 3},    {"SET", 1, 5}};
+	} forms[] = {{"REPLICAOF", 0, 3}, {"BGSAVE", 0, 2},
+		     {"PAUSE", 1, 3},     {"__sentinel__:hello", 1, 3},
+		     {"FAILOVER", 1, 3},  {"FORGET", 1, 3},
+		     {"MEET", 1, 4},      {"REPLICATE", 1, 3},
+		     {"ADDSLOTS", 1, 3},  {"ADDSLOTSRANGE", 1, 4},
+		     {"REMOVE", 1, 3},    {"RESET", 1, 3},
+		     {"SET", 1, 5}};
 
 	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++) {
 		if (strcmp(c->argv[forms[i].at], forms[i].word) != 0)
@@ -85,6 +88,18 @@ static bool make_harmless(struct action_command *c)
 	return false;
 }
 
+int action_check_command(const struct model *m, struct action_command *c, uint32_t *node_id,
+			 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	const struct node *n = model_node(m, c->node_id);
+
+	if (!n || !node_version_from(n, 6, 0) || !make_harmless(c))
+		return 0;
+	*node_id = c->node_id;
+	memcpy(argv, c->argv, ACTION_ASK_ARGV * sizeof(argv[0]));
+	return c->argc;
+}
+
 int action_check_commands(const struct action *a, const struct model *m, size_t checks_sent,
 			  uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
@@ -92,13 +107,10 @@ int action_check_commands(const struct action *a, const struct model *m, size_t 
 
 	for (size_t i = 0; a->target_count > 0 && i < CHECKS_MAX && action_command_at(a, m, i, &c);
 	     i++) {
-		const struct node *n = model_node(m, c.node_id);
+		int argc = action_check_command(m, &c, node_id, argv);
 
-		if (!n || !node_version_from(n, 6, 0) || !make_harmless(&c) || checks_sent-- > 0)
-			continue;
-		*node_id = c.node_id;
-		memcpy(argv, c.argv, ACTION_ASK_ARGV * sizeof(argv[0]));
-		return c.argc;
+		if (argc > 0 && checks_sent-- == 0)
+			return argc;
 	}
 	return 0;
 }

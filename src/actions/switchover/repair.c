@@ -7,6 +7,7 @@
 #include "config.h"
 
 #include "actions/action/action.h"
+#include "actions/failover/failover.h"
 #include "base/text.h"
 #include "analysis/replication/self_replication.h"
 #include "actions/switchover/journal.h"
@@ -48,6 +49,21 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return true;
 }
 
+/* With a journal, a missing permission must not stop the steps that release paused clients. */
+static int check_permission(const struct action *a, const struct model *m, size_t checks_sent,
+			    uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *n =
+	    g && !group_has_unfinished_switchover(m, g) ? replica_of_itself(m, g) : NULL;
+	struct action_command c;
+
+	if (!n || a->target_count == 0 || checks_sent > 0)
+		return 0;
+	ACTION_COMMAND(&c, n->id, "REPLICAOF");
+	return action_check_command(m, &c, node_id, argv);
+}
+
 static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
@@ -69,6 +85,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		    &a->sheet, HEALTH_WARNING, "settings",
 		    "not restored: this host has no journal. Compare min-replicas-to-write, "
 		    "replica-priority and failover-timeout between the servers");
+	failover_brief_permission(a, m, now_ms);
 }
 
 bool repair_journal(const struct action *a, const struct model *m, struct journal *j)
@@ -99,5 +116,6 @@ const struct action_kind action_repair = {
     .urgency = URGENCY_IMMEDIATE,
     .applies = applies,
     .prepare = prepare,
+    .ask = check_permission,
     .brief = describe,
 };

@@ -280,8 +280,15 @@ static void send_slice(struct give_back *g)
 
 static void fail(struct give_back *g, const char *error)
 {
-	give_end(g, GIVE_FAILED, "%zu writes were given back, then the new master refused: %s",
-		 g->given, error);
+	if (g->given == 0 && strncmp(error, "NOPERM ", 7) == 0)
+		give_end(g, GIVE_FAILED,
+			 "nothing was changed: the user lacks the give-back permissions "
+			 "(docs/acl.md): %s",
+			 error);
+	else
+		give_end(g, GIVE_FAILED,
+			 "%zu writes were given back, then the new master refused: %s", g->given,
+			 error);
 }
 
 void give_batch_commit(struct give_back *g)

@@ -42,9 +42,9 @@ static void add_stored_writes(const struct give_back *g, const struct write_set 
 	const struct node *old = model_node(g->app->model, s->divergence.old_id);
 	char commands[160] = "";
 
-	sheet_line_add(out, HEALTH_OK, "kept", "%zu writes (%s), %s to %s",
-		       write_buffer_count(s->buffer), units_bytes(s->facts.bytes, bytes),
-		       clock_format_hms(s->first_wall_ms, from),
+	sheet_line_add(out, HEALTH_OK, "kept", "%zu write%s (%s), %s to %s",
+		       write_buffer_count(s->buffer), write_buffer_count(s->buffer) == 1 ? "" : "s",
+		       units_bytes(s->facts.bytes, bytes), clock_format_hms(s->first_wall_ms, from),
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
 		add_loss(s, out);

@@ -1,6 +1,7 @@
 """Carries out steps of the plan in the dashboard, with TLS, the users of docs/acl.md and a separate Sentinel password.
 
-Each action is first tried without one of its permissions. Prints TAP; ONLY selects cases by name.
+Each action is first tried as the operator of the last release that lacked its permission. Prints TAP; ONLY selects
+cases by name.
 """
 import concurrent.futures
 import os
@@ -22,10 +23,15 @@ TLS.load_cert_chain(CERT, KEY)
 ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", pathlib.Path(os.environ["SRC"], "docs/acl.md").read_text()))
 BLOCKS = {"sentinel": [f"{name} sentinel" for name in ("operate", "repoint", "reset", "unmonitor", "set")],
           "data": ["operate data", "bgsave data", "fix data"],
-          "replication": ["operate replication", "bgsave data", "config data"],
-          "cluster": [*(f"{name} cluster" for name in ("operate", "assign-slots", "meet", "replicate", "forget")),
-                      "fix data"]}
-CHANGES = r"stat_(replicaof|bgsave|client\|pause|cluster\|(?:f|add|bump|meet|repl)\w*):calls=(\d+).*failed_calls=(\d+)"
+          "replication": ["operate replication", "bgsave data", "config data", "clients data", "keep data",
+                          "give-back data"],
+          "cluster": ["operate cluster", "assign-slots cluster", "meet cluster", "replicate cluster", "forget cluster",
+                      "close-slot cluster", "fix data"]}
+OLD_USERS = re.findall(r"(\w+) redoubt-operator (.*)",
+                       pathlib.Path(os.environ["SRC"], "tests/live/files/users.txt").read_text())
+MAY_BE_BLOCKED = ("confirm", "blocked")
+CHANGES = (r"stat_(replicaof|bgsave|set|client\|(?:pause|kill)|cluster\|(?:f|add|bump|meet|repl|setslot)\w*)"
+           r":calls=(\d+).*failed_calls=(\d+)")
 
 
 class TlsServer(Server):
@@ -52,11 +58,13 @@ class Site(scenes.Scene, Operator):
     def add(self, name, *lines, host=None):
         kind, password = ("sentinel", "sentinel-secret") if name == "sentinel" else (self.kind, "data-secret")
         rules = " ".join(ACL[block] for block in BLOCKS[kind]).replace("PASSWORD", password)
-        self.servers.append(TlsServer("127.0.0.1", [
+        self.servers.append(server := TlsServer("127.0.0.1", [
             *lines, f"tls-cert-file {CERT}", f"tls-key-file {KEY}", f"tls-ca-cert-file {CERT}", "tls-replication yes",
             "tls-cluster yes", "requirepass admin-secret", f"user operator {rules}",
             "sentinel auth-pass mymaster admin-secret" if name == "sentinel" else "masterauth admin-secret"]))
-        return self.servers[-1]
+        server.rules = rules
+        server.old_rules = [old.replace("PASSWORD", password) for of, old in reversed(OLD_USERS) if of == kind]
+        return server
 
     def watch(self):
         path = pathlib.Path(self.home, "conf")
@@ -75,6 +83,10 @@ class Site(scenes.Scene, Operator):
     def shows(self, text, *keys):
         wait_for(f"the screen shows {text}", lambda: text in self.press(*keys)["screen"])
 
+    def output(self, *arguments):
+        return subprocess.run([REDOUBT, *self.options, *arguments], env=self.environment, capture_output=True,
+                              text=True).stdout
+
     def running(self):
         return [server for server in self.servers if server.process.poll() is None]
 
@@ -82,10 +94,11 @@ class Site(scenes.Scene, Operator):
         return {(server.port, name, int(calls) - int(failed)) for server in self.running()
                 for name, calls, failed in re.findall(CHANGES, server.call("INFO commandstats")) if calls != failed}
 
-    def confirm(self, action):
+    def confirm(self, action, states=("confirm",)):
         wait_for(f"a step opens {action}", lambda: any(
             self.press("<Esc><Esc>1!", f"g{'j' * row}<Enter>")["dialog"] in action.split()
-            and self.view["state"] == "confirm" for row in range(4)))
+            and wait_for("the dialog", lambda: self.press("")["state"] not in ("querying", "running"))
+            and self.view["state"] in states for row in range(4)))
         wait_for("the ACL check ends", lambda: not self.press("")["checks_acl"])
         self.press(self.press("")["prompted"] + "<Enter>")
         wait_for("the action ends", lambda: self.press("")["state"] != "running")
@@ -95,13 +108,15 @@ class Site(scenes.Scene, Operator):
         if permission:
             before = self.changes()
             for server in at:
-                server.call(f"ACL SETUSER operator -{permission}")
-            wait_for("the permission is named", lambda: f"lacks +{permission}" in self.confirm(action))
+                lacking = (old for old in server.old_rules if f"+{permission}" not in old.split())
+                assert server.call("ACL SETUSER operator " + next(lacking, f"-{permission}")) == "+OK"
+            named = rf"lacks (\+|the give-back permissions.*'){re.escape(permission)}"
+            wait_for("the permission is named", lambda: re.search(named, self.confirm(action, MAY_BE_BLOCKED)))
             assert self.changes() == before, f"{self.changes() - before} despite a missing permission"
             for server in at:
-                server.call(f"ACL SETUSER operator +{permission}")
+                server.call(f"ACL SETUSER operator {server.rules}")
         wait_for("the action runs", lambda: self.confirm(action) and self.view["state"] == "over")
-        assert "Done" in self.view["screen"]
+        assert re.search("Done|write given back to", self.view["screen"])
 
     def give_up(self, server):
         self.wait_until(server, "refuses")  # an answer lapses at the first refused connection
@@ -225,7 +240,7 @@ def data_failover_and_reset(site):
     # Until then a Sentinel polls the replicas every 10 s, and rejects an INFO older than 5 s once the master is down.
     for server in sentinels:
         server.wait("SENTINEL REPLICAS mymaster", "link-status', 'err'.*link-status', 'err'")
-    site.do("failover")
+    site.do("failover", "sentinel|failover", *sentinels)
     site.give_up(master)
     site.do("reset", "sentinel|reset", sentinels[0])
     sentinels[1].wait("INFO", "slaves=1")
@@ -256,7 +271,7 @@ def data_settings(site):
 def data_replica_of_itself(site):
     _, (replica, _), _ = monitor(site, 1)
     replica.call(f"REPLICAOF {replica.words}")
-    site.do("repair")
+    site.do("repair", "replicaof", replica)
     replica.wait("INFO", "master_link_status:up")
 
 
@@ -269,6 +284,39 @@ def replication_forgotten_pause(site):
     assert re.search("data loss +new writes, if", site.view["screen"])
     site.do("fix", "client|unpause", master)
     master.wait("EXISTS late", ":1")
+
+
+def replication_lost_writes(site):
+    old, new, other = site.add_group("replica", "other")
+    site.watch()
+    new.call("REPLICAOF NO ONE")
+    other.call(f"REPLICAOF {new.words}")
+    old.call("SET order paid")
+    wait_for("the write is kept", lambda: '"writes":1' in site.output("--lost-writes", "--format=json"))
+    site.do("demote")
+    site.do("give-back", "unwatch", new)
+    other.wait("GET order", "^paid$")
+
+
+def replication_unread_replies(site):
+    scenes.unread_replies(site)
+    master = site.servers[0]
+    site.do("disconnect", "client|list", master)
+    assert "name=report" not in master.call("CLIENT LIST")
+
+
+def replication_monitor(site):
+    master, _ = site.add_group("replica")
+    master.add_client("profiler", "MONITOR")
+    site.watch()
+    site.do("end-monitor", "client|list", master)
+    assert "name=profiler" not in master.call("CLIENT LIST")
+
+
+def replication_endless_script(site):
+    scenes.endless_script(site)
+    site.do("stop-script")
+    assert site.servers[0].call("PING") == "+PONG"
 
 
 def data_promoted_replica_listed_twice(site):
@@ -304,8 +352,7 @@ def data_pasted_line(site):
     master, (promoted, other), sentinels = monitor(site, 2)
     master.stop()
     promoted.call("REPLICAOF NO ONE")
-    line = wait_for("a line", lambda: re.search("run: (.*PUBLISH.*)", subprocess.run(
-        [REDOUBT, *site.options, "--once"], env=site.environment, capture_output=True, text=True).stdout))[1]
+    line = wait_for("a line", lambda: re.search("run: (.*PUBLISH.*)", site.output("--once")))[1]
     assert "secret" not in line
     assert subprocess.run(line, shell=True, env=dict(site.environment, WATCH="wrong"), capture_output=True).returncode
     assert f"master_port:{master.port}" in other.call("INFO")
@@ -359,6 +406,13 @@ def cluster_lost_node_id(site, flags="master"):
 
 def cluster_lost_node_id_after_its_failure(site):
     cluster_lost_node_id(site, flags="master,fail ")
+
+
+def cluster_half_open_slot(site):
+    scenes.open_slot(site)
+    spare = site.servers[1]
+    site.do("close-slot", "cluster|setslot", spare)
+    assert "-<-" not in spare.call("CLUSTER NODES")
 
 
 def cluster_reset_replica(site):
