@@ -22,5 +22,6 @@ drill --conditions none --accept-backups=1022 164 66 6 1022 3051 6082 6282 >"$WO
 	drill --conditions new-addresses,supervisor 821 >>"$WORK/results"
 status=$?
 adopt_results "$WORK/results"
+[ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK"/redoubt-reach-*/trace
 [ "$FAILED" -gt 0 ] || equal "the drill runs to its end" 0 "$status"
 finish
