@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/slot_text.h"
+#include "model/cluster/slots.h"
 #include "model/cluster/bus_reports.h"
 
 #define OWNER_NONE 0xffff
@@ -50,6 +51,18 @@ bool slots_are_same(const struct cluster_member *cm, const struct cluster_node_l
 		memcmp(cm->slots, line->slots, line->slot_count * sizeof(*line->slots)) == 0);
 }
 
+/* True for a peer that has missed the failover of n, as beyond a partition. */
+static bool lists_former_slots(const struct model *m, const struct node *n,
+			       const struct cluster_node_line *line)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	const struct node *owner = line->slot_count > 0 && !node_has_slots(n)
+				       ? model_node(m, slot_owner(d, line->slots[0].first))
+				       : NULL;
+
+	return owner && owner->member && owner->member->config_epoch > line->config_epoch;
+}
+
 void slots_claim(struct model *m, struct node *n, const struct cluster_node_line *line)
 {
 	struct cluster_member *cm = n->member;
@@ -63,7 +76,7 @@ void slots_claim(struct model *m, struct node *n, const struct cluster_node_line
 	if (self)
 		cm->self_ms = m->now_ms;
 	cm->config_epoch = line->config_epoch;
-	if (slots_are_same(cm, line))
+	if (slots_are_same(cm, line) || (!self && lists_former_slots(m, n, line)))
 		return;
 	free(cm->slots);
 	cm->slots = mem_alloc((line->slot_count + 1) * sizeof(*cm->slots));

@@ -125,6 +125,22 @@ static void config_epoch_decides(void **state)
 	world_end(&w);
 }
 
+/* A node beyond a partition keeps listing the slots of the dead master. */
+static void stale_peer_does_not_revive_a_master(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	link_lost(&w, 7001);
+	cluster_nodes(&w, 7004, LINE_MASTER(CID4, 7004, "myself,", "", 7, " 0-5460")
+					LINE_MASTER(CID1, 7001, "", "", 1, ""));
+	cluster_nodes(&w, 7002, LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+					LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")
+					    LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
+	assert_false(node_has_slots(find_at(&w, HOST, 7001)));
+	assert_int_equal(owner_port(&w, 100), 7004);
+	world_end(&w);
+}
+
 /* Whole for scripts, and one line of 80 columns on the screen. */
 static void many_ranges(void **state)
 {
@@ -828,6 +844,7 @@ int main(void)
 		cmocka_unit_test(map),
 		cmocka_unit_test(shares),
 		cmocka_unit_test(config_epoch_decides),
+		cmocka_unit_test(stale_peer_does_not_revive_a_master),
 		cmocka_unit_test(many_ranges),
 		cmocka_unit_test(others_know_a_higher_epoch),
 		cmocka_unit_test(delslots),
