@@ -68,16 +68,17 @@ bool watch_defers_client_list(const struct entry *e, enum question q)
 	if (q != ASK_CLIENTS && q != ASK_CULPRITS && q != ASK_APPLICATIONS && q != ASK_STARTERS)
 		return false;
 	n = model_node(m, e->id);
-	g = n ? model_group(m, n->group_id) : NULL;
-	if (!g || !e->watch->config.subscribe) /* a snapshot cannot wait */
+	if (!n || !e->watch->config.subscribe) /* a snapshot cannot wait */
 		return false;
+	/* An old master has no group until the Sentinels list it as a replica. */
+	g = model_group(m, n->group_id);
 	now_ms = clock_mono_ms();
 	/* The old master's clients may have arrived since the last INFO. */
-	if (has_changed_role(n, now_ms) && g->comeback.before > CLIENTS_COSTLY)
+	if (g && has_changed_role(n, now_ms) && g->comeback.before > CLIENTS_COSTLY)
 		return true;
 	if (n->info.connected_clients <= CLIENTS_COSTLY)
 		return false;
-	if (has_changed_role(n, now_ms) || group_failover_running(m, g, now_ms))
+	if (has_changed_role(n, now_ms) || (g && group_failover_running(m, g, now_ms)))
 		return true;
 	/* Redis reports a pause only in CLIENT LIST, so one that lasts must be confirmed there. */
 	if (q == ASK_CLIENTS)

@@ -16,6 +16,7 @@
 
 #include "tests/unit/helpers/live.h"
 #include "model/clients/clients.h"
+#include "model/store.h"
 #include "io/net/link_private.h"
 #include "io/poll/watch_private.h"
 #include "tests/unit/helpers/run_until.h"
@@ -214,12 +215,36 @@ static void busy_error_does_not_suspend_config_polling(void **state)
 	end(&a);
 }
 
+/* As an old master is, between +switch-master and the Sentinels' next list of replicas. */
+static void large_master_without_a_group_is_not_listed(void **state)
+{
+	struct fixture a;
+	struct entry *e;
+	struct node *n;
+
+	(void)state;
+	if (!live_available())
+		skip();
+	start(&a);
+	n = node_get(a.model, only_node(&a)->id);
+	e = watch_find_entry(a.watch, n->id);
+	a.watch->config.subscribe = true;
+	n->group_id = 0;
+	assert_false(watch_defers_client_list(e, ASK_CLIENTS));
+	n->info.connected_clients = CLIENTS_COSTLY + 1;
+	n->info.blocked_clients = 1;
+	watch_note_pause(e, n);
+	assert_true(watch_defers_client_list(e, ASK_CLIENTS));
+	end(&a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(client_list_goes_to_callback_and_not_to_model),
 	    cmocka_unit_test(unanswered_request_reports_failure_once),
 	    cmocka_unit_test(busy_error_does_not_suspend_config_polling),
+	    cmocka_unit_test(large_master_without_a_group_is_not_listed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
