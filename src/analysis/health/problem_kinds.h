@@ -793,7 +793,7 @@ PROBLEM(SENTINELS_UNKNOWN, .name = "sentinels-unknown", .ready = READY_UNKNOWN,
 	.words = "redoubt is rejected by {count} of {of} Sentinels")
 PROBLEM(SENTINELS_FEW, .name = "sentinels-few", .ready = READY_DOUBTFUL,
 	.words = "{count} of {of} Sentinels up, {needed} needed",
-	.line = "{down} of {of} Sentinels {are down}")
+	.line = "[{down} of {of} Sentinels {are down}|a Sentinel's quorum is {needed} of {of}]")
 PROBLEM(CKQUORUM_FAILS, .name = "ckquorum-fails", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.means = {"no automatic failover"},
 	.words = "[{means}: ]CKQUORUM of {node}[ and {others} more]: {ckquorum}")

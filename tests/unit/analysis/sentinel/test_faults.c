@@ -300,6 +300,21 @@ static void quorum_above_sentinel_count_is_reported(void **state)
 	world_end(&w);
 }
 
+static void one_high_quorum_calls_no_sentinel_down(void **state)
+{
+	(void)state;
+	for (int port = 26001; port <= 26003; port++) {
+		struct world w = listed_world();
+		struct sentinel_instance s = instance("mymaster", 21001, SFLAG_MASTER);
+
+		s.config_epoch = 0;
+		s.quorum = 5;
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &s, 1);
+		assert_lacks(line_of(&w).text, "down");
+		world_end(&w);
+	}
+}
+
 /* --- monitored masters ------------------------------------------------------------------------ */
 
 /* After SENTINEL REMOVE at one Sentinel, its peers still count it. */
@@ -466,6 +481,7 @@ int main(void)
 	    cmocka_unit_test(isolated_sentinels_prevent_failover),
 	    cmocka_unit_test(silent_or_locked_sentinels_are_not_reported_down),
 	    cmocka_unit_test(quorum_above_sentinel_count_is_reported),
+	    cmocka_unit_test(one_high_quorum_calls_no_sentinel_down),
 	    cmocka_unit_test(sentinel_not_monitoring_master_is_reported),
 	    cmocka_unit_test(sentinel_without_masters_is_reported),
 	    cmocka_unit_test(replica_monitored_as_master_is_critical),
