@@ -80,6 +80,7 @@ pause_node "$C"
 cli "$A" eval "for i = 1, 300 do redis.call('publish', 'news', string.rep('x', 100000)) end" 0 >/dev/null
 cli "$A" config set maxmemory-policy allkeys-lru maxmemory 10mb >/dev/null
 wait_check 30 "bus buffers that fill the memory" reports "$A" out-of-memory "bus buffers"
+check "while the peer hangs" is_stopped "${NODE_PID[$C]}"
 cli "$A" config set cluster-link-sendbuf-limit 1mb >/dev/null
 wait_check 30 "until they are limited" lacks "$A" out-of-memory
 resume_node "$C"

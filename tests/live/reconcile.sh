@@ -98,7 +98,8 @@ reset_then_crash() {
 	both_report "the Sentinels have forgotten the replicas" "$(fault replicas-forgotten "$A") and $(advises :repoint)" "${S[@]:1}" "$B" "$C"
 	if server_has 602; then
 		scli "${S[2]}" acl setuser default -publish >/dev/null
-		check "without a permission :repoint fails" run_action repoint failed NOPERM
+		check "without a permission :repoint is blocked" wait_for 60 "the dialog" line_says repoint "$BLOCKED.*lacks \+publish"
+		leave_sheet
 		equal "and promotes nobody" "slave slave" "$(info_field "$B" replication role) $(info_field "$C" replication role)"
 		scli "${S[2]}" acl setuser default +@all >/dev/null
 	fi

@@ -109,7 +109,9 @@ class Site(scenes.Scene, Operator):
             before = self.changes()
             for server in at:
                 lacking = (old for old in server.old_rules if f"+{permission}" not in old.split())
-                assert server.call("ACL SETUSER operator " + next(lacking, f"-{permission}")) == "+OK"
+                # redoubt would not repeat a denied optional query for minutes.
+                kept = " ".join({"+config|get", "+client|list"} & set(server.rules.split()))
+                assert server.call(f"ACL SETUSER operator {next(lacking, '')} {kept} -{permission}") == "+OK"
             named = rf"lacks (\+|the give-back permissions.*'){re.escape(permission)}"
             wait_for("the permission is named", lambda: re.search(named, self.confirm(action, MAY_BE_BLOCKED)))
             assert self.changes() == before, f"{self.changes() - before} despite a missing permission"
@@ -301,7 +303,7 @@ def replication_lost_writes(site):
 def replication_unread_replies(site):
     scenes.unread_replies(site)
     master = site.servers[0]
-    site.do("disconnect", "client|list", master)
+    site.do("disconnect", "client|kill", master)
     assert "name=report" not in master.call("CLIENT LIST")
 
 
@@ -309,7 +311,7 @@ def replication_monitor(site):
     master, _ = site.add_group("replica")
     master.add_client("profiler", "MONITOR")
     site.watch()
-    site.do("end-monitor", "client|list", master)
+    site.do("end-monitor", "client|kill", master)
     assert "name=profiler" not in master.call("CLIENT LIST")
 
 
