@@ -169,14 +169,11 @@ cli "$b" cluster setslot "$slot" stable >/dev/null
 check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
 	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
 hides_moved_keys "$b" || check "the sheet says where they are" wait_screen "\b1 [a-z ]+ $b"
-check "the dialog gives the id that the runbook's procedure needs" wait_dialog "runbook.*source id +$(id_of "$c")"
+check "the dialog refers to the runbook" wait_dialog "stalled migration.*runbook"
 leave_sheet
 cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
-fix() {
-	REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" --cluster fix "127.0.0.1:$c" >"$WORK/fix.log" 2>&1
-	[ "$(cli "$c" -c get "$key")" = precious ]
-}
-check "that brings the key back" retry_for 120 "--cluster fix" fix
+for port in "$b" "$c"; do cli "$port" cluster setslot "$slot" node "$(id_of "$b")" >/dev/null; done
+wait_equal 30 "its procedure brings the key back" precious cli "$c" -c get "$key"
 
 # --- the id of a server that was replaced ----------------------------------------------------------
 

@@ -294,9 +294,9 @@ static bool describe_keys(struct action *a, const struct model *m)
 			       units_count(p->commands[i].keys, keys),
 			       endpoint_format(&n->addr, addr), p->commands[i].database);
 	}
-	if (hidden)
+	if (hidden && sum == 0)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "cannot be counted");
-	else if (unknown > 0)
+	else if (unknown > 0 && !hidden)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "keys", "being counted");
 	else if (sum == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "keys", "%s",
@@ -316,12 +316,9 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "now", "%s: %s",
 		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
-	if (describe_keys(a, m)) {
+	if (describe_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
 			       "finish the migration: see " PROCEDURE);
-		if (h.from)
-			sheet_line_add(&a->sheet, HEALTH_OK, "source id", "%s", h.from->cluster_id);
-	}
 	failover_brief_permission(a, m, now_ms);
 }
 

@@ -494,9 +494,6 @@ static void cluster_cause(const struct detail *d)
 		WRITE(d, ": %zu slot%s no owner", uncovered, uncovered == 1 ? " has" : "s have");
 }
 
-/*
- * The screen advises :close-slot if that action is possible; other outputs get the manual remedy.
- */
 static void half_open_slot(const struct detail *d)
 {
 	struct half_open_slot first;

@@ -89,7 +89,6 @@ static void slot_stays_open_if_keys_would_be_lost(void **state)
 	assert_has(a->sheet.outcome, "closing it would lose keys");
 	assert_true(has_line(a, "keys", "12 of this slot at 127.0.0.1:7002"));
 	assert_true(has_line(a, "to do", "finish the migration"));
-	assert_true(has_line(a, "source id", CID1));
 	action_free(a);
 	/* The keys arrive after the dialog was opened. */
 	a = open_on(&w, &action_close_slot, 7001);
