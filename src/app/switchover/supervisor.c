@@ -500,6 +500,18 @@ static bool plan_holds(struct supervisor *s)
 	return false;
 }
 
+/* A switchover handles a missing permission in its own steps. */
+static bool is_permitted(struct supervisor *s)
+{
+	char why[SENTENCE_BYTES];
+
+	if (!is_repair(s) || s->action->may.state != MAY_NO)
+		return true;
+	text_format(why, sizeof(why), "the user lacks %s", s->action->may.lacks);
+	refuse(s, why);
+	return false;
+}
+
 /* The switchover has changed priorities by now, so its dialog cannot be prepared again. */
 static void recheck_candidate(struct supervisor *s)
 {
@@ -527,7 +539,7 @@ static void advance(struct supervisor *s)
 		enter(s, PREPARING);
 		app_action_ask(s->app, s->action);
 	}
-	if (s->phase == PREPARING && !must_wait(s) && plan_holds(s)) {
+	if (s->phase == PREPARING && !must_wait(s) && is_permitted(s) && plan_holds(s)) {
 		if (s->action->kind == &action_failover || s->action->kind == &action_demote)
 			find_broken_replicas(s);
 		if (write_journal(s))

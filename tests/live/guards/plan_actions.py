@@ -84,8 +84,8 @@ class Site(scenes.Scene, Operator):
         wait_for(f"the screen shows {text}", lambda: text in self.press(*keys)["screen"])
 
     def output(self, *arguments):
-        return subprocess.run([REDOUBT, *self.options, *arguments], env=self.environment, capture_output=True,
-                              text=True).stdout
+        return subprocess.run([REDOUBT, *self.options, *arguments], env=self.environment, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True).stdout
 
     def running(self):
         return [server for server in self.servers if server.process.poll() is None]
@@ -273,6 +273,9 @@ def data_settings(site):
 def data_replica_of_itself(site):
     _, (replica, _), _ = monitor(site, 1)
     replica.call(f"REPLICAOF {replica.words}")
+    replica.call("ACL SETUSER operator -replicaof")
+    wait_for("--repair refuses", lambda: "lacks +replicaof" in site.output("--repair", "mymaster", "--yes"))
+    assert not any("config|rewrite" in server.call("INFO commandstats") for server in site.servers)
     site.do("repair", "replicaof", replica)
     replica.wait("INFO", "master_link_status:up")
 
