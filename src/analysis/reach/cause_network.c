@@ -210,9 +210,26 @@ static bool has_working_link(const struct network *w, const struct pair *p)
 	       (!is_mutual(p) && p->has_pong[p->is_lost[0]] && HASH_COUNT(w->pairs) > 1);
 }
 
+/* Returns the host at one end of all pairs, if several others cannot reach it; or REACH_NO_HOST. */
+static size_t common_host(const struct network *w)
+{
+	for (int end = 0; end < 2; end++) {
+		size_t host = w->pairs->hosts[end], ends = 0, losses = 0;
+
+		for (const struct pair *p = w->pairs; p; p = p->hh.next) {
+			ends += p->hosts[0] == host || p->hosts[1] == host;
+			losses += p->is_lost[p->hosts[0] == host];
+		}
+		if (ends == HASH_COUNT(w->pairs) && losses > 1)
+			return host;
+	}
+	return REACH_NO_HOST;
+}
+
 static bool find_ports(struct network *w)
 {
 	bool all_work = true, any_traffic = false;
+	size_t common = common_host(w);
 
 	for (const struct pair *p = w->pairs; p; p = p->hh.next) {
 		all_work &= has_working_link(w, p);
@@ -222,6 +239,8 @@ static bool find_ports(struct network *w)
 		return false;
 	for (const struct pair *p = w->pairs; p; p = p->hh.next)
 		for (int way = 0; way < 2; way++) {
+			if (p->hosts[way] == common)
+				continue;
 			w->others[p->hosts[way]] |= p->is_lost[way];
 			w->subject[p->hosts[!way]] |= p->is_lost[way];
 		}

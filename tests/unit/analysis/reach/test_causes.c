@@ -617,30 +617,49 @@ static void symptoms_keep_their_events(void **state)
 	world_end(&n.w);
 }
 
-/* Both nodes have waited for a pong since the start, while replication between them works. */
-static void report_blocked_bus(struct world *w, int host)
+/* The replica on B and the masters have always waited for each other's pong; replication works. */
+static void report_blocked_bus(struct world *w, int host, int host_count)
 {
 	struct cluster_scratch scratch = {0};
 	struct cluster_nodes_facts facts = {0};
 	struct observation o = observe(w, ASK_CLUSTER_NODES, id_in(w, hosts[host], 7001 + host));
-	char text[512];
-	long long now = WALL + w->now - T0;
+	const char *const ids[] = {CID1, CID2, CID3};
+	char text[768] = "";
 
 	link_state(w, o.node_id, LINK_UP, NULL);
-	if (host == 0)
-		info_master_as(w, o.node_id, "cluster", 7001, 10,
-			       "slave0:ip=" B ",port=7002,state=online,offset=10,lag=0\r\n");
-	else
+	if (host == 1)
 		info_replica_as(w, o.node_id, "cluster", 7002, A, 7001, 10, LINK_OK);
-	snprintf(text, sizeof(text),
-		 "%s " A ":7001@17001 %s - %lld %lld 1 connected 0-16383\n"
-		 "%s " B ":7002@17002 %s %s %lld %lld 1 connected\n",
-		 CID1, host ? "master" : "myself,master", (long long)WALL * host, now, CID2,
-		 host ? "myself,slave" : "slave", CID1, (long long)WALL * !host, now);
+	else
+		info_master_as(w, o.node_id, "cluster", 7001 + host, 10,
+			       host ? ""
+				    : "slave0:ip=" B ",port=7002,state=online,offset=10,lag=0\r\n");
+	for (int i = 0; i < host_count; i++)
+		snprintf(text + strlen(text), sizeof(text) - strlen(text),
+			 "%s %s:%d@%d %s%s %lld %lld 1 connected%s\n", ids[i], hosts[i], 7001 + i,
+			 17001 + i, i == host ? "myself," : "", i == 1 ? "slave " CID1 : "master -",
+			 (i == 1) != (host == 1) ? WALL : 0, WALL + w->now - T0,
+			 i == 0 ? " 0-16383" : "");
 	assert_true(cluster_nodes_parse(&facts, &scratch, text, strlen(text)));
 	o.u.cluster_nodes = &facts;
 	apply(w, &o);
 	cluster_scratch_done(&scratch);
+}
+
+static void blocked_bus_names_the_common_host(void **state)
+{
+	struct net n = {.w = world_new()};
+
+	(void)state;
+	target_host(&n.w, A, 7001);
+	for (int i = 0; i < 90; i++) {
+		tick(&n.w, 330);
+		report_blocked_bus(&n.w, i % 3, 3);
+	}
+	assert_int_equal(causes(&n)->items[0].kind, ROOT_PORT_BLOCKED);
+	assert_int_equal(causes(&n)->items[0].subject.count, 1);
+	assert_int_equal(causes(&n)->items[0].subject.node_ids[0], id_in(&n.w, B, 7002));
+	assert_int_equal(causes(&n)->items[0].others.count, 2);
+	world_end(&n.w);
 }
 
 static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
@@ -652,7 +671,7 @@ static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
 	target_host(&n.w, A, 7001);
 	for (int i = 0; i < 60; i++) {
 		tick(&n.w, 500);
-		report_blocked_bus(&n.w, i % 2);
+		report_blocked_bus(&n.w, i % 2, 2);
 	}
 	assert_int_equal(causes(&n)->items[0].kind, ROOT_PORT_BLOCKED);
 	health_deployment(n.w.m, only_deployment(&n.w), n.w.now, &v);
@@ -893,6 +912,7 @@ int main(void)
 	    cmocka_unit_test(reply_of_a_pod_proves_nothing_about_its_neighbours),
 	    cmocka_unit_test(two_silent_pods_may_be_gone),
 	    cmocka_unit_test(symptoms_keep_their_events),
+	    cmocka_unit_test(blocked_bus_names_the_common_host),
 	    cmocka_unit_test(blocked_bus_between_hosts_is_still_bus_closed),
 	    cmocka_unit_test(cause_explains_only_problems_of_its_servers),
 	    cmocka_unit_test(broken_replication_alone_may_be_tls),
