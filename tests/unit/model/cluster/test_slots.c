@@ -770,6 +770,40 @@ static void first_to_answer_says_fail(void **state)
 	world_end(&w);
 }
 
+/* The target is a replica that has missed a failover, because its bus is cut off. */
+static void stale_target_is_no_outage(void **state)
+{
+	struct world w = world_new();
+	struct headline h;
+	struct verdict v;
+	(void)state;
+	target(&w, 7005);
+	link_up(&w, 7005);
+	info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7002, 100, INFO_LINKED);
+	cluster_info(&w, 7005, false, 2);
+	cluster_nodes(&w, 7005, LINE_MASTER(CID1, 7001, "", ",fail?", 1, " 0-8191")
+					LINE_MASTER(CID2, 7002, "", "", 2, " 8192-16383")
+					    LINE_SLAVE(CID4, 7004, "", "", CID1, 1)
+						LINE_SLAVE(CID5, 7005, "myself,", "", CID2, 2));
+	link_lost(&w, 7001);
+	for (int port = 7002; port <= 7004; port += 2) {
+		w.now++;
+		link_up(&w, port);
+		info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+		cluster_info(&w, port, true, 2);
+	}
+	cluster_nodes(&w, 7004, LINE_MASTER(CID1, 7001, "", ",fail", 1, "")
+					LINE_MASTER(CID2, 7002, "", "", 2, " 8192-16383")
+					    LINE_MASTER(CID4, 7004, "myself,", "", 7, " 0-8191")
+						LINE_SLAVE(CID5, 7005, "", "", CID2, 2));
+	tick(&w, 100);
+	cluster_info(&w, 7005, false, 2);
+	health_deployment(w.m, only_deployment(&w), w.now, &v);
+	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+	assert_string_equal(h.state, "WARNING");
+	world_end(&w);
+}
+
 static void down_before_we_came(void **state)
 {
 	struct world w = cluster_world();
@@ -870,6 +904,7 @@ int main(void)
 		cmocka_unit_test(on_the_minority_side),
 		cmocka_unit_test(what_helps_without_a_majority),
 		cmocka_unit_test(first_to_answer_says_fail),
+		cmocka_unit_test(stale_target_is_no_outage),
 		cmocka_unit_test(down_before_we_came),
 		cmocka_unit_test(cluster_state_without_witness),
 	};
