@@ -100,7 +100,8 @@ void failure_reports_expire(struct model *m, struct cluster_member *cm, const st
 {
 	for (size_t i = cm->claim_count; i-- > 0;) {
 		const struct node *by = node_get(m, cm->claims[i].by);
-		bool silent = !by || by->link.state != LINK_UP;
+		/* After a merge, the reporter has another id, and cannot update this report. */
+		bool silent = !by || by->id != cm->claims[i].by || by->link.state != LINK_UP;
 		bool stale = nodes > CLAIMS_KEPT_NODES && by != observer &&
 			     cm->claims[i].how == CLAIM_DOWN &&
 			     m->now_ms - cm->claims[i].at_ms > CLAIM_STALE_MS;

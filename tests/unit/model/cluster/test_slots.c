@@ -9,6 +9,7 @@
 #include "analysis/status_line/headline.h"
 #include "model/cluster/slots.h"
 #include "analysis/cluster/dissent.h"
+#include "analysis/cluster/node_listing.h"
 #include "analysis/cluster/open_slots.h"
 #include "tests/unit/helpers/observe.h"
 
@@ -804,6 +805,29 @@ static void stale_target_is_no_outage(void **state)
 	world_end(&w);
 }
 
+/* 7102 is a target that turns out to be 7002, after that one has reported a failure. */
+static void merged_reporter_can_forget_a_node(void **state)
+{
+#define ALIVE(one, two) LINE_MASTER(CID1, 7001, one, "", 1, " 0-8191") LINE_MASTER(CID2, 7002, two, "", 2, " 8192-16383")
+#define DEAD            LINE_SLAVE(CID4, 7004, "", ",fail", CID1, 1)
+	struct world w = world_new();
+	(void)state;
+	target(&w, 7102);
+	target(&w, 7001);
+	link_up(&w, 7001);
+	cluster_nodes(&w, 7001, ALIVE("myself,", "") DEAD);
+	for (int port = 7002; port <= 7102; port += 100) {
+		w.now += 1000;
+		link_up(&w, port);
+		info_master_as(&w, id_at(&w, port), "cluster", 7002, 100, "");
+		cluster_nodes(&w, port, ALIVE("", "myself,") DEAD);
+	}
+	w.now += 1000;
+	cluster_nodes(&w, 7002, ALIVE("", "myself,"));
+	assert_int_equal(node_listing_of(w.m, find_at(&w, HOST, 7002), find_at(&w, HOST, 7004)), LISTED_MISSING);
+	world_end(&w);
+}
+
 static void down_before_we_came(void **state)
 {
 	struct world w = cluster_world();
@@ -905,6 +929,7 @@ int main(void)
 		cmocka_unit_test(what_helps_without_a_majority),
 		cmocka_unit_test(first_to_answer_says_fail),
 		cmocka_unit_test(stale_target_is_no_outage),
+		cmocka_unit_test(merged_reporter_can_forget_a_node),
 		cmocka_unit_test(down_before_we_came),
 		cmocka_unit_test(cluster_state_without_witness),
 	};
