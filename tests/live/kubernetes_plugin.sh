@@ -119,13 +119,17 @@ equal "switching back needs no override" '0 master' \
 	"$(act --switchover "127.0.0.1:$(info_field "${PORTS[0]}" replication master_port)" --to "${PODS[0]}")"
 
 equal "scripts request no logs" 3 "$(grep -c ' logs ' "$KUBE/calls")"
-jq '.items[1].status.containerStatuses = [{name: "redis", restartCount: 1}]' "$KUBE/pods" >"$KUBE/new"
-mv "$KUBE/new" "$KUBE/pods"
 echo 'error: no tunnel' >"$KUBE/error.${PODS[0]}"
 cli "${PORTS[1]}" shutdown nosave
-cp "$WORK/${PORTS[1]}/node.log" "$KUBE/log.${PODS[1]}.previous"
 screen_start 200x60 "$PLUGIN" cache -- --no-history
 check "a failed port-forward is announced" wait_screen 'kubectl: no tunnel \(cache' 90
+screen_stop
+# In a separate run, because a message about the logs would replace that one.
+jq '.items[1].status.containerStatuses = [{name: "redis", restartCount: 1}]' "$KUBE/pods" >"$KUBE/new"
+mv "$KUBE/new" "$KUBE/pods"
+cp "$WORK/${PORTS[1]}/node.log" "$KUBE/log.${PODS[1]}.previous"
+screen_start 200x60 "$PLUGIN" cache -- --no-history
+wait_screen 'replicas-0' 90
 screen_keys 5
 check "the events include the log of a previous container" wait_screen '\+stopped .*replicas-0' 60
 screen_stop
