@@ -90,7 +90,7 @@ trap '[ $? != "$TIMED_OUT" ] || fail_unstaged' ERR
 # can be generous. The last attempt starts after the limit, in case the machine stalled.
 #
 # The pause is ten times the quickest attempt, between 0.1 s and 0.5 s: starting jq or a sanitized redoubt costs far more
-# than reading the screen. A long wait polls less often, down to once in 0.9 s.
+# than reading the screen. In a long wait, the pause of such a command grows to 0.9 s.
 wait_for() {
 	local text=$2 begun_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000)) limit_ms=$(($1 * 1000)) over=
 	local waited_ms attempt_at_ms=0 costly_pause_ms=500 least_pause_ms
@@ -106,7 +106,8 @@ wait_for() {
 		waited_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000 - begun_ms))
 		[ "$waited_ms" -lt "$limit_ms" ] || over=1
 		((10 * (waited_ms - attempt_at_ms) >= costly_pause_ms)) || costly_pause_ms=$((10 * (waited_ms - attempt_at_ms)))
-		least_pause_ms=$((waited_ms < 2000 ? 100 : waited_ms < 5000 ? 200 : waited_ms < 13500 ? waited_ms / 15 : 900))
+		least_pause_ms=$((waited_ms < 2000 ? 100 : 200))
+		((costly_pause_ms < 300 || waited_ms < 5000)) || least_pause_ms=$((waited_ms < 9000 ? waited_ms / 10 : 900))
 		# The first attempt may have been slow by chance.
 		read -rt "0.$((attempt_at_ms > 0 && costly_pause_ms > least_pause_ms ? costly_pause_ms : least_pause_ms))" -u "$SILENCE" || :
 		attempt_at_ms=$((${EPOCHREALTIME/[^0-9]/} / 1000 - begun_ms))
