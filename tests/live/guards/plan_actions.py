@@ -4,6 +4,7 @@ Each action is first tried as the operator of the last release that lacked its p
 cases by name.
 """
 import concurrent.futures
+import contextlib
 import os
 import pathlib
 import re
@@ -337,7 +338,7 @@ def data_promoted_replica_listed_twice(site):
     sentinels[0].call("SENTINEL FAILOVER mymaster")
     replica.wait("INFO", f"master_port:{replica.port}")
     sentinels[1].call("ACL SETUSER operator -sentinel|reset")
-    wait_for("the failover has ended", lambda: "lacks +sentinel|reset" in site.confirm("fix"))
+    wait_for("the failover has ended", lambda: "lacks +sentinel|reset" in site.confirm("fix", MAY_BE_BLOCKED))
     other.call("CONFIG SET masterauth admin-secret")
     assert "+reset-master" not in (sentinels[0].directory / "log").read_text()
     sentinels[1].call("ACL SETUSER operator +sentinel|reset")
@@ -435,6 +436,8 @@ def run(case):
         return f"ok - {case.__name__}"
     except Exception:
         details = traceback.format_exc() + site.view["screen"]
+        with contextlib.suppress(Exception):
+            details += "\n" + site.press("<Esc><Esc>1!")["screen"]
         return "\n# ".join([f"not ok - {case.__name__}", *filter(str.strip, details.splitlines())])
     finally:
         site.close()
