@@ -1,6 +1,6 @@
 /*
  * close-slot: sends CLUSTER SETSLOT STABLE for a slot that an interrupted reshard left half-open.
- * It runs only if no key must be moved; otherwise the dialog refers to the runbook.
+ * The dialog refuses a slot whose keys must be moved first, and refers to the runbook.
  *
  * If the slot is only migrating, no other master may have keys of it: clients would recreate them
  * at the owner. Any master can have such keys, because a replica that replaced the target does not
