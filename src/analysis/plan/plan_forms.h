@@ -153,8 +153,8 @@ FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
      .reason = "{it rejoins as a replica|they rejoin as replicas}", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
-     .reason = "{it does|they do} not respond", .question = IF_GONE, .answers = {ANSWER_GONE},
-     .needs = GATE_SETTLED)
+     .reason = "the {server does|servers do} not respond", .question = IF_GONE,
+     .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
 FORM(STEP_RESUME, PLAN_RECONNECT,
      .text = "check why {said} {hangs|hang}[{in full}: clients may hang on {it|them}]",
      .reason = "the process is suspended, swapping or in a long command, or its port is blocked",

@@ -5,8 +5,10 @@
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
+#include "analysis/maintenance/host.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
+#include "model/inventory/node_labels.h"
 #include "model/server_kind.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -15,10 +17,32 @@
 
 #define NAMED_MOST 3
 
-/* Writes "6380, 6381 and 6382", or above `most` servers "6380 and 4 more". */
+/* True if the step checks the power of all servers of one host. */
+static bool checks_one_host(const struct model *m, const struct plan_step *step)
+{
+	const struct node *n = model_node(m, step->servers[0].node_id);
+	struct host host;
+
+	if (step->form != STEP_RECONNECT || step->server_count < 2 || !n)
+		return false;
+	bool is_whole = host_of(m, n, &host) && host.count == step->server_count;
+
+	for (size_t i = 1; i < step->server_count; i++)
+		is_whole = is_whole && host_has(&host, step->servers[i].node_id);
+	host_free(&host);
+	return is_whole;
+}
+
+/* Writes "6380, 6381 and 6382", above `most` servers "6380 and 4 more", or "host db1". */
 static void name_servers(const struct format_ctx *s, const struct plan_step *step, size_t most,
 			 char *out)
 {
+	if (checks_one_host(s->m, step)) {
+		const struct node *n = model_node(s->m, step->servers[0].node_id);
+
+		PUT(out, "host %s", s->names ? node_short_host(s->m, n) : node_host(n));
+		return;
+	}
 	PUT(out, "%s", NAME(s, step->servers[0].node_id));
 	if (step->server_count > most)
 		ADD(out, " and %zu more", step->server_count - 1);
