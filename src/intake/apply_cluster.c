@@ -163,7 +163,7 @@ static void tell_master(struct model *m, const struct node *n, const char *maste
 
 	if (!old || !new || old == new || old->group_id == new->group_id || new->group_id == 0)
 		return;
-	text_format(detail, sizeof(detail), "%s, not %s", endpoint_format(&new->addr, a),
+	text_format(detail, sizeof(detail), "%s; its master was %s", endpoint_format(&new->addr, a),
 		    endpoint_format(&old->addr, b));
 	model_node_event_by(m, EVENT_REPLICA_MOVED, n, detail, model_heard(m));
 }

@@ -332,6 +332,14 @@ static const struct golden_case golden_cases[] = {
 	{ "resync-stuck-80", "hosts/stuck-resync", "+resync", 1, 30000, 80, 24, MONO, "", 0 },
 	{ "resync-refuses-reads-80", "hosts/stuck-resync", "+restarted", 1, 8000, 80, 24, MONO, "", 0 },
 	{ "late-return-80", "hosts/late-return", NULL, 0, 3000, 80, 24, MONO, "", 0 },
+
+	/* --- an ordinary routine leaves no warning behind -------------------------------------------- */
+	{ "calm-rejoining-120", "../routines/recordings/sentinel-crash", "+disagreement", 1, 4000, 120, 40, COLOUR, "", 0 },
+	{ "calm-resyncing-80", "../routines/recordings/cluster-scale-in", "+resync", 1, 3000, 80, 24, COLOUR, "", 0 },
+	{ "calm-resynced-80", "../routines/recordings/cluster-crash-12", "+resync", 1, 15000, 80, 24, COLOUR, "", 0 },
+	{ "calm-restarted-80", "../routines/recordings/sentinel-restart-replica", "+reboot", 1, 8000, 80, 24, COLOUR, "", 0 },
+	{ "calm-switched-80", "../routines/recordings/sentinel-colleague", "+switch-master", 1, 30000, 80, 24, COLOUR, "", 0 },
+	{ "calm-lag-ended-60", "../routines/recordings/sentinel-late-lag", NULL, 0, 40000, 60, 24, COLOUR, "", 0 },
 };
 
 #endif

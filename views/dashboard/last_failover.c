@@ -106,7 +106,7 @@ static void heading_fill(struct last_failover *l, const struct failover_record *
 		snprintf(l->unwritable, sizeof(l->unwritable), "writes waited %s",
 			 units_duration(gap_ms, text));
 	else if (gap_ms != FACT_UNKNOWN)
-		snprintf(l->unwritable, sizeof(l->unwritable), "without a %smaster %s%s",
+		snprintf(l->unwritable, sizeof(l->unwritable), "no %smaster for %s%s",
 			 failover_may_have_waited(f) ? "" : "writable ",
 			 failover_unwritable_is_limit(f) ? "at most " : "", units_duration(gap_ms, text));
 }

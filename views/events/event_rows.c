@@ -33,6 +33,7 @@ struct drawing {
 	int name_width;
 	const struct event *event; /* of the row that is drawn */
 	bool is_over;
+	enum severity severity;
 	struct table table;
 	struct table_column columns[COLUMNS];
 };
@@ -115,18 +116,20 @@ static bool begin_row(void *owner, size_t row, const struct pane *p)
 	struct drawing *d = owner;
 
 	d->event = event_by_seq(model_events(d->context->model), d->seqs[row]);
-	d->is_over = d->event && event_is_over(d->context->model, d->event, d->context->now_ms);
-	if (d->event)
-		return false;
-	pane_text(p, 0, 0, -1, STYLE_DIM, "(no longer held)");
-	return true;
+	if (!d->event) {
+		pane_text(p, 0, 0, -1, STYLE_DIM, "(no longer held)");
+		return true;
+	}
+	d->is_over = event_is_over(d->context->model, d->event, d->context->now_ms);
+	d->severity = event_shown_severity(d->context->model, d->event, d->context->now_ms);
+	return false;
 }
 
 /* Draws a symbol, so that the severity is visible without colour. */
 static void paint_severity(void *owner, size_t row, const struct pane *cell)
 {
 	const struct drawing *d = owner;
-	enum severity s = d->event->severity;
+	enum severity s = d->severity;
 
 	(void)row;
 	if (s >= SEVERITY_WARNING && !(d->is_over && d->context->dashboard))
@@ -149,7 +152,7 @@ static void paint_description(void *owner, size_t row, const struct pane *cell)
 {
 	const struct drawing *d = owner;
 	const struct event *e = d->event;
-	enum style_role role = d->is_over ? STYLE_STRONG : severity_style(e->severity);
+	enum style_role role = d->is_over ? STYLE_STRONG : severity_style(d->severity);
 	char description[EVENT_DESCRIPTION_BYTES];
 	int x = pane_text(cell, 0, 0, NAME_MAX_WIDTH, role, e->name);
 

@@ -326,7 +326,8 @@ static void title_draw(const struct pane *line, int x, int columns, enum style_r
 		x = pane_text(line, 0, x, -1, role, t->name);
 		x = pane_text(line, 0, x, -1, role, t->what);
 	} else {
-		x = addr_draw(line, 0, x, columns - place, role, t->name);
+		/* A name that is cut anyway leaves the usual gap before the numbers. */
+		x = addr_draw(line, 0, x, columns - place - (title_least(t) > columns), role, t->name);
 	}
 	if (place > 0)
 		pane_text(line, 0, x, end - x, role, t->place);

@@ -56,7 +56,7 @@ struct topo_row {
 	uint8_t depth;
 	bool last;      /* no sibling below */
 	uint16_t lines; /* bit n: the ancestor at depth n has siblings below */
-	bool filled, stale, odd_role;
+	bool filled, stale, odd_role, is_resyncing;
 	bool old_master; /* left behind by a failover */
 	bool silent; /* its link is not up: what it said last is history */
 	enum health health;

@@ -16,6 +16,7 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/health/progress.h"
 #include "analysis/replication/lag.h"
 #include "views/topology/topology.h"
 #include "analysis/failover/readiness_votes.h"
@@ -266,6 +267,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	if (lead->kind == PROBLEM_PERMISSION_LACKS && n->refused_error != ERROR_NOPERM &&
 	    !row->state[0])
 		row->refused = n->refused;
+	row->is_resyncing = lead->kind == PROBLEM_RESYNC_RUNS;
 	if (resync)
 		row->resync = *resync;
 	if (resync && row->silent && brief)
@@ -287,6 +289,10 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 	struct stray_master stray;
 
 	say(row, HEALTH_OK, "%s", row->old_master && !row->silent ? "old master" : change);
+	if (!change[0] && lead && progress_is_demotion(lead)) {
+		say(row, lead->health, "about to become a replica; no client write seen");
+		return;
+	}
 	if (!change[0] || !tells_role) /* else that explains that there are two masters */
 		fill_trouble(row, c, n, list);
 	/* Until the Sentinels list it as a replica nobody says what it should be. */
@@ -342,7 +348,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 static struct topo_member member_of(const struct view_context *c, const struct node *n, const struct topo_row *row)
 {
 	return (struct topo_member){arena_copy(row->texts, node_short_name(c->model, n)),
-				    view_copy_with_names(c, row->texts, row->state), row->health};
+				    row->is_resyncing ? "resyncing" : view_copy_with_names(c, row->texts, row->state),
+				    row->health};
 }
 
 static void fold_replica(struct topo_row *row, const struct view_context *c, const struct node *n)

@@ -3,11 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/health/health.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/health/progress.h"
 #include "base/text.h"
 
 #define MOMENT_MS    60000  /* an event that nothing ends is over after this long */
-#define AFTERMATH_MS 10000  /* a warning this soon after a failover is a part of it */
+#define AFTERMATH_MS 10000  /* a change of role or a restart has settled after this long */
 #define INCIDENT_MS  300000 /* milestones further apart belong to different incidents */
 #define RECENT_MAX   256    /* bounds the searches during a flood of events */
 
@@ -17,6 +19,12 @@ static bool reports_down(const struct event *e)
 {
 	return e->kind == EVENT_SDOWN || e->kind == EVENT_ODOWN || e->kind == EVENT_NODE_FAIL ||
 	       e->kind == EVENT_NODE_PFAIL || e->kind == EVENT_LINK_LOST;
+}
+
+static bool reports_change(const struct event *e)
+{
+	return e->kind == EVENT_SWITCH_MASTER || e->kind == EVENT_OWN_ROLE_CHANGED ||
+	       e->kind == EVENT_RESTARTED || e->kind == EVENT_REBOOT;
 }
 
 /* "-sdown" ends "+sdown". Returns EVENT_UNKNOWN if no event ends this one. */
@@ -46,8 +54,12 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 	enum event_kind ending = ending_of(e);
 	int open = 1; /* a server can have several problems at a time */
 
+	if (e->kind == EVENT_RESYNC && e->servers <= 1)
+		return !n || n->info.role != ROLE_REPLICA ||
+		       n->sync.down_ms > e->mono_ms + AFTERMATH_MS ||
+		       (n->info.master_link_up == 1 && n->info_at_ms >= e->mono_ms);
 	if (ending == EVENT_UNKNOWN)
-		return now_ms - e->mono_ms > MOMENT_MS;
+		return now_ms - e->mono_ms > (reports_change(e) ? AFTERMATH_MS : MOMENT_MS);
 	/* The Sentinels send no -sdown or -odown for a master that they have replaced. */
 	if (reports_down(e) && (!n || (node_is_connected(n) && n->link.since_ms > e->mono_ms)))
 		return true;
@@ -61,6 +73,17 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 			open += !have_same_subject(e, later) ? 0 : later->kind == ending ? -1 : 1;
 	}
 	return open == 0;
+}
+
+enum severity event_shown_severity(const struct model *m, const struct event *e, int64_t now_ms)
+{
+	const struct node *n = model_node(m, e->node_id);
+
+	if (e->kind != EVENT_DISAGREEMENT || !n)
+		return e->severity;
+	const struct problem lead = node_lead(m, n, now_ms);
+
+	return progress_is_demotion(&lead) ? SEVERITY_WARNING : e->severity;
 }
 
 /* --- the choice ------------------------------------------------------------------------------- */
@@ -92,13 +115,26 @@ static bool belongs(const struct choice *c, const struct event *e)
 	return e->deployment_id == 0 || e->deployment_id == c->d->id;
 }
 
+/* The Sentinels report a restart seconds after redoubt does, which would read as a second one. */
+static bool repeats_restart(const struct choice *c, const struct event *e, size_t at)
+{
+	for (size_t back = 1; e->kind == EVENT_REBOOT && back <= at && back <= RECENT_MAX; back++) {
+		const struct event *before = event_log_at(c->log, at - back);
+
+		if (before->kind == EVENT_RESTARTED && before->node_id == e->node_id)
+			return e->mono_ms - before->mono_ms <= MOMENT_MS;
+	}
+	return false;
+}
+
 /* Returns the newest event for the dashboard below the index *at, or NULL. */
 static const struct event *previous(const struct choice *c, size_t *at)
 {
 	while (*at > 0) {
 		const struct event *e = event_log_at(c->log, --*at);
 
-		if (belongs(c, e) && event_is_notable(e) && !is_bookkeeping(e))
+		if (belongs(c, e) && event_is_notable(e) && !is_bookkeeping(e) &&
+		    !repeats_restart(c, e, *at))
 			return e;
 	}
 	return NULL;

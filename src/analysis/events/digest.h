@@ -20,5 +20,7 @@ void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64
 	       int64_t now_ms, struct digest *out);
 /* True for a warning or critical event whose condition has ended. */
 bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms);
+/* The event's severity, except that a second master is only a warning until it is overdue. */
+enum severity event_shown_severity(const struct model *m, const struct event *e, int64_t now_ms);
 
 #endif

@@ -53,7 +53,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_NO_CONTACT] = "redoubt lost contact with {who}[: {said}]",
     [EVENT_NO_CONTACT_OVER] = "redoubt has contact with {who} again[ {said}]",
     [EVENT_CAUSE] = "{said}",
-    [EVENT_CAUSE_OVER] = "no longer true: {said}",
+    [EVENT_CAUSE_OVER] = "ended: {said}",
     [EVENT_NODE_PFAIL] = "{who} may be down[: {said}]",
     [EVENT_NODE_PFAIL_OVER] = "{who} {is|are} no longer suspected",
     [EVENT_NODE_FAIL] = "{who} {is|are} down[: {said}]",
@@ -83,7 +83,7 @@ static const char *const sentences[EVENT_KIND_COUNT] = {
     [EVENT_CLIENT_ERRORS] = "{who} {said}",
     [EVENT_CLIENT_ERRORS_OVER] = "{who} {said}",
     [EVENT_PROBLEM] = "{said}",
-    [EVENT_PROBLEM_OVER] = "no longer true: [{who} ]{said}",
+    [EVENT_PROBLEM_OVER] = "ended: [{who} ]{said}",
     [EVENT_LINK_FLAPS] = "{who} {said}",
     [EVENT_SAVE_FAILED] = "{who} could not save to disk",
     [EVENT_CAPTURED] = "{who} {said}",
@@ -161,6 +161,8 @@ static const char *sentence_of(const struct event *e)
 {
 	if (e->kind == EVENT_MIGRATION_OVER && e->severity == SEVERITY_WARNING)
 		return "migration FAILED: {said}";
+	if (e->kind == EVENT_PROBLEM_OVER && strstr(e->detail, e->addr))
+		return "ended: {said}";
 	if (e->kind == EVENT_RESYNC && e->servers > 1)
 		return "{who} needed or served a full resync";
 	if (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity != SEVERITY_WARNING)
@@ -326,12 +328,17 @@ bool event_describe_past(const struct model *m, const struct event *e,
 	    [EVENT_ODOWN] = "{who} was declared down[: {count} agreed, {needed} needed]",
 	    [EVENT_NODE_FAIL] = "{who} failed",
 	    [EVENT_CLUSTER_DOWN] = "the cluster was down",
+	    [EVENT_RESYNC] = "{who} needed a {said}",
+	    [EVENT_DISAGREEMENT] = "{who} was {said}",
+	    [EVENT_WRITES_REFUSED] = "{who} refused writes: {said}",
+	    [EVENT_REPLICA_STUCK] = "{who} got no data: {said}",
+	    [EVENT_TILT] = "{who} was in TILT mode",
 	};
 	char name[ENDPOINT_TEXT_BYTES + 16];
 	const struct problem numbers = numbers_of(e);
 
 	name_of(m, e, name, sizeof(name));
-	return past[e->kind] &&
-	       problem_expand_template(&(struct format_ctx){.who = name}, &numbers, past[e->kind],
-				       out, EVENT_DESCRIPTION_BYTES);
+	return past[e->kind] && sentence_of(e) == sentences[e->kind] &&
+	       problem_expand_template(&(struct format_ctx){.who = name, .said = e->detail},
+				       &numbers, past[e->kind], out, EVENT_DESCRIPTION_BYTES);
 }

@@ -18,7 +18,7 @@ void event_describe(const struct model *m, const struct event *e,
  */
 bool event_describe_subject(const struct model *m, const struct event *e,
 			    char out[static EVENT_DESCRIPTION_BYTES]);
-/* The same for an event that is over, if its usual sentence would claim that a server is down. */
+/* The same for an event that is over, if its usual sentence would claim that it lasts. */
 bool event_describe_past(const struct model *m, const struct event *e,
 			 char out[static EVENT_DESCRIPTION_BYTES]);
 

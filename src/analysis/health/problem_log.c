@@ -67,7 +67,7 @@ static void record_problem(struct model *m, struct problem_log *log, const struc
 {
 	struct logged_problem *e = entry_of(m, log, p);
 
-	if (!e && log->count == PROBLEM_LOG_MAX)
+	if (!e && (p->is_progress || log->count == PROBLEM_LOG_MAX))
 		return;
 	if (!e) {
 		log->items = mem_realloc(log->items, (log->count + 1) * sizeof(*log->items));

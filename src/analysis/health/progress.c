@@ -190,6 +190,11 @@ void progress_mark(const struct model *m, struct problems *list, size_t first, i
 	}
 }
 
+bool progress_is_demotion(const struct problem *p)
+{
+	return p->kind == PROBLEM_SECOND_MASTER_IDLE && p->is_progress;
+}
+
 /* The Sentinel that completes the quorum decides. */
 static int64_t quorum_down_after_ms(const struct model *m, const struct group *g)
 {

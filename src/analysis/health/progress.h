@@ -14,6 +14,8 @@
 
 /* Sets is_progress in the problems from index `first` on. Those of a new member become harmless. */
 void progress_mark(const struct model *m, struct problems *list, size_t first, int64_t now_ms);
+/* True for a second master that no client writes to, and that the servers will demote. */
+bool progress_is_demotion(const struct problem *p);
 /* True for a member that was added while redoubt watched, and is not yet in service. */
 bool progress_is_joining(const struct model *m, const struct node *n, int64_t now_ms);
 /* Returns when n came back. After a late start, a master's uptime tells. 0: unknown. */

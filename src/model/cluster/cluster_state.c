@@ -119,7 +119,7 @@ static void up_text(const struct model *m, const struct deployment *d,
 	if (lost > 0)
 		snprintf(out, size, "but %zu slots are still down", lost);
 	else if (counts->refusing > 0)
-		snprintf(out, size, "at first on %zu of %zu nodes",
+		snprintf(out, size, "first reported by %zu of %zu nodes",
 			 counts->nodes - counts->refusing, counts->nodes);
 }
 

@@ -52,7 +52,7 @@ static void replica_moving_to_another_shard_is_logged_once(void **state)
 			  LINE_SLAVE(CID5, 7005, "", "", CID2, 2)
 			      LINE_SLAVE(CID6, 7006, "", "", CID1, 1));
 	assert_string_equal(only_event(&w, EVENT_REPLICA_MOVED)->detail,
-			    "127.0.0.1:7001, not 127.0.0.1:7003");
+			    "127.0.0.1:7001; its master was 127.0.0.1:7003");
 	assert_sources(&w, EVENT_REPLICA_MOVED, "7001 7002");
 	assert_string_equal(only_event(&w, EVENT_REPLICA_MOVED)->addr, "127.0.0.1:7006");
 	world_end(&w);

@@ -313,8 +313,8 @@ static void test_a_folded_row_never_cuts_a_problem_to_one_word(void **state)
 	for (int width = 40; width <= 100; width++) {
 		char *text = draw_fresh(&topology_view, &w, "", 5, width);
 
-		assert_lacks(text, "7003 full…");
-		has_problem |= strstr(text, "7003 full resync") != NULL;
+		assert_true(!strstr(text, "7003 res") || strstr(text, "7003 resyncing"));
+		has_problem |= strstr(text, "7003 resyncing") != NULL;
 		free(text);
 	}
 	assert_true(has_problem);
