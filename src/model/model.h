@@ -466,6 +466,7 @@ struct loss_record {
 	struct stream_position fork;      /* where the master's history leaves that of `lost` */
 	char backup[ENDPOINT_TEXT_BYTES]; /* the server whose backup has the lost data */
 	bool is_restart, is_announced, is_acknowledged;
+	bool is_after_return; /* an old master accepted the writes after it had restarted */
 };
 
 /* The keys that a group's master had last, and what became of them: analysis/replication/data_loss.h. */
@@ -513,7 +514,7 @@ struct logged_problem {
 	char name[32];            /* of its row */
 	char summary[WITH_ADDRESSES(2, 160)]; /* for -problem; "" in older recordings */
 	uint32_t node_id;         /* 0: it is about no single one */
-	bool is_told;
+	bool is_told, has_subject; /* has_subject: the summary names the server */
 	int64_t first_ms, last_ms; /* when it was found */
 };
 struct problem_log {

@@ -7,6 +7,7 @@
 #include "analysis/health/health.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/reach/cause.h"
+#include "analysis/replication/data_loss.h"
 #include "model/contact.h"
 #include "model/address.h"
 #include "analysis/cluster/node_listing.h"
@@ -225,8 +226,8 @@ static void plan_restore(struct chain *c, const struct node *master)
 		if (kind == PLAN_BACKUP)
 			chain_wait(c, draft);
 	}
-	bool is_partial = c->g && c->g->loss.record.fork.stream != 0 &&
-			  c->g->loss.record.keys_after > 0 && !c->g->loss.record.backup[0];
+	bool is_partial =
+	    c->g && data_loss_is_partial(&c->g->loss.record) && !c->g->loss.record.backup[0];
 
 	chain_add(c, is_partial ? STEP_REPEAT_WRITES : STEP_RESTORE, master, NULL);
 }

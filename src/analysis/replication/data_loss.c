@@ -75,6 +75,11 @@ static bool dump_is_intact(const struct model *m, const struct group *g)
 	       master->info.rdb_last_save_time == g->loss.dump_saved_s;
 }
 
+bool data_loss_is_partial(const struct loss_record *r)
+{
+	return r->is_after_return || (r->fork.stream != 0 && r->keys_after > 0);
+}
+
 /* Writes "4000 of 24000 keys lost (the last 41 s)"; if brief, only "4000 of 24000 keys". */
 static void write_amount(const struct loss_record *r, bool is_brief, char *out, size_t size)
 {
@@ -82,7 +87,7 @@ static void write_amount(const struct loss_record *r, bool is_brief, char *out, 
 	bool has_span = r->from_ms != 0 && span_ms >= 1000;
 	char text[UNITS_BYTES];
 
-	if (r->keys_after > 0 && r->lost.keys > r->keys_after &&
+	if (!r->is_after_return && r->keys_after > 0 && r->lost.keys > r->keys_after &&
 	    (r->bytes == 0 || (r->is_restart && r->lost.expiring == 0)))
 		text_format(out, size, "%lld of %lld keys",
 			    (long long)(r->lost.keys - r->keys_after), (long long)r->lost.keys);
@@ -90,23 +95,25 @@ static void write_amount(const struct loss_record *r, bool is_brief, char *out, 
 		text_format(out, size, "%s%s of writes", is_brief ? "" : "about ",
 			    is_brief && has_span ? units_age(span_ms, text)
 						 : units_bytes(r->bytes, text));
-	else if (r->fork.stream != 0 && r->keys_after > 0)
+	else if (data_loss_is_partial(r) &&
+		 !(r->is_after_return && r->lost.began_empty && r->lost.keys > 0))
 		text_format(out, size, "writes");
 	else
-		text_format(out, size, "%lld key%s", (long long)r->lost.keys,
-			    r->lost.keys == 1 ? "" : "s");
+		text_format(out, size, "%s%lld key%s", r->is_after_return ? "writes to " : "",
+			    (long long)r->lost.keys, r->lost.keys == 1 ? "" : "s");
 	if (!is_brief)
 		text_append(out, size, has_span ? " lost (the last %s)" : " lost",
 			    units_age(span_ms, text));
 }
 
-/* True if the writes were lost on a detached replica: the master still writes the common stream. */
+/* True if the writes were lost on a returned old master, or on a detached replica: then the master
+ * still writes the common stream. */
 static bool was_detached(const struct model *m, const struct group *g, const struct loss_record *r)
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	return !r->is_restart && master && r->fork.stream != 0 &&
-	       r->fork.stream == master->copy.held.lineage[0].stream;
+	return r->is_after_return || (!r->is_restart && master && r->fork.stream != 0 &&
+				      r->fork.stream == master->copy.held.lineage[0].stream);
 }
 
 static void write_summary(const struct model *m, const struct group *g, const struct loss_record *r,

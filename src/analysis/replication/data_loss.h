@@ -63,5 +63,7 @@ bool data_loss_node_has_keys(const struct model *m, const struct group *g, const
 const struct node *data_loss_former_master(const struct model *m, const struct group *g);
 /* Returns the cause's name: "restart", "failover", "deleted" or "hint". */
 const char *loss_cause_name(enum loss_cause c);
+/* True if the master lacks only some writes, so that restoring a backup would lose more. */
+bool data_loss_is_partial(const struct loss_record *r);
 
 #endif

@@ -308,11 +308,18 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
 	verdict = copy_verdict(set, &master->copy.held);
 	/* The old master returned with another history, and clients wrote to it. */
-	if (!copy_fork(&master->copy.held, set) && set->changed_after.stream != 0 &&
-	    set->written_ms > master->role_ms)
+	bool has_new_writes = !copy_fork(&master->copy.held, set) &&
+			      set->changed_after.stream != 0 && set->written_ms > master->role_ms;
+	/* It started empty, or the promoted replica had its earlier data. */
+	bool has_only_those = has_new_writes && g->loss.record.verdict != VERDICT_LOST &&
+			      node_started_ms(old) > master->role_ms &&
+			      (set->began_empty || master->info.second_repl_offset > 1);
+
+	if (has_new_writes)
 		verdict = VERDICT_LOST;
 	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
 		record_failover(m, g, set, verdict);
+	g->loss.record.is_after_return |= has_only_those;
 	if (!set->is_original || set == &old->copy.replaced)
 		g->loss.old_master_id = 0;
 }

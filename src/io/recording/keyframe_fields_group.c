@@ -185,6 +185,7 @@ static const struct state_field fields_loss_record[] = {
 	RECORD(loss_record, fork, stream_position),
 	TEXT(loss_record, backup),
 	BOOL(loss_record, is_restart),
+	BOOL(loss_record, is_after_return),
 	BOOL(loss_record, is_announced),
 	BOOL(loss_record, is_acknowledged),
 };
@@ -234,6 +235,7 @@ static const struct state_field fields_logged_problem[] = {
 	TEXT(logged_problem, summary),
 	NODE(logged_problem, node_id),
 	BOOL(logged_problem, is_told),
+	BOOL(logged_problem, has_subject),
 	TIME(logged_problem, first_ms),
 	TIME(logged_problem, last_ms),
 };
