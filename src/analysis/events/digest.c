@@ -185,7 +185,7 @@ static size_t find_milestones(const struct choice *c, const struct event **out)
 	const struct event *e;
 	size_t count = 0;
 
-	for (size_t at = end_of_failover(c); count < c->rows && (e = previous(c, &at));) {
+	for (size_t at = end_of_failover(c); count < DIGEST_ROWS_MAX && (e = previous(c, &at));) {
 		bool is_repeated = false, is_replaced = c->d->kind != KIND_SENTINEL;
 
 		if (count > 0 && out[count - 1]->mono_ms - e->mono_ms > INCIDENT_MS)
@@ -202,6 +202,17 @@ static size_t find_milestones(const struct choice *c, const struct event **out)
 			out[count++] = e;
 	}
 	return count;
+}
+
+/* Where several masters failed together, one whole failover tells more than the ends of many. */
+static void choose_milestones(struct choice *c, const struct event *const *milestones, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		for (size_t k = 0; k < count && is_promotion(c, milestones[i]); k++)
+			if (milestones[k]->group_id == milestones[i]->group_id)
+				choose(c, milestones[k]);
+	for (size_t i = 0; i < count; i++)
+		choose(c, milestones[i]);
 }
 
 /* True if the server was already reported down: the Sentinels repeat that after a failover. */
@@ -268,8 +279,7 @@ void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64
 	size_t count = find_milestones(&c, milestones);
 
 	choose_faults(&c, milestones[0], now_ms);
-	for (size_t i = 0; i < count; i++)
-		choose(&c, milestones[i]);
+	choose_milestones(&c, milestones, count);
 	for (size_t at = event_log_count(c.log);
 	     out->count < c.rows / 2 && (e = previous(&c, &at));)
 		if (e->severity == SEVERITY_CRITICAL && e->mono_ms > seen_ms)

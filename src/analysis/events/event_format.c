@@ -161,7 +161,7 @@ static const char *sentence_of(const struct event *e)
 {
 	if (e->kind == EVENT_MIGRATION_OVER && e->severity == SEVERITY_WARNING)
 		return "migration FAILED: {said}";
-	if (e->kind == EVENT_PROBLEM_OVER && strstr(e->detail, e->addr))
+	if (e->kind == EVENT_PROBLEM_OVER && e->n[DETAIL_HAS_SUBJECT])
 		return "ended: {said}";
 	if (e->kind == EVENT_RESYNC && e->servers > 1)
 		return "{who} needed or served a full resync";

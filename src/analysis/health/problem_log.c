@@ -59,12 +59,14 @@ static void log_end(struct model *m, const struct problems *list, const struct l
 		    e->summary[0] ? e->summary : e->name,
 		    units_age(e->last_ms - e->first_ms, lasted));
 	log_event(m, list, model_node(m, e->node_id),
-		  (struct event_args){.kind = EVENT_PROBLEM_OVER, .detail = detail});
+		  (struct event_args){
+		      .kind = EVENT_PROBLEM_OVER, .detail = detail, .n = {e->has_subject}});
 }
 
 static void record_problem(struct model *m, struct problem_log *log, const struct problems *found,
 			   const struct problem *p)
 {
+	const struct problem_row *row = problem_row(p->kind);
 	struct logged_problem *e = entry_of(m, log, p);
 
 	if (!e && (p->is_progress || log->count == PROBLEM_LOG_MAX))
@@ -73,12 +75,13 @@ static void record_problem(struct model *m, struct problem_log *log, const struc
 		log->items = mem_realloc(log->items, (log->count + 1) * sizeof(*log->items));
 		e = &log->items[log->count++];
 		*e = (struct logged_problem){.node_id = p->node_id, .first_ms = m->now_ms};
-		text_format(e->name, sizeof(e->name), "%s", problem_row(p->kind)->name);
+		text_format(e->name, sizeof(e->name), "%s", row->name);
 	}
 	e->last_ms = m->now_ms;
 	if (e->is_told || m->now_ms - e->first_ms < DEBOUNCE_MS)
 		return;
 	e->is_told = true;
+	e->has_subject = !row->of_node || (row->line && row->brief);
 	problem_format_brief(
 	    &(struct format_ctx){.m = m, .now_ms = m->now_ms, .without_ages = true}, p, SCOPE_ROW,
 	    e->summary, sizeof(e->summary));

@@ -185,6 +185,7 @@ enum { CAUSE_BRIEF_BYTES };         /* +cause: the length of its detail without 
 enum { KEYS_BEFORE, KEYS_AFTER };   /* +data-lost of a master; 0 before: not known */
 enum { EPOCH_NOW };                 /* +cluster-epoch */
 enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */
+enum { DETAIL_HAS_SUBJECT };        /* -problem: 1 if its detail names the server */
 enum { REFUSED_QUESTION };          /* +refused: enum question */
 
 enum event_kind {

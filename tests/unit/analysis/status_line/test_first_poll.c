@@ -1,5 +1,6 @@
 /* Tests what redoubt detects when it is started in the middle of an incident. */
 #include "tests/unit/helpers/told.h"
+#include "analysis/events/event_format.h"
 
 #define EMPTY "# Keyspace\r\n"
 
@@ -239,6 +240,14 @@ static void a_half_open_slot_is_in_the_log(void **state)
 		cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460"));
 	}
 	assert_logged(&w, "slot 12182 is half-open");
+	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383"));
+	for (int i = 0; i < 3; i++)
+		tick(&w, 1000);
+	char sentence[EVENT_DESCRIPTION_BYTES];
+	const struct event_log *log = model_events(w.m);
+
+	event_describe(w.m, event_log_at(log, event_log_count(log) - 1), sentence);
+	assert_has(sentence, "ended: slot 12182 is half-open");
 	world_end(&w);
 }
 

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/worlds.h"
+#include "model/store.h"
 
 static void test_events_row(void **state)
 {
@@ -324,9 +325,33 @@ static void dashboard_keeps_the_failover(void **state)
 	world_end(&w);
 }
 
+static void dashboard_tells_one_of_several_failovers_whole(void **state)
+{
+	static const enum event_kind kinds[] = {EVENT_SDOWN, EVENT_ODOWN, EVENT_PROMOTED_SLAVE, EVENT_SWITCH_MASTER};
+	static const char *const addrs[] = {"10.0.0.1:7001", "10.0.0.1:7002", "10.0.0.1:7003"};
+	struct world w = sentinel_world();
+	char *text;
+
+	(void)state;
+	for (size_t i = 0; i < 4; i++)
+		for (uint32_t g = 0; g < 3; g++)
+			model_event(w.m, &(struct event_args){.kind = kinds[i], .deployment_id = context(&w).deployment_id,
+							      .group_id = 100 + g, .subject = addrs[g], .addr = addrs[g]});
+	struct view *v = view_new(&events_view);
+	struct view_context c = context(&w);
+
+	text = draw_view(v, &c, 6, 100, false);
+	for (size_t i = 0; i < 4; i++)
+		assert_has(line_with(text, event_kind_info(kinds[i])->name), "7003");
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(dashboard_tells_one_of_several_failovers_whole),
 	    cmocka_unit_test(dashboard_keeps_the_failover),
 	    cmocka_unit_test(test_names_at_every_width),
 	    cmocka_unit_test(test_sentinel_is_named),
