@@ -301,6 +301,8 @@ static bool has_open_slot(const struct node *n, const struct node *peer)
 	return false;
 }
 
+#define SEEN_LATE_MS 10000 /* the last slots of one pair can be polled after the first of the next */
+
 /* A failover hands over slots too, but all at once. redis-cli finishes one pair
  * of masters before it starts the next. */
 static bool is_reshard(const struct model *m, const struct deployment *d, const struct slot_move *mv)
@@ -311,7 +313,7 @@ static bool is_reshard(const struct model *m, const struct deployment *d, const 
 	if (!from || !to || (mv->untold == 0 && slot_count_of(d, from->id) == 0))
 		return false;
 	for (const struct slot_move *next = cl->moves; next < cl->moves + cl->move_count; next++)
-		if (next->since_ms > mv->since_ms && next->since_ms >= mv->last_ms && !has_open_slot(from, to))
+		if (next->since_ms > mv->since_ms && next->since_ms >= mv->last_ms - SEEN_LATE_MS && !has_open_slot(from, to))
 			return false;
 	return !open_slot_stalled(from);
 }

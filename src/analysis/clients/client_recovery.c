@@ -497,6 +497,7 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 {
 	const struct node *master = model_node(m, g->master_id);
 	struct comeback *c = &g->comeback;
+	const struct deployment *d = model_deployment(m, g->deployment_id);
 	enum client_recovery_state before = state_of(c, m->now_ms);
 	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
@@ -521,10 +522,13 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 		c->before = smaller(c->before, c->clients);
 	/* The tool that creates or rebuilds a cluster need not return. */
 	if (master && (master->was_reset || node_is_former_master(master) ||
-		       cluster_is_forming(model_deployment(m, g->deployment_id), m->now_ms))) {
+		       cluster_is_forming(d, m->now_ms))) {
 		c->before = 0;
 		c->awaits_write = false;
 	}
+	/* Migrated keys count as writes, and the tool that moves them leaves afterwards. */
+	if (d && d->cluster && d->cluster->move_count > 0)
+		c->writers = 0;
 	await_write(c, m->now_ms);
 	/* A server that starts to hang after the clients have recovered does not affect them. */
 	c->is_held = state_of(c, m->now_ms) != CLIENT_RECOVERY_DONE && clients_may_hang(m, g);

@@ -26,6 +26,7 @@
 /* A resharding is logged at its start, and again when no slot has moved for this long. */
 #define MOVES_QUIET_MS  5000
 #define MOVES_FORGET_MS 60000
+#define MOVES_POLL_MS   1000
 /* The first replies may show only part of the cluster, so new slot owners are not logged yet. */
 #define DISCOVERY_MS 3000
 
@@ -198,13 +199,20 @@ static bool is_over(const struct model *m, const struct slot_move *mv)
 	return true;
 }
 
-/* Only the source's CLUSTER NODES shows the next migrating slot; large clusters poll it rarely. */
-static void request_source_poll(const struct model *m, const struct slot_move *mv)
+/* Nodes are polled for CLUSTER NODES in turn, but only the source shows the next migrating slot, and
+ * only the target those that have arrived. */
+static void request_polls(const struct model *m, const struct slot_move *mv)
 {
-	const struct node *from = node_get(m, mv->from);
+	const struct node *from = node_get(m, mv->from), *to = node_get(m, mv->to);
 
-	if (from && from->member && m->now_ms - from->member->self_ms >= MOVES_QUIET_MS)
+	if (!from || !from->member)
+		return;
+	if (m->now_ms - from->member->self_ms >= MOVES_QUIET_MS)
 		from->member->wanted_ms = m->now_ms;
+	if (to && to->member && from->group_id != to->group_id &&
+	    m->now_ms - mv->last_ms < MOVES_QUIET_MS &&
+	    m->now_ms - to->member->self_ms >= MOVES_POLL_MS)
+		to->member->wanted_ms = m->now_ms;
 }
 
 /* Returns the node if it has replied to CLUSTER NODES since the last slot moved; else NULL. */
@@ -262,7 +270,7 @@ void cluster_moves_expire(struct model *m, struct deployment *d)
 
 	for (size_t i = c ? c->move_count : 0; i-- > 0;) {
 		if (!is_over(m, &c->moves[i])) {
-			request_source_poll(m, &c->moves[i]);
+			request_polls(m, &c->moves[i]);
 			continue;
 		}
 		move_end(m, d, i);

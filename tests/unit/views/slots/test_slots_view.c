@@ -5,6 +5,7 @@
 #include "model/store.h"
 #include "tests/unit/helpers/worlds.h"
 #include "views/slots/slots_private.h"
+#include "analysis/cluster/open_slots.h"
 
 static void assert_search_shows(const struct world *w, const char *query, const char *text)
 {
@@ -236,9 +237,30 @@ static void first_and_ninth_shard_differ_as_neighbours(void **state)
 	world_end(&w);
 }
 
+static void rebalance_never_returns_to_a_finished_pair(void **state)
+{
+	struct world w = cluster_world();
+	char *frame;
+
+	(void)state;
+	w.now += 5000;
+	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-9 5461-10922"));
+	tick(&w, 2000);
+	assert_true(open_slots_need_poll(node_at(&w, 7002)));
+	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-9 5461-10930"));
+	w.now += 3000;
+	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-12 5461-10950"));
+	frame = draw_fresh(&slots_view, &w, "", 24, 80);
+	assert_has(frame, "resharding 7003 to 7002");
+	assert_lacks(frame, "resharding 7001");
+	free(frame);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(rebalance_never_returns_to_a_finished_pair),
 	    cmocka_unit_test(first_and_ninth_shard_differ_as_neighbours),
 	    cmocka_unit_test(reshard_has_one_line_and_letters_settle),
 	    cmocka_unit_test(cursor_and_selection_agree),
