@@ -66,6 +66,7 @@ struct ui {
 	struct view *views[SCREEN_COUNT]; /* by screen; NULL where there is none */
 	struct ui_rows built_for[SCREEN_COUNT];
 	struct selection selection; /* the group and node that the operator selected last, on any screen */
+	int64_t selected_ms;
 	size_t current;           /* screen */
 	size_t focus;             /* screen whose view has the focus on the dashboard */
 	size_t focus_chosen;      /* the same, whether there is room for it or not */

@@ -26,6 +26,7 @@ void ui_selection_take(struct ui *ui, const struct view *v)
 	if (!lists_servers(v))
 		return;
 	ui->selection = (struct selection){0};
+	ui->selected_ms = app_now_ms(ui->app);
 	v->ops->selection(v, &ui->selection);
 	for (size_t i = 0; i < SCREEN_COUNT; i++)
 		ui->built_for[i].has_selection = ui->views[i] == v;

@@ -6,6 +6,7 @@
 
 #include "actions/action/dry_run.h"
 #include "base/text.h"
+#include "analysis/health/down_since.h"
 #include "analysis/health/peer_report.h"
 #include "model/replication/second_master.h"
 #include "analysis/status_line/headline.h"
@@ -99,6 +100,11 @@ struct action_context ui_aim(struct ui *ui, enum headline_key key)
 
 	selected = model_group(ui->app->model, on.group_id);
 	ui->passed_over_id = 0;
+	/* A replica that was selected before its master failed was not chosen to replace it. */
+	if (key == HEADLINE_FAILOVER && needs_action(ui->app->model, selected, key) &&
+	    ui->selected_ms <
+		node_down_since(ui->app->model, model_node(ui->app->model, selected->master_id)))
+		on.node_id = 0;
 	/* Keep a manually selected client or key: its menu includes the advised action anyway. */
 	if (!g || g == selected ||
 	    (has_selection && key == HEADLINE_ACTIONS && !action_target_is_empty(&on.aim)) ||
