@@ -154,10 +154,19 @@ static const char *state_text(const struct model *m, const struct node *n)
 	return n->link.lost_ms != 0 ? texts[reach_own_state(m, n)] : "";
 }
 
+/* Returns "" unless the Sentinels monitor several masters. */
+static const char *master_name(const struct builder *b, const struct node *n)
+{
+	const struct group *g = model_group(b->c->model, n->group_id);
+
+	return g && b->d->kind == KIND_SENTINEL && b->d->group_count > 1 ? g->name : "";
+}
+
 static bool describe(const struct builder *b, const struct map_place *place, const struct node *n,
 		     char text[static SENTENCE_BYTES])
 {
 	const struct model *m = b->c->model;
+	char searched[SENTENCE_BYTES];
 
 	if (place->host_count > 1 || node_label(n, NODE_NAME) || node_label(n, NODE_HOST) ||
 	    n->addr.port == 0)
@@ -165,7 +174,8 @@ static bool describe(const struct builder *b, const struct map_place *place, con
 	else
 		text_format(text, SENTENCE_BYTES, "%-5u", n->addr.port);
 	text_append(text, SENTENCE_BYTES, " %s%s", role_text(m, n), state_text(m, n));
-	return view_matches_node(&b->map->view, b->c, n->id, text);
+	text_format(searched, sizeof(searched), "%s %s", text, master_name(b, n));
+	return view_matches_node(&b->map->view, b->c, n->id, searched);
 }
 
 static void add_summary(struct map *map, size_t at, size_t count, bool is_up)
@@ -205,7 +215,8 @@ static void add_lines(struct builder *b, size_t at)
 				n->id, n->group_id,
 				node_row_health(b->c->model, n,
 						node_lead(b->c->model, n, b->c->now_ms).health),
-				arena_copy(&map->view.texts, text)});
+				arena_copy(&map->view.texts, text),
+				arena_copy(&map->view.texts, master_name(b, n))});
 	}
 	add_summary(map, at, folded[false], false);
 	add_summary(map, at, folded[true], true);

@@ -13,6 +13,7 @@ struct map_line {
 	uint32_t node_id, group_id; /* 0 in a summary of the servers that are not listed */
 	enum health health;
 	const char *text;
+	const char *master_name; /* drawn where there is room; may be NULL */
 };
 
 struct map_place {

@@ -33,7 +33,10 @@ static void draw_box(const struct map *map, size_t at, const struct pane *p)
 		const struct map_line *line = &map->lines[place->first_line + (size_t)(top + y)];
 
 		pane_glyph(&in, y, 0, health_style(line->health), health_glyph(line->health));
-		pane_text(&in, y, 2, -1, health_tint(line->health), line->text);
+		int end = pane_text(&in, y, 2, -1, health_tint(line->health), line->text);
+
+		if (line->master_name && end + text_width(line->master_name) < in.width)
+			pane_text_right(&in, y, 0, in.width, STYLE_DIM, line->master_name);
 		if (top + y == selected)
 			pane_restyle(&in, y, 0, in.width, STYLE_SELECTED);
 	}

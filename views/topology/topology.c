@@ -327,8 +327,10 @@ size_t topology_steady_rows(const struct view_context *c, enum topo_form form)
 	if (form == FORM_FOLDED)
 		return rows + d->group_count;
 	rows += d->member_count + (probe_is_on(d) ? d->group_count : 0);
+	/* A target that has led to a server keeps its room while it is down. */
 	for (size_t cursor = 0; (e = model_next_endpoint(c->model, &cursor));)
-		rows += client_endpoint_is_listed(e, d->id) && (form < FORM_TIGHT || !e->spec.is_target);
+		rows += (client_endpoint_is_listed(e, d->id) || (e->deployment_id == d->id && e->server_id != 0)) &&
+			(form < FORM_TIGHT || !e->spec.is_target);
 	if (form >= FORM_TIGHT && d->kind == KIND_CLUSTER)
 		return rows;
 	for (size_t cursor = 0; form >= FORM_TIGHT && (n = model_next_member(c->model, d->id, &cursor));)

@@ -2,6 +2,7 @@
  * about the selected one. */
 #include "config.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -215,13 +216,15 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	draw_state(p, y, state, end - state, style, row);
 }
 
-/* A problem that is cut after its first word can mean anything. */
+/* A problem that is cut after its first word, or before a unit, can mean anything. */
 static bool fits_legibly(const char *problem, int columns)
 {
 	char shorter[SENTENCE_BYTES];
 
 	text_shorten(problem, columns, "~", shorter, sizeof(shorter));
-	return columns >= 8 && (strchr(shorter, ' ') || !strchr(shorter, '~'));
+	const char *cut = strchr(shorter, '~');
+
+	return columns >= 8 && (!cut || (cut > shorter && strchr(shorter, ' ') && !isdigit((unsigned char)cut[-1])));
 }
 
 /* Lists the replicas that fit, each with its problem, and counts the others. */

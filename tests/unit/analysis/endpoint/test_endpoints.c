@@ -7,6 +7,7 @@
 #include "io/recording/keyframe.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/client_lines.h"
+#include "views/topology/topology.h"
 
 static struct endpoint_spec spec;
 
@@ -307,9 +308,25 @@ static void invalid_endpoint_is_rejected_without_echoing_it(void **state)
 	free(list.items);
 }
 
+static void a_dead_target_moves_no_row(void **state)
+{
+	struct world w = sentinel_world();
+	const struct view_context c = {.model = w.m, .deployment_id = only_deployment(&w)->id};
+	size_t rows = topology_steady_rows(&c, FORM_FULL);
+
+	(void)state;
+	spec.is_target = true;
+	leads_to(&w, 26001);
+	assert_int_equal(topology_steady_rows(&c, FORM_FULL), rows + 1);
+	leads_to(&w, 0);
+	assert_int_equal(topology_steady_rows(&c, FORM_FULL), rows + 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test_setup(a_dead_target_moves_no_row, reset),
 	    cmocka_unit_test_setup(each_wrong_destination_gets_specific_message, reset),
 	    cmocka_unit_test_setup(single_failure_or_restart_raises_no_alarm, reset),
 	    cmocka_unit_test_setup(random_balancer_logs_one_event, reset),

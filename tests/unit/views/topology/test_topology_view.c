@@ -318,6 +318,14 @@ static void test_a_folded_row_never_cuts_a_problem_to_one_word(void **state)
 		free(text);
 	}
 	assert_true(has_problem);
+	link_state(&w, id_at(&w, 7003), LINK_FAILED, "connection refused");
+	w.now += 21000;
+	for (int width = 40; width <= 100; width++) {
+		char *text = draw_fresh(&topology_view, &w, "", 5, width);
+
+		assert_lacks(text, "7003 down 21…");
+		free(text);
+	}
 	world_end(&w);
 }
 
