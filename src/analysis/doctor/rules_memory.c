@@ -20,7 +20,7 @@ static bool is_queue(const struct node *n)
 {
 	if (n->info.blocking_keys != FACT_UNKNOWN)
 		return n->info.blocking_keys > 0;
-	return n->info.blocked_clients > 0 && n->denials.paused_ms == 0;
+	return n->info.blocked_clients > 0 && n->denials.paused_ms == 0 && !node_says_replica(n);
 }
 
 static bool evicts_queue(const struct doctor_ctx *e, const struct node *n, char *text)

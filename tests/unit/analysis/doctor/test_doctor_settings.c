@@ -419,9 +419,23 @@ static void uneven_shard_load_is_reported(void **state)
 	world_end(&w);
 }
 
+static void paused_replica_is_no_queue(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			"master_link_status:up\r\nmaxmemory:100\r\nmaxmemory_policy:allkeys-lru\r\n"
+			"blocked_clients:3\r\n");
+	assert_int_equal(node_at(&w, 21002)->info.blocked_clients, 3);
+	assert_no_finding(&w, "queue-evicted");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(paused_replica_is_no_queue),
 	    cmocka_unit_test(missing_masterauth_is_reported),
 	    cmocka_unit_test(replica_awaiting_bgsave_is_not_a_login_failure),
 	    cmocka_unit_test(old_login_errors_do_not_imply_missing_masterauth),
