@@ -106,6 +106,8 @@ static void describe_backup(struct action *a, const struct model *m, const struc
 			       units_bytes(n->info.used_memory_bytes, used));
 	if (a->on.step.intent == INTENT_LAST_BACKUP && !a->by_commands)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "this version cannot pause them: stop its clients first");
+	else if (!a->by_commands && node_says_master(n))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "they continue, and the backup lacks later ones: stop its clients first");
 	if (!a->by_commands)
 		return;
 	a->words.impact = "writes wait until it is stopped or demoted, at most 10 minutes";

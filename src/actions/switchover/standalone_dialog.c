@@ -359,7 +359,7 @@ static void end(struct action *a, const struct model *m)
 	action_end(a, a->switchover->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
 		   t->method != METHOD_ORPHANED
-		       ? ". Point DNS, proxy, virtual IP or applications at it"
+		       ? ". Point DNS, proxy, virtual IP or applications at the new master"
 		       : "",
 		   todo);
 }

@@ -84,7 +84,7 @@ char *half_open_text(const struct half_open_slot *h, char *out, size_t size)
  */
 const char *half_open_impact(const struct half_open_slot *h)
 {
-	return h->slot->importing ? "clients are served, but no reshard can start"
+	return h->slot->importing ? "any moved keys are unreadable, and no reshard can start"
 				  : "new keys in it are refused";
 }
 

@@ -47,6 +47,11 @@ static void bgsave_sheet(void **state)
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
 	assert_true(has_line(a, "to be saved", "7 changes since the last save"));
 	assert_true(has_line(a, "master", "its disk is busy"));
+	struct action_context backup = a->on;
+	backup.step.intent = INTENT_STEP;
+	action_free(a);
+	a = action_open(&action_bgsave, &backup, w.m, NULL, w.now);
+	assert_true(has_line(a, "writes", "the backup lacks later ones"));
 	action_free(a);
 	world_end(&w);
 }

@@ -166,7 +166,7 @@ static void old_master_is_demoted_while_writes_are_paused(void **state)
 	all_replicate(&r, true);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome, "no write was lost");
-	assert_has(r.a->outcome, "Point DNS, proxy, virtual IP or applications at it");
+	assert_has(r.a->outcome, "Point DNS, proxy, virtual IP or applications at the new master");
 	finish(&r);
 }
 

@@ -245,6 +245,7 @@ static void half_open(void **state)
 			    "slot 12182 is half-open from " HOST ":7003 to " HOST ":7001");
 	assert_string_equal(half_open_text(&h[1], text, sizeof(text)),
 			    "slot 100 is half-open from " HOST ":7001 to " HOST ":7002");
+	assert_has(half_open_impact(&h[1]), "any moved keys are unreadable");
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_has(v.text, "new keys in it are refused; to close it: type :close-slot");
