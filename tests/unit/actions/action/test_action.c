@@ -4,6 +4,9 @@
 
 #include "tests/unit/helpers/actions.h"
 #include "analysis/failover/readiness_votes.h"
+#include "tests/unit/helpers/outage.h"
+#include "tests/unit/helpers/plan_steps.h"
+#include "actions/plan/step_commands.h"
 
 /* --- Sentinel ---------------------------------------------------------------------------------- */
 
@@ -373,6 +376,99 @@ static void short_name_confirms(void **state)
 	world_end(&w);
 }
 
+/* --- what changes while the dialog is open ----------------------------------------------------- */
+
+/* The master has stopped and saved nothing. Replica 7002 hangs, and has writes that 7003 lacks. */
+static void lose_master_and_best_replica(struct outage *o)
+{
+	outage_init(o, KIND_REPLICATION, 3, PERSISTS_NOTHING);
+	outage_run(o, 100);
+	outage_watch(o);
+	for (int second = 0; second < 9; second++) {
+		o->servers[2].is_blocked = second >= 5;
+		outage_write(o, 0, 100);
+		outage_run(o, 1);
+	}
+	outage_fail(o, 0, IS_STOPPED);
+	outage_fail(o, 1, IS_HUNG);
+	outage_run(o, 8);
+}
+
+static void loss_that_the_dialog_did_not_show_is_refused(void **state)
+{
+	static struct outage o;
+	(void)state;
+	lose_master_and_best_replica(&o);
+	outage_answer(&o, 1, ANSWER_GONE);
+	struct action *a = open_on(&o.w, &action_failover, 7003);
+	assert_false(action_overwrites(a));
+	assert_true(action_recheck(a, o.w.m, o.w.now));
+	/* The replica was not gone after all, but it hangs again. */
+	outage_reconnect(&o, 1);
+	outage_run(&o, 2);
+	outage_fail(&o, 1, IS_HUNG);
+	outage_run(&o, 8);
+	not_sent(a, &o.w, "7002 has newer data. To keep it, reconnect");
+	world_end(&o.w);
+}
+
+static void accepted_loss_is_refused_once_the_copy_is_reachable(void **state)
+{
+	static struct outage o;
+	(void)state;
+	lose_master_and_best_replica(&o);
+	struct action *a = open_on(&o.w, &action_failover, 7003);
+	assert_true(action_overwrites(a));
+	assert_true(action_recheck(a, o.w.m, o.w.now));
+	outage_reconnect(&o, 1);
+	outage_run(&o, 2);
+	not_sent(a, &o.w, "7002 has newer data");
+	world_end(&o.w);
+}
+
+static void step_that_is_no_longer_due_is_refused(void **state)
+{
+	static struct outage o;
+	(void)state;
+	outage_init(&o, KIND_REPLICATION, 3, PERSISTS_SNAPSHOTS);
+	outage_watch(&o);
+	outage_write(&o, 0, 100);
+	outage_run(&o, 20);
+	outage_replicaof(&o, 2, AS_MASTER);
+	outage_run(&o, 20);
+	const struct action_context reattach = step_context(&plan_in(&o.w)->steps[0]);
+	struct action *a = action_open(&action_repoint, &reattach, o.w.m, NULL, o.w.now);
+	assert_true(action_recheck(a, o.w.m, o.w.now));
+	/* The detached replica now has writes of its own, so a backup comes first. */
+	outage_write(&o, 2, 50);
+	outage_run(&o, 20);
+	not_sent(a, &o.w, "the recovery plan has changed");
+	world_end(&o.w);
+}
+
+static void changed_targets_are_refused(void **state)
+{
+	struct world w = known_world();
+	struct action *a = open_on(&w, &action_flushconfig, 21001);
+	(void)state;
+	assert_true(action_recheck(a, w.m, w.now));
+	link_lost(&w, 26003);
+	not_sent(a, &w, "the command would be different now");
+	world_end(&w);
+}
+
+static void failover_needs_a_selection(void **state)
+{
+	struct world w = sentinel_world();
+	const struct action_context on = { .deployment_id = only_deployment(&w)->id };
+	struct action *a = action_open(&action_failover, &on, w.m, NULL, w.now);
+	(void)state;
+	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+	assert_has(a->sheet.outcome, "select a master or one of its replicas first");
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -389,6 +485,11 @@ int main(void)
 		cmocka_unit_test(ckquorum_of_one),
 		cmocka_unit_test(in_the_log),
 		cmocka_unit_test(ckquorum_of_too_many),
+		cmocka_unit_test(loss_that_the_dialog_did_not_show_is_refused),
+		cmocka_unit_test(accepted_loss_is_refused_once_the_copy_is_reachable),
+		cmocka_unit_test(step_that_is_no_longer_due_is_refused),
+		cmocka_unit_test(changed_targets_are_refused),
+		cmocka_unit_test(failover_needs_a_selection),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -167,6 +167,69 @@ static void replacing_a_loading_master_does_not_wait_for_it(void **state)
 	expect_verdict(PREFLIGHT_CLEAR, "");
 }
 
+static void the_worst_finding_decides_in_any_order(void **state)
+{
+	struct info_facts saving = *server_at(CANDIDATE)->info;
+
+	(void)state;
+	server_at(BYSTANDER)->is_paused = true;
+	expect_verdict(PREFLIGHT_DELAY, "paused writes at 127.0.0.1:21003");
+	saving.rdb_bgsave_in_progress = 1;
+	server_at(CANDIDATE)->info = &saving;
+	expect_verdict(PREFLIGHT_WAIT, "21002 is saving");
+	server_at(MASTER)->is_resharding = true;
+	expect_verdict(PREFLIGHT_REFUSE, "slots are being migrated");
+	/* This refusal is found before all the other findings. */
+	list_twice(CANDIDATE, 100);
+	expect_verdict(PREFLIGHT_REFUSE, "21002 is listed twice");
+}
+
+static void bgsave_only_delays_from_redis_7_2(void **state)
+{
+	(void)state;
+	info_replica_as(&r.w, id_at(&r.w, CANDIDATE), "standalone", CANDIDATE, HOST, MASTER, 5000,
+			INFO_LINKED "rdb_bgsave_in_progress:1\r\nredis_version:7.2.0\r\n");
+	expect_verdict(PREFLIGHT_DELAY, "21002 is saving");
+}
+
+static void full_resync_must_end_only_at_the_candidate(void **state)
+{
+	(void)state;
+	info_master(&r.w, MASTER, 5000,
+		    LISTED(0, 21002, 5000) "slave1:ip=" HOST ",port=21003,state=send_bulk\r\n");
+	expect_verdict(PREFLIGHT_DELAY, "21003 is in a full resync");
+	info_master(&r.w, MASTER, 5000,
+		    LISTED(0, 21003, 5000) "slave1:ip=" HOST ",port=21002,state=send_bulk\r\n");
+	expect_verdict(PREFLIGHT_WAIT, "21002 is in a full resync");
+}
+
+static void only_a_bystanders_refused_login_can_be_overridden(void **state)
+{
+	(void)state;
+	for (int port = MASTER; port <= BYSTANDER; port++) {
+		enum preflight_verdict if_essential =
+		    port == BYSTANDER ? PREFLIGHT_CLEAR : PREFLIGHT_REFUSE;
+
+		count = preflight_servers(r.a, r.w.m, servers);
+		r.a->anyway = false;
+		server_at(port)->login_error = "timed out";
+		expect_verdict(if_essential, "");
+		server_at(port)->login_error = "WRONGPASS";
+		server_at(port)->refuses_login = true;
+		expect_verdict(PREFLIGHT_REFUSE, "WRONGPASS");
+		r.a->anyway = true;
+		expect_verdict(if_essential, "");
+	}
+}
+
+static void a_polled_sentinel_must_accept_new_logins(void **state)
+{
+	(void)state;
+	server_at(26003)->login_error = "WRONGPASS";
+	server_at(26003)->refuses_login = true;
+	expect_verdict(PREFLIGHT_REFUSE, "cannot log in to 127.0.0.1:26003");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_dialog, close_dialog)
 
 int main(void)
@@ -181,6 +244,11 @@ int main(void)
 	    TEST(a_reshard_is_refused_whichever_server_reports_it),
 	    TEST(a_role_change_by_somebody_else_is_awaited),
 	    TEST(replacing_a_loading_master_does_not_wait_for_it),
+	    TEST(the_worst_finding_decides_in_any_order),
+	    TEST(bgsave_only_delays_from_redis_7_2),
+	    TEST(full_resync_must_end_only_at_the_candidate),
+	    TEST(only_a_bystanders_refused_login_can_be_overridden),
+	    TEST(a_polled_sentinel_must_accept_new_logins),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

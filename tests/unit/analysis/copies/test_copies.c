@@ -865,6 +865,26 @@ static void an_unseen_replica_stopped_replicating_when_its_master_died(void **st
 	assert_in_range(copy(1).replicated_until_ms, died_ms - 1000, died_ms + 1000);
 }
 
+/* A reachable copy makes a failover with --yes refuse. */
+static void a_better_copy_is_reachable_only_on_a_running_server(void **state)
+{
+	(void)state;
+	for (enum server_state s = IS_RUNNING; s <= IS_OFF; s++) {
+		start(KIND_REPLICATION, PERSISTS_AOF);
+		o.servers[2].is_blocked = true;
+		write_for(4, 0);
+		outage_fail(&o, 0, IS_STOPPED);
+		if (s != IS_RUNNING)
+			outage_fail(&o, 1, s);
+		outage_run(&o, 8);
+		struct action *a = open_on(&o.w, &action_failover, OUTAGE_PORT + 2);
+
+		assert_has(a->loss.remedy, "has newer data");
+		assert_int_equal(a->loss.is_reachable, s == IS_RUNNING);
+		action_free(a);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -911,6 +931,7 @@ int main(void)
 	    cmocka_unit_test(the_largest_of_several_losses_is_named),
 	    cmocka_unit_test(a_silent_master_may_have_writes_that_nobody_saw),
 	    cmocka_unit_test(an_unseen_replica_stopped_replicating_when_its_master_died),
+	    cmocka_unit_test(a_better_copy_is_reachable_only_on_a_running_server),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);

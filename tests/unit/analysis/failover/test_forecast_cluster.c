@@ -206,6 +206,28 @@ static void lowest_node_id_wins_tie_only_in_valkey(void **state)
 	world_end(&w);
 }
 
+static void tie_break_depends_on_product_and_version(void **state)
+{
+	static const struct {
+		const char *version, *text;
+		bool has_winner;
+	} cases[] = {
+	    {"redis_version:8.0.0\r\n", "any of them", false},
+	    {"valkey_version:7.2.7\r\n", "any of them", false},
+	    {"valkey_version:8.0.0\r\n", "the lowest node id wins", true},
+	    {"valkey_version:9.2.0\r\n", "cluster-replica-priority can decide", false},
+	};
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = shard_with_two_replicas(7001, cases[i].version);
+		struct forecast f;
+		forecast_group(w.m, group_of(&w, 7001), FORECAST_CRASH, w.now, &f, NULL);
+		assert_has(f.text, cases[i].text);
+		assert_int_equal(f.candidate_id, cases[i].has_winner ? id_at(&w, 7004) : 0);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -217,6 +239,7 @@ int main(void)
 	    cmocka_unit_test(never_synced_replica_needs_force),
 	    cmocka_unit_test(sub_replica_is_not_eligible),
 	    cmocka_unit_test(lowest_node_id_wins_tie_only_in_valkey),
+	    cmocka_unit_test(tie_break_depends_on_product_and_version),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/told.h"
+#include "analysis/health/health_checks.h"
 
 static void uncreated_cluster_is_not_to_be_fixed(void **state)
 {
@@ -75,6 +76,66 @@ static void isolated_old_master_does_not_report_a_replicas_lag(void **state)
 	world_end(&w);
 }
 
+/* Master 21001 and replica 21002 have just begun to follow each other. All offsets are equal. */
+static struct world replication_loop(void)
+{
+	struct world w = sentinel_world();
+
+	tick(&w, 5000); /* a role seen right after connecting gets no grace period */
+	info_replica(&w, 21001, 21002, 5000);
+	info_replica(&w, 21002, 21001, 5000);
+	info_replica(&w, 21003, 21001, 5000);
+	return w;
+}
+
+static void assert_master_problem(const struct world *w, enum problem_kind kind)
+{
+	struct problems list = {0};
+
+	find_wrong_role(w->m, group_of(w, 21001), node_at(w, 21001), w->now, &list);
+	assert_true(list.count > 0);
+	assert_string_equal(problem_row(list.items[0].kind)->words, problem_row(kind)->words);
+	problems_free(&list);
+}
+
+static void master_in_a_loop_is_restored_only_with_all_the_data(void **state)
+{
+	(void)state;
+	for (int port = 21002; port <= 21003; port++) {
+		struct world w = replication_loop();
+
+		tick(&w, 2000);
+		assert_has(line_of(&w).text, "replicates from its own replica");
+		info_replica(&w, port, 21001, 5001);
+		assert_lacks(line_of(&w).text, "replicates from its own replica");
+		assert_master_problem(&w, PROBLEM_NOT_MASTER);
+		/* A lower offset in another replication stream proves nothing. */
+		infof(&w, id_at(&w, port),
+		      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n"
+				"slave_repl_offset:10\r\nmaster_replid:%040d\r\n",
+		      "standalone", port, 2);
+		assert_master_problem(&w, PROBLEM_NOT_MASTER);
+		world_end(&w);
+	}
+}
+
+static void master_in_a_loop_is_not_restored_while_roles_change(void **state)
+{
+	struct world w = replication_loop();
+
+	(void)state;
+	assert_master_problem(&w, PROBLEM_NOT_MASTER);
+	tick(&w, 2000);
+	assert_master_problem(&w, PROBLEM_FOLLOWS_ITS_REPLICA);
+	info_master(&w, 21003, 5000, "");
+	assert_master_problem(&w, PROBLEM_NOT_MASTER);
+	info_replica(&w, 21003, 21001, 5000);
+	assert_master_problem(&w, PROBLEM_FOLLOWS_ITS_REPLICA);
+	masters(&w, 26001, 21001, 0, SFLAG_FAILOVER_IN_PROGRESS);
+	assert_master_problem(&w, PROBLEM_NOT_MASTER);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -82,6 +143,8 @@ int main(void)
 	    cmocka_unit_test(master_with_data_and_no_replica_is_a_warning),
 	    cmocka_unit_test(offset_of_a_former_history_is_no_lag),
 	    cmocka_unit_test(isolated_old_master_does_not_report_a_replicas_lag),
+	    cmocka_unit_test(master_in_a_loop_is_restored_only_with_all_the_data),
+	    cmocka_unit_test(master_in_a_loop_is_not_restored_while_roles_change),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,8 @@
  * live tests. */
 #include "analysis/maintenance/stop_check.h"
 #include "tests/unit/helpers/places.h"
+#include "tests/unit/helpers/config_said.h"
+#include "analysis/endpoint/describe.h"
 
 static const struct places apart = {{A, B, C}, A, {B, C}};
 static const struct rejoin_goal any_start;
@@ -268,6 +270,111 @@ static void cluster_node_is_ready_only_when_all_peers_reach_it(void **state)
 	world_end(&w);
 }
 
+/* --- the copies that remain ------------------------------------------------------------------- */
+
+static const struct places together = {{HOST, HOST, HOST}, HOST, {HOST, HOST}};
+
+static void assert_crash(const struct world *w, uint32_t id, enum stop_answer answer,
+			 const char *part)
+{
+	static struct stop_verdict v;
+	stop_check_crash(w->m, &id, 1, w->now, &v);
+	assert_has(v.count > 0 ? v.reasons[0].text : "", part);
+	assert_int_equal(v.answer, answer);
+}
+
+static void remaining_replicas_must_satisfy_min_replicas_to_write(void **state)
+{
+	(void)state;
+	struct world w = sentinel_group_at(&together);
+	uint32_t id = id_at(&w, 21003);
+	data_nodes(&w, &together, 12, "min_slaves_good_slaves:2\r\n");
+	assert_stop(&w, id, STOP_UNKNOWN,
+		    HOST ":21001 may refuse writes: min-replicas-to-write, and 1 replica left");
+	assert_crash(&w, id, STOP_LESS_SAFE, "may refuse writes");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "1");
+	assert_stop(&w, id, STOP_YES, "");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "2");
+	assert_stop(&w, id, STOP_NO,
+		    HOST ":21001 would refuse writes: min-replicas-to-write, and 1 replica left");
+	assert_crash(&w, id, STOP_NO, "would refuse writes");
+	/* Stopping a replica that is already down changes nothing. */
+	link_refused(&w, 21003);
+	data_nodes(&w, &together, 12, "min_slaves_good_slaves:1\r\n");
+	assert_stop(&w, id, STOP_YES, "");
+	world_end(&w);
+}
+
+static void no_replica_may_stop_during_a_failover(void **state)
+{
+	(void)state;
+	struct world w = sentinel_group_at(&together);
+	uint32_t id = id_at(&w, 21003);
+	assert_stop(&w, id, STOP_YES, "");
+	masters(&w, 26001, 21001, 0, SFLAG_FAILOVER_IN_PROGRESS);
+	assert_stop(&w, id, STOP_NO, "a failover of mymaster is running");
+	assert_crash(&w, id, STOP_LESS_SAFE, "a failover of mymaster is running");
+	world_end(&w);
+}
+
+static void broken_replicas_do_not_wait_for_each_other(void **state)
+{
+	(void)state;
+	static struct stop_verdict v;
+	struct world w = sentinel_group_at(&together);
+	uint32_t id = id_at(&w, 21003);
+	link_refused(&w, 21002);
+	stop_check(w.m, &id, 1, NULL, w.now, &v);
+	assert_int_equal(v.answer, STOP_NO);
+	link_refused(&w, 21003);
+	stop_check(w.m, &id, 1, NULL, w.now, &v);
+	assert_int_equal(v.answer, STOP_LESS_SAFE);
+	link_refused(&w, 21001);
+	stop_check(w.m, &id, 1, NULL, w.now, &v);
+	assert_int_equal(v.answer, STOP_NO);
+	world_end(&w);
+}
+
+static void a_crashed_master_needs_sentinels_and_a_replica(void **state)
+{
+	(void)state;
+	struct world w = standalone_world();
+	assert_crash(&w, id_at(&w, 6379), STOP_NO, "standalone replication has none");
+	world_end(&w);
+	w = sentinel_group_at(&together);
+	assert_crash(&w, id_at(&w, 21001), STOP_YES, "");
+	for (int port = 26001; port <= 26003; port++)
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	assert_crash(&w, id_at(&w, 21001), STOP_NO, "nothing replaces mymaster");
+	world_end(&w);
+}
+
+static void endpoint_leads_to(struct world *w, int port)
+{
+	struct endpoint_facts f = {.spec.addr = at_host("db", 6379),
+				   .kind = SAMPLE_SERVER,
+				   .role = node_at(w, port)->info.role,
+				   .mode = MODE_STANDALONE};
+	struct observation o = observe(w, ASK_ENDPOINT, 0);
+	snprintf(f.run_id, sizeof(f.run_id), "%040d", port);
+	o.u.endpoint = &f;
+	for (int i = 0; i < 24; i++)
+		apply(w, &o);
+}
+
+static void a_replica_behind_the_client_endpoint_may_not_stop(void **state)
+{
+	(void)state;
+	const char *reason = "endpoint db:6379 leads to replica " HOST ":21002";
+	struct world w = sentinel_group_at(&together);
+	endpoint_leads_to(&w, 21002);
+	assert_stop(&w, id_at(&w, 21002), STOP_NO, reason);
+	assert_stop(&w, id_at(&w, 21003), STOP_LESS_SAFE, reason);
+	endpoint_leads_to(&w, 21001);
+	assert_stop(&w, id_at(&w, 21002), STOP_YES, "");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -281,6 +388,11 @@ int main(void)
 	    cmocka_unit_test(sentinel_is_ready_only_when_peers_reach_it),
 	    cmocka_unit_test(same_reason_for_several_groups_is_reported_once),
 	    cmocka_unit_test(cluster_node_is_ready_only_when_all_peers_reach_it),
+	    cmocka_unit_test(remaining_replicas_must_satisfy_min_replicas_to_write),
+	    cmocka_unit_test(no_replica_may_stop_during_a_failover),
+	    cmocka_unit_test(broken_replicas_do_not_wait_for_each_other),
+	    cmocka_unit_test(a_crashed_master_needs_sentinels_and_a_replica),
+	    cmocka_unit_test(a_replica_behind_the_client_endpoint_may_not_stop),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -7,6 +7,7 @@
 #include "tests/unit/helpers/observe.h"
 
 #include "analysis/replication/data_loss.h"
+#include "tests/unit/helpers/kept_world.h"
 
 struct master_info {
 	int port, run, uptime_s, keys, expiring, ttl_ms, expired;
@@ -281,6 +282,36 @@ static void peak_memory_is_no_hint_once_the_master_has_had_keys(void **state)
 	}
 }
 
+static void only_a_complete_give_back_undoes_the_loss(void **state)
+{
+	static const struct {
+		enum lost_writes_state state;
+		int left;
+		const char *verdict, *text;
+	} cases[] = {
+	    {LOST_WRITES_RESTORED, 0, "none", "were given back"},
+	    {LOST_WRITES_RESTORED, 1, "lost", "but for some that are kept"},
+	    {LOST_WRITES_ALL_KEPT, 0, "lost", "are lost unless given back"},
+	    {LOST_WRITES_PARTLY_GONE, 0, "lost", "were partly LOST"},
+	    {LOST_WRITES_SAVED, 0, "lost", "were saved"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = replaced_world();
+		struct kept_facts f = facts_of(&w, cases[i].state, 311);
+		char text[SENTENCE_BYTES];
+
+		f.left = cases[i].left;
+		apply_lost_writes_facts(&w, &f);
+		enum loss_verdict verdict = data_loss_verdict(w.m, group_of(&w, 21002), text);
+
+		assert_has(text, cases[i].text);
+		assert_string_equal(loss_verdict_name(verdict), cases[i].verdict);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -293,6 +324,7 @@ int main(void)
 	    cmocka_unit_test(resharded_keys_are_not_reported_as_flushed),
 	    cmocka_unit_test(long_host_name_does_not_truncate_advice),
 	    cmocka_unit_test(peak_memory_is_no_hint_once_the_master_has_had_keys),
+	    cmocka_unit_test(only_a_complete_give_back_undoes_the_loss),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,5 +1,7 @@
 /* Tests which facts of INFO the record of a server's data relies on. */
 #include "tests/unit/helpers/observe.h"
+#include "tests/unit/helpers/outage.h"
+#include "analysis/copies/copies.h"
 
 static enum restart_source restart_source_with(struct world *w, const char *aof_status)
 {
@@ -35,11 +37,52 @@ static void an_unreachable_replica_has_its_listed_offset_only_when_online(void *
 	world_end(&w);
 }
 
+static void write_and_poll(struct outage *o)
+{
+	outage_write(o, 0, 100);
+	outage_run(o, 1);
+}
+
+static int64_t keys_after_restart(const struct outage *o)
+{
+	return copy_of(o->w.m, outage_node(o, 0)).restarted.keys;
+}
+
+static void a_snapshot_lacks_the_writes_after_its_fork(void **state)
+{
+	static struct outage o;
+
+	(void)state;
+	outage_init(&o, KIND_REPLICATION, 2, PERSISTS_SNAPSHOTS);
+	outage_run(&o, 100);
+	outage_watch(&o);
+	write_and_poll(&o);
+	/* A save between two polls, with no write after it. */
+	outage_write(&o, 0, 100);
+	outage_save(&o, 0);
+	outage_run(&o, 1);
+	assert_int_equal(keys_after_restart(&o), 200);
+	/* The same with writes after it. */
+	write_and_poll(&o);
+	outage_save(&o, 0);
+	write_and_poll(&o);
+	assert_int_equal(keys_after_restart(&o), 300);
+	/* A save that forks at 400 keys and spans several polls. */
+	o.servers[0].setup.save_s = 4;
+	outage_begin_save(&o, 0);
+	for (int i = 0; i < 6; i++)
+		write_and_poll(&o);
+	assert_int_equal(o.servers[0].rdb.keys, 400);
+	assert_in_range(keys_after_restart(&o), 300, 400);
+	world_end(&o.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(an_aof_is_not_trusted_while_its_writes_fail),
 	    cmocka_unit_test(an_unreachable_replica_has_its_listed_offset_only_when_online),
+	    cmocka_unit_test(a_snapshot_lacks_the_writes_after_its_fork),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
