@@ -225,7 +225,7 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 		text_format(text, SENTENCE_BYTES, "writes that only the old master had %s",
 			    lost_writes_outcome_text(k));
 		return k->facts.state == LOST_WRITES_RESTORED && k->facts.left == 0 &&
-			       !lost_writes_some_gone(&k->facts)
+			       k->facts.lost_bytes == 0
 			   ? VERDICT_NO_LOSS
 			   : VERDICT_LOST;
 	}

@@ -234,10 +234,13 @@ const char *lost_writes_outcome_text(const struct kept_writes *k)
 	case LOST_WRITES_PARTLY_GONE:
 		return "were partly LOST";
 	case LOST_WRITES_RESTORED:
+		if (k->facts.lost_bytes != 0)
+			return "were partly LOST, and partly given back";
 		return k->facts.left > 0 ? "were given back, but for some that are kept"
 					 : "were given back";
 	case LOST_WRITES_SAVED:
-		return "were saved";
+		return k->facts.lost_bytes != 0 ? "were partly LOST, and partly saved"
+						: "were saved";
 	case LOST_WRITES_ELSEWHERE:
 		return "were kept by another redoubt";
 	default:
@@ -251,7 +254,10 @@ int64_t lost_writes_bytes_gone(const struct model *m, const struct failover_reco
 
 	if (!k || k->facts.state == LOST_WRITES_DISMISSED)
 		return failover_lost_bytes(f);
-	if (!lost_writes_some_gone(&k->facts))
+	bool is_handled =
+	    k->facts.state == LOST_WRITES_RESTORED || k->facts.state == LOST_WRITES_SAVED;
+
+	if (!lost_writes_some_gone(&k->facts) && !is_handled)
 		return 0;
 	return k->facts.lost_bytes != FACT_UNKNOWN ? k->facts.lost_bytes : failover_lost_bytes(f);
 }

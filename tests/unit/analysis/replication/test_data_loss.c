@@ -286,14 +286,16 @@ static void only_a_complete_give_back_undoes_the_loss(void **state)
 {
 	static const struct {
 		enum lost_writes_state state;
-		int left;
+		int left, lost_bytes;
 		const char *verdict, *text;
 	} cases[] = {
-	    {LOST_WRITES_RESTORED, 0, "none", "were given back"},
-	    {LOST_WRITES_RESTORED, 1, "lost", "but for some that are kept"},
-	    {LOST_WRITES_ALL_KEPT, 0, "lost", "are lost unless given back"},
-	    {LOST_WRITES_PARTLY_GONE, 0, "lost", "were partly LOST"},
-	    {LOST_WRITES_SAVED, 0, "lost", "were saved"},
+	    {LOST_WRITES_RESTORED, 0, 0, "none", "were given back"},
+	    {LOST_WRITES_RESTORED, 1, 0, "lost", "but for some that are kept"},
+	    {LOST_WRITES_ALL_KEPT, 0, 0, "lost", "are lost unless given back"},
+	    {LOST_WRITES_PARTLY_GONE, 0, 0, "lost", "were partly LOST"},
+	    {LOST_WRITES_SAVED, 0, 0, "lost", "were saved"},
+	    {LOST_WRITES_RESTORED, 0, 5000, "lost", "were partly LOST"},
+	    {LOST_WRITES_SAVED, 0, 5000, "lost", "were partly LOST"},
 	};
 
 	(void)state;
@@ -303,6 +305,7 @@ static void only_a_complete_give_back_undoes_the_loss(void **state)
 		char text[SENTENCE_BYTES];
 
 		f.left = cases[i].left;
+		f.lost_bytes = cases[i].lost_bytes;
 		apply_lost_writes_facts(&w, &f);
 		enum loss_verdict verdict = data_loss_verdict(w.m, group_of(&w, 21002), text);
 
