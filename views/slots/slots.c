@@ -301,6 +301,7 @@ static bool has_open_slot(const struct node *n, const struct node *peer)
 	return false;
 }
 
+#define IDLE_MS      1500
 #define SEEN_LATE_MS 10000 /* the last slots of one pair can be polled after the first of the next */
 
 /* A failover hands over slots too, but all at once. redis-cli finishes one pair
@@ -318,6 +319,12 @@ static bool is_reshard(const struct model *m, const struct deployment *d, const 
 	return !open_slot_stalled(from);
 }
 
+/* The model waits a while for further slots, but the line must not claim that any are moving. */
+static bool is_idle(const struct node *n, const struct slot_move *mv)
+{
+	return n->member && n->member->open_count == 0 && n->member->self_ms - mv->last_ms >= IDLE_MS;
+}
+
 static void reshard_add(struct slots *s, const struct view_context *c, const struct slot_move *mv)
 {
 	struct legend_row *row = row_add(s, ID_RESHARD | (uint64_t)mv->from << 20 | mv->to, LEGEND_OPEN);
@@ -325,18 +332,19 @@ static void reshard_add(struct slots *s, const struct view_context *c, const str
 	bool is_terse = text_width(from) + text_width(to) > 27; /* the figures must fit 80 columns */
 	int64_t took_ms = mv->last_ms - mv->since_ms, per_minute = took_ms >= 500 ? mv->untold * INT64_C(60000) / took_ms : 0;
 	unsigned moved = mv->total + mv->untold;
+	bool has_ended = is_idle(model_node(c->model, mv->from), mv) && is_idle(model_node(c->model, mv->to), mv);
 	char rate[48] = "";
 
-	if (per_minute > 0)
+	if (per_minute > 0 && !has_ended)
 		text_format(rate, sizeof(rate), ", %lld%s", (long long)units_calm(per_minute < 120 ? per_minute : per_minute / 60),
 			    per_minute < 120 ? (is_terse ? "/min" : " a minute") : is_terse ? "/s" : " a second");
 	row->node_id = mv->from;
 	if (mv->range_count > 0) {
 		row->slot = mv->ranges[mv->range_count - 1].last;
-		s->open[row->slot / 8] |= (uint8_t)(1u << (row->slot % 8));
+		s->open[row->slot / 8] |= (uint8_t)(!has_ended << (row->slot % 8));
 	}
-	row->text = arena_format(&s->view.texts, "resharding %s to %s%c %u slot%s%s%s", from, to, is_terse ? ',' : ':',
-				 moved, moved == 1 ? "" : "s", is_terse ? "" : " moved", rate);
+	row->text = arena_format(&s->view.texts, "%s %s to %s%c %u slot%s%s%s", has_ended ? "resharded" : "resharding", from, to,
+				 is_terse ? ',' : ':', moved, moved == 1 ? "" : "s", is_terse ? "" : " moved", rate);
 }
 
 /* One row for a move: told by its source; by its destination only where the source does not know.

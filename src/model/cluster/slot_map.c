@@ -26,7 +26,7 @@
 /* A resharding is logged at its start, and again when no slot has moved for this long. */
 #define MOVES_QUIET_MS  5000
 #define MOVES_FORGET_MS 60000
-#define MOVES_POLL_MS   1000
+#define MOVES_POLL_MS   500
 /* The first replies may show only part of the cluster, so new slot owners are not logged yet. */
 #define DISCOVERY_MS 3000
 
@@ -199,20 +199,18 @@ static bool is_over(const struct model *m, const struct slot_move *mv)
 	return true;
 }
 
-/* Nodes are polled for CLUSTER NODES in turn, but only the source shows the next migrating slot, and
- * only the target those that have arrived. */
+/* Nodes are polled for CLUSTER NODES in turn, but only these two know which slots have moved. */
 static void request_polls(const struct model *m, const struct slot_move *mv)
 {
-	const struct node *from = node_get(m, mv->from), *to = node_get(m, mv->to);
+	const struct node *both[] = {node_get(m, mv->from), node_get(m, mv->to)};
+	bool is_advancing = both[0] && both[1] && both[0]->group_id != both[1]->group_id &&
+			    m->now_ms - mv->last_ms < MOVES_QUIET_MS;
 
-	if (!from || !from->member)
-		return;
-	if (m->now_ms - from->member->self_ms >= MOVES_QUIET_MS)
-		from->member->wanted_ms = m->now_ms;
-	if (to && to->member && from->group_id != to->group_id &&
-	    m->now_ms - mv->last_ms < MOVES_QUIET_MS &&
-	    m->now_ms - to->member->self_ms >= MOVES_POLL_MS)
-		to->member->wanted_ms = m->now_ms;
+	for (size_t i = 0; i < 2; i++)
+		if (both[i] && both[i]->member &&
+		    m->now_ms - both[i]->member->self_ms >=
+			(is_advancing ? MOVES_POLL_MS : MOVES_QUIET_MS))
+			both[i]->member->wanted_ms = m->now_ms;
 }
 
 /* Returns the node if it has replied to CLUSTER NODES since the last slot moved; else NULL. */

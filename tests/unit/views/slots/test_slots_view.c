@@ -210,7 +210,11 @@ static void reshard_has_one_line_and_letters_settle(void **state)
 	assert_search_shows(&w, "", "resharding 7001 to 7002: 40 slots moved, 15 a second");
 	assert_figures_fit_beside_long_names(&w);
 	assert_search_shows(&w, "0", "owner 7002  (B)");
+	w.now += 1000;
 	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 40-5460"));
+	assert_search_shows(&w, "", "resharding 7001 to 7002");
+	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-39 5461-10922"));
+	assert_search_shows(&w, "", "resharded 7001 to 7002: 40 slots moved ");
 	tick(&w, 61000);
 	assert_search_shows(&w, "0", "owner 7002  (A)");
 	world_end(&w);
