@@ -108,7 +108,8 @@ static void heading_fill(struct last_failover *l, const struct failover_record *
 	else if (gap_ms != FACT_UNKNOWN)
 		snprintf(l->unwritable, sizeof(l->unwritable), "no %smaster for %s%s",
 			 failover_may_have_waited(f) ? "" : "writable ",
-			 failover_unwritable_is_limit(f) ? "at most " : "", units_duration(gap_ms, text));
+			 failover_unwritable_is_limit(f) ? "at most " : "",
+			 units_duration(failover_unwritable_is_limit(f) && gap_ms < 100 ? 100 : gap_ms, text));
 }
 
 static void last_failover_rebuild(struct view *v, const struct view_context *c)

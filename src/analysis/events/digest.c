@@ -24,7 +24,8 @@ static bool reports_down(const struct event *e)
 static bool reports_change(const struct event *e)
 {
 	return e->kind == EVENT_SWITCH_MASTER || e->kind == EVENT_OWN_ROLE_CHANGED ||
-	       e->kind == EVENT_RESTARTED || e->kind == EVENT_REBOOT;
+	       e->kind == EVENT_TRY_FAILOVER || e->kind == EVENT_RESTARTED ||
+	       e->kind == EVENT_REBOOT;
 }
 
 /* "-sdown" ends "+sdown". Returns EVENT_UNKNOWN if no event ends this one. */

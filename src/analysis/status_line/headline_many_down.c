@@ -51,14 +51,17 @@ static void narrow_prefix(char *prefix, const char *host)
 }
 
 /* Writes the failed servers' common address prefix, unless all members share it. */
-static void describe_network(struct headline_ctx *t, const char *prefix)
+static void describe_network(struct headline_ctx *t, const char *prefix, const struct node *failed)
 {
+	bool is_named = t->format.names && strcmp(prefix, failed->addr.host) == 0;
 	const struct node *n;
 	size_t cursor = 0, len = strlen(prefix);
 
 	while (len > 0 && !t->detail[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
 		if (strncmp(n->addr.host, prefix, len) != 0)
-			PUT(t->detail, " at %s%s", prefix, prefix[len - 1] == '.' ? "*" : "");
+			PUT(t->detail, " at %s%s",
+			    is_named ? node_short_host(t->m, failed) : prefix,
+			    prefix[len - 1] == '.' ? "*" : "");
 }
 
 /*
@@ -70,7 +73,7 @@ static bool count_unresponsive(struct headline_ctx *t)
 	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
 	char prefix[ENDPOINT_HOST_BYTES] = "";
 	const char *zone = NULL, *own;
-	const struct node *n;
+	const struct node *n, *failed = NULL;
 
 	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor)); members++) {
 		if (!is_confirmed_down(t->m, n))
@@ -79,11 +82,12 @@ static bool count_unresponsive(struct headline_ctx *t)
 		zone = own && (gone == 0 || strcmp(own, zone) == 0) ? own : NULL;
 		if (gone == 0)
 			PUT(prefix, "%s", n->addr.host);
+		failed = n;
 		narrow_prefix(prefix, n->addr.host);
 		insert_failure_time(since, gone++, node_down_since(t->m, n));
 		masters += node_is_master_of(t->m, n, model_group(t->m, n->group_id));
 	}
-	if (gone < MANY_LEAST || gone * SHARE < members)
+	if (!failed || gone < MANY_LEAST || gone * SHARE < members)
 		return false;
 	t->counts_servers = true;
 	t->about = (struct problem){.count = gone,
@@ -93,7 +97,7 @@ static bool count_unresponsive(struct headline_ctx *t)
 	if (zone)
 		PUT(t->detail, " in %s", zone);
 	else
-		describe_network(t, prefix);
+		describe_network(t, prefix, failed);
 	return true;
 }
 

@@ -239,9 +239,38 @@ static void dead_host_is_not_attributed_to_one_master(void **state)
 	world_end(&w);
 }
 
+static void failed_host_has_its_short_name(void **state)
+{
+	struct world w = world_new();
+	struct buf text = BUF_INIT;
+	struct verdict v;
+	struct headline h;
+
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	for (int i = 0; i < RACK; i++)
+		buf_addf(&text,
+			 "slave%d:ip=db%d.example.org,port=%d,state=online,offset=100,lag=0\r\n", i,
+			 i % 2, 6400 + i);
+	info_master_as(&w, id_at(&w, 7001), "standalone", 7001, 100, buf_str(&text));
+	for (int i = 1; i < RACK; i += 2) {
+		link_state(&w, find_at(&w, "db1.example.org", 6400 + i)->id, LINK_UP, NULL);
+		link_state(&w, find_at(&w, "db1.example.org", 6400 + i)->id, LINK_LOST, "gone");
+	}
+	w.now += 3000;
+	health_deployment(w.m, only_deployment(&w), w.now, &v);
+	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+	assert_has(h.text, "servers at db1 do not answer");
+	assert_has(headline(&w).text, "servers at db1.example.org do not answer");
+	buf_free(&text);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(failed_host_has_its_short_name),
 	    cmocka_unit_test(mass_failure_is_merged_into_few_events),
 	    cmocka_unit_test(merged_event_description_includes_count),
 	    cmocka_unit_test(only_events_with_same_cause_are_merged),
