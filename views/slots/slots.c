@@ -304,6 +304,17 @@ static bool has_open_slot(const struct node *n, const struct node *peer)
 #define IDLE_MS      1500
 #define SEEN_LATE_MS 10000 /* the last slots of one pair can be polled after the first of the next */
 
+/* The model waits a while for further slots, but the line must not claim that any are moving. */
+static bool is_idle(const struct node *n, const struct slot_move *mv)
+{
+	return n->member && n->member->open_count == 0 && n->member->self_ms - mv->last_ms >= IDLE_MS;
+}
+
+static bool has_next_partner(const struct node *n, const struct node *former, const struct slot_move *mv)
+{
+	return is_idle(former, mv) && n->member && n->member->open_count > 0 && !has_open_slot(n, former);
+}
+
 /* A failover hands over slots too, but all at once. redis-cli finishes one pair
  * of masters before it starts the next. */
 static bool is_reshard(const struct model *m, const struct deployment *d, const struct slot_move *mv)
@@ -316,13 +327,8 @@ static bool is_reshard(const struct model *m, const struct deployment *d, const 
 	for (const struct slot_move *next = cl->moves; next < cl->moves + cl->move_count; next++)
 		if (next->since_ms > mv->since_ms && next->since_ms >= mv->last_ms - SEEN_LATE_MS && !has_open_slot(from, to))
 			return false;
-	return !open_slot_stalled(from);
-}
-
-/* The model waits a while for further slots, but the line must not claim that any are moving. */
-static bool is_idle(const struct node *n, const struct slot_move *mv)
-{
-	return n->member && n->member->open_count == 0 && n->member->self_ms - mv->last_ms >= IDLE_MS;
+	/* The next pair's first slot can take long, and has a row of its own until it has moved. */
+	return !open_slot_stalled(from) && !has_next_partner(to, from, mv) && !has_next_partner(from, to, mv);
 }
 
 static void reshard_add(struct slots *s, const struct view_context *c, const struct slot_move *mv)

@@ -251,6 +251,11 @@ static void rebalance_never_returns_to_a_finished_pair(void **state)
 	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-9 5461-10922"));
 	tick(&w, 2000);
 	assert_true(open_slots_need_poll(node_at(&w, 7002)));
+	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 1, " 10-5460"));
+	cluster_nodes(
+	    &w, 7002,
+	    LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-9 5461-10922 [10923-<-" CID3 "]"));
+	assert_search_shows(&w, "", "slot 10923 importing 7003 to 7002");
 	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-9 5461-10930"));
 	w.now += 3000;
 	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 4, " 0-12 5461-10950"));
