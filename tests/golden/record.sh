@@ -637,7 +637,7 @@ has_link() {
 
 # sends NAME PAUSE COMMAND: to $master again and again, for a minute at most.
 sends() {
-	REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" -p "$master" >/dev/null 2>&1 < <(
+	REDISCLI_AUTH=$PASSWORD timeout --foreground 60 "$REDIS_CLI" -p "$master" >/dev/null 2>&1 < <(
 		echo "CLIENT SETNAME $1"
 		while echo "$3"; do sleep "$2"; done
 	) &

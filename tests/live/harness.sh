@@ -27,6 +27,11 @@ for command in f 'eval "f; :"' 'wait_for 0 x false'; do
 done
 equal "wait_screen needs its text" "$UNSTAGED screen shows /x/, at t.sh:2|failed" "$(results_of 'wait_screen x 0 2>/dev/null')"
 
+# Such a subshell stays in the process group of all tests, while its parent leaves it. When the parent ends, the kernel can take
+# the group for newly orphaned, and resumes every paused server.
+equal "a timeout with a process substitution has --foreground" "" \
+	"$(grep -rnE --include='*.sh' '(^|[^-])\<timeout .*[<>][(]' "$SRC/tests" | grep -v -e --foreground)"
+
 check "screen_lacks fails without a terminal" eval '! screen_lacks absent'
 screen_start 80x24 sh -c 'echo present; read -r line'
 wait_screen present

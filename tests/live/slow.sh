@@ -38,7 +38,7 @@ report() {
 }
 
 cli "$M" config set slowlog-log-slower-than 0 >/dev/null
-REDISCLI_AUTH=$PASSWORD timeout 120 "$REDIS_CLI" -p "$M" < <(report) >/dev/null 2>&1 &
+REDISCLI_AUTH=$PASSWORD timeout --foreground 120 "$REDIS_CLI" -p "$M" < <(report) >/dev/null 2>&1 &
 SENDER=$!
 OTHER_PIDS+=("$SENDER")
 wait_equal 60 "a snapshot names command and client" "slow command DEBUG report" snapshot
