@@ -29,8 +29,8 @@ equal "wait_screen needs its text" "$UNSTAGED screen shows /x/, at t.sh:2|failed
 
 # Such a subshell stays in the process group of all tests, while its parent leaves it. When the parent ends, the kernel can take
 # the group for newly orphaned, and resumes every paused server.
-equal "a timeout with a process substitution has --foreground" "" \
-	"$(grep -rnE --include='*.sh' '(^|[^-])\<timeout .*[<>][(]' "$SRC/tests" | grep -v -e --foreground)"
+equal "a timeout with a process substitution has --foreground" 0 \
+	"$(grep -rnE --include='*.sh' '(^|[^-])\<timeout .*[<>][(]' "$SRC/tests" | grep -cv -e --foreground)"
 
 check "screen_lacks fails without a terminal" eval '! screen_lacks absent'
 screen_start 80x24 sh -c 'echo present; read -r line'
