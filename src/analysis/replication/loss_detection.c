@@ -311,15 +311,18 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	bool has_new_writes = !copy_fork(&master->copy.held, set) &&
 			      set->changed_after.stream != 0 && set->written_ms > master->role_ms;
 	/* It started empty, or the promoted replica had its earlier data. */
-	bool has_only_those = has_new_writes && g->loss.record.verdict != VERDICT_LOST &&
-			      node_started_ms(old) > master->role_ms &&
+	bool has_only_those = has_new_writes && node_started_ms(old) > master->role_ms &&
 			      (set->began_empty || master->info.second_repl_offset > 1);
+
+	/* These writes must not replace the report of what the failover itself has lost. */
+	bool is_secondary = has_only_those && g->loss.record.is_announced && g->loss.since_ms != 0;
 
 	if (has_new_writes)
 		verdict = VERDICT_LOST;
-	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
+	if (!is_secondary &&
+	    (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original)))
 		record_failover(m, g, set, verdict);
-	g->loss.record.is_after_return |= has_only_those;
+	g->loss.record.is_after_return |= has_only_those && g->loss.record.at_ms == m->now_ms;
 	if (!set->is_original || set == &old->copy.replaced)
 		g->loss.old_master_id = 0;
 }
