@@ -35,6 +35,7 @@ void ui_open_node(struct ui *ui, uint32_t node_id)
 	push_location(ui);
 	ui->deployment_id = n->deployment_id; /* the node may be in another deployment */
 	ui->node_id = n->id;
+	ui->selected_ms = app_now_ms(ui->app);
 	ui_show(ui, SCREEN_NODE);
 }
 

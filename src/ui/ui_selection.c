@@ -26,7 +26,8 @@ void ui_selection_take(struct ui *ui, const struct view *v)
 	if (!lists_servers(v))
 		return;
 	ui->selection = (struct selection){0};
-	ui->selected_ms = app_now_ms(ui->app);
+	if (v->ops != &node_view) /* that node was chosen when its screen opened */
+		ui->selected_ms = app_now_ms(ui->app);
 	v->ops->selection(v, &ui->selection);
 	for (size_t i = 0; i < SCREEN_COUNT; i++)
 		ui->built_for[i].has_selection = ui->views[i] == v;

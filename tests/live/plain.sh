@@ -333,19 +333,17 @@ count
 dead=$(master_port)
 type_line "node $(after "$dead" 2)"
 wait_screen "Node .*$(after "$dead" 2)"
-screen_keys 1
-wait_screen Events
 kill_node "$dead"
 wait_screen 'NO MASTER'
-screen_keys f
+screen_keys 1 f
 wait_screen "$SHEET"
 check "f ignores a replica that was selected before the failure" screen_lacks 'selected by you'
 leave_sheet
 type_line "node $(after "$dead" 2)"
-screen_keys 1 f
+screen_keys f
 check "but not one that is selected afterwards" wait_screen 'selected by you'
 leave_sheet
-screen_keys g
+screen_keys 1 g
 expect_recorded "the master is missed, and the advice names a replica" \
 	"alert(\"no-master\"; $dead) and any(.todo[]; test(\"$(after "$dead")|$(after "$dead" 2)\"))"
 switch_over "$dead"
