@@ -325,7 +325,8 @@ static bool is_reshard(const struct model *m, const struct deployment *d, const 
 	if (!from || !to || (mv->untold == 0 && slot_count_of(d, from->id) == 0))
 		return false;
 	for (const struct slot_move *next = cl->moves; next < cl->moves + cl->move_count; next++)
-		if (next->since_ms > mv->since_ms && next->since_ms >= mv->last_ms - SEEN_LATE_MS && !has_open_slot(from, to))
+		if (next->since_ms > mv->since_ms && !has_open_slot(from, to) &&
+		    next->since_ms >= mv->last_ms - (next->from == mv->from || next->to == mv->to ? SEEN_LATE_MS : 0))
 			return false;
 	/* The next pair's first slot can take long, and has a row of its own until it has moved. */
 	return !open_slot_stalled(from) && !has_next_partner(to, from, mv) && !has_next_partner(from, to, mv);

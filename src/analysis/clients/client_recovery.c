@@ -527,8 +527,10 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 		c->awaits_write = false;
 	}
 	/* Migrated keys count as writes, and the tool that moves them leaves afterwards. */
-	if (d && d->cluster && d->cluster->move_count > 0)
-		c->writers = 0;
+	for (size_t i = 0; d && d->cluster && i < d->cluster->move_count; i++)
+		if (d->cluster->moves[i].from == g->master_id ||
+		    d->cluster->moves[i].to == g->master_id)
+			c->writers = 0;
 	await_write(c, m->now_ms);
 	/* A server that starts to hang after the clients have recovered does not affect them. */
 	c->is_held = state_of(c, m->now_ms) != CLIENT_RECOVERY_DONE && clients_may_hang(m, g);
