@@ -400,6 +400,12 @@ static size_t long_word_break(const char *text, size_t fit)
 	return fit;
 }
 
+/* True for the blank in "5.4 s". */
+static bool is_before_seconds(const char *blank)
+{
+	return blank[-1] >= '0' && blank[-1] <= '9' && blank[1] == 's' && strchr(" ,.;:)", blank[2]);
+}
+
 int text_wrap_draw(const struct pane *p, int y, int x, int columns, int max_lines,
 		   enum style_role role, const char *text)
 {
@@ -425,7 +431,7 @@ int text_wrap_draw(const struct pane *p, int y, int x, int columns, int max_line
 		}
 		cut = next = fit;
 		if (text[fit]) {
-			while (cut > 0 && text[cut] != ' ')
+			while (cut > 0 && (text[cut] != ' ' || is_before_seconds(text + cut)))
 				cut--;
 			if (cut == 0)
 				cut = long_word_break(text, fit);

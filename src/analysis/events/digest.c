@@ -11,6 +11,7 @@
 #define MOMENT_MS    60000  /* an event that nothing ends is over after this long */
 #define AFTERMATH_MS 10000  /* a change of role or a restart has settled after this long */
 #define INCIDENT_MS  300000 /* milestones further apart belong to different incidents */
+#define POLL_LAG_MS  2000   /* a master can report a resync this long before its replica does */
 #define RECENT_MAX   256    /* bounds the searches during a flood of events */
 
 /* --- what is over ----------------------------------------------------------------------------- */
@@ -55,9 +56,8 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 	enum event_kind ending = ending_of(e);
 	int open = 1; /* a server can have several problems at a time */
 
-	if (e->kind == EVENT_RESYNC && e->servers <= 1)
-		return !n || n->info.role != ROLE_REPLICA ||
-		       n->sync.down_ms > e->mono_ms + AFTERMATH_MS ||
+	if (e->kind == EVENT_RESYNC && e->servers <= 1 && n && node_is_connected(n))
+		return n->info.role != ROLE_REPLICA || n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
 		       (n->info.master_link_up == 1 && n->info_at_ms >= e->mono_ms);
 	if (ending == EVENT_UNKNOWN)
 		return now_ms - e->mono_ms > (reports_change(e) ? AFTERMATH_MS : MOMENT_MS);
