@@ -310,7 +310,7 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	/* The old master returned with another history, and clients wrote to it. */
 	bool has_new_writes = !copy_fork(&master->copy.held, set) &&
 			      set->changed_after.stream != 0 && set->written_ms > master->role_ms;
-	/* It started empty, or the promoted replica had its earlier data. */
+	/* The old master restarted empty, or the new master had replicated its earlier data. */
 	bool has_only_those = has_new_writes && node_started_ms(old) > master->role_ms &&
 			      (set->began_empty || master->info.second_repl_offset > 1);
 
