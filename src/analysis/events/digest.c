@@ -56,8 +56,9 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 	enum event_kind ending = ending_of(e);
 	int open = 1; /* a server can have several problems at a time */
 
-	if (e->kind == EVENT_RESYNC && e->servers <= 1 && n && node_is_connected(n))
-		return n->info.role != ROLE_REPLICA || n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
+	if (e->kind == EVENT_RESYNC && e->servers <= 1)
+		return !n || (!node_is_connected(n) && now_ms - e->mono_ms > MOMENT_MS) ||
+		       n->info.role != ROLE_REPLICA || n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
 		       (n->info.master_link_up == 1 && n->info_at_ms >= e->mono_ms);
 	if (ending == EVENT_UNKNOWN)
 		return now_ms - e->mono_ms > (reports_change(e) ? AFTERMATH_MS : MOMENT_MS);
