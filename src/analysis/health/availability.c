@@ -244,7 +244,9 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 
 static bool pause_is_brief(const struct node *n)
 {
-	bool shuts_down = strcmp(n->info.paused_reason, "shutdown_in_progress") == 0;
+	/* A pause that the master's first INFO already shows can have any age. */
+	bool shuts_down = strcmp(n->info.paused_reason, "shutdown_in_progress") == 0 &&
+			  n->denials.paused_ms != n->role_ms;
 
 	return n->denials.paused_ms != 0 && n->denials.paused_seen_ms - n->denials.paused_ms <
 						(shuts_down ? SHUTDOWN_PAUSE_MS : PAUSE_BLIP_MS);

@@ -406,6 +406,24 @@ static void pause_advice_depends_on_pause_reason(void **state)
 	}
 }
 
+/* A snapshot polls only twice. A shutdown whose start was seen may take longer. */
+static void earlier_shutdown_pause_takes_two_polls(void **state)
+{
+	static const char pause[] = "shutdown_in_milliseconds:7400\r\n";
+	struct world w = world_new();
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	apply_master_info(&w, pause);
+	apply_master_info(&w, pause);
+	assert_int_equal(writes(&w).state, AVAILABILITY_REFUSED);
+	apply_master_info(&w, "");
+	apply_master_info(&w, pause);
+	apply_master_info(&w, pause);
+	assert_int_equal(writes(&w).state, AVAILABILITY_DEGRADED);
+	world_end(&w);
+}
+
 /* Applies a CLIENT LIST reply through the real parser. */
 static void client_list(struct world *w, const char *text)
 {
@@ -668,6 +686,7 @@ int main(void)
 	    cmocka_unit_test(script_outage_starts_at_last_reply),
 	    cmocka_unit_test(only_lasting_pause_is_an_outage),
 	    cmocka_unit_test(pause_advice_depends_on_pause_reason),
+	    cmocka_unit_test(earlier_shutdown_pause_takes_two_polls),
 	    cmocka_unit_test(pause_all_blocks_reads_and_writes),
 	    cmocka_unit_test(maxclients_refuses_new_clients),
 	    cmocka_unit_test(own_rejected_connection_reveals_maxclients),
