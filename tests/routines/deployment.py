@@ -1,32 +1,48 @@
 """The hosts, servers, application and dashboards of one routine. All server timeouts are the defaults."""
 import binascii
+import contextlib
 import itertools
 import json
 import os
-import socket
+import signal
 import subprocess
 import sys
-import threading
 import time
 from pathlib import Path
 
+from sampler import of_group
 from truth import Truth, first_slot
 
 TESTS = Path(__file__).resolve().parents[1]
 sys.path += [str(TESTS / "live/reach"), str(TESTS / "lab")]
 from dashboard import Dashboard  # noqa: E402
-from stage import SENTINEL_PORT, Host, Server, Stage, read_reply, run, start_router, wait_for  # noqa: E402
+from stage import SENTINEL_PORT, Host, Server, Stage, run, start_router, wait_for  # noqa: E402
 
 PASSWORD = "routine-password"
 DOMAIN = "redis-headless.production.svc.cluster.local"
 LOGIN = f"requirepass {PASSWORD}\nuser application on >{PASSWORD} ~* &* +@all\n"
 APPLICATION_HOST = 200
 PATIENCE_S = 120
+TABLES = (f"fault{number}" for number in itertools.count())
+
+
+def slot_of(key):
+    return binascii.crc_hqx(key.encode(), 0) % 16384
 
 
 def key_in(slot):
-    keys = (f"orders:{number}" for number in itertools.count())
-    return next(key for key in keys if binascii.crc_hqx(key.encode(), 0) % 16384 == slot)
+    return next(key for number in itertools.count() if slot_of(key := f"orders:{number}") == slot)
+
+
+@contextlib.contextmanager
+def dropping(*matches):
+    """Drops the matching packets meanwhile. Such faults can overlap."""
+    table = next(TABLES)
+    Stage.drop(*matches, table=table)
+    try:
+        yield
+    finally:
+        run("nft", "delete", "table", "ip", table)
 
 
 def reports_of(writer, connection):
@@ -35,42 +51,33 @@ def reports_of(writer, connection):
 
 
 class Member(Server):
-    """A server with a password. It keeps its connection, so that sampling does not look like reconnecting clients."""
+    password, slots = PASSWORD, ()
 
     def __init__(self, program, host, port, settings):
-        self.label, self.stream, self.lock = f"{host.label}:{port}", None, threading.Lock()
+        self.label = f"{host.label}:{port}"
         super().__init__(program, host, port, LOGIN + settings)
 
-    def _exchange(self, *commands):
-        self.stream.write("".join(f"{command}\r\n" for command in commands).encode())
-        if not self.replies.peek(1):
-            raise ConnectionResetError
-        return [read_reply(self.replies) for _ in commands]
+    def start(self, options=()):
+        self.process = subprocess.Popen(self.command_line(options), cwd=self.directory, stdout=sys.stderr,
+                                        preexec_fn=os.setpgrp)
 
-    def call(self, command):
-        return self.call_all(command)[0]
-
-    def call_all(self, *commands):
-        with self.lock:
-            for _ in range(2):  # a change of role closes clients' connections
-                try:
-                    if not self.stream:
-                        with socket.socket(socket.AF_UNIX) as connection:
-                            connection.settimeout(PATIENCE_S)
-                            connection.connect(self.socket)
-                            self.stream, self.replies = connection.makefile("wb", 0), connection.makefile("rb")
-                        self._exchange(f"AUTH {PASSWORD}")
-                    return self._exchange(*commands)
-                except OSError:
-                    self.stream = None
-            return [""] * len(commands)
+    def kill(self):
+        """Also ends the child process of a save."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
+        super().kill()
 
 
 class Deployment:
+    names = ["mymaster"]  # of the Sentinels' groups, whose ports count from 6379
+    settings = ""  # of each data node
+    has_containers = False  # the hosts have names that only they resolve, and announce their IP addresses
+
     def __init__(self, kind, program, draw, options):
         self.kind, self.program, self.draw, self.options = kind, program, draw, options
         self.has_names, self.has_aof = draw.random() < 0.5, draw.random() < 0.5
         self.hosts, self.servers, self.dashboards, self.writers = [], [], [], []
+        self.host_numbers = itertools.count()
         os.environ.update(REDISCLI_AUTH=PASSWORD, REDOUBT_SENTINEL_AUTH=PASSWORD, LC_ALL="C.UTF-8")
         start_router()
         for name, text in (("hosts", "127.0.0.1 localhost\n"), ("nsswitch.conf", "hosts: files\n")):
@@ -80,7 +87,8 @@ class Deployment:
         self.truth = Truth(self)
 
     def label_at(self, address, port):
-        return next((f"{host.label}:{port}" for host in self.hosts if address in (host.ip, host.address)), "unknown")
+        labels = (host.label for host in self.hosts if address in (host.ip, host.address))
+        return f"{next(labels, 'unknown')}:{port}"
 
     def having(self, role):
         return [server for server in self.servers if self.truth.get(server, "role") == role]
@@ -99,25 +107,31 @@ class Deployment:
     def await_role(self, server, role):
         wait_for(lambda: self.truth.get(server, "role") == role, PATIENCE_S, f"{server} is a {role}")
 
-    def await_replication(self):
-        def is_settled():
-            masters = {server.label for server in self.having("master")}
-            followed = {self.truth.get(server, "master") for server in self.having("replica") + self.having("sentinel")}
-            return masters == followed and all(self.truth.get(server, "link") == "up"
-                                               and self.truth.get(server, "lag") == 0
-                                               for server in self.having("replica"))
-        self.await_sample()
-        wait_for(is_settled, PATIENCE_S, "replication")
+    def is_replicating(self):
+        get, replicas = self.truth.get, self.having("replica")
+        masters = {server.label for server in self.having("master")}
+        return (all(get(server, "master") in masters and get(server, "link") == "up" and get(server, "lag") == 0
+                    for server in replicas)
+                and all(masters == {get(server, of_group("master", group)) for group in range(len(self.names))}
+                        for server in self.having("sentinel")))
 
-    def add_host(self):
-        number = len(self.hosts)
+    def await_replication(self):
+        self.await_sample()
+        wait_for(lambda: self.is_replicating() and len(self.having("master")) == len(
+            {self.truth.get(server, "master") for server in self.having("replica")}), PATIENCE_S, "replication")
+
+    def add_host(self, label=None):
+        """label: of the host whose name moves to the new one."""
+        number = next(self.host_numbers)
         host = Host(10 + number, 0, False)
-        host.label = f"node-{number}" if self.has_names else host.ip
-        if self.has_names:
-            host.address = f"redis-{host.label}.{DOMAIN}"
-            with open("hosts", "a") as names:
-                names.write(f"{host.ip} {host.address}\n")
+        host.label = host.ip
+        if self.has_names or self.has_containers:
+            host.label = label or f"node-{number}"
+            host.address = f"redis-{host.label}" + f".{DOMAIN}" * self.has_names
         self.hosts.append(host)
+        ips = {one.address: one.ip for one in self.hosts if one.address != one.ip}
+        with open("hosts", "r+") as names:  # never empty, because servers read it at any time
+            names.write("".join(f"{ip} {name}\n" for name, ip in {"localhost": "127.0.0.1", **ips}.items()))
         return host
 
     def _add(self, host, port, settings):
@@ -129,10 +143,11 @@ class Deployment:
 
     def add_node(self, host=None, port=6379, master=None):
         host = host or self.add_host()
-        settings = f"masterauth {PASSWORD}\n" + "appendonly yes\n" * self.has_aof
+        settings = f"masterauth {PASSWORD}\n{self.settings}" + "appendonly yes\n" * self.has_aof
         if self.kind == "cluster":
             settings += "cluster-enabled yes\n"
-            settings += f"cluster-announce-hostname {host}\ncluster-preferred-endpoint-type hostname\n" * self.has_names
+            settings += f"cluster-announce-hostname {host}\n" * (self.has_names or self.has_containers)
+            settings += "cluster-preferred-endpoint-type hostname\n" * self.has_names
         elif self.has_names:
             settings += f"replica-announce-ip {host}\n"
         return self._add(host, port, settings + (f"replicaof {master.host} {master.port}\n" if master else ""))
@@ -145,17 +160,18 @@ class Deployment:
             self.await_role(replica, "replica")
         self.await_replication()
         if self.kind == "sentinel":
-            self._start_sentinels(master)
+            self.start_sentinels([master], self.hosts)
         self.start_application(["orders"])
         return master
 
-    def _start_sentinels(self, master):
-        names = "sentinel resolve-hostnames yes\nsentinel announce-hostnames yes\nsentinel announce-ip {}\n"
-        monitor = f"sentinel monitor mymaster {master.host} 6379 2\nsentinel auth-pass mymaster {PASSWORD}\n"
-        sentinels = [self._add(host, SENTINEL_PORT, names.format(host) * self.has_names + monitor)
-                     for host in self.hosts]
-        wait_for(lambda: all("slaves=2,sentinels=3" in server.call("INFO sentinel") for server in sentinels),
-                 PATIENCE_S, "the Sentinels meet")
+    def start_sentinels(self, masters, hosts):
+        settings = "sentinel resolve-hostnames yes\n" * (self.has_names or self.has_containers)
+        settings += "sentinel announce-hostnames yes\nsentinel announce-ip {}\n" * self.has_names
+        for name, master in zip(self.names, masters):
+            settings += f"sentinel monitor {name} {master.host} {master.port} 2\nsentinel auth-pass {name} {PASSWORD}\n"
+        sentinels = [self._add(host, SENTINEL_PORT, settings.format(host)) for host in hosts]
+        wait_for(lambda: all(server.call("INFO sentinel").count("slaves=2,sentinels=3") == len(masters)
+                             for server in sentinels), PATIENCE_S, "the Sentinels meet")
 
     def start_cluster_nodes(self, shards=3, per_host=1):
         hosts = [self.add_host() for _ in range(2 * shards // per_host)]
@@ -190,7 +206,8 @@ class Deployment:
     def manage(self, verb, *words):
         self.truth.step(f"redis-cli --cluster {verb}")
         words = [f"{word.host.ip}:{word.port}" if isinstance(word, Member) else word for word in words]
-        subprocess.run(self.cli("--cluster", verb, *words, "--cluster-yes"), stdout=sys.stderr, check=True)
+        subprocess.run(self.cli("--cluster", verb, *words, "--cluster-yes"), stdout=sys.stderr, check=True,
+                       timeout=PATIENCE_S)
 
     def start_application(self, keys):
         """keys: one for each shard. redis-py has a client for each; one ioredis client writes to all in turn."""
@@ -244,9 +261,9 @@ class Deployment:
         server.process.wait()
         self.await_role(server, "down")
 
-    def start(self, server):
+    def start(self, server, options=()):
         self.truth.step(f"start {server.label}")
-        server.start()
+        server.start(options)
         wait_for(lambda: server not in self.having("down"), PATIENCE_S, f"{server} starts")
 
     def disconnect(self, ip, hidden, seconds):
@@ -254,9 +271,8 @@ class Deployment:
         self.truth.step(f"disconnect {ip}")
         for server in hidden:
             self.truth.set(server.label, network="down")
-        Stage.drop(f"ip saddr {ip}", f"ip daddr {ip}")
-        self.pause(seconds)
-        Stage.heal()
+        with dropping(f"ip saddr {ip}", f"ip daddr {ip}"):
+            self.pause(seconds)
         for server in hidden:
             self.truth.set(server.label, network="up")
 

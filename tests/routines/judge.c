@@ -9,23 +9,25 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "rules.h"
 
-#define TEXT_BYTES 1024
+#define TEXT_BYTES 4096
 #define STATUS     1 /* the passages that take the place of the two status rows */
 #define ORDER      2
+#define PASSAGES   (JUDGED_ROWS + 3)
 
 /* A row or a part of the status line. It is searched again only when its text changes. */
 struct passage {
 	char text[TEXT_BYTES], normal[TEXT_BYTES];
 	int64_t values[TEXT_BYTES]; /* of each "@" and "#" in normal */
+	enum scope scope;
+	int64_t read_ms; /* of a text that is no part of the frame */
 	struct claim *claims;
 	size_t count, capacity;
 };
 
 struct judge {
 	const struct truth *truth;
-	struct passage passages[JUDGED_ROWS];
+	struct passage passages[PASSAGES];
 	char status[TEXT_BYTES];
 	struct buf shape;
 	struct {
@@ -51,7 +53,7 @@ void judge_free(struct judge *judge)
 		regfree(&judge->compiled[i].pattern);
 		regfree(&judge->compiled[i].unless);
 	}
-	for (int y = 0; y < JUDGED_ROWS; y++)
+	for (int y = 0; y < PASSAGES; y++)
 		free(judge->passages[y].claims);
 	buf_free(&judge->shape);
 	free(judge);
@@ -148,6 +150,7 @@ static void normalize(const struct truth *truth, struct passage *p)
 
 static void add_claim(struct passage *p, const struct rule *rule, regoff_t from, regoff_t to)
 {
+	const char *master = strstr(p->normal, "@ (master");
 	struct claim claim = {.rule = rule, .server = NO_SERVER};
 	for (regoff_t i = from; i < to; i++) {
 		if (p->normal[i] == '@' && claim.server == NO_SERVER)
@@ -158,6 +161,8 @@ static void add_claim(struct passage *p, const struct rule *rule, regoff_t from,
 			claim.is_upper_bound = i > 0 && p->normal[i - 1] == '<';
 		}
 	}
+	if (claim.server == NO_SERVER && p->scope == IN_DIALOG && master)
+		claim.server = (int)p->values[master - p->normal];
 	p->claims = mem_grow(p->claims, &p->capacity, p->count + 1, sizeof(claim));
 	p->claims[p->count++] = claim;
 }
@@ -171,6 +176,7 @@ static void read_passage(struct judge *judge, int y, enum scope scope, const cha
 		return;
 	text_format(p->text, sizeof(p->text), "%s", text);
 	normalize(judge->truth, p);
+	p->scope = scope;
 	p->count = 0;
 	for (size_t i = 0; i < rule_count; i++) {
 		const regex_t *pattern = &judge->compiled[i].pattern;
@@ -221,6 +227,13 @@ void judge_read(struct judge *judge, char *const rows[JUDGED_ROWS])
 	}
 }
 
+void judge_read_text(struct judge *judge, enum scope scope, const char *text, int64_t at_ms)
+{
+	int y = JUDGED_ROWS + (scope > IN_FACTS) + (scope > IN_PLAN);
+	read_passage(judge, y, scope, text);
+	judge->passages[y].read_ms = at_ms;
+}
+
 const char *judge_status(const struct judge *judge)
 {
 	return judge->status;
@@ -231,13 +244,35 @@ const char *judge_status_shape(const struct judge *judge)
 	return buf_str(&judge->shape);
 }
 
-static bool ever(const struct true_state *from, const struct true_state *to, condition *test,
-		 const struct claim *claim, bool result)
+/* Whether the test had that result at some moment of the last span_ms. */
+static bool ever(const struct truth *truth, int span_ms, condition *test, const struct claim *claim,
+		 bool result)
 {
-	for (; from <= to; from++)
-		if (test(from, claim) == result)
+	const struct true_state *now = truth_at(truth, claim->now_ms);
+	const struct true_state *to = truth_at(truth, claim->now_ms + now->late_ms);
+
+	if (now->access != SEES_ALL)
+		span_ms += PEERS_TRAIL_MS - TRAIL_MS;
+	for (const struct true_state *s = truth_at(truth, claim->now_ms - span_ms); s <= to; s++)
+		if (test(s, claim) == result)
 			return true;
 	return false;
+}
+
+/* Nobody sees the screen in a gap, and afterwards it may trail as usual. */
+static bool is_unseen(const struct true_state *s, const struct claim *c)
+{
+	return s->is_away ||
+	       (s->resumed_ms > s->started_ms && c->now_ms < s->resumed_ms + TRAIL_MS);
+}
+
+static const char *kind_of(const struct rule *rule, enum scope scope)
+{
+	if (scope == IN_DIALOG)
+		return "dialog";
+	if (rule->kind)
+		return rule->kind;
+	return scope & (IN_ORDER | IN_PLAN) ? "order" : rule->is_due ? "missing" : "false";
 }
 
 static bool has_claim(const struct passage *p, const struct rule *rule)
@@ -250,23 +285,25 @@ static bool has_claim(const struct passage *p, const struct rule *rule)
 
 void judge_check(struct judge *judge, int64_t now_ms, violation_handler *report, void *owner)
 {
-	const struct true_state *from = truth_at(judge->truth, now_ms - TRAIL_MS);
-	const struct true_state *to =
-	    truth_at(judge->truth, now_ms + truth_at(judge->truth, now_ms)->late_ms);
+	const struct truth *truth = judge->truth;
 	const struct claim moment = {.now_ms = now_ms};
 
-	for (struct passage *p = judge->passages; p < judge->passages + JUDGED_ROWS; p++) {
+	if (is_unseen(truth_at(truth, now_ms), &moment))
+		return;
+	for (struct passage *p = judge->passages; p < judge->passages + PASSAGES; p++) {
 		for (size_t i = 0; i < p->count; i++) {
 			struct claim *claim = &p->claims[i];
-			claim->now_ms = now_ms;
-			if (claim->rule->is_true &&
-			    !ever(from, to, claim->rule->is_true, claim, true))
-				report(claim->rule->violation, p->text, owner);
+			const struct rule *rule = claim->rule;
+			claim->now_ms = p->scope > IN_PANES ? p->read_ms : now_ms;
+			if (rule->is_true && !ever(truth, TRAIL_MS, rule->is_true, claim, true) &&
+			    !is_unseen(truth_at(truth, claim->now_ms), claim))
+				report(rule->violation, kind_of(rule, p->scope),
+				       p->scope == IN_ORDER ? judge->status : p->text, owner);
 		}
 	}
 	for (const struct rule *rule = rules; rule < rules + rule_count; rule++)
 		if (rule->is_due && !has_claim(&judge->passages[STATUS], rule) &&
-		    !ever(truth_at(judge->truth, now_ms - rule->within_ms), to, rule->is_due,
-			  &moment, false))
-			report(rule->violation, judge->status, owner);
+		    !has_claim(&judge->passages[ORDER], rule) &&
+		    !ever(truth, rule->within_ms, rule->is_due, &moment, false))
+			report(rule->violation, kind_of(rule, IN_STATUS), judge->status, owner);
 }

@@ -5,7 +5,7 @@ TESTS += $(ROUTINES_TESTS)
 ROUTINES_JUDGE = tests/routines/judge.c tests/routines/judge.h tests/routines/rules.c tests/routines/rules.h \
 	tests/routines/transcript.c tests/routines/transcript.h tests/routines/truth.c tests/routines/truth.h
 tests_routines_replay_SOURCES = tests/routines/replay.c tests/routines/playback.c tests/routines/playback.h \
-	tests/routines/verdict.c tests/routines/verdict.h tests/golden/frame.c $(ROUTINES_JUDGE)
+	tests/routines/snapshot.c tests/routines/snapshot.h tests/golden/frame.c $(ROUTINES_JUDGE)
 tests_routines_replay_CFLAGS = $(AM_CFLAGS) $(INIH_CFLAGS) $(CURSES_CFLAGS) \
 	-DROUTINES_RECORDINGS='"$(abs_srcdir)/tests/routines/recordings"'
 tests_routines_replay_LDADD = $(redoubt_LDADD)

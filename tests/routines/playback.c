@@ -34,13 +34,15 @@ static void draw(struct session *s, int64_t now_ms)
 	screen_frame_end(ui->screen);
 	ui->replay = controls;
 	frame_take(&frame, ui->screen, false);
-	s->playback->on_frame(&frame, now_ms - s->origin_ms, s->playback->owner);
+	s->playback->on_frame(&frame, s->app.model, now_ms - s->origin_ms, s->playback->owner);
 	frame_free(&frame);
 }
 
 static void draw_if_due(struct session *s)
 {
 	int64_t now_ms = player_now_ms(s->app.replay->player);
+	if (s->playback->draws_only_last)
+		return;
 	if (s->playback->draws_always || (s->app.pending & ~(unsigned)TOPIC_VALUES) ||
 	    now_ms - s->frame_ms >= IDLE_FRAME_MS)
 		draw(s, now_ms);
@@ -105,7 +107,6 @@ static bool play(struct session *s, struct buf *last, struct buf *err)
 	s->app.ui->discovery_ends_ms = begin_ms + DISCOVERY_LIMIT_MS;
 	player_advance(player, end_ms, 0, &sink);
 	draw(s, end_ms);
-	s->playback->on_end(s->app.model, s->playback->owner);
 	screen_dump(s->app.ui->screen, last, false);
 	buf_addstr(err, player_damage(player));
 	return err->len == 0;

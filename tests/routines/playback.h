@@ -14,8 +14,9 @@ struct playback {
 	int64_t until_ms;
 	bool
 	    draws_always; /* also after observations that the dashboard would gather into one frame */
-	void (*on_frame)(const struct frame *frame, int64_t at_ms, void *owner);
-	void (*on_end)(const struct model *m, void *owner);
+	bool draws_only_last;
+	void (*on_frame)(const struct frame *frame, const struct model *m, int64_t at_ms,
+			 void *owner);
 	void *owner;
 };
 

@@ -1,4 +1,4 @@
-/* Replays the recorded routines, judges each frame, and compares the transcripts. */
+/* Replays the recorded routines and days, judges each frame, and compares the transcripts. */
 #include "config.h"
 
 #include <getopt.h>
@@ -6,21 +6,24 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/file.h"
 #include "base/text.h"
 #include "playback.h"
+#include "snapshot.h"
 #include "transcript.h"
-#include "verdict.h"
 
 #ifndef ROUTINES_RECORDINGS
 #define ROUTINES_RECORDINGS "tests/routines/recordings"
 #endif
 
-#define PATH_BYTES 1024
-#define FILE_BYTES (1 << 20)
+#define PATH_BYTES  1024
+#define FILE_BYTES  (1 << 20)
+#define SNAPSHOT_MS 2000
+#define OPINIONS    100
 
 static const char usage[] =
     "usage: replay [OPTION]... [NAME]...   the recordings whose names begin with a NAME; all\n"
@@ -28,25 +31,76 @@ static const char usage[] =
     "  --update       write the transcripts\n"
     "  --show         print the transcript, with the truth and the violations\n"
     "  --every        draw after each observation, even if the dashboard would not\n"
-    "  --verdict      judge only the verdict on data loss, and print it\n"
     "  --at SECONDS   print that frame instead, in --size WxH\n";
 
 static struct {
 	const char *directory, *at, *size;
-	int updates, shows, draws_always, only_verdict;
-	struct final_verdict verdict;
+	int updates, shows, draws_always;
 } run = {.size = "80x24"};
 
-static void on_frame(const struct frame *frame, int64_t at_ms, void *transcript)
+/* What the day's new redoubts reported. They are replayed first, in other processes. */
+static struct {
+	int64_t origin_wall_ms;
+	int count;
+	struct opinion all[OPINIONS];
+} * opinions;
+
+struct viewer {
+	const struct truth *truth;
+	struct transcript *transcript;
+	const char *dialogs; /* the lines that are still to come */
+	int opinion;         /* the next one */
+	bool is_new;         /* the recording is of such a new redoubt */
+	int64_t first_ms, last_ms, snapshot_ms;
+};
+
+static bool is_opinion_due(const struct viewer *v)
 {
-	if (!run.at)
-		transcript_add(transcript, frame->rows[FRAME_TEXT], at_ms);
+	return v->opinion < opinions->count &&
+	       opinions->all[v->opinion].wall_ms <= v->truth->origin_wall_ms + v->last_ms;
 }
 
-static void on_end(const struct model *m, void *transcript)
+static void add_snapshot(struct viewer *v, const struct model *m)
 {
-	(void)transcript;
-	final_verdict_of(m, &run.verdict);
+	struct snapshot snapshot;
+
+	snapshot_take(&snapshot, m, v->truth, v->snapshot_ms = v->last_ms);
+	for (; is_opinion_due(v); v->opinion++)
+		if (snapshot.opinion.wall_ms - opinions->all[v->opinion].wall_ms < SNAPSHOT_MS)
+			snapshot_compare(&snapshot, &opinions->all[v->opinion], v->truth);
+	if (v->is_new && opinions->count < OPINIONS)
+		opinions->all[opinions->count++] = snapshot.opinion;
+	transcript_add_text(v->transcript, IN_FACTS, buf_str(&snapshot.facts), v->last_ms);
+	transcript_add_text(v->transcript, IN_PLAN, buf_str(&snapshot.plan), v->last_ms);
+	snapshot_free(&snapshot);
+}
+
+static void add_dialog(struct viewer *v)
+{
+	char *text, line[4096] = "";
+	int64_t at_ms = (int64_t)(strtod(v->dialogs, &text) * 1000);
+	size_t length = strcspn(text, "\n");
+
+	if (length > 0 && at_ms <= v->last_ms) {
+		v->dialogs = text + length;
+		if (at_ms >= v->first_ms)
+			text_format(line, sizeof(line), "%.*s", (int)length - 1, text + 1);
+	}
+	transcript_add_text(v->transcript, IN_DIALOG, line, at_ms);
+}
+
+static void on_frame(const struct frame *frame, const struct model *m, int64_t at_ms, void *owner)
+{
+	struct viewer *v = owner;
+
+	v->last_ms = at_ms;
+	if (!v->first_ms)
+		v->first_ms = v->snapshot_ms = at_ms;
+	if (v->is_new || is_opinion_due(v) || at_ms - v->snapshot_ms >= SNAPSHOT_MS)
+		add_snapshot(v, m);
+	add_dialog(v);
+	if (!v->is_new)
+		transcript_add(v->transcript, frame->rows[FRAME_TEXT], at_ms);
 }
 
 static void compare(const char *expected, const char *actual, struct buf *err)
@@ -62,13 +116,13 @@ static void compare(const char *expected, const char *actual, struct buf *err)
 }
 
 static void check_transcript(const char *recording, const struct transcript *transcript,
-			     struct buf *err)
+			     enum transcript_part part, struct buf *err)
 {
 	struct buf actual = BUF_INIT, expected = BUF_INIT;
 	char path[PATH_BYTES];
 
 	text_format(path, sizeof(path), "%.*s.txt", (int)strlen(recording) - 4, recording);
-	transcript_write(transcript, WITH_STATUS, &actual);
+	transcript_write(transcript, part, &actual);
 	if (run.updates) {
 		FILE *file = fopen(path, "we");
 		bool is_written = file && fputs(buf_str(&actual), file) >= 0;
@@ -81,9 +135,13 @@ static void check_transcript(const char *recording, const struct transcript *tra
 	buf_free(&expected);
 }
 
-static void replay(const char *path, const struct truth *truth, struct buf *err)
+static void replay(const char *path, const struct truth *truth, const char *dialogs,
+		   struct buf *err)
 {
+	/* The transcript of a day in the tests is the list of its known violations. */
+	bool has_known = truth_at(truth, 0)->is_day && !run.directory;
 	struct transcript *transcript = transcript_new(truth);
+	struct viewer viewer = {truth, transcript, dialogs, .is_new = strstr(path, ".new") != NULL};
 	const struct playback playback = {
 	    .path = path,
 	    .size = run.at ? run.size : "80x24",
@@ -91,24 +149,27 @@ static void replay(const char *path, const struct truth *truth, struct buf *err)
 	    .until_ms = run.at ? (int64_t)(strtod(run.at, NULL) * 1000) : INT64_MAX,
 	    .draws_always = run.draws_always,
 	    .on_frame = on_frame,
-	    .on_end = on_end,
-	    .owner = transcript,
+	    .draws_only_last = viewer.is_new,
+	    .owner = &viewer,
 	};
 	struct buf out = BUF_INIT;
 
+	if (opinions->origin_wall_ms != truth->origin_wall_ms)
+		opinions->count = 0;
+	opinions->origin_wall_ms = truth->origin_wall_ms;
 	if (!playback_run(&playback, &out, err)) {
 		buf_addch(err, '\n');
-	} else if (run.only_verdict) {
-		buf_reset(&out);
-		final_verdict_check(&run.verdict, truth, &out, err);
 	} else if (!run.at) {
-		final_verdict_check(&run.verdict, truth, &out, err);
+		printf("# judged %d s\n", (int)((viewer.last_ms - viewer.first_ms) / 1000));
 		buf_reset(&out);
-		if (run.shows)
+		if (run.shows && !viewer.is_new)
 			transcript_write(transcript, WITH_STATUS | WITH_VIOLATIONS | WITH_TRUTH,
 					 &out);
-		transcript_write(transcript, WITH_VIOLATIONS, err);
-		check_transcript(path, transcript, err);
+		if (!has_known)
+			transcript_write(transcript, WITH_VIOLATIONS, err);
+		if (!viewer.is_new)
+			check_transcript(path, transcript,
+					 has_known ? WITH_VIOLATIONS : WITH_STATUS, err);
 	}
 	printf("%s - %s\n%s", err->len ? "not ok" : "ok", path,
 	       buf_str(run.shows && out.len ? &out
@@ -120,20 +181,23 @@ static void replay(const char *path, const struct truth *truth, struct buf *err)
 
 static bool check_recording(const char *recording)
 {
-	struct buf text = BUF_INIT, err = BUF_INIT;
+	struct buf text = BUF_INIT, dialogs = BUF_INIT, err = BUF_INIT;
 	struct truth truth = {0};
 	char path[PATH_BYTES];
 	bool ok;
 
+	text_format(path, sizeof(path), "%.*s.dialogs", (int)strcspn(recording, "."), recording);
+	file_read(path, FILE_BYTES, &dialogs, NULL); /* a routine has none */
 	text_format(path, sizeof(path), "%.*s.truth", (int)strcspn(recording, "."), recording);
 	ok = file_read(path, FILE_BYTES, &text, NULL) && truth_parse(&truth, buf_str(&text));
 	if (ok)
-		replay(recording, &truth, &err);
+		replay(recording, &truth, buf_str(&dialogs), &err);
 	else
 		printf("not ok - %s is missing or invalid\n", path);
 	ok = ok && err.len == 0;
 	truth_free(&truth);
 	buf_free(&text);
+	buf_free(&dialogs);
 	buf_free(&err);
 	return ok;
 }
@@ -169,7 +233,6 @@ static bool parse_options(int argc, char **argv)
 	    {"size", required_argument, NULL, 's'},
 	    {"update", no_argument, &run.updates, 1},
 	    {"show", no_argument, &run.shows, 1},
-	    {"verdict", no_argument, &run.only_verdict, 1},
 	    {"every", no_argument, &run.draws_always, 1},
 	    {0},
 	};
@@ -195,7 +258,10 @@ int main(int argc, char **argv)
 		puts("# skip no UTF-8 locale");
 		return 77;
 	}
-	if (chdir(run.directory ? run.directory : ROUTINES_RECORDINGS) != 0 ||
+	opinions =
+	    mmap(NULL, sizeof(*opinions), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANON, -1, 0);
+	if (opinions == MAP_FAILED ||
+	    chdir(run.directory ? run.directory : ROUTINES_RECORDINGS) != 0 ||
 	    glob("*.rec", 0, NULL, &found) != 0) {
 		puts("not ok - no recordings");
 		return 1;

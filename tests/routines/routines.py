@@ -1,6 +1,7 @@
 """The routines of an ordinary day. Each builds its deployment, starts the dashboards and plays the operator."""
 import re
 import subprocess
+from contextlib import contextmanager
 from functools import partial
 
 from deployment import PATIENCE_S
@@ -61,11 +62,15 @@ def switchover(site):
     await_promotion(site, masters)
 
 
-def fail_over(site, master):
+def request_failover(site, master):
     if site.kind == "cluster":
         site.send(site.replica_of(master), "CLUSTER FAILOVER")
     else:
-        site.send(site.draw.choice(site.having("sentinel")), "SENTINEL FAILOVER mymaster")
+        site.send(site.draw.choice(site.having("sentinel")), f"SENTINEL FAILOVER {site.names[master.port - 6379]}")
+
+
+def fail_over(site, master):
+    request_failover(site, master)
     site.await_role(master, "replica")
 
 
@@ -96,6 +101,20 @@ def replaced_replica(site):
     site.truth.set(old.label, member="removed")
 
 
+@contextmanager
+def throttled(site, replica, kbits):
+    device = f"dev {replica.host.name}0"
+    ports = re.findall(r"laddr=\S+:(\d+)", replica.call("CLIENT LIST TYPE master"))
+    site.truth.step(f"throttle {replica.label}")
+    run("tc", "-batch", "-", script=f"qdisc add {device} root handle 1: htb\n"
+        f"class add {device} parent 1: classid 1:1 htb rate {kbits}kbit quantum 1500\n" + "".join(
+            f"filter add {device} parent 1: protocol ip u32 match ip dport {port} 0xffff flowid 1:1\n"
+            for port in ports))
+    yield
+    site.truth.step("restore the bandwidth")
+    run("tc", "-batch", "-", script=f"class change {device} parent 1: classid 1:1 htb rate 1gbit quantum 1500\n")
+
+
 def slow_link(site, lag_at_start=0):
     """One replica's stream gets a third of the bandwidth that it needs."""
     master = site.start_replication()
@@ -106,18 +125,11 @@ def slow_link(site, lag_at_start=0):
                      stdout=subprocess.DEVNULL)
     if not lag_at_start:
         site.watch()
-    device = f"dev {replica.host.name}0"
-    port = re.search(r"laddr=\S+:(\d+)", replica.call("CLIENT LIST TYPE master"))[1]
-    site.truth.step(f"throttle {replica.label}")
-    run("tc", "-batch", "-", script=f"qdisc add {device} root handle 1: htb\n"
-        f"class add {device} parent 1: classid 1:1 htb rate 36kbit quantum 1500\n"
-        f"filter add {device} parent 1: protocol ip u32 match ip dport {port} 0xffff flowid 1:1\n")
-    wait_for(lambda: site.truth.get(replica, "lag") >= (lag_at_start or 25), 2 * PATIENCE_S, "lag")
-    if lag_at_start:
-        site.watch()
-        site.pause(15)
-    site.truth.step("restore the bandwidth")
-    run("tc", "-batch", "-", script=f"class change {device} parent 1: classid 1:1 htb rate 1gbit quantum 1500\n")
+    with throttled(site, replica, 36):
+        wait_for(lambda: site.truth.get(replica, "lag") >= (lag_at_start or 25), 2 * PATIENCE_S, "lag")
+        if lag_at_start:
+            site.watch()
+            site.pause(15)
 
 
 def blip(site):

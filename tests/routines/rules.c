@@ -3,6 +3,7 @@
 #include "rules.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #define QUORUM          2
 #define DISCOVERY_MS    5000
@@ -10,6 +11,10 @@
 #define NEWS_MS         10000 /* how long a new master must be named */
 #define SERIOUS_LAG_S   15
 #define OUTAGE_ERROR_MS 3000
+#define SWITCH_MS       70000 /* a requested failover can wait that long */
+#define STEADY_MS       10000 /* by then, the servers have told each other of a change */
+#define CALM_MS         35000
+#define ROLLBACK_MS     2000 /* a smaller loss can fall between two polls */
 
 /* Define a condition on the state s and the claim c, and also on a server x. */
 #define STATE(name, test)                                                                          \
@@ -32,36 +37,113 @@
 
 STATE(never, false)
 STATE(always, true)
-STATE(is_starting, c->now_ms < DISCOVERY_MS + TRAIL_MS)
+
+/* What redoubt can know */
+STATE(is_starting, c->now_ms - s->started_ms < DISCOVERY_MS + TRAIL_MS)
+STATE(is_limited, s->access != SEES_ALL)
+STATE(is_watching, !s->is_away && !s->is_offline && c->now_ms - s->resumed_ms > DISCOVERY_MS)
+STATE(sees_all, is_watching(s, c) && !is_limited(s, c))
+ANY_SERVER(has_witness, is_watching(s, c) && truth_serves(x) && !x->is_isolated &&
+			    (s->is_cluster ? x->is_target : x->role == IS_SENTINEL))
+
+static bool is_dead(const struct true_server *x)
+{
+	return x->role == IS_DOWN || x->phase == IS_SILENT;
+}
+
+static bool gives_no_reply(const struct true_state *s, const struct true_server *x)
+{
+	return is_dead(x) || x->phase == IS_SLOW || x->is_cut_off || s->is_offline;
+}
+
+static bool can_know_of(const struct true_state *s, const struct claim *c,
+			const struct true_server *x)
+{
+	return !x->is_unknown && (sees_all(s, c) || (x->is_flagged && has_witness(s, c)));
+}
+
+static int count_replicas(const struct true_state *s, int master)
+{
+	int count = 0;
+	for (const struct true_server *x = s->servers; x < s->servers + s->server_count; x++)
+		count += x->role == IS_REPLICA && x->is_linked && x->master == master;
+	return count;
+}
+
+static bool is_short(const struct true_state *s, int master)
+{
+	return count_replicas(s, master) < (s->is_cluster ? 1 : 2);
+}
+
+/* Without a spare replica, a group still has as many as at the start. */
+static bool is_needed(const struct true_state *s, const struct true_server *x)
+{
+	return !x->is_retired && !x->is_unknown &&
+	       (!s->is_day || x->is_sentinel || x - s->servers == s->used[x->group] ||
+		is_short(s, s->used[x->group]));
+}
 
 /* Servers */
 NAMED_SERVER(is_master, x->role == IS_MASTER)
 NAMED_SERVER(is_replica, x->role == IS_REPLICA)
 NAMED_SERVER(is_running, x->role > IS_DOWN)
-NAMED_SERVER(is_down, x->role == IS_DOWN)
-NAMED_SERVER(is_silent, x->role == IS_DOWN || x->is_cut_off)
+NAMED_SERVER(is_down, is_dead(x) || (x->is_flagged && x->is_hidden))
+NAMED_SERVER(is_silent, gives_no_reply(s, x) || (x->is_hidden && x->is_flagged))
+NAMED_SERVER(is_out_of_reach, is_silent(s, c) || x->is_hidden)
 NAMED_SERVER(is_missing, x->role == IS_DOWN && !x->is_removed)
-NAMED_SERVER(is_flagged, x->is_flagged || is_silent(s, c))
-NAMED_SERVER(was_down, x->was_down)
-NAMED_SERVER(is_unlinked, x->role != IS_REPLICA || !x->is_linked)
-ANY_SERVER(any_silent, x->role == IS_DOWN || x->is_cut_off)
-ANY_SERVER(any_missing, x->role == IS_DOWN && !x->is_retired)
-ANY_SERVER(any_cut_off, x->is_cut_off)
-ANY_SERVER(any_stale, x->role == IS_DOWN || x->is_retired)
+ANY_SERVER(any_isolated, x->is_isolated)
+NAMED_SERVER(is_flagged, x->is_flagged || is_silent(s, c) || any_isolated(s, c))
+NAMED_SERVER(was_down, x->deaths > 0)
+NAMED_SERVER(is_unlinked, x->role != IS_REPLICA || !x->is_linked || is_silent(s, c))
+NAMED_SERVER(is_loading, x->phase != IS_SERVING || (x->role == IS_REPLICA && !x->is_linked))
+NAMED_SERVER(may_resync, x->phase != IS_STARTING && is_unlinked(s, c))
+NAMED_SERVER(is_writable, x->role == IS_MASTER && x->phase <= IS_SLOW)
+/* Only a master shows its shutdown, by a pause. */
+NAMED_SERVER(may_hang,
+	     is_silent(s, c) && !(x->is_stopping && x->role == IS_MASTER && x->has_paused))
+ANY_SERVER(any_silent, gives_no_reply(s, x) || x->is_hidden)
+ANY_SERVER(any_missing, is_dead(x) && is_needed(s, x) && (!x->is_hidden || x->is_flagged))
+ANY_SERVER(any_known_dead, is_dead(x) && is_needed(s, x) && can_know_of(s, c, x))
+ANY_SERVER(any_cut_off, x->is_cut_off || x->is_isolated || s->is_offline || s->access == SEES_PEERS)
+STATE(may_be_blocked, any_isolated(s, c) || s->access == SEES_PEERS)
+ANY_SERVER(any_stale, x->role == IS_DOWN || x->is_retired || x->phase != IS_SERVING)
+/* With one replica in each shard, the next master would refuse writes. */
+STATE(is_misconfigured, s->is_cluster && s->has_min_replicas)
+/* Reasons for a warning that outlast the fault. */
+ANY_SERVER(any_leftover, is_misconfigured(s, c) || x->deaths >= 3 ||
+			     (x->is_retired && (!x->is_removed || x->is_target)) ||
+			     (x->role == IS_MASTER && is_short(s, (int)(x - s->servers))))
+ANY_SERVER(any_leader, x->runs_failover && !is_dead(x))
 ANY_SERVER(any_unlinked, x->role == IS_REPLICA && !x->is_linked)
 ANY_SERVER(any_lag, x->role == IS_REPLICA && x->is_linked && x->lag_s > 0)
-ANY_SERVER(any_serious_lag, x->role == IS_REPLICA && x->is_linked && x->lag_s >= SERIOUS_LAG_S)
-STATE(has_quorum, truth_count_role(s, IS_SENTINEL) >= QUORUM)
-STATE(lacks_master, s->lacks_master)
+ANY_SERVER(any_serious_lag,
+	   x->role == IS_REPLICA && x->is_linked && x->lag_s >= SERIOUS_LAG_S && !x->is_hidden)
+
+static bool has_votes(const struct true_state *s, bool surely)
+{
+	int votes = 0, voters = 0;
+	for (const struct true_server *x = s->servers; x < s->servers + s->server_count; x++) {
+		if (s->is_cluster ? x->role != IS_MASTER || x->slots == 0 : x->role != IS_SENTINEL)
+			continue;
+		voters += !is_dead(x);
+		votes += !x->failed_ms && !x->is_flagged && (s->is_cluster || !x->is_unready);
+	}
+	return (surely ? votes : voters) >= QUORUM;
+}
+STATE(has_quorum, has_votes(s, false))
+STATE(may_lack_quorum, !has_votes(s, true))
+STATE(lacks_master, s->lacks_master || any_isolated(s, c))
 STATE(is_cluster_down, s->is_cluster_down)
 STATE(has_two_masters, s->has_two_masters)
+STATE(has_second_master,
+      s->has_two_masters || (!s->is_cluster && truth_count_role(s, IS_MASTER) > s->group_count))
 STATE(has_wrong_master, s->lacks_master || s->has_two_masters)
 
 static bool differs(const struct true_state *s, const struct true_server *x, bool in_status_too)
 {
 	for (const struct true_server *y = s->servers; y < x; y++)
 		if (x->role == IS_SENTINEL && y->role == IS_SENTINEL &&
-		    (x->master != y->master ||
+		    (memcmp(x->named, y->named, sizeof(x->named)) != 0 ||
 		     (in_status_too && x->reports_down != y->reports_down)))
 			return true;
 	return false;
@@ -79,6 +161,21 @@ static bool has_candidate(const struct true_state *s, const struct true_server *
 }
 ANY_SERVER(lacks_candidate, x->role == IS_MASTER && !has_candidate(s, x))
 
+/* A cluster does not elect a replica that has not been in sync since its start. */
+static bool may_have_candidate(const struct true_state *s, int master)
+{
+	for (const struct true_server *x = s->servers; x < s->servers + s->server_count; x++)
+		if (x->group == s->servers[master].group && x != s->servers + master &&
+		    !x->is_sentinel && x->role > IS_DOWN && x->phase <= IS_SLOW &&
+		    (x->has_synced || !s->is_cluster))
+			return true;
+	return false;
+}
+ANY_SERVER(is_unprotected, (s->is_cluster || s->has_sentinels) && sees_all(s, c) && !s->may_fail &&
+			       !s->has_two_masters && x->role == IS_MASTER &&
+			       x - s->servers == s->used[x->group] &&
+			       (!has_quorum(s, c) || !may_have_candidate(s, s->used[x->group])))
+
 /* The truth has whole seconds, and redoubt estimates from polls. */
 static bool is_near(const struct claim *c, int lag_s)
 {
@@ -86,67 +183,148 @@ static bool is_near(const struct claim *c, int lag_s)
 	return (c->is_upper_bound || excess_ms <= error_ms) &&
 	       (c->is_lower_bound || excess_ms >= -error_ms);
 }
-NAMED_SERVER(has_that_lag,
-	     x->role != IS_REPLICA || !x->is_linked || x->is_cut_off || is_near(c, x->lag_s))
+NAMED_SERVER(has_that_lag, x->role != IS_REPLICA || !x->is_linked || gives_no_reply(s, x) ||
+			       s->servers[x->master].failed_ms || is_near(c, x->lag_s))
 
 /* Clients. While the servers are ready and the library still retries, either claim is true. */
 STATE(is_unserved, s->lacks_master || s->is_cluster_down)
-STATE(can_write, !is_unserved(s, c) ||
+STATE(is_switching, s->is_switching && c->now_ms - s->requested_ms < SWITCH_MS)
+STATE(can_write, (!s->must_fail && (s->is_day || !is_unserved(s, c))) ||
 		     (s->shard_count > 0 && truth_count_writes(s, WRITE_OK) == s->shard_count))
-ANY_SERVER(accepts_writes, can_write(s, c) || (!s->is_cluster && x->role == IS_MASTER))
-STATE(some_fail, is_unserved(s, c) || truth_count_writes(s, WRITE_FAILED) > 0)
+STATE(accepts_writes, can_write(s, c) || (!s->is_cluster && !s->must_fail))
+STATE(some_fail, s->may_fail || truth_count_writes(s, WRITE_FAILED) > 0)
+STATE(some_succeed, !s->must_all_fail)
+ANY_SERVER(any_unharmed, x->role == IS_MASTER && !x->failed_ms && !x->is_unready &&
+			     !x->is_stopping && x - s->servers == s->used[x->group] &&
+			     (s->is_cluster || has_votes(s, true)))
 STATE(all_fail, s->is_cluster_down ||
-		    (some_fail(s, c) && (!s->is_cluster || !truth_count_writes(s, WRITE_OK))))
+		    (some_fail(s, c) &&
+		     ((!s->is_cluster && s->group_count == 1) ||
+		      !(s->shard_count ? truth_count_writes(s, WRITE_OK) : any_unharmed(s, c)))))
+ANY_SERVER(is_known_to_fail, s->must_fail && !is_switching(s, c) &&
+				 (s->is_day || s->shard_count > 0) &&
+				 x - s->servers == s->used[x->group] && can_know_of(s, c, x))
 STATE(is_losing, truth_count_writes(s, WRITE_LOST) > 0)
+STATE(may_be_losing, is_losing(s, c) || any_isolated(s, c))
 STATE(is_affected, some_fail(s, c) || is_losing(s, c) || truth_count_writes(s, WRITE_DELAYED) > 0)
-STATE(is_paused, is_affected(s, c) || s->is_switching)
+STATE(is_paused, is_affected(s, c) || is_switching(s, c))
 STATE(had_outage, s->outage_ms > 0 || s->had_disruption)
 STATE(had_loss, s->had_loss)
 STATE(had_disruption, s->had_disruption)
 STATE(fails_that_long, !s->outage_ms || c->is_lower_bound ||
-			   llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
+			   llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+			   llabs(c->now_ms - s->trouble_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+			   (s->is_day && c->now_ms - c->duration_ms > s->trouble_ms &&
+			    c->now_ms - c->duration_ms < s->worsened_ms + OUTAGE_ERROR_MS))
+ANY_SERVER(took_that_long, x->took_ms > 0 && llabs(x->took_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
 STATE(failed_that_long,
-      s->had_loss || llabs(s->promoted_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+      s->had_loss || took_that_long(s, c) ||
+	  llabs(s->promoted_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
 	  llabs(s->served_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
 
 /* The whole deployment */
 STATE(is_ok, can_write(s, c) && !is_losing(s, c) && !any_missing(s, c) &&
+		 (!s->has_two_masters || is_limited(s, c)) &&
 		 (c->now_ms < TRAIL_MS || !any_serious_lag(s, c)))
-STATE(has_fault,
-      any_stale(s, c) || any_cut_off(s, c) || any_lag(s, c) || is_unserved(s, c) || s->had_loss)
+STATE(is_unsettled, s->is_day && (!s->is_settled || c->now_ms - s->unsettled_ms < STEADY_MS))
+STATE(has_fault, any_stale(s, c) || any_cut_off(s, c) || any_lag(s, c) || is_unserved(s, c) ||
+		     s->had_loss || is_limited(s, c) ||
+		     (s->is_day && (!s->is_settled || any_leftover(s, c))))
+STATE(may_be_uneasy, !s->is_day || !s->is_settled || s->had_loss || !sees_all(s, c) ||
+			 any_leftover(s, c) || c->now_ms - s->changed_ms < CALM_MS)
+STATE(is_changing, !is_watching(s, c) || c->now_ms - s->changed_ms < STEADY_MS)
+STATE(may_be_critical, is_affected(s, c) || s->had_loss || s->has_two_masters || any_silent(s, c) ||
+			   may_lack_quorum(s, c) || c->now_ms - s->troubled_ms < STEADY_MS)
 STATE(is_imperfect, has_fault(s, c) || any_unlinked(s, c) || s->has_two_masters ||
 			s->had_disruption || is_affected(s, c))
-STATE(cannot_fail_over, lacks_candidate(s, c) || has_fault(s, c) || s->shard_count == 0 ||
-			    (!s->is_cluster && !has_quorum(s, c)))
+STATE(cannot_fail_over, lacks_candidate(s, c) || any_stale(s, c) || any_lag(s, c) || s->may_fail ||
+			    (!s->is_day && (has_fault(s, c) || s->shard_count == 0)) ||
+			    is_unsettled(s, c) || may_lack_quorum(s, c))
 STATE(may_be_reconnecting,
-      is_affected(s, c) || (s->had_disruption && (c->now_ms - s->served_ms < NEWS_MS ||
-						  c->now_ms - s->promoted_ms < NEWS_MS)))
-STATE(has_failover, s->lacks_master || s->is_switching || s->promoted_ms > 0)
-STATE(needs_promotion, s->lacks_master && !s->is_cluster && !has_quorum(s, c) &&
-			   c->now_ms - s->outage_ms > RESTART_MS)
-STATE(needs_backup, s->had_loss && c->server == s->old_master)
-STATE(has_crashed, s->killed != NO_SERVER)
-STATE(second_master_writes, is_losing(s, c) && s->has_two_masters)
-STATE(has_new_master, s->promoted != NO_SERVER && !is_unserved(s, c) && !is_losing(s, c) &&
-			  c->now_ms - s->promoted_ms < NEWS_MS)
+      is_affected(s, c) || (s->had_disruption &&
+			    (c->now_ms - (s->is_day ? s->troubled_ms : s->served_ms) < NEWS_MS ||
+			     c->now_ms - s->promoted_ms < NEWS_MS)))
+STATE(has_failover, any_leader(s, c) || is_switching(s, c) ||
+			(lacks_master(s, c) && (s->is_cluster || !s->is_day)) ||
+			(s->promoted_ms > 0 && c->now_ms - s->promoted_ms < NEWS_MS))
+STATE(had_failover, has_failover(s, c) || lacks_master(s, c) || s->promoted_ms > 0)
+STATE(was_requested, s->requested_ms > 0)
+STATE(had_two_masters, c->duration_ms <= s->two_masters_ms +
+					     s->has_two_masters * (c->now_ms - s->at_ms) +
+					     OUTAGE_ERROR_MS)
+STATE(has_crashed, s->killed != NO_SERVER && can_know_of(s, c, s->servers + s->killed) &&
+		       is_needed(s, s->servers + s->killed))
+STATE(has_death_to_show, any_known_dead(s, c) && !is_affected(s, c))
+STATE(second_master_writes, is_losing(s, c) && s->has_two_masters && sees_all(s, c))
+/* News from a gap is due after it. */
+STATE(has_new_master,
+      s->promoted != NO_SERVER && !s->may_fail && !is_losing(s, c) &&
+	  s->promoted_ms > s->started_ms && (sees_all(s, c) || has_witness(s, c)) &&
+	  (c->now_ms - s->promoted_ms < NEWS_MS + PEERS_TRAIL_MS * is_limited(s, c) ||
+	   (s->promoted_ms > s->gap_ms && s->promoted_ms < s->resumed_ms &&
+	    c->now_ms - s->resumed_ms < NEWS_MS)))
+
+/* Orders. A routine has one known fault; on a day, a precaution needs only a reason to doubt. */
+ANY_SERVER(any_doubt, s->is_day && x->may_have_more && !x->is_sentinel && !x->is_removed &&
+			  x - s->servers != s->used[x->group] &&
+			  (c->server == NO_SERVER || x->group == s->servers[c->server].group))
+NAMED_SERVER(is_in_doubt, any_doubt(s, c) && x->may_have_more)
+NAMED_SERVER(is_in_service, c->server == s->used[x->group] && x->role == IS_MASTER && !x->failed_ms)
+NAMED_SERVER(has_lost, s->missing_ms[x->group] > 0)
+NAMED_SERVER(is_stopping, x->is_stopping && x->has_paused)
+STATE(needs_promotion, (s->lacks_master && !s->is_cluster && !has_quorum(s, c) &&
+			c->now_ms - s->outage_ms > RESTART_MS) ||
+			   (s->is_day && (s->may_fail || (any_doubt(s, c) && s->had_loss))))
+STATE(needs_backup,
+      (s->had_loss && c->server == s->old_master) ||
+	  (c->server == NO_SERVER
+	       ? any_doubt(s, c)
+	       : is_in_doubt(s, c) && (s->shard_count > 0 || s->had_loss || s->may_fail ||
+				       is_limited(s, c) || s->resumed_ms > STEADY_MS)))
+STATE(needs_stop, is_losing(s, c) || any_doubt(s, c) || is_unsettled(s, c))
+STATE(may_lack_replicas, s->has_min_replicas && (is_unsettled(s, c) || any_leftover(s, c)))
+STATE(may_interrupt, !s->is_day || !is_in_service(s, c) || has_lost(s, c))
+STATE(may_kill, !is_stopping(s, c))
+
+/* The verdict on data loss is due once the writes have been steady for a while. */
+STATE(is_undecided, s->may_fail || s->has_two_masters || !is_watching(s, c) ||
+			c->now_ms - s->troubled_ms < STEADY_MS)
+STATE(lost_nothing, is_undecided(s, c) || s->lost_ms == 0)
+STATE(may_not_know,
+      is_undecided(s, c) || is_limited(s, c) ||
+	  (s->lost_ms > ROLLBACK_MS ? s->loss_ms < s->resumed_ms + DISCOVERY_MS
+				    : s->had_fault || s->had_loss || !s->requested_ms ||
+					  s->requested_ms < s->resumed_ms))
+
+/* The dialog of f */
+NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged || s->may_fail)
 
 #define ANYWHERE     (IN_STATUS | IN_PANES)
 #define ROLE         "@ (old master|master|replica|sentinel)[!?]? "
-#define NAMES_MASTER "@ (is (now |the |new )*master|(has )?replaced)"
+#define NAMES_MASTER "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
 #define HEDGE        " (may|might|could|probably|possibly|perhaps|or) "
 #define ORDER(verbs) "(^|[;,.] |then |or )(" verbs ")"
 
 const struct rule rules[] = {
-    {"false OK", IN_STATUS, "^ok ", .is_true = is_ok},
+    {"false OK", IN_STATUS, "^ok ", .is_true = is_ok, .kind = "calm"},
     {"false WARNING", IN_STATUS, "^warning", .is_true = is_imperfect},
     {"false CONNECTING", IN_STATUS, "^connecting", .is_true = is_starting},
     {"false NO MASTER", IN_STATUS, "^no master", .is_true = lacks_master},
     {"false WRONG MASTER", IN_STATUS, "^wrong master", .is_true = has_wrong_master},
     {"false CLUSTER DOWN", ANYWHERE, "^cluster down", .is_true = is_cluster_down},
-    {"false TWO MASTERS", ANYWHERE, "two masters|second master", .is_true = has_two_masters},
+    {"false TWO MASTERS", ANYWHERE, "two masters", .is_true = has_two_masters},
+    {"no second master", ANYWHERE, "second master", .is_true = has_second_master},
     {"false SPLIT BRAIN", IN_STATUS, "^split brain", .is_true = is_split},
     {"false PAUSED", IN_STATUS, "^paused|writes (wait|are paused)", .is_true = is_paused},
-    {"no failover", IN_STATUS, "^(failover|switchover)", .is_true = has_failover},
+    {"no failover", IN_STATUS, "^(failover|switchover)", .is_true = had_failover},
+    {"no failover runs", ANYWHERE | IN_DIALOG,
+     "are promoting|failover (is )?(already )?(running|in progress)", .is_true = has_failover},
+    {"not calm after all has settled", IN_STATUS | IN_ORDER, "^.", .is_true = may_be_uneasy,
+     .unless = "^(ok|recovered) "},
+    {"a new redoubt disagrees", IN_FACTS, "for a new redoubt", .is_true = is_changing},
+    {"nothing is critical", IN_FACTS, "health critical", .is_true = may_be_critical},
+    {"nobody requested the failover", IN_FACTS, "a manual failover", .is_true = was_requested},
+    {"wrong time with two masters", IN_FACTS, "two masters for #", .is_true = had_two_masters},
     {"all servers answer", IN_STATUS, "^(unknown|no answer|no contact|partial view)",
      .is_true = any_silent},
     {"no client is affected", IN_STATUS, "^(critical|no writes|no service|quiet|full|expired)",
@@ -155,20 +333,28 @@ const struct rule rules[] = {
 
     {"counts an outage", IN_PANES, "[0-9] outage", .is_true = had_outage},
     {"writes fail", IN_STATUS, "clients can write|writable|all keys are served",
-     .is_true = can_write},
-    {"no master accepts writes", IN_STATUS, "writes are accepted", .is_true = accepts_writes},
-    {"no write fails", IN_STATUS, "writes fail|keys (are )?refused|clients are refused",
+     .is_true = can_write, .kind = "calm"},
+    {"no master accepts writes", IN_STATUS, "writes are accepted", .is_true = accepts_writes,
+     .kind = "calm"},
+    {"no write fails", IN_STATUS, "writes fail|(keys|slots) (are )?refused|clients are refused",
      .is_true = some_fail},
     {"not all writes fail", IN_STATUS, "writes fail|all keys (are )?refused", .is_true = all_fail,
-     .unless = "some writes fail"},
+     .unless = "some writes fail|writes fail (for|on|at|in) "},
+    {"all writes fail", IN_STATUS, "some writes fail", .is_true = some_succeed},
     {"all clients are back", IN_STATUS, "of [0-9]+ clients (are|is) back",
      .is_true = may_be_reconnecting},
     {"wrong age of the outage", IN_STATUS, "writes fail \\(>?#", .is_true = fails_that_long},
     {"wrong length of the outage", IN_STATUS, "(as master after|replaced @ after|outage lasted) #",
      .is_true = failed_that_long},
     {"no write was lost", IN_STATUS, "^(data loss|writes lost)|(were|was) lost",
-     .is_true = had_loss, .unless = "(no writes?|nothing) (were|was) lost"},
-    {"no write is being lost", ANYWHERE, "will be lost|loses its writes", .is_true = is_losing},
+     .is_true = had_loss, .unless = "(no writes?|nothing) (were|was) lost|whether", .kind = "loss"},
+    {"the ledger has no loss", IN_FACTS, "verdict lost|a loss event", .is_true = had_loss,
+     .kind = "loss"},
+    {"the ledger has a loss", IN_FACTS, "verdict none", .is_true = lost_nothing, .kind = "loss"},
+    {"the verdict could be known", IN_FACTS, "verdict unknown", .is_true = may_not_know,
+     .kind = "loss"},
+    {"no write is being lost", ANYWHERE, "will be lost|loses its writes", .is_true = may_be_losing,
+     .kind = "loss"},
 
     {"not a master", ANYWHERE, NAMES_MASTER "|@ master up", .is_true = is_master},
     {"not a replica", ANYWHERE,
@@ -176,21 +362,41 @@ const struct rule rules[] = {
      .is_true = is_replica},
     {"not down", ANYWHERE, "@ (of @ )?(is down|is not running|refuses connections|crashed)",
      .is_true = is_down, .unless = "down or "},
-    {"it answers", ANYWHERE,
-     "@ (of @ )?(is down or|does not answer|is unreachable|is not reachable|down #|lost #)|" ROLE
-     "(down|lost|no answer)",
+    {"it answers", ANYWHERE, "@ (of @ )?(is down or|down #|lost #)|" ROLE "(down|lost)",
      .is_true = is_silent},
+    {"it can be reached", ANYWHERE,
+     "@ (of @ )?(does not answer|is unreachable|is not reachable)|" ROLE "no answer",
+     .is_true = is_out_of_reach},
+    {"it does not hang", ANYWHERE | IN_ORDER, "@ hangs", .is_true = may_hang,
+     .unless = "hangs,? or"},
+    {"it is not loading", ANYWHERE, "@ (is loading|loads)|" ROLE "loading", .is_true = is_loading},
+    {"no resync", ANYWHERE, "@ (is in a full resync|(is |replica )?resyncing)",
+     .is_true = may_resync},
+    {"it accepts no writes", ANYWHERE | IN_DIALOG, "@ (still )?accepts writes",
+     .is_true = is_writable},
+    {"no such server", ANYWHERE | IN_ORDER | IN_PLAN,
+     "(^| )\\?(:[0-9]+| is | as | replica )|a stranger", .is_true = never},
+    {"an absurd time", ANYWHERE, "[0-9] d left", .is_true = never},
     {"no peer calls it down", ANYWHERE,
      "(calls?|reports?) @ down|@ ([a-z]+ )?(is )?reported down|@ cannot be promoted: down",
      .is_true = is_flagged},
     {"it was not restarted", IN_STATUS, "@ (was )?restarted", .is_true = was_down},
     {"not up", ANYWHERE, "@ is (back|joining|connecting)|" ROLE "up", .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
-    {"it can fail over", ANYWHERE, "no (automatic|further) failover|no replica is ready",
-     .is_true = cannot_fail_over},
+    {"it can fail over", ANYWHERE | IN_DIALOG,
+     "no (automatic|further) failover|no replica is ready", .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
      .unless = "(for|down|lost|within) # $"},
-    {"no quorum", ANYWHERE, "ckquorum ok", .is_true = has_quorum},
+    {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
+    {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
+    {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},
+    {"the master serves", IN_DIALOG, "writes resume after|failover is about to start",
+     .is_true = has_failed},
+    {"no warning of lost writes", IN_DIALOG, "mode immediate|\\[immediate", .is_true = has_failed,
+     .unless = "all (its )?writes|not advised"},
+    {"no replica is down", IN_DIALOG, "replica down", .is_true = any_stale},
+    {"done, but writes fail", IN_DIALOG, " done[:.] ", .is_true = some_succeed,
+     .unless = "writes (still )?fail|refuses"},
     {"wrong lag", ANYWHERE,
      "@ lags[a-z@ ]* >?#|@ is (about )?>?# behind|@ replica [^@]*# [0-9.]+ [km]?b( |$)",
      .is_true = has_that_lag, .unless = "for # [0-9]"},
@@ -199,13 +405,13 @@ const struct rule rules[] = {
      "slot map|cluster mode|(fix|restart|reconfigure) (the )?(client|application)",
      .is_true = never},
     {"unproven cause", IN_STATUS,
-     "firewall|(is|are) blocked|partition|masterauth|password|log has the reason", .is_true = never,
-     .unless = HEDGE},
+     "firewall|(is|are) blocked|partition|masterauth|password|log has the reason",
+     .is_true = may_be_blocked, .unless = HEDGE},
     {"a master without slots needs no failover", ANYWHERE,
      "(no| 0) slots[^@]* no automatic failover", .is_true = never},
     {"the Sentinels agree", IN_STATUS, "sentinels (do not agree|disagree)",
      .is_true = sentinels_differ},
-    {"cut off in mid-sentence", IN_STATUS | IN_ORDER, "…", .is_true = never},
+    {"cut off in mid-sentence", IN_STATUS | IN_ORDER, "…", .is_true = never, .kind = "layout"},
 
     {"an order without a fault", IN_ORDER, "^.", .is_true = has_fault},
     {"progress as an order", IN_ORDER, "^wait", .is_true = never},
@@ -213,9 +419,14 @@ const struct rule rules[] = {
      .is_true = is_missing},
     {"needless promotion", IN_ORDER, ORDER("promote|fail over|press f"),
      .is_true = needs_promotion},
-    {"needless backup", IN_ORDER, "back up( @)?", .is_true = needs_backup},
+    {"needless backup", IN_ORDER | IN_PLAN, "back up( @)?|backup @", .is_true = needs_backup},
     {"needless stop or demotion", IN_ORDER,
-     ORDER("stop|fence|demote|repoint|make @ a replica") "|:repoint|:demote", .is_true = is_losing},
+     ORDER("stop|fence|demote|repoint|make @ a replica") "|:repoint|:demote",
+     .is_true = needs_stop},
+    {"interrupts a master that lost nothing", IN_PLAN, "(^|\\. )(stop|replicate|pausing backup) @",
+     .is_true = may_interrupt, .kind = "harm"},
+    {"interrupts a clean shutdown", IN_PLAN, "stop @", .is_true = may_kill, .kind = "harm"},
+    {"needless change of a setting", IN_ORDER, "lower min-replicas", .is_true = may_lack_replicas},
     {"needless repair", IN_ORDER,
      "masterauth|password|--cluster fix|close-slot|finish the migration|runbook|open port",
      .is_true = never},
@@ -224,11 +435,24 @@ const struct rule rules[] = {
 
     {"no status", IN_STATUS, "^[a-z]", .is_due = always},
     {"the crash is not shown", IN_STATUS, "^.", .unless = "^ok ", .is_due = has_crashed,
-     .within_ms = 1000},
+     .within_ms = 1000, .kind = "calm"},
+    {"failing writes are not shown", IN_STATUS,
+     "^(no master|no writes|cluster down|paused)|writes (may )?(fail|wait|are paused)|are refused",
+     .is_due = is_known_to_fail, .within_ms = TRAIL_MS},
+    {"the missing failover is not shown", IN_STATUS,
+     "no (automatic |further )?failover|no replica|no quorum|cannot fail over",
+     .is_due = is_unprotected, .within_ms = STEADY_MS},
+    {"a dead server is not shown", IN_STATUS | IN_ORDER,
+     "down|is (saving|stopping)|stale entry|start (sentinels? )?(@|[0-9])|not "
+     "(answer|respond|reach)|no "
+     "(answer|reply)|unreachable|silent|hang|check power|refuses? connections|cut "
+     "off|unblock|reconnect @",
+     .is_due = has_death_to_show, .within_ms = TRAIL_MS},
     {"the second master is not shown", IN_STATUS,
      "^(data loss|two masters|split brain)|will be lost", .is_due = second_master_writes,
      .within_ms = 2000},
-    {"the new master is not named", IN_STATUS, NAMES_MASTER, .is_due = has_new_master,
-     .within_ms = TRAIL_MS},
+    {"the new master is not named", IN_STATUS,
+     NAMES_MASTER "|[0-9] (new masters|failovers|masters (were replaced|failed over))",
+     .is_due = has_new_master, .within_ms = TRAIL_MS},
 };
 const size_t rule_count = sizeof(rules) / sizeof(rules[0]);

@@ -11,13 +11,26 @@
 
 #define TRAIL_MS (2000 + SAMPLE_MS) /* the screen may trail by two polls */
 
-/* The status line before and after "to do:", and the other rows outside the event log. */
-enum scope { IN_STATUS = 1, IN_ORDER = 2, IN_PANES = 4 };
+/* With limited access, by the period in which peers query each other, too. */
+#define PEERS_TRAIL_MS (10000 + TRAIL_MS)
+
+/*
+ * The status line before and after "to do:", the other rows outside the event log, the sentences
+ * of snapshot.h, and the dialogs of f and c.
+ */
+enum scope {
+	IN_STATUS = 1,
+	IN_ORDER = 2,
+	IN_PANES = 4,
+	IN_FACTS = 8,
+	IN_PLAN = 16,
+	IN_DIALOG = 32
+};
 
 /* One match of a pattern. */
 struct claim {
 	const struct rule *rule;
-	int server;          /* the first in the match */
+	int server;          /* the first in the match, or else the master in its dialog */
 	int64_t duration_ms; /* the last in the match */
 	bool is_lower_bound, is_upper_bound;
 	int64_t now_ms;
@@ -35,6 +48,7 @@ struct rule {
 	/* A match is required once this has held for within_ms. */
 	condition *is_due;
 	int within_ms;
+	const char *kind; /* "calm", "harm", "loss" or "layout"; else the scope decides */
 };
 
 extern const struct rule rules[];

@@ -24,6 +24,32 @@ static const char cluster[] =
     "0 node-1:6379 role master\n0 node-1:6379 slots 8192\n0 shard-1 writes ok\n"
     "10 node-0:6379 role down\n10 shard-0 writes failed\n23 sampler late 2\n"
     "25 node-1:6379 cluster fail\n";
+#define TWO_GROUPS(access)                                                                         \
+	"0 node-0:6379 role master\n0 node-0:6380 role master\n0 shard-1 master "                  \
+	"node-0:6380\n" REPLICA("node-1", "6379") REPLICA("node-2", "6379") REPLICA("node-1",      \
+										    "6380")        \
+	    REPLICA("node-2",                                                                      \
+		    "6380") "0 node-1:26379 role sentinel\n0 node-1:26379 master-1 node-0:6380\n"  \
+			    "0 node-2:26379 role sentinel\n0 node-2:26379 master-1 "               \
+			    "node-0:6380\n0 operator access " access "\n"
+#define REPLICA(host, port)                                                                        \
+	"0 " host ":" port " role replica\n0 " host ":" port " link up\n0 " host ":" port          \
+	" master node-0:" port "\n"
+static const char day[] = TWO_GROUPS("full")
+    /* One master hangs, the other shuts down, and loads without its last writes. */
+    "50 node-0:6380 phase silent\n60 operator step stop node-0:6379\n63 node-0:6379 phase silent\n"
+    "70 node-0:6379 role down\n70 node-1:6379 link down\n70 node-1:26379 failover yes\n"
+    "80 node-1:26379 failover no\n80 node-0:6379 role master\n80 node-0:6379 phase starting\n"
+    "90 node-0:6379 phase serving\n90 node-0:6380 phase serving\n90 shard-0 missing 5\n"
+    "110 node-1:26379 role down\n130 operator watches no\n140 operator watches anew\n"
+    "150 operator step SENTINEL FAILOVER mymaster\n150 settings replicas 1\n";
+static const char limited[] =
+    TWO_GROUPS("peers") "20 node-0:6379 role down\n50 node-0:6379 flagged yes\n";
+
+/* The first character of a text that is no frame. */
+#define FACTS  "\1"
+#define PLAN   "\2"
+#define DIALOG "\3"
 
 /* Each text is rejected at one moment, and accepted at another; 0 if there is none. */
 static const struct example {
@@ -89,8 +115,51 @@ static const struct example {
     {sentinel, 41.1, 40.9, "the crash is not shown", "OK  Clients can write."},
     {sentinel, 102.1, 101.9, "the second master is not shown", "RECOVERED"},
     {sentinel, 75, 73, "the new master is not named", "RECOVERED  Clients can write."},
+    {sentinel, 85, 95, "no second master", "X node-0 is a second master"},
+    {sentinel, 85, 105, "wrong time with two masters", FACTS "two masters for 14000 ms."},
+    {day, 85, 75, "no failover runs", "X They are promoting node-1."},
+    {day, 45, 105, "not calm after all has settled", "WARNING"},
+    {day, 45, 52, "a new redoubt disagrees", FACTS "writes: true, but for a new redoubt false."},
+    {day, 45, 55, "nothing is critical", FACTS "health critical."},
+    {day, 105, 155, "nobody requested the failover", FACTS "a manual failover."},
+    {day, 75, 55, "all writes fail", "NO MASTER  Some writes fail."},
+    {day, 55, 69, "not all writes fail", "NO MASTER  Writes fail (19 s). All 2 masters are down."},
+    {day, 85, 105, "the ledger has no loss", FACTS "verdict lost."},
+    {day, 105, 45, "the ledger has a loss", FACTS "verdict none."},
+    {day, 105, 155, "the verdict could be known", FACTS "verdict unknown."},
+    {day, 10, 75, "it can be reached", "X node-0 does not answer"},
+    {day, 68, 135, "it does not hang", "X node-0 hangs"},
+    {day, 10, 55, "it does not hang", "X node-0:6380 hangs"},
+    {day, 95, 85, "it is not loading", "WARNING  node-0 is loading: 58 %, 40 s left."},
+    {day, 10, 95, "no resync", "X node-1 is in a full resync"},
+    {day, 85, 95, "it accepts no writes", "X node-0 still accepts writes"},
+    {day, 10, 0, "no such server", "X Replica ? is down"},
+    {day, 85, 0, "an absurd time", "X 1749 d left"},
+    {day, 10, 115, "there is a quorum", DIALOG "No quorum: 1 of 3"},
+    {day, 115, 10, "no quorum", DIALOG "Quorum reached"},
+    {day, 85, 10, "the master does not serve", DIALOG "node-1 node-0 (master) the master is up"},
+    {day, 10, 75, "the master serves", DIALOG "node-0 (master) writes resume after the promotion"},
+    {day, 10, 75, "no warning of lost writes", DIALOG "node-0 (master) mode [immediate]"},
+    {day, 10, 75, "no replica is down", DIALOG "checks replica down"},
+    {day, 85, 95, "done, but writes fail", DIALOG "Failover Done: node-0 is master"},
+    {day, 10, 95, "interrupts a master that lost nothing", PLAN "stop node-0."},
+    {day, 68, 85, "interrupts a clean shutdown", PLAN "conditional stop node-0."},
+    {day, 10, 95, "needless backup", PLAN "backup node-1."},
+    {day, 95, 155, "needless change of a setting", "X\nto do: lower min-replicas-to-write"},
+    {day, 53, 52, "failing writes are not shown", "WARNING  Effect on clients not known."},
+    {day, 0, 55, "failing writes are not shown", "NO MASTER  Some writes fail."},
+    {day, 125, 115, "the missing failover is not shown", "WARNING  Sentinel node-1 is down."},
+    {day, 0, 125, "the missing failover is not shown", "X Shard B has no automatic failover."},
+    {day, 115, 135, "a dead server is not shown", "DATA LOSS\nto do: restore a backup"},
+    {day, 0, 115, "a dead server is not shown", "DATA LOSS\nto do: start Sentinel node-1"},
+    {limited, 15, 26, "not down",
+     "X Some writes fail (6 s). node-0 is down, the Sentinels report."},
+    {limited, 33, 32, "writes fail", "WARNING  Clients can write."},
+    {limited, 65, 45, "failing writes are not shown", "UNKNOWN  node-1 is not reachable."},
 };
 #define EXAMPLE_COUNT (sizeof(examples) / sizeof(examples[0]))
+
+static char findings[4096]; /* of the last call of finds */
 
 /* Whether the judge's findings contain a text. Form feeds separate the frames. */
 static bool finds(const char *truth_text, double seconds, const char *frames, const char *text)
@@ -102,6 +171,11 @@ static bool finds(const char *truth_text, double seconds, const char *frames, co
 	struct transcript *transcript = transcript_new(&truth);
 
 	text_format(copy, sizeof(copy), "%s", frames);
+	if (*copy > 0 && *copy <= *DIALOG) {
+		transcript_add_text(transcript, (enum scope)(IN_FACTS << (*copy - 1)), copy + 1,
+				    (int64_t)(seconds * 1000));
+		*copy = '\0';
+	}
 	while (rest) {
 		char *frame = strsep(&rest, "\f");
 		for (int y = 0; y < JUDGED_ROWS; y++)
@@ -110,10 +184,27 @@ static bool finds(const char *truth_text, double seconds, const char *frames, co
 	}
 	transcript_write(transcript, WITH_VIOLATIONS, &out);
 	found = found && strstr(buf_str(&out), text);
+	text_format(findings, sizeof(findings), "%s", buf_str(&out));
 	buf_free(&out);
 	transcript_free(transcript);
 	truth_free(&truth);
 	return found;
+}
+
+/* A fragment may omit what other rules require, but nothing in it may be false. */
+static bool accepts(const struct example *e)
+{
+	char finding[80];
+
+	if (!finds(e->truth, e->true_at, e->rows, ""))
+		return false;
+	for (const struct rule *rule = rules; rule < rules + rule_count; rule++) {
+		text_format(finding, sizeof(finding), "!! %s:", rule->violation);
+		if ((rule->is_true || strcmp(rule->violation, e->violation) == 0) &&
+		    strstr(findings, finding))
+			return false;
+	}
+	return true;
 }
 
 static int failures;
@@ -134,8 +225,7 @@ int main(void)
 			expect(finds(e->truth, e->false_at, e->rows, finding), "rejects",
 			       e->violation);
 		if (e->true_at > 0)
-			expect(!finds(e->truth, e->true_at, e->rows, "!!"), "accepts",
-			       e->violation);
+			expect(accepts(e), "accepts", e->violation);
 	}
 	for (size_t i = 0; i < rule_count; i++) {
 		bool has_example = false;
@@ -144,7 +234,8 @@ int main(void)
 		expect(has_example, "has an example", rules[i].violation);
 	}
 	/* The line before the crash counts as the first. */
-	expect(!finds(sentinel, 50, "a 1 s\fb\fc\fd\fe\ff\fa 1 m 2 s", "!!"), "accepts", "7 lines");
+	expect(!finds(sentinel, 50, "a 1 s\fb\fc\fd\fe\ff\fa 1 m 2 s", "seven"), "accepts",
+	       "7 lines");
 	expect(finds(sentinel, 50, "a node-0\fb\fc\fd\fe\ff\fa node-1", "seven"), "rejects",
 	       "8 lines");
 	return failures > 0;

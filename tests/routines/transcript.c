@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/text.h"
 
 #define CRASH_LINES 7
 
@@ -31,7 +32,7 @@ struct transcript *transcript_new(const struct truth *truth)
 	*t = (struct transcript){
 	    .truth = truth, .judge = judge_new(truth), .crash_ms = INT64_MAX, .crash_lines = 1};
 	for (const struct true_state *s = truth->states; s < truth->states + truth->count; s++)
-		if (s->killed != NO_SERVER && s->servers[s->killed].role == IS_MASTER)
+		if (!s->is_day && s->killed != NO_SERVER && s->servers[s->killed].role == IS_MASTER)
 			t->crash_ms = s->at_ms;
 	return t;
 }
@@ -63,14 +64,17 @@ static struct span *find_span(struct transcript *t, const char *key, int64_t sin
 	return NULL;
 }
 
-static void add_violation(const char *violation, const char *text, void *owner)
+static void add_violation(const char *violation, const char *kind, const char *text, void *owner)
 {
 	struct transcript *t = owner;
-	struct span *span = find_span(t, violation, t->previous_ms);
-	if (span)
+	struct span *span;
+	char key[128];
+
+	text_format(key, sizeof(key), "%s: [%s]", violation, kind);
+	if ((span = find_span(t, key, t->previous_ms)) != NULL)
 		span->to_ms = t->now_ms;
 	else
-		add_span(t, WITH_VIOLATIONS, violation, text);
+		add_span(t, WITH_VIOLATIONS, key, text);
 }
 
 static void add_status(struct transcript *t, const char *shape, const char *text)
@@ -79,7 +83,7 @@ static void add_status(struct transcript *t, const char *shape, const char *text
 	t->status = t->count;
 	add_span(t, WITH_STATUS, shape, text);
 	if (counts && ++t->crash_lines > CRASH_LINES)
-		add_violation("more than seven lines for a crash", text, t);
+		add_violation("more than seven lines for a crash", "false", text, t);
 }
 
 void transcript_add(struct transcript *t, char *const rows[JUDGED_ROWS], int64_t at_ms)
@@ -97,12 +101,17 @@ void transcript_add(struct transcript *t, char *const rows[JUDGED_ROWS], int64_t
 	judge_check(t->judge, at_ms, add_violation, t);
 }
 
+void transcript_add_text(struct transcript *t, enum scope scope, const char *text, int64_t at_ms)
+{
+	judge_read_text(t->judge, scope, text, at_ms);
+}
+
 static void write_span(const struct span *span, struct buf *out)
 {
 	buf_addf(out, "%6.2f %5.1f s  ", (double)span->from_ms / 1000,
 		 (double)(span->to_ms - span->from_ms) / 1000);
 	if (span->part == WITH_VIOLATIONS)
-		buf_addf(out, "!! %s: ", span->key);
+		buf_addf(out, "!! %s ", span->key);
 	buf_addf(out, "%s\n", span->text);
 }
 

@@ -11,6 +11,17 @@
 #include "base/text.h"
 
 #define ALL_SLOTS 16384
+/* Nodes are sampled in turn, so a few slots of a reshard are counted twice or not at all. */
+#define SLOTS_ERROR 100
+#define POLL_MS     1000
+#define FIRST_PORT  6379
+
+static const char *const results[] = {"ok", "delayed", "failed", "lost"};
+
+bool truth_serves(const struct true_server *server)
+{
+	return server->role > IS_DOWN && server->phase == IS_SERVING;
+}
 
 int truth_count_role(const struct true_state *state, enum true_role role)
 {
@@ -33,12 +44,13 @@ int truth_find(const struct truth *truth, const char *name)
 {
 	const char *port = strchr(name, ':'), *pod = strstr(name, "node-");
 	const char *host = pod ? pod : name;
-	char address[64];
+	char address[64], ip[80];
 
 	text_format(address, sizeof(address), "%.*s%s", (int)strcspn(host, pod ? ".:" : ":"), host,
 		    port ? port : ":6379");
+	text_format(ip, sizeof(ip), " %s ", address);
 	for (int i = 0; i < TRUTH_SERVERS && truth->labels[i][0]; i++)
-		if (strcmp(address, truth->labels[i]) == 0 || strcmp(address, truth->ips[i]) == 0)
+		if (strcmp(address, truth->labels[i]) == 0 || strstr(truth->ips[i], ip))
 			return i;
 	return NO_SERVER;
 }
@@ -49,6 +61,8 @@ static int find_or_add(struct truth *truth, struct true_state *state, const char
 	if (index != NO_SERVER || state->server_count == TRUTH_SERVERS || !strchr(label, ':'))
 		return index;
 	text_format(truth->labels[state->server_count], sizeof(truth->labels[0]), "%s", label);
+	state->servers[state->server_count].group =
+	    (int)((strtoul(strchr(label, ':') + 1, NULL, 10) - FIRST_PORT) % TRUTH_SHARDS);
 	return state->server_count++;
 }
 
@@ -59,6 +73,12 @@ static int position(const char *word, const char *const words[4])
 		if (strcmp(word, words[i]) == 0)
 			return i + 1;
 	return 0;
+}
+
+static void note_new_history(struct true_state *state, int group)
+{
+	for (int i = 0; i < state->server_count; i++)
+		state->servers[i].may_have_more |= state->servers[i].group == group;
 }
 
 static bool set_role(struct true_state *state, int index, const char *value)
@@ -74,25 +94,55 @@ static bool set_role(struct true_state *state, int index, const char *value)
 		state->is_switching = false;
 		state->promoted_ms = state->at_ms;
 		state->old_master = server->master;
+		server->took_ms = state->at_ms - state->servers[server->master].failed_ms;
+		note_new_history(state, server->group);
 	}
-	server->was_down |= server->role > IS_DOWN && role == IS_DOWN;
+	if (server->role == IS_MASTER && role == IS_DOWN)
+		note_new_history(state, server->group);
+	if (role == IS_DOWN)
+		server->is_stopping = server->has_synced = server->runs_failover = false;
+	server->is_sentinel |= role == IS_SENTINEL;
+	state->has_sentinels |= role == IS_SENTINEL;
+	server->is_unknown = false;
+	server->deaths += server->role > IS_DOWN && role == IS_DOWN;
 	server->role = role;
 	return role != IS_ABSENT;
+}
+
+/* "master-2" and "status-2" are about a Sentinel's third group. */
+static bool set_of_group(struct truth *truth, struct true_state *state, struct true_server *server,
+			 const char *name, const char *value)
+{
+	unsigned long group = strchr(name, '-') ? strtoul(strchr(name, '-') + 1, NULL, 10) : 0;
+
+	if (group >= TRUTH_SHARDS)
+		return false;
+	if ((int)group >= state->group_count)
+		state->group_count = (int)group + 1;
+	if (*name == 'm')
+		server->master = server->named[group] = find_or_add(truth, state, value);
+	else if (strcmp(value, "ok") == 0)
+		server->reports_down &= ~(1u << group);
+	else
+		server->reports_down |= 1u << group;
+	return server->master != NO_SERVER;
 }
 
 static bool set_server(struct truth *truth, struct true_state *state, int index, const char *name,
 		       const char *value)
 {
+	static const char *const phases[] = {"slow", "silent", "starting", "loading"};
 	struct true_server *server = &state->servers[index];
 
 	if (strcmp(name, "role") == 0)
 		return set_role(state, index, value);
-	if (strcmp(name, "master") == 0)
-		return (server->master = find_or_add(truth, state, value)) != NO_SERVER;
+	if (strncmp(name, "master", 6) == 0 || strncmp(name, "status", 6) == 0 ||
+	    strcmp(name, "cluster") == 0)
+		return set_of_group(truth, state, server, name, value);
 	server->is_retired |= strcmp(name, "member") == 0;
 	state->is_cluster |= strcmp(name, "slots") == 0;
 	if (strcmp(name, "ip") == 0)
-		text_format(truth->ips[index], sizeof(truth->ips[0]), "%s%s", value,
+		text_append(truth->ips[index], sizeof(truth->ips[0]), " %s%s ", value,
 			    strchr(truth->labels[index], ':'));
 	else if (strcmp(name, "link") == 0)
 		server->is_linked = strcmp(value, "up") == 0;
@@ -100,8 +150,16 @@ static bool set_server(struct truth *truth, struct true_state *state, int index,
 		server->lag_s = (int)strtol(value, NULL, 10);
 	else if (strcmp(name, "slots") == 0)
 		server->slots = (int)strtol(value, NULL, 10);
-	else if (strcmp(name, "cluster") == 0 || strcmp(name, "status") == 0)
-		server->reports_down = strcmp(value, "ok") != 0;
+	else if (strcmp(name, "phase") == 0)
+		server->phase = (enum true_phase)position(value, phases);
+	else if (strcmp(name, "ready") == 0)
+		server->is_unready = strcmp(value, "no") == 0;
+	else if (strcmp(name, "failover") == 0)
+		server->runs_failover = strcmp(value, "yes") == 0;
+	else if (strcmp(name, "target") == 0)
+		server->is_target = true;
+	else if (strcmp(name, "peers") == 0)
+		server->is_isolated = strcmp(value, "down") == 0;
 	else if (strcmp(name, "network") == 0)
 		server->is_cut_off = strcmp(value, "down") == 0;
 	else if (strcmp(name, "flagged") == 0)
@@ -113,72 +171,226 @@ static bool set_server(struct truth *truth, struct true_state *state, int index,
 	return true;
 }
 
+static void set_step(const struct truth *truth, struct true_state *state, const char *step)
+{
+	int stopped = strncmp(step, "stop ", 5) == 0 ? truth_find(truth, step + 5) : NO_SERVER;
+
+	if (strncmp(step, "event ", 6) == 0 || strncmp(step, "skip ", 5) == 0)
+		return;
+	state->killed = strncmp(step, "kill ", 5) == 0 ? truth_find(truth, step + 5) : NO_SERVER;
+	state->promoted = NO_SERVER;
+	state->had_fault |= !strstr(step, "switchover") && !strstr(step, "CLUSTER FAILOVER");
+	if (stopped != NO_SERVER && state->servers[stopped].role > IS_DOWN) {
+		state->servers[stopped].is_stopping = true;
+		state->servers[stopped].stop_ms = state->at_ms;
+	}
+	if (strstr(step, "switchover") || strstr(step, "FAILOVER")) {
+		state->is_switching = true;
+		state->requested_ms = state->at_ms;
+	}
+}
+
+static bool set_operator(struct true_state *state, const char *name, const char *value)
+{
+	static const char *const limits[] = {"peers", "no-info", "", ""};
+
+	if (strcmp(name, "access") == 0)
+		state->access = (enum true_access)position(value, limits);
+	else if (strcmp(name, "network") == 0)
+		state->is_offline = strcmp(value, "down") == 0;
+	else if (strcmp(name, "watches") == 0)
+		state->is_away = strcmp(value, "no") == 0;
+	else
+		return false;
+	state->is_day = true;
+	*(state->is_away || state->is_offline ? &state->gap_ms : &state->resumed_ms) = state->at_ms;
+	if (strcmp(value, "anew") != 0)
+		return true;
+	state->started_ms = state->at_ms;
+	for (struct true_server *x = state->servers; x < state->servers + state->server_count; x++)
+		x->is_unknown = !state->is_cluster && !state->has_sentinels && x->role == IS_DOWN;
+	return true;
+}
+
+static bool set_shard(struct truth *truth, struct true_state *state, int index, const char *name,
+		      const char *value)
+{
+	if (strcmp(name, "master") == 0) {
+		if ((state->used[index] = find_or_add(truth, state, value)) == NO_SERVER)
+			return false;
+		state->servers[state->used[index]].group = index;
+	} else if (strcmp(name, "missing") == 0) {
+		int more_ms = (int)(strtod(value, NULL) * 1000) - state->missing_ms[index];
+		state->missing_ms[index] += more_ms;
+		state->lost_ms += more_ms;
+		state->loss_ms = more_ms > 0 ? state->at_ms : state->loss_ms;
+	} else {
+		if (index >= state->shard_count)
+			state->shard_count = index + 1;
+		state->writes[index] = (enum true_writes)position(value, results);
+		return strcmp(name, "writes") == 0 && state->writes[index] != WRITE_NONE;
+	}
+	return true;
+}
+
 static bool apply(struct truth *truth, struct true_state *state)
 {
-	static const char *const results[] = {"ok", "delayed", "failed", "lost"};
 	char subject[64], name[16], value[128];
 	int index;
 
 	if (sscanf(state->line, "%63s %15s %127[^\n]", subject, name, value) != 3)
 		return false;
-	if (strcmp(subject, "operator") == 0) {
-		state->killed =
-		    strncmp(value, "kill ", 5) == 0 ? truth_find(truth, value + 5) : NO_SERVER;
-		state->promoted = NO_SERVER;
-		state->is_switching = strstr(value, "switchover") || strstr(value, "FAILOVER");
-		return true;
-	}
 	if (strcmp(subject, "sampler") == 0)
 		return (state->late_ms = (int)(strtod(value, NULL) * 1000)) > 0;
-	if (strcmp(name, "total") == 0)
+	if (strcmp(name, "lag") != 0)
+		state->changed_ms = state->at_ms;
+	if (strcmp(name, "step") == 0)
+		set_step(truth, state, value);
+	state->has_min_replicas |= strcmp(subject, "settings") == 0 && *value != '0';
+	if (strcmp(name, "step") == 0 || strcmp(subject, "settings") == 0 ||
+	    strcmp(name, "total") == 0)
 		return true;
+	if (strcmp(subject, "operator") == 0)
+		return set_operator(state, name, value);
 	if (strcmp(subject, "ioredis") == 0)
 		return (state->ioredis = (enum true_writes)position(value, results)) != WRITE_NONE;
-	if (sscanf(subject, "shard-%d", &index) != 1) {
-		index = find_or_add(truth, state, subject);
-		return index != NO_SERVER && set_server(truth, state, index, name, value);
+	if (sscanf(subject, "shard-%d", &index) == 1)
+		return index >= 0 && index < TRUTH_SHARDS &&
+		       set_shard(truth, state, index, name, value);
+	index = find_or_add(truth, state, subject);
+	return index != NO_SERVER && set_server(truth, state, index, name, value);
+}
+
+static bool is_serving_master(const struct true_server *x)
+{
+	return x->role == IS_MASTER && truth_serves(x);
+}
+
+static bool may_accept_writes(const struct true_server *x)
+{
+	return x->role == IS_MASTER && x->phase <= IS_SLOW && !x->is_unready && !x->reports_down;
+}
+
+static void derive_server(struct true_state *state, struct true_server *x)
+{
+	const struct true_server *master = &state->servers[x->master];
+
+	x->is_in_sync = x->role == IS_REPLICA && x->is_linked && truth_serves(x) &&
+			is_serving_master(master) && !master->is_isolated;
+
+	x->is_hidden = state->access != SEES_ALL && !x->is_sentinel &&
+		       (state->access == SEES_NO_INFO || !x->is_target);
+	if (x->role == IS_REPLICA && state->is_cluster)
+		x->group = master->group;
+	x->has_synced |= x->is_in_sync;
+	if (truth_serves(x) && !x->is_isolated)
+		x->failed_ms = 0;
+	else if (!x->failed_ms)
+		x->failed_ms = state->at_ms;
+	x->has_paused = x->is_stopping && x->failed_ms > x->stop_ms + POLL_MS && !x->is_hidden &&
+			x->stop_ms > state->resumed_ms;
+	if (x->failed_ms > state->worsened_ms && x == state->servers + state->used[x->group])
+		state->worsened_ms = x->failed_ms;
+	state->may_fail |=
+	    x->role == IS_MASTER && (x->is_unready || x->is_stopping || x->is_isolated);
+	if (x->role != IS_ABSENT && !x->is_retired)
+		state->is_settled &=
+		    !x->failed_ms && !x->is_flagged && !x->is_stopping && !x->runs_failover &&
+		    (x->role == IS_REPLICA ? x->is_in_sync && x->lag_s == 0 : !x->is_unready);
+}
+
+static void derive_cluster(struct true_state *state)
+{
+	int served = 0, accepted = 0;
+
+	for (const struct true_server *x = state->servers; x < state->servers + state->server_count;
+	     x++) {
+		served += is_serving_master(x) ? x->slots : 0;
+		accepted += may_accept_writes(x) ? x->slots : 0;
+		state->is_cluster_down |= x->role == IS_MASTER && x->slots > 0 && x->reports_down;
 	}
-	if (index < 0 || index >= TRUTH_SHARDS || strcmp(name, "writes") != 0)
-		return false;
-	if (index >= state->shard_count)
-		state->shard_count = index + 1;
-	state->writes[index] = (enum true_writes)position(value, results);
-	return state->writes[index] != WRITE_NONE;
+	state->is_cluster_down |= served == 0;
+	state->lacks_master = served < ALL_SLOTS - SLOTS_ERROR;
+	state->has_two_masters = served > ALL_SLOTS + SLOTS_ERROR;
+	state->must_fail = accepted < ALL_SLOTS - SLOTS_ERROR;
+	state->must_all_fail = accepted == 0;
+}
+
+static void derive_group(struct true_state *state, int group)
+{
+	int masters = 0, sentinels = 0;
+	bool accepts = false;
+
+	for (const struct true_server *x = state->servers; x < state->servers + state->server_count;
+	     x++) {
+		if (x->role == IS_SENTINEL && x->phase != IS_SILENT) {
+			sentinels++;
+			state->lacks_master |= !is_serving_master(&state->servers[x->named[group]]);
+		}
+		masters += x->group == group && is_serving_master(x);
+		accepts |= x->group == group && may_accept_writes(x);
+	}
+	state->lacks_master |= masters == 0;
+	state->has_two_masters |= masters > 1;
+	state->may_fail |= state->has_sentinels && sentinels == 0;
+	state->must_fail |= !accepts;
+	state->must_all_fail &= !accepts;
 }
 
 static void derive(struct true_state *state)
 {
-	bool was_out = state->outage_ms > state->served_ms, is_misdirected = false, is_out;
-	int masters = truth_count_role(state, IS_MASTER), slots = 0;
+	bool was_out = state->outage_ms > state->served_ms, was_troubled = state->may_fail, is_out;
 
-	state->is_cluster_down = false;
-	for (int i = 0; i < state->server_count; i++) {
-		const struct true_server *server = &state->servers[i];
-		if (server->role == IS_SENTINEL)
-			is_misdirected |= state->servers[server->master].role != IS_MASTER;
-		if (server->role == IS_MASTER && server->slots > 0) {
-			slots += server->slots;
-			state->is_cluster_down |= server->reports_down;
-		}
-	}
-	state->is_cluster_down |= state->is_cluster && slots == 0;
-	/* Nodes are sampled in turn, so a few slots of a reshard are counted twice or not at all. */
-	state->lacks_master =
-	    state->is_cluster ? slots < ALL_SLOTS - 100 : masters == 0 || is_misdirected;
-	state->has_two_masters = state->is_cluster ? slots > ALL_SLOTS + 100 : masters > 1;
-	state->had_loss |= truth_count_writes(state, WRITE_LOST) > 0;
+	state->is_cluster_down = state->lacks_master = state->has_two_masters = false;
+	state->may_fail = state->must_fail = false;
+	state->is_settled = state->must_all_fail = true;
+	for (int i = 0; i < state->server_count; i++)
+		derive_server(state, &state->servers[i]);
+	if (state->is_cluster)
+		derive_cluster(state);
+	for (int group = 0; !state->is_cluster && group < state->group_count; group++)
+		derive_group(state, group);
+	state->may_fail |= state->lacks_master || state->is_cluster_down;
+	state->is_settled &= !state->may_fail && !state->has_two_masters;
+	state->had_loss |= state->lost_ms > 0 || truth_count_writes(state, WRITE_LOST) > 0;
+	if (state->may_fail && !was_troubled)
+		state->trouble_ms = state->at_ms;
 
-	is_out = state->at_ms > 0 && state->shard_count > 0 && state->lacks_master;
+	is_out =
+	    state->at_ms > 0 && (state->shard_count > 0 || state->is_day) && state->lacks_master;
 	if (is_out != was_out)
 		*(is_out ? &state->outage_ms : &state->served_ms) = state->at_ms;
 	state->had_disruption |= (is_out && truth_count_role(state, IS_DOWN) > 0) ||
+				 (state->is_day && state->at_ms > 0 && state->may_fail) ||
 				 state->promoted_ms > 0 ||
 				 truth_count_writes(state, WRITE_FAILED) > 0;
+}
+
+/* The state has lasted until now. */
+static void advance(struct true_state *state, int64_t now_ms)
+{
+	/* The lines of one sample pass through states that never existed. */
+	for (struct true_server *x = state->servers; x < state->servers + state->server_count; x++)
+		if (now_ms - state->at_ms > SAMPLE_MS / 2 && x->is_in_sync &&
+		    x->master == state->used[x->group])
+			x->may_have_more = false;
+	if (!state->is_settled)
+		state->unsettled_ms = now_ms;
+	if (state->may_fail || state->has_two_masters)
+		state->troubled_ms = now_ms;
+	if (state->has_two_masters)
+		state->two_masters_ms += now_ms - state->at_ms;
+	if (!state->is_day && truth_count_writes(state, WRITE_LOST) > 0) {
+		state->lost_ms += now_ms - state->at_ms;
+		state->loss_ms = now_ms;
+	}
+	state->at_ms = now_ms;
 }
 
 bool truth_parse(struct truth *truth, const char *text)
 {
 	struct true_state state = {.late_ms = SAMPLE_MS,
+				   .group_count = 1,
 				   .killed = NO_SERVER,
 				   .promoted = NO_SERVER,
 				   .old_master = NO_SERVER};
@@ -190,7 +402,7 @@ bool truth_parse(struct truth *truth, const char *text)
 			continue;
 		if (sscanf(text, "%lf %159[^\n]", &seconds, state.line) != 2)
 			return false;
-		state.at_ms = (int64_t)(seconds * 1000);
+		advance(&state, (int64_t)(seconds * 1000));
 		if (!apply(truth, &state))
 			return false;
 		derive(&state);
@@ -208,8 +420,10 @@ void truth_free(struct truth *truth)
 
 const struct true_state *truth_at(const struct truth *truth, int64_t at_ms)
 {
-	size_t i = 0;
-	while (i + 1 < truth->count && truth->states[i + 1].at_ms <= (at_ms > 0 ? at_ms : 0))
-		i++;
-	return &truth->states[i];
+	size_t low = 0, high = truth->count;
+	while (high - low > 1) {
+		size_t middle = (low + high) / 2;
+		*(truth->states[middle].at_ms <= (at_ms > 0 ? at_ms : 0) ? &low : &high) = middle;
+	}
+	return &truth->states[low];
 }

@@ -2,22 +2,16 @@
 
 docs/dev/testing.md describes the file.
 """
-import bisect
 import math
-import re
 import threading
 import time
 from collections import defaultdict
 
-SAMPLE_S = 0.2
+from sampler import Sampler, own_slots
+
+SAMPLE_S, REPLY_S = 0.2, 0.02
 LATE_STEP_S = 0.5
 SLOW_WRITE_S = 0.25
-
-
-def own_slots(nodes):
-    own = next((line for line in nodes.splitlines() if "myself" in line), "")
-    ends = [word.split("-") for word in own.split()[8:] if word[0] != "["]
-    return [range(int(pair[0]), int(pair[-1]) + 1) for pair in ends]
 
 
 def first_slot(server):
@@ -28,6 +22,7 @@ class Truth:
     def __init__(self, site):
         self.site, self.changes, self.values = site, [], {}
         self.offsets = defaultdict(list)  # replication id: [(the master's offset, time)]
+        self.replicated = {}  # label: when it was last seen as a replica
         self.sampled = 0.0  # when the last complete round began
         self.lock, self.is_over = threading.RLock(), threading.Event()
         self.sampler = threading.Thread(target=self._keep_sampling, daemon=True)
@@ -47,54 +42,25 @@ class Truth:
         self.changes.append((time.time(), "operator", "step", text))
 
     def _keep_sampling(self):
-        started = time.time()
-        while not self.is_over.wait(SAMPLE_S):
+        started, samplers = time.time(), {}
+        while not self.is_over.wait(SAMPLE_S - REPLY_S):
             previous, started = started, time.time()
-            addresses = []
-            for server in list(self.site.servers):
-                sample = self._sample_sentinel if server.is_sentinel else self._sample_node
-                with self.lock:
-                    self.set(server.label, **sample(server, addresses))
-            flagged = {self.site.label_at(*address) for address in addresses}
+            with self.lock:
+                samplers = {server.process: samplers.get(server.process) or Sampler(self, server)
+                            for server in list(self.site.servers)}
+                for sampler in samplers.values():
+                    sampler.ask()
+            time.sleep(REPLY_S)
+            with self.lock:
+                for sampler in samplers.values():
+                    sampler.read()
+            flagged = {self.site.label_at(*address) for sampler in samplers.values() for address in sampler.flagged}
             for server in list(self.site.servers):
                 if server.label in flagged or self.get(server, "flagged"):
                     self.set(server.label, flagged="yes" if server.label in flagged else "no")
             # A change just after the previous round began may have been noticed only now.
             self.set("sampler", previous, late=math.ceil((time.time() - previous) / LATE_STEP_S) * LATE_STEP_S)
             self.sampled = started
-
-    def _sample_sentinel(self, server, flagged):
-        """Returns its attributes, and adds the peers that it considers down to flagged."""
-        named, *lists = server.call_all("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster", "SENTINEL MASTERS",
-                                        "SENTINEL REPLICAS mymaster", "SENTINEL SENTINELS mymaster")
-        if not named or not lists[0]:
-            return {"role": "down"}
-        peers = [dict(zip(peer[::2], peer[1::2])) for reply in lists for peer in reply]
-        flagged += [(peer["ip"], peer["port"]) for peer in peers if "s_down" in peer["flags"]]
-        return {"role": "sentinel", "master": self.site.label_at(*named),
-                "status": "down" if "s_down" in peers[0]["flags"] else "ok"}
-
-    def _sample_node(self, server, flagged):
-        text, *cluster = server.call_all("INFO replication",
-                                         *["CLUSTER NODES", "CLUSTER INFO"] * (self.site.kind == "cluster"))
-        info = dict(line.split(":", 1) for line in text.splitlines() if ":" in line)
-        if not info:
-            return {"role": "down"}
-        offsets = self.offsets[info["master_replid"]]
-        if info["role"] == "master":
-            offsets.append((int(info["master_repl_offset"]), time.time()))
-            state = {"role": "master"}
-        else:
-            # The lag is the age of the oldest write that the replica lacks.
-            first = bisect.bisect(offsets, (int(info["slave_repl_offset"]) + 1,))
-            state = {"role": "replica", "master": self.site.label_at(info["master_host"], info["master_port"]),
-                     "link": info["master_link_status"],
-                     "lag": int(time.time() - offsets[first][1]) if first < len(offsets) else 0}
-        if cluster:
-            nodes, summary = cluster
-            flagged += re.findall(r" (\S+):(\d+)@\S+ \S*fail", nodes) if "fail" in nodes else []
-            state.update(slots=sum(map(len, own_slots(nodes))), cluster="ok" if "state:ok" in summary else "fail")
-        return state
 
     def add_writes(self, subject, reports, kept):
         """reports: the lines of tests/lab/writer.py for one client, as words. kept: its writes that still exist."""
@@ -122,7 +88,7 @@ class Truth:
     def text(self, title, origin):
         """Changes before the origin are reduced to the state at that time."""
         changes = sorted(self.changes, key=lambda change: change[0])
-        initial = {change[1:3]: change for change in changes if change[0] <= origin and change[1] != "operator"}
+        initial = {change[1:3]: change for change in changes if change[0] <= origin and change[2] != "step"}
         changes = [initial[key] for key in sorted(initial)] + [change for change in changes if change[0] > origin]
         return f"# {title}\norigin {origin * 1000:.0f}\n" + "".join(
             f"{max(0, at - origin):.2f} {subject} {name} {value}\n" for at, subject, name, value in changes)

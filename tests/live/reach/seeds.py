@@ -14,10 +14,10 @@ FAILED = 3  # the exit status of a run that has printed its failure
 RESULT = "result.json"  # a run may leave its figures in this file
 
 
-def option_parser(description, seeds):
+def option_parser(description, seeds, seed_type=int):
     parser = argparse.ArgumentParser(description=description, conflict_handler="resolve",
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("seeds", nargs="*", type=int, default=seeds)
+    parser.add_argument("seeds", nargs="*", type=seed_type, default=seeds)
     parser.add_argument("--redoubt", type=os.path.abspath, default=os.environ.get("REDOUBT", "build/redoubt"))
     parser.add_argument("--server", default=shutil.which("redis-server") or "valkey-server")
     parser.add_argument("--jobs", type=int, default=6)

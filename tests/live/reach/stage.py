@@ -200,12 +200,12 @@ class Stage:
             master.call("FLUSHALL")
 
     @staticmethod
-    def drop(*matches, verdict="drop"):
+    def drop(*matches, verdict="drop", table="fault"):
         """Drops the matching packets, all from the same moment on."""
         rules = "".join(f"{match} {verdict}\n" for match in matches)
         chains = "".join(f"chain {hook} {{\ntype filter hook {hook} priority 0\n{rules}}}\n"
                          for hook in ("input", "forward"))
-        run("nft", "-f", "-", script=f"table ip fault {{\n{chains}}}\n")
+        run("nft", "-f", "-", script=f"table ip {table} {{\n{chains}}}\n")
 
     def cut(self, these, those, verdict="drop"):
         one, other = ("{" + ",".join(side) + "}" for side in (these, those))

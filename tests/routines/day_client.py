@@ -1,0 +1,75 @@
+"""The application of one group, and its ledger. A client library would cost more CPU than the servers."""
+import ctypes
+import itertools
+import socket
+import time
+
+from deployment import PASSWORD
+from truth import SLOW_WRITE_S
+
+WRITE_S = 0.2
+OLD_WRITES = range(-50, 0)  # these stand for the data from before the day
+VALUE_BYTES = 1100  # a loading server answers after each such key
+
+
+class Client:
+    def __init__(self, site, group):
+        self.site, self.truth, self.group, self.subject = site, site.truth, group, f"shard-{group}"
+        self.key, self.acknowledged = site.keys[group], set(map(str, OLD_WRITES))
+        self.server = self.stream = self.audited = None
+        self.complete_at = time.time()  # when the audited process last served
+        site.master(group).call(f"SADD {self.key} {' '.join(self.acknowledged)}")
+
+    def run(self):
+        with open(f"/run/netns/{self.site.application_host.name}") as namespace:
+            if ctypes.CDLL(None).setns(namespace.fileno(), 0) != 0:  # moves only this thread
+                raise OSError("setns")
+        for number in itertools.count():
+            if self.site.is_over.wait(WRITE_S):
+                return
+            if master := self.site.master(self.group):
+                self.truth.set(self.subject, master=master.label)
+                self._audit(master)
+            if self.site.day["traffic"] in ("steady", "evicting"):
+                self._write(master, number)
+
+    def _audit(self, master):
+        """Counts the missing writes at each new master, and dates their loss back to the end of the last one."""
+        if not self.site.is_serving(master) or self.truth.get(master, "cluster") == "fail":
+            return
+        if self.audited is not master.process:
+            if not isinstance(members := master.call(f"SMEMBERS {self.key}", 1), list):
+                return
+            missing = len(self.acknowledged.difference(members))
+            self.truth.set(self.subject, self.complete_at, missing=round(missing * WRITE_S, 1))
+        self.audited, self.complete_at = master.process, time.time()
+
+    def _call(self, command):
+        self.stream.write(f"{command}\r\n".encode())
+        self.stream.flush()
+        if self.stream.readline()[:1] not in (b"+", b":"):
+            raise ConnectionError
+
+    def _write(self, master, number):
+        """Like most libraries, it keeps its connection until an error."""
+        began = time.time()
+        try:
+            if not self.stream:
+                if not master:
+                    raise ConnectionError
+                with socket.create_connection((master.host.ip, master.port), 1) as connection:
+                    self.server, self.stream = master, connection.makefile("rwb")
+                self._call(f"AUTH application {PASSWORD}")
+            if self.site.day["traffic"] == "evicting":
+                self._call(f"SET {{{self.key}}}page:{number} {'x' * VALUE_BYTES}")
+            self._call(f"SADD {self.key} {number}")
+        except OSError:
+            self.stream = None
+            self.truth.set(self.subject, began, writes="failed")
+            return
+        self.acknowledged.add(str(number))
+        if time.time() - began > SLOW_WRITE_S:
+            self.truth.set(self.subject, began, writes="delayed")
+        if self.server is not master:
+            self.audited = None
+        self.truth.set(self.subject, writes="lost" if master and self.server is not master else "ok")

@@ -1,0 +1,134 @@
+"""The operator of a day: the access, the dashboard, its dialogs and interruptions, and new redoubts beside it."""
+import re
+import subprocess
+import threading
+import time
+from pathlib import Path
+
+from deployment import PATIENCE_S, Dashboard, dropping
+from stage import BASTION, SENTINEL_PORT, Stage, wait_for  # deployment adds tests/live/reach to the path
+
+# Ctrl-Z needs a shell with job control. Enter resumes the dashboard.
+SHELL = ["sh", "-mc", '"$@"; while [ $? = 148 ]; do read -r line; fg; done', "sh"]
+WITHOUT_NAMES = ["unshare", "--mount", "sh", "-c", 'umount /etc/hosts && exec "$@"', "sh"]
+
+
+class Operator:
+    def __init__(self, site):
+        self.site, self.truth, self.access = site, site.truth, site.day["access"]
+        self.dashboard, self.starts, self.dialogs, self.keyboard = None, 0, [], threading.RLock()
+        self.only = None  # the one data node that the firewall admits
+        if self.access == "peers" and site.kind == "sentinel":
+            Stage.drop(f"ip daddr {BASTION} tcp sport != {SENTINEL_PORT}", table="access")
+        elif self.access == "peers":
+            self.only = site.draw.choice(site.servers)
+            Stage.drop(f"ip daddr {BASTION} ip saddr != {self.only.host.ip}",
+                       f"ip daddr {BASTION} tcp sport != {self.only.port}", table="access")
+            self.truth.set(self.only.label, target="yes")
+        self.truth.set("operator", access=self.access, watches="no", network="up")
+
+    def _target(self):
+        site = self.site
+        servers = site.having("sentinel") if site.kind == "sentinel" else site.having("master") + site.having("replica")
+        return self.only or next((server for server in servers if site.is_serving(server)
+                                  and (site.kind != "cluster" or server.slots)), None)
+
+    def _command(self, home, target):
+        """Returns the words between `env` and the program, and its arguments."""
+        Path(home).mkdir(mode=0o700, exist_ok=True)
+        variables = [f"{name}={Path(home).resolve()}" for name in ("HOME", "XDG_STATE_HOME", "XDG_RUNTIME_DIR")]
+        address = target.address if self.site.has_names else f"{target.host.ip}:{target.port}"
+        return (variables + WITHOUT_NAMES * self.site.has_containers,
+                ["-c", "/dev/null", *["--user", "limited"] * (self.access == "no-info"), address])
+
+    def start(self):
+        while not (target := self._target()):
+            time.sleep(1)
+        self.starts += 1
+        dashboard = Dashboard(["tmux", "-S", f"tmux{self.starts}"], "day", self.site.options.redoubt,
+                              str(Path(f"run{self.starts}.rec").resolve()))
+        prefix, arguments = self._command("home", target)
+        dashboard.start(120, 40, arguments, prefix + SHELL)
+        wait_for(lambda: "redoubt" in dashboard.text(), PATIENCE_S, "the dashboard")
+        self.truth.set(target.label, target="yes")
+        self.truth.set("operator", watches="anew")
+        self.dashboard = dashboard
+
+    def leave(self):
+        if "redoubt" not in self.dashboard.text():
+            raise ChildProcessError("the dashboard has ended by itself")
+        self.truth.set("operator", watches="no")
+        self.dashboard.tmux("kill-session", "-t", self.dashboard.session)
+        self.dashboard = None
+        time.sleep(2)
+
+    def start_late(self, seconds):
+        time.sleep(seconds)
+        self.start()
+
+    def hang_up(self, seconds):
+        with self.keyboard:
+            self.leave()
+            self.start_late(seconds)
+
+    def suspend(self, seconds):
+        with self.keyboard:
+            self.truth.set("operator", watches="no")
+            self.dashboard.keys("C-z")
+            time.sleep(seconds)
+            self.dashboard.keys("Enter")
+            self.truth.set("operator", watches="again")
+
+    def lose_link(self, seconds):
+        self.truth.set("operator", network="down")
+        with dropping(f"ip daddr {BASTION}"):
+            time.sleep(seconds)
+        self.truth.set("operator", network="up")
+
+    def _note_dialog(self):
+        rows = self.dashboard.text().splitlines()
+        for top, row in enumerate(rows):
+            if frame := re.search(r"┌ (Failover|Switchover|Check the quorum)[^┐]*┐", row):
+                text = " ".join(row[frame.start():frame.end()] for row in rows[top:]).partition("└")[0]
+                text = re.split(" Commands | Details ", re.sub("[─│┌┐]", " ", text))[0]
+                self.dialogs.append((time.time(), " ".join(text.split())))
+                break
+
+    def _open(self, key):
+        self.dashboard.keys(key)
+        time.sleep(2.5)
+        self._note_dialog()
+
+    def fail_over(self):
+        """Presses f, and confirms unless the dialog advises against it."""
+        with self.keyboard:
+            if not self.dashboard:
+                raise RuntimeError("the operator has not arrived")
+            self._open("f")
+            text = self.dashboard.text()
+            if (asked := re.search(r"Type (\S+) to go ahead", text)) and not re.search("NOT ADVISED|WAIT:", text):
+                self.truth.step("switchover with f" if "[graceful]" in text else "FAILOVER with f")
+                self.dashboard.keys("-l", asked[1])
+                time.sleep(0.5)
+                self.dashboard.keys("Enter")
+                for _ in range(15):
+                    time.sleep(2)
+                    if "Esc closes" in self.dashboard.text():
+                        self._note_dialog()
+                        break
+            self._close()
+
+    def _close(self):
+        self.dashboard.keys("Escape")
+        time.sleep(0.7)
+
+    def check(self, number):
+        """Reads the dialog of f, and in turn that of c or the state according to a new redoubt."""
+        with self.keyboard:
+            for key in "fc"[:1 + number % 2] if self.dashboard else "":
+                self._open(key)
+                self._close()
+        if number % 2 == 0 and self.dashboard and (target := self._target()):
+            prefix, arguments = self._command(f"home{number}", target)
+            subprocess.run(["env", *prefix, self.site.options.redoubt, "--once", "--record", f"new{number:02}.rec",
+                            *arguments], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, timeout=PATIENCE_S)

@@ -1,0 +1,71 @@
+"""Judges recorded days with `replay`, and groups the violations by day, rule and class."""
+import os
+import re
+import subprocess
+from collections import namedtuple
+from concurrent.futures import ThreadPoolExecutor
+
+CLASSES = ["false", "missing", "calm", "dialog", "order", "harm", "loss", "layout"]
+TWO_POLLS_S = 2
+VIOLATION = re.compile(r"^ *([\d.]+) +([\d.]+) s  !! (.*?): \[(\w+)\] (.*)", re.MULTILINE)
+
+Violation = namedtuple("Violation", "day at seconds rule kind text")
+Result = namedtuple("Result", "day seconds violations error overload", defaults=(0, (), "", ""))
+
+
+def judge(options, file):
+    if not file.with_suffix(".truth").exists():
+        return Result(file.stem, error="it did not run to its end")
+    late = max(map(float, re.findall(r"sampler late (.*)", file.with_suffix(".truth").read_text())))
+    if late > options.late:
+        return Result(file.stem, overload=f"overloaded, a sample was {late} s late")
+    output = subprocess.run([options.replay, "--dir", file.parent, f"{file.stem}."], stdout=subprocess.PIPE,
+                            encoding="utf-8", errors="replace").stdout
+    file.with_suffix(".violations").write_text(output)
+    lengths = re.findall(r"^# judged (\d+) s", output, re.MULTILINE)
+    if not lengths or len(lengths) != len(list(file.parent.glob(f"{file.stem}.*.rec"))):
+        return Result(file.stem, error="the replay failed")
+    found = [Violation(file.stem, float(at), float(seconds), *rest) for at, seconds, *rest in VIOLATION.findall(output)]
+    return Result(file.stem, sum(map(int, lengths)), [one for one in found if one.kind in options.classes])
+
+
+def wrong_seconds(violations):
+    """A moment with several violations counts once."""
+    return len({(one.day, tenth) for one in violations
+                for tenth in range(round(10 * one.at), round(10 * (one.at + one.seconds)))}) / 10
+
+
+def count_days(violations):
+    return len({one.day for one in violations})
+
+
+def print_tables(classes, judged):
+    found = [one for result in judged for one in result.violations]
+    print("#\n# class    days  seconds  rule, and its longest violation")
+    for kind, rule in sorted({(one.kind, one.rule) for one in found}):
+        same = [one for one in found if (one.kind, one.rule) == (kind, rule)]
+        worst = max(same, key=lambda one: one.seconds)
+        print(f"# {kind:8}{count_days(same):5}{wrong_seconds(same):9.0f}  {rule}: {worst.day} at {worst.at:.0f} s")
+    print("#\n# class          clean days  with none over 2 s  wrong seconds")
+    for kinds in [*([kind] for kind in classes), *[CLASSES[:3]] * (classes == CLASSES)]:
+        same = [one for one in found if one.kind in kinds]
+        lasting = [one for one in same if one.seconds > TWO_POLLS_S]
+        print(f"# {'+'.join(kinds):20}{len(judged) - count_days(same):5}{len(judged) - count_days(lasting):20}"
+              f"{wrong_seconds(same):15.0f}")
+    print(f"#\n# {len(judged) - count_days(found)} of {len(judged)} judged days are clean; "
+          f"{wrong_seconds(found):.0f} of {sum(result.seconds for result in judged)} seconds are wrong")
+
+
+def summarize(options, files):
+    """Returns whether all days ran, and none broke a rule."""
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        results = list(pool.map(lambda file: judge(options, file), files))
+    for day, _, violations, error, overload in results:
+        if wrong := error or "; ".join(sorted({one.rule for one in violations})):
+            print(f"not ok - {day}: {wrong}")
+        else:
+            print(f"ok - {day}" + f" # skip not judged: {overload}" * bool(overload))
+    judged = [result for result in results if not result.error and not result.overload]
+    print_tables(options.classes, judged)
+    print(f"# {len(results) - len(judged)} days were not judged")
+    return bool(results) and not any(result.error or result.violations for result in results)
