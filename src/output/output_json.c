@@ -185,6 +185,8 @@ static json_t *refusing_json(const struct model *m, const struct deployment *d)
 }
 
 #define LISTED_MAX 256 /* of what is wrong between nodes */
+/* No command is safe without a count of the slot's keys on both nodes. Old scripts may pass this text to a shell. */
+#define HALF_OPEN_REMEDY "use :close-slot in the dashboard, or follow docs/runbook.md#a-stalled-migration"
 
 static json_t *half_open_json(const struct model *m, const struct deployment *d)
 {
@@ -192,14 +194,13 @@ static json_t *half_open_json(const struct model *m, const struct deployment *d)
 	size_t count = half_open_slots(m, d, found, LISTED_MAX);
 	json_t *list = json_array();
 	for (size_t i = 0; i < count && i < LISTED_MAX; i++) {
-		char remedy[HALF_OPEN_BYTES];
 		json_t *o = json_object();
 		json_object_set_new(o, "slot", json_integer(found[i].slot->slot));
 		json_object_set_new(o, "from", found[i].from != NULL ? value_endpoint(&found[i].from->addr) : json_null());
 		json_object_set_new(o, "to", found[i].to != NULL ? value_endpoint(&found[i].to->addr) : json_null());
 		json_object_set_new(o, "open_at", value_endpoint(&found[i].node->addr));
 		json_object_set_new(o, "clients", value_string(half_open_impact(&found[i])));
-		json_object_set_new(o, "remedy", value_string(half_open_remedy(&found[i], remedy, sizeof(remedy))));
+		json_object_set_new(o, "remedy", json_string(HALF_OPEN_REMEDY));
 		json_array_append_new(list, o);
 	}
 	free(found);

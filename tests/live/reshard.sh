@@ -165,14 +165,10 @@ text_of() {
 	grep -q "$2" "$WORK/once"
 }
 wait_check 60 "the text too" text_of "$b" "slot $slot .*127.0.0.1:$c .*127.0.0.1:$b"
-remedy=$(once '.cluster.half_open[0].remedy')
-if hides_moved_keys "$b"; then
-	cli "$b" <<<"${remedy%% at *}" >/dev/null
-	remedy=${remedy#*" at 127.0.0.1:$b, then "}
-fi
-[ "${remedy#* }" = "--cluster fix 127.0.0.1:$c" ] || bail "the remedy is for this cluster" "$remedy"
-REDISCLI_AUTH=$PASSWORD timeout 60 "$REDIS_CLI" ${remedy#* } >"$WORK/fix.log" 2>&1
-wait_equal 60 "the command that it gives closes it" 0 once '.cluster.half_open | length'
+expect_fact "the remedy is no command that can delete keys" \
+	'.cluster.half_open[0].remedy | test(":close-slot") and (test("-cli|SETSLOT") | not)'
+cli "$c" cluster setslot "$slot" stable >/dev/null
+wait_equal 60 "closed, it is no longer half-open" 0 once '.cluster.half_open | length'
 check "the screen is calm again" wait_lacks 'half-open'
 
 # --- one node's word ----------------------------------------------------------------------------------

@@ -93,25 +93,6 @@ bool hides_keys_of_other_slots(const struct node *n)
 	return !n->info.valkey && node_version_from(n, 8, 4);
 }
 
-char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size)
-{
-	char addr[ENDPOINT_TEXT_BYTES], target[ENDPOINT_TEXT_BYTES];
-	const char *cli = h->node->info.valkey ? "valkey-cli" : "redis-cli";
-
-	endpoint_format(&h->node->addr, addr);
-	/* Without IMPORTING, --cluster fix would not see the moved keys, and would strand them.
-	 * valkey-cli looks for them only in database 0. */
-	if (!h->slot->importing && h->to &&
-	    (hides_keys_of_other_slots(h->to) || h->to->info.last_database > 0))
-		text_format(out, size,
-			    "CLUSTER SETSLOT %u IMPORTING %s at %s, then %s --cluster fix %s",
-			    h->slot->slot, h->node->cluster_id,
-			    endpoint_format(&h->to->addr, target), cli, addr);
-	else
-		text_format(out, size, "%s --cluster fix %s", cli, addr);
-	return out;
-}
-
 int open_slots_next_to_count(const struct node *n)
 {
 	const struct open_slot *next = NULL;

@@ -57,8 +57,6 @@ const struct open_slot *open_slot_stalled(const struct node *n);
 bool slots_are_migrating(const struct model *m, const struct deployment *d);
 /* The same, but only for slots that move from or to this master. */
 bool slots_are_migrating_at(const struct model *m, const struct node *master);
-/* Writes the commands that close the slot. Only JSON has them: they lack the connection's options. */
-char *half_open_remedy(const struct half_open_slot *h, char *out, size_t size);
 /*
  * True if n's next CLUSTER NODES reply is needed to decide whether a slot is half-open. n is then
  * polled in every round.

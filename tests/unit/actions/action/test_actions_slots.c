@@ -138,13 +138,11 @@ static void importing_slot_counts_keys_only_at_the_importer(void **state)
 	world_end(&w);
 }
 
-/* COUNTKEYSINSLOT sees only the selected database, and so does valkey-cli --cluster fix. */
+/* COUNTKEYSINSLOT sees only the selected database. */
 static void keys_are_counted_in_every_database(void **state)
 {
 	struct world w = half_open("[42->-" CID2 "]");
 	char argv[ACTION_ASK_ARGV][NAME_BYTES], selected[NAME_BYTES] = "0";
-	char remedy[HALF_OPEN_BYTES];
-	struct half_open_slot half;
 	struct action_facts facts;
 	struct action *a;
 
@@ -167,8 +165,6 @@ static void keys_are_counted_in_every_database(void **state)
 	action_brief_again(a, w.m, w.now);
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 	assert_true(has_line(a, "keys", "20 of this slot at 127.0.0.1:7002, database 2"));
-	half_open_slots(w.m, model_deployment(w.m, a->on.deployment_id), &half, 1);
-	assert_has(half_open_remedy(&half, remedy, sizeof(remedy)), "CLUSTER SETSLOT 42 IMPORTING");
 	assert_string_equal(selected, "0");
 	action_free(a);
 	world_end(&w);
