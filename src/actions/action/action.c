@@ -304,6 +304,19 @@ void action_free(struct action *a)
 	free(a);
 }
 
+/* Prepares the action anew. It gets a new id, so that replies to its earlier requests are dropped. */
+static void take_form(struct action *a, const struct model *m, size_t form, int64_t now_ms)
+{
+	struct action fresh = { .id = action_new_id(), .kind = a->kind, .on = a->on, .refusal = a->refusal,
+				.form = form, .anyway = a->anyway, .declines_rewrite = a->declines_rewrite,
+				.has_value = a->has_value, .value = a->value,
+				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
+	free(a->plan);
+	switchover_free(a->switchover);
+	*a = fresh;
+	write_sheet(a, m, now_ms);
+}
+
 bool action_set_value(struct action *a, const struct model *m, const char *typed, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
@@ -315,13 +328,9 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 			    p->name, (long long)p->min, (long long)p->max);
 		return false;
 	}
-	struct action fresh = { .id = a->id, .kind = a->kind, .on = a->on, .refusal = a->refusal,
-				.has_value = true, .value = value,
-				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
-	free(a->plan);
-	switchover_free(a->switchover);
-	*a = fresh;
-	write_sheet(a, m, now_ms);
+	a->has_value = true;
+	a->value = value;
+	take_form(a, m, 0, now_ms);
 	return true;
 }
 
@@ -470,17 +479,6 @@ void action_watch(struct action *a, const struct model *m, int64_t now_ms)
 	brief(a, m, now_ms);
 }
 
-static void take_form(struct action *a, const struct model *m, size_t form, int64_t now_ms)
-{
-	struct action fresh = { .id = a->id, .kind = a->kind, .on = a->on, .refusal = a->refusal,
-				.form = form, .anyway = a->anyway, .declines_rewrite = a->declines_rewrite,
-				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
-	free(a->plan);
-	switchover_free(a->switchover);
-	*a = fresh;
-	write_sheet(a, m, now_ms);
-}
-
 bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (a->sheet.state != SHEET_CONFIRM || a->sheet.files_key == NULL)
@@ -494,7 +492,7 @@ bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_
 void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 {
 	a->anyway = true;
-	take_form(a, m, a->form, now_ms);
+	take_form(a, m, 0, now_ms); /* a fallback mode is chosen again, with its warning */
 }
 
 /* A change that blocked the open dialog blocks every mode and candidate. */
@@ -510,8 +508,6 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 	if (a->stage != ACTION_NONE || a->kind->next_candidate == NULL || !accepts_choice(a, m, now_ms) ||
 	    !a->kind->next_candidate(a, m, backwards, &node_id))
 		return false;
-	/* Pending replies to the previous candidate's permission checks must not count for this one. */
-	a->id = action_new_id();
 	a->on.node_id = node_id;
 	take_form(a, m, 0, now_ms);
 	return true;

@@ -359,7 +359,11 @@ static uint32_t action_tag(const struct action *a, size_t index)
 /* NULL: it has been left meanwhile. */
 static struct app_action *action_of_tag(struct app *app, uint32_t tag)
 {
-	return app_action_slot(app, tag / ACTION_REPLIES_MAX);
+	/* A tag has room for only the low bits of an id. */
+	for (struct app_action *slot = app->actions; slot < app->actions + APP_ACTIONS_MAX; slot++)
+		if (slot->action != NULL && action_tag(slot->action, tag % ACTION_REPLIES_MAX) == tag)
+			return slot;
+	return NULL;
 }
 
 static void take_reply(struct app *app, uint32_t tag, enum answer answer, enum server_error error,

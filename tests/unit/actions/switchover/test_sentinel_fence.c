@@ -57,6 +57,22 @@ static struct run dialog(const char *settings, const char *denied)
 	return r;
 }
 
+/* Replies find their action by its id. */
+static void a_changed_dialog_gets_no_earlier_reply(void **state)
+{
+	struct run r = dialog(SETTINGS, NULL);
+	uint32_t id = r.a->id;
+
+	(void)state;
+	action_insist(r.a, r.w.m, r.w.now);
+	assert_true(r.a->id > id);
+	id = r.a->id;
+	assert_true(action_choose(r.a, r.w.m, 1, r.w.now));
+	assert_true(r.a->id > id);
+	action_free(r.a);
+	world_end(&r.w);
+}
+
 static struct run confirmed(void)
 {
 	struct run r = dialog(SETTINGS, NULL);
@@ -258,6 +274,7 @@ static void no_second_failover_is_sent_while_first_is_unanswered(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_changed_dialog_gets_no_earlier_reply),
 	    cmocka_unit_test(dialog_shows_whether_the_master_is_fenced),
 	    cmocka_unit_test(an_unfenced_master_is_not_called_safe),
 	    cmocka_unit_test(fence_is_lowered_before_config_rewrite),
