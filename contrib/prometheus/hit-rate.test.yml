@@ -5,6 +5,9 @@ tests:
   # After 25 hours, only n has an unusual drop of its hit rate.
   - interval: 5m
     input_series:
+      - {series: 'redoubt_health{deployment="d"}', values: '0x312'}
+      - {series: 'redis_keyspace_hits_total{job="exporter",deployment="d"}', values: '0+9000x299 2700000+5000x12'}
+      - {series: 'redis_keyspace_misses_total{job="exporter",deployment="d"}', values: '0+1000x299 300000+5000x12'}
       - {series: 'redis_keyspace_hits_total{deployment="d",instance="n"}', values: '0+9000x299 2700000+5000x12'}
       - {series: 'redis_keyspace_misses_total{deployment="d",instance="n"}', values: '0+1000x299 300000+5000x12'}
       - {series: 'redis_keyspace_hits_total{deployment="d",instance="always-low"}', values: '0+3000x312'}

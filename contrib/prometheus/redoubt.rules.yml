@@ -1,4 +1,5 @@
 # Alerting rules on the metrics of `redoubt --once --format prometheus`. They are a start: adapt the limits to your load.
+# redis_exporter also has metrics named redis_*, so each rule on them requires one of redoubt's own from the same job.
 groups:
   - name: redoubt
     rules:
@@ -30,7 +31,7 @@ groups:
       # Nobody is left who could say what clients can do.
       - alert: RedisAllDown
         expr: >-
-          max by (deployment) (redis_up{deployment!=""}) == 0
+          max by (deployment) (redis_up and on (job, deployment) redoubt_health) == 0
           unless on (deployment) redoubt_muted{problem="no-contact"}
         for: 1m
         labels: {severity: critical}
@@ -88,7 +89,7 @@ groups:
       # A cache that evicts keys is meant to be full.
       - alert: RedisMemoryHigh
         expr: >-
-          redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9 unless redoubt_evicts_keys == 1
+          redis_memory_used_bytes / (redis_memory_max_bytes > 0) > 0.9 and redoubt_evicts_keys == 0
           unless on (deployment) redoubt_muted{problem="memory-short"}
         for: 5m
         labels: {severity: warning}
@@ -102,6 +103,7 @@ groups:
           / (rate(redis_keyspace_hits_total[10m]) + rate(redis_keyspace_misses_total[10m]) > 1)
           < rate(redis_keyspace_hits_total[1d])
           / (rate(redis_keyspace_hits_total[1d]) + rate(redis_keyspace_misses_total[1d])) - 0.2
+          and on (job, deployment) redoubt_health
           unless rate(redis_keyspace_misses_total[10m]) < 2 * rate(redis_keyspace_misses_total[1d])
           unless rate(redis_keyspace_misses_total[10m]) < 2 * rate(redis_keyspace_misses_total[10m] offset 1d)
         for: 15m

@@ -16,6 +16,7 @@ tests:
       - {series: 'redoubt_replica_lag_bytes{deployment="d",instance="r"}', values: '100x40 20000000x20'}
       - {series: 'redis_memory_used_bytes{deployment="d",instance="n"}', values: '500x40 950x20'}
       - {series: 'redis_memory_max_bytes{deployment="d",instance="n"}', values: '1000x60'}
+      - {series: 'redoubt_evicts_keys{deployment="d",instance="n"}', values: '0x60'}
       - {series: 'redis_keyspace_hits_total{deployment="d",instance="n"}', values: '0+900x60'}
       - {series: 'redis_keyspace_misses_total{deployment="d",instance="n"}', values: '0+9x60'}
     alert_rule_test:
@@ -106,6 +107,8 @@ tests:
       - {series: 'redoubt_replica_lag_bytes{deployment="d"}', values: '20000000x20'}
       - {series: 'redis_memory_used_bytes{deployment="d"}', values: '99x20'}
       - {series: 'redis_memory_max_bytes{deployment="d"}', values: '100x20'}
+      - {series: 'redoubt_evicts_keys{deployment="d"}', values: '0x20'}
+      - {series: 'redoubt_health{deployment="d"}', values: '2x20'}
       - {series: 'redoubt_muted{deployment="d",problem="cannot-save"}', values: '1x20'}
       - {series: 'redoubt_muted{deployment="d",problem="no-contact"}', values: '1x20'}
       - {series: 'redoubt_muted{deployment="d",problem="slots-uncovered"}', values: '1x20'}
@@ -116,3 +119,16 @@ tests:
     promql_expr_test:
       - {expr: 'ALERTS{deployment="d"}', eval_time: 8m}
       - {expr: 'count(ALERTS{alertname="RedisWritesRefused",alertstate="firing"})', eval_time: 15m, exp_samples: [{value: 1}]}
+  # redis_exporter's series neither fire nor suppress a rule, even with a label `deployment`.
+  - interval: 1m
+    input_series:
+      - {series: 'redoubt_health{job="redoubt",deployment="d"}', values: '2x20'}
+      - {series: 'redis_up{job="redoubt",deployment="d"}', values: '0x20'}
+      - {series: 'redis_up{job="exporter",deployment="d"}', values: '1x20'}
+      - {series: 'redis_up{job="exporter",deployment="other"}', values: '0x20'}
+      - {series: 'redis_memory_used_bytes{job="exporter",deployment="d"}', values: '99x20'}
+      - {series: 'redis_memory_max_bytes{job="exporter",deployment="d"}', values: '100x20'}
+    promql_expr_test:
+      - expr: count by (alertname, deployment) (ALERTS)
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="RedisAllDown",deployment="d"}', value: 1}]
