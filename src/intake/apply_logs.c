@@ -488,7 +488,7 @@ static void apply_new_link(struct log_replay *r, struct logged_node *self)
 	node_say_role(r->m, r->self, WHAT_ELSE);
 	log_fact(r, IF_REPOINT, self, e, "%s became a replica", self->name)->repeats = 0;
 	self->demotion = e;
-	self->data.was_master = true;
+	log_data_demotion(r, self);
 }
 
 static void log_own_events(struct log_replay *r, struct logged_node *self)

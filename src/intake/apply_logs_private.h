@@ -92,6 +92,7 @@ void log_outages_finish(struct log_replay *r);
 
 /* --- log_data.c --- */
 void log_data_apply(struct log_replay *r);
+void log_data_demotion(struct log_replay *r, struct logged_node *n);
 
 /* --- log_failovers.c --- */
 /* Call before and after a Sentinel's event is applied as a message. */

@@ -58,7 +58,8 @@ static void note_divergence(struct log_replay *r, struct logged_node *replica,
 	log_fact(
 	    r, IF_MAYBE_LOSS, replica, r->e,
 	    "%s had about %s of writes or heartbeats that %s lacked, which a full resync discards",
-	    replica->name, units_bytes(bytes, size), master->name);
+	    replica->name, units_bytes(bytes, size), master->name)
+	    ->extent = bytes;
 }
 
 /* A replica that asks for another replication id had data from before the master's start. */
@@ -105,7 +106,8 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 		log_fact(r, had_keys ? IF_LOSS : IF_MAYBE_LOSS, n, d->keys ? d->keys : d->full,
 			 "%s %s, and its full resync erased %s on %s", source,
 			 is_reset ? "started empty" : "was empty",
-			 had_keys ? "the keys" : "any earlier keys", n->name);
+			 had_keys ? "the keys" : "any earlier keys", n->name)
+		    ->extent = had_keys ? before->number : 0;
 	} else if (d->is_reported || !is_other) {
 		return;
 	} else if ((d->was_master &&
@@ -143,6 +145,7 @@ static void note_full_sync(struct log_replay *r, struct logged_node *n)
 static void note_synced(struct log_replay *r, struct logged_node *n)
 {
 	struct logged_data *d = &n->data;
+	struct failover_record *f;
 
 	if (d->full) {
 		note_overwrite(r, n, r->master ? &r->nodes[r->master->id] : NULL);
@@ -153,6 +156,10 @@ static void note_synced(struct log_replay *r, struct logged_node *n)
 			 n->name);
 		if (r->master)
 			r->nodes[r->master->id].kept_fact = r->logs->facts.count;
+		for (size_t age = 0; (f = failover_recent(r->m, age)); age++)
+			if (f->kind == KIND_SENTINEL && f->old_master_id == n->id &&
+			    f->demoted_ms >= n->replacement->at_ms)
+				f->stray_bytes = 0;
 	}
 	*d = (struct logged_data){.keys = d->keys, .synced = r->e};
 	n->has_restarted = false;
@@ -174,6 +181,19 @@ static void note_promotion(struct log_replay *r, const struct logged_node *n)
 			 "replicate",
 			 n->name, units_duration(r->e->at_ms - d->lost->at_ms, length))
 		    ->to_ms = r->e->at_ms;
+}
+
+/* A replaced master that restarts accepts writes once it is ready, except in a cluster. */
+void log_data_demotion(struct log_replay *r, struct logged_node *n)
+{
+	const struct log_entry *ready = n->data.ready;
+	char length[UNITS_BYTES];
+
+	n->data.was_master = true;
+	if (ready && n->replacement && ready > n->replacement && ready->role == ROLE_MASTER &&
+	    r->default_kind != KIND_CLUSTER)
+		log_fact(r, IF_TWO_MASTERS, n, r->e, "%s returned as a second master for %s",
+			 n->name, units_duration(r->e->at_ms - ready->at_ms, length));
 }
 
 void log_data_apply(struct log_replay *r)

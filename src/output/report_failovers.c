@@ -241,6 +241,8 @@ static void outage(struct report *r, const struct failover_record *f)
 			buf_addstr(r->out, "not known\n");
 		else
 			buf_addf(r->out, "**%lld ms**, from the loss of the old master to the promotion\n", (long long)ms);
+		if (failover_two_masters_ms(f, r->o->now_ms) > 0)
+			two_masters(r, f);
 		return;
 	}
 	if (ms == FACT_UNKNOWN && f->over && promoted == 0 && f->new_master_id != 0 &&

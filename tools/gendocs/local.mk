@@ -9,7 +9,7 @@ redoubt_docs_SOURCES = \
 	tools/gendocs/docs_screen.c \
 	tools/gendocs/docs_shells.c
 redoubt_docs_LDADD = $(redoubt_LDADD)
-TESTS += tests/docs.sh tests/metrics.sh tests/schema.sh tests/clocks.sh
+TESTS += tests/docs.sh tests/metrics.sh tests/schema.sh tests/clocks.sh tests/releases.sh
 AM_TESTS_ENVIRONMENT += REDOUBT_BUILDDIR='$(abs_builddir)'; export REDOUBT_BUILDDIR;
 
 .PHONY: docs

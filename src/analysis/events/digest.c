@@ -114,7 +114,7 @@ static bool is_bookkeeping(const struct event *e)
 
 static bool belongs(const struct choice *c, const struct event *e)
 {
-	return e->deployment_id == 0 || e->deployment_id == c->d->id;
+	return (e->deployment_id == 0 || e->deployment_id == c->d->id) && e->what != WHAT_SAME_LOSS;
 }
 
 /* The Sentinels report a restart seconds after redoubt does, which would read as a second one. */

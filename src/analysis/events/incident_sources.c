@@ -80,6 +80,7 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 	if ((kept && kept->facts.state != LOST_WRITES_NONE) || failover_discarded(s->m, f) ||
 	    f->verdict == VERDICT_LOST)
 		return;
+	fact.extent = bytes;
 	if (f->verdict == VERDICT_NO_LOSS || (f->verdict == VERDICT_UNJUDGED && bytes == 0))
 		incident_fact_add(out, as(fact, IF_KEPT), "the failover lost no write to %s", old);
 	else if (bytes > 0)
@@ -96,14 +97,11 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 static void add_observed_failover(const struct incident_scope *s, const struct failover_record *f,
 				  struct incident_fact fact, struct incident_facts *out)
 {
-	int64_t ms = failover_unwritable_ms(f), both_ms = failover_two_masters_ms(f, s->now_ms);
-	char length[UNITS_BYTES], busy[SENTENCE_BYTES];
+	int64_t ms = failover_unwritable_ms(f);
+	char busy[SENTENCE_BYTES];
 
 	add_observed_loss(s, f, fact, out);
 	incident_fact_add(out, as(fact, IF_MASTER), "%s is master", f->new_master)->node_id = 0;
-	if (both_ms > 0)
-		incident_fact_add(out, as(fact, IF_TWO_MASTERS), "two masters for %s",
-				  units_duration(both_ms, length));
 	if (ms == FACT_UNKNOWN && (f->origin != FAILOVER_OBSERVED || f->step_ms[STEP_LOST] == 0))
 		incident_fact_add(out, as(fact, IF_PAUSE), "not known for the failover to %s",
 				  f->new_master);
@@ -135,7 +133,8 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 {
 	const struct log_evidence *lines = s->logs ? server_logs_evidence(s->logs, f) : NULL;
 	int64_t replaced_ms = failover_replaced_ms(f);
-	char place[LOG_PLACE_BYTES];
+	int64_t both_ms = replaced_ms != 0 ? failover_two_masters_ms(f, s->now_ms) : 0;
+	char place[LOG_PLACE_BYTES], length[UNITS_BYTES];
 	struct incident_fact fact = {.kind = IF_ATTEMPT,
 				     .node_id = f->new_master_id,
 				     .from_ms = replaced_ms != 0 ? replaced_ms : failover_end_ms(f),
@@ -155,6 +154,9 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 	else
 		incident_fact_add(out, fact, "a failover started; %s",
 				  f->over ? "its outcome is not known" : "it is still running");
+	if (both_ms > 0)
+		incident_fact_add(out, as(fact, IF_TWO_MASTERS), "two masters for %s",
+				  units_duration(both_ms, length));
 	if (!lines && replaced_ms != 0)
 		add_observed_failover(s, f, fact, out);
 	fact.from_ms = failover_begin_ms(f);
@@ -275,10 +277,12 @@ static void add_event(const struct model *m, const struct event *e, struct incid
 				     .evidence = e->evidence ? e->evidence : e->name};
 	char text[EVENT_DESCRIPTION_BYTES];
 
-	if (fact.kind == 0 || e->brief ||
+	if (fact.kind == 0 || e->brief || e->what == WHAT_SAME_LOSS ||
 	    (e->severity < SEVERITY_WARNING && fact_kind_info(fact.kind)->aspect == ASPECT_CAUSE) ||
 	    e->severity == SEVERITY_INFO)
 		return;
+	if (e->kind == EVENT_DATA_LOST || e->kind == EVENT_FLUSHED)
+		fact.extent = e->n[KEYS_BEFORE] - e->n[KEYS_AFTER];
 	describe_event(m, e, text);
 	incident_fact_add(out, fact, "%s%s",
 			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : "", text);

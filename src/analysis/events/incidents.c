@@ -31,7 +31,13 @@ static int64_t outage_length(const struct incident_fact *f)
 	return f->kind <= IF_REFUSED ? f->to_ms - f->from_ms + unseen_ms : 0;
 }
 
-/* The longest outage comes first, and so does a server that stays down. */
+/* For ranking. A possible loss without a size, as in an empty restart, can include all data. */
+static int64_t loss_extent(const struct incident_fact *f)
+{
+	return f->extent > 0 ? f->extent : f->kind == IF_MAYBE_LOSS ? INT64_MAX : 0;
+}
+
+/* The longest outage comes first, as do the largest loss and a server that stays down. */
 static int by_kind_and_time(const void *a, const void *b)
 {
 	const struct incident_fact *x = a, *y = b;
@@ -43,6 +49,8 @@ static int by_kind_and_time(const void *a, const void *b)
 		return x->kind == IF_DOWN ? -1 : 1;
 	if (x->kind != y->kind)
 		return COMPARE(x->kind, y->kind);
+	if (x->text != y->text && loss_extent(x) != loss_extent(y))
+		return COMPARE(loss_extent(y), loss_extent(x));
 	return x->from_ms != y->from_ms ? COMPARE(x->from_ms, y->from_ms)
 					: strcmp(x->text, y->text);
 }

@@ -67,10 +67,11 @@ static void begin_alert(struct model *m, struct group *g, const struct node *mas
 	g->loss.since_ms = since_ms;
 	m->changed |= TOPIC_HEALTH;
 	/* A hint is only a suspicion, so it gets no event. */
-	if (cause != LOSS_HINT && !has_own_event(m, g) && data_loss_of(m, g, m->now_ms, &loss))
+	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
 		model_event_of(m, master,
 			       (struct event_args){
 				   .kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST,
+				   .what = has_own_event(m, g) ? WHAT_SAME_LOSS : WHAT_ELSE,
 				   .detail = loss.text + loss.summary_at,
 				   .n = {loss.before, loss.now, (int64_t)loss.summary_len}});
 }

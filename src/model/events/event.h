@@ -142,7 +142,7 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_MIGRATION, "+slot-migration", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a master began to send slots to another one, atomically (Valkey 9)") \
 	X(EVENT_MIGRATION_OVER, "-slot-migration", ORIGIN_OWN, SEVERITY_NOTICE, 0, "such a migration is over: moved, cancelled or failed") \
 	X(EVENT_WRITES_KEPT, "+writes-kept", ORIGIN_OWN, SEVERITY_WARNING, 0, "redoubt keeps writes that an old master accepted after it was replaced") \
-	X(EVENT_WRITES_LOST, "+writes-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "writes that an old master accepted after it was replaced are permanently lost") \
+	X(EVENT_WRITES_LOST, "+writes-lost", ORIGIN_OWN, SEVERITY_CRITICAL, 0, "writes that only a replaced master had are permanently lost") \
 	X(EVENT_WRITES_GIVEN_BACK, "+writes-given-back", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator gave kept writes to the new master") \
 	X(EVENT_WRITES_SAVED, "+writes-saved", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator saved kept writes to a file") \
 	X(EVENT_WRITES_DISMISSED, "+writes-dismissed", ORIGIN_OWN, SEVERITY_WARNING, 0, "an operator discarded kept writes, or acknowledged their loss") \
@@ -164,7 +164,8 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(WHAT_LONE_SENTINEL, "lone-sentinel") /* +disagreement: it differs from the others */    \
 	X(WHAT_NEW_CLIENTS, "new-clients")     /* +writes-refused: only those are refused */      \
 	X(WHAT_CHANGE, "change")               /* +not-watched: what changed meanwhile */      \
-	X(WHAT_NEXT_CAUSE, "next-cause")       /* +writes-refused: that goes on, for another reason */
+	X(WHAT_NEXT_CAUSE, "next-cause")       /* +writes-refused: that goes on, for another reason */ \
+	X(WHAT_SAME_LOSS, "same-loss")         /* +data-lost, +writes-lost: the other one reports this loss too */
 
 enum event_what {
 #define X(id, name) id,

@@ -67,6 +67,7 @@ struct incident_fact {
 	    may_be_alias; /* only its own log names this replica, so another node can be the same */
 	bool is_open;     /* its end is not known */
 	int64_t from_ms, to_ms; /* on the model's clock */
+	int64_t extent;         /* keys of IF_LOSS, bytes of IF_MAYBE_LOSS; 0: not known */
 	const char *text;       /* "": withdrawn, or an unknown state */
 	const char *evidence;   /* "FILE:LINE", or the name of an event */
 };

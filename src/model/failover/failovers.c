@@ -292,12 +292,25 @@ int64_t failover_unwritable_ms(const struct failover_record *f)
 	return to > from ? to - from : 0;
 }
 
+/* Sentinels demote a master at its second INFO reply, 10 s after their switch. A hang delays that. */
+#define DEMOTION_ON_TIME_MS 12000
+
+/* For a failover that redoubt did not watch. */
+static bool old_kept_running(const struct failover_record *f)
+{
+	int64_t switched_ms = f->step_ms[f->step_ms[STEP_SWITCHED] != 0 ? STEP_SWITCHED : STEP_ROLE_MASTER];
+	return f->cause == CAUSE_MANUAL && f->logged_fate == FATE_NONE && f->demoted_ms != 0 &&
+	       f->demoted_ms - switched_ms <= DEMOTION_ON_TIME_MS;
+}
+
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
-	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->origin != FAILOVER_OBSERVED)
+	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0)
 		return FACT_UNKNOWN;
-	if (f->waited_ms != FACT_UNKNOWN && !old_took_writes(f))
+	if (f->origin != FAILOVER_OBSERVED && !old_kept_running(f))
+		return FACT_UNKNOWN;
+	if (f->origin != FAILOVER_OBSERVED ? f->stray_bytes == 0 : f->waited_ms != FACT_UNKNOWN && !old_took_writes(f))
 		return 0;
 	int64_t to = f->demoted_ms != 0 ? f->demoted_ms : now_ms;
 	/* Nobody looked any longer. */

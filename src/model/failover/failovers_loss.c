@@ -138,10 +138,31 @@ char *failover_discarded_words(const struct failover_record *f,
 	return out;
 }
 
+static void log_loss(struct model *m, const struct failover_record *f, enum event_what what,
+		     const char *detail)
+{
+	model_event(m, &(struct event_args){.kind = EVENT_WRITES_LOST,
+					    .what = what,
+					    .deployment_id = f->deployment_id,
+					    .node_id = model_node_resolve(m, f->old_master_id),
+					    .group_id = f->group_id,
+					    .subject = f->name,
+					    .addr = f->old_master,
+					    .detail = detail});
+	m->changed |= TOPIC_HEALTH;
+}
+
 void failover_tell_loss(struct model *m, struct failover_record *f)
 {
 	char amount[FAILOVER_LOSS_BYTES], detail[FAILOVER_LOSS_BYTES + ENDPOINT_TEXT_BYTES + 60];
 
+	if (failover_missed_writes(f) && !f->missed_told) {
+		f->missed_told = true;
+		text_format(detail, sizeof(detail),
+			    "about %s of writes to %s never reached the new master",
+			    units_bytes(f->missed_bytes, amount), f->old_master);
+		log_loss(m, f, WHAT_SAME_LOSS, detail);
+	}
 	if (f->loss_told || f->discarded_ms == 0 || m->now_ms - f->discarded_ms < STORE_REPORT_MS)
 		return;
 	f->loss_told = true;
@@ -152,12 +173,5 @@ void failover_tell_loss(struct model *m, struct failover_record *f)
 		return;
 	text_format(detail, sizeof(detail), "%s to %s are lost",
 		    failover_discarded_words(f, amount), f->old_master);
-	model_event(m, &(struct event_args){.kind = EVENT_WRITES_LOST,
-					    .deployment_id = f->deployment_id,
-					    .node_id = model_node_resolve(m, f->old_master_id),
-					    .group_id = f->group_id,
-					    .subject = f->name,
-					    .addr = f->old_master,
-					    .detail = detail});
-	m->changed |= TOPIC_HEALTH;
+	log_loss(m, f, WHAT_ELSE, detail);
 }

@@ -703,6 +703,23 @@ static void routines_have_no_faults(void **state)
 	}
 }
 
+/* A client wrote to the old master for 11 s. In the second incident, that master hung at first. */
+static void a_manual_failover_has_two_masters_unless_one_hung(void **state)
+{
+	(void)state;
+	for (int hung = 0; hung < 2; hung++) {
+		struct server_logs *logs = server_logs_new();
+
+		buf_addf(&input, "%s/tests/data/logs/sentinel-manual%s", getenv("REDOUBT_SRCDIR"),
+			 hung ? "-hung" : "");
+		assert_true(log_read_path(logs, input.data, &output));
+		explain_with(logs);
+		expect("**Data:** 10.77.11.104:6379 had about", hung ? "wo masters" : "had all");
+		if (!hung)
+			expect("two masters for 11 s", "second master");
+	}
+}
+
 static void the_error_of_a_command_is_recognised(void **state)
 {
 	static const char error[] = "SECRET@db1: Permission denied (publickey).\n";
@@ -782,6 +799,7 @@ int main(void)
 	    cmocka_unit_test(a_restart_explains_its_lower_offset),
 	    cmocka_unit_test(a_replica_is_not_taken_for_its_former_master),
 	    cmocka_unit_test(routines_have_no_faults),
+	    cmocka_unit_test(a_manual_failover_has_two_masters_unless_one_hung),
 	    cmocka_unit_test(the_error_of_a_command_is_recognised),
 	    cmocka_unit_test(a_directory_fits_on_a_small_terminal),
 	};
