@@ -17,7 +17,7 @@ static int64_t clock_us(clockid_t id)
 
 int64_t clock_mono_us(void)
 {
-	return clock_us(CLOCK_MONOTONIC);
+	return clock_us(PORT_ELAPSED_CLOCK);
 }
 
 int64_t clock_mono_ms(void)

@@ -48,6 +48,13 @@ int strverscmp(const char *a, const char *b);
 #define PORT_WAIT_CLOCK CLOCK_MONOTONIC
 #endif
 
+/* On Linux, CLOCK_MONOTONIC stops while the machine sleeps. */
+#ifdef __linux__
+#define PORT_ELAPSED_CLOCK CLOCK_BOOTTIME
+#else
+#define PORT_ELAPSED_CLOCK CLOCK_MONOTONIC
+#endif
+
 #ifndef HAVE_MEMRCHR
 void *memrchr(const void *bytes, int byte, size_t size);
 #endif

@@ -212,8 +212,7 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 {
 	m->changed = 0;
 	m->change++;
-	m->now_ms = now_ms;
-	m->wall_ms = wall_ms;
+	contact_advance_time(m, now_ms, wall_ms);
 	judge_states_due(m);
 	for (size_t i = 0; i < m->deployment_count; i++)
 		if (!m->deployments[i]->gone) {
@@ -302,8 +301,7 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 {
 	m->changed = 0;
 	m->change++;
-	m->now_ms = obs->recv_ms;
-	m->wall_ms = obs->wall_ms;
+	contact_advance_time(m, obs->recv_ms, obs->wall_ms);
 	struct node *n = node_get(m, obs->node_id);
 	const struct deployment *d = n != NULL ? deployment_get(m, n->deployment_id) : NULL;
 	m->scope = obs->question == ASK_TARGET ? obs->u.target->profile : d != NULL ? d->profile : 0;
@@ -320,7 +318,7 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	} else if (apply_local(m, obs, n)) {
 		/* not a reply of n */
 	} else if (n == NULL) {
-		return 0; /* it left while the reply was on its way */
+		return m->changed; /* it left while the reply was on its way */
 	} else if (obs->question == ASK_LINK) {
 		apply_link(m, obs, n);
 	} else if (obs->question == ASK_RESOLVED) {

@@ -9,7 +9,7 @@ static struct deployment *begin_settling(struct model *m, const struct node *n)
 {
 	struct deployment *d = deployment_get(m, n->deployment_id);
 
-	if (!d || deployment_saw_since(d, m->now_ms) == 0)
+	if (!d || (deployment_saw_since(d, m->now_ms) == 0 && d->gap_count == 0))
 		return NULL;
 	if (!deployment_is_settling(d, m->now_ms))
 		d->settling_ms = m->now_ms;

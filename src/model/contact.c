@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/store.h"
@@ -12,6 +13,8 @@
 #define JITTER_MS 500
 /* Connection timeouts and backoff delay the last reconnection by some seconds. */
 #define RECONNECT_MS 10000
+/* A gap exceeds two poll intervals by this much. Shorter stalls are common on a busy host. */
+#define GAP_MARGIN_MS 3000
 
 bool contact_is_lost(const struct deployment *d)
 {
@@ -180,11 +183,64 @@ static void begin_if_silent(struct model *m, struct deployment *d)
 	m->changed |= TOPIC_HEALTH;
 }
 
+int64_t contact_gap_start(const struct deployment *d, int64_t at_ms)
+{
+	for (size_t i = 0; d && i < d->gap_count && at_ms <= d->gaps[i].to_ms; i++)
+		if (at_ms > d->gaps[i].from_ms)
+			return d->gaps[i].from_ms;
+	return 0;
+}
+
+static bool is_gap(const struct model *m, int64_t from_ms)
+{
+	return m->late_after_ms != 0 && m->now_ms - from_ms > m->late_after_ms + GAP_MARGIN_MS;
+}
+
+static void add_gap(struct deployment *d, int64_t from_ms, int64_t to_ms)
+{
+	if (from_ms > d->gaps[0].to_ms) {
+		memmove(d->gaps + 1, d->gaps, sizeof(d->gaps) - sizeof(*d->gaps));
+		d->gap_count += d->gap_count < GAPS_MAX;
+		d->gaps[0].from_ms = from_ms;
+	}
+	d->gaps[0].to_ms = to_ms;
+	d->gaps[0].is_unexamined = true;
+}
+
+void contact_log_gap(struct model *m, const struct deployment *d, int64_t from_wall_ms,
+		     int64_t to_wall_ms)
+{
+	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], zone[CLOCK_ISO_BYTES];
+	char detail[3 * CLOCK_ISO_BYTES + 8];
+
+	text_format(detail, sizeof(detail), "%s to %s%s", clock_format_hms(from_wall_ms, from),
+		    clock_format_hms(to_wall_ms, to), clock_format_zone(to_wall_ms, zone));
+	log_event(m, d, EVENT_UNWATCHED, detail);
+}
+
+void contact_advance_time(struct model *m, int64_t now_ms, int64_t wall_ms)
+{
+	int64_t last_ms = m->now_ms;
+
+	m->now_ms = now_ms;
+	m->wall_ms = wall_ms;
+	for (size_t i = 0; is_gap(m, last_ms) && i < m->deployment_count; i++) {
+		struct deployment *d = m->deployments[i];
+
+		if (d->gone || d->complete_ms == 0)
+			continue;
+		add_gap(d, last_ms, now_ms + m->late_after_ms);
+		contact_log_gap(m, d, model_wall_ms(m, last_ms), wall_ms);
+	}
+}
+
 void contact_update(struct model *m, struct deployment *d)
 {
 	struct contact *c = &d->contact;
 
 	begin_if_silent(m, d);
+	if (c->is_lost && is_gap(m, c->since_ms))
+		add_gap(d, c->since_ms, m->now_ms + JITTER_MS);
 	if (c->is_lost && c->back_ms == 0 && has_sign_of_life(m, d)) {
 		c->back_ms = m->now_ms;
 		m->changed |= TOPIC_HEALTH;
@@ -200,6 +256,7 @@ bool contact_absorbs_event(struct model *m, struct deployment *d, struct node *n
 	n->link.is_unlogged = n->link.lost_with_all = false;
 	if (!d || n->link.lost_ms == 0)
 		return was_unlogged;
+	n->link.lost_with_all = contact_gap_start(d, m->now_ms) != 0;
 	begin_if_silent(m, d);
 	if (!d->contact.is_lost || !has_timed_out(&n->link))
 		return false;

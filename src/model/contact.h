@@ -9,6 +9,9 @@
  * Contact counts as restored once all servers have been polled again. Otherwise the first server to
  * reconnect would make the others look down. One +no-contact event replaces the servers' +link-lost
  * events.
+ *
+ * A longer loss of contact is a gap, and so is a time in which redoubt itself did not run. A gap
+ * lasts until the servers have been polled again. Changes that are seen in it have no known time.
  */
 #ifndef MODEL_CONTACT_H
 #define MODEL_CONTACT_H
@@ -30,6 +33,13 @@ bool contact_is_silent(const struct model *m, const struct deployment *d, int64_
  * on one host.
  */
 size_t contact_count_servers(const struct model *m, const struct deployment *d, bool *share_host);
+
+/* Returns the start of the gap that contains at_ms, or 0 if that time was watched. d may be NULL. */
+int64_t contact_gap_start(const struct deployment *d, int64_t at_ms);
+/* Sets the model's clocks. A jump means that redoubt was suspended, and is a gap. */
+void contact_advance_time(struct model *m, int64_t now_ms, int64_t wall_ms);
+void contact_log_gap(struct model *m, const struct deployment *d, int64_t from_wall_ms,
+		     int64_t to_wall_ms);
 
 /* Detects when contact with d is lost and when it is restored. Called at each tick. */
 void contact_update(struct model *m, struct deployment *d);

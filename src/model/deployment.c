@@ -9,6 +9,7 @@
 #include "model/short_names.h"
 #include "model/store.h"
 #include "model/maintenance/roll_goal.h"
+#include "model/contact.h"
 
 void deployment_release(struct model *m, struct deployment *d)
 {
@@ -119,7 +120,8 @@ bool model_is_seen_from_outside(const struct model *m, uint32_t deployment_id)
 
 int64_t deployment_saw_since(const struct deployment *d, int64_t since_ms)
 {
-	return d->complete_ms != 0 && since_ms > d->complete_ms + FIRST_LOOK_MS ? since_ms : 0;
+	bool is_after_start = d->complete_ms != 0 && since_ms > d->complete_ms + FIRST_LOOK_MS;
+	return is_after_start && contact_gap_start(d, since_ms) == 0 ? since_ms : 0;
 }
 
 int64_t node_said_since(const struct node *n, int64_t since_ms)

@@ -67,7 +67,7 @@ struct node_link {
 	bool was_off;            /* during this trouble, the operator has stated that it is not running */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
 	bool woke;               /* silent, and something came: it is up with the next answer to a question */
-	bool lost_with_all;      /* the trouble began in a loss of contact (contact.h): lost_ms says nothing about the server */
+	bool lost_with_all;      /* the trouble began in a gap or a loss of contact (contact.h): lost_ms says nothing about the server */
 	bool is_unlogged;        /* ... and +link-lost is withheld */
 	int32_t rtt_us;          /* of the last INFO, -1 unknown */
 	int32_t least_rtt_us;    /* the shortest round trip on this connection: load and queues only add to it */
@@ -677,6 +677,13 @@ struct contact {
 	int64_t back_ms;              /* the first sign of life after that; 0: none yet */
 };
 
+/* A period that redoubt did not watch: model/contact.h. */
+#define GAPS_MAX 8
+struct gap {
+	int64_t from_ms, to_ms;
+	bool is_unexamined; /* its failovers are not inferred yet */
+};
+
 /* A member that left, whose name stays reserved: model/short_names.h. */
 struct former_member {
 	struct endpoint addr;
@@ -713,6 +720,8 @@ struct deployment {
 	int64_t complete_ms;          /* first time that happened; 0: not yet */
 	int64_t settling_ms;          /* since when replies after a change are awaited: model/change.h; 0: none is */
 	struct contact contact;
+	struct gap gaps[GAPS_MAX];    /* newest first */
+	size_t gap_count;
 	bool past_told;               /* what happened before is in the log */
 	struct problem_log problem_log; /* of the whole, and of nodes without a master */
 	struct group **groups;        /* owned, by name */
@@ -829,7 +838,7 @@ int64_t model_now_ms(const struct model *m);
 /* The wall clock at that moment, by that of the latest one. */
 int64_t model_wall_ms(const struct model *m, int64_t at_ms);
 size_t model_deployment_count(const struct model *m);
-/* The moment at which something began, unless that was before we looked: then 0, not known. */
+/* The moment at which something began, unless that was before the first poll or in a gap: then 0, not known. */
 int64_t deployment_saw_since(const struct deployment *d, int64_t since_ms);
 /* The same of what one node says: 0 when it said so already when the connection came up. */
 int64_t node_said_since(const struct node *n, int64_t since_ms);

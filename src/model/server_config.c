@@ -232,6 +232,13 @@ static bool requires_too_many_replicas(const struct model *m, const struct node 
 	return g && n->config[CONFIG_MIN_REPLICAS] >= (int64_t)g->member_count;
 }
 
+/* A switchover raises min-replicas-to-write on the old master until just after its demotion. */
+static bool may_be_fenced(const struct model *m, const struct node *n)
+{
+	const struct node *master = n->repointed_ms != 0 ? model_node(m, n->upstream_id) : NULL;
+	return master && n->config[CONFIG_MIN_REPLICAS] > master->config[CONFIG_MIN_REPLICAS];
+}
+
 /* Selects the masters to check often for redirections to "?" (a missing host name). To keep the
  * cost constant: the first master, one more in rotation, and those known to be affected. */
 static bool may_redirect_nowhere(const struct model *m, const struct node *n)
@@ -249,12 +256,12 @@ static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
 				       enum server_config c)
 {
-	bool is_urgent = c == CONFIG_STOP_WRITES ||
-			 (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
-			 (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
-			 (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
-			 (c == CONFIG_MIN_REPLICAS &&
-			  (n->info.role == ROLE_MASTER || requires_too_many_replicas(m, n)));
+	bool is_urgent =
+	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
+	    (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
+	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
+	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER ||
+					  requires_too_many_replicas(m, n) || may_be_fenced(m, n)));
 	return is_urgent ? 900 : 60000;
 }
 

@@ -6,7 +6,7 @@
 
 static json_t *since(const struct failover_record *f, int64_t at_ms)
 {
-	return at_ms != 0 ? json_integer(at_ms - failover_begin_ms(f)) : json_null();
+	return failover_time_is_known(f, at_ms) ? json_integer(at_ms - failover_begin_ms(f)) : json_null();
 }
 
 static void add_evidence(json_t *o, const struct server_logs *logs, const struct log_entry *line)
@@ -136,7 +136,7 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "aborted", json_boolean(f->step_ms[STEP_ABORTED] != 0));
 	json_object_set_new(o, "abort_reason", value_text(f->abort_reason));
 	json_object_set_new(o, "outcome", value_string(outcome));
-	json_object_set_new(o, "total_ms", json_integer(end - failover_begin_ms(f)));
+	json_object_set_new(o, "total_ms", f->gap_ms != 0 ? json_null() : json_integer(end - failover_begin_ms(f)));
 	json_object_set_new(o, "unwritable_ms", value_number(failover_unwritable_ms(f)));
 	json_object_set_new(o, "unwritable_at_most", json_boolean(failover_unwritable_is_limit(f)));
 	json_object_set_new(o, "two_masters_ms", value_number(failover_two_masters_ms(f, now_ms)));

@@ -144,7 +144,7 @@ static const struct failover_record *latest_failover(const struct model *m, cons
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
 
-		if (f->group_id != g->id || failover_is_inferred(f))
+		if (f->group_id != g->id || (failover_is_inferred(f) && !failover_is_tracked(f)))
 			continue;
 		if (f->step_ms[STEP_ROLE_MASTER] != 0)
 			return f;
@@ -171,7 +171,7 @@ static void write_failover_steps(struct metrics *w, const struct deployment *d,
 	const struct failover_record *f = latest_failover(w->m, g);
 
 	for (int s = 0; f && s < STEP_COUNT; s++) {
-		if (f->step_ms[s] == 0)
+		if (!failover_time_is_known(f, f->step_ms[s]))
 			continue;
 		metric_of_group(w, d, g);
 		metric_label(w, "step", failover_step_name((enum failover_step)s));

@@ -70,7 +70,7 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 				     .is_switchover = failover_is_switchover(r),
 				     .wall_ms = r->wall_ms,
 				     .begin_ms = failover_begin_ms(r)};
-	row->total_ms = failover_is_inferred(r) ? FACT_UNKNOWN : failover_end_ms(r) - row->begin_ms;
+	row->total_ms = failover_is_inferred(r) || r->gap_ms != 0 ? FACT_UNKNOWN : failover_end_ms(r) - row->begin_ms;
 	row->unwritable_ms = failover_unwritable_ms(r);
 	row->unwritable_is_limit = failover_unwritable_is_limit(r);
 	fill_running(row, r);

@@ -193,7 +193,8 @@ static const char *role_change(const struct model *m, const struct node *n, cons
 	bool is_master = own_role(n) == ROLE_MASTER;
 
 	if ((group_failover_running(m, g, now_ms) && model_node_resolve(m, g->failover.selected_id) == n->id) ||
-	    (seen && (seen->facts.flags & SFLAG_PROMOTED) && !node_is_master_of(m, n, g)))
+	    (seen && (seen->facts.flags & SFLAG_PROMOTED) && !node_is_master_of(m, n, g) &&
+	     !group_leader_waits_in_vain(m, g, now_ms)))
 		return is_master ? "promoted" : "promoting";
 	if (!has_odd_role(m, n, g) || !d || d->kind != KIND_CLUSTER || !n->member ||
 	    is_master != ((n->member->flags & CFLAG_SLAVE) != 0))

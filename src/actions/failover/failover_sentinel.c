@@ -31,7 +31,7 @@ static const struct node *acting_sentinel(const struct model *m, const struct gr
 		    !model_same_node(m, g->deployment_id, &v->facts.addr, &best->facts.addr) ||
 		    v->facts.config_epoch != best->facts.config_epoch)
 			continue;
-		if (!is_refused(n) && (chosen_id == 0 || reaches(v, chosen_id)))
+		if (!is_refused(n) && !(v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS) && (chosen_id == 0 || reaches(v, chosen_id)))
 			return n;
 		if (refused == NULL)
 			refused = n;

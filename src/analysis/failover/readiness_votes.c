@@ -206,7 +206,8 @@ static int64_t voted_ms(const struct model *m, const struct failover_record *f,
 /* Estimates the last attempt before redoubt started: they repeat after twice failover-timeout. */
 static int64_t unobserved_attempt_ms(const struct model *m, const struct group *g)
 {
-	int64_t first_ms = g->failover.started_ms == 0 ? prior_attempt_ms(m, g) : 0;
+	int64_t first_ms =
+	    g->failover.started_ms == 0 || g->failover.phase_found ? prior_attempt_ms(m, g) : 0;
 	int64_t timeout_ms = first_ms != 0 ? group_best_view(g)->facts.failover_timeout_ms : 0;
 	int64_t started_ms = model_deployment(m, g->deployment_id)->complete_ms;
 
@@ -215,7 +216,9 @@ static int64_t unobserved_attempt_ms(const struct model *m, const struct group *
 
 static int64_t last_attempt_ms(const struct model *m, const struct group *g)
 {
-	return g->failover.started_ms != 0 ? g->failover.started_ms : unobserved_attempt_ms(m, g);
+	int64_t unobserved_ms = unobserved_attempt_ms(m, g);
+
+	return unobserved_ms != 0 ? unobserved_ms : g->failover.started_ms;
 }
 
 /* Returns when the Sentinel last started a failover or voted for one, which delays its next
@@ -228,7 +231,7 @@ static int64_t retry_delay_start_ms(const struct model *m, const struct group *g
 	int64_t since_ms = unobserved_attempt_ms(m, g);
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
-		if (f->group_id != g->id || f->origin != FAILOVER_OBSERVED)
+		if (f->group_id != g->id || !failover_is_tracked(f))
 			continue;
 		int64_t at_ms = model_node_resolve(m, f->leader_id) != sentinel->id
 				    ? voted_ms(m, f, sentinel)

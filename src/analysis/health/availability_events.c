@@ -67,7 +67,11 @@ void availability_update_group(struct model *m, struct group *g)
 				   : n->denials.paused_ms != 0 ? n->denials.paused_ms
 							       : n->link.last_reply_ms;
 		w->refused = refused;
-		w->since_ms = refused && w->looked ? since_ms : 0;
+		w->since_ms =
+		    refused && w->looked &&
+			    contact_gap_start(model_deployment(m, g->deployment_id), m->now_ms) == 0
+			? since_ms
+			: 0;
 		m->changed |= TOPIC_HEALTH;
 	}
 	w->looked = true;

@@ -63,7 +63,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (node_hangs(n))
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
 	else if (lost_ms != 0)
-		add_loss(list, PROBLEM_LOST, n, is_master, lost_ms);
+		add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms);
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else { /* redoubt never reached n, and no peer reports it down */

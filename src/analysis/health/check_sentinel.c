@@ -8,8 +8,6 @@
 
 /* Covers five hello messages, which are sent every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
-/* A replica that accepts the Sentinels' commands is promoted within this time. */
-#define PROMOTED_WITHIN_MS 3000
 
 bool health_down_report_is_critical(const struct model *m, const struct group *g)
 {
@@ -114,23 +112,12 @@ static bool aborts_for_commands(const struct info_facts *f)
 		   f->errors_readonly + f->errors_oom + f->errors_loading + f->errors_busy;
 }
 
-/*
- * True if `next` aborted the promotion's transaction. The first poll has only cumulative counters.
- */
 static bool aborted_promotion(const struct model *m, const struct group *g, const struct node *next,
 			      int64_t now_ms)
 {
-	const struct failover *f = &g->failover;
-	bool is_overdue = f->phase == PHASE_ABORTED || (f->phase == PHASE_PROMOTION &&
-							now_ms - f->phase_ms > PROMOTED_WITHIN_MS);
-
-	if (f->role_master_ms != 0 || !aborts_for_commands(&next->info))
-		return false;
-	if ((f->phase == PHASE_PROMOTION && f->phase_found) ||
-	    (f->phase == PHASE_NONE && prior_attempt_ms(m, g) != 0))
-		return true;
-	return is_overdue && next->denials.aborted_ms != 0 &&
-	       next->denials.aborted_ms >= f->started_ms;
+	return aborts_for_commands(&next->info) &&
+	       (g->failover.phase == PHASE_NONE ? prior_attempt_ms(m, g) != 0
+						: group_promotion_was_aborted(g, next, now_ms));
 }
 
 /* A manual promotion is safe only if the master is down; otherwise there would be two masters. */

@@ -9,6 +9,7 @@
 #include "model/failover/failovers.h"
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
+#include "model/contact.h"
 
 /* A shorter loss of the connection is not an outage: a role change also closes connections. */
 #define OUTAGE_MIN_MS 1000
@@ -142,6 +143,8 @@ static void finish(struct outage_scan *r, struct open_outage *b, int64_t at_ms, 
 		b->outage.to_ms = failover_replaced_ms(f);
 		b->outage.is_ongoing = false;
 	}
+	if (!b->outage.is_ongoing && contact_gap_start(r->d, b->outage.to_ms) != 0)
+		b->outage.to_ms = contact_gap_start(r->d, b->outage.to_ms);
 	if (b->is_confirmed && (!is_lost || b->outage.to_ms - b->outage.from_ms >= OUTAGE_MIN_MS))
 		add(r->out, &b->outage);
 	memmove(b, b + 1, (--r->count - (size_t)(b - r->open)) * sizeof(*b));

@@ -197,6 +197,22 @@ static void add_promotion(struct findings *f, const struct group *g)
 	past_add_failover(f->m, &record);
 }
 
+static void add_promotion_in_gap(struct findings *f, const struct group *g)
+{
+	const struct node *master = model_node(f->m, g->master_id);
+	struct prior_failover p = prior_failover_of(f->m, g);
+	int64_t from_ms = f->d->gaps[0].from_ms;
+
+	if (!master || !node_was_promoted(master) || master->repointed_ms <= from_ms ||
+	    master->role_ms > f->d->gaps[0].to_ms || g->comeback.left_id == 0)
+		return;
+	if (p.at_ms <= from_ms)
+		p = (struct prior_failover){master->role_ms, FAILOVER_INFERRED_BEFORE, NULL};
+	add_event(f, (struct prior_event){master, p.at_ms, WHAT_PROMOTION}, "was promoted",
+		  p.origin);
+	failover_date_in_gap(f->m, g, p.at_ms, p.origin);
+}
+
 static void add_aborted_attempt(struct model *m, const struct group *g)
 {
 	struct prior_failover p = {prior_attempt_ms(m, g), FAILOVER_INFERRED_AFTER,
@@ -234,7 +250,7 @@ static int by_time(const void *a, const void *b)
 	return x->mono_ms > y->mono_ms ? 1 : -1;
 }
 
-static void insert_findings(struct model *m, const struct deployment *d)
+static void insert_findings(struct model *m, const struct deployment *d, bool in_gap)
 {
 	size_t most = d->group_count + 2 * d->member_count + 1;
 	struct first_starts first = first_starts_of(m, d);
@@ -245,11 +261,13 @@ static void insert_findings(struct model *m, const struct deployment *d)
 			     .events = mem_alloc(most * sizeof(*f.events)),
 			     .sources = mem_alloc(most * sizeof(*f.sources))};
 
-	for (size_t i = 0; i < d->group_count; i++) {
+	for (size_t i = 0; in_gap && i < d->group_count; i++)
+		add_promotion_in_gap(&f, d->groups[i]);
+	for (size_t i = 0; !in_gap && i < d->group_count; i++) {
 		add_promotion(&f, d->groups[i]);
 		add_aborted_attempt(m, d->groups[i]);
 	}
-	for (size_t i = 0; i < d->member_count; i++)
+	for (size_t i = 0; !in_gap && i < d->member_count; i++)
 		add_node_events(&f, member_at(m, d, i), first);
 	qsort(f.events, f.count, sizeof(*f.events), by_time);
 	past_add_events(m, f.events, f.count);
@@ -300,6 +318,10 @@ static bool has_all_replies(const struct model *m, const struct deployment *d)
 
 void prior_events_log(struct model *m, struct deployment *d)
 {
+	if (d->gaps[0].is_unexamined && m->now_ms > d->gaps[0].to_ms) {
+		d->gaps[0].is_unexamined = false;
+		insert_findings(m, d, true);
+	}
 	if (d->past_told || d->complete_ms == 0 ||
 	    (m->now_ms - d->complete_ms < SETTLED_MS && (m->adopted || !has_all_replies(m, d))))
 		return;
@@ -307,5 +329,5 @@ void prior_events_log(struct model *m, struct deployment *d)
 	m->scope = d->profile;
 	place_dead_target(m, d);
 	history_import_resolve(m, d);
-	insert_findings(m, d);
+	insert_findings(m, d, false);
 }

@@ -142,7 +142,8 @@ static bool fails_over_by_itself(const struct chain *c, const struct node *n,
 {
 	const struct node *master = chain_master(c);
 
-	if (may_elect_worse(c) || was_started_to_compare(master))
+	if (may_elect_worse(c) || was_started_to_compare(master) ||
+	    group_leader_waits_in_vain(c->p->m, c->g, c->p->now_ms))
 		return false;
 	if (r->running || group_promotes(c->p->m, c->g, n))
 		return !readiness_reason(r, PROBLEM_PROMOTION_REFUSED);

@@ -103,6 +103,6 @@ extern const struct state_record state_record_node_answer;
 extern const struct state_record state_record_bus_ping, state_record_bus_report, state_record_logged_cause;
 extern const struct state_record state_record_listed, state_record_logged_problem, state_record_problem_log;
 extern const struct state_record state_record_client_endpoint, state_record_endpoint_spec, state_record_destination;
-extern const struct state_record state_record_roll_goal, state_record_roll_mark, state_record_contact, state_record_former_member;
+extern const struct state_record state_record_roll_goal, state_record_roll_mark, state_record_contact, state_record_gap, state_record_former_member;
 
 #endif

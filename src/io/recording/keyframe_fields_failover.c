@@ -82,6 +82,7 @@ static const struct state_field fields_failover_record[] = {
 	INT(failover_record, replica_total, 0, STATE_NODE_IDS_MAX),
 	FACT(failover_record, waited_ms),
 	TIME(failover_record, served_ms),
+	TIME(failover_record, gap_ms),
 	TIME(failover_record, demoted_ms),
 	BOOL(failover_record, old_lived),
 	/* Older key frames call each loss of a master a crash. */

@@ -255,6 +255,13 @@ static const struct state_field fields_contact[] = {
 };
 RECORD_OF(contact, contact, NULL);
 
+static const struct state_field fields_gap[] = {
+	TIME(gap, from_ms),
+	TIME(gap, to_ms),
+	BOOL(gap, is_unexamined),
+};
+RECORD_OF(gap, gap, NULL);
+
 static const struct state_field fields_group[] = {
 	INT(group, id, 1, UINT32_MAX),
 	NOT_SAVED("deployment_id", "the one that it is in"),
@@ -439,6 +446,7 @@ static const struct state_field fields_deployment[] = {
 	TIME(deployment, cause_ended_ms),
 	SHORT_LIST(deployment, logged_causes, logged_cause_count, logged_cause, LOGGED_CAUSES_MAX),
 	RECORD(deployment, contact, contact),
+	ARRAY(deployment, gaps, gap_count, gap),
 	BOOL(deployment, past_told),
 	RECORD(deployment, problem_log, problem_log),
 	POINTERS(deployment, groups, group_count, group_cap, group),

@@ -418,9 +418,15 @@ static struct error_run *begin_run(struct node *n, enum client_fault fault, int6
 static void record_errors(struct model *m, struct node *n, enum client_fault fault, int64_t added)
 {
 	struct error_run *r = run_of(n, fault);
+	/* One poll can catch two errors of a slower client, so the rate of the whole series counts. */
+	bool is_slow = r && !r->said && added > 0 &&
+		       r->count + added <
+			   rule_of(&n->info, fault)->min_per_s * (m->now_ms - r->begin_ms) / 1000;
 
-	if (r && added <= 0 && is_over(n, r, m->now_ms))
+	if (is_slow || (r && added <= 0 && is_over(n, r, m->now_ms))) {
 		end_run(m, n, r);
+		r = NULL;
+	}
 	if (added <= 0)
 		return;
 	r = r ? r : begin_run(n, fault, m->now_ms);

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/failover/failovers_store.h"
+#include "model/contact.h"
 
 /* How far back the words of an outage are looked for. */
 #define LOOK_BACK_EVENTS 2048
@@ -49,6 +50,11 @@ bool failover_end_is_unknown(const struct failover_record *f)
 bool failover_is_inferred(const struct failover_record *f)
 {
 	return f->origin >= FAILOVER_INFERRED;
+}
+
+bool failover_is_tracked(const struct failover_record *f)
+{
+	return f->origin == FAILOVER_OBSERVED || f->gap_ms != 0;
 }
 
 static const char *failover_time_word(enum failover_origin origin)
@@ -201,6 +207,8 @@ void failover_note_served(struct model *m, const struct group *g, int64_t refuse
 int64_t failover_begin_ms(const struct failover_record *f)
 {
 	int64_t begin = 0;
+	if (failover_is_inferred(f) && failover_replaced_ms(f) != 0)
+		return failover_replaced_ms(f);
 	for (int i = 0; i < STEP_COUNT; i++)
 		if (f->step_ms[i] != 0 && (begin == 0 || f->step_ms[i] < begin))
 			begin = f->step_ms[i];
@@ -224,11 +232,18 @@ int64_t failover_end_ms(const struct failover_record *f)
 	return end;
 }
 
+bool failover_time_is_known(const struct failover_record *f, int64_t at_ms)
+{
+	if (at_ms == 0 || f->gap_ms == 0)
+		return at_ms != 0;
+	return failover_is_inferred(f) ? at_ms == failover_begin_ms(f) : at_ms <= f->gap_ms;
+}
+
 size_t failover_steps_in_order(const struct failover_record *f, enum failover_step out[STEP_COUNT])
 {
 	size_t count = 0;
 	for (int i = 0; i < STEP_COUNT; i++) {
-		if (f->step_ms[i] == 0)
+		if (!failover_time_is_known(f, f->step_ms[i]))
 			continue;
 		size_t at = count++;
 		for (; at > 0 && f->step_ms[out[at - 1]] > f->step_ms[i]; at--)
@@ -258,7 +273,7 @@ bool failover_may_have_waited(const struct failover_record *f)
 /* Until it was asked for, nobody paused anything; from then on a master that answers takes no writes. */
 int64_t failover_unwritable_from_ms(const struct failover_record *f)
 {
-	if (f->waited_ms != FACT_UNKNOWN)
+	if (f->waited_ms != FACT_UNKNOWN || failover_is_inferred(f))
 		return 0;
 	if (f->origin == FAILOVER_LOGGED)
 		return f->step_ms[STEP_LOST];
@@ -306,7 +321,7 @@ static bool old_kept_running(const struct failover_record *f)
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
-	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0)
+	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->gap_ms != 0)
 		return FACT_UNKNOWN;
 	if (f->origin != FAILOVER_OBSERVED && !old_kept_running(f))
 		return FACT_UNKNOWN;
@@ -374,8 +389,23 @@ bool failover_is_of(const struct model *m, const struct failover_record *f, cons
 					strcmp(f->name, g->name) == 0);
 }
 
+/* A step that is first seen in a gap happened at some earlier time. Only Sentinels report the cause. */
+static void note_gap(const struct model *m, struct failover_record *f, int64_t at_ms, bool is_promotion)
+{
+	if (f->origin != FAILOVER_OBSERVED || f->gap_ms != 0)
+		return;
+	f->gap_ms = contact_gap_start(model_deployment(m, f->deployment_id), at_ms);
+	if (f->gap_ms == 0 || !is_promotion || failover_replaced_ms(f) != 0)
+		return;
+	f->origin = FAILOVER_INFERRED_BEFORE;
+	if (f->cause == CAUSE_MANUAL && f->kind != KIND_SENTINEL)
+		f->cause = CAUSE_UNKNOWN;
+}
+
 void failover_note(struct model *m, struct failover_record *f, enum failover_step step, int64_t at_ms)
 {
+	if (step >= STEP_ROLE_MASTER)
+		note_gap(m, f, at_ms, step <= STEP_SWITCHED);
 	if (f->step_ms[step] == 0 || at_ms < f->step_ms[step])
 		f->step_ms[step] = at_ms;
 	if (at_ms > f->step_last_ms[step])
@@ -542,9 +572,28 @@ static void take_outage(struct model *m, struct failover_record *f)
 	}
 }
 
+/* A restarted master responds while it loads, but has served no client since its previous process ended. */
+static void take_restart(struct model *m, struct failover_record *f, const struct node *old)
+{
+	size_t count = event_log_count(m->events);
+	int64_t lost_ms = 0;
+	for (size_t back = 1; lost_ms == 0 && old->returned_ms != 0 && back <= count && back <= LOOK_BACK_EVENTS; back++) {
+		const struct event *e = event_log_at(m->events, count - back);
+		if (e->kind == EVENT_LINK_LOST && e->node_id == old->id && node_may_have_started_since(old, e->mono_ms))
+			lost_ms = e->mono_ms;
+	}
+	lost_ms = deployment_saw_since(deployment_get(m, f->deployment_id), lost_ms);
+	failover_note(m, f, STEP_LOST, lost_ms != 0 ? lost_ms : node_started_ms(old));
+	if (lost_ms != 0)
+		failover_note(m, f, STEP_LAST_REPLY, lost_ms);
+	f->old_died = true;
+}
+
 static void take_loss(struct model *m, struct failover_record *f, const struct node *old)
 {
 	int64_t since = f->step_ms[STEP_SDOWN] != 0 ? f->step_ms[STEP_SDOWN] : m->now_ms;
+	if (old->info.loading == 1 && node_says_master(old) && old->info.connected_slaves <= 0 && node_started_ms(old) != 0)
+		take_restart(m, f, old);
 	if (old->link.lost_ms == 0 || since - old->link.lost_ms > LOSS_BEFORE_MS)
 		return;
 	failover_note(m, f, STEP_LOST, old->link.lost_ms);
@@ -591,6 +640,24 @@ struct failover_record *failover_open(struct model *m, const struct group *g, ui
 		m->failovers_live++;
 	failovers_client(m, g);
 	return f;
+}
+
+void failover_date_in_gap(struct model *m, const struct group *g, int64_t at_ms, enum failover_origin origin)
+{
+	int64_t gap_ms = deployment_get(m, g->deployment_id)->gaps[0].from_ms;
+	struct failover_record *f;
+	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++)
+		if (failover_same_node(m, f->new_master_id, g->master_id) && failover_replaced_ms(f) > gap_ms)
+			break;
+	if (f == NULL) {
+		f = failover_open(m, g, g->comeback.left_id, CAUSE_UNKNOWN);
+		failover_set_new_master(m, f, node_get(m, g->master_id));
+		failover_finish(m, f, STEP_COUNT, ABORT_NONE);
+	}
+	f->gap_ms = gap_ms;
+	f->origin = origin;
+	f->step_last_ms[STEP_ROLE_MASTER] = 0;
+	failover_note(m, f, STEP_ROLE_MASTER, at_ms);
 }
 
 /* --- hooks ------------------------------------------------------------------------------------- */
@@ -691,12 +758,14 @@ static void settle_old_master(struct model *m, const struct observation *obs, co
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
 		if (f->deployment_id != n->deployment_id || (f->over && failover_replaced_ms(f) == 0) ||
-		    failover_lost_race(m, f) || f->origin != FAILOVER_OBSERVED)
+		    failover_lost_race(m, f) || !failover_is_tracked(f))
 			continue;
 		if (failover_same_node(m, f->new_master_id, n->id))
 			return;
 		if (!failover_same_node(m, f->old_master_id, n->id))
 			continue;
+		if (f->demoted_ms == 0 && f->step_ms[STEP_LOST] == 0 && f->over && node_says_replica(n))
+			note_gap(m, f, m->now_ms, false);
 		if (f->discarded_ms == 0)
 			failover_fate_settle(m, f);
 		if (obs->question == ASK_INFO)
@@ -724,7 +793,7 @@ void failovers_settle(struct model *m, const struct observation *obs)
 	if (m->failovers_live == 0 || n == NULL || obs->answer != ANSWER_OK)
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (f->deployment_id != n->deployment_id || !failover_is_live(m, f) || f->origin != FAILOVER_OBSERVED)
+		if (f->deployment_id != n->deployment_id || !failover_is_live(m, f) || !failover_is_tracked(f))
 			continue;
 		if (obs->question == ASK_INFO)
 			settle_roles(m, f, n);
@@ -738,7 +807,7 @@ void failovers_settle(struct model *m, const struct observation *obs)
 /* A follower's +switch-master opens a record of its own if it arrives before the leader's events. */
 static bool is_duplicate(const struct model *m, const struct failover_record *f, size_t age)
 {
-	if (f->kind != KIND_SENTINEL || f->origin != FAILOVER_OBSERVED || f->leader_id != 0 ||
+	if (f->kind != KIND_SENTINEL || !failover_is_tracked(f) || f->leader_id != 0 ||
 	    f->cause == CAUSE_REDOUBT || !failover_is_live(m, f))
 		return false;
 	while (age-- > 0) {

@@ -142,7 +142,7 @@ enum old_fate {
 enum failover_origin {
 	FAILOVER_OBSERVED,
 	FAILOVER_LOGGED,
-	FAILOVER_INFERRED,        /* from the servers' state when redoubt started */
+	FAILOVER_INFERRED,        /* from the servers' state at the start, or after a gap */
 	FAILOVER_INFERRED_BEFORE, /* the same, but it happened before the recorded time */
 	FAILOVER_INFERRED_AFTER,
 };
@@ -154,6 +154,7 @@ struct failover_record {
 	char name[NAME_BYTES];    /* the master's name; without Sentinels the old master's address */
 	enum failover_cause cause;
 	enum failover_origin origin;
+	int64_t gap_ms;           /* the start of the gap (contact.h) that hid its promotion or end; 0: none */
 	enum old_fate logged_fate; /* FATE_NONE: the old_ members decide */
 	char operator_name[FAILOVER_OPERATOR_BYTES]; /* of CAUSE_REDOUBT; "" unknown */
 	struct failover_starter starter; /* not of CAUSE_REDOUBT */
@@ -238,6 +239,8 @@ const char *failover_step_name(enum failover_step s);
 const char *failover_step_words(const struct failover_record *f, enum failover_step s);
 bool failover_end_is_unknown(const struct failover_record *f);
 bool failover_is_inferred(const struct failover_record *f);
+/* True if redoubt knew the group before the failover, and follows its servers through it. */
+bool failover_is_tracked(const struct failover_record *f);
 const char *failover_cause_name(enum failover_cause c); /* unknown crash manual redoubt */
 enum old_fate failover_old_fate(const struct failover_record *f);
 const char *old_fate_name(enum old_fate fate); /* "" down crash hang partition password refused */
@@ -260,6 +263,8 @@ char *failover_discarded_words(const struct failover_record *f, char out[static 
 /* First moment, and the last one known so far. */
 int64_t failover_begin_ms(const struct failover_record *f);
 int64_t failover_end_ms(const struct failover_record *f);
+/* False if that time of the record is 0, or a gap has distorted its distance from the first step. */
+bool failover_time_is_known(const struct failover_record *f, int64_t at_ms);
 /* The steps that were seen, in the order of time; those of one moment in their usual order. Returns how
  * many. */
 size_t failover_steps_in_order(const struct failover_record *f, enum failover_step out[STEP_COUNT]);

@@ -38,8 +38,11 @@ void failover_fate_begin(const struct model *m, struct failover_record *f, const
 static void record_survival(struct failover_record *f, const struct node *old)
 {
 	int64_t started_ms = old->info_at_ms - old->info.uptime_s * 1000;
+	int64_t begin_ms = failover_begin_ms(f);
 
-	f->old_lived = started_ms < failover_begin_ms(f) - UPTIME_ROUNDING_MS;
+	if (f->gap_ms != 0 && f->gap_ms < begin_ms)
+		begin_ms = f->gap_ms;
+	f->old_lived = started_ms < begin_ms - UPTIME_ROUNDING_MS;
 	f->old_died = !f->old_lived;
 }
 

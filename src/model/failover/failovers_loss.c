@@ -44,6 +44,8 @@ static void estimate_crash_loss(const struct group *g, struct failover_record *f
 	if (bytes >= MISSED_MIN_BYTES && ((g && g->comeback.looks_before > 0) ||
 					  (new_info->keys >= 0 && new_info->keys < old_info->keys)))
 		f->missed_bytes = bytes;
+	if (old->link.lost_with_all)
+		return;
 	if (old->repl_rate_bytes_s > 0)
 		bytes +=
 		    (int64_t)(old->repl_rate_bytes_s * (double)(lost_ms - old->info_at_ms) / 1000.);

@@ -27,7 +27,7 @@ static struct failover_record *live_of(const struct model *m, uint32_t deploymen
 {
 	struct failover_record *f;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (f->deployment_id != deployment_id || f->origin != FAILOVER_OBSERVED)
+		if (f->deployment_id != deployment_id || !failover_is_tracked(f))
 			continue;
 		/* It became master meanwhile: that it lost that before is another change. */
 		if (failover_same_node(m, f->new_master_id, old_id))
@@ -87,7 +87,7 @@ static void take_promotion(struct model *m, struct failover_record *f, const str
 /* The old master's last word as one: where it stepped down by itself it was never lost. */
 static void take_step_down(struct model *m, struct failover_record *f, int64_t last_master_ms)
 {
-	if (f->step_ms[STEP_LAST_REPLY] == 0 && last_master_ms != 0)
+	if (f->step_ms[STEP_LAST_REPLY] == 0 && last_master_ms != 0 && f->cause != CAUSE_CRASH)
 		failover_note(m, f, STEP_LAST_REPLY, last_master_ms);
 }
 
@@ -97,7 +97,8 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	if (f != NULL)
 		return f;
 	/* A switchover closes the connections of the old master. */
-	bool has_failed = old->said_down || (is_lost(old) && node_presence(old) != PRESENCE_CLOSED);
+	bool has_failed = old->said_down || (node_says_master(old) && old->info.loading == 1) ||
+			  (is_lost(old) && node_presence(old) != PRESENCE_CLOSED);
 	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : CAUSE_MANUAL);
 	char text[ENDPOINT_TEXT_BYTES];
 	text_format(f->name, sizeof(f->name), "%s", endpoint_format(&old->addr, text));
@@ -191,7 +192,7 @@ void failover_members_fail(struct model *m, enum event_kind kind, struct node *n
 		failover_note(m, f, STEP_SDOWN, m->now_ms);
 	else if (f->new_master_id == 0 && f->step_ms[STEP_ODOWN] != 0)
 		failover_finish(m, f, STEP_ABORTED, ABORT_CAME_BACK);
-	if (kind != EVENT_NODE_FAIL_OVER && f->cause == CAUSE_UNKNOWN)
+	if (kind == EVENT_NODE_FAIL && f->cause != CAUSE_REDOUBT && f->new_master_id == 0)
 		f->cause = CAUSE_CRASH;
 }
 
@@ -327,7 +328,7 @@ void failover_members_rejoined(struct model *m, const struct node *n)
 {
 	struct failover_record *f;
 	for (size_t age = 0; m->failovers_live > 0 && (f = failover_recent(m, age)) != NULL; age++) {
-		if (f->origin != FAILOVER_OBSERVED || !failover_same_node(m, f->new_master_id, n->id))
+		if (!failover_is_tracked(f) || !failover_same_node(m, f->new_master_id, n->id))
 			continue;
 		int64_t promoted_ms = failover_replaced_ms(f);
 		bool is_same_poll = m->now_ms - promoted_ms < SAME_POLL_MS || promoted_ms > n->cluster_info_at_ms;
@@ -344,7 +345,9 @@ void failover_members_expire(struct model *m, struct failover_record *f)
 	int64_t begin = failover_begin_ms(f), promoted = f->step_ms[STEP_ROLE_MASTER];
 	if (f->step_ms[STEP_PROMOTED] > promoted)
 		promoted = f->step_ms[STEP_PROMOTED];
-	if (promoted != 0 && m->now_ms - promoted > FOLLOW_MS)
+	const struct node *master = node_get(m, f->new_master_id);
+	bool has_died = node_presence(master) == PRESENCE_REFUSED || (node_is_unresponsive(master) && master->said_down);
+	if (promoted != 0 && (has_died || m->now_ms - promoted > FOLLOW_MS))
 		failover_finish(m, f, STEP_COUNT, ABORT_NOT_FOLLOWED);
 	else if (promoted == 0 && (m->now_ms - begin > NO_PROMOTION_MS || group_get(m, f->group_id) == NULL ||
 				   node_get(m, f->old_master_id) == NULL))

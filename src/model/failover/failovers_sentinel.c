@@ -4,6 +4,8 @@
 
 #include "base/text.h"
 #include "model/failover/failovers_store.h"
+#include "model/contact.h"
+#include "model/failover/group_failover.h"
 
 /* A reply of the leader that was under way when its failover ended or moved on. */
 #define JUST_ENDED_MS 2000
@@ -96,7 +98,12 @@ static enum failover_cause cause_of(const struct model *m, const struct failover
 static struct failover_record *begin(struct model *m, struct group *g, const struct node *sentinel,
 				     uint32_t old_master_id)
 {
-	struct failover_record *f = asked_for(m, g);
+	struct failover_record *f = open_of(m, g, node_get(m, g->failover.leader_id));
+	if (f != NULL && group_leader_waits_in_vain(m, g, m->now_ms)) {
+		f->phase = PHASE_ABORTED;
+		failover_finish(m, f, STEP_ABORTED, ABORT_NO_PROMOTION);
+	}
+	f = asked_for(m, g);
 	if (f == NULL) {
 		f = failover_open(m, g, old_master_id, CAUSE_UNKNOWN);
 		if (f->cause == CAUSE_UNKNOWN)
@@ -127,10 +134,26 @@ static struct failover_record *just_over(const struct model *m, const struct gro
 	return NULL;
 }
 
+/* A leader that was only hung or unreachable continues its failover. */
+static void resume(struct model *m, const struct group *g, const struct node *leader)
+{
+	struct failover_record *f = failover_recent(m, 0);
+	for (size_t age = 1; f != NULL && !(failover_is_of(m, f, g) && f->leader_id == leader->id); age++)
+		f = failover_recent(m, age);
+	if (f == NULL || f->phase != PHASE_ENDED || f->step_ms[STEP_ENDED] != 0 || !failover_is_live(m, f) ||
+	    (node_is_connected(leader) && leader->link.since_ms < f->over_ms) || node_started_ms(leader) > f->over_ms)
+		return;
+	f->over = false;
+	f->phase = PHASE_TRY;
+	failover_set_abort(f, ABORT_NONE);
+}
+
 /* The record that a message of a leader belongs to; a new one where there is none. */
 static struct failover_record *record_for(struct model *m, struct group *g, const struct node *sentinel,
 					  enum event_kind kind, uint32_t old_master_id)
 {
+	if (kind != EVENT_TRY_FAILOVER)
+		resume(m, g, sentinel);
 	struct failover_record *f = open_of(m, g, sentinel);
 	if (f == NULL && kind != EVENT_TRY_FAILOVER)
 		f = just_over(m, g, sentinel);
@@ -182,6 +205,9 @@ static bool stands_before(const struct failover_record *a, const struct failover
 {
 	if (is_rival_of(a, b) || is_rival_of(b, a))
 		return is_rival_of(b, a);
+	/* The later one replaces the master that the earlier one promoted. */
+	if (a->id < b->id && was_elected(b) && a->new_master_id == b->old_master_id)
+		return false;
 	if (a->over != b->over)
 		return !a->over;
 	if (!a->over && !was_elected(a) && !was_elected(b))
@@ -468,6 +494,7 @@ static void phase_from_state(struct model *m, struct group *g, const struct node
 			     const struct sentinel_instance *facts, enum failover_phase phase)
 {
 	const struct node *old = node_by_addr(m, &facts->addr);
+	resume(m, g, sentinel);
 	struct failover_record *f = open_of(m, g, NULL);
 	const struct failover *last = &g->failover;
 	if (f == NULL && last->ended_ms != 0 && m->now_ms - last->ended_ms < JUST_ENDED_MS)
@@ -560,6 +587,10 @@ void failover_sentinel_expire(struct model *m, struct failover_record *f)
 		return;
 	}
 	bool silent = leader == NULL || leader->link.state != LINK_UP || g == NULL;
+	/* No other Sentinel continues a failover; they only spread its result with their next hello. */
+	if (node_is_unresponsive(leader) && m->now_ms - leader->link.lost_ms > JUST_ENDED_MS &&
+	    !contact_is_lost(deployment_get(m, f->deployment_id)))
+		timeout_ms = JUST_ENDED_MS;
 	if (silent && m->now_ms - f->phase_ms > timeout_ms)
 		end_unseen(m, f, f->step_ms[STEP_PROMOTED] != 0 ? ABORT_NONE : ABORT_OUT_OF_SIGHT);
 }

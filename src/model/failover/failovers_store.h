@@ -18,6 +18,8 @@ void failover_init(const struct model *m, struct failover_record *f, const struc
 /* A record of the group as it is now: members, offsets, and what is known of the loss of its master. */
 struct failover_record *failover_open(struct model *m, const struct group *g, uint32_t old_master_id,
 				      enum failover_cause cause);
+/* Dates the promotion of g's master in the newest gap, and records it if no Sentinel's event did. */
+void failover_date_in_gap(struct model *m, const struct group *g, int64_t at_ms, enum failover_origin origin);
 void failover_drop(struct model *m, struct failover_record *f);
 bool failover_is_of(const struct model *m, const struct failover_record *f, const struct group *g);
 /* A word of a step. The earliest is the step's time. */

@@ -5,8 +5,11 @@
 #include <string.h>
 
 #include "base/units.h"
+#include "model/replication/second_master.h"
 
 #define FAILOVER_MAX_MS 600000
+/* A replica that accepts the Sentinels' commands is promoted within this time. */
+#define PROMOTED_WITHIN_MS 3000
 
 /* True if a connected Sentinel reports the flag. The flags of a disconnected Sentinel may be
  * stale. */
@@ -24,17 +27,44 @@ bool failover_phase_is_running(const struct failover *f, int64_t now_ms)
 	       now_ms - f->phase_ms < FAILOVER_MAX_MS;
 }
 
+/* The leader sends the promotion once, ignores the reply, and then waits for failover-timeout
+ * (sentinel.c:sentinelFailoverWaitPromotion). The first poll has only cumulative counters. */
+bool group_promotion_was_aborted(const struct group *g, const struct node *n, int64_t now_ms)
+{
+	const struct failover *f = &g->failover;
+	bool waits = f->phase == PHASE_PROMOTION;
+
+	if (f->role_master_ms != 0 || !node_says_replica(n) || n->info.errors_execabort <= 0)
+		return false;
+	return (waits && f->phase_found) ||
+	       ((f->phase == PHASE_ABORTED ||
+		 (waits && now_ms - f->phase_ms > PROMOTED_WITHIN_MS)) &&
+		n->denials.aborted_ms != 0 && n->denials.aborted_ms >= f->started_ms);
+}
+
+bool group_leader_waits_in_vain(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	for (size_t i = 0; g->failover.phase == PHASE_PROMOTION && i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && group_promotes(m, g, n) && group_promotion_was_aborted(g, n, now_ms))
+			return n->info.errors_loading > 0 || n->info.errors_busy > 0;
+	}
+	return false;
+}
+
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct failover *f = &g->failover;
-	if (failover_phase_is_running(f, now_ms))
+	bool is_futile = group_leader_waits_in_vain(m, g, now_ms);
+	if (failover_phase_is_running(f, now_ms) && !is_futile)
 		return true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		/* The leader's flags are stale if it announced the end of the failover after its
 		 * last poll. */
 		bool outdated =
-		    f->ended_ms != 0 && f->leader_id == v->sentinel_id && v->at_ms < f->ended_ms;
+		    f->leader_id == v->sentinel_id && (is_futile || v->at_ms < f->ended_ms);
 		if (!outdated && reports_flag(m, v, SFLAG_FAILOVER_IN_PROGRESS))
 			return true;
 	}

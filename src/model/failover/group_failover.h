@@ -4,7 +4,13 @@
 
 #include "model/model.h"
 
+/* True while a responding server runs a failover that it can still complete. */
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms);
+/* True if n aborted a transaction during the last failover, and is still a replica. */
+bool group_promotion_was_aborted(const struct group *g, const struct node *n, int64_t now_ms);
+/* True if the chosen replica was loading or busy, and missed its promotion. Another Sentinel can
+ * still promote it on request. */
+bool group_leader_waits_in_vain(const struct model *m, const struct group *g, int64_t now_ms);
 /* True if the events that the Sentinels published show a failover that has started and not
  * ended. */
 bool failover_phase_is_running(const struct failover *f, int64_t now_ms);

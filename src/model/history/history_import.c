@@ -14,6 +14,7 @@
 #include "model/hooks.h"
 #include "model/series.h"
 #include "model/store.h"
+#include "model/contact.h"
 
 /* Added to an imported group id until the group is linked to a current group. */
 #define OLD_ID_OFFSET 0x40000000u
@@ -406,21 +407,9 @@ static void link_answers(struct model *m, const struct deployment *d)
 
 static void log_gap(struct model *m, const struct deployment *d)
 {
-	int64_t to_wall_ms = m->wall_ms - (m->now_ms - d->complete_ms);
-	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], zone[CLOCK_ISO_BYTES];
-	char detail[3 * CLOCK_ISO_BYTES + 8];
-
-	if (m->adopted->gap_logged_id == d->id)
-		return;
+	if (m->adopted->gap_logged_id != d->id)
+		contact_log_gap(m, d, m->adopted->until_wall_ms, model_wall_ms(m, d->complete_ms));
 	m->adopted->gap_logged_id = d->id;
-	snprintf(detail, sizeof(detail), "%s to %s%s",
-		 clock_format_hms(m->adopted->until_wall_ms, from),
-		 clock_format_hms(to_wall_ms, to), clock_format_zone(to_wall_ms, zone));
-	model_event(m, &(struct event_args){.kind = EVENT_UNWATCHED,
-					    .deployment_id = d->id,
-					    .subject = d->name,
-					    .addr = "",
-					    .detail = detail});
 }
 
 void import_log_change(struct model *m, const struct deployment *d, const struct group *g,

@@ -95,7 +95,7 @@ bool left_behind_by(const struct model *m, const struct node *n, const struct no
 		const struct failover_record *f = model_failover_at(m, i);
 
 		if (f->deployment_id != d->id || f->step_ms[STEP_ROLE_MASTER] == 0 ||
-		    f->origin != FAILOVER_OBSERVED)
+		    !failover_is_tracked(f))
 			continue;
 		/* n was promoted more recently than it was replaced, unless the next failover has
 		 * no record yet. */

@@ -145,5 +145,8 @@ void groups_look_for_masters(const struct model *m, struct deployment *d)
 		const struct node *real = named != NULL ? group_real_master(m, best, named) : NULL;
 		d->regroup = real != named && real->id != model_node_resolve(m, g->master_id) &&
 			     (real->group_id == 0 || real->group_id == g->id);
+		/* The Sentinels have not adopted the replica that a lost leader promoted. */
+		d->regroup |= real != NULL && real->group_id == g->id && real->id != g->master_id &&
+			      g->master_id == g->failover.selected_id && promoted_early(m, g) == 0;
 	}
 }

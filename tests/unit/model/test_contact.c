@@ -255,6 +255,57 @@ static void replicas_not_yet_polled_cause_no_warning(void **state)
 	world_end(&w);
 }
 
+/* The servers report that 21002 has replaced 21001, which is dead. */
+static void assert_failover_is_inferred(struct world *w)
+{
+	const struct failover_record *f;
+
+	link_refused(w, 21001);
+	for (size_t i = 1; i < SERVERS; i++)
+		link_up(w, all_ports[i]);
+	for (int second = 0; second < 4; second++) {
+		info_master(w, 21002, 5000,
+			    "master_replid2:" CID1 "\r\nsecond_repl_offset:5001\r\n");
+		info_replica(w, 21003, 21002, 5000);
+		for (int port = 26001; port <= 26003; port++)
+			masters(w, port, 21002, 1, 0);
+		tick(w, 1000);
+	}
+	assert_int_equal(model_failover_count(w->m), 1);
+	f = model_failover_at(w->m, 0);
+	assert_string_equal(f->old_master, HOST ":21001");
+	assert_string_equal(f->new_master, HOST ":21002");
+	assert_true(failover_is_inferred(f));
+	assert_int_equal(failover_unwritable_ms(f), FACT_UNKNOWN);
+	assert_int_equal(failover_two_masters_ms(f, w->now), FACT_UNKNOWN);
+}
+
+static void failover_without_contact_is_inferred(void **state)
+{
+	struct world w = silent_world(SERVERS);
+
+	(void)state;
+	assert_failover_is_inferred(&w);
+	world_end(&w);
+}
+
+static void events_buffered_during_a_suspension_give_no_durations(void **state)
+{
+	struct world w = silent_world(0);
+
+	(void)state;
+	assert_int_equal(events_of(&w, EVENT_UNWATCHED), 0);
+	w.now += 60000;
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	message(&w, 26001, "+failover-end", ABOUT_MASTER);
+	assert_int_equal(deployment_saw_since(only_deployment(&w), w.now), 0);
+	assert_failover_is_inferred(&w);
+	assert_int_equal(events_of(&w, EVENT_UNWATCHED), 1);
+	assert_int_equal(deployment_saw_since(only_deployment(&w), w.now), w.now);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -271,6 +322,8 @@ int main(void)
 	    cmocka_unit_test(poll_lag_does_not_make_master_overdue),
 	    cmocka_unit_test(sentinels_that_were_not_polled_yet_are_not_missing),
 	    cmocka_unit_test(replicas_not_yet_polled_cause_no_warning),
+	    cmocka_unit_test(failover_without_contact_is_inferred),
+	    cmocka_unit_test(events_buffered_during_a_suspension_give_no_durations),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

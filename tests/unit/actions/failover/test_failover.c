@@ -282,7 +282,7 @@ static void leader_dies(void **state)
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_FAILOVER_IN_PROGRESS);
 	link_lost(&w, 26001);
-	tick(&w, 9000);
+	tick(&w, 1000);
 	assert_string_equal(group_status(w.m, g), "failover");
 	tick(&w, 2000);
 	assert_int_equal(g->failover.phase, PHASE_ENDED);

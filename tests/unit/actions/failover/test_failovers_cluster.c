@@ -330,6 +330,43 @@ static void cluster_no_failover(void **state)
 	world_end(&w);
 }
 
+static void master_replaced_while_it_loads_has_crashed(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	w.now += 5000;
+	link_refused(&w, 7001);
+	w.now += 1000;
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 1, 0, "loading:1\r\nuptime_in_seconds:0\r\n");
+	w.now += 16000;
+	cluster_nodes(&w, 7002, BEFORE(",fail"));
+	cluster_nodes(&w, 7003, BEFORE(",fail"));
+	w.now += 1000;
+	cluster_new_master(&w);
+	w.now += 20000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 1, 0, "loading:1\r\nuptime_in_seconds:37\r\n");
+	info_replica_as(&w, id_at(&w, 7001), "cluster", 1, HOST, 7004, 120, INFO_LINKED);
+	assert_string_equal(failover_cause_words(record(&w, 0)), "crash");
+	assert_int_equal(failover_unwritable_ms(record(&w, 0)), 18000);
+	world_end(&w);
+}
+
+static void failover_ends_when_the_new_master_dies(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	link_lost(&w, 7001);
+	cluster_nodes(&w, 7003, BEFORE(",fail"));
+	cluster_new_master(&w);
+	tick(&w, 1000);
+	assert_false(record(&w, 0)->over);
+	link_refused(&w, 7004);
+	tick(&w, 1000);
+	assert_true(record(&w, 0)->over);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -345,6 +382,8 @@ int main(void)
 		cmocka_unit_test(cluster_by_redoubt),
 		cmocka_unit_test(cluster_by_redoubt_named_first),
 		cmocka_unit_test(cluster_no_failover),
+		cmocka_unit_test(master_replaced_while_it_loads_has_crashed),
+		cmocka_unit_test(failover_ends_when_the_new_master_dies),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

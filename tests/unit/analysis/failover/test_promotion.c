@@ -3,6 +3,7 @@
 
 #include "tests/unit/helpers/findings.h"
 #include "analysis/failover/readiness.h"
+#include "model/failover/failovers.h"
 
 #define ERRORS(word, count) "errorstat_" word ":count=" #count "\r\n"
 
@@ -127,6 +128,23 @@ static void promotion_is_not_promised_if_config_is_renamed(void **state)
 	world_end(&w);
 }
 
+static void promotion_that_met_a_load_is_not_running(void **state)
+{
+	struct world w = promotion_is_overdue("", ERRORS("LOADING", 596) ERRORS("EXECABORT", 1));
+	struct readiness r;
+
+	(void)state;
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_false(r.running);
+	assert_null(readiness_reason(&r, PROBLEM_PROMOTION_REFUSED));
+	message(&w, 26002, "+try-failover", ABOUT_MASTER);
+	message(&w, 26002, "+elected-leader", ABOUT_MASTER);
+	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
+	assert_true(r.running);
+	assert_int_equal(model_failover_at(w.m, 0)->abort_cause, ABORT_NO_PROMOTION);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -136,6 +154,7 @@ int main(void)
 	    cmocka_unit_test(client_errors_are_not_mistaken_for_rejected_promotion),
 	    cmocka_unit_test(old_execabort_is_not_mistaken_for_rejected_promotion),
 	    cmocka_unit_test(promotion_is_not_promised_if_config_is_renamed),
+	    cmocka_unit_test(promotion_that_met_a_load_is_not_running),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

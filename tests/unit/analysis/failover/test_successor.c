@@ -407,6 +407,23 @@ static void text_has_address_problem_and_remedy(void **state)
 	world_end(&w);
 }
 
+static void fence_of_a_demoted_master_is_polled_until_it_is_lifted(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	info_master(&w, 21002, 5000, "");
+	info_replica(&w, 21001, 21002, 5000);
+	apply_config_reply(&w, 21002, "min-replicas-to-write", "1");
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "2");
+	assert_true(server_config_poll_interval_ms(w.m, node_at(&w, 21001), CONFIG_MIN_REPLICAS) <
+		    1000);
+	apply_config_reply(&w, 21001, "min-replicas-to-write", "1");
+	assert_true(server_config_poll_interval_ms(w.m, node_at(&w, 21001), CONFIG_MIN_REPLICAS) >
+		    1000);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -425,6 +442,7 @@ int main(void)
 	    cmocka_unit_test(failed_save_before_redis_7_depends_on_settings),
 	    cmocka_unit_test(syncing_or_loading_replica_is_not_ready),
 	    cmocka_unit_test(text_has_address_problem_and_remedy),
+	    cmocka_unit_test(fence_of_a_demoted_master_is_polled_until_it_is_lifted),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

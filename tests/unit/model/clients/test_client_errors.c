@@ -496,6 +496,24 @@ static void sentinel_without_tls_is_reported_while_briefly_connected(void **stat
 	}
 }
 
+static void health_check_that_straddles_polls_is_ignored(void **state)
+{
+	struct world w = with_errors(21001, "NOAUTH", 0);
+
+	(void)state;
+	for (int second = 1; second <= 20; second++) {
+		tick(&w, 999);
+		report_error_count(&w, 21001, "NOAUTH", second / 2 * 2);
+	}
+	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+	for (int second = 1; second <= 3; second++) {
+		tick(&w, 1001);
+		report_error_count(&w, 21001, "NOAUTH", 20 + 2 * second);
+	}
+	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -521,6 +539,7 @@ int main(void)
 	    cmocka_unit_test(sentinel_password_advice_outranks_client_advice),
 	    cmocka_unit_test(disconnected_sentinel_gets_tls_advice),
 	    cmocka_unit_test(sentinel_without_tls_is_reported_while_briefly_connected),
+	    cmocka_unit_test(health_check_that_straddles_polls_is_ignored),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

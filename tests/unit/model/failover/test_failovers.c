@@ -3,6 +3,7 @@
 
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/failover_records.h"
+#include "model/failover/group_failover.h"
 
 static void promoted(struct world *w, int good_replicas)
 {
@@ -359,7 +360,7 @@ static void leader_lost(void **state)
 	(void)state;
 	message(&w, 26001, "+try-failover", ABOUT_MASTER);
 	link_lost(&w, 26001);
-	tick(&w, 9000);
+	tick(&w, 1000);
 	assert_false(record(&w, 0)->over);
 	tick(&w, 2000);
 	assert_true(record(&w, 0)->over);
@@ -567,6 +568,44 @@ static void demoted_before_the_promotion(void **state)
 	world_end(&w);
 }
 
+static struct world leader_stops_after_promotion(void)
+{
+	struct world w = sentinel_world();
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	info_master(&w, 21002, 5000, "");
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	link_lost(&w, 26001);
+	assert_true(group_failover_running(w.m, group_of(&w, 21002), w.now));
+	tick(&w, 3000);
+	assert_false(group_failover_running(w.m, group_of(&w, 21002), w.now));
+	return w;
+}
+
+static void sentinels_outrank_the_record_of_a_stopped_leader(void **state)
+{
+	struct world w = leader_stops_after_promotion();
+	(void)state;
+	info_master(&w, 21003, 5000, "");
+	masters(&w, 26002, 21003, 2, 0);
+	masters(&w, 26003, 21003, 2, 0);
+	tick(&w, 5000);
+	assert_int_equal(master_port(&w, only_deployment(&w)->groups[0]), 21003);
+	world_end(&w);
+}
+
+static void returning_leader_continues_its_record(void **state)
+{
+	struct world w = leader_stops_after_promotion();
+	(void)state;
+	tick(&w, 5000);
+	link_up(&w, 26001);
+	message(&w, 26001, "+failover-end", ABOUT_MASTER);
+	assert_int_equal(records(&w), 1);
+	assert_int_equal(record(&w, 0)->step_ms[STEP_ENDED], w.now);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -592,6 +631,8 @@ int main(void)
 		cmocka_unit_test(plain_loner),
 		cmocka_unit_test(flood),
 		cmocka_unit_test(words),
+		cmocka_unit_test(sentinels_outrank_the_record_of_a_stopped_leader),
+		cmocka_unit_test(returning_leader_continues_its_record),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
