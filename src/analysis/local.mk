@@ -116,7 +116,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/problem_kinds_errors.h \
 	src/analysis/health/problem_kinds_slow.h \
 	src/analysis/health/problem_log.c \
-	src/analysis/health/progress.c src/analysis/health/progress.h \
 	src/analysis/health/restart_advice.c src/analysis/health/restart_advice.h \
 	src/analysis/health/script_race.c src/analysis/health/script_race.h \
 	src/analysis/health/suspicion.c src/analysis/health/suspicion.h
@@ -216,9 +215,14 @@ libanalysis_a_SOURCES += \
 	src/analysis/sentinel/repoint_plan.c src/analysis/sentinel/repoint_plan.h
 
 libanalysis_a_SOURCES += \
+	src/analysis/state/group_state.c src/analysis/state/group_state.h \
+	src/analysis/state/server_state.c src/analysis/state/server_state.h \
+	src/analysis/state/transition.c src/analysis/state/transition.h
+
+libanalysis_a_SOURCES += \
 	src/analysis/status_line/discovery.c src/analysis/status_line/discovery.h \
 	src/analysis/status_line/headline.c src/analysis/status_line/headline.h \
-	src/analysis/status_line/headline_cause.c \
+	src/analysis/status_line/headline_wording.c \
 	src/analysis/status_line/headline_effect.c \
 	src/analysis/status_line/headline_many_down.c \
 	src/analysis/status_line/headline_news.c \

@@ -15,6 +15,7 @@
 #include "model/store.h"
 #include "model/series.h"
 #include "model/change.h"
+#include "model/phase.h"
 
 /* Keeps the node's own copy; the replicas array is reused. */
 static void copy_info(struct node *n, const struct info_facts *f)
@@ -126,7 +127,7 @@ static void apply_own_role(struct model *m, struct node *n, const struct info_fa
 		n->role_ms = m->now_ms;
 	if (f->role == ROLE_MASTER && n->info.role == ROLE_REPLICA && !n->was_reset)
 		node_note_promotion(m, n);
-	if (first || f->role == n->info.role || f->role == ROLE_UNKNOWN)
+	if (first || f->role == n->info.role || f->role == ROLE_UNKNOWN || n->info.role == ROLE_UNKNOWN)
 		return;
 	node_say_role(m, n, n->was_reset ? WHAT_RESET : f->role == ROLE_MASTER ? WHAT_PROMOTION : WHAT_ELSE);
 }
@@ -288,6 +289,19 @@ static void take_role(struct node *n, const struct info_facts *f, int64_t now_ms
 	n->role_fast_at_ms = now_ms;
 }
 
+/* A cluster node reports role:master until it has loaded its files, whatever nodes.conf says (cluster.c:clusterCron). */
+static void correct_loading_role(const struct model *m, const struct node *n, struct info_facts *f)
+{
+	if (f->mode != MODE_CLUSTER || f->role != ROLE_MASTER || f->loading != 1 ||
+	    (n->member != NULL && !(n->member->flags & CFLAG_SLAVE)))
+		return;
+	const struct node *master = model_node(m, n->upstream_id);
+	f->role = n->member != NULL ? ROLE_REPLICA : ROLE_UNKNOWN;
+	f->master = endpoint_is_set(&n->info.master) || master == NULL ? n->info.master : master->addr;
+	f->master_link_up = 0;
+	f->master_link_down_s = -1;
+}
+
 void apply_info(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct info_facts facts = *obs->u.info;
@@ -308,6 +322,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	n = apply_run_id(m, n, f->run_id);
 	bool first = n->info_at_ms == 0;
 	apply_mode(m, n, f);
+	correct_loading_role(m, n, &facts);
 	if (!n->is_sentinel) {
 		capture_note(m, n, f);
 		apply_own_role(m, n, f, first);
@@ -338,8 +353,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	bool succeeds = first || succession_changes(&n->info, f);
 	if (!first && (n->info.master_link_up != f->master_link_up || n->info.loading != f->loading))
 		change_note(m, n);
-	if (f->sync_read_bytes > 0 && f->sync_read_bytes != n->info.sync_read_bytes)
-		n->sync.advanced_ms = m->now_ms;
+	phase_observe(m, n, f);
 	n->has_served |= f->role == ROLE_REPLICA ? f->master_link_up == 1 : n->is_sentinel || f->keys > 0 || node_has_slots(n);
 	copy_info(n, f);
 	n->info_at_ms = m->now_ms;

@@ -55,6 +55,8 @@
 	X(COUNT, rdb_saves, "rdb_saves")                   /* 7.0+ */                              \
 	X(COUNT, keys_loaded, "rdb_last_load_keys_loaded") /* 7.0+ */                              \
 	X(COUNT, rdb_changes_since_last_save, "rdb_changes_since_last_save")                       \
+	X(SIGNED, save_s, "rdb_current_bgsave_time_sec") /* -1: none runs */                       \
+	X(SIGNED, last_save_s, "rdb_last_bgsave_time_sec")                                         \
 	X(COUNT, save_keys_processed, "current_save_keys_processed") /* 6.2+ */                    \
 	X(COUNT, save_keys_total, "current_save_keys_total")                                       \
 	X(COUNT, slot_export_bytes, "total_net_cluster_slot_export_bytes") /* Valkey 9 */          \

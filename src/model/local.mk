@@ -24,6 +24,8 @@ libmodel_a_SOURCES = \
 	src/model/node_settings.c src/model/node_settings.h \
 	src/model/observation.c src/model/observation.h \
 	src/model/permission.c src/model/permission.h \
+	src/model/phase.c src/model/phase.h \
+	src/model/server_timing.h \
 	src/model/presence.c src/model/presence.h \
 	src/model/rewrite_policy.h \
 	src/model/route.c src/model/route.h \

@@ -152,12 +152,23 @@ struct sync_state {
 	bool told;               /* the one that it is busy with was told */
 	int64_t told_ms;         /* when that was so last */
 	int64_t took_ms;         /* its own INFO shows one that nobody has counted yet; 0: none */
-	int64_t advanced_ms;     /* when it had last read more of a snapshot */
+	int64_t began_ms, began_offset; /* the start of the latest attempt, and its master's offset then; 0: none */
+	bool has_overflowed;     /* the writes during the attempt before it exceeded the master's output buffer */
+	bool has_timed_out;      /* that attempt had stopped advancing */
 	int64_t tries;           /* begun since its link last held */
 	int64_t down_ms;         /* its link is down since, as far as we saw; 0: it is up */
 	int64_t stuck_ms;        /* +replica-stuck was said then; 0: not, or it is over */
 	int64_t emptied;         /* keys that it had before a failed one threw them away; 0: none */
 	int64_t skipped, skipped_ms; /* commands of its master that it failed at, and when it did last; 0: none */
+};
+
+/* A load or a full resync that is under way: model/phase.h. */
+struct phase_record {
+	int64_t advanced_ms;     /* 0: none is under way */
+	int64_t ended_ms;        /* of the last one; 0: none was seen */
+	int64_t first_ms, first_bytes; /* the first sample of the transfer */
+	int64_t keys_saved;      /* by its master, for the snapshot */
+	bool was_shut_down;      /* the process whose files it loads had begun a SHUTDOWN */
 };
 
 /* A replica's measured lag: model/replication/lag_meter.h. */
@@ -322,6 +333,7 @@ struct node {
 	int64_t lag_now_s;            /* silence on the link, from the master's view */
 	int64_t lag_at_ms;
 	struct sync_state sync;
+	struct phase_record phase;
 	struct link_age link_age;
 	struct in_step in_step;
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */

@@ -439,6 +439,7 @@ static void take_better_facts(struct node *keep, struct node *drop)
 		memcpy(keep->config, drop->config, sizeof(keep->config));
 		keep->copy = drop->copy;
 		keep->denials = drop->denials;
+		keep->phase = drop->phase;
 		keep->surges = drop->surges;
 		keep->mode_known = drop->mode_known;
 	}

@@ -50,7 +50,7 @@ static void add_impact(struct snapshot *s, const struct headline *h)
 		text_append(text, sizeof(text), "%s", h->text + h->warning_at);
 	add_clause(text, h->note);
 	if (h->quotes_lead && lead->what < sizeof(row->means) / sizeof(*row->means) &&
-	    row->means[lead->what] && !row->line && h->warning_at == 0)
+	    row->means[lead->what] && !row->line && !h->adds_no_failover)
 		add_clause(text, row->means[lead->what]);
 	text_page_row(&s->page, h->health == HEALTH_OK ? "status" : "impact", "%s%s%s",
 		      h->is_health ? "" : h->state, h->is_health ? "" : "  ", text);

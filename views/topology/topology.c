@@ -18,7 +18,7 @@
 #include "model/replication/second_master.h"
 #include "model/cluster/slots.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 #include "views/topology/topology.h"
 #include "views/health_order.h"
 #include "analysis/failover/readiness_votes.h"
@@ -120,7 +120,7 @@ static void reasons_add(struct topology *t, const struct view_context *c, const 
 		for (size_t i = 0; i < r->reason_count; i++) {
 			if (r->reasons[i].verdict != (enum ready)pass ||
 			    (!sentinels && r->reasons[i].problem.kind != PROBLEM_REFUSED_BY_HAND) ||
-			    (progress_is_demotion(&verdict.lead) && r->reasons[i].problem.kind == PROBLEM_DISAGREEMENT) ||
+			    (problem_is_demotion(&verdict.lead) && r->reasons[i].problem.kind == PROBLEM_DISAGREEMENT) ||
 			    (ckquorum && r->reasons[i].problem.kind == PROBLEM_CKQUORUM_FAILS))
 				continue;
 			if (shown++ > 0 && t->form != FORM_FULL)

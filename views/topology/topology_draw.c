@@ -200,7 +200,7 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	enum style_role style = health_style(row->health);
 	int x = draw_tree(p, y, l->indent, row), end;
 	const struct node *n = model_node(l->context->model, row->node_id);
-	bool was_master = n && row->silent && (row->old_master || node_was_lost_as_master(l->context->model, n));
+	bool was_master = n && (row->silent || server_is_loading(n)) && (row->old_master || node_was_lost_as_master(l->context->model, n));
 	int state = l->state + (was_master ? 3 : 0);
 	char role[16];
 

@@ -16,7 +16,7 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 #include "analysis/replication/lag.h"
 #include "views/topology/topology.h"
 #include "analysis/failover/readiness_votes.h"
@@ -180,7 +180,7 @@ static bool has_odd_role(const struct model *m, const struct node *n, const stru
 {
 	enum role expected = node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
 
-	return g->master_id != 0 && own_role(n) != ROLE_UNKNOWN && own_role(n) != expected;
+	return g->master_id != 0 && !server_is_loading(n) && own_role(n) != ROLE_UNKNOWN && own_role(n) != expected;
 }
 
 /* Returns "" where it stays what it is. INFO and CLUSTER NODES are asked at different times, and an election spreads by
@@ -290,7 +290,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 	struct stray_master stray;
 
 	say(row, HEALTH_OK, "%s", row->old_master && !row->silent ? "old master" : change);
-	if (!change[0] && lead && progress_is_demotion(lead)) {
+	if (!change[0] && lead && problem_is_demotion(lead)) {
 		say(row, lead->health, "about to become a replica; no client write seen");
 		return;
 	}

@@ -5,7 +5,7 @@
 
 #include "analysis/health/health.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 #include "base/text.h"
 
 #define MOMENT_MS    60000  /* an event that nothing ends is over after this long */
@@ -85,7 +85,7 @@ enum severity event_shown_severity(const struct model *m, const struct event *e,
 		return e->severity;
 	const struct problem lead = node_lead(m, n, now_ms);
 
-	return progress_is_demotion(&lead) ? SEVERITY_WARNING : e->severity;
+	return problem_is_demotion(&lead) ? SEVERITY_WARNING : e->severity;
 }
 
 /* --- the choice ------------------------------------------------------------------------------- */

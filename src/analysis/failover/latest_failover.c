@@ -1,4 +1,5 @@
 #include "analysis/failover/latest_failover.h"
+#include "analysis/state/server_state.h"
 
 const struct failover_record *failover_latest(const struct model *m, const struct group *g)
 {
@@ -16,7 +17,7 @@ bool node_was_lost_as_master(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 
-	if (node_is_connected(n) || node_is_master_of(m, n, g))
+	if ((node_is_connected(n) && !server_is_loading(n)) || node_is_master_of(m, n, g))
 		return false;
 	if (!g)
 		return node_is_former_master(n);

@@ -377,8 +377,7 @@ static void judge_loading(struct readiness_ctx *w)
 	if (w->d->kind != KIND_SENTINEL)
 		return;
 	if (loads(next))
-		READINESS_REASON(w, NULL, PROBLEM_NEXT_LOADS, .node_id = next->id,
-			.needed = next->info.loading_eta_s > 1 ? next->info.loading_eta_s * 1000 : 0);
+		READINESS_REASON(w, NULL, PROBLEM_NEXT_LOADS, .node_id = next->id);
 	if (!loads(model_node(w->m, w->g->master_id)))
 		return;
 	w->r->by_hand |= w->r->verdict != READY_NO;

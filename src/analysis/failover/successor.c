@@ -13,6 +13,7 @@
 #include "model/replication/full_resync.h"
 #include "model/rewrite_policy.h"
 #include "model/cluster/migrations.h"
+#include "analysis/state/server_state.h"
 
 /* Tolerance when comparing the memory of a full cache and its replica, whose client buffers
  * differ. */
@@ -435,13 +436,12 @@ static void check_restart(const struct model *m, const struct node *n, struct su
 
 static bool is_not_ready(const struct model *m, const struct node *n, struct successor *out)
 {
-	char left[UNITS_BYTES];
+	char progress[PHASE_TEXT_BYTES];
 
 	if (full_resync_incompatible_master(m, n))
 		report(out, SUCCESSOR_WORSE, "", "cannot load the data of its master's version");
-	else if (n->info.loading == 1 && n->info.loading_eta_s > 0)
-		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data, %s left",
-		       units_age(n->info.loading_eta_s * 1000, left));
+	else if (server_is_loading(n) && node_phase_text(m, n, progress)[0])
+		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data: %s", progress);
 	else if (n->info.loading == 1)
 		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data");
 	else if (full_resync_is_running(m, n))

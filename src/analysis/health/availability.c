@@ -11,6 +11,7 @@
 #include "analysis/health/down_since.h"
 #include "model/certificate.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/state/server_state.h"
 
 /* A manual failover pauses writes briefly, so a shorter pause is not an outage. */
 #define PAUSE_BLIP_MS             800
@@ -315,7 +316,8 @@ bool node_rejects_our_password(const struct node *n)
 static void check_disconnected(const struct model *m, const struct group *g, const struct node *n,
 			       struct availability *s)
 {
-	if (node_hangs(n) && n->link.error == ERROR_PAUSED) {
+	if (node_hangs(n) && n->link.error == ERROR_PAUSED &&
+	    node_phase(m, n) != SERVER_SHUTTING_DOWN) {
 		/*
 		 * CLIENT UNPAUSE would wait as well, and after a restart the master may be empty.
 		 */
@@ -325,12 +327,12 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 		return;
 	}
 	/* Sentinels without the password report the master down, but clients may still log in. */
-	if (g->view_count > 0 && node_rejects_our_password(n)) {
+	if (g && g->view_count > 0 && node_rejects_our_password(n)) {
 		REASON(s, "the master refuses our password");
 		return;
 	}
 	if (!rejected_by_maxclients(n, s) && !certificate_expired(n, s) &&
-	    (n->said_down ||
+	    (n->said_down || node_phase(m, n) == SERVER_SHUTTING_DOWN ||
 	     (node_is_unresponsive(n) && liveness_of(m, n).peers == PEER_REPORT_DOWN))) {
 		refuse(s, DENIED_DOWN);
 		REASON(s, "the master is down");
@@ -381,23 +383,19 @@ static bool has_no_slots(const struct model *m, const struct node *n)
 	       slot_count_of(d, n->id) == 0;
 }
 
-static void check_writes(const struct model *m, const struct group *g, struct availability *s)
+void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
+			    struct availability *s)
 {
-	const struct node *n = model_node(m, g->master_id);
-	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_answers(n))) {
-		s->refused_per_s = 0;
-		s->state = AVAILABILITY_OK;
-		return;
-	}
+	*s = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
-	if (n->info.role == ROLE_REPLICA || sentinels_monitor_replica(m, g)) {
+	if (n->info.role == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g))) {
 		refuse(s, DENIED_REPLICA);
 		REASON(s, "the node that should be master is a replica");
 		return;
 	}
 	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
-	    !writes_paused(n, g->view_count > 0, s) && !certificate_expired(n, s))
+	    !writes_paused(n, g && g->view_count > 0, s) && !certificate_expired(n, s))
 		at_maxclients(n, s);
 }
 
@@ -419,9 +417,12 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct availability *out)
 {
+	const struct node *n = model_node(m, g->master_id);
 	(void)now_ms;
-	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
-	check_writes(m, g, out);
+	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_answers(n)))
+		*out = (struct availability){.state = AVAILABILITY_OK};
+	else
+		availability_of_server(m, g, n, out);
 	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
 }

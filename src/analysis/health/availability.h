@@ -65,6 +65,9 @@ const char *denial_error(enum denial why);
 /* Determines whether the group's master accepts writes. */
 void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct availability *out);
+/* The same for any server that has the master role. g and n may be NULL. */
+void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
+			    struct availability *s);
 /* Determines whether the group's master serves reads. */
 void availability_of_reads(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct availability *out);

@@ -13,8 +13,9 @@
 #include "model/replication/rdb_version.h"
 #include "analysis/failover/ranking.h"
 #include "model/cluster/migrations.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 #include "model/address.h"
+#include "model/cluster/slots.h"
 
 #define SLOT_STEP_MS 3000
 
@@ -38,8 +39,7 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 
 	cluster_state_count(m, d, &counts);
 	if (counts.refusing == 0 || !node_refuses_clients(counts.witness) ||
-	    (counts.owners_refusing == 0 &&
-	     progress_is_joining(m, counts.witness, model_now_ms(m))))
+	    (counts.owners_refusing == 0 && server_is_joining(m, counts.witness)))
 		return;
 	if (counts.refusing == 1 && counts.owners_refusing == 1 &&
 	    dropped_slots(d, counts.witness) > 0) {
@@ -51,25 +51,28 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 	p->count = (int64_t)counts.refusing;
 	p->of = (int64_t)counts.nodes;
 	p->health = counts.owners_refusing > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
+	problem_expect(m, p, counts.owners_refusing == 0 && server_is_starting(m, counts.witness));
 }
 
 /*
- * With cluster-require-full-coverage no, only a failed master's slots are unavailable. Nodes then
- * report both failed slots and cluster_state:ok (cluster.c:clusterUpdateState).
+ * With cluster-require-full-coverage no, only a failed master's slots are unavailable. Its peers go
+ * on redirecting clients to it, so its slots are served as soon as it is back.
  */
 static void find_lost_slots(const struct model *m, const struct deployment *d,
 			    struct problems *list)
 {
 	const struct node *n;
-	size_t cursor = 0;
+	int64_t failed = 0, served = 0;
 
-	while ((n = model_next_member(m, d->id, &cursor)))
-		if (node_is_connected(n) && n->cluster_info_at_ms != 0 &&
-		    n->cluster_info.state_ok && n->cluster_info.slots_fail > 0) {
-			problem_add(list, PROBLEM_SLOTS_LOST, NULL, 0)->count =
-			    n->cluster_info.slots_fail;
-			return;
-		}
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+		if (failed <= 0 && node_is_connected(n) && n->cluster_info.state_ok)
+			failed = n->cluster_info.slots_fail;
+		if (node_has_slots(n) && (n->said_down || server_awaits_peers(m, n)) &&
+		    server_state_of(m, n).writes == WRITES_YES)
+			served += slot_count_of(d, n->id);
+	}
+	if (failed > served)
+		problem_add(list, PROBLEM_SLOTS_LOST, NULL, 0)->count = failed - served;
 }
 
 /*
@@ -194,10 +197,15 @@ static void find_dissent(const struct model *m, const struct deployment *d, int6
 	size_t count = cluster_find_dissents(m, d, now_ms, found, DISSENTS_CHECKED_MAX);
 
 	for (size_t i = 0; i < count && i < DISSENTS_CHECKED_MAX; i++)
-		if (!node_refuses_clients(found[i].by)) {
-			problem_add(list, PROBLEM_NODE_DOUBTED, found[i].by,
-				    found[i].claim->since_ms)
-			    ->other_id = found[i].about->id;
+		if (!node_refuses_clients(found[i].by) && !node_is_busy(m, found[i].by) &&
+		    !node_is_busy(m, found[i].about)) {
+			struct problem *p = problem_add(list, PROBLEM_NODE_DOUBTED, found[i].by,
+							found[i].claim->since_ms);
+
+			p->other_id = found[i].about->id;
+			problem_expect(m, p,
+				       server_awaits_peers(m, found[i].about) ||
+					   server_is_starting(m, found[i].by));
 			return;
 		}
 }
@@ -232,7 +240,6 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 			   struct problems *list)
 {
 	const struct cluster *c = d->cluster;
-	size_t first = list->count;
 	struct half_open_slot open;
 
 	if (!c || c->nodes_at_ms == 0)
@@ -274,7 +281,6 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 		    open.slot->slot;
 	find_migration_problems(m, d, list);
 	find_dissent(m, d, now_ms, list);
-	progress_mark(m, list, first, now_ms);
 }
 
 void find_cluster_refusal(const struct model *m, const struct node *n, bool is_master,
@@ -285,9 +291,9 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	/* If the whole cluster is down, that is reported once instead of for each node. */
 	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
 		return;
-	if (cluster_node_is_alone(d, n))
-		problem_add(list, PROBLEM_ALONE, n, 0);
-	else
-		problem_add(list, PROBLEM_REFUSES_ALL, n, 0)->health =
-		    is_master && node_has_slots(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
+	bool is_alone = cluster_node_is_alone(d, n), has_keys = is_master && node_has_slots(n);
+	struct problem *p = problem_add(list, is_alone ? PROBLEM_ALONE : PROBLEM_REFUSES_ALL, n, 0);
+
+	p->health = has_keys && !is_alone ? HEALTH_CRITICAL : HEALTH_WARNING;
+	problem_expect(m, p, !is_alone && !has_keys && server_is_starting(m, n));
 }

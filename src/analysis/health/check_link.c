@@ -9,6 +9,10 @@
 #include "analysis/health/prior_failover.h"
 #include "model/contact.h"
 #include "analysis/replication/obsolete.h"
+#include "analysis/state/transition.h"
+
+/* A running server closes its connections at a promotion, and redoubt reconnects at once. */
+#define RECONNECTS_WITHIN_MS 1000
 
 /* Adds the problem as critical for a master, and as a warning for other nodes. */
 static struct problem *add_loss(struct problems *list, enum problem_kind kind, const struct node *n,
@@ -37,7 +41,7 @@ static bool is_stopped_old_master(const struct model *m, const struct node *n)
 	       n->lag_at_ms == 0 && node_presence(n) == PRESENCE_REFUSED && node_is_down(m, n);
 }
 
-static void find_lost(const struct model *m, const struct node *n, bool is_master,
+static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 		      struct problems *list)
 {
 	int64_t lost_ms = node_unresponsive_since(n);
@@ -63,7 +67,11 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (node_hangs(n))
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
 	else if (lost_ms != 0)
-		add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms);
+		problem_expect(
+		    m,
+		    add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms),
+		    node_presence(n) == PRESENCE_CLOSED &&
+			now_ms - n->link.since_ms < RECONNECTS_WITHIN_MS);
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else { /* redoubt never reached n, and no peer reports it down */
@@ -150,12 +158,15 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 {
 	if (node_rejects_us(n))
 		find_rejection(m, n, is_master, now_ms, list);
+	else if (!is_master && node_phase(m, n) == SERVER_FLUSHING)
+		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0), true);
 	else if (node_is_unresponsive(n))
-		find_lost(m, n, is_master, list);
+		find_lost(m, n, is_master, now_ms, list);
 	else if (n->said_down)
 		add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
 	else
-		problem_add(list, PROBLEM_NOT_ASKED, n, 0);
+		problem_expect(m, problem_add(list, PROBLEM_NOT_ASKED, n, 0),
+			       server_is_joining(m, n) && n->refusal_count == 0);
 }
 
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list)

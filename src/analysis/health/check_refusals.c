@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "base/units.h"
 #include "analysis/clients/client_checks.h"
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
@@ -13,6 +12,7 @@
 #include "model/connect_probe.h"
 #include "model/acl_users.h"
 #include "analysis/sentinel/promotion_acl.h"
+#include "analysis/state/transition.h"
 
 /* Maps a denial to its problem. PROBLEM_NONE: another check reports it. */
 static const enum problem_kind kinds[] = {
@@ -44,21 +44,8 @@ static enum problem_kind kind_of(const struct node *n, enum denial why)
 	return why == DENIED_BUSY ? script_problem(n) : kinds[why];
 }
 
-static void find_loading(const struct node *n, int64_t since_ms, enum health health,
-			 struct problems *list)
-{
-	struct problem *p;
-
-	if (n->info.loading != 1)
-		return;
-	p = problem_add(list, PROBLEM_LOADING, n, since_ms);
-	p->health = health;
-	p->needed = n->info.loading_eta_s > 1 ? n->info.loading_eta_s * 1000 : FACT_UNKNOWN;
-	if (n->info.loading_percent >= 0)
-		p->count = (int64_t)(units_percent(n->info.loading_percent, 100) + .5);
-}
-
-static void find_replica_refusals(const struct node *n, struct problems *list)
+static void find_replica_refusals(const struct model *m, const struct node *n,
+				  struct problems *list)
 {
 	struct availability s;
 
@@ -68,8 +55,14 @@ static void find_replica_refusals(const struct node *n, struct problems *list)
 		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
 		    node_refuses_all_clients(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	else if (s.why == DENIED_STALE)
-		problem_add(list, PROBLEM_READS_REFUSED, n, 0);
-	find_loading(n, 0, HEALTH_WARNING, list);
+		problem_expect(m, problem_add(list, PROBLEM_READS_REFUSED, n, 0),
+			       server_is_joining(m, n));
+	if (s.why != DENIED_LOADING)
+		return;
+	struct problem *p = problem_add(list, PROBLEM_LOADING, n, 0);
+
+	p->health = HEALTH_WARNING;
+	problem_expect(m, p, node_is_busy(m, n));
 }
 
 /*
@@ -123,13 +116,16 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 	struct availability s;
 
 	availability_of_writes(m, g, now_ms, &s);
-	if (s.state == AVAILABILITY_REFUSED && s.why == DENIED_LOADING)
-		find_loading(n, no_writes_since(m, g, &s), HEALTH_CRITICAL, list);
-	else if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
-		problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s));
+	/* A switchover pauses the old master, and fences it with min-replicas-to-write. */
+	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
+		problem_expect(m,
+			       problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s)),
+			       s.why == DENIED_REPLICAS && switchover_in_progress(m, g, now_ms));
+	else if (s.state == AVAILABILITY_DEGRADED && s.why == DENIED_PAUSE)
+		problem_expect(m, problem_add(list, PROBLEM_PAUSE_BEGINS, n, 0),
+			       switchover_in_progress(m, g, now_ms));
 	else if (s.state == AVAILABILITY_DEGRADED)
-		problem_add(
-		    list, s.why == DENIED_PAUSE ? PROBLEM_PAUSE_BEGINS : PROBLEM_NEARLY_FULL, n, 0);
+		problem_add(list, PROBLEM_NEARLY_FULL, n, 0);
 	if (node_accepts_no_connections(n))
 		problem_add(list, PROBLEM_NO_NEW_CONNECTIONS, n, n->knocks.failed_ms);
 	if (s.state != AVAILABILITY_REFUSED) {
@@ -186,7 +182,7 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 	if (!n->is_sentinel && is_master && !(n->info.loading == 1 && node_is_former_master(n)))
 		find_master_refusals(m, g, n, now_ms, list);
 	else if (!n->is_sentinel)
-		find_replica_refusals(n, list);
+		find_replica_refusals(m, n, list);
 	if (has_large_bus_buffers(&n->info) && node_answers(n))
 		problem_add(list, PROBLEM_BUS_BUFFERS, n, 0)->count = n->info.bus_buffers_bytes;
 	find_denied_promotion(m, n, list);

@@ -20,7 +20,7 @@
 #include "model/sentinel/agreement.h"
 #include "model/sentinel/reconcile.h"
 #include "model/change.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 #include "analysis/sentinel/faults.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
@@ -41,8 +41,12 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 		return;
 	lag_measured(m, n, now_ms, &lag);
 	lag_forecast_of(m, n, &lag, &o);
-	if (!lag.syncing && lag_forecast_is_resync(&o))
-		problem_add(list, lag_forecast_problem(&o).kind, n, 0)->needed = o.in_ms;
+	if (lag.syncing || node_is_busy(m, n) || !lag_forecast_is_resync(&o))
+		return;
+	struct problem *p = problem_add(list, lag_forecast_problem(&o).kind, n, 0);
+
+	p->needed = o.in_ms;
+	problem_expect(m, p, server_is_linking(m, n, now_ms));
 }
 
 /* Between distant polls the delay is interpolated, so the replica must also have missed a mark. */
@@ -181,12 +185,14 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	find_missing_database(m, n, list);
 	find_skipped_commands(m, n, list);
 	find_lag(m, n, list);
-	if (replication_fault_of(m, n, now_ms, &fault))
-		problem_add(list,
-			    full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_CUT_OFF, n,
-			    fault.since_ms);
+	if (full_resync_failures(n) > 0 && server_last_role(n) == ROLE_REPLICA)
+		problem_add(list, PROBLEM_RESYNC_FAILS, n, 0);
+	else if (replication_fault_of(m, n, now_ms, &fault))
+		problem_expect(m, problem_add(list, PROBLEM_CUT_OFF, n, fault.since_ms),
+			       server_is_linking(m, n, now_ms));
 	else if (full_resync_is_running(m, n))
-		problem_add(list, PROBLEM_RESYNC_RUNS, n, 0);
+		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0),
+			       n->sync.tries <= 1 && node_phase_progress(m, n).stalled_ms == 0);
 }
 
 static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
@@ -232,13 +238,13 @@ static bool awaits_demotion(const struct model *m, const struct group *g, const 
 		? deployment_saw_since(model_deployment(m, g->deployment_id), master->role_ms)
 		: 0;
 	/* A promotion after its return was an operator's doing. */
-	int64_t back_ms = n->role_ms > progress_returned_ms(n) && n->repointed_ms >= n->role_ms
+	int64_t back_ms = n->role_ms > server_returned_ms(n) && n->repointed_ms >= n->role_ms
 			      ? 0
-			      : progress_returned_ms(n);
+			      : server_returned_ms(n);
 	int64_t since_ms =
 	    back_ms != 0 && (promoted_ms == 0 || back_ms > promoted_ms) ? back_ms : promoted_ms;
 
-	return since_ms != 0 && now_ms - since_ms < DEMOTED_WITHIN_MS &&
+	return since_ms != 0 && now_ms - since_ms < SENTINEL_DEMOTION_MS &&
 	       (n->member || group_sentinels_reachable(m, g) > 0) && !root_cause_of_node(m, n);
 }
 
@@ -275,8 +281,7 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	p = problem_add(list, kind, n, stray.since_ms);
 	p->other_id = g->master_id;
 	p->count = stray.bytes;
-	if (is_passing)
-		p->health = HEALTH_WARNING;
+	problem_expect(m, p, is_passing);
 }
 
 /* True if n has all the data of `other`. After a restart, n may have less. */
@@ -306,7 +311,8 @@ static void find_demoted_master(const struct model *m, const struct group *g, co
 	if (is_loop)
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
 	else
-		problem_add(list, PROBLEM_NOT_MASTER, n, 0);
+		problem_expect(m, problem_add(list, PROBLEM_NOT_MASTER, n, 0),
+			       switchover_in_progress(m, g, now_ms));
 }
 
 void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
@@ -324,8 +330,9 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
 	    group_has_only_replicas(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
-	if (is_master || n->info.role != ROLE_MASTER || n->info_at_ms < n->link.since_ms ||
-	    group_promotes(m, g, n) || group_is_outsider(m, g, n) || node_script(n) ||
+	if (is_master || n->info.role != ROLE_MASTER || server_is_loading(n) ||
+	    n->info_at_ms < n->link.since_ms || group_promotes(m, g, n) ||
+	    group_is_outsider(m, g, n) || node_script(n) ||
 	    (n->member && !(n->member->flags & CFLAG_SLAVE) && !awaits_demotion(m, g, n, now_ms)))
 		return;
 	find_second_master(m, g, n, list);

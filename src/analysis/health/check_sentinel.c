@@ -5,6 +5,7 @@
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/health/prior_failover.h"
+#include "analysis/state/transition.h"
 
 /* Covers five hello messages, which are sent every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
@@ -96,7 +97,10 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 		problem_add(list, PROBLEM_NO_SENTINEL, NULL, 0);
 	/* A different timeout or quorum causes trouble at the next failover. */
 	if (a.dissenting > 0 && !a.passing && !a.split_brain)
-		problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id), a.since_ms);
+		problem_expect(m,
+			       problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id),
+					   a.since_ms),
+			       server_is_starting(m, model_node(m, a.sentinel_id)));
 }
 
 /*

@@ -1,7 +1,7 @@
 #include "analysis/health/down_since.h"
 
 #include "analysis/health/peer_report.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 
 int64_t node_unresponsive_since(const struct node *n)
 {

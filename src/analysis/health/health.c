@@ -26,7 +26,7 @@
 #include "analysis/health/script_race.h"
 #include "analysis/reach/cause.h"
 #include "analysis/replication/redundancy.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 
 /* A node that only we cannot reach (NAT, firewall) is no incident for ever. */
 #define UNREACHABLE_IS_NEWS_MS 300000
@@ -85,18 +85,6 @@ const char *group_status(const struct model *m, const struct group *g)
 	return node_is_unresponsive(master) && !node_is_running(m, master) ? "sdown" : "ok";
 }
 
-enum role node_role(const struct model *m, const struct node *n)
-{
-	if (n->is_sentinel)
-		return ROLE_SENTINEL;
-	if (node_is_connected(n) && n->info_at_ms != 0 && n->info.role != ROLE_UNKNOWN)
-		return n->info.role;
-	const struct group *g = model_group(m, n->group_id);
-	if (g != NULL)
-		return node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
-	return n->info_at_ms != 0 ? n->info.role : ROLE_UNKNOWN;
-}
-
 bool node_is_stale(const struct node *n, int64_t now_ms, int64_t interval_ms)
 {
 	int64_t limit = 3 * interval_ms > 3000 ? 3 * interval_ms : 3000;
@@ -105,14 +93,14 @@ bool node_is_stale(const struct node *n, int64_t now_ms, int64_t interval_ms)
 
 /* --- one node ---------------------------------------------------------------------------------- */
 
-static void find_sentinel_troubles(const struct node *n, struct problems *list)
+static void find_sentinel_troubles(const struct model *m, const struct node *n, struct problems *list)
 {
 	if (n->info_at_ms != 0 && n->info.sentinel_tilt == 1)
 		problem_add(list, PROBLEM_IN_TILT, n, 0);
 	if (n->masters_at_ms != 0 && n->masters_listed == 0)
 		problem_add(list, PROBLEM_WATCHES_NOBODY, n, 0);
 	if (n->event_link.lost_ms != 0)
-		problem_add(list, PROBLEM_NO_EVENTS, n, n->event_link.lost_ms);
+		problem_expect(m, problem_add(list, PROBLEM_NO_EVENTS, n, n->event_link.lost_ms), server_is_starting(m, n));
 }
 
 /* A server that is cut off reports all others as down, which says nothing about them. */
@@ -129,10 +117,12 @@ static void find_claims(const struct model *m, const struct node *n, bool is_mas
 	/* Peers clear a replica's flag at its first pong (cluster.c:clearNodeFailureIfNeeded). */
 	bool is_outdated = report && report->at_ms < n->returned_ms;
 
-	if (n->said_down && (is_master || !(is_outdated || is_blamed_by_minority(m, n))))
-		problem_add(list, PROBLEM_CALLED_DOWN, n, node_down_since(m, n))->health =
-		    is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
-	if (n->refused != ASK_NONE)
+	if (n->said_down && !server_is_loading(n) && (is_master || !(is_outdated || is_blamed_by_minority(m, n)))) {
+		struct problem *p = problem_add(list, PROBLEM_CALLED_DOWN, n, node_down_since(m, n));
+		p->health = is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
+		problem_expect(m, p, (!is_master || n->member != NULL) && server_awaits_peers(m, n));
+	}
+	if (n->refused != ASK_NONE && n->refused_error != ERROR_LOADING)
 		problem_add(list, PROBLEM_PERMISSION_LACKS, n, 0);
 }
 
@@ -165,7 +155,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 {
 	/* What it said before it fell silent is no word on now: a script may block it. */
 	if (n->info_at_ms < n->link.since_ms)
-		problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0);
+		problem_expect(m, problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0), server_is_starting(m, n));
 	/* It owes us a reply, and its clients theirs, for up to --timeout before the link counts as lost. */
 	if (is_master && node_late_ms(m, n, now_ms) > 0 &&
 	    !contact_is_silent(m, model_deployment(m, n->deployment_id), now_ms))
@@ -207,7 +197,6 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct node *other = model_node(m, n->leads_to);
 	bool is_master = node_is_master_of(m, n, g);
-	size_t first = list->count;
 	list->deployment_id = n->deployment_id;
 	list->group_id = n->group_id;
 	if (contact_is_lost(d) && (d->contact.back_ms == 0 || !node_answers(n))) {
@@ -226,11 +215,11 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	} else if (other != NULL) {
 		problem_add(list, PROBLEM_WRONG_WAY, n, 0)->other_id = other->id;
 	} else if (n->is_sentinel) {
-		find_sentinel_troubles(n, list);
+		find_sentinel_troubles(m, n, list);
 		find_claims(m, n, false, list);
 		find_client_errors(m, NULL, n, list);
 	} else if (n->info_at_ms == 0) {
-		problem_add(list, PROBLEM_NO_INFO, n, 0);
+		problem_expect(m, problem_add(list, PROBLEM_NO_INFO, n, 0), server_is_joining(m, n) && n->refusal_count == 0);
 		find_claims(m, n, is_master, list);
 	} else {
 		find_own_word(m, g, n, is_master, now_ms, list);
@@ -240,7 +229,6 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_resync_risk(m, n, now_ms, list);
 	if (g == NULL && !n->is_sentinel)
 		find_old_master(m, n, list);
-	progress_mark(m, list, first, now_ms);
 }
 
 /* Returns the leading problem, and frees the list. */
@@ -316,7 +304,6 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 {
 	const struct probe_outage *o = probe_outage_now(g);
 	const struct kept_writes *kept = lost_writes_latest_open(g, NULL);
-	size_t first = list->count;
 	find_sentinel_problems(m, g, now_ms, list);
 	if (model_node(m, g->master_id) == NULL)
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
@@ -336,13 +323,11 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 	if (group_failover_running(m, g, now_ms) || switchover_in_progress(m, g, now_ms)) {
 		const struct failover_record *f = failover_latest(m, g);
 		/* Once there is a new master, what is left of it is worth less than what else is wrong. */
-		problem_add(list, f != NULL && f->step_ms[STEP_SWITCHED] != 0 ? PROBLEM_FAILOVER_ENDS
-									       : PROBLEM_FAILOVER_RUNS,
-			    NULL, g->failover.started_ms);
+		bool ends = f != NULL && f->step_ms[STEP_SWITCHED] != 0;
+		problem_expect(m, problem_add(list, ends ? PROBLEM_FAILOVER_ENDS : PROBLEM_FAILOVER_RUNS, NULL, g->failover.started_ms), ends);
 	}
 	if (kept != NULL)
 		problem_add(list, PROBLEM_WRITES_KEPT, NULL, kept->facts.since_ms);
-	progress_mark(m, list, first, now_ms);
 }
 
 static void judge_group(const struct model *m, const struct group *g, int64_t now_ms, struct verdict *out)

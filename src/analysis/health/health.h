@@ -13,8 +13,6 @@ enum node_status { STATUS_UP, STATUS_LOADING, STATUS_DOWN, STATUS_AUTH_ERROR, ST
 		   STATUS_PENDING /* not yet known; "unreachable" in JSON */ };
 enum node_status node_status(const struct node *n);
 const char *node_status_name(enum node_status s);
-/* Role as it says itself if it answers, else as its deployment says. */
-enum role node_role(const struct model *m, const struct node *n);
 const char *role_name(enum role r); /* master replica sentinel unknown */
 /* Returns how much of its memory holds answers that clients do not read, in percent; 0: not much. */
 int node_buffers_percent(const struct node *n);

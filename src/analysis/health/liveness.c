@@ -2,12 +2,14 @@
 
 #include "analysis/health/down_since.h"
 #include "model/contact.h"
+#include "model/phase.h"
 
 static enum liveness_state state_of(const struct model *m, const struct node *n,
 				    const struct peer_report *report)
 {
 	/* A replica behind NAT is flagged as down, but acknowledges its master's stream. */
 	if (node_replies(n) || report->state == PEER_REPORT_UP ||
+	    node_phase(m, n) == SERVER_FLUSHING ||
 	    (report->is_replicating && node_is_out_of_reach(n)))
 		return LIVENESS_RUNNING;
 	if (report->state == PEER_REPORT_DOWN || node_presence(n) == PRESENCE_REFUSED)
@@ -33,6 +35,11 @@ struct liveness liveness_of(const struct model *m, const struct node *n)
 bool node_is_down(const struct model *m, const struct node *n)
 {
 	return !node_replies(n) && liveness_of(m, n).state == LIVENESS_DOWN;
+}
+
+bool node_is_confirmed_down(const struct model *m, const struct node *n)
+{
+	return node_is_unresponsive(n) && node_is_down(m, n);
 }
 
 bool node_is_running(const struct model *m, const struct node *n)

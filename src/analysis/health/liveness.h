@@ -20,6 +20,8 @@ struct liveness {
 /* n may be NULL, which is unknown. */
 struct liveness liveness_of(const struct model *m, const struct node *n);
 bool node_is_down(const struct model *m, const struct node *n);
+/* The peers that report it down may be a minority, so redoubt's own attempt must have failed too. */
+bool node_is_confirmed_down(const struct model *m, const struct node *n);
 bool node_is_running(const struct model *m, const struct node *n);
 
 #endif

@@ -13,12 +13,12 @@
 #include "model/history/past.h"
 #include "model/hooks.h"
 #include "model/replication/link_age.h"
+#include "model/phase.h"
 
 /* Servers that started within this time of each other count as started together, not restarted. */
 #define STARTED_TOGETHER_MS 60000
 #define RELINKED_MS         5000 /* the same, for a replica whose master has counted a further sync */
-#define SETTLED_MS          2000  /* for every responding member to complete its first poll */
-#define LOAD_BYTES_PER_MS   20000 /* a slow rate of loading a dump */
+#define SETTLED_MS          2000 /* for every responding member to complete its first poll */
 
 /* --- restarts and full resyncs ---------------------------------------------------------------- */
 
@@ -64,8 +64,7 @@ static int64_t resynced_ms(const struct model *m, const struct node *n, struct f
 	/* A full resync clears the second replication id. */
 	if (at_ms == 0 || !master || !node_says_replica(n) || n->info.second_repl_offset > 0)
 		return 0;
-	if (n->info.used_memory_bytes > 0)
-		loaded_ms += n->info.used_memory_bytes / LOAD_BYTES_PER_MS;
+	loaded_ms += node_data_time_ms(n);
 	if (at_ms > loaded_ms + STARTED_TOGETHER_MS)
 		return at_ms;
 	/* A restarted replica may have continued from its dump instead. */

@@ -5,12 +5,11 @@
 #include "model/failover/group_failover.h"
 #include "model/replication/link_age.h"
 
-#define STARTING_MS     2000 /* a Sentinel creates its entries within this time of its start */
-#define SAME_MOMENT_MS  100  /* the tolerance between two replies of one Sentinel */
-#define ONE_INCIDENT_MS 60000
-#define ELECTION_MS     3000 /* Sentinels have begun a failover this long after +odown */
-#define PING_PERIOD_S   10   /* the default repl-ping-replica-period */
-#define RATE_FACTOR     4    /* the write rate may have grown by so much since the promotion */
+#define STARTING_MS    2000 /* a Sentinel creates its entries within this time of its start */
+#define SAME_MOMENT_MS 100  /* the tolerance between two replies of one Sentinel */
+#define ELECTION_MS    3000 /* Sentinels have begun a failover this long after +odown */
+#define PING_PERIOD_S  10   /* the default repl-ping-replica-period */
+#define RATE_FACTOR    4    /* the write rate may have grown by so much since the promotion */
 
 /* --- the time, with Sentinels ----------------------------------------------------------------- */
 

@@ -16,4 +16,6 @@ struct prior_failover prior_failover_of(const struct model *m, const struct grou
  * down, returns the time of +odown. Otherwise returns 0. */
 int64_t prior_attempt_ms(const struct model *m, const struct group *g);
 
+#define ONE_INCIDENT_MS 60000 /* events this close together belong to one incident */
+
 #endif

@@ -4,6 +4,7 @@
 
 #include "base/hash.h"
 #include "base/mem.h"
+#include "analysis/state/transition.h"
 #include "analysis/health/advice_check.h"
 #include "model/switchover/unfinished_switchover.h"
 
@@ -45,6 +46,21 @@ struct problem *problem_add(struct problems *list, enum problem_kind kind, const
 			      .of = FACT_UNKNOWN,
 			      .needed = FACT_UNKNOWN};
 	return p;
+}
+
+void problem_expect(const struct model *m, struct problem *p, bool is_expected)
+{
+	if (!is_expected)
+		return;
+	p->is_progress = true;
+	p->health = !problem_is_demotion(p) && server_is_joining(m, model_node(m, p->node_id))
+			? HEALTH_OK
+			: HEALTH_WARNING;
+}
+
+bool problem_is_demotion(const struct problem *p)
+{
+	return p->kind == PROBLEM_SECOND_MASTER_IDLE && p->is_progress;
 }
 
 void problem_add_copy(struct problems *list, const struct problem *p)

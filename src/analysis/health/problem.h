@@ -11,7 +11,7 @@
 #define HEALTH_PROBLEM_H
 
 #include "model/alert/alert_kinds.h"
-#include "model/model.h"
+#include "analysis/state/server_state.h"
 
 /* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
@@ -75,7 +75,7 @@ struct problem {
 	 */
 	enum health health;
 	enum ready ready;
-	bool is_progress; /* the servers are about to end it by themselves: progress.h */
+	bool is_progress; /* the servers are about to end it by themselves: problem_expect */
 	bool of_master;   /* the unresponsive node is a master, so clients may have no master */
 	/*
 	 * Selects a variant of the kind, such as an enum client_fault or an index into
@@ -121,6 +121,13 @@ struct problems {
  */
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms);
+/*
+ * If is_expected, the servers are about to end p by themselves: it is a warning without advice, and
+ * ranks below the others. On a member that is still joining, it is harmless.
+ */
+void problem_expect(const struct model *m, struct problem *p, bool is_expected);
+/* True for a second master that no client writes to, and that the servers will demote. */
+bool problem_is_demotion(const struct problem *p);
 /* Appends a copy of p. */
 void problem_add_copy(struct problems *list, const struct problem *p);
 /* Returns the problem with the highest priority; NULL if the list is empty. */

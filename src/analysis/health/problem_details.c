@@ -34,7 +34,7 @@
 #include "analysis/cluster/bus.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/sentinel/promotion_acl.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 #include "analysis/health/liveness.h"
 #include "model/address.h"
 
@@ -91,6 +91,19 @@ static void down_or_lost(const struct detail *d)
 	      d->p->is_progress                                      ? "reconnecting"
 	      : node_connect_fails(d->n) && node_is_down(d->m, d->n) ? "down"
 								     : "lost");
+}
+
+static void phase(const struct detail *d)
+{
+	enum server_phase now = node_phase(d->m, d->n);
+
+	if (is(d, "progress"))
+		node_phase_text(d->m, d->n, d->out);
+	else if (is(d, "stalled"))
+		WRITE(d, "%s",
+		      node_phase_progress(d->m, d->n).stalled_ms != 0 ? NAME(d, d->n) : "");
+	else if (now == SERVER_SHUTTING_DOWN || now == SERVER_FLUSHING)
+		WRITE(d, now == SERVER_FLUSHING ? "flushing its old data" : "shutting down");
 }
 
 static void version(const struct detail *d)
@@ -343,7 +356,7 @@ static const char *why_not_demoted(const struct detail *d)
 {
 	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
 	const struct root_cause *cause = root_cause_of_node(d->m, d->n);
-	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > DEMOTED_WITHIN_MS;
+	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > SENTINEL_DEMOTION_MS;
 
 	if (group_sentinels_reachable(d->m, d->g) == 0 && !group_sentinels_reject_us(d->m, d->g))
 		return "no Sentinel is up to stop it";
@@ -546,6 +559,7 @@ static const struct {
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
     {down_or_lost, NODE, {"down or lost"}},
+    {phase, NODE, {"progress", "stalled", "silence"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
     {out_of_reach, 0, {"out of reach"}},

@@ -16,6 +16,7 @@
 #define UNOWNED_SLOTS "see \"Slots without an owner\" in the runbook"
 #define FINISH_MIGRATION                                                                           \
 	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
+#define STALLED     "[check the log, disk and network of {stalled}]"
 #define MORE_MEMORY "raise maxmemory or delete keys"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
@@ -171,10 +172,9 @@ NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state =
 	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]",
 	     .action = "stop-script")
 NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
-	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "loading[ {count} %][, {left} left]",
-	     .line = "{node} serves no client{for}: loading its data[, {count} %][, {left} left]",
-	     .brief = "{node} loads{for}")
+	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL, .words = "loading[ {progress}]",
+	     .line = "{node} is loading its data[: {progress}]",
+	     .brief = "{node} is loading[: {progress}]", .todo = STALLED)
 NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
 	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
 	     .words = "refuses writes{age}: {refusal}[: {todo}]",
@@ -536,10 +536,11 @@ NODE_PROBLEM(STRANDED, .name = "stranded", .is_logged = true, .health = HEALTH_W
 	     .words = "still replicates from {other}, which is down, and no Sentinel lists it",
 	     .brief = "missed the failover")
 NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
-	     .health = HEALTH_CRITICAL, .words = "down{age}{former}: {reason}",
-	     .brief = "down{age}")
+	     .health = HEALTH_CRITICAL, .words = "[{silence}{age}|down{age}[{former}]: [{reason}]]",
+	     .brief = "[{silence}|down]{age}")
 NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
-	     .health = HEALTH_CRITICAL, .words = "no reply{waited}", .brief = "no reply{waited}")
+	     .health = HEALTH_CRITICAL, .words = "[{silence}|no reply]{waited}",
+	     .brief = "[{silence}|no reply]{waited}")
 NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "{down or lost} {time}: {reason}",
 	     .brief = "{down or lost}{age}")
@@ -623,14 +624,14 @@ NODE_PROBLEM(
     .brief = "lacks the module[ {module}]",
     .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
 NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails",
-	     .todo = "check the logs of {node} and its master, and its disk",
+	     .todo = "[{sync advice}|check the logs of {node} and its master, and its disk]",
 	     .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING, .words = "{sync}",
-	     .brief = "full resync fails")
+	     .brief = "fails to resync")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
 	     .words = "{sync}[: {todo}]", .brief = "can't reach its master",
 	     .todo = "{sync advice}")
 NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
-	     .words = "full resync running")
+	     .words = "full resync[: {silence}| {progress}| running]", .todo = STALLED)
 NODE_PROBLEM(
     DATABASES_FEW, .name = "databases-few", .is_logged = true, .health = HEALTH_WARNING,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
@@ -830,7 +831,7 @@ PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBT
 		 "forbidden to their user",
 	.todo = "see `ACL LOG` at {node}")
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
-	.words = "{node} cannot be promoted while it loads its data[, {left} left]")
+	.words = "{node} cannot be promoted while it loads its data[: {progress}]")
 PROBLEM(REPLICA_PROTECTED, .name = "replica-protected", .ready = READY_NO,
 	.words = "replica {node} is in protected mode",
 	.todo = "on the host of {node}: set a password, or CONFIG SET protected-mode no")
@@ -885,6 +886,7 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 
 #undef NODE_PROBLEM
 #undef REPAIR
+#undef STALLED
 #undef UNOWNED_SLOTS
 #undef FINISH_MIGRATION
 #undef MORE_MEMORY

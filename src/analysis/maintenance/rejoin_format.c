@@ -5,6 +5,7 @@
 #include "base/units.h"
 #include "model/replication/full_resync.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 #define FORMAT_OUT(...) text_format(w->out, REJOIN_TEXT_BYTES, __VA_ARGS__)
 
@@ -25,12 +26,11 @@ const char *rejoin_wait_name(enum rejoin_wait wait)
 	return names[wait];
 }
 
-static void format_loading(const struct format_ctx *w)
+static void format_phase(const struct format_ctx *w, const char *does)
 {
-	if (w->n->info.loading_percent > 0)
-		FORMAT_OUT("loads its data, %.0f %%", w->n->info.loading_percent);
-	else
-		FORMAT_OUT("loads its data");
+	char progress[PHASE_TEXT_BYTES];
+	node_phase_text(w->m, w->n, progress);
+	FORMAT_OUT("%s%s%s", does, progress[0] ? ", " : "", progress);
 }
 
 static void format_link(const struct format_ctx *w)
@@ -41,7 +41,8 @@ static void format_link(const struct format_ctx *w)
 	    replication_fault_text(w->m, w->n, model_now_ms(w->m), fault, &since_ms))
 		FORMAT_OUT("is not in sync: %s", fault);
 	else if (full_resync_is_running(w->m, w->n))
-		FORMAT_OUT("copies its master's data");
+		format_phase(w, server_is_loading(w->n) ? "loads its master's data"
+							: "copies its master's data");
 	else
 		FORMAT_OUT("has no link to its master yet");
 }
@@ -72,7 +73,7 @@ static void format_server_wait(const struct format_ctx *w, enum rejoin_wait wait
 {
 	const char *remedy = w->stuck ? ": make it a replica of the master" : "";
 	if (wait == WAIT_LOADING)
-		format_loading(w);
+		format_phase(w, "loads its data");
 	else if (wait == WAIT_FAILOVER)
 		FORMAT_OUT("waits for the end of a failover");
 	else if (wait == WAIT_DEMOTION && w->unproved)
@@ -159,7 +160,9 @@ char *rejoin_text(const struct model *m, const struct node *n, const struct rejo
 	else if (r->wait == WAIT_ANSWER && other)
 		FORMAT_OUT("is not proved ready: %s has not answered a recent poll", w->addr);
 	else if (r->wait == WAIT_ANSWER)
-		FORMAT_OUT("does not answer");
+		FORMAT_OUT(node_phase(m, n) == SERVER_FLUSHING        ? "flushes its old data"
+			   : node_phase(m, n) == SERVER_SHUTTING_DOWN ? "is shutting down"
+								      : "does not answer");
 	else if (r->wait == WAIT_ACCESS || r->wait == WAIT_LOGIN)
 		FORMAT_OUT("cannot be queried from here: %s", n->link.reason[0] || !n->refused_text
 								  ? n->link.reason

@@ -37,7 +37,7 @@ enum standing standing_of(const struct model *m, const struct node *n)
 {
 	if (node_answers(n))
 		return n->info.loading == 1 ? STANDING_LOADING : STANDING_RUNNING;
-	if (n->link.error == ERROR_LOADING)
+	if (n->link.error == ERROR_LOADING || node_phase(m, n) == SERVER_FLUSHING)
 		return STANDING_LOADING;
 	if (answer_of(n) == ANSWER_GONE)
 		return STANDING_GONE;
@@ -246,7 +246,7 @@ static const struct node *choose_while_loading(const struct chain *c, const stru
 	    !copy_of(c->p->m, master).may_have_saved)
 		return best;
 	return loss >= OVERWRITE_MAYBE && master->info.aof_enabled == 0 &&
-		       master->info.uptime_s >= SLOW_LOAD_S
+		       master->info.uptime_s >= SLOW_LOAD_S && !master->phase.was_shut_down
 		   ? best
 		   : master;
 }

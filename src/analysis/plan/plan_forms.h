@@ -175,6 +175,8 @@ FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",
 FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, .action = "replicate",
      .text = "make {said} {a replica|replicas}[ of {other}]",
      .reason = "that master lacks a replica, and no other master needs this node")
+FORM(STEP_AWAIT_EXIT, PLAN_WAIT, .text = "wait for {said} to shut down",
+     .reason = "a server does not answer during its last save")
 FORM(STEP_AWAIT_SYNC, PLAN_WAIT, .text = "wait for the resync of {said}",
      .reason = "the group is redundant again afterwards")
 

@@ -5,7 +5,7 @@
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "model/replication/full_resync.h"
-#include "analysis/health/progress.h"
+#include "analysis/state/transition.h"
 
 /* A replica that has not begun its resync after this time is unable to. */
 #define RESYNC_BEGINS_MS 10000
@@ -246,7 +246,7 @@ static void hold_start(const struct chain *c, const struct node *master)
 {
 	bool is_patient =
 	    c->p->d->kind == KIND_REPLICATION
-		? master->info_at_ms != 0 && c->p->now_ms < progress_failover_due_ms(c->p->m, c->g)
+		? master->info_at_ms != 0 && c->p->now_ms < group_failover_due_ms(c->p->m, c->g)
 		: c->waits && c->waits->draft->server.form == STEP_AWAIT_FAILOVER;
 	bool may_restart =
 	    is_patient && copy_of(c->p->m, master).may_have_saved && c->g->loss.since_ms == 0;
@@ -456,7 +456,8 @@ static struct chain plan_master(struct chain c, const struct node *master)
 	} else if (standing == STANDING_OPAQUE) {
 		c.phase = PLAN_WRITES;
 		if (node_hangs(master))
-			chain_add(&c, STEP_RESUME, master, NULL);
+			chain_add(&c, node_is_busy(c.p->m, master) ? STEP_AWAIT_EXIT : STEP_RESUME,
+				  master, NULL);
 		if (master->link.cause == LINK_CAUSE_LOOKUP)
 			plan_unresolved(c, master);
 	} else if (c.future == master) {

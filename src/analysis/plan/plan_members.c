@@ -199,6 +199,8 @@ void plan_rejoin(struct chain c, const struct node *n)
 	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n)) &&
 	     (n->copy.held.at_ms == 0 || !needs_backup(&c, n, master))))
 		plan_removal(c, n);
+	else if (standing == STANDING_HUNG && node_is_busy(c.p->m, n))
+		chain_add(&c, STEP_AWAIT_EXIT, n, NULL);
 	else if (standing == STANDING_LOADING)
 		add_wait(&c, STEP_AWAIT_LOAD, n);
 	else if (standing == STANDING_RUNNING && master && c.g)

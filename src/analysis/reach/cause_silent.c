@@ -11,6 +11,7 @@
 #include "model/inventory/node_labels.h"
 #include "model/store.h"
 #include "model/change.h"
+#include "model/phase.h"
 
 /* A fault shows at all its servers within this time. */
 #define SAME_FAULT_MS 5000
@@ -123,6 +124,8 @@ static enum root_kind classify(const struct silence *w, size_t i)
 	const struct server *server = &w->servers[i];
 	const struct node *n = member_at(w->s->m, w->s->d, i);
 
+	if (node_is_busy(w->s->m, n)) /* a flush or a last save explains its silence */
+		return ROOT_NONE;
 	if (w->s->is_running[i])
 		return ROOT_REDOUBT_CUT_OFF;
 	if (server->own == OWN_UNDECIDED)

@@ -288,6 +288,7 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 		return n == e->to && e->source != REACH_BUS && node_rejects_us(n) &&
 		       !node_rejects_login(n);
 	return !node_answers(n) || n->info.loading == 1 ||
+	       (n->phase.ended_ms != 0 && e->at_ms < n->phase.ended_ms + STARTUP_MS) ||
 	       n->link.last_reply_ms < e->since_ms + PERIOD_MS ||
 	       (n->info.uptime_s >= 0 &&
 		n->info.uptime_s <= (n->info_at_ms - e->at_ms + STARTUP_MS) / 1000);

@@ -5,6 +5,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/replication/full_resync.h"
 #include "model/series.h"
+#include "model/phase.h"
 
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */
 #define TREND_WINDOW_MS 10000
@@ -83,24 +84,6 @@ static void backlog_of(const struct node *upstream, struct lag *out)
 		out->backlog_off_ms = (int64_t)((double)out->backlog_headroom_bytes * 1000.0 / growth);
 }
 
-static int percent_of(int64_t part, int64_t whole)
-{
-	return part < whole ? (int)(100 * (double)part / (double)whole) : 100;
-}
-
-/* Until a snapshot has a size, its master counts the keys that it has saved or sent. */
-static int sync_percent(const struct info_facts *f, const struct node *master)
-{
-	if (f->loading == 1 && f->loading_percent > 0 && f->loading_percent <= 100)
-		return (int)f->loading_percent;
-	if (f->sync_in_progress == 1 && f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
-		return percent_of(f->sync_read_bytes, f->sync_total_bytes);
-	if (master == NULL || !node_answers(master) || master->info.save_keys_total <= 0 ||
-	    master->info.save_keys_processed < 0)
-		return full_resync_is_transferring(f) ? -1 : 0;
-	return percent_of(master->info.save_keys_processed, master->info.save_keys_total);
-}
-
 static void sync_of(const struct model *m, const struct node *n, struct lag *out)
 {
 	const struct info_facts *f = &n->info;
@@ -109,7 +92,7 @@ static void sync_of(const struct model *m, const struct node *n, struct lag *out
 		return;
 	out->syncing = full_resync_is_running(m, n);
 	if (out->syncing)
-		out->sync_percent = sync_percent(f, model_node(m, n->upstream_id));
+		out->sync_percent = node_phase_progress(m, n).percent;
 	out->sync_read_bytes = f->sync_read_bytes;
 	/* Diskless transfers have no total: it is 0 or -1. */
 	if (f->sync_total_bytes > 0)

@@ -31,11 +31,12 @@ struct headline {
 	char effect[64];   /* on clients, such as "writes fail (8 s)"; "": nothing is known */
 	/* The statement: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
 	char text[SENTENCE_BYTES];
-	size_t warning_at; /* where "; no automatic failover" was appended to `text`; 0: nowhere */
-	char brief[SENTENCE_BYTES]; /* a short form of `text`; "": none */
-	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long; "": none */
-	char note[SENTENCE_BYTES];  /* what the servers do next; or "" */
+	size_t warning_at; /* where further clauses follow the statement in `text`; 0: none does */
+	char brief[SENTENCE_BYTES];           /* a short form of `text` */
+	char least[SENTENCE_BYTES];           /* replaces `brief` if even that is too long */
+	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
+	bool adds_no_failover;                /* one of them reports a missing automatic failover */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
 	char todo[SENTENCE_BYTES]; /* the next step of the plan (plan.h); or "" */
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */

@@ -1,9 +1,7 @@
 /* Words the effect on clients, which every headline begins with. */
 #include "analysis/status_line/headline_private.h"
 
-#include "base/units.h"
 #include "analysis/clients/client_recovery.h"
-#include "analysis/health/availability.h"
 
 /* The headline of an alert is about its group alone, but a cluster's clients use all shards. */
 static const struct group *scope_of(const struct headline_ctx *t)
@@ -13,7 +11,10 @@ static const struct group *scope_of(const struct headline_ctx *t)
 
 static bool is_partial(const struct headline_ctx *t)
 {
-	return !t->is_electing && t->d->group_count > 1 && !(t->d->cluster && t->d->cluster->down);
+	return !t->is_electing &&
+	       (t->all.masters > 0 ? t->all.without_writes < t->all.masters && t->all.masters > 1
+				   : t->d->group_count > 1) &&
+	       !(t->d->cluster && t->d->cluster->down);
 }
 
 static const char *when_refused(const struct headline_ctx *t, enum denial why)
@@ -49,14 +50,14 @@ static const char *when_accepted(const struct headline_ctx *t)
 		   : "clients can write";
 }
 
-static const char *effect_of(const struct headline_ctx *t)
+const char *headline_effect(const struct headline_ctx *t)
 {
 	const struct headline *h = t->h;
 	struct availability writes;
 
 	if (h->health == HEALTH_UNKNOWN)
 		return "";
-	if (t->is_outage)
+	if (t->line.is_outage)
 		return when_refused(t, DENIED_DOWN);
 	if (t->verdict->lead.kind == PROBLEM_LATE)
 		return "writes may fail";
@@ -71,17 +72,4 @@ static const char *effect_of(const struct headline_ctx *t)
 	if (h->health == HEALTH_OK)
 		return "";
 	return h->health == HEALTH_CRITICAL ? "writes may fail" : "effect on clients not known";
-}
-
-void headline_add_effect(struct headline_ctx *t)
-{
-	struct headline *h = t->h;
-	char age[UNITS_BYTES];
-
-	if (h->effect[0])
-		return;
-	PUT(h->effect, "%s", effect_of(t));
-	if (t->is_outage && h->since_ms != 0)
-		ADD(h->effect, " (%s)",
-		    units_age(t->now_ms > h->since_ms ? t->now_ms - h->since_ms : 0, age));
 }

@@ -3,25 +3,16 @@
 
 #include <string.h>
 
-#include "analysis/health/liveness.h"
 #include "model/cluster/slots.h"
 #include "analysis/failover/manual_failover.h"
-#include "analysis/health/health_checks.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "analysis/plan/plan.h"
 #include "analysis/replication/obsolete.h"
 #include "model/server_kind.h"
-#include "analysis/health/availability.h"
-#include "analysis/health/progress.h"
+#include "model/inventory/node_labels.h"
 
 #define MANY_LEAST 10
 #define SHARE      20 /* at least 1 in 20 members must be down */
-
-/* The peers that report it down may be a minority, so redoubt's own attempt must have failed too. */
-static bool is_confirmed_down(const struct model *m, const struct node *n)
-{
-	return node_is_unresponsive(n) && node_is_down(m, n);
-}
 
 /*
  * Keeps the MANY_LEAST earliest failure times sorted; the last is when the threshold was reached.
@@ -76,7 +67,7 @@ static bool count_unresponsive(struct headline_ctx *t)
 	const struct node *n, *failed = NULL;
 
 	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor)); members++) {
-		if (!is_confirmed_down(t->m, n))
+		if (!node_is_confirmed_down(t->m, n))
 			continue;
 		own = gone == 0 || zone ? zone_of(t->m, n) : NULL;
 		zone = own && (gone == 0 || strcmp(own, zone) == 0) ? own : NULL;
@@ -89,7 +80,6 @@ static bool count_unresponsive(struct headline_ctx *t)
 	}
 	if (!failed || gone < MANY_LEAST || gone * SHARE < members)
 		return false;
-	t->counts_servers = true;
 	t->about = (struct problem){.count = gone,
 				    .of = members,
 				    .needed = masters > 0 ? masters : FACT_UNKNOWN,
@@ -103,12 +93,13 @@ static bool count_unresponsive(struct headline_ctx *t)
 
 bool headline_many_down(struct headline_ctx *t)
 {
-	return count_unresponsive(t) && headline_format(t, LINE_MANY_GONE);
+	return count_unresponsive(t) && headline_choose(t, LINE_MANY_GONE);
 }
 
 static bool has_exited(const struct headline_ctx *t, const struct node *n)
 {
-	return is_confirmed_down(t->m, n) && !node_hangs(n) && obsolete_of(t->m, n) == OBSOLETE_NO;
+	return node_is_confirmed_down(t->m, n) && !node_hangs(n) &&
+	       obsolete_of(t->m, n) == OBSOLETE_NO;
 }
 
 bool headline_several_down(struct headline_ctx *t)
@@ -130,46 +121,44 @@ bool headline_several_down(struct headline_ctx *t)
 		return false;
 	t->h->since_ms = t->about.since_ms;
 	t->h->dates_cause = t->h->since_ms != 0;
-	return headline_format(t, LINE_SEVERAL_DOWN);
+	return t->counts_exits = headline_choose(t, LINE_SEVERAL_DOWN);
+}
+
+/* Each group fails over independently, so count those that cannot do so automatically. */
+bool headline_masters_down(struct headline_ctx *t, bool is_certain)
+{
+	const struct group *first;
+	size_t lost = 0, down = t->all.masters_down;
+
+	if (down < 2 || deployment_failover_owner(t->m, t->d))
+		return false;
+	t->about.count = (int64_t)down;
+	t->about.of = down < t->all.masters ? (int64_t)t->all.masters : FACT_UNKNOWN;
+	PUT(t->detail, "%s",
+	    !t->all.on_host || root_causes_of(t->m, t->d)->host_count < 2 ? ""
+	    : t->format.names ? node_short_host(t->m, t->all.on_host)
+			      : node_host(t->all.on_host));
+	if (!is_certain)
+		return headline_choose(t, LINE_ALL_LOST);
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+
+		lost += node_is_confirmed_down(t->m, n) && !node_is_former_master(n) &&
+			headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE;
+	}
+	if (lost == 0)
+		return headline_choose(t,
+				       t->d->cluster ? LINE_REPLICAS_ACT : LINE_SENTINELS_ACT_ALL);
+	t->about.needed = (int64_t)lost;
+	if (lost < down)
+		return headline_choose(t, LINE_REPLICAS_SOME);
+	return headline_choose(t, !t->d->cluster ||
+					  manual_failover_count_shards(t->m, t->d, NULL, &first) > 0
+				      ? LINE_REPLICAS_WAIT
+				      : LINE_REPLICAS_NONE);
 }
 
 /* --- a cluster -------------------------------------------------------------------------------- */
-
-static bool a_replica_waits(const struct headline_ctx *t)
-{
-	const struct group *first;
-
-	return !deployment_failover_owner(t->m, t->d) &&
-	       manual_failover_count_shards(t->m, t->d, NULL, &first) > 0;
-}
-
-/* Each shard fails over independently, so count the shards that cannot do so automatically. */
-bool headline_masters_down(struct headline_ctx *t)
-{
-	int64_t down = 0, lost = 0;
-	bool waits;
-
-	for (size_t i = 0; t->d->kind == KIND_CLUSTER && i < t->d->group_count; i++) {
-		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
-		const struct readiness *r;
-
-		if (!node_has_slots(n) || !is_confirmed_down(t->m, n))
-			continue;
-		r = headline_readiness(t, t->d->groups[i]);
-		down++;
-		lost += r->verdict == READY_NO || r->by_hand;
-	}
-	if (down < 2 || deployment_failover_owner(t->m, t->d))
-		return false;
-	t->about.count = down;
-	if (lost == 0)
-		return headline_format(t, LINE_REPLICAS_ACT);
-	t->about.needed = lost;
-	waits = a_replica_waits(t);
-	return headline_format(t, lost < down ? LINE_REPLICAS_SOME
-				  : waits     ? LINE_REPLICAS_WAIT
-					      : LINE_REPLICAS_NONE);
-}
 
 /* Returns FACT_UNKNOWN instead of 0, so that the template omits the number. */
 static int64_t slots_without_master(const struct headline_ctx *t)
@@ -215,10 +204,10 @@ bool headline_promotion_spreads(struct headline_ctx *t)
 		return false;
 	t->h->since_ms = f->step_ms[STEP_LOST];
 	t->is_electing = t->is_for_screen;
-	return headline_format(t, LINE_CLUSTER_MENDS);
+	return headline_choose(t, LINE_CLUSTER_MENDS);
 }
 
-void headline_cluster_down(struct headline_ctx *t)
+bool headline_cluster_down(struct headline_ctx *t)
 {
 	bool many = count_unresponsive(t);
 
@@ -226,7 +215,7 @@ void headline_cluster_down(struct headline_ctx *t)
 	t->is_electing = !many && t->is_for_screen && !t->omits_cause && recovers_by_itself(t);
 	if (!many)
 		t->about.count = slots_without_master(t);
-	headline_format(t, many                    ? LINE_CLUSTER_GONE
-			   : recovers_by_itself(t) ? LINE_CLUSTER_MENDS
-						   : LINE_CLUSTER_DOWN);
+	return headline_choose(t, many                    ? LINE_CLUSTER_GONE
+				  : recovers_by_itself(t) ? LINE_CLUSTER_MENDS
+							  : LINE_CLUSTER_DOWN);
 }

@@ -1,46 +1,22 @@
-/*
- * Headlines for a running or recent failover, including one from before redoubt started, and for
- * the old master's lost writes.
- */
+/* Statements about a running or recent failover, including one that redoubt did not watch. */
 #include "analysis/status_line/headline_private.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/clock.h"
-#include "base/units.h"
 #include "analysis/clients/client_recovery.h"
-#include "analysis/health/health_checks.h"
 #include "analysis/health/prior_events.h"
-#include "model/lost_writes/lost_writes.h"
 #include "analysis/maintenance/host.h"
-#include "analysis/health/progress.h"
 
-#define RECOVERED_MS    300000 /* how long a completed failover stays in the headline */
-#define ONE_INCIDENT_MS 60000  /* events this close together belong to one incident */
-#define PAUSE_MS        1000
-#define HALF_A_DAY_MS   43200000
+#define RECOVERED_MS 300000 /* how long a change of master stays in the status line */
+#define PAUSE_MS     1000
+
+bool headline_has_change(const struct headline_ctx *t)
+{
+	return t->all.change && t->now_ms - failover_replaced_ms(t->all.change) <= RECOVERED_MS;
+}
 
 /* --- before redoubt was started --------------------------------------------------------------- */
-
-/* Returns the deployment's last promotion, if it was in the hour before the start and still holds. */
-static const struct failover_record *prior_promotion(const struct headline_ctx *t)
-{
-	for (size_t i = model_failover_count(t->m); i-- > 0;) {
-		const struct failover_record *f = model_failover_at(t->m, i);
-		const struct node *n = model_node(t->m, f->new_master_id);
-		int64_t before_ms = t->d->complete_ms - failover_replaced_ms(f);
-
-		if (f->deployment_id != t->d->id || failover_replaced_ms(f) == 0)
-			continue;
-		return n && node_is_master_of(t->m, n, model_group(t->m, n->group_id)) &&
-			       (before_ms > 0 || failover_is_inferred(f)) &&
-			       before_ms < PRIOR_EVENTS_MS
-			   ? f
-			   : NULL;
-	}
-	return NULL;
-}
 
 /* True if the only problem is the old master, or a member that went down at about its time. */
 static bool explains_warning(const struct headline_ctx *t, const struct failover_record *f)
@@ -58,6 +34,7 @@ static void describe_promotion(struct headline_ctx *t, const struct failover_rec
 {
 	char age[UNITS_BYTES];
 
+	t->change = f;
 	t->about.other_id = f->new_master_id;
 	PUT(t->detail, "%s%s ago%s",
 	    f->origin == FAILOVER_INFERRED_BEFORE  ? "at least "
@@ -77,21 +54,25 @@ static bool report_prior_events(struct headline_ctx *t, const struct failover_re
 	t->about.since_ms = e.at_ms;
 	if (f)
 		describe_promotion(t, f);
-	headline_format(t, f                       ? LINE_PROMOTED_BEFORE
+	headline_choose(t, f                       ? LINE_PROMOTED_BEFORE
 			   : e.what == WHAT_RESYNC ? LINE_RESYNCED_BEFORE
 						   : LINE_RESTARTED_BEFORE);
 	return true;
 }
 
-bool headline_prior_failover(struct headline_ctx *t)
+static bool report_prior_failover(struct headline_ctx *t)
 {
-	const struct failover_record *f = prior_promotion(t);
+	const struct failover_record *f = t->all.change;
+	int64_t at_ms = f ? failover_replaced_ms(f) : 0, start_ms = t->d->complete_ms;
 
-	if (t->now_ms - t->d->complete_ms > RECOVERED_MS)
+	if (f && ((at_ms >= start_ms && !failover_is_inferred(f)) ||
+		  start_ms - at_ms >= PRIOR_EVENTS_MS))
+		f = NULL;
+	if (t->now_ms - (f && at_ms > start_ms ? at_ms : start_ms) > RECOVERED_MS)
 		return false;
 	if (f && explains_warning(t, f)) {
 		describe_promotion(t, f);
-		return headline_format(t, LINE_CHANGED_BEFORE);
+		return headline_choose(t, LINE_CHANGED_BEFORE);
 	}
 	return t->verdict->health == HEALTH_OK && !t->verdict->text[0] && report_prior_events(t, f);
 }
@@ -113,13 +94,12 @@ static bool report_change(struct headline_ctx *t, const struct failover_record *
 
 	t->about.node_id = f->new_master_id;
 	t->about.other_id = f->old_master_id;
-	headline_format(t, only_waits              ? LINE_PREPARING
+	headline_choose(t, only_waits              ? LINE_PREPARING
 			   : f->new_master_id != 0 ? LINE_CHANGING
 						   : LINE_CHOOSING);
-	headline_set_state(t->h, state_of_change(f), t->h->health);
-	if (!only_waits)
-		PUT(t->h->effect, "writes may %s", is_ours ? "wait" : "fail");
-	return t->needs_patience = true;
+	t->line.state = state_of_change(f);
+	t->line.effect = only_waits ? NULL : is_ours ? "writes may wait" : "writes may fail";
+	return true;
 }
 
 bool headline_failover_running(struct headline_ctx *t)
@@ -200,25 +180,17 @@ static bool awaits_clients(struct headline_ctx *t, const struct group *g)
 	return t->h->is_unsettled = clients.state == CLIENT_RECOVERY_PENDING;
 }
 
-static void add_clients(struct headline_ctx *t)
-{
-	WRITE(t, "[{count} of {of} clients {is|are} back|clients may still be reconnecting]",
-	      t->h->note);
-}
-
-bool headline_recovering(struct headline_ctx *t)
+static bool report_recovering(struct headline_ctx *t)
 {
 	if ((t->verdict->health != HEALTH_OK && !t->verdict->lead.is_progress) ||
 	    !awaits_clients(t, NULL))
 		return false;
 	if (t->d->group_count > 1)
 		t->about.group_id = 0;
-	headline_format(t, LINE_CLIENTS_RETRY);
-	add_clients(t);
-	return true;
+	return headline_choose(t, LINE_CLIENTS_RETRY);
 }
 
-bool headline_quiet(struct headline_ctx *t)
+static bool report_quiet(struct headline_ctx *t)
 {
 	struct client_recovery clients;
 
@@ -229,7 +201,7 @@ bool headline_quiet(struct headline_ctx *t)
 	t->about.of = clients.before;
 	t->about.since_ms = clients.written_ms;
 	t->h->is_unsettled = true;
-	return headline_format(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
+	return headline_choose(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
 }
 
 /* NULL: only the health. */
@@ -241,14 +213,12 @@ static const char *state_after_change(const struct failover_record *f, bool was_
 	return is_healthy && !is_unsettled ? NULL : state_of_change(f);
 }
 
-bool headline_recovered(struct headline_ctx *t)
+static bool report_recovered(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
 	int64_t at_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0, gap_ms;
 	bool is_healthy = t->verdict->health == HEALTH_OK,
 	     discarded = at_ms != 0 && failover_discarded(t->m, f);
-	char lost[FAILOVER_LOSS_BYTES];
-	struct headline *h = t->h;
 
 	/* A partition may end long after its failover. */
 	if (at_ms == 0 || failover_is_inferred(f) ||
@@ -264,95 +234,22 @@ bool headline_recovered(struct headline_ctx *t)
 	if (gap_ms <= 0 && !is_healthy && !t->verdict->lead.is_progress)
 		return false;
 	/* Another master's outage is newer. */
-	if (!awaits_clients(t, t->g) && headline_recovering(t))
+	if (!awaits_clients(t, t->g) && report_recovering(t))
 		return true;
 	t->about.other_id = f->old_master_id;
 	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->detail);
 	if (gap_ms > 0)
 		units_duration(gap_ms, t->detail);
-	headline_format(t, gap_ms > 0 ? LINE_CHANGED_AFTER : LINE_CHANGED);
-	headline_set_state(
-	    h, state_after_change(f, gap_ms > 0 || discarded, is_healthy, h->is_unsettled),
-	    h->health);
-	if (h->is_unsettled)
-		add_clients(t);
-	if (discarded || failover_missed_writes(f)) {
-		ADD(h->text, "; %s were lost", failover_discarded_words(f, lost));
-		ADD(h->brief, "; writes were lost");
-		ADD(h->least, "; writes were lost");
-	}
+	headline_choose(t, gap_ms > 0 ? LINE_CHANGED_AFTER : LINE_CHANGED);
+	t->change = f;
+	t->line.state =
+	    state_after_change(f, gap_ms > 0 || discarded, is_healthy, t->h->is_unsettled);
+	t->line.note = t->h->is_unsettled ? RECONNECTING : NULL;
 	return true;
 }
 
-/* --- the old master's lost writes: ranked below outages, above other warnings ----------------- */
-
-/* Appends " since 09:42": the time of the promotion if known, else that of the first lost write. */
-static void add_since(struct headline_ctx *t, const struct group *g, int64_t write_ms)
+bool headline_news(struct headline_ctx *t)
 {
-	const struct failover_record *f = failover_latest(t->m, g);
-	int64_t since_ms =
-	    f && f->step_ms[STEP_ROLE_MASTER] != 0 ? f->step_ms[STEP_ROLE_MASTER] : write_ms;
-	char at[CLOCK_ISO_BYTES];
-
-	if (since_ms == 0)
-		return;
-	if (t->now_ms - since_ms < HALF_A_DAY_MS)
-		clock_format_hms(model_wall_ms(t->m, since_ms), at);
-	else
-		clock_format_day_hms(model_wall_ms(t->m, since_ms), at);
-	/* Leaves out the seconds. */
-	ADD(t->h->text, " since %.*s", (int)strlen(at) - 3, at);
-}
-
-static void lead_with_lost_writes(struct headline_ctx *t, const struct group *g,
-				  const struct kept_writes *k)
-{
-	struct headline *h = t->h;
-	char text[LOST_WRITES_TEXT_BYTES], name[PROBLEM_NAME_BYTES],
-	    prefix[WITH_ADDRESSES(1, 64)] = "";
-
-	if (t->d->kind == KIND_SENTINEL && t->d->group_count > 1)
-		PUT(prefix, "%s: ", g->name);
-	PUT(t->detail, "%s", h->brief[0] ? h->brief : h->text);
-	problem_shorten_addresses(&t->format, k->old_master[0] ? k->old_master : "the old master",
-				  name, sizeof(name));
-	lost_writes_text(&k->facts, name, text);
-	PUT(h->brief, "%s%s", prefix, text);
-	PUT(h->text, "%s%s%s%s", prefix, text, t->detail[0] ? "; " : "", t->detail);
-	h->quotes_lost_writes = true;
-	h->quotes_lead = false;
-	if (h->topic == HEADLINE_HEALTHY) {
-		PUT(h->text, "%s%s is master", prefix,
-		    problem_node_name(&t->format, model_node(t->m, g->master_id), name));
-		add_since(t, g, k->facts.since_ms);
-		lost_writes_text(&k->facts, "the old one", text);
-		ADD(h->text, "; %s", text);
-		PUT(h->least, "%s", h->brief);
-		PUT(h->brief, "%s%s is master; %s", prefix, name, text);
-		if (k->facts.state == LOST_WRITES_ELSEWHERE)
-			PUT(h->least, "%s%s is master; another redoubt kept the old one's writes",
-			    prefix, name);
-	}
-	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
-		headline_set_state(h, "WRITES LOST", HEALTH_WARNING);
-	else if (h->is_health)
-		headline_set_state(h, NULL, HEALTH_WARNING);
-	h->health = HEALTH_WARNING;
-	h->since_ms = k->facts.since_ms;
-}
-
-void headline_add_lost_writes(struct headline_ctx *t, const struct group *g)
-{
-	const struct kept_writes *k = g ? lost_writes_latest_open(g, NULL) : NULL;
-	struct headline *h = t->h;
-
-	if (!k || h->health > HEALTH_WARNING || h->topic == HEADLINE_CHANGE)
-		return;
-	if (!h->unprotected) {
-		lead_with_lost_writes(t, g, k);
-		return;
-	}
-	/* The missing automatic failover is more urgent, so it stays the main text. */
-	ADD(h->text, "; writes of the old master are %s",
-	    k->facts.state == LOST_WRITES_GONE ? "lost" : "kept");
+	return report_quiet(t) || report_recovered(t) || report_recovering(t) ||
+	       report_prior_failover(t);
 }

@@ -1,14 +1,19 @@
 /*
- * Internal interface of the files that build the headline. Each builder chooses a row of
- * headline_sentences.h and fills in its values; it returns false if its case does not apply.
+ * Internal interface of the status line. First the functions below choose a statement from the
+ * state; each returns false if its case does not apply. Then headline_word writes all text, once.
  */
 #ifndef STATUS_LINE_HEADLINE_PRIVATE_H
 #define STATUS_LINE_HEADLINE_PRIVATE_H
 
-#include "base/text.h"
 #include "analysis/failover/latest_failover.h"
-#include "analysis/failover/readiness.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/liveness.h"
+#include "analysis/health/prior_failover.h"
+#include "analysis/state/group_state.h"
+#include "analysis/state/transition.h"
 #include "analysis/status_line/headline.h"
+#include "base/text.h"
+#include "base/units.h"
 
 enum headline_sentence_id {
 #define LINE(id, ...) LINE_##id,
@@ -17,100 +22,86 @@ enum headline_sentence_id {
 	LINE_COUNT
 };
 
+struct line {
+	const char *state; /* NULL: the name of the severity */
+	enum health least; /* the minimum severity; the verdict may raise it */
+	enum headline_topic topic;
+	const char *brief, *more; /* the short text, and the rest of the full text */
+	const char *text;         /* if set, replaces brief + more as the full text */
+	const char *shortest, *note, *todo;
+	const char *effect;                  /* NULL: by the state of the writes */
+	bool is_outage;                      /* writes have failed since h->since_ms */
+	bool counts_servers, counts_masters; /* it is about several, and names no group */
+	bool
+	    needs_patience; /* the plan may be outdated in a moment, so the screen gives no order */
+};
+
 struct headline_ctx {
 	const struct model *m;
 	const struct deployment *d;
-	const struct group *g; /* the group that the headline is about; NULL: no single one */
+	const struct group *g; /* the group that the statement is about; NULL: no single one */
 	const struct verdict *verdict;
 	int64_t now_ms;
-	bool is_of_group;    /* the text is for one group's alert, not for the whole deployment */
-	bool counts_servers; /* the text only counts unresponsive servers */
-	bool is_outage;      /* writes have failed since h->since_ms */
-	bool
-	    needs_patience; /* the plan may be outdated in a moment, so the screen gives no order */
-	bool omits_advice;
-	bool is_electing; /* a cluster is down for the second or two of an election */
-	struct format_ctx format;
+	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
 	bool is_for_screen, omits_cause;
-	struct short_names names;
-	/* Supplies the values for the placeholders; initially the most severe problem. */
-	struct problem about;
-	char detail[SENTENCE_BYTES]; /* the text that replaces the placeholder {said} */
+	struct format_ctx format;
+	struct deployment_state all;
+	const struct group *state_of; /* the group whose state is cached */
+	struct group_state state;
 	struct headline *h;
-	const struct group
-	    *ready_group; /* the group whose failover readiness is cached in `ready` */
-	struct readiness ready;
+
+	/* --- the choice --- */
+	struct line line;
+	struct problem about;                   /* the values of its placeholders */
+	char detail[SENTENCE_BYTES];            /* the value of {said} */
+	const struct failover_record *change;   /* the change of master that the statement tells */
+	const struct readiness_reason *blocker; /* of a failover of state_of, to be stated too */
+	const struct root_cause *cause;
+	bool cause_replaces; /* the statement would only be a symptom of that cause */
+	bool counts_exits;   /* the statement counts all servers that have exited */
+	bool is_electing;    /* a cluster is down for the second or two of an election */
 };
 
-/* PUT formats into `text`, and ADD appends to it. `text` must be an array, not a pointer. */
+/* These write into `text`, which must be an array. */
 #define PUT(text, ...) text_format(text, sizeof(text), __VA_ARGS__)
 #define ADD(text, ...) text_append(text, sizeof(text), __VA_ARGS__)
 
-#define WRITE(t, template, text)                                                                   \
-	problem_expand_template(&(t)->format, &(t)->about, template, text, sizeof(text))
+/* Chooses a row of headline_sentences.h. Always returns true. */
+bool headline_choose(struct headline_ctx *t, enum headline_sentence_id id);
+/* The result is valid until the next call for another group. */
+const struct group_state *headline_group(struct headline_ctx *t, const struct group *g);
+/* Returns the server whose progress is the verdict, or else one that is joining; or NULL. */
+const struct node *headline_node_in_progress(const struct headline_ctx *t);
+void headline_word(struct headline_ctx *t);
+const char *headline_effect(const struct headline_ctx *t);
 
-/* Formats the sentence `id` of headline_sentences.h into the headline t->h. Always returns true. */
-bool headline_format(struct headline_ctx *t, enum headline_sentence_id id);
-/* Names the cause, or reports a partial view. */
-void headline_add_cause(struct headline_ctx *t);
-/* Adds an unreachable cluster bus port to a problem that it explains. */
-void headline_add_bus_fault(struct headline_ctx *t);
-/*
- * Sets the headline's state text and severity. If state is NULL, the severity's name is used, such
- * as "WARNING".
- */
-void headline_set_state(struct headline *h, const char *state, enum health health);
-/* Sets the effect on clients, unless a builder has. */
-void headline_add_effect(struct headline_ctx *t);
-/*
- * Returns the group's failover readiness. The result is cached, and valid until the next call for
- * another group.
- */
-const struct readiness *headline_readiness(struct headline_ctx *t, const struct group *g);
-
-/* --- headline_news.c: shown while there is nothing worse --- */
+/* --- headline_news.c --- */
 /* Returns the group of the latest failover, if that explains the verdict; else NULL. */
 const struct group *headline_changed_group(const struct headline_ctx *t);
-/* Reports a change of master that is in progress. */
+/* True if the latest change of master is still news. */
+bool headline_has_change(const struct headline_ctx *t);
 bool headline_failover_running(struct headline_ctx *t);
-/* Reports a switchover in place of the pause, the fence and the reconnections that it causes. */
+/* A switchover takes the place of the pause, the fence and the reconnections that it causes. */
 bool headline_switchover_running(struct headline_ctx *t);
-/* Reports a failover that redoubt saw complete in the last minutes. */
-bool headline_recovered(struct headline_ctx *t);
-/*
- * Reports that an outage has ended but clients may not have reconnected yet. headline_recovered
- * covers outages that ended in a failover.
- */
-bool headline_recovering(struct headline_ctx *t);
-/* Reports that the servers are healthy, but the clients that were writing have disconnected. */
-bool headline_quiet(struct headline_ctx *t);
-/* In the first minutes, reports a failover, restart or full resync of the hour before. */
-bool headline_prior_failover(struct headline_ctx *t);
-/*
- * Adds a warning about writes that only g's old master accepted, until the operator has decided
- * what to do with them. Does nothing while the headline reports an outage. g may be NULL.
- */
-void headline_add_lost_writes(struct headline_ctx *t, const struct group *g);
+/* Clients that left, or a recent failover, outage, restart or resync. */
+bool headline_news(struct headline_ctx *t);
 
 /* --- headline_many_down.c --- */
-/* Reports the end of an election: some nodes still refuse clients, until gossip reaches them. */
+/* The end of an election: some nodes still refuse clients, until gossip reaches them. */
 bool headline_promotion_spreads(struct headline_ctx *t);
-void headline_cluster_down(struct headline_ctx *t);
-/* Reports that a large part of the servers does not respond, most likely for one common cause. */
+bool headline_cluster_down(struct headline_ctx *t);
+/* A large part of the servers does not respond, most likely for one common cause. */
 bool headline_many_down(struct headline_ctx *t);
-/* Reports that several servers are down while clients can still write. */
+/* Several servers are down while clients can still write. */
 bool headline_several_down(struct headline_ctx *t);
-/* Reports that several masters of a cluster are down. */
-bool headline_masters_down(struct headline_ctx *t);
+bool headline_masters_down(struct headline_ctx *t, bool is_certain);
 
 /* --- headline_outage.c --- */
-/* Reports that the master is down, or does not respond to redoubt. */
-void headline_master_down(struct headline_ctx *t);
-/* Reports that the master is up, but would have no automatic failover. */
+bool headline_master_down(struct headline_ctx *t);
 bool headline_no_failover(struct headline_ctx *t);
-/*
- * Adds "no automatic failover" to the existing headline if any master of the deployment has none.
- */
-void headline_add_no_failover(struct headline_ctx *t);
+/* Returns why a master has no automatic failover, unless the statement says so; or NULL. */
+const struct readiness_reason *headline_unprotected(struct headline_ctx *t);
+void headline_describe_blocker(const struct headline_ctx *t, const struct readiness_reason *why,
+			       char out[static SENTENCE_BYTES]);
 
 #endif

@@ -1,11 +1,17 @@
 /*
  * Lists the status line sentences that say more than a single problem does. headline*.c choose one,
- * and headline_format formats it.
+ * and headline_word formats it.
  *
  * Each row is LINE(id, members of struct line). The templates have the syntax of problem_format.h,
  * and take their values from headline_ctx.about. This file is included twice: for the ids in
  * headline_private.h, and for the rows in headline.c.
  */
+
+LINE(PROBLEM, .text = NULL) /* the templates of the problem's kind */
+LINE(MASTER_LOADS, .state = "NO SERVICE", .brief = "{node} is loading[: {progress}]",
+     .text = "{node} is loading its data[: {progress}], and no automatic failover comes")
+LINE(NO_FAILOVER, .text = "no automatic failover: {said}", .shortest = "no automatic failover")
+LINE(FAILOVER_DOUBTED, .text = "failover may fail: {said}", .shortest = "failover may fail")
 
 /* --- a healthy deployment --- */
 
@@ -16,7 +22,9 @@ HEALTHY(ALL_WELL, .text = "{said}")
 HEALTHY(MASTER_WELL, .text = "{master} is master")
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted")
 HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
-HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]")
+#define RECONNECTING "[{count} of {of} clients {is|are} back|clients may still be reconnecting]"
+HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]",
+	.note = RECONNECTING)
 #define HAVE_LEFT ": {count} of {of} clients {has|have} left"
 HEALTHY(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
 	.todo = "if unwanted, check them and their proxy")
@@ -26,17 +34,18 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of master; {other} is the old master --- */
 
-#define CHANGE(id, ...) LINE(id, .state = "FAILOVER", .topic = HEADLINE_CHANGE, __VA_ARGS__)
-#define OLD             "[{other}|?]"
+#define CHANGE(id, ...)                                                                            \
+	LINE(id, .least = HEALTH_WARNING, .needs_patience = true, .topic = HEADLINE_CHANGE,        \
+	     __VA_ARGS__)
+#define OLD "[{other}|?]"
 
 #define CHANGED(id, when)                                                                          \
 	HEALTHY(id, .text = "{master} replaced " OLD " as master " when,                           \
 		.brief = "{master} is master (was " OLD ")", .shortest = "{master} is master")
 
-CHANGE(PREPARING, .least = HEALTH_WARNING, .text = "redoubt prepares to replace " OLD,
-       .note = "writes will pause briefly")
-CHANGE(CHOOSING, .least = HEALTH_WARNING, .text = "a replica is replacing " OLD)
-CHANGE(CHANGING, .least = HEALTH_WARNING, .text = "[{node}|?] is replacing " OLD)
+CHANGE(PREPARING, .text = "redoubt prepares to replace " OLD, .note = "writes will pause briefly")
+CHANGE(CHOOSING, .text = "a replica is replacing " OLD)
+CHANGE(CHANGING, .text = "[{node}|?] is replacing " OLD)
 CHANGED(CHANGED, "at {said}")
 CHANGED(CHANGED_AFTER, "after {said}")
 HEALTHY(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
@@ -52,8 +61,9 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 #define OUTAGE(id, word, ...)                                                                      \
 	LINE(id, .state = (word), .least = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
-#define IS_DOWN            "{master} is down"
-#define ARE_DOWN           "{count} masters are down"
+#define IS_DOWN            "{master} is [{silence}|down]"
+#define ARE_DOWN           "[{count} of {of}|all {count}] masters are down[, on host {said}]"
+#define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ in about {left}| shortly]"
 #define WITHIN             "[ within {left}| shortly]"
 #define SENTINELS_REPLACE  "the Sentinels replace it" SOON
@@ -64,13 +74,15 @@ OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
 NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
 	  .brief = "no automatic failover: {said}", .shortest = "no automatic failover")
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
-NO_MASTER(MAY_RESTART, .text = IS_DOWN, .note = "if it stays down, promote " NEXT)
+NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
+	  .note = "if it stays down, promote " NEXT)
 NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, .note = SENTINELS_REPLACE)
 NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, .note = REPLICA_REPLACES)
-NO_MASTER(REPLICAS_ACT, .text = ARE_DOWN, .note = "their replicas replace them" WITHIN)
-NO_MASTER(REPLICAS_WAIT, .brief = ARE_DOWN, .more = ", and no replica is promoted automatically")
-NO_MASTER(REPLICAS_NONE, .brief = ARE_DOWN, .more = ", and no replica can be promoted")
-NO_MASTER(REPLICAS_SOME, .brief = ARE_DOWN, .more = ", {needed} without a promotable replica")
+MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON)
+MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN)
+MASTERS(REPLICAS_WAIT, .more = ", and no replica is promoted automatically")
+MASTERS(REPLICAS_NONE, .more = ", and no replica can be promoted")
+MASTERS(REPLICAS_SOME, .more = ", {needed} without a promotable replica")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 
@@ -78,6 +90,8 @@ NO_MASTER(REPLICAS_SOME, .brief = ARE_DOWN, .more = ", {needed} without a promot
 #define AGE                "[ ({duration})]"
 #define FROM               "master {node} does not answer" AGE
 
+NO_ANSWER(ALL_LOST, .counts_masters = true,
+	  .text = "[{count} of {of}|all {count}] masters do not answer" AGE "[, on host {said}]")
 NO_ANSWER(LOST, .brief = FROM, .more = ": {reason}")
 NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}")
 NO_ANSWER(LOST_AT_PROXY, .brief = FROM ", but others reach it")
@@ -96,9 +110,10 @@ NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 
 CLUSTER(CLUSTER_DOWN, .text = REFUSED "[: " SLOTS "]", .brief = "[" SLOTS "|" REFUSED "]")
 CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new master")
-CLUSTER(CLUSTER_GONE, .text = REFUSED ": no answer from {count} of {of} servers{said}",
+CLUSTER(CLUSTER_GONE, .counts_servers = true,
+	.text = REFUSED ": no answer from {count} of {of} servers{said}",
 	.brief = "{count} of {of} servers do not answer")
-LINE(MANY_GONE, .state = "NO ANSWER", .least = HEALTH_WARNING,
+LINE(MANY_GONE, .counts_servers = true, .state = "NO ANSWER", .least = HEALTH_WARNING,
      .brief = "{count} of {of} servers{said} do not answer" AGE,
      .more = "[: {needed} of them are masters]",
      .shortest = "{count} of {of} servers do not answer")

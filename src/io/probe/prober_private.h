@@ -15,7 +15,7 @@
 
 #define KEY_BYTES 64
 
-enum write_state { WRITE_IDLE, WRITE_WAITING, WRITE_SENT };
+enum probe_write_state { WRITE_IDLE, WRITE_WAITING, WRITE_SENT };
 
 struct target {
 	UT_hash_handle hh;            /* by group, until it is leaving */
@@ -32,7 +32,7 @@ struct target {
 	bool leaving;                 /* only the UNLINK is waited for */
 	int64_t leave_by_ms;
 
-	enum write_state state;
+	enum probe_write_state state;
 	uint32_t number;              /* of the try, for the tags */
 	int64_t begun_ms;
 	int64_t held_up_ms;           /* when this process went on that had stood still meanwhile; 0: it did not */

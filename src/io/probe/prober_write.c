@@ -364,7 +364,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
  * so that the outage begins when it does and not up to 100 ms later. */
 static void on_broken(struct target *t, enum server_error error, const char *why)
 {
-	enum write_state was = t->state;
+	enum probe_write_state was = t->state;
 
 	prober_close_link(t);
 	if (t->leaving)

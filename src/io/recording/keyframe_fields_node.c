@@ -258,7 +258,10 @@ static const struct state_field fields_sync[] = {
 	BOOL(sync_state, told),
 	TIME(sync_state, told_ms),
 	TIME(sync_state, took_ms),
-	TIME(sync_state, advanced_ms),
+	TIME(sync_state, began_ms),
+	INT(sync_state, began_offset, 0, STATE_LIMIT),
+	BOOL(sync_state, has_overflowed),
+	BOOL(sync_state, has_timed_out),
 	INT(sync_state, tries, 0, STATE_LIMIT),
 	TIME(sync_state, down_ms),
 	TIME(sync_state, stuck_ms),
@@ -267,6 +270,16 @@ static const struct state_field fields_sync[] = {
 	TIME(sync_state, skipped_ms),
 };
 RECORD_OF(sync, sync_state, NULL);
+
+static const struct state_field fields_phase[] = {
+	TIME(phase_record, advanced_ms),
+	TIME(phase_record, ended_ms),
+	TIME(phase_record, first_ms),
+	INT(phase_record, first_bytes, 0, STATE_LIMIT),
+	INT(phase_record, keys_saved, 0, STATE_LIMIT),
+	BOOL(phase_record, was_shut_down),
+};
+RECORD_OF(phase, phase_record, NULL);
 
 static const struct state_field fields_in_step[] = {
 	BOOL(in_step, kept),
@@ -595,6 +608,7 @@ static const struct state_field fields_node[] = {
 	TIME(node, lag_at_ms),
 	RECORD(node, sync, sync),
 	RECORD(node, link_age, link_age),
+	RECORD(node, phase, phase),
 	RECORD(node, in_step, in_step),
 	RECORD(node, restarts, streak),
 	RECORD(node, relinks, streak),

@@ -6,14 +6,16 @@
 #include "model/cluster/slots.h"
 #include "model/majority.h"
 #include "model/change.h"
+#include "model/phase.h"
 
 #define FORMING_MS 10000
 
 /* True if n is connected and has replied to CLUSTER INFO on the current connection. */
+/* A node that loads its files has not joined the bus yet, and always reports cluster_state:fail. */
 static bool has_current_state(const struct node *n)
 {
 	return n->link.state == LINK_UP && n->cluster_info_at_ms != 0 &&
-	       n->cluster_info_at_ms >= n->link.since_ms;
+	       n->cluster_info_at_ms >= n->link.since_ms && !info_loads_files(&n->info);
 }
 
 bool node_refuses_clients(const struct node *n)

@@ -8,11 +8,10 @@
 #include "base/units.h"
 #include "model/store.h"
 #include "model/replication/rdb_version.h"
+#include "model/phase.h"
 
 /* This many consecutive failed full resyncs are reported as a loop. */
 #define RESYNC_LOOP_FAILURES 3
-/* A resync loop has ended if the link is up this long after the last resync. */
-#define LINK_STABLE_MS 10000
 /* Advice is shown only after the link has been down for this long. */
 #define ADVICE_MS        5000
 #define ROUNDING_MS      2000
@@ -29,7 +28,8 @@ bool full_resync_is_transferring(const struct info_facts *f)
 static bool is_resyncing(const struct model *m, const struct node *n)
 {
 	const struct info_facts *f = &n->info;
-	if (n->info_at_ms == 0 || f->role != ROLE_REPLICA || f->master_link_up == 1)
+	if (n->info_at_ms == 0 || f->role != ROLE_REPLICA || f->master_link_up == 1 ||
+	    info_loads_files(f))
 		return false;
 	const struct node *master = model_node(m, n->upstream_id);
 	bool listed = master != NULL && node_answers(master) && n->lag_at_ms == master->info_at_ms;
@@ -85,7 +85,11 @@ bool full_resync_is_running(const struct model *m, const struct node *n)
 
 int64_t full_resync_failures(const struct node *n)
 {
-	return n->sync.tries > RESYNC_LOOP_FAILURES ? n->sync.tries - 1 : 0;
+	const struct sync_state *s = &n->sync;
+
+	return s->tries > (s->has_overflowed || s->has_timed_out ? 1 : RESYNC_LOOP_FAILURES)
+		   ? s->tries - 1
+		   : 0;
 }
 
 /* True if the process started after redoubt discovered the node. */
@@ -159,6 +163,31 @@ static bool may_lack_a_type(const struct node *n, const struct node *master)
 	return !rdb_can_read_files(&own, &other);
 }
 
+static void explain_failures(const struct node *n, const struct node *master,
+			     struct replication_fault *out)
+{
+	const char *cause = "see its log and its master's";
+	long long count = full_resync_failures(n);
+
+	if (may_lack_a_type(n, master)) {
+		cause = "its master may have keys that need a newer version: upgrade it";
+	} else if (n->sync.has_overflowed) {
+		cause = "the master's output buffer likely overflows";
+		out->advice = "raise the master's client-output-buffer-limit for replicas";
+	} else if (n->sync.has_timed_out) {
+		cause = "the transfer stalls, and likely times out";
+		out->advice = "check the network and the disks, or raise repl-timeout";
+	} else if (master && strcmp(master->info.rdb_last_bgsave_status, "err") == 0) {
+		cause = "its master cannot save the snapshot";
+		out->advice = "free the master's disk, or set repl-diskless-sync yes";
+	}
+	if (count == 1)
+		text_format(out->text, sizeof(out->text), "full resync failed; %s", cause);
+	else
+		text_format(out->text, sizeof(out->text),
+			    "full resync failed %lld times in a row; %s", count, cause);
+}
+
 bool replication_fault_of(const struct model *m, const struct node *n, int64_t now_ms,
 			  struct replication_fault *out)
 {
@@ -175,15 +204,10 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 		return true;
 	}
 	if (full_resync_failures(n) > 0) {
-		text_format(out->text, sizeof(out->text),
-			    "full resync failed %lld times in a row; %s",
-			    (long long)full_resync_failures(n),
-			    may_lack_a_type(n, master)
-				? "its master may have keys that need a newer version: upgrade it"
-				: "see its log and its master's");
+		explain_failures(n, master, out);
 		return true;
 	}
-	if (f->master_link_up != 0 || full_resync_is_running(m, n))
+	if (f->master_link_up != 0 || f->loading == 1 || full_resync_is_running(m, n))
 		return false;
 	if (master_responds && master->info.loading == 1) {
 		text_format(out->text, sizeof(out->text),

@@ -7,6 +7,9 @@
 
 #include "model/model.h"
 
+/* A resync loop has ended if the link is up this long after the last resync. */
+#define LINK_STABLE_MS 10000
+
 /* True if the replica's own INFO shows that the master has accepted a full resync. */
 bool full_resync_is_transferring(const struct info_facts *f);
 /* True if the replica is receiving a full resync, or waits for the master's snapshot. */
@@ -17,8 +20,7 @@ bool full_resync_is_running(const struct model *m, const struct node *n);
  */
 const struct node *full_resync_incompatible_master(const struct model *m, const struct node *n);
 /*
- * Returns the number of consecutive failed full resyncs of replica n. Returns 0 until the failures
- * repeat.
+ * Returns the number of consecutive failed full resyncs of replica n. Returns 0 until the failures repeat, unless their cause is known.
  */
 int64_t full_resync_failures(const struct node *n);
 

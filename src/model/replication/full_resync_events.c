@@ -1,20 +1,19 @@
 /* Counts full resyncs, attributes them to replicas, and logs their events. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/text.h"
 #include "model/store.h"
 #include "model/replication/full_resync.h"
 #include "model/replication/rdb_version.h"
+#include "model/phase.h"
 
-/* This many consecutive failed full resyncs are reported as a loop. */
-#define RESYNC_LOOP_FAILURES 3
-/* A resync loop has ended if the link is up this long after the last resync. */
-#define LINK_STABLE_MS 10000
 /* A shorter link outage is not logged: failovers and restarts routinely cause one. */
 #define LINK_DOWN_GRACE_MS 10000
 /* Within this time, both the master and the replica have been polled. */
-#define BOTH_POLLED_MS 3000
-#define ROUNDING_MS    2000
+#define BOTH_POLLED_MS  3000
+#define ROUNDING_MS     2000
+#define HANDSHAKE_BYTES 16384 /* replies and keep-alive newlines before a snapshot */
 
 /*
  * Returns the full resyncs started since n's last INFO. A restart or CONFIG RESETSTAT resets
@@ -44,6 +43,57 @@ static void log_stuck(struct model *m, struct node *n, const char *reason)
 	m->changed |= TOPIC_HEALTH;
 }
 
+/* Follows networking.c:checkClientOutputBufferLimits, which raises the hard limit to the backlog. */
+static bool exceeds_output_buffer(const struct node *master, int64_t bytes, int64_t span_ms)
+{
+	int64_t hard = server_config_of(master, CONFIG_BUFFER_HARD, NULL);
+	int64_t soft = server_config_of(master, CONFIG_BUFFER_SOFT, NULL);
+
+	bytes += bytes / 8; /* the buffer's overhead, and the writes since the last poll */
+	return (hard > 0 && bytes >= MAX(hard, master->info.backlog_size_bytes)) ||
+	       (soft > 0 && bytes >= soft &&
+		span_ms / 1000 >= server_config_of(master, CONFIG_BUFFER_SOFT_S, NULL));
+}
+
+/* Finds out what ended the previous attempt, if there was one. */
+static void begin_attempt(const struct model *m, const struct node *master, struct node *n)
+{
+	struct sync_state *s = &n->sync;
+	int64_t offset = master ? MAX(master->info.master_repl_offset, 0) : 0;
+	bool is_retry = master && s->began_ms != 0 && s->began_ms > master->changed_ms &&
+			s->began_ms + ROUNDING_MS > node_started_ms(n);
+
+	s->has_overflowed = is_retry && exceeds_output_buffer(master, offset - s->began_offset,
+							      m->now_ms - s->began_ms);
+	s->has_timed_out &= is_retry;
+	s->began_ms = m->now_ms;
+	s->began_offset = offset;
+}
+
+/*
+ * Counts an attempt that was under way when redoubt started. Since 7.0 the master's backlog keeps
+ * all writes since its start. A replica that never had data has received nothing but snapshots.
+ */
+static void adopt_attempt(const struct model *m, const struct node *master, struct node *n)
+{
+	const struct info_facts *f = &n->info, *from = &master->info;
+	struct sync_state *s = &n->sync;
+	bool has_failed =
+	    f->master_link_down_s == -1 && f->keys == 0 && f->master_repl_offset <= 1 &&
+	    f->loading != 1 && f->replicated_bytes > MAX(f->sync_read_bytes, 0) + HANDSHAKE_BYTES &&
+	    f->uptime_s > 0 && f->uptime_s < INT32_MAX && from->uptime_s >= f->uptime_s;
+	double rate = MAX(master->repl_rate_bytes_s,
+			  (double)from->master_repl_offset / (double)MAX(from->uptime_s, 1));
+
+	s->tries = 1 + has_failed;
+	s->told_ms = s->began_ms = m->now_ms;
+	s->began_offset = MAX(from->backlog_first_byte_offset, 0);
+	s->has_overflowed =
+	    has_failed &&
+	    exceeds_output_buffer(master, (int64_t)MIN(rate * (double)f->uptime_s, 1e15),
+				  f->uptime_s * 1000);
+}
+
 static void record_resync(struct model *m, const struct node *master, struct node *n, int64_t count)
 {
 	struct sync_state *s = &n->sync;
@@ -53,6 +103,7 @@ static void record_resync(struct model *m, const struct node *master, struct nod
 	s->told_ms = m->now_ms;
 	s->took_ms = 0;
 	s->tries += count;
+	begin_attempt(m, master, n);
 	s->skipped = s->skipped_ms = 0;
 	if (s->stuck_ms != 0)
 		return;
@@ -268,8 +319,10 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 	int64_t since_ms;
 	bool link_ok = f->role != ROLE_REPLICA || f->master_link_up == 1;
 	if (link_ok && m->now_ms - s->told_ms >= LINK_STABLE_MS)
-		s->tries = 0;
-	if (link_ok && s->tries <= RESYNC_LOOP_FAILURES && s->stuck_ms != 0) {
+		s->tries = s->began_ms = 0;
+	if (node_phase(m, n) == SERVER_RECEIVING && node_phase_progress(m, n).stalled_ms != 0)
+		s->has_timed_out = true;
+	if (link_ok && full_resync_failures(n) == 0 && s->stuck_ms != 0) {
 		s->stuck_ms = 0;
 		if (f->role == ROLE_REPLICA)
 			model_node_event(m, EVENT_REPLICA_STUCK_OVER, n, "linked to its master");
@@ -286,6 +339,8 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 		s->down_ms = m->now_ms;
 	int64_t down_ms =
 	    f->master_link_down_s > 0 ? f->master_link_down_s * 1000 : m->now_ms - s->down_ms;
+	down_ms =
+	    m->now_ms - node_free_since(m, upstream, node_free_since(m, n, m->now_ms - down_ms));
 	/* The text is based on the previous poll, because f has not replaced n->info yet. */
 	if (s->stuck_ms == 0 && down_ms >= LINK_DOWN_GRACE_MS && upstream != NULL &&
 	    node_answers(upstream) && replication_fault_text(m, n, m->now_ms, text, &since_ms))
@@ -319,6 +374,10 @@ void sync_note(struct model *m, struct node *n, const struct info_facts *f)
 		return;
 	if (n->sync.tries > 0 && strcmp(n->info.version, f->version) != 0)
 		n->sync.tries = 0; /* the failed attempts were made by another version */
+	const struct node *master = model_node(m, n->upstream_id);
+	if (master && n->sync.listed_busy && n->sync.told_ms == 0 && master->sync.due == 0 &&
+	    node_answers(master) && node_phase(m, n) == SERVER_RECEIVING)
+		adopt_attempt(m, master, n);
 	track_served_resyncs(m, n, f);
 	if (f->role == ROLE_REPLICA)
 		track_received_resync(m, n, f);

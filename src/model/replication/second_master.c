@@ -6,6 +6,7 @@
 #include "model/store.h"
 #include "model/change.h"
 #include "model/copies/copy_record.h"
+#include "model/phase.h"
 
 /* A promotion keeps the old replication id as the second one, up to the offset at which the promoted
  * one began a history of its own: replication.c:shiftReplicationId. */
@@ -124,7 +125,7 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 	for (size_t i = 0; i <= g->member_count; i++) {
 		const struct node *n =
 		    i < g->member_count ? model_node(m, g->member_ids[i]) : group_left_behind(m, g);
-		if (n == NULL || n == master || !node_says_master(n) || group_promotes(m, g, n) ||
+		if (n == NULL || n == master || !node_says_master(n) || n->info.loading == 1 || group_promotes(m, g, n) ||
 		    group_is_outsider(m, g, n))
 			continue;
 		/* Without Sentinels only who was master before: any other was made one on purpose. */
@@ -141,6 +142,7 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 		if (n->info.uptime_s != FACT_UNKNOWN &&
 		    n->info_at_ms - n->info.uptime_s * 1000 > since + 1000 && n->link.since_ms > since)
 			since = n->link.since_ms;
+		since = node_free_since(m, n, since);
 		*out = (struct stray_master){ n->id, master->id, known_since(m, g, n, since),
 					      stray_bytes(n, master), false, false };
 		out->is_written = has_client_writes(m, n, out, since);

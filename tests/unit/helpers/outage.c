@@ -213,7 +213,7 @@ void outage_begin_save(struct outage *o, int index)
 		end_save(o, s);
 }
 
-void outage_fail(struct outage *o, int index, enum server_state state)
+void outage_fail(struct outage *o, int index, enum process_state state)
 {
 	struct outage_server *s = &o->servers[index];
 
@@ -223,7 +223,7 @@ void outage_fail(struct outage *o, int index, enum server_state state)
 		s->save_ends_ms = 0;
 }
 
-void outage_fail_host(struct outage *o, int index, enum server_state state)
+void outage_fail_host(struct outage *o, int index, enum process_state state)
 {
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		struct outage_server *s = &o->servers[i];

@@ -20,7 +20,7 @@ enum { OUTAGE_WRITE_BYTES = 3000, OUTAGE_BATCHES = 64, OUTAGE_SHARDS = 3 };
 enum { AS_MASTER = -1, AS_CONFIGURED = -2 };
 
 /* A stopped server refuses connections. One that is off has stopped too, but its host is silent. */
-enum server_state { IS_RUNNING, IS_HUNG, IS_CUT_OFF, IS_STOPPED, IS_OFF, IS_ABSENT };
+enum process_state { IS_RUNNING, IS_HUNG, IS_CUT_OFF, IS_STOPPED, IS_OFF, IS_ABSENT };
 enum persistence { PERSISTS_NOTHING, PERSISTS_SNAPSHOTS, PERSISTS_AOF };
 enum member_data { HAS_ALL, HAS_STALE, HAS_NOTHING, HAS_UNRELATED };
 
@@ -36,7 +36,7 @@ struct outage_setup {
 	char alias[16];  /* another address at which redoubt reaches it, or "" */
 	char old_ip[16]; /* where cluster nodes seek it until a CLUSTER MEET, or "" */
 	int host;
-	enum server_state host_state; /* IS_RUNNING, IS_CUT_OFF or IS_OFF */
+	enum process_state host_state; /* IS_RUNNING, IS_CUT_OFF or IS_OFF */
 	int priority, load_s, save_s;
 	int manifest_offset; /* Redis 8 records it when it opens or closes an AOF */
 	bool is_supervised;  /* it starts after a crash, and when its host boots */
@@ -53,7 +53,7 @@ struct outage_setup {
 
 struct outage_server {
 	struct outage_setup setup;
-	enum server_state state;
+	enum process_state state;
 	enum persistence persistence;
 	int upstream, configured_upstream; /* an index, or AS_MASTER */
 	struct contents memory, rdb;       /* an AOF always equals the memory */
@@ -110,9 +110,9 @@ void outage_save(struct outage *o, int index);
 /* BGSAVE, which takes save_s. */
 void outage_begin_save(struct outage *o, int index);
 /* Hangs, cuts off or crashes a server. */
-void outage_fail(struct outage *o, int index, enum server_state state);
+void outage_fail(struct outage *o, int index, enum process_state state);
 /* Cuts off (IS_CUT_OFF) or powers off (IS_OFF) the server's host. */
-void outage_fail_host(struct outage *o, int index, enum server_state state);
+void outage_fail_host(struct outage *o, int index, enum process_state state);
 /* Stops the service. The server saves if it has save points, and no supervisor restarts it. */
 void outage_stop(struct outage *o, int index);
 /* Deletes the data files of a stopped server. */
@@ -163,7 +163,7 @@ struct outage_case {
 	bool is_watched;
 	bool has_hosts; /* the voters share the members' hosts, which are cut off or lose power */
 	int count;
-	enum server_state states[OUTAGE_MEMBERS];
+	enum process_state states[OUTAGE_MEMBERS];
 	enum member_data data[OUTAGE_MEMBERS]; /* in memory, before the server fails */
 	char name[160];
 };

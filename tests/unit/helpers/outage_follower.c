@@ -184,7 +184,7 @@ static bool repair_network(struct follower *f)
 /* A server that redoubt cannot reach is saved from its host's console. */
 static bool back_up(struct follower *f, const struct plan_step *one, int index)
 {
-	enum server_state state = f->o->servers[index].state;
+	enum process_state state = f->o->servers[index].state;
 
 	if (state == IS_HUNG || state == IS_CUT_OFF)
 		outage_begin_save(f->o, index);

@@ -303,7 +303,7 @@ static void refuse_connection(struct outage *o, const struct node *n)
 
 static void poll_server(struct outage *o, const struct node *n, int index)
 {
-	enum server_state state = o->servers[index].state;
+	enum process_state state = o->servers[index].state;
 
 	o->polled_id = n->id;
 	if (o->servers[index].setup.is_unresolved) {

@@ -457,7 +457,7 @@ static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
 	outage_fail(&o, 2, IS_STOPPED);
 	outage_run(&o, 10);
 	assert_string_equal(status_line()->state, "DATA LOSS");
-	assert_has(status_line()->brief, "ago (:ack); replica ");
+	assert_has(status_line()->brief, "is down (9 s); mymaster lost data 1 h 0 m ago (:ack)");
 	assert_has(status_line()->todo, "start ");
 	outage_start(&o, 2, 0);
 	outage_run(&o, 60);
@@ -869,7 +869,7 @@ static void an_unseen_replica_stopped_replicating_when_its_master_died(void **st
 static void a_better_copy_is_reachable_only_on_a_running_server(void **state)
 {
 	(void)state;
-	for (enum server_state s = IS_RUNNING; s <= IS_OFF; s++) {
+	for (enum process_state s = IS_RUNNING; s <= IS_OFF; s++) {
 		start(KIND_REPLICATION, PERSISTS_AOF);
 		o.servers[2].is_blocked = true;
 		write_for(4, 0);

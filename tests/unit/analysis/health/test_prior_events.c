@@ -95,7 +95,9 @@ static void lost_quorum_outranks_prior_promotion(void **state)
 	link_lost(&w, 26001);
 	link_lost(&w, 26002);
 	tick(&w, 5000);
-	assert_string_equal(headline(&w).text, "no automatic failover: 2 of 3 Sentinels are down");
+	assert_string_equal(
+	    headline(&w).text,
+	    "no automatic failover: 2 of 3 Sentinels are down; 127.0.0.1:21001 is master now");
 	world_end(&w);
 }
 

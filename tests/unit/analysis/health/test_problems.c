@@ -59,7 +59,10 @@ static const char *format_line(struct world *w, enum headline_sentence_id id)
 	static struct headline h;
 	const struct node *master = node_at(w, 21001);
 	const struct verdict verdict = {0};
-	struct headline_ctx t = {.verdict = &verdict,
+	struct headline_ctx t = {.m = w->m,
+				 .d = only_deployment(w),
+				 .is_of_group = true,
+				 .verdict = &verdict,
 				 .format = {.m = w->m, .now_ms = w->now, .said = "X"},
 				 .about = {.deployment_id = master->deployment_id,
 					   .group_id = master->group_id,
@@ -71,7 +74,9 @@ static const char *format_line(struct world *w, enum headline_sentence_id id)
 				 .h = &h};
 	const char *const forms[] = {h.text, h.brief, h.note, h.todo};
 
-	headline_format(&t, id);
+	h = (struct headline){0};
+	headline_choose(&t, id);
+	headline_word(&t);
 	for (size_t i = 0; i < sizeof(forms) / sizeof(forms[0]); i++)
 		assert_null(strpbrk(forms[i], "{}[]|"));
 	return h.text;
@@ -113,10 +118,11 @@ static void every_headline_template_expands(void **state)
 	struct world w = listed_world();
 
 	(void)state;
-	for (enum headline_sentence_id id = 0; id < LINE_COUNT; id++)
+	for (enum headline_sentence_id id = LINE_PROBLEM + 1; id < LINE_COUNT; id++)
 		assert_true(format_line(&w, id)[0] != '\0');
 	assert_string_equal(format_line(&w, LINE_MASTERS_WELL), "all 12 masters are up");
-	assert_string_equal(format_line(&w, LINE_REPLICAS_ACT), "12 masters are down");
+	assert_string_equal(format_line(&w, LINE_REPLICAS_ACT),
+			    "12 of 30 masters are down, on host X");
 	assert_string_equal(format_line(&w, LINE_CLUSTER_GONE),
 			    "all keys are refused: no answer from 12 of 30 serversX");
 	assert_string_equal(format_line(&w, LINE_STALLED),

@@ -101,10 +101,8 @@ static void loading_candidate_blocks_failover(void **state)
 
 	(void)state;
 	replica_info_with(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
-	assert_warning(
-	    &w,
-	    "no automatic failover: 21002 cannot be promoted while it loads its data, 30 s left",
-	    "wait for 21002 to load");
+	assert_warning(&w, "21002 is loading: 30 s left", "wait for 21002 to load");
+	assert_string_equal(line_of(&w).note, "no automatic failover until then");
 	world_end(&w);
 }
 
@@ -119,9 +117,9 @@ static void loading_master_gets_advice_to_wait_or_stop(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
 	assert_critical(&w, "NO SERVICE",
-			"21001 loads its data for 0 s, 50 s left, and no automatic failover comes",
+			"21001 is loading its data: 50 s left, and no automatic failover comes",
 			"wait for 21001 to load, or stop it and promote 21002");
-	assert_has(line_of(&w).brief, "21001 loads");
+	assert_has(line_of(&w).brief, "21001 is loading");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
 	assert_string_equal(v.text, "waits for its master, which loads its data");
 	world_end(&w);
@@ -724,7 +722,7 @@ static void a_replaced_master_that_loads_is_no_outage(void **state)
 	(void)state;
 	infof(&w, id_at(&w, 7004), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7004);
 	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
-	assert_has(line_of(&w).text, "7004 serves no client");
+	assert_has(line_of(&w).text, "7004 is loading");
 	world_end(&w);
 }
 

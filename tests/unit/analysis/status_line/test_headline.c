@@ -135,7 +135,9 @@ static void recovery_without_replica_warns_of_no_failover(void **state)
 	assert_has(rendered(&w, true), "RECOVERED | 21002 replaced 21001 as master after 10 s");
 	link_lost(&w, 21003);
 	tick(&w, 3000);
-	assert_has(rendered(&w, true), "WARNING | no automatic failover: no replica is up | ");
+	assert_has(
+	    rendered(&w, true),
+	    "WARNING | no automatic failover: no replica is up; 21002 replaced 21001 as master | ");
 	world_end(&w);
 }
 
@@ -646,8 +648,9 @@ static void start_is_not_advised_without_persistence(void **state)
 			      LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922"));
 	tick(&w, 3000);
 	assert_headline(
-	    &w, "NO MASTER | 2 masters are down, and no replica is promoted automatically | some "
-		"writes fail (3 s) | press f to promote 7004 and 7005; do not start 7001 yet");
+	    &w,
+	    "NO MASTER | 2 of 3 masters are down, and no replica is promoted automatically | some "
+	    "writes fail (3 s) | press f to promote 7004 and 7005; do not start 7001 yet");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");

@@ -63,7 +63,7 @@ static void warning_stays_until_operator_decides(void **state)
 	assert_has(status_line(&w, &h), "WARNING | 21002 is master since ");
 	assert_has(status_line(&w, &h), "; 311 writes of the old one are kept | clients can write "
 					"| give them back (:give-back)");
-	assert_string_equal(h.least, "311 writes of 21001 are kept");
+	assert_string_equal(h.least, "21002 is master; writes are kept");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
@@ -148,8 +148,8 @@ static void stored_writes_are_shown_before_minor_warnings(void **state)
 	w.now += 1000;
 	link_lost(&w, 21003);
 	w.now += 9000;
-	assert_has(status_line(&w, &h), "WARNING | 311 writes of 21001 are kept; ");
-	assert_has(h.text, "21003");
+	assert_has(status_line(&w, &h), "WARNING | replica 21003 is down (9 s)");
+	assert_has(h.text, "; 311 writes of 21001 are kept");
 	assert_has(h.todo, "give them back (:give-back)");
 	assert_has(printed_plan(&w), "2. start 127.0.0.1:21003");
 	world_end(&w);
@@ -167,7 +167,7 @@ static void failover_warning_is_shown_before_stored_writes(void **state)
 	link_lost(&w, 26003);
 	w.now += 9000;
 	assert_has(status_line(&w, &h), "WARNING | no automatic failover: ");
-	assert_has(h.text, "; writes of the old master are kept");
+	assert_has(h.text, "; 311 writes of 21001 are kept");
 	assert_has(h.todo, ":give-back");
 	world_end(&w);
 }
@@ -322,7 +322,7 @@ static void entry_survives_removal_of_old_master(void **state)
 	apply_local_facts(&w, ASK_REPLICAS, id_at(&w, 21002),
 			  (union local_facts){.replicas = {1, false}});
 	assert_has(status_line(&w, &h), "311 writes of the old one are kept");
-	assert_string_equal(h.least, "311 writes of 21001 are kept");
+	assert_string_equal(h.least, "21002 is master; writes are kept");
 	world_end(&w);
 }
 

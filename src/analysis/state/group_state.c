@@ -1,0 +1,65 @@
+#include "analysis/state/group_state.h"
+
+#include "analysis/health/liveness.h"
+#include "analysis/maintenance/host.h"
+
+void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
+		    struct group_state *out)
+{
+	const struct readiness *r = &out->readiness;
+
+	out->master = model_node(m, g->master_id);
+	availability_of_writes(m, g, now_ms, &out->writes);
+	readiness_of(m, g, now_ms, &out->readiness);
+	out->blocker = readiness_blocker(r);
+	out->failover = r->running                             ? FAILOVER_RUNNING
+			: r->verdict == READY_NO || r->by_hand ? FAILOVER_IMPOSSIBLE
+			: r->verdict == READY_YES              ? FAILOVER_READY
+							       : FAILOVER_UNCERTAIN;
+}
+
+static const struct failover_record *latest_change(const struct model *m,
+						   const struct deployment *d)
+{
+	const struct failover_record *latest = NULL;
+
+	for (size_t i = model_failover_count(m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+		const struct node *n =
+		    f->deployment_id == d->id ? model_node(m, f->new_master_id) : NULL;
+
+		if (n && failover_replaced_ms(f) != 0 && !server_is_replica(n) &&
+		    node_is_master_of(m, n, model_group(m, n->group_id)) &&
+		    (!latest || failover_replaced_ms(f) > failover_replaced_ms(latest)))
+			latest = f;
+	}
+	return latest;
+}
+
+struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d,
+					    int64_t now_ms)
+{
+	struct deployment_state s = {.change = latest_change(m, d)};
+	struct availability writes;
+	const struct node *n;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		n = model_node(m, d->groups[i]->master_id);
+		if (n && node_is_former_master(n))
+			continue;
+		bool is_down = node_is_confirmed_down(m, n);
+
+		if (!is_down)
+			availability_of_writes(m, d->groups[i], now_ms, &writes);
+		else if (s.masters_down++ == 0)
+			s.on_host = n;
+		else if (s.on_host && !nodes_share_host(s.on_host, n))
+			s.on_host = NULL;
+		s.masters++;
+		s.without_writes += is_down || writes.state > AVAILABILITY_OK;
+	}
+	for (size_t cursor = 0; !s.busy && (n = model_next_member(m, d->id, &cursor));)
+		if (server_has_progress(m, n))
+			s.busy = n;
+	return s;
+}

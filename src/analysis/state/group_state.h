@@ -1,0 +1,33 @@
+/* States the situation of a group and of a whole deployment, from those of their servers. */
+#ifndef STATE_GROUP_STATE_H
+#define STATE_GROUP_STATE_H
+
+#include "analysis/failover/readiness.h"
+#include "analysis/health/availability.h"
+#include "model/failover/failovers.h"
+
+/* Of an automatic failover. */
+enum failover_state { FAILOVER_UNCERTAIN, FAILOVER_READY, FAILOVER_RUNNING, FAILOVER_IMPOSSIBLE };
+
+struct group_state {
+	const struct node *master; /* NULL: unknown */
+	struct availability writes;
+	enum failover_state failover;
+	struct readiness readiness;
+	const struct readiness_reason *blocker; /* in `readiness`; NULL: none */
+};
+
+void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
+		    struct group_state *out);
+
+struct deployment_state {
+	size_t masters, masters_down, without_writes; /* a master without slots does not count */
+	const struct node *on_host; /* a master that is down, if all those share its host */
+	const struct node *busy;    /* a server with a lasting load or transfer; or NULL */
+	const struct failover_record *change; /* the latest promotion that still holds; or NULL */
+};
+
+struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d,
+					    int64_t now_ms);
+
+#endif

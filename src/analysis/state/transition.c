@@ -1,0 +1,152 @@
+#include "analysis/state/transition.h"
+
+#include "analysis/health/down_since.h"
+#include "model/failover/group_failover.h"
+#include "analysis/failover/latest_failover.h"
+#include "model/switchover/unfinished_switchover.h"
+
+/* An estimate for a service manager. Loading is not included: the server answers by then. */
+#define RESTARTS_WITHIN_MS 10000
+/* The winner broadcasts its new role at once. */
+#define GOSSIP_MS 1500
+
+static bool is_within(int64_t since_ms, int64_t span_ms, int64_t now_ms)
+{
+	return since_ms != 0 && now_ms - since_ms < span_ms;
+}
+
+static bool has_returned(const struct model *m, const struct node *n, int64_t within_ms)
+{
+	return node_is_connected(n) && is_within(n->returned_ms, within_ms, model_now_ms(m));
+}
+
+bool server_is_joining(const struct model *m, const struct node *n)
+{
+	if (!n || n->has_served || n->link.lost_ms != 0 || n->said_down || n->sync.tries > 1 ||
+	    deployment_saw_since(model_deployment(m, n->deployment_id), n->joined_ms) == 0)
+		return false;
+	return is_within(n->joined_ms, PEERS_NOTICE_MS, model_now_ms(m)) ||
+	       is_within(n->phase.advanced_ms, PEERS_NOTICE_MS, model_now_ms(m)) ||
+	       is_within(n->repointed_ms, PEERS_CONNECT_MS, model_now_ms(m)) ||
+	       has_returned(m, n, PEERS_CONNECT_MS);
+}
+
+int64_t server_returned_ms(const struct node *n)
+{
+	if (n->returned_ms != 0 || server_last_role(n) != ROLE_MASTER || n->info.uptime_s < 0 ||
+	    n->info.replicated_bytes > 0)
+		return n->returned_ms;
+	int64_t loaded_ms = node_started_ms(n) + node_data_time_ms(n);
+
+	return loaded_ms < n->role_ms ? loaded_ms : n->role_ms;
+}
+
+bool server_is_rejoining(const struct model *m, const struct node *n)
+{
+	return is_within(server_returned_ms(n), SENTINEL_DEMOTION_MS + PEERS_CONNECT_MS,
+			 model_now_ms(m));
+}
+
+/* A master with slots keeps its flag for twice the node timeout (clearNodeFailureIfNeeded). */
+bool server_awaits_peers(const struct model *m, const struct node *n)
+{
+	return has_returned(
+	    m, n,
+	    PEERS_NOTICE_MS +
+		(node_has_slots(n) ? 2 * server_config_of(n, CONFIG_NODE_TIMEOUT, NULL) : 0));
+}
+
+bool server_is_starting(const struct model *m, const struct node *n)
+{
+	return has_returned(m, n, PEERS_CONNECT_MS) ||
+	       (n && !n->is_sentinel && server_is_joining(m, n));
+}
+
+/* Sentinels repoint the replicas one by one, and a returned one as late as a second master. */
+static bool awaits_repointing(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || !node_says_master(master) || n->upstream_id == master->id)
+		return false;
+	return group_failover_running(m, g, now_ms) ||
+	       ((n->member || g->view_count > 0) &&
+		is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms)) ||
+	       (group_replica_answering(m, g, n->id) &&
+		is_within(node_free_since(m, n, n->returned_ms), SENTINEL_DEMOTION_MS, now_ms));
+}
+
+bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (node_is_busy(m, n) || !node_is_connected(n) || !server_was_unlinked(n))
+		return node_is_busy(m, n) && n->sync.tries <= 1;
+	return awaits_repointing(m, n, now_ms) ||
+	       (node_is_connected(master) &&
+		(is_within(n->changed_ms, PEERS_CONNECT_MS, now_ms) ||
+		 is_within(node_free_since(m, master, master->changed_ms), PEERS_CONNECT_MS,
+			   now_ms)));
+}
+
+/* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */
+const struct failover_record *switchover_in_progress(const struct model *m, const struct group *g,
+						     int64_t now_ms)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	const struct node *next = f ? model_node(m, f->new_master_id) : NULL;
+
+	if (!f || f->over || !failover_is_switchover(f) || group_has_unfinished_switchover(m, g) ||
+	    !is_within(failover_end_ms(f), SENTINEL_INFO_MS + PEERS_CONNECT_MS, now_ms))
+		return NULL;
+	return node_is_master_of(m, next, g) && node_says_master(next) && node_answers(next) ? NULL
+											     : f;
+}
+
+const struct failover_record *promotion_in_gossip(const struct model *m, const struct deployment *d,
+						  int64_t now_ms)
+{
+	size_t count = model_failover_count(m);
+	const struct failover_record *f = count > 0 ? model_failover_at(m, count - 1) : NULL;
+
+	return f && f->deployment_id == d->id && f->step_ms[STEP_ODOWN] != 0 &&
+		       is_within(failover_replaced_ms(f), GOSSIP_MS, now_ms)
+		   ? f
+		   : NULL;
+}
+
+/* The Sentinel that completes the quorum decides. */
+static int64_t quorum_down_after_ms(const struct model *m, const struct group *g)
+{
+	int64_t least_ms = 0;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_instance *f = &g->views[i].facts;
+		int64_t votes = 0;
+
+		for (size_t k = 0; k < g->view_count; k++)
+			votes += group_view_answers(m, &g->views[k]) &&
+				 g->views[k].facts.down_after_ms <= f->down_after_ms;
+		if (votes >= f->quorum && (least_ms == 0 || f->down_after_ms < least_ms))
+			least_ms = f->down_after_ms;
+	}
+	return least_ms;
+}
+
+int64_t group_failover_due_ms(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	int64_t since_ms = master ? node_down_since(m, master) : 0, wait_ms;
+
+	if (since_ms == 0)
+		return 0;
+	/* Gossip collects the failure reports within half of the timeout (clusterCron). */
+	if (master->member)
+		return shard_node_timeout_ms(m, g) > 0
+			   ? since_ms + shard_node_timeout_ms(m, g) * 3 / 2 +
+				 CLUSTER_ELECTION_DELAY_MS
+			   : 0;
+	wait_ms = g->view_count > 0 ? quorum_down_after_ms(m, g) : RESTARTS_WITHIN_MS;
+	return wait_ms > 0 ? since_ms + wait_ms : 0;
+}

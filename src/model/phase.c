@@ -1,0 +1,205 @@
+#include "model/phase.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/text.h"
+#include "base/units.h"
+#include "model/replication/full_resync.h"
+#include "model/server_timing.h"
+#include "model/store.h"
+
+#define SLOW_BYTES_PER_MS 20000 /* a slow rate of saving, loading or freeing small keys */
+#define STALL_LEAST_MS    20000
+#define ESTIMATE_MAX_S    86400
+
+bool info_loads_files(const struct info_facts *f)
+{
+	return f->loading == 1 && f->sync_in_progress != 1;
+}
+
+int64_t node_data_time_ms(const struct node *n)
+{
+	return MAX(MAX(n->info.used_memory_bytes, 0) / SLOW_BYTES_PER_MS,
+		   2000 * MIN(MAX(n->info.last_save_s, 0), ESTIMATE_MAX_S));
+}
+
+static bool shuts_down(const struct info_facts *f)
+{
+	return strcmp(f->paused_reason, "shutdown_in_progress") == 0;
+}
+
+static const struct node *responding_master(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	return master && node_answers(master) ? master : NULL;
+}
+
+/*
+ * A replica blocks while it frees its keys (replication.c:readSyncBulkPayload). Its master lists it
+ * as online once the whole snapshot is sent, which tells that from a hang during the transfer.
+ */
+static bool flushes_silently(const struct model *m, const struct node *n)
+{
+	const struct node *master = responding_master(m, n);
+
+	return n->info.master_link_up == 0 && n->info.keys > 0 && n->info.loading_percent <= 0 &&
+	       n->phase.advanced_ms != 0 && master && n->lag_at_ms == master->info_at_ms &&
+	       !n->sync.listed_busy && m->now_ms - n->info_at_ms < node_data_time_ms(n);
+}
+
+enum server_phase node_phase(const struct model *m, const struct node *n)
+{
+	if (node_hangs(n) && shuts_down(&n->info))
+		return SERVER_SHUTTING_DOWN;
+	if (node_is_unresponsive(n))
+		return node_hangs(n) && flushes_silently(m, n) ? SERVER_FLUSHING : SERVER_SILENT;
+	if (!n || !node_answers(n))
+		return SERVER_UNKNOWN;
+	if (shuts_down(&n->info))
+		return SERVER_SHUTTING_DOWN;
+	if (n->info.loading == 1)
+		return SERVER_LOADING;
+	if (n->info.role == ROLE_REPLICA && n->info.master_link_up != 1)
+		return full_resync_is_running(m, n) ? SERVER_RECEIVING : SERVER_CONNECTING;
+	return n->denials.paused_ms != 0 ? SERVER_PAUSED : SERVER_SERVING;
+}
+
+/* --- progress --------------------------------------------------------------------------------- */
+
+/* `gained` is the part of `done` that took span_ms. Less than 1 % gives no useful estimate. */
+static void estimate(struct phase_progress *p, int64_t done, int64_t total, int64_t gained,
+		     double span_ms)
+{
+	double left_ms =
+	    gained > total / 100 ? span_ms * (double)(total - done) / (double)gained : 0;
+
+	p->percent = done < total ? (int)(100 * (double)done / (double)total) : 100;
+	if (left_ms >= 1000 && left_ms < ESTIMATE_MAX_S * 1000.)
+		p->left_ms = (int64_t)left_ms;
+}
+
+/* Until a snapshot has a size, its master counts the keys that it has saved or sent. */
+static void measure_transfer(const struct model *m, const struct node *n, struct phase_progress *p)
+{
+	const struct node *master = responding_master(m, n);
+	const struct info_facts *f = &n->info, *from = master ? &master->info : NULL;
+
+	if (f->sync_in_progress == 1 && f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
+		estimate(p, f->sync_read_bytes, f->sync_total_bytes,
+			 f->sync_read_bytes - n->phase.first_bytes,
+			 (double)(n->info_at_ms - n->phase.first_ms));
+	else if (from && from->save_keys_total > 0 && from->save_keys_processed >= 0)
+		estimate(p, from->save_keys_processed, from->save_keys_total,
+			 from->save_keys_processed, (double)from->save_s * 1000);
+	else if (!full_resync_is_transferring(f))
+		p->percent = 0;
+}
+
+static void measure_load(const struct info_facts *f, struct phase_progress *p)
+{
+	if (f->loading_percent >= 0)
+		p->percent = (int)(units_percent(f->loading_percent, 100) + .5);
+	/* The server reports 1 s until it has an estimate, and years until it has read something. */
+	if (p->percent != 0 && f->loading_eta_s > 1 && f->loading_eta_s < ESTIMATE_MAX_S)
+		p->left_ms = f->loading_eta_s * 1000;
+}
+
+struct phase_progress node_phase_progress(const struct model *m, const struct node *n)
+{
+	struct phase_progress p = {.percent = -1, .left_ms = FACT_UNKNOWN};
+	enum server_phase phase = node_phase(m, n);
+	int64_t idle_ms = n->phase.advanced_ms != 0 ? n->info_at_ms - n->phase.advanced_ms : 0;
+	int64_t patience_ms = STALL_LEAST_MS;
+
+	if (phase == SERVER_LOADING) {
+		measure_load(&n->info, &p);
+	} else if (phase == SERVER_RECEIVING) {
+		measure_transfer(m, n, &p);
+		if (n->info.sync_read_bytes <= 0)
+			patience_ms = REPL_TIMEOUT_MS;
+	} else if (phase == SERVER_SHUTTING_DOWN) {
+		idle_ms = m->now_ms - n->info_at_ms;
+		patience_ms = REPL_TIMEOUT_MS + node_data_time_ms(n);
+	}
+	if (idle_ms > patience_ms)
+		p = (struct phase_progress){p.percent, FACT_UNKNOWN, idle_ms};
+	return p;
+}
+
+char *node_phase_text(const struct model *m, const struct node *n,
+		      char out[static PHASE_TEXT_BYTES])
+{
+	struct phase_progress p = node_phase_progress(m, n);
+	const char *gap = p.percent > 0 ? ", " : "";
+	char time[UNITS_BYTES];
+
+	out[0] = '\0';
+	if (p.percent > 0)
+		text_format(out, PHASE_TEXT_BYTES, "%d %%", p.percent);
+	if (p.stalled_ms != 0)
+		text_append(out, PHASE_TEXT_BYTES, "%sstalled for %s", gap,
+			    units_age(p.stalled_ms, time));
+	else if (p.left_ms != FACT_UNKNOWN)
+		text_append(out, PHASE_TEXT_BYTES, "%s%s left", gap, units_age(p.left_ms, time));
+	return out;
+}
+
+bool node_is_busy(const struct model *m, const struct node *n)
+{
+	enum server_phase phase = node_phase(m, n);
+
+	return (phase == SERVER_LOADING || phase == SERVER_FLUSHING ||
+		phase == SERVER_SHUTTING_DOWN ||
+		(phase == SERVER_RECEIVING && full_resync_failures(n) == 0)) &&
+	       node_phase_progress(m, n).stalled_ms == 0;
+}
+
+int64_t node_free_since(const struct model *m, const struct node *n, int64_t since_ms)
+{
+	return node_is_busy(m, n) ? m->now_ms : MAX(since_ms, n ? n->phase.ended_ms : 0);
+}
+
+/* --- remembering ------------------------------------------------------------------------------ */
+
+/* Before 6.2 a save has no counter, so it counts as advancing. */
+static int64_t keys_saved_for(const struct model *m, const struct node *n)
+{
+	const struct node *master = responding_master(m, n);
+
+	if (!master || n->info.sync_read_bytes > 0 || n->info.loading == 1)
+		return 0;
+	return MAX(master->info.save_keys_processed != FACT_UNKNOWN
+		       ? master->info.save_keys_processed
+		       : master->info.save_s,
+		   0);
+}
+
+void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
+{
+	const struct info_facts *before = &n->info;
+	struct phase_record *r = &n->phase;
+
+	/* Peers can neither use nor reconfigure a restarted server until it has loaded its files. */
+	if (info_loads_files(f) || info_loads_files(before))
+		n->returned_ms = m->now_ms;
+	r->was_shut_down =
+	    info_loads_files(f) &&
+	    (strcmp(f->run_id, before->run_id) == 0 ? r->was_shut_down : shuts_down(before));
+	if (f->loading != 1 && (f->master_link_up != 0 || (!full_resync_is_transferring(f) &&
+							   !full_resync_is_running(m, n)))) {
+		if (r->advanced_ms != 0)
+			*r = (struct phase_record){.ended_ms = m->now_ms};
+		return;
+	}
+	if (r->advanced_ms == 0 || f->sync_read_bytes != before->sync_read_bytes ||
+	    f->loading != before->loading || f->loading_percent > before->loading_percent ||
+	    f->keys != before->keys || keys_saved_for(m, n) != r->keys_saved)
+		r->advanced_ms = m->now_ms;
+	r->keys_saved = keys_saved_for(m, n);
+	if (before->sync_read_bytes <= 0 || f->sync_read_bytes < before->sync_read_bytes) {
+		r->first_bytes = MAX(f->sync_read_bytes, 0);
+		r->first_ms = m->now_ms;
+	}
+}
