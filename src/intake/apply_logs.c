@@ -7,10 +7,11 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/events/event_ring.h"
+#include "model/server_timing.h"
 
-#define SAME_RESTART_MS 12000 /* Sentinels notice a restart with their next INFO */
+#define SAME_RESTART_MS (SENTINEL_INFO_MS + 2000)
 #define SAME_RESYNC_MS  60000 /* a replica logs its resync when the master has forked */
-#define RETRY_MS        900   /* a replica retries a failed resync after a second */
+#define RETRY_MS        (REPL_CRON_MS - 100) /* a replica retries a failed resync after a second */
 #define SUSPICION_MS    60000
 
 /* --- nodes ------------------------------------------------------------------------------------ */

@@ -10,8 +10,8 @@
 #include "base/text.h"
 #include "base/units.h"
 
-#define DETECTION_MS 90000 /* from a failure to its confirmation, with usual timeouts */
-#define RECONNECT_MS 2000  /* a shorter loss of a replication link says nothing about the master */
+#define DETECTION_MS  90000 /* from a failure to its confirmation, with usual timeouts */
+#define BRIEF_LOSS_MS 2000  /* a shorter loss of a replication link says nothing about the master */
 
 static const struct log_entry *earlier(const struct log_entry *a, const struct log_entry *b)
 {
@@ -71,7 +71,7 @@ static void add_suspicion(struct log_replay *r, struct logged_node *n, const str
 	if (!from || !n->is_master || from->kind == LOG_PFAIL)
 		return;
 	if (from->kind != LOG_SENTINEL_EVENT && !n->outage.refused && !n->outage.retry &&
-	    (is_open || to_ms - from->at_ms < RECONNECT_MS))
+	    (is_open || to_ms - from->at_ms < BRIEF_LOSS_MS))
 		return;
 	text_format(what, sizeof(what),
 		    from->kind == LOG_SENTINEL_EVENT ? "Sentinel %s saw master %s as down"
@@ -122,7 +122,7 @@ static void end_outage(struct log_replay *r, struct logged_node *n, int64_t to_m
 	const struct logged_outage *o = &n->outage;
 	const struct log_entry *death = death_of(o), *sign = first_sign(o);
 	bool is_agreed = o->odown || (how == BY_PROMOTION && (o->sdown || o->refused));
-	bool is_dead = death && (!sign || death->at_ms - sign->at_ms <= RECONNECT_MS);
+	bool is_dead = death && (!sign || death->at_ms - sign->at_ms <= BRIEF_LOSS_MS);
 	char what[SENTENCE_BYTES];
 
 	if (!n->is_master || (!sign && !death) || o->is_reported)
@@ -158,7 +158,7 @@ static void end_outage(struct log_replay *r, struct logged_node *n, int64_t to_m
 		add_suspicion(r, n, o->sdown && !o->refused ? o->sdown : sign, to_ms,
 			      how == NOT_LOGGED);
 	text_format(what, sizeof(what), "master %s was down", n->name);
-	if (death && death == o->restart && to_ms - death->at_ms < RECONNECT_MS)
+	if (death && death == o->restart && to_ms - death->at_ms < BRIEF_LOSS_MS)
 		log_fact(r, IF_NO_MASTER, n, death, "%s before its restart, not known for how long",
 			 what);
 	else if (death)
@@ -234,7 +234,7 @@ static void note_up(struct log_replay *r, struct logged_node *n)
 
 	/* If its own log continues, that dates its return. */
 	if (end &&
-	    (r->e->at_ms - end->at_ms < RECONNECT_MS || w->last_ms + w->shift_ms > r->e->at_ms))
+	    (r->e->at_ms - end->at_ms < BRIEF_LOSS_MS || w->last_ms + w->shift_ms > r->e->at_ms))
 		return;
 	/* A master that returns without its slots was replaced, at an unknown time. */
 	if (r->e->kind == LOG_FAIL_OVER && r->e->number == 0 && n->outage.odown) {

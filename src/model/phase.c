@@ -161,6 +161,13 @@ int64_t node_free_since(const struct model *m, const struct node *n, int64_t sin
 	return node_is_busy(m, n) ? m->now_ms : MAX(since_ms, n ? n->phase.ended_ms : 0);
 }
 
+int64_t group_free_since(const struct model *m, const struct group *g, int64_t since_ms)
+{
+	for (size_t i = 0; g && i < g->member_count; i++)
+		since_ms = node_free_since(m, model_node(m, g->member_ids[i]), since_ms);
+	return since_ms;
+}
+
 /* --- remembering ------------------------------------------------------------------------------ */
 
 /* Before 6.2 a save has no counter, so it counts as advancing. */

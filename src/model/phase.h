@@ -43,6 +43,8 @@ char *node_phase_text(const struct model *m, const struct node *n,
 bool node_is_busy(const struct model *m, const struct node *n);
 /* Returns since_ms, or the later time at which n was last busy: the start of the next step's timer. */
 int64_t node_free_since(const struct model *m, const struct node *n, int64_t since_ms);
+/* The same for the busiest member of g, which may be NULL. */
+int64_t group_free_since(const struct model *m, const struct group *g, int64_t since_ms);
 /* Returns the time that n may need to save, load or free its data. */
 int64_t node_data_time_ms(const struct node *n);
 /* True if the server loads the files that it started with, not its master's snapshot. */

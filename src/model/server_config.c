@@ -7,6 +7,7 @@
 #include "model/load/fsync_waits.h"
 #include "model/load/load_history.h"
 #include "model/store.h"
+#include "model/server_timing.h"
 
 static const struct {
 	const char *name;

@@ -20,8 +20,9 @@
 	X(CONFIG_MIN_REPLICAS, "min-replicas-to-write", "", 0)                                     \
 	X(CONFIG_READS_WHEN_DOWN, "cluster-allow-reads-when-down", "", 0)                          \
 	X(CONFIG_STOP_WRITES, "stop-writes-on-bgsave-error", "", 1)                                \
-	X(CONFIG_HAND_OVER, "cluster-manual-failover-timeout", "", 5000) /* ms; Valkey 8.1 */      \
-	X(CONFIG_CLUSTER_PRIORITY, "cluster-replica-priority", "", 0)    /* Valkey 9.2 */          \
+	X(CONFIG_HAND_OVER, "cluster-manual-failover-timeout", "",                                 \
+	  CLUSTER_MANUAL_MS)                                          /* ms; Valkey 8.1 */         \
+	X(CONFIG_CLUSTER_PRIORITY, "cluster-replica-priority", "", 0) /* Valkey 9.2 */             \
 	/* settings that the doctor's configuration checks need */                                 \
 	X(CONFIG_BUFFER_HARD, "client-output-buffer-limit", " hard", 268435456) /* replicas */     \
 	X(CONFIG_BUFFER_SOFT, "client-output-buffer-limit", " soft", 67108864)                     \

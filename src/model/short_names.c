@@ -11,8 +11,8 @@
 #include "model/inventory/node_labels.h"
 #include "model/store.h"
 
-#define DISCOVERY_MS 5000 /* members that appear this soon after the first list are initial */
-#define REDIS_PORT   6379
+#define INITIAL_MS 5000 /* members that appear this soon after the first list are initial */
+#define REDIS_PORT 6379
 
 struct server {
 	const struct endpoint *addr; /* valid only while the table is built */
@@ -37,7 +37,7 @@ struct name_table {
 static void add_server(struct name_table *t, const struct deployment *d,
 		       const struct endpoint *addr, int64_t joined_ms, bool is_sentinel)
 {
-	bool is_initial = d->complete_ms == 0 || joined_ms - d->complete_ms <= DISCOVERY_MS;
+	bool is_initial = d->complete_ms == 0 || joined_ms - d->complete_ms <= INITIAL_MS;
 
 	t->servers[t->count++] = (struct server){
 	    .addr = addr, .joined_ms = is_initial ? 0 : joined_ms, .is_sentinel = is_sentinel};

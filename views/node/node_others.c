@@ -11,9 +11,10 @@
 #include "base/units.h"
 #include "analysis/failover/readiness.h"
 #include "views/node/node_private.h"
+#include "model/server_timing.h"
 
 #define SENTINELS_ASKED 16
-#define HELLO_QUIET_MS  5000 /* one comes every two seconds */
+#define HELLO_QUIET_MS  (2 * SENTINEL_HELLO_MS + 1000)
 
 struct flag_name {
 	uint32_t flag;

@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "base/text.h"
 #include "actions/failover/failover.h"
+#include "model/server_timing.h"
 
 /* Without a word of the node, and with the save neither seen running nor done. */
 #define SILENCE_MS 60000
@@ -18,7 +19,7 @@
 #define PAUSE_MS      600000
 #define PAUSE_MS_TEXT "600000"
 /* A Sentinel's hello blocks its connection during a pause, until it reconnects after 15 s. */
-#define SENTINEL_RECONNECTS_MS 20000
+#define HELLO_BLOCKS_MS PEERS_NOTICE_MS
 
 struct plan {
 	int64_t saves, save_time; /* of before */
@@ -111,7 +112,7 @@ static void describe_backup(struct action *a, const struct model *m, const struc
 	if (!a->by_commands)
 		return;
 	a->words.impact = "writes wait until it is stopped or demoted, at most 10 minutes";
-	if (v != NULL && v->facts.down_after_ms < SENTINEL_RECONNECTS_MS)
+	if (v != NULL && v->facts.down_after_ms < HELLO_BLOCKS_MS)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinels", "with their short down-after, the pause may start a failover");
 	action_describe_commands(a, m);
 }

@@ -9,6 +9,7 @@
 #include "analysis/health/availability.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
+#include "model/phase.h"
 
 #define VERIFY_MS 30000
 
@@ -156,7 +157,7 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 		return;
 	if (n && n->info_at_ms > a->replied_ms && !step_is_due(m, &a->on, now_ms))
 		action_end(a, ACTION_VERIFIED, "the step has taken effect%s", f->rewrite_error);
-	else if (now_ms - a->replied_ms > VERIFY_MS)
+	else if (now_ms - node_free_since(m, n, a->replied_ms) > VERIFY_MS)
 		action_end(a, ACTION_UNKNOWN, "the commands were accepted, but no effect was seen");
 }
 

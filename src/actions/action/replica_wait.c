@@ -6,9 +6,11 @@
 #include "base/units.h"
 #include "actions/failover/failover.h"
 #include "model/replication/full_resync.h"
+#include "model/phase.h"
+#include "model/server_timing.h"
 
 /* Time limit for the replica to connect, or to start a full resync. */
-#define LINK_MS 20000
+#define LINK_MS (2 * REPL_RELINK_MS)
 
 static bool is_polled_since_send(const struct action *a, const struct node *n)
 {
@@ -43,12 +45,13 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 			   took, units_count(n->info.keys, keys));
 		return;
 	}
-	/* A running full resync has no time limit. */
-	if (was_polled && full_resync_is_running(m, n)) {
+	/* A full resync has no time limit while it advances. */
+	if (was_polled && full_resync_is_running(m, n) &&
+	    node_phase_progress(m, n).stalled_ms == 0) {
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "full resync for %s", took);
 		return;
 	}
-	if (now_ms - a->sent_ms < LINK_MS)
+	if (now_ms - node_free_since(m, n, node_free_since(m, master, a->sent_ms)) < LINK_MS)
 		return;
 	if (was_polled && n->info.role == ROLE_REPLICA) {
 		replication_fault_text(m, n, now_ms, why, &since_ms);

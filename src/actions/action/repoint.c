@@ -17,6 +17,7 @@
 #include "analysis/health/problem_format.h"
 #include "actions/action/nodes.h"
 #include "model/route.h"
+#include "model/phase.h"
 
 #define STEP_MS 20000
 
@@ -306,7 +307,8 @@ static bool advance(struct action *a, const struct model *m, const struct group 
 	if (r->answered < r->sent)
 		return false;
 	if (awaited != 0) {
-		if (now_ms - r->step_ms > STEP_MS + model_late_after(m))
+		if (now_ms - node_free_since(m, model_node(m, awaited), r->step_ms) >
+		    STEP_MS + model_late_after(m))
 			end_failed(a, node_names(m, &awaited, 1, name, sizeof(name)),
 				   "did not report the expected state in time");
 		return false;

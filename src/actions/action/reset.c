@@ -14,12 +14,13 @@
 #include "base/units.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/reset_check.h"
+#include "model/server_timing.h"
 
 /* Of the others at least so many must know everything while one is blind. */
 #define SIGHTED_MIN 2
 #define ANSWER_MIN  (SIGHTED_MIN + 1)
 /* INFO of the master, then that of each replica, each up to 10 s; and we ask in turn. */
-#define KNOWS_AGAIN_MS 45000
+#define KNOWS_AGAIN_MS (3 * SENTINEL_INFO_SEEN_MS)
 #define GHOSTS_MAX     16
 
 struct plan {

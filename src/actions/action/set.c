@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/majority.h"
+#include "model/server_timing.h"
 
 #define READ_BACK_MS 15000
 /* sentinel.c:sentinelSetCommand takes any number above 0; the times are multiplied by up to ten
@@ -92,7 +93,7 @@ static void warn_failover_timeout(struct action *a, const struct model *m, const
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "failover-timeout",
 			       "shorter than down-after (%lld ms): a promotion may time out before it is seen",
 			       (long long)down_after_ms);
-	else if (a->value < 10000)
+	else if (a->value < SENTINEL_INFO_MS)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "failover-timeout",
 			       "below 10000 ms: roles are read every 10 s, so a promotion may time out before "
 			       "it is seen");

@@ -11,7 +11,7 @@
 #include "actions/switchover/cluster_switchover.h"
 
 /* An election may follow, and the others have to hear of it. */
-#define ELECTION_MS 10000
+#define RESULT_SPREADS_MS 10000
 #define FORM_WORD_BYTES (sizeof("TAKEOVER") + 1)
 
 /* Its own master has no slots that it could take over: cluster_legacy.c:clusterHandleSlaveFailover. */
@@ -114,7 +114,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (failover_cluster_form(a) == CLUSTER_SAFE)
 		cluster_switchover_plan(a);
 	a->candidate_id = chosen->id;
-	a->deadline_ms = failover_hand_over_ms(m, chosen->id, g->master_id) + ELECTION_MS;
+	a->deadline_ms = failover_hand_over_ms(m, chosen->id, g->master_id) + RESULT_SPREADS_MS;
 	a->epoch = master != NULL && master->member != NULL ? master->member->config_epoch : 0;
 	a->target_ids[a->target_count++] = chosen->id;
 	if (!failover_node_is_up(chosen))

@@ -23,10 +23,10 @@
 #include "actions/failover/failover.h"
 #include "model/server_config.h"
 #include "model/majority.h"
+#include "model/server_timing.h"
 
 #define REPLICA_WAIT_TIMEOUTS 4
 #define VOTER_WAIT_TIMEOUTS   2
-#define REPLICA_WAIT_MIN_MS   4000
 #define REPLY_VALUE_MAX       INT32_MAX
 #define LINKED_FROM_START_S   2
 
@@ -62,7 +62,8 @@ static int64_t election_cooldown_ms(const struct model *m, const struct node *ca
 	int64_t replica_ms = REPLICA_WAIT_TIMEOUTS * timeout_ms;
 
 	if (!is_valkey_from(candidate, 8, 0))
-		return replica_ms > REPLICA_WAIT_MIN_MS ? replica_ms : REPLICA_WAIT_MIN_MS;
+		return replica_ms > CLUSTER_ELECTION_RETRY_MS ? replica_ms
+							      : CLUSTER_ELECTION_RETRY_MS;
 	return majority_has_no_cooldown(m, candidate) ? 0 : VOTER_WAIT_TIMEOUTS * timeout_ms;
 }
 

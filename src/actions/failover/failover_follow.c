@@ -8,6 +8,7 @@
 #include "actions/switchover/sentinel_switchover.h"
 #include "actions/switchover/standalone_switchover.h"
 #include "base/units.h"
+#include "model/phase.h"
 
 #define MISSING_MAX 64 /* replicas that are named or counted as not linked yet */
 
@@ -216,7 +217,8 @@ void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 		failover_follow_sentinel(a, m, g, now_ms);
 	else
 		failover_follow_cluster(a, m, d, g, now_ms);
-	if (action_is_over(a) || now_ms - a->sent_ms < a->deadline_ms ||
+	int64_t since_ms = a->promoted_ms != 0 ? node_free_since(m, model_node(m, a->old_master_id), a->sent_ms) : a->sent_ms;
+	if (action_is_over(a) || now_ms - since_ms < a->deadline_ms ||
 	    (d->kind == KIND_CLUSTER && !cluster_switchover_is_done(a)))
 		return;
 	if (g != NULL)

@@ -8,9 +8,11 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/replication/second_master.h"
+#include "model/phase.h"
+#include "model/server_timing.h"
 
-/* sentinel.c: demoted after 8 s of grace and one INFO, 20 s at most; who is not by then is another story. */
-#define DEMOTION_MAX_MS 60000
+/* Counts from the end of the old master's load, during which it refuses the demotion. */
+#define DEMOTION_MAX_MS (2 * SENTINEL_DEMOTION_MS + SENTINEL_INFO_MS)
 /* Who is demoted closes all connections, ours as well: that alone is no end. */
 #define GONE_MS 5000
 
@@ -65,7 +67,10 @@ static void look(const struct action *a, const struct model *m, const struct gro
 static void say_writes(struct action *a, const struct progress *p, int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], text[UNITS_BYTES], bytes[40] = "";
-	if (!p->writes)
+	if (p->writes && info_loads_files(&p->old->info))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s is loading its data, and is demoted afterwards",
+			       endpoint_format(&p->old->addr, addr));
+	if (!p->writes || info_loads_files(&p->old->info))
 		return;
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
@@ -295,7 +300,7 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 		return;
 	/* It is over when its leader says so; and the old master must take no writes any more. */
 	bool runs = p.record != NULL && !p.record->over;
-	if (now_ms - a->agreed_ms < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
+	if (now_ms - node_free_since(m, p.old, a->agreed_ms) < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
 		return;
 	end_verified(a, m, g, &p);
 }

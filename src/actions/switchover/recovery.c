@@ -10,7 +10,7 @@
 #include "actions/switchover/steps.h"
 
 #define ATTEMPTS_MAX 4      /* a node gets no more commands after refusing this many */
-#define LIMIT_MS     600000 /* time limit for the whole recovery */
+#define LIMIT_MS     600000 /* time limit for the recovery, apart from resyncs */
 #define RESYNC_MS    3000   /* longest wait for replicas to connect to the new master */
 
 /*
@@ -292,7 +292,7 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 		r->result.is_complete = true;
 		return recovery_verify(r);
 	}
-	if (now_ms - r->started_ms > LIMIT_MS)
+	if (now_ms - r->started_ms > LIMIT_MS && now_ms - r->resyncing_ms > LIMIT_MS)
 		return !recovery_mark_incomplete(
 		    r, "contact with the servers is lost again and again");
 	if (!has_contact(r))

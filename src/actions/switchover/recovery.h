@@ -131,6 +131,9 @@ struct recovery {
 	uint64_t unrestored;  /* bit mask of the nodes that may have a temporary setting */
 	int64_t verifying_ms; /* when the verification began; 0: not yet */
 	int64_t resyncing_ms; /* when the verification last saw a full resync */
+	uint64_t progress;    /* the sum of the counters of all resyncs */
+	int64_t advanced_ms;  /* when that sum last changed */
+	int64_t full_syncs;   /* of the new master, when the first resync was seen */
 	bool is_impatient;    /* the operator wants to leave, so no full resync is awaited */
 	bool saw_queued_demotion_run;
 	/* True if the old master may have accepted writes after its pause, because it was restarted

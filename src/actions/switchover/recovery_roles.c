@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "actions/switchover/recovery_private.h"
+#include "model/server_timing.h"
 
 #define OLD JOURNAL_OLD_MASTER
 
@@ -18,12 +19,12 @@
  * old master reconnects every second, so it gets a promoted candidate's replication id within this
  * time.
  */
-#define RELINK_MS 2500
+#define RELINK_MS (2 * REPL_CRON_MS + 500)
 /*
  * A cluster gives up a manual failover after 5 s, and pauses writes for twice as long (cluster.h:
  * CLUSTER_MF_TIMEOUT).
  */
-#define CLUSTER_TIMEOUT_MS 11000
+#define CLUSTER_TIMEOUT_MS (2 * CLUSTER_MANUAL_MS + 1000)
 
 bool recovery_is_idle_for(struct recovery *r, int64_t ms)
 {

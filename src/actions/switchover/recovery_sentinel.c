@@ -8,12 +8,12 @@
 
 #include "actions/switchover/recovery_private.h"
 #include "model/majority.h"
+#include "model/server_timing.h"
 
 #define OLD JOURNAL_OLD_MASTER
 
-#define PROMOTION_MS   5000  /* a failover without a promotion is aborted after this time */
-#define INFO_PERIOD_MS 10000 /* interval at which a Sentinel polls INFO (sentinel.c) */
-#define MARGIN_MS      3000
+#define PROMOTION_MS 5000 /* a failover without a promotion is aborted after this time */
+#define MARGIN_MS    3000
 
 static bool has_view(const struct recovery *r, size_t node)
 {
@@ -113,8 +113,8 @@ static bool is_about_to_fail_over(const struct recovery *r, size_t node)
 	if (!has_view(r, node) || v->role_reported != ROLE_REPLICA ||
 	    v->role_reported_time_ms == FACT_UNKNOWN || v->down_after_ms == FACT_UNKNOWN)
 		return false;
-	left_ms = v->down_after_ms + 2 * INFO_PERIOD_MS - v->role_reported_time_ms;
-	return left_ms < INFO_PERIOD_MS + MARGIN_MS && left_ms > -(INFO_PERIOD_MS + MARGIN_MS);
+	left_ms = v->down_after_ms + 2 * SENTINEL_INFO_MS - v->role_reported_time_ms;
+	return left_ms < SENTINEL_INFO_MS + MARGIN_MS && left_ms > -(SENTINEL_INFO_MS + MARGIN_MS);
 }
 
 /* A dead Sentinel counts as having answered, because it cannot start a failover. */

@@ -7,10 +7,10 @@
 
 #include "actions/switchover/recovery_private.h"
 #include "base/text.h"
+#include "model/server_timing.h"
 
 /* Covers the default repl-diskless-sync-delay of 5 s, and Sentinels that reconfigure replicas. */
-#define LINK_MS        12000
-#define FULL_RESYNC_MS 300000
+#define ALL_LINKED_MS (REPL_RELINK_MS + SENTINEL_HELLO_MS)
 
 __attribute__((format(printf, 3, 4))) static void
 report(struct recovery *r, enum verification level, const char *fmt, ...)
@@ -49,6 +49,33 @@ static bool is_chained(const struct recovery *r, size_t node)
 	return upstream != JOURNAL_NONE && upstream != r->result.master;
 }
 
+/* False once the resyncs stall, or start over again and again. Before 6.2 a save has no counter. */
+static bool resyncs_advance(struct recovery *r, const struct info_facts *master)
+{
+	uint64_t progress = 0;
+
+	for (size_t i = 0; i < r->journal->node_count; i++) {
+		const struct info_facts *f = &r->nodes[i].info;
+
+		if (f->loading == 1)
+			progress += f->loading_percent > 0 && f->loading_percent <= 100
+					? (uint64_t)(f->loading_percent * 100)
+					: (uint64_t)f->keys;
+		else if (f->sync_in_progress == 1)
+			progress += (uint64_t)(f->sync_read_bytes > 0 ? f->sync_read_bytes
+					       : master->save_keys_processed >= 0
+						   ? master->save_keys_processed
+						   : master->save_s);
+	}
+	if (r->advanced_ms == 0)
+		r->full_syncs = master->sync_full;
+	if (r->advanced_ms == 0 || progress != r->progress)
+		r->advanced_ms = r->now_ms;
+	r->progress = progress;
+	return r->now_ms - r->advanced_ms < REPL_TIMEOUT_MS &&
+	       master->sync_full <= fact_add(r->full_syncs, (int64_t)r->journal->node_count);
+}
+
 static void report_link(struct recovery *r, size_t node)
 {
 	const struct info_facts *f = &r->nodes[node].info,
@@ -59,7 +86,7 @@ static void report_link(struct recovery *r, size_t node)
 
 	if (f->loading == 1 || (f->sync_in_progress == 1 &&
 				(f->sync_read_bytes > 0 || master->rdb_bgsave_in_progress == 1))) {
-		if (!r->is_impatient && r->now_ms - r->verifying_ms < FULL_RESYNC_MS)
+		if (!r->is_impatient && resyncs_advance(r, master))
 			r->resyncing_ms = r->now_ms;
 		report(r, level, "%s is still in a full resync: wait for it",
 		       RECOVERY_ADDR(r, node));
@@ -170,7 +197,8 @@ bool recovery_verify(struct recovery *r)
 	report_files(r, without_file, VERIFY_NO_FILE, "no configuration file");
 	if (j->rewrite == REWRITE_NEVER)
 		unwritten = 0;
-	if (r->now_ms - r->verifying_ms > LINK_MS && r->now_ms - r->resyncing_ms > LINK_MS)
+	if (r->now_ms - r->verifying_ms > ALL_LINKED_MS &&
+	    r->now_ms - r->resyncing_ms > ALL_LINKED_MS)
 		return true;
 	for (size_t i = 0; i < j->node_count; i++)
 		if (unwritten & ~r->unrestored & NODE_BIT(i))

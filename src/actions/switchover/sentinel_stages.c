@@ -8,9 +8,9 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
+#include "model/server_timing.h"
 
-#define SEEN_MS    15000 /* a Sentinel reads a replica's INFO every 10 s */
-#define HOLD_MS    30000 /* the Sentinels demote an old master within 20 s */
+#define HOLD_MS    (SENTINEL_DEMOTION_MS + 5000)
 #define CLEANUP_MS 15000
 #define ARM_MS     2000
 
@@ -60,9 +60,9 @@ static void wait_until_seen(struct action *a, const struct model *m, const struc
 
 	if (s->target.count == 0 || sentinel_priority_is_seen(a, m, g, &s->target))
 		steps_done(&s->run, SWITCH_CATCH_UP, now_ms);
-	else if (now_ms - s->run.since_ms > SEEN_MS && s->target.is_automatic)
+	else if (now_ms - s->run.since_ms > SENTINEL_INFO_SEEN_MS && s->target.is_automatic)
 		continue_without_choice(s, now_ms);
-	else if (now_ms - s->run.since_ms > SEEN_MS)
+	else if (now_ms - s->run.since_ms > SENTINEL_INFO_SEEN_MS)
 		switchover_abort(a, now_ms,
 				 "nothing was changed: the Sentinel has not read the new "
 				 "replica-priority within 15 s");

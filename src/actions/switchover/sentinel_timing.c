@@ -12,14 +12,14 @@
 #include <stdio.h>
 
 #include "actions/switchover/sentinel_switchover_private.h"
+#include "model/server_timing.h"
 
 #define WINDOW_START_MS 715 /* counted from the Sentinel's last poll of the replica */
 #define WINDOW_END_MS   765
 /* Time from the CLIENT PAUSE reply until all replicas have reported their offsets. */
 #define DRAIN_MS       5
-#define POLL_PERIOD_MS 10040 /* 10 s, plus half a period of the Sentinel's timer */
-#define WAIT_MAX_MS    12000
-#define OUTDATED_MS    15000 /* longest wait for a Sentinel's next poll */
+#define POLL_PERIOD_MS (SENTINEL_INFO_MS + 40) /* with half a period of the Sentinel's timer */
+#define WAIT_MAX_MS    (SENTINEL_INFO_MS + 2000)
 /* Longest wait for the connections of the queued demotion and the placeholders. */
 #define CONNECT_MS 4000
 
@@ -93,7 +93,7 @@ static void wait_for_current_role(struct action *a, const struct model *m,
 	char sentinel[ENDPOINT_TEXT_BYTES], replica[ENDPOINT_TEXT_BYTES];
 
 	s->outdated_ms = now_ms;
-	if (now_ms - s->run.since_ms > OUTDATED_MS)
+	if (now_ms - s->run.since_ms > SENTINEL_INFO_SEEN_MS)
 		switchover_abort(a, now_ms,
 				 "nothing was changed: Sentinel %s still lists %s as a master, and "
 				 "could undo its promotion",

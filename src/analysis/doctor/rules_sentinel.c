@@ -11,8 +11,8 @@
 #include "model/sentinel/reconcile.h"
 #include "model/majority.h"
 #include "analysis/maintenance/host.h"
+#include "model/server_timing.h"
 
-#define DOWN_AFTER_MAX_MS       30000
 #define DOWN_AFTER_MIN_MS       1000
 #define FAILOVER_TIMEOUT_MAX_MS 600000
 
@@ -99,7 +99,7 @@ static bool down_after_long(const struct doctor_ctx *e, const struct group *g, c
 	const struct sentinel_instance *s = settings_of(e, g);
 	char wait[UNITS_BYTES];
 
-	if (!s || s->down_after_ms <= DOWN_AFTER_MAX_MS)
+	if (!s || s->down_after_ms <= SENTINEL_DOWN_AFTER_MS)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "a dead master is noticed after %s",
 		    units_duration(s->down_after_ms, wait));

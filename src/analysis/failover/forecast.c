@@ -17,15 +17,14 @@
 #include "analysis/sentinel/faults.h"
 #include "model/sentinel/agreement.h"
 #include "model/store.h"
+#include "model/server_timing.h"
 
-/* sentinel.c: SENTINEL_PING_PERIOD and SENTINEL_INFO_PERIOD; 30 s is three times the latter. */
-#define PING_PERIOD_MS        1000
-#define PING_AGE_MAX_MS       (5 * PING_PERIOD_MS)
-#define INFO_AGE_MAX_MS       30000
-#define INFO_AGE_MAX_DOWN_MS  (5 * PING_PERIOD_MS)
+#define PING_AGE_MAX_MS       (5 * SENTINEL_PING_MS)
+#define INFO_AGE_MAX_MS       (3 * SENTINEL_INFO_MS)
+#define INFO_AGE_MAX_DOWN_MS  (5 * SENTINEL_PING_MS)
 /* While a failover runs a replica is asked anew when its INFO is older than this; with the ticks of
  * both sides the moment is known to within the second figure. */
-#define INFO_HURRY_MS         1000
+#define INFO_HURRY_MS         SENTINEL_FAST_INFO_MS
 #define INFO_HURRY_SLACK_MS   250
 /* The INFOs of one tick are a millisecond or two apart. Up to this rate (the Sentinels' own hellos are
  * a few hundred bytes a second) nearly never anything is written in between. */
@@ -35,8 +34,6 @@
 #define ASKED_ANEW_MS         2000
 /* Own words this old are no longer compared byte for byte. */
 #define FRESH_MS              3000
-/* Sentinel's default, where it does not say. */
-#define DOWN_AFTER_MS         30000
 
 const char *pass_reason_name(enum pass_reason one)
 {
@@ -150,14 +147,14 @@ static unsigned pass_over(const struct forecast_replica *r, const struct listed_
 static bool is_lost(const struct node *n, const struct member_view *v)
 {
 	int64_t heard_ms = v->at_ms - age_of(v->facts.last_ok_ping_reply_ms);
-	return node_is_unresponsive(n) && n->info_at_ms != 0 && heard_ms <= n->link.lost_ms + PING_PERIOD_MS;
+	return node_is_unresponsive(n) && n->info_at_ms != 0 && heard_ms <= n->link.lost_ms + SENTINEL_PING_MS;
 }
 
 /* How long the link to the master may be down. At a crash the Sentinels are sure only after down-after,
  * and by then it will have been down for so much longer. */
 static int64_t link_down_allowed(const struct sentinel_instance *master, enum forecast_case which)
 {
-	int64_t down_after_ms = master->down_after_ms != FACT_UNKNOWN ? master->down_after_ms : DOWN_AFTER_MS;
+	int64_t down_after_ms = master->down_after_ms != FACT_UNKNOWN ? master->down_after_ms : SENTINEL_DOWN_AFTER_MS;
 	if (master->flags & SFLAG_S_DOWN)
 		return 10 * down_after_ms + age_of(master->s_down_time_ms);
 	return which == FORECAST_CRASH ? 9 * down_after_ms : 10 * down_after_ms;

@@ -14,6 +14,7 @@
 #include "analysis/health/availability.h"
 #include "model/sentinel/reconcile.h"
 #include "analysis/failover/ranking.h"
+#include "model/server_timing.h"
 
 const char *ready_name(enum ready r)
 {
@@ -213,14 +214,13 @@ static bool master_is_gone(const struct readiness_ctx *w)
 
 #define MINUTE_MS     60000
 #define ALLOWED_TIMES 10
-#define LINK_SLACK_MS 15000 /* a Sentinel reads INFO each 10 s */
 
 /* Its link broke while the master was there: it lacks what was written since, and is no choice. */
 static bool was_behind(const struct readiness_ctx *w, const struct forecast_replica *r)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
 	return master != NULL && master->info_at_ms != 0 &&
-	       r->link_down_ms > w->now_ms - master->info_at_ms + LINK_SLACK_MS;
+	       r->link_down_ms > w->now_ms - master->info_at_ms + SENTINEL_INFO_SEEN_MS;
 }
 
 /* Sentinels that were started long after the master died: by then all replicas have been without it for longer than

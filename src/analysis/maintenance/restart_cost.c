@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/node_settings.h"
+#include "model/server_timing.h"
 
 /* Assumed sync and load speed, typical of small keys on a fast network. Servers do not report
  * it. */
@@ -13,9 +14,7 @@
 #define START_MS     1000
 /* A backlog that lasts longer than this counts as unlimited. */
 #define BACKLOG_DURATION_MAX_MS 3600000
-/* The default of repl-diskless-sync-delay. */
-#define SYNC_DELAY_S     5
-#define SYNC_DELAY_MAX_S 86400
+#define SYNC_DELAY_MAX_S        86400
 
 /* After CONFIG SET appendonly yes there is no file until the first rewrite has succeeded. */
 static bool aof_is_incomplete(const struct info_facts *f)
@@ -54,7 +53,7 @@ static int64_t sync_delay_ms(const struct node *master)
 	char texts[2][SETTING_VALUE_BYTES];
 	const char *diskless = settings_value(master, "repl-diskless-sync", texts[0]);
 	const char *delay = settings_value(master, "repl-diskless-sync-delay", texts[1]);
-	int64_t seconds = SYNC_DELAY_S;
+	int64_t seconds = REPL_SYNC_DELAY_S;
 
 	if (diskless ? strcmp(diskless, "yes") != 0 : !node_version_from(master, 7, 0))
 		return 0;

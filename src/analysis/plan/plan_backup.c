@@ -6,11 +6,10 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/reach/cause.h"
 #include "model/lost_writes/lost_writes.h"
+#include "model/server_timing.h"
 
 /* A link that fails again within this time is flapping or losing packets. */
-#define UNSTABLE_MS 10000
-/* A failure is dated from the first unanswered ping, up to this long after it happened. */
-#define PING_PERIOD_MS 1000
+#define UNSTABLE_MS    10000
 #define RECENT_START_S 3600
 
 bool restarts_with_all_of(const struct model *m, const struct node *master, const struct node *n)
@@ -70,7 +69,7 @@ static bool may_have_more(const struct chain *c, const struct node *n, const str
 	if (node_says_replica(master) && master->upstream_id == n->id &&
 	    master->info.master_link_down_s >= 0)
 		return false;
-	return down_ms != 0 && node_may_have_started_since(master, down_ms - PING_PERIOD_MS);
+	return down_ms != 0 && node_may_have_started_since(master, down_ms - SENTINEL_PING_MS);
 }
 
 bool is_at_risk(const struct chain *c, const struct node *n, const struct node *master)

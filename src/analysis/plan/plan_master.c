@@ -6,11 +6,10 @@
 #include "analysis/sentinel/repoint_plan.h"
 #include "model/replication/full_resync.h"
 #include "analysis/state/transition.h"
+#include "model/server_timing.h"
 
-/* A replica that has not begun its resync after this time is unable to. */
-#define RESYNC_BEGINS_MS 10000
-/* The same if its link was broken already before the master failed. */
-#define RETRIED_MS 3000
+/* A replica whose link broke before the master failed has retried after this time. */
+#define RETRIED_MS (3 * REPL_CRON_MS)
 
 /* --- the best copy ---------------------------------------------------------------------------- */
 
@@ -325,7 +324,7 @@ static void plan_outage(struct chain *c, const struct node *master)
 static bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)
 {
 	bool was_broken = prefer(c->p->m, find_best(c, STANDING_OFF, master), n) > 0;
-	int64_t span_ms = was_broken ? RETRIED_MS : RESYNC_BEGINS_MS;
+	int64_t span_ms = was_broken ? RETRIED_MS : REPL_RELINK_MS;
 
 	return c->p->now_ms - n->link.since_ms > span_ms &&
 	       c->p->now_ms - master->link.since_ms > span_ms &&

@@ -11,11 +11,11 @@
 #include "model/replication/second_master.h"
 #include "model/majority.h"
 #include "model/failover/group_failover.h"
+#include "model/phase.h"
+#include "model/server_timing.h"
 
 /* An automatic failover that has not begun this long after it became possible is not awaited. */
 #define BEGINS_WITHIN_MS 20000
-/* Sentinels have reconnected to a server, and read its INFO, after this time. */
-#define NOTICED_WITHIN_MS 5000
 
 static struct draft *ask_if_off(const struct chain *c, enum plan_form form, const struct node *n,
 				const struct node *candidate)
@@ -133,7 +133,8 @@ bool is_electable(const struct chain *c, const struct node *n)
 
 static bool returned_within(const struct chain *c, const struct node *n, int64_t span_ms)
 {
-	return (node_started_ms(n) != 0 && c->p->now_ms - node_started_ms(n) < span_ms) ||
+	return (node_started_ms(n) != 0 &&
+		c->p->now_ms - node_free_since(c->p->m, n, node_started_ms(n)) < span_ms) ||
 	       (n->link.resumed_ms != 0 && c->p->now_ms - n->link.resumed_ms < span_ms);
 }
 
@@ -152,7 +153,7 @@ static bool fails_over_by_itself(const struct chain *c, const struct node *n,
 	if (r->by_hand || readiness_blocker(r) || n == master || node_says_master(n))
 		return false;
 	return !master->said_down || c->p->now_ms - master->said_down_ms < BEGINS_WITHIN_MS ||
-	       returned_within(c, n, NOTICED_WITHIN_MS);
+	       returned_within(c, n, PEERS_CONNECT_MS);
 }
 
 /* Returns the standing of the Sentinel that is easiest to use. */
@@ -220,7 +221,7 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 	if (!chain_is_ready(c) || (a_sentinel_can_act(c) && sentinels_would_keep(c)))
 		return STEP_PROMOTE;
 	c->provides = GATE_VOTE;
-	return returned_within(c, n, NOTICED_WITHIN_MS) && !may_elect_worse(c)
+	return returned_within(c, n, PEERS_CONNECT_MS) && !may_elect_worse(c)
 		   ? STEP_AWAIT_PEERS
 		   : STEP_PROMOTE_DIRECTLY;
 }

@@ -5,12 +5,11 @@
 
 #include "base/mem.h"
 #include "model/store.h"
+#include "model/server_timing.h"
 
 /* Reports that are still missing after this time are no longer waited for. */
-#define PATIENCE_MS  20000
-#define DISCOVERY_MS 5000
-/* A replica retries once a second, and its master delays a full resync by 5 s. */
-#define RELINK_MS 10000
+#define PATIENCE_MS      20000
+#define FIRST_CONNECT_MS 5000
 
 /* Two hosts with a lost edge between them. Direction 0 leads from hosts[0] to hosts[1]. */
 struct pair {
@@ -65,9 +64,9 @@ static bool never_arrives(const struct reach_edge *e)
 	bool may_reject = e->to->link.open && master->errors_err >= (e->at_ms - e->since_ms) / 2000;
 
 	return e->source == REACH_UPSTREAM && !may_reject && e->since_ms != 0 &&
-	       e->at_ms - e->since_ms > RELINK_MS && node_says_master(e->to) &&
+	       e->at_ms - e->since_ms > REPL_RELINK_MS && node_says_master(e->to) &&
 	       e->from->info.sync_in_progress != 1 && e->from->sync.tries == 0 &&
-	       e->from->lag_at_ms < e->at_ms - RELINK_MS && master->errors_noauth <= 0 &&
+	       e->from->lag_at_ms < e->at_ms - REPL_RELINK_MS && master->errors_noauth <= 0 &&
 	       master->errors_wrongpass <= 0 && master->errors_noperm <= 0 &&
 	       master->rejected_connections <= 0;
 }
@@ -177,7 +176,7 @@ static bool has_reported(const struct cause_search *s, const struct node *n)
 {
 	const struct sentinel_view *view;
 
-	if (n->link.lost_ms != 0 || s->m->now_ms - n->joined_ms > DISCOVERY_MS)
+	if (n->link.lost_ms != 0 || s->m->now_ms - n->joined_ms > FIRST_CONNECT_MS)
 		return true;
 	if (n->member && s->d->member_count <= BUS_REPORTS_MAX)
 		return n->member->self_ms != 0;
@@ -193,7 +192,7 @@ static bool is_settled(const struct network *w)
 		if (!has_reported(w->s, member_at(w->s->m, w->s->d, i)))
 			return false;
 	return !w->has_old_report || (w->s->m->now_ms - w->last_ms > PATIENCE_MS &&
-				      w->s->m->now_ms - w->s->d->complete_ms > DISCOVERY_MS);
+				      w->s->m->now_ms - w->s->d->complete_ms > FIRST_CONNECT_MS);
 }
 
 /* --- the shape of the fault ------------------------------------------------------------------- */

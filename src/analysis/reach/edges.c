@@ -6,16 +6,15 @@
 #include "model/store.h"
 #include "model/address.h"
 #include "model/route.h"
+#include "model/server_timing.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
-#define PERIOD_MS    1000
+#define PERIOD_MS    SENTINEL_PING_MS
 #define OVERDUE_MS   3000
 #define PONG_LATE_MS 2000
-/* A Sentinel replaces a silent connection after 15 s (SENTINEL_MIN_LINK_RECONNECT_PERIOD). */
-#define RECONNECT_MS 20000
 #define STARTUP_MS   5000
 /* After a failover, the age of a broken replication link still refers to the old master. */
-#define RELINK_MS 10000
+#define OLD_LINK_AGE_MS REPL_RELINK_MS
 
 struct visitor {
 	const struct model *m;
@@ -269,10 +268,11 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 	int64_t resumed_ms = n->link.resumed_ms;
 
 	if (resumed_ms != 0 && e->since_ms < resumed_ms + PERIOD_MS &&
-	    e->at_ms < resumed_ms + (e->source == REACH_BUS ? RECONNECT_MS / 2 : RECONNECT_MS))
+	    e->at_ms <
+		resumed_ms + (e->source == REACH_BUS ? PEERS_NOTICE_MS / 2 : PEERS_NOTICE_MS))
 		return true;
 	if ((e->source == REACH_UPSTREAM || e->source == REACH_ACK) && n->repointed_ms != 0 &&
-	    e->at_ms < n->repointed_ms + RELINK_MS)
+	    e->at_ms < n->repointed_ms + OLD_LINK_AGE_MS)
 		return true;
 	/* A pause blocks a Sentinel's PUBLISH, and with it the PINGs on the same connection. */
 	if (e->source == REACH_SENTINEL && n == e->to && node_is_connected(n) &&

@@ -27,7 +27,7 @@
 /* Redis 8 counts a FLUSHALL only after it has freed the memory, which can take this long. */
 #define FLUSH_COUNTED_MS 120000
 /* Time for all members to reply to their first poll. */
-#define DISCOVERY_MS 5000
+#define FIRST_REPLIES_MS 5000
 /* A smaller drop from peak memory does not suggest lost data: buffers and the backlog vary too. */
 #define HINT_BYTES (16 << 20)
 /* Allowance for several full resyncs of an empty data set, about 260 bytes each. */
@@ -551,7 +551,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
 	bool is_known =
-	    g->loss.record.is_announced && g->loss.record.at_ms + DISCOVERY_MS > since_ms;
+	    g->loss.record.is_announced && g->loss.record.at_ms + FIRST_REPLIES_MS > since_ms;
 	/* After a restart behind a partition, the link stays up until the replica gets a reset. */
 	bool has_dead_link = c->master_link_up == 1 && strcmp(c->replid, f->replid) != 0;
 	int64_t silent_s = has_dead_link ? c->master_last_io_s : c->master_link_down_s;
@@ -584,7 +584,7 @@ static void check_at_startup(struct model *m, struct group *g, const struct node
 {
 	if (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms)
 		return;
-	for (size_t i = 0; g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < DISCOVERY_MS &&
+	for (size_t i = 0; g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS &&
 			   i < g->member_count;
 	     i++) {
 		const struct node *replica = node_get(m, g->member_ids[i]);

@@ -5,12 +5,13 @@
 #include "analysis/health/peer_report.h"
 #include "model/store.h"
 #include "model/route.h"
+#include "model/server_timing.h"
 
 #define COMPARED_MAX 64   /* larger groups are not checked */
 #define SLACK_MS     2000 /* uptimes and pings have a resolution of one second */
 #define NEVER        INT64_MAX
 /* sentinel.c:sentinelRefreshInstanceInfo */
-#define DEMOTION_WAIT_MS 8000
+#define DEMOTION_WAIT_MS (4 * SENTINEL_HELLO_MS)
 
 /* When a member joined its group, and when it last answered if it is down. */
 struct lifetime {

@@ -5,13 +5,12 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/obsolete.h"
 #include "model/store.h"
+#include "model/server_timing.h"
 
 #define FIRST_MS   60000
 #define SETTLED_MS 10000
 /* A replacement often runs beside the old replica for a while. */
 #define RAISE_MS 600000
-/* Sentinels learn of a replica from the master's INFO, every 10 s. */
-#define DISCOVERY_MS 15000
 
 static bool is_healthy(const struct model *m, const struct node *n)
 {
@@ -129,7 +128,8 @@ void find_missing_replicas(const struct model *m, const struct group *g, int64_t
 
 	if (wanted <= 0 || !master || !runs_as_master(master) || has_no_slots(master) ||
 	    count_replicas(m, g, is_current) >= wanted ||
-	    (now_ms - master->joined_ms < DISCOVERY_MS && master->info.connected_slaves >= wanted))
+	    (now_ms - master->joined_ms < SENTINEL_INFO_SEEN_MS &&
+	     master->info.connected_slaves >= wanted))
 		return;
 	p = problem_add(list, PROBLEM_REPLICAS_MISSING, master, 0);
 	p->count = redundancy_healthy(m, g);

@@ -14,6 +14,7 @@
 #include "analysis/health/peer_report.h"
 #include "model/majority.h"
 #include "model/route.h"
+#include "model/server_timing.h"
 
 /* Limits the pairwise comparison of Sentinel ids; real deployments have far fewer. */
 #define IDS_COMPARED_MAX 64
@@ -419,7 +420,6 @@ static void find_not_watching(const struct model *m, const struct group *g, stru
 #define TIMEOUT_WORKS_MS 1000
 /* A switchover shortens the timeout of one Sentinel to this value or less, and then restores it. */
 #define TIMEOUT_OF_SWITCHOVER_MS 2000
-#define TIMEOUT_DEFAULT_MS       180000
 
 static void find_short_timeout(const struct model *m, const struct group *g, struct problems *list)
 {
@@ -444,7 +444,7 @@ static void find_short_timeout(const struct model *m, const struct group *g, str
 	struct problem *p =
 	    problem_add(list, PROBLEM_TIMEOUT_SHORT, model_node(m, shortest->sentinel_id), 0);
 	p->count = ms;
-	p->needed = longest_ms >= TIMEOUT_WORKS_MS ? longest_ms : TIMEOUT_DEFAULT_MS;
+	p->needed = longest_ms >= TIMEOUT_WORKS_MS ? longest_ms : SENTINEL_FAILOVER_MS;
 }
 
 /* --- candidates for promotion ----------------------------------------------------------------- */

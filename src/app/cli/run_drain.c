@@ -9,6 +9,7 @@
 #include "app/cli/run.h"
 #include "app/cli/run_gate.h"
 #include "app/maintenance/drain.h"
+#include "model/phase.h"
 
 /* After a switchover the replicas reconnect, and each Sentinel polls them within 10 s. */
 #define SETTLE_MS 30000
@@ -94,17 +95,20 @@ static void wait_for_drain(struct run *r, const struct drain *d)
 }
 
 /* Checks the host like --ok-to-stop. After a complete drain, waits up to SETTLE_MS for temporary
- * obstacles to clear. */
+ * obstacles to clear, and for resyncs that advance. */
 static void check_reboot(struct run *r, const struct drain *d)
 {
-	int64_t until_ms =
-	    clock_mono_ms() + (d->state == DRAIN_DONE && d->done == d->count ? SETTLE_MS : 0);
+	int64_t since_ms = clock_mono_ms();
+	const struct stop_reason *why;
 
 	if (r->signals == 0)
 		gate_poll(r->app);
 	drain_check_host_now(r->app);
-	while (r->signals == 0 && clock_mono_ms() < until_ms &&
-	       gate_transient_reason(r->app, &d->verdict.stop)) {
+	while (r->signals == 0 && d->state == DRAIN_DONE && d->done == d->count &&
+	       clock_mono_ms() - since_ms < SETTLE_MS &&
+	       (why = gate_transient_reason(r->app, &d->verdict.stop))) {
+		since_ms = node_free_since(r->app->model, model_node(r->app->model, why->other_id),
+					   since_ms);
 		gate_poll_again(r->app);
 		drain_check_host_now(r->app);
 	}

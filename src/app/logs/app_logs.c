@@ -15,7 +15,7 @@
 #include "model/history/import_logs.h"
 #include "model/inventory/node_labels.h"
 
-#define DISCOVERY_MS 5000 /* the files wait this long for the slower deployments */
+#define SLOW_START_MS 5000 /* the files wait this long for the slower deployments */
 
 struct app_logs {
 	struct app *app;
@@ -182,7 +182,7 @@ static bool is_discovering(const struct app_logs *l)
 
 	for (size_t i = 0; (d = model_next_deployment(l->app->model, &i));)
 		if (!d->past_told)
-			return clock_mono_ms() - l->started_ms < DISCOVERY_MS;
+			return clock_mono_ms() - l->started_ms < SLOW_START_MS;
 	return false;
 }
 

@@ -21,6 +21,7 @@
 #include "io/net/tail.h"
 #include "model/majority.h"
 #include "io/redis/reply.h"
+#include "model/server_timing.h"
 
 struct watched_master {
 	struct prefetch *prefetch;
@@ -56,7 +57,6 @@ struct prefetch {
 #define POLL_HOLD_MS        30000 /* fast polls continue this long after the load drops */
 #define POLLED_MAX          16    /* maximum number of masters with fast polls */
 #define PENDING_MAX         4
-#define ACK_MS              1000
 #define PATIENCE_MIN_MS     10
 #define PATIENCE_MAX_MS     2000
 #define DISTANT_MS          20 /* round trip */
@@ -384,7 +384,8 @@ static void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms)
 	} else if (now_ms >= w->poll_until_ms) {
 		prefetch_stop_polls(w);
 	}
-	w->progress.ack_ms = 2 * (interval_ms > ACK_MS ? interval_ms : ACK_MS) + ACK_MS / 2;
+	w->progress.ack_ms =
+	    2 * (interval_ms > REPL_CRON_MS ? interval_ms : REPL_CRON_MS) + REPL_CRON_MS / 2;
 	w->progress.patience_ms = patience_ms(master, surge_backlog_ms(master));
 	old_stream_stand_by(w->stream, ev_is_active(&w->poll));
 }

@@ -23,8 +23,8 @@
 #define JOB_MAX        (16u * 1024 * 1024)
 #define OTHER_GUARD_MS 4000 /* longest wait for another guard of the same servers to exit */
 /* Longest wait for a hung old master to run its queued demotion. */
-#define DEMOTION_WAIT_MS 300000
-#define LOG_MS           5000
+#define HUNG_MASTER_MS 300000
+#define LOG_MS         5000
 
 struct process {
 	struct guard_setup setup;
@@ -199,7 +199,7 @@ static void guard(struct process *p)
 	 * the connection.
 	 */
 	if (p->demotion_fd >= 0)
-		poll(&demotion, 1, DEMOTION_WAIT_MS);
+		poll(&demotion, 1, HUNG_MASTER_MS);
 }
 
 /* --- the start -------------------------------------------------------------------------------- */

@@ -22,6 +22,7 @@
 #include "io/net/resolver.h"
 #include "io/redis/parse.h"
 #include "analysis/cluster/open_slots.h"
+#include "model/server_timing.h"
 
 unsigned watch_give(struct watch *w, const struct observation *obs)
 {
@@ -100,7 +101,7 @@ bool watch_is_plain(const struct entry *e)
 	return d && (d->kind == KIND_REPLICATION || sentinels_sought(m, n));
 }
 
-#define HELLO_WAIT_MS 2500 /* Sentinels say hello every 2 s */
+#define HELLO_WAIT_MS (SENTINEL_HELLO_MS + 500)
 
 /* --- links follow the model ------------------------------------------------------------------ */
 

@@ -10,9 +10,9 @@
 #define REQUESTS_PER_S 4.
 #define BURST          4.
 
-#define PAUSE_MS     5000 /* a switchover's pause is shorter */
-#define RECONNECT_MS 10000
-#define RECHECK_MS   60000
+#define PAUSE_MS          5000 /* a switchover's pause is shorter */
+#define CLIENTS_RETURN_MS 10000
+#define RECHECK_MS        60000
 
 /* Every command on the connection uses up the budget, but only optional ones wait for it. */
 bool watch_has_spare_request(struct watch *w, uint32_t node_id, unsigned reserve)
@@ -54,7 +54,7 @@ void watch_note_pause(struct entry *e, const struct node *n)
 
 static bool has_changed_role(const struct node *n, int64_t now_ms)
 {
-	return now_ms - n->role_ms < RECONNECT_MS && n->role_ms - n->joined_ms > PAUSE_MS;
+	return now_ms - n->role_ms < CLIENTS_RETURN_MS && n->role_ms - n->joined_ms > PAUSE_MS;
 }
 
 bool watch_defers_client_list(const struct entry *e, enum question q)
@@ -84,6 +84,6 @@ bool watch_defers_client_list(const struct entry *e, enum question q)
 	if (q == ASK_CLIENTS)
 		return n->denials.paused_ms != 0 ? now_ms - n->denials.clients_ms < RECHECK_MS
 						 : now_ms - b->served_ms < PAUSE_MS;
-	return (b->paused_ms != 0 && now_ms - b->paused_ms < RECONNECT_MS) ||
-	       (b->may_be_paused && now_ms - b->served_ms < RECONNECT_MS);
+	return (b->paused_ms != 0 && now_ms - b->paused_ms < CLIENTS_RETURN_MS) ||
+	       (b->may_be_paused && now_ms - b->served_ms < CLIENTS_RETURN_MS);
 }

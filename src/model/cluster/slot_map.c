@@ -28,7 +28,7 @@
 #define MOVES_FORGET_MS 60000
 #define MOVES_POLL_MS   500
 /* The first replies may show only part of the cluster, so new slot owners are not logged yet. */
-#define DISCOVERY_MS 3000
+#define PARTIAL_MAP_MS 3000
 
 void cluster_free(struct cluster *c)
 {
@@ -165,7 +165,7 @@ static void moves_report(struct model *m, struct deployment *d, struct slot_move
 	for (size_t i = 0; i < count; i++) {
 		struct slot_move *mv = &moves[i], *running = move_running(m, c, mv);
 
-		if (mv->from == 0 && m->now_ms - d->complete_ms < DISCOVERY_MS)
+		if (mv->from == 0 && m->now_ms - d->complete_ms < PARTIAL_MAP_MS)
 			continue;
 		if (running) {
 			move_add(running, mv);

@@ -4,10 +4,10 @@
 
 #include "model/node_settings.h"
 #include "model/store.h"
+#include "model/server_timing.h"
 
 /* PINGs and Sentinel hellos stay below this rate. */
 #define IDLE_BYTES_PER_MS 1
-#define HELLO_PERIOD_MS   2000
 #define COMMAND_BYTES_MIN 20
 #define STEADY_GAP_MS     900 /* the extra polls around a change may fall between two writes */
 #define STEADY_POLLS      3
@@ -196,7 +196,7 @@ static bool has_new_save(const struct info_facts *before, const struct info_fact
 
 bool copy_record_exceeds_idle(int64_t bytes, int64_t span_ms)
 {
-	return bytes > IDLE_BYTES_PER_MS * (span_ms + HELLO_PERIOD_MS);
+	return bytes > IDLE_BYTES_PER_MS * (span_ms + SENTINEL_HELLO_MS);
 }
 
 static bool was_written(const struct info_facts *before, const struct info_facts *f,

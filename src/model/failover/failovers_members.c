@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "model/cluster/reset.h"
 #include "model/failover/failovers_store.h"
+#include "model/phase.h"
 
 /* A shard whose master failed and that nobody takes over from. */
 #define NO_PROMOTION_MS 600000
@@ -347,7 +348,7 @@ void failover_members_expire(struct model *m, struct failover_record *f)
 		promoted = f->step_ms[STEP_PROMOTED];
 	const struct node *master = node_get(m, f->new_master_id);
 	bool has_died = node_presence(master) == PRESENCE_REFUSED || (node_is_unresponsive(master) && master->said_down);
-	if (promoted != 0 && (has_died || m->now_ms - promoted > FOLLOW_MS))
+	if (promoted != 0 && (has_died || m->now_ms - group_free_since(m, model_group(m, f->group_id), promoted) > FOLLOW_MS))
 		failover_finish(m, f, STEP_COUNT, ABORT_NOT_FOLLOWED);
 	else if (promoted == 0 && (m->now_ms - begin > NO_PROMOTION_MS || group_get(m, f->group_id) == NULL ||
 				   node_get(m, f->old_master_id) == NULL))

@@ -6,12 +6,11 @@
 #include "model/failover/failovers_store.h"
 #include "model/contact.h"
 #include "model/failover/group_failover.h"
+#include "model/server_timing.h"
 
 /* A reply of the leader that was under way when its failover ended or moved on. */
 #define JUST_ENDED_MS 2000
 #define STATE_LATE_MS 3000
-/* A failover whose leader fell silent: each phase ends after failover-timeout at the latest. */
-#define FAILOVER_TIMEOUT_DEFAULT_MS 180000
 /* An operator's command is answered by +try-failover at once. */
 #define ASKED_MS 10000
 
@@ -580,7 +579,7 @@ void failover_sentinel_expire(struct model *m, struct failover_record *f)
 	const struct node *leader = node_get(m, f->leader_id);
 	int64_t timeout_ms = best != NULL && best->facts.failover_timeout_ms > 0 ?
 				 best->facts.failover_timeout_ms :
-				 FAILOVER_TIMEOUT_DEFAULT_MS;
+				 SENTINEL_FAILOVER_MS;
 	if (f->phase == PHASE_NONE) {
 		if (m->now_ms - f->step_ms[STEP_TRY] > ASKED_MS)
 			failover_finish(m, f, STEP_ABORTED, ABORT_UNKNOWN);
@@ -588,9 +587,9 @@ void failover_sentinel_expire(struct model *m, struct failover_record *f)
 	}
 	bool silent = leader == NULL || leader->link.state != LINK_UP || g == NULL;
 	/* No other Sentinel continues a failover; they only spread its result with their next hello. */
-	if (node_is_unresponsive(leader) && m->now_ms - leader->link.lost_ms > JUST_ENDED_MS &&
+	if (node_is_unresponsive(leader) && m->now_ms - leader->link.lost_ms > SENTINEL_HELLO_MS &&
 	    !contact_is_lost(deployment_get(m, f->deployment_id)))
-		timeout_ms = JUST_ENDED_MS;
+		timeout_ms = SENTINEL_HELLO_MS;
 	if (silent && m->now_ms - f->phase_ms > timeout_ms)
 		end_unseen(m, f, f->step_ms[STEP_PROMOTED] != 0 ? ABORT_NONE : ABORT_OUT_OF_SIGHT);
 }

@@ -12,9 +12,9 @@
 #include "base/mem.h"
 #include "base/pool.h"
 
-#define SEARCHED_MAX 128   /* entries before and after a line */
-#define COMMAND_MS   2000  /* from a Sentinel's command to its line about the result */
-#define ELECTION_MS  10000 /* from a master's failure to the election, or from that to a vote */
+#define SEARCHED_MAX     128   /* entries before and after a line */
+#define COMMAND_MS       2000  /* from a Sentinel's command to its line about the result */
+#define SAME_ELECTION_MS 10000 /* from a master's failure to the election, or from that to a vote */
 
 /* The weakest first. Behind NAT or with host names, a socket's address is not the announced one. */
 enum proof {
@@ -140,11 +140,11 @@ static bool was_requested(struct range r, uint32_t writer)
 static void learn_from_election(struct server_logs *logs, struct log_entry *e)
 {
 	struct log_writer *server = &logs->writers[e->writer];
-	struct range before = around(logs, e, ELECTION_MS, 0);
+	struct range before = around(logs, e, SAME_ELECTION_MS, 0);
 
 	if (!server->id)
-		server->id =
-		    only_id(around(logs, e, ELECTION_MS, ELECTION_MS), LOG_VOTE, e->number);
+		server->id = only_id(around(logs, e, SAME_ELECTION_MS, SAME_ELECTION_MS), LOG_VOTE,
+				     e->number);
 	e->id = was_requested(before, e->writer) ? NULL : only_id(before, LOG_FAIL, 0);
 	if (!log_address_of(logs, e->id))
 		server_logs_set_address(logs, e->id, e->master);
@@ -189,7 +189,7 @@ static bool is_loopback(const char *text)
 /* At offset 1 the replication id is the replica's own, and its master logs who asked for it. */
 static const char *requester(const struct server_logs *logs, struct log_entry *e)
 {
-	struct range r = around(logs, e, ELECTION_MS, ELECTION_MS);
+	struct range r = around(logs, e, SAME_ELECTION_MS, SAME_ELECTION_MS);
 	const char *found = NULL;
 
 	for (const struct log_entry *o = r.first; o < r.end; o++) {

@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "model/store.h"
+#include "model/phase.h"
 
 #define MASTER_SAVED_MS 600000
 
@@ -99,6 +100,16 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 	set_answer(m, n, answer, detail);
 }
 
+/* Without new writes, the answer outlasts the loads and resyncs that the plan waits for. */
+static bool is_outdated(const struct model *m, const struct node *n)
+{
+	int64_t since_ms = m->now_ms - (m->wall_ms - n->answer.wall_ms);
+
+	if (n->copy.held.written_ms <= since_ms)
+		since_ms = group_free_since(m, model_group(m, n->group_id), since_ms);
+	return m->now_ms - since_ms > MASTER_SAVED_MS;
+}
+
 /* Returns NULL while the answer is valid. */
 static const char *lapse_reason(const struct model *m, const struct node *n)
 {
@@ -122,7 +133,7 @@ static const char *lapse_reason(const struct model *m, const struct node *n)
 	if ((a->replid[0] && strcmp(a->replid, n->info.replid) != 0) ||
 	    (n->info.master_link_up == 1 && !a->was_replicating))
 		return "it resynced or was promoted";
-	if (node_says_master(n) && m->wall_ms - a->wall_ms > MASTER_SAVED_MS)
+	if (node_says_master(n) && is_outdated(m, n))
 		return a->kind == ANSWER_SAVED ? "the backup of a running master is out of date"
 					       : "it is still a master";
 	return NULL;

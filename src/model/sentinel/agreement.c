@@ -8,6 +8,7 @@
 #include "model/failover/group_failover.h"
 #include "model/replication/second_master.h"
 #include "model/store.h"
+#include "model/server_timing.h"
 
 _Static_assert(AGREE_COUNT <= AGREEMENT_FIELDS_MAX, "room in struct sentinel_view");
 
@@ -236,7 +237,7 @@ void group_judge_agreement(struct model *m, struct group *g)
 }
 
 /* A Sentinel hears of a switch with the next hello, which come every 2 s. */
-#define SWITCH_SETTLES_MS 3000
+#define SWITCH_SETTLES_MS (SENTINEL_HELLO_MS + 1000)
 
 bool agreement_is_switching(const struct model *m, const struct group *g, int64_t now_ms)
 {

@@ -1,9 +1,10 @@
 /* Assigns nodes to replication groups according to the Sentinels' lists. */
 #include "model/store.h"
 #include "model/sentinel/reconcile.h"
+#include "model/server_timing.h"
 
 /* The Sentinels name a promoted replica this long after the end of the failover at the latest. */
-#define SWITCH_WITHIN_MS 5000
+#define SWITCH_WITHIN_MS (2 * SENTINEL_HELLO_MS + 1000)
 
 /*
  * Returns the id of the selected replica once it reports the master role, even before

@@ -5,11 +5,11 @@
 #include <string.h>
 
 #include "model/store.h"
+#include "model/server_timing.h"
 
-/* A Sentinel sends PING every second, a hello every 2 s, and INFO every 10 s. */
-#define PING_MAX_MS          1500
-#define HELLO_MAX_MS         3000
-#define INFO_MAX_MS          11000
+#define PING_MAX_MS          (SENTINEL_PING_MS + 500)
+#define HELLO_MAX_MS         (SENTINEL_HELLO_MS + 1000)
+#define INFO_MAX_MS          (SENTINEL_INFO_MS + 1000)
 #define MEMBERS_COMPARED_MAX 32
 
 static bool is_healthy(const struct listed_facts *f)

@@ -347,6 +347,30 @@ static void replicate_names_a_better_copy(void **state)
 	world_end(&w);
 }
 
+static void link_timer_starts_when_the_load_ends(void **state)
+{
+	struct world w = master_without_replica();
+	struct action *a = open_on(&w, &action_replicate, 7001);
+	char load[100];
+
+	(void)state;
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	for (int percent = 1; percent <= 100; percent++) {
+		w.now += 1000;
+		snprintf(load, sizeof(load),
+			 "master_link_status:down\r\nloading:%d\r\nloading_loaded_perc:%d\r\n",
+			 percent < 100, percent);
+		info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 0, load);
+		assert_false(action_follow(a, w.m, w.now));
+	}
+	tick(&w, 21000);
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_FAILED);
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -361,6 +385,7 @@ int main(void)
 	    cmocka_unit_test(meet_rejoins_isolated_nodes_one_by_one),
 	    cmocka_unit_test(meet_joins_a_lone_node_to_the_other_cluster),
 	    cmocka_unit_test(replicate_names_a_better_copy),
+	    cmocka_unit_test(link_timer_starts_when_the_load_ends),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -367,6 +367,24 @@ static void failover_ends_when_the_new_master_dies(void **state)
 	world_end(&w);
 }
 
+static void record_waits_for_a_load_until_it_stalls(void **state)
+{
+	struct world w = cluster_world();
+	char load[80];
+	(void)state;
+	cluster_nodes(&w, 7002, BEFORE(",fail"));
+	cluster_nodes(&w, 7003, BEFORE(",fail"));
+	cluster_new_master(&w);
+	for (int step = 1; step <= 90; step++) {
+		snprintf(load, sizeof(load), "loading:1\r\nloading_loaded_perc:%d\r\n", step < 50 ? step : 50);
+		info_master_as(&w, id_at(&w, 7001), "cluster", 1, 0, load);
+		tick(&w, 5000);
+		assert_true(step > 50 || !record(&w, 0)->over);
+	}
+	assert_int_equal(record(&w, 0)->abort_cause, ABORT_NOT_FOLLOWED);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -384,6 +402,7 @@ int main(void)
 		cmocka_unit_test(cluster_no_failover),
 		cmocka_unit_test(master_replaced_while_it_loads_has_crashed),
 		cmocka_unit_test(failover_ends_when_the_new_master_dies),
+		cmocka_unit_test(record_waits_for_a_load_until_it_stalls),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -854,6 +854,28 @@ static void removed_group_keeps_its_promoted_master(struct trial *t)
 	}
 #define TEST_EVERY_STEP(inject, kinds) TEST(inject, kinds, SET_PRIORITY, STEPS - 1)
 
+static void verification_awaits_a_resync_until_it_stalls_or_repeats(void **state)
+{
+	static const struct journal j = {.kind = KIND_CLUSTER, .node_count = 2};
+
+	(void)state;
+	for (int repeats = 0; repeats <= 1; repeats++) {
+		struct recovery *r = recovery_new(&j, RECOVERY_VERIFY, 1000);
+		struct info_facts *master = &r->nodes[0].info, *replica = &r->nodes[1].info;
+		int64_t second = 0;
+
+		r->nodes[0].reach = r->nodes[1].reach = REACH_ANSWERED;
+		*master = (struct info_facts){.role = ROLE_MASTER};
+		*replica = (struct info_facts){.role = ROLE_REPLICA, .sync_in_progress = 1};
+		do {
+			replica->sync_read_bytes += repeats || second < 1000;
+			master->sync_full += repeats && second > 1000;
+		} while (!recovery_decide(r, ++second * 1000) && second < 2000);
+		assert_in_range(second, 1000, 1100);
+		free(r);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -891,6 +913,7 @@ int main(void)
 	    TEST(repair_waits_for_a_running_failover, SENTINELS, ANNOUNCEMENT, ANNOUNCEMENT),
 	    TEST(removed_group_keeps_its_promoted_master, SENTINELS, STEP_DOWN, STEPS - 1),
 	    TEST(reused_replica_is_not_mistaken_for_the_master, STANDALONE, SET_PRIORITY, PAUSE),
+	    cmocka_unit_test(verification_awaits_a_resync_until_it_stalls_or_repeats),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -106,12 +106,31 @@ static void next_session_imports_a_recent_answer(void **state)
 	assert_int_equal(answer_in_next_session(3600000, false), ANSWER_NONE);
 }
 
+static void backup_of_an_idle_master_outlasts_a_load(void **state)
+{
+	struct world w = sentinel_world();
+	char load[80];
+
+	(void)state;
+	info_master(&w, SERVER, 5000, "");
+	give(&w, ANSWER_SAVED);
+	for (int percent = 1; percent < 100; percent++) {
+		w.now += 10000;
+		snprintf(load, sizeof(load), "loading:1\r\nloading_loaded_perc:%d\r\n", percent);
+		info_master(&w, 21001, 0, load);
+		info_master(&w, SERVER, 5000, "");
+	}
+	assert_answer(&w, ANSWER_SAVED);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(off_lasts_until_host_or_server_responds),
 	    cmocka_unit_test(saved_lasts_until_restart_resync_or_withdrawal),
 	    cmocka_unit_test(next_session_imports_a_recent_answer),
+	    cmocka_unit_test(backup_of_an_idle_master_outlasts_a_load),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
