@@ -5,7 +5,6 @@
 #include "base/text.h"
 #include "model/failover/failovers_store.h"
 #include "model/contact.h"
-#include "model/failover/group_failover.h"
 #include "model/server_timing.h"
 
 /* A reply of the leader that was under way when its failover ended or moved on. */
@@ -97,12 +96,7 @@ static enum failover_cause cause_of(const struct model *m, const struct failover
 static struct failover_record *begin(struct model *m, struct group *g, const struct node *sentinel,
 				     uint32_t old_master_id)
 {
-	struct failover_record *f = open_of(m, g, node_get(m, g->failover.leader_id));
-	if (f != NULL && group_leader_waits_in_vain(m, g, m->now_ms)) {
-		f->phase = PHASE_ABORTED;
-		failover_finish(m, f, STEP_ABORTED, ABORT_NO_PROMOTION);
-	}
-	f = asked_for(m, g);
+	struct failover_record *f = asked_for(m, g);
 	if (f == NULL) {
 		f = failover_open(m, g, old_master_id, CAUSE_UNKNOWN);
 		if (f->cause == CAUSE_UNKNOWN)

@@ -3,7 +3,6 @@
 
 #include "tests/unit/helpers/findings.h"
 #include "analysis/failover/readiness.h"
-#include "model/failover/failovers.h"
 
 #define ERRORS(word, count) "errorstat_" word ":count=" #count "\r\n"
 
@@ -141,7 +140,6 @@ static void promotion_that_met_a_load_is_not_running(void **state)
 	message(&w, 26002, "+elected-leader", ABOUT_MASTER);
 	readiness_of(w.m, group_of(&w, 21001), w.now, &r);
 	assert_true(r.running);
-	assert_int_equal(model_failover_at(w.m, 0)->abort_cause, ABORT_NO_PROMOTION);
 	world_end(&w);
 }
 
