@@ -380,6 +380,18 @@ static void set_error(json_t *o, const struct node *n)
 	json_object_set_new(o, "error", value_text(error));
 }
 
+static json_t *state_json(const struct model *m, const struct node *n)
+{
+	static const char *const sources[] = { NULL, "direct", "memory", "peers" };
+	struct server_state s = server_state_of(m, n);
+	struct phase_progress p = node_phase_progress(m, n);
+	return json_pack("{s:s, s:o, s:o, s:b, s:o, s:s?}", "phase", server_phase_name(s.phase),
+			 "percent", value_number(p.percent < 0 ? FACT_UNKNOWN : p.percent), "left_ms", value_number(p.left_ms),
+			 "stalled", p.stalled_ms != 0,
+			 "accepts_writes", s.writes == WRITES_UNKNOWN ? json_null() : json_boolean(s.writes == WRITES_YES),
+			 "source", sources[s.source]);
+}
+
 static json_t *node_json(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct info_facts *f = &n->info;
@@ -396,6 +408,7 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 	json_object_set_new(o, "host", value_text(node_label(n, NODE_HOST)));
 	json_object_set_new(o, "zone", value_text(zone_of(m, n)));
 	json_object_set_new(o, "role", role == ROLE_UNKNOWN ? json_null() : value_string(role_name(role)));
+	json_object_set_new(o, "state", state_json(m, n));
 	json_object_set_new(o, "status", value_string(node_status_name(node_status(n))));
 	set_error(o, n);
 	set_server(o, n);

@@ -177,6 +177,7 @@ UNIT_TESTS += \
 	tests/unit/model/sentinel/test_agreement_masters \
 	tests/unit/analysis/sentinel/test_faults \
 	tests/unit/model/sentinel/test_reconcile \
+	tests/unit/analysis/state/test_phases \
 	tests/unit/analysis/status_line/test_advice \
 	tests/unit/analysis/status_line/test_discovery \
 	tests/unit/analysis/status_line/test_first_poll \

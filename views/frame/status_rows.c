@@ -149,6 +149,24 @@ static bool fit(struct status_rows *r, const struct forms *statements, const cha
 	return false;
 }
 
+/* The last clauses matter least, so they give way to a count before a sentence is cut. */
+static bool fit_first_clauses(struct status_rows *r, const struct headline *h, const char *next)
+{
+	struct forms shorter = {.count = 1};
+	char text[SENTENCE_BYTES];
+
+	for (size_t kept = h->clause_count; kept-- > 1;) {
+		text_format(text, sizeof(text), "%.*s (+%zu)", (int)h->clause_ends[kept - 1],
+			    h->least, h->clause_count - kept);
+		shorter.text[0][0] = '\0';
+		add_sentence(shorter.text[0], h->effect, false);
+		add_sentence(shorter.text[0], text, begins_with_name(r, text));
+		if (fit(r, &shorter, next))
+			return true;
+	}
+	return false;
+}
+
 static void cut(struct status_rows *r, const struct forms *statements, const struct forms *steps)
 {
 	size_t i = 0;
@@ -202,7 +220,8 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 		return;
 	}
 	/* The later forms lack what must not be done, which matters more than a whole statement. */
-	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, steps.text[1]))
+	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, steps.text[1]) &&
+	    !fit_first_clauses(rows, h, steps.text[1]))
 		cut(rows, &statements, &steps);
 	count_later_steps(rows, h);
 }

@@ -35,12 +35,14 @@ const char *replication_row_words(const struct repl_row *row, char *out, size_t 
 	return out;
 }
 
-static void fill_sync(struct repl_row *row)
+static void fill_sync(struct repl_row *row, const struct model *m, const struct node *n)
 {
 	char text[UNITS_BYTES];
 	const struct lag *lag = &row->lag;
 
-	if (lag->sync_total_bytes != FACT_UNKNOWN && lag->sync_total_bytes > 0 &&
+	if (node_phase_progress(m, n).left_ms != FACT_UNKNOWN || !node_is_busy(m, n))
+		say(row, HEALTH_WARNING, "full resync %s", node_phase_text(m, n, (char[PHASE_TEXT_BYTES]){0}));
+	else if (lag->sync_total_bytes != FACT_UNKNOWN && lag->sync_total_bytes > 0 &&
 	    lag->sync_read_bytes >= 0)
 		say(row, HEALTH_WARNING, "full resync %d %% of %s", lag->sync_percent,
 		    units_bytes(lag->sync_total_bytes, text));
@@ -85,7 +87,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 	} else if (replication_fault_text(c->model, n, c->now_ms, trouble, &since_ms)) {
 		say(row, HEALTH_WARNING, "%s", trouble);
 	} else if (row->lag.syncing) {
-		fill_sync(row);
+		fill_sync(row, c->model, n);
 		row->health = node_lead(c->model, n, c->now_ms).health;
 		return;
 	}

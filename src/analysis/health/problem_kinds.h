@@ -626,7 +626,7 @@ NODE_PROBLEM(
 NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check the logs of {node} and its master, and its disk]",
 	     .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING, .words = "{sync}",
-	     .brief = "fails to resync")
+	     .brief = "full resync fails")
 NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
 	     .words = "{sync}[: {todo}]", .brief = "can't reach its master",
 	     .todo = "{sync advice}")

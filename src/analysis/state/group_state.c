@@ -2,6 +2,7 @@
 
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/replication/redundancy.h"
 
 void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
 		    struct group_state *out)
@@ -11,6 +12,7 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 	out->master = model_node(m, g->master_id);
 	availability_of_writes(m, g, now_ms, &out->writes);
 	readiness_of(m, g, now_ms, &out->readiness);
+	out->replicas_ready = redundancy_healthy(m, g);
 	out->blocker = readiness_blocker(r);
 	out->failover = r->running                             ? FAILOVER_RUNNING
 			: r->verdict == READY_NO || r->by_hand ? FAILOVER_IMPOSSIBLE

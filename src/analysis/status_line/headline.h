@@ -21,6 +21,8 @@ enum headline_topic { HEADLINE_PROBLEM, HEADLINE_HEALTHY, HEADLINE_CHANGE };
 /* The key that carries out the advice. */
 enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
 
+#define HEADLINE_CLAUSES 10
+
 struct headline {
 	enum health health;
 	enum headline_topic topic;
@@ -32,9 +34,10 @@ struct headline {
 	/* The statement: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
 	char text[SENTENCE_BYTES];
 	size_t warning_at; /* where further clauses follow the statement in `text`; 0: none does */
-	char brief[SENTENCE_BYTES];           /* a short form of `text` */
-	char least[SENTENCE_BYTES];           /* replaces `brief` if even that is too long */
-	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
+	char brief[SENTENCE_BYTES]; /* a short form of `text` */
+	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long */
+	size_t clause_ends[HEADLINE_CLAUSES], clause_count; /* of `least` */
+	char note[SENTENCE_BYTES];                          /* what the servers do next; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
 	bool adds_no_failover;                /* one of them reports a missing automatic failover */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */

@@ -70,6 +70,10 @@ static bool report_down(struct headline_ctx *t)
 	uint32_t new_id = f ? f->new_master_id : 0;
 
 	t->h->since_ms = t->about.since_ms = n ? node_down_since(t->m, n) : 0;
+	/* It may have refused writes before it went down. */
+	if (t->g->writes.refused && t->g->writes.since_ms != 0 &&
+	    t->g->writes.since_ms < t->h->since_ms)
+		t->h->since_ms = t->g->writes.since_ms;
 	if (headline_masters_down(t, true))
 		return true;
 	/* Sentinels keep retrying even without a candidate, so a running failover may be stuck. */
@@ -166,12 +170,18 @@ bool headline_master_down(struct headline_ctx *t)
 /* Returns what prevents an automatic failover, or NULL. A shard without replicas is intentional. */
 static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, const struct group *g)
 {
+	static const struct readiness_reason none_ready = {.problem.kind =
+							       PROBLEM_NO_HEALTHY_REPLICA};
 	const struct readiness_reason *why;
 
 	if ((t->d->kind == KIND_CLUSTER && g->member_count < 2) ||
 	    headline_group(t, g)->failover == FAILOVER_RUNNING)
 		return NULL;
 	why = t->state.blocker;
+	/* The servers may still pick a replica that loads or resyncs, but it lacks the data. */
+	for (size_t i = 0; !why && t->state.replicas_ready == 0 && i < g->member_count; i++)
+		if (node_is_busy(t->m, model_node(t->m, g->member_ids[i])))
+			return &none_ready;
 	return why && why->problem.kind != PROBLEM_LAST_FAILED ? why : NULL;
 }
 
@@ -187,7 +197,7 @@ bool headline_no_failover(struct headline_ctx *t)
 	    (problem_row(lead->kind)->of_node &&
 	     node_is_master_of(t->m, model_node(t->m, lead->node_id), t->g)))
 		return false;
-	why = lasting_blocker(t, t->g);
+	why = lasting_blocker(t, t->g) ? t->state.blocker : NULL;
 	h->unprotected = why != NULL;
 	/* Too few Sentinels answer here, but they may still reach each other. */
 	if (!why && readiness_lead_is(r, PROBLEM_SENTINELS_FEW))

@@ -29,6 +29,7 @@ struct line {
 	const char *brief, *more; /* the short text, and the rest of the full text */
 	const char *text;         /* if set, replaces brief + more as the full text */
 	const char *shortest, *note, *todo;
+	bool names_old_master;               /* as down */
 	const char *effect;                  /* NULL: by the state of the writes */
 	bool is_outage;                      /* writes have failed since h->since_ms */
 	bool counts_servers, counts_masters; /* it is about several, and names no group */

@@ -48,7 +48,7 @@ CHANGE(CHOOSING, .text = "a replica is replacing " OLD)
 CHANGE(CHANGING, .text = "[{node}|?] is replacing " OLD)
 CHANGED(CHANGED, "at {said}")
 CHANGED(CHANGED_AFTER, "after {said}")
-HEALTHY(CHANGED_BEFORE, .state = "RECOVERED", .least = HEALTH_WARNING,
+HEALTHY(CHANGED_BEFORE, .names_old_master = true, .state = "RECOVERED", .least = HEALTH_WARNING,
 	.brief = "{other} was promoted; {node} is down",
 	.text = "{other} was promoted {said}; {node} is down")
 HEALTHY(PROMOTED_BEFORE, .brief = "{other} was promoted {said}",

@@ -45,11 +45,29 @@ static void say(const struct headline_ctx *t, const struct group *g, const char 
 		if (forms[i][0])
 			text_append(to[i], SENTENCE_BYTES, "%s%s%s%s", to[i][0] ? "; " : "",
 				    has_name ? g->name : "", has_name ? ": " : "", forms[i]);
+	if (least[0] && t->h->clause_count < HEADLINE_CLAUSES)
+		t->h->clause_ends[t->h->clause_count++] = strlen(t->h->least);
 }
 
 static const char *either(const char *text, const char *otherwise)
 {
 	return text[0] ? text : otherwise;
+}
+
+/* The state word already says that, so the shortest form has it last. */
+static bool is_of_past_loss(const struct headline_ctx *t)
+{
+	return t->verdict->lead.kind == PROBLEM_DATA_LOST;
+}
+
+/* True if the verdict does clients no harm now. */
+static bool is_standing(const struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+
+	return lead->health < HEALTH_CRITICAL
+		   ? lead->is_progress || !problem_row(lead->kind)->affects_clients
+		   : is_of_past_loss(t);
 }
 
 /* --- the statement ---------------------------------------------------------------------------- */
@@ -101,6 +119,8 @@ static void word_statement(const struct headline_ctx *t, struct clause *c)
 	} else {
 		problem_format(&t->format, p, row->line ? SCOPE_ROW : scope, row->line, c->text,
 			       SENTENCE_BYTES);
+		if (p->kind == PROBLEM_KEYS_DELETED)
+			PUT(c->least, "keys were deleted");
 		/* The brief form omits the server's role to leave room for the advice. */
 		if (row->brief)
 			problem_format_brief(&t->format, p, row->todo ? SCOPE_NAME : SCOPE_ROLE,
@@ -151,7 +171,9 @@ static void say_statement(const struct headline_ctx *t)
 	    is_alone                                  ? cause.brief
 	    : t->change && t->blocker && own.least[0] ? own.least
 						      : either(own.brief, own.text),
-	    is_in_short ? cause.least : either(own.least, either(own.brief, own.text)));
+	    is_in_short          ? cause.least
+	    : is_of_past_loss(t) ? ""
+				 : either(own.least, either(own.brief, own.text)));
 	say(t, NULL, cause.text, is_in_short && !is_alone ? cause.brief : "", "");
 }
 
@@ -220,8 +242,13 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 	const struct problem *blocker = t->h->unprotected ? &t->about
 					: t->blocker      ? &t->blocker->problem
 							  : NULL;
-	const struct node *old = t->change ? model_node(t->m, t->change->old_master_id) : NULL;
+	/* After a failover, the order to bring a server back says that its host or process is down. */
+	const struct node *ordered =
+	    t->change && !t->h->waits ? model_node(t->m, t->h->about.node_id) : NULL;
 
+	if (t->change && !t->line.names_old_master)
+		return node_is_unresponsive(ordered) &&
+		       (n == ordered || nodes_share_host(n, ordered) || t->h->step_count == 1);
 	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
 		return true;
 	if (blocker &&
@@ -230,8 +257,7 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 		 : blocker->kind == PROBLEM_REPLICAS_DOWN && n->group_id == blocker->group_id))
 		return true;
 	return (n->id == t->verdict->lead.node_id && !t->h->unprotected) || is_named(t, n->id) ||
-	       (t->counts_exits && !node_hangs(n)) || n == old ||
-	       (old && nodes_share_host(n, old) && root_causes_of(t->m, t->d)->host_count > 1);
+	       (t->counts_exits && !node_hangs(n));
 }
 
 /* Returns the other servers that are down: their count, and the latest of them. */
@@ -257,11 +283,8 @@ static struct problem find_untold(struct headline_ctx *t)
 static bool leads(const struct headline_ctx *t, int64_t since_ms)
 {
 	const struct problem *lead = &t->verdict->lead;
-	bool is_standing = lead->health < HEALTH_CRITICAL
-			       ? !problem_row(lead->kind)->affects_clients
-			       : lead->kind == PROBLEM_DATA_LOST;
 
-	return is_standing && !t->omits_cause && !t->change && !t->h->unprotected &&
+	return is_standing(t) && !t->omits_cause && !t->change && !t->h->unprotected &&
 	       since_ms != 0 &&
 	       (t->h->since_ms == 0 ? !problem_row(lead->kind)->of_node
 				    : since_ms > t->h->since_ms + PEERS_CONNECT_MS);
@@ -278,20 +301,26 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 		    EXPAND(t, down,
 			   node_hangs(n) ? "{node}[ and {others} more] {does|do} not answer"
 					 : "{node}[ and {others} more] {is|are} down"));
-		say(t, NULL, text, text, is_leading || t->h->health < HEALTH_CRITICAL ? text : "");
+		say(t, NULL, text, text, is_standing(t) ? text : "");
 	}
 	if (!headline_has_change(t) || f == t->change || is_named(t, f->new_master_id) ||
 	    is_named(t, f->old_master_id) || leads(t, failover_replaced_ms(f)) != is_leading)
 		return;
 	const struct problem *p =
 	    ABOUT(t, .node_id = f->new_master_id, .other_id = f->old_master_id);
-	const char *brief = is_leading || t->now_ms - failover_replaced_ms(f) < ONE_INCIDENT_MS
+	const char *brief = is_standing(t) && t->now_ms - failover_replaced_ms(f) < ONE_INCIDENT_MS
 				? EXPAND(t, p, "{node} is master now")
 				: "";
 
 	say(t, model_group(t->m, f->group_id),
-	    EXPAND(t, p, "{node} [replaced {other} as master|is master now]"), brief,
-	    is_leading || t->h->health < HEALTH_CRITICAL ? brief : "");
+	    EXPAND(t, p, "{node} [replaced {other} as master|is master now]"), brief, brief);
+}
+
+/* A problem that harms clients, or has its own state word, keeps the short forms to itself. */
+static bool is_in_short_forms(const struct headline_ctx *t)
+{
+	return t->line.topic == HEADLINE_HEALTHY || is_of_past_loss(t) ||
+	       (t->h->health != HEALTH_CRITICAL && !t->line.state);
 }
 
 static void say_unprotected(const struct headline_ctx *t, const struct readiness_reason *why,
@@ -300,10 +329,10 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 	bool is_healthy = t->line.topic == HEADLINE_HEALTHY, is_own = t->state_of == t->g;
 	char warning[SENTENCE_BYTES] = "no automatic failover", reason[SENTENCE_BYTES] = "",
 	     text[SENTENCE_BYTES];
-	/* A critical problem, or one with its own state word, keeps the short forms to itself. */
-	bool is_in_short = is_healthy || (t->h->health != HEALTH_CRITICAL && !t->line.state);
 
-	if (!is_own || (t->d->cluster && !t->change))
+	if (why->problem.kind == PROBLEM_NO_HEALTHY_REPLICA)
+		PUT(warning, "no replica is ready");
+	else if (!is_own || (t->d->cluster && !t->change))
 		ADD(warning, " of %s", SHORT(t, t->state_of->name));
 	else if (t->change)
 		PUT(warning, "%s", t->d->cluster ? "no replica is ready" : "no further failover");
@@ -311,11 +340,12 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 		PUT(t->h->note, "%s until then", warning);
 		return;
 	}
-	if (!t->change && !(is_own && why->problem.kind == t->verdict->lead.kind))
+	if (!t->change && why->problem.kind != PROBLEM_NO_HEALTHY_REPLICA &&
+	    !(is_own && why->problem.kind == t->verdict->lead.kind))
 		headline_describe_blocker(t, why, reason);
 	PUT(text, "%s%s%s", warning, reason[0] ? ": " : "", reason);
-	say(t, NULL, text, is_in_short ? warning : "",
-	    !is_in_short          ? ""
+	say(t, NULL, text, is_in_short_forms(t) ? warning : "",
+	    !is_healthy           ? ""
 	    : is_own && t->change ? warning
 				  : "no automatic failover");
 }
@@ -445,6 +475,9 @@ void headline_word(struct headline_ctx *t)
 	word_state(t, kept, loser);
 	if (has_news)
 		say_news(t, &down, true);
+	/* In the shortest form the warning goes first, so that a long statement cannot displace it. */
+	if (t->blocker && h->topic != HEADLINE_HEALTHY && is_in_short_forms(t))
+		say(t, NULL, "", "", "no automatic failover");
 	if (is_of_kept)
 		say_master_since(t, keeper, kept->facts.since_ms);
 	else if (!is_of_loss)
@@ -458,14 +491,16 @@ void headline_word(struct headline_ctx *t)
 	size_t statement_end = strlen(h->text);
 	bool is_busy = say_activity(t, has_news || h->topic == HEADLINE_HEALTHY);
 
-	if (has_news)
-		say_news(t, &down, false);
 	if (t->blocker)
 		say_unprotected(t, t->blocker,
 				is_busy && h->waits && !h->note[0] &&
 				    t->all.busy->group_id == t->state_of->id);
+	if (has_news)
+		say_news(t, &down, false);
 	if (kept)
 		say_kept(t, keeper, kept, is_of_kept);
+	if (is_of_past_loss(t))
+		say(t, t->g, "", "", "data was lost");
 	if (loser)
 		say_loss(t, loser, is_of_loss);
 	h->adds_no_failover = t->blocker != NULL;
