@@ -107,7 +107,7 @@ class Operator:
             self._open("f")
             text = self.dashboard.text()
             if (asked := re.search(r"Type (\S+) to go ahead", text)) and not re.search("NOT ADVISED|WAIT:", text):
-                self.truth.step("switchover with f" if "[graceful]" in text else "FAILOVER with f")
+                self.truth.step("switchover with f" if re.search("data loss +none", text) else "FAILOVER with f")
                 self.dashboard.keys("-l", asked[1])
                 time.sleep(0.5)
                 self.dashboard.keys("Enter")

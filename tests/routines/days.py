@@ -28,6 +28,7 @@ class Recording:
         self.options, self.index, self.file = options, index, Path(options.output, options.names.split("/")[index])
 
     def record(self):
+        print(self.file, file=sys.stderr)
         settings, lines = read_day(self.file.read_text())
         time.sleep(STAGGER_S * self.index * (self.index < self.options.jobs))
         site = Day(settings, {"any": self.options.server[0], **self.options.programs}[settings["server"]], self.options)

@@ -246,7 +246,7 @@ class Deployment:
 
     def send(self, server, command):
         self.truth.step(f"{command} on {server.label}")
-        if (reply := server.call(command)).startswith(("ERR", "NOGOODSLAVE", "INPROG")) or not reply:
+        if (reply := server.call(command, PATIENCE_S)).startswith(("ERR", "NOGOODSLAVE", "INPROG")) or not reply:
             raise RuntimeError(f"{command}: {reply}")
 
     def crash(self, server):

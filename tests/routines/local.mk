@@ -3,7 +3,8 @@ ROUTINES_TESTS = tests/routines/replay tests/routines/test_judge
 check_PROGRAMS += tests/routines/replay tests/routines/test_judge
 TESTS += $(ROUTINES_TESTS)
 ROUTINES_JUDGE = tests/routines/judge.c tests/routines/judge.h tests/routines/rules.c tests/routines/rules.h \
-	tests/routines/transcript.c tests/routines/transcript.h tests/routines/truth.c tests/routines/truth.h
+	tests/routines/transcript.c tests/routines/transcript.h tests/routines/truth.c tests/routines/truth.h \
+	tests/routines/truth_derive.c
 tests_routines_replay_SOURCES = tests/routines/replay.c tests/routines/playback.c tests/routines/playback.h \
 	tests/routines/snapshot.c tests/routines/snapshot.h tests/golden/frame.c $(ROUTINES_JUDGE)
 tests_routines_replay_CFLAGS = $(AM_CFLAGS) $(INIH_CFLAGS) $(CURSES_CFLAGS) \

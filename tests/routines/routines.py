@@ -106,6 +106,7 @@ def throttled(site, replica, kbits):
     device = f"dev {replica.host.name}0"
     ports = re.findall(r"laddr=\S+:(\d+)", replica.call("CLIENT LIST TYPE master"))
     site.truth.step(f"throttle {replica.label}")
+    subprocess.run(f"tc qdisc del {device} root".split(), stderr=subprocess.DEVNULL)  # of an earlier throttle
     run("tc", "-batch", "-", script=f"qdisc add {device} root handle 1: htb\n"
         f"class add {device} parent 1: classid 1:1 htb rate {kbits}kbit quantum 1500\n" + "".join(
             f"filter add {device} parent 1: protocol ip u32 match ip dport {port} 0xffff flowid 1:1\n"

@@ -43,8 +43,9 @@ STATE(is_starting, c->now_ms - s->started_ms < DISCOVERY_MS + TRAIL_MS)
 STATE(is_limited, s->access != SEES_ALL)
 STATE(is_watching, !s->is_away && !s->is_offline && c->now_ms - s->resumed_ms > DISCOVERY_MS)
 STATE(sees_all, is_watching(s, c) && !is_limited(s, c))
-ANY_SERVER(has_witness, is_watching(s, c) && truth_serves(x) && !x->is_isolated &&
-			    (s->is_cluster ? x->is_target : x->role == IS_SENTINEL))
+ANY_SERVER(has_witness,
+	   is_watching(s, c) && truth_serves(x) && !x->is_isolated &&
+	       (s->is_cluster ? x->is_target && x->addresses < 2 : x->role == IS_SENTINEL))
 
 static bool is_dead(const struct true_server *x)
 {
@@ -88,7 +89,9 @@ NAMED_SERVER(is_master, x->role == IS_MASTER)
 NAMED_SERVER(is_replica, x->role == IS_REPLICA)
 NAMED_SERVER(is_running, x->role > IS_DOWN)
 NAMED_SERVER(is_down, is_dead(x) || (x->is_flagged && x->is_hidden))
-NAMED_SERVER(is_silent, gives_no_reply(s, x) || (x->is_hidden && x->is_flagged))
+/* A cluster's screen has IP addresses, so it may mean the former one of a server that has moved. */
+NAMED_SERVER(is_silent, gives_no_reply(s, x) || (s->is_cluster && x->addresses > 1) ||
+			    (x->is_hidden && x->is_flagged))
 NAMED_SERVER(is_out_of_reach, is_silent(s, c) || x->is_hidden)
 NAMED_SERVER(is_missing, x->role == IS_DOWN && !x->is_removed)
 ANY_SERVER(any_isolated, x->is_isolated)
@@ -205,7 +208,11 @@ ANY_SERVER(is_known_to_fail, s->must_fail && !is_switching(s, c) &&
 				 (s->is_day || s->shard_count > 0) &&
 				 x - s->servers == s->used[x->group] && can_know_of(s, c, x))
 STATE(is_losing, truth_count_writes(s, WRITE_LOST) > 0)
-STATE(may_be_losing, is_losing(s, c) || any_isolated(s, c))
+/* A day's ledger learns of a promotion only from the Sentinels. */
+STATE(may_be_losing, is_losing(s, c) ||
+			 (s->is_day && s->shard_count > 0 && s->has_two_masters &&
+			  c->now_ms - s->promoted_ms < TRAIL_MS) ||
+			 any_isolated(s, c))
 STATE(is_affected, some_fail(s, c) || is_losing(s, c) || truth_count_writes(s, WRITE_DELAYED) > 0)
 STATE(is_paused, is_affected(s, c) || is_switching(s, c))
 STATE(had_outage, s->outage_ms > 0 || s->had_disruption)
@@ -213,7 +220,8 @@ STATE(had_loss, s->had_loss)
 STATE(had_disruption, s->had_disruption)
 STATE(fails_that_long, !s->outage_ms || c->is_lower_bound ||
 			   llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
-			   llabs(c->now_ms - s->trouble_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+			   llabs(c->now_ms - s->trouble_ms - c->duration_ms) <=
+			       (is_limited(s, c) ? PEERS_TRAIL_MS : OUTAGE_ERROR_MS) ||
 			   (s->is_day && c->now_ms - c->duration_ms > s->trouble_ms &&
 			    c->now_ms - c->duration_ms < s->worsened_ms + OUTAGE_ERROR_MS))
 ANY_SERVER(took_that_long, x->took_ms > 0 && llabs(x->took_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
@@ -231,7 +239,8 @@ STATE(has_fault, any_stale(s, c) || any_cut_off(s, c) || any_lag(s, c) || is_uns
 		     s->had_loss || is_limited(s, c) ||
 		     (s->is_day && (!s->is_settled || any_leftover(s, c))))
 STATE(may_be_uneasy, !s->is_day || !s->is_settled || s->had_loss || !sees_all(s, c) ||
-			 any_leftover(s, c) || c->now_ms - s->changed_ms < CALM_MS)
+			 any_leftover(s, c) || c->now_ms - s->changed_ms < CALM_MS ||
+			 c->now_ms - s->unsettled_ms < CALM_MS)
 STATE(is_changing, !is_watching(s, c) || c->now_ms - s->changed_ms < STEADY_MS)
 STATE(may_be_critical, is_affected(s, c) || s->had_loss || s->has_two_masters || any_silent(s, c) ||
 			   may_lack_quorum(s, c) || c->now_ms - s->troubled_ms < STEADY_MS)
@@ -265,7 +274,7 @@ STATE(has_new_master,
 	    c->now_ms - s->resumed_ms < NEWS_MS)))
 
 /* Orders. A routine has one known fault; on a day, a precaution needs only a reason to doubt. */
-ANY_SERVER(any_doubt, s->is_day && x->may_have_more && !x->is_sentinel && !x->is_removed &&
+ANY_SERVER(any_doubt, s->is_day && x->may_have_more && !x->is_sentinel &&
 			  x - s->servers != s->used[x->group] &&
 			  (c->server == NO_SERVER || x->group == s->servers[c->server].group))
 NAMED_SERVER(is_in_doubt, any_doubt(s, c) && x->may_have_more)
@@ -283,13 +292,15 @@ STATE(needs_backup,
 				       is_limited(s, c) || s->resumed_ms > STEADY_MS)))
 STATE(needs_stop, is_losing(s, c) || any_doubt(s, c) || is_unsettled(s, c))
 STATE(may_lack_replicas, s->has_min_replicas && (is_unsettled(s, c) || any_leftover(s, c)))
+STATE(has_network_fault, any_cut_off(s, c) || (s->is_day && any_lag(s, c)))
 STATE(may_interrupt, !s->is_day || !is_in_service(s, c) || has_lost(s, c))
 STATE(may_kill, !is_stopping(s, c))
 
 /* The verdict on data loss is due once the writes have been steady for a while. */
 STATE(is_undecided, s->may_fail || s->has_two_masters || !is_watching(s, c) ||
 			c->now_ms - s->troubled_ms < STEADY_MS)
-STATE(lost_nothing, is_undecided(s, c) || s->lost_ms == 0)
+STATE(lost_nothing, is_undecided(s, c) || s->lost_ms == 0 ||
+			(s->loss_ms < s->started_ms && s->promoted_ms > s->started_ms))
 STATE(may_not_know,
       is_undecided(s, c) || is_limited(s, c) ||
 	  (s->lost_ms > ROLLBACK_MS ? s->loss_ms < s->resumed_ms + DISCOVERY_MS
@@ -362,10 +373,9 @@ const struct rule rules[] = {
      .is_true = is_replica},
     {"not down", ANYWHERE, "@ (of @ )?(is down|is not running|refuses connections|crashed)",
      .is_true = is_down, .unless = "down or "},
-    {"it answers", ANYWHERE, "@ (of @ )?(is down or|down #|lost #)|" ROLE "(down|lost)",
-     .is_true = is_silent},
+    {"it answers", ANYWHERE, "@ (of @ )?(down #|lost #)|" ROLE "(down|lost)", .is_true = is_silent},
     {"it can be reached", ANYWHERE,
-     "@ (of @ )?(does not answer|is unreachable|is not reachable)|" ROLE "no answer",
+     "@ (of @ )?(is down or|does not answer|is unreachable|is not reachable)|" ROLE "no answer",
      .is_true = is_out_of_reach},
     {"it does not hang", ANYWHERE | IN_ORDER, "@ hangs", .is_true = may_hang,
      .unless = "hangs,? or"},
@@ -386,14 +396,14 @@ const struct rule rules[] = {
     {"it can fail over", ANYWHERE | IN_DIALOG,
      "no (automatic|further) failover|no replica is ready", .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
-     .unless = "(for|down|lost|within) # $"},
+     .unless = "(for|down|lost|within| in|\\+[0-9]) # $"},
     {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
     {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
     {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},
     {"the master serves", IN_DIALOG, "writes resume after|failover is about to start",
      .is_true = has_failed},
     {"no warning of lost writes", IN_DIALOG, "mode immediate|\\[immediate", .is_true = has_failed,
-     .unless = "all (its )?writes|not advised"},
+     .unless = "all (its |their )?writes|writes since|not advised|cannot be done"},
     {"no replica is down", IN_DIALOG, "replica down", .is_true = any_stale},
     {"done, but writes fail", IN_DIALOG, " done[:.] ", .is_true = some_succeed,
      .unless = "writes (still )?fail|refuses"},
@@ -414,7 +424,7 @@ const struct rule rules[] = {
     {"cut off in mid-sentence", IN_STATUS | IN_ORDER, "…", .is_true = never, .kind = "layout"},
 
     {"an order without a fault", IN_ORDER, "^.", .is_true = has_fault},
-    {"progress as an order", IN_ORDER, "^wait", .is_true = never},
+    {"progress as an order", IN_ORDER, "^wait", .is_true = never, .unless = ", or stop"},
     {"needless start", IN_ORDER, ORDER("(re)?start") " (replica |master |sentinel )?@",
      .is_true = is_missing},
     {"needless promotion", IN_ORDER, ORDER("promote|fail over|press f"),
@@ -431,7 +441,7 @@ const struct rule rules[] = {
      "masterauth|password|--cluster fix|close-slot|finish the migration|runbook|open port",
      .is_true = never},
     {"needless network check", IN_ORDER, "firewall|power|check the network",
-     .is_true = any_cut_off},
+     .is_true = has_network_fault},
 
     {"no status", IN_STATUS, "^[a-z]", .is_due = always},
     {"the crash is not shown", IN_STATUS, "^.", .unless = "^ok ", .is_due = has_crashed,

@@ -8,7 +8,7 @@
 #include "base/text.h"
 #include "output/output.h"
 
-#define EACH(item, array) for (const char *item = first(array); item; (item) = next(item))
+#define EACH(item, array) for (const char *(item) = first(array); item; (item) = next(item))
 
 /* Walks valid JSON. In an object, keys and values alternate. */
 static const char *first(const char *at)

@@ -22,7 +22,7 @@ struct true_server {
 	enum true_phase phase;
 	int master;              /* the one that it replicates from */
 	int named[TRUTH_SHARDS]; /* a Sentinel's master of each group */
-	int group, lag_s, slots, deaths;
+	int group, lag_s, slots, deaths, addresses;
 	bool is_linked, is_flagged, is_sentinel, runs_failover;
 	bool is_stopping,
 	    has_paused; /* by SIGTERM; it answered long enough for a poll to see that */
@@ -87,6 +87,10 @@ void truth_free(struct truth *truth);
 const struct true_state *truth_at(const struct truth *truth, int64_t at_ms);
 /* Finds a server by any name that the screen has for it. The default port is 6379. */
 int truth_find(const struct truth *truth, const char *name);
+
+/* For the parser: the state has lasted until now; and then a line has changed it. */
+void truth_advance(struct true_state *state, int64_t now_ms);
+void truth_derive(struct true_state *state);
 
 /* It answers, and has loaded its data. */
 bool truth_serves(const struct true_server *server);
