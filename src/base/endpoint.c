@@ -142,7 +142,7 @@ int endpoint_compare(const struct endpoint *a, const struct endpoint *b)
 
 char *endpoint_format(const struct endpoint *ep, char *out)
 {
-	const char *host = endpoint_is_set(ep) ? ep->host : "?";
+	const char *host = endpoint_is_set(ep) ? ep->host : "(unnamed)";
 	bool bracketed = strchr(host, ':') && ep->port != 0;
 	size_t len = strlen(host);
 	char *at = out;

@@ -13,6 +13,7 @@
 #include "model/address.h"
 #include "model/cluster/reset.h"
 #include "model/change.h"
+#include "model/route.h"
 
 /* A record of a failover may be opened this much later than the first node named the new master. */
 #define CLAIM_NEWS_MS 60000
@@ -132,7 +133,7 @@ static struct node *line_node(struct model *m, struct node *observer,
 	if (by_id != NULL && strcmp(by_id->cluster_id, line->id) != 0)
 		by_id = NULL;
 	if (self && by_id != NULL && by_id != observer && !members_are_clones(m, by_id, observer))
-		return node_merge(m, by_id, observer);
+		return by_id->link.last_reply_ms == 0 ? route_merge_nodes(m, by_id, observer) : node_merge(m, by_id, observer);
 	if (self)
 		return observer;
 	/* An address without a node id yet is the same node if the id has none. */

@@ -16,6 +16,7 @@
 #include "model/series.h"
 #include "model/change.h"
 #include "model/phase.h"
+#include "model/route.h"
 
 /* Keeps the node's own copy; the replicas array is reused. */
 static void copy_info(struct node *n, const struct info_facts *f)
@@ -162,6 +163,8 @@ static void apply_listed_replica(struct model *m, struct node *master,
 	    model_node_resolve(m, n->upstream_id) != master->id && n->listed_by == n->upstream_id)
 		return;
 	n->listed_by = master->id;
+	if (d->kind == KIND_REPLICATION)
+		route_follow_listing(m, n, &r->addr);
 	bool online = strcmp(r->state, "online") == 0;
 	sync_listed(n, online, at_ms);
 	int64_t bytes = FACT_UNKNOWN, offset = r->offset, lag_s = r->lag_s;
@@ -315,6 +318,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 		way_lost(m, n); /* the target's name has followed its server to a new address */
 	if (other != NULL)
 		return; /* nothing of it is said of this member */
+	route_note_promoted(m, n, f);
 	if (way_leads_elsewhere(m, n, f)) {
 		way_lost(m, n);
 		return;
@@ -370,4 +374,6 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	if (d != NULL && d->kind == KIND_REPLICATION && d->complete_ms == 0)
 		d->complete_ms = d->listed_ms = m->now_ms;
+	if (d != NULL && d->kind == KIND_REPLICATION)
+		route_match_promoted(m, n);
 }

@@ -119,15 +119,18 @@ void apply_message(struct model *m, const struct observation *obs, struct node *
 	struct group *g = d != NULL ? group_find(d, msg->master_name) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES] = "", source[ENDPOINT_TEXT_BYTES], detail[SENTENCE_BYTES];
 	const struct node *about = node_by_addr(m, &msg->addr);
+	bool is_no_server = message_what(msg) == WHAT_REPLICA && !endpoint_is_set(&msg->addr);
 	if (endpoint_is_set(&msg->addr))
 		endpoint_format(&msg->addr, addr);
+	else if (message_what(msg) != WHAT_ELSE)
+		text_format(addr, sizeof(addr), "%s%s", msg->name[0] == ':' ? "(unnamed)" : "", msg->name);
 	endpoint_format(&n->addr, source);
 	message_detail(msg, kind, detail, sizeof(detail));
 	/* A Sentinel's own state has no instance: it is about the Sentinel. */
 	bool own = kind == EVENT_TILT || kind == EVENT_TILT_OVER;
 	bool wanted = kind == EVENT_FAILOVER_END_FOR_TIMEOUT && g != NULL && failovers_end_is_wanted(m, g, n);
 	struct event_args args = { .kind = kind,
-				   .use_severity = wanted,
+				   .use_severity = wanted || is_no_server,
 				   .severity = SEVERITY_INFO,
 				   .deployment_id = n->deployment_id,
 				   .node_id = about != NULL ? about->id : own ? n->id : 0,

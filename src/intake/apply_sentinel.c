@@ -10,6 +10,7 @@
 #include "model/store.h"
 #include "model/route.h"
 #include "model/address.h"
+#include "model/alias.h"
 
 static void bound_instance(struct sentinel_instance *f)
 {
@@ -367,9 +368,13 @@ void apply_sentinel_replicas(struct model *m, const struct observation *obs, str
 		return;
 	for (size_t i = 0; i < obs->u.list->count; i++) {
 		const struct sentinel_instance *f = &obs->u.list->items[i];
+		if (address_began_nameless(f))
+			alias_follow_entry(m, listed_group(m, obs, n), f);
 		const struct group *of = endpoint_is_set(&f->addr) ? NULL : listed_group(m, obs, n);
-		struct node *replica = of != NULL ? node_obtain_unplaced(m, n->deployment_id, of->id, f) :
+		struct node *replica = of != NULL ? alias_of_nameless(m, of, obs->u.list, f) :
 						    node_obtain(m, n->deployment_id, &f->addr, false);
+		if (replica != NULL)
+			replica->claimed_ms = m->now_ms;
 		route_report_conflict(m, n, replica, f, ASK_SENTINEL_REPLICAS);
 		replica = way_listed(m, route_follow_name(m, n, replica, f), f);
 		/* Looked up each time: deployments that turn out to be one lose groups. */

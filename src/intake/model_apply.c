@@ -24,6 +24,7 @@
 #include "model/change.h"
 #include "model/cluster/cluster_state.h"
 #include "analysis/reach/cause.h"
+#include "model/alias.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
@@ -65,6 +66,14 @@ static bool is_losing_writes(const struct model *m, const struct deployment *d, 
 	return false;
 }
 
+/* True for an old master whose target now leads to its successor, once that has as many replicas. */
+static bool is_former_route(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct node *master = g != NULL ? model_node(m, g->master_id) : NULL;
+	return route_is_only_address(n) && n->info.role == ROLE_MASTER && n->listed_by == 0 && master != NULL &&
+	       node_answers(master) && n->info.replica_count > 0 && master->info.replica_count >= n->info.replica_count;
+}
+
 /* A node that nobody lists any more has left; targets stay, since the operator named them. */
 static bool has_left(const struct model *m, const struct deployment *d, const struct node *n)
 {
@@ -79,8 +88,11 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 		return true;
 	if (plain && !is_foreign && redundancy_awaits(m, n))
 		return false;
-	/* An old master may return as a second master. */
-	if (plain && !is_foreign && n->info.role == ROLE_REPLICA && redundancy_is_surplus(m, n))
+	if (plain && is_former_route(m, g, n))
+		patience_ms = FOREIGN_LEAVES_AFTER_MS;
+	/* An old master may return as a second master, which only a working route would show. */
+	if (plain && !is_foreign && (n->info.role == ROLE_REPLICA || route_is_only_address(n)) &&
+	    redundancy_is_surplus(m, n))
 		patience_ms = m->leave_after_ms;
 	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
 	       !(plain && n->link.state == LINK_UP) && !node_replaces_master(m, n);
@@ -100,6 +112,7 @@ static void sweep(struct model *m, struct deployment *d)
 				node_expire_refusals(m, n);
 			if (n->clients != NULL)
 				clients_expire(m, n);
+			alias_expire(m, n);
 			i++;
 			continue;
 		}
@@ -347,6 +360,9 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 			dispatch(m, obs, n);
 	}
 	regroup_all(m);
+	alias_observe(m, node_get(m, obs->node_id));
+	if (m->changed & TOPIC_HEALTH)
+		regroup_all(m);
 	if ((m->changed & TOPIC_TOPOLOGY) && deployments_merge_promoted(m))
 		regroup_all(m);
 	import_copies_observe(m, obs);

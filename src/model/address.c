@@ -13,18 +13,27 @@
 
 /* --- the Sentinels' entries ------------------------------------------------------------------- */
 
+bool address_began_nameless(const struct sentinel_instance *f)
+{
+	return f->name[0] == ':';
+}
+
 /* The former entry of a server that has moved keeps its run id, but gets no more replies. */
 static bool is_live(const struct sentinel_instance *f)
 {
 	return !(f->flags & SFLAG_DISCONNECTED) && f->last_ping_reply_ms <= SLACK_MS;
 }
 
-/* A known pair outlasts stalls of its server, which replicating from itself can cause. */
+/*
+ * A known pair outlasts stalls of its server, which replicating from itself can cause. A Sentinel
+ * looks entries up by name, so it adds a second one beside an entry that began without an address.
+ */
 static bool is_same_server(const struct sentinel_instance *a, const struct sentinel_instance *b,
 			   bool is_known)
 {
 	if (!a->run_id[0] || strcmp(a->run_id, b->run_id) != 0 ||
-	    endpoint_equal(&a->addr, &b->addr))
+	    (endpoint_equal(&a->addr, &b->addr) && !address_began_nameless(a) &&
+	     !address_began_nameless(b)))
 		return false;
 	return (is_live(a) && is_live(b)) ||
 	       (is_known && a->last_ping_reply_ms <= fact_add(b->last_ping_reply_ms, STALL_MS) &&
@@ -44,19 +53,32 @@ void address_observe_replicas(struct model *m, struct sentinel_view *v,
 		for (size_t k = v->switched_ms != 0; k <= i; k++) {
 			const struct sentinel_instance *a = k > 0 ? &list->items[k - 1] : &v->facts;
 			const struct sentinel_instance *b = &list->items[i];
-			bool is_former =
-			    k == i && route_is_former(node_by_addr(m, &b->addr), &b->addr);
+			bool is_dead =
+			    k == i && (!endpoint_is_set(&b->addr) ||
+				       route_is_former(node_by_addr(m, &b->addr), &b->addr));
+			struct duplicate_entry e = {is_dead ? b->addr : a->addr, b->addr};
 
-			if (!is_former && !is_same_server(a, b, is_known))
+			if (!is_dead && !is_same_server(a, b, is_known))
 				continue;
+			if (!is_dead && endpoint_equal(&e.first, &e.second))
+				e.second = (struct endpoint){.port = e.first.port};
 			v->duplicates = mem_realloc(v->duplicates, (v->duplicate_count + 1) *
 								       sizeof(*v->duplicates));
-			v->duplicates[v->duplicate_count++] =
-			    (struct duplicate_entry){is_former ? b->addr : a->addr, b->addr};
+			v->duplicates[v->duplicate_count++] = e;
 			break;
 		}
 	if (v->duplicate_count != before)
 		m->changed |= TOPIC_HEALTH;
+}
+
+size_t address_count_unusable(const struct sentinel_view *v, bool has_port)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < v->duplicate_count; i++)
+		count += !endpoint_is_set(&v->duplicates[i].first) &&
+			 (v->duplicates[i].first.port != 0) == has_port;
+	return count;
 }
 
 const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
@@ -66,12 +88,22 @@ const struct duplicate_entry *address_duplicate_of(const struct model *m, const 
 		for (size_t k = 0; k < g->views[i].duplicate_count; k++) {
 			const struct duplicate_entry *e = &g->views[i].duplicates[k];
 
-			if (group_view_answers(m, &g->views[i]) &&
+			if (group_view_answers(m, &g->views[i]) && endpoint_is_set(&e->first) &&
 			    endpoint_equal(&e->first, &e->second) == is_former &&
 			    (node_is_at(m, n, &e->first) || node_is_at(m, n, &e->second)))
 				return e;
 		}
 	return NULL;
+}
+
+const struct endpoint *address_at_master(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	for (size_t i = 0; master && i < master->info.replica_count; i++)
+		if (node_is_at(m, n, &master->info.replicas[i].addr))
+			return &master->info.replicas[i].addr;
+	return &n->addr;
 }
 
 /* --- cluster nodes ---------------------------------------------------------------------------- */

@@ -14,13 +14,19 @@
 /* Call after the line's ping and pong times are stored in n->member. */
 void address_observe_line(const struct model *m, struct node *n, const struct node *observer,
 			  const struct cluster_node_line *line);
-/* Stores the entries of SENTINEL REPLICAS that lead to the same process as another entry. */
+/* Stores the entries of SENTINEL REPLICAS that lead to the same process as another, or to none. */
 void address_observe_replicas(struct model *m, struct sentinel_view *v,
 			      const struct sentinel_list *list);
 
+/* An entry that was created without an address keeps the name ":PORT". */
+bool address_began_nameless(const struct sentinel_instance *f);
+/* Counts v's replica entries that have no port, or with `has_port` those that have no host. */
+size_t address_count_unusable(const struct sentinel_view *v, bool has_port);
 /* Returns a responding Sentinel's two live entries for n, or its former address twice, or NULL. */
 const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
 						   const struct node *n, bool is_former);
+/* Returns the address at which its master lists replica n. FAILOVER TO accepts no other. */
+const struct endpoint *address_at_master(const struct model *m, const struct node *n);
 /* True if a peer has had a pong from cluster node n since its start. */
 bool address_is_reached(const struct node *n);
 /* Returns the address at which other cluster nodes can reach n. */

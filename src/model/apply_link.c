@@ -10,6 +10,7 @@
 #include "model/store.h"
 #include "model/series.h"
 #include "model/change.h"
+#include "model/alias.h"
 
 /* Other servers may have lost a node that gave redoubt no reply for this long. */
 #define STALL_MS 1500
@@ -113,7 +114,9 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	if (!turned)
 		return;
 	bool lost = n->link.lost_ms != 0;
-	if (!contact_absorbs_event(m, d, n))
+	if (lost && alias_is_likely(m, n))
+		n->link.is_unlogged = true;
+	else if (!contact_absorbs_event(m, d, n))
 		model_node_event(m, lost ? EVENT_LINK_LOST : EVENT_LINK_BACK, n,
 				 lost ? n->link.reason : NULL);
 	/* Neither its own lag nor that of who it feeds is known from here on. */

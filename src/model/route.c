@@ -12,9 +12,12 @@
 #include "model/route.h"
 #include "model/store.h"
 #include "base/loopback.h"
+#include "model/alias.h"
+#include "model/sentinel/unlisted.h"
 
-#define LISTED "listed:" /* prefix of the node key with the run id that Sentinels list */
-#define FORMER "former:" /* prefix of the node keys with the addresses that a server has left */
+#define LISTED       "listed:"   /* prefix of the node key with the run id that Sentinels list */
+#define PROMOTED     "promoted:" /* ... of the nodes that may be the process with a given run id */
+#define PROMOTED_MAX 16
 
 /* Tolerance for start times: INFO has the uptime in whole seconds, and replies take time to
  * arrive. */
@@ -71,10 +74,21 @@ void route_forget_identity(struct model *m, struct node *member)
 	member->leads_to = 0;
 }
 
+bool route_is_only_address(const struct node *n)
+{
+	return n != NULL && !n->is_target && n->info_at_ms == 0 && n->link.last_reply_ms == 0 &&
+	       !node_replies(n) && n->member == NULL && !n->is_sentinel;
+}
+
+static bool loss_is_logged(const struct node *n)
+{
+	return n->link.lost_ms != 0 && !n->link.is_unlogged;
+}
+
 struct node *route_merge_nodes(struct model *m, struct node *a, struct node *b)
 {
-	const bool is_reconnected = (a->link.lost_ms != 0 && b->link.state == LINK_UP) ||
-				    (b->link.lost_ms != 0 && a->link.state == LINK_UP);
+	const bool is_reconnected = (loss_is_logged(a) && b->link.state == LINK_UP) ||
+				    (loss_is_logged(b) && a->link.state == LINK_UP);
 	struct node *n = node_merge(m, a, b);
 
 	if (is_reconnected)
@@ -85,8 +99,7 @@ struct node *route_merge_nodes(struct model *m, struct node *a, struct node *b)
 static struct node *merge_target(struct model *m, struct node *member, struct node *target)
 {
 	const struct endpoint addr = member->addr, dial = target->addr;
-	const bool was_connected = member->link.state == LINK_UP,
-		   was_lost = member->link.lost_ms != 0;
+	const bool was_connected = member->link.state == LINK_UP, was_lost = loss_is_logged(member);
 	struct node_link link = target->link;
 
 	route_forget_identity(m, member);
@@ -128,10 +141,26 @@ static bool needs_indirect_route(const struct model *m, const struct node *of,
 	return is_unreachable(n) || (n != NULL && n != of && endpoint_is_set(&n->dial));
 }
 
+static bool is_listed_otherwise(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (!master || n->member || n->lag_at_ms == master->info_at_ms ||
+	    n->info.master_link_up != 1 || !node_answers(n))
+		return false;
+	for (size_t i = 0; i < master->info.replica_count; i++)
+		if (is_unreachable(
+			model_find_node(m, n->deployment_id, &master->info.replicas[i].addr)))
+			return true;
+	return false;
+}
+
 bool route_needs_own_address(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 
+	if (is_listed_otherwise(m, n))
+		return true;
 	if (d == NULL || d->kind == KIND_CLUSTER || n->is_sentinel || n->listed_by != 0 ||
 	    !is_unmatched_target(n) || !node_answers(n))
 		return false;
@@ -140,7 +169,9 @@ bool route_needs_own_address(const struct model *m, const struct node *n)
 	for (size_t i = 0; i < n->info.replica_count; i++)
 		if (needs_indirect_route(m, n, &n->info.replicas[i].addr))
 			return true;
-	return false;
+	/* Other servers cannot replicate from a published port. */
+	return n->info.replica_count > 0 && alias_is_of(n, NULL) &&
+	       (endpoint_is_loopback(&n->addr) || endpoint_is_unix(&n->addr));
 }
 
 /* A link through a local proxy, or between loopback addresses, starts at an address that identifies
@@ -155,17 +186,86 @@ void route_apply_own_address(struct model *m, const struct observation *obs, str
 {
 	struct endpoint own;
 
-	if (!is_unmatched_target(n) || !endpoint_parse(&own, obs->u.addrs, 0) || own.port == 0 ||
+	if (!endpoint_parse(&own, obs->u.addrs, 0) || own.port == 0 ||
 	    endpoint_equal(&own, &n->addr))
 		return;
 
 	struct node *member = node_by_addr(m, &own);
 
+	if (!is_unmatched_target(n)) {
+		if (route_is_only_address(member) && member->upstream_id == n->upstream_id &&
+		    !is_only_source_address(n, &own))
+			alias_absorb(m, n, member);
+		return;
+	}
+	if (member == n && alias_is_of(n, &own)) {
+		alias_drop(m, n, &own);
+		member = node_by_addr(m, &own);
+	}
 	if (member == NULL &&
+	    (n->info.role != ROLE_REPLICA || needs_indirect_route(m, n, &n->info.master)) &&
 	    !is_only_source_address(n, &own)) /* its peers will list this address */
 		member = node_new(m, n->deployment_id, &own);
 	if (member != NULL && member != n && member->info_at_ms == 0)
 		merge_target(m, member, n);
+}
+
+/* --- a target that leads to the current master ------------------------------------------------ */
+
+static const char *promoted_key(const char *run_id, size_t i, char out[static NAME_BYTES])
+{
+	text_format(out, NAME_BYTES, "%s/%zu", run_id, i);
+	return out;
+}
+
+/* It is no restart if the new process started before the old process last replied. */
+static bool ran_beside(const struct model *m, const struct node *n, const struct info_facts *f)
+{
+	return f->uptime_s != FACT_UNKNOWN &&
+	       m->now_ms - f->uptime_s * 1000 + START_SLACK_MS < n->info_at_ms;
+}
+
+void route_note_promoted(struct model *m, const struct node *n, const struct info_facts *f)
+{
+	char key[NAME_BYTES];
+
+	if (has_run_id(n, f->run_id) || !ran_beside(m, n, f) || !replid_is_set(n->info.replid) ||
+	    strcmp(f->role == ROLE_MASTER ? f->replid2 : f->replid, n->info.replid) != 0 ||
+	    n->info.role != ROLE_MASTER || n->info.replica_count > PROMOTED_MAX ||
+	    node_by_key(m, "run:", f->run_id) != NULL ||
+	    deployment_get(m, n->deployment_id)->kind != KIND_REPLICATION)
+		return;
+	for (size_t i = 0; i < n->info.replica_count; i++) {
+		struct node *listed = node_by_addr(m, &n->info.replicas[i].addr);
+
+		if (route_is_only_address(listed))
+			node_add_key(m, listed, PROMOTED, promoted_key(f->run_id, i, key));
+	}
+}
+
+/* The other replicas rule themselves out when the new master lists them. */
+void route_match_promoted(struct model *m, struct node *n)
+{
+	struct node *last = NULL;
+	size_t count = 0;
+	char key[NAME_BYTES];
+
+	if (!n->is_target || n->info.role != ROLE_MASTER || !replid_is_set(n->info.replid2))
+		return;
+	for (size_t i = 0; i < PROMOTED_MAX; i++) {
+		struct node *listed = node_by_key(m, PROMOTED, promoted_key(n->run_id, i, key));
+
+		if (listed != NULL && listed != n && listed->lag_at_ms == n->info_at_ms) {
+			node_drop_key(m, listed, PROMOTED, key);
+		} else if (listed != NULL) {
+			last = listed;
+			count++;
+		}
+	}
+	if (count != 1 || !route_is_only_address(last))
+		return;
+	n = is_unmatched_target(n) ? merge_target(m, last, n) : alias_absorb(m, n, last);
+	n->role_ms = m->now_ms;
 }
 
 /* --- matching by the Sentinels' lists --------------------------------------------------------- */
@@ -207,7 +307,7 @@ void route_report_conflict(struct model *m, struct node *sentinel, const struct 
 	char text[WITH_ADDRESSES(1, 128)], addr[ENDPOINT_TEXT_BYTES];
 
 	if (n == NULL || f->run_id[0] == '\0' || has_run_id(n, f->run_id) ||
-	    !reaches_other_server(m, n, f) || !is_confirmed(m, n))
+	    !reaches_other_server(m, n, f) || !is_confirmed(m, n) || alias_is_of(n, &f->addr))
 		return;
 	text_format(text, sizeof(text),
 		    "another server at %s: deployments with the same addresses need a section each",
@@ -252,6 +352,16 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 {
 	if (n == NULL || f->run_id[0] == '\0' || !endpoint_is_set(&f->addr))
 		return n;
+
+	bool is_live = !(f->flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
+
+	/* Another server has the address now, unless n has only restarted. */
+	if (is_live && !has_run_id(n, f->run_id) && alias_is_of(n, &f->addr) &&
+	    m->now_ms - f->info_refresh_ms > node_started_ms(n) + START_SLACK_MS) {
+		alias_drop(m, n, &f->addr);
+		if ((n = node_obtain(m, n->deployment_id, &f->addr, false)) == NULL)
+			return NULL;
+	}
 	if (!has_run_id(n, f->run_id)) {
 		if (keeps_route(m, n, f))
 			return n;
@@ -265,7 +375,12 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 			unmatch_target(m, same);
 		if (same != NULL && same != n && is_unmatched_target(same))
 			return merge_target(m, n, same);
+		if (same != NULL && is_live && route_is_only_address(n) &&
+		    (is_unreachable(n) || endpoint_is_set(&same->dial)))
+			n = alias_absorb(m, same, n);
 	}
+	if (is_live && has_run_id(n, f->run_id))
+		route_follow_listing(m, n, &f->addr);
 	record_listed(m, n, f->run_id);
 	return n;
 }
@@ -286,6 +401,22 @@ bool route_is_former(const struct node *n, const struct endpoint *addr)
 			return true;
 	}
 	return false;
+}
+
+/* A published port follows its container to a new address, and commands must name that one. */
+void route_follow_listing(struct model *m, struct node *n, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	if (n->returned_ms == 0 || !endpoint_is_set(&n->dial) || endpoint_equal(&n->addr, addr) ||
+	    !endpoint_is_numeric(&n->addr) || endpoint_is_loopback(addr) ||
+	    route_is_former(n, addr) || alias_is_announced(m, n, &n->addr, true))
+		return;
+	alias_add(m, n, &n->addr);
+	node_add_key(m, n, FORMER, endpoint_format(&n->addr, text));
+	n->addr = *addr;
+	model_node_event(m, EVENT_ADDRESS_CHANGED, n, text);
+	m->changed |= TOPIC_NODES;
 }
 
 /* If each other member shares its host with one of the Sentinel's peers, n shared the Sentinel's. */
@@ -386,9 +517,7 @@ bool way_leads_elsewhere(const struct model *m, const struct node *n, const stru
 
 	if ((same != NULL && same != n) || (listed != NULL && listed != n))
 		return true;
-	/* It is no restart if the new process started before the old process last replied. */
-	return f->uptime_s != FACT_UNKNOWN &&
-	       m->now_ms - f->uptime_s * 1000 + START_SLACK_MS < n->info_at_ms;
+	return ran_beside(m, n, f);
 }
 
 void way_lost(struct model *m, struct node *n)

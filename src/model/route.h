@@ -19,6 +19,7 @@
  * - No other server lists n at that address.
  * - Its master or a replica is unreachable at the announced address.
  * - No Sentinel has reported n's run id yet.
+ * Also true for any replica that its master can only be listing at an unreachable address.
  */
 bool route_needs_own_address(const struct model *m, const struct node *n);
 
@@ -51,6 +52,18 @@ void route_apply_own_address(struct model *m, const struct observation *obs, str
  */
 void route_apply_hello(struct model *m, struct node *n, const char *sentinel_id);
 
+/* True for a node that is no target, and has never replied. n may be NULL. */
+bool route_is_only_address(const struct node *n);
+/* Call when n is listed as working at addr. Moves n there if it has returned at that address. */
+void route_follow_listing(struct model *m, struct node *n, const struct endpoint *addr);
+/*
+ * A target can lead to whichever server is master. Call the first before INFO f replaces n's, and
+ * the second afterwards: it matches a promoted replica to the address that its master had listed.
+ */
+void route_note_promoted(struct model *m, const struct node *n, const struct info_facts *f);
+void route_match_promoted(struct model *m, struct node *n);
+
+#define FORMER   "former:"   /* prefix of the node keys with the addresses that a server has left */
 #define RESOLVED "resolved:" /* prefix of keys: the addresses of a node's host name */
 /* Moves n to the address of its host name if entry f of a Sentinel shows that it has left its own. */
 struct node *route_follow_name(struct model *m, const struct node *sentinel, struct node *n,

@@ -56,9 +56,9 @@ wait_equal 60 "it is critical, with the reason" "critical true" \
 	says '.deployments[0] | .summary as $summary |
 		"\(.health) \(any(.nodes[]; .addr == null and (.error as $error | $summary | contains($error))))"' "127.0.0.1:$PLAIN"
 # By its name or by its address, whichever was heard first.
-wait_equal 120 "a replica whose name is gone cannot be promoted, and the other one is next" "unresolved $REPLICA" \
-	says '.deployments[0].masters[] | select(.name == "shop").forecast |
-		"\(.excluded[0].reasons[0]) \(.candidate // "" | split(":") | last)"' \
+wait_equal 120 "an entry whose name is gone is only a finding, and the replica is next" "true 1 $REPLICA" \
+	says '.deployments[0] | any(.findings[]; .id == "entry-no-name") as $found | .masters[] | select(.name == "shop") |
+		"\($found) \(.replicas | length) \(.forecast.candidate // "" | split(":") | last)"' \
 	"127.0.0.1:$PLAIN"
 
 names_sentinel "$NAMED" "announce-hostnames yes" "monitor mymaster localhost $MASTER 2" "auth-pass mymaster $PASSWORD" \

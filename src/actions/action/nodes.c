@@ -35,6 +35,9 @@ const struct node *action_node_prepare(struct action *a, const struct model *m)
 
 static bool is_local(const struct node *n)
 {
+	/* host_addrs then describes the published port, which no command names. */
+	if (endpoint_is_numeric(&n->addr))
+		return endpoint_is_loopback(&n->addr);
 	return endpoint_is_loopback(&n->addr) || endpoint_is_unix(&n->addr) ||
 	       strncmp(n->host_addrs, "127.", 4) == 0 || strncmp(n->host_addrs, "::1", 3) == 0;
 }

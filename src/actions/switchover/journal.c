@@ -28,7 +28,8 @@ size_t journal_find_node(const struct journal *j, uint32_t node_id)
 size_t journal_find_addr(const struct journal *j, const struct endpoint *addr)
 {
 	for (size_t i = 0; i < j->node_count; i++)
-		if (endpoint_equal(&j->nodes[i].addr, addr))
+		if (endpoint_equal(&j->nodes[i].addr, addr) ||
+		    (endpoint_is_set(addr) && endpoint_equal(&j->nodes[i].alias, addr)))
 			return i;
 	return JOURNAL_NONE;
 }
@@ -45,6 +46,16 @@ static void add_node(struct journal *j, const struct node *n)
 	added->is_sentinel = n->is_sentinel;
 	added->full_syncs = n->info_at_ms != 0 ? n->info.sync_full : FACT_UNKNOWN;
 	memcpy(added->run_id, n->run_id, sizeof(added->run_id));
+}
+
+static void add_alias(struct journal *j, const struct model *m, const struct node *replica)
+{
+	const struct node *master =
+	    model_find_node(m, replica->deployment_id, &replica->info.master);
+	size_t at = master ? journal_find_node(j, master->id) : JOURNAL_NONE;
+
+	if (at != JOURNAL_NONE && !endpoint_equal(&master->addr, &replica->info.master))
+		j->nodes[at].alias = replica->info.master;
 }
 
 void journal_begin(struct journal *j, const struct model *m, const struct group *g,
@@ -67,6 +78,8 @@ void journal_begin(struct journal *j, const struct model *m, const struct group 
 		add_node(j, model_node(m, g->views[i].sentinel_id));
 	for (size_t i = 0; i < g->member_count; i++)
 		add_node(j, model_node(m, g->member_ids[i]));
+	for (size_t i = j->node_count; i-- > 0;)
+		add_alias(j, m, model_node(m, j->nodes[i].node_id));
 }
 
 void journal_add_setting(struct journal *j, uint32_t node_id, enum setting_key key, int64_t before,

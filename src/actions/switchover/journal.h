@@ -23,6 +23,7 @@ struct journal_node {
 	/* The node's id in this process's model; not stored in the journal file. */
 	uint32_t node_id;
 	struct endpoint addr;
+	struct endpoint alias; /* another address by which its replicas name it, or unset */
 	char run_id[ID_BYTES];
 	bool is_sentinel;
 	bool was_broken; /* a replica that had no link beforehand; not stored in the journal file */

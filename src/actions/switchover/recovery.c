@@ -86,7 +86,7 @@ bool recovery_has_role(const struct recovery *r, size_t node, enum role role)
 bool recovery_points_at(const struct recovery *r, size_t node, size_t master)
 {
 	return recovery_has_role(r, node, ROLE_REPLICA) &&
-	       (endpoint_equal(&r->nodes[node].info.master, &r->journal->nodes[master].addr) ||
+	       (journal_find_addr(r->journal, &r->nodes[node].info.master) == master ||
 		(node == master && info_is_parked(&r->nodes[node].info)));
 }
 

@@ -9,6 +9,7 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/standalone_switchover_private.h"
+#include "model/address.h"
 
 #define PAUSE_BASE_MS     80
 #define PAUSE_ROUND_TRIPS 3
@@ -137,6 +138,7 @@ static void describe_no_master(struct action *a)
 static void describe_commands(struct action *a, const struct model *m, const struct endpoint *to)
 {
 	const struct standalone_switchover *t = a->switchover->standalone;
+	const struct node *next = model_node(m, t->run.new_id);
 	struct action_command c;
 	size_t first = a->sheet.line_count;
 
@@ -146,7 +148,8 @@ static void describe_commands(struct action *a, const struct model *m, const str
 			describe_repoint_commands(a, m, to);
 		else if (*step == STANDALONE_DEMOTE)
 			steps_describe_step_down(a, m, to);
-		else if (standalone_step_command(t, *step, to, &c))
+		else if (standalone_step_command(t, *step, next ? address_at_master(m, next) : to,
+						 &c))
 			steps_describe_command(a, m, &c, "");
 	if (action_rewrite_policy(a, m) != REWRITE_NEVER)
 		sheet_line_add(&a->sheet, HEALTH_OK, "", "every member  CONFIG REWRITE");

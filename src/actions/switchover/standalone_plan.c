@@ -11,6 +11,7 @@
 #include "base/text.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/standalone_switchover_private.h"
+#include "model/address.h"
 
 /* --- methods ---------------------------------------------------------------------------------- */
 
@@ -151,8 +152,8 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 	standalone_list_replicas(t, m, g);
 	/* The dialog's header shows the command that causes the promotion. */
 	standalone_step_command(
-	    t, t->method == METHOD_HANDOVER ? STANDALONE_FAILOVER : STANDALONE_PROMOTE, &new->addr,
-	    &c);
+	    t, t->method == METHOD_HANDOVER ? STANDALONE_FAILOVER : STANDALONE_PROMOTE,
+	    address_at_master(m, new), &c);
 	for (int i = 0; i < c.argc; i++)
 		argv[i] = c.argv[i];
 	action_set_argv(a, c.argc, argv);

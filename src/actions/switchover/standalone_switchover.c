@@ -8,6 +8,7 @@
 #include "model/replication/rdb_version.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/standalone_switchover_private.h"
+#include "model/address.h"
 
 #define CHECK_MS     5000
 #define ROLES_MS     1000 /* longest wait for a replica that has just stopped answering */
@@ -396,7 +397,7 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 		return false;
 	if (step == STANDALONE_DEMOTE)
 		return steps_step_down(a, STANDALONE_DEMOTE, to, now_ms, out);
-	return standalone_step_command(t, step, to ? &to->addr : &no_address, out) &&
+	return standalone_step_command(t, step, to ? address_at_master(m, to) : &no_address, out) &&
 	       steps_send(a, step, step == STANDALONE_PAUSE, now_ms);
 }
 

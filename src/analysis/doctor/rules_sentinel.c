@@ -12,6 +12,7 @@
 #include "model/majority.h"
 #include "analysis/maintenance/host.h"
 #include "model/server_timing.h"
+#include "model/address.h"
 
 #define DOWN_AFTER_MIN_MS       1000
 #define FAILOVER_TIMEOUT_MAX_MS 600000
@@ -156,6 +157,29 @@ static bool parallel_syncs_zero(const struct doctor_ctx *e, const struct group *
 	return s && s->parallel_syncs == 0;
 }
 
+static bool lists_unusable(const struct doctor_ctx *e, const struct group *g, bool has_port)
+{
+	for (size_t i = 0; i < g->view_count; i++)
+		if (group_view_answers(e->m, &g->views[i]) &&
+		    address_count_unusable(&g->views[i], has_port) > 0)
+			return true;
+	return false;
+}
+
+static bool entry_has_no_name(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	text_format(text, FINDING_TEXT_BYTES,
+		    "the Sentinels cannot resolve a replica's name: its container may be stopped");
+	return lists_unusable(e, g, true);
+}
+
+static bool entry_has_no_port(const struct doctor_ctx *e, const struct group *g, char *text)
+{
+	text_format(text, FINDING_TEXT_BYTES,
+		    "a Sentinel lists a replica with port 0, likely a backup tool");
+	return lists_unusable(e, g, false);
+}
+
 static bool settings_differ(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	struct agreement a;
@@ -286,6 +310,22 @@ static const struct doctor_rule rules[] = {
      .advice = "SENTINEL SET <name> parallel-syncs 1 on each Sentinel",
      .source = "sentinel.c:sentinelFailoverReconfNextSlave",
      .of_group = parallel_syncs_zero},
+    {.id = "entry-no-name",
+     .severity = FINDING_WARNING,
+     .what = "a Sentinel lists a replica whose host name it cannot resolve",
+     .why = "The Sentinel can neither promote nor demote that server. A stopped container loses "
+	    "its name.",
+     .advice = "start the server or restore its name; if it was removed, type :reset",
+     .source = "sentinel.c:createSentinelAddr",
+     .of_group = entry_has_no_name},
+    {.id = "entry-no-port",
+     .severity = FINDING_INFO,
+     .what = "a Sentinel lists a replica with port 0",
+     .why = "Backup tools such as redis-cli --rdb leave this entry. It is never promoted, but "
+	    "num-slaves counts it.",
+     .advice = "type :reset to remove it; take backups from a replica",
+     .source = "sentinel.c:sentinelRefreshInstanceInfo",
+     .of_group = entry_has_no_port},
     {.id = "failover-timeout",
      .severity = FINDING_INFO,
      .what = "failover-timeout is below down-after-milliseconds, or above 10 min",

@@ -213,9 +213,6 @@ static void judge_listed(const struct model *m, const struct group *g, const str
 	r->passed_over = pass_over(r, f, which == FORECAST_MANUAL || is_asked_anew(by, v));
 	if (n == NULL)
 		return;
-	/* A backup tool announces no port. */
-	if (r->passed_over == PASS_UNRESOLVED && n->addr.port == 0)
-		r->passed_over = PASS_DISCONNECTED;
 	if (which == FORECAST_CRASH && priority_was_raised(n, v)) {
 		r->priority = n->info.priority;
 		r->passed_over &= ~(unsigned)PASS_PRIORITY_0;

@@ -243,7 +243,11 @@ static bool awaits_demotion(const struct model *m, const struct group *g, const 
 			      : server_returned_ms(n);
 	int64_t since_ms =
 	    back_ms != 0 && (promoted_ms == 0 || back_ms > promoted_ms) ? back_ms : promoted_ms;
+	const struct member_view *entry = group_replica_answering(m, g, n->id);
 
+	/* A Sentinel tries to resolve a name every second. */
+	if (entry && entry->facts.addr_digest == 0 && entry->at_ms - since_ms > SENTINEL_REPLIES_MS)
+		return false;
 	return since_ms != 0 && now_ms - since_ms < SENTINEL_DEMOTION_MS &&
 	       (n->member || group_sentinels_reachable(m, g) > 0) && !root_cause_of_node(m, n);
 }

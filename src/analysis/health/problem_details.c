@@ -201,7 +201,9 @@ static void address(const struct detail *d)
 	    d->g ? address_duplicate_of(d->m, d->g, d->n, false) : NULL;
 	const struct cluster_member *cm = d->n->member;
 
-	if (e && strcmp(e->first.host, e->second.host) == 0)
+	if (e && !endpoint_is_set(&e->second))
+		WRITE(d, "by name and by address");
+	else if (e && strcmp(e->first.host, e->second.host) == 0)
 		WRITE(d, "ports %u and %u", e->first.port, e->second.port);
 	else if (e)
 		WRITE(d, "%s and %s", e->first.host, e->second.host);
@@ -360,6 +362,8 @@ static const char *why_not_demoted(const struct detail *d)
 
 	if (group_sentinels_reachable(d->m, d->g) == 0 && !group_sentinels_reject_us(d->m, d->g))
 		return "no Sentinel is up to stop it";
+	if (v && v->facts.addr_digest == 0)
+		return "the Sentinels cannot resolve its name";
 	if ((cause && cause->kind < ROOT_LINK_BLOCKED) ||
 	    ((late || d->p->since_ms == 0) && v &&
 	     (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED))))

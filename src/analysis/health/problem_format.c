@@ -34,8 +34,8 @@ char *problem_node_name(const struct format_ctx *s, const struct node *n,
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	return problem_shorten_addresses(s, n ? endpoint_format(&n->addr, addr) : "?", out,
-					 PROBLEM_NAME_BYTES);
+	return problem_shorten_addresses(
+	    s, n ? endpoint_format(&n->addr, addr) : "a removed server", out, PROBLEM_NAME_BYTES);
 }
 
 /* --- placeholders for the fields of struct problem -------------------------------------------- */

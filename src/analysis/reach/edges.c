@@ -7,6 +7,7 @@
 #include "model/address.h"
 #include "model/route.h"
 #include "model/server_timing.h"
+#include "model/alias.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
 #define PERIOD_MS    SENTINEL_PING_MS
@@ -66,7 +67,8 @@ static bool entry_is_misdirected(const struct visitor *v, const struct sentinel_
 	const struct sentinel_view *own = g ? group_view(g, v->to->id) : NULL;
 
 	/* Sentinels learn all other addresses through the master. */
-	bool found = route_is_former(master, &view->facts.addr) ||
+	bool found = (f->addr_digest == 0 && node_replies(v->to)) ||
+		     route_is_former(master, &view->facts.addr) ||
 		     (own && route_is_former(master, &own->facts.addr));
 	for (size_t i = 0; i < view->duplicate_count; i++)
 		found |= route_is_former(v->to, &view->duplicates[i].second) &&
@@ -105,7 +107,8 @@ static bool visit_sentinels(const struct visitor *v, const struct group *g)
 		if (!group_view_answers(v->m, view))
 			continue;
 		/* After +switch-master, the stored ping times are still those of the old master. */
-		if (view->switched_ms == 0 && endpoint_equal(&view->facts.addr, &n->addr)) {
+		if (view->switched_ms == 0 && (endpoint_equal(&view->facts.addr, &n->addr) ||
+					       alias_is_of(n, &view->facts.addr))) {
 			const struct listed_facts master = listed_facts_of(&view->facts);
 
 			visit_entry(v, view, &master, view->at_ms);

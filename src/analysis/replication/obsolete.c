@@ -151,11 +151,6 @@ static bool is_phantom(const struct model *m, const struct group *g, const struc
 {
 	bool is_discovered = false;
 
-	/*
-	 * redis-cli --rdb and similar tools announce no port. Otherwise, the name does not resolve.
-	 */
-	if (!endpoint_is_set(&n->addr))
-		return n->addr.port == 0 && !n->is_sentinel && g->view_count > 0;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		const struct member_view *entry =

@@ -37,7 +37,7 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 #define CHANGE(id, ...)                                                                            \
 	LINE(id, .least = HEALTH_WARNING, .needs_patience = true, .topic = HEADLINE_CHANGE,        \
 	     __VA_ARGS__)
-#define OLD "[{other}|?]"
+#define OLD "[{other}|a removed server]"
 
 #define CHANGED(id, when)                                                                          \
 	HEALTHY(id, .text = "{master} replaced " OLD " as master " when,                           \
@@ -45,7 +45,7 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 CHANGE(PREPARING, .text = "redoubt prepares to replace " OLD, .note = "writes will pause briefly")
 CHANGE(CHOOSING, .text = "a replica is replacing " OLD)
-CHANGE(CHANGING, .text = "[{node}|?] is replacing " OLD)
+CHANGE(CHANGING, .text = "[{node}|a replica] is replacing " OLD)
 CHANGED(CHANGED, "at {said}")
 CHANGED(CHANGED_AFTER, "after {said}")
 HEALTHY(CHANGED_BEFORE, .names_old_master = true, .state = "RECOVERED", .least = HEALTH_WARNING,

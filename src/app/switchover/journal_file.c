@@ -36,13 +36,16 @@ static const struct {
 static json_t *encode_nodes(const struct journal *j)
 {
 	json_t *list = json_array();
+	char alias[ENDPOINT_TEXT_BYTES];
 
 	for (const struct journal_node *n = j->nodes; n < j->nodes + j->node_count; n++)
 		json_array_append_new(
-		    list,
-		    json_pack("{ss si ss sb sI}", "host", n->addr.host, "port", (int)n->addr.port,
-			      "run_id", n->run_id, "sentinel", n->is_sentinel, "sync_full",
-			      (json_int_t)(n->full_syncs >= 0 ? n->full_syncs : -1)));
+		    list, json_pack("{ss si ss sb sI ss*}", "host", n->addr.host, "port",
+				    (int)n->addr.port, "run_id", n->run_id, "sentinel",
+				    n->is_sentinel, "sync_full",
+				    (json_int_t)(n->full_syncs >= 0 ? n->full_syncs : -1), "alias",
+				    endpoint_is_set(&n->alias) ? endpoint_format(&n->alias, alias)
+							       : NULL));
 	return list;
 }
 
@@ -84,7 +87,7 @@ static void copy_clean(char *out, size_t size, const char *text)
 
 static bool decode_node(json_t *value, struct journal_node *n)
 {
-	const char *host, *run_id;
+	const char *host, *run_id, *alias = json_string_value(json_object_get(value, "alias"));
 	int port, is_sentinel;
 	json_int_t full_syncs;
 
@@ -95,6 +98,8 @@ static bool decode_node(json_t *value, struct journal_node *n)
 	copy_clean(n->addr.host, sizeof(n->addr.host), host);
 	copy_clean(n->run_id, sizeof(n->run_id), run_id);
 	n->addr.port = (uint16_t)port;
+	if (alias && !endpoint_parse(&n->alias, alias, 0))
+		n->alias = (struct endpoint){0};
 	n->is_sentinel = is_sentinel;
 	n->full_syncs = full_syncs >= 0 ? full_syncs : FACT_UNKNOWN;
 	return true;

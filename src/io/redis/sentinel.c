@@ -341,10 +341,13 @@ static bool parse_member(struct sentinel_message *out, struct span body)
 	struct span name, host, port, at;
 	int64_t number;
 
-	if (!first_word(&body, &name) || !first_word(&body, &host) || !first_word(&body, &port) ||
-	    !first_word(&body, &at) || !text_is(at.at, at.len, "@") ||
-	    !number_parse(port.at, port.len, 1, UINT16_MAX, &number) ||
-	    !endpoint_set(&out->addr, host.at, host.len, number))
+	if (!first_word(&body, &name))
+		return false;
+	/* An unresolved name leaves the host empty, and a backup tool has port 0. */
+	host = span_cut(&body, ' ');
+	if (!first_word(&body, &port) || !first_word(&body, &at) || !text_is(at.at, at.len, "@") ||
+	    !number_parse(port.at, port.len, 0, UINT16_MAX, &number) ||
+	    (!endpoint_set(&out->addr, host.at, host.len, number) && host.len > 0 && number != 0))
 		return false;
 	text_clean(out->name, sizeof(out->name), name.at, name.len);
 	return parse_master(out, body);

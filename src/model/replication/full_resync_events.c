@@ -215,8 +215,12 @@ static void attribute_pending(struct model *m, struct node *master, size_t liste
 		if (count > 0)
 			attribute_to_candidates(m, master, minimum, (s->due + count - 1) / count);
 		else /* the replica has left, or it was a tool such as redis-cli --rdb */
-			model_node_event_what(m, EVENT_RESYNC, WHAT_SERVED, master,
-					      "served a full resync");
+			model_event_of(m, master,
+				       (struct event_args){.kind = EVENT_RESYNC,
+							   .what = WHAT_SERVED,
+							   .use_severity = true,
+							   .severity = SEVERITY_INFO,
+							   .detail = "served a full resync"});
 		s->due = 0;
 	}
 	if (s->due == 0)

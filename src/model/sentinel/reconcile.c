@@ -133,7 +133,7 @@ static bool is_unlisted(const struct model *m, const struct group *g, const stru
 
 		if (!group_view_answers(m, v) || v->replicas_at_ms == 0)
 			continue;
-		if (v->facts.num_slaves > (int64_t)v->replica_count ||
+		if (v->facts.num_slaves > (int64_t)(v->replica_count + v->duplicate_count) ||
 		    member_view_find(v->replicas, v->replica_count, n->id))
 			return false;
 		is_known = true;
@@ -172,7 +172,12 @@ static bool lists_a_candidate(const struct model *m, const struct group *g)
 
 bool reconcile_lists_are_empty(const struct model *m, const struct group *g)
 {
-	if (!is_down(model_node(m, g->master_id)))
+	const struct node *master = model_node(m, g->master_id);
+
+	/* A master that has had a replica keeps its backlog for repl-backlog-ttl. */
+	if (!is_down(master) ||
+	    (master->info_at_ms != 0 && master->info.backlog_active == 0 &&
+	     master->info.replica_count == 0 && g->member_count == 1 && g->redundancy.wanted <= 0))
 		return false;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_instance *f = &g->views[i].facts;

@@ -284,7 +284,7 @@ static void check_endpoint(const char *text, const char *expected)
 	char out[ENDPOINT_TEXT_BYTES];
 	bool ok = endpoint_parse(&ep, text, 6379);
 
-	assert_string_equal(endpoint_format(&ep, out), expected ? expected : "?");
+	assert_string_equal(endpoint_format(&ep, out), expected ? expected : "(unnamed)");
 	assert_int_equal(ok, expected != NULL);
 	assert_int_equal(endpoint_is_set(&ep), expected != NULL);
 }

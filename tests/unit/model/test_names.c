@@ -10,6 +10,7 @@
 #include "actions/plan/step_commands.h"
 #include "base/text.h"
 #include "output/output_plan.h"
+#include "model/address.h"
 
 /* Makes one Sentinel report the master at `host`. */
 static void report_master_at(struct world *w, int sentinel_port, const char *host, uint32_t flags)
@@ -103,15 +104,13 @@ static void replica_listed_twice_is_one_candidate(void **state)
 
 /* --- entries without an address --------------------------------------------------------------- */
 
-static void unresolvable_replica_is_shown_but_not_eligible(void **state)
+static void nameless_replica_entry_is_no_server(void **state)
 {
 	struct world w = sentinel_world();
 	struct sentinel_instance list[3] = {unresolved(":6379", SFLAG_SLAVE),
 					    instance("a", 21002, SFLAG_SLAVE),
 					    instance("b", 21003, SFLAG_SLAVE)};
 	const struct group *g = group_of(&w, 21001);
-	const struct node *n = NULL;
-	char text[FORECAST_REASONS_BYTES];
 	struct forecast f;
 	struct verdict v;
 
@@ -122,22 +121,13 @@ static void unresolvable_replica_is_shown_but_not_eligible(void **state)
 		for (int port = 26001; port <= 26003; port++)
 			listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", list, 3);
 	}
-	assert_int_equal(node_count(&w), 7);
-	assert_int_equal(g->member_count, 4);
-	for (size_t i = 0; i < g->member_count; i++)
-		if (!endpoint_is_set(&model_node(w.m, g->member_ids[i])->addr))
-			n = model_node(w.m, g->member_ids[i]);
-	assert_non_null(n);
-	health_node(w.m, n, w.now, &v);
-	assert_string_equal(v.text, "not reachable: its name does not resolve at the Sentinels");
-	assert_int_equal(v.health, HEALTH_WARNING);
-	assert_int_equal(node_role(w.m, n), ROLE_REPLICA);
+	assert_int_equal(node_count(&w), 6);
+	assert_int_equal(address_count_unusable(&g->views[0], true), 1);
+	health_group(w.m, g, w.now, &v);
+	assert_int_equal(v.health, HEALTH_OK);
 	forecast_group(w.m, g, FORECAST_CRASH, w.now, &f, NULL);
 	assert_true(f.known);
 	assert_int_equal(f.eligible, 2);
-	assert_int_equal(f.replicas[2].node_id, n->id);
-	assert_string_equal(forecast_reasons(&f.replicas[2], text),
-			    "its name does not resolve at the Sentinel");
 	world_end(&w);
 }
 
@@ -170,7 +160,8 @@ static void unresolvable_master_is_critical_and_merged_once_resolved(void **stat
 	health_group(w.m, g, w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
 	assert_string_equal(
-	    v.text, "master ?:6379 not reachable: its name does not resolve at the Sentinels");
+	    v.text,
+	    "master (unnamed):6379 not reachable: its name does not resolve at the Sentinels");
 	assert_string_equal(group_status(w.m, g), "sdown");
 	health_group(w.m, d->groups[0], w.now, &v);
 	assert_int_equal(v.health, HEALTH_OK);
@@ -445,7 +436,7 @@ int main(void)
 	    cmocka_unit_test(master_known_by_name_and_address_is_one_node),
 	    cmocka_unit_test(down_votes_are_counted_across_name_and_address),
 	    cmocka_unit_test(replica_listed_twice_is_one_candidate),
-	    cmocka_unit_test(unresolvable_replica_is_shown_but_not_eligible),
+	    cmocka_unit_test(nameless_replica_entry_is_no_server),
 	    cmocka_unit_test(unresolvable_master_is_critical_and_merged_once_resolved),
 	    cmocka_unit_test(unresolvable_sentinel_is_counted_once),
 	    cmocka_unit_test(cluster_node_is_found_by_host_name_and_address),

@@ -142,11 +142,11 @@ static void unresolvable_nodes_produce_no_duplicate_series(void **state)
 		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "old", replicas + 1, 1);
 		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", peers, 2);
 	}
-	assert_int_equal(node_count(&w), 13);
+	assert_int_equal(node_count(&w), 10);
 	text = metrics(&w);
 	assert_has(text, "\nredis_up{deployment=\"mymaster and 2 more\","
 			 "instance=\"127.0.0.1:21001\"} 1\n");
-	assert_null(strstr(text, "instance=\"?"));
+	assert_null(strstr(text, "instance=\"(unnamed)"));
 	assert_has(text, "subject=\"0000000000000000000000000000000000000078\",id=\"sentinel\"");
 	assert_unique_series(text);
 	free(text);

@@ -405,6 +405,7 @@ static void every_rule_has_a_live_test(void **state)
 		    !script_checks_rule("../live/mistakes.sh", rule->id) &&
 		    !script_checks_rule("../live/certificates.sh", rule->id) &&
 		    !script_checks_rule("../live/watching.sh", rule->id) &&
+		    !script_checks_rule("../live/service_names.sh", rule->id) &&
 		    !script_checks_rule("../live/data.sh", rule->id))
 			fail_msg("%s: no live test makes its condition", rule->id);
 	assert_false(script_checks_rule("../live/doctor_rules.sh", "slots"));

@@ -172,11 +172,11 @@ static void backup_is_no_resync_of_the_only_replica(void **state)
 		tick(&w, 1000);
 	}
 	assert_int_equal(count_events(&w, EVENT_RESYNC, &e), 1);
-	assert_true(e && e->what == WHAT_SERVED);
+	assert_true(e && e->what == WHAT_SERVED && e->severity == SEVERITY_INFO);
 	world_end(&w);
 }
 
-static void backup_tool_is_no_unresolved_name(void **state)
+static void backup_tool_is_no_server(void **state)
 {
 	struct sentinel_instance entry = unresolved(HOST ":0", SFLAG_SLAVE | SFLAG_S_DOWN);
 	struct world w = sentinel_world();
@@ -187,7 +187,8 @@ static void backup_tool_is_no_unresolved_name(void **state)
 	w.now++;
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &entry, 1);
 	forecast_group(w.m, group_of(&w, 21001), FORECAST_CRASH, w.now, &f, NULL);
-	assert_int_equal(f.replicas[0].passed_over, PASS_DISCONNECTED);
+	assert_int_equal(f.count, 0);
+	assert_int_equal(node_count(&w), 6);
 	world_end(&w);
 }
 
@@ -243,7 +244,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(late_events_of_the_leader_add_no_failover),
 	    cmocka_unit_test(restarted_old_master_replaces_nobody),
-	    cmocka_unit_test(backup_tool_is_no_unresolved_name),
+	    cmocka_unit_test(backup_tool_is_no_server),
 	    cmocka_unit_test(any_reply_outranks_a_down_report),
 	    cmocka_unit_test(protected_mode_is_the_reason_for_no_failover),
 	    cmocka_unit_test(failover_by_locked_sentinels_is_unknown),

@@ -325,19 +325,20 @@ static void message_without_instance(void **state)
 	assert_string_equal(endpoint_format(&m.new_master, out), "[::1]:21002");
 	assert_int_equal(m.epoch, FACT_UNKNOWN);
 	/* Not understood, or nothing to understand: all of it is in detail. */
-	check_message("+tilt", "#tilt mode entered", "||?||?|#tilt mode entered");
-	check_message("-script-error", "/usr/local/bin/notify 0 1", "||?||?|/usr/local/bin/notify 0 1");
-	check_message("+new-epoch", "x", "||?||?|x");
-	check_message("+vote-for-leader", "abc", "||?||?|abc");
-	check_message("+switch-master", "m 1.2.3.4 1 5.6.7.8", "||?||?|m 1.2.3.4 1 5.6.7.8");
-	check_message("+switch-master", "1.2.3.4 1 5.6.7.8 2", "||?||?|1.2.3.4 1 5.6.7.8 2");
-	check_message("+sdown", "master", "||?||?|master");
-	check_message("+sdown", "master m", "||?||?|master m");
-	check_message("+sdown", "slave a:1 a 1 m b 2", "||?||?|slave a:1 a 1 m b 2");
-	check_message("+sdown", "slave a:1 a 0 @ m b 2", "||?||?|slave a:1 a 0 @ m b 2");
-	check_message("+sdown", "", "||?||?|");
-	check_message("+sdown", "   ", "||?||?|   ");
-	check_message("+odd", "\x1b]0;x\x07", "||?||?|\\x1b]0;x\\x07");
+	check_message("+tilt", "#tilt mode entered", "||(unnamed)||(unnamed)|#tilt mode entered");
+	check_message("-script-error", "/usr/local/bin/notify 0 1", "||(unnamed)||(unnamed)|/usr/local/bin/notify 0 1");
+	check_message("+new-epoch", "x", "||(unnamed)||(unnamed)|x");
+	check_message("+vote-for-leader", "abc", "||(unnamed)||(unnamed)|abc");
+	check_message("+switch-master", "m 1.2.3.4 1 5.6.7.8", "||(unnamed)||(unnamed)|m 1.2.3.4 1 5.6.7.8");
+	check_message("+switch-master", "1.2.3.4 1 5.6.7.8 2", "||(unnamed)||(unnamed)|1.2.3.4 1 5.6.7.8 2");
+	check_message("+sdown", "master", "||(unnamed)||(unnamed)|master");
+	check_message("+sdown", "master m", "||(unnamed)||(unnamed)|master m");
+	check_message("+sdown", "slave a:1 a 1 m b 2", "||(unnamed)||(unnamed)|slave a:1 a 1 m b 2");
+	check_message("+sdown", "slave a:1 a 0 @ m b 2", "slave|a:1|(unnamed)|m|b:2|");
+	check_message("+sdown", "slave :1  1 @ m b 2", "slave|:1|(unnamed)|m|b:2|");
+	check_message("+sdown", "", "||(unnamed)||(unnamed)|");
+	check_message("+sdown", "   ", "||(unnamed)||(unnamed)|   ");
+	check_message("+odd", "\x1b]0;x\x07", "||(unnamed)||(unnamed)|\\x1b]0;x\\x07");
 }
 
 static void passwords_are_hidden(void **state)
@@ -355,7 +356,7 @@ static void passwords_are_hidden(void **state)
 		      "master|m|h:6379|m|h:6379|auth-pass ******");
 	check_message("+set", "master auth-pass 1.2.3.4 6379 auth-pass s3cret",
 		      "master|auth-pass|1.2.3.4:6379|auth-pass|1.2.3.4:6379|auth-pass ******");
-	check_message("+set", "what auth-pass s3cret", "||?||?|what auth-pass ******");
+	check_message("+set", "what auth-pass s3cret", "||(unnamed)||(unnamed)|what auth-pass ******");
 }
 
 static void messages_arrive_as_arrays(void **state)

@@ -1,0 +1,391 @@
+#include "model/alias.h"
+
+#include <string.h>
+
+#include "base/loopback.h"
+#include "model/replication/second_master.h"
+#include "model/route.h"
+#include "model/server_timing.h"
+#include "model/store.h"
+#include "model/sentinel/unlisted.h"
+
+#define ALIAS "alias:" /* prefix of the node keys that mark an address as an alias */
+
+#define SLACK_MS       3000 /* pings, acknowledgements and ages have a resolution of one second */
+#define SAME_MOMENT_MS 100
+
+static bool parse_key(const struct node_key *key, struct endpoint *out)
+{
+	const char *at = strstr(key->text, "/" ALIAS);
+
+	return at && endpoint_parse(out, at + sizeof(ALIAS), 0);
+}
+
+bool alias_is_of(const struct node *n, const struct endpoint *addr)
+{
+	struct endpoint alias;
+
+	if (!n || (addr && endpoint_equal(&n->addr, addr)))
+		return false;
+	for (const struct node_key *key = n->keys; key; key = key->next)
+		if (parse_key(key, &alias) && (!addr || endpoint_equal(&alias, addr)))
+			return true;
+	return false;
+}
+
+void alias_add(struct model *m, struct node *n, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	node_add_key(m, n, "", endpoint_format(addr, text));
+	node_add_key(m, n, ALIAS, text);
+	deployment_get(m, n->deployment_id)->regroup = true;
+	m->changed |= TOPIC_HEALTH;
+}
+
+void alias_drop(struct model *m, struct node *n, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	node_drop_key(m, n, ALIAS, endpoint_format(addr, text));
+	node_drop_key(m, n, FORMER, text);
+	if (!endpoint_equal(&n->addr, addr) && !endpoint_equal(&n->dial, addr))
+		node_drop_key(m, n, "", text);
+	deployment_get(m, n->deployment_id)->regroup = true;
+}
+
+struct node *alias_absorb(struct model *m, struct node *server, struct node *address)
+{
+	const struct endpoint addr = server->addr, dial = server->dial, alias = address->addr;
+	const struct node_link link = server->link;
+	struct node *n = route_merge_nodes(m, server, address);
+
+	n->addr = addr;
+	n->dial = dial;
+	n->link = link;
+	alias_add(m, n, &alias);
+	return n;
+}
+
+/* --- the address by which a replica names its master ------------------------------------------ */
+
+static int64_t heard_master_ms(const struct node *replica)
+{
+	return replica->info_at_ms - replica->info.master_last_io_s * 1000;
+}
+
+/* A whole chain shares one replication id, but only the direct master lists the replica. */
+static struct node *listing_master(const struct model *m, const struct node *replica)
+{
+	struct node *master = node_get(m, replica->listed_by);
+
+	if (!master || master == replica || !node_answers(master) ||
+	    replica->lag_at_ms != master->info_at_ms ||
+	    replica->lag_at_ms <= replica->repointed_ms || replica->lag_now_s * 1000 >= SLACK_MS)
+		return NULL;
+	/* A replica gets the id with its first snapshot. */
+	if (replica->info.master_link_up != 1)
+		return replica->sync.listed_busy && replica->info.master_link_down_s < 0 ? master
+											 : NULL;
+	return replid_is_set(master->info.replid) &&
+		       strcmp(master->info.replid, replica->info.replid) == 0
+		   ? master
+		   : NULL;
+}
+
+/*
+ * If the master gives redoubt no list, the Sentinels' copy of it counts, provided that the replica
+ * has heard from its master for just as long as they have from theirs.
+ */
+static struct node *monitored_master(const struct model *m, const struct node *replica)
+{
+	const struct group *g = model_group(m, replica->group_id);
+	const struct sentinel_view *v = g ? group_best_answering(m, g) : NULL;
+	struct node *master = v ? node_by_addr(m, &v->facts.addr) : NULL;
+	const struct info_facts *f = &replica->info;
+
+	if (!master || !node_is_unresponsive(master) || master->info_at_ms != 0 ||
+	    v->switched_ms != 0 || !group_replica_view(g, replica->id) ||
+	    endpoint_is_numeric(&f->master) || !endpoint_is_numeric(&master->addr) ||
+	    f->master.port != master->addr.port)
+		return NULL;
+	/* The name could also belong to another member that redoubt does not reach. */
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		if (other && other != master && !node_answers(other))
+			return NULL;
+	}
+
+	int64_t silent_ms = v->at_ms - v->facts.last_ok_ping_reply_ms;
+	int64_t later_ms = replica->info_at_ms - f->master_link_down_s * 1000 - silent_ms;
+
+	if (f->master_link_up == 1)
+		return heard_master_ms(replica) <= silent_ms + SLACK_MS ? master : NULL;
+	return v->at_ms - silent_ms > SLACK_MS && f->master_link_down_s >= 0 &&
+		       later_ms >= -SLACK_MS && later_ms <= REPL_TIMEOUT_MS + SLACK_MS
+		   ? master
+		   : NULL;
+}
+
+/* True if the replica's stream cannot come from `master`. */
+static bool is_fed_by_another(const struct node *replica, const struct node *master)
+{
+	return replica->info.master_link_up == 1 && node_answers(master) &&
+	       heard_master_ms(replica) > node_started_ms(master) + SLACK_MS &&
+	       strcmp(replica->info.replid, master->info.replid) != 0 &&
+	       strcmp(replica->info.replid, master->info.replid2) != 0;
+}
+
+/* True if another replica still reaches `master` by that address. */
+static bool is_in_use(const struct model *m, const struct node *master, const struct endpoint *addr)
+{
+	for (size_t i = 0; i < master->info.replica_count; i++) {
+		const struct node *r = node_by_addr(m, &master->info.replicas[i].addr);
+
+		if (r && endpoint_equal(&r->info.master, addr) && listing_master(m, r) == master)
+			return true;
+	}
+	return false;
+}
+
+static void match_master(struct model *m, const struct node *replica)
+{
+	/* After its first poll, a replica may have changed masters since it last replied. */
+	if (!replica || replica->info.role != ROLE_REPLICA || !node_answers(replica) ||
+	    (replica->lag_at_ms > replica->info_at_ms && replica->role_ms < replica->info_at_ms))
+		return;
+
+	const struct endpoint *addr = &replica->info.master;
+	struct node *named = node_by_addr(m, addr), *master = listing_master(m, replica);
+
+	if (!named || named == master)
+		return;
+	if (alias_is_of(named, addr)) {
+		if ((!master && !is_fed_by_another(replica, named)) || is_in_use(m, named, addr))
+			return;
+		alias_drop(m, named, addr);
+		if (master)
+			alias_add(m, master, addr);
+	} else if (route_is_only_address(named) && node_connect_fails(named) &&
+		   !alias_is_announced(m, named, addr, false)) {
+		master = master ? master : monitored_master(m, replica);
+		if (master)
+			alias_absorb(m, master, named);
+	}
+}
+
+/* An old master that restarts with its data has the same previous id as its successor. */
+static void match_old_master(struct model *m, struct node *unnamed)
+{
+	const struct group *g = model_group(m, unnamed->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	const struct deployment *d;
+
+	if (!master || !replid_is_set(master->info.replid2))
+		return;
+	for (size_t i = 0; (d = model_next_deployment(m, &i));) {
+		struct node *n = d->member_count == 1 ? member_at(m, d, 0) : NULL;
+
+		if (n && d->profile == model_deployment(m, g->deployment_id)->profile &&
+		    node_says_master(n) && n->info.replicated_bytes <= 0 &&
+		    strcmp(n->info.replid2, master->info.replid2) == 0) {
+			node_merge(m, n, unnamed);
+			return;
+		}
+	}
+}
+
+void alias_observe(struct model *m, struct node *n)
+{
+	const struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
+
+	if (!d || d->kind == KIND_CLUSTER)
+		return;
+	if (m->changed & TOPIC_TOPOLOGY || n->masters_at_ms == m->now_ms) {
+		for (size_t i = 0; !d->gone && i < d->member_count; i++)
+			if (endpoint_is_set(&member_at(m, d, i)->addr))
+				match_master(m, member_at(m, d, i));
+			else
+				match_old_master(m, member_at(m, d, i));
+	} else if (n->info_at_ms == m->now_ms) {
+		match_master(m, n);
+		for (size_t i = 0; i < n->info.replica_count; i++)
+			match_master(m, node_by_addr(m, &n->info.replicas[i].addr));
+	}
+}
+
+bool alias_is_likely(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = deployment_get(m, n->deployment_id);
+
+	if (!d || !route_is_only_address(n) || !node_connect_fails(n) ||
+	    alias_is_announced(m, n, &n->addr, false))
+		return false;
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *r = member_at(m, d, i);
+
+		if (r->upstream_id == n->id &&
+		    (listing_master(m, r) ||
+		     (r->info.master_link_up == 1 && n->link.cause == LINK_CAUSE_LOOKUP)))
+			return true;
+	}
+	return false;
+}
+
+/* --- who lists an address --------------------------------------------------------------------- */
+
+static bool view_lists(const struct sentinel_view *v, const struct node *n,
+		       const struct endpoint *addr, bool must_work)
+{
+	const struct member_view *entry = member_view_find(v->replicas, v->replica_count, n->id);
+
+	for (size_t i = 0; i < v->duplicate_count; i++)
+		if (endpoint_equal(&v->duplicates[i].first, addr) ||
+		    endpoint_equal(&v->duplicates[i].second, addr))
+			return true;
+	return endpoint_equal(&v->facts.addr, addr) ||
+	       (entry && entry->facts.addr_digest == listed_digest(addr) &&
+		!(must_work && entry->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)));
+}
+
+bool alias_is_announced(const struct model *m, const struct node *n, const struct endpoint *addr,
+			bool must_work)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = model_node(m, n->listed_by);
+
+	for (size_t i = 0; g && i < g->view_count; i++)
+		if (group_view_answers(m, &g->views[i]) &&
+		    view_lists(&g->views[i], n, addr, must_work))
+			return true;
+	for (size_t i = 0; master && i < master->info.replica_count; i++)
+		if (endpoint_equal(&master->info.replicas[i].addr, addr))
+			return true;
+	return false;
+}
+
+static bool is_named_in(const struct model *m, const struct group *g, const struct endpoint *addr)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *other = model_node(m, g->member_ids[i]);
+
+		if (other && endpoint_equal(&other->info.master, addr))
+			return true;
+	}
+	return false;
+}
+
+void alias_expire(struct model *m, struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	struct endpoint addr;
+
+	/* The Sentinels' two entries for a server that is down cannot be told from one. */
+	if (!g || (g->view_count > 0 && !node_answers(n)))
+		return;
+	for (const struct node_key *key = n->keys; key; key = key->next)
+		if (parse_key(key, &addr) && !alias_is_announced(m, n, &addr, false) &&
+		    !is_named_in(m, g, &addr)) {
+			alias_drop(m, n, &addr);
+			return;
+		}
+}
+
+/* --- entries without an address --------------------------------------------------------------- */
+
+static bool is_listed_nameless(const struct group *g, const struct node *n)
+{
+	const struct member_view *entry = group_replica_view(g, n->id);
+
+	return entry && entry->facts.addr_digest == 0;
+}
+
+static bool is_replaced_master(const struct model *m, const struct group *g, const struct node *n)
+{
+	return n->group_id == 0 &&
+	       (n == group_left_behind(m, g) || n == model_node(m, g->comeback.left_id));
+}
+
+static bool has_entry(const struct model *m, const struct sentinel_list *list, const struct node *n)
+{
+	for (size_t i = 0; i < list->count; i++)
+		if (node_is_at(m, n, &list->items[i].addr))
+			return true;
+	return false;
+}
+
+/* True if a failover left f, and no server that redoubt shows otherwise can be its old master. */
+static bool is_unknown_old_master(const struct model *m, const struct group *g,
+				  const struct sentinel_list *list,
+				  const struct sentinel_instance *f)
+{
+	const struct sentinel_view *v = group_best_view(g);
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	int64_t started_ms = d->complete_ms != 0 ? d->complete_ms : m->now_ms;
+
+	for (const struct sentinel_instance *e = list->items; e < list->items + list->count; e++)
+		if (endpoint_is_set(&e->addr) &&
+		    (e->role_reported_time_ms <
+			 fact_add(f->role_reported_time_ms, -SAME_MOMENT_MS) ||
+		     e->role_reported_time_ms >
+			 fact_add(f->role_reported_time_ms, SAME_MOMENT_MS) ||
+		     !e->run_id[0] || e->role_reported == ROLE_MASTER))
+			return false;
+	for (size_t i = 0; (d = model_next_deployment(m, &i));)
+		if (d->kind == KIND_UNKNOWN && d->profile == m->scope && d->member_count > 0 &&
+		    !node_replies(member_at(m, d, 0)))
+			return false;
+	return v && v->facts.config_epoch > 0 && f->role_reported_time_ms > 0 &&
+	       m->now_ms - f->role_reported_time_ms < started_ms;
+}
+
+/*
+ * A failover creates all entries anew from their host names, and a stopped container has none
+ * (sentinel.c:sentinelResetMasterAndChangeAddress).
+ */
+struct node *alias_of_nameless(struct model *m, const struct group *g,
+			       const struct sentinel_list *list, const struct sentinel_instance *f)
+{
+	bool is_explained = f->addr.port == 0;
+	const struct node *n;
+
+	for (size_t i = 0; f->addr.port != 0 && (n = model_next_member(m, g->deployment_id, &i));) {
+		if ((n->group_id != g->id && !is_replaced_master(m, g, n)) ||
+		    !endpoint_is_set(&n->addr) || node_is_master_of(m, n, g) ||
+		    (n->addr.port != f->addr.port && !is_listed_nameless(g, n)) ||
+		    has_entry(m, list, n))
+			continue;
+		if (!node_says_replica(n) || (!endpoint_is_numeric(&n->addr) && n->listed_by != 0))
+			return node_get(m, n->id);
+		is_explained = true;
+	}
+	return !is_explained && is_unknown_old_master(m, g, list, f)
+		   ? node_obtain_unplaced(m, g->deployment_id, g->id, f)
+		   : NULL;
+}
+
+void alias_follow_entry(struct model *m, const struct group *g, const struct sentinel_instance *f)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	if (!g || !endpoint_is_set(&f->addr) || node_by_addr(m, &f->addr))
+		return;
+	for (size_t i = 0; i < g->member_count; i++) {
+		struct node *n = node_get(m, g->member_ids[i]);
+
+		/* Only an old master is known to have had a name. */
+		if (!n || !is_listed_nameless(g, n) ||
+		    (endpoint_is_set(&n->addr) &&
+		     (n->info.role != ROLE_MASTER || !endpoint_is_numeric(&n->addr) ||
+		      n->addr.port != f->addr.port ||
+		      (!endpoint_is_set(&n->dial) && (n->is_target || node_replies(n))))))
+			continue;
+		node_drop_key(m, n, "", endpoint_format(&n->addr, text));
+		n->addr = f->addr;
+		model_node_event(m, EVENT_ADDRESS_CHANGED, n, text);
+		node_add_key(m, n, "", endpoint_format(&n->addr, text));
+		m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
+		return;
+	}
+}

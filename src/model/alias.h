@@ -1,0 +1,32 @@
+/*
+ * An alias is another address of a known server, which redoubt cannot check by connecting: a
+ * service name that only containers resolve, or an internal address. It rests on what the servers
+ * report, so it moves or ends when they report something else.
+ */
+#ifndef MODEL_ALIAS_H
+#define MODEL_ALIAS_H
+
+#include "model/model.h"
+
+bool alias_is_of(const struct node *n, const struct endpoint *addr); /* addr NULL: any */
+void alias_add(struct model *m, struct node *n, const struct endpoint *addr);
+void alias_drop(struct model *m, struct node *n, const struct endpoint *addr);
+/* Merges the node `address`, which never replied, into `server`. Returns the merged node. */
+struct node *alias_absorb(struct model *m, struct node *server, struct node *address);
+
+/* Matches the addresses by which replicas name their masters. Call after each observation of n. */
+void alias_observe(struct model *m, struct node *n);
+/* True if the failure to connect to n is no event, because n is probably an alias. */
+bool alias_is_likely(const struct model *m, const struct node *n);
+/* Drops the aliases of n that nobody lists any more. */
+void alias_expire(struct model *m, struct node *n);
+/* True if a Sentinel or a master lists n at addr; with `must_work`, not as disconnected. */
+bool alias_is_announced(const struct model *m, const struct node *n, const struct endpoint *addr,
+			bool must_work);
+/* Returns the server for which entry f of `list` has no address, or NULL. */
+struct node *alias_of_nameless(struct model *m, const struct group *g,
+			       const struct sentinel_list *list, const struct sentinel_instance *f);
+/* Moves that server to the address which its entry f has got. g may be NULL. */
+void alias_follow_entry(struct model *m, const struct group *g, const struct sentinel_instance *f);
+
+#endif
