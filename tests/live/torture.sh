@@ -1,6 +1,8 @@
 #!/bin/bash
-# tests/live/torture.sh [SECONDS] [SEED]: random keys, sizes and faults on a running demo.
-# redoubt must survive without a sanitizer's report, and leave on q with status 0 and no process behind.
+# tests/live/torture.sh [SECONDS] [SEED]: random keys, sizes and faults on a running demo, with real applications beside it.
+# Storms, in which everything happens at once, alternate with single incidents, in which a script follows the advice. At
+# the end: it lives, no sanitizer has spoken, what a screen said agrees with what the clients felt, no advice did harm, it
+# leaves on q with status 0 and no process behind. docs/dev/testing.md has KINDS, INCIDENTS, STORM and CALM.
 # Run by hand on a build with --enable-sanitizers; ./check leaves it out.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -16,6 +18,7 @@ cd "$WORK" || exit
 seconds=${1:-600}
 SEED=${2:-$$}
 RANDOM=$SEED
+STORM=${STORM:-40} CALM=${CALM:-180}
 echo "# $seconds s, seed $SEED, in $WORK"
 BREAK=$SRC/scripts/demo-break
 REPORTS=$WORK/report
@@ -27,6 +30,8 @@ MOVES=$WORK/moves
 export ASAN_OPTIONS=log_path=$REPORTS:detect_stack_use_after_return=1:detect_leaks=1
 export UBSAN_OPTIONS=log_path=$REPORTS:print_stacktrace=1
 
+# shellcheck source=torture/judges.sh
+. "$SRC/tests/live/torture/judges.sh"
 # shellcheck source=torture/faults.sh
 . "$SRC/tests/live/torture/faults.sh"
 
@@ -133,9 +138,33 @@ touch_screen() {
 	esac
 }
 
+# Fails if the servers could not be mended after the incidents.
+until_mended() {
+	while oncall_runs && goes_on; do
+		touch_screen
+		ACTS=$((ACTS + 1))
+		read -rt 0.5 -u "$SILENCE"
+	done
+	oncall_mended && return
+	UNMENDED=$((UNMENDED + 1))
+	return 1
+}
+
+# calm UNTIL: only the incident and the advice change the servers, so harm can be traced to one of them.
+calm() {
+	[ "$CALM" -gt 0 ] || return 0
+	oncall_start advised $(($1 - SECONDS < CALM ? $1 - SECONDS : CALM))
+	until_mended
+}
+
 # storm UNTIL KIND
 storm() {
-	local until=$1
+	local until
+	[ "$STORM" -gt 0 ] && [ "$SECONDS" -lt "$1" ] || return 0
+	: >"$JUDGES/storm"
+	oncall_start storm 0
+	wait_for 30 "the incidents begin" oncall_began
+	until=$((SECONDS + STORM))
 	while [ "$SECONDS" -lt "$until" ] && goes_on; do
 		faults_mend
 		case $((RANDOM % 24)) in
@@ -152,6 +181,8 @@ storm() {
 	move screen_keys Escape
 	mend_all
 	faults_mend all
+	rm "$JUDGES/storm"
+	until_mended
 }
 
 round() {
@@ -161,13 +192,16 @@ round() {
 	wait_for 60 "the demo is ready" find_folder || bail "--demo=$kind starts" "$(screen_history 2>&1)"
 	export REDOUBT_DEMO=$FOLDER
 	guard=${FOLDER##*-}
-	storm "$until" "$kind"
+	judges_start "$kind"
+	while [ "$SECONDS" -lt "$until" ] && goes_on && calm "$until" && storm "$until" "$kind"; do :; done
 	if still_there; then
 		pass "$kind: alive"
 	else
 		say_end "$kind: alive"
 	fi
 	pids=$(for pid in "$guard" $(pgrep -P "$guard"); do identity "$pid"; done)
+	judges_stop
+	mend_all
 	screen_keys Escape Escape
 	# Escape alone is a key only when nothing follows it at once; a sheet hears nothing in its
 	# first half second.
@@ -190,18 +224,22 @@ round() {
 
 FAILOVERS=0
 ACTS=0
+UNMENDED=0
 begin=$SECONDS
 for ((turn = 0; turn < ${#KINDS[@]}; turn++)); do
 	end=$((begin + seconds * (turn + 1) / ${#KINDS[@]}))
+	# A demo that cannot be mended gives way to a new one.
 	round "$end" "${KINDS[turn]}"
+	while [ "$SECONDS" -lt "$end" ] && no_report; do round "$end" "${KINDS[turn]}"; done
 done
+judges_verdict
 if no_report; then
 	pass "no sanitizer has spoken"
 else
 	fail "no sanitizer has spoken" "$(cat "$REPORTS"*)" "last moves:" "$(tail -n 30 "$MOVES")"
 fi
 echo "# faults in storms:$(for fault in "${!FAULTS_DONE[@]}"; do printf ' %s %s' "$fault" "${FAULTS_DONE[$fault]}"; done)"
-echo "# $ACTS moves, $FAILOVERS failovers by hand; log: $(wc -l <"$WORK/log") lines"
+echo "# $ACTS moves, $FAILOVERS failovers by hand, $UNMENDED demos given up; log: $(wc -l <"$WORK/log") lines"
 [ "$FAILED" -eq 0 ] || KEEP_WORK=1
 [ "${KEEP_WORK:-}" ] && echo "# kept: $WORK"
 finish

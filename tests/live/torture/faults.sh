@@ -10,15 +10,6 @@ FAULTS_CLUSTER=(memory disk replicas script clients pause reshard forget open_sl
 UNDO=$WORK/undo
 : >"$UNDO"
 
-demo_secret() {
-	awk -v kind="$1" '$1 == kind { print $2 }' "$FOLDER/passwords"
-}
-
-# demo_ports ROLE: "cluster" for the nodes of the cluster.
-demo_ports() {
-	awk -v role="$1" '$2 ~ role { print $1 }' "$FOLDER/nodes.txt"
-}
-
 at_node() {
 	timeout 5 "$BREAK" cli "$@" 2>&1
 }
@@ -69,15 +60,15 @@ fault_disk() {
 
 fault_password() {
 	local port
-	for port in $(demo_ports '^sentinel'); do
+	for port in $(judge_ports '^sentinel'); do
 		at_node "$port" sentinel set mymaster auth-pass wrong
-		later "$2" "$port" sentinel set mymaster auth-pass "$(demo_secret data)"
+		later "$2" "$port" sentinel set mymaster auth-pass "$(judge_secret data)"
 	done
 }
 
 fault_unwatched() {
 	local port master
-	port=$(demo_ports '^sentinel' | shuf -n 1)
+	port=$(judge_ports '^sentinel' | shuf -n 1)
 	master=$(at_node "$port" sentinel get-master-addr-by-name mymaster | sed -n 2p)
 	[ -n "$master" ] || return
 	at_node "$port" sentinel remove mymaster
@@ -86,7 +77,7 @@ fault_unwatched() {
 
 fault_priority() {
 	local port
-	for port in $(demo_ports '^(master|replica)'); do
+	for port in $(judge_ports '^(master|replica)'); do
 		at_node "$port" config set replica-priority 0
 		later "$2" "$port" config set replica-priority 100
 	done
@@ -95,26 +86,26 @@ fault_priority() {
 fault_by_hand() {
 	local port
 	if [ "$KIND" = sentinel ]; then
-		at_node "$(demo_ports '^sentinel' | shuf -n 1)" sentinel failover mymaster
+		at_node "$(judge_ports '^sentinel' | shuf -n 1)" sentinel failover mymaster
 		return
 	fi
-	port=$(demo_ports '^cluster' | shuf -n 1)
+	port=$(judge_ports '^cluster' | shuf -n 1)
 	[ "$(at_node "$port" role | head -n 1)" != slave ] || at_node "$port" cluster failover
 }
 
 fault_reset() {
 	local port
-	for port in $(demo_ports '^sentinel' | shuf -n $((RANDOM % 3 + 1))); do at_node "$port" sentinel reset mymaster; done
+	for port in $(judge_ports '^sentinel' | shuf -n $((RANDOM % 3 + 1))); do at_node "$port" sentinel reset mymaster; done
 }
 
-fault_promotion() { at_node "$(demo_ports '^(master|replica)' | grep -vx "$1" | shuf -n 1)" replicaof no one; }
+fault_promotion() { at_node "$(judge_ports '^(master|replica)' | grep -vx "$1" | shuf -n 1)" replicaof no one; }
 
 fault_reshard() {
 	local others to
 	others=$(masters_of '^cluster' | grep -v "^$1\$" | head -n 1)
 	[ -n "$others" ] || return
 	to=$(at_node "$others" cluster myid)
-	(REDISCLI_AUTH=$(demo_secret data) timeout 60 "$REDIS_CLI" --cluster reshard "127.0.0.1:$1" \
+	(REDISCLI_AUTH=$(judge_secret data) timeout 60 "$REDIS_CLI" --cluster reshard "127.0.0.1:$1" \
 		--cluster-from "$(at_node "$1" cluster myid)" --cluster-to "$to" --cluster-slots 300 --cluster-yes \
 		>/dev/null 2>&1 &)
 }
@@ -162,7 +153,7 @@ undo_one() {
 		;;
 	watch-again)
 		at_node "$port" sentinel monitor mymaster 127.0.0.1 "$1" 2
-		at_node "$port" sentinel set mymaster auth-pass "$(demo_secret data)" \
+		at_node "$port" sentinel set mymaster auth-pass "$(judge_secret data)" \
 			down-after-milliseconds 5000 failover-timeout 10000
 		;;
 	script) at_node "$port" script kill; return 0 ;;
