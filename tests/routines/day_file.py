@@ -5,7 +5,7 @@ from collections import namedtuple
 from day_events import EVENTS, INTERRUPTIONS
 
 # The first value is the default. A repeated value is drawn more often.
-SETTINGS = {
+SETTINGS: dict[str, list] = {
     "kind": ["sentinel"] * 3 + ["cluster"] * 2 + ["standalone"],
     "masters": [1, 1, 3],
     "hosts": ["shared", "separate"],
@@ -19,16 +19,19 @@ SETTINGS = {
 }
 DEFAULTS = {"seed": 0, "server": "any", "check-every": 20, "aftermath": 45,
             **{name: values[0] for name, values in SETTINGS.items()}}
-ROLES = ("master", "replica", "sentinel")
 
-Line = namedtuple("Line", "start delay name seconds role group", defaults=("master", 0))
+Line = namedtuple("Line", "start delay name seconds role group", defaults=(None, 0))
+
+
+def roles_of(event, kind):
+    return [role for role in EVENTS[event].roles if role != "sentinel" or kind == "sentinel"]
 
 
 def draw_events(draw, kind, groups):
     names = [name for name, event in EVENTS.items() if kind in event.kinds for _ in range(event.weight)]
     for index in range(draw.randint(4, 6)):
         name = draw.choice(names)
-        role = draw.choice([role for role in EVENTS[name].roles if role != "sentinel" or kind == "sentinel"])
+        role = draw.choice(roles_of(name, kind))
         start = f"during {draw.randint(2, 35)}" if index and draw.random() < 0.3 else f"after {draw.randint(5, 15)}"
         yield f"{start} {name} {draw.choice(EVENTS[name].seconds)} {role} {draw.choice([0, *range(groups)])}"
 
@@ -38,7 +41,7 @@ def draw_day(seed, servers, fixed):
     settings = {name: random.Random(f"{seed} {name}").choice(values)
                 for name, values in {"seed": [seed], "server": servers, **SETTINGS, **fixed}.items()}
     draw, kind = random.Random(seed), settings["kind"]
-    settings["masters"] = {"cluster": 3, "standalone": 1}.get(kind, int(settings["masters"]))
+    settings["masters"] = count_groups(settings)
     lines = list(draw_events(draw, kind, settings["masters"]))
     if name := draw.choice([None, None, *INTERRUPTIONS]):
         position = 1 if name == "late-start" else draw.randint(1, len(lines))
@@ -46,22 +49,54 @@ def draw_day(seed, servers, fixed):
     return "".join(f"{name} {value}\n" for name, value in settings.items()) + "\n" + "\n".join(lines) + "\n"
 
 
-def read_day(text):
+def read_day(text, name="day"):
     """Returns the settings and the lines of events."""
     settings, lines = dict(DEFAULTS), []
-    for row in text.splitlines():
-        words = [int(word) if word.isdigit() else word for word in row.partition("#")[0].split()]
-        if len(words) == 2 and isinstance(words[1], type(DEFAULTS.get(words[0]))) and (
-                isinstance(words[1], int) or words[1] in SETTINGS.get(words[0], words)):
-            settings[words[0]] = words[1]
-        elif 4 <= len(words) <= 6 and is_valid(line := Line(*words), settings):
-            lines.append(line)
-        elif words:
-            raise ValueError(f"invalid line: {row}")
-    return settings, lines
+    for number, row in enumerate(text.splitlines(), 1):
+        words = [int(word) if word.isdecimal() else word for word in row.partition("#")[0].split()]
+        try:
+            if 4 <= len(words) <= 6:
+                lines.append(read_event(words, settings))
+            elif len(words) == 2 and not lines:
+                check_setting(*words)
+                settings[words[0]] = words[1]
+            elif words:
+                raise ValueError("expected settings, and then: after|during DELAY EVENT SECONDS [ROLE [GROUP]]")
+        except ValueError as error:
+            raise ValueError(f"{name}, line {number}: {error}") from None
+    return {**settings, "masters": count_groups(settings)}, lines
 
 
-def is_valid(line, settings):
-    groups = range(3 if settings["kind"] == "cluster" else settings["masters"])
-    return (line.start in ("after", "during") and line.name in {**EVENTS, **INTERRUPTIONS} and line.role in ROLES
-            and isinstance(line.delay, int) and isinstance(line.seconds, int) and line.group in groups)
+def count_groups(settings):
+    return {"cluster": 3, "standalone": 1}.get(settings["kind"], int(settings["masters"]))
+
+
+def expect(word, choices):
+    if word not in choices:
+        raise ValueError(f"'{word}' is not one of: {', '.join(map(str, dict.fromkeys(choices)))}")
+
+
+def expect_number(word):
+    if not str(word).isdecimal():
+        raise ValueError(f"'{word}' is not a whole number")
+
+
+def check_setting(name, value):
+    expect(name, DEFAULTS)
+    if isinstance(DEFAULTS[name], int):
+        expect_number(value)
+    elif name in SETTINGS:
+        expect(value, SETTINGS[name])
+
+
+def read_event(words, settings):
+    line, kind = Line(*words), settings["kind"]
+    expect(line.start, ("after", "during"))
+    expect_number(line.delay)
+    expect(line.name, [*(name for name, event in EVENTS.items() if kind in event.kinds), *INTERRUPTIONS])
+    expect_number(line.seconds)
+    roles = roles_of(line.name, kind) if line.name in EVENTS else ["master"]
+    line = line._replace(role=line.role or roles[0])
+    expect(line.role, roles)
+    expect(line.group, range(count_groups(settings)))
+    return line

@@ -65,6 +65,9 @@ def summarize(options, files):
             print(f"not ok - {day}: {wrong}")
         else:
             print(f"ok - {day}" + f" # skip not judged: {overload}" * bool(overload))
+    for truth in filter(os.path.exists, (file.with_suffix(".truth") for file in files)):
+        for event in re.findall(r"step skip (.*)", truth.read_text()):
+            print(f"# {truth.stem} skipped {event}")
     judged = [result for result in results if not result.error and not result.overload]
     print_tables(options.classes, judged)
     print(f"# {len(results) - len(judged)} days were not judged")

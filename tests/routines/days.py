@@ -8,16 +8,17 @@ import argparse
 import os
 import re
 import shutil
+import subprocess
 import sys
 import time
 import traceback
 from pathlib import Path
 
 from day import Day
-from day_file import draw_day, read_day
+from day_file import check_setting, draw_day, read_day
 from day_summary import CLASSES, summarize
 from record import LATE_S, version_of
-from seeds import option_parser, run_seeds  # deployment adds tests/live/reach to the path
+from seeds import ISOLATE, option_parser, run_seeds  # deployment adds tests/live/reach to the path
 
 TIMEOUT_S = 1500
 STAGGER_S = 2  # building a deployment costs more CPU than running it
@@ -42,7 +43,7 @@ class Recording:
     def run(self):
         try:
             self.record()
-        except Exception:
+        except (Exception, KeyboardInterrupt):
             traceback.print_exc()
             os._exit(1)  # without waiting for the threads of events
         os._exit(0)
@@ -55,13 +56,18 @@ def days_of(options):
             for seed in range(int(seeds[1]), int(seeds[2] or seeds[1]) + 1):
                 yield f"day-{seed}", draw_day(seed, sorted(options.programs), options.fixed)
         else:
-            yield Path(word).stem.replace(".", "-"), Path(word).read_text()
+            yield Path(word).stem.replace(".", "-"), Path(word).read_text("utf-8-sig")
 
 
 def record(options, days):
+    for program in (options.redoubt, options.replay, "ip", "tc", "nft", "tmux"):
+        if not shutil.which(program):
+            raise ValueError(f"{program} is missing")
+    if subprocess.call([*ISOLATE, "true"]) != 0:
+        raise ValueError("running a day needs root and network namespaces")
     os.makedirs(options.output, exist_ok=True)
     for name, text in days.items():
-        for suffix in ("*.rec", "truth", "dialogs"):
+        for suffix in ("*.rec", "truth", "dialogs", "violations"):
             for stale in Path(options.output).glob(f"{name}.{suffix}"):
                 stale.unlink()
         Path(options.output, f"{name}.day").write_text(text)
@@ -85,6 +91,9 @@ def parse_options():
     parser.set_defaults(jobs=16)
     options = parser.parse_args()
     options.fixed = {text.partition("=")[0]: text.partition("=")[2].split(",") for text in options.fixed}
+    for name, values in options.fixed.items():
+        for value in values:
+            check_setting(name, value)
     options.server = options.server or [shutil.which("redis-server") or "valkey-server"]
     options.programs = {"{0}-{1[0]}.{1[1]}".format(*version_of(program)).lower(): program
                         for program in options.server if options.seeds}
@@ -97,7 +106,7 @@ def main():
         return run_seeds(options, Recording, TIMEOUT_S)
     days = dict(days_of(options))
     for name, text in days.items():
-        if (server := read_day(text)[0]["server"]) not in ("any", *options.programs):
+        if (server := read_day(text, name)[0]["server"]) not in ("any", *options.programs):
             raise ValueError(f"{name} needs --server for {server}")
     if options.list:
         print(*days.values(), sep="\n")
@@ -105,8 +114,11 @@ def main():
     if days:
         record(options, days)
     files = [Path(options.output, f"{name}.day") for name in days] or sorted(Path(options.output).glob("*.day"))
+    if not files:
+        raise ValueError(f"no days in {options.output}")
     return summarize(options, [file for file in files if all(
-        str(read_day(file.read_text())[0].get(name)) in values for name, values in options.fixed.items()) or days])
+        str(read_day(file.read_text("utf-8-sig"), file)[0][name]) in values
+        for name, values in options.fixed.items()) or days])
 
 
 if __name__ == "__main__":
@@ -114,3 +126,5 @@ if __name__ == "__main__":
         sys.exit(not main())
     except (ValueError, OSError) as error:
         sys.exit(f"days.py: {error}")
+    except KeyboardInterrupt:
+        sys.exit(130)
