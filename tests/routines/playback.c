@@ -19,7 +19,7 @@ struct session {
 	int64_t origin_ms, frame_ms;
 };
 
-static void draw(struct session *s, int64_t now_ms)
+static void draw(struct session *s, int64_t now_ms, bool is_last)
 {
 	struct ui *ui = s->app.ui;
 	struct ui_replay *controls = ui->replay;
@@ -34,7 +34,8 @@ static void draw(struct session *s, int64_t now_ms)
 	screen_frame_end(ui->screen);
 	ui->replay = controls;
 	frame_take(&frame, ui->screen, false);
-	s->playback->on_frame(&frame, s->app.model, now_ms - s->origin_ms, s->playback->owner);
+	s->playback->on_frame(&frame, s->app.model, now_ms - s->origin_ms, is_last,
+			      s->playback->owner);
 	frame_free(&frame);
 }
 
@@ -45,7 +46,7 @@ static void draw_if_due(struct session *s)
 		return;
 	if (s->playback->draws_always || (s->app.pending & ~(unsigned)TOPIC_VALUES) ||
 	    now_ms - s->frame_ms >= IDLE_FRAME_MS)
-		draw(s, now_ms);
+		draw(s, now_ms, false);
 }
 
 static unsigned on_observation(const struct observation *observation, void *owner)
@@ -106,7 +107,7 @@ static bool play(struct session *s, struct buf *last, struct buf *err)
 		end_ms = s->origin_ms + s->playback->until_ms;
 	s->app.ui->discovery_ends_ms = begin_ms + DISCOVERY_LIMIT_MS;
 	player_advance(player, end_ms, 0, &sink);
-	draw(s, end_ms);
+	draw(s, end_ms, true);
 	screen_dump(s->app.ui->screen, last, false);
 	buf_addstr(err, player_damage(player));
 	return err->len == 0;

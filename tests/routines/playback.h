@@ -16,7 +16,7 @@ struct playback {
 	    draws_always; /* also after observations that the dashboard would gather into one frame */
 	bool draws_only_last;
 	void (*on_frame)(const struct frame *frame, const struct model *m, int64_t at_ms,
-			 void *owner);
+			 bool is_last, void *owner);
 	void *owner;
 };
 

@@ -88,7 +88,9 @@ static bool is_needed(const struct true_state *s, const struct true_server *x)
 NAMED_SERVER(is_master, x->role == IS_MASTER)
 NAMED_SERVER(is_replica, x->role == IS_REPLICA)
 NAMED_SERVER(is_running, x->role > IS_DOWN)
-NAMED_SERVER(is_down, is_dead(x) || (x->is_flagged && x->is_hidden))
+NAMED_SERVER(has_ended, x->role == IS_DOWN)
+/* A running server is down only in the words of its peers. */
+NAMED_SERVER(is_down, has_ended(s, c) || (x->is_flagged && (is_dead(x) || x->is_hidden)))
 /* A cluster's screen has IP addresses, so it may mean the former one of a server that has moved. */
 NAMED_SERVER(is_silent, gives_no_reply(s, x) || (s->is_cluster && x->addresses > 1) ||
 			    (x->is_hidden && x->is_flagged))
@@ -105,6 +107,7 @@ NAMED_SERVER(is_writable, x->role == IS_MASTER && x->phase <= IS_SLOW)
 NAMED_SERVER(may_hang,
 	     is_silent(s, c) && !(x->is_stopping && x->role == IS_MASTER && x->has_paused))
 ANY_SERVER(any_silent, gives_no_reply(s, x) || x->is_hidden)
+ANY_SERVER(any_hung, x->phase == IS_SLOW || x->phase == IS_SILENT)
 ANY_SERVER(any_missing, is_dead(x) && is_needed(s, x) && (!x->is_hidden || x->is_flagged))
 ANY_SERVER(any_known_dead, is_dead(x) && is_needed(s, x) && can_know_of(s, c, x))
 ANY_SERVER(any_cut_off, x->is_cut_off || x->is_isolated || s->is_offline || s->access == SEES_PEERS)
@@ -187,7 +190,8 @@ static bool is_near(const struct claim *c, int lag_s)
 	       (c->is_lower_bound || excess_ms >= -error_ms);
 }
 NAMED_SERVER(has_that_lag, x->role != IS_REPLICA || !x->is_linked || gives_no_reply(s, x) ||
-			       s->servers[x->master].failed_ms || is_near(c, x->lag_s))
+			       (s->is_day && s->servers[x->master].failed_ms) ||
+			       is_near(c, x->lag_s))
 
 /* Clients. While the servers are ready and the library still retries, either claim is true. */
 STATE(is_unserved, s->lacks_master || s->is_cluster_down)
@@ -257,6 +261,7 @@ STATE(has_failover, any_leader(s, c) || is_switching(s, c) ||
 			(lacks_master(s, c) && (s->is_cluster || !s->is_day)) ||
 			(s->promoted_ms > 0 && c->now_ms - s->promoted_ms < NEWS_MS))
 STATE(had_failover, has_failover(s, c) || lacks_master(s, c) || s->promoted_ms > 0)
+STATE(had_promotions, s->promotions > 1)
 STATE(was_requested, s->requested_ms > 0)
 STATE(had_two_masters, c->duration_ms <= s->two_masters_ms +
 					     s->has_two_masters * (c->now_ms - s->at_ms) +
@@ -307,12 +312,17 @@ STATE(may_not_know,
 				    : s->had_fault || s->had_loss || !s->requested_ms ||
 					  s->requested_ms < s->resumed_ms))
 
+/* At the end of a routine, it is due in any case. */
+STATE(ends_without_loss, s->is_day || !s->had_loss)
+STATE(may_end_unknown, s->is_day || (s->had_loss ? s->lost_ms <= ROLLBACK_MS : !s->had_switchover))
+
 /* The dialog of f */
 NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged || s->may_fail)
 
 #define ANYWHERE     (IN_STATUS | IN_PANES)
 #define ROLE         "@ (old master|master|replica|sentinel)[!?]? "
 #define NAMES_MASTER "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
+#define NEW_MASTERS  "[0-9] (new masters|failovers|masters (were replaced|failed over))"
 #define HEDGE        " (may|might|could|probably|possibly|perhaps|or) "
 #define ORDER(verbs) "(^|[;,.] |then |or )(" verbs ")"
 
@@ -350,29 +360,37 @@ const struct rule rules[] = {
     {"no write fails", IN_STATUS, "writes fail|(keys|slots) (are )?refused|clients are refused",
      .is_true = some_fail},
     {"not all writes fail", IN_STATUS, "writes fail|all keys (are )?refused", .is_true = all_fail,
-     .unless = "some writes fail|writes fail (for|on|at|in) "},
+     .unless = "some writes fail|writes fail (for|on|at|in) [^#>]"},
     {"all writes fail", IN_STATUS, "some writes fail", .is_true = some_succeed},
     {"all clients are back", IN_STATUS, "of [0-9]+ clients (are|is) back",
      .is_true = may_be_reconnecting},
     {"wrong age of the outage", IN_STATUS, "writes fail \\(>?#", .is_true = fails_that_long},
     {"wrong length of the outage", IN_STATUS, "(as master after|replaced @ after|outage lasted) #",
      .is_true = failed_that_long},
-    {"no write was lost", IN_STATUS, "^(data loss|writes lost)|(were|was) lost",
-     .is_true = had_loss, .unless = "(no writes?|nothing) (were|was) lost|whether", .kind = "loss"},
+    {"no write was lost", IN_STATUS, "^(data loss|writes lost)", .is_true = had_loss,
+     .kind = "loss"},
+    {"no write was lost", IN_STATUS, "(were|was) lost", .is_true = had_loss,
+     .unless = "(no writes?|nothing|whether[^.;]*) (were|was) lost", .kind = "loss"},
     {"the ledger has no loss", IN_FACTS, "verdict lost|a loss event", .is_true = had_loss,
      .kind = "loss"},
     {"the ledger has a loss", IN_FACTS, "verdict none", .is_true = lost_nothing, .kind = "loss"},
     {"the verdict could be known", IN_FACTS, "verdict unknown", .is_true = may_not_know,
      .kind = "loss"},
+    {"wrong final verdict", IN_FACTS, "verdict none.*the end\\.", .is_true = ends_without_loss,
+     .kind = "loss"},
+    {"wrong final verdict", IN_FACTS, "verdict unknown.*the end\\.", .is_true = may_end_unknown,
+     .kind = "loss"},
     {"no write is being lost", ANYWHERE, "will be lost|loses its writes", .is_true = may_be_losing,
      .kind = "loss"},
 
     {"not a master", ANYWHERE, NAMES_MASTER "|@ master up", .is_true = is_master},
+    {"not several new masters", IN_STATUS, NEW_MASTERS, .is_true = had_promotions},
     {"not a replica", ANYWHERE,
      "promotes @|if it fails[,:] @|candidate: @|@ replaces it|stays down, promote @|@ replica up",
      .is_true = is_replica},
-    {"not down", ANYWHERE, "@ (of @ )?(is down|is not running|refuses connections|crashed)",
-     .is_true = is_down, .unless = "down or "},
+    {"not down", ANYWHERE, "@ (of @ )?is down", .is_true = is_down, .unless = "down or "},
+    {"not down", ANYWHERE, "@ (of @ )?(is not running|refuses connections|crashed)",
+     .is_true = has_ended},
     {"it answers", ANYWHERE, "@ (of @ )?(down #|lost #)|" ROLE "(down|lost)", .is_true = is_silent},
     {"it can be reached", ANYWHERE,
      "@ (of @ )?(is down or|does not answer|is unreachable|is not reachable)|" ROLE "no answer",
@@ -396,7 +414,7 @@ const struct rule rules[] = {
     {"it can fail over", ANYWHERE | IN_DIALOG,
      "no (automatic|further) failover|no replica is ready", .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
-     .unless = "(for|down|lost|within| in|\\+[0-9]) # $"},
+     .unless = "(for|down|lost|within|times in|\\+[0-9]) # $"},
     {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
     {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
     {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},
@@ -425,6 +443,7 @@ const struct rule rules[] = {
 
     {"an order without a fault", IN_ORDER, "^.", .is_true = has_fault},
     {"progress as an order", IN_ORDER, "^wait", .is_true = never, .unless = ", or stop"},
+    {"progress as an order", IN_ORDER, "^wait.*, or stop", .is_true = any_hung},
     {"needless start", IN_ORDER, ORDER("(re)?start") " (replica |master |sentinel )?@",
      .is_true = is_missing},
     {"needless promotion", IN_ORDER, ORDER("promote|fail over|press f"),
@@ -453,16 +472,14 @@ const struct rule rules[] = {
      "no (automatic |further )?failover|no replica|no quorum|cannot fail over",
      .is_due = is_unprotected, .within_ms = STEADY_MS},
     {"a dead server is not shown", IN_STATUS | IN_ORDER,
-     "down|is (saving|stopping)|stale entry|start (sentinels? )?(@|[0-9])|not "
-     "(answer|respond|reach)|no "
-     "(answer|reply)|unreachable|silent|hang|check power|refuses? connections|cut "
-     "off|unblock|reconnect @",
+     " down([^-a-z]|$)|is (saving|stopping)|stale entry|start (sentinels? )?(@|[0-9])|"
+     "not (answer|respond|reach)|no (answer|reply)|unreachable|silent| hang|check power|"
+     "refuses? connections|cut off|unblock|reconnect @",
      .is_due = has_death_to_show, .within_ms = TRAIL_MS},
     {"the second master is not shown", IN_STATUS,
      "^(data loss|two masters|split brain)|will be lost", .is_due = second_master_writes,
      .within_ms = 2000},
-    {"the new master is not named", IN_STATUS,
-     NAMES_MASTER "|[0-9] (new masters|failovers|masters (were replaced|failed over))",
+    {"the new master is not named", IN_STATUS, NAMES_MASTER "|" NEW_MASTERS,
      .is_due = has_new_master, .within_ms = TRAIL_MS},
 };
 const size_t rule_count = sizeof(rules) / sizeof(rules[0]);

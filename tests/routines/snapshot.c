@@ -63,12 +63,12 @@ static void add_nodes(struct snapshot *s, const char *nodes, const struct truth 
 	EACH(node, nodes)
 	{
 		int server = truth_find(truth, text_of(get(node, "addr")));
-		const char *status = get(node, "status");
+		const char *status = get(node, "status"), *role = get(node, "role");
 		if (server != NO_SERVER && (is(status, "up") || !s->opinion.servers[server][0]))
 			text_format(s->opinion.servers[server], sizeof(s->opinion.servers[0]), "%s",
 				    is(status, "unreachable")
 					? "down"
-					: text_of(is(status, "up") ? get(node, "role") : status));
+					: text_of(is(status, "up") && role ? role : status));
 	}
 }
 
@@ -108,6 +108,7 @@ static void add_verdict(struct snapshot *s, const char *groups)
 static void add_deployment(struct snapshot *s, const char *d, const struct truth *truth)
 {
 	add_nodes(s, get(d, "nodes"), truth);
+	add_nodes(s, get(d, "sentinels"), truth);
 	text_format(s->opinion.writes, sizeof(s->opinion.writes), "%s",
 		    text_of(get(get(d, "writes"), "ok")));
 	buf_addf(&s->facts, "health %s. ", text_of(get(d, "health")));

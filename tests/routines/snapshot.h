@@ -10,7 +10,7 @@ struct model;
 /* What every redoubt must agree on. An empty text is not known. */
 struct opinion {
 	int64_t wall_ms;
-	char servers[TRUTH_SERVERS][16]; /* "down", "loading" or the role */
+	char servers[TRUTH_SERVERS][16]; /* the status, or the role of a data node that is up */
 	char writes[16];
 };
 

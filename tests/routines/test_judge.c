@@ -23,7 +23,8 @@ static const char cluster[] =
     "0 node-0:6379 role master\n0 node-0:6379 slots 8192\n0 shard-0 writes ok\n"
     "0 node-1:6379 role master\n0 node-1:6379 slots 8192\n0 shard-1 writes ok\n"
     "10 node-0:6379 role down\n10 shard-0 writes failed\n23 sampler late 2\n"
-    "25 node-1:6379 cluster fail\n";
+    "25 node-1:6379 cluster fail\n40 operator step kill node-1:6379\n50 operator step CLUSTER "
+    "FAILOVER\n";
 #define TWO_GROUPS(access)                                                                         \
 	"0 node-0:6379 role master\n0 node-0:6380 role master\n0 shard-1 master "                  \
 	"node-0:6380\n" REPLICA("node-1", "6379") REPLICA("node-2", "6379") REPLICA("node-1",      \
@@ -116,7 +117,7 @@ static const struct example {
     {sentinel, 102.1, 101.9, "the second master is not shown", "RECOVERED"},
     {sentinel, 75, 73, "the new master is not named", "RECOVERED  Clients can write."},
     {sentinel, 85, 95, "no second master", "X node-0 is a second master"},
-    {sentinel, 85, 105, "wrong time with two masters", FACTS "two masters for 14000 ms."},
+    {sentinel, 85, 99, "wrong time with two masters", FACTS "two masters for 9000 ms."},
     {day, 85, 75, "no failover runs", "X They are promoting node-1."},
     {day, 45, 105, "not calm after all has settled", "WARNING"},
     {day, 45, 52, "a new redoubt disagrees", FACTS "writes: true, but for a new redoubt false."},
@@ -125,7 +126,7 @@ static const struct example {
     {day, 75, 55, "all writes fail", "NO MASTER  Some writes fail."},
     {day, 55, 69, "not all writes fail", "NO MASTER  Writes fail (19 s). All 2 masters are down."},
     {day, 85, 105, "the ledger has no loss", FACTS "verdict lost."},
-    {day, 105, 45, "the ledger has a loss", FACTS "verdict none."},
+    {day, 105, 30, "the ledger has a loss", FACTS "verdict none."},
     {day, 105, 155, "the verdict could be known", FACTS "verdict unknown."},
     {day, 10, 75, "it can be reached", "X node-0 does not answer"},
     {day, 68, 135, "it does not hang", "X node-0 hangs"},
@@ -154,7 +155,18 @@ static const struct example {
     {day, 125, 115, "the missing failover is not shown", "WARNING  Sentinel node-1 is down."},
     {day, 0, 125, "the missing failover is not shown", "X Shard B has no automatic failover."},
     {day, 115, 135, "a dead server is not shown", "DATA LOSS\nto do: restore a backup"},
+    {day, 115, 0, "a dead server is not shown", "X After a shutdown\nto do: change down-after"},
     {day, 0, 115, "a dead server is not shown", "DATA LOSS\nto do: start Sentinel node-1"},
+    {day, 55, 0, "not down", "X node-0:6380 is down"},
+    {day, 68, 75, "not down", "X node-0 refuses connections"},
+    {day, 10, 55, "progress as an order", "X\nto do: wait, or stop its service"},
+    {day, 55, 69, "not all writes fail", "X Writes fail for 5 s."},
+    {sentinel, 95, 105, "no write was lost", "DATA LOSS  Not known whether more was lost."},
+    {sentinel, 0, 95, "no write was lost", "X Not known whether writes were lost."},
+    {sentinel, 0, 10, "wrong delay", "X\n\n│node-1 restarted 3 times in 4 m 5 s │"},
+    {sentinel, 75, 0, "not several new masters", "RECOVERED  2 new masters."},
+    {sentinel, 115, 95, "wrong final verdict", FACTS "verdict none. the end."},
+    {cluster, 55, 45, "wrong final verdict", FACTS "verdict unknown. the end."},
     {limited, 15, 26, "not down",
      "X Some writes fail (6 s). node-0 is down, the Sentinels report."},
     {limited, 33, 32, "writes fail", "WARNING  Clients can write."},
@@ -177,7 +189,7 @@ static bool finds(const char *truth_text, double seconds, const char *frames, co
 	if (*copy > 0 && *copy <= *DIALOG) {
 		transcript_add_text(transcript, (enum scope)(IN_FACTS << (*copy - 1)), copy + 1,
 				    (int64_t)(seconds * 1000));
-		*copy = '\0';
+		text_format(copy, sizeof(copy), "X");
 	}
 	while (rest) {
 		char *frame = strsep(&rest, "\f");
@@ -194,17 +206,18 @@ static bool finds(const char *truth_text, double seconds, const char *frames, co
 	return found;
 }
 
-/* A fragment may omit what other rules require, but nothing in it may be false. */
-static bool accepts(const struct example *e)
+/* A fragment breaks no rule, except that it may omit these matters if they are not its subject. */
+static bool accepts(const char *truth, double seconds, const char *frames, const char *subject)
 {
-	char finding[80];
+	static const char optional[] = "failing writes are not shown, a dead server is not shown, "
+				       "the missing failover is not shown";
+	char name[80];
 
-	if (!finds(e->truth, e->true_at, e->rows, ""))
+	if (!finds(truth, seconds, frames, ""))
 		return false;
-	for (const struct rule *rule = rules; rule < rules + rule_count; rule++) {
-		text_format(finding, sizeof(finding), "!! %s:", rule->violation);
-		if ((rule->is_true || strcmp(rule->violation, e->violation) == 0) &&
-		    strstr(findings, finding))
+	for (const char *at = findings; (at = strstr(at, "!! ")) != NULL; at++) {
+		text_format(name, sizeof(name), "%.*s", (int)strcspn(at + 3, ":"), at + 3);
+		if (!strstr(optional, name) || strcmp(name, subject) == 0)
 			return false;
 	}
 	return true;
@@ -228,7 +241,8 @@ int main(void)
 			expect(finds(e->truth, e->false_at, e->rows, finding), "rejects",
 			       e->violation);
 		if (e->true_at > 0)
-			expect(accepts(e), "accepts", e->violation);
+			expect(accepts(e->truth, e->true_at, e->rows, e->violation), "accepts",
+			       e->violation);
 	}
 	for (size_t i = 0; i < rule_count; i++) {
 		bool has_example = false;
@@ -237,8 +251,7 @@ int main(void)
 		expect(has_example, "has an example", rules[i].violation);
 	}
 	/* The line before the crash counts as the first. */
-	expect(!finds(sentinel, 50, "a 1 s\fb\fc\fd\fe\ff\fa 1 m 2 s", "seven"), "accepts",
-	       "7 lines");
+	expect(accepts(sentinel, 50, "a 1 s\fb\fc\fd\fe\ff\fa 1 m 2 s", ""), "accepts", "7 lines");
 	expect(finds(sentinel, 50, "a node-0\fb\fc\fd\fe\ff\fa node-1", "seven"), "rejects",
 	       "8 lines");
 	return failures > 0;

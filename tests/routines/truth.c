@@ -87,6 +87,7 @@ static bool set_role(struct true_state *state, int index, const char *value)
 		return true; /* its first start */
 	if (server->role == IS_REPLICA && role == IS_MASTER && !server->is_retired) {
 		state->promoted = index;
+		state->promotions++;
 		state->is_switching = false;
 		state->promoted_ms = state->at_ms;
 		state->old_master = server->master;
@@ -176,7 +177,10 @@ static void set_step(const struct truth *truth, struct true_state *state, const 
 		return;
 	state->killed = strncmp(step, "kill ", 5) == 0 ? truth_find(truth, step + 5) : NO_SERVER;
 	state->promoted = NO_SERVER;
-	state->had_fault |= !strstr(step, "switchover") && !strstr(step, "CLUSTER FAILOVER");
+	if (strstr(step, "switchover") || strstr(step, "CLUSTER FAILOVER"))
+		state->had_switchover = true;
+	else
+		state->had_fault = true;
 	if (stopped != NO_SERVER && state->servers[stopped].role > IS_DOWN) {
 		state->servers[stopped].is_stopping = true;
 		state->servers[stopped].stop_ms = state->at_ms;

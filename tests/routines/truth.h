@@ -61,7 +61,9 @@ struct true_state {
 	bool has_two_masters, is_cluster_down, had_loss, had_disruption;
 	bool may_fail, must_fail, must_all_fail; /* writes, according to the servers */
 	bool had_fault;                          /* more than graceful switchovers */
-	int killed, promoted;                    /* since the operator's last step */
+	bool had_switchover;
+	int promotions;
+	int killed, promoted;            /* since the operator's last step */
 	bool is_switching;               /* a failover was requested, and nothing is promoted yet */
 	int64_t requested_ms;            /* 0: never */
 	int64_t trouble_ms, worsened_ms; /* since when writes may fail; a master's last failure */
