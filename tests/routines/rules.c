@@ -67,7 +67,8 @@ static int count_replicas(const struct true_state *s, int master)
 {
 	int count = 0;
 	for (const struct true_server *x = s->servers; x < s->servers + s->server_count; x++)
-		count += x->role == IS_REPLICA && x->is_linked && x->master == master;
+		count +=
+		    x->role == IS_REPLICA && x->is_linked && x->master == master && !is_dead(x);
 	return count;
 }
 

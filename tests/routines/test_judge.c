@@ -44,6 +44,7 @@ static const char day[] = TWO_GROUPS("full")
     "90 node-0:6379 phase serving\n90 node-0:6380 phase serving\n90 shard-0 missing 5\n"
     "110 node-1:26379 role down\n130 operator watches no\n140 operator watches anew\n"
     "150 operator step SENTINEL FAILOVER mymaster\n150 settings replicas 1\n";
+static const char hung[] = TWO_GROUPS("full") "20 node-1:6379 phase silent\n";
 static const char limited[] =
     TWO_GROUPS("peers") "20 node-0:6379 role down\n50 node-0:6379 flagged yes\n";
 
@@ -167,6 +168,8 @@ static const struct example {
     {sentinel, 75, 0, "not several new masters", "RECOVERED  2 new masters."},
     {sentinel, 115, 95, "wrong final verdict", FACTS "verdict none. the end."},
     {cluster, 55, 45, "wrong final verdict", FACTS "verdict unknown. the end."},
+    {hung, 25, 21, "false OK", "OK  Clients can write."},
+    {hung, 25, 21, "a dead server is not shown", "WARNING"},
     {limited, 15, 26, "not down",
      "X Some writes fail (6 s). node-0 is down, the Sentinels report."},
     {limited, 33, 32, "writes fail", "WARNING  Clients can write."},
