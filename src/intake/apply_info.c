@@ -292,10 +292,11 @@ static void take_role(struct node *n, const struct info_facts *f, int64_t now_ms
 	n->role_fast_at_ms = now_ms;
 }
 
-/* A cluster node reports role:master until it has loaded its files, whatever nodes.conf says (cluster.c:clusterCron). */
+/* A cluster node reports role:master until the first cron after its load, whatever nodes.conf says (cluster.c:clusterCron). */
 static void correct_loading_role(const struct model *m, const struct node *n, struct info_facts *f)
 {
-	if (f->mode != MODE_CLUSTER || f->role != ROLE_MASTER || f->loading != 1 ||
+	bool starts = f->loading == 1 || (n->member != NULL && (n->info.loading == 1 || (f->uptime_s >= 0 && f->uptime_s <= 1)));
+	if (f->mode != MODE_CLUSTER || f->role != ROLE_MASTER || !starts ||
 	    (n->member != NULL && !(n->member->flags & CFLAG_SLAVE)))
 		return;
 	const struct node *master = model_node(m, n->upstream_id);

@@ -8,6 +8,7 @@
 #include "model/replication/full_resync.h"
 #include "model/server_timing.h"
 #include "model/store.h"
+#include "model/maintenance/roll_goal.h"
 
 #define SLOW_BYTES_PER_MS 20000 /* a slow rate of saving, loading or freeing small keys */
 #define STALL_LEAST_MS    20000
@@ -49,12 +50,32 @@ static bool flushes_silently(const struct model *m, const struct node *n)
 	       !n->sync.listed_busy && m->now_ms - n->info_at_ms < node_data_time_ms(n);
 }
 
+/* A replica does not announce its last save, so only a rolling restart can explain that. */
+static bool saves_for_roll(const struct model *m, const struct node *n)
+{
+	const struct roll_goal *roll = model_deployment(m, n->deployment_id)->roll;
+	const struct roll_mark *mark =
+	    roll && roll->over_wall_ms == 0 ? roll_mark_of(roll, n) : NULL;
+
+	return mark && !mark->skipped && strcmp(mark->run_before, n->run_id) == 0 &&
+	       n->info.role == ROLE_REPLICA && m->now_ms - n->info_at_ms < node_data_time_ms(n);
+}
+
+static enum server_phase silent_phase(const struct model *m, const struct node *n)
+{
+	if (flushes_silently(m, n))
+		return SERVER_FLUSHING;
+	/* A load serves requests after each 2 MB of its file, which can take seconds (rdb.c:rdbLoadProgressCallback). */
+	if (n->info.loading == 1 && !(n->said_down && n->info.role == ROLE_MASTER) &&
+	    m->now_ms - n->phase.advanced_ms < STALL_LEAST_MS)
+		return SERVER_LOADING;
+	return shuts_down(&n->info) || saves_for_roll(m, n) ? SERVER_SHUTTING_DOWN : SERVER_SILENT;
+}
+
 enum server_phase node_phase(const struct model *m, const struct node *n)
 {
-	if (node_hangs(n) && shuts_down(&n->info))
-		return SERVER_SHUTTING_DOWN;
 	if (node_is_unresponsive(n))
-		return node_hangs(n) && flushes_silently(m, n) ? SERVER_FLUSHING : SERVER_SILENT;
+		return node_hangs(n) ? silent_phase(m, n) : SERVER_SILENT;
 	if (!n || !node_answers(n))
 		return SERVER_UNKNOWN;
 	if (shuts_down(&n->info))
@@ -141,9 +162,18 @@ char *node_phase_text(const struct model *m, const struct node *n,
 	if (p.stalled_ms != 0)
 		text_append(out, PHASE_TEXT_BYTES, "%sstalled for %s", gap,
 			    units_age(p.stalled_ms, time));
+	else if (node_hangs(n) && node_phase(m, n) == SERVER_LOADING)
+		text_append(out, PHASE_TEXT_BYTES, "%sno reply for %s", gap,
+			    units_age(m->now_ms - n->info_at_ms, time));
 	else if (p.left_ms != FACT_UNKNOWN)
 		text_append(out, PHASE_TEXT_BYTES, "%s%s left", gap, units_age(p.left_ms, time));
 	return out;
+}
+
+bool node_loads_silently(const struct model *m, const struct node *n)
+{
+	return node_hangs(n) &&
+	       (silent_phase(m, n) == SERVER_FLUSHING || silent_phase(m, n) == SERVER_LOADING);
 }
 
 bool node_is_busy(const struct model *m, const struct node *n)

@@ -326,6 +326,11 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
 		return;
 	}
+	if (node_phase(m, n) == SERVER_LOADING) {
+		refuse(s, DENIED_LOADING);
+		REASON(s, "loading its data");
+		return;
+	}
 	/* Sentinels without the password report the master down, but clients may still log in. */
 	if (g && g->view_count > 0 && node_rejects_our_password(n)) {
 		REASON(s, "the master refuses our password");

@@ -8,8 +8,7 @@ static enum liveness_state state_of(const struct model *m, const struct node *n,
 				    const struct peer_report *report)
 {
 	/* A replica behind NAT is flagged as down, but acknowledges its master's stream. */
-	if (node_replies(n) || report->state == PEER_REPORT_UP ||
-	    node_phase(m, n) == SERVER_FLUSHING ||
+	if (node_replies(n) || report->state == PEER_REPORT_UP || node_loads_silently(m, n) ||
 	    (report->is_replicating && node_is_out_of_reach(n)))
 		return LIVENESS_RUNNING;
 	if (report->state == PEER_REPORT_DOWN || node_presence(n) == PRESENCE_REFUSED)

@@ -160,7 +160,9 @@ char *rejoin_text(const struct model *m, const struct node *n, const struct rejo
 	else if (r->wait == WAIT_ANSWER && other)
 		FORMAT_OUT("is not proved ready: %s has not answered a recent poll", w->addr);
 	else if (r->wait == WAIT_ANSWER)
-		FORMAT_OUT(node_phase(m, n) == SERVER_FLUSHING        ? "flushes its old data"
+		FORMAT_OUT(node_phase(m, n) == SERVER_FLUSHING ? "flushes its old data"
+			   : node_phase(m, n) == SERVER_LOADING
+			       ? "is loading, and has not replied yet"
 			   : node_phase(m, n) == SERVER_SHUTTING_DOWN ? "is shutting down"
 								      : "does not answer");
 	else if (r->wait == WAIT_ACCESS || r->wait == WAIT_LOGIN)

@@ -37,7 +37,7 @@ enum standing standing_of(const struct model *m, const struct node *n)
 {
 	if (node_answers(n))
 		return n->info.loading == 1 ? STANDING_LOADING : STANDING_RUNNING;
-	if (n->link.error == ERROR_LOADING || node_phase(m, n) == SERVER_FLUSHING)
+	if (n->link.error == ERROR_LOADING || node_loads_silently(m, n))
 		return STANDING_LOADING;
 	if (answer_of(n) == ANSWER_GONE)
 		return STANDING_GONE;

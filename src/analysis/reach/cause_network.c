@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "model/store.h"
 #include "model/server_timing.h"
+#include "model/phase.h"
 
 /* Reports that are still missing after this time are no longer waited for. */
 #define PATIENCE_MS      20000
@@ -79,7 +80,7 @@ static bool leads_to_stopped_server(const struct model *m, const struct reach_ed
 	return own == OWN_HUNG ||
 	       (own == OWN_REFUSED && (!e->to->link.fell_silent || e->to->link.was_off) &&
 		node_lost_since(e->to) != 0) ||
-	       (e->source == REACH_BUS && node_hangs(e->to));
+	       (node_hangs(e->to) && (e->source == REACH_BUS || node_is_busy(m, e->to)));
 }
 
 /* -sdown can arrive before the next listing, and before redoubt has reconnected. */

@@ -6,6 +6,7 @@
 #include "analysis/replication/obsolete.h"
 #include "model/store.h"
 #include "model/server_timing.h"
+#include "model/phase.h"
 
 #define FIRST_MS   60000
 #define SETTLED_MS 10000
@@ -19,7 +20,7 @@ static bool is_healthy(const struct model *m, const struct node *n)
 	if (node_answers(n))
 		return n->info.role == ROLE_REPLICA && n->info.master_link_up == 1;
 	peer_report_of(m, n, &report);
-	return node_is_running(m, n) && !report.link_down &&
+	return node_is_running(m, n) && !node_is_busy(m, n) && !report.link_down &&
 	       (report.is_replicating || report.state == PEER_REPORT_UP);
 }
 

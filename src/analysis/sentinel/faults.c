@@ -331,7 +331,8 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 		misled += route_is_former(master, &v->facts.addr);
 	}
 	bool is_partial = misled > 0 && !route_is_former(master, &group_best_view(g)->facts.addr);
-	if (cut_off == 0 || !sentinels_master_is_reachable(m, g) ||
+	if (cut_off == 0 || (misled == 0 && !group_master_is_named(m, g)) ||
+	    !sentinels_master_is_reachable(m, g) ||
 	    (!is_partial && (connected > 0 || sentinels_may_replace_master(m, g))))
 		return false;
 	struct problem *p = problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);

@@ -51,7 +51,8 @@ bool server_is_unlinked(const struct node *n)
 bool server_has_progress(const struct model *m, const struct node *n)
 {
 	if (!n || n->phase.advanced_ms == 0 || !node_answers(n))
-		return node_hangs(n) && node_phase(m, n) == SERVER_FLUSHING;
+		return node_hangs(n) && node_is_busy(m, n) &&
+		       (node_loads_silently(m, n) || server_last_role(n) == ROLE_REPLICA);
 	int64_t since_ms = info_loads_files(&n->info) ? node_started_ms(n) : n->phase.first_ms;
 
 	return n->info_at_ms - since_ms > model_late_after(m) ||

@@ -36,7 +36,7 @@ bool server_acts_as_master(const struct node *n);
 bool server_is_replica(const struct node *n);
 bool server_is_linked(const struct node *n);
 bool server_is_unlinked(const struct node *n);
-/* True during a flush, or a load or transfer that lasts long enough to be measured. */
+/* True during a replica's flush or last save, or a load or transfer that lasts long enough to be measured. */
 bool server_has_progress(const struct model *m, const struct node *n);
 /* These also remember a server that no longer responds. */
 enum role server_last_role(const struct node *n);

@@ -214,8 +214,9 @@ static void say_bus_fault(const struct headline_ctx *t)
 static const char *activity_of(const struct headline_ctx *t, const struct node *n)
 {
 	if (server_has_progress(t->m, n))
-		return server_is_loading(n)
-			   ? "{node} is loading[: {progress}]"
+		return node_phase(t->m, n) == SERVER_LOADING ? "{node} is loading[: {progress}]"
+		       : node_phase(t->m, n) == SERVER_SHUTTING_DOWN
+			   ? "{node} is shutting down"
 			   : "{node} is in a full resync[: {silence}|: {progress}]";
 	if (t->verdict->health == HEALTH_OK)
 		return n->is_sentinel ? "Sentinel {node} is joining" : "{node} is joining";

@@ -3,6 +3,8 @@
 
 #include "analysis/maintenance/rejoin.h"
 #include "analysis/state/server_state.h"
+#include "model/maintenance/roll_goal.h"
+#include "base/text.h"
 
 #define LARGE      "used_memory:2000000000\r\n# Keyspace\r\ndb0:keys=9000000,expires=0\r\n"
 #define SHUTS_DOWN "shutdown_in_milliseconds:9000\r\n" LARGE
@@ -73,6 +75,13 @@ static void loading_cluster_replica_stays_a_replica(void **state)
 	loads(&w, 7004, 58, 70);
 	assert_has(line_of(&w).text, "58 %, stalled for 30 s");
 	assert_has(line_of(&w).todo, "check the log");
+
+	/* The role changes a moment after the load. If it does not, the reply is believed. */
+	for (int poll = 0; poll < 2; poll++) {
+		infof(&w, id_at(&w, 7004), INFO_HEAD "role:master\r\nloading:0\r\n", "cluster",
+		      7004);
+		assert_int_equal(state_of(&w, 7004).role, poll == 0 ? ROLE_REPLICA : ROLE_MASTER);
+	}
 	world_end(&w);
 }
 
@@ -139,6 +148,49 @@ static void silence_is_a_flush_only_after_the_whole_transfer(void **state)
 	w.now += 70000;
 	sends(&w, LISTED(0, 21002, 0), 3, 5000);
 	assert_has(line_of(&w).text, "21002 does not answer");
+	world_end(&w);
+}
+
+static void load_explains_silence_until_it_stalls(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	loads(&w, 7004, 5, 300);
+	w.now += 3000;
+	link_state(&w, id_at(&w, 7004), LINK_SILENT, "no reply");
+	assert_string_equal(line_of(&w).text, "7004 is loading: 5 %, no reply for 3 s");
+	assert_true(line_of(&w).waits);
+	tick(&w, 20000);
+	assert_int_not_equal(state_of(&w, 7004).phase, SERVER_LOADING);
+	assert_false(line_of(&w).waits);
+	world_end(&w);
+}
+
+static void roll_explains_the_last_save_of_a_replica(void **state)
+{
+	struct world w = sentinel_world();
+	struct roll_goal **roll =
+	    (struct roll_goal **)&model_deployment(w.m, node_at(&w, 21002)->deployment_id)->roll;
+	const struct roll_mark *mark;
+	char line[ROLL_LINE_BYTES];
+
+	(void)state;
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST
+			"\r\nmaster_port:21001\r\nmaster_link_status:up\r\n" LARGE,
+	      "standalone", 21002);
+	w.now += 5000;
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply");
+	assert_int_equal(node_phase(w.m, node_at(&w, 21002)), SERVER_SILENT);
+
+	roll_line_apply(roll, "goal 1 1 0 - - operator", &mark);
+	text_format(line, sizeof(line), "was " HOST ":21002 %s -", node_at(&w, 21002)->run_id);
+	roll_line_apply(roll, line, &mark);
+	assert_string_equal(line_of(&w).text, "21002 is shutting down");
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	tick(&w, 200000);
+	assert_int_equal(node_phase(w.m, node_at(&w, 21002)), SERVER_SILENT);
 	world_end(&w);
 }
 
@@ -215,6 +267,8 @@ int main(void)
 	    cmocka_unit_test(demotion_is_due_from_the_end_of_the_load),
 	    cmocka_unit_test(transfer_shows_its_time_left),
 	    cmocka_unit_test(silence_is_a_flush_only_after_the_whole_transfer),
+	    cmocka_unit_test(load_explains_silence_until_it_stalls),
+	    cmocka_unit_test(roll_explains_the_last_save_of_a_replica),
 	    cmocka_unit_test(shutdown_explains_silence_for_as_long_as_a_save_takes),
 	    cmocka_unit_test(retry_names_the_buffer_only_if_the_writes_exceed_it),
 	    cmocka_unit_test(late_start_finds_earlier_attempts),
