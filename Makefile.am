@@ -60,7 +60,8 @@ EXTRA_DIST += .flake8 .lint-ignore
 # --- tests -------------------------------------------------------------------------------------
 check_PROGRAMS =
 EXTRA_PROGRAMS =
-SOURCE_CHECKS = scripts/check-calls scripts/check-dist scripts/check-layers scripts/check-port scripts/check-words
+SOURCE_CHECKS = scripts/check-calls scripts/check-dist scripts/check-layers scripts/check-port scripts/check-state \
+	scripts/check-words
 TESTS = $(SOURCE_CHECKS)
 AM_TESTS_ENVIRONMENT = REDOUBT_SRCDIR='$(abs_srcdir)'; export REDOUBT_SRCDIR;
 AM_TESTS_ENVIRONMENT += REDOUBT=$${REDOUBT:-'$(abs_builddir)/redoubt'}; export REDOUBT;

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "output/output_values.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 static void add_json(json_t *o, struct buf *out)
 {
@@ -41,9 +42,9 @@ static void add_nodes(const struct model *m, const uint32_t *ids, size_t count, 
 		if (!node_answers(n))
 			continue;
 		buf_addf(out, " (%s, %s)",
-			 n->is_sentinel                ? "Sentinel"
-			 : n->info.role == ROLE_MASTER ? "master"
-						       : "replica",
+			 n->is_sentinel                       ? "Sentinel"
+			 : server_last_role(n) == ROLE_MASTER ? "master"
+							      : "replica",
 			 server_version_text(n, server));
 	}
 }

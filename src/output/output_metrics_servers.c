@@ -93,7 +93,7 @@ static void write_instance_info(struct metrics *w, const struct deployment *d, c
 		return;
 	metric_of_node(w, d, n);
 	metric_label(w, "role",
-		     n->info.role == ROLE_REPLICA ? "slave" : role_name(node_role(w->m, n)));
+		     server_last_role(n) == ROLE_REPLICA ? "slave" : role_name(node_role(w->m, n)));
 	metric_label(w, n->info.valkey ? "valkey_version" : "redis_version", n->info.version);
 	if (n->info.program != PROGRAM_REDIS) {
 		metric_label(w, "server", server_id(n));
@@ -133,8 +133,7 @@ static void write_master_link(struct metrics *w, const struct deployment *d, con
 	char port[12];
 
 	(void)arg;
-	if (!node_answers(n) || n->info.role != ROLE_REPLICA ||
-	    n->info.master_link_up == FACT_UNKNOWN)
+	if (!server_is_replica(n) || n->info.master_link_up == FACT_UNKNOWN)
 		return;
 	snprintf(port, sizeof(port), "%u", (unsigned)n->info.master.port);
 	metric_of_node(w, d, n);

@@ -28,7 +28,7 @@ static void node_line(struct report *r, const struct group *g, const struct node
 	buf_addf(r->out, "  %s  %s", role_name(node_role(r->m, n)), node_status_name(node_status(n)));
 	if (n->info_at_ms != 0)
 		buf_addf(r->out, "  offset %s",
-			 report_number(f->role == ROLE_REPLICA ? f->slave_repl_offset : f->master_repl_offset,
+			 report_number(server_last_role(n) == ROLE_REPLICA ? f->slave_repl_offset : f->master_repl_offset,
 				offset));
 	if (n->info_at_ms != 0 && !node_answers(n))
 		buf_addf(r->out, " %s ago", units_age(r->o->now_ms - n->info_at_ms, age));

@@ -16,6 +16,7 @@
 #include "views/node/node_private.h"
 #include "views/parts.h"
 #include "views/topology/topology.h"
+#include "analysis/state/server_state.h"
 
 void node_facts_done(struct node_facts *f)
 {
@@ -318,7 +319,7 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 	if (brief) {
 		facts_add_others(f, c, n);
 		/* An old master that is down speaks of replicas that it has no more. */
-		if (n->is_sentinel || n->info.role == f->role)
+		if (n->is_sentinel || server_last_role(n) == f->role)
 			facts_add_own(f, c, n);
 		use_names(f, c);
 		node_facts_shorten(f);

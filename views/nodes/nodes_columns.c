@@ -14,6 +14,7 @@
 #include "views/nodes/nodes_private.h"
 #include "views/parts.h"
 #include "views/topology/topology.h"
+#include "analysis/state/server_state.h"
 
 /* --- values -------------------------------------------------------------------------------- */
 
@@ -388,7 +389,7 @@ void node_row_fill(struct node_row *row, const struct view_context *c)
 		return;
 	row->filled = true;
 	node_row_judge(row, c);
-	if (n->info_at_ms != 0 && n->info.role == ROLE_REPLICA)
+	if (server_last_role(n) == ROLE_REPLICA)
 		row->follows = view_copy_with_names(c, row->texts, endpoint_format(&n->info.master, addr));
 	memcpy(row->run_id, n->run_id, sizeof(row->run_id));
 	for (int i = 0; i < COLUMN_COUNT; i++)

@@ -79,7 +79,7 @@ static void fill_replica(struct repl_row *row, const struct view_context *c)
 		health_node(c->model, n, c->now_ms, &verdict);
 		say(row, node_row_health(c->model, n, verdict.health), "%s",
 		    verdict.text[0] ? verdict.text : node_status_name(node_status(n)));
-	} else if (n->info_at_ms && n->info.role == ROLE_MASTER && !n->info.is_active_replica) {
+	} else if (n->info_at_ms && server_last_role(n) == ROLE_MASTER && !n->info.is_active_replica) {
 		health_node(c->model, n, c->now_ms, &verdict);
 		row->lag.bytes = row->cells.bytes = FACT_UNKNOWN;
 		say(row, verdict.health, "is a master: does not replicate");

@@ -12,6 +12,7 @@
 #include "analysis/reach/hosts.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "analysis/state/server_state.h"
 
 #define UNFOLDED_HOSTS_MAX   9
 #define UNFOLDED_SERVERS_MAX 64
@@ -149,7 +150,7 @@ static const char *state_text(const struct model *m, const struct node *n)
 					    [OWN_HUNG] = " hangs",
 					    [OWN_TIMEOUT] = " silent"};
 
-	if (node_says_replica(n) && n->info.master_link_up == 0)
+	if (node_says_replica(n) && server_was_unlinked(n))
 		return " no link";
 	return n->link.lost_ms != 0 ? texts[reach_own_state(m, n)] : "";
 }

@@ -171,7 +171,7 @@ static void fill_note(struct topology *t, struct topo_row *row, const struct vie
 /* What it said before it fell silent may be long over. */
 static enum role own_role(const struct node *n)
 {
-	return node_is_connected(n) && n->info_at_ms != 0 ? n->info.role : ROLE_UNKNOWN;
+	return node_is_connected(n) && n->info_at_ms != 0 ? server_last_role(n) : ROLE_UNKNOWN;
 }
 
 /* A node that takes itself for something else than its deployment does: the old master that came
@@ -305,7 +305,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 	if (row->odd_role && !tells_role)
 		say(row, HEALTH_OK, "%s",
 		    row->old_master               ? "still accepts writes"
-		    : n->info.role == ROLE_MASTER ? "is master, should be a replica"
+		    : server_last_role(n) == ROLE_MASTER ? "is master, should be a replica"
 						  : "is a replica, should be master");
 }
 

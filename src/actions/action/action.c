@@ -378,7 +378,7 @@ static bool same_command(const struct action *a, const struct action *again)
 static bool target_is_silent(const struct action *a, const struct action *again, const struct model *m)
 {
 	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
-	return again->target_ids[0] != a->target_ids[0] && (n == NULL || n->link.state != LINK_UP);
+	return again->target_ids[0] != a->target_ids[0] && (n == NULL || !node_is_connected(n));
 }
 
 /* What spoke for it does not speak for it any more, and is not looked at again. */

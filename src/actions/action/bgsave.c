@@ -12,6 +12,7 @@
 #include "base/text.h"
 #include "actions/failover/failover.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 /* Without a word of the node, and with the save neither seen running nor done. */
 #define SILENCE_MS 60000
@@ -68,7 +69,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	action_set_argv(a, 1, argv);
 	if (n == NULL)
 		return false;
-	if (n->link.state != LINK_UP || n->info_at_ms == 0)
+	if (!node_is_connected(n) || n->info_at_ms == 0)
 		return action_block(a, "it does not answer%s%s", n->link.reason[0] != '\0' ? ": " : "",
 				    n->link.reason);
 	a->by_commands = a->sheet.lists_commands = a->on.step.intent == INTENT_LAST_BACKUP &&
@@ -78,7 +79,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "copied %s", a->subject);
 	plan->saves = n->info.rdb_saves;
 	plan->save_time = n->info.rdb_last_save_time;
-	if (n->info.loading == 1)
+	if (server_was_loading(n))
 		return action_block(a, "it is loading its data set");
 	if (n->info.rdb_bgsave_in_progress == 1)
 		return action_block(a, "a save is already running there");
@@ -199,7 +200,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	}
 	if (a->by_commands && a->stage != ACTION_ACCEPTED)
 		return;
-	bool up = n->link.state == LINK_UP && n->info_at_ms > since;
+	bool up = node_is_connected(n) && n->info_at_ms > since;
 	if (up && n->info_at_ms > plan->heard_ms)
 		plan->heard_ms = n->info_at_ms;
 	if (up && n->info.rdb_bgsave_in_progress == 1) {

@@ -11,6 +11,7 @@
 #include "analysis/failover/manual_failover.h"
 #include "analysis/maintenance/host.h"
 #include "actions/plan/step_commands.h"
+#include "analysis/state/server_state.h"
 
 const struct group *dry_run_group(const struct model *m, const struct deployment *d,
 				  const struct problem *p, int64_t now_ms)
@@ -118,7 +119,7 @@ static void select_member(const struct advice_query *q, const struct action_kind
 
 		if (n->member &&
 		    (n->member->open_count > 0 ||
-		     (n->member->slot_count == 0 && n->info.role == ROLE_MASTER)) &&
+		     (n->member->slot_count == 0 && server_last_role(n) == ROLE_MASTER)) &&
 		    action_applies(kind, &at, q->m, q->now_ms)) {
 			*on = at;
 			return;

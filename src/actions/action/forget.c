@@ -50,7 +50,7 @@ struct plan {
 
 static bool is_former_member(const struct node *n)
 {
-	return n && n->link.state != LINK_UP && n->member->slot_count == 0;
+	return n && !node_is_connected(n) && n->member->slot_count == 0;
 }
 
 /*
@@ -133,7 +133,7 @@ static bool is_gone(struct action *a, const struct model *m, const struct deploy
 	const struct node *n;
 	size_t cursor = 0;
 
-	if (gone && gone->link.state == LINK_UP)
+	if (gone && node_is_connected(gone))
 		return action_block(a, "it answers: only a node that is gone can be forgotten");
 	if (gone && gone->member->slot_count > 0)
 		return action_block(a,
@@ -268,7 +268,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 		const struct node *n = model_node(m, p->nodes[i].id);
 
 		if (p->nodes[i].retry_ms == 0 || now_ms < p->nodes[i].retry_ms || !n ||
-		    n->link.state != LINK_UP || now_ms - a->sent_ms > RETRY_LIMIT_MS ||
+		    !node_is_connected(n) || now_ms - a->sent_ms > RETRY_LIMIT_MS ||
 		    a->command_count == ACTION_REPLIES_MAX)
 			continue;
 		p->retries_due--;

@@ -12,6 +12,7 @@
 #include "actions/action/targeted.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "analysis/state/server_state.h"
 
 #define KEY_BYTES     128 /* slowlog.h: SLOWLOG_ENTRY_MAX_STRING */
 #define DATABASES_MAX 16
@@ -56,8 +57,7 @@ static const struct node *replica_of(const struct model *m, const struct node *l
 	for (size_t i = 0; g && i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (n && node_answers(n) && n->info.role == ROLE_REPLICA &&
-		    n->info.master_link_up == 1)
+		if (n && server_is_replica(n) && server_was_linked(n))
 			return n;
 	}
 	return NULL;

@@ -26,7 +26,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	while (a->target_count < ROUND_TRIPS)
 		a->target_ids[a->target_count++] = n->id;
-	if (n->link.state == LINK_UP)
+	if (node_is_connected(n))
 		return true;
 	if (n->link.lost_ms == 0)
 		return action_block(a, "there is no connection yet: %s", link_state_name(n->link.state));
@@ -40,7 +40,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	char age[UNITS_BYTES], rtt[UNITS_BYTES];
 	if (n == NULL || n->deployment_id != a->on.deployment_id)
 		return;
-	sheet_line_add(&a->sheet, n->link.state == LINK_UP ? HEALTH_OK : HEALTH_CRITICAL, "state", "%s since %s",
+	sheet_line_add(&a->sheet, node_is_connected(n) ? HEALTH_OK : HEALTH_CRITICAL, "state", "%s since %s",
 		       link_state_name(n->link.state), units_age(now_ms - n->link.since_ms, age));
 	if (n->link.rtt_us >= 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "last INFO", "took %s", round_trip_text(n->link.rtt_us, rtt));

@@ -8,6 +8,7 @@
 #include "model/replication/full_resync.h"
 #include "model/phase.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 /* Time limit for the replica to connect, or to start a full resync. */
 #define LINK_MS (2 * REPL_RELINK_MS)
@@ -22,8 +23,8 @@ bool attached_is_linked(const struct action *a, const struct model *m)
 	const struct node *n = failover_bound_node(m, a->on.deployment_id, &a->targets[0]);
 	const struct node *master = failover_bound_node(m, a->on.deployment_id, &a->old_master);
 
-	return is_polled_since_send(a, n) && master && n->info.role == ROLE_REPLICA &&
-	       n->info.master_link_up == 1 &&
+	return is_polled_since_send(a, n) && master && server_last_role(n) == ROLE_REPLICA &&
+	       server_was_linked(n) &&
 	       model_find_node(m, n->deployment_id, &n->info.master) == master;
 }
 
@@ -53,7 +54,7 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 	}
 	if (now_ms - node_free_since(m, n, node_free_since(m, master, a->sent_ms)) < LINK_MS)
 		return;
-	if (was_polled && n->info.role == ROLE_REPLICA) {
+	if (was_polled && server_last_role(n) == ROLE_REPLICA) {
 		replication_fault_text(m, n, now_ms, why, &since_ms);
 		action_end(a, ACTION_FAILED, "it is a replica, but not linked yet: %s", why);
 	} else if (was_polled) {

@@ -11,6 +11,7 @@
 #include "actions/failover/failover.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/spare_replicas.h"
+#include "analysis/state/server_state.h"
 
 /*
  * Finds a shard without a replica, and a spare node for it, based on the selection. Returns false
@@ -33,7 +34,7 @@ static bool choose(const struct model *m, const struct action_context *on,
 		*why = "this node cannot be spared any more";
 		*spare = (struct spare_replica){.node = n, .master = master};
 		return own && ((n->group_id == own->id && node_says_replica(n) &&
-				n->info.master_link_up == 0) ||
+				server_was_unlinked(n)) ||
 			       spare_replica_check(m, own, n, spare));
 	}
 	if (*shard) {

@@ -220,7 +220,7 @@ static uint32_t awaited_replica(const struct repoint *r, const struct model *m)
 		if (!is_polled_since(n, r->step_ms) ||
 		    (r->step == REPOINT_PERSIST &&
 		     (n->upstream_id != r->plan.master_id ||
-		      (n->info.master_link_up != 1 && n->info.sync_in_progress != 1))))
+		      (!server_was_linked(n) && n->info.sync_in_progress != 1))))
 			return r->plan.replicas[i];
 	}
 	return 0;

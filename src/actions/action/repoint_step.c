@@ -3,6 +3,7 @@
 
 #include "actions/action/nodes.h"
 #include "model/switchover/unfinished_switchover.h"
+#include "analysis/state/server_state.h"
 
 static void refuse(struct repoint_plan *p, enum repoint_obstacle obstacle, const struct node *n)
 {
@@ -27,7 +28,7 @@ static void add_member(const struct model *m, const struct node *master, const s
 		       struct repoint_plan *p)
 {
 	const struct node *upstream = model_node(m, n->upstream_id);
-	bool is_linked = upstream && n->info.master_link_up == 1;
+	bool is_linked = upstream && server_was_linked(n);
 
 	if (is_linked && !node_says_master(master) && !node_answers(upstream) &&
 	    !answer_is_off(upstream))

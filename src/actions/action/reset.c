@@ -15,6 +15,7 @@
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/reset_check.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 /* Of the others at least so many must know everything while one is blind. */
 #define SIGHTED_MIN 2
@@ -96,7 +97,7 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 	for (size_t i = 0; i < r->replica_count + r->sentinel_count; i++) {
 		const struct node *n = model_node(m, i < r->replica_count ? r->replicas[i]
 								  : r->sentinels[i - r->replica_count]);
-		if (n != NULL && n->link.state != LINK_UP && n->link.last_reply_ms != 0)
+		if (n != NULL && !node_is_connected(n) && n->link.last_reply_ms != 0)
 			return action_block(a, "%s no longer answers: wait until it is back or counts as a stale entry",
 					    endpoint_format(&n->addr, addr));
 	}
@@ -124,7 +125,7 @@ static bool master_is_up(const struct model *m, const struct group *g)
 	if (n == NULL)
 		return false;
 	/* Out of our reach from the beginning: the Sentinels' word has to do. */
-	return n->link.state == LINK_UP ? n->info_at_ms == 0 || n->info.role == ROLE_MASTER
+	return node_is_connected(n) ? n->info_at_ms == 0 || server_last_role(n) == ROLE_MASTER
 					: n->link.last_reply_ms == 0;
 }
 
@@ -275,7 +276,7 @@ static void say_turns(struct action *a, const struct model *m, const char *why, 
 	a->sheet.line_count = 0;
 	for (size_t i = 0; i < a->target_count; i++) {
 		const struct node *n = model_node(m, a->target_ids[i]);
-		const char *silent = n == NULL || n->link.state != LINK_UP ? "; does not answer now" : "";
+		const char *silent = n == NULL || !node_is_connected(n) ? "; does not answer now" : "";
 		bool learnt = plan->took_ms[i] != 0;
 		enum health health = learnt && silent[0] == '\0' ? HEALTH_OK : HEALTH_WARNING;
 		target_name(a, m, i, addr);

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/state/server_state.h"
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
@@ -69,8 +70,9 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	}
 	sheet_line_add(&a->sheet, HEALTH_OK, "for what", "its main file records that it is %s%s",
-		       n->info.role == ROLE_REPLICA ? "a replica of " : "master",
-		       n->info.role == ROLE_REPLICA ? endpoint_format(&n->info.master, addr) : "");
+		       server_last_role(n) == ROLE_REPLICA ? "a replica of " : "master",
+		       server_last_role(n) == ROLE_REPLICA ? endpoint_format(&n->info.master, addr)
+							   : "");
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "and also",
 		       "writes every other setting changed since its start, too");
 }

@@ -76,7 +76,7 @@ static const struct member_view *member_of(const struct model *m, const struct s
 static bool is_alive(const struct model *m, const struct group *g, uint32_t id, bool sentinel)
 {
 	const struct node *n = model_node(m, id);
-	if (n != NULL && n->link.state == LINK_UP)
+	if (n != NULL && node_is_connected(n))
 		return true;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct member_view *member = member_of(m, &g->views[i], id, sentinel);
@@ -155,7 +155,7 @@ bool roll_is_known_to(const struct roll *r, const struct model *m, const struct 
 	const struct node *n = model_node(m, v->sentinel_id);
 	size_t replicas = known_of(m, v, r->replicas, r->replica_count, false);
 	size_t sentinels = known_of(m, v, r->sentinels, r->sentinel_count, true);
-	if (n == NULL || n->link.state != LINK_UP)
+	if (n == NULL || !node_is_connected(n))
 		snprintf(why, SENTENCE_BYTES, "it does not answer");
 	else if (v->at_ms <= since_ms || v->replicas_at_ms <= since_ms || v->peers_at_ms <= since_ms)
 		snprintf(why, SENTENCE_BYTES, "it has not been polled since");
@@ -213,7 +213,7 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
 		char addr[ENDPOINT_TEXT_BYTES];
-		if (n != NULL && n->link.state != LINK_UP)
+		if (n != NULL && !node_is_connected(n))
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "missed", "%s does not answer: %s",
 				       endpoint_format(&n->addr, addr), what);
 	}
@@ -223,7 +223,7 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 		bool has_view = false;
 		for (size_t k = 0; k < g->view_count; k++)
 			has_view |= g->views[k].sentinel_id == g->peers[i].node_id;
-		if (n != NULL && !has_view && n->link.state != LINK_UP)
+		if (n != NULL && !has_view && !node_is_connected(n))
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "missed", "%s never answered: %s",
 				       endpoint_format(&n->addr, addr), what);
 	}

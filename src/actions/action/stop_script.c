@@ -10,6 +10,7 @@
 #include "model/clients/client_errors.h"
 #include "analysis/health/restart_advice.h"
 #include "analysis/health/script_race.h"
+#include "analysis/state/server_state.h"
 
 #define STOP_TIMEOUT_MS 10000
 
@@ -21,7 +22,7 @@ struct plan {
 
 static bool is_blocked(const struct node *n)
 {
-	return n && node_script(n) && n->link.state == LINK_UP;
+	return n && node_script(n) && node_is_connected(n);
 }
 
 /*
@@ -107,7 +108,7 @@ static void describe_alternatives(struct action *a, const struct model *m)
 /* A replaced master that serves again is a second master until it is demoted. */
 static void warn_if_replaced(struct action *a, const struct model *m, const struct node *n)
 {
-	if (n->info.role == ROLE_MASTER && restart_needs_replicaof(m, n))
+	if (server_last_role(n) == ROLE_MASTER && restart_needs_replicaof(m, n))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "replaced",
 			       "it comes back as a second master, whose writes will be lost: type "
 			       ":demote immediately");

@@ -12,7 +12,7 @@
 
 bool failover_node_is_up(const struct node *n)
 {
-	return n != NULL && n->link.state == LINK_UP && n->info_at_ms != 0;
+	return n != NULL && node_is_connected(n) && n->info_at_ms != 0;
 }
 
 const char *failover_exact(int64_t value, char *out)
@@ -41,7 +41,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->needs_dialog = switchover_is_graceful(a);
 	const struct node *selected = model_node(m, a->on.node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
-	if (!ready && selected != NULL && selected->link.state == LINK_AUTH_ERROR)
+	if (!ready && selected != NULL && node_rejects_login(selected))
 		action_block(a, "redoubt cannot log in to %s: %s", endpoint_format(&selected->addr, addr), selected->link.reason);
 	if (!group_failover_running(m, g, now_ms))
 		return ready;

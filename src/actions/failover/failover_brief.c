@@ -71,7 +71,7 @@ static void brief_views(struct action *a, const struct model *m, const struct gr
 		char addr[ENDPOINT_TEXT_BYTES];
 		if (n == NULL || ++listed > SENTINELS_LISTED)
 			continue;
-		if (n->link.state != LINK_UP) {
+		if (!node_is_connected(n)) {
 			sheet_detail_add(&a->sheet, HEALTH_WARNING, "Sentinel", "%s  does not answer",
 				       endpoint_format(&n->addr, addr));
 			continue;

@@ -9,6 +9,7 @@
 #include "actions/switchover/cluster_switchover.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/state/server_state.h"
 
 static void append(char *out, size_t size, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
@@ -43,7 +44,7 @@ static void keys_text(const struct model *m, const struct group *g, const struct
  * after the master's last INFO are not counted. */
 static int64_t missing_bytes(const struct node *master, const struct node *n)
 {
-	if (!master || master->info_at_ms == 0 || master->info.role != ROLE_MASTER ||
+	if (!master || server_last_role(master) != ROLE_MASTER ||
 	    master->info.master_repl_offset == FACT_UNKNOWN ||
 	    n->info.slave_repl_offset == FACT_UNKNOWN || n->info.replid[0] == '\0' ||
 	    strcmp(master->info.replid, n->info.replid) != 0)
@@ -58,9 +59,9 @@ static void age_text(const struct model *m, const struct group *g, const struct 
 	const struct node *master = model_node(m, g->master_id);
 	int64_t bytes = missing_bytes(master, n), down_s = n->info.master_link_down_s;
 	char text[UNITS_BYTES];
-	if (master && node_answers(master) && n->info.master_link_up != 0)
+	if (master && node_answers(master) && !server_was_unlinked(n))
 		return; /* replication works; the dialog's "at risk" line shows the lag */
-	if (n->info.master_link_up != 0)
+	if (!server_was_unlinked(n))
 		append(out, size, ". Its master is silent");
 	else if (down_s == FACT_UNKNOWN)
 		append(out, size, ". It has lost its master");
@@ -85,7 +86,7 @@ static void add_data_line(struct action *a, const struct model *m, const struct 
 	char text[sizeof(a->sheet.lines[0].text)] = "", addr[ENDPOINT_TEXT_BYTES],
 	     keys[UNITS_BYTES];
 	bool empty = manual_failover_replica_is_empty(m, g, n),
-	     is_link_down = n->info.master_link_up == 0;
+	     is_link_down = server_was_unlinked(n);
 	keys_text(m, g, n, text, sizeof(text));
 	age_text(m, g, n, now_ms, text, sizeof(text));
 	sheet_line_add(&a->sheet,
@@ -124,7 +125,7 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 		endpoint_format(&master->addr, old);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "TAKEOVER", takeover,
 		       endpoint_format(&n->addr, addr), old);
-	if (master && node_answers(master) && n->info.master_link_up == 1)
+	if (master && node_answers(master) && server_was_linked(n))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "no need",
 			       "its master works. Help the shards that lost theirs first");
 }

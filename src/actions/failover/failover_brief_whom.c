@@ -78,7 +78,7 @@ static void say_others(struct action *a, const struct model *m, const struct gro
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
 		char addr[ENDPOINT_TEXT_BYTES], whom[ENDPOINT_TEXT_BYTES];
-		if (n == NULL || n->link.state != LINK_UP || n->id == acting->by)
+		if (n == NULL || !node_is_connected(n) || n->id == acting->by)
 			continue;
 		forecast_by_sentinel(m, g, &g->views[i], FORECAST_MANUAL, now_ms, &f);
 		if (!f.known)

@@ -9,6 +9,7 @@
 #include "analysis/failover/successor.h"
 #include "analysis/failover/ranking.h"
 #include "model/replication/full_resync.h"
+#include "analysis/state/server_state.h"
 
 static bool master_responds(const struct model *m, const struct group *g)
 {
@@ -268,7 +269,7 @@ static bool awaits_empty_snapshot(const struct model *m, const struct group *g,
 {
 	struct data_loss loss;
 
-	return n->info.loading != 1 && full_resync_is_running(m, n) &&
+	return !server_was_loading(n) && full_resync_is_running(m, n) &&
 	       failover_is_rescue(m, g, &loss);
 }
 

@@ -9,6 +9,7 @@
 #include "analysis/failover/ranking.h"
 #include "analysis/health/peer_report.h"
 #include "actions/switchover/cluster_switchover.h"
+#include "analysis/state/server_state.h"
 
 /* An election may follow, and the others have to hear of it. */
 #define RESULT_SPREADS_MS 10000
@@ -18,7 +19,7 @@
 static const struct node *replica_above(const struct model *m, const struct node *chosen)
 {
 	const struct node *up = model_node(m, chosen->upstream_id);
-	return up != NULL && up->info_at_ms != 0 && up->info.role == ROLE_REPLICA ? up : NULL;
+	return up != NULL && server_last_role(up) == ROLE_REPLICA ? up : NULL;
 }
 
 enum cluster_failover_mode failover_cluster_form(const struct action *a)
@@ -119,7 +120,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	a->target_ids[a->target_count++] = chosen->id;
 	if (!failover_node_is_up(chosen))
 		return action_block(a, "%s does not answer", addr);
-	if (chosen->info.role != ROLE_REPLICA)
+	if (server_last_role(chosen) != ROLE_REPLICA)
 		return action_block(a, "%s is no replica", addr);
 	if (replica_above(m, chosen) != NULL)
 		return action_block(a, "%s replicates from a replica, %s, and cannot be promoted: choose that one", addr,

@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "actions/failover/failover.h"
 #include "analysis/health/availability.h"
+#include "analysis/state/server_state.h"
 
 /* The master starts the failover immediately, so its INFO must show that within this time. */
 #define START_TIMEOUT_MS 2000
@@ -29,7 +30,7 @@ static bool reports_failover(const struct node *n)
 /* Unlike a dead master, a hung master may still run the command that waits in its socket. */
 static bool hangs(const struct node *n)
 {
-	return n->link.state == LINK_SILENT;
+	return node_hangs(n);
 }
 
 static enum master_status check_master(struct action *a, const struct failover_record *f,
@@ -43,7 +44,7 @@ static enum master_status check_master(struct action *a, const struct failover_r
 		return MASTER_NO_PROBLEM;
 	if (!failover_node_is_up(old))
 		return hangs(old) ? MASTER_HANGS : MASTER_NO_PROBLEM;
-	if (old->info_at_ms <= a->sent_ms || old->info.role != ROLE_MASTER)
+	if (old->info_at_ms <= a->sent_ms || server_last_role(old) != ROLE_MASTER)
 		return MASTER_NO_PROBLEM;
 	c->has_started |= reports_failover(old);
 	if (reports_failover(old) && old->denials.paused_ms != 0) {

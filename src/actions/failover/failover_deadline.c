@@ -4,6 +4,7 @@
 
 #include "actions/failover/failover.h"
 #include "base/units.h"
+#include "analysis/state/server_state.h"
 
 /* At the deadline the old master's own word must be this fresh to prove that nothing happened. */
 #define FRESH_MS 3000
@@ -33,7 +34,7 @@ static void ask_sentinels(struct witnesses *w, const struct action *a, const str
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];
 		const struct node *n = model_node(m, v->sentinel_id);
-		if (n == NULL || n->link.state != LINK_UP ||
+		if (n == NULL || !node_is_connected(n) ||
 		    (v->at_ms <= a->sent_ms && v->switched_ms <= a->sent_ms))
 			continue;
 		witness(w, m, a, group_named(m, g, v));
@@ -48,7 +49,7 @@ static void ask_members(struct witnesses *w, const struct action *a, const struc
 		const struct node *n = model_node(m, g->member_ids[i]);
 		if (!failover_node_is_up(n) || !failover_is_another(m, a, n) || n->info_at_ms <= a->sent_ms)
 			continue;
-		witness(w, m, a, n->info.role == ROLE_MASTER ? n : model_node(m, n->upstream_id));
+		witness(w, m, a, server_last_role(n) == ROLE_MASTER ? n : model_node(m, n->upstream_id));
 	}
 }
 
@@ -60,7 +61,7 @@ static const char *doubt(const struct action *a, const struct node *old, bool fr
 		return "the old master does not answer";
 	if (!fresh)
 		return "the old master has not answered lately";
-	if (old->info.role != ROLE_MASTER)
+	if (server_last_role(old) != ROLE_MASTER)
 		return "the old master is no longer master, and the new one is not known";
 	if (w->name_old < w->asked)
 		return "they disagree on which node is master";
@@ -73,7 +74,7 @@ static const char *doubt(const struct action *a, const struct node *old, bool fr
 static const char *whose_end(const struct action *a, const struct model *m, enum deployment_kind kind)
 {
 	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
-	if (kind != KIND_SENTINEL || (n != NULL && n->link.state == LINK_UP))
+	if (kind != KIND_SENTINEL || (n != NULL && node_is_connected(n)))
 		return "";
 	return "; the Sentinel that got the command is down, and no other one continues";
 }
@@ -83,7 +84,7 @@ static const char *whose_end(const struct action *a, const struct model *m, enum
 static bool asked_is_dead(const struct action *a, const struct model *m, enum deployment_kind kind)
 {
 	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
-	return whose_end(a, m, kind)[0] != '\0' && (n == NULL || n->link.state != LINK_SILENT);
+	return whose_end(a, m, kind)[0] != '\0' && (n == NULL || !node_hangs(n));
 }
 
 void failover_end_at_deadline(struct action *a, const struct model *m, const struct group *g,
@@ -100,11 +101,11 @@ void failover_end_at_deadline(struct action *a, const struct model *m, const str
 	else
 		ask_members(&w, a, m, g);
 	units_duration(now_ms - a->sent_ms, took);
-	if (a->promoted_ms != 0 && needed && failover_node_is_up(old) && old->info.role == ROLE_MASTER)
+	if (a->promoted_ms != 0 && needed && failover_node_is_up(old) && server_last_role(old) == ROLE_MASTER)
 		action_end(a, ACTION_UNKNOWN, "promoted, " FAILOVER_STILL_WRITES);
 	else if (a->promoted_ms != 0)
 		action_end(a, ACTION_UNKNOWN, "promoted, but after %s not all agree", took);
-	else if (answered && fresh && old->info.role == ROLE_MASTER && w.name_old == w.asked &&
+	else if (answered && fresh && server_last_role(old) == ROLE_MASTER && w.name_old == w.asked &&
 		 (w.asked > 0 || !needed))
 		action_end(a, ACTION_FAILED,
 			   "nothing happened within %s: %zu of %zu %s still have the same master%s",

@@ -9,6 +9,7 @@
 #include "actions/switchover/standalone_switchover.h"
 #include "base/units.h"
 #include "model/phase.h"
+#include "analysis/state/server_state.h"
 
 #define MISSING_MAX 64 /* replicas that are named or counted as not linked yet */
 
@@ -36,7 +37,7 @@ bool failover_says_master_since(const struct node *n, int64_t since_ms)
 {
 	if (n == NULL)
 		return false;
-	return (n->info_at_ms > since_ms && n->info.role == ROLE_MASTER) ||
+	return (n->info_at_ms > since_ms && server_last_role(n) == ROLE_MASTER) ||
 	       (n->role_fast_at_ms > since_ms && n->role_fast.role == ROLE_MASTER);
 }
 
@@ -118,8 +119,8 @@ void failover_say_steps(struct action *a, const struct failover_record *f)
 
 static bool is_attached(const struct model *m, const struct node *n, const struct node *master)
 {
-	return n->link.state == LINK_UP && n->info_at_ms != 0 && n->info.role == ROLE_REPLICA &&
-	       n->info.master_link_up == 1 &&
+	return node_is_connected(n) && server_last_role(n) == ROLE_REPLICA &&
+	       server_was_linked(n) &&
 	       model_find_node(m, n->deployment_id, &n->info.master) == master;
 }
 

@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/slots.h"
+#include "analysis/state/server_state.h"
 
 static void say_master(struct action *a, const struct node *n, const char *words)
 {
@@ -31,9 +32,9 @@ static void say_old(struct action *a, const struct node *old, const struct node 
 	else if (follows)
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s replicates from the new one", addr);
 	else
-		sheet_line_add(&a->sheet, old->info.role == ROLE_MASTER ? HEALTH_CRITICAL : HEALTH_WARNING,
+		sheet_line_add(&a->sheet, server_last_role(old) == ROLE_MASTER ? HEALTH_CRITICAL : HEALTH_WARNING,
 			       "old master", "%s %s", addr,
-			       old->info.role == ROLE_MASTER ? "still master" :
+			       server_last_role(old) == ROLE_MASTER ? "still master" :
 							       "still replicates from another master");
 }
 
@@ -45,7 +46,7 @@ static size_t nodes_at_epoch(const struct model *m, uint32_t deployment_id, int6
 	const struct node *n;
 	*asked = 0;
 	while ((n = model_next_member(m, deployment_id, &cursor)) != NULL) {
-		if (n->link.state != LINK_UP || n->cluster_info_at_ms == 0)
+		if (!node_is_connected(n) || n->cluster_info_at_ms == 0)
 			continue;
 		(*asked)++;
 		reached += n->cluster_info.current_epoch >= epoch;
@@ -56,7 +57,7 @@ static size_t nodes_at_epoch(const struct model *m, uint32_t deployment_id, int6
 static bool old_follows(const struct action *a, const struct model *m, uint32_t deployment_id,
 			const struct node *old, const struct node *n)
 {
-	return failover_node_is_up(old) && old->info_at_ms > a->sent_ms && old->info.role == ROLE_REPLICA &&
+	return failover_node_is_up(old) && old->info_at_ms > a->sent_ms && server_last_role(old) == ROLE_REPLICA &&
 	       model_find_node(m, deployment_id, &old->info.master) == n;
 }
 

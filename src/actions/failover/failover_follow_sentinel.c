@@ -10,6 +10,7 @@
 #include "model/replication/second_master.h"
 #include "model/phase.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 /* Counts from the end of the old master's load, during which it refuses the demotion. */
 #define DEMOTION_MAX_MS (2 * SENTINEL_DEMOTION_MS + SENTINEL_INFO_MS)
@@ -36,7 +37,7 @@ static size_t sentinels_naming(const struct model *m, const struct group *g, con
 	*asked = 0;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		if (n == NULL || n->link.state != LINK_UP)
+		if (n == NULL || !node_is_connected(n))
 			continue;
 		(*asked)++;
 		const struct node *named = group_named(m, g, &g->views[i]);
@@ -55,8 +56,8 @@ static void look(const struct action *a, const struct model *m, const struct gro
 		      failover_says_master_since(p->master, a->sent_ms);
 	p->naming = sentinels_naming(m, g, p->master, &p->asked);
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
-	p->writes = p->promoted && failover_node_is_up(p->old) && p->old->info.role == ROLE_MASTER;
-	p->undecided = p->promoted && p->old != NULL && !p->writes && p->old->info.role == ROLE_MASTER &&
+	p->writes = p->promoted && failover_node_is_up(p->old) && server_last_role(p->old) == ROLE_MASTER;
+	p->undecided = p->promoted && p->old != NULL && !p->writes && server_last_role(p->old) == ROLE_MASTER &&
 		       now_ms - p->old->link.lost_ms < GONE_MS && p->old->link.lost_ms != 0;
 	if (!stray_master_of(m, g, &p->stray))
 		p->stray = (struct stray_master){ .bytes = FACT_UNKNOWN };
@@ -118,7 +119,7 @@ static void say_sentinels(struct action *a, const struct model *m, const struct 
 		sheet_line_add(&a->sheet, p->naming == p->asked ? HEALTH_OK : HEALTH_WARNING, "Sentinels",
 			       "%zu of %zu reachable ones agree (%zu known)", p->naming, p->asked,
 			       group_sentinels_known(m, g));
-	if (asked != NULL && asked->link.state != LINK_UP)
+	if (asked != NULL && !node_is_connected(asked))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "leader", "%s no longer answers: redoubt watches "
 				"the others", endpoint_format(&asked->addr, addr));
 }
@@ -156,14 +157,14 @@ static const struct node *undone_master(const struct action *a, const struct mod
 	size_t asked, naming = sentinels_naming(m, g, p->old, &asked);
 	bool undone = promoted_ms != 0 && !p->promoted && p->old != NULL && asked > 0 && naming == asked &&
 		      failover_says_master_since(p->old, promoted_ms) && was != NULL &&
-		      was->info_at_ms > promoted_ms && was->info.role == ROLE_REPLICA;
+		      was->info_at_ms > promoted_ms && server_last_role(was) == ROLE_REPLICA;
 	return undone ? was : NULL;
 }
 
 static void end_undone(struct action *a, const struct model *m, const struct node *was)
 {
 	const struct node *leader = model_node(m, a->target_ids[0]);
-	bool lived = leader != NULL && leader->link.state == LINK_UP && leader->link.since_ms <= a->sent_ms;
+	bool lived = leader != NULL && node_is_connected(leader) && leader->link.since_ms <= a->sent_ms;
 	char addr[ENDPOINT_TEXT_BYTES];
 	a->new_master_id = was->id;
 	action_end(a, ACTION_FAILED, "undone: %s was master for a while, but %s made it a replica again. "

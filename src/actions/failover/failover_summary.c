@@ -158,7 +158,7 @@ static void check_candidate(const struct failover_situation *t, struct sheet_sum
 		summary_add_check(s, HEALTH_CRITICAL, "replica down");
 	else if (!t->master_responds)
 		summary_add_check(s, HEALTH_OK, "replica up");
-	else if (t->candidate->info.master_link_up == 0)
+	else if (server_was_unlinked(t->candidate))
 		summary_add_check(s, HEALTH_WARNING, "replica link down");
 	else if (lag == FACT_UNKNOWN)
 		summary_add_check(s, HEALTH_UNKNOWN, "replica lag unknown");

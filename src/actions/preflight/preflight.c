@@ -20,7 +20,7 @@ enum action_urgency preflight_urgency(const struct action *a, const struct model
 
 	if (a->kind != &action_failover)
 		return a->kind->urgency;
-	if (!g || !master || !node_answers(master) || master->info.loading == 1 ||
+	if (!g || !master || !node_answers(master) || server_was_loading(master) ||
 	    failover_is_rescue(m, g, &loss))
 		return URGENCY_EMERGENCY;
 	if (switchover_is_graceful(a) || (g->view_count > 0 && a->form == FORM_COORDINATED))
@@ -38,8 +38,8 @@ static size_t add_server(struct preflight_server *servers, size_t count, const s
 	servers[count] = (struct preflight_server){
 	    .id = n->id,
 	    .info = failover_node_is_up(n) ? &n->info : NULL,
-	    .login_error = n->link.state == LINK_AUTH_ERROR ? n->link.reason : NULL,
-	    .refuses_login = n->link.state == LINK_AUTH_ERROR,
+	    .login_error = node_rejects_login(n) ? n->link.reason : NULL,
+	    .refuses_login = node_rejects_login(n),
 	    .is_paused = n->denials.paused_ms != 0,
 	};
 	return count + 1;
@@ -125,7 +125,7 @@ static void check_logins(const struct check *c)
 				    is_node(c, n, c->a->candidate_id) ||
 				    is_node(c, n, c->a->target_ids[0]);
 		/* Any Sentinel that redoubt polls can become the leader. */
-		bool is_needed = n->is_sentinel ? n->link.state == LINK_UP ||
+		bool is_needed = n->is_sentinel ? node_is_connected(n) ||
 						      !is_majority(sentinels - refusing, sentinels)
 						: !c->a->anyway;
 
@@ -149,7 +149,7 @@ static void check_busy(const struct check *c, const struct preflight_server *s,
 		report(c, wait_for(c, n), "somebody else has paused writes at %s",
 		       ADDRESS(&n->addr));
 	/* The action was planned from the model, which must catch up before it is checked again. */
-	if (f->role != n->info.role)
+	if (f->role != server_last_role(n))
 		report(c, PREFLIGHT_WAIT, "the role of %s has changed", ADDRESS(&n->addr));
 }
 

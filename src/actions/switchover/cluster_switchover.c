@@ -14,6 +14,7 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/steps.h"
+#include "analysis/state/server_state.h"
 
 /* With more clients than this, CLIENT LIST is not sent: it costs the master 4 us per client. */
 #define LISTED_CLIENTS_MAX   CLIENT_LIST_ENTRIES_MAX
@@ -289,7 +290,7 @@ static void finish(struct action *a, int64_t now_ms)
 static bool stepped_down(const struct node *old, int64_t since_ms)
 {
 	return (old->role_fast_at_ms > since_ms && old->role_fast.role == ROLE_REPLICA) ||
-	       (old->info_at_ms > since_ms && old->info.role == ROLE_REPLICA);
+	       (old->info_at_ms > since_ms && server_last_role(old) == ROLE_REPLICA);
 }
 
 /* Waits until the old master is a replica. Ending the pause earlier would lose writes. */
@@ -309,7 +310,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 		client_impact_disconnected(a, now_ms);
 	if (v->demoted || gave_up)
 		enter(a, SHARD_UNPAUSE, now_ms);
-	else if ((promoted && (!old || old->link.state != LINK_UP)) ||
+	else if ((promoted && (!old || !node_is_connected(old))) ||
 		 now_ms - a->sent_ms >= a->deadline_ms)
 		finish(a, now_ms);
 }

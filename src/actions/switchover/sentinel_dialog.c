@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
+#include "analysis/state/server_state.h"
 
 #define PAUSE_BASE_MS     470 /* time for the Sentinel to promote the replica and poll it again */
 #define PAUSE_ROUND_TRIPS 4
@@ -166,7 +167,7 @@ static bool all_linked(const struct model *m, const struct group *g, const struc
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (n != NULL && n != master &&
-		    (n->info.role != ROLE_REPLICA || n->info.master_link_up != 1 ||
+		    (server_last_role(n) != ROLE_REPLICA || !server_was_linked(n) ||
 		     model_find_node(m, n->deployment_id, &n->info.master) != master))
 			return false;
 	}

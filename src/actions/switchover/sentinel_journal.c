@@ -19,7 +19,7 @@ static void add_timeouts(struct journal *j, const struct model *m, const struct 
 		const struct sentinel_view *v = &g->views[i];
 		const struct node *n = model_node(m, v->sentinel_id);
 
-		if (n && n->link.state == LINK_UP && v->facts.failover_timeout_ms > 0)
+		if (n && node_is_connected(n) && v->facts.failover_timeout_ms > 0)
 			journal_add_setting(j, n->id, SETTING_TIMEOUT, v->facts.failover_timeout_ms,
 					    JOURNAL_TIMEOUT_END_MS);
 	}

@@ -30,7 +30,7 @@ static bool may_lead(const struct action *a, const struct model *m, const struct
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *n = model_node(m, v->sentinel_id);
 
-	return n != NULL && n->link.state == LINK_UP && n->info.sentinel_tilt != 1 &&
+	return n != NULL && node_is_connected(n) && n->info.sentinel_tilt != 1 &&
 	       v->facts.config_epoch == a->epoch &&
 	       group_named(m, g, v) == model_node(m, s->run.old_id) &&
 	       node_action_refusal(n, "+sentinel|failover") == NULL;

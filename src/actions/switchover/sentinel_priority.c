@@ -133,7 +133,7 @@ static bool add_change(struct action *a, const struct model *m, struct priority_
 	const struct node *n = model_node(m, r->node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (n == NULL || n->link.state != LINK_UP || n->info_at_ms == 0)
+	if (n == NULL || !node_is_connected(n) || n->info_at_ms == 0)
 		return action_block(a, "replica-priority cannot be set at %s: it does not answer",
 				    n != NULL ? endpoint_format(&n->addr, addr) : "?");
 	if (t->count == SWITCH_CHANGES_MAX)

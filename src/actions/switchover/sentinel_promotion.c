@@ -26,7 +26,7 @@
 
 static bool is_gone(const struct node *n, int64_t now_ms)
 {
-	return n == NULL || (n->link.state != LINK_UP && now_ms - n->link.lost_ms > GONE_MS &&
+	return n == NULL || (!node_is_connected(n) && now_ms - n->link.lost_ms > GONE_MS &&
 			     n->link.lost_ms != 0);
 }
 
@@ -59,7 +59,7 @@ static bool is_idle(const struct sentinel_switchover *s, const struct model *m,
 	const struct node *n = model_node(m, sentinel_id);
 	const struct sentinel_view *v = group_view_of(m, g, sentinel_id);
 
-	return n != NULL && n->link.state == LINK_UP && v != NULL &&
+	return n != NULL && node_is_connected(n) && v != NULL &&
 	       v->at_ms > s->requested_ms + STALE_REPLY_MS &&
 	       !(v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS);
 }
@@ -113,7 +113,7 @@ static const struct node *another_sentinel(const struct action *a, const struct 
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
 
-		if (n == NULL || n->link.state != LINK_UP ||
+		if (n == NULL || !node_is_connected(n) ||
 		    n->id == model_node_resolve(m, s->sentinel_id))
 			continue;
 		if (switched_to(a, m, g, &g->views[i]) != NULL)
@@ -308,7 +308,7 @@ static const struct node *listed_by_all(const struct action *a, const struct mod
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id), *reported;
 
-		if (n == NULL || n->link.state != LINK_UP)
+		if (n == NULL || !node_is_connected(n))
 			continue;
 		reported = group_named(m, g, &g->views[i]) == old
 			       ? old
@@ -371,7 +371,7 @@ static void record_announcement(struct action *a, const struct model *m, const s
 		return;
 	s->announced_ms = now_ms;
 	s->timeout.refused |= !can_rewrite_replicas(s, m);
-	if (leader != NULL && leader->link.state == LINK_UP)
+	if (leader != NULL && node_is_connected(leader))
 		sentinel_timeout_end_soon(&s->timeout, group_view_of(m, g, leader->id));
 }
 

@@ -15,7 +15,7 @@ void sentinel_replicas_list(struct sentinel_switchover *s, const struct model *m
 		const struct node *n = model_node(m, g->member_ids[i]);
 
 		if (n != NULL && n->id != s->run.new_id && n->id != s->run.old_id &&
-		    n->upstream_id == s->run.old_id && n->link.state == LINK_UP)
+		    n->upstream_id == s->run.old_id && node_is_connected(n))
 			s->others[s->other_count++] = (struct other_replica){.id = n->id};
 	}
 }

@@ -10,6 +10,7 @@
 #include "actions/failover/failover.h"
 #include "analysis/failover/promotion_plan.h"
 #include "actions/switchover/sentinel_switchover_private.h"
+#include "analysis/state/server_state.h"
 
 /* A write pause also blocks the Sentinels' hello messages, so it must be well below down-after. */
 #define PAUSE_MIN_MS 600
@@ -33,7 +34,7 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	why[0] = '\0';
 	if (!failover_node_is_up(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
-	else if (master->info.loading == 1)
+	else if (server_was_loading(master))
 		snprintf(why, size, "the master loads its data, and accepts no writes");
 	else if (!node_version_from(master, 6, 2))
 		snprintf(why, size, "writes can be paused from Redis 6.2 on, the master runs %s",

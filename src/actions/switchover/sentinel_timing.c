@@ -66,7 +66,7 @@ static bool has_outdated_role(const struct model *m, const struct member_view *l
 
 	return listed->facts.role_reported == ROLE_MASTER &&
 	       !(listed->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) && sentinel != NULL &&
-	       sentinel->link.state == LINK_UP && replica != NULL && node_says_replica(replica);
+	       node_is_connected(sentinel) && replica != NULL && node_says_replica(replica);
 }
 
 /* Returns a Sentinel's outdated entry for a replica that may be promoted, or NULL. */

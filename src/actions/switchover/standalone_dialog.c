@@ -10,6 +10,7 @@
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/standalone_switchover_private.h"
 #include "model/address.h"
+#include "analysis/state/server_state.h"
 
 #define PAUSE_BASE_MS     80
 #define PAUSE_ROUND_TRIPS 3
@@ -31,7 +32,7 @@ static void describe_repoint_commands(struct action *a, const struct model *m,
 		if (!n || t->others[i].is_old)
 			continue;
 		steps_replicaof_command(&c, n->id, to);
-		if (n->link.state == LINK_UP)
+		if (node_is_connected(n))
 			steps_describe_command(a, m, &c, "");
 		else
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "",
@@ -113,12 +114,12 @@ static void describe_dead_master(struct action *a, const struct model *m, const 
 
 	promotion_plan_of(m, g, t->run.new_id, now_ms, &promotion);
 	t->loss_bytes = promotion.loss_bytes;
-	if (old && old->link.state == LINK_SILENT)
+	if (old && node_hangs(old))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
 			       "the master accepts connections, so it only hangs. When it goes on, "
 			       "there are TWO MASTERS: stop it before you promote");
 	describe_loss(a, t);
-	if (old && old->link.state == LINK_SILENT)
+	if (old && node_hangs(old))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "dead?",
 		       "redoubt can't reach it, %s %zu of its replicas%s. If only the network "
@@ -246,8 +247,8 @@ static void describe_replica(struct action *a, const struct model *m,
 
 	steps_addr(m, o->id, addr);
 	/* The recovery reconfigures it once it has loaded, or reports that it could not. */
-	if (o->linked_ms == 0 && n && node_answers(n) && n->info.loading == 1 &&
-	    switchover_is_graceful(a) && t->run.step == STANDALONE_END)
+	if (o->linked_ms == 0 && n && server_is_loading(n) && switchover_is_graceful(a) &&
+	    t->run.step == STANDALONE_END)
 		return;
 	if (o->linked_ms == 0 && t->run.step == STANDALONE_END)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "to do", "%stype at %s: %s",
@@ -259,7 +260,7 @@ static void describe_replica(struct action *a, const struct model *m,
 	} else if (o->refused) {
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "%s does not replicate: %s", addr,
 			       o->why);
-	} else if (!n || n->link.state != LINK_UP) {
+	} else if (!n || !node_is_connected(n)) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does not answer", addr);
 	} else if (strcmp(n->role_fast.state, "sync") == 0) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "", "%s does a full resync", addr);

@@ -72,10 +72,8 @@ void standalone_list_replicas(struct standalone_switchover *t, const struct mode
 		if (!n || n->id == t->run.new_id || (!old && n->upstream_id != t->run.old_id))
 			continue;
 		if (t->other_count < STANDALONE_REPLICAS_MAX)
-			t->others[t->other_count++] =
-			    (struct standalone_replica){.id = n->id,
-							.is_old = is_old,
-							.was_reachable = n->link.state == LINK_UP};
+			t->others[t->other_count++] = (struct standalone_replica){
+			    .id = n->id, .is_old = is_old, .was_reachable = node_is_connected(n)};
 		else
 			t->more++;
 	}

@@ -44,7 +44,7 @@ static bool all_polled(const struct standalone_switchover *t, const struct model
 
 	for (size_t i = 0; i < t->other_count; i++) {
 		n = model_node(m, t->others[i].id);
-		all = all && (!n || n->link.state != LINK_UP || n->info_at_ms > t->run.since_ms);
+		all = all && (!n || !node_is_connected(n) || n->info_at_ms > t->run.since_ms);
 	}
 	return all;
 }
@@ -202,8 +202,7 @@ bool standalone_is_linked(const struct model *m, const struct node *n, const str
  */
 static bool is_awaited(const struct standalone_replica *o, const struct node *n)
 {
-	return o->linked_ms == 0 && !o->refused && n &&
-	       (o->was_reachable || n->link.state == LINK_UP);
+	return o->linked_ms == 0 && !o->refused && n && (o->was_reachable || node_is_connected(n));
 }
 
 /*
@@ -213,7 +212,7 @@ static bool is_awaited(const struct standalone_replica *o, const struct node *n)
 static bool is_resyncing(const struct standalone_replica *o, const struct node *n,
 			 const struct node *master)
 {
-	return o->linked_ms == 0 && o->sent_ms != 0 && n && master && n->link.state == LINK_UP &&
+	return o->linked_ms == 0 && o->sent_ms != 0 && n && master && node_is_connected(n) &&
 	       n->role_fast_at_ms > o->sent_ms && strcmp(n->role_fast.state, "sync") == 0 &&
 	       rdb_can_load(n, master) && full_resync_failures(n) == 0;
 }
@@ -257,7 +256,7 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 static bool needs_replicaof(const struct standalone_replica *o, const struct node *n,
 			    int64_t now_ms)
 {
-	return n && n->link.state == LINK_UP &&
+	return n && node_is_connected(n) &&
 	       (o->sent_ms == 0 || (o->unconfirmed && o->linked_ms == 0 && now_ms >= o->retry_ms));
 }
 

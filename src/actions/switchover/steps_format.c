@@ -52,9 +52,8 @@ bool steps_format_loss(struct action *a, const struct model *m, char *out, size_
 
 static int64_t longer_round_trip_us(const struct node *n, int64_t longest_us)
 {
-	return n && n->link.state == LINK_UP && n->link.least_rtt_us > longest_us
-		   ? n->link.least_rtt_us
-		   : longest_us;
+	return n && node_is_connected(n) && n->link.least_rtt_us > longest_us ? n->link.least_rtt_us
+									      : longest_us;
 }
 
 int64_t steps_predict_pause_ms(const struct model *m, const struct group *g, int64_t base_ms,

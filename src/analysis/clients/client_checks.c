@@ -106,7 +106,7 @@ enum client_list_need client_list_need_for_users(const struct model *m, const st
 {
 	const struct clients *c = node_clients(n);
 
-	if (n->info.role != ROLE_MASTER ||
+	if (server_last_role(n) != ROLE_MASTER ||
 	    (c && c->total == n->info.connected_clients &&
 	     n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
 	    !acl_users_need_poll(m, n) || !acl_users_differ(m, n))

@@ -12,6 +12,7 @@
 #include "model/store.h"
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
+#include "analysis/state/server_state.h"
 
 /*
  * Libraries wait longer after each failed try. Celery's pauses grow to 32 s
@@ -206,7 +207,7 @@ static void sample_master(const struct model *m, struct group *g, const struct n
 	struct comeback *c = &g->comeback;
 
 	if (!master || !node_answers(master) || master->info_at_ms == c->counted_ms ||
-	    master->info.role != ROLE_MASTER || master->info.loading == 1 ||
+	    server_last_role(master) != ROLE_MASTER || server_was_loading(master) ||
 	    master->info.connected_clients == FACT_UNKNOWN)
 		return;
 	record_redoubts(m, g, master);
@@ -332,7 +333,7 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 
 		if (is_lost(n) && now_ms - n->link.lost_ms <= TCP_TIMEOUT_MS &&
 		    (gave_clients_errors(n) ||
-		     (c->before > 0 && n->info.role == ROLE_MASTER && !are_back)))
+		     (c->before > 0 && server_last_role(n) == ROLE_MASTER && !are_back)))
 			return true;
 	}
 	return false;
@@ -484,8 +485,7 @@ static bool clients_may_hang(const struct model *m, const struct group *g)
 {
 	const struct node *old = model_node(m, g->comeback.left_id);
 
-	if (hangs(old) ||
-	    (old && old->info.mode == MODE_CLUSTER && node_answers(old) && old->info.loading == 1))
+	if (hangs(old) || (old && old->info.mode == MODE_CLUSTER && server_is_loading(old)))
 		return true;
 	for (size_t i = 0; i < g->view_count; i++)
 		if (hangs(model_node(m, g->views[i].sentinel_id)))

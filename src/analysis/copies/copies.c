@@ -8,6 +8,7 @@
 #include "model/node_settings.h"
 #include "model/store.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/state/server_state.h"
 
 /* Peers may take this long to report that a master is down. */
 #define DETECTION_S 60
@@ -17,7 +18,7 @@
 static enum copy_state state_of(const struct model *m, const struct node *n)
 {
 	if (node_answers(n))
-		return n->info.loading == 1 ? COPY_LOADING : COPY_RUNNING;
+		return server_was_loading(n) ? COPY_LOADING : COPY_RUNNING;
 	if (answer_is_off(n))
 		return answer_of(n) == ANSWER_GONE ? COPY_GONE : COPY_STOPPED;
 	if (n->link.error == ERROR_LOADING)
@@ -60,7 +61,7 @@ static bool is_live(const struct model *m, const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 
-	if (f->role != ROLE_REPLICA)
+	if (server_last_role(n) != ROLE_REPLICA)
 		return f->keys != 0 && has_replicated(f);
 	if (f->master_link_down_s < 0)
 		return f->master_link_down_s != -1;
@@ -78,9 +79,10 @@ static bool is_live(const struct model *m, const struct node *n)
 static int64_t last_replication_ms(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
-	int64_t idle_s = f->master_link_up == 1 ? f->master_last_io_s : f->master_link_down_s;
+	int64_t idle_s = server_was_linked(n) ? f->master_last_io_s : f->master_link_down_s;
 
-	return n->info_at_ms - (f->role == ROLE_REPLICA && idle_s > 0 ? idle_s * 1000 : 0);
+	return n->info_at_ms -
+	       (server_last_role(n) == ROLE_REPLICA && idle_s > 0 ? idle_s * 1000 : 0);
 }
 
 /* Returns the stream that g's master served at that time, or 0. */

@@ -10,6 +10,7 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/state/server_state.h"
 
 /* Access rules come first, because failed logins cause many of the other findings. */
 static const struct rule_file *const files[] = {
@@ -53,7 +54,7 @@ const struct node *doctor_master_of(const struct doctor_ctx *e, const struct gro
 {
 	const struct node *n = model_node(e->m, g->master_id);
 
-	return n && doctor_is_data_node(n) && n->info.role == ROLE_MASTER ? n : NULL;
+	return n && doctor_is_data_node(n) && server_last_role(n) == ROLE_MASTER ? n : NULL;
 }
 
 /* --- one rule --------------------------------------------------------------------------------- */

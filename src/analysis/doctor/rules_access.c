@@ -7,14 +7,15 @@
 #include "base/text.h"
 #include "model/replication/full_resync.h"
 #include "base/loopback.h"
+#include "analysis/state/server_state.h"
 
 static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	const struct node *master = model_node(e->m, n->upstream_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA ||
-	    n->info.master_link_up != 0 || !master || !replica_login_fails(n, master) ||
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_REPLICA ||
+	    !server_was_unlinked(n) || !master || !replica_login_fails(n, master) ||
 	    full_resync_is_running(e->m, n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,

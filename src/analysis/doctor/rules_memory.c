@@ -6,6 +6,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "analysis/state/server_state.h"
 
 #define CACHE_LEAST_KEYS 1000
 #define CACHE_PERCENT    90
@@ -39,7 +40,7 @@ static bool cache_never_evicts(const struct doctor_ctx *e, const struct node *n,
 	double keys = (double)n->info.keys, expire = (double)n->info.volatile_keys;
 
 	(void)e;
-	if (!doctor_is_data_node(n) || n->info.role != ROLE_MASTER ||
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_MASTER ||
 	    n->info.maxmemory_bytes <= 0 || strcmp(n->info.maxmemory_policy, "noeviction") != 0 ||
 	    keys < CACHE_LEAST_KEYS || expire * 100 < keys * CACHE_PERCENT || is_queue(n))
 		return false;

@@ -10,6 +10,7 @@
 #include "analysis/health/availability.h"
 #include "model/server_kind.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 #define HIT_RATE_LEAST  80 /* percent */
 #define READS_LEAST     10000
@@ -25,7 +26,7 @@ static bool memory_short(const struct doctor_ctx *e, const struct node *n, char 
 	text_format(text, FINDING_TEXT_BYTES, "%d %% of maxmemory is used, and nothing is evicted",
 		    percent);
 	/* A replica ignores maxmemory; the rule successor-worse reports usage above 100 %. */
-	return percent > 0 && (n->info.role != ROLE_REPLICA || percent <= 100);
+	return percent > 0 && (server_last_role(n) != ROLE_REPLICA || percent <= 100);
 }
 
 static bool memory_unlimited(const struct doctor_ctx *e, const struct node *n, char *text)

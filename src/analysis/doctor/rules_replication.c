@@ -9,6 +9,7 @@
 #include "model/replication/full_resync.h"
 #include "analysis/replication/lag.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 #define LAG_BYTES       (10 * 1000 * 1000)
 #define LAG_S           10
@@ -20,7 +21,7 @@ static bool lag_high(const struct doctor_ctx *e, const struct node *n, char *tex
 	struct lag lag;
 	char bytes[UNITS_BYTES];
 
-	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_REPLICA)
 		return false;
 	if (lag_records_of(e->m, n) > LAG_RECORDS) {
 		text_format(text, FINDING_TEXT_BYTES, "lags its master by %s records",
@@ -43,12 +44,13 @@ static bool cannot_load(const struct doctor_ctx *e, const struct node *n, char *
 	const struct node *up = model_node(e->m, n->upstream_id);
 	char own[SERVER_TEXT_BYTES], other[SERVER_TEXT_BYTES];
 
-	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA || !up || rdb_can_load(n, up))
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_REPLICA || !up ||
+	    rdb_can_load(n, up))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%s cannot load the data of %s: %s",
 		    server_version_text(n, own), server_version_text(up, other),
-		    n->info.master_link_up == 1 ? "its next full resync will fail"
-						: "every full resync fails");
+		    server_was_linked(n) ? "its next full resync will fail"
+					 : "every full resync fails");
 	return true;
 }
 
@@ -98,7 +100,8 @@ static bool is_writable(const struct doctor_ctx *e, const struct node *n, char *
 	(void)e;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "this replica accepts writes: replica-read-only is no");
-	return doctor_is_data_node(n) && n->info.role == ROLE_REPLICA && n->info.read_only == 0;
+	return doctor_is_data_node(n) && server_last_role(n) == ROLE_REPLICA &&
+	       n->info.read_only == 0;
 }
 
 /* INFO has good_replicas only if min-replicas-to-write is set. */

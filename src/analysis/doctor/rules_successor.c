@@ -10,13 +10,14 @@
 #include "model/replication/link_age.h"
 #include "model/replication/full_resync.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 #define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
 
 /* Returns n's group if n is a replica whose settings allow its promotion; else NULL. */
 static const struct group *group_if_promotable(const struct doctor_ctx *e, const struct node *n)
 {
-	if (!doctor_is_data_node(n) || n->info.role != ROLE_REPLICA)
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_REPLICA)
 		return NULL;
 	if (n->member ? (n->member->flags & CFLAG_NOFAILOVER) != 0 : n->info.priority == 0)
 		return NULL;
@@ -29,7 +30,7 @@ static bool cannot_sync(const struct doctor_ctx *e, const struct node *n)
 	const struct node *up = model_node(e->m, n->upstream_id);
 
 	return full_resync_failures(n) > 0 ||
-	       (up && n->info.master_link_up == 0 && !rdb_can_load(n, up));
+	       (up && server_was_unlinked(n) && !rdb_can_load(n, up));
 }
 
 static bool would_be_worse(const struct doctor_ctx *e, const struct node *n, char *text)

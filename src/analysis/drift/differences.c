@@ -7,6 +7,7 @@
 #include "model/node_settings.h"
 #include "analysis/drift/modules.h"
 #include "model/version.h"
+#include "analysis/state/server_state.h"
 
 #define SHORT_LIST_BYTES 16
 #define SAME_SIZE_RATIO  0.97 /* "1gb" and "1050m" are meant to be the same */
@@ -120,7 +121,7 @@ static void compare_info(const struct comparison *c)
 	if (a->maxmemory_policy[0] && b->maxmemory_policy[0])
 		compare_values(c, "maxmemory-policy", a->maxmemory_policy, b->maxmemory_policy);
 	/* A replica turns its AOF off while it loads a full resync. */
-	if (b->master_link_up == 1)
+	if (server_was_linked(c->replica))
 		compare_numbers(c, "appendonly", a->aof_enabled, b->aof_enabled, flag_text);
 	compare_numbers(c, "maxclients", a->maxclients, b->maxclients, number_text);
 	if (c->same_release)

@@ -4,6 +4,7 @@
 #include "model/contact.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
+#include "analysis/state/server_state.h"
 
 /* --- the servers and the master of an endpoint --- */
 
@@ -119,7 +120,7 @@ static enum endpoint_state state_of_server(const struct model *m, const struct c
 	const struct deployment *d = model_deployment(m, e->deployment_id);
 	const struct group *g = model_group(m, e->group_id);
 	const struct node *n = model_node(m, to->node_id), *successor;
-	enum role role = n && n->info_at_ms > to->seen_ms ? n->info.role : to->role;
+	enum role role = n && n->info_at_ms > to->seen_ms ? server_last_role(n) : to->role;
 
 	if (to->mode == MODE_SENTINEL)
 		return LEADS_TO_SENTINEL;

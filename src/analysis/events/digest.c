@@ -58,8 +58,9 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 
 	if (e->kind == EVENT_RESYNC && e->servers <= 1)
 		return !n || (!node_is_connected(n) && now_ms - e->mono_ms > MOMENT_MS) ||
-		       n->info.role != ROLE_REPLICA || n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
-		       (n->info.master_link_up == 1 && n->info_at_ms >= e->mono_ms);
+		       server_last_role(n) != ROLE_REPLICA ||
+		       n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
+		       (server_was_linked(n) && n->info_at_ms >= e->mono_ms);
 	if (ending == EVENT_UNKNOWN)
 		return now_ms - e->mono_ms > (reports_change(e) ? AFTERMATH_MS : MOMENT_MS);
 	/* The Sentinels send no -sdown or -odown for a master that they have replaced. */

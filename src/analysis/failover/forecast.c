@@ -18,6 +18,7 @@
 #include "model/sentinel/agreement.h"
 #include "model/store.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 #define PING_AGE_MAX_MS       (5 * SENTINEL_PING_MS)
 #define INFO_AGE_MAX_MS       (3 * SENTINEL_INFO_MS)
@@ -265,7 +266,7 @@ static void add_hidden(const struct model *m, const struct group *g, const struc
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		if (n == NULL || n->info_at_ms == 0 || n->info.replica_announced != 0 ||
-		    n->info.role != ROLE_REPLICA || is_listed(m, v, n->id))
+		    server_last_role(n) != ROLE_REPLICA || is_listed(m, v, n->id))
 			continue;
 		if (out->count < FORECAST_REPLICAS_MAX)
 			judge_hidden(m, n, now_ms, &out->replicas[out->count++]);
@@ -320,7 +321,7 @@ static bool settled_offset(const struct model *m, const struct group *g, const s
 	const struct node *master = model_node(m, g->master_id);
 	if (master == NULL || n == NULL || master->link.lost_ms == 0 || !node_is_connected(n) ||
 	    n->info_at_ms <= master->link.lost_ms || now_ms - n->info_at_ms > FRESH_MS ||
-	    n->info.role != ROLE_REPLICA || n->info.master_link_up != 0)
+	    server_last_role(n) != ROLE_REPLICA || !server_was_unlinked(n))
 		return false;
 	*offset = n->info.slave_repl_offset;
 	return *offset != FACT_UNKNOWN;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 /* An estimated loss of more than a year of writes only means that the write rate is almost zero. */
 #define LOSS_MAX_S 31536000.0
@@ -20,7 +21,7 @@ enum resync forecast_resync(const struct node *candidate, const struct node *n)
 		return RESYNC_UNKNOWN;
 	/* A replica that is ahead of the candidate needs a full resync. Compare offsets only if
 	 * both links are down; otherwise they differ just because of the poll times. */
-	bool offsets_are_final = c->master_link_up == 0 && f->master_link_up == 0;
+	bool offsets_are_final = server_was_unlinked(candidate) && server_was_unlinked(n);
 	if (c->backlog_active != 1 || strcmp(c->replid, f->replid) != 0 ||
 	    (offsets_are_final && f->slave_repl_offset > c->slave_repl_offset))
 		return RESYNC_FULL;

@@ -10,6 +10,7 @@
 #include "analysis/replication/lag.h"
 #include "analysis/failover/ranking.h"
 #include "model/change.h"
+#include "analysis/state/server_state.h"
 
 #define AGE_MAX_MS (INT64_C(1) << 50) /* no limit */
 
@@ -33,13 +34,13 @@ static int64_t max_data_age_ms(const struct node *n, bool master_failed, bool *b
 static void check_data_age(const struct node *n, bool master_failed, struct forecast_replica *r)
 {
 	const struct info_facts *f = &n->info;
-	int64_t age_s = f->master_link_up == 1 ? f->master_last_io_s : f->master_link_down_s;
+	int64_t age_s = server_was_linked(n) ? f->master_last_io_s : f->master_link_down_s;
 	r->link_down_allowed_ms = max_data_age_ms(n, master_failed, &r->by_default);
 	if (r->link_down_allowed_ms == AGE_MAX_MS || f->master_link_up == FACT_UNKNOWN ||
 	    age_s == FACT_UNKNOWN)
 		return;
 	r->link_down_ms = age_s > 0 ? age_s * 1000 : 0;
-	if (f->master_link_up == 0 && age_s < 0)
+	if (server_was_unlinked(n) && age_s < 0)
 		r->passed_over |= PASS_NEVER_LINKED;
 	else if (r->link_down_ms > r->link_down_allowed_ms)
 		r->passed_over |= PASS_LINK_DOWN;
@@ -49,7 +50,7 @@ bool node_is_sub_replica(const struct model *m, const struct group *g, const str
 {
 	const struct node *upstream = model_node(m, n->upstream_id);
 	return upstream != NULL && upstream->id != model_node_resolve(m, g->master_id) &&
-	       upstream->info_at_ms != 0 && upstream->info.role == ROLE_REPLICA;
+	       server_last_role(upstream) == ROLE_REPLICA;
 }
 
 /* Applies the cluster's election rules. A manual failover ignores the data age and
@@ -65,7 +66,7 @@ static void check_electable(const struct model *m, const struct group *g, const 
 		r->passed_over |= PASS_SUB_REPLICA;
 	if (which == FORECAST_MANUAL)
 		r->passed_over &= ~(unsigned)PASS_NOFAILOVER;
-	else if (node_answers(n) && n->info.role == ROLE_REPLICA)
+	else if (server_is_replica(n))
 		check_data_age(n, failed, r);
 }
 
@@ -203,7 +204,7 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 	out->at_ms = now_ms;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n == NULL || n == master || (n->info_at_ms != 0 && n->info.role == ROLE_MASTER))
+		if (n == NULL || n == master || (server_last_role(n) == ROLE_MASTER))
 			continue;
 		if (out->count == FORECAST_REPLICAS_MAX) {
 			out->more++;

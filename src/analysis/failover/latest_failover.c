@@ -22,7 +22,7 @@ bool node_was_lost_as_master(const struct model *m, const struct node *n)
 	if (!g)
 		return node_is_former_master(n);
 	if (n->info_at_ms != 0)
-		return n->info.role == ROLE_MASTER;
+		return server_last_role(n) == ROLE_MASTER;
 	const struct failover_record *f = failover_latest(m, g);
 
 	return n->said_down && f && model_node_resolve(m, f->old_master_id) == n->id;

@@ -7,6 +7,7 @@
 #include "analysis/cluster/node_listing.h"
 #include "analysis/health/peer_report.h"
 #include "model/majority.h"
+#include "analysis/state/server_state.h"
 
 #define SILENT_MS 2000
 
@@ -82,7 +83,7 @@ static bool hangs(const struct node *master, const struct node *replica)
  * If only redoubt cannot reach the master, FORCE would risk writes needlessly. */
 static bool needs_force(const struct node *master, const struct node *replica)
 {
-	if (node_answers(replica) && replica->info.master_link_up == 0)
+	if (server_is_unlinked(replica))
 		return true;
 	return master && master->member &&
 	       (master->member->flags & CFLAG_FAIL || hangs(master, replica));
@@ -106,8 +107,7 @@ enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, cons
 int64_t manual_failover_master_keys(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
-	if (master && master->info_at_ms != 0 && master->info.role == ROLE_MASTER &&
-	    master->info.loading != 1)
+	if (master && server_last_role(master) == ROLE_MASTER && !server_was_loading(master))
 		return master->info.keys;
 	return FACT_UNKNOWN;
 }
@@ -139,7 +139,7 @@ static const struct node *replica_of_down_master(const struct model *m, const st
 		return NULL;
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n && n != master && node_answers(n) && n->info.role == ROLE_REPLICA)
+		if (n && n != master && server_is_replica(n))
 			return n;
 	}
 	return NULL;

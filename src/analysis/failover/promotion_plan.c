@@ -10,6 +10,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/server_config.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/state/server_state.h"
 
 /* The master counts as alive if a replica received data from it within this many seconds. */
 #define RECENT_IO_S 2
@@ -58,12 +59,12 @@ struct replica_reports {
 
 /* True if the replica's link is down or has been silent for too long. The link to a hung or
  * vanished master stays up until repl-timeout. */
-static bool has_lost_master(const struct info_facts *f, const struct node *master)
+static bool has_lost_master(const struct node *n, const struct node *master)
 {
 	int64_t silence_s = server_config_silence_s(master);
 
-	return f->master_link_up != 1 ||
-	       (silence_s != FACT_UNKNOWN && f->master_last_io_s > silence_s);
+	return !server_was_linked(n) ||
+	       (silence_s != FACT_UNKNOWN && n->info.master_last_io_s > silence_s);
 }
 
 static void count_replica(struct replica_reports *w, const struct node *n,
@@ -71,13 +72,13 @@ static void count_replica(struct replica_reports *w, const struct node *n,
 {
 	const struct info_facts *f = &n->info;
 
-	if (!node_answers(n) || f->role != ROLE_REPLICA)
+	if (!server_is_replica(n))
 		return;
 	if (n->info_at_ms <= master->link.lost_ms) {
 		w->unpolled++;
-	} else if (has_lost_master(f, master)) {
+	} else if (has_lost_master(n, master)) {
 		w->lost++;
-		w->still_up += f->master_link_up == 1;
+		w->still_up += server_was_linked(n);
 	} else {
 		w->linked++;
 		if (f->master_last_io_s > (int64_t)w->silent_s)
@@ -177,7 +178,7 @@ static const struct node *choose_candidate(const struct model *m, const struct g
 	struct forecast f;
 
 	if (chosen && chosen->id != model_node_resolve(m, g->master_id)) {
-		if (node_answers(chosen) && chosen->info.role == ROLE_REPLICA)
+		if (server_is_replica(chosen))
 			return chosen;
 		refuse(out, "the selected replica does not answer");
 		return NULL;
@@ -246,11 +247,11 @@ static bool is_in_replication_loop(const struct model *m, const struct node *n)
 	const struct node *upstream = n;
 
 	for (int step = 0; step < CHAIN_MAX; step++) {
-		if (!upstream || !node_answers(upstream) || upstream->info.role != ROLE_REPLICA)
+		if (!upstream || !server_is_replica(upstream))
 			return false;
 		upstream = model_find_node(m, n->deployment_id, &upstream->info.master);
 		if (upstream == n)
-			return step > 0 || n->info.master_link_up != 1;
+			return step > 0 || !server_was_linked(n);
 	}
 	return false;
 }
@@ -327,7 +328,7 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 		plan_without_master(m, g, master, chosen_id, out);
 		return;
 	}
-	if (!master || (master_responds && master->info.role != ROLE_MASTER)) {
+	if (!master || (master_responds && server_last_role(master) != ROLE_MASTER)) {
 		refuse(out, "the master is not known");
 		return;
 	}

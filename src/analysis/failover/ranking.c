@@ -9,6 +9,7 @@
 #include "analysis/maintenance/nearby.h"
 #include "analysis/replication/data_loss.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 static const enum ranking_key key_order[][RANK_TIE + 1] = {
     [RANK_FOR_SWITCHOVER] = {RANK_READY, RANK_DATA, RANK_HARM, RANK_PRIORITY, RANK_DRAWBACK,
@@ -31,7 +32,7 @@ struct candidate {
 /* Offsets move, and a link that is up proves something, only while the master runs. */
 static bool is_connected(const struct contest *c, const struct node *n)
 {
-	return c->purpose == RANK_FOR_SWITCHOVER && node_answers(n) && n->info.master_link_up == 1;
+	return c->purpose == RANK_FOR_SWITCHOVER && server_is_linked(n);
 }
 
 static uint64_t unreadiness(const struct contest *c, const struct node *n)
@@ -68,8 +69,8 @@ static bool final_offsets_differ(const struct node *n, const struct node *rival)
 {
 	const struct info_facts *own = &n->info, *other = &rival->info;
 
-	return node_answers(n) && node_answers(rival) && own->master_link_up == 0 &&
-	       other->master_link_up == 0 && own->keys > 0 && other->keys > 0 &&
+	return node_answers(n) && node_answers(rival) && server_was_unlinked(n) &&
+	       server_was_unlinked(rival) && own->keys > 0 && other->keys > 0 &&
 	       own->priority != 0 && other->priority != 0 &&
 	       strcmp(own->replid, other->replid) == 0 &&
 	       own->slave_repl_offset != other->slave_repl_offset;
@@ -220,8 +221,7 @@ static const struct node *best_except(const struct contest *c, const struct node
 	for (size_t i = 0; i < c->g->member_count; i++) {
 		const struct node *n = model_node(c->m, c->g->member_ids[i]);
 
-		if (n && n != except && node_answers(n) && n->info.role == ROLE_REPLICA &&
-		    !node_is_master_of(c->m, n, c->g) &&
+		if (n && n != except && server_is_replica(n) && !node_is_master_of(c->m, n, c->g) &&
 		    !(n->member && node_is_sub_replica(c->m, c->g, n)))
 			best = ranking_better(c->m, c->g, c->purpose, best, n);
 	}
@@ -251,7 +251,7 @@ bool ranking_has_best_data(const struct model *m, const struct group *g, const s
 const struct node *ranking_newer_copy(const struct model *m, const struct group *g,
 				      const struct node *n)
 {
-	if (!n || !node_answers(n) || n->info.master_link_up != 0)
+	if (!n || !server_is_unlinked(n))
 		return NULL;
 	const struct copy own = copy_of(m, n);
 

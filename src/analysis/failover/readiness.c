@@ -366,7 +366,7 @@ static void judge_forecast(struct readiness_ctx *w)
 
 static bool loads(const struct node *n)
 {
-	return n != NULL && node_answers(n) && n->info.loading == 1;
+	return n != NULL && server_is_loading(n);
 }
 
 /* Sentinels take LOADING for a sign of life (sentinel.c:sentinelPingReplyCallback). So the master is not replaced, and a

@@ -325,8 +325,8 @@ static int64_t replicas_left(const struct model *m, const struct group *g,
 		if (n->id == model_node_resolve(m, g->master_id))
 			count += with_master;
 		else
-			count += n->info.role == ROLE_REPLICA &&
-				 (n->info.master_link_up == 1 || !with_master);
+			count += server_last_role(n) == ROLE_REPLICA &&
+				 (server_was_linked(n) || !with_master);
 	}
 	return count;
 }
@@ -442,7 +442,7 @@ static bool is_not_ready(const struct model *m, const struct node *n, struct suc
 		report(out, SUCCESSOR_WORSE, "", "cannot load the data of its master's version");
 	else if (server_is_loading(n) && node_phase_text(m, n, progress)[0])
 		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data: %s", progress);
-	else if (n->info.loading == 1)
+	else if (server_was_loading(n))
 		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data");
 	else if (full_resync_is_running(m, n))
 		report(out, SUCCESSOR_WORSE, "wait for it", "still copies its master's data");
@@ -456,16 +456,14 @@ static const struct info_facts *info_of_master(const struct model *m, const stru
 {
 	const struct node *master = model_node(m, g->master_id);
 
-	return master && master->info_at_ms != 0 && master->info.role == ROLE_MASTER &&
-		       master->info.loading != 1
+	return master && server_last_role(master) == ROLE_MASTER && !server_was_loading(master)
 		   ? &master->info
 		   : NULL;
 }
 
 static bool is_replica(const struct model *m, const struct group *g, const struct node *n)
 {
-	return n && n->id != model_node_resolve(m, g->master_id) && node_answers(n) &&
-	       n->info.role == ROLE_REPLICA;
+	return n && n->id != model_node_resolve(m, g->master_id) && server_is_replica(n);
 }
 
 bool successor_lacks_keys(const struct model *m, const struct group *g, const struct node *replica,
@@ -474,7 +472,7 @@ bool successor_lacks_keys(const struct model *m, const struct group *g, const st
 	const struct info_facts *master_info = info_of_master(m, g);
 
 	*out = (struct successor){.state = SUCCESSOR_FINE, .harm = ""};
-	if (!master_info || !is_replica(m, g, replica) || replica->info.master_link_up != 1 ||
+	if (!master_info || !is_replica(m, g, replica) || !server_was_linked(replica) ||
 	    is_not_ready(m, replica, out))
 		return false;
 	check_keys(m, model_node(m, g->master_id), replica, out);

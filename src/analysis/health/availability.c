@@ -361,7 +361,7 @@ static bool check_common(const struct model *m, const struct group *g, const str
 		return true;
 	s->state = AVAILABILITY_OK;
 	s->refused_per_s = n->denials.per_s;
-	if (n->info.loading == 1) {
+	if (server_was_loading(n)) {
 		refuse(s, DENIED_LOADING);
 		REASON(s, "loading its data");
 		return true;
@@ -394,7 +394,7 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 	*s = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
-	if (n->info.role == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g))) {
+	if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g))) {
 		refuse(s, DENIED_REPLICA);
 		REASON(s, "the node that should be master is a replica");
 		return;
@@ -467,10 +467,10 @@ void availability_of_replica_reads(const struct node *n, struct availability *ou
 		return;
 	/* The refusal rate stays unknown: most errors at a replica are misdirected writes. */
 	out->state = AVAILABILITY_OK;
-	if (n->info.loading == 1) {
+	if (server_was_loading(n)) {
 		refuse(out, DENIED_LOADING);
 		REASON(out, "loading its data");
-	} else if (n->info.master_link_up == 0 && n->denials.ping == ERROR_MASTERDOWN) {
+	} else if (server_was_unlinked(n) && n->denials.ping == ERROR_MASTERDOWN) {
 		refuse(out, DENIED_STALE);
 		REASON(out, "its master is lost, replica-serve-stale-data is no");
 	} else if (cluster_down(n, out)) {
@@ -543,14 +543,14 @@ bool availability_needs_ping(const struct node *n)
 		return false;
 	if (save_fails(f) || append_only_fails(f))
 		return true;
-	return f->role == ROLE_REPLICA && f->master_link_up == 0;
+	return server_last_role(n) == ROLE_REPLICA && server_was_unlinked(n);
 }
 
 bool availability_needs_client_list(const struct node *n, int64_t now_ms)
 {
 	const struct info_facts *f = &n->info;
 	const struct node_denials *d = &n->denials;
-	if (!node_answers(n) || n->is_sentinel || f->role != ROLE_MASTER ||
+	if (!node_answers(n) || n->is_sentinel || server_last_role(n) != ROLE_MASTER ||
 	    f->paused_reason[0] != '\0' || f->blocked_clients <= 0 || now_ms < d->clients_ms)
 		return false;
 	return d->paused_ms != 0 || f->blocked_clients > d->waiting || (d->moved && d->still);
@@ -560,7 +560,7 @@ bool availability_needs_second_poll(const struct node *n)
 {
 	struct availability s = {.state = AVAILABILITY_OK};
 	const struct info_facts *f = &n->info;
-	if (!node_answers(n) || n->is_sentinel || f->role != ROLE_MASTER)
+	if (!node_answers(n) || n->is_sentinel || server_last_role(n) != ROLE_MASTER)
 		return false;
 	if (n->denials.paused_ms != 0)
 		return pause_is_brief(n);

@@ -92,10 +92,10 @@ static bool replicas_are_cut_off(const struct model *m, const struct group *g)
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (!n || !node_answers(n) || n->info.role != ROLE_REPLICA)
+		if (!n || !server_is_replica(n))
 			continue;
-		if (n->info.master_link_up != 0 || n->info.sync_in_progress == 1 ||
-		    n->info.loading == 1 || may_be_connecting(m, n))
+		if (!server_was_unlinked(n) || n->info.sync_in_progress == 1 ||
+		    server_was_loading(n) || may_be_connecting(m, n))
 			return false;
 		found = true;
 	}
@@ -155,14 +155,14 @@ static bool uses_old_upstream(const struct model *m, const struct node *n,
 	if (!master || !node_says_master(master) || !node_says_replica(n))
 		return false;
 	if (model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL)
-		return n->info.master_link_up == 0 && route_is_former(master, &n->info.master);
+		return server_was_unlinked(n) && route_is_former(master, &n->info.master);
 	/* A standalone master's name has followed it. The dead link is up until repl-timeout. */
 	if (!master->member)
 		return n->upstream_id == master->id && n->lag_at_ms < node_started_ms(master) &&
 		       endpoint_is_numeric(&n->info.master) &&
 		       strcmp(master->host_addrs, master->addr.host) == 0 &&
 		       strcmp(n->info.master.host, master->addr.host) != 0;
-	if (n->info.master_link_up != 0 || may_be_connecting(m, n) || !address_is_reached(master))
+	if (!server_was_unlinked(n) || may_be_connecting(m, n) || !address_is_reached(master))
 		return false;
 
 	const struct node *there = model_find_node(m, n->deployment_id, &n->info.master);

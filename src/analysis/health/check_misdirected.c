@@ -32,9 +32,9 @@ bool may_keep_publishers(const struct model *m, const struct node *n, int64_t no
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	return master && master != n && model_node(m, g->comeback.left_id) == n &&
-	       n->info.role == ROLE_REPLICA && n->info.mode != MODE_CLUSTER && node_answers(n) &&
-	       !client_list_is_long(n) && client_recovery_had_outage(g, now_ms) &&
-	       server_has_subscribers(master, g);
+	       server_last_role(n) == ROLE_REPLICA && n->info.mode != MODE_CLUSTER &&
+	       node_answers(n) && !client_list_is_long(n) &&
+	       client_recovery_had_outage(g, now_ms) && server_has_subscribers(master, g);
 }
 
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,

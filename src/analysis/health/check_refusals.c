@@ -179,7 +179,7 @@ void find_refusals(const struct model *m, const struct group *g, const struct no
 {
 	bool is_master = node_is_master_of(m, n, g);
 
-	if (!n->is_sentinel && is_master && !(n->info.loading == 1 && node_is_former_master(n)))
+	if (!n->is_sentinel && is_master && !(server_was_loading(n) && node_is_former_master(n)))
 		find_master_refusals(m, g, n, now_ms, list);
 	else if (!n->is_sentinel)
 		find_replica_refusals(m, n, list);
@@ -196,7 +196,7 @@ static enum problem_kind refine_by_cause(const struct model *m, const struct gro
 	if (kind == PROBLEM_REJECTS_CLIENTS && clients_refused_by_protected_mode(n))
 		return PROBLEM_PROTECTED;
 	if (kind == PROBLEM_WRITES_TO_REPLICA && n->info.mode == MODE_CLUSTER)
-		return n->info.role == ROLE_MASTER ? PROBLEM_WRONG_SHARD : PROBLEM_REDIRECTS;
+		return server_last_role(n) == ROLE_MASTER ? PROBLEM_WRONG_SHARD : PROBLEM_REDIRECTS;
 	if (kind == PROBLEM_COMMANDS_FAIL && server_lacks_password(m, n))
 		return PROBLEM_PASSWORD_GONE;
 	if (kind == PROBLEM_WRONG_LOGINS && acl_users_lack_login(n))
@@ -232,7 +232,7 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 
 		/* Writes to a replica are no longer a problem once it has been promoted. */
 		if (!r->said || kind == PROBLEM_NONE ||
-		    (kind == PROBLEM_WRITES_TO_REPLICA && n->info.role == ROLE_MASTER &&
+		    (kind == PROBLEM_WRITES_TO_REPLICA && server_last_role(n) == ROLE_MASTER &&
 		     (n->info.mode != MODE_CLUSTER || r->last_ms <= n->role_ms)))
 			continue;
 		p = problem_add(list, refine_by_cause(m, g, n, kind), n,

@@ -37,7 +37,7 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 	struct lag_forecast o;
 	struct lag lag;
 
-	if (n->info_at_ms == 0 || n->info.role != ROLE_REPLICA || obsolete_of(m, n) != OBSOLETE_NO)
+	if (server_last_role(n) != ROLE_REPLICA || obsolete_of(m, n) != OBSOLETE_NO)
 		return;
 	lag_measured(m, n, now_ms, &lag);
 	lag_forecast_of(m, n, &lag, &o);
@@ -75,7 +75,7 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 
 	if (!c->said || now_ms - c->since_ms > CAPTURE_SHOWN_MS || !up)
 		return;
-	is_intact = up->info_at_ms == 0 && n->info.master_link_up == 0 && n->info.keys > 0 &&
+	is_intact = up->info_at_ms == 0 && server_was_unlinked(n) && n->info.keys > 0 &&
 		    !full_resync_is_transferring(&n->info) &&
 		    strcmp(n->info.replid, c->replid) == 0;
 	p = problem_add(list, is_intact ? PROBLEM_CAPTURE_WAITS : PROBLEM_CAPTURED, n, c->since_ms);
@@ -91,9 +91,10 @@ static bool has_synced_only_once(const struct node *n, const struct node *master
 {
 	const struct info_facts *f = &master->info;
 
-	return n->info.master_link_up == 1 && f->role == ROLE_MASTER && f->sync_full > 0 &&
-	       f->sync_full == f->connected_slaves && f->second_repl_offset <= 0 &&
-	       n->info.uptime_s >= 0 && f->uptime_s + 1 >= n->info.uptime_s;
+	return server_was_linked(n) && server_last_role(master) == ROLE_MASTER &&
+	       f->sync_full > 0 && f->sync_full == f->connected_slaves &&
+	       f->second_repl_offset <= 0 && n->info.uptime_s >= 0 &&
+	       f->uptime_s + 1 >= n->info.uptime_s;
 }
 
 /*
@@ -108,7 +109,7 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	bool is_older;
 	struct problem *p;
 
-	if (!up || n->info.role != ROLE_REPLICA)
+	if (!up || server_last_role(n) != ROLE_REPLICA)
 		return;
 	own = version_of(n);
 	other = version_of(up);
@@ -124,7 +125,8 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 static void find_missing_database(const struct model *m, const struct node *n,
 				  struct problems *list)
 {
-	const struct node *up = n->info.role == ROLE_REPLICA ? model_node(m, n->upstream_id) : NULL;
+	const struct node *up =
+	    server_last_role(n) == ROLE_REPLICA ? model_node(m, n->upstream_id) : NULL;
 	struct problem *p;
 
 	if (!up || !server_lacks_database(n, up))
@@ -291,7 +293,7 @@ static void find_second_master(const struct model *m, const struct group *g, con
 /* True if n has all the data of `other`. After a restart, n may have less. */
 static bool has_all_data_of(const struct node *n, const struct node *other)
 {
-	return n->info.loading != 1 && strcmp(n->info.replid, other->info.replid) == 0 &&
+	return !server_was_loading(n) && strcmp(n->info.replid, other->info.replid) == 0 &&
 	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
 }
 
@@ -310,7 +312,8 @@ static void find_demoted_master(const struct model *m, const struct group *g, co
 	for (size_t i = 0; is_loop && i < g->member_count; i++) {
 		const struct node *other = model_node(m, g->member_ids[i]);
 
-		is_loop = !other || (other->info.role == ROLE_REPLICA && has_all_data_of(n, other));
+		is_loop = !other ||
+			  (server_last_role(other) == ROLE_REPLICA && has_all_data_of(n, other));
 	}
 	if (is_loop)
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
@@ -325,16 +328,16 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	bool is_master = node_is_master_of(m, n, g);
 
-	if (!g || n->info.role == ROLE_UNKNOWN || n->info.is_active_replica ||
+	if (!g || server_last_role(n) == ROLE_UNKNOWN || n->info.is_active_replica ||
 	    cluster_node_is_alone(d, n) || sentinels_monitor_replica_of(m, g))
 		return;
-	if (is_master && n->info.role == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
+	if (is_master && server_last_role(n) == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n))
 		find_demoted_master(m, g, n, now_ms, list);
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
 	    group_has_only_replicas(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
-	if (is_master || n->info.role != ROLE_MASTER || server_is_loading(n) ||
+	if (is_master || server_last_role(n) != ROLE_MASTER || server_is_loading(n) ||
 	    n->info_at_ms < n->link.since_ms || group_promotes(m, g, n) ||
 	    group_is_outsider(m, g, n) || node_script(n) ||
 	    (n->member && !(n->member->flags & CFLAG_SLAVE) && !awaits_demotion(m, g, n, now_ms)))

@@ -6,6 +6,7 @@
 #include "analysis/health/peer_report.h"
 #include "model/server_kind.h"
 #include "model/replication/full_resync.h"
+#include "analysis/state/server_state.h"
 
 void find_missing_module(const struct model *m, const struct node *n, struct problems *list)
 {
@@ -14,7 +15,7 @@ void find_missing_module(const struct model *m, const struct node *n, struct pro
 	struct module_difference module;
 	struct successor s;
 
-	if (n->info.role != ROLE_REPLICA || !modules_find_missing(n, master, &module))
+	if (server_last_role(n) != ROLE_REPLICA || !modules_find_missing(n, master, &module))
 		return;
 	g = model_group(m, n->group_id);
 	if (n->sync.skipped > 0 || full_resync_failures(n) > 0 ||

@@ -13,10 +13,10 @@ static bool failed(const char *status)
 	return strcmp(status, "err") == 0;
 }
 
-static bool is_replica_without_disk(const struct info_facts *f)
+static bool is_replica_without_disk(const struct node *n)
 {
-	return f->role == ROLE_REPLICA &&
-	       (failed(f->aof_last_write_status) || failed(f->rdb_last_bgsave_status));
+	return server_last_role(n) == ROLE_REPLICA &&
+	       (failed(n->info.aof_last_write_status) || failed(n->info.rdb_last_bgsave_status));
 }
 
 /*
@@ -26,7 +26,7 @@ static bool is_replica_without_disk(const struct info_facts *f)
 bool node_is_down_by_disk_error(const struct node *n)
 {
 	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
-	       is_replica_without_disk(&n->info);
+	       is_replica_without_disk(n);
 }
 
 static void find_full_disk(const struct node *n, struct problems *list)
@@ -35,7 +35,7 @@ static void find_full_disk(const struct node *n, struct problems *list)
 
 	if (node_is_down_by_disk_error(n))
 		problem_add(list, PROBLEM_DISK_BARS, n, 0);
-	else if (is_replica_without_disk(f))
+	else if (is_replica_without_disk(n))
 		problem_add(list, PROBLEM_REPLICA_DISK, n, 0);
 	/* Without rewrites, the AOF grows until the disk is full. */
 	if (f->aof_enabled == 1 && failed(f->aof_last_bgrewrite_status))

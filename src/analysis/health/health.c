@@ -64,7 +64,7 @@ enum node_status node_status(const struct node *n)
 		return n->said_down && !node_rejects_us(n) ? STATUS_DOWN : STATUS_UNREACHABLE;
 	if (!node_is_connected(n))
 		return n->said_down ? STATUS_DOWN : STATUS_PENDING;
-	return n->info_at_ms != 0 && n->info.loading == 1 ? STATUS_LOADING : STATUS_UP;
+	return n->info_at_ms != 0 && server_was_loading(n) ? STATUS_LOADING : STATUS_UP;
 }
 
 const char *group_status(const struct model *m, const struct group *g)
@@ -136,7 +136,7 @@ static void find_thresholds(const struct model *m, const struct node *n, struct 
 	    (double)f->used_memory_bytes * 100.0 >
 		(double)f->maxmemory_bytes * (double)a->memory_warning_percent)
 		problem_add(list, PROBLEM_MEMORY_ABOVE, n, 0)->count = a->memory_warning_percent;
-	if (f->role != ROLE_REPLICA)
+	if (server_last_role(n) != ROLE_REPLICA)
 		return;
 	lag_without_trend(m, n, &lag);
 	bool grave = a->lag_critical_bytes > 0 && lag.bytes > a->lag_critical_bytes;

@@ -4,6 +4,7 @@
 
 #include "model/failover/group_failover.h"
 #include "model/replication/link_age.h"
+#include "analysis/state/server_state.h"
 
 #define STARTING_MS    2000 /* a Sentinel creates its entries within this time of its start */
 #define SAME_MOMENT_MS 100  /* the tolerance between two replies of one Sentinel */
@@ -102,7 +103,7 @@ static int64_t linked_since(const struct model *m, const struct group *g, const 
 		const struct node *n = model_node(m, g->member_ids[i]);
 		int64_t at_ms;
 
-		if (!n || !node_says_replica(n) || n->info.master_link_up != 1 ||
+		if (!n || !node_says_replica(n) || !server_was_linked(n) ||
 		    n->info.master_link_up_s < 0 || n->upstream_id != master->id)
 			continue;
 		at_ms = n->info_at_ms - n->info.master_link_up_s * 1000;

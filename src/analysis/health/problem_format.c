@@ -281,7 +281,7 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 	if (node_is_master_of(m, n, g))
 		return "master ";
 	/* A second master gets no prefix, because the problem's text names its role. */
-	return node_is_connected(n) && n->info.role == ROLE_MASTER ? "" : "replica ";
+	return node_is_connected(n) && server_last_role(n) == ROLE_MASTER ? "" : "replica ";
 }
 
 /*

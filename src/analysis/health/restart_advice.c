@@ -3,6 +3,7 @@
 #include "base/text.h"
 #include "model/failover/failovers.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/state/server_state.h"
 
 /*
  * Returns n's group. A replaced master has none until the Sentinels list it again, so the group
@@ -26,8 +27,9 @@ const struct node *restart_needs_replicaof(const struct model *m, const struct n
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	/* A replica's configuration file names its master already. */
-	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel || n->info.role == ROLE_REPLICA ||
-	    !master || master == n || !peer_report_is_up(m, master))
+	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel ||
+	    server_last_role(n) == ROLE_REPLICA || !master || master == n ||
+	    !peer_report_is_up(m, master))
 		return NULL;
 	return master;
 }

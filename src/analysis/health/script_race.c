@@ -4,6 +4,7 @@
 #include "analysis/health/restart_advice.h"
 #include "analysis/sentinel/faults.h"
 #include "model/majority.h"
+#include "analysis/state/server_state.h"
 
 /*
  * A Sentinel learns that the master is back with its next PING: a second, and a tick of its timer.
@@ -54,7 +55,7 @@ static bool was_master(const struct model *m, const struct node *n)
 	const struct group *g = model_group(m, n->group_id);
 	const struct member_view *v = g ? group_replica_view(g, n->id) : NULL;
 
-	return n->info_at_ms != 0 ? n->info.role == ROLE_MASTER : v && !v->facts.run_id[0];
+	return n->info_at_ms != 0 ? server_last_role(n) == ROLE_MASTER : v && !v->facts.run_id[0];
 }
 
 void script_race_revise(const struct model *m, const struct node *n, int64_t now_ms,

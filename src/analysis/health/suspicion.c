@@ -52,7 +52,8 @@ static int64_t growing_errors(const struct model *m, const struct node *n)
 static int64_t refused_writes(const struct model *m, const struct node *n)
 {
 	(void)m;
-	return n->info.role == ROLE_REPLICA ? next_increment_ms(n, n->info.errors_readonly) : 0;
+	return server_last_role(n) == ROLE_REPLICA ? next_increment_ms(n, n->info.errors_readonly)
+						   : 0;
 }
 
 static int64_t refused_clients(const struct model *m, const struct node *n)
@@ -79,7 +80,7 @@ static int64_t failed_commands(const struct model *m, const struct node *n)
 					     f->errors_err > f->commands_processed / 10);
 
 	(void)m;
-	if (f->role == ROLE_REPLICA)
+	if (server_last_role(n) == ROLE_REPLICA)
 		return f->unexpected_errors > 0 ? RETRY_MS : 0;
 	return has_many || f->errors_noscript >= REPEATS_LEAST ? RATE_MS : 0;
 }
@@ -89,7 +90,7 @@ static bool seems_to_lag(const struct model *m, const struct node *n)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
-	return master && node_answers(master) && node_answers(n) && n->info.master_link_up == 1 &&
+	return master && node_answers(master) && server_is_linked(n) &&
 	       n->info.slave_repl_offset >= 0 &&
 	       n->info.slave_repl_offset < master->info.master_repl_offset && !n->in_step.kept &&
 	       n->info.replid[0] && strcmp(n->info.replid, master->info.replid) == 0 &&
@@ -110,7 +111,7 @@ static int64_t resyncs(const struct model *m, const struct node *n)
 	int64_t each;
 
 	(void)m;
-	if (f->role != ROLE_MASTER || f->connected_slaves < 1 || f->sync_partial_ok < 0)
+	if (server_last_role(n) != ROLE_MASTER || f->connected_slaves < 1 || f->sync_partial_ok < 0)
 		return 0;
 	each = f->sync_partial_ok / f->connected_slaves;
 	if (each < RELINKS_LEAST)
@@ -176,7 +177,7 @@ static int64_t hot_shard(const struct model *m, const struct node *n)
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	/* A replica that replied once, and before its master, only seems to lag. */
-	if (n->info.role == ROLE_REPLICA)
+	if (server_last_role(n) == ROLE_REPLICA)
 		return n->info_at_ms == n->role_ms && seems_to_lag(m, n);
 	return n->load && n->info_at_ms - n->load->first_ms < SAMPLE_MS &&
 	       now_ms - n->load->first_ms >= SAMPLE_MS && hot_shard(m, n) > 0;

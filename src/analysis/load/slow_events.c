@@ -11,6 +11,7 @@
 #include "analysis/load/slow_causes.h"
 #include "model/hooks.h"
 #include "model/store.h"
+#include "analysis/state/server_state.h"
 
 #define OVER_MS        10000 /* slowness ends after this long without a slow span */
 #define STALE_MS       60000
@@ -298,7 +299,8 @@ static void drop_load(struct model *m, struct node *n)
 /* A master that was demoted during a stall is still polled for commandstats, to find the cause. */
 static void handle_info(struct model *m, const struct observation *obs, struct node *n)
 {
-	bool is_master = !n->is_sentinel && n->info.role == ROLE_MASTER && n->info.loading != 1;
+	bool is_master =
+	    !n->is_sentinel && server_last_role(n) == ROLE_MASTER && !server_was_loading(n);
 
 	if (n->load &&
 	    (strcmp(n->load->run_id, n->run_id) != 0 || (!is_master && !n->load->stall.is_open)))
@@ -335,12 +337,12 @@ void slow_observe(struct model *m, const struct observation *obs)
 		return;
 	if (is_ok && obs->question != ASK_INFO)
 		m->changed |= TOPIC_VALUES;
-	if (is_ok && !is_log && n->info.role == ROLE_MASTER &&
+	if (is_ok && !is_log && server_last_role(n) == ROLE_MASTER &&
 	    (n->load->commands_due || obs->question == ASK_COMMANDS))
 		request_logs(m, n);
 	if (has_pending_requests(n->load))
 		return;
-	if (n->info.role == ROLE_MASTER)
+	if (server_last_role(n) == ROLE_MASTER)
 		evaluate_load(m, n, is_ok && obs->question == ASK_SLOW_LOG);
 	report_stall(m, n);
 }

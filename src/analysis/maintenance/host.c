@@ -13,6 +13,7 @@
 #include "analysis/maintenance/host_private.h"
 #include "model/probe/probe.h"
 #include "model/short_names.h"
+#include "analysis/state/server_state.h"
 
 /* --- names ------------------------------------------------------------------------------------ */
 
@@ -292,7 +293,7 @@ static int64_t clients_of(const struct model *m, const struct node *n, int64_t n
 		readiness_count_votes(m, g, NULL, 0, now_ms, &votes);
 		others += 2 * (int64_t)(votes.usable + votes.tilted);
 	}
-	others += n->info.role == ROLE_REPLICA && n->info.master_link_up == 1;
+	others += server_last_role(n) == ROLE_REPLICA && server_was_linked(n);
 	others += probe && model_node_resolve(m, probe->node_id) == n->id;
 	return n->info.connected_clients > others ? n->info.connected_clients - others : 0;
 }

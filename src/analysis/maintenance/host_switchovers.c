@@ -16,11 +16,11 @@ bool host_replica_is_ready(const struct model *m, const struct node *n, char *wh
 	const char *reason = NULL;
 	if (!node_answers(n))
 		reason = "does not answer";
-	else if (n->info.role != ROLE_REPLICA)
+	else if (server_last_role(n) != ROLE_REPLICA)
 		reason = "is no replica";
 	else if (full_resync_is_running(m, n))
 		reason = "copies its master's data";
-	else if (n->info.master_link_up != 1)
+	else if (!server_was_linked(n))
 		reason = "is not in sync: it has no link to its master";
 	text_format(why, size, "%s", reason ? reason : "");
 	return reason == NULL;

@@ -11,6 +11,7 @@
 #include "analysis/replication/data_loss.h"
 #include "model/replication/full_resync.h"
 #include "analysis/replication/lag.h"
+#include "analysis/state/server_state.h"
 
 /* Allows for the one-second resolution of the uptime, and for the reply's latency. */
 #define START_SLACK_MS 900
@@ -99,11 +100,11 @@ static void check_replica(const struct model *m, const struct node *n, const str
 		rejoin_record_wait(
 		    r, master && peer_report_is_up(m, master) ? REJOIN_UNPROVED : REJOIN_WAITS,
 		    WAIT_MASTER, master);
-	else if (n->info.role != ROLE_REPLICA)
+	else if (server_last_role(n) != ROLE_REPLICA)
 		rejoin_record_wait(r, wrong_role_state, WAIT_DEMOTION, master);
 	else if (model_node_resolve(m, n->upstream_id) != master->id)
 		rejoin_record_wait(r, wrong_role_state, WAIT_FOLLOWING, master);
-	else if (n->info.master_link_up != 1 || n->info.sync_in_progress == 1)
+	else if (!server_was_linked(n) || n->info.sync_in_progress == 1)
 		check_link(m, n, master, r);
 	else
 		check_data(m, n, master, r);
@@ -115,7 +116,7 @@ static void check_master(const struct model *m, const struct group *g, const str
 			 struct rejoin *r)
 {
 	struct data_loss loss;
-	if (n->info.role != ROLE_MASTER)
+	if (server_last_role(n) != ROLE_MASTER)
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_FAILOVER, NULL);
 	else if (data_loss_of(m, g, model_now_ms(m), &loss) &&
 		 (loss.cause == LOSS_RESTART || loss.cause == LOSS_HINT))
@@ -205,7 +206,7 @@ static void check_server(const struct model *m, const struct deployment *d, cons
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	if (n->info.loading == 1 && !full_resync_is_running(m, n) &&
+	if (server_was_loading(n) && !full_resync_is_running(m, n) &&
 	    !full_resync_incompatible_master(m, n))
 		rejoin_record_wait(r, REJOIN_WAITS, WAIT_LOADING, NULL);
 	else if (g && group_failover_running(m, g, model_now_ms(m)))

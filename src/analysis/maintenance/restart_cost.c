@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "model/node_settings.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 /* Assumed sync and load speed, typical of small keys on a fast network. Servers do not report
  * it. */
@@ -107,9 +108,8 @@ static void count_others(const struct model *m, const struct group *g, const str
 
 		if (!other || other == n || !node_answers(other))
 			continue;
-		c->replicas += c->as_master && other->info.role == ROLE_REPLICA;
-		if (other->info.master_link_up == 1 ||
-		    other->id == model_node_resolve(m, g->master_id))
+		c->replicas += c->as_master && server_last_role(other) == ROLE_REPLICA;
+		if (server_was_linked(other) || other->id == model_node_resolve(m, g->master_id))
 			c->only_copy = false;
 	}
 }
@@ -126,7 +126,8 @@ void restart_cost_of(const struct model *m, const struct node *n, bool after_swi
 	if (n->is_sentinel || n->info_at_ms == 0)
 		return;
 	out->store = persistence_of(n);
-	out->as_master = !after_switchover && (master ? master == n : n->info.role == ROLE_MASTER);
+	out->as_master =
+	    !after_switchover && (master ? master == n : server_last_role(n) == ROLE_MASTER);
 	out->only_copy = true;
 	out->keys = n->info.keys;
 	out->functions = n->info.functions;

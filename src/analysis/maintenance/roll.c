@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "analysis/maintenance/host_private.h"
 #include "model/replication/second_master.h"
+#include "analysis/state/server_state.h"
 
 /* A cluster node is ready only when every other node confirms it. In a large cluster, only this
  * many recently started nodes get that check, plus nodes that look unhealthy. */
@@ -90,7 +91,7 @@ static unsigned depth_of(const struct model *m, const struct node *n)
 	unsigned depth = 0;
 
 	while (depth < DEPTH_MAX && (n = model_node(m, n->upstream_id)) &&
-	       n->info.role == ROLE_REPLICA)
+	       server_last_role(n) == ROLE_REPLICA)
 		depth++;
 	return depth;
 }
@@ -99,7 +100,8 @@ static bool is_unsynced_replica(const struct model *m, const struct node *n)
 {
 	char why[SENTENCE_BYTES];
 
-	return n->info.role == ROLE_REPLICA && !host_replica_is_ready(m, n, why, sizeof(why));
+	return server_last_role(n) == ROLE_REPLICA &&
+	       !host_replica_is_ready(m, n, why, sizeof(why));
 }
 
 /* Makes the plan wait for a second master's demotion. A restart would lose its writes, and it would
@@ -134,7 +136,7 @@ static struct roll_member member_of(const struct roll_plan *p, const struct node
 		    : roll_goal_is_met(m, p->goal, n) ? ROLL_DONE
 						      : ROLL_WAITS;
 	out.is_unsynced = node_answers(n) && is_unsynced_replica(m, n);
-	out.depth = n->info.role == ROLE_REPLICA ? depth_of(m, n) : 0;
+	out.depth = server_last_role(n) == ROLE_REPLICA ? depth_of(m, n) : 0;
 	if (out.state == ROLL_DOWN)
 		rejoin_of(m, n, NULL, &out.rejoin);
 	else if (out.state != ROLL_SKIPPED)
@@ -208,7 +210,7 @@ static bool looks_unhealthy(const struct roll_member *member)
 {
 	const struct node *n = member->node;
 
-	return member->is_unsynced || n->info.loading == 1 || !n->cluster_info.state_ok;
+	return member->is_unsynced || server_was_loading(n) || !n->cluster_info.state_ok;
 }
 
 static void check_sample_ready(const struct roll_plan *p)

@@ -4,6 +4,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/endpoint/describe.h"
 #include "analysis/maintenance/host_private.h"
+#include "analysis/state/server_state.h"
 
 /* A role that a node reports later than this after its discovery is a change of role. */
 #define FIRST_POLL_MS 3000
@@ -41,7 +42,7 @@ static void count_copies(const struct stop_ctx *s, const struct group *g, struct
 		if (n == c->master)
 			continue;
 		c->staying += !stops;
-		if (stops && node_answers(n) && n->info.master_link_up == 1) {
+		if (stops && server_is_linked(n)) {
 			c->replica = n;
 			c->linked++;
 		}
@@ -81,7 +82,7 @@ static void check_remaining_members(struct stop_ctx *s, struct copies *c)
 			continue;
 		/* Standalone replication may use chained replicas on purpose. */
 		bool chained = r.member.wait == WAIT_FOLLOWING && r.member.state == REJOIN_STUCK &&
-			       n->info.master_link_up == 1;
+			       server_was_linked(n);
 		c->all_ready &= chained;
 		if (chained || (harmless && n != c->master))
 			r.answer = STOP_LESS_SAFE;

@@ -8,6 +8,7 @@
 #include "analysis/maintenance/node_settings_compare.h"
 #include "analysis/maintenance/restart_cost.h"
 #include "analysis/maintenance/upgrade_path.h"
+#include "analysis/state/server_state.h"
 
 static enum stop_kind kind_of(enum upgrade_finding_kind kind)
 {
@@ -67,7 +68,7 @@ static void warn_of_role(struct stop_ctx *s, const struct node *n, struct stop_r
 {
 	char addr[ENDPOINT_TEXT_BYTES], line[WITH_ADDRESSES(1, 20)] = "no replicaof";
 
-	if (n->info.role == ROLE_REPLICA)
+	if (server_last_role(n) == ROLE_REPLICA)
 		text_format(line, sizeof(line), "\"replicaof %s %u\"", n->info.master.host,
 			    n->info.master.port);
 	r.kind = STOP_OLD_ROLE;

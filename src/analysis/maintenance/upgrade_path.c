@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "model/replication/rdb_version.h"
+#include "analysis/state/server_state.h"
 
 /* Findings by kind while they are collected. */
 struct findings {
@@ -59,7 +60,7 @@ static void check_cluster_bus(struct findings *f, const struct node *other)
 
 static bool has_all_data(const struct node *n)
 {
-	return node_answers(n) && (n->info.role == ROLE_MASTER || n->info.master_link_up == 1);
+	return node_answers(n) && (server_last_role(n) == ROLE_MASTER || server_was_linked(n));
 }
 
 /* Counts the group's in-sync members that do not run version `to`. *last is one of them. */

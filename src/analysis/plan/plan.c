@@ -75,7 +75,7 @@ static void plan_ungrouped(struct planner *p, const struct node *n)
 	c.g = master ? model_group(p->m, master->group_id) : NULL;
 	if (master || n->is_sentinel || n->member)
 		plan_rejoin(c, n);
-	else if (n->info.role == ROLE_MASTER && node_is_unresponsive(n) &&
+	else if (server_last_role(n) == ROLE_MASTER && node_is_unresponsive(n) &&
 		 answer_of(n) != ANSWER_GONE)
 		chain_add(&c, HOLD_START, n, NULL); /* its successor is not up either */
 	else

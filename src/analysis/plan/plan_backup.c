@@ -103,11 +103,11 @@ static bool is_captured(const struct chain *c, const struct node *n)
 {
 	const struct kept_writes *kept = c->g ? lost_writes_latest_open(c->g, NULL) : NULL;
 
-	return c->g &&
-	       (lost_writes_growing_at(c->p->m, c->g, n->id) ||
-		(kept && kept->facts.state == LOST_WRITES_ALL_KEPT && n->info.role == ROLE_MASTER &&
-		 n->id != c->g->master_id && standing_of(c->p->m, n) == STANDING_STOPPED &&
-		 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
+	return c->g && (lost_writes_growing_at(c->p->m, c->g, n->id) ||
+			(kept && kept->facts.state == LOST_WRITES_ALL_KEPT &&
+			 server_last_role(n) == ROLE_MASTER && n->id != c->g->master_id &&
+			 standing_of(c->p->m, n) == STANDING_STOPPED &&
+			 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
 }
 
 bool needs_backup(const struct chain *c, const struct node *n, const struct node *master)
@@ -147,7 +147,7 @@ static bool may_have_served_apart(const struct planner *p, const struct node *n)
 {
 	const struct node *other;
 
-	if (n->info.role != ROLE_MASTER || !n->link.fell_silent ||
+	if (server_last_role(n) != ROLE_MASTER || !n->link.fell_silent ||
 	    (standing_of(p->m, n) == STANDING_STOPPED && n->copy.loads == LOADS_NOTHING))
 		return false;
 	if (is_unstable(n))
@@ -198,8 +198,8 @@ struct draft *add_backup(struct chain *c, const struct node *n, const struct nod
 
 bool may_outgrow_backup(const struct model *m, const struct node *n)
 {
-	return answer_of(n) == ANSWER_SAVED && !n->is_sentinel && n->info.role != ROLE_REPLICA &&
-	       standing_of(m, n) != STANDING_STOPPED;
+	return answer_of(n) == ANSWER_SAVED && !n->is_sentinel &&
+	       server_last_role(n) != ROLE_REPLICA && standing_of(m, n) != STANDING_STOPPED;
 }
 
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,

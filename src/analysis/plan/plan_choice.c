@@ -36,7 +36,7 @@ static enum standing unresponsive_standing(const struct model *m, const struct n
 enum standing standing_of(const struct model *m, const struct node *n)
 {
 	if (node_answers(n))
-		return n->info.loading == 1 ? STANDING_LOADING : STANDING_RUNNING;
+		return server_was_loading(n) ? STANDING_LOADING : STANDING_RUNNING;
 	if (n->link.error == ERROR_LOADING || node_loads_silently(m, n))
 		return STANDING_LOADING;
 	if (answer_of(n) == ANSWER_GONE)

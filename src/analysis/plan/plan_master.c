@@ -31,7 +31,7 @@ static bool may_have_restarted(const struct model *m, const struct node *n)
 /* A master that was replaced resyncs as soon as it meets its successor. */
 static bool may_meet_successor(const struct chain *c, const struct node *n)
 {
-	return n->info.role == ROLE_MASTER && c->p->d->kind != KIND_REPLICATION &&
+	return server_last_role(n) == ROLE_MASTER && c->p->d->kind != KIND_REPLICATION &&
 	       may_resume(c->p->m, n) && may_resume(c->p->m, chain_master(c)) &&
 	       needs_backup(c, n, chain_master(c));
 }
@@ -170,7 +170,7 @@ static void inspect_master(struct chain c, const struct node *master)
 
 	if (master->member || master->info_at_ms != 0 ||
 	    standing_of(c.p->m, master) != STANDING_STOPPED || !node_says_replica(replica) ||
-	    replica->info.master_link_up != 0 || replica->upstream_id != master->id ||
+	    !server_was_unlinked(replica) || replica->upstream_id != master->id ||
 	    !is_at_risk(&c, master, replica) || !planner_claim(c.p, master))
 		return;
 	guard_election(&c, master);
@@ -419,7 +419,7 @@ static void plan_loading(struct chain *c, const struct node *master)
 static void plan_unresolved(struct chain c, const struct node *master)
 {
 	const struct node *n = find_best(&c, STANDING_RUNNING, master);
-	bool is_cut_off = n && n->info.master_link_up == 0 && n->info.keys > 0;
+	bool is_cut_off = n && server_was_unlinked(n) && n->info.keys > 0;
 
 	if (is_cut_off && !answer_allows_resync(n) && !restarts_with_all_of(c.p->m, master, n) &&
 	    planner_claim(c.p, n))

@@ -86,7 +86,7 @@ static bool is_astray(const struct chain *c, const struct node *n, const struct 
 	/* Under Sentinels that is the leftover of a switchover, for :repair. */
 	if (chain_problem(c, PROBLEM_REPLICA_OF_ITSELF, n))
 		return c->g->view_count == 0;
-	if (n->info.master_link_up == 1)
+	if (server_was_linked(n))
 		return upstream && node_says_master(upstream) && c->g->view_count > 0 &&
 		       n->also_listed_in == 0 && upstream->group_id == c->g->id;
 	return !upstream || !node_is_running(c->p->m, upstream) || node_says_master(upstream) ||
@@ -116,7 +116,7 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	}
 	if (!node_says_replica(n) || (!chain_is_ready(&c) && !node_says_master(master)))
 		return;
-	if (n->info.master_link_up == 0 && standing_of(c.p->m, master) == STANDING_RUNNING &&
+	if (server_was_unlinked(n) && standing_of(c.p->m, master) == STANDING_RUNNING &&
 	    !mirrors_old_master(&c, n))
 		back_up_first(&c, n);
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
@@ -133,7 +133,7 @@ static struct draft *add_start(const struct chain *c, const struct node *n,
 			       const struct node *master)
 {
 	const struct node *upstream =
-	    n->info.role == ROLE_REPLICA ? model_node(c->p->m, n->upstream_id) : NULL;
+	    server_last_role(n) == ROLE_REPLICA ? model_node(c->p->m, n->upstream_id) : NULL;
 
 	if (n->is_sentinel || n->member)
 		return chain_add(c, n->is_sentinel ? STEP_START_SENTINEL : STEP_START, n, NULL);

@@ -8,6 +8,7 @@
 #include "model/route.h"
 #include "model/server_timing.h"
 #include "model/alias.h"
+#include "analysis/state/server_state.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
 #define PERIOD_MS    SENTINEL_PING_MS
@@ -177,7 +178,7 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 	struct reach_edge e = edge_from(v, replica, REACH_UPSTREAM, replica->info_at_ms);
 	int64_t limit_s = server_config_silence_s(v->to);
 
-	if (f->master_link_up == 1) {
+	if (server_was_linked(replica)) {
 		e.since_ms = e.at_ms - or_zero(f->master_last_io_s) * 1000;
 		if (limit_s != FACT_UNKNOWN && f->master_last_io_s > limit_s)
 			e.state = REACH_LOST;
@@ -220,8 +221,8 @@ static void visit_replication(const struct visitor *v, const struct group *g)
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *r = model_node(v->m, g->member_ids[i]);
 
-		if (r && r->upstream_id == v->to->id && node_answers(r) &&
-		    r->info.master_link_up >= 0)
+		if (r && r->upstream_id == v->to->id &&
+		    (server_is_linked(r) || server_is_unlinked(r)))
 			visit_replica(v, r);
 	}
 }
@@ -290,7 +291,7 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 	if (!node_is_connected(n))
 		return n == e->to && e->source != REACH_BUS && node_rejects_us(n) &&
 		       !node_rejects_login(n);
-	return !node_answers(n) || n->info.loading == 1 ||
+	return !node_answers(n) || server_was_loading(n) ||
 	       (n->phase.ended_ms != 0 && e->at_ms < n->phase.ended_ms + STARTUP_MS) ||
 	       n->link.last_reply_ms < e->since_ms + PERIOD_MS ||
 	       (n->info.uptime_s >= 0 &&

@@ -8,6 +8,7 @@
 #include "analysis/copies/copies.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/state/server_state.h"
 
 /* A lower bound on the replication bytes per change; the shortest RESP argument has 7 bytes. */
 #define CHANGE_BYTES_MIN 4
@@ -27,7 +28,7 @@ bool data_loss_node_has_keys(const struct model *m, const struct group *g, const
 	const struct loss_record *r = &g->loss.record;
 	const struct node *master = model_node(m, g->master_id);
 
-	if (!n || !master || n == master || !node_answers(n) || n->info.loading == 1 ||
+	if (!n || !master || n == master || !node_answers(n) || server_was_loading(n) ||
 	    n->info.keys <= 0)
 		return false;
 	const struct stream_position *reach = copy_fork(&n->copy.held, &r->lost);
@@ -240,7 +241,7 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 		return loss.cause == LOSS_HINT ? VERDICT_NOT_KNOWN : VERDICT_LOST;
 	}
 	if (r->verdict == VERDICT_NOT_KNOWN || !master || !node_says_master(master) ||
-	    master->id != g->loss.master_id || master->info.loading == 1) {
+	    master->id != g->loss.master_id || server_was_loading(master)) {
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
 		return VERDICT_NOT_KNOWN;
 	}
@@ -316,9 +317,11 @@ bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t
  * True if a replica counts more changes than replication can explain, so it accepted writes as a
  * master. With AOF this proves nothing, because replayed commands count as changes too.
  */
-static bool accepted_client_writes(const struct info_facts *f)
+static bool accepted_client_writes(const struct node *n)
 {
-	return f->role == ROLE_REPLICA && f->aof_enabled != 1 && f->read_only != 0 &&
+	const struct info_facts *f = &n->info;
+
+	return server_last_role(n) == ROLE_REPLICA && f->aof_enabled != 1 && f->read_only != 0 &&
 	       f->keys == 0 && f->replicated_bytes != FACT_UNKNOWN &&
 	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_MIN;
 }
@@ -334,7 +337,7 @@ const struct node *data_loss_former_master(const struct model *m, const struct g
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 		if (n != NULL && node_answers(n) && n->capture.since_ms == 0 &&
-		    node_said_since(n, n->role_ms) == 0 && accepted_client_writes(&n->info))
+		    node_said_since(n, n->role_ms) == 0 && accepted_client_writes(n))
 			return n;
 	}
 	return NULL;

@@ -6,6 +6,7 @@
 #include "model/replication/full_resync.h"
 #include "model/series.h"
 #include "model/phase.h"
+#include "analysis/state/server_state.h"
 
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */
 #define TREND_WINDOW_MS 10000
@@ -154,7 +155,7 @@ static void read_acknowledged(const struct model *m, const struct node *replica,
 	if (node_is_connected(replica) && replica->info_at_ms != 0 &&
 	    replica->info.master_link_up != FACT_UNKNOWN) {
 		out->link_known = true;
-		out->link_up = replica->info.master_link_up == 1;
+		out->link_up = server_was_linked(replica);
 	} else if (out->bytes != FACT_UNKNOWN) {
 		out->link_known = out->link_up = true;
 	}
@@ -231,7 +232,7 @@ static void compare_with_peers(const struct model *m, const struct node *replica
 	int64_t own = own_offset(f), highest = own;
 	if (g == NULL || upstream == NULL || node_answers(upstream) || !node_says_replica(replica) ||
 	    !node_answers(replica) || own < 0 || out->syncing ||
-	    (f->master_link_up != 0 && (replica->repl_rate_bytes_s > 0 || upstream->info_at_ms == 0)))
+	    (!server_was_unlinked(replica) && (replica->repl_rate_bytes_s > 0 || upstream->info_at_ms == 0)))
 		return;
 	/* It may never have had this master's data. */
 	if (upstream->info_at_ms != 0 ? offset_in(upstream, f->replid) == FACT_UNKNOWN : f->master_link_down_s < 0)

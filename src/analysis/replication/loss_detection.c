@@ -11,6 +11,7 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
+#include "analysis/state/server_state.h"
 
 /* A flush is shown only briefly: it is either intended or soon noticed. */
 #define DELETED_SHOWN_MS 300000
@@ -546,19 +547,19 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 	const struct info_facts *f = &master->info, *c = &replica->info;
 	const struct data_set *old = &replica->copy.held, *kept = &master->copy.held;
 
-	if (g->loss.since_ms != 0 || c->loading == 1 || f->uptime_s < 0 ||
+	if (g->loss.since_ms != 0 || server_was_loading(replica) || f->uptime_s < 0 ||
 	    !node_says_replica(replica) || c->keys == FACT_UNKNOWN || c->uptime_s <= f->uptime_s)
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
 	bool is_known =
 	    g->loss.record.is_announced && g->loss.record.at_ms + FIRST_REPLIES_MS > since_ms;
 	/* After a restart behind a partition, the link stays up until the replica gets a reset. */
-	bool has_dead_link = c->master_link_up == 1 && strcmp(c->replid, f->replid) != 0;
+	bool has_dead_link = server_was_linked(replica) && strcmp(c->replid, f->replid) != 0;
 	int64_t silent_s = has_dead_link ? c->master_last_io_s : c->master_link_down_s;
 
 	if (is_known && g->loss.record.is_acknowledged)
 		return;
-	if (c->keys > 0 && (has_dead_link || c->master_link_up == 0) &&
+	if (c->keys > 0 && (has_dead_link || server_was_unlinked(replica)) &&
 	    silent_s + 3 >= f->uptime_s) {
 		enum loss_verdict verdict = copy_verdict(old, kept);
 
@@ -669,10 +670,10 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	g = n && !n->is_sentinel ? group_get(m, n->group_id) : NULL;
 	master = g ? node_get(m, g->master_id) : NULL;
 	if (!master || master->info_at_ms == 0 || master->info.keys == FACT_UNKNOWN ||
-	    master->info.loading == 1)
+	    server_was_loading(master))
 		return;
 	if (obs->question == ASK_INFO && obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms) {
-		if (n == master && n->info.role == ROLE_MASTER)
+		if (n == master && server_last_role(n) == ROLE_MASTER)
 			observe_master(m, g, n);
 		if (node_says_master(master) && is_known_process(&g->loss, master)) {
 			judge_old_master(m, g, master);

@@ -6,6 +6,7 @@
 #include "model/store.h"
 #include "model/route.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 #define COMPARED_MAX 64   /* larger groups are not checked */
 #define SLACK_MS     2000 /* uptimes and pings have a resolution of one second */
@@ -209,6 +210,6 @@ bool obsolete_is_removed(const struct model *m, const struct node *n)
 	    node_connect_fails(n) && !n->is_target ? model_group(m, n->group_id) : NULL;
 
 	return g && group_best_answering(m, g) && !group_replica_answering(m, g, n->id) &&
-	       m->now_ms - n->claimed_ms > SLACK_MS && n->info.role != ROLE_MASTER &&
+	       m->now_ms - n->claimed_ms > SLACK_MS && server_last_role(n) != ROLE_MASTER &&
 	       obsolete_of(m, n) != OBSOLETE_NO;
 }

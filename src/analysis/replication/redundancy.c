@@ -7,6 +7,7 @@
 #include "model/store.h"
 #include "model/server_timing.h"
 #include "model/phase.h"
+#include "analysis/state/server_state.h"
 
 #define FIRST_MS   60000
 #define SETTLED_MS 10000
@@ -18,7 +19,7 @@ static bool is_healthy(const struct model *m, const struct node *n)
 	struct peer_report report;
 
 	if (node_answers(n))
-		return n->info.role == ROLE_REPLICA && n->info.master_link_up == 1;
+		return server_last_role(n) == ROLE_REPLICA && server_was_linked(n);
 	peer_report_of(m, n, &report);
 	return node_is_running(m, n) && !node_is_busy(m, n) && !report.link_down &&
 	       (report.is_replicating || report.state == PEER_REPORT_UP);
@@ -76,7 +77,8 @@ static bool is_dead_replica(const struct model *m, const struct group *g, const 
  */
 static bool is_retired(const struct model *m, const struct group *g, const struct node *n)
 {
-	bool has_failed = n->info_at_ms != 0 && (node_hangs(n) || n->info.role == ROLE_MASTER);
+	bool has_failed =
+	    n->info_at_ms != 0 && (node_hangs(n) || server_last_role(n) == ROLE_MASTER);
 	int64_t after_ms = has_failed ? n->info_at_ms : n->joined_ms;
 
 	if (n->info_at_ms != 0 && !has_failed && n->joined_ms > g->redundancy.known_ms)
@@ -116,8 +118,7 @@ static bool has_no_slots(const struct node *master)
 
 static bool runs_as_master(const struct node *n)
 {
-	return node_says_master(n) ||
-	       (node_rejects_login(n) && n->info_at_ms != 0 && n->info.role == ROLE_MASTER);
+	return node_says_master(n) || (node_rejects_login(n) && server_last_role(n) == ROLE_MASTER);
 }
 
 void find_missing_replicas(const struct model *m, const struct group *g, int64_t now_ms,

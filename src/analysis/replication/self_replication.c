@@ -3,6 +3,7 @@
 #include "analysis/copies/overwrite.h"
 #include "model/presence.h"
 #include "model/switchover/unfinished_switchover.h"
+#include "analysis/state/server_state.h"
 
 /* With TLS, such a node blocks in the handshake with itself for seconds at a time. */
 #define STALL_MS 10000
@@ -17,8 +18,8 @@ static bool is_replica_despite_stalls(const struct model *m, const struct node *
 /* A node cannot sync with itself. If its link is up, the address leads to another server. */
 bool node_replicates_from_itself(const struct model *m, const struct node *n)
 {
-	return n && n->info.role == ROLE_REPLICA && is_replica_despite_stalls(m, n) &&
-	       n->info.master_link_up != 1 && n->info.sync_in_progress != 1 &&
+	return n && server_last_role(n) == ROLE_REPLICA && is_replica_despite_stalls(m, n) &&
+	       !server_was_linked(n) && n->info.sync_in_progress != 1 &&
 	       (node_is_at(m, n, &n->info.master) || info_is_parked(&n->info));
 }
 

@@ -15,6 +15,7 @@
 #include "model/majority.h"
 #include "model/route.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 /* Limits the pairwise comparison of Sentinel ids; real deployments have far fewer. */
 #define IDS_COMPARED_MAX 64
@@ -50,7 +51,7 @@ bool sentinels_master_is_reachable(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
 	if (master == NULL || !node_answers(master) || !node_says_master(master) ||
-	    master->info.loading == 1 || master->leads_to != 0)
+	    server_was_loading(master) || master->leads_to != 0)
 		return false;
 	for (size_t i = 0; i < g->view_count; i++)
 		if (is_reported_down(m, &g->views[i]) &&

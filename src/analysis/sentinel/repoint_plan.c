@@ -8,6 +8,7 @@
 #include "model/switchover/unfinished_switchover.h"
 #include "model/majority.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/state/server_state.h"
 
 /* Unreachable Sentinels may have used the next epochs, and a tie would never be resolved. */
 #define EPOCH_STEP 1000
@@ -147,7 +148,7 @@ static void check_master(const struct model *m, const struct group *g, const str
 {
 	const struct node *n = x->master;
 
-	if (n->info.loading == 1)
+	if (server_was_loading(n))
 		refuse(p, REPOINT_LOADING, n->id);
 	if (x->kind == MISMATCH_FORGOTTEN && n->info.priority == 0)
 		refuse(p, REPOINT_PRIORITY_ZERO, n->id);
@@ -178,11 +179,11 @@ static void plan_member(const struct model *m, const struct group *g, const stru
 		refuse(p, REPOINT_FOREIGN, n->id);
 	if (!node_answers(n))
 		return;
-	if (upstream && upstream->group_id != g->id && n->info.master_link_up == 1)
+	if (upstream && upstream->group_id != g->id && server_was_linked(n))
 		refuse(p, REPOINT_FOREIGN, n->id);
 	if (node_says_master(n) && n != x->master && n != x->monitored)
 		refuse(p, REPOINT_OTHER_MASTER, n->id);
-	if (upstream == x->monitored && n->info.master_link_up == 1 && !node_answers(x->monitored))
+	if (upstream == x->monitored && server_was_linked(n) && !node_answers(x->monitored))
 		refuse(p, REPOINT_STILL_LINKED, x->monitored->id);
 	if (!needs_replicaof(m, g, x, n))
 		return;

@@ -247,6 +247,8 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 	const struct node *ordered =
 	    t->change && !t->h->waits ? model_node(t->m, t->h->about.node_id) : NULL;
 
+	if (n == t->all.busy)
+		return true;
 	if (t->change && !t->line.names_old_master)
 		return node_is_unresponsive(ordered) &&
 		       (n == ordered || nodes_share_host(n, ordered) || t->h->step_count == 1);

@@ -171,8 +171,7 @@ static const struct node *dead_target(const struct target_fallback *f, size_t in
 	const struct deployment *d = n ? model_deployment(f->app->model, n->deployment_id) : NULL;
 
 	return d && d->kind == KIND_UNKNOWN && n->link.error != ERROR_TLS &&
-		       (n->link.state == LINK_FAILED || n->link.state == LINK_LOST ||
-			n->link.state == LINK_SILENT)
+		       (n->link.state == LINK_FAILED || n->link.state == LINK_LOST || node_hangs(n))
 		   ? n
 		   : NULL;
 }

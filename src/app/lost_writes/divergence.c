@@ -12,6 +12,7 @@
 #include "model/replication/second_master.h"
 #include "model/sentinel/reconcile.h"
 #include "model/sentinel/unlisted.h"
+#include "analysis/state/server_state.h"
 
 /* A promoted cluster node is seen to claim its slots within this time. */
 #define CLAIM_DELAY_MS 5000
@@ -43,10 +44,10 @@ int64_t divergence_last_offset(const struct node *old)
 
 bool divergence_master_is_unreachable(const struct node *old, const char *replid)
 {
-	bool is_away = old->link.state == LINK_SILENT ||
+	bool is_away = node_hangs(old) ||
 		       (old->link.state == LINK_FAILED && old->link.cause != LINK_CAUSE_REFUSED);
 
-	return is_away && old->info_at_ms != 0 && old->info.role == ROLE_MASTER &&
+	return is_away && server_last_role(old) == ROLE_MASTER &&
 	       strcmp(old->info.replid, replid) == 0;
 }
 
@@ -135,8 +136,8 @@ bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const cha
 {
 	const struct node *old = model_node(m, old_id), *new;
 
-	if (!old || (old->link.cause != LINK_CAUSE_REFUSED && old->info.role == ROLE_MASTER &&
-		     strcmp(old->info.replid, replid) == 0))
+	if (!old || (old->link.cause != LINK_CAUSE_REFUSED &&
+		     server_last_role(old) == ROLE_MASTER && strcmp(old->info.replid, replid) == 0))
 		return false;
 	new = successor_of_master(m, old, replid);
 	if (!new)
@@ -164,8 +165,7 @@ bool divergence_settle(const struct model *m, struct divergence *p)
 	const struct group *g = model_group(m, p->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
-	if (!master || !node_answers(master) || master->info.role != ROLE_MASTER ||
-	    master->info.loading == 1)
+	if (!master || !server_acts_as_master(master))
 		return true;
 	if (master == model_node(m, p->old_id) || strcmp(master->info.replid2, p->replid) == 0)
 		return false;
@@ -306,7 +306,7 @@ bool divergence_is_false(const struct model *m, struct divergence *p, int64_t si
 		return false;
 	if (old->member && node_says_master(next))
 		return !p->is_proven && divergence_has_left_shard(next, old);
-	return node_says_replica(next) && next->info.master_link_up == 1 &&
+	return node_says_replica(next) && server_was_linked(next) &&
 	       strcmp(next->info.replid, p->replid) == 0 && next->info_at_ms > since_ms;
 }
 

@@ -252,7 +252,7 @@ static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms
 		s->lacks_slot = true;
 		return;
 	}
-	if (n->link.state == LINK_SILENT && divergence_master_is_unreachable(n, s->replid))
+	if (node_hangs(n) && divergence_master_is_unreachable(n, s->replid))
 		s->failures = 0;
 	else if (!node_says_master(n) || strcmp(n->info.replid, s->replid) != 0 ||
 		 now_ms < s->retry_ms)

@@ -22,6 +22,7 @@
 #include "model/majority.h"
 #include "io/redis/reply.h"
 #include "model/server_timing.h"
+#include "analysis/state/server_state.h"
 
 struct watched_master {
 	struct prefetch *prefetch;
@@ -106,9 +107,9 @@ static bool was_promoted(const struct watched_master *w, const struct node *n)
 /* True if a restart or resync of the replica explains its stalled offset. */
 static bool is_restarting(const struct node *n)
 {
-	return node_presence(n) == PRESENCE_REFUSED || n->info.loading == 1 ||
+	return node_presence(n) == PRESENCE_REFUSED || server_was_loading(n) ||
 	       n->info.sync_in_progress == 1 ||
-	       (n->info.master_link_up == 0 && n->info.master_link_down_s == -1);
+	       (server_was_unlinked(n) && n->info.master_link_down_s == -1);
 }
 
 /* True if the master is preparing or sending a full resync for the replica. */
@@ -132,7 +133,7 @@ static void update_replica(struct watched_master *w, struct replica_progress *r,
 		}
 	} else if (node_says_master(n) || is_restarting(n) || is_being_synced(w, n)) {
 		replica_progress_forget(r, now_ms);
-	} else if (r->info_at_ms != n->info_at_ms && n->info.role == ROLE_REPLICA &&
+	} else if (r->info_at_ms != n->info_at_ms && server_last_role(n) == ROLE_REPLICA &&
 		   has_same_replid(w, n)) {
 		r->info_at_ms = n->info_at_ms;
 		old_stream_record_offset(w->stream, n->info.master_repl_offset);
@@ -215,7 +216,7 @@ static void handle_replica_role(struct watched_master *w, const struct node *n,
 {
 	if (has_offset(role, "master", 1) && r->offset > 0 && r->promoted_ms == 0) {
 		/* Only INFO has the offset of the promotion, and tells it from CLUSTER RESET. */
-		if (!n->member && n->info.role == ROLE_REPLICA)
+		if (!n->member && server_last_role(n) == ROLE_REPLICA)
 			replica_progress_promoted(r, now_ms);
 		watch_poll_now(w->prefetch->app->watch);
 	} else if (has_offset(role, "slave", 4) && has_same_replid(w, n) &&
@@ -293,7 +294,7 @@ static void on_poll(struct ev_loop *loop, ev_timer *timer, int events)
 		const struct node *n = model_node(model_of(w), r->node_id);
 
 		/* An old master has no progress to report until it is demoted. */
-		if (!r->is_ineligible && n && n->info.role != ROLE_MASTER)
+		if (!r->is_ineligible && n && server_last_role(n) != ROLE_MASTER)
 			send_role(w, r->node_id, &r->pending);
 	}
 }
@@ -522,7 +523,7 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	const struct app *app = w->prefetch->app;
 	const struct node *master = model_node(app->model, w->stream->node_id);
 	const struct group *g = model_group(app->model, w->group_id);
-	bool is_master = master && g && master->info.role == ROLE_MASTER &&
+	bool is_master = master && g && server_last_role(master) == ROLE_MASTER &&
 			 strcmp(master->info.replid, w->stream->replid) == 0;
 	struct replica_progress_summary sum = {0};
 	bool has_stalled = false, is_early = false;
@@ -596,8 +597,8 @@ static void watch_master(struct prefetch *p, const struct group *g, int64_t now_
 	size_t old_count = p->node_count;
 	struct watched_master *w;
 
-	if (!n || n->info_at_ms == 0 || n->info.role != ROLE_MASTER ||
-	    n->info.backlog_active != 1 || g->member_count < 2)
+	if (!n || server_last_role(n) != ROLE_MASTER || n->info.backlog_active != 1 ||
+	    g->member_count < 2)
 		return;
 	p->by_node = mem_grow(p->by_node, &p->node_count, (size_t)n->id + 1,
 			      sizeof(struct watched_master *));

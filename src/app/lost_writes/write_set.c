@@ -17,6 +17,7 @@
 #include "model/lost_writes/stream_readers.h"
 #include "app/lost_writes/prefetch.h"
 #include "app/lost_writes/write_store.h"
+#include "analysis/state/server_state.h"
 
 #define DRAIN_MS     2000    /* wait for the last bytes from a demoted master */
 #define DOWN_MS      10000   /* wait for an unreachable old master */
@@ -224,11 +225,11 @@ static int64_t read_timeout_ms(const struct write_set *s, const struct node *old
 	if (!old || (stream->is_final && old_stream_unread(stream) == 0))
 		return 0;
 	if (divergence_master_is_unreachable(old, s->divergence.replid) &&
-	    (old->link.state == LINK_SILENT || !lost_writes_are_undecided(&s->facts)))
+	    (node_hangs(old) || !lost_writes_are_undecided(&s->facts)))
 		return LONG_WAIT_MS;
 	if (!node_answers(old))
 		return DOWN_MS;
-	return stream->tail || old->info.role == ROLE_MASTER ? DRAIN_MS : 0;
+	return stream->tail || server_last_role(old) == ROLE_MASTER ? DRAIN_MS : 0;
 }
 
 static void continue_reading(struct write_set *s, int64_t now_ms)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "analysis/maintenance/node_settings_compare.h"
+#include "analysis/state/server_state.h"
 
 #define FRESH_MS            2000 /* settings read longer ago do not replace saved settings */
 #define START_PRECISION_MS  1000 /* a process's start time is accurate to a second */
@@ -50,7 +51,7 @@ static enum roll_resync resync_of(const struct model *m, const struct node *n, i
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
-	if (n->info.role != ROLE_REPLICA || !master)
+	if (server_last_role(n) != ROLE_REPLICA || !master)
 		return ROLL_RESYNC_UNKNOWN;
 	if (n->sync.told_ms >= down_ms)
 		return ROLL_RESYNC_FULL;

@@ -18,7 +18,7 @@ static bool has_unknown_kind(const struct app *app, const struct node *n)
 /* If only one kind uses TLS, a wrong guess of the kind would send the password unencrypted. */
 static bool can_ask_for(const struct app *app, const struct node *n)
 {
-	return n->link.state == LINK_AUTH_ERROR &&
+	return node_rejects_login(n) &&
 	       (n->link.error == ERROR_NOAUTH || n->link.error == ERROR_WRONGPASS) &&
 	       (!has_unknown_kind(app, n) ||
 		profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel);

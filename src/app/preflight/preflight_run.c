@@ -101,7 +101,7 @@ static const struct node *least_busy(const struct model *m, const struct preflig
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, servers[i].id);
 
-		if (n && n->link.state == LINK_UP &&
+		if (n && node_is_connected(n) &&
 		    (!best || n->info.connected_clients < best->info.connected_clients))
 			best = n;
 	}
@@ -376,7 +376,7 @@ static void connect_to(struct preflight_run *run, struct peer *p)
 		text_format(p->error, sizeof(p->error), "%s", p->server->login_error);
 		p->server->login_error = p->error;
 	}
-	if (n->link.state != LINK_UP && n->link.state != LINK_LOST)
+	if (!node_is_connected(n) && n->link.state != LINK_LOST)
 		return;
 	(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
 	    app->model, n, app->network->profiles, app->network->count, &config);

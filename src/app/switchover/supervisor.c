@@ -17,6 +17,7 @@
 #include "actions/switchover/rollback.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/steps.h"
+#include "analysis/state/server_state.h"
 
 #define FRESH_MS 2500 /* maximum age of each server's last reply when the action starts */
 /* Contact is lost if no server replies for this long, at 50 polls per second. */
@@ -111,7 +112,7 @@ static void find_broken_replicas(struct supervisor *s)
 	for (size_t i = 0; master && i < g->member_count && i < JOURNAL_NODES_MAX; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
-		if (!n || n->info.role != ROLE_REPLICA || n->info.master_link_up == 1)
+		if (!n || server_last_role(n) != ROLE_REPLICA || server_was_linked(n))
 			continue;
 		if (n->info.master_link_down_s == -1 ||
 		    preflight_urgency(s->action, m) != URGENCY_EMERGENCY)
@@ -139,7 +140,7 @@ static void find_routes(struct supervisor *s, bool only_reachable)
 		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
 
 		if (n &&
-		    !(only_reachable && n->link.state != LINK_UP && n->link.lost_ms < s->since_ms))
+		    !(only_reachable && !node_is_connected(n) && n->link.lost_ms < s->since_ms))
 			(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
 			    app->model, n, app->network->profiles, app->network->count,
 			    &s->routes[i]);
@@ -434,7 +435,7 @@ static bool write_journal(struct supervisor *s)
 /* A node that is known to be silent is not stale: the action was planned without it. */
 static bool is_stale(const struct node *n, int64_t busy_ms)
 {
-	if (!n || n->link.state != LINK_UP)
+	if (!n || !node_is_connected(n))
 		return false;
 	return clock_mono_ms() - n->link.last_reply_ms > FRESH_MS ||
 	       (!n->is_sentinel && n->info_at_ms < busy_ms) ||
