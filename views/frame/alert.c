@@ -250,6 +250,24 @@ static void hold_while_settling(const struct view_context *c, const struct deplo
 	*s = (struct shown_status){.deployment_id = d->id, .at_ms = c->now_ms, .headline = *h};
 }
 
+/* A verdict is worded once, so a frame that only answers a key needs no recovery plan. */
+static void word(const struct view_context *c, const struct deployment *d, const struct verdict *verdict, struct headline *h)
+{
+	if (c->judged && c->judged->is_worded && c->status && c->now_ms - c->status->at_ms < FRAME_GAP_MS) {
+		*h = c->status->headline;
+		return;
+	}
+	headline_of(c->model, d, verdict, c->now_ms, true, h);
+	if (c->discovering)
+		discovery_replace_headline(c->model, d, h);
+	if (c->status)
+		hold_while_settling(c, d, h);
+	if (c->judged) {
+		c->judged->key = h->key;
+		c->judged->is_worded = c->status && c->status->held_ms == 0;
+	}
+}
+
 int alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
 {
 	const struct view_context live = live_context(shown), *c = &live;
@@ -261,13 +279,7 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 	d = d ? model_deployment(c->model, d->id) : NULL;
 	if (d) {
 		judge(c, d, &verdict);
-		headline_of(c->model, d, &verdict, c->now_ms, true, &h);
-		if (c->discovering)
-			discovery_replace_headline(c->model, d, &h);
-		if (c->status)
-			hold_while_settling(c, d, &h);
-		if (c->judged)
-			c->judged->key = h.key;
+		word(c, d, &verdict, &h);
 		say_members(c, &h);
 		if (h.health == HEALTH_UNKNOWN && problem_row(verdict.lead.kind)->event == EVENT_NO_CONTACT)
 			h.health = HEALTH_WARNING; /* only for the colour: grey is overlooked */

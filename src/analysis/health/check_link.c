@@ -161,7 +161,7 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 	else if (!is_master && node_phase(m, n) == SERVER_FLUSHING)
 		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0), true);
 	else if (node_phase(m, n) == SERVER_LOADING)
-		problem_expect(m, add_loss(list, PROBLEM_LOADING, n, is_master, 0), !is_master);
+		return; /* find_refusals reports the load */
 	else if (!is_master && node_hangs(n) && node_is_busy(m, n))
 		problem_expect(
 		    m, add_loss(list, PROBLEM_SILENT, n, false, node_unresponsive_since(n)), true);

@@ -13,6 +13,7 @@
 #include "model/acl_users.h"
 #include "analysis/sentinel/promotion_acl.h"
 #include "analysis/state/transition.h"
+#include "analysis/health/script_race.h"
 
 /* Maps a denial to its problem. PROBLEM_NONE: another check reports it. */
 static const enum problem_kind kinds[] = {
@@ -37,11 +38,16 @@ static bool has_large_bus_buffers(const struct info_facts *f)
 		   (f->maxmemory_bytes > 0 ? f->maxmemory_bytes / 4 : BUS_BUFFERS_UNLIMITED_BYTES);
 }
 
-static enum problem_kind kind_of(const struct node *n, enum denial why)
+static struct problem *add_refusal(const struct model *m, const struct node *n, enum denial why,
+				   int64_t since_ms, int64_t now_ms, struct problems *list)
 {
-	if (why == DENIED_MEMORY && has_large_bus_buffers(&n->info))
-		return PROBLEM_BUS_FILLS_MEMORY;
-	return why == DENIED_BUSY ? script_problem(n) : kinds[why];
+	if (why == DENIED_BUSY)
+		return add_script_problem(m, n, since_ms, now_ms, list);
+	return problem_add(list,
+			   why == DENIED_MEMORY && has_large_bus_buffers(&n->info)
+			       ? PROBLEM_BUS_FILLS_MEMORY
+			       : kinds[why],
+			   n, since_ms);
 }
 
 static void find_replica_refusals(const struct model *m, const struct node *n,
@@ -52,12 +58,12 @@ static void find_replica_refusals(const struct model *m, const struct node *n,
 	availability_of_replica_reads(n, &s);
 	if (s.why == DENIED_BUSY || s.why == DENIED_FULL)
 		/* A node that has never returned INFO may be the master. */
-		problem_add(list, kind_of(n, s.why), n, s.since_ms)->health =
+		add_refusal(m, n, s.why, s.since_ms, model_now_ms(m), list)->health =
 		    node_refuses_all_clients(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	else if (s.why == DENIED_STALE)
 		problem_expect(m, problem_add(list, PROBLEM_READS_REFUSED, n, 0),
 			       server_is_joining(m, n));
-	if (s.why != DENIED_LOADING)
+	if (s.why != DENIED_LOADING && node_phase(m, n) != SERVER_LOADING)
 		return;
 	struct problem *p = problem_add(list, PROBLEM_LOADING, n, 0);
 
@@ -118,8 +124,7 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 	availability_of_writes(m, g, now_ms, &s);
 	/* A switchover pauses the old master, and fences it with min-replicas-to-write. */
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
-		problem_expect(m,
-			       problem_add(list, kind_of(n, s.why), n, no_writes_since(m, g, &s)),
+		problem_expect(m, add_refusal(m, n, s.why, no_writes_since(m, g, &s), now_ms, list),
 			       s.why == DENIED_REPLICAS && switchover_in_progress(m, g, now_ms));
 	else if (s.state == AVAILABILITY_DEGRADED && s.why == DENIED_PAUSE)
 		problem_expect(m, problem_add(list, PROBLEM_PAUSE_BEGINS, n, 0),

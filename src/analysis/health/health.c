@@ -23,7 +23,6 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/lag.h"
 #include "analysis/failover/latest_failover.h"
-#include "analysis/health/script_race.h"
 #include "analysis/reach/cause.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/state/transition.h"
@@ -207,7 +206,6 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	if ((n->was_reset && !n->is_target && !node_has_slots(n)) || node_is_internal(m, n) || find_proxy_target(m, n, list))
 		return;
 	find_refusals(m, g, n, now_ms, list);
-	script_race_revise(m, n, now_ms, list);
 	if (is_master)
 		find_data_loss(m, g, n, now_ms, list);
 	if (!node_is_connected(n)) {

@@ -99,6 +99,12 @@ static void phase(const struct detail *d)
 
 	if (is(d, "progress"))
 		node_phase_text(d->m, d->n, d->out);
+	else if (is(d, "hung")) /* without a peer's verdict */
+		WRITE(d, "%s",
+		      node_hangs(d->n) &&
+			      model_deployment(d->m, d->n->deployment_id)->kind == KIND_REPLICATION
+			  ? "not responding"
+			  : "");
 	else if (is(d, "stalled"))
 		WRITE(d, "%s",
 		      node_phase_progress(d->m, d->n).stalled_ms != 0 ? NAME(d, d->n) : "");
@@ -563,7 +569,7 @@ static const struct {
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
     {down_or_lost, NODE, {"down or lost"}},
-    {phase, NODE, {"progress", "stalled", "silence"}},
+    {phase, NODE, {"progress", "stalled", "silence", "hung"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
     {out_of_reach, 0, {"out of reach"}},

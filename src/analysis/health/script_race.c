@@ -5,6 +5,7 @@
 #include "analysis/sentinel/faults.h"
 #include "model/majority.h"
 #include "analysis/state/server_state.h"
+#include "analysis/clients/client_checks.h"
 
 /*
  * A Sentinel learns that the master is back with its next PING: a second, and a tick of its timer.
@@ -58,22 +59,19 @@ static bool was_master(const struct model *m, const struct node *n)
 	return n->info_at_ms != 0 ? server_last_role(n) == ROLE_MASTER : v && !v->facts.run_id[0];
 }
 
-void script_race_revise(const struct model *m, const struct node *n, int64_t now_ms,
-			struct problems *list)
+struct problem *add_script_problem(const struct model *m, const struct node *n, int64_t since_ms,
+				   int64_t now_ms, struct problems *list)
 {
-	for (size_t i = 0; i < list->count; i++) {
-		struct problem *p = &list->items[i];
-		const struct node *successor;
+	if (script_problem(n) == PROBLEM_BLOCKED)
+		return problem_add(list, PROBLEM_BLOCKED, n, since_ms);
+	const struct node *successor = was_master(m, n) ? restart_needs_replicaof(m, n) : NULL;
+	struct problem *p =
+	    problem_add(list,
+			successor                               ? PROBLEM_SCRIPT_REPLACED
+			: script_kill_is_too_late(m, n, now_ms) ? PROBLEM_SCRIPT_OVERTAKEN
+								: script_problem(n),
+			n, since_ms);
 
-		if (p->node_id != n->id ||
-		    (p->kind != PROBLEM_SCRIPT_RUNS && p->kind != PROBLEM_SCRIPT_UNKILLABLE))
-			continue;
-		successor = was_master(m, n) ? restart_needs_replicaof(m, n) : NULL;
-		if (successor) {
-			p->kind = PROBLEM_SCRIPT_REPLACED;
-			p->other_id = successor->id;
-		} else if (script_kill_is_too_late(m, n, now_ms)) {
-			p->kind = PROBLEM_SCRIPT_OVERTAKEN;
-		}
-	}
+	p->other_id = successor ? successor->id : 0;
+	return p;
 }

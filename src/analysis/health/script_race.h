@@ -13,12 +13,8 @@
  * the failover, or will begin it before their next PING reaches n.
  */
 bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms);
-/*
- * Updates the problem of a script that blocks n, so that its advice fits a failover. The kind
- * becomes PROBLEM_SCRIPT_OVERTAKEN while n is being replaced, and PROBLEM_SCRIPT_REPLACED
- * afterwards.
- */
-void script_race_revise(const struct model *m, const struct node *n, int64_t now_ms,
-			struct problems *list);
+/* Adds the problem of the script that blocks n. Its kind depends on how far a failover has come. */
+struct problem *add_script_problem(const struct model *m, const struct node *n, int64_t since_ms,
+				   int64_t now_ms, struct problems *list);
 
 #endif

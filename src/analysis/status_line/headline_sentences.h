@@ -61,7 +61,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 #define OUTAGE(id, word, ...)                                                                      \
 	LINE(id, .state = (word), .least = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
-#define IS_DOWN            "{master} is [{silence}|down]"
+#define IS_DOWN            "{master} is [{silence}|{hung}|down]"
 #define ARE_DOWN           "[{count} of {of}|all {count}] masters are down[, on host {said}]"
 #define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ in about {left}| shortly]"

@@ -494,9 +494,12 @@ void headline_word(struct headline_ctx *t)
 	size_t statement_end = strlen(h->text);
 	bool is_busy = say_activity(t, has_news || h->topic == HEADLINE_HEALTHY);
 
+	/* Further clauses can take the note's row. */
+	bool has_more = down.count > 0 || kept || loser || headline_has_change(t);
+
 	if (t->blocker)
 		say_unprotected(t, t->blocker,
-				is_busy && h->waits && !h->note[0] &&
+				is_busy && !has_more && h->waits && !h->note[0] &&
 				    t->all.busy->group_id == t->state_of->id);
 	if (has_news)
 		say_news(t, &down, false);
