@@ -306,8 +306,9 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 					 : "{node}[ and {others} more] {is|are} down"));
 		say(t, NULL, text, text, is_standing(t) ? text : "");
 	}
-	if (!headline_has_change(t) || f == t->change || is_named(t, f->new_master_id) ||
-	    is_named(t, f->old_master_id) || leads(t, failover_replaced_ms(f)) != is_leading)
+	if (!headline_has_change(t) || (t->change && t->change->group_id == f->group_id) ||
+	    is_named(t, f->new_master_id) || is_named(t, f->old_master_id) ||
+	    leads(t, failover_replaced_ms(f)) != is_leading)
 		return;
 	const struct problem *p =
 	    ABOUT(t, .node_id = f->new_master_id, .other_id = f->old_master_id);
