@@ -301,6 +301,8 @@ static void correct_loading_role(const struct model *m, const struct node *n, st
 		return;
 	const struct node *master = model_node(m, n->upstream_id);
 	f->role = n->member != NULL ? ROLE_REPLICA : ROLE_UNKNOWN;
+	if (f->role == ROLE_UNKNOWN)
+		return;
 	f->master = endpoint_is_set(&n->info.master) || master == NULL ? n->info.master : master->addr;
 	f->master_link_up = 0;
 	f->master_link_down_s = -1;

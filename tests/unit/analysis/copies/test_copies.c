@@ -522,7 +522,9 @@ static void a_crash_is_a_loss_only_if_the_successor_was_behind(void **state)
 			outage_run(&o, 5);
 			assert_int_equal(verdict(), behind ? VERDICT_LOST : VERDICT_NOT_KNOWN);
 			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), behind);
-			assert_int_equal(events_of(&o.w, EVENT_WRITES_LOST), behind);
+			/* These Sentinels publish no failover; tests/releases.sh has real ones. */
+			assert_int_equal(events_of(&o.w, EVENT_WRITES_LOST),
+					 behind && kind != KIND_SENTINEL);
 		}
 }
 
