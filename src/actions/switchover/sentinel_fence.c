@@ -146,6 +146,8 @@ void sentinel_fence_describe(struct action *a, const struct model *m)
 
 	if (a->refusal) /* a refused action sends no probes */
 		return;
+	if (a->stage == ACTION_NONE)
+		a->switchover->fence.is_promised = !why;
 	if (!why)
 		sheet_line_add(
 		    &a->sheet, HEALTH_OK, "fence",
@@ -184,6 +186,7 @@ void sentinel_fence_plan(struct action *a, const struct model *m)
 	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *old = model_node(m, a->old_master_id);
 
+	s->fence_obstacle = a->switchover->fence.is_promised ? obstacle(a, old) : NULL;
 	if (obstacle(a, old) || good_replicas(a, old) <= a->switchover->fence.before)
 		return;
 	a->switchover->fence.replicas = good_replicas(a, old);

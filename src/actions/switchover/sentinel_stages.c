@@ -19,9 +19,7 @@
 
 #define LOST_WRITES_WARNING "; writes to the old master are lost until the Sentinels demote it"
 
-/*
- * Aborts and returns true if another failover has started, or the number of replicas has changed.
- */
+/* Aborts and returns true if another failover has started, or the fence no longer works. */
 static bool abort_if_group_changed(struct action *a, const struct model *m, const struct group *g,
 				   int64_t now_ms)
 {
@@ -38,6 +36,10 @@ static bool abort_if_group_changed(struct action *a, const struct model *m, cons
 		switchover_abort(
 		    a, now_ms,
 		    "nothing was sent: another failover has started" LOST_WRITES_WARNING);
+	else if (s->fence_obstacle)
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the master could not be fenced: %s",
+				 s->fence_obstacle);
 	else if (!sentinel_fence_still_fits(a, m))
 		switchover_abort(a, now_ms,
 				 "nothing was changed: a replica has joined or left the master");

@@ -150,6 +150,7 @@ struct sentinel_switchover {
 	enum fence_state fence;
 	/* min-replicas-to-write stays raised after an abort, because a Sentinel may still promote a
 	 * replica. */
+	const char *fence_obstacle; /* why the promised fence is impossible, or NULL */
 	bool keeps_fence;
 	/* When a Sentinel last reported an outdated role (master) for a replica that may be
 	 * promoted; 0: never. */

@@ -41,6 +41,7 @@ struct switchover_fence {
 	size_t probes;                    /* number of probes that the master has answered */
 	char why[WITH_ADDRESSES(1, 160)]; /* why the fence is impossible, or "" */
 	int64_t before, max_lag_s;        /* the master's original settings */
+	bool is_promised;                 /* the confirmed dialog has shown the fence */
 	int64_t replicas; /* the temporary value, and the number of placeholders; 0: no fence */
 	int64_t offset;   /* the replication offset at which the placeholders attach */
 	enum safeguard_state placeholders;

@@ -200,6 +200,24 @@ static void a_replica_that_leaves_stops_the_switchover(void **state)
 	finish(&r);
 }
 
+static void a_promised_fence_is_not_dropped(void **state)
+{
+	struct run r = dialog(SETTINGS, NULL);
+	char argv[ACTION_ASK_ARGV][NAME_BYTES];
+	struct action_facts facts;
+
+	(void)state;
+	sent(r.a, &r.w);
+	r.a->suspended = true;
+	assert_int_equal(action_ask(r.a, r.w.m, argv, r.w.now), 3);
+	action_asked(r.a, ANSWER_TIMEOUT, ERROR_NONE, NULL, r.w.now, &facts);
+	r.a->suspended = false;
+	write_journal(&r);
+	no_command(&r);
+	assert_has(r.a->outcome, "could not be fenced: CONFIG: no reply in time");
+	finish(&r);
+}
+
 /* The Sentinel will promote the hung replica as soon as it responds. */
 static void fence_stays_while_a_promotion_is_possible(void **state)
 {
@@ -281,6 +299,7 @@ int main(void)
 	    cmocka_unit_test(refused_fence_is_restored_and_no_failover_is_sent),
 	    cmocka_unit_test(no_failover_is_sent_after_the_pause_expired),
 	    cmocka_unit_test(a_replica_that_leaves_stops_the_switchover),
+	    cmocka_unit_test(a_promised_fence_is_not_dropped),
 	    cmocka_unit_test(fence_stays_while_a_promotion_is_possible),
 	    cmocka_unit_test(a_timeout_is_restored_after_an_error),
 	    cmocka_unit_test(no_second_failover_is_sent_after_a_reconnect),
