@@ -16,6 +16,7 @@
 #include "model/series.h"
 #include "model/change.h"
 #include "model/phase.h"
+#include "model/alias.h"
 #include "model/route.h"
 
 /* Keeps the node's own copy; the replicas array is reused. */
@@ -140,7 +141,7 @@ static void apply_own_master(struct model *m, struct node *n, const struct info_
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 	if (d == NULL || f->role != ROLE_REPLICA || !endpoint_is_set(&f->master))
 		return;
-	if (d->kind == KIND_CLUSTER)
+	if (d->kind == KIND_CLUSTER || alias_is_taken(m, n, f))
 		return;
 	struct node *up = node_by_addr(m, &f->master);
 	if (up == NULL || d->kind == KIND_REPLICATION)

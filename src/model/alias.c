@@ -149,6 +149,21 @@ static bool is_in_use(const struct model *m, const struct node *master, const st
 	return false;
 }
 
+bool alias_is_taken(const struct model *m, const struct node *n, const struct info_facts *f)
+{
+	const struct node *named = model_find_node(m, n->deployment_id, &f->master), *r;
+
+	if (!named || named->deployment_id == n->deployment_id || endpoint_is_numeric(&f->master) ||
+	    (!route_is_only_address(named) && !alias_is_of(named, &f->master)))
+		return false;
+	for (size_t i = 0; (r = model_next_member(m, named->deployment_id, &i));)
+		if (f->master_link_up == 1 && r->info.master_link_up == 1 &&
+		    endpoint_equal(&r->info.master, &f->master) &&
+		    strcmp(r->info.replid, f->replid) != 0)
+			return true;
+	return n->listed_by != 0 && alias_is_of(named, &f->master);
+}
+
 static void match_master(struct model *m, const struct node *replica)
 {
 	/* After its first poll, a replica may have changed masters since it last replied. */
@@ -161,7 +176,10 @@ static void match_master(struct model *m, const struct node *replica)
 
 	if (!named || named == master)
 		return;
-	if (alias_is_of(named, addr)) {
+	if (alias_is_taken(m, replica, &replica->info)) {
+		if (master && replica->upstream_id != master->id)
+			deployment_get(m, replica->deployment_id)->regroup = true;
+	} else if (alias_is_of(named, addr)) {
 		if ((!master && !is_fed_by_another(replica, named)) || is_in_use(m, named, addr))
 			return;
 		alias_drop(m, named, addr);
@@ -360,9 +378,13 @@ struct node *alias_of_nameless(struct model *m, const struct group *g,
 			return node_get(m, n->id);
 		is_explained = true;
 	}
-	return !is_explained && is_unknown_old_master(m, g, list, f)
-		   ? node_obtain_unplaced(m, g->deployment_id, g->id, f)
-		   : NULL;
+	if (is_explained || !is_unknown_old_master(m, g, list, f))
+		return NULL;
+	/* The group's id changes when the deployments of two Sentinels merge. */
+	for (size_t i = 0; (n = model_next_member(m, g->deployment_id, &i));)
+		if (endpoint_equal(&n->addr, &f->addr) && is_listed_nameless(g, n))
+			return node_get(m, n->id);
+	return node_obtain_unplaced(m, g->deployment_id, g->id, f);
 }
 
 void alias_follow_entry(struct model *m, const struct group *g, const struct sentinel_instance *f)

@@ -16,6 +16,8 @@ struct node *alias_absorb(struct model *m, struct node *server, struct node *add
 
 /* Matches the addresses by which replicas name their masters. Call after each observation of n. */
 void alias_observe(struct model *m, struct node *n);
+/* True if the name of n's master in INFO f is taken by a server of another network. */
+bool alias_is_taken(const struct model *m, const struct node *n, const struct info_facts *f);
 /* True if the failure to connect to n is no event, because n is probably an alias. */
 bool alias_is_likely(const struct model *m, const struct node *n);
 /* Drops the aliases of n that nobody lists any more. */

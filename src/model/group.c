@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/cluster/reset.h"
+#include "model/alias.h"
 #include "model/store.h"
 #include "model/cluster/slots.h"
 #include "model/sentinel/unlisted.h"
@@ -141,8 +142,8 @@ void group_member_add(struct model *m, struct group *g, struct node *n)
 /* Whom a node follows, by its own last word. */
 static uint32_t own_upstream(const struct model *m, const struct node *n)
 {
-	/* Not asked yet: the master that lists it knows. */
-	if (n->info_at_ms == 0)
+	/* Not asked yet, or its master's name is ambiguous: the master that lists it knows. */
+	if (n->info_at_ms == 0 || alias_is_taken(m, n, &n->info))
 		return model_node_resolve(m, n->listed_by);
 	if (n->info.role != ROLE_REPLICA)
 		return 0;

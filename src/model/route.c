@@ -155,12 +155,34 @@ static bool is_listed_otherwise(const struct model *m, const struct node *n)
 	return false;
 }
 
+/* Restarted containers get their addresses in the order in which they start. */
+static bool may_have_moved(const struct model *m, const struct node *n)
+{
+	return n && endpoint_is_set(&n->dial) && (n->returned_ms != 0 || !node_answers(n)) &&
+	       deployment_get(m, n->deployment_id)->kind == KIND_REPLICATION;
+}
+
+static void move_to(struct model *m, struct node *n, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	endpoint_format(&n->addr, text);
+	n->addr = *addr;
+	model_node_event(m, EVENT_ADDRESS_CHANGED, n, text);
+	node_add_key(m, n, "", endpoint_format(addr, text));
+	deployment_get(m, n->deployment_id)->regroup = true;
+	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH;
+}
+
 bool route_needs_own_address(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 
 	if (is_listed_otherwise(m, n))
 		return true;
+	if (d != NULL && may_have_moved(m, n) && node_answers(n))
+		return n->info.role == ROLE_MASTER ? n->info.replica_count > 0
+						   : n->info.master_link_up == 1;
 	if (d == NULL || d->kind == KIND_CLUSTER || n->is_sentinel || n->listed_by != 0 ||
 	    !is_unmatched_target(n) || !node_answers(n))
 		return false;
@@ -192,6 +214,12 @@ void route_apply_own_address(struct model *m, const struct observation *obs, str
 
 	struct node *member = node_by_addr(m, &own);
 
+	if (may_have_moved(m, n) && may_have_moved(m, member) &&
+	    endpoint_equal(&member->addr, &own) && !is_only_source_address(n, &own)) {
+		move_to(m, member, &n->addr);
+		move_to(m, n, &own);
+		return;
+	}
 	if (!is_unmatched_target(n)) {
 		if (route_is_only_address(member) && member->upstream_id == n->upstream_id &&
 		    !is_only_source_address(n, &own))
@@ -414,9 +442,7 @@ void route_follow_listing(struct model *m, struct node *n, const struct endpoint
 		return;
 	alias_add(m, n, &n->addr);
 	node_add_key(m, n, FORMER, endpoint_format(&n->addr, text));
-	n->addr = *addr;
-	model_node_event(m, EVENT_ADDRESS_CHANGED, n, text);
-	m->changed |= TOPIC_NODES;
+	move_to(m, n, addr);
 }
 
 /* If each other member shares its host with one of the Sentinel's peers, n shared the Sentinel's. */
@@ -496,12 +522,9 @@ struct node *route_follow_name(struct model *m, const struct node *sentinel, str
 	    (node_by_addr(m, &now) != NULL && node_by_addr(m, &now) != named))
 		return n;
 	n = had_name ? n : merge_target(m, n, named);
-	n->addr = now;
 	node_add_key(m, n, FORMER, text);
-	model_node_event(m, EVENT_ADDRESS_CHANGED, n, text);
-	node_add_key(m, n, "", endpoint_format(&now, text));
-	node_add_key(m, n, RESOLVED, text);
-	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH;
+	move_to(m, n, &now);
+	node_add_key(m, n, RESOLVED, endpoint_format(&now, text));
 	return n;
 }
 

@@ -19,7 +19,8 @@
  * - No other server lists n at that address.
  * - Its master or a replica is unreachable at the announced address.
  * - No Sentinel has reported n's run id yet.
- * Also true for any replica that its master can only be listing at an unreachable address.
+ * Also true for any replica that its master can only be listing at an unreachable address, and
+ * for a matched target in standalone replication that has restarted.
  */
 bool route_needs_own_address(const struct model *m, const struct node *n);
 

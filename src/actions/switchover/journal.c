@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "model/alias.h"
 
 const char *setting_key_name(enum setting_key key)
 {
@@ -51,7 +52,9 @@ static void add_node(struct journal *j, const struct node *n)
 static void add_alias(struct journal *j, const struct model *m, const struct node *replica)
 {
 	const struct node *master =
-	    model_find_node(m, replica->deployment_id, &replica->info.master);
+	    alias_is_taken(m, replica, &replica->info)
+		? model_node(m, replica->upstream_id)
+		: model_find_node(m, replica->deployment_id, &replica->info.master);
 	size_t at = master ? journal_find_node(j, master->id) : JOURNAL_NONE;
 
 	if (at != JOURNAL_NONE && !endpoint_equal(&master->addr, &replica->info.master))

@@ -77,7 +77,7 @@ static bool dissents(const struct model *m, const struct group *g, const struct 
 	case SET_AGREE_ROLE:
 		return f->role == (n == master ? ROLE_REPLICA : ROLE_MASTER);
 	case SET_AGREE_FOLLOWS:
-		followed = f->role == ROLE_REPLICA ? model_find_node(m, g->deployment_id, &f->master) : NULL;
+		followed = f->role == ROLE_REPLICA ? model_node(m, n->upstream_id) : NULL;
 		return f->role == ROLE_REPLICA && followed != NULL && followed->group_id != g->id;
 	case SET_AGREE_LINK:
 		return f->role == ROLE_REPLICA && f->master_link_up == 0;

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "actions/switchover/journal.h"
+#include "model/route.h"
 #include "model/sentinel/reconcile.h"
 #include "tests/unit/helpers/observe.h"
 
@@ -87,6 +88,68 @@ static void name_moves_to_the_next_master(void **state)
 	world_end(&w);
 }
 
+static void poll_second_project(struct world *w, const char *list, const char *link)
+{
+	w->now += 500;
+	infof(w, id_at(w, 22002),
+	      INFO_HEAD "# Replication\r\nrole:slave\r\nmaster_host:" NAME
+			"\r\nmaster_port:21001\r\n%smaster_replid:%040d\r\n",
+	      "standalone", 22002, link, 2);
+	infof(w, id_at(w, 22001),
+	      INFO_HEAD "# Replication\r\nrole:master\r\n%smaster_replid:%040d\r\n", "standalone",
+	      22001, list, 2);
+}
+
+static void projects_with_equal_names_stay_apart(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	poll_by_name(&w, 21001, BOTH, INFO_LINKED);
+	link_state(&w, target(&w, 22001), LINK_UP, NULL);
+	link_state(&w, target(&w, 22002), LINK_UP, NULL);
+	poll_second_project(&w, LISTS(0, 22002), INFO_LINKED);
+	poll_second_project(&w, LISTS(0, 22002), INFO_LINKED);
+	poll_second_project(&w, "", "master_link_status:down\r\n");
+	assert_int_not_equal(node_at(&w, 22002)->deployment_id, node_at(&w, 21001)->deployment_id);
+	assert_int_equal(node_at(&w, 22002)->upstream_id, id_at(&w, 22001));
+	assert_int_equal(node_at(&w, 21003)->upstream_id, id_at(&w, 21001));
+	world_end(&w);
+}
+
+static void report_address(struct world *w, int published, const char *own)
+{
+	struct observation o = observe(w, ASK_RESOLVED, id_at(w, published));
+
+	assert_true(route_needs_own_address(w->m, node_at(w, published)));
+	o.arg = "own";
+	o.u.addrs = own;
+	apply(w, &o);
+}
+
+static void restarted_containers_exchange_addresses(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	link_state(&w, target(&w, 1), LINK_UP, NULL);
+	link_state(&w, target(&w, 2), LINK_UP, NULL);
+	info_master(&w, 1, 5000, LISTS(0, 21002));
+	link_refused(&w, 21002);
+	report_address(&w, 1, HOST ":21001");
+	info_replica(&w, 2, 21001, 5000);
+	report_address(&w, 2, HOST ":21002");
+	w.now += 5000;
+	info_master_as(&w, id_at(&w, 1), "standalone", 11, 5000, LISTS(0, 21001));
+	info_replica_as(&w, id_at(&w, 2), "standalone", 12, HOST, 21002, 5000, INFO_LINKED);
+	report_address(&w, 1, HOST ":21002");
+	assert_int_equal(node_at(&w, 1)->addr.port, 21002);
+	assert_int_equal(id_at(&w, 2), id_at(&w, 21001));
+	assert_int_equal(node_at(&w, 2)->upstream_id, id_at(&w, 1));
+	assert_int_equal(node_count(&w), 2);
+	world_end(&w);
+}
+
 /* The recovery of an interrupted switchover has no model. */
 static void journal_knows_the_name(void **state)
 {
@@ -145,6 +208,26 @@ static void nameless_entry_is_the_stopped_old_master(void **state)
 	world_end(&w);
 }
 
+static void nameless_old_master_has_one_row_in_any_order(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance entry = unresolved(":21001", SFLAG_SLAVE | SFLAG_S_DOWN);
+
+	(void)state;
+	entry.addr.port = 21001;
+	entry.role_reported_time_ms = 500;
+	for (int port = 26001; port <= 26002; port++) {
+		link_state(&w, target(&w, port), LINK_UP, NULL);
+		info_sentinel(&w, id_at(&w, port), port);
+	}
+	for (int port = 26002; port >= 26001; port--) {
+		masters(&w, port, 21002, 9, 0);
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", &entry, 1);
+		assert_int_equal(node_count(&w), 4);
+	}
+	world_end(&w);
+}
+
 static void answer_at_front(struct world *w, int run, const char *list)
 {
 	w->now += 1000;
@@ -199,9 +282,12 @@ int main(void)
 	    cmocka_unit_test(replication_id_alone_is_no_match),
 	    cmocka_unit_test(former_master_of_a_repointed_replica_stays_apart),
 	    cmocka_unit_test(name_moves_to_the_next_master),
+	    cmocka_unit_test(projects_with_equal_names_stay_apart),
+	    cmocka_unit_test(restarted_containers_exchange_addresses),
 	    cmocka_unit_test(journal_knows_the_name),
 	    cmocka_unit_test(address_follows_the_listed_run_id),
 	    cmocka_unit_test(nameless_entry_is_the_stopped_old_master),
+	    cmocka_unit_test(nameless_old_master_has_one_row_in_any_order),
 	    cmocka_unit_test(promoted_replica_behind_one_address_has_one_row),
 	    cmocka_unit_test(lone_master_has_no_replicas_to_find),
 	};

@@ -99,9 +99,11 @@ static void every_kind_survives_a_round_trip(void **state)
 		written = journal;
 		written.kind = kinds[i];
 		written.candidate = i == 0 ? JOURNAL_NONE : 1;
+		assert_true(endpoint_parse(&written.nodes[0].alias, "redis-master:6379", 0));
 		journal_encode(&written, &text);
 		assert_true(journal_decode(text.data, text.len, &read));
 		assert_true(read.kind == written.kind && read.candidate == written.candidate);
+		assert_true(endpoint_equal(&read.nodes[0].alias, &written.nodes[0].alias));
 		buf_free(&text);
 	}
 }
