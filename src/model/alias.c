@@ -71,7 +71,10 @@ struct node *alias_absorb(struct model *m, struct node *server, struct node *add
 
 static int64_t heard_master_ms(const struct node *replica)
 {
-	return replica->info_at_ms - replica->info.master_last_io_s * 1000;
+	const struct info_facts *f = &replica->info;
+	int64_t age_s = f->master_link_up == 1 ? f->master_last_io_s : f->master_link_down_s;
+
+	return age_s < 0 ? INT64_MIN : replica->info_at_ms - age_s * 1000;
 }
 
 /* A whole chain shares one replication id, but only the direct master lists the replica. */
@@ -131,7 +134,7 @@ static struct node *monitored_master(const struct model *m, const struct node *r
 /* True if the replica's stream cannot come from `master`. */
 static bool is_fed_by_another(const struct node *replica, const struct node *master)
 {
-	return replica->info.master_link_up == 1 && node_answers(master) &&
+	return node_answers(master) &&
 	       heard_master_ms(replica) > node_started_ms(master) + SLACK_MS &&
 	       strcmp(replica->info.replid, master->info.replid) != 0 &&
 	       strcmp(replica->info.replid, master->info.replid2) != 0;
@@ -146,6 +149,20 @@ static bool is_in_use(const struct model *m, const struct node *master, const st
 		if (r && endpoint_equal(&r->info.master, addr) && listing_master(m, r) == master)
 			return true;
 	}
+	return false;
+}
+
+/* True if `named` also stands for a lost master, whose replicas nobody has listed. */
+static bool hides_another(const struct model *m, const struct node *named,
+			  const struct node *master, const struct endpoint *addr)
+{
+	const struct node *r;
+
+	for (size_t i = 0; (r = model_next_member(m, named->deployment_id, &i));)
+		if (r->listed_by == 0 && r->info.master_link_up == 0 &&
+		    r->info.sync_in_progress != 1 && endpoint_equal(&r->info.master, addr) &&
+		    is_fed_by_another(r, master))
+			return true;
 	return false;
 }
 
@@ -179,8 +196,13 @@ static void match_master(struct model *m, const struct node *replica)
 	if (alias_is_taken(m, replica, &replica->info)) {
 		if (master && replica->upstream_id != master->id)
 			deployment_get(m, replica->deployment_id)->regroup = true;
+	} else if (alias_is_of(named, addr) && hides_another(m, named, named, addr)) {
+		alias_drop(m, named, addr);
+		node_obtain(m, replica->deployment_id, addr, false);
 	} else if (alias_is_of(named, addr)) {
-		if ((!master && !is_fed_by_another(replica, named)) || is_in_use(m, named, addr))
+		if ((!master &&
+		     (replica->info.master_link_up != 1 || !is_fed_by_another(replica, named))) ||
+		    is_in_use(m, named, addr))
 			return;
 		alias_drop(m, named, addr);
 		if (master)
@@ -188,7 +210,7 @@ static void match_master(struct model *m, const struct node *replica)
 	} else if (route_is_only_address(named) && node_connect_fails(named) &&
 		   !alias_is_announced(m, named, addr, false)) {
 		master = master ? master : monitored_master(m, replica);
-		if (master)
+		if (master && !hides_another(m, named, master, addr))
 			alias_absorb(m, master, named);
 	}
 }

@@ -117,6 +117,24 @@ static void projects_with_equal_names_stay_apart(void **state)
 	world_end(&w);
 }
 
+static void equal_name_does_not_hide_a_dead_master(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	link_state(&w, target(&w, 21001), LINK_UP, NULL);
+	link_state(&w, target(&w, 21003), LINK_UP, NULL);
+	poll_by_name(&w, 21001, "uptime_in_seconds:500\r\n" LISTS(0, 21003), INFO_LINKED);
+	assert_int_equal(named(&w)->id, id_at(&w, 21001));
+	link_state(&w, target(&w, 22001), LINK_UP, NULL);
+	link_state(&w, target(&w, 22002), LINK_UP, NULL);
+	poll_second_project(&w, "",
+			    "master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
+	poll_by_name(&w, 21001, "uptime_in_seconds:500\r\n" LISTS(0, 21003), INFO_LINKED);
+	assert_int_not_equal(named(&w)->id, id_at(&w, 21001));
+	world_end(&w);
+}
+
 static void report_address(struct world *w, int published, const char *own)
 {
 	struct observation o = observe(w, ASK_RESOLVED, id_at(w, published));
@@ -283,6 +301,7 @@ int main(void)
 	    cmocka_unit_test(former_master_of_a_repointed_replica_stays_apart),
 	    cmocka_unit_test(name_moves_to_the_next_master),
 	    cmocka_unit_test(projects_with_equal_names_stay_apart),
+	    cmocka_unit_test(equal_name_does_not_hide_a_dead_master),
 	    cmocka_unit_test(restarted_containers_exchange_addresses),
 	    cmocka_unit_test(journal_knows_the_name),
 	    cmocka_unit_test(address_follows_the_listed_run_id),
