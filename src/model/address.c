@@ -11,6 +11,13 @@
 #define STALL_MS     7000 /* a synchronous read of a replica times out after 5 s */
 #define COMPARED_MAX 64
 
+const char *address_of(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES])
+{
+	const struct node *n = model_node(m, id);
+
+	return n ? endpoint_format(&n->addr, out) : "(unknown)";
+}
+
 /* --- the Sentinels' entries ------------------------------------------------------------------- */
 
 bool address_began_nameless(const struct sentinel_instance *f)

@@ -25,6 +25,8 @@ size_t address_count_unusable(const struct sentinel_view *v, bool has_port);
 /* Returns a responding Sentinel's two live entries for n, or its former address twice, or NULL. */
 const struct duplicate_entry *address_duplicate_of(const struct model *m, const struct group *g,
 						   const struct node *n, bool is_former);
+/* Formats the address of a node, which may have been removed. */
+const char *address_of(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES]);
 /* Returns the address at which its master lists replica n. FAILOVER TO accepts no other. */
 const struct endpoint *address_at_master(const struct model *m, const struct node *n);
 /* True if a peer has had a pong from cluster node n since its start. */

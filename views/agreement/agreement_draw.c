@@ -37,11 +37,11 @@ static void frame_words(const struct agree_view *t, const struct view_context *c
 
 	out[0] = '\0';
 	if (g)
-		text_format(out, size, "%s on %s", agree_addr(c->model, t->word_of, addr), g->name);
+		text_format(out, size, "%s on %s", address_of(c->model, t->word_of, addr), g->name);
 	else if (t->group_count == 1 && t->table.kind == KIND_SENTINEL &&
 		 (g = model_group(c->model, t->groups[0])))
 		text_format(out, size, "%s  %s", g->name,
-			    agree_addr(c->model, g->master_id, addr));
+			    address_of(c->model, g->master_id, addr));
 	else if (t->group_count > 1 && t->table.kind != KIND_CLUSTER)
 		snprintf(out, size, "%zu masters", t->group_count);
 	view_use_names(c, out, size);

@@ -12,13 +12,6 @@
 
 #define LINES_MAX 20000 /* of servers that list without end */
 
-const char *agree_addr(const struct model *m, uint32_t node_id, char *out)
-{
-	const struct node *n = model_node(m, node_id);
-
-	return n ? endpoint_format(&n->addr, out) : "?";
-}
-
 static size_t store(struct agree_view *t, const char *text, size_t len)
 {
 	size_t at = t->texts.len;
@@ -140,7 +133,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 	worst = health_worse(verdict.health, readiness_health(&r));
 	line->glyph = (int)health_glyph(worst);
 	line->style = health_style(worst);
-	master = agree_addr(c->model, g->master_id, addr);
+	master = address_of(c->model, g->master_id, addr);
 	/* What is open says below whether it can fail over. */
 	text_format(text, sizeof(text), "%s%s%s  %s%s", g->name,
 		    strcmp(g->name, master) == 0 ? "" : "  ",

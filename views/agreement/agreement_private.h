@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "views/parts.h"
+#include "model/address.h"
 
 enum agree_kind {
 	AGREE_LINE_HEADING = 1, /* a master; filled when it is drawn */
@@ -78,7 +79,6 @@ struct agree_line *agree_line_add(struct agree_view *t, enum agree_kind kind, en
 void agree_text_add(struct agree_view *t, enum agree_about about, uint32_t group_id, uint32_t node_id,
 		    enum style_role style, int glyph, int indent, const char *fmt, ...)
     __attribute__((format(printf, 8, 9)));
-const char *agree_addr(const struct model *m, uint32_t node_id, char *out); /* "?" */
 
 /* agreement_verdicts.c: the parts of one master's text. */
 void agree_verdicts_add(struct agree_view *t, const struct view_context *c, const struct group *g);

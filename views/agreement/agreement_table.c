@@ -126,7 +126,7 @@ static void sentinel_cell(const struct agree_view *t, const struct view_context 
 			text_format(out->text, sizeof(out->text), "%s",
 				    s->candidate_id == NOBODY ? "none"
 				    : s->candidate_id == TIE  ? "a tie"
-							      : agree_addr(c->model, s->candidate_id, addr));
+							      : address_of(c->model, s->candidate_id, addr));
 		break;
 	case SENTINEL_CKQUORUM:
 		ckquorum_cell(v, group_lacks_votes(c->model, g), out);

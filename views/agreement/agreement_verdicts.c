@@ -20,7 +20,7 @@
 #define CHOICE_BYTES  SENTENCE_BYTES
 
 /* Writes a node's address into a buffer that lasts to the end of the block. */
-#define ADDR(c, id) agree_addr((c)->model, id, (char[ENDPOINT_TEXT_BYTES]){ 0 })
+#define ADDR(c, id) address_of((c)->model, id, (char[ENDPOINT_TEXT_BYTES]){ 0 })
 
 /* --- split brain --------------------------------------------------------------------------- */
 

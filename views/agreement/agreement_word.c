@@ -104,11 +104,11 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 
 	forecast_by_sentinel(c->model, g, v, FORECAST_CRASH, c->now_ms, f);
 	say(t, STYLE_STRONG, -1, "would promote", "%s: %s",
-	    f->candidate_id ? agree_addr(c->model, f->candidate_id, addr) : "not certain", f->text);
+	    f->candidate_id ? address_of(c->model, f->candidate_id, addr) : "not certain", f->text);
 	for (size_t i = 0; i < f->count; i++)
 		if (f->replicas[i].passed_over)
 			say(t, STYLE_WARNING, -1, "excluded", "%s: %s",
-			    agree_addr(c->model, f->replicas[i].node_id, addr),
+			    address_of(c->model, f->replicas[i].node_id, addr),
 			    forecast_reasons(&f->replicas[i], why));
 	free(f);
 }
@@ -123,7 +123,7 @@ static void replica_add(struct agree_view *t, const struct view_context *c,
 	agree_text_add(t, ABOUT_WORD_REPLICAS, t->word_group, r->node_id,
 		       bad ? STYLE_WARNING : STYLE_TEXT, (int)(bad ? GLYPH_WARNING : GLYPH_OK), 2,
 		       "%s  %s  priority %lld  offset %lld  link to its master %s  ping %s  INFO %s",
-		       agree_addr(c->model, r->node_id, addr), flags_text(f->flags, flags, sizeof(flags)),
+		       address_of(c->model, r->node_id, addr), flags_text(f->flags, flags, sizeof(flags)),
 		       (long long)(f->priority == FACT_UNKNOWN ? -1 : f->priority),
 		       (long long)(f->repl_offset == FACT_UNKNOWN ? -1 : f->repl_offset),
 		       f->master_link_ok == 1	? "ok"
@@ -141,7 +141,7 @@ static void peer_add(struct agree_view *t, const struct view_context *c, const s
 
 	agree_text_add(t, ABOUT_WORD_PEERS, t->word_group, p->node_id,
 		       bad ? STYLE_WARNING : STYLE_TEXT, (int)(bad ? GLYPH_WARNING : GLYPH_OK), 2,
-		       "%s  %s  last hello %s ago", agree_addr(c->model, p->node_id, addr),
+		       "%s  %s  last hello %s ago", address_of(c->model, p->node_id, addr),
 		       flags_text(f->flags, flags, sizeof(flags)),
 		       units_age(f->last_hello_message_ms, hello));
 }

@@ -10,7 +10,7 @@ static void add_copy(struct node_facts *f, const struct view_context *c, const s
 	char addr[ENDPOINT_TEXT_BYTES], held[COPY_TEXT_BYTES], restart[COPY_TEXT_BYTES];
 
 	facts_add(f, copy_state_name(copy->state), STYLE_TEXT, "%s: %s; after a restart: %s",
-		  facts_address(c, copy->node->id, addr),
+		  address_of(c->model, copy->node->id, addr),
 		  copy_held_text(copy, &best->survives, held),
 		  copy_restart_text(copy, c->now_ms, restart));
 }

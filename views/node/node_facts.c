@@ -159,14 +159,6 @@ const char *facts_ago(const struct view_context *c, int64_t at_ms, char out[FACT
 	return out;
 }
 
-const char *facts_address(const struct view_context *c, uint32_t node_id,
-			  char out[ENDPOINT_TEXT_BYTES])
-{
-	const struct node *n = model_node(c->model, node_id);
-
-	return n ? endpoint_format(&n->addr, out) : "?";
-}
-
 /* --- identity and link ---------------------------------------------------------------------- */
 
 static void add_identity(struct node_facts *f, const struct view_context *c, const struct node *n)

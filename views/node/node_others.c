@@ -84,7 +84,7 @@ static void add_said_down(struct node_facts *f, const struct view_context *c, co
 	/* No age: since when it is down stands in its state, and others notice later. */
 	facts_add(f, "down", STYLE_CRITICAL, "since %s, first reported by %s",
 		  clock_format_hms(c->shown_wall_ms - (c->now_ms - n->said_down_ms), since),
-		  n->said_down_by ? facts_address(c, n->said_down_by, by) : "its deployment");
+		  n->said_down_by ? address_of(c->model, n->said_down_by, by) : "its deployment");
 }
 
 /* Sentinels that say the same in one line. */
@@ -112,7 +112,7 @@ static void add_master_views(struct node_facts *f, const struct view_context *c,
 		facts_ago(c, oldest_ms, old);
 		if (same == 1 && g->view_count > 1)
 			facts_add(f, "Sentinel", facts_sentinel_flags_style(said), "%s: %s%s",
-				  facts_address(c, g->views[i].sentinel_id, by), flags, old);
+				  address_of(c->model, g->views[i].sentinel_id, by), flags, old);
 		else
 			facts_add(f, "Sentinels", facts_sentinel_flags_style(said),
 				  "%zu of %zu: %s%s", same, g->view_count, flags, old);
@@ -127,7 +127,7 @@ static void add_replica_view(struct node_facts *f, const struct view_context *c,
 	const struct listed_facts *s = &v->facts;
 
 	facts_add(f, "Sentinel", facts_sentinel_flags_style(s->flags), "%s: %s",
-		  facts_address(c, v->sentinel_id, by),
+		  address_of(c->model, v->sentinel_id, by),
 		  flags_text(sentinel_flags, s->flags, flags));
 	facts_add(f, "", s->master_link_ok == 0 ? STYLE_WARNING : STYLE_TEXT,
 		  "link to master %s, priority %s%s",
@@ -250,12 +250,12 @@ static void add_cluster_word(struct node_facts *f, const struct view_context *c,
 		  "%s, %s", flags_text(cluster_flags, m->flags, flags),
 		  m->link_connected ? "connected" : "not connected");
 	facts_add(f, "epoch", STYLE_TEXT, "%s", facts_number(m->config_epoch, epoch));
-	facts_add(f, "by", STYLE_TEXT, "%s%s", facts_address(c, m->claimed_by, by),
+	facts_add(f, "by", STYLE_TEXT, "%s%s", address_of(c->model, m->claimed_by, by),
 		  facts_ago(c, m->at_ms, old));
 	for (size_t i = 0; i < m->claim_count && i < FACTS_LISTED_MAX; i++)
 		facts_add(f, m->claims[i].fail ? "fail" : "fail?",
 			  m->claims[i].fail ? STYLE_CRITICAL : STYLE_WARNING, "by %s%s",
-			  facts_address(c, m->claims[i].by, by),
+			  address_of(c->model, m->claims[i].by, by),
 			  facts_ago(c, m->claims[i].at_ms, old));
 	if (m->claim_count > FACTS_LISTED_MAX)
 		facts_add(f, "", STYLE_WARNING, "+%zu more", m->claim_count - FACTS_LISTED_MAX);

@@ -4,6 +4,7 @@
 
 #include "base/units.h"
 #include "views/parts.h"
+#include "model/address.h"
 
 #define FACTS_LISTED_MAX  8 /* of what may be many: the rest is counted */
 #define FACTS_AGO_BYTES   (UNITS_BYTES + 8)
@@ -65,7 +66,5 @@ const char *facts_age(const struct view_context *c, int64_t since_ms, char out[U
 const char *facts_calm_age(const struct view_context *c, int64_t since_ms, char out[UNITS_BYTES]);
 /* ", 12 s ago", or nothing for what came with the last polls. */
 const char *facts_ago(const struct view_context *c, int64_t at_ms, char out[FACTS_AGO_BYTES]);
-const char *facts_address(const struct view_context *c, uint32_t node_id,
-			  char out[ENDPOINT_TEXT_BYTES]);
 
 #endif

@@ -12,14 +12,9 @@
 #include "analysis/maintenance/nearby.h"
 #include "analysis/replication/lag.h"
 #include "analysis/failover/ranking.h"
+#include "model/address.h"
 
 #define REPLICAS_LISTED 12
-
-static const char *addr_of(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES])
-{
-	const struct node *n = model_node(m, id);
-	return n != NULL ? endpoint_format(&n->addr, out) : "?";
-}
 
 /* --- under Sentinels ------------------------------------------------------------------------------ */
 
@@ -63,8 +58,8 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 	else
 		sheet_line_add(&a->sheet, promotion_health(f), "promoted",
 			       "%s%s%s (as Sentinel %s sees it, %s ago)",
-			       f->candidate_id != 0 ? addr_of(m, f->candidate_id, addr) : "",
-			       f->candidate_id != 0 ? ": " : "", f->text, addr_of(m, f->by, by),
+			       f->candidate_id != 0 ? address_of(m, f->candidate_id, addr) : "",
+			       f->candidate_id != 0 ? ": " : "", f->text, address_of(m, f->by, by),
 			       units_age(now_ms - f->at_ms, ago));
 	hide_unless_critical(&a->sheet);
 }
@@ -91,7 +86,7 @@ static void say_others(struct action *a, const struct model *m, const struct gro
 		sheet_line_add(&a->sheet, f.second_master ? HEALTH_CRITICAL : HEALTH_WARNING,
 			       "would differ", "%s would promote %s: %s",
 			       endpoint_format(&n->addr, addr),
-			       f.candidate_id != 0 ? addr_of(m, f.candidate_id, whom) : "none for certain",
+			       f.candidate_id != 0 ? address_of(m, f.candidate_id, whom) : "none for certain",
 			       f.text);
 		hide_unless_critical(&a->sheet);
 	}

@@ -226,7 +226,7 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "file",
 			       "make the configuration directory of Sentinel %s writable, then run "
 			       "SENTINEL FLUSHCONFIG on every Sentinel",
-			       steps_addr(m, s->timeout.sentinel_id, addr));
+			       address_of(m, s->timeout.sentinel_id, addr));
 	if (s->requested_ms != 0 && !a->switchover->demotion.was_sent)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "clients",
@@ -268,8 +268,7 @@ bool sentinel_switchover_format_mismatch(const struct action *a, const struct mo
 	out[0] = '\0';
 	if (s->target.id == 0 || s->target.is_automatic || n == master)
 		return false;
-	text_format(out, size, ", not %s as chosen",
-		    n != NULL ? endpoint_format(&n->addr, addr) : "?");
+	text_format(out, size, ", not %s as chosen", address_of(m, s->target.id, addr));
 	return true;
 }
 
@@ -289,6 +288,6 @@ bool sentinel_switchover_format_outcome(struct action *a, const struct model *m,
 		text_append(out, size,
 			    "; Sentinel %s cannot save its configuration, and will forget the new "
 			    "master at a restart",
-			    steps_addr(m, s->timeout.sentinel_id, addr));
+			    address_of(m, s->timeout.sentinel_id, addr));
 	return is_proved;
 }

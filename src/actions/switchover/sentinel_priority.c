@@ -135,7 +135,7 @@ static bool add_change(struct action *a, const struct model *m, struct priority_
 
 	if (n == NULL || !node_is_connected(n) || n->info_at_ms == 0)
 		return action_block(a, "replica-priority cannot be set at %s: it does not answer",
-				    n != NULL ? endpoint_format(&n->addr, addr) : "?");
+				    address_of(m, r->node_id, addr));
 	if (t->count == SWITCH_CHANGES_MAX)
 		return action_block(a, "more than %d replicas have replica-priority %d",
 				    SWITCH_CHANGES_MAX, LOWEST);

@@ -229,13 +229,13 @@ static void abort_in_doubt(struct action *a, const struct model *m, uint32_t sen
 		    a, now_ms,
 		    "no replica was promoted in time; the fence stays, since Sentinel %s "
 		    "may still promote one",
-		    steps_addr(m, sentinel_id, addr));
+		    address_of(m, sentinel_id, addr));
 		return;
 	}
 	switchover_abort(a, now_ms,
 			 "no replica was promoted in time. Writes to the old master WILL BE LOST "
 			 "if Sentinel %s still promotes one",
-			 steps_addr(m, sentinel_id, addr));
+			 address_of(m, sentinel_id, addr));
 }
 
 static void abort_switchover(struct action *a, const struct model *m, const struct group *g,

@@ -100,7 +100,7 @@ static void handle_priority_reply(struct action *a, const struct model *m, size_
 		return;
 	}
 	switchover_abort(a, now_ms, "nothing was changed: replica-priority of %s: %s",
-			 steps_addr(m, s->target.changes[change].node_id, addr), text);
+			 address_of(m, s->target.changes[change].node_id, addr), text);
 }
 
 /* Without a reply, REPLICAOF may still have demoted the old master. */
@@ -171,7 +171,7 @@ static void report_save_failure(struct action *a, const struct model *m, const c
 	action_step(a, now_ms,
 		    "Sentinel %s cannot save its configuration: make its directory writable, then "
 		    "run SENTINEL FLUSHCONFIG on every Sentinel",
-		    steps_addr(m, s->timeout.sentinel_id, addr));
+		    address_of(m, s->timeout.sentinel_id, addr));
 }
 
 void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,

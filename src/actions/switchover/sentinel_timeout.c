@@ -110,6 +110,6 @@ void sentinel_timeout_format_unrestored(const struct action *a, const struct mod
 	out[0] = '\0';
 	if (s->timeout.changed)
 		text_format(out, size, "; %s may still have failover-timeout %lld, it was %lld",
-			    steps_addr(m, s->timeout.sentinel_id, addr),
+			    address_of(m, s->timeout.sentinel_id, addr),
 			    (long long)s->timeout.during, (long long)s->timeout.before);
 }

@@ -97,8 +97,8 @@ static void wait_for_current_role(struct action *a, const struct model *m,
 		switchover_abort(a, now_ms,
 				 "nothing was changed: Sentinel %s still lists %s as a master, and "
 				 "could undo its promotion",
-				 steps_addr(m, listed->sentinel_id, sentinel),
-				 steps_addr(m, listed->node_id, replica));
+				 address_of(m, listed->sentinel_id, sentinel),
+				 address_of(m, listed->node_id, replica));
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until every Sentinel has seen that the former master is a "

@@ -101,7 +101,7 @@ static void describe_address_change(struct action *a, const struct model *m)
 
 	sheet_detail_add(&a->sheet, HEALTH_WARNING, "to do",
 			 "point DNS, proxy, virtual IP or applications at %s%s",
-			 steps_addr(m, t->run.new_id, addr),
+			 address_of(m, t->run.new_id, addr),
 			 is_graceful ? ". Until then they can only read" : "");
 }
 
@@ -245,7 +245,7 @@ static void describe_replica(struct action *a, const struct model *m,
 	const struct node *n = model_node(m, o->id);
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
-	steps_addr(m, o->id, addr);
+	address_of(m, o->id, addr);
 	/* The recovery reconfigures it once it has loaded, or reports that it could not. */
 	if (o->linked_ms == 0 && n && server_is_loading(n) && switchover_is_graceful(a) &&
 	    t->run.step == STANDALONE_END)
@@ -336,7 +336,7 @@ static void todo_text(const struct action *a, const struct model *m, char *out, 
 	if (unlinked > 1)
 		snprintf(more, sizeof(more), " (%zu more likewise)", unlinked - 1);
 	text_format(out, size, ", and %sat %s type %s%s", backup_note(a),
-		    steps_addr(m, first->id, addr), replicaof_text(t, m, command), more);
+		    address_of(m, first->id, addr), replicaof_text(t, m, command), more);
 }
 
 static void end(struct action *a, const struct model *m)
@@ -351,7 +351,7 @@ static void end(struct action *a, const struct model *m)
 		linked += t->others[i].linked_ms != 0;
 	if (!new || !node_says_master(new)) {
 		action_end(a, ACTION_UNKNOWN, "%s was promoted, but is no longer master",
-			   steps_addr(m, t->run.new_id, addr));
+			   address_of(m, t->run.new_id, addr));
 		return;
 	}
 	writes_text(a, m, writes, sizeof(writes));
@@ -361,7 +361,7 @@ static void end(struct action *a, const struct model *m)
 	todo_text(a, m, todo, sizeof(todo));
 	a->switchover->reported_unlinked = todo[0] != '\0';
 	action_end(a, a->switchover->claim == CLAIM_NOT_PROVED ? ACTION_UNKNOWN : ACTION_VERIFIED,
-		   "%s is master%s; %s%s%s", steps_addr(m, t->run.new_id, addr), others, writes,
+		   "%s is master%s; %s%s%s", address_of(m, t->run.new_id, addr), others, writes,
 		   t->method != METHOD_ORPHANED
 		       ? ". Point DNS, proxy, virtual IP or applications at the new master"
 		       : "",
@@ -381,7 +381,7 @@ static void describe_reconnect_advice(struct action *a, const struct model *m)
 		    &a->sheet, HEALTH_WARNING, "reconnect",
 		    "once your applications' address leads to the new master, send CLIENT "
 		    "KILL TYPE normal to %s",
-		    steps_addr(m, t->run.old_id, addr));
+		    address_of(m, t->run.old_id, addr));
 }
 
 void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms)

@@ -13,6 +13,7 @@
 #include "actions/switchover/loss_proof.h"
 #include "actions/switchover/step_down.h"
 #include "actions/switchover/rollback.h"
+#include "model/address.h"
 
 #define STEPS_MAX      28
 #define STEPS_RETRY_MS 500
@@ -138,8 +139,6 @@ bool steps_format_loss(struct action *a, const struct model *m, char *out, size_
 /* Estimates how long writes will wait, from the longest round trip to the group's servers. */
 int64_t steps_predict_pause_ms(const struct model *m, const struct group *g, int64_t base_ms,
 			       int round_trips);
-/* Returns the node's address, or "?". */
-const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES]);
 /* Adds a line to the dialog with the command, the node that receives it, and `note`. */
 void steps_describe_command(struct action *a, const struct model *m, const struct action_command *c,
 			    const char *note);

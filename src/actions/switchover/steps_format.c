@@ -66,19 +66,12 @@ int64_t steps_predict_pause_ms(const struct model *m, const struct group *g, int
 	return base_ms + round_trips * longest_us / 1000;
 }
 
-const char *steps_addr(const struct model *m, uint32_t id, char out[ENDPOINT_TEXT_BYTES])
-{
-	const struct node *n = model_node(m, id);
-
-	return n ? endpoint_format(&n->addr, out) : "?";
-}
-
 void steps_describe_command(struct action *a, const struct model *m, const struct action_command *c,
 			    const char *note)
 {
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "%s  %s%s", steps_addr(m, c->node_id, addr),
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "%s  %s%s", address_of(m, c->node_id, addr),
 		       action_words(c->argc, c->argv, text, sizeof(text)), note);
 }
 
@@ -88,7 +81,7 @@ void steps_describe_step_down(struct action *a, const struct model *m, const str
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
 	step_down_text(&r->down, to, text, sizeof(text));
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "%s  %s", steps_addr(m, r->old_id, addr), text);
+	sheet_line_add(&a->sheet, HEALTH_OK, "", "%s  %s", address_of(m, r->old_id, addr), text);
 }
 
 void steps_label(struct action *a, size_t first, const char *label)

@@ -19,6 +19,7 @@
 #include "model/store.h"
 #include "model/server_timing.h"
 #include "analysis/state/server_state.h"
+#include "model/address.h"
 
 #define PING_AGE_MAX_MS       (5 * SENTINEL_PING_MS)
 #define INFO_AGE_MAX_MS       (3 * SENTINEL_INFO_MS)
@@ -398,11 +399,8 @@ static void say_choice(struct forecast *out)
 
 static void add_name(const struct model *m, uint32_t node_id, const char *before, char *out, size_t size)
 {
-	const struct node *n = model_node(m, node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
-	size_t len = strlen(out);
-	text_format(out + len, size - len, "%s%s", before,
-		    n != NULL ? endpoint_format(&n->addr, addr) : "?");
+	text_append(out, size, "%s%s", before, address_of(m, node_id, addr));
 }
 
 /* Names the rivals of the first, which the rules do not tell apart for certain. */

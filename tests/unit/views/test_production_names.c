@@ -79,8 +79,10 @@ static bool contains_words(const char *text, const char *words)
 /* True if the header has the state, the write status, and a whole form of the advice. */
 static bool shows_essentials(const struct world *w, const struct problem *p, struct screen *s)
 {
-	struct judged judged = {
-	    p->deployment_id, {.health = p->health, .lead = *p}, HEADLINE_NO_KEY};
+	struct judged judged = {p->deployment_id,
+				{.health = p->health, .lead = *p},
+				HEADLINE_NO_KEY,
+				.is_worded = false};
 	char forms[HEADLINE_FORMS][HEADLINE_TODO_BYTES];
 	struct view_context c = context(w);
 	struct pane whole = pane_whole(s);
