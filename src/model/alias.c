@@ -275,6 +275,16 @@ bool alias_is_likely(const struct model *m, const struct node *n)
 
 /* --- who lists an address --------------------------------------------------------------------- */
 
+size_t alias_replicas_at(const struct node *master, const struct endpoint *addr)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; master && i < master->info.replica_count; i++)
+		count += endpoint_equal(&master->info.replicas[i].addr, addr) &&
+			 master->info.replicas[i].lag_s < SLACK_MS / 1000;
+	return count;
+}
+
 static bool view_lists(const struct sentinel_view *v, const struct node *n,
 		       const struct endpoint *addr, bool must_work)
 {
@@ -325,8 +335,9 @@ void alias_expire(struct model *m, struct node *n)
 	if (!g || (g->view_count > 0 && !node_answers(n)))
 		return;
 	for (const struct node_key *key = n->keys; key; key = key->next)
-		if (parse_key(key, &addr) && !alias_is_announced(m, n, &addr, false) &&
-		    !is_named_in(m, g, &addr)) {
+		if (parse_key(key, &addr) &&
+		    (alias_replicas_at(model_node(m, n->upstream_id), &addr) > 1 ||
+		     (!alias_is_announced(m, n, &addr, false) && !is_named_in(m, g, &addr)))) {
 			alias_drop(m, n, &addr);
 			return;
 		}

@@ -13,6 +13,8 @@ void alias_add(struct model *m, struct node *n, const struct endpoint *addr);
 void alias_drop(struct model *m, struct node *n, const struct endpoint *addr);
 /* Merges the node `address`, which never replied, into `server`. Returns the merged node. */
 struct node *alias_absorb(struct model *m, struct node *server, struct node *address);
+/* Counts the live replicas that `master` (or NULL) lists at addr. A shared address is nobody's alias. */
+size_t alias_replicas_at(const struct node *master, const struct endpoint *addr);
 
 /* Matches the addresses by which replicas name their masters. Call after each observation of n. */
 void alias_observe(struct model *m, struct node *n);

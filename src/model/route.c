@@ -222,6 +222,7 @@ void route_apply_own_address(struct model *m, const struct observation *obs, str
 	}
 	if (!is_unmatched_target(n)) {
 		if (route_is_only_address(member) && member->upstream_id == n->upstream_id &&
+		    alias_replicas_at(model_node(m, n->upstream_id), &own) < 2 &&
 		    !is_only_source_address(n, &own))
 			alias_absorb(m, n, member);
 		return;
@@ -404,6 +405,7 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 		if (same != NULL && same != n && is_unmatched_target(same))
 			return merge_target(m, n, same);
 		if (same != NULL && is_live && route_is_only_address(n) &&
+		    alias_replicas_at(model_node(m, n->upstream_id), &n->addr) < 2 &&
 		    (is_unreachable(n) || endpoint_is_set(&same->dial)))
 			n = alias_absorb(m, same, n);
 	}

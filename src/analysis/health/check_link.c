@@ -10,6 +10,7 @@
 #include "model/contact.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/state/transition.h"
+#include "model/alias.h"
 
 /* A running server closes its connections at a promotion, and redoubt reconnects at once. */
 #define RECONNECTS_WITHIN_MS 1000
@@ -23,15 +24,6 @@ static struct problem *add_loss(struct problems *list, enum problem_kind kind, c
 	p->of_master = is_master;
 	p->health = is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
 	return p;
-}
-
-static size_t count_at_same_address(const struct node *upstream, const struct node *n)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; upstream && i < upstream->info.replica_count; i++)
-		count += endpoint_equal(&upstream->info.replicas[i].addr, &n->addr);
-	return count;
 }
 
 /* In standalone replication, a member that no master has listed was found as a replica's master. */
@@ -55,7 +47,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	 */
 	if (report.state == PEER_REPORT_DOWN && report.is_replicating && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
-		    (int64_t)count_at_same_address(model_node(m, n->upstream_id), n);
+		    (int64_t)alias_replicas_at(model_node(m, n->upstream_id), &n->addr);
 	else if (obsolete != OBSOLETE_NO)
 		problem_add(list,
 			    obsolete == OBSOLETE_REPLACED ? PROBLEM_ENTRY_REPLACED
