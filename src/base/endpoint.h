@@ -39,7 +39,7 @@ bool endpoint_is_mistyped(const struct endpoint *ep);
 bool endpoint_equal(const struct endpoint *a, const struct endpoint *b);
 int endpoint_compare(const struct endpoint *a, const struct endpoint *b); /* as of strcmp */
 /* Writes "host:port" (IPv6 in brackets) or the path; out holds ENDPOINT_TEXT_BYTES. Returns out;
- * "?" for an unset one, "?:6379" where only the port is known. */
+ * "(unnamed)" for an unset one, "(unnamed):6379" where only the port is known. */
 char *endpoint_format(const struct endpoint *ep, char *out);
 
 #endif

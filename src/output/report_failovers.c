@@ -296,10 +296,10 @@ static void client(struct report *r, const struct failover_record *f)
 static void summary(struct report *r, const struct failover_record *f)
 {
 	buf_addstr(r->out, "- From ");
-	report_text(r, f->old_master[0] != '\0' ? f->old_master : "?");
+	report_text(r, f->old_master[0] != '\0' ? f->old_master : "(unknown)");
 	buf_addstr(r->out, " to ");
 	report_text(r, f->new_master[0] != '\0'	   ? f->new_master :
-			failover_end_is_unknown(f) || (f->over && f->step_ms[STEP_ABORTED] == 0) ? "?" :
+			failover_end_is_unknown(f) || (f->over && f->step_ms[STEP_ABORTED] == 0) ? "(unknown)" :
 						     "none");
 	buf_addstr(r->out, f->new_master[0] != '\0' && (f->step_ms[STEP_ABORTED] != 0 || (f->over && failover_replaced_ms(f) == 0)) ?
 			       " (chosen, not seen to be promoted)\n" :
@@ -392,7 +392,7 @@ static void tree(struct report *r, const struct failover_record *f)
 	char offset[UNITS_BYTES], lag[UNITS_BYTES];
 	report_code(r, f->name);
 	buf_addstr(r->out, "\n");
-	report_code(r, f->old_master[0] != '\0' ? f->old_master : "?");
+	report_code(r, f->old_master[0] != '\0' ? f->old_master : "(unknown)");
 	buf_addf(r->out, "  master  offset %s%s\n", report_number(f->old_offset, offset),
 		 f->step_ms[STEP_LOST] != 0 ? "  (lost)" : "");
 	for (size_t i = 0; i < f->replica_count; i++) {

@@ -115,7 +115,7 @@ static void paint_change(void *owner, size_t number, const struct pane *cell)
 		old = old < SHARD_LEAST ? old : SHARD_LEAST;
 	else if (promoted && old > half)
 		old = half;
-	addr_draw(cell, 0, 0, old, STYLE_TEXT, row->old_master[0] ? row->old_master : "?");
+	addr_draw(cell, 0, 0, old, STYLE_TEXT, row->old_master[0] ? row->old_master : "(unknown)");
 	used = old + 1;
 	pane_glyph(cell, 0, used, state, GLYPH_ARROW);
 	used += 2;

@@ -80,10 +80,10 @@ static void leader_text(const struct failover_record *r, char *out, size_t size)
 	if (r->kind != KIND_SENTINEL)
 		text_format(out, size, "%s", epoch);
 	else if (votes > 0)
-		text_format(out, size, ", led by Sentinel %s%s, %zu vote%s", r->leader[0] ? r->leader : "?",
+		text_format(out, size, ", led by Sentinel %s%s, %zu vote%s", r->leader[0] ? r->leader : "(unknown)",
 			    epoch, votes, votes == 1 ? "" : "s");
 	else
-		text_format(out, size, ", led by Sentinel %s%s", r->leader[0] ? r->leader : "?", epoch);
+		text_format(out, size, ", led by Sentinel %s%s", r->leader[0] ? r->leader : "(unknown)", epoch);
 }
 
 static void outage_text(const struct filling *w, char *out, size_t size)
@@ -157,9 +157,9 @@ static void add_summary(struct filling *w)
 	/* Without Sentinels it is called as its old master. */
 	text_format(text, sizeof(text), "%s  %s%s%s to %s", clock_format_hms_ms(r->wall_ms, wall),
 		    r->kind == KIND_SENTINEL ? r->name : "", r->kind == KIND_SENTINEL ? "  " : "",
-		    r->old_master[0] ? r->old_master : "?",
+		    r->old_master[0] ? r->old_master : "(unknown)",
 		    r->new_master[0] ? r->new_master
-		    : failover_end_is_unknown(r) ? "?"
+		    : failover_end_is_unknown(r) ? "(unknown)"
 						   : "none");
 	add(w, LINE_TEXT, STYLE_STRONG, text);
 	failover_outcome_text(r, text, sizeof(text));

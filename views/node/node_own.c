@@ -82,7 +82,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 	/* The lag is its master's word as much as its own. */
 	lag_role = lag.current ? facts_own_role(f) : STYLE_STALE;
 	facts_add(f, "replica of", facts_own_role(f), "%s",
-		  endpoint_is_set(&i->master) ? endpoint_format(&i->master, a) : "?");
+		  endpoint_is_set(&i->master) ? endpoint_format(&i->master, a) : "(unknown)");
 	if (lag.syncing)
 		facts_add(f, "link", STYLE_WARNING, "full resync, %s of %s",
 			  facts_bytes(i->sync_read_bytes, b),

@@ -143,7 +143,7 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->state = slot_state(c->model, d, owned->ranges[0].first);
 	o->slots = owned->slots;
 	o->first_slot = owned->ranges[0].first;
-	o->addr = arena_copy(o->texts, n ? node_short_name(c->model, n) : "?");
+	o->addr = arena_copy(o->texts, n ? node_short_name(c->model, n) : "(unknown)");
 	owner_measure(o, n);
 	if (!n)
 		return;

@@ -577,7 +577,7 @@ static bool may_fall_back(const struct action *a)
 bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->may.node_id);
-	char addr[ENDPOINT_TEXT_BYTES] = "?", why[sizeof(a->instead)], lacks[sizeof(a->may.lacks)];
+	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", why[sizeof(a->instead)], lacks[sizeof(a->may.lacks)];
 	if (!may_fall_back(a))
 		return false;
 	if (n != NULL)

@@ -353,7 +353,7 @@ static void handle_recount(struct action *a, const struct model *m, struct key_c
 			   enum answer answer, const char *text)
 {
 	const struct node *n = model_node(m, entry->id);
-	char addr[ENDPOINT_TEXT_BYTES] = "?", keys[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", keys[UNITS_BYTES];
 
 	if (n)
 		endpoint_format(&n->addr, addr);

@@ -24,7 +24,7 @@ char *node_names(const struct model *m, const uint32_t *ids, size_t count, char 
 	snprintf(out, size, "none");
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, ids[i]);
-		char addr[ENDPOINT_TEXT_BYTES] = "?";
+		char addr[ENDPOINT_TEXT_BYTES] = "(unknown)";
 		if (n != NULL)
 			endpoint_format(&n->addr, addr);
 		/* Room for the count of those that are left out. */
@@ -233,7 +233,7 @@ bool sentinels_replied(struct action *a, const struct model *m, size_t index, en
 		       const char *text)
 {
 	const struct node *n = index < a->target_count ? model_node(m, a->target_ids[index]) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES] = "?";
+	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)";
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
 	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",

@@ -90,7 +90,7 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->may.node_id);
-	char addr[ENDPOINT_TEXT_BYTES] = "?", age[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", age[UNITS_BYTES];
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
 	switch (a->may.state) {

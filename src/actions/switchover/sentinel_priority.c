@@ -452,7 +452,7 @@ void sentinel_priority_format_unrestored(const struct priority_plan *t, const st
 		if (c->state >= PRIORITY_STALE || c->state == PRIORITY_PLANNED)
 			continue;
 		text_format(out, size, "; %s%s replica-priority %lld, it was %lld%s%s",
-			    n != NULL ? endpoint_format(&n->addr, addr) : "?",
+			    n != NULL ? endpoint_format(&n->addr, addr) : "(unknown)",
 			    c->state < PRIORITY_RESTORED ? " may still have"
 							 : ": its configuration file may have",
 			    (long long)c->during, (long long)c->before,

@@ -153,7 +153,7 @@ void steps_wait_for_catch_up(struct action *a, const struct model *m, const stru
 			     int64_t now_ms)
 {
 	const struct steps *r = a->switchover->steps;
-	char addr[ENDPOINT_TEXT_BYTES] = "?", lag[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", lag[UNITS_BYTES];
 
 	if (n)
 		endpoint_format(&n->addr, addr);

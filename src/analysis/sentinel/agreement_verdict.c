@@ -26,7 +26,7 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 {
 	const struct sentinel_view *majority = majority_view(m, g);
 	const struct node *n = model_node(m, v->sentinel_id);
-	char ours[ENDPOINT_TEXT_BYTES] = "?", theirs[ENDPOINT_TEXT_BYTES],
+	char ours[ENDPOINT_TEXT_BYTES] = "(unknown)", theirs[ENDPOINT_TEXT_BYTES],
 	     sentinel[ENDPOINT_TEXT_BYTES];
 	char age[UNITS_FOR_BYTES];
 	int64_t since_ms = agreement_dissent_since(m, v, AGREE_MASTER);

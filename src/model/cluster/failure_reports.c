@@ -151,7 +151,8 @@ static void format_reporters(const struct model *m, const struct cluster_member 
 		if (count++ == 0)
 			by = node_get(m, cm->claims[i].by);
 	}
-	text_format(out, size, "reported by %s%s", by ? endpoint_format(&by->addr, text) : "?",
+	text_format(out, size, "reported by %s%s",
+		    by ? endpoint_format(&by->addr, text) : "(unknown)",
 		    count > 1 ? " and others" : "");
 }
 

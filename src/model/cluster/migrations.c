@@ -101,7 +101,8 @@ static void log_migration(struct model *m, const struct deployment *d,
 			  const struct slot_migration *g)
 {
 	const struct node *from = model_node(m, g->from), *to = model_node(m, g->to);
-	char a[ENDPOINT_TEXT_BYTES] = "?", b[ENDPOINT_TEXT_BYTES] = "?", age[UNITS_BYTES];
+	char a[ENDPOINT_TEXT_BYTES] = "(unknown)", b[ENDPOINT_TEXT_BYTES] = "(unknown)",
+	     age[UNITS_BYTES];
 	char slots[SLOTS_TEXT_BYTES], end[200] = "";
 	char detail[2 * ENDPOINT_TEXT_BYTES + SLOTS_TEXT_BYTES + 200];
 	const struct slot_summary summary = all_slots(g);

@@ -359,7 +359,7 @@ void failover_outcome_text(const struct failover_record *f, char *out, size_t si
 	else if (f->endpoints == FOLLOW_PENDING)
 		text_format(out, size, "endpoint has not followed, %s is master", f->new_master);
 	else if (f->step_ms[STEP_ENDED] != 0)
-		text_format(out, size, "ended, %s is master%s%s", f->new_master[0] != '\0' ? f->new_master : "?",
+		text_format(out, size, "ended, %s is master%s%s", f->new_master[0] != '\0' ? f->new_master : "(unknown)",
 			    why[0] != '\0' ? ", but " : "", why);
 	else if (f->step_ms[STEP_SWITCHED] != 0 || f->step_ms[STEP_ROLE_MASTER] != 0)
 		text_format(out, size, "%s is master, its end was not seen%s%s", f->new_master,
