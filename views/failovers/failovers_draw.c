@@ -91,7 +91,8 @@ static void paint_change(void *owner, size_t number, const struct pane *cell)
 	const struct failover_row *row = row_of(d, number);
 	enum style_role state = health_style(failover_row_health(row));
 	char text[FAILOVER_OUTCOME_BYTES];
-	int used, half = (cell->width - 3) / 2, old = text_width(row->old_master);
+	const char *old_name = row->old_master[0] ? row->old_master : "(unknown)";
+	int used, half = (cell->width - 3) / 2, old = text_width(old_name);
 	bool promoted = row->over && !row->aborted && !row->unknown && row->new_master[0],
 	     whole;
 
@@ -115,7 +116,7 @@ static void paint_change(void *owner, size_t number, const struct pane *cell)
 		old = old < SHARD_LEAST ? old : SHARD_LEAST;
 	else if (promoted && old > half)
 		old = half;
-	addr_draw(cell, 0, 0, old, STYLE_TEXT, row->old_master[0] ? row->old_master : "(unknown)");
+	addr_draw(cell, 0, 0, old, STYLE_TEXT, old_name);
 	used = old + 1;
 	pane_glyph(cell, 0, used, state, GLYPH_ARROW);
 	used += 2;

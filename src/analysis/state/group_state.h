@@ -6,7 +6,7 @@
 #include "analysis/health/availability.h"
 #include "model/failover/failovers.h"
 
-/* Of an automatic failover. */
+/* The state of an automatic failover. */
 enum failover_state { FAILOVER_UNCERTAIN, FAILOVER_READY, FAILOVER_RUNNING, FAILOVER_IMPOSSIBLE };
 
 struct group_state {

@@ -174,10 +174,12 @@ static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, co
 							       PROBLEM_NO_HEALTHY_REPLICA};
 	const struct readiness_reason *why;
 
-	if ((t->d->kind == KIND_CLUSTER && g->member_count < 2) ||
-	    headline_group(t, g)->failover == FAILOVER_RUNNING)
+	if (t->d->kind == KIND_CLUSTER && g->member_count < 2)
 		return NULL;
-	why = t->state.blocker;
+	/* A failover runs on after the promotion, until the replicas have resynced. */
+	if (headline_group(t, g)->failover == FAILOVER_RUNNING && !(t->change && t->all.busy))
+		return NULL;
+	why = t->state.failover == FAILOVER_RUNNING ? NULL : t->state.blocker;
 	/* The servers may still pick a replica that loads or resyncs, but it lacks the data. */
 	for (size_t i = 0; !why && t->state.replicas_ready == 0 && i < g->member_count; i++)
 		if (node_is_busy(t->m, model_node(t->m, g->member_ids[i])))
@@ -241,7 +243,11 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 	    t->h->health == HEALTH_UNKNOWN || implies_no_failover(t) ||
 	    (is_settling && !t->all.busy))
 		return NULL;
-	const struct readiness_reason *why = t->g ? lasting_blocker(t, t->g) : NULL;
+	/* A Sentinel's fault belongs to no group, but can cost each its quorum. */
+	const struct node *n = model_node(t->m, lead->node_id);
+	const struct group *g =
+	    !t->g && n && n->is_sentinel && t->d->group_count > 0 ? t->d->groups[0] : t->g;
+	const struct readiness_reason *why = g ? lasting_blocker(t, g) : NULL;
 
 	for (size_t i = 0; !why && left > 0 && i < t->d->group_count; i++) {
 		struct verdict v;

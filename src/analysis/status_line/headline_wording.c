@@ -237,6 +237,11 @@ static bool is_named(const struct headline_ctx *t, uint32_t node_id)
 	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id;
 }
 
+static bool is_lack_of_votes(const struct problem *p)
+{
+	return p->kind >= PROBLEM_NO_SENTINEL && p->kind <= PROBLEM_CKQUORUM_FAILS;
+}
+
 /* True if another clause accounts for the server n, which is down. */
 static bool is_told(const struct headline_ctx *t, const struct node *n)
 {
@@ -254,10 +259,9 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 		       (n == ordered || nodes_share_host(n, ordered) || t->h->step_count == 1);
 	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
 		return true;
-	if (blocker &&
-	    (n->is_sentinel
-		 ? blocker->kind >= PROBLEM_NO_SENTINEL && blocker->kind <= PROBLEM_CKQUORUM_FAILS
-		 : blocker->kind == PROBLEM_REPLICAS_DOWN && n->group_id == blocker->group_id))
+	if (blocker && (n->is_sentinel ? is_lack_of_votes(blocker)
+				       : blocker->kind == PROBLEM_REPLICAS_DOWN &&
+					     n->group_id == blocker->group_id))
 		return true;
 	return (n->id == t->verdict->lead.node_id && !t->h->unprotected) || is_named(t, n->id) ||
 	       (t->counts_exits && !node_hangs(n));
@@ -342,7 +346,7 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 
 	if (why->problem.kind == PROBLEM_NO_HEALTHY_REPLICA)
 		PUT(warning, "no replica is ready");
-	else if (!is_own || (t->d->cluster && !t->change))
+	else if ((!is_own && !is_lack_of_votes(&why->problem)) || (t->d->cluster && !t->change))
 		ADD(warning, " of %s", SHORT(t, t->state_of->name));
 	else if (t->change)
 		PUT(warning, "%s", t->d->cluster ? "no replica is ready" : "no further failover");
