@@ -15,7 +15,7 @@ static bool failed(const char *status)
 
 static bool is_replica_without_disk(const struct node *n)
 {
-	return server_last_role(n) == ROLE_REPLICA &&
+	return n && server_last_role(n) == ROLE_REPLICA &&
 	       (failed(n->info.aof_last_write_status) || failed(n->info.rdb_last_bgsave_status));
 }
 
