@@ -167,15 +167,19 @@ static bool fit_first_clauses(struct status_rows *r, const struct headline *h, c
 	return false;
 }
 
-static void cut(struct status_rows *r, const struct forms *statements, const struct forms *steps)
+/* Returns the longest form from i on that fits the second row, or else the shortest. */
+static const char *fitting_step(const struct status_rows *r, const struct forms *steps, size_t i)
 {
-	size_t i = 0;
-
 	while (i + 1 < steps->count && text_width(steps->text[i]) > r->columns[1])
 		i++;
+	return steps->text[i];
+}
+
+static void cut(struct status_rows *r, const struct forms *statements, const struct forms *steps)
+{
 	text_cut(statements->text[statements->count - 1], r->columns[0] + r->padding, r->mark,
 		 r->text[0], STATUS_ROW_BYTES);
-	text_cut(steps->text[i], r->columns[1], r->mark, r->text[1], STATUS_ROW_BYTES);
+	text_cut(fitting_step(r, steps, 0), r->columns[1], r->mark, r->text[1], STATUS_ROW_BYTES);
 }
 
 static void count_later_steps(struct status_rows *r, const struct headline *h)
@@ -220,8 +224,10 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 		return;
 	}
 	/* The later forms lack what must not be done, which matters more than a whole statement. */
-	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, steps.text[1]) &&
-	    !fit_first_clauses(rows, h, steps.text[1]))
+	const char *brief = fitting_step(rows, &steps, 1);
+
+	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, brief) &&
+	    !fit_first_clauses(rows, h, brief))
 		cut(rows, &statements, &steps);
 	count_later_steps(rows, h);
 }
