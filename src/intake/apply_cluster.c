@@ -198,6 +198,10 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 	if (!endpoint_is_set(&line->addr) || endpoint_equal(&n->addr, &line->addr) ||
 	    is_taken(m, n, &line->addr))
 		return;
+	/* A node that restarts elsewhere goes on listing itself at the address in its nodes.conf. */
+	if (line->flags & CFLAG_MYSELF && !n->is_target &&
+	    node_by_key(m, "left:", endpoint_format(&line->addr, text)) == n)
+		return;
 	bool moved = false;
 	bool by_name = n->is_target && line->hostname[0] != '\0' && strcmp(n->addr.host, line->hostname) == 0;
 	if (line->flags & CFLAG_MYSELF || by_name) {
@@ -208,6 +212,9 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 		return;
 	} else {
 		node_drop_key(m, n, "", endpoint_format(&n->addr, text));
+		node_add_key(m, n, "left:", text);
+		if (!n->is_target)
+			n->dial = (struct endpoint){ 0 };
 		moved = true;
 	}
 	const struct endpoint old = n->addr;
