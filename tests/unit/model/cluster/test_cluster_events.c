@@ -94,6 +94,25 @@ static void address_change_is_logged_once(void **state)
 	world_end(&w);
 }
 
+static void node_is_followed_although_it_lists_its_first_address(void **state)
+{
+	struct world w = cluster_world();
+	const struct node *n = node_at(&w, 7004);
+
+	(void)state;
+	link_lost(&w, 7004);
+	tick(&w, 5000);
+	cluster_nodes(&w, 7001, MASTERS("myself,", "") LINE_SLAVE(CID4, 7014, "", "", CID1, 1));
+	link_state(&w, n->id, LINK_UP, NULL);
+	cluster_nodes(&w, 7014, MASTERS("", "") LINE_SLAVE(CID4, 7004, "myself,", "", CID1, 1));
+	assert_int_equal(n->addr.port, 7014);
+	link_lost(&w, 7014);
+	tick(&w, 5000);
+	cluster_nodes(&w, 7001, MASTERS("myself,", "") LINE_SLAVE(CID4, 7024, "", "", CID1, 1));
+	assert_int_equal(node_dial(n)->port, 7024);
+	world_end(&w);
+}
+
 static void new_epoch_is_logged_once_with_all_sources(void **state)
 {
 	struct world w = cluster_world();
@@ -344,6 +363,7 @@ int main(void)
 	    cmocka_unit_test(replica_moving_to_another_shard_is_logged_once),
 	    cmocka_unit_test(failover_is_not_logged_as_replica_move),
 	    cmocka_unit_test(address_change_is_logged_once),
+	    cmocka_unit_test(node_is_followed_although_it_lists_its_first_address),
 	    cmocka_unit_test(new_epoch_is_logged_once_with_all_sources),
 	    cmocka_unit_test(failure_and_recovery_events_list_reporting_nodes),
 	    cmocka_unit_test(slot_move_and_join_events_list_reporting_nodes),
