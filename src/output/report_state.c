@@ -142,7 +142,7 @@ static void replica_row(struct report *r, const struct node *n)
 	buf_addstr(r->out, "| ");
 	report_text(r, endpoint_format(&n->addr, text));
 	buf_addstr(r->out, " | ");
-	report_text(r, up != NULL ? endpoint_format(&up->addr, text) : "(unknown)");
+	report_text(r, up != NULL ? endpoint_format(&up->addr, text) : "?");
 	units_bytes(lag.bytes, bytes);
 	if (lag_records_of(r->m, n) != FACT_UNKNOWN)
 		text_format(bytes, sizeof(bytes), "%s records", units_count(lag_records_of(r->m, n), room));
