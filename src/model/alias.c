@@ -84,7 +84,7 @@ static struct node *listing_master(const struct model *m, const struct node *rep
 
 	if (!master || master == replica || !node_answers(master) ||
 	    replica->lag_at_ms != master->info_at_ms ||
-	    replica->lag_at_ms <= replica->repointed_ms || replica->lag_now_s * 1000 >= SLACK_MS)
+	    replica->lag_at_ms <= replica->repointed_ms || replica->lag_now_s >= SLACK_MS / 1000)
 		return NULL;
 	/* A replica gets the id with its first snapshot. */
 	if (replica->info.master_link_up != 1)
@@ -108,9 +108,9 @@ static struct node *monitored_master(const struct model *m, const struct node *r
 	const struct info_facts *f = &replica->info;
 
 	if (!master || !node_is_unresponsive(master) || master->info_at_ms != 0 ||
-	    v->switched_ms != 0 || !group_replica_view(g, replica->id) ||
-	    endpoint_is_numeric(&f->master) || !endpoint_is_numeric(&master->addr) ||
-	    f->master.port != master->addr.port)
+	    v->switched_ms != 0 || v->facts.last_ok_ping_reply_ms < 0 ||
+	    !group_replica_view(g, replica->id) || endpoint_is_numeric(&f->master) ||
+	    !endpoint_is_numeric(&master->addr) || f->master.port != master->addr.port)
 		return NULL;
 	/* The name could also belong to another member that redoubt does not reach. */
 	for (size_t i = 0; i < g->member_count; i++) {
@@ -121,12 +121,12 @@ static struct node *monitored_master(const struct model *m, const struct node *r
 	}
 
 	int64_t silent_ms = v->at_ms - v->facts.last_ok_ping_reply_ms;
-	int64_t later_ms = replica->info_at_ms - f->master_link_down_s * 1000 - silent_ms;
 
 	if (f->master_link_up == 1)
 		return heard_master_ms(replica) <= silent_ms + SLACK_MS ? master : NULL;
-	return v->at_ms - silent_ms > SLACK_MS && f->master_link_down_s >= 0 &&
-		       later_ms >= -SLACK_MS && later_ms <= REPL_TIMEOUT_MS + SLACK_MS
+	return v->at_ms - silent_ms > SLACK_MS &&
+		       heard_master_ms(replica) >= silent_ms - SLACK_MS &&
+		       heard_master_ms(replica) <= silent_ms + REPL_TIMEOUT_MS + SLACK_MS
 		   ? master
 		   : NULL;
 }
