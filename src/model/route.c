@@ -386,6 +386,7 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 
 	/* Another server has the address now, unless n has only restarted. */
 	if (is_live && !has_run_id(n, f->run_id) && alias_is_of(n, &f->addr) &&
+	    f->info_refresh_ms >= 0 &&
 	    m->now_ms - f->info_refresh_ms > node_started_ms(n) + START_SLACK_MS) {
 		alias_drop(m, n, &f->addr);
 		if ((n = node_obtain(m, n->deployment_id, &f->addr, false)) == NULL)

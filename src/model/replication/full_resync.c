@@ -62,7 +62,7 @@ static bool needs_full_resync(const struct info_facts *f, const struct info_fact
 	return (f->keys == 0 && master->keys > 0) ||
 	       (!same && strcmp(f->replid, master->replid2) != 0) ||
 	       (f->slave_repl_offset >= 0 &&
-		f->slave_repl_offset < master->backlog_first_byte_offset - 1);
+		f->slave_repl_offset < fact_add(master->backlog_first_byte_offset, -1));
 }
 
 const struct node *full_resync_incompatible_master(const struct model *m, const struct node *n)
