@@ -419,15 +419,21 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 	return g->writes.refused ? g->writes.since_ms : 0;
 }
 
-void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
-			    struct availability *out)
+void availability_of_writes_undated(const struct model *m, const struct group *g,
+				    struct availability *out)
 {
 	const struct node *n = model_node(m, g->master_id);
-	(void)now_ms;
 	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_answers(n)))
 		*out = (struct availability){.state = AVAILABILITY_OK};
 	else
 		availability_of_server(m, g, n, out);
+}
+
+void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct availability *out)
+{
+	(void)now_ms;
+	availability_of_writes_undated(m, g, out);
 	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
 }

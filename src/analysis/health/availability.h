@@ -65,6 +65,9 @@ const char *denial_error(enum denial why);
 /* Determines whether the group's master accepts writes. */
 void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
 			    struct availability *out);
+/* The same without since_ms, which takes a pass over all shards while a cluster is down. */
+void availability_of_writes_undated(const struct model *m, const struct group *g,
+				    struct availability *out);
 /* The same for any server that has the master role. g and n may be NULL. */
 void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
 			    struct availability *s);

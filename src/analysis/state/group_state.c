@@ -38,8 +38,7 @@ static const struct failover_record *latest_change(const struct model *m,
 	return latest;
 }
 
-struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d,
-					    int64_t now_ms)
+struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d)
 {
 	struct deployment_state s = {.change = latest_change(m, d)};
 	struct availability writes;
@@ -52,7 +51,7 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 		bool is_down = node_is_confirmed_down(m, n);
 
 		if (!is_down)
-			availability_of_writes(m, d->groups[i], now_ms, &writes);
+			availability_of_writes_undated(m, d->groups[i], &writes);
 		else if (s.masters_down++ == 0)
 			s.on_host = n;
 		else if (s.on_host && !nodes_share_host(s.on_host, n))

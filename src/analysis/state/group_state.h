@@ -28,7 +28,6 @@ struct deployment_state {
 	const struct failover_record *change; /* the latest promotion that still holds; or NULL */
 };
 
-struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d,
-					    int64_t now_ms);
+struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d);
 
 #endif
