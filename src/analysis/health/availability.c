@@ -515,12 +515,12 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 	for (size_t i = 0; i < d->group_count; i++) {
 		struct availability s;
 		double sum = out->refused_per_s;
-		availability_of_writes(m, d->groups[i], now_ms, &s);
+		availability_of_writes_undated(m, d->groups[i], &s);
 		sum = sum < 0 || s.refused_per_s < 0 ? FACT_UNKNOWN_DOUBLE : sum + s.refused_per_s;
 		refused += s.state == AVAILABILITY_REFUSED;
 		if ((s.state == AVAILABILITY_REFUSED && refused == 1) ||
 		    (s.state != AVAILABILITY_OK && out->state == AVAILABILITY_OK))
-			*out = s;
+			availability_of_writes(m, d->groups[i], now_ms, out);
 		alike += s.state == AVAILABILITY_REFUSED && s.why == out->why;
 		out->refused_per_s = sum;
 	}

@@ -54,7 +54,7 @@ void availability_update_group(struct model *m, struct group *g)
 	struct availability s;
 	if (contact_is_lost(model_deployment(m, g->deployment_id)))
 		return;
-	availability_of_writes(m, g, m->now_ms, &s);
+	availability_of_writes_undated(m, g, &s);
 	bool refused = s.state == AVAILABILITY_REFUSED;
 	client_recovery_update(m, g, refused);
 	if (s.state == AVAILABILITY_UNKNOWN)
