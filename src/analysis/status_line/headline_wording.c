@@ -304,17 +304,14 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 	char text[SENTENCE_BYTES];
 
 	if (n && leads(t, down->since_ms) == is_leading) {
-		/* Until a peer agrees, only a refused connection shows that it is down. */
-		bool is_refused = !n->said_down && node_presence(n) == PRESENCE_REFUSED;
-		char full[SENTENCE_BYTES];
+		/* As in its status, a server is down once a peer agrees. */
 
 		PUT(text, "%s%s", n->is_sentinel ? "Sentinel " : "",
 		    EXPAND(t, down,
-			   node_hangs(n) || !(n->said_down || is_refused)
+			   node_hangs(n) || !n->said_down
 			       ? "{node}[ and {others} more] {does|do} not answer"
 			       : "{node}[ and {others} more] {is|are} down"));
-		PUT(full, "%s%s", text, is_refused ? EXPAND(t, down, "[: {reason}]") : "");
-		say(t, NULL, full, text, is_standing(t) ? text : "");
+		say(t, NULL, text, text, is_standing(t) ? text : "");
 	}
 	if (!headline_has_change(t) || (t->change && t->change->group_id == f->group_id) ||
 	    is_named(t, f->new_master_id) || is_named(t, f->old_master_id) ||
