@@ -52,6 +52,12 @@ static int64_t last_heard_ms(const struct model *m, const struct node *master)
 
 	if (!master || master->info_at_ms != 0 || !master->said_down)
 		return 0;
+	/* SENTINEL RESET clears the run id, and counts as a reply (sentinel.c:sentinelResetMaster). */
+	const struct group *g = model_group(m, master->group_id);
+	const struct sentinel_view *v = node_is_master_of(m, master, g) ? group_best_view(g) : NULL;
+
+	if (v && !v->facts.run_id[0] && v->facts.num_slaves == 0)
+		return 0;
 	peer_report_of(m, master, &report);
 	return master->member ? master->member->pong_ms : report.silent_ms;
 }
