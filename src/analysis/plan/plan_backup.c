@@ -1,6 +1,9 @@
 /* Checks a copy against the future master: what a resync erases, and whether that needs a backup. */
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
+
+#include "analysis/failover/latest_failover.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
@@ -28,6 +31,36 @@ bool may_have_restarted_alone(const struct node *master)
 	       f->sync_partial_ok <= (int64_t)f->replica_count - f->sync_full;
 }
 
+/* True if n is not known to be down, and its data is unknown only because redoubt lacks access. */
+static bool is_hidden(const struct model *m, const struct node *n)
+{
+	return n->info_at_ms == 0 && standing_of(m, n) == STANDING_OPAQUE;
+}
+
+/* Iterates over the other running servers, of any group, that have all the data of `copy`. */
+static const struct node *next_holder(const struct model *m, const struct copy *copy,
+				      size_t *cursor)
+{
+	const struct node *n;
+
+	while (copy->held.at_ms != 0 && (n = model_next_node(m, cursor)))
+		if (n != copy->node && copy_covers_exactly(&n->copy.held, &copy->survives) &&
+		    standing_of(m, n) == STANDING_RUNNING)
+			return n;
+	return NULL;
+}
+
+/* A replica that was moved to another master leaves its data with the former one. */
+static bool is_served_elsewhere(const struct chain *c, const struct copy *copy)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
+		if (n->group_id != c->g->id && node_says_master(n))
+			return true;
+	return false;
+}
+
 enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const struct node *master)
 {
 	struct copy kept, copy;
@@ -39,21 +72,36 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 	/* An empty master is no sign of a loss if the unseen server has been its peer. */
 	kept.survives.is_live |= copy.held.at_ms == 0 && master->info.keys == 0 &&
 				 node_says_master(master) && !may_have_restarted_alone(master);
-	return copy_covers(&kept.survives, &copy.survives) ? OVERWRITE_NONE
-							   : overwrite_loss_of(&kept, &copy);
+	if (copy_covers(&kept.survives, &copy.survives) || is_served_elsewhere(c, &copy))
+		return OVERWRITE_NONE;
+	if (n != master && is_hidden(c->p->m, master) &&
+	    (n->info_at_ms == 0 || node_is_master_of(c->p->m, master, c->g)))
+		return OVERWRITE_UNSEEN;
+	return overwrite_loss_of(&kept, &copy);
 }
 
 static bool is_only_failure(const struct chain *c, const struct node *n)
 {
+	const struct root_causes *causes = root_causes_of(c->p->m, c->p->d);
+	size_t faults = 0;
 	const struct node *other;
 
 	for (size_t cursor = 0; c->g && (other = copies_next(c->p->m, c->g, &cursor));)
 		if (other != n && standing_of(c->p->m, other) != STANDING_GONE &&
 		    (node_is_down(c->p->m, other) || other->link.resumed_ms != 0))
 			return false;
+	for (size_t i = 0; i < causes->count; i++)
+		faults += causes->items[i].kind != ROOT_REDOUBT_CUT_OFF;
 	/* A hang beside a fault of the network gets no cause of its own. */
-	return root_causes_of(c->p->m, c->p->d)->count <= 1 &&
-	       !(node_hangs(n) && root_cause_in_network(c->p->m, c->p->d));
+	return faults <= 1 && !(node_hangs(n) && root_cause_in_network(c->p->m, c->p->d));
+}
+
+/* True if `replica` runs, and had its link until its master n failed, which redoubt or a peer saw. */
+static bool was_linked_to_the_end(const struct model *m, const struct node *replica,
+				  const struct node *n)
+{
+	return server_is_replica(replica) && replica->upstream_id == n->id &&
+	       (n->info_at_ms != 0 || n->said_down) && copy_of(m, replica).held.is_live;
 }
 
 /* Unknown data counts if the master has restarted since, or was promoted amid several failures. */
@@ -63,6 +111,11 @@ static bool may_have_more(const struct chain *c, const struct node *n, const str
 	bool was_always_master =
 	    node_says_master(master) && data_stream_of(master->info.replid2) == 0;
 
+	if (was_linked_to_the_end(c->p->m, master, n) ||
+	    (is_hidden(c->p->m, n) && node_says_master(master)))
+		return false;
+	if (is_hidden(c->p->m, master))
+		return !is_only_failure(c, n) && c->g && failover_latest(c->p->m, c->g);
 	if (!(was_always_master && down_ms != 0) && !is_only_failure(c, n))
 		return true;
 	/* A replica that has had a link did not restart after its master failed. */
@@ -123,7 +176,7 @@ bool needs_backup(const struct chain *c, const struct node *n, const struct node
 static bool is_unseen_old_master(const struct chain *c, const struct node *n,
 				 const struct node *master)
 {
-	if (n->is_sentinel || n->copy.held.at_ms != 0 ||
+	if (n->is_sentinel || n->copy.held.at_ms != 0 || is_hidden(c->p->m, n) ||
 	    (standing_of(c->p->m, n) == STANDING_STOPPED && !n->link.fell_silent))
 		return false;
 	if (c->g && n->id == c->g->master_id)
@@ -172,25 +225,43 @@ bool needs_backup_to_return(const struct chain *c, const struct node *n)
 		((is_unplaced || is_unseen_old_master(c, n, c->future)) && !is_only_failure(c, n)));
 }
 
+/* True if the backup of a running server would make that of n needless. Of equal ones, one is first. */
+static bool has_twin(const struct model *m, const struct node *n)
+{
+	const struct copy copy = copy_of(m, n);
+	const struct node *twin;
+
+	for (size_t cursor = 0; !node_says_master(n) && (twin = next_holder(m, &copy, &cursor));)
+		if (strcmp(twin->info.rdb_last_bgsave_status, "err") != 0 &&
+		    (!node_answers(n) || node_says_master(twin) || twin->id < n->id ||
+		     !copy_covers_exactly(&copy.held, &twin->copy.held)))
+			return true;
+	return false;
+}
+
 struct draft *add_backup(struct chain *c, const struct node *n, const struct node *master)
 {
 	enum standing standing = standing_of(c->p->m, n);
+	unsigned needs = has_twin(c->p->m, n) ? GATE_TWIN : 0;
 	struct draft *step;
 
 	if (standing == STANDING_RUNNING) {
 		step = chain_first(c, node_says_master(n) ? STEP_BACK_UP_LAST : STEP_BACK_UP, n,
 				   master);
 		step->phase = PLAN_PROTECT;
+		step->needs |= needs;
+		step->provides = needs ? step->provides & ~needs : step->provides;
 		return step;
 	}
-	if (standing == STANDING_OFF)
-		step = chain_then(c, STEP_POWER_BEST, n, master);
-	else if (standing != STANDING_STOPPED)
-		step = chain_first(c, STEP_BACK_UP_ISOLATED, n, master);
-	else if (master && node_answers(master))
-		step = chain_first(c, STEP_COPY_FILES, n, master);
-	else /* The master may yet turn out to have it all. */
-		step = chain_then(c, STEP_COPY_FILES, n, master);
+	enum plan_form form = standing == STANDING_OFF       ? STEP_POWER_BEST
+			      : standing == STANDING_STOPPED ? STEP_COPY_FILES
+							     : STEP_BACK_UP_ISOLATED;
+	/* A master that is still down may turn out to have it all. */
+	bool can_wait = standing == STANDING_OFF || was_linked_to_the_end(c->p->m, master, n) ||
+			(standing == STANDING_STOPPED && !(master && node_answers(master)));
+
+	step = (can_wait ? chain_then : chain_first)(c, form, n, master);
+	step->needs |= needs;
 	step->server.has_own_data = true;
 	step->server.fallback_id = master ? master->id : 0;
 	return step;

@@ -21,11 +21,13 @@ FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
      .provides = GATE_RESYNC)
 FORM(STEP_BACK_UP, PLAN_BACKUP, .action = "bgsave", .text = "back up {said} NOW",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
-     .question = "Is the backup done?", .answers = {ANSWER_SAVED}, .provides = GATE_RESYNC)
+     .question = "Is the backup done?", .answers = {ANSWER_SAVED},
+     .provides = GATE_RESYNC | GATE_TWIN)
 FORM(STEP_BACK_UP_LAST, PLAN_BACKUP, .action = "bgsave",
      .text = "stop writes to {said}, and back {it|them} up NOW", .brief = "back up {said} NOW",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
-     .question = "Is the backup done?", .answers = {ANSWER_SAVED}, .provides = GATE_RESYNC)
+     .question = "Is the backup done?", .answers = {ANSWER_SAVED},
+     .provides = GATE_RESYNC | GATE_TWIN)
 FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
      .reason = "they may have writes that [{other}|the master] lacks. Keep a silent server's "
 	       "network blocked meanwhile",
@@ -228,7 +230,7 @@ FORM(HOLD_UNKNOWN, PLAN_START, .is_hold = true,
 FORM(HOLD_RECONNECT, PLAN_RECONNECT, .is_hold = true, .text = "do not reconnect {said} yet",
      .reason = "a resync may overwrite the better copy")
 FORM(HOLD_RESTART, PLAN_STOP, .is_hold = true, .text = "do not restart {said}",
-     .reason = "only {its|their} memory has the newest data")
+     .reason = "{its|their} files may lack data that is in memory")
 FORM(HOLD_PROMOTE, PLAN_PROMOTE, .is_hold = true, .text = "do not promote {said} yet",
      .reason = "[{other}|another server] may have more data")
 FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",

@@ -36,7 +36,7 @@ static bool opens_gate(const struct model *m, const struct draft *provider,
 
 	if (step->server.group_id != 0 && provider->server.group_id != 0 &&
 	    step->server.group_id != provider->server.group_id)
-		gates &= ~(unsigned)(GATE_RESYNC | GATE_CANDIDATE);
+		gates &= ~(unsigned)(GATE_RESYNC | GATE_CANDIDATE | GATE_TWIN);
 	return gates == GATE_HOST ? ends_isolation(m, step, provider) : gates != 0;
 }
 
