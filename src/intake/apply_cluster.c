@@ -199,7 +199,7 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 	    is_taken(m, n, &line->addr))
 		return;
 	/* A node that restarts elsewhere goes on listing itself at the address in its nodes.conf. */
-	if (line->flags & CFLAG_MYSELF && !n->is_target &&
+	if (line->flags & CFLAG_MYSELF && !(n->is_target && endpoint_is_set(&n->dial)) &&
 	    node_by_key(m, "left:", endpoint_format(&line->addr, text)) == n)
 		return;
 	bool moved = false;

@@ -223,12 +223,14 @@ STATE(is_paused, is_affected(s, c) || is_switching(s, c))
 STATE(had_outage, s->outage_ms > 0 || s->had_disruption)
 STATE(had_loss, s->had_loss)
 STATE(had_disruption, s->had_disruption)
-STATE(fails_that_long, !s->outage_ms || c->is_lower_bound ||
-			   llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
-			   llabs(c->now_ms - s->trouble_ms - c->duration_ms) <=
-			       (is_limited(s, c) ? PEERS_TRAIL_MS : OUTAGE_ERROR_MS) ||
-			   (s->is_day && c->now_ms - c->duration_ms > s->trouble_ms &&
-			    c->now_ms - c->duration_ms < s->worsened_ms + OUTAGE_ERROR_MS))
+STATE(fails_that_long,
+      !s->outage_ms ||
+	  (c->is_lower_bound && c->duration_ms <= c->now_ms - s->trouble_ms + OUTAGE_ERROR_MS) ||
+	  llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+	  llabs(c->now_ms - s->trouble_ms - c->duration_ms) <=
+	      (is_limited(s, c) ? PEERS_TRAIL_MS : OUTAGE_ERROR_MS) ||
+	  (s->is_day && c->now_ms - c->duration_ms > s->trouble_ms &&
+	   c->now_ms - c->duration_ms < s->worsened_ms + OUTAGE_ERROR_MS))
 ANY_SERVER(took_that_long, x->took_ms > 0 && llabs(x->took_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
 STATE(failed_that_long,
       s->had_loss || took_that_long(s, c) ||

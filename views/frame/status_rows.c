@@ -149,22 +149,48 @@ static bool fit(struct status_rows *r, const struct forms *statements, const cha
 	return false;
 }
 
-/* The last clauses matter least, so they give way to a count before a sentence is cut. */
-static bool fit_first_clauses(struct status_rows *r, const struct headline *h, const char *next)
+/* Clauses give way to a count before a sentence is cut: the minor ones, and then the last ones. */
+static bool fit_fewer_clauses(struct status_rows *r, const struct headline *h, const char *next,
+			      bool only_minor)
 {
-	struct forms shorter = {.count = 1};
-	char text[SENTENCE_BYTES];
+	bool is_dropped[HEADLINE_CLAUSES] = {false};
 
-	for (size_t kept = h->clause_count; kept-- > 1;) {
-		text_format(text, sizeof(text), "%.*s (+%zu)", (int)h->clause_ends[kept - 1],
-			    h->least, h->clause_count - kept);
-		shorter.text[0][0] = '\0';
+	for (size_t dropped = 1; dropped < h->clause_count; dropped++) {
+		struct forms shorter = {.count = 1};
+		char text[SENTENCE_BYTES] = "";
+		size_t last = 0;
+
+		for (size_t i = 1; i < h->clause_count; i++)
+			if (!is_dropped[i] &&
+			    (is_dropped[last] || h->is_minor[i] || !h->is_minor[last]))
+				last = i;
+		if (only_minor && !h->is_minor[last])
+			return false;
+		is_dropped[last] = true;
+		for (size_t i = 0, at = 0; i < h->clause_count && at < h->clause_ends[i];
+		     at = h->clause_ends[i++] + strlen("; "))
+			if (!is_dropped[i])
+				text_append(text, sizeof(text), "%s%.*s", text[0] ? "; " : "",
+					    (int)(h->clause_ends[i] - at), h->least + at);
+		text_append(text, sizeof(text), " (+%zu)", dropped);
 		add_sentence(shorter.text[0], h->effect, false);
 		add_sentence(shorter.text[0], text, begins_with_name(r, text));
 		if (fit(r, &shorter, next))
 			return true;
 	}
 	return false;
+}
+
+/* A step that can wait must not displace a fault or a new master. The plan has its text. */
+static bool fit_without_order(struct status_rows *r, const struct headline *h,
+			      const struct forms *statements)
+{
+	char next[STATUS_ROW_BYTES];
+
+	text_format(next, sizeof(next), "to do: %s%s%s%s", r->plan_key[0] ? "press " : "see below",
+		    r->plan_key, h->hold[0] ? "; " : "", h->hold);
+	return has_order(h) && !h->is_urgent &&
+	       (fit(r, statements, next) || fit_fewer_clauses(r, h, next, true));
 }
 
 /* Returns the longest form from i on that fits the second row, or else the shortest. */
@@ -227,7 +253,11 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 	const char *brief = fitting_step(rows, &steps, 1);
 
 	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, brief) &&
-	    !fit_first_clauses(rows, h, brief))
-		cut(rows, &statements, &steps);
+	    !fit_fewer_clauses(rows, h, brief, true)) {
+		if (fit_without_order(rows, h, &statements))
+			return;
+		if (!fit_fewer_clauses(rows, h, brief, false))
+			cut(rows, &statements, &steps);
+	}
 	count_later_steps(rows, h);
 }

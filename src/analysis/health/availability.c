@@ -371,7 +371,9 @@ static bool check_common(const struct model *m, const struct group *g, const str
 
 static bool cluster_down(const struct node *n, struct availability *s)
 {
-	if (n->info.mode == MODE_CLUSTER && n->cluster_info_at_ms == 0)
+	if (n->info.mode == MODE_CLUSTER &&
+	    (n->cluster_info_at_ms == 0 || (n->cluster_info_at_ms < n->link.since_ms &&
+					    n->cluster_info_at_ms < node_started_ms(n))))
 		s->state = AVAILABILITY_UNKNOWN;
 	if (n->cluster_info_at_ms == 0 || n->cluster_info.state_ok)
 		return false;
@@ -409,14 +411,14 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 {
 	const struct node *master = model_node(m, g->master_id);
 	const struct deployment *d = model_deployment(m, g->deployment_id);
-	if (why == DENIED_DOWN && master != NULL)
+	if (why == DENIED_DOWN && g->writes.since_ms == 0)
 		return node_down_since(m, master);
 	if (why == DENIED_CLUSTER && d != NULL && d->cluster != NULL && d->cluster->down)
 		return cluster_down_since(m, d);
 	/* A blocking script is dated from the last INFO reply, even if the outage began earlier. */
 	if (why == DENIED_BUSY && master != NULL && g->writes.refused && g->writes.since_ms != 0)
 		return master->info_at_ms;
-	return g->writes.refused ? g->writes.since_ms : 0;
+	return g->writes.since_ms;
 }
 
 void availability_of_writes_undated(const struct model *m, const struct group *g,

@@ -6,6 +6,9 @@
 #include "model/contact.h"
 #include "model/hooks.h"
 #include "model/store.h"
+#include "analysis/health/liveness.h"
+#include "analysis/state/transition.h"
+#include "analysis/health/down_since.h"
 
 /* False for the causes that another event already reports. */
 static bool has_own_event(enum denial why)
@@ -48,32 +51,42 @@ static void log_refusal_end(struct model *m, struct group *g)
 	failover_note_served(m, g, g->writes.said_ms);
 }
 
+/* Returns when the master stopped accepting writes; 0 if redoubt did not watch that. */
+static int64_t outage_start_ms(const struct model *m, const struct group *g, enum denial why)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct node *n = model_node(m, g->master_id);
+
+	if (g->writes.looked ? contact_gap_start(d, m->now_ms) != 0
+			     : !deployment_saw_since(d, m->now_ms))
+		return 0;
+	if (why == DENIED_PAUSE)
+		return n->denials.paused_ms != 0 ? n->denials.paused_ms : n->link.last_reply_ms;
+	if (why == DENIED_BUSY)
+		return n->info_at_ms;
+	return node_is_unresponsive(n) ? node_down_since(m, n) : m->now_ms;
+}
+
 void availability_update_group(struct model *m, struct group *g)
 {
+	const struct node *n = model_node(m, g->master_id);
 	struct group_writes *w = &g->writes;
 	struct availability s;
 	if (contact_is_lost(model_deployment(m, g->deployment_id)))
 		return;
 	availability_of_writes_undated(m, g, &s);
-	bool refused = s.state == AVAILABILITY_REFUSED;
+	bool refused = s.state == AVAILABILITY_REFUSED, is_known = s.state != AVAILABILITY_UNKNOWN;
 	client_recovery_update(m, g, refused);
-	if (s.state == AVAILABILITY_UNKNOWN)
+	/* One outage lasts until writes are accepted, however its cause changes. */
+	if (!w->refused && w->since_ms == 0 && (refused || node_is_confirmed_down(m, n)))
+		w->since_ms = outage_start_ms(m, g, s.why);
+	else if (is_known ? !refused
+			  : !w->refused && node_is_running(m, n) && !server_is_starting(m, n))
+		w->since_ms = 0;
+	if (!is_known)
 		return;
-	if (refused != w->refused) {
-		const struct node *n = model_node(m, g->master_id);
-		/* A script began to block the master at about its last INFO reply. */
-		int64_t since_ms = s.why == DENIED_BUSY        ? n->info_at_ms
-				   : s.why != DENIED_PAUSE     ? m->now_ms
-				   : n->denials.paused_ms != 0 ? n->denials.paused_ms
-							       : n->link.last_reply_ms;
-		w->refused = refused;
-		w->since_ms =
-		    refused && w->looked &&
-			    contact_gap_start(model_deployment(m, g->deployment_id), m->now_ms) == 0
-			? since_ms
-			: 0;
-		m->changed |= TOPIC_HEALTH;
-	}
+	m->changed |= refused != w->refused ? TOPIC_HEALTH : 0;
+	w->refused = refused;
 	w->looked = true;
 	if (refused && is_new_cause(w, s.why) && has_own_event(s.why))
 		log_refusal_start(m, g, &s);

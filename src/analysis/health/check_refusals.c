@@ -71,21 +71,6 @@ static void find_replica_refusals(const struct model *m, const struct node *n,
 	problem_expect(m, p, node_is_busy(m, n));
 }
 
-/*
- * If a new master has refused writes since its promotion, the outage began when the old one failed.
- */
-static int64_t no_writes_since(const struct model *m, const struct group *g,
-			       const struct availability *s)
-{
-	const struct failover_record *f = failover_latest(m, g);
-	int64_t from_ms = f ? failover_unwritable_from_ms(f) : 0;
-
-	if (from_ms == 0 || f->served_ms != 0 || f->step_ms[STEP_ROLE_MASTER] == 0 ||
-	    s->since_ms < from_ms || s->since_ms > f->step_ms[STEP_ROLE_MASTER])
-		return s->since_ms;
-	return from_ms;
-}
-
 static void find_missing_clients(const struct group *g, const struct node *n, struct problems *list)
 {
 	struct problem *p;
@@ -126,7 +111,7 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 		availability_of_writes(m, g, now_ms, &s);
 	/* A switchover pauses the old master, and fences it with min-replicas-to-write. */
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
-		problem_expect(m, add_refusal(m, n, s.why, no_writes_since(m, g, &s), now_ms, list),
+		problem_expect(m, add_refusal(m, n, s.why, s.since_ms, now_ms, list),
 			       s.why == DENIED_REPLICAS && switchover_in_progress(m, g, now_ms));
 	else if (s.state == AVAILABILITY_DEGRADED && s.why == DENIED_PAUSE)
 		problem_expect(m, problem_add(list, PROBLEM_PAUSE_BEGINS, n, 0),

@@ -62,6 +62,7 @@ static void find_split_brain(const struct model *m, const struct group *g, int64
 	}
 	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, since_ms);
 	p->other_id = other ? other->id : 0;
+	p->needed = server_is_replica(other) ? count : FACT_UNKNOWN;
 	p->count = count;
 	p->of = (int64_t)g->view_count;
 }

@@ -100,11 +100,7 @@ static void phase(const struct detail *d)
 	if (is(d, "progress"))
 		node_phase_text(d->m, d->n, d->out);
 	else if (is(d, "hung")) /* without a peer's verdict */
-		WRITE(d, "%s",
-		      node_hangs(d->n) &&
-			      model_deployment(d->m, d->n->deployment_id)->kind == KIND_REPLICATION
-			  ? "not responding"
-			  : "");
+		WRITE(d, "%s", node_hangs(d->n) && !d->n->said_down ? "not responding" : "");
 	else if (is(d, "stalled"))
 		WRITE(d, "%s",
 		      node_phase_progress(d->m, d->n).stalled_ms != 0 ? NAME(d, d->n) : "");

@@ -16,8 +16,9 @@
 #define UNOWNED_SLOTS "see \"Slots without an owner\" in the runbook"
 #define FINISH_MIGRATION                                                                           \
 	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
-#define STALLED     "[check the log, disk and network of {stalled}]"
-#define MORE_MEMORY "raise maxmemory or delete keys"
+#define STALLED      "[check the log, disk and network of {stalled}]"
+#define NAME_REPLICA "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
+#define MORE_MEMORY  "raise maxmemory or delete keys"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
 	"less, or use SPUBLISH]"
@@ -252,12 +253,13 @@ NODE_PROBLEM(
     .line =
 	"{node} is a second master, where writes would be lost: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master")
-PROBLEM(
-    SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
-    .state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
-    .words = "split brain: {agreement}",
-    .line = "[two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
-    .brief = "[two masters: {node} and {other}|two masters]")
+PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
+	.state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
+	.words = "split brain: {agreement}",
+	.line =
+	    "[" NAME_REPLICA
+	    "|two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
+	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|two masters]")
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}")
 PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",

@@ -43,6 +43,7 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 	struct deployment_state s = {.change = latest_change(m, d)};
 	struct availability writes;
 	const struct node *n;
+	bool has_replicas = false;
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		n = model_node(m, d->groups[i]->master_id);
@@ -56,11 +57,19 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 			s.on_host = n;
 		else if (s.on_host && !nodes_share_host(s.on_host, n))
 			s.on_host = NULL;
+		s.is_outage_older |= d->groups[i]->writes.refused &&
+				     d->groups[i]->writes.since_ms == 0 && n &&
+				     (is_down ? node_lost_since(n) != 0 && !n->link.lost_with_all
+					      : server_was_loading(n));
+		if (node_has_slots(n) && d->groups[i]->member_count == 1)
+			s.lone = d->groups[i];
+		has_replicas |= d->groups[i]->member_count > 1;
 		s.masters++;
 		s.without_writes += is_down || writes.state > AVAILABILITY_OK;
 	}
 	for (size_t cursor = 0; !s.busy && (n = model_next_member(m, d->id, &cursor));)
 		if (server_has_progress(m, n))
 			s.busy = n;
+	s.lone = has_replicas ? s.lone : NULL;
 	return s;
 }

@@ -37,7 +37,8 @@ struct headline {
 	char brief[SENTENCE_BYTES]; /* a short form of `text` */
 	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long */
 	size_t clause_ends[HEADLINE_CLAUSES], clause_count; /* of `least` */
-	char note[SENTENCE_BYTES];                          /* what the servers do next; or "" */
+	bool is_minor[HEADLINE_CLAUSES];      /* a standing matter, which gives way first */
+	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
 	bool adds_no_failover;                /* one of them reports a missing automatic failover */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
@@ -50,6 +51,8 @@ struct headline {
 	char hold[SENTENCE_BYTES]; /* what must not be done yet; or "" */
 	size_t step_count;         /* of the whole plan, without its waits */
 	bool waits;                /* the operator need not act now */
+	bool is_urgent;            /* the advice never gives way to the statement */
+	bool names_dead;           /* the advice is to bring a server back */
 	bool promotes;             /* the advised step is a promotion */
 	struct problem about;      /* the subject of the advised step */
 	bool unprotected;          /* the headline reports that there is no automatic failover */

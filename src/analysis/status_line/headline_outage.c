@@ -69,11 +69,9 @@ static bool report_down(struct headline_ctx *t)
 	bool is_due = count_down(t);
 	uint32_t new_id = f ? f->new_master_id : 0;
 
-	t->h->since_ms = t->about.since_ms = n ? node_down_since(t->m, n) : 0;
-	/* It may have refused writes before it went down. */
-	if (t->g->writes.refused && t->g->writes.since_ms != 0 &&
-	    t->g->writes.since_ms < t->h->since_ms)
-		t->h->since_ms = t->g->writes.since_ms;
+	t->about.since_ms = n ? node_down_since(t->m, n) : 0;
+	t->h->since_ms =
+	    t->state.writes.since_ms != 0 ? t->state.writes.since_ms : t->about.since_ms;
 	if (headline_masters_down(t, true))
 		return true;
 	/* Sentinels keep retrying even without a candidate, so a running failover may be stuck. */
@@ -167,14 +165,14 @@ bool headline_master_down(struct headline_ctx *t)
 
 /* --- the master is up, but has no automatic failover ------------------------------------------ */
 
-/* Returns what prevents an automatic failover, or NULL. A shard without replicas is intentional. */
+/* Returns what prevents an automatic failover, or NULL. A cluster may be meant to have no replicas. */
 static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, const struct group *g)
 {
 	static const struct readiness_reason none_ready = {.problem.kind =
 							       PROBLEM_NO_HEALTHY_REPLICA};
 	const struct readiness_reason *why;
 
-	if (t->d->kind == KIND_CLUSTER && g->member_count < 2)
+	if (t->d->kind == KIND_CLUSTER && g->member_count < 2 && g != t->all.lone)
 		return NULL;
 	/* A failover runs on after the promotion, until the replicas have resynced. */
 	if (headline_group(t, g)->failover == FAILOVER_RUNNING && !(t->change && t->all.busy))
@@ -257,5 +255,5 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 		if (v.health >= HEALTH_WARNING && t->d->groups[i] != t->g)
 			why = lasting_blocker(t, t->d->groups[i]);
 	}
-	return why;
+	return why || !t->all.lone ? why : lasting_blocker(t, t->all.lone);
 }

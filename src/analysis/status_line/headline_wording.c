@@ -45,19 +45,19 @@ static void say(const struct headline_ctx *t, const struct group *g, const char 
 		if (forms[i][0])
 			text_append(to[i], SENTENCE_BYTES, "%s%s%s%s", to[i][0] ? "; " : "",
 				    has_name ? g->name : "", has_name ? ": " : "", forms[i]);
-	if (least[0] && t->h->clause_count < HEADLINE_CLAUSES)
+	if (least[0] && t->h->clause_count + 1 < HEADLINE_CLAUSES)
 		t->h->clause_ends[t->h->clause_count++] = strlen(t->h->least);
+	t->h->is_minor[t->h->clause_count] = false;
+}
+
+static void rank_next_clause(const struct headline_ctx *t, bool is_minor)
+{
+	t->h->is_minor[t->h->clause_count] = is_minor;
 }
 
 static const char *either(const char *text, const char *otherwise)
 {
 	return text[0] ? text : otherwise;
-}
-
-/* The state word already says that, so the shortest form has it last. */
-static bool is_of_past_loss(const struct headline_ctx *t)
-{
-	return t->verdict->lead.kind == PROBLEM_DATA_LOST;
 }
 
 /* True if the verdict does clients no harm now. */
@@ -67,7 +67,15 @@ static bool is_standing(const struct headline_ctx *t)
 
 	return lead->health < HEALTH_CRITICAL
 		   ? lead->is_progress || !problem_row(lead->kind)->affects_clients
-		   : is_of_past_loss(t);
+		   : lead->kind == PROBLEM_DATA_LOST;
+}
+
+/* Returns for how long the operator can have known of a promotion. */
+static int64_t news_age_ms(const struct headline_ctx *t, const struct failover_record *f)
+{
+	return t->now_ms - (f->gap_ms != 0 && f->gap_ms == t->d->gaps[0].from_ms
+				? t->d->gaps[0].to_ms
+				: failover_replaced_ms(f));
 }
 
 /* --- the statement ---------------------------------------------------------------------------- */
@@ -167,13 +175,18 @@ static void say_statement(const struct headline_ctx *t)
 		return;
 	}
 	word_statement(t, &own);
+	rank_next_clause(
+	    t, t->change ? !l->names_old_master && news_age_ms(t, t->change) > PEERS_NOTICE_MS
+			 : is_standing(t) && !has_cause && !t->h->unprotected &&
+			       !node_is_unresponsive(model_node(t->m, t->verdict->lead.node_id)));
 	say(t, g, own.text,
 	    is_alone                                  ? cause.brief
 	    : t->change && t->blocker && own.least[0] ? own.least
 						      : either(own.brief, own.text),
-	    is_in_short          ? cause.least
-	    : is_of_past_loss(t) ? ""
-				 : either(own.least, either(own.brief, own.text)));
+	    is_in_short ? cause.least
+	    : t->about.kind == PROBLEM_DATA_LOST && t->h->quotes_lead
+		? "data was lost"
+		: either(own.least, either(own.brief, own.text)));
 	say(t, NULL, cause.text, is_in_short && !is_alone ? cause.brief : "", "");
 }
 
@@ -250,7 +263,7 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 							  : NULL;
 	/* After a failover, the order to bring a server back says that its host or process is down. */
 	const struct node *ordered =
-	    t->change && !t->h->waits ? model_node(t->m, t->h->about.node_id) : NULL;
+	    t->h->names_dead ? model_node(t->m, t->h->about.node_id) : NULL;
 
 	if (n == t->all.busy)
 		return true;
@@ -311,33 +324,31 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 			   node_hangs(n) || !n->said_down
 			       ? "{node}[ and {others} more] {does|do} not answer"
 			       : "{node}[ and {others} more] {is|are} down"));
-		say(t, NULL, text, text, is_standing(t) ? text : "");
+		say(t, NULL, text, text,
+		    t->all.without_writes > 0 ? ""
+		    : down->count > 1         ? EXPAND(t, down, "{count} servers do not answer")
+					      : text);
 	}
 	if (!headline_has_change(t) || (t->change && t->change->group_id == f->group_id) ||
-	    is_named(t, f->new_master_id) || is_named(t, f->old_master_id) ||
+	    (!is_standing(t) && (is_named(t, f->new_master_id) || is_named(t, f->old_master_id))) ||
 	    leads(t, failover_replaced_ms(f)) != is_leading)
 		return;
 	const struct problem *p =
 	    ABOUT(t, .node_id = f->new_master_id, .other_id = f->old_master_id);
-	const char *brief = is_standing(t) && t->now_ms - failover_replaced_ms(f) < ONE_INCIDENT_MS
+	const char *brief = t->all.without_writes == 0 && news_age_ms(t, f) < ONE_INCIDENT_MS
 				? EXPAND(t, p, "{node} is master now")
 				: "";
 
+	rank_next_clause(t, news_age_ms(t, f) > PEERS_NOTICE_MS);
 	say(t, model_group(t->m, f->group_id),
 	    EXPAND(t, p, "{node} [replaced {other} as master|is master now]"), brief, brief);
-}
-
-/* A problem that harms clients, or has its own state word, keeps the short forms to itself. */
-static bool is_in_short_forms(const struct headline_ctx *t)
-{
-	return t->line.topic == HEADLINE_HEALTHY || is_of_past_loss(t) ||
-	       (t->h->health != HEALTH_CRITICAL && !t->line.state);
 }
 
 static void say_unprotected(const struct headline_ctx *t, const struct readiness_reason *why,
 			    bool is_note)
 {
-	bool is_healthy = t->line.topic == HEADLINE_HEALTHY, is_own = t->state_of == t->g;
+	/* An outage keeps the short forms to itself. */
+	bool is_in_short = t->all.without_writes == 0, is_own = t->state_of == t->g;
 	char warning[SENTENCE_BYTES] = "no automatic failover", reason[SENTENCE_BYTES] = "",
 	     text[SENTENCE_BYTES];
 
@@ -355,8 +366,8 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 	    !(is_own && why->problem.kind == t->verdict->lead.kind))
 		headline_describe_blocker(t, why, reason);
 	PUT(text, "%s%s%s", warning, reason[0] ? ": " : "", reason);
-	say(t, NULL, text, is_in_short_forms(t) ? warning : "",
-	    !is_healthy           ? ""
+	say(t, NULL, text, is_in_short ? warning : "",
+	    !is_in_short          ? ""
 	    : is_own && t->change ? warning
 				  : "no automatic failover");
 }
@@ -371,6 +382,7 @@ static void say_discarded(const struct headline_ctx *t)
 	    !(failover_discarded(t->m, t->change) || failover_missed_writes(t->change)))
 		return;
 	PUT(text, "%s were lost", failover_discarded_words(t->change, lost));
+	rank_next_clause(t, true);
 	say(t, NULL, text, "writes were lost", "writes were lost");
 }
 
@@ -402,6 +414,7 @@ static void say_kept(const struct headline_ctx *t, const struct group *g,
 			 follows_master ? "the old one"
 					: SHORT(t, either(k->old_master, "the old master")),
 			 text);
+	rank_next_clause(t, true);
 	say(t, follows_master ? NULL : g, text, text, least);
 	t->h->quotes_lost_writes = true;
 }
@@ -416,6 +429,7 @@ static void say_loss(const struct headline_ctx *t, const struct group *g, bool i
 	data_loss_verdict(t->m, g, verdict);
 	PUT(text, "%s, %s ago: %s", name, age, verdict);
 	PUT(brief, "%s lost data %s ago (:ack)", name, age);
+	rank_next_clause(t, true);
 	say(t, NULL, is_alone ? text : brief, is_alone ? text : brief,
 	    is_alone ? brief : "data was lost (:ack)");
 	if (is_alone && !t->h->todo[0])
@@ -435,8 +449,10 @@ static void word_state(const struct headline_ctx *t, const struct kept_writes *k
 	struct headline *h = t->h;
 
 	PUT(h->effect, "%s%s", t->line.effect ? t->line.effect : headline_effect(t),
-	    t->line.is_outage ? EXPAND(t, ABOUT(t, .since_ms = h->since_ms), "[ ({duration})]")
-			      : "");
+	    t->line.is_outage
+		? EXPAND(t, ABOUT(t, .since_ms = h->since_ms),
+			 t->all.is_outage_older ? "[ (> {duration})]" : "[ ({duration})]")
+		: "");
 	h->health = kept || has_loss ? HEALTH_WARNING : h->health;
 	h->is_health = !state;
 	PUT(h->state, "%s", state ? state : names[h->health]);
@@ -454,6 +470,7 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 	n = is_clause || (n && t->all.busy) ? t->all.busy : node_is_unresponsive(n) ? NULL : n;
 	const char *text = n ? EXPAND(t, ABOUT(t, .node_id = n->id), activity_of(t, n)) : "";
 
+	rank_next_clause(t, is_clause);
 	if (is_clause)
 		say(t, NULL, text, text, t->line.topic == HEADLINE_HEALTHY ? text : "");
 	PUT(t->h->note, "%s", n && !is_clause ? text : EXPAND(t, &t->about, t->line.note));
@@ -486,9 +503,6 @@ void headline_word(struct headline_ctx *t)
 	word_state(t, kept, loser);
 	if (has_news)
 		say_news(t, &down, true);
-	/* In the shortest form the warning goes first, so that a long statement cannot displace it. */
-	if (t->blocker && h->topic != HEADLINE_HEALTHY && is_in_short_forms(t))
-		say(t, NULL, "", "", "no automatic failover");
 	if (is_of_kept)
 		say_master_since(t, keeper, kept->facts.since_ms);
 	else if (!is_of_loss)
@@ -513,10 +527,9 @@ void headline_word(struct headline_ctx *t)
 		say_news(t, &down, false);
 	if (kept)
 		say_kept(t, keeper, kept, is_of_kept);
-	if (is_of_past_loss(t))
-		say(t, t->g, "", "", "data was lost");
 	if (loser)
 		say_loss(t, loser, is_of_loss);
+	h->is_urgent |= t->all.without_writes > 0 || (t->change && h->names_dead);
 	h->adds_no_failover = t->blocker != NULL;
 	h->warning_at = h->text[statement_end] ? statement_end : 0;
 	if (!h->todo[0])

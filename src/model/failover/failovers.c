@@ -834,6 +834,8 @@ void failovers_expire(struct model *m)
 			failover_members_expire(m, f);
 		failover_starter_expire(m, f);
 		failover_tell_loss(m, f);
+		if (failover_is_live(m, f) && f->demoted_ms == 0 && failover_two_masters_ms(f, m->now_ms) > 0)
+			note_gap(m, f, m->now_ms, false);
 		m->failovers_live += failover_is_live(m, f) || has_loss_to_tell(f);
 	}
 }

@@ -90,6 +90,10 @@ static enum failover_cause cause_of(const struct model *m, const struct failover
 	/* sentinel.c:sentinelStartFailoverIfNeeded wants O_DOWN; SENTINEL FAILOVER does not. */
 	if (f->step_ms[STEP_ODOWN] != 0 || (v != NULL && v->facts.flags & SFLAG_O_DOWN))
 		return CAUSE_CRASH;
+	/* The leader loses O_DOWN when the others switch, so a failover that is found late has only S_DOWN. */
+	if (contact_gap_start(model_deployment(m, f->deployment_id), m->now_ms) != 0 ||
+	    (v != NULL && v->facts.flags & SFLAG_S_DOWN && v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS))
+		return CAUSE_UNKNOWN;
 	return CAUSE_MANUAL;
 }
 
