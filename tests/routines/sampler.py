@@ -27,7 +27,7 @@ class Sampler:
     def __init__(self, truth, server):
         self.truth, self.site, self.server, self.process = truth, truth.site, server, server.process
         self.connection, self.asked, self.text, self.count = None, None, "", 0
-        self.has_loaded = False
+        self.has_loaded = self.is_retry = False
         self.flagged = []  # the addresses of the peers that it considers down
 
     def _commands(self):
@@ -42,8 +42,11 @@ class Sampler:
             self.read()
         elif self.connection:
             self._receive()  # notices that a change of role has closed it
-        if self.asked:
+        is_retry = bool(self.asked)
+        if is_retry and (self.is_retry or time.time() - self.asked < SILENT_S):
             return
+        # A forked child keeps a connection open that the server has closed, so only a new one proves a silence.
+        self.is_retry, self.connection = is_retry, None if is_retry else self.connection
         commands = self._commands()
         try:
             if not self.connection:
@@ -51,9 +54,9 @@ class Sampler:
                 self.connection.connect(self.server.socket)
                 commands.insert(0, f"AUTH {self.server.password}")
             self.connection.sendall("\r\n".join([*commands, ""]).encode())
-            self.asked, self.text = time.time(), ""
+            self.asked, self.text = self.asked or time.time(), ""
         except OSError:
-            self.connection = None
+            self.connection = self.asked = None
 
     def read(self):
         label = self.server.label

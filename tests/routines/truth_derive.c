@@ -100,7 +100,8 @@ void truth_derive(struct true_state *state)
 	state->may_fail |= state->lacks_master || state->is_cluster_down;
 	state->is_settled &= !state->may_fail && !state->has_two_masters;
 	state->had_loss |= state->lost_ms > 0 || truth_count_writes(state, WRITE_LOST) > 0;
-	if (state->may_fail && !was_troubled)
+	/* The lines of one sample pass through states that never existed. */
+	if (state->may_fail && !was_troubled && state->at_ms - state->troubled_ms > SAMPLE_MS / 2)
 		state->trouble_ms = state->at_ms;
 
 	is_out =

@@ -64,7 +64,7 @@ static int64_t outage_start_ms(const struct model *m, const struct group *g, enu
 		return n->denials.paused_ms != 0 ? n->denials.paused_ms : n->link.last_reply_ms;
 	if (why == DENIED_BUSY)
 		return n->info_at_ms;
-	return node_is_unresponsive(n) ? node_down_since(m, n) : m->now_ms;
+	return why == DENIED_DOWN || node_is_unresponsive(n) ? node_down_since(m, n) : m->now_ms;
 }
 
 void availability_update_group(struct model *m, struct group *g)
@@ -78,9 +78,10 @@ void availability_update_group(struct model *m, struct group *g)
 	bool refused = s.state == AVAILABILITY_REFUSED, is_known = s.state != AVAILABILITY_UNKNOWN;
 	client_recovery_update(m, g, refused);
 	/* One outage lasts until writes are accepted, however its cause changes. */
-	if (!w->refused && w->since_ms == 0 && (refused || node_is_confirmed_down(m, n)))
+	if (!w->refused && w->since_ms == 0 &&
+	    (refused || s.why == DENIED_PAUSE || node_is_confirmed_down(m, n)))
 		w->since_ms = outage_start_ms(m, g, s.why);
-	else if (is_known ? !refused
+	else if (is_known ? !refused && s.why != DENIED_PAUSE
 			  : !w->refused && node_is_running(m, n) && !server_is_starting(m, n))
 		w->since_ms = 0;
 	if (!is_known)

@@ -69,16 +69,21 @@ static void keep_earliest(int64_t *first_ms, int64_t since_ms)
 int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 {
 	int64_t first_ms = deployment_saw_since(d, d->cluster->down_since_ms);
-	bool seen = first_ms != 0;
+	const struct failover_record *f = promotion_in_gossip(m, d, model_now_ms(m));
+bool seen = first_ms != 0;
+
+if (f) keep_earliest(&first_ms, f->step_ms[STEP_LOST]);
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 
+		if (!node_has_slots(n))
+			continue;
 		keep_earliest(&first_ms, d->groups[i]->writes.since_ms);
-		if (!n || !n->member || n->member->fail_since_ms == 0)
+		if (n->member->fail_since_ms == 0)
 			continue;
 		keep_earliest(&first_ms, node_down_since(m, n));
-		if (!seen && n->member->slot_count > 0)
+		if (!seen)
 			keep_earliest(&first_ms, flagged_since(m, d->groups[i], n));
 	}
 	return first_ms;

@@ -401,6 +401,9 @@ static void group_field(const struct detail *d)
 {
 	if (is(d, "master"))
 		problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
+	else if (is(d, "a second"))
+		WRITE(d, node_is_down(d->m, model_node(d->m, d->g->master_id)) ? "an old"
+									       : "a second");
 	else if (is(d, "phase"))
 		group_failover_text(d->g, d->now_ms, d->out, d->size);
 	else if (is(d, "rival"))
@@ -561,7 +564,7 @@ static const struct {
     {node_field,
      NODE,
      {"reason", "event reason", "denied", "link", "kind of", "options", "next options", "former"}},
-    {group_field, GROUP, {"master", "phase", "rival", "rival name", "replacement"}},
+    {group_field, GROUP, {"master", "a second", "phase", "rival", "rival name", "replacement"}},
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
     {down_or_lost, NODE, {"down or lost"}},

@@ -232,24 +232,24 @@ NODE_PROBLEM(
     .health = HEALTH_WARNING,
     .words =
 	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
-    .brief = "runs at {real host}, but announces {own host}",
+    .brief = "announces its old address",
     .todo = "`CONFIG SET cluster-announce-ip {real host}` at {real host}", .action = "fix")
 NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
 	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "is a second master{for}: loses [{bytes} of|its] writes",
+	     .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
 	     .line = "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "writes to {node} WILL BE LOST")
 NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "is a second master{for}: redoubt backs up its writes",
+	     .words = "is {a second} master{for}: redoubt backs up its writes",
 	     .line = "{node}{back} accepts writes, which redoubt backs up[ ({bytes})]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "{node} is a second master; redoubt backs up its writes")
 NODE_PROBLEM(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-    .words = "is a second master{for}: no client write seen",
+    .words = "is {a second} master{for}: no client write seen",
     .line =
 	"{node} is a second master, where writes would be lost: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master")
@@ -468,7 +468,7 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.todo = "see why[{in full} each master was lost] (screen 9)")
 NODE_PROBLEM(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
-    .health = HEALTH_WARNING, .words = "is a second master{for}: refuses writes",
+    .health = HEALTH_WARNING, .words = "is {a second} master{for}: refuses writes",
     .line = "{node} is a second master, and refuses writes: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master, and refuses writes")
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,

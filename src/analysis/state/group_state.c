@@ -57,10 +57,9 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 			s.on_host = n;
 		else if (s.on_host && !nodes_share_host(s.on_host, n))
 			s.on_host = NULL;
-		s.is_outage_older |= d->groups[i]->writes.refused &&
-				     d->groups[i]->writes.since_ms == 0 && n &&
-				     (is_down ? node_lost_since(n) != 0 && !n->link.lost_with_all
-					      : server_was_loading(n));
+		s.is_outage_older |=
+		    d->groups[i]->writes.refused && d->groups[i]->writes.since_ms == 0 && n &&
+		    (d->cluster || (node_lost_since(n) != 0 && !n->link.lost_with_all));
 		if (node_has_slots(n) && d->groups[i]->member_count == 1)
 			s.lone = d->groups[i];
 		has_replicas |= d->groups[i]->member_count > 1;

@@ -175,7 +175,8 @@ static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, co
 	if (t->d->kind == KIND_CLUSTER && g->member_count < 2 && g != t->all.lone)
 		return NULL;
 	/* A failover runs on after the promotion, until the replicas have resynced. */
-	if (headline_group(t, g)->failover == FAILOVER_RUNNING && !(t->change && t->all.busy))
+	if (headline_group(t, g)->failover == FAILOVER_RUNNING &&
+	    (!t->all.busy || t->all.without_writes > 0))
 		return NULL;
 	why = t->state.failover == FAILOVER_RUNNING ? NULL : t->state.blocker;
 	/* The servers may still pick a replica that loads or resyncs, but it lacks the data. */
@@ -255,5 +256,5 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 		if (v.health >= HEALTH_WARNING && t->d->groups[i] != t->g)
 			why = lasting_blocker(t, t->d->groups[i]);
 	}
-	return why || !t->all.lone ? why : lasting_blocker(t, t->all.lone);
+	return why || !t->all.lone || t->line.counts_servers ? why : lasting_blocker(t, t->all.lone);
 }

@@ -127,8 +127,11 @@ static void word_statement(const struct headline_ctx *t, struct clause *c)
 	} else {
 		problem_format(&t->format, p, row->line ? SCOPE_ROW : scope, row->line, c->text,
 			       SENTENCE_BYTES);
-		if (p->kind == PROBLEM_KEYS_DELETED)
-			PUT(c->least, "keys were deleted");
+		expand(t, p,
+		       p->kind == PROBLEM_KEYS_DELETED         ? "keys were deleted"
+		       : p->kind == PROBLEM_SECOND_MASTER_KEPT ? "{node} is a second master"
+							       : NULL,
+		       c->least);
 		/* The brief form omits the server's role to leave room for the advice. */
 		if (row->brief)
 			problem_format_brief(&t->format, p, row->todo ? SCOPE_NAME : SCOPE_ROLE,
@@ -165,28 +168,31 @@ static void say_statement(const struct headline_ctx *t)
 	/* The cause of a master's outage says all that its short form does. */
 	bool is_alone =
 	    is_in_short && t->verdict->lead.of_master && l->note && t->cause->masters > 0;
+	bool is_loss = t->h->quotes_lead && problem_row(t->about.kind)->event == EVENT_DATA_LOST;
 	struct clause own = {0}, cause = {0};
 
 	if (has_cause)
 		word_cause(t, t->cause_replaces || is_alone ? "" : "cause: ", &cause);
 	if (t->cause_replaces) {
 		say(t, g, cause.text, cause.brief, cause.least);
-		say(t, has_cause ? NULL : g, l->text ? l->text : "", l->text ? l->text : "", "");
+		say(t, has_cause ? NULL : g, l->text ? l->text : "", l->text ? l->text : "",
+		    t->h->unprotected && l->text ? l->text : "");
 		return;
 	}
 	word_statement(t, &own);
 	rank_next_clause(
 	    t, t->change ? !l->names_old_master && news_age_ms(t, t->change) > PEERS_NOTICE_MS
-			 : is_standing(t) && !has_cause && !t->h->unprotected &&
+			 : (is_standing(t) || (t->all.without_writes == 0 &&
+					       (t->h->health == HEALTH_WARNING || is_loss))) &&
+			       !has_cause && !t->h->unprotected &&
 			       !node_is_unresponsive(model_node(t->m, t->verdict->lead.node_id)));
 	say(t, g, own.text,
 	    is_alone                                  ? cause.brief
 	    : t->change && t->blocker && own.least[0] ? own.least
 						      : either(own.brief, own.text),
-	    is_in_short ? cause.least
-	    : t->about.kind == PROBLEM_DATA_LOST && t->h->quotes_lead
-		? "data was lost"
-		: either(own.least, either(own.brief, own.text)));
+	    is_in_short                ? cause.least
+	    : is_loss && !own.brief[0] ? "data was lost"
+				       : either(own.least, either(own.brief, own.text)));
 	say(t, NULL, cause.text, is_in_short && !is_alone ? cause.brief : "", "");
 }
 
@@ -204,7 +210,8 @@ static void say_second_master(const struct headline_ctx *t)
 	    !(lead->of_master || problem_row(lead->kind)->alert == ALERT_NO_WRITES) ||
 	    group_promotes(t->m, t->g, old))
 		return;
-	const char *text = EXPAND(t, ABOUT(t, .node_id = old->id), "{node} is a second master");
+	const char *text = EXPAND(t, ABOUT(t, .node_id = old->id, .group_id = t->g->id),
+				  "{node} is {a second} master");
 
 	say(t, NULL, text, text, text);
 }
@@ -330,7 +337,6 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 					      : text);
 	}
 	if (!headline_has_change(t) || (t->change && t->change->group_id == f->group_id) ||
-	    (!is_standing(t) && (is_named(t, f->new_master_id) || is_named(t, f->old_master_id))) ||
 	    leads(t, failover_replaced_ms(f)) != is_leading)
 		return;
 	const struct problem *p =
@@ -340,8 +346,12 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 				: "";
 
 	rank_next_clause(t, news_age_ms(t, f) > PEERS_NOTICE_MS);
-	say(t, model_group(t->m, f->group_id),
-	    EXPAND(t, p, "{node} [replaced {other} as master|is master now]"), brief, brief);
+	say(t,
+	    f->group_id == t->about.group_id && t->h->text[0] ? NULL
+							      : model_group(t->m, f->group_id),
+	    (is_named(t, f->new_master_id) || is_named(t, f->old_master_id)) && t->about.kind != PROBLEM_NEXT_IS_WORSE ? ""
+		: EXPAND(t, p, "{node} [replaced {other} as master|is master now]"),
+	    brief, brief);
 }
 
 static void say_unprotected(const struct headline_ctx *t, const struct readiness_reason *why,
