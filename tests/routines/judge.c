@@ -212,6 +212,9 @@ void judge_read(struct judge *judge, char *const rows[JUDGED_ROWS])
 
 	text_format(status, sizeof(status), "%s%s%s", rows[1] + strspn(rows[1], " "),
 		    *second ? " | " : "", second);
+	bool has_third = strstr(rows[4], "1 Dash") != NULL;
+	if (has_third)
+		text_append(status, sizeof(status), " | %s", rows[3] + strspn(rows[3], " "));
 	memcpy(judge->status, status, sizeof(status));
 	if ((order = strstr(status, "to do:")) != NULL ||
 	    (order = strstr(status, "To do:")) != NULL)
@@ -222,7 +225,7 @@ void judge_read(struct judge *judge, char *const rows[JUDGED_ROWS])
 	add_shape(&judge->shape, &judge->passages[STATUS]);
 	add_shape(&judge->shape, &judge->passages[ORDER]);
 	for (int y = ORDER + 1; y < JUDGED_ROWS; y++) {
-		read_passage(judge, y, IN_PANES, is_log ? "" : rows[y]);
+		read_passage(judge, y, IN_PANES, is_log || (y == 3 && has_third) ? "" : rows[y]);
 		is_log |= strstr(rows[y], "┌ Events") || strstr(rows[y], "├ Events");
 	}
 }

@@ -203,8 +203,8 @@ static void say_members(const struct view_context *c, struct headline *h)
 			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
 }
 
-/* `below` may have no height. */
-static void draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
+/* `below` may have no height. Returns true if it took the row `spare` too. */
+static bool draw_headline(const struct pane *spare, const struct pane *line, const struct pane *below, const struct view_context *c,
 			 const struct headline *h)
 {
 	static const enum command commands[] = {
@@ -228,12 +228,18 @@ static void draw_headline(const struct pane *line, const struct pane *below, con
 	rows.names = (struct short_names){c->model, c->deployment_id};
 	rows.columns[0] = line->width - x;
 	rows.columns[1] = below->height > 0 ? below->width - 1 : 0;
+	rows.may_grow = spare->height > 0;
 	status_rows_fill(&rows, h, key[0] ? key : NULL);
 	role = well ? STYLE_TEXT : role;
 	if (rows.padding > 0 && x + text_width(rows.text[0]) > line->width)
 		x -= rows.padding;
 	pane_text(line, 0, x, -1, role, rows.text[0]);
 	pane_text(below, 0, x + text_width(rows.text[1]) <= below->width ? x : 1, -1, role, rows.text[1]);
+	if (!rows.text[2][0])
+		return false;
+	pane_fill(spare, role);
+	pane_text(spare, 0, x + text_width(rows.text[2]) <= spare->width ? x : 1, -1, role, rows.text[2]);
+	return true;
 }
 
 /* While the replies after a change are arriving, the previous status stays: model/change.h. */
@@ -284,7 +290,9 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 		if (h.health == HEALTH_UNKNOWN && problem_row(verdict.lead.kind)->event == EVENT_NO_CONTACT)
 			h.health = HEALTH_WARNING; /* only for the colour: grey is overlooked */
 	}
-	pane_fill(p, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
+	const struct pane usual = pane_sub(p, 0, 0, 2, p->width), spare = pane_sub(p, 2, 0, 1, p->width);
+
+	pane_fill(&usual, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
 	/* A narrow first row is needed for the cause, so the hint goes beside a short advice. */
 	bool is_below = below.height > 0 && p->width < ACK_LONG && !h.hold[0] &&
 			 text_width(h.todo[0] && !h.waits ? h.todo : h.note) < p->width - HINT_ROOM;
@@ -298,6 +306,5 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 
 		line = pane_sub(&line, 0, used, 1, line.width - used);
 	}
-	draw_headline(&line, &below, c, &h);
-	return p->height;
+	return usual.height + draw_headline(&spare, &line, &below, c, &h);
 }

@@ -479,7 +479,7 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 	line_top(p, c, d);
 	if (height < 5)
 		return 1;
-	line = pane_sub(p, 1, 0, height < 10 ? 1 : 2, p->width);
+	line = pane_sub(p, 1, 0, height < 10 ? 1 : height < 20 ? 2 : 3, p->width);
 	used = 1 + alert_draw(&line, c, d);
 	if (height < 10)
 		return used;

@@ -181,18 +181,6 @@ static bool fit_fewer_clauses(struct status_rows *r, const struct headline *h, c
 	return false;
 }
 
-/* A step that can wait must not displace a fault or a new master. The plan has its text. */
-static bool fit_without_order(struct status_rows *r, const struct headline *h,
-			      const struct forms *statements)
-{
-	char next[STATUS_ROW_BYTES];
-
-	text_format(next, sizeof(next), "to do: %s%s%s%s", r->plan_key[0] ? "press " : "see below",
-		    r->plan_key, h->hold[0] ? "; " : "", h->hold);
-	return has_order(h) && !h->is_urgent &&
-	       (fit(r, statements, next) || fit_fewer_clauses(r, h, next, true));
-}
-
 /* Returns the longest form from i on that fits the second row, or else the shortest. */
 static const char *fitting_step(const struct status_rows *r, const struct forms *steps, size_t i)
 {
@@ -210,14 +198,14 @@ static void cut(struct status_rows *r, const struct forms *statements, const str
 
 static void count_later_steps(struct status_rows *r, const struct headline *h)
 {
-	char text[64];
+	char text[64], *row = r->text[r->text[2][0] ? 2 : 1];
 
 	for (int has_key = r->plan_key[0] != '\0';
 	     has_order(h) && h->step_count > 1 && has_key >= 0; has_key--) {
 		text_format(text, sizeof(text), GAP "(then %zu more%s%s)", h->step_count - 1,
 			    has_key ? "; press " : "", has_key ? r->plan_key : "");
-		if (text_width(r->text[1]) + text_width(text) <= r->columns[has_key ? 0 : 1]) {
-			text_append(r->text[1], STATUS_ROW_BYTES, "%s", text);
+		if (text_width(row) + text_width(text) <= r->columns[has_key ? 0 : 1]) {
+			text_append(row, STATUS_ROW_BYTES, "%s", text);
 			return;
 		}
 	}
@@ -254,9 +242,11 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 
 	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, brief) &&
 	    !fit_fewer_clauses(rows, h, brief, true)) {
-		if (fit_without_order(rows, h, &statements))
-			return;
-		if (!fit_fewer_clauses(rows, h, brief, false))
+		if (rows->may_grow && brief[0] &&
+		    (fit(rows, &statements, "") || fit_fewer_clauses(rows, h, "", false)))
+			text_cut(fitting_step(rows, &steps, 0), rows->columns[1], rows->mark,
+				 rows->text[rows->text[1][0] ? 2 : 1], STATUS_ROW_BYTES);
+		else if (!fit_fewer_clauses(rows, h, brief, false))
 			cut(rows, &statements, &steps);
 	}
 	count_later_steps(rows, h);

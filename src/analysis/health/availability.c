@@ -412,7 +412,8 @@ static int64_t refused_since(const struct model *m, const struct group *g, enum 
 	const struct node *master = model_node(m, g->master_id);
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	int64_t down_ms = why == DENIED_DOWN ? node_down_since(m, master) : 0;
-	if (down_ms != 0 && (g->writes.since_ms == 0 || down_ms < g->writes.since_ms))
+	if (down_ms != 0 &&
+	    (g->writes.since_ms == 0 || down_ms < g->writes.since_ms || master->info_at_ms == 0))
 		return down_ms;
 	if (why == DENIED_CLUSTER && d != NULL && d->cluster != NULL && d->cluster->down)
 		return cluster_down_since(m, d);

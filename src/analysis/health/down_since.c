@@ -70,9 +70,10 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 {
 	int64_t first_ms = deployment_saw_since(d, d->cluster->down_since_ms);
 	const struct failover_record *f = promotion_in_gossip(m, d, model_now_ms(m));
-bool seen = first_ms != 0;
+	bool seen = first_ms != 0;
 
-if (f) keep_earliest(&first_ms, f->step_ms[STEP_LOST]);
+	if (f)
+		keep_earliest(&first_ms, f->step_ms[STEP_LOST]);
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);

@@ -51,7 +51,6 @@ struct headline {
 	char hold[SENTENCE_BYTES]; /* what must not be done yet; or "" */
 	size_t step_count;         /* of the whole plan, without its waits */
 	bool waits;                /* the operator need not act now */
-	bool is_urgent;            /* the advice never gives way to the statement */
 	bool names_dead;           /* the advice is to bring a server back */
 	bool promotes;             /* the advised step is a promotion */
 	struct problem about;      /* the subject of the advised step */

@@ -69,8 +69,6 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	h->waits = step.kind == PLAN_WAIT;
 	h->promotes = step.kind == PLAN_PROMOTE;
 	h->names_dead = step.kind == PLAN_START || step.kind == PLAN_RECONNECT;
-	h->is_urgent = step.phase <= PLAN_WRITES && step.kind != PLAN_FIX &&
-		       !node_is_unresponsive(model_node(s->m, step.about.node_id));
 	h->about = step.about;
 	offer_action(s, &step, &text, h);
 	add_hold(s, plan, h);

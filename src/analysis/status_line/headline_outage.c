@@ -256,5 +256,5 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 		if (v.health >= HEALTH_WARNING && t->d->groups[i] != t->g)
 			why = lasting_blocker(t, t->d->groups[i]);
 	}
-	return why || !t->all.lone || t->line.counts_servers ? why : lasting_blocker(t, t->all.lone);
+	return why || !t->all.lone ? why : lasting_blocker(t, t->all.lone);
 }

@@ -349,7 +349,9 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 	say(t,
 	    f->group_id == t->about.group_id && t->h->text[0] ? NULL
 							      : model_group(t->m, f->group_id),
-	    (is_named(t, f->new_master_id) || is_named(t, f->old_master_id)) && t->about.kind != PROBLEM_NEXT_IS_WORSE ? ""
+	    (is_named(t, f->new_master_id) || is_named(t, f->old_master_id)) &&
+		    t->about.kind != PROBLEM_NEXT_IS_WORSE
+		? ""
 		: EXPAND(t, p, "{node} [replaced {other} as master|is master now]"),
 	    brief, brief);
 }
@@ -358,7 +360,8 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 			    bool is_note)
 {
 	/* An outage keeps the short forms to itself. */
-	bool is_in_short = t->all.without_writes == 0, is_own = t->state_of == t->g;
+	bool is_in_short = t->all.without_writes == 0 && !t->line.counts_servers,
+	     is_own = t->state_of == t->g;
 	char warning[SENTENCE_BYTES] = "no automatic failover", reason[SENTENCE_BYTES] = "",
 	     text[SENTENCE_BYTES];
 
@@ -461,7 +464,7 @@ static void word_state(const struct headline_ctx *t, const struct kept_writes *k
 	PUT(h->effect, "%s%s", t->line.effect ? t->line.effect : headline_effect(t),
 	    t->line.is_outage
 		? EXPAND(t, ABOUT(t, .since_ms = h->since_ms),
-			 t->all.is_outage_older ? "[ (> {duration})]" : "[ ({duration})]")
+			 t->all.is_outage_older ? "[ (at least {duration})]" : "[ ({duration})]")
 		: "");
 	h->health = kept || has_loss ? HEALTH_WARNING : h->health;
 	h->is_health = !state;
@@ -539,7 +542,6 @@ void headline_word(struct headline_ctx *t)
 		say_kept(t, keeper, kept, is_of_kept);
 	if (loser)
 		say_loss(t, loser, is_of_loss);
-	h->is_urgent |= t->all.without_writes > 0 || (t->change && h->names_dead);
 	h->adds_no_failover = t->blocker != NULL;
 	h->warning_at = h->text[statement_end] ? statement_end : 0;
 	if (!h->todo[0])

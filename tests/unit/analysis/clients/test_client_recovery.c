@@ -156,7 +156,8 @@ static void recovering_state_lasts_until_clients_return(void **state)
 	(void)state;
 	fail_over(&s, false, 5);
 	assert_state(&s, "RECOVERING");
-	assert_string_equal(line_of(&s.w).text, "21002 replaced 21001 as master after 6.0 s; 21001 is down");
+	assert_string_equal(line_of(&s.w).text,
+			    "21002 replaced 21001 as master after 6.0 s; 21001 is down");
 	run_seconds(&s, 20);
 	assert_string_equal(line_of(&s.w).note, "5 of 9 clients are back");
 	assert_state(&s, "RECOVERING");
@@ -462,7 +463,7 @@ static void second_master_is_reported_while_master_is_unresponsive(void **state)
 	master_info_with(&s.w, "");
 	assert_state(&s, "NO ANSWER");
 	assert_has(line_of(&s.w).text, "; 21001 is an old master");
-	assert_has(line_of(&s.w).brief, "; 21001 is a second master");
+	assert_has(line_of(&s.w).brief, "; 21001 is an old master");
 	world_end(&s.w);
 }
 

@@ -274,7 +274,7 @@ static void test_kinds(void **state)
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "0/3");
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "5/6");
 	assert_has(line_with(text, "cluster 127.0.0.1:7000"), " 0 slots");
-	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "CLUSTER DOWN  writes fail (1 s); all keys are refused");
+	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "CLUSTER DOWN  writes fail (at least 1 s); all keys are refused");
 	free(text);
 	model_free(s.m);
 	model_free(cl.m);
