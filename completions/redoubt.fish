@@ -48,7 +48,7 @@ complete -c redoubt -l roll -a 'nodes hosts' -d 'print the plan of a rolling res
 complete -c redoubt -l ok-to-stop -x -d 'check whether these nodes or hosts can stop now, together, exit: 0 yes, 1 with less safety, 2 no, 3 unknown'
 complete -c redoubt -l wait-ready -x -d 'wait until these nodes or hosts are ready after a restart, exit: 0 ready, 2 late or stuck, 3 unknown'
 complete -c redoubt -l since -x -d 'with --roll and --wait-ready: only a start after TIME counts; with --explain: the period\'s start. HH:MM[:SS], ISO 8601 or an age like 3m'
-complete -c redoubt -l within -x -d 'with --wait-ready: timeout, default 900; with --ok-to-stop: how long to wait for a yes'
+complete -c redoubt -l within -x -d 'with --wait-ready: timeout, default 900; with --ok-to-stop: how long to wait for a yes; with --switchover or --drain: for a busy server, default 60'
 complete -c redoubt -l accept-replicas -x -d 'make a running redoubt accept a master\'s number of replicas, exit'
 complete -c redoubt -l lost-writes -d 'list the writes that a running redoubt has kept from old masters, exit'
 complete -c redoubt -l give-back -x -d 'give kept writes back to the new master, exit'

@@ -321,7 +321,8 @@ static const struct option_info options[] = {
 	{ 0, "since", OPTION_TEXT, "TIME", false, AT(since), 0, 0, NULL,
 	  "with --roll and --wait-ready: only a start after TIME counts; with --explain: the period's start. HH:MM[:SS], ISO 8601 or an age like 3m" },
 	{ 0, "within", OPTION_SECONDS, "SECONDS", false, AT(within_ms), 1, 86400, NULL,
-	  "with --wait-ready: timeout, default 900; with --ok-to-stop: how long to wait for a yes" },
+	  "with --wait-ready: timeout, default 900; with --ok-to-stop: how long to wait for a yes; "
+	  "with --switchover or --drain: for a busy server, default 60" },
 	{ 0, "accept-replicas", OPTION_TEXT, "NAME", false, AT(accept_replicas), 0, 0, NULL,
 	  "make a running redoubt accept a master's number of replicas, exit" },
 	{ 0, "lost-writes", OPTION_FLAG, NULL, false, AT(lost_writes), 0, 0, NULL,
@@ -646,8 +647,8 @@ static void check_restarts(const struct options *o, struct buf *err)
 		buf_addstr(err, "--since: requires --roll, --wait-ready or --explain");
 	else if (o->until != NULL && !o->explain)
 		buf_addstr(err, "--until: requires --explain");
-	else if (o->within_ms != 0 && !is_gate)
-		buf_addstr(err, "--within: requires --ok-to-stop or --wait-ready");
+	else if (o->within_ms != 0 && !is_gate && o->mode != RUN_SWITCHOVER && o->mode != RUN_DRAIN)
+		buf_addstr(err, "--within: requires --switchover, --drain, --ok-to-stop or --wait-ready");
 	else if (is_gate && o->replay_file != NULL)
 		buf_addf(err, "--%s: cannot be used with --replay, it needs live servers",
 			 o->mode == RUN_OK_TO_STOP ? "ok-to-stop" : "wait-ready");

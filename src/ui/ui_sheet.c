@@ -255,6 +255,8 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 			journal_scan_describe(ui->app->journals, ui->sheet);
 		return;
 	}
+	if (key == 'p' && ui->sheet->offered_cost > ui->sheet->accepted_cost)
+		ui->sheet->accepted_cost = ui->sheet->offered_cost;
 	if (key == 'x' && sheet->state == SHEET_SENT) {
 		app_action_cancel(ui->app, ui->sheet);
 		return;

@@ -40,9 +40,8 @@ restart_node "$M" --loading-process-events-interval-bytes 1024 --key-load-delay 
 wait_check 60 "it refuses clients while it loads, and no failover comes" recording_holds "$WORK/rec" \
 	".health == \"critical\" and node($M).status == \"loading\" and master.writes.error == \"LOADING\" and
 	master.addr == ($M | address) and master.readiness.verdict == \"doubtful\" and .failovers == []"
-wait_check 60 "the advice is to stop it and promote the replica" recording_holds "$WORK/rec" \
-	"any(.todo[]; test(\":$M\\\\b.*:$R\\\\b\"))"
-# Also for an operator who cannot stop it.
+wait_check 60 "the advice is to promote the replica" recording_holds "$WORK/rec" \
+	"any(.todo[]; test(\"^promote .*:$R\\\\b\"))"
 screen_keys f
 sheet_listens && answer mymaster
 wait_equal 60 "f promotes the replica" master info_field "$R" replication role

@@ -92,4 +92,21 @@ cli "$other" config set masterauth '' >/dev/null
 switch_over first
 expect_switchover "a replica without a link makes the result partial" 8 $?
 check "the result names the server and the likely cause" reported first "$other has no link.*masterauth"
+
+cli "$other" config set masterauth "$PASSWORD" >/dev/null
+wait_for 60 "the replicas connect" all_linked
+if ! server_has 702; then
+	printf '%s\n' 'config set rdb-key-save-delay 100000000' bgsave 'config set rdb-key-save-delay 0' | cli "$master" >/dev/null
+	switch_over first --within 1
+	equal "--within limits the wait for a save" 5 $?
+	screen_redoubt 80x24 "127.0.0.1:$master"
+	wait_screen "$STATE_OK" 60
+	screen_keys f
+	sheet_listens && answer "127.0.0.1:$master"
+	wait_screen "p proceeds" 30
+	screen_keys p
+	wait_equal 30 "p switches over" slave info_field "$master" replication role
+	equal "during the save" 1 "$(info_field "$master" persistence rdb_bgsave_in_progress)"
+	cli "$master" shutdown nosave >/dev/null
+fi
 finish

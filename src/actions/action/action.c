@@ -225,7 +225,7 @@ bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->is_only_refused)
 		ready = action_block(a, "%s", a->refusal);
 	if (ready && a->may.state == MAY_NO)
-		ready = action_block(a, "the user lacks %s there", a->may.lacks);
+		ready = action_block(a, "the user lacks %s there: grant it with ACL SETUSER", a->may.lacks);
 	/* Nothing is confirmed by an empty line. */
 	if (ready && a->kind->needs_confirm && a->sheet.confirm[0] == '\0')
 		ready = action_block(a, "it has no name that could be typed");
@@ -246,7 +246,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	action_loss_of(a, m, &a->loss);
 	preflight_check_model(a, m, &result);
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "up to %d s: %s", PREFLIGHT_WAIT_MS / 1000, result.reason);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason, result.progress);
 	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
@@ -599,7 +599,7 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 static void say_lacks(struct action *a)
 {
 	bool other_way = switchover_is_standalone(a) && a->instead[0] != '\0' && strcmp(a->may.lacks, "+failover") != 0;
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "the user lacks %s there%s%s: nothing is sent",
+	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "the user lacks %s there%s%s: nothing is sent. Grant it with ACL SETUSER",
 		 other_way ? "+failover" : a->may.lacks, other_way ? ", and to do without it " : "",
 		 other_way ? a->may.lacks : "");
 }

@@ -104,6 +104,9 @@ enum action_urgency {
 	URGENCY_EMERGENCY, /* it only yields to another emergency */
 };
 
+/* What it costs to switch over without waiting for a busy server. */
+enum busy_cost { COST_NOT_OFFERED, COST_SLOWER, COST_READERS_HANG, COST_CLIENTS_HANG };
+
 struct action_kind {
 	const char *name;     /* "failover"; typed behind `:` */
 	const char *label;    /* for menus */
@@ -212,6 +215,7 @@ struct action {
 	struct action_loss loss;        /* as the dialog last showed it */
 	struct action_may may;
 	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
+	enum busy_cost offered_cost, accepted_cost;
 	bool failed_preflight;          /* it was confirmed, but nothing was sent */
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
@@ -292,6 +296,8 @@ bool action_choose(struct action *a, const struct model *m, size_t form, int64_t
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
 /* Builds the dialog's summary from the current model. */
 void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
+/* True if a change of master is done, but clients cannot write. Writes why, and the next step. */
+bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms, char out[SENTENCE_BYTES]);
 /* The operator wants it although `worse` speaks against it: the sheet is made anew. */
 void action_insist(struct action *a, const struct model *m, int64_t now_ms);
 /* What asks, once the sheet is open, whether our user may: count of words, to may.node_id; 0: nothing. */

@@ -6,6 +6,8 @@
 #include "actions/action/action.h"
 #include "base/text.h"
 #include "analysis/reach/partial_view.h"
+#include "analysis/health/availability.h"
+#include "analysis/status_line/headline.h"
 
 static void set_effect(struct sheet_summary *s, enum summary_row row, const char *harm,
 		       const char *harmless)
@@ -24,6 +26,26 @@ static void add_progress(const struct action *a, struct sheet_summary *s)
 	summary_add_step(s, "Verify the result", is_verified);
 }
 
+bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms,
+			  char out[SENTENCE_BYTES])
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	struct availability writes;
+	struct verdict verdict;
+	struct headline h;
+
+	if (!g || a->stage != ACTION_VERIFIED || a->kind->urgency == URGENCY_NONE)
+		return false;
+	availability_of_writes_undated(m, g, &writes);
+	if (writes.state != AVAILABILITY_REFUSED)
+		return false;
+	health_group(m, g, now_ms, &verdict);
+	headline_of_alert(m, model_deployment(m, g->deployment_id), &verdict, now_ms, &h);
+	text_format(out, SENTENCE_BYTES, "writes still fail: %s%s%s", writes.reason,
+		    h.todo[0] ? ". Next, " : "", h.todo);
+	return true;
+}
+
 void action_summarize(const struct action *a, const struct model *m, int64_t now_ms,
 		      struct sheet_summary *out)
 {
@@ -32,6 +54,8 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 	memset(out, 0, sizeof(*out));
 	if (a->sheet.is_check)
 		return;
+	if (action_leaves_outage(a, m, now_ms, out->rows[SUMMARY_CLIENTS].text))
+		out->rows[SUMMARY_CLIENTS].health = HEALTH_CRITICAL;
 	if (kind->summarize) {
 		kind->summarize(a, m, now_ms, out);
 		return;

@@ -46,6 +46,17 @@ static enum deployment_kind kind_of(const struct model *m, const struct group *g
 	return d ? d->kind : KIND_UNKNOWN;
 }
 
+static bool has_files(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && n->info_at_ms != 0 && !server_role_persistence_error(n))
+			return true;
+	}
+	return false;
+}
+
 void config_files_describe(struct sheet *s, const struct model *m, uint32_t group_id,
 			   bool is_declined)
 {
@@ -54,6 +65,8 @@ void config_files_describe(struct sheet *s, const struct model *m, uint32_t grou
 	char modules[SENTENCE_BYTES] = "";
 
 	if (!g || (kind != KIND_SENTINEL && kind != KIND_REPLICATION))
+		return;
+	if (!has_files(m, g))
 		return;
 	bool may_rewrite = model_rewrite_policy(m, g->deployment_id) != REWRITE_NEVER;
 	bool rewrites = may_rewrite && !is_declined;

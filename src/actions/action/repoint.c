@@ -292,6 +292,9 @@ static void finish(struct action *a, const struct model *m)
 		text_format(others, sizeof(others), "; re-pointed %zu Sentinel%s and %zu replica%s",
 			    p->sentinel_count, p->sentinel_count == 1 ? "" : "s", p->replica_count,
 			    p->replica_count == 1 ? "" : "s");
+	else if (a->on.step.intent == INTENT_PROMOTE_ONLY && a->old_master_id != a->candidate_id)
+		text_format(others, sizeof(others),
+			    ", but writes still fail until the Sentinels name it: type :repoint");
 	action_end(a, is_partial ? ACTION_FAILED : ACTION_VERIFIED, "%s is master%s%s%s",
 		   endpoint_format(&a->candidate.addr, addr), others, r->error[0] ? "; but " : "",
 		   r->error);

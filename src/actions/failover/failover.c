@@ -9,10 +9,17 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "actions/switchover/standalone_switchover.h"
+#include "model/server_kind.h"
+#include "analysis/state/server_state.h"
 
 bool failover_node_is_up(const struct node *n)
 {
 	return n != NULL && node_is_connected(n) && n->info_at_ms != 0;
+}
+
+bool failover_node_serves(const struct model *m, const struct node *n)
+{
+	return n != NULL && (node_answers(n) ? !server_was_loading(n) : server_state_of(m, n).phase == SERVER_SERVING);
 }
 
 const char *failover_exact(int64_t value, char *out)
@@ -30,6 +37,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (d == NULL)
 		return false;
 	a->old_master_id = model_node_resolve(m, g->master_id);
+	if (deployment_provider(m, d) != NULL) {
+		text_format(a->subject, sizeof(a->subject), "%s", g->name);
+		return action_block(a, "%s manages these servers: use its own failover, in its console or API",
+				    deployment_provider(m, d));
+	}
 	bool ready = d->kind == KIND_SENTINEL ? failover_prepare_sentinel(a, m, g) :
 		     d->kind == KIND_CLUSTER  ? failover_prepare_cluster(a, m, g, now_ms) :
 						failover_prepare_plain(a, m, g, now_ms);

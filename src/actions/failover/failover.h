@@ -37,6 +37,10 @@ static inline bool failover_is_at_once(const struct action *a)
 /* Returns how long writes waited for the action, or FACT_UNKNOWN. */
 int64_t failover_waited_ms(const struct action *a);
 bool failover_node_is_up(const struct node *n);
+/* True if n runs and has loaded its data, by its own reply or else its peers' reports. n may be NULL. */
+bool failover_node_serves(const struct model *m, const struct node *n);
+/* Returns the role that the Sentinels have read since then, if redoubt cannot query n. */
+enum role failover_reported_role(const struct model *m, const struct node *n, int64_t since_ms);
 /* As the server said it; what it did not say is no number. */
 const char *failover_exact(int64_t value, char *out);
 

@@ -8,6 +8,7 @@
 #include "analysis/replication/self_replication.h"
 #include "analysis/status_line/headline.h"
 #include "analysis/reach/partial_view.h"
+#include "model/server_kind.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
@@ -111,12 +112,19 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 	headline_of_alert(t->m, t->d, &verdict, t->now_ms, &h);
 	if (t->is_replaced && !t->ready.running)
 		ADVISE(s, WARNING, "CLOSE THIS DIALOG: the master has already changed");
+	else if (deployment_provider(t->m, t->d))
+		ADVISE(s, WARNING, "NOT HERE: the provider performs failovers");
 	else if (view_is_partial(t->m, t->d, t->g))
 		ADVISE(s, WARNING, PARTIAL_VIEW_WARNING);
 	else if (t->ready.running && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
-				      t->master_responds || !readiness_blocker(&t->ready)))
+				      t->master_serves || !readiness_blocker(&t->ready)))
 		ADVISE(s, WARNING, "WAIT: a failover is in progress");
-	else if (t->master_responds)
+	else if (t->master_loads && h.promotes && !t->is_blocked && !t->candidate_is_empty)
+		ADVISE(s, CRITICAL, "ACT NOW: the master is loading, and a replica has the data");
+	else if (t->master_loads)
+		ADVISE(s, WARNING, "CHECK FIRST: the master is loading; %s",
+		       h.todo[0] ? h.todo : "a replica that has the data can replace it");
+	else if (t->master_serves)
 		advise_with_master(t, &h, s);
 	else
 		advise_in_outage(t, &h, s);

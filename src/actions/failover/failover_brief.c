@@ -12,6 +12,7 @@
 #include "analysis/cluster/open_slots.h"
 #include "model/majority.h"
 #include "analysis/failover/readiness_votes.h"
+#include "model/server_kind.h"
 
 #define SENTINELS_LISTED 9
 
@@ -29,7 +30,7 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 	readiness_of(m, g, now_ms, &r);
 	/* The summary names the candidate, and in an outage its advice has this verdict. */
 	const char *text = r.lead < r.reason_count ? r.text : ready_words(&r);
-	bool is_outage = master != NULL && !node_answers(master);
+	bool is_outage = master != NULL && !failover_node_serves(m, master);
 	if (is_outage)
 		sheet_detail_add(&a->sheet, health_worse(ready_health(r.verdict), HEALTH_WARNING), "ready", "%s", text);
 	else
@@ -121,7 +122,7 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 		return;
 	}
 	health_node(m, master, now_ms, &verdict);
-	if (!node_answers(master)) {
+	if (!node_answers(master) || !failover_node_serves(m, master)) {
 		sheet_detail_add(&a->sheet, verdict.health, "master", "%s  %s", endpoint_format(&master->addr, addr),
 				 verdict.text);
 		return;
@@ -152,7 +153,7 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 {
 	const struct node *master = model_node(m, g->master_id);
 	char why[SENTENCE_BYTES];
-	if (a->instead[0] == '\0' || switchover_is_standalone(a) || master == NULL || !node_answers(master))
+	if (a->instead[0] == '\0' || switchover_is_standalone(a) || !failover_node_serves(m, master))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "graceful mode", "%s", a->instead);
 	if (sentinel_switchover_possible(m, g, why, sizeof(why)))
@@ -166,7 +167,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
 	/* Blocked already: nothing of another deployment is said here. */
-	if (d == NULL || d->id != a->on.deployment_id)
+	if (d == NULL || d->id != a->on.deployment_id || deployment_provider(m, d) != NULL)
 		return;
 	a->effect = (struct action_effect){ 0 };
 	struct data_loss loss;

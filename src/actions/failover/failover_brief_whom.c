@@ -13,6 +13,7 @@
 #include "analysis/replication/lag.h"
 #include "analysis/failover/ranking.h"
 #include "model/address.h"
+#include "analysis/state/server_state.h"
 
 #define REPLICAS_LISTED 12
 
@@ -54,7 +55,7 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 			       "NOGOODSLAVE");
 	else if (f->eligible == 0)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "promoted",
-			       "none: no replica can be promoted, the answer will be NOGOODSLAVE");
+			       "none: no replica can be promoted, the answer will be NOGOODSLAVE. Press Esc, then ! for the plan");
 	else
 		sheet_line_add(&a->sheet, promotion_health(f), "promoted",
 			       "%s%s%s (as Sentinel %s sees it, %s ago)",
@@ -213,7 +214,7 @@ static void say_safe(struct action *a, enum deployment_kind kind)
 static bool writes_go_on(const struct action *a, const struct model *m, enum deployment_kind kind)
 {
 	const struct node *master = model_node(m, a->old_master_id);
-	return !is_safe(a, kind) && master != NULL && node_answers(master);
+	return !is_safe(a, kind) && failover_node_serves(m, master);
 }
 
 /* The part of a line that says how the replica would go on. */
@@ -251,7 +252,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
-	if (n->id != a->effect.candidate_id || !failover_node_is_up(model_node(m, a->old_master_id)))
+	if (n->id != a->effect.candidate_id || !server_acts_as_master(model_node(m, a->old_master_id)))
 		hide_unless_critical(&a->sheet);
 }
 
@@ -360,7 +361,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	expect_candidate(a, m, g, &f, candidate, now_ms);
 	say_versions(a, m, g, &f, candidate);
 	const struct node *master = model_node(m, g->master_id);
-	bool answers = master != NULL && node_answers(master), writes = writes_go_on(a, m, kind);
+	bool answers = failover_node_serves(m, master), writes = writes_go_on(a, m, kind);
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	a->risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);

@@ -119,9 +119,9 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	a->epoch = master != NULL && master->member != NULL ? master->member->config_epoch : 0;
 	a->target_ids[a->target_count++] = chosen->id;
 	if (!failover_node_is_up(chosen))
-		return action_block(a, "%s does not answer", addr);
+		return action_block(a, "%s does not answer: start it, or choose another replica", addr);
 	if (server_last_role(chosen) != ROLE_REPLICA)
-		return action_block(a, "%s is no replica", addr);
+		return action_block(a, "%s is no replica: select one", addr);
 	if (replica_above(m, chosen) != NULL)
 		return action_block(a, "%s replicates from a replica, %s, and cannot be promoted: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));

@@ -24,6 +24,7 @@ struct progress {
 	bool promoted;                        /* another master, by its own word */
 	size_t asked, naming;                 /* Sentinels */
 	size_t replicas, attached;
+	bool loads;                           /* the old master refuses writes, and its demotion */
 	bool writes;                          /* the old master still takes them */
 	bool undecided;                       /* so it may: it fell silent just now */
 	struct stray_master stray;
@@ -56,7 +57,8 @@ static void look(const struct action *a, const struct model *m, const struct gro
 		      failover_says_master_since(p->master, a->sent_ms);
 	p->naming = sentinels_naming(m, g, p->master, &p->asked);
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
-	p->writes = p->promoted && failover_node_is_up(p->old) && server_last_role(p->old) == ROLE_MASTER;
+	p->loads = p->promoted && server_is_loading(p->old) && info_loads_files(&p->old->info);
+	p->writes = p->promoted && !p->loads && failover_node_is_up(p->old) && server_last_role(p->old) == ROLE_MASTER;
 	p->undecided = p->promoted && p->old != NULL && !p->writes && server_last_role(p->old) == ROLE_MASTER &&
 		       now_ms - p->old->link.lost_ms < GONE_MS && p->old->link.lost_ms != 0;
 	if (!stray_master_of(m, g, &p->stray))
@@ -68,10 +70,7 @@ static void look(const struct action *a, const struct model *m, const struct gro
 static void say_writes(struct action *a, const struct progress *p, int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], text[UNITS_BYTES], bytes[40] = "";
-	if (p->writes && info_loads_files(&p->old->info))
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s is loading its data, and is demoted afterwards",
-			       endpoint_format(&p->old->addr, addr));
-	if (!p->writes || info_loads_files(&p->old->info))
+	if (!p->writes)
 		return;
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
@@ -86,7 +85,7 @@ static void say_old(struct action *a, const struct progress *p)
 {
 	const struct failover_record *f = p->record;
 	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES], bytes[UNITS_BYTES];
-	if (!p->promoted || p->writes || p->old == NULL)
+	if (!p->promoted || p->writes || p->loads || p->old == NULL)
 		return;
 	endpoint_format(&p->old->addr, addr);
 	if (!failover_node_is_up(p->old))
@@ -188,7 +187,9 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	}
 	if (group_sentinels_known(m, g) > p->asked)
 		snprintf(known, sizeof(known), " (%zu known)", group_sentinels_known(m, g));
-	if (!failover_node_is_up(p->old))
+	if (p->loads)
+		snprintf(old, sizeof(old), "; the old master is still loading, and the Sentinels demote it afterwards");
+	else if (!failover_node_is_up(p->old))
 		snprintf(old, sizeof(old), "; the old master does not answer");
 	else if (f != NULL && f->demoted_ms != 0)
 		snprintf(old, sizeof(old), "; old master demoted after %s",
@@ -301,7 +302,7 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 		return;
 	/* It is over when its leader says so; and the old master must take no writes any more. */
 	bool runs = p.record != NULL && !p.record->over;
-	if (now_ms - node_free_since(m, p.old, a->agreed_ms) < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
+	if (now_ms - node_free_since(m, p.loads ? NULL : p.old, a->agreed_ms) < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
 		return;
 	end_verified(a, m, g, &p);
 }

@@ -15,6 +15,10 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 				t.method == PROMOTION_NO_MASTER ? "the node that becomes master again" :
 				t.method == PROMOTION_MASTER_EMPTY  ? "the master that came back empty" :
 							     "the present master";
+	const struct node *master = model_node(m, g->master_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (t.method == PROMOTION_IMPOSSIBLE && (t.hangs_ms != 0 || t.is_silent))
+		return action_block(a, "%s. If it is off, type :answer %s off", t.why, endpoint_format(&master->addr, addr));
 	if (t.method == PROMOTION_IMPOSSIBLE)
 		return action_block(a, "%s", t.why);
 	for (size_t i = 0; i < g->member_count; i++) {

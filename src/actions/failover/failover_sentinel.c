@@ -77,12 +77,12 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 	/* Each phase may take failover-timeout; two follow one another. */
 	a->deadline_ms = timeout_ms > 0 ? 2 * timeout_ms + FAILOVER_GRACE_MS : 60000;
 	if (sentinel == NULL)
-		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree");
+		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree. Start one, or wait 30 s");
 	a->target_ids[a->target_count++] = sentinel->id;
 	if (group_name_was_cleaned(g))
-		return action_block(a, "its name contains bytes that cannot be sent");
+		return action_block(a, "its name contains bytes that cannot be sent: use redis-cli");
 	if (g->replica_count == 0)
-		return action_block(a, "the Sentinels list no replica that could be promoted");
+		return action_block(a, "the Sentinels list no replica that could be promoted: start or add one");
 	if (coordinated && a->sheet.form_count < 3)
 		return action_block(a, "COORDINATED needs a Sentinel of Valkey 9 and a master that answers");
 	a->loses_writes = a->fingerprint != 0;

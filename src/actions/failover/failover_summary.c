@@ -77,14 +77,15 @@ static void set_loss(const struct failover_situation *t, struct sheet_summary *s
 	else if (t->is_rescue)
 		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
 			    "writes since the master's restart; ALL KEYS if you wait");
-	else if (t->master_responds && (t->is_graceful || node_says_replica(t->master)))
+	else if (t->master_serves && (t->is_graceful || node_says_replica(t->master)))
 		set_lossless(t->a, s);
 	else if (t->candidate_is_empty)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEYS: the candidate is empty");
-	else if (t->master_responds && t->d->kind == KIND_SENTINEL)
+	else if (t->master_serves)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL,
-			    "unreplicated writes, and ALL WRITES to the old master until the "
-			    "Sentinels demote it after 8 to 20 s");
+			    "unreplicated writes, and ALL WRITES to the old master until %s",
+			    t->d->cluster ? "it learns of the new one"
+					  : "the Sentinels demote it after 8 to 20 s");
 	else if (firewall_may_hide_master(t))
 		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
 			    "unreplicated writes; if the master runs behind a firewall, ALL its "
@@ -106,10 +107,10 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 			   : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
 							 : "";
 
-	if (t->is_graceful && t->master_responds && a->effect.pause_ms > 0)
+	if (t->is_graceful && t->master_serves && a->effect.pause_ms > 0)
 		text_format(writes, sizeof(writes), "writes pause for about %.1f s",
 			    (double)a->effect.pause_ms / 1000.);
-	else if (t->master_responds && !node_says_replica(t->master))
+	else if (t->master_serves && !node_says_replica(t->master))
 		text_format(writes, sizeof(writes), "%s",
 			    t->is_graceful ? "writes pause until the replica is in sync"
 					   : "writes are not paused");
@@ -156,7 +157,7 @@ static void check_candidate(const struct failover_situation *t, struct sheet_sum
 		summary_add_check(s, HEALTH_CRITICAL, "no candidate");
 	else if (!node_answers(t->candidate))
 		summary_add_check(s, HEALTH_CRITICAL, "replica down");
-	else if (!t->master_responds)
+	else if (!t->master_serves)
 		summary_add_check(s, HEALTH_OK, "replica up");
 	else if (server_was_unlinked(t->candidate))
 		summary_add_check(s, HEALTH_WARNING, "replica link down");
@@ -234,9 +235,9 @@ static void describe_decision(const struct failover_situation *t, struct sheet_s
 	set_candidate(t, s);
 	check_voters(t, s);
 	if (t->is_blocked) {
-		summary_set(s, SUMMARY_LOSS, t->master_responds ? HEALTH_OK : HEALTH_UNKNOWN, "%s",
-			    t->master_responds ? "none: no replica is promoted"
-					       : "unknown until the master or a replica is back");
+		summary_set(s, SUMMARY_LOSS, t->master_serves ? HEALTH_OK : HEALTH_UNKNOWN, "%s",
+			    t->master_serves ? "none: no replica is promoted"
+					     : "unknown until the master or a replica is back");
 	} else {
 		set_loss(t, s);
 		set_clients(t, s);
@@ -255,7 +256,8 @@ static void assess(struct failover_situation *t)
 	struct data_loss loss;
 
 	readiness_of(t->m, t->g, t->now_ms, &t->ready);
-	t->master_responds = t->master && node_answers(t->master);
+	t->master_serves = failover_node_serves(t->m, t->master);
+	t->master_loads = t->master && server_state_of(t->m, t->master).phase == SERVER_LOADING;
 	t->is_rescue = failover_is_rescue(t->m, t->g, &loss);
 	t->is_replaced = model_node(t->m, t->g->master_id) != t->master;
 	t->is_blocked = a->sheet.state == SHEET_BLOCKED && !a->is_only_refused;
@@ -285,7 +287,7 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 		summary_add_step(s, "Promote the replica", new_master != NULL);
 		summary_add_step(s, "Announce the new master",
 				 a->agreed_ms != 0 || a->stage == ACTION_VERIFIED);
-		if (old && node_answers(old))
+		if (failover_node_serves(t->m, old))
 			summary_add_step(s, "Demote the old master",
 					 new_master && node_says_replica(old));
 	}
@@ -318,11 +320,12 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 		return;
 	}
 	assess(&t);
-	s->from_is_down = !t.master_responds;
+	s->from_is_down = !t.master_serves;
 	format_node(t.master,
-		    t.is_replaced       ? "old master"
-		    : t.master_responds ? "master"
-					: "master, no reply",
+		    t.is_replaced     ? "old master"
+		    : t.master_serves ? "master"
+		    : t.master_loads  ? "master, loading"
+				      : "master, no reply",
 		    s->from, sizeof(s->from));
 	if (t.is_replaced || t.ready.running)
 		describe_other_failover(&t, s);

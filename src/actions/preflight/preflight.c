@@ -9,6 +9,7 @@
 #include "model/majority.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/problem_format.h"
+#include "base/units.h"
 
 #define ADDRESS(endpoint) endpoint_format(endpoint, (char[ENDPOINT_TEXT_BYTES]){0})
 
@@ -71,17 +72,45 @@ struct check {
 	struct preflight_result *result;
 };
 
-__attribute__((format(printf, 3, 4))) static void
+/* Returns true if this finding now leads. */
+__attribute__((format(printf, 3, 4))) static bool
 report(const struct check *c, enum preflight_verdict verdict, const char *fmt, ...)
 {
 	va_list ap;
 
-	if (verdict <= c->result->verdict)
-		return;
-	c->result->verdict = verdict;
+	if (verdict <= c->result->verdict || (verdict == PREFLIGHT_DELAY && c->a->accepted_cost))
+		return false;
+	*c->result = (struct preflight_result){
+	    .verdict = verdict,
+	    .cost = verdict == PREFLIGHT_DELAY ? COST_SLOWER : COST_NOT_OFFERED};
 	va_start(ap, fmt);
 	text_vformat(c->result->reason, sizeof(c->result->reason), fmt, ap);
 	va_end(ap);
+	return true;
+}
+
+static void measure_sync(const struct check *c, const struct node *n)
+{
+	char text[PHASE_TEXT_BYTES];
+
+	c->result->work_done = n ? (double)n->phase.advanced_ms : 0;
+	if (n && node_phase_text(c->m, n, text)[0])
+		text_format(c->result->progress, sizeof(c->result->progress), ", %s", text);
+}
+
+static void measure_save(const struct info_facts *f, struct preflight_result *r)
+{
+	double done = r->work_done = (double)f->save_keys_processed,
+	       all = (double)f->save_keys_total;
+	char left[UNITS_BYTES];
+
+	if (done < 0 || all <= done)
+		return;
+	text_format(r->progress, sizeof(r->progress), ", %.0f %%", 100 * done / all);
+	if (done > all / 100 && f->save_s > 0 && f->save_s < INT32_MAX)
+		text_append(
+		    r->progress, sizeof(r->progress), ", about %s left",
+		    units_age((int64_t)(1000 * (double)f->save_s * (all - done) / done), left));
 }
 
 static bool is_node(const struct check *c, const struct node *n, uint32_t id)
@@ -130,7 +159,8 @@ static void check_logins(const struct check *c)
 						: !c->a->anyway;
 
 		if (is_essential || (is_needed && s->refuses_login))
-			report(c, PREFLIGHT_REFUSE, "redoubt cannot log in to %s: %s",
+			report(c, PREFLIGHT_REFUSE,
+			       "redoubt cannot log in to %s: %s. Restore its access first",
 			       ADDRESS(&n->addr), s->login_error);
 	}
 }
@@ -140,8 +170,9 @@ static void check_busy(const struct check *c, const struct preflight_server *s,
 {
 	const struct info_facts *f = s->info;
 
-	if (f->loading == 1)
-		report(c, wait_for(c, n), "%s is loading its data", ADDRESS(&n->addr));
+	if (f->loading == 1 &&
+	    report(c, wait_for(c, n), "%s is loading its data", ADDRESS(&n->addr)))
+		measure_sync(c, n);
 	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0)
 		report(c, PREFLIGHT_WAIT, "%s is running somebody else's FAILOVER",
 		       ADDRESS(&n->addr));
@@ -153,24 +184,39 @@ static void check_busy(const struct check *c, const struct preflight_server *s,
 		report(c, PREFLIGHT_WAIT, "the role of %s has changed", ADDRESS(&n->addr));
 }
 
+/*
+ * Before 7.2, a forked child keeps the sockets of killed clients open, so they hang until it exits
+ * (networking.c:unlinkClient). Only a Sentinel kills the clients of the replica that it promotes.
+ */
+static enum busy_cost cost_of_fork(const struct check *c, const struct node *n)
+{
+	if (node_version_from(n, 7, 2))
+		return COST_SLOWER;
+	if (is_node(c, n, c->a->old_master_id))
+		return COST_CLIENTS_HANG;
+	return switchover_is_sentinel(c->a) ? COST_READERS_HANG : COST_SLOWER;
+}
+
 static void check_background_work(const struct check *c, const struct info_facts *f,
 				  const struct node *n)
 {
-	/* Before 7.2, a forked child keeps the sockets of killed clients open, so they hang until it
-	 * exits. Later versions shut the sockets down (networking.c:unlinkClient). */
-	enum preflight_verdict verdict =
-	    node_version_from(n, 7, 2) ? PREFLIGHT_DELAY : PREFLIGHT_WAIT;
+	enum busy_cost cost = cost_of_fork(c, n);
+	bool saves = f->rdb_bgsave_in_progress == 1;
 
-	for (size_t i = 0; i < f->replica_count; i++)
-		if (f->replicas[i].state[0] != '\0' && strcmp(f->replicas[i].state, "online") != 0)
-			report(c,
-			       wait_for(c, model_find_node(c->m, n->deployment_id,
-							   &f->replicas[i].addr)),
-			       "%s is in a full resync", ADDRESS(&f->replicas[i].addr));
-	if (f->rdb_bgsave_in_progress == 1)
-		report(c, verdict, "%s is saving (BGSAVE)", ADDRESS(&n->addr));
-	if (f->aof_rewrite_in_progress == 1)
-		report(c, verdict, "%s is rewriting its AOF", ADDRESS(&n->addr));
+	for (size_t i = 0; i < f->replica_count; i++) {
+		const struct info_replica *r = &f->replicas[i];
+		const struct node *replica = model_find_node(c->m, n->deployment_id, &r->addr);
+
+		if (r->state[0] != '\0' && strcmp(r->state, "online") != 0 &&
+		    report(c, wait_for(c, replica), "%s is in a full resync", ADDRESS(&r->addr)))
+			measure_sync(c, replica);
+	}
+	if ((saves || f->aof_rewrite_in_progress == 1) && cost > c->a->accepted_cost &&
+	    report(c, cost == COST_SLOWER ? PREFLIGHT_DELAY : PREFLIGHT_WAIT, "%s is %s",
+		   ADDRESS(&n->addr), saves ? "saving (BGSAVE)" : "rewriting its AOF")) {
+		c->result->cost = cost;
+		measure_save(f, c->result);
+	}
 }
 
 static void check_switchover(const struct check *c)
@@ -218,8 +264,7 @@ void preflight_check(const struct action *a, const struct model *m,
 {
 	const struct check c = {a, m, servers, count, out};
 
-	out->verdict = PREFLIGHT_CLEAR;
-	out->reason[0] = '\0';
+	*out = (struct preflight_result){.verdict = PREFLIGHT_CLEAR};
 	if (a->kind == &action_failover && preflight_urgency(a, m) != URGENCY_EMERGENCY)
 		check_addresses(&c, model_group(m, a->on.group_id));
 	if (preflight_urgency(a, m) != URGENCY_PLANNED)

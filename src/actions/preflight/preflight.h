@@ -22,14 +22,17 @@ struct preflight_server {
 /* In order of precedence. */
 enum preflight_verdict {
 	PREFLIGHT_CLEAR,
-	PREFLIGHT_DELAY, /* wait, but proceed after PREFLIGHT_WAIT_MS */
-	PREFLIGHT_WAIT,  /* wait, and refuse after PREFLIGHT_WAIT_MS */
+	PREFLIGHT_DELAY, /* wait, but proceed at the time limit */
+	PREFLIGHT_WAIT,  /* wait, and refuse at the time limit */
 	PREFLIGHT_REFUSE,
 };
 
 struct preflight_result {
 	enum preflight_verdict verdict;
 	char reason[SENTENCE_BYTES];
+	enum busy_cost cost;
+	double work_done;  /* changes while the awaited save, transfer or load advances */
+	char progress[48]; /* ", 58 %, 40 s left", or "" */
 };
 
 /* Returns the urgency of a prepared action; that of a failover depends on its mode. */

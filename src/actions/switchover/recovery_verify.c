@@ -141,6 +141,15 @@ static void report_files(struct recovery *r, uint64_t nodes, enum verification l
 
 	if (nodes == 0)
 		return;
+	/* A fixed replicaof would be wrong after the Sentinels' next failover. */
+	if (r->journal->kind == KIND_SENTINEL &&
+	    (level == VERIFY_NO_FILE || r->journal->rewrite == REWRITE_TRY)) {
+		report(r, level,
+		       "a restart may restore the old role (%s), unless a start script or an "
+		       "operator sets it",
+		       why);
+		return;
+	}
 	for (size_t i = 0; i < r->journal->node_count; i++)
 		if (i != master && (nodes & NODE_BIT(i)))
 			text_append(names, sizeof(names), "%s%s", names[0] ? ", " : "",

@@ -11,6 +11,7 @@
 #include "model/server_config.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/state/server_state.h"
+#include "model/plan/answer.h"
 
 /* The master counts as alive if a replica received data from it within this many seconds. */
 #define RECENT_IO_S 2
@@ -61,7 +62,7 @@ struct replica_reports {
  * vanished master stays up until repl-timeout. */
 static bool has_lost_master(const struct node *n, const struct node *master)
 {
-	int64_t silence_s = server_config_silence_s(master);
+	int64_t silence_s = answer_is_off(master) ? RECENT_IO_S : server_config_silence_s(master);
 
 	return !server_was_linked(n) ||
 	       (silence_s != FACT_UNKNOWN && n->info.master_last_io_s > silence_s);
@@ -74,7 +75,8 @@ static void count_replica(struct replica_reports *w, const struct node *n,
 
 	if (!server_is_replica(n))
 		return;
-	if (n->info_at_ms <= master->link.lost_ms) {
+	if (n->info_at_ms <= master->link.lost_ms &&
+	    (master->info_at_ms != 0 || !has_lost_master(n, master))) {
 		w->unpolled++;
 	} else if (has_lost_master(n, master)) {
 		w->lost++;
@@ -108,7 +110,8 @@ static bool refuse_linked(const struct replica_reports *w, const struct node *ma
 	const char *are = w->linked == 1 ? " is" : "s are";
 	int64_t silence_s = server_config_silence_s(master);
 
-	if (w->silent_s <= RECENT_IO_S)
+	out->is_silent = w->silent_s > RECENT_IO_S;
+	if (!out->is_silent)
 		return refuse(
 		    out,
 		    "the master is alive: %zu replica%s linked to it, only redoubt cannot reach it",
@@ -123,13 +126,6 @@ static bool refuse_linked(const struct replica_reports *w, const struct node *ma
 		      "%zu replica%s still linked to the master, which sent nothing for %zu s: it "
 		      "counts as dead after %lld s",
 		      w->linked, are, w->silent_s, (long long)silence_s);
-}
-
-/* True if the master accepts connections but does not reply. Its process may resume at any
- * moment. */
-static bool is_silent(const struct node *master)
-{
-	return node_hangs(master);
 }
 
 static bool refuse_hanging(const struct node *master, int64_t now_ms, struct promotion_plan *out)
@@ -158,7 +154,8 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 	w = collect_replica_reports(m, g, master);
 	out->lost_by = w.lost;
 	out->still_linked = w.still_up;
-	if (is_silent(master) && (w.linked > 0 ? w.silent_s > RECENT_IO_S : w.still_up > 0))
+	if (node_hangs(master) && !answer_is_off(master) &&
+	    (w.linked > 0 ? w.silent_s > RECENT_IO_S : w.still_up > 0))
 		return refuse_hanging(master, now_ms, out);
 	if (w.linked > 0)
 		return refuse_linked(&w, master, out);
@@ -180,14 +177,16 @@ static const struct node *choose_candidate(const struct model *m, const struct g
 	if (chosen && chosen->id != model_node_resolve(m, g->master_id)) {
 		if (server_is_replica(chosen))
 			return chosen;
-		refuse(out, "the selected replica does not answer");
+		refuse(out, "the selected replica does not answer: choose another");
 		return NULL;
 	}
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 	chosen = model_node(m, f.candidate_id);
 	if (!chosen)
 		refuse(out, "%s",
-		       f.count == 0 ? "there is no replica that could be promoted" : f.text);
+		       f.count == 0     ? "there is no replica that could be promoted"
+		       : f.eligible > 0 ? "redoubt can query no replica"
+					: f.text);
 	return chosen;
 }
 
@@ -218,6 +217,10 @@ static bool is_listed(const struct model *m, const struct node *master, const st
 static bool can_switch_over(const struct model *m, const struct node *master, const struct node *n,
 			    struct promotion_plan *out)
 {
+	if (server_was_loading(master))
+		return refuse(
+		    out,
+		    "a master cannot be demoted while it loads: stop it, then promote a replica");
 	if (!node_version_from(master, 6, 2))
 		return refuse(
 		    out,

@@ -424,7 +424,9 @@ static void check_restart(const struct model *m, const struct node *n, struct su
 
 	if (why)
 		report(out, SUCCESSOR_ROLE_NOT_PERSISTED,
-		       n->info.has_config_file == 0
+		       model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL
+			   ? "that is fine if a start script or an operator sets the role"
+		       : n->info.has_config_file == 0
 			   ? "change --replicaof on all command lines afterwards"
 		       : model_rewrite_policy(m, n->deployment_id) == REWRITE_NEVER
 			   ? "change replicaof in the managed files afterwards"

@@ -38,6 +38,10 @@ FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on 
      .reason = "the master lost its data, and would erase the last copy. Writes stop until that "
 	       "is promoted[; to avoid that, give it up with :answer {other} discard]",
      .provides = GATE_RESYNC)
+FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, .action = "failover",
+     .text = "promote {said}: {it has|they have} the data",
+     .reason = "the master refuses all clients until it has loaded its files",
+     .provides = GATE_RESYNC)
 FORM(STEP_STOP_LOADING, PLAN_STOP,
      .text = "unless {said} saved at a clean shutdown, stop {it|them} now[, to promote {other}]",
      .brief = "if {said} crashed, stop {it|them} now",

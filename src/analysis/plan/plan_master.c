@@ -7,6 +7,8 @@
 #include "model/replication/full_resync.h"
 #include "analysis/state/transition.h"
 #include "model/server_timing.h"
+#include "analysis/failover/manual_failover.h"
+#include "model/failover/group_failover.h"
 
 /* A replica whose link broke before the master failed has retried after this time. */
 #define RETRIED_MS (3 * REPL_CRON_MS)
@@ -398,11 +400,35 @@ static void plan_repoint(struct chain *c, const struct node *master)
 	planner_claim(c->p, model_node(c->p->m, repoint.monitored_id));
 }
 
+/* Nothing would demote a standalone master after its load, so that one must be stopped first. */
+static bool can_replace_loading(struct chain c, const struct node *master,
+				const struct node *replica)
+{
+	const struct model *m = c.p->m;
+	bool is_urgent =
+	    c.future != master || node_phase_progress(m, master).left_ms > REPL_RELINK_MS;
+
+	c.future = replica;
+	if (!is_urgent || !replica || !node_says_replica(replica) || replica->info.keys <= 0 ||
+	    overwrite_group(m, c.g, replica).loss >= OVERWRITE_MAYBE)
+		return false;
+	return c.p->d->cluster ? cluster_failover_mode_for(m, c.g, replica) == CLUSTER_FORCE
+			       : c.g->view_count > 0 && sentinels_would_keep(&c);
+}
+
 static void plan_loading(struct chain *c, const struct node *master)
 {
 	const struct node *replica = find_best(c, STANDING_RUNNING, master);
 	struct draft *step;
+	bool runs = group_failover_running(c->p->m, c->g, c->p->now_ms);
 
+	if (runs || can_replace_loading(*c, master, replica)) {
+		planner_claim(c->p, master);
+		c->phase = PLAN_WRITES;
+		chain_then(c, runs ? STEP_AWAIT_FAILOVER : STEP_REPLACE_LOADING,
+			   runs ? master : replica, NULL);
+		return;
+	}
 	if (c->future != master) {
 		planner_claim(c->p, master);
 		chain_then(c, STEP_STOP_LOADING, master, c->future);

@@ -460,7 +460,7 @@ static void follow_roles(struct app *app)
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = app->actions[i].action;
 		if (a == NULL || (a->kind != &action_failover && a->kind != &action_demote) ||
-		    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
+		    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED) || (a->suspended && a->offered_cost))
 			continue;
 		bool leads = a->by_commands && a->kind == &action_failover;
 		of[count++] = (struct watch_roles){ a->on.group_id, leads ? a->target_ids[0] : 0 };
@@ -481,7 +481,8 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 		report_change(app, slot, stage);
 	supervisor_describe(slot->supervisor);
 	if (slot->supervisor != NULL)
-		a->sheet.keys = supervisor_can_cancel(slot->supervisor) ? "x cancels" : NULL;
+		a->sheet.keys = !supervisor_can_cancel(slot->supervisor) ? NULL :
+				a->offered_cost ? "p proceeds now   x cancels" : "x cancels";
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
 	return changed;

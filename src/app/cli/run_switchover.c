@@ -152,6 +152,15 @@ static int send_and_follow(struct run *r, struct action *a)
 		ev_run(r->app->loop, EVRUN_ONCE);
 	run_print_progress(r, a);
 	run_print_to_do(r, a->unverified, &a->restart);
+	/* The model may be one poll behind the verification. */
+	for (int64_t until_ms = clock_mono_ms() + 2 * r->app->interval_ms;
+	     r->signals == 0 && action_leaves_outage(a, r->app->model, clock_mono_ms(), text);) {
+		if (clock_mono_ms() > until_ms) {
+			run_print(r, RUN_WARNING, 0, text);
+			break;
+		}
+		ev_run(r->app->loop, EVRUN_ONCE);
+	}
 	if (a->stage == ACTION_VERIFIED && a->new_master_id != 0)
 		wait_for_endpoints(r, a);
 	if (action_is_over(a))

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actions/preflight/preflight.h"
+#include "app/preflight/preflight_run.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -85,7 +85,7 @@ static void predict_wait(const struct app *app, const struct action *a,
 	preflight_check_model(a, app->model, &result);
 	if (result.verdict != PREFLIGHT_CLEAR)
 		text_format(switchover->text, sizeof(switchover->text), "up to %d s: %s",
-			    PREFLIGHT_WAIT_MS / 1000, result.reason);
+			    (int)(preflight_limit_ms(app) / 1000), result.reason);
 }
 
 /* Runs the failover dialog's checks without sending anything, and blocks the switchover if one

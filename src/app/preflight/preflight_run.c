@@ -18,6 +18,7 @@
 #include "io/redis/client_list_parse.h"
 #include "io/redis/info.h"
 #include "io/redis/resp.h"
+#include "app/maintenance/drain.h"
 
 #define TICK_S     0.01
 #define RENEWAL_S  (LOCK_EXPIRY_S / 6.)
@@ -55,6 +56,8 @@ struct preflight_run {
 	ev_timer timer;
 	enum { IDLE, POLLING, STOPPED } phase;
 	int64_t started_ms, phase_ms, replied_ms, decided_ms, waited_ms;
+	int64_t advanced_ms; /* waited_ms when work_done last changed */
+	double work_done;
 	size_t rounds;
 
 	struct operator_lock lock;
@@ -272,6 +275,16 @@ static void start_round(struct preflight_run *run)
 		run->probe_state = PROBE_PENDING;
 }
 
+int64_t preflight_limit_ms(const struct app *app)
+{
+	return app->options->within_ms != 0 ? app->options->within_ms : PREFLIGHT_WAIT_MS;
+}
+
+bool preflight_is_attended(const struct app *app)
+{
+	return app->ui && !drain_is_moving(app);
+}
+
 static void apply_time_limit(struct preflight_run *run, int64_t now_ms)
 {
 	struct preflight_result *result = &run->result;
@@ -279,11 +292,19 @@ static void apply_time_limit(struct preflight_run *run, int64_t now_ms)
 	if (result->verdict == PREFLIGHT_CLEAR || result->verdict == PREFLIGHT_REFUSE)
 		return;
 	run->waited_ms += run->decided_ms != 0 ? now_ms - run->decided_ms : 0;
-	if (run->waited_ms < PREFLIGHT_WAIT_MS)
+	if (result->work_done != run->work_done && preflight_is_attended(run->app))
+		run->advanced_ms = run->waited_ms;
+	run->work_done = result->work_done;
+	if (run->waited_ms - (result->verdict == PREFLIGHT_WAIT ? run->advanced_ms : 0) <
+	    preflight_limit_ms(run->app))
 		return;
 	result->verdict = result->verdict == PREFLIGHT_DELAY ? PREFLIGHT_CLEAR : PREFLIGHT_REFUSE;
 	text_append(result->reason, sizeof(result->reason),
-		    ", even after a wait of %d s: try again later", PREFLIGHT_WAIT_MS / 1000);
+		    "%s, even after a wait of %d s: try again later%s", result->progress,
+		    (int)(run->waited_ms / 1000),
+		    !run->app->ui  ? ", or wait longer with --within"
+		    : result->cost ? ", or press f and proceed"
+				   : "");
 }
 
 /* Returns false if another round is needed for the first result. */
@@ -386,7 +407,7 @@ static void connect_to(struct preflight_run *run, struct peer *p)
 	run->master = p;
 	if (n->info.paused_reason[0] != '\0' || !node_version_from(n, 6, 2))
 		return;
-	config.timeout_ms = 2 * (int64_t)PREFLIGHT_WAIT_MS;
+	config.timeout_ms = PREFLIGHT_WAIT_MS + preflight_limit_ms(app);
 	run->probe = link_new(&config);
 	run->probe_state = PROBE_CONNECTING;
 }

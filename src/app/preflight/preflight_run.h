@@ -10,8 +10,12 @@ struct preflight_run;
 
 /* Starts checking the servers in rounds, and calls app_actions_follow after each. */
 struct preflight_run *preflight_run_new(struct app *app, struct action *a);
-/* Returns the latest round's result, with PREFLIGHT_WAIT_MS applied; NULL while there is none. */
+/* Returns the latest round's result, with the time limit applied; NULL while there is none. */
 const struct preflight_result *preflight_run_result(const struct preflight_run *run);
+/* Returns how long an action waits for busy servers. */
+int64_t preflight_limit_ms(const struct app *app);
+/* True if an operator can cancel the wait. It then has no limit while the server's work advances. */
+bool preflight_is_attended(const struct app *app);
 /* Ends the rounds, and keeps the lock. */
 void preflight_run_stop(struct preflight_run *run);
 /* Releases the lock. Accepts NULL. */

@@ -139,6 +139,9 @@ static void find_routes(struct supervisor *s, bool only_reachable)
 	for (size_t i = 0; i < s->journal.node_count; i++) {
 		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
 
+		if (n && only_reachable && n->id == s->action->old_master_id &&
+		    info_loads_files(&n->info))
+			continue; /* it is demoted after its load, as the result says */
 		if (n &&
 		    !(only_reachable && !node_is_connected(n) && n->link.lost_ms < s->since_ms))
 			(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
@@ -300,7 +303,7 @@ static bool plan_verification(struct supervisor *s)
 
 	if (!master && g && a->kind->urgency == URGENCY_EMERGENCY)
 		master = model_node(m, g->master_id);
-	if (!g || !master || a->stage != ACTION_VERIFIED)
+	if (!g || !master || master->info_at_ms == 0 || a->stage != ACTION_VERIFIED)
 		return false;
 	/* Such a step of the plan leaves the rest of the group to later steps. */
 	if (a->kind == &action_assign_slots || (a->kind == &action_repoint && a->on.step.intent))
@@ -471,19 +474,41 @@ static bool must_wait(struct supervisor *s)
 	return clock_mono_ms() - s->since_ms < app->options->timeout_ms + FRESH_MS / 5;
 }
 
+static void describe_wait(const struct supervisor *s, const struct preflight_result *result)
+{
+	static const char *const costs[] = {
+	    [COST_SLOWER] = "it may be slower, or rejoin later",
+	    [COST_READERS_HANG] = "its readers hang until that ends, and writes may pause longer",
+	    [COST_CLIENTS_HANG] = "ALL its clients hang until that ends, or they time out"};
+	struct action *a = s->action;
+	char *out = a->sheet.outcome;
+	bool is_attended = preflight_is_attended(s->app);
+
+	text_format(out, SENTENCE_BYTES, "waiting");
+	if (!is_attended || result->verdict == PREFLIGHT_DELAY)
+		text_append(out, SENTENCE_BYTES, " up to %d s",
+			    (int)(preflight_limit_ms(s->app) / 1000));
+	text_append(out, SENTENCE_BYTES, ": %s", result->reason);
+	action_step(a, s->busy_ms, "%s", out);
+	text_append(out, SENTENCE_BYTES, "%s", result->progress);
+	a->offered_cost = is_attended ? result->cost : COST_NOT_OFFERED;
+	if (a->offered_cost)
+		text_append(out, SENTENCE_BYTES, ". Writes continue. If you proceed now, %s",
+			    costs[result->cost]);
+}
+
 /* Shows the preflight's wait, or acts on its refusal. Returns true if the action may proceed. */
 static bool apply_preflight(struct supervisor *s)
 {
 	const struct preflight_result *result = preflight_run_result(s->preflight);
 	struct action *a = s->action;
 
+	a->offered_cost = COST_NOT_OFFERED;
 	if (!result || result->verdict == PREFLIGHT_CLEAR)
 		return result != NULL;
 	if (result->verdict != PREFLIGHT_REFUSE) {
 		s->busy_ms = clock_mono_ms();
-		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting up to %d s: %s",
-			    PREFLIGHT_WAIT_MS / 1000, result->reason);
-		action_step(a, s->busy_ms, "%s", a->sheet.outcome);
+		describe_wait(s, result);
 	} else if (s->phase == RUNNING) {
 		switchover_abort(a, clock_mono_ms(), "nothing was changed: %s", result->reason);
 	} else {

@@ -104,6 +104,10 @@ static void assert_actions_warn(const char *info, const char *warning)
 	assert_int_equal(last->health, HEALTH_WARNING);
 	assert_has(last->text, warning);
 	action_free(a);
+	a = action_open(&action_failover, &on, w.m, NULL, w.now);
+	assert_int_equal(strstr(a->blocked, "use its own failover") != NULL,
+			 strcmp(info, MANAGED) == 0);
+	action_free(a);
 	world_end(&w);
 }
 

@@ -337,7 +337,7 @@ static void sentinel_recheck(void **state)
 	world_end(&w);
 }
 
-static void demotion_is_awaited_after_a_long_load(void **state)
+static void result_names_what_is_left(void **state)
 {
 	struct world w = sentinel_world();
 	struct action *a = at_once_sent(&w, 21001);
@@ -346,17 +346,20 @@ static void demotion_is_awaited_after_a_long_load(void **state)
 	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
-	for (int percent = 1; percent <= 100; percent++) {
+	for (int percent = 1; percent < 20 && !action_is_over(a); percent++) {
 		w.now += 5000;
-		snprintf(load, sizeof(load), "loading:%d\r\nloading_loaded_perc:%d\r\n", percent < 100, percent);
+		snprintf(load, sizeof(load), "loading:1\r\nloading_loaded_perc:%d\r\n", percent);
 		info_master(&w, 21001, 0, load);
 		info_master(&w, 21002, 6000, "");
-		assert_false(action_follow(a, w.m, w.now));
+		action_follow(a, w.m, w.now);
 	}
-	w.now += 10000;
-	info_replica(&w, 21001, 21002, 6000);
-	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
+	assert_has(a->outcome, "the old master is still loading");
+	char left[SENTENCE_BYTES];
+	assert_false(action_leaves_outage(a, w.m, w.now, left));
+	info_master(&w, 21002, 6000, "min_slaves_good_slaves:0\r\n");
+	assert_true(action_leaves_outage(a, w.m, w.now, left));
+	assert_has(left, "writes still fail: too few replicas");
 	action_free(a);
 	world_end(&w);
 }
@@ -378,7 +381,7 @@ int main(void)
 		cmocka_unit_test(sentinel_old_abort),
 		cmocka_unit_test(sentinel_blocked),
 		cmocka_unit_test(sentinel_recheck),
-		cmocka_unit_test(demotion_is_awaited_after_a_long_load),
+		cmocka_unit_test(result_names_what_is_left),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -184,6 +184,29 @@ static void the_worst_finding_decides_in_any_order(void **state)
 	expect_verdict(PREFLIGHT_REFUSE, "21002 is listed twice");
 }
 
+static void accepted_cost_covers_no_higher_one(void **state)
+{
+	struct info_facts replica = *server_at(CANDIDATE)->info, master = *server_at(MASTER)->info;
+	struct preflight_result result;
+
+	(void)state;
+	replica.rdb_bgsave_in_progress = master.rdb_bgsave_in_progress = 1;
+	replica.save_s = 10;
+	replica.save_keys_processed = 250;
+	replica.save_keys_total = 1000;
+	server_at(CANDIDATE)->info = &replica;
+	preflight_check(r.a, r.w.m, servers, count, &result);
+	assert_string_equal(result.progress, ", 25 %, about 30 s left");
+	r.a->accepted_cost = result.cost;
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	server_at(MASTER)->info = &master;
+	expect_verdict(PREFLIGHT_WAIT, "21001 is saving");
+	r.a->accepted_cost = COST_CLIENTS_HANG;
+	expect_verdict(PREFLIGHT_CLEAR, "");
+	replica.loading = 1;
+	expect_verdict(PREFLIGHT_WAIT, "21002 is loading");
+}
+
 static void bgsave_only_delays_from_redis_7_2(void **state)
 {
 	(void)state;
@@ -245,6 +268,7 @@ int main(void)
 	    TEST(a_role_change_by_somebody_else_is_awaited),
 	    TEST(replacing_a_loading_master_does_not_wait_for_it),
 	    TEST(the_worst_finding_decides_in_any_order),
+	    TEST(accepted_cost_covers_no_higher_one),
 	    TEST(bgsave_only_delays_from_redis_7_2),
 	    TEST(full_resync_must_end_only_at_the_candidate),
 	    TEST(only_a_bystanders_refused_login_can_be_overridden),
