@@ -206,7 +206,7 @@ static void add_details(struct text_page *p, const struct plan_step *step,
 		buf_addf(&line, "%s: %s", step->kind == PLAN_START ? "add" : "run", commands);
 	else if (plan_action(p->format.m, step, p->format.now_ms))
 		add_detail(p, "how: ", "in the dashboard, press ! and then Enter on this step");
-	else if (step->kind == PLAN_STOP)
+	else if (step->kind == PLAN_STOP && step->form != STEP_SAVE_AND_STOP)
 		add_detail(p, "how: ", "stop the service, so that no supervisor restarts it");
 	text_page_verbatim(p, "to do", DETAIL_INDENT, buf_str(&line), true);
 	buf_free(&line);

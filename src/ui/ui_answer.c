@@ -15,14 +15,14 @@
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
 
-#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|none"
+#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|recover|none"
 #define SEPARATORS  " ,"
 #define NAMES_SHOWN 12
 
 struct answer_dialog {
 	struct sheet sheet;
 	uint32_t deployment_id;
-	bool offers[ANSWER_DISCARD + 1];
+	bool offers[ANSWER_RECOVER + 1];
 	enum { PAGE_ANSWER, PAGE_STEP, PAGE_GIVE_UP } page; /* Tab switches between the last two */
 	enum plan_kind kind;                                /* of the step */
 	uint32_t *ids;                                      /* the servers; owned */
@@ -195,7 +195,7 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 		add_instructions(ui, a);
 	else
 		add_names(ui->app->model, a);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_DISCARD; answer++) {
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_RECOVER; answer++) {
 		if (!accepts(a, answer))
 			continue;
 		text_append(s->confirm, sizeof(s->confirm), "%s%s", s->confirm[0] ? " or " : "",
@@ -279,7 +279,7 @@ void ui_answer_backup(struct ui *ui, const struct action_context *on)
 
 static bool parse_answer(const char *word, enum operator_answer *out)
 {
-	for (*out = ANSWER_NONE; *out <= ANSWER_DISCARD; ++*out)
+	for (*out = ANSWER_NONE; *out <= ANSWER_RECOVER; ++*out)
 		if (strcasecmp(word, answer_name(*out)) == 0)
 			return true;
 	return false;
@@ -324,7 +324,7 @@ static bool add_named(const struct model *m, struct answer_dialog *a, const char
 		buf_addf(err, "this deployment has no server or host %s", name);
 	else if (running && !is_server)
 		buf_addf(err, "%s responds, so it is not %s", node_short_name(m, running),
-			 answer_name(answer));
+			 answer == ANSWER_RECOVER ? "absent" : answer_name(answer));
 	return is_found && (!running || is_server);
 }
 
@@ -373,7 +373,7 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 	const struct node *n;
 
 	out->start += (size_t)(word - typed);
-	for (enum operator_answer answer = ANSWER_NONE; space && answer <= ANSWER_DISCARD; answer++)
+	for (enum operator_answer answer = ANSWER_NONE; space && answer <= ANSWER_RECOVER; answer++)
 		line_candidates_add(out, answer_name(answer), word, strlen(word));
 	for (size_t cursor = 0; (n = model_next_member(m, ui->deployment_id, &cursor));)
 		line_candidates_add(out, node_short_name(m, n), word, strlen(word));

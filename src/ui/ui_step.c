@@ -114,6 +114,8 @@ void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, st
 		sheet_line_add(s, HEALTH_WARNING, "not yet", "an earlier step must come first");
 	else if (step->kind == PLAN_START)
 		describe_start(ui, step, n, s);
+	else if (step->form == STEP_SAVE_AND_STOP)
+		ADD_LINE("file", "%s", rdb_file_text(n, file));
 	else if (step->kind == PLAN_STOP)
 		ADD_LINE("how", "stop its service or container, so that no supervisor restarts it");
 	else if (step->kind == PLAN_BACKUP || step->kind == PLAN_RESTORE)

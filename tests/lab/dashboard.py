@@ -6,7 +6,7 @@ import time
 
 DIALOG = r"to go ahead|Esc closes|Esc leaves"
 ASKS = r"Type (.+?)(?: to go ahead|, then Enter)|Enter to go ahead"
-ANSWERS = {"off", "gone", "saved"}
+ANSWERS = {"off", "gone", "saved", "recover"}
 DEAF_S = 0.7  # a new dialog ignores keys for half a second
 
 
@@ -20,9 +20,13 @@ class Dashboard:
         return subprocess.run([*self.tmux_command, "-u", *words], capture_output=True, encoding="utf-8",
                               errors="replace", timeout=30, check=False).stdout
 
-    def start(self, columns, rows, arguments, environment=()):
+    def start(self, columns, rows, arguments, environment=(), has_history=False):
         self.tmux("new-session", "-d", "-s", self.session, "-x", str(columns), "-y", str(rows), "env", *environment,
-                  self.redoubt, "--no-history", "--record", self.recording, *arguments)
+                  self.redoubt, *([] if has_history else ["--no-history"]), "--record", self.recording, *arguments)
+
+    def hang_up(self) -> None:
+        """Closes the terminal, as a dropped SSH connection does."""
+        self.tmux("kill-session", "-t", self.session)
 
     def deployments(self):
         """Replays the recording, which is up to a second behind the screen."""

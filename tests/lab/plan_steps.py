@@ -1,8 +1,8 @@
 """Carries out the steps of a dashboard's recovery plan. It reads only their structured fields, never their text.
 
 `site` does what redoubt cannot. Its methods take an address, and return whether they succeeded:
-send(address, argv), start(address, options), stop(address), back_up(address, held), reconnect(address, held) and
-fix(address, problem). `held` are the servers that must not start, restart or reconnect yet.
+send(address, argv), start(address, options), stop(address, argv), back_up(address, held), reconnect(address, held)
+and fix(address, problem). `held` are the servers that must not start, restart or reconnect yet.
 site.truth(address) lists the answers that are true of a server, the strongest first.
 site.has_restarted_unseen(address) is true if the server has started while its host was cut off.
 """
@@ -28,6 +28,7 @@ class Operator:
     def __init__(self, dashboard, site, uses_dialogs):
         self.dashboard, self.site, self.uses_dialogs = dashboard, site, uses_dialogs
         self.plan = {"steps": [], "do_not": []}
+        self.on_saved = lambda: None  # called between a save and its answer
         self.seen_at, self.failed_at, self.done_at = {}, {}, defaultdict(list)
 
     def read(self):
@@ -67,6 +68,11 @@ class Operator:
             return self.dashboard.do_step(step["number"])
         if step["action"] == "bgsave":
             return self._back_up_running(step)
+        if kind == "confirm":
+            returning = [server for server in servers if "gone" not in site.truth(server)]
+            return self._answer(step, returning, "recover") if returning else self._answer_truthfully(step)
+        if kind == "stop" and step["commands"]:
+            return any([site.stop(command["server"], command["argv"]) for command in step["commands"]])
         if step["kind"] == "reconnect":
             self._stop_restarted()
         is_sent = any([site.send(command["server"], command["argv"]) for command in step["commands"]])
@@ -96,6 +102,7 @@ class Operator:
         else:
             for argv in commands:
                 self.site.send(server, argv)
+        self.on_saved()
         return self.site.back_up(server, self._held()) and self.dashboard.answer([server], "saved")
 
     def _stop_restarted(self):
@@ -112,6 +119,6 @@ class Operator:
         return any([self._answer(step, servers, answer) for answer, servers in servers_by_answer.items()])
 
     def _answer(self, step, servers, answer):
-        if self.uses_dialogs and servers == step["servers"] and answer == "off":
+        if self.uses_dialogs and servers == step["servers"] and answer in ("off", "recover"):
             return self.dashboard.do_step(step["number"], answer)
         return self.dashboard.answer(servers, answer)

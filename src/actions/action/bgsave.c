@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "actions/action/nodes.h"
+#include "analysis/copies/copies.h"
 #include "base/units.h"
 #include "base/text.h"
 #include "actions/failover/failover.h"
-#include "model/server_timing.h"
 #include "analysis/state/server_state.h"
 
 /* Without a word of the node, and with the save neither seen running nor done. */
@@ -19,12 +19,14 @@
 /* As long as the answer `saved` is valid for a running master. */
 #define PAUSE_MS      600000
 #define PAUSE_MS_TEXT "600000"
-/* A Sentinel's hello blocks its connection during a pause, until it reconnects after 15 s. */
-#define HELLO_BLOCKS_MS PEERS_NOTICE_MS
+/* The pause is renewed this often until the save has ended. */
+#define RENEW_MS 30000
 
 struct plan {
 	int64_t saves, save_time; /* of before */
 	int64_t heard_ms;         /* last INFO that was looked at */
+	int64_t paused_ms;        /* when the pause was last sent */
+	size_t save_index;        /* of BGSAVE among the commands that were sent; 0: not yet */
 	bool seen_running;
 };
 
@@ -33,14 +35,6 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	const struct node *n = action_node(m, on);
 	(void)now_ms;
 	return n != NULL && !n->is_sentinel && node_role(m, n) != ROLE_SENTINEL;
-}
-
-/* A master with an AOF has not loaded its RDB file, and a mass deletion leaves the keys only there. */
-static bool file_may_be_better(const struct node *n)
-{
-	const struct copy_record *r = &n->copy;
-	return (r->snapshot.kind == DATA_KEYS && r->snapshot.keys / 2 > r->held.keys) ||
-	       (node_says_master(n) && n->info.aof_enabled == 1 && r->snapshot.at_ms == 0 && n->info.replicated_bytes <= 0);
 }
 
 /* by_commands: writes are paused first. */
@@ -52,11 +46,42 @@ static bool command_at(const struct action *a, const struct model *m, size_t ind
 	return index == 0 && action_main_command(a, a->target_ids[0], out);
 }
 
+/* BGSAVE would be refused. A save that began before the pause lacks the last writes. */
+static bool has_child(const struct node *n)
+{
+	return n->info.rdb_bgsave_in_progress == 1 || n->info.aof_rewrite_in_progress == 1;
+}
+
 static bool next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out)
 {
+	const struct node *n = model_node(m, a->target_ids[0]);
+	struct plan *plan = a->plan;
 	if (a->command_count == 0)
 		a->paused_until_ms = now_ms + PAUSE_MS;
-	return action_next_command(a, m, now_ms, out);
+	if (n == NULL || a->answered < a->command_count)
+		return false;
+	bool pauses = a->command_count == 0 || now_ms - plan->paused_ms >= RENEW_MS;
+	if (pauses) {
+		plan->paused_ms = now_ms;
+	} else if (plan->save_index == 0 && n->info_at_ms > a->replied_ms && !has_child(n)) {
+		plan->save_index = a->command_count;
+		plan->saves = n->info.rdb_saves;
+		plan->save_time = n->info.rdb_last_save_time;
+	} else {
+		return false;
+	}
+	a->command_count++;
+	return command_at(a, m, pauses ? 0 : 1, out);
+}
+
+static void command_replied(struct action *a, const struct model *m, size_t index, enum answer answer, const char *text,
+			    int64_t now_ms)
+{
+	const struct plan *plan = a->plan;
+	if (index == 0 || index == plan->save_index || answer != ANSWER_OK)
+		action_command_replied(a, m, index > 0, answer, text, now_ms);
+	else
+		a->answered++;
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
@@ -74,13 +99,16 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 				    n->link.reason);
 	a->by_commands = a->sheet.lists_commands = a->on.step.intent == INTENT_LAST_BACKUP &&
 						   node_version_from(n, 6, 2) && !client_pause_can_stick(n);
-	a->needs_dialog = a->on.step.intent != INTENT_NONE && file_may_be_better(n);
+	a->needs_dialog = a->on.step.intent != INTENT_NONE && copy_file_may_be_better(n);
 	if (a->needs_dialog)
 		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "copied %s", a->subject);
 	plan->saves = n->info.rdb_saves;
 	plan->save_time = n->info.rdb_last_save_time;
 	if (server_was_loading(n))
 		return action_block(a, "it is loading its data set");
+	a->needs_dialog |= has_child(n);
+	if (a->by_commands)
+		return true;
 	if (n->info.rdb_bgsave_in_progress == 1)
 		return action_block(a, "a save is already running there");
 	if (n->info.aof_rewrite_in_progress == 1)
@@ -96,12 +124,10 @@ static bool failure_stops_writes(const struct node *n)
 
 static void describe_backup(struct action *a, const struct model *m, const struct node *n)
 {
-	const struct group *g = model_group(m, n->group_id);
-	const struct sentinel_view *v = g != NULL ? group_best_view(g) : NULL;
 	char used[UNITS_BYTES];
 	a->words.label = "Back up";
 	a->words.help = "save an RDB snapshot, which you then copy";
-	if (a->needs_dialog)
+	if (copy_file_may_be_better(n))
 		a->words.data_loss = "the old RDB file, unless you have copied it";
 	if (failure_stops_writes(n))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "disk", "check for up to %s of free space: a failed save stops writes",
@@ -112,9 +138,9 @@ static void describe_backup(struct action *a, const struct model *m, const struc
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "writes", "they continue, and the backup lacks later ones: stop its clients first");
 	if (!a->by_commands)
 		return;
-	a->words.impact = "writes wait until it is stopped or demoted, at most 10 minutes";
-	if (v != NULL && v->facts.down_after_ms < HELLO_BLOCKS_MS)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "Sentinels", "with their short down-after, the pause may start a failover");
+	a->words.impact = "writes wait until it is stopped or demoted, at most 10 minutes after the save";
+	if (has_child(n))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "first", "the save or AOF rewrite that is running there must end");
 	action_describe_commands(a, m);
 }
 
@@ -136,7 +162,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "memory",
 			       "a save takes extra memory for what is written meanwhile, on top of %s of %s", used,
 			       units_bytes(f->maxmemory_bytes, max));
-	if (file_may_be_better(n))
+	if (copy_file_may_be_better(n))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "copy first", "this overwrites %s, which may hold keys that the server lacks",
 			       rdb_file_text(n, file));
 	failover_brief_permission(a, m, now_ms);
@@ -198,8 +224,11 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 		action_end(a, ACTION_FAILED, "the server was restarted after %s, which ended the save", took);
 		return;
 	}
-	if (a->by_commands && a->stage != ACTION_ACCEPTED)
+	if (a->by_commands && a->stage != ACTION_ACCEPTED) {
+		if (a->answered > 0 && has_child(n))
+			snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "writes are paused; waiting for the earlier save");
 		return;
+	}
 	bool up = node_is_connected(n) && n->info_at_ms > since;
 	if (up && n->info_at_ms > plan->heard_ms)
 		plan->heard_ms = n->info_at_ms;
@@ -235,7 +264,7 @@ const struct action_kind action_bgsave = {
 	.command_at = command_at,
 	.ask = action_check_commands,
 	.next = next,
-	.command_replied = action_command_replied,
+	.command_replied = command_replied,
 	.brief = brief,
 	.follow = follow,
 };

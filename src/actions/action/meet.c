@@ -29,25 +29,10 @@
 
 /* --- connectivity between the nodes ----------------------------------------------------------- */
 
-/*
- * Returns the node's own cluster. For a lone node without slots, returns the other monitored
- * cluster if there is exactly one.
- */
+/* A node with slots would lose its keys in another cluster. */
 static const struct deployment *cluster_to_join(const struct model *m, const struct node *n)
 {
-	const struct deployment *own = model_deployment(m, n->deployment_id), *d, *found = NULL;
-	size_t cursor = 0;
-
-	if (own->member_count > 1 || n->member->slot_count > 0)
-		return own;
-	while ((d = model_next_deployment(m, &cursor))) {
-		if (d == own || d->kind != KIND_CLUSTER || d->profile != own->profile)
-			continue;
-		if (found)
-			return own;
-		found = d;
-	}
-	return found ? found : own;
+	return node_has_slots(n) ? model_deployment(m, n->deployment_id) : cluster_home_of(m, n);
 }
 
 /* Counts of the reachable nodes other than the isolated node. */

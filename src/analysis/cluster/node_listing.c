@@ -130,6 +130,22 @@ const char *cluster_dead_id(const struct model *m, const struct deployment *d)
 	return "";
 }
 
+const struct deployment *cluster_home_of(const struct model *m, const struct node *n)
+{
+	const struct deployment *own = model_deployment(m, n->deployment_id), *d, *found = NULL;
+
+	for (size_t cursor = 0;
+	     own->member_count == 1 && (d = model_next_deployment(m, &cursor));) {
+		if (d == own || !d->cluster || d->profile != own->profile ||
+		    (d->member_count == 1 && d->cluster->assigned < SLOT_COUNT))
+			continue;
+		if (found)
+			return own;
+		found = d;
+	}
+	return found ? found : own;
+}
+
 static int seed_rank(const struct node *n)
 {
 	return node_has_slots(n) ? 1 + address_is_reached(n) + 2 * n->cluster_info.state_ok : 0;

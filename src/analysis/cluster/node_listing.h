@@ -41,4 +41,7 @@ const char *cluster_dead_id(const struct model *m, const struct deployment *d);
 const struct node *cluster_meet_seed(const struct model *m, const struct deployment *d,
 				     const struct node *n);
 
+/* For a lone node, returns the other monitored cluster if there is exactly one; else its own. */
+const struct deployment *cluster_home_of(const struct model *m, const struct node *n);
+
 #endif

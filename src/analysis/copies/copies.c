@@ -186,8 +186,10 @@ struct copy copy_of(const struct model *m, const struct node *n)
 		c.held = copy_record_last_seen(m, &n->copy);
 		add_sentinel_report(m, &c);
 	}
-	c.may_have_saved = c.loads != LOADS_AOF && !n->copy.never_saves &&
-			   n->config[CONFIG_SAVES] != 0 && c.state != COPY_RUNNING;
+	c.may_have_saved =
+	    c.loads != LOADS_AOF &&
+	    (n->copy.saves_at_stop || (!n->copy.never_saves && n->config[CONFIG_SAVES] != 0)) &&
+	    c.state != COPY_RUNNING;
 	c.restarted = restarted_set(&c);
 	if (c.state == COPY_GONE)
 		c.survives.kind = DATA_EMPTY;
@@ -262,17 +264,28 @@ static int64_t last_possible_write_ms(const struct model *m, const struct node *
 void copies_observe(struct model *m, const struct node *source)
 {
 	const struct group *g = source ? model_group(m, source->group_id) : NULL;
-	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	struct node *master = g ? node_get(m, g->master_id) : NULL;
 
 	for (size_t i = 0; master && i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 
-		if (n && (node_says_master(master) || n->copy.is_linked))
+		if (node_answers(master))
+master->copy.saves_at_stop = (i > 0 && master->copy.saves_at_stop) || answer_of(n) == ANSWER_RECOVER;
+if (n && (node_says_master(master) || n->copy.is_linked))
 			n->copy.current_until_ms = 0;
 		else if (n && n->info_at_ms == 0 && n->copy.current_until_ms == 0 &&
 			 node_is_down(m, n))
 			n->copy.current_until_ms = last_possible_write_ms(m, n, master);
 	}
+}
+
+bool copy_file_may_be_better(const struct node *n)
+{
+	const struct copy_record *r = &n->copy;
+
+	return (r->snapshot.kind == DATA_KEYS && r->snapshot.keys / 2 > r->held.keys) ||
+	       (node_says_master(n) && n->info.aof_enabled == 1 && r->snapshot.at_ms == 0 &&
+		n->info.replicated_bytes <= 0);
 }
 
 bool copy_was_replicated(const struct copy *c)

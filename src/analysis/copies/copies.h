@@ -40,7 +40,9 @@ enum copy_order { COPY_UNKNOWN, COPY_EQUAL, COPY_NEWER, COPY_OLDER, COPY_DIVERGE
 struct copy copy_of(const struct model *m, const struct node *n);
 /* True if the server got its data from clients or a master, not only from a file. It may be stale. */
 bool copy_was_replicated(const struct copy *c);
-/* Call before each observation. Keeps what peers report of unseen servers until those return. */
+/* True if a save may erase keys: n loaded its AOF instead of the RDB file, or most keys were deleted. */
+bool copy_file_may_be_better(const struct node *n);
+/* Call before each observation. Keeps what peers report of unseen servers, and which master must save. */
 void copies_observe(struct model *m, const struct node *source);
 /*
  * Iterates over the servers that may have a copy of g's data: its members, then standalone servers

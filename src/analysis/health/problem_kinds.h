@@ -555,7 +555,7 @@ NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
 NODE_PROBLEM(PROTECTED_MODE, .name = "protected-mode", .health = HEALTH_WARNING,
 	     .words = "is in protected mode: other hosts get DENIED", .brief = "in protected mode",
 	     .line = "{node} is in protected mode and rejects other hosts",
-	     .todo = "on the host of {node}: set a password, or CONFIG SET protected-mode no")
+	     .todo = "on the host of {node}: set a password, or configure protected-mode no")
 NODE_PROBLEM(PASSWORD_WRONG, .name = "password-wrong", .health = HEALTH_WARNING,
 	     .words = "refuses our password", .line = "{node} refuses our password",
 	     .todo = "{options}")

@@ -33,6 +33,17 @@ bool shard_lacks_replica(const struct model *m, const struct group *g)
 	       replicas_up(m, g) == 0 && slots_of(m, g) > 0;
 }
 
+bool shard_has_lost_replica(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct redundancy *r = &g->redundancy;
+
+	return shard_lacks_replica(m, g) &&
+	       (r->wanted > 0 || (!r->is_configured && r->accepted_ms == 0 &&
+				  (g->member_count > 1 || master->info.sync_full > 0 ||
+				   data_stream_of(master->info.replid2) != 0)));
+}
+
 const struct group *largest_shard_without_replica(const struct model *m, const struct deployment *d)
 {
 	const struct group *largest = NULL;
@@ -61,11 +72,21 @@ static bool has_replicas(const struct model *m, const struct group *g, const str
 	return false;
 }
 
-/* cluster.c: a master becomes a replica only when it is empty. */
+static bool imports_slots(const struct model *m, const struct node *n)
+{
+	const struct cluster *c = model_deployment(m, n->deployment_id)->cluster;
+
+	for (size_t i = 0; c && i < c->migration_count; i++)
+		if (c->migrations[i].to == n->id)
+			return true;
+	return n->member->open_count > 0;
+}
+
+/* cluster.c: only an empty master becomes a replica. One with replicas or imports is a new shard. */
 static bool is_idle_master(const struct model *m, const struct group *g, const struct node *n)
 {
 	return node_says_master(n) && node_is_former_master(n) && n->info.keys == 0 &&
-	       !has_replicas(m, g, n);
+	       !has_replicas(m, g, n) && !imports_slots(m, n);
 }
 
 static bool can_be_reassigned(const struct model *m, const struct group *needy_shard,

@@ -18,6 +18,8 @@ struct spare_replica {
 
 /* True if the shard's master owns slots and responds, but none of its replicas responds. */
 bool shard_lacks_replica(const struct model *m, const struct group *g);
+/* The same for a shard that has had a replica or a failover, unless the operator wants none. */
+bool shard_has_lost_replica(const struct model *m, const struct group *g);
 /* Among the shards without a replica, returns the one with the most slots; NULL if there is
  * none. */
 const struct group *largest_shard_without_replica(const struct model *m,

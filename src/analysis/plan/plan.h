@@ -27,7 +27,8 @@
 	X(ASSIGN_SLOTS, "assign-slots")                                                            \
 	X(ADD_REPLICA, "add-replica")                                                              \
 	X(RESTORE, "restore")                                                                      \
-	X(FIX, "fix")
+	X(FIX, "fix")                                                                              \
+	X(CONFIRM, "confirm")
 
 enum plan_kind {
 #define X(id, name) PLAN_##id,

@@ -50,12 +50,14 @@ static const struct node *next_holder(const struct model *m, const struct copy *
 	return NULL;
 }
 
-/* A replica that was moved to another master leaves its data with the former one. */
-static bool is_served_elsewhere(const struct chain *c, const struct copy *copy)
+/* A replica leaves its data with its master if it is moved away, or stopped before that master saves. */
+static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 {
-	const struct node *n;
+	const struct node *n = model_node(c->p->m, copy->node->upstream_id);
 
-	for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
+if (n && n != copy->node && n->copy.saves_at_stop && answer_of(n) != ANSWER_GONE && copy->state == COPY_STOPPED && copy->node->copy.is_linked && copy->node->copy.family == n->copy.held.lineage[0].stream)
+return true;
+for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
 		if (n->group_id != c->g->id && node_says_master(n))
 			return true;
 	return false;
@@ -72,7 +74,7 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 	/* An empty master is no sign of a loss if the unseen server has been its peer. */
 	kept.survives.is_live |= copy.held.at_ms == 0 && master->info.keys == 0 &&
 				 node_says_master(master) && !may_have_restarted_alone(master);
-	if (copy_covers(&kept.survives, &copy.survives) || is_served_elsewhere(c, &copy))
+	if (copy_covers(&kept.survives, &copy.survives) || is_kept_elsewhere(c, &copy))
 		return OVERWRITE_NONE;
 	if (n != master && is_hidden(c->p->m, master) &&
 	    (n->info_at_ms == 0 || node_is_master_of(c->p->m, master, c->g)))
@@ -145,7 +147,8 @@ static bool has_backup(const struct chain *c, const struct node *n)
 
 			/* The offset that Sentinels report for an unseen server may be old. */
 			if (copy.held.at_ms != 0 &&
-			    copy_covers_exactly(&saved.survives, &copy.survives))
+			    copy_covers_exactly(&saved.survives,
+						&copy.survives))
 				return true;
 		}
 	return answer_allows_resync(n);
@@ -156,11 +159,14 @@ static bool is_captured(const struct chain *c, const struct node *n)
 {
 	const struct kept_writes *kept = c->g ? lost_writes_latest_open(c->g, NULL) : NULL;
 
-	return c->g && (lost_writes_growing_at(c->p->m, c->g, n->id) ||
-			(kept && kept->facts.state == LOST_WRITES_ALL_KEPT &&
-			 server_last_role(n) == ROLE_MASTER && n->id != c->g->master_id &&
-			 standing_of(c->p->m, n) == STANDING_STOPPED &&
-			 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
+	return c->g &&
+	       (lost_writes_growing_at(c->p->m, c->g, n->id) ||
+		(kept && kept->facts.state == LOST_WRITES_ALL_KEPT && n->id != c->g->master_id &&
+		 (node_answers(n) ? n->copy.held.last_write.stream ==
+					data_stream_of(chain_master(c)->info.replid2)
+				  : server_last_role(n) == ROLE_MASTER &&
+					standing_of(c->p->m, n) == STANDING_STOPPED) &&
+		 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
 }
 
 bool needs_backup(const struct chain *c, const struct node *n, const struct node *master)
@@ -246,8 +252,11 @@ struct draft *add_backup(struct chain *c, const struct node *n, const struct nod
 	struct draft *step;
 
 	if (standing == STANDING_RUNNING) {
-		step = chain_first(c, node_says_master(n) ? STEP_BACK_UP_LAST : STEP_BACK_UP, n,
-				   master);
+		/* A pause of the Sentinels' master blocks their hellos, so they would replace it. */
+		bool pauses = node_says_master(n) && !is_disposable_cache(n) &&
+			      !(c->g && c->g->view_count > 0 && n == chain_master(c));
+
+		step = chain_first(c, pauses ? STEP_BACK_UP_LAST : STEP_BACK_UP, n, master);
 		step->phase = PLAN_PROTECT;
 		step->needs |= needs;
 		step->provides = needs ? step->provides & ~needs : step->provides;

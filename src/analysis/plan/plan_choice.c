@@ -1,6 +1,8 @@
 /* Chooses a group's future master: by data, then by effort, then by the ranking. */
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
+
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/health/liveness.h"
@@ -269,6 +271,10 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 
 	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
 		return false;
+	/* It has neither restarted nor been promoted since n replicated from it. */
+	if (c->g->loss.since_ms == 0 &&
+	    theirs.held.lineage[0].stream == master->copy.held.lineage[0].stream)
+		return false;
 	if (theirs.survives.kind != DATA_KEYS)
 		return (master->info.keys == 0 || has_likely_saved_more(c, &theirs, master)) &&
 		       standing_of(m, n) != STANDING_OPAQUE && may_have_restarted_alone(master);
@@ -282,6 +288,13 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 	return master->info.keys == 0 ||
 	       (data_loss_justifies_rescue(m, c->g, n) &&
 		(c->g->loss.cause == LOSS_RESTART || theirs.state != COPY_RUNNING));
+}
+
+bool is_disposable_cache(const struct node *n)
+{
+	return n->info.maxmemory_bytes > 0 &&
+	       strncmp(n->info.maxmemory_policy, "allkeys-", 8) == 0 && n->info.aof_enabled == 0 &&
+	       n->config[CONFIG_SAVES] == 0;
 }
 
 bool was_started_to_compare(const struct node *master)
@@ -320,6 +333,8 @@ const struct node *choose_future_master(const struct chain *c)
 		return choose_successor(c, master);
 	if (standing_of(m, master) == STANDING_LOADING)
 		return choose_while_loading(c, master);
+	if (is_disposable_cache(master))
+		return master;
 	if (data_loss_is_imminent(m, c->g, c->p->now_ms, &loss) &&
 	    answer_of(model_node(m, loss.holder_id)) != ANSWER_DISCARD)
 		return model_node(m, loss.holder_id);

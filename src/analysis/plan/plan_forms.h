@@ -32,11 +32,20 @@ FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
      .reason = "they may have writes that [{other}|the master] lacks. Keep a silent server's "
 	       "network blocked meanwhile",
      .question = "Are the backups done?", .answers = {ANSWER_SAVED})
-FORM(STEP_AWAIT_SAVE, PLAN_WAIT, .text = "wait until {said} has saved, then copy the file",
-     .reason = "a stop would end the save")
+FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM,
+     .text = "decide whether to interrupt the service for the data on {said}",
+     .brief = "decide on the data of {said}",
+     .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
+	       "data can return",
+     .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
 FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on {other}]",
-     .reason = "the master lost its data, and would erase the last copy. Writes stop until that "
-	       "is promoted[; to avoid that, give it up with :answer {other} discard]",
+     .reason =
+	 "a running master would erase that copy when it returns. Writes stop until it is promoted",
+     .provides = GATE_RESYNC)
+FORM(STEP_SAVE_AND_STOP, PLAN_STOP,
+     .text = "save and stop {said}[, to recover the data on {other}]",
+     .reason = "{it has|they have} newer writes. Disable automatic restarts, run SHUTDOWN SAVE, "
+	       "and copy the RDB file",
      .provides = GATE_RESYNC)
 FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, .action = "failover",
      .text = "promote {said}: {it has|they have} the data",
@@ -111,6 +120,15 @@ FORM(STEP_STOP_SECOND, PLAN_STOP, .text = "stop {said}",
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
 FORM(STEP_MEET, PLAN_MEET, .action = "meet", .text = "rejoin {said} with CLUSTER MEET",
      .reason = "the other nodes do not know {its|their} address or id")
+FORM(STEP_JOIN, PLAN_MEET, .action = "meet", .text = "join {said} to the cluster[ of {other}]",
+     .reason = "it is empty, and a master there has lost its replica")
+FORM(
+    STEP_CLEAR, PLAN_FIX,
+    .text = "if {said} lost nodes.conf, copy {its|their} data files, then run FLUSHALL and CLUSTER "
+	    "RESET there",
+    .brief = "reset {said} if nodes.conf was lost",
+    .reason =
+	"[{other}|another master] serves those slots, and only an empty node can join as a replica")
 FORM(STEP_RESOLVE, PLAN_RECONNECT, .text = "repair the DNS {name|names} of {said}",
      .reason = "open connections still work, but new ones fail")
 FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
@@ -156,8 +174,10 @@ FORM(STEP_START_AS_REPLICA, PLAN_START, .text = "start {said} as {a replica|repl
      .reason = "{its|their} configuration may name no master, or a former one", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
-     .reason = "{it rejoins as a replica|they rejoin as replicas}", .question = IF_GONE,
-     .answers = {ANSWER_GONE})
+     .reason =
+	 "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, run redoubt "
+	 "--accept-replicas",
+     .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
      .reason = "the {server does|servers do} not respond", .question = IF_GONE,
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
@@ -201,8 +221,9 @@ FORM(STEP_RESET_DUPLICATE, PLAN_FORGET, .action = "reset", .is_typed = true,
 FORM(STEP_UNMONITOR, PLAN_FORGET, .action = "unmonitor",
      .text = "remove {group} from its Sentinels",
      .reason = "{said} is a replica; clients must use the name of its master[ {other}]")
-FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, .text = "add a replica to {said}",
-     .reason = "{it has|they have} too few; if that is intended, run redoubt --accept-replicas")
+FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA,
+     .text = "add a replica to {said}[{in full}, or run redoubt --accept-replicas]",
+     .reason = "{it has|they have} too few, unless that is intended")
 FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
 FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup",

@@ -351,24 +351,29 @@ static void plan_stop_for_rescue(struct chain *c, const struct node *master,
 {
 	const struct model *m = c->p->m;
 
+	bool must_save = is_at_risk(c, master, holder);
+
 	c->isolated = holder;
-	if (needs_backup(c, master, holder))
-		add_backup(c, master, holder);
-	else if (answer_of(master) == ANSWER_SAVED && master->info.rdb_bgsave_in_progress == 1)
-		chain_then(c, STEP_AWAIT_SAVE, master, NULL);
+	if (answer_of(holder) != ANSWER_RECOVER && answer_is_possible(holder, ANSWER_RECOVER))
+		state_cost(c, chain_then(c, STEP_CONFIRM_RETURN, holder, master), holder);
 
 	size_t mark = c->p->count;
 
 	for (size_t i = c->g->member_count; i-- > 0;) {
 		const struct node *n = model_node(m, c->g->member_ids[i]);
 
-		if (n && standing_of(m, n) == STANDING_RUNNING && planner_claim(c->p, n) &&
-		    (n == master || c->p->d->kind != KIND_REPLICATION))
-			state_loss(c, chain_add(c, STEP_STOP_MASTER, n, holder), n, holder);
+		if (!n || standing_of(m, n) != STANDING_RUNNING || !planner_claim(c->p, n) ||
+		    (n == master ? must_save : c->p->d->kind == KIND_REPLICATION))
+			continue;
+		state_loss(c, chain_add(c, STEP_STOP_MASTER, n, holder), n,
+			   must_save ? master : holder);
 	}
 	chain_add(c, copy_of(m, holder).state == COPY_STOPPED ? HOLD_REJOIN : HOLD_RECONNECT,
 		  holder, master);
 	chain_join(c, mark);
+	/* A master does not answer while it saves, so its replicas must be down by then. */
+	if (must_save)
+		chain_then(c, STEP_SAVE_AND_STOP, master, holder);
 	c->isolated = NULL;
 	fetch_future_master(c);
 	c->phase = PLAN_WRITES;

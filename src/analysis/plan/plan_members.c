@@ -5,6 +5,7 @@
 
 #include "analysis/cluster/node_listing.h"
 #include "analysis/failover/latest_failover.h"
+#include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/reach/cause.h"
@@ -14,6 +15,7 @@
 #include "model/failover/group_failover.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
+#include "model/server_timing.h"
 #include "model/switchover/unfinished_switchover.h"
 
 /* --- running servers -------------------------------------------------------------------------- */
@@ -212,6 +214,25 @@ void plan_rejoin(struct chain c, const struct node *n)
 
 /* --- missing replicas ------------------------------------------------------------------------- */
 
+void plan_new_replica(struct chain *c)
+{
+	struct spare_replica spare;
+	bool has_spare =
+	    shard_lacks_replica(c->p->m, c->g) && spare_replica_find(c->p->m, c->g, &spare);
+	const struct node *n = has_spare ? spare.node : c->future;
+	enum plan_form form = has_spare ? STEP_MOVE_REPLICA : STEP_ADD_REPLICA;
+
+	for (size_t i = 0; i < c->p->count; i++)
+		if (c->p->drafts[i]->server.form == form &&
+		    c->p->drafts[i]->server.node_id == n->id) {
+			chain_wait(c, c->p->drafts[i]);
+			return;
+		}
+	/* A node that is alone must join first. */
+	if (!chain_problem(c, PROBLEM_ALONE, n))
+		chain_then(c, form, n, has_spare ? c->future : NULL);
+}
+
 void plan_replica_count(struct chain c)
 {
 	const struct node *master = c.future;
@@ -219,13 +240,19 @@ void plan_replica_count(struct chain c)
 	bool is_short = chain_problem(&c, PROBLEM_UNREPLICATED, NULL) ||
 			chain_problem(&c, PROBLEM_REPLICAS_MISSING, NULL);
 	struct spare_replica spare;
+	bool has_spare = shard_lacks_replica(m, c.g) && spare_replica_find(m, c.g, &spare);
 	const struct node *n, *detached = NULL;
 
 	for (size_t cursor = 0; (n = copies_next(m, c.g, &cursor));) {
 		enum standing standing = standing_of(m, n);
 
 		is_short |= answer_of(n) == ANSWER_GONE && obsolete_of(m, n) == OBSOLETE_NO;
-		if (standing != STANDING_RUNNING && standing != STANDING_GONE)
+		/* An empty node that started after this one failed is its replacement. */
+		if (has_spare && !spare.master && node_is_down(m, n) &&
+		    node_may_have_started_since(spare.node,
+						node_down_since(m, n) - PEERS_NOTICE_MS))
+			is_short = true;
+		else if (standing != STANDING_RUNNING && standing != STANDING_GONE)
 			return;
 		if (n->group_id != c.g->id && node_says_master(n) && n->info.replica_count == 0)
 			detached = n;
@@ -240,8 +267,5 @@ void plan_replica_count(struct chain c)
 		add_resync(&c, STEP_REATTACH, detached);
 		return;
 	}
-	if (c.p->d->cluster && shard_lacks_replica(m, c.g) && spare_replica_find(m, c.g, &spare))
-		chain_add(&c, STEP_MOVE_REPLICA, spare.node, master);
-	else
-		chain_add(&c, STEP_ADD_REPLICA, master, NULL);
+	plan_new_replica(&c);
 }

@@ -20,8 +20,9 @@ static bool ends_isolation(const struct model *m, const struct draft *step,
 			   const struct draft *guard)
 {
 	const struct node *n = model_node(m, step->server.node_id);
-	bool is_possible = guard->is_first &&
-			   (row_of(guard)->kind == PLAN_BACKUP || row_of(guard)->kind == PLAN_STOP);
+	bool is_possible = guard->is_first && (row_of(guard)->kind == PLAN_BACKUP ||
+					       row_of(guard)->kind == PLAN_STOP ||
+					       row_of(guard)->kind == PLAN_CONFIRM);
 
 	if (step->server.form == STEP_REPAIR_NETWORK && is_possible)
 		return true;

@@ -129,6 +129,8 @@ bool may_resume(const struct model *m, const struct node *n);
 int prefer(const struct model *m, const struct node *a, const struct node *b);
 /* Returns the best server that takes no more effort than `most`, apart from `except`; or NULL. */
 const struct node *find_best(const struct chain *c, enum standing most, const struct node *except);
+/* True if n may evict any key, and has no persistence: its data justifies no interruption. */
+bool is_disposable_cache(const struct node *n);
 /* True if the master was down when redoubt started, and has returned as a replica without a link. */
 bool was_started_to_compare(const struct node *master);
 /* True if the master is down, or has become a replica, and no other server has taken its place. */
@@ -184,6 +186,8 @@ bool is_electable(const struct chain *c, const struct node *n);
 /* Makes n a replica of the future master, which may be NULL for a Sentinel or a cluster node. */
 void plan_rejoin(struct chain c, const struct node *n);
 void plan_replica_count(struct chain c);
+/* Gives the future master a replica. A spare cluster node is offered to one shard at a time. */
+void plan_new_replica(struct chain *c);
 
 /* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */

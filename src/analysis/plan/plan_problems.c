@@ -6,6 +6,7 @@
 #include "analysis/failover/readiness.h"
 #include "analysis/health/health.h"
 #include "analysis/maintenance/spare_replicas.h"
+#include "model/cluster/slots.h"
 #include "analysis/reach/cause.h"
 #include "analysis/replication/data_loss.h"
 #include "model/contact.h"
@@ -165,6 +166,29 @@ static void plan_meeting(struct chain *c, const struct node *n)
 		chain_add(c, STEP_MEET, n, seed);
 }
 
+/* Plans the return of a cluster node that knows no other. Returns false if nothing shows that it belongs. */
+static bool plan_lone_node(struct planner *p, const struct node *n)
+{
+	const struct chain c = {.p = p, .phase = PLAN_REDUNDANCY};
+	const struct deployment *home =
+	    n && cluster_node_responds(n) ? cluster_home_of(p->m, n) : NULL;
+
+	/* Without nodes.conf, a node claims the slots of the keys that it has loaded. */
+	if (home && node_has_slots(n)) {
+		const struct slot_range *slots = n->member->slots;
+		const struct node *owner = model_node(p->m, slot_owner(home, slots->first));
+
+		return owner && owner != n && node_says_master(owner) &&
+		       !n->cluster_info.state_ok &&
+		       owner->id == slot_owner(home, slots[n->member->slot_count - 1].last) &&
+		       chain_add(&c, STEP_CLEAR, n, owner);
+	}
+	for (size_t i = 0; home && home != p->d && i < home->group_count; i++)
+		if (shard_has_lost_replica(p->m, home->groups[i]))
+			return chain_add(&c, STEP_JOIN, n, cluster_meet_seed(p->m, home, n));
+	return false;
+}
+
 /* Sentinels that do not respond may have another master, which a new epoch would override. */
 static void plan_new_address(struct chain *c, const struct node *master)
 {
@@ -199,13 +223,10 @@ static void plan_entries(const struct chain *c, const struct problem *about)
 
 static void plan_replacement(struct chain *c, const struct node *master)
 {
-	struct spare_replica spare;
-
 	c->g = master ? model_group(c->p->m, master->group_id) : NULL;
-	if (c->g && spare_replica_find(c->p->m, c->g, &spare))
-		chain_then(c, STEP_MOVE_REPLICA, spare.node, master);
-	else
-		chain_then(c, STEP_ADD_REPLICA, master, NULL);
+	c->future = master;
+	if (c->g)
+		plan_new_replica(c);
 	c->phase = PLAN_CLEANUP;
 	chain_add(c, STEP_FORGET_ID, master, NULL);
 }
@@ -238,6 +259,8 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 	const struct node *other = model_node(p->m, about->other_id);
 	struct chain c = chain_for(p, about);
 
+	if (about->kind == PROBLEM_ALONE && plan_lone_node(p, n))
+		return;
 	if (about->kind == PROBLEM_SENTINELS_CUT_OFF && other)
 		plan_new_address(&c, n);
 	else if (about->kind == PROBLEM_NODE_MOVED || about->kind == PROBLEM_PARTS_APART ||
@@ -324,6 +347,8 @@ void plan_problems(struct planner *p)
 	const struct problem *lead = problems_worst(&p->problems);
 	const struct root_causes *causes = root_causes_of(p->m, p->d);
 
+	if (p->d->member_count == 1 && plan_lone_node(p, model_node(p->m, p->d->member_ids[0])))
+		return;
 	if (lead && lead->health != HEALTH_OK)
 		plan_problem(p, lead, true);
 	if (contact_is_lost(p->d))

@@ -178,6 +178,11 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 		describe_off(s, step, out);
 		return;
 	}
+	if (answer == ANSWER_RECOVER) {
+		PUT(out, "if recovered: you stop the master, and clients fail until that copy is "
+			 "promoted");
+		return;
+	}
 	describe_losses(s, step, true, loss);
 	if (answer != ANSWER_GONE) {
 		PUT(out, "if %s: a resync may overwrite %s",
@@ -292,11 +297,9 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 			PUT(out->text, "copy the missing keys from the backup of %s", name);
 		PUT(out->brief, "%s", out->text);
 	}
-	if (step->form == STEP_STOP_MASTER && step->is_ready && n && answer_of(n) == ANSWER_SAVED &&
-	    n->info.rdb_saves > 0 && n->info.rdb_changes_since_last_save > 0)
-		PUT(out->reason,
-		    "its backup lacks the latest writes. To repeat it, type :answer %s none",
-		    NAME(s, n->id));
+	if (step->form == STEP_SAVE_AND_STOP && n && copy_file_may_be_better(n))
+		ADD(out->reason,
+		    ". Copy the old file FIRST: it may hold keys that the server lacks");
 	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
 	    strcmp(n->info.rdb_last_bgsave_status, "err") == 0) {
 		PUT(out->reason,

@@ -7,7 +7,7 @@
 #include "analysis/plan/plan.h"
 #include "model/plan/answer.h"
 
-#define PLAN_ANSWERS_MAX 2
+#define PLAN_ANSWERS_MAX 3
 
 /* A text that does not apply is "". */
 struct plan_text {

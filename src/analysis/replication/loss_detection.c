@@ -665,7 +665,8 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 
 	if (n && obs->question == ASK_ACK && obs->u.local->ack.seconds > 0)
 		acknowledge(m, model_deployment(m, n->deployment_id));
-	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF)
+	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF &&
+	    answer_of(n) != ANSWER_RECOVER)
 		n->copy.backup_ms = answer_of(n) == ANSWER_SAVED ? m->now_ms : 0;
 	g = n && !n->is_sentinel ? group_get(m, n->group_id) : NULL;
 	master = g ? node_get(m, g->master_id) : NULL;

@@ -3,6 +3,7 @@
 #include "analysis/copies/copies.h"
 #include "analysis/health/liveness.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/maintenance/spare_replicas.h"
 #include "analysis/replication/obsolete.h"
 #include "model/store.h"
 #include "model/server_timing.h"
@@ -121,6 +122,25 @@ static bool runs_as_master(const struct node *n)
 	return node_says_master(n) || (node_rejects_login(n) && server_last_role(n) == ROLE_MASTER);
 }
 
+/*
+ * True if a shard needs a replica although redoubt has never seen one: an empty node could replace
+ * it, or the master was promoted and no failed master is left to return.
+ */
+static bool was_left_alone(const struct model *m, const struct group *g, const struct node *master)
+{
+	struct spare_replica spare;
+	const struct node *n;
+
+	if (!shard_has_lost_replica(m, g))
+		return false;
+	if (spare_replica_find(m, g, &spare) && !spare.master)
+		return true;
+	for (size_t cursor = 0; (n = model_next_member(m, g->deployment_id, &cursor));)
+		if (node_is_former_master(n) && !node_answers(n) && answer_of(n) != ANSWER_GONE)
+			return false;
+	return data_stream_of(master->info.replid2) != 0 && master->info.replicated_bytes != 0;
+}
+
 void find_missing_replicas(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct problems *list)
 {
@@ -128,6 +148,8 @@ void find_missing_replicas(const struct model *m, const struct group *g, int64_t
 	int64_t wanted = redundancy_wanted(g);
 	struct problem *p;
 
+	if (wanted <= 0 && was_left_alone(m, g, master))
+		wanted = 1;
 	if (wanted <= 0 || !master || !runs_as_master(master) || has_no_slots(master) ||
 	    count_replicas(m, g, is_current) >= wanted ||
 	    (now_ms - master->joined_ms < SENTINEL_INFO_SEEN_MS &&

@@ -1,7 +1,10 @@
 /* Writes a redis-cli call with the options of redoubt's own connection, and without its secrets. */
 #include "config.h"
 
+#include <limits.h>
+
 #include "app/app.h"
+#include "base/process.h"
 #include "output/step_line.h"
 
 static void add_option(struct buf *out, const char *option, const char *value)
@@ -31,6 +34,19 @@ static bool add_password(const struct app *app, const struct settings *s, bool i
 	return true;
 }
 
+/* Either client works with either server, so the one that is installed here comes first. */
+static const char *client_for(const struct node *n)
+{
+	static const char *const names[] = {"redis-cli", "valkey-cli"};
+	const char *own = names[n->info.valkey], *other = names[!n->info.valkey];
+	char path[PATH_MAX];
+
+	return !process_find(&own, 1, path, sizeof(path)) &&
+		       process_find(&other, 1, path, sizeof(path))
+		   ? other
+		   : own;
+}
+
 static void add_program(const struct app *app, const struct credentials *c, const struct node *n,
 			struct buf *out)
 {
@@ -43,8 +59,7 @@ static void add_program(const struct app *app, const struct credentials *c, cons
 	    (master || !credentials_are_configured(c, kind) ||
 	     !add_password(app, app_settings(app, n->deployment_id), n->is_sentinel, out));
 
-	buf_addf(out, "%s-cli -e%s", n->info.valkey ? "valkey" : "redis",
-		 prompts ? " --askpass" : "");
+	buf_addf(out, "%s -e%s", client_for(n), prompts ? " --askpass" : "");
 	add_option(out, " --user ", user);
 }
 

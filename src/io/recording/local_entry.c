@@ -44,7 +44,7 @@ static const struct {
     [ASK_LABEL] = FIELDS(TEXT(label.key), TEXT(label.value)),
     [ASK_ADD_TARGET] = FIELDS(TEXT(target.host), NUMBER(target.port, UINT16_MAX)),
     [ASK_DROP_TARGET] = FIELDS({LOCAL_END, 0, 0}),
-    [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_DISCARD), TEXT(answer.by)),
+    [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_RECOVER), TEXT(answer.by)),
 };
 
 const struct local_field *local_fields(enum question q)

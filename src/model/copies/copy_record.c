@@ -414,6 +414,7 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	r->aof_bytes = f->aof_size_bytes > 0 ? f->aof_size_bytes : 0;
 	r->is_linked = f->role == ROLE_REPLICA && f->master_link_up == 1;
 	r->never_saves = n->config[CONFIG_SAVES] == 0;
+	r->saves_at_stop &= is_same_run;
 	if (r->held.depth > 0 &&
 	    (r->is_linked || f->master_link_down_s >= 0 || f->replica_count > 0))
 		r->family = r->held.lineage[0].stream;

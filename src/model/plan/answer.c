@@ -16,6 +16,7 @@ static const struct {
     [ANSWER_GONE] = {"gone", "not running; continue without its data"},
     [ANSWER_SAVED] = {"saved", "its data is backed up"},
     [ANSWER_DISCARD] = {"discard", "give up its data, and let it resync"},
+    [ANSWER_RECOVER] = {"recover", "it can return; interrupt the service for its data"},
 };
 
 enum operator_answer answer_of(const struct node *n)
@@ -35,8 +36,9 @@ bool answer_is_off(const struct node *n)
 
 bool answer_allows_resync(const struct node *n)
 {
-	return answer_of(n) >= ANSWER_SAVED ||
-	       (answer_of(n) == ANSWER_OFF && n->copy.backup_ms != 0);
+	return answer_of(n) == ANSWER_SAVED || answer_of(n) == ANSWER_DISCARD ||
+	       ((answer_of(n) == ANSWER_OFF || answer_of(n) == ANSWER_RECOVER) &&
+		n->copy.backup_ms != 0);
 }
 
 const char *answer_name(enum operator_answer answer)
@@ -51,7 +53,8 @@ const char *answer_meaning(enum operator_answer answer)
 
 bool answer_is_possible(const struct node *n, enum operator_answer answer)
 {
-	return !means_off(answer) || !(node_replies(n) || n->link.woke);
+	return (!means_off(answer) && answer != ANSWER_RECOVER) ||
+	       !(node_replies(n) || n->link.woke);
 }
 
 /* Keeps what is unknown so far, for an answer that was imported before the first poll. */

@@ -137,8 +137,8 @@ def monitor(site, count):
     return master, replicas, sentinels
 
 
-def replication_backup_before_a_stop(site):
-    scenes.master_with_new_writes(site)
+def replication_backup_before_a_rescue(site):
+    scenes.master_before_a_rescue(site)
     master, replica = site.servers
     site.do("bgsave", "bgsave", master)
     assert b"paid" in (master.directory / "dump.rdb").read_bytes()
@@ -149,30 +149,39 @@ def replication_backup_before_a_stop(site):
     site.wait_until_seen(master)
     site.shows("still saving", "saved<Enter>")
     site.shows("recorded: its data", "saved<Enter>")
-    site.shows("stop its service", "<Esc>1!", "g<Enter>")
     assert "leaves them paused" in site.press("<Esc><Esc>q")["screen"]
     assert master.call("EXISTS late") == ":0"
     master.call(f"REPLICAOF {replica.words}")
     master.wait("INFO commandstats", r"client\|unpause:calls=1")
 
 
-def replication_pause_ends_after_the_backup(site):
-    scenes.master_with_new_writes(site)
+def replication_backup_during_a_save(site):
+    scenes.master_before_a_rescue(site)
     master = site.servers[0]
-    site.do("bgsave")
-    site.shows("Type saved", "<Enter>")
-    site.shows("recorded: its data", "saved<Enter>")
-    assert "its backup lacks" not in site.press("<Esc>1!")["screen"]
-    master.call("CLIENT UNPAUSE")
+    site.shows("stop writes to", "<Esc>1!")
+    master.call("CONFIG SET rdb-key-save-delay 6000000")
+    master.call("BGSAVE")
+    master.call("CONFIG SET rdb-key-save-delay 0")
     master.call("SET late 1")
-    site.shows("its backup lacks", "")
-    site.shows("withdrawn", f":answer {master.addr} none<Enter>", "none<Enter>")
-    site.do("bgsave")
+    site.confirm("bgsave")
     assert b"late" in (master.directory / "dump.rdb").read_bytes()
 
 
-def replication_backup_over_an_unread_file(site):
+def replication_save_and_stop(site):
     scenes.master_with_new_writes(site)
+    master, replica = site.servers
+    site.shows("Type recover", "<Esc>1!", "g<Enter>")
+    site.shows("recorded: it can return", "recover<Enter>")
+    site.shows(f"{master.port}/dump.rdb", "<Esc>1!", "g<Enter>")
+    assert master.call("SAVE") == "+OK"
+    master.stop()
+    replica.start()
+    site.do("failover")
+    site.shows("back up the data files of", "<Esc><Esc>1!")
+
+
+def replication_backup_over_an_unread_file(site):
+    scenes.master_before_a_rescue(site)
     master = site.servers[0]
     master.call("SAVE")
     master.stop()

@@ -304,6 +304,19 @@ def master_with_new_writes(scene):
     master.call("SET order paid")
 
 
+def master_before_a_rescue(scene):
+    """The master restarted empty and was written to, while its replica runs and cannot resync."""
+    master, replica = scene.add_group("replica")
+    master.call("MSET " + " ".join(f"key{i} 1" for i in range(500)))
+    replica.wait("DBSIZE", ":501")
+    scene.watch()
+    scene.wait_until_seen(master, replica)
+    replica.call("CONFIG SET masteruser nobody masterauth wrong")
+    master.stop()
+    master.start()
+    master.call("SET order paid")
+
+
 def captured_master(scene):
     standalone(scene)
     scene.servers[0].call(f"REPLICAOF 127.0.0.9 {scene.servers[0].port}")

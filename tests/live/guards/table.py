@@ -65,7 +65,7 @@ TABLE = [
         Row("fix", "CONFIG SET replica-priority 100", [PLAN]),
         Row("set-failover-timeout", "SENTINEL SET mymaster failover-timeout 180000", [PLAN])]),
     (scenes.lost_shard, [Row("assign-slots", "CLUSTER BUMPEPOCH", [PLAN])]),
-    (scenes.master_with_new_writes, [Row("bgsave", "CLIENT PAUSE", [PLAN])]),
+    (scenes.master_before_a_rescue, [Row("bgsave", "CLIENT PAUSE", [PLAN])]),
     (scenes.captured_master, [Row("repoint", "REPLICAOF NO ONE", [PLAN])]),
     (scenes.many_lost_writes, [Row("give-back", "SET order", [Resume("c after a stop", ":give-back<Enter>")])]),
     (scenes.unread_replies, [Row("disconnect", "CLIENT KILL", [PLAN])]),

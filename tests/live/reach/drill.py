@@ -2,7 +2,7 @@
 
 The seed decides the deployment, its server program, persistence and conditions, the faults, the hosts that stay dead,
 whether redoubt starts late, and whether steps are done in dialogs or by their commands. In every third seed the best
-copy is on a silent server.
+copy is on a silent server. With --hang-up, the terminal closes at a random step, and a new dashboard starts.
 
 An acknowledged write has survived if a host that can return has it when the operator arrives, unless it was in flight:
 accepted in the last second before a crash, and not yet received by a connected, otherwise current replica.
@@ -41,6 +41,7 @@ KINDS = ["sentinel", "cluster", "standalone"]
 SEQUENCES = [Outage.mixed, Outage.mixed, Outage.lost_majority, Outage.lost_shard, Outage.lost_site]
 ARRIVAL_S = 8  # from the last fault to the operator's first step
 STEADY_S = 3
+LOGIN_S = 2  # from a hang-up to the next dashboard
 LASTING_KINDS = {"add-replica", "restore", "fix"}
 
 
@@ -77,6 +78,9 @@ class Drill:
                                    options.redoubt, "run.rec")
         self.operator = Operator(self.dashboard, self.site, uses_dialogs)
         self.traced, self.not_done, self.version = {}, set(), version_of(self.site.data[0])
+        self.hangs_up = options.hang_up == "all" or (options.hang_up == "odd" and seed % 2 == 1)
+        self.steps_to_hang_up, self.hung_up_after = None, None
+        self.operator.on_saved = self.hang_up_if_due
         self.title = f"seed {seed}: " + ", ".join([
             kind, self.version, self.sequence.__name__, "/".join(dict.fromkeys(persistence)),
             "late" if self.is_late else "early", "dialogs" if uses_dialogs else "commands", *conditions.names])
@@ -94,7 +98,26 @@ class Drill:
         Path("config").touch(0o600)
         Path("config").write_text("\n".join(lines) + "\n")
         note("redoubt starts")
-        self.dashboard.start(80, 24, ["--config", "config", "--log", "events"], ["LC_ALL=C.UTF-8"])
+        self.dashboard.start(80, 24, ["--config", "config", "--log", "events"], ["LC_ALL=C.UTF-8"], self.hangs_up)
+
+    def hang_up_if_due(self, is_last_chance: bool = False) -> bool:
+        """Call after each step, and within a backup. The step is drawn from the length of the first plan."""
+        if not self.hangs_up or self.hung_up_after is not None:
+            return False
+        if self.steps_to_hang_up is None:
+            self.steps_to_hang_up = random.Random(f"hang-up {self.seed}").randint(1, max(len(self.open_steps()), 1))
+        self.steps_to_hang_up -= 1
+        if self.steps_to_hang_up > 0 and not is_last_chance:
+            return False
+        self.hung_up_after = len(self.verdict.step_times)
+        self.title += f", hung up after step {self.hung_up_after}"
+        note("the terminal hangs up")
+        self.dashboard.hang_up()
+        time.sleep(LOGIN_S)
+        self.dashboard.recording = "run2.rec"
+        self.start_redoubt()
+        time.sleep(4)
+        return True
 
     def is_watching(self):
         healthy = [["ok"], ["warning"]] if "priority-0" in self.conditions else [["ok"]]
@@ -165,6 +188,7 @@ class Drill:
         self.not_done.clear()
         self.verdict.step_times.append(began_at)
         self.verdict.announce(*at_stake)
+        self.hang_up_if_due()
         return True
 
     def open_steps(self):
@@ -184,6 +208,8 @@ class Drill:
                 is_steady = not (self.operator.has_work() or self.open_steps() or any(self.ledger.defects()))
             if not is_steady:
                 unsteady_at = time.time()
+            elif self.hang_up_if_due(is_last_chance=True):
+                unsteady_at = active_at = time.time()
             elif time.time() > unsteady_at + STEADY_S:
                 return
             time.sleep(1.1 if self.operator.has_work() else 2)
@@ -193,6 +219,7 @@ class Drill:
         site, ledger = self.site, self.ledger
         self.trace_state()
         applied = [name for name in self.conditions.names if name != "new-addresses" or site.former_ips]
+        applied += ["hang-up"] if self.hung_up_after is not None else []
         result = {"seed": self.seed, "conditions": [self.version, site.kind, *applied], **self.verdict.result()}
         failures, on_masters = result["failures"], ledger.on_masters()
         if "UNRESOLVED" not in failures and self.open_steps():
@@ -237,6 +264,7 @@ def main():
     parser.add_argument("--commands", action="store_true", help="use the commands of the steps in every run")
     parser.add_argument("--accept-backups", action="append", type=int, default=[], metavar="SEED",
                         help="this seed passes if its STRANDED writes are in a backup")
+    parser.add_argument("--hang-up", choices=["all", "odd"], help="the seeds in which the dashboard is hung up")
     parser.add_argument("--hold", action="store_true", help="leave the recovery to a person, with screen and shell")
     options = parser.parse_args()
     options.server = options.server or [default_server]

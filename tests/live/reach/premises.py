@@ -313,13 +313,17 @@ class Premises(Stage):
         wait_for(lambda: server.call("PING") or not server.is_running(), 20, "a server starts")
         return server.is_running()
 
-    def stop(self, address):
+    def stop(self, address, argv=()):
+        """argv: a SHUTDOWN command, which is sent once the supervisor is disabled."""
         server = self.at(address)
         with self.lock:
             was_active = server.is_running() or (server.is_enabled and "supervisor" in self.conditions)
             server.is_enabled = False
         if was_active:
-            self.record("stop", server)
+            self.record("stop", server, *argv)
+            if argv:
+                self.fix(address, "cannot-save")
+                server.call(shlex.join(argv), timeout=90)
             server.stop()
         return was_active
 

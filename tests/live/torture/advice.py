@@ -41,7 +41,9 @@ class Hands:
             self.demo.do("start", port)
         return is_down
 
-    def stop(self, address):
+    def stop(self, address, argv=()):
+        if argv:
+            self.send(address, ["SAVE"])
         self.demo.do("kill", port_of(address))
         return True
 

@@ -38,6 +38,7 @@ struct outage_setup {
 	int host;
 	enum process_state host_state; /* IS_RUNNING, IS_CUT_OFF or IS_OFF */
 	int priority, load_s, save_s;
+	bool is_cache;
 	int manifest_offset; /* Redis 8 records it when it opens or closes an AOF */
 	bool is_supervised;  /* it starts after a crash, and when its host boots */
 	bool is_destroyed;   /* it never returns */

@@ -101,6 +101,14 @@ static const char *shutdown_nosave(const struct call *c)
 	return NULL;
 }
 
+static const char *shutdown_save(const struct call *c)
+{
+	if (c->o->servers[c->index].setup.has_full_disk)
+		return "ERR Errors trying to SHUTDOWN. Check logs.";
+	outage_save(c->o, c->index);
+	return shutdown_nosave(c);
+}
+
 /* --- clusters --------------------------------------------------------------------------------- */
 
 /* The reply is OK even if the election then fails. */
@@ -265,6 +273,7 @@ static const struct {
     {"BGSAVE", ON_DATA, bgsave},
     {"BGSAVE SCHEDULE", ON_DATA, bgsave},
     {"SHUTDOWN NOSAVE", ON_DATA | ON_SENTINEL | WHILE_LOADING, shutdown_nosave},
+    {"SHUTDOWN SAVE", ON_DATA, shutdown_save},
     {"CLUSTER FAILOVER", ON_CLUSTER, cluster_failover},
     {"CLUSTER FAILOVER FORCE", ON_CLUSTER, cluster_failover},
     {"CLUSTER FAILOVER TAKEOVER", ON_CLUSTER, cluster_failover},

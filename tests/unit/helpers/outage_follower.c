@@ -140,7 +140,7 @@ static bool stop_service(struct follower *f, const struct plan_step *one, int in
 {
 	if (f->no_stop & 1U << index)
 		return false;
-	if (f->o->servers[index].state != IS_RUNNING || !send_commands(f, one))
+	if (f->o->servers[index].state != IS_RUNNING || !send_commands(f, one) || !f->has_failed)
 		outage_stop(f->o, index);
 	if (f->o->servers[index].state == IS_OFF)
 		answer(f, one, index, ANSWER_OFF);
@@ -253,6 +253,8 @@ static bool carry_out(struct follower *f, const struct plan_step *one)
 		if (f->o->servers[index].state == IS_STOPPED)
 			return stays_stopped(f->o, index) && answer(f, one, index, ANSWER_OFF);
 		return reconnect(f, index);
+	case PLAN_CONFIRM:
+		return answer(f, one, index, ANSWER_RECOVER);
 	case PLAN_BACKUP:
 		return back_up(f, one, index);
 	case PLAN_STOP:

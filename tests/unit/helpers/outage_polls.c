@@ -150,6 +150,8 @@ static void poll_info(struct outage *o, int index)
 	    seconds_since(o, s->started_ms), outage_is_loading(o, index), s->changes,
 	    s->save_ends_ms != 0, s->has_failed_save ? "err" : "ok",
 	    (WALL + s->saved_ms - T0) / 1000, s->persistence == PERSISTS_AOF);
+	if (s->setup.is_cache)
+		buf_addstr(&text, "maxmemory:100000000\r\nmaxmemory_policy:allkeys-lru\r\n");
 	buf_addf(&text, "server_time_usec:%lld000\r\n", (long long)(WALL + o->w.now - T0));
 	if (s->persistence == PERSISTS_AOF)
 		buf_addf(&text, "aof_base_size:%d\r\naof_current_size:%d\r\n", s->aof_base_bytes,

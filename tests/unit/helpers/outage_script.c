@@ -89,6 +89,7 @@ static void configure(struct line *l, struct outage_server *s)
 	setup->load_s = take_number(l, "load-time=", setup->load_s);
 	setup->save_s = take_number(l, "save-time=", setup->save_s);
 	setup->is_supervised = take_choice(l, "supervisor=", "no yes", setup->is_supervised);
+	setup->is_cache = take_choice(l, "cache=", "no yes", setup->is_cache);
 	setup->has_full_disk = take_choice(l, "disk=", "free full", setup->has_full_disk);
 	setup->has_own_clients = take_choice(l, "own-clients=", "no yes", setup->has_own_clients);
 }
@@ -234,7 +235,8 @@ static void execute_on(struct line *l, int index)
 		send_words(l, index);
 	else if (is(l, "answer"))
 		outage_answer(o, index,
-			      ANSWER_OFF + take_choice(l, "", "off gone saved discard", -1));
+			      ANSWER_OFF +
+				  take_choice(l, "", "off gone saved discard recover", -1));
 	else
 		fail_msg("%s: unknown command, or it takes no server", l->verb);
 }
