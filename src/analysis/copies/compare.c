@@ -21,7 +21,8 @@ static bool contains(const struct data_set *a, const struct data_set *b, bool is
 {
 	if (b->kind == DATA_EMPTY)
 		return a->kind == DATA_EMPTY || !was_flushed(b, a);
-	if (a->kind == DATA_EMPTY)
+	/* Keys with a TTL also vanish without a write. */
+	if (a->kind == DATA_EMPTY && (b->keys == 0 || b->keys > b->expiring))
 		return was_flushed(a, b);
 	return reaches(a, b, is_exact);
 }

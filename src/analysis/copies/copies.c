@@ -270,8 +270,9 @@ void copies_observe(struct model *m, const struct node *source)
 		struct node *n = node_get(m, g->member_ids[i]);
 
 		if (node_answers(master))
-master->copy.saves_at_stop = (i > 0 && master->copy.saves_at_stop) || answer_of(n) == ANSWER_RECOVER;
-if (n && (node_says_master(master) || n->copy.is_linked))
+			master->copy.saves_at_stop =
+			    (i > 0 && master->copy.saves_at_stop) || answer_of(n) == ANSWER_RECOVER;
+		if (n && (node_says_master(master) || n->copy.is_linked))
 			n->copy.current_until_ms = 0;
 		else if (n && n->info_at_ms == 0 && n->copy.current_until_ms == 0 &&
 			 node_is_down(m, n))

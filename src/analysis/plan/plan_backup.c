@@ -55,9 +55,11 @@ static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 {
 	const struct node *n = model_node(c->p->m, copy->node->upstream_id);
 
-if (n && n != copy->node && n->copy.saves_at_stop && answer_of(n) != ANSWER_GONE && copy->state == COPY_STOPPED && copy->node->copy.is_linked && copy->node->copy.family == n->copy.held.lineage[0].stream)
-return true;
-for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
+	if (n && n != copy->node && n->copy.saves_at_stop && answer_of(n) != ANSWER_GONE &&
+	    copy->state == COPY_STOPPED && copy->node->copy.is_linked &&
+	    copy->node->copy.family == n->copy.held.lineage[0].stream)
+		return true;
+	for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
 		if (n->group_id != c->g->id && node_says_master(n))
 			return true;
 	return false;
@@ -147,8 +149,7 @@ static bool has_backup(const struct chain *c, const struct node *n)
 
 			/* The offset that Sentinels report for an unseen server may be old. */
 			if (copy.held.at_ms != 0 &&
-			    copy_covers_exactly(&saved.survives,
-						&copy.survives))
+			    copy_covers_exactly(&saved.survives, &copy.survives))
 				return true;
 		}
 	return answer_allows_resync(n);

@@ -195,6 +195,20 @@ def replication_backup_over_an_unread_file(site):
     site.do("bgsave")
 
 
+def replication_expired_locks(site):
+    master, replica = site.add_group("replica")
+    replica.call("CONFIG SET appendonly yes")
+    replica.wait("INFO persistence", "aof_rewrite_in_progress:0")
+    site.watch()
+    master.call("FLUSHALL")
+    master.call("SET lock 1 EX 10")
+    site.wait_until_seen(master, replica)
+    replica.stop()
+    master.wait("DBSIZE", ":0")
+    site.wait_until_seen(master)
+    site.shows("rejoins as a replica", "<Esc>1!", "g")
+
+
 def replication_all_copies_empty(site):
     master, replica = site.add_group("replica")
     site.watch()
@@ -437,6 +451,20 @@ def cluster_reset_replica(site):
     site.do("meet", "cluster|meet", master)
     site.do("replicate", "cluster|replicate", *site.servers[1:])
     master.wait("INFO", "state=online")
+
+
+def cluster_replica_without_nodes_conf(site):
+    master, _, _, replica = add_shards(site)
+    replica.call("SAVE")
+    replica.stop()
+    (replica.directory / "nodes.conf").unlink()
+    replica.start()
+    site.shows("FLUSHALL", "<Esc>1!")
+    replica.call("FLUSHALL")
+    replica.call("CLUSTER RESET")
+    site.do("meet")
+    site.do("replicate")
+    replica.wait("INFO", f"master_port:{master.port}")
 
 
 def run(case):
