@@ -56,7 +56,7 @@ void apply_hello(struct model *m, const struct observation *obs, struct node *n)
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 	if (note_rival(m, n, obs->u.hello))
 		return;
-	if (d != NULL && (d->kind == KIND_REPLICATION || sentinels_sought(m, n)))
+	if (d != NULL && (d->kind == KIND_REPLICATION || d->kind == KIND_UNKNOWN || sentinels_sought(m, n)))
 		route_apply_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello->run_id);
 }
 

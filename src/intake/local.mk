@@ -8,6 +8,7 @@ libintake_a_SOURCES = \
 	src/intake/apply_logs.c src/intake/apply_logs.h \
 	src/intake/apply_logs_private.h \
 	src/intake/apply_message.c \
+	src/intake/apply_relayed.c \
 	src/intake/apply_sentinel.c \
 	src/intake/log_data.c \
 	src/intake/log_outages.c \

@@ -25,6 +25,7 @@
 #include "model/cluster/cluster_state.h"
 #include "analysis/reach/cause.h"
 #include "model/alias.h"
+#include "analysis/reach/access.h"
 
 /* Who is down in a plain set counts as gone that much later. */
 #define PLAIN_LEAVE_AFTER_MS 3600000
@@ -141,6 +142,7 @@ static void expire_all(struct model *m)
 			continue;
 		m->scope = d->profile;
 		sweep(m, d);
+		access_update(m, d);
 		note_exits(m, d);
 		if (cluster_was_never_created(m, d))
 			d->cluster->uncreated_ms = m->now_ms;
@@ -254,59 +256,29 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 
 static void dispatch(struct model *m, const struct observation *obs, struct node *n)
 {
+	static void (*const handlers[ASK_COUNT])(struct model *, const struct observation *, struct node *) = {
+		[ASK_INFO] = apply_info,
+		[ASK_ROLE] = apply_role,
+		[ASK_SENTINEL_MYID] = apply_myid,
+		[ASK_SENTINEL_MASTERS] = apply_sentinel_masters,
+		[ASK_SENTINEL_REPLICAS] = apply_sentinel_replicas,
+		[ASK_SENTINEL_SENTINELS] = apply_sentinel_sentinels,
+		[ASK_SENTINEL_CKQUORUM] = apply_ckquorum,
+		[ASK_SENTINEL_WATCHERS] = apply_watchers,
+		[ASK_CLIENTS] = apply_clients,
+		[ASK_REWRITES] = apply_rewrites,
+		[ASK_SENTINEL_HELLO] = apply_hello,
+		[ASK_CLUSTER_INFO] = apply_cluster_info,
+		[ASK_CLUSTER_NODES] = apply_cluster_nodes,
+		[ASK_INFO_CACHE] = apply_relayed,
+		[ASK_CLUSTER_SHARDS] = apply_relayed,
+		[ASK_MIGRATIONS] = apply_migrations,
+		[ASK_SLOT_KEYS] = apply_slot_keys,
+		[ASK_SLOT_STATS] = apply_slot_stats,
+	};
 	m->heard_id = n->id;
-	switch (obs->question) {
-	case ASK_INFO:
-		apply_info(m, obs, n);
-		break;
-	case ASK_ROLE:
-		apply_role(m, obs, n);
-		break;
-	case ASK_SENTINEL_MYID:
-		apply_myid(m, obs, n);
-		break;
-	case ASK_SENTINEL_MASTERS:
-		apply_sentinel_masters(m, obs, n);
-		break;
-	case ASK_SENTINEL_REPLICAS:
-		apply_sentinel_replicas(m, obs, n);
-		break;
-	case ASK_SENTINEL_SENTINELS:
-		apply_sentinel_sentinels(m, obs, n);
-		break;
-	case ASK_SENTINEL_CKQUORUM:
-		apply_ckquorum(m, obs, n);
-		break;
-	case ASK_SENTINEL_WATCHERS:
-		apply_watchers(m, obs, n);
-		break;
-	case ASK_CLIENTS:
-		apply_clients(m, obs, n);
-		break;
-	case ASK_REWRITES:
-		apply_rewrites(m, obs, n);
-		break;
-	case ASK_SENTINEL_HELLO:
-		apply_hello(m, obs, n);
-		break;
-	case ASK_CLUSTER_INFO:
-		apply_cluster_info(m, obs, n);
-		break;
-	case ASK_CLUSTER_NODES:
-		apply_cluster_nodes(m, obs, n);
-		break;
-	case ASK_MIGRATIONS:
-		apply_migrations(m, obs, n);
-		break;
-	case ASK_SLOT_KEYS:
-		apply_slot_keys(m, obs, n);
-		break;
-	case ASK_SLOT_STATS:
-		apply_slot_stats(m, obs, n);
-		break;
-	default:
-		break;
-	}
+	if (handlers[obs->question] != NULL)
+		handlers[obs->question](m, obs, n);
 	m->heard_id = 0;
 }
 
@@ -365,6 +337,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 		regroup_all(m);
 	if ((m->changed & TOPIC_TOPOLOGY) && deployments_merge_promoted(m))
 		regroup_all(m);
+	if ((m->changed & TOPIC_HEALTH) && (n = node_get(m, obs->node_id)) != NULL)
+		access_update(m, deployment_get(m, n->deployment_id));
 	import_copies_observe(m, obs);
 	answer_expire(m, node_get(m, obs->node_id));
 	client_checks_observe(m, obs);

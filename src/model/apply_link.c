@@ -247,7 +247,7 @@ static bool is_lasting(enum server_error e)
 	       e == ERROR_UNKNOWN_COMMAND || e == ERROR_DENIED;
 }
 
-static bool is_refusal(const struct observation *obs)
+static bool is_refusal(const struct node *n, const struct observation *obs)
 {
 	/* Only asked in case: a watcher's smallest ACL does not have it. What PING is refused for is its use. */
 	if (obs->question == ASK_SENTINEL_WATCHERS || obs->question == ASK_CONFIG || obs->question == ASK_PING ||
@@ -257,6 +257,8 @@ static bool is_refusal(const struct observation *obs)
 	    obs->question == ASK_COMMANDS || obs->question == ASK_SLOW_LOG || obs->question == ASK_LARGE_REPLIES ||
 	    obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN ||
 	    obs->question == ASK_COMPARED_SETTINGS || obs->question == ASK_ACL_RULES ||
+	    obs->question == ASK_INFO_CACHE || obs->question == ASK_CLUSTER_SHARDS ||
+	    (obs->question == ASK_CLUSTER_NODES && node_refusal(n, ASK_INFO) != NULL && n->member == NULL) ||
 	    obs->question == ASK_LINK_AGE || obs->question == ASK_SLOT_KEYS || obs->question == ASK_SLOT_STATS)
 		return false;
 	/* Sentinels up to 6.0 do not know it: their peers tell their ids all the same. */
@@ -393,7 +395,7 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 	/* With a text a part of the answer could not be read. */
 	if (obs->answer == ANSWER_OK && obs->text == NULL)
 		refusal_over(m, n, obs);
-	else if (is_refusal(obs))
+	else if (is_refusal(n, obs))
 		refusal_note(m, n, obs);
 }
 

@@ -68,6 +68,8 @@ bool contact_is_silent(const struct model *m, const struct deployment *d, int64_
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
 
+		/* With one reachable server, its silence also ends the reports on the others. */
+		count += n->is_hidden && d->kind != KIND_REPLICATION;
 		if (!was_reachable(n, heard_ms))
 			continue;
 		if (n->link.lost_ms != 0 && !has_timed_out(&n->link))

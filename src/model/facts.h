@@ -77,6 +77,13 @@ struct info_replica {
 	int64_t lag_records;    /* instead of offset and lag_s, if program_counts_records */
 };
 
+/* What a peer relays of a data node, in SENTINEL INFO-CACHE or CLUSTER SHARDS. Numbers may be FACT_UNKNOWN. */
+struct relayed_facts {
+	char id[ID_BYTES]; /* its run id, or cluster id */
+	int64_t age_ms, offset, lag_bytes;
+	bool is_loading, is_receiving, lacks_replicas; /* lacks_replicas: for min-replicas-to-write */
+};
+
 struct slot_range { uint16_t first, last; };
 
 #define FACT_NUMBER(kind, member, name)      int64_t member;

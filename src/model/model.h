@@ -272,6 +272,7 @@ struct node {
 	bool mode_known;         /* it answered INFO once */
 	bool gone;               /* left or merged: freed before the next observation */
 	bool is_stranger;        /* it joined its plain set only because a master was told to follow it */
+	bool is_hidden;          /* redoubt's access never let it query the node: analysis/reach/access.h */
 	bool was_reset;          /* taken out of its cluster: that it lists itself makes it no member */
 	/* Scans over all nodes read these, so they share the first cache lines. */
 	int64_t info_at_ms;
@@ -334,6 +335,9 @@ struct node {
 	int64_t lag_at_ms;
 	struct sync_state sync;
 	struct phase_record phase;
+	int64_t hidden_lost_ms;       /* when the peers lost such a node; 0: they reach it */
+	struct relayed_facts relayed;
+	int64_t relayed_ms, relayed_delay_ms; /* when the peer had those facts (0: never); the delay may be FACT_UNKNOWN */
 	struct link_age link_age;
 	struct in_step in_step;
 	struct streak restarts, relinks; /* relinks: its replicas lost their link, and went on */

@@ -72,7 +72,9 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_LINK_AGE, "client list type")             /* arg: master or slave; link_age.h */ \
 	X(ASK_ANSWER, "answer")                         /* a local fact, since format 6 */ \
 	X(ASK_REPLICAS, "replicas") \
-	X(ASK_STREAM, "stream")
+	X(ASK_STREAM, "stream") \
+	X(ASK_INFO_CACHE, "sentinel info-cache")        /* since format 8; arg: master name */ \
+	X(ASK_CLUSTER_SHARDS, "cluster shards")
 
 enum question {
 #define X(id, name) id,
@@ -167,6 +169,12 @@ struct probe_facts {
 	int64_t lost;                   /* MENDED, MISSED: acknowledged and not there; FACT_UNKNOWN */
 };
 
+struct relayed_list {
+	struct relayed_facts *items;
+	size_t count, cap;
+	const struct info_facts *master; /* INFO-CACHE: its INFO, or NULL */
+};
+
 struct observation {
 	enum question question;
 	enum answer answer;
@@ -190,6 +198,7 @@ struct observation {
 		const struct role_facts *role;
 		const char *myid;
 		const struct sentinel_list *list;
+		const struct relayed_list *relayed;
 		const struct ckquorum_facts *ckquorum;
 		const struct cluster_info_facts *cluster_info;
 		const struct cluster_nodes_facts *cluster_nodes;

@@ -39,6 +39,16 @@ bool node_rejects_login(const struct node *n)
 	return n && n->link.state == LINK_AUTH_ERROR;
 }
 
+bool node_denies_info(const struct node *n)
+{
+	return n && node_refusal(n, ASK_INFO) && node_refusal(n, ASK_INFO)->error == ERROR_NOPERM;
+}
+
+bool node_is_hidden(const struct node *n)
+{
+	return n && n->is_hidden;
+}
+
 bool node_replies(const struct node *n)
 {
 	return node_is_connected(n) || node_rejects_us(n);

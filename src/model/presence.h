@@ -30,6 +30,9 @@ bool node_is_connected(const struct node *n);
 bool node_rejects_us(const struct node *n);
 /* The kind of rejection that other credentials would end. */
 bool node_rejects_login(const struct node *n);
+/* Its last reply to INFO was that the user lacks the permission. */
+bool node_denies_info(const struct node *n);
+bool node_is_hidden(const struct node *n);
 /* It answers or rejects redoubt. Its own reply outranks any report that it is down. */
 bool node_replies(const struct node *n);
 bool node_hangs(const struct node *n);

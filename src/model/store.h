@@ -211,6 +211,7 @@ void apply_sentinel_masters(struct model *m, const struct observation *obs, stru
 void apply_sentinel_replicas(struct model *m, const struct observation *obs, struct node *n);
 void apply_sentinel_sentinels(struct model *m, const struct observation *obs, struct node *n);
 void apply_ckquorum(struct model *m, const struct observation *obs, struct node *n);
+void apply_relayed(struct model *m, const struct observation *obs, struct node *by);
 void apply_watchers(struct model *m, const struct observation *obs, struct node *n);
 void apply_hello(struct model *m, const struct observation *obs, struct node *n);
 /* Any answer to CONFIG GET: whether it may be asked. */

@@ -385,11 +385,12 @@ static json_t *state_json(const struct model *m, const struct node *n)
 	static const char *const sources[] = { NULL, "direct", "memory", "peers" };
 	struct server_state s = server_state_of(m, n);
 	struct phase_progress p = node_phase_progress(m, n);
-	return json_pack("{s:s, s:o, s:o, s:b, s:o, s:s?}", "phase", server_phase_name(s.phase),
+	return json_pack("{s:s, s:o, s:o, s:b, s:o, s:s?, s:o}", "phase", server_phase_name(s.phase),
 			 "percent", value_number(p.percent < 0 ? FACT_UNKNOWN : p.percent), "left_ms", value_number(p.left_ms),
 			 "stalled", p.stalled_ms != 0,
 			 "accepts_writes", s.writes == WRITES_UNKNOWN ? json_null() : json_boolean(s.writes == WRITES_YES),
-			 "source", sources[s.source]);
+			 "source", sources[s.source], "age_ms",
+			 value_number(s.reported_ms != 0 && s.reported_ms <= model_now_ms(m) ? model_now_ms(m) - s.reported_ms : FACT_UNKNOWN));
 }
 
 static json_t *node_json(const struct model *m, const struct node *n, int64_t now_ms)

@@ -49,7 +49,8 @@ static void submit(struct password_dialog *d)
 	/* A full prompt has dropped the rest. */
 	int most = (int)sizeof(d->typed.text) - 5;
 
-	if (d->typed.len < PASSWORD_LEAST || d->typed.len > most) {
+	if ((d->typed.len < PASSWORD_LEAST && !(d->typed.len == 0 && d->request.can_borrow)) ||
+	    d->typed.len > most) {
 		text_format(d->request.reason, sizeof(d->request.reason),
 			    "Type %d to %d bytes; other passwords need a file", PASSWORD_LEAST,
 			    most);
@@ -90,7 +91,9 @@ void ui_password_draw(const struct ui *ui, const struct pane *whole)
 		p = pane_box(&p, d->request.title, true);
 		pane_text(&p, 0, 1, -1, STYLE_TEXT, d->request.reason);
 		pane_text(&p, 2, 1, -1, STYLE_DIM,
-			  "Enter logs in. Esc closes; :password opens this dialog again.");
+			  d->request.can_borrow && d->typed.len == 0
+			      ? "Enter alone tries the password that you have given. Esc closes."
+			      : "Enter logs in. Esc closes; :password opens this dialog again.");
 	}
 	memset(masked.text, '*', (size_t)masked.len);
 	prompt_draw(&masked, &p, rows == ROWS, 1, "Password: ");

@@ -22,6 +22,11 @@ run() {
 
 run --once --format json
 equal "a discovered Sentinel gets the password too" up "$(query "node(${S[1]}).status" <"$WORK/out")"
+REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json "127.0.0.1:$M" >"$WORK/out" </dev/null
+equal "also if a data node on its host is the target" up "$(query "node(${S[1]}).status" <"$WORK/out")"
+for port in "$M" "$R"; do cli "$port" acl setuser app on ">$PASSWORD" +@all -@dangerous allchannels >/dev/null; done
+REDOUBT_SENTINEL_AUTH=$PASSWORD REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json --user app "127.0.0.1:$M" >"$WORK/out" </dev/null
+equal "without INFO, the Sentinels are found and report on the replica" "1 peers" "$? $(query "node($R).state.source" <"$WORK/out")"
 unhurried "$WORK/out" run --switchover mymaster --yes
 equal "the switchover is verified" "0 127.0.0.1:$R" "$? $(sentinel_master "${S[1]}")"
 for port in "${S[@]}"; do equal "a Sentinel rejected no login" "(empty array)" "$(scli "$port" --no-raw acl log)"; done

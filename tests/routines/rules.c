@@ -241,6 +241,7 @@ STATE(failed_that_long,
 STATE(is_ok, can_write(s, c) && !is_losing(s, c) && !any_missing(s, c) &&
 		 (!s->has_two_masters || is_limited(s, c)) &&
 		 (c->now_ms < TRAIL_MS || !any_serious_lag(s, c)))
+STATE(is_only_limited, any_silent(s, c) && !any_known_dead(s, c) && !is_known_to_fail(s, c))
 STATE(is_unsettled, s->is_day && (!s->is_settled || c->now_ms - s->unsettled_ms < STEADY_MS))
 STATE(has_fault, any_stale(s, c) || any_cut_off(s, c) || any_lag(s, c) || is_unserved(s, c) ||
 		     s->had_loss || is_limited(s, c) ||
@@ -331,6 +332,7 @@ NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged |
 
 const struct rule rules[] = {
     {"false OK", IN_STATUS, "^ok ", .is_true = is_ok, .kind = "calm"},
+    {"false LIMITED", IN_STATUS, "^limited", .is_true = is_only_limited, .kind = "calm"},
     {"false WARNING", IN_STATUS, "^warning", .is_true = is_imperfect},
     {"false CONNECTING", IN_STATUS, "^connecting", .is_true = is_starting},
     {"false NO MASTER", IN_STATUS, "^no master", .is_true = lacks_master},

@@ -10,6 +10,7 @@
 #include "model/probe/probe.h"
 #include "views/frame/header_private.h"
 #include "model/contact.h"
+#include "analysis/health/liveness.h"
 
 #define LABEL_COLUMNS  16
 #define REPLAY_COLUMNS 30
@@ -41,7 +42,7 @@ struct member_counts members_count(const struct view_context *c)
 	const struct node *node;
 
 	while ((node = model_next_member(c->model, c->deployment_id, &cursor))) {
-		bool up = node_is_connected(node);
+		bool up = node_is_connected(node) || (node->is_hidden && node_is_running(c->model, node));
 
 		/* While a Sentinel answers, that the only master is down is of now. */
 		if (node->link.last_reply_ms > n.heard_ms)

@@ -81,7 +81,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 			row->can_fold = can_fold;
 			row->is_folded = is_folded;
 		}
-		up += node_replies(n);
+		up += node_replies(n) || node_is_up_but_out_of_reach(c->model, n);
 		well += node_is_connected(n) || node_is_up_but_out_of_reach(c->model, n);
 		if (is_folded && node_is_connected(n) && node_lead(c->model, n, c->now_ms).health == HEALTH_OK)
 			continue;

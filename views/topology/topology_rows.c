@@ -255,6 +255,15 @@ static void say_problem(struct topo_row *row, const struct view_context *c, cons
 	say(row, p->health, "%s", text);
 }
 
+static void say_reported(struct topo_row *row, const struct view_context *c, const struct node *n)
+{
+	struct server_state s = server_state_of(c->model, n);
+	char age[UNITS_BYTES];
+
+	say(row, HEALTH_OK, s.phase != SERVER_SERVING ? "running" : s.reported_ms != 0 ? "up (peers, %s ago)" : "up (peers)",
+	    units_age(c->now_ms - s.reported_ms, age));
+}
+
 /* That it will cost a full resync is worth more than why it is behind, or does not answer:
  * "down 4 s, full resync when it reconnects: Connection refused". */
 static void fill_trouble(struct topo_row *row, const struct view_context *c, const struct node *n,
@@ -263,6 +272,10 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	const struct problem *lead = problems_worst(list), *resync = find_resync(list);
 	const char *brief = lead ? problem_row(lead->kind)->brief : NULL;
 
+	if (lead && lead->is_access && !(n->is_sentinel && node_rejects_us(n))) {
+		say_reported(row, c, n);
+		return;
+	}
 	if (!lead)
 		return;
 	if (lead->kind == PROBLEM_PERMISSION_LACKS && n->refused_error != ERROR_NOPERM &&

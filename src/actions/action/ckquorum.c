@@ -13,6 +13,8 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/short_names.h"
+#include "analysis/reach/access.h"
+#include "model/contact.h"
 
 #define VOTERS_LISTED 30
 #define REPLY_BYTES   80
@@ -34,16 +36,24 @@ static const struct deployment *cluster_of(const struct model *m, const struct a
 	return d && d->kind == KIND_CLUSTER ? d : NULL;
 }
 
+static bool is_blind(const struct model *m, const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+
+	return access_hides_votes(m, d) || (contact_is_lost(d) && d->kind != KIND_REPLICATION);
+}
+
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	return cluster_of(m, on) || sentinels_watch(m, on, now_ms);
+	return cluster_of(m, on) || is_blind(m, on) || sentinels_watch(m, on, now_ms);
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	(void)now_ms;
-	if (cluster_of(m, &a->on)) {
-		text_format(a->subject, sizeof(a->subject), "cluster");
+	if (cluster_of(m, &a->on) || is_blind(m, &a->on)) {
+		text_format(a->subject, sizeof(a->subject),
+			    cluster_of(m, &a->on) ? "cluster" : "Sentinels");
 		return a->on.group_id == 0 || action_group(a, m);
 	}
 	const struct group *g = sentinels_prepare(a, m);
@@ -80,9 +90,7 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 	readiness_count_votes(m, g, NULL, 0, now_ms, &v);
 	text_format(count, sizeof(count), "%zu of %zu Sentinels can vote, %zu needed", v.usable,
 		    v.known, v.needed);
-	if (a->target_count == 0)
-		sheet_line_add(s, HEALTH_UNKNOWN, "", "The quorum cannot be checked.");
-	else if (group_lacks_votes(m, g))
+	if (group_lacks_votes(m, g))
 		sheet_line_add(s, HEALTH_CRITICAL, "", "No quorum: %s. No automatic failover.",
 			       count);
 	else if (a->answered < a->target_count)
@@ -152,7 +160,7 @@ static bool is_voter(const struct model *m, const struct group *g, const struct 
 	for (size_t i = 0; i < g->peer_count; i++)
 		if (g->peers[i].node_id == n->id)
 			return true;
-	return group_view_of(m, g, n->id) != NULL;
+	return g->view_count == 0 ? n->is_sentinel : group_view_of(m, g, n->id) != NULL;
 }
 
 static int worst_first(const void *left, const void *right)
@@ -205,7 +213,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	a->sheet.is_check = a->subject[0] && applies(m, &a->on, now_ms);
 	if (!a->sheet.is_check)
 		return;
-	if (cluster)
+	if (is_blind(m, &a->on) || (!cluster && a->target_count == 0))
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "", "The quorum cannot be checked.");
+	else if (cluster)
 		add_cluster_verdict(&a->sheet, m, cluster);
 	else
 		add_sentinel_verdict(a, m, g, now_ms);

@@ -7,6 +7,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/state/transition.h"
 #include "base/text.h"
+#include "analysis/reach/access.h"
 
 #define MOMENT_MS    60000  /* an event that nothing ends is over after this long */
 #define AFTERMATH_MS 10000  /* a change of role or a restart has settled after this long */
@@ -136,8 +137,8 @@ static const struct event *previous(const struct choice *c, size_t *at)
 	while (*at > 0) {
 		const struct event *e = event_log_at(c->log, --*at);
 
-		if (belongs(c, e) && event_is_notable(e) && !is_bookkeeping(e) &&
-		    !repeats_restart(c, e, *at))
+		if (belongs(c, e) && event_is_notable(e) && !access_explains(c->m, e) &&
+		    !is_bookkeeping(e) && !repeats_restart(c, e, *at))
 			return e;
 	}
 	return NULL;

@@ -15,6 +15,7 @@
 #include "model/sentinel/reconcile.h"
 #include "analysis/failover/ranking.h"
 #include "model/server_timing.h"
+#include "analysis/reach/access.h"
 
 const char *ready_name(enum ready r)
 {
@@ -166,7 +167,7 @@ static void count_refusing(const struct model *m, uint32_t node_id, bool sentine
 {
 	const struct node *n = model_node(m, node_id);
 	size_t i = 0;
-	if (n == NULL)
+	if (n == NULL || n->is_hidden)
 		return;
 	out->of++;
 	while (i < n->refusal_count && !matters(&n->refusals[i], sentinel))
@@ -494,6 +495,11 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 	if (owner != NULL) {
 		READINESS_REASON(&w, owner, PROBLEM_FAILOVER_EXTERNAL);
 		ADD(out, "%s", out->reasons[0].text);
+		return;
+	}
+	if (access_hides_votes(m, w.d)) {
+		READINESS_REASON(&w, w.d->cluster ? "redoubt can query no node" : "redoubt cannot query the Sentinels", PROBLEM_CHOICE_UNKNOWN);
+		sum_up(&w, who);
 		return;
 	}
 	readiness_check_last_failover(&w);

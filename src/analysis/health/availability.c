@@ -12,6 +12,7 @@
 #include "model/certificate.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/server_state.h"
+#include "analysis/reach/access.h"
 
 /* A manual failover pauses writes briefly, so a shorter pause is not an outage. */
 #define PAUSE_BLIP_MS             800
@@ -326,18 +327,14 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
 		return;
 	}
-	if (node_phase(m, n) == SERVER_LOADING) {
-		refuse(s, DENIED_LOADING);
-		REASON(s, "loading its data");
-		return;
-	}
 	/* Sentinels without the password report the master down, but clients may still log in. */
 	if (g && g->view_count > 0 && node_rejects_our_password(n)) {
 		REASON(s, "the master refuses our password");
 		return;
 	}
 	if (!rejected_by_maxclients(n, s) && !certificate_expired(n, s) &&
-	    (n->said_down || node_phase(m, n) == SERVER_SHUTTING_DOWN ||
+	    ((n->said_down && !(n->is_hidden && peer_report_is_up(m, n))) ||
+	     node_phase(m, n) == SERVER_SHUTTING_DOWN ||
 	     (node_is_unresponsive(n) && liveness_of(m, n).peers == PEER_REPORT_DOWN))) {
 		refuse(s, DENIED_DOWN);
 		REASON(s, "the master is down");
@@ -351,6 +348,15 @@ static bool check_common(const struct model *m, const struct group *g, const str
 	if (n == NULL) {
 		refuse(s, DENIED_NO_MASTER);
 		REASON(s, "no master");
+		return true;
+	}
+	const struct relayed_facts *relayed = access_relayed(m, n);
+
+	if (relayed ? relayed->is_loading
+		    : node_hangs(n) && n->link.error != ERROR_PAUSED &&
+			  node_phase(m, n) == SERVER_LOADING) {
+		refuse(s, DENIED_LOADING);
+		REASON(s, "loading its data");
 		return true;
 	}
 	if (!node_is_connected(n)) {
@@ -394,6 +400,11 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 			    struct availability *s)
 {
 	*s = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
+	if (access_relayed(m, n) && n->relayed.lacks_replicas && !n->relayed.is_loading) {
+		refuse(s, DENIED_REPLICAS);
+		REASON(s, "too few replicas: none in sync, the Sentinels report");
+		return;
+	}
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
 	if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g))) {

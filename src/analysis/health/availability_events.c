@@ -75,7 +75,10 @@ void availability_update_group(struct model *m, struct group *g)
 	if (contact_is_lost(model_deployment(m, g->deployment_id)))
 		return;
 	availability_of_writes_undated(m, g, &s);
-	bool refused = s.state == AVAILABILITY_REFUSED, is_known = s.state != AVAILABILITY_UNKNOWN;
+	bool refused = s.state == AVAILABILITY_REFUSED;
+	/* Without direct replies, a refusal ends when the peers stop reporting it. */
+	bool is_known =
+	    s.state != AVAILABILITY_UNKNOWN || (node_is_hidden(n) && peer_report_is_up(m, n));
 	client_recovery_update(m, g, refused);
 	/* One outage lasts until writes are accepted, however its cause changes. */
 	if (!w->refused && w->since_ms == 0 &&
@@ -91,7 +94,7 @@ void availability_update_group(struct model *m, struct group *g)
 	w->looked = true;
 	if (refused && is_new_cause(w, s.why) && has_own_event(s.why))
 		log_refusal_start(m, g, &s);
-	else if (s.state == AVAILABILITY_OK && w->said)
+	else if (s.state <= AVAILABILITY_OK && w->said)
 		log_refusal_end(m, g);
 }
 

@@ -54,7 +54,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 							  : PROBLEM_ENTRY_PHANTOM,
 			    n, node_down_since(m, n))
 		    ->count = endpoint_is_set(&n->addr);
-	else if (n->said_down)
+	else if (n->said_down && report.state == PEER_REPORT_DOWN)
 		add_loss(list, PROBLEM_DOWN, n, is_master, node_down_since(m, n));
 	else if (node_hangs(n))
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
@@ -67,11 +67,22 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else { /* redoubt never reached n, and no peer reports it down */
-		if (report.link_down)
-			problem_add(list, PROBLEM_LINK_DOWN, n, report.link_since_ms);
-		problem_add(list, PROBLEM_OUT_OF_REACH, n, 0)->health =
-		    node_is_up_but_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
+		struct problem *p = problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);
+
+		p->health = node_is_up_but_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
+		p->is_access = n->is_hidden && report.state == PEER_REPORT_UP;
 	}
+}
+
+void find_reported_link(const struct model *m, const struct node *n, struct problems *list)
+{
+	struct peer_report r;
+
+	peer_report_of(m, n, &r);
+	if (r.state == PEER_REPORT_UP && r.link_down && (n->is_hidden || n->link.lost_ms != 0))
+		problem_add(list, PROBLEM_LINK_DOWN, n, r.link_since_ms)->is_progress =
+		    server_state_of(m, n).phase != SERVER_CONNECTING ||
+		    model_now_ms(m) - r.role_ms < SENTINEL_DEMOTION_MS;
 }
 
 /*
@@ -119,7 +130,8 @@ static void find_locked_master(const struct model *m, const struct node *n, stru
 	struct peer_report report;
 	int64_t since_ms;
 
-	if (!g || node_is_master_of(m, n, g) || !node_rejects_our_password(n))
+	if (!g || node_is_master_of(m, n, g) || !node_rejects_our_password(n) ||
+	    (n->is_hidden && model_now_ms(m) - n->link.since_ms < PEERS_NOTICE_MS))
 		return;
 	since_ms = replaced_ms(m, g, n);
 	peer_report_of(m, n, &report);

@@ -222,6 +222,8 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	} else {
 		find_own_word(m, g, n, is_master, now_ms, list);
 	}
+	if (n->info_at_ms == 0 && !is_master)
+		find_reported_link(m, n, list);
 	find_node_repeats(n, now_ms, list);
 	if (!is_master && other == NULL)
 		find_resync_risk(m, n, now_ms, list);
@@ -275,7 +277,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 			continue;
 		problems_of_node(m, n, now_ms, &of_node);
 		for (size_t k = 0; k < of_node.count; k++) {
-			worst = health_worse(worst, of_node.items[k].health);
+			worst = health_worse(worst, of_node.items[k].is_access ? HEALTH_OK : of_node.items[k].health);
 			is_progress |= of_node.items[k].is_progress;
 			if (of_node.items[k].health != HEALTH_OK)
 				problem_add_copy(list, &of_node.items[k]);
@@ -428,7 +430,7 @@ static size_t find_worst(const struct model *m, const struct deployment *d, int6
 	struct verdict one;
 	for (size_t i = 0; i < d->group_count; i++) {
 		health_group(m, d->groups[i], now_ms, &one);
-		out->bad_groups += one.health >= HEALTH_WARNING;
+		out->bad_groups += one.health >= HEALTH_WARNING && !one.lead.is_access;
 		if (out->kept_group_id == 0)
 			out->kept_group_id = one.kept_group_id;
 		if (one.health != HEALTH_OK)
@@ -438,7 +440,7 @@ static size_t find_worst(const struct model *m, const struct deployment *d, int6
 		if (n->group_id != 0)
 			continue;
 		health_ungrouped_node(m, n, now_ms, &one);
-		loose += one.health >= HEALTH_WARNING && one.lead.group_id == 0; /* else its master counts */
+		loose += one.health >= HEALTH_WARNING && one.lead.group_id == 0 && !one.lead.is_access; /* else its master counts */
 		if (one.health != HEALTH_OK)
 			problem_add_copy(list, &one.lead);
 	}
@@ -472,7 +474,7 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	out->bad_groups = parts.bad_groups;
 	out->kept_group_id = parts.kept_group_id;
 	/* Nobody there has told anything: what is wrong with it may be wrong with the way to it. */
-	if (out->health == HEALTH_WARNING && !health_any_member_reported(m, d))
+	if (out->health == HEALTH_WARNING && !health_any_member_reported(m, d) && (out->lead.is_access || d->cluster == NULL))
 		out->health = out->lead.health = HEALTH_UNKNOWN;
 	if (bad > 1 && strlen(out->text) + 16 < sizeof(out->text))
 		text_append(out->text, sizeof(out->text), "  (+%zu more)", bad - 1);
@@ -499,7 +501,7 @@ void find_all_problems(const struct model *m, const struct deployment *d, int64_
 
 static bool node_in_trouble(const struct node *n, int64_t now_ms)
 {
-	return n != NULL && (n->said_down || (n->link.lost_ms != 0 && now_ms - n->link.lost_ms < UNREACHABLE_IS_NEWS_MS));
+	return n != NULL && (n->said_down || (n->link.lost_ms != 0 && !n->is_hidden && now_ms - n->link.lost_ms < UNREACHABLE_IS_NEWS_MS));
 }
 
 bool group_in_trouble(const struct model *m, const struct group *g, int64_t now_ms)

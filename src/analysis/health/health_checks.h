@@ -25,6 +25,8 @@ void find_storage_problems(const struct model *m, const struct group *g, const s
  * cannot write to its disk. n may be NULL.
  */
 bool node_is_down_by_disk_error(const struct node *n);
+/* Checks the Sentinels' report on a replica that redoubt cannot query. */
+void find_reported_link(const struct model *m, const struct node *n, struct problems *list);
 /* Checks for repeated restarts, lost replica links and failed saves. */
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list);
 /*

@@ -10,6 +10,7 @@
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
+#include "analysis/reach/access.h"
 
 /* A shorter loss of the connection is not an outage: a role change also closes connections. */
 #define OUTAGE_MIN_MS 1000
@@ -192,7 +193,8 @@ static void read_event(struct outage_scan *r, const struct event *e)
 {
 	bool is_standalone = r->d->kind == KIND_REPLICATION;
 
-	if (e->kind == EVENT_LINK_LOST && !e->brief && was_master(r->m, e))
+	if (e->kind == EVENT_LINK_LOST && !e->brief && !access_explains(r->m, e) &&
+	    was_master(r->m, e))
 		begin(r, e, OUTAGE_NO_ANSWER, is_standalone);
 	else if (e->kind == EVENT_SDOWN || e->kind == EVENT_NODE_PFAIL ||
 		 e->kind == EVENT_NODE_FAIL)

@@ -2,6 +2,7 @@
 
 #include "analysis/reach/edges.h"
 #include "model/change.h"
+#include "model/contact.h"
 
 /* Sentinels ping once a second; an older valid reply does not prove that a node is up. */
 #define PING_FRESH_MS 3000
@@ -34,21 +35,34 @@ static void read_sentinel_entry(struct peer_report *report, const struct reach_e
 {
 	const struct listed_facts *f = e->entry;
 
-	if (f->last_ok_ping_reply_ms > PING_FRESH_MS)
+	if (f->last_ok_ping_reply_ms > PING_FRESH_MS + e->to->is_hidden * REPORT_AFTER_MS)
 		return;
 	mark_up(report);
 	report->answers_sentinel |= is_current(e->to, e->since_ms);
-	if (!(f->flags & SFLAG_SLAVE) || f->master_link_ok != 0)
+	if (f->info_refresh_ms <= 0 || e->at_ms - f->info_refresh_ms < report->info_ms)
 		return;
-	report->link_down = true;
-	if (f->master_link_down_time_ms > 0)
-		report->link_since_ms = e->at_ms - f->master_link_down_time_ms;
+	report->info_ms = e->at_ms - f->info_refresh_ms;
+	report->role = f->role_reported;
+	report->role_ms = f->role_reported_time_ms >= 0 ? e->at_ms - f->role_reported_time_ms : 0;
+	report->link_down =
+	    f->flags & SFLAG_SLAVE ? f->master_link_ok == 0 : !(f->flags & SFLAG_SENTINEL);
+	report->link_since_ms =
+	    f->master_link_down_time_ms > 0 ? e->at_ms - f->master_link_down_time_ms : 0;
 }
 
 /* A bus link breaks when the process ends, but only the next ping reveals a stall. */
 static bool has_recent_reply(const struct reach_edge *e)
 {
 	return (e->source == REACH_BUS && !node_hangs(e->to)) || is_current(e->to, e->since_ms);
+}
+
+/* A failover resets the Sentinels' connections, and redoubt has no evidence of its own. */
+static bool only_reconnects(const struct reach_edge *e)
+{
+	return e->to->is_hidden && e->to->hidden_lost_ms == 0 && e->state == REACH_WAITING &&
+	       (node_presence(e->to) != PRESENCE_REFUSED ||
+		(e->to->link.since_ms == e->to->link.lost_ms && node_is_out_of_reach(e->to))) &&
+	       (e->entry ? e->at_ms - e->since_ms < PING_FRESH_MS : !e->is_flagged);
 }
 
 static void read_edge(void *owner, const struct reach_edge *e)
@@ -64,11 +78,15 @@ static void read_edge(void *owner, const struct reach_edge *e)
 	/* A replica's link also breaks for other reasons. The Sentinels' edges come first. */
 	if (e->source == REACH_UPSTREAM && report->answers_sentinel)
 		return;
-	if (e->entry && e->is_flagged && e->state == REACH_LOST &&
+	if (e->entry && (e->is_flagged || e->to->is_hidden) && e->state == REACH_LOST &&
 	    (report->silent_ms == 0 || e->since_ms > report->silent_ms))
 		report->silent_ms = e->since_ms;
+	if (e->since_ms > report->reply_ms && e->source != REACH_ACK)
+		report->reply_ms = e->since_ms;
 	if (e->source == REACH_ACK)
 		report->is_replicating = e->state == REACH_OK;
+	else if (only_reconnects(e))
+		mark_up(report);
 	else if (e->is_flagged)
 		mark_down(report, e->flagged_ms);
 	/* A server that still accepts connections may only be stalled. */
@@ -95,6 +113,15 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down)
 		mark_down(out, out->since_ms == 0 ? deployment_saw_since(d, n->said_down_ms) : 0);
+	/* A reply to one Sentinel stands in for redoubt's own, if the others had lost the node by then. */
+	if (n->is_hidden && out->answers_sentinel && out->info_ms != 0 &&
+	    out->reply_ms > out->silent_ms + REPORT_AFTER_MS && out->silent_ms != 0)
+		out->state = PEER_REPORT_UP;
+	/* A Sentinel's new entry for a lost server does not end its outage. */
+	if (n->is_hidden && (out->state == PEER_REPORT_DOWN ||
+			     (out->state == PEER_REPORT_NONE && n->hidden_lost_ms != 0 &&
+			      !node_replies(n) && d->kind == KIND_SENTINEL && !contact_is_lost(d))))
+		mark_down(out, deployment_saw_since(d, n->hidden_lost_ms));
 }
 
 bool peer_report_is_up(const struct model *m, const struct node *n)

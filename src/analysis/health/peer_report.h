@@ -24,6 +24,10 @@ struct peer_report {
 	bool answers_sentinel; /* a Sentinel has had a reply since redoubt lost it */
 	bool link_down; /* the node is a running replica, but its link to its master is down */
 	int64_t link_since_ms; /* when the replication link went down; 0: unknown */
+	int64_t reply_ms;      /* its latest reply to any peer; 0: unknown */
+	int64_t info_ms,
+	    role_ms; /* the Sentinels' latest INFO, and since when it has this role; 0: none */
+	enum role role;
 };
 
 void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out);

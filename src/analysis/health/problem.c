@@ -35,16 +35,21 @@ struct problem *problem_add(struct problems *list, enum problem_kind kind, const
 
 	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(*list->items));
 	p = &list->items[list->count++];
-	*p = (struct problem){.kind = kind,
-			      .health = rows[kind].health,
-			      .ready = rows[kind].ready,
-			      .deployment_id = list->deployment_id,
-			      .group_id = list->group_id,
-			      .node_id = n ? n->id : 0,
-			      .since_ms = since_ms,
-			      .count = FACT_UNKNOWN,
-			      .of = FACT_UNKNOWN,
-			      .needed = FACT_UNKNOWN};
+	*p = (struct problem){
+	    .kind = kind,
+	    .health = rows[kind].health,
+	    .ready = rows[kind].ready,
+	    .is_access = n && n->is_hidden &&
+			 (kind == PROBLEM_PASSWORD_MISSING || kind == PROBLEM_PASSWORD_WRONG ||
+			  kind == PROBLEM_NO_INFO ||
+			  (kind == PROBLEM_PERMISSION_LACKS && n->refused_error == ERROR_NOPERM)),
+	    .deployment_id = list->deployment_id,
+	    .group_id = list->group_id,
+	    .node_id = n ? n->id : 0,
+	    .since_ms = since_ms,
+	    .count = FACT_UNKNOWN,
+	    .of = FACT_UNKNOWN,
+	    .needed = FACT_UNKNOWN};
 	return p;
 }
 
@@ -82,6 +87,8 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 
 	if (p->health != other->health)
 		return p->health > other->health;
+	if (p->is_access != other->is_access)
+		return other->is_access;
 	if (p->is_progress != other->is_progress)
 		return other->is_progress;
 	/* Prefer a warning that affects clients; any other is shown with "clients can write". */

@@ -37,6 +37,7 @@
 #include "analysis/state/transition.h"
 #include "analysis/health/liveness.h"
 #include "model/address.h"
+#include "analysis/state/server_state.h"
 
 /* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
@@ -69,7 +70,10 @@ static void node_field(const struct detail *d)
 	const struct node *n = d->n;
 	const struct {
 		const char *word, *text;
-	} words[] = {{"reason", n->link.reason},
+	} words[] = {{"reason",
+		      n->is_hidden && n->hidden_lost_ms != 0 && node_presence(n) != PRESENCE_REFUSED
+			  ? "its peers get no reply"
+			  : n->link.reason},
 		     {"event reason", n->event_link.reason},
 		     {"denied", n->refused_text ? n->refused_text : ""},
 		     {"link", link_state_name(n->link.state)},
@@ -100,12 +104,31 @@ static void phase(const struct detail *d)
 	if (is(d, "progress"))
 		node_phase_text(d->m, d->n, d->out);
 	else if (is(d, "hung")) /* without a peer's verdict */
-		WRITE(d, "%s", node_hangs(d->n) && !d->n->said_down ? "not responding" : "");
+		WRITE(d, "%s",
+		      (node_hangs(d->n) ||
+		       (d->n->is_hidden && node_presence(d->n) != PRESENCE_REFUSED)) &&
+			      !d->n->said_down
+			  ? "not responding"
+			  : "");
 	else if (is(d, "stalled"))
 		WRITE(d, "%s",
 		      node_phase_progress(d->m, d->n).stalled_ms != 0 ? NAME(d, d->n) : "");
 	else if (now == SERVER_SHUTTING_DOWN || now == SERVER_FLUSHING)
 		WRITE(d, now == SERVER_FLUSHING ? "flushing its old data" : "shutting down");
+}
+
+static void reported(const struct detail *d)
+{
+	enum server_phase now = server_state_of(d->m, d->n).phase;
+	struct peer_report r;
+
+	peer_report_of(d->m, d->n, &r);
+	WRITE(d, "%s",
+	      now == SERVER_LOADING     ? "loading"
+	      : now == SERVER_RECEIVING ? "in a full resync"
+	      : r.role == ROLE_MASTER   ? "not demoted yet"
+	      : d->p->is_progress       ? "reconnecting"
+					: "");
 }
 
 static void version(const struct detail *d)
@@ -146,20 +169,6 @@ static void map_hint(const struct detail *d)
 		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
 	else /* the guessed address belongs to another member */
 		WRITE(d, "name a port that leads to it as a target, or --map %s=HOST:PORT", from);
-}
-
-static void out_of_reach(const struct detail *d)
-{
-	char addr[ENDPOINT_TEXT_BYTES];
-	const struct node *n;
-
-	if (d->p->of - d->p->count > 2) {
-		WRITE(d, "the others");
-		return;
-	}
-	for (size_t cursor = 0; (n = model_next_member(d->m, d->d->id, &cursor));)
-		if (!node_is_connected(n) && node_is_up_but_out_of_reach(d->m, n))
-			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
 }
 
 /* --- effects on clients ----------------------------------------------------------------------- */
@@ -568,10 +577,10 @@ static const struct {
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
     {down_or_lost, NODE, {"down or lost"}},
+    {reported, NODE, {"reported"}},
     {phase, NODE, {"progress", "stalled", "silence", "hung"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
-    {out_of_reach, 0, {"out of reach"}},
     {refusal, NODE, {"refusal", "cure", "what waits"}},
     {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
     {address, NODE, {"own host", "real host", "new host", "entries"}},

@@ -568,8 +568,8 @@ NODE_PROBLEM(NOT_REDIS, .name = "not-redis", .health = HEALTH_WARNING,
 NODE_PROBLEM(TLS_FAILS, .name = "tls-fails", .health = HEALTH_WARNING, .words = "{reason}",
 	     .todo = "{options}[{in full}. {next options}]")
 NODE_PROBLEM(LINK_DOWN, .name = "link-down", .health = HEALTH_WARNING,
-	     .words = "can't reach its master{age}, the Sentinels report",
-	     .brief = "can't reach its master")
+	     .words = "[is {reported}|can't reach its master{age}], the Sentinels report",
+	     .brief = "[is {reported}|can't reach its master]")
 NODE_PROBLEM(OUT_OF_REACH, .name = "out-of-reach", .health = HEALTH_WARNING,
 	     .words = "not reachable from here: {reason}[; {way}]",
 	     .brief = "not reachable from here",
@@ -812,9 +812,8 @@ PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT, .alert =
 	.health = HEALTH_WARNING, .words = "{kept writes}", .todo = "{kept advice}",
 	.action = ADVICE_GIVE_BACK)
 PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
-	.words = "{count} of {of} members report that all is well; {out of reach} can't be reached "
-		 "from here: use "
-		 "--map, or name ports that lead there as targets")
+	.words = "{count} of {of} members report that all is well; the others can't be reached "
+		 "from here: use --map, or name ports that lead there as targets")
 
 /* --- problems that only affect a future failover; all servers are healthy --- */
 

@@ -9,6 +9,7 @@
 #include "model/server_timing.h"
 #include "analysis/failover/manual_failover.h"
 #include "model/failover/group_failover.h"
+#include "analysis/failover/readiness.h"
 
 /* A replica whose link broke before the master failed has retried after this time. */
 #define RETRIED_MS (3 * REPL_CRON_MS)
@@ -298,6 +299,21 @@ static void plan_outage(struct chain *c, const struct node *master)
 		c->phase = PLAN_WRITES;
 		plan_total_loss(c, master);
 		return;
+	}
+	/* The servers choose among hidden replicas by themselves. */
+	if (master->is_hidden || c->future->is_hidden) {
+		struct readiness r;
+
+		readiness_of(m, c->g, c->p->now_ms, &r);
+		if (r.running ? !readiness_blocker(&r)
+			      : !r.by_hand && (r.verdict == READY_YES ||
+					       readiness_lead_is(&r, PROBLEM_LAST_FAILED))) {
+			c->phase = PLAN_WRITES;
+			planner_claim(c->p, master);
+			chain_then(c, STEP_AWAIT_FAILOVER, master, NULL);
+			chain_add(c, HOLD_CRASHED, master, NULL);
+			return;
+		}
 	}
 	fetch_replicas(c);
 	/* Until all copies are known, it is unknown which ones need a backup. */

@@ -280,8 +280,8 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		chain_add(&c, STEP_STOP_SECOND, n, other)->server.lost_id = about->node_id;
 	else if (about->kind == PROBLEM_DATA_LOST)
 		plan_restore(&c, n);
-	else if (!about->is_progress)
-		plan_fix(p, about, is_first);
+	else if (!about->is_progress && (is_first || !about->is_access))
+		plan_fix(p, about, is_first && !about->is_access);
 }
 
 /* --- obstacles and causes --------------------------------------------------------------------- */

@@ -94,7 +94,9 @@ static void read_server(struct silence *w, size_t i)
 		return;
 	}
 	reach_edges_to(w->s->m, n, read_edge, server);
-	w->s->is_running[i] = peers_reach(n, server) && !refusal_may_be_outdated(w->s->m, n);
+	w->s->is_running[i] = n->is_hidden
+				  ? peer_report_is_up(w->s->m, n)
+				  : peers_reach(n, server) && !refusal_may_be_outdated(w->s->m, n);
 	if (node_has_slots(n) && server->lost_ms > w->owner_lost_ms)
 		w->owner_lost_ms = server->lost_ms;
 	keep_earliest(&host->lost_ms, n->link.lost_ms);
@@ -125,6 +127,13 @@ static enum root_kind classify(const struct silence *w, size_t i)
 	const struct node *n = member_at(w->s->m, w->s->d, i);
 
 	if (node_is_busy(w->s->m, n)) /* a flush or a last save explains its silence */
+		return ROOT_NONE;
+	/* redoubt's timeouts say nothing of a hidden server. Its peers must have lost a whole host, or a majority. */
+	if (n->is_hidden &&
+	    (n->hidden_lost_ms == 0 || w->s->is_running[i] ||
+	     (server->own == OWN_TIMEOUT && node_lost_since(n) == 0 &&
+	      w->s->d->kind != KIND_REPLICATION &&
+	      (is_up(host) || (host->timeouts < 2 && w->s->out->silent_owners < 2)))))
 		return ROOT_NONE;
 	if (w->s->is_running[i])
 		return ROOT_REDOUBT_CUT_OFF;
@@ -318,8 +327,8 @@ static void mark_if_apart(const struct silence *w, size_t i)
 	/* Cluster nodes ping rarely, so a pong from before another master's loss proves nothing. */
 	s->out->silent_owners +=
 	    node_has_slots(n) &&
-	    (!peer_report_is_up(s->m, n) ||
-	     (w->owner_lost_ms != 0 && w->servers[i].reply_ms <= w->owner_lost_ms));
+	    (!peer_report_is_up(s->m, n) || (w->owner_lost_ms != 0 && !n->is_hidden &&
+					     w->servers[i].reply_ms <= w->owner_lost_ms));
 }
 
 static bool has_started_since(const struct node *n, int64_t since_ms)

@@ -287,6 +287,8 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 	if (e->source == REACH_SENTINEL && n == e->to && node_says_replica(n) &&
 	    n->info.blocked_clients > 0)
 		return true;
+	if (n->is_hidden && node_rejects_us(n) && e->at_ms < n->link.since_ms + PEERS_NOTICE_MS)
+		return true;
 	/* Protected mode, maxclients and TLS errors close the other servers' connections too. */
 	if (!node_is_connected(n))
 		return n == e->to && e->source != REACH_BUS && node_rejects_us(n) &&

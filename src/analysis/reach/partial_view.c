@@ -23,7 +23,8 @@ static size_t count_silent_sentinels(const struct model *m, const struct group *
 							     : g->views[i].sentinel_id);
 
 		if (n && !(is_peer && group_view_of(m, g, n->id)))
-			count += is_disputed ? node_may_be_apart(m, n) : is_silent(m, n);
+			count += is_disputed && !n->is_hidden ? node_may_be_apart(m, n)
+							      : is_silent(m, n);
 	}
 	return count;
 }

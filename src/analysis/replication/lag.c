@@ -7,6 +7,7 @@
 #include "model/series.h"
 #include "model/phase.h"
 #include "analysis/state/server_state.h"
+#include "analysis/reach/access.h"
 
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */
 #define TREND_WINDOW_MS 10000
@@ -282,11 +283,24 @@ void lag_measured(const struct model *m, const struct node *replica, int64_t now
 	add_forecast(m, replica, now_ms, out);
 }
 
+/* A cluster gossips each offset at another time, so the difference gives no delay. */
+static void add_relayed(const struct model *m, const struct node *replica, struct lag *out)
+{
+	const struct node *master = model_node(m, replica->upstream_id);
+	const struct relayed_facts *from = access_relayed(m, master), *own = &replica->relayed;
+	if (from == NULL || replica->relayed_ms == 0 || out->bytes != FACT_UNKNOWN || !(node_answers(replica) || access_relayed(m, replica)))
+		return;
+	out->bytes = replica->member == NULL ? own->lag_bytes : from->offset > own->offset ? from->offset - own->offset : 0;
+	out->delay_ms = out->bytes == 0 && own->offset > 0 ? 0 : replica->relayed_delay_ms;
+	out->bound = DELAY_AT_MOST;
+}
+
 void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
 {
 	lag_measured(m, replica, now_ms, out);
 	drop_outdated(replica, out);
 	compare_with_peers(m, replica, out);
+	add_relayed(m, replica, out);
 }
 
 int64_t lag_bytes_of(const struct model *m, const struct node *replica)
@@ -295,6 +309,7 @@ int64_t lag_bytes_of(const struct model *m, const struct node *replica)
 	lag_without_trend(m, replica, &lag);
 	drop_outdated(replica, &lag);
 	compare_with_peers(m, replica, &lag);
+	add_relayed(m, replica, &lag);
 	return lag.bytes;
 }
 

@@ -64,6 +64,7 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 			s.lone = d->groups[i];
 		has_replicas |= d->groups[i]->member_count > 1;
 		s.masters++;
+		s.hidden += n && n->is_hidden;
 		s.without_writes += is_down || writes.state > AVAILABILITY_OK;
 	}
 	for (size_t cursor = 0; !s.busy && (n = model_next_member(m, d->id, &cursor));)

@@ -2,6 +2,7 @@
 
 #include "analysis/health/availability.h"
 #include "analysis/health/liveness.h"
+#include "analysis/reach/access.h"
 
 enum role server_last_role(const struct node *n)
 {
@@ -83,6 +84,29 @@ static enum write_state writes_of(const struct model *m, const struct node *n,
 						 : WRITES_YES;
 }
 
+static void add_reports(const struct model *m, const struct node *n, struct server_state *s)
+{
+	const struct relayed_facts *f = access_relayed(m, n);
+	struct peer_report report;
+
+	peer_report_of(m, n, &report);
+	s->reported_ms = f && !n->member       ? n->relayed_ms
+			 : report.info_ms != 0 ? report.info_ms
+					       : report.reply_ms;
+	if (node_is_connected(n) ? !node_denies_info(n)
+				 : report.state != PEER_REPORT_UP || node_hangs(n))
+		return;
+	bool has_role =
+	    s->role != ROLE_REPLICA || report.is_replicating ||
+	    (n->member ? n->member->flags & CFLAG_SLAVE : report.info_ms > n->returned_ms);
+
+	s->phase = f && f->is_loading                            ? SERVER_LOADING
+		   : !has_role                                   ? SERVER_UNKNOWN
+		   : !report.link_down || s->role == ROLE_MASTER ? SERVER_SERVING
+		   : f && f->is_receiving                        ? SERVER_RECEIVING
+								 : SERVER_CONNECTING;
+}
+
 struct server_state server_state_of(const struct model *m, const struct node *n)
 {
 	struct server_state s = {.role = node_role(m, n),
@@ -96,9 +120,13 @@ struct server_state server_state_of(const struct model *m, const struct node *n)
 		s.phase = !is_down ? SERVER_UNKNOWN : node_hangs(n) ? SERVER_SILENT : SERVER_DOWN;
 		s.source = is_down && (l.ours == PRESENCE_REFUSED || node_lost_since(n) != 0)
 			       ? SOURCE_DIRECT
-			   : l.peers != PEER_REPORT_NONE ? SOURCE_PEERS
-							 : SOURCE_NONE;
+			   : l.peers != PEER_REPORT_NONE ||
+				   (n->member && node_is_connected(n) && n->is_hidden)
+			       ? SOURCE_PEERS
+			       : SOURCE_NONE;
 	}
+	if (s.source == SOURCE_PEERS)
+		add_reports(m, n, &s);
 	s.writes = writes_of(m, n, &s);
 	return s;
 }

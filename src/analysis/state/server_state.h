@@ -21,6 +21,7 @@ struct server_state {
 	enum server_phase phase;
 	enum write_state writes;
 	enum state_source source;
+	int64_t reported_ms; /* SOURCE_PEERS: when they learnt it; 0: unknown */
 };
 
 struct server_state server_state_of(const struct model *m, const struct node *n);

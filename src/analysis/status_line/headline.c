@@ -2,6 +2,7 @@
 #include "analysis/status_line/headline_private.h"
 
 #include "analysis/reach/partial_view.h"
+#include "analysis/reach/access.h"
 
 #define BLIP_MS 8000 /* a shorter loss of packets needs no order */
 
@@ -35,6 +36,9 @@ static bool report_healthy(struct headline_ctx *t)
 		return false;
 	availability_of_all_writes(t->m, d, t->now_ms, &writes);
 	PUT(t->detail, "%s", t->verdict->text);
+	if (t->hides_master)
+		return headline_choose(t, d->group_count > 1 ? LINE_MASTERS_REPORTED
+							     : LINE_MASTER_REPORTED);
 	if (t->detail[0] || writes.state != AVAILABILITY_OK || d->group_count == 0)
 		return headline_choose(t, LINE_ALL_WELL);
 	/* A cluster's master without slots serves no key. */
@@ -220,8 +224,10 @@ static void choose_cause(struct headline_ctx *t)
 static void build(struct headline_ctx *t, const struct model *m, const struct deployment *d,
 		  const struct verdict *v, int64_t now_ms)
 {
-	/* Kept writes are a standing matter, which accompanies any statement. */
-	const struct verdict healthy = {.lead.group_id = v->lead.group_id,
+	/* Kept writes and limited access are standing matters, which accompany a statement. */
+	bool is_limited =
+	    !t->is_of_group && (v->lead.is_access || v->lead.kind == PROBLEM_SEEN_FROM_OUTSIDE);
+	const struct verdict healthy = {.lead.group_id = is_limited ? 0 : v->lead.group_id,
 					.kept_group_id = v->kept_group_id};
 	bool is_blip = problem_row(v->lead.kind)->event == EVENT_NO_CONTACT && t->is_for_screen &&
 		       now_ms - v->lead.since_ms < BLIP_MS;
@@ -231,7 +237,9 @@ static void build(struct headline_ctx *t, const struct model *m, const struct de
 	t->m = m;
 	t->d = d;
 	t->now_ms = now_ms;
-	t->verdict = v->lead.kind == PROBLEM_WRITES_KEPT && !t->is_of_group ? &healthy : v;
+	t->hides_master = is_limited && access_describe(m, d, t->access, sizeof(t->access));
+	t->verdict =
+	    t->access[0] || (v->lead.kind == PROBLEM_WRITES_KEPT && !t->is_of_group) ? &healthy : v;
 	t->format = (struct format_ctx){
 	    .m = m, .now_ms = now_ms, .names = t->is_for_screen ? &names : NULL, .said = t->detail};
 	if (!t->is_of_group || (d->cluster && v->health == HEALTH_CRITICAL))
@@ -240,7 +248,8 @@ static void build(struct headline_ctx *t, const struct model *m, const struct de
 	t->about = t->verdict->lead;
 	t->about.deployment_id = d->id;
 	t->about.group_id = t->g ? t->g->id : 0;
-	*t->h = (struct headline){.since_ms = v->lead.since_ms};
+	*t->h = (struct headline){.since_ms = v->lead.since_ms,
+				  .health = t->access[0] ? v->health : HEALTH_OK};
 	choose_statement(t);
 	if (!t->is_electing && t->verdict->health >= HEALTH_WARNING)
 		choose_cause(t);

@@ -55,7 +55,7 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	struct plan_step step;
 	struct plan_text text;
 
-	if (plan->step_count == 0)
+	if (plan->step_count == 0 || (s->names && plan->steps[0].about.is_access))
 		return;
 	step = plan->steps[0];
 	if (p && !plan_step_for(plan, p, &step))

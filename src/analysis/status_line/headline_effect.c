@@ -69,7 +69,7 @@ const char *headline_effect(const struct headline_ctx *t)
 		return when_accepted(t);
 	if (writes.state != AVAILABILITY_UNKNOWN)
 		return when_refused(t, writes.why);
-	if (h->health == HEALTH_OK)
+	if (h->health == HEALTH_OK || (h->health == HEALTH_WARNING && t->all.hidden > 0))
 		return "";
 	return h->health == HEALTH_CRITICAL ? "writes may fail" : "effect on clients not known";
 }

@@ -45,6 +45,8 @@ struct headline_ctx {
 	int64_t now_ms;
 	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
 	bool is_for_screen, omits_cause;
+	char access[SENTENCE_BYTES]; /* the limit of access, if nothing else is wrong */
+	bool hides_master;
 	struct format_ctx format;
 	struct deployment_state all;
 	const struct group *state_of; /* the group whose state is cached */

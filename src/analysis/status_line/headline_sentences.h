@@ -22,6 +22,8 @@ HEALTHY(ALL_WELL, .text = "{said}")
 HEALTHY(MASTER_WELL, .text = "{master} is master")
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted")
 HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
+HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault")
+HEALTHY(MASTERS_REPORTED, .text = "all masters are up, their peers report")
 #define RECONNECTING "[{count} of {of} clients {is|are} back|clients may still be reconnecting]"
 HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]",
 	.note = RECONNECTING)

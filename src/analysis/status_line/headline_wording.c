@@ -102,7 +102,7 @@ static const char *sentence_for(const struct headline_ctx *t, const struct probl
 	if (p->kind != PROBLEM_DOWN && p->kind != PROBLEM_LOST && p->kind != PROBLEM_UNREACHABLE)
 		return sentences[p->kind];
 	return node_is_down(t->m, n)
-		   ? "is down[ ({duration})]{former}[{in full}: {reason}]"
+		   ? "is [{hung}|down][ ({duration})]{former}[{in full}: {reason}]"
 		   : "is not reachable from here[ ({duration})][{in full}: {reason}]";
 }
 
@@ -453,12 +453,15 @@ static void say_loss(const struct headline_ctx *t, const struct group *g, bool i
 
 /* --- the whole line --------------------------------------------------------------------------- */
 
-static void word_state(const struct headline_ctx *t, const struct kept_writes *kept, bool has_loss)
+static void word_state(const struct headline_ctx *t, const struct kept_writes *kept, bool has_loss,
+		       enum health of_access)
 {
 	static const char *const names[] = {"OK", "UNKNOWN", "WARNING", "CRITICAL"};
 	const char *state = has_loss                                      ? "DATA LOSS"
 			    : kept && lost_writes_some_gone(&kept->facts) ? "WRITES LOST"
-									  : t->line.state;
+			    : !t->line.state && (t->hides_master || of_access != HEALTH_OK)
+				? "LIMITED"
+				: t->line.state;
 	struct headline *h = t->h;
 
 	PUT(h->effect, "%s%s", t->line.effect ? t->line.effect : headline_effect(t),
@@ -494,6 +497,8 @@ void headline_word(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
 
+	enum health of_access = h->health;
+
 	h->health = health_worse(t->verdict->health, t->line.least);
 	h->topic = t->line.topic;
 
@@ -513,7 +518,7 @@ void headline_word(struct headline_ctx *t)
 	t->blocker = is_whole ? headline_unprotected(t) : NULL;
 	const struct problem down = has_news ? find_untold(t) : (struct problem){0};
 
-	word_state(t, kept, loser);
+	word_state(t, kept, loser, of_access);
 	if (has_news)
 		say_news(t, &down, true);
 	if (is_of_kept)
@@ -542,6 +547,9 @@ void headline_word(struct headline_ctx *t)
 		say_kept(t, keeper, kept, is_of_kept);
 	if (loser)
 		say_loss(t, loser, is_of_loss);
+	if (t->access[0] && !t->line.state)
+		PUT(h->note, "%s", t->access);
+	h->health = health_worse(h->health, of_access);
 	h->adds_no_failover = t->blocker != NULL;
 	h->warning_at = h->text[statement_end] ? statement_end : 0;
 	if (!h->todo[0])

@@ -68,6 +68,9 @@ bool password_request_find(const struct app *app, uint32_t deployment_id, bool o
 			continue;
 		out->credentials = profile_of(app, n)->credentials;
 		out->kind = kind_for(app, n);
+		out->can_borrow = !has_unknown_kind(app, n) &&
+				  credentials_can_borrow(out->credentials, out->kind) &&
+				  profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel;
 		describe(app, n, out);
 		return !only_missing || !link_retries_login(out->credentials);
 	}

@@ -8,6 +8,7 @@ struct password_request {
 	struct credentials *credentials;
 	enum credential_kind kind;
 	char title[SENTENCE_BYTES], reason[SENTENCE_BYTES];
+	bool can_borrow; /* an empty answer tries the other kind's password */
 };
 
 /* Returns false if no member refuses the login. only_missing ignores a configured password that is

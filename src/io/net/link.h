@@ -41,6 +41,8 @@ struct link_callbacks {
 			const char *payload, size_t payload_len, void *owner);
 	/* The name of the master whose set the node belongs to by now, or NULL: credentials go by it. */
 	const char *(*master)(void *owner);
+	/* Returns a link that is logged in to a data node on this Sentinel's host, or NULL. May be NULL. */
+	const struct link *(*neighbour)(void *owner);
 	/* What comes after link_take_bytes, in pieces of any length. data is wiped after the call. */
 	void (*bytes)(struct link *l, const char *data, size_t len, void *owner);
 	/* A host name was looked up. May be NULL. */

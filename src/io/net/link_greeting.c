@@ -244,6 +244,10 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 		link_send_ping(l);
 		return;
 	}
+	if (!l->guise.both && credentials_end_loan(l->config.credentials, link_identity(l), l->login)) {
+		send_greeting(l);
+		return;
+	}
 	l->candidate++;
 	note_refusal(l, error, reply);
 	/* Of a node whose kind is not known, the other kind's user may have been tried on a server
@@ -284,6 +288,15 @@ void link_on_trial_reply(struct link *l, const struct reply *reply)
 	link_arm(l, LINK_PAUSED_US);
 }
 
+/* The host already knows that password, but it is never sent with less encryption. */
+static bool borrow_login(struct link *l)
+{
+	const struct link *from = l->config.callbacks.neighbour ? l->config.callbacks.neighbour(l->config.owner) : NULL;
+
+	return from && !from->asked_nothing && l->config.credentials && link_is_tls(l) >= link_is_tls(from) &&
+	       credentials_lend(l->config.credentials, link_identity(l), from->login);
+}
+
 void link_on_ping_reply(struct link *l, const struct reply *reply)
 {
 	enum server_error error;
@@ -308,6 +321,8 @@ void link_on_ping_reply(struct link *l, const struct reply *reply)
 			   error == ERROR_MISCONF;
 	if (error == ERROR_NOAUTH && l->refusal.len > 0)
 		link_drop(l, LINK_AUTH_ERROR, ERROR_WRONGPASS, buf_str(&l->refusal));
+	else if (error == ERROR_NOAUTH && borrow_login(l))
+		send_greeting(l);
 	else if (error == ERROR_NOAUTH)
 		auth_error(l, error, "needs a password: ", reply);
 	else

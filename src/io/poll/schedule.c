@@ -24,6 +24,8 @@ const struct poll polls[] = {
 	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else up to a minute apart" },
 	{ ASK_SLOW_LOG, POLL_IN_DOUBT, 5, false, "calls are long, or somebody looks at the load: whose are they?" },
 	{ ASK_LARGE_REPLIES, POLL_IN_DOUBT, 5, false, "a Valkey master is busy with large replies: whose are they?" },
+	{ ASK_INFO_CACHE, POLL_IN_DOUBT, 5, false, "a Sentinel has newer INFO of a server that redoubt cannot query" },
+	{ ASK_CLUSTER_SHARDS, POLL_IN_DOUBT, 5, false, "the offsets of nodes that redoubt cannot query" },
 	{ ASK_PING, POLL_IN_DOUBT, 1, false, "refused like a write where a save failed" },
 	{ ASK_CLIENTS, POLL_IN_DOUBT, 1, false, "clients wait: for data, or because writes are paused?" },
 	{ ASK_CULPRITS, POLL_IN_DOUBT, 5, false, "a client writes to a replica, or does not read: which one?" },

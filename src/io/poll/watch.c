@@ -98,7 +98,7 @@ bool watch_is_plain(const struct entry *e)
 	const struct node *n = model_node(m, e->id);
 	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
 
-	return d && (d->kind == KIND_REPLICATION || sentinels_sought(m, n));
+	return d && (d->kind == KIND_REPLICATION || (d->kind == KIND_UNKNOWN && node_denies_info(n)) || sentinels_sought(m, n));
 }
 
 #define HELLO_WAIT_MS (SENTINEL_HELLO_MS + 500)
@@ -461,14 +461,13 @@ static bool entry_settled(const struct entry *e)
 	case MODE_CLUSTER:
 		needed |= QUESTION_BIT(ASK_CLUSTER_INFO) | (e->asked & QUESTION_BIT(ASK_CLUSTER_NODES));
 		break;
+	case MODE_UNKNOWN:
 	case MODE_STANDALONE:
-		needed |= e->asked & QUESTION_BIT(ASK_SENTINEL_WATCHERS);
+		needed |= e->asked & (QUESTION_BIT(ASK_SENTINEL_WATCHERS) | QUESTION_BIT(ASK_CLUSTER_NODES));
 		if (watch_address_is_due(e))
 			return false;
 		if (e->hello_since_ms != 0 && clock_mono_ms() - e->hello_since_ms < HELLO_WAIT_MS)
 			return false;
-		break;
-	case MODE_UNKNOWN:
 		break;
 	}
 	if (link_has_pending(e->link, ASK_CONFIG) || link_has_pending(e->link, ASK_PING) ||

@@ -170,6 +170,7 @@ static void ask_further(struct entry *e, const struct observation *obs)
 	enum question q = obs->question == ASK_INFO_BRIEF ? ASK_INFO : obs->question;
 
 	watch_note_settings(e, obs, is_barred(obs));
+	e->relay_refused |= (q == ASK_INFO_CACHE || q == ASK_CLUSTER_SHARDS) && is_barred(obs);
 	if (q == ASK_INFO || q == ASK_CONFIG || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
 		watch_ask_settings(e, q);
 	if (q == ASK_INFO)
@@ -265,7 +266,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	topics = watch_give(w, &obs);
 	if (obs.question == ASK_INFO)
 		watch_note_version(e);
-	if (q == ASK_INFO && first)
+	if (first && (q == ASK_INFO || (q == ASK_CLUSTER_NODES && e->mode == MODE_UNKNOWN)))
 		watch_ask_follow_ups(e);
 	if (q == ASK_INFO && reply && watch_entry_mode(e) == MODE_SENTINEL)
 		watch_note_masters(e, reply);
@@ -341,7 +342,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->has_name = false;
 	e->users_ms = 0;
 	e->compared_round = 0;
-	e->acl_list_refused = e->knock_cannot_resume = false;
+	e->acl_list_refused = e->relay_refused = e->knock_cannot_resume = false;
 	e->done = 0;
 	e->nodes_applied_ms = 0; /* another process may answer now */
 	e->have_cluster_info = false;
@@ -392,6 +393,22 @@ static const char *master_of(void *owner)
 	return g ? g->name : NULL;
 }
 
+static const struct link *neighbour_of(void *owner)
+{
+	const struct entry *e = owner;
+	const struct model *m = e->watch->config.model;
+	const struct node *sentinel = model_node(m, e->id), *n;
+
+	for (size_t at = 0; sentinel && sentinel->is_sentinel && (n = model_next_member(m, sentinel->deployment_id, &at));) {
+		struct endpoint beside = sentinel->addr;
+
+		beside.port = n->addr.port;
+		if (!n->is_sentinel && !n->link.open && node_is_at(m, n, &beside) && watch_find_up(e->watch, n->id))
+			return watch_find_up(e->watch, n->id)->link;
+	}
+	return NULL;
+}
+
 /* For the model what it stands for is a reply like any other, so that a recording has it. Where a map
  * leads elsewhere, the name is not the announced one. */
 static void on_resolved(struct link *l, const struct resolved *addrs, void *owner)
@@ -425,10 +442,10 @@ static void on_resolved(struct link *l, const struct resolved *addrs, void *owne
 
 const struct link_callbacks watch_command_callbacks = {
 	.resolved = on_resolved,
-	.state = on_state, .reply = on_reply, .master = master_of
+	.state = on_state, .reply = on_reply, .master = master_of, .neighbour = neighbour_of
 };
 const struct link_callbacks watch_event_callbacks = {
-	.master = master_of,
+	.master = master_of, .neighbour = neighbour_of,
 	.state = on_event_state,
 	.reply = on_reply,
 	.message = on_message,

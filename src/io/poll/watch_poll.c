@@ -21,10 +21,12 @@
 #include "model/replication/lag_meter.h"
 #include "model/cluster/bus_reports.h"
 #include "model/warm.h"
+#include "analysis/reach/access.h"
 
 #define AWAITED_LINES_MAX 3300 /* of CLUSTER NODES, a round: 33 nodes of a hundred, 3 of a thousand */
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */
 #define LOOK_SOON_S    .05 /* members that cannot be reached come in crowds */
+#define SHARDS_EVERY 5 /* rounds */
 #define SLICE_NODES  64
 #define SLICE_NODES_MAX 256
 #define SLICE_GROUPS 84 /* their questions may all go to one Sentinel: LINK_MAX_PENDING */
@@ -56,14 +58,9 @@ static bool poll_is_for(const struct poll *p, const struct entry *e, enum server
 		return mode == MODE_CLUSTER;
 	case POLL_EVERY_PLAIN_NODE:
 		return mode == MODE_STANDALONE && watch_is_plain(e);
-	case POLL_ONE_CLUSTER_NODE:
-	case POLL_ONE_SENTINEL_PER_MASTER:
-	case POLL_SENTINEL_ONCE:
-	case POLL_IN_DOUBT:
-	case POLL_AT_FAILOVER:
+	default:
 		return false;
 	}
-	return false;
 }
 
 void watch_poll_entry(struct entry *e, bool hurry)
@@ -118,6 +115,13 @@ void watch_poll_group(struct watch *w, const struct group *g, struct group_entry
 		if (ge && (!p->hurry || (ge->hurried & bit) ||
 			   !watch_take_hurry_token(w, p->question)))
 			continue;
+		/* Without a spare request, INFO-CACHE takes some turns of the list of Sentinels. */
+		if (!ge && p->question == ASK_SENTINEL_SENTINELS && !e->relay_refused && access_wants_relay(w->config.model, g)) {
+			bool has_spare = watch_has_spare_request(w, e->id, 0);
+
+			if ((has_spare || round / every % (g->view_count + 1) == 0) && watch_ask(e, ASK_INFO_CACHE, g) && !has_spare)
+				continue;
+		}
 		if (watch_ask(e, p->question, g) && ge)
 			ge->hurried |= bit;
 	}
@@ -162,6 +166,9 @@ static void poll_cluster(struct watch *w, const struct deployment *d)
 		if (!e || turn-- != 0)
 			continue;
 		watch_ask_once(e, ASK_CLUSTER_NODES);
+		for (size_t i = 0; w->round % SHARDS_EVERY == 0 && !e->relay_refused && i < d->group_count; i++)
+			if (access_wants_relay(w->config.model, d->groups[i]) && watch_has_spare_request(w, e->id, 0))
+				watch_ask_once(e, ASK_CLUSTER_SHARDS);
 		return;
 	}
 }
@@ -198,8 +205,10 @@ void watch_ask_follow_ups(struct entry *e)
 		watch_ask_once(e, ASK_SENTINEL_WATCHERS);
 	} else if (mode == MODE_CLUSTER) {
 		watch_ask_once(e, ASK_CLUSTER_INFO);
-		if (wants_first_nodes(e))
+		if (!(e->asked & QUESTION_BIT(ASK_CLUSTER_NODES) && e->mode == MODE_UNKNOWN) && wants_first_nodes(e))
 			watch_ask_once(e, ASK_CLUSTER_NODES);
+	} else if (mode == MODE_UNKNOWN && watch_is_plain(e)) { /* it denies INFO: does it have peers? */
+		watch_ask_once(e, e->done & QUESTION_BIT(ASK_CLUSTER_NODES) ? ASK_SENTINEL_WATCHERS : ASK_CLUSTER_NODES);
 	}
 }
 

@@ -81,7 +81,7 @@ struct entry { /* a node that is watched */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
 	int64_t compared_round;  /* watch_settings.c; 0: none yet on this connection */
 	bool was_compared;       /* on any connection */
-	bool acl_list_refused;
+	bool acl_list_refused, relay_refused;
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */
 	bool listened;           /* to the hellos itself, when it last counted who does */

@@ -172,7 +172,7 @@ const struct state_record state_event_changes = { "event_changes", sizeof(struct
 						  COUNT(fields_event_changes), NULL };
 
 const struct state_record *const state_records[] = {
-	&state_record_sync, &state_record_phase, &state_record_in_step, &state_record_link_age,
+	&state_record_sync, &state_record_phase, &state_record_relayed, &state_record_in_step, &state_record_link_age,
 	&state_record_offset_mark,
 	&state_record_lag_meter, &state_record_loss, &state_record_redundancy, &state_record_acked_fault,
 	&state_record_stream_position, &state_record_data_set, &state_record_copy_record, &state_record_loss_record,

@@ -76,7 +76,7 @@ extern const struct state_enum state_enum_question, state_enum_link_state, state
     state_enum_server_mode, state_enum_role, state_enum_deployment_kind, state_enum_failover_phase,
     state_enum_failover_cause, state_enum_starter_state, state_enum_loss_cause, state_enum_severity, state_enum_event_what,
     state_enum_kept_state;
-extern const struct state_record state_record_sync, state_record_phase, state_record_in_step, state_record_link_age,
+extern const struct state_record state_record_sync, state_record_phase, state_record_relayed, state_record_in_step, state_record_link_age,
     state_record_stream_position, state_record_data_set, state_record_copy_record, state_record_loss_record,
     state_record_offset_mark, state_record_lag_meter, state_record_loss, state_record_redundancy, state_record_acked_fault, state_record_deployment,
     state_record_cluster, state_record_group, state_record_probe, state_record_probe_outage,

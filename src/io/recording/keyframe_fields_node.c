@@ -281,6 +281,16 @@ static const struct state_field fields_phase[] = {
 };
 RECORD_OF(phase, phase_record, NULL);
 
+static const struct state_field fields_relayed[] = {
+	NOT_SAVED("id age_ms", "only needed to apply the reply"),
+	FACT(relayed_facts, offset),
+	FACT(relayed_facts, lag_bytes),
+	BOOL(relayed_facts, is_loading),
+	BOOL(relayed_facts, is_receiving),
+	BOOL(relayed_facts, lacks_replicas),
+};
+RECORD_OF(relayed, relayed_facts, NULL);
+
 static const struct state_field fields_in_step[] = {
 	BOOL(in_step, kept),
 	BOOL(in_step, behind),
@@ -610,6 +620,11 @@ static const struct state_field fields_node[] = {
 	RECORD(node, sync, sync),
 	RECORD(node, link_age, link_age),
 	RECORD(node, phase, phase),
+	BOOL(node, is_hidden),
+	TIME(node, hidden_lost_ms),
+	RECORD(node, relayed, relayed),
+	TIME(node, relayed_ms),
+	FACT(node, relayed_delay_ms),
 	RECORD(node, in_step, in_step),
 	RECORD(node, restarts, streak),
 	RECORD(node, relinks, streak),

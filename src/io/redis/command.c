@@ -30,6 +30,8 @@ static const struct {
 	[ASK_SENTINEL_CKQUORUM] = { { "SENTINEL", "CKQUORUM" }, true },
 	[ASK_SENTINEL_WATCHERS] = { { "PUBSUB", "NUMSUB", SENTINEL_HELLO_CHANNEL }, false },
 	[ASK_SENTINEL_HELLO] = { { "SUBSCRIBE", SENTINEL_HELLO_CHANNEL }, false },
+	[ASK_INFO_CACHE] = { { "SENTINEL", "INFO-CACHE" }, true },
+	[ASK_CLUSTER_SHARDS] = { { "CLUSTER", "SHARDS" }, false },
 	[ASK_CLUSTER_INFO] = { { "CLUSTER", "INFO" }, false },
 	[ASK_CLUSTER_NODES] = { { "CLUSTER", "NODES" }, false },
 	[ASK_CONFIG] = { { "CONFIG", "GET" }, true }, /* append_split */

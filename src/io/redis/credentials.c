@@ -37,6 +37,7 @@ struct master_pair {
 struct known_login {
 	struct endpoint node;
 	size_t login; /* index for pair_at, or CREDENTIALS_NO_LOGIN */
+	bool is_lent;
 };
 
 struct credentials {
@@ -247,18 +248,45 @@ static bool is_tried(const struct credentials *c, const struct endpoint *node, c
 	return !accepted && (i == 0 || credentials_are_optional(c, node, kind));
 }
 
-void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
-			  enum credential_kind kind, size_t login)
+static void set_known(struct credentials *c, struct known_login login)
 {
-	struct known_login *known = find_known(c, node);
+	struct known_login *known = find_known(c, &login.node);
 
-	if (is_tried(c, node, master, kind, login))
-		return;
 	if (!known) {
 		c->known = mem_grow(c->known, &c->known_cap, c->known_count + 1, sizeof(*known));
 		known = &c->known[c->known_count++];
 	}
-	*known = (struct known_login){ *node, login };
+	*known = login;
+}
+
+bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login)
+{
+	if (!find_known(c, node))
+		set_known(c, (struct known_login){ *node, login, true });
+	return find_known(c, node)->is_lent && find_known(c, node)->login != CREDENTIALS_NO_LOGIN;
+}
+
+bool credentials_end_loan(struct credentials *c, const struct endpoint *node, size_t login)
+{
+	struct known_login *known = find_known(c, node);
+
+	if (!known || !known->is_lent || (known->login != login && candidate(c, node, NULL, CREDENTIAL_SENTINEL, false, 0)))
+		return false;
+	known->login = CREDENTIALS_NO_LOGIN;
+	return true;
+}
+
+bool credentials_can_borrow(const struct credentials *c, enum credential_kind kind)
+{
+	return !c->borrows[kind] && !credentials_have(c, kind) && credentials_have(c, !kind);
+}
+
+void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
+			  enum credential_kind kind, size_t login)
+{
+	if (is_tried(c, node, master, kind, login))
+		return;
+	set_known(c, (struct known_login){ *node, login, false });
 	c->borrows[kind] |= login < KIND_PAIRS && login % 2 != kind;
 	c->generation++;
 }
@@ -281,6 +309,10 @@ void credentials_type(struct credentials *c, enum credential_kind kind, const ch
 	enum credential_kind other = kind == CREDENTIAL_DATA ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
 	const struct pair *before = &c->typed[kind];
 
+	c->generation++;
+	c->borrows[kind] |= !password[0];
+	if (!password[0])
+		return;
 	/* The password before was typed for a target that turned out to be of the other kind. */
 	for (size_t i = 0; c->borrows[other] && i < c->known_count; i++) {
 		if (pair_at(c, c->known[i].login) != before)
@@ -290,7 +322,6 @@ void credentials_type(struct credentials *c, enum credential_kind kind, const ch
 		c->borrows[other] = false;
 	}
 	pair_set(&c->typed[kind], c->kinds[kind].user, password);
-	c->generation++;
 }
 
 bool credentials_are_configured(const struct credentials *c, enum credential_kind kind)

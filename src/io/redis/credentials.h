@@ -45,6 +45,12 @@ size_t credentials_login(const struct credentials *c, const struct endpoint *nod
  * the accepted login a candidate for every later connection. If it is the other kind's pair, all nodes of this kind get it. */
 void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
 			  enum credential_kind kind, size_t login);
+/* Makes a login the first candidate at a Sentinel that has none. False if it was refused there before. */
+bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login);
+/* Call after a refusal. True if that login was lent. */
+bool credentials_end_loan(struct credentials *c, const struct endpoint *node, size_t login);
+/* True if only the other kind has a password, and it is not tried yet. credentials_type with "" then tries it. */
+bool credentials_can_borrow(const struct credentials *c, enum credential_kind kind);
 /* True if the node may be used without a login after it has refused all candidates. */
 bool credentials_are_optional(const struct credentials *c, const struct endpoint *node, enum credential_kind kind);
 /* Replaces the password of a master, or with NULL of a kind. The previous one stays a candidate. False if it is the same. */

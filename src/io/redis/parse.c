@@ -34,6 +34,7 @@ struct parser {
 	char myid[ID_BYTES];
 	struct sentinel_list list;
 	size_t list_cap;
+	struct relayed_list relayed;
 	struct ckquorum_facts ckquorum;
 	struct cluster_info_facts cluster_info;
 	struct cluster_nodes_facts cluster_nodes;
@@ -67,6 +68,7 @@ void parser_free(struct parser *p)
 	info_done(&p->info);
 	cluster_scratch_done(&p->cluster_scratch);
 	free(p->list.items);
+	free(p->relayed.items);
 	free(p->applications);
 	free(p->settings);
 	free(p->acl_rules);
@@ -428,6 +430,49 @@ static void parse_slot_stats(struct parser *p, const struct reply *r, struct obs
 		malformed(p, obs, "expected an array of slots, got %s", type_name(r));
 }
 
+static void add_relayed(struct relayed_list *list, const char *id, size_t len, struct relayed_facts f)
+{
+	text_clean(f.id, sizeof(f.id), id, len);
+	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(f));
+	list->items[list->count++] = f;
+}
+
+/* [name, [[age, INFO or nil], ...]]. The master comes first, and is read last, so that its INFO remains. */
+static void parse_info_cache(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	const struct info_facts *f = &p->info;
+
+	obs->u.relayed = &p->relayed;
+	for (size_t i = r->element_count == 2 ? r->elements[1]->element_count : 0; i-- > 0;) {
+		const struct reply *e = r->elements[1]->elements[i];
+
+		if (e->element_count != 2 || e->elements[0]->type != REPLY_INTEGER || !reply_is_text(e->elements[1]) ||
+		    !info_parse(&p->info, e->elements[1]->str, e->elements[1]->len))
+			continue;
+		add_relayed(&p->relayed, f->run_id, strlen(f->run_id),
+			    (struct relayed_facts){ .age_ms = e->elements[0]->integer, .offset = f->master_repl_offset,
+						    .is_loading = f->loading == 1, .is_receiving = f->sync_in_progress == 1,
+						    .lacks_replicas = f->role == ROLE_MASTER && f->good_replicas == 0 });
+		p->relayed.master = i == 0 ? f : NULL;
+	}
+}
+
+static void parse_shards(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	obs->u.relayed = &p->relayed;
+	for (size_t i = 0; i < r->element_count; i++) {
+		const struct reply *nodes = reply_value(r->elements[i], "nodes");
+
+		for (size_t k = 0; nodes && k < nodes->element_count; k++) {
+			const struct reply *id = reply_value(nodes->elements[k], "id");
+			const struct reply *offset = reply_value(nodes->elements[k], "replication-offset");
+
+			if (id && reply_is_text(id) && offset && offset->type == REPLY_INTEGER)
+				add_relayed(&p->relayed, id->str, id->len, (struct relayed_facts){ .offset = offset->integer });
+		}
+	}
+}
+
 static void parse_link_age(struct parser *p, const struct reply *r, struct observation *obs)
 {
 	if (expect_text(p, r, obs, "a client list"))
@@ -477,6 +522,8 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_SENTINEL_CKQUORUM] = parse_ckquorum,
 	[ASK_CLUSTER_INFO] = parse_cluster_info,
 	[ASK_CLUSTER_NODES] = parse_cluster_nodes,
+	[ASK_INFO_CACHE] = parse_info_cache,
+	[ASK_CLUSTER_SHARDS] = parse_shards,
 	[ASK_MESSAGE] = parse_message,
 	[ASK_SENTINEL_WATCHERS] = parse_watchers,
 	[ASK_SENTINEL_HELLO] = parse_hello,
@@ -520,6 +567,8 @@ void parse_reply(struct parser *p, const struct reply *reply, struct observation
 	obs->error = ERROR_NONE;
 	obs->text = NULL;
 	memset(&obs->u, 0, sizeof(obs->u));
+	p->relayed.count = 0;
+	p->relayed.master = NULL;
 	/* "No quorum" is CKQUORUM's finding, not a failure of the question. */
 	if (reply->type == REPLY_ERROR && !(obs->question == ASK_SENTINEL_CKQUORUM &&
 					    error_classify(reply->str, reply->len) == ERROR_NOQUORUM))

@@ -321,7 +321,8 @@ static bool old_kept_running(const struct failover_record *f)
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
-	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->gap_ms != 0)
+	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->gap_ms != 0 ||
+	    (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN && f->demoted_ms == 0))
 		return FACT_UNKNOWN;
 	if (f->origin != FAILOVER_OBSERVED && !old_kept_running(f))
 		return FACT_UNKNOWN;
@@ -594,6 +595,15 @@ static void take_loss(struct model *m, struct failover_record *f, const struct n
 	int64_t since = f->step_ms[STEP_SDOWN] != 0 ? f->step_ms[STEP_SDOWN] : m->now_ms;
 	if (old->info.loading == 1 && node_says_master(old) && old->info.connected_slaves <= 0 && node_started_ms(old) != 0)
 		take_restart(m, f, old);
+	if (old->is_hidden && node_lost_since(old) == 0) {
+		if (old->hidden_lost_ms != 0)
+			failover_note(m, f, STEP_LOST, old->hidden_lost_ms);
+		/* Cluster nodes ping rarely, so the last pong may not date the outage. */
+		if (deployment_saw_since(deployment_get(m, f->deployment_id), old->hidden_lost_ms) != 0 &&
+		    (old->member == NULL || old->member->ping_ms - old->hidden_lost_ms < SENTINEL_REPLIES_MS))
+			failover_note(m, f, STEP_LAST_REPLY, old->hidden_lost_ms);
+		return;
+	}
 	if (old->link.lost_ms == 0 || since - old->link.lost_ms > LOSS_BEFORE_MS)
 		return;
 	failover_note(m, f, STEP_LOST, old->link.lost_ms);
@@ -712,7 +722,7 @@ void failovers_master_changed(struct model *m, struct group *g)
 	if (was == NULL && now != NULL && now->info_at_ms == 0 && now->link.lost_ms == 0 && node_has_slots(now))
 		g->led_by = now->id;
 	/* Whoever never said so of itself, or not yet, is only the best guess. */
-	if (now == NULL || now->info_at_ms == 0 || now->info.role != ROLE_MASTER)
+	if (now == NULL || (now->info_at_ms == 0 ? !now->is_hidden || !node_has_slots(now) : now->info.role != ROLE_MASTER))
 		return;
 	g->led_by = now->id;
 	if (was == NULL || was == now || d->complete_ms == 0)
@@ -795,6 +805,10 @@ void failovers_settle(struct model *m, const struct observation *obs)
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
 		if (f->deployment_id != n->deployment_id || !failover_is_live(m, f) || !failover_is_tracked(f))
 			continue;
+		const struct node *next = node_get(m, f->new_master_id);
+		if (next != NULL && next->is_hidden && f->step_ms[STEP_ROLE_MASTER] == 0 && failover_replaced_ms(f) != 0 &&
+		    !node_note_promotion(m, next))
+			failover_note(m, f, STEP_ROLE_MASTER, failover_replaced_ms(f));
 		if (obs->question == ASK_INFO)
 			settle_roles(m, f, n);
 		if (f->kind == KIND_SENTINEL)

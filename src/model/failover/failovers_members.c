@@ -43,7 +43,7 @@ static struct failover_record *live_of(const struct model *m, uint32_t deploymen
 
 static bool is_lost(const struct node *n)
 {
-	return node_is_unresponsive(n) || n->said_down;
+	return (n->is_hidden ? n->hidden_lost_ms != 0 : node_is_unresponsive(n)) || n->said_down;
 }
 
 static bool owns_slots(const struct deployment *d, uint32_t id)
@@ -284,18 +284,19 @@ static bool all_follow(const struct model *m, const struct failover_record *f)
 {
 	for (size_t i = 0; i < f->replica_count; i++) {
 		const struct node *n = node_get(m, f->replicas[i].node_id);
-		if (n != NULL && can_say(n) && f->replicas[i].done_ms == 0 &&
+		if (n != NULL && can_say(n) && !n->is_hidden && f->replicas[i].done_ms == 0 &&
 		    !failover_same_node(m, n->id, f->new_master_id))
 			return false;
 	}
 	const struct node *old = node_get(m, f->old_master_id);
-	return old == NULL || !can_say(old) || f->demoted_ms != 0;
+	return old == NULL || !can_say(old) || old->is_hidden || f->demoted_ms != 0;
 }
 
 static void judge_end(struct model *m, struct failover_record *f, const struct deployment *d)
 {
 	judge_agreement(m, f, d);
-	bool agreed = f->step_ms[STEP_SWITCHED_ALL] != 0;
+	bool agreed = f->step_ms[STEP_SWITCHED_ALL] != 0 ||
+		      (f->step_ms[STEP_PROMOTED] != 0 && node_is_hidden(node_get(m, f->old_master_id)));
 	/* A lone master without anybody left who could agree. */
 	bool nobody = f->step_ms[STEP_SWITCHED] == 0 && f->kind == KIND_REPLICATION &&
 		      f->step_ms[STEP_LOST] != 0 && f->replica_total <= 1;

@@ -4,6 +4,7 @@
 #include "analysis/failover/readiness.h"
 #include "analysis/health/peer_report.h"
 #include "tests/unit/helpers/observe.h"
+#include "analysis/state/server_state.h"
 
 static void refused(struct world *w, int port)
 {
@@ -106,12 +107,12 @@ static void master_reported_down_by_sentinel_is_critical(void **state)
 	assert_int_equal(deployment_verdict(&w).health, HEALTH_CRITICAL);
 	assert_has(deployment_verdict(&w).text,
 		   "the master is down for 40 s, 1 of 1 Sentinels agree");
-	assert_string_equal(node_verdict(&w, 21001).text, "down 40 s: Connection refused");
+	assert_string_equal(node_verdict(&w, 21001).text, "down 40 s: its peers get no reply");
 	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "odown");
 	/* The outage began with the first unanswered ping, not down-after later. */
 	item.last_ping_reply_ms = item.last_ok_ping_reply_ms = 71000;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
-	assert_string_equal(node_verdict(&w, 21001).text, "down 1 m 10 s: Connection refused");
+	assert_string_equal(node_verdict(&w, 21001).text, "down 1 m 10 s: its peers get no reply");
 	world_end(&w);
 }
 
@@ -156,7 +157,7 @@ static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 		LINE_TIMED(CID3, 7003, "master", "1700000095000 1700000094000",
 			   "3 connected 10923-16383") LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
 	(void)state;
-	assert_string_equal(node_verdict(&w, 7002).text, "down 1 m 0 s: Connection refused");
+	assert_string_equal(node_verdict(&w, 7002).text, "down 1 m 0 s: its peers get no reply");
 	assert_int_equal(node_verdict(&w, 7002).health, HEALTH_CRITICAL);
 	assert_int_equal(node_verdict(&w, 7003).health, HEALTH_CRITICAL);
 	assert_int_equal(ready(&w, 7001).verdict, READY_NO);
@@ -211,6 +212,42 @@ static void unreachable_announced_address_is_reported(void **state)
 	world_end(&w);
 }
 
+static void relayed_load_yields_to_a_direct_reply(void **state)
+{
+	struct world w = one_sentinel();
+	struct sentinel_instance item = instance("mymaster", 21001, SFLAG_MASTER);
+	struct relayed_facts facts = {.id = CID1, .age_ms = 500, .is_loading = true};
+	const struct relayed_list list = {.items = &facts, .count = 1};
+	(void)state;
+	memcpy(item.run_id, CID1, sizeof(item.run_id));
+	item.info_refresh_ms = 500;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
+	model_apply(w.m, &(struct observation){.question = ASK_INFO_CACHE,
+					       .node_id = id_at(&w, 26001),
+					       .arg = "mymaster",
+					       .recv_ms = w.now,
+					       .u.relayed = &list});
+	struct server_state s = server_state_of(w.m, node_at(&w, 21001));
+	assert_int_equal(s.phase, SERVER_LOADING);
+	assert_int_equal(s.source, SOURCE_PEERS);
+	assert_int_equal(s.reported_ms, w.now - 500);
+	assert_int_equal(deployment_verdict(&w).lead.kind, PROBLEM_LOADING);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, "");
+	assert_int_equal(server_state_of(w.m, node_at(&w, 21001)).writes, WRITES_YES);
+	world_end(&w);
+}
+
+/* Sentinels reconnect to every server after a failover. */
+static void reconnecting_sentinel_is_no_outage(void **state)
+{
+	struct world w = one_sentinel();
+	(void)state;
+	masters(&w, 26001, 21001, 0, SFLAG_DISCONNECTED);
+	assert_int_equal(deployment_verdict(&w).health, HEALTH_OK);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -222,6 +259,8 @@ int main(void)
 	    cmocka_unit_test(report_from_before_disconnect_is_ignored),
 	    cmocka_unit_test(new_sentinel_entry_does_not_prove_node_is_up),
 	    cmocka_unit_test(unreachable_announced_address_is_reported),
+	    cmocka_unit_test(relayed_load_yields_to_a_direct_reply),
+	    cmocka_unit_test(reconnecting_sentinel_is_no_outage),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,122 @@
+#include "analysis/reach/access.h"
+
+#include "analysis/health/availability.h"
+#include "analysis/health/connect_advice.h"
+#include "analysis/health/liveness.h"
+#include "base/text.h"
+#include "model/server_timing.h"
+#include "model/store.h"
+#include "model/phase.h"
+
+static bool is_barred(const struct node *n)
+{
+	return node_denies_info(n) || node_rejects_our_password(n) ||
+	       (node_connect_fails(n) && !n->is_target);
+}
+
+static bool is_limited(const struct model *m, const struct deployment *d, bool sentinels)
+{
+	bool was_limited = false, runs = false, is_pending = false;
+
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if (n->is_sentinel != sentinels)
+			continue;
+		if (n->info_at_ms != 0 && !n->is_target)
+			return false;
+		was_limited |= n->is_hidden;
+		is_pending |= n->info_at_ms == 0 && n->link.lost_ms == 0 && n->refusal_count == 0;
+		runs = runs || (n->info_at_ms == 0 && is_barred(n) && node_is_running(m, n));
+	}
+	return was_limited || (runs && !is_pending && d->group_count > 0);
+}
+
+void access_update(struct model *m, const struct deployment *d)
+{
+	const bool limited[] = {is_limited(m, d, false), is_limited(m, d, true)};
+
+	for (size_t i = 0; i < d->member_count; i++) {
+		struct node *n = member_at(m, d, i);
+		bool is_hidden =
+		    limited[n->is_sentinel] && n->info_at_ms == 0 && (n->is_hidden || is_barred(n));
+		struct peer_report report;
+
+		m->changed |= is_hidden != n->is_hidden ? TOPIC_HEALTH : 0;
+		n->is_hidden = is_hidden;
+		if (!is_hidden)
+			continue;
+		peer_report_of(m, n, &report);
+		if (report.state == PEER_REPORT_UP || node_replies(n))
+			n->hidden_lost_ms = 0;
+		else if (report.state == PEER_REPORT_DOWN && n->hidden_lost_ms == 0)
+			n->hidden_lost_ms = report.reply_ms != 0 ? report.reply_ms : m->now_ms;
+	}
+}
+
+bool access_wants_relay(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+		struct peer_report report;
+
+		if (!n || !is_barred(n))
+			continue;
+		peer_report_of(m, n, &report);
+		if (report.state == PEER_REPORT_UP &&
+		    (n->member || report.info_ms > n->relayed_ms + SENTINEL_INFO_MS / 2))
+			return true;
+	}
+	return false;
+}
+
+const struct relayed_facts *access_relayed(const struct model *m, const struct node *n)
+{
+	return n && n->relayed_ms != 0 && is_barred(n) && n->relayed_ms > n->info_at_ms &&
+		       m->now_ms - n->relayed_ms <= SENTINEL_INFO_SEEN_MS && peer_report_is_up(m, n)
+		   ? &n->relayed
+		   : NULL;
+}
+
+bool access_hides_votes(const struct model *m, const struct deployment *d)
+{
+	bool has_hidden = false;
+
+	for (size_t i = 0; d && i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+
+		if ((n->is_sentinel || n->member) && node_is_connected(n) &&
+		    !info_loads_files(&n->info))
+			return false;
+		has_hidden |= (n->is_sentinel || n->member) && n->is_hidden;
+	}
+	return has_hidden;
+}
+
+bool access_explains(const struct model *m, const struct event *e)
+{
+	const struct node *n = model_node(m, e->node_id);
+
+	return node_is_hidden(n) &&
+	       e->kind == (node_denies_info(n) ? EVENT_REFUSED : EVENT_LINK_LOST);
+}
+
+bool access_describe(const struct model *m, const struct deployment *d, char *out, size_t size)
+{
+	const struct node *n, *first = NULL;
+	bool has_master = false;
+	size_t count = 0;
+
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+		first = first || !n->is_hidden ? first : n;
+		count += n->is_hidden;
+		has_master |= n->is_hidden && node_is_master_of(m, n, model_group(m, n->group_id));
+	}
+	if (first)
+		text_format(out, size, "no access to %zu of %zu servers: %s", count,
+			    d->member_count,
+			    node_rejects_login(first) ? connect_advice(m, first)
+			    : node_denies_info(first) ? "grant the user +info +role"
+						      : "use --proxy or --map");
+	return has_master;
+}

@@ -1,0 +1,21 @@
+/*
+ * Recognises limited access. If no discovered data node has ever returned INFO, although some run,
+ * they are hidden (node.is_hidden); the same holds for Sentinels. That is no evidence of a fault.
+ */
+#ifndef REACH_ACCESS_H
+#define REACH_ACCESS_H
+
+#include "model/model.h"
+
+void access_update(struct model *m, const struct deployment *d);
+/* True if the peers have news of a running member of g that redoubt cannot query. */
+bool access_wants_relay(const struct model *m, const struct group *g);
+/* Returns the relayed facts of n; NULL if they are outdated, or n answers or is down. */
+const struct relayed_facts *access_relayed(const struct model *m, const struct node *n);
+/* True if Sentinels or cluster nodes are hidden, and none is left to report on them. */
+bool access_hides_votes(const struct model *m, const struct deployment *d);
+bool access_explains(const struct model *m, const struct event *e);
+/* Writes the limit and its remedy, if a server is hidden. Returns true if a master is. */
+bool access_describe(const struct model *m, const struct deployment *d, char *out, size_t size);
+
+#endif
