@@ -4,7 +4,7 @@
  * reported.
  *
  * At least two servers must have responded until the same moment. A server that refuses or closes
- * its connection proves that the network works.
+ * its connection proves that the network works, and so does a host that acknowledges a request.
  *
  * Contact counts as restored once all servers have been polled again. Otherwise the first server to
  * reconnect would make the others look down. One +no-contact event replaces the servers' +link-lost

@@ -6,6 +6,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "base/port.h"
@@ -192,4 +193,23 @@ void stream_close(struct stream *s)
 const char *stream_error(const struct stream *s)
 {
 	return s->words ? s->words : strerror(s->err);
+}
+
+/* The local end of a tunnel acknowledges everything, whatever has become of the network. */
+bool stream_reached_other_host(const struct stream *s)
+{
+	union {
+		struct sockaddr any;
+		struct sockaddr_in v4;
+		struct sockaddr_in6 v6;
+	} peer = {0};
+	socklen_t size = sizeof(peer);
+	int unacknowledged;
+
+	if (getpeername(s->fd, &peer.any, &size) != 0 || ioctl(s->fd, TIOCOUTQ, &unacknowledged) != 0 ||
+	    unacknowledged > 0)
+		return false;
+	if (peer.any.sa_family == AF_INET)
+		return ntohl(peer.v4.sin_addr.s_addr) >> 24 != IN_LOOPBACKNET;
+	return peer.any.sa_family == AF_INET6 && !IN6_IS_ADDR_LOOPBACK(&peer.v6.sin6_addr);
 }

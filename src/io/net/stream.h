@@ -42,6 +42,9 @@ struct stream {
 	enum link_cause cause; /* of the failure, if a TLS option would fix it */
 };
 
+/* True if the peer is on another host, and TCP has delivered all that was written. False if unknown. */
+bool stream_reached_other_host(const struct stream *s);
+
 #define STREAM_INIT { NULL, -1, 0, false, NULL, NULL, LINK_CAUSE_NONE }
 
 /* Starts to connect a plain stream. STREAM_OK: connected; STREAM_WANT_WRITE: under way, ask
