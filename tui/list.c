@@ -29,8 +29,7 @@ void list_begin(struct list *l)
 
 void list_add(struct list *l, uint64_t id)
 {
-	l->ids = mem_grow(l->ids, &l->cap, l->count + 1, sizeof(*l->ids));
-	l->ids[l->count++] = id;
+	*MEM_APPEND(l->ids, l->count, l->cap) = id;
 }
 
 static bool list_find(const struct list *l, uint64_t id, size_t *index)

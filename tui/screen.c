@@ -14,6 +14,7 @@
  * Here: frames and the life of a screen. Cells are in screen_cells.c, what curses is told about the
  * terminal in screen_curses.c, exact colours in screen_colors.c, title and bell in screen_messages.c,
  * the terminal itself in screen_terminal.c. */
+#include "base/number.h"
 #include "config.h"
 #include "tui/screen_state.h"
 
@@ -50,16 +51,11 @@ void screen_invalidate(struct screen *s)
 
 /* --- size ----------------------------------------------------------------------------- */
 
-static int clamp(int value, int max)
-{
-	return value < 1 ? 1 : value > max ? max : value;
-}
-
 static void ask_size_clamped(const struct screen *s, int *width, int *height)
 {
 	screen_ask_size(s, width, height);
-	*width = clamp(*width, MAX_WIDTH);
-	*height = clamp(*height, MAX_HEIGHT);
+	*width = (int)clamp(*width, 1, MAX_WIDTH);
+	*height = (int)clamp(*height, 1, MAX_HEIGHT);
 }
 
 static void set_size(struct screen *s, int width, int height)
@@ -227,7 +223,7 @@ static bool is_linux_console(void)
 struct screen *screen_open(const struct screen_options *opt, struct buf *err)
 {
 	struct screen *s = mem_alloc(sizeof(*s));
-	int width = clamp(opt->width, MAX_WIDTH), height = clamp(opt->height, MAX_HEIGHT);
+	int width = (int)clamp(opt->width, 1, MAX_WIDTH), height = (int)clamp(opt->height, 1, MAX_HEIGHT);
 
 	s->headless = opt->headless;
 	s->no_color = opt->no_color;

@@ -165,8 +165,7 @@ void screen_add_hot(struct screen *s, const struct hot_place *place)
 {
 	if (!s->mouse)
 		return;
-	s->hots = mem_grow(s->hots, &s->hot_cap, s->hot_count + 1, sizeof(*s->hots));
-	s->hots[s->hot_count++] = *place;
+	*MEM_APPEND(s->hots, s->hot_count, s->hot_cap) = *place;
 }
 
 struct hot screen_hot_at(const struct screen *s, int y, int x)
@@ -184,14 +183,10 @@ struct hot screen_hot_at(const struct screen *s, int y, int x)
 
 int screen_encode_utf8(uint32_t code, char out[5])
 {
-	static const unsigned char leads[] = { 0, 0, 0xc0, 0xe0, 0xf0 };
-	int len = code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
+	size_t len = text_encode(out, code);
 
 	out[len] = '\0';
-	for (int i = len - 1; i > 0; i--, code >>= 6)
-		out[i] = (char)(0x80 | (code & 0x3f));
-	out[0] = (char)(len == 1 ? code : leads[len] | code);
-	return len;
+	return (int)len;
 }
 
 static void add_utf8(struct buf *out, uint32_t code)

@@ -81,17 +81,6 @@ int screen_direct_color(int16_t number, int32_t rgb)
 	return rgb > 0 && rgb < 256 ? rgb | 0x010000 : rgb;
 }
 
-static int distance(int32_t a, int32_t b)
-{
-	int sum = 0;
-
-	for (int shift = 0; shift <= 16; shift += 8) {
-		int d = (int)(a >> shift & 255) - (int)(b >> shift & 255);
-		sum += d * d;
-	}
-	return sum;
-}
-
 /* A number that nothing else has; the nearest, should anything go out as a number after all. */
 static int16_t number_for(struct screen *s, const bool *taken, int16_t wanted, int32_t rgb)
 {
@@ -102,7 +91,7 @@ static int16_t number_for(struct screen *s, const bool *taken, int16_t wanted, i
 			return (int16_t)i;
 		if (taken[i] || s->exact[i] >= 0)
 			continue;
-		if (best < 0 || distance(theme_rgb_of_256(i), rgb) < distance(theme_rgb_of_256(best), rgb))
+		if (best < 0 || theme_rgb_distance(theme_rgb_of_256(i), rgb) < theme_rgb_distance(theme_rgb_of_256(best), rgb))
 			best = i;
 	}
 	if (best < 0)

@@ -1,5 +1,4 @@
 /* Exports a frame as SVG. Text stays text, so it can be searched and copied. */
-#include "base/text.h"
 #include "tui/screen_state.h"
 
 /* Cell size in pixels. Each run of text is stretched to its columns, so any font lines up. */

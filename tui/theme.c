@@ -5,7 +5,6 @@
 #include <assert.h>
 #include <ini.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -86,7 +85,7 @@ int32_t theme_rgb_of_256(int color)
 	return level[color / 36] << 16 | level[color / 6 % 6] << 8 | level[color % 6];
 }
 
-static int32_t rgb_distance(int32_t a, int32_t b)
+int32_t theme_rgb_distance(int32_t a, int32_t b)
 {
 	int32_t red = (a >> 16 & 255) - (b >> 16 & 255);
 	int32_t green = (a >> 8 & 255) - (b >> 8 & 255);
@@ -101,7 +100,7 @@ static int16_t nearest_color(int32_t rgb, int first, int last)
 	int best = first;
 
 	for (int i = first; i <= last; i++) {
-		int32_t distance = rgb_distance(rgb, theme_rgb_of_256(i));
+		int32_t distance = theme_rgb_distance(rgb, theme_rgb_of_256(i));
 
 		if (distance < least) {
 			least = distance;

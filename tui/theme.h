@@ -91,5 +91,6 @@ bool style_is_fill(enum style_role r);
 const char *style_role_name(enum style_role r);
 /* #rrggbb of one of the 256 colours, as xterm has them. */
 int32_t theme_rgb_of_256(int color);
+int32_t theme_rgb_distance(int32_t a, int32_t b);
 
 #endif

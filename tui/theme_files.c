@@ -277,14 +277,13 @@ static const struct theme_entry *find_any_case(const struct theme_library *l, co
 	return e;
 }
 
-static void add_entry(struct theme_library *l, const char *name)
+void theme_library_add(struct theme_library *l, const char *name)
 {
 	struct theme_entry *e;
 
 	if (find_entry(l, name))
 		return;
-	l->entries = mem_grow(l->entries, &l->cap, l->count + 1, sizeof(*l->entries));
-	e = &l->entries[l->count++];
+	e = MEM_APPEND(l->entries, l->count, l->cap);
 	memset(e, 0, sizeof(*e));
 	e->name = mem_strdup(name);
 	if (!theme_load(&e->theme, name, &e->error))
@@ -298,15 +297,10 @@ struct theme_library *theme_library_read(void)
 	size_t count = theme_names(names, THEME_NAMES_MAX);
 
 	for (size_t i = 0; i < count && i < THEME_NAMES_MAX; i++)
-		add_entry(l, names[i]);
+		theme_library_add(l, names[i]);
 	l->named = l->count;
 	free(names);
 	return l;
-}
-
-void theme_library_add(struct theme_library *l, const char *name_or_path)
-{
-	add_entry(l, name_or_path);
 }
 
 void theme_library_free(struct theme_library *l)

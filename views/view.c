@@ -532,3 +532,11 @@ unsigned view_zoom_on_enter(struct view *v, const struct view_context *c, enum c
 	(void)v;
 	return cmd == CMD_ENTER && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
 }
+
+int view_hint(const struct pane *p, int x, const char *key, const char *label)
+{
+	if (x + text_width(key) + 1 + text_width(label) > p->width)
+		return x;
+	x = pane_text(p, 0, x, -1, STYLE_KEY, key);
+	return pane_text(p, 0, x + 1, -1, STYLE_KEY_LABEL, label) + 2;
+}

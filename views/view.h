@@ -223,5 +223,7 @@ bool last_failover_is_known(const struct view_context *c);
 struct rect { int y, x, height, width; size_t view; };
 size_t dashboard_layout(struct view *const *views, size_t view_count, const struct view_context *c,
 			int height, int width, struct rect *out, size_t max);
+/* Draws a key and its label if both fit. Returns the next column. */
+int view_hint(const struct pane *p, int x, const char *key, const char *label);
 
 #endif

@@ -8,7 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "app/action/app_actions.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "io/endpoint/sampler.h"

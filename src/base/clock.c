@@ -136,3 +136,10 @@ char *clock_format_hms_ms(int64_t wall_ms, char out[CLOCK_ISO_BYTES])
 {
 	return clock_format(wall_ms, out, "%H:%M:%S", display_time, ".");
 }
+
+void clock_sleep_ms(int ms)
+{
+	const struct timespec ts = { .tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L };
+
+	nanosleep(&ts, NULL);
+}

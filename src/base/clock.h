@@ -14,6 +14,7 @@ int64_t clock_wall_ms(void);
 int64_t clock_wall_at_ms(int64_t mono_ms);
 /* A moment from now on, as the timed waits of threads count. */
 struct timespec clock_mono_in(int ms);
+void clock_sleep_ms(int ms);
 
 #define CLOCK_ISO_BYTES 32
 /* "2026-11-21T10:27:03.120Z" (UTC). Returns out. */

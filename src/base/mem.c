@@ -3,7 +3,6 @@
 #include "base/mem.h"
 
 #include <stdbool.h>
-#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -89,4 +88,21 @@ void mem_wipe_free(void *ptr, size_t bytes)
 		return;
 	mem_wipe(ptr, bytes);
 	free(ptr);
+}
+
+void mem_wipe_free_str(char *s)
+{
+	mem_wipe_free(s, s ? strlen(s) : 0);
+}
+
+void mem_sort(void *items, size_t count, size_t size, int (*compare)(const void *, const void *))
+{
+	if (count > 1)
+		qsort(items, count, size, compare);
+}
+
+void mem_replace(char **s, const char *value)
+{
+	free(*s);
+	*s = mem_strdup(value);
 }

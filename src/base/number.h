@@ -32,4 +32,31 @@ static inline int max_int(int a, int b)
 	return a > b ? a : b;
 }
 
+static inline int64_t min_i64(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static inline int64_t max_i64(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* If the limits cross, `least` wins. */
+static inline int64_t clamp(int64_t value, int64_t least, int64_t most)
+{
+	return max_i64(least, min_i64(value, most));
+}
+
+/* -1, 0 or 1, as qsort expects. */
+#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
+
+/* Arrays of ids. In a sorted one, ids_lower_bound returns where id is, or would be. */
+int id_compare(const void *a, const void *b);
+size_t ids_lower_bound(const uint32_t *ids, size_t count, uint32_t id);
+bool ids_contain(const uint32_t *ids, size_t count, uint32_t id);
+
+/* CRC-16/XMODEM, which the cluster specification uses for key slots. */
+uint16_t number_crc16(const char *data, size_t len);
+
 #endif

@@ -27,6 +27,8 @@ void text_append(char *dst, size_t size, const char *fmt, ...) __attribute__((fo
 /* Decodes one code point at *s and advances *s; 0 at the end; U+FFFD for a broken sequence
  * (advances one byte). */
 uint32_t text_next(const char **s);
+/* Writes the code point as UTF-8, without a NUL. Returns the bytes written, at most 4. */
+size_t text_encode(char *out, uint32_t code);
 /* True when a terminal would act on the code point or show nothing for it. */
 bool text_is_control(uint32_t code);
 /* Columns on the screen; controls count as one (they are drawn as '?'). */
@@ -42,6 +44,15 @@ void text_cut(const char *s, int columns, const char *mark, char *out, size_t si
 void text_shorten(const char *s, int columns, const char *mark, char *out, size_t size);
 /* True when needle is in s, ASCII case ignored; an empty needle is everywhere. */
 bool text_contains(const char *s, const char *needle);
+bool text_starts_with(const char *s, const char *prefix);
+/* True when the len bytes at s are exactly `text`. */
+bool text_is(const char *s, size_t len, const char *text);
+/* Either may be NULL. */
+bool text_equal(const char *a, const char *b);
+/* True when both are set, and differ. */
+bool text_conflicts(const char *a, const char *b);
+/* Returns the start of the next line, or end. */
+const char *text_next_line(const char *text, const char *end);
 
 /* Changes a text's bytes in place, not how many they are. */
 typedef void text_edit(void *owner, char *text, size_t len);

@@ -40,17 +40,6 @@ static enum encoding find_encoding(const unsigned char *s, size_t len, size_t *b
 	return *bom_len != 0 ? BYTES : guess_encoding(s, len);
 }
 
-static size_t put_utf8(char *out, uint32_t code)
-{
-	size_t len = code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-	static const unsigned leads[] = {0, 0, 0xc0, 0xe0, 0xf0};
-
-	for (size_t i = len; i-- > 1; code >>= 6)
-		out[i] = (char)(0x80 | (code & 0x3f));
-	out[0] = (char)(leads[len] | code);
-	return len;
-}
-
 /* Returns the bytes written, or -1. Avoids iconv, which would leave copies of passwords in
  * memory. */
 static ptrdiff_t utf16_to_utf8(const unsigned char *s, size_t len, enum encoding encoding,
@@ -70,7 +59,7 @@ static ptrdiff_t utf16_to_utf8(const unsigned char *s, size_t len, enum encoding
 			code = 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
 			i += 2;
 		}
-		used += put_utf8(out + used, code);
+		used += text_encode(out + used, code);
 	}
 	return (ptrdiff_t)used;
 }

@@ -130,3 +130,11 @@ char *units_for(int64_t now_ms, int64_t since_ms, char out[static UNITS_FOR_BYTE
 	units_age(now_ms > since_ms ? now_ms - since_ms : 0, out + 5);
 	return out;
 }
+
+char *units_exact(int64_t value, char *out)
+{
+	if (value == UNITS_UNKNOWN)
+		return units_unknown(out);
+	snprintf(out, UNITS_BYTES, "%lld", (long long)value);
+	return out;
+}

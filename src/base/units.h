@@ -12,6 +12,7 @@ char *units_bytes(int64_t bytes, char *out);                /* "0 B" "1.2 MB" "4
 char *units_rate(double bytes_per_second, char *out);       /* "+80 kB/s" "-1.2 MB/s" "0 B/s" */
 char *units_speed(double bytes_per_second, char *out);      /* "80 kB/s", of what only goes one way */
 char *units_count(int64_t count, char *out);                /* "950" "1.2k" "12M" */
+char *units_exact(int64_t value, char *out);                /* "1234567" */
 /* "0.4 s" below 10 s with one digit, "12 s", "3 m 20 s", "2 h 5 m", "4 d 3 h" */
 char *units_duration(int64_t ms, char *out);
 /* Whole seconds even below 10: "7 s"; for ages that tick in a row */

@@ -239,8 +239,7 @@ static void init_ui(struct config *c)
 static bool set_on_alert(struct config *c, const char *value, int line, struct buf *err)
 {
 	argv_free(&c->command);
-	free(c->on_alert);
-	c->on_alert = mem_strdup(value);
+	mem_replace(&c->on_alert, value);
 	c->on_alert_line = line;
 	return argv_split(value, &c->command, err);
 }
@@ -294,9 +293,7 @@ static struct settings *deployment_of(struct config *c, const char *name, struct
 		buf_addf(err, "more than %d deployments", CONFIG_DEPLOYMENTS_MAX);
 		return NULL;
 	}
-	c->deployments = mem_grow(c->deployments, &c->deployment_cap, c->deployment_count + 1,
-				  sizeof(*c->deployments));
-	struct settings *s = &c->deployments[c->deployment_count++];
+	struct settings *s = MEM_APPEND(c->deployments, c->deployment_count, c->deployment_cap);
 	memset(s, 0, sizeof(*s));
 	memcpy(s->name, clean, len + 1);
 	return s;

@@ -6,7 +6,6 @@
 
 #include "base/mem.h"
 #include "base/span.h"
-#include "base/text.h"
 #include "base/textfile.h"
 
 static bool is_blank(char c)

@@ -42,7 +42,7 @@ struct shared_settings {
 
 static void replace_secret(char **secret, char *value)
 {
-	mem_wipe_free(*secret, *secret ? strlen(*secret) : 0);
+	mem_wipe_free_str(*secret);
 	*secret = value;
 }
 
@@ -146,8 +146,7 @@ static bool add_target(struct connection_string *c, struct target t,
 	t.user = mem_strdup(s->user);
 	t.password = mem_strdup(s->password);
 	t.tls = s->tls;
-	c->targets = mem_grow(c->targets, &c->cap, c->count + 1, sizeof(t));
-	c->targets[c->count++] = t;
+	*MEM_APPEND(c->targets, c->count, c->cap) = t;
 	return true;
 }
 

@@ -46,8 +46,7 @@ bool endpoint_specs_add(struct endpoint_specs *list, const char *text, struct bu
 		buf_addf(err, "at most %d endpoints are possible", ENDPOINT_SPECS_MAX);
 		return false;
 	}
-	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(spec));
-	list->items[list->count++] = spec;
+	*MEM_APPEND(list->items, list->count, list->cap) = spec;
 	return true;
 }
 

@@ -1,6 +1,5 @@
 #include "config/log_command.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -35,8 +34,7 @@ static bool expand_word(char **word, const char *const values[static PLACEHOLDER
 		buf_addstr(&out, values[i]);
 		s += strlen(placeholders[i]);
 	}
-	free(*word);
-	*word = mem_strdup(buf_str(&out));
+	mem_replace(word, buf_str(&out));
 	buf_free(&out);
 	return ok;
 }

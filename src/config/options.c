@@ -70,8 +70,7 @@ static bool set_events(struct options *o, const char *value, struct buf *err)
 
 static void add_word(struct word_list *list, const char *word)
 {
-	list->words = mem_grow(list->words, &list->cap, list->count + 1, sizeof(*list->words));
-	list->words[list->count++] = mem_strdup(word);
+	*MEM_APPEND(list->words, list->count, list->cap) = mem_strdup(word);
 }
 
 static void free_words(struct word_list *list)

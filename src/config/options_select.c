@@ -59,9 +59,7 @@ static void add_system_deployments(struct config *c, struct buf *why)
 			continue;
 		s->is_system_wide = true;
 		s->read_only |= shared.read_only == 1;
-		c->deployments = mem_grow(c->deployments, &c->deployment_cap,
-					  c->deployment_count + 1, sizeof(*s));
-		c->deployments[c->deployment_count++] = *s;
+		*MEM_APPEND(c->deployments, c->deployment_count, c->deployment_cap) = *s;
 		memset(s, 0, sizeof(*s));
 	}
 	config_done(&shared);
@@ -198,10 +196,8 @@ static void override_keys(struct settings *s, const struct options *o, struct bu
 
 	if (o->askpass)
 		settings_unset(s, "password");
-	for (size_t i = 0; o->cli.user && i < s->master_count; i++) {
-		free(s->masters[i].user);
-		s->masters[i].user = mem_strdup(o->cli.user);
-	}
+	for (size_t i = 0; o->cli.user && i < s->master_count; i++)
+		mem_replace(&s->masters[i].user, o->cli.user);
 	for (size_t i = 0; i < pairs->count; i += 2)
 		settings_unset(s, pairs->words[i]);
 	for (size_t i = 0; i < pairs->count && err->len == 0; i += 2)

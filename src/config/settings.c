@@ -95,8 +95,7 @@ static struct master_access *master_access(struct settings *s, const char *maste
 	for (size_t i = 0; i < s->master_count; i++)
 		if (strlen(s->masters[i].master) == len && memcmp(s->masters[i].master, master, len) == 0)
 			return &s->masters[i];
-	s->masters = mem_grow(s->masters, &s->master_cap, s->master_count + 1, sizeof(*s->masters));
-	struct master_access *m = &s->masters[s->master_count++];
+	struct master_access *m = MEM_APPEND(s->masters, s->master_count, s->master_cap);
 	*m = (struct master_access){ .master = mem_alloc(len + 1) };
 	memcpy(m->master, master, len);
 	return m;
@@ -120,7 +119,7 @@ static bool set_of_master(struct settings *s, const char *value, size_t member, 
 	}
 	if (err->len == 0) {
 		char **field = (char **)(void *)((char *)master_access(s, value, len) + member);
-		mem_wipe_free(*field, *field != NULL ? strlen(*field) : 0);
+		mem_wipe_free_str(*field);
 		*field = (kind == VALUE_TEXT ? file_expand_home : mem_strdup)(buf_str(&text));
 	}
 	mem_wipe_free(text.data, text.cap);
@@ -151,7 +150,7 @@ static void master_access_done(struct master_access *m)
 {
 	char *strings[] = { m->master, m->user, m->pass_file, m->pass_env, m->password };
 	for (size_t i = 0; i < sizeof(strings) / sizeof(strings[0]); i++)
-		mem_wipe_free(strings[i], strings[i] != NULL ? strlen(strings[i]) : 0);
+		mem_wipe_free_str(strings[i]);
 }
 
 static bool add_endpoint(struct settings *s, const char *word, struct buf *err)
@@ -191,8 +190,7 @@ static bool set_replicas(struct settings *s, const char *value, struct buf *err)
 		return false;
 	}
 	text_clean(r.master, sizeof(r.master), value, len);
-	s->replicas = mem_grow(s->replicas, &s->replicas_cap, s->replicas_count + 1, sizeof(r));
-	s->replicas[s->replicas_count++] = r;
+	*MEM_APPEND(s->replicas, s->replicas_count, s->replicas_cap) = r;
 	return true;
 }
 
@@ -327,11 +325,6 @@ static const struct setting_info infos[] = {
 #define INFO_COUNT (sizeof(infos) / sizeof(infos[0]))
 _Static_assert(INFO_COUNT <= SETTINGS_KEYS_MAX, "lines[] has a place for each key");
 
-static void secret_free(char *secret)
-{
-	mem_wipe_free(secret, secret != NULL ? strlen(secret) : 0);
-}
-
 static bool is_text(enum setting_type type)
 {
 	return type == SETTING_TEXT || type == SETTING_PATH || type == SETTING_LABEL || type == SETTING_COMMAND;
@@ -344,8 +337,7 @@ static bool set_label(char **out, const char *value, struct buf *err)
 	bool ok = textfile_to_utf8(value, &text);
 	if (!ok)
 		buf_addstr(err, "is not UTF-8: save the file in that encoding");
-	free(*out);
-	*out = mem_strdup(buf_str(&text));
+	mem_replace(out, buf_str(&text));
 	buf_free(&text);
 	if (ok && value[0] == '\0')
 		buf_addstr(err, "must not be empty");
@@ -357,8 +349,7 @@ static bool set_command(char **out, const char *value, struct buf *err)
 	struct argv_list words;
 	bool ok = argv_split(value, &words, err);
 	argv_free(&words);
-	free(*out);
-	*out = mem_strdup(value);
+	mem_replace(out, value);
 	return ok;
 }
 
@@ -374,7 +365,7 @@ static bool set_one(struct settings *s, const struct setting_info *info, const c
 	case SETTING_TEXT:
 	case SETTING_PATH:
 	case SETTING_SECRET:
-		secret_free(*(char **)field);
+		mem_wipe_free_str(*(char **)field);
 		*(char **)field = (info->type == SETTING_PATH || field == &s->theme ? file_expand_home : mem_strdup)(value);
 		if (value[0] == '\0')
 			buf_addstr(err, "must not be empty");
@@ -424,7 +415,7 @@ void settings_unset(struct settings *s, const char *name)
 		void *field = (char *)s + infos[i].offset;
 		if (!both_start_with(name, infos[i].name, "pass") && !both_start_with(name, infos[i].name, "sentinel-pass"))
 			continue;
-		secret_free(*(char **)field);
+		mem_wipe_free_str(*(char **)field);
 		*(char **)field = NULL;
 	}
 }
@@ -484,7 +475,7 @@ void settings_done(struct settings *s)
 	free(s->masters);
 	for (size_t i = 0; i < INFO_COUNT; i++)
 		if (is_text(infos[i].type) || infos[i].type == SETTING_SECRET)
-			secret_free(*(char **)((char *)s + infos[i].offset));
+			mem_wipe_free_str(*(char **)((char *)s + infos[i].offset));
 	address_map_done(&s->map);
 	zones_done(&s->zones);
 	free(s->replicas);

@@ -1,6 +1,5 @@
 #include "config/target.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -92,8 +91,8 @@ bool target_is_lone_port(const char *text, const struct target *before, struct b
 
 void target_done(struct target *t)
 {
-	mem_wipe_free(t->user, t->user != NULL ? strlen(t->user) : 0);
-	mem_wipe_free(t->password, t->password != NULL ? strlen(t->password) : 0);
+	mem_wipe_free_str(t->user);
+	mem_wipe_free_str(t->password);
 	memset(t, 0, sizeof(*t));
 }
 

@@ -27,8 +27,7 @@ static bool add(struct zones *z, const char *name, size_t name_len, const char *
 	}
 	text_clean(zone.name, sizeof(zone.name), name, name_len);
 	text_format(zone.pattern, sizeof(zone.pattern), "%s", pattern);
-	z->items = mem_grow(z->items, &z->cap, z->count + 1, sizeof(*z->items));
-	z->items[z->count++] = zone;
+	*MEM_APPEND(z->items, z->count, z->cap) = zone;
 	return true;
 }
 

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/time.h>
-#include <time.h>
 
 #include "demo/demo_servers.h"
 #include "base/clock.h"
@@ -27,13 +26,6 @@ struct form {
 
 /* One thing that is waited for at one node: true when it is so. */
 typedef bool form_condition(struct form *form, size_t i);
-
-static void nap(void)
-{
-	const struct timespec ts = { .tv_nsec = RETRY_MS * 1000000L };
-
-	nanosleep(&ts, NULL);
-}
 
 /* --- asking --------------------------------------------------------------------------------- */
 
@@ -119,7 +111,7 @@ static bool wait_node(struct form *form, size_t i, form_condition *condition, in
 				 (unsigned)form->plan->nodes[i].port, what, form->last_words);
 			return false;
 		}
-		nap();
+		clock_sleep_ms(RETRY_MS);
 	}
 	return true;
 }

@@ -15,7 +15,6 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/prctl.h>
@@ -23,7 +22,6 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "demo/demo_folder.h"
@@ -214,13 +212,6 @@ static void read_last_words(const struct guard *guard, const struct demo_node *n
 }
 
 /* --- processes ------------------------------------------------------------------------------ */
-
-static void sleep_ms(int ms)
-{
-	const struct timespec ts = { .tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L };
-
-	nanosleep(&ts, NULL);
-}
 
 static void node_ended(struct guard *guard, struct demo_node *node, int status)
 {
@@ -416,7 +407,7 @@ static void command_kill(struct guard *guard, struct demo_node *node, struct buf
 		if (waitpid(pid, &status, WNOHANG) == pid)
 			node_ended(guard, node, status);
 		else
-			sleep_ms(1);
+			clock_sleep_ms(1);
 	}
 	buf_addf(answer, "killed, pid %d", (int)pid);
 }
@@ -705,7 +696,7 @@ static void wait_all(struct guard *guard, int wait_ms)
 
 	reap(guard);
 	while (anything_runs(guard) && clock_mono_ms() < deadline_ms) {
-		sleep_ms(2);
+		clock_sleep_ms(2);
 		reap(guard);
 	}
 }

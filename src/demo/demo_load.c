@@ -1,5 +1,6 @@
 #include "config.h"
 
+#include "base/number.h"
 #include "demo/demo_load.h"
 
 #include <hiredis/hiredis.h>
@@ -45,19 +46,6 @@ struct load {
 	bool is_heavy;
 };
 
-/* CRC-16/XMODEM, which the cluster specification takes for key slots. */
-static unsigned crc16(const char *s)
-{
-	unsigned crc = 0;
-
-	for (; *s; s++) {
-		crc ^= (unsigned)(unsigned char)*s << 8;
-		for (int bit = 0; bit < 8; bit++)
-			crc = (crc & 0x8000 ? crc << 1 ^ 0x1021 : crc << 1) & 0xffff;
-	}
-	return crc;
-}
-
 static void find_tags(struct load *load)
 {
 	size_t found[DEMO_SHARDS] = { 0 };
@@ -67,7 +55,7 @@ static void find_tags(struct load *load)
 		unsigned shard;
 
 		snprintf(tag, sizeof tag, "t%u", i);
-		shard = crc16(tag) % DEMO_SLOTS * DEMO_SHARDS / DEMO_SLOTS;
+		shard = number_crc16(tag, strlen(tag)) % DEMO_SLOTS * DEMO_SHARDS / DEMO_SLOTS;
 		if (found[shard] < TAG_COUNT)
 			memcpy(load->tags[shard][found[shard]++], tag, sizeof tag);
 	}

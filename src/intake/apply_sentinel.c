@@ -1,7 +1,6 @@
 /* SENTINEL MASTERS, REPLICAS and SENTINELS: each Sentinel's word, kept apart from the others'. */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -109,9 +108,8 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 static bool watches_any(const struct deployment *d, uint32_t sentinel_id)
 {
 	for (size_t i = 0; i < d->group_count; i++)
-		for (size_t k = 0; k < d->groups[i]->view_count; k++)
-			if (d->groups[i]->views[k].sentinel_id == sentinel_id)
-				return true;
+		if (group_view(d->groups[i], sentinel_id))
+			return true;
 	return false;
 }
 

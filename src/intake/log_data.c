@@ -2,7 +2,6 @@
  * of replication stream can consist of pings and Sentinel messages. */
 #include "intake/apply_logs_private.h"
 
-#include "base/text.h"
 #include "base/units.h"
 
 /* True after a crash, or if the snapshot is older than the shutdown, as after SHUTDOWN NOSAVE. */

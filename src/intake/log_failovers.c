@@ -3,8 +3,6 @@
  * their usual way, through failovers_message. */
 #include "intake/apply_logs_private.h"
 
-#include <string.h>
-
 #include "base/text.h"
 
 #define REQUEST_MS 10000  /* from an operator's command to the election */

@@ -35,12 +35,9 @@ static const char *users_of(const struct node *n)
 
 static bool has_refused_logins(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->info.errors_wrongpass > 0)
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->info.errors_wrongpass > 0)
 			return true;
-	}
 	return false;
 }
 

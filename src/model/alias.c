@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "base/loopback.h"
 #include "model/replication/second_master.h"
 #include "model/route.h"
 #include "model/server_timing.h"
@@ -113,12 +112,9 @@ static struct node *monitored_master(const struct model *m, const struct node *r
 	    !endpoint_is_numeric(&master->addr) || f->master.port != master->addr.port)
 		return NULL;
 	/* The name could also belong to another member that redoubt does not reach. */
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (other && other != master && !node_answers(other))
+	FOR_EACH_MEMBER(other, m, g)
+		if (other != master && !node_answers(other))
 			return NULL;
-	}
 
 	int64_t silent_ms = v->at_ms - v->facts.last_ok_ping_reply_ms;
 
@@ -305,9 +301,8 @@ bool alias_is_announced(const struct model *m, const struct node *n, const struc
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = model_node(m, n->listed_by);
 
-	for (size_t i = 0; g && i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    view_lists(&g->views[i], n, addr, must_work))
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (view_lists(v, n, addr, must_work))
 			return true;
 	for (size_t i = 0; master && i < master->info.replica_count; i++)
 		if (endpoint_equal(&master->info.replicas[i].addr, addr))
@@ -317,12 +312,9 @@ bool alias_is_announced(const struct model *m, const struct node *n, const struc
 
 static bool is_named_in(const struct model *m, const struct group *g, const struct endpoint *addr)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (other && endpoint_equal(&other->info.master, addr))
+	FOR_EACH_MEMBER(other, m, g)
+		if (endpoint_equal(&other->info.master, addr))
 			return true;
-	}
 	return false;
 }
 

@@ -196,9 +196,8 @@ static void refusals_list_permissions(const struct node *n, char *text, size_t s
 	text_format(text, size, "the user lacks");
 	for (size_t i = 0; i < n->refusal_count; i++) {
 		const struct refusal *r = &n->refusals[i];
-		size_t len = strlen(text);
-		if (r->error == ERROR_NOPERM && r->question != ASK_ACTION)
-			text_format(text + len, size - len, " %s",
+			if (r->error == ERROR_NOPERM && r->question != ASK_ACTION)
+			text_append(text, size, " %s",
 				    permission_name(question_name(r->question), r->text, name));
 	}
 }
@@ -270,8 +269,7 @@ static bool is_refusal(const struct node *n, const struct observation *obs)
 
 static struct refusal *refusal_add(struct node *n)
 {
-	n->refusals = mem_grow(n->refusals, &n->refusal_cap, n->refusal_count + 1, sizeof(*n->refusals));
-	return &n->refusals[n->refusal_count++];
+	return MEM_APPEND(n->refusals, n->refusal_count, n->refusal_cap);
 }
 
 static void refusal_note(struct model *m, struct node *n, const struct observation *obs)

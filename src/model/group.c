@@ -131,9 +131,7 @@ static struct group *group_by_id(const struct model *m, const struct deployment 
 void group_member_add(struct model *m, struct group *g, struct node *n)
 {
 	(void)m;
-	g->member_ids = mem_grow(g->member_ids, &g->member_cap, g->member_count + 1,
-				 sizeof(*g->member_ids));
-	g->member_ids[g->member_count++] = n->id;
+	*MEM_APPEND(g->member_ids, g->member_count, g->member_cap) = n->id;
 	n->group_id = g->id;
 }
 
@@ -567,8 +565,7 @@ void deployment_regroup(struct model *m, struct deployment *d)
 		else
 			sort_members(m, g);
 	}
-	if (d->group_count > 1)
-		qsort(d->groups, d->group_count, sizeof(*d->groups), group_order);
+	mem_sort(d->groups, d->group_count, sizeof(*d->groups), group_order);
 	cluster_letter_shards(d);
 	for (size_t i = 0; i < d->group_count; i++) {
 		struct node *master = node_get(m, d->groups[i]->master_id);
@@ -577,4 +574,12 @@ void deployment_regroup(struct model *m, struct deployment *d)
 		m->listener->master_changed(m, d->groups[i]);
 	}
 	name_deployment(m, d);
+}
+
+const struct node *group_next_member(const struct model *m, const struct group *g, size_t *cursor)
+{
+	const struct node *n = NULL;
+	while (n == NULL && g != NULL && *cursor < g->member_count)
+		n = node_get(m, g->member_ids[(*cursor)++]);
+	return n;
 }

@@ -102,11 +102,6 @@ void member_take_hostname(struct model *m, struct node *n, const struct cluster_
 
 /* --- cluster nodes that come back elsewhere ---------------------------------------------------------- */
 
-static bool are_two_ids(const char *a, const char *b)
-{
-	return a[0] != '\0' && b[0] != '\0' && strcmp(a, b) != 0;
-}
-
 /* By the process that answers now. Its INFO says when it was started, to within a second, and may come later. */
 static bool has_said_its_id(const struct node *n)
 {
@@ -151,7 +146,7 @@ void members_exchange(struct model *m, struct node *n, struct node *other)
 /* One that went a moment ago may be back, and is another still. */
 bool members_are_clones(const struct model *m, const struct node *known, const struct node *n)
 {
-	if (!are_two_ids(known->run_id, n->run_id) || !node_answers(n))
+	if (!text_conflicts(known->run_id, n->run_id) || !node_answers(n))
 		return false;
 	if (known->link.state == LINK_UP)
 		return node_answers(known);
@@ -282,7 +277,7 @@ static bool lives(const struct model *m, const struct node *n)
 /* Two processes that have answered, with one id: a configuration was copied. They stay two. */
 static bool are_two_processes(const struct model *m, const struct node *a, const struct node *b)
 {
-	return are_two_ids(a->run_id, b->run_id) && lives(m, a) && lives(m, b);
+	return text_conflicts(a->run_id, b->run_id) && lives(m, a) && lives(m, b);
 }
 
 static struct node *obtain_listed(struct model *m, uint32_t deployment_id,
@@ -329,7 +324,7 @@ struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const stru
 		return obtain_listed(m, deployment_id, f);
 	}
 	/* Another one lives there by now, by its own word or by that of all: the list is old. */
-	if (there != NULL && are_two_ids(there->sentinel_id, f->run_id))
+	if (there != NULL && text_conflicts(there->sentinel_id, f->run_id))
 		return same;
 	if (there != NULL && are_two_processes(m, there, same))
 		return obtain_listed(m, deployment_id, f);
@@ -456,7 +451,7 @@ static bool are_two_members(const struct model *m, const struct node *n, const s
 		return true;
 	if (n->member != NULL && (n->member->flags & (CFLAG_FAIL | CFLAG_PFAIL | CFLAG_NOADDR)))
 		return false;
-	return are_two_ids(n->cluster_id, same->cluster_id) || are_two_ids(n->sentinel_id, same->sentinel_id);
+	return text_conflicts(n->cluster_id, same->cluster_id) || text_conflicts(n->sentinel_id, same->sentinel_id);
 }
 
 struct node *node_leads_to(const struct model *m, const struct node *n, const char *run_id)

@@ -35,8 +35,7 @@ const struct alerts *model_alerts(const struct model *m)
 
 void model_add_zone(struct model *m, const struct zone *zone)
 {
-	m->zones = mem_grow(m->zones, &m->zone_cap, m->zone_count + 1, sizeof(*m->zones));
-	m->zones[m->zone_count++] = *zone;
+	*MEM_APPEND(m->zones, m->zone_count, m->zone_cap) = *zone;
 }
 
 void model_set_rewrite_policy(struct model *m, uint32_t profile, enum rewrite_policy policy)

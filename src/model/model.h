@@ -803,6 +803,15 @@ const struct node *model_next_node(const struct model *m, size_t *cursor);
 const struct deployment *model_next_deployment(const struct model *m, size_t *cursor);
 /* Nodes of one deployment, linear in that deployment. */
 const struct node *model_next_member(const struct model *m, uint32_t deployment_id, size_t *cursor);
+/* These skip members that are gone, and Sentinels that do not answer. g may be NULL. */
+const struct node *group_next_member(const struct model *m, const struct group *g, size_t *cursor);
+const struct sentinel_view *group_next_answering(const struct model *m, const struct group *g, size_t *cursor);
+#define FOR_EACH_MEMBER(n, m, g)         FOR_EACH_OF_GROUP(node, n, group_next_member, m, g)
+#define FOR_EACH_ANSWERING_VIEW(v, m, g) FOR_EACH_OF_GROUP(sentinel_view, v, group_next_answering, m, g)
+/* The outer loop only declares the cursor, so break and continue work as usual. */
+#define FOR_EACH_OF_GROUP(type, x, next, m, g)                                                     \
+	for (size_t x##_cursor = 0; x##_cursor != SIZE_MAX; x##_cursor = SIZE_MAX)                 \
+		for (const struct type *x; (x = next(m, g, &x##_cursor)) != NULL;)
 /* A target that answers, by which the others were found, on another host than the one given; NULL: none. */
 const struct node *model_seed(const struct model *m, uint32_t deployment_id, const char *host);
 /* Only targets answer, and none of those that they name: a forwarded port, a jump host. */
@@ -844,6 +853,8 @@ bool node_says_replica(const struct node *n);
 bool node_is_master_of(const struct model *m, const struct node *n, const struct group *g);
 /* True if a cluster's node claims slots. n may be NULL. */
 bool node_has_slots(const struct node *n);
+size_t node_slot_count(const struct node *n);
+bool node_has_open_slot(const struct node *n, unsigned slot);
 bool member_has_slot(const struct cluster_member *cm, unsigned slot);
 /* A cluster's master without slots: a failover or a migration took them, or it never had any. */
 bool node_is_former_master(const struct node *n);

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/hash.h"
-#include "base/hash_table.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -86,20 +85,6 @@ static void key_unlink(struct model *m, const struct node_key *key)
 	m->keys_moved++;
 }
 
-/* Where an id is among those in order, or would be. */
-static size_t id_place(const uint32_t *ids, size_t count, uint32_t id)
-{
-	size_t low = 0, high = count;
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-		if (ids[middle] < id)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low;
-}
-
 struct node_key *node_key_new(struct model *m, const char *text, uint32_t node_id)
 {
 	size_t bytes = strlen(text) + 1;
@@ -128,7 +113,7 @@ static void note_lost_addr(struct model *m, const char *text, uint32_t node_id)
 		snprintf(lost->text, sizeof(lost->text), "%s", text);
 		HASH_ADD_STR(m->lost_addrs, text, lost);
 	}
-	size_t at = id_place(lost->ids, lost->count, node_id);
+	size_t at = ids_lower_bound(lost->ids, lost->count, node_id);
 	if (at < lost->count && lost->ids[at] == node_id)
 		return;
 	lost->ids = mem_grow(lost->ids, &lost->cap, lost->count + 1, sizeof(*lost->ids));
@@ -293,7 +278,7 @@ struct node *member_at(const struct model *m, const struct deployment *d, size_t
 
 size_t deployment_member_place(const struct deployment *d, uint32_t id)
 {
-	return id_place(d->member_ids, d->member_count, id);
+	return ids_lower_bound(d->member_ids, d->member_count, id);
 }
 
 static void member_join(struct deployment *d, uint32_t id)
@@ -327,8 +312,7 @@ static void node_bury(struct model *m, struct node *n)
 	m->nodes[n->id - 1] = NULL;
 	if (d != NULL)
 		member_leave(d, n->id);
-	m->dead = mem_grow(m->dead, &m->dead_cap, m->dead_count + 1, sizeof(struct node *));
-	m->dead[m->dead_count++] = n;
+	*MEM_APPEND(m->dead, m->dead_count, m->dead_cap) = n;
 }
 
 void nodes_free_dead(struct model *m)
@@ -503,8 +487,7 @@ static void take_working_link(struct node *keep, struct node *drop)
 	keep->refusal_count = drop->refusal_count;
 	keep->refused = drop->refused;
 	keep->refused_error = drop->refused_error;
-	free(keep->refused_text);
-	keep->refused_text = mem_strdup(drop->refused_text);
+	mem_replace(&keep->refused_text, drop->refused_text);
 	keep->dial = *node_dial(drop);
 	if (!keep->is_target || drop->is_target)
 		keep->addr = drop->addr;
@@ -696,4 +679,21 @@ int64_t node_started_ms(const struct node *n)
 bool node_may_have_started_since(const struct node *n, int64_t since_ms)
 {
 	return node_started_ms(n) != 0 && node_started_ms(n) + 1000 >= since_ms;
+}
+
+size_t node_slot_count(const struct node *n)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; node_has_slots(n) && i < n->member->slot_count; i++)
+		count += (size_t)(n->member->slots[i].last - n->member->slots[i].first) + 1;
+	return count;
+}
+
+bool node_has_open_slot(const struct node *n, unsigned slot)
+{
+	for (size_t i = 0; n->member && i < n->member->open_count; i++)
+		if (n->member->open[i].slot == slot)
+			return true;
+	return false;
 }

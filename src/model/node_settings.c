@@ -232,8 +232,7 @@ static void store_texts(struct model *m, const struct observation *obs, struct n
 	m->changed |= TOPIC_VALUES;
 	s->read_in_progress |= obs->question == ASK_SETTINGS || obs->question == ASK_UNWRITTEN;
 	if (obs->question == ASK_USERS) {
-		free(s->users);
-		s->users = mem_strdup(is_ok ? f->users : "");
+		mem_replace(&s->users, is_ok ? f->users : "");
 		if (s->read_in_progress)
 			s->at_ms = m->now_ms;
 		s->read_in_progress = false;

@@ -25,7 +25,7 @@ int64_t node_data_time_ms(const struct node *n)
 		   2000 * MIN(MAX(n->info.last_save_s, 0), ESTIMATE_MAX_S));
 }
 
-static bool shuts_down(const struct info_facts *f)
+bool info_shuts_down(const struct info_facts *f)
 {
 	return strcmp(f->paused_reason, "shutdown_in_progress") == 0;
 }
@@ -69,7 +69,8 @@ static enum server_phase silent_phase(const struct model *m, const struct node *
 	if (n->info.loading == 1 && !(n->said_down && n->info.role == ROLE_MASTER) &&
 	    m->now_ms - n->phase.advanced_ms < STALL_LEAST_MS)
 		return SERVER_LOADING;
-	return shuts_down(&n->info) || saves_for_roll(m, n) ? SERVER_SHUTTING_DOWN : SERVER_SILENT;
+	return info_shuts_down(&n->info) || saves_for_roll(m, n) ? SERVER_SHUTTING_DOWN
+								 : SERVER_SILENT;
 }
 
 enum server_phase node_phase(const struct model *m, const struct node *n)
@@ -78,7 +79,7 @@ enum server_phase node_phase(const struct model *m, const struct node *n)
 		return node_hangs(n) ? silent_phase(m, n) : SERVER_SILENT;
 	if (!n || !node_answers(n))
 		return SERVER_UNKNOWN;
-	if (shuts_down(&n->info))
+	if (info_shuts_down(&n->info))
 		return SERVER_SHUTTING_DOWN;
 	if (n->info.loading == 1)
 		return SERVER_LOADING;
@@ -223,7 +224,7 @@ void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
 		n->returned_ms = m->now_ms;
 	r->was_shut_down =
 	    info_loads_files(f) &&
-	    (strcmp(f->run_id, before->run_id) == 0 ? r->was_shut_down : shuts_down(before));
+	    (strcmp(f->run_id, before->run_id) == 0 ? r->was_shut_down : info_shuts_down(before));
 	if (f->loading != 1 && (f->master_link_up != 0 || (!full_resync_is_transferring(f) &&
 							   !full_resync_is_running(m, n)))) {
 		if (r->advanced_ms != 0)

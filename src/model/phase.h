@@ -54,5 +54,6 @@ bool info_loads_files(const struct info_facts *f);
 
 /* Call before f replaces n->info. */
 void phase_observe(struct model *m, struct node *n, const struct info_facts *f);
+bool info_shuts_down(const struct info_facts *f);
 
 #endif

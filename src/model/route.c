@@ -5,7 +5,6 @@
  * replied, or the Sentinels see a different process at the address. Then the route leads to another
  * server, and the target is added again. With standalone replication, and right after a restart, no
  * Sentinel lists the run id, so io/poll/watch_address.c queries the server's address. */
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"

@@ -124,7 +124,7 @@ void series_set_cells(struct series *s, enum series_id id, size_t place, size_t 
 		s->now[id] = value;
 }
 
-void series_set_cell(struct series *s, enum series_id id, size_t place, float value)
+static void series_set_cell(struct series *s, enum series_id id, size_t place, float value)
 {
 	series_set_cells(s, id, place, 1, value);
 }

@@ -50,7 +50,6 @@ struct series series_snapshot(const struct series *s, uint16_t room[static SERIE
  * graph: whole numbers up to 2047 stay what they are. */
 float series_cell(const struct series *s, enum series_id id, size_t place);
 void series_line(const struct series *s, enum series_id id, float out[static SERIES_CELLS]);
-void series_set_cell(struct series *s, enum series_id id, size_t place, float value);
 void series_set_cells(struct series *s, enum series_id id, size_t place, size_t count, float value);
 
 struct node;

@@ -1,7 +1,6 @@
 #include "config.h"
 #include "output/json_text.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 #include "base/number.h"

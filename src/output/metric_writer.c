@@ -35,10 +35,8 @@ void metrics_disambiguate(struct metrics *w)
 	const struct deployment *d;
 	size_t cursor = 0, cap = 0;
 
-	while ((d = model_next_deployment(w->m, &cursor))) {
-		w->labels = mem_grow(w->labels, &cap, w->count + 1, sizeof(*w->labels));
-		w->labels[w->count++] = (struct deployment_label){.d = d, .nth = 1};
-	}
+	while ((d = model_next_deployment(w->m, &cursor)))
+		*MEM_APPEND(w->labels, w->count, cap) = (struct deployment_label){.d = d, .nth = 1};
 	if (w->count == 0)
 		return;
 	qsort(w->labels, w->count, sizeof(*w->labels), by_name);

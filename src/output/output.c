@@ -2,8 +2,6 @@
 
 #include <stdio.h>
 
-#include "base/clock.h"
-
 enum health fleet_health(const struct model *m, int64_t now_ms)
 {
 	size_t cursor = 0, unknown = 0, count = 0;

@@ -2,7 +2,6 @@
 
 #include "model/inventory/node_labels.h"
 #include "analysis/alert/ack.h"
-#include "base/clock.h"
 #include "output/output_values.h"
 
 struct listing {
@@ -13,11 +12,10 @@ struct listing {
 
 static json_t *ack_json(const struct ack *a)
 {
-	char iso[CLOCK_ISO_BYTES];
 	json_t *o = json_object();
 
 	json_object_set_new(o, "by", value_string(a->by));
-	json_object_set_new(o, "until", value_string(clock_format_iso(a->until_wall_ms, iso)));
+	json_object_set_new(o, "until", value_time(a->until_wall_ms));
 	return o;
 }
 

@@ -1,21 +1,10 @@
 #include "output/output_gate.h"
 
-#include <stdlib.h>
-
 #include "analysis/maintenance/host.h"
 #include "base/clock.h"
 #include "output/output_values.h"
 #include "model/replication/rdb_version.h"
 #include "analysis/state/server_state.h"
-
-static void add_json(json_t *o, struct buf *out)
-{
-	char *text = json_dumps(o, JSON_COMPACT);
-
-	buf_addf(out, "%s\n", text ? text : "{}");
-	free(text);
-	json_decref(o);
-}
 
 static json_t *addresses(const struct model *m, const uint32_t *ids, size_t count)
 {
@@ -82,7 +71,7 @@ void output_stop_json(const struct model *m, const uint32_t *ids, size_t count,
 	json_object_set_new(o, "status", json_integer(status));
 	json_object_set_new(o, "reasons", output_stop_reasons(m, v));
 	json_object_set_new(o, "more_reasons", json_integer((json_int_t)v->more));
-	add_json(o, out);
+	value_add_line(o, out);
 }
 
 void output_stop_text(const struct model *m, const uint32_t *ids, size_t count,
@@ -145,12 +134,11 @@ void output_waiting_text(const struct model *m, const struct waiting_line *line,
 void output_waiting_json(const struct model *m, const struct waiting_line *line, struct buf *out)
 {
 	bool end = line->outcome != WAITING_CONTINUES;
-	char iso[CLOCK_ISO_BYTES];
 	struct buf detail = BUF_INIT;
 	json_t *o = json_object();
 
 	add_detail(m, line, &detail);
-	json_object_set_new(o, "time", value_string(clock_format_iso(line->wall_ms, iso)));
+	json_object_set_new(o, "time", value_time(line->wall_ms));
 	json_object_set_new(o, "event", value_string(end ? "end" : "waiting"));
 	json_object_set_new(o, "nodes", addresses(m, line->ids, line->count));
 	json_object_set_new(
@@ -160,5 +148,5 @@ void output_waiting_json(const struct model *m, const struct waiting_line *line,
 	json_object_set_new(o, "outcome", value_text(outcomes[line->outcome].name));
 	json_object_set_new(o, "status", end ? json_integer(line->status) : json_null());
 	buf_free(&detail);
-	add_json(o, out);
+	value_add_line(o, out);
 }

@@ -84,11 +84,9 @@ static json_t *replica_json(const struct model *m, const struct group *g, const 
 static json_t *replicas_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	json_t *list = json_array();
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n != NULL && !node_is_master_of(m, n, g))
+	FOR_EACH_MEMBER(n, m, g)
+		if (!node_is_master_of(m, n, g))
 			json_array_append_new(list, replica_json(m, g, n, now_ms));
-	}
 	return list;
 }
 
@@ -317,10 +315,9 @@ static json_t *open_json(const struct node *n, bool importing, int64_t now_ms)
 static json_t *shard_replicas_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	json_t *list = json_array();
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		struct lag lag;
-		if (n == NULL || node_is_master_of(m, n, g))
+		if (node_is_master_of(m, n, g))
 			continue;
 		lag_of_now(m, n, now_ms, &lag);
 		json_t *o = identified(n);
@@ -499,14 +496,13 @@ static void append_dump(json_t *o, struct buf *out, size_t indent)
 void output_snapshot_json(const struct model *m, int64_t now_ms, int64_t wall_ms, const char *muted,
 			  struct buf *out)
 {
-	char iso[CLOCK_ISO_BYTES];
 	json_t *o = json_object(), *deployments = json_array();
 	size_t cursor = 0;
 	const struct deployment *d;
 	while ((d = model_next_deployment(m, &cursor)) != NULL)
 		json_array_append_new(deployments, deployment_json(m, d, now_ms, muted));
 	json_object_set_new(o, "redoubt", value_string(PACKAGE_VERSION));
-	json_object_set_new(o, "time", value_string(clock_format_iso(wall_ms, iso)));
+	json_object_set_new(o, "time", value_time(wall_ms));
 	json_object_set_new(o, "health", value_string(health_name(fleet_health(m, now_ms))));
 	json_object_set_new(o, "deployments", deployments);
 	append_dump(o, out, 2);
@@ -515,9 +511,8 @@ void output_snapshot_json(const struct model *m, int64_t now_ms, int64_t wall_ms
 /* For every line the same keys. */
 static json_t *event_json(const struct event *e, json_t *sources)
 {
-	char iso[CLOCK_ISO_BYTES];
 	json_t *o = json_object();
-	json_object_set_new(o, "time", value_string(clock_format_iso(e->wall_ms, iso)));
+	json_object_set_new(o, "time", value_time(e->wall_ms));
 	json_object_set_new(o, "deployment", value_text(e->deployment));
 	json_object_set_new(o, "event", value_string(e->name));
 	json_object_set_new(o, "subject", value_text(e->subject));

@@ -113,11 +113,10 @@ static void write_agreement(struct metrics *w, const struct deployment *d, const
 /* Maps instances to their master, so that a query can select the servers of one group. */
 static void write_members(struct metrics *w, const struct deployment *d, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(w->m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, w->m, g) {
 		char addr[ENDPOINT_TEXT_BYTES];
 
-		if (!n || !endpoint_is_set(&n->addr))
+		if (!endpoint_is_set(&n->addr))
 			continue;
 		metric_of_group(w, d, g);
 		metric_label(w, "instance", endpoint_format(&n->addr, addr));
@@ -355,13 +354,13 @@ static void collect_alert(void *owner, const struct active_alert *t)
 
 	if (!active_alert_is_real(t))
 		return;
-	l->items = mem_grow(l->items, &l->cap, l->count + 1, sizeof(*l->items));
-	l->items[l->count++] = (struct alert_series){t->subject,
-						     t->kind,
-						     t->health,
-						     t->fault.name,
-						     n && endpoint_is_set(&n->addr) ? n : NULL,
-						     !ack_covers(ack_of(l->m, t), t)};
+	*MEM_APPEND(l->items, l->count, l->cap) =
+	    (struct alert_series){t->subject,
+				  t->kind,
+				  t->health,
+				  t->fault.name,
+				  n && endpoint_is_set(&n->addr) ? n : NULL,
+				  !ack_covers(ack_of(l->m, t), t)};
 }
 
 static bool has_same_labels(const struct alert_series *a, const struct alert_series *b,

@@ -1,7 +1,5 @@
 #include "output/output_plan.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "actions/plan/step_commands.h"
 #include "model/address.h"

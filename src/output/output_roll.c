@@ -1,5 +1,6 @@
 #include "config.h"
 
+#include "base/number.h"
 #include "output/output_roll.h"
 
 #include <stdlib.h>
@@ -23,11 +24,6 @@ int output_roll_status(const struct roll_plan *p)
 
 /* --- text ------------------------------------------------------------------------------------- */
 
-static int wider(int width, const char *text)
-{
-	return text_width(text) > width ? text_width(text) : width;
-}
-
 static void add_rows(const struct roll_plan *p, struct buf *out)
 {
 	char name[ENDPOINT_TEXT_BYTES], roles[ROLL_SHORT_TEXT_BYTES], text[ROLL_TEXT_BYTES];
@@ -35,8 +31,8 @@ static void add_rows(const struct roll_plan *p, struct buf *out)
 	int names = 0, role = 0;
 
 	for (const struct roll_step *s = p->steps; s < end; s++) {
-		names = wider(names, roll_step_name(p, s, name));
-		role = wider(role, roll_step_roles(p, s, roles));
+		names = max_int(names, text_width(roll_step_name(p, s, name)));
+		role = max_int(role, text_width(roll_step_roles(p, s, roles)));
 	}
 	for (const struct roll_step *s = p->steps; s < end; s++) {
 		roll_step_text(p, s, text);

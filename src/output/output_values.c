@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 
@@ -66,4 +67,19 @@ json_t *value_age(int64_t now_ms, int64_t since_ms)
 	if (since_ms == 0)
 		return json_null();
 	return json_integer(now_ms > since_ms ? now_ms - since_ms : 0);
+}
+
+json_t *value_time(int64_t wall_ms)
+{
+	char iso[CLOCK_ISO_BYTES];
+	return value_string(clock_format_iso(wall_ms, iso));
+}
+
+void value_add_line(json_t *o, struct buf *out)
+{
+	char *text = json_dumps(o, JSON_COMPACT);
+
+	buf_addf(out, "%s\n", text ? text : "{}");
+	free(text);
+	json_decref(o);
 }

@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "base/buf.h"
 #include "model/model.h"
 
 /* Each returns a new reference, never NULL: what is not known, and "", is null, so that no key is lost. */
@@ -16,5 +17,8 @@ json_t *value_endpoint(const struct endpoint *ep);
 json_t *value_node(const struct model *m, uint32_t node_id); /* its address */
 /* For how long it has been so: null for 0, which is never. */
 json_t *value_age(int64_t now_ms, int64_t since_ms);
+json_t *value_time(int64_t wall_ms); /* ISO 8601 */
+/* Appends o as one line, and releases it. */
+void value_add_line(json_t *o, struct buf *out);
 
 #endif

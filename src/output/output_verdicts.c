@@ -319,19 +319,13 @@ json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms
 	return list;
 }
 
-static json_t *clock_json(int64_t wall_ms)
-{
-	char iso[CLOCK_ISO_BYTES];
-	return value_string(clock_format_iso(wall_ms, iso));
-}
-
 static json_t *outage_json(const struct probe_outage *o, int64_t now_ms)
 {
 	bool over = o->first_good_ms != 0;
 	int64_t length_ms = (over ? o->first_good_ms : now_ms) - o->first_failed_ms;
 	json_t *out = json_object();
-	json_object_set_new(out, "first_failed_write", clock_json(o->wall_ms));
-	json_object_set_new(out, "first_good_write", over ? clock_json(o->wall_ms + length_ms) : json_null());
+	json_object_set_new(out, "first_failed_write", value_time(o->wall_ms));
+	json_object_set_new(out, "first_good_write", over ? value_time(o->wall_ms + length_ms) : json_null());
 	json_object_set_new(out, "duration_ms", json_integer(length_ms));
 	json_object_set_new(out, "writes_failed", json_integer(o->failed));
 	json_object_set_new(out, "writes_lost", value_number(o->lost));
@@ -362,7 +356,7 @@ json_t *loss_verdict_json(const struct model *m, const struct group *g)
 	bool is_lost = verdict == VERDICT_LOST && r->verdict == VERDICT_LOST;
 	return json_pack("{ss so so so so sb}", "verdict", loss_verdict_name(verdict), "message", value_string(text),
 			 "bytes", value_number(is_lost && r->bytes > 0 ? r->bytes : FACT_UNKNOWN),
-			 "from", is_lost && r->from_ms != 0 ? clock_json(model_wall_ms(m, r->from_ms)) : json_null(),
+			 "from", is_lost && r->from_ms != 0 ? value_time(model_wall_ms(m, r->from_ms)) : json_null(),
 			 "backup", value_text(r->backup), "acknowledged", r->is_acknowledged);
 }
 
@@ -382,7 +376,7 @@ json_t *kept_writes_json(const struct model *m, const struct group *g)
 	json_object_set_new(o, "bytes", json_integer(f->bytes));
 	json_object_set_new(o, "lost_bytes", value_number(f->lost_bytes));
 	json_object_set_new(o, "lost_at_least", json_boolean(f->lost_at_least));
-	json_object_set_new(o, "since", f->since_ms != 0 ? clock_json(model_wall_ms(m, f->since_ms)) : json_null());
+	json_object_set_new(o, "since", f->since_ms != 0 ? value_time(model_wall_ms(m, f->since_ms)) : json_null());
 	json_object_set_new(o, "old_master", value_text(k->old_master));
 	json_object_set_new(o, "new_master", value_text(k->new_master));
 	json_object_set_new(o, "others", json_integer((json_int_t)more));

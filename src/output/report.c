@@ -10,7 +10,6 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/events/event_format.h"
-#include "analysis/health/health.h"
 #include "output/output_plan.h"
 #include "output/report_private.h"
 
@@ -59,14 +58,6 @@ const char *report_time(int64_t wall_ms, char out[16])
 const char *report_moment(const struct report *r, int64_t wall_ms, char out[32])
 {
 	return r->o->now_ms - r->from_ms > DAY_MS ? clock_format_iso(wall_ms, out) : report_time(wall_ms, out);
-}
-
-const char *report_number(int64_t value, char *out)
-{
-	if (value == FACT_UNKNOWN)
-		return "?";
-	snprintf(out, UNITS_BYTES, "%lld", (long long)value);
-	return out;
 }
 
 int64_t report_wall(const struct report *r, int64_t mono_ms)

@@ -2,8 +2,6 @@
 #include "config.h"
 
 #include <stdio.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "base/clock.h"
 #include "base/units.h"
@@ -114,7 +112,7 @@ static void replicas(struct report *r, const struct failover_record *f)
 		buf_addstr(r->out, "| ");
 		report_text(r, p->addr);
 		buf_addf(r->out, "%s | %s | %s | %s | %s |\n", chosen ? " (chosen)" : "",
-			 report_number(p->offset, offset), units_bytes(p->lag_bytes, lag),
+			 units_exact(p->offset, offset), units_bytes(p->lag_bytes, lag),
 			 since(f, p->sent_ms, sent), since(f, p->done_ms, done));
 	}
 	if (f->replica_total > f->replica_count)
@@ -162,12 +160,12 @@ static void leader(struct report *r, const struct failover_record *f)
 	if (f->kind == KIND_SENTINEL) {
 		buf_addstr(r->out, "- Led by: ");
 		report_text(r, f->leader[0] != '\0' ? f->leader : "not known");
-		buf_addf(r->out, ", epoch %s", report_number(f->epoch, epoch));
+		buf_addf(r->out, ", epoch %s", units_exact(f->epoch, epoch));
 		if (votes > (f->origin == FAILOVER_LOGGED))
 			buf_addf(r->out, ", %zu vote%s", votes, votes == 1 ? "" : "s");
 		buf_addch(r->out, '\n');
 	} else if (f->epoch != FACT_UNKNOWN) {
-		buf_addf(r->out, "- Configuration epoch: %s\n", report_number(f->epoch, epoch));
+		buf_addf(r->out, "- Configuration epoch: %s\n", units_exact(f->epoch, epoch));
 	}
 }
 
@@ -393,14 +391,14 @@ static void tree(struct report *r, const struct failover_record *f)
 	report_code(r, f->name);
 	buf_addstr(r->out, "\n");
 	report_code(r, f->old_master[0] != '\0' ? f->old_master : "(unknown)");
-	buf_addf(r->out, "  master  offset %s%s\n", report_number(f->old_offset, offset),
+	buf_addf(r->out, "  master  offset %s%s\n", units_exact(f->old_offset, offset),
 		 f->step_ms[STEP_LOST] != 0 ? "  (lost)" : "");
 	for (size_t i = 0; i < f->replica_count; i++) {
 		const struct failover_replica *p = &f->replicas[i];
 		buf_addstr(r->out, i + 1 < f->replica_count ? "|-- " : "'-- ");
 		report_code(r, p->addr);
 		buf_addf(r->out, "  replica  link %s  offset %s  lag %s%s\n",
-			 p->link_up < 0 ? "?" : p->link_up ? "up" : "down", report_number(p->offset, offset),
+			 p->link_up < 0 ? "?" : p->link_up ? "up" : "down", units_exact(p->offset, offset),
 			 units_bytes(p->lag_bytes, lag), p->reachable ? "" : "  (not reachable from here)");
 	}
 	if (f->replica_total > f->replica_count)

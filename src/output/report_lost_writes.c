@@ -1,6 +1,5 @@
 /* The incident report's section on writes that old masters accepted after they were replaced. The
  * incident stays open until an operator decides what to do with these writes. */
-#include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"

@@ -26,7 +26,6 @@ const char *report_time(int64_t wall_ms, char out[16]);
 /* The same, with the date in a report of more than a day. */
 const char *report_moment(const struct report *r, int64_t wall_ms, char out[32]);
 /* Writes the number with all its digits, or "?". out: UNITS_BYTES. */
-const char *report_number(int64_t value, char *out);
 int64_t report_wall(const struct report *r, int64_t mono_ms);
 /* True for the events of a short timeline. */
 bool report_is_moment(const struct event *e);

@@ -7,7 +7,6 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/probe/probe.h"
-#include "analysis/health/health.h"
 #include "model/cluster/slots.h"
 #include "output/report_private.h"
 #include "analysis/replication/lag.h"
@@ -28,7 +27,7 @@ static void node_line(struct report *r, const struct group *g, const struct node
 	buf_addf(r->out, "  %s  %s", role_name(node_role(r->m, n)), node_status_name(node_status(n)));
 	if (n->info_at_ms != 0)
 		buf_addf(r->out, "  offset %s",
-			 report_number(server_last_role(n) == ROLE_REPLICA ? f->slave_repl_offset : f->master_repl_offset,
+			 units_exact(server_last_role(n) == ROLE_REPLICA ? f->slave_repl_offset : f->master_repl_offset,
 				offset));
 	if (n->info_at_ms != 0 && !node_answers(n))
 		buf_addf(r->out, " %s ago", units_age(r->o->now_ms - n->info_at_ms, age));
@@ -85,7 +84,7 @@ static void group_tree(struct report *r, const struct group *g)
 	report_code(r, g->name);
 	if (best != NULL)
 		buf_addf(r->out, "  Sentinel status %s  epoch %s  quorum %s of %zu", group_status(r->m, g),
-			 report_number(best->facts.config_epoch, epoch), report_number(best->facts.quorum, quorum),
+			 units_exact(best->facts.config_epoch, epoch), units_exact(best->facts.quorum, quorum),
 			 group_sentinels_known(r->m, g));
 	if (r->d->kind == KIND_CLUSTER)
 		buf_addf(r->out, "  %zu slots", slot_count_of(r->d, g->master_id));
@@ -96,11 +95,9 @@ static void group_tree(struct report *r, const struct group *g)
 		node_line(r, g, master, "");
 	if (master != NULL)
 		branch(r, g, master->id, "");
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(r->m, g->member_ids[i]);
-		if (n != NULL && !hangs_on(r->m, g, n))
+	FOR_EACH_MEMBER(n, r->m, g)
+		if (!hangs_on(r->m, g, n))
 			node_line(r, g, n, "(apart) ");
-	}
 }
 
 static void loose(struct report *r, const char *heading, bool sentinels)
@@ -148,7 +145,7 @@ static void replica_row(struct report *r, const struct node *n)
 		text_format(bytes, sizeof(bytes), "%s records", units_count(lag_records_of(r->m, n), room));
 	buf_addf(r->out, " | %s | %s | %s | ",
 		 lag.syncing ? "full resync" : !lag.link_known ? "?" : lag.link_up ? "up" : "down",
-		 bytes, report_number(lag.seconds, seconds));
+		 bytes, units_exact(lag.seconds, seconds));
 	if (lag.off_backlog)
 		buf_addf(r->out, "none: full resync %s |\n", lag.link_up ? "if the link drops" : "when it reconnects");
 	else if (lag.backlog_off_ms != FACT_UNKNOWN)
@@ -164,9 +161,8 @@ void report_replication(struct report *r)
 	buf_addstr(r->out, "\n## Replication\n\n");
 	for (size_t i = 0; i < r->d->group_count; i++) {
 		const struct group *g = r->d->groups[i];
-		for (size_t k = 0; k < g->member_count; k++) {
-			const struct node *n = model_node(r->m, g->member_ids[k]);
-			if (n == NULL || node_is_master_of(r->m, n, g))
+		FOR_EACH_MEMBER(n, r->m, g) {
+			if (node_is_master_of(r->m, n, g))
 				continue;
 			if (!any)
 				buf_addstr(r->out, "| Replica | Master | Link | Lag | Seconds since it last "
@@ -203,7 +199,7 @@ static void owner_row(struct report *r, const struct node *n)
 	buf_addf(r->out, " | %zu | ", slot_count_of(r->d, n->id));
 	ranges(r, list, count);
 	buf_addf(r->out, " | %s | %s |\n",
-		 n->member != NULL ? report_number(n->member->config_epoch, epoch) : "?",
+		 n->member != NULL ? units_exact(n->member->config_epoch, epoch) : "?",
 		 node_status_name(node_status(n)));
 }
 

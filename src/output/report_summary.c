@@ -236,19 +236,13 @@ void report_incident_text(struct report *r, const struct incidents *all, const s
 
 /* --- JSON ------------------------------------------------------------------------------------- */
 
-static json_t *time_json(const struct report *r, int64_t ms)
-{
-	char time[CLOCK_ISO_BYTES];
-
-	return json_string(clock_format_iso(report_wall(r, ms), time));
-}
-
 static json_t *fact_json(const struct report *r, const struct incident_fact *f)
 {
 	return json_pack("{ss so so so so sb sI so}", "kind", fact_kind_info(f->kind)->name, "text",
 			 value_string(f->text), "addr", value_node(r->m, f->node_id), "from",
-			 time_json(r, f->from_ms), "to", time_json(r, f->to_ms), "open", f->is_open,
-			 "count", (json_int_t)f->repeats + 1, "evidence", value_text(f->evidence));
+			 value_time(report_wall(r, f->from_ms)), "to",
+			 value_time(report_wall(r, f->to_ms)), "open", f->is_open, "count",
+			 (json_int_t)f->repeats + 1, "evidence", value_text(f->evidence));
 }
 
 json_t *report_incidents_json(const struct report *r)
@@ -259,8 +253,8 @@ json_t *report_incidents_json(const struct report *r)
 	report_incidents(r, &all);
 	for (size_t k = 0; k < all.count; k++) {
 		const struct incident *in = &all.items[k];
-		json_t *one = json_pack("{so so}", "from", time_json(r, in->from_ms), "to",
-					time_json(r, in->to_ms));
+		json_t *one = json_pack("{so so}", "from", value_time(report_wall(r, in->from_ms)),
+					"to", value_time(report_wall(r, in->to_ms)));
 
 		for (enum aspect a = 0; a < ASPECT_COUNT; a++) {
 			size_t count;

@@ -13,12 +13,6 @@
 
 #define DISSENTS_MAX 8
 
-static const char *number_text(int64_t value, char out[static UNITS_BYTES])
-{
-	text_format(out, UNITS_BYTES, "%lld", (long long)value);
-	return value == FACT_UNKNOWN ? "?" : out;
-}
-
 static void add_sentinels(struct snapshot *s, const struct group *g)
 {
 	const struct sentinel_view *best = group_best_answering(s->m, g);
@@ -28,8 +22,8 @@ static void add_sentinels(struct snapshot *s, const struct group *g)
 	struct agreement a;
 
 	text_page_row(&s->page, "Sentinels", "%s has quorum %s of %zu, epoch %s%s", g->name,
-		      number_text(best ? best->facts.quorum : FACT_UNKNOWN, quorum), known,
-		      number_text(best ? best->facts.config_epoch : FACT_UNKNOWN, epoch),
+		      units_exact(best ? best->facts.quorum : FACT_UNKNOWN, quorum), known,
+		      units_exact(best ? best->facts.config_epoch : FACT_UNKNOWN, epoch),
 		      check && !check->ok ? "; CKQUORUM fails" : "");
 	agreement_of(s->m, g, s->now_ms, &a);
 	if (!a.known)

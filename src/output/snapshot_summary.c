@@ -6,7 +6,6 @@
 #include "analysis/reach/cause_text.h"
 #include "analysis/status_line/headline.h"
 #include "base/text.h"
-#include "model/cluster/slots.h"
 #include "output/output_endpoints.h"
 #include "output/output_load.h"
 

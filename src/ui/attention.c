@@ -39,10 +39,9 @@ static struct attention_subject *subject_of(struct attention *a, uint32_t id, bo
 		a->next = i + 1;
 		return &a->subjects[i];
 	}
-	a->subjects = mem_grow(a->subjects, &a->cap, a->count + 1, sizeof(*a->subjects));
-	a->subjects[a->count] =
+	*MEM_APPEND(a->subjects, a->count, a->cap) =
 	    (struct attention_subject){ .id = id, .whole = whole, .seen_ms = now_ms };
-	return &a->subjects[a->count++];
+	return &a->subjects[a->count - 1];
 }
 
 /* Without what changes from second to second: "mymaster: master 127.0.0.1:6379 down". */

@@ -6,10 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "app/app.h"
 #include "base/text.h"
 #include "output/report.h"
-#include "output/report_save.h"
 #include "ui/ui_private.h"
 
 #define STEM_NAME_BYTES 25 /* of the deployment in a file name, so that the number still fits */

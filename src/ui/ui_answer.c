@@ -10,6 +10,7 @@
 #include "analysis/plan/plan_text.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/short_names.h"
 #include "ui/ui_private.h"
@@ -29,20 +30,11 @@ struct answer_dialog {
 	size_t count, cap;
 };
 
-static bool has_server(const struct answer_dialog *a, uint32_t id)
-{
-	for (size_t i = 0; i < a->count; i++)
-		if (a->ids[i] == id)
-			return true;
-	return false;
-}
-
 static void add_server(struct answer_dialog *a, uint32_t id)
 {
-	if (has_server(a, id))
+	if (ids_contain(a->ids, a->count, id))
 		return;
-	a->ids = mem_grow(a->ids, &a->cap, a->count + 1, sizeof(*a->ids));
-	a->ids[a->count++] = id;
+	*MEM_APPEND(a->ids, a->count, a->cap) = id;
 }
 
 void ui_answer_free(struct answer_dialog *a)
@@ -97,7 +89,7 @@ static bool describe_part(const struct ui *ui, const struct answer_dialog *a,
 	size_t count = 0;
 
 	for (size_t i = 0; i < step->server_count; i++) {
-		if (!has_server(a, step->servers[i].node_id))
+		if (!ids_contain(a->ids, a->count, step->servers[i].node_id))
 			continue;
 		if (count == 0)
 			part = plan_step_at(step, i);
@@ -145,7 +137,7 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 	size_t others = 0;
 
 	for (size_t cursor = 0; first && (n = model_next_member(m, a->deployment_id, &cursor));) {
-		if (!nodes_share_host(first, n) || has_server(a, n->id))
+		if (!nodes_share_host(first, n) || ids_contain(a->ids, a->count, n->id))
 			continue;
 		if (!answer_is_possible(n, ANSWER_GONE) || node_presence(n) == PRESENCE_REFUSED)
 			return;
@@ -174,7 +166,8 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
 			const struct plan_step one = plan_step_at(&plan->steps[i], k);
 
-			if (has_server(a, one.about.node_id) && shown++ < NAMES_SHOWN)
+			if (ids_contain(a->ids, a->count, one.about.node_id) &&
+			    shown++ < NAMES_SHOWN)
 				ui_describe_host_step(ui, &one, &a->sheet);
 		}
 	}

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "base/clock.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"

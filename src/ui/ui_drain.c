@@ -8,7 +8,6 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "base/units.h"
 #include "model/inventory/node_labels.h"
 #include "app/maintenance/drain.h"
 #include "app/net/ambiguity.h"

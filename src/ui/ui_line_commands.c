@@ -244,11 +244,6 @@ static void complete_columns(struct ui *ui, const char *typed, struct line_candi
 
 /* --- the program ------------------------------------------------------------------------------- */
 
-static bool run_theme(struct ui *ui, const char *argument, struct buf *err)
-{
-	return ui_theme_set(ui, argument, err);
-}
-
 static void complete_theme(struct ui *ui, const char *typed, struct line_candidates *out)
 {
 	for (size_t i = 0; i < theme_library_count(ui->themes); i++)
@@ -286,11 +281,6 @@ static bool run_picture(struct ui *ui, const char *argument, struct buf *err)
 	(void)err;
 	ui_want_picture(ui, argument);
 	return true;
-}
-
-static bool run_set(struct ui *ui, const char *argument, struct buf *err)
-{
-	return ui_action_set(ui, argument, err);
 }
 
 static void complete_set(struct ui *ui, const char *typed, struct line_candidates *out)
@@ -336,11 +326,6 @@ static bool run_note(struct ui *ui, const char *argument, struct buf *err)
 	return true;
 }
 
-static bool run_ack(struct ui *ui, const char *argument, struct buf *err)
-{
-	return ui_ack(ui, argument, err);
-}
-
 static const struct line_command line_commands[] = {
 	{ "roll", "[to VERSION] [since TIME] [hosts] [new|off]", "rolling restart or upgrade of all nodes",
 	  KEYS_ALWAYS, ui_roll_open, ui_roll_complete },
@@ -349,9 +334,9 @@ static const struct line_command line_commands[] = {
 	{ "home", "[HOST]", "switch masters back to a drained host", KEYS_LIVE, ui_drain_home, ui_drain_complete },
 	{ "give-back", "[NAME]", "replay or save an old master's lost writes",
 	  KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
-	{ "ack", "TIME", "acknowledge alerts: 30m, 2h or off", KEYS_LIVE, run_ack, NULL },
+	{ "ack", "TIME", "acknowledge alerts: 30m, 2h or off", KEYS_LIVE, ui_ack, NULL },
 	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, run_probe, complete_probe },
-	{ "set", "NAME N", "change a Sentinel setting (SENTINEL SET)", KEYS_ALWAYS, run_set, complete_set },
+	{ "set", "NAME N", "change a Sentinel setting (SENTINEL SET)", KEYS_ALWAYS, ui_action_set, complete_set },
 	{ "disconnect", "[CLIENT]", "close a client's connections (CLIENT KILL)", KEYS_LIVE, ui_disconnect, NULL },
 	{ "password", "", "enter a password that a server needs", KEYS_LIVE, ui_password_command, NULL },
 	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
@@ -368,7 +353,7 @@ static const struct line_command line_commands[] = {
 	{ "by", "WHAT", "group nodes, or set the slot map mode", KEYS_ALWAYS, run_by, complete_by },
 	{ "columns", "A,B,...", "choose the columns of the node table", KEYS_ALWAYS, run_columns, complete_columns },
 	{ "interval", "SECONDS", "set the poll interval", KEYS_LIVE, run_interval, NULL },
-	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, run_theme, complete_theme },
+	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, ui_theme_set, complete_theme },
 	{ "write", "FILE", "write an incident report", KEYS_ALWAYS, run_write, NULL },
 	{ "report", "[FILE]", "the same as :write", KEYS_ALWAYS, run_write, NULL },
 	{ "switchover", "", "the same as :failover", KEYS_LIVE, run_switchover, NULL },

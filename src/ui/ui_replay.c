@@ -9,7 +9,6 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
-#include "ui/ui_history.h"
 #include "ui/ui_private.h"
 
 /* So long at a time it is played or gone through what lies on the way: keys wait no longer. */
@@ -55,20 +54,11 @@ static bool is_at_end(const struct ui *ui)
  * themselves is the same failover once more. */
 struct watched { uint32_t *ids; size_t count, cap; };
 
-static bool is_watched(const struct watched *w, uint32_t deployment_id)
-{
-	for (size_t i = 0; i < w->count; i++)
-		if (w->ids[i] == deployment_id)
-			return true;
-	return false;
-}
-
 static void note_watched(struct watched *w, const struct player_mark *mark)
 {
-	if (event_kind_info(mark->kind)->origin != ORIGIN_SENTINEL || is_watched(w, mark->deployment_id))
+	if (event_kind_info(mark->kind)->origin != ORIGIN_SENTINEL || ids_contain(w->ids, w->count, mark->deployment_id))
 		return;
-	w->ids = mem_grow(w->ids, &w->cap, w->count + 1, sizeof(*w->ids));
-	w->ids[w->count++] = mark->deployment_id;
+	*MEM_APPEND(w->ids, w->count, w->cap) = mark->deployment_id;
 }
 
 static void make_marks(struct ui_replay *r, const struct player *p)
@@ -83,7 +73,7 @@ static void make_marks(struct ui_replay *r, const struct player *p)
 	for (size_t i = 0; i < count; i++) {
 		const struct player_mark *mark = player_mark_at(p, i);
 		bool failover = mark->kind == EVENT_SWITCH_MASTER ||
-				(mark->promotion && !is_watched(&watched, mark->deployment_id));
+				(mark->promotion && !ids_contain(watched.ids, watched.count, mark->deployment_id));
 		r->marks[i] = (struct timeline_mark){ mark->at_ms, mark->severity, failover };
 		r->line.failovers += failover;
 	}

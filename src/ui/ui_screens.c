@@ -2,8 +2,6 @@
  * and the views themselves all come from the table: a screen is one line here. */
 #include "config.h"
 
-#include <string.h>
-
 #include "ui/ui_private.h"
 #include "views/roll/roll.h"
 

@@ -74,10 +74,9 @@ struct action_context ui_action_context(struct ui *ui)
 static void name_deployment(struct ui *ui, const struct deployment *d)
 {
 	struct sheet *sheet = &ui->sheet->sheet;
-	size_t len = strlen(sheet->title);
 	if (model_deployment_count(ui->app->model) < 2 || strcmp(d->name, ui->sheet->subject) == 0)
 		return;
-	text_format(sheet->title + len, sizeof(sheet->title) - len, "  in %s", d->name);
+	text_append(sheet->title, sizeof(sheet->title), "  in %s", d->name);
 }
 
 bool ui_refuses_past(struct ui *ui)

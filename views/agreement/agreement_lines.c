@@ -8,7 +8,6 @@
 #include "base/text.h"
 #include "analysis/failover/readiness.h"
 #include "views/agreement/agreement_private.h"
-#include "views/parts.h"
 
 #define LINES_MAX 20000 /* of servers that list without end */
 

@@ -104,7 +104,7 @@ void agree_table_text(const struct agree_view *t, const struct view_context *c,
 bool agree_table_scroll(struct agree_view *t, bool right); /* false: nothing to scroll */
 /* What one says in one field; false: there is no such cell. */
 struct agree_cell {
-	bool known, dissents, binding, bad;
+	bool known, dissents, bad;
 	int64_t since_ms;
 	char text[ENDPOINT_TEXT_BYTES];
 };

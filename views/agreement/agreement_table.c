@@ -12,10 +12,8 @@
 #include "base/units.h"
 #include "model/cluster/agreement_cluster.h"
 #include "analysis/failover/forecast.h"
-#include "model/inventory/node_labels.h"
 #include "analysis/replication/agreement_set.h"
 #include "views/agreement/agreement_private.h"
-#include "views/parts.h"
 #include "analysis/failover/readiness_votes.h"
 
 #define MEASURED     64 /* speakers whose words decide how wide a column is */
@@ -176,8 +174,7 @@ static void speaker_add(struct agree_table *t, const struct model *m, const stru
 {
 	struct agree_speaker *s;
 
-	t->speakers = mem_grow(t->speakers, &t->cap, t->count + 1, sizeof(*t->speakers));
-	s = &t->speakers[t->count++];
+	s = MEM_APPEND(t->speakers, t->count, t->cap);
 	*s = (struct agree_speaker){.node_id = n->id, .group_id = n->group_id, .silent = !node_is_connected(n)};
 	text_format(s->name, sizeof(s->name), "%s", node_short_name(m, n));
 }

@@ -26,8 +26,8 @@
 
 static bool is_named(const struct model *m, const struct group *g, const struct node *n)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) && node_is_at(m, n, &g->views[i].facts.addr))
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (node_is_at(m, n, &v->facts.addr))
 			return true;
 	return false;
 }

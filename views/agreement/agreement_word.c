@@ -4,12 +4,10 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/mem.h"
 #include "base/units.h"
 #include "analysis/failover/forecast.h"
-#include "model/inventory/node_labels.h"
 #include "views/agreement/agreement_private.h"
 
 #define LISTED_MAX 200

@@ -11,6 +11,7 @@
 
 #include <string.h>
 
+#include "base/number.h"
 #include "views/topology/topology.h"
 
 #define PANE_MIN        4 /* rows: the frame and two lines */
@@ -38,13 +39,6 @@ struct plan {
 	struct rect *out;
 	size_t count, max;
 };
-
-static int clamp(int value, int least, int most)
-{
-	if (value > most)
-		value = most;
-	return value < least ? least : value;
-}
 
 static bool has(const struct plan *plan, enum part part)
 {

@@ -3,7 +3,6 @@
 #include "config.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/clock.h"
 #include "base/text.h"
@@ -29,13 +28,9 @@ struct last_failover {
 	size_t count;
 };
 
-static struct last_failover *last_of(struct view *v)
+static struct last_failover *last_of(const struct view *v)
 {
 	return (struct last_failover *)(void *)v;
-}
-static const struct last_failover *last_of_const(const struct view *v)
-{
-	return (const struct last_failover *)(const void *)v;
 }
 
 static const struct failover_record *newest(const struct view_context *c)
@@ -153,7 +148,7 @@ static void draw_who(const struct pane *p, int y, int x, const char *who)
 static void last_failover_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			       bool focused)
 {
-	const struct last_failover *l = last_of_const(v);
+	const struct last_failover *l = last_of(v);
 	struct pane in = view_frame(v, p, "", focused);
 	size_t first = 0;
 	int y;

@@ -33,13 +33,9 @@ struct doctor {
 	const struct view_context *context; /* valid while the view is drawn */
 };
 
-static struct doctor *doctor_of(struct view *v)
+static struct doctor *doctor_of(const struct view *v)
 {
 	return (struct doctor *)(void *)v;
-}
-static const struct doctor *doctor_of_const(const struct view *v)
-{
-	return (const struct doctor *)(const void *)v;
 }
 
 static void doctor_init(struct view *v)
@@ -405,7 +401,7 @@ static const enum command doctor_commands[] = {CMD_ENTER, CMD_NONE};
 
 static void doctor_selection(const struct view *v, struct selection *out)
 {
-	const struct finding *f = finding_at(doctor_of_const(v), v->list.selected);
+	const struct finding *f = finding_at(doctor_of(v), v->list.selected);
 
 	if (!f)
 		return;

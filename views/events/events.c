@@ -9,7 +9,6 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "base/units.h"
 #include "views/events/event_rows.h"
 #include "views/events/unseen_events.h"
 #include "analysis/events/digest.h"
@@ -89,8 +88,7 @@ static bool event_passes(const struct events *ev, const struct view_context *c,
 
 static void seq_add(struct seq_list *l, uint64_t seq)
 {
-	l->seqs = mem_grow(l->seqs, &l->cap, l->count + 1, sizeof(*l->seqs));
-	l->seqs[l->count++] = seq;
+	*MEM_APPEND(l->seqs, l->count, l->cap) = seq;
 }
 
 /* Who types a filter looks through all. */

@@ -33,8 +33,7 @@ void unseen_mark_seen(struct unseen *u)
 	if (u->drawn.deployment_id == 0 || (mark && mark->seen_ms > u->drawn.seen_ms))
 		return;
 	if (!mark) {
-		u->marks = mem_grow(u->marks, &u->mark_cap, u->mark_count + 1, sizeof(*u->marks));
-		mark = &u->marks[u->mark_count++];
+		mark = MEM_APPEND(u->marks, u->mark_count, u->mark_cap);
 	}
 	*mark = u->drawn;
 }

@@ -6,19 +6,15 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/port.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/inventory/node_labels.h"
 #include "views/failovers/failovers_private.h"
 
-static struct failovers *failovers_of(struct view *v)
+static struct failovers *failovers_of(const struct view *v)
 {
 	return (struct failovers *)(void *)v;
-}
-static const struct failovers *failovers_of_const(const struct view *v)
-{
-	return (const struct failovers *)(const void *)v;
 }
 
 static void failovers_init(struct view *v)
@@ -109,17 +105,12 @@ static const char *const sort_columns[BY_COUNT + 1] = {
     [BY_OUTAGE] = "outage", [BY_CAUSE] = "cause",
 };
 
-static int larger_first(int64_t a, int64_t b)
-{
-	return (a < b) - (a > b);
-}
-
 /* Those that failed, then those with the longest outage. */
 static int worse(const struct failover_row *a, const struct failover_row *b)
 {
-	int order = larger_first(failover_row_health(a), failover_row_health(b));
+	int order = COMPARE(failover_row_health(b), failover_row_health(a));
 
-	return order ? order : larger_first(a->unwritable_ms, b->unwritable_ms);
+	return order ? order : COMPARE(b->unwritable_ms, a->unwritable_ms);
 }
 
 static int row_compare(const void *left, const void *right, void *owner)
@@ -131,13 +122,13 @@ static int row_compare(const void *left, const void *right, void *owner)
 	if (f->sort == BY_WORST)
 		order = worse(a, b);
 	else if (f->sort == BY_DURATION)
-		order = larger_first(a->total_ms, b->total_ms);
+		order = COMPARE(b->total_ms, a->total_ms);
 	else if (f->sort == BY_OUTAGE)
-		order = larger_first(a->unwritable_ms, b->unwritable_ms);
+		order = COMPARE(b->unwritable_ms, a->unwritable_ms);
 	else if (f->sort == BY_CAUSE)
 		order = strcmp(a->cause_words, b->cause_words);
 	if (order == 0)
-		order = larger_first(a->id, b->id);
+		order = COMPARE(b->id, a->id);
 	return f->reversed ? -order : order;
 }
 
@@ -380,7 +371,7 @@ static int failovers_wanted_height(const struct view *v, const struct view_conte
 
 static void failovers_selection(const struct view *v, struct selection *out)
 {
-	const struct failovers *f = failovers_of_const(v);
+	const struct failovers *f = failovers_of(v);
 
 	if (v->list.selected >= f->count)
 		return;

@@ -8,7 +8,6 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/inventory/node_labels.h"
 #include "model/lost_writes/lost_writes.h"
 #include "views/failovers/failovers_private.h"
 

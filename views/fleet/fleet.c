@@ -23,13 +23,9 @@ static const char *const sort_columns[SORT_COUNT + 1] = {
     [SORT_NODES] = "nodes", [SORT_LAG] = "lag",   [SORT_EVENT] = "event",
 };
 
-static struct fleet *fleet_of(struct view *v)
+static struct fleet *fleet_of(const struct view *v)
 {
 	return (struct fleet *)(void *)v;
-}
-static const struct fleet *fleet_of_const(const struct view *v)
-{
-	return (const struct fleet *)(const void *)v;
 }
 
 static void fleet_done(struct view *v)
@@ -205,7 +201,7 @@ static int row_compare(const void *x, const void *y, void *arg)
 	return order ? order : compare_name(x, y);
 }
 
-static int id_compare(const void *x, const void *y)
+static int by_row_id(const void *x, const void *y)
 {
 	uint32_t a = ((const struct fleet_row *)x)->id, b = ((const struct fleet_row *)y)->id;
 
@@ -216,13 +212,13 @@ static struct fleet_row *row_find(struct fleet_row *by_id, size_t count, uint32_
 {
 	struct fleet_row key = {.id = id};
 
-	return count ? bsearch(&key, by_id, count, sizeof(*by_id), id_compare) : NULL;
+	return count ? bsearch(&key, by_id, count, sizeof(*by_id), by_row_id) : NULL;
 }
 
 /* Rows trade places when something happened, not because a server rounded a second. */
 static void since_hold_still(struct fleet *f, struct fleet_row *before, size_t count)
 {
-	qsort(before, count, sizeof(*before), id_compare);
+	qsort(before, count, sizeof(*before), by_row_id);
 	for (size_t i = 0; i < f->count; i++) {
 		struct fleet_row *row = &f->rows[i], *was = row_find(before, count, row->id);
 		int64_t moved = was ? row->since_ms - was->since_ms : 0;
@@ -240,7 +236,7 @@ static void events_find(struct fleet *f, const struct view_context *c)
 	const struct event_log *log = model_events(c->model);
 	size_t left = f->count;
 
-	qsort(f->rows, f->count, sizeof(*f->rows), id_compare);
+	qsort(f->rows, f->count, sizeof(*f->rows), by_row_id);
 	for (size_t i = event_log_count(log); i-- > 0 && left > 0;) {
 		const struct event *e = event_log_at(log, i);
 		struct fleet_row *row = row_find(f->rows, f->count, e->deployment_id);
@@ -364,7 +360,7 @@ static const enum command fleet_takes[] = {CMD_ENTER, CMD_SORT_NEXT, CMD_SORT_RE
 
 static int fleet_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
-	const struct fleet *f = fleet_of_const(v);
+	const struct fleet *f = fleet_of(v);
 
 	(void)c, (void)width;
 	return (int)(f->count < 1000 ? f->count : 1000) + 3;
@@ -372,7 +368,7 @@ static int fleet_wanted_height(const struct view *v, const struct view_context *
 
 static void fleet_selection(const struct view *v, struct selection *out)
 {
-	const struct fleet *f = fleet_of_const(v);
+	const struct fleet *f = fleet_of(v);
 
 	if (v->list.selected < f->count)
 		out->deployment_id = f->rows[v->list.selected].id;

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "tui/table.h"
@@ -245,11 +246,6 @@ static int badge_width(const struct fleet_row *row)
 	return width + (row->read_only ? 2 + (width > 0) : 0);
 }
 
-static int bounded(int value, int least, int most)
-{
-	return value < least ? least : value > most ? most : value;
-}
-
 /* Names stand still whatever is scrolled into sight: all rows count. Returns what they need. */
 static int measure_names(struct drawing *d, int width)
 {
@@ -258,11 +254,11 @@ static int measure_names(struct drawing *d, int width)
 	for (size_t i = 0; i < d->fleet->count; i++) {
 		const struct fleet_row *row = &d->fleet->rows[i];
 
-		name = bounded(text_width(row->name), name, NAME_MOST);
-		badge = bounded(badge_width(row), badge, BADGE_MOST + 3);
+		name = clamp(text_width(row->name), name, NAME_MOST);
+		badge = clamp(badge_width(row), badge, BADGE_MOST + 3);
 	}
-	d->columns[COL_NAME].min_width = bounded(name, 10, bounded(width * 3 / 10, 12, NAME_MOST));
-	d->columns[COL_BADGE].min_width = width < 60 ? bounded(badge, 0, 2) : badge;
+	d->columns[COL_NAME].min_width = clamp(name, 10, clamp(width * 3 / 10, 12, NAME_MOST));
+	d->columns[COL_BADGE].min_width = width < 60 ? clamp(badge, 0, 2) : badge;
 	return name;
 }
 

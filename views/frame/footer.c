@@ -1,11 +1,8 @@
 /* Key hints: what works where the focus is, made from the keys in force. */
 #include "config.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "model/server_kind.h"
-#include "views/parts.h"
 #include "views/frame/timeline.h"
 
 /* From left to right. The rank says who is left out last: 0 is never. */
@@ -118,10 +115,7 @@ static int hint_put(const struct pane *p, int x, const struct keymap *keys, enum
 	if (keys->keys[command][0] == KEYC_NONE)
 		return x;
 	key_name(keys->keys[command][0], key);
-	if (x + text_width(key) + 1 + text_width(label) > p->width)
-		return x;
-	x = pane_text(p, 0, x, -1, STYLE_KEY, key);
-	return pane_text(p, 0, x + 1, -1, STYLE_KEY_LABEL, label) + 2;
+	return view_hint(p, x, key, label);
 }
 
 void footer_help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic)

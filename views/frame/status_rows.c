@@ -17,14 +17,9 @@ struct forms {
 
 /* --- sentences -------------------------------------------------------------------------------- */
 
-static bool is_word(const char *name, const char *text, size_t len)
-{
-	return strlen(name) == len && memcmp(name, text, len) == 0;
-}
-
 static bool is_client(const struct client_name *c, const char *text, size_t len)
 {
-	return is_word(c->name, text, len) || is_word(c->user, text, len);
+	return text_is(text, len, c->name) || text_is(text, len, c->user);
 }
 
 static bool is_client_of(const struct node *n, const char *text, size_t len)
@@ -41,7 +36,7 @@ static bool begins_with_name(const struct status_rows *r, const char *text)
 	const struct node *n;
 	char word[NAME_BYTES];
 
-	if (len == 0 || text[len] != ' ' || is_word("redoubt", text, len))
+	if (len == 0 || text[len] != ' ' || text_is(text, len, "redoubt"))
 		return true;
 	text_format(word, sizeof(word), "%.*s", (int)len, text);
 	for (size_t cursor = 0; d && (n = model_next_member(m, d->id, &cursor));)

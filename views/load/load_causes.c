@@ -2,8 +2,6 @@
  * advice and the causes that were ruled out. */
 #include "config.h"
 
-#include <string.h>
-
 #include "analysis/cluster/slot_heat.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/load/slow_clients.h"
@@ -34,24 +32,14 @@ struct subject {
 	char name[PROBLEM_NAME_BYTES];
 };
 
-static struct causes_pane *pane_of(struct view *v)
+static struct causes_pane *pane_of(const struct view *v)
 {
 	return (struct causes_pane *)(void *)v;
-}
-
-static const struct causes_pane *pane_of_const(const struct view *v)
-{
-	return (const struct causes_pane *)(const void *)v;
 }
 
 bool load_explains(enum problem_kind kind)
 {
 	return problem_row(kind)->load != LOAD_NO_CAUSE;
-}
-
-static bool is_hot_shard(enum problem_kind kind)
-{
-	return kind == PROBLEM_HOT_SHARD || kind == PROBLEM_SLOW_SHARD;
 }
 
 static void make_heading(struct load_line *line, enum health health, int rank)
@@ -209,7 +197,7 @@ static void add_cause(const struct subject *s, const struct problem *p, bool is_
 				   "%s", text),
 		     p->health, is_main_cause ? RANK_LEAD : RANK_OTHER);
 	add_likely_client(s, p);
-	if (is_hot_shard(p->kind))
+	if (problem_is_hot_shard(p->kind))
 		add_hot_slot(s);
 	else if (p->health != HEALTH_OK)
 		add_todo(s, p, is_main_cause);
@@ -416,7 +404,8 @@ static enum load_pane evidence_for(const struct slow_causes *causes,
 	    kind == PROBLEM_SLOW_BUSY || kind == PROBLEM_SLOW_AGAIN || kind == PROBLEM_SLOW_SCRIPT)
 		return LOAD_COMMAND_LIST;
 	if (kind == PROBLEM_SLOW_CONNECTIONS || kind == PROBLEM_SLOW_REPLIES ||
-	    kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) || target->kind != ACTION_TARGET_NONE)
+	    kind == PROBLEM_SLOW_LIMIT || problem_is_hot_shard(kind) ||
+	    target->kind != ACTION_TARGET_NONE)
 		return LOAD_CLIENTS;
 	return kind == PROBLEM_NONE ? LOAD_CAUSES : LOAD_THREAD;
 }
@@ -463,7 +452,7 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 
 enum load_pane load_causes_evidence(const struct view *v)
 {
-	return pane_of_const(v)->evidence;
+	return pane_of(v)->evidence;
 }
 
 static void causes_draw(struct view *v, const struct view_context *c, const struct pane *p,
@@ -511,12 +500,12 @@ static unsigned causes_act(struct view *v, const struct view_context *c, enum co
 static int causes_height(const struct view *v, const struct view_context *c, int width)
 {
 	(void)c;
-	return LOAD_FRAME + load_lines_height(&pane_of_const(v)->lines, width - 2);
+	return LOAD_FRAME + load_lines_height(&pane_of(v)->lines, width - 2);
 }
 
 static void causes_selection(const struct view *v, struct selection *out)
 {
-	*out = pane_of_const(v)->selection;
+	*out = pane_of(v)->selection;
 }
 
 static void causes_done(struct view *v)

@@ -17,8 +17,7 @@ struct load_line *load_line_add(struct load_lines *lines, const char *label, enu
 	struct load_line *line;
 	va_list ap;
 
-	lines->items = mem_grow(lines->items, &lines->cap, lines->count + 1, sizeof(*lines->items));
-	line = &lines->items[lines->count++];
+	line = MEM_APPEND(lines->items, lines->count, lines->cap);
 	*line = (struct load_line){.label = label, .role = role};
 	va_start(ap, fmt);
 	text_vformat(line->text, sizeof(line->text), fmt, ap);

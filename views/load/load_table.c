@@ -16,14 +16,9 @@
 const enum command load_table_commands[] = {CMD_ENTER, CMD_ACTIONS, CMD_SORT_NEXT, CMD_SORT_REVERSE,
 					    CMD_NONE};
 
-static struct load_table *table_of(struct view *v)
+static struct load_table *table_of(const struct view *v)
 {
 	return (struct load_table *)(void *)v;
-}
-
-static const struct load_table *table_of_const(const struct view *v)
-{
-	return (const struct load_table *)(const void *)v;
 }
 
 void load_table_done(struct view *v)
@@ -240,7 +235,7 @@ int load_table_height(const struct view *v, const struct view_context *c, int wi
 {
 	(void)c;
 	(void)width;
-	return LOAD_FRAME + 1 + (int)table_of_const(v)->count;
+	return LOAD_FRAME + 1 + (int)table_of(v)->count;
 }
 
 /* --- keys ------------------------------------------------------------------------------------ */
@@ -293,7 +288,7 @@ unsigned load_table_act(struct view *v, const struct view_context *c, enum comma
 
 void load_table_selection(const struct view *v, struct selection *out)
 {
-	const struct load_table *t = table_of_const(v);
+	const struct load_table *t = table_of(v);
 	const struct load_row *row = load_table_selected(t);
 
 	*out = row ? row->selection : t->master;

@@ -31,14 +31,9 @@ struct thread_pane {
 	struct load_lines facts;
 };
 
-static struct thread_pane *pane_of(struct view *v)
+static struct thread_pane *pane_of(const struct view *v)
 {
 	return (struct thread_pane *)(void *)v;
-}
-
-static const struct thread_pane *pane_of_const(const struct view *v)
-{
-	return (const struct thread_pane *)(const void *)v;
 }
 
 /* --- statistics ------------------------------------------------------------------------------ */
@@ -333,12 +328,12 @@ static void thread_draw(struct view *v, const struct view_context *c, const stru
 static int thread_height(const struct view *v, const struct view_context *c, int width)
 {
 	(void)c;
-	return LOAD_FRAME + LINES + 2 + facts_rows(pane_of_const(v), width - 2);
+	return LOAD_FRAME + LINES + 2 + facts_rows(pane_of(v), width - 2);
 }
 
 static void thread_selection(const struct view *v, struct selection *out)
 {
-	*out = pane_of_const(v)->selection;
+	*out = pane_of(v)->selection;
 }
 
 static void thread_done(struct view *v)

@@ -6,11 +6,8 @@
 #include "config.h"
 
 #include <math.h>
-#include <stdio.h>
-#include <string.h>
 
 #include "base/text.h"
-#include "base/units.h"
 #include "model/series.h"
 #include "model/server_kind.h"
 #include "analysis/replication/lag.h"
@@ -46,13 +43,9 @@ struct node_view {
 	int top, page, height;
 };
 
-static struct node_view *node_of(struct view *v)
+static struct node_view *node_of(const struct view *v)
 {
 	return (struct node_view *)(void *)v;
-}
-static const struct node_view *node_of_const(const struct view *v)
-{
-	return (const struct node_view *)(const void *)v;
 }
 
 static void node_done(struct view *v)
@@ -382,7 +375,7 @@ static unsigned node_act(struct view *v, const struct view_context *c, enum comm
 
 static void node_selection(const struct view *v, struct selection *out)
 {
-	const struct node_view *s = node_of_const(v);
+	const struct node_view *s = node_of(v);
 
 	out->node_id = s->node_id;
 	out->group_id = s->group_id;

@@ -8,13 +8,11 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "base/units.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/health/restart_advice.h"
 #include "model/server_kind.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "views/node/node_private.h"
-#include "views/parts.h"
 #include "views/topology/topology.h"
 #include "analysis/state/server_state.h"
 
@@ -28,8 +26,7 @@ static struct node_fact *item_add(struct node_facts *f)
 {
 	struct node_fact *item;
 
-	f->items = mem_grow(f->items, &f->cap, f->count + 1, sizeof(*f->items));
-	item = &f->items[f->count++];
+	item = MEM_APPEND(f->items, f->count, f->cap);
 	memset(item, 0, offsetof(struct node_fact, text) + 1);
 	return item;
 }
@@ -115,14 +112,6 @@ enum style_role facts_own_role(const struct node_facts *f)
 int64_t facts_rounded(const struct node_facts *f, int64_t value)
 {
 	return f->brief ? units_calm(value) : value;
-}
-
-const char *facts_number(int64_t value, char out[UNITS_BYTES])
-{
-	if (value == FACT_UNKNOWN)
-		return "?";
-	snprintf(out, UNITS_BYTES, "%lld", (long long)value);
-	return out;
 }
 
 const char *facts_bytes(int64_t value, char out[UNITS_BYTES])

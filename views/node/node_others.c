@@ -8,7 +8,6 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "base/units.h"
 #include "analysis/failover/readiness.h"
 #include "views/node/node_private.h"
 #include "model/server_timing.h"
@@ -134,7 +133,7 @@ static void add_replica_view(struct node_facts *f, const struct view_context *c,
 		  s->master_link_ok == 1   ? "ok"
 		  : s->master_link_ok == 0 ? "err"
 					   : "?",
-		  facts_number(s->priority, prio), facts_ago(c, v->at_ms, old));
+		  units_exact(s->priority, prio), facts_ago(c, v->at_ms, old));
 }
 
 static const struct forecast_replica *replica_in(const struct forecast *f, uint32_t node_id)
@@ -249,7 +248,7 @@ static void add_cluster_word(struct node_facts *f, const struct view_context *c,
 					   : STYLE_TEXT,
 		  "%s, %s", flags_text(cluster_flags, m->flags, flags),
 		  m->link_connected ? "connected" : "not connected");
-	facts_add(f, "epoch", STYLE_TEXT, "%s", facts_number(m->config_epoch, epoch));
+	facts_add(f, "epoch", STYLE_TEXT, "%s", units_exact(m->config_epoch, epoch));
 	facts_add(f, "by", STYLE_TEXT, "%s%s", address_of(c->model, m->claimed_by, by),
 		  facts_ago(c, m->at_ms, old));
 	for (size_t i = 0; i < m->claim_count && i < FACTS_LISTED_MAX; i++)

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/text.h"
-#include "base/units.h"
 #include "analysis/replication/lag.h"
 #include "views/node/node_private.h"
 #include "views/lag_cells.h"
@@ -36,7 +35,7 @@ static void add_master_facts(struct node_facts *f, const struct node *n)
 	for (size_t k = 0; k < i->replica_count; k++)
 		online += strcmp(i->replicas[k].state, "online") == 0;
 	facts_add(f, "replicas", online < i->replica_count ? STYLE_WARNING : facts_own_role(f),
-		  "%s, %zu online", facts_number(i->connected_slaves, a), online);
+		  "%s, %zu online", units_exact(i->connected_slaves, a), online);
 	if (n->repl_rate_bytes_s >= 0)
 		facts_add(f, "writes", facts_own_role(f), "%s", units_speed(n->repl_rate_bytes_s, a));
 	if (i->backlog_active == 0)
@@ -62,7 +61,7 @@ static void add_link_counters(struct node_facts *f, const struct info_facts *i)
 	if (i->master_link_up_s >= 0)
 		facts_add(f, "linked for", facts_own_role(f), "%s", units_age(i->master_link_up_s * 1000, a));
 	facts_add(f, "attempts", facts_own_role(f), "%s to connect, %s since the last break",
-		  facts_number(i->all_link_attempts, a), facts_number(i->link_attempts, b));
+		  units_exact(i->all_link_attempts, a), units_exact(i->link_attempts, b));
 	if (i->disconnected_s > 0)
 		facts_add(f, "link down", facts_own_role(f), "%s in total", units_age(i->disconnected_s * 1000, a));
 }
@@ -95,7 +94,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 		facts_add(f, "link", facts_own_role(f), "%s", i->master_link_up == 1 ? "up" : "?");
 	add_link_counters(f, i);
 	if (cells.in_records)
-		facts_add(f, "lag", lag_role, "%s records", facts_number(cells.records, b));
+		facts_add(f, "lag", lag_role, "%s records", units_exact(cells.records, b));
 	else if (lag.bytes == FACT_UNKNOWN || lag.syncing)
 		facts_add(f, "lag", lag_role, "?");
 	else
@@ -109,7 +108,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 			  facts_bytes(lag.backlog_headroom_bytes, b),
 			  lag.backlog_headroom_bytes >= 0 ? " of backlog left" : "");
 	facts_add(f, "priority", i->priority == 0 ? STYLE_WARNING : facts_own_role(f), "%s",
-		  i->priority == 0 ? "0: never promoted" : facts_number(i->priority, b));
+		  i->priority == 0 ? "0: never promoted" : units_exact(i->priority, b));
 }
 
 static void add_replication(struct node_facts *f, const struct view_context *c,
@@ -129,11 +128,11 @@ static void add_replication(struct node_facts *f, const struct view_context *c,
 		add_replica_facts(f, c, n);
 	else if (i->role == ROLE_MASTER)
 		add_master_facts(f, n);
-	facts_add(f, "offset", facts_own_role(f), "%s", facts_number(i->master_repl_offset, a));
+	facts_add(f, "offset", facts_own_role(f), "%s", units_exact(i->master_repl_offset, a));
 	facts_add_id(f, "replid", i->replid);
 	facts_add(f, "syncs", facts_own_role(f), "%s full, %s partial, %s refused",
-		  facts_number(i->sync_full, a), facts_number(i->sync_partial_ok, b),
-		  facts_number(i->sync_partial_err, d));
+		  units_exact(i->sync_full, a), units_exact(i->sync_partial_ok, b),
+		  units_exact(i->sync_partial_err, d));
 }
 
 static void add_memory(struct node_facts *f, const struct view_context *c, const struct node *n)
@@ -150,12 +149,12 @@ static void add_memory(struct node_facts *f, const struct view_context *c, const
 	else
 		facts_add(f, "maxmemory", facts_own_role(f), "%s",
 			  i->maxmemory_bytes == 0 ? "none" : "?");
-	facts_add(f, "evicted", facts_own_role(f), "%s keys", facts_number(i->evicted_keys, a));
+	facts_add(f, "evicted", facts_own_role(f), "%s keys", units_exact(i->evicted_keys, a));
 }
 
 static const char *count_text(const struct node_facts *f, int64_t value, char out[UNITS_BYTES])
 {
-	return f->brief && value >= 0 ? units_count(units_calm(value), out) : facts_number(value, out);
+	return f->brief && value >= 0 ? units_count(units_calm(value), out) : units_exact(value, out);
 }
 
 /* Only newer servers report these. */
@@ -168,15 +167,15 @@ static void add_stall_counters(struct node_facts *f, const struct info_facts *i)
 	if (f->brief)
 		return;
 	if (i->slow_commands > 0 && i->slowest_command_ms > 0)
-		facts_add(f, "slow", facts_own_role(f), "%s commands, at most %.0f ms", facts_number(i->slow_commands, a),
+		facts_add(f, "slow", facts_own_role(f), "%s commands, at most %.0f ms", units_exact(i->slow_commands, a),
 			  i->slowest_command_ms);
 	if (i->loop_cycle_us >= 1000)
-		facts_add(f, "event loop", facts_own_role(f), "%s ms per cycle", facts_number(i->loop_cycle_us / 1000, a));
+		facts_add(f, "event loop", facts_own_role(f), "%s ms per cycle", units_exact(i->loop_cycle_us / 1000, a));
 	if (i->active_s > 0 && i->uptime_s > 0)
 		facts_add(f, "main thread", facts_own_role(f), "%.0f %% busy since its start",
 			  units_percent(i->active_s, (double)i->uptime_s));
 	if (i->tilts > 0)
-		facts_add(f, "TILT count", facts_own_role(f), "%s", facts_number(i->tilts, a));
+		facts_add(f, "TILT count", facts_own_role(f), "%s", units_exact(i->tilts, a));
 }
 
 static void add_load(struct node_facts *f, const struct view_context *c, const struct node *n)
@@ -186,12 +185,12 @@ static void add_load(struct node_facts *f, const struct view_context *c, const s
 
 	own_section(f, c, n, "Clients");
 	facts_add(f, "connected", facts_own_role(f), "%s of %s",
-		  count_text(f, i->connected_clients, a), facts_number(i->maxclients, b));
+		  count_text(f, i->connected_clients, a), units_exact(i->maxclients, b));
 	if (!n->is_sentinel)
 		facts_add(f, "blocked", facts_own_role(f), "%s",
-			  facts_number(i->blocked_clients, a));
+			  units_exact(i->blocked_clients, a));
 	facts_add(f, "rejected", i->rejected_connections > 0 ? STYLE_WARNING : facts_own_role(f),
-		  "%s", facts_number(i->rejected_connections, a));
+		  "%s", units_exact(i->rejected_connections, a));
 	facts_add(f, "commands", facts_own_role(f), "%s/s", count_text(f, i->ops_per_sec, a));
 	add_stall_counters(f, i);
 }
@@ -202,7 +201,7 @@ static void add_keys(struct node_facts *f, const struct view_context *c, const s
 	char a[UNITS_BYTES], b[UNITS_BYTES];
 
 	own_section(f, c, n, "Keys");
-	facts_add(f, "keys", facts_own_role(f), "%s", facts_number(i->keys, a));
+	facts_add(f, "keys", facts_own_role(f), "%s", units_exact(i->keys, a));
 	if (n->hit_rate >= 0)
 		facts_add(f, "hit rate", facts_own_role(f), "%.0f %%",
 			  units_percent(n->hit_rate, 1));
@@ -256,11 +255,11 @@ static void add_watched(struct node_facts *f, const struct view_context *c, cons
 			  "%s at %s: %s", g->name, endpoint_format(&v->facts.addr, at),
 			  facts_sentinel_flags(v->facts.flags, flags));
 		facts_add(f, "", STYLE_TEXT, "epoch %s, quorum %s%s",
-			  facts_number(v->facts.config_epoch, a), facts_number(v->facts.quorum, b),
+			  units_exact(v->facts.config_epoch, a), units_exact(v->facts.quorum, b),
 			  facts_ago(c, v->at_ms, flags));
 		facts_add(f, "", STYLE_TEXT, "knows %s replicas, %s other Sentinels",
-			  facts_number(v->facts.num_slaves, a),
-			  facts_number(v->facts.num_other_sentinels, b));
+			  units_exact(v->facts.num_slaves, a),
+			  units_exact(v->facts.num_other_sentinels, b));
 	}
 	if (watched == 0)
 		facts_add(f, "", STYLE_TEXT, "?");

@@ -59,7 +59,6 @@ enum style_role facts_own_role(const struct node_facts *f); /* of its own word, 
 /* Beside other panes a figure is rounded as it is there. */
 int64_t facts_rounded(const struct node_facts *f, int64_t value);
 /* "?" for what is not known. All return out, or a literal. */
-const char *facts_number(int64_t value, char out[UNITS_BYTES]);
 const char *facts_bytes(int64_t value, char out[UNITS_BYTES]);
 const char *facts_age(const struct view_context *c, int64_t since_ms, char out[UNITS_BYTES]);
 /* Without the seconds, which would tick on a quiet screen. */

@@ -37,13 +37,9 @@ struct nodes {
 	size_t column_count, shown, first;
 };
 
-static struct nodes *nodes_of(struct view *v)
+static struct nodes *nodes_of(const struct view *v)
 {
 	return (struct nodes *)(void *)v;
-}
-static const struct nodes *nodes_of_const(const struct view *v)
-{
-	return (const struct nodes *)(const void *)v;
 }
 
 /* What is wrong comes first. */
@@ -259,8 +255,7 @@ static void nodes_rebuild(struct view *v, const struct view_context *c)
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
 		struct node_row *row;
 
-		t->rows = mem_grow(t->rows, &t->row_cap, t->total + 1, sizeof(*t->rows));
-		row = &t->rows[t->total++];
+		row = MEM_APPEND(t->rows, t->total, t->row_cap);
 		node_row_begin(row, &v->texts, c, n);
 		t->limited |= n->info_at_ms != 0 && n->info.maxmemory_bytes > 0;
 		if (text_width(row->address) > t->address_width)
@@ -567,7 +562,7 @@ static unsigned open_row(struct nodes *t)
 
 const char *nodes_view_enter(const struct view *v)
 {
-	const struct nodes *t = nodes_of_const(v);
+	const struct nodes *t = nodes_of(v);
 
 	if (v->ops != &nodes_view || v->list.selected >= t->count ||
 	    !row_at(t, v->list.selected)->is_fold)
@@ -605,7 +600,7 @@ static unsigned nodes_act(struct view *v, const struct view_context *c, enum com
 
 static int nodes_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
-	const struct nodes *t = nodes_of_const(v);
+	const struct nodes *t = nodes_of(v);
 
 	(void)c;
 	(void)width;
@@ -623,7 +618,7 @@ static void nodes_reveal(struct view *v, const struct selection *s)
 
 static void nodes_selection(const struct view *v, struct selection *out)
 {
-	const struct nodes *t = nodes_of_const(v);
+	const struct nodes *t = nodes_of(v);
 
 	if (v->list.selected >= t->count || row_at(t, v->list.selected)->is_fold)
 		return;

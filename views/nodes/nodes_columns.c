@@ -9,10 +9,8 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/server_kind.h"
-#include "model/inventory/node_labels.h"
 #include "analysis/replication/lag.h"
 #include "views/nodes/nodes_private.h"
-#include "views/parts.h"
 #include "views/topology/topology.h"
 #include "analysis/state/server_state.h"
 

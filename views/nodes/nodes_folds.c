@@ -11,7 +11,6 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/inventory/node_labels.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "views/nodes/nodes_private.h"
 
@@ -239,8 +238,7 @@ void node_folds_toggle(struct node_folds *f, uint64_t id)
 			f->open[i] = f->open[--f->open_count];
 			return;
 		}
-	f->open = mem_grow(f->open, &f->open_cap, f->open_count + 1, sizeof(*f->open));
-	f->open[f->open_count++] = id;
+	*MEM_APPEND(f->open, f->open_count, f->open_cap) = id;
 }
 
 bool node_folds_shows(const struct node_folds *f, const struct node_row *rows, size_t node)

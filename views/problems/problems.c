@@ -38,14 +38,9 @@ struct problems_view {
 	size_t top;      /* the first visible row */
 };
 
-static struct problems_view *problems_of(struct view *v)
+static struct problems_view *problems_of(const struct view *v)
 {
 	return (struct problems_view *)(void *)v;
-}
-
-static const struct problems_view *const_problems_of(const struct view *v)
-{
-	return (const struct problems_view *)(const void *)v;
 }
 
 static const struct problem *problem_at(const struct problems_view *s, size_t row)
@@ -310,9 +305,9 @@ static void problems_draw(struct view *v, const struct view_context *c, const st
 
 const struct plan_step *problems_view_step(const struct view *v)
 {
-	if (v->ops != &problems_view || v->list.selected >= const_problems_of(v)->step_count)
+	if (v->ops != &problems_view || v->list.selected >= problems_of(v)->step_count)
 		return NULL;
-	return &const_problems_of(v)->steps[v->list.selected];
+	return &problems_of(v)->steps[v->list.selected];
 }
 
 const char *problems_view_enter(const struct view *v, const struct view_context *c)
@@ -320,10 +315,10 @@ const char *problems_view_enter(const struct view *v, const struct view_context 
 	const struct plan_step *step = problems_view_step(v);
 
 	if (v->list.selected_id == FOLD_ID)
-		return const_problems_of(v)->is_unfolded ? "fold" : "unfold";
+		return problems_of(v)->is_unfolded ? "fold" : "unfold";
 	if (!step)
 		return "details";
-	const struct step_details *d = &const_problems_of(v)->details[v->list.selected];
+	const struct step_details *d = &problems_of(v)->details[v->list.selected];
 
 	if (d->has_dialog)
 		return c->read_only ? "view this step" : "do this step";
@@ -348,7 +343,7 @@ static unsigned problems_act(struct view *v, const struct view_context *c, enum 
 
 static void problems_selection(const struct view *v, struct selection *out)
 {
-	const struct problems_view *s = const_problems_of(v);
+	const struct problems_view *s = problems_of(v);
 	const struct plan_step *step = problems_view_step(v);
 	const struct problem *p = step ? &step->about : problem_at(s, v->list.selected);
 

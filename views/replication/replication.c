@@ -2,14 +2,11 @@
  * or what comes next. Rows are filled in when first drawn, as in the topology. */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "base/units.h"
-#include "model/inventory/node_labels.h"
 #include "views/replication/replication_private.h"
 #include "views/health_order.h"
 
@@ -19,13 +16,9 @@
 #define GRAPHS_WIDTH 50
 #define SHARED_FROM  26 /* rows from which a table that scrolls leaves a third to the graphs */
 
-static struct replication *replication_of(struct view *v)
+static struct replication *replication_of(const struct view *v)
 {
 	return (struct replication *)(void *)v;
-}
-static const struct replication *replication_of_const(const struct view *v)
-{
-	return (const struct replication *)(const void *)v;
 }
 
 static void replication_done(struct view *v)
@@ -37,8 +30,7 @@ static struct repl_row *row_add(struct replication *r, uint64_t id)
 {
 	struct repl_row *row;
 
-	r->rows = mem_grow(r->rows, &r->cap, r->count + 1, sizeof(*r->rows));
-	row = &r->rows[r->count++];
+	row = MEM_APPEND(r->rows, r->count, r->cap);
 	memset(row, 0, sizeof(*row));
 	row->id = id;
 	row->texts = &r->view.texts;
@@ -119,12 +111,9 @@ static void group_add(struct replication *r, const struct view_context *c,
 	row->heading = true;
 	row->group_id = g->id;
 	row->name = arena_copy(row->texts, g->name);
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(c->model, g->member_ids[i]);
-
-		if (n && n->id != model_node_resolve(c->model, g->master_id))
+	FOR_EACH_MEMBER(n, c->model, g)
+		if (n->id != model_node_resolve(c->model, g->master_id))
 			replicas[count++] = n;
-	}
 	if (r->crowded && ranked->is_bad)
 		health_order_members(c, replicas, count);
 	for (size_t i = 0; i < count; i++)
@@ -274,7 +263,7 @@ static unsigned replication_act(struct view *v, const struct view_context *c, en
 
 static void replication_selection(const struct view *v, struct selection *out)
 {
-	const struct replication *r = replication_of_const(v);
+	const struct replication *r = replication_of(v);
 
 	if (v->list.selected >= r->count)
 		return;

@@ -2,11 +2,9 @@
 #include "config.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
-#include "base/units.h"
 #include "views/replication/replication_private.h"
 
 /* 0 and 1 s both say that the replica acknowledges as it should: one word for them, so that the

@@ -3,12 +3,10 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "analysis/health/problem_format.h"
 #include "base/text.h"
-#include "base/units.h"
 #include "model/replication/full_resync.h"
 #include "views/replication/replication_private.h"
 

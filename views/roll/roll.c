@@ -42,14 +42,9 @@ struct roll {
 	uint32_t preview_deployment_id; /* 0: no preview */
 };
 
-static struct roll *roll_of(struct view *v)
+static struct roll *roll_of(const struct view *v)
 {
 	return (struct roll *)(void *)v;
-}
-
-static const struct roll *roll_of_const(const struct view *v)
-{
-	return (const struct roll *)(const void *)v;
 }
 
 static void drop_rows(struct roll *r)
@@ -410,17 +405,9 @@ static void roll_draw(struct view *v, const struct view_context *c, const struct
 	draw_advice(&r->advice, &part);
 }
 
-static int draw_hint(const struct pane *p, int x, const char *key, const char *label)
-{
-	if (x + text_width(key) + 1 + text_width(label) > p->width)
-		return x;
-	x = pane_text(p, 0, x, -1, STYLE_KEY, key);
-	return pane_text(p, 0, x + 1, -1, STYLE_KEY_LABEL, label) + 2;
-}
-
 void roll_footer_draw(const struct view *v, const struct view_context *c, const struct pane *p)
 {
-	const struct roll *r = roll_of_const(v);
+	const struct roll *r = roll_of(v);
 	char key[KEYMAP_HINT_BYTES];
 	bool is_skipped;
 	int x = 1;
@@ -431,21 +418,21 @@ void roll_footer_draw(const struct view *v, const struct view_context *c, const 
 	}
 	pane_fill(p, STYLE_KEY_LABEL);
 	if (r->enter_hint)
-		x = draw_hint(p, x, keymap_hint(c->keys, CMD_ENTER, key), r->enter_hint);
+		x = view_hint(p, x, keymap_hint(c->keys, CMD_ENTER, key), r->enter_hint);
 	if (roll_view_selected(v, &is_skipped)[0])
-		x = draw_hint(p, x, "s", is_skipped ? "take it in" : "skip");
+		x = view_hint(p, x, "s", is_skipped ? "take it in" : "skip");
 	if (!c->read_only)
-		x = draw_hint(p, x, "w", "write settings");
-	x = draw_hint(p, x, "m", r->holds_masters ? "let masters go" : "hold masters");
-	x = draw_hint(p, x, keymap_hint(c->keys, CMD_BACK, key), "close");
-	draw_hint(p, x, keymap_hint(c->keys, CMD_HELP, key), "help");
+		x = view_hint(p, x, "w", "write settings");
+	x = view_hint(p, x, "m", r->holds_masters ? "let masters go" : "hold masters");
+	x = view_hint(p, x, keymap_hint(c->keys, CMD_BACK, key), "close");
+	view_hint(p, x, keymap_hint(c->keys, CMD_HELP, key), "help");
 }
 
 /* --- the view -------------------------------------------------------------------------------- */
 
 static const struct row *selected_row(const struct view *v)
 {
-	const struct roll *r = roll_of_const(v);
+	const struct roll *r = roll_of(v);
 
 	return v->list.selected < r->count ? &r->rows[v->list.selected] : NULL;
 }

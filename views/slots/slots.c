@@ -10,7 +10,6 @@
 #include "base/text.h"
 #include "model/cluster/migrations.h"
 #include "analysis/cluster/open_slots.h"
-#include "model/inventory/node_labels.h"
 #include "analysis/health/advice_check.h"
 #include "views/slots/slots_private.h"
 #include "base/units.h"
@@ -27,13 +26,9 @@
 #define OPS_LEAST     100
 #define UNCOVERED_MAX 256 /* ranges listed; the rest is counted */
 
-static struct slots *slots_of(struct view *v)
+static struct slots *slots_of(const struct view *v)
 {
 	return (struct slots *)(void *)v;
-}
-static const struct slots *slots_of_const(const struct view *v)
-{
-	return (const struct slots *)(const void *)v;
 }
 
 static void slots_done(struct view *v)
@@ -48,8 +43,7 @@ static struct legend_row *row_add(struct slots *s, uint64_t id, enum legend_kind
 {
 	struct legend_row *row;
 
-	s->rows = mem_grow(s->rows, &s->row_cap, s->row_count + 1, sizeof(*s->rows));
-	row = &s->rows[s->row_count++];
+	row = MEM_APPEND(s->rows, s->row_count, s->row_cap);
 	memset(row, 0, sizeof(*row));
 	row->id = id;
 	row->kind = kind;
@@ -150,11 +144,8 @@ static void owner_begin(struct owner *o, const struct view_context *c, const str
 	o->port = n->addr.port;
 	if (g) {
 		o->group_id = g->id;
-		for (size_t i = 0; i < g->member_count; i++) {
-			const struct node *member = model_node(c->model, g->member_ids[i]);
-
-			o->replicas += member && member != n && !node_is_down(c->model, member);
-		}
+		FOR_EACH_MEMBER(member, c->model, g)
+			o->replicas += member != n && !node_is_down(c->model, member);
 	}
 	/* The frame judges every group anyway, and a healthy one has only healthy members. */
 	if (g)
@@ -496,7 +487,7 @@ static unsigned slots_act(struct view *v, const struct view_context *c, enum com
 
 static int slots_wanted_height(const struct view *v, const struct view_context *c, int width)
 {
-	const struct slots *s = slots_of_const(v);
+	const struct slots *s = slots_of(v);
 	int rows = slots_map_lanes(s, width - 2);
 
 	(void)c;
@@ -506,7 +497,7 @@ static int slots_wanted_height(const struct view *v, const struct view_context *
 
 static void slots_selection(const struct view *v, struct selection *out)
 {
-	const struct slots *s = slots_of_const(v);
+	const struct slots *s = slots_of(v);
 	const struct legend_row *row;
 
 	if (v->list.selected >= s->row_count)

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
-#include "base/units.h"
 #include "views/slots/slots_private.h"
 
 #define NOTE_MIN_ROWS   5 /* for a line below the map */
@@ -167,11 +167,6 @@ static struct pane take_rows(struct pane *p, int rows)
 	return taken;
 }
 
-static int at_most(size_t count, int most)
-{
-	return count < (size_t)most ? (int)count : most;
-}
-
 /* Beside the topology, which lists the shards, only uncovered and migrating slots get rows. */
 static void draw_compact(struct slots *s, const struct view_context *c, const struct pane *in,
 			 bool focused)
@@ -181,7 +176,8 @@ static void draw_compact(struct slots *s, const struct view_context *c, const st
 	bool leads = s->troubles > 0 && !s->down && s->found == FOUND_NOTHING &&
 		     s->by == SLOTS_BY_OWNER &&
 		     s->uncovered + s->failing + s->refused + s->suspected + s->silent == 0;
-	struct pane problems = take_rows(&map, at_most(s->troubles - leads, in->height / 3));
+	struct pane problems =
+	    take_rows(&map, (int)min_i64((int64_t)(s->troubles - leads), in->height / 3));
 	struct pane note = take_rows(&map, in->height - problems.height >= NOTE_MIN_ROWS);
 	bool cursor = focused && (note.height > 0 || s->view.list.chosen);
 	unsigned marks = slots_map_draw(s, &map, cursor);
@@ -210,7 +206,7 @@ static void draw_with_table(struct slots *s, const struct view_context *c, const
 	/* A spare row keeps the map in place while a reshard opens and closes one slot at a
 	 * time. */
 	size_t rows = 1 + s->owner_count + (s->troubles > 0 ? s->troubles : 1);
-	struct pane table = take_rows(&map, at_most(rows, in->height * 2 / 5));
+	struct pane table = take_rows(&map, (int)min_i64((int64_t)rows, in->height * 2 / 5));
 	struct pane legend = take_rows(&map, in->height >= LEGEND_MIN_ROWS);
 	struct pane cursor = take_rows(&map, 1);
 

@@ -2,13 +2,11 @@
  * a key. */
 #include "config.h"
 
-#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/number.h"
 #include "base/text.h"
-#include "model/inventory/node_labels.h"
 #include "views/slots/slots_private.h"
 
 #define HINT_MAX_BYTES 30 /* longest search text that a hint repeats */

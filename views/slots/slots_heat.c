@@ -6,7 +6,6 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "analysis/cluster/slot_heat.h"
 #include "views/slots/slots_private.h"
 
 #define LEVELS 8

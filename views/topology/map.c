@@ -127,8 +127,7 @@ static void add_places(struct builder *b)
 
 static void add_line(struct map *map, uint64_t id, struct map_line line)
 {
-	map->lines = mem_grow(map->lines, &map->line_cap, map->line_count + 1, sizeof(*map->lines));
-	map->lines[map->line_count++] = line;
+	*MEM_APPEND(map->lines, map->line_count, map->line_cap) = line;
 	list_add(&map->view.list, id);
 }
 

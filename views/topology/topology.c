@@ -24,13 +24,9 @@
 #include "analysis/failover/readiness_votes.h"
 #include "model/contact.h"
 
-static struct topology *topology_of(struct view *v)
+static struct topology *topology_of(const struct view *v)
 {
 	return (struct topology *)(void *)v;
-}
-static const struct topology *topology_of_const(const struct view *v)
-{
-	return (const struct topology *)(const void *)v;
 }
 
 static void topology_done(struct view *v)
@@ -371,7 +367,7 @@ static void fitting_rows_add(struct topology *t, const struct view_context *c, c
 
 static void topology_selection(const struct view *v, struct selection *out)
 {
-	const struct topology *t = topology_of_const(v);
+	const struct topology *t = topology_of(v);
 
 	if (v->list.selected >= t->count)
 		return;
@@ -429,7 +425,7 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 
 const char *topology_view_enter(const struct view *v)
 {
-	const struct topology *t = topology_of_const(v);
+	const struct topology *t = topology_of(v);
 
 	if (v->ops != &topology_view || v->list.selected >= t->count || !t->rows[v->list.selected].can_fold)
 		return NULL;

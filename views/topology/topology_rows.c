@@ -401,12 +401,9 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 		row->node_id = 0;
 		row->members[0] = member_of(c, master, row);
 	}
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(c->model, g->member_ids[i]);
-
-		if (n && n != master)
+	FOR_EACH_MEMBER(n, c->model, g)
+		if (n != master)
 			fold_replica(row, c, n);
-	}
 	if (old)
 		fold_replica(row, c, old);
 	health_group(c->model, g, c->now_ms, &verdict);

@@ -5,8 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/text.h"
-#include "model/inventory/node_labels.h"
+#include "base/number.h"
 #include "views/topology/topology.h"
 #include "views/health_order.h"
 
@@ -16,8 +15,7 @@ struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind
 {
 	struct topo_row *row;
 
-	t->rows = mem_grow(t->rows, &t->cap, t->count + 1, sizeof(*t->rows));
-	row = &t->rows[t->count++];
+	row = MEM_APPEND(t->rows, t->count, t->cap);
 	memset(row, 0, sizeof(*row));
 	row->id = id;
 	row->kind = kind;
@@ -48,16 +46,9 @@ struct tree_node {
 	bool visited, hung;
 };
 
-static int index_compare(const void *a, const void *b)
-{
-	uint32_t x = ((const uint32_t *)a)[0], y = ((const uint32_t *)b)[0];
-
-	return x < y ? -1 : x > y;
-}
-
 void topology_index_sort(struct index_entry *index, size_t count)
 {
-	qsort(index, count, sizeof(*index), index_compare);
+	qsort(index, count, sizeof(*index), id_compare);
 }
 
 uint32_t topology_index_find(const struct index_entry *index, size_t count, uint32_t id)
@@ -67,7 +58,7 @@ uint32_t topology_index_find(const struct index_entry *index, size_t count, uint
 
 	if (id == 0 || count == 0)
 		return NONE;
-	found = bsearch(&key, index, count, sizeof(*index), index_compare);
+	found = bsearch(&key, index, count, sizeof(*index), id_compare);
 	return found ? found->at : NONE;
 }
 
@@ -151,12 +142,8 @@ static size_t members_of(const struct view_context *c, const struct group *g, bo
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(c->model, g->member_ids[i]);
-
-		if (n)
-			out[count++] = n;
-	}
+	FOR_EACH_MEMBER(n, c->model, g)
+		out[count++] = n;
 	if (worst_first)
 		health_order_members(c, out, count);
 	return count;

@@ -150,12 +150,6 @@ static void bind_nodes(struct action *a, const struct model *m)
 		bind_node(&a->targets[i], m, a->target_ids[i]);
 }
 
-/* Both known, and not the same. */
-static bool ids_differ(const char *a, const char *b)
-{
-	return a[0] != '\0' && b[0] != '\0' && strcmp(a, b) != 0;
-}
-
 /* A restart at the same address is the same server; the id at another address is not. */
 bool action_bound_is(const struct model *m, const struct action_bound *b, const struct node *n)
 {
@@ -172,7 +166,7 @@ static bool bound_holds(const struct action_bound *b, const struct model *m)
 	const struct node *n = model_node(m, b->id);
 	if (n == NULL)
 		return b->id == 0;
-	return !ids_differ(b->run_id, n->run_id) && !ids_differ(b->cluster_id, n->cluster_id) &&
+	return !text_conflicts(b->run_id, n->run_id) && !text_conflicts(b->cluster_id, n->cluster_id) &&
 	       node_is_at(m, n, &b->addr);
 }
 
@@ -218,7 +212,8 @@ static bool passes_preflight(struct action *a, const struct model *m)
 	return result.verdict != PREFLIGHT_REFUSE || action_block(a, "%s", result.reason);
 }
 
-bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
+/* Runs the checks of the dialog, and picks targets and command. False: a->blocked has the reason. */
+static bool action_prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	bool ready = a->kind->prepare(a, m, now_ms) && passes_preflight(a, m);
 	a->is_only_refused = ready && a->refusal != NULL && a->kind->changes;

@@ -263,8 +263,6 @@ extern const size_t action_kind_count;
 /* refusal: why nothing that changes something may be sent at all; NULL: it may. */
 struct action *action_open(const struct action_kind *kind, const struct action_context *on,
 			   const struct model *m, const char *refusal, int64_t now_ms);
-/* Runs the checks of the dialog, and picks targets and command. False: a->blocked has the reason. */
-bool action_prepare(struct action *a, const struct model *m, int64_t now_ms);
 /* The same, and false if the server is expected to refuse. */
 bool action_would_work(struct action *a, const struct model *m, int64_t now_ms);
 void action_free(struct action *a);

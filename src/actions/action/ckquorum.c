@@ -190,8 +190,7 @@ static void add_voters(struct action *a, const struct model *m, const struct gro
 		if (text_width(node_short_name(m, n)) > width)
 			width = text_width(node_short_name(m, n));
 	}
-	if (count > 1)
-		qsort(all, count, sizeof(*all), worst_first);
+	mem_sort(all, count, sizeof(*all), worst_first);
 	/* The padding aligns the states once names have replaced the addresses. */
 	for (size_t i = 0; i < count && i < VOTERS_LISTED; i++)
 		sheet_line_add(&a->sheet, all[i].health, "", "%s%*s  %s",

@@ -383,14 +383,6 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 		action_go_on(a, ACTION_ACCEPTED, "%s, reading its list of slots", text);
 }
 
-static bool is_still_open(const struct node *n, const struct plan *p)
-{
-	for (size_t i = 0; i < n->member->open_count; i++)
-		if (n->member->open[i].slot == p->slot)
-			return true;
-	return false;
-}
-
 static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
@@ -400,7 +392,7 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 	bool was_polled =
 	    n && n->member && a->replied_ms != 0 && n->member->self_ms > a->replied_ms;
 
-	if (was_polled && !is_still_open(n, p))
+	if (was_polled && !node_has_open_slot(n, p->slot))
 		action_end(a, ACTION_VERIFIED, "slot %u is closed, and no key was lost", p->slot);
 	else if (now_ms - a->sent_ms > timeout_ms)
 		action_end(a, was_polled ? ACTION_FAILED : ACTION_UNKNOWN, "%s",

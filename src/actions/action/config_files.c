@@ -30,11 +30,8 @@ static void warn_of_modules(const struct model *m, const struct group *g,
 	char other[SENTENCE_BYTES];
 	size_t count = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		count += n && restart_module_warning(n, count == 0 ? out : other);
-	}
+	FOR_EACH_MEMBER(n, m, g)
+		count += restart_module_warning(n, count == 0 ? out : other);
 	if (count > 1)
 		text_append(out, SENTENCE_BYTES, " (%zu more likewise)", count - 1);
 }

@@ -14,6 +14,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "actions/endpoint/dialog.h"
+#include "io/redis/client_list_parse.h"
 #include "model/load/slow_calls.h"
 
 #define DISCONNECT_WATCH_MS 10000 /* how long to watch whether the client reconnects */
@@ -439,17 +440,11 @@ static void enter(struct disconnect *d, enum disconnect_step step, int64_t now_m
 	d->step_ms = now_ms;
 }
 
-static int compare_id(const void *key, const void *item)
-{
-	const struct client_entry *a = key, *b = item;
-
-	return (a->id > b->id) - (a->id < b->id);
-}
-
 static bool is_still_connected(const struct client_entry *c, const struct client_list_reply *list)
 {
 	const struct client_entry *now =
-	    list->count > 0 ? bsearch(c, list->clients, list->count, sizeof(*c), compare_id) : NULL;
+	    list->count > 0 ? bsearch(c, list->clients, list->count, sizeof(*c), client_compare_ids)
+			    : NULL;
 
 	return now && now->kind == c->kind && now->port == c->port &&
 	       strcmp(now->host, c->host) == 0 && strcmp(now->name, c->name) == 0;

@@ -1,8 +1,6 @@
 /* fix: carries out a step of the plan that needs only a setting, the end of a pause, or a reset. */
 #include "actions/action/nodes.h"
 
-#include <string.h>
-
 #include "actions/action/sentinels.h"
 #include "actions/failover/failover.h"
 #include "actions/plan/step_commands.h"

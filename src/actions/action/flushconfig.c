@@ -4,7 +4,6 @@
  * and rename, since 7.0 with an error when that failed. Older ones say OK whatever came of it. */
 #include "config.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "actions/action/sentinels.h"

@@ -6,8 +6,6 @@
  */
 #include "config.h"
 
-#include <string.h>
-
 #include "actions/action/targeted.h"
 #include "base/text.h"
 #include "base/units.h"

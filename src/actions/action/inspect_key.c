@@ -6,7 +6,6 @@
  */
 #include "config.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "actions/action/targeted.h"
@@ -54,12 +53,9 @@ static const struct node *replica_of(const struct model *m, const struct node *l
 {
 	const struct group *g = model_group(m, logged->group_id);
 
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && server_is_replica(n) && server_was_linked(n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (server_is_replica(n) && server_was_linked(n))
 			return n;
-	}
 	return NULL;
 }
 

@@ -1,9 +1,7 @@
 /* ping: a test of the connection, ten round trips one after the other. Changes nothing. */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "actions/action/nodes.h"
 #include "base/units.h"

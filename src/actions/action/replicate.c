@@ -4,8 +4,6 @@
  */
 #include "actions/action/cluster_common.h"
 
-#include <stdio.h>
-
 #include "actions/action/nodes.h"
 #include "base/units.h"
 #include "actions/failover/failover.h"
@@ -89,14 +87,11 @@ static void describe_down_replicas(struct action *a, const struct model *m,
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	for (size_t i = 0; i < shard->member_count; i++) {
-		const struct node *n = model_node(m, shard->member_ids[i]);
-
-		if (n && n->id != shard->master_id && !node_answers(n))
+	FOR_EACH_MEMBER(n, m, shard)
+		if (n->id != shard->master_id && !node_answers(n))
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "or else",
 				       "%s is its replica and is down: start that one, if you can",
 				       endpoint_format(&n->addr, addr));
-	}
 }
 
 static void describe_donor(struct action *a, const struct spare_replica *s)

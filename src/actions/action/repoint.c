@@ -247,13 +247,10 @@ static uint32_t awaited_server(const struct repoint *r, const struct model *m,
 /* True if the Sentinels can still be re-pointed without overriding another master. */
 static bool is_uncontested(const struct repoint *r, const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->id != r->plan.master_id && node_says_master(n) &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->id != r->plan.master_id && node_says_master(n) &&
 		    !(r->demotes && n->id == r->plan.monitored_id))
 			return false;
-	}
 	return !reconcile_sentinels_promote(m, g);
 }
 

@@ -50,12 +50,9 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (p->sentinel_count > 0 && !repoint_address_is_announced(m, g, master))
 		sheet_line_add(s, HEALTH_WARNING, "address",
 			       "no server announces it: check that Sentinels and clients reach it");
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n != master && obsolete_of(m, n) == OBSOLETE_NO)
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != master && obsolete_of(m, n) == OBSOLETE_NO)
 			describe_member(s, n, master);
-	}
 	if (p->sentinel_count > 0) {
 		sheet_line_add(s, HEALTH_OK, "Sentinels",
 			       "%zu switch to epoch %lld, and keep their settings and passwords",

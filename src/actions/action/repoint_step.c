@@ -45,15 +45,11 @@ static void add_group(const struct model *m, const struct group *g, const struct
 		      struct repoint_plan *p)
 {
 	p->epoch = repoint_epoch(g);
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]))
-			add_server(m, p, model_node(m, g->views[i].sentinel_id));
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && node_answers(n))
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		add_server(m, p, model_node(m, v->sentinel_id));
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_answers(n))
 			add_member(m, master, n, p);
-	}
 	if (p->sentinel_count == 0 && master->watchers > 0)
 		refuse(p, REPOINT_NO_SENTINEL, master);
 	if (reconcile_sentinels_promote(m, g))

@@ -358,9 +358,8 @@ static void finish(struct action *a, const struct model *m, const struct group *
 static const char *stop_reason(const struct action *a, const struct model *m, const struct group *g,
 			       int64_t now_ms)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN)))
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (v->facts.flags & (SFLAG_S_DOWN | SFLAG_O_DOWN))
 			return "the master is down";
 	if (group_failover_running(m, g, now_ms))
 		return "a failover started";

@@ -3,10 +3,8 @@
  * restart undoes any other REPLICAOF. On any data node, the action also
  * preserves CONFIG SET changes across a restart.
  */
-#include <stdio.h>
 
 #include "actions/action/nodes.h"
-#include "base/text.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/maintenance/node_settings_compare.h"
 #include "analysis/state/server_state.h"

@@ -2,7 +2,6 @@
 
 #include "actions/action/sentinels.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -108,10 +107,7 @@ void roll_call(struct roll *r, const struct model *m, const struct group *g)
 	*r = (struct roll){ .replica_count = 0 };
 	if (best != NULL)
 		r->master = best->facts.addr;
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct sentinel_view *v = &g->views[i];
-		if (!group_view_answers(m, v))
-			continue;
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		add_id(r, r->sentinels, &r->sentinel_count, model_node_resolve(m, v->sentinel_id));
 		call_list(r, m, g, v->replicas, v->replica_count, false);
 		call_list(r, m, g, v->peers, v->peer_count, true);
@@ -190,16 +186,14 @@ const struct group *sentinels_prepare(struct action *a, const struct model *m)
 		action_block(a, "its name contains bytes that cannot be sent");
 		return NULL;
 	}
-	for (size_t i = 0; i < g->view_count; i++) {
-		if (!group_view_answers(m, &g->views[i]))
-			continue;
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		/* To some of them only would make them differ. */
 		if (a->target_count == ACTION_TARGETS_MAX) {
 			action_block(a, "more than %d Sentinels answer: too many for one action",
 				     ACTION_TARGETS_MAX);
 			return NULL;
 		}
-		a->target_ids[a->target_count++] = model_node_resolve(m, g->views[i].sentinel_id);
+		a->target_ids[a->target_count++] = model_node_resolve(m, v->sentinel_id);
 	}
 	if (a->target_count > 0)
 		return g;

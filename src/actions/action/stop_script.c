@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "actions/action/targeted.h"
-#include "base/text.h"
 #include "base/units.h"
 #include "analysis/clients/client_checks.h"
 #include "model/clients/client_errors.h"

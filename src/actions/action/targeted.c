@@ -3,7 +3,6 @@
 #include "actions/action/targeted.h"
 
 #include <stdarg.h>
-#include <string.h>
 
 #include "base/text.h"
 

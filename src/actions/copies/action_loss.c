@@ -74,10 +74,8 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 	    .kept =
 		copy_of(m, is_failover && has_stream_of(candidate, master) ? master : candidate)};
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (!n || stays_master(m, g, n) || (is_rescue && has_stream_of(n, master)) ||
+	FOR_EACH_MEMBER(n, m, g) {
+		if (stays_master(m, g, n) || (is_rescue && has_stream_of(n, master)) ||
 		    obsolete_of(m, n) != OBSOLETE_NO)
 			continue;
 		if (!is_failover || a->loses_writes || !is_ordinary_resync(m, n, &o.kept)) {

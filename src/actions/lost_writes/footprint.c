@@ -10,8 +10,7 @@
 
 static void add_key(struct footprint *f, int db, struct command_arg name)
 {
-	f->keys = mem_grow(f->keys, &f->room, f->count + 1, sizeof(*f->keys));
-	f->keys[f->count++] = (struct key_ref){db, name};
+	*MEM_APPEND(f->keys, f->count, f->room) = (struct key_ref){db, name};
 }
 
 static int db_at(const struct buffered_write *w, size_t at)

@@ -75,8 +75,7 @@ static bool parse_rule(struct key_rules *rules, const struct reply *r)
 	rule.movable = has_flag(r->elements[AT_FLAGS], "movablekeys");
 	if (r->element_count > AT_SUBCOMMANDS && r->elements[AT_SUBCOMMANDS]->type == REPLY_ARRAY)
 		rule.container = r->elements[AT_SUBCOMMANDS]->element_count > 0;
-	rules->rules = mem_grow(rules->rules, &rules->room, rules->count + 1, sizeof(rule));
-	rules->rules[rules->count++] = rule;
+	*MEM_APPEND(rules->rules, rules->count, rules->room) = rule;
 	return true;
 }
 

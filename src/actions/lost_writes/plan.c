@@ -6,7 +6,6 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "actions/lost_writes/command_words.h"
 #include "actions/lost_writes/effects.h"
 
 /* A command without keys is stored in the key table under its name. This offset is added to its

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/hash.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
 
@@ -32,16 +31,12 @@ const char *operator_lock_name(const struct operator_lock *lock, char out[static
 	return out;
 }
 
-static bool parse_lock(const char *line, size_t len, struct operator_lock *out)
+static bool parse_lock(struct span line, struct operator_lock *out)
 {
 	char name[LOCK_NAME_BYTES], rank[2], state[6], token[17], group[17];
-	size_t name_len = 0;
-	const char *raw = client_field(line, len, "name=", &name_len);
 	int operator_at = 0;
 
-	if (!raw)
-		return false;
-	text_clean(name, sizeof(name), raw, name_len);
+	client_field_copy(name, sizeof(name), line, "name=");
 	if (sscanf(name, PREFIX "%1[012]:%5[^:]:%16[^:]:%16[^:]:%n", rank, state, token, group,
 		   &operator_at) != 4 ||
 	    operator_at == 0)
@@ -54,15 +49,12 @@ static bool parse_lock(const char *line, size_t len, struct operator_lock *out)
 	return true;
 }
 
-static bool has_expired(const struct operator_lock *lock, const char *line, size_t len)
+static bool has_expired(const struct operator_lock *lock, struct span line)
 {
 	/* An emergency does not wait long even for an active holder. */
 	const char *field = lock->rank == LOCK_EMERGENCY ? "age=" : "idle=";
-	size_t value_len = 0;
-	const char *value = client_field(line, len, field, &value_len);
-	int64_t seconds;
 
-	return value && number_parse(value, value_len, LOCK_EXPIRY_S + 1, INT64_MAX, &seconds);
+	return client_field_number(line, field, INT64_MAX, 0) > LOCK_EXPIRY_S;
 }
 
 enum lock_result operator_lock_check(const struct operator_lock *lock, bool is_sentinel,
@@ -71,15 +63,14 @@ enum lock_result operator_lock_check(const struct operator_lock *lock, bool is_s
 {
 	enum lock_result result = LOCK_FREE;
 
-	for (size_t at = 0, line_len; at < len && result != LOCK_TAKEN; at += line_len + 1) {
-		const char *line = list + at, *end = memchr(line, '\n', len - at);
+	for (struct span rest = {list, len}; rest.len > 0 && result != LOCK_TAKEN;) {
+		struct span line = span_cut(&rest, '\n');
 		struct operator_lock other;
 
-		line_len = end ? (size_t)(end - line) : len - at;
 		/* A data node has one group, which operators may know under different names. */
-		if (!parse_lock(line, line_len, &other) || other.token == lock->token ||
+		if (!parse_lock(line, &other) || other.token == lock->token ||
 		    other.rank < lock->yields_to || (is_sentinel && other.group != lock->group) ||
-		    has_expired(lock, line, line_len))
+		    has_expired(lock, line))
 			continue;
 		result = other.is_held || other.token < lock->token ? LOCK_TAKEN : LOCK_CONTENDED;
 		text_format(rival, LOCK_OPERATOR_BYTES, "%s%s",

@@ -455,10 +455,8 @@ static void format_missing(const struct reconnects *r, char *out, size_t size)
 
 static void append(char *out, size_t size, const char *text)
 {
-	size_t len = strlen(out);
-
 	if (text[0] != '\0')
-		text_format(out + len, size - len, "%s%s", len ? "; " : "", text);
+		text_append(out, size, "%s%s", out[0] ? "; " : "", text);
 }
 
 void reconnects_format(const struct reconnects *r, const char *old, char *out, size_t size)

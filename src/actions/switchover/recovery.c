@@ -7,7 +7,6 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "actions/switchover/recovery_private.h"
-#include "actions/switchover/steps.h"
 
 #define ATTEMPTS_MAX 4      /* a node gets no more commands after refusing this many */
 #define LIMIT_MS     600000 /* time limit for the recovery, apart from resyncs */
@@ -331,18 +330,13 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 
 /* --- replies ---------------------------------------------------------------------------------- */
 
-static bool starts_with(const char *text, const char *start)
-{
-	return strncmp(text, start, strlen(start)) == 0;
-}
-
 /*
  * True if this CONFIG REWRITE error is harmless: a missing or unwritable file cannot hold a
  * temporary value.
  */
 static bool accept_rewrite_error(struct recovery *r, size_t node, const char *text)
 {
-	if (starts_with(text, "NOPERM") || strstr(text, "unknown "))
+	if (text_starts_with(text, "NOPERM") || strstr(text, "unknown "))
 		return false;
 	if (!strstr(text, "without a config file"))
 		recovery_add_remark(r, "%s cannot write its configuration file: %s",
@@ -355,7 +349,7 @@ void recovery_replied(struct recovery *r, size_t index, enum answer answer, cons
 	const struct recovery_command *c = &r->commands[index];
 
 	if (c->target == RECOVERY_OPTIONAL || (answer != ANSWER_OK && answer != ANSWER_REFUSED) ||
-	    starts_with(text, "BUSY") || starts_with(text, "LOADING"))
+	    text_starts_with(text, "BUSY") || text_starts_with(text, "LOADING"))
 		return;
 	if (c->target == RECOVERY_ROLE_FILE) {
 		recovery_role_file_replied(r, c->node, text);

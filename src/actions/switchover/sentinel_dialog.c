@@ -1,11 +1,9 @@
 /* The dialog of a Sentinel switchover: planned commands, progress and result. */
 #include "config.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"
-#include "base/units.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 #include "analysis/state/server_state.h"
@@ -163,14 +161,11 @@ void sentinel_switchover_checklist(const struct action *a, struct sheet_summary 
 /* True if all other members of the group report a working replication link to `master`. */
 static bool all_linked(const struct model *m, const struct group *g, const struct node *master)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n != NULL && n != master &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != master &&
 		    (server_last_role(n) != ROLE_REPLICA || !server_was_linked(n) ||
 		     model_find_node(m, n->deployment_id, &n->info.master) != master))
 			return false;
-	}
 	return true;
 }
 

@@ -4,8 +4,6 @@
  */
 #include "config.h"
 
-#include <stdio.h>
-
 #include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/text.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 

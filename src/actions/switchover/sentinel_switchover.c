@@ -3,10 +3,8 @@
 #include "actions/switchover/sentinel_switchover.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/mem.h"
-#include "base/text.h"
 #include "actions/failover/failover.h"
 #include "analysis/failover/promotion_plan.h"
 #include "actions/switchover/sentinel_switchover_private.h"

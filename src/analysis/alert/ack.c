@@ -137,8 +137,7 @@ static struct ack *find_or_add(struct model *m, const struct active_alert *t)
 
 	if (a)
 		return a;
-	m->acks = mem_grow(m->acks, &m->ack_cap, m->ack_count + 1, sizeof(*m->acks));
-	return &m->acks[m->ack_count++];
+	return MEM_APPEND(m->acks, m->ack_count, m->ack_cap);
 }
 
 static void acknowledge_alert(void *owner, const struct active_alert *t)

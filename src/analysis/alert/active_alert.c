@@ -6,7 +6,6 @@
 #include "base/text.h"
 #include "analysis/endpoint/checks.h"
 #include "analysis/health/health_checks.h"
-#include "model/inventory/node_labels.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/contact.h"
 #include "analysis/health/problem_format.h"

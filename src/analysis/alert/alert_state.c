@@ -84,11 +84,9 @@ static struct alert *find_or_add_alert(struct alert_state *state, const struct a
 		    fault_equal(state->alerts[i].fault, t->fault) &&
 		    alert_same_subject(&state->alerts[i].of, &t->subject))
 			return &state->alerts[i];
-	state->alerts =
-	    mem_grow(state->alerts, &state->cap, state->count + 1, sizeof(*state->alerts));
-	state->alerts[state->count] =
+	*MEM_APPEND(state->alerts, state->count, state->cap) =
 	    (struct alert){.of = t->subject, .fault = t->fault, .content.kind = t->kind};
-	return &state->alerts[state->count++];
+	return &state->alerts[state->count - 1];
 }
 
 /* Receivers identify an alert by its subject and kind, which several faults can share. */

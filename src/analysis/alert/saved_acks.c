@@ -82,11 +82,6 @@ static bool split(char *line, char *fields[static FIELDS])
 	return count == FIELDS;
 }
 
-static void copy_field(const char *field, char *out, size_t size)
-{
-	text_clean(out, size, field, strlen(field));
-}
-
 /* True if formatting `a` reproduces the line. This rejects control characters and overlong
  * names. */
 static bool is_canonical(const char *line, const struct saved_ack *a)
@@ -113,9 +108,9 @@ bool saved_ack_parse(const char *line, struct saved_ack *out)
 	    !parse_health(fields[2], &out->health))
 		return false;
 	out->kind = alert_kind_by_name(fields[3]);
-	copy_field(fields[4], out->deployment, sizeof(out->deployment));
-	copy_field(fields[5], out->subject, sizeof(out->subject));
-	copy_field(fields[6], out->by, sizeof(out->by));
+	text_clean(out->deployment, sizeof(out->deployment), fields[4], strlen(fields[4]));
+	text_clean(out->subject, sizeof(out->subject), fields[5], strlen(fields[5]));
+	text_clean(out->by, sizeof(out->by), fields[6], strlen(fields[6]));
 	return out->kind != ALERT_COUNT && out->until_wall_ms > out->noted_wall_ms &&
 	       out->until_wall_ms - out->noted_wall_ms <= ACK_SECONDS_MAX * INT64_C(1000) &&
 	       is_canonical(line, out);

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/health/liveness.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/cluster/reset.h"
 #include "model/failover/group_failover.h"
@@ -75,11 +76,6 @@ static bool hangs(const struct node *n)
 	       (n->link.fell_silent || node_hangs(n));
 }
 
-static int64_t smaller(int64_t a, int64_t b)
-{
-	return a < b ? a : b;
-}
-
 /*
  * Counts the Sentinels connected to the master. For a Sentinel that redoubt does not poll, uses the
  * flags that its peers report.
@@ -117,14 +113,14 @@ static int64_t count_clients(const struct model *m, const struct group *g,
 	int64_t count = master->info.connected_clients - (probe_of(g) ? 2 : 1) - c->redoubts +
 			smaller(left, c->redoubts) - 2 * count_sentinels(m, g, master);
 
-	return count > 0 ? smaller(count, COMEBACK_CLIENTS_MAX) : 0;
+	return count > 0 ? min_i64(count, COMEBACK_CLIENTS_MAX) : 0;
 }
 
 /* Uses the lower count of two polls, to ignore short-lived connections such as redis-cli. */
 static void record_clients(struct comeback *c, int64_t count)
 {
 	bool is_first = c->last_count == COMEBACK_UNCOUNTED;
-	int64_t steady = is_first ? count : smaller(count, c->last_count);
+	int64_t steady = is_first ? count : min_i64(count, c->last_count);
 
 	c->earlier_clients = is_first ? steady : c->clients;
 	c->clients = steady;
@@ -151,7 +147,7 @@ static void record_writes(struct group *g, int64_t changes, int64_t now_ms)
 	if (!wrote)
 		return;
 	c->written_ms = now_ms;
-	c->writing_looks = smaller(c->writing_looks + is_new_second, SUSTAINED_POLLS);
+	c->writing_looks = min_i64(c->writing_looks + is_new_second, SUSTAINED_POLLS);
 	c->writers = c->writing_looks < QUIET_POLLS ? 0 : recent_clients(c);
 }
 
@@ -173,7 +169,7 @@ static int64_t count_listed(const struct clients *list, enum client_kind kind)
 {
 	for (size_t i = 0; i < list->application_count; i++)
 		if (list->applications[i].kind == kind && list->applications[i].count > 0)
-			return smaller(list->applications[i].count, COMEBACK_CLIENTS_MAX);
+			return min_i64(list->applications[i].count, COMEBACK_CLIENTS_MAX);
 	return 0;
 }
 
@@ -199,13 +195,13 @@ static void record_redoubts(const struct model *m, struct group *g, const struct
 	if (!list || list->listed_ms <= c->listed_ms)
 		return;
 	c->listed_ms = list->listed_ms;
-	c->listed_total = smaller(master->info.connected_clients, COMEBACK_CLIENTS_MAX);
+	c->listed_total = min_i64(master->info.connected_clients, COMEBACK_CLIENTS_MAX);
 	c->redoubts = count_other_redoubts(g, master, list);
 	if (c->redoubts <= known)
 		return;
 	clients = count_clients(m, g, master);
-	c->clients = smaller(c->clients, clients);
-	c->writers = smaller(c->writers, clients);
+	c->clients = min_i64(c->clients, clients);
+	c->writers = min_i64(c->writers, clients);
 }
 
 static void sample_master(const struct model *m, struct group *g, const struct node *master)
@@ -246,7 +242,7 @@ static bool some_are_missing(const struct comeback *c)
 /* Returns how long libraries may sleep after this outage. */
 static int64_t retry_ms(const struct comeback *c)
 {
-	return smaller(RETRY_MIN_MS + (c->ended_ms - c->began_ms) / 2, RETRY_MAX_MS);
+	return min_i64(RETRY_MIN_MS + (c->ended_ms - c->began_ms) / 2, RETRY_MAX_MS);
 }
 
 static bool may_be_backing_off(const struct comeback *c, int64_t now_ms)
@@ -414,7 +410,7 @@ void client_recovery_of(const struct model *m, const struct deployment *d, const
 		if (state < out->state || state < CLIENT_RECOVERY_QUIET ||
 		    before == COMEBACK_UNCOUNTED)
 			continue;
-		out->back += smaller(c->clients, before);
+		out->back += min_i64(c->clients, before);
 		out->before += before;
 		out->is_overdue |= !may_be_backing_off(c, now_ms);
 		out->written_ms = c->written_ms > out->written_ms ? c->written_ms : out->written_ms;
@@ -435,7 +431,7 @@ static void record_outage(struct group *g, int64_t now_ms)
 	int64_t clients = c->established_ms != 0 ? c->established : recent_clients(c);
 	/* If the writes paused before the outage, the writer may have finished: cap the count. */
 	int64_t polls = c->written_ms == c->counted_ms ? c->writing_looks
-						       : smaller(c->writing_looks, STEADY_POLLS);
+						       : min_i64(c->writing_looks, STEADY_POLLS);
 
 	if (!is_same_outage) {
 		c->before = c->counted_ms != 0 ? clients : COMEBACK_UNCOUNTED;
@@ -525,7 +521,7 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 	 */
 	if (master && (master->member || before == CLIENT_RECOVERY_DONE) &&
 	    c->written_ms > c->ended_ms && c->clients > 0 && !c->is_held)
-		c->before = smaller(c->before, c->clients);
+		c->before = min_i64(c->before, c->clients);
 	/* The tool that creates or rebuilds a cluster need not return. */
 	if (master && (master->was_reset || node_is_former_master(master) ||
 		       cluster_is_forming(d, m->now_ms))) {

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/number.h"
 #include "model/store.h"
 
 #define CLIENTS_MIN       24  /* servers with fewer clients are not tracked */
@@ -29,9 +30,7 @@ static const struct {
 
 static int64_t clients_now(const struct node *n)
 {
-	int64_t clients = n->info.connected_clients;
-
-	return clients < 0 ? 0 : clients < INT32_MAX ? clients : INT32_MAX;
+	return clamp(n->info.connected_clients, 0, INT32_MAX);
 }
 
 static int64_t per_minute(const struct client_growth *g)

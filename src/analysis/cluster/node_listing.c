@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "model/address.h"
 #include "model/cluster/cluster_state.h"
 
@@ -64,17 +65,9 @@ bool cluster_node_is_forgotten(const struct model *m, const struct node *about)
 /* Binary search in the sorted member_ids. Returns member_count if id is not a member. */
 static size_t member_index(const struct deployment *d, uint32_t id)
 {
-	size_t low = 0, high = d->member_count;
+	size_t at = ids_lower_bound(d->member_ids, d->member_count, id);
 
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-
-		if (d->member_ids[middle] < id)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < d->member_count && d->member_ids[low] == id ? low : d->member_count;
+	return at < d->member_count && d->member_ids[at] == id ? at : d->member_count;
 }
 
 enum node_listing *node_listing_by_all(const struct model *m, const struct deployment *d,

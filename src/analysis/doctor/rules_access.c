@@ -1,9 +1,6 @@
 /* Rules on authentication. They use the servers' error counters, and never read a password. */
 #include "analysis/doctor/doctor_private.h"
 
-#include <string.h>
-#include <strings.h>
-
 #include "base/text.h"
 #include "model/replication/full_resync.h"
 #include "base/loopback.h"

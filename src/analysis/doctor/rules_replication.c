@@ -176,13 +176,9 @@ static double min_buffer_bytes(const struct doctor_ctx *e, const struct group *g
 {
 	double least = INFINITY;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(e->m, g->member_ids[i]);
-
-		if (n && n != master && n->info_at_ms != 0 &&
-		    replica_buffer_bytes(master, n) < least)
+	FOR_EACH_MEMBER(n, e->m, g)
+		if (n != master && n->info_at_ms != 0 && replica_buffer_bytes(master, n) < least)
 			least = replica_buffer_bytes(master, n);
-	}
 	return has_second_channel(master) ? least : 0;
 }
 

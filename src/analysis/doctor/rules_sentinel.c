@@ -21,9 +21,8 @@
 static const struct sentinel_instance *settings_of(const struct doctor_ctx *e,
 						   const struct group *g)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(e->m, &g->views[i]))
-			return &g->views[i].facts;
+	FOR_EACH_ANSWERING_VIEW(v, e->m, g)
+		return &v->facts;
 	return NULL;
 }
 
@@ -159,9 +158,8 @@ static bool parallel_syncs_zero(const struct doctor_ctx *e, const struct group *
 
 static bool lists_unusable(const struct doctor_ctx *e, const struct group *g, bool has_port)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(e->m, &g->views[i]) &&
-		    address_count_unusable(&g->views[i], has_port) > 0)
+	FOR_EACH_ANSWERING_VIEW(v, e->m, g)
+		if (address_count_unusable(v, has_port) > 0)
 			return true;
 	return false;
 }

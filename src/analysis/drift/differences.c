@@ -62,12 +62,6 @@ static char *module_text(int64_t version, char *out)
 	return out;
 }
 
-static char *number_text(int64_t value, char *out)
-{
-	text_format(out, UNITS_BYTES, "%lld", (long long)value);
-	return out;
-}
-
 static char *flag_text(int64_t value, char *out)
 {
 	text_format(out, UNITS_BYTES, "%s", value ? "yes" : "no");
@@ -123,7 +117,7 @@ static void compare_info(const struct comparison *c)
 	/* A replica turns its AOF off while it loads a full resync. */
 	if (server_was_linked(c->replica))
 		compare_numbers(c, "appendonly", a->aof_enabled, b->aof_enabled, flag_text);
-	compare_numbers(c, "maxclients", a->maxclients, b->maxclients, number_text);
+	compare_numbers(c, "maxclients", a->maxclients, b->maxclients, units_exact);
 	if (c->same_release)
 		compare_sizes(c, "repl-backlog-size", a->backlog_size_bytes, b->backlog_size_bytes);
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/endpoint/describe.h"
+#include "model/clients/client_errors.h"
 #include "model/poll/poll_lag.h"
 
 /* The next poll still counts errors from before the endpoint followed. */
@@ -93,18 +94,10 @@ static bool has_moved(const struct model *m, const struct group *g, const struct
 	return false;
 }
 
-static const struct error_run *refused_writes(const struct node *n)
-{
-	for (size_t i = 0; i < n->error_run_count; i++)
-		if (n->error_runs[i].fault == FAULT_WRITES_TO_REPLICA)
-			return &n->error_runs[i];
-	return NULL;
-}
-
 void find_stuck_clients(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list)
 {
-	const struct error_run *run = refused_writes(n);
+	const struct error_run *run = client_error_run(n, FAULT_WRITES_TO_REPLICA);
 	int64_t followed_ms = run && g ? group_endpoints_followed_ms(m, g, g->master_id) : 0;
 	int64_t grace_ms =
 	    model_late_after(m) > LAST_ERRORS_MS ? model_late_after(m) : LAST_ERRORS_MS;

@@ -1,11 +1,9 @@
 #include "analysis/events/digest.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "analysis/health/health.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/state/transition.h"
 #include "base/text.h"
 #include "analysis/reach/access.h"
 

@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 
-#define UNNOTICED_MS  5000
-#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
+#define UNNOTICED_MS 5000
 
 static int by_time(const void *a, const void *b)
 {
@@ -89,11 +89,11 @@ static void find_periods(const struct incident_facts *all, int64_t since_ms, str
 
 		if (weight == WEIGHT_CONTEXT || !f->text[0] || f->to_ms < since_ms)
 			continue;
-		out->items = mem_grow(out->items, &out->cap, out->count + 1, sizeof(*out->items));
-		out->items[out->count++] = (struct incident){.from_ms = f->from_ms,
-							     .to_ms = f->to_ms,
-							     .until_ms = INT64_MAX,
-							     .weight = weight};
+		*MEM_APPEND(out->items, out->count, out->cap) =
+		    (struct incident){.from_ms = f->from_ms,
+				      .to_ms = f->to_ms,
+				      .until_ms = INT64_MAX,
+				      .weight = weight};
 	}
 	if (out->count > 0)
 		merge_periods(out);

@@ -5,10 +5,10 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
+#include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/server_kind.h"
@@ -53,11 +53,10 @@ const char *pass_reason_name(enum pass_reason one)
 static void add_words(char *out, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 static void add_words(char *out, const char *fmt, ...)
 {
-	size_t len = strlen(out);
 	va_list ap;
-	if (len > 0)
-		text_format(out + len, FORECAST_REASONS_BYTES - len, "; ");
-	len = strlen(out);
+	if (out[0] != '\0')
+		text_append(out, FORECAST_REASONS_BYTES, "; ");
+	size_t len = strlen(out);
 	va_start(ap, fmt);
 	text_vformat(out + len, FORECAST_REASONS_BYTES - len, fmt, ap);
 	va_end(ap);
@@ -264,9 +263,8 @@ static bool is_listed(const struct model *m, const struct sentinel_view *v, uint
 static void add_hidden(const struct model *m, const struct group *g, const struct sentinel_view *v,
 		       int64_t now_ms, struct forecast *out)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n == NULL || n->info_at_ms == 0 || n->info.replica_announced != 0 ||
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n->info_at_ms == 0 || n->info.replica_announced != 0 ||
 		    server_last_role(n) != ROLE_REPLICA || is_listed(m, v, n->id))
 			continue;
 		if (out->count < FORECAST_REPLICAS_MAX)
@@ -293,8 +291,7 @@ static int compare_replicas(const void *a, const void *b)
 
 static void sort_replicas(struct forecast *out)
 {
-	if (out->count > 1)
-		qsort(out->replicas, out->count, sizeof(out->replicas[0]), compare_replicas);
+	mem_sort(out->replicas, out->count, sizeof(out->replicas[0]), compare_replicas);
 	out->eligible = 0;
 	for (size_t i = 0; i < out->count; i++)
 		out->eligible += out->replicas[i].passed_over == 0;
@@ -457,11 +454,10 @@ static bool moving_tie(const struct model *m, const struct group *g, struct fore
  * the others do not have. */
 static void warn_second_master(struct forecast *out, size_t rivals)
 {
-	size_t len = strlen(out->text);
 	for (size_t i = 0; i < rivals; i++)
 		out->second_master |= out->replicas[i].says_master;
 	if (out->second_master)
-		text_format(out->text + len, sizeof(out->text) - len, "; %s", rivals > 1 ?
+		text_append(out->text, sizeof(out->text), "; %s", rivals > 1 ?
 			    "one of them runs as a second master, and its data has diverged" : FORECAST_SECOND_MASTER);
 }
 
@@ -557,11 +553,10 @@ static void say_difference(const struct model *m, const struct forecast *a, cons
 	const struct forecast *const both[] = { a, b };
 	for (size_t i = 0; i < 2; i++) {
 		add_name(m, both[i]->by, i == 0 ? " " : ", ", text, sizeof(text));
-		size_t len = strlen(text);
-		if (both[i]->candidate_id != 0)
+			if (both[i]->candidate_id != 0)
 			add_name(m, both[i]->candidate_id, " promotes ", text, sizeof(text));
 		else
-			text_format(text + len, sizeof(text) - len, " promotes %s",
+			text_append(text, sizeof(text), " promotes %s",
 				    both[i]->eligible > 0 ? "one of several" : "none");
 	}
 	out->candidate_id = 0;

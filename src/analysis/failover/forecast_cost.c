@@ -73,9 +73,8 @@ static void count_stranded(const struct model *m, const struct group *g,
 			   struct forecast_stranded *out)
 {
 	uint32_t old_id = model_node_resolve(m, g->master_id);
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n == NULL || n == promoted || (n->id == old_id && !with_old_master) ||
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n == promoted || (n->id == old_id && !with_old_master) ||
 		    rdb_can_load(n, promoted))
 			continue;
 		out->promoted = promoted;

@@ -183,15 +183,12 @@ static void suggest_manual_candidate(const struct model *m, const struct group *
 
 static bool awaits_member(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n != NULL && n->link.lost_ms == 0 && n->refusal_count == 0 && !n->said_down &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->link.lost_ms == 0 && n->refusal_count == 0 && !n->said_down &&
 		    (n->info_at_ms == 0 ||
 		     (n->id != g->master_id && now_ms - n->outdated_ms < SETTLING_MAX_MS &&
 		      deployment_is_settling(model_deployment(m, g->deployment_id), now_ms))))
 			return true;
-	}
 	return false;
 }
 
@@ -202,9 +199,8 @@ void forecast_members(const struct model *m, const struct group *g, bool is_clus
 	bool lost = master == NULL || node_is_unresponsive(master);
 	out->known = true;
 	out->at_ms = now_ms;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n == NULL || n == master || (server_last_role(n) == ROLE_MASTER))
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n == master || (server_last_role(n) == ROLE_MASTER))
 			continue;
 		if (out->count == FORECAST_REPLICAS_MAX) {
 			out->more++;

@@ -137,11 +137,9 @@ static const struct node *replica_of_down_master(const struct model *m, const st
 	const struct node *master = voter_of(m, g);
 	if (!master || peer_report_is_up(m, master))
 		return NULL;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n && n != master && server_is_replica(n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != master && server_is_replica(n))
 			return n;
-	}
 	return NULL;
 }
 

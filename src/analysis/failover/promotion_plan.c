@@ -266,12 +266,9 @@ bool group_has_only_replicas(const struct model *m, const struct group *g)
 
 	if (!d || d->kind != KIND_REPLICATION || !top || !is_in_replication_loop(m, top))
 		return false;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && node_says_master(n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_says_master(n))
 			return false;
-	}
 	return true;
 }
 

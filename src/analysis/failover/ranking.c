@@ -48,10 +48,8 @@ static const struct node *find_newer(const struct contest *c, const struct data_
 	const struct node *found = NULL;
 	struct data_set newest = *set;
 
-	for (size_t i = 0; i < c->g->member_count; i++) {
-		const struct node *n = model_node(c->m, c->g->member_ids[i]);
-
-		if (!n || node_is_master_of(c->m, n, c->g) || (must_answer && !node_answers(n)))
+	FOR_EACH_MEMBER(n, c->m, c->g) {
+		if (node_is_master_of(c->m, n, c->g) || (must_answer && !node_answers(n)))
 			continue;
 		const struct copy copy = copy_of(c->m, n);
 
@@ -218,13 +216,10 @@ static const struct node *best_except(const struct contest *c, const struct node
 {
 	const struct node *best = NULL;
 
-	for (size_t i = 0; i < c->g->member_count; i++) {
-		const struct node *n = model_node(c->m, c->g->member_ids[i]);
-
-		if (n && n != except && server_is_replica(n) && !node_is_master_of(c->m, n, c->g) &&
+	FOR_EACH_MEMBER(n, c->m, c->g)
+		if (n != except && server_is_replica(n) && !node_is_master_of(c->m, n, c->g) &&
 		    !(n->member && node_is_sub_replica(c->m, c->g, n)))
 			best = ranking_better(c->m, c->g, c->purpose, best, n);
-	}
 	return best;
 }
 
@@ -238,13 +233,10 @@ bool ranking_has_best_data(const struct model *m, const struct group *g, const s
 {
 	const struct contest c = {m, g, RANK_FOR_RECOVERY};
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *peer = model_node(m, g->member_ids[i]);
-
-		if (peer && peer != n && node_answers(peer) &&
+	FOR_EACH_MEMBER(peer, m, g)
+		if (peer != n && node_answers(peer) &&
 		    data_penalty(&c, n, peer) > data_penalty(&c, peer, n))
 			return false;
-	}
 	return true;
 }
 

@@ -365,11 +365,6 @@ static void judge_forecast(struct readiness_ctx *w)
 		judge_candidates(w);
 }
 
-static bool loads(const struct node *n)
-{
-	return n != NULL && server_is_loading(n);
-}
-
 /* Sentinels take LOADING for a sign of life (sentinel.c:sentinelPingReplyCallback). So the master is not replaced, and a
  * replica is chosen although it refuses REPLICAOF. In a cluster a node that loads does not answer the others. */
 static void judge_loading(struct readiness_ctx *w)
@@ -377,9 +372,9 @@ static void judge_loading(struct readiness_ctx *w)
 	const struct node *next = model_node(w->m, w->f.candidate_id);
 	if (w->d->kind != KIND_SENTINEL)
 		return;
-	if (loads(next))
+	if (server_is_loading(next))
 		READINESS_REASON(w, NULL, PROBLEM_NEXT_LOADS, .node_id = next->id);
-	if (!loads(model_node(w->m, w->g->master_id)))
+	if (!server_is_loading(model_node(w->m, w->g->master_id)))
 		return;
 	w->r->by_hand |= w->r->verdict != READY_NO;
 	READINESS_REASON(w, NULL, PROBLEM_MASTER_LOADS);

@@ -3,6 +3,7 @@
 #include "analysis/failover/readiness_private.h"
 
 #include "analysis/health/liveness.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/failover/failovers.h"
 #include "analysis/failover/manual_failover.h"
@@ -17,13 +18,6 @@
  * limit grows to 2 * N * leave_after_ms, which is at least 6 * N polls. */
 #define CKQUORUM_FRESH_MS     60000
 #define CKQUORUM_FRESH_FACTOR 2
-
-static bool is_among(const uint32_t *ids, size_t count, uint32_t id)
-{
-	while (count > 0 && ids[count - 1] != id)
-		count--;
-	return count > 0;
-}
 
 /* True if redoubt is not connected to that Sentinel, or still waits for its first list of
  * masters. */
@@ -42,7 +36,7 @@ static size_t count_up_by_peer_report(const struct model *m, const struct group 
 	for (size_t i = 0; i < g->peer_count; i++) {
 		const struct node *n = model_node(m, g->peers[i].node_id);
 		count += n != NULL && is_unpolled(n) && peer_report_is_up(m, n) &&
-			 !is_among(gone, gone_count, n->id);
+			 !ids_contain(gone, gone_count, n->id);
 	}
 	return count;
 }
@@ -99,7 +93,7 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 			out->quorum = v->facts.quorum;
 		out->tilted += n->info.sentinel_tilt == 1;
 		out->usable += n->info.sentinel_tilt != 1 && !is_duplicate &&
-			       !is_among(gone, gone_count, n->id);
+			       !ids_contain(gone, gone_count, n->id);
 		if (v->ckquorum_at_ms == 0 || now_ms - v->ckquorum_at_ms > fresh_ms)
 			continue;
 		/* CKQUORUM counts a dead Sentinel as usable until down-after has passed. */
@@ -252,9 +246,8 @@ static void check_retry_delays(struct readiness_ctx *w)
 			    .since_ms = last_attempt_ms(w->m, w->g),
 			    .needed = INT64_MAX};
 	size_t ready_count = 0;
-	for (size_t i = 0; i < w->g->view_count; i++) {
-		const struct sentinel_view *v = &w->g->views[i];
-		if (!group_view_answers(w->m, v) || v->facts.failover_timeout_ms == FACT_UNKNOWN)
+	FOR_EACH_ANSWERING_VIEW(v, w->m, w->g) {
+		if (v->facts.failover_timeout_ms == FACT_UNKNOWN)
 			continue;
 		int64_t since_ms = retry_delay_start_ms(w->m, w->g, v);
 		int64_t wait_ms =

@@ -317,10 +317,8 @@ static int64_t replicas_left(const struct model *m, const struct group *g,
 {
 	int64_t count = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (!n || n == replica || !node_answers(n))
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n == replica || !node_answers(n))
 			continue;
 		if (n->id == model_node_resolve(m, g->master_id))
 			count += with_master;

@@ -130,12 +130,9 @@ void label_changes_find(const struct model *m, const struct label_sources *sourc
 	const struct node *n;
 	size_t count = 0, cap = 0;
 
-	for (size_t cursor = 0; (n = profile_next_node(m, sources->profile, &cursor));) {
-		all = mem_grow(all, &cap, count + 1, sizeof(*all));
-		all[count++] = plan_labels(sources, n);
-	}
-	if (count > 0)
-		qsort(all, count, sizeof(*all), by_name);
+	for (size_t cursor = 0; (n = profile_next_node(m, sources->profile, &cursor));)
+		*MEM_APPEND(all, count, cap) = plan_labels(sources, n);
+	mem_sort(all, count, sizeof(*all), by_name);
 	for (size_t first = 0, end = 0; first < count; first = end) {
 		while (end < count && by_name(&all[first], &all[end]) == 0)
 			end++;

@@ -45,12 +45,12 @@ static bool sent_top_command(const struct node *n, const struct application *a)
 	       strcmp(a->command, s->command) == 0;
 }
 
-static bool sends_most(const struct node *n, const struct application *a)
+bool slow_client_sends_most(const struct node *n, const struct application *a)
 {
 	return has_half_of_rate(a->commands, a, slow_per_second(&n->load->reported, LOAD_COMMANDS));
 }
 
-static bool is_hot_shard(enum problem_kind kind)
+bool problem_is_hot_shard(enum problem_kind kind)
 {
 	return kind == PROBLEM_HOT_SHARD || kind == PROBLEM_SLOW_SHARD;
 }
@@ -63,7 +63,8 @@ static client_predicate *predicate_for(enum problem_kind kind)
 		return has_only_new_connections;
 	if (kind == PROBLEM_SLOW_REPLIES)
 		return reads_most;
-	return kind == PROBLEM_SLOW_LIMIT || is_hot_shard(kind) ? sends_most : NULL;
+	return kind == PROBLEM_SLOW_LIMIT || problem_is_hot_shard(kind) ? slow_client_sends_most
+									: NULL;
 }
 
 static const struct application *find_only_match(const struct node *n, client_predicate *matches)
@@ -135,7 +136,7 @@ static const struct application *only_sender_of_main_command(const struct node *
 /* Returns when the problem began; 0 if the node does not have it. */
 static int64_t began_ms(const struct node *n, enum problem_kind kind)
 {
-	if (is_hot_shard(kind))
+	if (problem_is_hot_shard(kind))
 		return n->load_past ? n->load_past->hot_ms : 0;
 	return n->load->slow_ms;
 }
@@ -153,11 +154,6 @@ const struct application *slow_likely_client(const struct node *n, enum problem_
 		return a;
 	return kind == PROBLEM_SLOW_REPLIES ? find_only_match(n, sent_top_command)
 					    : only_sender_of_main_command(n);
-}
-
-bool slow_client_sends_most(const struct node *n, const struct application *a)
-{
-	return sends_most(n, a);
 }
 
 /* A shard may be hot for days, so its clients are listed less often than a slow master's. */

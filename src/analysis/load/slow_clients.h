@@ -18,5 +18,6 @@ const struct application *slow_likely_client(const struct node *n, enum problem_
  */
 bool slow_client_sends_most(const struct node *n, const struct application *a);
 enum client_list_need client_list_need_for_load(const struct node *n);
+bool problem_is_hot_shard(enum problem_kind kind);
 
 #endif

@@ -33,7 +33,8 @@ static size_t stall_count(const struct node *n)
 	return n && n->load_past ? n->load_past->stall_count : 0;
 }
 
-const struct past_stop *stalls_longest(const struct node *n)
+/* Returns the node's longest stall of the last 24 hours; NULL if it had none. */
+static const struct past_stop *stalls_longest(const struct node *n)
 {
 	const struct past_stop *longest = NULL;
 

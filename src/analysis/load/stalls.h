@@ -11,8 +11,6 @@
 
 #define STALL_TEXT_BYTES 120
 
-/* Returns the node's longest stall of the last 24 hours; NULL if it had none. */
-const struct past_stop *stalls_longest(const struct node *n);
 /* Returns the longest stall of any member of the group, and sets *member to that node. */
 const struct past_stop *stalls_longest_in_group(const struct model *m, const struct group *g,
 						const struct node **member);

@@ -5,6 +5,7 @@
 
 #include "base/address_pattern.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host_private.h"
@@ -76,8 +77,7 @@ static void add_domain(struct domains *all, const char *name, bool is_zone, cons
 
 	if (h->count == 0)
 		return;
-	all->items = mem_grow(all->items, &all->cap, all->count + 1, sizeof(*all->items));
-	domain = &all->items[all->count++];
+	domain = MEM_APPEND(all->items, all->count, all->cap);
 	*domain = (struct fault_domain){.is_zone = is_zone, .node_id = h->ids[0]};
 	text_format(domain->name, sizeof(domain->name), "%s", name);
 	host_count(all->m, h, all->now_ms, &domain->counts);
@@ -92,8 +92,7 @@ static void add_domain(struct domains *all, const char *name, bool is_zone, cons
 
 static void add_node(struct host *h, uint32_t id)
 {
-	h->ids = mem_grow(h->ids, &h->cap, h->count + 1, sizeof(*h->ids));
-	h->ids[h->count++] = id;
+	*MEM_APPEND(h->ids, h->count, h->cap) = id;
 }
 
 /* --- listing zones and hosts ------------------------------------------------------------------ */
@@ -153,14 +152,6 @@ static void keep_members(const struct domains *all, struct host *h, struct host 
 	h->count = kept;
 }
 
-static bool was_seen(const struct host *seen, uint32_t id)
-{
-	for (size_t i = 0; i < seen->count; i++)
-		if (seen->ids[i] == id)
-			return true;
-	return false;
-}
-
 static int by_loss(const void *a, const void *b)
 {
 	const struct fault_domain *x = a, *y = b;
@@ -179,7 +170,7 @@ static void add_hosts(struct domains *all)
 	while ((n = model_next_member(all->m, all->d->id, &cursor))) {
 		struct host h;
 
-		if (was_seen(&seen, n->id))
+		if (ids_contain(seen.ids, seen.count, n->id))
 			continue;
 		host_of(all->m, n, &h);
 		keep_members(all, &h, &seen);

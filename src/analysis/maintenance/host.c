@@ -1,11 +1,11 @@
 /* Finds the nodes that run on a host, under any of the host's names. */
 #include <ctype.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/string_map.h"
 #include "base/text.h"
 #include "analysis/failover/readiness_votes.h"
@@ -73,15 +73,8 @@ static bool learn_name(struct host *h, const char *name, size_t len)
 
 bool host_has(const struct host *h, uint32_t node_id)
 {
-	size_t low = 0, high = h->count;
-	while (low < high) {
-		size_t middle = low + (high - low) / 2;
-		if (h->ids[middle] < node_id)
-			low = middle + 1;
-		else
-			high = middle;
-	}
-	return low < h->count && h->ids[low] == node_id;
+	size_t at = ids_lower_bound(h->ids, h->count, node_id);
+	return at < h->count && h->ids[at] == node_id;
 }
 
 /* Nodes with different host labels are on different hosts, even if they share an address. */
@@ -124,8 +117,7 @@ static void collect_nodes(const struct model *m, struct host *h)
 			if (!runs_on(n, h))
 				continue;
 			host_names_of(n, h);
-			h->ids = mem_grow(h->ids, &h->cap, h->count + 1, sizeof(*h->ids));
-			h->ids[h->count++] = n->id;
+			*MEM_APPEND(h->ids, h->count, h->cap) = n->id;
 		}
 	}
 }

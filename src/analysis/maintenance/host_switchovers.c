@@ -4,7 +4,6 @@
 
 #include "base/mem.h"
 #include "base/text.h"
-#include "analysis/failover/forecast.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/health.h"
 #include "analysis/maintenance/host_private.h"
@@ -166,8 +165,7 @@ size_t host_plan_switchovers(const struct model *m, const struct host *h, int64_
 		const struct group *g = n ? model_group(m, n->group_id) : NULL;
 		if (!n || !node_is_serving_master(m, g, n))
 			continue;
-		*out = mem_grow(*out, &cap, count + 1, sizeof(**out));
-		struct host_switchover *switchover = &(*out)[count++];
+		struct host_switchover *switchover = MEM_APPEND(*out, count, cap);
 		*switchover = (struct host_switchover){
 		    .deployment_id = g->deployment_id, .group_id = g->id, .from_id = n->id};
 		memcpy(switchover->name, g->name, sizeof(switchover->name));

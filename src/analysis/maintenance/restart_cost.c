@@ -103,10 +103,8 @@ static enum resync resync_of(const struct node *n, const struct restart_cost *c)
 static void count_others(const struct model *m, const struct group *g, const struct node *n,
 			 struct restart_cost *c)
 {
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (!other || other == n || !node_answers(other))
+	FOR_EACH_MEMBER(other, m, g) {
+		if (other == n || !node_answers(other))
 			continue;
 		c->replicas += c->as_master && server_last_role(other) == ROLE_REPLICA;
 		if (server_was_linked(other) || other->id == model_node_resolve(m, g->master_id))

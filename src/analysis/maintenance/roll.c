@@ -5,9 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/text.h"
 #include "analysis/maintenance/host_private.h"
-#include "model/replication/second_master.h"
 #include "analysis/state/server_state.h"
 
 /* A cluster node is ready only when every other node confirms it. In a large cluster, only this

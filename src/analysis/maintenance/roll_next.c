@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/maintenance/host_private.h"
@@ -20,13 +21,6 @@ struct step {
 };
 
 /* --- choosing the replica to promote ---------------------------------------------------------- */
-
-static int by_id(const void *a, const void *b)
-{
-	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-
-	return (x > y) - (x < y);
-}
 
 /* Nodes of other deployments are outside the plan, and count as upgraded. */
 static bool is_upgraded(const struct step *s, const struct node *n)
@@ -53,7 +47,7 @@ static const struct node *choose_replica(struct step *s, const struct group *g, 
 	for (size_t i = 0; i < g->member_count; i++)
 		if (!is_candidate(s, model_node(m, g->member_ids[i]), upgraded))
 			others.ids[others.count++] = model_node_resolve(m, g->member_ids[i]);
-	qsort(others.ids, others.count, sizeof(*others.ids), by_id);
+	qsort(others.ids, others.count, sizeof(*others.ids), id_compare);
 	if (others.count < g->member_count)
 		best = host_replica_elsewhere(m, &others, g, FORECAST_MANUAL, s->now_ms, NULL,
 					      s->why, sizeof(s->why));

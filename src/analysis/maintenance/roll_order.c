@@ -7,24 +7,21 @@
 
 #include "base/mem.h"
 #include "analysis/maintenance/host.h"
-
-static int order(int64_t a, int64_t b)
-{
-	return (a > b) - (a < b);
-}
+#include "base/number.h"
 
 static int by_address(const struct roll_member *a, const struct roll_member *b)
 {
 	if (a->node && b->node)
 		return endpoint_compare(&a->node->addr, &b->node->addr);
-	return a->node || b->node ? order(!a->node, !b->node) : strcmp(a->mark->key, b->mark->key);
+	return a->node || b->node ? COMPARE(!a->node, !b->node)
+				  : strcmp(a->mark->key, b->mark->key);
 }
 
 static int by_group(const struct group *a, const struct group *b)
 {
 	if (!a || !b || a == b)
-		return order(!a, !b);
-	return a->first_slot != b->first_slot ? order(a->first_slot, b->first_slot)
+		return COMPARE(!a, !b);
+	return a->first_slot != b->first_slot ? COMPARE(a->first_slot, b->first_slot)
 					      : strcmp(a->name, b->name);
 }
 
@@ -38,7 +35,7 @@ static int64_t distance_from_promotion(const struct node *n)
  * id. */
 static int by_promotion(const struct roll_member *a, const struct roll_member *b)
 {
-	int cmp = order(distance_from_promotion(b->node), distance_from_promotion(a->node));
+	int cmp = COMPARE(distance_from_promotion(b->node), distance_from_promotion(a->node));
 
 	if (cmp == 0 && a->group && a->group->view_count > 0)
 		cmp = strcmp(b->node->run_id, a->node->run_id);
@@ -48,11 +45,11 @@ static int by_promotion(const struct roll_member *a, const struct roll_member *b
 /* An unsynced replica restarts first: no redundancy is lost, and it would block the others. */
 static int by_restart_order(const struct roll_member *a, const struct roll_member *b)
 {
-	int cmp = order(a->phase, b->phase);
+	int cmp = COMPARE(a->phase, b->phase);
 
-	cmp = cmp != 0 ? cmp : order(b->is_unsynced, a->is_unsynced);
+	cmp = cmp != 0 ? cmp : COMPARE(b->is_unsynced, a->is_unsynced);
 	cmp = cmp != 0 ? cmp : by_group(a->group, b->group);
-	cmp = cmp != 0 ? cmp : order(b->depth, a->depth);
+	cmp = cmp != 0 ? cmp : COMPARE(b->depth, a->depth);
 	return cmp != 0 ? cmp : by_promotion(a, b);
 }
 
@@ -60,9 +57,9 @@ static int compare_nodes(const void *x, const void *y)
 {
 	const struct roll_step *s = x, *t = y;
 	const struct roll_member *a = s->members, *b = t->members;
-	int cmp = order(s->state, t->state);
+	int cmp = COMPARE(s->state, t->state);
 
-	cmp = cmp != 0 ? cmp : order(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
+	cmp = cmp != 0 ? cmp : COMPARE(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
 	if (cmp == 0 && s->state == ROLL_WAITS)
 		cmp = by_restart_order(a, b);
 	return cmp != 0 ? cmp : by_address(a, b);
@@ -72,7 +69,7 @@ static int compare_nodes(const void *x, const void *y)
 
 static int by_host(const struct roll_member *a, const struct roll_member *b)
 {
-	return order((int64_t)a->host, (int64_t)b->host);
+	return COMPARE((int64_t)a->host, (int64_t)b->host);
 }
 
 static int compare_members(const void *x, const void *y)
@@ -80,7 +77,7 @@ static int compare_members(const void *x, const void *y)
 	const struct roll_member *a = x, *b = y;
 	int cmp = by_host(a, b);
 
-	cmp = cmp != 0 ? cmp : order(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
+	cmp = cmp != 0 ? cmp : COMPARE(a->phase == ROLL_SENTINELS, b->phase == ROLL_SENTINELS);
 	return cmp != 0 ? cmp : by_address(a, b);
 }
 
@@ -111,12 +108,12 @@ static bool has_unsynced_replica(const struct roll_step *s)
 static int compare_hosts(const void *x, const void *y)
 {
 	const struct roll_step *s = x, *t = y;
-	int cmp = order(s->state, t->state);
+	int cmp = COMPARE(s->state, t->state);
 
 	if (cmp == 0 && s->state == ROLL_WAITS)
 		cmp = s->masters != t->masters
-			  ? order((int64_t)s->masters, (int64_t)t->masters)
-			  : order(has_unsynced_replica(t), has_unsynced_replica(s));
+			  ? COMPARE((int64_t)s->masters, (int64_t)t->masters)
+			  : COMPARE(has_unsynced_replica(t), has_unsynced_replica(s));
 	return cmp != 0 ? cmp : by_address(s->members, t->members);
 }
 

@@ -7,22 +7,9 @@ static size_t replicas_up(const struct model *m, const struct group *g)
 {
 	size_t count = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		count += n && n->id != g->master_id && node_answers(n) && node_says_replica(n);
-	}
+	FOR_EACH_MEMBER(n, m, g)
+		count += n->id != g->master_id && node_answers(n) && node_says_replica(n);
 	return count;
-}
-
-static size_t slots_of(const struct model *m, const struct group *g)
-{
-	const struct node *n = model_node(m, g->master_id);
-	size_t sum = 0;
-
-	for (size_t i = 0; n && n->member && i < n->member->slot_count; i++)
-		sum += n->member->slots[i].last - n->member->slots[i].first + 1u;
-	return sum;
 }
 
 bool shard_lacks_replica(const struct model *m, const struct group *g)
@@ -30,7 +17,7 @@ bool shard_lacks_replica(const struct model *m, const struct group *g)
 	const struct node *master = model_node(m, g->master_id);
 
 	return master && node_answers(master) && node_says_master(master) &&
-	       replicas_up(m, g) == 0 && slots_of(m, g) > 0;
+	       replicas_up(m, g) == 0 && node_slot_count(model_node(m, g->master_id)) > 0;
 }
 
 bool shard_has_lost_replica(const struct model *m, const struct group *g)
@@ -51,7 +38,8 @@ const struct group *largest_shard_without_replica(const struct model *m, const s
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct group *g = d->groups[i];
-		size_t slots = shard_lacks_replica(m, g) ? slots_of(m, g) : 0;
+		size_t slots =
+		    shard_lacks_replica(m, g) ? node_slot_count(model_node(m, g->master_id)) : 0;
 
 		if (slots <= most)
 			continue;
@@ -63,12 +51,9 @@ const struct group *largest_shard_without_replica(const struct model *m, const s
 
 static bool has_replicas(const struct model *m, const struct group *g, const struct node *n)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (other && other->upstream_id == n->id)
+	FOR_EACH_MEMBER(other, m, g)
+		if (other->upstream_id == n->id)
 			return true;
-	}
 	return false;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/maintenance/staleness.h"
@@ -114,19 +115,13 @@ static void append_group_count(struct stop_reason *r)
 			    r->more == 1 ? "" : "s");
 }
 
-static int by_id(const void *a, const void *b)
-{
-	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-	return (x > y) - (x < y);
-}
-
 static void set_nodes(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
 	struct host *h = &s->nodes;
 	h->ids = mem_alloc((count + 1) * sizeof(*h->ids));
 	for (size_t i = 0; i < count; i++)
 		h->ids[i] = model_node_resolve(s->m, ids[i]);
-	qsort(h->ids, count, sizeof(*h->ids), by_id);
+	qsort(h->ids, count, sizeof(*h->ids), id_compare);
 	for (size_t i = 0; i < count; i++)
 		if (h->ids[i] != 0 && (h->count == 0 || h->ids[h->count - 1] != h->ids[i]))
 			h->ids[h->count++] = h->ids[i];

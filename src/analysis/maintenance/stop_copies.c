@@ -32,10 +32,7 @@ static struct stop_reason make_reason(const struct copies *c, enum stop_kind kin
 static void count_copies(const struct stop_ctx *s, const struct group *g, struct copies *c)
 {
 	*c = (struct copies){.g = g, .master = model_node(s->m, g->master_id), .all_ready = true};
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(s->m, g->member_ids[i]);
-		if (!n)
-			continue;
+	FOR_EACH_MEMBER(n, s->m, g) {
 		bool stops = host_has(&s->nodes, n->id);
 		if (stops && !c->first)
 			c->first = n;
@@ -56,10 +53,9 @@ static bool stops_only_broken_replicas(const struct stop_ctx *s, const struct co
 	if (!c->master || !node_answers(c->master) || c->replica ||
 	    host_has(&s->nodes, c->master->id))
 		return false;
-	for (size_t i = 0; i < c->g->member_count; i++) {
-		const struct node *n = model_node(s->m, c->g->member_ids[i]);
+	FOR_EACH_MEMBER(n, s->m, c->g) {
 		struct rejoin r;
-		if (!n || !host_has(&s->nodes, n->id))
+		if (!host_has(&s->nodes, n->id))
 			continue;
 		rejoin_of(s->m, n, NULL, &r);
 		if (r.state != REJOIN_STUCK && r.wait != WAIT_ANSWER)
@@ -71,10 +67,9 @@ static bool stops_only_broken_replicas(const struct stop_ctx *s, const struct co
 static void check_remaining_members(struct stop_ctx *s, struct copies *c)
 {
 	bool harmless = stops_only_broken_replicas(s, c);
-	for (size_t i = 0; i < c->g->member_count; i++) {
-		const struct node *n = model_node(s->m, c->g->member_ids[i]);
+	FOR_EACH_MEMBER(n, s->m, c->g) {
 		char addr[ENDPOINT_TEXT_BYTES], text[REJOIN_TEXT_BYTES];
-		if (!n || host_has(&s->nodes, n->id))
+		if (host_has(&s->nodes, n->id))
 			continue;
 		struct stop_reason r = make_reason(c, STOP_MEMBER_NOT_READY, STOP_NO, n);
 		rejoin_of(s->m, n, NULL, &r.member);

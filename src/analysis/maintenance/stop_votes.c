@@ -6,7 +6,6 @@
 #include "model/failover/group_failover.h"
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/maintenance/host_private.h"
 #include "analysis/maintenance/rejoin_private.h"
 #include "analysis/sentinel/faults.h"
 #include "model/majority.h"

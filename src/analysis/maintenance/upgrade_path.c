@@ -39,7 +39,7 @@ static bool runs_other_version(const struct node *n, const struct version *v)
 
 /* Bus extension 4 is the internal secret in Redis (cluster_legacy.h:CLUSTERMSG_EXT_TYPE_INTERNALSECRET) and the IPv4
  * address for clients in Valkey (CLUSTERMSG_EXT_TYPE_CLIENT_IPV4). */
-bool versions_clash(const struct version *a, const struct version *b)
+static bool versions_clash(const struct version *a, const struct version *b)
 {
 	return a->major >= 8 && b->major >= 8 && a->product != b->product;
 }

@@ -84,8 +84,4 @@ void rollback_of(const struct model *m, uint32_t deployment_id, const struct ver
 const char *rollback_text(const struct model *m, const struct rollback *w,
 			  char out[static UPGRADE_TEXT_BYTES]);
 
-/* True if the two versions must not share a cluster: one is Redis 8 or later, and the other is
- * Valkey 8 or later. They use one field of the cluster bus for different things. */
-bool versions_clash(const struct version *a, const struct version *b);
-
 #endif

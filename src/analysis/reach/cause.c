@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "analysis/failover/latest_failover.h"
-#include "analysis/health/health.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"

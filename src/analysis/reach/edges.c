@@ -1,6 +1,7 @@
 #include "analysis/reach/edges.h"
 
 #include "analysis/cluster/node_listing.h"
+#include "base/number.h"
 #include "model/cluster/bus_reports.h"
 #include "model/server_config.h"
 #include "model/store.h"
@@ -40,11 +41,6 @@ static struct reach_edge edge_from(const struct visitor *v, const struct node *f
 			       (from && route_is_former(v->to, &from->info.master)))};
 }
 
-static int64_t or_zero(int64_t fact)
-{
-	return fact > 0 ? fact : 0;
-}
-
 /* --- Sentinels -------------------------------------------------------------------------------- */
 
 static enum reach_state state_of_entry(const struct listed_facts *f, int64_t silent_ms)
@@ -82,8 +78,8 @@ static void visit_entry(const struct visitor *v, const struct sentinel_view *vie
 {
 	struct reach_edge e =
 	    edge_from(v, model_node(v->m, view->sentinel_id), REACH_SENTINEL, at_ms);
-	int64_t silent_ms =
-	    or_zero(f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms);
+	int64_t silent_ms = max_i64(
+	    f->last_ping_reply_ms >= 0 ? f->last_ping_reply_ms : f->last_ok_ping_reply_ms, 0);
 
 	e.is_misdirected = v->finds_excuses && entry_is_misdirected(v, view, f);
 	e.entry = f;
@@ -179,7 +175,7 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 	int64_t limit_s = server_config_silence_s(v->to);
 
 	if (server_was_linked(replica)) {
-		e.since_ms = e.at_ms - or_zero(f->master_last_io_s) * 1000;
+		e.since_ms = e.at_ms - max_i64(f->master_last_io_s, 0) * 1000;
 		if (limit_s != FACT_UNKNOWN && f->master_last_io_s > limit_s)
 			e.state = REACH_LOST;
 	} else {
@@ -195,7 +191,7 @@ static void visit_master(const struct visitor *v, const struct node *master)
 {
 	const struct node *n = v->to;
 	struct reach_edge e = edge_from(v, master, REACH_ACK, master->info_at_ms);
-	int64_t silent_ms = or_zero(n->lag_now_s) * 1000;
+	int64_t silent_ms = max_i64(n->lag_now_s, 0) * 1000;
 
 	e.port = master->addr.port;
 	if (n->lag_at_ms != master->info_at_ms) {
@@ -218,13 +214,9 @@ static void visit_replication(const struct visitor *v, const struct group *g)
 			visit_master(v, upstream);
 		return;
 	}
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *r = model_node(v->m, g->member_ids[i]);
-
-		if (r && r->upstream_id == v->to->id &&
-		    (server_is_linked(r) || server_is_unlinked(r)))
+	FOR_EACH_MEMBER(r, v->m, g)
+		if (r->upstream_id == v->to->id && (server_is_linked(r) || server_is_unlinked(r)))
 			visit_replica(v, r);
-	}
 }
 
 /* --- all sources ------------------------------------------------------------------------------ */

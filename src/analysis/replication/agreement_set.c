@@ -18,13 +18,6 @@ const char *agreement_set_title(enum set_agreement_field f)
 	return titles[f];
 }
 
-static bool number(int64_t value, char *out, size_t size)
-{
-	if (value != FACT_UNKNOWN)
-		snprintf(out, size, "%lld", (long long)value);
-	return value != FACT_UNKNOWN;
-}
-
 /* False: it has not said. */
 static bool cell_text(const struct node *n, enum set_agreement_field which, char *out, size_t size)
 {
@@ -51,12 +44,12 @@ static bool cell_text(const struct node *n, enum set_agreement_field which, char
 		snprintf(out, size, "%.8s", f->replid);
 		return f->replid[0] != '\0';
 	case SET_AGREE_OFFSET:
-		return number(is_replica ? f->slave_repl_offset : f->master_repl_offset, out, size);
+		return agreement_number(is_replica ? f->slave_repl_offset : f->master_repl_offset, out, size);
 	case SET_AGREE_REPLICAS:
-		return number(f->connected_slaves, out, size);
+		return agreement_number(f->connected_slaves, out, size);
 	case SET_AGREE_PRIORITY:
 		snprintf(out, size, "-");
-		return !is_replica || number(f->priority, out, size);
+		return !is_replica || agreement_number(f->priority, out, size);
 	case SET_AGREE_VERSION:
 		snprintf(out, size, "%s", f->version);
 		return f->version[0] != '\0';

@@ -334,11 +334,9 @@ const struct node *data_loss_former_master(const struct model *m, const struct g
 	    master->info.rdb_changes_since_last_save != 0 ||
 	    master->info.master_repl_offset > YOUNG_STREAM_BYTES)
 		return NULL;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n != NULL && node_answers(n) && n->capture.since_ms == 0 &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_answers(n) && n->capture.since_ms == 0 &&
 		    node_said_since(n, n->role_ms) == 0 && accepted_client_writes(n))
 			return n;
-	}
 	return NULL;
 }

@@ -409,14 +409,6 @@ static bool was_flushed(const struct loss *l, const struct info_facts *f)
 	return gone - l->gone < decrease / 2;
 }
 
-static int64_t slots_of(const struct node *n)
-{
-	int64_t slots = 0;
-	for (size_t i = 0; n->member != NULL && i < n->member->slot_count; i++)
-		slots += n->member->slots[i].last - n->member->slots[i].first + 1;
-	return slots;
-}
-
 static bool has_migrating_slot(const struct node *n)
 {
 	for (size_t i = 0; n->member != NULL && i < n->member->open_count; i++)
@@ -488,7 +480,7 @@ static void check_key_drop(struct model *m, struct group *g, const struct node *
 		    m->now_ms - master->load->commands_ms > master->load->commands_ms - l->drop_ms;
 		return;
 	}
-	if (!was_drained(l, master->load) && slots_of(master) >= l->drop_slots &&
+	if (!was_drained(l, master->load) && (int64_t)node_slot_count(master) >= l->drop_slots &&
 	    !has_migrating_slot(master) && !drops_imported_keys(m, master, l->drop_ms))
 		report_flush(m, g, master);
 	l->drop_ms = 0;
@@ -615,7 +607,7 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 	l->ttl_ms = f->keys_ttl_ms;
 	l->gone = expired_or_evicted(f);
 	if (l->drop_ms == 0)
-		l->drop_slots = slots_of(master);
+		l->drop_slots = (int64_t)node_slot_count(master);
 	l->dumps_only = f->aof_enabled == 0 &&
 			(f->rdb_saves > 0 || server_config_of(master, CONFIG_SAVES, NULL) != 0);
 }

@@ -42,11 +42,8 @@ static int64_t count_replicas(const struct model *m, const struct group *g,
 {
 	int64_t count = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		count += n && !node_is_master_of(m, n, g) && counts(m, n);
-	}
+	FOR_EACH_MEMBER(n, m, g)
+		count += !node_is_master_of(m, n, g) && counts(m, n);
 	return count;
 }
 
@@ -84,13 +81,10 @@ static bool is_retired(const struct model *m, const struct group *g, const struc
 
 	if (n->info_at_ms != 0 && !has_failed && n->joined_ms > g->redundancy.known_ms)
 		return true;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (other && other->joined_ms > after_ms &&
-		    other->joined_ms > g->redundancy.known_ms && node_is_running(m, other))
+	FOR_EACH_MEMBER(other, m, g)
+		if (other->joined_ms > after_ms && other->joined_ms > g->redundancy.known_ms &&
+		    node_is_running(m, other))
 			return true;
-	}
 	return false;
 }
 
@@ -180,12 +174,9 @@ static void follow_migration(struct model *m, struct group *to)
 
 static bool has_only_old_replicas(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && !node_is_master_of(m, n, g) && m->now_ms - n->joined_ms < FIRST_MS)
+	FOR_EACH_MEMBER(n, m, g)
+		if (!node_is_master_of(m, n, g) && m->now_ms - n->joined_ms < FIRST_MS)
 			return false;
-	}
 	return true;
 }
 

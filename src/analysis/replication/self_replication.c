@@ -40,12 +40,9 @@ const struct node *group_master_to_restore(const struct model *m, const struct g
 
 	if (!node_replicates_from_itself(m, master))
 		return NULL;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && node_says_master(n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_says_master(n))
 			return NULL;
-	}
 	return master;
 }
 

@@ -1,7 +1,5 @@
 #include "analysis/sentinel/agreement_verdict.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/replication/obsolete.h"
@@ -13,10 +11,9 @@
 /* Returns the view of a responding Sentinel that does not dissent on the master, or NULL. */
 static const struct sentinel_view *majority_view(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    g->views[i].dissent_ms[AGREE_MASTER] == 0)
-			return &g->views[i];
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (v->dissent_ms[AGREE_MASTER] == 0)
+			return v;
 	return NULL;
 }
 
@@ -114,12 +111,10 @@ void agreement_of(const struct model *m, const struct group *g, int64_t now_ms,
 {
 	bool switching = agreement_is_switching(m, g, now_ms);
 	*out = (struct agreement){.agree = true};
-	for (size_t i = 0; i < g->view_count; i++) {
-		if (!group_view_answers(m, &g->views[i]))
-			continue;
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		out->known = true;
 		out->answering++;
-		out->dissenting += note_dissent(m, g, &g->views[i], switching, now_ms, out);
+		out->dissenting += note_dissent(m, g, v, switching, now_ms, out);
 	}
 	out->agree = out->dissenting == 0;
 	detect_split_brain(m, g, switching, now_ms, out);
@@ -184,10 +179,7 @@ size_t agreement_stale_entries(const struct model *m, const struct group *g, int
 			       struct stale_entry *out, size_t max)
 {
 	struct stale_list all = {.out = out, .max = max};
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct sentinel_view *v = &g->views[i];
-		if (!group_view_answers(m, v))
-			continue;
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		collect_stale_entries(m, v->peers, v->peer_count, true, now_ms, &all);
 		collect_stale_entries(m, v->replicas, v->replica_count, false, now_ms, &all);
 	}

@@ -84,10 +84,8 @@ bool sentinel_has_candidate(const struct sentinel_view *v)
 
 bool sentinels_may_replace_master(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    (g->views[i].facts.flags & SFLAG_O_DOWN) &&
-		    sentinel_has_candidate(&g->views[i]))
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if ((v->facts.flags & SFLAG_O_DOWN) && sentinel_has_candidate(v))
 			return true;
 	return false;
 }
@@ -323,10 +321,7 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 {
 	const struct node *master = model_node(m, g->master_id);
 	size_t cut_off = 0, connected = 0, misled = 0;
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct sentinel_view *v = &g->views[i];
-		if (!group_view_answers(m, v))
-			continue;
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		cut_off += is_cut_off(v);
 		connected += !is_cut_off(v);
 		misled += route_is_former(master, &v->facts.addr);
@@ -352,10 +347,7 @@ static void find_no_quorum(const struct model *m, const struct group *g, struct 
 	size_t answering = 0, bad = 0, known = group_sentinels_known(m, g);
 	int64_t quorum = FACT_UNKNOWN; /* the lowest configured quorum */
 	bool knows_no_peers = true;
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct sentinel_view *v = &g->views[i];
-		if (!group_view_answers(m, v))
-			continue;
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		answering++;
 		/* After a reset, a Sentinel needs a moment to find its peers again. */
 		bad += v->ckquorum_at_ms != 0 && !v->ckquorum.ok &&
@@ -475,9 +467,8 @@ static void find_no_candidate(const struct model *m, const struct group *g, stru
 {
 	const struct node *freshest = NULL;
 	size_t replicas = 0;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n == NULL || n->id == model_node_resolve(m, g->master_id))
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n->id == model_node_resolve(m, g->master_id))
 			continue;
 		if (priority_of(g, n) != 0)
 			return;

@@ -70,10 +70,9 @@ static const struct node *sender_for(const struct model *m, const struct group *
 	for (size_t i = 0; own && i < own->peer_count; i++)
 		if (can_send(model_node(m, own->peers[i].node_id), to))
 			return model_node(m, own->peers[i].node_id);
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    can_send(model_node(m, g->views[i].sentinel_id), to))
-			return model_node(m, g->views[i].sentinel_id);
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (can_send(model_node(m, v->sentinel_id), to))
+			return model_node(m, v->sentinel_id);
 	return NULL;
 }
 
@@ -220,10 +219,6 @@ void repoint_plan_of(const struct model *m, const struct group *g, struct repoin
 	check_master(m, g, &x, out);
 	if (x.kind != MISMATCH_STRANDED)
 		plan_sentinels(m, g, out);
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n)
-			plan_member(m, g, &x, n, out);
-	}
+	FOR_EACH_MEMBER(n, m, g)
+		plan_member(m, g, &x, n, out);
 }

@@ -2,13 +2,11 @@
 
 #include "app/alert/ack_store.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "app/action/app_actions.h"
 #include "analysis/alert/saved_acks.h"
 #include "app/app.h"
 #include "base/background_job.h"

@@ -92,10 +92,8 @@ static void list_replicas(const struct model *m, const struct group *g, struct b
 	char text[ENDPOINT_TEXT_BYTES];
 	size_t listed = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (!n || node_is_master_of(m, n, g) || ++listed > LISTED_MAX)
+	FOR_EACH_MEMBER(n, m, g) {
+		if (node_is_master_of(m, n, g) || ++listed > LISTED_MAX)
 			continue;
 		buf_addf(message, "%s%s", listed > 1 ? ", " : "", node_display_name(n, text));
 	}

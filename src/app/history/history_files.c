@@ -3,7 +3,6 @@
 #include "app/history/history_files.h"
 
 #include <dirent.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -32,15 +31,13 @@ static void add_file(struct history_files *f, const char *directory, const char 
 	struct stat s;
 
 	buf_addf(&path, "%s/%s", directory, name);
-	if (lstat(buf_str(&path), &s) == 0 && S_ISREG(s.st_mode)) {
-		f->items = mem_grow(f->items, &f->cap, f->count + 1, sizeof(*f->items));
-		f->items[f->count++] =
+	if (lstat(buf_str(&path), &s) == 0 && S_ISREG(s.st_mode))
+		*MEM_APPEND(f->items, f->count, f->cap) =
 		    (struct history_file){.path = mem_strdup(buf_str(&path)),
 					  .is_foreign = is_foreign,
 					  .created_s = strtoll(strrchr(name, '-') + 1, NULL, 10),
 					  .ended_s = s.st_mtime,
 					  .bytes = s.st_size};
-	}
 	buf_free(&path);
 }
 
@@ -59,8 +56,7 @@ void history_files_add(struct history_files *f, const char *directory, const cha
 
 void history_files_move(struct history_files *f, struct history_file *file)
 {
-	f->items = mem_grow(f->items, &f->cap, f->count + 1, sizeof(*f->items));
-	f->items[f->count++] = *file;
+	*MEM_APPEND(f->items, f->count, f->cap) = *file;
 	file->path = NULL;
 }
 
@@ -83,8 +79,7 @@ static int by_start_time(const void *a, const void *b)
 
 void history_files_sort(struct history_files *f)
 {
-	if (f->count > 0)
-		qsort(f->items, f->count, sizeof(f->items[0]), by_start_time);
+	mem_sort(f->items, f->count, sizeof(f->items[0]), by_start_time);
 }
 
 /* True if `file` suits the time at_s better than `best` (may be NULL). Both began by at_s. */

@@ -11,7 +11,6 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/mem.h"
-#include "base/text.h"
 #include "analysis/inventory/label_changes.h"
 
 #define READ_EVERY_S 1.0

@@ -166,9 +166,7 @@ static void fetch_commands(struct app_logs *l, const struct deployment *d)
 			return;
 	if (!command)
 		return;
-	l->fetched_ids =
-	    mem_grow(l->fetched_ids, &l->fetched_cap, l->fetched_count + 1, sizeof(d->id));
-	l->fetched_ids[l->fetched_count++] = d->id;
+	*MEM_APPEND(l->fetched_ids, l->fetched_count, l->fetched_cap) = d->id;
 	new_fetch(l, d->id);
 	for (size_t i = 0; (n = model_next_member(l->app->model, d->id, &i));)
 		if (endpoint_is_set(&n->addr))

@@ -92,12 +92,9 @@ static void check_pair(const struct search *f, const struct group *g, const stru
  * stray_master_of does not detect the two masters in this phase. */
 static const struct node *promoted_in(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->id != g->master_id && node_says_master(n) && group_promotes(m, g, n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->id != g->master_id && node_says_master(n) && group_promotes(m, g, n))
 			return n;
-	}
 	return NULL;
 }
 

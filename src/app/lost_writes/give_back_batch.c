@@ -80,8 +80,7 @@ static void choose_batch(struct give_back *g)
 		    (writes > w->batch_limit || bytes > BATCH_BYTES ||
 		     (g->mode == GIVE_TO_MASTER && group->slot != b->entries[0].group->slot)))
 			return;
-		b->entries = mem_grow(b->entries, &b->room, b->count + 1, sizeof(*b->entries));
-		b->entries[b->count++] = (struct batch_entry){
+		*MEM_APPEND(b->entries, b->count, b->room) = (struct batch_entry){
 		    .group = group, .rewrite = rewrite_new(g->plan, group, &w->target)};
 	}
 }
@@ -196,8 +195,7 @@ static void retry(struct give_back *g)
 
 static void add_owner(struct give_batch *b, size_t entry)
 {
-	b->owners = mem_grow(b->owners, &b->owner_room, b->owner_count + 1, sizeof(*b->owners));
-	b->owners[b->owner_count++] = entry;
+	*MEM_APPEND(b->owners, b->owner_count, b->owner_room) = entry;
 }
 
 static void select_queued(struct give_back *g, int db)
@@ -370,24 +368,21 @@ static void read_exec(struct give_back *g, const struct reply *reply)
 	}
 }
 
-static bool has_code(const struct reply *error, const char *code)
-{
-	return strncmp(error->str, code, strlen(code)) == 0;
-}
-
 /* Handles an error reply. An error about a command or key excludes only that key group. A
  * server-wide error, such as OOM, ends the give-back. */
 static void read_error(struct give_back *g, enum give_request request, size_t entry,
 		       const struct reply *error)
 {
 	struct give_batch *b = &g->work->batch;
-	bool has_moved =
-	    has_code(error, "MOVED ") || has_code(error, "ASK ") || has_code(error, "TRYAGAIN ");
-	bool is_refused = has_code(error, "ERR ") || has_code(error, "WRONGTYPE ") ||
-			  (has_code(error, "NOPERM ") && request != GIVE_REQ_WATCH);
+	bool has_moved = text_starts_with(error->str, "MOVED ") ||
+			 text_starts_with(error->str, "ASK ") ||
+			 text_starts_with(error->str, "TRYAGAIN ");
+	bool is_refused = text_starts_with(error->str, "ERR ") ||
+			  text_starts_with(error->str, "WRONGTYPE ") ||
+			  (text_starts_with(error->str, "NOPERM ") && request != GIVE_REQ_WATCH);
 
 	if (request != GIVE_REQ_OTHER && (has_moved || is_refused)) {
-		bool is_limit = request == GIVE_REQ_LIMIT && has_code(error, "ERR ");
+		bool is_limit = request == GIVE_REQ_LIMIT && text_starts_with(error->str, "ERR ");
 
 		plan_leave(b->entries[entry].group, has_moved  ? REASON_MOVED
 						    : is_limit ? REASON_LIMIT

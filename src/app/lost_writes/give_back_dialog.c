@@ -10,7 +10,6 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "app/lost_writes/give_back_private.h"
-#include "app/lost_writes/write_store.h"
 
 #define PAGE_KEYS     40
 #define ARG_BYTES     32

@@ -2,7 +2,6 @@
  * and checks them for conflicts. */
 #include "config.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "app/app.h"

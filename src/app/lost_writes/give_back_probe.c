@@ -6,8 +6,6 @@
  * - A lowered proto-max-bulk-len could make a write fail after others of its group have run. */
 #include "config.h"
 
-#include <stdlib.h>
-
 #include "base/mem.h"
 #include "actions/lost_writes/command_words.h"
 #include "app/lost_writes/give_back_private.h"

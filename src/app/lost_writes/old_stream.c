@@ -8,6 +8,7 @@
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "actions/lost_writes/db_proof.h"
 #include "app/lost_writes/divergence.h"
@@ -28,18 +29,13 @@
 
 #define TOO_SMALL "the replication backlog is too small for this write rate"
 
-static int64_t larger(int64_t a, int64_t b)
-{
-	return a > b ? a : b;
-}
-
 /* --- offsets reported by servers -------------------------------------------------------------- */
 
 void old_stream_record_offset(struct old_stream *s, int64_t offset)
 {
 	if (offset < 0 || offset == INT64_MAX)
 		return;
-	s->reached = larger(s->reached, offset);
+	s->reached = max_i64(s->reached, offset);
 	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
 		if (s->boundaries[i] == offset + 1)
 			return;
@@ -95,7 +91,7 @@ static int64_t boundary_until(const struct old_stream *s, int64_t offset)
 
 	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
 		if (s->boundaries[i] <= offset)
-			best = larger(best, s->boundaries[i]);
+			best = max_i64(best, s->boundaries[i]);
 	return best > 0 ? best : offset;
 }
 
@@ -108,7 +104,7 @@ static int64_t lookback_start(const struct old_stream *s, const struct info_fact
 		return earliest;
 	if (earliest > f->backlog_first_byte_offset)
 		earliest += (s->wanted - earliest) / 2;
-	return larger(earliest, s->wanted - LOOKBACK_BYTES);
+	return max_i64(earliest, s->wanted - LOOKBACK_BYTES);
 }
 
 static int64_t choose_offset(const struct info_facts *f, int64_t earliest, void *owner)
@@ -122,7 +118,7 @@ static int64_t choose_offset(const struct info_facts *f, int64_t earliest, void 
 		return 0;
 	if (s->next > 0 && s->next >= earliest)
 		return s->next;
-	offset = boundary_from(s, f, larger(lookback_start(s, f, earliest), 1));
+	offset = boundary_from(s, f, max_i64(lookback_start(s, f, earliest), 1));
 	/* Without a known boundary, use the current offset. The connection reports an error if that
 	 * is unsafe. */
 	return offset > 0 ? offset : f->master_repl_offset + 1;
@@ -152,7 +148,7 @@ static void jump_to(struct old_stream *s, int64_t offset)
 	if (s->next > 0)
 		add_gap(s, offset);
 	else
-		s->first = larger(s->first, offset);
+		s->first = max_i64(s->first, offset);
 	s->complete = offset;
 	write_buffer_resume_at(s->buffer, offset);
 	if (has_one_database(s))
@@ -167,7 +163,7 @@ static bool on_data(const char *data, size_t len, void *owner)
 	if (end - (int64_t)len != s->next)
 		jump_to(s, end - (int64_t)len);
 	s->next = end;
-	s->reached = larger(s->reached, end - 1);
+	s->reached = max_i64(s->reached, end - 1);
 	s->read_ms = clock_mono_ms();
 	s->lacks_slot = false;
 	s->failures = 0;
@@ -195,7 +191,7 @@ static void on_ended(const char *why, void *owner)
 	s->lacks_slot |= cause == TAIL_NO_SLOT;
 	if (cause == TAIL_TOO_SLOW) {
 		if (s->backoff_ms < BACKOFF_MAX_MS / 2)
-			s->backoff_ms = larger(2 * s->backoff_ms, BACKOFF_MS);
+			s->backoff_ms = max_i64(2 * s->backoff_ms, BACKOFF_MS);
 		s->resume_ms = clock_mono_ms() + s->backoff_ms;
 	}
 	if (cause != TAIL_FAILED || (s->failures > 0 && n && node_says_master(n) && !s->is_final))
@@ -353,12 +349,12 @@ bool old_stream_is_stuck(const struct old_stream *s)
 
 int64_t old_stream_skipped(const struct old_stream *s)
 {
-	int64_t from = larger(s->diverged, s->first), bytes = from - s->diverged;
+	int64_t from = max_i64(s->diverged, s->first), bytes = from - s->diverged;
 
 	if (s->diverged == 0)
 		return 0;
 	for (size_t i = 0; i < s->gap_count; i++) {
-		int64_t since = larger(s->gaps[i].end - from, 0);
+		int64_t since = max_i64(s->gaps[i].end - from, 0);
 
 		bytes += since < s->gaps[i].bytes ? since : s->gaps[i].bytes;
 	}
@@ -367,7 +363,7 @@ int64_t old_stream_skipped(const struct old_stream *s)
 
 int64_t old_stream_unread(const struct old_stream *s)
 {
-	int64_t bytes = s->reached + 1 - larger(s->complete, s->diverged);
+	int64_t bytes = s->reached + 1 - max_i64(s->complete, s->diverged);
 
 	return bytes > REPL_PING_BYTES ? bytes : 0;
 }

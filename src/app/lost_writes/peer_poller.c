@@ -235,8 +235,7 @@ static void connect_to(struct scan *s, const char *directory, const char *socket
 		service_command_user(owner, c.user);
 	text_format(c.socket_name, sizeof(c.socket_name), "%s", socket_name);
 	s->connected += c.fd >= 0;
-	s->items = mem_grow(s->items, &s->cap, s->count + 1, sizeof(*s->items));
-	s->items[s->count++] = c;
+	*MEM_APPEND(s->items, s->count, s->cap) = c;
 }
 
 /* Returns false if the directory cannot be listed. */

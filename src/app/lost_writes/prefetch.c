@@ -18,7 +18,6 @@
 #include "app/lost_writes/write_store.h"
 #include "model/server_config.h"
 #include "io/net/psync.h"
-#include "io/net/tail.h"
 #include "model/majority.h"
 #include "io/redis/reply.h"
 #include "model/server_timing.h"

@@ -23,8 +23,7 @@ static void queue_event(uint32_t node_id, bool is_start, const char *reason, voi
 	struct stream_log *log = owner;
 	struct stream_event *e;
 
-	log->events = mem_grow(log->events, &log->cap, log->count + 1, sizeof(*e));
-	e = &log->events[log->count++];
+	e = MEM_APPEND(log->events, log->count, log->cap);
 	e->node_id = node_id;
 	e->is_start = is_start;
 	text_format(e->reason, sizeof(e->reason), "%s", reason);

@@ -3,7 +3,6 @@
 #include "app/lost_writes/write_list.h"
 
 #include <jansson.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "app/app.h"
@@ -69,9 +68,7 @@ static void format_text(const struct write_set *s, struct buf *out)
 
 static json_t *time_value(int64_t wall_ms)
 {
-	char iso[CLOCK_ISO_BYTES];
-
-	return wall_ms != 0 ? value_string(clock_format_iso(wall_ms, iso)) : json_null();
+	return wall_ms != 0 ? value_time(wall_ms) : json_null();
 }
 
 static json_t *set_value(const struct app *app, const struct write_set *s)
@@ -97,15 +94,6 @@ static json_t *set_value(const struct app *app, const struct write_set *s)
 	return o;
 }
 
-static void add_line(json_t *o, struct buf *out)
-{
-	char *text = json_dumps(o, JSON_COMPACT);
-
-	json_decref(o);
-	buf_addf(out, "%s\n", text ? text : "{}");
-	free(text);
-}
-
 void write_list_format(const struct app *app, const char *target, enum output_format format,
 		       struct buf *out)
 {
@@ -119,7 +107,7 @@ void write_list_format(const struct app *app, const char *target, enum output_fo
 		     !lost_writes_are_undecided(&s->facts)))
 			continue;
 		if (format == FORMAT_JSON)
-			add_line(set_value(app, s), out);
+			value_add_line(set_value(app, s), out);
 		else
 			format_text(s, out);
 	}
@@ -143,7 +131,7 @@ void write_list_for_peer(const struct app *app, struct buf *out)
 			service_command_format(app->service_command, s, command);
 			json_object_set_new(o, "command", value_text(command));
 		}
-		add_line(o, out);
+		value_add_line(o, out);
 	}
 }
 

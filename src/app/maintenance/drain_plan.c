@@ -243,8 +243,7 @@ void drain_add_moved(struct drain *d, const struct drain_switchover *switchover)
 		d->away[i].now = switchover->to;
 		return;
 	}
-	d->away = mem_grow(d->away, &d->away_cap, d->away_count + 1, sizeof(*d->away));
-	struct moved_master *away = &d->away[d->away_count++];
+	struct moved_master *away = MEM_APPEND(d->away, d->away_count, d->away_cap);
 	*away = (struct moved_master){.deployment_id = switchover->deployment_id,
 				      .group_id = switchover->group_id,
 				      .home = switchover->from,

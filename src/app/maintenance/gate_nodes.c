@@ -25,13 +25,11 @@ static void add(struct gate_nodes *nodes, const struct node *n)
 	for (size_t i = 0; i < nodes->count; i++)
 		if (nodes->ids[i] == n->id)
 			return;
-	nodes->ids = mem_grow(nodes->ids, &nodes->cap, nodes->count + 1, sizeof(*nodes->ids));
-	nodes->ids[nodes->count++] = n->id;
+	*MEM_APPEND(nodes->ids, nodes->count, nodes->cap) = n->id;
 	if (was_seen(nodes, n->id))
 		return;
-	nodes->seen =
-	    mem_grow(nodes->seen, &nodes->seen_cap, nodes->seen_count + 1, sizeof(*nodes->seen));
-	nodes->seen[nodes->seen_count++] = (struct gate_seen){n->id, n->addr};
+	*MEM_APPEND(nodes->seen, nodes->seen_count, nodes->seen_cap) =
+	    (struct gate_seen){n->id, n->addr};
 }
 
 static bool add_address(const struct model *m, const struct endpoint *addr,

@@ -5,7 +5,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -108,8 +107,8 @@ static void add_plan(struct listing *l, const char *name)
 
 	buf_addf(&path, "%s/%s", l->directory, name);
 	if (read_text(buf_str(&path), &text)) {
-		l->plans = mem_grow(l->plans, &l->cap, l->count + 1, sizeof(*l->plans));
-		l->plans[l->count++] = (struct saved_plan){mem_strdup(buf_str(&path)), text};
+		*MEM_APPEND(l->plans, l->count, l->cap) =
+		    (struct saved_plan){mem_strdup(buf_str(&path)), text};
 	} else {
 		buf_free(&text);
 	}
@@ -343,11 +342,6 @@ void roll_file_remove(struct roll_file *f)
 	buf_reset(&f->unsent);
 }
 
-static bool begins_with(const char *text, const struct buf *start)
-{
-	return strncmp(text, buf_str(start), start->len) == 0;
-}
-
 /* Appends the file's new lines. Skips this session's own lines, unless another session wrote before
  * them. */
 static void collect_new_lines(struct roll_file *f, struct buf *lines)
@@ -359,8 +353,8 @@ static void collect_new_lines(struct roll_file *f, struct buf *lines)
 		buf_reset(&f->known);
 	if (f->update.is_missing && f->known.len > 0)
 		buf_addstr(lines, ROLL_LINE_END);
-	from = begins_with(text, &f->known) ? f->known.len : 0;
-	if (begins_with(text + from, &f->update.lines))
+	from = text_starts_with(text, buf_str(&f->known)) ? f->known.len : 0;
+	if (text_starts_with(text + from, buf_str(&f->update.lines)))
 		from += f->update.lines.len;
 	if (complete_len > from)
 		buf_add(lines, text + from, complete_len - from);

@@ -252,8 +252,7 @@ bool app_roll_defer(struct app *app, uint32_t deployment_id, roll_command_fn *co
 	if (!session || session->is_open || session->is_listed)
 		return false;
 	session->command = command;
-	free(session->argument);
-	session->argument = mem_strdup(argument);
+	mem_replace(&session->argument, argument);
 	roll_file_list(session->file, d, run_command, session);
 	return true;
 }

@@ -53,8 +53,7 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 	origin.profile = n->count - 1;
 	if (origin.file != NULL)
 		origin.command = NULL;
-	n->origins = mem_grow(n->origins, &n->origin_cap, n->origin_count + 1, sizeof(origin));
-	n->origins[n->origin_count++] = origin;
+	*MEM_APPEND(n->origins, n->origin_count, n->origin_cap) = origin;
 	return password;
 }
 
@@ -104,16 +103,11 @@ static bool add_pair(struct network *n, const struct options *o, const struct so
 	return err->len == 0;
 }
 
-static bool same_text(const char *a, const char *b)
-{
-	return a != NULL && b != NULL ? strcmp(a, b) == 0 : a == b;
-}
-
 static bool targets_share_credentials(const struct settings *s)
 {
 	for (size_t i = 1; i < s->target_count; i++)
-		if (!same_text(s->targets[i].user, s->targets[0].user) ||
-		    !same_text(s->targets[i].password, s->targets[0].password))
+		if (!text_equal(s->targets[i].user, s->targets[0].user) ||
+		    !text_equal(s->targets[i].password, s->targets[0].password))
 			return false;
 	return true;
 }

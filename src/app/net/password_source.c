@@ -5,7 +5,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <termios.h>
@@ -23,7 +22,7 @@
 
 void password_free(char *password)
 {
-	mem_wipe_free(password, password ? strlen(password) : 0);
+	mem_wipe_free_str(password);
 }
 
 /* True if the first line is complete. UTF-16 is read to the end: its 0x0a may be half a character. */

@@ -166,9 +166,7 @@ static void start(struct secret_reload *r)
 
 		if (o->profile != r->profile)
 			continue;
-		job->readings =
-		    mem_grow(job->readings, &job->cap, job->count + 1, sizeof(*job->readings));
-		job->readings[job->count++] =
+		*MEM_APPEND(job->readings, job->count, job->cap) =
 		    (struct reading){o, mem_strdup(o->file), mem_strdup(o->command), NULL};
 	}
 	r->job = background_job_start(r->app->loop, read_all, apply, job);

@@ -80,11 +80,6 @@ void journal_encode(const struct journal *j, struct buf *out)
 	json_decref(root);
 }
 
-static void copy_clean(char *out, size_t size, const char *text)
-{
-	text_clean(out, size, text, strlen(text));
-}
-
 static bool decode_node(json_t *value, struct journal_node *n)
 {
 	const char *host, *run_id, *alias = json_string_value(json_object_get(value, "alias"));
@@ -95,8 +90,8 @@ static bool decode_node(json_t *value, struct journal_node *n)
 			"sentinel", &is_sentinel, "sync_full", &full_syncs) != 0 ||
 	    host[0] == '\0' || port < 0 || port > UINT16_MAX)
 		return false;
-	copy_clean(n->addr.host, sizeof(n->addr.host), host);
-	copy_clean(n->run_id, sizeof(n->run_id), run_id);
+	text_clean(n->addr.host, sizeof(n->addr.host), host, strlen(host));
+	text_clean(n->run_id, sizeof(n->run_id), run_id, strlen(run_id));
 	n->addr.port = (uint16_t)port;
 	if (alias && !endpoint_parse(&n->alias, alias, 0))
 		n->alias = (struct endpoint){0};
@@ -158,8 +153,8 @@ static bool decode_root(json_t *root, struct journal *j)
 	j->started_wall_ms = started;
 	j->epoch = epoch;
 	j->candidate = candidate >= 0 ? (size_t)candidate : JOURNAL_NONE;
-	copy_clean(j->name, sizeof(j->name), name);
-	copy_clean(j->replid, sizeof(j->replid), replid);
+	text_clean(j->name, sizeof(j->name), name, strlen(name));
+	text_clean(j->replid, sizeof(j->replid), replid, strlen(replid));
 	journal_assume_all_sent(j);
 	return true;
 }

@@ -3,7 +3,6 @@
 #include "io/logs/log_bytes.h"
 
 #define ZLIB_CONST
-#include <stdlib.h>
 #include <string.h>
 #include <zlib.h>
 #include <zstd.h>

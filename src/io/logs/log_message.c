@@ -3,7 +3,6 @@
 #include "io/logs/log_message.h"
 
 #include <string.h>
-#include <strings.h>
 #include <zlib.h>
 
 #include "base/number.h"

@@ -3,7 +3,6 @@
 #include "io/logs/log_record.h"
 
 #include <ctype.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "base/buf.h"

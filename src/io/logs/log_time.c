@@ -2,7 +2,6 @@
 
 #include "io/logs/log_time.h"
 
-#include <string.h>
 #include <time.h>
 
 #include "base/number.h"

@@ -47,8 +47,7 @@ bool address_map_add(struct address_map *m, const char *text, struct buf *err)
 		buf_addstr(err, "too many address maps");
 		return false;
 	}
-	m->pairs = mem_grow(m->pairs, &m->cap, m->count + 1, sizeof(*m->pairs));
-	m->pairs[m->count++] = pair;
+	*MEM_APPEND(m->pairs, m->count, m->cap) = pair;
 	return true;
 }
 

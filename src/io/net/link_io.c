@@ -4,7 +4,6 @@
 #include "io/net/link_private.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "base/clock.h"
 #include "base/cpu_cache.h"

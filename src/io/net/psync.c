@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "model/lost_writes/stream_readers.h"
+#include "model/phase.h"
 #include "model/server_config.h"
 
 #define SPARE_FRACTION 16   /* 1/16 of the backlog is left for bursts */
@@ -19,11 +20,6 @@ bool psync_counts_as_replica(const struct info_facts *f)
 	return f->role == ROLE_MASTER && f->good_replicas != FACT_UNKNOWN;
 }
 
-bool psync_is_shutting_down(const struct info_facts *f)
-{
-	return strcmp(f->paused_reason, "shutdown_in_progress") == 0;
-}
-
 static const char *server_state_error(const struct info_facts *f)
 {
 	if (psync_counts_as_replica(f))
@@ -33,7 +29,7 @@ static const char *server_state_error(const struct info_facts *f)
 		return "the server has written nothing yet";
 	if (f->role == ROLE_REPLICA && f->master_link_up != 1)
 		return "the server is a replica that is not linked to its master";
-	if (psync_is_shutting_down(f))
+	if (info_shuts_down(f))
 		return PSYNC_SHUTTING_DOWN;
 	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0)
 		return "the server is handing over to a replica";

@@ -9,7 +9,6 @@
 	"min-replicas-to-write is set, and it would be counted as a replica"
 
 bool psync_counts_as_replica(const struct info_facts *f);
-bool psync_is_shutting_down(const struct info_facts *f);
 /* Returns the first offset that no longer belongs to `replid`, or 0 if the server does not know
  * that id. See replication.c:masterTryPartialResynchronization. */
 int64_t psync_history_end(const struct info_facts *f, const char *replid);

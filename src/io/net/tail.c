@@ -22,6 +22,7 @@
 #include "io/net/stream_slot.h"
 #include "io/redis/info.h"
 #include "model/lost_writes/stream_readers.h"
+#include "model/phase.h"
 
 #define TIMEOUT_MS    5000
 #define PSYNC_S       2.  /* the default repl-diskless-sync-delay ends after 4 to 5 s */
@@ -572,7 +573,7 @@ static void on_check(struct ev_loop *loop, ev_timer *w, int events)
 		return;
 	if (psync_counts_as_replica(&n->info)) {
 		finish(t, PSYNC_COUNTED_AS_REPLICA);
-	} else if (n->info.role == ROLE_REPLICA && psync_is_shutting_down(&n->info)) {
+	} else if (n->info.role == ROLE_REPLICA && info_shuts_down(&n->info)) {
 		finish(t, PSYNC_SHUTTING_DOWN); /* only a master sends GETACK */
 	} else if (n->info_at_ms - t->alive_ms >= KEEP_ALIVE_MS) {
 		t->alive_ms = n->info_at_ms;

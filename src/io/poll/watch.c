@@ -253,8 +253,7 @@ static struct entry *add_entry(struct watch *w, uint32_t node_id)
 	e->id = node_id;
 	e->watch = w;
 	e->index = w->entry_count;
-	w->entries = mem_grow(w->entries, &w->entry_cap, w->entry_count + 1, sizeof(*w->entries));
-	w->entries[w->entry_count++] = e;
+	*MEM_APPEND(w->entries, w->entry_count, w->entry_cap) = e;
 	w->slices_dirty = true;
 	HASH_ADD_BYHASHVALUE(hh, w->by_id, id, sizeof(e->id), e->id, e);
 	return e;

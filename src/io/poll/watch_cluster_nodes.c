@@ -47,13 +47,6 @@ static const char *skip_fields(const char *s, const char *end, int fields)
 	return s;
 }
 
-static const char *end_of_line(const char *text, const char *end)
-{
-	const char *newline = memchr(text, '\n', (size_t)(end - text));
-
-	return newline ? newline + 1 : end;
-}
-
 static bool has_myself_flag(const char *flags, const char *end)
 {
 	return flags && end - flags > (ptrdiff_t)strlen(MYSELF) &&
@@ -82,7 +75,7 @@ struct nodes_digest watch_digest_nodes(const char *text, size_t len)
 	struct nodes_digest digest = {.all = 0};
 
 	while (text < end) {
-		const char *next = end_of_line(text, end), *flags = skip_fields(text, next, 2);
+		const char *next = text_next_line(text, end), *flags = skip_fields(text, next, 2);
 		uint64_t h = hash_line(text, flags, next);
 
 		digest.all += h * PRIME;
@@ -100,7 +93,7 @@ const struct reply *watch_own_line(const struct reply *reply, struct reply *out)
 
 	*out = *reply;
 	for (; text < end; text = next) {
-		next = end_of_line(text, end);
+		next = text_next_line(text, end);
 		if (!has_myself_flag(skip_fields(text, next, 2), next))
 			continue;
 		out->str = text;
@@ -116,7 +109,7 @@ bool watch_pings_are_recent(const char *text, size_t len, int64_t server_ms)
 		const char *ping, *pong;
 		int64_t sent_ms;
 
-		next = end_of_line(text, end);
+		next = text_next_line(text, end);
 		ping = skip_fields(text, next, 4);
 		pong = skip_fields(ping, next, 1);
 		if (!pong ||

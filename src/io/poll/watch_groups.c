@@ -3,10 +3,8 @@
 #include "io/poll/watch_private.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/clock.h"
-#include "base/hash_table.h"
 #include "base/mem.h"
 #include "analysis/health/health.h"
 #include "model/warm.h"

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "model/cluster/slots.h"
 #include "io/probe/prober_private.h"
 
@@ -99,8 +100,7 @@ static void add_target(struct prober *e, const struct deployment *d, const struc
 		free(t);
 		return;
 	}
-	e->targets = mem_grow(e->targets, &e->target_cap, e->target_count + 1, sizeof(*e->targets));
-	e->targets[e->target_count++] = t;
+	*MEM_APPEND(e->targets, e->target_count, e->target_cap) = t;
 	t->generation = e->generation;
 	HASH_ADD(hh, e->by_group, group_id, sizeof(t->group_id), t);
 	t->named_id = t->node_id = named_master(e, d, g, t);
@@ -163,19 +163,11 @@ static void leave(struct target *t)
 	t->leave_by_ms = prober_unlink_key(t) ? clock_mono_ms() + LEAVE_MS : 0;
 }
 
-static bool is_exception(const struct prober *e, uint32_t deployment_id)
-{
-	for (size_t i = 0; i < e->exception_count; i++)
-		if (e->exceptions[i] == deployment_id)
-			return true;
-	return false;
-}
-
-static bool is_wanted(const struct prober *e, uint32_t deployment_id)
+bool prober_is_on(const struct prober *e, uint32_t deployment_id)
 {
 	if (!e->config.may_write(deployment_id, e->config.owner))
 		return false;
-	return e->all != is_exception(e, deployment_id);
+	return e->all != ids_contain(e->exceptions, e->exception_count, deployment_id);
 }
 
 static void drop_left(struct prober *e)
@@ -198,7 +190,7 @@ static size_t collect_groups(struct prober *e)
 	size_t cursor = 0, count = 0;
 
 	while ((d = model_next_deployment(e->config.model, &cursor))) {
-		if (!is_wanted(e, d->id))
+		if (!prober_is_on(e, d->id))
 			continue;
 		e->groups = mem_grow(e->groups, &e->group_cap, count + d->group_count + 1,
 				     sizeof(*e->groups));
@@ -304,11 +296,8 @@ void prober_set(struct prober *e, uint32_t deployment_id, bool on)
 	for (size_t i = e->exception_count; i-- > 0;)
 		if (e->exceptions[i] == deployment_id)
 			e->exceptions[i] = e->exceptions[--e->exception_count];
-	if (on != e->all) {
-		e->exceptions = mem_grow(e->exceptions, &e->exception_cap, e->exception_count + 1,
-					 sizeof(*e->exceptions));
-		e->exceptions[e->exception_count++] = deployment_id;
-	}
+	if (on != e->all)
+		*MEM_APPEND(e->exceptions, e->exception_count, e->exception_cap) = deployment_id;
 	prober_follow(e);
 }
 
@@ -317,11 +306,6 @@ void prober_set_all(struct prober *e)
 	e->all = true;
 	e->exception_count = 0;
 	prober_follow(e);
-}
-
-bool prober_is_on(const struct prober *e, uint32_t deployment_id)
-{
-	return is_wanted(e, deployment_id);
 }
 
 bool prober_settled(const struct prober *e)

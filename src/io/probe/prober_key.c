@@ -13,20 +13,12 @@
 #define DIGITS     16
 #define NO_DIGITS  "0000000000000000"
 
-static bool is_open(const struct node *n, unsigned slot)
-{
-	for (size_t i = 0; n->member && i < n->member->open_count; i++)
-		if (n->member->open[i].slot == slot)
-			return true;
-	return false;
-}
-
 bool prober_fits_shard(const struct model *m, const struct deployment *d, uint32_t group_id,
 		    unsigned slot)
 {
 	const struct node *owner = model_node(m, slot_owner(d, slot));
 
-	return owner && owner->group_id == group_id && !is_open(owner, slot);
+	return owner && owner->group_id == group_id && !node_has_open_slot(owner, slot);
 }
 
 static uint64_t random_number(void)

@@ -236,19 +236,12 @@ static const struct node *moved_to(const struct target *t, const struct reply *r
 	return model_find_node(t->prober->config.model, t->deployment_id, &to);
 }
 
-static bool begins(const struct reply *reply, const char *word)
-{
-	size_t len = strlen(word);
-
-	return reply->len >= len && memcmp(reply->str, word, len) == 0;
-}
-
 /* Not a failure as long as it leads to somebody. */
 static bool follow_moved(struct target *t, const struct reply *reply)
 {
 	const struct node *to;
 
-	if (t->slot == SLOT_COUNT || !begins(reply, "MOVED ") || t->hops++ == HOPS_MAX)
+	if (t->slot == SLOT_COUNT || !text_starts_with(reply->str, "MOVED ") || t->hops++ == HOPS_MAX)
 		return false;
 	to = moved_to(t, reply);
 	if (!to || (to->id == t->node_id && !t->via_endpoint))
@@ -284,7 +277,7 @@ static void refused(struct target *t, const char *command, const struct reply *r
 		return;
 	refusal_words(command, reply, error, words);
 	/* A slot that is being moved has its keys in two places: another slot will do. */
-	if (begins(reply, "ASK ") || begins(reply, "TRYAGAIN")) {
+	if (text_starts_with(reply->str, "ASK ") || text_starts_with(reply->str, "TRYAGAIN")) {
 		const struct deployment *d = model_deployment(t->prober->config.model, t->deployment_id);
 
 		t->state = WRITE_IDLE;
@@ -295,7 +288,7 @@ static void refused(struct target *t, const char *command, const struct reply *r
 	} else {
 		/* Whoever is no master any more, or serves the slot no more: somebody else may by now. */
 		if (error == ERROR_READONLY || error == ERROR_CLUSTERDOWN || error == ERROR_MASTERDOWN ||
-		    begins(reply, "MOVED "))
+		    text_starts_with(reply->str, "MOVED "))
 			prober_close_link(t);
 		prober_fail_write(t, words);
 	}

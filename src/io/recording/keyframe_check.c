@@ -40,9 +40,7 @@ static bool settle_node(struct model *m, struct node *n, struct buf *err)
 		return refuse(err, "node %u is in no deployment that there is", n->id);
 	if (n->upstream_id == n->id)
 		return refuse(err, "node %u replicates from itself", n->id);
-	d->member_ids = mem_grow(d->member_ids, &d->member_cap, d->member_count + 1,
-				 sizeof(*d->member_ids));
-	d->member_ids[d->member_count++] = n->id;
+	*MEM_APPEND(d->member_ids, d->member_count, d->member_cap) = n->id;
 	node_note_lost_addr(m, n);
 	copy_record_restore(m, n);
 	return true;

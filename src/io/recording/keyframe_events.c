@@ -1,9 +1,7 @@
 /* The log's changes as bytes. */
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/mem.h"
-#include "io/recording/keyframe.h"
 #include "io/recording/keyframe_private.h"
 #include "io/recording/legacy_fields.h"
 

@@ -1,10 +1,8 @@
 /* What no table can say: the members of the model that are kept in another shape than an array. */
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/text.h"
 #include "model/failover/failovers.h"
 #include "model/series.h"
 #include "io/recording/keyframe_private.h"
@@ -74,10 +72,7 @@ static void *next_node(void *owner, size_t *cursor)
 
 static const void *item_node(const void *owner, size_t *cursor)
 {
-	const struct model *m = owner;
-	while (m->nodes[*cursor] == NULL)
-		(*cursor)++;
-	return m->nodes[(*cursor)++];
+	return next_node((void *)owner, cursor);
 }
 
 static bool reserve_nodes(struct state_reader *r, void *owner, size_t count)

@@ -11,7 +11,6 @@
 
 #include "base/clock.h"
 #include "base/mem.h"
-#include "base/text.h"
 #include "base/units.h"
 #include "io/recording/keyframe.h"
 #include "io/recording/recording.h"
@@ -148,8 +147,7 @@ static void add_marks(struct player *p, const struct event_log *log, uint64_t *n
 		*next_seq += e->inserted_at > p->last_insertion && e->seq < *next_seq;
 	p->last_insertion = event_log_last_insertion(log);
 	while ((e = event_log_from(log, *next_seq)) != NULL) {
-		p->marks = mem_grow(p->marks, &p->mark_cap, p->mark_count + 1, sizeof(*p->marks));
-		p->marks[p->mark_count++] = (struct player_mark){ .at_ms = e->mono_ms,
+		*MEM_APPEND(p->marks, p->mark_count, p->mark_cap) = (struct player_mark){ .at_ms = e->mono_ms,
 								  .seq = e->seq,
 								  .severity = e->severity,
 								  .kind = e->kind,
@@ -204,16 +202,13 @@ static bool take_chunk(struct player *p, const struct chunk *c, struct event_log
 			add_marks(p, *log, next_seq);
 	}
 	if (ok && c->head.type == CHUNK_STATE) {
-		p->states = mem_grow(p->states, &p->state_cap, p->state_count + 1, sizeof(*p->states));
-		p->states[p->state_count++] = p->count;
+		*MEM_APPEND(p->states, p->state_count, p->state_cap) = p->count;
 		p->differences = c->head.difference ? p->differences + 1 : 0;
 	}
 	if (ok && (c->head.type == CHUNK_STATE || c->head.type == CHUNK_ENTRIES))
 		p->streaming = c->head.type == CHUNK_ENTRIES;
-	if (ok) {
-		p->chunks = mem_grow(p->chunks, &p->cap, p->count + 1, sizeof(*p->chunks));
-		p->chunks[p->count++] = *c;
-	}
+	if (ok)
+		*MEM_APPEND(p->chunks, p->count, p->cap) = *c;
 	buf_free(&raw);
 	return ok;
 }
@@ -334,8 +329,7 @@ struct player *player_open(const char *path, struct buf *err)
 		player_free(p);
 		return NULL;
 	}
-	if (p->mark_count > 0)
-		qsort(p->marks, p->mark_count, sizeof(*p->marks), compare_marks);
+	mem_sort(p->marks, p->mark_count, sizeof(*p->marks), compare_marks);
 	p->now_ms = player_begin_ms(p);
 	p->next = p->states[0];
 	return p;

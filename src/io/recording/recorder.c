@@ -2,7 +2,6 @@
 #include "config.h"
 #include "io/recording/recorder.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

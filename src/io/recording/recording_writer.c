@@ -400,13 +400,10 @@ static void ask_for_state(struct recording_writer *w)
 
 static void note_chunk(struct recording_writer *w, const struct chunk_head *h, int64_t offset)
 {
-	if (h->type == CHUNK_EVENTS) {
-		w->events = mem_grow(w->events, &w->event_cap, w->event_count + 1, sizeof(*w->events));
-		w->events[w->event_count++] = offset;
-	}
+	if (h->type == CHUNK_EVENTS)
+		*MEM_APPEND(w->events, w->event_count, w->event_cap) = offset;
 	if (h->type == CHUNK_STATE) {
-		w->states = mem_grow(w->states, &w->state_cap, w->state_count + 1, sizeof(*w->states));
-		w->states[w->state_count++] = (struct place){ offset, w->event_count, !h->difference };
+		*MEM_APPEND(w->states, w->state_count, w->state_cap) = (struct place){ offset, w->event_count, !h->difference };
 		atomic_store(&w->can_be_played, true);
 	}
 }

@@ -1,7 +1,6 @@
+#include "base/text.h"
 #include "config.h"
 #include "io/recording/reply_cache.h"
-
-#include <string.h>
 
 #include "io/recording/recording.h"
 #include "io/recording/recording_delta.h"
@@ -10,9 +9,7 @@
 
 static size_t rest_of_line(const char *at, const char *end)
 {
-	const char *newline = memchr(at, '\n', (size_t)(end - at));
-
-	return (size_t)((newline ? newline + 1 : end) - at);
+	return (size_t)(text_next_line(at, end) - at);
 }
 
 /* Stops when `out` exceeds `limit` bytes. Returns how many bytes of the reply fit within the

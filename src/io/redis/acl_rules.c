@@ -86,10 +86,8 @@ static bool add_line(struct buf *out, const struct reply *line, struct password_
 		return false;
 	text = mem_alloc(size);
 	text_clean(text, size, line->str, line->len);
-	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
-		words = mem_grow(words, &cap, count + 1, sizeof(*words));
-		words[count++] = word;
-	}
+	for (char *word = strtok_r(text, " ", &rest); word; word = strtok_r(NULL, " ", &rest))
+		*MEM_APPEND(words, count, cap) = word;
 	ok = add_user(out, words, count, numbers);
 	free(words);
 	mem_wipe_free(text, size);

@@ -8,7 +8,6 @@
 
 #include "base/mem.h"
 #include "base/number.h"
-#include "base/text.h"
 #include "io/redis/client_list_parse.h"
 
 /* --- writing the summary ---------------------------------------------------------------------- */
@@ -20,14 +19,9 @@ struct run {
 	struct application sum;
 };
 
-static int order(int64_t a, int64_t b)
-{
-	return (a > b) - (a < b);
-}
-
 static int compare_owners(const struct client_entry *a, const struct client_entry *b)
 {
-	int cmp = order(a->kind, b->kind);
+	int cmp = COMPARE(a->kind, b->kind);
 
 	if (cmp != 0 || !client_kind_may_be_closed(a->kind))
 		return cmp;
@@ -41,9 +35,9 @@ static int compare_clients(const void *x, const void *y)
 	const struct client_entry *a = x, *b = y;
 	int cmp = compare_owners(a, b);
 
-	cmp = cmp != 0 ? cmp : order(b->unread_bytes, a->unread_bytes);
-	cmp = cmp != 0 ? cmp : order(a->idle_s, b->idle_s);
-	return cmp != 0 ? cmp : order(a->id, b->id);
+	cmp = cmp != 0 ? cmp : COMPARE(b->unread_bytes, a->unread_bytes);
+	cmp = cmp != 0 ? cmp : COMPARE(a->idle_s, b->idle_s);
+	return cmp != 0 ? cmp : COMPARE(a->id, b->id);
 }
 
 static int64_t bounded(int64_t number)
@@ -95,9 +89,9 @@ static struct run run_from(const struct client_entry *first, size_t left)
 static int compare_runs(const void *x, const void *y)
 {
 	const struct run *a = x, *b = y;
-	int cmp = order(a->sum.kind, b->sum.kind);
+	int cmp = COMPARE(a->sum.kind, b->sum.kind);
 
-	cmp = cmp != 0 ? cmp : order(b->sum.count, a->sum.count);
+	cmp = cmp != 0 ? cmp : COMPARE(b->sum.count, a->sum.count);
 	return cmp != 0 ? cmp : compare_owners(a->first, b->first);
 }
 
@@ -112,10 +106,10 @@ static int rank_of(const struct application *a)
 static int compare_priority(const void *x, const void *y)
 {
 	const struct run *a = x, *b = y;
-	int cmp = order(rank_of(&a->sum), rank_of(&b->sum));
+	int cmp = COMPARE(rank_of(&a->sum), rank_of(&b->sum));
 
-	cmp = cmp != 0 ? cmp : order(b->sum.count, a->sum.count);
-	cmp = cmp != 0 ? cmp : order(a->sum.idle_s, b->sum.idle_s);
+	cmp = cmp != 0 ? cmp : COMPARE(b->sum.count, a->sum.count);
+	cmp = cmp != 0 ? cmp : COMPARE(a->sum.idle_s, b->sum.idle_s);
 	return cmp != 0 ? cmp : compare_runs(a, b);
 }
 
@@ -158,11 +152,6 @@ static void add_run(struct buf *out, const struct run *r, size_t connections)
 	}
 }
 
-static size_t at_most(size_t count, size_t max)
-{
-	return count < max ? count : max;
-}
-
 /* Returns how many connections each application may list, so that all fit. */
 static size_t fair_share(const struct run *runs, size_t count)
 {
@@ -172,7 +161,7 @@ static size_t fair_share(const struct run *runs, size_t count)
 		share--;
 		sum = 0;
 		for (size_t i = 0; i < count; i++)
-			sum += at_most(runs[i].count, share);
+			sum += min_i64(runs[i].count, share);
 	} while (sum > CONNECTIONS_MAX);
 	return share;
 }
@@ -182,11 +171,11 @@ static void add_runs(struct buf *out, struct run *runs, size_t count)
 	size_t share;
 
 	qsort(runs, count, sizeof(*runs), compare_priority);
-	count = at_most(count, APPLICATIONS_MAX);
+	count = min_i64(count, APPLICATIONS_MAX);
 	qsort(runs, count, sizeof(*runs), compare_runs);
 	share = fair_share(runs, count);
 	for (size_t i = 0; i < count; i++)
-		add_run(out, &runs[i], at_most(runs[i].count, share));
+		add_run(out, &runs[i], min_i64(runs[i].count, share));
 }
 
 void applications_summarize(struct buf *out, const struct client_list_reply *list)
@@ -211,42 +200,19 @@ void applications_summarize(struct buf *out, const struct client_list_reply *lis
 
 /* --- parsing the summary ---------------------------------------------------------------------- */
 
-struct line {
-	const char *at;
-	size_t len;
-};
-
-static int64_t number_field(struct line l, const char *name, int64_t max, int64_t missing)
+static int64_t count_in(struct span l, const char *name)
 {
-	size_t len = 0;
-	const char *text = client_field(l.at, l.len, name, &len);
-	int64_t value;
-
-	return text && number_parse(text, len, 0, max, &value) ? value : missing;
+	return client_field_number(l, name, CLIENT_FIGURE_MAX, 0);
 }
 
-static int64_t count_in(struct line l, const char *name)
+static void parse_command(char out[static COMMAND_NAME_BYTES], struct span l)
 {
-	return number_field(l, name, CLIENT_FIGURE_MAX, 0);
+	struct span command = client_field(l, "cmd=");
+
+	command_display_name(out, command.at ? command.at : "", command.len);
 }
 
-static void parse_text(char *out, size_t size, struct line l, const char *name)
-{
-	size_t len = 0;
-	const char *text = client_field(l.at, l.len, name, &len);
-
-	text_clean(out, size, text ? text : "", len);
-}
-
-static void parse_command(char out[static COMMAND_NAME_BYTES], struct line l)
-{
-	size_t len = 0;
-	const char *text = client_field(l.at, l.len, "cmd=", &len);
-
-	command_display_name(out, text ? text : "", len);
-}
-
-static void parse_application(struct application *a, struct line l, enum client_kind kind)
+static void parse_application(struct application *a, struct span l, enum client_kind kind)
 {
 	*a = (struct application){
 	    .kind = kind,
@@ -257,35 +223,35 @@ static void parse_application(struct application *a, struct line l, enum client_
 	    .youngest_s = count_in(l, "youngest="),
 	    .oldest_s = count_in(l, "oldest="),
 	    .unread_bytes = count_in(l, "omem="),
-	    .commands = number_field(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
-	    .sent_bytes = number_field(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .commands = client_field_number(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .sent_bytes = client_field_number(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
 	};
-	parse_text(a->name, sizeof(a->name), l, "name=");
-	parse_text(a->host, sizeof(a->host), l, "host=");
-	parse_text(a->user, sizeof(a->user), l, "user=");
-	parse_text(a->library, sizeof(a->library), l, "lib-name=");
+	client_field_copy(a->name, sizeof(a->name), l, "name=");
+	client_field_copy(a->host, sizeof(a->host), l, "host=");
+	client_field_copy(a->user, sizeof(a->user), l, "user=");
+	client_field_copy(a->library, sizeof(a->library), l, "lib-name=");
 	parse_command(a->command, l);
 }
 
-static void parse_connection(struct connection *c, struct line l, size_t application)
+static void parse_connection(struct connection *c, struct span l, size_t application)
 {
 	*c = (struct connection){
 	    .application = (int64_t)application,
 	    .id = count_in(l, "id="),
-	    .port = number_field(l, "port=", UINT16_MAX, 0),
+	    .port = client_field_number(l, "port=", UINT16_MAX, 0),
 	    .age_s = count_in(l, "age="),
 	    .idle_s = count_in(l, "idle="),
 	    .unread_bytes = count_in(l, "omem="),
-	    .commands = number_field(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
-	    .sent_bytes = number_field(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .commands = client_field_number(l, "tot-cmds=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
+	    .sent_bytes = client_field_number(l, "tot-net-out=", CLIENT_FIGURE_MAX, FACT_UNKNOWN),
 	};
 	parse_command(c->command, l);
 }
 
 /* Returns false if the application table is full and parsing must stop. */
-static bool parse_line(struct applications_facts *out, struct line l)
+static bool parse_line(struct applications_facts *out, struct span l)
 {
-	int64_t kind = number_field(l, "kind=", CLIENT_KINDS - 1, -1);
+	int64_t kind = client_field_number(l, "kind=", CLIENT_KINDS - 1, -1);
 
 	if (kind >= 0 && out->application_count == APPLICATIONS_MAX)
 		return false;
@@ -293,7 +259,7 @@ static bool parse_line(struct applications_facts *out, struct line l)
 		parse_application(&out->applications[out->application_count++], l,
 				  (enum client_kind)kind);
 	else if (out->application_count == 0)
-		out->total = number_field(l, "total=", CLIENT_FIGURE_MAX, out->total);
+		out->total = client_field_number(l, "total=", CLIENT_FIGURE_MAX, out->total);
 	else if (out->connection_count < CONNECTIONS_MAX && count_in(l, "id=") > 0)
 		parse_connection(&out->connections[out->connection_count++], l,
 				 out->application_count - 1);
@@ -302,17 +268,10 @@ static bool parse_line(struct applications_facts *out, struct line l)
 
 bool applications_parse(struct applications_facts *out, const char *text, size_t len)
 {
-	const char *end = text + len;
-
 	out->application_count = out->connection_count = 0;
 	out->total = FACT_UNKNOWN;
-	while (text < end) {
-		const char *newline = memchr(text, '\n', (size_t)(end - text));
-
-		if (!parse_line(out,
-				(struct line){text, (size_t)((newline ? newline : end) - text)}))
+	for (struct span rest = {text, len}; rest.len > 0;)
+		if (!parse_line(out, span_cut(&rest, '\n')))
 			break;
-		text = newline ? newline + 1 : end;
-	}
 	return out->total != FACT_UNKNOWN;
 }

@@ -57,13 +57,6 @@ static void hide_in_redirection(struct reply *r, const char *word)
 
 /* --- CLUSTER NODES ---------------------------------------------------------------------------- */
 
-static const char *next_line(const char *at, const char *end)
-{
-	const char *newline = memchr(at, '\n', (size_t)(end - at));
-
-	return newline ? newline + 1 : end;
-}
-
 static bool has_secret(const char *line, const char *end)
 {
 	return end - line > HOST_AT && has_40_digits(line + HOST_AT, end) &&
@@ -91,8 +84,8 @@ static const char *kept_part(const char *line, const char *end)
 
 	if (!has_40_digits(line, end))
 		return NULL;
-	ports = find_ports(line, has_secret(line, end) ? end : next_line(line, end));
-	if (!ports || find_ports(ports + 1, next_line(ports, end)))
+	ports = find_ports(line, has_secret(line, end) ? end : text_next_line(line, end));
+	if (!ports || find_ports(ports + 1, text_next_line(ports, end)))
 		return NULL;
 	return has_secret(line, end) ? ports : line;
 }
@@ -111,7 +104,7 @@ static void hide_from(struct reply *r, const char *line)
 		}
 		if (kept != line)
 			to = put_hidden(put(to, line, HOST_AT));
-		line = next_line(kept, end);
+		line = text_next_line(kept, end);
 		to = put(to, kept, (size_t)(line - kept));
 	}
 	truncate_at(r, to);
@@ -122,7 +115,7 @@ static void hide_in_nodes(struct reply *r)
 	const char *line = r->str, *end = r->str + r->len;
 
 	while (line < end && !has_secret(line, end))
-		line = next_line(line, end);
+		line = text_next_line(line, end);
 	if (line < end)
 		hide_from(r, line);
 }

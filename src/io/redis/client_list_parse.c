@@ -7,7 +7,6 @@
 
 #include "base/mem.h"
 #include "base/number.h"
-#include "base/span.h"
 #include "base/text.h"
 
 /* The fields of a line, in the order of `names`. */
@@ -113,11 +112,6 @@ static bool is_handshake_command(struct span command)
 
 /* --- clients ---------------------------------------------------------------------------------- */
 
-static void copy_text(char *out, size_t size, struct span p)
-{
-	text_clean(out, size, p.at, p.len);
-}
-
 static int64_t number_of(struct span p)
 {
 	int64_t value;
@@ -152,12 +146,12 @@ static void parse_client(struct client_entry *c, const struct span f[FIELDS], in
 	    .sent_bytes = number_of(f[FIELD_SENT]),
 	};
 	c->port = client_address_split(f[FIELD_ADDR].at, f[FIELD_ADDR].len, c->host);
-	copy_text(c->name, sizeof(c->name), f[FIELD_NAME]);
-	copy_text(c->library, sizeof(c->library), f[FIELD_LIBRARY]);
-	copy_text(c->version, sizeof(c->version), f[FIELD_VERSION]);
-	copy_text(c->user, sizeof(c->user), f[FIELD_USER]);
-	copy_text(c->flags, sizeof(c->flags), f[FIELD_FLAGS]);
-	copy_text(c->command, sizeof(c->command), f[FIELD_CMD]);
+	text_clean(c->name, sizeof(c->name), f[FIELD_NAME].at, f[FIELD_NAME].len);
+	text_clean(c->library, sizeof(c->library), f[FIELD_LIBRARY].at, f[FIELD_LIBRARY].len);
+	text_clean(c->version, sizeof(c->version), f[FIELD_VERSION].at, f[FIELD_VERSION].len);
+	text_clean(c->user, sizeof(c->user), f[FIELD_USER].at, f[FIELD_USER].len);
+	text_clean(c->flags, sizeof(c->flags), f[FIELD_FLAGS].at, f[FIELD_FLAGS].len);
+	text_clean(c->command, sizeof(c->command), f[FIELD_CMD].at, f[FIELD_CMD].len);
 }
 
 static bool has_flag(struct span flags, const char *any_of)
@@ -211,7 +205,7 @@ static void add_client(struct client_list_reply *out, size_t *cap, const struct 
 	out->clients[out->count++].kind = kind;
 }
 
-static int compare_ids(const void *a, const void *b)
+int client_compare_ids(const void *a, const void *b)
 {
 	const struct client_entry *x = a, *y = b;
 
@@ -235,8 +229,7 @@ static bool parse(struct client_list_reply *out, const char *text, size_t len, b
 		any = true;
 		add_client(out, &cap, fields, id, lists_all);
 	}
-	if (out->count > 1)
-		qsort(out->clients, out->count, sizeof(*out->clients), compare_ids);
+	mem_sort(out->clients, out->count, sizeof(*out->clients), client_compare_ids);
 	return any;
 }
 

@@ -2,6 +2,7 @@
 #ifndef REDIS_CLIENT_LIST_PARSE_H
 #define REDIS_CLIENT_LIST_PARSE_H
 
+#include "base/span.h"
 #include "model/clients/client_list.h"
 
 /* Parses the reply to CLIENT LIST. Returns false if the text is not a client list. Free *out with
@@ -16,7 +17,13 @@ void client_list_done(struct client_list_reply *c);
 bool command_may_block(const char *name, size_t len);
 /* True for a command that changes data. */
 bool command_is_write(const char *name, size_t len);
-/* Returns the value of a field, such as "addr=", on a line of CLIENT LIST, or NULL. */
-const char *client_field(const char *line, size_t len, const char *name, size_t *value_len);
+/* Returns the value of a field, such as "addr=", on a line of CLIENT LIST. Missing: {NULL, 0}. */
+struct span client_field(struct span line, const char *name);
+/* Copies the sanitised value, or "". */
+void client_field_copy(char *out, size_t size, struct span line, const char *name);
+/* Returns `missing` unless the value is a number from 0 to max. */
+int64_t client_field_number(struct span line, const char *name, int64_t max, int64_t missing);
+/* Orders struct client_entry by id, for qsort and bsearch. */
+int client_compare_ids(const void *a, const void *b);
 
 #endif

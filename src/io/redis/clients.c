@@ -16,183 +16,145 @@
 /* A client that has been idle for longer did not start the current failover. */
 #define STARTED_WITHIN_S 600
 
-const char *client_field(const char *line, size_t len, const char *name, size_t *value_len)
+struct span client_field(struct span line, const char *name)
 {
-	size_t name_len = strlen(name);
-	const char *end = line + len;
+	while (line.len > 0) {
+		struct span field = span_cut(&line, ' ');
 
-	while (line < end) {
-		const char *space = memchr(line, ' ', (size_t)(end - line));
-		const char *stop = space ? space : end;
-
-		if ((size_t)(stop - line) >= name_len && memcmp(line, name, name_len) == 0) {
-			*value_len = (size_t)(stop - line) - name_len;
-			return line + name_len;
-		}
-		line = stop + 1;
+		if (span_starts_with(field, name))
+			return (struct span){field.at + strlen(name), field.len - strlen(name)};
 	}
-	return NULL;
+	return (struct span){NULL, 0};
+}
+
+void client_field_copy(char *out, size_t size, struct span line, const char *name)
+{
+	struct span value = client_field(line, name);
+
+	text_clean(out, size, value.at ? value.at : "", value.len);
+}
+
+int64_t client_field_number(struct span line, const char *name, int64_t max, int64_t missing)
+{
+	struct span text = client_field(line, name);
+	int64_t value;
+
+	return text.at && number_parse(text.at, text.len, 0, max, &value) ? value : missing;
 }
 
 bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 {
-	const char *end = text + len;
 	bool any = false;
 
 	*out = (struct clients_facts){0};
-	while (text < end) {
-		const char *newline = memchr(text, '\n', (size_t)(end - text));
-		size_t line_len = (size_t)((newline ? newline : end) - text);
-		size_t flags_len = 0, command_len = 0;
-		const char *flags = client_field(text, line_len, "flags=", &flags_len);
-		const char *command = client_field(text, line_len, "cmd=", &command_len);
+	for (struct span rest = {text, len}; rest.len > 0;) {
+		struct span line = span_cut(&rest, '\n');
+		struct span flags = client_field(line, "flags=");
+		struct span command = client_field(line, "cmd=");
 
-		any = any || flags;
-		if (flags && command && memchr(flags, 'b', flags_len)) {
+		any = any || flags.at;
+		if (flags.at && command.at && memchr(flags.at, 'b', flags.len)) {
 			out->blocked++;
-			out->postponed += !command_may_block(command, command_len);
+			out->postponed += !command_may_block(command.at, command.len);
 		}
-		text = newline ? newline + 1 : end;
 	}
 	return any;
 }
 
 int64_t clients_oldest_age_s(const char *text, size_t len)
 {
-	const char *end = text + len;
-	int64_t oldest_s = FACT_UNKNOWN, age_s;
+	int64_t oldest_s = FACT_UNKNOWN;
 
-	while ((text = client_field(text, (size_t)(end - text), "age=", &len))) {
-		if (number_parse(text, len, 0, INT32_MAX, &age_s) && age_s > oldest_s)
-			oldest_s = age_s;
-		text += len;
-	}
+	for (struct span rest = {text, len}; rest.len > 0;)
+		oldest_s = max_i64(oldest_s, client_field_number(span_cut(&rest, ' '),
+								 "age=", INT32_MAX, FACT_UNKNOWN));
 	return oldest_s;
 }
 
 /* --- failover initiators ---------------------------------------------------------------------- */
 
-static bool is_text(const char *value, size_t len, const char *text)
-{
-	return strlen(text) == len && memcmp(value, text, len) == 0;
-}
-
 /* Before 7.0, CLIENT LIST omits subcommands, so SENTINEL and CLUSTER FAILOVER are not
  * recognised. */
-static bool is_failover_command(const char *command, size_t len)
+static bool is_failover_command(struct span command)
 {
 	static const char *const names[] = {"sentinel|failover", "cluster|failover", "failover",
 					    "replicaof", "slaveof"};
 
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (is_text(command, len, names[i]))
+		if (span_is(command, names[i]))
 			return true;
 	return false;
 }
 
-/* Returns OPERATOR from the client name "redoubt-OPERATOR-failover", or NULL for any other name. */
-static const char *operator_in(const char *name, size_t len, size_t *operator_len)
+/* Returns OPERATOR from the client name "redoubt-OPERATOR-failover", or "" for any other name. */
+static struct span operator_in(struct span name)
 {
 	const size_t prefix = sizeof(OPERATOR_PREFIX) - 1, suffix = sizeof(OPERATOR_SUFFIX) - 1;
 
-	if (len <= prefix + suffix || memcmp(name, OPERATOR_PREFIX, prefix) != 0 ||
-	    memcmp(name + len - suffix, OPERATOR_SUFFIX, suffix) != 0)
-		return NULL;
-	*operator_len = len - prefix - suffix;
-	return name + prefix;
+	if (name.len <= prefix + suffix || !span_starts_with(name, OPERATOR_PREFIX) ||
+	    memcmp(name.at + name.len - suffix, OPERATOR_SUFFIX, suffix) != 0)
+		return (struct span){"", 0};
+	return (struct span){name.at + prefix, name.len - prefix - suffix};
 }
 
 /* Recognises another redoubt by its client name, because polls have overwritten its last command.
  * Excludes the client that is running this CLIENT LIST: only it still holds arguments. */
-static bool is_redoubt(const char *line, size_t len, const char *command, size_t command_len)
+static bool is_redoubt(struct span line, struct span command)
 {
-	size_t name_len = 0, held_len = 0, unused;
-	const char *name = client_field(line, len, "name=", &name_len);
-	const char *held = client_field(line, len, "argv-mem=", &held_len);
-
-	return name && operator_in(name, name_len, &unused) &&
-	       ((held && is_text(held, held_len, "0")) ||
-		(!is_text(command, command_len, "client|list") &&
-		 !is_text(command, command_len, "client")));
+	return operator_in(client_field(line, "name=")).len > 0 &&
+	       (span_is(client_field(line, "argv-mem="), "0") ||
+		(!span_is(command, "client|list") && !span_is(command, "client")));
 }
 
-static bool may_be_initiator(const char *line, size_t len)
+static bool may_be_initiator(struct span line)
 {
-	size_t command_len = 0, idle_len = 0;
-	const char *command = client_field(line, len, "cmd=", &command_len), *idle;
-	int64_t idle_s;
+	struct span command = client_field(line, "cmd=");
 
-	if (!command || (!is_failover_command(command, command_len) &&
-			 !is_redoubt(line, len, command, command_len)))
-		return false;
-	idle = client_field(line, len, "idle=", &idle_len);
-	return idle && number_parse(idle, idle_len, 0, STARTED_WITHIN_S, &idle_s);
+	return command.at && (is_failover_command(command) || is_redoubt(line, command)) &&
+	       client_field_number(line, "idle=", STARTED_WITHIN_S, -1) >= 0;
 }
 
 bool starters_pick(struct buf *out, const char *text, size_t len)
 {
-	const char *end = text + len;
-	size_t count = 0, unused;
+	size_t count = 0;
 	bool any = false;
 
-	while (text < end && count < STARTERS_MAX) {
-		const char *newline = memchr(text, '\n', (size_t)(end - text));
-		size_t line_len = (size_t)((newline ? newline : end) - text);
+	for (struct span rest = {text, len}; rest.len > 0 && count < STARTERS_MAX;) {
+		struct span line = span_cut(&rest, '\n');
 
-		any = any || client_field(text, line_len, "cmd=", &unused);
-		if (may_be_initiator(text, line_len)) {
-			buf_add(out, text, line_len);
+		any = any || client_field(line, "cmd=").at;
+		if (may_be_initiator(line)) {
+			buf_add(out, line.at, line.len);
 			buf_addch(out, '\n');
 			count++;
 		}
-		text = newline ? newline + 1 : end;
 	}
 	return any;
 }
 
-static void copy_field(char *out, size_t size, const char *line, size_t len, const char *name)
+static void parse_initiator(struct starter_facts *out, struct span line)
 {
-	size_t value_len = 0;
-	const char *value = client_field(line, len, name, &value_len);
+	struct span user = operator_in(client_field(line, "name="));
 
-	text_clean(out, size, value ? value : "", value_len);
-}
-
-static void parse_initiator(struct starter_facts *out, const char *line, size_t len)
-{
-	size_t name_len = 0, operator_len = 0, idle_len = 0;
-	const char *name = client_field(line, len, "name=", &name_len);
-	const char *operator_name = name ? operator_in(name, name_len, &operator_len) : NULL;
-	const char *idle = client_field(line, len, "idle=", &idle_len);
-	size_t command_len = 0;
-	const char *command = client_field(line, len, "cmd=", &command_len);
-	bool sent_failover = command && is_failover_command(command, command_len);
-
-	copy_field(out->addr, sizeof(out->addr), line, len, "addr=");
-	copy_field(out->name, sizeof(out->name), line, len, "name=");
-	copy_field(out->user, sizeof(out->user), line, len, "user=");
-	copy_field(out->library, sizeof(out->library), line, len, "lib-name=");
-	text_clean(out->command, sizeof(out->command), sent_failover ? command : "",
-		   sent_failover ? command_len : 0);
-	text_clean(out->operator_name, sizeof(out->operator_name),
-		   operator_name ? operator_name : "", operator_len);
-	out->idle_s = 0;
-	if (idle)
-		number_parse(idle, idle_len, 0, STARTED_WITHIN_S, &out->idle_s);
+	client_field_copy(out->addr, sizeof(out->addr), line, "addr=");
+	client_field_copy(out->name, sizeof(out->name), line, "name=");
+	client_field_copy(out->user, sizeof(out->user), line, "user=");
+	client_field_copy(out->library, sizeof(out->library), line, "lib-name=");
+	out->command[0] = '\0';
+	if (is_failover_command(client_field(line, "cmd=")))
+		client_field_copy(out->command, sizeof(out->command), line, "cmd=");
+	text_clean(out->operator_name, sizeof(out->operator_name), user.at, user.len);
+	out->idle_s = client_field_number(line, "idle=", STARTED_WITHIN_S, 0);
 }
 
 void starters_parse(struct starters_facts *out, const char *text, size_t len)
 {
-	const char *end = text + len;
-
 	out->count = 0;
-	while (text < end && out->count < STARTERS_MAX) {
-		const char *newline = memchr(text, '\n', (size_t)(end - text));
-		size_t line_len = (size_t)((newline ? newline : end) - text);
+	for (struct span rest = {text, len}; rest.len > 0 && out->count < STARTERS_MAX;) {
+		struct span line = span_cut(&rest, '\n');
 
-		if (may_be_initiator(text, line_len))
-			parse_initiator(&out->items[out->count++], text, line_len);
-		text = newline ? newline + 1 : end;
+		if (may_be_initiator(line))
+			parse_initiator(&out->items[out->count++], line);
 	}
 }
 

@@ -149,9 +149,7 @@ static void parse_open_slot(struct slot_sink *sink, struct cluster_node_line *li
 		return;
 	open.slot = (uint16_t)slot;
 	open.importing = dash[1] == '<';
-	sink->scratch->open = mem_grow(sink->scratch->open, &sink->scratch->open_cap, sink->open + 1,
-				       sizeof(open));
-	sink->scratch->open[sink->open++] = open;
+	*MEM_APPEND(sink->scratch->open, sink->open, sink->scratch->open_cap) = open;
 	line->open_count++;
 }
 

@@ -70,8 +70,7 @@ static const struct pair *pair_at(const struct credentials *c, size_t index)
 
 static void wipe_string(char **s)
 {
-	if (*s)
-		mem_wipe_free(*s, strlen(*s));
+	mem_wipe_free_str(*s);
 	*s = NULL;
 }
 
@@ -140,8 +139,7 @@ void credentials_set_master(struct credentials *c, const char *master, const cha
 	struct master_pair *m = find_master(c, master);
 
 	if (!m) {
-		c->masters = mem_grow(c->masters, &c->master_cap, c->master_count + 1, sizeof(*m));
-		m = &c->masters[c->master_count++];
+		m = MEM_APPEND(c->masters, c->master_count, c->master_cap);
 		*m = (struct master_pair){ .master = mem_strdup(master) };
 	}
 	pair_set(&m->pair, user, password);
@@ -159,14 +157,9 @@ bool credentials_have(const struct credentials *c, enum credential_kind kind)
 	return c->kinds[kind].password != NULL || c->typed[kind].password != NULL;
 }
 
-static bool strings_equal(const char *a, const char *b)
-{
-	return a && b ? strcmp(a, b) == 0 : a == b;
-}
-
 static bool pairs_equal(const struct pair *a, const struct pair *b)
 {
-	return strings_equal(a->user, b->user) && strings_equal(a->password, b->password);
+	return text_equal(a->user, b->user) && text_equal(a->password, b->password);
 }
 
 /* A pair that was refused once is not sent a second time under another name: servers log and
@@ -253,8 +246,7 @@ static void set_known(struct credentials *c, struct known_login login)
 	struct known_login *known = find_known(c, &login.node);
 
 	if (!known) {
-		c->known = mem_grow(c->known, &c->known_cap, c->known_count + 1, sizeof(*known));
-		known = &c->known[c->known_count++];
+		known = MEM_APPEND(c->known, c->known_count, c->known_cap);
 	}
 	*known = login;
 }
@@ -296,7 +288,7 @@ bool credentials_rotate(struct credentials *c, enum credential_kind kind, const 
 	struct master_pair *m = find_master(c, master);
 	struct pair *pair = m ? &m->pair : &c->kinds[kind];
 
-	if (strings_equal(pair->password, password))
+	if (text_equal(pair->password, password))
 		return false;
 	pair_set(m ? &m->previous : &c->previous[kind], pair->user, pair->password);
 	pair_set(pair, pair->user, password);
@@ -612,11 +604,6 @@ static void hide_error(struct reply *r, char text[CREDENTIALS_HIDDEN_BYTES])
 	r->len = strlen(text);
 }
 
-static bool starts_with(const struct reply *r, const char *word)
-{
-	return r->len >= strlen(word) && memcmp(r->str, word, strlen(word)) == 0;
-}
-
 void credentials_hide(const struct credentials *c, struct reply *r, char text[CREDENTIALS_HIDDEN_BYTES])
 {
 	size_t least = least_bytes(c);
@@ -625,7 +612,8 @@ void credentials_hide(const struct credentials *c, struct reply *r, char text[CR
 		return;
 	if (r->type != REPLY_ERROR)
 		hide_in(c, r, least, false);
-	else if (credentials_mentions(c, r->str, r->len) && !starts_with(r, "MOVED ") && !starts_with(r, "ASK "))
+	else if (credentials_mentions(c, r->str, r->len) && !text_starts_with(r->str, "MOVED ") &&
+		 !text_starts_with(r->str, "ASK "))
 		hide_error(r, text);
 }
 

@@ -33,10 +33,9 @@ struct suspect {
 
 static struct span field(struct span line, const char *name)
 {
-	size_t len = 0;
-	const char *value = client_field(line.at, line.len, name, &len);
+	struct span value = client_field(line, name);
 
-	return (struct span){value ? value : "", len};
+	return value.at ? value : (struct span){"", 0};
 }
 
 /* Returns the integer part of a number, or -1 if the text is not a number. */
@@ -223,11 +222,6 @@ void culprits_extract_acl_log(struct buf *out, const struct reply *log, const ch
 
 /* --- parsing the extracted lines -------------------------------------------------------------- */
 
-static void copy_text(char *out, size_t size, struct span value)
-{
-	text_clean(out, size, value.at, value.len);
-}
-
 void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 {
 	struct span rest = {text, len};
@@ -245,10 +239,14 @@ void culprits_parse(struct culprits_facts *out, const char *text, size_t len)
 		if (fault == NAMED_FAULTS)
 			continue;
 		c->fault = (enum client_fault)fault;
-		copy_text(c->addr, sizeof(c->addr), field(line, "addr="));
-		copy_text(c->name, sizeof(c->name), field(line, "name="));
-		copy_text(c->user, sizeof(c->user), field(line, "user="));
-		copy_text(c->command, sizeof(c->command), field(line, "cmd="));
+		text_clean(c->addr, sizeof(c->addr), field(line, "addr=").at,
+			   field(line, "addr=").len);
+		text_clean(c->name, sizeof(c->name), field(line, "name=").at,
+			   field(line, "name=").len);
+		text_clean(c->user, sizeof(c->user), field(line, "user=").at,
+			   field(line, "user=").len);
+		text_clean(c->command, sizeof(c->command), field(line, "cmd=").at,
+			   field(line, "cmd=").len);
 		c->idle_s = idle_s >= 0 && idle_s < RECENT_S ? idle_s : 0;
 		out->count++;
 	}

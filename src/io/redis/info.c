@@ -90,11 +90,6 @@ struct info_parse {
 	struct line *before;
 };
 
-static bool value_is(const char *value, size_t len, const char *text)
-{
-	return len == strlen(text) && memcmp(value, text, len) == 0;
-}
-
 static void parse_version(struct info_facts *out, const char *value, size_t len, bool valkey)
 {
 	/* Valkey also says redis_version, 7.2.4 for ever. */
@@ -106,20 +101,20 @@ static void parse_version(struct info_facts *out, const char *value, size_t len,
 
 static enum server_mode parse_mode(const char *value, size_t len)
 {
-	if (value_is(value, len, "standalone"))
+	if (text_is(value, len, "standalone"))
 		return MODE_STANDALONE;
-	if (value_is(value, len, "cluster"))
+	if (text_is(value, len, "cluster"))
 		return MODE_CLUSTER;
-	return value_is(value, len, "sentinel") ? MODE_SENTINEL : MODE_UNKNOWN;
+	return text_is(value, len, "sentinel") ? MODE_SENTINEL : MODE_UNKNOWN;
 }
 
-static enum role parse_role(const char *value, size_t len)
+enum role info_parse_role(const char *value, size_t len)
 {
-	if (value_is(value, len, "master") || value_is(value, len, "primary"))
+	if (text_is(value, len, "master") || text_is(value, len, "primary"))
 		return ROLE_MASTER;
-	if (value_is(value, len, "slave") || value_is(value, len, "replica"))
+	if (text_is(value, len, "slave") || text_is(value, len, "replica"))
 		return ROLE_REPLICA;
-	return value_is(value, len, "sentinel") ? ROLE_SENTINEL : ROLE_UNKNOWN;
+	return text_is(value, len, "sentinel") ? ROLE_SENTINEL : ROLE_UNKNOWN;
 }
 
 /* Dragonfly writes "df-v1.27.1". */
@@ -144,11 +139,11 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 		p->out->mode = parse_mode(value, len);
 		break;
 	case SPECIAL_CLUSTER_ENABLED:
-		p->cluster_enabled = value_is(value, len, "1");
+		p->cluster_enabled = text_is(value, len, "1");
 		break;
 	case SPECIAL_ROLE:
-		p->out->is_active_replica = value_is(value, len, "active-replica");
-		p->out->role = p->out->is_active_replica ? ROLE_MASTER : parse_role(value, len);
+		p->out->is_active_replica = text_is(value, len, "active-replica");
+		p->out->role = p->out->is_active_replica ? ROLE_MASTER : info_parse_role(value, len);
 		break;
 	case SPECIAL_MASTER_HOST:
 		p->master_host = value;
@@ -158,7 +153,7 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 		number_parse(value, len, 1, UINT16_MAX, &p->master_port);
 		break;
 	case SPECIAL_MASTER_LINK:
-		if (value_is(value, len, "up") || value_is(value, len, "down"))
+		if (text_is(value, len, "up") || text_is(value, len, "down"))
 			p->out->master_link_up = value[0] == 'u';
 		break;
 	case SPECIAL_SHUTDOWN: /* only there while it waits for replicas, with writes paused */
@@ -180,7 +175,7 @@ static void parse_special(struct info_parse *p, unsigned special, const char *va
 		p->out->provider = special == SPECIAL_UPSTASH ? PROVIDER_UPSTASH : PROVIDER_REDIS_ENTERPRISE;
 		break;
 	case SPECIAL_BUILD_ID: /* the INFO that clients get from its proxy has no rlec_version */
-		if (p->out->provider == PROVIDER_NONE && value_is(value, len, "0000000000000000000000000000000000000000"))
+		if (p->out->provider == PROVIDER_NONE && text_is(value, len, "0000000000000000000000000000000000000000"))
 			p->out->provider = PROVIDER_REDIS_ENTERPRISE;
 		break;
 	case SPECIAL_ERRORS:
@@ -218,9 +213,9 @@ static void module_line(struct info_facts *out, const char *s, size_t len)
 	int64_t version = 0;
 
 	for (int i = 0; i < 2 && next_pair(&s, end, &key, &key_len, &value, &value_len); i++) {
-		if (value_is(key, key_len, "name"))
+		if (text_is(key, key_len, "name"))
 			text_clean(name, sizeof(name), value, value_len);
-		else if (value_is(key, key_len, "ver"))
+		else if (text_is(key, key_len, "ver"))
 			number_parse(value, value_len, 0, INT32_MAX, &version);
 	}
 	for (char *at = name; (at = strpbrk(at, " ="));)
@@ -242,16 +237,16 @@ static void replica_line(struct info_facts *out, const char *s, size_t len)
 	int64_t port = 0;
 
 	while (next_pair(&s, end, &key, &key_len, &value, &value_len)) {
-		if (value_is(key, key_len, "ip")) {
+		if (text_is(key, key_len, "ip")) {
 			ip = value;
 			ip_len = value_len;
-		} else if (value_is(key, key_len, "port")) {
+		} else if (text_is(key, key_len, "port")) {
 			number_parse(value, value_len, 1, READER_PORT, &port);
-		} else if (value_is(key, key_len, "state")) {
+		} else if (text_is(key, key_len, "state")) {
 			text_clean(r.state, sizeof(r.state), value, value_len);
-		} else if (value_is(key, key_len, "offset")) {
+		} else if (text_is(key, key_len, "offset")) {
 			number_parse(value, value_len, 0, INT64_MAX, &r.offset);
-		} else if (value_is(key, key_len, "lag")) {
+		} else if (text_is(key, key_len, "lag")) {
 			number_parse(value, value_len, 0, INT64_MAX, &r.lag_s);
 		}
 	}
@@ -264,9 +259,7 @@ static void replica_line(struct info_facts *out, const char *s, size_t len)
 	}
 	if (!ip || out->replica_count >= REPLICAS_MAX || !endpoint_set(&r.addr, ip, ip_len, port))
 		return;
-	out->replicas = mem_grow(out->replicas, &out->replica_cap, out->replica_count + 1,
-				 sizeof(*out->replicas));
-	out->replicas[out->replica_count++] = r;
+	*MEM_APPEND(out->replicas, out->replica_count, out->replica_cap) = r;
 }
 
 static void add_keys(int64_t *sum, const char *value, size_t len)
@@ -296,11 +289,11 @@ static void db_line(struct info_facts *out, const char *s, size_t len)
 	int64_t ttl_ms;
 
 	while (next_pair(&s, end, &key, &key_len, &value, &value_len)) {
-		if (value_is(key, key_len, "keys"))
+		if (text_is(key, key_len, "keys"))
 			add_keys(&out->keys, value, value_len);
-		else if (value_is(key, key_len, "expires"))
+		else if (text_is(key, key_len, "expires"))
 			add_keys(&out->volatile_keys, value, value_len);
-		else if (value_is(key, key_len, "avg_ttl") &&
+		else if (text_is(key, key_len, "avg_ttl") &&
 			 number_parse(value, value_len, 0, INT64_MAX / 2, &ttl_ms) && ttl_ms > out->keys_ttl_ms)
 			out->keys_ttl_ms = ttl_ms;
 	}
@@ -314,7 +307,7 @@ static void error_count(struct info_facts *out, size_t offset, const char *s, si
 	int64_t count;
 
 	while (next_pair(&s, end, &key, &key_len, &value, &value_len))
-		if (value_is(key, key_len, "count") &&
+		if (text_is(key, key_len, "count") &&
 		    number_parse(value, value_len, 0, INT64_MAX, &count))
 			memcpy((char *)out + offset, &count, sizeof(count));
 }
@@ -356,14 +349,14 @@ static void section_line(struct info_parse *p, const char *line, size_t len)
 {
 	p->any = true;
 	/* The section is there and empty when there is no key at all. */
-	if (value_is(line, len, "# Keyspace") && p->out->keys == FACT_UNKNOWN)
+	if (text_is(line, len, "# Keyspace") && p->out->keys == FACT_UNKNOWN)
 		p->out->keys = p->out->volatile_keys = 0;
 	/* An error that never happened has no line. */
-	if (value_is(line, len, "# Errorstats"))
+	if (text_is(line, len, "# Errorstats"))
 		errors_set(p->out, 0);
-	if (value_is(line, len, "# Modules"))
+	if (text_is(line, len, "# Modules"))
 		p->out->lists_modules = true;
-	if (value_is(line, len, "# KeyDB"))
+	if (text_is(line, len, "# KeyDB"))
 		p->out->program = PROGRAM_KEYDB;
 }
 

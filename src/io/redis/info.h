@@ -12,5 +12,6 @@ bool info_parse(struct info_facts *out, const char *text, size_t len);
 void info_reset(struct info_facts *out);
 /* Frees the replicas array. */
 void info_done(struct info_facts *out);
+enum role info_parse_role(const char *value, size_t len);
 
 #endif

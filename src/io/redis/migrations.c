@@ -6,6 +6,7 @@
 
 #include "base/number.h"
 #include "base/text.h"
+#include "model/cluster/migrations.h"
 #include "model/observation.h"
 #include "io/redis/field.h"
 
@@ -156,15 +157,6 @@ static void keep_if_relevant(struct migrations_facts *out, const struct migratio
 	out->items[out->count++] = *m;
 }
 
-/* A Redis source node lists every attempt under the same name, newest first. */
-static bool has_name(const struct migrations_facts *list, const char *name)
-{
-	for (size_t i = 0; i < list->count; i++)
-		if (strcmp(list->items[i].name, name) == 0)
-			return true;
-	return false;
-}
-
 bool migrations_parse(struct migrations_facts *out, const struct reply *r)
 {
 	struct migration_facts m;
@@ -173,7 +165,8 @@ bool migrations_parse(struct migrations_facts *out, const struct reply *r)
 	if (r->type != REPLY_ARRAY)
 		return false;
 	for (size_t i = 0; i < r->element_count; i++)
-		if (parse_migration(&m, r->elements[i]) && !has_name(out, m.name))
+		/* A Redis source node lists every attempt under the same name, newest first. */
+		if (parse_migration(&m, r->elements[i]) && !migrations_contain(out, m.name))
 			keep_if_relevant(out, &m);
 	return out->count > 0 || r->element_count == 0;
 }

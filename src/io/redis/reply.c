@@ -10,7 +10,6 @@
 #include "io/redis/reply.h"
 
 #include <hiredis/hiredis.h>
-#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +17,6 @@
 #include "base/buf.h"
 #include "base/mem.h"
 #include "base/number.h"
-#include "base/text.h"
 #include "io/redis/resp.h"
 
 #define CHUNK_BYTES     (16u * 1024)

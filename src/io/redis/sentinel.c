@@ -1,5 +1,6 @@
 #include "config.h"
 
+#include "io/redis/info.h"
 #include "io/redis/sentinel.h"
 
 #include <stdio.h>
@@ -36,11 +37,6 @@ static const struct field fields[] = {
 };
 
 static struct field_table table = FIELD_TABLE(fields);
-
-static bool text_is(const char *s, size_t len, const char *text)
-{
-	return len == strlen(text) && memcmp(s, text, len) == 0;
-}
 
 static uint32_t parse_flags(const char *s, size_t len)
 {
@@ -84,15 +80,6 @@ static uint32_t parse_flags(const char *s, size_t len)
 	return flags;
 }
 
-static enum role parse_role(const char *s, size_t len)
-{
-	if (text_is(s, len, "master") || text_is(s, len, "primary"))
-		return ROLE_MASTER;
-	if (text_is(s, len, "slave") || text_is(s, len, "replica"))
-		return ROLE_REPLICA;
-	return text_is(s, len, "sentinel") ? ROLE_SENTINEL : ROLE_UNKNOWN;
-}
-
 /* The host waits for its port. */
 struct instance_parse {
 	struct sentinel_instance *out;
@@ -113,7 +100,7 @@ static void parse_special(struct instance_parse *p, unsigned special, const stru
 		p->out->flags = parse_flags(value->str, value->len);
 		break;
 	case SPECIAL_ROLE:
-		p->out->role_reported = parse_role(value->str, value->len);
+		p->out->role_reported = info_parse_role(value->str, value->len);
 		break;
 	case SPECIAL_LINK_STATUS:
 		p->out->master_link_ok = text_is(value->str, value->len, "ok");
@@ -359,7 +346,7 @@ static bool parse_instance(struct sentinel_message *out, struct span body)
 
 	if (!first_word(&body, &type))
 		return false;
-	switch (parse_role(type.at, type.len)) {
+	switch (info_parse_role(type.at, type.len)) {
 	case ROLE_MASTER:
 		snprintf(out->instance_type, sizeof(out->instance_type), "master");
 		if (!parse_master(out, body))

@@ -2,8 +2,6 @@
 
 #include "io/redis/slot_stats.h"
 
-#include <string.h>
-
 static void parse_metric(struct slot_stat *s, const struct reply *name, const struct reply *value)
 {
 	if (value->type != REPLY_INTEGER || value->integer < 0 || value->integer > SLOT_FIGURE_MAX)

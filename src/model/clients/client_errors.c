@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "model/clients/clients.h"
 #include "model/store.h"
 
 /* Short bursts of errors, as from a failover or a mistyped command, are not reported. */
@@ -115,7 +114,7 @@ static int64_t counter_of(const struct info_facts *f, enum client_fault fault)
 	return count;
 }
 
-static struct error_run *run_of(const struct node *n, enum client_fault fault)
+struct error_run *client_error_run(const struct node *n, enum client_fault fault)
 {
 	for (size_t i = 0; i < n->error_run_count; i++)
 		if (n->error_runs[i].fault == fault)
@@ -125,14 +124,14 @@ static struct error_run *run_of(const struct node *n, enum client_fault fault)
 
 const struct error_run *client_errors_of(const struct node *n, enum client_fault fault)
 {
-	const struct error_run *r = run_of(n, fault);
+	const struct error_run *r = client_error_run(n, fault);
 
 	return r && r->said ? r : NULL;
 }
 
 bool client_errors_are_growing(const struct node *n, enum client_fault fault)
 {
-	return run_of(n, fault) != NULL;
+	return client_error_run(n, fault) != NULL;
 }
 
 bool client_errors_need_second_poll(const struct node *n)
@@ -200,12 +199,9 @@ static int64_t count_disconnected_members(const struct model *m, const struct no
 	const struct group *g = model_group(m, n->group_id);
 	int64_t count = 0;
 
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *replica = model_node(m, g->member_ids[i]);
-
-		count += replica && replica != n && replica->info.role == ROLE_REPLICA &&
+	FOR_EACH_MEMBER(replica, m, g)
+		count += replica != n && replica->info.role == ROLE_REPLICA &&
 			 replica->info.master_link_up != 1;
-	}
 	for (size_t i = 0; g && i < g->view_count; i++)
 		count += (g->views[i].facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) != 0;
 	return count;
@@ -258,7 +254,7 @@ static bool is_explained(const struct model *m, const struct node *n, enum clien
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	const struct error_run *logins = run_of(n, FAULT_WRONG_PASSWORD);
+	const struct error_run *logins = client_error_run(n, FAULT_WRONG_PASSWORD);
 	bool sentinels_isolated = master && node_is_watched_master(m, master) &&
 				  g->views[0].facts.num_other_sentinels == 0 &&
 				  g->views[0].facts.quorum > 1;
@@ -319,7 +315,7 @@ static bool lacks_culprit(const struct node *n, enum client_fault fault)
 bool client_errors_await_culprit(const struct model *m, const struct node *n,
 				 enum client_fault fault)
 {
-	const struct error_run *r = run_of(n, fault);
+	const struct error_run *r = client_error_run(n, fault);
 
 	return r && !r->said && lacks_culprit(n, fault) && is_problem(m, n, r);
 }
@@ -332,7 +328,7 @@ static bool is_harmless(const struct culprit *c)
 
 bool client_errors_seem_harmless(const struct node *n)
 {
-	return run_of(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
+	return client_error_run(n, FAULT_FORBIDDEN) && is_harmless(culprit_of(n, FAULT_FORBIDDEN));
 }
 
 bool client_errors_are_undecided(const struct model *m, const struct node *n)
@@ -417,7 +413,7 @@ static struct error_run *begin_run(struct node *n, enum client_fault fault, int6
 
 static void record_errors(struct model *m, struct node *n, enum client_fault fault, int64_t added)
 {
-	struct error_run *r = run_of(n, fault);
+	struct error_run *r = client_error_run(n, fault);
 	/* One poll can catch two errors of a slower client, so the rate of the whole series counts. */
 	bool is_slow = r && !r->said && added > 0 &&
 		       r->count + added <
@@ -536,7 +532,7 @@ static int64_t new_errors(const struct model *m, const struct node *n, const str
 
 static void record_usual_errors(struct model *m, const struct node *n, const struct info_facts *f)
 {
-	const struct error_run *r = run_of(n, FAULT_COMMAND_FAILS);
+	const struct error_run *r = client_error_run(n, FAULT_COMMAND_FAILS);
 	struct group *g =
 	    r && !r->said && r->last_ms == m->now_ms ? group_get(m, n->group_id) : NULL;
 	bool follows_outage =

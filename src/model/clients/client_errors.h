@@ -68,5 +68,7 @@ void client_errors_update(struct model *m, struct node *n, const struct info_fac
 void client_errors_log(struct model *m, struct node *n);
 /* Applies a CLIENT LIST or ACL LOG reply, or an error reply to either. */
 void apply_culprits(struct model *m, const struct observation *obs, struct node *n);
+/* Like client_errors_of, but also a run that is not reported yet. */
+struct error_run *client_error_run(const struct node *n, enum client_fault fault);
 
 #endif

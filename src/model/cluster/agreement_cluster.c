@@ -1,7 +1,6 @@
 #include "model/cluster/agreement_cluster.h"
 
 #include <stdio.h>
-#include <string.h>
 
 #include "model/store.h"
 #include "model/majority.h"

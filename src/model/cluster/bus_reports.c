@@ -89,11 +89,11 @@ static void read_lines(const struct model *m, struct cluster *c, struct bus_repo
 		peer = node_by_key(m, "cluster:", line->id);
 		if (!peer)
 			continue;
-		r->pings = mem_grow(r->pings, &r->ping_cap, r->ping_count + 1, sizeof(*r->pings));
-		r->pings[r->ping_count++] = (struct bus_ping){.node_id = peer->id,
-							      .port = line->bus_port,
-							      .is_flagged = is_flagged,
-							      .sent_ms = m->now_ms - waited_ms};
+		*MEM_APPEND(r->pings, r->ping_count, r->ping_cap) =
+		    (struct bus_ping){.node_id = peer->id,
+				      .port = line->bus_port,
+				      .is_flagged = is_flagged,
+				      .sent_ms = m->now_ms - waited_ms};
 		if (peer->link.lost_ms == 0 && waited_ms > IN_FLIGHT_MS)
 			c->reports_wanted_ms = m->now_ms;
 	}
@@ -111,8 +111,7 @@ void bus_reports_record(const struct model *m, struct deployment *d, const struc
 	if (obs->again || f->count < 2)
 		return;
 	read_lines(m, d->cluster, r, f, server_now_ms(m, by, f));
-	if (r->ping_count > 1)
-		qsort(r->pings, r->ping_count, sizeof(*r->pings), by_node);
+	mem_sort(r->pings, r->ping_count, sizeof(*r->pings), by_node);
 }
 
 bool bus_reports_are_wanted(const struct model *m, const struct deployment *d)

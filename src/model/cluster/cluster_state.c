@@ -96,12 +96,9 @@ static bool may_be_replaced(const struct model *m, const struct node *owner)
 {
 	const struct group *g = model_group(m, owner->group_id);
 
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n != owner && (node_answers(n) || (n->is_hidden && !n->said_down)))
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != owner && (node_answers(n) || (n->is_hidden && !n->said_down)))
 			return true;
-	}
 	return false;
 }
 

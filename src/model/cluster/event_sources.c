@@ -2,7 +2,6 @@
  * Adds cluster nodes as further sources of a recent event when their replies confirm it. Nodes are
  * polled in rotation, so they report the same change at different times.
  */
-#include <stdlib.h>
 #include <string.h>
 
 #include "model/cluster/cluster_store.h"

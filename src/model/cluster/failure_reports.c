@@ -4,8 +4,6 @@
  */
 #include "model/cluster/cluster_store.h"
 
-#include <string.h>
-
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/majority.h"
@@ -32,9 +30,7 @@ static void claim_set(struct model *m, struct cluster_member *cm, uint32_t by, e
 	struct fail_claim *c = claim_find(cm, by);
 
 	if (!c) {
-		cm->claims =
-		    mem_grow(cm->claims, &cm->claim_cap, cm->claim_count + 1, sizeof(*cm->claims));
-		c = &cm->claims[cm->claim_count++];
+		c = MEM_APPEND(cm->claims, cm->claim_count, cm->claim_cap);
 		*c = (struct fail_claim){.by = by, .how = how, .since_ms = m->now_ms};
 	}
 	if (c->how != how)

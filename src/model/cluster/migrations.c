@@ -1,7 +1,6 @@
 #include "model/cluster/migrations.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
@@ -217,7 +216,7 @@ static void apply_migration(struct model *m, struct deployment *d, const struct 
 		finish(m, d, g, ended_ms);
 }
 
-static bool is_listed(const struct migrations_facts *f, const char *name)
+bool migrations_contain(const struct migrations_facts *f, const char *name)
 {
 	for (size_t i = 0; i < f->count; i++)
 		if (strcmp(f->items[i].name, name) == 0)
@@ -247,7 +246,7 @@ static void end_forgotten(struct model *m, const struct deployment *d, const str
 		struct slot_migration *g = &d->cluster->migrations[i];
 
 		if (g->over_ms != 0 || model_node_resolve(m, leader_of(g, n)) != n->id ||
-		    is_listed(f, g->name))
+		    migrations_contain(f, g->name))
 			continue;
 		snprintf(g->state, sizeof(g->state), "%s", full ? "ended" : "failed");
 		snprintf(g->message, sizeof(g->message), "its %s %s",
@@ -321,20 +320,11 @@ bool migrations_need_poll(const struct model *m, const struct node *n, int64_t a
 
 /* --- progress and warnings -------------------------------------------------------------------- */
 
-static size_t slots_of(const struct node *n)
-{
-	size_t count = 0;
-
-	for (size_t i = 0; n->member && i < n->member->slot_count; i++)
-		count += (size_t)(n->member->slots[i].last - n->member->slots[i].first) + 1;
-	return count;
-}
-
 /* Estimates the number of keys in the snapshot from its share of the source's slots; 0: unknown. */
 static double estimate_total_keys(const struct model *m, const struct slot_migration *g)
 {
 	const struct node *from = model_node(m, g->from);
-	size_t owned = from ? slots_of(from) : 0;
+	size_t owned = from ? node_slot_count(from) : 0;
 
 	if (!from || !node_answers(from) || owned == 0 || from->info.keys <= 0 ||
 	    !is_snapshot(g->state))

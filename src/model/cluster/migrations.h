@@ -50,5 +50,6 @@ size_t migration_failures(const struct model *m, const struct cluster *c,
 			  const struct slot_migration *g);
 /* True if an attempt failed, and Redis repeats it by itself. */
 bool migration_is_retrying(const struct slot_migration *g);
+bool migrations_contain(const struct migrations_facts *f, const char *name);
 
 #endif

@@ -18,7 +18,6 @@
 #include "model/cluster/slots.h"
 #include "model/cluster/bus_reports.h"
 
-#define OWNER_NONE 0xffff
 /* For this long after a slot moved, its new owner's reply may not show the slot yet. */
 #define HANDOVER_SETTLE_MS 1000
 /* The most (source, target) pairs that are logged for one change of the map. */

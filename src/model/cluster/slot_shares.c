@@ -9,8 +9,6 @@
 #include "base/mem.h"
 #include "model/cluster/slots.h"
 
-#define OWNER_NONE 0xffff
-
 struct share {
 	uint32_t node_id; /* 0: slots without an owner */
 	size_t slots, range_count;

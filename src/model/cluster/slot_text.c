@@ -3,8 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/text.h"
-
 #define SHORT_RANGES 2
 
 static unsigned slots_in(struct slot_range r)

@@ -1,8 +1,7 @@
 #include "model/cluster/slots.h"
 
+#include "base/number.h"
 #include "model/cluster/cluster_state.h"
-
-#define OWNER_NONE 0xffff
 
 uint32_t slot_owner(const struct deployment *d, unsigned slot)
 {
@@ -30,18 +29,6 @@ size_t shard_letter(const struct model *m, uint32_t node_id, size_t order)
 	return g != NULL && g->letter != 0 ? g->letter - 1 : order;
 }
 
-/* CRC16-CCITT (XMODEM), as the cluster specification's appendix has it. */
-static uint16_t crc16(const char *data, size_t len)
-{
-	uint16_t crc = 0;
-	for (size_t i = 0; i < len; i++) {
-		crc ^= (uint16_t)((unsigned char)data[i] << 8);
-		for (int bit = 0; bit < 8; bit++)
-			crc = (uint16_t)(crc & 0x8000 ? (crc << 1) ^ 0x1021 : crc << 1);
-	}
-	return crc;
-}
-
 static size_t find_char(const char *s, size_t from, size_t len, char c)
 {
 	while (from < len && s[from] != c)
@@ -56,7 +43,7 @@ unsigned slot_of_key(const char *key, size_t len)
 		size_t close = find_char(key, open + 1, len, '}');
 		/* "{}" is no tag: the whole key counts (cluster.c:keyHashSlot). */
 		if (close < len && close > open + 1)
-			return crc16(key + open + 1, close - open - 1) % SLOT_COUNT;
+			return number_crc16(key + open + 1, close - open - 1) % SLOT_COUNT;
 	}
-	return crc16(key, len) % SLOT_COUNT;
+	return number_crc16(key, len) % SLOT_COUNT;
 }

@@ -20,4 +20,6 @@ size_t slot_uncovered(const struct deployment *d, struct slot_range *out, size_t
 size_t shard_letter(const struct model *m, uint32_t node_id, size_t order);
 size_t slot_count_of(const struct deployment *d, uint32_t node_id);
 
+#define OWNER_NONE 0xffff /* in cluster.owner */
+
 #endif

@@ -32,9 +32,8 @@ struct incident_fact *incident_fact_add(struct incident_facts *all, struct incid
 	fact.text = pool_take(all->strings, text);
 	fact.evidence = pool_take(all->strings, fact.evidence ? fact.evidence : "");
 	fact.to_ms = fact.to_ms > fact.from_ms ? fact.to_ms : fact.from_ms;
-	all->items = mem_grow(all->items, &all->cap, all->count + 1, sizeof(fact));
-	all->items[all->count] = fact;
-	return &all->items[all->count++];
+	*MEM_APPEND(all->items, all->count, all->cap) = fact;
+	return &all->items[all->count - 1];
 }
 
 void incident_facts_free(struct incident_facts *all)

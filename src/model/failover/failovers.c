@@ -129,7 +129,7 @@ struct failover_record *failover_recent(const struct model *m, size_t age)
 	return &m->failovers[(m->failover_first + m->failover_count - 1 - age) % FAILOVERS_MAX];
 }
 
-static void release(struct failover_record *f)
+void failover_free_arrays(struct failover_record *f)
 {
 	free(f->replicas);
 	free(f->observers);
@@ -145,7 +145,7 @@ struct failover_record *failover_add(struct model *m)
 						sizeof(*m->failovers));
 		m->failover_count++;
 	} else {
-		release(&m->failovers[m->failover_first]);
+		failover_free_arrays(&m->failovers[m->failover_first]);
 		m->failover_first = (m->failover_first + 1) % FAILOVERS_MAX;
 	}
 	struct failover_record *f = failover_recent(m, 0);
@@ -156,7 +156,7 @@ struct failover_record *failover_add(struct model *m)
 void failovers_clear(struct model *m)
 {
 	for (size_t i = 0; i < m->failover_count; i++)
-		release(failover_recent(m, i));
+		failover_free_arrays(failover_recent(m, i));
 	m->failover_first = m->failover_count = m->failovers_live = 0;
 	m->last_failover_id = 0;
 }
@@ -172,7 +172,7 @@ void failover_drop(struct model *m, struct failover_record *f)
 	size_t age = 0;
 	while (failover_recent(m, age) != f)
 		age++;
-	release(f);
+	failover_free_arrays(f);
 	for (; age > 0; age--)
 		*failover_recent(m, age) = *failover_recent(m, age - 1);
 	m->failover_count--;
@@ -534,11 +534,9 @@ static void snapshot_replica(const struct model *m, struct failover_record *f, c
 
 static void snapshot_group(const struct model *m, struct failover_record *f, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = node_get(m, g->member_ids[i]);
-		if (n != NULL && !failover_same_node(m, n->id, f->old_master_id))
+	FOR_EACH_MEMBER(n, m, g)
+		if (!failover_same_node(m, n->id, f->old_master_id))
 			snapshot_replica(m, f, n);
-	}
 }
 
 /* True when the event ends the look back: what was before is another story. */

@@ -2,6 +2,7 @@
  * show in what the nodes say of themselves and of each other. */
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "model/cluster/reset.h"
 #include "model/failover/failovers_store.h"
@@ -48,10 +49,7 @@ static bool is_lost(const struct node *n)
 
 static bool owns_slots(const struct deployment *d, uint32_t id)
 {
-	for (size_t i = 0; d->cluster != NULL && i < d->cluster->owner_count; i++)
-		if (d->cluster->owners[i] == id)
-			return true;
-	return false;
+	return d->cluster != NULL && ids_contain(d->cluster->owners, d->cluster->owner_count, id);
 }
 
 /* Whom it follows by its own word: a shard that still lists it as a master says otherwise for a while. */

@@ -75,5 +75,6 @@ void failover_members_rejoined(struct model *m, const struct node *n);
 void failover_members_expire(struct model *m, struct failover_record *f);
 void failover_members_master_changed(struct model *m, struct group *g, struct node *was, struct node *now);
 void failover_members_fail(struct model *m, enum event_kind kind, struct node *n);
+void failover_free_arrays(struct failover_record *f);
 
 #endif

@@ -32,12 +32,9 @@ static bool has_restarted_member(const struct model *m, const struct node *maste
 {
 	const struct group *g = model_group(m, master->group_id);
 
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && streak_is_active(&n->restarts, RELINKS_GAP_MS, m->now_ms))
+	FOR_EACH_MEMBER(n, m, g)
+		if (streak_is_active(&n->restarts, RELINKS_GAP_MS, m->now_ms))
 			return true;
-	}
 	return false;
 }
 

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "base/number.h"
 #include "base/units.h"
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
@@ -30,12 +31,6 @@ struct surge_sample {
 static double seconds(int64_t ms)
 {
 	return (double)ms / 1000;
-}
-
-/* Treats an unknown or negative counter as 0. */
-static int64_t counted(int64_t count)
-{
-	return count > 0 ? count : 0;
 }
 
 /* Records growth since the previous sample. Returns true if that starts a new surge. */
@@ -95,7 +90,8 @@ static double initial_usual_rate(const struct node_surges *s, const struct info_
 static void check_evictions(struct node_surges *s, const struct surge_sample *sample)
 {
 	const struct info_facts *f = &sample->n->info;
-	int64_t span_ms = sample->m->now_ms - sample->since_ms, evicted = counted(f->evicted_keys);
+	int64_t span_ms = sample->m->now_ms - sample->since_ms,
+		evicted = max_i64(f->evicted_keys, 0);
 	double rate = (double)(evicted - s->evicted.count) / seconds(span_ms), most_usual, least;
 	char detail[120], now[UNITS_BYTES], usual[UNITS_BYTES], most[UNITS_BYTES];
 
@@ -122,7 +118,7 @@ static void check_evictions(struct node_surges *s, const struct surge_sample *sa
 static void check_refusals(struct node_surges *s, const struct surge_sample *sample)
 {
 	const struct info_facts *f = &sample->n->info;
-	int64_t refused = counted(f->rejected_connections), more = refused - s->refused.count;
+	int64_t refused = max_i64(f->rejected_connections, 0), more = refused - s->refused.count;
 	char detail[120], count[UNITS_BYTES], span[UNITS_BYTES];
 
 	if (surge_grows(&s->refused, sample, more > 0)) {
@@ -195,14 +191,14 @@ static void check_clients(struct node_surges *s, const struct surge_sample *samp
 /* True if a counter has decreased, after a restart or CONFIG RESETSTAT. */
 static bool counters_were_reset(const struct node_surges *s, const struct info_facts *f)
 {
-	return counted(f->evicted_keys) < s->evicted.count ||
-	       counted(f->rejected_connections) < s->refused.count;
+	return max_i64(f->evicted_keys, 0) < s->evicted.count ||
+	       max_i64(f->rejected_connections, 0) < s->refused.count;
 }
 
 static void store_counters(struct node_surges *s, const struct info_facts *f)
 {
-	s->evicted.count = counted(f->evicted_keys);
-	s->refused.count = counted(f->rejected_connections);
+	s->evicted.count = max_i64(f->evicted_keys, 0);
+	s->refused.count = max_i64(f->rejected_connections, 0);
 }
 
 void surges_note(struct model *m, struct node *n)

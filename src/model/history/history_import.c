@@ -86,8 +86,7 @@ static void copy_groups(struct adopted *a, const struct model *old, const uint32
 			const struct node *master = model_node(old, g->master_id);
 			struct import_group *to;
 
-			a->groups = mem_grow(a->groups, &a->cap, a->count + 1, sizeof(*a->groups));
-			to = &a->groups[a->count++];
+			to = MEM_APPEND(a->groups, a->count, a->cap);
 			*to = (struct import_group){.deployment_id = deployment_map[d->id],
 						    .id = g->id,
 						    .epoch = import_epoch(d, g),
@@ -100,8 +99,7 @@ static void copy_groups(struct adopted *a, const struct model *old, const uint32
 			if (master)
 				to->master = master->addr;
 		}
-	if (a->count > 0)
-		qsort(a->groups, a->count, sizeof(*a->groups), by_id);
+	mem_sort(a->groups, a->count, sizeof(*a->groups), by_id);
 }
 
 /* Returns the imported group for an id that includes OLD_ID_OFFSET; NULL for any other id. */
@@ -189,9 +187,7 @@ static void unlink_members(struct adopted *a, const struct model *old, struct fa
 		f->observers[i].node_id = 0;
 		if (!n)
 			continue;
-		a->observers = mem_grow(a->observers, &a->observer_cap, a->observer_count + 1,
-					sizeof(*a->observers));
-		a->observers[a->observer_count++] =
+		*MEM_APPEND(a->observers, a->observer_count, a->observer_cap) =
 		    (struct import_observer){.failover_id = f->id, .index = i, .addr = n->addr};
 	}
 }

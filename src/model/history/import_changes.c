@@ -2,7 +2,6 @@
 #include <stdio.h>
 
 #include "base/buf.h"
-#include "base/text.h"
 #include "model/history/history_import_private.h"
 #include "model/store.h"
 

@@ -45,8 +45,7 @@ static void add_record(struct imported_copies *all, const struct node *n, uint32
 	record.replaced = (struct data_set){0};
 	age_set(&record.held, shift_ms, is_outdated);
 	age_set(&record.snapshot, shift_ms, is_outdated && !record.never_saves);
-	all->records = mem_grow(all->records, &all->cap, all->count + 1, sizeof(*all->records));
-	all->records[all->count++] = record;
+	*MEM_APPEND(all->records, all->count, all->cap) = record;
 	*string_map_put(&all->places, key_of(profile, &n->addr, key)) = all->count;
 	if (endpoint_is_set(&n->dial))
 		*string_map_put(&all->places, key_of(profile, &n->dial, key)) = all->count;

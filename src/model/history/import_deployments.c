@@ -29,8 +29,7 @@ static void add_address(struct address_index *p, const struct endpoint *addr,
 {
 	if (!endpoint_is_set(addr))
 		return;
-	p->items = mem_grow(p->items, &p->cap, p->count + 1, sizeof(*p->items));
-	p->items[p->count++] = (struct address_entry){addr, deployment_id};
+	*MEM_APPEND(p->items, p->count, p->cap) = (struct address_entry){addr, deployment_id};
 }
 
 static struct address_index index_addresses(const struct model *old)
@@ -45,8 +44,7 @@ static struct address_index index_addresses(const struct model *old)
 		add_address(&p, &n->addr, n->deployment_id);
 		add_address(&p, &n->dial, n->deployment_id);
 	}
-	if (p.count > 0)
-		qsort(p.items, p.count, sizeof(*p.items), by_addr);
+	mem_sort(p.items, p.count, sizeof(*p.items), by_addr);
 	return p;
 }
 

@@ -1,5 +1,4 @@
 /* Merges the records of a failover that began in the previous session and continued in this one. */
-#include <stdio.h>
 #include <string.h>
 
 #include "model/failover/failovers_store.h"

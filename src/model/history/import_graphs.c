@@ -1,5 +1,4 @@
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/mem.h"
 #include "model/history/history_import_private.h"
@@ -26,8 +25,7 @@ static int by_addr(const void *a, const void *b)
 
 static void move_graph(struct import_graphs *a, struct node *n, uint32_t deployment_id)
 {
-	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
-	a->items[a->count++] =
+	*MEM_APPEND(a->items, a->count, a->cap) =
 	    (struct graph){.addr = n->addr, .deployment_id = deployment_id, .series = n->series};
 	n->series = NULL;
 }
@@ -46,8 +44,7 @@ struct import_graphs *import_graphs_extract(struct model *old, const uint32_t *d
 		series_fill(n->series, old->late_after_ms);
 		move_graph(a, n, deployment_map[n->deployment_id]);
 	}
-	if (a->count > 0)
-		qsort(a->items, a->count, sizeof(*a->items), by_addr);
+	mem_sort(a->items, a->count, sizeof(*a->items), by_addr);
 	return a;
 }
 

@@ -35,8 +35,7 @@ static void add_member(struct import_members *a, const struct node *n, uint32_t 
 {
 	struct member *to;
 
-	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
-	to = &a->items[a->count++];
+	to = MEM_APPEND(a->items, a->count, a->cap);
 	*to = (struct member){.deployment_id = deployment_id,
 			      .kind = n->is_sentinel ? "sentinel:" : "cluster:"};
 	text_format(to->id, sizeof(to->id), "%s", persistent_id(n));

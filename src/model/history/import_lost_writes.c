@@ -1,5 +1,4 @@
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/mem.h"
 #include "model/history/history_import_private.h"
@@ -34,8 +33,7 @@ static void copy_group_reports(struct import_lost_writes *a, const struct group 
 		     g->kept[i].facts.state != LOST_WRITES_DISMISSED) ||
 		    g->kept[i].facts.divergence_id == 0)
 			continue;
-		a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
-		to = &a->items[a->count++];
+		to = MEM_APPEND(a->items, a->count, a->cap);
 		*to = (struct item){.group_id = g->id, .kept = g->kept[i]};
 		to->kept.facts.since_ms = shifted(to->kept.facts.since_ms, shift_ms, now_ms);
 		to->kept.facts.until_ms = shifted(to->kept.facts.until_ms, shift_ms, now_ms);

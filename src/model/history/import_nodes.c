@@ -24,8 +24,7 @@ static void add_node(struct import_nodes *a, const struct node *n, uint32_t depl
 {
 	struct import_node *to;
 
-	a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
-	to = &a->items[a->count++];
+	to = MEM_APPEND(a->items, a->count, a->cap);
 	*to = (struct import_node){
 	    .deployment_id = deployment_id, .group_id = n->group_id, .addr = n->addr};
 	memcpy(to->run_id, n->run_id, sizeof(to->run_id));
@@ -41,8 +40,7 @@ struct import_nodes *import_nodes_extract(const struct model *old, const uint32_
 	while ((n = model_next_node(old, &cursor)))
 		if (deployment_map[n->deployment_id] != 0)
 			add_node(a, n, deployment_map[n->deployment_id]);
-	if (a->count > 0)
-		qsort(a->items, a->count, sizeof(*a->items), by_address);
+	mem_sort(a->items, a->count, sizeof(*a->items), by_address);
 	return a;
 }
 

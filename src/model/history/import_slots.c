@@ -58,8 +58,7 @@ static void copy_slot_ranges(struct import_slots *a, const struct model *old,
 		next = next_owner(d, slot, SLOT_COUNT);
 		if (!owner)
 			continue;
-		a->items = mem_grow(a->items, &a->cap, a->count + 1, sizeof(*a->items));
-		a->items[a->count++] =
+		*MEM_APPEND(a->items, a->count, a->cap) =
 		    (struct range){.owner = owner, .first = slot, .last = next - 1};
 	}
 }
@@ -105,8 +104,7 @@ static void record_promotion(struct slot_changes *c, const struct import_node *f
 	for (size_t i = 0; i < c->count; i++)
 		if (c->promotions[i].from == from && c->promotions[i].to == to)
 			return;
-	c->promotions = mem_grow(c->promotions, &c->cap, c->count + 1, sizeof(*c->promotions));
-	c->promotions[c->count++] = (struct promotion){.from = from, .to = to};
+	*MEM_APPEND(c->promotions, c->count, c->cap) = (struct promotion){.from = from, .to = to};
 }
 
 static void record_moved_slots(struct slot_changes *c, unsigned first, unsigned last)
@@ -116,8 +114,7 @@ static void record_moved_slots(struct slot_changes *c, unsigned first, unsigned 
 		c->moved[c->moved_count - 1].last = (uint16_t)last;
 		return;
 	}
-	c->moved = mem_grow(c->moved, &c->moved_cap, c->moved_count + 1, sizeof(*c->moved));
-	c->moved[c->moved_count++] =
+	*MEM_APPEND(c->moved, c->moved_count, c->moved_cap) =
 	    (struct slot_range){.first = (uint16_t)first, .last = (uint16_t)last};
 }
 

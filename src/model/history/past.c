@@ -210,12 +210,6 @@ static void find_events(const struct model *m, struct failover_record *f)
 	}
 }
 
-static void free_arrays(struct failover_record *f)
-{
-	free(f->replicas);
-	free(f->observers);
-}
-
 void past_add_failover(struct model *m, struct failover_record *f)
 {
 	struct failover_record *at;
@@ -225,7 +219,7 @@ void past_add_failover(struct model *m, struct failover_record *f)
 		age++;
 	if (at ? !failover_is_inferred(at) || failover_is_inferred(f)
 	       : m->failover_count == FAILOVERS_MAX) {
-		free_arrays(f);
+		failover_free_arrays(f);
 		return;
 	}
 	if (!at) {
@@ -233,7 +227,7 @@ void past_add_failover(struct model *m, struct failover_record *f)
 		at = failover_add(m);
 		at->id = ++m->last_failover_id;
 	}
-	free_arrays(at);
+	failover_free_arrays(at);
 	find_events(m, f);
 	f->id = at->id;
 	f->wall_ms = model_wall_ms(m, failover_begin_ms(f));

@@ -203,8 +203,7 @@ static const char *parse_line(struct inventory *inv, struct inventory_entry *e, 
 
 bool inventory_add(struct inventory *inv, const char *line, struct buf *err)
 {
-	inv->entries = mem_grow(inv->entries, &inv->cap, inv->count + 1, sizeof(*inv->entries));
-	struct inventory_entry *e = &inv->entries[inv->count++];
+	struct inventory_entry *e = MEM_APPEND(inv->entries, inv->count, inv->cap);
 
 	*e = (struct inventory_entry){.line = mem_strdup(line)};
 	const char *reason = parse_line(inv, e, line);

@@ -16,6 +16,7 @@
 #include <sys/param.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 
 #define NEIGHBOURS  6        /* marks of the same event with which each one is compared */
@@ -123,8 +124,7 @@ static void mark(struct alignment *al, struct log_entry *e, enum part part, enum
 {
 	if (!text && number == 0)
 		return;
-	al->marks = mem_grow(al->marks, &al->mark_cap, al->mark_count + 1, sizeof(*al->marks));
-	al->marks[al->mark_count++] = (struct mark){
+	*MEM_APPEND(al->marks, al->mark_count, al->mark_cap) = (struct mark){
 	    .kind = kind,
 	    .text = text ? text : "",
 	    .number = number,
@@ -230,9 +230,7 @@ static void add_sample(struct alignment *al, const struct mark *x, const struct 
 	if (a->server == b->server || llabs(ms) > ZONE_MAX_MS ||
 	    (strength == MAY_BE_LATE && llabs(ms - zone_ms) > AGREE_MS))
 		return;
-	al->samples =
-	    mem_grow(al->samples, &al->sample_cap, al->sample_count + 1, sizeof(*al->samples));
-	al->samples[al->sample_count++] =
+	*MEM_APPEND(al->samples, al->sample_count, al->sample_cap) =
 	    (struct sample){(uint16_t)a->server, (uint16_t)b->server, (int32_t)strength, ms};
 }
 
@@ -243,8 +241,7 @@ static void collect_marks(struct alignment *al, size_t first, size_t end)
 		mark_entry(al, &al->logs->entries[i]);
 	for (size_t i = first; i < end; i++)
 		al->previous[al->logs->entries[i].writer] = NULL;
-	if (al->mark_count > 0)
-		qsort(al->marks, al->mark_count, sizeof(*al->marks), by_event_and_time);
+	mem_sort(al->marks, al->mark_count, sizeof(*al->marks), by_event_and_time);
 }
 
 static void collect_samples(struct alignment *al)

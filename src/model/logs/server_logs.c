@@ -6,6 +6,7 @@
 #include <uthash.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/pool.h"
 #include "base/text.h"
 
@@ -184,8 +185,7 @@ void server_logs_add(struct server_logs *logs, const struct log_entry *entry)
 		logs->dropped++;
 		return;
 	}
-	logs->entries = mem_grow(logs->entries, &logs->cap, logs->count + 1, sizeof(*e));
-	e = &logs->entries[logs->count++];
+	e = MEM_APPEND(logs->entries, logs->count, logs->cap);
 	*e = *entry;
 	e->id = intern(logs, e->id);
 	e->name = intern(logs, e->name);
@@ -257,9 +257,8 @@ static void drop_duplicates(struct server_logs *logs)
 
 void server_logs_add_member(struct server_logs *logs, const char *addr)
 {
-	logs->members = mem_grow(logs->members, &logs->member_cap, logs->member_count + 1,
-				 sizeof(*logs->members));
-	logs->members[logs->member_count++] = pool_take(logs->strings, addr);
+	*MEM_APPEND(logs->members, logs->member_count, logs->member_cap) =
+	    pool_take(logs->strings, addr);
 }
 
 static size_t common_directory(const struct server_logs *logs)

@@ -4,8 +4,6 @@
 
 #include "model/logs/server_logs.h"
 
-#define COMPARE(a, b) (((a) > (b)) - ((a) < (b)))
-
 /* Joins the writers of each server, and points all entries at the first one. */
 void log_writers_join(struct server_logs *logs);
 /* Adds what the earlier lines of the same server imply, such as a replica's master. */

@@ -107,13 +107,6 @@ static void format_count(int64_t writes, const char *old_master, const char *ver
 		    writes == 1 ? "" : "s", old_master, verb);
 }
 
-static void append_text(const char *more, char *out)
-{
-	size_t len = strlen(out);
-
-	text_format(out + len, LOST_WRITES_TEXT_BYTES - len, "%s", more);
-}
-
 static void format_gone(const struct kept_facts *f, const char *old_master, char *out)
 {
 	char bytes[UNITS_BYTES], rest[60];
@@ -128,13 +121,13 @@ static void format_gone(const struct kept_facts *f, const char *old_master, char
 	snprintf(rest, sizeof(rest), "; %lld %s kept", (long long)f->writes,
 		 f->writes == 1 ? "is" : "are");
 	if (f->writes > 0)
-		append_text(rest, out);
+		text_append(out, LOST_WRITES_TEXT_BYTES, "%s", rest);
 }
 
 static void format_remaining(const struct kept_facts *f, const char *old_master, char *out)
 {
 	format_count(f->left, old_master, f->left == 1 ? "is" : "are", out);
-	append_text(" still kept: left for the operator", out);
+	text_append(out, LOST_WRITES_TEXT_BYTES, " still kept: left for the operator");
 }
 
 void lost_writes_text(const struct kept_facts *f, const char *old_master,
@@ -149,7 +142,8 @@ void lost_writes_text(const struct kept_facts *f, const char *old_master,
 		format_remaining(f, old_master, out);
 	} else {
 		format_count(f->writes, old_master, f->writes == 1 ? "is" : "are", out);
-		append_text(f->state == LOST_WRITES_GROWING ? " kept already" : " kept", out);
+		text_append(out, LOST_WRITES_TEXT_BYTES, "%s",
+			    f->state == LOST_WRITES_GROWING ? " kept already" : " kept");
 	}
 }
 
@@ -182,10 +176,10 @@ void lost_writes_decision_text(const struct kept_facts *f, const char *old_maste
 		return;
 	}
 	format_count(done, old_master, done == 1 ? "was" : "were", out);
-	append_text(decisions[f->state], out);
+	text_append(out, LOST_WRITES_TEXT_BYTES, "%s", decisions[f->state]);
 	snprintf(left, sizeof(left), "; %lld left for the operator", (long long)f->left);
 	if (f->left > 0 && f->state != LOST_WRITES_DISMISSED)
-		append_text(left, out);
+		text_append(out, LOST_WRITES_TEXT_BYTES, "%s", left);
 }
 
 enum lost_writes_aof lost_writes_in_aof(const struct model *m, const struct kept_writes *k)

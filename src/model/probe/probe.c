@@ -55,11 +55,10 @@ static const char *length_text(int64_t ms, char out[UNITS_BYTES])
 
 static void count_add(char *out, int64_t count, const char *before, const char *after)
 {
-	size_t len = strlen(out);
 	char number[24] = "no";
 	if (count != 0)
 		text_format(number, sizeof(number), "%lld", (long long)count);
-	text_format(out + len, PROBE_WORDS_BYTES - len, ", %s %swrite%s %s", number, before,
+	text_append(out, PROBE_WORDS_BYTES, ", %s %swrite%s %s", number, before,
 		    count == 1 || count == 0 ? "" : "s", after);
 }
 

@@ -54,7 +54,7 @@ static const struct listed_facts *as_peer(const struct model *m, const struct gr
 	return latest != NULL ? &latest->facts : NULL;
 }
 
-static bool text_number(int64_t value, char *out, size_t size)
+bool agreement_number(int64_t value, char *out, size_t size)
 {
 	if (value != FACT_UNKNOWN)
 		snprintf(out, size, "%lld", (long long)value);
@@ -126,21 +126,21 @@ bool agreement_cell_text(const struct model *m, const struct group *g, const str
 		text_format(out, size, "%s", endpoint_format(model_known_as(m, g->deployment_id, &f->addr), addr));
 		return endpoint_is_set(&f->addr);
 	case AGREE_EPOCH:
-		return text_number(f->config_epoch, out, size);
+		return agreement_number(f->config_epoch, out, size);
 	case AGREE_STATE:
 		return text_flags(f->flags, out, size);
 	case AGREE_QUORUM:
-		return text_number(f->quorum, out, size);
+		return agreement_number(f->quorum, out, size);
 	case AGREE_SENTINELS:
-		return text_number(fact_add(f->num_other_sentinels, 1), out, size);
+		return agreement_number(fact_add(f->num_other_sentinels, 1), out, size);
 	case AGREE_REPLICAS:
-		return text_number(f->num_slaves, out, size);
+		return agreement_number(f->num_slaves, out, size);
 	case AGREE_DOWN_AFTER:
 		return text_ms(f->down_after_ms, out, size);
 	case AGREE_FAILOVER_TIMEOUT:
 		return text_ms(f->failover_timeout_ms, out, size);
 	case AGREE_PARALLEL_SYNCS:
-		return text_number(f->parallel_syncs, out, size);
+		return agreement_number(f->parallel_syncs, out, size);
 	case AGREE_VOTE:
 		return text_vote(m, g, v, out, size);
 	case AGREE_TILT:
@@ -167,11 +167,9 @@ static bool has_vote(const struct model *m, const struct sentinel_view *v, enum 
 static bool one_epoch(const struct model *m, const struct group *g)
 {
 	const struct sentinel_view *first = NULL;
-	for (size_t i = 0; i < g->view_count; i++) {
-		if (!group_view_answers(m, &g->views[i]))
-			continue;
-		first = first != NULL ? first : &g->views[i];
-		if (g->views[i].facts.config_epoch != first->facts.config_epoch)
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
+		first = first != NULL ? first : v;
+		if (v->facts.config_epoch != first->facts.config_epoch)
 			return false;
 	}
 	return true;

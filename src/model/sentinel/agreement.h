@@ -30,5 +30,7 @@ bool agreement_vote(const struct model *m, const struct group *g, const struct s
 
 /* True while a failover runs, and for a few seconds after it. */
 bool agreement_is_switching(const struct model *m, const struct group *g, int64_t now_ms);
+/* Writes the text of a cell; false if the value is unknown. */
+bool agreement_number(int64_t value, char *out, size_t size);
 
 #endif

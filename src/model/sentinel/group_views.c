@@ -5,7 +5,6 @@
  */
 #include "config.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -82,10 +81,9 @@ bool group_view_answers(const struct model *m, const struct sentinel_view *v)
 const struct sentinel_view *group_best_answering(const struct model *m, const struct group *g)
 {
 	const struct sentinel_view *best = NULL;
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    (best == NULL || view_is_better(&g->views[i], best)))
-			best = &g->views[i];
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (best == NULL || view_is_better(v, best))
+			best = v;
 	return best;
 }
 
@@ -341,4 +339,15 @@ size_t group_votes_needed(const struct model *m, const struct group *g)
 
 	return sentinel_votes_needed(group_sentinels_known(m, g),
 				     best ? best->facts.quorum : FACT_UNKNOWN);
+}
+
+const struct sentinel_view *group_next_answering(const struct model *m, const struct group *g,
+						 size_t *cursor)
+{
+	while (g != NULL && *cursor < g->view_count) {
+		const struct sentinel_view *v = &g->views[(*cursor)++];
+		if (group_view_answers(m, v))
+			return v;
+	}
+	return NULL;
 }

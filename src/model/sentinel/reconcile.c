@@ -34,12 +34,9 @@ bool reconcile_sentinels_promote(const struct model *m, const struct group *g)
 		    strcmp(state, "wait_start") != 0 && strcmp(state, "select_slave") != 0)
 			return true;
 	}
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->id != g->master_id && group_promotes(m, g, n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->id != g->master_id && group_promotes(m, g, n))
 			return true;
-	}
 	return false;
 }
 
@@ -55,10 +52,8 @@ static bool succeeds(const struct model *m, const struct group *g, const struct 
 	bool continues = monitored->info_at_ms == 0 && replid_is_set(n->info.replid2) &&
 			 (n->info.replicated_bytes > 0 || node_said_since(n, n->role_ms) != 0);
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (!other || other == n)
+	FOR_EACH_MEMBER(other, m, g) {
+		if (other == n)
 			continue;
 		if (same_history(other->info.replid2, n->info.replid))
 			return false;
@@ -73,9 +68,9 @@ static bool succeeds(const struct model *m, const struct group *g, const struct 
 /* True if a Sentinel still names n as master at an older epoch: the others have replaced n. */
 static bool was_replaced(const struct model *m, const struct group *g, const struct node *n)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) && group_named(m, g, &g->views[i]) == n &&
-		    g->views[i].facts.config_epoch < group_best_view(g)->facts.config_epoch)
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (group_named(m, g, v) == n &&
+		    v->facts.config_epoch < group_best_view(g)->facts.config_epoch)
 			return true;
 	return false;
 }
@@ -128,10 +123,8 @@ static bool is_unlisted(const struct model *m, const struct group *g, const stru
 {
 	bool is_known = false;
 
-	for (size_t i = 0; i < g->view_count; i++) {
-		const struct sentinel_view *v = &g->views[i];
-
-		if (!group_view_answers(m, v) || v->replicas_at_ms == 0)
+	FOR_EACH_ANSWERING_VIEW(v, m, g) {
+		if (v->replicas_at_ms == 0)
 			continue;
 		if (v->facts.num_slaves > (int64_t)(v->replica_count + v->duplicate_count) ||
 		    member_view_find(v->replicas, v->replica_count, n->id))
@@ -205,9 +198,8 @@ bool reconcile_is_stranded(const struct model *m, const struct group *g, const s
 
 static enum mismatch_kind find_stragglers(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->view_count; i++)
-		if (group_view_answers(m, &g->views[i]) &&
-		    !node_is_master_of(m, group_named(m, g, &g->views[i]), g))
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (!node_is_master_of(m, group_named(m, g, v), g))
 			return MISMATCH_OUTDATED;
 	for (size_t i = 0; i < g->member_count; i++)
 		if (reconcile_is_stranded(m, g, model_node(m, g->member_ids[i])))

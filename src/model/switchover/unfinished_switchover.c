@@ -8,12 +8,9 @@
 
 int64_t group_unfinished_switchover_wall_ms(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->unfinished_wall_ms != 0)
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->unfinished_wall_ms != 0)
 			return n->unfinished_wall_ms;
-	}
 	return 0;
 }
 
