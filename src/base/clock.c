@@ -137,6 +137,26 @@ char *clock_format_hms_ms(int64_t wall_ms, char out[CLOCK_ISO_BYTES])
 	return clock_format(wall_ms, out, "%H:%M:%S", display_time, ".");
 }
 
+bool clock_is_same_day(int64_t a_wall_ms, int64_t b_wall_ms)
+{
+	char a[CLOCK_ISO_BYTES], b[CLOCK_ISO_BYTES];
+
+	return strcmp(clock_format(a_wall_ms, a, "%F", display_time, ""),
+		      clock_format(b_wall_ms, b, "%F", display_time, "")) == 0;
+}
+
+#define DATED(wall_ms, now_wall_ms) (clock_is_same_day(wall_ms, now_wall_ms) ? "%T" : "%m-%d %T")
+
+char *clock_format_dated(int64_t wall_ms, int64_t now_wall_ms, char out[CLOCK_ISO_BYTES])
+{
+	return clock_format(wall_ms, out, DATED(wall_ms, now_wall_ms), display_time, "");
+}
+
+char *clock_format_dated_ms(int64_t wall_ms, int64_t now_wall_ms, char out[CLOCK_ISO_BYTES])
+{
+	return clock_format(wall_ms, out, DATED(wall_ms, now_wall_ms), display_time, ".");
+}
+
 void clock_sleep_ms(int ms)
 {
 	const struct timespec ts = { .tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L };

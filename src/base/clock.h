@@ -27,6 +27,11 @@ char *clock_format_hms(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
 char *clock_format_day_hms(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
 /* "10:27:03.120" local time. */
 char *clock_format_hms_ms(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
+bool clock_is_same_day(int64_t a_wall_ms, int64_t b_wall_ms);
+/* As clock_format_hms and clock_format_hms_ms, but "11-21 10:27:03" unless it is today. */
+char *clock_format_dated(int64_t wall_ms, int64_t now_wall_ms, char out[CLOCK_ISO_BYTES]);
+char *clock_format_dated_ms(int64_t wall_ms, int64_t now_wall_ms, char out[CLOCK_ISO_BYTES]);
+#define CLOCK_DAY_COLUMNS 6 /* "11-21 " */
 /* " EST", or "" in UTC. It follows a local time in an event, which logs and reports stamp in UTC. */
 char *clock_format_zone(int64_t wall_ms, char out[CLOCK_ISO_BYTES]);
 /* While on, this thread's local time is UTC: a report quotes sentences of the screen. */

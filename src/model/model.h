@@ -659,6 +659,7 @@ struct cluster {
 	int64_t given_ms;             /* a move was told by another than the new owner */
 	struct slot_move *moves;      /* of the last minutes; owned */
 	size_t move_count;
+	int64_t resharded;            /* slots moved since `moves` was last empty, except by failovers */
 	struct slot_migration *migrations; /* atomic ones that run, or ended lately; owned */
 	size_t migration_count;
 	struct slot_heat *heat;       /* owned; NULL: nobody asked lately */

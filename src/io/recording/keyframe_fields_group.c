@@ -400,6 +400,7 @@ static const struct state_field fields_cluster[] = {
 	BOOL(cluster, mapped),
 	TIME(cluster, given_ms),
 	TIGHT_LIST(cluster, moves, move_count, slot_move),
+	INT(cluster, resharded, 0, STATE_LIMIT),
 	TIGHT_LIST(cluster, migrations, migration_count, slot_migration),
 	OPTIONAL(cluster, heat, slot_heat),
 	BOOL(cluster, down),

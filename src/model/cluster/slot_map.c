@@ -161,11 +161,15 @@ static void moves_report(struct model *m, struct deployment *d, struct slot_move
 {
 	struct cluster *c = d->cluster;
 
+	if (c->move_count == 0)
+		c->resharded = 0;
 	for (size_t i = 0; i < count; i++) {
 		struct slot_move *mv = &moves[i], *running = move_running(m, c, mv);
 
 		if (mv->from == 0 && m->now_ms - d->complete_ms < PARTIAL_MAP_MS)
 			continue;
+		if (running || (mv->to != 0 && slot_count_of(d, mv->from) > 0))
+			c->resharded += mv->untold;
 		if (running) {
 			move_add(running, mv);
 			running->last_ms = m->now_ms;
