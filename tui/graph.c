@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/graph.h"
 
 #include <math.h>

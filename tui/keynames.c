@@ -1,6 +1,4 @@
 /* Keys by name: as written in --keys and in the config file, and as shown. */
-#include "config.h"
-
 #include "tui/keys.h"
 
 #include <stdio.h>

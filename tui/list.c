@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/list.h"
 
 #include <stdlib.h>

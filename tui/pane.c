@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/pane.h"
 
 #include <stdarg.h>

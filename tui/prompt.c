@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/prompt.h"
 
 #include <string.h>

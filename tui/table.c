@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/table.h"
 
 #include "base/text.h"

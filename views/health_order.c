@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/health_order.h"
 
 #include <stdlib.h>

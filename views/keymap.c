@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/keymap.h"
 
 #include <stdio.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/keys.h"
 #include "views/keymap.h"
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/outlook.h"
 
 #include "base/text.h"

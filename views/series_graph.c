@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/series_graph.h"
 
 #include <math.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/view.h"
 
 #include <stdio.h>

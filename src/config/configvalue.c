@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "config/configvalue.h"
 
 #include <string.h>

@@ -1,6 +1,4 @@
 /* --help: the table of options under headings, within 80 columns. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

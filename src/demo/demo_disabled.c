@@ -1,6 +1,4 @@
 /* Stubs for builds with configure --disable-demo. */
-#include "config.h"
-
 #include "demo/demo.h"
 
 bool demo_start(struct demo *d, enum demo_kind kind, struct buf *err)

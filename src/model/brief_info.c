@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "model/brief_info.h"
 
 #include <string.h>

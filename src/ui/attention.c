@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/attention.h"
 
 #include <stdlib.h>

@@ -1,6 +1,4 @@
 /* Draws the `:` line, and above it the list of matching commands or arguments. */
-#include "config.h"
-
 #include "ui/ui_line.h"
 
 #include "base/text.h"

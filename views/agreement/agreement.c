@@ -1,8 +1,6 @@
 /* Who says what of whom. With Sentinels a text per master, the worst first and open: can it fail
  * over, to whom, what each Sentinel says of it, which replicas are passed over, and who is listed
  * although nobody can reach it. In a cluster: what CLUSTER INFO of each node says. */
-#include "config.h"
-
 #include <stdlib.h>
 
 #include "base/mem.h"

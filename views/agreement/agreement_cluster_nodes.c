@@ -1,6 +1,4 @@
 /* Lists cluster nodes that have lost or forgotten a peer, or report a responding peer as down. */
-#include "config.h"
-
 #include "analysis/cluster/dissent.h"
 #include "views/agreement/agreement_private.h"
 

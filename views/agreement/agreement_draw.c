@@ -1,6 +1,4 @@
 /* The lines on the screen. */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "base/text.h"

@@ -1,6 +1,4 @@
 /* The lines of the agreement screen: in which order what is said, and what the filter leaves. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <string.h>
 

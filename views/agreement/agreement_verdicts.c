@@ -1,7 +1,5 @@
 /* What is said of one master before and after the table: is there one master, can it fail over and
  * to whom, who stands alone, which replicas are passed over, and which names are of the dead. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

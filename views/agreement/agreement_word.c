@@ -1,6 +1,4 @@
 /* Everything that one Sentinel says of one master. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -7,8 +7,6 @@
  *
  * The details appear from 100x30 on: the lag over time, and beside it the plan in an incident, else
  * the selected node. Heights depend on the number of servers, never on their state or on events. */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/number.h"

@@ -1,7 +1,5 @@
 /* The menu of actions over the screen: what can be done to the selection, each with its command; below
  * them whom the selected one goes to, and why it cannot be done now. Nothing is sent from here. */
-#include "config.h"
-
 #include "model/action/menu_items.h"
 
 #include <string.h>

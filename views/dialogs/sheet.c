@@ -1,7 +1,5 @@
 /* Lays out a dialog below the status line: the decision, the choices and the prompt, and then the
  * commands and details if they fit. Choices and prompt never scroll. */
-#include "config.h"
-
 #include "model/action/sheet.h"
 
 #include <limits.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/dialogs/sheet_sections.h"
 
 #include <limits.h>

@@ -1,6 +1,4 @@
 /* The fleet on the screen: a row each, or two where there is room for what is the matter. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,7 +1,5 @@
 /* The alert line: the worst thing of what is shown, and whether it is worse elsewhere. Judged by the
  * clock that goes on, also while the panes are frozen. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* Key hints: what works where the focus is, made from the keys in force. */
-#include "config.h"
-
 #include "base/text.h"
 #include "model/server_kind.h"
 #include "views/frame/timeline.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/frame/timeline.h"
 
 #include <stdio.h>

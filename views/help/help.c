@@ -1,7 +1,5 @@
 /* The help: a page each for the keys, the legend and the `:` commands, made from their tables. A
  * page has as many columns as fit, and wraps its texts. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

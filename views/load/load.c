@@ -1,8 +1,6 @@
 /* Lays out the Load screen. A tiny screen shows only the focused pane. Otherwise the masters and
  * causes span the top. The other panes follow in two columns or, on a narrow screen, stacked as far
  * as they fit. */
-#include "config.h"
-
 #include "base/number.h"
 #include "views/load/load_private.h"
 

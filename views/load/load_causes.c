@@ -1,7 +1,5 @@
 /* The top pane of the Load screen: causes of slowness, ordered by the time that they explain, then
  * advice and the causes that were ruled out. */
-#include "config.h"
-
 #include "analysis/cluster/slot_heat.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/load/slow_clients.h"

@@ -1,6 +1,4 @@
 /* The master's clients by application; Enter lists the connections of one. */
-#include "config.h"
-
 #include <string.h>
 
 #include "analysis/load/slow_clients.h"

@@ -1,7 +1,5 @@
 /* Lists the master's commands by their share of its time. The details show the selected command's
  * last ten minutes and its slow calls. */
-#include "config.h"
-
 #include <string.h>
 
 #include "model/load/commandstats.h"

@@ -1,6 +1,4 @@
 /* Wraps and shortens the text lines of the Load screen to fit a pane. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>

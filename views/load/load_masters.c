@@ -1,7 +1,5 @@
 /* A row for each shard or watched master, the worst on top. The other panes are about the selected
  * one. */
-#include "config.h"
-
 #include <stdlib.h>
 
 #include "analysis/load/stalls.h"

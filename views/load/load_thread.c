@@ -1,7 +1,5 @@
 /* The Main thread pane: graphs of latency, busy time, command time and CPU time, and statistics on
  * other work such as eviction and forks. */
-#include "config.h"
-
 #include <math.h>
 
 #include "model/load/load_history.h"

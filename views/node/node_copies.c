@@ -1,6 +1,4 @@
 /* The section of the node details that lists the copies of its group's data. */
-#include "config.h"
-
 #include "analysis/copies/copy_text.h"
 #include "views/node/node_private.h"
 

@@ -1,7 +1,5 @@
 /* The node summary beside other panes: problems first, then facts that matter for a failover, then
  * load. A tall pane adds the other facts. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/problems/incident_private.h"
 
 #include <ctype.h>

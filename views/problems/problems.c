@@ -2,8 +2,6 @@
  * The Problems screen: the incident (incident.c), the steps of the recovery plan, and the problems,
  * the worst first. Texts wrap. Only the visible problems are formatted.
  */
-#include "config.h"
-
 #include <ctype.h>
 #include <stdlib.h>
 

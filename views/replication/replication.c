@@ -1,7 +1,5 @@
 /* How far each replica is behind its master: a bar for the delay, and in words what is wrong
  * or what comes next. Rows are filled in when first drawn, as in the topology. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* Columns and bars of the replication screen. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

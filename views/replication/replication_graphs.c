@@ -1,6 +1,4 @@
 /* The delay of replicas over time: below the table, and as a pane of the dashboard. */
-#include "config.h"
-
 #include "base/text.h"
 #include "views/replication/replication_private.h"
 #include "views/series_graph.h"

@@ -1,6 +1,4 @@
 /* What a row of the replication screen says: what is wrong, or what comes next. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/roll/roll.h"
 
 #include <stdlib.h>

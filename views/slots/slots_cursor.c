@@ -1,6 +1,4 @@
 /* The cursor of the slot map. It follows the selected row, and selects the row of its slots. */
-#include "config.h"
-
 #include "base/text.h"
 #include "base/units.h"
 #include "views/slots/slots_private.h"

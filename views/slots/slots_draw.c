@@ -1,6 +1,4 @@
 /* Lays out the Slots view, and draws its summary and its legend. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* The slot map by keys or load: each cell has a bar for its fullest or busiest slot. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,7 +1,5 @@
 /* Draws the slot map. The 16384 slots run from left to right in one or more lanes. A column of a
  * lane is a cell; it shows the worst state of its slots, so a single bad slot is always visible. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* The table below the slot map: uncovered and migrating slots, then a row per shard. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

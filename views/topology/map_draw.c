@@ -1,6 +1,4 @@
 /* Draws the map: the boxes in bands that scroll with the selection, and the matrix below them. */
-#include "config.h"
-
 #include "views/topology/map.h"
 
 #include "base/number.h"

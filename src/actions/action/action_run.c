@@ -1,6 +1,4 @@
 /* Runs an action, from its first command to its result. */
-#include "config.h"
-
 #include "actions/action/action.h"
 
 #include <stdarg.h>

@@ -8,8 +8,6 @@
  * afterwards, and then finds a replica (sentinel.c:sentinelRefreshInstanceInfo). The leader then
  * also skips CONFIG REWRITE, so this action sends it.
  */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

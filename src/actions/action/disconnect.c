@@ -4,8 +4,6 @@
  * dialog opens, and again before closing. The run id is checked too, because a restarted server
  * reuses client ids.
  */
-#include "config.h"
-
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>

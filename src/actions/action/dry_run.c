@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/action/dry_run.h"
 
 #include <stdlib.h>

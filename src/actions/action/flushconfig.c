@@ -2,8 +2,6 @@
  *
  * The reply is the proof, there is no command that reads the file back: sentinel.c answers after fsync
  * and rename, since 7.0 with an error when that failed. Older ones say OK whatever came of it. */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/sentinels.h"

@@ -4,8 +4,6 @@
  * and nothing is started or reset. Valkey 9.2 measures continuously if enabled. Key names appear
  * only in the dialog.
  */
-#include "config.h"
-
 #include "actions/action/targeted.h"
 #include "base/text.h"
 #include "base/units.h"

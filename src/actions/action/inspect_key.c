@@ -4,8 +4,6 @@
  * plan and the dialog. Keep the name, and server errors that may quote it, out of command, subject
  * and outcome, which are logged.
  */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/targeted.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/action/nodes.h"
 
 #include <stdio.h>

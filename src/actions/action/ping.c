@@ -1,6 +1,4 @@
 /* ping: a test of the connection, ten round trips one after the other. Changes nothing. */
-#include "config.h"
-
 #include <stdlib.h>
 
 #include "actions/action/nodes.h"

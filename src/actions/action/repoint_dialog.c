@@ -1,6 +1,4 @@
 /* The confirmation dialog of :repoint: the new master, the data at risk, and every command. */
-#include "config.h"
-
 #include "actions/action/repoint_private.h"
 
 #include "actions/action/sentinels.h"

@@ -3,8 +3,6 @@
  * sentinel.c:sentinelResetMaster drops the lists of replicas and peers. They come back with the
  * master's INFO (every 10 s) and the peers' hellos (every 2 s). A Sentinel that was reset is blind until
  * then, so the next one's turn is when this one knows everybody again, by its own lists. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/action/sentinels.h"
 
 #include <stdio.h>

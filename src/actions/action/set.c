@@ -2,8 +2,6 @@
  * that answer, and read back from what each of them says of the master then.
  *
  * Each Sentinel has these for itself: nothing carries them from one to the other. */
-#include "config.h"
-
 #include <stddef.h>
 #include <stdio.h>
 #include <string.h>

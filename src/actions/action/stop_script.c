@@ -1,6 +1,4 @@
 /* stop-script: sends SCRIPT KILL or FUNCTION KILL, whichever the server's BUSY error names. */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/targeted.h"

@@ -2,8 +2,6 @@
  * to-copy: suggests commands that fix a problem. redoubt does not send them, because they change
  * settings or permissions permanently.
  */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/targeted.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/action/targeted.h"
 
 #include <stdarg.h>

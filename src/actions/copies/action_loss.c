@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/copies/action_loss.h"
 
 #include <string.h>

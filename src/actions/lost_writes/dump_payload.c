@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/dump_payload.h"
 
 /* Value types from the server's rdb.h. Type 22 is Valkey's hash with field expiry. Redis used 22

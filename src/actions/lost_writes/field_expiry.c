@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/field_expiry.h"
 
 #include <stdlib.h>

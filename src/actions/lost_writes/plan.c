@@ -1,6 +1,4 @@
 /* Groups lost writes by the keys that they share, and checks which groups can be given back. */
-#include "config.h"
-
 #include "actions/lost_writes/plan.h"
 
 #include <stdlib.h>

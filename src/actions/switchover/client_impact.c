@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/client_impact.h"
 
 #include <string.h>

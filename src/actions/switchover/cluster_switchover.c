@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/cluster_switchover.h"
 
 #include <inttypes.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/journal.h"
 
 #include <string.h>

@@ -5,8 +5,6 @@
  * (replication.c: masterTryPartialResynchronization, slaveTryPartialResynchronization,
  * readSyncBulkPayload).
  */
-#include "config.h"
-
 #include "actions/switchover/loss_proof.h"
 
 #include <string.h>

@@ -1,6 +1,4 @@
 /* Runs the rounds of a recovery, decides when it ends, and determines whether writes were lost. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* Formats the final message of a recovery, and the dialog of a repair. */
-#include "config.h"
-
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"

@@ -2,8 +2,6 @@
  * Corrects the roles after an interrupted standalone or cluster switchover. Also implements
  * completing a promotion and rolling back, which the Sentinel recovery uses too.
  */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -2,8 +2,6 @@
  * Corrects the roles after an interrupted Sentinel switchover. The Sentinel with the highest epoch
  * determines the master.
  */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/switchover/recovery_private.h"

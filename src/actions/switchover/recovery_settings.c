@@ -5,8 +5,6 @@
  * an error (sentinel.c:sentinelSetCommand). So each value is read back. An OK counts only where our
  * user may not read the value.
  */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "actions/switchover/recovery_private.h"

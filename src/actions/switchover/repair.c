@@ -4,8 +4,6 @@
  * journal. Without a journal, as on another host, only the roles can be repaired, because the
  * original settings are unknown.
  */
-#include "config.h"
-
 #include "actions/action/action.h"
 #include "actions/failover/failover.h"
 #include "base/text.h"

@@ -1,6 +1,4 @@
 /* The dialog of a Sentinel switchover: planned commands, progress and result. */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/text.h"

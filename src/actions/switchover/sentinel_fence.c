@@ -13,8 +13,6 @@
  * not, so it cannot close when the tail leaves; and the tail leaves at its redoubt's next poll,
  * which comes before the pause expires.
  */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

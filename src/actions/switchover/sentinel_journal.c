@@ -2,8 +2,6 @@
  * Fills the journal of a Sentinel switchover with the settings that may change, and with the
  * progress.
  */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/number.h"

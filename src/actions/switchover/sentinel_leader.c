@@ -7,8 +7,6 @@
  * because the leader returns the new address without delay. Nor do monitoring tools that poll every
  * second. If CLIENT LIST is denied, any Sentinel is used.
  */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/switchover/sentinel_switchover_private.h"

@@ -8,8 +8,6 @@
  * REWRITE when it reconfigures a node, so a node that still had its temporary priority then must
  * rewrite its file again.
  */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

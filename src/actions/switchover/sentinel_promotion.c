@@ -2,8 +2,6 @@
  * The stages after SENTINEL FAILOVER: detects the promotion or its failure, and waits until the
  * Sentinels announce the new master.
  */
-#include "config.h"
-
 #include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"

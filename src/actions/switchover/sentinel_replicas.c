@@ -3,8 +3,6 @@
  * later: until then a ping of the old master would put them ahead of the new one's history, and
  * they would need a full resync.
  */
-#include "config.h"
-
 #include "actions/switchover/sentinel_switchover_private.h"
 
 void sentinel_replicas_list(struct sentinel_switchover *s, const struct model *m,

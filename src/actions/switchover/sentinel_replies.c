@@ -1,6 +1,4 @@
 /* Handles the replies to the commands of a Sentinel switchover. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* The completion conditions and timeouts of the stages of a Sentinel switchover. */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "base/units.h"

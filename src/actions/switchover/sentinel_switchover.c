@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/sentinel_switchover.h"
 
 #include <stdio.h>

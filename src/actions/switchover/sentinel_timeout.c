@@ -10,8 +10,6 @@
  * redoubt has already reconfigured the replicas, so clients that use SENTINEL MASTERS would wait
  * needlessly.
  */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

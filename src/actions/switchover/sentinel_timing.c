@@ -7,8 +7,6 @@
  * next poll directly follows the promotion. If it arrives later, that poll is too early, and writes
  * wait another second. Clients are not affected while redoubt waits for this window.
  */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "actions/switchover/sentinel_switchover_private.h"

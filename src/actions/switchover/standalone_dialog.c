@@ -1,6 +1,4 @@
 /* The dialog of a standalone promotion: planned commands, progress and result. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -2,8 +2,6 @@
  * Plans a standalone promotion: the steps of each method, their commands, and the replicas to
  * reconfigure.
  */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/step_down.h"
 
 #include <stdio.h>

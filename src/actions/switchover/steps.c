@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/steps.h"
 
 #include <stdio.h>

@@ -1,6 +1,4 @@
 /* Determines and formats the outcome of a switchover of any kind. */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "base/text.h"

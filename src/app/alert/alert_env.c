@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/alert/alert_env.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/history_sampling.h"
 
 #include <string.h>

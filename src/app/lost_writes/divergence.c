@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/divergence.h"
 
 #include <inttypes.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/replica_progress.h"
 
 #define LAG_FRACTION 16

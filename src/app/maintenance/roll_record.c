@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/maintenance/roll_record.h"
 
 #include <string.h>

@@ -1,6 +1,4 @@
 /* Checks the preconditions of a partial resync. Sends nothing. */
-#include "config.h"
-
 #include "io/net/psync.h"
 
 #include <stdio.h>

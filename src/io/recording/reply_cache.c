@@ -1,5 +1,4 @@
 #include "base/text.h"
-#include "config.h"
 #include "io/recording/reply_cache.h"
 
 #include "io/recording/recording.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/applications.h"
 
 #include <inttypes.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/client_list_parse.h"
 
 #include <stdlib.h>

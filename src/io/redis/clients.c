@@ -1,7 +1,5 @@
 /* Finds blocked clients and failover initiators in CLIENT LIST, which has one line per client:
  * "id=7 addr=... flags=b ... cmd=set ...". */
-#include "config.h"
-
 #include "io/redis/parse.h"
 
 #include <string.h>

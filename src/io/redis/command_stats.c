@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/command_stats.h"
 
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/culprits.h"
 
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/field.h"
 
 #include <float.h>

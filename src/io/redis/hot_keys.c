@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/hot_keys.h"
 
 #include <string.h>

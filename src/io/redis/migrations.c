@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/migrations.h"
 
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/slot_stats.h"
 
 static void parse_metric(struct slot_stat *s, const struct reply *name, const struct reply *value)

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "model/action/sheet_summary.h"
 
 #include <stdarg.h>

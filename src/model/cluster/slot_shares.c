@@ -2,8 +2,6 @@
  * Caches the slot count and ranges (the share) of each owner. All shares are computed together, on
  * first use after the slot map has changed.
  */
-#include "config.h"
-
 #include <stdlib.h>
 
 #include "base/mem.h"

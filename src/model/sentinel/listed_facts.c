@@ -1,6 +1,4 @@
 /* Reduces a Sentinel's report on a replica or peer to the fields that the model stores. */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/hash.h"
