@@ -55,7 +55,7 @@ src/about.$(OBJEXT): commit.h
 CLEANFILES += about_texts.c commit.h
 
 EXTRA_DIST = LICENSE NEWS README.md run scripts tests .clang-format .clang-format-ignore .clang-tidy
-EXTRA_DIST += .flake8 .lint-ignore
+EXTRA_DIST += .flake8 .lint-ignore compile_flags.txt
 
 # --- tests -------------------------------------------------------------------------------------
 check_PROGRAMS =
