@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/lag_cells.h"
 
 #include "base/text.h"
@@ -51,7 +49,7 @@ const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTE
 		return l->sync_percent < 0 ? "resync" : out;
 	}
 	if (l->basis == LAG_BEST || l->basis == LAG_BEHIND_BEST)
-		return l->basis == LAG_BEST ? "newest" : "behind";
+		return l->basis == LAG_BEST ? "-" : "behind";
 	if (l->bytes == 0)
 		return "0 s";
 	if (l->delay_ms == FACT_UNKNOWN)
@@ -156,6 +154,8 @@ void lag_draw_bar(const struct pane *cell, const struct lag_cells *l)
 			   units_bytes(l->sync_read_bytes, text));
 	else if (l->syncing)
 		draw_track(cell, l->sync_percent / 100.0, STYLE_BAR, is_ascii ? ">" : "▸");
+	else if (l->basis == LAG_BEST)
+		pane_text(cell, 0, 0, -1, number_style(l), cell->width < 9 ? "best" : "most data");
 	else if (l->bytes == 0 || (l->bytes != FACT_UNKNOWN && l->delay_ms != FACT_UNKNOWN))
 		draw_track(cell, scale_position((double)l->delay_ms / 1000),
 			   l->stale ? STYLE_STALE : style, is_ascii ? "#" : "■");

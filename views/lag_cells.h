@@ -25,7 +25,7 @@ struct lag_cells {
 /* `lag` comes from lag_shown. */
 struct lag_cells lag_cells_of(const struct view_context *c, const struct node *replica,
 			      const struct lag *lag);
-/* "1.4 s"; "<1.4 s", ">1.4 s" or "~1.4 s" if inexact; "newest" or "behind" without a master. */
+/* "1.4 s"; "<1.4 s", ">1.4 s" or "~1.4 s" if inexact; "-" or "behind" without a master. */
 const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTES]);
 /* The lag as a share of the replication backlog; negative: unknown. */
 double lag_backlog_share(const struct lag_cells *l);

@@ -148,8 +148,7 @@ static void add_row(struct server_table *t, const struct group *g, const struct 
 	r->cells[SERVER] =
 	    arena_copy(&t->texts, s->lists_addresses ? node_short_name(s->m, n)
 						     : endpoint_format(&n->addr, addr));
-	r->cells[ROLE] =
-	    node_was_lost_as_master(s->m, n) ? "old master" : role_name(node_role(s->m, n));
+	r->cells[ROLE] = node_role_label(s->m, n);
 	r->cells[STATE] = node_status_name(node_status(n));
 	r->cells[NAME] = s->lists_addresses ? NULL : node_label(n, NODE_NAME);
 	if (node_answers(n))

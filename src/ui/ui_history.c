@@ -389,8 +389,8 @@ static void notify_gap(struct ui *ui, int64_t wall_ms)
 	if (wall_ms / 1000 <= ui->past->ended_s + 1)
 		return;
 	app_notice(ui->app, HEALTH_UNKNOWN, "nothing was recorded at %s: this is %s",
-		   clock_format_hms(wall_ms, requested),
-		   clock_format_hms(shown_wall_ms(ui), shown));
+		   clock_format_dated(wall_ms, app_wall_ms(ui->app), requested),
+		   clock_format_dated(shown_wall_ms(ui), app_wall_ms(ui->app), shown));
 }
 
 bool ui_history_at(struct ui *ui, const char *time, struct buf *err)

@@ -6,8 +6,10 @@
 #include <string.h>
 #include <strings.h>
 
+#include "app/demo/app_demo.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
@@ -361,6 +363,26 @@ static const struct line_command line_commands[] = {
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
 
+static bool run_demo(struct ui *ui, const char *operation, const char *name, struct buf *err)
+{
+	struct action_context on = ui_action_context(ui);
+	const struct node *n = node_by_name_or_address(ui->app->model, on.deployment_id, name, 0);
+	if (name[0] != '\0')
+		on = (struct action_context){ .node_id = n != NULL ? n->id : 0 };
+	buf_addstr(err, "select or name a server of the demo");
+	return ui_refuses_past(ui) || app_demo_run(ui->app, app_demo_port(ui->app, &on), operation);
+}
+
+static const struct demo_command {
+	const char *name, *operation, *help;
+} demo_commands[] = {
+	{ "kill", "kill", "demo: kill a server" },
+	{ "hang", "pause", "demo: hang a server" },
+	{ "resume", "resume", "demo: resume a hung server" },
+	{ "restart", "restart", "demo: restart a server" },
+};
+#define DEMO_COMMANDS (sizeof(demo_commands) / sizeof(demo_commands[0]))
+
 /* Actions that have no key of their own. NULL behind the last one. */
 static const struct action_kind *action_at(size_t index)
 {
@@ -386,7 +408,7 @@ bool ui_line_command_at(size_t index, struct typed_command *out)
 
 /* --- names ------------------------------------------------------------------------------------- */
 
-#define NAMES_MAX (CMD_COUNT + LINE_COMMANDS + MENU_ENTRIES_MAX + 2)
+#define NAMES_MAX (CMD_COUNT + LINE_COMMANDS + DEMO_COMMANDS + MENU_ENTRIES_MAX + 2)
 
 static bool has_use(const struct ui *ui, enum key_use use)
 {
@@ -403,6 +425,8 @@ static size_t all_names(const struct ui *ui, const char *out[NAMES_MAX])
 	for (size_t i = 0; i < LINE_COMMANDS; i++)
 		if (has_use(ui, line_commands[i].use))
 			out[count++] = line_commands[i].name;
+	for (size_t i = 0; ui->app->demo != NULL && i < DEMO_COMMANDS; i++)
+		out[count++] = demo_commands[i].name;
 	for (size_t i = 0; action_at(i) != NULL && count < NAMES_MAX; i++)
 		out[count++] = action_at(i)->name;
 	for (size_t i = 0; i < key_binding_count && count < NAMES_MAX; i++)
@@ -485,6 +509,9 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 	}
 	if (c != NULL && (argument[0] != '\0' || !needs_argument(c)))
 		return c->run(ui, argument, err);
+	for (size_t i = 0; i < DEMO_COMMANDS; i++)
+		if (strcmp(name, demo_commands[i].name) == 0)
+			return run_demo(ui, demo_commands[i].operation, argument, err);
 	/* Typed, it is for the selection, whatever line 2 says. */
 	if (b != NULL && b->command == CMD_FAILOVER && argument[0] == '\0')
 		return ui_action_run(ui, action_failover.name);
@@ -531,6 +558,9 @@ static struct line_detail detail_of(const struct ui *ui, const char *name)
 	for (size_t i = 0; d.help[0] == '\0' && i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			d.help = action_kinds[i]->help;
+	for (size_t i = 0; i < DEMO_COMMANDS; i++)
+		if (strcmp(name, demo_commands[i].name) == 0)
+			d = (struct line_detail){ .argument = "[NAME]", .help = demo_commands[i].help };
 	if (key != KEYC_NONE)
 		key_name(key, d.key);
 	return d;

@@ -152,6 +152,11 @@ for step in 'hang paused k' 'resume running k' 'kill down k k' 'restart running'
 	check "the menu offers ${words[0]}" menu_runs "${words[0]}" "${words[@]:2}"
 	wait_equal 60 "the selected server is then ${words[1]}" "${words[1]}" node_state "$replica"
 done
+for step in 'hang paused' 'resume running' "kill down $replica" 'restart running'; do
+	read -ra words <<<"$step"
+	type_line "${words[0]} ${words[2]:-}"
+	wait_equal 60 "after :${words[0]} the server is ${words[1]}" "${words[1]}" node_state "$replica"
+done
 equal "no other server was touched" "$others" "$(other_nodes)"
 screen_keys '<'
 check "< goes back in time" wait_screen "$PAST" 60

@@ -1,7 +1,5 @@
 /* The latest failover of the deployment as a time line, beside the events of a wide dashboard: how
  * long each step took, while it runs and until the next one. */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "base/clock.h"
@@ -80,12 +78,12 @@ static void steps_fill(struct last_failover *l, const struct failover_record *f)
 	}
 }
 
-static void heading_fill(struct last_failover *l, const struct failover_record *f)
+static void heading_fill(struct last_failover *l, const struct view_context *c, const struct failover_record *f)
 {
 	char wall[CLOCK_ISO_BYTES], text[UNITS_BYTES];
 	int64_t gap_ms = failover_unwritable_ms(f);
 
-	text_format(l->title, sizeof(l->title), "%s  %s  %s", clock_format_hms(f->wall_ms, wall), f->name,
+	text_format(l->title, sizeof(l->title), "%s  %s  %s", clock_format_dated(f->wall_ms, c->wall_ms, wall), f->name,
 		    f->cause == CAUSE_UNKNOWN && !failover_is_inferred(f) ? "" : failover_cause_words(f));
 	failover_outcome_text(f, l->outcome, sizeof(l->outcome));
 	l->led[0] = '\0';
@@ -121,7 +119,7 @@ static void last_failover_rebuild(struct view *v, const struct view_context *c)
 	l->health = !f->over || f->endpoints == FOLLOW_PENDING		   ? HEALTH_WARNING
 		    : f->abort_reason[0] ? HEALTH_CRITICAL
 					   : HEALTH_OK;
-	heading_fill(l, f);
+	heading_fill(l, c, f);
 	view_use_names(c, l->title, sizeof(l->title));
 	view_use_names(c, l->outcome, sizeof(l->outcome));
 	view_use_names(c, l->led, sizeof(l->led));

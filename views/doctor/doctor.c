@@ -1,13 +1,12 @@
 /* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
  * are the explanation and advice for the selected row. */
-#include "config.h"
-
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "analysis/doctor/doctor.h"
 #include "analysis/drift/differences.h"
@@ -18,6 +17,7 @@
 #define DETAIL_MIN_ROWS 9 /* with less room, only the list is shown */
 #define LIST_MIN_ROWS   2
 #define LABEL           8
+#define SUBJECT_MAX     24
 #define GAP             2
 #define ADVICE_ROWS     2 /* below a table of differences */
 
@@ -175,13 +175,8 @@ static int draw_finding(const struct pane *p, int y, int x, int width, enum styl
 
 static const struct table_column columns[COLUMNS] = {
     [COL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
-    [COL_SUBJECT] = {.title = "where",
-		     .min_width = 10,
-		     .max_width = 24,
-		     .rank = 1,
-		     .fits_content = true,
-		     .text = addr_draw},
-    [COL_MORE] = {.title = "more", .min_width = 5, .rank = 2, .right = true},
+    [COL_SUBJECT] = {.title = "where", .min_width = 10, .rank = 1, .text = addr_draw},
+    [COL_MORE] = {.title = "more", .min_width = 4, .rank = 2, .right = true},
     [COL_TEXT] = {.title = "finding",
 		  .min_width = 10,
 		  .max_width = TABLE_REST,
@@ -216,12 +211,22 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 		text_format(out->text, sizeof(out->text), "%s", f->text);
 }
 
-static void draw_list(struct doctor *d, const struct pane *p, bool focused)
+/* Returns the width of the findings. */
+static int draw_list(struct doctor *d, const struct pane *p, bool focused)
 {
-	struct table table = {.columns = columns, .count = COLUMNS, .owner = d, .cell = put_cell};
+	struct table_column fitted[COLUMNS];
+	struct table table = {.columns = fitted, .count = COLUMNS, .owner = d, .cell = put_cell};
+	struct table_cell cell;
 
+	memcpy(fitted, columns, sizeof(fitted));
+	for (size_t row = 0; row < d->view.list.count; row++) {
+		put_cell(d, row, COL_SUBJECT, &cell);
+		fitted[COL_SUBJECT].max_width =
+		    (int)clamp(text_width(cell.text), fitted[COL_SUBJECT].max_width, SUBJECT_MAX);
+	}
 	table_layout(&table, &d->view.list, p->height, p->width);
 	table_draw(&table, &d->view.list, p, focused);
+	return table.width[COL_TEXT];
 }
 
 static int draw_line(const struct pane *p, int y, const char *label, enum style_role role,
@@ -373,7 +378,14 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 		rows = in.height - DETAIL_MIN_ROWS;
 	list = pane_sub(&in, 0, 0, rows, in.width);
 	details = pane_sub(&in, rows + 1, 0, in.height - rows - 1, in.width);
-	draw_list(d, &list, focused);
+	int room = draw_list(d, &list, focused);
+
+	/* A table or a list of steps needs all rows. */
+	if (selected && text_width(selected->text) > room && !selected->rule->has_differences &&
+	    !strchr(selected->advice, '\n')) {
+		rows = draw_line(&details, 0, "finding", style_of(selected), selected->text);
+		details = pane_sub(&details, rows, 0, details.height - rows, details.width);
+	}
 	if (selected)
 		draw_details(&details, c, selected);
 	else

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/events/event_rows.h"
 
 #include <stdio.h>
@@ -36,6 +34,7 @@ struct drawing {
 	enum severity severity;
 	struct table table;
 	struct table_column columns[COLUMNS];
+	bool has_millis;
 };
 
 const struct event *event_by_seq(const struct event_log *log, uint64_t seq)
@@ -176,16 +175,15 @@ static void put_cell(void *owner, size_t row, size_t column, struct table_cell *
 	(void)row;
 	out->role = STYLE_DIM;
 	if (column == COL_TIME) {
-		clock_format_hms_ms(e->wall_ms, out->text);
-		if (d->table.width[COL_TIME] == 8) /* whole seconds */
-			out->text[8] = '\0';
+		(d->has_millis ? clock_format_dated_ms
+			       : clock_format_dated)(e->wall_ms, d->context->wall_ms, out->text);
 	} else {
 		seen_text(d, e, d->brief, out->text, sizeof(out->text));
 	}
 }
 
 static const struct table_column all_columns[COLUMNS] = {
-    [COL_TIME] = {.title = "time", .min_width = 12},
+    [COL_TIME] = {.title = "time"},
     [COL_SEVERITY] = {.title = "", .min_width = 1, .paint = paint_severity},
     [COL_TEXT] = {.title = "", .min_width = 1, .max_width = TABLE_REST, .paint = paint_description},
     [COL_SEEN] = {.title = "seen by", .text = addr_draw},
@@ -216,6 +214,19 @@ static void measure(struct drawing *d, size_t first, size_t last, int width)
 	d->columns[COL_SEEN].min_width = min_int(seen[d->brief], SEEN_MAX_WIDTH);
 }
 
+static int time_width(const struct drawing *d, size_t first, size_t last)
+{
+	int width = d->has_millis ? 12 : 8;
+
+	for (size_t i = first; i < last; i++) {
+		const struct event *e = event_by_seq(model_events(d->context->model), d->seqs[i]);
+
+		if (e && !clock_is_same_day(e->wall_ms, d->context->wall_ms))
+			return width + CLOCK_DAY_COLUMNS;
+	}
+	return width;
+}
+
 static void lay_out(struct drawing *d, struct list *l, int height, int width)
 {
 	size_t first = list_layout(l, height), last = first + (size_t)height;
@@ -223,10 +234,11 @@ static void lay_out(struct drawing *d, struct list *l, int height, int width)
 	memcpy(d->columns, all_columns, sizeof(d->columns));
 	d->wide = width >= WIDE_WIDTH;
 	d->name_width = NAME_MIN_WIDTH;
+	d->has_millis = width >= MILLIS_WIDTH;
+	last = last < l->count ? last : l->count;
 	if (d->wide)
-		measure(d, first, last < l->count ? last : l->count, width);
-	if (width < MILLIS_WIDTH)
-		d->columns[COL_TIME].min_width = width < TIME_WIDTH ? 0 : 8;
+		measure(d, first, last, width);
+	d->columns[COL_TIME].min_width = width < TIME_WIDTH ? 0 : time_width(d, first, last);
 	d->table = (struct table){.columns = d->columns,
 				  .count = COLUMNS,
 				  .owner = d,

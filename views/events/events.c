@@ -1,7 +1,5 @@
 /* What happened, the newest at the bottom. The ring is read by index; a rebuild collects ids only
  * when the log or the filter changed, and looks only at what is new. */
-#include "config.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -296,7 +294,7 @@ static void say_none(const struct pane *in, const struct view *v, const struct v
 		snprintf(text, sizeof(text), "nothing important");
 	else if (d && d->complete_ms != 0 && !c->replay)
 		snprintf(text, sizeof(text), "nothing since %s, when redoubt started",
-			 clock_format_hms(c->wall_ms - (c->live_now_ms - d->complete_ms), wall));
+			 clock_format_dated(c->wall_ms - (c->live_now_ms - d->complete_ms), c->wall_ms, wall));
 	view_say(in, STYLE_DIM, text);
 }
 

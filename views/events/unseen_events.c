@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/events/unseen_events.h"
 
 #include <stdlib.h>
@@ -123,8 +121,9 @@ static int draw_outages(const struct unseen *u, const struct view_context *c, co
 		pane_textf(p, y++, 0, -1, STYLE_DIM, "%zu earlier outages", first);
 	for (size_t i = first; i < count; i++, y++) {
 		const struct outage *o = &u->outages.items[i];
-		int x = pane_text(p, y, 0, -1, STYLE_DIM,
-				  clock_format_hms(model_wall_ms(c->model, o->from_ms), at));
+		int x = pane_text(
+		    p, y, 0, -1, STYLE_DIM,
+		    clock_format_dated(model_wall_ms(c->model, o->from_ms), c->wall_ms, at));
 
 		outage_describe(c->model, o, text);
 		pane_textf(p, y, x + 1, -1, STYLE_STRONG, "outage: %s", text);

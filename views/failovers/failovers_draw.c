@@ -1,6 +1,4 @@
 /* The failovers screen as it is drawn: totals, the list, and the selected one's time line. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 
@@ -29,7 +27,7 @@ enum { COL_GLYPH, COL_WHEN, COL_DEPLOYMENT, COL_NAME, COL_CAUSE, COL_CHANGE, COL
 
 struct drawing {
 	struct failovers *f;
-	int64_t now_ms;
+	int64_t now_ms, wall_ms;
 	struct table table;
 	struct table_column columns[COLUMNS];
 };
@@ -178,14 +176,14 @@ static void put_cell(void *owner, size_t number, size_t column, struct table_cel
 {
 	const struct drawing *d = owner;
 	const struct failover_row *row = row_of(d, number);
-	bool wide = d->table.width[column] > 8;
+	bool wide = d->table.width[column] > 8 + CLOCK_DAY_COLUMNS;
 	char wall[CLOCK_ISO_BYTES];
 
 	switch (column) {
 	case COL_WHEN:
 		snprintf(out->text, sizeof(out->text), "%s",
 			 wide ? clock_format_day_hms(row->wall_ms, wall)
-			      : clock_format_hms(row->wall_ms, wall));
+			      : clock_format_dated(row->wall_ms, d->wall_ms, wall));
 		break;
 	case COL_DEPLOYMENT:
 		text_format(out->text, sizeof(out->text), "%s", row->deployment);
@@ -268,9 +266,12 @@ static void choose_widths(struct table_column *columns, const struct failovers *
 static void draw_list(struct failovers *f, const struct pane *p, const struct view_context *c,
 		      bool focused)
 {
-	struct drawing d = {.f = f, .now_ms = c->now_ms};
+	struct drawing d = {.f = f, .now_ms = c->now_ms, .wall_ms = c->wall_ms};
 
 	memcpy(d.columns, all_columns, sizeof(d.columns));
+	for (size_t i = 0; i < f->count; i++)
+		if (!clock_is_same_day(f->rows[i].wall_ms, c->wall_ms))
+			d.columns[COL_WHEN].min_width = 8 + CLOCK_DAY_COLUMNS;
 	choose_widths(d.columns, f, p->width);
 	d.table = (struct table){
 	    .columns = d.columns, .count = COLUMNS, .owner = &d, .cell = put_cell, .tint = tint};

@@ -1,7 +1,5 @@
 /* One failover as lines on one clock: its steps, the time without a master, each Sentinel, each
  * replica. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 
@@ -154,7 +152,7 @@ static void add_summary(struct filling *w)
 							     : STYLE_OK;
 
 	/* Without Sentinels it is called as its old master. */
-	text_format(text, sizeof(text), "%s  %s%s%s to %s", clock_format_hms_ms(r->wall_ms, wall),
+	text_format(text, sizeof(text), "%s  %s%s%s to %s", clock_format_dated_ms(r->wall_ms, w->c->wall_ms, wall),
 		    r->kind == KIND_SENTINEL ? r->name : "", r->kind == KIND_SENTINEL ? "  " : "",
 		    r->old_master[0] ? r->old_master : "(unknown)",
 		    r->new_master[0] ? r->new_master

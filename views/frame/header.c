@@ -122,7 +122,7 @@ static size_t parts_of_time(const struct view_context *c, const struct member_co
 
 	if (c->past)
 		text_format(part_add(parts, &count, 10, STYLE_BADGE)->text, PART_BYTES, " PAST %s ",
-			    clock_format_hms(c->shown_wall_ms, wall));
+			    clock_format_dated(c->shown_wall_ms, c->wall_ms, wall));
 	else if (c->frozen)
 		frozen_text(c, part_add(parts, &count, 10, STYLE_BADGE)->text);
 	else if (!c->replay && stale_text(c, n, text))

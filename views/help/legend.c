@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "views/help/legend.h"
 
 /* Themes differ, so each symbol is drawn in its colour and no text names one. */
@@ -22,6 +20,7 @@ const struct legend_entry legend_entries[] = {
     {NULL, "■■■·····", "###.....", STYLE_BAR, "delay; the thirds end at 1 s, 10 s and 1 m"},
     {NULL, "■■■····!", "###....!", STYLE_WARNING, "the lag is about to exceed the backlog"},
     {NULL, "▸▸▸·····", ">>>.....", STYLE_BAR, "progress of a full resync"},
+    {NULL, "most data", NULL, STYLE_TEXT, "no master, and no replica is ahead of this one"},
     {NULL, "<2 s >2 s ~2 s", NULL, STYLE_TEXT, "at most, at least, about"},
     {NULL, "↑ ↓", "+ -", STYLE_TEXT, "the lag is growing, or shrinking"},
     {NULL, "███▌", "####", STYLE_BAR, "load, or a share of the time"},

@@ -1,6 +1,4 @@
 /* Formats numbers and names for the Load screen. */
-#include "config.h"
-
 #include "base/clock.h"
 #include "views/load/load_private.h"
 
@@ -50,7 +48,8 @@ char *load_format_clock(const struct view_context *c, int64_t at_ms, char out[st
 {
 	char text[CLOCK_ISO_BYTES];
 
-	text_format(out, UNITS_BYTES, "%s", clock_format_hms(model_wall_ms(c->model, at_ms), text));
+	text_format(out, UNITS_BYTES, "%s",
+		    clock_format_dated(model_wall_ms(c->model, at_ms), c->wall_ms, text));
 	return out;
 }
 

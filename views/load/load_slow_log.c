@@ -1,10 +1,10 @@
 /* The newest entries of the master's slow log, and of Valkey's log of large replies. */
-#include "config.h"
+#include <string.h>
 
+#include "base/text.h"
 #include "views/load/load_private.h"
 
 #define RECENT_MS 60000 /* older entries are dim */
-#define DAY_MS    86400000
 
 enum { GLYPH, WHEN, TOOK, REPLY, CALL, CLIENT, FROM, ARGUMENTS, COLUMNS };
 
@@ -55,11 +55,8 @@ static void put_when(struct load_row *row, const struct view_context *c, int64_t
 {
 	char text[UNITS_BYTES];
 
-	if (c->now_ms - at_ms < DAY_MS)
-		load_format_clock(c, at_ms, text);
-	else
-		text_format(text, sizeof(text), "%lld d ago",
-			    (long long)((c->now_ms - at_ms) / DAY_MS));
+	load_format_clock(c, at_ms, text);
+	text[strcspn(text, " ")] = '\0'; /* of an earlier day, only the date fits */
 	load_cell_number(row, WHEN, (double)at_ms, text);
 }
 

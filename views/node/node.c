@@ -3,8 +3,6 @@
  * Facts and numbers are taken at the rebuild, so that a frozen screen shows that moment. What does
  * not fit is scrolled: facts and graphs stand side by side where there is room, else below each
  * other. */
-#include "config.h"
-
 #include <math.h>
 
 #include "base/text.h"
@@ -255,7 +253,7 @@ static int draw_facts(const struct pane *p, int y, int width, const struct node_
 static int draw_head(const struct pane *p, int y, const struct node_view *s, int width, bool named)
 {
 	const struct node_facts *f = &s->facts;
-	const char *role = f->role == ROLE_UNKNOWN ? "role ?" : role_name(f->role);
+	const char *role = f->role == ROLE_UNKNOWN ? "role ?" : f->role_text;
 	int x = 2 + text_width(role) + 2 + text_width(s->summary) + 2, lines;
 	bool one_line = named && x + text_width(f->state) <= width;
 

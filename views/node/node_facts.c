@@ -1,6 +1,4 @@
 /* What is known of one node: what it says of itself, what others say of it, what we see of it. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -277,6 +275,7 @@ static void fill_state(struct node_facts *f, const struct view_context *c, const
 
 	f->health = row.health;
 	f->role = row.role;
+	text_format(f->role_text, sizeof(f->role_text), "%s", row.role_text);
 	f->own_stale = row.stale || (n->info_at_ms != 0 && !node_is_connected(n));
 	text_format(f->state, sizeof(f->state), "%s", row.state);
 	arena_clear(&texts);

@@ -1,6 +1,4 @@
 /* What others say of a node: Sentinels, the cluster's other nodes, its master. */
-#include "config.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -82,7 +80,7 @@ static void add_said_down(struct node_facts *f, const struct view_context *c, co
 		return;
 	/* No age: since when it is down stands in its state, and others notice later. */
 	facts_add(f, "down", STYLE_CRITICAL, "since %s, first reported by %s",
-		  clock_format_hms(c->shown_wall_ms - (c->now_ms - n->said_down_ms), since),
+		  clock_format_dated(c->shown_wall_ms - (c->now_ms - n->said_down_ms), c->wall_ms, since),
 		  n->said_down_by ? address_of(c->model, n->said_down_by, by) : "its deployment");
 }
 

@@ -1,7 +1,5 @@
 /* What a node says of itself: replication, memory, load, keys, persistence; a Sentinel, whom it
  * watches. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 
@@ -99,7 +97,7 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 		facts_add(f, "lag", lag_role, "?");
 	else
 		facts_add(f, "lag", cells.stale ? STYLE_STALE : facts_own_role(f), "%s, %s",
-			  units_bytes(lag.bytes, b), lag_delay_text(&cells, d));
+			  units_bytes(lag.bytes, b), cells.basis == LAG_BEST ? "most data" : lag_delay_text(&cells, d));
 	if (lag.off_backlog)
 		facts_add(f, "headroom", STYLE_WARNING, "none: %s",
 			  outlook_format(&outlook, a));

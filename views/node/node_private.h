@@ -25,6 +25,7 @@ struct node_facts {
 	char state[WITH_ADDRESSES(4, 260)]; /* in words */
 	enum health health;
 	enum role role;
+	char role_text[16];
 	bool own_stale; /* what it says of itself is old */
 	bool brief;     /* beside other panes */
 	bool tall;      /* set by the view: the other facts follow the brief ones */

@@ -9,11 +9,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/port.h"
 #include "base/text.h"
 #include "tui/table.h"
 #include "views/nodes/nodes_private.h"
+
+#define FIGURES_FROM 78 /* columns from which a long state leaves room for load, clients and memory */
+#define BESIDE_STATE 39 /* columns of these, the symbol and the role */
+#define STATE_LEAST  16
 
 struct nodes {
 	struct view view;
@@ -23,7 +29,8 @@ struct nodes {
 	size_t total;          /* without the filter */
 	size_t matching, groups; /* nodes that pass it; rows of groups, behind those of the nodes */
 	struct node_folds folds;
-	int address_width;
+	size_t sentinels;
+	int address_width, role_width;
 	bool filled_all;
 	bool limited;          /* some node has a maxmemory */
 	enum node_column sorted;
@@ -215,8 +222,7 @@ static bool passes(const struct nodes *t, const struct view_context *c, const st
 	size_t len;
 
 	text_format(text, sizeof(text), "%s %s %s %s %s %s", row->address, row->group,
-		    row->role == ROLE_UNKNOWN ? "?" : role_name(row->role), row->state, row->version,
-		    row->follows);
+		    row->role_text, row->state, row->version, row->follows);
 	for (size_t i = t->first; i < t->first + t->shown; i++) {
 		len = strlen(text);
 		node_cell_text(row, t->columns[i], cell);
@@ -248,9 +254,9 @@ static void nodes_rebuild(struct view *v, const struct view_context *c)
 	const struct node *n;
 	size_t cursor = 0;
 
-	t->total = t->count = t->matching = 0;
+	t->total = t->count = t->matching = t->sentinels = 0;
 	arena_clear(&v->texts);
-	t->address_width = 0;
+	t->address_width = t->role_width = 0;
 	t->filled_all = t->limited = false;
 	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
 		struct node_row *row;
@@ -258,8 +264,9 @@ static void nodes_rebuild(struct view *v, const struct view_context *c)
 		row = MEM_APPEND(t->rows, t->total, t->row_cap);
 		node_row_begin(row, &v->texts, c, n);
 		t->limited |= n->info_at_ms != 0 && n->info.maxmemory_bytes > 0;
-		if (text_width(row->address) > t->address_width)
-			t->address_width = text_width(row->address);
+		t->sentinels += n->is_sentinel;
+		widen_to(&t->address_width, row->address, 0);
+		widen_to(&t->role_width, node_role_label(c->model, n), 0);
 	}
 	t->groups = node_folds_build(&t->folds, c, &t->rows, t->total, &t->row_cap);
 	t->address_width += t->groups > 0 ? 2 : 0;
@@ -386,7 +393,9 @@ static void column_add(struct drawing *d, enum node_column column, int rank)
 					       .sort = (int)column + 1};
 	/* Trouble in words goes before numbers. */
 	d->columns[at].claims = column == COLUMN_STATE;
-	if (column == COLUMN_STATE)
+	if (column == COLUMN_ROLE)
+		d->columns[at].min_width = max_int(info->min - 1, d->t->role_width);
+	else if (column == COLUMN_STATE)
 		d->columns[at].text = sentence_draw;
 	else if (column == COLUMN_GROUP || column == COLUMN_FOLLOWS)
 		d->columns[at].text = addr_draw;
@@ -430,6 +439,10 @@ static size_t pick_columns(struct drawing *d, int height, int width)
 	for (int i = 0; i < COLUMN_COUNT; i++)
 		if (i != COLUMN_ADDRESS && has_sense(t, (enum node_column)i, d->context))
 			column_add(d, (enum node_column)i, node_columns[i].priority);
+	/* The dashboard has the whole state, but no figures. */
+	if (width >= FIGURES_FROM)
+		d->columns[CELL_ADDRESS + COLUMN_STATE].max_width = (int)clamp(
+		    width - d->columns[CELL_ADDRESS].min_width - BESIDE_STATE, STATE_LEAST, node_columns[COLUMN_STATE].max - 1);
 	table_layout(&d->table, &t->view.list, height, width);
 	for (size_t i = CELL_SCROLLED; i < d->table.count; i++)
 		picked[d->which[i]] = d->table.width[i] > 0;
@@ -491,27 +504,29 @@ static void draw_more_columns(const struct nodes *t, const struct pane *p)
 /* How many, and what the title row does not say. */
 static void frame_words(const struct nodes *t, const struct screen *s, char *out, size_t size)
 {
-	size_t len;
+	static const char hint[] = ", Left and Right scroll";
+	size_t nodes = t->total - t->sentinels;
 	bool seen = t->sorted == COLUMN_ADDRESS, wide = screen_width(s) >= 80;
 
 	if (t->matching == t->total)
-		snprintf(out, size, "%zu node%s", t->total, t->total == 1 ? "" : "s");
+		snprintf(out, size, "%zu node%s", nodes, nodes == 1 ? "" : "s");
 	else
-		snprintf(out, size, "%zu of %zu nodes", t->matching, t->total);
-	len = strlen(out);
+		snprintf(out, size, "%zu of %zu %s", t->matching, t->total, t->sentinels > 0 ? "servers" : "nodes");
+	if (t->matching == t->total && t->sentinels > 0)
+		text_append(out, size, ", %zu sentinel%s", t->sentinels, t->sentinels == 1 ? "" : "s");
 	if (t->groups > 0)
-		text_format(out + len, size - len, " by %s", nodes_ways[t->folds.by]);
+		text_append(out, size, " by %s", nodes_ways[t->folds.by]);
 	for (size_t i = t->first; i < t->first + t->shown; i++)
 		seen |= t->columns[i] == t->sorted;
-	len = strlen(out);
 	if (!seen)
-		snprintf(out + len, size - len, "  by %s %s", node_column_names[t->sorted],
-			 glyph_text(s, t->falls ? GLYPH_MORE_DOWN : GLYPH_MORE_UP));
-	len = strlen(out);
-	if (t->shown < t->column_count)
-		snprintf(out + len, size - len, "  %scolumns %zu-%zu of %zu%s", wide ? "shows " : "",
-			 t->first + 1, t->first + t->shown, t->column_count,
-			 wide ? ", Left and Right scroll" : "");
+		text_append(out, size, "  by %s %s", node_column_names[t->sorted],
+			    glyph_text(s, t->falls ? GLYPH_MORE_DOWN : GLYPH_MORE_UP));
+	if (t->shown >= t->column_count)
+		return;
+	text_append(out, size, "  %scolumns %zu-%zu of %zu", wide ? "shows " : "", t->first + 1, t->first + t->shown,
+		    t->column_count);
+	if (wide && text_width(out) + text_width(hint) + text_width("+ Nodes   +") <= screen_width(s))
+		text_append(out, size, hint);
 }
 
 static void nodes_draw(struct view *v, const struct view_context *c, const struct pane *p,

@@ -175,8 +175,8 @@ static void put_address(const struct node_row *row, int64_t value, char *out)
 }
 static void put_role(const struct node_row *row, int64_t value, char *out)
 {
-	snprintf(out, NODE_CELL_BYTES, "%s%s", role_name((enum role)value),
-		 row->odd_role ? "!" : "");
+	(void)value;
+	put_text(out, row->role_text);
 }
 static void put_state(const struct node_row *row, int64_t value, char *out)
 {
@@ -352,7 +352,7 @@ void node_row_begin(struct node_row *row, struct arena *texts, const struct view
 
 	row->id = n->id;
 	row->texts = texts;
-	row->state = row->follows = "";
+	row->role_text = row->state = row->follows = "";
 	row->group_id = g ? g->id : 0;
 	row->judged = row->filled = row->is_fold = false;
 	row->address = arena_copy(row->texts, node_short_name(c->model, n));
@@ -370,6 +370,7 @@ void node_row_judge(struct node_row *row, const struct view_context *c)
 	words_of = topology_node_row(c, row->texts, (uint32_t)row->id, row->group_id);
 	row->health = words_of.health;
 	row->role = words_of.role;
+	row->role_text = words_of.role_text;
 	row->stale = words_of.stale;
 	row->odd_role = words_of.odd_role;
 	row->lag = words_of.lag;

@@ -46,9 +46,9 @@
 	  "keys in all databases")                                                                 \
 	X(COLUMN_SLOTS, "slots", "slots", NUMERIC(7, 17, slots_value, put_number),                 \
 	  "cluster: slots that it owns")                                                           \
-	X(COLUMN_DELAY, "delay", "delay", NUMERIC(7, 2, delay_value, put_delay),                   \
+	X(COLUMN_DELAY, "delay", "delay", NUMERIC(7, 6, delay_value, put_delay),                   \
 	  "replica: age of the oldest write that it lacks")                                        \
-	X(COLUMN_DELAY_BAR, "delay-bar", "", NUMERIC(13, 2, delay_value, put_delay),               \
+	X(COLUMN_DELAY_BAR, "delay-bar", "", NUMERIC(13, 6, delay_value, put_delay),               \
 	  "replica: the delay as a bar")                                                           \
 	X(COLUMN_LAG, "lag", "lag", NUMERIC(8, 8, lag_value, put_lag),                             \
 	  "replica: replication lag in bytes")                                          \

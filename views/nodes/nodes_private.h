@@ -22,7 +22,7 @@ struct node_row {
 	enum health health;
 	enum role role;
 	struct arena *texts; /* stores the strings of this row */
-	const char *address, *group, *follows, *state;
+	const char *address, *group, *follows, *role_text, *state;
 	char version[24], run_id[ID_BYTES];
 	int64_t values[COLUMN_COUNT];
 };

@@ -1,6 +1,4 @@
 /* The Slots view: collects the owner and the state of each slot, and the rows below the map. */
-#include "config.h"
-
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -323,19 +321,21 @@ static bool is_reshard(const struct model *m, const struct deployment *d, const 
 	return !open_slot_stalled(from) && !has_next_partner(to, from, mv) && !has_next_partner(from, to, mv);
 }
 
-static void reshard_add(struct slots *s, const struct view_context *c, const struct slot_move *mv)
+static void reshard_add(struct slots *s, const struct view_context *c, const struct slot_move *mv, int64_t total)
 {
 	struct legend_row *row = row_add(s, ID_RESHARD | (uint64_t)mv->from << 20 | mv->to, LEGEND_OPEN);
 	const char *from = party_name(c, model_node(c->model, mv->from)), *to = party_name(c, model_node(c->model, mv->to));
-	bool is_terse = text_width(from) + text_width(to) > 27; /* the figures must fit 80 columns */
-	int64_t took_ms = mv->last_ms - mv->since_ms, per_minute = took_ms >= 500 ? mv->untold * INT64_C(60000) / took_ms : 0;
 	unsigned moved = mv->total + mv->untold;
+	bool is_terse = text_width(from) + text_width(to) > (total > moved ? 13 : 27); /* the figures must fit 80 columns */
+	int64_t took_ms = mv->last_ms - mv->since_ms, per_minute = took_ms >= 500 ? mv->untold * INT64_C(60000) / took_ms : 0;
 	bool has_ended = is_idle(model_node(c->model, mv->from), mv) && is_idle(model_node(c->model, mv->to), mv);
-	char rate[48] = "";
+	char rate[80] = "";
 
 	if (per_minute > 0 && !has_ended)
 		text_format(rate, sizeof(rate), ", %lld%s", (long long)units_calm(per_minute < 120 ? per_minute : per_minute / 60),
 			    per_minute < 120 ? (is_terse ? "/min" : " a minute") : is_terse ? "/s" : " a second");
+	if (total > moved)
+		text_append(rate, sizeof(rate), "; %lld in total", (long long)total);
 	row->node_id = mv->from;
 	if (mv->range_count > 0) {
 		row->slot = mv->ranges[mv->range_count - 1].last;
@@ -439,7 +439,7 @@ static void legend_build(struct slots *s, const struct view_context *c, const st
 		migration_add(s, c, d, i);
 	for (size_t i = 0; i < d->cluster->move_count; i++)
 		if (is_reshard(c->model, d, &d->cluster->moves[i]))
-			reshard_add(s, c, &d->cluster->moves[i]);
+			reshard_add(s, c, &d->cluster->moves[i], d->cluster->resharded);
 	s->troubles = s->row_count;
 	for (int now = HEALTH_CRITICAL; now >= HEALTH_OK; now--) {
 		owners_add(s, (enum health)now, false); /* failed shards are the reason why others refuse */

@@ -1,6 +1,7 @@
 /* Builds the places, their lines and the matrix from the reachability model. */
 #include "config.h"
 
+#include "base/port.h"
 #include "views/topology/map.h"
 
 #include <stdlib.h>
@@ -12,7 +13,7 @@
 #include "analysis/reach/hosts.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "analysis/state/server_state.h"
+#include "views/topology/topology.h"
 
 #define UNFOLDED_HOSTS_MAX   9
 #define UNFOLDED_SERVERS_MAX 64
@@ -131,29 +132,6 @@ static void add_line(struct map *map, uint64_t id, struct map_line line)
 	list_add(&map->view.list, id);
 }
 
-static const char *role_text(const struct model *m, const struct node *n)
-{
-	const struct group *g = model_group(m, n->group_id);
-
-	if (n->is_sentinel)
-		return "Sentinel";
-	return g && node_says_master(n) && !node_is_master_of(m, n, g) ? "second master"
-								       : role_name(node_role(m, n));
-}
-
-static const char *state_text(const struct model *m, const struct node *n)
-{
-	static const char *const texts[] = {[OWN_ANSWERS] = "",
-					    [OWN_UNDECIDED] = " silent",
-					    [OWN_REFUSED] = " closed",
-					    [OWN_HUNG] = " hangs",
-					    [OWN_TIMEOUT] = " silent"};
-
-	if (node_says_replica(n) && server_was_unlinked(n))
-		return " no link";
-	return n->link.lost_ms != 0 ? texts[reach_own_state(m, n)] : "";
-}
-
 /* Returns "" unless the Sentinels monitor several masters. */
 static const char *master_name(const struct builder *b, const struct node *n)
 {
@@ -162,20 +140,35 @@ static const char *master_name(const struct builder *b, const struct node *n)
 	return g && b->d->kind == KIND_SENTINEL && b->d->group_count > 1 ? g->name : "";
 }
 
-static bool describe(const struct builder *b, const struct map_place *place, const struct node *n,
-		     char text[static SENTENCE_BYTES])
+static void add_server(const struct builder *b, const struct map_place *place, const struct node *n)
 {
-	const struct model *m = b->c->model;
-	char searched[SENTENCE_BYTES];
+	struct arena *texts = &b->map->view.texts;
+	const struct topo_row row = topology_node_row(b->c, texts, n->id, n->group_id);
+	char text[SENTENCE_BYTES];
 
 	if (place->host_count > 1 || node_label(n, NODE_NAME) || node_label(n, NODE_HOST) ||
 	    n->addr.port == 0)
-		text_format(text, SENTENCE_BYTES, "%s", node_short_name(m, n));
+		text_format(text, sizeof(text), "%s", node_short_name(b->c->model, n));
 	else
-		text_format(text, SENTENCE_BYTES, "%-5u", n->addr.port);
-	text_append(text, SENTENCE_BYTES, " %s%s", role_text(m, n), state_text(m, n));
-	text_format(searched, sizeof(searched), "%s %s", text, master_name(b, n));
-	return view_matches_node(&b->map->view, b->c, n->id, searched);
+		text_format(text, sizeof(text), row.brief[0] ? "%u" : "%-5u", n->addr.port);
+	text_append(text, sizeof(text), " %s%s%s", row.role_text, row.brief[0] ? " " : "",
+		    row.brief);
+	if (view_matches_node(&b->map->view, b->c, n->id,
+			      arena_format(texts, "%s %s", text, master_name(b, n))))
+		add_line(b->map, n->id,
+			 (struct map_line){n->id, n->group_id, row.health, arena_copy(texts, text),
+					   arena_copy(texts, master_name(b, n))});
+}
+
+/* Data nodes precede Sentinels. */
+static int by_address(const void *left, const void *right)
+{
+	const struct node *a = *(const struct node *const *)left;
+	const struct node *b = *(const struct node *const *)right;
+	int order = a->is_sentinel - b->is_sentinel;
+
+	order = order != 0 ? order : strverscmp(node_host(a), node_host(b));
+	return order != 0 ? order : endpoint_compare(&a->addr, &b->addr);
 }
 
 static void add_summary(struct map *map, size_t at, size_t count, bool is_up)
@@ -195,29 +188,24 @@ static void add_lines(struct builder *b, size_t at)
 	const struct map_cell *own = &map->cells[map->place_count][at];
 	bool lists_all = map->view.filter[0] || own->working + own->lost <= FOLDED_LINES_MAX ||
 			 (place->host_count == 1 && b->d->member_count <= UNFOLDED_SERVERS_MAX);
-	size_t folded[2] = {0, 0};
-	char text[SENTENCE_BYTES];
+	const struct node **listed = mem_alloc(b->d->member_count * sizeof(const struct node *));
+	size_t folded[2] = {0, 0}, count = 0;
 
 	place->first_line = map->line_count;
-	for (size_t k = 0; k < 2 * b->d->member_count; k++) { /* data nodes, then Sentinels */
-		size_t i = k % b->d->member_count;
+	for (size_t i = 0; i < b->d->member_count; i++) {
 		const struct node *n = member(b, i);
 
-		if (!n || b->of_host[b->hosts.of_member[i]].place != at ||
-		    n->is_sentinel != (k != i))
+		if (!n || b->of_host[b->hosts.of_member[i]].place != at)
 			continue;
 		if (!lists_all && (n->link.lost_ms == 0 || own->lost > FOLDED_LINES_MAX))
 			folded[node_is_connected(n)]++;
-		else if (describe(b, place, n, text))
-			add_line(
-			    map, n->id,
-			    (struct map_line){
-				n->id, n->group_id,
-				node_row_health(b->c->model, n,
-						node_lead(b->c->model, n, b->c->now_ms).health),
-				arena_copy(&map->view.texts, text),
-				arena_copy(&map->view.texts, master_name(b, n))});
+		else
+			listed[count++] = n;
 	}
+	qsort(listed, count, sizeof(const struct node *), by_address);
+	for (size_t i = 0; i < count; i++)
+		add_server(b, place, listed[i]);
+	free(listed);
 	add_summary(map, at, folded[false], false);
 	add_summary(map, at, folded[true], true);
 	place->line_count = map->line_count - place->first_line;

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
 #include "base/port.h"
 #include "base/text.h"
@@ -47,16 +48,6 @@ static int loose_compare(const void *left, const void *right)
 	return strverscmp(a->name, b->name);
 }
 
-static bool is_old_master(const struct view_context *c, const struct node *n)
-{
-	const struct deployment *d = model_deployment(c->model, n->deployment_id);
-
-	for (size_t i = 0; d && i < d->group_count; i++)
-		if (group_left_behind(c->model, d->groups[i]) == n)
-			return true;
-	return false;
-}
-
 /* Sentinels, then what nobody has put anywhere yet. */
 static void loose_add(struct topology *t, const struct view_context *c, bool sentinels)
 {
@@ -68,7 +59,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 		struct topo_row *row;
 
 		if (n->is_sentinel != sentinels ||
-		    (!sentinels && (n->group_id != 0 || is_old_master(c, n))))
+		    (!sentinels && (n->group_id != 0 || node_former_group(c->model, n))))
 			continue;
 		if (total++ == 0) {
 			heading = t->count;
@@ -184,6 +175,19 @@ static void heading_add(struct topology *t, const struct view_context *c, const 
 		widen_to(&t->name_width, node_short_name(c->model, master), 4);
 }
 
+static void replica_rows_add(struct topology *t, const struct view_context *c, const struct group *g)
+{
+	t->rows[t->count - 1].replica = 1;
+	for (size_t i = 2; i < g->member_count; i++) {
+		struct topo_row *row = topology_row_add(t, 0, ROW_GROUP);
+
+		row->group_id = g->id;
+		row->replica = i;
+		row->is_folded = true;
+		topology_fill_row(t, row, c); /* which picks the replica, and so the id */
+	}
+}
+
 static void group_add(struct topology *t, const struct view_context *c,
 		      const struct ranked_group *ranked, const struct index_entry *owners,
 		      size_t owner_count)
@@ -196,6 +200,8 @@ static void group_add(struct topology *t, const struct view_context *c,
 		heading_add(t, c, g);
 	if (t->lettered || !t->rows[first].is_folded)
 		members_add(t, c, ranked);
+	else if (t->spread && g->master_id != 0 && g->member_count <= FOLD_MEMBERS && !group_left_behind(c->model, g))
+		replica_rows_add(t, c, g);
 	if (t->count == first)
 		return;
 	row = &t->rows[first];
@@ -256,7 +262,7 @@ static void filter_rows(struct topology *t, const struct view_context *c)
 		}
 		text_format(text, sizeof(text), "%s %s %s %s %s",
 			    row->kind == ROW_NODE ? group_name : "", row->name,
-			    row->kind == ROW_NODE ? role_name(row->role) : "", row->state,
+			    row->role_text, row->state,
 			    row->version);
 		if (!view_matches_node(&t->view, c, row->node_id, text))
 			continue;
@@ -340,7 +346,7 @@ static void rows_add(struct topology *t, const struct view_context *c, const str
 	size_t owner_count = owners_index(t, c->model, d->cluster, &owners);
 
 	t->count = t->view.list.pinned = 0;
-	t->name_width = t->group_width = 0;
+	t->name_width = t->role_width = t->group_width = 0;
 	t->lettered = d->kind == KIND_CLUSTER && (t->form == FORM_TIGHT || t->form == FORM_BARE);
 	groups_add(t, c, d, owners, owner_count);
 	free(owners);
@@ -352,11 +358,16 @@ static void fitting_rows_add(struct topology *t, const struct view_context *c, c
 	enum topo_form last = t->view.filter[0] ? FORM_BRIEF : d->group_count > 1 ? FORM_FOLDED : FORM_BARE;
 	size_t height = t->height > 0 ? (size_t)t->height : SIZE_MAX;
 
-	t->crowded = false;
+	t->crowded = t->spread = false;
 	for (t->form = FORM_FULL; t->form <= last; t->form++) {
 		if (topology_steady_rows(c, t->form) > height)
 			continue;
+		t->spread = t->form == FORM_FOLDED && d->cluster && d->member_count - d->group_count <= height;
 		rows_add(t, c, d);
+		if (t->spread && t->count > height) {
+			t->spread = false;
+			rows_add(t, c, d);
+		}
 		if (t->count <= height)
 			return;
 	}
@@ -405,7 +416,7 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 
 	if (v->list.selected_id != 0 && d && (v->list.chosen || (t->height > 0 && !c->discovering)))
 		topology_selection(v, &subject);
-	if (v->list.chosen && !v->list.held)
+	if (v->list.chosen && !v->list.held && subject.node_id != 0 && !t->rows[v->list.selected].is_folded)
 		topology_reveal(v, &subject);
 	t->count = v->list.pinned = 0;
 	arena_clear(&v->texts);

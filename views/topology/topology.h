@@ -47,6 +47,8 @@ struct topo_chance {
 struct topo_member {
 	const char *name, *state;
 	enum health health;
+	struct lag_cells lag;
+	uint32_t node_id;
 };
 
 struct topo_row {
@@ -62,6 +64,8 @@ struct topo_row {
 	enum health health;
 	struct problem resync; /* a full one that lies ahead; PROBLEM_NONE: none does */
 	enum role role;
+	const char *role_text;
+	const char *brief; /* the state in a word or two; "": it serves */
 	uint32_t owner; /* shards: index into topology.owned, NONE: no slots */
 	uint16_t rank;  /* its letter in the slot map */
 	struct arena *texts; /* stores the strings of this row */
@@ -78,6 +82,7 @@ struct topo_row {
 	/* A folded group has its master's numbers, and the longest lag. */
 	struct topo_member members[FOLD_MEMBERS]; /* the master, then the worst replicas */
 	size_t member_count;                      /* including those that are not stored */
+	size_t replica;                           /* the only one that this row shows; 0: all that fit */
 };
 
 struct topology {
@@ -85,6 +90,7 @@ struct topology {
 	struct topo_row *rows;
 	size_t count, cap;
 	int name_width; /* tree prefix with name */
+	int role_width; /* with its gap */
 	bool filled_all;
 	struct owned *owned; /* cluster: by owner */
 	bool details;        /* Enter: everything about the selected row */
@@ -93,6 +99,7 @@ struct topology {
 	int height;          /* available for rows; 0: not drawn yet */
 	enum topo_form form;
 	bool crowded;        /* the rows scroll, so what is wrong comes first and is pinned */
+	bool spread;         /* a folded group has a row for each replica */
 	bool lettered;       /* nodes are indented, and masters have their shard's letter */
 	uint64_t open_id;    /* of the row that is unfolded */
 	int group_width;     /* the longest name of a folded group */

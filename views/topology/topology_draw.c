@@ -6,9 +6,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
-#include "analysis/failover/latest_failover.h"
 #include "analysis/health/problem_format.h"
 #include "model/server_kind.h"
 #include "views/topology/topology.h"
@@ -81,7 +81,7 @@ static struct layout layout_for(const struct topology *t, const struct view_cont
 	l.role = l.indent + l.name + 2;
 	if (width < 60)
 		l.role--;
-	l.state = l.role + ROLE_WIDTH;
+	l.state = l.role + max_int(ROLE_WIDTH, t->role_width);
 	l.master = 2 + group + 2;
 	l.replicas = l.master + (l.name > 10 ? l.name - 2 : 8);
 	if (t->form == FORM_FOLDED && l.state < l.replicas)
@@ -200,21 +200,15 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 {
 	enum style_role style = health_style(row->health);
 	int x = draw_tree(p, y, l->indent, row), end;
-	const struct node *n = model_node(l->context->model, row->node_id);
-	bool was_master = n && (row->silent || server_is_loading(n)) && (row->old_master || node_was_lost_as_master(l->context->model, n));
-	int state = l->state + (was_master ? 3 : 0);
-	char role[16];
 
 	x = pane_glyph(p, y, x, style, health_glyph(row->health)) + 1;
 	addr_draw(p, y, x, l->role - 1 - x,
 		  row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG, row->name);
-	snprintf(role, sizeof(role), "%s%s", was_master ? "old master" : row->role == ROLE_UNKNOWN ? "?" : role_name(row->role),
-		 row->odd_role ? "!" : "");
-	pane_text(p, y, l->role, state - l->role,
-		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), role);
+	pane_text(p, y, l->role, l->state - l->role,
+		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), row->role_text);
 	draw_letter(p, y, 0, row);
-	end = draw_cells(p, y, state + essential_width(row), row, l);
-	draw_state(p, y, state, end - state, style, row);
+	end = draw_cells(p, y, l->state + essential_width(row), row, l);
+	draw_state(p, y, l->state, end - l->state, style, row);
 }
 
 /* A problem that is cut after its first word, or before a unit, can mean anything. */
@@ -448,7 +442,7 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 		return;
 	}
 	text_format(text, sizeof(text), "%s  %s%s%s", endpoint_format(&n->addr, addr),
-		    role_name(row->role), endpoint_is_set(&n->dial) ? "  reached at " : "",
+		    row->role_text, endpoint_is_set(&n->dial) ? "  reached at " : "",
 		    endpoint_is_set(&n->dial) ? endpoint_format(&n->dial, dial) : "");
 	y = detail_line(p, y, "node", STYLE_STRONG, text);
 	y = detail_line(p, y, "state", health_style(row->health), row->state);
@@ -485,7 +479,11 @@ static void draw_rows(struct topology *t, const struct view_context *c, const st
 		struct topo_row *row = &t->rows[list_row_at(list, y)];
 
 		topology_fill_row(t, row, c);
-		if (row->kind == ROW_GROUP && row->is_folded)
+		if (row->replica > 1) {
+			struct pane line = pane_sub(&room, y, 0, 1, draw_cells(&room, y, 0, row, l));
+
+			draw_replicas(&line, l->replicas, row);
+		} else if (row->kind == ROW_GROUP && row->is_folded)
 			draw_folded(&room, y, row, l);
 		else
 			draw_row(&room, y, c->model, row, l);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/failover/latest_failover.h"
 #include "analysis/health/liveness.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -22,6 +23,7 @@
 #include "analysis/failover/readiness_votes.h"
 
 #define STALE_SENTINEL_MS 15000
+#define BRIEF_COLUMNS     24
 
 /* One more thing, and how grave it is. */
 static void __attribute__((format(printf, 3, 4)))
@@ -322,6 +324,26 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 						  : "is a replica, should be master");
 }
 
+static const char *brief_state(const struct topo_row *row, const struct view_context *c, const struct node *n,
+			       const struct problem *lead)
+{
+	static const char *const phases[SERVER_DOWN + 1] = {
+	    [SERVER_LOADING] = "loading", [SERVER_CONNECTING] = "link down", [SERVER_RECEIVING] = "full resync"};
+	const char *phase = phases[server_state_of(c->model, n).phase];
+	const struct group *g = model_group(c->model, row->group_id);
+	char text[PROBLEM_TEXT_BYTES];
+
+	if (g && node_says_master(n) && !node_is_master_of(c->model, n, g) && !phase)
+		return "(second)";
+	if (!row->silent || !lead || row->health == HEALTH_OK)
+		return phase ? phase : "";
+	problem_format_brief(&(struct format_ctx){.m = c->model, .now_ms = c->now_ms, .without_ages = true}, lead,
+			     SCOPE_ROW, text, sizeof(text));
+	if (text_clause(text, BRIEF_COLUMNS) > 0)
+		text[text_clause(text, BRIEF_COLUMNS)] = '\0';
+	return view_copy_with_names(c, row->texts, text);
+}
+
 static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct node *n = model_node(c->model, row->node_id);
@@ -340,6 +362,9 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 		fill_state(row, c, n, g, &list);
 	else
 		fill_trouble(row, c, n, &list);
+	row->role_text = arena_format(row->texts, "%s%s", row->role == ROLE_UNKNOWN && !row->old_master ? "?" : node_role_label(c->model, n),
+				      row->odd_role ? "!" : "");
+	row->brief = brief_state(row, c, n, problems_worst(&list));
 	problems_free(&list);
 	row->health = node_row_health(c->model, n, row->health);
 	if (!row->state[0])
@@ -363,7 +388,7 @@ static struct topo_member member_of(const struct view_context *c, const struct n
 {
 	return (struct topo_member){arena_copy(row->texts, node_short_name(c->model, n)),
 				    row->is_resyncing ? "resyncing" : view_copy_with_names(c, row->texts, row->state),
-				    row->health};
+				    row->health, row->lag, n->id};
 }
 
 static void fold_replica(struct topo_row *row, const struct view_context *c, const struct node *n)
@@ -389,7 +414,7 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 	const struct node *old = g ? group_left_behind(c->model, g) : NULL;
 	struct verdict verdict;
 
-	row->members[0] = (struct topo_member){"?", "master unknown", HEALTH_UNKNOWN};
+	row->members[0] = (struct topo_member){.name = "?", .state = "master unknown", .health = HEALTH_UNKNOWN};
 	row->member_count = 1;
 	row->lag.bytes = FACT_UNKNOWN;
 	row->silent = true;
@@ -406,6 +431,18 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 			fold_replica(row, c, n);
 	if (old)
 		fold_replica(row, c, old);
+	if (row->replica > 0 && row->replica < row->member_count) {
+		row->members[1] = row->members[row->replica];
+		row->member_count = 2;
+		row->lag = row->members[1].lag;
+	}
+	if (row->replica > 1) { /* the first row has the master's figures and problems */
+		row->id = row->node_id = row->members[1].node_id;
+		row->health = row->members[1].health;
+		row->members[0].health = HEALTH_OK;
+		row->silent = true;
+		return;
+	}
 	health_group(c->model, g, c->now_ms, &verdict);
 	row->health = health_worse(row->health, verdict.health);
 	row->state = view_copy_with_names(c, row->texts, verdict.text);
@@ -431,8 +468,12 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id)
 {
 	struct topo_row row = {.kind = ROW_NODE, .node_id = node_id, .group_id = group_id, .texts = texts,
-			       .name = "", .state = "", .more = "", .filled = true};
+			       .name = "", .state = "", .more = "", .role_text = "", .filled = true};
+	const struct node *n = model_node(c->model, node_id);
+	const struct group *former = n ? node_former_group(c->model, n) : NULL;
 
+	row.old_master = former != NULL;
+	row.group_id = former ? former->id : group_id;
 	fill_node(NULL, &row, c);
 	return row;
 }

@@ -1,9 +1,8 @@
 /* The rows of one group, in the order of who follows whom. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "views/topology/topology.h"
@@ -21,7 +20,7 @@ struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind
 	row->kind = kind;
 	row->owner = NONE;
 	row->texts = &t->view.texts;
-	row->name = row->state = row->more = "";
+	row->name = row->state = row->more = row->role_text = "";
 	return row;
 }
 
@@ -37,6 +36,7 @@ void topology_row_add_node(struct topology *t, const struct model *m, const stru
 	row->lines = lines;
 	row->name = arena_copy(row->texts, node_short_name(m, n));
 	widen_to(&t->name_width, row->name, (int)depth * 2 + 2);
+	widen_to(&t->role_width, node_role_label(m, n), 1);
 }
 
 struct tree_node {

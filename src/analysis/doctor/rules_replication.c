@@ -84,8 +84,7 @@ static bool min_replicas_unset(const struct doctor_ctx *e, const struct group *g
 {
 	const struct node *master = doctor_master_of(e, g);
 
-	text_format(text, FINDING_TEXT_BYTES,
-		    "it would accept writes even if it were cut off from all replicas");
+	text_format(text, FINDING_TEXT_BYTES, "it would accept writes even without any replica");
 	/*
 	 * INFO has good_replicas only if min-replicas-to-write is set. The setting is not advised
 	 * on one host, which cannot be partitioned, or with one replica, which would refuse writes

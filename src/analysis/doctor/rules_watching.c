@@ -38,8 +38,7 @@ static bool is_on_kubernetes(const struct doctor_ctx *e)
 
 static bool reads_streams_on_kubernetes(const struct doctor_ctx *e, char *text)
 {
-	text_format(text, FINDING_TEXT_BYTES,
-		    "around a failover, redoubt counts in connected_slaves");
+	text_format(text, FINDING_TEXT_BYTES, "connected_slaves may count redoubt");
 	return session.keeps_writes && e->d->member_count > 1 && is_on_kubernetes(e);
 }
 

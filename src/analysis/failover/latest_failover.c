@@ -1,5 +1,7 @@
 #include "analysis/failover/latest_failover.h"
+#include "analysis/health/health.h"
 #include "analysis/state/server_state.h"
+#include "model/replication/second_master.h"
 
 const struct failover_record *failover_latest(const struct model *m, const struct group *g)
 {
@@ -26,4 +28,23 @@ bool node_was_lost_as_master(const struct model *m, const struct node *n)
 	const struct failover_record *f = failover_latest(m, g);
 
 	return n->said_down && f && model_node_resolve(m, f->old_master_id) == n->id;
+}
+
+const struct group *node_former_group(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	for (size_t i = 0; d && n->group_id == 0 && !n->is_sentinel && i < d->group_count; i++)
+		if (group_left_behind(m, d->groups[i]) == n)
+			return d->groups[i];
+	return NULL;
+}
+
+const char *node_role_label(const struct model *m, const struct node *n)
+{
+	bool is_away = !node_is_connected(n) || server_is_loading(n);
+
+	if (node_was_lost_as_master(m, n) || (is_away && node_former_group(m, n)))
+		return "old master";
+	return role_name(node_role(m, n));
 }

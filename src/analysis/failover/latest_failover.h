@@ -9,5 +9,9 @@
 const struct failover_record *failover_latest(const struct model *m, const struct group *g);
 /* True for a replaced master that has not answered since. The Sentinels list it as a replica. */
 bool node_was_lost_as_master(const struct model *m, const struct node *n);
+/* Returns the group whose replaced master n is, while no group lists n; else NULL. */
+const struct group *node_former_group(const struct model *m, const struct node *n);
+/* The role that every screen shows: "old master", or the name of node_role. */
+const char *node_role_label(const struct model *m, const struct node *n);
 
 #endif

@@ -9,8 +9,6 @@
 #include "model/server_kind.h"
 #include "model/inventory/node_labels.h"
 
-#define HALF_A_DAY_MS 43200000
-
 const char *roll_state_name(enum roll_state state)
 {
 	static const char *const names[] = {"done", "skipped", "away", "returning",
@@ -46,8 +44,8 @@ char *roll_since_text(const struct roll_goal *g, int64_t wall_ms,
 {
 	int64_t at_ms = g->since_wall_ms != 0 ? g->since_wall_ms : g->began_wall_ms;
 
-	return wall_ms - at_ms < HALF_A_DAY_MS ? clock_format_hms(at_ms, out)
-					       : clock_format_day_hms(at_ms, out);
+	return clock_is_same_day(at_ms, wall_ms) ? clock_format_hms(at_ms, out)
+						 : clock_format_day_hms(at_ms, out);
 }
 
 char *roll_member_name(const struct roll_member *member, char out[static ENDPOINT_TEXT_BYTES])

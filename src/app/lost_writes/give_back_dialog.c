@@ -43,7 +43,8 @@ static void add_stored_writes(const struct give_back *g, const struct write_set 
 
 	sheet_line_add(out, HEALTH_OK, "kept", "%zu write%s (%s), %s to %s",
 		       write_buffer_count(s->buffer), write_buffer_count(s->buffer) == 1 ? "" : "s",
-		       units_bytes(s->facts.bytes, bytes), clock_format_hms(s->first_wall_ms, from),
+		       units_bytes(s->facts.bytes, bytes),
+		       clock_format_dated(s->first_wall_ms, app_wall_ms(g->app), from),
 		       clock_format_hms(s->last_wall_ms, to));
 	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
 		add_loss(s, out);

@@ -128,7 +128,7 @@ static void test_table_shows_all(void **state)
 	struct view *v = view_new(&nodes_view);
 	(void)state;
 	char *frame = draw(v, &c, 20, 80, false);
-	assert_has(line_of(frame, 0), "6 nodes");
+	assert_has(line_of(frame, 0), "3 nodes, 3 sentinels");
 	assert_has(line_of(frame, 1), "state▼");
 	const int ports[] = { 21001, 21002, 21003, 26001, 26002, 26003 };
 	assert_order(frame, 2, ports, 6);

@@ -95,7 +95,7 @@ static void test_delay_is_a_warning_whatever_the_backlog(void **state)
 		data_nodes_say(&w, 7000000 + i * 100, (i < 23 ? i : 23) * 100);
 	}
 	for (size_t i = 0; i < sizeof(lists) / sizeof(lists[0]); i++) {
-		char *text = draw_fresh(lists[i], &w, "", 22, 80);
+		char *text = draw_fresh(lists[i], &w, "", 22, lists[i] == &nodes_view ? 120 : 80);
 
 		assert_has(line_with(text, "◐ 10.0.0.4"), "lags by 23 s");
 		assert_has(line_with(text, "◐ 10.0.0.4"), "■■■■■■■■■···");

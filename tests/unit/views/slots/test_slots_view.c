@@ -262,6 +262,7 @@ static void rebalance_never_returns_to_a_finished_pair(void **state)
 	frame = draw_fresh(&slots_view, &w, "", 24, 80);
 	assert_has(frame, "resharding 7003 to 7002");
 	assert_lacks(frame, "resharding 7001");
+	assert_has(frame, "; 41 in total");
 	free(frame);
 	world_end(&w);
 }

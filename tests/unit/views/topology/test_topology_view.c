@@ -163,7 +163,7 @@ static void test_dead_nodes_look_dead(void **state)
 	kill_master(&w);
 	text = draw_fresh(&topology_view, &w, "", 22, 200);
 	assert_lacks(line_with(text, "✖ 10.0.0.1"), " MB");
-	assert_has(text, " newest ");
+	assert_has(text, " most data ");
 	free(text);
 	model_free(w.m);
 }
