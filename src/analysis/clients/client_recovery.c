@@ -108,10 +108,10 @@ static int64_t count_clients(const struct model *m, const struct group *g,
 	/* Until the next list, the connections that have left may be those of other redoubts. */
 	int64_t left =
 	    c->listed_ms > c->ended_ms
-		? c->listed_total - smaller(master->info.connected_clients, c->listed_total)
+		? c->listed_total - min_i64(master->info.connected_clients, c->listed_total)
 		: 0;
 	int64_t count = master->info.connected_clients - (probe_of(g) ? 2 : 1) - c->redoubts +
-			smaller(left, c->redoubts) - 2 * count_sentinels(m, g, master);
+			min_i64(left, c->redoubts) - 2 * count_sentinels(m, g, master);
 
 	return count > 0 ? min_i64(count, COMEBACK_CLIENTS_MAX) : 0;
 }
