@@ -465,10 +465,11 @@ static void word_state(const struct headline_ctx *t, const struct kept_writes *k
 	struct headline *h = t->h;
 
 	PUT(h->effect, "%s%s", t->line.effect ? t->line.effect : headline_effect(t),
-	    t->line.is_outage
-		? EXPAND(t, ABOUT(t, .since_ms = h->since_ms),
-			 t->all.is_outage_older && t->now_ms - h->since_ms >= 1000 ? "[ (at least {duration})]" : "[ ({duration})]")
-		: "");
+	    t->line.is_outage ? EXPAND(t, ABOUT(t, .since_ms = h->since_ms),
+				       t->all.is_outage_older && t->now_ms - h->since_ms >= 1000
+					   ? "[ (at least {duration})]"
+					   : "[ ({duration})]")
+			      : "");
 	h->health = kept || has_loss ? HEALTH_WARNING : h->health;
 	h->is_health = !state;
 	PUT(h->state, "%s", state ? state : names[h->health]);
