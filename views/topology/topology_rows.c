@@ -21,6 +21,7 @@
 #include "analysis/replication/lag.h"
 #include "views/topology/topology.h"
 #include "analysis/failover/readiness_votes.h"
+#include "analysis/reach/access.h"
 
 #define STALE_SENTINEL_MS 15000
 #define BRIEF_COLUMNS     24
@@ -96,7 +97,7 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 	else if (deployment_failover_owner(c->model, d))
 		say(row, HEALTH_OK, "failovers are up to %s", deployment_failover_owner(c->model, d));
 	else
-		say(row, HEALTH_OK, "no automatic failover");
+		say(row, HEALTH_OK, access_hides_votes(c->model, d) ? "Sentinels watch it" : "no automatic failover");
 	const struct node *other = server_find_untested(c->model, g, NULL);
 	if (other)
 		row->state = arena_format(row->texts, "%s %s, %s", server_name(other), server_release(other), row->state);

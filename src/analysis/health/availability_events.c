@@ -9,6 +9,7 @@
 #include "analysis/health/liveness.h"
 #include "analysis/state/transition.h"
 #include "analysis/health/down_since.h"
+#include "analysis/reach/access.h"
 
 /* False for the causes that another event already reports. */
 static bool has_own_event(enum denial why)
@@ -78,7 +79,9 @@ void availability_update_group(struct model *m, struct group *g)
 	bool refused = s.state == AVAILABILITY_REFUSED;
 	/* Without direct replies, a refusal ends when the peers stop reporting it. */
 	bool is_known =
-	    s.state != AVAILABILITY_UNKNOWN || (node_is_hidden(n) && peer_report_is_up(m, n));
+	    s.state != AVAILABILITY_UNKNOWN ||
+	    (node_is_hidden(n) && peer_report_is_up(m, n) &&
+	     (n->relayed_ms == 0 || (access_relayed(m, n) && n->relayed_ms > w->since_ms)));
 	client_recovery_update(m, g, refused);
 	/* One outage lasts until writes are accepted, however its cause changes. */
 	if (!w->refused && w->since_ms == 0 &&

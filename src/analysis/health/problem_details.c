@@ -38,6 +38,7 @@
 #include "analysis/health/liveness.h"
 #include "model/address.h"
 #include "analysis/state/server_state.h"
+#include "analysis/reach/access.h"
 
 /* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
@@ -105,8 +106,8 @@ static void phase(const struct detail *d)
 		node_phase_text(d->m, d->n, d->out);
 	else if (is(d, "hung")) /* without a peer's verdict */
 		WRITE(d, "%s",
-		      (node_hangs(d->n) ||
-		       (d->n->is_hidden && node_presence(d->n) != PRESENCE_REFUSED)) &&
+		      (node_hangs(d->n) || (node_presence(d->n) != PRESENCE_REFUSED &&
+					    (d->n->is_hidden || access_hides_votes(d->m, d->d)))) &&
 			      !d->n->said_down
 			  ? "not responding"
 			  : "");
@@ -169,6 +170,20 @@ static void map_hint(const struct detail *d)
 		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
 	else /* the guessed address belongs to another member */
 		WRITE(d, "name a port that leads to it as a target, or --map %s=HOST:PORT", from);
+}
+
+static void out_of_reach(const struct detail *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct node *n;
+
+	if (d->p->of - d->p->count > 2) {
+		WRITE(d, "the others");
+		return;
+	}
+	for (size_t cursor = 0; (n = model_next_member(d->m, d->d->id, &cursor));)
+		if (!node_is_connected(n) && node_is_up_but_out_of_reach(d->m, n))
+			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
 }
 
 /* --- effects on clients ----------------------------------------------------------------------- */
@@ -581,6 +596,7 @@ static const struct {
     {phase, NODE, {"progress", "stalled", "silence", "hung"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
+    {out_of_reach, 0, {"out of reach"}},
     {refusal, NODE, {"refusal", "cure", "what waits"}},
     {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
     {address, NODE, {"own host", "real host", "new host", "entries"}},

@@ -812,7 +812,7 @@ PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT, .alert =
 	.health = HEALTH_WARNING, .words = "{kept writes}", .todo = "{kept advice}",
 	.action = ADVICE_GIVE_BACK)
 PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
-	.words = "{count} of {of} members report that all is well; the others can't be reached "
+	.words = "{count} of {of} members report that all is well; {out of reach} can't be reached "
 		 "from here: use --map, or name ports that lead there as targets")
 
 /* --- problems that only affect a future failover; all servers are healthy --- */

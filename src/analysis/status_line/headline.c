@@ -226,7 +226,8 @@ static void build(struct headline_ctx *t, const struct model *m, const struct de
 {
 	/* Kept writes and limited access are standing matters, which accompany a statement. */
 	bool is_limited =
-	    !t->is_of_group && (v->lead.is_access || v->lead.kind == PROBLEM_SEEN_FROM_OUTSIDE);
+	    !t->is_of_group &&
+	    (v->lead.is_access || (t->is_for_screen && v->lead.kind == PROBLEM_SEEN_FROM_OUTSIDE));
 	const struct verdict healthy = {.lead.group_id = is_limited ? 0 : v->lead.group_id,
 					.kept_group_id = v->kept_group_id};
 	bool is_blip = problem_row(v->lead.kind)->event == EVENT_NO_CONTACT && t->is_for_screen &&
