@@ -312,10 +312,19 @@ static bool was_current_longer(const struct copy *a, const struct copy *b)
 	       ours_ms > theirs_ms + SAME_TIME_MS;
 }
 
+/* The servers that are stopped for a recovery have run longer, which must not reverse that choice. */
+static bool is_chosen_over(const struct copy *a, const struct copy *b)
+{
+	return answer_of(a->node) == ANSWER_RECOVER && b->state == COPY_STOPPED &&
+	       !copy_covers(&b->survives, &a->survives);
+}
+
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b)
 {
 	int order = (answer_of(b->node) == ANSWER_DISCARD) - (answer_of(a->node) == ANSWER_DISCARD);
 
+	if (order == 0)
+		order = is_chosen_over(a, b) - is_chosen_over(b, a);
 	if (order == 0 && copy_needs_choice(&a->survives, &b->survives))
 		order = was_current_longer(a, b) - was_current_longer(b, a);
 	if (order == 0 && a->state == COPY_STOPPED && b->state == COPY_STOPPED &&
