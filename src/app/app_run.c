@@ -57,6 +57,7 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 	app->has_new_topology |= (topics & TOPIC_TOPOLOGY) != 0;
 	if (topics & TOPIC_NODES)
 		inventory_watch_nodes_changed(app);
+	app_actions_end_pause(app, model_node(app->model, obs->node_id));
 	/* Numbers alone decide no action, but for those that are asked for one. */
 	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
 	    obs->question == ASK_SENTINEL_REPLICAS)

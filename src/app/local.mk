@@ -3,6 +3,7 @@
 libapp_a_SOURCES = \
 	src/app/app.c src/app/app.h \
 	src/app/app_run.c \
+	src/app/hangup.c src/app/hangup.h \
 	src/app/suspend.c src/app/suspend.h
 
 libapp_a_SOURCES += \

@@ -333,6 +333,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	correct_loading_role(m, n, &facts);
 	if (!n->is_sentinel) {
 		capture_note(m, n, f);
+		node_note_replacement(m, n, f->role);
 		apply_own_role(m, n, f, first);
 		apply_own_master(m, n, f);
 		apply_listed_replicas(m, n, f);

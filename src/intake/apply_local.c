@@ -53,6 +53,11 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 					    f->stream.is_start ? EVENT_STREAM : EVENT_STREAM_OVER,
 					    n, f->stream.reason, NULL);
 		return true;
+	case ASK_BACKUP_PAUSE:
+		if (n)
+			n->copy.paused_ms = f->is_paused ? m->now_ms : 0;
+		m->changed |= TOPIC_HEALTH;
+		return true;
 	case ASK_POLL_LAG:
 		m->poll_lag_ms = f->poll_lag_ms;
 		m->changed |= TOPIC_HEALTH;

@@ -412,7 +412,8 @@ static bool is_succeeded(const struct model *m, const struct deployment *d, cons
 	bool succeeded = false;
 	/* Back again, its last word is of before. */
 	if (m->listener->was_replaced_by(m, n, &successor) &&
-	    (node_says_master(successor) || (successor->info.role == ROLE_MASTER && !node_answers(n))))
+	    (node_says_master(successor) ||
+	     (successor->info.role != ROLE_REPLICA && (!node_answers(n) || answer_of(successor) != ANSWER_GONE))))
 		return true;
 	if (n->link.lost_ms == 0 || old_group_id == 0)
 		return false;
@@ -498,6 +499,11 @@ static void regroup_replication(struct model *m, struct deployment *d, const uin
 			struct group *g = rank == LEADS_NO_MORE ? successors_group(m, d, n) : NULL;
 			if (g == NULL)
 				g = group_by_id(m, d, old_groups[i]);
+			/* No failover is recorded for a master that was never seen. */
+			if (rank == LEADS_NO_MORE && g != NULL && g->member_count > 0 && n->info_at_ms == 0) {
+				n->replaced_by = g->master_id;
+				n->replaced_ms = m->now_ms;
+			}
 			/* Two of one set both say master with replicas: for one round of a failover,
 			 * or for good in a split. It stays one set, seen whole. */
 			if (g != NULL && g->member_count > 0 && !stands_alone(m, d, g, n)) {

@@ -265,6 +265,8 @@ struct node {
 	uint32_t group_id;       /* 0: none (Sentinels, unassigned) */
 	uint32_t upstream_id;    /* replica: the node it follows, 0 unknown */
 	uint32_t successor_id;   /* a plain set's master that went on with this one's data; 0 none is known */
+	uint32_t replaced_by;    /* the standalone server that was promoted before this one's first reply; 0: none */
+	int64_t replaced_ms;     /* when that was noted */
 	uint32_t leads_to;       /* another member, whose server answers at this address; 0: as it should be */
 	uint32_t listed_by;      /* the master whose INFO listed it last, 0 none */
 	bool is_target;          /* named on the command line: never forgotten */
@@ -478,6 +480,8 @@ struct loss_record {
 	int64_t at_ms, from_ms; /* of the verdict, and of the first lost write; 0: unknown */
 	int64_t bytes;          /* of lost writes; 0: unknown */
 	int64_t keys_after;
+	int64_t more_keys, more_bytes; /* of smaller losses that have no record of their own */
+	int64_t acked_until_ms;        /* :ack off brings the loss back until then */
 	struct data_set lost;
 	struct stream_position fork;      /* where the master's history leaves that of `lost` */
 	char backup[ENDPOINT_TEXT_BYTES]; /* the server whose backup has the lost data */
@@ -494,8 +498,11 @@ struct loss {
 	int64_t gone;                      /* expired and evicted by it since its start */
 	struct data_set served;            /* its data */
 	int64_t unsaved, saved_ms;         /* changes since its snapshot, and the time of that */
-	int64_t shrunk_ms;                 /* when its key count last fell */
+	int64_t saved_keys;                /* in that snapshot, or FACT_UNKNOWN */
+	int64_t shrunk_ms;                 /* when clients last reduced its key count */
+	int64_t doubt_ms;                  /* when a change before `record` was left unknown; 0: none was */
 	uint32_t old_master_id;            /* it still runs as master, so its writes are not judged yet */
+	struct loss_record earlier;        /* the largest unacknowledged loss before `record` */
 	struct loss_record record;
 	enum loss_cause cause;
 	int64_t since_ms;                  /* of the alert; 0: there is none */

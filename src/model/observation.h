@@ -74,7 +74,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_REPLICAS, "replicas") \
 	X(ASK_STREAM, "stream") \
 	X(ASK_INFO_CACHE, "sentinel info-cache")        /* since format 8; arg: master name */ \
-	X(ASK_CLUSTER_SHARDS, "cluster shards")
+	X(ASK_CLUSTER_SHARDS, "cluster shards") \
+	X(ASK_BACKUP_PAUSE, "backup pause")
 
 enum question {
 #define X(id, name) id,

@@ -350,6 +350,8 @@ void failovers_leader_state(struct model *m, struct group *g, const struct node 
 /* lineage.c: call when these facts of a master's INFO are others than before. */
 bool succession_changes(const struct info_facts *a, const struct info_facts *b);
 void node_note_succession(struct model *m, struct node *n);
+/* Call before an INFO with that role is stored. A replaced master stays replaced until it is a replica. */
+void node_note_replacement(struct model *m, struct node *n, enum role role);
 bool node_note_promotion(struct model *m, const struct node *n);
 /* Of a shard whose failover redoubt has asked for, and nobody has said master yet. */
 bool node_takes_over(const struct model *m, const struct node *n);

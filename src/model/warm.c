@@ -55,7 +55,8 @@ static void warm_group(const struct group *g)
 		return;
 	CPU_CACHE_WARM_MEMBERS(g, id, name[0]);
 	CPU_CACHE_WARM_MEMBERS(g, master_id, ckquorum.usable);
-	CPU_CACHE_WARM_MEMBERS(g, ckquorum_from, loss.record.keys_after);
+	CPU_CACHE_WARM_MEMBERS(g, ckquorum_from, loss.earlier.verdict);
+	CPU_CACHE_WARM_MEMBERS(g, loss.record.verdict, loss.record.keys_after);
 	CPU_CACHE_WARM_MEMBERS(g, loss.record.is_restart, rival_name[0]);
 	CPU_CACHE_WARM_MEMBERS(g, rival_ms, judged_ms);
 }

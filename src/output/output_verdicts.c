@@ -354,8 +354,9 @@ json_t *loss_verdict_json(const struct model *m, const struct group *g)
 	char text[SENTENCE_BYTES];
 	enum loss_verdict verdict = data_loss_verdict(m, g, text);
 	bool is_lost = verdict == VERDICT_LOST && r->verdict == VERDICT_LOST;
+	int64_t bytes = r->bytes + r->more_bytes + g->loss.earlier.bytes + g->loss.earlier.more_bytes;
 	return json_pack("{ss so so so so sb}", "verdict", loss_verdict_name(verdict), "message", value_string(text),
-			 "bytes", value_number(is_lost && r->bytes > 0 ? r->bytes : FACT_UNKNOWN),
+			 "bytes", value_number(is_lost && bytes > 0 ? bytes : FACT_UNKNOWN),
 			 "from", is_lost && r->from_ms != 0 ? value_time(model_wall_ms(m, r->from_ms)) : json_null(),
 			 "backup", value_text(r->backup), "acknowledged", r->is_acknowledged);
 }

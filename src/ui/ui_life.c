@@ -195,6 +195,7 @@ void ui_close(struct ui *ui)
 		stop_watchers(ui);
 		crash_restores_terminal(false);
 	}
+	ui_give_back_close(ui);
 	screen_close(ui->screen);
 	ui_past_close(ui);
 	ui_replay_close(ui);
@@ -203,7 +204,6 @@ void ui_close(struct ui *ui)
 	attention_done(&ui->attention);
 	ui_screens_close(ui);
 	line_done(&ui->line);
-	free(ui->give_back);
 	free(ui->drain);
 	ui_answer_free(ui->answer);
 	model_free(ui->frozen_model);

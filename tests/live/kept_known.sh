@@ -62,4 +62,15 @@ stop_redoubt
 REMEMBERS=1 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
 wait_sentinels 3
 check "nor does it to whoever comes then" screen_lacks 'WRITES LOST'
+
+# --- a dashboard that loses its terminal -------------------------------------------------------------
+
+fail_over
+cli "$old" set after-hangup 1 >/dev/null
+wait_equal 60 "the dashboard keeps the write" 1 lost_writes .writes
+screen_stop
+cli "$old" replicaof 127.0.0.1 "$new" >/dev/null
+wait_equal 60 "also after a hangup" complete lost_writes .state
+check "it is given back" redoubt --give-back mymaster --yes
+equal "to the new master" 1 "$(cli "$new" get after-hangup)"
 finish

@@ -217,6 +217,7 @@ cleanup() {
 		signal_child KILL "$pid"
 	done
 	wait 2>/dev/null
+	find "$WORK" -name 'kept-*.sock' -delete # ends dashboards that have outlived their terminal
 	[ "${KEEP_WORK:-}" ] || rm -rf "$WORK"
 }
 trap cleanup EXIT

@@ -1,7 +1,10 @@
 """The application of one group, and its ledger. A client library would cost more CPU than the servers."""
+import contextlib
 import ctypes
 import itertools
+import os
 import socket
+import threading
 import time
 
 from deployment import PASSWORD
@@ -47,8 +50,22 @@ class Client:
     def _call(self, command):
         self.stream.write(f"{command}\r\n".encode())
         self.stream.flush()
-        if self.stream.readline()[:1] not in (b"+", b":"):
+        try:
+            reply = self.stream.readline()
+        except socket.timeout:
+            if not command.startswith("AUTH"):
+                connection = socket.socket(fileno=os.dup(self.fd))
+                threading.Thread(target=self._await_reply, args=(connection, self.server), daemon=True).start()
+            raise
+        if reply[:1] not in (b"+", b":"):
             raise ConnectionError
+
+    def _await_reply(self, connection, server):
+        """A hung master still executes and acknowledges the write when it resumes, even if it was replaced."""
+        with connection, contextlib.suppress(OSError):
+            connection.setblocking(True)
+            if connection.recv(1) in (b"+", b":") and self.site.master(self.group) not in (None, server):
+                self.truth.set(self.subject, writes="lost")
 
     def _write(self, master, number):
         """Like most libraries, it keeps its connection until an error."""
@@ -58,7 +75,7 @@ class Client:
                 if not master:
                     raise ConnectionError
                 with socket.create_connection((master.host.ip, master.port), 1) as connection:
-                    self.server, self.stream = master, connection.makefile("rwb")
+                    self.server, self.stream, self.fd = master, connection.makefile("rwb"), connection.fileno()
                 self._call(f"AUTH application {PASSWORD}")
             if self.site.day["traffic"] == "evicting":
                 self._call(f"SET {{{self.key}}}page:{number} {'x' * VALUE_BYTES}")

@@ -169,6 +169,7 @@ UNIT_TESTS += \
 	tests/unit/io/redis/test_sentinel \
 	tests/unit/analysis/reach/test_causes \
 	tests/unit/analysis/replication/test_data_loss \
+	tests/unit/analysis/replication/test_loss_rules \
 	tests/unit/model/replication/test_full_resync \
 	tests/unit/analysis/replication/test_lag \
 	tests/unit/analysis/replication/test_lag_forecast \

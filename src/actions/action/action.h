@@ -187,7 +187,7 @@ struct action {
 	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
 	bool loses_writes;              /* it does not wait for the replica: what was not replicated is gone */
 	bool needs_dialog;              /* its commands are unsafe on their own, and are not offered for copying */
-	int64_t paused_until_ms;        /* a backup has left writes paused at its target; 0: no */
+	bool has_paused;                /* a backup has paused writes at its target, and has not ended */
 	bool declines_rewrite;          /* the operator wants no CONFIG REWRITE this time */
 	size_t command_count;           /* of those, sent so far */
 	size_t answered, agreed;        /* replies so far, and those that were OK */

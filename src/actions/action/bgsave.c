@@ -16,9 +16,7 @@
 
 /* Without a word of the node, and with the save neither seen running nor done. */
 #define SILENCE_MS 60000
-/* As long as the answer `saved` is valid for a running master. */
-#define PAUSE_MS      600000
-#define PAUSE_MS_TEXT "600000"
+#define PAUSE_MS_TEXT "600000" /* BACKUP_PAUSE_MS */
 /* The pause is renewed this often until the save has ended. */
 #define RENEW_MS 30000
 
@@ -57,7 +55,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms, struct
 	const struct node *n = model_node(m, a->target_ids[0]);
 	struct plan *plan = a->plan;
 	if (a->command_count == 0)
-		a->paused_until_ms = now_ms + PAUSE_MS;
+		a->has_paused = true;
 	if (n == NULL || a->answered < a->command_count)
 		return false;
 	bool pauses = a->command_count == 0 || now_ms - plan->paused_ms >= RENEW_MS;

@@ -100,34 +100,53 @@ struct copy_gap copy_gap_of(const struct data_set *lost, const struct data_set *
 	return gap;
 }
 
-enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept)
+/* Without replicas, or after a restart from an AOF, two sets share no replication id. */
+static enum loss_verdict judge_unrelated(const struct data_set *old, const struct data_set *kept,
+					 struct loss_evidence e)
 {
-	const struct stream_position *fork = copy_fork(kept, old), *end, *change;
-	bool lacks_keys = kept->keys < old->keys - old->expiring;
-	int64_t bytes;
+	bool began_empty = kept->kind == DATA_EMPTY || (kept->began_empty && !old->is_untraced);
 
-	if (old->kind == DATA_EMPTY && (!fork || kept->kind == DATA_EMPTY))
+	if (e.replaced_ms != 0 && old->changed_after.stream != 0 && old->written_ms > e.replaced_ms)
+		return VERDICT_LOST;
+	if (old->kind == DATA_EMPTY)
 		return VERDICT_NO_LOSS;
-	if (!fork)
-		return old->keys > old->expiring && (kept->kind == DATA_EMPTY ||
-						     (kept->began_empty && !old->is_untraced))
-			   ? VERDICT_LOST
-			   : VERDICT_NOT_KNOWN;
-	end = data_set_reach(old, fork->stream);
-	change = data_set_reach(old, old->changed_after.stream);
+	if (e.lacks_keys || (began_empty && old->keys + e.lasting_keys > old->expiring))
+		return VERDICT_LOST;
+	return e.is_saved && kept->keys == old->keys ? VERDICT_NO_LOSS : VERDICT_NOT_KNOWN;
+}
+
+static enum loss_verdict judge_related(const struct data_set *old, const struct data_set *kept,
+				       struct loss_evidence e)
+{
+	const struct stream_position *fork = copy_fork(kept, old),
+				     *end = data_set_reach(old, fork->stream);
+	const struct stream_position *change = data_set_reach(old, old->changed_after.stream);
+	int64_t bytes = end->offset - fork->offset - fork->margin;
+	/* The missing bytes alone may be heartbeats, Pub/Sub or expiry. */
+	bool lacks_change =
+	    change == end && old->changed_after.offset >= fork->offset + fork->margin;
+	bool lacks_keys = kept->keys < old->keys - old->expiring && old->rate == 0 &&
+			  kept->changed_after.stream != kept->lineage[0].stream;
+
+	if (old->kind == DATA_EMPTY && kept->kind == DATA_EMPTY)
+		return VERDICT_NO_LOSS;
 	if (change && change < end)
 		return VERDICT_LOST;
 	if (reaches(kept, old, true) ||
 	    (old->last_write.stream == fork->stream &&
 	     (fork->margin == MARGIN_ALL || (fork == kept->lineage && kept->is_original))))
 		return VERDICT_NO_LOSS;
-	bytes = end->offset - fork->offset - fork->margin;
-	if (bytes <= old->rate * IN_FLIGHT_MS / 1000)
-		return VERDICT_NOT_KNOWN;
-	if (change == end && old->changed_after.offset >= fork->offset + fork->margin)
+	if (e.is_unsaved ||
+	    ((lacks_change || lacks_keys) && bytes > old->rate * IN_FLIGHT_MS / 1000))
 		return VERDICT_LOST;
-	/* The missing bytes may be heartbeats, Pub/Sub or expiry. */
-	return lacks_keys && old->rate == 0 && kept->changed_after.stream != kept->lineage[0].stream
-		   ? VERDICT_LOST
-		   : VERDICT_NOT_KNOWN;
+	return e.is_saved ? VERDICT_NO_LOSS : VERDICT_NOT_KNOWN;
+}
+
+enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept,
+			       struct loss_evidence e)
+{
+	enum loss_verdict seen =
+	    copy_fork(kept, old) ? judge_related(old, kept, e) : judge_unrelated(old, kept, e);
+
+	return seen == VERDICT_NO_LOSS && e.is_unseen ? VERDICT_NOT_KNOWN : seen;
 }

@@ -73,8 +73,23 @@ int copy_prefer(const struct data_set *a, const struct data_set *b);
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b);
 /* Returns a's position in the latest stream that b has too, or NULL. */
 const struct stream_position *copy_fork(const struct data_set *a, const struct data_set *b);
-/* Judges whether `kept` lacks writes that `old` was seen with. Writes in flight are not known. */
-enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept);
+
+/* What is known beside the histories of two data sets. 0 and false mean that nothing is. */
+struct loss_evidence {
+	int64_t
+	    lasting_keys; /* keys of the old set that cannot have expired, though they have a TTL */
+	int64_t replaced_ms; /* the old set's server was no longer the master from then on */
+	bool is_unsaved,
+	    is_saved;    /* a restart found clients' changes outside the snapshot, or none */
+	bool lacks_keys; /* the new master started with fewer keys, and no deletion explains that */
+	bool is_unseen;  /* clients may have written to the old set after its last poll */
+};
+/*
+ * Judges whether `kept` lacks clients' writes to `old`. Expiry, eviction and heartbeats are none.
+ * Writes that were in flight or unseen are not known.
+ */
+enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept,
+			       struct loss_evidence e);
 
 /* The data that one copy has and another lacks. Each number may be FACT_UNKNOWN. */
 struct copy_gap {

@@ -269,8 +269,8 @@ static void find_second_master(const struct model *m, const struct group *g, con
 		stray =
 		    (struct stray_master){.bytes = FACT_UNKNOWN,
 					  .is_written = node_presence(master) != PRESENCE_CLOSED &&
-							n->copy.held.written_ms > n->role_ms &&
-							n->copy.held.written_ms > n->outdated_ms};
+							n->copy.changed_ms > n->role_ms &&
+							n->copy.changed_ms > n->outdated_ms};
 	if (stray.node_id != 0 && lost_writes_growing_at(m, g, n->id))
 		kind = PROBLEM_SECOND_MASTER_KEPT;
 	else if (stray.is_written)
@@ -279,10 +279,11 @@ static void find_second_master(const struct model *m, const struct group *g, con
 		 node_presence(master) == PRESENCE_CLOSED || change_outdates(n, ASK_CLUSTER_NODES))
 		return;
 
-	bool is_passing =
-	    kind == PROBLEM_SECOND_MASTER_IDLE && awaits_demotion(m, g, n, model_now_ms(m));
+	bool is_passing = kind == PROBLEM_SECOND_MASTER_IDLE && n->copy.paused_ms == 0 &&
+			  answer_of(n) != ANSWER_SAVED && awaits_demotion(m, g, n, model_now_ms(m));
 
-	if (stray.refuses && !is_passing && kind != PROBLEM_SECOND_MASTER_KEPT)
+	if ((stray.refuses && !is_passing && kind != PROBLEM_SECOND_MASTER_KEPT) ||
+	    n->copy.paused_ms != 0)
 		kind = PROBLEM_SECOND_MASTER_REFUSES;
 	p = problem_add(list, kind, n, stray.since_ms);
 	p->other_id = g->master_id;

@@ -242,10 +242,10 @@ NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repairable = true, .sta
 	     .brief = "writes to {node} WILL BE LOST")
 NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "is {a second} master{for}: redoubt backs up its writes",
-	     .line = "{node}{back} accepts writes, which redoubt backs up[ ({bytes})]: {other} is "
+	     .words = "is {a second} master{for}: redoubt keeps its writes",
+	     .line = "{node}{back} accepts writes, which redoubt keeps[ ({bytes})]: {other} is "
 		     "master[ ({stopper})]",
-	     .brief = "{node} is a second master; redoubt backs up its writes")
+	     .brief = "{node} is a second master; redoubt keeps its writes")
 NODE_PROBLEM(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,

@@ -339,7 +339,7 @@ static bool accepts_writes(const struct node *n)
 {
 	int64_t needed = server_config_of(n, CONFIG_MIN_REPLICAS, NULL);
 
-	return node_says_master(n) && !n->member &&
+	return node_says_master(n) && !n->member && n->copy.paused_ms == 0 &&
 	       (n->info.good_replicas == FACT_UNKNOWN ||
 		(needed > 0 && n->info.good_replicas >= needed));
 }

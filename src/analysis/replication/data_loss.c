@@ -81,6 +81,39 @@ bool data_loss_is_partial(const struct loss_record *r)
 	return r->is_after_return || (r->fork.stream != 0 && r->keys_after > 0);
 }
 
+/* Returns 0 where expiry, eviction or new keys may distort the difference of two counts. */
+static int64_t count_lost_keys(const struct loss_record *r)
+{
+	if (r->is_after_return)
+		return r->lost.began_empty ? r->lost.keys : 0;
+	if (r->keys_after > 0 && r->bytes > 0 && (!r->is_restart || r->lost.expiring > 0))
+		return 0;
+	return r->lost.keys > r->keys_after ? r->lost.keys - r->keys_after : 0;
+}
+
+struct loss_amount data_loss_amount(const struct loss_record *r)
+{
+	int64_t keys = count_lost_keys(r);
+
+	return (struct loss_amount){keys + r->more_keys, (keys > 0 ? 0 : r->bytes) + r->more_bytes};
+}
+
+/* Appends ", 5003 keys in all" if there are several losses. */
+static void append_total(const struct loss *l, char *out, size_t size)
+{
+	struct loss_amount a = data_loss_amount(&l->record), b = data_loss_amount(&l->earlier);
+	char text[UNITS_BYTES];
+
+	if (b.keys + b.bytes + l->record.more_keys + l->record.more_bytes == 0)
+		return;
+	if (a.keys + b.keys > 0)
+		text_append(out, size, ", %lld keys", (long long)a.keys + b.keys);
+	if (a.bytes + b.bytes > 0)
+		text_append(out, size, "%s %s", a.keys + b.keys > 0 ? " and" : ",",
+			    units_bytes(a.bytes + b.bytes, text));
+	text_append(out, size, " in all");
+}
+
 /* Writes "4000 of 24000 keys lost (the last 41 s)"; if brief, only "4000 of 24000 keys". */
 static void write_amount(const struct loss_record *r, bool is_brief, char *out, size_t size)
 {
@@ -88,16 +121,14 @@ static void write_amount(const struct loss_record *r, bool is_brief, char *out, 
 	bool has_span = r->from_ms != 0 && span_ms >= 1000;
 	char text[UNITS_BYTES];
 
-	if (!r->is_after_return && r->keys_after > 0 && r->lost.keys > r->keys_after &&
-	    (r->bytes == 0 || (r->is_restart && r->lost.expiring == 0)))
+	if (!r->is_after_return && r->keys_after > 0 && count_lost_keys(r) > 0)
 		text_format(out, size, "%lld of %lld keys",
 			    (long long)(r->lost.keys - r->keys_after), (long long)r->lost.keys);
 	else if (r->bytes > 0 && (r->keys_after > 0 || r->lost.keys == 0))
 		text_format(out, size, "%s%s of writes", is_brief ? "" : "about ",
 			    is_brief && has_span ? units_age(span_ms, text)
 						 : units_bytes(r->bytes, text));
-	else if (data_loss_is_partial(r) &&
-		 !(r->is_after_return && r->lost.began_empty && r->lost.keys > 0))
+	else if (data_loss_is_partial(r) && count_lost_keys(r) == 0)
 		text_format(out, size, "writes");
 	else
 		text_format(out, size, "%s%lld key%s", r->is_after_return ? "writes to " : "",
@@ -121,6 +152,7 @@ static void write_summary(const struct model *m, const struct group *g, const st
 			  char *out, size_t size)
 {
 	write_amount(r, false, out, size);
+	append_total(&g->loss, out, size);
 	text_append(out, size, ": %s",
 		    was_detached(m, g, r) ? "only a second master had them"
 		    : !r->is_restart      ? "new master did not have them"
@@ -139,7 +171,7 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	/* Older key frames have only the counts. */
 	const struct loss_record *r =
 	    g->loss.record.verdict == VERDICT_LOST ? &g->loss.record : &counted;
-	char addr[ENDPOINT_TEXT_BYTES], amount[64];
+	char addr[ENDPOINT_TEXT_BYTES], amount[96];
 
 	if (out->cause == LOSS_HINT) {
 		text_format(out->summary, sizeof(out->summary),
@@ -161,6 +193,7 @@ static void write_text(const struct model *m, const struct group *g, const char 
 	write_summary(m, g, r, out->text + out->summary_at, sizeof(out->text) - out->summary_at);
 	out->summary_len = strlen(out->text) - out->summary_at;
 	write_amount(r, true, amount, sizeof(amount));
+	append_total(&g->loss, amount, sizeof(amount));
 	text_format(out->summary, sizeof(out->summary), "a %s %s ago lost %s%s",
 		    r->is_restart           ? "restart"
 		    : was_detached(m, g, r) ? "resync"
@@ -196,7 +229,9 @@ const struct kept_writes *data_loss_captured(const struct model *m, const struct
 	for (size_t i = g->kept_count; !r->is_restart && !predates_failover(m, g) && i-- > 0;) {
 		const struct kept_facts *f = &g->kept[i].facts;
 
-		if (f->state != LOST_WRITES_NONE && !(is_critical && f->lost_bytes != 0) &&
+		if (f->state != LOST_WRITES_NONE &&
+		    (f->state != LOST_WRITES_GROWING || lost_writes_are_undecided(f)) &&
+		    !(is_critical && f->lost_bytes != 0) &&
 		    (r->keys_after > 0 || r->fork.stream != 0 || r->verdict != VERDICT_LOST) &&
 		    (g->comeback.left_id == 0 || model_node_resolve(m, f->old_master_id) ==
 						     model_node_resolve(m, g->comeback.left_id)) &&
@@ -219,16 +254,22 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 {
 	const struct loss_record *r = &g->loss.record;
 	const struct kept_writes *k = data_loss_captured(m, g);
+	const struct kept_writes *open = lost_writes_latest_open(g, NULL);
 	const struct node *master = model_node(m, g->master_id);
 	struct data_loss loss;
 
-	if (k) {
+	if (k && (!open || k == open)) {
 		text_format(text, SENTENCE_BYTES, "writes that only the old master had %s",
 			    lost_writes_outcome_text(k));
 		return k->facts.state == LOST_WRITES_RESTORED && k->facts.left == 0 &&
 			       k->facts.lost_bytes == 0
 			   ? VERDICT_NO_LOSS
 			   : VERDICT_LOST;
+	}
+	if (open && (k || r->verdict != VERDICT_LOST)) {
+		text_format(text, SENTENCE_BYTES, "writes that only an earlier master had %s",
+			    lost_writes_outcome_text(open));
+		return VERDICT_LOST;
 	}
 	if (r->verdict == VERDICT_LOST) {
 		write_summary(m, g, r, text, SENTENCE_BYTES);
@@ -243,6 +284,14 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 	if (r->verdict == VERDICT_NOT_KNOWN || !master || !node_says_master(master) ||
 	    master->id != g->loss.master_id || server_was_loading(master)) {
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
+		return VERDICT_NOT_KNOWN;
+	}
+	if (g->loss.doubt_ms != 0 &&
+	    (r->at_ms == 0 || model_now_ms(m) - g->loss.doubt_ms < DATA_LOSS_ALERT_MS)) {
+		text_format(text, SENTENCE_BYTES,
+			    r->at_ms != 0
+				? "no write was lost this time; earlier losses are not known"
+				: "not known whether the last failover or restart lost writes");
 		return VERDICT_NOT_KNOWN;
 	}
 	text_format(text, SENTENCE_BYTES, r->at_ms != 0 ? "no write was lost" : "no loss seen");

@@ -11,7 +11,7 @@
 /* How long a loss is a problem, with an alert and an exit status. */
 #define DATA_LOSS_ALERT_MS 3600000
 
-/* Returns the verdict on the group's latest change of master or process, and describes it. */
+/* Returns the worst verdict that still stands on the group's changes of master, and describes it. */
 enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g,
 				    char text[static SENTENCE_BYTES]);
 /* Returns "none", "unknown" or "lost". */
@@ -20,6 +20,12 @@ const char *loss_verdict_name(enum loss_verdict verdict);
 const struct group *data_loss_unacknowledged(const struct deployment *d);
 /* Returns the write store's entry for the last failover, which has its own alert; or NULL. */
 const struct kept_writes *data_loss_captured(const struct model *m, const struct group *g);
+
+/* What is still missing: keys where they can be counted, and else bytes of the stream. */
+struct loss_amount {
+	int64_t keys, bytes;
+};
+struct loss_amount data_loss_amount(const struct loss_record *r);
 
 /* In +data-lost: the length of the detail without its advice. */
 enum { LOSS_SUMMARY_BYTES = KEYS_AFTER + 1 };

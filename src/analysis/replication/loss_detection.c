@@ -21,6 +21,8 @@
 #define STORE_REPORT_MS 2000
 /* The longest time between the end of an import and the deletion of its keys. */
 #define IMPORT_CLEANUP_MS 30000
+/* Clients may delete this many keys unseen as they exit before a clean shutdown. */
+#define LAST_DELETIONS 10
 /* Minimum key count for reporting a flush. Smaller changes are normal. */
 #define FLUSHED_KEYS 100
 /* Without commandstats after this time, a drop counts as a flush. */
@@ -87,13 +89,37 @@ static void end_alert(struct model *m, struct group *g, const char *reason)
 	m->changed |= TOPIC_HEALTH;
 }
 
+/* Replaces the latest loss by the one before it. Returns false if there is none. */
+static bool return_to_earlier(struct loss *l)
+{
+	if (l->earlier.verdict != VERDICT_LOST)
+		return false;
+	l->record = l->earlier;
+	l->earlier = (struct loss_record){0};
+	l->cause = l->record.is_restart ? LOSS_RESTART : LOSS_FAILOVER;
+	l->since_ms = l->since_ms != 0 ? l->record.at_ms : 0;
+	return true;
+}
+
+/* Makes room for a further loss. Only the largest earlier one can be recognised when it is restored. */
+static void keep_as_earlier(struct loss *l)
+{
+	struct loss_amount a = data_loss_amount(&l->record), b = data_loss_amount(&l->earlier);
+	bool is_larger = a.keys != b.keys ? a.keys > b.keys : a.bytes >= b.bytes;
+
+	if (is_larger)
+		l->earlier = l->record;
+	l->earlier.more_keys += is_larger ? b.keys : a.keys;
+	l->earlier.more_bytes += is_larger ? b.bytes : a.bytes;
+}
+
 static void update_alert(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	struct loss_record *r = &l->record;
 	const struct node *old = node_get(m, g->comeback.left_id);
 
-	if (r->verdict == VERDICT_LOST && data_loss_captured(m, g)) {
+	if (r->verdict == VERDICT_LOST && data_loss_captured(m, g) && !return_to_earlier(l)) {
 		if (r->is_announced)
 			end_alert(m, g, "the old master's writes have their own alert");
 		r->is_announced = false;
@@ -110,12 +136,29 @@ static void update_alert(struct model *m, struct group *g, const struct node *ma
 		end_alert(m, g, "the data was not restored; its alert ends after an hour");
 }
 
+/* Returns the keys that a master started with: new ones do not replace lost ones. */
+static int64_t initial_keys(const struct node *master, bool is_restart)
+{
+	const struct info_facts *f = &master->info;
+
+	return is_restart && f->aof_enabled == 0 && f->keys_loaded >= 0 ? f->keys_loaded
+									: master->copy.held.keys;
+}
+
+static bool is_same_loss(const struct loss_record *r, const struct data_set *old,
+			 const struct stream_position *fork)
+{
+	return r->verdict == VERDICT_LOST &&
+	       (fork ? fork->stream == r->fork.stream
+		     : r->fork.stream == 0 && (copy_fork(old, &r->lost) || !old->is_original));
+}
+
 /* Records the verdict on `old`. Further copies of the same lost history extend that loss. */
 static void record(struct model *m, struct group *g, const struct data_set *old,
 		   enum loss_verdict verdict, bool is_restart)
 {
-	const struct info_facts *f = &node_get(m, g->master_id)->info;
-	const struct data_set *kept = &node_get(m, g->master_id)->copy.held;
+	const struct node *master = node_get(m, g->master_id);
+	const struct data_set *kept = &master->copy.held;
 	const struct stream_position *fork = copy_fork(kept, old);
 	struct loss_record *r = &g->loss.record;
 	const struct stream_position *end =
@@ -124,34 +167,31 @@ static void record(struct model *m, struct group *g, const struct data_set *old,
 		? data_set_reach(old, fork->stream)
 		: &old->last_write;
 	int64_t bytes = fork ? end->offset - fork->offset : 0;
-	bool is_same =
-	    r->verdict == VERDICT_LOST &&
-	    (fork ? fork->stream == r->fork.stream
-		  : r->fork.stream == 0 && (copy_fork(old, &r->lost) || !old->is_original));
+	/* A master in a crash loop returns to the same snapshot, and loses other writes each time. */
+	bool is_new = is_restart && old == &g->loss.served && verdict == VERDICT_LOST;
+	bool is_same = !is_new && is_same_loss(r, old, fork);
 	bool is_shown = r->is_announced && !r->is_acknowledged;
-	/* A master in a crash loop returns to the same snapshot each time. */
-	bool is_repeated =
-	    is_same && is_restart && old == &g->loss.served && verdict == VERDICT_LOST;
 	const struct kept_writes *k = is_restart ? NULL : lost_writes_latest_open(g, NULL);
 	bool is_captured = k && fork && k->facts.lost_bytes == 0 &&
 			   model_node_resolve(m, k->facts.new_master_id) == g->master_id;
-	int64_t keys = old->keys;
 
-	if (is_repeated && is_shown) {
-		bytes += r->bytes;
-		keys = r->lost.keys > keys ? r->lost.keys : keys;
-	}
-	is_same &= !is_repeated;
+	if (!is_new && g->loss.earlier.verdict == VERDICT_LOST &&
+	    data_set_reach(&g->loss.earlier.lost, old->lineage[0].stream))
+		return;
 	if (is_same ? verdict != VERDICT_LOST || bytes <= r->bytes
-		    : is_shown && (verdict != VERDICT_LOST || is_captured))
+		    : (is_shown || (g->loss.earlier.is_announced && !r->is_acknowledged)) &&
+			  (verdict != VERDICT_LOST || is_captured))
 		return;
 	if (!is_same) {
-		*r = (struct loss_record){.verdict = verdict,
-					  .at_ms = m->now_ms,
-					  .keys_after = !fork && kept->began_empty ? 0 : kept->keys,
-					  .is_restart = is_restart};
-		if (is_restart && f->aof_enabled == 0 && f->keys_loaded >= 0)
-			r->keys_after = f->keys_loaded;
+		if (is_shown)
+			keep_as_earlier(&g->loss);
+		else if (r->is_acknowledged)
+			g->loss.earlier = (struct loss_record){0};
+		*r = (struct loss_record){
+		    .verdict = verdict,
+		    .at_ms = m->now_ms,
+		    .keys_after = !fork && kept->began_empty ? 0 : initial_keys(master, is_restart),
+		    .is_restart = is_restart};
 		if (fork && is_restart && g->loss.saved_ms != 0)
 			r->from_ms = g->loss.saved_ms;
 		else if (!is_restart && bytes > 0 && old->rate > 0 &&
@@ -160,56 +200,35 @@ static void record(struct model *m, struct group *g, const struct data_set *old,
 			    old->written_ms - (int64_t)(1000.0 * (double)bytes / (double)old->rate);
 	}
 	r->lost = *old;
-	r->lost.keys = keys;
 	r->fork = fork ? *fork : r->fork;
 	r->bytes = bytes > 0 ? bytes : 0;
 	m->changed |= TOPIC_HEALTH;
 }
 
 /* While a server still has the data, the rescue matters more than the acknowledgement. */
-static void acknowledge(struct model *m, const struct deployment *d)
+static void acknowledge(struct model *m, const struct deployment *d, int64_t seconds)
 {
 	for (size_t i = 0; d && i < d->group_count; i++) {
 		struct group *g = d->groups[i];
+		struct loss_record *r = &g->loss.record;
 		struct data_loss loss;
 
-		if (!g->loss.record.is_announced || data_loss_is_imminent(m, g, m->now_ms, &loss))
-			continue;
-		g->loss.record.is_acknowledged = true;
-		end_alert(m, g, "the loss was acknowledged");
+		if (seconds == 0 && r->is_acknowledged && m->now_ms < r->acked_until_ms) {
+			r->is_acknowledged = false;
+			if (node_get(m, g->master_id) && m->now_ms - r->at_ms < DATA_LOSS_ALERT_MS)
+				begin_alert(m, g, node_get(m, g->master_id),
+					    r->is_restart ? LOSS_RESTART : LOSS_FAILOVER, r->at_ms);
+			m->changed |= TOPIC_HEALTH;
+		} else if (seconds > 0 && r->is_announced && !r->is_acknowledged &&
+			   !data_loss_is_imminent(m, g, m->now_ms, &loss)) {
+			r->is_acknowledged = true;
+			r->acked_until_ms = m->now_ms + seconds * 1000;
+			end_alert(m, g, "the loss was acknowledged");
+		}
 	}
 }
 
 /* --- a new master process --------------------------------------------------------------------- */
-
-/* Returns how many keys from the previous poll should not have expired by now. */
-static int64_t count_unexpired_keys(const struct loss *l, int64_t now_ms)
-{
-	if (l->expiring <= 0 || l->ttl_ms > 4 * (now_ms - l->at_ms))
-		return l->keys;
-	return l->keys > l->expiring ? l->keys - l->expiring : 0;
-}
-
-/* Adds what the old master's counters prove. Without replicas, a server has no history at all. */
-static enum loss_verdict judge_successor(const struct loss *l, const struct data_set *kept,
-					 bool is_restart, int64_t now_ms)
-{
-	struct data_set old = l->served;
-	enum loss_verdict verdict;
-
-	old.expiring = l->keys - count_unexpired_keys(l, now_ms);
-	verdict = copy_verdict(&old, kept);
-	if (verdict != VERDICT_NOT_KNOWN)
-		return verdict;
-	if (copy_fork(kept, &old))
-		return !is_restart || l->unsaved < 0 ? verdict
-		       : l->unsaved > 0              ? VERDICT_LOST
-						     : VERDICT_NO_LOSS;
-	if (kept->keys < old.keys - l->expiring && (!is_restart || l->unsaved != 0) &&
-	    (l->shrunk_ms == 0 || l->at_ms - l->shrunk_ms > RECENT_MS))
-		return VERDICT_LOST;
-	return is_restart && l->unsaved == 0 && kept->keys == old.keys ? VERDICT_NO_LOSS : verdict;
-}
 
 static void record_failover(struct model *m, struct group *g, const struct data_set *old,
 			    enum loss_verdict verdict)
@@ -224,23 +243,36 @@ static void record_failover(struct model *m, struct group *g, const struct data_
 }
 
 /* A backup without replication ids can only be recognised by its size. */
-static bool is_restored(const struct loss *l, const struct data_set *now)
+static bool is_restored(const struct loss *l, const struct loss_record *r,
+			const struct data_set *now)
 {
-	const struct loss_record *r = &l->record;
 	const struct stream_position *fork = copy_fork(now, &r->lost);
 
+	if (r->verdict != VERDICT_LOST)
+		return false;
 	if (!fork)
-		return !copy_fork(now, &l->served) && l->keys < r->lost.keys &&
+		return !copy_fork(now, &l->served) && !now->began_empty && l->keys < r->lost.keys &&
 		       now->keys >= r->lost.keys;
 	return (fork->stream != r->fork.stream || fork->offset > r->fork.offset) &&
-	       copy_verdict(&r->lost, now) != VERDICT_LOST;
+	       copy_verdict(&r->lost, now, (struct loss_evidence){0}) != VERDICT_LOST;
 }
 
 static void clear_if_restored(struct model *m, struct group *g, const struct data_set *kept)
 {
-	if (g->loss.record.verdict == VERDICT_LOST && is_restored(&g->loss, kept)) {
+	struct loss *l = &g->loss;
+
+	if (is_restored(l, &l->earlier, kept)) {
+		l->record.more_keys += l->earlier.more_keys;
+		l->record.more_bytes += l->earlier.more_bytes;
+		l->earlier = (struct loss_record){0};
+	} else if (is_restored(l, &l->record, kept) &&
+		   (l->record.is_acknowledged || !return_to_earlier(l))) {
 		end_alert(m, g, "the lost data is back");
-		g->loss.record = (struct loss_record){0};
+		l->record = l->earlier = (struct loss_record){0};
+	} else if (l->record.verdict == VERDICT_LOST && !copy_fork(kept, &l->served) &&
+		   !kept->began_empty && l->record.fork.stream == 0 && kept->keys > l->keys &&
+		   kept->keys < l->record.lost.keys && copy_fork(kept, &l->record.lost)) {
+		l->record.keys_after = kept->keys; /* an older backup has restored a part */
 	}
 }
 
@@ -272,28 +304,49 @@ static bool has_witness(const struct model *m, const struct group *g)
 	return false;
 }
 
+/* A clean shutdown saves deletions that no poll saw. A crash returns to the last snapshot. */
+static bool started_without_keys(const struct loss *l, const struct node *master, bool is_restart)
+{
+	int64_t keys = initial_keys(master, is_restart),
+		missing = l->served.keys - (l->expiring > 0 ? l->expiring : 0) - keys;
+
+	if (missing <= 0 || (l->shrunk_ms != 0 && l->at_ms - l->shrunk_ms <= RECENT_MS))
+		return false;
+	if (!is_restart || l->unsaved < 0)
+		return true;
+	return l->unsaved > 0 &&
+	       (l->saved_keys >= 0 ? keys <= l->saved_keys : missing > LAST_DELETIONS);
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	const struct data_set *kept = &master->copy.held;
 	const struct node *old = node_get(m, l->master_id);
-	enum loss_verdict verdict = judge_successor(l, kept, old == master, m->now_ms);
+	bool is_restart = old == master;
+	bool has_gap = model_deployment(m, g->deployment_id)->gaps[0].to_ms > l->at_ms;
+	struct loss_evidence e = {
+	    .lasting_keys = l->ttl_ms > 4 * (m->now_ms - l->at_ms) ? l->served.expiring : 0,
+	    .is_unsaved = is_restart && l->unsaved > 0,
+	    .is_saved = is_restart && l->unsaved == 0,
+	    .lacks_keys = started_without_keys(l, master, is_restart),
+	    .is_unseen = is_restart
+			     ? master->info.aof_enabled == 0 &&
+				   (has_gap || (was_busy(&l->served) && !has_witness(m, g)))
+			     : has_gap || was_busy(&l->served) || (old && old->link.fell_silent)};
 
+	if (l->record.verdict == VERDICT_NOT_KNOWN)
+		l->doubt_ms = m->now_ms;
 	clear_if_restored(m, g, kept);
-	l->old_master_id = old && old != master ? old->id : 0;
-	if (old == master) {
-		if (verdict == VERDICT_NO_LOSS && was_busy(&l->served) &&
-		    master->info.aof_enabled == 0 && !has_witness(m, g))
-			verdict = VERDICT_NOT_KNOWN;
-		record(m, g, &l->served, verdict, true);
-		return;
-	}
-	/* Writes to a second master are a problem of their own until it is demoted. */
-	if (was_busy(&l->served) && (verdict == VERDICT_NO_LOSS ||
-				     (old && node_says_master(old) && kept->kind == DATA_KEYS &&
-				      copy_fork(kept, &l->served))))
-		verdict = VERDICT_NOT_KNOWN;
-	record_failover(m, g, &l->served, verdict);
+	l->old_master_id = old && !is_restart ? old->id : 0;
+	/* A second master's data is judged at its demotion. */
+	if (!is_restart && was_busy(&l->served) && old && node_says_master(old) &&
+	    kept->kind == DATA_KEYS && copy_fork(kept, &l->served))
+		record_failover(m, g, &l->served, VERDICT_NOT_KNOWN);
+	else if (is_restart)
+		record(m, g, &l->served, copy_verdict(&l->served, kept, e), true);
+	else
+		record_failover(m, g, &l->served, copy_verdict(&l->served, kept, e));
 }
 
 /* --- the other copies ------------------------------------------------------------------------- */
@@ -308,21 +361,15 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	if (!old || (node_says_master(old) && old->copy.replaced.at_ms == 0))
 		return;
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
-	verdict = copy_verdict(set, &master->copy.held);
-	/* The old master returned with another history, and clients wrote to it. */
-	bool has_new_writes = !copy_fork(&master->copy.held, set) &&
-			      set->changed_after.stream != 0 && set->written_ms > master->role_ms;
-	/* The old master restarted empty, or the new master had replicated its earlier data. */
-	bool has_only_those = has_new_writes && node_started_ms(old) > master->role_ms &&
+	verdict = copy_verdict(set, &master->copy.held,
+			       (struct loss_evidence){.replaced_ms = master->role_ms});
+	/* Only new writes are lost if it restarted empty, or the new master has its earlier data. */
+	bool has_only_those = !copy_fork(&master->copy.held, set) &&
+			      set->written_ms > master->role_ms && set->changed_after.stream != 0 &&
+			      node_started_ms(old) > master->role_ms &&
 			      (set->began_empty || master->info.second_repl_offset > 1);
 
-	/* These writes must not replace the report of what the failover itself has lost. */
-	bool is_secondary = has_only_those && g->loss.record.is_announced && g->loss.since_ms != 0;
-
-	if (has_new_writes)
-		verdict = VERDICT_LOST;
-	if (!is_secondary &&
-	    (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original)))
+	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
 		record_failover(m, g, set, verdict);
 	g->loss.record.is_after_return |= has_only_those && g->loss.record.at_ms == m->now_ms;
 	if (!set->is_original || set == &old->copy.replaced)
@@ -366,20 +413,20 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 			   const struct node *master)
 {
 	const struct data_set *old = &n->copy.replaced, *kept = &master->copy.held;
-	enum loss_verdict verdict = copy_verdict(old, kept);
 	const struct node *second = node_get(m, g->loss.old_master_id);
 	bool is_related = copy_fork(kept, old),
 	     is_stranger = !is_related && !copy_fork(old, &g->loss.record.lost);
 	/* A detached replica loses its own writes, not any that the master had before a restart. */
 	bool was_detached =
 	    copy_fork(kept, old) == kept->lineage && copy_fork(old, kept) != old->lineage;
+	bool is_from_file = is_stranger && old->is_untraced && old->depth == 1 && !old->is_original;
+	enum loss_verdict verdict = copy_verdict(
+	    old, kept,
+	    (struct loss_evidence){.lacks_keys = is_from_file && lacks_keys_of(master, old)});
 
-	if (is_related && second && second != n && node_says_master(second))
+	if ((is_related && second && second != n && node_says_master(second)) ||
+	    (is_stranger && !is_from_file && n->copy.backup_ms == 0))
 		return;
-	if (is_stranger && old->is_untraced && old->depth == 1 && !old->is_original)
-		verdict = lacks_keys_of(master, old) ? VERDICT_LOST : VERDICT_NOT_KNOWN;
-	else if (is_stranger)
-		verdict = n->copy.backup_ms != 0 ? verdict : VERDICT_NO_LOSS;
 	if (verdict == VERDICT_LOST ||
 	    (verdict == VERDICT_NOT_KNOWN && g->loss.record.verdict < verdict &&
 	     (!is_related || was_busy(old))))
@@ -553,10 +600,11 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 		return;
 	if (c->keys > 0 && (has_dead_link || server_was_unlinked(replica)) &&
 	    silent_s + 3 >= f->uptime_s) {
-		enum loss_verdict verdict = copy_verdict(old, kept);
+		bool lacks_keys = f->keys == 0 || lacks_keys_of(master, old);
+		enum loss_verdict verdict = copy_verdict(
+		    old, kept,
+		    (struct loss_evidence){.lacks_keys = lacks_keys, .is_unsaved = lacks_keys});
 
-		if (verdict == VERDICT_NOT_KNOWN && (f->keys == 0 || lacks_keys_of(master, old)))
-			verdict = VERDICT_LOST;
 		if (verdict == VERDICT_LOST && !is_known && g->loss.record.is_announced)
 			g->loss.record = (struct loss_record){0};
 		record(m, g, old, verdict, true);
@@ -572,9 +620,32 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 	}
 }
 
+/* True if the master was promoted or restarted before redoubt first saw a master of the group. */
+static bool has_unseen_past(const struct model *m, const struct group *g, const struct node *master)
+{
+	const struct info_facts *f = &master->info;
+	const struct node *n;
+
+	for (size_t i = 0; i < g->member_count + g->view_count; i++) {
+		n = node_get(m, i < g->member_count ? g->member_ids[i]
+						    : g->views[i - g->member_count].sentinel_id);
+		if (n && node_started_ms(n) != 0 &&
+		    node_started_ms(n) + FIRST_REPLIES_MS < node_started_ms(master))
+			return true;
+	}
+	return f->second_repl_offset > 0 || f->replicated_bytes > 0 || f->keys_loaded > 0 ||
+	       master->link.resumed_ms != 0 ||
+	       (m->adopted && history_import_node_restarted(m, master, node_started_ms(master)));
+}
+
 static void check_at_startup(struct model *m, struct group *g, const struct node *n,
 			     const struct node *master)
 {
+	if (g->loss.doubt_ms == 0 && g->loss.record.at_ms == 0 && g->loss.at_ms != 0 &&
+	    m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS && has_unseen_past(m, g, master)) {
+		g->loss.doubt_ms = m->now_ms;
+		m->log_imports += m->adopted != NULL; /* a replay lacks the history */
+	}
 	if (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms)
 		return;
 	for (size_t i = 0; g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS &&
@@ -592,15 +663,26 @@ static void check_at_startup(struct model *m, struct group *g, const struct node
 static void store_baseline(struct loss *l, const struct node *master, int64_t now_ms)
 {
 	const struct info_facts *f = &master->info;
+	const struct data_set *snapshot = &master->copy.snapshot;
+	/* As a replica, it counted the deletion of expired keys as changes. */
+	bool counts_expiry = f->replicated_bytes > 0 && f->volatile_keys > 0 &&
+			     f->rdb_changes_since_last_save > 0 &&
+			     master->copy.changed_ms <= snapshot->at_ms;
+
 	l->master_id = master->id;
 	text_format(l->run_id, sizeof(l->run_id), "%s", f->run_id);
 	l->first_ms = l->first_ms != 0 ? l->first_ms : now_ms;
 	l->at_ms = now_ms;
-	l->shrunk_ms = f->keys < l->keys ? now_ms : l->shrunk_ms;
+	if (f->keys < l->keys && (l->gone < 0 || expired_or_evicted(f) < l->gone ||
+				  l->keys - f->keys > expired_or_evicted(f) - l->gone))
+		l->shrunk_ms = now_ms;
 	l->served = master->copy.held;
-	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1
+	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1 && !counts_expiry
 			 ? f->rdb_changes_since_last_save
 			 : FACT_UNKNOWN;
+	l->saved_keys = snapshot->kind != DATA_UNKNOWN && copy_covers_exactly(snapshot, snapshot)
+			    ? snapshot->keys
+			    : FACT_UNKNOWN;
 	l->saved_ms = f->aof_enabled == 0 ? master->copy.snapshot.at_ms : 0;
 	l->keys = f->keys;
 	l->expiring = f->volatile_keys;
@@ -655,8 +737,8 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	const struct node *master;
 	struct group *g;
 
-	if (n && obs->question == ASK_ACK && obs->u.local->ack.seconds > 0)
-		acknowledge(m, model_deployment(m, n->deployment_id));
+	if (n && obs->question == ASK_ACK)
+		acknowledge(m, model_deployment(m, n->deployment_id), obs->u.local->ack.seconds);
 	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF &&
 	    answer_of(n) != ANSWER_RECOVER)
 		n->copy.backup_ms = answer_of(n) == ANSWER_SAVED ? m->now_ms : 0;

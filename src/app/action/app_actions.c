@@ -117,6 +117,11 @@ void app_note(struct app *app, uint32_t node_id, const char *subject, const char
 	app_observe_local(app, ASK_NOTE, node_id, (union local_facts){ .note = { subject, text, app->operator_name } });
 }
 
+static void note_pause(struct app *app, const struct node *n, bool is_paused)
+{
+	app_observe_local(app, ASK_BACKUP_PAUSE, n->id, (union local_facts){ .is_paused = is_paused });
+}
+
 void app_ack(struct app *app, uint32_t node_id, int64_t seconds)
 {
 	app_observe_local(app, ASK_ACK, node_id, (union local_facts){ .ack = { seconds, app->operator_name } });
@@ -286,7 +291,7 @@ void app_action_close(struct app *app, struct action *a)
 		if (slot->action != a)
 			continue;
 		slot->open = false;
-		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED || a->paused_until_ms != 0)
+		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED || a->has_paused)
 			return;
 		free_slot(slot);
 	}
@@ -445,6 +450,11 @@ static void send_commands(struct app *app, struct app_action *slot)
 			argv[i] = command.argv[i];
 		keep_order(app, slot);
 		keep_guard(slot);
+		/* Without a history, only the server shows the pause of an earlier session's backup. */
+		const struct node *n = model_node(app->model, command.node_id);
+		if (n != NULL &&
+		    (a->has_paused || (a->kind == &action_demote && a->command_count == 1 && n->denials.paused_ms != 0)))
+			note_pause(app, n, true);
 		if (command.lists_clients ?
 			    !watch_request_client_list(app->watch, command.node_id, tag, clients_listed, app) :
 			    !watch_send(app->watch, command.node_id, command.argc, argv, tag, action_done, app))
@@ -516,18 +526,38 @@ static void demote_after_rescue(struct app *app, struct app_action *slot)
 	app_action_close(app, demote);
 }
 
-/* The pause of a backup ends if the save fails, and at a demotion: it would also stall replication. */
-static void end_pause(struct app *app, struct action *a)
+static bool end_pause(struct app *app, const struct node *n)
 {
 	const char *argv[] = { "CLIENT", "UNPAUSE" };
+	if (app_refusal(app, n->deployment_id) != NULL || !watch_send(app->watch, n->id, 2, argv, 0, action_done, app))
+		return false;
+	note_pause(app, n, false);
+	return true;
+}
+
+/* The pause of a backup ends if the save fails. Otherwise the model keeps it, also for the next session. */
+static void follow_pause(struct app *app, struct action *a)
+{
 	const struct node *n = model_node(app->model, a->target_ids[0]);
-	if (a->paused_until_ms == 0 || !action_is_over(a))
-		return;
-	if (clock_mono_ms() > a->paused_until_ms || action_server_was_replaced(a, app->model) ||
-	    node_presence(n) == PRESENCE_REFUSED ||
-	    ((a->stage != ACTION_VERIFIED || node_says_replica(n)) &&
-	     watch_send(app->watch, n->id, 2, argv, action_tag(a, a->command_count), action_done, app)))
-		a->paused_until_ms = 0;
+	if (a->has_paused && action_is_over(a))
+		a->has_paused = n != NULL && a->stage != ACTION_VERIFIED && n->copy.paused_ms != 0 &&
+				node_presence(n) != PRESENCE_REFUSED && !end_pause(app, n);
+}
+
+void app_actions_end_pause(struct app *app, const struct node *n)
+{
+	if (n != NULL && n->copy.paused_ms != 0 && node_says_replica(n) && app->options->mode == RUN_SCREEN)
+		end_pause(app, n);
+}
+
+const struct node *app_actions_paused_node(const struct app *app)
+{
+	const struct node *n;
+	for (size_t cursor = 0; app->replay == NULL && (n = model_next_node(app->model, &cursor)) != NULL;)
+		if (n->copy.paused_ms != 0 && clock_mono_ms() - n->copy.paused_ms < BACKUP_PAUSE_MS &&
+		    node_presence(n) != PRESENCE_REFUSED && app_refusal(app, n->deployment_id) == NULL)
+			return n;
+	return NULL;
 }
 
 void app_actions_follow(struct app *app)
@@ -550,8 +580,8 @@ void app_actions_follow(struct app *app)
 		keep_guard(slot);
 		if (app->run != NULL)
 			run_print_progress(app->run, slot->action);
-		end_pause(app, slot->action);
-		if (action_is_over(slot->action) && !slot->open && slot->action->paused_until_ms == 0) {
+		follow_pause(app, slot->action);
+		if (action_is_over(slot->action) && !slot->open && !slot->action->has_paused) {
 			app_notice(app, slot->action->stage == ACTION_VERIFIED || slot->action->sheet.is_cancelled ? HEALTH_OK : HEALTH_CRITICAL,
 				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
 				   slot->action->outcome);
@@ -647,11 +677,10 @@ bool app_actions_hold(struct app *app)
 {
 	int64_t now_ms = clock_mono_ms();
 	bool asked = app->leave_asked_ms != 0 && now_ms - app->leave_asked_ms < LEAVE_ASKED_MS;
-	bool any = drain_is_moving(app), is_paused = false;
+	bool any = drain_is_moving(app), is_paused = app_actions_paused_node(app) != NULL;
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = app->actions[i].action;
 		any |= is_on_its_way(a) && a->kind->changes;
-		is_paused |= a != NULL && a->paused_until_ms != 0;
 	}
 	bool keeps = write_store_count_undecided(app->write_store) > 0;
 	if ((!any && !keeps && !is_paused) || asked)
@@ -685,10 +714,13 @@ static void say_left(const struct app *app, const struct action *a)
 /* What is on its way has an outcome that nobody here will see: the log must not end with "sent". */
 void app_actions_leave(struct app *app)
 {
+	const struct node *paused = app->options->mode == RUN_SCREEN && app->model != NULL ? app_actions_paused_node(app) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (paused != NULL && isatty(STDERR_FILENO))
+		fprintf(stderr, "redoubt: writes to %s stay paused for up to 10 minutes, or until CLIENT UNPAUSE\n",
+			endpoint_format(&paused->addr, addr));
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		struct action *a = app->actions[i].action;
-		if (a != NULL && a->paused_until_ms != 0 && isatty(STDERR_FILENO))
-			fprintf(stderr, "redoubt: writes to %s stay paused for up to 10 minutes, or until CLIENT UNPAUSE\n", a->subject);
 		if (!is_on_its_way(a))
 			continue;
 		char last[sizeof(a->sheet.outcome)];

@@ -70,6 +70,10 @@ void app_tell_alert(struct app *app, const char *why);
 /* What their sheets say is brought up to date, what is due is sent, what is over and left is told.
  * After whatever may have moved one: an observation, a reply, the tick. */
 void app_actions_follow(struct app *app);
+/* Ends a backup's pause on n once it is a replica, because the pause would stall replication. n may be NULL. */
+void app_actions_end_pause(struct app *app, const struct node *n);
+/* Returns a server whose writes a backup has paused, in this session or the last; or NULL. */
+const struct node *app_actions_paused_node(const struct app *app);
 /* An operator who wants to leave while an action is on its way is asked once. True: he stays for now. */
 bool app_actions_hold(struct app *app);
 /* The operator is gone: turns the loop until every switchover is finished or rolled back, or a second signal comes. */

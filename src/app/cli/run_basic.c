@@ -13,6 +13,7 @@
 #include "output/output_metrics.h"
 #include "app/recording/replay.h"
 #include "app/logs/app_logs.h"
+#include "app/hangup.h"
 
 /* Writes out to standard output, the whole of it. Returns errno, 0 when all went out. */
 static int print_all(const struct buf *out)
@@ -109,7 +110,9 @@ int run_screen(struct app *app)
 	ev_run(app->loop, 0);
 	app->screen->close(app->ui);
 	app->ui = NULL;
-	if (!app->has_left)
+	if (!app->has_left) {
 		app_actions_finish(app);
+		hangup_linger(app);
+	}
 	return app->exit_status;
 }

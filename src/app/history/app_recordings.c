@@ -257,7 +257,7 @@ static void open_history_store(struct app *app, bool should_record, struct buf *
 	config.targets = buf_str(&targets);
 	app->history = history_store_open(&config, err);
 	history_store_interval(app->history, app->interval_ms, clock_mono_ms());
-	if (should_record && !app->demo)
+	if (should_record && !app->demo && !app->ack_store)
 		app->ack_store = ack_store_new(app, buf_str(&targets));
 	buf_free(&targets);
 }
@@ -306,6 +306,15 @@ void app_history_open(struct app *app)
 	buf_free(&err);
 }
 
+void app_history_resume(struct app *app)
+{
+	struct buf err = BUF_INIT;
+
+	if (!app->history && !app->no_history[0])
+		open_history_store(app, true, &err);
+	buf_free(&err);
+}
+
 static void report_history_error(struct app *app)
 {
 	const char *why = app->history ? history_store_error(app->history) : "";
@@ -336,4 +345,7 @@ void app_recordings_close(struct app *app)
 	history_load_free(app);
 	history_store_close(app->history, app->model, CLOSE_MS);
 	free(app->secrets);
+	app->secrets = NULL;
+	app->recorder = NULL;
+	app->history = NULL;
 }

@@ -18,5 +18,7 @@ void app_history_open(struct app *app);
 /* Reports once when a recording has stopped because of an error. */
 void app_recordings_tick(struct app *app);
 void app_recordings_close(struct app *app);
+/* Starts a new history file after app_recordings_close, unless one is open. */
+void app_history_resume(struct app *app);
 
 #endif

@@ -533,6 +533,11 @@ struct control_socket *control_socket_new_shared(struct app *app, struct buf *er
 	return listen_in(app, directory, &group, err);
 }
 
+bool control_socket_exists(const struct control_socket *d)
+{
+	return d && (access(d->path, F_OK) == 0 || errno != ENOENT);
+}
+
 void control_socket_free(struct control_socket *d)
 {
 	if (!d)

@@ -47,6 +47,8 @@ struct control_socket *control_socket_new(struct app *app, struct buf *err);
 /* Opens the socket for the Unix group that shares the history. Returns NULL if there is no such
  * group, or with the reason in err. */
 struct control_socket *control_socket_new_shared(struct app *app, struct buf *err);
+/* False for NULL, and if the file was deleted, so that nobody can connect. Waits for the disk. */
+bool control_socket_exists(const struct control_socket *d);
 /* control_socket_tick and control_socket_free accept NULL. */
 void control_socket_tick(struct control_socket *d);
 void control_socket_free(struct control_socket *d);

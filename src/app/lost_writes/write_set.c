@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/lost_writes/command_words.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -46,9 +47,45 @@ bool write_set_is_reportable(const struct write_set *s)
 
 /* --- replication stream ----------------------------------------------------------------------- */
 
+/* A server replicates the expiry and eviction of keys as DEL or UNLINK. */
+static bool deletes_by_itself(const struct node *old)
+{
+	return old->info.volatile_keys > 0 || old->info.expired_keys > 0 ||
+	       old->info.evicted_keys > 0;
+}
+
+/* Only the old master's counter of changes tells a client's DEL, or unread writes, from those. */
+static bool finds_client_write(struct write_set *s, const struct node *old)
+{
+	const struct group *g = model_group(s->app->model, s->divergence.group_id);
+	int64_t stream = data_stream_of(s->divergence.replid);
+	struct buffered_write w;
+
+	if (!old || !g ||
+	    (old->copy.held.last_write.stream == stream &&
+	     old->copy.held.last_write.offset >= s->divergence.offset))
+		return true;
+	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
+		if (!deletes_by_itself(old) || !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
+			return true;
+	/* A resync or a crash has ended the counter before a poll could read it. */
+	return s->stream->reached > s->counted_offset &&
+	       (old->copy.held.lineage[0].stream != stream || !node_answers(old)) &&
+	       (s->was_busy || (g->view_count == 0 && !deletes_by_itself(old)));
+}
+
+static void note_client_writes(struct write_set *s, const struct node *old)
+{
+	if (old && strcmp(old->info.replid, s->divergence.replid) == 0) {
+		s->counted_offset = old->info.master_repl_offset;
+		s->was_busy = old->copy.busy_polls > 0;
+	}
+	s->has_client_writes = s->has_client_writes || (s->stream && finds_client_write(s, old));
+}
+
 static void count_writes(struct write_set *s)
 {
-	size_t count = write_buffer_count(s->buffer);
+	size_t count = s->has_client_writes ? write_buffer_count(s->buffer) : 0;
 	struct buffered_write w;
 
 	if ((int64_t)count > s->facts.writes) {
@@ -57,7 +94,7 @@ static void count_writes(struct write_set *s)
 		s->facts.until_ms = clock_mono_ms();
 	}
 	s->facts.writes = (int64_t)count;
-	s->facts.bytes = (int64_t)write_buffer_bytes(s->buffer);
+	s->facts.bytes = count > 0 ? (int64_t)write_buffer_bytes(s->buffer) : 0;
 }
 
 /* Counts the bytes that are permanently lost. is_over is true if unread bytes can no longer
@@ -67,6 +104,8 @@ static void count_loss(struct write_set *s, bool is_over)
 	const struct old_stream *stream = s->stream;
 	struct kept_facts *f = &s->facts;
 
+	if (!s->has_client_writes)
+		return;
 	f->lost_bytes = old_stream_skipped(stream) + (is_over ? old_stream_unread(stream) : 0);
 	f->lost_at_least = f->lost_bytes > 0 && !stream->is_final;
 	text_format(f->why, sizeof(f->why), "%s", f->lost_bytes > 0 ? stream->why : "");
@@ -74,6 +113,7 @@ static void count_loss(struct write_set *s, bool is_over)
 
 static void read_stream(struct write_set *s)
 {
+	s->deletions = 0;
 	s->buffer = s->stream->buffer ? s->stream->buffer : write_buffer_new(WRITE_STORE_BYTES);
 	if (!s->buffer) {
 		write_set_change_state(s, LOST_WRITES_GONE, 0, "no memory left");
@@ -180,7 +220,7 @@ static void follow_keeper(struct write_set *s, const struct node *old, int64_t n
 		s->away_ms = now_ms;
 	if (s->stream) /* NULL for a set from the previous session */
 		old_stream_tick(s->stream, now_ms);
-	if (keeper && (s->has_changed_keys || now_ms - s->away_ms > TAKE_OVER_MS)) {
+	if (keeper && (s->has_client_writes || now_ms - s->away_ms > TAKE_OVER_MS)) {
 		if (s->stream && s->stream->reached >= s->divergence.offset)
 			s->facts.bytes = s->stream->reached + 1 - s->divergence.offset;
 		text_format(s->facts.why, sizeof(s->facts.why), "%s",
@@ -241,6 +281,7 @@ static void continue_reading(struct write_set *s, int64_t now_ms)
 		yield_to_keeper(s, old, now_ms);
 		return;
 	}
+	note_client_writes(s, old);
 	count_writes(s);
 	count_loss(s, old_stream_is_stuck(s->stream));
 	if (is_still_master(s, old)) {
@@ -327,21 +368,12 @@ static void resolve_tentative(struct write_set *s, int64_t now_ms)
 	}
 }
 
-/* Several INFO replies may arrive between two ticks, so the latest one alone can miss a write. */
-static void note_changed_keys(struct write_set *s, const struct node *old)
-{
-	if (!is_still_master(s, old))
-		return;
-	s->has_changed_keys |=
-	    !old->denials.still || old->info.rdb_changes_since_last_save > s->change_count;
-	s->change_count = old->info.rdb_changes_since_last_save;
-}
-
 void write_set_tick(struct write_set *s, int64_t now_ms)
 {
 	const struct node *old = model_node(s->app->model, s->divergence.old_id);
 
-	note_changed_keys(s, old);
+	if (s->facts.state == LOST_WRITES_ELSEWHERE)
+		note_client_writes(s, old);
 	if (s->stream &&
 	    (s->facts.state == LOST_WRITES_GROWING || s->facts.state == LOST_WRITES_ELSEWHERE) &&
 	    divergence_is_false(s->app->model, &s->divergence, s->facts.since_ms))
@@ -372,7 +404,7 @@ struct write_set *write_set_new(struct app *app, struct write_store *store, uint
 	s->app = app;
 	s->store = store;
 	s->divergence = *p;
-	s->change_count = INT64_MAX;
+	s->was_busy = true; /* until a poll shows otherwise */
 	s->id = id;
 	s->facts = (struct kept_facts){.state = LOST_WRITES_GROWING,
 				       .divergence_id = divergence_id(p),
@@ -397,7 +429,6 @@ struct write_set *write_set_new_remote(struct app *app, struct write_store *stor
 	s->store = store;
 	s->id = id;
 	s->facts = *facts;
-	s->change_count = INT64_MAX;
 	s->divergence = (struct divergence){.deployment_id = g ? g->deployment_id : 0,
 					    .group_id = facts->group_id,
 					    .old_id = facts->old_master_id,

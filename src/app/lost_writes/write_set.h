@@ -41,9 +41,10 @@ struct write_set {
 	uint32_t other_peer_round;
 	/* Another redoubt has the old master's stream (LOST_WRITES_ELSEWHERE): when a server last listed it. 0: none has. */
 	int64_t keeper_seen_ms;
-	bool
-	    has_changed_keys; /* the old master has counted a change since the divergence was found */
-	int64_t change_count; /* the old master's, at the last tick; INT64_MAX: not seen yet */
+	bool has_client_writes; /* the stream has more than heartbeats, expiry and eviction */
+	int64_t counted_offset; /* of the old master's last poll in that stream */
+	bool was_busy;          /* clients were writing at that poll */
+	size_t deletions;       /* how many of the first writes may be expiry or eviction */
 	/* Notices a give-back by another redoubt; NULL before the first sign of one. */
 	struct given_check *given_check;
 	size_t own_transactions; /* that this process has sent to give the writes back */

@@ -11,6 +11,8 @@
 #define COMMAND_BYTES_MIN 20
 #define STEADY_GAP_MS     900 /* the extra polls around a change may fall between two writes */
 #define STEADY_POLLS      3
+#define EXPIRY_BYTES_MAX  128 /* a DEL with a key of 100 bytes */
+#define EMPTY_AOF_BYTES   200 /* a base file without keys */
 #define DEFAULT_UNSEEN_MS 2000
 
 static int64_t offset_of(const struct info_facts *f)
@@ -122,19 +124,33 @@ static bool has_same_aof(const struct copy_record *r, const struct info_facts *f
 		(f->keys <= r->held.keys && f->keys >= r->held.keys - r->held.expiring));
 }
 
+/* Returns the AOF's growth without the deletion of expired keys. Many new keys void that allowance. */
+static int64_t written_aof_bytes(const struct copy_record *r, const struct info_facts *f)
+{
+	int64_t growth = f->aof_size_bytes - r->aof_bytes,
+		gone = r->held.keys - (f->keys > 0 ? f->keys : 0);
+
+	if (!r->held.is_original || r->held.is_outdated || f->expired_keys <= 0 ||
+	    f->expired_keys > gone + r->held.rate * DEFAULT_UNSEEN_MS / 1000 / COMMAND_BYTES_MIN)
+		return growth;
+	return f->expired_keys > growth / EXPIRY_BYTES_MAX
+		   ? 0
+		   : growth - f->expired_keys * EXPIRY_BYTES_MAX;
+}
+
 /* What the AOF has gained since the last poll was also in the replication stream. */
 static struct data_set reloaded_set(const struct model *m, const struct copy_record *r,
 				    const struct info_facts *f)
 {
 	struct data_set set = copy_record_last_seen(m, r);
-	int64_t growth = f->aof_size_bytes - r->aof_bytes;
+	int64_t growth = written_aof_bytes(r, f);
 	/* If a master's growth is from after its restart, it leads past what its replicas have. */
 	bool is_of_old_stream = f->role == ROLE_REPLICA ||
 				(lacks_backlog(f) && !set.is_outdated && set.written_ms != 0);
 	bool was_in_flight =
 	    set.is_original && !set.is_outdated && growth <= set.rate * DEFAULT_UNSEEN_MS / 1000;
 
-	set.is_open = growth > 0;
+	set.is_open = f->aof_size_bytes > r->aof_bytes;
 	set.is_outdated &= growth > 0;
 	if (growth > 0 && is_of_old_stream && !was_in_flight) {
 		if (r->aof_offset + growth > set.lineage[0].offset)
@@ -147,6 +163,14 @@ static struct data_set reloaded_set(const struct model *m, const struct copy_rec
 	return set;
 }
 
+/* True if a master has begun a new AOF, and has only the keys that clients wrote since. */
+static bool has_new_aof(const struct copy_record *r, const struct info_facts *f)
+{
+	return r->loads == LOADS_AOF && !r->held.is_outdated && f->aof_size_bytes < r->aof_bytes &&
+	       f->aof_base_bytes >= 0 && f->aof_base_bytes < EMPTY_AOF_BYTES &&
+	       f->keys_loaded <= 0 && f->keys <= f->commands_processed;
+}
+
 static struct data_set restarted_set(const struct model *m, const struct copy_record *r,
 				     const struct info_facts *f)
 {
@@ -156,6 +180,10 @@ static struct data_set restarted_set(const struct model *m, const struct copy_re
 
 	if (!has_position && has_same_aof(r, f))
 		return reloaded_set(m, r, f);
+	if (is_master && !has_position && has_new_aof(r, f)) {
+		set.began_empty = true;
+		set.is_untraced = false;
+	}
 	if (has_position || f->keys == 0 || set.began_empty) {
 		if (is_master && has_parent && f->replicated_bytes == 0 &&
 		    is_unchanged_since_start(m, f))
@@ -199,6 +227,14 @@ bool copy_record_exceeds_idle(int64_t bytes, int64_t span_ms)
 	return bytes > IDLE_BYTES_PER_MS * (span_ms + SENTINEL_HELLO_MS);
 }
 
+/* Only a master's counter leaves out expiry and eviction: a replica gets them as commands. */
+static bool counts_only_clients(const struct info_facts *before, const struct info_facts *f)
+{
+	return before->rdb_changes_since_last_save >= 0 && f->rdb_changes_since_last_save >= 0 &&
+	       before->role == ROLE_MASTER &&
+	       (f->role == ROLE_MASTER || strcmp(f->replid, before->replid) == 0);
+}
+
 static bool was_written(const struct info_facts *before, const struct info_facts *f,
 			int64_t span_ms)
 {
@@ -209,18 +245,19 @@ static bool was_written(const struct info_facts *before, const struct info_facts
 	if (growth == 0 && !lacks_backlog(f) && !lacks_backlog(before) &&
 	    before->backlog_active != 0)
 		return false;
+	/* A save that was already running subtracts only earlier changes. */
+	if (before->rdb_bgsave_in_progress == 1 && f->rdb_changes_since_last_save == 0 &&
+	    f->rdb_saves == before->rdb_saves && f->rdb_saves > 0)
+		return false;
 	/* A save resets the counter of changes, so only the offset can rule out writes. */
 	if (has_new_save(before, f) || f->rdb_changes_since_last_save == FACT_UNKNOWN)
 		return growth != 0 || f->role == ROLE_MASTER;
 	return (f->keys != before->keys && f->expired_keys == before->expired_keys &&
 		f->evicted_keys == before->evicted_keys) ||
-	       copy_record_exceeds_idle(growth, span_ms);
+	       (!counts_only_clients(before, f) && copy_record_exceeds_idle(growth, span_ms));
 }
 
-/*
- * Only a master's counter proves a change: a replica also counts the deletion of expired keys.
- * After a silence, the changes took up at least half of their usual space in the stream.
- */
+/* After a silence, the changes took up at least half of their usual space in the stream. */
 static void note_changes(const struct model *m, const struct node *n, const struct info_facts *f,
 			 struct copy_record *r)
 {
@@ -228,14 +265,14 @@ static void note_changes(const struct model *m, const struct node *n, const stru
 	int64_t changes = f->rdb_changes_since_last_save, growth = offset_of(f) - offset_of(before);
 	int64_t bytes = r->change_bytes > 0 ? r->change_bytes / 2 + 1 : COMMAND_BYTES_MIN;
 
-	if (changes < 0 || before->rdb_changes_since_last_save < 0 || before->role != ROLE_MASTER ||
-	    (f->role != ROLE_MASTER && strcmp(f->replid, before->replid) != 0))
+	if (!counts_only_clients(before, f))
 		changes = 0;
 	else if (!has_new_save(before, f) || before->rdb_bgsave_in_progress == 1)
 		changes -= before->rdb_changes_since_last_save;
 	if (changes <= 0 && f->keys <= before->keys)
 		return;
 	r->held.changed_after = r->held.lineage[0];
+	r->changed_ms = m->now_ms;
 	if (changes <= 0 || growth <= 0)
 		return;
 	if (m->now_ms - n->info_at_ms <= unseen_ms(m))
@@ -262,6 +299,8 @@ static void continue_set(const struct model *m, const struct node *n, const stru
 	set->lineage[0].offset += lacks_backlog(f);
 	set->last_write = lacks_backlog(f) ? set->lineage[0] : reported_set(f).last_write;
 	set->written_ms = m->now_ms;
+	if (f->rdb_changes_since_last_save == FACT_UNKNOWN)
+		r->changed_ms = m->now_ms;
 	set->is_open = set->is_outdated = false;
 	r->busy_polls += r->busy_polls < STEADY_POLLS;
 	if (r->busy_polls < STEADY_POLLS || n->in_step.behind)
@@ -381,15 +420,20 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	} else {
 		r->held = is_same_run ? reported_set(f) : restarted_set(m, r, f);
 		data_set_inherit(&r->held, &previous);
-		r->busy_polls = 0;
+		r->busy_polls = r->changed_ms = 0;
 		if (r->replaced.at_ms == 0 && !previous.is_outdated && r->held.at_ms == 0)
 			r->replaced = previous;
 	}
 	if (!is_same_run)
-		r->rewrites_needed = 0;
+		r->rewrites_needed = r->paused_ms = 0;
 	else if (n->info_at_ms != 0 && n->info.aof_enabled == 0 && f->aof_enabled == 1 &&
 		 continues && (f->role == ROLE_MASTER || n->info.master_link_up == 1))
 		r->rewrites_needed = node_settings_of(n)->role_commands.rewrites + 1;
+	/* A write that follows a poll within the pause shows that somebody has ended it. */
+	if (m->now_ms - r->paused_ms > BACKUP_PAUSE_MS ||
+	    (f->role == ROLE_MASTER && n->info_at_ms > r->paused_ms + DEFAULT_UNSEEN_MS &&
+	     (r->changed_ms == m->now_ms || strcmp(f->paused_reason, "none") == 0)))
+		r->paused_ms = 0;
 	if (upstream)
 		learn_from_master(&r->held, &upstream->copy.held,
 				  offset_of(f) > offset_of(&n->info));

@@ -10,6 +10,9 @@
 
 #include "model/facts.h"
 
+/* As long as the answer `saved` is valid for a running master. */
+#define BACKUP_PAUSE_MS 600000
+
 #define LINEAGE_MAX 8
 #define MARGIN_ALL  (INT64_C(1) << 48)
 
@@ -48,6 +51,8 @@ struct copy_record {
 	struct data_set held, snapshot;
 	struct data_set replaced; /* `held` before a resync or restart, until that is judged */
 	int64_t backup_ms;        /* when the operator confirmed a backup of it; 0: never */
+	int64_t paused_ms;        /* since when a backup pauses its writes; 0: none does */
+	int64_t changed_ms;       /* when a poll last proved a client's write; 0: none did */
 	int64_t current_until_ms; /* if it was down at the start: its last possible write; else 0 */
 	int64_t change_bytes;     /* replication bytes per change, under its last steady load */
 	/* After CONFIG SET appendonly: the count of CONFIG REWRITE that makes it last; else 0. */

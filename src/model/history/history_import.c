@@ -73,6 +73,15 @@ static int by_id(const void *a, const void *b)
 	return x->id < y->id ? -1 : x->id > y->id;
 }
 
+static struct loss_record shifted_loss(struct loss_record r, int64_t shift_ms)
+{
+	r.at_ms += shift_ms;
+	r.acked_until_ms += shift_ms;
+	r.lost.written_ms += r.lost.written_ms != 0 ? shift_ms : 0;
+	r.from_ms += r.from_ms != 0 ? shift_ms : 0;
+	return r;
+}
+
 /* deployment_map has the current deployment ids, indexed by old id. */
 static void copy_groups(struct adopted *a, const struct model *old, const uint32_t *deployment_map,
 			int64_t shift_ms)
@@ -91,10 +100,9 @@ static void copy_groups(struct adopted *a, const struct model *old, const uint32
 						    .id = g->id,
 						    .epoch = import_epoch(d, g),
 						    .redundancy = g->redundancy,
-						    .loss = g->loss.record};
-			to->loss.at_ms += shift_ms;
-			to->loss.lost.written_ms += to->loss.lost.written_ms != 0 ? shift_ms : 0;
-			to->loss.from_ms += to->loss.from_ms != 0 ? shift_ms : 0;
+						    .loss = shifted_loss(g->loss.record, shift_ms),
+						    .earlier_loss =
+							shifted_loss(g->loss.earlier, shift_ms)};
 			text_format(to->name, sizeof(to->name), "%s", g->name);
 			if (master)
 				to->master = master->addr;
@@ -308,6 +316,7 @@ static void keep_loss(struct model *m, const struct import_group *old_group)
 	if (!g || g->loss.record.verdict == VERDICT_LOST || !old_group->loss.is_announced)
 		return;
 	g->loss.record = old_group->loss;
+	g->loss.earlier = old_group->earlier_loss;
 	if (g->loss.cause == LOSS_HINT && g->loss.since_ms < m->adopted->until_ms)
 		g->loss.since_ms = 0;
 }

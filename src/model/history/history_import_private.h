@@ -42,7 +42,7 @@ struct import_group {
 	struct endpoint master;
 	int64_t epoch; /* config epoch in the previous session; negative if unknown */
 	struct redundancy redundancy;
-	struct loss_record loss;
+	struct loss_record loss, earlier_loss;
 };
 
 /* Returns the config epoch of the group or its cluster, or a negative value if unknown. */

@@ -6,14 +6,26 @@
 #include "base/string_map.h"
 #include "base/text.h"
 #include "model/history/history_import_private.h"
+#include "model/route.h"
 #include "model/store.h"
 
 /* A server that was down when the session ended has probably not run during a shorter gap. */
 #define STILL_DOWN_MS 900000
 #define STILL_UP_MS   3000
+#define OLD_MASTER_MS 3600000 /* as long as a running redoubt waits for it */
 #define KEY_BYTES     (ENDPOINT_TEXT_BYTES + 12)
 
+/* A standalone server that was promoted, and its old master, which has not been demoted. */
+struct promotion {
+	struct endpoint old, promoted;
+	uint32_t profile;
+	int64_t stream;     /* of the promoted server */
+	int64_t claimed_ms; /* when the old master last responded or was listed */
+};
+
 struct imported_copies {
+	struct promotion *promotions; /* until both servers are known */
+	size_t promotion_count, promotion_cap;
 	struct string_map *places; /* by profile and address: the index in records, plus 1 */
 	struct copy_record *records;
 	size_t count, cap;
@@ -43,6 +55,8 @@ static void add_record(struct imported_copies *all, const struct node *n, uint32
 	char key[KEY_BYTES];
 
 	record.replaced = (struct data_set){0};
+	record.changed_ms += record.changed_ms != 0 ? shift_ms : 0;
+	record.paused_ms += record.paused_ms != 0 ? shift_ms : 0;
 	age_set(&record.held, shift_ms, is_outdated);
 	age_set(&record.snapshot, shift_ms, is_outdated && !record.never_saves);
 	*MEM_APPEND(all->records, all->count, all->cap) = record;
@@ -51,10 +65,20 @@ static void add_record(struct imported_copies *all, const struct node *n, uint32
 		*string_map_put(&all->places, key_of(profile, &n->dial, key)) = all->count;
 }
 
+static void add_promotion(struct imported_copies *all, const struct node *old,
+			  const struct node *promoted, uint32_t profile, int64_t shift_ms)
+{
+	all->promotions = mem_grow(all->promotions, &all->promotion_cap, all->promotion_count + 1,
+				   sizeof(*all->promotions));
+	all->promotions[all->promotion_count++] = (struct promotion){
+	    old->addr, promoted->addr, profile, promoted->copy.held.lineage[0].stream,
+	    (node_answers(old) ? old->info_at_ms : old->claimed_ms) + shift_ms};
+}
+
 bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, int64_t gap_ms)
 {
 	uint32_t *deployment_map = import_map_deployments(m, old);
-	const struct node *n;
+	const struct node *n, *promoted;
 
 	if (!deployment_map)
 		return false;
@@ -65,6 +89,8 @@ bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, i
 
 		if (d && n->copy.held.at_ms != 0)
 			add_record(m->imported_copies, n, d->profile, shift_ms, gap_ms);
+		if (d && left_behind_by(old, n, &promoted) && !route_is_only_address(n))
+			add_promotion(m->imported_copies, n, promoted, d->profile, shift_ms);
 	}
 	free(deployment_map);
 	return true;
@@ -108,14 +134,52 @@ static void adopt_record(struct model *m, struct node *n)
 	*place = 0;
 }
 
+/* Returns true once the promotion is restored, or somebody has changed the roles since. */
+static bool restore_promotion(struct model *m, const struct promotion *p)
+{
+	struct node *old = node_by_addr(m, &p->old), *promoted = node_by_addr(m, &p->promoted);
+	/* Nobody lists the other server. A snapshot reports only what its targets lead to. */
+	bool may_add = m->adopted && m->now_ms - p->claimed_ms < OLD_MASTER_MS;
+
+	if (old && !promoted && may_add && node_says_master(old)) {
+		promoted = node_obtain(m, old->deployment_id, &p->promoted, false);
+		m->log_imports++;
+	}
+	if (!promoted || (promoted->info_at_ms == 0 && promoted->link.lost_ms == 0) ||
+	    (!old && !may_add))
+		return false;
+	if (promoted->info.role == ROLE_REPLICA ||
+	    !data_set_reach(&promoted->copy.held, p->stream) ||
+	    (old && (old->info.role == ROLE_REPLICA || data_set_reach(&old->copy.held, p->stream))))
+		return true;
+	if (model_deployment(m, (old && old->info_at_ms != 0 ? old : promoted)->deployment_id)
+		->kind != KIND_REPLICATION)
+		return false;
+	old = node_obtain(m, promoted->deployment_id, &p->old, false);
+	if (!old)
+		return true;
+	old->claimed_ms = old->info_at_ms == 0 && may_add ? p->claimed_ms : old->claimed_ms;
+	old->replaced_by = promoted->id;
+	old->replaced_ms = m->now_ms;
+	deployment_regroup(m, deployment_get(m, promoted->deployment_id));
+	m->changed |= TOPIC_TOPOLOGY;
+	m->log_imports++;
+	return true;
+}
+
 void import_copies_observe(struct model *m, const struct observation *obs)
 {
-	struct node *n = m->imported_copies ? node_get(m, obs->node_id) : NULL;
+	struct imported_copies *all = m->imported_copies;
+	struct node *n = all ? node_get(m, obs->node_id) : NULL;
 
 	if (!n || n->is_sentinel)
 		return;
 	if (obs->question == ASK_LINK && n->copy.held.at_ms == 0)
 		adopt_record(m, n);
+	for (size_t i = all->promotion_count; i-- > 0;)
+		if (all->promotions[i].profile == m->scope &&
+		    restore_promotion(m, &all->promotions[i]))
+			all->promotions[i] = all->promotions[--all->promotion_count];
 	/* A sibling's first reply and the failure of this connection come in either order. */
 	if (obs->question == ASK_INFO && n->role_ms == m->now_ms)
 		place_siblings(m, n);
@@ -133,6 +197,7 @@ void import_copies_free(struct model *m)
 	if (m->imported_copies) {
 		string_map_free(m->imported_copies->places);
 		free(m->imported_copies->records);
+		free(m->imported_copies->promotions);
 	}
 	free(m->imported_copies);
 	m->imported_copies = NULL;

@@ -40,8 +40,13 @@ static void set_successor(struct model *m, struct node *old, const struct node *
 void node_note_succession(struct model *m, struct node *n)
 {
 	const struct deployment *own = deployment_get(m, n->deployment_id);
+	struct node *up = n->info.role == ROLE_REPLICA ? node_by_addr(m, &n->info.master) : NULL;
+	const struct node *successor;
 
 	n->successor_id = 0;
+	/* Somebody has undone the promotion. */
+	if (up && up->replaced_by != 0 && left_behind_by(m, up, &successor) && successor == n)
+		up->replaced_by = 0;
 	if (!own || own->kind != KIND_REPLICATION || n->info.role != ROLE_MASTER)
 		return;
 	for (size_t i = 0; i < m->node_count; i++) {
@@ -64,24 +69,37 @@ void node_note_succession(struct model *m, struct node *n)
  * Follows the failover records from index `from` on, because the successor may have been replaced
  * too.
  */
-static const struct node *last_successor(const struct model *m, uint32_t id, size_t from)
+static const struct node *last_successor(const struct model *m, uint32_t id, size_t from,
+					 int64_t since_ms)
 {
 	id = model_node_resolve(m, id);
 	for (size_t i = from; id != 0 && i < model_failover_count(m); i++) {
 		const struct failover_record *f = model_failover_at(m, i);
 
-		if (f->step_ms[STEP_ROLE_MASTER] != 0 &&
+		if (f->step_ms[STEP_ROLE_MASTER] != 0 && f->step_ms[STEP_ROLE_MASTER] > since_ms &&
 		    model_node_resolve(m, f->old_master_id) == id)
 			id = model_node_resolve(m, f->new_master_id);
 	}
 	return model_node(m, id);
 }
 
+void node_note_replacement(struct model *m, struct node *n, enum role role)
+{
+	const struct node *master;
+
+	if (role == ROLE_REPLICA) {
+		n->replaced_by = 0;
+	} else if (n->info_at_ms == 0 && left_behind_by(m, n, &master)) {
+		n->replaced_by = master->id;
+		n->replaced_ms = m->now_ms;
+	}
+}
+
 /* True if the replication ids show that n was replaced, in a failover that redoubt did not see. */
 static bool has_inferred_successor(const struct model *m, const struct node *n,
 				   const struct node **master)
 {
-	*master = last_successor(m, n->successor_id, 0);
+	*master = last_successor(m, n->successor_id, 0, INT64_MIN);
 	return *master && *master != n && node_says_master(*master);
 }
 
@@ -91,6 +109,10 @@ bool left_behind_by(const struct model *m, const struct node *n, const struct no
 
 	if (!d || d->kind != KIND_REPLICATION)
 		return false;
+	if (n->replaced_by != 0 && !node_says_replica(n)) {
+		*master = last_successor(m, n->replaced_by, 0, n->replaced_ms);
+		return *master && *master != n;
+	}
 	for (size_t i = model_failover_count(m); i-- > 0;) {
 		const struct failover_record *f = model_failover_at(m, i);
 
@@ -106,7 +128,7 @@ bool left_behind_by(const struct model *m, const struct node *n, const struct no
 		}
 		if (model_node_resolve(m, f->old_master_id) != n->id)
 			continue;
-		*master = last_successor(m, f->new_master_id, i + 1);
+		*master = last_successor(m, f->new_master_id, i + 1, INT64_MIN);
 		/* If n has been a replica since that failover, it is now a master on purpose. */
 		return f->demoted_ms == 0 && n->role_ms <= f->step_ms[STEP_ROLE_MASTER] &&
 		       *master && *master != n;

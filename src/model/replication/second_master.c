@@ -106,13 +106,14 @@ static int64_t known_since(const struct model *m, const struct group *g, const s
 	return v->at_ms - v->facts.role_reported_time_ms;
 }
 
-/* Offsets also grow by pings and the Sentinels' hellos, so only a faster growth proves writes. */
+/* Offsets also grow by heartbeats and expiry, so they count only for the time before the first poll. */
 static bool has_client_writes(const struct model *m, const struct node *n, const struct stray_master *s, int64_t since_ms)
 {
 	if (s->bytes != FACT_UNKNOWN && s->bytes <= REPL_PING_BYTES && n->info.backlog_active != 0)
 		return false;
-	return n->copy.held.written_ms > since_ms ||
-	       (s->since_ms != 0 && copy_record_exceeds_idle(s->bytes, model_now_ms(m) - s->since_ms));
+	return n->copy.changed_ms > since_ms ||
+	       (s->since_ms != 0 && s->since_ms < n->role_ms && n->info.expired_keys <= 0 &&
+		copy_record_exceeds_idle(s->bytes, model_now_ms(m) - s->since_ms));
 }
 
 bool stray_master_of(const struct model *m, const struct group *g, struct stray_master *out)

@@ -541,8 +541,8 @@ static void each_rollback_to_one_snapshot_is_a_loss(void **state)
 		restart(0, AS_MASTER);
 		outage_run(&o, 3);
 		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 2);
-		assert_has(status_line()->text,
-			   is_acknowledged ? "ago lost 2 of 502 keys" : "ago lost 5 of 505 keys");
+		assert_has(status_line()->text, is_acknowledged ? "ago lost 2 of 502 keys"
+								: "2 of 502 keys, 7 keys in all");
 	}
 }
 
@@ -777,10 +777,12 @@ static void writes_on_an_abandoned_branch_are_lost(void **state)
 	outage_run(&o, 2);
 	struct copy kept = copy(0), branch = copy(1);
 
-	assert_int_equal(copy_verdict(&branch.held, &kept.held), VERDICT_NO_LOSS);
+	assert_int_equal(copy_verdict(&branch.held, &kept.held, (struct loss_evidence){0}),
+			 VERDICT_NO_LOSS);
 	write_for(3, 1);
 	branch = copy(1);
-	assert_int_equal(copy_verdict(&branch.held, &kept.held), VERDICT_LOST);
+	assert_int_equal(copy_verdict(&branch.held, &kept.held, (struct loss_evidence){0}),
+			 VERDICT_LOST);
 }
 
 static void an_empty_copy_is_newer_only_at_a_later_offset(void **state)
@@ -816,9 +818,9 @@ static void missing_keys_prove_no_loss_if_they_may_have_expired(void **state)
 
 	(void)state;
 	old.expiring = 99;
-	assert_int_equal(copy_verdict(&old, &kept), VERDICT_LOST);
+	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_LOST);
 	old.expiring = 100;
-	assert_int_equal(copy_verdict(&old, &kept), VERDICT_NOT_KNOWN);
+	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_NOT_KNOWN);
 }
 
 static void the_largest_of_several_losses_is_named(void **state)
