@@ -95,7 +95,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/check_repeats.c \
 	src/analysis/health/check_replica.c \
 	src/analysis/health/check_sentinel.c \
-	src/analysis/health/check_server.c src/analysis/health/check_server.h \
+	src/analysis/health/check_server.c \
 	src/analysis/health/check_shard.c \
 	src/analysis/health/check_storage.c \
 	src/analysis/health/connect_advice.c src/analysis/health/connect_advice.h \
@@ -117,7 +117,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/problem_kinds_slow.h \
 	src/analysis/health/problem_log.c \
 	src/analysis/health/restart_advice.c src/analysis/health/restart_advice.h \
-	src/analysis/health/script_race.c src/analysis/health/script_race.h \
+	src/analysis/health/script_race.c \
 	src/analysis/health/suspicion.c src/analysis/health/suspicion.h
 
 libanalysis_a_SOURCES += \

@@ -6,7 +6,7 @@
 #include "analysis/clients/client_checks.h"
 #include "model/clients/client_errors.h"
 #include "analysis/health/restart_advice.h"
-#include "analysis/health/script_race.h"
+#include "analysis/health/health_checks.h"
 #include "analysis/state/server_state.h"
 
 #define STOP_TIMEOUT_MS 10000

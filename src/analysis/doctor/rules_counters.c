@@ -3,7 +3,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
-#include "analysis/health/check_server.h"
+#include "analysis/health/health_checks.h"
 #include "analysis/load/stalls.h"
 
 #define UNSTABLE_GAP_S 3600

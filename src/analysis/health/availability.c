@@ -46,6 +46,13 @@ static void refuse_with_advice(struct availability *s, enum denial why, const ch
 
 #define REASON(s, ...) text_format((s)->reason, sizeof((s)->reason), __VA_ARGS__)
 
+static bool refuse_for(struct availability *s, enum denial why, const char *reason)
+{
+	refuse(s, why);
+	REASON(s, "%s", reason);
+	return true;
+}
+
 /* --- checks: each returns true and fills in s if its condition applies ------------------------ */
 
 static bool is_recent(const struct node *n, int64_t at_ms)
@@ -80,12 +87,6 @@ int64_t maxmemory_counted_bytes(const struct info_facts *f)
 			f->not_evicted_bytes != FACT_UNKNOWN ? -f->not_evicted_bytes : 0);
 }
 
-/* Returns FACT_UNKNOWN if maxmemory is not set or not known. */
-static int64_t memory_used(const struct info_facts *f)
-{
-	return f->maxmemory_bytes > 0 ? maxmemory_counted_bytes(f) : FACT_UNKNOWN;
-}
-
 static bool evicts_volatile_only(const struct info_facts *f)
 {
 	return strncmp(f->maxmemory_policy, "volatile-", 9) == 0;
@@ -101,9 +102,9 @@ bool maxmemory_evicts_nothing(const struct info_facts *f)
 static bool out_of_memory(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
-	int64_t used = memory_used(f), limit = f->maxmemory_bytes;
+	int64_t used = maxmemory_counted_bytes(f), limit = f->maxmemory_bytes;
 	char bytes[UNITS_BYTES];
-	if (used == FACT_UNKNOWN)
+	if (limit <= 0 || used == FACT_UNKNOWN)
 		return false;
 	/* Near maxmemory, usage fluctuates around the limit, so recent OOM errors decide. */
 	bool refuses = is_recent(n, n->denials.oom_ms) && used >= limit - limit / 20;
@@ -118,8 +119,8 @@ static bool out_of_memory(const struct node *n, struct availability *s)
 int maxmemory_warning_percent(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
-	int64_t used = memory_used(f);
-	if (used == FACT_UNKNOWN || !maxmemory_evicts_nothing(f) ||
+	int64_t used = maxmemory_counted_bytes(f);
+	if (f->maxmemory_bytes <= 0 || used == FACT_UNKNOWN || !maxmemory_evicts_nothing(f) ||
 	    used < f->maxmemory_bytes / 10 * 9)
 		return 0;
 	return (int)((double)used * 100. / (double)f->maxmemory_bytes);
@@ -287,21 +288,15 @@ static bool at_maxclients(const struct node *n, struct availability *s)
 /* Connections that exist are served; new ones fail in the handshake. */
 static bool certificate_expired(const struct node *n, struct availability *s)
 {
-	if (!certificate_has_expired(n))
-		return false;
-	refuse(s, DENIED_CERTIFICATE);
-	REASON(s, "no new clients: a certificate has expired");
-	return true;
+	return certificate_has_expired(n) &&
+	       refuse_for(s, DENIED_CERTIFICATE, "no new clients: a certificate has expired");
 }
 
 /* True if the server rejected redoubt's own connection because of maxclients. */
 static bool rejected_by_maxclients(const struct node *n, struct availability *s)
 {
-	if (n->link.lost_ms == 0 || n->link.error != ERROR_MAXCLIENTS)
-		return false;
-	refuse(s, DENIED_FULL);
-	REASON(s, "full: maxclients reached");
-	return true;
+	return n->link.lost_ms != 0 && n->link.error == ERROR_MAXCLIENTS &&
+	       refuse_for(s, DENIED_FULL, "full: maxclients reached");
 }
 
 bool node_rejects_our_password(const struct node *n)
@@ -335,30 +330,22 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 	if (!rejected_by_maxclients(n, s) && !certificate_expired(n, s) &&
 	    ((n->said_down && !(n->is_hidden && peer_report_is_up(m, n))) ||
 	     node_phase(m, n) == SERVER_SHUTTING_DOWN ||
-	     (node_is_unresponsive(n) && liveness_of(m, n).peers == PEER_REPORT_DOWN))) {
-		refuse(s, DENIED_DOWN);
-		REASON(s, "the master is down");
-	}
+	     (node_is_unresponsive(n) && liveness_of(m, n).peers == PEER_REPORT_DOWN)))
+		refuse_for(s, DENIED_DOWN, "the master is down");
 }
 
 /* Checks the conditions that block both reads and writes. Returns true if s is final. */
 static bool check_common(const struct model *m, const struct group *g, const struct node *n,
 			 struct availability *s)
 {
-	if (n == NULL) {
-		refuse(s, DENIED_NO_MASTER);
-		REASON(s, "no master");
-		return true;
-	}
+	if (n == NULL)
+		return refuse_for(s, DENIED_NO_MASTER, "no master");
 	const struct relayed_facts *relayed = access_relayed(m, n);
 
 	if (relayed ? relayed->is_loading
 		    : node_hangs(n) && n->link.error != ERROR_PAUSED &&
-			  node_phase(m, n) == SERVER_LOADING) {
-		refuse(s, DENIED_LOADING);
-		REASON(s, "loading its data");
-		return true;
-	}
+			  node_phase(m, n) == SERVER_LOADING)
+		return refuse_for(s, DENIED_LOADING, "loading its data");
 	if (!node_is_connected(n)) {
 		check_disconnected(m, g, n, s);
 		return true;
@@ -367,12 +354,7 @@ static bool check_common(const struct model *m, const struct group *g, const str
 		return true;
 	s->state = AVAILABILITY_OK;
 	s->refused_per_s = n->denials.per_s;
-	if (server_was_loading(n)) {
-		refuse(s, DENIED_LOADING);
-		REASON(s, "loading its data");
-		return true;
-	}
-	return false;
+	return server_was_loading(n) && refuse_for(s, DENIED_LOADING, "loading its data");
 }
 
 static bool cluster_down(const struct node *n, struct availability *s)
@@ -383,9 +365,7 @@ static bool cluster_down(const struct node *n, struct availability *s)
 		s->state = AVAILABILITY_UNKNOWN;
 	if (n->cluster_info_at_ms == 0 || n->cluster_info.state_ok)
 		return false;
-	refuse(s, DENIED_CLUSTER);
-	REASON(s, "the cluster is down");
-	return true;
+	return refuse_for(s, DENIED_CLUSTER, "the cluster is down");
 }
 
 /* True if the slot map gives n no slots, so that no client is sent to it. */
@@ -401,15 +381,14 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 {
 	*s = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	if (access_relayed(m, n) && n->relayed.lacks_replicas && !n->relayed.is_loading) {
-		refuse(s, DENIED_REPLICAS);
-		REASON(s, "too few replicas: none in sync, the Sentinels report");
+		refuse_for(s, DENIED_REPLICAS,
+			   "too few replicas: none in sync, the Sentinels report");
 		return;
 	}
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
 	if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g))) {
-		refuse(s, DENIED_REPLICA);
-		REASON(s, "the node that should be master is a replica");
+		refuse_for(s, DENIED_REPLICA, "the node that should be master is a replica");
 		return;
 	}
 	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
@@ -489,11 +468,9 @@ void availability_of_replica_reads(const struct node *n, struct availability *ou
 	/* The refusal rate stays unknown: most errors at a replica are misdirected writes. */
 	out->state = AVAILABILITY_OK;
 	if (server_was_loading(n)) {
-		refuse(out, DENIED_LOADING);
-		REASON(out, "loading its data");
+		refuse_for(out, DENIED_LOADING, "loading its data");
 	} else if (server_was_unlinked(n) && n->denials.ping == ERROR_MASTERDOWN) {
-		refuse(out, DENIED_STALE);
-		REASON(out, "its master is lost, replica-serve-stale-data is no");
+		refuse_for(out, DENIED_STALE, "its master is lost, replica-serve-stale-data is no");
 	} else if (cluster_down(n, out)) {
 		check_reads_when_down(n, out);
 	}
@@ -507,22 +484,10 @@ bool node_refuses_all_clients(const struct node *n)
 	       s.state == AVAILABILITY_REFUSED;
 }
 
-/* While no master is known, a node that refuses all clients may be the master. */
-static void check_ungrouped_nodes(const struct model *m, const struct deployment *d,
-				  struct availability *out)
-{
-	const struct node *n;
-	size_t cursor = 0;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
-		if (node_refuses_all_clients(n)) {
-			availability_of_replica_reads(n, out);
-			return;
-		}
-}
-
 void availability_of_all_writes(const struct model *m, const struct deployment *d, int64_t now_ms,
 				struct availability *out)
 {
+	const struct node *n;
 	size_t refused = 0, alike = 0;
 	*out = (struct availability){.state = d->group_count > 0 ? AVAILABILITY_OK
 								 : AVAILABILITY_UNKNOWN,
@@ -539,8 +504,12 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 		alike += s.state == AVAILABILITY_REFUSED && s.why == out->why;
 		out->refused_per_s = sum;
 	}
-	if (d->group_count == 0)
-		check_ungrouped_nodes(m, d, out);
+	/* While no master is known, a node that refuses all clients may be the master. */
+	for (size_t cursor = 0; d->group_count == 0 && (n = model_next_member(m, d->id, &cursor));)
+		if (node_refuses_all_clients(n)) {
+			availability_of_replica_reads(n, out);
+			return;
+		}
 	if (refused == 0 || d->group_count == 1)
 		return;
 	char reason[sizeof(out->reason)];
@@ -562,9 +531,8 @@ bool availability_needs_ping(const struct node *n)
 	const struct info_facts *f = &n->info;
 	if (!node_answers(n) || n->is_sentinel)
 		return false;
-	if (save_fails(f) || append_only_fails(f))
-		return true;
-	return server_last_role(n) == ROLE_REPLICA && server_was_unlinked(n);
+	return save_fails(f) || append_only_fails(f) ||
+	       (server_is_replica(n) && server_was_unlinked(n));
 }
 
 bool availability_needs_client_list(const struct node *n, int64_t now_ms)

@@ -53,7 +53,7 @@ static void find_loopback(const struct model *m, const struct group *g, struct p
 {
 	for (size_t i = 0; i < g->member_count; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
-		bool is_master = n && n->id == model_node_resolve(m, g->master_id);
+		bool is_master = node_is_master_of(m, n, g);
 
 		if (!n || !endpoint_is_loopback(&n->addr))
 			continue;
@@ -188,8 +188,7 @@ void find_address_problems(const struct model *m, const struct group *g, struct 
 		if (g->view_count > 0)
 			find_duplicate(m, g, n, list);
 		if (address_has_moved(m, n))
-			problem_add(list, PROBLEM_NODE_MOVED, n, 0)->other_id =
-			    n->member->sought_by;
+			problem_add_pair(list, PROBLEM_NODE_MOVED, n, n->member->sought_by);
 		else if (uses_old_upstream(m, n, master))
 			problem_add(list, PROBLEM_UPSTREAM_MOVED, n, 0)->other_id = master->id;
 		else if (address_announced_is_dead(m, n))

@@ -7,7 +7,6 @@
 #include "analysis/cluster/dissent.h"
 #include "analysis/cluster/node_listing.h"
 #include "analysis/cluster/open_slots.h"
-#include "analysis/health/check_server.h"
 #include "model/server_config.h"
 #include "model/server_kind.h"
 #include "model/replication/rdb_version.h"
@@ -18,17 +17,6 @@
 #include "model/cluster/slots.h"
 
 #define SLOT_STEP_MS 3000
-
-/*
- * Detects CLUSTER DELSLOTS, which is not gossiped, so peers keep redirecting clients to n. Returns
- * the number of unowned slots if n reports the same number; else 0.
- */
-static int64_t dropped_slots(const struct deployment *d, const struct node *n)
-{
-	int64_t unowned = (int64_t)(SLOT_COUNT - d->cluster->assigned);
-
-	return n->cluster_info.slots_assigned == SLOT_COUNT - unowned ? unowned : 0;
-}
 
 /* Reports individual nodes with cluster_state:fail while the rest of the cluster is up. */
 static void find_refusing_nodes(const struct model *m, const struct deployment *d,
@@ -41,10 +29,13 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 	if (counts.refusing == 0 || !node_refuses_clients(counts.witness) ||
 	    (counts.owners_refusing == 0 && server_is_joining(m, counts.witness)))
 		return;
-	if (counts.refusing == 1 && counts.owners_refusing == 1 &&
-	    dropped_slots(d, counts.witness) > 0) {
+	/* CLUSTER DELSLOTS is not gossiped, so peers keep redirecting clients to that node. */
+	int64_t assigned = (int64_t)d->cluster->assigned;
+
+	if (counts.refusing == 1 && counts.owners_refusing == 1 && assigned < SLOT_COUNT &&
+	    counts.witness->cluster_info.slots_assigned == assigned) {
 		problem_add(list, PROBLEM_SLOTS_DROPPED, counts.witness, 0)->count =
-		    dropped_slots(d, counts.witness);
+		    SLOT_COUNT - assigned;
 		return;
 	}
 	p = problem_add(list, PROBLEM_NODES_REFUSE, counts.witness, 0);
@@ -141,9 +132,8 @@ static bool find_other_part(const struct model *m, const struct deployment *d,
 	const struct node *other = cluster_other_part(m, d, &overlaps);
 
 	if (other)
-		problem_add(list, overlaps ? PROBLEM_PARTS_OVERLAP : PROBLEM_PARTS_APART,
-			    model_node(m, d->cluster->owners[0]), 0)
-		    ->other_id = other->id;
+		problem_add_pair(list, overlaps ? PROBLEM_PARTS_OVERLAP : PROBLEM_PARTS_APART,
+				 model_node(m, d->cluster->owners[0]), other->id);
 	return other != NULL;
 }
 
@@ -180,9 +170,8 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 		    model_group(m, n->group_id))
 			best = ranking_better(m, model_group(m, n->group_id), RANK_FOR_RECOVERY,
 					      best, n);
-	p = problem_add(list, PROBLEM_OWNER_REPLACED, NULL, 0);
+	p = problem_add_pair(list, PROBLEM_OWNER_REPLACED, NULL, best ? best->id : 0);
 	p->count = d->cluster->lost_owner_slots;
-	p->other_id = best ? best->id : 0;
 	p->of = best ? best->info.keys : FACT_UNKNOWN;
 }
 

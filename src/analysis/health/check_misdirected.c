@@ -16,14 +16,11 @@
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			    int64_t now_ms, struct problems *list)
 {
-	struct problem *p;
-
-	if (!g || node_is_master_of(m, n, g) || !client_writes_to_writable_replica(n) ||
-	    (node_said_since(n, n->role_ms) != 0 && now_ms - n->role_ms < DEMOTED_MS))
-		return;
-	p = problem_add(list, PROBLEM_REPLICA_WRITTEN, n, 0);
-	p->what = FAULT_WRITES_TO_REPLICA;
-	p->other_id = model_node_resolve(m, g->master_id);
+	if (g && !node_is_master_of(m, n, g) && client_writes_to_writable_replica(n) &&
+	    (node_said_since(n, n->role_ms) == 0 || now_ms - n->role_ms >= DEMOTED_MS))
+		problem_add_pair(list, PROBLEM_REPLICA_WRITTEN, n,
+				 model_node_resolve(m, g->master_id))
+		    ->what = FAULT_WRITES_TO_REPLICA;
 }
 
 bool may_keep_publishers(const struct model *m, const struct node *n, int64_t now_ms)
@@ -41,15 +38,13 @@ void find_messages_at_replica(const struct model *m, const struct group *g, cons
 			      int64_t now_ms, struct problems *list)
 {
 	const struct culprit *c = culprit_of(n, FAULT_PUBLISHES);
-	struct problem *p;
 
 	/* The client's last PUBLISH must be from after the demotion. */
-	if (!g || !c || n->culprits_ms - (c->idle_s + 1) * 1000 < n->role_ms ||
-	    !may_keep_publishers(m, n, now_ms))
-		return;
-	p = problem_add(list, PROBLEM_REPLICA_PUBLISHED, n, 0);
-	p->what = FAULT_PUBLISHES;
-	p->other_id = model_node_resolve(m, g->master_id);
+	if (g && c && n->culprits_ms - (c->idle_s + 1) * 1000 >= n->role_ms &&
+	    may_keep_publishers(m, n, now_ms))
+		problem_add_pair(list, PROBLEM_REPLICA_PUBLISHED, n,
+				 model_node_resolve(m, g->master_id))
+		    ->what = FAULT_PUBLISHES;
 }
 
 /* Returns the group's master if clients write to it, and have done so after since_ms. */

@@ -13,7 +13,6 @@
 #include "model/acl_users.h"
 #include "analysis/sentinel/promotion_acl.h"
 #include "analysis/state/transition.h"
-#include "analysis/health/script_race.h"
 
 /* Maps a denial to its problem. PROBLEM_NONE: another check reports it. */
 static const enum problem_kind kinds[] = {
@@ -134,9 +133,8 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
 {
 	const struct node *n;
-	size_t cursor = 0;
 
-	while ((n = model_next_member(m, deployment_id, &cursor)))
+	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));)
 		if (n->is_sentinel && node_answers(n) && !certificate_has_expired(n))
 			return true;
 	return false;

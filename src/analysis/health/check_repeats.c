@@ -11,12 +11,6 @@
 #define YOUNG_GAP_S     20
 #define RELAPSES_LEAST  3 /* failed saves, with successful ones in between */
 
-static void add(struct problems *list, enum problem_kind kind, const struct node *n,
-		const struct streak *s)
-{
-	problem_add(list, kind, n, s->first_ms)->count = s->count;
-}
-
 /* A restart loop counts as ended after GAPS_OVER average intervals without a restart. */
 static bool is_restart_loop(const struct node *n, int64_t now_ms)
 {
@@ -29,12 +23,15 @@ static bool is_restart_loop(const struct node *n, int64_t now_ms)
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list)
 {
 	if (is_restart_loop(n, now_ms))
-		add(list, PROBLEM_RESTARTS, n, &n->restarts);
+		problem_add(list, PROBLEM_RESTARTS, n, n->restarts.first_ms)->count =
+		    n->restarts.count;
 	if (link_is_flapping(&n->relinks, now_ms))
-		add(list, PROBLEM_RELINKS, n, &n->relinks);
+		problem_add(list, PROBLEM_RELINKS, n, n->relinks.first_ms)->count =
+		    n->relinks.count;
 	if (n->save_relapses >= RELAPSES_LEAST &&
 	    streak_is_active(&n->failed_saves, SAVES_GAP_MS, now_ms))
-		add(list, PROBLEM_SAVES_FAIL, n, &n->failed_saves);
+		problem_add(list, PROBLEM_SAVES_FAIL, n, n->failed_saves.first_ms)->count =
+		    n->failed_saves.count;
 }
 
 /* Counts the latest series of slow log entries before until_ms that exceeded down-after. */

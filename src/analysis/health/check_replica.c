@@ -7,7 +7,6 @@
 #include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/promotion_plan.h"
-#include "analysis/health/check_server.h"
 #include "model/lost_writes/lost_writes.h"
 #include "analysis/reach/cause.h"
 #include "analysis/replication/data_loss.h"
@@ -107,7 +106,6 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	const struct node *up = n->sync.skipped > 0 ? model_node(m, n->upstream_id) : NULL;
 	struct version own, other;
 	bool is_older;
-	struct problem *p;
 
 	if (!up || server_last_role(n) != ROLE_REPLICA)
 		return;
@@ -115,11 +113,10 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	other = version_of(up);
 	is_older = other.major != 0 && (own.product != other.product ||
 					!version_at_least(&own, other.major, other.minor));
-	if (!is_older && n->sync.skipped_ms == 0 && !has_synced_only_once(n, up))
-		return;
-	p = problem_add(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS, n, 0);
-	p->other_id = up->id;
-	p->count = n->sync.skipped;
+	if (is_older || n->sync.skipped_ms != 0 || has_synced_only_once(n, up))
+		problem_add_pair(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS,
+				 n, up->id)
+		    ->count = n->sync.skipped;
 }
 
 static void find_missing_database(const struct model *m, const struct node *n,
@@ -136,13 +133,6 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	p->of = up->info.last_database;
 }
 
-/* At the first poll the role's age is unknown, so a running failover is sufficient evidence. */
-static bool is_fenced_by_switchover(const struct model *m, const struct group *g,
-				    const struct node *n, int64_t now_ms)
-{
-	return now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms);
-}
-
 /*
  * Returns true if n replicates from itself, which explains its role and its broken link. A
  * standalone master that does so is reported as orphaned.
@@ -156,7 +146,8 @@ static bool find_self_replication(const struct model *m, const struct node *n, i
 
 	if (!g || !node_replicates_from_itself(m, n) || (is_master && g->view_count == 0))
 		return false;
-	if (is_fenced_by_switchover(m, g, n, now_ms))
+	/* At the first poll the role's age is unknown, so a running failover shows the fence. */
+	if (now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms))
 		return true;
 	if (is_master && group_needs_other_master(m, g))
 		return problem_add(list, PROBLEM_MASTER_OF_ITSELF_STALE, n,
@@ -197,18 +188,6 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 			       n->sync.tries <= 1 && node_phase_progress(m, n).stalled_ms == 0);
 }
 
-static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
-{
-	const struct node *n = data_loss_former_master(m, g);
-	struct problem *p;
-
-	if (!n)
-		return;
-	p = problem_add(list, PROBLEM_CAPTURED_BEFORE, n, 0);
-	p->other_id = g->master_id;
-	p->count = n->info.rdb_changes_since_last_save;
-}
-
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct problems *list)
 {
@@ -216,10 +195,13 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 						  [LOSS_FAILOVER] = PROBLEM_DATA_LOST,
 						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
 						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED};
+	const struct node *former = data_loss_former_master(m, g);
 	struct data_loss loss;
 	enum problem_kind kind;
 
-	find_capture_before(m, g, list);
+	if (former)
+		problem_add_pair(list, PROBLEM_CAPTURED_BEFORE, former, g->master_id)->count =
+		    former->info.rdb_changes_since_last_save;
 	if (!data_loss_of(m, g, now_ms, &loss) || (loss.at_master && reconcile_sole_writer(m, g)))
 		return;
 	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];

@@ -125,14 +125,6 @@ static bool aborted_promotion(const struct model *m, const struct group *g, cons
 						: group_promotion_was_aborted(g, next, now_ms));
 }
 
-/* A manual promotion is safe only if the master is down; otherwise there would be two masters. */
-static bool master_is_gone(const struct model *m, const struct group *g)
-{
-	const struct node *master = model_node(m, g->master_id);
-
-	return master && !node_replies(master) && group_sdown_count(m, g) > 0;
-}
-
 /*
  * Sentinels promote a replica by one transaction, with CONFIG REWRITE and CLIENT KILL in it, and do
  * not read the answer (sentinel.c:sentinelSendSlaveOf).
@@ -140,12 +132,15 @@ static bool master_is_gone(const struct model *m, const struct group *g)
 void find_promotion_obstacle(const struct model *m, const struct group *g, const struct node *next,
 			     int64_t now_ms, struct problems *list)
 {
+	const struct node *master = model_node(m, g->master_id);
+	/* A manual promotion is safe only then; otherwise there would be two masters. */
+	bool is_gone = master && !node_replies(master) && group_sdown_count(m, g) > 0;
+
 	if (g->view_count == 0 || !next || !node_says_replica(next))
 		return;
 	if (aborted_promotion(m, g, next, now_ms) && group_master_is_named(m, g))
 		problem_add(list,
-			    master_is_gone(m, g) ? PROBLEM_PROMOTION_REFUSED
-						 : PROBLEM_PROMOTION_WAS_REFUSED,
+			    is_gone ? PROBLEM_PROMOTION_REFUSED : PROBLEM_PROMOTION_WAS_REFUSED,
 			    next, 0);
 	else if (next->config_refused == ERROR_UNKNOWN_COMMAND)
 		problem_add(list, PROBLEM_CONFIG_RENAMED, next, 0);

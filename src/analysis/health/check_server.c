@@ -1,4 +1,4 @@
-#include "analysis/health/check_server.h"
+#include "analysis/health/health_checks.h"
 
 #include "analysis/cluster/bus.h"
 #include "analysis/drift/modules.h"

@@ -52,22 +52,16 @@ static void find_unread_dump(const struct group *g, const struct node *n, struct
 		    ->count = bytes;
 }
 
-static void find_missing_keys(const struct model *m, const struct group *g, const struct node *n,
-			      struct problems *list)
-{
-	struct successor s;
-
-	if (g && successor_lacks_keys(m, g, n, &s))
-		problem_add(list, PROBLEM_KEYS_MISSING, n, 0);
-}
-
 void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list)
 {
+	struct successor s;
+
 	find_full_disk(n, list);
 	find_unread_dump(g, n, list);
 	client_checks_find_problems(n, list);
-	find_missing_keys(m, g, n, list);
+	if (g && successor_lacks_keys(m, g, n, &s))
+		problem_add(list, PROBLEM_KEYS_MISSING, n, 0);
 }
 
 static bool would_be_worse(const struct model *m, const struct group *g, const struct node *n)
@@ -111,9 +105,8 @@ static void find_leftover_fence(const struct model *m, const struct group *g,
 		if (!n || f->replicas[i].passed_over != 0 || !has_own_min_replicas(master, n) ||
 		    !would_be_worse(m, g, n))
 			continue;
-		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
+		p = problem_add_pair(list, PROBLEM_NEXT_IS_WORSE, n, g->master_id);
 		p->ready = READY_YES;
-		p->other_id = g->master_id;
 		p->count = (int64_t)f->eligible;
 		return;
 	}
@@ -140,8 +133,7 @@ void find_unfit_candidate(const struct model *m, const struct group *g, int64_t 
 
 		if (s.state != SUCCESSOR_WORSE || (is_switching && has_own_min_replicas(master, n)))
 			continue;
-		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
-		p->other_id = g->master_id;
+		p = problem_add_pair(list, PROBLEM_NEXT_IS_WORSE, n, g->master_id);
 		p->count = f.candidate_id ? 1 : (int64_t)f.eligible;
 		problem_expect(m, p, server_is_linking(m, n, now_ms));
 		return;

@@ -47,18 +47,6 @@ int64_t shard_node_timeout_ms(const struct model *m, const struct group *g)
 	return 0;
 }
 
-/*
- * Estimates when peers flagged the master as failed: cluster-node-timeout after the unanswered ping
- * (cluster_legacy.c:clusterCron). 0: unknown.
- */
-static int64_t flagged_since(const struct model *m, const struct group *g, const struct node *owner)
-{
-	int64_t timeout_ms = shard_node_timeout_ms(m, g);
-
-	return owner->member->ping_ms != 0 && timeout_ms > 0 ? owner->member->ping_ms + timeout_ms
-							     : 0;
-}
-
 static void keep_earliest(int64_t *first_ms, int64_t since_ms)
 {
 	if (since_ms != 0 && (*first_ms == 0 || since_ms < *first_ms))
@@ -84,8 +72,11 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 		if (n->member->fail_since_ms == 0)
 			continue;
 		keep_earliest(&first_ms, node_down_since(m, n));
-		if (!seen)
-			keep_earliest(&first_ms, flagged_since(m, d->groups[i], n));
+		/* Peers flag it a node timeout after the unanswered ping (clusterCron). */
+		int64_t timeout_ms = seen ? 0 : shard_node_timeout_ms(m, d->groups[i]);
+
+		if (n->member->ping_ms != 0 && timeout_ms > 0)
+			keep_earliest(&first_ms, n->member->ping_ms + timeout_ms);
 	}
 	return first_ms;
 }

@@ -6,7 +6,6 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "analysis/endpoint/checks.h"
-#include "analysis/health/check_server.h"
 #include "model/change.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/probe/probe.h"
@@ -399,8 +398,7 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 bool health_any_member_reported(const struct model *m, const struct deployment *d)
 {
 	const struct node *n;
-	size_t cursor = 0;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor)) != NULL;)
 		if (n->info_at_ms != 0)
 			return true;
 	return false;

@@ -47,6 +47,22 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
  */
 void find_refusals(const struct model *m, const struct group *g, const struct node *n,
 		   int64_t now_ms, struct problems *list);
+/* Reports a missing module once replication suffers. Until then it is a finding of the doctor. */
+void find_missing_module(const struct model *m, const struct node *n, struct problems *list);
+/* Returns a lower bound of the replica's reconnections if they came about every gap_s or more often, until
+ * recently; else 0. Needs Redis 8.2. */
+int64_t replica_reconnections(const struct model *m, const struct node *n, int64_t gap_s);
+void find_reconnections(const struct model *m, const struct node *n, struct problems *list);
+/* True for a working member of a managed service at an address that is not meant for customers. */
+bool node_is_internal(const struct model *m, const struct node *n);
+/*
+ * True if killing the script on master n can no longer prevent a failover. The Sentinels have begun
+ * the failover, or will begin it before their next PING reaches n.
+ */
+bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms);
+/* Adds the problem of the script that blocks n. Its kind depends on how far a failover has come. */
+struct problem *add_script_problem(const struct model *m, const struct node *n, int64_t since_ms,
+				   int64_t now_ms, struct problems *list);
 
 /* --- a master and its replicas --- */
 /* Runs all checks of the group and of its members. */
@@ -92,6 +108,7 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 
 /* --- a cluster --- */
 #define DISSENTS_CHECKED_MAX 16
+void find_bus_fault(const struct model *m, const struct deployment *d, struct problems *list);
 /* Checks for cluster-wide problems that belong to no single node. */
 void find_cluster_problems(const struct model *m, const struct deployment *d, int64_t now_ms,
 			   struct problems *list);

@@ -140,10 +140,6 @@ bool node_is_out_of_reach(const struct node *n)
 
 bool node_is_up_but_out_of_reach(const struct model *m, const struct node *n)
 {
-	struct peer_report report;
-	if (n->is_target || !node_is_out_of_reach(n) ||
-	    !model_is_seen_from_outside(m, n->deployment_id))
-		return false;
-	peer_report_of(m, n, &report);
-	return report.state == PEER_REPORT_UP;
+	return !n->is_target && node_is_out_of_reach(n) &&
+	       model_is_seen_from_outside(m, n->deployment_id) && peer_report_is_up(m, n);
 }

@@ -251,15 +251,6 @@ struct prior_failover prior_failover_of(const struct model *m, const struct grou
 
 /* --- aborted attempts ------------------------------------------------------------------------- */
 
-static bool knows_later_vote(const struct sentinel_view *v)
-{
-	for (size_t i = 0; i < v->peer_count; i++)
-		if (v->facts.config_epoch >= 0 &&
-		    v->peers[i].facts.voted_leader_epoch > v->facts.config_epoch)
-			return true;
-	return false;
-}
-
 int64_t prior_attempt_ms(const struct model *m, const struct group *g)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
@@ -270,7 +261,8 @@ int64_t prior_attempt_ms(const struct model *m, const struct group *g)
 		const struct sentinel_view *v = &g->views[i];
 		int64_t at_ms = role_since(v->at_ms, v->facts.o_down_time_ms);
 
-		has_vote |= knows_later_vote(v);
+		for (size_t k = 0; v->facts.config_epoch >= 0 && k < v->peer_count; k++)
+			has_vote |= v->peers[k].facts.voted_leader_epoch > v->facts.config_epoch;
 		if ((v->facts.flags & SFLAG_O_DOWN) && group_view_answers(m, v) && at_ms != 0 &&
 		    (first_ms == 0 || at_ms < first_ms))
 			first_ms = at_ms;

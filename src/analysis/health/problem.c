@@ -53,6 +53,15 @@ struct problem *problem_add(struct problems *list, enum problem_kind kind, const
 	return p;
 }
 
+struct problem *problem_add_pair(struct problems *list, enum problem_kind kind,
+				 const struct node *n, uint32_t other_id)
+{
+	struct problem *p = problem_add(list, kind, n, 0);
+
+	p->other_id = other_id;
+	return p;
+}
+
 void problem_expect(const struct model *m, struct problem *p, bool is_expected)
 {
 	if (!is_expected)

@@ -122,6 +122,9 @@ struct problems {
  */
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms);
+/* The same for an undated problem that names a second node. */
+struct problem *problem_add_pair(struct problems *list, enum problem_kind kind,
+				 const struct node *n, uint32_t other_id);
 /*
  * If is_expected, the servers are about to end p by themselves: it is a warning without advice, and
  * ranks below the others. On a member that is still joining, it is harmless.

@@ -90,14 +90,6 @@ static void node_field(const struct detail *d)
 			WRITE(d, "%s", words[i].text);
 }
 
-static void down_or_lost(const struct detail *d)
-{
-	WRITE(d, "%s",
-	      d->p->is_progress                                      ? "reconnecting"
-	      : node_connect_fails(d->n) && node_is_down(d->m, d->n) ? "down"
-								     : "lost");
-}
-
 static void phase(const struct detail *d)
 {
 	enum server_phase now = node_phase(d->m, d->n);
@@ -111,6 +103,11 @@ static void phase(const struct detail *d)
 			      !d->n->said_down
 			  ? "not responding"
 			  : "");
+	else if (is(d, "down or lost"))
+		WRITE(d, "%s",
+		      d->p->is_progress                                      ? "reconnecting"
+		      : node_connect_fails(d->n) && node_is_down(d->m, d->n) ? "down"
+									     : "lost");
 	else if (is(d, "stalled"))
 		WRITE(d, "%s",
 		      node_phase_progress(d->m, d->n).stalled_ms != 0 ? NAME(d, d->n) : "");
@@ -250,37 +247,21 @@ static void acl_name(const struct detail *d)
 		WRITE(d, "%s", is(d, "denied command") ? command : user);
 }
 
-static void probe(const struct detail *d)
-{
-	const struct probe_outage *o = probe_outage_now(d->g);
-
-	WRITE(d, "%s", o ? o->reason : "");
-}
-
 /* --- data ------------------------------------------------------------------------------------- */
 
-static void data_loss(const struct detail *d)
-{
-	struct data_loss loss;
-
-	if (data_loss_of(d->m, d->g, d->now_ms, &loss))
-		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.summary);
-}
-
-static void sync_fault(const struct detail *d)
-{
-	struct replication_fault t;
-
-	if (replication_fault_of(d->m, d->n, d->now_ms, &t))
-		WRITE(d, "%s", is(d, "sync") ? t.text : t.advice);
-}
-
-static void missing_module(const struct detail *d)
+static void replica_fault(const struct detail *d)
 {
 	struct module_difference module;
+	struct replication_fault t;
 
-	if (modules_find_missing(d->n, d->other, &module))
+	if (is(d, "module") && d->other && modules_find_missing(d->n, d->other, &module))
 		WRITE(d, "%s", module.name);
+	else if (is(d, "barred") && node_answers(d->n) && !d->n->said_down &&
+		 d->n->info.priority == 0)
+		WRITE(d, "%s", NAME(d, d->n));
+	else if ((is(d, "sync") || is(d, "sync advice")) &&
+		 replication_fault_of(d->m, d->n, d->now_ms, &t))
+		WRITE(d, "%s", is(d, "sync") ? t.text : t.advice);
 }
 
 static void before_resync(const struct detail *d)
@@ -295,29 +276,6 @@ static void before_resync(const struct detail *d)
 	WRITE(d, "%s", remedy);
 }
 
-static void bus_peer(const struct detail *d)
-{
-	char addr[ENDPOINT_TEXT_BYTES];
-	struct bus_fault fault;
-
-	if (bus_fault_of(d->m, d->d, &fault) && fault.peer)
-		problem_shorten_addresses(d->s, endpoint_format(fault.peer, addr), d->out, d->size);
-}
-
-static void bus_versions(const struct detail *d)
-{
-	const struct node *newer;
-
-	if (bus_outdated_node(d->m, d->d, &newer))
-		text_format(d->out, d->size, BUS_VERSIONS_ADVICE);
-}
-
-static void undiscoverable(const struct detail *d)
-{
-	if (sentinels_hide_master(d->m, d->g))
-		text_format(d->out, d->size, "clients cannot find the master");
-}
-
 static void network_cause(const struct detail *d)
 {
 	const struct root_cause *c = root_cause_in_network(d->m, d->d);
@@ -329,20 +287,18 @@ static void network_cause(const struct detail *d)
 	text_format(d->out, d->size, "%s", text.full);
 }
 
-static void missing_keys(const struct detail *d)
-{
-	struct successor s;
-
-	if (successor_lacks_keys(d->m, d->g, d->n, &s))
-		WRITE(d, "%s", is(d, "missing keys") ? s.text : s.remedy);
-}
-
 static void worse_master(const struct detail *d)
 {
 	struct successor s;
 
-	successor_of(d->m, d->g, d->n, false, &s);
-	WRITE(d, "%s", is(d, "its flaw") ? s.text : is(d, "harm") ? s.harm : s.remedy);
+	if (!is(d, "missing keys") && !is(d, "cure of that"))
+		successor_of(d->m, d->g, d->n, false, &s);
+	else if (!successor_lacks_keys(d->m, d->g, d->n, &s))
+		return;
+	WRITE(d, "%s",
+	      is(d, "its flaw") || is(d, "missing keys") ? s.text
+	      : is(d, "harm")                            ? s.harm
+							 : s.remedy);
 }
 
 static void restart_cause(const struct detail *d)
@@ -367,14 +323,17 @@ static void failed_saves(const struct detail *d)
 		      units_age(s->last_ms - s->first_ms, took));
 }
 
-static void lost_writes(const struct detail *d)
+static void losses(const struct detail *d)
 {
 	const struct kept_writes *k = lost_writes_latest_open(d->g, NULL);
+	struct data_loss loss;
 
 	if (is(d, "kept advice"))
 		lost_writes_advice(d->s, d->g, d->out, d->size);
-	else if (k)
+	else if (is(d, "kept writes") && k)
 		lost_writes_text(&k->facts, k->old_master, d->out);
+	else if (!is(d, "kept writes") && data_loss_of(d->m, d->g, d->now_ms, &loss))
+		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.summary);
 }
 
 /* --- a second master -------------------------------------------------------------------------- */
@@ -399,24 +358,18 @@ static const char *why_not_demoted(const struct detail *d)
 
 static void demotion_status(const struct detail *d)
 {
+	const struct failover_record *f = failover_latest(d->m, d->g);
 	bool refuses = d->p->kind == PROBLEM_SECOND_MASTER_REFUSES;
 	const char *why = why_not_demoted(d);
 
-	if (d->d->kind == KIND_SENTINEL)
+	if (is(d, "back") && f && f->step_ms[STEP_ROLE_MASTER] != 0 &&
+	    d->n->link.since_ms > f->step_ms[STEP_ROLE_MASTER] + 2000)
+		WRITE(d, " is back and");
+	else if (is(d, "stopper") && d->d->kind == KIND_SENTINEL)
 		WRITE(d, "%s",
 		      why       ? why
 		      : refuses ? "the Sentinels demote the other within 20 s"
 				: "the Sentinels stop it within 20 s");
-}
-
-/* Writes " is back and" if redoubt reconnected to the old master after the promotion. */
-static void has_returned(const struct detail *d)
-{
-	const struct failover_record *f = failover_latest(d->m, d->g);
-
-	if (f && f->step_ms[STEP_ROLE_MASTER] != 0 &&
-	    d->n->link.since_ms > f->step_ms[STEP_ROLE_MASTER] + 2000)
-		WRITE(d, " is back and");
 }
 
 /* --- a master and its Sentinels --------------------------------------------------------------- */
@@ -434,16 +387,26 @@ static void group_field(const struct detail *d)
 		problem_shorten_addresses(d->s, d->g->rival_addr, d->out, d->size);
 	else if (is(d, "rival name"))
 		WRITE(d, "%s", d->g->rival_name);
-	else if (sentinels_may_replace_master(d->m, d->g))
-		WRITE(d, "they will replace it");
+	else if (is(d, "probe") && probe_outage_now(d->g))
+		WRITE(d, "%s", probe_outage_now(d->g)->reason);
 }
 
-static void agreement(const struct detail *d)
+static void sentinel_view(const struct detail *d)
 {
+	const struct sentinel_view *v = group_view_of(d->m, d->g, d->p->node_id);
+	char words[CKQUORUM_WORDS_BYTES];
 	struct agreement a;
 
-	agreement_of(d->m, d->g, d->now_ms, &a);
-	problem_shorten_addresses(d->s, a.text, d->out, d->size);
+	if (is(d, "replacement") && sentinels_may_replace_master(d->m, d->g))
+		WRITE(d, "they will replace it");
+	else if (is(d, "undiscoverable") && sentinels_hide_master(d->m, d->g))
+		WRITE(d, "clients cannot find the master");
+	else if (is(d, "ckquorum") && v)
+		WRITE(d, "%s", ckquorum_words(&v->ckquorum, words));
+	else if (is(d, "agreement")) {
+		agreement_of(d->m, d->g, d->now_ms, &a);
+		problem_shorten_addresses(d->s, a.text, d->out, d->size);
+	}
 }
 
 static void are_down(const struct detail *d)
@@ -462,29 +425,6 @@ static void are_down(const struct detail *d)
 		WRITE(d, silent > 0 ? "do not answer" : "are down");
 }
 
-/* Writes the node's name if it is up and has replica-priority 0. */
-static void zero_priority_replica(const struct detail *d)
-{
-	if (node_answers(d->n) && !d->n->said_down && d->n->info.priority == 0)
-		WRITE(d, "%s", NAME(d, d->n));
-}
-
-static void ckquorum(const struct detail *d)
-{
-	const struct sentinel_view *v = group_view_of(d->m, d->g, d->p->node_id);
-	char words[CKQUORUM_WORDS_BYTES];
-
-	WRITE(d, "%s", v ? ckquorum_words(&v->ckquorum, words) : "");
-}
-
-static void migration_error(const struct detail *d)
-{
-	const struct cluster *c = d->d->cluster;
-
-	if (c && (uint64_t)d->p->needed < c->migration_count)
-		WRITE(d, "%s", c->migrations[d->p->needed].message);
-}
-
 static void why_no_failover(const struct detail *d)
 {
 	struct readiness r;
@@ -493,14 +433,6 @@ static void why_no_failover(const struct detail *d)
 	readiness_of(d->m, d->g, d->now_ms, &r);
 	blocker = readiness_blocker(&r);
 	WRITE(d, "%s", blocker ? blocker->text : "the Sentinels do not agree");
-}
-
-/* --- manual promotion ------------------------------------------------------------------------- */
-
-static void cluster_form(const struct detail *d)
-{
-	if (d->p->what != CLUSTER_SAFE)
-		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
 }
 
 /* --- a cluster -------------------------------------------------------------------------------- */
@@ -538,6 +470,23 @@ static void cluster_cause(const struct detail *d)
 		      w.owners);
 	else if (!d->out[0] && uncovered > 0)
 		WRITE(d, ": %zu slot%s no owner", uncovered, uncovered == 1 ? " has" : "s have");
+}
+
+static void cluster_field(const struct detail *d)
+{
+	const struct cluster *c = d->d->cluster;
+	char addr[ENDPOINT_TEXT_BYTES];
+	const struct node *newer;
+	struct bus_fault fault;
+
+	if (is(d, "bus peer") && bus_fault_of(d->m, d->d, &fault) && fault.peer)
+		problem_shorten_addresses(d->s, endpoint_format(fault.peer, addr), d->out, d->size);
+	else if (is(d, "bus versions") && bus_outdated_node(d->m, d->d, &newer))
+		WRITE(d, BUS_VERSIONS_ADVICE);
+	else if (is(d, "migration error") && c && (uint64_t)d->p->needed < c->migration_count)
+		WRITE(d, "%s", c->migrations[d->p->needed].message);
+	else if (is(d, "form") && d->p->what != CLUSTER_SAFE)
+		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
 }
 
 static void half_open_slot(const struct detail *d)
@@ -588,12 +537,12 @@ static const struct {
     {node_field,
      NODE,
      {"reason", "event reason", "denied", "link", "kind of", "options", "next options", "former"}},
-    {group_field, GROUP, {"master", "a second", "phase", "rival", "rival name", "replacement"}},
+    {group_field, GROUP, {"master", "a second", "phase", "rival", "rival name", "probe"}},
+    {sentinel_view, GROUP, {"replacement", "undiscoverable", "ckquorum", "agreement"}},
     {version, NODE, {"version"}},
     {version, OTHER, {"other version"}},
-    {down_or_lost, NODE, {"down or lost"}},
     {reported, NODE, {"reported"}},
-    {phase, NODE, {"progress", "stalled", "silence", "hung"}},
+    {phase, NODE, {"progress", "down or lost", "stalled", "silence", "hung"}},
     {waited, NODE, {"waited"}},
     {map_hint, NODE, {"way"}},
     {out_of_reach, 0, {"out of reach"}},
@@ -601,33 +550,21 @@ static const struct {
     {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
     {address, NODE, {"own host", "real host", "new host", "entries"}},
     {acl_name, NODE, {"login user", "denied command", "denied user"}},
-    {probe, GROUP, {"probe"}},
-    {data_loss, GROUP, {"loss", "lost"}},
-    {sync_fault, NODE, {"sync", "sync advice"}},
-    {missing_keys, NODE | GROUP, {"missing keys", "cure of that"}},
-    {missing_module, NODE | OTHER, {"module"}},
+    {replica_fault, NODE, {"module", "barred", "sync", "sync advice"}},
     {before_resync, NODE, {"before resync"}},
     {lag_bound, 0, {"bound"}},
-    {bus_peer, 0, {"bus peer"}},
-    {bus_versions, 0, {"bus versions"}},
-    {undiscoverable, GROUP, {"undiscoverable"}},
     {network_cause, 0, {"network"}},
-    {worse_master, NODE | GROUP, {"its flaw", "harm", "its cure"}},
+    {worse_master, NODE | GROUP, {"its flaw", "harm", "its cure", "missing keys", "cure of that"}},
     {restart_cause, NODE, {"why it ends", "what keeps it up"}},
     {failed_saves, NODE, {"failed saves"}},
-    {lost_writes, GROUP, {"kept writes", "kept advice"}},
-    {demotion_status, NODE | GROUP, {"stopper"}},
-    {has_returned, NODE | GROUP, {"back"}},
-    {agreement, GROUP, {"agreement"}},
+    {losses, GROUP, {"loss", "lost", "kept writes", "kept advice"}},
+    {demotion_status, NODE | GROUP, {"stopper", "back"}},
     {are_down, GROUP, {"are down"}},
-    {zero_priority_replica, NODE, {"barred"}},
-    {ckquorum, GROUP, {"ckquorum"}},
     {why_no_failover, GROUP, {"why"}},
-    {cluster_form, 0, {"form"}},
+    {cluster_field, 0, {"bus peer", "bus versions", "migration error", "form"}},
     {failed_owner, 0, {"owner"}},
     {cluster_cause, 0, {"cause"}},
     {half_open_slot, 0, {"half-open slot"}},
-    {migration_error, 0, {"migration error"}},
     {dissent, 0, {"doubt"}},
 };
 

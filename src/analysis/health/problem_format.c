@@ -214,13 +214,6 @@ static bool append_placeholder(struct expansion *w)
 	return found != PLACEHOLDER_MISSING;
 }
 
-static void append_command_mark(struct expansion *w)
-{
-	w->at++;
-	if (w->s->marks_commands)
-		append(w, COMMAND_MARK, 1);
-}
-
 static bool append_part(struct expansion *w);
 
 /* Expands the "[a|b]" at w->at to the first alternative whose placeholders all have values. */
@@ -256,8 +249,10 @@ static bool append_part(struct expansion *w)
 			known = append_placeholder(w) && known;
 		else if (*w->at == '[')
 			append_choice(w);
-		else if (*w->at == '`')
-			append_command_mark(w);
+		else if (*w->at == '`') {
+			append(w, COMMAND_MARK, w->s->marks_commands ? 1 : 0);
+			w->at++;
+		}
 	}
 	return known;
 }

@@ -11,6 +11,19 @@
  * server's own table row.
  */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
+#define CLUSTER_OUTAGE(id, ...)                                                                    \
+	PROBLEM(id, .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",                          \
+		.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, __VA_ARGS__)
+#define REFUSAL(id, ...)                                                                           \
+	NODE_PROBLEM(id, .event = EVENT_WRITES_REFUSED, .alert = ALERT_NO_WRITES,                  \
+		     .health = HEALTH_CRITICAL, __VA_ARGS__)
+#define NODE_WARNING(id, ...) NODE_PROBLEM(id, .health = HEALTH_WARNING, __VA_ARGS__)
+#define NODE_CRITICAL(id, ...)                                                                     \
+	NODE_PROBLEM(id, .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, __VA_ARGS__)
+#define CRITICAL(id, ...)                                                                          \
+	PROBLEM(id, .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, __VA_ARGS__)
+#define NODE_DATA_LOSS(id, ...)                                                                    \
+	NODE_PROBLEM(id, .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, __VA_ARGS__)
 
 #define REPAIR        "[{can repair}type :repair|repair it in a session that may change servers]"
 #define UNOWNED_SLOTS "see \"Slots without an owner\" in the runbook"
@@ -49,26 +62,23 @@ NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 
 /* --- problems that affect clients --- */
 
-NODE_PROBLEM(
+NODE_DATA_LOSS(
     CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
-    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "was master with {count} keys, and replicates from the foreign master {other}{for}",
     .line =
 	"{node} was master with {count} keys, and replicates from {other}{for}, which was never in "
 	"this replication group",
     .brief = "{node} syncs from foreign {other}")
-NODE_PROBLEM(
+NODE_DATA_LOSS(
     CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
-    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "was master, and tries to replicate from the foreign master {other}{for}: it loses "
 	     "its keys once "
 	     "that works",
     .line = "{node} was master, and tries to replicate from the foreign master {other}{for}: its "
 	    "{count} keys are lost once that works",
     .brief = "{node} syncs from foreign {other}")
-NODE_PROBLEM(
+NODE_DATA_LOSS(
     CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
-    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "accepted {count} writes as master, and replicates from the empty {other} now",
     .line =
 	"{node} accepted {count} writes as master, and replicates from {other} now, which is empty",
@@ -79,41 +89,38 @@ PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LO
 	.state = "DATA LOSS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	.words = "{loss}", .line = "{lost}; old master {other} still has them",
 	.brief = "only {other} has the keys")
-PROBLEM(CLUSTER_UNCREATED, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN,
-	.state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
-	.words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
-	.line = "all keys are refused: this node is empty, and has joined no cluster",
-	.todo = "run redis-cli --cluster create with all nodes[{in full}, or --cluster add-node if "
-		"the cluster exists]")
-PROBLEM(CLUSTER_FORMS, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
-	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
-	.words = "cluster down: it is being created", .line = "the cluster is being created")
-PROBLEM(CLUSTER_DOWN, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
-	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, .words = "cluster down{age}{cause}")
-PROBLEM(NODES_MOVED, .name = "nodes-moved", .event = EVENT_CLUSTER_DOWN, .is_logged = true,
-	.state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
-	.words = "cluster down{age}: masters have new addresses that the others do not know",
-	.line = "all keys are refused{for}: masters have new addresses that the others do not know",
-	.brief = "masters have new addresses")
-PROBLEM(PARTS_APART, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
-	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
-	.words = "{node} and {other} each have some slots, but do not know each other: nodes.conf "
-		 "is lost, or the bus port is closed",
-	.brief = "{node} does not know {other}")
-PROBLEM(PARTS_OVERLAP, .name = "cluster-down", .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",
-	.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,
-	.words = "{node} and {other} claim the same slots, and do not know each other: nodes.conf "
-		 "is likely lost",
-	.brief = "{node} and {other} claim the same slots",
-	.todo = "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
-		"MEET could erase the newer copy]")
-PROBLEM(REPLICA_MONITORED, .name = "replica-watched", .is_logged = true, .state = "NO WRITES",
-	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO,
-	.words = "Sentinel {node} sends clients to {master}, a replica in {other set}",
-	.brief = "{master} is a replica in {other set}", .means = {"no writes"})
-NODE_PROBLEM(
-    MASTER_LISTED_TWICE, .name = "listed-twice", .is_logged = true, .alert = ALERT_CRITICAL,
-    .health = HEALTH_CRITICAL, .ready = READY_NO,
+CLUSTER_OUTAGE(
+    CLUSTER_UNCREATED, .name = "cluster-down",
+    .words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
+    .line = "all keys are refused: this node is empty, and has joined no cluster",
+    .todo = "run redis-cli --cluster create with all nodes[{in full}, or --cluster add-node if "
+	    "the cluster exists]")
+CLUSTER_OUTAGE(CLUSTER_FORMS, .name = "cluster-down", .words = "cluster down: it is being created",
+	       .line = "the cluster is being created")
+CLUSTER_OUTAGE(CLUSTER_DOWN, .name = "cluster-down", .words = "cluster down{age}{cause}")
+CLUSTER_OUTAGE(
+    NODES_MOVED, .name = "nodes-moved", .is_logged = true,
+    .words = "cluster down{age}: masters have new addresses that the others do not know",
+    .line = "all keys are refused{for}: masters have new addresses that the others do not know",
+    .brief = "masters have new addresses")
+CLUSTER_OUTAGE(
+    PARTS_APART, .name = "cluster-down",
+    .words = "{node} and {other} each have some slots, but do not know each other: nodes.conf "
+	     "is lost, or the bus port is closed",
+    .brief = "{node} does not know {other}")
+CLUSTER_OUTAGE(
+    PARTS_OVERLAP, .name = "cluster-down",
+    .words = "{node} and {other} claim the same slots, and do not know each other: nodes.conf "
+	     "is likely lost",
+    .brief = "{node} and {other} claim the same slots",
+    .todo = "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
+	    "MEET could erase the newer copy]")
+CRITICAL(REPLICA_MONITORED, .name = "replica-watched", .is_logged = true, .state = "NO WRITES",
+	 .ready = READY_NO,
+	 .words = "Sentinel {node} sends clients to {master}, a replica in {other set}",
+	 .brief = "{master} is a replica in {other set}", .means = {"no writes"})
+NODE_CRITICAL(
+    MASTER_LISTED_TWICE, .name = "listed-twice", .is_logged = true, .ready = READY_NO,
     .words = "is listed twice[ ({entries})], so the Sentinels make it replicate from itself",
     .brief = "is listed as its own replica",
     .todo = "[end the failover that {other} leads|reset all Sentinels at once]", .action = "fix")
@@ -130,18 +137,15 @@ PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
 	.line = "all nodes are replicas, and refuse writes")
-NODE_PROBLEM(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
-	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "replicates from itself and refuses writes[; {todo}]",
-	     .line = "{node} should be master, but replicates from itself",
-	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair")
-NODE_PROBLEM(MASTER_OF_ITSELF_STALE, .name = "not-master", .state = "NO WRITES",
-	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "replicates from itself, and lacks the data of its replicas",
-	     .brief = "{node} replicates from itself")
-NODE_PROBLEM(
-    PASSWORD_CHANGED, .name = "password-changed", .alert = ALERT_CRITICAL,
-    .health = HEALTH_CRITICAL,
+NODE_CRITICAL(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
+	      .words = "replicates from itself and refuses writes[; {todo}]",
+	      .line = "{node} should be master, but replicates from itself",
+	      .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair")
+NODE_CRITICAL(MASTER_OF_ITSELF_STALE, .name = "not-master", .state = "NO WRITES",
+	      .words = "replicates from itself, and lacks the data of its replicas",
+	      .brief = "{node} replicates from itself")
+NODE_CRITICAL(
+    PASSWORD_CHANGED, .name = "password-changed",
     .words = "refuses our password, and the Sentinels report it down[: {replacement}]",
     .line = "{node} refuses our password, and the Sentinels report it down[: {replacement}]",
     .brief = "{node} refuses our password",
@@ -165,90 +169,76 @@ PROBLEM(MASTER_UNKNOWN, .name = "master-unknown", .is_repairable = true, .state 
 #define PROBLEMS_OF_SCRIPTS
 #include "analysis/health/problem_kinds_clients.h"
 #undef PROBLEMS_OF_SCRIPTS
-NODE_PROBLEM(BLOCKED, .name = "blocked", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
-	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "serves no client{age}: {refusal}[: {todo}]",
-	     .line = "{node} serves no client{for}: {refusal}",
-	     .brief = "{node} serves no client{for}",
-	     .todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]",
-	     .action = "stop-script")
-NODE_PROBLEM(LOADING, .name = "loading", .event = EVENT_WRITES_REFUSED, .state = "NO SERVICE",
-	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL, .words = "loading[ {progress}]",
-	     .line = "{node} is loading its data[: {progress}]",
-	     .brief = "{node} is loading[: {progress}]", .todo = STALLED)
-NODE_PROBLEM(OUT_OF_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
-	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "refuses writes{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses writes{for}: {refusal}",
-	     .brief = "{node} is out of memory{for}", .todo = MORE_MEMORY)
-NODE_PROBLEM(BUS_FILLS_MEMORY, .name = "out-of-memory", .event = EVENT_WRITES_REFUSED,
-	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "refuses writes{age}: cluster bus buffers fill its memory[: {todo}]",
-	     .line = "{node} refuses writes{for}: cluster bus buffers fill its memory",
-	     .brief = "bus buffers fill {node}{for}", .todo = LIMIT_BUS)
-NODE_PROBLEM(CANNOT_SAVE, .name = "cannot-save", .event = EVENT_WRITES_REFUSED,
-	     .state = "NO WRITES", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "refuses writes{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses writes{for}: {refusal}", .brief = "{node} cannot save to disk",
-	     .todo = "{cure}")
-NODE_PROBLEM(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true,
-	     .event = EVENT_WRITES_REFUSED, .state = "NO WRITES", .alert = ALERT_NO_WRITES,
-	     .health = HEALTH_CRITICAL, .words = "refuses writes{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses writes{for}: {refusal}",
-	     .brief = "{node} has too few replicas{for}",
-	     .todo = "repair its replicas, or lower min-replicas-to-write")
-NODE_PROBLEM(PAUSED, .name = "paused", .is_repairable = true, .event = EVENT_WRITES_REFUSED,
-	     .state = "PAUSED", .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "{what waits} paused{age}: {cure}",
-	     .line = "{node} pauses writes{for}: {refusal}",
-	     .brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix")
-NODE_PROBLEM(FULL, .name = "full", .event = EVENT_WRITES_REFUSED, .state = "FULL",
-	     .alert = ALERT_NO_WRITES, .health = HEALTH_CRITICAL,
-	     .words = "refuses new clients{age}: {refusal}[: {todo}]",
-	     .line = "{node} refuses new clients{for}: {refusal}",
-	     .brief = "{node} has reached maxclients",
-	     .todo = "raise maxclients or close connections")
-NODE_PROBLEM(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
-	     .state = "EXPIRED", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
-	     .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
-	     .brief = "certificate of {node} expired",
-	     .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
-		     "--insecure; if it is a Sentinel, restart it]")
-NODE_PROBLEM(AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
-	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
-	     .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
-	     .brief = "CA of {node} expired",
-	     .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
-NODE_PROBLEM(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true, .affects_clients = true,
-	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "is up, but its replica does not reach it at the port that it announces, "
-		      "where clients are sent too[; {todo}]",
-	     .brief = "announces a wrong port",
-	     .todo = "check cluster-announce-port[{in full} there, and the firewall]")
-NODE_PROBLEM(
+REFUSAL(BLOCKED, .name = "blocked", .state = "NO SERVICE",
+	.words = "serves no client{age}: {refusal}[: {todo}]",
+	.line = "{node} serves no client{for}: {refusal}", .brief = "{node} serves no client{for}",
+	.todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]",
+	.action = "stop-script")
+REFUSAL(LOADING, .name = "loading", .state = "NO SERVICE", .words = "loading[ {progress}]",
+	.line = "{node} is loading its data[: {progress}]",
+	.brief = "{node} is loading[: {progress}]", .todo = STALLED)
+REFUSAL(OUT_OF_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
+	.words = "refuses writes{age}: {refusal}[: {todo}]",
+	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} is out of memory{for}",
+	.todo = MORE_MEMORY)
+REFUSAL(BUS_FILLS_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
+	.words = "refuses writes{age}: cluster bus buffers fill its memory[: {todo}]",
+	.line = "{node} refuses writes{for}: cluster bus buffers fill its memory",
+	.brief = "bus buffers fill {node}{for}", .todo = LIMIT_BUS)
+REFUSAL(CANNOT_SAVE, .name = "cannot-save", .state = "NO WRITES",
+	.words = "refuses writes{age}: {refusal}[: {todo}]",
+	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} cannot save to disk",
+	.todo = "{cure}")
+REFUSAL(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true, .state = "NO WRITES",
+	.words = "refuses writes{age}: {refusal}[: {todo}]",
+	.line = "{node} refuses writes{for}: {refusal}",
+	.brief = "{node} has too few replicas{for}",
+	.todo = "repair its replicas, or lower min-replicas-to-write")
+REFUSAL(PAUSED, .name = "paused", .is_repairable = true, .state = "PAUSED",
+	.words = "{what waits} paused{age}: {cure}", .line = "{node} pauses writes{for}: {refusal}",
+	.brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix")
+REFUSAL(FULL, .name = "full", .state = "FULL",
+	.words = "refuses new clients{age}: {refusal}[: {todo}]",
+	.line = "{node} refuses new clients{for}: {refusal}",
+	.brief = "{node} has reached maxclients", .todo = "raise maxclients or close connections")
+NODE_CRITICAL(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
+	      .state = "EXPIRED",
+	      .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
+	      .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
+	      .brief = "certificate of {node} expired",
+	      .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
+		      "--insecure; if it is a Sentinel, restart it]")
+NODE_CRITICAL(AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
+	      .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
+	      .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
+	      .brief = "CA of {node} expired",
+	      .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
+NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
+	      .affects_clients = true,
+	      .words = "is up, but its replica does not reach it at the port that it announces, "
+		       "where clients are sent too[; {todo}]",
+	      .brief = "announces a wrong port",
+	      .todo = "check cluster-announce-port[{in full} there, and the firewall]")
+NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words =
 	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
     .brief = "announces its old address",
     .todo = "`CONFIG SET cluster-announce-ip {real host}` at {real host}", .action = "fix")
-NODE_PROBLEM(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
-	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
-	     .line = "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
-		     "master[ ({stopper})]",
-	     .brief = "writes to {node} WILL BE LOST")
-NODE_PROBLEM(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
-	     .state = "TWO MASTERS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "is {a second} master{for}: redoubt keeps its writes",
-	     .line = "{node}{back} accepts writes, which redoubt keeps[ ({bytes})]: {other} is "
-		     "master[ ({stopper})]",
-	     .brief = "{node} is a second master; redoubt keeps its writes")
-NODE_PROBLEM(
+NODE_DATA_LOSS(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
+	       .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
+	       .line =
+		   "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
+		   "master[ ({stopper})]",
+	       .brief = "writes to {node} WILL BE LOST")
+NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
+	       .state = "TWO MASTERS",
+	       .words = "is {a second} master{for}: redoubt keeps its writes",
+	       .line = "{node}{back} accepts writes, which redoubt keeps[ ({bytes})]: {other} is "
+		       "master[ ({stopper})]",
+	       .brief = "{node} is a second master; redoubt keeps its writes")
+NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
-    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "is {a second} master{for}: no client write seen",
     .line =
 	"{node} is a second master, where writes would be lost: {other} is master[ ({stopper})]",
@@ -266,21 +256,19 @@ PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.brief = "{node} did not load dump.rdb",
 	.todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
-NODE_PROBLEM(
+NODE_DATA_LOSS(
     DUMP_LEFT, .name = "dump-unread", .is_logged = true, .state = "DATA LOSS",
-    .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
     .words = "started empty with appendonly yes, and did not load its dump.rdb ({bytes})[; {todo}]",
     .line = "{node} started empty {time} ago with appendonly yes, and did not load its dump.rdb "
 	    "({bytes})",
     .brief = "{node} did not load dump.rdb",
     .todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
-NODE_PROBLEM(OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true,
-	     .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	     .words = "was replaced, but refuses our password: it may still accept writes",
-	     .line =
-		 "old master {node} refuses our password, and may still accept writes: {other} is "
-		 "master",
-	     .brief = "old master {node} may still accept writes")
+NODE_DATA_LOSS(
+    OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true,
+    .words = "was replaced, but refuses our password: it may still accept writes",
+    .line = "old master {node} refuses our password, and may still accept writes: {other} is "
+	    "master",
+    .brief = "old master {node} may still accept writes")
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL,
 	.words = "the master is down{for}, {count} of {of} Sentinels agree",
@@ -292,35 +280,31 @@ PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repairable = true, .alert = AL
 	.health = HEALTH_CRITICAL,
 	.words = "the master is down{for}, and no automatic failover: {why}",
 	.brief = "the master is down")
-PROBLEM(
-    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
-    .health = HEALTH_CRITICAL,
+CRITICAL(
+    MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true,
     .words =
 	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
     .brief = "Redis 8 and Valkey share this cluster",
     .todo = "name a Redis node as a target too: Valkey does not report its address")
-PROBLEM(SLOTS_LOST, .name = "slots-lost", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	.words = "keys of {count} slots are refused{owner}; the others are served")
-PROBLEM(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
-	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	.words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
-		 "{count} {slot|slots}[; {todo}]",
-	.brief = "{node} refuses its clients",
-	.todo = "if unintended, assign {it|them} again[{in full}: " UNOWNED_SLOTS "]")
-PROBLEM(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
-	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	.words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
-		 "cluster_state:fail: {its|their} "
-		 "clients are refused",
-	.brief = "{count} of {of} nodes {refuses its|refuse their} clients")
-PROBLEM(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL,
-	.words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	.todo = "bring {its|their} owner back[{in full}; or " UNOWNED_SLOTS "]")
+CRITICAL(SLOTS_LOST, .name = "slots-lost",
+	 .words = "keys of {count} slots are refused{owner}; the others are served")
+CRITICAL(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
+	 .words =
+	     "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
+	     "{count} {slot|slots}[; {todo}]",
+	 .brief = "{node} refuses its clients",
+	 .todo = "if unintended, assign {it|them} again[{in full}: " UNOWNED_SLOTS "]")
+CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
+	 .words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
+		  "cluster_state:fail: {its|their} "
+		  "clients are refused",
+	 .brief = "{count} of {of} nodes {refuses its|refuse their} clients")
+CRITICAL(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true,
+	 .words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
+	 .todo = "bring {its|their} owner back[{in full}; or " UNOWNED_SLOTS "]")
 #include "analysis/health/problem_kinds_endpoints.h"
-PROBLEM(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL, .words = "clients cannot write: {probe}",
-	.brief = "clients cannot write")
+CRITICAL(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE,
+	 .words = "clients cannot write: {probe}", .brief = "clients cannot write")
 #define COOL_SHARD                                                                                 \
 	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
 	"keys[{in "                                                                                \
@@ -351,33 +335,31 @@ PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = tru
 	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",
 	.line = "a switchover was not finished[ (started {duration} ago)]",
 	.brief = "a switchover was not finished", .todo = REPAIR, .action = "repair")
-NODE_PROBLEM(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
-	     .is_repairable = true, .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
+	     .is_repairable = true, .ready = READY_DOUBTFUL,
 	     .words = "replicates from itself, so its data is stale",
 	     .line = "{node} replicates from itself, so its data is stale",
 	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair")
 
 /* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
-PROBLEM(SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL, .ready = READY_NO, .means = {"data can be lost"},
-	.words =
-	    "[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
-	.todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]")
-PROBLEM(REPLICA_WATCHED, .name = "replica-watched", .is_repairable = true, .is_logged = true,
-	.alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL, .ready = READY_NO,
-	.means = {"no writes"},
-	.words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}]",
-	.brief = "the Sentinels send clients to {node}, a replica")
-PROBLEM(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL, .ready = READY_DOUBTFUL,
-	.means = {"a master that works will be replaced", "a vote is missing",
-		  "no automatic failover"},
-	.words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[, so "
-		 "{undiscoverable}][. {todo}]",
-	.todo = "SENTINEL SET {group} auth-pass")
-NODE_PROBLEM(LISTED_TWICE, .name = "listed-twice", .is_logged = true, .health = HEALTH_WARNING,
-	     .ready = READY_DOUBTFUL,
+CRITICAL(
+    SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .ready = READY_NO,
+    .means = {"data can be lost"},
+    .words =
+	"[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
+    .todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]")
+CRITICAL(REPLICA_WATCHED, .name = "replica-watched", .is_repairable = true, .is_logged = true,
+	 .ready = READY_NO, .means = {"no writes"},
+	 .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}]",
+	 .brief = "the Sentinels send clients to {node}, a replica")
+CRITICAL(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .ready = READY_DOUBTFUL,
+	 .means = {"a master that works will be replaced", "a vote is missing",
+		   "no automatic failover"},
+	 .words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[, so "
+		  "{undiscoverable}][. {todo}]",
+	 .todo = "SENTINEL SET {group} auth-pass")
+NODE_WARNING(LISTED_TWICE, .name = "listed-twice", .is_logged = true, .ready = READY_DOUBTFUL,
 	     .words =
 		 "[is listed twice by the Sentinels ({entries}): promoted, it would replicate from "
 		 "itself|is still listed at its former address too]",
@@ -409,9 +391,8 @@ PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .heal
 		 "other[. {todo}]",
 	.todo = "[{in full}ACL SETUSER [{their user}|it] &__sentinel__:hello at each data "
 		"node|allow Sentinels &__sentinel__:hello]")
-NODE_PROBLEM(
-    PROMOTION_DENIED, .name = "promotion-denied", .is_logged = true, .health = HEALTH_WARNING,
-    .ready = READY_NO,
+NODE_WARNING(
+    PROMOTION_DENIED, .name = "promotion-denied", .is_logged = true, .ready = READY_NO,
     .words = "cannot be promoted: the Sentinels' user[ {denied user}] lacks [{denied command}|a "
 	     "permission][; {todo}]",
     .line = "{node} denies [{denied command}|a command] to the Sentinels' user[ {denied user}]",
@@ -445,10 +426,9 @@ PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALT
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
 	.todo = "`CONFIG SET replica-priority 100` at {node}", .action = "fix")
-PROBLEM(MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL,
-	.words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it: "
-		 "they will replace it")
+CRITICAL(MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN,
+	 .words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it: "
+		  "they will replace it")
 
 /* --- the data, and the cluster as its nodes see it --- */
 
@@ -466,9 +446,9 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}[; {todo}]",
 	.todo = "see why[{in full} each master was lost] (screen 9)")
-NODE_PROBLEM(
+NODE_WARNING(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
-    .health = HEALTH_WARNING, .words = "is {a second} master{for}: refuses writes",
+    .words = "is {a second} master{for}: refuses writes",
     .line = "{node} is a second master, and refuses writes: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master, and refuses writes")
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
@@ -485,16 +465,15 @@ PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALT
 	.words = "{lost}[: {todo}]",
 	.todo = "check whether data is lost[{in full}, and whether the replica was meant to "
 		"replicate from it]")
-PROBLEM(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true, .alert = ALERT_CRITICAL,
-	.health = HEALTH_CRITICAL,
-	.words = "clients are redirected to no address: {version} and {other version} share this "
-		 "cluster[; {todo}]",
-	.brief = "Redis 8 and Valkey share this cluster",
-	.todo = "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
-		"its nodes.conf to start]")
-PROBLEM(
-    REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true, .alert = ALERT_CRITICAL,
-    .health = HEALTH_CRITICAL,
+CRITICAL(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true,
+	 .words = "clients are redirected to no address: {version} and {other version} share this "
+		  "cluster[; {todo}]",
+	 .brief = "Redis 8 and Valkey share this cluster",
+	 .todo =
+	     "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
+	     "its nodes.conf to start]")
+CRITICAL(
+    REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
     .words = "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
 	     "names, and {has|have} none[; {todo}]",
     .todo =
@@ -515,26 +494,24 @@ PROBLEM(MIGRATION_FAILING, .name = "migration-failing", .is_logged = true, .heal
 PROBLEM(MIGRATION_STUCK, .name = "migration-stuck", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of {count} slots[ from {node}][ to {other}] is stuck{for}",
 	.brief = "a slot migration is stuck")
-NODE_PROBLEM(NODE_MOVED, .name = "nodes-moved", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+NODE_WARNING(NODE_MOVED, .name = "nodes-moved", .ready = READY_DOUBTFUL,
 	     .words = "runs at {new host}, but {other} does not know that address",
 	     .brief = "has a new address")
-NODE_PROBLEM(UPSTREAM_MOVED, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
-	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
-	     .words = "still connects to its master's old address")
+NODE_WARNING(UPSTREAM_MOVED, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
+	     .ready = READY_DOUBTFUL, .words = "still connects to its master's old address")
 PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
 
 /* --- a single node: its own state, and redoubt's connection to it --- */
 
-NODE_PROBLEM(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
 	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
 	     .brief = "restarted {count} times", .todo = "{what keeps it up}")
-NODE_PROBLEM(HIDDEN, .name = "hidden", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(HIDDEN, .name = "hidden", .is_logged = true,
 	     .words = "[not reachable at this address, which {several} replicas "
 		      "announce|replicates, but is not reachable at "
 		      "this address][: {todo}]",
 	     .todo = "set replica-announce-ip and -port")
-NODE_PROBLEM(STRANDED, .name = "stranded", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(STRANDED, .name = "stranded", .is_logged = true,
 	     .words = "still replicates from {other}, which is down, and no Sentinel lists it",
 	     .brief = "missed the failover")
 NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
@@ -552,170 +529,157 @@ NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
 NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "down{age}, not checked from here yet",
 	     .brief = "down")
-NODE_PROBLEM(PROTECTED_MODE, .name = "protected-mode", .health = HEALTH_WARNING,
+NODE_WARNING(PROTECTED_MODE, .name = "protected-mode",
 	     .words = "is in protected mode: other hosts get DENIED", .brief = "in protected mode",
 	     .line = "{node} is in protected mode and rejects other hosts",
 	     .todo = "on the host of {node}: set a password, or configure protected-mode no")
-NODE_PROBLEM(PASSWORD_WRONG, .name = "password-wrong", .health = HEALTH_WARNING,
-	     .words = "refuses our password", .line = "{node} refuses our password",
-	     .todo = "{options}")
-NODE_PROBLEM(PASSWORD_MISSING, .name = "password-missing", .health = HEALTH_WARNING,
-	     .words = "needs a password", .line = "{node} needs a password", .todo = "{options}")
-NODE_PROBLEM(LOGIN_FAILS, .name = "login-fails", .health = HEALTH_WARNING, .words = "{reason}")
-NODE_PROBLEM(NOT_REDIS, .name = "not-redis", .health = HEALTH_WARNING,
-	     .words = "not a Redis server: {reason}", .brief = "not a Redis server",
-	     .todo = "{options}")
-NODE_PROBLEM(TLS_FAILS, .name = "tls-fails", .health = HEALTH_WARNING, .words = "{reason}",
+NODE_WARNING(PASSWORD_WRONG, .name = "password-wrong", .words = "refuses our password",
+	     .line = "{node} refuses our password", .todo = "{options}")
+NODE_WARNING(PASSWORD_MISSING, .name = "password-missing", .words = "needs a password",
+	     .line = "{node} needs a password", .todo = "{options}")
+NODE_WARNING(LOGIN_FAILS, .name = "login-fails", .words = "{reason}")
+NODE_WARNING(NOT_REDIS, .name = "not-redis", .words = "not a Redis server: {reason}",
+	     .brief = "not a Redis server", .todo = "{options}")
+NODE_WARNING(TLS_FAILS, .name = "tls-fails", .words = "{reason}",
 	     .todo = "{options}[{in full}. {next options}]")
-NODE_PROBLEM(LINK_DOWN, .name = "link-down", .health = HEALTH_WARNING,
+NODE_WARNING(LINK_DOWN, .name = "link-down",
 	     .words = "[is {reported}|can't reach its master{age}], the Sentinels report",
 	     .brief = "[is {reported}|can't reach its master]")
-NODE_PROBLEM(OUT_OF_REACH, .name = "out-of-reach", .health = HEALTH_WARNING,
+NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
 	     .words = "not reachable from here: {reason}[; {way}]",
 	     .brief = "not reachable from here",
 	     .todo = "[{options}|{way}][{in full}. {next options}]")
-NODE_PROBLEM(WRONG_WAY, .name = "wrong-way", .health = HEALTH_WARNING,
-	     .words = "this address leads to {other}[: {todo}]",
+NODE_WARNING(WRONG_WAY, .name = "wrong-way", .words = "this address leads to {other}[: {todo}]",
 	     .todo = "check --map, NAT or proxy")
 NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = "{link}")
 NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
-NODE_PROBLEM(NO_INFO_AGAIN, .name = "no-info-again", .health = HEALTH_WARNING,
-	     .words = "connected again, no INFO yet")
-NODE_PROBLEM(LATE, .name = "late", .affects_clients = true, .health = HEALTH_WARNING,
-	     .words = "no reply for {time}", .brief = "no reply")
-NODE_PROBLEM(ALONE, .name = "alone", .is_logged = true, .affects_clients = true,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(NO_INFO_AGAIN, .name = "no-info-again", .words = "connected again, no INFO yet")
+NODE_WARNING(LATE, .name = "late", .affects_clients = true, .words = "no reply for {time}",
+	     .brief = "no reply")
+NODE_WARNING(ALONE, .name = "alone", .is_logged = true, .affects_clients = true,
 	     .words = "is alone in a new cluster of its own: its nodes.conf is lost",
 	     .brief = "has lost its nodes.conf")
-NODE_PROBLEM(REFUSES_ALL, .name = "refuses-all", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "reports cluster_state:fail: its clients are refused",
-	     .brief = "refuses its clients")
-NODE_PROBLEM(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repairable = true, .state = "NO WRITES",
-	     .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "should be master, and replicates from its own replica {other}",
-	     .line = "{node} should be master, and replicates from its own replica {other}",
-	     .brief = "{node} replicates from its own replica")
-NODE_PROBLEM(NOT_MASTER, .name = "not-master", .is_repairable = true, .alert = ALERT_CRITICAL,
-	     .health = HEALTH_CRITICAL, .words = "is a replica, should be master")
-NODE_PROBLEM(
-    DISK_BARS, .name = "disk-bars", .is_logged = true, .health = HEALTH_WARNING, .ready = READY_NO,
+NODE_CRITICAL(REFUSES_ALL, .name = "refuses-all",
+	      .words = "reports cluster_state:fail: its clients are refused",
+	      .brief = "refuses its clients")
+NODE_CRITICAL(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repairable = true,
+	      .state = "NO WRITES",
+	      .words = "should be master, and replicates from its own replica {other}",
+	      .line = "{node} should be master, and replicates from its own replica {other}",
+	      .brief = "{node} replicates from its own replica")
+NODE_CRITICAL(NOT_MASTER, .name = "not-master", .is_repairable = true,
+	      .words = "is a replica, should be master")
+NODE_WARNING(
+    DISK_BARS, .name = "disk-bars", .is_logged = true, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
     .todo = "[{in full}make room on the disk of {node}|free the disk of {node}]")
-NODE_PROBLEM(CALLED_DOWN, .name = "called-down", .is_repairable = true, .alert = ALERT_CRITICAL,
-	     .health = HEALTH_CRITICAL, .words = "is reported down{for}, but redoubt reaches it",
-	     .brief = "is reported down")
-NODE_PROBLEM(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
-	     .health = HEALTH_WARNING, .words = "{denied}", .line = "{kind of} {node}: {denied}")
-NODE_PROBLEM(IN_TILT, .name = "tilt", .event = EVENT_TILT, .health = HEALTH_WARNING,
-	     .words = "TILT: does not act", .brief = "is in TILT mode")
-NODE_PROBLEM(WATCHES_NOBODY, .name = "watches-nobody", .health = HEALTH_WARNING,
-	     .words = "watches no master[. {todo}]", .todo = "SENTINEL MONITOR one, or stop it")
-NODE_PROBLEM(NO_EVENTS, .name = "no-events", .health = HEALTH_WARNING,
-	     .words = "sends no events: {event reason}", .brief = "sends no events")
-NODE_PROBLEM(READS_REFUSED, .name = "reads-refused", .health = HEALTH_WARNING,
-	     .words = "refuses reads: {refusal}", .brief = "refuses reads")
-NODE_PROBLEM(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVENT_REPLICA_STUCK,
-	     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+NODE_CRITICAL(CALLED_DOWN, .name = "called-down", .is_repairable = true,
+	      .words = "is reported down{for}, but redoubt reaches it", .brief = "is reported down")
+NODE_WARNING(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
+	     .words = "{denied}", .line = "{kind of} {node}: {denied}")
+NODE_WARNING(IN_TILT, .name = "tilt", .event = EVENT_TILT, .words = "TILT: does not act",
+	     .brief = "is in TILT mode")
+NODE_WARNING(WATCHES_NOBODY, .name = "watches-nobody", .words = "watches no master[. {todo}]",
+	     .todo = "SENTINEL MONITOR one, or stop it")
+NODE_WARNING(NO_EVENTS, .name = "no-events", .words = "sends no events: {event reason}",
+	     .brief = "sends no events")
+NODE_WARNING(READS_REFUSED, .name = "reads-refused", .words = "refuses reads: {refusal}",
+	     .brief = "refuses reads")
+NODE_WARNING(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVENT_REPLICA_STUCK,
+	     .ready = READY_DOUBTFUL,
 	     .words = "{version} cannot load the data of {other version}[; {todo}]",
 	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}")
-NODE_PROBLEM(
-    MODULE_MISSING, .name = "module-missing", .is_logged = true, .health = HEALTH_WARNING,
-    .ready = READY_DOUBTFUL,
+NODE_WARNING(
+    MODULE_MISSING, .name = "module-missing", .is_logged = true, .ready = READY_DOUBTFUL,
     .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
     .brief = "lacks the module[ {module}]",
     .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
-NODE_PROBLEM(RESYNC_FAILS, .name = "resync-fails",
+NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check the logs of {node} and its master, and its disk]",
-	     .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING, .words = "{sync}",
-	     .brief = "full resync fails")
-NODE_PROBLEM(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .health = HEALTH_WARNING,
-	     .words = "{sync}[: {todo}]", .brief = "can't reach its master",
-	     .todo = "{sync advice}")
-NODE_PROBLEM(RESYNC_RUNS, .name = "resync-runs", .health = HEALTH_WARNING,
+	     .event = EVENT_REPLICA_STUCK, .words = "{sync}", .brief = "full resync fails")
+NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
+	     .brief = "can't reach its master", .todo = "{sync advice}")
+NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
 	     .words = "full resync[: {silence}| {progress}| running]", .todo = STALLED)
-NODE_PROBLEM(
-    DATABASES_FEW, .name = "databases-few", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(
+    DATABASES_FEW, .name = "databases-few", .is_logged = true,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
     .brief = "has too few databases",
     .todo = "raise databases in its file, [and {before resync}|then restart {node} without its "
 	    "data files]")
-NODE_PROBLEM(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true,
 	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "
 		      "can differ[; {todo}]",
 	     .brief = "skips commands of its master",
 	     .todo = "run {other version} at {node}, [and {before resync}|without its data files]")
-NODE_PROBLEM(
-    FAILED_COMMANDS, .name = "failed-commands", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(
+    FAILED_COMMANDS, .name = "failed-commands", .is_logged = true,
     .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
     .brief = "skipped commands of its master",
     .todo = "fix the error in its log, [and {before resync}|then restart {node} without its data "
 	    "files]")
-NODE_PROBLEM(DISK_FAILS, .name = "disk-fails", .health = HEALTH_WARNING,
+NODE_WARNING(DISK_FAILS, .name = "disk-fails",
 	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
 	     .brief = "failed its last save", .todo = "make room on its disk")
-NODE_PROBLEM(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
 	     .brief = "has a certificate that we refuse",
 	     .todo = "redoubt --once shows why[{in full}; if that works, restart this redoubt]")
-NODE_PROBLEM(
-    REPLICA_DISK, .name = "replica-disk", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
+NODE_WARNING(
+    REPLICA_DISK, .name = "replica-disk", .ready = READY_DOUBTFUL,
     .words =
 	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
     .brief = "cannot write to its disk", .todo = "make room on its disk")
-NODE_PROBLEM(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED, .health = HEALTH_WARNING,
+NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 	     .words = "failed to save {count} times in {time}[; {todo}]",
 	     .brief = "failed to save {count} times",
 	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
-NODE_PROBLEM(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS, .health = HEALTH_WARNING,
+NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
 	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
-NODE_PROBLEM(RELINKS_BEFORE, .name = "relinks", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
 	     .todo = "[find out what kills {other}|check the network between them]")
-NODE_PROBLEM(RECONNECTS, .name = "relinks", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
 	     .brief = "reconnected {count} times", .todo = "check the network between them")
-NODE_PROBLEM(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .health = HEALTH_WARNING,
-	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
-	     .brief = "lacks keys of its master", .todo = "{cure of that}")
+NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .ready = READY_DOUBTFUL,
+	     .words = "{missing keys}[; {todo}]", .brief = "lacks keys of its master",
+	     .todo = "{cure of that}")
 PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.words = "if {other} fails, {node} {is|may be} promoted, but {its flaw}[; {todo}]",
 	.brief = "next master {node} would {harm}", .todo = "[{in full}at {node}: ]{its cure}")
-NODE_PROBLEM(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
 	     .todo = "make room on its disk, or correct the owner of its directory")
 #include "analysis/health/problem_kinds_clients.h"
-NODE_PROBLEM(BUS_BUFFERS, .name = "bus-buffers", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(BUS_BUFFERS, .name = "bus-buffers", .is_logged = true,
 	     .words = "holds {bytes} in cluster bus buffers, which take memory from keys[; {todo}]",
 	     .brief = "holds {bytes} in bus buffers", .todo = LIMIT_BUS)
-NODE_PROBLEM(MEMORY_SHORT, .name = "memory-short", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(MEMORY_SHORT, .name = "memory-short", .is_logged = true,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
 	     .brief = "uses {count} % of maxmemory", .todo = MORE_MEMORY)
-NODE_PROBLEM(PAUSE_BEGINS, .name = "pause-begins", .health = HEALTH_WARNING,
-	     .words = "writes {refusal}")
-NODE_PROBLEM(NEARLY_FULL, .name = "nearly-full", .health = HEALTH_WARNING, .words = "{refusal}")
-NODE_PROBLEM(BEHIND, .name = "behind", .alert = ALERT_CRITICAL, .health = HEALTH_CRITICAL,
-	     .words = "lag {bytes}")
-NODE_PROBLEM(RESYNC_AHEAD, .name = "resync-ahead", .health = HEALTH_WARNING,
+NODE_WARNING(PAUSE_BEGINS, .name = "pause-begins", .words = "writes {refusal}")
+NODE_WARNING(NEARLY_FULL, .name = "nearly-full", .words = "{refusal}")
+NODE_CRITICAL(BEHIND, .name = "behind", .words = "lag {bytes}")
+NODE_WARNING(RESYNC_AHEAD, .name = "resync-ahead",
 	     .words = "full resync [in {left}|when it reconnects]",
 	     .brief = "full resync [in {left}|due]")
-NODE_PROBLEM(RESYNC_RISK, .name = "resync-risk", .health = HEALTH_WARNING,
+NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
 	     .words = "full resync [risk in {left}|if the link drops]",
 	     .brief = "full resync risk[ in {left}]")
-NODE_PROBLEM(STALE, .name = "stale", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(STALE, .name = "stale", .is_logged = true,
 	     .words = "lags by [{bound} ]{left}: its reads are stale, and promoting it would lose "
 		      "those writes[; {todo}]",
 	     .brief = "lags by [{bound} ]{left}",
 	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]")
-NODE_PROBLEM(UNACKNOWLEDGED, .name = "unacknowledged", .health = HEALTH_WARNING,
-	     .words = "no acknowledgement for {count} s")
-NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
+NODE_WARNING(UNACKNOWLEDGED, .name = "unacknowledged", .words = "no acknowledgement for {count} s")
+NODE_WARNING(HOT_SHARD, .name = "hot-shard",
 	     .words = "is a hot shard{for}: {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
 	     .line = "{node} is a hot shard{for}: {count} % busy versus {of} % on the others"
@@ -725,8 +689,7 @@ NODE_PROBLEM(HOT_SHARD, .name = "hot-shard", .health = HEALTH_WARNING,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
 #undef COOL_SHARD
-NODE_PROBLEM(MEMORY_ABOVE, .name = "memory-above", .health = HEALTH_WARNING,
-	     .words = "uses more than {count} % of maxmemory")
+NODE_WARNING(MEMORY_ABOVE, .name = "memory-above", .words = "uses more than {count} % of maxmemory")
 
 /* --- lesser problems of a replication group or of the whole deployment --- */
 
@@ -745,12 +708,11 @@ PROBLEM(
     .words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
     .todo =
 	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]")
-NODE_PROBLEM(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
 	     .words = "down{age}: a stale entry, likely replaced by a new server",
 	     .brief = "is a stale entry")
-NODE_PROBLEM(
-    ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(
+    ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true,
     .words = "never answered: a stale entry, likely of a backup tool or a NAT address",
     .line = "the Sentinels list [{one}|a replica without a port], which never answered: likely a "
 	    "backup tool or a NAT address",
@@ -886,6 +848,12 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 	.words = "manual failover: the user lacks {said} at {node} ({time} ago)")
 
 #undef NODE_PROBLEM
+#undef CLUSTER_OUTAGE
+#undef REFUSAL
+#undef NODE_WARNING
+#undef NODE_CRITICAL
+#undef CRITICAL
+#undef NODE_DATA_LOSS
 #undef REPAIR
 #undef STALLED
 #undef UNOWNED_SLOTS

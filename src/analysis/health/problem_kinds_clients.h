@@ -30,8 +30,8 @@ SCRIPT(SCRIPT_REPLACED, .todo = NULL)
 
 #else
 
-NODE_PROBLEM(
-    BUFFERS, .name = "buffers", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(
+    BUFFERS, .name = "buffers", .is_logged = true,
     .words = "spends {count} % of its memory[ ({unread})] on replies that [{client} "
 	     "does|clients do] not read[: it runs {monitor}][; {todo}]",
     .brief = "keeps {unread} unread[ by {its name}][ ({monitor})]",
@@ -40,7 +40,7 @@ NODE_PROBLEM(
     .detail =
 	"unread replies: {node} keeps {unread} for [{client}|clients], {count} % of its memory",
     PRESS_A("disconnect {its name}"))
-NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(LEAK, .name = "connection-leak", .is_logged = true,
 	     .words = "has {count} connections of {application}[, {more connections}], mostly "
 		      "unused: likely a leak[; {todo}]",
 	     .line = "{application} has {count} connections to {node}[, {more connections}], "
@@ -48,8 +48,8 @@ NODE_PROBLEM(LEAK, .name = "connection-leak", .is_logged = true, .health = HEALT
 	     .brief = "{its name} likely leaks connections ({count})",
 	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
 	     .load = LOAD_SURVIVES_FAILOVER, .cause = "the connections of {its name}")
-NODE_PROBLEM(
-    MONITORED, .name = "monitored", .is_logged = true, .health = HEALTH_WARNING,
+NODE_WARNING(
+    MONITORED, .name = "monitored", .is_logged = true,
     .words = "copies every command to [{several} clients[ ({application})]|{application}|a "
 	     "client]{for} (MONITOR)[; {todo}]",
     .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "

@@ -34,14 +34,13 @@ PROBLEM(TARGET_SEVERAL, .name = "target-several", .event = EVENT_ENDPOINT_WRONG,
 	.words = "target {endpoint} {leads}[; {todo}]", .line = "target {endpoint} {leads}",
 	.brief = "target leads to several servers",
 	.todo = "use a server's own address[{in full}; applications must not write to this one]")
-NODE_PROBLEM(
+NODE_WARNING(
     PROXY_TARGET, .name = "proxy-target", .is_logged = true, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words = "has no INFO: likely a proxy such as twemproxy or Envoy[; {todo}]",
     .brief = "is likely a proxy",
     .todo = "name a server behind it[{in full} as the target, and the proxy with --endpoint]")
-NODE_PROBLEM(CLIENTS_STUCK, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(CLIENTS_STUCK, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} writes in {time}: clients likely stayed there after the "
 		      "endpoint moved[; {todo}]",
 	     .brief = "likely has stuck clients",

@@ -3,127 +3,118 @@
  * master accepts writes.
  */
 
-NODE_PROBLEM(
+NODE_WARNING(
     SET_SPLIT, .name = "set-split", .is_logged = true, .affects_clients = true,
-    .state = "TWO MASTERS", .health = HEALTH_WARNING,
+    .state = "TWO MASTERS",
     .words = "was promoted[ {duration} ago] beside {other}, and clients write to both[; {todo}]",
     .line = "{node} was promoted[ {duration} ago] beside {other}, and clients write to both",
     .brief = "clients write to {node} and {other}",
     .todo = "if unwanted, send all to one[{in full}; the other loses its writes as a replica]")
-NODE_PROBLEM(REPLICA_WRITTEN, .name = "replica-written", .is_logged = true, .affects_clients = true,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(REPLICA_WRITTEN, .name = "replica-written", .is_logged = true, .affects_clients = true,
 	     .words = "accepts writes from {client} that its master never gets (replica-read-only "
 		      "is no)[; {todo}]",
 	     .brief = "accepts a client's writes",
 	     .todo = "[{in full}if unwanted, ]send [{client}|it] to [{other}|the master]")
-NODE_PROBLEM(
+NODE_WARNING(
     REPLICA_PUBLISHED, .name = "replica-published", .is_logged = true, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words =
 	"accepts messages from {client} that the subscribers of its master never get[; {todo}]",
     .brief = "accepts a client's messages",
     .todo = "[{in full}if unwanted, ]send [{client}|it] to [{other}|the master]")
-NODE_PROBLEM(NO_NEW_CONNECTIONS, .name = "no-new-connections", .is_logged = true,
-	     .affects_clients = true, .health = HEALTH_WARNING,
-	     .words =
-		 "accepts no new connection from here{for}, and counts none of others; old ones "
-		 "work[; {todo}]",
-	     .brief = "accepts no new connections",
-	     .todo = "check its firewall[{in full}, bind, port and limit of open files]")
-NODE_PROBLEM(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(
+    NO_NEW_CONNECTIONS, .name = "no-new-connections", .is_logged = true, .affects_clients = true,
+    .words = "accepts no new connection from here{for}, and counts none of others; old ones "
+	     "work[; {todo}]",
+    .brief = "accepts no new connections",
+    .todo = "check its firewall[{in full}, bind, port and limit of open files]")
+NODE_WARNING(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} writes in {time}: [{client}|a client] treats it as the "
 		      "master[; {todo}]",
 	     .brief = "refuses a client's writes",
 	     .todo = "send [{client}|it] to [{other}|the master]")
-NODE_PROBLEM(
+NODE_WARNING(
     REDIRECTS, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words = "redirected {count} commands in {time}: [{client}|a client] treats it as the master, "
 	     "and may fail[; {todo}]",
     .brief = "is mistaken for the master",
     .todo =
 	"send [{client}|it] to [{other}|the master][{in full}, or make it refresh its slot map]")
-NODE_PROBLEM(
+NODE_WARNING(
     WRONG_SHARD, .name = "wrong-shard", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words = "redirected {count} commands in {time} (MOVED): a client ignores the slot map, and "
 	     "may fail[; {todo}]",
     .brief = "keeps redirecting a client (MOVED)",
     .todo = "enable cluster mode in that client[{in full}, or make it refresh its slot map]")
-NODE_PROBLEM(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client calls a script that it does "
 		      "not have[; {todo}]",
 	     .brief = "lacks a client's script",
 	     .todo = "SCRIPT LOAD it there[{in full}, or restart that client]")
-NODE_PROBLEM(GROUP_UNKNOWN, .name = "group-unknown", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(GROUP_UNKNOWN, .name = "group-unknown", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client reads a stream or consumer "
 		      "group that it does not have[; {todo}]",
 	     .brief = "lacks a client's consumer group",
 	     .todo = "restart that client[{in full}, or XGROUP CREATE it]")
-NODE_PROBLEM(
+NODE_WARNING(
     DATABASE_GONE, .name = "database-gone", .is_logged = true, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words = "lacks database {count}, in which the old master had keys: its clients are refused[; "
 	     "{todo}]",
     .brief = "lacks database {count}",
     .todo = "back up the old master's data[{in full}; it needs a server with more databases]")
-NODE_PROBLEM(EVENTS_GONE, .name = "events-gone", .is_logged = true, .affects_clients = true,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(EVENTS_GONE, .name = "events-gone", .is_logged = true, .affects_clients = true,
 	     .words = "sends no keyspace events, unlike the master before the outage[; {todo}]",
 	     .brief = "sends no keyspace events",
 	     .todo = "set notify-keyspace-events there[{in full}, also in its file]")
-NODE_PROBLEM(PASSWORD_GONE, .name = "password-gone", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(PASSWORD_GONE, .name = "password-gone", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "failed {count} commands in {time}: it has no password, and clients likely "
 		      "still send the old one[; {todo}]",
 	     .brief = "has no password",
 	     .todo = "set requirepass there[{in full}, also in its file]")
-NODE_PROBLEM(COMMANDS_FAIL, .name = "commands-fail", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(COMMANDS_FAIL, .name = "commands-fail", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "failed {count} commands in {time} with ERR[; {todo}]",
 	     .brief = "fails commands with ERR",
 	     .todo = "see the clients' logs[{in full}, and failed_calls in its INFO commandstats]")
-NODE_PROBLEM(USER_MISSING, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(USER_MISSING, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} logins in {time}: [{client}|a client] logs in as [user "
 		      "{login user}, which|a user that] does not exist there[; {todo}]",
 	     .brief = "lacks [the user {login user}|a client's user]",
 	     .todo = "add the user with ACL SETUSER[{in full} on every server (ACL LOG names it): "
 		     "users are not replicated]")
-NODE_PROBLEM(USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} logins in {time}: [{client}|a client] likely has a user "
 		      "that only the old master had[; {todo}]",
 	     .brief = "lacks a user of the old master",
 	     .todo = "see `ACL LOG` there[{in full}, and add its user with ACL SETUSER]")
-NODE_PROBLEM(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
 		      "password[; {todo}]",
 	     .brief = "refuses logins with a wrong password",
 	     .todo = "[{in full}correct the password of {client}|see `ACL LOG` there[{in full}, "
 		     "which names the client]]")
-NODE_PROBLEM(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client has no password[; {todo}]",
 	     .brief = "refuses a client without a password", .todo = "give it the password")
-NODE_PROBLEM(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
 		      "permission[ for {its command}][; {todo}]",
 	     .brief = "forbids a client's commands", .todo = "see `ACL LOG` there")
-NODE_PROBLEM(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED,
-	     .affects_clients = true, .health = HEALTH_WARNING,
+NODE_WARNING(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED,
+	     .affects_clients = true,
 	     .words = "refused {count} {connection|connections} in {time}: it has no password, so "
 		      "protected mode likely keeps other hosts out[; {todo}]",
 	     .brief = "refuses clients (protected mode)",
 	     .todo = "set a password[{in full} there and in its clients]")
-NODE_PROBLEM(
+NODE_WARNING(
     REJECTS_CLIENTS, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .affects_clients = true,
-    .health = HEALTH_WARNING,
     .words = "refused {count} {connection|connections} in {time}: maxclients was reached[; {todo}]",
     .brief = "refuses connections", .todo = "raise maxclients or close connections")
 #define CLOSES(id, what, limit)                                                                    \
@@ -141,8 +132,7 @@ CLOSES(CLIENTS_EVICTED, "buffers", "maxmemory-clients")
  * The master has had no write since an outage. {count} of {of} clients have reconnected. {other} is
  * the old master, if there was a failover.
  */
-NODE_PROBLEM(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .affects_clients = true,
-	     .health = HEALTH_WARNING,
+NODE_WARNING(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .affects_clients = true,
 	     .words = "has had no write in the {time} since [it replaced {other}|its "
 		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",
 	     .brief = "has had no write for {time}",

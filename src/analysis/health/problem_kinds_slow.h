@@ -143,9 +143,9 @@ STILL(AGAIN, "again", "{command}[ by {name}]", STOP_THEM)
 STILL(SCRIPT, "script", "a script",
       "wait[{in full}: it can be stopped once the server answers BUSY]")
 
-NODE_PROBLEM(
-    SLOW_NETWORK, .name = "slow-network", .health = HEALTH_WARNING, .affects_clients = true,
-    .load = LOAD_ENDS_WITH_FAILOVER, .cause = "the network",
+NODE_WARNING(
+    SLOW_NETWORK, .name = "slow-network", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,
+    .cause = "the network",
     .words =
 	"answers after {way}{for}, though it is {count} % busy: the network[ {or disk}][; {todo}]",
     .line = "[for {lasted}: ]the network to {node}[ {or disk}] takes {way}; the server is only "
@@ -155,10 +155,9 @@ NODE_PROBLEM(
     .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]")
 
 /* Replies probably wait for fsync. problem.needed is the longest delay, in ms. */
-NODE_PROBLEM(
-    SLOW_DISK_LIKELY, .name = "slow-disk", .health = HEALTH_WARNING, .affects_clients = true,
-    .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
-    .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
+NODE_WARNING(
+    SLOW_DISK_LIKELY, .name = "slow-disk", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,
+    .cause = "its disk", .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
     .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",
     .brief = "{node} likely waits for its disk, up to {way}",
     .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",

@@ -121,10 +121,9 @@ static void update_deployment_log(struct model *m, struct deployment *d)
 {
 	struct problems found = {.deployment_id = d->id};
 	const struct node *n;
-	size_t cursor = 0;
 
 	find_cluster_problems(m, d, m->now_ms, &found);
-	while ((n = model_next_member(m, d->id, &cursor)))
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (n->group_id == 0)
 			problems_of_node(m, n, m->now_ms, &found);
 	found.group_id = 0;

@@ -1,4 +1,9 @@
-#include "analysis/health/script_race.h"
+/*
+ * Decides whether it is too late to kill the script that blocks a master. Sentinels complete a
+ * failover once they have begun it. If the script is killed after that point, the old master
+ * accepts writes beside the new one, and those writes are lost.
+ */
+#include "analysis/health/health_checks.h"
 
 #include "model/failover/group_failover.h"
 #include "analysis/health/restart_advice.h"

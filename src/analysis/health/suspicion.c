@@ -30,9 +30,6 @@
 #define SAMPLE_MS      100
 #define COOL_PERCENT   20 /* still below HOT_PERCENT at twice the traffic */
 
-/* Returns for how long after its discovery a node is worth polling; 0: nothing is suspicious. */
-typedef int64_t symptom_fn(const struct model *m, const struct node *n);
-
 /* A counter has no timestamps, so its average rate tells how soon it would grow again. */
 static int64_t next_increment_ms(const struct node *n, int64_t count)
 {
@@ -43,28 +40,14 @@ static int64_t next_increment_ms(const struct node *n, int64_t count)
 	return gap_s < 1 || gap_s > FREQUENT_GAP_S ? RETRY_MS : FEW_POLLS_MS;
 }
 
-/* The errors have grown, but are still too few to report. */
-static int64_t growing_errors(const struct model *m, const struct node *n)
-{
-	return client_errors_are_undecided(m, n) ? SUSPICION_MAX_MS : 0;
-}
-
-static int64_t refused_writes(const struct model *m, const struct node *n)
-{
-	(void)m;
-	return server_last_role(n) == ROLE_REPLICA ? next_increment_ms(n, n->info.errors_readonly)
-						   : 0;
-}
-
-static int64_t refused_clients(const struct model *m, const struct node *n)
+static int64_t refused_clients(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	const int64_t counters[] = {f->errors_wrongpass,     f->errors_nogroup,
 				    f->rejected_connections, f->closed_for_output,
 				    f->closed_for_query,     f->evicted_clients};
-	int64_t most = 0;
+	int64_t most = server_is_replica(n) ? next_increment_ms(n, f->errors_readonly) : 0;
 
-	(void)m;
 	for (size_t i = 0; i < sizeof(counters) / sizeof(counters[0]); i++)
 		if (next_increment_ms(n, counters[i]) > most)
 			most = next_increment_ms(n, counters[i]);
@@ -72,14 +55,13 @@ static int64_t refused_clients(const struct model *m, const struct node *n)
 }
 
 /* Client libraries cause a few ERR replies on each new connection. */
-static int64_t failed_commands(const struct model *m, const struct node *n)
+static int64_t failed_commands(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	bool has_many =
 	    f->errors_err >= ERRORS_MANY && (f->errors_err / 3 > f->connections_received ||
 					     f->errors_err > f->commands_processed / 10);
 
-	(void)m;
 	if (server_last_role(n) == ROLE_REPLICA)
 		return f->unexpected_errors > 0 ? RETRY_MS : 0;
 	return has_many || f->errors_noscript >= REPEATS_LEAST ? RATE_MS : 0;
@@ -105,12 +87,11 @@ static int64_t lag(const struct model *m, const struct node *n)
 	return seems_to_lag(m, n) && !is_measured ? SUSPICION_MAX_MS : 0;
 }
 
-static int64_t resyncs(const struct model *m, const struct node *n)
+static int64_t resyncs(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	int64_t each;
 
-	(void)m;
 	if (server_last_role(n) != ROLE_MASTER || f->connected_slaves < 1 || f->sync_partial_ok < 0)
 		return 0;
 	each = f->sync_partial_ok / f->connected_slaves;
@@ -119,12 +100,11 @@ static int64_t resyncs(const struct model *m, const struct node *n)
 	return n->relinks.count > 0 ? SUSPICION_MAX_MS : next_increment_ms(n, each);
 }
 
-static int64_t connection_leak(const struct model *m, const struct node *n)
+static int64_t connection_leak(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
 	const struct client_growth *g = n->clients ? &n->clients->growth[0] : NULL;
 
-	(void)m;
 	if (!g || f->connected_clients < LEAK_CLIENTS)
 		return 0;
 	/* Only growth that has lasted since the first poll can be proved in time. */
@@ -208,17 +188,16 @@ static int64_t cluster_node(const struct model *m, const struct node *n)
 
 static bool has_symptom(const struct model *m, const struct node *n)
 {
-	static symptom_fn *const symptoms[] = {
-	    growing_errors, refused_writes,  refused_clients, failed_commands, lag,
-	    resyncs,        connection_leak, hot_shard,       disagreement,    cluster_node};
+	/* For how long after its discovery each symptom makes n worth polling; 0: it is absent. */
+	const int64_t spans_ms[] = {refused_clients(n), failed_commands(n), lag(m, n),
+				    resyncs(n),         connection_leak(n), hot_shard(m, n),
+				    disagreement(m, n), cluster_node(m, n)};
+	int64_t age_ms = n->info_at_ms - n->joined_ms;
 
-	for (size_t i = 0; i < sizeof(symptoms) / sizeof(symptoms[0]); i++) {
-		int64_t ms = symptoms[i](m, n);
-
-		if (ms > 0 && n->info_at_ms - n->joined_ms < ms)
+	for (size_t i = 0; i < sizeof(spans_ms) / sizeof(spans_ms[0]); i++)
+		if (spans_ms[i] > 0 && age_ms < spans_ms[i])
 			return true;
-	}
-	return false;
+	return age_ms < SUSPICION_MAX_MS && client_errors_are_undecided(m, n);
 }
 
 static bool looks_healthy(const struct model *m, const struct node *n, int64_t now_ms)
@@ -244,11 +223,10 @@ static enum health health_of(const struct model *m, const struct deployment *d, 
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	const struct node *n;
-	size_t cursor = 0;
 
 	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms))
 		return true;
-	while ((n = model_next_member(m, d->id, &cursor)))
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))
 			return health_of(m, d, now_ms) != HEALTH_CRITICAL;
 	/* A replica that some nodes do not know is reported once gossip has had its time. */

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/health/check_server.h"
+#include "analysis/health/health_checks.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "analysis/replication/obsolete.h"
 #include "base/mem.h"

@@ -2,10 +2,6 @@
 
 #include "base/text.h"
 
-struct progress {
-	size_t servers, polled, failed;
-};
-
 static bool has_failed(const struct node *n)
 {
 	return node_rejects_us(n) || node_is_unresponsive(n) || n->said_down;
@@ -18,22 +14,6 @@ static bool is_polled(const struct node *n)
 	if (n->is_sentinel)
 		return n->masters_at_ms != 0;
 	return n->info_at_ms != 0 && (n->info.mode != MODE_CLUSTER || n->cluster_info_at_ms != 0);
-}
-
-static struct progress progress_of(const struct model *m, const struct deployment *d)
-{
-	struct progress p = {0};
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_member(m, d->id, &cursor))) {
-		p.servers++;
-		if (has_failed(n))
-			p.failed++;
-		else if (is_polled(n))
-			p.polled++;
-	}
-	return p;
 }
 
 /* True if a Sentinel can list the group's members, and none has done so yet. */
@@ -62,14 +42,19 @@ static bool awaits_sentinels(const struct model *m, const struct group *g)
 	return g->view_count == 0 && master && master->watchers > 0 && master->refusal_count == 0;
 }
 
-static bool is_running(const struct model *m, const struct deployment *d, struct progress p)
+static bool is_running(const struct model *m, const struct deployment *d, size_t *polled)
 {
-	if (p.polled + p.failed < p.servers)
-		return true;
-	for (size_t i = 0; i < d->group_count; i++)
-		if (awaits_members(m, d->groups[i]) || awaits_sentinels(m, d->groups[i]))
-			return true;
-	return d->cluster && !d->cluster->mapped && p.polled > 0;
+	const struct node *n;
+	bool waits = false;
+
+	*polled = 0;
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+		*polled += !has_failed(n) && is_polled(n);
+		waits |= !has_failed(n) && !is_polled(n);
+	}
+	for (size_t i = 0; !waits && i < d->group_count; i++)
+		waits = awaits_members(m, d->groups[i]) || awaits_sentinels(m, d->groups[i]);
+	return waits || (d->cluster && !d->cluster->mapped && *polled > 0);
 }
 
 static bool has_failed_master(const struct model *m, const struct deployment *d)
@@ -86,10 +71,10 @@ static bool has_failed_master(const struct model *m, const struct deployment *d)
 bool discovery_is_running(const struct model *m)
 {
 	const struct deployment *d;
-	size_t cursor = 0;
+	size_t cursor = 0, polled;
 
 	while ((d = model_next_deployment(m, &cursor)))
-		if (is_running(m, d, progress_of(m, d)))
+		if (is_running(m, d, &polled))
 			return true;
 	return model_deployment_count(m) == 0;
 }
@@ -97,12 +82,12 @@ bool discovery_is_running(const struct model *m)
 bool discovery_replace_headline(const struct model *m, const struct deployment *d,
 				struct headline *h)
 {
-	struct progress p = progress_of(m, d);
+	size_t polled;
 
-	if (h->health == HEALTH_CRITICAL || has_failed_master(m, d) || !is_running(m, d, p))
+	if (h->health == HEALTH_CRITICAL || has_failed_master(m, d) || !is_running(m, d, &polled))
 		return false;
 	*h = (struct headline){.health = HEALTH_UNKNOWN, .state = "CONNECTING"};
-	text_format(h->text, sizeof(h->text), "%zu of %zu server%s", p.polled, p.servers,
-		    p.servers == 1 ? "" : "s");
+	text_format(h->text, sizeof(h->text), "%zu of %zu server%s", polled, d->member_count,
+		    d->member_count == 1 ? "" : "s");
 	return true;
 }

@@ -5,11 +5,6 @@
 
 #include "analysis/plan/plan_text.h"
 
-static bool is_action(const char *action, const char *name)
-{
-	return strcmp(action, name) == 0;
-}
-
 static void offer_action(const struct format_ctx *s, const struct plan_step *step,
 			 const struct plan_text *text, struct headline *h)
 {
@@ -22,9 +17,9 @@ static void offer_action(const struct format_ctx *s, const struct plan_step *ste
 	if (!action || !(is_direct ? advice_check_query(&q) == ADVICE_ACCEPTED
 				   : advice_is_accepted(s->m, action, &step->about, s->now_ms)))
 		return;
-	if (is_direct || is_action(action, "failover"))
+	if (is_direct || strcmp(action, "failover") == 0)
 		h->key = HEADLINE_FAILOVER;
-	else if (is_action(action, ADVICE_MENU) || is_action(action, "demote"))
+	else if (strcmp(action, ADVICE_MENU) == 0 || strcmp(action, "demote") == 0)
 		h->key = HEADLINE_ACTIONS;
 	if (does)
 		problem_expand_template(s, &step->about, does, h->key_does, sizeof(h->key_does));

@@ -54,10 +54,9 @@ static bool report_prior_events(struct headline_ctx *t, const struct failover_re
 	t->about.since_ms = e.at_ms;
 	if (f)
 		describe_promotion(t, f);
-	headline_choose(t, f                       ? LINE_PROMOTED_BEFORE
-			   : e.what == WHAT_RESYNC ? LINE_RESYNCED_BEFORE
-						   : LINE_RESTARTED_BEFORE);
-	return true;
+	return headline_choose(t, f                       ? LINE_PROMOTED_BEFORE
+				  : e.what == WHAT_RESYNC ? LINE_RESYNCED_BEFORE
+							  : LINE_RESTARTED_BEFORE);
 }
 
 static bool report_prior_failover(struct headline_ctx *t)
@@ -204,15 +203,6 @@ static bool report_quiet(struct headline_ctx *t)
 	return headline_choose(t, t->d->group_count > 1 ? LINE_SOME_QUIET : LINE_QUIET);
 }
 
-/* NULL: only the health. */
-static const char *state_after_change(const struct failover_record *f, bool was_outage,
-				      bool is_healthy, bool is_unsettled)
-{
-	if (was_outage)
-		return is_unsettled ? "RECOVERING" : "RECOVERED";
-	return is_healthy && !is_unsettled ? NULL : state_of_change(f);
-}
-
 static bool report_recovered(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
@@ -242,8 +232,10 @@ static bool report_recovered(struct headline_ctx *t)
 		units_duration(gap_ms, t->detail);
 	headline_choose(t, gap_ms > 0 ? LINE_CHANGED_AFTER : LINE_CHANGED);
 	t->change = f;
-	t->line.state =
-	    state_after_change(f, gap_ms > 0 || discarded, is_healthy, t->h->is_unsettled);
+	if (gap_ms > 0 || discarded)
+		t->line.state = t->h->is_unsettled ? "RECOVERING" : "RECOVERED";
+	else if (!is_healthy || t->h->is_unsettled)
+		t->line.state = state_of_change(f);
 	t->line.note = t->h->is_unsettled ? RECONNECTING : NULL;
 	return true;
 }

@@ -43,12 +43,6 @@ static bool may_be_restarting(const struct headline_ctx *t, const struct node *n
 	       t->now_ms < group_failover_due_ms(t->m, t->g);
 }
 
-static bool report_stuck(struct headline_ctx *t, const struct readiness_reason *why)
-{
-	headline_describe_blocker(t, why, t->detail);
-	return headline_choose(t, LINE_STUCK);
-}
-
 /* Announces the automatic failover if it is certain, and else what makes it doubtful. */
 static bool report_successor(struct headline_ctx *t, const struct group_state *s)
 {
@@ -77,8 +71,10 @@ static bool report_down(struct headline_ctx *t)
 	/* Sentinels keep retrying even without a candidate, so a running failover may be stuck. */
 	if (t->d->kind == KIND_SENTINEL && why &&
 	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS ||
-	     why->problem.kind == PROBLEM_PROMOTION_REFUSED))
-		return report_stuck(t, why);
+	     why->problem.kind == PROBLEM_PROMOTION_REFUSED)) {
+		headline_describe_blocker(t, why, t->detail);
+		return headline_choose(t, LINE_STUCK);
+	}
 	t->about.other_id = r->next_id;
 	const struct node *spare =
 	    may_be_restarting(t, n) ? ranking_candidate(t->m, t->g, RANK_FOR_RECOVERY) : NULL;
@@ -109,12 +105,6 @@ static bool sentinels_wait(const struct headline_ctx *t)
 	return false;
 }
 
-static bool failover_is_pending(struct headline_ctx *t)
-{
-	return count_down(t) && sentinels_wait(t) &&
-	       headline_group(t, t->g)->failover == FAILOVER_READY;
-}
-
 /* Reports a silent master as stalled or slow. Returns false if there is no evidence for either. */
 static bool report_silent(struct headline_ctx *t, const struct node *n)
 {
@@ -125,7 +115,8 @@ static bool report_silent(struct headline_ctx *t, const struct node *n)
 	struct problem slow;
 
 	PUT(t->detail, "%s", suspect ? suspect : "");
-	if (!wakes && failover_is_pending(t))
+	if (!wakes && count_down(t) && sentinels_wait(t) &&
+	    headline_group(t, t->g)->failover == FAILOVER_READY)
 		return headline_choose(t, LINE_STALLED);
 	if (!slow_problem(n, &slow))
 		return (wakes || suspect) && headline_choose(t, wakes ? LINE_LATE : LINE_HELD_UP);
@@ -136,12 +127,10 @@ static bool report_silent(struct headline_ctx *t, const struct node *n)
 
 static bool report_no_reply(struct headline_ctx *t, const struct node *n)
 {
-	struct peer_report others;
-
 	if (node_hangs(n) && n->link.error != ERROR_PAUSED && report_silent(t, n))
 		return true;
-	peer_report_of(t->m, n, &others);
-	if (t->now_ms - n->link.lost_ms >= PEERS_CONNECT_MS && others.state == PEER_REPORT_UP)
+	if (t->now_ms - n->link.lost_ms >= PEERS_CONNECT_MS &&
+	    liveness_of(t->m, n).peers == PEER_REPORT_UP)
 		return headline_choose(t, n->link.cause == LINK_CAUSE_PROXY ? LINE_LOST_AT_PROXY
 									    : LINE_LOST_HERE);
 	return headline_choose(t, LINE_LOST);

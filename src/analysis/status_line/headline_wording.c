@@ -6,7 +6,6 @@
 
 #include <string.h>
 
-#include "analysis/health/check_server.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/obsolete.h"
