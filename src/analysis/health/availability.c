@@ -136,11 +136,7 @@ static bool save_fails(const struct info_facts *f)
 	return strcmp(f->rdb_last_bgsave_status, "err") == 0;
 }
 
-/*
- * Two settings decide whether a failed save blocks writes
- * (server.c:writeCommandsDeniedByDiskError). PING fails under the same conditions, so its reply
- * shows the result.
- */
+/* A failed save blocks writes exactly when it fails PING (writeCommandsDeniedByDiskError). */
 static bool cannot_save(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
@@ -162,9 +158,7 @@ static bool cannot_save(const struct node *n, struct availability *s)
 	return true;
 }
 
-/*
- * INFO lacks min-replicas-to-write, so it may be unknown (replication.c:checkGoodReplicasStatus).
- */
+/* INFO lacks min-replicas-to-write, so it may be unknown (checkGoodReplicasStatus). */
 static bool too_few_replicas(const struct node *n, struct availability *s)
 {
 	bool is_known;
@@ -201,10 +195,7 @@ static bool may_be_cluster_failover(const struct node *n)
 	       n->denials.paused_seen_ms - n->denials.paused_ms <= CLUSTER_FAILOVER_PAUSE_MS;
 }
 
-/*
- * Describes why writes are paused and how to end the pause. Only Valkey reports a reason
- * (networking.c:getPausedReason); FAILOVER is recognized by its state in INFO.
- */
+/* Only Valkey reports a reason (networking.c:getPausedReason); FAILOVER has its state in INFO. */
 static void describe_pause(const struct node *n, bool has_sentinels, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
@@ -305,18 +296,14 @@ bool node_rejects_our_password(const struct node *n)
 	       (n->link.error == ERROR_NOAUTH || n->link.error == ERROR_WRONGPASS);
 }
 
-/* --- a master ------------------------------------------------------------------------------------
- */
+/* --- a master --------------------------------------------------------------------------------- */
 
-/* Checks a master to which redoubt has no working connection. */
 static void check_disconnected(const struct model *m, const struct group *g, const struct node *n,
 			       struct availability *s)
 {
 	if (node_hangs(n) && n->link.error == ERROR_PAUSED &&
 	    node_phase(m, n) != SERVER_SHUTTING_DOWN) {
-		/*
-		 * CLIENT UNPAUSE would wait as well, and after a restart the master may be empty.
-		 */
+		/* CLIENT UNPAUSE would wait too, and a restart may leave the master empty. */
 		refuse_with_advice(s, DENIED_PAUSE, "wait");
 		s->reads_too = true;
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
@@ -555,9 +542,7 @@ bool availability_needs_second_poll(const struct node *n)
 		return pause_is_brief(n);
 	if (at_maxclients(n, &s))
 		return s.state == AVAILABILITY_DEGRADED;
-	/*
-	 * The error counters are cumulative, so only a second poll shows whether errors continue.
-	 */
+	/* The counters are cumulative, so only a second poll shows whether errors continue. */
 	bool nearly_full = f->maxmemory_bytes > 0 &&
 			   f->used_memory_bytes >= f->maxmemory_bytes - f->maxmemory_bytes / 20;
 	return (f->errors_oom > 0 && nearly_full) ||

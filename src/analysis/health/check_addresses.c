@@ -70,10 +70,7 @@ static void find_loopback(const struct model *m, const struct group *g, struct p
 	}
 }
 
-/*
- * True if the replica may still be connecting. Before its first link it reports no downtime, and
- * waits for repl-diskless-sync-delay.
- */
+/* Before its first link a replica reports no downtime, and waits for repl-diskless-sync-delay. */
 static bool may_be_connecting(const struct model *m, const struct node *replica)
 {
 	int64_t role_ms = node_said_since(replica, replica->role_ms);
@@ -124,10 +121,7 @@ static void find_wrong_port(const struct model *m, const struct group *g, const 
 		    is_unreachable ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
-/*
- * Sentinels promote one entry, and make all others its replicas
- * (sentinel.c:sentinelFailoverReconfNextSlave).
- */
+/* Sentinels promote one entry, and repoint all others to it (sentinelFailoverReconfNextSlave). */
 static void find_duplicate(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list)
 {

@@ -94,10 +94,7 @@ static void find_master_problems(const struct model *m, const struct deployment 
 		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
 }
 
-/*
- * Finds Redis 8 and Valkey in one cluster. Valkey lists Redis 8 nodes without an address, so they
- * may be missing from the model.
- */
+/* Valkey lists Redis 8 nodes without an address, so they may be missing from the model. */
 static void find_version_clash(const struct model *m, const struct deployment *d,
 			       struct problems *list)
 {
@@ -148,10 +145,7 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
-/*
- * Finds slots whose master was replaced by a new node. Names the replica with the best copy,
- * because other replicas may have synced from the new, empty node.
- */
+/* Names the replica with the best copy: the others may have synced from the new, empty owner. */
 static void find_replaced_owner(const struct model *m, const struct deployment *d,
 				struct problems *list)
 {
@@ -175,10 +169,7 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 	p->of = best ? best->info.keys : FACT_UNKNOWN;
 }
 
-/*
- * Reports the first node that disagrees with its peers. Skips nodes that refuse their clients,
- * which are reported separately.
- */
+/* Reports only the first. Nodes that refuse their clients are reported separately. */
 static void find_dissent(const struct model *m, const struct deployment *d, int64_t now_ms,
 			 struct problems *list)
 {

@@ -41,10 +41,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	struct peer_report report;
 
 	peer_report_of(m, n, &report);
-	/*
-	 * A replica behind NAT replicates normally, but is listed at an unreachable address, so no
-	 * Sentinel can promote it.
-	 */
+	/* A replica behind NAT replicates, but no Sentinel can reach it to promote it. */
 	if (report.state == PEER_REPORT_DOWN && report.is_replicating && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)alias_replicas_at(model_node(m, n->upstream_id), &n->addr);
@@ -85,10 +82,7 @@ void find_reported_link(const struct model *m, const struct node *n, struct prob
 		    model_now_ms(m) - r.role_ms < SENTINEL_DEMOTION_MS;
 }
 
-/*
- * Classifies a failed login. It is critical only if the Sentinels also report the master down,
- * because they may then replace it.
- */
+/* Critical only if the Sentinels also report the master down, because they may then replace it. */
 static enum problem_kind login_problem(const struct model *m, const struct node *n, bool is_master,
 				       int64_t now_ms)
 {
@@ -102,10 +96,7 @@ static enum problem_kind login_problem(const struct model *m, const struct node 
 						: PROBLEM_LOGIN_FAILS;
 }
 
-/*
- * Returns when n was replaced as master without being demoted, or 0. If redoubt missed the
- * failover, n qualifies if the Sentinels list it but have never read its INFO.
- */
+/* When n was replaced but not demoted, or 0. If unobserved, the Sentinels never read its INFO. */
 static int64_t replaced_ms(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct failover_record *f = failover_latest(m, g);
@@ -120,10 +111,7 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 	return prior_failover_of(m, g).at_ms;
 }
 
-/*
- * Nobody can demote an old master without its password, and clients that are logged in go on
- * writing.
- */
+/* Nobody can demote an old master without its password, and logged-in clients go on writing. */
 static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);

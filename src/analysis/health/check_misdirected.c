@@ -1,7 +1,4 @@
-/*
- * Finds writes that succeed but never reach the master: at a writable replica, at a second master,
- * or by PUBLISH at a replica.
- */
+/* Finds writes and messages that a replica or second master accepts, and the master never gets. */
 #include "analysis/health/health_checks.h"
 
 #include "model/clients/client_errors.h"

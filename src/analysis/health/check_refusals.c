@@ -3,10 +3,8 @@
 
 #include <string.h>
 
-#include "analysis/clients/client_checks.h"
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
-#include "analysis/failover/latest_failover.h"
 #include "analysis/health/availability.h"
 #include "model/certificate.h"
 #include "model/connect_probe.h"
@@ -83,9 +81,7 @@ static void find_missing_clients(const struct group *g, const struct node *n, st
 	p->other_id = g->comeback.left_id;
 }
 
-/*
- * Finds a database or keyspace notifications that the master had before the outage and lacks now.
- */
+/* Finds a database or keyspace notifications that the master has lacked since the outage. */
 static void find_lost_settings(const struct group *g, const struct node *n, int64_t now_ms,
 			       struct problems *list)
 {
@@ -140,10 +136,7 @@ static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
 	return false;
 }
 
-/*
- * A server whose certificate has expired, or was replaced by a wrong one, serves the connections
- * that it has; new ones fail.
- */
+/* With an expired or wrong certificate, existing connections are served and new ones fail. */
 static void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
 				 int64_t now_ms, struct problems *list)
 {

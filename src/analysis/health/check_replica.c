@@ -82,10 +82,7 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	p->count = c->keys;
 }
 
-/*
- * True if the master is older than n, was never a replica, and has served one full resync per
- * replica.
- */
+/* True if the master is older than n, was never a replica, and synced each replica once. */
 static bool has_synced_only_once(const struct node *n, const struct node *master)
 {
 	const struct info_facts *f = &master->info;
@@ -133,10 +130,7 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	p->of = up->info.last_database;
 }
 
-/*
- * Returns true if n replicates from itself, which explains its role and its broken link. A
- * standalone master that does so is reported as orphaned.
- */
+/* If true, this explains n's role and link. A standalone master is reported as orphaned. */
 static bool find_self_replication(const struct model *m, const struct node *n, int64_t now_ms,
 				  struct problems *list)
 {
@@ -280,10 +274,7 @@ static bool has_all_data_of(const struct node *n, const struct node *other)
 	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
 }
 
-/*
- * Reports a master that has become a replica. Promoting it again is advised only if no other server
- * is master, is being promoted, or has more data.
- */
+/* Advises promoting it again only if no other is master, is being promoted, or has more data. */
 static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
 				int64_t now_ms, struct problems *list)
 {

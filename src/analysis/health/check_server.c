@@ -34,10 +34,7 @@ void find_bus_fault(const struct model *m, const struct deployment *d, struct pr
 		problem_add(list, kinds[fault.kind], fault.node, 0)->count = fault.port;
 }
 
-/*
- * A replica tries to connect when its link breaks, and then once a second. Its master counts the
- * attempts that succeeded.
- */
+/* A replica retries when its link breaks, then once a second. Its master counts the successes. */
 int64_t replica_reconnections(const struct model *m, const struct node *n, int64_t gap_s)
 {
 	const struct info_facts *f = &n->info;

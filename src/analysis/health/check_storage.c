@@ -19,10 +19,7 @@ static bool is_replica_without_disk(const struct node *n)
 	       (failed(n->info.aof_last_write_status) || failed(n->info.rdb_last_bgsave_status));
 }
 
-/*
- * Such a replica replies MISCONF to PING, which Sentinels treat as no reply
- * (sentinel.c:sentinelPingReplyCallback).
- */
+/* It replies MISCONF to PING, which Sentinels treat as no reply (sentinelPingReplyCallback). */
 bool node_is_down_by_disk_error(const struct node *n)
 {
 	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
@@ -80,19 +77,13 @@ static bool has_worse_replica(const struct model *m, const struct group *g)
 	return false;
 }
 
-/*
- * True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the
- * old master as a fence.
- */
+/* A switchover sets min-replicas-to-write on the old master as a fence. */
 static bool has_own_min_replicas(const struct node *master, const struct node *n)
 {
 	return n->info.good_replicas != FACT_UNKNOWN && master->info.good_replicas == FACT_UNKNOWN;
 }
 
-/*
- * Reports a leftover min-replicas-to-write on any eligible replica, not only on the current
- * candidate: the offsets at the time of the crash decide which one is promoted.
- */
+/* Checks every eligible replica: the offsets at the time of the crash decide which is promoted. */
 static void find_leftover_fence(const struct model *m, const struct group *g,
 				const struct forecast *f, struct problems *list)
 {

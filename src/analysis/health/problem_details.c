@@ -16,7 +16,6 @@
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/readiness.h"
 #include "analysis/failover/successor.h"
-#include "analysis/health/advice_check.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/connect_advice.h"
@@ -28,7 +27,6 @@
 #include "model/replication/full_resync.h"
 #include "model/replication/lag_meter.h"
 #include "model/replication/rdb_version.h"
-#include "model/replication/second_master.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/cluster/bus.h"
@@ -147,10 +145,7 @@ static void waited(const struct detail *d)
 		WRITE(d, " for %s", units_age(d->now_ms - since_ms, age));
 }
 
-/*
- * Suggests a --map option for an unreachable announced address (NAT, containers). The guess is the
- * same port on the host of the seed node.
- */
+/* Guesses a --map option for NAT or containers: the same port on the host of the seed node. */
 static void map_hint(const struct detail *d)
 {
 	const struct node *n = d->n, *seed = model_seed(d->m, n->deployment_id, n->addr.host);
@@ -452,7 +447,6 @@ static void failed_owner(const struct detail *d)
 		WRITE(d, ", and %zu more", failed - 1);
 }
 
-/* Writes why the cluster is down, if known. */
 static void cluster_cause(const struct detail *d)
 {
 	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;

@@ -71,10 +71,7 @@ static enum placeholder_result name_placeholder(const struct format_ctx *s, cons
 	return PLACEHOLDER_UNKNOWN;
 }
 
-/*
- * {age} is " 8 s", and {for} is " for 8 s". If the start time is unknown, both are empty,
- * {duration} is missing, and {time} is "0 s".
- */
+/* {age} is " 8 s", {for} " for 8 s". Undated, both are "", {duration} missing, {time} "0 s". */
 static enum placeholder_result number_placeholder(const struct format_ctx *s,
 						  const struct problem *p, const char *word,
 						  char *out, size_t size)
@@ -116,10 +113,7 @@ static enum placeholder_result number_placeholder(const struct format_ctx *s,
 	return PLACEHOLDER_UNKNOWN;
 }
 
-/*
- * Expands the placeholders that depend on format_ctx. {in full} is empty; in brief texts it is
- * missing, which drops the enclosing alternative.
- */
+/* {in full} is empty; in brief texts it is missing, which drops the enclosing alternative. */
 static enum placeholder_result context_placeholder(const struct format_ctx *s,
 						   const struct problem *p, const char *word,
 						   char *out, size_t size)
@@ -279,9 +273,7 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 	return node_is_connected(n) && server_last_role(n) == ROLE_MASTER ? "" : "replica ";
 }
 
-/*
- * Writes a subject such as "replica 6381 of 6380 ". Without Sentinels, groups are named by master.
- */
+/* Writes "replica 6381 of 6380 ". Without Sentinels, groups are named by their master. */
 static void write_subject(const struct format_ctx *s, const struct problem *p,
 			  enum problem_scope scope, char *out, size_t size)
 {

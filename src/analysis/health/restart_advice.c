@@ -5,10 +5,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/state/server_state.h"
 
-/*
- * Returns n's group. A replaced master has none until the Sentinels list it again, so the group
- * comes from its last failover.
- */
+/* A replaced master has no group until the Sentinels list it again, but its failover has one. */
 static const struct group *group_of_server(const struct model *m, const struct node *n)
 {
 	for (size_t i = model_failover_count(m); n->group_id == 0 && i-- > 0;) {

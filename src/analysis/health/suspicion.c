@@ -12,7 +12,6 @@
 #include "model/replication/lag_meter.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/reach/cause.h"
-#include "model/connect_probe.h"
 #include "model/change.h"
 #include "model/address.h"
 

@@ -32,9 +32,7 @@ static bool awaits_members(const struct model *m, const struct group *g)
 	return can_list;
 }
 
-/*
- * True if Sentinels monitor the group's master, but their hello messages have not named them yet.
- */
+/* True if Sentinels monitor the master, but their hello messages have not named them yet. */
 static bool awaits_sentinels(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);

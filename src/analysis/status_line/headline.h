@@ -12,10 +12,7 @@
 #include "analysis/health/problem_format.h"
 #include "analysis/reach/cause.h"
 
-/*
- * What the headline reports: a problem; that clients are served, possibly after an outage; or a
- * change of master in progress.
- */
+/* HEALTHY: clients are served, possibly after an outage. CHANGE: the master is being replaced. */
 enum headline_topic { HEADLINE_PROBLEM, HEADLINE_HEALTHY, HEADLINE_CHANGE };
 
 /* The key that carries out the advice. */
@@ -44,9 +41,7 @@ struct headline {
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
 	char todo[SENTENCE_BYTES]; /* the next step of the plan (plan.h); or "" */
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
-	/*
-	 * A short form of the advice with only its most urgent part; "" if there is no short form.
-	 */
+	/* Only the most urgent part of the advice; or "". */
 	char todo_brief[SENTENCE_BYTES];
 	char hold[SENTENCE_BYTES]; /* what must not be done yet; or "" */
 	size_t step_count;         /* of the whole plan, without its waits */
@@ -59,20 +54,14 @@ struct headline {
 	char key_does[SENTENCE_BYTES]; /* such as "promote 6381" */
 };
 
-/*
- * Builds the headline of deployment d. verdict must be the result of health_deployment at now_ms.
- * If short_names is true, it is for the screen, and servers have their short names.
- */
+/* verdict must be that of health_deployment at now_ms. short_names: it is for the screen. */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool short_names, struct headline *out);
 /* The same without the root cause, for outputs that list the causes below. `text` may be empty. */
 void headline_of_impact(const struct model *m, const struct deployment *d,
 			const struct verdict *verdict, int64_t now_ms, bool short_names,
 			struct headline *out);
-/*
- * Builds the headline of an alert. It has only the problem itself, and omits additions such as a
- * recent failover.
- */
+/* Has only the problem itself, without additions such as a recent failover. */
 void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out);
 /* Writes the effect, the text and the note as one line, after the state if `with_state`. */
@@ -80,12 +69,8 @@ void headline_join(const struct headline *h, bool with_state, char *out, size_t 
 /* Sets the advice to the next step against p; with p NULL, to the first step of the plan. */
 void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		     const struct problem *p, struct headline *h);
-/*
- * Writes the advice with its key and its hold: "press f to promote 6381; do not start 6380 yet".
- * key_name may be NULL. Writes "" if there is nothing to do.
- */
+/* Writes "press f to promote 6381; do not start 6380 yet", or "". key_name may be NULL. */
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size);
-/* The most variants of the advice that headline_todo_forms writes. */
 #define HEADLINE_FORMS      4
 #define HEADLINE_TODO_BYTES SENTENCE_BYTES
 /* Writes the advice in variants of decreasing length. Returns their number. */

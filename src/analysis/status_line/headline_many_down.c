@@ -14,9 +14,7 @@
 #define MANY_LEAST 10
 #define SHARE      20 /* at least 1 in 20 members must be down */
 
-/*
- * Keeps the MANY_LEAST earliest failure times sorted; the last is when the threshold was reached.
- */
+/* Keeps the earliest MANY_LEAST times sorted; the last is when the threshold was reached. */
 static void insert_failure_time(int64_t since[static MANY_LEAST], size_t count, int64_t at_ms)
 {
 	size_t at = count < MANY_LEAST ? count : MANY_LEAST - 1;
@@ -55,10 +53,7 @@ static void describe_network(struct headline_ctx *t, const char *prefix, const s
 			    prefix[len - 1] == '.' ? "*" : "");
 }
 
-/*
- * True if many servers are unresponsive. Then t->about has their number, the member count and the
- * number of masters among them, and t->detail has their common zone or network.
- */
+/* True if many are. Then t->about has the counts, and t->detail their common zone or network. */
 static bool count_unresponsive(struct headline_ctx *t)
 {
 	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;

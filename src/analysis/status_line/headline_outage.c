@@ -194,10 +194,7 @@ bool headline_no_failover(struct headline_ctx *t)
 		why = &r->reasons[r->lead];
 	if (!why)
 		return false;
-	/*
-	 * Prefer a Sentinel fault as the root cause. For example, Sentinels list no replicas of a
-	 * master that they cannot reach.
-	 */
+	/* Prefer a Sentinel's fault: one that cannot reach a master also lists no replicas. */
 	cause = problem_row(lead->kind)->means[0] ? readiness_reason(r, lead->kind) : NULL;
 	why = cause ? cause : why;
 	t->about = why->problem;
