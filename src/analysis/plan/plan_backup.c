@@ -59,6 +59,9 @@ static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 	    copy->state == COPY_STOPPED && copy->node->copy.is_linked &&
 	    copy->node->copy.family == n->copy.held.lineage[0].stream)
 		return true;
+	/* A master that failed may have accepted more than redoubt saw. */
+	if (copy->held.is_original && copy->state != COPY_RUNNING)
+		return false;
 	for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
 		if (n->group_id != c->g->id && node_says_master(n))
 			return true;

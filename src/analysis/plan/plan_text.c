@@ -297,6 +297,11 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 			PUT(out->text, "copy the missing keys from the backup of %s", name);
 		PUT(out->brief, "%s", out->text);
 	}
+	if (step->form == STEP_BACK_UP_LAST && step->server_count == 1 && n &&
+	    n->copy.paused_ms != 0) {
+		PUT(out->text, "finish the backup of %s; its writes are paused", NAME(s, n->id));
+		PUT(out->brief, "%s", out->text);
+	}
 	if (step->form == STEP_SAVE_AND_STOP && n && copy_file_may_be_better(n))
 		ADD(out->reason,
 		    ". Copy the old file FIRST: it may hold keys that the server lacks");
