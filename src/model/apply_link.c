@@ -29,9 +29,7 @@ static void set_reason(struct node_link *l, const struct observation *obs)
 	else
 		text_format(l->reason, sizeof(l->reason), "%s", text);
 	l->error = obs->error;
-	/* The host of a hung server is still reachable when it closes the connection. */
-	if (l->cause != LINK_CAUSE_HUNG || obs->u.link->state != LINK_LOST)
-		l->cause = obs->u.link->cause;
+	l->cause = obs->u.link->cause;
 }
 
 /* Returns true when the link went from well (or untried) to trouble or back. */
