@@ -30,5 +30,12 @@ equal "without INFO, the Sentinels are found and report on the replica" "1 peers
 unhurried "$WORK/out" run --switchover mymaster --yes
 equal "the switchover is verified" "0 127.0.0.1:$R" "$? $(sentinel_master "${S[1]}")"
 for port in "${S[@]}"; do equal "a Sentinel rejected no login" "(empty array)" "$(scli "$port" --no-raw acl log)"; done
+export REDOUBT_SENTINEL_AUTH=$PASSWORD
+for port in "${S[@]}"; do wait_for 60 "the Sentinels have settled" sentinel_is_settled "$port" 1 1; done
+run --user app --switchover mymaster --yes
+equal "without INFO, a failover needs consent" 5 $?
+run --user app --switchover mymaster --yes --may-lose-writes
+equal "the Sentinels verify it, up to the demotion" "0 slave" "$? $(info_field "$R" replication role)"
+check "the result reports lost writes" grep -q "promotion are LOST" "$WORK/out"
 [ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK/out"
 finish

@@ -8,7 +8,7 @@
 need_redoubt
 server_has 700 || skip_all "the test denies single subcommands, which needs Redis 7.0"
 
-free_ports 3
+free_ports 4
 master=${PORTS[0]} candidate=${PORTS[1]} other=${PORTS[2]}
 
 # switch_over USER [OPTION...]: each user has a state directory, so that no journal is shared.
@@ -109,4 +109,8 @@ if ! server_has 702; then
 	equal "during the save" 1 "$(info_field "$master" persistence rdb_bgsave_in_progress)"
 	cli "$master" shutdown nosave >/dev/null
 fi
+
+cli "$other" replicaof 127.0.0.1 "${PORTS[3]}" >/dev/null
+redoubt --once --format json "127.0.0.1:$other" >"$WORK/once.out"
+equal "one poll of a replica shows that its master is dead" "2 0" "$? $(grep -c 'try again' "$WORK/once.out")"
 finish

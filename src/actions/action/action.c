@@ -245,7 +245,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
-	if (a->kind->changes)
+	if (a->kind->changes && a->blocked[0] == '\0')
 		support_warning_add(&a->sheet, m, &a->on);
 }
 

@@ -73,7 +73,8 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 		copy_of(m, is_failover && has_stream_of(candidate, master) ? master : candidate)};
 
 	FOR_EACH_MEMBER(n, m, g) {
-		if (stays_master(m, g, n) || (is_rescue && has_stream_of(n, master)) ||
+		if ((is_failover && (n->is_hidden || candidate->is_hidden)) ||
+		    stays_master(m, g, n) || (is_rescue && has_stream_of(n, master)) ||
 		    obsolete_of(m, n) != OBSOLETE_NO)
 			continue;
 		if (!is_failover || a->loses_writes || !is_ordinary_resync(m, n, &o.kept)) {

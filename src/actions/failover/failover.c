@@ -11,6 +11,8 @@
 #include "actions/switchover/standalone_switchover.h"
 #include "model/server_kind.h"
 #include "analysis/state/server_state.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/reach/access.h"
 
 bool failover_node_is_up(const struct node *n)
 {
@@ -20,6 +22,41 @@ bool failover_node_is_up(const struct node *n)
 bool failover_node_serves(const struct model *m, const struct node *n)
 {
 	return n != NULL && (node_answers(n) ? !server_was_loading(n) : server_state_of(m, n).phase == SERVER_SERVING);
+}
+
+enum role failover_reported_role(const struct model *m, const struct node *n, int64_t since_ms)
+{
+	struct peer_report report;
+	if (n == NULL || failover_node_is_up(n))
+		return ROLE_UNKNOWN;
+	peer_report_of(m, n, &report);
+	return report.state == PEER_REPORT_UP && report.info_ms > since_ms ? report.role : ROLE_UNKNOWN;
+}
+
+bool failover_hides_replicas(const struct model *m, const struct group *g)
+{
+	size_t hidden = 0;
+	for (size_t i = 0; i < g->member_count; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+		hidden += n != NULL && n->is_hidden && n->id != g->master_id;
+	}
+	return hidden > 0 && hidden + 1 == g->member_count;
+}
+
+bool failover_is_elsewhere(const struct model *m, const struct group *g, char out[SENTENCE_BYTES])
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const char *provider = deployment_provider(m, d);
+	bool needs_sentinel = d->cluster == NULL && access_hides_votes(m, d);
+	if (provider != NULL)
+		text_format(out, SENTENCE_BYTES, "%s manages these servers: use its own failover, in its console or API", provider);
+	if (provider != NULL || (!needs_sentinel && (g->view_count > 0 || !failover_hides_replicas(m, g))))
+		return provider != NULL;
+	access_describe(m, d, out, SENTENCE_BYTES);
+	text_append(out, SENTENCE_BYTES, ". Or %s",
+		    d->cluster != NULL ? "have CLUSTER FAILOVER run on a replica of this shard" :
+		    "run redoubt where it can query all servers");
+	return true;
 }
 
 const char *failover_exact(int64_t value, char *out)
@@ -34,13 +71,15 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = action_group(a, m);
 	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
+	const struct deployment *shown = model_deployment(m, a->on.deployment_id);
+	if (shown != NULL && shown->group_count == 0)
+		return action_block(a, "no master is known: fix what the status line reports first");
 	if (d == NULL)
 		return false;
 	a->old_master_id = model_node_resolve(m, g->master_id);
-	if (deployment_provider(m, d) != NULL) {
+	if (failover_is_elsewhere(m, g, a->blocked)) {
 		text_format(a->subject, sizeof(a->subject), "%s", g->name);
-		return action_block(a, "%s manages these servers: use its own failover, in its console or API",
-				    deployment_provider(m, d));
+		return false;
 	}
 	bool ready = d->kind == KIND_SENTINEL ? failover_prepare_sentinel(a, m, g) :
 		     d->kind == KIND_CLUSTER  ? failover_prepare_cluster(a, m, g, now_ms) :

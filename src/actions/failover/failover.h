@@ -39,6 +39,9 @@ int64_t failover_waited_ms(const struct action *a);
 bool failover_node_is_up(const struct node *n);
 /* True if n runs and has loaded its data, by its own reply or else its peers' reports. n may be NULL. */
 bool failover_node_serves(const struct model *m, const struct node *n);
+bool failover_hides_replicas(const struct model *m, const struct group *g);
+/* True if the failover is up to a provider, or needs a server that is hidden. Writes the way forward. */
+bool failover_is_elsewhere(const struct model *m, const struct group *g, char out[SENTENCE_BYTES]);
 /* Returns the role that the Sentinels have read since then, if redoubt cannot query n. */
 enum role failover_reported_role(const struct model *m, const struct node *n, int64_t since_ms);
 /* As the server said it; what it did not say is no number. */

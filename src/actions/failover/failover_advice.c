@@ -8,7 +8,6 @@
 #include "analysis/replication/self_replication.h"
 #include "analysis/status_line/headline.h"
 #include "analysis/reach/partial_view.h"
-#include "model/server_kind.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
@@ -95,6 +94,8 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 	else if (t->candidate_lags)
 		ADVISE(s, WARNING, "WAIT: the candidate lags, so the switchover may time out%s",
 		       s->can_choose ? ". Or choose another replica" : "");
+	else if (!node_answers(t->master))
+		ADVISE(s, WARNING, "CHECK FIRST: only its peers report that the master is up");
 	else if (h->health == HEALTH_CRITICAL)
 		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
 	else if (has_warning(&a->sheet))
@@ -112,8 +113,9 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 	headline_of_alert(t->m, t->d, &verdict, t->now_ms, &h);
 	if (t->is_replaced && !t->ready.running)
 		ADVISE(s, WARNING, "CLOSE THIS DIALOG: the master has already changed");
-	else if (deployment_provider(t->m, t->d))
-		ADVISE(s, WARNING, "NOT HERE: the provider performs failovers");
+	else if (t->is_elsewhere &&
+		 (t->master_serves || !is_automatic(&t->ready) || t->ready.verdict != READY_YES))
+		ADVISE(s, WARNING, "NOT HERE: redoubt cannot start this failover; see below");
 	else if (view_is_partial(t->m, t->d, t->g))
 		ADVISE(s, WARNING, PARTIAL_VIEW_WARNING);
 	else if (t->ready.running && (h.topic == HEADLINE_CHANGE || t->is_replaced ||

@@ -12,7 +12,6 @@
 #include "analysis/cluster/open_slots.h"
 #include "model/majority.h"
 #include "analysis/failover/readiness_votes.h"
-#include "model/server_kind.h"
 
 #define SENTINELS_LISTED 9
 
@@ -167,7 +166,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
 	/* Blocked already: nothing of another deployment is said here. */
-	if (d == NULL || d->id != a->on.deployment_id || deployment_provider(m, d) != NULL)
+	if (d == NULL || d->id != a->on.deployment_id || failover_is_elsewhere(m, g, (char[SENTENCE_BYTES]){ 0 }))
 		return;
 	a->effect = (struct action_effect){ 0 };
 	struct data_loss loss;

@@ -278,11 +278,14 @@ void failover_brief_successor(struct action *a, const struct model *m, const str
 	struct candidates candidates;
 	struct successor s;
 	const struct node *chosen = model_node(m, a->candidate_id);
+	size_t unsaved = 0;
 
 	add_old_master_warning(a, m, g);
 	find_successors(a, m, g, &candidates);
 	for (size_t i = 0; i < candidates.count; i++) {
 		evaluate(m, g, candidates.nodes[i], &s);
+		if (s.state == SUCCESSOR_ROLE_NOT_PERSISTED && unsaved++ > 0)
+			continue;
 		if (s.state != SUCCESSOR_FINE && !awaits_empty_snapshot(m, g, candidates.nodes[i]))
 			add_candidate_line(a, candidates.nodes[i], &s,
 					   candidates.count > 1 ? "maybe master" : "new master");

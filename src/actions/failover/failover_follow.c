@@ -119,6 +119,8 @@ void failover_say_steps(struct action *a, const struct failover_record *f)
 
 static bool is_attached(const struct model *m, const struct node *n, const struct node *master)
 {
+	if (n->is_hidden)
+		return n->upstream_id == master->id && failover_node_serves(m, n);
 	return node_is_connected(n) && server_last_role(n) == ROLE_REPLICA &&
 	       server_was_linked(n) &&
 	       model_find_node(m, n->deployment_id, &n->info.master) == master;

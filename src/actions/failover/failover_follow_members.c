@@ -21,7 +21,7 @@ static void say_master(struct action *a, const struct node *n, const char *words
 static void say_old(struct action *a, const struct node *old, const struct node *now, bool follows)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	if (old == NULL)
+	if (old == NULL || old->is_hidden)
 		return;
 	endpoint_format(&old->addr, addr);
 	(void)now;
@@ -29,6 +29,8 @@ static void say_old(struct action *a, const struct node *old, const struct node 
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer%s", addr,
 			       failover_cluster_form(a) != CLUSTER_SAFE ?
 				       ": when it is back it becomes a replica, and writes that only it has are lost" : "");
+	else if (!follows && server_is_loading(old))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s is still loading, and rejoins afterwards", addr);
 	else if (follows)
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s replicates from the new one", addr);
 	else
@@ -46,7 +48,7 @@ static size_t nodes_at_epoch(const struct model *m, uint32_t deployment_id, int6
 	const struct node *n;
 	*asked = 0;
 	while ((n = model_next_member(m, deployment_id, &cursor)) != NULL) {
-		if (!node_is_connected(n) || n->cluster_info_at_ms == 0)
+		if (!node_is_connected(n) || n->cluster_info_at_ms == 0 || server_was_loading(n))
 			continue;
 		(*asked)++;
 		reached += n->cluster_info.current_epoch >= epoch;
@@ -70,6 +72,9 @@ static const struct node *seconder(const struct action *a, const struct model *m
 	if (old_follows(a, m, d->id, old, n))
 		return old;
 	const struct node *by = n->member != NULL ? model_node(m, n->member->seconded_by) : NULL;
+	/* With access to this node alone, its own list is all the evidence. */
+	if (by == NULL && old != NULL && old->is_hidden && (failover_cluster_form(a) != CLUSTER_SAFE || old->upstream_id == n->id))
+		return n;
 	return by != NULL && by != n && n->member->seconded_ms > a->sent_ms ? by : NULL;
 }
 

@@ -24,6 +24,7 @@ struct progress {
 	bool promoted;                        /* another master, by its own word */
 	size_t asked, naming;                 /* Sentinels */
 	size_t replicas, attached;
+	bool runs;                            /* the old master, by its own reply or the Sentinels' reports */
 	bool loads;                           /* the old master refuses writes, and its demotion */
 	bool writes;                          /* the old master still takes them */
 	bool undecided;                       /* so it may: it fell silent just now */
@@ -54,11 +55,18 @@ static void look(const struct action *a, const struct model *m, const struct gro
 				.master = model_node(m, g->master_id),
 				.old = failover_old_master(a, m, g->deployment_id) };
 	p->promoted = failover_is_another(m, a, p->master) &&
-		      failover_says_master_since(p->master, a->sent_ms);
+		      (failover_says_master_since(p->master, a->sent_ms) ||
+		       (!switchover_is_sentinel(a) && failover_reported_role(m, p->master, a->sent_ms) == ROLE_MASTER));
 	p->naming = sentinels_naming(m, g, p->master, &p->asked);
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
-	p->loads = p->promoted && server_is_loading(p->old) && info_loads_files(&p->old->info);
-	p->writes = p->promoted && !p->loads && failover_node_is_up(p->old) && server_last_role(p->old) == ROLE_MASTER;
+	enum role role = failover_node_is_up(p->old) ? server_last_role(p->old) : failover_reported_role(m, p->old, a->sent_ms);
+	/* The failover itself interrupts the Sentinels' reports, which is no sign that the old master has stopped. */
+	p->runs = failover_node_is_up(p->old) || role != ROLE_UNKNOWN ||
+		  (p->old != NULL && p->old->is_hidden && !p->old->said_down &&
+		   (p->old->hidden_lost_ms == 0 || p->old->hidden_lost_ms > a->sent_ms));
+	p->loads = p->promoted && p->runs && role != ROLE_REPLICA && server_state_of(m, p->old).phase == SERVER_LOADING;
+	p->writes = p->promoted && !p->loads && p->runs &&
+		    (role == ROLE_MASTER || (role == ROLE_UNKNOWN && p->old->is_hidden));
 	p->undecided = p->promoted && p->old != NULL && !p->writes && server_last_role(p->old) == ROLE_MASTER &&
 		       now_ms - p->old->link.lost_ms < GONE_MS && p->old->link.lost_ms != 0;
 	if (!stray_master_of(m, g, &p->stray))
@@ -75,8 +83,9 @@ static void say_writes(struct action *a, const struct progress *p, int64_t now_m
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
-		       "%s still accepts writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
+		       "%s %s writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
 		       "after the promotion", endpoint_format(&p->old->addr, addr),
+		       failover_node_is_up(p->old) ? "still accepts" : "may still accept",
 		       units_age(now_ms - a->promoted_ms, age), bytes,
 		       a->loses_writes ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
 }
@@ -88,7 +97,7 @@ static void say_old(struct action *a, const struct progress *p)
 	if (!p->promoted || p->writes || p->loads || p->old == NULL)
 		return;
 	endpoint_format(&p->old->addr, addr);
-	if (!failover_node_is_up(p->old))
+	if (!p->runs)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer", addr);
 	else if (f != NULL && f->demoted_ms != 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master",
@@ -189,12 +198,16 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 		snprintf(known, sizeof(known), " (%zu known)", group_sentinels_known(m, g));
 	if (p->loads)
 		snprintf(old, sizeof(old), "; the old master is still loading, and the Sentinels demote it afterwards");
-	else if (!failover_node_is_up(p->old))
+	else if (!p->runs)
 		snprintf(old, sizeof(old), "; the old master does not answer");
 	else if (f != NULL && f->demoted_ms != 0)
 		snprintf(old, sizeof(old), "; old master demoted after %s",
 			 units_duration(f->demoted_ms - a->sent_ms, took));
 	data_loss_verdict(m, g, proof);
+	if (p->runs && !p->loads && p->old->is_hidden)
+		text_format(proof, sizeof(proof), "any writes to the old master since the promotion are LOST");
+	if (p->master->is_hidden && p->attached < p->replicas)
+		text_append(proof, sizeof(proof), "; %zu of %zu other replicas are linked so far", p->attached, p->replicas);
 	text_append(old, sizeof(old), "; %s", proof);
 	action_end(a, p->writes ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",

@@ -13,6 +13,7 @@
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "model/majority.h"
+#include "analysis/health/liveness.h"
 
 /* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
 #define LAG_BYTES   65536
@@ -131,11 +132,15 @@ static void check_voters(const struct failover_situation *t, struct sheet_summar
 {
 	struct cluster_votes votes;
 	struct verdict cluster;
+	const struct node *n;
 
 	if (t->d->kind == KIND_SENTINEL) {
 		size_t up = group_sentinels_reachable(t->m, t->g),
 		       known = group_sentinels_known(t->m, t->g);
 
+		for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor));)
+			up += n->is_sentinel && n->is_hidden && up < known &&
+			      !node_is_connected(n) && peer_report_is_up(t->m, n);
 		summary_add_check(s, vote_health(up, known, group_votes_needed(t->m, t->g)),
 				  "Sentinels %zu/%zu", up, known);
 	} else if (t->d->kind == KIND_CLUSTER) {
@@ -155,11 +160,11 @@ static void check_candidate(const struct failover_situation *t, struct sheet_sum
 
 	if (!t->candidate)
 		summary_add_check(s, HEALTH_CRITICAL, "no candidate");
-	else if (!node_answers(t->candidate))
+	else if (!node_is_running(t->m, t->candidate))
 		summary_add_check(s, HEALTH_CRITICAL, "replica down");
 	else if (!t->master_serves)
 		summary_add_check(s, HEALTH_OK, "replica up");
-	else if (server_was_unlinked(t->candidate))
+	else if (server_is_unlinked(t->candidate) || !failover_node_serves(t->m, t->candidate))
 		summary_add_check(s, HEALTH_WARNING, "replica link down");
 	else if (lag == FACT_UNKNOWN)
 		summary_add_check(s, HEALTH_UNKNOWN, "replica lag unknown");
@@ -187,7 +192,7 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 	const char *how = action_overwrites(a) ? "the best running replica" : "the best replica";
 	uint32_t next;
 
-	s->can_choose = (a->sheet.state == SHEET_CONFIRM || a->blocked[0]) &&
+	s->can_choose = !t->is_elsewhere && (a->sheet.state == SHEET_CONFIRM || a->blocked[0]) &&
 			failover_next_candidate(a, t->m, false, &next);
 	if (t->is_blocked) {
 		text_format(s->to, sizeof(s->to), "no promotion");
@@ -233,7 +238,8 @@ static void describe_other_failover(const struct failover_situation *t, struct s
 static void describe_decision(const struct failover_situation *t, struct sheet_summary *s)
 {
 	set_candidate(t, s);
-	check_voters(t, s);
+	if (!t->is_elsewhere)
+		check_voters(t, s);
 	if (t->is_blocked) {
 		summary_set(s, SUMMARY_LOSS, t->master_serves ? HEALTH_OK : HEALTH_UNKNOWN, "%s",
 			    t->master_serves ? "none: no replica is promoted"
@@ -258,6 +264,7 @@ static void assess(struct failover_situation *t)
 	readiness_of(t->m, t->g, t->now_ms, &t->ready);
 	t->master_serves = failover_node_serves(t->m, t->master);
 	t->master_loads = t->master && server_state_of(t->m, t->master).phase == SERVER_LOADING;
+	t->is_elsewhere = failover_is_elsewhere(t->m, t->g, (char[SENTENCE_BYTES]){0});
 	t->is_rescue = failover_is_rescue(t->m, t->g, &loss);
 	t->is_replaced = model_node(t->m, t->g->master_id) != t->master;
 	t->is_blocked = a->sheet.state == SHEET_BLOCKED && !a->is_only_refused;
@@ -287,9 +294,13 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 		summary_add_step(s, "Promote the replica", new_master != NULL);
 		summary_add_step(s, "Announce the new master",
 				 a->agreed_ms != 0 || a->stage == ACTION_VERIFIED);
-		if (failover_node_serves(t->m, old))
-			summary_add_step(s, "Demote the old master",
-					 new_master && node_says_replica(old));
+		if ((failover_node_serves(t->m, old) && !(old->is_hidden && old->member)) ||
+		    (new_master && server_is_replica(old)))
+			summary_add_step(
+			    s, "Demote the old master",
+			    new_master &&
+				(node_says_replica(old) ||
+				 failover_reported_role(t->m, old, a->sent_ms) == ROLE_REPLICA));
 	}
 	summary_add_step(s, "Verify the result", a->stage == ACTION_VERIFIED);
 	if (new_master && group_pending_endpoint(t->m, t->g, new_master->id))

@@ -19,6 +19,7 @@ struct failover_situation {
 	bool is_rescue;   /* the master restarted empty, and a replica still has the data */
 	bool is_replaced; /* another node has become master since the dialog opened */
 	bool is_blocked;  /* the failover is refused, for a reason other than read-only mode */
+	bool is_elsewhere;
 	bool candidate_is_empty;
 	bool candidate_lags;
 };

@@ -7,6 +7,7 @@
 #include "analysis/failover/promotion_plan.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 #include "analysis/state/server_state.h"
+#include "analysis/reach/access.h"
 
 /* A write pause also blocks the Sentinels' hello messages, so it must be well below down-after. */
 #define PAUSE_MIN_MS 600
@@ -28,7 +29,9 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	const struct node *master = model_node(m, g->master_id);
 
 	why[0] = '\0';
-	if (!failover_node_is_up(master) || !node_says_master(master))
+	if (master && (master->is_hidden || failover_hides_replicas(m, g)))
+		access_describe(m, model_deployment(m, g->deployment_id), why, size);
+	else if (!failover_node_is_up(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
 	else if (server_was_loading(master))
 		snprintf(why, size, "the master loads its data, and accepts no writes");

@@ -53,7 +53,7 @@ bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *old = model_node(m, a->old_master_id);
 
-	if (!g || !old || !switchover_is_graceful(a))
+	if (!g || !old || old->is_hidden || !switchover_is_graceful(a))
 		return false;
 	journal_begin(out, m, g, old, model_node(m, a->candidate_id));
 	if (a->switchover->ops->journal)

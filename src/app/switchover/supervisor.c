@@ -218,7 +218,8 @@ static void apply_result(struct supervisor *s)
 	text_format(outcome, sizeof(outcome), "%s", s->ended_with);
 	s->recovery->result.loss.overwrites_others = action_overwrites(a);
 	stage = recovery_conclude(s->recovery, a, s->ended_as, outcome, sizeof(outcome));
-	if (result->master != JOURNAL_NONE && switchover_is_graceful(a))
+	if (result->master != JOURNAL_NONE && switchover_is_graceful(a) &&
+	    s->recovery->purpose != RECOVERY_VERIFY)
 		a->new_master_id =
 		    result->master != JOURNAL_OLD_MASTER
 			? model_node_resolve(s->app->model,

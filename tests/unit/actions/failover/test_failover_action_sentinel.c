@@ -207,8 +207,8 @@ static void sentinel_names_the_unreachable(void **state)
 	w.now += 1000;
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_UNKNOWN);
-	assert_string_equal(a->outcome, "for 3 of 3 Sentinels the master is now 127.0.0.1:21002, which redoubt "
-			"cannot reach");
+	assert_int_equal(a->new_master_id, id_at(&w, 21002));
+	assert_string_equal(a->outcome, "promoted, but the old master still accepts writes that WILL BE LOST");
 	action_free(a);
 	world_end(&w);
 }
