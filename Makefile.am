@@ -1,7 +1,7 @@
 # One make builds everything. Each tier is a directory and a library, and lists its files in its local.mk.
 # scripts/check-layers and scripts/check-calls define what a tier may include and call.
 
-AM_CPPFLAGS = -I$(srcdir)/src -I$(srcdir) -DTHEME_DIR='"$(pkgdatadir)/themes"' $(CURSES_CFLAGS) $(HIREDIS_CFLAGS) \
+AM_CPPFLAGS = -include config.h -I$(srcdir)/src -I$(srcdir) -DTHEME_DIR='"$(pkgdatadir)/themes"' $(CURSES_CFLAGS) $(HIREDIS_CFLAGS) \
 	$(INIH_CFLAGS) $(JANSSON_CFLAGS) $(OPENSSL_CFLAGS) $(ZSTD_CFLAGS) $(ZLIB_CFLAGS) $(MICROHTTPD_CFLAGS) $(CMOCKA_CFLAGS)
 AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS)
 AM_LDFLAGS = $(SAN_FLAGS)

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "about.h"
 
 #include <ev.h>

@@ -1,6 +1,4 @@
 /* redoubt: a terminal dashboard for Redis and Valkey high availability. */
-#include "config.h"
-
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>

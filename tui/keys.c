@@ -2,8 +2,6 @@
  * curses' key tree (key_defined). Reading through wgetch would do both, but it waits inside curses
  * on a lone ESC, and delivers a sequence it does not know as single keys, of which each could be a
  * command. */
-#include "config.h"
-
 #include <curses.h> /* before our own: both have a key_name */
 
 #include "tui/keys.h"

@@ -15,7 +15,6 @@
  * terminal in screen_curses.c, exact colours in screen_colors.c, title and bell in screen_messages.c,
  * the terminal itself in screen_terminal.c. */
 #include "base/number.h"
-#include "config.h"
 #include "tui/screen_state.h"
 
 #include <langinfo.h>

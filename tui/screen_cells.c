@@ -1,5 +1,4 @@
 /* The cells of a frame, and a frame as text. */
-#include "config.h"
 #include "tui/screen_state.h"
 
 #include <wchar.h>

@@ -3,7 +3,6 @@
  * curses sends "ESC [ 38;5;N m" for a colour number. Redefining the numbers (init_color) would leave
  * the operator's shell in our palette, so each exact colour is given a number of its own, and on the
  * way out its number is replaced by "38;2;R;G;B". */
-#include "config.h"
 #include "tui/screen_state.h"
 
 #include <stdlib.h>

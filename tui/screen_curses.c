@@ -1,6 +1,5 @@
 /* A curses that sees no terminal: it writes to a file in memory, and looks at the screen in the
  * colours that the terminal has. */
-#include "config.h"
 #include "tui/screen_state.h"
 
 #include <errno.h>

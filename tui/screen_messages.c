@@ -4,7 +4,6 @@
  * Only for terminals that are known to understand them: to others an OSC is garbage on the screen.
  * Inside tmux they go to tmux, which has a title and a bell of its own and drops notifications;
  * its passthrough is not used. */
-#include "config.h"
 #include "tui/screen_state.h"
 
 #include <stdlib.h>

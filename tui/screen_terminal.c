@@ -1,6 +1,5 @@
 /* The terminal: a descriptor of our own, its modes, its size, bytes in and out that never block; and
  * the way back from a crash. */
-#include "config.h"
 #include "tui/screen_state.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "tui/theme.h"
 
 #include <assert.h>

@@ -1,6 +1,4 @@
 /* Where themes come from: files of the user's, what is compiled in, the installed folder. */
-#include "config.h"
-
 #include <dirent.h>
 #include <errno.h>
 #include <stdlib.h>

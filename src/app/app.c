@@ -1,6 +1,4 @@
 /* The services of the running program that features call: observations, time, notices and settings. */
-#include "config.h"
-
 #include "app/app.h"
 
 #include <errno.h>

@@ -1,6 +1,4 @@
 /* Wires the features together: starts them, gives them observations and ticks, runs the mode, and stops them. */
-#include "config.h"
-
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>

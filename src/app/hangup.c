@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/hangup.h"
 
 #include <fcntl.h>

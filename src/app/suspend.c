@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/suspend.h"
 
 #include <ev.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/background_job.h"
 
 #include <ev.h>

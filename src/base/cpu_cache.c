@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/cpu_cache.h"
 
 #define LINE_BYTES 64

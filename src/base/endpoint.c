@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/endpoint.h"
 
 #include <arpa/inet.h>

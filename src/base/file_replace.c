@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/file_replace.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/loopback.h"
 
 #include <string.h>

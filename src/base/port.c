@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/port.h"
 
 #include <ctype.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/process.h"
 
 #include <dirent.h>

@@ -1,7 +1,5 @@
 /* The event loop reaps every child, so a thread cannot wait for one. A supervising process waits
  * instead, and writes the status to a pipe. It kills the program on timeout or when redoubt exits. */
-#include "config.h"
-
 #include "base/process_capture.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/textfile.h"
 
 #include <iconv.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/thread.h"
 
 #include <signal.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/writer.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "config/configfile.h"
 
 #include <errno.h>

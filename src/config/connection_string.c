@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "config/connection_string.h"
 
 #include <stdio.h>

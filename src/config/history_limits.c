@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "config/history_limits.h"
 
 #include <string.h>

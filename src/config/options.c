@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "config/options.h"
 
 #include <ctype.h>

@@ -1,6 +1,4 @@
 /* Merges the configuration file into the command-line options, validates and prints the result. */
-#include "config.h"
-
 #include <errno.h>
 #include <stddef.h>
 #include <stdlib.h>

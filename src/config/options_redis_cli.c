@@ -1,6 +1,4 @@
 /* The options of redis-cli that name a server: -h, -p and -s. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -2,8 +2,6 @@
  *
  * The system-wide file contributes only deployments: its other sections usually belong to a
  * service. A command line that can reach a server without a deployment keeps that meaning. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "config/settings.h"
 
 #include <ctype.h>

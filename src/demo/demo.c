@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "demo/demo.h"
 
 #include <errno.h>

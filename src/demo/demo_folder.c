@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "demo/demo_folder.h"
 
 #include <dirent.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "demo/demo_form.h"
 
 #include <hiredis/hiredis.h>

@@ -5,8 +5,6 @@
  * that the end of redoubt is always noticed at once. Every child asks the kernel to be killed with
  * the guard; servers lead process groups of their own, so that what they fork (AOF rewrites) goes
  * with them. */
-#include "config.h"
-
 #include "demo/demo_guard.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/number.h"
 #include "demo/demo_load.h"
 

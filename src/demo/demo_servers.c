@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "demo/demo_servers.h"
 
 #include <arpa/inet.h>

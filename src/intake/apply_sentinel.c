@@ -1,6 +1,4 @@
 /* SENTINEL MASTERS, REPLICAS and SENTINELS: each Sentinel's word, kept apart from the others'. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "model/permission.h"
 
 #include <stdbool.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "model/warm.h"
 
 #include "base/cpu_cache.h"

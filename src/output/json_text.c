@@ -1,4 +1,3 @@
-#include "config.h"
 #include "output/json_text.h"
 
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "output/output_copies.h"
 
 #include "analysis/copies/copy_text.h"

@@ -1,7 +1,5 @@
 /* The JSON of --once and --events. Field names are what scripts rely on: they are never changed,
  * only added to. An absent fact is null, never 0. */
-#include "config.h"
-
 #include <jansson.h>
 #include <stdlib.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "output/output_logs.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "base/number.h"
 #include "output/output_roll.h"
 

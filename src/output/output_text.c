@@ -1,6 +1,4 @@
 /* The same for people: --once and --events as text. */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/clock.h"

@@ -1,6 +1,4 @@
 /* The incident report: its head, what happened when, and the log. */
-#include "config.h"
-
 #include "output/report.h"
 
 #include <stdio.h>

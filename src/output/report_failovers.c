@@ -1,6 +1,4 @@
 /* The incident report: failovers step by step, and the group as it was before. */
-#include "config.h"
-
 #include <stdio.h>
 
 #include "base/clock.h"

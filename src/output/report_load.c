@@ -1,6 +1,4 @@
 /* The incident report: why a master is slow. */
-#include "config.h"
-
 #include "base/units.h"
 #include "analysis/load/slow_causes.h"
 #include "output/report_private.h"

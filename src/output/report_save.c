@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "output/report_save.h"
 
 #include <errno.h>

@@ -1,6 +1,4 @@
 /* The incident report: who is what now, replication, slots, and what is wrong with whom. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* Acknowledges the current problems, which silences the bell and on-alert for a while. */
-#include "config.h"
-
 #include <string.h>
 
 #include "analysis/alert/ack.h"

@@ -1,6 +1,4 @@
 /* Copies the selection to the operator's clipboard. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <unistd.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/crash.h"
 
 #include <signal.h>

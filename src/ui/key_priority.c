@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/key_priority.h"
 
 #include <poll.h>

@@ -1,6 +1,4 @@
 /* w and :write: the report of the deployment shown, into a file. */
-#include "config.h"
-
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>

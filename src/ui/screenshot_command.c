@@ -1,6 +1,4 @@
 /* Saves a screenshot as an SVG file, in the same directory as reports. */
-#include "config.h"
-
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/ui.h"
 
 #include <stdio.h>

@@ -1,7 +1,5 @@
 /* The dialog of a step on a host, and of an answer about servers (model/plan/answer.h). Typing the
  * answer confirms it. Nothing is sent to a server. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

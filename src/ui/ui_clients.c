@@ -1,7 +1,5 @@
 /* Finds an action's target client, script or key when none is selected, from the status line or the
  * typed argument. */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/text.h"

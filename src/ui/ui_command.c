@@ -1,6 +1,4 @@
 /* Keys to commands: prompts, help, and what the program itself does. */
-#include "config.h"
-
 #include <string.h>
 
 #include "ui/ui_menu.h"

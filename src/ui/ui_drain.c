@@ -1,7 +1,5 @@
 /* Controls the drain dialog. src/app/maintenance/drain.c runs the drain, and drain_dialog.c writes
  * the text. Closing the dialog does not stop the drain. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

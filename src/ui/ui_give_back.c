@@ -1,7 +1,5 @@
 /* Controls the give-back dialog. src/app/lost_writes/give_back.c does the work, and
  * give_back_dialog.c writes the text. Closing the dialog does not stop a give-back. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,4 @@
 /* The screen's life: its watchers, suspension, and frames without a terminal. */
-#include "config.h"
-
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,5 @@
 /* What can be typed behind `:`. Every command of the key table by its name, and those of the table
  * below with an argument; a name that stands in both does without one what the key does. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/ui_private.h"
 
 static struct view *pane_of(const struct ui *ui, enum load_pane pane)

@@ -1,8 +1,6 @@
 /* The mouse, where it was asked for: the wheel scrolls what it is over, a click shows a screen, focuses a
  * pane, selects a row or sorts by a column, a second one on the same row opens it. It never triggers an
  * action, and does nothing under a sheet or a prompt, whose answer is typed. */
-#include "config.h"
-
 #include "ui/ui_mouse.h"
 
 #include "base/clock.h"

@@ -1,7 +1,5 @@
 /* Navigation with Enter and Esc. By default, Enter opens the selected row's node or master. If
  * there is neither, a notice explains why. */
-#include "config.h"
-
 #include <string.h>
 
 #include "ui/ui_private.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/ui_password.h"
 
 #include <string.h>

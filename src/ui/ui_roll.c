@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "ui/ui_roll.h"
 
 #include <string.h>

@@ -1,7 +1,5 @@
 /* Which screens there are, which is shown, and what has the focus. Keys, tabs, the dashboard's panes
  * and the views themselves all come from the table: a screen is one line here. */
-#include "config.h"
-
 #include "ui/ui_private.h"
 #include "views/roll/roll.h"
 

@@ -1,6 +1,4 @@
 /* All screens share the selection: moving a cursor sets it, and the other cursors follow. */
-#include "config.h"
-
 #include "ui/ui_private.h"
 
 bool ui_selection_get(const struct ui *ui, struct selection *out)

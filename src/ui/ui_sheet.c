@@ -1,6 +1,4 @@
 /* Action sheets: what is selected, the confirmation that is typed, and what is sent then. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,7 +1,5 @@
 /* Finds the target of a key that the status line advises ("press f", "press a"), wherever the
  * cursor is. */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/dry_run.h"

@@ -1,7 +1,5 @@
 /* The table of who says what: speakers as rows, or where that fits better fields as rows. What
  * stands alone has a mark, a colour, and where there is room since when. */
-#include "config.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

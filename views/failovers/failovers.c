@@ -1,6 +1,4 @@
 /* Every failover seen, newest first, and the selected one as a time line. */
-#include "config.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,5 @@
 /* All deployments, the worst first: which one needs somebody now. Everything a row says is worked
  * out in rebuild, in one pass over the members of each, so that a frozen fleet stays of its moment. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

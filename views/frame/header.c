@@ -1,6 +1,4 @@
 /* The header: what is watched and how, below it the headline (alert.c), and the tabs of the screens. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

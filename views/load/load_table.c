@@ -1,6 +1,4 @@
 /* Filters, sorts and draws the tables of the Load screen. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>

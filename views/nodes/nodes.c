@@ -3,8 +3,6 @@
  *
  * rebuild makes a row of each node and sorts once; what a row says is filled in when it is first
  * drawn. At the moment of freezing all are filled, as in the topology. */
-#include "config.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,4 @@
 /* What the columns of the table of nodes say. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>

@@ -1,7 +1,5 @@
 /* Groups of the table of nodes: a row for each host, zone or state, which Enter opens and
  * closes. */
-#include "config.h"
-
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

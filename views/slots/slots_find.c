@@ -1,7 +1,5 @@
 /* Search on the Slots screen: a slot by number, a shard by address, port or letter, or the slot of
  * a key. */
-#include "config.h"
-
 #include <string.h>
 #include <strings.h>
 

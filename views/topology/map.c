@@ -1,6 +1,4 @@
 /* Builds the places, their lines and the matrix from the reachability model. */
-#include "config.h"
-
 #include "base/port.h"
 #include "views/topology/map.h"
 

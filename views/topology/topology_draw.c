@@ -1,7 +1,5 @@
 /* The rows on the screen: tree, state and as many columns as there is room for; and everything
  * about the selected one. */
-#include "config.h"
-
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>

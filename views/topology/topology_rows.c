@@ -1,6 +1,4 @@
 /* What a row says: headings, notes, and a node's state in words. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

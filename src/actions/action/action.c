@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/action/action.h"
 
 #include <stdarg.h>

@@ -1,6 +1,4 @@
 /* Builds the dialog summary of an action from the description of its kind. */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/action.h"

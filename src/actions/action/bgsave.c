@@ -2,8 +2,6 @@
  *
  * OK means that the child was forked. That it is done shows in rdb_bgsave_in_progress, that it worked in
  * rdb_last_bgsave_status, that it was this save in rdb_saves or rdb_last_save_time. */
-#include "config.h"
-
 #include <stdio.h>
 #include <string.h>
 

@@ -1,7 +1,5 @@
 /* Checks whether an automatic failover would get enough votes: a verdict, then a row per voter.
  * Sentinels get CKQUORUM. A cluster has no such command, so its verdict comes from the model. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,8 +3,6 @@
  * step starts only when a poll has confirmed the previous one. No step changes a setting, so an
  * interruption leaves nothing to restore, and a new :repoint continues from the servers' state.
  */
-#include "config.h"
-
 #include "actions/action/repoint_private.h"
 
 #include <stdio.h>

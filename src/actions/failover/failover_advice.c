@@ -1,7 +1,5 @@
 /* Advises the operator whether to wait or to fail over, based on the group's problems and its
  * status line. */
-#include "config.h"
-
 #include "actions/failover/failover_summary_private.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/peer_report.h"

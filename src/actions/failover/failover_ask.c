@@ -13,8 +13,6 @@
  *   CONFIG SET WORD WORD     no setting has that name (config.c:configSetCommand)
  *
  * So in Redis 5.0 to 7.2 and Valkey 8.0. */
-#include "config.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 

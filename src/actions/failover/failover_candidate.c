@@ -1,7 +1,5 @@
 /* Decides when the Sentinels must be steered to the best replica (ranking.h), and refuses a switchover
  * that would harm clients. An emergency failover is not refused, but its dialog shows the harm. */
-#include "config.h"
-
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "actions/failover/failover.h"

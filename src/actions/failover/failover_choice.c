@@ -1,6 +1,4 @@
 /* Lists the candidates that the arrow keys of the failover dialog step through. */
-#include "config.h"
-
 #include "actions/failover/failover.h"
 
 /* Only a graceful switchover can make a Sentinel promote a given replica. If a missing permission

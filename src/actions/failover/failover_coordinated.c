@@ -1,7 +1,5 @@
 /* Monitors SENTINEL FAILOVER COORDINATED through the master's INFO. The master performs this
  * failover, and the Sentinels do not learn why it fails. */
-#include "config.h"
-
 #include <string.h>
 
 #include "base/mem.h"

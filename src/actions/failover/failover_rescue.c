@@ -1,8 +1,6 @@
 /* Emergency failover after a master restarted empty. A replica keeps the data only for the seconds
  * until its resync, so this failover neither pauses writes nor waits for the replica to catch
  * up. */
-#include "config.h"
-
 #include "base/units.h"
 #include "actions/failover/failover.h"
 

@@ -1,7 +1,5 @@
 /* Builds the summary of the failover dialog: old and new master, data loss, client impact and
  * checks, and after the confirmation the checklist. */
-#include "config.h"
-
 #include "base/text.h"
 #include "base/units.h"
 #include "model/endpoint/client_endpoint.h"

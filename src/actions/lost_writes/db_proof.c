@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/db_proof.h"
 
 #include "base/hash.h"

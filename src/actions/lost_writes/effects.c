@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/effects.h"
 
 #include <ctype.h>

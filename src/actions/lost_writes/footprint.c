@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/footprint.h"
 
 #include <stdlib.h>

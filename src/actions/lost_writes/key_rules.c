@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/key_rules.h"
 
 #include <ctype.h>

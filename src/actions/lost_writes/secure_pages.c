@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/secure_pages.h"
 
 #include <stdint.h>

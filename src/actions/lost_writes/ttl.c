@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/ttl.h"
 
 #include "actions/lost_writes/command_words.h"

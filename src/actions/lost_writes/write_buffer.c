@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/lost_writes/write_buffer.h"
 
 #include <stdio.h>

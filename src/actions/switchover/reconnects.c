@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "actions/switchover/reconnects.h"
 
 #include <stdio.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "analysis/health/connect_advice.h"
 
 #include "analysis/health/health.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "analysis/reach/hosts.h"
 
 #include <stdlib.h>

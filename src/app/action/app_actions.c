@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/action/app_actions.h"
 
 #include <poll.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/action/app_advice.h"
 
 #include "actions/action/dry_run.h"

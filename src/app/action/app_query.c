@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/action/app_query.h"
 
 #include <string.h>

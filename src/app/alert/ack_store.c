@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/alert/ack_store.h"
 
 #include <stdio.h>

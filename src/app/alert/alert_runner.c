@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/alert/alert_runner.h"
 
 #include <errno.h>

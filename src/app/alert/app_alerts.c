@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/alert/app_alerts.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/alert/wanted_replicas.h"
 
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/cli/run.h"
 
 #include <stdio.h>

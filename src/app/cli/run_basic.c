@@ -1,6 +1,4 @@
 /* The basic modes: --once, --events, --dump and the screen. */
-#include "config.h"
-
 #include <errno.h>
 #include <stdio.h>
 #include <sys/ioctl.h>

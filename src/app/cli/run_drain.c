@@ -1,6 +1,4 @@
 /* --drain: switches over all masters of a host, using src/app/maintenance/drain.c. */
-#include "config.h"
-
 #include "app/cli/run_commands.h"
 
 #include "analysis/endpoint/describe.h"

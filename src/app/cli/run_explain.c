@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/cli/run_explain.h"
 
 #include <errno.h>

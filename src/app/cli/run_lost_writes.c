@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/cli/run_lost_writes.h"
 
 #include <dirent.h>

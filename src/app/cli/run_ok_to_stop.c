@@ -1,7 +1,5 @@
 /* --ok-to-stop: runs the stop check once. With --within, repeats it while an obstacle is
  * temporary. */
-#include "config.h"
-
 #include "app/cli/run_gate.h"
 
 #include <stdio.h>

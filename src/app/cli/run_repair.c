@@ -1,6 +1,4 @@
 /* --repair: finishes or rolls back a switchover that was interrupted. */
-#include "config.h"
-
 #include <string.h>
 
 #include "app/cli/run_commands.h"

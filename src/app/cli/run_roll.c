@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/cli/run_roll.h"
 
 #include "app/app.h"

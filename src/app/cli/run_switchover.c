@@ -1,6 +1,4 @@
 /* --switchover: replaces one master with one of its replicas. */
-#include "config.h"
-
 #include "app/cli/run_commands.h"
 
 #include "base/clock.h"

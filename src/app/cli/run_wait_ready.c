@@ -1,6 +1,4 @@
 /* --wait-ready: checks readiness (rejoin.h) after each poll, and prints what is still missing. */
-#include "config.h"
-
 #include "app/cli/run_gate.h"
 
 #include "app/net/ambiguity.h"

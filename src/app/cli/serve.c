@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/cli/serve.h"
 
 #include <stdio.h>

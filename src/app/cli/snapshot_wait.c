@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/cli/snapshot_wait.h"
 
 #include "app/app.h"

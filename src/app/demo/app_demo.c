@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/demo/app_demo.h"
 
 #include <string.h>

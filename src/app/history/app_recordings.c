@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/app_recordings.h"
 
 #include <stdio.h>

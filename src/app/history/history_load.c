@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/history_load.h"
 
 #include <stdlib.h>

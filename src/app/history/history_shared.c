@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/history_shared.h"
 
 #include <errno.h>

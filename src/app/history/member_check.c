@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/member_check.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/members_file.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/history/target_fallback.h"
 
 #include <stdio.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/inventory/inventory_watch.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/logs/app_logs.h"
 
 #include <stdlib.h>

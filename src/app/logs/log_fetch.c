@@ -1,7 +1,5 @@
 /* Background jobs and the event loop take turns. Only the loop starts and kills commands, because
  * it reaps all children. */
-#include "config.h"
-
 #include "app/logs/log_fetch.h"
 
 #include <errno.h>

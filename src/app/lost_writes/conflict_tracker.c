@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/conflict_tracker.h"
 
 #include <stdio.h>

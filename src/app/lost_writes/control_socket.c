@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/control_socket.h"
 
 #include <errno.h>

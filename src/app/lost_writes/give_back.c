@@ -1,7 +1,5 @@
 /* Manages a give-back of lost writes: the connection to the new master, and the operator's
  * decisions. */
-#include "config.h"
-
 #include "app/lost_writes/give_back.h"
 
 #include <stdarg.h>

@@ -7,8 +7,6 @@
  * If a key changes after WATCH, EXEC does nothing, and a smaller batch is tried. After a disconnect
  * no write is applied twice: the retry finds the marker in the replication stream, or WATCH aborts
  * one of the two transactions. When saving to a file, only the checks run. */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

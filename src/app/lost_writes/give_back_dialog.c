@@ -1,7 +1,5 @@
 /* Fills the give-back dialog: which lost writes are stored, which can be applied to the new master,
  * and which the operator must review. */
-#include "config.h"
-
 #include <string.h>
 
 #include "actions/action/support.h"

@@ -1,7 +1,5 @@
 /* Formats the give-back result for one key as text or JSON. Key names are user data, and are never
  * logged. */
-#include "config.h"
-
 #include <ctype.h>
 #include <jansson.h>
 #include <stdlib.h>

@@ -1,7 +1,5 @@
 /* Makes the give-back plan: reads the new master's capabilities, builds the key groups in a thread,
  * and checks them for conflicts. */
-#include "config.h"
-
 #include <string.h>
 
 #include "app/app.h"

@@ -4,8 +4,6 @@
  * - WATCH detects expiring keys, but not fields. So fields that writes use must not expire soon.
  * - A saved file may be loaded at any time, so the data that its writes use must never expire.
  * - A lowered proto-max-bulk-len could make a write fail after others of its group have run. */
-#include "config.h"
-
 #include "base/mem.h"
 #include "actions/lost_writes/command_words.h"
 #include "app/lost_writes/give_back_private.h"

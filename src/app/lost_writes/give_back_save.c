@@ -1,7 +1,5 @@
 /* Saves lost writes to two files with mode 0600: one with the writes that are safe to apply, and
  * one with the writes that need a review. */
-#include "config.h"
-
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>

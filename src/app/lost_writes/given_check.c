@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/given_check.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/old_stream.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/peer_writes.h"
 
 #include <stdio.h>

@@ -1,7 +1,5 @@
 /* A master that is watched for signs of a failover. Replication offsets come from the regular
  * polls, and from faster ROLE polls if the backlog is small. */
-#include "config.h"
-
 #include "app/lost_writes/prefetch.h"
 
 #include <ev.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/service_command.h"
 
 #include <pwd.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/stream_log.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/write_list.h"
 
 #include <jansson.h>

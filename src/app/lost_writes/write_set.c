@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/lost_writes/write_set.h"
 
 #include <stdio.h>

@@ -1,7 +1,5 @@
 /* Fills the drain dialog: the planned switchovers, their progress, and whether the host can be
  * rebooted. */
-#include "config.h"
-
 #include <stdarg.h>
 #include <string.h>
 

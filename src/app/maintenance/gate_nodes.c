@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/maintenance/gate_nodes.h"
 
 #include <stdlib.h>

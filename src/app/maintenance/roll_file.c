@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/maintenance/roll_file.h"
 
 #include <dirent.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/maintenance/roll_session.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/net/ambiguity.h"
 
 #include <string.h>

@@ -1,6 +1,4 @@
 /* Writes a redis-cli call with the options of redoubt's own connection, and without its secrets. */
-#include "config.h"
-
 #include <limits.h>
 
 #include "app/app.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/net/network.h"
 
 #include <stdlib.h>

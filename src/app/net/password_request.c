@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/net/password_request.h"
 
 #include "base/text.h"

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/net/secret_reload.h"
 
 #include <stdlib.h>

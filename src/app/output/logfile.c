@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/output/logfile.h"
 
 #include <errno.h>

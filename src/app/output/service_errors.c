@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/output/service_errors.h"
 
 #include <stdio.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/preflight/preflight_run.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/recording/replay.h"
 
 #include <errno.h>

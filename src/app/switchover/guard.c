@@ -1,6 +1,4 @@
 /* Starts the guard process, and sends it the progress of the switchover. */
-#include "config.h"
-
 #include "app/switchover/guard.h"
 
 #include <errno.h>

@@ -1,6 +1,4 @@
 /* The guard process. Unlike redoubt's event loop, this code may block. */
-#include "config.h"
-
 #include <errno.h>
 #include <poll.h>
 #include <signal.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/guard_protocol.h"
 
 #include <string.h>

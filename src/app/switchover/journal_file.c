@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/journal_file.h"
 
 #include <dirent.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/journal_scan.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/placeholder_replicas.h"
 
 #include <stdio.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/queued_demotion.h"
 
 #include <stdio.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/recovery_run.h"
 
 #include <stdlib.h>

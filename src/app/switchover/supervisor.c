@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "app/switchover/supervisor.h"
 
 #include <stdlib.h>

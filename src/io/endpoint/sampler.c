@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/endpoint/sampler.h"
 
 #include <stdlib.h>

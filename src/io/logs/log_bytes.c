@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/logs/log_bytes.h"
 
 #define ZLIB_CONST

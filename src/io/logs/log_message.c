@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/logs/log_message.h"
 
 #include <string.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/logs/log_time.h"
 
 #include <time.h>

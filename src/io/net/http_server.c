@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/http_server.h"
 
 #include <errno.h>

@@ -14,7 +14,6 @@
  *
  * Here: reports, the way down, the hub and the interface. The way up is in link_connect.c and
  * link_greeting.c; what is asked and when it is late, in link_pending.c; bytes in link_io.c. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include <stdio.h>

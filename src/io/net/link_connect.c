@@ -1,5 +1,4 @@
 /* From an address to a connection: name, addresses in turn, handshake. The greeting follows. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include <errno.h>

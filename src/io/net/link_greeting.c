@@ -1,6 +1,5 @@
 /* From a connection to a link that is up: AUTH with each candidate in turn, or PING where there is
  * nothing to try; then PSUBSCRIBE where events are wanted. And what a server may answer to that. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include <stdio.h>

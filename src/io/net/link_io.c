@@ -1,6 +1,5 @@
 /* Bytes and replies: what the socket gives goes through the reader to whoever asked; what was queued
  * goes out in one write. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include <stdio.h>

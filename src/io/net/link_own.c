@@ -1,5 +1,4 @@
 /* Operations on all links of this process. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include <netdb.h>

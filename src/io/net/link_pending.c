@@ -1,5 +1,4 @@
 /* What was asked and not answered, oldest first, and how long that may take. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include <stdio.h>

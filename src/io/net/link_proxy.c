@@ -1,5 +1,4 @@
 /* Runs the SOCKS5 handshake on a link that is connected to its proxy. */
-#include "config.h"
 #include "io/net/link_private.h"
 
 #include "base/mem.h"

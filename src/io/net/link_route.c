@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/link_route.h"
 
 #include <stdio.h>

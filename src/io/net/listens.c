@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/listens.h"
 
 #include <arpa/inet.h>

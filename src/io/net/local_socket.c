@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/local_socket.h"
 
 #include <errno.h>

@@ -3,7 +3,6 @@
  * result of its job; whether it was cancelled is the main thread's business alone. What threads
  * need of the resolver lives in `shared`, which the last of them frees, so that a look-up that
  * hangs in the C library outlives the resolver without harm. */
-#include "config.h"
 #include "io/net/resolver.h"
 
 #include <netdb.h>

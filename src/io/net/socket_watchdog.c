@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/socket_watchdog.h"
 
 #include <fcntl.h>

@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/net/stream.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/stream_slot.h"
 
 #include <stdlib.h>

@@ -1,8 +1,6 @@
 /* Reads a replication stream: connects, checks INFO, sends PSYNC and passes on the bytes. If the
  * server closes a working connection, the tail reconnects immediately and resumes. Any other
  * failure ends the tail. */
-#include "config.h"
-
 #include "io/net/tail.h"
 
 #include <ev.h>

@@ -4,7 +4,6 @@
  * - keeps the first bytes, which tell a server that speaks no TLS;
  * - knows when the socket is empty (a read came back short), so that a reply of one segment costs
  *   one system call, as it does without TLS. */
-#include "config.h"
 #include "io/net/tls.h"
 
 #include <arpa/inet.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/tls_names.h"
 
 #include <arpa/inet.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/net/tls_trust.h"
 
 #include <ctype.h>

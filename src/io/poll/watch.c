@@ -7,7 +7,6 @@
  * Nothing here follows the model at once: a sink call only sets a flag, and the ev_prepare step at
  * the end of the turn adds and drops links. So no link is freed, and no pointer into the model is
  * held, while a callback of a link runs. */
-#include "config.h"
 #include "io/net/address_map.h"
 #include "io/poll/watch_private.h"
 

@@ -1,7 +1,6 @@
 /* Finds a data node's address in its own network, when redoubt reaches the node through a forwarded
  * port and no Sentinel lists it. Uses the local address of the replication link (laddr, Redis
  * 6.2+), unless replica-announce-ip and -port override it. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <stdio.h>

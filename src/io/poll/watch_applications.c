@@ -1,6 +1,5 @@
 /* Requests CLIENT LIST while a node's clients are on the screen, or to find the client behind a
  * problem. */
-#include "config.h"
 #include "analysis/clients/client_recovery.h"
 #include "io/poll/watch_private.h"
 

@@ -3,7 +3,6 @@
  * polled in every round, but mostly with a brief INFO (model/brief_info.h). A brief reply that
  * shows a change is discarded, and a full INFO is requested immediately.
  */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

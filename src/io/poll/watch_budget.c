@@ -1,5 +1,4 @@
 /* Decides when optional requests must yield to a server's own clients. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -1,6 +1,5 @@
 /* Reports TLS certificates to the model, and repeats the handshake periodically: see
  * model/certificate.h. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -1,5 +1,4 @@
 /* Requests again the reports that a change has outdated (model/change.h). */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "model/change.h"

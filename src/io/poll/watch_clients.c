@@ -1,5 +1,4 @@
 /* Requests CLIENT LIST or another long reply for a caller. The reply does not enter the model. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <stdlib.h>

@@ -1,7 +1,6 @@
 /* Detects unchanged CLUSTER NODES replies by their hash, because parsing all of them takes
  * quadratic time. In a stable cluster one reply is parsed in full, and only the "myself" line of
  * the others. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <string.h>

@@ -1,5 +1,4 @@
 /* Tests whether a master still accepts new connections: see model/connect_probe.h. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -1,6 +1,5 @@
 /* Optional requests that the minimal ACL does not allow. They find the client that causes errors,
  * and unknown Sentinels that also monitor a master. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -1,5 +1,4 @@
 /* Masters and shards: their questions of the first time, and whether they are in trouble. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <stdlib.h>

@@ -1,6 +1,5 @@
 /* Asking more often where something is wrong, within a budget; and the role of a replica that is
  * being promoted. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -1,6 +1,5 @@
 /* Finds the client that started a manual failover, from CLIENT LIST of the server that got the
  * command. When redoubt starts a failover, it names its connection after the operator. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <string.h>

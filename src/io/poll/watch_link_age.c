@@ -1,5 +1,4 @@
 /* Requests the age of replication links: see model/replication/link_age.h. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "model/replication/link_age.h"

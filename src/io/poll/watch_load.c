@@ -1,6 +1,5 @@
 /* Polls a master's commandstats and slow logs while the master seems slow or its load is on the
  * screen. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -1,6 +1,5 @@
 /* Replies, messages and link states to observations, and those to the sink; replies to actions to
  * whoever sent them. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <inttypes.h>

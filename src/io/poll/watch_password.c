@@ -1,6 +1,5 @@
 /* Detects that a server without a password has been given one. Existing connections stay logged in,
  * so the check needs a new connection. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

@@ -4,7 +4,6 @@
  * nodes are no long turn of the loop; a small fleet has one slice. Each slice starts with cold processor
  * caches, so a large fleet has larger slices, except with --low-bandwidth. A master and its replicas share a slice,
  * and the replicas are polled just after the master, so that their offsets can be compared (lag_meter.h). */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <string.h>

@@ -4,7 +4,6 @@
  * The reply to CONFIG GET dir starts a background job, because the directory may be a dead mount.
  * When the job has ended, the setting is requested again, and that reply carries the result into
  * the model and the recording. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <limits.h>

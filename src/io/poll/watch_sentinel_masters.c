@@ -2,7 +2,6 @@
  * and nothing changes. A change shows in the Sentinel's INFO, which has each master's address,
  * state and member counts, or in an event, which a Sentinel publishes for a new setting or
  * epoch. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <string.h>

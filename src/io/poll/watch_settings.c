@@ -1,5 +1,4 @@
 /* Decides when to request which settings with CONFIG GET: see model/node_settings.h. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <string.h>

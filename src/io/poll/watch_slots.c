@@ -1,6 +1,5 @@
 /* Polls the key counts of open slots and atomic slot migrations. Also polls slot statistics while
  * they are on the screen or a shard is hot. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <stdio.h>

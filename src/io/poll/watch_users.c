@@ -1,5 +1,4 @@
 /* Polls the ACL user names and rules of a master and its replicas: see model/acl_users.h. */
-#include "config.h"
 #include "io/poll/watch_private.h"
 
 #include <string.h>

@@ -1,6 +1,4 @@
 /* Who is written to: one target for each master that is wanted, told of as the model changes. */
-#include "config.h"
-
 #include <stdlib.h>
 
 #include "base/clock.h"

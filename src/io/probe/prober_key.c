@@ -1,6 +1,4 @@
 /* The keys of the probe: one a master, in a cluster in a slot of the shard. */
-#include "config.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 

@@ -1,6 +1,4 @@
 /* One write of the probe: whom it goes to, what comes back, and how it ends. */
-#include "config.h"
-
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>

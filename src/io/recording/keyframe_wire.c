@@ -1,7 +1,5 @@
 /* The encoding of key frames: members by table, and from tables to bytes. keyframe_read.c is the way
  * back. */
-#include "config.h"
-
 #include "io/recording/keyframe_private.h"
 
 #include <string.h>

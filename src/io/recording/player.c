@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/recording/player.h"
 
 #include <errno.h>

@@ -1,5 +1,4 @@
 /* Here: what goes into the file and when. How it gets there is in recording_writer.c. */
-#include "config.h"
 #include "io/recording/recorder.h"
 
 #include <stdlib.h>

@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/recording/recording.h"
 
 #define OPENSSL_SUPPRESS_DEPRECATED

@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/recording/recording_delta.h"
 
 #include <string.h>

@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/recording/recording_entry.h"
 
 #include <stdlib.h>

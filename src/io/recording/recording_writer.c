@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/recording/recording_writer.h"
 
 #include <errno.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/cluster.h"
 
 #include <stdlib.h>

@@ -1,4 +1,3 @@
-#include "config.h"
 #include "io/redis/credentials.h"
 
 #include <stdlib.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/parse.h"
 
 #include <stdarg.h>

@@ -5,8 +5,6 @@
  *
  * hiredis's reader says what is wrong in the grammar; the bounds are all here, since 0.14 has none
  * and later ones have others. */
-#include "config.h"
-
 #include "io/redis/reply.h"
 
 #include <hiredis/hiredis.h>

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/info.h"
 #include "io/redis/sentinel.h"
 

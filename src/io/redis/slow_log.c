@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "io/redis/slow_log.h"
 
 #include <inttypes.h>

@@ -3,8 +3,6 @@
  * a switch, else has the highest epoch, else leads no failover: a leader holds the new epoch, but
  * names the old master until the end.
  */
-#include "config.h"
-
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,5 +1,3 @@
-#include "config.h"
-
 #include "model/sentinel/repeated_list.h"
 
 #include <string.h>
