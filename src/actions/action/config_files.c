@@ -45,12 +45,9 @@ static enum deployment_kind kind_of(const struct model *m, const struct group *g
 
 static bool has_files(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->info_at_ms != 0 && !server_role_persistence_error(n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->info_at_ms != 0 && !server_role_persistence_error(n))
 			return true;
-	}
 	return false;
 }
 

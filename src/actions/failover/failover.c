@@ -36,10 +36,8 @@ enum role failover_reported_role(const struct model *m, const struct node *n, in
 bool failover_hides_replicas(const struct model *m, const struct group *g)
 {
 	size_t hidden = 0;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		hidden += n != NULL && n->is_hidden && n->id != g->master_id;
-	}
+	FOR_EACH_MEMBER(n, m, g)
+		hidden += n->is_hidden && n->id != g->master_id;
 	return hidden > 0 && hidden + 1 == g->member_count;
 }
 

@@ -236,12 +236,9 @@ static bool may_leave_writable(const struct model *m, const struct group *g)
 	if (!master_responds(m, g) || !server_config_matters(m, master, CONFIG_READ_ONLY) ||
 	    master->config[CONFIG_READ_ONLY] != FACT_UNKNOWN)
 		return false;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && node_says_replica(n) && n->info.read_only == 0)
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_says_replica(n) && n->info.read_only == 0)
 			return true;
-	}
 	return false;
 }
 

@@ -131,9 +131,8 @@ size_t failover_attached(const struct action *a, const struct model *m, const st
 {
 	size_t attached = 0;
 	*of = 0;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-		if (n == NULL || n == master || !failover_is_another(m, a, n))
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n == master || !failover_is_another(m, a, n))
 			continue;
 		(*of)++;
 		attached += is_attached(m, n, master);

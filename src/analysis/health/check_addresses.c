@@ -86,10 +86,8 @@ static bool replicas_are_cut_off(const struct model *m, const struct group *g)
 {
 	bool found = false;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (!n || !server_is_replica(n))
+	FOR_EACH_MEMBER(n, m, g) {
+		if (!server_is_replica(n))
 			continue;
 		if (!server_was_unlinked(n) || n->info.sync_in_progress == 1 ||
 		    server_was_loading(n) || may_be_connecting(m, n))
@@ -174,11 +172,7 @@ void find_address_problems(const struct model *m, const struct group *g, struct 
 		return;
 	if (node_has_slots(master))
 		find_wrong_port(m, g, master, list);
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (!n)
-			continue;
+	FOR_EACH_MEMBER(n, m, g) {
 		if (g->view_count > 0)
 			find_duplicate(m, g, n, list);
 		if (address_has_moved(m, n))

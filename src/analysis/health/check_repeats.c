@@ -85,13 +85,10 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 static const struct node *restarted_replica(const struct model *m, const struct group *g,
 					    const struct node *master, int64_t gap_s)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n != master && n->info.uptime_s >= 0 && n->info.uptime_s <= 2 * gap_s &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (n != master && n->info.uptime_s >= 0 && n->info.uptime_s <= 2 * gap_s &&
 		    n->info.uptime_s < master->info.uptime_s / 2)
 			return n;
-	}
 	return NULL;
 }
 

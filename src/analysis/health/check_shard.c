@@ -10,10 +10,8 @@ static void find_barred_replicas(const struct model *m, const struct group *g,
 	const struct node *first = NULL;
 	int64_t count = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (!n || n == master)
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n == master)
 			continue;
 		if (!n->member || !(n->member->flags & CFLAG_NOFAILOVER))
 			return;

@@ -38,12 +38,9 @@ int64_t node_noticed_down_since(const struct model *m, const struct node *n)
 
 int64_t shard_node_timeout_ms(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->config[CONFIG_NODE_TIMEOUT] > 0)
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->config[CONFIG_NODE_TIMEOUT] > 0)
 			return n->config[CONFIG_NODE_TIMEOUT];
-	}
 	return 0;
 }
 

@@ -90,7 +90,7 @@ static bool report_down(struct headline_ctx *t)
 		return report_successor(t, &t->state);
 	/* If the promoted node itself died during the failover, do not name it as the successor. */
 	t->about.other_id = model_node(t->m, new_id) != n ? new_id : 0;
-	return headline_choose(t, LINE_REPLACING);
+	return headline_choose(t, t->d->kind == KIND_SENTINEL ? LINE_REPLACING : LINE_DOWN);
 }
 
 /* --- only redoubt is known to have lost the master -------------------------------------------- */
