@@ -337,7 +337,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 		regroup_all(m);
 	if ((m->changed & TOPIC_TOPOLOGY) && deployments_merge_promoted(m))
 		regroup_all(m);
-	if ((m->changed & TOPIC_HEALTH) && (n = node_get(m, obs->node_id)) != NULL)
+	if ((m->changed & TOPIC_HEALTH) && (n = node_get(m, obs->node_id)) != NULL &&
+	    deployment_get(m, n->deployment_id)->member_count <= CLAIMS_KEPT_NODES) /* else at the next tick */
 		access_update(m, deployment_get(m, n->deployment_id));
 	import_copies_observe(m, obs);
 	answer_expire(m, node_get(m, obs->node_id));

@@ -101,6 +101,9 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 {
 	enum presence before = node_presence(n);
 	bool turned = link_update(m, &n->link, obs);
+	/* A forwarded port acknowledges requests itself. */
+	if (n->link.cause == LINK_CAUSE_HUNG && model_is_seen_from_outside(m, n->deployment_id))
+		n->link.cause = LINK_CAUSE_OTHER;
 	if (turned && node_is_connected(n) && (before != PRESENCE_CLOSED || n->link.resumed_ms == m->now_ms))
 		n->returned_ms = m->now_ms;
 	if (turned || before == PRESENCE_UNASKED)

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/store.h"
+#include "model/replication/full_resync.h"
 
 #define UNKNOWN "?"
 
@@ -218,6 +219,9 @@ static void store_numbers(struct model *m, const struct observation *obs, struct
 		bound_number(&value);
 		if (n->config[c] != value)
 			m->changed |= TOPIC_HEALTH;
+		if ((c == CONFIG_BUFFER_HARD || c == CONFIG_BUFFER_SOFT) && n->config[c] > 0 &&
+		    (value == 0 || value > n->config[c]))
+			full_resync_note_higher_limit(m, n);
 		n->config[c] = value;
 	}
 }

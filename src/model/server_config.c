@@ -8,6 +8,7 @@
 #include "model/load/load_history.h"
 #include "model/store.h"
 #include "model/server_timing.h"
+#include "model/replication/full_resync.h"
 
 static const struct {
 	const char *name;
@@ -260,6 +261,7 @@ int64_t server_config_poll_interval_ms(const struct model *m, const struct node 
 	bool is_urgent =
 	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
 	    (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
+	    (c == CONFIG_BUFFER_HARD && full_resync_overflowed_at(m, n)) ||
 	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
 	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER ||
 					  requires_too_many_replicas(m, n) || may_be_fenced(m, n)));

@@ -168,6 +168,7 @@ static const struct example {
     {sentinel, 75, 0, "not several new masters", "RECOVERED  2 new masters."},
     {sentinel, 115, 95, "wrong final verdict", FACTS "verdict none. the end."},
     {cluster, 55, 45, "wrong final verdict", FACTS "verdict unknown. the end."},
+    {limited, 65, 15, "false LIMITED", "LIMITED"},
     {hung, 25, 21, "false OK", "OK  Clients can write."},
     {hung, 25, 21, "a dead server is not shown", "WARNING"},
     {limited, 15, 26, "not down",

@@ -256,12 +256,12 @@ static void say_problem(struct topo_row *row, const struct view_context *c, cons
 	say(row, p->health, "%s", text);
 }
 
-static void say_reported(struct topo_row *row, const struct view_context *c, const struct node *n)
+static void say_reported(struct topo_row *row, const struct view_context *c, const struct node *n, enum health health)
 {
 	struct server_state s = server_state_of(c->model, n);
 	char age[UNITS_BYTES];
 
-	say(row, HEALTH_OK, s.phase != SERVER_SERVING ? "running" : s.reported_ms != 0 ? "up (peers, %s ago)" : "up (peers)",
+	say(row, health, s.phase != SERVER_SERVING ? "running" : s.reported_ms != 0 ? "up (peers, %s ago)" : "up (peers)",
 	    units_age(c->now_ms - s.reported_ms, age));
 }
 
@@ -274,7 +274,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	const char *brief = lead ? problem_row(lead->kind)->brief : NULL;
 
 	if (lead && lead->is_access && !(n->is_sentinel && node_rejects_us(n))) {
-		say_reported(row, c, n);
+		say_reported(row, c, n, lead->health);
 		return;
 	}
 	if (!lead)

@@ -70,7 +70,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const struct group *g = action_group(a, m);
 	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
 	const struct deployment *shown = model_deployment(m, a->on.deployment_id);
-	if (shown != NULL && shown->group_count == 0)
+	if (shown != NULL && shown->group_count == 0 && a->on.group_id == 0)
 		return action_block(a, "no master is known: fix what the status line reports first");
 	if (d == NULL)
 		return false;

@@ -207,7 +207,7 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	if (p->runs && !p->loads && p->old->is_hidden)
 		text_format(proof, sizeof(proof), "any writes to the old master since the promotion are LOST");
 	if (p->master->is_hidden && p->attached < p->replicas)
-		text_append(proof, sizeof(proof), "; %zu of %zu other replicas are linked so far", p->attached, p->replicas);
+		text_append(proof, sizeof(proof), "; %zu of %zu other replicas are already linked", p->attached, p->replicas);
 	text_append(old, sizeof(old), "; %s", proof);
 	action_end(a, p->writes ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",

@@ -144,10 +144,14 @@ static void report_files(struct recovery *r, uint64_t nodes, enum verification l
 	/* A fixed replicaof would be wrong after the Sentinels' next failover. */
 	if (r->journal->kind == KIND_SENTINEL &&
 	    (level == VERIFY_NO_FILE || r->journal->rewrite == REWRITE_TRY)) {
+		for (size_t i = 0; i < r->journal->node_count; i++)
+			if (nodes & NODE_BIT(i))
+				text_append(names, sizeof(names), "%s%s", names[0] ? ", " : "",
+					    RECOVERY_ADDR(r, i));
 		report(r, level,
-		       "a restart may restore the old role (%s), unless a start script or an "
+		       "a restart may restore the old role (%s) of %s, unless a start script or an "
 		       "operator sets it",
-		       why);
+		       why, names);
 		return;
 	}
 	for (size_t i = 0; i < r->journal->node_count; i++)

@@ -315,7 +315,8 @@ static bool is_quiet(const struct group *g, int64_t now_ms)
 	const struct comeback *c = &g->comeback;
 
 	return c->clients < c->writers && c->written_ms > c->ended_ms &&
-	       c->counted_ms > c->written_ms && now_ms - c->written_ms <= QUIET_MS;
+	       c->counted_ms - c->written_ms > OUTAGE_MIN_MS / 2 &&
+	       now_ms - c->written_ms <= QUIET_MS;
 }
 
 /*

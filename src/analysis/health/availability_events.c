@@ -58,8 +58,8 @@ static int64_t outage_start_ms(const struct model *m, const struct group *g, enu
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *n = model_node(m, g->master_id);
 
-	if (g->writes.looked ? contact_gap_start(d, m->now_ms) != 0
-			     : !deployment_saw_since(d, m->now_ms))
+	if (g->writes.looked && why != DENIED_CLUSTER ? contact_gap_start(d, m->now_ms) != 0
+						      : !deployment_saw_since(d, m->now_ms))
 		return 0;
 	if (why == DENIED_PAUSE)
 		return n->denials.paused_ms != 0 ? n->denials.paused_ms : n->link.last_reply_ms;
@@ -89,6 +89,9 @@ void availability_update_group(struct model *m, struct group *g)
 		w->since_ms = outage_start_ms(m, g, s.why);
 	else if (is_known ? !refused && s.why != DENIED_PAUSE
 			  : !w->refused && node_is_running(m, n) && !server_is_starting(m, n))
+		w->since_ms = 0;
+	if (refused &&
+	    w->since_ms <= contact_gap_start(model_deployment(m, g->deployment_id), m->now_ms))
 		w->since_ms = 0;
 	if (!is_known)
 		return;

@@ -226,8 +226,7 @@ static void build(struct headline_ctx *t, const struct model *m, const struct de
 {
 	/* Kept writes and limited access are standing matters, which accompany a statement. */
 	bool is_limited =
-	    !t->is_of_group &&
-	    (v->lead.is_access || (t->is_for_screen && v->lead.kind == PROBLEM_SEEN_FROM_OUTSIDE));
+	    !t->is_of_group && (v->lead.is_access || v->lead.kind == PROBLEM_SEEN_FROM_OUTSIDE);
 	const struct verdict healthy = {.lead.group_id = is_limited ? 0 : v->lead.group_id,
 					.kept_group_id = v->kept_group_id};
 	bool is_blip = problem_row(v->lead.kind)->event == EVENT_NO_CONTACT && t->is_for_screen &&
@@ -239,6 +238,8 @@ static void build(struct headline_ctx *t, const struct model *m, const struct de
 	t->d = d;
 	t->now_ms = now_ms;
 	t->hides_master = is_limited && access_describe(m, d, t->access, sizeof(t->access));
+	if (t->access[0] && !t->is_for_screen && !v->lead.is_access)
+		ADD(t->access, "; %s", v->text);
 	t->verdict =
 	    t->access[0] || (v->lead.kind == PROBLEM_WRITES_KEPT && !t->is_of_group) ? &healthy : v;
 	t->format = (struct format_ctx){

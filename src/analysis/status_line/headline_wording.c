@@ -205,8 +205,10 @@ static void say_second_master(const struct headline_ctx *t)
 	const struct node *old = f ? model_node(t->m, f->old_master_id) : NULL;
 
 	if (!old || t->d->kind != KIND_SENTINEL || !server_acts_as_master(old) ||
-	    node_is_master_of(t->m, old, t->g) ||
-	    !(lead->of_master || problem_row(lead->kind)->alert == ALERT_NO_WRITES) ||
+	    node_is_master_of(t->m, old, t->g) || lead->node_id == old->id ||
+	    lead->other_id == old->id ||
+	    (t->is_of_group && !lead->of_master &&
+	     problem_row(lead->kind)->alert != ALERT_NO_WRITES) ||
 	    group_promotes(t->m, t->g, old))
 		return;
 	const char *text = EXPAND(t, ABOUT(t, .node_id = old->id, .group_id = t->g->id),
@@ -274,7 +276,7 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 	if (n == t->all.busy)
 		return true;
 	if (t->change && !t->line.names_old_master)
-		return node_is_unresponsive(ordered) &&
+		return node_is_unresponsive(ordered) && node_hangs(n) == node_hangs(ordered) &&
 		       (n == ordered || nodes_share_host(n, ordered) || t->h->step_count == 1);
 	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
 		return true;
@@ -331,9 +333,9 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 			       ? "{node}[ and {others} more] {does|do} not answer"
 			       : "{node}[ and {others} more] {is|are} down"));
 		say(t, NULL, text, text,
-		    t->all.without_writes > 0 ? ""
-		    : down->count > 1         ? EXPAND(t, down, "{count} servers do not answer")
-					      : text);
+		    t->all.without_writes > 0 && t->all.masters_down == 0 ? ""
+		    : down->count > 1 ? EXPAND(t, down, "{count} servers do not answer")
+				      : text);
 	}
 	if (!headline_has_change(t) || (t->change && t->change->group_id == f->group_id) ||
 	    leads(t, failover_replaced_ms(f)) != is_leading)
@@ -478,7 +480,10 @@ static void word_state(const struct headline_ctx *t, const struct kept_writes *k
 static bool say_activity(const struct headline_ctx *t, bool has_room)
 {
 	const struct node *n =
-	    t->line.topic == HEADLINE_HEALTHY ? headline_node_in_progress(t) : NULL;
+	    t->line.topic == HEADLINE_HEALTHY ? headline_node_in_progress(t)
+	    : t->line.is_outage && t->h->waits && !t->line.note && server_is_loading(t->all.busy)
+		? t->all.busy
+		: NULL;
 	bool is_clause = t->all.busy && has_room &&
 			 !(t->h->quotes_lead && t->all.busy->id == t->verdict->lead.node_id) &&
 			 (!n || !t->h->text[0] || (t->h->todo[0] && !t->h->waits));

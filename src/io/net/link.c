@@ -231,7 +231,8 @@ enum link_cause link_cause(const struct link *l)
 		return LINK_CAUSE_NONE;
 	if (l->stream.cause != LINK_CAUSE_NONE)
 		return l->stream.cause;
-	if (l->shown == LINK_SILENT && !link_has_proxy(l) && stream_reached_other_host(&l->stream))
+	if (l->shown == LINK_SILENT && !link_has_proxy(l) && endpoint_equal(&l->config.addr, &l->config.identity) &&
+	    stream_reached_other_host(&l->stream))
 		return LINK_CAUSE_HUNG;
 	return l->refused ? LINK_CAUSE_REFUSED : LINK_CAUSE_OTHER;
 }

@@ -441,6 +441,8 @@ static void parse_info_cache(struct parser *p, const struct reply *r, struct obs
 	const struct info_facts *f = &p->info;
 
 	obs->u.relayed = &p->relayed;
+	if (r->type != REPLY_ARRAY || (r->element_count > 0 && !reply_is_text(r->elements[0])))
+		malformed(p, obs, "expected a master's name and its reports, got %s", type_name(r));
 	for (size_t i = r->element_count == 2 ? r->elements[1]->element_count : 0; i-- > 0;) {
 		const struct reply *e = r->elements[1]->elements[i];
 
@@ -458,6 +460,8 @@ static void parse_info_cache(struct parser *p, const struct reply *r, struct obs
 static void parse_shards(struct parser *p, const struct reply *r, struct observation *obs)
 {
 	obs->u.relayed = &p->relayed;
+	if (r->type != REPLY_ARRAY || (r->element_count > 0 && !reply_value(r->elements[0], "nodes")))
+		malformed(p, obs, "expected a list of shards, got %s", type_name(r));
 	for (size_t i = 0; i < r->element_count; i++) {
 		const struct reply *nodes = reply_value(r->elements[i], "nodes");
 

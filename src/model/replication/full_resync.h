@@ -47,4 +47,9 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 bool replication_fault_text(const struct model *m, const struct node *n, int64_t now_ms,
 			    char out[static REPLICATION_FAULT_BYTES], int64_t *since_ms);
 
+/* Returns a replica whose last attempt overflowed that master's output buffer, or NULL. */
+const struct node *full_resync_overflowed_at(const struct model *m, const struct node *master);
+/* Failures under a lower limit say nothing about the attempt that runs now. */
+void full_resync_note_higher_limit(struct model *m, const struct node *master);
+
 #endif

@@ -55,6 +55,24 @@ static bool exceeds_output_buffer(const struct node *master, int64_t bytes, int6
 		span_ms / 1000 >= server_config_of(master, CONFIG_BUFFER_SOFT_S, NULL));
 }
 
+const struct node *full_resync_overflowed_at(const struct model *m, const struct node *master)
+{
+	const struct group *g = model_group(m, master->group_id);
+
+	if (!g)
+		return NULL;
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->upstream_id == master->id && n->sync.has_overflowed && n->sync.tries > 1)
+			return n;
+	return NULL;
+}
+
+void full_resync_note_higher_limit(struct model *m, const struct node *master)
+{
+	for (const struct node *n; (n = full_resync_overflowed_at(m, master));)
+		node_get(m, n->id)->sync.tries = 1;
+}
+
 /* Finds out what ended the previous attempt, if there was one. */
 static void begin_attempt(const struct model *m, const struct node *master, struct node *n)
 {

@@ -47,12 +47,12 @@ static bool is_pending(const struct moment *m, const char *addr)
 
 	for (size_t cursor = 0; (n = model_next_member(m->model, m->deployment_id, &cursor));)
 		if (strcmp(endpoint_format(&n->addr, text), addr) == 0)
-			return node_status(n) == STATUS_PENDING;
+			return node_status(n) == STATUS_PENDING || (n->is_hidden && !n->said_down);
 	return false;
 }
 
 /* Exempts authentication errors: such a master still serves its clients. Nor is a master lost while
- * redoubt's first connection to it has no result. */
+ * redoubt's first connection to it has no result, or while it is out of reach and no peer flags it. */
 static void lost_master_is_not_ok(const struct moment *m)
 {
 	const json_t *master;

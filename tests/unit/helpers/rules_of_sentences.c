@@ -56,7 +56,8 @@ static bool is_recovery_notice(const char *headline)
 		 strncmp(headline, "SWITCHOVER ", 11) == 0) &&
 		strstr(headline, " as master ")) ||
 	       (strncmp(headline, "WARNING ", 8) == 0 &&
-		(strstr(headline, " is master;") || strstr(headline, " is master since ")));
+		(strstr(headline, " is master;") || strstr(headline, " as master;") ||
+		 strstr(headline, " is master since ")));
 }
 
 static void headline_is_an_alert(const struct moment *m)
@@ -65,7 +66,8 @@ static void headline_is_an_alert(const struct moment *m)
 	const json_t *alert;
 	size_t i;
 
-	if (is_recovery_notice(headline))
+	/* Limited access is summed up once, while each server keeps its alert. */
+	if (is_recovery_notice(headline) || strncmp(headline, "LIMITED ", 8) == 0)
 		return;
 	json_array_foreach(
 	    m->alerts, i,

@@ -184,6 +184,10 @@ static void other_captures(void **state)
 
 			snprintf(file, sizeof(file), "cluster-%s-%s.resp", versions[i % 3], kinds[i / 3]);
 			obs = captured_parse(p, file, q, 1);
+			if (q == ASK_CLUSTER_SHARDS && i < 3) {
+				assert_int_equal(obs.answer, ANSWER_OK);
+				continue;
+			}
 			assert_int_equal(obs.answer, q == ASK_ACTION ? ANSWER_OK : ANSWER_MALFORMED);
 			assert_non_null(obs.text);
 		}
