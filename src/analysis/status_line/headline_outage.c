@@ -200,11 +200,7 @@ bool headline_no_failover(struct headline_ctx *t)
 	t->about = why->problem;
 	h->since_ms = why->problem.since_ms;
 	headline_describe_blocker(t, why, t->detail);
-	headline_choose(t, h->unprotected ? LINE_NO_FAILOVER : LINE_FAILOVER_DOUBTED);
-	/* No other clause names those servers. */
-	if (why->problem.kind == PROBLEM_REPLICAS_DOWN)
-		t->line.shortest = NULL;
-	return true;
+	return headline_choose(t, h->unprotected ? LINE_NO_FAILOVER : LINE_FAILOVER_DOUBTED);
 }
 
 static bool implies_no_failover(const struct headline_ctx *t)

@@ -280,12 +280,11 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 		       (n == ordered || nodes_share_host(n, ordered) || t->h->step_count == 1);
 	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
 		return true;
-	if (blocker && (n->is_sentinel ? is_lack_of_votes(blocker)
-				       : blocker->kind == PROBLEM_REPLICAS_DOWN &&
-					     n->group_id == blocker->group_id))
+	if (blocker && n->is_sentinel && is_lack_of_votes(blocker))
 		return true;
-	return (n->id == t->verdict->lead.node_id && !t->h->unprotected) || is_named(t, n->id) ||
-	       (t->counts_exits && !node_hangs(n));
+	return (n->id == t->verdict->lead.node_id && !t->h->unprotected &&
+		t->line.topic != HEADLINE_CHANGE) ||
+	       is_named(t, n->id) || (t->counts_exits && !node_hangs(n));
 }
 
 /* Returns the other servers that are down: their count, and the latest of them. */
@@ -337,7 +336,8 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 		    : down->count > 1 ? EXPAND(t, down, "{count} servers do not answer")
 				      : text);
 	}
-	if (!headline_has_change(t) || (t->change && t->change->group_id == f->group_id) ||
+	if (!headline_has_change(t) || t->line.topic == HEADLINE_CHANGE ||
+	    (t->change && t->change->group_id == f->group_id) ||
 	    leads(t, failover_replaced_ms(f)) != is_leading)
 		return;
 	const struct problem *p =
@@ -508,8 +508,10 @@ void headline_word(struct headline_ctx *t)
 	h->topic = t->line.topic;
 
 	bool is_whole = !t->is_of_group && !t->is_electing && h->topic != HEADLINE_CHANGE;
-	bool has_news = is_whole && !t->line.is_outage && !t->verdict->lead.of_master &&
-			!t->line.counts_servers && h->health != HEALTH_UNKNOWN;
+	bool has_news =
+	    (is_whole || (!t->is_of_group && h->topic == HEADLINE_CHANGE && !t->line.effect)) &&
+	    !t->line.is_outage && !t->verdict->lead.of_master && !t->line.counts_servers &&
+	    h->health != HEALTH_UNKNOWN;
 	bool has_standing = is_whole && h->health <= HEALTH_WARNING;
 	const struct group *keeper =
 	    has_standing ? model_group(t->m, t->verdict->kept_group_id) : NULL;

@@ -5,6 +5,7 @@
 #include "analysis/state/server_state.h"
 #include "model/maintenance/roll_goal.h"
 #include "base/text.h"
+#include "tests/unit/helpers/config_said.h"
 
 #define LARGE      "used_memory:2000000000\r\n# Keyspace\r\ndb0:keys=9000000,expires=0\r\n"
 #define SHUTS_DOWN "shutdown_in_milliseconds:9000\r\n" LARGE
@@ -218,12 +219,15 @@ static void retry_names_the_buffer_only_if_the_writes_exceed_it(void **state)
 	for (int overflows = 0; overflows < 2; overflows++) {
 		struct world w = resyncing_world();
 
+		apply_config_reply(&w, 21001, "client-output-buffer-limit", "slave 268435456 0 0");
 		for (int poll = 1; poll <= 3; poll++) {
 			w.now += 4000;
 			sends(&w, SENDING, poll == 1 ? 3 : 4, overflows ? 280000000 : 9000000);
 			receives(&w, 2000 * poll, LARGE);
 		}
 		assert_has(line_of(&w).todo, overflows ? "client-output-buffer-limit" : "wait");
+		apply_config_reply(&w, 21001, "client-output-buffer-limit", "slave 0 0 0");
+		assert_has(line_of(&w).todo, "wait");
 		world_end(&w);
 	}
 }
@@ -241,6 +245,24 @@ static void late_start_finds_earlier_attempts(void **state)
 			 "Keyspace\r\n");
 	}
 	assert_has(line_of(&w).text, "output buffer likely overflows");
+	world_end(&w);
+}
+
+static void older_refusal_neither_hides_nor_dates_a_crash(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 5000;
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 1,
+		       "used_memory:9000\r\nmaxmemory:1000\r\nmaxmemory_policy:noeviction\r\n");
+	w.now += 30000;
+	link_refused(&w, 7001);
+	assert_has(line_of(&w).least, "7001");
+	w.now += 7000;
+	cluster_info(&w, 7002, false, 3);
+	cluster_info(&w, 7003, false, 3);
+	assert_string_equal(line_of(&w).effect, "writes fail (7 s)");
 	world_end(&w);
 }
 
@@ -272,6 +294,7 @@ int main(void)
 	    cmocka_unit_test(shutdown_explains_silence_for_as_long_as_a_save_takes),
 	    cmocka_unit_test(retry_names_the_buffer_only_if_the_writes_exceed_it),
 	    cmocka_unit_test(late_start_finds_earlier_attempts),
+	    cmocka_unit_test(older_refusal_neither_hides_nor_dates_a_crash),
 	    cmocka_unit_test(outage_is_partial_until_the_last_master_is_down),
 	};
 

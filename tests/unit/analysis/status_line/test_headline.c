@@ -137,7 +137,8 @@ static void recovery_without_replica_warns_of_no_failover(void **state)
 	tick(&w, 3000);
 	assert_has(
 	    rendered(&w, true),
-	    "WARNING | no automatic failover: no replica is up; 21002 replaced 21001 as master | ");
+	    "WARNING | no automatic failover: no replica is up; 21003 and 1 more do not answer; "
+	    "21002 replaced 21001 as master | ");
 	world_end(&w);
 }
 
@@ -540,9 +541,10 @@ static void loss_of_all_replicas_warns_of_no_failover(void **state)
 	assert_has(rendered(&w, true), "WARNING | replica 21002 is down (5 s)");
 	link_lost(&w, 21003);
 	tick(&w, 5000);
-	assert_headline(&w,
-			"WARNING | no automatic failover: no replica is up | clients can write | "
-			"start 21002 and 21003");
+	assert_headline(
+	    &w, "WARNING | no automatic failover: no replica is up; 21003 and 1 more do not "
+		"answer | clients can write | "
+		"start 21002 and 21003");
 	world_end(&w);
 }
 
