@@ -25,6 +25,7 @@ start_replica() {
 start_group() {
 	local port
 	screen_stop
+	find "$WORK" -name 'kept-*.sock' -delete # ends the last group's dashboard, if it stayed for kept writes
 	for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
 	free_ports 6
 	A=${PORTS[0]} B=${PORTS[1]} C=${PORTS[2]} S=("${PORTS[@]:3}") REC=$WORK/${PORTS[0]}.rec LOG=$WORK/${PORTS[0]}.log

@@ -58,7 +58,8 @@ kill_node "$OLD"
 wait_for 60 "no master" fact_holds 'alert("no-master")' || bail "the master is gone"
 cli "$NEW" replicaof no one >/dev/null
 expect_fact "until the new master is written to, the plan recovers every write" \
-	"alert(\"data-loss\"; $NEW) and (.plan.steps[0] | .kind == \"stop\" and .servers == [$NEW | address])"
+	"alert(\"data-loss\"; $NEW) and .plan.steps[0].kind == \"confirm\" and
+	any(.plan.steps[]; .kind == \"stop\" and .servers == [$NEW | address] and (.ready | not))"
 start_client "$NEW" "SET order 2"
 expect_fact "then the old master's file is to be copied before it is started" \
 	".failovers[-1].lost_bytes_at_most > 0 and
