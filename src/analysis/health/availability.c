@@ -367,7 +367,7 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 			    struct availability *s)
 {
 	*s = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
-	if (access_relayed(m, n) && n->relayed.lacks_replicas && !n->relayed.is_loading) {
+	if (n && access_relayed(m, n) && n->relayed.lacks_replicas && !n->relayed.is_loading) {
 		refuse_for(s, DENIED_REPLICAS,
 			   "too few replicas: none in sync, the Sentinels report");
 		return;

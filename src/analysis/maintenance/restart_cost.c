@@ -107,7 +107,7 @@ static void count_others(const struct model *m, const struct group *g, const str
 		if (other == n || !node_answers(other))
 			continue;
 		c->replicas += c->as_master && server_last_role(other) == ROLE_REPLICA;
-		if (server_was_linked(other) || other->id == model_node_resolve(m, g->master_id))
+		if (server_was_linked(other) || node_is_master_of(m, other, g))
 			c->only_copy = false;
 	}
 }

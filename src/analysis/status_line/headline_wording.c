@@ -498,6 +498,15 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 	return is_clause;
 }
 
+/* The limit of access and the statement's own advice use the row that nothing else needs. */
+static void word_defaults(const struct headline_ctx *t)
+{
+	if (t->access[0] && !t->line.state)
+		PUT(t->h->note, "%s", t->access);
+	if (!t->h->todo[0])
+		expand(t, &t->about, t->line.todo, t->h->todo);
+}
+
 void headline_word(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
@@ -554,13 +563,10 @@ void headline_word(struct headline_ctx *t)
 		say_kept(t, keeper, kept, is_of_kept);
 	if (loser)
 		say_loss(t, loser, is_of_loss);
-	if (t->access[0] && !t->line.state)
-		PUT(h->note, "%s", t->access);
+	word_defaults(t);
 	h->health = health_worse(h->health, of_access);
 	h->adds_no_failover = t->blocker != NULL;
 	h->warning_at = h->text[statement_end] ? statement_end : 0;
-	if (!h->todo[0])
-		expand(t, &t->about, t->line.todo, h->todo);
 }
 
 void headline_join(const struct headline *h, bool with_state, char *out, size_t size)
