@@ -228,9 +228,7 @@ void plan_new_replica(struct chain *c)
 			chain_wait(c, c->p->drafts[i]);
 			return;
 		}
-	/* A node that is alone must join first. */
-	if (!chain_problem(c, PROBLEM_ALONE, n))
-		chain_then(c, form, n, has_spare ? c->future : NULL);
+	chain_then(c, form, n, has_spare ? c->future : NULL);
 }
 
 void plan_replica_count(struct chain c)
