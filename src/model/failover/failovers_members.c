@@ -99,7 +99,8 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	bool has_failed = old->said_down || (node_says_master(old) && old->info.loading == 1) ||
 			  (is_lost(old) && node_presence(old) != PRESENCE_CLOSED);
 	/* A master that redoubt never saw as one comes from an outdated list. */
-	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : m->now_ms - old->joined_ms < m->late_after_ms ? CAUSE_UNKNOWN : CAUSE_MANUAL);
+	bool was_master = node_says_master(old) || old->repointed_ms != 0 || m->now_ms - old->joined_ms >= m->late_after_ms;
+	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : was_master ? CAUSE_MANUAL : CAUSE_UNKNOWN);
 	char text[ENDPOINT_TEXT_BYTES];
 	text_format(f->name, sizeof(f->name), "%s", endpoint_format(&old->addr, text));
 	if (old->member != NULL && old->member->pfail_since_ms != 0)
