@@ -661,6 +661,9 @@ struct cluster {
 	size_t owner_count, owner_cap;
 	size_t assigned;              /* slots with an owner */
 	struct slot_shares *shares;   /* what each of them has: slot_shares.c; owned; NULL: nobody asked since the last change */
+	uint32_t *spares;             /* a cache of analysis/maintenance/spare_replicas.c; owned */
+	size_t spare_count, spare_cap;
+	uint64_t spares_change;
 	int64_t nodes_at_ms;          /* last CLUSTER NODES applied */
 	bool mapped;                  /* the slot map was filled once */
 	int64_t given_ms;             /* a move was told by another than the new owner */

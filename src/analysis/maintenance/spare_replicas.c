@@ -2,6 +2,8 @@
 
 #include "analysis/drift/resync_check.h"
 #include "analysis/maintenance/host.h"
+#include "base/mem.h"
+#include "model/store.h"
 
 static size_t replicas_up(const struct model *m, const struct group *g)
 {
@@ -74,36 +76,48 @@ static bool is_idle_master(const struct model *m, const struct group *g, const s
 	       !has_replicas(m, g, n) && !imports_slots(m, n);
 }
 
-static bool can_be_reassigned(const struct model *m, const struct group *needy_shard,
-			      const struct node *n, struct spare_replica *out)
+static bool is_spare(const struct model *m, const struct node *n, struct spare_replica *out)
 {
 	const struct group *g = model_group(m, n->group_id);
-	const struct node *master = model_node(m, needy_shard->master_id);
-	size_t up = g ? replicas_up(m, g) : 0;
-	char remedy[RESYNC_REMEDY_BYTES];
 
 	*out = (struct spare_replica){.node = n};
-	if (!g || !master || !node_answers(n) || resync_check(n, master, OBSTACLE_NONE, remedy))
+	if (!g || !node_answers(n))
 		return false;
-	if (is_idle_master(m, g, n))
-		return true;
+	if (!node_says_replica(n))
+		return is_idle_master(m, g, n);
+	size_t up = replicas_up(m, g);
+
 	out->master = model_node(m, g->master_id);
 	out->left = up > 0 ? up - 1 : 0;
 	/* A replica whose master is down is not spare: it may have to be promoted. */
-	return g != needy_shard && out->master && node_answers(out->master) &&
-	       node_says_master(out->master) && node_says_replica(n) && up > 1;
+	return up > 1 && out->master && node_answers(out->master) && node_says_master(out->master);
 }
 
 bool spare_replica_check(const struct model *m, const struct group *needy_shard,
 			 const struct node *n, struct spare_replica *out)
 {
-	struct host host = {0};
-	bool can = can_be_reassigned(m, needy_shard, n, out);
+	const struct node *master = model_node(m, needy_shard->master_id);
+	char remedy[RESYNC_REMEDY_BYTES];
 
-	if (can && host_of(m, model_node(m, needy_shard->master_id), &host))
-		out->same_host = host_has(&host, n->id);
-	host_free(&host);
-	return can;
+	if (!is_spare(m, n, out) || !master || out->master == master ||
+	    resync_check(n, master, OBSTACLE_NONE, remedy))
+		return false;
+	out->same_host = nodes_share_host(master, n);
+	return true;
+}
+
+/* Hundreds of shards can lack a replica, so they share one search. */
+static void list_spares(const struct model *m, const struct deployment *d)
+{
+	struct cluster *c = d->cluster;
+	struct spare_replica s;
+	const struct node *n;
+
+	c->spare_count = 0;
+	c->spares_change = m->change + 1;
+	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+		if (is_spare(m, n, &s))
+			*MEM_APPEND(c->spares, c->spare_count, c->spare_cap) = n->id;
 }
 
 static bool is_better(const struct spare_replica *a, const struct spare_replica *b)
@@ -118,20 +132,18 @@ static bool is_better(const struct spare_replica *a, const struct spare_replica 
 bool spare_replica_find(const struct model *m, const struct group *needy_shard,
 			struct spare_replica *out)
 {
-	struct host host = {0};
+	const struct deployment *d = model_deployment(m, needy_shard->deployment_id);
 	struct spare_replica s;
-	size_t cursor = 0;
-	const struct node *n;
 
 	*out = (struct spare_replica){0};
-	host_of(m, model_node(m, needy_shard->master_id), &host);
-	while ((n = model_next_member(m, needy_shard->deployment_id, &cursor))) {
-		if (!can_be_reassigned(m, needy_shard, n, &s))
-			continue;
-		s.same_host = host_has(&host, n->id);
-		if (!out->node || is_better(&s, out))
+	if (d->cluster && d->cluster->spares_change != m->change + 1)
+		list_spares(m, d);
+	for (size_t i = 0; d->cluster && i < d->cluster->spare_count; i++) {
+		const struct node *n = model_node(m, d->cluster->spares[i]);
+
+		if (n && spare_replica_check(m, needy_shard, n, &s) &&
+		    (!out->node || is_better(&s, out)))
 			*out = s;
 	}
-	host_free(&host);
 	return out->node != NULL;
 }

@@ -35,6 +35,7 @@ void cluster_free(struct cluster *c)
 		return;
 	free(c->owners);
 	free(c->shares);
+	free(c->spares);
 	free(c->moves);
 	free(c->migrations);
 	free(c->heat);
