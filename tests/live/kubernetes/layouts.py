@@ -1,6 +1,6 @@
 """layouts.py LAYOUT: prints the pods, Services and Secrets that a chart or an operator creates for "cache".
 
-Names, labels, ports and variables are those of the rendered charts (see docs/dev/validation.md), or of the operators'
+Names, labels, ports and variables are those of the rendered charts (see docs/dev/testing.md), or of the operators'
 sources. The passwords come from the environment.
 """
 import json
