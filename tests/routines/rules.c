@@ -60,7 +60,8 @@ static bool gives_no_reply(const struct true_state *s, const struct true_server 
 static bool can_know_of(const struct true_state *s, const struct claim *c,
 			const struct true_server *x)
 {
-	return !x->is_unknown && (sees_all(s, c) || (x->is_flagged && has_witness(s, c)));
+	return !x->is_unknown && !s->lacks_target &&
+	       (sees_all(s, c) || (x->is_flagged && has_witness(s, c)));
 }
 
 static int count_replicas(const struct true_state *s, int master)
@@ -117,7 +118,7 @@ ANY_SERVER(any_stale, x->role == IS_DOWN || x->is_retired || x->phase != IS_SERV
 /* With one replica in each shard, the next master would refuse writes. */
 STATE(is_misconfigured, s->is_cluster && s->has_min_replicas)
 /* Reasons for a warning that outlast the fault. */
-ANY_SERVER(any_leftover, is_misconfigured(s, c) || x->deaths >= 3 ||
+ANY_SERVER(any_leftover, is_misconfigured(s, c) || x->deaths >= 3 || x->announces_old ||
 			     (x->is_retired && (!x->is_removed || x->is_target)) ||
 			     (x->role == IS_MASTER && is_short(s, (int)(x - s->servers))))
 ANY_SERVER(any_leader, x->runs_failover && !is_dead(x))
@@ -231,7 +232,9 @@ STATE(fails_that_long,
 	      (is_limited(s, c) ? PEERS_TRAIL_MS : OUTAGE_ERROR_MS) ||
 	  (s->is_day && c->now_ms - c->duration_ms > s->trouble_ms &&
 	   c->now_ms - c->duration_ms < s->worsened_ms + OUTAGE_ERROR_MS))
-ANY_SERVER(took_that_long, x->took_ms > 0 && llabs(x->took_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
+ANY_SERVER(took_that_long,
+	   x->took_ms > 0 && (llabs(x->took_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+			      llabs(x->waited_ms - c->duration_ms) <= OUTAGE_ERROR_MS))
 STATE(failed_that_long,
       s->had_loss || took_that_long(s, c) ||
 	  llabs(s->promoted_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||

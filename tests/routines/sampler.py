@@ -115,5 +115,7 @@ class Sampler:
         if "cluster_state" in self.text and "myself" in self.text:
             self.flagged = re.findall(r" (\S+):(\d+)@\S+ \S*fail", self.text) if ",fail" in self.text else []
             self.server.slots = own_slots(self.text)
+            own_ip = re.search(r" (\S*):\d+@\S+ myself", self.text)[1]
+            state["announces"] = "own" if own_ip in ("", self.server.host.ip) else "old"
             state.update(slots=sum(map(len, self.server.slots)), cluster="ok" if "state:ok" in self.text else "fail")
         return state

@@ -42,7 +42,8 @@ static const char day[] = TWO_GROUPS("full")
     "70 node-0:6379 role down\n70 node-1:6379 link down\n70 node-1:26379 failover yes\n"
     "80 node-1:26379 failover no\n80 node-0:6379 role master\n80 node-0:6379 phase starting\n"
     "90 node-0:6379 phase serving\n90 node-0:6380 phase serving\n90 shard-0 missing 5\n"
-    "110 node-1:26379 role down\n130 operator watches no\n140 operator watches anew\n"
+    "110 node-1:26379 role down\n130 operator watches no\n140 node-0:6379 target yes\n140 operator "
+    "watches anew\n"
     "150 operator step SENTINEL FAILOVER mymaster\n150 settings replicas 1\n";
 static const char hung[] = TWO_GROUPS("full") "20 node-1:6379 phase silent\n";
 static const char limited[] =

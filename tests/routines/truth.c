@@ -92,6 +92,7 @@ static bool set_role(struct true_state *state, int index, const char *value)
 		state->promoted_ms = state->at_ms;
 		state->old_master = server->master;
 		server->took_ms = state->at_ms - state->servers[server->master].failed_ms;
+		server->waited_ms = state->at_ms - state->servers[server->master].ended_ms;
 		note_new_history(state, server->group);
 	}
 	if (server->role == IS_MASTER && role == IS_DOWN)
@@ -154,6 +155,8 @@ static bool set_server(struct truth *truth, struct true_state *state, int index,
 		server->is_unready = strcmp(value, "no") == 0;
 	else if (strcmp(name, "failover") == 0)
 		server->runs_failover = strcmp(value, "yes") == 0;
+	else if (strcmp(name, "announces") == 0)
+		server->announces_old = strcmp(value, "old") == 0;
 	else if (strcmp(name, "target") == 0)
 		server->is_target = true;
 	else if (strcmp(name, "peers") == 0)
@@ -208,6 +211,7 @@ static bool set_operator(struct true_state *state, const char *name, const char 
 	if (strcmp(value, "anew") != 0)
 		return true;
 	state->started_ms = state->at_ms;
+	state->lacks_target = true;
 	for (struct true_server *x = state->servers; x < state->servers + state->server_count; x++)
 		x->is_unknown = !state->is_cluster && !state->has_sentinels && x->role == IS_DOWN;
 	return true;

@@ -35,8 +35,11 @@ struct true_server {
 	bool is_in_sync, has_synced; /* now; at some time since its start */
 	bool may_have_more;          /* the master has changed or restarted since it was in sync */
 	int64_t failed_ms;           /* since when it does not serve; 0: it does */
+	int64_t ended_ms;            /* the same, but an isolated server still serves its clients */
 	int64_t stop_ms;
-	int64_t took_ms; /* from its predecessor's failure to its promotion */
+	int64_t took_ms,
+	    waited_ms;      /* from its predecessor's failed_ms and ended_ms to its promotion */
+	bool announces_old; /* a cluster node gives clients its former address */
 };
 
 struct true_state {
@@ -52,6 +55,7 @@ struct true_state {
 
 	/* The operator. A routine has full access and no gap. */
 	bool is_day, is_away, is_offline;
+	bool lacks_target; /* none has answered since this redoubt started */
 	enum true_access access;
 	int64_t gap_ms;                 /* the start of the last gap */
 	int64_t started_ms, resumed_ms; /* this redoubt's start; that, or the end of its last gap */

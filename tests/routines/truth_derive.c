@@ -34,6 +34,8 @@ static void derive_server(struct true_state *state, struct true_server *x)
 		x->failed_ms = 0;
 	else if (!x->failed_ms)
 		x->failed_ms = state->at_ms;
+	x->ended_ms = truth_serves(x) ? 0 : x->ended_ms ? x->ended_ms : state->at_ms;
+	state->lacks_target &= !x->is_target || x->role == IS_DOWN;
 	x->has_paused = x->is_stopping && x->failed_ms > x->stop_ms + POLL_MS && !x->is_hidden &&
 			x->stop_ms > state->resumed_ms;
 	if (x->failed_ms > state->worsened_ms && x == state->servers + state->used[x->group])
@@ -49,15 +51,21 @@ static void derive_server(struct true_state *state, struct true_server *x)
 static void derive_cluster(struct true_state *state)
 {
 	int served = 0, accepted = 0;
+	bool is_served[TRUTH_SHARDS] = {0};
 
 	for (const struct true_server *x = state->servers; x < state->servers + state->server_count;
 	     x++) {
 		served += is_serving_master(x) ? x->slots : 0;
+		is_served[x->group] |= is_serving_master(x) && x->slots > 0;
 		accepted += may_accept_writes(x) ? x->slots : 0;
 		state->is_cluster_down |= x->role == IS_MASTER && x->slots > 0 && x->reports_down;
 	}
 	state->is_cluster_down |= served == 0;
-	state->lacks_master = served < ALL_SLOTS - SLOTS_ERROR;
+	/* Two masters of one shard do not make up for another's. */
+	for (int i = 0; state->is_day && i < TRUTH_SHARDS; i++)
+		state->lacks_master |= !is_served[i] && state->servers[state->used[i]].group == i &&
+				       state->servers[state->used[i]].slots > 0;
+	state->lacks_master |= served < ALL_SLOTS - SLOTS_ERROR;
 	state->has_two_masters = served > ALL_SLOTS + SLOTS_ERROR;
 	state->must_fail = accepted < ALL_SLOTS - SLOTS_ERROR;
 	state->must_all_fail = accepted == 0;
