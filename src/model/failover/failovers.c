@@ -738,6 +738,14 @@ void failover_note_master(struct model *m, struct failover_record *f)
 		f->demoted_ms = m->now_ms;
 }
 
+/* A server that fell silent before its demotion was no second master in that time. */
+void failover_note_demotion(const struct model *m, struct failover_record *f, const struct node *old)
+{
+	bool was_silent = f->kind == KIND_SENTINEL && f->step_ms[STEP_LOST] == 0 && f->gap_ms == 0 && old->role_ms == m->now_ms &&
+			  m->last_as_master_ms > f->step_ms[STEP_ROLE_MASTER] && old->link.resumed_ms > m->last_as_master_ms;
+	f->demoted_ms = was_silent ? m->last_as_master_ms : m->now_ms;
+}
+
 /* What only the new and the old master can say of themselves. */
 static void settle_roles(struct model *m, struct failover_record *f, const struct node *n)
 {
@@ -748,7 +756,7 @@ static void settle_roles(struct model *m, struct failover_record *f, const struc
 		failover_note_master(m, f);
 	if (n->info.role == ROLE_REPLICA && failover_same_node(m, f->old_master_id, n->id) &&
 	    f->step_ms[STEP_ROLE_MASTER] != 0 && f->demoted_ms == 0)
-		f->demoted_ms = m->now_ms;
+		failover_note_demotion(m, f, n);
 	failover_settle_loss(m, f);
 }
 
@@ -765,13 +773,12 @@ static void settle_old_master(struct model *m, const struct observation *obs, co
 	if (obs->question != ASK_LINK && (obs->question != ASK_INFO || obs->answer != ANSWER_OK))
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
-		if (f->deployment_id != n->deployment_id || (f->over && failover_replaced_ms(f) == 0) ||
-		    failover_lost_race(m, f) || !failover_is_tracked(f))
+		bool is_new = model_node_resolve(m, f->new_master_id) == n->id;
+		if ((!is_new && model_node_resolve(m, f->old_master_id) != n->id) || f->deployment_id != n->deployment_id ||
+		    (f->over && failover_replaced_ms(f) == 0) || failover_lost_race(m, f) || !failover_is_tracked(f))
 			continue;
-		if (failover_same_node(m, f->new_master_id, n->id))
+		if (is_new)
 			return;
-		if (!failover_same_node(m, f->old_master_id, n->id))
-			continue;
 		if (f->demoted_ms == 0 && f->step_ms[STEP_LOST] == 0 && f->over && node_says_replica(n))
 			note_gap(m, f, m->now_ms, false);
 		if (f->discarded_ms == 0)
@@ -802,6 +809,10 @@ void failovers_settle(struct model *m, const struct observation *obs)
 		return;
 	for (size_t age = 0; (f = failover_recent(m, age)) != NULL; age++) {
 		if (f->deployment_id != n->deployment_id || !failover_is_live(m, f) || !failover_is_tracked(f))
+			continue;
+		/* After a lost zone, a thousand nodes reply while many shards have a finished record. */
+		if (f->over && f->kind == KIND_CLUSTER && f->step_ms[STEP_ROLE_MASTER] != 0 && f->group_id != n->group_id &&
+		    f->new_master_id != n->id && !failover_same_node(m, f->old_master_id, n->id))
 			continue;
 		const struct node *next = node_get(m, f->new_master_id);
 		if (next != NULL && next->is_hidden && f->step_ms[STEP_ROLE_MASTER] == 0 && failover_replaced_ms(f) != 0 &&

@@ -118,7 +118,7 @@ void failover_old_master_said(const struct model *m, struct failover_record *f,
 	}
 	f->discarded_ms = m->now_ms;
 	if (f->step_ms[STEP_LOST] == 0 && f->demoted_ms == 0)
-		f->demoted_ms = m->now_ms;
+		failover_note_demotion(m, f, old);
 }
 
 bool failover_discarded(const struct model *m, const struct failover_record *f)

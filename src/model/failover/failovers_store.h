@@ -25,6 +25,7 @@ bool failover_is_of(const struct model *m, const struct failover_record *f, cons
 /* A word of a step. The earliest is the step's time. */
 void failover_note(struct model *m, struct failover_record *f, enum failover_step step, int64_t at_ms);
 /* The new master says so now; the old one may have stepped down before. */
+void failover_note_demotion(const struct model *m, struct failover_record *f, const struct node *old);
 void failover_note_master(struct model *m, struct failover_record *f);
 /* sdown, odown, announced: each observer counts once. */
 void failover_said(struct model *m, struct failover_record *f, enum failover_step step, uint32_t by,
