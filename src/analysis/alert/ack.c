@@ -81,16 +81,11 @@ const struct ack *ack_next(const struct model *m, uint32_t deployment_id, size_t
 	return NULL;
 }
 
-#define HALF_A_DAY_MS 43200000
-
 char *ack_expiry_text(const struct ack *a, int64_t now_ms, char out[static ACK_UNTIL_BYTES])
 {
 	char text[CLOCK_ISO_BYTES];
 
-	if (a->until_ms - now_ms < HALF_A_DAY_MS)
-		clock_format_hms(a->until_wall_ms, text);
-	else
-		clock_format_day_hms(a->until_wall_ms, text);
+	clock_format_dated(a->until_wall_ms, a->until_wall_ms - (a->until_ms - now_ms), text);
 	/* Drops the seconds. */
 	text_format(out, ACK_UNTIL_BYTES, "%.*s", (int)strlen(text) - 3, text);
 	return out;

@@ -78,6 +78,12 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 	int64_t fresh_ms = CKQUORUM_FRESH_FACTOR * (int64_t)g->view_count * m->leave_after_ms;
 	if (fresh_ms < CKQUORUM_FRESH_MS)
 		fresh_ms = CKQUORUM_FRESH_MS;
+	/* A Sentinel that was down before redoubt started has no view. */
+	for (size_t i = 0; i < g->peer_count; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+		if (node_is_confirmed_down(m, n) && n->link.lost_ms > disconnect_ms)
+			disconnect_ms = n->link.lost_ms;
+	}
 	*out = (struct votes){.known = group_sentinels_known(m, g), .quorum = FACT_UNKNOWN};
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct sentinel_view *v = &g->views[i];

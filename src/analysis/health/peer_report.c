@@ -11,7 +11,9 @@
 
 static bool is_current(const struct node *n, int64_t report_ms)
 {
-	if (report_ms == 0)
+	if (report_ms == 0 ||
+	    (!n->is_hidden && n->link.last_reply_ms == 0 && n->link.lost_ms != 0 &&
+	     n->link.since_ms > n->link.lost_ms && report_ms < n->link.since_ms))
 		return false;
 	return n->link.last_reply_ms == 0 || n->link.lost_ms == 0 ||
 	       report_ms > n->link.lost_ms + REPORT_AFTER_MS;

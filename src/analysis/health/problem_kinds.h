@@ -151,7 +151,7 @@ PROBLEM(MASTER_UNMONITORED, .name = "master-unmonitored", .is_repairable = true,
 	.state = "WRONG MASTER", .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.ready = READY_NO,
 	.words = "{node} accepts writes, but the Sentinels send clients to {other}, which is down",
-	.brief = "{node} is master, but not for Sentinels", .means = {"writes can be lost"})
+	.brief = "the Sentinels do not monitor master {node}", .means = {"writes can be lost"})
 PROBLEM(MASTER_RETURNED, .name = "master-unmonitored", .is_repairable = true, .is_logged = true,
 	.state = "WRONG MASTER", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
 	.words = "the Sentinels send clients to the restarted {other}, which lacks the writes of "

@@ -227,7 +227,8 @@ static bool report_recovered(struct headline_ctx *t)
 	if (!awaits_clients(t, t->g) && report_recovering(t))
 		return true;
 	t->about.other_id = f->old_master_id;
-	clock_format_hms(f->wall_ms + at_ms - failover_begin_ms(f), t->detail);
+	clock_format_dated(f->wall_ms + at_ms - failover_begin_ms(f),
+			   model_wall_ms(t->m, t->now_ms), t->detail);
 	if (gap_ms > 0)
 		units_duration(gap_ms, t->detail);
 	headline_choose(t, gap_ms > 0 ? LINE_CHANGED_AFTER : LINE_CHANGED);

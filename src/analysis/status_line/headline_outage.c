@@ -164,14 +164,20 @@ static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, co
 	if (t->d->kind == KIND_CLUSTER && g->member_count < 2 && g != t->all.lone)
 		return NULL;
 	/* A failover runs on after the promotion, until the replicas have resynced. */
-	if (headline_group(t, g)->failover == FAILOVER_RUNNING &&
-	    (!t->all.busy || t->all.without_writes > 0))
+	bool is_running = headline_group(t, g)->failover == FAILOVER_RUNNING, is_alone = is_running;
+
+	if (is_running && (t->is_of_group || t->all.without_writes > 0))
 		return NULL;
-	why = t->state.failover == FAILOVER_RUNNING ? NULL : t->state.blocker;
+	why = is_running ? NULL : t->state.blocker;
 	/* The servers may still pick a replica that loads or resyncs, but it lacks the data. */
-	for (size_t i = 0; !why && t->state.replicas_ready == 0 && i < g->member_count; i++)
-		if (node_is_busy(t->m, model_node(t->m, g->member_ids[i])))
+	FOR_EACH_MEMBER(n, t->m, g) {
+		if (!why && t->state.replicas_ready == 0 && node_is_busy(t->m, n) &&
+		    (!is_running || t->all.busy))
 			return &none_ready;
+		is_alone &= n == t->state.master || (n->said_down && node_is_down(t->m, n)) ||
+			    node_hangs(n);
+	}
+	why = is_alone ? &none_ready : why;
 	return why && why->problem.kind != PROBLEM_LAST_FAILED ? why : NULL;
 }
 
@@ -232,15 +238,18 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 	const struct node *n = model_node(t->m, lead->node_id);
 	const struct group *g =
 	    !t->g && n && n->is_sentinel && t->d->group_count > 0 ? t->d->groups[0] : t->g;
-	const struct readiness_reason *why = g ? lasting_blocker(t, g) : NULL;
+	const struct group *found = g && lasting_blocker(t, g) ? g : NULL;
 
-	for (size_t i = 0; !why && left > 0 && i < t->d->group_count; i++) {
+	for (size_t i = 0; !t->blocks_several && left > 0 && i < t->d->group_count; i++) {
 		struct verdict v;
 
 		health_group(t->m, t->d->groups[i], t->now_ms, &v);
 		left -= v.health >= HEALTH_WARNING;
-		if (v.health >= HEALTH_WARNING && t->d->groups[i] != t->g)
-			why = lasting_blocker(t, t->d->groups[i]);
+		if (v.health < HEALTH_WARNING || t->d->groups[i] == g ||
+		    !lasting_blocker(t, t->d->groups[i]))
+			continue;
+		t->blocks_several = found != NULL;
+		found = found ? found : t->d->groups[i];
 	}
-	return why || !t->all.lone ? why : lasting_blocker(t, t->all.lone);
+	return found || t->all.lone ? lasting_blocker(t, found ? found : t->all.lone) : NULL;
 }

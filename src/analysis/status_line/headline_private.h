@@ -59,6 +59,7 @@ struct headline_ctx {
 	char detail[SENTENCE_BYTES];            /* the value of {said} */
 	const struct failover_record *change;   /* the change of master that the statement tells */
 	const struct readiness_reason *blocker; /* of a failover of state_of, to be stated too */
+	bool blocks_several;
 	const struct root_cause *cause;
 	bool cause_replaces; /* the statement would only be a symptom of that cause */
 	bool counts_exits;   /* the statement counts all servers that have exited */

@@ -14,8 +14,6 @@
 #include "model/replication/second_master.h"
 #include "analysis/maintenance/host.h"
 
-#define HALF_A_DAY_MS 43200000
-
 #define TEXT                   ((char[SENTENCE_BYTES]){""})
 #define EXPAND(t, p, template) expand(t, p, template, TEXT)
 #define ABOUT(t, ...)          (&(struct problem){.deployment_id = (t)->d->id, __VA_ARGS__})
@@ -211,8 +209,11 @@ static void say_second_master(const struct headline_ctx *t)
 	     problem_row(lead->kind)->alert != ALERT_NO_WRITES) ||
 	    group_promotes(t->m, t->g, old))
 		return;
-	const char *text = EXPAND(t, ABOUT(t, .node_id = old->id, .group_id = t->g->id),
-				  "{node} is {a second} master");
+	const char *text =
+	    EXPAND(t, ABOUT(t, .node_id = old->id, .group_id = t->g->id),
+		   node_lead(t->m, old, t->now_ms).kind == PROBLEM_SECOND_MASTER && !lead->of_master
+		       ? problem_row(PROBLEM_SECOND_MASTER)->brief
+		       : "{node} is {a second} master");
 
 	say(t, NULL, text, text, text);
 }
@@ -369,14 +370,16 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 	if (why->problem.kind == PROBLEM_NO_HEALTHY_REPLICA)
 		PUT(warning, "no replica is ready");
 	else if ((!is_own && !is_lack_of_votes(&why->problem)) || (t->d->cluster && !t->change))
-		ADD(warning, " of %s", SHORT(t, t->state_of->name));
+		ADD(warning, " of %s",
+		    t->blocks_several ? "several masters" : SHORT(t, t->state_of->name));
 	else if (t->change)
 		PUT(warning, "%s", t->d->cluster ? "no replica is ready" : "no further failover");
 	if (is_note) {
 		PUT(t->h->note, "%s until then", warning);
 		return;
 	}
-	if (!t->change && why->problem.kind != PROBLEM_NO_HEALTHY_REPLICA &&
+	if (!t->change && (!t->blocks_several || is_lack_of_votes(&why->problem)) &&
+	    why->problem.kind != PROBLEM_NO_HEALTHY_REPLICA &&
 	    !(is_own && why->problem.kind == t->verdict->lead.kind))
 		headline_describe_blocker(t, why, reason);
 	PUT(text, "%s%s%s", warning, reason[0] ? ": " : "", reason);
@@ -409,8 +412,7 @@ static void say_master_since(const struct headline_ctx *t, const struct group *g
 	const char *brief = EXPAND(t, ABOUT(t, .group_id = g->id), "{master} is master");
 	char at[CLOCK_ISO_BYTES], text[SENTENCE_BYTES];
 
-	(t->now_ms - since_ms < HALF_A_DAY_MS ? clock_format_hms : clock_format_day_hms)(
-	    model_wall_ms(t->m, since_ms), at);
+	clock_format_dated(model_wall_ms(t->m, since_ms), model_wall_ms(t->m, t->now_ms), at);
 	PUT(text, "%s since %.*s", brief, (int)strlen(at) - 3, at); /* without the seconds */
 	say(t, g, since_ms != 0 ? text : brief, brief, brief);
 }
