@@ -104,9 +104,6 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 	availability_of_writes_undated(m, g, &s);
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
 		availability_of_writes(m, g, now_ms, &s);
-	/* These causes can follow another in one outage. */
-	if (s.since_ms != 0 && g->writes.said && s.why >= DENIED_MEMORY && s.why <= DENIED_REPLICAS)
-		s.since_ms = g->writes.said_ms;
 	/* A switchover pauses the old master, and fences it with min-replicas-to-write. */
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
 		problem_expect(m, add_refusal(m, n, s.why, s.since_ms, now_ms, list),
