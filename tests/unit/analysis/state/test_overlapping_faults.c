@@ -1,0 +1,121 @@
+/* Tests the state and the status line when one fault meets or follows another. */
+#include "tests/unit/helpers/told.h"
+
+#include "model/failover/failovers.h"
+
+static void several_unprotected_shards_are_counted(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 5000;
+	link_refused(&w, 7004);
+	assert_has(line_of(&w).text, "no automatic failover of 7001");
+	link_refused(&w, 7005);
+	assert_has(line_of(&w).text, "no automatic failover of several masters");
+	world_end(&w);
+}
+
+static void exit_of_a_hung_master_is_no_limited_access(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21002);
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	tick(&w, 5000);
+	info_replica(&w, 21002, 21001, 5000);
+	w.now += 300;
+	link_refused(&w, 21001);
+	tick(&w, 100);
+	assert_false(node_at(&w, 21001)->is_hidden);
+	assert_int_not_equal(line_of(&w).health, HEALTH_OK);
+	world_end(&w);
+}
+
+static void failover_that_leaves_no_replica_says_so(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	link_state(&w, id_at(&w, 21003), LINK_SILENT, "no reply");
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+elected-leader", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	info_master(&w, 21002, 5000, "");
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	for (int port = 26002; port <= 26003; port++)
+		masters(&w, port, 21002, 1, 0);
+	tick(&w, 1000);
+	assert_string_equal(group_status(w.m, group_of(&w, 21002)), "failover");
+	assert_has(line_of(&w).text, "no replica is ready");
+	world_end(&w);
+}
+
+static void silence_ends_the_time_with_two_masters(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+selected-slave", ABOUT_REPLICA);
+	info_master(&w, 21002, 5000, "");
+	for (int port = 26001; port <= 26003; port++)
+		message(&w, port, "+switch-master", "mymaster " HOST " 21001 " HOST " 21002");
+	tick(&w, 3000);
+	info_master(&w, 21001, 9000, "");
+	w.now += 2000;
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	w.now += 2000;
+	link_up(&w, 21001);
+	info_replica(&w, 21001, 21002, 5000);
+	assert_int_equal(failover_two_masters_ms(model_failover_at(w.m, 0), w.now), 3000);
+	world_end(&w);
+}
+
+static void ckquorum_does_not_revive_sentinels_that_died_before_the_start(void **state)
+{
+	struct sentinel_instance dead[] = {
+	    instance("a", 26002, SFLAG_SENTINEL | SFLAG_DISCONNECTED),
+	    instance("b", 26003, SFLAG_SENTINEL | SFLAG_DISCONNECTED)};
+	struct ckquorum_facts reply = {.ok = true, .usable = 3};
+	struct world w = world_new();
+	struct observation o = observe(&w, ASK_SENTINEL_CKQUORUM, target(&w, 26001));
+
+	(void)state;
+	link_up(&w, 26001);
+	info_sentinel(&w, o.node_id, 26001);
+	masters(&w, 26001, 21001, 0, 0);
+	replicas(&w, 26001, 21002, 0, 21003, 0);
+	listed(&w, ASK_SENTINEL_SENTINELS, o.node_id, "mymaster", dead, 2);
+	for (int port = 21001; port <= 21003; port++)
+		link_up(&w, port);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	info_replica(&w, 21002, 21001, 5000);
+	info_replica(&w, 21003, 21001, 5000);
+	link_refused(&w, 26002);
+	link_refused(&w, 26003);
+	o.arg = "mymaster";
+	o.u.ckquorum = &reply;
+	apply(&w, &o);
+	assert_has(line_of(&w).text, "no automatic failover");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(several_unprotected_shards_are_counted),
+	    cmocka_unit_test(exit_of_a_hung_master_is_no_limited_access),
+	    cmocka_unit_test(failover_that_leaves_no_replica_says_so),
+	    cmocka_unit_test(silence_ends_the_time_with_two_masters),
+	    cmocka_unit_test(ckquorum_does_not_revive_sentinels_that_died_before_the_start),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
