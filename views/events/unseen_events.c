@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "analysis/state/group_state.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -73,7 +74,7 @@ static bool has_scrolled_out(const struct unseen *u, const struct list *log, int
 	       u->first_seq < log->ids[log->count - (size_t)rows];
 }
 
-static void format_summary(const struct unseen *u, char *out, size_t size)
+static void format_summary(const struct unseen *u, const char *bound, char *out, size_t size)
 {
 	char total[UNITS_BYTES], more[40] = "";
 
@@ -83,9 +84,9 @@ static void format_summary(const struct unseen *u, char *out, size_t size)
 	if (!has_outages(u))
 		text_format(out, size, "%zu critical", u->count);
 	else if (u->outages.count == 1)
-		text_format(out, size, "1 outage of %s%s", total, more);
+		text_format(out, size, "1 outage of %s%s%s", bound, total, more);
 	else
-		text_format(out, size, "%zu outages, %s%s", u->outages.count, total,
+		text_format(out, size, "%zu outages, %s%s%s", u->outages.count, bound, total,
 			    more[0] ? more : " in all");
 }
 
@@ -97,7 +98,11 @@ void unseen_title(const struct unseen *u, const struct view_context *c, const st
 	out[0] = '\0';
 	if (!has_outages(u) && !has_scrolled_out(u, log, p->height - FRAME_ROWS))
 		return;
-	format_summary(u, summary, sizeof(summary));
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	/* Cluster nodes ping too rarely to date the failure of a hidden master. */
+	bool is_bound = d && d->cluster && deployment_state_of(c->model, d).hidden > 0;
+
+	format_summary(u, is_bound ? "at least " : "", summary, sizeof(summary));
 	keymap_hint(c->keys, CMD_SCREEN_5, key);
 	if (c->dashboard)
 		text_format(hint, sizeof(hint), " (press %s)", key);

@@ -17,6 +17,7 @@
 #include "model/replication/second_master.h"
 #include "model/cluster/slots.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/reach/access.h"
 #include "analysis/state/transition.h"
 #include "views/topology/topology.h"
 #include "views/health_order.h"
@@ -78,7 +79,8 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 	qsort(&t->rows[heading + 1], t->count - heading - 1, sizeof(*t->rows), loose_compare);
 	t->rows[heading].filled = true;
 	t->rows[heading].health = well == total ? HEALTH_OK : HEALTH_WARNING;
-	if (sentinels && contact_is_lost(model_deployment(c->model, c->deployment_id)))
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	if (sentinels && (contact_is_lost(d) || (up == 0 && access_hides_votes(c->model, d))))
 		t->rows[heading].state = "state unknown";
 	else if (sentinels)
 		t->rows[heading].state = arena_format(&t->view.texts, "%zu of %zu up", up, total);

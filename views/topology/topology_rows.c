@@ -273,7 +273,7 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	const struct problem *lead = problems_worst(list), *resync = find_resync(list);
 	const char *brief = lead ? problem_row(lead->kind)->brief : NULL;
 
-	if (lead && lead->is_access && !(n->is_sentinel && node_rejects_us(n))) {
+	if (lead && lead->is_access && !(n->is_sentinel && (node_rejects_us(n) || !peer_report_is_up(c->model, n)))) {
 		say_reported(row, c, n, lead->health);
 		return;
 	}

@@ -88,10 +88,11 @@ struct action_param {
 	int64_t min, max;
 };
 
-/* The expected effect of a failover. Only the dialog's summary reads it. */
+/* The expected effect of a failover, as the dialog last showed it. */
 struct action_effect {
 	uint32_t candidate_id;      /* the new master, also if a Sentinel chooses it; 0: none */
 	bool is_tie;                /* the Sentinel may choose another replica */
+	bool master_is_reported;    /* it runs, but only its peers say so */
 	int64_t pause_ms;           /* of writes; 0: unknown */
 	const char *loss_condition; /* static; limits the promise that no write is lost; or NULL */
 };

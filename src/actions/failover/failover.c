@@ -37,7 +37,7 @@ bool failover_hides_replicas(const struct model *m, const struct group *g)
 {
 	size_t hidden = 0;
 	FOR_EACH_MEMBER(n, m, g)
-		hidden += n->is_hidden && n->id != g->master_id;
+		hidden += n->id != g->master_id && (n->is_hidden || (g->view_count > 0 && node_is_out_of_reach(n) && peer_report_is_up(m, n)));
 	return hidden > 0 && hidden + 1 == g->member_count;
 }
 

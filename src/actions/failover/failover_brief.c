@@ -168,7 +168,8 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	/* Blocked already: nothing of another deployment is said here. */
 	if (d == NULL || d->id != a->on.deployment_id || failover_is_elsewhere(m, g, (char[SENTENCE_BYTES]){ 0 }))
 		return;
-	a->effect = (struct action_effect){ 0 };
+	const struct node *old = model_node(m, a->old_master_id);
+	a->effect = (struct action_effect){ .master_is_reported = !failover_node_is_up(old) && failover_node_serves(m, old) };
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	if (rescue)

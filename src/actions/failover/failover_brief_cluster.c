@@ -1,6 +1,5 @@
 /* The failover dialog's lines for a cluster shard when the failover is not graceful: what data the
  * replica has, and the risks of FORCE and TAKEOVER. */
-#include <stdarg.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -11,33 +10,22 @@
 #include "analysis/failover/ranking.h"
 #include "analysis/state/server_state.h"
 
-static void append(char *out, size_t size, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
-static void append(char *out, size_t size, const char *fmt, ...)
-{
-	size_t len = strlen(out);
-	va_list ap;
-	va_start(ap, fmt);
-	text_vformat(out + len, size - len, fmt, ap);
-	va_end(ap);
-}
-
 /* Appends a text such as "the candidate has 301 keys, its master had 305". */
 static void keys_text(const struct model *m, const struct group *g, const struct node *n, char *out,
 		      size_t size)
 {
 	int64_t master_keys = manual_failover_master_keys(m, g);
 	char text[UNITS_BYTES];
-	append(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
+	text_append(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
 	/* Omit the master's key count if it is lower, because it may only be out of date. */
 	if (master_keys != FACT_UNKNOWN && master_keys < n->info.keys)
 		return;
 	if (master_keys != FACT_UNKNOWN)
-		append(out, size, ", its master %s %s",
-		       node_answers(model_node(m, g->master_id)) ? "has" : "had",
-		       failover_exact(master_keys, text));
+		text_append(out, size, ", its master %s %s",
+			    node_answers(model_node(m, g->master_id)) ? "has" : "had",
+			    failover_exact(master_keys, text));
 	else
-		append(out, size, "; how many its master had is not known");
+		text_append(out, size, "; how many its master had is not known");
 }
 
 /* Returns how many bytes replica n lacks, or FACT_UNKNOWN if the offsets are not comparable. Writes
@@ -62,22 +50,23 @@ static void age_text(const struct model *m, const struct group *g, const struct 
 	if (master && node_answers(master) && !server_was_unlinked(n))
 		return; /* replication works; the dialog's "at risk" line shows the lag */
 	if (!server_was_unlinked(n))
-		append(out, size, ". Its master is silent");
+		text_append(out, size, ". Its master is silent");
 	else if (down_s == FACT_UNKNOWN)
-		append(out, size, ". It has lost its master");
+		text_append(out, size, ". It has lost its master");
 	else if (down_s < 0)
-		append(
+		text_append(
 		    out, size,
 		    ". NOT SYNCHRONISED with its master since it started: its data may be stale");
 	else
-		append(out, size, ". It lost its master %s ago",
-		       units_age(down_s * 1000 + now_ms - n->info_at_ms, text));
+		text_append(out, size, ". It lost its master %s ago",
+			    units_age(down_s * 1000 + now_ms - n->info_at_ms, text));
 	if (bytes > 0)
-		append(out, size, "; %s of writes or more are missing", units_bytes(bytes, text));
+		text_append(out, size, "; %s of writes or more are missing",
+			    units_bytes(bytes, text));
 	else if (bytes == 0)
-		append(out, size, "; only the master's last moment can be missing");
+		text_append(out, size, "; only the master's last moment can be missing");
 	else if (down_s == FACT_UNKNOWN || down_s >= 0)
-		append(out, size, "; how much is missing is not known");
+		text_append(out, size, "; how much is missing is not known");
 }
 
 static void add_data_line(struct action *a, const struct model *m, const struct group *g,

@@ -326,6 +326,7 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 {
 	struct forecast crash;
 	a->effect.candidate_id = candidate != NULL ? candidate->id : 0;
+	a->effect.is_tie = a->effect.master_is_reported && f->eligible > 1 && f->replicas[0].priority == f->replicas[1].priority;
 	if (candidate != NULL || g->view_count == 0 || f->eligible == 0)
 		return;
 	forecast_group(m, g, FORECAST_CRASH, now_ms, &crash, NULL);

@@ -1,7 +1,6 @@
 /* A failover of a cluster's shard: CLUSTER FAILOVER goes to the replica that is to take over. Of its forms
  * only those are offered that can work now, the one that may lose least first (analysis/failover/manual_failover.h). */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/failover/failover.h"
 #include "base/text.h"

@@ -1,6 +1,5 @@
 /* Following a failover of a cluster's shard. */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/switchover/cluster_switchover.h"
 #include "actions/failover/failover.h"
@@ -18,13 +17,12 @@ static void say_master(struct action *a, const struct node *n, const char *words
 		       units_duration(a->promoted_ms - a->sent_ms, took), words);
 }
 
-static void say_old(struct action *a, const struct node *old, const struct node *now, bool follows)
+static void say_old(struct action *a, const struct node *old, bool follows)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (old == NULL || old->is_hidden)
 		return;
 	endpoint_format(&old->addr, addr);
-	(void)now;
 	if (!failover_node_is_up(old))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer%s", addr,
 			       failover_cluster_form(a) != CLUSTER_SAFE ?
@@ -138,7 +136,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	say_cluster(a, seconds, slots, reached, asked, epoch);
 	if (g != NULL)
 		failover_say_attached(a, m, g, n);
-	say_old(a, old, n, old_follows(a, m, d->id, old, n));
+	say_old(a, old, old_follows(a, m, d->id, old, n));
 	cluster_switchover_describe_result(a);
 	failover_say_steps(a, f);
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),

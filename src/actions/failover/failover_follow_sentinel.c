@@ -1,7 +1,6 @@
 /* Following a failover through Sentinels, to where the old master takes no writes any more. If the Sentinel
  * that was asked dies, what the others say is followed. */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover.h"
@@ -25,6 +24,7 @@ struct progress {
 	size_t asked, naming;                 /* Sentinels */
 	size_t replicas, attached;
 	bool runs;                            /* the old master, by its own reply or the Sentinels' reports */
+	bool is_reported;                     /* only the Sentinels can tell what the old master does */
 	bool loads;                           /* the old master refuses writes, and its demotion */
 	bool writes;                          /* the old master still takes them */
 	bool undecided;                       /* so it may: it fell silent just now */
@@ -60,13 +60,14 @@ static void look(const struct action *a, const struct model *m, const struct gro
 	p->naming = sentinels_naming(m, g, p->master, &p->asked);
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
 	enum role role = failover_node_is_up(p->old) ? server_last_role(p->old) : failover_reported_role(m, p->old, a->sent_ms);
+	p->is_reported = p->old != NULL && !failover_node_is_up(p->old) && (p->old->is_hidden || a->effect.master_is_reported);
 	/* The failover itself interrupts the Sentinels' reports, which is no sign that the old master has stopped. */
 	p->runs = failover_node_is_up(p->old) || role != ROLE_UNKNOWN ||
-		  (p->old != NULL && p->old->is_hidden && !p->old->said_down &&
+		  (p->is_reported && !p->old->said_down &&
 		   (p->old->hidden_lost_ms == 0 || p->old->hidden_lost_ms > a->sent_ms));
 	p->loads = p->promoted && p->runs && role != ROLE_REPLICA && server_state_of(m, p->old).phase == SERVER_LOADING;
 	p->writes = p->promoted && !p->loads && p->runs &&
-		    (role == ROLE_MASTER || (role == ROLE_UNKNOWN && p->old->is_hidden));
+		    (role == ROLE_MASTER || (role == ROLE_UNKNOWN && p->is_reported));
 	p->undecided = p->promoted && p->old != NULL && !p->writes && server_last_role(p->old) == ROLE_MASTER &&
 		       now_ms - p->old->link.lost_ms < GONE_MS && p->old->link.lost_ms != 0;
 	if (!stray_master_of(m, g, &p->stray))
@@ -204,7 +205,7 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 		snprintf(old, sizeof(old), "; old master demoted after %s",
 			 units_duration(f->demoted_ms - a->sent_ms, took));
 	data_loss_verdict(m, g, proof);
-	if (p->runs && !p->loads && p->old->is_hidden)
+	if (p->runs && !p->loads && (p->is_reported || p->master->info_at_ms == 0))
 		text_format(proof, sizeof(proof), "any writes to the old master since the promotion are LOST");
 	if (p->master->is_hidden && p->attached < p->replicas)
 		text_append(proof, sizeof(proof), "; %zu of %zu other replicas are already linked", p->attached, p->replicas);

@@ -29,12 +29,14 @@ bool sentinel_switchover_possible(const struct model *m, const struct group *g, 
 	const struct node *master = model_node(m, g->master_id);
 
 	why[0] = '\0';
-	if (master && (master->is_hidden || failover_hides_replicas(m, g)))
+	if (node_is_hidden(master))
 		access_describe(m, model_deployment(m, g->deployment_id), why, size);
 	else if (!failover_node_is_up(master) || !node_says_master(master))
 		snprintf(why, size, "the master does not answer");
 	else if (server_was_loading(master))
 		snprintf(why, size, "the master loads its data, and accepts no writes");
+	else if (failover_hides_replicas(m, g))
+		snprintf(why, size, "redoubt can query no replica: get access to one");
 	else if (!node_version_from(master, 6, 2))
 		snprintf(why, size, "writes can be paused from Redis 6.2 on, the master runs %s",
 			 master->info.version);

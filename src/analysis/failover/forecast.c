@@ -538,10 +538,15 @@ void forecast_by_sentinel(const struct model *m, const struct group *g, const st
 	forecast_choose(m, g, which, now_ms, out);
 }
 
-static bool chooses_otherwise(const struct forecast *a, const struct forecast *b)
+static bool chooses_otherwise(const struct model *m, const struct group *g, const struct forecast *a, const struct forecast *b)
 {
 	if ((a->eligible == 0) != (b->eligible == 0))
 		return true;
+	/* Each Sentinel samples the offsets at its own times. Only direct replies can level them. */
+	const struct node *master = model_node(m, g->master_id);
+	if (master != NULL && (master->is_hidden || (!node_answers(master) && server_state_of(m, master).phase == SERVER_SERVING)) &&
+	    a->eligible > 1 && a->eligible == b->eligible && a->replicas[0].priority == b->replicas[1].priority)
+		return false;
 	return !a->tie && !b->tie && a->candidate_id != b->candidate_id;
 }
 
@@ -586,7 +591,7 @@ static void forecast_sentinels(const struct model *m, const struct group *g, enu
 			continue;
 		}
 		bool second_master = out->second_master || one.second_master;
-		if (!*differ && chooses_otherwise(out, &one)) {
+		if (!*differ && chooses_otherwise(m, g, out, &one)) {
 			const struct forecast first = *out;
 			*differ = true;
 			if (out->eligible == 0)

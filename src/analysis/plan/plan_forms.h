@@ -135,6 +135,8 @@ FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
 FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
      .reason = "it may have the best data, but redoubt cannot query it",
      .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
+FORM(STEP_CHECK_FAILOVER, PLAN_FIX, .text = "check whether a failover follows",
+     .reason = "redoubt reaches no replica; look on their hosts, or use --proxy or --map")
 FORM(STEP_ASK_PROVIDER, PLAN_FIX, .text = "check the {who} console",
      .reason = "the provider operates these servers")
 FORM(STEP_REPAIR_NETWORK, PLAN_RECONNECT, .text = NULL)
@@ -180,6 +182,9 @@ FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
      .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
      .reason = "the {server does|servers do} not respond", .question = IF_GONE,
+     .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
+FORM(STEP_CHECK_HIDDEN, PLAN_RECONNECT, .text = "check the process and host of {said}",
+     .reason = "from here, a crash, a hang and a lost host look the same", .question = IF_GONE,
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
 FORM(STEP_RESUME, PLAN_RECONNECT,
      .text = "check why {said} {hangs|hang}[{in full}: clients may hang on {it|them}]",

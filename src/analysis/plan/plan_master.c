@@ -1,6 +1,7 @@
 /* Plans how to reach the future master's copy, and to keep it from being overwritten meanwhile. */
 #include "analysis/plan/plan_private.h"
 
+#include "analysis/health/peer_report.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
@@ -10,6 +11,7 @@
 #include "analysis/failover/manual_failover.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/readiness.h"
+#include "analysis/failover/readiness_votes.h"
 
 /* A replica whose link broke before the master failed has retried after this time. */
 #define RETRIED_MS (3 * REPL_CRON_MS)
@@ -286,6 +288,54 @@ static void replace_master(struct chain *c, const struct node *master)
 		hold_start(c, master);
 }
 
+/* Returns the hidden replica that a Sentinel would promote, if it was linked until the outage. */
+static const struct node *hidden_candidate(const struct chain *c)
+{
+	const struct node *n;
+	const struct group_writes *w = &c->g->writes;
+	int64_t outage_ms = w->since_ms == 0 && w->said ? w->said_ms : w->since_ms;
+	struct peer_report report = {0};
+	struct forecast f;
+
+	forecast_group(c->p->m, c->g, FORECAST_MANUAL, c->p->now_ms, &f, NULL);
+	n = model_node(c->p->m, f.candidate_id);
+	if (node_is_hidden(n) && !view_is_partial(c->p->m, c->p->d, c->g) &&
+	    !group_failover_running(c->p->m, c->g, c->p->now_ms))
+		peer_report_of(c->p->m, n, &report);
+	return report.link_since_ms != 0 &&
+		       report.link_since_ms > outage_ms - SENTINEL_INFO_SEEN_MS &&
+		       server_state_of(c->p->m, n).phase == SERVER_CONNECTING
+		   ? n
+		   : NULL;
+}
+
+/* The servers choose among hidden replicas. Returns false if only more access would help. */
+static bool plan_hidden(struct chain *c, const struct node *master)
+{
+	const struct node *n = master->is_hidden && master->said_down ? hidden_candidate(c) : NULL;
+	bool is_blind = c->p->d->kind == KIND_REPLICATION && !master->is_hidden &&
+			node_is_out_of_reach(c->future);
+	struct readiness r;
+
+	readiness_of(c->p->m, c->g, c->p->now_ms, &r);
+	bool waits = r.running ? !readiness_blocker(&r)
+			       : !r.by_hand && (r.verdict == READY_YES ||
+						readiness_lead_is(&r, PROBLEM_LAST_FAILED));
+	bool promotes = !waits && n && group_lacks_votes(c->p->m, c->g);
+
+	if (!waits && !promotes && !is_blind)
+		return false;
+	c->phase = PLAN_WRITES;
+	planner_claim(c->p, master);
+	chain_then(c,
+		   promotes   ? STEP_PROMOTE
+		   : is_blind ? STEP_CHECK_FAILOVER
+			      : STEP_AWAIT_FAILOVER,
+		   promotes ? n : master, NULL);
+	chain_add(c, HOLD_CRASHED, master, NULL);
+	return true;
+}
+
 static void plan_outage(struct chain *c, const struct node *master)
 {
 	const struct model *m = c->p->m;
@@ -300,21 +350,8 @@ static void plan_outage(struct chain *c, const struct node *master)
 		plan_total_loss(c, master);
 		return;
 	}
-	/* The servers choose among hidden replicas by themselves. */
-	if (master->is_hidden || c->future->is_hidden) {
-		struct readiness r;
-
-		readiness_of(m, c->g, c->p->now_ms, &r);
-		if (r.running ? !readiness_blocker(&r)
-			      : !r.by_hand && (r.verdict == READY_YES ||
-					       readiness_lead_is(&r, PROBLEM_LAST_FAILED))) {
-			c->phase = PLAN_WRITES;
-			planner_claim(c->p, master);
-			chain_then(c, STEP_AWAIT_FAILOVER, master, NULL);
-			chain_add(c, HOLD_CRASHED, master, NULL);
-			return;
-		}
-	}
+	if ((master->is_hidden || c->future->is_hidden) && plan_hidden(c, master))
+		return;
 	fetch_replicas(c);
 	/* Until all copies are known, it is unknown which ones need a backup. */
 	if (!c->waits || c->future == master)
@@ -504,6 +541,11 @@ static struct chain plan_master(struct chain c, const struct node *master)
 		if (node_hangs(master))
 			chain_add(&c, node_is_busy(c.p->m, master) ? STEP_AWAIT_EXIT : STEP_RESUME,
 				  master, NULL);
+		/* A load that only one report has shown may be over. */
+		else if (c.g->writes.said && master->relayed_ms > c.g->writes.said_ms &&
+			 server_state_of(c.p->m, master).phase == SERVER_LOADING &&
+			 hidden_candidate(&c))
+			chain_then(&c, STEP_REPLACE_LOADING, hidden_candidate(&c), NULL);
 		if (master->link.cause == LINK_CAUSE_LOOKUP)
 			plan_unresolved(c, master);
 	} else if (c.future == master) {

@@ -154,9 +154,12 @@ static void plan_return(struct chain c, const struct node *n)
 	    needs_backup_to_return(&c, n) ? add_backup(&c, n, c.future) : NULL;
 	bool is_stopped = standing == STANDING_STOPPED || (backup && standing == STANDING_OFF);
 	struct draft *step =
-	    is_stopped
-		? add_start(&c, n, c.future)
-		: chain_add(&c, standing == STANDING_HUNG ? STEP_RESUME : STEP_RECONNECT, n, NULL);
+	    is_stopped ? add_start(&c, n, c.future)
+		       : chain_add(&c,
+				   standing == STANDING_HUNG                 ? STEP_RESUME
+				   : n->is_hidden && node_is_out_of_reach(n) ? STEP_CHECK_HIDDEN
+									     : STEP_RECONNECT,
+				   n, NULL);
 
 	if (!backup) {
 		state_loss(&c, step, n, c.future);

@@ -7,6 +7,7 @@
 #include "analysis/health/health.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "model/cluster/slots.h"
+#include "analysis/health/liveness.h"
 #include "analysis/reach/cause.h"
 #include "analysis/replication/data_loss.h"
 #include "model/contact.h"
@@ -280,6 +281,11 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		chain_add(&c, STEP_STOP_SECOND, n, other)->server.lost_id = about->node_id;
 	else if (about->kind == PROBLEM_DATA_LOST)
 		plan_restore(&c, n);
+	else if (about->kind == PROBLEM_OUT_OF_REACH && !n->is_target &&
+		 !node_is_running(p->m, n) && model_is_seen_from_outside(p->m, p->d->id) &&
+		 !n->is_sentinel && p->d->kind == KIND_REPLICATION && c.g &&
+		 node_answers(chain_master(&c)))
+		chain_add(&c, STEP_CHECK_HIDDEN, n, NULL); /* its master no longer lists it */
 	else if (!about->is_progress && (is_first || !about->is_access))
 		plan_fix(p, about, is_first && !about->is_access);
 }

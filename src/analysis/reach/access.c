@@ -27,7 +27,10 @@ static bool is_limited(const struct model *m, const struct deployment *d, bool s
 			return false;
 		was_limited |= n->is_hidden;
 		is_pending |= n->info_at_ms == 0 && n->link.lost_ms == 0 && n->refusal_count == 0;
-		runs = runs || (n->info_at_ms == 0 && is_barred(n) && node_is_running(m, n));
+		/* Until a Sentinel replies, each one is known from its own hello message. */
+		runs =
+		    runs || (n->info_at_ms == 0 && is_barred(n) &&
+			     (node_is_running(m, n) || (sentinels && d->kind == KIND_REPLICATION)));
 	}
 	return was_limited || (runs && !is_pending && d->group_count > 0);
 }

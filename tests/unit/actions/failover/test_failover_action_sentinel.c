@@ -2,6 +2,8 @@
 #include "config.h"
 
 #include "tests/unit/helpers/actions.h"
+#include "analysis/failover/forecast.h"
+#include "analysis/plan/plan.h"
 
 /* --- Sentinel ---------------------------------------------------------------------------------- */
 
@@ -364,6 +366,122 @@ static void result_names_what_is_left(void **state)
 	world_end(&w);
 }
 
+/* --- limited access ---------------------------------------------------------------------------- */
+
+static void time_out(struct world *w, int port)
+{
+	link_state(w, id_at(w, port), LINK_FAILED, "no connection within 2 s");
+}
+
+/* A firewall hides the data nodes from first_port on. */
+static struct world firewalled_world(int first_port)
+{
+	struct world w = world_new();
+	target(&w, 26001);
+	for (int port = 26001; port <= 26003; port++) {
+		link_up(&w, port);
+		info_sentinel(&w, id_at(&w, port), port);
+		knows_all(&w, port, 0);
+	}
+	for (int port = first_port; port <= 21003; port++)
+		time_out(&w, port);
+	tick(&w, 100);
+	return w;
+}
+
+static void waits_for_master_that_only_sentinels_reach(void **state)
+{
+	struct world w = known_world();
+	(void)state;
+	time_out(&w, 21001);
+	w.now += 9000;
+	all_know_all(&w);
+	struct action *a = open_on(&w, &action_failover, 21001);
+	sent(a, &w);
+	for (int port = 26001; port <= 26003; port++)
+		masters(&w, port, 21002, 1, 0);
+	info_master(&w, 21002, 6000, "");
+	assert_false(action_follow(a, w.m, w.now));
+	assert_true(has_line(a, "old master", "may still accept writes"));
+	w.now += 9000;
+	for (int port = 26001; port <= 26003; port++)
+		replicas(&w, port, 21001, 0, 21003, 0);
+	assert_true(action_follow(a, w.m, w.now));
+	assert_has(a->outcome, "since the promotion are LOST");
+	action_free(a);
+	world_end(&w);
+}
+
+static void graceful_mode_needs_a_reachable_replica(void **state)
+{
+	struct world w = firewalled_world(21002);
+	(void)state;
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	struct action *a = open_on(&w, &action_failover, 21001);
+	assert_has(a->instead, "can query no replica");
+	action_free(a);
+	world_end(&w);
+}
+
+static void sampled_offsets_are_no_disagreement(void **state)
+{
+	struct world w = firewalled_world(21001);
+	struct forecast f;
+	bool differ;
+	(void)state;
+	for (int port = 26001; port <= 26003; port++) {
+		struct sentinel_instance items[] = { instance("a", 21002, SFLAG_SLAVE), instance("b", 21003, SFLAG_SLAVE) };
+		items[port % 2].repl_offset = 100;
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", items, 2);
+	}
+	forecast_group(w.m, only_deployment(&w)->groups[0], FORECAST_CRASH, w.now, &f, &differ);
+	assert_false(differ);
+	world_end(&w);
+}
+
+static void plan_promotes_hidden_replica_without_quorum(void **state)
+{
+	(void)state;
+	for (int was_linked = 0; was_linked <= 1; was_linked++) {
+		struct world w = firewalled_world(21001);
+		struct sentinel_instance item = instance("a", 21002, SFLAG_SLAVE);
+		link_refused(&w, 26002);
+		link_refused(&w, 26003);
+		w.now += 9000;
+		item.master_link_ok = 0;
+		item.master_link_down_time_ms = was_linked ? 8000 : -1000;
+		masters(&w, 26001, 21001, 0, SFLAG_S_DOWN);
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &item, 1);
+		list_of(&w, ASK_SENTINEL_SENTINELS, 26001, (int[]){ 26002, 26003, 0 }, SFLAG_SENTINEL | SFLAG_S_DOWN, 0);
+		tick(&w, 100);
+		assert_int_equal(recovery_plan_of(w.m, only_deployment(&w), w.now)->steps[0].form == STEP_PROMOTE, was_linked);
+		world_end(&w);
+	}
+}
+
+static void unreachable_sentinels_are_not_absent(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_hello hello = { .sentinel = at_host(HOST, 26001), .master = at_host(HOST, 21001) };
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	struct observation o = observe(&w, ASK_SENTINEL_HELLO, id_at(&w, 21001));
+	o.u.hello = &hello;
+	apply(&w, &o);
+	time_out(&w, 26001);
+	time_out(&w, 21002);
+	tick(&w, 100);
+	blocked(&w, &action_failover, 21001, "no access to 2 of 3 servers");
+	link_lost(&w, 21001);
+	w.now += 9000;
+	tick(&w, 100);
+	assert_int_equal(recovery_plan_of(w.m, only_deployment(&w), w.now)->steps[0].form, STEP_CHECK_FAILOVER);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -382,6 +500,11 @@ int main(void)
 		cmocka_unit_test(sentinel_blocked),
 		cmocka_unit_test(sentinel_recheck),
 		cmocka_unit_test(result_names_what_is_left),
+		cmocka_unit_test(waits_for_master_that_only_sentinels_reach),
+		cmocka_unit_test(graceful_mode_needs_a_reachable_replica),
+		cmocka_unit_test(sampled_offsets_are_no_disagreement),
+		cmocka_unit_test(plan_promotes_hidden_replica_without_quorum),
+		cmocka_unit_test(unreachable_sentinels_are_not_absent),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
