@@ -422,7 +422,7 @@ const struct rule rules[] = {
     {"it can fail over", ANYWHERE | IN_DIALOG,
      "no (automatic|further) failover|no replica is ready", .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
-     .unless = "(for|down|lost|within|times in|risk in|\\+[0-9]) # $"},
+     .unless = "(for|down|lost|within|times in|risk in|\\+[0-9]) ~?# $"},
     {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
     {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
     {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},

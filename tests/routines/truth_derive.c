@@ -35,7 +35,8 @@ static void derive_server(struct true_state *state, struct true_server *x)
 	else if (!x->failed_ms)
 		x->failed_ms = state->at_ms;
 	x->ended_ms = truth_serves(x) ? 0 : x->ended_ms ? x->ended_ms : state->at_ms;
-	state->lacks_target &= !x->is_target || x->role == IS_DOWN;
+	state->lacks_target &=
+	    !x->is_target || x->role == IS_DOWN || x->phase == IS_SLOW || x->phase == IS_SILENT;
 	x->has_paused = x->is_stopping && x->failed_ms > x->stop_ms + POLL_MS && !x->is_hidden &&
 			x->stop_ms > state->resumed_ms;
 	if (x->failed_ms > state->worsened_ms && x == state->servers + state->used[x->group])
@@ -129,6 +130,9 @@ void truth_advance(struct true_state *state, int64_t now_ms)
 		if (now_ms - state->at_ms > SAMPLE_MS / 2 && x->is_in_sync &&
 		    x->master == state->used[x->group])
 			x->may_have_more = false;
+	/* With min-replicas-to-write, the outage lasts until the new master has a replica. */
+	if (state->promoted != NO_SERVER && state->servers[state->promoted].is_unready)
+		state->servers[state->promoted].waited_ms += now_ms - state->at_ms;
 	if (!state->is_settled)
 		state->unsettled_ms = now_ms;
 	if (state->may_fail || state->has_two_masters)
