@@ -69,7 +69,9 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 			keep_earliest(&first_ms, d->groups[i]->writes.since_ms);
 		if (n->member->fail_since_ms == 0)
 			continue;
-		keep_earliest(&first_ms, node_down_since(m, n));
+		keep_earliest(&first_ms, node_answers(n) && d->groups[i]->writes.since_ms != 0
+					     ? 0
+					     : node_down_since(m, n));
 		/* Peers flag it a node timeout after the unanswered ping (clusterCron). */
 		int64_t timeout_ms = seen ? 0 : shard_node_timeout_ms(m, d->groups[i]);
 

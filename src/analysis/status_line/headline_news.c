@@ -27,6 +27,8 @@ static bool explains_warning(const struct headline_ctx *t, const struct failover
 	/* A node that responds again may still be flagged down by the Sentinels. */
 	return down_ms != 0 && !n->is_sentinel && !node_answers(n) &&
 	       t->verdict->health == HEALTH_WARNING && t->verdict->bad_groups <= 1 &&
+	       (t->d->cluster || n->group_id == f->group_id) &&
+	       (n->link.lost_with_all || node_lost_since(n) <= failover_replaced_ms(f)) &&
 	       llabs(failover_replaced_ms(f) - down_ms) <= ONE_INCIDENT_MS;
 }
 
@@ -112,8 +114,10 @@ bool headline_failover_running(struct headline_ctx *t)
 	/* Clients learn of the new master from the leader before the other Sentinels do. */
 	if (!f || !group_failover_running(t->m, t->g, t->now_ms) ||
 	    f->step_ms[STEP_SWITCHED] != 0 ||
-	    (!t->is_of_group && t->verdict->health != HEALTH_CRITICAL && f->cause == CAUSE_CRASH &&
-	     f->step_ms[STEP_ROLE_MASTER] != 0 &&
+	    (!t->is_of_group && t->verdict->health != HEALTH_CRITICAL &&
+	     !failover_is_switchover(f) &&
+	     (f->step_ms[STEP_ROLE_MASTER] != 0 ||
+	      server_acts_as_master(model_node(t->m, t->g->master_id))) &&
 	     model_node_resolve(t->m, f->new_master_id) == t->g->master_id))
 		return false;
 	return report_change(t, f);

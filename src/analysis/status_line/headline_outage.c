@@ -251,5 +251,8 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 		t->blocks_several = found != NULL;
 		found = found ? found : t->d->groups[i];
 	}
-	return found || t->all.lone ? lasting_blocker(t, found ? found : t->all.lone) : NULL;
+	found = found                         ? found
+		: t->all.lone || !t->all.busy ? t->all.lone
+					      : model_group(t->m, t->all.busy->group_id);
+	return found ? lasting_blocker(t, found) : NULL;
 }

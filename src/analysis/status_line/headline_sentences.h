@@ -51,8 +51,8 @@ CHANGE(CHANGING, .text = "[{node}|a replica] is replacing " OLD)
 CHANGED(CHANGED, "at {said}")
 CHANGED(CHANGED_AFTER, "after {said}")
 HEALTHY(CHANGED_BEFORE, .names_old_master = true, .state = "RECOVERED", .least = HEALTH_WARNING,
-	.brief = "{other} was promoted; {node} is down",
-	.text = "{other} was promoted {said}; {node} is down")
+	.brief = "{other} was promoted; {node} is [{hung}|down]",
+	.text = "{other} was promoted {said}; {node} is [{hung}|down]")
 HEALTHY(PROMOTED_BEFORE, .brief = "{other} was promoted {said}",
 	.more = "[; {node} was started {time} ago]")
 HEALTHY(RESTARTED_BEFORE, .text = "{node} was started {time} ago")

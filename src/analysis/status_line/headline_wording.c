@@ -211,7 +211,8 @@ static void say_second_master(const struct headline_ctx *t)
 		return;
 	const char *text =
 	    EXPAND(t, ABOUT(t, .node_id = old->id, .group_id = t->g->id),
-		   node_lead(t->m, old, t->now_ms).kind == PROBLEM_SECOND_MASTER && !lead->of_master
+		   node_lead(t->m, old, t->now_ms).kind == PROBLEM_SECOND_MASTER &&
+			   !lead->of_master && server_state_of(t->m, old).writes == WRITES_YES
 		       ? problem_row(PROBLEM_SECOND_MASTER)->brief
 		       : "{node} is {a second} master");
 

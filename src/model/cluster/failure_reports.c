@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/majority.h"
+#include "model/phase.h"
 
 /*
  * In a large cluster each node is polled rarely, so a report that a node is down expires unless it
@@ -40,14 +41,15 @@ static void claim_set(struct model *m, struct cluster_member *cm, uint32_t by, e
 	c->at_ms = m->now_ms;
 }
 
-/* The first peer that sees n up replaces all reports from before n's return. */
+/* The first peer that sees n up replaces all reports from before n's return, once n has loaded. */
 static void withdraw_reports(const struct node *n, uint32_t by)
 {
 	struct cluster_member *cm = n->member;
 
 	for (size_t i = cm->claim_count; i-- > 0;)
 		if (cm->claims[i].by == by ||
-		    (cm->claims[i].how == CLAIM_DOWN && cm->claims[i].at_ms < n->returned_ms))
+		    (cm->claims[i].how == CLAIM_DOWN && cm->claims[i].at_ms < n->returned_ms &&
+		     !info_loads_files(&n->info)))
 			cm->claims[i] = cm->claims[--cm->claim_count];
 }
 

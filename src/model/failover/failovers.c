@@ -779,7 +779,7 @@ static void settle_old_master(struct model *m, const struct observation *obs, co
 			continue;
 		if (is_new)
 			return;
-		if (f->demoted_ms == 0 && f->step_ms[STEP_LOST] == 0 && f->over && node_says_replica(n))
+		if (f->demoted_ms == 0 && f->step_ms[STEP_LOST] == 0 && failover_replaced_ms(f) != 0 && node_says_replica(n))
 			note_gap(m, f, m->now_ms, false);
 		if (f->discarded_ms == 0)
 			failover_fate_settle(m, f);
