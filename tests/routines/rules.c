@@ -91,8 +91,9 @@ NAMED_SERVER(is_master, x->role == IS_MASTER)
 NAMED_SERVER(is_replica, x->role == IS_REPLICA)
 NAMED_SERVER(is_running, x->role > IS_DOWN)
 NAMED_SERVER(has_ended, x->role == IS_DOWN)
-/* A running server is down only in the words of its peers. */
-NAMED_SERVER(is_down, has_ended(s, c) || (x->is_flagged && (is_dead(x) || x->is_hidden)))
+/* A running server is down only in the words of its peers, or at its former address. */
+NAMED_SERVER(is_down, has_ended(s, c) || (x->is_flagged && (is_dead(x) || x->is_hidden ||
+							    (s->is_cluster && x->addresses > 1))))
 /* A cluster's screen has IP addresses, so it may mean the former one of a server that has moved. */
 NAMED_SERVER(is_silent, gives_no_reply(s, x) || (s->is_cluster && x->addresses > 1) ||
 			    (x->is_hidden && x->is_flagged))
@@ -118,7 +119,8 @@ ANY_SERVER(any_stale, x->role == IS_DOWN || x->is_retired || x->phase != IS_SERV
 /* With one replica in each shard, the next master would refuse writes. */
 STATE(is_misconfigured, s->is_cluster && s->has_min_replicas)
 /* Reasons for a warning that outlast the fault. */
-ANY_SERVER(any_leftover, is_misconfigured(s, c) || x->deaths >= 3 || x->announces_old ||
+ANY_SERVER(any_leftover, is_misconfigured(s, c) || x->deaths >= 3 || s->promotions >= 3 ||
+			     x->announces_old ||
 			     (x->is_retired && (!x->is_removed || x->is_target)) ||
 			     (x->role == IS_MASTER && is_short(s, (int)(x - s->servers))))
 ANY_SERVER(any_leader, x->runs_failover && !is_dead(x))
@@ -250,7 +252,8 @@ STATE(has_fault, any_stale(s, c) || any_cut_off(s, c) || any_lag(s, c) || is_uns
 		     s->had_loss || is_limited(s, c) ||
 		     (s->is_day && (!s->is_settled || any_leftover(s, c))))
 STATE(may_be_uneasy, !s->is_day || !s->is_settled || s->had_loss || !sees_all(s, c) ||
-			 any_leftover(s, c) || c->now_ms - s->changed_ms < CALM_MS ||
+			 any_leftover(s, c) || some_fail(s, c) ||
+			 c->now_ms - s->changed_ms < CALM_MS ||
 			 c->now_ms - s->unsettled_ms < CALM_MS)
 STATE(is_changing, !is_watching(s, c) || c->now_ms - s->changed_ms < STEADY_MS)
 STATE(may_be_critical, is_affected(s, c) || s->had_loss || s->has_two_masters || any_silent(s, c) ||
