@@ -151,9 +151,21 @@ static bool has_sign_of_life(const struct model *m, const struct deployment *d)
 	return false;
 }
 
-static bool is_awaited(const struct deployment *d, const struct node *n)
+/* True if a Sentinel or a cluster node also waits for n. */
+static bool is_missed(const struct model *m, const struct node *n)
 {
-	if (!was_reachable(n, d->contact.since_ms) || n->said_down)
+	const struct group *g = model_group(m, n->group_id);
+
+	for (size_t i = 0; g && g->master_id == n->id && i < g->view_count; i++)
+		if (g->views[i].facts.last_ping_reply_ms > GAP_MARGIN_MS)
+			return true;
+	return n->said_down || (n->member && n->member->ping_ms != 0 &&
+				n->member->at_ms - n->member->ping_ms > GAP_MARGIN_MS);
+}
+
+static bool is_awaited(const struct model *m, const struct deployment *d, const struct node *n)
+{
+	if (!was_reachable(n, d->contact.since_ms) || is_missed(m, n))
 		return false;
 	if (n->link.lost_ms != 0)
 		return n->link.woke || has_timed_out(&n->link);
@@ -167,7 +179,7 @@ static bool is_awaited(const struct deployment *d, const struct node *n)
 static bool awaits_servers(const struct model *m, const struct deployment *d)
 {
 	for (size_t i = 0; i < d->member_count; i++)
-		if (is_awaited(d, member_at(m, d, i)))
+		if (is_awaited(m, d, member_at(m, d, i)))
 			return true;
 	return false;
 }

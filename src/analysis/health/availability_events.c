@@ -93,6 +93,7 @@ void availability_update_group(struct model *m, struct group *g)
 	if (refused &&
 	    w->since_ms <= contact_gap_start(model_deployment(m, g->deployment_id), m->now_ms))
 		w->since_ms = 0;
+	w->refused |= !is_known && node_presence(n) == PRESENCE_REFUSED && n->link.lost_with_all;
 	if (!is_known)
 		return;
 	m->changed |= refused != w->refused ? TOPIC_HEALTH : 0;

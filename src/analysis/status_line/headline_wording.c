@@ -494,9 +494,13 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 	n = is_clause || (n && t->all.busy) ? t->all.busy : node_is_unresponsive(n) ? NULL : n;
 	const char *text = n ? EXPAND(t, ABOUT(t, .node_id = n->id), activity_of(t, n)) : "";
 
-	rank_next_clause(t, is_clause);
+	rank_next_clause(t, is_clause && !node_hangs(n));
 	if (is_clause)
-		say(t, NULL, text, text, t->line.topic == HEADLINE_HEALTHY ? text : "");
+		say(t, NULL, text, text,
+		    t->line.topic == HEADLINE_HEALTHY ||
+			    (node_hangs(n) && t->all.without_writes == 0)
+			? text
+			: "");
 	PUT(t->h->note, "%s", n && !is_clause ? text : EXPAND(t, &t->about, t->line.note));
 	return is_clause;
 }

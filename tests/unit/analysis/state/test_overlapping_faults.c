@@ -107,9 +107,52 @@ static void ckquorum_does_not_revive_sentinels_that_died_before_the_start(void *
 	world_end(&w);
 }
 
+static void silent_load_shows_beside_another_warning(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_refused(&w, 26003);
+	replica_info_with(&w, "loading:1\r\nloading_loaded_perc:58\r\n");
+	w.now += 4000;
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply");
+	assert_has(line_of(&w).least, "21002 is loading: 58 %, no reply for 4 s");
+	world_end(&w);
+}
+
+static void outdated_peer_does_not_clear_a_loading_master(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int percent = 10; percent < 40; percent += 10) {
+		cluster_nodes(&w, 7002,
+			      LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460")
+				  LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")
+				      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
+		cluster_nodes(&w, 7003,
+			      LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460")
+				  LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")
+				      LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383"));
+		w.now += 1000;
+		infof(&w, id_at(&w, 7001),
+		      INFO_HEAD "role:master\r\nloading:1\r\nloading_loaded_perc:%d\r\n", "cluster",
+		      7001, percent);
+		cluster_nodes(&w, 7004,
+			      LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+				  LINE_SLAVE(CID4, 7004, "myself,", "", CID1, 1));
+	}
+	assert_int_equal(events_of(&w, EVENT_NODE_FAIL), 1);
+	assert_int_equal(events_of(&w, EVENT_NODE_FAIL_OVER), 0);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(silent_load_shows_beside_another_warning),
+	    cmocka_unit_test(outdated_peer_does_not_clear_a_loading_master),
 	    cmocka_unit_test(several_unprotected_shards_are_counted),
 	    cmocka_unit_test(exit_of_a_hung_master_is_no_limited_access),
 	    cmocka_unit_test(failover_that_leaves_no_replica_says_so),
