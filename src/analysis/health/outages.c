@@ -37,10 +37,8 @@ struct outage_scan {
 
 static void add(struct outages *list, const struct outage *o)
 {
-	if (o->to_ms <= o->from_ms)
-		return;
-	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(*list->items));
-	list->items[list->count++] = *o;
+	if (o->to_ms > o->from_ms)
+		*MEM_APPEND(list->items, list->count, list->cap) = *o;
 }
 
 /* --- failovers -------------------------------------------------------------------------------- */
@@ -120,10 +118,8 @@ static void begin(struct outage_scan *r, const struct event *e, enum outage_kind
 {
 	struct open_outage *b = find(r, e->kind, e);
 
-	if (!b) {
-		r->open = mem_grow(r->open, &r->cap, r->count + 1, sizeof(*r->open));
-		b = &r->open[r->count++];
-	}
+	if (!b)
+		b = MEM_APPEND(r->open, r->count, r->cap);
 	*b = (struct open_outage){
 	    .outage = {.kind = kind, .from_ms = e->mono_ms, .group_id = e->group_id},
 	    .opened_by = e->kind,
@@ -266,34 +262,23 @@ static void join(struct outage *o, const struct outage *later)
 	o->to_ms = later->to_ms > o->to_ms ? later->to_ms : o->to_ms;
 }
 
-static void join_overlaps(struct outages *list)
+/* Joins the outages that overlap, and keeps those that lasted beyond since_ms. */
+static void merge(struct outages *list, int64_t since_ms, int64_t now_ms)
 {
-	size_t kept = 0;
+	size_t count = list->count;
 
-	if (list->count > 0)
-		qsort(list->items, list->count, sizeof(*list->items), by_begin);
-	for (size_t i = 0; i < list->count; i++) {
-		if (kept > 0 && list->items[i].from_ms <= list->items[kept - 1].to_ms)
-			join(&list->items[kept - 1], &list->items[i]);
-		else
-			list->items[kept++] = list->items[i];
-	}
-	list->count = kept;
-}
+	if (count > 0)
+		qsort(list->items, count, sizeof(*list->items), by_begin);
+	for (size_t i = list->count = 0; i < count;) {
+		struct outage o = list->items[i++];
 
-static void keep_since(struct outages *list, int64_t since_ms, int64_t now_ms)
-{
-	size_t kept = 0;
-
-	for (size_t i = 0; i < list->count; i++) {
-		const struct outage *o = &list->items[i];
-
-		if (o->to_ms <= since_ms || o->from_ms > now_ms)
+		while (i < count && list->items[i].from_ms <= o.to_ms)
+			join(&o, &list->items[i++]);
+		if (o.to_ms <= since_ms || o.from_ms > now_ms)
 			continue;
-		list->total_ms += o->to_ms - o->from_ms;
-		list->items[kept++] = *o;
+		list->total_ms += o.to_ms - o.from_ms;
+		list->items[list->count++] = o;
 	}
-	list->count = kept;
 }
 
 void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
@@ -305,8 +290,7 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 	read_failovers(&r);
 	read_events(&r, now_ms);
 	free(r.open);
-	join_overlaps(out);
-	keep_since(out, since_ms, now_ms);
+	merge(out, since_ms, now_ms);
 }
 
 void outages_free(struct outages *list)

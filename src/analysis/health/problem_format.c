@@ -124,6 +124,10 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 	plain.with_todo = false;
 	if (is(word, "in full"))
 		return s->briefly ? PLACEHOLDER_MISSING : PLACEHOLDER_WRITTEN;
+	/* {can ACTION} is the same, but missing unless that action's dialog would accept. */
+	if (strncmp(word, "can ", 4) == 0)
+		return advice_is_accepted(s->m, word + 4, p, s->now_ms) ? PLACEHOLDER_WRITTEN
+									: PLACEHOLDER_MISSING;
 	if (is(word, "said"))
 		text_format(out, size, "%s", s->said ? s->said : "");
 	else if (is(word, "who"))
@@ -138,22 +142,6 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 	else
 		return PLACEHOLDER_UNKNOWN;
 	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
-}
-
-/* {can ACTION} is empty, and has no value unless that action's dialog would accept. */
-static enum placeholder_result action_placeholder(const struct format_ctx *s,
-						  const struct problem *p, const char *word,
-						  char *out, size_t size)
-{
-	char prefix[sizeof("can ")];
-	int len = sizeof(prefix) - 1;
-
-	snprintf(prefix, sizeof(prefix), "%.*s", len, word);
-	if (!is(prefix, "can "))
-		return PLACEHOLDER_UNKNOWN;
-	text_format(out, size, "%s", "");
-	return advice_is_accepted(s->m, word + len, p, s->now_ms) ? PLACEHOLDER_WRITTEN
-								  : PLACEHOLDER_MISSING;
 }
 
 /* --- templates -------------------------------------------------------------------------------- */
@@ -183,10 +171,9 @@ static void append_form(struct expansion *w, const char *forms, size_t len)
 static bool append_placeholder(struct expansion *w)
 {
 	static enum placeholder_result (*const writers[])(
-	    const struct format_ctx *, const struct problem *, const char *, char *,
-	    size_t) = {name_placeholder,   number_placeholder,   context_placeholder,
-		       action_placeholder, stalls_placeholder,   slow_placeholder,
-		       client_placeholder, endpoint_placeholder, problem_detail_placeholder};
+	    const struct format_ctx *, const struct problem *, const char *, char *, size_t) = {
+	    name_placeholder, number_placeholder, context_placeholder,  stalls_placeholder,
+	    slow_placeholder, client_placeholder, endpoint_placeholder, problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32] = "", text[SENTENCE_BYTES] = "";

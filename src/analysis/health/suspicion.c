@@ -211,25 +211,20 @@ static bool looks_healthy(const struct model *m, const struct node *n, int64_t n
 	return v.health < HEALTH_WARNING;
 }
 
-static enum health health_of(const struct model *m, const struct deployment *d, int64_t now_ms)
-{
-	struct verdict v;
-
-	health_deployment(m, d, now_ms, &v);
-	return v.health;
-}
-
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	const struct node *n;
+	struct verdict v;
 
 	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))
-			return health_of(m, d, now_ms) != HEALTH_CRITICAL;
+			break;
 	/* A replica that some nodes do not know is reported once gossip has had its time. */
-	return d->kind == KIND_CLUSTER &&
-	       cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, NULL, 0) > 0 &&
-	       health_of(m, d, now_ms) == HEALTH_OK;
+	if (!n && (d->kind != KIND_CLUSTER ||
+		   cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, NULL, 0) == 0))
+		return false;
+	health_deployment(m, d, now_ms, &v);
+	return n ? v.health != HEALTH_CRITICAL : v.health == HEALTH_OK;
 }
