@@ -211,6 +211,8 @@ static SCREEN *newterm_without_signals(const char *term, FILE *out, FILE *in)
 
 	for (int i = 0; i < 4; i++)
 		sigaction(signals[i], NULL, &before[i]);
+	/* If ncurses finds the default action here, it ignores SIGTSTP during every later doupdate. */
+	signal(SIGTSTP, SIG_IGN);
 	made = newterm(term, out, in);
 	for (int i = 0; i < 4; i++)
 		sigaction(signals[i], &before[i], NULL);

@@ -81,7 +81,13 @@ static void part_modes(void)
 	CHECK(!(fcntl(0, F_GETFL) & O_NONBLOCK) && !(fcntl(1, F_GETFL) & O_NONBLOCK));
 	CHECK(sigaction(SIGTSTP, NULL, &action) == 0 && action.sa_handler == stop.sa_handler);
 	CHECK(sigaction(SIGINT, NULL, &action) == 0 && action.sa_handler == interrupt.sa_handler);
+	/* Ignoring a signal, however briefly, discards a pending one. */
+	sigset_t pending;
+	sigemptyset(&pending);
+	sigaddset(&pending, SIGTSTP);
+	CHECK(sigprocmask(SIG_BLOCK, &pending, NULL) == 0 && raise(SIGTSTP) == 0);
 	show(s, "first");
+	CHECK(sigpending(&pending) == 0 && sigismember(&pending, SIGTSTP));
 	screen_suspend(s);
 	screen_suspend(s);
 	CHECK(!screen_frame_begin(s));
