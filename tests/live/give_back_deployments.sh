@@ -36,4 +36,11 @@ equal "the name alone is refused" "5 0" "$(give_back)"
 equal "staging has nothing to give back" "5 0" "$(give_back --deployment staging)"
 equal "production has" "0 1" "$(give_back --deployment production)"
 check "and the result names it" grep -q 'deployment production' "$WORK/out"
+
+free_ports 2
+start_node "${PORTS[0]}"
+start_sentinel "${PORTS[1]}" "${PORTS[0]}" 1 30000
+screen_redoubt 80x24 "127.0.0.1:${PORTS[1]}"
+is_ambiguous() { give_back && grep -q 'several deployments' "$WORK/out"; }
+wait_check 30 "a name that another process has for another master is refused" is_ambiguous
 finish

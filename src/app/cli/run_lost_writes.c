@@ -187,23 +187,48 @@ static int run_request(const struct options *o, int fd, const char *request)
 
 /* --- querying all redoubt processes ----------------------------------------------------------- */
 
+/* Returns a connection to the next process, or -1. dir may be NULL. */
+static int connect_next(DIR *dir, const char *socket_dir)
+{
+	const struct dirent *entry;
+	char path[PATH_MAX_BYTES + 300];
+	int fd = -1;
+
+	while (dir && fd < 0 && (entry = readdir(dir))) {
+		snprintf(path, sizeof(path), "%s/%s", socket_dir, entry->d_name);
+		if (control_socket_name_matches(entry->d_name))
+			fd = local_socket_connect(path);
+	}
+	return fd;
+}
+
+/* True if two processes answer the request "master" with different servers. */
+static bool masters_differ(const char *socket_dir, const char *request)
+{
+	DIR *dir = opendir(socket_dir);
+	struct pollfd p = {.events = POLLIN};
+	char id[ID_BYTES], last[ID_BYTES] = "";
+	bool differ = false;
+
+	for (; !differ && (p.fd = connect_next(dir, socket_dir)) >= 0; close(p.fd))
+		if (dprintf(p.fd, "%s", request) > 0 && poll(&p, 1, LIST_TIMEOUT_MS) > 0 &&
+		    read(p.fd, id, sizeof(id)) == sizeof(id)) {
+			differ = last[0] && memcmp(id, last, sizeof(id)) != 0;
+			memcpy(last, id, sizeof(id));
+		}
+	if (dir)
+		closedir(dir);
+	return differ;
+}
+
 /* Queries all running redoubts; for --give-back, only until one has the writes. */
 static int query_processes(const struct options *o, const char *socket_dir, const char *request,
 			   int *found)
 {
 	DIR *dir = opendir(socket_dir);
-	const struct dirent *entry;
-	char path[PATH_MAX_BYTES + 300];
-	int status = WRITES_NOT_FOUND, failure = WRITES_NOT_FOUND;
+	int fd, status = WRITES_NOT_FOUND, failure = WRITES_NOT_FOUND;
 
-	while (dir && status == WRITES_NOT_FOUND && (entry = readdir(dir))) {
-		int fd = -1;
-
-		snprintf(path, sizeof(path), "%s/%s", socket_dir, entry->d_name);
-		if (control_socket_name_matches(entry->d_name))
-			fd = local_socket_connect(path);
-		if (fd < 0)
-			continue;
+	while (status == WRITES_NOT_FOUND && (fd = connect_next(dir, socket_dir)) >= 0) {
 		status = run_request(o, fd, request);
 		*found += status >= 0 || (o->give_back && status == WRITES_NOT_FOUND);
 		if (status > 0)
@@ -248,10 +273,18 @@ static int run_for(const struct options *o, const struct settings *s)
 		return print_result(o, EXIT_UNCONFIRMED,
 				    "there is no terminal for the prompt: needs --yes");
 	install_signal_handlers();
-	format_request(o, s, o->accept_replicas ? "replicas" : verb, &request);
-	status = local_socket_dir(socket_dir, sizeof(socket_dir), &err)
-		     ? query_processes(o, socket_dir, buf_str(&request), &found)
-		     : WRITES_NOT_FOUND;
+	format_request(o, s, "master", &request);
+	if (!local_socket_dir(socket_dir, sizeof(socket_dir), &err)) {
+		status = WRITES_NOT_FOUND;
+	} else if (o->give_back && s->target_count == 0 &&
+		   masters_differ(socket_dir, buf_str(&request))) {
+		status = print_result(o, EXIT_REFUSED,
+				      "several deployments have this name; add a target, or use "
+				      "the old master's address");
+	} else {
+		format_request(o, s, o->accept_replicas ? "replicas" : verb, &request);
+		status = query_processes(o, socket_dir, buf_str(&request), &found);
+	}
 	/* Prints who keeps the writes instead. A process of release 1.2 answers with a usage error. */
 	if (status == WRITES_NOT_FOUND && found > 0 && o->give_back) {
 		format_request(o, s, "locate", &request);

@@ -322,6 +322,23 @@ static void handle_peer_request(struct control_client *c)
 	buf_free(&out);
 }
 
+static void identify_master(struct control_client *c, const char *name)
+{
+	const struct model *m = c->server->app->model;
+	struct buf out = BUF_INIT;
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
+		const struct group *g = model_group(m, n->group_id);
+
+		if (node_is_master_of(m, n, g) && node_answers(n) && n->run_id[0] &&
+		    strcmp(g->name, name) == 0)
+			buf_addf(&out, "%s\n", n->run_id);
+	}
+	send_listing(c, &out);
+	buf_free(&out);
+}
+
 static void accept_replicas(struct control_client *c, const char *name, const char *target)
 {
 	struct buf out = BUF_INIT;
@@ -357,6 +374,8 @@ static void handle_request(struct control_client *c, char *line)
 		c->format = strcmp(args[1], "json") == 0 ? FORMAT_JSON : FORMAT_TEXT;
 		if (strcmp(args[0], "replicas") == 0)
 			accept_replicas(c, args[2], args[3]);
+		else if (strcmp(args[0], "master") == 0)
+			identify_master(c, args[2]);
 		else if (!c->server->app->write_store)
 			send_line(c, CONTROL_END, "-2"); /* this redoubt keeps no writes */
 		else if (strcmp(args[0], "list") == 0)

@@ -22,6 +22,7 @@
  *   save FORMAT NAME TARGET DIRECTORY
  *   plan FORMAT NAME TARGET               a dry run
  *   replicas FORMAT NAME TARGET           --accept-replicas
+ *   master FORMAT NAME                    prints the run id of each master with that name
  *   known                                 from another redoubt (peer_poller.h)
  *
  * While a give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is
