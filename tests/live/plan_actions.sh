@@ -9,7 +9,7 @@ server_has 700 || skip_all "the documented ACLs need Redis 7.0 or later"
 
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=node \
 	-addext subjectAltName=IP:127.0.0.1,IP:127.0.0.2 -keyout "$WORK/node.key" -out "$WORK/node.crt" 2>/dev/null
-free_ports 112
+free_ports 120
 export WORK REDOUBT REDIS_SERVER SRC
 FREE_PORTS=${PORTS[*]} python3 -B "$SRC/tests/live/guards/plan_actions.py" >"$WORK/results" 2>&1 || fail "all cases run"
 adopt_results "$WORK/results"

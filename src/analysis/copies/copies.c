@@ -99,14 +99,11 @@ static int64_t stream_at(const struct model *m, const struct group *g, int64_t a
 	if (master && master->info_at_ms != 0 && !node_may_have_started_since(master, at_ms))
 		return master->copy.held.lineage[node_said_since(master, master->role_ms) > at_ms]
 		    .stream;
-	for (size_t i = 0; master && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && n->info_at_ms != 0 && !node_may_have_started_since(n, at_ms) &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (master && n->info_at_ms != 0 && !node_may_have_started_since(n, at_ms) &&
 		    n->upstream_id == master->id && n->info.master_link_down_s != -1 &&
 		    strcmp(n->info.replid, master->info.replid) != 0)
 			return n->copy.held.lineage[0].stream;
-	}
 	return 0;
 }
 
@@ -205,14 +202,11 @@ static bool are_related(const struct copy_record *a, const struct copy_record *b
 	       data_set_reach(&b->held, a->family) || copy_gap_of(&a->held, &b->held).is_related;
 }
 
-static bool has_left(const struct model *m, const struct group *g, const struct node *n)
+static bool shares_history(const struct model *m, const struct group *g, const struct node *n)
 {
-	for (size_t i = 0; n->group_id != g->id && i < g->member_count; i++) {
-		const struct node *member = model_node(m, g->member_ids[i]);
-
-		if (member && are_related(&member->copy, &n->copy))
+	FOR_EACH_MEMBER(member, m, g)
+		if (are_related(&member->copy, &n->copy))
 			return true;
-	}
 	return false;
 }
 
@@ -227,7 +221,7 @@ const struct node *copies_next(const struct model *m, const struct group *g, siz
 		const struct node *n = model_node(
 		    m, is_member ? g->member_ids[i] : d->member_ids[i - g->member_count]);
 
-		if (n && (is_member || has_left(m, g, n)))
+		if (n && (is_member || (n->group_id != g->id && shares_history(m, g, n))))
 			return n;
 	}
 	return NULL;

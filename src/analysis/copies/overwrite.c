@@ -118,12 +118,8 @@ struct overwrite overwrite_group(const struct model *m, const struct group *g,
 {
 	struct overwrite o = {.kept = copy_of(m, master)};
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n)
-			overwrite_add(m, n, &o);
-	}
+	FOR_EACH_MEMBER(n, m, g)
+		overwrite_add(m, n, &o);
 	return o;
 }
 
@@ -134,11 +130,8 @@ struct overwrite overwrite_node(const struct model *m, const struct node *n,
 	struct overwrite o = {.kept = copy_of(m, master)};
 
 	overwrite_add(m, n, &o);
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *replica = model_node(m, g->member_ids[i]);
-
-		if (replica && replica != n && replica->upstream_id == n->id)
+	FOR_EACH_MEMBER(replica, m, g)
+		if (replica != n && replica->upstream_id == n->id)
 			overwrite_add(m, replica, &o);
-	}
 	return o;
 }

@@ -51,11 +51,10 @@ static bool is_announced_remotely(const struct model *m, const struct group *g,
 
 static void find_loopback(const struct model *m, const struct group *g, struct problems *list)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		bool is_master = node_is_master_of(m, n, g);
 
-		if (!n || !endpoint_is_loopback(&n->addr))
+		if (!endpoint_is_loopback(&n->addr))
 			continue;
 		if (n->member && !n->member->hostname[0] && is_reached_remotely(n, n)) {
 			problem_add(list, PROBLEM_LOOPBACK_CLUSTER, n, 0);

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "analysis/endpoint/checks.h"
 #include "model/change.h"
+#include "model/cluster/cluster_state.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/probe/probe.h"
 #include "model/replication/second_master.h"
@@ -202,7 +203,8 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		return;
 	}
 	/* A node that was removed from its cluster leaves the model in a moment. */
-	if ((n->was_reset && !n->is_target && !node_has_slots(n)) || node_is_internal(m, n) || find_proxy_target(m, n, list))
+	if ((n->was_reset && !n->is_target && !node_has_slots(n) && !cluster_node_is_alone(d, n)) ||
+	    node_is_internal(m, n) || find_proxy_target(m, n, list))
 		return;
 	find_refusals(m, g, n, now_ms, list);
 	if (is_master)
@@ -268,12 +270,9 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 {
 	size_t online = 0, replicas = 0;
 	bool is_progress = false;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		struct problems of_node = { 0 };
 		enum health worst = HEALTH_OK;
-		if (n == NULL)
-			continue;
 		problems_of_node(m, n, now_ms, &of_node);
 		for (size_t k = 0; k < of_node.count; k++) {
 			worst = health_worse(worst, of_node.items[k].is_access ? HEALTH_OK : of_node.items[k].health);

@@ -43,7 +43,9 @@ enum standing standing_of(const struct model *m, const struct node *n)
 		return STANDING_LOADING;
 	if (answer_of(n) == ANSWER_GONE)
 		return STANDING_GONE;
+	/* A run id shows that the last session had access. */
 	if (!answer_is_off(n) && !node_is_down(m, n) &&
+	    !(node_is_out_of_reach(n) && n->copy.run_id[0] && !node_is_running(m, n)) &&
 	    !(node_is_unresponsive(n) && contact_is_lost(model_deployment(m, n->deployment_id))))
 		return STANDING_OPAQUE;
 	return obsolete_of(m, n) == OBSOLETE_PHANTOM ? STANDING_GONE : unresponsive_standing(m, n);

@@ -118,7 +118,8 @@ FORM(STEP_DEMOTE, PLAN_REPLICATE, .action = "demote",
      .reason = "writes to a second master never reach [{other}|the master]; send its clients there")
 FORM(STEP_STOP_SECOND, PLAN_STOP, .text = "stop {said}",
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
-FORM(STEP_MEET, PLAN_MEET, .action = "meet", .text = "rejoin {said} with CLUSTER MEET",
+FORM(STEP_MEET, PLAN_MEET, .action = "meet", .provides = GATE_JOINED,
+     .text = "rejoin {said} with CLUSTER MEET",
      .reason = "the other nodes do not know {its|their} address or id")
 FORM(STEP_JOIN, PLAN_MEET, .action = "meet", .text = "join {said} to the cluster[ of {other}]",
      .reason = "it is empty, and a master there has lost its replica")

@@ -572,12 +572,9 @@ void plan_recovery(struct planner *p, const struct group *g)
 	if (has_data)
 		c = plan_master(c, master);
 	c.phase = chain_problem(&c, PROBLEM_REPLICAS_FEW, NULL) ? PLAN_WRITES : PLAN_REDUNDANCY;
-	for (size_t i = 0; (c.future || !has_data) && i < g->member_count; i++) {
-		const struct node *n = model_node(p->m, g->member_ids[i]);
-
-		if (n && n != c.future)
+	FOR_EACH_MEMBER(n, p->m, g)
+		if ((c.future || !has_data) && n != c.future)
 			plan_rejoin(c, n);
-	}
 	if (c.future)
 		plan_replica_count(c);
 }

@@ -231,7 +231,7 @@ void plan_new_replica(struct chain *c)
 			chain_wait(c, c->p->drafts[i]);
 			return;
 		}
-	chain_then(c, form, n, has_spare ? c->future : NULL);
+	chain_then(c, form, n, has_spare ? c->future : NULL)->needs |= has_spare ? GATE_JOINED : 0;
 }
 
 void plan_replica_count(struct chain c)

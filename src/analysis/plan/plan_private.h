@@ -44,6 +44,7 @@ enum gate {
 	GATE_RESYNC = 1 << 5,  /* the group's replicas may resync */
 	GATE_HOST = 1 << 6,    /* the host of the provider's `isolated` server may return */
 	GATE_TWIN = 1 << 7, /* the group's running servers are backed up, and may cover this copy */
+	GATE_JOINED = 1 << 8, /* the cluster's nodes know each other */
 };
 
 /* A list of drafts. Lists share their tails, so a chain can be copied. */

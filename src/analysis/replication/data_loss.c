@@ -57,11 +57,9 @@ static bool awaits_resync(const struct model *m, const struct group *g, const st
 static const struct node *find_node_with_keys(const struct model *m, const struct group *g)
 {
 	const struct node *best = NULL;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g)
 		if (data_loss_node_has_keys(m, g, n) && !awaits_resync(m, g, n))
 			best = ranking_better(m, g, RANK_FOR_RECOVERY, best, n);
-	}
 	return best;
 }
 

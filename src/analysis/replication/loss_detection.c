@@ -5,6 +5,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/replication/data_loss.h"
 #include "base/text.h"
+#include "model/copies/copy_record.h"
 #include "model/failover/failovers_store.h"
 #include "model/hooks.h"
 #include "model/load/load.h"
@@ -318,6 +319,29 @@ static bool started_without_keys(const struct loss *l, const struct node *master
 	       (l->saved_keys >= 0 ? keys <= l->saved_keys : missing > LAST_DELETIONS);
 }
 
+/* The restart lost no write, so the replicas are ahead of the loaded file only by heartbeats and expiry. */
+static void bound_last_writes(struct model *m, const struct group *g, const struct data_set *kept)
+{
+	const struct data_set *served = &g->loss.served;
+	const struct stream_position *fork = copy_fork(kept, served), *seen = served->lineage;
+
+	for (size_t i = 0; fork && i < g->member_count; i++) {
+		struct node *n = node_get(m, g->member_ids[i]);
+		struct data_set *set = n ? &n->copy.held : NULL;
+
+		if (!set || set->last_write.stream != seen->stream ||
+		    !data_set_reach(set, fork->stream))
+			continue;
+		int64_t unseen = set->last_write.offset - seen->offset;
+
+		if (!copy_covers(kept, set) &&
+		    (unseen <= 0 ||
+		     (served->expiring > 0 && !was_busy(served) && set->keys <= served->keys &&
+		      !copy_record_exceeds_idle(unseen, 0))))
+			set->last_write = *fork;
+	}
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
@@ -334,7 +358,10 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 			     ? master->info.aof_enabled == 0 &&
 				   (has_gap || (was_busy(&l->served) && !has_witness(m, g)))
 			     : has_gap || was_busy(&l->served) || (old && old->link.fell_silent)};
+	enum loss_verdict verdict = copy_verdict(&l->served, kept, e);
 
+	if (is_restart && verdict == VERDICT_NO_LOSS)
+		bound_last_writes(m, g, kept);
 	if (l->record.verdict == VERDICT_NOT_KNOWN)
 		l->doubt_ms = m->now_ms;
 	clear_if_restored(m, g, kept);
@@ -344,9 +371,9 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	    kept->kind == DATA_KEYS && copy_fork(kept, &l->served))
 		record_failover(m, g, &l->served, VERDICT_NOT_KNOWN);
 	else if (is_restart)
-		record(m, g, &l->served, copy_verdict(&l->served, kept, e), true);
+		record(m, g, &l->served, verdict, true);
 	else
-		record_failover(m, g, &l->served, copy_verdict(&l->served, kept, e));
+		record_failover(m, g, &l->served, verdict);
 }
 
 /* --- the other copies ------------------------------------------------------------------------- */
@@ -633,6 +660,10 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 		    node_started_ms(n) + FIRST_REPLIES_MS < node_started_ms(master))
 			return true;
 	}
+	/* A cluster node that knows its peers without any MEET has read them from nodes.conf. */
+	if (master->cluster_info.known_nodes > 1 && master->cluster_info.meets_sent <= 0 &&
+	    master->cluster_info.meets_received <= 0 && f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
+		return true;
 	return f->second_repl_offset > 0 || f->replicated_bytes > 0 || f->keys_loaded > 0 ||
 	       master->link.resumed_ms != 0 ||
 	       (m->adopted && history_import_node_restarted(m, master, node_started_ms(master)));
@@ -641,21 +672,17 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 static void check_at_startup(struct model *m, struct group *g, const struct node *n,
 			     const struct node *master)
 {
-	if (g->loss.doubt_ms == 0 && g->loss.record.at_ms == 0 && g->loss.at_ms != 0 &&
-	    m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS && has_unseen_past(m, g, master)) {
+	if (g->loss.at_ms == 0 || m->now_ms - g->loss.first_ms >= FIRST_REPLIES_MS)
+		return;
+	if (g->loss.doubt_ms == 0 && g->loss.record.at_ms == 0 && has_unseen_past(m, g, master)) {
 		g->loss.doubt_ms = m->now_ms;
 		m->log_imports += m->adopted != NULL; /* a replay lacks the history */
 	}
 	if (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms)
 		return;
-	for (size_t i = 0; g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS &&
-			   i < g->member_count;
-	     i++) {
-		const struct node *replica = node_get(m, g->member_ids[i]);
-
-		if (replica && replica != master && (n == master || n == replica))
+	FOR_EACH_MEMBER(replica, m, g)
+		if (replica != master && (n == master || n == replica))
 			infer_loss_from_replica(m, g, master, replica);
-	}
 }
 
 /* --- observations ----------------------------------------------------------------------------- */
@@ -755,7 +782,12 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 			observe_member(m, g, n, master);
 			watch_second_master(m, g, n);
 		}
-		check_at_startup(m, g, n, master);
+	} else if (g->loss.at_ms == 0 && master->member && node_says_master(master)) {
+		/* Its first INFO came before its shard was known. */
+		store_baseline(&g->loss, master, m->now_ms);
 	}
+	if (obs->question == ASK_INFO || obs->question == ASK_CLUSTER_INFO ||
+	    g->loss.first_ms == m->now_ms)
+		check_at_startup(m, g, n, master);
 	update_alert(m, g, master);
 }

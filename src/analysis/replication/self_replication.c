@@ -25,12 +25,9 @@ bool node_replicates_from_itself(const struct model *m, const struct node *n)
 
 const struct node *group_self_replicating_node(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
+	FOR_EACH_MEMBER(n, m, g)
 		if (node_replicates_from_itself(m, n))
 			return n;
-	}
 	return NULL;
 }
 

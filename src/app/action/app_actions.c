@@ -542,9 +542,20 @@ static void follow_pause(struct app *app, struct action *a)
 				node_presence(n) != PRESENCE_REFUSED && !end_pause(app, n);
 }
 
+/* True if n is the master, and its rival has become its replica during the pause. */
+static bool was_chosen(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	FOR_EACH_MEMBER(other, m, g)
+		if (other->upstream_id == n->id && node_said_since(other, other->role_ms) > n->copy.paused_ms)
+			return node_is_master_of(m, n, g);
+	return false;
+}
+
 void app_actions_end_pause(struct app *app, const struct node *n)
 {
-	if (n != NULL && n->copy.paused_ms != 0 && node_says_replica(n) && app->options->mode == RUN_SCREEN)
+	if (n != NULL && n->copy.paused_ms != 0 && (node_says_replica(n) || was_chosen(app->model, n)) &&
+	    app->options->mode == RUN_SCREEN)
 		end_pause(app, n);
 }
 

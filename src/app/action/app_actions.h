@@ -70,7 +70,7 @@ void app_tell_alert(struct app *app, const char *why);
 /* What their sheets say is brought up to date, what is due is sent, what is over and left is told.
  * After whatever may have moved one: an observation, a reply, the tick. */
 void app_actions_follow(struct app *app);
-/* Ends a backup's pause on n once it is a replica, because the pause would stall replication. n may be NULL. */
+/* Ends a backup's pause on n once it is a replica, or the only master that is left. n may be NULL. */
 void app_actions_end_pause(struct app *app, const struct node *n);
 /* Returns a server whose writes a backup has paused, in this session or the last; or NULL. */
 const struct node *app_actions_paused_node(const struct app *app);

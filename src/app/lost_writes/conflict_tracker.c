@@ -232,13 +232,10 @@ static const struct node *find_replica(struct conflict_tracker *f)
 	const struct model *m = f->set->app->model;
 	const struct group *g = model_group(m, f->set->divergence.group_id);
 
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && node_says_replica(n) && strcmp(n->info.replid, f->replid) == 0 &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_says_replica(n) && strcmp(n->info.replid, f->replid) == 0 &&
 		    can_serve(f, n, false))
 			return n;
-	}
 	return NULL;
 }
 

@@ -191,10 +191,8 @@ static const char *find_keeper(const struct write_set *s, const struct node *old
 
 	if (is_still_master(s, old))
 		return stream_readers_other(&old->info, own);
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(s->app->model, g->member_ids[i]);
-		const char *name =
-		    n && node_answers(n) ? stream_readers_other(&n->info, own) : NULL;
+	FOR_EACH_MEMBER(n, s->app->model, g) {
+		const char *name = node_answers(n) ? stream_readers_other(&n->info, own) : NULL;
 
 		if (name && (!keeper || reader_is_dashboard(keeper)))
 			keeper = name;

@@ -24,10 +24,21 @@ bool node_refuses_clients(const struct node *n)
 	       report_is_current(n, n->cluster_info_at_ms);
 }
 
+/* A removal makes the other nodes forget a replica within this time of its CLUSTER RESET. */
+#define FORGOTTEN_WITHIN_MS 10000
+
+static bool is_still_listed_replica(const struct deployment *d, const struct node *n)
+{
+	for (size_t i = 0; i < d->group_count; i++)
+		if (d->groups[i]->master_id == n->id)
+			return false;
+	return n->claimed_ms > n->role_ms + FORGOTTEN_WITHIN_MS;
+}
+
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n)
 {
 	return has_current_state(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
-	       !n->was_reset;
+	       (!n->was_reset || is_still_listed_replica(d, n));
 }
 
 void cluster_state_count(const struct model *m, const struct deployment *d,

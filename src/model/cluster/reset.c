@@ -37,6 +37,7 @@ static bool has_forgotten_peers(const struct model *m, const struct node *n,
 
 void cluster_reset_observe_info(struct model *m, struct node *n, const struct info_facts *f)
 {
+	deployment_get(m, n->deployment_id)->regroup |= n->was_reset && f->cluster_connections > 0;
 	/* A new process that knows no other node is a replacement, not a removed member. */
 	if (f->cluster_connections != 0)
 		n->was_reset = false;

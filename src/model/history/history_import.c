@@ -104,6 +104,7 @@ static void copy_groups(struct adopted *a, const struct model *old, const uint32
 						    .earlier_loss =
 							shifted_loss(g->loss.earlier, shift_ms)};
 			text_format(to->name, sizeof(to->name), "%s", g->name);
+			to->is_in_doubt = g->loss.doubt_ms || to->loss.verdict > VERDICT_NO_LOSS;
 			if (master)
 				to->master = master->addr;
 		}
@@ -313,6 +314,8 @@ static void keep_loss(struct model *m, const struct import_group *old_group)
 {
 	struct group *g = old_group->now ? group_get(m, old_group->now->id) : NULL;
 
+	if (g && old_group->is_in_doubt && !old_group->loss.is_announced)
+		g->loss.doubt_ms = m->now_ms;
 	if (!g || g->loss.record.verdict == VERDICT_LOST || !old_group->loss.is_announced)
 		return;
 	g->loss.record = old_group->loss;

@@ -43,6 +43,7 @@ struct import_group {
 	int64_t epoch; /* config epoch in the previous session; negative if unknown */
 	struct redundancy redundancy;
 	struct loss_record loss, earlier_loss;
+	bool is_in_doubt; /* whether writes were lost is not known */
 };
 
 /* Returns the config epoch of the group or its cluster, or a negative value if unknown. */

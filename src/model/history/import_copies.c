@@ -141,7 +141,7 @@ static bool restore_promotion(struct model *m, const struct promotion *p)
 	/* Nobody lists the other server. A snapshot reports only what its targets lead to. */
 	bool may_add = m->adopted && m->now_ms - p->claimed_ms < OLD_MASTER_MS;
 
-	if (old && !promoted && may_add && node_says_master(old)) {
+	if (old && !promoted && m->adopted && node_says_master(old)) {
 		promoted = node_obtain(m, old->deployment_id, &p->promoted, false);
 		m->log_imports++;
 	}

@@ -165,6 +165,11 @@ def replication_backup_during_a_save(site):
     master.call("SET late 1")
     site.confirm("bgsave")
     assert b"late" in (master.directory / "dump.rdb").read_bytes()
+    # The pause ends if this master is kept, and the other one is demoted.
+    for upstream in ("NO ONE", master.words):
+        site.servers[1].call(f"REPLICAOF {upstream}")
+        site.wait_until_seen(*site.servers)
+    master.wait("INFO commandstats", r"client\|unpause:calls=1")
 
 
 def replication_save_and_stop(site):
@@ -448,9 +453,18 @@ def cluster_half_open_slot(site):
 def cluster_reset_replica(site):
     scenes.reset_node(site)
     master = site.servers[0]
+    site.shows("after step 1: make", "<Esc>1!")
     site.do("meet", "cluster|meet", master)
     site.do("replicate", "cluster|replicate", *site.servers[1:])
     master.wait("INFO", "state=online")
+
+
+def cluster_reset_without_forget(site):
+    master, _, _, replica = add_shards(site)
+    replica.call("CLUSTER RESET")
+    site.do("meet")
+    site.do("replicate")
+    replica.wait("INFO", f"master_port:{master.port}")
 
 
 def cluster_replica_without_nodes_conf(site):

@@ -566,6 +566,66 @@ static void the_history_keeps_a_loss_and_its_acknowledgement(void **state)
 	}
 }
 
+static void hang_up(void)
+{
+	struct world old = o.w;
+	int64_t wall_ms = WALL + old.now - T0;
+
+	outage_watch(&o);
+	assert_true(import_copies(o.w.m, old.m, 0, 0));
+	assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
+	world_end(&old);
+}
+
+static void the_history_keeps_a_doubt(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	for (int i = 0; i < 3; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	for (int i = 0; i < 3; i++)
+		outage_start(&o, i, AS_CONFIGURED);
+	for (int session = 0; session < 2; session++) {
+		hang_up();
+		outage_run(&o, 10);
+		assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+	}
+}
+
+static void a_silent_replica_is_still_reconnected_after_a_hangup(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[2].is_blocked = true;
+	write_for(5, 0);
+	outage_fail(&o, 1, IS_CUT_OFF);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 10);
+	assert_has(status_line()->todo, "reconnect");
+	hang_up();
+	outage_run(&o, 10);
+	assert_has(status_line()->todo, "reconnect");
+}
+
+static void a_crash_with_everything_saved_needs_no_rescue(void **state)
+{
+	(void)state;
+	for (int unseen = 0; unseen < 2; unseen++) {
+		start(KIND_REPLICATION, PERSISTS_SNAPSHOTS);
+		outage_save(&o, 0);
+		outage_run(&o, 30);
+		world_end(&o.w);
+		outage_watch(&o);
+		outage_run(&o, 15);
+		if (unseen)
+			outage_write(&o, 0, 100);
+		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+		restart(0, AS_CONFIGURED);
+		outage_run(&o, 3);
+		assert_int_equal(status_line()->promotes, unseen);
+	}
+}
+
 static void promote_lagging_replica(enum lost_writes_state stored, int delay_s)
 {
 	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
@@ -918,6 +978,9 @@ int main(void)
 	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
 	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
 	    cmocka_unit_test(the_history_keeps_a_loss_and_its_acknowledgement),
+	    cmocka_unit_test(the_history_keeps_a_doubt),
+	    cmocka_unit_test(a_crash_with_everything_saved_needs_no_rescue),
+	    cmocka_unit_test(a_silent_replica_is_still_reconnected_after_a_hangup),
 	    cmocka_unit_test(only_captured_writes_lower_the_alert),
 	    cmocka_unit_test(captured_writes_decide_the_verdict_after_a_late_start),
 	    cmocka_unit_test(captured_writes_do_not_replace_an_earlier_loss),
