@@ -59,7 +59,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		problem_expect(
 		    m,
 		    add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms),
-		    node_presence(n) == PRESENCE_CLOSED &&
+		    node_presence(n) == PRESENCE_CLOSED && !(is_master && n->link.fell_silent) &&
 			now_ms - n->link.since_ms < RECONNECTS_WITHIN_MS);
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
