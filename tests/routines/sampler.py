@@ -86,7 +86,11 @@ class Sampler:
     def _of_sentinel(self):
         peers = PEER.findall(self.text)
         if self.count % LISTS_EVERY == 0:
-            self.flagged = [(ip, port) for _, ip, port, flags in peers if "s_down" in flags]
+            flagged = [(ip, port) for _, ip, port, flags in peers if "s_down" in flags]
+            for address, age_ms in zip(flagged, re.findall(rf"\ns-down-time{VALUE}", self.text)):
+                if address not in self.flagged:  # it may have been set several rounds ago
+                    self.truth.flag(self.site.label_at(*address), time.time() - int(age_ms) / 1000)
+            self.flagged = flagged
         is_unready = re.search(r"sentinel_tilt:1|slaves=0|sentinels=[12]\r", self.text[self.text.rfind("#"):])
         state = {"role": "sentinel", "phase": "serving", "ready": "no" if is_unready else "yes"}
         for group, (named, (*_, flags)) in enumerate(zip(NAMED.findall(self.text), peers)):

@@ -35,6 +35,12 @@ class Truth:
                     self.values[subject, name] = value
                     self.changes.append((at or time.time(), subject, name, value))
 
+    def flag(self, label, at):
+        """Notes a peer's flag with its own time, but after the end of the previous one."""
+        if any(server.label == label for server in self.site.servers):
+            earlier = [change[0] for change in self.changes if change[1:3] == (label, "flagged")]
+            self.set(label, max([at, *earlier]), flagged="yes")
+
     def get(self, server, name):
         return self.values.get((server.label, name))
 
