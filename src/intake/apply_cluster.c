@@ -200,7 +200,8 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 		return;
 	/* A node that restarts elsewhere goes on listing itself at the address in its nodes.conf. */
 	if (line->flags & CFLAG_MYSELF && !(n->is_target && endpoint_is_set(&n->dial)) &&
-	    node_by_key(m, "left:", endpoint_format(&line->addr, text)) == n)
+	    (node_by_key(m, "left:", endpoint_format(&line->addr, text)) == n ||
+	     (n->member != NULL && endpoint_equal(&n->member->peer_addr, &n->addr))))
 		return;
 	bool moved = false;
 	bool by_name = n->is_target && line->hostname[0] != '\0' && strcmp(n->addr.host, line->hostname) == 0;
@@ -215,6 +216,7 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 		node_add_key(m, n, "left:", text);
 		if (!n->is_target)
 			n->dial = (struct endpoint){ 0 };
+		n->link.state = n->is_target ? n->link.state : LINK_NONE; /* that was the old address */
 		moved = true;
 	}
 	const struct endpoint old = n->addr;
@@ -246,7 +248,9 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 	uint32_t flags = (line->flags & ~(uint32_t)(CFLAG_MYSELF | CFLAG_PFAIL | CFLAG_FAIL)) | keep;
 	bool own_word = cm->self_claimed && n->link.state == LINK_UP && n != observer &&
 			line->config_epoch <= cm->config_epoch;
-	if (!own_word && (cm->flags != flags || strcmp(cm->master_id, line->master_id) != 0)) {
+	/* A node that joined after a replica's failure does not know its master. */
+	bool is_vague = flags & cm->flags & CFLAG_SLAVE && line->master_id[0] == '\0' && n != observer;
+	if (!own_word && !is_vague && (cm->flags != flags || strcmp(cm->master_id, line->master_id) != 0)) {
 		if (cm->at_ms != 0 && (cm->flags ^ flags) & CFLAG_SLAVE)
 			change_note(m, n);
 		cm->flags = flags;

@@ -53,6 +53,8 @@ void apply_relayed(struct model *m, const struct observation *obs, struct node *
 		if (list->master && i + 1 == list->count)
 			measure_replicas(m, n, list->master, f.offset,
 					 MAX(m->now_ms - f.age_ms, n->relayed_ms));
+		if (m->now_ms - f.age_ms < n->relayed_ms) /* another Sentinel had a newer INFO */
+			continue;
 		n->relayed = f;
 		n->relayed.lag_bytes = n->relayed_delay_ms = FACT_UNKNOWN;
 		n->relayed_ms = m->now_ms - f.age_ms;

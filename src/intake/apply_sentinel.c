@@ -86,6 +86,9 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 		m->changed |= TOPIC_HEALTH;
 	struct sentinel_instance facts = *f;
 	bound_instance(&facts);
+	/* Valkey 9 flags a responding master for one tick when a failover is requested. */
+	if (f->flags & SFLAG_FORCE_FAILOVER && !(v->facts.flags & SFLAG_S_DOWN) && f->last_ok_ping_reply_ms < f->down_after_ms)
+		facts.flags &= ~(uint32_t)SFLAG_S_DOWN;
 	/* sentinel.c:sentinelResetMasterAndChangeAddress, of which the message did not come. */
 	if (!first && !endpoint_equal(&v->facts.addr, &f->addr))
 		v->freed_ms = m->now_ms;

@@ -69,7 +69,8 @@ bool contact_is_silent(const struct model *m, const struct deployment *d, int64_
 		const struct node *n = member_at(m, d, i);
 
 		/* With one reachable server, its silence also ends the reports on the others. */
-		count += n->is_hidden && d->kind != KIND_REPLICATION;
+		count += n->is_hidden && (d->kind != KIND_REPLICATION ||
+					  node_is_master_of(m, n, model_group(m, n->group_id)));
 		if (!was_reachable(n, heard_ms))
 			continue;
 		if (n->link.lost_ms != 0 && !has_timed_out(&n->link))

@@ -327,11 +327,8 @@ static bool check_common(const struct model *m, const struct group *g, const str
 {
 	if (n == NULL)
 		return refuse_for(s, DENIED_NO_MASTER, "no master");
-	const struct relayed_facts *relayed = access_relayed(m, n);
-
-	if (relayed ? relayed->is_loading
-		    : node_hangs(n) && n->link.error != ERROR_PAUSED &&
-			  node_phase(m, n) == SERVER_LOADING)
+	if (access_is_loading(m, n) ||
+	    (node_hangs(n) && n->link.error != ERROR_PAUSED && node_phase(m, n) == SERVER_LOADING))
 		return refuse_for(s, DENIED_LOADING, "loading its data");
 	if (!node_is_connected(n)) {
 		check_disconnected(m, g, n, s);

@@ -4,6 +4,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/reach/access.h"
 #include "analysis/health/prior_failover.h"
 #include "analysis/state/transition.h"
 
@@ -62,7 +63,7 @@ static void find_split_brain(const struct model *m, const struct group *g, int64
 	}
 	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, since_ms);
 	p->other_id = other ? other->id : 0;
-	p->needed = server_is_replica(other) ? count : FACT_UNKNOWN;
+	p->needed = server_is_replica(other) || access_is_replica(m, other) ? count : FACT_UNKNOWN;
 	p->count = count;
 	p->of = (int64_t)g->view_count;
 }

@@ -1,5 +1,6 @@
 #include "analysis/health/peer_report.h"
 
+#include "analysis/reach/access.h"
 #include "analysis/reach/edges.h"
 #include "model/change.h"
 #include "model/contact.h"
@@ -52,9 +53,11 @@ static void read_sentinel_entry(struct peer_report *report, const struct reach_e
 	    f->master_link_down_time_ms > 0 ? e->at_ms - f->master_link_down_time_ms : 0;
 }
 
-/* A bus link breaks when the process ends, but only the next ping reveals a stall. */
+/* A bus link breaks when the process ends. During a stall or a reconnection, it counts as up. */
 static bool has_recent_reply(const struct reach_edge *e)
 {
+	if (e->source == REACH_BUS && e->to->hidden_lost_ms != 0 && !node_replies(e->to))
+		return e->since_ms > e->to->hidden_lost_ms + REPORT_AFTER_MS;
 	return (e->source == REACH_BUS && !node_hangs(e->to)) || is_current(e->to, e->since_ms);
 }
 
@@ -119,10 +122,11 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	if (n->is_hidden && out->answers_sentinel && out->info_ms != 0 &&
 	    out->reply_ms > out->silent_ms + REPORT_AFTER_MS && out->silent_ms != 0)
 		out->state = PEER_REPORT_UP;
-	/* A Sentinel's new entry for a lost server does not end its outage. */
-	if (n->is_hidden && (out->state == PEER_REPORT_DOWN ||
-			     (out->state == PEER_REPORT_NONE && n->hidden_lost_ms != 0 &&
-			      !node_replies(n) && d->kind == KIND_SENTINEL && !contact_is_lost(d))))
+	/* A peer's new entry or link for a lost server does not end its outage. */
+	if (n->is_hidden &&
+	    (out->state == PEER_REPORT_DOWN ||
+	     (out->state == PEER_REPORT_NONE && n->hidden_lost_ms != 0 && !node_replies(n) &&
+	      d->kind != KIND_REPLICATION && !contact_is_lost(d) && !access_hides_votes(m, d))))
 		mark_down(out, deployment_saw_since(d, n->hidden_lost_ms));
 }
 

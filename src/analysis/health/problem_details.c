@@ -96,9 +96,7 @@ static void phase(const struct detail *d)
 		node_phase_text(d->m, d->n, d->out);
 	else if (is(d, "hung")) /* without a peer's verdict */
 		WRITE(d, "%s",
-		      (node_hangs(d->n) || (node_presence(d->n) != PRESENCE_REFUSED &&
-					    (d->n->is_hidden || access_hides_votes(d->m, d->d)))) &&
-			      !d->n->said_down
+		      (node_hangs(d->n) || access_lacks_witness(d->m, d->n)) && !d->n->said_down
 			  ? "not responding"
 			  : "");
 	else if (is(d, "down or lost"))
@@ -161,7 +159,7 @@ static void map_hint(const struct detail *d)
 	if (!model_find_node(d->m, n->deployment_id, &guess))
 		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
 	else /* the guessed address belongs to another member */
-		WRITE(d, "name a port that leads to it as a target, or --map %s=HOST:PORT", from);
+		WRITE(d, "add its forwarded port as a target, or use --map");
 }
 
 static void out_of_reach(const struct detail *d)

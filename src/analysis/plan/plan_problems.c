@@ -108,6 +108,7 @@ static bool is_unreached_master(const struct planner *p, const struct problem *a
 			return false;
 	return about->kind == PROBLEM_OUT_OF_REACH && p->d->kind == KIND_REPLICATION && g &&
 	       g->master_id == about->node_id &&
+	       !node_is_hidden(model_node(p->m, about->node_id)) &&
 	       answer_of(model_node(p->m, about->node_id)) != ANSWER_GONE;
 }
 

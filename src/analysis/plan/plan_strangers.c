@@ -60,7 +60,9 @@ bool plan_stranger(struct planner *p, const struct node *n)
 
 	if (!is_stranger(p->m, n))
 		return false;
-	if (answer_of(n) == ANSWER_GONE || !planner_claim(p, n))
+	if (answer_of(n) == ANSWER_GONE || !planner_claim(p, n) ||
+	    (node_presence(n) == PRESENCE_CLOSED && n->link.last_reply_ms != 0 &&
+	     standing_of(p->m, n) == STANDING_OPAQUE))
 		return true;
 	for (size_t cursor = 0; (other = next_neighbour(p, &cursor));) {
 		down += other != n && node_is_unresponsive(other);

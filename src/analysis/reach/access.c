@@ -4,6 +4,7 @@
 #include "analysis/health/connect_advice.h"
 #include "analysis/health/liveness.h"
 #include "base/text.h"
+#include "model/contact.h"
 #include "model/server_timing.h"
 #include "model/store.h"
 #include "model/phase.h"
@@ -79,6 +80,44 @@ const struct relayed_facts *access_relayed(const struct model *m, const struct n
 		       m->now_ms - n->relayed_ms <= SENTINEL_INFO_SEEN_MS && peer_report_is_up(m, n)
 		   ? &n->relayed
 		   : NULL;
+}
+
+bool access_is_loading(const struct model *m, const struct node *n)
+{
+	const struct node_denials *d = &n->denials;
+
+	if (node_is_connected(n) && node_denies_info(n) && d->ping_ms >= n->link.since_ms &&
+	    (d->ping == ERROR_LOADING || (d->ping == ERROR_NONE && d->ping_ms > n->relayed_ms)))
+		return d->ping == ERROR_LOADING;
+	return access_relayed(m, n) && n->relayed.is_loading;
+}
+
+bool access_is_replica(const struct model *m, const struct node *n)
+{
+	struct peer_report report = {0};
+
+	if (node_is_hidden(n))
+		peer_report_of(m, n, &report);
+	return report.role == ROLE_REPLICA;
+}
+
+bool access_only_stalls(const struct model *m, const struct node *n)
+{
+	const struct group *g = node_is_hidden(n) ? model_group(m, n->group_id) : NULL;
+	const struct sentinel_view *v = g ? group_best_answering(m, g) : NULL;
+
+	return v && !n->said_down && node_is_out_of_reach(n) && v->facts.flags == SFLAG_MASTER &&
+	       m->now_ms - n->hidden_lost_ms < SENTINEL_RECONNECT_MS;
+}
+
+bool access_lacks_witness(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+
+	return node_presence(n) != PRESENCE_REFUSED &&
+	       (n->is_hidden || access_hides_votes(m, d) ||
+		(d && node_connect_fails(n) && n->link.last_reply_ms != 0 &&
+		 contact_count_servers(m, d, &(bool){0}) == 1));
 }
 
 bool access_hides_votes(const struct model *m, const struct deployment *d)

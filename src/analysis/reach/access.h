@@ -14,6 +14,14 @@ bool access_wants_relay(const struct model *m, const struct group *g);
 const struct relayed_facts *access_relayed(const struct model *m, const struct node *n);
 /* True if Sentinels or cluster nodes are hidden, and none is left to report on them. */
 bool access_hides_votes(const struct model *m, const struct deployment *d);
+/* Without INFO, a PING on each new connection shows whether the server loads; so may its peers. */
+bool access_is_loading(const struct model *m, const struct node *n);
+/* True if n, which may be NULL, is hidden, and last told a Sentinel that it is a replica. */
+bool access_is_replica(const struct model *m, const struct node *n);
+/* True if the Sentinels still await a hidden master's reply, which a pause also delays. */
+bool access_only_stalls(const struct model *m, const struct node *n);
+/* True if redoubt cannot tell a silent server that is down from one that it does not reach. */
+bool access_lacks_witness(const struct model *m, const struct node *n);
 bool access_explains(const struct model *m, const struct event *e);
 /* Writes the limit and its remedy, if a server is hidden. Returns true if a master is. */
 bool access_describe(const struct model *m, const struct deployment *d, char *out, size_t size);

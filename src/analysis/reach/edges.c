@@ -178,6 +178,8 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 		e.since_ms = e.at_ms - max_i64(f->master_last_io_s, 0) * 1000;
 		if (limit_s != FACT_UNKNOWN && f->master_last_io_s > limit_s)
 			e.state = REACH_LOST;
+	} else if (v->to->is_hidden && (f->master_link_down_s < 0 || node_is_busy(v->m, replica))) {
+		return; /* its own start or resync explains the link, and there is no other evidence */
 	} else {
 		e.state = REACH_BROKEN;
 		e.since_ms = f->master_link_down_s > 0 ? e.at_ms - f->master_link_down_s * 1000 : 0;

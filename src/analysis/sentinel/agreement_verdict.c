@@ -33,7 +33,8 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 	out->split_since_ms = out->since_ms = since_ms;
 	if (majority != NULL)
 		endpoint_format(&majority->facts.addr, ours);
-	text_format(out->text, sizeof(out->text), "two masters%s: %s, but %s for Sentinel %s",
+	text_format(out->text, sizeof(out->text), "%s%s: %s, but %s for Sentinel %s",
+		    node_is_hidden(group_named(m, g, v)) ? "different masters" : "two masters",
 		    units_for(now_ms, out->split_since_ms, age), ours,
 		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, sentinel));
 }

@@ -100,7 +100,7 @@ static void add_reports(const struct model *m, const struct node *n, struct serv
 	    s->role != ROLE_REPLICA || report.is_replicating ||
 	    (n->member ? n->member->flags & CFLAG_SLAVE : report.info_ms > n->returned_ms);
 
-	s->phase = f && f->is_loading                            ? SERVER_LOADING
+	s->phase = access_is_loading(m, n)                       ? SERVER_LOADING
 		   : !has_role                                   ? SERVER_UNKNOWN
 		   : !report.link_down || s->role == ROLE_MASTER ? SERVER_SERVING
 		   : f && f->is_receiving                        ? SERVER_RECEIVING

@@ -2,7 +2,6 @@
 #include "analysis/status_line/headline_private.h"
 
 #include "analysis/reach/partial_view.h"
-#include "analysis/reach/access.h"
 
 #define BLIP_MS 8000 /* a shorter loss of packets needs no order */
 

@@ -127,7 +127,7 @@ static bool report_silent(struct headline_ctx *t, const struct node *n)
 
 static bool report_no_reply(struct headline_ctx *t, const struct node *n)
 {
-	if (node_hangs(n) && n->link.error != ERROR_PAUSED && report_silent(t, n))
+	if ((node_hangs(n) || n->is_hidden) && n->link.error != ERROR_PAUSED && report_silent(t, n))
 		return true;
 	if (t->now_ms - n->link.lost_ms >= PEERS_CONNECT_MS &&
 	    liveness_of(t->m, n).peers == PEER_REPORT_UP)
@@ -147,7 +147,8 @@ bool headline_master_down(struct headline_ctx *t)
 	/* A standalone master with linked replicas only hangs, and must not be replaced. */
 	if (n && plan.hangs_ms != 0)
 		return headline_choose(t, LINE_HANGS);
-	if (why == DENIED_DOWN || why == DENIED_NO_MASTER || !n || n->link.lost_ms == 0)
+	if ((why == DENIED_DOWN && !access_only_stalls(t->m, n)) || why == DENIED_NO_MASTER || !n ||
+	    n->link.lost_ms == 0)
 		return report_down(t);
 	return headline_masters_down(t, false) || report_no_reply(t, n);
 }

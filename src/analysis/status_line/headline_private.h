@@ -9,6 +9,7 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
 #include "analysis/health/prior_failover.h"
+#include "analysis/reach/access.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/transition.h"
 #include "analysis/status_line/headline.h"

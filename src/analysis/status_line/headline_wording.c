@@ -327,7 +327,6 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 
 	if (n && leads(t, down->since_ms) == is_leading) {
 		/* As in its status, a server is down once a peer agrees. */
-
 		PUT(text, "%s%s", n->is_sentinel ? "Sentinel " : "",
 		    EXPAND(t, down,
 			   node_hangs(n) || !n->said_down
@@ -469,11 +468,10 @@ static void word_state(const struct headline_ctx *t, const struct kept_writes *k
 	struct headline *h = t->h;
 
 	PUT(h->effect, "%s%s", t->line.effect ? t->line.effect : headline_effect(t),
-	    t->line.is_outage ? EXPAND(t, ABOUT(t, .since_ms = h->since_ms),
-				       t->all.is_outage_older && t->now_ms - h->since_ms >= 1000
-					   ? "[ (at least {duration})]"
-					   : "[ ({duration})]")
-			      : "");
+	    t->line.is_outage && !(t->all.is_outage_older && t->now_ms - h->since_ms < 1000)
+		? EXPAND(t, ABOUT(t, .since_ms = h->since_ms),
+			 t->all.is_outage_older ? "[ (at least {duration})]" : "[ ({duration})]")
+		: "");
 	h->health = kept || has_loss ? HEALTH_WARNING : h->health;
 	h->is_health = !state;
 	PUT(h->state, "%s", state ? state : names[h->health]);

@@ -19,6 +19,7 @@
 #include "analysis/health/availability.h"
 #include "model/replication/lag_meter.h"
 #include "model/cluster/bus_reports.h"
+#include "model/server_timing.h"
 #include "model/warm.h"
 #include "analysis/reach/access.h"
 
@@ -89,6 +90,20 @@ void watch_poll_entry(struct entry *e, bool hurry)
 	}
 }
 
+/* Prefers a Sentinel with news of the master. Returns true if the request took the turn of another. */
+static bool ask_relay(struct watch *w, const struct group *g, struct entry *e, bool may_take_turn)
+{
+	const struct node *master = model_node(w->config.model, g->master_id);
+
+	FOR_EACH_ANSWERING_VIEW(v, w->config.model, g)
+		if (node_is_hidden(master) && group_named(w->config.model, g, v) == master && v->facts.info_refresh_ms > 0 &&
+		    v->at_ms - v->facts.info_refresh_ms > master->relayed_ms + SENTINEL_INFO_MS / 2)
+			e = watch_find_up(w, v->sentinel_id);
+	bool has_spare = e && watch_has_spare_request(w, e->id, 0);
+
+	return e && !e->relay_refused && (has_spare || may_take_turn) && watch_ask(e, ASK_INFO_CACHE, g) && !has_spare;
+}
+
 /* In a hurry each group has a question of its own under way, whatever else its Sentinel was asked, and
  * the turn goes on with each. What is asked every few rounds has turns of its own: five Sentinels would
  * else leave every fifth round to one and the same. */
@@ -114,13 +129,10 @@ void watch_poll_group(struct watch *w, const struct group *g, struct group_entry
 		if (ge && (!p->hurry || (ge->hurried & bit) ||
 			   !watch_take_hurry_token(w, p->question)))
 			continue;
-		/* Without a spare request, INFO-CACHE takes some turns of the list of Sentinels. */
-		if (!ge && p->question == ASK_SENTINEL_SENTINELS && !e->relay_refused && access_wants_relay(w->config.model, g)) {
-			bool has_spare = watch_has_spare_request(w, e->id, 0);
-
-			if ((has_spare || round / every % (g->view_count + 1) == 0) && watch_ask(e, ASK_INFO_CACHE, g) && !has_spare)
-				continue;
-		}
+		/* INFO-CACHE may take most turns of the list of Sentinels. */
+		if (!ge && p->question == ASK_SENTINEL_SENTINELS && access_wants_relay(w->config.model, g) &&
+		    ask_relay(w, g, e, round / every % (g->view_count + 1) != 0))
+			continue;
 		if (watch_ask(e, p->question, g) && ge)
 			ge->hurried |= bit;
 	}
@@ -287,7 +299,8 @@ void watch_ask_in_doubt(struct entry *e)
 	if (n)
 		watch_note_pause(e, n);
 	watch_ask_load(e);
-	if (n && availability_needs_ping(n))
+	if (n && (availability_needs_ping(n) ||
+		  (node_denies_info(n) && (n->denials.ping_ms < n->link.since_ms || n->denials.ping == ERROR_LOADING))))
 		watch_ask_once(e, ASK_PING);
 	if (n && availability_needs_client_list(n, clock_mono_ms()))
 		watch_ask_once(e, ASK_CLIENTS);

@@ -194,7 +194,7 @@ void failover_note_served(struct model *m, const struct group *g, int64_t refuse
 	struct failover_record *f = failover_recent(m, 0);
 	for (size_t age = 1; f != NULL && f->group_id != g->id; age++)
 		f = failover_recent(m, age);
-	if (f == NULL || f->step_ms[STEP_ROLE_MASTER] == 0 || f->served_ms != 0 ||
+	if (f == NULL || f->step_ms[STEP_ROLE_MASTER] == 0 || f->served_ms != 0 || node_is_hidden(node_get(m, g->master_id)) ||
 	    model_node_resolve(m, f->new_master_id) != model_node_resolve(m, g->master_id) ||
 	    refused_ms < f->step_ms[STEP_ROLE_MASTER] ||
 	    refused_ms - f->step_ms[STEP_ROLE_MASTER] > FROM_THE_START_MS)

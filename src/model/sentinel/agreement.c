@@ -278,7 +278,8 @@ void agreement_cell(const struct model *m, const struct group *g, const struct s
 
 bool agreement_dissents(const struct model *m, const struct sentinel_view *v, enum agreement_field f)
 {
-	return fields[f].binding && v->dissent_ms[f] != 0 && group_view_answers(m, v);
+	return fields[f].binding && v->dissent_ms[f] != 0 && group_view_answers(m, v) &&
+	       v->at_ms >= model_node(m, v->sentinel_id)->link.since_ms;
 }
 
 /* What the events are about: a matter is said once, and has an end of its own. */

@@ -248,6 +248,35 @@ static void reconnecting_sentinel_is_no_outage(void **state)
 	world_end(&w);
 }
 
+static void ping_shows_a_load_without_info(void **state)
+{
+	struct world w = one_sentinel();
+	struct observation o = observe(&w, ASK_INFO, id_at(&w, 21001));
+	(void)state;
+	link_up(&w, 21001);
+	o.answer = ANSWER_REFUSED;
+	o.error = ERROR_NOPERM;
+	o.text = "refused";
+	apply(&w, &o);
+	o.question = ASK_PING;
+	o.error = ERROR_LOADING;
+	apply(&w, &o);
+	assert_int_equal(deployment_verdict(&w).lead.kind, PROBLEM_LOADING);
+	o = observe(&w, ASK_PING, id_at(&w, 21001));
+	apply(&w, &o);
+	assert_int_not_equal(deployment_verdict(&w).lead.kind, PROBLEM_LOADING);
+	world_end(&w);
+}
+
+static void requested_failover_does_not_make_the_master_down(void **state)
+{
+	struct world w = one_sentinel();
+	(void)state;
+	masters(&w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_FORCE_FAILOVER);
+	assert_false(node_at(&w, 21001)->said_down);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -261,6 +290,8 @@ int main(void)
 	    cmocka_unit_test(unreachable_announced_address_is_reported),
 	    cmocka_unit_test(relayed_load_yields_to_a_direct_reply),
 	    cmocka_unit_test(reconnecting_sentinel_is_no_outage),
+	    cmocka_unit_test(ping_shows_a_load_without_info),
+	    cmocka_unit_test(requested_failover_does_not_make_the_master_down),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
