@@ -401,7 +401,7 @@ void availability_of_writes_undated(const struct model *m, const struct group *g
 				    struct availability *out)
 {
 	const struct node *n = model_node(m, g->master_id);
-	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_answers(n)))
+	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_is_connected(n)))
 		*out = (struct availability){.state = AVAILABILITY_OK};
 	else
 		availability_of_server(m, g, n, out);

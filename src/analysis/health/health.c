@@ -20,7 +20,7 @@
 #include "model/warm.h"
 #include "model/poll/poll_lag.h"
 #include "model/switchover/unfinished_switchover.h"
-#include "analysis/health/peer_report.h"
+#include "model/cluster/slots.h"
 #include "analysis/replication/lag.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/reach/cause.h"
@@ -219,7 +219,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_client_errors(m, NULL, n, list);
 	} else if (n->info_at_ms == 0) {
 		problem_expect(m, problem_add(list, PROBLEM_NO_INFO, n, 0), server_is_joining(m, n) && n->refusal_count == 0);
-		find_claims(m, n, is_master, list);
+		find_claims(m, n, is_master && (d->cluster == NULL || slot_count_of(d, n->id) > 0), list);
 	} else {
 		find_own_word(m, g, n, is_master, now_ms, list);
 	}

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "model/clients/client_errors.h"
+#include "analysis/reach/access.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/down_since.h"
 #include "model/store.h"
@@ -165,10 +166,14 @@ static bool find_replica_watched(const struct model *m, const struct group *g,
 	if (named == NULL || !endpoint_equal(&named->addr, &best->facts.addr))
 		named = model_find_node(m, g->deployment_id, &best->facts.addr);
 	const struct node *real = named != NULL ? group_real_master(m, best, named) : NULL;
-	if (real == NULL || real == named || group_promotes(m, g, real))
+	bool is_reported = access_is_replica(m, named) && !named->said_down &&
+			   best->facts.role_reported == ROLE_REPLICA && best->switched_ms == 0 &&
+			   !group_failover_running(m, g, model_now_ms(m));
+	if (real == NULL || (real == named ? !is_reported : group_promotes(m, g, real)))
 		return false;
 	if (list != NULL)
-		problem_add(list, PROBLEM_REPLICA_WATCHED, named, 0)->other_id = real->id;
+		problem_add(list, PROBLEM_REPLICA_WATCHED, named, 0)->other_id =
+		    real != named ? real->id : 0;
 	return true;
 }
 

@@ -2,6 +2,7 @@
 
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/reach/access.h"
 #include "analysis/replication/redundancy.h"
 
 void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
@@ -30,7 +31,7 @@ static const struct failover_record *latest_change(const struct model *m,
 		const struct node *n =
 		    f->deployment_id == d->id ? model_node(m, f->new_master_id) : NULL;
 
-		if (n && failover_replaced_ms(f) != 0 && !server_is_replica(n) &&
+		if (n && failover_replaced_ms(f) != 0 && !server_is_replica(n) && !access_is_replica(m, n) &&
 		    node_is_master_of(m, n, model_group(m, n->group_id)) &&
 		    (!latest || failover_replaced_ms(f) > failover_replaced_ms(latest)))
 			latest = f;

@@ -97,7 +97,7 @@ static void add_reports(const struct model *m, const struct node *n, struct serv
 				 : report.state != PEER_REPORT_UP || node_hangs(n))
 		return;
 	bool has_role =
-	    s->role != ROLE_REPLICA || report.is_replicating ||
+	    s->role != ROLE_REPLICA ? report.role != ROLE_REPLICA : report.is_replicating ||
 	    (n->member ? n->member->flags & CFLAG_SLAVE : report.info_ms > n->returned_ms);
 
 	s->phase = access_is_loading(m, n)                       ? SERVER_LOADING

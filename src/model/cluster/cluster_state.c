@@ -15,7 +15,8 @@
 static bool has_current_state(const struct node *n)
 {
 	return n->link.state == LINK_UP && n->cluster_info_at_ms != 0 &&
-	       n->cluster_info_at_ms >= n->link.since_ms && !info_loads_files(&n->info);
+	       n->cluster_info_at_ms >= n->link.since_ms && !info_loads_files(&n->info) &&
+	       !(n->info_at_ms == 0 && n->denials.ping == ERROR_LOADING);
 }
 
 bool node_refuses_clients(const struct node *n)
