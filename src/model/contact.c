@@ -249,6 +249,20 @@ void contact_advance_time(struct model *m, int64_t now_ms, int64_t wall_ms)
 	}
 }
 
+/* True if the servers that report on the hidden ones are all down. */
+static bool is_blind(const struct model *m, const struct deployment *d)
+{
+	bool has_hidden = false;
+
+	for (size_t i = 0; i < d->member_count; i++) {
+		if (node_replies(member_at(m, d, i)))
+			return false;
+		has_hidden |=
+		    member_at(m, d, i)->is_hidden && member_at(m, d, i)->link.last_reply_ms == 0;
+	}
+	return has_hidden && d->kind == KIND_CLUSTER && is_gap(m, last_reply_ms(m, d));
+}
+
 void contact_update(struct model *m, struct deployment *d)
 {
 	struct contact *c = &d->contact;
@@ -256,6 +270,8 @@ void contact_update(struct model *m, struct deployment *d)
 	begin_if_silent(m, d);
 	if (c->is_lost && is_gap(m, c->since_ms))
 		add_gap(d, c->since_ms, m->now_ms + JITTER_MS);
+	else if (is_blind(m, d))
+		add_gap(d, last_reply_ms(m, d), m->now_ms + m->late_after_ms);
 	if (c->is_lost && c->back_ms == 0 && has_sign_of_life(m, d)) {
 		c->back_ms = m->now_ms;
 		m->changed |= TOPIC_HEALTH;

@@ -10,6 +10,7 @@
 #include "analysis/health/problem_format.h"
 #include "model/server_kind.h"
 #include "views/topology/topology.h"
+#include "analysis/reach/access.h"
 #include "analysis/state/server_state.h"
 
 static void uptime_text(int64_t seconds, char *out)
@@ -300,7 +301,7 @@ static int ready_forms(const struct model *m, const struct topo_row *row, char f
 		snprintf(does, sizeof(does), "is the candidate");
 	if (c->verdict)
 		text_format(forms[2], READY_BYTES, "%s%s", harms ? "next " : "", harms ? does : c->verdict);
-	if (!next || server_acts_as_master(next))
+	if (!next || server_acts_as_master(next) || (next->is_hidden && !next->member && !access_is_replica(m, next)))
 		return 2;
 	endpoint_format(&next->addr, addr);
 	text_format(forms[0], READY_BYTES, "%s %s%s", addr, does, c->lost ? "" : " if the master fails");

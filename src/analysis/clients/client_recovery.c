@@ -515,6 +515,7 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 	if (is_new)
 		record_new_master(m, c, master);
 	c->is_out = is_out;
+	c->before = node_is_hidden(master) && c->before > 0 ? COMEBACK_UNCOUNTED : c->before;
 	sample_master(m, g, master);
 	/*
 	 * Cluster clients connect on demand, so their writes tell more than their number. A client

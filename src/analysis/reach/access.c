@@ -77,10 +77,12 @@ bool access_wants_relay(const struct model *m, const struct group *g)
 
 const struct relayed_facts *access_relayed(const struct model *m, const struct node *n)
 {
-	const struct failover_record *f = n && n->relayed.lacks_replicas ? failover_latest(m, model_group(m, n->group_id)) : NULL;
+	const struct failover_record *f =
+	    n && n->relayed.lacks_replicas ? failover_latest(m, model_group(m, n->group_id)) : NULL;
 
 	/* No master has replicas at the moment of its promotion. */
-	if (f && f->new_master_id == n->id && n->relayed_ms < failover_replaced_ms(f) + PEERS_CONNECT_MS)
+	if (f && f->new_master_id == n->id &&
+	    n->relayed_ms < failover_replaced_ms(f) + PEERS_CONNECT_MS)
 		return NULL;
 	return n && n->relayed_ms != 0 && is_barred(n) && n->relayed_ms > n->info_at_ms &&
 		       m->now_ms - n->relayed_ms <= SENTINEL_INFO_SEEN_MS && peer_report_is_up(m, n)

@@ -31,7 +31,8 @@ static const struct failover_record *latest_change(const struct model *m,
 		const struct node *n =
 		    f->deployment_id == d->id ? model_node(m, f->new_master_id) : NULL;
 
-		if (n && failover_replaced_ms(f) != 0 && !server_is_replica(n) && !access_is_replica(m, n) &&
+		if (n && failover_replaced_ms(f) != 0 && !server_is_replica(n) &&
+		    !access_is_replica(m, n) &&
 		    node_is_master_of(m, n, model_group(m, n->group_id)) &&
 		    (!latest || failover_replaced_ms(f) > failover_replaced_ms(latest)))
 			latest = f;

@@ -96,9 +96,10 @@ static void add_reports(const struct model *m, const struct node *n, struct serv
 	if (node_is_connected(n) ? !node_denies_info(n)
 				 : report.state != PEER_REPORT_UP || node_hangs(n))
 		return;
-	bool has_role =
-	    s->role != ROLE_REPLICA ? report.role != ROLE_REPLICA : report.is_replicating ||
-	    (n->member ? n->member->flags & CFLAG_SLAVE : report.info_ms > n->returned_ms);
+	bool has_role = s->role != ROLE_REPLICA ? report.role != ROLE_REPLICA
+						: report.is_replicating ||
+						      (n->member ? n->member->flags & CFLAG_SLAVE
+								 : report.info_ms > n->returned_ms);
 
 	s->phase = access_is_loading(m, n)                       ? SERVER_LOADING
 		   : !has_role                                   ? SERVER_UNKNOWN
