@@ -417,7 +417,7 @@ const struct rule rules[] = {
      "(^| )\\?(:[0-9]+| is | as | replica )|a stranger", .is_true = never},
     {"an absurd time", ANYWHERE, "[0-9] d left", .is_true = never},
     {"no peer calls it down", ANYWHERE,
-     "(calls?|reports?) @ down|@ ([a-z]+ )?(is )?reported down|@ cannot be promoted: down",
+     "(calls?|reports?) @ down|@ (of @ |[a-z]+ )?(is )?reported down|@ cannot be promoted: down",
      .is_true = is_flagged},
     {"it was not restarted", IN_STATUS, "@ (was )?restarted", .is_true = was_down},
     {"not up", ANYWHERE, "@ is (back|joining|connecting)|" ROLE "up", .is_true = is_running},

@@ -94,7 +94,7 @@ static bool report_progress(struct headline_ctx *t)
 
 	if (server_has_progress(t->m, n)) /* its progress is the statement */
 		return headline_choose(t, LINE_ALL_WELL);
-	if (!n || !node_is_connected(n) || (n->is_hidden && n->member) ||
+	if (!n || !node_is_connected(n) ||
 	    (n->outdated_ms == 0 && t->verdict->lead.kind != PROBLEM_SECOND_MASTER_IDLE))
 		return false;
 	return headline_choose(t, t->g && !t->d->cluster && !headline_has_change(t)
