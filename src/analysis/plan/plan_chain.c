@@ -104,7 +104,7 @@ const struct node *chain_master(const struct chain *c)
 const struct problem *chain_problem(const struct chain *c, enum problem_kind kind,
 				    const struct node *n)
 {
-	for (size_t i = 0; i < c->p->problems.count; i++) {
+	for (size_t i = 0; c->p->has_kind[kind] && i < c->p->problems.count; i++) {
 		const struct problem *p = &c->p->problems.items[i];
 
 		if (p->kind == kind && (n ? p->node_id == n->id : c->g && p->group_id == c->g->id))

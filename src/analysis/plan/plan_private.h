@@ -73,6 +73,7 @@ struct planner {
 	const struct deployment *d;
 	int64_t now_ms;
 	struct problems problems;
+	bool has_kind[PROBLEM_COUNT];
 	struct arena arena; /* of the drafts and their lists */
 	struct draft **drafts;
 	size_t count, cap;
