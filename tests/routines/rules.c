@@ -372,7 +372,7 @@ const struct rule rules[] = {
      .is_true = some_fail},
     {"not all writes fail", IN_STATUS, "writes fail|all keys (are )?refused", .is_true = all_fail,
      .unless = "some writes fail|writes fail (for|on|at|in) [^#>]"},
-    {"all writes fail", IN_STATUS, "some writes fail", .is_true = some_succeed},
+    {"all writes fail", IN_STATUS, "[^>]some writes fail", .is_true = some_succeed},
     {"all clients are back", IN_STATUS, "of [0-9]+ clients (are|is) back",
      .is_true = may_be_reconnecting},
     {"wrong age of the outage", IN_STATUS, "writes fail \\(>?#", .is_true = fails_that_long},

@@ -4,6 +4,7 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/reach/access.h"
 #include "analysis/replication/redundancy.h"
+#include "analysis/state/transition.h"
 
 void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
 		    struct group_state *out)
@@ -68,7 +69,8 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 		has_replicas |= d->groups[i]->member_count > 1;
 		s.masters++;
 		s.hidden += n && n->is_hidden;
-		s.without_writes += is_down || writes.state > AVAILABILITY_OK;
+		s.undecided += !is_down && writes.state == AVAILABILITY_UNKNOWN && (!node_is_hidden(n) || !node_is_running(m, n) || server_is_starting(m, n));
+s.without_writes += is_down || writes.state > AVAILABILITY_OK;
 	}
 	for (size_t cursor = 0; !s.busy && (n = model_next_member(m, d->id, &cursor));)
 		if (server_has_progress(m, n))

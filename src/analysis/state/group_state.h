@@ -23,7 +23,8 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 
 struct deployment_state {
 	size_t masters, masters_down, without_writes; /* a master without slots does not count */
-	size_t hidden;                                /* masters that redoubt cannot query */
+	size_t undecided; /* masters that may or may not accept writes */
+size_t hidden;                                /* masters that redoubt cannot query */
 	bool is_outage_older;       /* it may have begun before the failures that are known */
 	const struct node *on_host; /* a master that is down, if all those share its host */
 	const struct group *lone;   /* a shard without a replica, if others have one; or NULL */

@@ -492,7 +492,8 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 	n = is_clause || (n && t->all.busy) ? t->all.busy : node_is_unresponsive(n) ? NULL : n;
 	const char *text = n ? EXPAND(t, ABOUT(t, .node_id = n->id), activity_of(t, n)) : "";
 
-	rank_next_clause(t, is_clause && !node_hangs(n));
+	is_clause |= n && !t->h->text[0] && !t->h->effect[0];
+rank_next_clause(t, is_clause && !node_hangs(n));
 	if (is_clause)
 		say(t, NULL, text, text,
 		    t->line.topic == HEADLINE_HEALTHY ||
@@ -500,8 +501,7 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 			? text
 			: "");
 	PUT(t->h->note, "%s", n && !is_clause ? text : EXPAND(t, &t->about, t->line.note));
-	return is_clause;
-}
+	return is_clause && t->all.busy; }
 
 /* The limit of access and the statement's own advice use the row that nothing else needs. */
 static void word_defaults(const struct headline_ctx *t)
