@@ -29,7 +29,7 @@ struct judged {
 	uint32_t deployment_id; /* 0: not yet */
 	struct verdict verdict;
 	enum headline_key key; /* that line 2 named for it */
-	bool is_worded;        /* struct shown_status has its status line */
+	bool is_worded;        /* its headline is cached in struct shown_status */
 };
 
 /* The status line of the previous frame. */

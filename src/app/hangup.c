@@ -21,7 +21,7 @@ static bool is_needed(const struct app *app)
 	return write_store_count_undecided(app->write_store) > 0 || app_actions_paused_node(app);
 }
 
-/* The next dashboard takes over the history, the alerts and the probe. */
+/* Releases the history, the alerts and the probe for the next dashboard. */
 static void detach(struct app *app)
 {
 	int null = open("/dev/null", O_RDWR);

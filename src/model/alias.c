@@ -96,8 +96,8 @@ static struct node *listing_master(const struct model *m, const struct node *rep
 }
 
 /*
- * If the master gives redoubt no list, the Sentinels' copy of it counts, provided that the replica
- * has heard from its master for just as long as they have from theirs.
+ * If the master's replica list is unavailable, use the Sentinels' list, provided that the
+ * replica and the Sentinels last heard from their masters at the same time.
  */
 static struct node *monitored_master(const struct model *m, const struct node *replica)
 {
@@ -323,7 +323,7 @@ void alias_expire(struct model *m, struct node *n)
 	const struct group *g = model_group(m, n->group_id);
 	struct endpoint addr;
 
-	/* The Sentinels' two entries for a server that is down cannot be told from one. */
+	/* While a server is down, duplicate Sentinel entries for it cannot be detected. */
 	if (!g || (g->view_count > 0 && !node_answers(n)))
 		return;
 	for (const struct node_key *key = n->keys; key; key = key->next)
@@ -358,7 +358,7 @@ static bool has_entry(const struct model *m, const struct sentinel_list *list, c
 	return false;
 }
 
-/* True if a failover left f, and no server that redoubt shows otherwise can be its old master. */
+/* True if entry f remains from a failover, and no known server can be that old master. */
 static bool is_unknown_old_master(const struct model *m, const struct group *g,
 				  const struct sentinel_list *list,
 				  const struct sentinel_instance *f)

@@ -13,14 +13,14 @@ void alias_add(struct model *m, struct node *n, const struct endpoint *addr);
 void alias_drop(struct model *m, struct node *n, const struct endpoint *addr);
 /* Merges the node `address`, which never replied, into `server`. Returns the merged node. */
 struct node *alias_absorb(struct model *m, struct node *server, struct node *address);
-/* Counts the live replicas that `master` (or NULL) lists at addr. A shared address is nobody's alias. */
+/* Counts the live replicas that `master` (or NULL) lists at addr. A shared address is no alias. */
 size_t alias_replicas_at(const struct node *master, const struct endpoint *addr);
 
 /* Matches the addresses by which replicas name their masters. Call after each observation of n. */
 void alias_observe(struct model *m, struct node *n);
 /* True if the name of n's master in INFO f is taken by a server of another network. */
 bool alias_is_taken(const struct model *m, const struct node *n, const struct info_facts *f);
-/* True if the failure to connect to n is no event, because n is probably an alias. */
+/* True if a failed connection to n is not logged, because n is probably an alias. */
 bool alias_is_likely(const struct model *m, const struct node *n);
 /* Drops the aliases of n that nobody lists any more. */
 void alias_expire(struct model *m, struct node *n);
@@ -30,7 +30,7 @@ bool alias_is_announced(const struct model *m, const struct node *n, const struc
 /* Returns the server for which entry f of `list` has no address, or NULL. */
 struct node *alias_of_nameless(struct model *m, const struct group *g,
 			       const struct sentinel_list *list, const struct sentinel_instance *f);
-/* Moves that server to the address which its entry f has got. g may be NULL. */
+/* Moves a server without an address to the one that its entry f now has. g may be NULL. */
 void alias_follow_entry(struct model *m, const struct group *g, const struct sentinel_instance *f);
 
 #endif

@@ -140,7 +140,7 @@ void group_member_add(struct model *m, struct group *g, struct node *n)
 /* Whom a node follows, by its own last word. */
 static uint32_t own_upstream(const struct model *m, const struct node *n)
 {
-	/* Not asked yet, or its master's name is ambiguous: the master that lists it knows. */
+	/* Not polled yet, or its master's name is ambiguous: use the master that lists it. */
 	if (n->info_at_ms == 0 || alias_is_taken(m, n, &n->info))
 		return model_node_resolve(m, n->listed_by);
 	if (n->info.role != ROLE_REPLICA)

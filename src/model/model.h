@@ -165,10 +165,10 @@ struct sync_state {
 /* A load or a full resync that is under way: model/phase.h. */
 struct phase_record {
 	int64_t advanced_ms;     /* 0: none is under way */
-	int64_t ended_ms;        /* of the last one; 0: none was seen */
+	int64_t ended_ms;        /* when the last phase ended; 0: none was seen */
 	int64_t first_ms, first_bytes; /* the first sample of the transfer */
-	int64_t keys_saved;      /* by its master, for the snapshot */
-	bool was_shut_down;      /* the process whose files it loads had begun a SHUTDOWN */
+	int64_t keys_saved;      /* keys that its master has written to the snapshot */
+	bool was_shut_down;      /* the previous process had begun a SHUTDOWN */
 };
 
 /* A replica's measured lag: model/replication/lag_meter.h. */
@@ -500,7 +500,7 @@ struct loss {
 	int64_t unsaved, saved_ms;         /* changes since its snapshot, and the time of that */
 	int64_t saved_keys;                /* in that snapshot, or FACT_UNKNOWN */
 	int64_t shrunk_ms;                 /* when clients last reduced its key count */
-	int64_t doubt_ms;                  /* when a change before `record` was left unknown; 0: none was */
+	int64_t doubt_ms;                  /* when an unknown verdict was replaced; 0: never */
 	uint32_t old_master_id;            /* it still runs as master, so its writes are not judged yet */
 	struct loss_record earlier;        /* the largest unacknowledged loss before `record` */
 	struct loss_record record;

@@ -50,7 +50,7 @@ static bool flushes_silently(const struct model *m, const struct node *n)
 	       !n->sync.listed_busy && m->now_ms - n->info_at_ms < node_data_time_ms(n);
 }
 
-/* A replica does not announce its last save, so only a rolling restart can explain that. */
+/* A replica does not announce its shutdown save, so assume one only during a rolling restart. */
 static bool saves_for_roll(const struct model *m, const struct node *n)
 {
 	const struct roll_goal *roll = model_deployment(m, n->deployment_id)->roll;

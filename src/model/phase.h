@@ -32,7 +32,7 @@ struct phase_progress {
 	int64_t stalled_ms; /* how long an overdue phase has not advanced; 0: it is not overdue */
 };
 
-/* n may be NULL. Never returns SERVER_DOWN, which takes the peers' reports. */
+/* n may be NULL. Never returns SERVER_DOWN, which requires the peers' reports. */
 enum server_phase node_phase(const struct model *m, const struct node *n);
 struct phase_progress node_phase_progress(const struct model *m, const struct node *n);
 /* Writes "58 %, 40 s left", "58 %, stalled for 1 m", or "". Returns out. */

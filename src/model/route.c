@@ -271,7 +271,7 @@ void route_note_promoted(struct model *m, const struct node *n, const struct inf
 	}
 }
 
-/* The other replicas rule themselves out when the new master lists them. */
+/* Identifies the promoted replica by elimination: the new master lists all the others. */
 void route_match_promoted(struct model *m, struct node *n)
 {
 	struct node *last = NULL;

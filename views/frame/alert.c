@@ -201,7 +201,7 @@ static void say_members(const struct view_context *c, struct headline *h)
 			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
 }
 
-/* `below` may have no height. Returns true if it took the row `spare` too. */
+/* `below` may have no height. Returns true if it also used the row `spare`. */
 static bool draw_headline(const struct pane *spare, const struct pane *line, const struct pane *below, const struct view_context *c,
 			 const struct headline *h)
 {
@@ -254,7 +254,7 @@ static void hold_while_settling(const struct view_context *c, const struct deplo
 	*s = (struct shown_status){.deployment_id = d->id, .at_ms = c->now_ms, .headline = *h};
 }
 
-/* A verdict is worded once, so a frame that only answers a key needs no recovery plan. */
+/* Caches the headline of each verdict, so a redraw after a key press needs no recovery plan. */
 static void word(const struct view_context *c, const struct deployment *d, const struct verdict *verdict, struct headline *h)
 {
 	if (c->judged && c->judged->is_worded && c->status && c->now_ms - c->status->at_ms < FRAME_GAP_MS) {

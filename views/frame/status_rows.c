@@ -144,7 +144,7 @@ static bool fit(struct status_rows *r, const struct forms *statements, const cha
 	return false;
 }
 
-/* Clauses give way to a count before a sentence is cut: the minor ones, and then the last ones. */
+/* Replaces clauses by a count to avoid truncation: first the minor ones, then the last ones. */
 static bool fit_fewer_clauses(struct status_rows *r, const struct headline *h, const char *next,
 			      bool only_minor)
 {

@@ -56,7 +56,7 @@ static void put_when(struct load_row *row, const struct view_context *c, int64_t
 	char text[UNITS_BYTES];
 
 	load_format_clock(c, at_ms, text);
-	text[strcspn(text, " ")] = '\0'; /* of an earlier day, only the date fits */
+	text[strcspn(text, " ")] = '\0'; /* for an earlier day, only the date fits */
 	load_cell_number(row, WHEN, (double)at_ms, text);
 }
 

@@ -16,7 +16,7 @@
 #include "views/nodes/nodes_private.h"
 
 #define FIGURES_FROM 78 /* columns from which a long state leaves room for load, clients and memory */
-#define BESIDE_STATE 39 /* columns of these, the symbol and the role */
+#define BESIDE_STATE 39 /* width of those columns, the symbol and the role */
 #define STATE_LEAST  16
 
 struct nodes {

@@ -184,7 +184,7 @@ static void replica_rows_add(struct topology *t, const struct view_context *c, c
 		row->group_id = g->id;
 		row->replica = i;
 		row->is_folded = true;
-		topology_fill_row(t, row, c); /* which picks the replica, and so the id */
+		topology_fill_row(t, row, c); /* selects the replica, and thus the id */
 	}
 }
 

@@ -65,7 +65,7 @@ struct topo_row {
 	struct problem resync; /* a full one that lies ahead; PROBLEM_NONE: none does */
 	enum role role;
 	const char *role_text;
-	const char *brief; /* the state in a word or two; "": it serves */
+	const char *brief; /* the state in a word or two; "": serving */
 	uint32_t owner; /* shards: index into topology.owned, NONE: no slots */
 	uint16_t rank;  /* its letter in the slot map */
 	struct arena *texts; /* stores the strings of this row */
@@ -90,7 +90,7 @@ struct topology {
 	struct topo_row *rows;
 	size_t count, cap;
 	int name_width; /* tree prefix with name */
-	int role_width; /* with its gap */
+	int role_width; /* including the column gap */
 	bool filled_all;
 	struct owned *owned; /* cluster: by owner */
 	bool details;        /* Enter: everything about the selected row */

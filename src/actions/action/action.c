@@ -297,7 +297,7 @@ void action_free(struct action *a)
 	free(a);
 }
 
-/* Prepares the action anew. It gets a new id, so that replies to its earlier requests are dropped. */
+/* Prepares the action again, with a new id, so that replies to earlier requests are dropped. */
 static void take_form(struct action *a, const struct model *m, size_t form, int64_t now_ms)
 {
 	struct action fresh = { .id = action_new_id(), .kind = a->kind, .on = a->on, .refusal = a->refusal,

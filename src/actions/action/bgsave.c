@@ -14,7 +14,7 @@
 
 /* Without a word of the node, and with the save neither seen running nor done. */
 #define SILENCE_MS 60000
-#define PAUSE_MS_TEXT "600000" /* BACKUP_PAUSE_MS */
+#define PAUSE_MS_TEXT "600000" /* must equal BACKUP_PAUSE_MS */
 /* The pause is renewed this often until the save has ended. */
 #define RENEW_MS 30000
 
@@ -22,7 +22,7 @@ struct plan {
 	int64_t saves, save_time; /* of before */
 	int64_t heard_ms;         /* last INFO that was looked at */
 	int64_t paused_ms;        /* when the pause was last sent */
-	size_t save_index;        /* of BGSAVE among the commands that were sent; 0: not yet */
+	size_t save_index;        /* BGSAVE's index among the sent commands; 0: not sent yet */
 	bool seen_running;
 };
 

@@ -40,9 +40,9 @@ bool failover_node_is_up(const struct node *n);
 /* True if n runs and has loaded its data, by its own reply or else its peers' reports. n may be NULL. */
 bool failover_node_serves(const struct model *m, const struct node *n);
 bool failover_hides_replicas(const struct model *m, const struct group *g);
-/* True if the failover is up to a provider, or needs a server that is hidden. Writes the way forward. */
+/* True if a provider manages failovers, or a required server is hidden. Writes the alternative. */
 bool failover_is_elsewhere(const struct model *m, const struct group *g, char out[SENTENCE_BYTES]);
-/* Returns the role that the Sentinels have read since then, if redoubt cannot query n. */
+/* For a node that redoubt cannot query, returns the role that Sentinels read after since_ms. */
 enum role failover_reported_role(const struct model *m, const struct node *n, int64_t since_ms);
 /* As the server said it; what it did not say is no number. */
 const char *failover_exact(int64_t value, char *out);

@@ -25,7 +25,7 @@ struct progress {
 	size_t replicas, attached;
 	bool runs;                            /* the old master, by its own reply or the Sentinels' reports */
 	bool is_reported;                     /* only the Sentinels can tell what the old master does */
-	bool loads;                           /* the old master refuses writes, and its demotion */
+	bool loads;                           /* the old master is loading its data */
 	bool writes;                          /* the old master still takes them */
 	bool undecided;                       /* so it may: it fell silent just now */
 	struct stray_master stray;
@@ -61,7 +61,7 @@ static void look(const struct action *a, const struct model *m, const struct gro
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
 	enum role role = failover_node_is_up(p->old) ? server_last_role(p->old) : failover_reported_role(m, p->old, a->sent_ms);
 	p->is_reported = p->old != NULL && !failover_node_is_up(p->old) && (p->old->is_hidden || a->effect.master_is_reported);
-	/* The failover itself interrupts the Sentinels' reports, which is no sign that the old master has stopped. */
+	/* A failover interrupts the Sentinels' reports, even if the old master still runs. */
 	p->runs = failover_node_is_up(p->old) || role != ROLE_UNKNOWN ||
 		  (p->is_reported && !p->old->said_down &&
 		   (p->old->hidden_lost_ms == 0 || p->old->hidden_lost_ms > a->sent_ms));

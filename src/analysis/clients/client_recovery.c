@@ -105,7 +105,7 @@ static int64_t count_clients(const struct model *m, const struct group *g,
 			     const struct node *master)
 {
 	const struct comeback *c = &g->comeback;
-	/* Until the next list, the connections that have left may be those of other redoubts. */
+	/* Until the next CLIENT LIST, assume that closed connections were other redoubts'. */
 	int64_t left =
 	    c->listed_ms > c->ended_ms
 		? c->listed_total - min_i64(master->info.connected_clients, c->listed_total)

@@ -306,7 +306,7 @@ static bool was_current_longer(const struct copy *a, const struct copy *b)
 	       ours_ms > theirs_ms + SAME_TIME_MS;
 }
 
-/* The servers that are stopped for a recovery have run longer, which must not reverse that choice. */
+/* Servers stopped for a recovery ran longer, but must not outrank the operator's chosen copy. */
 static bool is_chosen_over(const struct copy *a, const struct copy *b)
 {
 	return answer_of(a->node) == ANSWER_RECOVER && b->state == COPY_STOPPED &&

@@ -74,7 +74,7 @@ int copy_rank(const struct model *m, const struct copy *a, const struct copy *b)
 /* Returns a's position in the latest stream that b has too, or NULL. */
 const struct stream_position *copy_fork(const struct data_set *a, const struct data_set *b);
 
-/* What is known beside the histories of two data sets. 0 and false mean that nothing is. */
+/* Evidence other than the replication history of two data sets. 0 and false mean unknown. */
 struct loss_evidence {
 	int64_t
 	    lasting_keys; /* keys of the old set that cannot have expired, though they have a TTL */
@@ -85,8 +85,8 @@ struct loss_evidence {
 	bool is_unseen;  /* clients may have written to the old set after its last poll */
 };
 /*
- * Judges whether `kept` lacks clients' writes to `old`. Expiry, eviction and heartbeats are none.
- * Writes that were in flight or unseen are not known.
+ * Judges whether `kept` lacks client writes that `old` had. Expiry, eviction and heartbeats do
+ * not count. For writes that were in flight or not observed, the verdict is unknown.
  */
 enum loss_verdict copy_verdict(const struct data_set *old, const struct data_set *kept,
 			       struct loss_evidence e);

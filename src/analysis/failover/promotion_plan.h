@@ -28,7 +28,7 @@ struct promotion_plan {
 	/* If the promotion is impossible because the master hangs: the time of the master's last
 	 * reply. Otherwise 0. */
 	int64_t hangs_ms;
-	bool is_silent; /* the replicas keep their links, but hear nothing */
+	bool is_silent; /* the replicas' links are up, but receive no data */
 	bool unsure; /* the promotion is impossible only for now, until the next replies arrive */
 	char why[WITH_ADDRESSES(2, 200)];
 };

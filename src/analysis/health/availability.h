@@ -68,7 +68,7 @@ void availability_of_reads(const struct model *m, const struct group *g, int64_t
 			   struct availability *out);
 /* For a node other than the master. A replica without its link may refuse reads. */
 void availability_of_replica_reads(const struct node *n, struct availability *out);
-/* Returns the use of maxmemory from 90 % on, else 0. A cache that evicts is always full: 0. */
+/* Returns the percentage of maxmemory in use; 0 below 90 %, and for a cache that evicts. */
 int maxmemory_warning_percent(const struct node *n);
 /* Returns the bytes that count towards maxmemory, even if no limit is set; or FACT_UNKNOWN. */
 int64_t maxmemory_counted_bytes(const struct info_facts *f);

@@ -96,7 +96,7 @@ static enum problem_kind login_problem(const struct model *m, const struct node 
 						: PROBLEM_LOGIN_FAILS;
 }
 
-/* When n was replaced but not demoted, or 0. If unobserved, the Sentinels never read its INFO. */
+/* Returns when n was replaced as master, if it has not been demoted since; else 0. */
 static int64_t replaced_ms(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct failover_record *f = failover_latest(m, g);

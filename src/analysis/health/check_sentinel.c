@@ -132,7 +132,7 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 			     int64_t now_ms, struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id);
-	/* A manual promotion is safe only then; otherwise there would be two masters. */
+	/* A manual promotion is safe only if the master is down; else there would be two. */
 	bool is_gone = master && !node_replies(master) && group_sdown_count(m, g) > 0;
 
 	if (g->view_count == 0 || !next || !node_says_replica(next))

@@ -4,7 +4,7 @@
 
 #include "model/model.h"
 
-/* By redoubt's own observation, or else by the reports of other servers; 0: unknown. */
+/* Uses redoubt's own observation, or else the reports of other servers; 0: unknown. */
 int64_t node_down_since(const struct model *m, const struct node *n);
 /* The same, but a Sentinel's report counts from its s_down flag, which is down-after later. */
 int64_t node_noticed_down_since(const struct model *m, const struct node *n);

@@ -46,7 +46,7 @@ void find_reconnections(const struct model *m, const struct node *n, struct prob
 bool node_is_internal(const struct model *m, const struct node *n);
 /* True if the Sentinels have begun a failover, or will before their next PING reaches n. */
 bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_t now_ms);
-/* Adds the problem of the script that blocks n. Its kind depends on how far a failover has come. */
+/* Adds the problem for the script that blocks n. Its kind depends on the failover's progress. */
 struct problem *add_script_problem(const struct model *m, const struct node *n, int64_t since_ms,
 				   int64_t now_ms, struct problems *list);
 

@@ -118,7 +118,7 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down)
 		mark_down(out, out->since_ms == 0 ? deployment_saw_since(d, n->said_down_ms) : 0);
-	/* A reply to one Sentinel stands in for redoubt's own, if the others had lost the node by then. */
+	/* A hidden node is up if it replied to one Sentinel after the others had lost it. */
 	if (n->is_hidden && out->answers_sentinel && out->info_ms != 0 &&
 	    out->reply_ms > out->silent_ms + REPORT_AFTER_MS && out->silent_ms != 0)
 		out->state = PEER_REPORT_UP;

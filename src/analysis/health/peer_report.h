@@ -1,4 +1,4 @@
-/* What members report of a node that redoubt cannot reach: from a jump host, all that is known. */
+/* The peers' reports on a node. If redoubt cannot reach the node, they are the only evidence. */
 #ifndef HEALTH_PEER_REPORT_H
 #define HEALTH_PEER_REPORT_H
 

@@ -38,7 +38,7 @@ struct problem_row {
 	enum event_kind event; /* the event that logs the problem's start; EVENT_UNKNOWN: none */
 	bool is_logged; /* the start and the end are logged as the events +problem and -problem */
 	bool of_node;   /* the problem is about one server, whose name is written before the text */
-	/* Some clients fail although writes are accepted; goes before news and other warnings. */
+	/* Some clients fail although writes are accepted; outranks failovers and warnings. */
 	bool affects_clients;
 	/* An unfinished switchover can cause the problem; the advice is then to run :repair. */
 	bool is_repairable;
@@ -81,7 +81,7 @@ const struct problem_row *problem_advice(const struct model *m, const struct pro
 
 /* A list of problems, in the order in which they were found. */
 struct problems {
-	/* What is checked; copied into each new problem. 0: no single one. */
+	/* The scope of the check, copied into each new problem; 0: none or several. */
 	uint32_t deployment_id, group_id;
 	struct problem *items; /* owned */
 	size_t count, cap;

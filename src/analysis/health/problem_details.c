@@ -94,7 +94,7 @@ static void phase(const struct detail *d)
 
 	if (is(d, "progress"))
 		node_phase_text(d->m, d->n, d->out);
-	else if (is(d, "hung")) /* without a peer's verdict */
+	else if (is(d, "hung")) /* no peer reports it down */
 		WRITE(d, "%s",
 		      (node_hangs(d->n) || access_lacks_witness(d->m, d->n)) && !d->n->said_down
 			  ? "not responding"

@@ -35,7 +35,7 @@ struct format_ctx {
 bool problem_expand_template(const struct format_ctx *s, const struct problem *p,
 			     const char *template, char *out, size_t size);
 
-/* Names the subject not at all (in its own row), by name, also by role, or also by group. */
+/* How a text names its subject: omitted (in its own row), name, with role, or with group too. */
 enum problem_scope { SCOPE_ROW, SCOPE_NAME, SCOPE_ROLE, SCOPE_ALL };
 /* Writes "replica 6381 down 8 s: Connection refused". A NULL template means the kind's `words`. */
 void problem_format(const struct format_ctx *s, const struct problem *p, enum problem_scope scope,

@@ -12,7 +12,7 @@
 #include "analysis/state/server_state.h"
 #include "analysis/clients/client_checks.h"
 
-/* A Sentinel finds the master back with its next PING: a second, and a tick of its timer. */
+/* A Sentinel notices the recovery at its next PING: within a second plus one timer tick. */
 #define NEXT_PING_MS 1200
 /* If no failover has started this long after down-after, killing the script is advised again. */
 #define BEGUN_MS 6000

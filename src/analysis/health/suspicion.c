@@ -187,7 +187,7 @@ static int64_t cluster_node(const struct model *m, const struct node *n)
 
 static bool has_symptom(const struct model *m, const struct node *n)
 {
-	/* For how long after its discovery each symptom makes n worth polling; 0: it is absent. */
+	/* How long to poll n after its discovery, for each symptom; 0: symptom absent. */
 	const int64_t spans_ms[] = {refused_clients(n), failed_commands(n), lag(m, n),
 				    resyncs(n),         connection_leak(n), hot_shard(m, n),
 				    disagreement(m, n), cluster_node(m, n)};

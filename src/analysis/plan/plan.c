@@ -152,8 +152,9 @@ static struct recovery_plan *derive(const struct model *m, const struct deployme
 	struct recovery_plan *plan;
 
 	find_all_problems(m, d, now_ms, &p.problems);
-	for (size_t i = 0; i < p.problems.count; i++) p.has_kind[p.problems.items[i].kind] = true;
-if (p.problems.count > 0)
+	for (size_t i = 0; i < p.problems.count; i++)
+		p.has_kind[p.problems.items[i].kind] = true;
+	if (p.problems.count > 0)
 		plan_servers(&p);
 	if (contact_is_lost(d) && (d->contact.back_ms != 0 || !is_real_outage(&p)))
 		keep_first_contacts(&p);

@@ -50,7 +50,7 @@ static const struct node *next_holder(const struct model *m, const struct copy *
 	return NULL;
 }
 
-/* A replica leaves its data with its master if it is moved away, or stopped before that master saves. */
+/* True if a moved or stopped replica's data survives on its master, or in that master's save. */
 static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 {
 	const struct node *n = model_node(c->p->m, copy->node->upstream_id);
@@ -235,7 +235,7 @@ bool needs_backup_to_return(const struct chain *c, const struct node *n)
 		((is_unplaced || is_unseen_old_master(c, n, c->future)) && !is_only_failure(c, n)));
 }
 
-/* True if the backup of a running server would make that of n needless. Of equal ones, one is first. */
+/* True if a running server's backup would cover n. Of equal copies, only one is backed up. */
 static bool has_twin(const struct model *m, const struct node *n)
 {
 	const struct copy copy = copy_of(m, n);
@@ -269,7 +269,7 @@ struct draft *add_backup(struct chain *c, const struct node *n, const struct nod
 	enum plan_form form = standing == STANDING_OFF       ? STEP_POWER_BEST
 			      : standing == STANDING_STOPPED ? STEP_COPY_FILES
 							     : STEP_BACK_UP_ISOLATED;
-	/* A master that is still down may turn out to have it all. */
+	/* A master that is still down may have all of this data. */
 	bool can_wait = standing == STANDING_OFF || was_linked_to_the_end(c->p->m, master, n) ||
 			(standing == STANDING_STOPPED && !(master && node_answers(master)));
 

@@ -8,7 +8,7 @@
 #include "model/model.h"
 
 void access_update(struct model *m, const struct deployment *d);
-/* True if the peers have news of a running member of g that redoubt cannot query. */
+/* True if peers can report on a running member of g that redoubt cannot query. */
 bool access_wants_relay(const struct model *m, const struct group *g);
 /* Returns the relayed facts of n; NULL if they are outdated, or n answers or is down. */
 const struct relayed_facts *access_relayed(const struct model *m, const struct node *n);
@@ -23,7 +23,7 @@ bool access_only_stalls(const struct model *m, const struct node *n);
 /* True if redoubt cannot tell a silent server that is down from one that it does not reach. */
 bool access_lacks_witness(const struct model *m, const struct node *n);
 bool access_explains(const struct model *m, const struct event *e);
-/* Writes the limit and its remedy, if a server is hidden. Returns true if a master is. */
+/* Describes limited access and its fix, if any server is hidden. True if a master is hidden. */
 bool access_describe(const struct model *m, const struct deployment *d, char *out, size_t size);
 
 #endif

@@ -128,7 +128,7 @@ static enum root_kind classify(const struct silence *w, size_t i)
 
 	if (node_is_busy(w->s->m, n)) /* a flush or a last save explains its silence */
 		return ROOT_NONE;
-	/* redoubt's timeouts say nothing of a hidden server. Its peers must have lost a whole host, or a majority. */
+	/* For a hidden server, timeouts count only if its peers lost a host or a majority. */
 	if (n->is_hidden &&
 	    (n->hidden_lost_ms == 0 || w->s->is_running[i] ||
 	     (server->own == OWN_TIMEOUT && node_lost_since(n) == 0 &&

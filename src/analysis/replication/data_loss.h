@@ -11,7 +11,7 @@
 /* How long a loss is a problem, with an alert and an exit status. */
 #define DATA_LOSS_ALERT_MS 3600000
 
-/* Returns the worst verdict that still stands on the group's changes of master, and describes it. */
+/* Returns the worst current loss verdict on the group's changes of master, and describes it. */
 enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g,
 				    char text[static SENTENCE_BYTES]);
 /* Returns "none", "unknown" or "lost". */

@@ -283,7 +283,7 @@ void lag_measured(const struct model *m, const struct node *replica, int64_t now
 	add_forecast(m, replica, now_ms, out);
 }
 
-/* A cluster gossips each offset at another time, so the difference gives no delay. */
+/* Gossiped offsets have different ages, so no delay can be computed. */
 static void add_relayed(const struct model *m, const struct node *replica, struct lag *out)
 {
 	const struct node *master = model_node(m, replica->upstream_id);

@@ -69,8 +69,10 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 		has_replicas |= d->groups[i]->member_count > 1;
 		s.masters++;
 		s.hidden += n && n->is_hidden;
-		s.undecided += !is_down && writes.state == AVAILABILITY_UNKNOWN && (!node_is_hidden(n) || !node_is_running(m, n) || server_is_starting(m, n));
-s.without_writes += is_down || writes.state > AVAILABILITY_OK;
+		s.undecided +=
+		    !is_down && writes.state == AVAILABILITY_UNKNOWN &&
+		    (!node_is_hidden(n) || !node_is_running(m, n) || server_is_starting(m, n));
+		s.without_writes += is_down || writes.state > AVAILABILITY_OK;
 	}
 	for (size_t cursor = 0; !s.busy && (n = model_next_member(m, d->id, &cursor));)
 		if (server_has_progress(m, n))

@@ -1,4 +1,4 @@
-/* States the situation of a group and of a whole deployment, from those of their servers. */
+/* Derives the state of a group and of a deployment from the states of their servers. */
 #ifndef STATE_GROUP_STATE_H
 #define STATE_GROUP_STATE_H
 
@@ -23,13 +23,13 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 
 struct deployment_state {
 	size_t masters, masters_down, without_writes; /* a master without slots does not count */
-	size_t undecided; /* masters that may or may not accept writes */
-size_t hidden;                                /* masters that redoubt cannot query */
-	bool is_outage_older;       /* it may have begun before the failures that are known */
-	const struct node *on_host; /* a master that is down, if all those share its host */
+	size_t undecided;           /* masters that may or may not accept writes */
+	size_t hidden;              /* masters that redoubt cannot query */
+	bool is_outage_older;       /* the outage may predate the known failures */
+	const struct node *on_host; /* a dead master, if all dead masters share its host */
 	const struct group *lone;   /* a shard without a replica, if others have one; or NULL */
 	const struct node *busy;    /* a server with a lasting load or transfer; or NULL */
-	const struct failover_record *change; /* the latest promotion that still holds; or NULL */
+	const struct failover_record *change; /* the latest promotion still in effect; or NULL */
 };
 
 struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d);

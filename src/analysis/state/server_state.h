@@ -1,6 +1,6 @@
 /*
- * States the situation of one server, without text. Checks, panes, dialogs, the plan and JSON decide
- * by this, never by the role, loading and link fields of INFO (scripts/check-state).
+ * Derives the state of one server, without text. Checks, panes, dialogs, the plan and JSON use
+ * it instead of the role, loading and link fields of INFO (scripts/check-state).
  */
 #ifndef STATE_SERVER_STATE_H
 #define STATE_SERVER_STATE_H
@@ -27,7 +27,7 @@ struct server_state {
 struct server_state server_state_of(const struct model *m, const struct node *n);
 const char *server_phase_name(enum server_phase phase);
 
-/* --- single facts, which cost less; n may be NULL --- */
+/* --- single facts, cheaper than server_state_of; n may be NULL --- */
 
 /* Its own role while it responds, else the role that it has in its group. */
 enum role node_role(const struct model *m, const struct node *n);
@@ -39,7 +39,7 @@ bool server_is_linked(const struct node *n);
 bool server_is_unlinked(const struct node *n);
 /* True during a replica's flush or last save, or a load or transfer that lasts long enough to be measured. */
 bool server_has_progress(const struct model *m, const struct node *n);
-/* These also remember a server that no longer responds. */
+/* These use the last reply, even if the server no longer responds. */
 enum role server_last_role(const struct node *n);
 bool server_was_linked(const struct node *n);
 bool server_was_unlinked(const struct node *n);

@@ -3,7 +3,7 @@
 
 #include "analysis/reach/partial_view.h"
 
-#define BLIP_MS 8000 /* a shorter loss of packets needs no order */
+#define BLIP_MS 8000 /* shorter packet loss gets no advice */
 
 bool headline_choose(struct headline_ctx *t, enum headline_sentence_id id)
 {
@@ -92,7 +92,7 @@ static bool report_progress(struct headline_ctx *t)
 	const struct node *n =
 	    t->verdict->health == HEALTH_WARNING ? headline_node_in_progress(t) : NULL;
 
-	if (server_has_progress(t->m, n)) /* its progress is the statement */
+	if (server_has_progress(t->m, n)) /* show only its progress */
 		return headline_choose(t, LINE_ALL_WELL);
 	if (!n || !node_is_connected(n) ||
 	    (n->outdated_ms == 0 && t->verdict->lead.kind != PROBLEM_SECOND_MASTER_IDLE))
@@ -223,7 +223,7 @@ static void choose_cause(struct headline_ctx *t)
 static void build(struct headline_ctx *t, const struct model *m, const struct deployment *d,
 		  const struct verdict *v, int64_t now_ms)
 {
-	/* Kept writes and limited access are standing matters, which accompany a statement. */
+	/* Kept writes and limited access are added to a statement, and never replace it. */
 	bool is_limited =
 	    !t->is_of_group && (v->lead.is_access || v->lead.kind == PROBLEM_SEEN_FROM_OUTSIDE);
 	const struct verdict healthy = {.lead.group_id = is_limited ? 0 : v->lead.group_id,

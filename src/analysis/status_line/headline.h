@@ -34,10 +34,10 @@ struct headline {
 	char brief[SENTENCE_BYTES]; /* a short form of `text` */
 	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long */
 	size_t clause_ends[HEADLINE_CLAUSES], clause_count; /* of `least` */
-	bool is_minor[HEADLINE_CLAUSES];      /* a standing matter, which gives way first */
+	bool is_minor[HEADLINE_CLAUSES];      /* low priority: dropped first if space is short */
 	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
-	bool adds_no_failover;                /* one of them reports a missing automatic failover */
+	bool adds_no_failover;                /* a clause reports no automatic failover */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
 	char todo[SENTENCE_BYTES]; /* the next step of the plan (plan.h); or "" */
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */

@@ -23,8 +23,10 @@ static const char *when_refused(const struct headline_ctx *t, enum denial why)
 		return "new connections fail";
 	if (why == DENIED_PAUSE)
 		return is_partial(t) ? "some writes wait" : "writes wait";
-	if (is_partial(t) && t->all.undecided > 0 && t->all.undecided + t->all.without_writes == t->all.masters) return "at least some writes fail";
-return is_partial(t) ? "some writes fail" : "writes fail";
+	if (is_partial(t) && t->all.undecided > 0 &&
+	    t->all.undecided + t->all.without_writes == t->all.masters)
+		return "at least some writes fail";
+	return is_partial(t) ? "some writes fail" : "writes fail";
 }
 
 /* Clients may not reach the masters, even if those accept writes. */

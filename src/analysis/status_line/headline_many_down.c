@@ -53,7 +53,7 @@ static void describe_network(struct headline_ctx *t, const char *prefix, const s
 			    prefix[len - 1] == '.' ? "*" : "");
 }
 
-/* True if many are. Then t->about has the counts, and t->detail their common zone or network. */
+/* True if many are unresponsive. Puts counts in t->about, and the zone or network in t->detail. */
 static bool count_unresponsive(struct headline_ctx *t)
 {
 	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;

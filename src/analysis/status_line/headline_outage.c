@@ -144,7 +144,7 @@ bool headline_master_down(struct headline_ctx *t)
 
 	if (t->d->kind == KIND_REPLICATION && !node_is_busy(t->m, n))
 		promotion_plan_of(t->m, t->g, 0, t->now_ms, &plan);
-	/* A standalone master with linked replicas only hangs, and must not be replaced. */
+	/* A standalone master with linked replicas is hung, not dead, and must not be replaced. */
 	if (n && plan.hangs_ms != 0)
 		return headline_choose(t, LINE_HANGS);
 	if ((why == DENIED_DOWN && !access_only_stalls(t->m, n)) || why == DENIED_NO_MASTER || !n ||
@@ -235,7 +235,7 @@ const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 	    t->h->health == HEALTH_UNKNOWN || implies_no_failover(t) ||
 	    (is_settling && !t->all.busy))
 		return NULL;
-	/* A Sentinel's fault belongs to no group, but can cost each its quorum. */
+	/* A Sentinel belongs to no group, but its failure can break every group's quorum. */
 	const struct node *n = model_node(t->m, lead->node_id);
 	const struct group *g =
 	    !t->g && n && n->is_sentinel && t->d->group_count > 0 ? t->d->groups[0] : t->g;

@@ -30,10 +30,10 @@ struct line {
 	const char *brief, *more; /* the short text, and the rest of the full text */
 	const char *text;         /* if set, replaces brief + more as the full text */
 	const char *shortest, *note, *todo;
-	bool names_old_master;               /* as down */
-	const char *effect;                  /* NULL: by the state of the writes */
+	bool names_old_master;               /* the text reports it as down */
+	const char *effect;                  /* NULL: derived from write availability */
 	bool is_outage;                      /* writes have failed since h->since_ms */
-	bool counts_servers, counts_masters; /* it is about several, and names no group */
+	bool counts_servers, counts_masters; /* the text has a count, and names no group */
 	bool
 	    needs_patience; /* the plan may be outdated in a moment, so the screen gives no order */
 };
@@ -46,7 +46,7 @@ struct headline_ctx {
 	int64_t now_ms;
 	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
 	bool is_for_screen, omits_cause;
-	char access[SENTENCE_BYTES]; /* the limit of access, if nothing else is wrong */
+	char access[SENTENCE_BYTES]; /* describes limited access, if nothing else is wrong */
 	bool hides_master;
 	struct format_ctx format;
 	struct deployment_state all;
@@ -58,8 +58,8 @@ struct headline_ctx {
 	struct line line;
 	struct problem about;                   /* the values of its placeholders */
 	char detail[SENTENCE_BYTES];            /* the value of {said} */
-	const struct failover_record *change;   /* the change of master that the statement tells */
-	const struct readiness_reason *blocker; /* of a failover of state_of, to be stated too */
+	const struct failover_record *change;   /* the change of master that is reported */
+	const struct readiness_reason *blocker; /* what prevents a failover of state_of */
 	bool blocks_several;
 	const struct root_cause *cause;
 	bool cause_replaces; /* the statement would only be a symptom of that cause */
@@ -83,10 +83,10 @@ const char *headline_effect(const struct headline_ctx *t);
 /* --- headline_news.c --- */
 /* Returns the group of the latest failover, if that explains the verdict; else NULL. */
 const struct group *headline_changed_group(const struct headline_ctx *t);
-/* True if the latest change of master is still news. */
+/* True if the latest change of master is recent enough to show. */
 bool headline_has_change(const struct headline_ctx *t);
 bool headline_failover_running(struct headline_ctx *t);
-/* A switchover takes the place of the pause, the fence and the reconnections that it causes. */
+/* Reports a switchover instead of the pause, the fence and the reconnections that it causes. */
 bool headline_switchover_running(struct headline_ctx *t);
 /* Clients that left, or a recent failover, outage, restart or resync. */
 bool headline_news(struct headline_ctx *t);

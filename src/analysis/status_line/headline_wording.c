@@ -1,6 +1,6 @@
 /*
- * Words the status line, clause by clause and in three lengths: what harms clients, then what is
- * new, then standing matters. A clause is never changed once it is written.
+ * Formats the status line, clause by clause and in three lengths: client impact, then new faults
+ * and failovers, then older warnings. A clause is never changed once it is written.
  */
 #include "analysis/status_line/headline_private.h"
 
@@ -57,7 +57,7 @@ static const char *either(const char *text, const char *otherwise)
 	return text[0] ? text : otherwise;
 }
 
-/* True if the verdict does clients no harm now. */
+/* True if the leading problem does not currently affect clients. */
 static bool is_standing(const struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
@@ -67,7 +67,7 @@ static bool is_standing(const struct headline_ctx *t)
 		   : lead->kind == PROBLEM_DATA_LOST;
 }
 
-/* Returns for how long the operator can have known of a promotion. */
+/* Returns the time since the promotion, or since the end of the gap that hid it. */
 static int64_t news_age_ms(const struct headline_ctx *t, const struct failover_record *f)
 {
 	return t->now_ms - (f->gap_ms != 0 && f->gap_ms == t->d->gaps[0].from_ms
@@ -193,7 +193,7 @@ static void say_statement(const struct headline_ctx *t)
 	say(t, NULL, cause.text, is_in_short && !is_alone ? cause.brief : "", "");
 }
 
-/* --- what accompanies it ---------------------------------------------------------------------- */
+/* --- additional clauses ----------------------------------------------------------------------- */
 
 /* An old master may still accept writes while the new master is unavailable. */
 static void say_second_master(const struct headline_ctx *t)
@@ -271,7 +271,7 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 	const struct problem *blocker = t->h->unprotected ? &t->about
 					: t->blocker      ? &t->blocker->problem
 							  : NULL;
-	/* After a failover, the order to bring a server back says that its host or process is down. */
+	/* After a failover, the advice to start a server implies that it or its host is down. */
 	const struct node *ordered =
 	    t->h->names_dead ? model_node(t->m, t->h->about.node_id) : NULL;
 
@@ -308,7 +308,7 @@ static struct problem find_untold(struct headline_ctx *t)
 	return p;
 }
 
-/* True if a matter goes before the statement, which is older and of no harm now. An undated fault of a server may be new; one of the setup is not. */
+/* True to show an event before an older, harmless statement. An undated node fault may be new. */
 static bool leads(const struct headline_ctx *t, int64_t since_ms)
 {
 	const struct problem *lead = &t->verdict->lead;
@@ -326,7 +326,7 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 	char text[SENTENCE_BYTES];
 
 	if (n && leads(t, down->since_ms) == is_leading) {
-		/* As in its status, a server is down once a peer agrees. */
+		/* As in node_status, a server is down only if a peer agrees. */
 		PUT(text, "%s%s", n->is_sentinel ? "Sentinel " : "",
 		    EXPAND(t, down,
 			   node_hangs(n) || !n->said_down
@@ -361,7 +361,7 @@ static void say_news(const struct headline_ctx *t, const struct problem *down, b
 static void say_unprotected(const struct headline_ctx *t, const struct readiness_reason *why,
 			    bool is_note)
 {
-	/* An outage keeps the short forms to itself. */
+	/* During an outage, the short forms omit this warning. */
 	bool is_in_short = t->all.without_writes == 0 && !t->line.counts_servers,
 	     is_own = t->state_of == t->g;
 	char warning[SENTENCE_BYTES] = "no automatic failover", reason[SENTENCE_BYTES] = "",
@@ -389,7 +389,7 @@ static void say_unprotected(const struct headline_ctx *t, const struct readiness
 				  : "no automatic failover");
 }
 
-/* --- standing matters ------------------------------------------------------------------------- */
+/* --- persistent warnings ---------------------------------------------------------------------- */
 
 static void say_discarded(const struct headline_ctx *t)
 {
@@ -477,7 +477,7 @@ static void word_state(const struct headline_ctx *t, const struct kept_writes *k
 	PUT(h->state, "%s", state ? state : names[h->health]);
 }
 
-/* A lasting phase is a clause, unless the second row is free for it. Returns true if it is one. */
+/* Reports a long phase in the second row if that is free, else as a clause; true for a clause. */
 static bool say_activity(const struct headline_ctx *t, bool has_room)
 {
 	const struct node *n =
@@ -493,7 +493,7 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 	const char *text = n ? EXPAND(t, ABOUT(t, .node_id = n->id), activity_of(t, n)) : "";
 
 	is_clause |= n && !t->h->text[0] && !t->h->effect[0];
-rank_next_clause(t, is_clause && !node_hangs(n));
+	rank_next_clause(t, is_clause && !node_hangs(n));
 	if (is_clause)
 		say(t, NULL, text, text,
 		    t->line.topic == HEADLINE_HEALTHY ||
@@ -501,9 +501,10 @@ rank_next_clause(t, is_clause && !node_hangs(n));
 			? text
 			: "");
 	PUT(t->h->note, "%s", n && !is_clause ? text : EXPAND(t, &t->about, t->line.note));
-	return is_clause && t->all.busy; }
+	return is_clause && t->all.busy;
+}
 
-/* The limit of access and the statement's own advice use the row that nothing else needs. */
+/* Fills an unused second row with the access limit or the statement's own advice. */
 static void word_defaults(const struct headline_ctx *t)
 {
 	if (t->access[0] && !t->line.state)

@@ -52,7 +52,7 @@ static bool deletes_by_itself(const struct node *old)
 	       old->info.evicted_keys > 0;
 }
 
-/* Only the old master's counter of changes tells a client's DEL, or unread writes, from those. */
+/* Only the old master's change counter can show that a DEL or an unread write is a client's. */
 static bool finds_client_write(struct write_set *s, const struct node *old)
 {
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
@@ -66,7 +66,7 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
 		if (!deletes_by_itself(old) || !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
 			return true;
-	/* A resync or a crash has ended the counter before a poll could read it. */
+	/* A resync or a crash reset the counter before a poll could read it. */
 	return s->stream->reached > s->counted_offset &&
 	       (old->copy.held.lineage[0].stream != stream || !node_answers(old)) &&
 	       (s->was_busy || (g->view_count == 0 && !deletes_by_itself(old)));

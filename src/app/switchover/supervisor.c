@@ -139,7 +139,7 @@ static void find_routes(struct supervisor *s, bool only_reachable)
 
 		if (n && only_reachable && n->id == s->action->old_master_id &&
 		    info_loads_files(&n->info))
-			continue; /* it is demoted after its load, as the result says */
+			continue; /* the result reports that it is demoted after loading */
 		if (n &&
 		    !(only_reachable && !node_is_connected(n) && n->link.lost_ms < s->since_ms))
 			(n->is_sentinel ? link_route_sentinel : link_route_data_node)(

@@ -194,7 +194,7 @@ const char *stream_error(const struct stream *s)
 	return s->words ? s->words : strerror(s->err);
 }
 
-/* The local end of a tunnel acknowledges everything, whatever has become of the network. */
+/* The local end of a tunnel acknowledges all data, even if the network is down. */
 bool stream_reached_other_host(const struct stream *s)
 {
 	union {

@@ -47,7 +47,7 @@ void credentials_remember(struct credentials *c, const struct endpoint *node, co
 			  enum credential_kind kind, size_t login);
 /* Makes a login the first candidate at a Sentinel that has none. False if it was refused there before. */
 bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login);
-/* Call after a refusal. True if that login was lent. */
+/* Call after a refusal. True if the refused login was borrowed from a data node. */
 bool credentials_end_loan(struct credentials *c, const struct endpoint *node, size_t login);
 /* True if only the other kind has a password, and it is not tried yet. credentials_type with "" then tries it. */
 bool credentials_can_borrow(const struct credentials *c, enum credential_kind kind);

@@ -124,7 +124,7 @@ static bool has_same_aof(const struct copy_record *r, const struct info_facts *f
 		(f->keys <= r->held.keys && f->keys >= r->held.keys - r->held.expiring));
 }
 
-/* Returns the AOF's growth without the deletion of expired keys. Many new keys void that allowance. */
+/* Returns the AOF's growth, less the DELs of expired keys unless there are many new keys. */
 static int64_t written_aof_bytes(const struct copy_record *r, const struct info_facts *f)
 {
 	int64_t growth = f->aof_size_bytes - r->aof_bytes,
@@ -257,7 +257,7 @@ static bool was_written(const struct info_facts *before, const struct info_facts
 	       (!counts_only_clients(before, f) && copy_record_exceeds_idle(growth, span_ms));
 }
 
-/* After a silence, the changes took up at least half of their usual space in the stream. */
+/* After missed polls, assumes that each change took at least half its usual replication bytes. */
 static void note_changes(const struct model *m, const struct node *n, const struct info_facts *f,
 			 struct copy_record *r)
 {

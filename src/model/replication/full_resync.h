@@ -49,7 +49,7 @@ bool replication_fault_text(const struct model *m, const struct node *n, int64_t
 
 /* Returns a replica whose last attempt overflowed that master's output buffer, or NULL. */
 const struct node *full_resync_overflowed_at(const struct model *m, const struct node *master);
-/* Failures under a lower limit say nothing about the attempt that runs now. */
+/* Failures under a lower limit do not apply to the current attempt. */
 void full_resync_note_higher_limit(struct model *m, const struct node *master);
 
 #endif
