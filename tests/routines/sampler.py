@@ -102,6 +102,8 @@ class Sampler:
         info = dict(FIELD.findall(self.text))
         self.has_loaded |= info["loading"] == "0"
         state = {"phase": "starting" if not self.has_loaded else "loading" if info["loading"] == "1" else "serving"}
+        if info["role"] == "master" and "myself,slave" in self.text:  # the role follows just after the load
+            return {**state, "link": "down", "role": "replica"}
         if self.site.kind == "cluster" and not self.has_loaded:  # until then, INFO calls every node a master
             is_replica = "myself,slave" in (self.server.directory / "nodes.conf").read_text()
             return {**state, "link": "down", "role": "replica" if is_replica else "master"}
