@@ -71,9 +71,10 @@ static int64_t outage_start_ms(const struct model *m, const struct group *g, enu
 void availability_update_group(struct model *m, struct group *g)
 {
 	const struct node *n = model_node(m, g->master_id);
+	const struct deployment *d = model_deployment(m, g->deployment_id);
 	struct group_writes *w = &g->writes;
 	struct availability s;
-	if (contact_is_lost(model_deployment(m, g->deployment_id)))
+	if (!d || contact_is_lost(d))
 		return;
 	availability_of_writes_undated(m, g, &s);
 	bool refused = s.state == AVAILABILITY_REFUSED;
@@ -87,11 +88,10 @@ void availability_update_group(struct model *m, struct group *g)
 	if (!w->refused && w->since_ms == 0 &&
 	    (refused || s.why == DENIED_PAUSE || node_is_confirmed_down(m, n)))
 		w->since_ms = outage_start_ms(m, g, s.why);
-	else if (is_known ? !refused && s.why != DENIED_PAUSE
+	else if (is_known ? !refused && s.why != DENIED_PAUSE && !(d->cluster && d->cluster->down)
 			  : !w->refused && node_is_running(m, n) && !server_is_starting(m, n))
 		w->since_ms = 0;
-	if (refused &&
-	    w->since_ms <= contact_gap_start(model_deployment(m, g->deployment_id), m->now_ms))
+	if (refused && w->since_ms <= contact_gap_start(d, m->now_ms))
 		w->since_ms = 0;
 	w->refused |= !is_known && node_presence(n) == PRESENCE_REFUSED && n->link.lost_with_all;
 	if (!is_known)

@@ -107,9 +107,12 @@ bool headline_failover_running(struct headline_ctx *t)
 {
 	const struct failover_record *f = failover_latest(t->m, t->g);
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
+	const struct node *next = f ? model_node(t->m, f->new_master_id) : NULL;
 
-	/* The alert of a Sentinel stays about that Sentinel. */
-	if (t->is_of_group && n && n->is_sentinel && t->verdict->lead.group_id == 0)
+	/* The alert of a Sentinel stays about that Sentinel. A silent or loading replica replaces nobody. */
+	if (t->is_of_group ? n && n->is_sentinel && t->verdict->lead.group_id == 0
+			   : node_hangs(next) || server_is_loading(next) ||
+				 (node_connect_fails(next) && node_is_down(t->m, next)))
 		return false;
 	/* Clients learn of the new master from the leader before the other Sentinels do. */
 	if (!f || !group_failover_running(t->m, t->g, t->now_ms) ||

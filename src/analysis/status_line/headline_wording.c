@@ -282,7 +282,9 @@ static bool is_told(const struct headline_ctx *t, const struct node *n)
 		       (n == ordered || nodes_share_host(n, ordered) || t->h->step_count == 1);
 	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
 		return true;
-	if (blocker && n->is_sentinel && is_lack_of_votes(blocker))
+	/* The short forms omit the reason of a missing failover. */
+	if (blocker && n->is_sentinel && is_lack_of_votes(blocker) &&
+	    (t->h->unprotected || !t->is_for_screen || t->verdict->health < HEALTH_CRITICAL))
 		return true;
 	return (n->id == t->verdict->lead.node_id && !t->h->unprotected &&
 		t->line.topic != HEADLINE_CHANGE) ||
