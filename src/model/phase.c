@@ -66,7 +66,9 @@ static enum server_phase silent_phase(const struct model *m, const struct node *
 	if (flushes_silently(m, n))
 		return SERVER_FLUSHING;
 	/* A load serves requests after each 2 MB of its file, which can take seconds (rdb.c:rdbLoadProgressCallback). */
-	if (n->info.loading == 1 && !(n->said_down && n->info.role == ROLE_MASTER) &&
+	if (n->info.loading == 1 &&
+	    !(n->said_down && node_is_master_of(m, n, model_group(m, n->group_id)) &&
+	      !node_is_former_master(n)) &&
 	    m->now_ms - n->phase.advanced_ms < STALL_LEAST_MS)
 		return SERVER_LOADING;
 	return info_shuts_down(&n->info) || saves_for_roll(m, n) ? SERVER_SHUTTING_DOWN

@@ -148,9 +148,27 @@ static void outdated_peer_does_not_clear_a_loading_master(void **state)
 	world_end(&w);
 }
 
+static void flagged_old_master_may_load_silently(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:master\r\nloading:1\r\nloading_loaded_perc:20\r\n", "standalone",
+	      21002);
+	w.now += 3000;
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply");
+	replicas(&w, 26001, 21002, SFLAG_S_DOWN, 21003, 0);
+	assert_true(node_at(&w, 21002)->said_down);
+	assert_has(line_of(&w).text, "21002 is loading: 20 %, no reply for 3 s");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(flagged_old_master_may_load_silently),
 	    cmocka_unit_test(silent_load_shows_beside_another_warning),
 	    cmocka_unit_test(outdated_peer_does_not_clear_a_loading_master),
 	    cmocka_unit_test(several_unprotected_shards_are_counted),
