@@ -99,11 +99,10 @@ static int64_t linked_since(const struct model *m, const struct group *g, const 
 	int64_t first_ms = master->link_age.role == ROLE_MASTER ? master->link_age.since_ms : 0;
 
 	/* Redis 8.2 and later report it without CLIENT LIST. */
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		int64_t at_ms;
 
-		if (!n || !node_says_replica(n) || !server_was_linked(n) ||
+		if (!node_says_replica(n) || !server_was_linked(n) ||
 		    n->info.master_link_up_s < 0 || n->upstream_id != master->id)
 			continue;
 		at_ms = n->info_at_ms - n->info.master_link_up_s * 1000;
@@ -196,10 +195,9 @@ static const struct node *find_old_master(const struct model *m, const struct gr
 	enum trace best = TRACE_NONE;
 	unsigned traces = 0;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		enum trace trace =
-		    n && !node_is_master_of(m, n, g) ? trace_of(g, n, promoted_ms) : TRACE_NONE;
+		    !node_is_master_of(m, n, g) ? trace_of(g, n, promoted_ms) : TRACE_NONE;
 
 		traces |= 1U << trace;
 		if (trace >= best)

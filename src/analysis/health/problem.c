@@ -33,8 +33,7 @@ struct problem *problem_add(struct problems *list, enum problem_kind kind, const
 {
 	struct problem *p;
 
-	list->items = mem_grow(list->items, &list->cap, list->count + 1, sizeof(*list->items));
-	p = &list->items[list->count++];
+	p = MEM_APPEND(list->items, list->count, list->cap);
 	*p = (struct problem){
 	    .kind = kind,
 	    .health = rows[kind].health,

@@ -101,7 +101,9 @@ static void phase(const struct detail *d)
 			  : "");
 	else if (is(d, "down or lost"))
 		WRITE(d, "%s",
-		      d->p->is_progress                                      ? "reconnecting"
+		      d->p->is_progress ? "reconnecting"
+		      : node_connect_fails(d->n) && access_lacks_witness(d->m, d->n)
+			  ? "no answer for"
 		      : node_connect_fails(d->n) && node_is_down(d->m, d->n) ? "down"
 									     : "lost");
 	else if (is(d, "stalled"))

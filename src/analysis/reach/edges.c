@@ -10,6 +10,7 @@
 #include "model/server_timing.h"
 #include "model/alias.h"
 #include "analysis/state/server_state.h"
+#include "model/phase.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
 #define PERIOD_MS    SENTINEL_PING_MS
@@ -124,7 +125,9 @@ static bool visit_sentinels(const struct visitor *v, const struct group *g)
 
 static bool is_responding_peer(const struct visitor *v, const struct node *by)
 {
-	return by && by != v->to && node_is_connected(by);
+	/* While it loads, a node lists its peers as they were before it stopped. */
+	return by && by != v->to && node_is_connected(by) &&
+	       !(v->to->is_hidden && info_loads_files(&by->info));
 }
 
 static void visit_bus_report(const struct visitor *v, const struct bus_report *r)

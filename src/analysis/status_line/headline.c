@@ -147,6 +147,9 @@ static bool choose_statement(struct headline_ctx *t)
 
 	if (row->event == EVENT_NO_CONTACT)
 		return report_problem(t);
+	if (v->health == HEALTH_CRITICAL && t->d->cluster &&
+	    node_is_busy(t->m, model_node(t->m, v->lead.node_id)) && access_hides_votes(t->m, t->d))
+		return t->h->quotes_lead = headline_choose(t, LINE_UNWITNESSED);
 	if ((with_news && headline_switchover_running(t)) || headline_promotion_spreads(t))
 		return true;
 	if (v->lead.kind == PROBLEM_CLUSTER_DOWN)

@@ -25,7 +25,7 @@ static const char *when_refused(const struct headline_ctx *t, enum denial why)
 		return is_partial(t) ? "some writes wait" : "writes wait";
 	if (is_partial(t) && t->all.undecided > 0 &&
 	    t->all.undecided + t->all.without_writes == t->all.masters)
-		return "at least some writes fail";
+		return "some or all writes fail";
 	return is_partial(t) ? "some writes fail" : "writes fail";
 }
 
