@@ -240,6 +240,7 @@ ANY_SERVER(took_that_long,
 STATE(failed_that_long,
       s->had_loss || took_that_long(s, c) ||
 	  llabs(s->promoted_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+	  llabs(s->promoted_ms - s->trouble_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
 	  llabs(s->served_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS)
 
 /* The whole deployment */
