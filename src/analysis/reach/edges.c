@@ -162,7 +162,9 @@ static void visit_newest_listing(const struct visitor *v, const struct cluster_m
 	/* Peers reconnect to a stalled node after half of cluster-node-timeout. */
 	e.is_flagged =
 	    (!cm->link_connected && !node_hangs(v->to)) || cm->flags & (CFLAG_PFAIL | CFLAG_FAIL);
-	e.since_ms = e.flagged_ms = cm->pong_ms;
+	e.since_ms = cm->pong_ms;
+	e.flagged_ms =
+	    max_i64(cm->pong_ms, cm->ping_ms); /* it may have run long after its last pong */
 	if (waited_ms > PONG_LATE_MS)
 		e.state = waited_ms > OVERDUE_MS ? REACH_LOST : REACH_WAITING;
 	v->visit(v->owner, &e);
@@ -201,6 +203,8 @@ static void visit_master(const struct visitor *v, const struct node *master)
 	e.port = master->addr.port;
 	if (n->lag_at_ms != master->info_at_ms) {
 		e.state = REACH_BROKEN;
+	} else if (node_hangs(n) && n->lag_now_bytes == FACT_UNKNOWN) {
+		e.state = REACH_WAITING; /* a replica acknowledges nothing during its resync */
 	} else if (silent_ms <= OVERDUE_MS) {
 		e.since_ms = n->lag_now_bytes != FACT_UNKNOWN ? e.at_ms - silent_ms - PERIOD_MS : 0;
 	} else {

@@ -166,7 +166,7 @@ static bool find_replica_watched(const struct model *m, const struct group *g,
 	if (named == NULL || !endpoint_equal(&named->addr, &best->facts.addr))
 		named = model_find_node(m, g->deployment_id, &best->facts.addr);
 	const struct node *real = named != NULL ? group_real_master(m, best, named) : NULL;
-	bool is_reported = access_is_replica(m, named) && !named->said_down &&
+	bool is_reported = named && access_is_replica(m, named) && !named->said_down &&
 			   best->facts.role_reported == ROLE_REPLICA && best->switched_ms == 0 &&
 			   !group_failover_running(m, g, model_now_ms(m));
 	if (real == NULL || (real == named ? !is_reported : group_promotes(m, g, real)))
