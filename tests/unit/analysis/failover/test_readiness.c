@@ -305,7 +305,7 @@ static void disagreement(void **state)
 	struct world w = listed_world();
 	(void)state;
 	masters(&w, 26003, 21003, 0, 0);
-	assert_only(&w, READY_DOUBTFUL, "two masters: 127.0.0.1:21001");
+	assert_only(&w, READY_DOUBTFUL, "different masters: 127.0.0.1:21001");
 	world_end(&w);
 }
 

@@ -147,7 +147,7 @@ static void nodes_reported_up_by_cluster_peer_are_healthy(void **state)
 	id " 127.0.0.1:" #port "@1" #port " " flags " - " times " " rest "\n"
 
 /*
- * 7002 is flagged as failed, and 7003 has owed a pong for 5 s. The downtime comes from the peer's pong time.
+ * 7002 is flagged as failed, and 7003 has owed a pong for 5 s. The downtime comes from the peer's unanswered ping.
  */
 static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 {
@@ -157,7 +157,7 @@ static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 		LINE_TIMED(CID3, 7003, "master", "1700000095000 1700000094000",
 			   "3 connected 10923-16383") LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
 	(void)state;
-	assert_string_equal(node_verdict(&w, 7002).text, "down 1 m 0 s: its peers get no reply");
+	assert_string_equal(node_verdict(&w, 7002).text, "down 59 s: its peers get no reply");
 	assert_int_equal(node_verdict(&w, 7002).health, HEALTH_CRITICAL);
 	assert_int_equal(node_verdict(&w, 7003).health, HEALTH_CRITICAL);
 	assert_int_equal(ready(&w, 7001).verdict, READY_NO);

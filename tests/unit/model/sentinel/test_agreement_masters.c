@@ -19,12 +19,12 @@ static void two_masters_named(void **state)
 	struct agreement a = all(&w);
 	assert_true(a.split_brain && a.masters_differ && !a.agree);
 	assert_int_equal(a.split_since_ms, since_ms);
-	assert_string_equal(a.text, "two masters for 4 s: 127.0.0.1:21001, but 127.0.0.1:21002 for Sentinel "
+	assert_string_equal(a.text, "different masters for 4 s: 127.0.0.1:21001, but 127.0.0.1:21002 for Sentinel "
 			"127.0.0.1:26003");
 	assert_int_equal(master_port(&w, watched(&w)), 21001);
 	health_group(w.m, watched(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_CRITICAL);
-	assert_has(v.text, "split brain: two masters for 4 s");
+	assert_has(v.text, "split brain: different masters for 4 s");
 	/* Before what else is critical, but for the end of the master. */
 	for (int port = 26001; port <= 26002; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
@@ -53,12 +53,12 @@ static void two_say_master_from_the_start(void **state)
 	/* the same of what a Sentinel alone says */
 	masters(&w, 26003, 21002, 0, 0);
 	tick(&w, 4000);
-	assert_has(all(&w).text, "two masters for 4 s: ");
+	assert_has(all(&w).text, "different masters for 4 s: ");
 	world_end(&w);
 	w = sentinel_world();
 	masters(&w, 26003, 21002, 0, 0);
 	tick(&w, 4000);
-	assert_has(all(&w).text, "two masters: ");
+	assert_has(all(&w).text, "different masters: ");
 	assert_int_equal(cell_at(&w, 26003, AGREE_MASTER).since_ms, 0);
 	assert_true(cell_at(&w, 26003, AGREE_MASTER).dissents);
 	world_end(&w);

@@ -77,7 +77,7 @@ static void test_split_brain_comes_first(void **state)
 	(void)state;
 	says_otherwise(&w, 1, "10.0.0.2", 2);
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
-	assert_has(line_with(text, "SPLIT BRAIN"), "two masters");
+	assert_has(line_with(text, "SPLIT BRAIN"), "different masters");
 	assert_has(text, "10.0.0.2: master for 10.0.0.9:26380");
 	assert_has(text,
 		   "10.0.0.1 (runs as master): master for 10.0.0.9:26379, 10.0.0.9:26381");
@@ -87,7 +87,7 @@ static void test_split_brain_comes_first(void **state)
 	c = context(&w);
 	health_deployment(w.m, model_deployment(w.m, c.deployment_id), w.now, &verdict);
 	assert_int_equal(verdict.health, HEALTH_CRITICAL);
-	assert_has(verdict.text, "split brain: two masters");
+	assert_has(verdict.text, "split brain: different masters");
 	/* The tree stays with what most of them say. */
 	text = draw_fresh(&topology_view, &w, "", 24, 80);
 	assert_has(line_with(text, "10.0.0.1 "), "master");
