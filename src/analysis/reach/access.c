@@ -122,6 +122,8 @@ bool access_lacks_witness(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
+	if (!n->is_hidden && d && d->member_count > 1 && !model_is_seen_from_outside(m, d->id))
+		return false;
 	return node_presence(n) != PRESENCE_REFUSED &&
 	       (n->is_hidden || access_hides_votes(m, d) ||
 		(d && node_connect_fails(n) && n->link.last_reply_ms != 0 &&

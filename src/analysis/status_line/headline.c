@@ -248,6 +248,7 @@ static void build(struct headline_ctx *t, const struct model *m, const struct de
 	    .m = m, .now_ms = now_ms, .names = t->is_for_screen ? &names : NULL, .said = t->detail};
 	if (!t->is_of_group || (d->cluster && v->health == HEALTH_CRITICAL))
 		t->all = deployment_state_of(m, d);
+	t->all.is_outage_older |= node_is_hidden(model_node(m, v->lead.node_id));
 	t->g = subject_of(t);
 	t->about = t->verdict->lead;
 	t->about.deployment_id = d->id;
