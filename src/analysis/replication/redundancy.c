@@ -129,10 +129,12 @@ static bool was_left_alone(const struct model *m, const struct group *g, const s
 		return false;
 	if (spare_replica_find(m, g, &spare) && !spare.master)
 		return true;
+	if (data_stream_of(master->info.replid2) == 0 || master->info.replicated_bytes == 0)
+		return false;
 	for (size_t cursor = 0; (n = model_next_member(m, g->deployment_id, &cursor));)
 		if (node_is_former_master(n) && !node_answers(n) && answer_of(n) != ANSWER_GONE)
 			return false;
-	return data_stream_of(master->info.replid2) != 0 && master->info.replicated_bytes != 0;
+	return true;
 }
 
 void find_missing_replicas(const struct model *m, const struct group *g, int64_t now_ms,

@@ -262,8 +262,11 @@ static void judge_agreement(struct model *m, struct failover_record *f, const st
 	size_t named = 0;
 	if (f->step_ms[STEP_SWITCHED] == 0 || f->step_ms[STEP_SWITCHED_ALL] != 0)
 		return;
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
+	bool is_full = f->observer_count == FAILOVER_OBSERVERS_MAX; /* then no other member matters */
+	for (size_t i = 0; i < (is_full ? f->observer_count : d->member_count); i++) {
+		const struct node *n = is_full ? node_get(m, f->observers[i].node_id) : member_at(m, d, i);
+		if (n == NULL)
+			continue;
 		bool of_set = f->kind == KIND_CLUSTER || failover_replica(m, f, n->id) != NULL ||
 			      failover_same_node(m, f->old_master_id, n->id);
 		if (n->is_sentinel || !of_set || !can_say(n) ||
@@ -271,7 +274,7 @@ static void judge_agreement(struct model *m, struct failover_record *f, const st
 			continue;
 		if (failover_announced_by(m, f, n->id))
 			named++;
-		else if (f->observer_count < FAILOVER_OBSERVERS_MAX)
+		else if (!is_full)
 			return;
 	}
 	if (named == 0)
