@@ -396,6 +396,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	again->anyway = a->anyway;
 	again->has_value = a->has_value;
 	again->value = a->value;
+	again->target_ids[0] = a->target_ids[0]; /* for an action that has a choice of targets */
 	/* The replica on the sheet, even if another one has a little more of the data by now. */
 	if (a->candidate_id != 0)
 		again->on.node_id = a->candidate_id;

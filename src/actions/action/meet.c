@@ -155,6 +155,12 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	seed = cluster_meet_seed(m, cluster_to_join(m, n), n);
 	if (!seed)
 		return action_block(a, "no other node of the cluster answers");
+	/* The ranking can change while the dialog is open, but its seed still serves. */
+	const struct node *shown = model_node(m, a->target_ids[0]);
+
+	if (node_has_slots(shown) && cluster_node_responds(shown) &&
+	    shown->deployment_id == seed->deployment_id && !address_has_moved(m, n))
+		seed = shown;
 	a->target_ids[a->target_count++] = seed->id;
 	at = address_for_peers(m, n);
 	if (!check_address(a, seed, &at))
