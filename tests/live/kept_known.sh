@@ -65,12 +65,17 @@ check "nor does it to whoever comes then" screen_lacks 'WRITES LOST'
 
 # --- a dashboard that loses its terminal -------------------------------------------------------------
 
+# The history's entry, which has no writes, can be listed after this one.
+kept() {
+	redoubt --lost-writes --format json | jq -r "select(.writes > 0) | $1"
+}
+
 fail_over
 cli "$old" set after-hangup 1 >/dev/null
-wait_equal 60 "the dashboard keeps the write" 1 lost_writes .writes
+wait_equal 60 "the dashboard keeps the write" 1 kept .writes
 screen_stop
 cli "$old" replicaof 127.0.0.1 "$new" >/dev/null
-wait_equal 60 "also after a hangup" complete lost_writes .state
+wait_equal 60 "also after a hangup" complete kept .state
 check "it is given back" redoubt --give-back mymaster --yes
 equal "to the new master" 1 "$(cli "$new" get after-hangup)"
 finish
