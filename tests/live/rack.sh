@@ -24,11 +24,14 @@ watch_headline() {
 # press KEY: the screen of that key is there a moment later. How long redoubt worked until then is noted: for how long
 # one waits on a busy machine says nothing about it.
 press() {
-	local title='│ *address|│ *node' since
+	local title='│ *address|│ *node' since end=$((SECONDS + 60))
 	[ "$1" = 7 ] || title='┌ Topology'
 	since=$(worked_ms)
 	screen_keys "$1"
-	wait_for 60 "the screen of $1" screen_has "$title" >/dev/null || echo 60000 >>"$WORK/took"
+	# Not wait_for: it pauses for up to 0.5 s, and the polls in that time would count as work for the key.
+	until screen_has "$title" >/dev/null; do
+		[ $SECONDS -lt $end ] || { echo 60000 >>"$WORK/took" && break; }
+	done
 	echo $(($(worked_ms) - since)) >>"$WORK/took"
 }
 
