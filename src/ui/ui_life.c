@@ -59,6 +59,9 @@ static void on_readable(struct ev_loop *loop, ev_io *w, int revents)
 
 static void put_keys_first(struct ui *ui)
 {
+	/* A key that had to wait for the last frame does not wait for the other replies too. */
+	if (ui->key_dirty && ev_is_active(&ui->readable) && clock_mono_ms() - ui->looked_ms >= KEY_PRIORITY_MS)
+		ev_feed_event(ui->app->loop, &ui->writable, EV_WRITE);
 	key_priority_poll(ui->app->loop, &ui->readable, clock_mono_ms(), &ui->looked_ms);
 }
 
@@ -76,6 +79,8 @@ static void on_writable(struct ev_loop *loop, ev_io *w, int revents)
 	ui_send_frame(ui);
 	if (screen_unsent(ui->screen) == 0)
 		ui->dirty = true; /* what happened meanwhile */
+	if (ui->key_dirty)
+		app_flush(ui->app);
 }
 
 static void on_again(struct ev_loop *loop, ev_timer *w, int revents)
@@ -123,6 +128,7 @@ static void start_watchers(struct ui *ui)
 	ui->readable.data = ui->writable.data = ui->rest.data = ui;
 	ui->on_winch.data = ui->on_cont.data = ui->on_tstp.data = ui;
 	key_priority_init(&ui->readable);
+	key_priority_init(&ui->writable);
 	ev_io_start(loop, &ui->readable);
 	ev_signal_start(loop, &ui->on_winch);
 	ev_signal_start(loop, &ui->on_cont);
