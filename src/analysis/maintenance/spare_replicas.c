@@ -124,9 +124,7 @@ static bool is_better(const struct spare_replica *a, const struct spare_replica 
 {
 	if (a->same_host != b->same_host)
 		return b->same_host;
-	if (!a->master != !b->master)
-		return !a->master;
-	return a->left > b->left;
+	return !a->master != !b->master ? !a->master : a->left > b->left;
 }
 
 bool spare_replica_find(const struct model *m, const struct group *needy_shard,
