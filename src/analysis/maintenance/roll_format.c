@@ -44,7 +44,8 @@ char *roll_since_text(const struct roll_goal *g, int64_t wall_ms,
 {
 	int64_t at_ms = g->since_wall_ms != 0 ? g->since_wall_ms : g->began_wall_ms;
 
-	return clock_format_dated(at_ms, wall_ms, out);
+	return clock_is_same_day(at_ms, wall_ms) ? clock_format_hms(at_ms, out)
+						 : clock_format_day_hms(at_ms, out);
 }
 
 char *roll_member_name(const struct roll_member *member, char out[static ENDPOINT_TEXT_BYTES])
