@@ -45,10 +45,10 @@ same_moment() {
 		"alerts:$(grep '^redoubt_alert' <<<"$metrics")"
 	equal "$state: text: who has acknowledged what" \
 		"acks:$(in_snapshot '.alerts[] | select(.acknowledged) | "acknowledged by \(.acknowledged.by) until \(.acknowledged.until[11:16]): \(.subject) \(.id)"')" \
-		"acks:$(grep '^ acknowledged by ' <<<"$text" | one_space)"
+		"acks:$(grep '^ acknowledged by ' <<<"$text" | one_space | without_day)"
 	equal "$state: the screen: who has acknowledged the worst" \
 		"ack:$(in_snapshot '.alerts[0].acknowledged // empty | "acknowledged by \(.by | split(" ")[0]) until \(.until[11:16])"')" \
-		"ack:$(sed -n 2p <<<"$doctor" | grep -Eo 'acknowledged by .* until [0-9:]+')"
+		"ack:$(sed -n 2p <<<"$doctor" | without_day | grep -Eo 'acknowledged by .* until [0-9:]+')"
 }
 
 # outputs_agree STATE RECORDING: no output contradicts another one, at any moment of it.
@@ -61,4 +61,9 @@ outputs_agree() {
 	else
 		skip "$1: whether outputs contradict each other: make tests/unit/output/test_outputs_agree builds what tells"
 	fi
+}
+
+# An acknowledgement that ends after midnight also shows its day.
+without_day() {
+	sed -E 's/until [0-9]{2}-[0-9]{2} /until /'
 }
