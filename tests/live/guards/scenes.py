@@ -248,9 +248,16 @@ def dead_node(scene):
 
 
 def reset_node(scene):
-    replica = dead_node(scene)[1]
+    _, replica, _ = nodes = dead_node(scene)
     (replica.directory / "nodes.conf").unlink()
     replica.start()
+    return nodes
+
+
+def rejoined_node(scene):
+    master, replica, _ = reset_node(scene)
+    master.call(f"CLUSTER MEET {replica.words}")
+    replica.wait("CLUSTER INFO", "cluster_state:ok")
 
 
 def replaced_node(scene):

@@ -44,8 +44,8 @@ TABLE = [
         Row("clear-ghost", "SENTINEL RESET", USUAL, "{replica}"),
         Row("reset", "SENTINEL RESET", [*USUAL, PLAN])]),
     (scenes.reset_node, [
-        Row("meet", "CLUSTER MEET", [*USUAL, PLAN], "{replica}"),
-        Row("replicate", "CLUSTER REPLICATE", [*USUAL, PLAN], "{master}")]),
+        Row("meet", "CLUSTER MEET", [*USUAL, PLAN], "{replica}")]),
+    (scenes.rejoined_node, [Row("replicate", "CLUSTER REPLICATE", [*USUAL, PLAN], "{master}")]),
     (scenes.replaced_node, [Row("forget", "CLUSTER FORGET", [PLAN, *USUAL], "{replica}", never_ends=True)]),
     (scenes.lost_writes, [
         Row("give-back", "SET order", [*USUAL, PLAN, Option("--give-back {master}", asks_dashboard=True)])]),
