@@ -336,11 +336,6 @@ bool text_starts_with(const char *s, const char *prefix)
 	return strncmp(s, prefix, strlen(prefix)) == 0;
 }
 
-bool text_is(const char *s, size_t len, const char *text)
-{
-	return len == strlen(text) && memcmp(s, text, len) == 0;
-}
-
 bool text_equal(const char *a, const char *b)
 {
 	return a && b ? strcmp(a, b) == 0 : a == b;

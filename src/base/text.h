@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /* Cleans len bytes of src into dst (size bytes with the NUL, at least 1), cut at a character
  * boundary. Returns the bytes written without the NUL. Newlines and tabs become one space. */
@@ -46,7 +47,10 @@ void text_shorten(const char *s, int columns, const char *mark, char *out, size_
 bool text_contains(const char *s, const char *needle);
 bool text_starts_with(const char *s, const char *prefix);
 /* True when the len bytes at s are exactly `text`. */
-bool text_is(const char *s, size_t len, const char *text);
+static inline bool text_is(const char *s, size_t len, const char *text)
+{
+	return len == strlen(text) && memcmp(s, text, len) == 0;
+}
 /* Either may be NULL. */
 bool text_equal(const char *a, const char *b);
 /* True when both are set, and differ. */

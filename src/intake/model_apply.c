@@ -113,7 +113,6 @@ static void sweep(struct model *m, struct deployment *d)
 				node_expire_refusals(m, n);
 			if (n->clients != NULL)
 				clients_expire(m, n);
-			alias_expire(m, n);
 			i++;
 			continue;
 		}
@@ -142,7 +141,9 @@ static void expire_all(struct model *m)
 			continue;
 		m->scope = d->profile;
 		sweep(m, d);
-		access_update(m, d);
+		if (!d->has_plain_names)
+			access_update(m, d);
+		alias_expire(m, d);
 		note_exits(m, d);
 		if (cluster_was_never_created(m, d))
 			d->cluster->uncreated_ms = m->now_ms;
@@ -175,7 +176,7 @@ static void regroup_all(struct model *m)
 		struct deployment *d = m->deployments[i];
 		if (d->gone || !d->regroup)
 			continue;
-		d->regroup = false;
+		d->regroup = d->has_plain_names = false;
 		if (m->merged)
 			deployment_settle_merges(m, d);
 		deployment_regroup(m, d);

@@ -236,7 +236,7 @@ void alias_observe(struct model *m, struct node *n)
 {
 	const struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
 
-	if (!d || d->kind == KIND_CLUSTER)
+	if (!d || d->kind == KIND_CLUSTER || (d->has_plain_names && !(m->changed & TOPIC_TOPOLOGY)))
 		return;
 	if (m->changed & TOPIC_TOPOLOGY || n->masters_at_ms == m->now_ms) {
 		for (size_t i = 0; !d->gone && i < d->member_count; i++)
@@ -318,7 +318,7 @@ static bool is_named_in(const struct model *m, const struct group *g, const stru
 	return false;
 }
 
-void alias_expire(struct model *m, struct node *n)
+static void expire(struct model *m, struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	struct endpoint addr;
@@ -435,4 +435,18 @@ void alias_follow_entry(struct model *m, const struct group *g, const struct sen
 		m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
 		return;
 	}
+}
+
+void alias_expire(struct model *m, struct deployment *d)
+{
+	bool is_plain = true;
+
+	for (size_t i = 0; !d->has_plain_names && i < d->member_count; i++) {
+		struct node *n = member_at(m, d, i), *named = node_by_addr(m, &n->info.master);
+
+		is_plain &= n->info_at_ms != 0 && !alias_is_of(n, NULL) &&
+			    (!named || named->deployment_id == d->id);
+		expire(m, n);
+	}
+	d->has_plain_names = is_plain;
 }

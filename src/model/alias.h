@@ -22,8 +22,8 @@ void alias_observe(struct model *m, struct node *n);
 bool alias_is_taken(const struct model *m, const struct node *n, const struct info_facts *f);
 /* True if a failed connection to n is not logged, because n is probably an alias. */
 bool alias_is_likely(const struct model *m, const struct node *n);
-/* Drops the aliases of n that nobody lists any more. */
-void alias_expire(struct model *m, struct node *n);
+/* Drops the aliases that nobody lists any more, and updates d->has_plain_names. */
+void alias_expire(struct model *m, struct deployment *d);
 /* True if a Sentinel or a master lists n at addr; with `must_work`, not as disconnected. */
 bool alias_is_announced(const struct model *m, const struct node *n, const struct endpoint *addr,
 			bool must_work);

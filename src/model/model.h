@@ -742,6 +742,7 @@ struct deployment {
 	size_t logged_cause_count;
 	int64_t cause_ended_ms;       /* the last of them that is over; 0: none */
 	bool regroup;                 /* groups must be worked out anew */
+	bool has_plain_names;         /* a cache: all members have sent INFO, and none has an alias (model/alias.h) */
 	bool judge;                   /* so must who agrees with whom, at the next tick */
 	int64_t listed_ms;            /* last time a member listed the others */
 	int64_t complete_ms;          /* first time that happened; 0: not yet */

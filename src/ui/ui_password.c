@@ -28,7 +28,7 @@ void ui_password_tick(struct ui *ui)
 {
 	if (ui->headless || ui->password.is_open || ui->password.was_dismissed ||
 	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help || ui_theme_picking(ui) ||
-	    clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
+	    clock_mono_ms() - ui->key_frame_ms < IDLE_MS || ui->judged.verdict.health == HEALTH_OK)
 		return;
 	open_dialog(ui, true);
 }

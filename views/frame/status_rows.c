@@ -38,6 +38,8 @@ static bool begins_with_name(const struct status_rows *r, const char *text)
 
 	if (len == 0 || text[len] != ' ' || text_is(text, len, "redoubt"))
 		return true;
+	if (text_is(text, len, "all")) /* spares a healthy deployment the search */
+		return false;
 	text_format(word, sizeof(word), "%.*s", (int)len, text);
 	for (size_t cursor = 0; d && (n = model_next_member(m, d->id, &cursor));)
 		if (node_has_short_name(m, n, word) || is_client_of(n, text, len))

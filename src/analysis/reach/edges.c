@@ -105,8 +105,10 @@ static bool visit_sentinels(const struct visitor *v, const struct group *g)
 		if (!group_view_answers(v->m, view))
 			continue;
 		/* After +switch-master, the stored ping times are still those of the old master. */
-		if (view->switched_ms == 0 && (endpoint_equal(&view->facts.addr, &n->addr) ||
-					       alias_is_of(n, &view->facts.addr))) {
+		if (view->switched_ms == 0 &&
+		    (endpoint_equal(&view->facts.addr, &n->addr) ||
+		     (!model_deployment(v->m, g->deployment_id)->has_plain_names &&
+		      alias_is_of(n, &view->facts.addr)))) {
 			const struct listed_facts master = listed_facts_of(&view->facts);
 
 			visit_entry(v, view, &master, view->at_ms);

@@ -68,6 +68,7 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 			s.lone = d->groups[i];
 		has_replicas |= d->groups[i]->member_count > 1;
 		s.masters++;
+		s.writable += !is_down && writes.state == AVAILABILITY_OK;
 		s.hidden += n && n->is_hidden;
 		s.undecided +=
 		    !is_down && writes.state == AVAILABILITY_UNKNOWN &&

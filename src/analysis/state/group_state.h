@@ -22,7 +22,7 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 		    struct group_state *out);
 
 struct deployment_state {
-	size_t masters, masters_down, without_writes; /* a master without slots does not count */
+	size_t masters, masters_down, writable, without_writes; /* none without slots */
 	size_t undecided;           /* masters that may or may not accept writes */
 	size_t hidden;              /* masters that redoubt cannot query */
 	bool is_outage_older;       /* the outage may predate the known failures */

@@ -29,16 +29,14 @@ static bool report_healthy(struct headline_ctx *t)
 {
 	const struct deployment *d = t->d;
 	const struct readiness *r;
-	struct availability writes;
 
 	if (t->verdict->health != HEALTH_OK)
 		return false;
-	availability_of_all_writes(t->m, d, t->now_ms, &writes);
 	PUT(t->detail, "%s", t->verdict->text);
 	if (t->hides_master)
 		return headline_choose(t, d->group_count > 1 ? LINE_MASTERS_REPORTED
 							     : LINE_MASTER_REPORTED);
-	if (t->detail[0] || writes.state != AVAILABILITY_OK || d->group_count == 0)
+	if (t->detail[0] || t->all.writable < t->all.masters || d->group_count == 0)
 		return headline_choose(t, LINE_ALL_WELL);
 	/* A cluster's master without slots serves no key. */
 	t->about.count =

@@ -56,7 +56,7 @@ static const char *when_accepted(const struct headline_ctx *t)
 const char *headline_effect(const struct headline_ctx *t)
 {
 	const struct headline *h = t->h;
-	struct availability writes;
+	struct availability writes = {.state = AVAILABILITY_OK};
 
 	if (h->health == HEALTH_UNKNOWN)
 		return "";
@@ -66,7 +66,7 @@ const char *headline_effect(const struct headline_ctx *t)
 		return "writes may fail";
 	if (scope_of(t))
 		availability_of_writes(t->m, t->g, t->now_ms, &writes);
-	else
+	else if (t->all.writable == 0 || t->all.writable < t->d->group_count)
 		availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
 	if (writes.state == AVAILABILITY_OK)
 		return when_accepted(t);

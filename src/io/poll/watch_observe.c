@@ -171,21 +171,20 @@ static void ask_further(struct entry *e, const struct observation *obs)
 	watch_note_settings(e, obs, is_barred(obs));
 	e->relay_refused |= (q == ASK_INFO_CACHE || q == ASK_CLUSTER_SHARDS) && is_barred(obs);
 	if (q == ASK_INFO || q == ASK_CONFIG || (q == ASK_CLUSTER_INFO && !e->cluster_info.state_ok))
-		watch_ask_settings(e, q);
-	if (q == ASK_INFO)
+		watch_ask_settings(e, obs->question);
+	if (q == ASK_INFO) {
 		watch_ask_link_ages(e->watch, e->id);
-	if (q == ASK_INFO)
 		watch_introduce(e);
-	if (q == ASK_INFO)
 		watch_ask_in_doubt(e);
-	if (q == ASK_INFO || q == ASK_ACL_RULES)
+	}
+	if (obs->question == ASK_INFO || q == ASK_ACL_RULES) /* a brief reply has no new errors */
 		watch_ask_culprits(e);
 	watch_note_culprits(e, q, is_barred(obs));
 	if (q == ASK_INFO)
 		watch_look_for_monitor(e);
 	if (q == ASK_INFO || q == ASK_COMMANDS)
 		watch_ask_applications(e);
-	if (q == ASK_INFO || q == ASK_CLUSTER_INFO || q == ASK_CLUSTER_NODES)
+	if (obs->question == ASK_INFO || q == ASK_CLUSTER_INFO || q == ASK_CLUSTER_NODES)
 		watch_ask_users(e);
 	if (q == ASK_USERS)
 		watch_note_users(e, is_barred(obs));

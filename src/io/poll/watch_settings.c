@@ -75,7 +75,7 @@ static void request_rewrite_stats(struct entry *e, const struct node *n, int64_t
 	e->rewrites_errors = n->info.errors_err;
 }
 
-/* Called after each INFO. Batches the names if the server supports that, up to MASTER_NAME_BYTES
+/* Called after each full INFO. Batches the names if the server supports that, up to MASTER_NAME_BYTES
  * per request, the link's limit for an argument. */
 static void request_relevant(struct entry *e, const struct node *n, int64_t now_ms)
 {
@@ -178,9 +178,9 @@ void watch_ask_settings(struct entry *e, enum question answered)
 
 	if (!n)
 		return;
-	if (answered != ASK_CONFIG)
+	if (answered != ASK_CONFIG && answered != ASK_INFO_BRIEF)
 		request_relevant(e, n, now_ms);
-	if (answered == ASK_INFO)
+	if (answered == ASK_INFO || answered == ASK_INFO_BRIEF)
 		request_all(e, n, now_ms);
 	request_compared(e, n, now_ms);
 }

@@ -459,7 +459,7 @@ static const struct state_field fields_deployment[] = {
 	POINTERS(deployment, groups, group_count, group_cap, group),
 	NOT_SAVED("member_ids member_count member_cap", "the nodes say whose they are"),
 	SHORT_LIST(deployment, former, former_count, former_member, FORMER_MEMBERS_MAX),
-	NOT_SAVED("names", "a cache"),
+	NOT_SAVED("names has_plain_names", "caches"),
 	BOOL(deployment, full),
 	OPTIONAL(deployment, cluster, cluster),
 	OPTIONAL(deployment, roll, roll_goal),
