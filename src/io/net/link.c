@@ -164,14 +164,18 @@ void link_drop(struct link *l, enum link_state state, enum server_error error,
 	l->step = STEP_BACKOFF;
 	link_arm(l, backoff_us(l, state));
 	link_report(l, state, error, reason);
-	l->has_certificate = false;
+	l->has_certificate = l->was_reset = false;
 	drop_requests(l);
 }
 
 void link_lost(struct link *l, const char *reason)
 {
+	/* A process that exits resets the connections that it has not accepted. Only the next attempt shows that. */
+	bool may_exit = (l->shown == LINK_SILENT || l->shown == LINK_LOST) && !l->was_reset && !l->heard_bytes;
+
 	/* twemproxy closes the connection on RESET. That is no failure: connect again, and log in without it. */
-	if (l->step == STEP_GREETING && l->awaits_kind) {
+	if (l->step == STEP_GREETING && (l->awaits_kind || may_exit)) {
+		l->was_reset = may_exit;
 		close_connection(l);
 		l->step = STEP_BACKOFF;
 		link_arm(l, FIRST_RETRY_US);

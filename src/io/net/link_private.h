@@ -69,6 +69,7 @@ struct link {
 	bool dialled;            /* this attempt got a socket, and an address for it */
 	bool reached;            /* this attempt led to a connection */
 	bool refused;            /* this attempt met nobody at the server's port */
+	bool was_reset;          /* the last attempt was reset, which has not been reported */
 	bool answered;           /* this connection was up */
 	bool paused;             /* this one had an answer to the trial, and none to the greeting yet */
 	bool kind_asked;         /* RESET was sent once, to choose the first password */
