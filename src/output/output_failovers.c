@@ -3,6 +3,8 @@
 #include "base/clock.h"
 #include "model/failover/failovers.h"
 #include "output/output_values.h"
+#include "analysis/health/down_since.c"
+#include "base/number.h"
 
 static json_t *since(const struct failover_record *f, int64_t at_ms)
 {
@@ -111,6 +113,7 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 {
 	char iso[CLOCK_ISO_BYTES], outcome[SENTENCE_BYTES];
 	int64_t end = f->over ? failover_end_ms(f) : now_ms;
+	keep_earliest(&end, f->gap_ms);
 	failover_outcome_text(f, outcome, sizeof(outcome));
 	json_t *o = json_object();
 	json_object_set_new(o, "id", json_integer(f->id));
@@ -136,7 +139,7 @@ static json_t *failover_json(const struct model *m, const struct failover_record
 	json_object_set_new(o, "aborted", json_boolean(f->step_ms[STEP_ABORTED] != 0));
 	json_object_set_new(o, "abort_reason", value_text(f->abort_reason));
 	json_object_set_new(o, "outcome", value_string(outcome));
-	json_object_set_new(o, "total_ms", f->gap_ms != 0 ? json_null() : json_integer(end - failover_begin_ms(f)));
+	json_object_set_new(o, "total_ms", json_integer(max_i64(end - failover_begin_ms(f), 0)));
 	json_object_set_new(o, "unwritable_ms", value_number(failover_unwritable_ms(f)));
 	json_object_set_new(o, "unwritable_at_most", json_boolean(failover_unwritable_is_limit(f)));
 	json_object_set_new(o, "two_masters_ms", value_number(failover_two_masters_ms(f, now_ms)));
