@@ -29,6 +29,7 @@ class Sampler:
         self.connection, self.asked, self.text, self.count = None, None, "", 0
         self.has_loaded = self.is_retry = False
         self.flagged = []  # the addresses of the peers that it considers down
+        self.log = None
 
     def _commands(self):
         if not self.server.is_sentinel:
@@ -98,6 +99,13 @@ class Sampler:
             state[of_group("status", group)] = "down" if "s_down" in flags else "ok"
         return {**state, "failover": "yes" if "failover_in_progress" in self.text else "no"}
 
+    def _was_down_between_samples(self):
+        """An election can end a cluster's outage before the next sample, but the server logs it."""
+        if not self.log:
+            self.log = open(self.server.directory / "log", "rb", buffering=0)
+            self.log.read()
+        return b"Cluster state changed: fail" in self.log.read()
+
     def _of_node(self):
         info = dict(FIELD.findall(self.text))
         self.has_loaded |= info["loading"] == "0"
@@ -121,6 +129,8 @@ class Sampler:
         if "cluster_state" in self.text and "myself" in self.text:
             self.flagged = re.findall(r" (\S+):(\d+)@\S+ \S*fail", self.text) if ",fail" in self.text else []
             self.server.slots = own_slots(self.text)
+            if self._was_down_between_samples():
+                self.truth.set(self.server.label, cluster="fail")
             own_ip = re.search(r" (\S*):\d+@\S+ myself", self.text)[1]
             state["announces"] = "own" if own_ip in ("", self.server.host.ip) else "old"
             state.update(slots=sum(map(len, self.server.slots)), cluster="ok" if "state:ok" in self.text else "fail")
