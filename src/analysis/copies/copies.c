@@ -260,7 +260,11 @@ void copies_observe(struct model *m, const struct node *source)
 	const struct group *g = source ? model_group(m, source->group_id) : NULL;
 	struct node *master = g ? node_get(m, g->master_id) : NULL;
 
-	for (size_t i = 0; master && i < g->member_count; i++) {
+	/* While the master serves, its own polls suffice. */
+	if (!master ||
+	    (node_says_master(master) && !node_replies(source) && answer_of(source) == ANSWER_NONE))
+		return;
+	for (size_t i = 0; i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 
 		if (node_answers(master))

@@ -114,6 +114,7 @@ static bool was_linked_to_the_end(const struct model *m, const struct node *repl
 /* Unknown data counts if the master has restarted since, or was promoted amid several failures. */
 static bool may_have_more(const struct chain *c, const struct node *n, const struct node *master)
 {
+	const struct failover_record *f = failover_latest(c->p->m, c->g);
 	int64_t down_ms = node_down_since(c->p->m, n);
 	bool was_always_master =
 	    node_says_master(master) && data_stream_of(master->info.replid2) == 0;
@@ -122,7 +123,8 @@ static bool may_have_more(const struct chain *c, const struct node *n, const str
 	    (is_hidden(c->p->m, n) && node_says_master(master)))
 		return false;
 	if (is_hidden(c->p->m, master))
-		return !is_only_failure(c, n) && c->g && failover_latest(c->p->m, c->g);
+		return !is_only_failure(c, n) && f &&
+		       down_ms < failover_end_ms(f) + SENTINEL_INFO_SEEN_MS;
 	if (!(was_always_master && down_ms != 0) && !is_only_failure(c, n))
 		return true;
 	/* A replica that has had a link did not restart after its master failed. */

@@ -12,6 +12,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/failover/readiness.h"
 #include "analysis/failover/readiness_votes.h"
+#include "analysis/failover/latest_failover.h"
 
 /* A replica whose link broke before the master failed has retried after this time. */
 #define RETRIED_MS (3 * REPL_CRON_MS)
@@ -222,12 +223,18 @@ static void plan_total_loss(struct chain *c, const struct node *master)
 {
 	const struct deployment *d = c->p->d;
 	const struct node *heir = NULL;
+	size_t mark = c->p->count;
 
-	for (size_t i = 0; d->cluster && !heir && i < d->group_count; i++) {
+	for (size_t i = 0; d->cluster && i < d->group_count; i++) {
 		const struct node *n = model_node(c->p->m, d->groups[i]->master_id);
 
-		heir = node_has_slots(n) && node_says_master(n) ? n : NULL;
+		heir = !heir && node_has_slots(n) && node_says_master(n) ? n : heir;
+		/* A cluster does not report which shard a replaced master had. */
+		if (n && n->info_at_ms == 0 && node_is_former_master(n) &&
+		    !node_former_group(c->p->m, n) && !answer_allows_resync(n))
+			fetch(*c, n);
 	}
+	chain_join(c, mark);
 	plan_partial_view(c, NULL);
 	chain_then(c, heir ? STEP_ASSIGN_SLOTS : STEP_REBUILD, master, heir)->server.lost_id =
 	    master->id;

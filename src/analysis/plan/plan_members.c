@@ -193,15 +193,31 @@ static bool is_on_lost_host(const struct model *m, const struct node *n)
 	return node_connect_fails(n) && cause && cause->kind == ROOT_HOST_DOWN;
 }
 
+/* True if the operator has made its peers forget n, which then leaves the model. */
+static bool was_removed(const struct chain *c, const struct node *n)
+{
+	const struct model *m = c->p->m;
+
+	if (n->is_target || !node_connect_fails(n) || server_last_role(n) != ROLE_REPLICA ||
+	    !c->future || !server_acts_as_master(c->future) ||
+	    c->p->d->listed_ms - n->claimed_ms < SENTINEL_PING_MS)
+		return false;
+	return n->member ? cluster_node_is_forgotten(m, n)
+			 : c->g && group_best_answering(m, c->g) &&
+			       !group_replica_answering(m, c->g, n->id);
+}
+
 void plan_rejoin(struct chain c, const struct node *n)
 {
 	const struct node *master = c.future;
 	enum standing standing = standing_of(c.p->m, n);
 
-	if (!planner_claim(c.p, n))
+	if (!planner_claim(c.p, n) || (node_presence(n) == PRESENCE_UNASKED &&
+				       endpoint_is_set(&n->addr) && standing == STANDING_SILENT))
 		return;
 	if (standing == STANDING_GONE ||
-	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n)) &&
+	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n) ||
+	      was_removed(&c, n)) &&
 	     (n->copy.held.at_ms == 0 || !needs_backup(&c, n, master))))
 		plan_removal(c, n);
 	else if (standing == STANDING_HUNG && node_is_busy(c.p->m, n))

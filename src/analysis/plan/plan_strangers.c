@@ -88,8 +88,11 @@ bool plan_stranger(struct planner *p, const struct node *n)
 	enum plan_form start = master        ? STEP_START_AS_REPLICA
 			       : masters > 0 ? STEP_START_STRANGER
 					     : STEP_START_UNKNOWN;
-	struct draft *step =
-	    chain_add(&c, is_stopped ? start : STEP_FIND, n, is_stopped ? master : NULL);
+	struct draft *step = chain_add(&c,
+				       is_stopped                         ? start
+				       : n->link.cause == LINK_CAUSE_HUNG ? STEP_RESUME
+									  : STEP_FIND,
+				       n, is_stopped ? master : NULL);
 
 	if (down + masters > 0)
 		state_loss(&c, step, n, NULL);

@@ -34,7 +34,8 @@ bool data_loss_node_has_keys(const struct model *m, const struct group *g, const
 	const struct stream_position *reach = copy_fork(&n->copy.held, &r->lost);
 
 	/* No replica is ahead in the stream that the master still writes. */
-	if (reach && reach->stream == master->copy.held.lineage[0].stream)
+	if ((reach && reach->stream == master->copy.held.lineage[0].stream) ||
+	    (server_was_linked(n) && strcmp(n->info.replid, master->info.replid) == 0))
 		return false;
 	if (reach)
 		return reach->stream != r->fork.stream
