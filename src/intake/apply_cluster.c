@@ -216,7 +216,7 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 		node_add_key(m, n, "left:", text);
 		if (!n->is_target)
 			n->dial = (struct endpoint){ 0 };
-		n->link.state = n->is_target ? n->link.state : LINK_NONE; /* that was the old address */
+		n->link.state = endpoint_is_set(&n->dial) ? n->link.state : LINK_NONE; /* that was the old address */
 		moved = true;
 	}
 	const struct endpoint old = n->addr;

@@ -36,6 +36,7 @@ struct server_table {
 	struct row *rows;
 	size_t count;
 	int widths[COLUMNS];
+	enum problem_kind limit; /* of the access, which only its first row states */
 };
 
 /* --- cells ------------------------------------------------------------------------------------ */
@@ -67,8 +68,9 @@ static void add_problem(struct server_table *t, struct row *r, const struct node
 	    p.kind == PROBLEM_DOWN || p.kind == PROBLEM_LOST || p.kind == PROBLEM_UNREACHABLE;
 	char text[SENTENCE_BYTES] = "see above", health[16] = "";
 
-	if (p.kind == PROBLEM_NONE)
+	if (p.kind == PROBLEM_NONE || (p.is_access && p.kind == t->limit && !n->is_sentinel))
 		return;
+	t->limit = p.is_access ? p.kind : t->limit;
 	format.with_means = true;
 	format.without_ages = is_dated_by_cause(s->m, &p, n) ||
 			      (s->verdict.lead.of_master && s->verdict.lead.node_id == n->id);

@@ -8,7 +8,7 @@
 need_redoubt
 
 # The words of the screen that this test waits for.
-ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(Clients can write|Writes are accepted)'
+ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(Clients can write|Servers accept writes)'
 SYMPTOMS='[+] [0-9]+ symptoms'
 
 # watch_headline SECONDS: each one that is seen meanwhile, once; between two looks a key switches the screen.

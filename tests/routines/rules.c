@@ -367,7 +367,7 @@ const struct rule rules[] = {
     {"counts an outage", IN_PANES, "[0-9] outage", .is_true = had_outage},
     {"writes fail", IN_STATUS, "clients can write|writable|all keys are served",
      .is_true = can_write, .kind = "calm"},
-    {"no master accepts writes", IN_STATUS, "writes are accepted", .is_true = accepts_writes,
+    {"no master accepts writes", IN_STATUS, "servers accept writes", .is_true = accepts_writes,
      .kind = "calm"},
     {"no write fails", IN_STATUS, "writes fail|(keys|slots) (are )?refused|clients are refused",
      .is_true = some_fail},

@@ -73,7 +73,7 @@ static const struct example {
     {sentinel, 10, 50, "all servers answer", "UNKNOWN"},
     {sentinel, 25, 50, "no client is affected", "CRITICAL"},
     {sentinel, 10, 85, "there was no outage", "RECOVERED"},
-    {sentinel, 50, 10, "no master accepts writes", "X  Writes are accepted."},
+    {sentinel, 50, 10, "no master accepts writes", "X  Servers accept writes."},
     {sentinel, 42.5, 42, "writes fail", "WARNING  Clients can\nwrite."},
     {cluster, 5, 14, "no write fails", "NO MASTER  Some writes fail (4 s)."},
     {cluster, 20, 30, "not all writes fail", "NO MASTER  Writes fail."},

@@ -87,7 +87,8 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 	else if (h->promotes && h->health == HEALTH_CRITICAL)
 		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
 	else if (!t->is_graceful)
-		ADVISE(s, WARNING, "NOT ADVISED: the master is up, and this mode can lose writes%s",
+		ADVISE(s, WARNING, "NOT ADVISED: the master is %s, and this mode can lose writes%s",
+		       node_is_hidden(t->master) ? "reported up" : "up",
 		       has_graceful ? ". Press Tab for graceful mode" : "");
 	else if (t->candidate_lags)
 		ADVISE(s, WARNING, "WAIT: the candidate lags, so the switchover may time out%s",

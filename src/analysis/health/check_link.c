@@ -38,6 +38,9 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 {
 	int64_t lost_ms = node_unresponsive_since(n);
 	enum obsolete obsolete = obsolete_of(m, n);
+	bool reconnects = node_presence(n) == PRESENCE_CLOSED &&
+			  !(is_master && n->link.fell_silent) &&
+			  now_ms - n->link.since_ms < RECONNECTS_WITHIN_MS;
 	struct peer_report report;
 
 	peer_report_of(m, n, &report);
@@ -51,7 +54,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 							  : PROBLEM_ENTRY_PHANTOM,
 			    n, node_down_since(m, n))
 		    ->count = endpoint_is_set(&n->addr);
-	else if (n->said_down && report.state == PEER_REPORT_DOWN)
+	else if (n->said_down && report.state == PEER_REPORT_DOWN && (is_master || !reconnects))
 		add_loss(list, PROBLEM_DOWN, n, is_master, node_down_since(m, n));
 	else if (node_hangs(n))
 		add_loss(list, PROBLEM_SILENT, n, is_master, lost_ms);
@@ -59,8 +62,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		problem_expect(
 		    m,
 		    add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms),
-		    node_presence(n) == PRESENCE_CLOSED && !(is_master && n->link.fell_silent) &&
-			now_ms - n->link.since_ms < RECONNECTS_WITHIN_MS);
+		    reconnects);
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
 	else { /* redoubt never reached n, and no peer reports it down */
@@ -159,11 +161,11 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 		    m, add_loss(list, PROBLEM_SILENT, n, false, node_unresponsive_since(n)), true);
 	else if (node_is_unresponsive(n))
 		find_lost(m, n, is_master, now_ms, list);
-	else if (n->said_down)
+	else if (n->said_down && (is_master || n->link.lost_ms == 0)) /* else it has just moved */
 		add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
 	else
 		problem_expect(m, problem_add(list, PROBLEM_NOT_ASKED, n, 0),
-			       server_is_joining(m, n) && n->refusal_count == 0);
+			       (server_is_joining(m, n) || n->said_down) && n->refusal_count == 0);
 }
 
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list)

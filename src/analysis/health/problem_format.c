@@ -10,6 +10,7 @@
 #include "analysis/health/advice_check.h"
 #include "analysis/load/slow.h"
 #include "analysis/load/stalls.h"
+#include "analysis/failover/latest_failover.h"
 
 struct expansion {
 	const struct format_ctx *s;
@@ -254,8 +255,8 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 {
 	if (!g)
 		return n->is_sentinel ? "Sentinel " : "";
-	if (node_is_master_of(m, n, g))
-		return "master ";
+	if (node_is_master_of(m, n, g) || (node_was_lost_as_master(m, n) && !n->member))
+		return node_is_master_of(m, n, g) ? "master " : "old master ";
 	/* A second master gets no prefix, because the problem's text names its role. */
 	return node_is_connected(n) && server_last_role(n) == ROLE_MASTER ? "" : "replica ";
 }

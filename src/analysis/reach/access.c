@@ -121,8 +121,11 @@ bool access_only_stalls(const struct model *m, const struct node *n)
 bool access_lacks_witness(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool has_hidden = n->is_hidden;
 
-	if (!n->is_hidden && d && d->member_count > 1 && !model_is_seen_from_outside(m, d->id))
+	for (size_t i = 0; d && d->kind == KIND_REPLICATION && i < d->member_count; i++)
+		has_hidden |= member_at(m, d, i)->is_hidden;
+	if (!has_hidden && d && d->member_count > 1 && !model_is_seen_from_outside(m, d->id))
 		return false;
 	return node_presence(n) != PRESENCE_REFUSED &&
 	       (n->is_hidden || access_hides_votes(m, d) ||

@@ -77,7 +77,7 @@ static bool leads_to_stopped_server(const struct model *m, const struct reach_ed
 {
 	enum reach_own own = reach_own_state(m, e->to);
 
-	return own == OWN_HUNG ||
+	return own == OWN_HUNG || e->to->link.woke || node_presence(e->to) == PRESENCE_UNASKED ||
 	       (own == OWN_REFUSED && (!e->to->link.fell_silent || e->to->link.was_off) &&
 		node_lost_since(e->to) != 0) ||
 	       (node_hangs(e->to) && (e->source == REACH_BUS || node_is_busy(m, e->to)));

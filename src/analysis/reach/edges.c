@@ -11,6 +11,7 @@
 #include "model/alias.h"
 #include "analysis/state/server_state.h"
 #include "model/phase.h"
+#include "analysis/health/peer_report.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
 #define PERIOD_MS    SENTINEL_PING_MS
@@ -185,6 +186,9 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 		e.since_ms = e.at_ms - max_i64(f->master_last_io_s, 0) * 1000;
 		if (limit_s != FACT_UNKNOWN && f->master_last_io_s > limit_s)
 			e.state = REACH_LOST;
+	} else if (node_is_out_of_reach(v->to) && node_phase(v->m, replica) == SERVER_RECEIVING &&
+		   f->sync_in_progress == 1) {
+		e.since_ms = e.at_ms; /* its master has accepted the resync */
 	} else if (v->to->is_hidden && (f->master_link_down_s < 0 || node_is_busy(v->m, replica))) {
 		return; /* its own start or resync explains the link, and there is no other evidence */
 	} else {

@@ -9,6 +9,7 @@
 #include "model/server_timing.h"
 #include "model/phase.h"
 #include "analysis/state/server_state.h"
+#include "analysis/state/transition.h"
 
 #define FIRST_MS   60000
 #define SETTLED_MS 10000
@@ -22,6 +23,8 @@ static bool is_healthy(const struct model *m, const struct node *n)
 	if (node_answers(n))
 		return server_last_role(n) == ROLE_REPLICA && server_was_linked(n);
 	peer_report_of(m, n, &report);
+	if (server_is_joining(m, n) || (n->info_at_ms != 0 && server_is_starting(m, n)))
+		return false;
 	return node_is_running(m, n) && !node_is_busy(m, n) && !report.link_down &&
 	       (report.is_replicating || report.state == PEER_REPORT_UP);
 }

@@ -62,6 +62,12 @@ bool server_is_starting(const struct model *m, const struct node *n)
 	       (n && !n->is_sentinel && server_is_joining(m, n));
 }
 
+bool server_returns_to_cluster(const struct model *m, const struct node *n)
+{
+	return n && n->member && !n->is_hidden &&
+	       (n->said_down || has_returned(m, n, PEERS_CONNECT_MS));
+}
+
 /* Sentinels repoint the replicas one by one, and a returned one as late as a second master. */
 static bool awaits_repointing(const struct model *m, const struct node *n, int64_t now_ms)
 {

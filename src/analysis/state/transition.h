@@ -19,6 +19,8 @@ bool server_awaits_peers(const struct model *m, const struct node *n);
 bool server_is_rejoining(const struct model *m, const struct node *n);
 /* True while a new or returned server makes its first connections. */
 bool server_is_starting(const struct model *m, const struct node *n);
+/* True for a cluster node that was down, until it has made its first connections. */
+bool server_returns_to_cluster(const struct model *m, const struct node *n);
 /* True while a replica can be expected to get its link and its data without help. */
 bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms);
 /* Returns g's switchover until clients can use the new master, or it is overdue; else NULL. */

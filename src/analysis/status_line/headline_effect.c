@@ -49,7 +49,7 @@ static const char *when_accepted(const struct headline_ctx *t)
 		return "writes may fail";
 	client_recovery_of(t->m, t->d, scope_of(t), t->now_ms, &clients);
 	return is_critical || row->affects_clients || clients.state != CLIENT_RECOVERY_DONE
-		   ? "writes are accepted"
+		   ? "servers accept writes"
 		   : "clients can write";
 }
 
@@ -73,6 +73,8 @@ const char *headline_effect(const struct headline_ctx *t)
 	if (writes.state != AVAILABILITY_UNKNOWN)
 		return when_refused(t, writes.why);
 	if (h->health == HEALTH_OK || (h->health == HEALTH_WARNING && t->all.hidden > 0))
-		return "";
+		return t->all.hidden > 0 && t->all.undecided > 0 && t->d->kind == KIND_REPLICATION
+			   ? "writes may fail"
+			   : "";
 	return h->health == HEALTH_CRITICAL ? "writes may fail" : "effect on clients not known";
 }

@@ -172,7 +172,9 @@ static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, co
 	why = is_running ? NULL : t->state.blocker;
 	/* The servers may still pick a replica that loads or resyncs, but it lacks the data. */
 	FOR_EACH_MEMBER(n, t->m, g) {
-		if (!why && t->state.replicas_ready == 0 && node_is_busy(t->m, n) &&
+		if (!why && t->state.replicas_ready == 0 &&
+		    (node_is_busy(t->m, n) ||
+		     (n != t->state.master && server_returns_to_cluster(t->m, n))) &&
 		    (!is_running || t->all.busy))
 			return &none_ready;
 		is_alone &= n == t->state.master || (n->said_down && node_is_down(t->m, n)) ||
@@ -224,19 +226,18 @@ static bool implies_no_failover(const struct headline_ctx *t)
 const struct readiness_reason *headline_unprotected(struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
+	const struct node *n = model_node(t->m, lead->node_id);
 	size_t left = t->verdict->bad_groups < GROUPS_CHECKED_MAX ? t->verdict->bad_groups
 								  : GROUPS_CHECKED_MAX;
 	/* Links and flags follow a change within seconds, but a load or a demotion takes time. */
-	bool is_settling = lead->is_progress &&
-			   !node_is_busy(t->m, model_node(t->m, lead->node_id)) &&
-			   !problem_is_demotion(lead);
+	bool is_settling = lead->is_progress && !node_is_busy(t->m, n) &&
+			   !problem_is_demotion(lead) && !server_returns_to_cluster(t->m, n);
 
 	if ((t->d->kind != KIND_SENTINEL && t->d->kind != KIND_CLUSTER) ||
 	    t->h->health == HEALTH_UNKNOWN || implies_no_failover(t) ||
 	    (is_settling && !t->all.busy))
 		return NULL;
 	/* A Sentinel belongs to no group, but its failure can break every group's quorum. */
-	const struct node *n = model_node(t->m, lead->node_id);
 	const struct group *g =
 	    !t->g && n && n->is_sentinel && t->d->group_count > 0 ? t->d->groups[0] : t->g;
 	const struct group *found = g && lasting_blocker(t, g) ? g : NULL;

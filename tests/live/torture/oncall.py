@@ -126,7 +126,7 @@ class Call:
             if (NAMED_TIME.search(self.line) and not NAMED_TIME.search(self.promised[1])) or loaded(self.line) > loaded(self.promised[1]):
                 self.promised = (now_ms(), self.line, patience_with(self.line))
             at, line, seconds = self.promised
-            if served or re.search("^● |^RECOVER|Clients can write|Writes are accepted", self.line):
+            if served or re.search("^● |^RECOVER|Clients can write|Servers accept writes", self.line):
                 self.end_promise("promise kept")
             elif other_advice:
                 self.end_promise("promise withdrawn")

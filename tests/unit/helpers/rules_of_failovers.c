@@ -81,7 +81,7 @@ static bool begins_with_one_of(const char *text, const char *const *words)
 static void outputs_agree_on_writes(const struct moment *m)
 {
 	static const char *const cannot[] = {"NO MASTER", "CLUSTER DOWN", "NO WRITES", NULL};
-	static const char *const can[] = {"clients can write", "writes are accepted", NULL};
+	static const char *const can[] = {"clients can write", "servers accept writes", NULL};
 	const json_t *writes = json_object_get(m->deployment, "writes");
 	const json_t *ok = json_object_get(writes, "ok");
 

@@ -121,7 +121,7 @@ static void alert_fires_once_and_resolves(void **state)
 	assert_true(s.last.resolved);
 	assert_string_equal(alert_kind_name(s.last.kind), "no-master");
 	assert_string_equal(s.last.subject, "mymaster");
-	assert_has(s.last.text, "RECOVERING  writes are accepted; 127.0.0.1:21001 is master");
+	assert_has(s.last.text, "RECOVERING  servers accept writes; 127.0.0.1:21001 is master");
 	fixture_free(&s);
 }
 

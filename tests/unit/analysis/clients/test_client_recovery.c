@@ -392,9 +392,9 @@ static void hung_sentinel_leaves_client_recovery_in_doubt(void **state)
 	run_seconds(&s, 5);
 	assert_string_equal(line_of(&s.w).effect, "clients can write");
 	refuse_writes(&s, 2);
-	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
+	assert_string_equal(line_of(&s.w).effect, "servers accept writes");
 	run_seconds(&s, 60);
-	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
+	assert_string_equal(line_of(&s.w).effect, "servers accept writes");
 	run_seconds(&s, 900);
 	assert_string_equal(line_of(&s.w).effect, "clients can write");
 	world_end(&s.w);
@@ -408,7 +408,7 @@ static void unreachable_sentinels_leave_client_access_in_doubt(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_state(&s.w, id_at(&s.w, port), LINK_SILENT, "no reply within 2 s");
 	run_seconds(&s, 1);
-	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
+	assert_string_equal(line_of(&s.w).effect, "servers accept writes");
 	world_end(&s.w);
 }
 
@@ -477,7 +477,7 @@ static void dead_replica_with_writers_leaves_client_access_in_doubt(void **state
 	replica_info_with(&s.w, "# Errorstats\r\nerrorstat_READONLY:count=10\r\n");
 	link_refused(&s.w, 21002);
 	run_seconds(&s, 3);
-	assert_string_equal(line_of(&s.w).effect, "writes are accepted");
+	assert_string_equal(line_of(&s.w).effect, "servers accept writes");
 	world_end(&s.w);
 }
 

@@ -616,8 +616,8 @@ static void master_failure_is_detected_without_sentinels(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		link_lost(&w, port);
 	tick(&w, 8000);
-	assert_headline(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | writes "
-			    "are accepted | start Sentinels 26001, 26002 and 26003");
+	assert_headline(&w, "WARNING | no automatic failover: 3 of 3 Sentinels are down | servers "
+			    "accept writes | start Sentinels 26001, 26002 and 26003");
 	link_lost(&w, 21001);
 	tick(&w, 3000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
@@ -777,8 +777,9 @@ static void empty_restart_offers_failover_to_replica_with_data(void **state)
 	w.now += 2000;
 	has_keys(&w, 21001, 777, "role:master\r\n", 0);
 	w.now += 2000;
-	assert_headline(&w, "DATA LOSS | a restart 2 s ago lost 5000 keys | "
-			    "writes are accepted | press f to promote 21002 NOW: it has the data");
+	assert_headline(&w,
+			"DATA LOSS | a restart 2 s ago lost 5000 keys | "
+			"servers accept writes | press f to promote 21002 NOW: it has the data");
 	has_keys(&w, 21002, 21002, replica_info, 0);
 	assert_has(rendered(&w, true), "| restore a backup");
 	world_end(&w);
