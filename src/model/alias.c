@@ -152,9 +152,7 @@ static bool is_in_use(const struct model *m, const struct node *master, const st
 static bool hides_another(const struct model *m, const struct node *named,
 			  const struct node *master, const struct endpoint *addr)
 {
-	const struct node *r;
-
-	for (size_t i = 0; (r = model_next_member(m, named->deployment_id, &i));)
+	FOR_EACH_NODE(r, m, named->deployment_id)
 		if (r->listed_by == 0 && r->info.master_link_up == 0 &&
 		    r->info.sync_in_progress != 1 && endpoint_equal(&r->info.master, addr) &&
 		    is_fed_by_another(r, master))
@@ -164,12 +162,12 @@ static bool hides_another(const struct model *m, const struct node *named,
 
 bool alias_is_taken(const struct model *m, const struct node *n, const struct info_facts *f)
 {
-	const struct node *named = model_find_node(m, n->deployment_id, &f->master), *r;
+	const struct node *named = model_find_node(m, n->deployment_id, &f->master);
 
 	if (!named || named->deployment_id == n->deployment_id || endpoint_is_numeric(&f->master) ||
 	    (!route_is_only_address(named) && !alias_is_of(named, &f->master)))
 		return false;
-	for (size_t i = 0; (r = model_next_member(m, named->deployment_id, &i));)
+	FOR_EACH_NODE(r, m, named->deployment_id)
 		if (f->master_link_up == 1 && r->info.master_link_up == 1 &&
 		    endpoint_equal(&r->info.master, &f->master) &&
 		    strcmp(r->info.replid, f->replid) != 0)
@@ -216,11 +214,10 @@ static void match_old_master(struct model *m, struct node *unnamed)
 {
 	const struct group *g = model_group(m, unnamed->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	const struct deployment *d;
 
 	if (!master || !replid_is_set(master->info.replid2))
 		return;
-	for (size_t i = 0; (d = model_next_deployment(m, &i));) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		struct node *n = d->member_count == 1 ? member_at(m, d, 0) : NULL;
 
 		if (n && d->profile == model_deployment(m, g->deployment_id)->profile &&

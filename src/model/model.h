@@ -818,12 +818,14 @@ const struct node *model_next_member(const struct model *m, uint32_t deployment_
 /* These skip members that are gone, and Sentinels that do not answer. g may be NULL. */
 const struct node *group_next_member(const struct model *m, const struct group *g, size_t *cursor);
 const struct sentinel_view *group_next_answering(const struct model *m, const struct group *g, size_t *cursor);
-#define FOR_EACH_MEMBER(n, m, g)         FOR_EACH_OF_GROUP(node, n, group_next_member, m, g)
-#define FOR_EACH_ANSWERING_VIEW(v, m, g) FOR_EACH_OF_GROUP(sentinel_view, v, group_next_answering, m, g)
+#define FOR_EACH_MEMBER(n, m, g)         FOR_EACH_OF(node, n, group_next_member, m, g)
+#define FOR_EACH_ANSWERING_VIEW(v, m, g) FOR_EACH_OF(sentinel_view, v, group_next_answering, m, g)
+#define FOR_EACH_NODE(n, m, deployment_id) FOR_EACH_OF(node, n, model_next_member, m, deployment_id)
+#define FOR_EACH_DEPLOYMENT(d, m)        FOR_EACH_OF(deployment, d, model_next_deployment, m)
 /* The outer loop only declares the cursor, so break and continue work as usual. */
-#define FOR_EACH_OF_GROUP(type, x, next, m, g)                                                     \
+#define FOR_EACH_OF(type, x, next, ...)                                                            \
 	for (size_t x##_cursor = 0; x##_cursor != SIZE_MAX; x##_cursor = SIZE_MAX)                 \
-		for (const struct type *x; (x = next(m, g, &x##_cursor)) != NULL;)
+		for (const struct type *x; (x = next(__VA_ARGS__, &x##_cursor)) != NULL;)
 /* A target that answers, by which the others were found, on another host than the one given; NULL: none. */
 const struct node *model_seed(const struct model *m, uint32_t deployment_id, const char *host);
 /* Only targets answer, and none of those that they name: a forwarded port, a jump host. */

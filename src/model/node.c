@@ -602,9 +602,8 @@ const struct node *model_next_member(const struct model *m, uint32_t deployment_
 
 size_t model_node_count(const struct model *m)
 {
-	size_t count = 0, cursor = 0;
-	const struct deployment *d;
-	while ((d = model_next_deployment(m, &cursor)) != NULL)
+	size_t count = 0;
+	FOR_EACH_DEPLOYMENT(d, m)
 		count += d->member_count;
 	return count;
 }

@@ -56,11 +56,10 @@ static int by_arrival(const void *left, const void *right)
 static void list_servers(struct name_table *t, const struct model *m, const struct deployment *d)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	const struct node *n;
 	size_t kept = 0;
 
 	t->servers = mem_alloc((d->member_count + d->former_count + 1) * sizeof(*t->servers));
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		add_server(t, d, &n->addr, n->joined_ms, n->is_sentinel);
 	for (size_t i = 0; i < d->former_count; i++)
 		add_server(t, d, &d->former[i].addr, d->former[i].joined_ms,
@@ -151,9 +150,8 @@ static struct server *server_at(const struct name_table *t, const char *address)
 static void resolve_conflicts(struct name_table *t, const struct model *m, uint32_t deployment_id)
 {
 	struct string_map *uses = NULL;
-	const struct node *n;
 
-	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));)
+	FOR_EACH_NODE(n, m, deployment_id)
 		if (node_label(n, NODE_NAME))
 			*string_map_put(&uses, node_label(n, NODE_NAME)) = 1;
 	for (struct server *s = t->servers; s < t->servers + t->count; s++) {
@@ -171,9 +169,8 @@ static void resolve_conflicts(struct name_table *t, const struct model *m, uint3
 static uint64_t members_digest(const struct model *m, const struct deployment *d)
 {
 	uint64_t digest = hash_add(HASH_INIT, d->former_count);
-	const struct node *n;
 
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+	FOR_EACH_NODE(n, m, d->id) {
 		const char *name = node_label(n, NODE_NAME);
 
 		digest = hash_add(hash_add(hash_add(digest, n->id), n->addr.port), n->is_sentinel);

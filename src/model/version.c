@@ -103,11 +103,10 @@ struct version version_resolve_product(const struct model *m, uint32_t deploymen
 {
 	struct version v = *wanted;
 	enum product in_use = PRODUCT_REDIS;
-	const struct node *n;
 
 	if (v.major == 0 || v.product != PRODUCT_EITHER)
 		return v;
-	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
+	FOR_EACH_NODE(n, m, deployment_id) {
 		if (version_is_run_by(&v, n)) {
 			v.product = version_of(n).product;
 			return v;

@@ -32,10 +32,9 @@ static int by_name(const void *a, const void *b)
 
 void metrics_disambiguate(struct metrics *w)
 {
-	const struct deployment *d;
-	size_t cursor = 0, cap = 0;
+	size_t cap = 0;
 
-	while ((d = model_next_deployment(w->m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, w->m)
 		*MEM_APPEND(w->labels, w->count, cap) = (struct deployment_label){.d = d, .nth = 1};
 	if (w->count == 0)
 		return;

@@ -4,10 +4,9 @@
 
 enum health fleet_health(const struct model *m, int64_t now_ms)
 {
-	size_t cursor = 0, unknown = 0, count = 0;
+	size_t unknown = 0, count = 0;
 	enum health worst = HEALTH_OK;
-	const struct deployment *d;
-	while ((d = model_next_deployment(m, &cursor)) != NULL) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		struct verdict v;
 		health_deployment(m, d, now_ms, &v);
 		worst = health_worse(worst, v.health);

@@ -69,9 +69,7 @@ static void write_causes(struct metrics *w, const struct deployment *d)
 
 void output_metrics_causes(struct metrics *w)
 {
-	const struct deployment *d;
-
 	metric_begin(w, "redoubt_cause", "gauge", "1 for each cause of unreachable servers");
-	for (size_t cursor = 0; (d = model_next_deployment(w->m, &cursor));)
+	FOR_EACH_DEPLOYMENT(d, w->m)
 		write_causes(w, d);
 }

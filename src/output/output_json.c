@@ -149,12 +149,11 @@ static json_t *master_json(const struct model *m, const struct group *g, int64_t
  * the highest epoch. A node that is cut off counts epochs too. */
 static const struct node *cluster_witness(const struct model *m, const struct deployment *d)
 {
-	const struct node *best = NULL, *n;
+	const struct node *best = NULL;
 	struct agreement_cluster a;
 	bool best_agrees = false;
-	size_t cursor = 0;
 	agreement_cluster_of(m, d, &a);
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->cluster_info_at_ms == 0 || !node_is_connected(n))
 			continue;
 		bool agrees = !agreement_cluster_stands_alone(&a, n);
@@ -172,9 +171,7 @@ static const struct node *cluster_witness(const struct model *m, const struct de
 static json_t *refusing_json(const struct model *m, const struct deployment *d)
 {
 	json_t *list = json_array();
-	size_t cursor = 0;
-	const struct node *n;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
+	FOR_EACH_NODE(n, m, d->id)
 		if (node_refuses_clients(n))
 			json_array_append_new(list, value_endpoint(&n->addr));
 	return list;
@@ -452,9 +449,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 		else
 			json_array_append_new(masters, master_json(m, d->groups[i], now_ms));
 	}
-	size_t cursor = 0;
-	const struct node *n;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->is_sentinel)
 			json_array_append_new(sentinels, sentinel_json(n, now_ms));
 		json_array_append_new(nodes, node_json(m, n, now_ms));
@@ -495,9 +490,7 @@ void output_snapshot_json(const struct model *m, int64_t now_ms, int64_t wall_ms
 			  struct buf *out)
 {
 	json_t *o = json_object(), *deployments = json_array();
-	size_t cursor = 0;
-	const struct deployment *d;
-	while ((d = model_next_deployment(m, &cursor)) != NULL)
+	FOR_EACH_DEPLOYMENT(d, m)
 		json_array_append_new(deployments, deployment_json(m, d, now_ms, muted));
 	json_object_set_new(o, "redoubt", value_string(PACKAGE_VERSION));
 	json_object_set_new(o, "time", value_time(wall_ms));

@@ -192,13 +192,12 @@ void output_logs_report(const struct model *m, const struct server_logs *logs, s
 {
 	struct report_options o = options_of(logs);
 	struct report r = {.m = m, .o = &o, .out = out};
-	const struct deployment *d;
 
 	if (model_deployment_count(m) == 0) {
 		buf_addstr(out, "# Incident report\n\n" REPORT_NOTHING_LOGGED "\n");
 		report_log_caveats(&r);
 	}
-	for (size_t i = 0; (d = model_next_deployment(m, &i));) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		buf_addstr(out, o.deployment_id != 0 ? "\n" : "");
 		o.deployment_id = d->id;
 		report_write(m, &o, out);

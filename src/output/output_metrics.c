@@ -266,10 +266,7 @@ static const struct master_metric {
 
 static void each_master(struct metrics *w, const struct master_metric *metric)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(w->m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, w->m)
 		for (size_t i = 0; i < d->group_count; i++) {
 			if (metric->sentinels)
 				write_sentinel_count(w, d, d->groups[i], metric->sentinels);
@@ -292,12 +289,10 @@ static void write_health(struct metrics *w)
 {
 	static const int status[] = {
 	    [HEALTH_OK] = 0, [HEALTH_WARNING] = 1, [HEALTH_CRITICAL] = 2, [HEALTH_UNKNOWN] = 3};
-	const struct deployment *d;
-	size_t cursor = 0;
 
 	metric_begin(w, "redoubt_health", "gauge",
 		     "0 ok, 1 warning, 2 critical, 3 unknown: as the exit status of --once");
-	while ((d = model_next_deployment(w->m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, w->m) {
 		struct verdict v;
 
 		health_deployment(w->m, d, w->now_ms, &v);
@@ -308,12 +303,9 @@ static void write_health(struct metrics *w)
 
 static void write_uncovered_slots(struct metrics *w)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
 	metric_begin(w, "redoubt_cluster_slots_uncovered", "gauge",
 		     "Slots of a cluster without an owner");
-	while ((d = model_next_deployment(w->m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, w->m) {
 		if (!d->cluster || !d->cluster->mapped)
 			continue;
 		metric_of_deployment(w, d);
@@ -399,9 +391,8 @@ static void write_alert(struct metrics *w, const struct alert_listing *l, size_t
 static void write_alerts(struct metrics *w)
 {
 	struct alert_listing l = {.m = w->m};
-	const struct deployment *d;
 
-	for (size_t cursor = 0; (d = model_next_deployment(w->m, &cursor));)
+	FOR_EACH_DEPLOYMENT(d, w->m)
 		active_alerts_each(w->m, d, w->now_ms, collect_alert, &l);
 	metric_begin(w, "redoubt_alert", "gauge",
 		     "1 for each thing that is wrong, 0 once somebody has acknowledged it");
@@ -416,9 +407,8 @@ static void write_alerts(struct metrics *w)
 static void write_muted_name(void *owner, const char *name)
 {
 	struct metrics *w = owner;
-	const struct deployment *d;
 
-	for (size_t cursor = 0; (d = model_next_deployment(w->m, &cursor));) {
+	FOR_EACH_DEPLOYMENT(d, w->m) {
 		metric_of_deployment(w, d);
 		metric_label(w, "problem", name);
 		metric_value(w, 1);
@@ -428,12 +418,10 @@ static void write_muted_name(void *owner, const char *name)
 static void write_findings(struct metrics *w, const char *muted)
 {
 	struct findings *found = mem_alloc(sizeof(*found));
-	const struct deployment *d;
-	size_t cursor = 0;
 
 	metric_begin(w, "redoubt_finding", "gauge",
 		     "Findings of the doctor, with the number of affected nodes or groups");
-	while ((d = model_next_deployment(w->m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, w->m) {
 		doctor_examine(w->m, d, w->now_ms, muted, found);
 		for (size_t i = 0; i < found->count; i++) {
 			const struct finding *f = &found->items[i];

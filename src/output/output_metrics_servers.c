@@ -62,14 +62,9 @@ static void each_node(struct metrics *w,
 					   const struct node *n, const void *arg),
 		      const void *arg)
 {
-	const struct deployment *d;
-	size_t deployments = 0;
+	FOR_EACH_DEPLOYMENT(d, w->m) {
 
-	while ((d = model_next_deployment(w->m, &deployments))) {
-		const struct node *n;
-		size_t members = 0;
-
-		while ((n = model_next_member(w->m, d->id, &members)))
+		FOR_EACH_NODE(n, w->m, d->id)
 			if (endpoint_is_set(&n->addr))
 				write_series(w, d, n, arg);
 	}

@@ -13,9 +13,8 @@
 static void add_addresses(struct snapshot *s)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	const struct node *n;
 	buf_addstr(s->page.out, "\n addresses\n");
-	for (size_t cursor = 0; (n = model_next_member(s->m, s->d->id, &cursor)) != NULL;) {
+	FOR_EACH_NODE(n, s->m, s->d->id) {
 		const char *name = node_label(n, NODE_NAME); /* any other name is a part of the address */
 		buf_addf(s->page.out, " %s%s%s\n", name ? name : "", name ? " is " : "", endpoint_format(&n->addr, addr));
 	}
@@ -24,8 +23,7 @@ static void add_addresses(struct snapshot *s)
 /* True if a host takes more than a quarter of a standard terminal. */
 static bool has_long_hosts(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor)) != NULL;)
+	FOR_EACH_NODE(n, m, d->id)
 		if (strlen(n->addr.host) > 20)
 			return true;
 	return false;
@@ -64,11 +62,9 @@ void output_snapshot_text(const struct model *m, int64_t now_ms, int64_t wall_ms
 			  int columns, struct buf *out)
 {
 	char iso[CLOCK_ISO_BYTES];
-	size_t cursor = 0;
-	const struct deployment *d;
 	buf_addf(out, "redoubt %s  %s  %s\n", PACKAGE_VERSION, clock_format_iso(wall_ms, iso),
 		 health_name(fleet_health(m, now_ms)));
-	while ((d = model_next_deployment(m, &cursor)) != NULL) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		buf_addch(out, '\n');
 		add_deployment(m, d, now_ms, muted, columns, out);
 	}

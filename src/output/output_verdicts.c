@@ -232,13 +232,11 @@ json_t *agreement_json(const struct model *m, const struct group *g, int64_t now
 json_t *cluster_agreement_json(const struct model *m, const struct deployment *d)
 {
 	struct agreement_cluster a;
-	const struct node *n;
-	size_t cursor = 0;
 	agreement_cluster_of(m, d, &a);
 	if (!a.known)
 		return json_null();
 	json_t *o = json_object(), *dissent = json_array();
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
+	FOR_EACH_NODE(n, m, d->id)
 		for (enum cluster_agreement_field f = 0; f < CLUSTER_AGREE_COUNT; f++) {
 			struct agreement_cell cell;
 			agreement_cluster_cell(n, f, &cell);

@@ -100,11 +100,9 @@ static void group_tree(struct report *r, const struct group *g)
 
 static void loose(struct report *r, const char *heading, bool sentinels)
 {
-	size_t cursor = 0;
-	const struct node *n;
 	char addr[ENDPOINT_TEXT_BYTES];
 	bool any = false;
-	while ((n = model_next_member(r->m, r->d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, r->m, r->d->id) {
 		if (n->group_id != 0 || n->is_sentinel != sentinels)
 			continue;
 		buf_addstr(r->out, any ? "  " : heading);
@@ -204,8 +202,6 @@ static void owner_row(struct report *r, const struct node *n)
 void report_slots(struct report *r)
 {
 	struct slot_range list[RANGES_MAX];
-	size_t cursor = 0;
-	const struct node *n;
 	if (r->d->kind != KIND_CLUSTER || r->d->cluster == NULL)
 		return;
 	size_t uncovered = slot_uncovered(r->d, list, RANGES_MAX);
@@ -218,7 +214,7 @@ void report_slots(struct report *r)
 	}
 	buf_addstr(r->out, "\n| Owner | Slots | Ranges | Configuration epoch | State |\n"
 			   "| --- | ---: | --- | ---: | --- |\n");
-	while ((n = model_next_member(r->m, r->d->id, &cursor)) != NULL)
+	FOR_EACH_NODE(n, r->m, r->d->id)
 		owner_row(r, n);
 }
 
@@ -266,11 +262,9 @@ void report_clients(struct report *r)
 
 void report_findings(struct report *r)
 {
-	size_t cursor = 0;
-	const struct node *n;
 	bool any = false;
 	buf_addstr(r->out, "\n## Findings\n\n");
-	while ((n = model_next_member(r->m, r->d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, r->m, r->d->id) {
 		struct verdict v;
 		char addr[ENDPOINT_TEXT_BYTES];
 		health_node(r->m, n, r->o->now_ms, &v);

@@ -96,15 +96,14 @@ void attention_look(struct attention *a, const struct model *m, int64_t now_ms,
 		    struct attention_news *out)
 {
 	static const char *const words[] = { "ok", "unknown", "WARNING", "CRITICAL" };
-	const struct deployment *d;
 	struct verdict worst = { .health = HEALTH_OK }, verdict;
 	const char *name = "";
 	char text[ATTENTION_BYTES];
-	size_t cursor = 0, count = 0, kept = 0;
+	size_t count = 0, kept = 0;
 
 	*out = (struct attention_news){ .title = ATTENTION_NAME };
 	a->round++;
-	while ((d = model_next_deployment(m, &cursor)) != NULL) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		for (size_t i = 0; i < d->group_count; i++) {
 			groups_warm_ahead(m, d, i);
 			health_group(m, d->groups[i], now_ms, &verdict);

@@ -31,10 +31,9 @@ const struct model *ui_model(const struct ui *ui)
 const struct deployment *ui_shown_deployment(struct ui *ui, size_t *index, size_t *count)
 {
 	const struct model *m = ui_model(ui);
-	const struct deployment *d, *first = NULL, *shown = NULL;
-	size_t cursor = 0;
+	const struct deployment *first = NULL, *shown = NULL;
 	*index = *count = 0;
-	while ((d = model_next_deployment(m, &cursor)) != NULL) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		if (first == NULL)
 			first = d;
 		if (d->id == ui->deployment_id) {

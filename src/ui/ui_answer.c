@@ -291,14 +291,14 @@ static bool is_named(const struct model *m, const struct node *n, const char *na
 static bool add_named(const struct model *m, struct answer_dialog *a, const char *name,
 		      enum operator_answer answer, struct buf *err)
 {
-	const struct node *n, *running = NULL;
+	const struct node *running = NULL;
 	bool is_server = false, is_found = false;
 	struct host host;
 
 	/* host_by_name also accepts the address of one server. */
 	bool is_host = host_by_name(m, name, &host) && host_has_name(&host, name);
 
-	for (size_t cursor = 0; (n = model_next_member(m, a->deployment_id, &cursor));) {
+	FOR_EACH_NODE(n, m, a->deployment_id) {
 		if (is_named(m, n, name))
 			is_server = answer_is_possible(n, answer);
 		else if (!(is_host && host_has(&host, n->id)) &&
@@ -361,12 +361,11 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 {
 	const char *space = strrchr(typed, ' '), *word = space ? space + 1 : typed;
 	const struct model *m = ui->app->model;
-	const struct node *n;
 
 	out->start += (size_t)(word - typed);
 	for (enum operator_answer answer = ANSWER_NONE; space && answer <= ANSWER_RECOVER; answer++)
 		line_candidates_add(out, answer_name(answer), word, strlen(word));
-	for (size_t cursor = 0; (n = model_next_member(m, ui->deployment_id, &cursor));)
+	FOR_EACH_NODE(n, m, ui->deployment_id)
 		line_candidates_add(out, node_short_name(m, n), word, strlen(word));
 }
 

@@ -65,11 +65,8 @@ static bool takes_reads(const struct view_context *c, const struct node *owner)
 
 static void count_members(struct fleet_row *row, const struct view_context *c)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
 	row->lag.bytes = row->lag.delay_ms = row->lag_records = FACT_UNKNOWN;
-	while ((n = model_next_member(c->model, row->id, &cursor))) {
+	FOR_EACH_NODE(n, c->model, row->id) {
 		bool up = node_is_connected(n);
 		struct lag lag;
 
@@ -282,12 +279,11 @@ static void fleet_rebuild(struct view *v, const struct view_context *c)
 {
 	struct fleet *f = fleet_of(v);
 	struct fleet_row *before = f->rows;
-	size_t before_count = f->count, cursor = 0;
-	const struct deployment *d;
+	size_t before_count = f->count;
 
 	f->rows = NULL;
 	f->count = f->cap = 0;
-	while ((d = model_next_deployment(c->model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, c->model) {
 		f->rows = mem_grow(f->rows, &f->cap, f->count + 1, sizeof(*f->rows));
 		f->rows[f->count] = (struct fleet_row){.id = d->id};
 		row_fill(&f->rows[f->count++], c, d);

@@ -93,10 +93,7 @@ static void judge(const struct view_context *live, const struct deployment *d, s
 /* How the deployments are that are not shown. */
 static void elsewhere_count(const struct view_context *c, size_t counts[HEALTH_CRITICAL + 1])
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(c->model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, c->model) {
 		struct verdict verdict;
 
 		if (d->id == c->deployment_id)

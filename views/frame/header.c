@@ -36,10 +36,8 @@ struct part {
 struct member_counts members_count(const struct view_context *c)
 {
 	struct member_counts n = {0, 0, 0, 0, 0};
-	size_t cursor = 0;
-	const struct node *node;
 
-	while ((node = model_next_member(c->model, c->deployment_id, &cursor))) {
+	FOR_EACH_NODE(node, c->model, c->deployment_id) {
 		bool up = node_is_connected(node) || (node->is_hidden && node_is_running(c->model, node));
 
 		/* While a Sentinel answers, that the only master is down is of now. */

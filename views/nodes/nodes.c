@@ -249,14 +249,12 @@ static void order_rows(struct nodes *t, const struct view_context *c)
 static void nodes_rebuild(struct view *v, const struct view_context *c)
 {
 	struct nodes *t = nodes_of(v);
-	const struct node *n;
-	size_t cursor = 0;
 
 	t->total = t->count = t->matching = t->sentinels = 0;
 	arena_clear(&v->texts);
 	t->address_width = t->role_width = 0;
 	t->filled_all = t->limited = false;
-	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
+	FOR_EACH_NODE(n, c->model, c->deployment_id) {
 		struct node_row *row;
 
 		row = MEM_APPEND(t->rows, t->total, t->row_cap);

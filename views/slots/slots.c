@@ -422,8 +422,6 @@ static void owners_add(struct slots *s, enum health of, bool refusing)
 /* What is wrong comes first. */
 static void legend_build(struct slots *s, const struct view_context *c, const struct deployment *d)
 {
-	const struct node *n;
-	size_t cursor = 0;
 	bool is_resharding = false;
 
 	s->row_count = 0;
@@ -432,7 +430,7 @@ static void legend_build(struct slots *s, const struct view_context *c, const st
 	uncovered_build(s, d);
 	for (size_t i = 0; i < d->cluster->move_count; i++)
 		is_resharding |= is_reshard(c->model, d, &d->cluster->moves[i]);
-	while ((n = model_next_member(c->model, c->deployment_id, &cursor)))
+	FOR_EACH_NODE(n, c->model, c->deployment_id)
 		for (size_t i = 0; n->member && i < n->member->open_count; i++)
 			open_add(s, c, n, &n->member->open[i], is_resharding);
 	for (size_t i = 0; i < d->cluster->migration_count; i++)

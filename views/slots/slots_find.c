@@ -67,10 +67,8 @@ static void find_address(struct slots *s, const struct view_context *c, const ch
 {
 	struct endpoint address;
 	bool is_address = parse_address(text, &address);
-	const struct node *n;
-	size_t cursor = 0;
 
-	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
+	FOR_EACH_NODE(n, c->model, c->deployment_id) {
 		bool matches = (is_address && has_address(n, &address)) ||
 			       strcmp(text, node_short_name(c->model, n)) == 0;
 		struct owner *o = matches ? owner_with(s, n) : NULL;

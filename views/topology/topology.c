@@ -50,11 +50,10 @@ static int loose_compare(const void *left, const void *right)
 /* Sentinels, then what nobody has put anywhere yet. */
 static void loose_add(struct topology *t, const struct view_context *c, bool sentinels)
 {
-	const struct node *n;
-	size_t cursor = 0, total = 0, up = 0, well = 0, heading = 0;
+	size_t total = 0, up = 0, well = 0, heading = 0;
 	bool can_fold = sentinels && t->form >= FORM_TIGHT, is_folded = can_fold && t->open_id != ID_SENTINELS;
 
-	while ((n = model_next_member(c->model, c->deployment_id, &cursor))) {
+	FOR_EACH_NODE(n, c->model, c->deployment_id) {
 		struct topo_row *row;
 
 		if (n->is_sentinel != sentinels ||
@@ -283,10 +282,7 @@ static void filter_rows(struct topology *t, const struct view_context *c)
 
 static bool a_sentinel_is_away(const struct view_context *c)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_member(c->model, c->deployment_id, &cursor)))
+	FOR_EACH_NODE(n, c->model, c->deployment_id)
 		if (n->is_sentinel && !node_is_connected(n) && !node_is_up_but_out_of_reach(c->model, n))
 			return true;
 	return false;

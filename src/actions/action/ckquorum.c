@@ -176,10 +176,9 @@ static void add_voters(struct action *a, const struct model *m, const struct gro
 	char addr[ENDPOINT_TEXT_BYTES];
 	struct voter *all = NULL;
 	size_t count = 0, cap = 0;
-	const struct node *n;
 	int width = 0;
 
-	for (size_t at = 0; (n = model_next_member(m, a->on.deployment_id, &at));) {
+	FOR_EACH_NODE(n, m, a->on.deployment_id) {
 		if (!is_voter(m, g, n))
 			continue;
 		all = mem_grow(all, &cap, count + 1, sizeof(*all));

@@ -120,10 +120,9 @@ static size_t plan_node(const struct node *n, struct key_count *out)
 static size_t plan_nodes(const struct model *m, const struct half_open_slot *h,
 			 struct key_count *out)
 {
-	const struct node *n;
-	size_t cursor = 0, count = 0;
+	size_t count = 0;
 
-	while ((n = model_next_member(m, h->node->deployment_id, &cursor)))
+	FOR_EACH_NODE(n, m, h->node->deployment_id)
 		if (is_counted(h, n))
 			count += plan_node(n, out ? out + count : NULL);
 	return count;

@@ -106,12 +106,9 @@ static const struct action_kind *find_kind(const struct advice_query *q, struct 
 static void select_member(const struct advice_query *q, const struct action_kind *kind,
 			  struct action_context *on)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
 	if (action_applies(kind, on, q->m, q->now_ms))
 		return;
-	while ((n = model_next_member(q->m, on->deployment_id, &cursor))) {
+	FOR_EACH_NODE(n, q->m, on->deployment_id) {
 		const struct action_context at = {
 		    .deployment_id = on->deployment_id, .group_id = n->group_id, .node_id = n->id};
 

@@ -83,11 +83,9 @@ static void collect_recipients(struct action *a, const struct model *m, const st
 			       const struct node *gone)
 {
 	struct plan *p = mem_alloc(sizeof(*p) + d->member_count * sizeof(p->nodes[0]));
-	const struct node *n;
-	size_t cursor = 0;
 
 	a->plan = p;
-	while ((n = model_next_member(m, d->id, &cursor))) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n == gone || !cluster_node_responds(n) ||
 		    (gone && node_listing_of(m, n, gone) == LISTED_MISSING))
 			continue;
@@ -130,8 +128,6 @@ static bool is_gone(struct action *a, const struct model *m, const struct deploy
 		    const struct node *gone)
 {
 	const struct plan *p = a->plan;
-	const struct node *n;
-	size_t cursor = 0;
 
 	if (gone && node_is_connected(gone))
 		return action_block(a, "it answers: only a node that is gone can be forgotten");
@@ -139,7 +135,7 @@ static bool is_gone(struct action *a, const struct model *m, const struct deploy
 		return action_block(a,
 				    "it owns slots, and they would have no owner: fail over to a "
 				    "replica first");
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		if (n != gone && !can_forget(a, m, n, gone))
 			return false;
 	return p->count > 0 || action_block(a, "no node lists it any more");
@@ -204,11 +200,10 @@ static void describe_downtime(struct action *a, const struct node *gone, int64_t
 static void describe_unreachable(struct action *a, const struct model *m,
 				 const struct deployment *d, const struct node *gone)
 {
-	const struct node *n;
-	size_t cursor = 0, missed = 0;
+	size_t missed = 0;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	while ((n = model_next_member(m, d->id, &cursor))) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n == gone || cluster_node_responds(n) || ++missed > MISSED_LISTED)
 			continue;
 		sheet_line_add(

@@ -56,14 +56,12 @@ static struct connectivity connectivity_of(const struct model *m, const struct n
 {
 	const struct deployment *d = n && seed ? model_deployment(m, seed->deployment_id) : NULL;
 	struct connectivity c = {0};
-	const struct node *other;
-	size_t cursor = 0;
 
 	if (!d)
 		return c;
 	enum node_listing *node_listings = node_listing_by_all(m, d, n),
 			  *seed_listings = node_listing_by_all(m, d, seed);
-	while ((other = model_next_member(m, d->id, &cursor))) {
+	FOR_EACH_NODE(other, m, d->id) {
 		if (other == n || !cluster_node_responds(other))
 			continue;
 		c.others++;
@@ -128,10 +126,8 @@ static void set_command(struct action *a, const struct node *n, const struct end
 static bool would_lose_keys(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	const struct node *other;
-	size_t cursor = 0;
 
-	while ((other = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(other, m, d->id)
 		if (other != n && other->member && node_listing_of(m, n, other) != LISTED_MISSING)
 			return false;
 	return n->member->slot_count > 0 && n->info.keys != 0;

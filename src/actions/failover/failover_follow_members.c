@@ -42,10 +42,9 @@ static void say_old(struct action *a, const struct node *old, bool follows)
 
 static size_t nodes_at_epoch(const struct model *m, uint32_t deployment_id, int64_t epoch, size_t *asked)
 {
-	size_t cursor = 0, reached = 0;
-	const struct node *n;
+	size_t reached = 0;
 	*asked = 0;
-	while ((n = model_next_member(m, deployment_id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, m, deployment_id) {
 		if (!node_is_connected(n) || n->cluster_info_at_ms == 0 || server_was_loading(n))
 			continue;
 		(*asked)++;

@@ -130,13 +130,12 @@ static void check_voters(const struct failover_situation *t, struct sheet_summar
 {
 	struct cluster_votes votes;
 	struct verdict cluster;
-	const struct node *n;
 
 	if (t->d->kind == KIND_SENTINEL) {
 		size_t up = group_sentinels_reachable(t->m, t->g),
 		       known = group_sentinels_known(t->m, t->g);
 
-		for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor));)
+		FOR_EACH_NODE(n, t->m, t->d->id)
 			up += n->is_sentinel && n->is_hidden && up < known &&
 			      !node_is_connected(n) && peer_report_is_up(t->m, n);
 		summary_add_check(s, vote_health(up, known, group_votes_needed(t->m, t->g)),

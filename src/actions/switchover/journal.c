@@ -168,10 +168,7 @@ static const struct group *bind_nodes(struct journal *j, const struct model *m,
 
 const struct group *journal_bind(struct journal *j, const struct model *m)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, m)
 		if (is_of_deployment(j, m, d))
 			return bind_nodes(j, m, d);
 	return NULL;

@@ -243,10 +243,9 @@ static void refresh_acks_for_alert(void *owner, const struct active_alert *t)
 
 static void refresh_acks(struct model *m)
 {
-	const struct deployment *d;
-	size_t cursor = 0, ack_cursor;
+	size_t ack_cursor;
 
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		ack_cursor = 0;
 		if (ack_next(m, d->id, &ack_cursor))
 			active_alerts_each(m, d, m->now_ms, refresh_acks_for_alert, m);

@@ -309,7 +309,6 @@ void active_alerts_each(const struct model *m, const struct deployment *d, int64
 {
 	struct alert_scan scan = {.m = m, .d = d, .now_ms = now_ms, .visit = visit, .owner = owner};
 	struct problems list = {.deployment_id = d->id};
-	const struct node *n;
 
 	if (!health_any_member_reported(m, d) || contact_is_lost(d)) {
 		report_no_replies(&scan);
@@ -319,7 +318,7 @@ void active_alerts_each(const struct model *m, const struct deployment *d, int64
 	report_faults(&scan, &list, true);
 	for (size_t i = 0; i < d->group_count; i++)
 		report_group(&scan, d->groups[i]);
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (n->group_id == 0)
 			report_ungrouped(&scan, n);
 }

@@ -227,12 +227,10 @@ static void update_inactive_alerts(struct alert_state *state, int64_t now_ms)
 void alert_state_update(struct alert_state *state, const struct model *m, int64_t now_ms)
 {
 	struct update_ctx ctx = {state, m, now_ms};
-	const struct deployment *d;
-	size_t cursor = 0;
 
 	if (state->round++ == 0)
 		state->first_update_ms = now_ms;
-	while ((d = model_next_deployment(m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, m)
 		active_alerts_each(m, d, now_ms, update_alert, &ctx);
 	update_inactive_alerts(state, now_ms);
 }

@@ -104,10 +104,10 @@ bool bus_fault_of(const struct model *m, const struct deployment *d, struct bus_
 const struct node *bus_outdated_node(const struct model *m, const struct deployment *d,
 				     const struct node **newer)
 {
-	const struct node *n, *old = NULL;
+	const struct node *old = NULL;
 
 	*newer = NULL;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->info.mode != MODE_CLUSTER || !node_version_from(n, 1, 0))
 			continue;
 		if (!node_version_from(n, 7, 0))

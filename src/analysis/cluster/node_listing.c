@@ -49,10 +49,9 @@ enum node_listing node_listing_of(const struct model *m, const struct node *by,
 
 bool cluster_node_is_forgotten(const struct model *m, const struct node *about)
 {
-	const struct node *by;
 	bool is_missing = false;
 
-	for (size_t cursor = 0; (by = model_next_member(m, about->deployment_id, &cursor));) {
+	FOR_EACH_NODE(by, m, about->deployment_id) {
 		enum node_listing listing = node_listing_of(m, by, about);
 
 		if (listing > LISTED_MISSING)
@@ -102,10 +101,7 @@ enum node_listing node_listing_at(const struct deployment *d, const enum node_li
 const struct node *cluster_member_of_id(const struct model *m, const struct deployment *d,
 					const char *id)
 {
-	size_t cursor = 0;
-	const struct node *n;
-
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		if (strcmp(n->cluster_id, id) == 0)
 			return n;
 	return NULL;

@@ -27,10 +27,7 @@ bool open_slots_need_initial_poll(const struct model *m, const struct node *n)
 static size_t find_half_open(const struct model *m, const struct deployment *d, bool importing,
 			     size_t count, struct half_open_slot *out, size_t max)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_member(m, d->id, &cursor))) {
+	FOR_EACH_NODE(n, m, d->id) {
 		for (size_t i = 0; n->member && i < n->member->open_count; i++) {
 			const struct open_slot *o = &n->member->open[i];
 			const struct node *peer;
@@ -172,8 +169,6 @@ bool open_slots_failover_warning(const struct node *master, char *out, size_t si
 bool slots_are_migrating_at(const struct model *m, const struct node *master)
 {
 	const struct deployment *d = model_deployment(m, master->deployment_id);
-	const struct node *n;
-	size_t cursor = 0;
 	if (!d || !d->cluster)
 		return false;
 	for (size_t i = 0; i < d->cluster->migration_count; i++) {
@@ -182,7 +177,7 @@ bool slots_are_migrating_at(const struct model *m, const struct node *master)
 		    (model_node(m, move->from) == master || model_node(m, move->to) == master))
 			return true;
 	}
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		for (size_t i = 0; n->member && node_answers(n) && i < n->member->open_count; i++)
 			if (n == master || model_node(m, n->member->open[i].peer_id) == master)
 				return true;
@@ -214,12 +209,10 @@ const struct open_slot *open_slot_stalled(const struct node *n)
 
 bool slots_are_migrating(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
-	size_t cursor = 0;
 	for (size_t i = 0; d->cluster && i < d->cluster->migration_count; i++)
 		if (d->cluster->migrations[i].over_ms == 0)
 			return true;
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		if (n->member && n->member->open_count > 0 && node_answers(n))
 			return true;
 	return false;

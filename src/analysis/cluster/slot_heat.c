@@ -17,10 +17,7 @@ unsigned slot_heat_next_owned(const struct node *n, unsigned from)
 
 static bool any_owner_has_slot_stats(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		if (n->info_at_ms != 0 && n->member && n->member->slot_count > 0 &&
 		    slot_heat_is_supported(n))
 			return true;

@@ -88,10 +88,8 @@ static void check_groups(const struct doctor_ctx *e, struct finding *f)
 static void check_nodes(const struct doctor_ctx *e, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES], addr[ENDPOINT_TEXT_BYTES];
-	const struct node *n;
-	size_t cursor = 0;
 
-	while ((n = model_next_member(e->m, e->d->id, &cursor)))
+	FOR_EACH_NODE(n, e->m, e->d->id)
 		if (f->rule->of_node(e, n, text))
 			add_match(f, endpoint_format(&n->addr, addr), text, n->group_id, n->id);
 }
@@ -164,10 +162,10 @@ static int by_severity(const void *a, const void *b)
 
 static bool is_on_one_host(const struct model *m, const struct deployment *d)
 {
-	const struct node *n, *first = NULL;
-	size_t cursor = 0, count = 0;
+	const struct node *first = NULL;
+	size_t count = 0;
 
-	while ((n = model_next_member(m, d->id, &cursor))) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (node_was_replaced(n))
 			continue;
 		if (first && !nodes_share_host(first, n))
@@ -181,9 +179,7 @@ static bool is_on_one_host(const struct model *m, const struct deployment *d)
 
 static bool has_zoned_node(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (zone_of(m, n))
 			return true;
 	return false;

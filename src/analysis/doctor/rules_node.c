@@ -168,11 +168,10 @@ static int64_t clock_offset_ms(const struct node *n)
 
 static bool clocks_apart(const struct doctor_ctx *e, char *text)
 {
-	const struct node *n, *least = NULL, *most = NULL;
-	size_t cursor = 0;
+	const struct node *least = NULL, *most = NULL;
 	char apart[UNITS_BYTES], a[ENDPOINT_TEXT_BYTES], b[ENDPOINT_TEXT_BYTES];
 
-	while ((n = model_next_member(e->m, e->d->id, &cursor))) {
+	FOR_EACH_NODE(n, e->m, e->d->id) {
 		if (!node_answers(n) || n->info.server_time_us <= 0)
 			continue;
 		if (!least || clock_offset_ms(n) < clock_offset_ms(least))

@@ -32,10 +32,7 @@ static bool server_certificate_expires(const struct doctor_ctx *e, const struct 
 
 static bool own_certificate_expires(const struct doctor_ctx *e, char *text)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_member(e->m, e->d->id, &cursor)))
+	FOR_EACH_NODE(n, e->m, e->d->id)
 		if (expires_soon(e, "redoubt's client certificate", &n->certificate.own, text))
 			return true;
 	return false;

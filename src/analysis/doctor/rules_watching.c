@@ -24,13 +24,12 @@ static bool is_service_name(const char *host)
 static bool is_on_kubernetes(const struct doctor_ctx *e)
 {
 	const struct client_endpoint *endpoint;
-	const struct node *n;
 
 	for (size_t cursor = 0; (endpoint = model_next_endpoint(e->m, &cursor));)
 		if (endpoint->deployment_id == e->d->id &&
 		    is_service_name(endpoint->spec.addr.host))
 			return true;
-	for (size_t cursor = 0; (n = model_next_member(e->m, e->d->id, &cursor));)
+	FOR_EACH_NODE(n, e->m, e->d->id)
 		if (is_service_name(n->addr.host) || is_service_name(n->dial.host))
 			return true;
 	return session.runs_in_pod;

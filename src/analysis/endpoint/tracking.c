@@ -100,15 +100,13 @@ static bool is_other_process(const struct node *n, const struct destination *to)
 static bool is_foreign(const struct model *m, const struct deployment *d, const struct group *g,
 		       const struct destination *to)
 {
-	const struct node *n;
-
 	if (!d || d->complete_ms == 0)
 		return false;
 	if (d->kind == KIND_CLUSTER && to->mode != MODE_CLUSTER)
 		return true;
 	if (g)
 		return is_other_process(model_node(m, g->master_id), to);
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (!n->is_sentinel && !is_other_process(n, to))
 			return false;
 	return true;

@@ -35,10 +35,7 @@ static bool refuse(struct promotion_plan *out, const char *fmt, ...)
  * master. */
 static bool has_sentinels(const struct model *m, const struct group *g)
 {
-	size_t cursor = 0;
-	const struct node *n;
-
-	while ((n = model_next_member(m, g->deployment_id, &cursor)))
+	FOR_EACH_NODE(n, m, g->deployment_id)
 		if (n->is_sentinel || (n->group_id == g->id && n->watchers > 0))
 			return true;
 	return false;

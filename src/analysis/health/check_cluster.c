@@ -52,10 +52,9 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 static void find_lost_slots(const struct model *m, const struct deployment *d,
 			    struct problems *list)
 {
-	const struct node *n;
 	int64_t failed = 0, served = 0;
 
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (failed <= 0 && node_is_connected(n) && n->cluster_info.state_ok)
 			failed = n->cluster_info.slots_fail;
 		if (node_has_slots(n) && (n->said_down || server_awaits_peers(m, n)) &&
@@ -98,10 +97,10 @@ static void find_master_problems(const struct model *m, const struct deployment 
 static void find_version_clash(const struct model *m, const struct deployment *d,
 			       struct problems *list)
 {
-	const struct node *n, *of[2] = {NULL, NULL};
+	const struct node *of[2] = {NULL, NULL};
 	size_t counts[2] = {0, 0};
 
-	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (node_version_from(n, 8, 0) && node_answers(n) && counts[n->info.valkey]++ == 0)
 			of[n->info.valkey] = n;
 	if (of[0] && of[1]) {

@@ -128,9 +128,7 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 /* True while new clients can ask some Sentinel for the master. */
 static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));)
+	FOR_EACH_NODE(n, m, deployment_id)
 		if (n->is_sentinel && node_answers(n) && !certificate_has_expired(n))
 			return true;
 	return false;

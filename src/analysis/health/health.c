@@ -396,8 +396,7 @@ void health_cluster(const struct model *m, const struct deployment *d, int64_t n
 
 bool health_any_member_reported(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor)) != NULL;)
+	FOR_EACH_NODE(n, m, d->id)
 		if (n->info_at_ms != 0)
 			return true;
 	return false;
@@ -407,9 +406,8 @@ bool health_any_member_reported(const struct model *m, const struct deployment *
  * no trouble. */
 static void find_out_of_reach(const struct model *m, const struct deployment *d, struct problems *list)
 {
-	const struct node *n;
-	size_t cursor = 0, out_of_reach = 0;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
+	size_t out_of_reach = 0;
+	FOR_EACH_NODE(n, m, d->id)
 		out_of_reach += !node_is_connected(n) && node_is_up_but_out_of_reach(m, n);
 	if (out_of_reach == 0)
 		return;
@@ -422,8 +420,7 @@ static void find_out_of_reach(const struct model *m, const struct deployment *d,
 static size_t find_worst(const struct model *m, const struct deployment *d, int64_t now_ms,
 			 struct problems *list, struct verdict *out)
 {
-	const struct node *n;
-	size_t cursor = 0, loose = 0;
+	size_t loose = 0;
 	struct verdict one;
 	for (size_t i = 0; i < d->group_count; i++) {
 		health_group(m, d->groups[i], now_ms, &one);
@@ -433,7 +430,7 @@ static size_t find_worst(const struct model *m, const struct deployment *d, int6
 		if (one.health != HEALTH_OK)
 			problem_add_copy(list, &one.lead);
 	}
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->group_id != 0)
 			continue;
 		health_ungrouped_node(m, n, now_ms, &one);
@@ -479,7 +476,6 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 
 void find_all_problems(const struct model *m, const struct deployment *d, int64_t now_ms, struct problems *list)
 {
-	const struct node *n;
 	list->deployment_id = d->id;
 	list->group_id = 0;
 	if (find_lost_contact(m, d->id, list))
@@ -489,7 +485,7 @@ void find_all_problems(const struct model *m, const struct deployment *d, int64_
 		list->group_id = d->groups[i]->id;
 		find_group_problems(m, d->groups[i], now_ms, list);
 	}
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor)) != NULL;)
+	FOR_EACH_NODE(n, m, d->id)
 		if (n->group_id == 0)
 			problems_of_node(m, n, now_ms, list);
 }

@@ -167,13 +167,12 @@ static void map_hint(const struct detail *d)
 static void out_of_reach(const struct detail *d)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
-	const struct node *n;
 
 	if (d->p->of - d->p->count > 2) {
 		WRITE(d, "the others");
 		return;
 	}
-	for (size_t cursor = 0; (n = model_next_member(d->m, d->d->id, &cursor));)
+	FOR_EACH_NODE(n, d->m, d->d->id)
 		if (!node_is_connected(n) && node_is_up_but_out_of_reach(d->m, n))
 			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
 }

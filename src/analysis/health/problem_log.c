@@ -120,10 +120,9 @@ static void update(struct model *m, struct problem_log *log, struct problems *fo
 static void update_deployment_log(struct model *m, struct deployment *d)
 {
 	struct problems found = {.deployment_id = d->id};
-	const struct node *n;
 
 	find_cluster_problems(m, d, m->now_ms, &found);
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (n->group_id == 0)
 			problems_of_node(m, n, m->now_ms, &found);
 	found.group_id = 0;

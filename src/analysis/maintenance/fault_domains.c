@@ -108,12 +108,10 @@ static bool is_listed(const struct domains *all, const char *name)
 static void add_zone(struct domains *all, const char *name)
 {
 	struct host h = {.count = 0};
-	const struct node *n;
-	size_t cursor = 0;
 
 	if (!name || is_listed(all, name))
 		return;
-	while ((n = model_next_member(all->m, all->d->id, &cursor))) {
+	FOR_EACH_NODE(n, all->m, all->d->id) {
 		const char *z = zone_of(all->m, n);
 
 		if (z && strcmp(z, name) == 0)
@@ -127,12 +125,11 @@ static void add_zones(struct domains *all)
 {
 	size_t count;
 	const struct zone *zones = model_zones(all->m, &count);
-	const struct node *n;
 
 	for (size_t i = 0; i < count; i++)
 		if (zones[i].profile == all->d->profile)
 			add_zone(all, zones[i].name);
-	for (size_t cursor = 0; (n = model_next_member(all->m, all->d->id, &cursor));)
+	FOR_EACH_NODE(n, all->m, all->d->id)
 		add_zone(all, zone_of(all->m, n));
 }
 
@@ -164,10 +161,9 @@ static int by_loss(const void *a, const void *b)
 static void add_hosts(struct domains *all)
 {
 	struct host seen = {.count = 0};
-	const struct node *n;
-	size_t cursor = 0, first = all->count;
+	size_t first = all->count;
 
-	while ((n = model_next_member(all->m, all->d->id, &cursor))) {
+	FOR_EACH_NODE(n, all->m, all->d->id) {
 		struct host h;
 
 		if (ids_contain(seen.ids, seen.count, n->id))

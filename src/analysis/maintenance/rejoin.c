@@ -136,9 +136,7 @@ static bool has_diverged_from(const struct node *n, const struct node *other)
 static void check_lone_master(const struct model *m, const struct deployment *own,
 			      const struct node *n, struct rejoin *r)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		const struct node *other =
 		    d->group_count > 0 ? model_node(m, d->groups[0]->master_id) : NULL;
 		if (d == own || d->kind != KIND_REPLICATION || d->profile != own->profile ||

@@ -166,11 +166,9 @@ static void add_unlisted(struct roll_plan *p)
 static void add_members(struct roll_plan *p)
 {
 	const struct deployment *d = p->deployment;
-	const struct node *n;
-	size_t cursor = 0;
 
 	p->members = mem_alloc((d->member_count + p->goal->mark_count + 1) * sizeof(*p->members));
-	while ((n = model_next_member(p->model, d->id, &cursor)))
+	FOR_EACH_NODE(n, p->model, d->id)
 		p->members[p->member_count++] = member_of(p, n);
 	if (d->kind == KIND_REPLICATION)
 		add_unlisted(p);

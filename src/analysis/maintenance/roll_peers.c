@@ -22,10 +22,9 @@ static bool is_better_server(const struct node *n, const struct node *best)
 
 const struct node *roll_peers_server(const struct model *m, const struct deployment *d)
 {
-	const struct node *n, *best = NULL;
-	size_t cursor = 0;
+	const struct node *best = NULL;
 
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		if (node_answers(n) && n->info.connected_clients <= CLIENTS_LISTED_MAX &&
 		    is_better_server(n, best))
 			best = n;

@@ -111,11 +111,10 @@ static void list_spares(const struct model *m, const struct deployment *d)
 {
 	struct cluster *c = d->cluster;
 	struct spare_replica s;
-	const struct node *n;
 
 	c->spare_count = 0;
 	c->spares_change = m->change + 1;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (is_spare(m, n, &s))
 			*MEM_APPEND(c->spares, c->spare_count, c->spare_cap) = n->id;
 }

@@ -264,12 +264,10 @@ static void warn_of_untested(struct stop_ctx *s)
 
 static void run_checks(struct stop_ctx *s, const uint32_t *ids, size_t count)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
 	s->v->answer = STOP_YES;
 	s->v->count = s->v->more = 0;
 	set_nodes(s, ids, count);
-	while ((d = model_next_deployment(s->m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, s->m)
 		check_deployment(s, d);
 	for (size_t i = 0; i < s->nodes.count; i++)
 		check_node(s, model_node(s->m, s->nodes.ids[i]));
@@ -295,9 +293,7 @@ void stop_check_crash(const struct model *m, const uint32_t *ids, size_t count, 
 
 const struct node *find_unreachable_deployment(const struct model *m)
 {
-	const struct deployment *d;
-	size_t deployments = 0;
-	while ((d = model_next_deployment(m, &deployments))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		const struct node *n, *last = NULL;
 		size_t members = 0;
 		while ((n = model_next_member(m, d->id, &members)) && !node_answers(n))

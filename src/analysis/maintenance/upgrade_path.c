@@ -84,9 +84,8 @@ static struct version oldest_other(const struct model *m, uint32_t deployment_id
 				   const struct version *to)
 {
 	struct version oldest = {0};
-	const struct node *n;
 
-	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
+	FOR_EACH_NODE(n, m, deployment_id) {
 		const struct version v = version_of(n);
 
 		if (runs_other_version(n, to) &&
@@ -174,13 +173,12 @@ void upgrade_path_of(const struct model *m, uint32_t deployment_id, const struct
 		     struct upgrade_path *out)
 {
 	struct findings f = {0};
-	const struct node *n;
 
 	out->count = 0;
 	if (!is_wanted(wanted))
 		return;
 	f.to = version_resolve_product(m, deployment_id, wanted);
-	for (size_t at = 0; (n = model_next_member(m, deployment_id, &at));) {
+	FOR_EACH_NODE(n, m, deployment_id) {
 		const struct version own = version_of(n);
 
 		if (!runs_other_version(n, &f.to))

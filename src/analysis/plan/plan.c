@@ -51,10 +51,9 @@ const char *plan_phase_name(enum plan_phase phase)
 
 static size_t count_remaining_sentinels(const struct planner *p)
 {
-	const struct node *n;
 	size_t count = 0;
 
-	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
+	FOR_EACH_NODE(n, p->m, p->d->id)
 		count += n->is_sentinel && answer_of(n) != ANSWER_GONE;
 	return count;
 }
@@ -84,7 +83,6 @@ static void plan_ungrouped(struct planner *p, const struct node *n)
 
 static void plan_servers(struct planner *p)
 {
-	const struct node *n;
 	struct verdict v;
 
 	for (size_t i = 0; i < p->d->group_count; i++) {
@@ -92,7 +90,7 @@ static void plan_servers(struct planner *p)
 		if (v.health >= HEALTH_WARNING || contact_is_lost(p->d))
 			plan_recovery(p, p->d->groups[i]);
 	}
-	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
+	FOR_EACH_NODE(n, p->m, p->d->id)
 		if (n->group_id == 0)
 			plan_ungrouped(p, n);
 }
@@ -100,9 +98,7 @@ static void plan_servers(struct planner *p)
 /* An operator's answer, or a host that has come back without its server, clears redoubt's network. */
 static bool is_real_outage(const struct planner *p)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
+	FOR_EACH_NODE(n, p->m, p->d->id)
 		if (answer_is_off(n) || (node_presence(n) == PRESENCE_REFUSED &&
 					 p->now_ms - p->d->contact.since_ms > REFUSAL_CURRENT_MS))
 			return true;

@@ -210,14 +210,12 @@ static bool is_unstable(const struct node *n)
  */
 static bool may_have_served_apart(const struct planner *p, const struct node *n)
 {
-	const struct node *other;
-
 	if (server_last_role(n) != ROLE_MASTER || !n->link.fell_silent ||
 	    (standing_of(p->m, n) == STANDING_STOPPED && n->copy.loads == LOADS_NOTHING))
 		return false;
 	if (is_unstable(n))
 		return true;
-	for (size_t cursor = 0; (other = model_next_member(p->m, p->d->id, &cursor));)
+	FOR_EACH_NODE(other, p->m, p->d->id)
 		if (other->link.resumed_ms > n->link.lost_ms &&
 		    (nodes_share_host(n, other) ? is_unstable(other)
 						: other->info_at_ms >= other->link.resumed_ms &&

@@ -66,7 +66,6 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 	struct planner *p = c->p;
 	const struct chain now = {
 	    .p = p, .g = c->g, .future = c->future, .phase = PLAN_WRITES, .provides = GATE_VIEW};
-	const struct node *n;
 
 	if (candidate && chain_problem(c, PROBLEM_NODE_MOVED, candidate))
 		c->needs |= GATE_SETTLED; /* it must know the voters first */
@@ -78,7 +77,7 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 		chain_add(&now, STEP_AWAIT_PEERS, NULL, NULL);
 		return;
 	}
-	for (size_t cursor = 0; (n = model_next_member(p->m, p->d->id, &cursor));)
+	FOR_EACH_NODE(n, p->m, p->d->id)
 		if ((n->is_sentinel || n->group_id == c->g->id) && node_may_be_apart(p->m, n) &&
 		    planner_claim(p, n))
 			confirm(now, n, candidate);
@@ -160,9 +159,8 @@ static bool fails_over_by_itself(const struct chain *c, const struct node *n,
 static enum standing best_sentinel(const struct chain *c)
 {
 	enum standing best = STANDING_GONE;
-	const struct node *n;
 
-	for (size_t cursor = 0; (n = model_next_member(c->p->m, c->p->d->id, &cursor));)
+	FOR_EACH_NODE(n, c->p->m, c->p->d->id)
 		if (n->is_sentinel && standing_of(c->p->m, n) < best)
 			best = standing_of(c->p->m, n);
 	return best;
@@ -171,9 +169,8 @@ static enum standing best_sentinel(const struct chain *c)
 bool sentinels_cannot_elect(const struct chain *c)
 {
 	size_t known = group_sentinels_known(c->p->m, c->g), voters = 0;
-	const struct node *n;
 
-	for (size_t cursor = 0; (n = model_next_member(c->p->m, c->p->d->id, &cursor));)
+	FOR_EACH_NODE(n, c->p->m, c->p->d->id)
 		voters += n->is_sentinel && standing_of(c->p->m, n) != STANDING_STOPPED &&
 			  answer_of(n) != ANSWER_GONE;
 	return known > 0 && !is_majority(voters, known);

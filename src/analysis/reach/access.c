@@ -158,11 +158,11 @@ bool access_explains(const struct model *m, const struct event *e)
 
 bool access_describe(const struct model *m, const struct deployment *d, char *out, size_t size)
 {
-	const struct node *n, *first = NULL;
+	const struct node *first = NULL;
 	bool has_master = false;
 	size_t count = 0;
 
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+	FOR_EACH_NODE(n, m, d->id) {
 		first = first || !n->is_hidden ? first : n;
 		count += n->is_hidden;
 		has_master |= n->is_hidden && node_is_master_of(m, n, model_group(m, n->group_id));

@@ -280,9 +280,7 @@ static void clear_if_restored(struct model *m, struct group *g, const struct dat
 /* A cluster master that lost its node id stays in its group; its promoted replica gets a new one. */
 static void find_successor(struct model *m, struct group *g, const struct node *master)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_member(m, master->deployment_id, &cursor));) {
+	FOR_EACH_NODE(n, m, master->deployment_id) {
 		struct group *next = group_get(m, n->group_id);
 
 		if (!next || !node_says_master(n) || !n->member || n->member->slot_count == 0 ||

@@ -126,7 +126,6 @@ static bool runs_as_master(const struct node *n)
 static bool was_left_alone(const struct model *m, const struct group *g, const struct node *master)
 {
 	struct spare_replica spare;
-	const struct node *n;
 
 	if (!shard_has_lost_replica(m, g))
 		return false;
@@ -134,7 +133,7 @@ static bool was_left_alone(const struct model *m, const struct group *g, const s
 		return true;
 	if (data_stream_of(master->info.replid2) == 0 || master->info.replicated_bytes == 0)
 		return false;
-	for (size_t cursor = 0; (n = model_next_member(m, g->deployment_id, &cursor));)
+	FOR_EACH_NODE(n, m, g->deployment_id)
 		if (node_is_former_master(n) && !node_answers(n) && answer_of(n) != ANSWER_GONE)
 			return false;
 	return true;

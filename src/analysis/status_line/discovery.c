@@ -42,11 +42,10 @@ static bool awaits_sentinels(const struct model *m, const struct group *g)
 
 static bool is_running(const struct model *m, const struct deployment *d, size_t *polled)
 {
-	const struct node *n;
 	bool waits = false;
 
 	*polled = 0;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+	FOR_EACH_NODE(n, m, d->id) {
 		*polled += !has_failed(n) && is_polled(n);
 		waits |= !has_failed(n) && !is_polled(n);
 	}
@@ -68,10 +67,9 @@ static bool has_failed_master(const struct model *m, const struct deployment *d)
 
 bool discovery_is_running(const struct model *m)
 {
-	const struct deployment *d;
-	size_t cursor = 0, polled;
+	size_t polled;
 
-	while ((d = model_next_deployment(m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, m)
 		if (is_running(m, d, &polled))
 			return true;
 	return model_deployment_count(m) == 0;

@@ -114,11 +114,10 @@ static const struct group *subject_of(const struct headline_ctx *t)
 static bool has_further_failure(const struct headline_ctx *t)
 {
 	size_t down[2] = {0}; /* data nodes of the group, and Sentinels */
-	const struct node *n;
 
 	if (!t->g || t->verdict->health < HEALTH_WARNING)
 		return false;
-	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor));)
+	FOR_EACH_NODE(n, t->m, t->d->id)
 		if ((n->is_sentinel || n->group_id == t->g->id) && node_is_down(t->m, n))
 			down[n->is_sentinel]++;
 	return down[0] > 1 || down[1] > 1;

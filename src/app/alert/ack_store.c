@@ -138,10 +138,9 @@ static void free_change(void *data)
 /* True if all deployments that `a` may belong to were discovered at least RESOLVED_AFTER_MS ago. */
 static bool is_resolved(const struct ack_store *store, const struct saved_ack *a, int64_t now_ms)
 {
-	const struct deployment *d;
-	size_t cursor = 0, known = 0;
+	size_t known = 0;
 
-	while ((d = model_next_deployment(store->app->model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, store->app->model) {
 		if (!saved_ack_may_concern(a, d))
 			continue;
 		if (d->complete_ms == 0 || now_ms - d->complete_ms < RESOLVED_AFTER_MS)

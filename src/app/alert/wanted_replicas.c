@@ -27,9 +27,7 @@ static void configure_group(struct app *app, const struct settings *s, const str
 
 void wanted_replicas_configure(struct app *app)
 {
-	const struct deployment *d;
-
-	for (size_t cursor = 0; (d = model_next_deployment(app->model, &cursor));) {
+	FOR_EACH_DEPLOYMENT(d, app->model) {
 		const struct settings *s = app->network->settings[d->profile];
 
 		for (size_t i = 0; s->replicas_count > 0 && i < d->group_count; i++)
@@ -81,10 +79,10 @@ static bool accept_group(struct app *app, const struct group *g, struct buf *out
 
 bool wanted_replicas_accept(struct app *app, const char *name, const char *target, struct buf *out)
 {
-	const struct deployment *d, *found = NULL;
+	const struct deployment *found = NULL;
 	bool ok = true;
 
-	for (size_t cursor = 0; (d = model_next_deployment(app->model, &cursor));) {
+	FOR_EACH_DEPLOYMENT(d, app->model) {
 		if (!contains(app->model, d, name, target))
 			continue;
 		if (found) {

@@ -207,10 +207,7 @@ int run_status_of(enum action_stage stage, bool has_moved)
 
 static bool settings_are_pending(const struct model *m)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, m)
 		for (size_t i = 0; i < d->group_count; i++)
 			if (successor_awaits_replies(m, d->groups[i]))
 				return true;

@@ -33,10 +33,9 @@ static void add_group(const struct model *m, const struct group *g, struct buf *
 /* Lists the groups named `only`, or all groups if that is NULL. */
 static void add_groups(const struct model *m, const char *only, struct buf *out)
 {
-	const struct deployment *d;
-	size_t cursor = 0, count = 0;
+	size_t count = 0;
 
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		for (size_t i = 0; i < d->group_count; i++) {
 			if (only && strcmp(d->groups[i]->name, only) != 0)
 				continue;
@@ -54,10 +53,7 @@ static void add_groups(const struct model *m, const char *only, struct buf *out)
 
 static void search_names(const struct model *m, const char *name, struct search *s)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		for (size_t i = 0; d->kind == KIND_SENTINEL && i < d->group_count; i++) {
 			if (strcmp(d->groups[i]->name, name) != 0)
 				continue;
@@ -69,10 +65,7 @@ static void search_names(const struct model *m, const char *name, struct search 
 
 static void search_addresses(const struct model *m, const char *name, struct search *s)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		const struct node *n = node_by_name_or_address(m, d->id, name, DEFAULT_PORT);
 		const struct group *g = n ? model_group(m, n->group_id) : NULL;
 

@@ -51,11 +51,9 @@ static int worse_status(int a, int b)
 
 static int add_plans(const struct app *app, const struct roll_request *request, struct buf *out)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
 	int status = 0;
 
-	while ((d = model_next_deployment(app->model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, app->model) {
 		if (out->len > 0 && app->options->format != FORMAT_JSON)
 			buf_addch(out, '\n');
 		status = worse_status(status, add_plan(app, d, request, out));

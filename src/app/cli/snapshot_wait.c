@@ -9,10 +9,7 @@
 
 static bool is_undecided(const struct model *m)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, m)
 		if (suspicion_remains(m, d, clock_mono_ms()))
 			return true;
 	return false;
@@ -20,11 +17,8 @@ static bool is_undecided(const struct model *m)
 
 static void poll_suspects(struct app *app, int64_t now_ms)
 {
-	const struct deployment *d;
-	const struct node *n;
-
-	for (size_t i = 0; (d = model_next_deployment(app->model, &i));)
-		for (size_t k = 0; (n = model_next_member(app->model, d->id, &k));)
+	FOR_EACH_DEPLOYMENT(d, app->model)
+		FOR_EACH_NODE(n, app->model, d->id)
 			if (suspicion_needs_poll(app->model, n, now_ms))
 				watch_poll_node(app->watch, n->id);
 }

@@ -75,10 +75,9 @@ static void on_fetched(const struct model *logged, const struct server_logs *log
 	struct app_logs *l = owner;
 	struct app *app = l->app;
 	struct log_import all = {0};
-	const struct deployment *d;
 	char what[96];
 
-	for (size_t i = 0; (d = model_next_deployment(app->model, &i));) {
+	FOR_EACH_DEPLOYMENT(d, app->model) {
 		struct log_import one = {0};
 
 		if (d->past_told && (l->deployment_id == 0 || l->deployment_id == d->id))
@@ -157,7 +156,6 @@ static void add_command(struct log_fetch *fetch, const char *command, const stru
 static void fetch_commands(struct app_logs *l, const struct deployment *d)
 {
 	const char *command = app_settings(l->app, d->id)->log_command;
-	const struct node *n;
 
 	for (size_t i = 0; i < l->fetched_count; i++)
 		if (l->fetched_ids[i] == d->id)
@@ -166,7 +164,7 @@ static void fetch_commands(struct app_logs *l, const struct deployment *d)
 		return;
 	*MEM_APPEND(l->fetched_ids, l->fetched_count, l->fetched_cap) = d->id;
 	new_fetch(l, d->id);
-	for (size_t i = 0; (n = model_next_member(l->app->model, d->id, &i));)
+	FOR_EACH_NODE(n, l->app->model, d->id)
 		if (endpoint_is_set(&n->addr))
 			add_command(l->fetch, command, n);
 	log_fetch_start(l->fetch, on_fetched, l);
@@ -174,9 +172,7 @@ static void fetch_commands(struct app_logs *l, const struct deployment *d)
 
 static bool is_discovering(const struct app_logs *l)
 {
-	const struct deployment *d;
-
-	for (size_t i = 0; (d = model_next_deployment(l->app->model, &i));)
+	FOR_EACH_DEPLOYMENT(d, l->app->model)
 		if (!d->past_told)
 			return clock_mono_ms() - l->started_ms < SLOW_START_MS;
 	return false;

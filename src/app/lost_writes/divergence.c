@@ -114,12 +114,9 @@ static bool has_replaced(const struct model *m, const struct node *n, const stru
 static const struct node *successor_of_master(const struct model *m, const struct node *old,
 					      const char *replid)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
 	if (!replid_is_set(replid))
 		return NULL;
-	while ((n = model_next_member(m, old->deployment_id, &cursor)))
+	FOR_EACH_NODE(n, m, old->deployment_id)
 		if (strcmp(n->info.replid2, replid) == 0 && n->info.second_repl_offset > 0 &&
 		    has_replaced(m, n, old))
 			return n;
@@ -146,10 +143,9 @@ bool divergence_of_gone_master(const struct model *m, uint32_t old_id, const cha
 
 static void check_unreachable_masters(const struct search *f, const struct deployment *d)
 {
-	const struct node *n, *successor;
-	size_t cursor = 0;
+	const struct node *successor;
 
-	while ((n = model_next_member(f->m, d->id, &cursor)))
+	FOR_EACH_NODE(n, f->m, d->id)
 		if (divergence_master_is_unreachable(n, n->info.replid) &&
 		    (successor = successor_of_master(f->m, n, n->info.replid)))
 			check_pair(f, model_group(f->m, successor->group_id), n, successor);
@@ -341,10 +337,8 @@ void divergence_find(const struct model *m, void (*found)(const struct divergenc
 		     void *owner)
 {
 	const struct search f = {m, found, owner};
-	const struct deployment *d;
-	size_t cursor = 0;
 
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		if (d->kind == KIND_CLUSTER)
 			check_cluster(&f, d);
 		else

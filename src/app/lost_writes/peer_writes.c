@@ -50,12 +50,9 @@ static void import_entry(struct app *app, const struct group *g, const struct ke
 
 void peer_writes_import(struct app *app)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
 	if (!peer_poller_all_replied(app->peer_poller))
 		return;
-	while ((d = model_next_deployment(app->model, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, app->model)
 		for (size_t i = 0; i < d->group_count; i++) {
 			const struct group *g = d->groups[i];
 
@@ -74,10 +71,7 @@ void peer_writes_import(struct app *app)
 static bool find_group(const struct app *app, const struct peer_writes_report *r,
 		       struct kept_facts *out)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(app->model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, app->model) {
 		const struct node *old = model_find_node(app->model, d->id, &r->old_master);
 		const struct node *new = model_find_node(app->model, d->id, &r->new_master);
 		const struct group *g = new ? model_group(app->model, new->group_id) : NULL;

@@ -650,13 +650,10 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 
 void prefetch_tick(struct prefetch *p, int64_t now_ms)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
 	for (size_t i = 0; i < p->node_count; i++)
 		if (p->by_node[i])
 			CPU_CACHE_WARM_MEMBERS(p->by_node[i], seen_ms, idle_revision);
-	while ((d = model_next_deployment(p->app->model, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, p->app->model)
 		for (size_t i = 0; i < d->group_count; i++) {
 			if (i + GROUPS_AHEAD < d->group_count) {
 				const struct group *next = d->groups[i + GROUPS_AHEAD];

@@ -24,12 +24,11 @@ static bool is_in_deployment(const struct app *app, const struct write_set *s, c
 
 bool write_list_covers(const struct app *app, const char *target)
 {
-	const struct deployment *d;
 	struct endpoint addr;
 
 	if (!endpoint_parse(&addr, target, DEFAULT_PORT))
 		return target[0] == '\0';
-	for (size_t cursor = 0; (d = model_next_deployment(app->model, &cursor));)
+	FOR_EACH_DEPLOYMENT(d, app->model)
 		if (model_find_node(app->model, d->id, &addr))
 			return true;
 	return false;
@@ -163,12 +162,11 @@ bool write_list_is_ambiguous(const struct app *app, const struct write_set *foun
 			     const char *target)
 {
 	const struct options *o = app->options;
-	const struct deployment *d;
 	struct endpoint addr;
 	bool has_target = endpoint_parse(&addr, target, DEFAULT_PORT);
 	char why[SENTENCE_BYTES];
 
-	for (size_t cursor = 0; (d = model_next_deployment(app->model, &cursor));) {
+	FOR_EACH_DEPLOYMENT(d, app->model) {
 		const struct node *member =
 		    has_target ? model_find_node(app->model, d->id, &addr) : NULL;
 

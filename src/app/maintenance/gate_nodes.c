@@ -33,11 +33,9 @@ static void add(struct gate_nodes *nodes, const struct node *n)
 static bool add_address(const struct model *m, const struct endpoint *addr,
 			struct gate_nodes *nodes)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
 	bool found = false;
 
-	while ((d = model_next_deployment(m, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, m) {
 		const struct node *n = model_find_node(m, d->id, addr);
 
 		if (n)

@@ -151,10 +151,8 @@ static void set_new_path(const struct model *m, const struct deployment *d, cons
 {
 	char least[ROLL_KEY_BYTES] = "", key[ROLL_KEY_BYTES];
 	char section[HISTORY_KEY_BYTES], member[HISTORY_KEY_BYTES];
-	const struct node *n;
-	size_t cursor = 0;
 
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		if (strcmp(roll_key(n, key), least) < 0 || least[0] == '\0')
 			text_format(least, sizeof(least), "%s", key);
 	text_format(out->path, sizeof(out->path), "%s/%s-%s" FILE_SUFFIX, directory,

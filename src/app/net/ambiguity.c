@@ -29,12 +29,11 @@ static bool is_direct(const struct network *n, const struct deployment *d)
 
 static bool is_direct_address(const struct network *n, const struct model *m, const char *name)
 {
-	const struct deployment *d;
 	struct endpoint addr;
 
 	if (!endpoint_parse(&addr, name, 0))
 		return false;
-	for (size_t cursor = 0; (d = model_next_deployment(m, &cursor));)
+	FOR_EACH_DEPLOYMENT(d, m)
 		if (is_direct(n, d) && model_find_node(m, d->id, &addr))
 			return true;
 	return false;
@@ -53,10 +52,9 @@ static bool is_known_host(const struct model *m, const char *name)
  * server, although it may be a dead Sentinel that had a name for the master. */
 static bool lists_all_hosts(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
 	bool has_master = false;
 
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->watchers > 0)
 			return false;
 		has_master |= node_says_master(n);
@@ -68,9 +66,8 @@ static const struct deployment *possible_holder(const struct network *n, const s
 						const char *name)
 {
 	bool is_address = is_direct_address(n, m, name), is_host = is_known_host(m, name);
-	const struct deployment *d;
 
-	for (size_t cursor = 0; (d = model_next_deployment(m, &cursor));)
+	FOR_EACH_DEPLOYMENT(d, m)
 		if (has_unknown_members(m, d) && !(is_address && is_direct(n, d)) &&
 		    !(is_host && lists_all_hosts(m, d)))
 			return d;

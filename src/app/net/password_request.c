@@ -59,9 +59,7 @@ static void describe(const struct app *app, const struct node *n, struct passwor
 bool password_request_find(const struct app *app, uint32_t deployment_id, bool only_missing,
 			   struct password_request *out)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_member(app->model, deployment_id, &cursor));) {
+	FOR_EACH_NODE(n, app->model, deployment_id) {
 		if (!can_ask_for(app, n) || (only_missing && !lacks_password(app, n)))
 			continue;
 		out->credentials = profile_of(app, n)->credentials;

@@ -486,9 +486,6 @@ static bool entry_settled(const struct entry *e)
 
 bool watch_settled(const struct watch *w)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
 	if (w->nodes_dirty || w->groups_now)
 		return false;
 	for (size_t i = 0; i < w->entry_count; i++) {
@@ -497,7 +494,7 @@ bool watch_settled(const struct watch *w)
 		if (!entry_settled(w->entries[i]) || (n && open_slots_need_initial_poll(w->config.model, n)))
 			return false;
 	}
-	while ((d = model_next_deployment(w->config.model, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, w->config.model)
 		for (size_t i = 0; d->kind == KIND_SENTINEL && i < d->group_count; i++)
 			if (!watch_group_is_known(w, d->groups[i]))
 				return false;

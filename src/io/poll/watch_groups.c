@@ -210,15 +210,13 @@ bool watch_hurries(const struct group_entry *ge, int64_t now_ms)
 void watch_scan_groups(struct watch *w)
 {
 	int64_t now_ms = clock_mono_ms();
-	const struct deployment *d;
-	size_t cursor = 0;
 	bool hurry = false;
 
 	w->groups_dirty = w->groups_now = w->details_waiting = false;
 	w->scanned_ms = now_ms;
 	w->sentinel_groups = 0;
 	w->generation++;
-	while ((d = model_next_deployment(w->config.model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, w->config.model) {
 		watch_poll_changes(w, d);
 		for (size_t i = 0; i < d->group_count; i++) {
 			struct group_entry *ge = meet_group(w, d->groups[i]->id);

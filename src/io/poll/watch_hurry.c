@@ -169,12 +169,10 @@ static void on_promotion(struct ev_loop *loop, ev_timer *t, int events)
 {
 	struct watch *w = t->data;
 	int64_t now_ms = clock_mono_ms();
-	const struct deployment *d;
-	size_t cursor = 0;
 	bool any = ask_roles(w);
 
 	(void)events;
-	while ((d = model_next_deployment(w->config.model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, w->config.model) {
 		for (size_t i = 0; i < d->group_count; i++) {
 			const struct group *g = d->groups[i];
 			struct entry *e;

@@ -369,8 +369,6 @@ void watch_leave_slice(struct entry *e)
 static void begin_round(struct watch *w)
 {
 	unsigned slices = wanted_slices(w);
-	const struct deployment *d;
-	size_t cursor = 0;
 
 	w->round++;
 	w->nodes_on_change = w->lists_on_change = 0;
@@ -387,7 +385,7 @@ static void begin_round(struct watch *w)
 	watch_scan_groups(w);
 	watch_ask_starters(w);
 	watch_drop_names(w);
-	while ((d = model_next_deployment(w->config.model, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, w->config.model)
 		if (d->kind == KIND_CLUSTER) {
 			ask_awaited(w, d);
 			poll_cluster(w, d);
@@ -402,12 +400,11 @@ static size_t share(const struct watch *w, size_t count, unsigned slice)
 
 static void poll_groups_of_slice(struct watch *w, unsigned slice)
 {
-	size_t index = 0, cursor = 0;
+	size_t index = 0;
 	size_t from = share(w, w->sentinel_groups, slice);
 	size_t to = share(w, w->sentinel_groups, slice + 1);
-	const struct deployment *d;
 
-	while ((d = model_next_deployment(w->config.model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, w->config.model) {
 		if (d->kind != KIND_SENTINEL)
 			continue;
 		for (size_t i = 0; i < d->group_count; i++, index++)

@@ -184,10 +184,9 @@ static void drop_left(struct prober *e)
 /* Their ids: what is told while they are gone through may change the model. */
 static size_t collect_groups(struct prober *e)
 {
-	const struct deployment *d;
-	size_t cursor = 0, count = 0;
+	size_t count = 0;
 
-	while ((d = model_next_deployment(e->config.model, &cursor))) {
+	FOR_EACH_DEPLOYMENT(d, e->config.model) {
 		if (!prober_is_on(e, d->id))
 			continue;
 		e->groups = mem_grow(e->groups, &e->group_cap, count + d->group_count + 1,

@@ -81,9 +81,8 @@ struct vote { int64_t value, epoch; size_t count; };
 static size_t count_of(const struct model *m, const struct deployment *d,
 		       enum cluster_agreement_field f, int64_t value)
 {
-	const struct node *n;
-	size_t cursor = 0, count = 0;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL)
+	size_t count = 0;
+	FOR_EACH_NODE(n, m, d->id)
 		count += is_heard(n) && value_of(n, f) == value;
 	return count;
 }
@@ -94,9 +93,8 @@ static int64_t norm_of(const struct model *m, const struct deployment *d,
 		       enum cluster_agreement_field f)
 {
 	struct vote leader = { FACT_UNKNOWN, 0, 0 }, newest = { FACT_UNKNOWN, INT64_MIN, 0 };
-	const struct node *n;
-	size_t cursor = 0, heard = 0;
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL) {
+	size_t heard = 0;
+	FOR_EACH_NODE(n, m, d->id) {
 		int64_t value = value_of(n, f), epoch = n->cluster_info.current_epoch;
 		if (!is_heard(n) || value == FACT_UNKNOWN)
 			continue;
@@ -127,10 +125,8 @@ static bool dissents(const struct node *n, enum cluster_agreement_field f, int64
 void cluster_judge_agreement(struct model *m, struct deployment *d)
 {
 	int64_t norms[CLUSTER_AGREE_COUNT];
-	size_t cursor = 0;
-	const struct node *next;
 	norms_of(m, d, norms);
-	while ((next = model_next_member(m, d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(next, m, d->id) {
 		struct node *n = node_get(m, next->id);
 		for (enum cluster_agreement_field f = 0; f < CLUSTER_AGREE_COUNT; f++) {
 			if (dissents(n, f, norms[f]) == (n->cluster_dissent_ms[f] != 0))
@@ -153,14 +149,12 @@ bool agreement_cluster_stands_alone(const struct agreement_cluster *a, const str
 void agreement_cluster_of(const struct model *m, const struct deployment *d,
 			  struct agreement_cluster *out)
 {
-	const struct node *n;
-	size_t cursor = 0;
 	*out = (struct agreement_cluster){ .agree = true };
 	norms_of(m, d, out->norms);
 	for (enum cluster_agreement_field f = 0; f < CLUSTER_AGREE_COUNT; f++)
 		if (fields[f].compared)
 			value_text(f, out->norms[f], out->most[f], sizeof(out->most[f]));
-	while ((n = model_next_member(m, d->id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, m, d->id) {
 		if (!is_heard(n))
 			continue;
 		out->known = true;

@@ -187,11 +187,9 @@ bool cluster_is_forming(const struct deployment *d, int64_t now_ms)
 
 bool cluster_was_never_created(const struct model *m, const struct deployment *d)
 {
-	const struct node *n;
-
 	if (!d->cluster || d->cluster->nodes_at_ms == 0 || d->cluster->assigned > 0)
 		return false;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
+	FOR_EACH_NODE(n, m, d->id)
 		if (!node_answers(n) || n->info.keys > 0 || n->cluster_info.known_nodes != 1)
 			return false;
 	return true;

@@ -86,10 +86,7 @@ static struct loss_record shifted_loss(struct loss_record r, int64_t shift_ms)
 static void copy_groups(struct adopted *a, const struct model *old, const uint32_t *deployment_map,
 			int64_t shift_ms)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-
-	while ((d = model_next_deployment(old, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, old)
 		for (size_t i = 0; deployment_map[d->id] != 0 && i < d->group_count; i++) {
 			const struct group *g = d->groups[i];
 			const struct node *master = model_node(old, g->master_id);

@@ -99,10 +99,8 @@ uint32_t *import_map_deployments(const struct model *m, const struct model *old)
 {
 	uint32_t *deployment_map = new_deployment_map(old);
 	struct address_index p = index_addresses(old);
-	const struct deployment *d;
-	size_t cursor = 0;
 
-	while ((d = model_next_deployment(m, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, m)
 		match(m, d, old, &p, deployment_map);
 	free(p.items);
 	if (has_any(old, deployment_map))

@@ -47,10 +47,8 @@ struct import_members *import_members_extract(const struct model *old,
 					      const uint32_t *deployment_map)
 {
 	struct import_members *a = mem_alloc(sizeof(*a));
-	const struct deployment *d;
-	size_t cursor = 0;
 
-	while ((d = model_next_deployment(old, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, old)
 		for (size_t i = 0;
 		     deployment_map[d->id] != 0 && i < d->member_count && i < COMPARED_MEMBERS_MAX;
 		     i++)

@@ -79,13 +79,11 @@ static void compare_failovers(struct import *im, const struct failover_record *l
 
 static void align(struct import *im)
 {
-	const struct node *n;
-
 	im->shift_ms = -model_wall_ms(im->m, 0);
 	im->skew_ms = INT64_MAX;
 	for (size_t i = 0; i < model_failover_count(im->logged); i++)
 		compare_failovers(im, model_failover_at(im->logged, i));
-	for (size_t i = 0; (n = model_next_member(im->logged, im->logged_id, &i));) {
+	FOR_EACH_NODE(n, im->logged, im->logged_id) {
 		const struct node *live = live_node(im, n->id);
 
 		if (live && node_started_ms(live) != 0 && node_started_ms(n) != 0)

@@ -46,10 +46,8 @@ struct import_lost_writes *import_lost_writes_extract(const struct model *old,
 						      int64_t shift_ms, int64_t now_ms)
 {
 	struct import_lost_writes *a = mem_alloc(sizeof(*a));
-	const struct deployment *d;
-	size_t cursor = 0;
 
-	while ((d = model_next_deployment(old, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, old)
 		for (size_t i = 0; deployment_map[d->id] != 0 && i < d->group_count; i++)
 			copy_group_reports(a, d->groups[i], shift_ms, now_ms);
 	return a;

@@ -67,11 +67,9 @@ struct import_slots *import_slots_extract(const struct model *old, const uint32_
 					  const struct import_nodes *nodes)
 {
 	struct import_slots *a = mem_alloc(sizeof(*a));
-	const struct deployment *d;
-	size_t cursor = 0;
 
 	a->nodes = nodes;
-	while ((d = model_next_deployment(old, &cursor)))
+	FOR_EACH_DEPLOYMENT(d, old)
 		if (deployment_map[d->id] != 0 && d->cluster)
 			copy_slot_ranges(a, old, d, deployment_map[d->id]);
 	return a;

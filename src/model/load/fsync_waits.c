@@ -18,12 +18,11 @@ bool fsync_waits_are_uncounted(const struct node *n)
  */
 static bool all_others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
 {
-	const struct node *other;
-	size_t cursor = 0, others = 0;
+	size_t others = 0;
 
 	if (model_node_count(m) > LOAD_MANY_NODES)
 		return false;
-	while ((other = model_next_member(m, n->deployment_id, &cursor))) {
+	FOR_EACH_NODE(other, m, n->deployment_id) {
 		if (other == n || !node_answers(other) || other->link.rtt_us < 0)
 			continue;
 		if (other->link.rtt_us / 250 > (ms > MEAN_MS ? ms : MEAN_MS))

@@ -101,12 +101,9 @@ static void record_latency(struct load *l, int64_t late_ms, int64_t now_ms)
  */
 static bool others_are_prompt(const struct model *m, const struct node *n, int64_t ms)
 {
-	const struct node *other;
-	size_t cursor = 0;
-
 	if (model_node_count(m) > LOAD_MANY_NODES)
 		return false;
-	while ((other = model_next_member(m, n->deployment_id, &cursor)))
+	FOR_EACH_NODE(other, m, n->deployment_id)
 		if (other != n && node_answers(other) && other->link.rtt_us >= 0 &&
 		    other->link.rtt_us / 500 < ms)
 			return true;

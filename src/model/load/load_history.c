@@ -193,10 +193,7 @@ static void record_fork(const struct model *m, const struct node *n)
 static bool other_node_was_responsive(const struct model *m, const struct node *n,
 				      const struct load_stop *stall)
 {
-	const struct node *other;
-	size_t cursor = 0;
-
-	while ((other = model_next_member(m, n->deployment_id, &cursor)))
+	FOR_EACH_NODE(other, m, n->deployment_id)
 		if (other != n && other->info_at_ms > stall->from_ms + stall->ms / 3 &&
 		    other->link.since_ms < stall->from_ms &&
 		    other->link.rtt_us / 1000 < STALL_MIN_MS)
