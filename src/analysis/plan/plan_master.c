@@ -225,15 +225,16 @@ static void plan_total_loss(struct chain *c, const struct node *master)
 	const struct node *heir = NULL;
 	size_t mark = c->p->count;
 
-	for (size_t i = 0; d->cluster && i < d->group_count; i++) {
+	for (size_t i = 0; d->cluster && !heir && i < d->group_count; i++) {
 		const struct node *n = model_node(c->p->m, d->groups[i]->master_id);
 
-		heir = !heir && node_has_slots(n) && node_says_master(n) ? n : heir;
-		/* A cluster does not report which shard a replaced master had. */
-		if (n && n->info_at_ms == 0 && node_is_former_master(n) &&
-		    !node_former_group(c->p->m, n) && !answer_allows_resync(n))
-			fetch(*c, n);
+		heir = node_has_slots(n) && node_says_master(n) ? n : NULL;
 	}
+	/* A cluster does not report which shard a replaced master had. */
+	FOR_EACH_NODE(n, c->p->m, d->id)
+		if (n->info_at_ms == 0 && node_is_former_master(n) && !answer_allows_resync(n) &&
+		    (!node_former_group(c->p->m, n) || node_former_group(c->p->m, n) == c->g))
+			fetch(*c, n);
 	chain_join(c, mark);
 	plan_partial_view(c, NULL);
 	chain_then(c, heir ? STEP_ASSIGN_SLOTS : STEP_REBUILD, master, heir)->server.lost_id =
