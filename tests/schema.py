@@ -106,6 +106,7 @@ def main(redoubt, sources):
     for path in sorted((sources / "tests/data/logs").iterdir()):
         checker.logs(path)
     checker.nobody()
+    checker.recording(sources / "tests/routines/recordings/day-promotion-in-gap.run1.rec")
     checker.plans(sources / "tests/golden/roll.rec")
     checker.sources([*(sources / "src/output").glob("*.c"), sources / "src/app/cli/run_output.c"])
     return checker.failed

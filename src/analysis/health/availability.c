@@ -60,18 +60,10 @@ static bool is_recent(const struct node *n, int64_t at_ms)
 	return at_ms != 0 && n->info_at_ms - at_ms <= ERRORS_HOLD_MS;
 }
 
-/* True if INFO got the error BUSY, which means that a script blocks the server. */
-static bool is_blocked(const struct node *n)
-{
-	for (size_t i = 0; i < n->refusal_count; i++)
-		if (n->refusals[i].question == ASK_INFO && n->refusals[i].error == ERROR_BUSY)
-			return true;
-	return false;
-}
-
+/* INFO gets the error BUSY while a script blocks the server. */
 static bool blocked(const struct node *n, struct availability *s)
 {
-	if (!is_blocked(n))
+	if (!node_refusal(n, ASK_INFO) || node_refusal(n, ASK_INFO)->error != ERROR_BUSY)
 		return false;
 	refuse(s, DENIED_BUSY);
 	char script[80];

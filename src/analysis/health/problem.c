@@ -136,6 +136,12 @@ static int worst_first(const void *left, const void *right)
 			  : (problem_id(a) > problem_id(b)) - (problem_id(a) < problem_id(b));
 }
 
+static bool repeats(const struct problem *a, const struct problem *b)
+{
+	return problem_id(a) == problem_id(b) ||
+	       (a->is_access && b->is_access && a->kind == b->kind);
+}
+
 void problems_rank(struct problems *list)
 {
 	size_t kept = 0;
@@ -144,8 +150,7 @@ void problems_rank(struct problems *list)
 		qsort(list->items, list->count, sizeof(*list->items), worst_first);
 	for (size_t i = 0; i < list->count; i++)
 		if (list->items[i].health != HEALTH_OK &&
-		    (kept == 0 ||
-		     problem_id(&list->items[i]) != problem_id(&list->items[kept - 1])))
+		    (kept == 0 || !repeats(&list->items[i], &list->items[kept - 1])))
 			list->items[kept++] = list->items[i];
 	list->count = kept;
 }

@@ -2,6 +2,10 @@
 #include "tests/unit/helpers/told.h"
 
 #include "model/failover/failovers.h"
+#include "output/output.h"
+#include "analysis/plan/plan.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/liveness.h"
 
 static void several_unprotected_shards_are_counted(void **state)
 {
@@ -165,9 +169,91 @@ static void flagged_old_master_may_load_silently(void **state)
 	world_end(&w);
 }
 
+/* One Sentinel has listed three servers, which redoubt has not tried yet. */
+static struct world untried_world(uint32_t flags_of_21003)
+{
+	struct world w = world_new();
+
+	target(&w, 26001);
+	link_up(&w, 26001);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	masters(&w, 26001, 21001, 0, 0);
+	replicas(&w, 26001, 21002, 0, 21003, flags_of_21003);
+	return w;
+}
+
+static void untried_server_gets_no_order(void **state)
+{
+	struct world w = untried_world(SFLAG_S_DOWN);
+
+	(void)state;
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	tick(&w, 100);
+	assert_null(strstr(line_of(&w).todo, "21003"));
+	link_refused(&w, 21003);
+	tick(&w, 1000);
+	assert_has(line_of(&w).todo, "21003");
+	world_end(&w);
+}
+
+static void limited_access_is_listed_once(void **state)
+{
+	struct world w = untried_world(0);
+	struct problems found = {0};
+	struct buf out = BUF_INIT;
+	size_t count = 0;
+
+	(void)state;
+	for (int port = 21001; port <= 21003; port++) {
+		struct observation o = observe(&w, ASK_INFO, id_at(&w, port));
+
+		link_up(&w, port);
+		o.answer = ANSWER_REFUSED;
+		o.error = ERROR_NOPERM;
+		o.text = "NOPERM no such right";
+		apply(&w, &o);
+	}
+	tick(&w, 1000);
+	find_all_problems(w.m, only_deployment(&w), w.now, &found);
+	problems_rank(&found);
+	for (size_t i = 0; i < found.count; i++)
+		count += found.items[i].kind == PROBLEM_PERMISSION_LACKS;
+	assert_int_equal(count, 1);
+	output_snapshot_text(w.m, w.now, w.now, NULL, 0, &out);
+	assert_has(buf_str(&out), "NOPERM");
+	assert_null(strstr(strstr(buf_str(&out), "NOPERM") + 1, "NOPERM"));
+	buf_free(&out);
+	problems_free(&found);
+	world_end(&w);
+}
+
+static void resync_shows_that_an_unreachable_master_runs(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21002);
+	link_up(&w, 21002);
+	for (int syncs = 0; syncs < 2; syncs++) {
+		infof(&w, id_at(&w, 21002),
+		      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n"
+				"master_link_status:down\r\nmaster_sync_in_progress:%d\r\n"
+				"master_sync_read_bytes:9\r\n",
+		      "standalone", 21002, syncs);
+		link_state(&w, id_at(&w, 21001), LINK_FAILED, "no connection");
+		tick(&w, 1000);
+		assert_int_equal(node_is_running(w.m, node_at(&w, 21001)), syncs);
+	}
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(untried_server_gets_no_order),
+	    cmocka_unit_test(limited_access_is_listed_once),
+	    cmocka_unit_test(resync_shows_that_an_unreachable_master_runs),
 	    cmocka_unit_test(flagged_old_master_may_load_silently),
 	    cmocka_unit_test(silent_load_shows_beside_another_warning),
 	    cmocka_unit_test(outdated_peer_does_not_clear_a_loading_master),

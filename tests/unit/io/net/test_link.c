@@ -117,6 +117,20 @@ static void connected_but_silent(void **state)
 	WITHOUT_FAKE(o, f);
 }
 
+static void exit_after_a_hang_is_a_refusal(void **state)
+{
+	WITH_FAKE(o, f);
+
+	dial(&o, f.port);
+	RUN_UNTIL(&o, f.heard == 1);
+	be_impatient(&o);
+	RUN_UNTIL(&o, is_in(&o, LINK_SILENT));
+	fake_done(&f);
+	RUN_UNTIL(&o, is_in(&o, LINK_FAILED) && link_cause(o.link) == LINK_CAUSE_REFUSED);
+	assert_int_equal(times_in(&o, LINK_FAILED), 1);
+	owner_done(&o);
+}
+
 static void late_replies_are_dropped(void **state)
 {
 	static const char *const script[] = { "+PONG\r\n", "", "$4\r\nlate\r\n$5\r\nfresh\r\n", NULL };
@@ -440,6 +454,7 @@ int main(void)
 		cmocka_unit_test(refused),
 		cmocka_unit_test(name_unknown),
 		cmocka_unit_test(connected_but_silent),
+		cmocka_unit_test(exit_after_a_hang_is_a_refusal),
 		cmocka_unit_test(late_replies_are_dropped),
 		cmocka_unit_test(the_second_late_info_in_a_row_counts),
 		cmocka_unit_test(a_stall_of_our_own_is_no_silence),
