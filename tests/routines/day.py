@@ -102,11 +102,8 @@ class Day(Deployment):
         for server in self.having("master") + self.having("replica"):
             if self.day["persistence"] != "none":
                 self.send(server, "BGREWRITEAOF" if self.has_aof else "SAVE")
-            for command in ("CONFIG SET " + settings.replace("\n", " "), "CONFIG RESETSTAT", "SLOWLOG RESET"):
+            for command in ("CONFIG SET " + settings.replace("\n", " "), "SLOWLOG RESET"):
                 self.send(server, command)
-            if self.kind == "cluster":  # Valkey also resets the MEET count, which marks a node as new
-                other = next(peer for peer in self.having("master") if peer is not server)
-                self.send(server, f"CLUSTER MEET {other.host.ip} {other.port}")
             with open(server.directory / "conf", "a") as file:
                 file.write(settings)
         self.background = [self.pool.submit(client.run) for client in clients]

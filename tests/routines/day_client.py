@@ -19,7 +19,7 @@ class Client:
     def __init__(self, site, group):
         self.site, self.truth, self.group, self.subject = site, site.truth, group, f"shard-{group}"
         self.key, self.acknowledged = site.keys[group], set(map(str, OLD_WRITES))
-        self.server = self.stream = self.audited = None
+        self.server, self.stream, self.audited, self.missing = None, None, site.master(group).process, set()
         self.complete_at = time.time()  # when the audited process last served
         site.master(group).call(f"SADD {self.key} {' '.join(self.acknowledged)}")
 
@@ -43,9 +43,18 @@ class Client:
         if self.audited is not master.process:
             if not isinstance(members := master.call(f"SMEMBERS {self.key}", 1), list):
                 return
-            missing = len(self.acknowledged.difference(members))
-            self.truth.set(self.subject, self.complete_at, missing=round(missing * WRITE_S, 1))
+            self.missing = self.acknowledged.difference(members)
+            self.truth.set(self.subject, self.complete_at, missing=round(len(self.missing) * WRITE_S, 1))
+        elif self.site.day["traffic"] == "evicting":
+            self._forget_evicted(master)
         self.audited, self.complete_at = master.process, time.time()
+
+    def _forget_evicted(self, master):
+        """A master may evict the ledger's own key, which is no loss."""
+        count = master.call(f"SCARD {self.key}", 0.1)
+        if str(count).isdigit() and int(count) < len(self.acknowledged) - len(self.missing):
+            if isinstance(members := master.call(f"SMEMBERS {self.key}", 1), list):
+                self.acknowledged &= self.missing.union(members)
 
     def _call(self, command):
         self.stream.write(f"{command}\r\n".encode())
