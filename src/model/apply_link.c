@@ -65,6 +65,8 @@ static bool link_update(struct model *m, struct node_link *l, const struct obser
 	l->fell_silent |= was_trouble && l->last_reply_ms == 0 &&
 			  (l->cause == LINK_CAUSE_OTHER || l->cause == LINK_CAUSE_LOOKUP) &&
 			  l->error <= ERROR_OTHER && obs->u.link->cause == LINK_CAUSE_REFUSED;
+	/* Its host acknowledged requests during the silence, so no firewall is refusing now. */
+	l->was_off |= l->cause == LINK_CAUSE_HUNG && obs->u.link->cause == LINK_CAUSE_REFUSED;
 	set_reason(l, obs);
 	if (was_trouble)
 		return false;

@@ -64,7 +64,7 @@ struct node_link {
 	enum server_error error; /* class of the trouble */
 	enum link_cause cause;
 	bool open;               /* up, with neither a password nor TLS */
-	bool was_off;            /* during this trouble, the operator has stated that it is not running */
+	bool was_off;            /* during this trouble, it has exited after a hang, or the operator said so */
 	bool fell_silent;        /* the trouble began with a reply that was overdue */
 	bool woke;               /* silent, and something came: it is up with the next answer to a question */
 	bool lost_with_all;      /* the trouble began in a gap or a loss of contact (contact.h): lost_ms says nothing about the server */

@@ -64,6 +64,12 @@ bool node_connect_fails(const struct node *n)
 	return node_presence(n) == PRESENCE_REFUSED || node_presence(n) == PRESENCE_UNREACHABLE;
 }
 
+bool node_has_vanished(const struct node *n)
+{
+	return node_presence(n) == PRESENCE_UNREACHABLE && !n->link.fell_silent &&
+	       n->link.last_reply_ms != 0;
+}
+
 bool node_is_unresponsive(const struct node *n)
 {
 	return node_presence(n) != PRESENCE_UNASKED && !node_replies(n);

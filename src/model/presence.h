@@ -38,6 +38,8 @@ bool node_replies(const struct node *n);
 bool node_hangs(const struct node *n);
 /* PRESENCE_REFUSED or PRESENCE_UNREACHABLE. */
 bool node_connect_fails(const struct node *n);
+/* True if n closed its connection, and its host is now unreachable, as during a reboot. */
+bool node_has_vanished(const struct node *n);
 /* It was tried, and gives no reply of any kind. */
 bool node_is_unresponsive(const struct node *n);
 

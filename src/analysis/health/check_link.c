@@ -69,7 +69,8 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		struct problem *p = problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);
 
 		p->health = node_is_up_but_out_of_reach(m, n) ? HEALTH_OK : HEALTH_WARNING;
-		p->is_access = n->is_hidden && (n->is_sentinel || report.state == PEER_REPORT_UP);
+		p->is_access = n->is_hidden && (n->is_sentinel || report.state == PEER_REPORT_UP ||
+						n->group_id == 0);
 	}
 }
 

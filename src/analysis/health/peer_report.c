@@ -58,7 +58,8 @@ static bool has_recent_reply(const struct reach_edge *e)
 {
 	if (e->source == REACH_BUS && e->to->hidden_lost_ms != 0 && !node_replies(e->to))
 		return e->since_ms > e->to->hidden_lost_ms + REPORT_AFTER_MS;
-	return (e->source == REACH_BUS && !node_hangs(e->to)) || is_current(e->to, e->since_ms);
+	return (e->source == REACH_BUS && !node_hangs(e->to) && !node_has_vanished(e->to)) ||
+	       is_current(e->to, e->since_ms);
 }
 
 /* A failover resets the Sentinels' connections, and redoubt has no evidence of its own. */

@@ -588,7 +588,7 @@ NODE_WARNING(
     .brief = "lacks the module[ {module}]",
     .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
 NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
-	     .todo = "[{sync advice}|check the logs of {node} and its master, and its disk]",
+	     .todo = "[{sync advice}|check its disk, its log and its master's]",
 	     .event = EVENT_REPLICA_STUCK, .words = "{sync}", .brief = "full resync fails")
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
 	     .brief = "can't reach its master", .todo = "{sync advice}")

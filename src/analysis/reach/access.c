@@ -16,6 +16,16 @@ static bool is_barred(const struct node *n)
 	       (node_connect_fails(n) && !n->is_target);
 }
 
+/* One Sentinel's reply suffices, because a partition may separate n from the others. */
+static bool is_seen_running(const struct model *m, const struct node *n)
+{
+	struct peer_report report;
+
+	peer_report_of(m, n, &report);
+	return node_is_running(m, n) ||
+	       (report.answers_sentinel && report.info_ms != 0 && report.reply_ms > n->joined_ms);
+}
+
 static bool is_limited(const struct model *m, const struct deployment *d, bool sentinels)
 {
 	bool was_limited = false, runs = false, is_pending = false;
@@ -32,7 +42,7 @@ static bool is_limited(const struct model *m, const struct deployment *d, bool s
 		/* Until a Sentinel replies, each one is known from its own hello message. */
 		runs =
 		    runs || (n->info_at_ms == 0 && is_barred(n) &&
-			     (node_is_running(m, n) || (sentinels && d->kind == KIND_REPLICATION)));
+			     (is_seen_running(m, n) || (sentinels && d->kind == KIND_REPLICATION)));
 	}
 	return was_limited || (runs && !is_pending && d->group_count > 0);
 }

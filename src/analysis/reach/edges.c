@@ -320,8 +320,7 @@ enum reach_own reach_own_state(const struct model *m, const struct node *n)
 	if (node_replies(n) || l->woke)
 		return OWN_ANSWERS;
 	/* A process that is exiting may reset the next connection instead of refusing it. */
-	if (node_presence(n) == PRESENCE_UNREACHABLE && !l->fell_silent && l->last_reply_ms != 0 &&
-	    model_now_ms(m) - l->lost_ms < PERIOD_MS)
+	if (node_has_vanished(n) && model_now_ms(m) - l->lost_ms < PERIOD_MS)
 		return OWN_UNDECIDED;
 	if (node_connect_fails(n))
 		return node_presence(n) == PRESENCE_REFUSED ? OWN_REFUSED : OWN_TIMEOUT;

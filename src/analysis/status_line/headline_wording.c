@@ -518,7 +518,6 @@ static void word_defaults(const struct headline_ctx *t)
 void headline_word(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
-
 	enum health of_access = h->health;
 
 	h->health = health_worse(t->verdict->health, t->line.least);

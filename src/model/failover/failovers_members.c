@@ -100,7 +100,9 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 			  (is_lost(old) && node_presence(old) != PRESENCE_CLOSED);
 	/* A master that redoubt never saw as one comes from an outdated list. */
 	bool was_master = node_says_master(old) || old->repointed_ms != 0 || m->now_ms - old->joined_ms >= m->late_after_ms;
-	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : was_master ? CAUSE_MANUAL : CAUSE_UNKNOWN);
+	/* A master that is cut off does not learn that the others have flagged it. */
+	bool was_apart = old->cluster_info_at_ms != 0 && !old->cluster_info.state_ok;
+	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : was_master && !was_apart ? CAUSE_MANUAL : CAUSE_UNKNOWN);
 	char text[ENDPOINT_TEXT_BYTES];
 	text_format(f->name, sizeof(f->name), "%s", endpoint_format(&old->addr, text));
 	if (old->member != NULL && old->member->pfail_since_ms != 0)
