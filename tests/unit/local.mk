@@ -120,7 +120,6 @@ UNIT_TESTS += \
 	tests/unit/analysis/maintenance/test_upgrade_path \
 	tests/unit/model/test_contact \
 	tests/unit/model/plan/test_answer \
-	tests/unit/model/test_large \
 	tests/unit/model/test_lookup \
 	tests/unit/model/test_model_discovery \
 	tests/unit/model/test_model_identity \
@@ -152,13 +151,11 @@ UNIT_TESTS += \
 	tests/unit/io/poll/test_watch_brief \
 	tests/unit/io/poll/test_watch_clients \
 	tests/unit/model/probe/test_probe \
-	tests/unit/io/recording/test_keyframe \
 	tests/unit/io/recording/test_keyframe_tables \
 	tests/unit/io/recording/test_legacy_fields \
 	tests/unit/io/recording/test_entry_round_trip \
 	tests/unit/io/recording/test_local_entry \
 	tests/unit/io/recording/test_recording \
-	tests/unit/io/recording/test_recording_damage \
 	tests/unit/io/recording/test_recording_file \
 	tests/unit/io/recording/test_recording_format \
 	tests/unit/io/redis/test_client_list_parse \
@@ -233,8 +230,11 @@ UNIT_TESTS += \
 	tests/unit/views/topology/test_topology_view \
 	tests/unit/views/test_production_names \
 	tests/unit/views/test_views
-check_PROGRAMS += $(UNIT_TESTS)
-TESTS += $(UNIT_TESTS)
+# These try every byte of a file or thousands of nodes, so only "make check" runs them.
+EXHAUSTIVE_TESTS = tests/unit/io/recording/test_keyframe tests/unit/io/recording/test_recording_damage \
+	tests/unit/model/test_large
+check_PROGRAMS += $(UNIT_TESTS) $(EXHAUSTIVE_TESTS)
+TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
 check_LIBRARIES = libunit.a
 libunit_a_SOURCES = \
 	tests/unit/helpers/contradictions.c \
