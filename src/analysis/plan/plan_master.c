@@ -245,7 +245,8 @@ static void plan_total_loss(struct chain *c, const struct node *master)
 static void fence(struct chain *c, const struct node *master, const struct node *best)
 {
 	chain_add(c, HOLD_RECONNECT, master, best);
-	if (c->p->d->kind != KIND_REPLICATION && !view_is_partial(c->p->m, c->p->d, c->g))
+	if (c->p->d->kind != KIND_REPLICATION && (!view_is_partial(c->p->m, c->p->d, c->g) ||
+						  root_causes_of(c->p->m, c->p->d)->is_healing))
 		return;
 	planner_claim(c->p, master);
 	if (needs_backup(c, master, best))

@@ -501,8 +501,11 @@ void copy_record_update(struct model *m, struct node *n, const struct info_facts
 		const struct info_replica *listed = &f->replicas[i];
 		struct node *replica = node_by_addr(m, &listed->addr);
 
-		if (replica && replica != n && n->copy.held.depth > 0 &&
-		    listed->offset <= offset_of(f) && strcmp(listed->state, "online") == 0)
+		/* A master that was cut off still lists the replica that has replaced it. */
+		if (replica && replica != n &&
+		    !node_is_master_of(m, replica, model_group(m, replica->group_id)) &&
+		    n->copy.held.depth > 0 && listed->offset <= offset_of(f) &&
+		    strcmp(listed->state, "online") == 0)
 			note_acknowledged(replica, n, listed->offset);
 	}
 }

@@ -248,12 +248,29 @@ static void resync_shows_that_an_unreachable_master_runs(void **state)
 	world_end(&w);
 }
 
+static void old_master_does_not_know_its_successors_data(void **state)
+{
+	struct world w = untried_world(0);
+
+	(void)state;
+	link_state(&w, id_at(&w, 21001), LINK_FAILED, "no connection");
+	link_up(&w, 21002);
+	infof(&w, id_at(&w, 21002),
+	      INFO_HEAD "role:master\r\nmaster_replid:" CID1 "\r\nmaster_repl_offset:5000\r\n"
+			"%s# Keyspace\r\ndb0:keys=9,expires=0,avg_ttl=0\r\n",
+	      "standalone", 21002, LISTED(0, 21001, 4000) LISTED(1, 21003, 4000));
+	assert_int_equal(node_at(&w, 21003)->copy.held.kind, DATA_KEYS);
+	assert_int_equal(node_at(&w, 21001)->copy.held.kind, DATA_UNKNOWN);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(untried_server_gets_no_order),
 	    cmocka_unit_test(limited_access_is_listed_once),
 	    cmocka_unit_test(resync_shows_that_an_unreachable_master_runs),
+	    cmocka_unit_test(old_master_does_not_know_its_successors_data),
 	    cmocka_unit_test(flagged_old_master_may_load_silently),
 	    cmocka_unit_test(silent_load_shows_beside_another_warning),
 	    cmocka_unit_test(outdated_peer_does_not_clear_a_loading_master),
