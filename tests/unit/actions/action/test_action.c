@@ -270,6 +270,10 @@ static void ckquorum_of_one(void **state)
 	action_free(a);
 	world_end(&w);
 	w = cluster_world();
+	/* A master without slots has no vote. */
+	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383")
+		      LINE_MASTER("7777777777777777777777777777777777777777", 7007, "", "", 0, ""));
+	assert_true(node_is_master_of(w.m, node_at(&w, 7007), group_of(&w, 7007)));
 	a = open_on(&w, &action_ckquorum, 7001);
 	assert_int_equal(a->sheet.state, SHEET_DONE);
 	assert_has(a->sheet.lines[0].text, "Quorum reached: ");

@@ -40,6 +40,39 @@ static void test_replication_words(void **state)
 	model_free(w.m);
 }
 
+static void test_backlog_is_given_in_time(void **state)
+{
+	struct world w = shown_set();
+	char *text;
+
+	(void)state;
+	for (int i = 0; i < 120; i++) {
+		w.now += 1000;
+		data_nodes_say(&w, 9000000 + i * 1000, 0);
+	}
+	text = draw_fresh(&replication_view, &w, "", 60, 200);
+	assert_has(line_with(text, "mymaster"), "holds 16 m");
+	free(text);
+	model_free(w.m);
+}
+
+static void test_only_priority_0_is_never(void **state)
+{
+	struct world w = shown_set();
+
+	(void)state;
+	for (int priority = 0; priority < 2; priority++) {
+		infof(&w, id_of(&w, "10.0.0.2", 6379),
+		      SERVER "role:slave\r\nmaster_host:10.0.0.1\r\nmaster_port:6379\r\n" LINK_OK "slave_priority:%d\r\n",
+		      "standalone", 2, 2, 17, priority);
+		char *text = draw_fresh(&replication_view, &w, "", 60, 200);
+
+		assert_int_equal(strstr(line_with(text, " 10.0.0.2 "), " never ") != NULL, priority == 0);
+		free(text);
+	}
+	model_free(w.m);
+}
+
 /* What is in flight on a healthy link is no forecast of trouble. */
 static void test_replication_is_calm(void **state)
 {
@@ -126,6 +159,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_replication_words),
+	    cmocka_unit_test(test_backlog_is_given_in_time),
+	    cmocka_unit_test(test_only_priority_0_is_never),
 	    cmocka_unit_test(test_replication_is_calm),
 	    cmocka_unit_test(test_a_full_resync_ahead_is_said),
 	    cmocka_unit_test(test_delay_is_a_warning_whatever_the_backlog),

@@ -303,6 +303,32 @@ static void test_enter_opens_and_closes_a_folded_row(void **state)
 	world_end(&w);
 }
 
+static void test_a_folded_row_shows_the_largest_lag(void **state)
+{
+	(void)state;
+	for (int slow = 0; slow < 2; slow++) {
+		struct world w = twelve_masters();
+		char list[200], *text;
+
+		for (int offset = 100000; offset < 200000; offset += 10000) {
+			snprintf(list, sizeof(list),
+				 "slave0:ip=127.0.0.1,port=%d,state=online,offset=%d,lag=0\r\n"
+				 "slave1:ip=127.0.0.1,port=%d,state=online,offset=%d,lag=0\r\n",
+				 22000 + slow, offset - 15000, 22001 - slow, offset);
+			w.now += 1000;
+			info_master(&w, 21000, offset, list);
+			for (int i = 0; i < 2; i++) {
+				link_up(&w, 22000 + i);
+				info_replica(&w, 22000 + i, 21000, offset - 15000 * (i == slow));
+			}
+		}
+		text = draw_fresh(&topology_view, &w, "", 18, 120);
+		assert_has(line_with(text, "set-00"), "1.5 s");
+		free(text);
+		world_end(&w);
+	}
+}
+
 static void test_a_folded_row_never_cuts_a_problem_to_one_word(void **state)
 {
 	struct world w = shown_cluster("master", " 5461-10922", true);
@@ -357,6 +383,7 @@ int main(void)
 	    cmocka_unit_test(test_long_address),
 	    cmocka_unit_test(test_failed_master_is_in_sight_wherever_the_cursor_is),
 	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
+	    cmocka_unit_test(test_a_folded_row_shows_the_largest_lag),
 	    cmocka_unit_test(test_a_folded_row_never_cuts_a_problem_to_one_word),
 	    cmocka_unit_test(test_a_master_without_a_replica_says_so),
 	};
