@@ -26,8 +26,9 @@ bool node_was_lost_as_master(const struct model *m, const struct node *n)
 	if (n->info_at_ms != 0)
 		return server_last_role(n) == ROLE_MASTER;
 	const struct failover_record *f = failover_latest(m, g);
+	bool is_absent = n->said_down || (g->view_count == 0 && !n->member && n->lag_at_ms == 0);
 
-	return n->said_down && f && model_node_resolve(m, f->old_master_id) == n->id;
+	return is_absent && f && model_node_resolve(m, f->old_master_id) == n->id;
 }
 
 const struct group *node_former_group(const struct model *m, const struct node *n)

@@ -255,7 +255,7 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 {
 	if (!g)
 		return n->is_sentinel ? "Sentinel " : "";
-	if (node_is_master_of(m, n, g) || (node_was_lost_as_master(m, n) && !n->member))
+	if (node_is_master_of(m, n, g) || node_was_lost_as_master(m, n))
 		return node_is_master_of(m, n, g) ? "master " : "old master ";
 	/* A second master gets no prefix, because the problem's text names its role. */
 	return node_is_connected(n) && server_last_role(n) == ROLE_MASTER ? "" : "replica ";

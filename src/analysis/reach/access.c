@@ -65,7 +65,11 @@ void access_update(struct model *m, const struct deployment *d)
 		if (report.state == PEER_REPORT_UP || node_replies(n))
 			n->hidden_lost_ms = 0;
 		else if (report.state == PEER_REPORT_DOWN && n->hidden_lost_ms == 0)
-			n->hidden_lost_ms = report.reply_ms != 0 ? report.reply_ms : m->now_ms;
+			/* A cluster node may have run for seconds after its last pong. */
+			n->hidden_lost_ms =
+			    n->member ? (n->member->ping_ms != 0 ? n->member->ping_ms : m->now_ms)
+			    : report.reply_ms != 0 ? report.reply_ms
+						   : m->now_ms;
 	}
 }
 

@@ -168,6 +168,11 @@ static void visit_newest_listing(const struct visitor *v, const struct cluster_m
 	e.since_ms = cm->pong_ms;
 	e.flagged_ms =
 	    max_i64(cm->pong_ms, cm->ping_ms); /* it may have run long after its last pong */
+	int64_t noticed_ms = v->to->hidden_lost_ms != 0 ? v->to->hidden_lost_ms : e.at_ms;
+
+	if (v->to->is_hidden &&
+	    deployment_saw_since(model_deployment(v->m, v->to->deployment_id), noticed_ms) != 0)
+		e.flagged_ms = noticed_ms;
 	if (waited_ms > PONG_LATE_MS)
 		e.state = waited_ms > OVERDUE_MS ? REACH_LOST : REACH_WAITING;
 	v->visit(v->owner, &e);
