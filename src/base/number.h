@@ -42,6 +42,13 @@ static inline int64_t max_i64(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
+/* For times of which 0 means unknown. */
+static inline void keep_earliest(int64_t *first_ms, int64_t ms)
+{
+	if (ms != 0 && (*first_ms == 0 || ms < *first_ms))
+		*first_ms = ms;
+}
+
 /* If the limits cross, `least` wins. */
 static inline int64_t clamp(int64_t value, int64_t least, int64_t most)
 {

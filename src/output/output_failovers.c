@@ -3,7 +3,6 @@
 #include "base/clock.h"
 #include "model/failover/failovers.h"
 #include "output/output_values.h"
-#include "analysis/health/down_since.c"
 #include "base/number.h"
 
 static json_t *since(const struct failover_record *f, int64_t at_ms)

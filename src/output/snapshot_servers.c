@@ -16,6 +16,7 @@
 #include "model/inventory/node_labels.h"
 #include "model/server_kind.h"
 #include "output/report_private.h"
+#include "analysis/health/liveness.h"
 
 #define TOGETHER_MS 5000 /* reports of one failure differ by up to this much */
 #define GAP         2
@@ -151,7 +152,10 @@ static void add_row(struct server_table *t, const struct group *g, const struct 
 	    arena_copy(&t->texts, s->lists_addresses ? node_short_name(s->m, n)
 						     : endpoint_format(&n->addr, addr));
 	r->cells[ROLE] = node_role_label(s->m, n);
-	r->cells[STATE] = node_status_name(node_status(n));
+	r->cells[STATE] = node_status_name(node_status(n) == STATUS_DOWN &&
+						   node_is_running(s->m, n) && n->is_hidden
+					       ? STATUS_UNREACHABLE
+					       : node_status(n));
 	r->cells[NAME] = s->lists_addresses ? NULL : node_label(n, NODE_NAME);
 	if (node_answers(n))
 		r->cells[RELEASE] =

@@ -46,15 +46,15 @@ class Client:
             self.missing = self.acknowledged.difference(members)
             self.truth.set(self.subject, self.complete_at, missing=round(len(self.missing) * WRITE_S, 1))
         elif self.site.day["traffic"] == "evicting":
-            self._forget_evicted(master)
+            self._restore_evicted(master)
         self.audited, self.complete_at = master.process, time.time()
 
-    def _forget_evicted(self, master):
+    def _restore_evicted(self, master):
         """A master may evict the ledger's own key, which is no loss."""
         count = master.call(f"SCARD {self.key}", 0.1)
         if str(count).isdigit() and int(count) < len(self.acknowledged) - len(self.missing):
-            if isinstance(members := master.call(f"SMEMBERS {self.key}", 1), list):
-                self.acknowledged &= self.missing.union(members)
+            if not master.call(f"SADD {self.key} {' '.join(self.acknowledged - self.missing)}", 1).isdigit():
+                self.acknowledged = set(self.missing)  # it refuses writes, so the ledger starts again
 
     def _call(self, command):
         self.stream.write(f"{command}\r\n".encode())

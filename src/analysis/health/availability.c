@@ -504,11 +504,9 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 
 bool availability_needs_ping(const struct node *n)
 {
-	const struct info_facts *f = &n->info;
-	if (!node_answers(n) || n->is_sentinel)
-		return false;
-	return save_fails(f) || append_only_fails(f) ||
-	       (server_is_replica(n) && server_was_unlinked(n));
+	return node_answers(n) && !n->is_sentinel &&
+	       (save_fails(&n->info) || append_only_fails(&n->info) ||
+		(server_is_replica(n) && server_was_unlinked(n)));
 }
 
 bool availability_needs_client_list(const struct node *n, int64_t now_ms)

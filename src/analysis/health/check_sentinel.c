@@ -7,12 +7,17 @@
 #include "analysis/reach/access.h"
 #include "analysis/health/prior_failover.h"
 #include "analysis/state/transition.h"
+#include "analysis/health/peer_report.h"
 
 /* Covers five hello messages, which are sent every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
 
 bool health_down_report_is_critical(const struct model *m, const struct group *g)
 {
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (node_is_hidden(master) && !node_replies(master) && g->view_count > 0)
+		return group_odown_count(m, g) > 0 || !peer_report_is_up(m, master);
 	return !g || g->view_count == 0 || !sentinels_master_is_reachable(m, g) ||
 	       sentinels_may_replace_master(m, g);
 }
@@ -24,7 +29,6 @@ static void find_reported_down(const struct model *m, const struct group *g, int
 	size_t sdown = group_sdown_count(m, g), odown = group_odown_count(m, g);
 	const struct node *master = model_node(m, g->master_id);
 	enum problem_kind kind = PROBLEM_MASTER_CALLED_DOWN;
-	struct problem *p;
 
 	if (!master || !group_master_is_named(m, g) || sdown + odown == 0)
 		return;
@@ -36,10 +40,10 @@ static void find_reported_down(const struct model *m, const struct group *g, int
 		kind = PROBLEM_MASTER_DOWN;
 	else if (sentinels_stuck(m, g, now_ms))
 		kind = PROBLEM_MASTER_STUCK;
-	p = problem_add(list, kind, master, node_down_since(m, master));
+	struct problem *p = problem_add(list, kind, master, node_down_since(m, master));
 	if (sentinels_hide_master(m, g))
 		p->health = HEALTH_CRITICAL;
-	p->of_master = !node_is_connected(master);
+	p->of_master = !node_is_connected(master) && kind != PROBLEM_MASTER_DISPUTED;
 	p->count = (int64_t)sdown;
 	p->of = (int64_t)g->view_count;
 }

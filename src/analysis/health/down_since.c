@@ -2,6 +2,7 @@
 
 #include "analysis/health/peer_report.h"
 #include "analysis/state/transition.h"
+#include "base/number.h"
 
 int64_t node_unresponsive_since(const struct node *n)
 {
@@ -42,12 +43,6 @@ int64_t shard_node_timeout_ms(const struct model *m, const struct group *g)
 		if (n->config[CONFIG_NODE_TIMEOUT] > 0)
 			return n->config[CONFIG_NODE_TIMEOUT];
 	return 0;
-}
-
-static void keep_earliest(int64_t *first_ms, int64_t since_ms)
-{
-	if (since_ms != 0 && (*first_ms == 0 || since_ms < *first_ms))
-		*first_ms = since_ms;
 }
 
 /* Dates the outage from the first master's failure, not from the later cluster_state:fail. */

@@ -31,9 +31,8 @@ const struct problem_row *problem_advice(const struct model *m, const struct pro
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms)
 {
-	struct problem *p;
+	struct problem *p = MEM_APPEND(list->items, list->count, list->cap);
 
-	p = MEM_APPEND(list->items, list->count, list->cap);
 	*p = (struct problem){
 	    .kind = kind,
 	    .health = rows[kind].health,
@@ -139,7 +138,7 @@ static int worst_first(const void *left, const void *right)
 static bool repeats(const struct problem *a, const struct problem *b)
 {
 	return problem_id(a) == problem_id(b) ||
-	       (a->is_access && b->is_access && a->kind == b->kind);
+	       (a->is_access && b->is_access && a->kind == b->kind && !a->group_id == !b->group_id);
 }
 
 void problems_rank(struct problems *list)

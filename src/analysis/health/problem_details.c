@@ -77,6 +77,7 @@ static void node_field(const struct detail *d)
 		     {"denied", n->refused_text ? n->refused_text : ""},
 		     {"link", link_state_name(n->link.state)},
 		     {"kind of", n->is_sentinel ? "Sentinel" : "node"},
+		     {"witness", node_replies(n) ? "redoubt" : "another"},
 		     {"options", connect_advice(d->m, n)},
 		     {"next options", connect_advice_next(n)},
 		     {"former", n->group_id == 0 && node_is_former_master(n)
@@ -530,6 +531,7 @@ static const struct {
     {node_field,
      NODE,
      {"reason", "event reason", "denied", "link", "kind of", "options", "next options", "former"}},
+    {node_field, NODE, {"witness"}},
     {group_field, GROUP, {"master", "a second", "phase", "rival", "rival name", "probe"}},
     {sentinel_view, GROUP, {"replacement", "undiscoverable", "ckquorum", "agreement"}},
     {version, NODE, {"version"}},

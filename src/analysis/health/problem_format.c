@@ -278,7 +278,8 @@ static void write_subject(const struct format_ctx *s, const struct problem *p,
 	if (n && problem_row(p->kind)->of_node) {
 		text_append(out, size, "%s%s ", scope == SCOPE_NAME ? "" : role_of(s->m, g, n),
 			    problem_node_name(s, n, name));
-		if (group_name[0] && !node_is_master_of(s->m, n, g))
+		if (group_name[0] && !node_was_lost_as_master(s->m, n) &&
+		    !node_is_master_of(s->m, n, g))
 			text_append(out, size, "of %s ", group_name);
 	} else if (group_name[0] &&
 		   p->other_id != g->master_id) { /* else the text names the master */

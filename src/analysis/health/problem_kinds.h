@@ -449,8 +449,9 @@ PROBLEM(NETWORK, .name = "network", .event = EVENT_CAUSE, .health = HEALTH_WARNI
 	.words = "[{network}|some servers cannot reach each other]")
 PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .event = EVENT_SDOWN,
 	.health = HEALTH_WARNING,
-	.words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it[; "
-		 "{undiscoverable}]")
+	.words =
+	    "{count} of {of} Sentinels report the master down{for}, but {witness} reaches it[; "
+	    "{undiscoverable}]")
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}")
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,

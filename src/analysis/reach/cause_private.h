@@ -5,6 +5,7 @@
 #include "analysis/reach/cause.h"
 #include "analysis/reach/edges.h"
 #include "analysis/reach/hosts.h"
+#include "base/number.h"
 
 /* A reply proves that a path works only if it is this much newer than the fault. */
 #define PROOF_MARGIN_MS 700
@@ -31,11 +32,5 @@ struct cause_side cause_side_of_hosts(const struct cause_search *s, const bool *
 bool cause_is_logged(const struct cause_search *s, const struct root_cause *c);
 /* True if a wider cause has just ended, whose connections recover one by one (cause_log.c). */
 bool cause_is_aftermath(const struct cause_search *s, enum root_kind kind, int64_t since_ms);
-
-static inline void keep_earliest(int64_t *first_ms, int64_t ms)
-{
-	if (ms != 0 && (*first_ms == 0 || ms < *first_ms))
-		*first_ms = ms;
-}
 
 #endif

@@ -160,7 +160,8 @@ static void note_undecided(struct silence *w, size_t i)
 	const struct node *n = member_at(w->s->m, w->s->d, i);
 	int64_t since_ms = n->link.lost_ms != 0 ? n->link.lost_ms : n->joined_ms;
 
-	if (node_presence(n) == PRESENCE_CLOSED || w->s->m->now_ms - since_ms > PATIENCE_MS)
+	if (node_presence(n) == PRESENCE_CLOSED || (n->is_hidden && w->s->is_running[i]) ||
+	    w->s->m->now_ms - since_ms > PATIENCE_MS)
 		return;
 	keep_earliest(&w->undecided_ms, since_ms);
 	w->s->out->is_pending |= w->servers[i].is_awaited && w->s->hosts.count > 1;

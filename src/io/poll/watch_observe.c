@@ -167,6 +167,8 @@ static bool is_barred(const struct observation *obs)
 static void ask_further(struct entry *e, const struct observation *obs)
 {
 	enum question q = obs->question == ASK_INFO_BRIEF ? ASK_INFO : obs->question;
+	const struct node *n = model_node(e->watch->config.model, e->id);
+	bool may_have_errors = obs->question == ASK_INFO || (q == ASK_INFO && n && n->error_run_count > 0);
 
 	watch_note_settings(e, obs, is_barred(obs));
 	e->relay_refused |= (q == ASK_INFO_CACHE || q == ASK_CLUSTER_SHARDS) && is_barred(obs);
@@ -177,14 +179,14 @@ static void ask_further(struct entry *e, const struct observation *obs)
 		watch_introduce(e);
 		watch_ask_in_doubt(e);
 	}
-	if (obs->question == ASK_INFO || q == ASK_ACL_RULES) /* a brief reply has no new errors */
+	if (may_have_errors || q == ASK_ACL_RULES)
 		watch_ask_culprits(e);
 	watch_note_culprits(e, q, is_barred(obs));
 	if (q == ASK_INFO)
 		watch_look_for_monitor(e);
 	if (q == ASK_INFO || q == ASK_COMMANDS)
 		watch_ask_applications(e);
-	if (obs->question == ASK_INFO || q == ASK_CLUSTER_INFO || q == ASK_CLUSTER_NODES)
+	if (may_have_errors || q == ASK_CLUSTER_INFO || q == ASK_CLUSTER_NODES)
 		watch_ask_users(e);
 	if (q == ASK_USERS)
 		watch_note_users(e, is_barred(obs));

@@ -264,6 +264,31 @@ static void old_master_does_not_know_its_successors_data(void **state)
 	world_end(&w);
 }
 
+static void one_isolated_sentinel_does_not_page_for_a_hidden_master(void **state)
+{
+	struct sentinel_instance lost = instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN);
+	struct world w = untried_world(0);
+
+	(void)state;
+	peers(&w, 26001, 26002, 26003);
+	for (int port = 26002; port <= 26003; port++) {
+		link_up(&w, port);
+		info_sentinel(&w, id_at(&w, port), port);
+	}
+	for (int port = 21001; port <= 21003; port++)
+		link_state(&w, id_at(&w, port), LINK_FAILED, "no connection");
+	tick(&w, 9000);
+	lost.last_ping_reply_ms = lost.last_ok_ping_reply_ms = 8000;
+	masters(&w, 26001, 21001, 0, 0);
+	masters(&w, 26002, 21001, 0, 0);
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26003), NULL, &lost, 1);
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	lost.flags |= SFLAG_O_DOWN;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26002), NULL, &lost, 1);
+	assert_int_equal(line_of(&w).health, HEALTH_CRITICAL);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -271,6 +296,7 @@ int main(void)
 	    cmocka_unit_test(limited_access_is_listed_once),
 	    cmocka_unit_test(resync_shows_that_an_unreachable_master_runs),
 	    cmocka_unit_test(old_master_does_not_know_its_successors_data),
+	    cmocka_unit_test(one_isolated_sentinel_does_not_page_for_a_hidden_master),
 	    cmocka_unit_test(flagged_old_master_may_load_silently),
 	    cmocka_unit_test(silent_load_shows_beside_another_warning),
 	    cmocka_unit_test(outdated_peer_does_not_clear_a_loading_master),
