@@ -207,7 +207,7 @@ enum style_role health_tint(enum health h)
 enum health node_row_health(const struct model *m, const struct node *n, enum health h)
 {
 	enum node_status status = node_status(n);
-	bool dead = status == STATUS_DOWN ||
+	bool dead = (status == STATUS_DOWN && (!n->is_hidden || n->hidden_lost_ms != 0)) ||
 		    (status == STATUS_UNREACHABLE && node_lost_since(n) != 0 && !peer_report_is_up(m, n));
 
 	return h == HEALTH_WARNING && dead ? HEALTH_CRITICAL : h;
