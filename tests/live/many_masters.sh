@@ -45,12 +45,12 @@ told() {
 	jq -e -n --arg subject "$1" 'first(inputs | select(.event == "+disagreement" and .subject == $subject))' "$WORK/events"
 }
 
-# answered PORT: has it answered SENTINEL MASTERS since the last look? Nothing else is that long.
+# answered PORT: has it answered SENTINEL MASTERS since the last look? The rest of a round has 460 bytes per name.
 SENT=0
 answered() {
 	local before=$SENT
 	SENT=$(scli "$1" info stats | tr -d '\r' | sed -n 's/^total_net_output_bytes://p')
-	[ $((SENT - before)) -gt $((NAMES * 500)) ]
+	[ $((SENT - before)) -gt $((NAMES * 600)) ]
 }
 
 # rests PORT: it is asked every 10 s instead of every 2 s, and was just now: the next time would be late.

@@ -361,6 +361,7 @@ def data_promoted_replica_listed_twice(site):
     run_id = re.search(r"run_id:(\w+)", replica.call("INFO"))[1]
     for server in sentinels:
         server.wait("SENTINEL REPLICAS mymaster", f"{run_id}.*{run_id}")
+        server.call("SENTINEL SET mymaster down-after-milliseconds 90000")  # a master that is down blocks the reset
     site.shows("second entry", "<Esc><Esc>1!")
     other.call("CONFIG SET masterauth wrong")  # prolongs the failover
     sentinels[0].call("SENTINEL SET mymaster parallel-syncs 2")
