@@ -13,6 +13,7 @@
 #include "model/store.h"
 #include "model/replication/second_master.h"
 #include "analysis/state/server_state.h"
+#include "model/contact.h"
 
 /* A flush is shown only briefly: it is either intended or soon noticed. */
 #define DELETED_SHOWN_MS 300000
@@ -386,8 +387,12 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	if (!old || (node_says_master(old) && old->copy.replaced.at_ms == 0))
 		return;
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
-	verdict = copy_verdict(set, &master->copy.held,
-			       (struct loss_evidence){.replaced_ms = master->role_ms});
+	verdict =
+	    copy_verdict(set, &master->copy.held,
+			 (struct loss_evidence){
+			     .replaced_ms = master->role_ms,
+			     .is_unseen = contact_gap_start(model_deployment(m, g->deployment_id),
+							    old->role_ms) != 0});
 	/* Only new writes are lost if it restarted empty, or the new master has its earlier data. */
 	bool has_only_those = !copy_fork(&master->copy.held, set) &&
 			      set->written_ms > master->role_ms && set->changed_after.stream != 0 &&

@@ -61,7 +61,7 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 		else if (s.on_host && !nodes_share_host(s.on_host, n))
 			s.on_host = NULL;
 		s.is_outage_older |= (node_is_hidden(n) && (is_down || d->cluster)) ||
-				     (is_down && d->cluster && n->info_at_ms == 0);
+				     (n && is_down && d->cluster && n->info_at_ms == 0);
 		s.is_outage_older |=
 		    d->groups[i]->writes.refused && d->groups[i]->writes.since_ms == 0 && n &&
 		    (d->cluster || (node_lost_since(n) != 0 && !n->link.lost_with_all));

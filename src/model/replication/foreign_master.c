@@ -18,6 +18,10 @@ static bool becomes_foreign_replica(const struct model *m, const struct node *n,
 
 	if (n->info.role != ROLE_MASTER || n->info.keys <= 0 || !d || d->kind != KIND_REPLICATION)
 		return false;
+	/* A replaced master is due to be demoted, perhaps with a name that only the servers resolve. */
+	if (!node_is_master_of(m, n, model_group(m, n->group_id)) &&
+	    !endpoint_is_numeric(&f->master))
+		return false;
 	upstream = node_by_addr(m, &f->master);
 	return n->watchers == 0 && strcmp(f->run_id, n->info.run_id) == 0 &&
 	       endpoint_is_set(&f->master) && !(upstream && upstream->deployment_id == d->id);
