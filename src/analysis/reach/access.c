@@ -16,7 +16,7 @@ static bool is_barred(const struct node *n)
 	       (node_connect_fails(n) && !n->is_target);
 }
 
-/* One Sentinel's reply suffices, because a partition may separate n from the others. */
+/* True if n runs, or replies to any Sentinel. A partition may separate it from the others. */
 static bool is_seen_running(const struct model *m, const struct node *n)
 {
 	struct peer_report report;
