@@ -332,6 +332,7 @@ static const struct golden_case golden_cases[] = {
 	{ "resync-stuck-80", "hosts/stuck-resync", "+resync", 1, 30000, 80, 24, MONO, "", 0 },
 	{ "resync-refuses-reads-80", "hosts/stuck-resync", "+restarted", 1, 8000, 80, 24, MONO, "", 0 },
 	{ "late-return-map-80", "hosts/late-return", NULL, 0, 3000, 80, 24, MONO, "2", 0 },
+	{ "late-return-quorum-80", "hosts/late-return", NULL, 0, 3000, 80, 24, COLOUR, "6", 0 },
 	{ "late-return-80", "hosts/late-return", NULL, 0, 3000, 80, 24, MONO, "", 0 },
 
 	/* --- an ordinary routine leaves no warning behind -------------------------------------------- */

@@ -135,7 +135,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 	text_format(text, sizeof(text), "%s%s%s  %s%s", g->name,
 		    strcmp(g->name, master) == 0 ? "" : "  ",
 		    strcmp(g->name, master) == 0 ? "" : master,
-		    a.split_brain ? "SPLIT BRAIN: " : "",
+		    a.split_brain && !agree_awaits_demotion(c, g, &a) ? "SPLIT BRAIN: " : "",
 		    a.split_brain ? a.text
 		    : open	       ? verdict.text[0] ? verdict.text : "ok"
 				  : r.text);

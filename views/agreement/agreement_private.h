@@ -81,6 +81,8 @@ void agree_text_add(struct agree_view *t, enum agree_about about, uint32_t group
     __attribute__((format(printf, 8, 9)));
 
 /* agreement_verdicts.c: the parts of one master's text. */
+/* True if the second master is idle, and the Sentinels are about to demote it. */
+bool agree_awaits_demotion(const struct view_context *c, const struct group *g, const struct agreement *a);
 void agree_verdicts_add(struct agree_view *t, const struct view_context *c, const struct group *g);
 void agree_replicas_add(struct agree_view *t, const struct view_context *c, const struct group *g);
 void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const struct group *g);

@@ -11,6 +11,7 @@
 #include "model/cluster/agreement_cluster.h"
 #include "analysis/failover/forecast.h"
 #include "analysis/replication/agreement_set.h"
+#include "analysis/state/server_state.h"
 #include "views/agreement/agreement_private.h"
 #include "analysis/failover/readiness_votes.h"
 
@@ -155,6 +156,9 @@ static void agree_table_cell(const struct agree_view *t, const struct view_conte
 	case KIND_CLUSTER:
 		agreement_cluster_cell(n, (enum cluster_agreement_field)field, &cell);
 		cell_take(out, &cell, field == CLUSTER_AGREE_STATE);
+		/* Its last "ok" would read as the state of the node. */
+		if (field == CLUSTER_AGREE_STATE && cell.known && (s->silent || server_is_loading(n)))
+			text_format(out->text, sizeof(out->text), "%s", server_is_loading(n) ? "loading" : "silent");
 		break;
 	default:
 		g = model_group(c->model, t->table.group_id);

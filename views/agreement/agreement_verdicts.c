@@ -7,6 +7,7 @@
 #include "base/units.h"
 #include "model/cluster/agreement_cluster.h"
 #include "model/lost_writes/lost_writes.h"
+#include "model/replication/second_master.h"
 #include "analysis/failover/successor.h"
 #include "analysis/failover/readiness.h"
 #include "analysis/replication/lag.h"
@@ -47,6 +48,16 @@ static void named_by_add(struct agree_view *t, const struct view_context *c, con
 	}
 	agree_text_add(t, ABOUT_SPLIT, g->id, g->views[at].sentinel_id, STYLE_CRITICAL, -1, 2, "%s%s: master for%s",
 		       endpoint_format(master, addr), named && node_says_master(named) ? " (runs as master)" : "", who);
+}
+
+bool agree_awaits_demotion(const struct view_context *c, const struct group *g, const struct agreement *a)
+{
+	struct stray_master stray;
+
+	if (a->masters_differ || !stray_master_of(c->model, g, &stray))
+		return false;
+	struct problem lead = node_lead(c->model, model_node(c->model, stray.node_id), c->now_ms);
+	return problem_is_demotion(&lead);
 }
 
 static void split_add(struct agree_view *t, const struct view_context *c, const struct group *g,
@@ -273,7 +284,10 @@ void agree_verdicts_add(struct agree_view *t, const struct view_context *c, cons
 	size_t dissents = 0;
 
 	agreement_of(c->model, g, c->now_ms, &a);
-	if (a.split_brain)
+	if (a.split_brain && agree_awaits_demotion(c, g, &a))
+		agree_text_add(t, ABOUT_SPLIT, g->id, g->master_id, STYLE_WARNING, GLYPH_WARNING, 0,
+			       "%s, which is about to become a replica; no client write seen", a.text);
+	else if (a.split_brain)
 		split_add(t, c, g, &a);
 	readiness_add(t, c, g, a.split_brain);
 	forecast_add(t, c, g);

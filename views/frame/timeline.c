@@ -249,13 +249,13 @@ static void draw_two_rows(const struct pane *p, const struct view_context *c)
 {
 	const struct timeline *t = c->timeline;
 	struct pane row = pane_sub(p, 0, 0, 1, p->width), words = pane_sub(p, 1, 0, 1, p->width), strip;
-	int left = row.width < TWO_CLOCKS_LEAST ? 0 : CLOCK_COLUMNS + 2;
-	int right = draw_end(&row, row.width - left, t);
 	char clock[CLOCK_ISO_BYTES];
+	int columns = text_width(clock_format_dated(t->begin_wall_ms, t->end_wall_ms, clock));
+	int left = row.width < TWO_CLOCKS_LEAST ? 0 : columns + 2;
+	int right = draw_end(&row, row.width - left, t);
 
 	if (left > 0)
-		pane_text(&row, 0, 1, CLOCK_COLUMNS, STYLE_TEXT,
-			  clock_format_hms(t->begin_wall_ms, clock));
+		pane_text(&row, 0, 1, columns, STYLE_TEXT, clock);
 	strip = pane_sub(&row, 0, left, 1, row.width - left - right);
 	draw_strip(&strip, t);
 	draw_words(&words, c);

@@ -432,7 +432,7 @@ void node_cell_text(const struct node_row *row, enum node_column column, char *o
 	int64_t value = info->has_value ? row->values[column] : 0;
 
 	out[0] = '\0';
-	if (value == FACT_UNKNOWN)
+	if (value == FACT_UNKNOWN && column != COLUMN_ROLE)
 		put_text(out, "?");
 	else if (value != VALUE_NONE && is_outdated(row, column))
 		put_text(out, "-");

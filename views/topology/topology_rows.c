@@ -361,7 +361,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 		fill_state(row, c, n, g, &list);
 	else
 		fill_trouble(row, c, n, &list);
-	row->role_text = arena_format(row->texts, "%s%s", row->role == ROLE_UNKNOWN && !row->old_master ? "?" : node_role_label(c->model, n),
+	bool has_role = row->role != ROLE_UNKNOWN || row->old_master || node_was_lost_as_master(c->model, n);
+	row->role_text = arena_format(row->texts, "%s%s", has_role ? node_role_label(c->model, n) : "?",
 				      row->odd_role ? "!" : "");
 	row->brief = brief_state(row, c, n, problems_worst(&list));
 	problems_free(&list);

@@ -1,6 +1,7 @@
 /* The time line of a replay: marks, where one is, clicks, and what is left of it on small screens. */
 #include "config.h"
 
+#include "base/clock.h"
 #include "views/frame/timeline.h"
 #include "tests/unit/helpers/worlds.h"
 
@@ -74,6 +75,21 @@ static void test_marks(void **state)
 	free(text);
 	text = draw(&c, 2, 60, false, NULL);
 	assert_has(text, "·━━━┃─────✖─────────F─────────•────────◐");
+	free(text);
+	model_free(w.m);
+}
+
+static void test_start_on_another_day(void **state)
+{
+	struct world w = shown_set();
+	struct timeline t = an_hour();
+	struct view_context c = context_of(&w, &t);
+	char start[CLOCK_ISO_BYTES], *text;
+
+	(void)state;
+	t.end_wall_ms = t.now_wall_ms = (int64_t)48 * HOUR_MS;
+	text = draw(&c, 2, 80, true, NULL);
+	assert_has(text, clock_format_day_hms(t.begin_wall_ms, start) + strlen("YYYY-"));
 	free(text);
 	model_free(w.m);
 }
@@ -206,7 +222,8 @@ static void test_any_size(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_marks),	      cmocka_unit_test(test_clicks),
+		cmocka_unit_test(test_marks),	      cmocka_unit_test(test_start_on_another_day),
+	    cmocka_unit_test(test_clicks),
 		cmocka_unit_test(test_states),	      cmocka_unit_test(test_event_at_hand),
 		cmocka_unit_test(test_damage),	      cmocka_unit_test(test_any_size),
 	};

@@ -39,6 +39,29 @@ static void test_down_master_has_word_and_role(void **state)
 	model_free(w.m);
 }
 
+static void test_master_that_was_replaced_before_the_start(void **state)
+{
+	struct world w = world_new();
+	char *text;
+
+	(void)state;
+	target(&w, 7002);
+	link_up(&w, 7002);
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "");
+	cluster_nodes(&w, 7002,
+		      LINE_MASTER(CID2, 7002, "myself,", "", 2, " 0-16383")
+			  LINE_MASTER(CID1, 7001, "", ",fail", 1, ""));
+	link_state(&w, id_at(&w, 7001), LINK_FAILED, "Connection refused");
+	text = draw_fresh(&topology_view, &w, "", 22, 80);
+	assert_has(line_with(text, "✖ 7001"), "old master");
+	assert_lacks(text, "role and master not known");
+	free(text);
+	text = draw_fresh(&nodes_view, &w, "", 22, 80);
+	assert_has(line_with(text, "✖ 7001"), "old master");
+	free(text);
+	model_free(w.m);
+}
+
 static void test_no_quorum_says_why(void **state)
 {
 	struct world w = shown_set();
@@ -373,6 +396,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_down_master_has_word_and_role),
+	    cmocka_unit_test(test_master_that_was_replaced_before_the_start),
 	    cmocka_unit_test(test_no_quorum_says_why),
 	    cmocka_unit_test(test_chains_and_cycles),
 	    cmocka_unit_test(test_second_master_is_marked),
