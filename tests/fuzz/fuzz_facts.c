@@ -84,8 +84,9 @@ void fuzz_check_message(const struct sentinel_message *f)
 	fuzz_check_endpoint(&f->master);
 	fuzz_check_endpoint(&f->new_master);
 	check_count(f->epoch);
-	FUZZ_ASSERT(f->instance_type[0] == '\0' ||
-		    (endpoint_is_set(&f->addr) && endpoint_is_set(&f->master)));
+	FUZZ_ASSERT(f->instance_type[0] == '\0' || endpoint_is_set(&f->master));
+	/* A replica or Sentinel has no address if its name does not resolve, or its port is 0. */
+	FUZZ_ASSERT(strcmp(f->instance_type, "master") != 0 || endpoint_is_set(&f->addr));
 	FUZZ_ASSERT(!endpoint_is_set(&f->new_master) || endpoint_is_set(&f->master));
 }
 
