@@ -152,6 +152,14 @@ let_role_go() {
 	cli "$1" acl setuser default +@all >/dev/null
 }
 
+# redoubt follows a failover for about twice this time.
+set_failover_timeout() {
+	local port
+	for port in "${S[@]}"; do
+		scli "$port" sentinel set mymaster failover-timeout "$1" >/dev/null
+	done
+}
+
 # Sets asked: the Sentinel on the sheet.
 note_asked() {
 	asked=$(dialog_target) && [ -n "$asked" ]
@@ -183,6 +191,7 @@ LOG=$WORK/watcher.log watcher_start --read-only --no-keep-writes "${S[@]/#/127.0
 
 # --- what it says, and a failover to its end -----------------------------------------------------------
 
+set_failover_timeout 60000
 start 80x24
 check "80x24: the sheet opens" open_sheet
 safe_comes_first() {
@@ -203,11 +212,10 @@ check "further down: quorum as each Sentinel sees it" scrolled_has "${S[2]} quor
 check "the prompt stays" wait_dialog "$(prompt_for mymaster)"
 keep_role "$master"
 submit mymaster
-check "the steps, in ms" wait_dialog 'elected [0-9]+ ms .*selected [0-9]+ ms .*writable [0-9]+ ms' 120
+check "the steps, in ms" wait_dialog 'elected [0-9]+ ms .*selected [0-9]+ ms' 120
 check "the progress has outgrown the dialog" wait_dialog 'PgDn|PgUp'
 check "it is shown from the top, although the confirmation was scrolled" screen_lacks PgUp
 check "the old master still takes writes, counted" wait_dialog "$master .*$LOSING_WRITES.* [0-9.]+ k?B"
-expect_fact "all Sentinels name the new one" "[master.agreement.views[].master] == [($R1, $R1, $R1) | address]"
 check "left while it is followed" leave_sheet
 expect_fact "the old master raises an alert" "any(.alerts[]; .problem == \"second-master\" and .addr == ($master | address))"
 screen_keys f
@@ -216,10 +224,13 @@ check "and asks for no new confirmation" screen_lacks "$PROMPT|$BLOCKED"
 check "it is not verified before the old master is demoted" eval '! action_event failover verified'
 let_role_go "$master"
 check "verified when the old master is demoted" action_ends failover verified "127.0.0.1:$R1 .*3 of 3"
+expect_fact "all Sentinels name the new one" "[master.agreement.views[].master] == [($R1, $R1, $R1) | address]"
 expect_fact "replicas are attached" "replica($R2) | .upstream == ($R1 | address) and .link == \"up\""
 check "the dialog shows when the old master was demoted" scrolled_has "$master $DEMOTED [0-9]"
+check "and when the new one became writable" scrolled_has 'writable [0-9]+ ms'
 wait_equal 60 "it is so: the old master is a replica" slave role_of "$master"
 leave_sheet
+set_failover_timeout 10000
 
 # --- somebody else's --------------------------------------------------------------------------------
 
