@@ -144,12 +144,17 @@ static struct data_set reloaded_set(const struct model *m, const struct copy_rec
 {
 	struct data_set set = copy_record_last_seen(m, r);
 	int64_t growth = written_aof_bytes(r, f);
+	int64_t idle_bytes =
+	    f->mode == MODE_CLUSTER ? REPL_PING_BYTES : IDLE_BYTES_PER_MS * unseen_ms(m);
 	/* If a master's growth is from after its restart, it leads past what its replicas have. */
 	bool is_of_old_stream = f->role == ROLE_REPLICA ||
 				(lacks_backlog(f) && !set.is_outdated && set.written_ms != 0);
 	bool was_in_flight =
 	    set.is_original && !set.is_outdated && growth <= set.rate * DEFAULT_UNSEEN_MS / 1000;
 
+	/* A replica's AOF shows all that it received after the last poll, except heartbeats. */
+	if (!set.is_original && set.lineage[0].margin > idle_bytes)
+		set.lineage[0].margin = idle_bytes;
 	set.is_open = f->aof_size_bytes > r->aof_bytes;
 	set.is_outdated &= growth > 0;
 	if (growth > 0 && is_of_old_stream && !was_in_flight) {

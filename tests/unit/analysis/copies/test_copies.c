@@ -78,6 +78,25 @@ static void servers_lost_together_under_load_are_equal(void **state)
 	}
 }
 
+static void a_reloaded_aof_shows_what_its_replica_missed(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		for (int missed_s = 0; missed_s <= 1; missed_s++) {
+			start(kind, PERSISTS_AOF);
+			outage_fail(&o, 2, IS_OFF);
+			outage_fail(&o, 1, IS_OFF);
+			write_for(missed_s, 0);
+			outage_fail(&o, 0, IS_OFF);
+			outage_run(&o, 6);
+			outage_start(&o, 1, AS_CONFIGURED);
+			outage_run(&o, 3);
+			assert_int_equal(order(1, 0), missed_s > 0 ? COPY_OLDER : COPY_EQUAL);
+		}
+	}
+}
+
 static void seconds_of_missed_writes_are_not_in_flight(void **state)
 {
 	(void)state;
@@ -954,6 +973,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(servers_lost_together_under_load_are_equal),
 	    cmocka_unit_test(seconds_of_missed_writes_are_not_in_flight),
+	    cmocka_unit_test(a_reloaded_aof_shows_what_its_replica_missed),
 	    cmocka_unit_test(overwriting_a_server_overwrites_its_replicas),
 	    cmocka_unit_test(a_hung_replica_with_newer_data_is_named),
 	    cmocka_unit_test(pings_do_not_make_a_copy_older),
