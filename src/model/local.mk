@@ -93,6 +93,7 @@ libmodel_a_SOURCES += \
 	src/model/failover/failovers_initiator.c \
 	src/model/failover/failovers_loss.c \
 	src/model/failover/failovers_members.c \
+	src/model/failover/failovers_result.c \
 	src/model/failover/failovers_sentinel.c \
 	src/model/failover/failovers_stall.c \
 	src/model/failover/failovers_store.h \
