@@ -42,6 +42,7 @@ struct problem_row {
 	bool affects_clients;
 	/* An unfinished switchover can cause the problem; the advice is then to run :repair. */
 	bool is_repairable;
+	bool needs_patience; /* `todo` is to wait, so the status line shows it as a note */
 	const char *words;
 	const char *line;  /* the problem's text for the status line, including the server's name */
 	const char *brief; /* a short form of the text, for narrow screens */

@@ -94,7 +94,7 @@ SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "wait[{in full} for the end of the resync]", .load = LOAD_SURVIVES_FAILOVER,
-     .cause = "a full resync",
+     .cause = "a full resync", .needs_patience = true,
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
@@ -128,20 +128,17 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its host or the network",
      .detail = "{node} answers[ up to {wait}] late, and has little to do")
 
-/*
- * Defines the problem for a master that is stalled now. `suspect` is the likely cause, guessed from
- * the master's earlier activity.
- */
-#define STILL(id, row_name, suspect, advice)                                                       \
+/* A master that is stalled now. `suspect` is the likely cause, by its earlier activity. */
+#define STILL(id, row_name, suspect, ...)                                                          \
 	NODE_PROBLEM(                                                                              \
 	    SLOW_##id, .name = "slow-" row_name, .state = "SLOW", .alert = ALERT_SLOW,             \
 	    .health = HEALTH_WARNING, .affects_clients = true, .load = LOAD_SURVIVES_FAILOVER,     \
 	    .words = "stalled{for}, likely " suspect "[; {todo}]",                                 \
-	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), .todo = (advice))
+	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), __VA_ARGS__)
 
-STILL(AGAIN, "again", "{command}[ by {name}]", STOP_THEM)
-STILL(SCRIPT, "script", "a script",
-      "wait[{in full}: it can be stopped once the server answers BUSY]")
+STILL(AGAIN, "again", "{command}[ by {name}]", .todo = STOP_THEM)
+STILL(SCRIPT, "script", "a script", .needs_patience = true,
+      .todo = "wait[{in full}: it can be stopped once the server answers BUSY]")
 
 NODE_WARNING(
     SLOW_NETWORK, .name = "slow-network", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,

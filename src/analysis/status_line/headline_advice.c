@@ -61,7 +61,7 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	h->step_count = 0;
 	for (size_t i = 0; i < plan->step_count; i++)
 		h->step_count += plan->steps[i].kind != PLAN_WAIT;
-	h->waits = step.kind == PLAN_WAIT;
+	h->waits = step.kind == PLAN_WAIT || problem_row(step.about.kind)->needs_patience;
 	h->promotes = step.kind == PLAN_PROMOTE;
 	h->names_dead = step.kind == PLAN_START || step.kind == PLAN_RECONNECT;
 	h->about = step.about;

@@ -116,7 +116,7 @@ bool headline_failover_running(struct headline_ctx *t)
 		return false;
 	/* Clients learn of the new master from the leader before the other Sentinels do. */
 	if (!f || !group_failover_running(t->m, t->g, t->now_ms) ||
-	    f->step_ms[STEP_SWITCHED] != 0 ||
+	    f->step_ms[STEP_SWITCHED] != 0 || failover_is_inferred(f) ||
 	    (f->new_master_id == 0 && f->old_master_id != t->g->master_id) ||
 	    (!t->is_of_group && t->verdict->health != HEALTH_CRITICAL &&
 	     !failover_is_switchover(f) &&

@@ -535,7 +535,8 @@ void headline_word(struct headline_ctx *t)
 	const struct group *loser = has_standing && t->is_for_screen && h->health != HEALTH_UNKNOWN
 					? data_loss_unacknowledged(t->d)
 					: NULL;
-	bool is_of_kept = kept && h->topic == HEADLINE_HEALTHY && (!t->change || t->g == keeper);
+	bool is_of_kept = kept && h->topic == HEADLINE_HEALTHY && !t->line.names_old_master &&
+			  (!t->change || t->g == keeper);
 	bool is_of_loss = loser && !kept && h->health == HEALTH_OK && !t->change;
 
 	t->blocker = is_whole ? headline_unprotected(t) : NULL;

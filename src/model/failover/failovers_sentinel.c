@@ -85,14 +85,14 @@ static bool is_a_replica_now(const struct model *m, uint32_t old_master_id)
 static enum failover_cause cause_of(const struct model *m, const struct failover_record *f,
 				    const struct sentinel_view *v)
 {
-	if ((v != NULL && v->facts.flags & SFLAG_FORCE_FAILOVER) || is_a_replica_now(m, f->old_master_id))
+	uint32_t flags = v != NULL ? v->facts.flags : 0;
+	if (flags & (SFLAG_FORCE_FAILOVER | SFLAG_COORDINATED_FAILOVER) || is_a_replica_now(m, f->old_master_id))
 		return CAUSE_MANUAL;
 	/* sentinel.c:sentinelStartFailoverIfNeeded wants O_DOWN; SENTINEL FAILOVER does not. */
-	if (f->step_ms[STEP_ODOWN] != 0 || (v != NULL && v->facts.flags & SFLAG_O_DOWN))
+	if (f->step_ms[STEP_ODOWN] != 0 || flags & SFLAG_O_DOWN)
 		return CAUSE_CRASH;
-	/* The leader loses O_DOWN when the others switch, so a failover that is found late has only S_DOWN. */
-	if (contact_gap_start(model_deployment(m, f->deployment_id), m->now_ms) != 0 ||
-	    (v != NULL && v->facts.flags & SFLAG_S_DOWN && v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS))
+	/* The leader loses O_DOWN when the others switch or the master returns, so only the start is evidence. */
+	if (contact_gap_start(model_deployment(m, f->deployment_id), m->now_ms) != 0 || flags & SFLAG_FAILOVER_IN_PROGRESS)
 		return CAUSE_UNKNOWN;
 	return CAUSE_MANUAL;
 }
@@ -479,6 +479,12 @@ void failovers_message(struct model *m, struct group *g, struct node *sentinel, 
 static void note_state(struct model *m, struct failover_record *f, const struct node *sentinel,
 		       enum failover_phase phase)
 {
+	const struct deployment *d = deployment_get(m, f->deployment_id);
+	/* The promotion happened before redoubt started. */
+	if (phase == PHASE_RECONF && f->phase == PHASE_NONE && d->gap_count == 0 && !deployment_saw_since(d, m->now_ms)) {
+		f->origin = FAILOVER_INFERRED_BEFORE;
+		f->gap_ms = m->now_ms;
+	}
 	set_phase(m, f, phase);
 	bool heard = sentinel->event_link.state == LINK_UP && failover_begin_ms(f) != 0;
 	if (!heard && f->step_ms[begun[phase]] == 0)
@@ -559,10 +565,16 @@ void failover_sentinel_settle(struct model *m, struct failover_record *f, const 
 			      enum question q)
 {
 	const struct group *g = model_group(m, f->group_id);
+	const struct sentinel_view *v = g != NULL && n->is_sentinel ? group_view(g, n->id) : NULL;
+	/* After a late start, only the leader's list of replicas shows its choice. */
+	for (size_t i = 0; v != NULL && q == ASK_SENTINEL_REPLICAS && f->new_master_id == 0 && i < v->replica_count; i++) {
+		const struct node *chosen = node_get(m, v->replicas[i].node_id);
+		if (chosen != NULL && v->replicas[i].facts.flags & SFLAG_PROMOTED && f == open_of(m, g, n))
+			failover_set_new_master(m, f, chosen);
+	}
 	if (q != ASK_SENTINEL_MASTERS || g == NULL || f->phase == PHASE_ABORTED ||
 	    f->new_master_id == 0 || f->step_ms[STEP_SWITCHED_ALL] != 0)
 		return;
-	const struct sentinel_view *v = group_view(g, n->id);
 	const struct node *named = v != NULL ? node_by_addr(m, &v->facts.addr) : NULL;
 	if (n->event_link.state != LINK_UP && named != NULL &&
 	    failover_same_node(m, f->new_master_id, named->id))

@@ -289,9 +289,82 @@ static void one_isolated_sentinel_does_not_page_for_a_hidden_master(void **state
 	world_end(&w);
 }
 
+static void report_failover(struct world *w, const char *step, uint32_t flags)
+{
+	struct sentinel_instance master =
+	    instance("mymaster", 21001, SFLAG_MASTER | SFLAG_FAILOVER_IN_PROGRESS | flags);
+
+	text_format(master.failover_state, sizeof(master.failover_state), "%s", step);
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, 26001), NULL, &master, 1);
+}
+
+static void failover_found_in_a_reply_is_manual_only_by_its_flag(void **state)
+{
+	const uint32_t flags[] = {0, SFLAG_FORCE_FAILOVER, SFLAG_COORDINATED_FAILOVER};
+
+	(void)state;
+	for (size_t i = 0; i < 3; i++) {
+		struct world w = sentinel_world();
+
+		tick(&w, 5000);
+		report_failover(&w, "wait_promotion", flags[i]);
+		assert_int_equal(model_failover_at(w.m, 0)->cause == CAUSE_MANUAL, flags[i] != 0);
+		world_end(&w);
+	}
+}
+
+static void leader_that_only_repoints_replicas_hides_no_crash(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	report_failover(&w, "reconf_slaves", SFLAG_FORCE_FAILOVER);
+	replicas(&w, 26001, 21002, SFLAG_PROMOTED, 21003, 0);
+	assert_int_equal(model_failover_at(w.m, 0)->new_master_id, id_at(&w, 21002));
+	info_master(&w, 21002, 5000, LISTED(0, 21001, 5000));
+	info_replica(&w, 21001, 21002, 5000);
+	for (int port = 26002; port <= 26003; port++)
+		masters(&w, port, 21002, 1, 0);
+	link_refused(&w, 21003);
+	tick(&w, 1000);
+	assert_has(line_of(&w).text, "21003");
+	assert_null(strstr(line_of(&w).text, "replacing"));
+	assert_true(failover_is_inferred(model_failover_at(w.m, 0)));
+	world_end(&w);
+}
+
+static void replica_that_dies_in_its_first_sync_is_not_retired(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	link_up(&w, 21002);
+	for (int s = 0; s < 200; s++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+		info_replica(&w, 21002, 21001, 5000);
+		if (s != 100)
+			continue;
+		info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 0));
+		link_up(&w, 21003);
+		info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 1,
+				"master_link_status:down\r\nmaster_sync_in_progress:1\r\n");
+		link_refused(&w, 21003);
+	}
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
+	assert_has(line_of(&w).text, "21003");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(failover_found_in_a_reply_is_manual_only_by_its_flag),
+	    cmocka_unit_test(leader_that_only_repoints_replicas_hides_no_crash),
+	    cmocka_unit_test(replica_that_dies_in_its_first_sync_is_not_retired),
 	    cmocka_unit_test(untried_server_gets_no_order),
 	    cmocka_unit_test(limited_access_is_listed_once),
 	    cmocka_unit_test(resync_shows_that_an_unreachable_master_runs),
