@@ -372,10 +372,6 @@ static bool is_unknown_old_master(const struct model *m, const struct group *g,
 			 fact_add(f->role_reported_time_ms, SAME_MOMENT_MS) ||
 		     !e->run_id[0] || e->role_reported == ROLE_MASTER))
 			return false;
-	for (size_t i = 0; (d = model_next_deployment(m, &i));)
-		if (d->kind == KIND_UNKNOWN && d->profile == m->scope && d->member_count > 0 &&
-		    !node_replies(member_at(m, d, 0)))
-			return false;
 	return v && v->facts.config_epoch > 0 && f->role_reported_time_ms > 0 &&
 	       m->now_ms - f->role_reported_time_ms < started_ms;
 }

@@ -246,6 +246,23 @@ static void nameless_old_master_has_one_row_in_any_order(void **state)
 	world_end(&w);
 }
 
+static void closed_target_does_not_hide_the_nameless_old_master(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance entry = unresolved(":6379", SFLAG_SLAVE | SFLAG_S_DOWN);
+
+	(void)state;
+	entry.role_reported_time_ms = 500;
+	target(&w, 21001);
+	link_refused(&w, 21001);
+	link_state(&w, target(&w, 26001), LINK_UP, NULL);
+	info_sentinel(&w, id_at(&w, 26001), 26001);
+	masters(&w, 26001, 21002, 9, 0);
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &entry, 1);
+	assert_int_equal(group_of(&w, 21002)->member_count, 2);
+	world_end(&w);
+}
+
 static void answer_at_front(struct world *w, int run, const char *list)
 {
 	w->now += 1000;
@@ -307,6 +324,7 @@ int main(void)
 	    cmocka_unit_test(address_follows_the_listed_run_id),
 	    cmocka_unit_test(nameless_entry_is_the_stopped_old_master),
 	    cmocka_unit_test(nameless_old_master_has_one_row_in_any_order),
+	    cmocka_unit_test(closed_target_does_not_hide_the_nameless_old_master),
 	    cmocka_unit_test(promoted_replica_behind_one_address_has_one_row),
 	    cmocka_unit_test(lone_master_has_no_replicas_to_find),
 	};
