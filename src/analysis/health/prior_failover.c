@@ -205,10 +205,10 @@ static const struct node *find_old_master(const struct model *m, const struct gr
 		best = trace > best ? trace : best;
 	}
 	/* A replica can restart or die too, so these traces do not outweigh the next weaker one. */
-	return (best == TRACE_RESTARTED || best == TRACE_NEVER_ANSWERED) &&
-		       (traces & 1U << (best - 1))
-		   ? NULL
-		   : old;
+	if (best == TRACE_RESTARTED || best == TRACE_NEVER_ANSWERED)
+		return traces & 1U << (best - 1) ? NULL : old;
+	/* redoubt's own replication streams count as partial resyncs, also on a replica. */
+	return old && best == TRACE_SERVED_REPLICAS && old->info.sync_full <= 0 ? NULL : old;
 }
 
 /* CLUSTER RESET leaves a second replication id too, but no votes, and no replica can continue. */

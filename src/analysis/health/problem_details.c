@@ -81,7 +81,7 @@ static void node_field(const struct detail *d)
 		     {"options", connect_advice(d->m, n)},
 		     {"next options", connect_advice_next(n)},
 		     {"former", n->group_id == 0 && node_is_former_master(n)
-				    ? ", former master, no slots"
+				    ? ", old master, no slots"
 				    : ""}};
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)

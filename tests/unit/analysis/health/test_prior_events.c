@@ -5,8 +5,10 @@
 #include "model/load/slow_log_facts.h"
 #include "analysis/status_line/headline.h"
 #include "tests/unit/helpers/observe.h"
+#include "analysis/health/prior_failover.h"
 
-#define AGO_MS 200000
+#define AGO_MS  200000
+#define REPLICA "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n" INFO_LINKED
 
 static void apply_info(struct world *w, int port, const char *mode, int uptime_s, const char *more)
 {
@@ -46,9 +48,7 @@ static struct world promoted_world(int64_t ago_ms, int64_t replicas_later_ms, in
 		   "role:master\r\nmaster_replid2:00000000000000000000000000000000000000aa\r\n"
 		   "second_repl_offset:70\r\n" LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
 	for (int port = 21002; port <= 21003; port++)
-		apply_info(
-		    &w, port, "standalone", port == 21002 ? 120 : 90000,
-		    "role:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n" INFO_LINKED);
+		apply_info(&w, port, "standalone", port == 21002 ? 120 : 90000, REPLICA);
 	tick(&w, 3000);
 	return w;
 }
@@ -157,9 +157,23 @@ static void reset_with_still_empty_lists_is_no_promotion(void **state)
 	world_end(&w);
 }
 
+/* redoubt itself sends PSYNC to replicas. */
+static void partial_resync_does_not_prove_an_old_master(void **state)
+{
+	struct world w = promoted_world(AGO_MS, 0, 2);
+
+	(void)state;
+	apply_info(&w, 21002, "standalone", 90000, REPLICA "sync_full:0\r\nsync_partial_ok:1\r\n");
+	assert_null(prior_failover_of(w.m, group_of(&w, 21001)).old);
+	apply_info(&w, 21002, "standalone", 90000, REPLICA "sync_full:2\r\nsync_partial_ok:1\r\n");
+	assert_ptr_equal(prior_failover_of(w.m, group_of(&w, 21001)).old, node_at(&w, 21002));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(partial_resync_does_not_prove_an_old_master),
 	    cmocka_unit_test(reset_with_still_empty_lists_is_no_promotion),
 	    cmocka_unit_test(prior_promotion_is_reported),
 	    cmocka_unit_test(prior_failovers_are_inferred_from_slow_log),
