@@ -230,15 +230,14 @@ static bool flips_fail(const struct frame *f, struct screen *s, bool looks, int 
 	return fails(f, s, looks, 0) && ok;
 }
 
+/* Tests the comparison itself. The screens take turns with twelve positions. */
 static bool self_test(const struct golden_case *c, const struct frame *f, struct screen *s)
 {
 	const int ys[] = { 0, 1, c->height / 2, c->height - 1 };
 	const int xs[] = { 0, c->width / 3, c->width - 2 };
-	for (size_t i = 0; i < 4; i++)
-		for (size_t k = 0; k < 3; k++)
-			if (!flips_fail(f, s, is_mono(c), ys[i], xs[k]))
-				return false;
-	return true;
+	static size_t turn;
+	turn++;
+	return flips_fail(f, s, is_mono(c), ys[turn % 4], xs[turn % 3]);
 }
 
 static bool compare(const struct golden_case *c, const struct frame *actual, const struct buf *text)

@@ -1,7 +1,13 @@
 # A test is a file and a line here; automake's defaults and LDADD do the rest (tests/unit/README).
 if HAVE_CMOCKA
-# The longest one first: it waits for half a minute, while others run beside it.
-UNIT_TESTS = tests/unit/io/poll/test_watch
+# The longest start first, so that no core is idle at the end.
+UNIT_TESTS = \
+	tests/unit/io/poll/test_watch \
+	tests/unit/output/test_outputs_agree \
+	tests/unit/analysis/alert/test_alerts \
+	tests/unit/io/net/test_tail \
+	tests/unit/model/probe/test_probe \
+	tests/unit/io/net/test_link
 UNIT_TESTS += \
 	tests/unit/actions/action/test_action \
 	tests/unit/actions/action/test_actions_forget \
@@ -14,7 +20,6 @@ UNIT_TESTS += \
 	tests/unit/actions/action/test_demote \
 	tests/unit/actions/action/test_repoint \
 	tests/unit/actions/action/test_dry_run \
-	tests/unit/analysis/alert/test_alerts \
 	tests/unit/app/alert/test_on_alert \
 	tests/unit/analysis/alert/test_saved_acks \
 	tests/unit/base/test_background_job \
@@ -133,11 +138,9 @@ UNIT_TESTS += \
 	tests/unit/model/test_series \
 	tests/unit/io/logs/test_server_logs \
 	tests/unit/io/net/test_http_server \
-	tests/unit/io/net/test_link \
 	tests/unit/io/net/test_link_greeting \
 	tests/unit/io/net/test_resolver \
 	tests/unit/io/net/test_socks \
-	tests/unit/io/net/test_tail \
 	tests/unit/io/net/test_tls \
 	tests/unit/io/net/test_tls_link \
 	tests/unit/io/net/test_tls_stream \
@@ -145,12 +148,10 @@ UNIT_TESTS += \
 	tests/unit/output/test_metrics \
 	tests/unit/output/test_snapshot_text \
 	tests/unit/output/test_output \
-	tests/unit/output/test_outputs_agree \
 	tests/unit/output/test_log_incidents \
 	tests/unit/output/test_report \
 	tests/unit/io/poll/test_watch_brief \
 	tests/unit/io/poll/test_watch_clients \
-	tests/unit/model/probe/test_probe \
 	tests/unit/io/recording/test_keyframe_tables \
 	tests/unit/io/recording/test_legacy_fields \
 	tests/unit/io/recording/test_entry_round_trip \
