@@ -49,6 +49,12 @@ static int64_t both_since(const struct model *m, const struct node *a, const str
 bool group_promotes(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct failover *f = &g->failover;
+	const struct node *master = model_node(m, g->master_id);
+	/* A leader goes on with its failover if a later one has returned to the old master. */
+	if (master != NULL && node_says_master(master) && node_says_master(n) &&
+	    !node_may_have_started_since(master, n->role_ms) &&
+	    deployment_saw_since(model_deployment(m, g->deployment_id), master->role_ms) > n->role_ms)
+		return false;
 	if (model_node_resolve(m, f->selected_id) == n->id && f->phase >= PHASE_SELECTED &&
 	    f->phase < PHASE_ENDED)
 		return true;
