@@ -113,6 +113,8 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 		text_format(writes, sizeof(writes), "%s",
 			    t->is_graceful ? "writes pause until the replica is in sync"
 					   : "writes are not paused");
+	else if (node_is_hidden(t->master) && t->d->kind == KIND_REPLICATION)
+		text_format(writes, sizeof(writes), "not known whether writes fail now");
 	summary_set(s, SUMMARY_CLIENTS, must_repoint || has_endpoint ? HEALTH_WARNING : HEALTH_OK,
 		    "%s%s", writes, then);
 	if (switchover_is_sentinel(a))

@@ -363,12 +363,10 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 	}
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
-	if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g))) {
+	if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g)))
 		refuse_for(s, DENIED_REPLICA, "the node that should be master is a replica");
-		return;
-	}
-	if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
-	    !writes_paused(n, g && g->view_count > 0, s) && !certificate_expired(n, s))
+	else if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
+		 !writes_paused(n, g && g->view_count > 0, s) && !certificate_expired(n, s))
 		at_maxclients(n, s);
 }
 
@@ -443,13 +441,12 @@ void availability_of_replica_reads(const struct node *n, struct availability *ou
 		return;
 	/* The refusal rate stays unknown: most errors at a replica are misdirected writes. */
 	out->state = AVAILABILITY_OK;
-	if (server_was_loading(n)) {
+	if (server_was_loading(n))
 		refuse_for(out, DENIED_LOADING, "loading its data");
-	} else if (server_was_unlinked(n) && n->denials.ping == ERROR_MASTERDOWN) {
+	else if (server_was_unlinked(n) && n->denials.ping == ERROR_MASTERDOWN)
 		refuse_for(out, DENIED_STALE, "its master is lost, replica-serve-stale-data is no");
-	} else if (cluster_down(n, out)) {
+	else if (cluster_down(n, out))
 		check_reads_when_down(n, out);
-	}
 }
 
 bool node_refuses_all_clients(const struct node *n)

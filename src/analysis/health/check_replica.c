@@ -283,12 +283,8 @@ static void find_demoted_master(const struct model *m, const struct group *g, co
 		       now_ms - node_said_since(n, n->role_ms) >= ORPHANED_GRACE_MS &&
 		       !group_failover_running(m, g, now_ms);
 
-	for (size_t i = 0; is_loop && i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		is_loop = !other ||
-			  (server_last_role(other) == ROLE_REPLICA && has_all_data_of(n, other));
-	}
+	FOR_EACH_MEMBER(other, m, g)
+		is_loop &= server_last_role(other) == ROLE_REPLICA && has_all_data_of(n, other);
 	if (is_loop)
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
 	else

@@ -60,7 +60,8 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 
 		if (!node_has_slots(n))
 			continue;
-		if (!node_answers(n) || n->returned_ms > d->groups[i]->writes.since_ms)
+		if (!node_answers(n) || n->said_down ||
+		    n->returned_ms > d->groups[i]->writes.since_ms)
 			keep_earliest(&first_ms, d->groups[i]->writes.since_ms);
 		if (n->member->fail_since_ms == 0)
 			continue;

@@ -69,20 +69,19 @@ static void node_field(const struct detail *d)
 	const struct node *n = d->n;
 	const struct {
 		const char *word, *text;
-	} words[] = {{"reason",
-		      n->is_hidden && n->hidden_lost_ms != 0 && node_presence(n) != PRESENCE_REFUSED
-			  ? "its peers get no reply"
-			  : n->link.reason},
-		     {"event reason", n->event_link.reason},
-		     {"denied", n->refused_text ? n->refused_text : ""},
-		     {"link", link_state_name(n->link.state)},
-		     {"kind of", n->is_sentinel ? "Sentinel" : "node"},
-		     {"witness", node_replies(n) ? "redoubt" : "another"},
-		     {"options", connect_advice(d->m, n)},
-		     {"next options", connect_advice_next(n)},
-		     {"former", n->group_id == 0 && node_is_former_master(n)
-				    ? ", old master, no slots"
-				    : ""}};
+	} words[] = {
+	    {"reason",
+	     n->is_hidden && n->hidden_lost_ms != 0 && node_presence(n) != PRESENCE_REFUSED
+		 ? "its peers get no reply"
+		 : n->link.reason},
+	    {"event reason", n->event_link.reason},
+	    {"denied", n->refused_text ? n->refused_text : ""},
+	    {"link", link_state_name(n->link.state)},
+	    {"kind of", n->is_sentinel ? "Sentinel" : "node"},
+	    {"witness", node_replies(n) ? "redoubt" : "another"},
+	    {"options", connect_advice(d->m, n)},
+	    {"next options", connect_advice_next(n)},
+	    {"former", n->group_id == 0 && node_is_former_master(n) ? ", old master" : ""}};
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
 		if (is(d, words[i].word))

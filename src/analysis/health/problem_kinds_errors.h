@@ -1,7 +1,4 @@
-/*
- * The rows of problem_kinds.h for clients that get errors, or write to the wrong server, while the
- * master accepts writes.
- */
+/* Rows of problem_kinds.h: clients get errors or use the wrong server, although the master works. */
 
 NODE_WARNING(
     SET_SPLIT, .name = "set-split", .is_logged = true, .affects_clients = true,

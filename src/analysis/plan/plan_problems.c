@@ -138,6 +138,8 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 	}
 	if (!text[0] || is_planned(p, about) ||
 	    (about->kind == PROBLEM_SENTINELS_CUT_OFF && about->other_id) ||
+	    (about->kind == PROBLEM_NEXT_IS_WORSE &&
+	     node_is_busy(p->m, model_node(p->m, about->node_id))) ||
 	    (about->kind == PROBLEM_CUT_OFF && has_moved_member(&c)))
 		return;
 	for (size_t i = 0; i < p->count; i++)

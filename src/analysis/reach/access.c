@@ -9,6 +9,7 @@
 #include "model/server_timing.h"
 #include "model/store.h"
 #include "model/phase.h"
+#include "analysis/state/server_state.h"
 
 static bool is_barred(const struct node *n)
 {
@@ -154,8 +155,7 @@ bool access_hides_votes(const struct model *m, const struct deployment *d)
 	for (size_t i = 0; d && i < d->member_count; i++) {
 		const struct node *n = member_at(m, d, i);
 
-		if ((n->is_sentinel || n->member) && node_is_connected(n) &&
-		    !info_loads_files(&n->info))
+		if ((n->is_sentinel || n->member) && node_is_connected(n) && !server_was_loading(n))
 			return false;
 		has_hidden |= (n->is_sentinel || n->member) && n->is_hidden;
 	}

@@ -139,9 +139,10 @@ static void visit_bus_report(const struct visitor *v, const struct bus_report *r
 	const struct bus_ping *ping = bus_report_ping(r, v->to->id);
 	struct reach_edge e = edge_from(v, model_node(v->m, r->by), REACH_BUS, r->at_ms);
 
-	/* A node does not ping a member that it has forgotten. */
+	/* A node does not ping a member that it has forgotten, and starts without pending pings. */
 	if (!is_responding_peer(v, e.from) ||
-	    (!ping && node_listing_of(v->m, e.from, v->to) == LISTED_MISSING))
+	    (!ping && (node_listing_of(v->m, e.from, v->to) == LISTED_MISSING ||
+		       r->at_ms < node_started_ms(e.from) + PERIOD_MS)))
 		return;
 	e.port = ping ? ping->port : cm->bus_port;
 	e.since_ms = ping ? ping->sent_ms : r->oldest_pong_ms;

@@ -141,12 +141,16 @@ static bool choose_statement(struct headline_ctx *t)
 	const struct problem_row *row = problem_row(v->lead.kind);
 	bool of_data = row->alert == ALERT_DATA_LOSS || row->alert == ALERT_SPLIT_BRAIN;
 	bool with_news = !t->is_of_group;
+	const struct node *n = model_node(t->m, v->lead.node_id);
+	const struct node *busy = node_is_busy(t->m, n) ? n : t->all.busy;
 
 	if (row->event == EVENT_NO_CONTACT)
 		return report_problem(t);
-	if (v->health == HEALTH_CRITICAL && t->d->cluster &&
-	    node_is_busy(t->m, model_node(t->m, v->lead.node_id)) && access_hides_votes(t->m, t->d))
+	if (v->health == HEALTH_CRITICAL && t->d->cluster && busy &&
+	    access_hides_votes(t->m, t->d)) {
+		t->about.node_id = busy->id;
 		return t->h->quotes_lead = headline_choose(t, LINE_UNWITNESSED);
+	}
 	if ((with_news && headline_switchover_running(t)) || headline_promotion_spreads(t))
 		return true;
 	if (v->lead.kind == PROBLEM_CLUSTER_DOWN)

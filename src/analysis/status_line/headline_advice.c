@@ -63,7 +63,8 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		h->step_count += plan->steps[i].kind != PLAN_WAIT;
 	h->waits = step.kind == PLAN_WAIT || problem_row(step.about.kind)->needs_patience;
 	h->promotes = step.kind == PLAN_PROMOTE;
-	h->names_dead = step.kind == PLAN_START || step.kind == PLAN_RECONNECT;
+	h->names_dead = step.kind == PLAN_START ||
+			(step.kind == PLAN_RECONNECT && step.form != STEP_CHECK_HIDDEN);
 	h->about = step.about;
 	offer_action(s, &step, &text, h);
 	add_hold(s, plan, h);

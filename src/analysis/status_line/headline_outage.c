@@ -177,8 +177,8 @@ static const struct readiness_reason *lasting_blocker(struct headline_ctx *t, co
 		     (n != t->state.master && server_returns_to_cluster(t->m, n))) &&
 		    (!is_running || t->all.busy))
 			return &none_ready;
-		is_alone &= n == t->state.master || (n->said_down && node_is_down(t->m, n)) ||
-			    node_hangs(n);
+		is_alone &= n == t->state.master || node_hangs(n) ||
+			    ((n->said_down || node_connect_fails(n)) && node_is_down(t->m, n));
 	}
 	why = is_alone ? &none_ready : why;
 	return why && why->problem.kind != PROBLEM_LAST_FAILED ? why : NULL;
@@ -209,7 +209,9 @@ bool headline_no_failover(struct headline_ctx *t)
 	t->about = why->problem;
 	h->since_ms = why->problem.since_ms;
 	headline_describe_blocker(t, why, t->detail);
-	return headline_choose(t, h->unprotected ? LINE_NO_FAILOVER : LINE_FAILOVER_DOUBTED);
+	return headline_choose(t, !h->unprotected                          ? LINE_FAILOVER_DOUBTED
+				  : t->about.kind == PROBLEM_SENTINELS_FEW ? LINE_NO_QUORUM
+									   : LINE_NO_FAILOVER);
 }
 
 static bool implies_no_failover(const struct headline_ctx *t)

@@ -11,8 +11,9 @@ LINE(PROBLEM, .text = NULL) /* the templates of the problem's kind */
 LINE(MASTER_LOADS, .state = "NO SERVICE", .brief = "{node} is loading[: {progress}]",
      .text = "{node} is loading its data[: {progress}], and no automatic failover comes")
 LINE(UNWITNESSED, .state = "PARTIAL VIEW", .effect = "writes may fail",
-     .text = "master {node} is [{silence}|loading[: {progress}]]")
+     .text = "{node} is [{silence}|loading[: {progress}]]")
 LINE(NO_FAILOVER, .text = "no automatic failover: {said}", .shortest = "no automatic failover")
+LINE(NO_QUORUM, .text = "no automatic failover: {said}")
 LINE(FAILOVER_DOUBTED, .text = "failover may fail: {said}", .shortest = "failover may fail")
 
 /* --- a healthy deployment --- */

@@ -159,7 +159,7 @@ static void say_statement(const struct headline_ctx *t)
 	const struct group *g =
 	    l->counts_servers || l->counts_masters || (t->h->health < HEALTH_WARNING && !t->change)
 		? NULL
-		: t->g;
+		: model_group(t->m, t->about.group_id);
 	bool has_cause = t->cause && !t->omits_cause;
 	bool is_in_short = has_cause && l->topic != HEADLINE_HEALTHY && !l->counts_masters;
 	/* The cause of a master's outage says all that its short form does. */
@@ -297,8 +297,9 @@ static struct problem find_untold(struct headline_ctx *t)
 	struct problem p = {.deployment_id = t->d->id};
 	const struct node *n;
 
-	for (size_t cursor = 0; t->verdict->health >= HEALTH_WARNING &&
-				(n = model_next_member(t->m, t->d->id, &cursor));) {
+	for (size_t cursor = 0;
+	     (t->verdict->health >= HEALTH_WARNING || t->verdict->kept_group_id) &&
+	     (n = model_next_member(t->m, t->d->id, &cursor));) {
 		if (node_presence(n) == PRESENCE_CLOSED || !node_is_confirmed_down(t->m, n) ||
 		    is_told(t, n) || obsolete_of(t->m, n) != OBSOLETE_NO)
 			continue;
@@ -416,6 +417,7 @@ static void say_master_since(const struct headline_ctx *t, const struct group *g
 
 	clock_format_dated(model_wall_ms(t->m, since_ms), model_wall_ms(t->m, t->now_ms), at);
 	PUT(text, "%s since %.*s", brief, (int)strlen(at) - 3, at); /* without the seconds */
+	rank_next_clause(t, t->now_ms - since_ms > PEERS_NOTICE_MS);
 	say(t, g, since_ms != 0 ? text : brief, brief, brief);
 }
 
@@ -488,7 +490,7 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 		? t->all.busy
 		: NULL;
 	bool is_clause = t->all.busy && has_room &&
-			 !(t->h->quotes_lead && t->all.busy->id == t->verdict->lead.node_id) &&
+			 !(t->h->quotes_lead && t->all.busy->id == t->about.node_id) &&
 			 (!n || !t->h->text[0] || (t->h->todo[0] && !t->h->waits));
 
 	n = is_clause || (n && t->all.busy) ? t->all.busy : node_is_unresponsive(n) ? NULL : n;

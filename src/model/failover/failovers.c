@@ -409,6 +409,10 @@ static void take_restart(struct model *m, struct failover_record *f, const struc
 		if (e->kind == EVENT_LINK_LOST && e->node_id == old->id && node_may_have_started_since(old, e->mono_ms))
 			lost_ms = e->mono_ms;
 	}
+	/* It may have restarted several times within one outage. */
+	const struct group *g = model_group(m, f->group_id);
+	if (g != NULL && g->writes.refused && g->writes.since_ms < lost_ms)
+		lost_ms = g->writes.since_ms;
 	lost_ms = deployment_saw_since(deployment_get(m, f->deployment_id), lost_ms);
 	failover_note(m, f, STEP_LOST, lost_ms != 0 ? lost_ms : node_started_ms(old));
 	if (lost_ms != 0)
@@ -419,14 +423,15 @@ static void take_restart(struct model *m, struct failover_record *f, const struc
 static void take_loss(struct model *m, struct failover_record *f, const struct node *old)
 {
 	int64_t since = f->step_ms[STEP_SDOWN] != 0 ? f->step_ms[STEP_SDOWN] : m->now_ms;
-	if (old->info.loading == 1 && node_says_master(old) && old->info.connected_slaves <= 0 && node_started_ms(old) != 0)
+	if (old->info.loading == 1 && old->info.role == ROLE_MASTER && old->info.connected_slaves <= 0 && node_started_ms(old) != 0) {
 		take_restart(m, f, old);
+		return;
+	}
 	if (old->is_hidden && node_lost_since(old) == 0) {
 		if (old->hidden_lost_ms != 0)
 			failover_note(m, f, STEP_LOST, old->hidden_lost_ms);
-		/* Cluster nodes ping rarely, so the last pong may not date the outage. */
-		if (deployment_saw_since(deployment_get(m, f->deployment_id), old->hidden_lost_ms) != 0 &&
-		    (old->member == NULL || old->member->ping_ms - old->hidden_lost_ms < SENTINEL_REPLIES_MS))
+		/* Cluster nodes ping rarely, so their reports do not date the outage. */
+		if (deployment_saw_since(deployment_get(m, f->deployment_id), old->hidden_lost_ms) != 0 && old->member == NULL)
 			failover_note(m, f, STEP_LAST_REPLY, old->hidden_lost_ms);
 		return;
 	}

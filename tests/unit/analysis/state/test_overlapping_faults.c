@@ -6,6 +6,7 @@
 #include "analysis/plan/plan.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
+#include "model/replication/second_master.h"
 
 static void several_unprotected_shards_are_counted(void **state)
 {
@@ -359,9 +360,48 @@ static void replica_that_dies_in_its_first_sync_is_not_retired(void **state)
 	world_end(&w);
 }
 
+static void outdated_promotion_hides_no_second_master(void **state)
+{
+	struct world w = sentinel_world();
+	struct stray_master stray;
+
+	(void)state;
+	tick(&w, 5000);
+	replicas(&w, 26001, 21002, SFLAG_PROMOTED, 21003, 0);
+	for (int epoch = 1; epoch <= 2; epoch++) {
+		info_master(&w, 21003 - epoch, 5000, "");
+		for (int port = 26002; port <= 26003; port++) {
+			masters(&w, port, 21003 - epoch, epoch, 0);
+			replicas(&w, port, 21000 + epoch, 0, 21003, 0);
+		}
+		if (epoch == 1)
+			info_replica(&w, 21001, 21002, 5000);
+		tick(&w, 2000);
+	}
+	info_master(&w, 21002, 9000, "");
+	assert_true(stray_master_of(w.m, group_of(&w, 21001), &stray));
+	assert_int_equal(stray.node_id, id_at(&w, 21002));
+	world_end(&w);
+}
+
+static void shortest_line_keeps_the_dead_sentinels(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_refused(&w, 26002);
+	link_refused(&w, 26003);
+	tick(&w, 5000);
+	assert_has(line_of(&w).least, "2 of 3 Sentinels are down");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(outdated_promotion_hides_no_second_master),
+	    cmocka_unit_test(shortest_line_keeps_the_dead_sentinels),
 	    cmocka_unit_test(failover_found_in_a_reply_is_manual_only_by_its_flag),
 	    cmocka_unit_test(leader_that_only_repoints_replicas_hides_no_crash),
 	    cmocka_unit_test(replica_that_dies_in_its_first_sync_is_not_retired),

@@ -97,7 +97,7 @@ static void dead_ex_master_is_no_shard(void **state)
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	/* Nor since when it is down. */
-	assert_string_equal(v.text, "127.0.0.1:7001 down, old master, no slots: Connection refused");
+	assert_string_equal(v.text, "127.0.0.1:7001 down, old master: Connection refused");
 	assert_string_equal(d->name, "cluster 127.0.0.1:7002");
 	world_end(&w);
 }
