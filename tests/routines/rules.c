@@ -230,6 +230,7 @@ STATE(fails_that_long,
       !s->outage_ms ||
 	  (c->is_lower_bound && c->duration_ms <= c->now_ms - s->trouble_ms + OUTAGE_ERROR_MS) ||
 	  llabs(c->now_ms - s->outage_ms - c->duration_ms) <= OUTAGE_ERROR_MS ||
+	  (s->must_fail && llabs(c->now_ms - s->refused_ms - c->duration_ms) <= OUTAGE_ERROR_MS) ||
 	  llabs(c->now_ms - s->trouble_ms - c->duration_ms) <=
 	      (is_limited(s, c) ? PEERS_TRAIL_MS : OUTAGE_ERROR_MS) ||
 	  (s->is_day && c->now_ms - c->duration_ms > s->trouble_ms &&

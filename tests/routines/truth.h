@@ -70,6 +70,7 @@ struct true_state {
 	int killed, promoted;            /* since the operator's last step */
 	bool is_switching;               /* a failover was requested, and nothing is promoted yet */
 	int64_t requested_ms;            /* 0: never */
+	int64_t refused_ms;              /* since when some writes must fail */
 	int64_t trouble_ms, worsened_ms; /* since when writes may fail; a master's last failure */
 	int64_t troubled_ms, unsettled_ms, changed_ms; /* the last such moments */
 	bool is_settled;              /* every member serves, and every replica is in sync */

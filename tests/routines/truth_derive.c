@@ -133,6 +133,8 @@ void truth_advance(struct true_state *state, int64_t now_ms)
 	/* With min-replicas-to-write, the outage lasts until the new master has a replica. */
 	if (state->promoted != NO_SERVER && state->servers[state->promoted].is_unready)
 		state->servers[state->promoted].waited_ms += now_ms - state->at_ms;
+	if (!state->must_fail && now_ms - state->at_ms > SAMPLE_MS / 2)
+		state->refused_ms = now_ms;
 	if (!state->is_settled)
 		state->unsettled_ms = now_ms;
 	if (state->may_fail || state->has_two_masters)
