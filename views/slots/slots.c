@@ -12,6 +12,7 @@
 #include "views/slots/slots_private.h"
 #include "base/units.h"
 #include "analysis/health/liveness.h"
+#include "analysis/reach/access.h"
 
 #define ID_UNCOVERED  ((uint64_t)1 << 40)
 #define ID_OPEN       ((uint64_t)2 << 40)
@@ -455,7 +456,7 @@ static void slots_rebuild(struct view *v, const struct view_context *c)
 	s->row_count = s->troubles = s->owner_count = 0;
 	arena_clear(&v->texts);
 	if (s->known) {
-		s->down = d->cluster->down;
+		s->down = d->cluster->down && !access_hides_votes(c->model, d);
 		owners_build(s, c, d);
 		slots_heat_build(s, c, d);
 		legend_build(s, c, d);

@@ -86,6 +86,8 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 		       "ACT NOW: the master restarted empty; a replica still has the data");
 	else if (h->promotes && h->health == HEALTH_CRITICAL)
 		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
+	else if (node_says_replica(t->master))
+		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
 	else if (!t->is_graceful)
 		ADVISE(s, WARNING, "NOT ADVISED: the master is %s, and this mode can lose writes%s",
 		       node_is_hidden(t->master) ? "reported up" : "up",

@@ -81,6 +81,7 @@ static void node_field(const struct detail *d)
 	    {"witness", node_replies(n) ? "redoubt" : "another"},
 	    {"options", connect_advice(d->m, n)},
 	    {"next options", connect_advice_next(n)},
+	    {"accepted", n->info.good_replicas == 0 ? "has accepted" : ""},
 	    {"former", n->group_id == 0 && node_is_former_master(n) ? ", old master" : ""}};
 
 	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
@@ -530,7 +531,7 @@ static const struct {
     {node_field,
      NODE,
      {"reason", "event reason", "denied", "link", "kind of", "options", "next options", "former"}},
-    {node_field, NODE, {"witness"}},
+    {node_field, NODE, {"witness", "accepted"}},
     {group_field, GROUP, {"master", "a second", "phase", "rival", "rival name", "probe"}},
     {sentinel_view, GROUP, {"replacement", "undiscoverable", "ckquorum", "agreement"}},
     {version, NODE, {"version"}},

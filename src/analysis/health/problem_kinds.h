@@ -222,12 +222,12 @@ NODE_WARNING(
 	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
     .brief = "announces its old address",
     .todo = "`CONFIG SET cluster-announce-ip {real host}` at {real host}", .action = "fix")
-NODE_DATA_LOSS(SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
-	       .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
-	       .line =
-		   "{node}{back} accepts writes that WILL BE LOST[, {bytes} already]: {other} is "
-		   "master[ ({stopper})]",
-	       .brief = "writes to {node} WILL BE LOST")
+NODE_DATA_LOSS(
+    SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
+    .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
+    .line = "{node}{back} [{accepted} writes that its demotion discards|accepts writes that "
+	    "WILL BE LOST[, {bytes} already]]: {other} is master[ ({stopper})]",
+    .brief = "[{node} {accepted} writes that {other} lacks|writes to {node} WILL BE LOST]")
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
 	       .words = "is {a second} master{for}: redoubt keeps its writes",

@@ -138,7 +138,7 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
 
 STILL(AGAIN, "again", "{command}[ by {name}]", .todo = STOP_THEM)
 STILL(SCRIPT, "script", "a script", .needs_patience = true,
-      .todo = "wait[{in full}: it can be stopped once the server answers BUSY]")
+      .todo = "wait[{in full} until the server answers BUSY, then stop the script]")
 
 NODE_WARNING(
     SLOW_NETWORK, .name = "slow-network", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,

@@ -160,7 +160,8 @@ static void visit_newest_listing(const struct visitor *v, const struct cluster_m
 	struct reach_edge e = edge_from(v, model_node(v->m, cm->claimed_by), REACH_BUS, cm->at_ms);
 	int64_t waited_ms = cm->ping_ms != 0 ? cm->at_ms - cm->ping_ms : 0;
 
-	if (!is_responding_peer(v, e.from))
+	if (!is_responding_peer(v, e.from) ||
+	    (v->to->is_hidden && e.from->link.since_ms - e.at_ms > PEERS_NOTICE_MS))
 		return;
 	e.port = cm->bus_port;
 	/* Peers reconnect to a stalled node after half of cluster-node-timeout. */

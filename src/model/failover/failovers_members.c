@@ -7,6 +7,8 @@
 #include "model/cluster/reset.h"
 #include "model/failover/failovers_store.h"
 #include "model/phase.h"
+#include "model/cluster/bus_reports.h"
+#include "model/server_timing.h"
 
 /* A shard whose master failed and that nobody takes over from. */
 #define NO_PROMOTION_MS 600000
@@ -83,10 +85,11 @@ static void take_promotion(struct model *m, struct failover_record *f, const str
 		failover_note(m, f, STEP_ROLE_MASTER, now->role_ms);
 }
 
-/* The old master's last word as one: where it stepped down by itself it was never lost. */
+/* Notes the old master's last reply as a master, unless it had failed and returned after the promotion. */
 static void take_step_down(struct model *m, struct failover_record *f, int64_t last_master_ms)
 {
-	if (f->step_ms[STEP_LAST_REPLY] == 0 && last_master_ms != 0 && f->cause != CAUSE_CRASH)
+	if (f->step_ms[STEP_LAST_REPLY] == 0 && last_master_ms != 0 && f->cause != CAUSE_CRASH &&
+	    (f->step_ms[STEP_LOST] == 0 || f->step_ms[STEP_ROLE_MASTER] == 0 || last_master_ms < f->step_ms[STEP_ROLE_MASTER]))
 		failover_note(m, f, STEP_LAST_REPLY, last_master_ms);
 }
 
@@ -102,6 +105,12 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	bool was_master = node_says_master(old) || old->repointed_ms != 0 || m->now_ms - old->joined_ms >= m->late_after_ms;
 	/* A master that is cut off does not learn that the others have flagged it. */
 	bool was_apart = old->cluster_info_at_ms != 0 && !old->cluster_info.state_ok;
+	const struct cluster *c = deployment_get(m, g->deployment_id)->cluster;
+	/* Their unanswered pings show it sooner. An old report counts only with a longer wait. */
+	for (size_t i = 0; c != NULL && i < c->report_count; i++) {
+		const struct bus_ping *ping = bus_report_ping(&c->reports[i], old->id);
+		was_apart |= ping != NULL && c->reports[i].at_ms - ping->sent_ms > m->now_ms - c->reports[i].at_ms + PEERS_CONNECT_MS;
+	}
 	f = failover_open(m, g, old->id, has_failed ? CAUSE_CRASH : was_master && !was_apart ? CAUSE_MANUAL : CAUSE_UNKNOWN);
 	char text[ENDPOINT_TEXT_BYTES];
 	text_format(f->name, sizeof(f->name), "%s", endpoint_format(&old->addr, text));
@@ -157,9 +166,9 @@ void failover_members_cue(struct model *m, struct node *n)
 			return;
 		if (f == NULL)
 			f = obtain(m, g, n);
-		take_step_down(m, f, m->last_as_master_ms);
 		if (up != NULL)
 			take_promotion(m, f, up);
+		take_step_down(m, f, m->last_as_master_ms);
 		return;
 	}
 	if (n->info.role != ROLE_MASTER || master == NULL || master == n)

@@ -119,6 +119,7 @@ static bool has_client_writes(const struct model *m, const struct node *n, const
 		return false;
 	return n->copy.changed_ms > since_ms ||
 	       (s->since_ms != 0 && s->since_ms < n->role_ms && n->info.expired_keys <= 0 &&
+		(n->info.rdb_changes_since_last_save != 0 || n->copy.snapshot.at_ms > s->since_ms) &&
 		copy_record_exceeds_idle(s->bytes, model_now_ms(m) - s->since_ms));
 }
 

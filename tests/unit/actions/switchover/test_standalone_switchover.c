@@ -371,6 +371,12 @@ static void self_replicating_master_is_promoted_again(void **state)
 	assert_has(v.text, "no master: all nodes are replicas");
 	readiness_of(w.m, group_of(&w, OLD), w.now, &ready);
 	assert_int_equal(ready.verdict, READY_YES);
+	struct action *dialog = open_on(&w, &action_failover, NEW);
+	struct sheet_summary summary;
+
+	action_summarize(dialog, w.m, w.now, &summary);
+	assert_has(summary.rows[SUMMARY_ADVICE].text, "all nodes are replicas");
+	action_free(dialog);
 	r = begin(w, NEW);
 	assert_has(r.a->sheet.target, "127.0.0.1:21001  (replica)");
 	command_is(&r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
