@@ -348,7 +348,7 @@ void failover_members_rejoined(struct model *m, const struct node *n)
 			continue;
 		int64_t promoted_ms = failover_replaced_ms(f);
 		bool is_same_poll = m->now_ms - promoted_ms < SAME_POLL_MS || promoted_ms > n->cluster_info_at_ms;
-		if (f->cause == CAUSE_MANUAL && (promoted_ms == 0 ? !f->over : is_same_poll))
+		if ((f->cause == CAUSE_MANUAL || f->cause == CAUSE_UNKNOWN) && (promoted_ms == 0 ? !f->over : is_same_poll))
 			failover_drop(m, f);
 		else if (!f->over && n->was_reset)
 			failover_finish(m, f, STEP_COUNT, ABORT_NONE);

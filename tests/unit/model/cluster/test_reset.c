@@ -46,6 +46,20 @@ static void rebuild_between_two_polls_is_no_failover(void **state)
 	world_end(&w);
 }
 
+static void rebuild_of_a_cluster_that_is_down_is_no_failover(void **state)
+{
+	struct world w = cluster_world();
+	struct observation o = observe(&w, ASK_CLUSTER_INFO, id_at(&w, 7001));
+
+	(void)state;
+	o.u.cluster_info = &(struct cluster_info_facts){.state_ok = false, .size = 3};
+	apply(&w, &o);
+	swap_roles(&w);
+	report_meet(&w, 7004);
+	assert_int_equal(model_failover_count(w.m), 0);
+	world_end(&w);
+}
+
 static void later_meet_withdraws_no_failover(void **state)
 {
 	struct world w = cluster_world();
@@ -181,6 +195,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(rebuild_between_two_polls_is_no_failover),
+	    cmocka_unit_test(rebuild_of_a_cluster_that_is_down_is_no_failover),
 	    cmocka_unit_test(later_meet_withdraws_no_failover),
 	    cmocka_unit_test(replica_that_was_seen_alone_is_not_promoted),
 	    cmocka_unit_test(shard_survives_a_moment_without_a_master_flag),
