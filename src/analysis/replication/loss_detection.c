@@ -304,7 +304,7 @@ static bool has_witness(const struct model *m, const struct group *g)
 	return false;
 }
 
-/* A clean shutdown saves deletions that no poll saw. A crash returns to the last snapshot. */
+/* A clean shutdown saves deletions that no poll saw. A crash returns to the last snapshot, or AOF. */
 static bool started_without_keys(const struct loss *l, const struct node *master, bool is_restart)
 {
 	int64_t keys = initial_keys(master, is_restart),
@@ -315,7 +315,8 @@ static bool started_without_keys(const struct loss *l, const struct node *master
 	if (!is_restart || l->unsaved < 0)
 		return true;
 	return l->unsaved > 0 &&
-	       (l->saved_keys >= 0 ? keys <= l->saved_keys : missing > LAST_DELETIONS);
+	       (keys <= l->saved_keys ||
+		(missing > LAST_DELETIONS && (l->saved_keys < 0 || master->info.aof_enabled == 1)));
 }
 
 /* The restart lost no write, so the replicas are ahead of the loaded file only by heartbeats and expiry. */

@@ -743,6 +743,20 @@ static void an_overwritten_copy_is_a_loss_after_a_late_start(void **state)
 	assert_string_equal(group()->loss.record.backup, HOST ":7002");
 }
 
+static void a_write_does_not_hide_a_restart_with_a_new_aof(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	outage_fail(&o, 0, IS_STOPPED);
+	o.servers[0].persistence = PERSISTS_AOF;
+	o.servers[0].memory = (struct contents){0};
+	outage_start(&o, 0, AS_CONFIGURED);
+	outage_write(&o, 0, 1);
+	outage_run(&o, 3);
+	assert_int_equal(group_of(&o.w, OUTAGE_PORT)->loss.record.verdict, VERDICT_LOST);
+}
+
 static void an_aof_enabled_at_run_time_is_not_expected_to_load(void **state)
 {
 	(void)state;
@@ -973,6 +987,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(servers_lost_together_under_load_are_equal),
 	    cmocka_unit_test(seconds_of_missed_writes_are_not_in_flight),
+	    cmocka_unit_test(a_write_does_not_hide_a_restart_with_a_new_aof),
 	    cmocka_unit_test(a_reloaded_aof_shows_what_its_replica_missed),
 	    cmocka_unit_test(overwriting_a_server_overwrites_its_replicas),
 	    cmocka_unit_test(a_hung_replica_with_newer_data_is_named),
