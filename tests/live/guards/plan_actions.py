@@ -463,8 +463,9 @@ def cluster_reset_replica(site):
 def cluster_reset_without_forget(site):
     master, _, _, replica = add_shards(site)
     replica.call("CLUSTER RESET")
-    site.do("meet")
-    site.do("replicate")
+    site.do("meet replicate")  # recent versions of Valkey meet the node again by themselves
+    if site.view["dialog"] == "meet":
+        site.do("replicate")
     replica.wait("INFO", f"master_port:{master.port}")
 
 

@@ -159,7 +159,7 @@ class Keys:
         for reader in scene.readers:
             wait_for(f"{reader.form} refuses", lambda: self.is_refused(reader, row, scene, name))
             reader.press("<Esc>")
-        wait_for_prompt()
+        name = wait_for_prompt()  # a new dialog may have another candidate
         writer.assert_no_change()
         assert state_after(name) != "confirm", "the right name was rejected"
         writer.wait_for_change(row.sends)
