@@ -8,6 +8,7 @@
 #include "analysis/health/prior_failover.h"
 #include "analysis/state/transition.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/health/liveness.h"
 
 /* Covers five hello messages, which are sent every 2 s (sentinel.c:SENTINEL_PUBLISH_PERIOD). */
 #define RIVALS_SILENT_MS 10000
@@ -66,7 +67,7 @@ static void find_split_brain(const struct model *m, const struct group *g, int64
 		count++;
 	}
 	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, since_ms);
-	p->other_id = other ? other->id : 0;
+	p->other_id = other && !node_is_down(m, other) && !server_is_loading(other) ? other->id : 0;
 	p->needed = server_is_replica(other) || access_is_replica(m, other) ? count : FACT_UNKNOWN;
 	p->count = count;
 	p->of = (int64_t)g->view_count;

@@ -246,7 +246,7 @@ PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVEN
 	.line =
 	    "[" NAME_REPLICA
 	    "|two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
-	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|two masters]")
+	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|the Sentinels disagree]")
 PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
 	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}")
 PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",

@@ -35,9 +35,8 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 	if (majority != NULL)
 		endpoint_format(&majority->facts.addr, ours);
 	text_format(out->text, sizeof(out->text), "%s%s: %s, but %s for Sentinel %s",
-		    node_is_hidden(group_named(m, g, v)) || server_is_replica(group_named(m, g, v))
-			? "different masters"
-			: "two masters",
+		    server_acts_as_master(group_named(m, g, v)) ? "two masters"
+								: "different masters",
 		    units_for(now_ms, out->split_since_ms, age), ours,
 		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, sentinel));
 }

@@ -47,12 +47,11 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		     const struct problem *p, struct headline *h)
 {
 	const struct recovery_plan *plan = recovery_plan_of(s->m, d, s->now_ms);
-	struct plan_step step;
 	struct plan_text text;
 
 	if (plan->step_count == 0 || (s->names && plan->steps[0].about.is_access))
 		return;
-	step = plan->steps[0];
+	struct plan_step step = plan->steps[0];
 	if (p && !plan_step_for(plan, p, &step))
 		return;
 	plan_describe(s, &step, &text);

@@ -74,11 +74,11 @@ static void set_leader(struct failover_record *f, const struct node *sentinel)
 }
 
 /* Somebody made it one, maybe by a COORDINATED failover that it carried out late: to Sentinels a master that says
- * so for long enough is down (sentinel.c:sentinelCheckSubjectivelyDown). */
+ * so for long enough is down (sentinel.c:sentinelCheckSubjectivelyDown). A restart as a replica does not count. */
 static bool is_a_replica_now(const struct model *m, uint32_t old_master_id)
 {
 	const struct node *n = node_get(m, old_master_id);
-	return n != NULL && n->link.state == LINK_UP && node_says_replica(n);
+	return n != NULL && n->link.state == LINK_UP && node_says_replica(n) && n->role_ms > n->returned_ms + PEERS_CONNECT_MS;
 }
 
 /* Its view names the old master until the very end, and says whether an operator forced it. */

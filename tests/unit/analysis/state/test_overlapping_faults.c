@@ -397,9 +397,44 @@ static void shortest_line_keeps_the_dead_sentinels(void **state)
 	world_end(&w);
 }
 
+static void dead_server_that_a_sentinel_names_is_no_second_master(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_refused(&w, 21003);
+	for (int s = 0; s < 30; s++) {
+		for (int port = 26001; port <= 26003; port++)
+			masters(&w, port, port == 26003 ? 21003 : 21001, port != 26003, 0);
+		info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+		tick(&w, 1000);
+	}
+	assert_has(line_of(&w).text, "different masters");
+	assert_null(strstr(line_of(&w).brief, "two masters"));
+	world_end(&w);
+}
+
+static void master_that_returns_as_a_replica_was_not_switched_over(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	link_refused(&w, 21001);
+	tick(&w, 3000);
+	link_up(&w, 21001);
+	info_replica(&w, 21001, 21002, 5000);
+	report_failover(&w, "wait_start", SFLAG_S_DOWN | SFLAG_O_DOWN);
+	assert_int_equal(model_failover_at(w.m, 0)->cause, CAUSE_CRASH);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(dead_server_that_a_sentinel_names_is_no_second_master),
+	    cmocka_unit_test(master_that_returns_as_a_replica_was_not_switched_over),
 	    cmocka_unit_test(outdated_promotion_hides_no_second_master),
 	    cmocka_unit_test(shortest_line_keeps_the_dead_sentinels),
 	    cmocka_unit_test(failover_found_in_a_reply_is_manual_only_by_its_flag),
