@@ -274,8 +274,10 @@ class Sentinels(Standalone):
         """The flags of each server that a Sentinel lists. A backup leaves an entry with port 0."""
         entries = [as_fields(entry) for command in ("MASTERS", f"REPLICAS {self.name}", f"SENTINELS {self.name}")
                    for entry in sentinel.call("SENTINEL " + command)]
+        # Valkey 9.1 keeps a peer's master_down flag after the failover.
         return {sentinel.address: "sentinel",
-                **{f"{entry['ip']}:{entry['port']}": entry["flags"] for entry in entries if entry["port"] != "0"}}
+                **{f"{entry['ip']}:{entry['port']}": entry["flags"].replace(",master_down", "")
+                   for entry in entries if entry["port"] != "0"}}
 
     def listed(self):
         return {address for sentinel in self.running("sentinel") for address in self.view(sentinel)}
