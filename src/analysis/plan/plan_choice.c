@@ -162,7 +162,7 @@ static bool yields_to_unseen(const struct chain *c, const struct node *n)
 
 bool is_wanted(const struct chain *c, const struct node *n)
 {
-	return is_wanted_for(c, n, c->future) && !yields_to_unseen(c, n);
+	return c->future && is_wanted_for(c, n, c->future) && !yields_to_unseen(c, n);
 }
 
 /*
