@@ -6,6 +6,7 @@
 #include "model/replication/second_master.h"
 #include "model/sentinel/agreement_cells.h"
 #include "analysis/state/server_state.h"
+#include "analysis/health/liveness.h"
 
 /* --- the verdict ------------------------------------------------------------------------------ */
 
@@ -23,7 +24,7 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 				 struct agreement *out)
 {
 	const struct sentinel_view *majority = majority_view(m, g);
-	const struct node *n = model_node(m, v->sentinel_id);
+	const struct node *n = model_node(m, v->sentinel_id), *named = group_named(m, g, v);
 	char ours[ENDPOINT_TEXT_BYTES] = "(unknown)", theirs[ENDPOINT_TEXT_BYTES],
 	     sentinel[ENDPOINT_TEXT_BYTES];
 	char age[UNITS_FOR_BYTES];
@@ -35,8 +36,10 @@ static void describe_two_masters(const struct model *m, const struct group *g,
 	if (majority != NULL)
 		endpoint_format(&majority->facts.addr, ours);
 	text_format(out->text, sizeof(out->text), "%s%s: %s, but %s for Sentinel %s",
-		    server_acts_as_master(group_named(m, g, v)) ? "two masters"
-								: "different masters",
+		    node_is_hidden(named) || server_is_replica(named) || server_is_loading(named) ||
+			    node_is_down(m, named)
+			? "different masters"
+			: "two masters",
 		    units_for(now_ms, out->split_since_ms, age), ours,
 		    endpoint_format(&v->facts.addr, theirs), endpoint_format(&n->addr, sentinel));
 }
