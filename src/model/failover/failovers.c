@@ -409,7 +409,7 @@ static void take_restart(struct model *m, struct failover_record *f, const struc
 		if (e->kind == EVENT_LINK_LOST && e->node_id == old->id && node_may_have_started_since(old, e->mono_ms))
 			lost_ms = e->mono_ms;
 	}
-	/* It may have restarted several times within one outage. */
+	/* The master may have restarted several times within one outage. */
 	const struct group *g = model_group(m, f->group_id);
 	if (g != NULL && g->writes.refused && g->writes.since_ms < lost_ms)
 		lost_ms = g->writes.since_ms;
