@@ -23,7 +23,7 @@ SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
        .todo = "`{kill}`[{in full}; if UNKILLABLE, stop its service]")
 SCRIPT(SCRIPT_UNKILLABLE, .todo = "wait, or stop its service[{in full}: it has written, so it "
 				  "cannot be stopped]")
-SCRIPT(SCRIPT_OVERTAKEN, .todo = "wait: the Sentinels are about to replace it")
+SCRIPT(SCRIPT_OVERTAKEN, .todo = "wait for the Sentinels to replace it")
 SCRIPT(SCRIPT_REPLACED, .todo = NULL)
 
 #undef SCRIPT

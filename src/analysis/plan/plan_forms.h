@@ -151,7 +151,7 @@ FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, .text = "wait for the {failover|failovers}"
      .reason = "the servers replace {said} by themselves")
 FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait until TILT ends",
      .reason = "Sentinels do not act for 30 s after a stall")
-FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait: servers are reconnecting",
+FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait for the servers to reconnect",
      .reason = "their reports are out of date", .provides = GATE_SETTLED)
 FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
      .text = "wait for {said} to load[, or stop it and promote {other}]",

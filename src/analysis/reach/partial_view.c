@@ -6,6 +6,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/reach/edges.h"
 #include "model/majority.h"
+#include "model/server_timing.h"
 
 static bool is_silent(const struct model *m, const struct node *n)
 {
@@ -31,7 +32,11 @@ static size_t count_silent_sentinels(const struct model *m, const struct group *
 
 static void count_supporter(void *owner, const struct reach_edge *e)
 {
-	*(size_t *)owner += e->source == REACH_SENTINEL && e->state == REACH_OK && !e->is_flagged &&
+	bool is_current = e->source == REACH_SENTINEL ||
+			  (e->source == REACH_BUS && !e->to->is_hidden &&
+			   e->at_ms + PEERS_NOTICE_MS > e->from->link.last_reply_ms);
+
+	*(size_t *)owner += is_current && e->state == REACH_OK && !e->is_flagged &&
 			    e->to->link.lost_ms != 0 && e->since_ms > e->to->link.lost_ms;
 }
 
@@ -39,17 +44,20 @@ static void count_supporter(void *owner, const struct reach_edge *e)
 static bool group_is_partial(const struct model *m, const struct group *g)
 {
 	bool has_master = is_silent(m, model_node(m, g->master_id));
-	size_t silent = 0;
+	size_t silent = 0, supporters = 0;
 
+	/* Peers that still reach the master are on its side. */
+	if (has_master)
+		reach_edges_to(m, model_node(m, g->master_id), count_supporter, &supporters);
+	if (model_deployment(m, g->deployment_id)->cluster)
+		return supporters > 0;
 	for (size_t i = 0; i < g->member_count; i++)
 		silent += is_silent(m, model_node(m, g->member_ids[i]));
 	if (silent == 0 || g->view_count == 0)
 		return has_master;
 	silent = count_silent_sentinels(m, g, has_master && group_odown_count(m, g) == 0);
-	/* Sentinels that still reach the master are on its side. */
-	if (has_master)
-		reach_edges_to(m, model_node(m, g->master_id), count_supporter, &silent);
-	return is_majority(silent + has_master, group_sentinels_known(m, g) + has_master);
+	return is_majority(silent + supporters + has_master,
+			   group_sentinels_known(m, g) + has_master);
 }
 
 bool view_is_partial(const struct model *m, const struct deployment *d, const struct group *g)
@@ -62,8 +70,8 @@ bool view_is_partial(const struct model *m, const struct deployment *d, const st
 	if (root_causes_of(m, d)->is_healing &&
 	    !(g && data_loss_is_imminent(m, g, model_now_ms(m), &loss)))
 		return true;
-	if (d->cluster)
-		return is_majority(root_causes_of(m, d)->silent_owners, d->cluster->owner_count);
+	if (d->cluster && is_majority(root_causes_of(m, d)->silent_owners, d->cluster->owner_count))
+		return true;
 	for (size_t i = 0; !g && i < d->group_count; i++)
 		if (group_is_partial(m, d->groups[i]))
 			return true;

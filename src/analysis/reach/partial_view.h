@@ -1,7 +1,8 @@
 /*
  * Decides whether redoubt may be on the small side of a partition. A timeout does not prove that a
- * server is down: if the silent servers could form a majority, or include a standalone master, they may be serving clients, and a
- * promotion or demotion on this side would discard their writes. redoubt then advises none.
+ * server is down. The silent servers may be serving clients if they could form a majority, or include
+ * a standalone master, or a cluster master that a peer still reaches. A promotion or demotion on this
+ * side would discard their writes, so redoubt then advises none.
  */
 #ifndef REACH_PARTIAL_VIEW_H
 #define REACH_PARTIAL_VIEW_H

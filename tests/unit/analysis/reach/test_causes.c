@@ -292,7 +292,7 @@ static void healing_partition_gets_no_urgent_advice(void **state)
 	lose_host(&n, 1);
 	run(&n, 12);
 	link_state(&n.w, server(&n, 1, true), LINK_UP, NULL);
-	assert_string_equal(line_of(&n.w).todo, "wait: servers are reconnecting");
+	assert_string_equal(line_of(&n.w).todo, "wait for the servers to reconnect");
 	assert_int_equal(line_of(&n.w).key, HEADLINE_NO_KEY);
 	world_end(&n.w);
 }
@@ -839,6 +839,48 @@ static void shared_cluster_hostname_keeps_the_partial_view(void **state)
 	world_end(&w);
 }
 
+/* 7001 has lost the master 7002. `times` are the ping and pong that its replica 7003 has for it. */
+static bool is_partial_with_witness(const char *flags, const char *times)
+{
+	struct world w = world_new();
+	char nodes[1024];
+
+	for (int port = 7001; port <= 7003; port += 2)
+		link_state(&w, target(&w, port), LINK_UP, NULL);
+	for (int poll = 0; poll < 3; poll++) {
+		info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 0, "");
+		info_replica_as(&w, id_at(&w, 7003), "cluster", 7003, "10.9.0.2", 7002, 0,
+				INFO_LINKED);
+		snprintf(nodes, sizeof(nodes),
+			 CID1 " " HOST ":7001@17001 master - 0 90000 1 connected 0-99\n" CID2
+			      " 10.9.0.2:7002@17002 %s - %s 2 connected 100-16383\n" CID3 " " HOST
+			      ":7003@17003 myself,slave " CID2 " 0 0 2 connected\n",
+			 flags, times);
+		cluster_nodes(&w, 7003, nodes);
+		cluster_nodes(
+		    &w, 7001,
+		    CID1 " " HOST ":7001@17001 myself,master - 0 0 1 connected 0-99\n" CID2
+			 " 10.9.0.2:7002@17002 master,fail - 2000 1000 2 connected 100-16383\n" CID3
+			 " " HOST ":7003@17003 slave " CID2 " 0 90000 2 connected\n");
+		link_state(&w, find_at(&w, "10.9.0.2", 7002)->id, LINK_FAILED, "timeout");
+		tick(&w, 1000);
+	}
+	bool is_partial = view_is_partial(w.m, only_deployment(&w), group_of(&w, 7003));
+
+	assert_int_equal(view_is_partial(w.m, only_deployment(&w), NULL), is_partial);
+	world_end(&w);
+	return is_partial;
+}
+
+static void cluster_master_that_a_peer_reaches_may_serve(void **state)
+{
+	(void)state;
+	assert_true(is_partial_with_witness("master", "0 90000"));
+	assert_true(is_partial_with_witness("master,fail", "0 90000"));
+	assert_false(is_partial_with_witness("master,fail", "2000 1000"));
+	assert_false(is_partial_with_witness("master", "0 80000"));
+}
+
 static void resumed_replica_is_no_blocked_port(void **state)
 {
 	struct net n = net_new();
@@ -921,6 +963,7 @@ int main(void)
 	    cmocka_unit_test(repoint_warns_on_a_partial_view),
 	    cmocka_unit_test(demote_warns_on_a_partial_view),
 	    cmocka_unit_test(shared_cluster_hostname_keeps_the_partial_view),
+	    cmocka_unit_test(cluster_master_that_a_peer_reaches_may_serve),
 	    cmocka_unit_test(resumed_replica_is_no_blocked_port),
 	    cmocka_unit_test(paused_replica_is_no_blocked_port),
 	};

@@ -322,7 +322,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	assert_string_equal(a->blocked, "");
 	tick(&w, 1000);
 	assert_false(action_recheck(a, w.m, w.now));
-	assert_has(line_of(&w).todo, "wait: the Sentinels");
+	assert_has(line_of(&w).todo, "wait for the Sentinels");
 	a->on.aim.cause = PROBLEM_SCRIPT_OVERTAKEN;
 	assert_ptr_equal(action_for_aim(w.m, &a->on), &action_stop_script);
 	action_free(a);
