@@ -292,7 +292,10 @@ static bool members_expire(struct model *m, struct member_view *list, size_t *co
 {
 	size_t kept = 0;
 	for (size_t i = 0; i < *count; i++) {
-		if (m->now_ms - list[i].at_ms > m->leave_after_ms ||
+		const struct node *n = model_node(m, list[i].node_id);
+		/* The sweep removes such a replica, which must not be left without a group before that. */
+		bool leaves = n && !n->is_target && !n->is_sentinel && node_connect_fails(n) && n->claimed_ms <= list[i].at_ms;
+		if (!n || (!leaves && m->now_ms - list[i].at_ms > m->leave_after_ms) ||
 		    model_node_resolve(m, list[i].node_id) != list[i].node_id)
 			continue;
 		list[kept++] = list[i];

@@ -198,7 +198,7 @@ static bool was_removed(const struct chain *c, const struct node *n)
 {
 	const struct model *m = c->p->m;
 
-	if (n->is_target || !node_connect_fails(n) || server_last_role(n) != ROLE_REPLICA ||
+	if (n->is_target || !node_connect_fails(n) || server_last_role(n) == ROLE_MASTER ||
 	    !c->future || !server_acts_as_master(c->future) ||
 	    c->p->d->listed_ms - n->claimed_ms < SENTINEL_PING_MS)
 		return false;

@@ -98,17 +98,14 @@ static bool is_planned(const struct planner *p, const struct problem *about)
 	return false;
 }
 
-/* A replica reports its link to a lost master as up until repl-timeout. */
-static bool is_unreached_master(const struct planner *p, const struct problem *about)
+/* True if the problem is a standalone server out of reach, with neither a step nor an answer yet. */
+static bool is_unaccounted(const struct planner *p, const struct problem *about)
 {
-	const struct group *g = model_group(p->m, about->group_id);
-
 	for (size_t i = 0; i < p->count; i++)
 		if (p->drafts[i]->server.node_id == about->node_id)
 			return false;
-	return about->kind == PROBLEM_OUT_OF_REACH && p->d->kind == KIND_REPLICATION && g &&
-	       g->master_id == about->node_id &&
-	       !node_is_hidden(model_node(p->m, about->node_id)) &&
+	return about->kind == PROBLEM_OUT_OF_REACH && p->d->kind == KIND_REPLICATION &&
+	       model_group(p->m, about->group_id) &&
 	       answer_of(model_node(p->m, about->node_id)) != ANSWER_GONE;
 }
 
@@ -131,10 +128,11 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 		return;
 	problem_expand_template(&s, about, todo, text, sizeof(text));
 	c = chain_for(p, about);
-	if (!text[0] && is_unreached_master(p, about)) {
-		chain_add(&c, STEP_FIND, model_node(p->m, about->node_id), NULL)->phase =
-		    PLAN_WRITES;
-		chain_add(&c, HOLD_REBOOT, model_node(p->m, about->node_id), NULL);
+	/* A replica reports its link to a lost master as up until repl-timeout. */
+	if (!text[0] && is_unaccounted(p, about) && c.g->master_id == about->node_id &&
+	    !node_is_hidden(chain_master(&c))) {
+		chain_add(&c, STEP_FIND, chain_master(&c), NULL)->phase = PLAN_WRITES;
+		chain_add(&c, HOLD_REBOOT, chain_master(&c), NULL);
 	}
 	if (!text[0] || is_planned(p, about) ||
 	    (about->kind == PROBLEM_SENTINELS_CUT_OFF && about->other_id) ||
@@ -265,6 +263,14 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 
 	if (about->kind == PROBLEM_ALONE && plan_lone_node(p, n))
 		return;
+	/* Its master no longer lists it, so a route would not help. */
+	if (about->kind == PROBLEM_OUT_OF_REACH && p->d->kind == KIND_REPLICATION && c.g &&
+	    !n->is_target && !node_is_running(p->m, n) &&
+	    model_is_seen_from_outside(p->m, p->d->id) && node_answers(chain_master(&c))) {
+		if (is_unaccounted(p, about))
+			chain_add(&c, STEP_CHECK_HIDDEN, n, NULL);
+		return;
+	}
 	if (about->kind == PROBLEM_SENTINELS_CUT_OFF && other)
 		plan_new_address(&c, n);
 	else if (about->kind == PROBLEM_NODE_MOVED || about->kind == PROBLEM_PARTS_APART ||
@@ -284,11 +290,6 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		chain_add(&c, STEP_STOP_SECOND, n, other)->server.lost_id = about->node_id;
 	else if (about->kind == PROBLEM_DATA_LOST)
 		plan_restore(&c, n);
-	else if (about->kind == PROBLEM_OUT_OF_REACH && !n->is_target &&
-		 !node_is_running(p->m, n) && model_is_seen_from_outside(p->m, p->d->id) &&
-		 !n->is_sentinel && p->d->kind == KIND_REPLICATION && c.g &&
-		 node_answers(chain_master(&c)))
-		chain_add(&c, STEP_CHECK_HIDDEN, n, NULL); /* its master no longer lists it */
 	else if (!about->is_progress && (is_first || !about->is_access))
 		plan_fix(p, about, is_first && !about->is_access);
 }

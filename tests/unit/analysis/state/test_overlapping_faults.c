@@ -198,6 +198,50 @@ static void untried_server_gets_no_order(void **state)
 	world_end(&w);
 }
 
+static void forgotten_replica_gets_no_order(void **state)
+{
+	struct world w = untried_world(SFLAG_S_DOWN);
+	struct sentinel_instance remaining = good(21002);
+
+	(void)state;
+	link_up(&w, 21001);
+	link_up(&w, 21002);
+	link_refused(&w, 21003);
+	for (int s = 0; s < 35; s++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+		info_replica(&w, 21002, 21001, 5000);
+		masters(&w, 26001, 21001, 0, 0);
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &remaining, 1);
+		assert_null(strstr(printed_plan(&w), "start " HOST ":21003"));
+		assert_true(!find_at(&w, HOST, 21003) || node_at(&w, 21003)->group_id != 0);
+	}
+	assert_null(find_at(&w, HOST, 21003));
+	world_end(&w);
+}
+
+static void answer_ends_the_search_for_an_unlisted_replica(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	link_state(&w, id_at(&w, 21002), LINK_FAILED, "timeout");
+	for (int s = 0; s < 20; s++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000, "");
+	}
+	assert_has(printed_plan(&w), "check the process and host");
+	apply_local_facts(&w, ASK_ANSWER, id_at(&w, 21002),
+			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
+	tick(&w, 1000);
+	assert_null(strstr(printed_plan(&w), "21002"));
+	assert_null(strstr(printed_plan(&w), "--map"));
+	world_end(&w);
+}
+
 static void limited_access_is_listed_once(void **state)
 {
 	struct world w = untried_world(0);
@@ -441,6 +485,8 @@ int main(void)
 	    cmocka_unit_test(leader_that_only_repoints_replicas_hides_no_crash),
 	    cmocka_unit_test(replica_that_dies_in_its_first_sync_is_not_retired),
 	    cmocka_unit_test(untried_server_gets_no_order),
+	    cmocka_unit_test(forgotten_replica_gets_no_order),
+	    cmocka_unit_test(answer_ends_the_search_for_an_unlisted_replica),
 	    cmocka_unit_test(limited_access_is_listed_once),
 	    cmocka_unit_test(resync_shows_that_an_unreachable_master_runs),
 	    cmocka_unit_test(old_master_does_not_know_its_successors_data),
