@@ -66,6 +66,11 @@ all_nodes config set min-replicas-to-write 1
 wait_for 180 "it settles" settled
 fail_over
 equal "min-replicas-to-write: the old master refuses all, as without redoubt" "errors: 300, replies: 300" "$(late 300)"
+stop_redoubt
+start_redoubt --no-history
+wait_for 60 "the Sentinels demote it" eval '[ "$(info_field "$old" replication role)" = slave ]'
+wait_for 180 "it settles" settled
+equal "min-replicas-to-write: after a late start, hellos are no lost writes" null "$(reason)"
 all_nodes config set min-replicas-to-write 0
 stop_redoubt
 

@@ -17,6 +17,7 @@
 #include "app/lost_writes/prefetch.h"
 #include "app/lost_writes/write_store.h"
 #include "analysis/state/server_state.h"
+#include "model/replication/second_master.h"
 
 #define DRAIN_MS     2000    /* wait for the last bytes from a demoted master */
 #define DOWN_MS      10000   /* wait for an unreachable old master */
@@ -57,18 +58,24 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 {
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
 	int64_t stream = data_stream_of(s->divergence.replid);
+	const struct data_set *held = old && g ? &old->copy.held : NULL;
 	struct buffered_write w;
+	struct stray_master stray;
 
-	if (!old || !g ||
-	    (old->copy.held.last_write.stream == stream &&
-	     old->copy.held.last_write.offset >= s->divergence.offset))
+	if (!held || (held->changed_after.stream == stream &&
+		      held->changed_after.offset >= s->divergence.offset - 1))
+		return true;
+	/* A change that a poll saw may precede the divergence; the first poll has only totals. */
+	if (held->last_write.stream == stream && held->last_write.offset >= s->divergence.offset &&
+	    (held->written_ms != 0 ? s->buffer && write_buffer_count(s->buffer) > 0
+				   : stray_master_of(s->app->model, g, &stray) && stray.is_written))
 		return true;
 	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
 		if (!deletes_by_itself(old) || !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
 			return true;
 	/* A resync or a crash reset the counter before a poll could read it. */
 	return s->stream->reached > s->counted_offset &&
-	       (old->copy.held.lineage[0].stream != stream || !node_answers(old)) &&
+	       (held->lineage[0].stream != stream || !node_answers(old)) &&
 	       (s->was_busy || (g->view_count == 0 && !deletes_by_itself(old)));
 }
 
