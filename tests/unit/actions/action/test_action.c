@@ -473,9 +473,28 @@ static void failover_needs_a_selection(void **state)
 	world_end(&w);
 }
 
+static void quorum_with_a_spare_vote_still_warns_of_a_dead_master(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	cluster_nodes(&w, 7004, LINE_MASTER(CID4, 7004, "myself,", "", 7, " 0-9"));
+	cluster_nodes(&w, 7005, LINE_MASTER(CID5, 7005, "myself,", "", 8, " 10-19"));
+	for (int port = 7004; port <= 7005; port++)
+		info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+	struct action *a = open_on(&w, &action_ckquorum, 7001);
+	assert_int_equal(a->sheet.lines[0].health, HEALTH_OK);
+	link_refused(&w, 7003);
+	action_watch(a, w.m, w.now);
+	assert_has(a->sheet.lines[0].text, "4 of 5 masters can vote, 3 needed");
+	assert_int_equal(a->sheet.lines[0].health, HEALTH_WARNING);
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(quorum_with_a_spare_vote_still_warns_of_a_dead_master),
 		cmocka_unit_test(short_name_confirms),
 		cmocka_unit_test(outdated_ckquorum_is_no_success),
 		cmocka_unit_test(other_deployment),

@@ -193,8 +193,10 @@ static void cluster_forced(void **state)
 	link_lost(&w, 7001);
 	struct action *a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER");
+	assert_false(a->loses_writes);
 	assert_true(action_choose(a, w.m, 1, w.now));
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER FORCE");
+	assert_true(a->loses_writes);
 	action_free(a);
 	lists_as_failed(&w);
 	a = open_on(&w, &action_failover, 7004);

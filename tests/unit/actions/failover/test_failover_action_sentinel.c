@@ -4,6 +4,7 @@
 #include "tests/unit/helpers/actions.h"
 #include "analysis/failover/forecast.h"
 #include "analysis/plan/plan.h"
+#include "actions/failover/failover.h"
 
 /* --- Sentinel ---------------------------------------------------------------------------------- */
 
@@ -482,9 +483,24 @@ static void unreachable_sentinels_are_not_absent(void **state)
 	world_end(&w);
 }
 
+static void replica_counts_as_linked_only_with_its_link_up(void **state)
+{
+	struct world w = sentinel_world();
+	struct action *a = open_on(&w, &action_failover, 21001);
+	size_t of;
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21002, 5000, "master_link_status:down\r\n");
+	assert_int_equal(failover_attached(a, w.m, group_of(&w, 21002), node_at(&w, 21002), &of), 0);
+	info_replica(&w, 21003, 21002, 5000);
+	assert_int_equal(failover_attached(a, w.m, group_of(&w, 21002), node_at(&w, 21002), &of), 1);
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(replica_counts_as_linked_only_with_its_link_up),
 		cmocka_unit_test(sentinel_sheet),
 		cmocka_unit_test(sentinel_verified),
 		cmocka_unit_test(sentinel_needs_own_word),

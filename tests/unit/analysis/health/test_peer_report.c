@@ -277,9 +277,35 @@ static void requested_failover_does_not_make_the_master_down(void **state)
 	world_end(&w);
 }
 
+static void relayed_info_tells_a_resync_from_a_broken_link(void **state)
+{
+	(void)state;
+	for (int receives = 0; receives < 2; receives++) {
+		struct world w = one_sentinel();
+		struct sentinel_instance item = instance("a", 21002, SFLAG_SLAVE);
+		struct relayed_facts facts = {.id = CID1, .age_ms = 500, .is_receiving = receives};
+		const struct relayed_list list = {.items = &facts, .count = 1};
+		struct observation o = observe(&w, ASK_INFO_CACHE, id_at(&w, 26001));
+
+		memcpy(item.run_id, CID1, sizeof(item.run_id));
+		item.info_refresh_ms = 500;
+		item.role_reported = ROLE_REPLICA;
+		item.master_link_ok = 0;
+		item.master_link_down_time_ms = 5000;
+		listed(&w, ASK_SENTINEL_REPLICAS, o.node_id, "mymaster", &item, 1);
+		o.arg = "mymaster";
+		o.u.relayed = &list;
+		apply(&w, &o);
+		assert_int_equal(server_state_of(w.m, node_at(&w, 21002)).phase,
+				 receives ? SERVER_RECEIVING : SERVER_CONNECTING);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(relayed_info_tells_a_resync_from_a_broken_link),
 	    cmocka_unit_test(nodes_reported_up_by_sentinel_are_healthy),
 	    cmocka_unit_test(master_reported_down_by_sentinel_is_critical),
 	    cmocka_unit_test(unreachable_node_warns_if_others_are_reachable),

@@ -7,6 +7,7 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
 #include "model/replication/second_master.h"
+#include "analysis/state/group_state.h"
 
 static void several_unprotected_shards_are_counted(void **state)
 {
@@ -474,9 +475,21 @@ static void master_that_returns_as_a_replica_was_not_switched_over(void **state)
 	world_end(&w);
 }
 
+static void last_shard_can_be_the_one_without_a_replica(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7006, LINE_SLAVE(CID6, 7006, "myself,", "", CID1, 1));
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7001, 100, INFO_LINKED);
+	assert_ptr_equal(deployment_state_of(w.m, only_deployment(&w)).lone, group_of(&w, 7003));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(last_shard_can_be_the_one_without_a_replica),
 	    cmocka_unit_test(dead_server_that_a_sentinel_names_is_no_second_master),
 	    cmocka_unit_test(master_that_returns_as_a_replica_was_not_switched_over),
 	    cmocka_unit_test(outdated_promotion_hides_no_second_master),
