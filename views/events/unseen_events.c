@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "analysis/state/group_state.h"
+#include "analysis/reach/access.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -100,7 +100,7 @@ void unseen_title(const struct unseen *u, const struct view_context *c, const st
 		return;
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	/* Cluster nodes ping too rarely to date the failure of a hidden master. */
-	bool is_bound = d && d->cluster && deployment_state_of(c->model, d).hidden > 0;
+	bool is_bound = d && d->cluster && access_describe(c->model, d, summary, sizeof(summary));
 
 	format_summary(u, is_bound ? "at least " : "", summary, sizeof(summary));
 	keymap_hint(c->keys, CMD_SCREEN_5, key);

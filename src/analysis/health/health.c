@@ -341,15 +341,15 @@ static void judge_group(const struct model *m, const struct group *g, int64_t no
 /* Frame and title ask one after the other: of 500 masters that takes a while. */
 #define SAME_MOMENT_MS 200
 
+static bool has_current_verdict(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	return g->judged != NULL && g->judged_change == m->change && now_ms >= g->judged_ms && now_ms - g->judged_ms <= SAME_MOMENT_MS;
+}
+
 void health_group(const struct model *m, const struct group *g, int64_t now_ms, struct verdict *out)
 {
 	struct group *kept = group_get(m, g->id);
-	if (kept != g) {
-		judge_group(m, g, now_ms, out);
-		return;
-	}
-	if (kept->judged == NULL || kept->judged_change != m->change || now_ms < kept->judged_ms ||
-	    now_ms - kept->judged_ms > SAME_MOMENT_MS) {
+	if (!has_current_verdict(m, g, now_ms)) {
 		judge_group(m, g, now_ms, out);
 		kept->judged_bytes = offsetof(struct verdict, text) + strlen(out->text) + 1;
 		kept->judged = memcpy(mem_realloc(kept->judged, kept->judged_bytes), out, kept->judged_bytes);
@@ -482,8 +482,10 @@ void find_all_problems(const struct model *m, const struct deployment *d, int64_
 		return;
 	find_deployment_problems(m, d, now_ms, list);
 	for (size_t i = 0; i < d->group_count; i++) {
-		list->group_id = d->groups[i]->id;
-		find_group_problems(m, d->groups[i], now_ms, list);
+		const struct group *g = d->groups[i];
+		list->group_id = g->id;
+		if (!has_current_verdict(m, g, now_ms) || ((const struct verdict *)g->judged)->lead.kind != PROBLEM_NONE)
+			find_group_problems(m, g, now_ms, list);
 	}
 	FOR_EACH_NODE(n, m, d->id)
 		if (n->group_id == 0)
