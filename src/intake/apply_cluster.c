@@ -198,10 +198,10 @@ static void follow_address(struct model *m, struct node *n, const struct cluster
 	if (!endpoint_is_set(&line->addr) || endpoint_equal(&n->addr, &line->addr) ||
 	    is_taken(m, n, &line->addr))
 		return;
-	/* A node that restarts elsewhere goes on listing itself at the address in its nodes.conf. */
-	if (line->flags & CFLAG_MYSELF && !(n->is_target && endpoint_is_set(&n->dial)) &&
+	/* A node that restarts elsewhere goes on listing the addresses in its nodes.conf, its own and its peers'. */
+	if ((line->flags & CFLAG_MYSELF || !line->link_connected) && !(n->is_target && endpoint_is_set(&n->dial)) &&
 	    (node_by_key(m, "left:", endpoint_format(&line->addr, text)) == n ||
-	     (n->member != NULL && endpoint_equal(&n->member->peer_addr, &n->addr))))
+	     (line->flags & CFLAG_MYSELF && n->member != NULL && endpoint_equal(&n->member->peer_addr, &n->addr))))
 		return;
 	bool moved = false;
 	bool by_name = n->is_target && line->hostname[0] != '\0' && strcmp(n->addr.host, line->hostname) == 0;

@@ -422,7 +422,7 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 static json_t *all_writes_json(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	struct availability s;
-	availability_of_all_writes(m, d, now_ms, &s);
+	availability_of_all_writes(m, d, &s);
 	endpoints_limit_writes(m, d, &s);
 	return service_json(&s, now_ms);
 }

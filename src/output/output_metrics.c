@@ -30,7 +30,7 @@ static void write_writable(struct metrics *w, const struct deployment *d, const 
 {
 	struct availability s;
 
-	availability_of_writes(w->m, g, w->now_ms, &s);
+	availability_of_writes(w->m, g, &s);
 	if (s.state == AVAILABILITY_UNKNOWN)
 		return;
 	metric_of_group(w, d, g);

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "base/clock.h"
 #include "model/cluster/agreement_cluster.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/probe/probe.h"
@@ -282,14 +281,14 @@ json_t *service_json(const struct availability *s, int64_t now_ms)
 json_t *writes_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct availability s;
-	availability_of_writes(m, g, now_ms, &s);
+	availability_of_writes(m, g, &s);
 	return service_json(&s, now_ms);
 }
 
 json_t *reads_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct availability s;
-	availability_of_reads(m, g, now_ms, &s);
+	availability_of_reads(m, g, &s);
 	return service_json(&s, now_ms);
 }
 

@@ -48,7 +48,7 @@ static bool takes_writes(const struct view_context *c, const struct group *g)
 {
 	struct availability service;
 
-	availability_of_writes(c->model, g, c->now_ms, &service);
+	availability_of_writes(c->model, g, &service);
 	return is_served(c, g, &service);
 }
 
@@ -59,7 +59,7 @@ static bool takes_reads(const struct view_context *c, const struct node *owner)
 
 	if (!g)
 		return false;
-	availability_of_reads(c->model, g, c->now_ms, &service);
+	availability_of_reads(c->model, g, &service);
 	return is_served(c, g, &service);
 }
 

@@ -18,7 +18,6 @@
 #include "model/cluster/slots.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/access.h"
-#include "analysis/state/transition.h"
 #include "views/topology/topology.h"
 #include "views/health_order.h"
 #include "analysis/failover/readiness_votes.h"

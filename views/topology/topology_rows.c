@@ -15,7 +15,6 @@
 #include "analysis/failover/successor.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/health/peer_report.h"
-#include "analysis/state/transition.h"
 #include "analysis/replication/lag.h"
 #include "views/topology/topology.h"
 #include "analysis/failover/readiness_votes.h"

@@ -29,11 +29,11 @@ static void add_setting(struct fix *f, const struct node *n, const char *name, c
 	ADD(f, n->id, "CONFIG", "SET", name, value);
 }
 
-static void end_pause(struct fix *f, const struct model *m, const struct group *g, int64_t now_ms)
+static void end_pause(struct fix *f, const struct model *m, const struct group *g)
 {
 	struct availability writes;
 
-	availability_of_writes(m, g, now_ms, &writes);
+	availability_of_writes(m, g, &writes);
 	f->words =
 	    (struct action_wording){"End the pause", "let the master accept writes again", NULL,
 				    "new writes, if the pause belongs to a switchover or a backup: "
@@ -88,6 +88,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	enum problem_kind kind = a->on.step.problem;
 	struct fix *f = a->plan = mem_alloc(sizeof(*f));
 
+	(void)now_ms;
 	a->by_commands = a->sheet.lists_commands = true;
 	a->target_count = 0;
 	if (!n || (!node_answers(n) && kind != PROBLEM_MASTER_LISTED_TWICE))
@@ -103,7 +104,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		add_setting(f, n, "cluster-announce-ip", n->member->peer_addr.host,
 			    "send clients to the node's present address");
 	else if (kind == PROBLEM_PAUSED && node_is_master_of(m, n, g))
-		end_pause(f, m, g, now_ms);
+		end_pause(f, m, g);
 	else if (kind == PROBLEM_MASTER_LISTED_TWICE && g)
 		remove_second_entry(a, m, g);
 	return action_set_main_command(a, m, 0) || action_block(a, "no command fixes this now");

@@ -29,7 +29,7 @@ static bool peers_reach_master(const struct failover_situation *t)
 {
 	struct availability writes;
 
-	availability_of_writes(t->m, t->g, t->now_ms, &writes);
+	availability_of_writes(t->m, t->g, &writes);
 	return t->master && writes.why != DENIED_DOWN && peer_report_is_up(t->m, t->master);
 }
 

@@ -5,7 +5,6 @@
 #include "actions/failover/failover.h"
 #include "actions/endpoint/dialog.h"
 #include "actions/switchover/sentinel_switchover.h"
-#include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/migrations.h"
 #include "analysis/failover/readiness.h"

@@ -68,7 +68,7 @@ void failover_describe_coordinated(struct action *a, const struct model *m, cons
 		return;
 	endpoint_format(&old->addr, addr);
 	if (master_status == MASTER_PAUSED) {
-		availability_of_writes(m, g, now_ms, &s);
+		availability_of_writes(m, g, &s);
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "paused for %s at %s: %s",
 			       units_duration(c->paused_ms, age), addr, s.advice);
 	} else if (master_status == MASTER_NEVER_STARTED) {

@@ -7,7 +7,6 @@
 #include "actions/action/sentinels.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "actions/switchover/standalone_switchover.h"
-#include "base/units.h"
 #include "model/phase.h"
 #include "analysis/state/server_state.h"
 

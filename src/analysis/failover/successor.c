@@ -56,7 +56,7 @@ static bool master_refuses_writes(const struct model *m, const struct group *g)
 
 	if (!master || !node_answers(master))
 		return false;
-	availability_of_writes(m, g, model_now_ms(m), &s);
+	availability_of_writes(m, g, &s);
 	return s.state == AVAILABILITY_REFUSED &&
 	       (s.why == DENIED_MEMORY || s.why == DENIED_DISK || s.why == DENIED_REPLICAS);
 }

@@ -363,7 +363,10 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 	}
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
-	if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g)))
+	if (server_last_role(n) == ROLE_REPLICA && g && g->view_count > 0 &&
+	    n->info_at_ms < n->changed_ms)
+		s->state = AVAILABILITY_UNKNOWN; /* that reply predates its promotion */
+	else if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g)))
 		refuse_for(s, DENIED_REPLICA, "the node that should be master is a replica");
 	else if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
 		 !writes_paused(n, g && g->view_count > 0, s) && !certificate_expired(n, s))
@@ -397,10 +400,8 @@ void availability_of_writes_undated(const struct model *m, const struct group *g
 		availability_of_server(m, g, n, out);
 }
 
-void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
-			    struct availability *out)
+void availability_of_writes(const struct model *m, const struct group *g, struct availability *out)
 {
-	(void)now_ms;
 	availability_of_writes_undated(m, g, out);
 	if (out->state == AVAILABILITY_REFUSED)
 		out->since_ms = refused_since(m, g, out->why);
@@ -417,11 +418,9 @@ static void check_reads_when_down(const struct node *n, struct availability *s)
 		s->state = AVAILABILITY_UNKNOWN;
 }
 
-void availability_of_reads(const struct model *m, const struct group *g, int64_t now_ms,
-			   struct availability *out)
+void availability_of_reads(const struct model *m, const struct group *g, struct availability *out)
 {
 	const struct node *n = model_node(m, g->master_id);
-	(void)now_ms;
 	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
 	if (!check_common(m, g, n, out)) {
 		if (cluster_down(n, out))
@@ -457,7 +456,7 @@ bool node_refuses_all_clients(const struct node *n)
 	       s.state == AVAILABILITY_REFUSED;
 }
 
-void availability_of_all_writes(const struct model *m, const struct deployment *d, int64_t now_ms,
+void availability_of_all_writes(const struct model *m, const struct deployment *d,
 				struct availability *out)
 {
 	const struct node *n;
@@ -473,7 +472,7 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 		refused += s.state == AVAILABILITY_REFUSED;
 		if ((s.state == AVAILABILITY_REFUSED && refused == 1) ||
 		    (s.state != AVAILABILITY_OK && out->state == AVAILABILITY_OK))
-			availability_of_writes(m, d->groups[i], now_ms, out);
+			availability_of_writes(m, d->groups[i], out);
 		alike += s.state == AVAILABILITY_REFUSED && s.why == out->why;
 		out->refused_per_s = sum;
 	}

@@ -56,16 +56,14 @@ struct availability {
 
 const char *denial_error(enum denial why);
 /* Determines whether the group's master accepts writes. */
-void availability_of_writes(const struct model *m, const struct group *g, int64_t now_ms,
-			    struct availability *out);
+void availability_of_writes(const struct model *m, const struct group *g, struct availability *out);
 /* The same without since_ms, which takes a pass over all shards while a cluster is down. */
 void availability_of_writes_undated(const struct model *m, const struct group *g,
 				    struct availability *out);
 /* The same for any server that has the master role. g and n may be NULL. */
 void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
 			    struct availability *s);
-void availability_of_reads(const struct model *m, const struct group *g, int64_t now_ms,
-			   struct availability *out);
+void availability_of_reads(const struct model *m, const struct group *g, struct availability *out);
 /* For a node other than the master. A replica without its link may refuse reads. */
 void availability_of_replica_reads(const struct node *n, struct availability *out);
 /* Returns the percentage of maxmemory in use; 0 below 90 %, and for a cache that evicts. */
@@ -77,7 +75,7 @@ bool maxmemory_evicts_nothing(const struct info_facts *f);
 /* True if n never returned INFO, but refuses all clients or all new ones, which proves it runs. */
 bool node_refuses_all_clients(const struct node *n);
 /* The result is AVAILABILITY_REFUSED if any master refuses writes. */
-void availability_of_all_writes(const struct model *m, const struct deployment *d, int64_t now_ms,
+void availability_of_all_writes(const struct model *m, const struct deployment *d,
 				struct availability *out);
 
 /*

@@ -9,12 +9,12 @@
 #include "analysis/cluster/open_slots.h"
 #include "model/server_config.h"
 #include "model/server_kind.h"
-#include "model/replication/rdb_version.h"
 #include "analysis/failover/ranking.h"
 #include "model/cluster/migrations.h"
 #include "analysis/state/transition.h"
 #include "model/address.h"
 #include "model/cluster/slots.h"
+#include "model/change.h"
 
 #define SLOT_STEP_MS 3000
 
@@ -57,7 +57,8 @@ static void find_lost_slots(const struct model *m, const struct deployment *d,
 	FOR_EACH_NODE(n, m, d->id) {
 		if (failed <= 0 && node_is_connected(n) && n->cluster_info.state_ok)
 			failed = n->cluster_info.slots_fail;
-		if (node_has_slots(n) && (n->said_down || server_awaits_peers(m, n)) &&
+		if (node_has_slots(n) &&
+		    (n->said_down || newest_failure_report(n) || server_awaits_peers(m, n)) &&
 		    server_state_of(m, n).writes == WRITES_YES)
 			served += slot_count_of(d, n->id);
 	}

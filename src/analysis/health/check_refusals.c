@@ -103,7 +103,7 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 
 	availability_of_writes_undated(m, g, &s);
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
-		availability_of_writes(m, g, now_ms, &s);
+		availability_of_writes(m, g, &s);
 	/* A switchover pauses the old master, and fences it with min-replicas-to-write. */
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
 		problem_expect(m, add_refusal(m, n, s.why, s.since_ms, now_ms, list),

@@ -185,7 +185,7 @@ static void refusal(const struct detail *d)
 	struct availability s;
 
 	if (node_is_master_of(d->m, d->n, d->g))
-		availability_of_writes(d->m, d->g, d->now_ms, &s);
+		availability_of_writes(d->m, d->g, &s);
 	else
 		availability_of_replica_reads(d->n, &s);
 	if (is(d, "what waits"))

@@ -3,7 +3,6 @@
 
 #include "analysis/replication/self_replication.h"
 #include "analysis/failover/manual_failover.h"
-#include "analysis/failover/promotion_plan.h"
 #include "analysis/failover/readiness.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"

@@ -8,7 +8,6 @@
 #include "model/contact.h"
 #include "model/server_timing.h"
 #include "model/store.h"
-#include "model/phase.h"
 #include "analysis/state/server_state.h"
 
 static bool is_barred(const struct node *n)

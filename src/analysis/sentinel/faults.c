@@ -217,7 +217,7 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 	if (refused == 0 || refused < down || !sentinels_master_is_reachable(m, g))
 		return false;
 	/* A full disk makes a master refuse PING like a write. */
-	availability_of_writes(m, g, model_now_ms(m), &writes);
+	availability_of_writes(m, g, &writes);
 	if (writes.state == AVAILABILITY_REFUSED || refused_pings_lately(master))
 		return false;
 	bool will_replace = sentinels_may_replace_master(m, g);

@@ -12,7 +12,7 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 	const struct readiness *r = &out->readiness;
 
 	out->master = model_node(m, g->master_id);
-	availability_of_writes(m, g, now_ms, &out->writes);
+	availability_of_writes(m, g, &out->writes);
 	readiness_of(m, g, now_ms, &out->readiness);
 	out->replicas_ready = redundancy_healthy(m, g);
 	out->blocker = readiness_blocker(r);

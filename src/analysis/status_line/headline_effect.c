@@ -65,9 +65,9 @@ const char *headline_effect(const struct headline_ctx *t)
 	if (t->verdict->lead.kind == PROBLEM_LATE)
 		return "writes may fail";
 	if (scope_of(t))
-		availability_of_writes(t->m, t->g, t->now_ms, &writes);
+		availability_of_writes(t->m, t->g, &writes);
 	else if (t->all.writable == 0 || t->all.writable < t->d->group_count)
-		availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+		availability_of_all_writes(t->m, t->d, &writes);
 	if (writes.state == AVAILABILITY_OK)
 		return when_accepted(t);
 	if (writes.state != AVAILABILITY_UNKNOWN)

@@ -186,7 +186,7 @@ bool headline_promotion_spreads(struct headline_ctx *t)
 
 	if (!f || t->verdict->lead.of_master || slots_without_master(t) != FACT_UNKNOWN)
 		return false;
-	availability_of_all_writes(t->m, t->d, t->now_ms, &writes);
+	availability_of_all_writes(t->m, t->d, &writes);
 	/* At the start, a target that has missed an earlier failover makes that one look new. */
 	if (!t->d->cluster->down && writes.why != DENIED_CLUSTER &&
 	    (t->verdict->lead.kind != PROBLEM_NODES_REFUSE ||

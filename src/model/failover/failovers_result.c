@@ -126,7 +126,8 @@ int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
 	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->gap_ms != 0 ||
-	    (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN && f->demoted_ms == 0))
+	    (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN &&
+	     (f->demoted_ms == 0 || f->cause == CAUSE_CRASH)))
 		return FACT_UNKNOWN;
 	if (f->origin != FAILOVER_OBSERVED && !old_kept_running(f))
 		return FACT_UNKNOWN;

@@ -9,7 +9,6 @@
 #include "model/failover/failovers.h"
 #include "model/sentinel/unlisted.h"
 #include "model/store.h"
-#include "model/replication/second_master.h"
 
 bool succession_changes(const struct info_facts *a, const struct info_facts *b)
 {

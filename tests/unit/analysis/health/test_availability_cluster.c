@@ -25,7 +25,7 @@ static struct availability writes(const struct world *w)
 {
 	struct availability s;
 
-	availability_of_writes(w->m, group_of(w, 7001), w->now, &s);
+	availability_of_writes(w->m, group_of(w, 7001), &s);
 	return s;
 }
 

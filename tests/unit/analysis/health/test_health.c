@@ -139,7 +139,7 @@ static void awake_is_not_well(void **state)
 	w.now += 1000;
 	link_up(&w, 21001);
 	verdict_is(of_node(&w, 21001), HEALTH_CRITICAL, "no reply for 1 s");
-	availability_of_writes(w.m, only_deployment(&w)->groups[0], w.now, &s);
+	availability_of_writes(w.m, only_deployment(&w)->groups[0], &s);
 	assert_int_equal(s.state, AVAILABILITY_UNKNOWN);
 	world_end(&w);
 }
