@@ -53,6 +53,22 @@ static bool deletes_by_itself(const struct node *old)
 	       old->info.evicted_keys > 0;
 }
 
+/* For changes that no poll dates as before or after the divergence. */
+static bool totals_show_client_write(const struct write_set *s, const struct group *g,
+				     const struct node *old)
+{
+	const struct node *next = model_node(s->app->model, s->divergence.new_id);
+	struct stray_master stray;
+
+	if (s->deletions > 0 && s->stream->reached <= s->counted_offset &&
+	    (int64_t)s->deletions > fact_add(old->info.expired_keys, old->info.evicted_keys))
+		return true;
+	return (server_acts_as_master(next) && old->copy.busy_polls > 0 &&
+		!deletes_by_itself(old) && old->info.keys > next->info.keys) ||
+	       (stray_master_of(s->app->model, g, &stray) && stray.node_id == old->id &&
+		stray.is_far_ahead);
+}
+
 /* Only the old master's change counter can show that a DEL or an unread write is a client's. */
 static bool finds_client_write(struct write_set *s, const struct node *old)
 {
@@ -60,22 +76,20 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 	int64_t stream = data_stream_of(s->divergence.replid);
 	const struct data_set *held = old && g ? &old->copy.held : NULL;
 	struct buffered_write w;
-	struct stray_master stray;
 
 	if (!held || (held->changed_after.stream == stream &&
 		      held->changed_after.offset >= s->divergence.offset - 1))
 		return true;
-	/* A change that a poll saw may precede the divergence; the first poll has only totals. */
 	if (held->last_write.stream == stream && held->last_write.offset >= s->divergence.offset &&
-	    (held->written_ms != 0 ? s->buffer && write_buffer_count(s->buffer) > 0
-				   : stray_master_of(s->app->model, g, &stray) && stray.is_written))
+	    totals_show_client_write(s, g, old))
 		return true;
 	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
 		if (!deletes_by_itself(old) || !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
 			return true;
 	/* A resync or a crash reset the counter before a poll could read it. */
 	return s->stream->reached > s->counted_offset &&
-	       (held->lineage[0].stream != stream || !node_answers(old)) &&
+	       s->stream->reached >= s->divergence.offset &&
+	       (held->lineage[0].stream != stream || node_connect_fails(old)) &&
 	       (s->was_busy || (g->view_count == 0 && !deletes_by_itself(old)));
 }
 
@@ -137,7 +151,7 @@ void write_set_change_state(struct write_set *s, enum lost_writes_state state, i
 {
 	if (s->stream)
 		old_stream_close(s->stream, state == LOST_WRITES_NONE
-						? "it has lost no writes"
+						? "no client write was found"
 						: "it no longer acts as a master");
 	s->facts.state = state;
 	s->facts.left = left;

@@ -11,7 +11,6 @@
 #define COMMAND_BYTES_MIN 20
 #define STEADY_GAP_MS     900 /* the extra polls around a change may fall between two writes */
 #define STEADY_POLLS      3
-#define EXPIRY_BYTES_MAX  128 /* a DEL with a key of 100 bytes */
 #define EMPTY_AOF_BYTES   200 /* a base file without keys */
 #define DEFAULT_UNSEEN_MS 2000
 

@@ -13,8 +13,9 @@
 /* As long as the answer `saved` is valid for a running master. */
 #define BACKUP_PAUSE_MS 600000
 
-#define LINEAGE_MAX 8
-#define MARGIN_ALL  (INT64_C(1) << 48)
+#define EXPIRY_BYTES_MAX 128 /* a DEL with a key of 100 bytes */
+#define LINEAGE_MAX      8
+#define MARGIN_ALL       (INT64_C(1) << 48)
 
 /* Key frames store the values of these enums. */
 enum data_kind { DATA_UNKNOWN, DATA_EMPTY, DATA_KEYS };

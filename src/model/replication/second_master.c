@@ -112,19 +112,24 @@ static int64_t known_since(const struct model *m, const struct group *g, const s
 	return v->at_ms - v->facts.role_reported_time_ms;
 }
 
-/* Offsets also grow by heartbeats and expiry, so they count only for the time before the first poll.
- * Each Sentinel repeats its hello much faster while the master is silent (sentinel.c:sentinelSendPeriodicCommands). */
-static bool has_client_writes(const struct model *m, const struct group *g, const struct node *n,
-			      const struct stray_master *s, int64_t since_ms)
+/* Each Sentinel repeats its hello much faster while the master is silent (sentinel.c:sentinelSendPeriodicCommands). */
+static bool exceeds_own_traffic(const struct model *m, const struct group *g, const struct node *n, const struct stray_master *s)
 {
-	bool may_be_hellos = g->view_count > 0 && n->info.keys <= model_node(m, s->master_id)->info.keys;
+	const struct data_set *old = &n->copy.held, *kept = &model_node(m, s->master_id)->copy.held;
+	bool may_be_hellos = g->view_count > 0 && old->keys - old->expiring <= kept->keys - kept->expiring;
+	int64_t expired = n->info.expired_keys > 0 ? n->info.expired_keys : 0;
+	return s->since_ms != 0 && expired < s->bytes / EXPIRY_BYTES_MAX &&
+	       (n->info.rdb_changes_since_last_save != 0 || n->copy.snapshot.at_ms > s->since_ms) &&
+	       copy_record_exceeds_idle((s->bytes - expired * EXPIRY_BYTES_MAX) / (may_be_hellos ? (int64_t)g->view_count : 1),
+					model_now_ms(m) - s->since_ms + (may_be_hellos ? SENTINEL_DOWN_AFTER_MS : 0));
+}
+
+/* Offsets are weaker evidence than the change counter, so they count only for the time before the first poll. */
+static bool has_client_writes(const struct node *n, const struct stray_master *s, int64_t since_ms)
+{
 	if (s->bytes != FACT_UNKNOWN && s->bytes <= REPL_PING_BYTES && n->info.backlog_active != 0)
 		return false;
-	return n->copy.changed_ms > since_ms ||
-	       (s->since_ms != 0 && s->since_ms < n->role_ms && n->info.expired_keys <= 0 &&
-		(n->info.rdb_changes_since_last_save != 0 || n->copy.snapshot.at_ms > s->since_ms) &&
-		copy_record_exceeds_idle(may_be_hellos ? s->bytes / (int64_t)g->view_count : s->bytes,
-					 model_now_ms(m) - s->since_ms + (may_be_hellos ? SENTINEL_DOWN_AFTER_MS : 0)));
+	return n->copy.changed_ms > since_ms || (s->since_ms < n->role_ms && s->is_far_ahead);
 }
 
 bool stray_master_of(const struct model *m, const struct group *g, struct stray_master *out)
@@ -156,8 +161,9 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 			since = n->link.since_ms;
 		since = node_free_since(m, n, since);
 		*out = (struct stray_master){ n->id, master->id, known_since(m, g, n, since),
-					      stray_bytes(n, master), false, false };
-		out->is_written = has_client_writes(m, g, n, out, since);
+					      stray_bytes(n, master), false, false, false };
+		out->is_far_ahead = exceeds_own_traffic(m, g, n, out);
+		out->is_written = has_client_writes(n, out, since);
 		out->refuses = n->info.good_replicas == 0 && out->bytes <= 0;
 		return true;
 	}

@@ -13,6 +13,7 @@ struct stray_master {
 	int64_t bytes;      /* of writes there that the master has not, Sentinels' hellos included;
 			     * FACT_UNKNOWN */
 	bool refuses;       /* it has no replica and min-replicas-to-write: nothing is written there */
+	bool is_far_ahead;  /* heartbeats and expiry cannot explain so many bytes */
 	bool is_written;    /* clients were seen to write there since then */
 };
 

@@ -112,8 +112,9 @@ static void hang_before_the_start_is_no_time_with_two_masters(void **state)
 }
 
 #define MASTER_WITH_KEYS                                                                           \
-	INFO_HEAD "rdb_changes_since_last_save:100\r\nrole:master\r\nmaster_replid:%040d\r\n"      \
-		  "master_replid2:%040d\r\nmaster_repl_offset:%d\r\nsecond_repl_offset:%d\r\n"     \
+	INFO_HEAD "rdb_changes_since_last_save:100\r\nexpired_keys:9\r\nrole:master\r\n"           \
+		  "master_replid:%040d\r\nmaster_replid2:%040d\r\n"                                \
+		  "master_repl_offset:%d\r\nsecond_repl_offset:%d\r\n"                             \
 		  "# Keyspace\r\ndb0:keys=%d,expires=0,avg_ttl=0\r\n"
 
 /* redoubt starts 8 s after the old master's return; the new one has 100 keys. */
