@@ -1,7 +1,6 @@
 #include "tui/graph.h"
 
 #include <math.h>
-#include <string.h>
 
 #include "tui/screen_private.h"
 

@@ -1,5 +1,4 @@
 /* Small observations. */
-#include <stdio.h>
 #include <string.h>
 
 #include "base/text.h"

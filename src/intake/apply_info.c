@@ -1,6 +1,5 @@
 /* INFO: a node's word on itself, and a master's word on its replicas. */
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/mem.h"

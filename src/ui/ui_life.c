@@ -1,7 +1,6 @@
 /* The screen's life: its watchers, suspension, and frames without a terminal. */
 #include <signal.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "base/clock.h"
 #include "base/mem.h"

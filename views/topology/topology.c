@@ -3,7 +3,6 @@
  * rebuild makes the rows in order, linear in the nodes; what a row says is filled in when it is
  * first drawn, since most rows of a large deployment are out of sight. At the moment of
  * freezing all are filled, so that a frozen screen shows that moment wherever it is scrolled to. */
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

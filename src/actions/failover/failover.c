@@ -3,7 +3,6 @@
  * A reply of OK means only that the server took the command. The outcome is read back: from the
  * new master's own word, and from everybody else's. */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/failover/failover.h"
 #include "base/text.h"

@@ -1,6 +1,4 @@
 /* What the sheet says before anything is sent, the most important first. */
-#include <stdio.h>
-#include <string.h>
 
 #include "actions/failover/failover.h"
 #include "actions/endpoint/dialog.h"

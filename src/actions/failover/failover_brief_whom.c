@@ -1,7 +1,6 @@
 /* The sheet's forecast: who is expected to be promoted and why, who is passed over and why, what would
  * be lost, and who could go on from there without a full synchronisation. */
 #include <stdio.h>
-#include <string.h>
 
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover.h"

@@ -1,6 +1,5 @@
 /* The end of a failover that shows no end: that nothing happened is said only where it shows, by the old
  * master's own fresh word and that of everybody else who answers. */
-#include <stdio.h>
 
 #include "actions/failover/failover.h"
 #include "base/units.h"

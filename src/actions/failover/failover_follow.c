@@ -1,5 +1,4 @@
 /* A failover after it was sent: what is read back, and by whom. Kinds are in failover_follow_*.c. */
-#include <stdio.h>
 #include <string.h>
 
 #include "actions/switchover/cluster_switchover.h"

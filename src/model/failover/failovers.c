@@ -1,7 +1,6 @@
 /* The store of failover records, what all kinds of deployment share, and the hooks of the model. */
 #include "model/failover/failovers.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,6 +1,5 @@
 #include "model/history/history_import.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
