@@ -85,6 +85,12 @@ bool change_outdates(const struct node *n, enum question q)
 	return !report_is_current(n, q == ASK_INFO ? n->info_at_ms : n->cluster_info_at_ms);
 }
 
+bool reply_predates_promotion(const struct group *g, const struct node *n)
+{
+	return g && g->view_count > 0 && n->info.role == ROLE_REPLICA &&
+	       n->info_at_ms < group_best_view(g)->freed_ms;
+}
+
 static bool awaits_node(const struct deployment *d, const struct node *n)
 {
 	/* Only the next connection attempt and the peers show whether the server has exited. */

@@ -16,6 +16,8 @@
 
 /* Records a change of n, which outdates the reports of its group and of that group's Sentinels. */
 void change_note(struct model *m, struct node *n);
+/* True if n, whom the Sentinels name as master, has sent no INFO since they switched to it. */
+bool reply_predates_promotion(const struct group *g, const struct node *n);
 /* Records that a cluster node has begun or ceased to serve clients. */
 void change_note_cluster_state(struct model *m, struct node *n);
 /* Ends the settling of d once no reply is missing. d may be NULL. */

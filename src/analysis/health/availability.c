@@ -13,6 +13,7 @@
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/server_state.h"
 #include "analysis/reach/access.h"
+#include "model/change.h"
 
 /* A manual failover pauses writes briefly, so a shorter pause is not an outage. */
 #define PAUSE_BLIP_MS             800
@@ -363,9 +364,8 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 	}
 	if (check_common(m, g, n, s) || cluster_down(n, s))
 		return;
-	if (server_last_role(n) == ROLE_REPLICA && g && g->view_count > 0 &&
-	    n->info_at_ms < n->changed_ms)
-		s->state = AVAILABILITY_UNKNOWN; /* that reply predates its promotion */
+	if (reply_predates_promotion(g, n))
+		s->state = AVAILABILITY_UNKNOWN;
 	else if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g)))
 		refuse_for(s, DENIED_REPLICA, "the node that should be master is a replica");
 	else if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&

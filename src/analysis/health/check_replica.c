@@ -302,7 +302,7 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	    cluster_node_is_alone(d, n) || sentinels_monitor_replica_of(m, g))
 		return;
 	if (is_master && server_last_role(n) == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
-	    !node_replicates_from_itself(m, n) && n->info_at_ms >= n->changed_ms)
+	    !node_replicates_from_itself(m, n) && !reply_predates_promotion(g, n))
 		find_demoted_master(m, g, n, now_ms, list);
 	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
 	    group_has_only_replicas(m, g))

@@ -156,7 +156,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 	if (n->info_at_ms < n->link.since_ms)
 		problem_expect(m, problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0), server_is_starting(m, n));
 	/* It owes us a reply, and its clients theirs, for up to --timeout before the link counts as lost. */
-	if (is_master && node_late_ms(m, n, now_ms) > 0 &&
+	if (is_master && (node_late_ms(m, n, now_ms) > 0 || reply_predates_promotion(g, n)) &&
 	    !contact_is_silent(m, model_deployment(m, n->deployment_id), now_ms))
 		problem_add(list, PROBLEM_LATE, n, n->link.last_reply_ms);
 	find_cluster_refusal(m, n, is_master, list);

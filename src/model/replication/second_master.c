@@ -124,14 +124,6 @@ static bool exceeds_own_traffic(const struct model *m, const struct group *g, co
 					model_now_ms(m) - s->since_ms + (may_be_hellos ? SENTINEL_DOWN_AFTER_MS : 0));
 }
 
-/* Offsets are weaker evidence than the change counter, so they count only for the time before the first poll. */
-static bool has_client_writes(const struct node *n, const struct stray_master *s, int64_t since_ms)
-{
-	if (s->bytes != FACT_UNKNOWN && s->bytes <= REPL_PING_BYTES && n->info.backlog_active != 0)
-		return false;
-	return n->copy.changed_ms > since_ms || (s->since_ms < n->role_ms && s->is_far_ahead);
-}
-
 bool stray_master_of(const struct model *m, const struct group *g, struct stray_master *out)
 {
 	const struct node *master = model_node(m, g->master_id), *successor;
@@ -163,7 +155,9 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 		*out = (struct stray_master){ n->id, master->id, known_since(m, g, n, since),
 					      stray_bytes(n, master), false, false, false };
 		out->is_far_ahead = exceeds_own_traffic(m, g, n, out);
-		out->is_written = has_client_writes(n, out, since);
+		/* Offsets are weaker evidence than the change counter, so they count only for the time before the first poll. */
+		if (out->bytes == FACT_UNKNOWN || out->bytes > REPL_PING_BYTES || n->info.backlog_active == 0)
+			out->is_written = n->copy.changed_ms > since || (out->since_ms < n->role_ms && out->is_far_ahead);
 		out->refuses = n->info.good_replicas == 0 && out->bytes <= 0;
 		return true;
 	}

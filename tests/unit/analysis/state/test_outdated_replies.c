@@ -20,6 +20,7 @@ static void reply_from_before_a_promotion_does_not_tell_the_role(void **state)
 		message(&w, port, "+switch-master", SWITCH);
 	tick(&w, 1000);
 	assert_lacks(line_of(&w).text, "should be master");
+	assert_int_equal(line_of(&w).health, HEALTH_WARNING);
 	assert_int_equal(deployment_state_of(w.m, only_deployment(&w)).undecided, 1);
 	info_replica(&w, 21002, 21001, 5000);
 	tick(&w, 1000);
