@@ -3,7 +3,6 @@ if HAVE_CMOCKA
 # The longest start first, so that no core is idle at the end.
 UNIT_TESTS = \
 	tests/unit/io/poll/test_watch \
-	tests/unit/output/test_outputs_agree \
 	tests/unit/io/net/test_tail \
 	tests/unit/model/probe/test_probe \
 	tests/unit/io/net/test_link
@@ -231,8 +230,9 @@ UNIT_TESTS += \
 	tests/unit/views/topology/test_topology_view \
 	tests/unit/views/test_production_names \
 	tests/unit/views/test_views
-# These try every byte of a file, thousands of nodes or hours of polls, so only "make check" runs them.
-EXHAUSTIVE_TESTS = tests/unit/io/recording/test_keyframe tests/unit/io/recording/test_recording_damage \
+# These try every output at every moment, every byte of a file, thousands of nodes or hours of polls, so only "make check" runs them.
+EXHAUSTIVE_TESTS = tests/unit/output/test_outputs_agree \
+	tests/unit/io/recording/test_keyframe tests/unit/io/recording/test_recording_damage \
 	tests/unit/model/test_large tests/unit/analysis/alert/test_alerts
 check_PROGRAMS += $(UNIT_TESTS) $(EXHAUSTIVE_TESTS)
 TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)

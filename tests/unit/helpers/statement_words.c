@@ -193,7 +193,7 @@ static size_t to_skip(const char *text, const char *const *names)
 {
 	int others, len = 0;
 
-	if (sscanf(text, "(+%d more)%n", &others, &len) == 1 && len > 0)
+	if (*text == '(' && sscanf(text, "(+%d more)%n", &others, &len) == 1 && len > 0)
 		return (size_t)len;
 	for (; *names; names++)
 		if ((*names)[0] && strncmp(text, *names, strlen(*names)) == 0)
