@@ -14,7 +14,6 @@
 #include "ui/ui_roll.h"
 #include "ui/ui_theme.h"
 
-
 struct line_command {
 	const char *name, *argument, *help;
 	enum key_use use;

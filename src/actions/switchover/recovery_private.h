@@ -45,9 +45,6 @@ bool recovery_complete_promotion(struct recovery *r, size_t master);
 bool recovery_never_stepped_down(const struct recovery *r);
 /* Makes the old master accept writes again. Returns true once it does. */
 bool recovery_roll_back(struct recovery *r);
-/* True once no promotion or failover has been in progress for `ms`, so that no earlier command can
- * still be in transit. Always true in the final check (RECOVERY_CHECK). */
-bool recovery_is_idle_for(struct recovery *r, int64_t ms);
 /* True if a Sentinel is in the middle of a failover of the group. */
 bool recovery_sentinel_is_busy(const struct recovery *r);
 

@@ -24,7 +24,9 @@
  */
 #define CLUSTER_TIMEOUT_MS (2 * CLUSTER_MANUAL_MS + 1000)
 
-bool recovery_is_idle_for(struct recovery *r, int64_t ms)
+/* True once no promotion or failover has been in progress for `ms`, so that no earlier command can
+ * still be in transit. Always true in the final check (RECOVERY_CHECK). */
+static bool recovery_is_idle_for(struct recovery *r, int64_t ms)
 {
 	r->idle_ms = r->idle_ms != 0 ? r->idle_ms : r->now_ms;
 	return r->purpose == RECOVERY_CHECK || r->now_ms - r->idle_ms >= ms;

@@ -186,8 +186,8 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 
 /* --- the other replicas ----------------------------------------------------------------------- */
 
-bool standalone_is_linked(const struct model *m, const struct node *n, const struct node *master,
-			  int64_t since_ms)
+static bool standalone_is_linked(const struct model *m, const struct node *n,
+				 const struct node *master, int64_t since_ms)
 {
 	return n && master && n->role_fast_at_ms > since_ms && n->role_fast.role == ROLE_REPLICA &&
 	       strcmp(n->role_fast.state, "connected") == 0 &&

@@ -82,7 +82,5 @@ void standalone_find_masters(struct action *a, const struct model *m);
 /* Fills t->others with the nodes that must replicate from the new master after the promotion. */
 void standalone_list_replicas(struct standalone_switchover *t, const struct model *m,
 			      const struct group *g);
-bool standalone_is_linked(const struct model *m, const struct node *n, const struct node *master,
-			  int64_t since_ms);
 
 #endif

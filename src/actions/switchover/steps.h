@@ -130,9 +130,6 @@ bool steps_has_all_writes(const struct steps *r, const struct node *n);
 void steps_count_full_syncs(struct steps *r, const struct node *new);
 /* Copies the state of the write pause and the old master's offset to the journal's progress. */
 void steps_progress(const struct steps *r, struct journal_progress *p);
-/* Returns whether the switchover lost writes, judged by the latest INFO of the old and new
- * master. */
-struct loss_proof steps_loss(const struct steps *r, const struct model *m);
 /* Formats the result for the final message: "no write was lost" or the possible loss, and any full
  * resyncs. Sets a->switchover->claim accordingly. Returns true if it is proved that no write was lost. */
 bool steps_format_loss(struct action *a, const struct model *m, char *out, size_t size);

@@ -17,7 +17,9 @@ void steps_progress(const struct steps *r, struct journal_progress *p)
 	p->held = r->read_only && !r->lapsed && r->why[0] == '\0';
 }
 
-struct loss_proof steps_loss(const struct steps *r, const struct model *m)
+/* Returns whether the switchover lost writes, judged by the latest INFO of the old and new
+ * master. */
+static struct loss_proof steps_loss(const struct steps *r, const struct model *m)
 {
 	const struct node *old = model_node(m, r->old_id), *new = model_node(m, r->new_id);
 	const struct loss_proof_facts facts = {

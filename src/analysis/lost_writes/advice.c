@@ -15,7 +15,9 @@ void lost_writes_set_command(lost_writes_command *command, void *owner)
 	command_owner = owner;
 }
 
-const char *lost_writes_command_for(const struct kept_writes *k, char out[static SENTENCE_BYTES])
+/* Writes the command that advice names for these writes. Returns `out`. */
+static const char *lost_writes_command_for(const struct kept_writes *k,
+					   char out[static SENTENCE_BYTES])
 {
 	if (k->facts.state == LOST_WRITES_ELSEWHERE)
 		text_format(out, SENTENCE_BYTES,

@@ -12,8 +12,6 @@
 typedef void lost_writes_command(const struct kept_facts *f, char *out, size_t size, void *owner);
 /* Sets that command for all models of the process. NULL restores LOST_WRITES_COMMAND. */
 void lost_writes_set_command(lost_writes_command *command, void *owner);
-/* Writes the command that advice names for these writes. Returns `out`. */
-const char *lost_writes_command_for(const struct kept_writes *k, char out[static SENTENCE_BYTES]);
 
 /* Formats the advice on the group's lost writes, such as "give them back (:give-back)". Returns
  * false if the operator has nothing to do yet. */

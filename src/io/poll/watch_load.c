@@ -19,7 +19,7 @@ static const struct load *load_of(const struct entry *e)
 	return n && e->link ? n->load : NULL;
 }
 
-bool watch_load_is_looked_at(const struct entry *e)
+static bool watch_load_is_looked_at(const struct entry *e)
 {
 	return e->id == e->watch->load_of && clock_mono_ms() < e->watch->load_until_ms;
 }

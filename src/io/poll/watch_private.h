@@ -283,7 +283,6 @@ void watch_ask_load(struct entry *e);   /* after each INFO */
 void watch_ask_logs(struct entry *e);   /* after commandstats */
 void watch_ask_behind(struct entry *e); /* while an INFO waits for its answer */
 void watch_ask_with_look(struct entry *e); /* behind the INFO of --once's second look */
-bool watch_load_is_looked_at(const struct entry *e);
 /* Returns a slow log without users' data, in *out; or the reply itself if it is an error. */
 const struct reply *watch_strip_log(struct entry *e, const struct reply *reply, struct reply *out);
 

@@ -61,7 +61,7 @@ const char *reader_describe(const char *name, char out[static READER_TEXT_BYTES]
 	return out;
 }
 
-bool stream_readers_include(const struct info_facts *f, const char *name)
+static bool stream_readers_include(const struct info_facts *f, const char *name)
 {
 	return is_same(f->first_reader, name) || is_same(f->second_reader, name);
 }

@@ -25,7 +25,6 @@ const char *reader_describe(const char *name, char out[static READER_TEXT_BYTES]
 
 /* Records the next reader in INFO's list, unless it is over the limit and will disconnect. */
 void stream_readers_add(struct info_facts *f, const char *name, size_t len);
-bool stream_readers_include(const struct info_facts *f, const char *name);
 /* True if `name` may read, besides the listed readers and those that are `connecting`. */
 bool stream_readers_admit(const struct info_facts *f, struct reader_counts connecting,
 			  const char *name);
