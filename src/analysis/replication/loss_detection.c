@@ -668,6 +668,10 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 	if (master->cluster_info.known_nodes > 1 && master->cluster_info.meets_sent <= 0 &&
 	    master->cluster_info.meets_received <= 0 && f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		return true;
+	/* Replicas that asked for another history, and might be older, have left. */
+	if (f->sync_partial_err > 0 && f->sync_full > (int64_t)f->replica_count &&
+	    f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
+		return true;
 	return f->second_repl_offset > 0 || f->replicated_bytes > 0 || f->keys_loaded > 0 ||
 	       master->link.resumed_ms != 0 ||
 	       (m->adopted && history_import_node_restarted(m, master, node_started_ms(master)));
@@ -695,10 +699,11 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 {
 	const struct info_facts *f = &master->info;
 	const struct data_set *snapshot = &master->copy.snapshot;
-	/* As a replica, it counted the deletion of expired keys as changes. */
-	bool counts_expiry = f->replicated_bytes > 0 && f->volatile_keys > 0 &&
-			     f->rdb_changes_since_last_save > 0 &&
-			     master->copy.changed_ms <= snapshot->at_ms;
+	/* As a replica, it counted expiry as changes, and a full resync did not reset the count. */
+	bool is_inflated = f->replicated_bytes > 0 &&
+			   (f->volatile_keys > 0 || master->copy.held.written_ms == 0) &&
+			   f->rdb_changes_since_last_save > 0 &&
+			   master->copy.changed_ms <= snapshot->at_ms;
 
 	l->master_id = master->id;
 	text_format(l->run_id, sizeof(l->run_id), "%s", f->run_id);
@@ -708,7 +713,7 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 				  l->keys - f->keys > expired_or_evicted(f) - l->gone))
 		l->shrunk_ms = now_ms;
 	l->served = master->copy.held;
-	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1 && !counts_expiry
+	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1 && !is_inflated
 			 ? f->rdb_changes_since_last_save
 			 : FACT_UNKNOWN;
 	l->saved_keys = snapshot->kind != DATA_UNKNOWN && copy_covers_exactly(snapshot, snapshot)

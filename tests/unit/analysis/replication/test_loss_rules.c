@@ -181,9 +181,49 @@ static void a_late_promotion_is_not_known_to_be_lossless_and_outlasts_sessions(v
 	world_end(&o.w);
 }
 
+static void poll_idle(int run, const char *lines)
+{
+	o.w.now += 1000;
+	infof(&o.w, id_at(&o.w, LONE),
+	      INFO_HEAD
+	      "uptime_in_seconds:90\r\nloading:0\r\nrole:master\r\naof_enabled:0\r\n"
+	      "master_replid:%040d\r\n%s# Keyspace\r\ndb0:keys=50,expires=0,avg_ttl=0\r\n",
+	      "standalone", run, run, lines);
+}
+
+static void changes_from_before_a_full_resync_are_not_unsaved(void **state)
+{
+	(void)state;
+	o.w = world_new();
+	link_state(&o.w, target(&o.w, LONE), LINK_UP, NULL);
+	poll_idle(1, "master_repl_offset:30000\r\ntotal_net_repl_input_bytes:9000\r\n"
+		     "rdb_changes_since_last_save:50\r\n");
+	poll_idle(2, "master_repl_offset:6000\r\nsecond_repl_offset:6001\r\n"
+		     "master_replid2:0000000000000000000000000000000000000001\r\n"
+		     "rdb_changes_since_last_save:0\r\nrdb_last_load_keys_loaded:50\r\n");
+	assert_int_equal(verdict(LONE), VERDICT_NOT_KNOWN);
+	world_end(&o.w);
+}
+
+static void a_young_master_whose_replicas_have_left_may_have_restarted(void **state)
+{
+	(void)state;
+	for (int had_replicas = 0; had_replicas < 2; had_replicas++) {
+		o.w = world_new();
+		link_state(&o.w, target(&o.w, LONE), LINK_UP, NULL);
+		for (int poll = 0; poll < 2; poll++)
+			poll_idle(1, had_replicas ? "sync_full:2\r\nsync_partial_err:2\r\n"
+						  : "sync_full:0\r\nsync_partial_err:0\r\n");
+		assert_int_equal(verdict(LONE), had_replicas ? VERDICT_NOT_KNOWN : VERDICT_NO_LOSS);
+		world_end(&o.w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(changes_from_before_a_full_resync_are_not_unsaved),
+	    cmocka_unit_test(a_young_master_whose_replicas_have_left_may_have_restarted),
 	    cmocka_unit_test(unacknowledged_losses_add_up),
 	    cmocka_unit_test(ack_off_cancels_only_a_running_acknowledgement),
 	    cmocka_unit_test(a_crash_returns_to_the_snapshot_but_a_shutdown_does_not),
