@@ -60,13 +60,14 @@ static bool has_lost_its_master(const struct node *n)
 	       n->info.master_link_up == 0;
 }
 
-/* Such a master's ping period is read in advance, because it cannot be read after a failure. */
+/* A master's ping period cannot be read after its failure. For a hidden one, its replica's counts. */
 static bool may_need_manual_failover(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
-	return d && d->kind == KIND_REPLICATION && n->info.role == ROLE_MASTER &&
-	       n->info.replica_count > 0;
+	return d && d->kind == KIND_REPLICATION &&
+	       (n->info.role == ROLE_MASTER ? n->info.replica_count > 0
+					    : node_is_hidden(model_node(m, n->upstream_id)));
 }
 
 /* Such a replica may refuse writes once promoted. Since 7.0 its reply to PING shows that, so its

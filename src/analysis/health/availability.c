@@ -345,14 +345,6 @@ static bool cluster_down(const struct node *n, struct availability *s)
 	return refuse_for(s, DENIED_CLUSTER, "the cluster is down");
 }
 
-/* True if the slot map gives n no slots, so that no client is sent to it. */
-static bool has_no_slots(const struct model *m, const struct node *n)
-{
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-	return d != NULL && d->cluster != NULL && d->cluster->mapped && !d->cluster->down &&
-	       slot_count_of(d, n->id) == 0;
-}
-
 void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
 			    struct availability *s)
 {
@@ -394,7 +386,7 @@ void availability_of_writes_undated(const struct model *m, const struct group *g
 				    struct availability *out)
 {
 	const struct node *n = model_node(m, g->master_id);
-	if (n != NULL && has_no_slots(m, n) && (node_is_former_master(n) || node_is_connected(n)))
+	if (master_has_no_clients(m, n))
 		*out = (struct availability){.state = AVAILABILITY_OK};
 	else
 		availability_of_server(m, g, n, out);

@@ -187,7 +187,7 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 {
 	const struct info_facts *f = &replica->info;
 	struct reach_edge e = edge_from(v, replica, REACH_UPSTREAM, replica->info_at_ms);
-	int64_t limit_s = server_config_silence_s(v->to);
+	int64_t limit_s = server_config_silence_s(v->to->is_hidden ? replica : v->to);
 
 	if (server_was_linked(replica)) {
 		e.since_ms = e.at_ms - max_i64(f->master_last_io_s, 0) * 1000;

@@ -5,6 +5,7 @@
 #include "analysis/reach/access.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/state/transition.h"
+#include "model/cluster/slots.h"
 
 void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
 		    struct group_state *out)
@@ -50,7 +51,7 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		n = model_node(m, d->groups[i]->master_id);
-		if (n && node_is_former_master(n))
+		if (n && (node_is_former_master(n) || master_has_no_clients(m, n)))
 			continue;
 		bool is_down = node_is_confirmed_down(m, n);
 

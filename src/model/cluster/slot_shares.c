@@ -119,3 +119,10 @@ size_t slot_count_of(const struct deployment *d, uint32_t node_id)
 
 	return share ? share->slots : 0;
 }
+
+bool master_has_no_clients(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
+	return d && d->cluster && d->cluster->mapped && !d->cluster->down &&
+	       slot_count_of(d, n->id) == 0 && (node_is_former_master(n) || node_is_connected(n));
+}

@@ -19,6 +19,8 @@ size_t slot_uncovered(const struct deployment *d, struct slot_range *out, size_t
  * take where a recording does not tell it. */
 size_t shard_letter(const struct model *m, uint32_t node_id, size_t order);
 size_t slot_count_of(const struct deployment *d, uint32_t node_id);
+/* True if the slot map gives n, which may be NULL, no slots. */
+bool master_has_no_clients(const struct model *m, const struct node *n);
 
 #define OWNER_NONE 0xffff /* in cluster.owner */
 

@@ -9,6 +9,7 @@
 #include "model/phase.h"
 #include "model/cluster/bus_reports.h"
 #include "model/server_timing.h"
+#include "model/change.h"
 
 /* A shard whose master failed and that nobody takes over from. */
 #define NO_PROMOTION_MS 600000
@@ -104,7 +105,7 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	/* A master that redoubt never saw as one comes from an outdated list. */
 	bool was_master = node_says_master(old) || old->repointed_ms != 0 || m->now_ms - old->joined_ms >= m->late_after_ms;
 	/* A master that is cut off does not learn that the others have flagged it. */
-	bool was_apart = old->cluster_info_at_ms != 0 && !old->cluster_info.state_ok;
+	bool was_apart = (old->cluster_info_at_ms != 0 && !old->cluster_info.state_ok) || newest_failure_report(old) != NULL;
 	const struct cluster *c = deployment_get(m, g->deployment_id)->cluster;
 	/* Their unanswered pings show it sooner. An old report counts only with a longer wait. */
 	for (size_t i = 0; c != NULL && i < c->report_count; i++) {

@@ -597,7 +597,7 @@ void failover_sentinel_expire(struct model *m, struct failover_record *f)
 	}
 	bool silent = leader == NULL || leader->link.state != LINK_UP || g == NULL;
 	/* No other Sentinel continues a failover; they only spread its result with their next hello. */
-	if (node_is_unresponsive(leader) && m->now_ms - leader->link.lost_ms > SENTINEL_HELLO_MS &&
+	if ((leader != NULL ? node_is_unresponsive(leader) && m->now_ms - leader->link.lost_ms > SENTINEL_HELLO_MS : f->leader_id != 0) &&
 	    !contact_is_lost(deployment_get(m, f->deployment_id)))
 		timeout_ms = SENTINEL_HELLO_MS;
 	if (silent && m->now_ms - f->phase_ms > timeout_ms)

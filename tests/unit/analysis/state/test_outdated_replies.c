@@ -4,6 +4,7 @@
 #include "model/failover/failovers.h"
 #include "model/replication/second_master.h"
 #include "analysis/state/group_state.h"
+#include "tests/unit/helpers/config_said.h"
 
 #define SWITCH "mymaster " HOST " 21001 " HOST " 21002"
 
@@ -146,9 +147,52 @@ static void queued_hellos_are_no_client_writes(void **state)
 	assert_true(seems_written(240000, 100));
 }
 
+static void link_without_pings_does_not_vouch_for_a_hidden_master(void **state)
+{
+	struct world w = world_new();
+	uint32_t id = target(&w, 21002);
+
+	(void)state;
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_FAILED, "no connection");
+	tick(&w, 1000);
+	info_replica_as(&w, id, "standalone", 21002, HOST, 21001, 5000,
+			INFO_LINKED "master_last_io_seconds_ago:9\r\n");
+	assert_true(server_config_matters(w.m, node_at(&w, 21002), CONFIG_REPL_PING_PERIOD));
+	apply_config_reply(&w, 21002, "repl-ping-replica-period", "10");
+	assert_int_equal(line_of(&w).health, HEALTH_OK);
+	w.now += 9000;
+	info_replica_as(&w, id, "standalone", 21002, HOST, 21001, 5000,
+			INFO_LINKED "master_last_io_seconds_ago:18\r\n");
+	assert_int_not_equal(line_of(&w).health, HEALTH_OK);
+	world_end(&w);
+}
+
+static void election_on_an_old_fail_flag_is_not_called_manual(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 60000;
+	cluster_nodes(&w, 7001, LIST("myself,", "", "", ""));
+	cluster_nodes(&w, 7002, LIST("", "myself,", "", ""));
+	cluster_nodes(&w, 7004, LIST("", "", "myself,", ",fail"));
+	assert_false(node_at(&w, 7001)->said_down);
+	info_master_as(&w, id_at(&w, 7004), "cluster", 7004, 100, "");
+	cluster_nodes(&w, 7004,
+		      LINE_MASTER(CID4, 7004, "myself,", "", 7, " 0-5460")
+			  LINE_MASTER(CID1, 7001, "", ",fail", 1, ""));
+	assert_int_equal(model_failover_count(w.m), 1);
+	assert_int_not_equal(model_failover_at(w.m, 0)->cause, CAUSE_MANUAL);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(link_without_pings_does_not_vouch_for_a_hidden_master),
+	    cmocka_unit_test(election_on_an_old_fail_flag_is_not_called_manual),
 	    cmocka_unit_test(reply_from_before_a_promotion_does_not_tell_the_role),
 	    cmocka_unit_test(one_replicas_old_fail_flag_loses_no_slots),
 	    cmocka_unit_test(outdated_peer_does_not_move_a_node_back),
