@@ -87,7 +87,7 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 		if (!deletes_by_itself(old) || !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
 			return true;
 	/* A resync or a crash reset the counter before a poll could read it. */
-	return s->stream->reached > s->counted_offset &&
+	return s->counted_offset > 0 && s->stream->reached > s->counted_offset &&
 	       s->stream->reached >= s->divergence.offset &&
 	       (held->lineage[0].stream != stream || node_connect_fails(old)) &&
 	       (s->was_busy || (g->view_count == 0 && !deletes_by_itself(old)));
@@ -421,7 +421,6 @@ struct write_set *write_set_new(struct app *app, struct write_store *store, uint
 	s->app = app;
 	s->store = store;
 	s->divergence = *p;
-	s->was_busy = true; /* until a poll shows otherwise */
 	s->id = id;
 	s->facts = (struct kept_facts){.state = LOST_WRITES_GROWING,
 				       .divergence_id = divergence_id(p),
@@ -430,6 +429,7 @@ struct write_set *write_set_new(struct app *app, struct write_store *store, uint
 				       .old_master_id = p->old_id,
 				       .new_master_id = p->new_id};
 	copy_name_and_addresses(s);
+	note_client_writes(s, model_node(app->model, p->old_id));
 	s->stream = prefetch_take(write_store_prefetch(store), p);
 	read_stream(s);
 	update_tracker(s);
