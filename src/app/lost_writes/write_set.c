@@ -69,7 +69,7 @@ static bool totals_show_client_write(const struct write_set *s, const struct gro
 		stray.is_far_ahead);
 }
 
-/* Only the old master's change counter can show that a DEL or an unread write is a client's. */
+/* Only the old master's counters can show that a DEL or an unread write is a client's. */
 static bool finds_client_write(struct write_set *s, const struct node *old)
 {
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
