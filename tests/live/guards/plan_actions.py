@@ -488,8 +488,8 @@ def run(case):
     try:
         case(site)
         return f"ok - {case.__name__}"
-    except Exception:
-        details = traceback.format_exc() + site.view["screen"]
+    except Exception as error:
+        details = f"{error!r}\n" + traceback.format_exc() + site.view["screen"]
         with contextlib.suppress(Exception):
             details += "\n" + site.press("<Esc><Esc>1!")["screen"]
         return "\n# ".join([f"not ok - {case.__name__}", *filter(str.strip, details.splitlines())])

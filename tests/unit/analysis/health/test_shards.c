@@ -7,7 +7,9 @@
 	LINE_SLAVE(CID4, 7004, "", "", CID1, 1) LINE_SLAVE(CID5, 7005, "", "", CID2, 2)
 #define MASTER_C(port)   LINE_MASTER(CID3, port, "", "", 3, " 10923-16383")
 #define REPLICA_C(flags) LINE_SLAVE(CID6, 7006, "", flags, CID3, 3)
-#define LOST_C(flags)    CID3 " :0@0 master,noaddr" flags " - 0 0 3 disconnected 10923-16383\n"
+#define LOST_C(flags)    LOST_C_AT(flags, "0")
+#define LOST_C_AT(flags, pong)                                                                     \
+	CID3 " :0@0 master,noaddr" flags " - 0 " pong " 3 disconnected 10923-16383\n"
 #define CUT_OFF                                                                                    \
 	"master_link_status:down\r\nmaster_sync_in_progress:0\r\n"                                 \
 	"master_link_down_since_seconds:5\r\n"
@@ -50,7 +52,7 @@ static void master_without_nodes_conf_needs_forced_failover(void **state)
 			INFO_LINKED "# Keyspace\r\ndb0:keys=40,expires=0\r\n");
 	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383"));
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
-	assert_lacks(line_of(&w).todo, "FORCE"); /* that master still answers us */
+	assert_lacks(line_of(&w).todo, "promote"); /* that master still answers us */
 	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
 	assert_critical(&w, "NO MASTER", "the master of 5461 slots likely lost its nodes.conf",
@@ -62,7 +64,17 @@ static void master_without_nodes_conf_needs_forced_failover(void **state)
 	assert_lacks(line_of(&w).text, "; no automatic failover");
 	/* Valkey flags such a master as failed, so its replica is elected automatically. */
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
-	assert_lacks(line_of(&w).todo, "FORCE");
+	assert_lacks(line_of(&w).todo, "promote");
+	/* Redis does not gossip about a node without an address, so a suspicion stays one. */
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail?") REPLICA_C(""));
+	assert_has(line_of(&w).todo, "promote 7006");
+	/* The cluster tolerates the failed shard, whose last pong was 10 s ago, or a minute. */
+	infof(&w, id_at(&w, 7001), INFO_HEAD "server_time_usec:90000000\r\nrole:master\r\n",
+	      "cluster", 7001);
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C_AT(",fail", "80000") REPLICA_C(""));
+	assert_lacks(line_of(&w).todo, "promote");
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C_AT(",fail", "30000") REPLICA_C(""));
+	assert_has(line_of(&w).todo, "promote 7006");
 	world_end(&w);
 }
 
