@@ -80,7 +80,7 @@ printf '%s\n' '[redis]' "db1 ansible_host=${HOSTS[0]}" "db2 ansible_host=${HOSTS
 echo "* $(cat "$WORK/key.pub")" >"$WORK/known_hosts"
 jq -n --arg redoubt "$REDOUBT" --arg work "$WORK" '{redoubt: $redoubt, targets: $ARGS.positional,
 	within_seconds: 90, back_within_seconds: 90, ansible_python_interpreter: "/usr/bin/python3", ansible_pipelining: true,
-	ansible_remote_tmp: "/run/ansible", ansible_ssh_private_key_file: "\($work)/key",
+	ansible_ssh_timeout: 30, ansible_remote_tmp: "/run/ansible", ansible_ssh_private_key_file: "\($work)/key",
 	ansible_ssh_common_args: "-F none -o IdentityAgent=none -o UserKnownHostsFile=\($work)/known_hosts"}' \
 	--args "${HOSTS[0]}:26379" "${HOSTS[1]}:26379" >"$WORK/vars.json"
 
