@@ -7,7 +7,7 @@
 #include <ev.h>
 #include <stdint.h>
 
-#define KEY_PRIORITY_MS 4 /* minimum time between two checks for keyboard input */
+#define KEY_PRIORITY_MS 1 /* minimum time between two checks for keyboard input */
 
 /* Gives the terminal's watcher the highest priority. Call before ev_io_start. */
 void key_priority_init(ev_io *keys);

@@ -340,7 +340,7 @@ static void name_command(const struct format_ctx *s, const struct plan_step *ste
 	PUT(out->brief, "type :%s to %s", action, text);
 }
 
-void plan_describe(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out)
+void plan_outline(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out)
 {
 	const struct form_row *row = form_row(step->form);
 
@@ -353,6 +353,13 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 		describe_fix(s, step, out);
 	describe_backup(s, step, out);
 	name_command(s, step, out);
+}
+
+void plan_describe(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out)
+{
+	const struct form_row *row = form_row(step->form);
+
+	plan_outline(s, step, out);
 	for (size_t i = 0; i < step->wait_count; i++)
 		text_append(out->after, sizeof(out->after), "%s %zu",
 			    i > 0                  ? ","

@@ -37,7 +37,7 @@ static void add_hold(const struct format_ctx *s, const struct recovery_plan *pla
 		for (size_t i = 0; i < hold->server_count; i++)
 			if (h->about.group_id == 0 ||
 			    hold->servers[i].group_id == h->about.group_id) {
-				plan_describe(s, hold, &text);
+				plan_outline(s, hold, &text);
 				PUT(h->hold, "%s", text.brief);
 				return;
 			}
@@ -54,7 +54,7 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	struct plan_step step = plan->steps[0];
 	if (p && !plan_step_for(plan, p, &step))
 		return;
-	plan_describe(s, &step, &text);
+	plan_outline(s, &step, &text);
 	PUT(h->todo, "%s", text.text);
 	PUT(h->todo_brief, "%s", text.brief);
 	h->step_count = 0;

@@ -54,10 +54,10 @@ static void poll_node(struct watch *w, const struct node *n)
 /* A report that the node is up replaces all older ones. Later, the rounds repeat the request. */
 void watch_poll_reporter(struct watch *w, const struct node *n)
 {
-	const struct fail_claim *report = n ? newest_failure_report(n) : NULL;
+	bool is_back = n && model_now_ms(w->config.model) - n->returned_ms < w->config.interval_ms;
+	const struct fail_claim *report = is_back ? newest_failure_report(n) : NULL;
 
-	if (report && model_now_ms(w->config.model) - n->returned_ms < w->config.interval_ms &&
-	    may_request_list(w))
+	if (report && may_request_list(w))
 		watch_ask_list(w, report->by);
 }
 
