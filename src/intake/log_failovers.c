@@ -518,10 +518,9 @@ void log_failovers_apply(struct log_replay *r, uint32_t last_id_before)
 
 static size_t count_sentinels(const struct log_replay *r)
 {
-	const struct node *n;
 	size_t count = 0;
 
-	for (size_t i = 0; (n = model_next_node(r->m, &i));)
+	FOR_EACH_MODEL_NODE(n, r->m)
 		count += n->is_sentinel;
 	return count;
 }

@@ -821,6 +821,7 @@ const struct sentinel_view *group_next_answering(const struct model *m, const st
 #define FOR_EACH_MEMBER(n, m, g)         FOR_EACH_OF(node, n, group_next_member, m, g)
 #define FOR_EACH_ANSWERING_VIEW(v, m, g) FOR_EACH_OF(sentinel_view, v, group_next_answering, m, g)
 #define FOR_EACH_NODE(n, m, deployment_id) FOR_EACH_OF(node, n, model_next_member, m, deployment_id)
+#define FOR_EACH_MODEL_NODE(n, m)        FOR_EACH_OF(node, n, model_next_node, m)
 #define FOR_EACH_DEPLOYMENT(d, m)        FOR_EACH_OF(deployment, d, model_next_deployment, m)
 /* The outer loop only declares the cursor, so break and continue work as usual. */
 #define FOR_EACH_OF(type, x, next, ...)                                                            \

@@ -96,9 +96,7 @@ bool ui_drain_home(struct ui *ui, const char *host, struct buf *err)
 
 void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct node *n;
-	size_t cursor = 0;
-	while ((n = model_next_node(ui->app->model, &cursor)) != NULL)
+	FOR_EACH_MODEL_NODE(n, ui->app->model)
 		line_candidates_add(out,
 				    n->deployment_id == ui->deployment_id
 					? node_short_host(ui->app->model, n)

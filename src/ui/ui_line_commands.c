@@ -65,9 +65,7 @@ static void complete_screen(struct ui *ui, const char *typed, struct line_candid
 
 static bool run_deployment(struct ui *ui, const char *argument, struct buf *err)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-	while ((d = model_next_deployment(ui_model(ui), &cursor)) != NULL) {
+	FOR_EACH_DEPLOYMENT(d, ui_model(ui)) {
 		if (strcmp(d->name, argument) != 0)
 			continue;
 		ui_show_deployment(ui, d->id);
@@ -79,9 +77,7 @@ static bool run_deployment(struct ui *ui, const char *argument, struct buf *err)
 
 static void complete_deployment(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct deployment *d;
-	size_t cursor = 0;
-	while ((d = model_next_deployment(ui_model(ui), &cursor)) != NULL)
+	FOR_EACH_DEPLOYMENT(d, ui_model(ui))
 		line_candidates_add(out, d->name, typed, strlen(typed));
 }
 
@@ -127,9 +123,7 @@ static bool run_node(struct ui *ui, const char *argument, struct buf *err)
 
 static void complete_node(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct node *n;
-	size_t cursor = 0;
-	while ((n = model_next_member(ui_model(ui), ui->deployment_id, &cursor)) != NULL)
+	FOR_EACH_NODE(n, ui_model(ui), ui->deployment_id)
 		line_candidates_add(out, node_short_name(ui_model(ui), n), typed, strlen(typed));
 }
 

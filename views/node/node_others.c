@@ -134,14 +134,6 @@ static void add_replica_view(struct node_facts *f, const struct view_context *c,
 		  units_exact(s->priority, prio), facts_ago(c, v->at_ms, old));
 }
 
-static const struct forecast_replica *replica_in(const struct forecast *f, uint32_t node_id)
-{
-	for (size_t i = 0; i < f->count; i++)
-		if (f->replicas[i].node_id == node_id)
-			return &f->replicas[i];
-	return NULL;
-}
-
 /* Whether a failover would make it the master; where the Sentinels are not of one mind, by how
  * many. */
 static void add_promotion(struct node_facts *f, const struct view_context *c, const struct group *g,
@@ -165,7 +157,7 @@ static void add_promotion(struct node_facts *f, const struct view_context *c, co
 		asked++;
 		take += by->candidate_id == n->id;
 		diverged |= by->candidate_id == n->id && by->second_master;
-		r = replica_in(by, n->id);
+		r = forecast_find(by, n->id);
 		if (!r || !r->passed_over)
 			continue;
 		if (same == 0)

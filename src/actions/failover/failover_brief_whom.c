@@ -145,18 +145,10 @@ static bool is_safe(const struct action *a, enum deployment_kind kind)
 	return kind == KIND_SENTINEL ? !failover_is_at_once(a) : failover_cluster_form(a) == CLUSTER_SAFE;
 }
 
-static const struct forecast_replica *replica_in(const struct forecast *f, uint32_t id)
-{
-	for (size_t i = 0; i < f->count; i++)
-		if (f->replicas[i].node_id == id)
-			return &f->replicas[i];
-	return NULL;
-}
-
 /* Of the candidate; where the rules do not tell which, the worst of those that it may be. */
 static int64_t loss_with(const struct forecast *f, uint32_t candidate_id)
 {
-	const struct forecast_replica *chosen = replica_in(f, candidate_id);
+	const struct forecast_replica *chosen = forecast_find(f, candidate_id);
 	int64_t worst = FACT_UNKNOWN;
 	if (chosen != NULL)
 		return chosen->loss_bytes;
@@ -329,7 +321,7 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 	if (candidate != NULL || g->view_count == 0 || f->eligible == 0)
 		return;
 	forecast_group(m, g, FORECAST_CRASH, now_ms, &crash, NULL);
-	const struct forecast_replica *r = replica_in(f, crash.candidate_id);
+	const struct forecast_replica *r = forecast_find(f, crash.candidate_id);
 	a->effect.candidate_id = r != NULL && forecast_may_choose(f, r) ? r->node_id : f->replicas[0].node_id;
 	a->effect.is_tie = true;
 }

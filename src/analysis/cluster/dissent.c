@@ -39,13 +39,11 @@ static bool is_dissent(const struct node *n, const struct fail_claim *c, size_t 
 size_t cluster_find_dissents(const struct model *m, const struct deployment *d, int64_t now_ms,
 			     struct cluster_dissent *out, size_t max)
 {
-	size_t count = 0, cursor = 0, answering = 0;
-	const struct node *n;
+	size_t count = 0, answering = 0;
 
-	while ((n = model_next_member(m, d->id, &cursor)))
+	FOR_EACH_NODE(n, m, d->id)
 		answering += node_is_connected(n);
-	cursor = 0;
-	while ((n = model_next_member(m, d->id, &cursor))) {
+	FOR_EACH_NODE(n, m, d->id) {
 		size_t claims = n->member ? n->member->claim_count : 0;
 		size_t forgotten = claims > 0 ? count_missing_reports(n->member) : 0;
 

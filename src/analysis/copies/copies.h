@@ -49,6 +49,7 @@ void copies_observe(struct model *m, const struct node *source);
  * that have left it. *cursor starts at 0. Returns NULL at the end.
  */
 const struct node *copies_next(const struct model *m, const struct group *g, size_t *cursor);
+#define FOR_EACH_COPY(n, m, g) FOR_EACH_OF(node, n, copies_next, m, g)
 /* Returns the best surviving copy in n's group; of equal ones, the first that is running. */
 struct copy copy_best(const struct model *m, const struct node *n);
 

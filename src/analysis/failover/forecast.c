@@ -620,3 +620,11 @@ void forecast_group(const struct model *m, const struct group *g, enum forecast_
 	if (differ != NULL)
 		*differ = differs;
 }
+
+const struct forecast_replica *forecast_find(const struct forecast *f, uint32_t node_id)
+{
+	for (size_t i = 0; i < f->count; i++)
+		if (f->replicas[i].node_id == node_id)
+			return &f->replicas[i];
+	return NULL;
+}

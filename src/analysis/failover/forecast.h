@@ -89,6 +89,7 @@ void forecast_group(const struct model *m, const struct group *g, enum forecast_
 bool node_is_sub_replica(const struct model *m, const struct group *g, const struct node *n);
 /* What n would need to follow the candidate, should that be promoted. */
 enum resync forecast_resync(const struct node *candidate, const struct node *n);
+const struct forecast_replica *forecast_find(const struct forecast *f, uint32_t node_id); /* or NULL */
 /* It cannot take over with its master's consent: they have no link. */
 bool forecast_needs_force(const struct forecast_replica *r);
 /* Of those that the rules do not tell apart for certain, when they name nobody. */

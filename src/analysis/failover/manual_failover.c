@@ -118,9 +118,8 @@ bool manual_failover_replica_is_empty(const struct model *m, const struct group 
 	if (!node_answers(replica) || replica->info.keys != 0)
 		return false;
 	struct copy own = copy_of(m, replica);
-	const struct node *n;
 
-	for (size_t cursor = 0; (n = copies_next(m, g, &cursor));) {
+	FOR_EACH_COPY(n, m, g) {
 		struct copy other = copy_of(m, n);
 
 		if (other.held.kind == DATA_KEYS && (replica->info.master_link_down_s == -1 ||

@@ -109,11 +109,9 @@ static void collect_nodes(const struct model *m, struct host *h)
 {
 	size_t known = 0;
 	while (known != h->name_count) {
-		size_t cursor = 0;
-		const struct node *n;
 		known = h->name_count;
 		h->count = 0;
-		while ((n = model_next_node(m, &cursor)) != NULL) {
+		FOR_EACH_MODEL_NODE(n, m) {
 			if (!runs_on(n, h))
 				continue;
 			host_names_of(n, h);
@@ -153,9 +151,7 @@ static const struct node *find_node_by_host_name(const struct model *m, const ch
 
 const char *name_lookup_failure(const struct model *m, const char *typed)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+	FOR_EACH_MODEL_NODE(n, m)
 		if (strcmp(node_short_name(m, n), typed) == 0 ||
 		    strcmp(node_short_host(m, n), typed) == 0)
 			return " is ambiguous: give the full address";

@@ -155,9 +155,7 @@ static void fetch_future_master(struct chain *c)
 /* An election compares offsets, which say nothing about a copy that was loaded or has diverged. */
 static void back_up_outranked(struct chain *c, const struct node *n)
 {
-	const struct node *rival;
-
-	for (size_t cursor = 0; (rival = copies_next(c->p->m, c->g, &cursor));)
+	FOR_EACH_COPY(rival, c->p->m, c->g)
 		if (is_wanted(c, rival) && is_rival(c, rival, n) && needs_backup(c, n, rival) &&
 		    !can_wait_stopped(c, n, rival) &&
 		    (!copy_of(c->p->m, n).held.is_live || copy_of(c->p->m, rival).held.depth == 0 ||
@@ -209,9 +207,7 @@ static void fetch_replicas(struct chain *c)
 /* Running servers resync as soon as there is a master. */
 static void back_up_running(struct chain *c)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
+	FOR_EACH_COPY(n, c->p->m, c->g)
 		if (n->group_id == c->g->id && standing_of(c->p->m, n) == STANDING_RUNNING &&
 		    needs_backup(c, n, c->future) && planner_claim(c->p, n))
 			add_backup(c, n, c->future);

@@ -101,10 +101,9 @@ bool sentinels_would_keep(const struct chain *c)
 	struct forecast f;
 
 	forecast_group(c->p->m, c->g, FORECAST_MANUAL, c->p->now_ms, &f, NULL);
-	for (size_t i = 0; i < f.count; i++)
-		if (f.replicas[i].node_id == c->future->id && f.replicas[i].is_intermittent)
-			return false;
-	return f.eligible > 0 && !may_choose_worse(c, &f);
+	const struct forecast_replica *r = forecast_find(&f, c->future->id);
+
+	return !(r && r->is_intermittent) && f.eligible > 0 && !may_choose_worse(c, &f);
 }
 
 bool may_elect_worse(const struct chain *c)
@@ -123,10 +122,9 @@ bool is_electable(const struct chain *c, const struct node *n)
 	struct forecast f;
 
 	forecast_group(c->p->m, c->g, FORECAST_CRASH, c->p->now_ms, &f, NULL);
-	for (size_t i = 0; i < f.count; i++)
-		if (f.replicas[i].node_id == n->id)
-			return !(f.replicas[i].passed_over & (PASS_PRIORITY_0 | PASS_BY_HAND));
-	return true;
+	const struct forecast_replica *r = forecast_find(&f, n->id);
+
+	return !r || !(r->passed_over & (PASS_PRIORITY_0 | PASS_BY_HAND));
 }
 
 static bool returned_within(const struct chain *c, const struct node *n, int64_t span_ms)

@@ -296,9 +296,7 @@ static void find_successor(struct model *m, struct group *g, const struct node *
 /* True if a replica has outlasted the master's restart, and so shows what followed the snapshot. */
 static bool has_witness(const struct model *m, const struct group *g)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = copies_next(m, g, &cursor));)
+	FOR_EACH_COPY(n, m, g)
 		if (node_says_replica(n) && !node_may_have_started_since(n, g->loss.at_ms))
 			return true;
 	return false;

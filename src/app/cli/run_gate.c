@@ -37,10 +37,7 @@ static void wake(struct ev_loop *loop, ev_timer *timer, int events)
 
 static bool all_answered(const struct model *m, int64_t since_ms)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
-	while ((n = model_next_node(m, &cursor)))
+	FOR_EACH_MODEL_NODE(n, m)
 		if (node_answers(n) && n->info_at_ms < since_ms)
 			return false;
 	return true;
@@ -105,12 +102,10 @@ const struct stop_reason *gate_transient_reason(struct app *app, const struct st
 static bool request_missing_replies(struct app *app)
 {
 	const struct rejoin_goal any = {.since_wall_ms = 0};
-	const struct node *n;
-	size_t cursor = 0;
 	/* With a goal, even a large cluster needs CLUSTER NODES from every node. */
 	const struct rejoin_goal *goal = app->options->mode == RUN_ROLL ? &any : NULL;
 
-	while ((n = model_next_node(app->model, &cursor))) {
+	FOR_EACH_MODEL_NODE(n, app->model) {
 		struct rejoin r;
 
 		if (node_needs_poll(app->model, n, model_now_ms(app->model)))
@@ -140,12 +135,10 @@ void gate_poll(struct app *app)
 
 const char *gate_unreachable_reason(const struct model *m, bool *refused)
 {
-	const struct node *n;
 	const char *why = "";
-	size_t cursor = 0;
 
 	*refused = true;
-	while ((n = model_next_node(m, &cursor))) {
+	FOR_EACH_MODEL_NODE(n, m) {
 		struct rejoin r;
 
 		if (node_answers(n)) {

@@ -43,9 +43,7 @@ static const struct demo_server *server_at(const struct app *app, uint16_t port)
 
 static unsigned states_of(const struct app *app, const struct demo_server *server)
 {
-	const struct node *n;
-
-	for (size_t cursor = 0; (n = model_next_node(app->model, &cursor));) {
+	FOR_EACH_MODEL_NODE(n, app->model) {
 		if (n->addr.port != server->port || server->state != DEMO_STATE_RUNNING)
 			continue;
 		if (node_says_master(n))

@@ -108,11 +108,9 @@ struct member_check *member_check_new(const struct app *app, uint32_t profile,
 
 bool member_check_is_done(const struct member_check *c)
 {
-	const struct node *n;
-
 	if (c->proved && c->proved->kind != KIND_REPLICATION)
 		return true;
-	for (size_t i = 0; (n = model_next_node(c->model, &i));)
+	FOR_EACH_MODEL_NODE(n, c->model)
 		for (size_t k = 0; k < c->known.count; k++)
 			if (!c->has_replied[k] && n->link.state != LINK_FAILED &&
 			    endpoint_equal(&n->addr, &c->known.items[k].addr))

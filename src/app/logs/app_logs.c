@@ -107,9 +107,8 @@ static void new_fetch(struct app_logs *l, uint32_t deployment_id)
 {
 	struct server_logs *logs = server_logs_new();
 	char addr[ENDPOINT_TEXT_BYTES];
-	const struct node *n;
 
-	for (size_t i = 0; (n = model_next_node(l->app->model, &i));) {
+	FOR_EACH_MODEL_NODE(n, l->app->model) {
 		if (endpoint_is_unix(&n->addr) || !endpoint_is_set(&n->addr))
 			continue;
 		endpoint_format(&n->addr, addr);

@@ -326,9 +326,8 @@ static void identify_master(struct control_client *c, const char *name)
 {
 	const struct model *m = c->server->app->model;
 	struct buf out = BUF_INIT;
-	const struct node *n;
 
-	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
+	FOR_EACH_MODEL_NODE(n, m) {
 		const struct group *g = model_group(m, n->group_id);
 
 		if (node_is_master_of(m, n, g) && node_answers(n) && n->run_id[0] &&

@@ -67,13 +67,12 @@ static bool add_host(const struct model *m, const char *name, uint16_t port,
 
 static bool add_named_nodes(const struct model *m, const char *name, struct gate_nodes *nodes)
 {
-	const struct node *n;
 	bool found = false;
 
-	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+	FOR_EACH_MODEL_NODE(n, m)
 		if (strcasecmp(node_host(n), name) == 0)
 			return false; /* the whole host is meant */
-	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
+	FOR_EACH_MODEL_NODE(n, m) {
 		if (!node_has_name(n, name))
 			continue;
 		add(nodes, n);

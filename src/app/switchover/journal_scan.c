@@ -7,6 +7,7 @@
 #include "base/background_job.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "actions/switchover/recovery.h"
 #include "app/switchover/unfinished_report.h"
@@ -127,14 +128,6 @@ static uint32_t member_of(const struct model *m, const struct journal *j, const 
 	return 0;
 }
 
-static bool contains(const uint32_t *ids, size_t count, uint32_t id)
-{
-	for (size_t i = 0; i < count; i++)
-		if (ids[i] == id)
-			return true;
-	return false;
-}
-
 static void report(struct journal_scan *s)
 {
 	uint32_t nodes[JOURNAL_FILES_MAX];
@@ -145,16 +138,16 @@ static void report(struct journal_scan *s)
 		struct stored_journal *stored = &s->known.items[i];
 		uint32_t id = member_of(s->app->model, &stored->journal, group_of(s, stored));
 
-		if (id == 0 || stored->is_locked || contains(nodes, count, id))
+		if (id == 0 || stored->is_locked || ids_contain(nodes, count, id))
 			continue;
 		started_ms[count] = stored->journal.started_wall_ms;
 		nodes[count++] = id;
 	}
 	for (size_t i = 0; i < s->reported_count; i++)
-		if (!contains(nodes, count, s->reported[i]))
+		if (!ids_contain(nodes, count, s->reported[i]))
 			app_report_unfinished(s->app, s->reported[i], 0);
 	for (size_t i = 0; i < count; i++)
-		if (!contains(s->reported, s->reported_count, nodes[i]))
+		if (!ids_contain(s->reported, s->reported_count, nodes[i]))
 			app_report_unfinished(s->app, nodes[i], started_ms[i]);
 	memcpy(s->reported, nodes, count * sizeof(nodes[0]));
 	s->reported_count = count;

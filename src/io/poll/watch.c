@@ -316,12 +316,9 @@ static void follow_node(struct watch *w, const struct node *n)
 
 static void follow_nodes(struct watch *w)
 {
-	const struct node *n;
-	size_t cursor = 0;
-
 	w->nodes_dirty = w->kinds_open = false;
 	w->generation++;
-	while ((n = model_next_node(w->config.model, &cursor)))
+	FOR_EACH_MODEL_NODE(n, w->config.model)
 		follow_node(w, n);
 	for (size_t i = w->entry_count; i-- > 0;)
 		if (w->entries[i]->generation != w->generation)

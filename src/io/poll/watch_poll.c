@@ -162,16 +162,14 @@ static void ask_awaited(struct watch *w, const struct deployment *d)
 /* One reachable node of each cluster, another one each round. */
 static void poll_cluster(struct watch *w, const struct deployment *d)
 {
-	size_t cursor = 0, up = 0, turn;
-	const struct node *n;
+	size_t up = 0, turn;
 
-	while ((n = model_next_member(w->config.model, d->id, &cursor)))
+	FOR_EACH_NODE(n, w->config.model, d->id)
 		up += watch_find_up(w, n->id) != NULL;
 	if (up == 0)
 		return;
 	turn = w->round % up;
-	cursor = 0;
-	while ((n = model_next_member(w->config.model, d->id, &cursor))) {
+	FOR_EACH_NODE(n, w->config.model, d->id) {
 		struct entry *e = watch_find_up(w, n->id);
 
 		if (!e || turn-- != 0)

@@ -34,10 +34,8 @@ static void add_node(struct import_nodes *a, const struct node *n, uint32_t depl
 struct import_nodes *import_nodes_extract(const struct model *old, const uint32_t *deployment_map)
 {
 	struct import_nodes *a = mem_alloc(sizeof(*a));
-	const struct node *n;
-	size_t cursor = 0;
 
-	while ((n = model_next_node(old, &cursor)))
+	FOR_EACH_MODEL_NODE(n, old)
 		if (deployment_map[n->deployment_id] != 0)
 			add_node(a, n, deployment_map[n->deployment_id]);
 	mem_sort(a->items, a->count, sizeof(*a->items), by_address);
