@@ -81,8 +81,11 @@ static void read_edge(void *owner, const struct reach_edge *e)
 
 	if (!is_current(e->to, e->at_ms) && !confirms_exit)
 		return;
-	/* A replica's link also breaks for other reasons. The Sentinels' edges come first. */
-	if (e->source == REACH_UPSTREAM && report->answers_sentinel)
+	/* A replica's link also breaks for other reasons. A newer reply to a peer overrides it. */
+	if (e->source == REACH_UPSTREAM &&
+	    (report->answers_sentinel || (e->to->is_hidden && e->to->member && e->since_ms != 0 &&
+					  e->to->member->link_connected &&
+					  e->to->member->pong_ms > e->since_ms + REPORT_AFTER_MS)))
 		return;
 	if (e->entry && (e->is_flagged || e->to->is_hidden) && e->state == REACH_LOST &&
 	    (report->silent_ms == 0 || e->since_ms > report->silent_ms))
