@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
+#include "analysis/health/availability.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
@@ -371,6 +372,18 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 		out->answers[out->answer_count++].answer = row->answers[i];
 		describe_answer(s, step, row->answers[i], out->answers[i].consequence);
 	}
+}
+
+bool plan_step_waits(const struct model *m, const struct plan_step *step)
+{
+	const struct group *g = model_group(m, step->about.group_id);
+	struct availability writes;
+
+	if (!g || problem_advice(m, &step->about) != problem_row(PROBLEM_PAUSED))
+		return step->kind == PLAN_WAIT || problem_row(step->about.kind)->needs_patience;
+	availability_of_writes_undated(m, g, &writes);
+	return writes.why == DENIED_PAUSE && !writes.reads_too && !writes.needs_unpause &&
+	       !writes.command_to_abort;
 }
 
 const char *plan_action_at(const struct model *m, const struct plan_step *step, size_t index)

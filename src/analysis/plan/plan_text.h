@@ -27,6 +27,8 @@ struct plan_text {
 void plan_describe(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out);
 /* Omits `after`, and the loss and answers, which compare the copies of all servers. */
 void plan_outline(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out);
+/* True if the step's text only tells the operator to wait. */
+bool plan_step_waits(const struct model *m, const struct plan_step *step);
 /* Returns the target that all servers of the step have, or NULL. */
 const struct node *plan_target(const struct model *m, const struct plan_step *step);
 /*

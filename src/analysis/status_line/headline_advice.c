@@ -60,7 +60,7 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	h->step_count = 0;
 	for (size_t i = 0; i < plan->step_count; i++)
 		h->step_count += plan->steps[i].kind != PLAN_WAIT;
-	h->waits = step.kind == PLAN_WAIT || problem_row(step.about.kind)->needs_patience;
+	h->waits = plan_step_waits(s->m, &step);
 	h->promotes = step.kind == PLAN_PROMOTE;
 	h->names_dead = step.kind == PLAN_START ||
 			(step.kind == PLAN_RECONNECT && step.form != STEP_CHECK_HIDDEN);

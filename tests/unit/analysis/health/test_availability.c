@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/health/availability.h"
+#include "analysis/status_line/headline.h"
 #include "model/store.h"
 #include "model/node_settings.h"
 #include "tests/unit/helpers/observe.h"
@@ -400,6 +401,11 @@ static void pause_advice_depends_on_pause_reason(void **state)
 		for (int k = 0; k < 4; k++)
 			apply_master_info(&w, info);
 		assert_refused(&w, DENIED_PAUSE, cases[i].phrase);
+		struct verdict v;
+		struct headline h;
+		health_deployment(w.m, only_deployment(&w), w.now, &v);
+		headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+		assert_int_equal(h.waits, strstr(cases[i].phrase, "wait,") != NULL);
 		apply_master_info(&w, "");
 		assert_served(&w);
 		world_end(&w);

@@ -5,6 +5,7 @@
 
 #include "analysis/alert/ack.h"
 #include "analysis/alert/active_alert.h"
+#include "analysis/lost_writes/advice.h"
 #include "io/recording/keyframe.h"
 #include "io/recording/recording_entry.h"
 #include "analysis/status_line/headline.h"
@@ -222,6 +223,10 @@ static void aof_has_lost_writes_until_master_is_demoted(void **state)
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_IN_AOF);
 	link_lost(&w, 21001);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_MAYBE_IN_AOF);
+	char advice[SENTENCE_BYTES];
+	lost_writes_advice(&(struct format_ctx){.m = w.m, .now_ms = w.now, .briefly = true}, g,
+			   advice, sizeof(advice));
+	assert_string_equal(advice, "copy the AOF of 127.0.0.1:21001 before it resyncs");
 	link_up(&w, 21001);
 	old_master_info(&w, "slave", "master_host:127.0.0.1\r\nmaster_port:21002\r\n" INFO_LINKED);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
