@@ -247,6 +247,14 @@ static void ckquorum_does_not_call_a_connecting_sentinel_down(void **state)
 			action_replied(a, w.m, i, ANSWER_OK, "OK 3 usable Sentinels.", w.now);
 		assert_int_equal(has_line(a, "", "reported down"), is_down);
 		action_free(a);
+		link_lost(&w, 26002);
+		a = open_on(&w, &action_ckquorum, 21001);
+		action_sent(a, w.now);
+		for (size_t i = 0; i < 2; i++)
+			action_replied(a, w.m, i, ANSWER_OK, "OK 2 usable Sentinels.", w.now);
+		assert_has(a->sheet.lines[0].text, "Quorum reached: 2 of 3");
+		assert_int_equal(a->sheet.lines[0].health, HEALTH_WARNING);
+		action_free(a);
 		world_end(&w);
 	}
 }

@@ -10,6 +10,7 @@
 #include "analysis/failover/successor.h"
 #include "model/certificate.h"
 #include "io/redis/settings.h"
+#include "analysis/status_line/headline.h"
 
 #define REDIS(version)  "redis_version:" version "\r\n"
 #define VALKEY(version) "valkey_version:" version "\r\n"
@@ -228,6 +229,11 @@ static void expired_master_certificate_is_critical(void **state)
 	apply_certificate(&w, 21001, old);
 	apply_certificate(&w, 21002, old);
 	assert_int_equal(health_at(&w, 21001).lead.kind, PROBLEM_CERTIFICATE_EXPIRED);
+	struct verdict whole;
+	struct headline h;
+	health_deployment(w.m, only_deployment(&w), w.now, &whole);
+	headline_of(w.m, only_deployment(&w), &whole, w.now, true, &h);
+	assert_string_equal(h.effect, "new connections fail");
 	assert_int_equal(health_at(&w, 21001).health, HEALTH_CRITICAL);
 	assert_int_equal(health_at(&w, 21002).health, HEALTH_WARNING);
 	old.verified = false;

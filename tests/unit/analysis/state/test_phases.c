@@ -86,6 +86,18 @@ static void loading_cluster_replica_stays_a_replica(void **state)
 	world_end(&w);
 }
 
+static void a_server_that_dies_is_no_longer_loading(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	loads(&w, 7004, 10, 40);
+	assert_true(server_is_loading(node_at(&w, 7004)));
+	link_lost(&w, 7004);
+	assert_false(server_is_loading(node_at(&w, 7004)));
+	world_end(&w);
+}
+
 static void a_load_that_has_read_nothing_has_no_estimate(void **state)
 {
 	struct world w = sentinel_world();
@@ -285,6 +297,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(loading_cluster_replica_stays_a_replica),
+	    cmocka_unit_test(a_server_that_dies_is_no_longer_loading),
 	    cmocka_unit_test(a_load_that_has_read_nothing_has_no_estimate),
 	    cmocka_unit_test(demotion_is_due_from_the_end_of_the_load),
 	    cmocka_unit_test(transfer_shows_its_time_left),
