@@ -88,7 +88,7 @@ bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char 
 	bool has_aof = is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF;
 
 	if (has_aof && s->briefly)
-		text_format(out, size, "copy the AOF of %s before it resyncs", old);
+		text_format(out, size, "first copy the AOF of %s", old);
 	else if (has_aof)
 		advise_copying_aof(old, lost_writes_in_aof(s->m, k), out, size);
 	else if (k->facts.state == LOST_WRITES_ELSEWHERE && s->briefly)

@@ -226,7 +226,7 @@ static void aof_has_lost_writes_until_master_is_demoted(void **state)
 	char advice[SENTENCE_BYTES];
 	lost_writes_advice(&(struct format_ctx){.m = w.m, .now_ms = w.now, .briefly = true}, g,
 			   advice, sizeof(advice));
-	assert_string_equal(advice, "copy the AOF of 127.0.0.1:21001 before it resyncs");
+	assert_string_equal(advice, "first copy the AOF of 127.0.0.1:21001");
 	link_up(&w, 21001);
 	old_master_info(&w, "slave", "master_host:127.0.0.1\r\nmaster_port:21002\r\n" INFO_LINKED);
 	assert_int_equal(lost_writes_in_aof(w.m, &g->kept[0]), LOST_WRITES_NOT_IN_AOF);
