@@ -337,29 +337,26 @@ static void note_dead_id(struct model *m, struct cluster *c, const struct cluste
 
 #define ELECTED_WITHIN_MS 5000
 
-/* With cluster-require-full-coverage no, the cluster stays up, and only the last pong dates the failure. */
-static bool is_election_overdue(const struct model *m, const struct cluster *c, const struct node *by, const struct cluster_node_line *line)
-{
-	int64_t since_ms = c->down ? c->down_since_ms : observer_time(by, line->pong_recv_ms);
-	return since_ms != 0 && m->now_ms - since_ms > ELECTED_WITHIN_MS + (c->down ? 0 : 2 * server_config_of(by, CONFIG_NODE_TIMEOUT, NULL));
-}
-
 /* Redis does not watch a node without an address (cluster_legacy.c:clusterCron), so no replica is elected for it. A node that
  * is alone knows nothing of it. */
-static void note_lost_owner(struct model *m, struct cluster *c, const struct node *by, const struct cluster_nodes_facts *f)
+static void note_lost_owner(struct model *m, struct cluster *c, const struct cluster_nodes_facts *f)
 {
-	int64_t slots = 0;
+	int64_t slots = 0, failed_ms = 0;
 	if (f->count == 1)
 		return;
 	for (size_t i = 0; slots == 0 && i < f->count; i++) {
 		const struct cluster_node_line *line = &f->lines[i];
+		if (!(line->flags & CFLAG_NOADDR) || line->is_hidden || line->slot_count == 0)
+			continue;
+		failed_ms = c->owner_failed_ms == 0 && line->flags & CFLAG_FAIL ? m->now_ms : c->owner_failed_ms;
 		/* A failed one is replaced within seconds, unless its replicas are barred or have restarted. A suspected one never is. */
-		if (!(line->flags & CFLAG_NOADDR) || line->is_hidden || (line->flags & CFLAG_FAIL && !is_election_overdue(m, c, by, line)))
+		if (line->flags & CFLAG_FAIL && m->now_ms - (c->down ? c->down_since_ms : failed_ms) <= ELECTED_WITHIN_MS)
 			continue;
 		for (size_t k = 0; k < line->slot_count && slots < SLOT_COUNT; k++)
 			slots += line->slots[k].last - line->slots[k].first + 1;
 		memcpy(c->lost_owner, line->id, sizeof(c->lost_owner));
 	}
+	c->owner_failed_ms = failed_ms;
 	if ((slots > 0) != (c->lost_owner_slots > 0))
 		m->changed |= TOPIC_HEALTH;
 	c->lost_owner_slots = slots < SLOT_COUNT ? slots : SLOT_COUNT;
@@ -452,7 +449,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 	if (m->node_count != nodes_before)
 		list_replicas_again(m, d);
 	failure_reports_record_missing(m, d, n, f);
-	note_lost_owner(m, d->cluster, n, f);
+	note_lost_owner(m, d->cluster, f);
 	if (slot_map_update(m, d, n, f, obs->sent_ms)) {
 		d->regroup = true;
 		cluster_judge_state(m, d);

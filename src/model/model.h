@@ -689,6 +689,7 @@ struct cluster {
 	uint32_t dead_id_master;      /* node whose replica it was, if another server has its address now; else 0 */
 	char lost_owner[ID_BYTES];    /* a master with slots whose address another server has, and that nobody calls failed */
 	int64_t lost_owner_slots;     /* by the last whole CLUSTER NODES; 0: there is no such master */
+	int64_t owner_failed_ms;      /* when such a master was first listed as failed */
 	struct bus_wait bus_wait;
 	struct bus_report *reports;   /* owned */
 	size_t report_count;

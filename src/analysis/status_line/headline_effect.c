@@ -45,7 +45,9 @@ static const char *when_accepted(const struct headline_ctx *t)
 	if (row->affects_clients && !lead->is_progress)
 		return row->alert == ALERT_SLOW ? "clients wait" : "requests may fail";
 	if (is_critical && row->alert != ALERT_DATA_LOSS && row->alert != ALERT_SLOW &&
-	    (row->state || lead->of_master || lead->kind == PROBLEM_SLOTS_UNCOVERED))
+	    (row->state || lead->of_master))
+		return "writes may fail";
+	if (is_critical && t->d->cluster && t->d->cluster->assigned < SLOT_COUNT)
 		return "writes may fail";
 	client_recovery_of(t->m, t->d, scope_of(t), t->now_ms, &clients);
 	return is_critical || row->affects_clients || clients.state != CLIENT_RECOVERY_DONE

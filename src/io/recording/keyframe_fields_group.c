@@ -421,6 +421,7 @@ static const struct state_field fields_cluster[] = {
 	NODE(cluster, dead_id_master),
 	TEXT(cluster, lost_owner),
 	INT(cluster, lost_owner_slots, 0, SLOT_COUNT),
+	TIME(cluster, owner_failed_ms),
 	RECORD(cluster, bus_wait, bus_wait),
 	SHORT_LIST(cluster, reports, report_count, bus_report, BUS_REPORTS_MAX),
 	TIME(cluster, reports_wanted_ms),

@@ -7,9 +7,7 @@
 	LINE_SLAVE(CID4, 7004, "", "", CID1, 1) LINE_SLAVE(CID5, 7005, "", "", CID2, 2)
 #define MASTER_C(port)   LINE_MASTER(CID3, port, "", "", 3, " 10923-16383")
 #define REPLICA_C(flags) LINE_SLAVE(CID6, 7006, "", flags, CID3, 3)
-#define LOST_C(flags)    LOST_C_AT(flags, "0")
-#define LOST_C_AT(flags, pong)                                                                     \
-	CID3 " :0@0 master,noaddr" flags " - 0 " pong " 3 disconnected 10923-16383\n"
+#define LOST_C(flags)    CID3 " :0@0 master,noaddr" flags " - 0 0 3 disconnected 10923-16383\n"
 #define CUT_OFF                                                                                    \
 	"master_link_status:down\r\nmaster_sync_in_progress:0\r\n"                                 \
 	"master_link_down_since_seconds:5\r\n"
@@ -68,13 +66,28 @@ static void master_without_nodes_conf_needs_forced_failover(void **state)
 	/* Redis does not gossip about a node without an address, so a suspicion stays one. */
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail?") REPLICA_C(""));
 	assert_has(line_of(&w).todo, "promote 7006");
-	/* The cluster tolerates the failed shard, whose last pong was 10 s ago, or a minute. */
-	infof(&w, id_at(&w, 7001), INFO_HEAD "server_time_usec:90000000\r\nrole:master\r\n",
-	      "cluster", 7001);
-	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C_AT(",fail", "80000") REPLICA_C(""));
-	assert_lacks(line_of(&w).todo, "promote");
-	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C_AT(",fail", "30000") REPLICA_C(""));
+	/* The cluster tolerates the failed shard, and no election follows. */
+	w.now += 6000;
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
 	assert_has(line_of(&w).todo, "promote 7006");
+	world_end(&w);
+}
+
+static void data_loss_does_not_hide_slots_without_an_owner(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	infof(&w, id_at(&w, 7003),
+	      INFO_HEAD "role:master\r\n# Keyspace\r\ndb0:keys=40,expires=0\r\n", "cluster", 7003);
+	tick(&w, 1000);
+	infof(&w, id_at(&w, 7003), INFO_HEAD "uptime_in_seconds:0\r\nrole:master\r\n# Keyspace\r\n",
+	      "cluster", 77);
+	tick(&w, 1000);
+	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
+	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C(",fail") REPLICA_C(""));
+	assert_has(line_of(&w).text, "lost 40 keys");
+	assert_string_equal(line_of(&w).effect, "writes may fail");
 	world_end(&w);
 }
 
@@ -127,6 +140,7 @@ int main(void)
 	    cmocka_unit_test(shard_with_only_nofailover_replica_is_reported),
 	    cmocka_unit_test(shard_with_one_promotable_replica_is_healthy),
 	    cmocka_unit_test(master_without_nodes_conf_needs_forced_failover),
+	    cmocka_unit_test(data_loss_does_not_hide_slots_without_an_owner),
 	    cmocka_unit_test(a_node_that_refuses_its_clients_is_not_called_writable),
 	    cmocka_unit_test(change_to_wrong_announced_port_is_reported),
 	    cmocka_unit_test(wrong_announced_port_at_discovery_is_critical),
