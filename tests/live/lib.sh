@@ -248,7 +248,8 @@ identity() {
 is_alive() {
 	local pid=${1%%:*}
 	[ -n "$pid" ] || return
-	[ -r "/proc/$pid/stat" ] && ! grep -q '^State:[[:space:]]*Z' "/proc/$pid/status" 2>/dev/null || return
+	# A killed server's main thread can be a zombie while its other threads still hold the port.
+	grep -Eq '^(State:[[:space:]]*[^Z[:space:]]|Threads:[[:space:]]*([2-9]|1[0-9]))' "/proc/$pid/status" 2>/dev/null || return 1
 	[ "$pid" = "$1" ] || [ "$(identity "$pid")" = "$1" ]
 }
 
