@@ -75,13 +75,14 @@ static bool is_dead_replica(const struct model *m, const struct group *g, const 
 /*
  * True if n gave way to a newer replica, or was itself an addition. Nobody retires a server by
  * freezing it, or while it is master, so only a replica that joins afterwards replaces those.
- * The same holds for a replica that ended during its first sync, for example out of memory.
+ * The same holds for a new or demoted replica that ended without a link, such as in a resync.
  */
 static bool is_retired(const struct model *m, const struct group *g, const struct node *n)
 {
+	bool is_new_replica = !n->has_served || n->role_ms - n->joined_ms > SETTLED_MS;
 	bool has_failed =
 	    n->info_at_ms != 0 && (node_hangs(n) || server_last_role(n) == ROLE_MASTER ||
-				   (!n->has_served && server_was_unlinked(n)));
+				   (is_new_replica && server_was_unlinked(n)));
 	int64_t after_ms = has_failed ? n->info_at_ms : n->joined_ms;
 
 	if (n->info_at_ms != 0 && !has_failed && n->joined_ms > g->redundancy.known_ms)
