@@ -95,6 +95,10 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 	if (plain && !is_foreign && (n->info.role == ROLE_REPLICA || route_is_only_address(n)) &&
 	    redundancy_is_surplus(m, n))
 		patience_ms = m->leave_after_ms;
+	/* The first lists after a gap do not cover every node. */
+	if (m->keeps_nodes_in_gaps && (contact_gap_start(d, m->now_ms) != 0 ||
+	    (d->gaps[0].to_ms != 0 && node_is_connected(n) && d->listed_ms - d->gaps[0].to_ms <= patience_ms)))
+		return false;
 	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
 	       !(plain && n->link.state == LINK_UP) && !node_replaces_master(m, n);
 }

@@ -83,6 +83,7 @@ struct model {
 	struct client_endpoint *endpoints; /* model/endpoint/client_endpoint.h; owned */
 	size_t endpoint_count;
 	int64_t leave_after_ms;
+	bool keeps_nodes_in_gaps; /* false in recordings before 1.5, whose node ids depend on those removals */
 	int64_t late_after_ms;
 	int64_t poll_lag_ms;          /* poll_lag.h */
 	int64_t swept_ms;             /* last look for members that nobody lists */

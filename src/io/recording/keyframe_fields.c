@@ -106,6 +106,7 @@ static const struct state_field fields_model[] = {
 	{ MEMBER(model, late_after_ms), .type = STATE_INT, .high = STATE_LIMIT },
 	{ MEMBER(model, poll_lag_ms), .type = STATE_INT, .high = INT32_MAX },
 	{ MEMBER(model, leave_after_ms), .type = STATE_INT, .high = STATE_LIMIT, .fallback = 30000 },
+	BOOL(model, keeps_nodes_in_gaps),
 	TIME(model, swept_ms),
 	NOT_SAVED("imported_copies", "the nodes' records are"),
 	NOT_SAVED("adopted", "its events and failovers are"),
