@@ -15,6 +15,7 @@
  * No server field has the time of the last election, so the age of the replication link is used.
  * Whether the replica won or lost, its current link was created after the election. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/number.h"
@@ -28,7 +29,7 @@
 #define REPLICA_WAIT_TIMEOUTS 4
 #define VOTER_WAIT_TIMEOUTS   2
 #define REPLY_VALUE_MAX       INT32_MAX
-#define LINKED_FROM_START_S   2
+#define FIRST_LINK_MS         2000
 
 static const char *const link_age[] = {"CLIENT", "LIST", "TYPE", "master"};
 static const char *const node_timeout[] = {"CONFIG", "GET", "cluster-node-timeout"};
@@ -132,10 +133,15 @@ static int64_t promoted_ms(const struct model *m, const struct node *n)
 	return 0;
 }
 
-static bool linked_from_start(const struct node *n, int64_t linked_ms)
+/* A restarted replica makes its first link at once, or at the end of its load or full resync. */
+static bool linked_from_start(const struct node *n, int64_t linked_ms, int64_t promoted_at_ms)
 {
-	return n->info.uptime_s != FACT_UNKNOWN &&
-	       linked_ms <= n->info_at_ms - (n->info.uptime_s - LINKED_FROM_START_S) * 1000;
+	bool has_same_master = n->returned_ms != 0 && n->repointed_ms <= n->returned_ms &&
+			       (promoted_at_ms == 0 || promoted_at_ms < node_started_ms(n));
+
+	if (has_same_master && llabs(linked_ms - n->phase.ended_ms) <= FIRST_LINK_MS)
+		return true;
+	return node_started_ms(n) != 0 && linked_ms <= node_started_ms(n) + FIRST_LINK_MS;
 }
 
 /* Returns the latest time at which replica n can have requested votes. Returns 0 if unknown, or if
@@ -144,7 +150,7 @@ static int64_t elected_ms(const struct action *a, const struct model *m, const s
 {
 	int64_t seen_ms = promoted_ms(m, n);
 
-	if (a->linked_ms == 0 || linked_from_start(n, a->linked_ms))
+	if (a->linked_ms == 0 || linked_from_start(n, a->linked_ms, seen_ms))
 		return 0;
 	return seen_ms != 0 && seen_ms < a->linked_ms ? seen_ms : a->linked_ms;
 }

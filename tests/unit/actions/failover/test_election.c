@@ -124,6 +124,26 @@ static void restarted_replica_causes_no_delay(void **state)
 	world_end(&w);
 }
 
+static void load_before_first_link_causes_no_delay(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	infof(&w, id_at(&w, 7004), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7004);
+	w.now += 1000;
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
+			INFO_LINKED "uptime_in_seconds:30\r\n");
+	struct action *a = open_with_link_age(&w, 0);
+	assert_false(has_line(a, "waits", ""));
+	action_free(a);
+	/* A later link can follow an election. */
+	w.now += 2500;
+	a = open_with_link_age(&w, 0);
+	assert_true(has_line(a, "waits", "then the command is sent"));
+	action_free(a);
+	world_end(&w);
+}
+
 /* Makes all masters and replica 7004 report this Valkey version. */
 static void runs_valkey(struct world *w, const char *version)
 {
@@ -207,6 +227,7 @@ int main(void)
 	    cmocka_unit_test(epoch_change_cancels_delayed_failover),
 	    cmocka_unit_test(old_replication_link_causes_no_delay),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
+	    cmocka_unit_test(load_before_first_link_causes_no_delay),
 	    cmocka_unit_test(valkey_8_1_has_no_election_cooldown),
 	    cmocka_unit_test(valkey_8_0_has_half_the_cooldown),
 	    cmocka_unit_test(cooldown_depends_on_version_of_most_voters),
