@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/cluster/migrations.h"
+#include "model/contact.h"
 #include "analysis/cluster/open_slots.h"
 #include "analysis/health/advice_check.h"
 #include "views/slots/slots_private.h"
@@ -456,7 +457,8 @@ static void slots_rebuild(struct view *v, const struct view_context *c)
 	s->row_count = s->troubles = s->owner_count = 0;
 	arena_clear(&v->texts);
 	if (s->known) {
-		s->down = d->cluster->down && !access_hides_votes(c->model, d);
+		s->lacks_contact = contact_is_lost(d);
+		s->down = d->cluster->down && !s->lacks_contact && !access_hides_votes(c->model, d);
 		owners_build(s, c, d);
 		slots_heat_build(s, c, d);
 		legend_build(s, c, d);

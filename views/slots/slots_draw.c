@@ -88,7 +88,9 @@ static void draw_summary(struct slots *s, const struct view_context *c, const st
 	}
 	/* redoubt sees a broken connection immediately; the cluster only after its node timeout. */
 	snprintf(text, sizeof(text), "%zu slots: owner does not answer", s->silent);
-	if (served < SLOT_COUNT)
+	if (s->lacks_contact)
+		x = slots_append_text(p, x, STYLE_DIM, "no contact: last known map");
+	else if (served < SLOT_COUNT)
 		x = draw_unserved(s, p, x, served);
 	else if (!s->silent && !s->suspected)
 		x = slots_append_text(p, x, STYLE_OK, "all slots served");

@@ -88,7 +88,7 @@ struct slots {
 	 * rows of the masters follow them. */
 	size_t row_count, row_cap, troubles;
 	size_t uncovered, failing, refused, suspected, silent;
-	bool down, known;
+	bool down, known, lacks_contact;
 	enum slots_found found;
 	/* The slot that the search found, for FOUND_SLOT and FOUND_KEY. */
 	unsigned found_slot;

@@ -2,6 +2,7 @@
 
 #include "base/number.h"
 #include "model/cluster/cluster_state.h"
+#include "model/phase.h"
 
 uint32_t slot_owner(const struct deployment *d, unsigned slot)
 {
@@ -17,7 +18,7 @@ enum slot_state slot_state(const struct model *m, const struct deployment *d, un
 		return SLOT_UNCOVERED;
 	if (n->member->flags & CFLAG_FAIL)
 		return SLOT_FAIL;
-	if (node_refuses_clients(n))
+	if (node_refuses_clients(n) || node_phase(m, n) == SERVER_LOADING)
 		return SLOT_REFUSED;
 	return n->member->flags & CFLAG_PFAIL ? SLOT_PFAIL : SLOT_OK;
 }

@@ -6,7 +6,7 @@
 
 /* Owner's node id of a slot, 0 when uncovered. */
 uint32_t slot_owner(const struct deployment *d, unsigned slot);
-/* REFUSED: its owner answers, and says cluster_state:fail. */
+/* REFUSED: its owner is loading, or reports cluster_state:fail. */
 enum slot_state { SLOT_OK, SLOT_UNCOVERED, SLOT_PFAIL, SLOT_FAIL, SLOT_REFUSED };
 enum slot_state slot_state(const struct model *m, const struct deployment *d, unsigned slot);
 /* Slot of a key, hash tags respected: cluster specification, "Hash tags". */

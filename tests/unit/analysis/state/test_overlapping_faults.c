@@ -1,6 +1,7 @@
 /* Tests the state and the status line when one fault meets or follows another. */
 #include "tests/unit/helpers/told.h"
 
+#include "model/cluster/slots.h"
 #include "model/failover/failovers.h"
 #include "output/output.h"
 #include "analysis/plan/plan.h"
@@ -151,6 +152,35 @@ static void outdated_peer_does_not_clear_a_loading_master(void **state)
 	}
 	assert_int_equal(events_of(&w, EVENT_NODE_FAIL), 1);
 	assert_int_equal(events_of(&w, EVENT_NODE_FAIL_OVER), 0);
+	world_end(&w);
+}
+
+static void own_list_after_a_gap_removes_no_node(void **state)
+{
+	struct world w = cluster_world();
+	uint32_t id = id_at(&w, 7004);
+
+	(void)state;
+	model_set_interval(w.m, 1000);
+	w.now += 60000;
+	cluster_nodes(&w, 7004,
+		      LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+			  LINE_SLAVE(CID4, 7004, "myself,", "", CID1, 1));
+	model_tick(w.m, w.now, model_wall_ms(w.m, w.now));
+	assert_non_null(model_node(w.m, id));
+	assert_int_equal(events_of(&w, EVENT_NODE_LEFT), 0);
+	world_end(&w);
+}
+
+static void loading_master_serves_no_slots(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 1000;
+	infof(&w, id_at(&w, 7001), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7001);
+	assert_int_equal(slot_state(w.m, only_deployment(&w), 0), SLOT_REFUSED);
+	assert_int_equal(slot_state(w.m, only_deployment(&w), 16383), SLOT_OK);
 	world_end(&w);
 }
 
@@ -504,6 +534,8 @@ int main(void)
 	    cmocka_unit_test(resync_shows_that_an_unreachable_master_runs),
 	    cmocka_unit_test(old_master_does_not_know_its_successors_data),
 	    cmocka_unit_test(one_isolated_sentinel_does_not_page_for_a_hidden_master),
+	    cmocka_unit_test(own_list_after_a_gap_removes_no_node),
+	    cmocka_unit_test(loading_master_serves_no_slots),
 	    cmocka_unit_test(flagged_old_master_may_load_silently),
 	    cmocka_unit_test(silent_load_shows_beside_another_warning),
 	    cmocka_unit_test(outdated_peer_does_not_clear_a_loading_master),
