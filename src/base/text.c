@@ -301,10 +301,12 @@ void text_cut(const char *s, int columns, const char *mark, char *out, size_t si
 void text_shorten(const char *s, int columns, const char *mark, char *out, size_t size)
 {
 	/* "two masters: 6380, and 6381": up to the comma it would be another fact. */
-	size_t clause = clause_end(s, columns, ":;.");
+	size_t clause = clause_end(s, columns, ":;."), labels = 0;
 
-	/* One word before a colon is a label, not a statement. */
-	if (clause > 0 && (s[clause] != ':' || memchr(s, ' ', clause)))
+	/* Single words before colons are labels, not a statement: "cache: ended: ...". */
+	while (labels < clause && (s[labels] != ' ' || (labels > 0 && s[labels - 1] == ':')))
+		labels++;
+	if (clause > 0 && (s[clause] != ':' || labels < clause))
 		text_format(out, size, "%.*s", (int)clause, s);
 	else
 		text_cut(s, columns, mark, out, size);

@@ -240,6 +240,7 @@ static void text_is_cut_between_clauses(void)
 	shortened(text, 29, "down 5 s");
 	shortened(text, 28, "down 5 s");
 	shortened(text, 7, "down 5~");
+	shortened("cache: ended: the link is slow", 25, "cache: ended: the link~");
 	shortened("no reply for 4 s", 14, "no reply for~");
 	shortened("10.0.0.1:6379 is master", 9, "10.0.0.1~");
 	assert_int_equal(text_clause(text, 7), 0);
