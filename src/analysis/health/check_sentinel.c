@@ -67,7 +67,8 @@ static void find_split_brain(const struct model *m, const struct group *g, int64
 		count++;
 	}
 	p = problem_add(list, PROBLEM_SPLIT_BRAIN, master, since_ms);
-	p->other_id = other && !node_is_down(m, other) && !server_is_loading(other) ? other->id : 0;
+	if (other && !node_is_down(m, other) && server_state_of(m, other).phase != SERVER_LOADING)
+		p->other_id = other->id;
 	p->needed = server_is_replica(other) || access_is_replica(m, other) ? count : FACT_UNKNOWN;
 	p->count = count;
 	p->of = (int64_t)g->view_count;

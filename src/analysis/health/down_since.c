@@ -1,6 +1,7 @@
 #include "analysis/health/down_since.h"
 
 #include "analysis/health/peer_report.h"
+#include "analysis/health/prior_failover.h"
 #include "analysis/state/transition.h"
 #include "base/number.h"
 
@@ -52,22 +53,22 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 	const struct failover_record *f = promotion_in_gossip(m, d, model_now_ms(m));
 	bool seen = first_ms != 0;
 
-	if (f)
-		keep_earliest(&first_ms, f->step_ms[STEP_LOST]);
-
+	keep_earliest(&first_ms, f ? f->step_ms[STEP_LOST] : 0);
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
+		int64_t refused_ms = d->groups[i]->writes.since_ms;
 
 		if (!node_has_slots(n))
 			continue;
-		if (!node_answers(n) || n->said_down ||
-		    n->returned_ms > d->groups[i]->writes.since_ms)
-			keep_earliest(&first_ms, d->groups[i]->writes.since_ms);
+		/* A partition takes a master's replicas first. Older refusals are separate faults. */
+		if (!node_answers(n) || n->said_down || n->returned_ms > refused_ms ||
+		    (n->info.good_replicas == 0 &&
+		     d->cluster->down_since_ms - refused_ms < ONE_INCIDENT_MS))
+			keep_earliest(&first_ms, refused_ms);
 		if (n->member->fail_since_ms == 0)
 			continue;
-		keep_earliest(&first_ms, node_answers(n) && d->groups[i]->writes.since_ms != 0
-					     ? 0
-					     : node_down_since(m, n));
+		if (!node_answers(n) || refused_ms == 0)
+			keep_earliest(&first_ms, node_down_since(m, n));
 		/* Peers flag it a node timeout after the unanswered ping (clusterCron). */
 		int64_t timeout_ms = seen ? 0 : shard_node_timeout_ms(m, d->groups[i]);
 

@@ -120,8 +120,8 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	if (out->state == PEER_REPORT_UP && refusal_may_be_outdated(m, n))
 		out->state = PEER_REPORT_NONE;
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
-	if (n->said_down)
-		mark_down(out, out->since_ms == 0 ? deployment_saw_since(d, n->said_down_ms) : 0);
+	if (n->said_down && !(n->is_hidden && access_hides_votes(m, d)))
+		mark_down(out, deployment_saw_since(d, n->said_down_ms));
 	/* A hidden node is up if it replied to one Sentinel after the others had lost it. */
 	if (n->is_hidden && out->answers_sentinel && out->info_ms != 0 &&
 	    out->reply_ms > out->silent_ms + REPORT_AFTER_MS && out->silent_ms != 0)

@@ -70,10 +70,10 @@ static void node_field(const struct detail *d)
 	const struct {
 		const char *word, *text;
 	} words[] = {
-	    {"reason",
-	     n->is_hidden && n->hidden_lost_ms != 0 && node_presence(n) != PRESENCE_REFUSED
-		 ? "its peers get no reply"
-		 : n->link.reason},
+	    {"reason", n->is_hidden && n->hidden_lost_ms != 0 &&
+			       node_presence(n) != PRESENCE_REFUSED && node_is_down(d->s->m, n)
+			   ? "its peers get no reply"
+			   : n->link.reason},
 	    {"event reason", n->event_link.reason},
 	    {"denied", n->refused_text ? n->refused_text : ""},
 	    {"link", link_state_name(n->link.state)},

@@ -221,7 +221,9 @@ NODE_WARNING(
     .words =
 	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
     .brief = "announces its old address",
-    .todo = "`CONFIG SET cluster-announce-ip {real host}` at {real host}", .action = "fix")
+    .todo = "[{in full}`CONFIG SET cluster-announce-ip {real host}` at {real host}|set "
+	    "cluster-announce-ip]",
+    .action = "fix")
 NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
     .words = "is {a second} master{for}: loses [{bytes} of|its] writes",

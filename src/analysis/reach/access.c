@@ -75,11 +75,10 @@ void access_update(struct model *m, const struct deployment *d)
 
 bool access_wants_relay(const struct model *m, const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		struct peer_report report;
 
-		if (!n || !is_barred(n))
+		if (!is_barred(n))
 			continue;
 		peer_report_of(m, n, &report);
 		if (report.state == PEER_REPORT_UP &&

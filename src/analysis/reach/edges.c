@@ -196,8 +196,10 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 	} else if (node_is_out_of_reach(v->to) && node_phase(v->m, replica) == SERVER_RECEIVING &&
 		   f->sync_in_progress == 1) {
 		e.since_ms = e.at_ms; /* its master has accepted the resync */
-	} else if (v->to->is_hidden && (f->master_link_down_s < 0 || node_is_busy(v->m, replica))) {
-		return; /* its own start or resync explains the link, and there is no other evidence */
+	} else if (v->to->is_hidden &&
+		   (f->master_link_down_s < 0 || node_is_busy(v->m, replica) ||
+		    replica->repointed_ms > e.at_ms - (f->master_link_down_s + 1) * 1000)) {
+		return; /* its own start, resync or change of master explains the link */
 	} else {
 		e.state = REACH_BROKEN;
 		e.since_ms = f->master_link_down_s > 0 ? e.at_ms - f->master_link_down_s * 1000 : 0;
@@ -212,11 +214,14 @@ static void visit_master(const struct visitor *v, const struct node *master)
 	const struct node *n = v->to;
 	struct reach_edge e = edge_from(v, master, REACH_ACK, master->info_at_ms);
 	int64_t silent_ms = max_i64(n->lag_now_s, 0) * 1000;
+	/* The end of a transfer resets the lag, but the offset stays 0 until the first ACK. */
+	bool awaits_ack =
+	    n->lag_now_bytes == master->info.master_repl_offset && silent_ms <= OVERDUE_MS;
 
 	e.port = master->addr.port;
 	if (n->lag_at_ms != master->info_at_ms) {
 		e.state = REACH_BROKEN;
-	} else if (node_hangs(n) && n->lag_now_bytes == FACT_UNKNOWN) {
+	} else if (node_hangs(n) && (n->lag_now_bytes == FACT_UNKNOWN || awaits_ack)) {
 		e.state = REACH_WAITING; /* a replica acknowledges nothing during its resync */
 	} else if (silent_ms <= OVERDUE_MS) {
 		e.since_ms = n->lag_now_bytes != FACT_UNKNOWN ? e.at_ms - silent_ms - PERIOD_MS : 0;

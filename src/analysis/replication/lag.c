@@ -238,11 +238,10 @@ static void compare_with_peers(const struct model *m, const struct node *replica
 	/* It may never have had this master's data. */
 	if (upstream->info_at_ms != 0 ? offset_in(upstream, f->replid) == FACT_UNKNOWN : f->master_link_down_s < 0)
 		return;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *peer = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(peer, m, g) {
 		int64_t offset = offset_in(peer, f->replid);
 		/* A replica that restarted empty has a history of its own, in which it would be the best. */
-		if (offset == FACT_UNKNOWN && peer != NULL && node_says_replica(peer) &&
+		if (offset == FACT_UNKNOWN && node_says_replica(peer) &&
 		    peer->info.slave_repl_offset > own)
 			return;
 		if (offset > highest)

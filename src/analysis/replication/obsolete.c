@@ -204,6 +204,15 @@ enum obsolete obsolete_of(const struct model *m, const struct node *n)
 	return OBSOLETE_NO;
 }
 
+bool obsolete_is_harmless(const struct model *m, const struct node *n)
+{
+	FOR_EACH_MEMBER(other, m, model_group(m, n->group_id))
+		if (n->link.last_reply_ms != 0 && other->joined_ms > n->link.last_reply_ms &&
+		    server_is_unlinked(other) && other->info.master_link_down_s < 0)
+			return false;
+	return obsolete_of(m, n) != OBSOLETE_NO;
+}
+
 bool obsolete_is_removed(const struct model *m, const struct node *n)
 {
 	const struct group *g =

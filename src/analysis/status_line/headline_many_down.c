@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "model/cluster/slots.h"
+#include "base/number.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "analysis/plan/plan.h"
@@ -109,8 +110,7 @@ bool headline_several_down(struct headline_ctx *t)
 		if (!has_exited(t, n))
 			continue;
 		t->about.count++;
-		if (node_down_since(t->m, n) > t->about.since_ms)
-			t->about.since_ms = node_down_since(t->m, n);
+		t->about.since_ms = max_i64(t->about.since_ms, node_down_since(t->m, n));
 	}
 	if (t->about.count < 2)
 		return false;
@@ -138,8 +138,10 @@ bool headline_masters_down(struct headline_ctx *t, bool is_certain)
 	for (size_t i = 0; i < t->d->group_count; i++) {
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
 
-		lost += node_is_confirmed_down(t->m, n) && !node_is_former_master(n) &&
-			headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE;
+		if (!node_is_confirmed_down(t->m, n) || node_is_former_master(n))
+			continue;
+		lost += headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE;
+		keep_earliest(&t->h->since_ms, t->state.writes.since_ms);
 	}
 	if (lost == 0)
 		return headline_choose(t,

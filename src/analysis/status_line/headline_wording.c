@@ -301,7 +301,7 @@ static struct problem find_untold(struct headline_ctx *t)
 	     (t->verdict->health >= HEALTH_WARNING || t->verdict->kept_group_id) &&
 	     (n = model_next_member(t->m, t->d->id, &cursor));) {
 		if (node_presence(n) == PRESENCE_CLOSED || !node_is_confirmed_down(t->m, n) ||
-		    is_told(t, n) || obsolete_of(t->m, n) != OBSOLETE_NO)
+		    is_told(t, n) || obsolete_is_harmless(t->m, n))
 			continue;
 		if (p.count++ == 0 || node_down_since(t->m, n) > p.since_ms) {
 			p.since_ms = node_down_since(t->m, n);
@@ -490,7 +490,8 @@ static bool say_activity(const struct headline_ctx *t, bool has_room)
 		? t->all.busy
 		: NULL;
 	bool is_clause = t->all.busy && has_room &&
-			 !(t->h->quotes_lead && t->all.busy->id == t->about.node_id) &&
+			 !((t->h->quotes_lead || t->about.kind == PROBLEM_NEXT_LOADS) &&
+			   t->all.busy->id == t->about.node_id) &&
 			 (!n || !t->h->text[0] || (t->h->todo[0] && !t->h->waits));
 
 	n = is_clause || (n && t->all.busy) ? t->all.busy : node_is_unresponsive(n) ? NULL : n;

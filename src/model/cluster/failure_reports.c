@@ -118,7 +118,8 @@ static bool reports_down(const struct fail_claim *c)
 
 /*
  * One report suffices if redoubt cannot reach n either. Otherwise most slot-owning masters must
- * agree, because a partitioned or outdated node reports all others as down.
+ * agree, because a partitioned or outdated node reports all others as down. A loading node only
+ * repeats the flags in its nodes.conf.
  */
 static bool reports_are_sufficient(const struct model *m, const struct deployment *d,
 				   const struct node *n)
@@ -131,7 +132,8 @@ static bool reports_are_sufficient(const struct model *m, const struct deploymen
 		const struct node *by = node_get(m, n->member->claims[i].by);
 
 		masters += reports_down(&n->member->claims[i]) && by && by->member &&
-			   by->member->flags & CFLAG_MASTER && by->member->slot_count > 0;
+			   by->member->flags & CFLAG_MASTER && by->member->slot_count > 0 &&
+			   !info_loads_files(&by->info);
 	}
 	return is_majority(masters, d->cluster->owner_count);
 }

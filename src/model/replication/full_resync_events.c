@@ -59,8 +59,6 @@ const struct node *full_resync_overflowed_at(const struct model *m, const struct
 {
 	const struct group *g = model_group(m, master->group_id);
 
-	if (!g)
-		return NULL;
 	FOR_EACH_MEMBER(n, m, g)
 		if (n->upstream_id == master->id && n->sync.has_overflowed && n->sync.tries > 1)
 			return n;
@@ -344,6 +342,9 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 		s->tries = s->began_ms = 0;
 	if (node_phase(m, n) == SERVER_RECEIVING && node_phase_progress(m, n).stalled_ms != 0)
 		s->has_timed_out = true;
+	/* Failed attempts say nothing about the next master. */
+	if (n->info_at_ms != 0 && !endpoint_equal(&n->info.master, &f->master))
+		s->tries = s->began_ms = s->has_timed_out = s->has_overflowed = 0;
 	if (link_ok && full_resync_failures(n) == 0 && s->stuck_ms != 0) {
 		s->stuck_ms = 0;
 		if (f->role == ROLE_REPLICA)
