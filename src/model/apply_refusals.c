@@ -141,8 +141,8 @@ void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms)
 		n->config[CONFIG_MIN_REPLICAS] = FACT_UNKNOWN;
 	/* Forget the PING result once the server is healthy, so that a later failure does not reuse
 	 * it. */
-	if (strcmp(f->rdb_last_bgsave_status, "err") != 0 &&
-	    strcmp(f->aof_last_write_status, "err") != 0 && f->master_link_up != 0) {
+	if (!status_failed(f->rdb_last_bgsave_status) && !status_failed(f->aof_last_write_status) &&
+	    f->master_link_up != 0) {
 		d->ping = ERROR_NONE;
 		d->ping_ms = 0;
 	}

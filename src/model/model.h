@@ -857,6 +857,7 @@ bool node_answers(const struct node *n);
 int64_t node_lost_since(const struct node *n);
 /* When its process started, by its uptime; 0: unknown. */
 int64_t node_started_ms(const struct node *n);
+bool status_failed(const char *status); /* for INFO fields such as rdb_last_bgsave_status */
 /* True if its process may have started at or after that time. The uptime can be a second too long. */
 bool node_may_have_started_since(const struct node *n, int64_t since_ms);
 /* What it does not let us ask; NULL: it does, or was not asked. */

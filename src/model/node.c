@@ -670,6 +670,11 @@ bool node_version_from(const struct node *n, int64_t major, int64_t minor)
 	return own > major || (own == major && behind >= minor);
 }
 
+bool status_failed(const char *status)
+{
+	return strcmp(status, "err") == 0;
+}
+
 int64_t node_started_ms(const struct node *n)
 {
 	return n->info_at_ms != 0 && n->info.uptime_s >= 0 ? n->info_at_ms - n->info.uptime_s * 1000 : 0;

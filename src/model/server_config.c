@@ -2,7 +2,6 @@
 
 #include <stddef.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "model/load/fsync_waits.h"
 #include "model/load/load_history.h"
@@ -75,7 +74,7 @@ static bool may_need_manual_failover(const struct model *m, const struct node *n
 static bool cannot_save(const struct node *n)
 {
 	return n->info.role == ROLE_REPLICA && !node_version_from(n, 7, 0) &&
-	       strcmp(n->info.rdb_last_bgsave_status, "err") == 0;
+	       status_failed(n->info.rdb_last_bgsave_status);
 }
 
 /* From 8.0 on a replica can buffer the writes of a full resync itself. */

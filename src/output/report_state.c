@@ -50,8 +50,7 @@ static void branch(struct report *r, const struct group *g, uint32_t above, cons
 	char below[4 * DEPTH_MAX + 8];
 	for (size_t i = 0; i < g->member_count; i++)
 		left += is_below(r->m, g, model_node(r->m, g->member_ids[i]), above);
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(r->m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, r->m, g) {
 		if (!is_below(r->m, g, n, above))
 			continue;
 		left--;

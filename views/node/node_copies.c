@@ -16,7 +16,6 @@ static void add_copy(struct node_facts *f, const struct view_context *c, const s
 void facts_add_copies(struct node_facts *f, const struct view_context *c, const struct node *n)
 {
 	const struct group *g = model_group(c->model, n->group_id);
-	const struct node *other;
 	size_t count = 1;
 
 	if (n->is_sentinel)
@@ -25,7 +24,7 @@ void facts_add_copies(struct node_facts *f, const struct view_context *c, const 
 
 	facts_section(f, "Copies");
 	add_copy(f, c, &copy, &best);
-	for (size_t cursor = 0; g && (other = copies_next(c->model, g, &cursor));) {
+	FOR_EACH_COPY(other, c->model, g) {
 		if (other == n || count++ >= FACTS_LISTED_MAX)
 			continue;
 		copy = copy_of(c->model, other);

@@ -44,8 +44,7 @@ static void ask_sentinels(struct witnesses *w, const struct action *a, const str
 static void ask_members(struct witnesses *w, const struct action *a, const struct model *m,
 			const struct group *g)
 {
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		if (!failover_node_is_up(n) || !failover_is_another(m, a, n) || n->info_at_ms <= a->sent_ms)
 			continue;
 		witness(w, m, a, server_last_role(n) == ROLE_MASTER ? n : model_node(m, n->upstream_id));

@@ -21,11 +21,9 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 		return action_block(a, "%s. If it is off, type :answer %s off", t.why, endpoint_format(&master->addr, addr));
 	if (t.method == PROMOTION_IMPOSSIBLE)
 		return action_block(a, "%s", t.why);
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g)
 		if (failover_node_is_up(n) && !action_check_address(a, m, model_node(m, t.candidate_id), n))
 			return false;
-	}
 	standalone_switchover_plan(a, m, g, &t);
 	return true;
 }

@@ -331,14 +331,11 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 
 	if (had_outage(c, now_ms) && is_lost(model_node(m, c->left_id)) && !are_back)
 		return true;
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
+	FOR_EACH_MEMBER(n, m, g)
 		if (is_lost(n) && now_ms - n->link.lost_ms <= TCP_TIMEOUT_MS &&
 		    (gave_clients_errors(n) ||
 		     (c->before > 0 && server_last_role(n) == ROLE_MASTER && !are_back)))
 			return true;
-	}
 	return false;
 }
 

@@ -212,10 +212,10 @@ static bool shares_history(const struct model *m, const struct group *g, const s
 
 const struct node *copies_next(const struct model *m, const struct group *g, size_t *cursor)
 {
-	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct deployment *d = g ? model_deployment(m, g->deployment_id) : NULL;
 	size_t others = d && d->kind == KIND_REPLICATION ? d->member_count : 0;
 
-	while (*cursor < g->member_count + others) {
+	while (g && *cursor < g->member_count + others) {
 		size_t i = (*cursor)++;
 		bool is_member = i < g->member_count;
 		const struct node *n = model_node(

@@ -90,12 +90,9 @@ static struct replica_reports collect_replica_reports(const struct model *m, con
 {
 	struct replica_reports w = {0};
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
+	FOR_EACH_MEMBER(n, m, g)
 		if (replicates_from(n, master))
 			count_replica(&w, n, master);
-	}
 	return w;
 }
 

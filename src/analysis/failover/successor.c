@@ -398,10 +398,10 @@ static void check_disk(const struct node *n, struct successor *out)
 	const struct info_facts *f = &n->info;
 	bool is_known, stops;
 
-	if (f->aof_enabled == 1 && strcmp(f->aof_last_write_status, "err") == 0)
+	if (f->aof_enabled == 1 && status_failed(f->aof_last_write_status))
 		report_disk_error(out, "make room on its disk",
 				  "it cannot write its append-only file");
-	if (strcmp(f->rdb_last_bgsave_status, "err") != 0)
+	if (!status_failed(f->rdb_last_bgsave_status))
 		return;
 	stops = stops_writes(n, &is_known);
 	if (is_known && stops)

@@ -121,12 +121,7 @@ int maxmemory_warning_percent(const struct node *n)
 
 static bool append_only_fails(const struct info_facts *f)
 {
-	return f->aof_enabled == 1 && strcmp(f->aof_last_write_status, "err") == 0;
-}
-
-static bool save_fails(const struct info_facts *f)
-{
-	return strcmp(f->rdb_last_bgsave_status, "err") == 0;
+	return f->aof_enabled == 1 && status_failed(f->aof_last_write_status);
 }
 
 /* A failed save blocks writes exactly when it fails PING (writeCommandsDeniedByDiskError). */
@@ -135,7 +130,7 @@ static bool cannot_save(const struct node *n, struct availability *s)
 	const struct info_facts *f = &n->info;
 	const struct node_denials *d = &n->denials;
 	bool aof_works = !append_only_fails(f), pinged = d->ping_ms != 0 && d->ping != ERROR_NOPERM;
-	if (aof_works && !save_fails(f))
+	if (aof_works && !status_failed(f->rdb_last_bgsave_status))
 		return false;
 	if (pinged ? d->ping != ERROR_MISCONF : aof_works && !is_recent(n, d->misconf_ms)) {
 		if (!pinged)
@@ -340,9 +335,8 @@ static bool cluster_down(const struct node *n, struct availability *s)
 	    (n->cluster_info_at_ms == 0 || (n->cluster_info_at_ms < n->link.since_ms &&
 					    n->cluster_info_at_ms < node_started_ms(n))))
 		s->state = AVAILABILITY_UNKNOWN;
-	if (n->cluster_info_at_ms == 0 || n->cluster_info.state_ok)
-		return false;
-	return refuse_for(s, DENIED_CLUSTER, "the cluster is down");
+	return n->cluster_info_at_ms != 0 && !n->cluster_info.state_ok &&
+	       refuse_for(s, DENIED_CLUSTER, "the cluster is down");
 }
 
 void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
@@ -493,7 +487,7 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 bool availability_needs_ping(const struct node *n)
 {
 	return node_answers(n) && !n->is_sentinel &&
-	       (save_fails(&n->info) || append_only_fails(&n->info) ||
+	       (status_failed(n->info.rdb_last_bgsave_status) || append_only_fails(&n->info) ||
 		(server_is_replica(n) && server_was_unlinked(n)));
 }
 

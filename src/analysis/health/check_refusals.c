@@ -1,8 +1,6 @@
 /* Checks for a server that responds, but refuses its clients' commands or connections. */
 #include "analysis/health/health_checks.h"
 
-#include <string.h>
-
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
 #include "analysis/health/availability.h"
@@ -119,7 +117,7 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 		find_missing_clients(g, n, list);
 		find_lost_settings(g, n, now_ms, list);
 	}
-	if (s.state == AVAILABILITY_OK && strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
+	if (s.state == AVAILABILITY_OK && status_failed(n->info.rdb_last_bgsave_status))
 		problem_add(list, PROBLEM_DISK_FAILS, n, 0);
 	if (s.state == AVAILABILITY_OK && percent > 0)
 		problem_add(list, PROBLEM_MEMORY_SHORT, n, 0)->count = percent;

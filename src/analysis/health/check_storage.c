@@ -2,21 +2,15 @@
 #include "analysis/health/health_checks.h"
 
 #include "model/sentinel/agreement.h"
-#include <string.h>
-
 #include "analysis/clients/client_checks.h"
 #include "analysis/failover/successor.h"
 #include "analysis/state/transition.h"
 
-static bool failed(const char *status)
-{
-	return strcmp(status, "err") == 0;
-}
-
 static bool is_replica_without_disk(const struct node *n)
 {
 	return n && server_last_role(n) == ROLE_REPLICA &&
-	       (failed(n->info.aof_last_write_status) || failed(n->info.rdb_last_bgsave_status));
+	       (status_failed(n->info.aof_last_write_status) ||
+		status_failed(n->info.rdb_last_bgsave_status));
 }
 
 /* It replies MISCONF to PING, which Sentinels treat as no reply (sentinelPingReplyCallback). */
@@ -35,7 +29,7 @@ static void find_full_disk(const struct node *n, struct problems *list)
 	else if (is_replica_without_disk(n))
 		problem_add(list, PROBLEM_REPLICA_DISK, n, 0);
 	/* Without rewrites, the AOF grows until the disk is full. */
-	if (f->aof_enabled == 1 && failed(f->aof_last_bgrewrite_status))
+	if (f->aof_enabled == 1 && status_failed(f->aof_last_bgrewrite_status))
 		problem_add(list, PROBLEM_REWRITE_FAILS, n, 0)->count = f->aof_size_bytes;
 }
 

@@ -49,8 +49,7 @@ const struct past_stop *stalls_longest_in_group(const struct model *m, const str
 {
 	const struct past_stop *longest = NULL;
 
-	for (size_t i = 0; i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
+	FOR_EACH_MEMBER(n, m, g) {
 		const struct past_stop *stall = stalls_longest(n);
 
 		if (stall && (!longest || stall->ms > longest->ms)) {

@@ -21,10 +21,9 @@
 static bool aof_is_incomplete(const struct info_facts *f)
 {
 	bool rewrite_due =
-	    f->aof_rewrite_in_progress == 1 || strcmp(f->aof_last_bgrewrite_status, "err") == 0;
+	    f->aof_rewrite_in_progress == 1 || status_failed(f->aof_last_bgrewrite_status);
 
-	return strcmp(f->aof_last_write_status, "err") == 0 ||
-	       (rewrite_due && f->aof_size_bytes == 0);
+	return status_failed(f->aof_last_write_status) || (rewrite_due && f->aof_size_bytes == 0);
 }
 
 /* server.c:prepareForShutdown saves where there are save points, unless shutdown-on-sigterm says otherwise. */
@@ -38,7 +37,7 @@ static enum restart_persistence persistence_of(const struct node *n)
 
 	if (n->info.aof_enabled == 1)
 		return aof_is_incomplete(&n->info) ? STORE_AOF_FAILS : STORE_AOF;
-	if (strcmp(n->info.rdb_last_bgsave_status, "err") == 0)
+	if (status_failed(n->info.rdb_last_bgsave_status))
 		return STORE_RDB_FAILS;
 	if (at_signal && strstr(at_signal, "save"))
 		return strstr(at_signal, "nosave") ? STORE_NOTHING : STORE_RDB;

@@ -69,14 +69,11 @@ static size_t old_copies(const struct model *m, const struct group *g, const str
 {
 	size_t count = 0;
 
-	for (size_t i = 0; g && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
+	FOR_EACH_MEMBER(n, m, g)
 		if (runs_other_version(n, to) && has_all_data(n)) {
 			*last = n;
 			count++;
 		}
-	}
 	return count;
 }
 

@@ -1,8 +1,6 @@
 /* Checks a copy against the future master: what a resync erases, and whether that needs a backup. */
 #include "analysis/plan/plan_private.h"
 
-#include <string.h>
-
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
@@ -91,9 +89,8 @@ static bool is_only_failure(const struct chain *c, const struct node *n)
 {
 	const struct root_causes *causes = root_causes_of(c->p->m, c->p->d);
 	size_t faults = 0;
-	const struct node *other;
 
-	for (size_t cursor = 0; c->g && (other = copies_next(c->p->m, c->g, &cursor));)
+	FOR_EACH_COPY(other, c->p->m, c->g)
 		if (other != n && standing_of(c->p->m, other) != STANDING_GONE &&
 		    (node_is_down(c->p->m, other) || other->link.resumed_ms != 0))
 			return false;
@@ -146,9 +143,8 @@ bool is_at_risk(const struct chain *c, const struct node *n, const struct node *
 static bool has_backup(const struct chain *c, const struct node *n)
 {
 	struct copy copy = copy_of(c->p->m, n);
-	const struct node *other;
 
-	for (size_t cursor = 0; c->g && (other = copies_next(c->p->m, c->g, &cursor));)
+	FOR_EACH_COPY(other, c->p->m, c->g)
 		if (answer_of(other) == ANSWER_SAVED) {
 			struct copy saved = copy_of(c->p->m, other);
 
@@ -242,7 +238,7 @@ static bool has_twin(const struct model *m, const struct node *n)
 	const struct node *twin;
 
 	for (size_t cursor = 0; !node_says_master(n) && (twin = next_holder(m, &copy, &cursor));)
-		if (strcmp(twin->info.rdb_last_bgsave_status, "err") != 0 &&
+		if (!status_failed(twin->info.rdb_last_bgsave_status) &&
 		    (!node_answers(n) || node_says_master(twin) || twin->id < n->id ||
 		     !copy_covers_exactly(&copy.held, &twin->copy.held)))
 			return true;

@@ -1,7 +1,5 @@
 #include "analysis/plan/plan_private.h"
 
-#include <string.h>
-
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
@@ -156,9 +154,8 @@ static const struct node *find_other_holder(const struct model *m, const struct 
 {
 	const struct group *g = model_group(m, server->group_id);
 	const struct copy ours = copy_of(m, model_node(m, server->node_id));
-	const struct node *n;
 
-	for (size_t cursor = 0; g && (n = copies_next(m, g, &cursor));) {
+	FOR_EACH_COPY(n, m, g) {
 		const struct copy theirs = copy_of(m, n);
 
 		if (n != ours.node && theirs.state != COPY_GONE &&
@@ -307,7 +304,7 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		ADD(out->reason,
 		    ". Copy the old file FIRST: it may hold keys that the server lacks");
 	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
-	    strcmp(n->info.rdb_last_bgsave_status, "err") == 0) {
+	    status_failed(n->info.rdb_last_bgsave_status)) {
 		PUT(out->reason,
 		    "the last save of %s failed: first make room on its disk, or see its log",
 		    NAME(s, n->id));

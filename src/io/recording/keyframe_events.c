@@ -131,7 +131,7 @@ static void put(struct event_log *log, const struct event *e)
 	if (log->count > 0 && e->seq <= log->last_seq) {
 		if (e->seq < oldest)
 			return;
-		at = &log->ring[(log->first + (e->seq - oldest)) % log->capacity];
+		at = event_slot(log, e->seq - oldest);
 		event_clear(log, at);
 	} else {
 		/* The log has no gaps: what is before one had left the ring by then. */

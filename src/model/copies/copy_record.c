@@ -360,7 +360,7 @@ static enum restart_source restart_source_of(const struct copy_record *r,
 					     const struct info_facts *f)
 {
 	if (f->aof_enabled == 1)
-		return strcmp(f->aof_last_write_status, "err") == 0 ? LOADS_UNKNOWN : LOADS_AOF;
+		return status_failed(f->aof_last_write_status) ? LOADS_UNKNOWN : LOADS_AOF;
 	if (f->aof_enabled != 0)
 		return LOADS_UNKNOWN;
 	return r->snapshot.kind == DATA_EMPTY ? LOADS_NOTHING : LOADS_SNAPSHOT;

@@ -47,7 +47,7 @@ struct event *event_crowd(struct event_log *log, const struct event_draft *d, bo
 	if (!d->of_many || merge_rules[d->kind] == NEVER)
 		return NULL;
 	for (size_t back = 1; back <= log->count && back <= SEARCH_EVENTS_MAX; back++) {
-		struct event *e = &log->ring[(log->first + log->count - back) % log->capacity];
+		struct event *e = event_slot(log, log->count - back);
 
 		if (d->mono_ms - e->mono_ms >= WINDOW_MS)
 			break;

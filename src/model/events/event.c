@@ -82,7 +82,7 @@ void event_clear(struct event_log *log, struct event *e)
 void event_log_clear(struct event_log *log)
 {
 	for (size_t i = 0; i < log->count; i++)
-		event_clear(log, &log->ring[(log->first + i) % log->capacity]);
+		event_clear(log, event_slot(log, i));
 	log->first = log->count = 0;
 }
 
@@ -129,7 +129,7 @@ size_t event_log_count(const struct event_log *log)
 
 const struct event *event_log_at(const struct event_log *log, size_t index)
 {
-	return index < log->count ? &log->ring[(log->first + index) % log->capacity] : NULL;
+	return index < log->count ? event_slot(log, index) : NULL;
 }
 
 const struct event *event_log_from(const struct event_log *log, uint64_t seq)
@@ -225,7 +225,7 @@ static struct event *merge_candidate(struct event_log *log, const struct event_d
 		return NULL;
 	enum event_kind undone_by = opposite(d->kind);
 	for (size_t back = 1; back <= log->count && back <= MERGE_LOOK_BACK; back++) {
-		struct event *e = &log->ring[(log->first + log->count - back) % log->capacity];
+		struct event *e = event_slot(log, log->count - back);
 		if (d->mono_ms - e->mono_ms > window)
 			return NULL;
 		if (!same_subject(e, d))
@@ -263,7 +263,7 @@ static void fill(struct event_log *log, struct event *e, const struct event_draf
 
 struct event *event_log_room(struct event_log *log)
 {
-	struct event *e = &log->ring[(log->first + log->count) % log->capacity];
+	struct event *e = event_slot(log, log->count);
 	if (log->count == log->capacity) {
 		event_clear(log, e);
 		log->first = (log->first + 1) % log->capacity;
@@ -317,7 +317,7 @@ void event_log_redirect(struct event_log *log, uint32_t from_deployment, uint32_
 {
 	log->generation++;
 	for (size_t i = 0; i < log->count; i++) {
-		struct event *e = &log->ring[(log->first + i) % log->capacity];
+		struct event *e = event_slot(log, i);
 		if (e->deployment_id != from_deployment)
 			continue;
 		e->deployment_id = to_deployment;

@@ -29,4 +29,10 @@ void event_pair_brief(struct event_log *log, size_t index);
 struct event *event_crowd(struct event_log *log, const struct event_draft *d, bool *is_crowded);
 void event_crowd_join(struct event_log *log, struct event *e, const struct event_draft *d);
 
+/* Index 0 is the oldest event. */
+static inline struct event *event_slot(const struct event_log *log, size_t index)
+{
+	return &log->ring[(log->first + index) % log->capacity];
+}
+
 #endif

@@ -53,12 +53,12 @@ bool event_is_notable(const struct event *e)
  */
 void event_pair_brief(struct event_log *log, size_t index)
 {
-	struct event *end = &log->ring[(log->first + index) % log->capacity];
+	struct event *end = event_slot(log, index);
 
 	if (end->kind != EVENT_LINK_BACK || end->servers > 1)
 		return;
 	for (size_t back = 1; back <= index && back <= SEARCH_EVENTS_MAX; back++) {
-		struct event *e = &log->ring[(log->first + index - back) % log->capacity];
+		struct event *e = event_slot(log, index - back);
 
 		if (end->mono_ms - e->mono_ms > BRIEF_MS)
 			return;

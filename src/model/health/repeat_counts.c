@@ -8,17 +8,13 @@
 /* A role that is seen this soon after the node's discovery does not count as a promotion. */
 #define FIRST_POLL_MS 3000
 
-static bool failed(const char *status)
-{
-	return strcmp(status, "err") == 0;
-}
-
 void repeats_note_restart(struct model *m, struct node *n)
 {
 	const struct info_facts *last = &n->info;
 
 	streak_add(&n->restarts, RESTARTS_GAP_MS, m->now_ms);
-	if (failed(last->aof_last_write_status) || failed(last->rdb_last_bgsave_status))
+	if (status_failed(last->aof_last_write_status) ||
+	    status_failed(last->rdb_last_bgsave_status))
 		n->restart_cause = RESTART_DISK;
 	else if (last->loading == 1)
 		n->restart_cause = RESTART_LOADING;
@@ -75,11 +71,11 @@ static void note_relinks(struct model *m, struct node *n, const struct info_fact
 static void note_saves(struct model *m, struct node *n, const struct info_facts *f)
 {
 	const struct info_facts *last = &n->info;
-	bool begins = !failed(last->rdb_last_bgsave_status);
+	bool begins = !status_failed(last->rdb_last_bgsave_status);
 	bool tried = f->rdb_bgsave_in_progress != 1 &&
 		     (last->rdb_bgsave_in_progress == 1 || f->rdb_saves > last->rdb_saves);
 
-	if (!failed(f->rdb_last_bgsave_status) || !(begins || tried))
+	if (!status_failed(f->rdb_last_bgsave_status) || !(begins || tried))
 		return;
 	if (!streak_is_active(&n->failed_saves, SAVES_GAP_MS, m->now_ms))
 		n->save_relapses = 0;

@@ -381,7 +381,7 @@ static void link_events(struct model *m, const struct deployment *d)
 
 	log->generation++;
 	for (size_t i = 0; i < log->count; i++) {
-		struct event *e = &log->ring[(log->first + i) % log->capacity];
+		struct event *e = event_slot(log, i);
 		const struct import_group *old_group = find_old_group(m->adopted, e->group_id);
 
 		if (!old_group || old_group->deployment_id != d->id)

@@ -101,11 +101,6 @@ bool import_members_are_unrelated(const struct import_members *a, const struct m
 
 /* --- dropping imported events and failovers --------------------------------------------------- */
 
-static struct event *event_at(struct event_log *log, size_t index)
-{
-	return &log->ring[(log->first + index) % log->capacity];
-}
-
 /* Removes the imported events, and renumbers the older survivors to close the gaps. seqs receives
  * the new sequence numbers, indexed by old position. */
 static void drop_events(struct event_log *log, const struct import_range *past, uint64_t *seqs)
@@ -114,7 +109,7 @@ static void drop_events(struct event_log *log, const struct import_range *past, 
 
 	log->generation++;
 	for (size_t i = log->count; i-- > 0;) {
-		struct event *e = event_at(log, i);
+		struct event *e = event_slot(log, i);
 
 		if (e->seq <= past->last_seq && (e->deployment_id == past->deployment_id ||
 						 (past->is_all && e->deployment_id == 0))) {
@@ -122,12 +117,12 @@ static void drop_events(struct event_log *log, const struct import_range *past, 
 			continue;
 		}
 		if (--to != i) {
-			*event_at(log, to) = *e;
+			*event_slot(log, to) = *e;
 			memset(e, 0, sizeof(*e));
-			event_at(log, to)->seq = log->last_seq - (log->count - 1 - to);
-			event_at(log, to)->generation = log->generation;
+			event_slot(log, to)->seq = log->last_seq - (log->count - 1 - to);
+			event_slot(log, to)->generation = log->generation;
 		}
-		seqs[i] = event_at(log, to)->seq;
+		seqs[i] = event_slot(log, to)->seq;
 	}
 	log->first = (log->first + to) % log->capacity;
 	log->count -= to;

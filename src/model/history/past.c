@@ -11,11 +11,6 @@
 
 /* --- events ----------------------------------------------------------------------------------- */
 
-static struct event *event_at(struct event_log *log, size_t index)
-{
-	return &log->ring[(log->first + index) % log->capacity];
-}
-
 /* Returns the kind under which a running redoubt would have logged the event. */
 static enum event_kind live_kind(const struct event *e)
 {
@@ -37,10 +32,10 @@ static bool is_same_event(const struct event *a, const struct event *b)
 /* *from is the first index that can match e or a later event. */
 static struct event *find_event(struct event_log *log, size_t *from, const struct event *e)
 {
-	while (*from < log->count && event_at(log, *from)->mono_ms < e->mono_ms - SAME_MOMENT_MS)
+	while (*from < log->count && event_slot(log, *from)->mono_ms < e->mono_ms - SAME_MOMENT_MS)
 		++*from;
 	for (size_t i = *from; i < log->count && i < *from + COMPARED_MAX; i++) {
-		struct event *known = event_at(log, i);
+		struct event *known = event_slot(log, i);
 		bool is_upper_bound = known->kind == EVENT_BEFORE && e->kind != EVENT_BEFORE &&
 				      known->n[BEFORE_IS_BOUND];
 
@@ -53,7 +48,7 @@ static struct event *find_event(struct event_log *log, size_t *from, const struc
 
 static void swap_with_next(struct event_log *log, size_t index)
 {
-	struct event *a = event_at(log, index), *b = event_at(log, index + 1), first = *a;
+	struct event *a = event_slot(log, index), *b = event_slot(log, index + 1), first = *a;
 
 	*a = *b;
 	*b = first;
@@ -71,9 +66,9 @@ static void replace_event(struct event_log *log, struct event *inferred, const s
 	event_copy(log, inferred, e);
 	inferred->seq = seq;
 	inferred->generation = log->generation;
-	for (; i > 0 && event_at(log, i - 1)->mono_ms > e->mono_ms; i--)
+	for (; i > 0 && event_slot(log, i - 1)->mono_ms > e->mono_ms; i--)
 		swap_with_next(log, i - 1);
-	for (; i + 1 < log->count && event_at(log, i + 1)->mono_ms < e->mono_ms; i++)
+	for (; i + 1 < log->count && event_slot(log, i + 1)->mono_ms < e->mono_ms; i++)
 		swap_with_next(log, i);
 }
 
@@ -112,11 +107,11 @@ static void merge_events(struct model *m, const struct event *events, size_t cou
 		event_log_room(log);
 	log->last_seq += count;
 	for (size_t to = log->count; count > 0 && to-- > 0;) {
-		struct event *at = event_at(log, to), e = events[count - 1];
+		struct event *at = event_slot(log, to), e = events[count - 1];
 		uint64_t seq = log->last_seq - (log->count - 1 - to);
 
-		if (to >= count && event_at(log, to - count)->mono_ms > e.mono_ms) {
-			*at = *event_at(log, to - count);
+		if (to >= count && event_slot(log, to - count)->mono_ms > e.mono_ms) {
+			*at = *event_slot(log, to - count);
 		} else {
 			e.inserted_at = log->last_seq;
 			event_copy(log, at, &e);
@@ -200,8 +195,9 @@ static void find_events(const struct model *m, struct failover_record *f)
 	int64_t begin_ms = failover_begin_ms(f), end_ms = failover_end_ms(f);
 
 	f->first_seq = f->last_seq = 0;
-	for (size_t i = 0; i < m->events->count && event_at(m->events, i)->mono_ms <= end_ms; i++) {
-		const struct event *e = event_at(m->events, i);
+	for (size_t i = 0; i < m->events->count && event_slot(m->events, i)->mono_ms <= end_ms;
+	     i++) {
+		const struct event *e = event_slot(m->events, i);
 
 		if (e->mono_ms < begin_ms || e->deployment_id != f->deployment_id)
 			continue;

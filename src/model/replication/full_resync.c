@@ -177,7 +177,7 @@ static void explain_failures(const struct node *n, const struct node *master,
 	} else if (n->sync.has_timed_out) {
 		cause = "the transfer stalls, and likely times out";
 		out->advice = "check the network and the disks, or raise repl-timeout";
-	} else if (master && strcmp(master->info.rdb_last_bgsave_status, "err") == 0) {
+	} else if (master && status_failed(master->info.rdb_last_bgsave_status)) {
 		cause = "its master cannot save the snapshot";
 		out->advice = "free the master's disk, or set repl-diskless-sync yes";
 	}
