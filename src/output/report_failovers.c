@@ -199,8 +199,7 @@ static void outcome(struct report *r, const struct failover_record *f)
 /* Of a master that answered all the time. */
 static void two_masters(struct report *r, const struct failover_record *f)
 {
-	bool was_lost = f->new_lost_ms > f->step_ms[STEP_ROLE_MASTER];
-	int64_t ms = (was_lost ? f->new_lost_ms : f->demoted_ms) - f->step_ms[STEP_ROLE_MASTER];
+	int64_t ms = f->demoted_ms - f->step_ms[STEP_ROLE_MASTER];
 	char bytes[UNITS_BYTES];
 	const struct kept_writes *kept = lost_writes_of_failover(r->m, f);
 	if (f->demoted_ms == 0) {
@@ -209,8 +208,7 @@ static void two_masters(struct report *r, const struct failover_record *f)
 	}
 	if (ms <= 0)
 		return;
-	buf_addf(r->out, "- Two masters for **%lld ms**, until the %s: ", (long long)ms,
-		 was_lost ? "new one failed" : "old one was demoted");
+	buf_addf(r->out, "- Two masters for **%lld ms**, until the old one was demoted: ", (long long)ms);
 	if (kept != NULL && kept->facts.state == LOST_WRITES_NONE)
 		buf_addstr(r->out, "no write to it was lost\n");
 	else if (f->stray_bytes > 0)

@@ -84,7 +84,6 @@ static const struct state_field fields_failover_record[] = {
 	TIME(failover_record, served_ms),
 	TIME(failover_record, gap_ms),
 	TIME(failover_record, demoted_ms),
-	TIME(failover_record, new_lost_ms),
 	BOOL(failover_record, old_lived),
 	/* Older key frames call each loss of a master a crash. */
 	{ MEMBER(failover_record, old_died), .type = STATE_INT, .high = 1, .fallback = 1 },

@@ -689,12 +689,8 @@ void failovers_expire(struct model *m)
 			failover_members_expire(m, f);
 		failover_starter_expire(m, f);
 		failover_tell_loss(m, f);
-		if (failover_is_live(m, f) && f->demoted_ms == 0 && failover_two_masters_ms(f, m->now_ms) > 0) {
-			const struct node *promoted = node_get(m, f->new_master_id);
+		if (failover_is_live(m, f) && f->demoted_ms == 0 && failover_two_masters_ms(f, m->now_ms) > 0)
 			note_gap(m, f, m->now_ms, false);
-			if (promoted != NULL && (f->new_lost_ms == 0 || node_started_ms(promoted) < f->new_lost_ms))
-				f->new_lost_ms = node_connect_fails(promoted) ? promoted->link.last_reply_ms : 0;
-		}
 		m->failovers_live += failover_is_live(m, f) || has_loss_to_tell(f);
 	}
 }

@@ -178,7 +178,6 @@ struct failover_record {
 	int64_t served_ms;        /* the new master refused writes at first, and took them then; 0: it did not */
 	int64_t demoted_ms;       /* the old master's first reply that says replica; until then it took writes.
 				   * Not before the new one says master */
-	int64_t new_lost_ms;      /* the last reply of a new master that failed before that demotion */
 	bool old_lived;           /* the old master's process went on: it hung, or was cut off */
 	bool old_died;            /* nobody listened at its port, or another process answers there */
 	bool old_locked;          /* it refused redoubt's password before it was replaced */

@@ -134,9 +134,7 @@ int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 	if (f->origin != FAILOVER_OBSERVED ? f->stray_bytes == 0
 					   : f->waited_ms != FACT_UNKNOWN && !old_took_writes(f))
 		return 0;
-	int64_t to = f->new_lost_ms > from ? f->new_lost_ms
-		     : f->demoted_ms != 0  ? f->demoted_ms
-					   : now_ms;
+	int64_t to = f->demoted_ms != 0 ? f->demoted_ms : now_ms;
 	/* The record is not updated after that time. */
 	if (f->demoted_ms == 0 && f->over && to > f->over_ms + FAILOVER_LATE_MS)
 		to = f->over_ms + FAILOVER_LATE_MS;

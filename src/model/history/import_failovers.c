@@ -34,7 +34,6 @@ static void merge_steps(struct failover_record *f, const struct failover_record 
 		f->step_sources[step] = later->step_sources[step];
 	}
 	merge_time(&f->demoted_ms, later->demoted_ms);
-	merge_time(&f->new_lost_ms, later->new_lost_ms);
 }
 
 static void merge_members(const struct model *m, struct failover_record *f,
