@@ -133,43 +133,44 @@ static int64_t promoted_ms(const struct model *m, const struct node *n)
 	return 0;
 }
 
-/* A restarted replica makes its first link at once, or at the end of its load or full resync. */
-static bool linked_from_start(const struct node *n, int64_t linked_ms, int64_t promoted_at_ms)
+/* True for n's first link. After a load or full resync, only an unbroken watch proves that. */
+static bool linked_from_start(const struct model *m, const struct node *n, int64_t linked_ms)
 {
-	bool has_same_master = n->returned_ms != 0 && n->repointed_ms <= n->returned_ms &&
-			       (promoted_at_ms == 0 || promoted_at_ms < node_started_ms(n));
+	int64_t started_ms = node_started_ms(n);
+	bool was_watched = n->link.since_ms <= started_ms + PEERS_NOTICE_MS &&
+			   model_deployment(m, n->deployment_id)->gaps[0].to_ms < started_ms;
 
-	if (has_same_master && llabs(linked_ms - n->phase.ended_ms) <= FIRST_LINK_MS)
-		return true;
-	return node_started_ms(n) != 0 && linked_ms <= node_started_ms(n) + FIRST_LINK_MS;
+	return started_ms != 0 && (linked_ms <= started_ms + FIRST_LINK_MS ||
+				   (was_watched && n->repointed_ms <= n->returned_ms &&
+				    llabs(linked_ms - n->phase.ended_ms) <= FIRST_LINK_MS));
 }
 
-/* Returns the latest time at which replica n can have requested votes. Returns 0 if unknown, or if
- * n had no election since it started. */
-static int64_t elected_ms(const struct action *a, const struct model *m, const struct node *n)
+/* Returns when n can be elected again, or 0. A restart resets its own timer, but not the voters'. */
+static int64_t electable_ms(const struct model *m, const struct node *n, int64_t linked_ms,
+			    int64_t timeout_ms)
 {
 	int64_t seen_ms = promoted_ms(m, n);
 
-	if (a->linked_ms == 0 || linked_from_start(n, a->linked_ms, seen_ms))
+	if (!linked_from_start(m, n, linked_ms))
+		return (seen_ms != 0 && seen_ms < linked_ms ? seen_ms : linked_ms) +
+		       election_cooldown_ms(m, n, timeout_ms);
+	if (seen_ms == 0 || majority_has_no_cooldown(m, n))
 		return 0;
-	return seen_ms != 0 && seen_ms < a->linked_ms ? seen_ms : a->linked_ms;
+	return seen_ms + VOTER_WAIT_TIMEOUTS * timeout_ms;
 }
 
 void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->candidate_id);
-	int64_t timeout_ms = a->node_timeout_ms, last_ms;
+	int64_t timeout_ms = a->node_timeout_ms;
 	char addr[ENDPOINT_TEXT_BYTES], wait[UNITS_BYTES];
 
 	a->held_until_ms = 0;
-	if (!may_have_to_wait(a, m, n))
+	if (!may_have_to_wait(a, m, n) || a->linked_ms == 0)
 		return;
 	if (timeout_ms == 0)
 		timeout_ms = server_config_of(n, CONFIG_NODE_TIMEOUT, NULL);
-	last_ms = elected_ms(a, m, n);
-	if (last_ms == 0)
-		return;
-	a->held_until_ms = last_ms + election_cooldown_ms(m, n, timeout_ms);
+	a->held_until_ms = electable_ms(m, n, a->linked_ms, timeout_ms);
 	if (a->held_until_ms > now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits",
 			       "%s, then the command is sent: %s may have been elected a moment "

@@ -198,7 +198,8 @@ static void visit_replica(const struct visitor *v, const struct node *replica)
 		e.since_ms = e.at_ms; /* its master has accepted the resync */
 	} else if (v->to->is_hidden &&
 		   (f->master_link_down_s < 0 || node_is_busy(v->m, replica) ||
-		    replica->repointed_ms > e.at_ms - (f->master_link_down_s + 1) * 1000)) {
+		    replica->repointed_ms >
+			e.at_ms - min_i64((f->master_link_down_s + 1) * 1000, PEERS_NOTICE_MS))) {
 		return; /* its own start, resync or change of master explains the link */
 	} else {
 		e.state = REACH_BROKEN;

@@ -4,6 +4,8 @@
 
 #include "tests/unit/helpers/actions.h"
 
+#include "model/failover/failovers_store.h"
+
 #define CLIENT                                                                                     \
 	"id=9 addr=127.0.0.1:7001 laddr=127.0.0.1:5102 fd=17 name= age=%d idle=0 flags=M db=0"
 
@@ -124,15 +126,55 @@ static void restarted_replica_causes_no_delay(void **state)
 	world_end(&w);
 }
 
+static void end_load(struct world *w)
+{
+	infof(w, id_at(w, 7004), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7004);
+	w->now += 1000;
+	info_replica_as(w, id_at(w, 7004), "cluster", 7004, HOST, 7001, 100,
+			INFO_LINKED "uptime_in_seconds:5\r\n");
+}
+
+static void link_after_lost_connection_may_follow_an_election(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	link_refused(&w, 7004);
+	link_up(&w, 7004);
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
+			"master_link_status:down\r\nmaster_sync_in_progress:1\r\nloading:1\r\n");
+	w.now += 1000;
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
+			INFO_LINKED "uptime_in_seconds:60\r\n");
+	struct action *a = open_with_link_age(&w, 0);
+	assert_true(has_line(a, "waits", "20 s, then the command is sent"));
+	action_free(a);
+	world_end(&w);
+}
+
+static void restart_keeps_the_cooldown_of_the_voters(void **state)
+{
+	struct world w = cluster_world();
+	struct failover_record *f = failover_open(w.m, group_get(w.m, node_at(&w, 7001)->group_id),
+						  id_at(&w, 7001), CAUSE_MANUAL);
+
+	(void)state;
+	f->new_master_id = id_at(&w, 7004);
+	f->step_ms[STEP_ROLE_MASTER] = w.now - 6000;
+	f->over = true;
+	end_load(&w);
+	struct action *a = open_with_link_age(&w, 0);
+	assert_true(has_line(a, "waits", "3.0 s, then the command is sent"));
+	action_free(a);
+	world_end(&w);
+}
+
 static void load_before_first_link_causes_no_delay(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
-	infof(&w, id_at(&w, 7004), INFO_HEAD "role:master\r\nloading:1\r\n", "cluster", 7004);
-	w.now += 1000;
-	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100,
-			INFO_LINKED "uptime_in_seconds:30\r\n");
+	end_load(&w);
 	struct action *a = open_with_link_age(&w, 0);
 	assert_false(has_line(a, "waits", ""));
 	action_free(a);
@@ -227,6 +269,8 @@ int main(void)
 	    cmocka_unit_test(epoch_change_cancels_delayed_failover),
 	    cmocka_unit_test(old_replication_link_causes_no_delay),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
+	    cmocka_unit_test(link_after_lost_connection_may_follow_an_election),
+	    cmocka_unit_test(restart_keeps_the_cooldown_of_the_voters),
 	    cmocka_unit_test(load_before_first_link_causes_no_delay),
 	    cmocka_unit_test(valkey_8_1_has_no_election_cooldown),
 	    cmocka_unit_test(valkey_8_0_has_half_the_cooldown),
