@@ -273,6 +273,9 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 
 	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
 		return false;
+	/* A full resync has already erased its data. */
+	if (standing_of(m, n) == STANDING_LOADING && n->info.sync_in_progress == 1)
+		return false;
 	/* It has neither restarted nor been promoted since n replicated from it. */
 	if (c->g->loss.since_ms == 0 &&
 	    theirs.held.lineage[0].stream == master->copy.held.lineage[0].stream)

@@ -567,6 +567,7 @@ void headline_word(struct headline_ctx *t)
 	if (t->blocker)
 		say_unprotected(t, t->blocker,
 				is_busy && !has_more && h->waits && !h->note[0] &&
+				    h->health < HEALTH_CRITICAL &&
 				    t->all.busy->group_id == t->state_of->id);
 	if (has_news)
 		say_news(t, &down, false);

@@ -243,6 +243,35 @@ static void backup_is_advised_if_only_old_master_has_keys(void **state)
 	world_end(&w);
 }
 
+static void master_is_stopped_only_for_a_replica_that_loads_its_own_files(void **state)
+{
+	(void)state;
+	for (int is_resync = 0; is_resync <= 1; is_resync++) {
+		struct world w = listed_world();
+		char load[200];
+
+		info_master(&w, 21001, 90000, KEYS(500));
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 90000,
+				INFO_LINKED "aof_enabled:1\r\n" KEYS(500));
+		tick(&w, 1000);
+		infof(&w, id_at(&w, 21001),
+		      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\n" KEYS(0), "standalone", 7,
+		      2);
+		snprintf(load, sizeof(load),
+			 "master_link_status:down\r\nloading:1\r\nmaster_sync_in_progress:%d\r\n",
+			 is_resync);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 90000,
+				load);
+		infof(&w, id_at(&w, 21003),
+		      INFO_HEAD "role:slave\r\nmaster_host:" HOST
+				"\r\nmaster_port:21001\r\n" INFO_LINKED
+				"master_replid:%040d\r\n" KEYS(0),
+		      "standalone", 21003, 2);
+		assert_int_equal(strstr(line_of(&w).todo, "stop") != NULL, !is_resync);
+		world_end(&w);
+	}
+}
+
 static void failback_to_resyncing_old_master_is_not_offered(void **state)
 {
 	struct world w = listed_world();
@@ -788,6 +817,7 @@ int main(void)
 	    cmocka_unit_test(foreign_sentinels_are_reported_but_not_contacted),
 	    cmocka_unit_test(old_master_with_changed_password_is_critical),
 	    cmocka_unit_test(backup_is_advised_if_only_old_master_has_keys),
+	    cmocka_unit_test(master_is_stopped_only_for_a_replica_that_loads_its_own_files),
 	    cmocka_unit_test(failback_to_resyncing_old_master_is_not_offered),
 	    cmocka_unit_test(promotion_is_not_offered_while_master_hangs),
 	    cmocka_unit_test(replication_from_foreign_master_is_data_loss),
