@@ -285,7 +285,12 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
 		return VERDICT_NOT_KNOWN;
 	}
-	if (g->loss.doubt_ms != 0 &&
+	/* A new deployment looks like one whose servers have all restarted empty. */
+	bool may_be_emptied = r->at_ms == 0 && master->info.keys == 0 && !master->member &&
+			      master->info.uptime_s >= 0 &&
+			      master->info.uptime_s < DATA_LOSS_ALERT_MS / 1000;
+
+	if ((g->loss.doubt_ms != 0 || may_be_emptied) &&
 	    (r->at_ms == 0 || model_now_ms(m) - g->loss.doubt_ms < DATA_LOSS_ALERT_MS)) {
 		text_format(text, SENTENCE_BYTES,
 			    r->at_ms != 0

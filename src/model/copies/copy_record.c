@@ -269,7 +269,8 @@ static void note_changes(const struct model *m, const struct node *n, const stru
 	int64_t changes = f->rdb_changes_since_last_save, growth = offset_of(f) - offset_of(before);
 	int64_t bytes = r->change_bytes > 0 ? r->change_bytes / 2 + 1 : COMMAND_BYTES_MIN;
 
-	if (!counts_only_clients(before, f))
+	/* A promotion can set the role before an INFO has reported it. */
+	if (!r->held.is_original || !counts_only_clients(before, f))
 		changes = 0;
 	else if (!has_new_save(before, f) || before->rdb_bgsave_in_progress == 1)
 		changes -= before->rdb_changes_since_last_save;
