@@ -152,7 +152,7 @@ static bool has_sign_of_life(const struct model *m, const struct deployment *d)
 	return false;
 }
 
-/* True if a Sentinel or a cluster node also waits for n. */
+/* True if its master, a Sentinel or a cluster node also waits for n. */
 static bool is_missed(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -160,8 +160,9 @@ static bool is_missed(const struct model *m, const struct node *n)
 	for (size_t i = 0; g && g->master_id == n->id && i < g->view_count; i++)
 		if (g->views[i].facts.last_ping_reply_ms > GAP_MARGIN_MS)
 			return true;
-	return n->said_down || (n->member && n->member->ping_ms != 0 &&
-				n->member->at_ms - n->member->ping_ms > GAP_MARGIN_MS);
+	return n->said_down || n->lag_now_s > GAP_MARGIN_MS / 1000 ||
+	       (n->member && n->member->ping_ms != 0 &&
+		n->member->at_ms - n->member->ping_ms > GAP_MARGIN_MS);
 }
 
 static bool is_awaited(const struct model *m, const struct deployment *d, const struct node *n)

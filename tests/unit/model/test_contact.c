@@ -103,6 +103,22 @@ static void silent_master_is_reported_after_contact_returns(void **state)
 	world_end(&w);
 }
 
+static void replica_that_its_master_misses_is_not_awaited(void **state)
+{
+	struct world w = silent_world(SERVERS);
+
+	(void)state;
+	for (size_t i = 0; i < SERVERS; i++)
+		if (all_ports[i] != 21003)
+			reply_to_poll(&w, all_ports[i]);
+	tick(&w, 200);
+	assert_true(contact_is_lost(only_deployment(&w)));
+	master_info_with(&w, "slave0:ip=" HOST ",port=21003,state=online,offset=5000,lag=9\r\n");
+	tick(&w, 200);
+	assert_false(contact_is_lost(only_deployment(&w)));
+	world_end(&w);
+}
+
 static void master_restart_during_contact_loss_is_reported(void **state)
 {
 	struct world w = silent_world(SERVERS);
@@ -312,6 +328,7 @@ int main(void)
 	    cmocka_unit_test(timeout_of_all_servers_is_not_reported_as_outage),
 	    cmocka_unit_test(staggered_reconnects_log_no_link_events_or_outage),
 	    cmocka_unit_test(silent_master_is_reported_after_contact_returns),
+	    cmocka_unit_test(replica_that_its_master_misses_is_not_awaited),
 	    cmocka_unit_test(master_restart_during_contact_loss_is_reported),
 	    cmocka_unit_test(failover_during_contact_loss_has_unknown_downtime),
 	    cmocka_unit_test(one_responding_server_rules_out_contact_loss),
