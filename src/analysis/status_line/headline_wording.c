@@ -527,10 +527,9 @@ void headline_word(struct headline_ctx *t)
 	h->topic = t->line.topic;
 
 	bool is_whole = !t->is_of_group && !t->is_electing && h->topic != HEADLINE_CHANGE;
-	bool has_news =
-	    (is_whole || (!t->is_of_group && h->topic == HEADLINE_CHANGE && !t->line.effect)) &&
-	    !t->line.is_outage && !t->verdict->lead.of_master && !t->line.counts_servers &&
-	    h->health != HEALTH_UNKNOWN;
+	bool has_news = (is_whole || (!t->is_of_group && h->topic == HEADLINE_CHANGE)) &&
+			!t->line.is_outage && !t->verdict->lead.of_master &&
+			!t->line.counts_servers && h->health != HEALTH_UNKNOWN;
 	bool has_standing = is_whole && h->health <= HEALTH_WARNING;
 	const struct group *keeper =
 	    has_standing ? model_group(t->m, t->verdict->kept_group_id) : NULL;
