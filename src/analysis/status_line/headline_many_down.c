@@ -138,10 +138,8 @@ bool headline_masters_down(struct headline_ctx *t, bool is_certain)
 	for (size_t i = 0; i < t->d->group_count; i++) {
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
 
-		if (!node_is_confirmed_down(t->m, n) || node_is_former_master(n))
-			continue;
-		lost += headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE;
-		keep_earliest(&t->h->since_ms, t->state.writes.since_ms);
+		lost += node_is_confirmed_down(t->m, n) && !node_is_former_master(n) &&
+			headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE;
 	}
 	if (lost == 0)
 		return headline_choose(t,
