@@ -85,13 +85,21 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 	return overwrite_loss_of(&kept, &copy);
 }
 
+/* A server that the operator gives up during this incident has still failed beside n. */
+static bool was_gone_before(const struct model *m, const struct node *other, const struct node *n)
+{
+	return standing_of(m, other) == STANDING_GONE &&
+	       (answer_of(other) != ANSWER_GONE || node_down_since(m, n) == 0 ||
+		other->answer.wall_ms < model_wall_ms(m, node_down_since(m, n)));
+}
+
 static bool is_only_failure(const struct chain *c, const struct node *n)
 {
 	const struct root_causes *causes = root_causes_of(c->p->m, c->p->d);
 	size_t faults = 0;
 
 	FOR_EACH_COPY(other, c->p->m, c->g)
-		if (other != n && standing_of(c->p->m, other) != STANDING_GONE &&
+		if (other != n && !was_gone_before(c->p->m, other, n) &&
 		    (node_is_down(c->p->m, other) || other->link.resumed_ms != 0))
 			return false;
 	for (size_t i = 0; i < causes->count; i++)

@@ -149,11 +149,10 @@ bool is_unseen_stopped_replica(const struct chain *c, const struct node *n)
 static bool yields_to_unseen(const struct chain *c, const struct node *n)
 {
 	const struct model *m = c->p->m;
-	const struct node *other;
 
-	for (size_t cursor = 0; standing_of(m, n) == STANDING_STOPPED && n->info_at_ms != 0 &&
-				(other = copies_next(m, c->g, &cursor));)
-		if (other->info_at_ms == 0 &&
+	FOR_EACH_COPY(other, m, c->g)
+		if (other->info_at_ms == 0 && n->info_at_ms != 0 &&
+		    standing_of(m, n) == STANDING_STOPPED &&
 		    (may_resume(m, other) || is_unseen_stopped_replica(c, other)) &&
 		    (other == c->future || is_wanted_for(c, other, c->future)))
 			return true;

@@ -184,14 +184,14 @@ static void inspect_master(struct chain c, const struct node *master)
 /* Fetches the replicas that have the best copy, or may turn out to. */
 static void fetch_replicas(struct chain *c)
 {
-	const struct node *n, *running = find_best(c, STANDING_RUNNING, NULL);
+	const struct node *running = find_best(c, STANDING_RUNNING, NULL);
 	size_t mark = c->p->count;
 
 	c->provides = GATE_VOTE;
-	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
+	FOR_EACH_COPY(n, c->p->m, c->g)
 		if (node_says_replica(n))
 			back_up_outranked(c, n);
-	for (size_t cursor = 0; (n = copies_next(c->p->m, c->g, &cursor));)
+	FOR_EACH_COPY(n, c->p->m, c->g)
 		if (is_wanted(c, n))
 			fetch(*c, n);
 	fetch_strangers(c);
@@ -408,12 +408,17 @@ static void plan_stop_for_rescue(struct chain *c, const struct node *master,
 				 const struct node *holder)
 {
 	const struct model *m = c->p->m;
-
 	bool must_save = is_at_risk(c, master, holder);
 
 	c->isolated = holder;
-	if (answer_of(holder) != ANSWER_RECOVER && answer_is_possible(holder, ANSWER_RECOVER))
+	if (answer_of(holder) != ANSWER_RECOVER && answer_is_possible(holder, ANSWER_RECOVER)) {
+		/* A resync does not wait for the operator's decision. */
+		FOR_EACH_MEMBER(n, m, c->g)
+			if (standing_of(m, n) == STANDING_RUNNING && needs_backup(c, n, master) &&
+			    needs_backup(c, n, holder))
+				add_backup(c, n, master);
 		state_cost(c, chain_then(c, STEP_CONFIRM_RETURN, holder, master), holder);
+	}
 
 	size_t mark = c->p->count;
 
