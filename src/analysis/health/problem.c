@@ -104,12 +104,20 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 	return rank_of(p) < rank_of(other);
 }
 
+/* Of equal outages the oldest leads, so that a second one does not reset the age. */
+static bool leads(const struct problem *p, const struct problem *other)
+{
+	return problem_outranks(p, other) ||
+	       (p->of_master && p->health == HEALTH_CRITICAL && p->since_ms != 0 &&
+		p->since_ms < other->since_ms && !problem_outranks(other, p));
+}
+
 const struct problem *problems_worst(const struct problems *list)
 {
 	const struct problem *lead = list->count > 0 ? &list->items[0] : NULL;
 
 	for (size_t i = 1; i < list->count; i++)
-		if (problem_outranks(&list->items[i], lead))
+		if (leads(&list->items[i], lead))
 			lead = &list->items[i];
 	return lead;
 }
