@@ -38,7 +38,8 @@ static bool is_blind(const struct model *m, const struct action_context *on)
 {
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 
-	return access_hides_votes(m, d) || (contact_is_lost(d) && d->kind != KIND_REPLICATION);
+	return access_hides_votes(m, d) || (contact_is_lost(d) && d->kind != KIND_REPLICATION) ||
+	       (cluster_of(m, on) && !(d->cluster && d->cluster->mapped));
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)

@@ -299,6 +299,19 @@ static void ckquorum_of_one(void **state)
 	world_end(&w);
 }
 
+static void ckquorum_is_unknown_before_the_slot_map(void **state)
+{
+	struct world w = world_new();
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "loading:1\r\n");
+	struct action *a = open_on(&w, &action_ckquorum, 7001);
+	assert_string_equal(a->sheet.lines[0].text, "The quorum cannot be checked.");
+	action_free(a);
+	world_end(&w);
+}
+
 /* --- what the log says --------------------------------------------------------------------------- */
 
 static void in_the_log(void **state)
@@ -514,6 +527,7 @@ int main(void)
 		cmocka_unit_test(ckquorum_all),
 		cmocka_unit_test(ckquorum_does_not_call_a_connecting_sentinel_down),
 		cmocka_unit_test(ckquorum_of_one),
+		cmocka_unit_test(ckquorum_is_unknown_before_the_slot_map),
 		cmocka_unit_test(in_the_log),
 		cmocka_unit_test(ckquorum_of_too_many),
 		cmocka_unit_test(loss_that_the_dialog_did_not_show_is_refused),
