@@ -255,14 +255,11 @@ bool alias_is_likely(const struct model *m, const struct node *n)
 	if (!d || !route_is_only_address(n) || !node_connect_fails(n) ||
 	    alias_is_announced(m, n, &n->addr, false))
 		return false;
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *r = member_at(m, d, i);
-
+	FOR_EACH_NODE(r, m, d->id)
 		if (r->upstream_id == n->id &&
 		    (listing_master(m, r) ||
 		     (r->info.master_link_up == 1 && n->link.cause == LINK_CAUSE_LOOKUP)))
 			return true;
-	}
 	return false;
 }
 

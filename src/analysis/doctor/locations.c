@@ -18,10 +18,8 @@ bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct gro
 	const struct node *master = model_node(e->m, g->master_id);
 	size_t replicas = 0;
 
-	for (size_t i = 0; master && i < g->member_count; i++) {
-		const struct node *n = model_node(e->m, g->member_ids[i]);
-
-		if (!n || n == master || node_was_replaced(n))
+	FOR_EACH_MEMBER(n, e->m, g) {
+		if (!master || n == master || node_was_replaced(n))
 			continue;
 		if (!is_same(place(e, n), place(e, master)))
 			return false;

@@ -146,10 +146,8 @@ static bool versions_apart(const struct doctor_ctx *e, const struct group *g, ch
 {
 	const struct node *master = doctor_master_of(e, g);
 
-	for (size_t i = 0; master && i < g->member_count; i++) {
-		const struct node *n = model_node(e->m, g->member_ids[i]);
-
-		if (!n || !doctor_is_data_node(n) || !rdb_can_load(n, master) ||
+	FOR_EACH_MEMBER(n, e->m, g) {
+		if (!master || !doctor_is_data_node(n) || !rdb_can_load(n, master) ||
 		    (strcmp(server_release(n), server_release(master)) == 0 &&
 		     n->info.valkey == master->info.valkey))
 			continue;

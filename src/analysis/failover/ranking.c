@@ -253,13 +253,10 @@ const struct node *ranking_newer_copy(const struct model *m, const struct group 
 const struct node *ranking_farther(const struct model *m, const struct group *g,
 				   const struct node *chosen)
 {
-	for (size_t i = 0; chosen && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (n && nearby_is_nearer(m, g, chosen, n) &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (chosen && nearby_is_nearer(m, g, chosen, n) &&
 		    ranking_reason(m, g, RANK_FOR_SWITCHOVER, chosen, n) == RANK_DISTANCE)
 			return n;
-	}
 	return NULL;
 }
 

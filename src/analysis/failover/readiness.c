@@ -146,11 +146,9 @@ static void judge_own_refusals(struct readiness_ctx *w)
 	for (size_t i = 0; kind != KIND_SENTINEL && i < g->member_count; i++)
 		judge_own_refusal(w, g->member_ids[i], permission);
 	/* A plain set's master that refuses FAILOVER can pause writes instead. */
-	for (size_t i = 0; kind == KIND_REPLICATION && i < g->member_count; i++) {
-		const struct node *n = model_node(w->m, g->member_ids[i]);
-		if (n != NULL && node_action_refusal(n, "+client|pause") != NULL)
+	FOR_EACH_MEMBER(n, w->m, g)
+		if (kind == KIND_REPLICATION && node_action_refusal(n, "+client|pause") != NULL)
 			judge_own_refusal(w, n->id, "+failover");
-	}
 }
 
 /* Of a Sentinel everything counts, of a member what says who it is and how far it has come. */

@@ -296,15 +296,12 @@ static void place_dead_target(struct model *m, struct deployment *d)
 /* A snapshot does not last SETTLED_MS. */
 static bool has_all_replies(const struct model *m, const struct deployment *d)
 {
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d->id)
 		if (node_presence(n) <= PRESENCE_ANSWERS &&
 		    (n->info_at_ms == 0 || link_age_is_wanted(m, n) ||
 		     (n->is_sentinel && n->masters_at_ms == 0) ||
 		     (d->kind == KIND_REPLICATION && n->watchers > 0)))
 			return false;
-	}
 	for (size_t i = 0; i < d->group_count; i++)
 		for (size_t k = 0; k < d->groups[i]->view_count; k++) {
 			const struct sentinel_view *v = &d->groups[i]->views[k];

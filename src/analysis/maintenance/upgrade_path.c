@@ -198,13 +198,11 @@ static void check_group(struct findings *f, const struct model *m, const struct 
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
-	for (size_t i = 0; master && i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-		struct version v;
+	FOR_EACH_MEMBER(other, m, g) {
+		struct version v = version_of(other);
 
-		if (!other || other == n)
+		if (!master || other == n)
 			continue;
-		v = version_of(other);
 		if (other == master && !rdb_version_can_load(&f->to, &v))
 			add_finding(f, UPGRADE_CANNOT_SYNC, other);
 		if (n == master && !rdb_version_can_load(&v, &f->to))

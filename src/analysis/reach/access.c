@@ -30,9 +30,7 @@ static bool is_limited(const struct model *m, const struct deployment *d, bool s
 {
 	bool was_limited = false, runs = false, is_pending = false;
 
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->is_sentinel != sentinels)
 			continue;
 		if (n->info_at_ms != 0 && !n->is_target)

@@ -173,12 +173,10 @@ static bool has_new_entry(const struct model *m, const struct group *g, const st
 {
 	const struct member_view *entry = group_replica_view(g, n->id);
 
-	for (size_t i = 0; entry && entry->facts.run_id[0] && i < g->member_count; i++) {
-		const struct node *other = model_node(m, g->member_ids[i]);
-
-		if (other && node_answers(other) && strcmp(other->run_id, entry->facts.run_id) == 0)
+	FOR_EACH_MEMBER(other, m, g)
+		if (entry && entry->facts.run_id[0] && node_answers(other) &&
+		    strcmp(other->run_id, entry->facts.run_id) == 0)
 			return true;
-	}
 	return false;
 }
 

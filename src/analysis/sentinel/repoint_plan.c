@@ -202,14 +202,12 @@ void repoint_plan_of(const struct model *m, const struct group *g, struct repoin
 		refuse(out, REPOINT_NOT_NEEDED, 0);
 		return;
 	}
-	for (size_t i = 0; x.kind == MISMATCH_FORGOTTEN && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (reconcile_is_unlisted(m, g, n) && n->info.priority != 0)
+	FOR_EACH_MEMBER(n, m, g)
+		if (x.kind == MISMATCH_FORGOTTEN && reconcile_is_unlisted(m, g, n) &&
+		    n->info.priority != 0)
 			x.master = x.master->info.priority == 0
 				       ? n
 				       : ranking_better(m, g, RANK_FOR_RECOVERY, x.master, n);
-	}
 	out->master_id = x.master->id;
 	out->monitored_id = x.monitored->id;
 	if (reconcile_sentinels_promote(m, g))

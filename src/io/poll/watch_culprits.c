@@ -89,12 +89,9 @@ static void pick_acl_log(struct entry *e, const struct reply *reply)
 	const struct group *g = n ? model_group(m, n->group_id) : NULL;
 	struct buf users = BUF_INIT;
 
-	for (size_t i = 0; g && node_settings_of(n)->users[0] && i < g->member_count; i++) {
-		const struct node *member = model_node(m, g->member_ids[i]);
-
-		if (member)
+	FOR_EACH_MEMBER(member, m, g)
+		if (node_settings_of(n)->users[0])
 			buf_addf(&users, "%s ", node_settings_of(member)->users);
-	}
 	culprits_extract_acl_log(&e->watch->picked, reply, buf_str(&users));
 	buf_free(&users);
 }

@@ -234,10 +234,8 @@ static bool has_retrying_replica(const struct model *m, const struct node *n,
 	const struct group *g = model_group(m, n->group_id);
 	int64_t unlinked = 0, replicas = 0;
 
-	for (size_t i = 0; g && f->role == ROLE_MASTER && i < g->member_count; i++) {
-		const struct node *replica = model_node(m, g->member_ids[i]);
-
-		if (!replica || replica == n || !node_answers(replica) ||
+	FOR_EACH_MEMBER(replica, m, g) {
+		if (f->role != ROLE_MASTER || replica == n || !node_answers(replica) ||
 		    replica->info.role != ROLE_REPLICA)
 			continue;
 		replicas++;

@@ -486,9 +486,7 @@ void cluster_map_rebuild(struct model *m, struct deployment *d)
 	uint32_t *now = mem_alloc(SLOT_COUNT * sizeof(*now));
 
 	memcpy(now, before, SLOT_COUNT * sizeof(*now));
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d->id)
 		for (size_t k = 0; n->member && k < n->member->slot_count; k++)
 			for (unsigned s = n->member->slots[k].first; s <= n->member->slots[k].last;
 			     s++)
@@ -496,7 +494,6 @@ void cluster_map_rebuild(struct model *m, struct deployment *d)
 				    (now[s] == 0 || node_get(m, now[s])->member->config_epoch <
 							n->member->config_epoch))
 					now[s] = n->id;
-	}
 	map_store(m, d, before, now);
 	free(before);
 	free(now);

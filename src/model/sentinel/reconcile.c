@@ -81,14 +81,11 @@ const struct node *reconcile_promoted(const struct model *m, const struct group 
 	bool is_lost = monitored && (is_down(monitored) || (node_is_unresponsive(monitored) &&
 							    group_sentinels_reject_us(m, g)));
 
-	for (size_t i = 0; is_lost && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (is_live(n, ROLE_MASTER) && succeeds(m, g, n, monitored) &&
+	FOR_EACH_MEMBER(n, m, g)
+		if (is_lost && is_live(n, ROLE_MASTER) && succeeds(m, g, n, monitored) &&
 		    !was_replaced(m, g, n) &&
 		    model_now_ms(m) - node_said_since(n, n->role_ms) >= EVENTS_WITHIN_MS)
 			return reconcile_sentinels_promote(m, g) ? NULL : n;
-	}
 	return NULL;
 }
 
@@ -96,13 +93,10 @@ static const struct node *promoted_before_restart(const struct model *m, const s
 {
 	const struct node *monitored = model_node(m, g->master_id);
 
-	for (size_t i = 0; is_live(monitored, ROLE_MASTER) && i < g->member_count; i++) {
-		const struct node *n = model_node(m, g->member_ids[i]);
-
-		if (is_live(n, ROLE_MASTER) && node_promoted_before_restart(g, n, monitored) &&
-		    !group_promotes(m, g, n))
+	FOR_EACH_MEMBER(n, m, g)
+		if (is_live(monitored, ROLE_MASTER) && is_live(n, ROLE_MASTER) &&
+		    node_promoted_before_restart(g, n, monitored) && !group_promotes(m, g, n))
 			return n;
-	}
 	return NULL;
 }
 
