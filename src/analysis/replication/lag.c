@@ -18,7 +18,6 @@
 #define FORECAST_MIN    1000
 /* A measured lag varies by this many seconds of writes without having a trend. */
 #define JITTER_S        0.2
-#define CHAIN_HOPS      8
 
 /* The samples since the last gap that are recent enough, oldest first. Slow polls have few samples in
  * any ten seconds: their window is longer. */
@@ -295,27 +294,12 @@ static void add_relayed(const struct model *m, const struct node *replica, struc
 	out->bound = DELAY_AT_MOST;
 }
 
-/* A chained replica also lacks what the replicas above it lack. A chain may be a loop. */
-static void add_upstreams(const struct model *m, const struct node *n, struct lag *out)
-{
-	struct lag above;
-	for (int hops = 0; hops < CHAIN_HOPS && out->delay_ms != FACT_UNKNOWN && server_is_replica(n = model_node(m, n->upstream_id)); hops++) {
-		lag_without_trend(m, n, &above);
-		if (!above.current || above.delay_ms == FACT_UNKNOWN || n->info.is_active_replica)
-			return;
-		out->bytes += above.bytes;
-		out->delay_ms += above.delay_ms;
-		out->bound = above.delay_ms > out->delay_ms / 2 ? above.bound : out->bound;
-	}
-}
-
 void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out)
 {
 	lag_measured(m, replica, now_ms, out);
 	drop_outdated(replica, out);
 	compare_with_peers(m, replica, out);
 	add_relayed(m, replica, out);
-	add_upstreams(m, replica, out);
 }
 
 int64_t lag_bytes_of(const struct model *m, const struct node *replica)
@@ -325,7 +309,6 @@ int64_t lag_bytes_of(const struct model *m, const struct node *replica)
 	drop_outdated(replica, &lag);
 	compare_with_peers(m, replica, &lag);
 	add_relayed(m, replica, &lag);
-	add_upstreams(m, replica, &lag);
 	return lag.bytes;
 }
 
