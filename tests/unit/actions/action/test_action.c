@@ -306,7 +306,8 @@ static void ckquorum_is_unknown_before_the_slot_map(void **state)
 	target(&w, 7001);
 	link_up(&w, 7001);
 	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "loading:1\r\n");
-	struct action *a = open_on(&w, &action_ckquorum, 7001);
+	const struct action_context on = { .deployment_id = only_deployment(&w)->id };
+	struct action *a = action_open(&action_ckquorum, &on, w.m, NULL, w.now);
 	assert_string_equal(a->sheet.lines[0].text, "The quorum cannot be checked.");
 	action_free(a);
 	world_end(&w);
