@@ -86,8 +86,7 @@ struct prior_event prior_event_latest(const struct model *m, const struct deploy
 	struct first_starts first = first_starts_of(m, d);
 	struct prior_event latest = {0};
 
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
+	FOR_EACH_NODE(n, m, d->id) {
 		struct prior_event e = {n, restarted_ms(m, n, first), WHAT_ELSE};
 		int64_t resync_ms = resynced_ms(m, n, first);
 

@@ -61,6 +61,10 @@ struct deployment_state deployment_state_of(const struct model *m, const struct 
 			s.on_host = n;
 		else if (s.on_host && !nodes_share_host(s.on_host, n))
 			s.on_host = NULL;
+		s.has_stopped_master |= is_down && node_presence(n) == PRESENCE_REFUSED;
+		if (is_down && (!s.last_due || group_failover_due_ms(m, d->groups[i]) >
+						   group_failover_due_ms(m, s.last_due)))
+			s.last_due = d->groups[i];
 		s.is_outage_older |= (node_is_hidden(n) && (is_down || d->cluster)) ||
 				     (n && is_down && d->cluster && n->info_at_ms == 0);
 		s.is_outage_older |=

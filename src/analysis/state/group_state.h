@@ -23,12 +23,14 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 
 struct deployment_state {
 	size_t masters, masters_down, writable, without_writes; /* none without slots */
-	size_t undecided;           /* masters that may or may not accept writes */
-	size_t hidden;              /* masters that redoubt cannot query */
-	bool is_outage_older;       /* the outage may predate the known failures */
-	const struct node *on_host; /* a dead master, if all dead masters share its host */
-	const struct group *lone;   /* a shard without a replica, if others have one; or NULL */
-	const struct node *busy;    /* a server with a lasting load or transfer; or NULL */
+	size_t undecided;             /* masters that may or may not accept writes */
+	size_t hidden;                /* masters that redoubt cannot query */
+	bool is_outage_older;         /* the outage may predate the known failures */
+	bool has_stopped_master;      /* one refuses connections, so it is not just slow */
+	const struct group *last_due; /* of those with a dead master, the last to fail over */
+	const struct node *on_host;   /* a dead master, if all dead masters share its host */
+	const struct group *lone;     /* a shard without a replica, if others have one; or NULL */
+	const struct node *busy;      /* a server with a lasting load or transfer; or NULL */
 	const struct failover_record *change; /* the latest promotion still in effect; or NULL */
 };
 

@@ -25,11 +25,12 @@ void headline_describe_blocker(const struct headline_ctx *t, const struct readin
 /* Sets {left} to the time until the failover. Returns false if that is overdue or unknown. */
 static bool count_down(struct headline_ctx *t)
 {
-	int64_t due_ms = group_failover_due_ms(t->m, t->g), left_ms = due_ms - t->now_ms;
+	const struct group *g = t->all.masters_down > 1 ? t->all.last_due : t->g;
+	int64_t due_ms = group_failover_due_ms(t->m, g), left_ms = due_ms - t->now_ms;
 	bool is_known = due_ms != 0 && left_ms > -SENTINEL_ELECTION_MS;
 
 	t->about.needed = !is_known ? FACT_UNKNOWN
-			  : left_ms > 0 && !group_failover_running(t->m, t->g, t->now_ms)
+			  : left_ms > 0 && !group_failover_running(t->m, g, t->now_ms)
 			      ? left_ms + 999
 			      : 1000;
 	return is_known;
@@ -148,7 +149,7 @@ bool headline_master_down(struct headline_ctx *t)
 	if (n && plan.hangs_ms != 0)
 		return headline_choose(t, LINE_HANGS);
 	if ((why == DENIED_DOWN && !access_only_stalls(t->m, n)) || why == DENIED_NO_MASTER || !n ||
-	    n->link.lost_ms == 0)
+	    n->link.lost_ms == 0 || (t->all.masters_down > 1 && t->all.has_stopped_master))
 		return report_down(t);
 	return headline_masters_down(t, false) || report_no_reply(t, n);
 }

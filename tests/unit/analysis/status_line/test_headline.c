@@ -659,6 +659,53 @@ static void start_is_not_advised_without_persistence(void **state)
 	world_end(&w);
 }
 
+/* Masters 7000 to 7004, and their replicas 7005 to 7009. */
+static struct world five_shards(void)
+{
+	struct world w = world_new();
+	struct buf nodes = BUF_INIT;
+
+	for (int i = 0; i < 5; i++)
+		buf_addf(&nodes,
+			 "%040d 127.0.0.1:700%d@1700%d %smaster - 0 0 %d connected %d-%d\n"
+			 "%040d 127.0.0.1:700%d@1700%d slave %040d 0 0 %d connected\n",
+			 i + 1, i, i, i == 0 ? "myself," : "", i + 1, i * SLOT_COUNT / 5,
+			 (i + 1) * SLOT_COUNT / 5 - 1, i + 6, i + 5, i + 5, i + 1, i + 1);
+	target(&w, 7000);
+	for (int port = 7000; port < 7010; port++) {
+		link_up(&w, port);
+		if (port < 7005)
+			info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+		else
+			info_replica_as(&w, id_at(&w, port), "cluster", port, HOST, port - 5, 100,
+					INFO_LINKED);
+		if (port == 7000)
+			cluster_nodes(&w, port, buf_str(&nodes));
+		cluster_info(&w, port, true, 5);
+		apply_config_reply(&w, port, "cluster-node-timeout", "15000");
+	}
+	buf_free(&nodes);
+	return w;
+}
+
+static void age_is_of_the_first_failure_and_countdown_of_the_last(void **state)
+{
+	struct world w = five_shards();
+	struct link_facts hang = {.state = LINK_SILENT, .cause = LINK_CAUSE_HUNG};
+	struct observation o = observe(&w, ASK_LINK, id_at(&w, 7004));
+
+	(void)state;
+	o.u.link = &hang;
+	o.text = "no reply within 2 s";
+	apply(&w, &o);
+	tick(&w, 4000);
+	link_lost(&w, 7001);
+	tick(&w, 1000);
+	assert_has(rendered(&w, true), "NO MASTER | 2 of 5 masters are down; their replicas "
+				       "replace them within 23 s | some writes fail (5 s)");
+	world_end(&w);
+}
+
 static void zero_priorities_advise_raising_one(void **state)
 {
 	struct world w = listed_world();
@@ -840,6 +887,7 @@ int main(void)
 	    cmocka_unit_test(loss_of_all_sentinels_blocks_failover),
 	    cmocka_unit_test(master_failure_is_detected_without_sentinels),
 	    cmocka_unit_test(start_is_not_advised_without_persistence),
+	    cmocka_unit_test(age_is_of_the_first_failure_and_countdown_of_the_last),
 	    cmocka_unit_test(zero_priorities_advise_raising_one),
 	    cmocka_unit_test(old_master_is_advised_to_start_as_replica),
 	    cmocka_unit_test(late_sentinel_start_advises_direct_promotion),
