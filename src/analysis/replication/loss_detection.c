@@ -654,6 +654,7 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 {
 	const struct info_facts *f = &master->info;
 	const struct node *n;
+	bool has_hidden = false;
 
 	for (size_t i = 0; i < g->member_count + g->view_count; i++) {
 		n = node_get(m, i < g->member_count ? g->member_ids[i]
@@ -661,13 +662,14 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 		if (n && node_started_ms(n) != 0 &&
 		    node_started_ms(n) + FIRST_REPLIES_MS < node_started_ms(master))
 			return true;
+		has_hidden |= i < g->member_count && node_is_hidden(n);
 	}
 	/* A cluster node that knows its peers without any MEET has read them from nodes.conf. */
 	if (master->cluster_info.known_nodes > 1 && master->cluster_info.meets_sent <= 0 &&
 	    master->cluster_info.meets_received <= 0 && f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		return true;
-	/* Replicas that asked for another history, and might be older, have left. */
-	if (f->sync_partial_err > 0 && f->sync_full > (int64_t)f->replica_count &&
+	/* Replicas that asked for another history, and might be older, are hidden or have left. */
+	if (f->sync_partial_err > 0 && (has_hidden || f->sync_full > (int64_t)f->replica_count) &&
 	    f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		return true;
 	return f->second_repl_offset > 0 || f->replicated_bytes > 0 || f->keys_loaded > 0 ||
