@@ -6,6 +6,7 @@
 #include "analysis/health/prior_failover.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/pool.h"
 #include "base/text.h"
 #include "model/failover/failovers_store.h"
@@ -30,14 +31,10 @@ static struct first_starts first_starts_of(const struct model *m, const struct d
 {
 	struct first_starts first = {m->now_ms, m->now_ms};
 
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-		int64_t at_ms = node_started_ms(n);
-
-		if (at_ms != 0 && at_ms < first.any_ms)
-			first.any_ms = at_ms;
-		if (at_ms != 0 && at_ms < first.sentinel_ms && n->is_sentinel)
-			first.sentinel_ms = at_ms;
+	FOR_EACH_NODE(n, m, d->id) {
+		keep_earliest(&first.any_ms, node_started_ms(n));
+		if (n->is_sentinel)
+			keep_earliest(&first.sentinel_ms, node_started_ms(n));
 	}
 	return first;
 }
