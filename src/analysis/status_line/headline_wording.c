@@ -257,10 +257,7 @@ static const char *activity_of(const struct headline_ctx *t, const struct node *
 
 static bool is_named(const struct headline_ctx *t, uint32_t node_id)
 {
-	const char *line = problem_row(t->verdict->lead.kind)->line;
-
-	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id &&
-	       (!line || strstr(line, "{other"));
+	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id;
 }
 
 static bool is_lack_of_votes(const struct problem *p)
