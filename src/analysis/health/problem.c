@@ -104,7 +104,7 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 	return rank_of(p) < rank_of(other);
 }
 
-/* Of equal outages the oldest leads, so that a second one does not reset the age. */
+/* True if p outranks `other`, or is an older outage of the same rank. */
 static bool leads(const struct problem *p, const struct problem *other)
 {
 	return problem_outranks(p, other) ||
