@@ -32,6 +32,18 @@ equal "wait_screen needs its text" "$UNSTAGED screen shows /x/, at t.sh:2|failed
 equal "a timeout with a process substitution has --foreground" 0 \
 	"$(grep -rnE --include='*.sh' '(^|[^-])\<timeout .*[<>][(]' "$SRC/tests" | grep -cv -e --foreground)"
 
+# Prints the first port of a test that always tries the same blocks, and then runs that line.
+first_port() {
+	TMPDIR=$WORK bash -c ". ${SRC@Q}/tests/live/lib.sh; RANDOM=1; take_port_block; echo \$PORT_NEXT; $1"
+}
+port=$(first_port :)
+equal "the ports of a finished test are used again" "$port" "$(first_port 'echo "$WORK" >"$TMPDIR/owner"')"
+TMUX_TMPDIR=$(<"$WORK/owner") sleep 600 &
+OTHER_PIDS+=($!)
+disown
+wait_for 30 "the process starts" grep -qx sleep "/proc/${OTHER_PIDS[-1]}/comm"
+check "but not while one of its processes remains" [ "$(first_port :)" -ne "$port" ]
+
 check "screen_lacks fails without a terminal" eval '! screen_lacks absent'
 screen_start 80x24 sh -c 'echo present; read -r line'
 wait_screen present

@@ -263,6 +263,12 @@ port_is_free() {
 	! (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null
 }
 
+# A dashboard or guard outlives its test while it finishes a switchover. It does not inherit the lock, but still logs in.
+block_is_in_use() {
+	local owner
+	read -r owner <"$1" && grep -qszxF "TMUX_TMPDIR=$owner" /proc/[0-9]*/environ
+}
+
 # Between looking whether a port is free and its server's taking it another test could take it, so each
 # has blocks of a hundred ports of its own: it holds a lock on their files as long as it or a server of
 # its runs. Ports and, 10000 above them, those of the cluster bus are below the ephemeral range, and away
@@ -279,7 +285,7 @@ take_port_block() {
 		# In a user namespace of its own, where that folder may be another's, so are the ports.
 		[ -w "$folder" ] && command -v flock >/dev/null || return 0
 		exec {lock}>>"$folder/$block" || return 0
-		flock -n "$lock" && return
+		flock -n "$lock" && ! block_is_in_use "$folder/$block" && echo "$WORK" >"$folder/$block" && return
 		exec {lock}>&-
 	done
 	bail "ports that no other test has"

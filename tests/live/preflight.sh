@@ -99,7 +99,7 @@ if ! server_has 702; then
 	printf '%s\n' 'config set rdb-key-save-delay 100000000' bgsave 'config set rdb-key-save-delay 0' | cli "$master" >/dev/null
 	switch_over first --within 1
 	equal "--within limits the wait for a save" 5 $?
-	screen_redoubt 80x24 "127.0.0.1:$master"
+	screen_redoubt 80x24 --log "$LOG" "127.0.0.1:$master"
 	wait_screen "$STATE_OK" 60
 	screen_keys f
 	sheet_listens && answer "127.0.0.1:$master"
@@ -107,6 +107,7 @@ if ! server_has 702; then
 	screen_keys p
 	wait_equal 30 "p switches over" slave info_field "$master" replication role
 	equal "during the save" 1 "$(info_field "$master" persistence rdb_bgsave_in_progress)"
+	check "the switchover is verified" logged '\+action .* verified: ' 60
 	cli "$master" shutdown nosave >/dev/null
 fi
 
