@@ -6,6 +6,7 @@
 #include "analysis/health/liveness.h"
 #include "model/copies/copy_record.h"
 #include "model/node_settings.h"
+#include "model/server_timing.h"
 #include "model/store.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/state/server_state.h"
@@ -58,8 +59,10 @@ static int64_t last_heard_ms(const struct model *m, const struct node *master)
 
 	if (v && !v->facts.run_id[0] && v->facts.num_slaves == 0)
 		return 0;
+	if (master->member)
+		return master->member->pong_ms;
 	peer_report_of(m, master, &report);
-	return master->member ? master->member->pong_ms : report.silent_ms;
+	return report.silent_ms != 0 ? report.silent_ms - SENTINEL_PING_MS : 0;
 }
 
 /* False for data that was only loaded from a file, and for a link that broke before the master. */

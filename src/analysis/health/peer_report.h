@@ -13,7 +13,7 @@ enum peer_report_state {
 struct peer_report {
 	enum peer_report_state state;
 	int64_t since_ms;  /* when the node went down, according to the other servers; 0: unknown */
-	int64_t silent_ms; /* since when no Sentinel that flags it has had a reply; 0: unknown */
+	int64_t silent_ms; /* its last reply to a flagging Sentinel plus one ping period, or 0 */
 	/* Its master lists it, and has recently had an acknowledgement from it. */
 	bool is_replicating;
 	bool answers_sentinel; /* a Sentinel has had a reply since redoubt lost it */

@@ -2,53 +2,16 @@
 #include "analysis/copies/copy_text.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan.h"
-#include "analysis/replication/data_loss.h"
 #include "analysis/replication/lag.h"
-#include "analysis/status_line/headline.h"
-#include "model/history/history_import.h"
 #include "model/history/import_copies.h"
 #include "tests/unit/helpers/actions.h"
-#include "tests/unit/helpers/kept_world.h"
-#include "tests/unit/helpers/outage.h"
-
-#define FOR_EACH_KIND(kind)                                                                        \
-	for (enum deployment_kind kind = KIND_SENTINEL; (kind) <= KIND_REPLICATION; (kind)++)
-
-static struct outage o;
-
-static void write_for(int seconds, int index)
-{
-	while (seconds-- > 0) {
-		outage_write(&o, index, 100);
-		outage_run(&o, 1);
-	}
-}
-
-static void start(enum deployment_kind kind, enum persistence persistence)
-{
-	world_end(&o.w);
-	outage_init(&o, kind, 3, persistence);
-	outage_run(&o, 100);
-	outage_watch(&o);
-	write_for(5, 0);
-}
-
-static struct copy copy(int index)
-{
-	return copy_of(o.w.m, outage_node(&o, index));
-}
+#include "tests/unit/helpers/outage_group.h"
 
 static enum copy_order order(int a, int b)
 {
 	struct copy x = copy(a), y = copy(b);
 
 	return copy_compare(&x.survives, &y.survives);
-}
-
-static void restart(int index, int upstream)
-{
-	outage_fail(&o, index, IS_STOPPED);
-	outage_start(&o, index, upstream);
 }
 
 static const char *dialog_row(const struct action_kind *kind, int index, enum summary_row row)
@@ -321,12 +284,6 @@ static void the_history_is_only_a_lower_bound(void **state)
 	}
 }
 
-static int free_model(void **state)
-{
-	(void)state;
-	return world_end(&o.w);
-}
-
 static void a_stale_replica_is_not_marked_best_beside_a_reloaded_aof(void **state)
 {
 	struct lag lag;
@@ -398,363 +355,6 @@ static void a_resync_from_a_master_that_restarted_empty_needs_consent(void **sta
 		assert_true(a->loses_writes || a->loss.is_reachable);
 		action_free(a);
 	}
-}
-
-/* --- the verdict ------------------------------------------------------------------------------ */
-
-static char verdict_text[SENTENCE_BYTES];
-
-static const struct group *group(void)
-{
-	return model_group(o.w.m, outage_node(&o, o.master)->group_id);
-}
-
-static enum loss_verdict verdict(void)
-{
-	return data_loss_verdict(o.w.m, group(), verdict_text);
-}
-
-static enum health health(void)
-{
-	struct verdict v;
-
-	health_group(o.w.m, group(), o.w.now, &v);
-	return v.health;
-}
-
-static const struct headline *status_line(void)
-{
-	static struct headline h;
-	struct verdict v;
-
-	health_deployment(o.w.m, only_deployment(&o.w), o.w.now, &v);
-	headline_of(o.w.m, only_deployment(&o.w), &v, o.w.now, true, &h);
-	return &h;
-}
-
-static void acknowledge(void)
-{
-	apply_local_facts(&o.w, ASK_ACK, outage_node(&o, 0)->id,
-			  (union local_facts){.ack = {.seconds = 60, .by = "op"}});
-}
-
-static void roll_back(enum deployment_kind kind, int key_change)
-{
-	start(kind, PERSISTS_SNAPSHOTS);
-	outage_save(&o, 0);
-	outage_run(&o, 3);
-	outage_write(&o, 0, key_change);
-	outage_run(&o, 3);
-	restart(0, AS_MASTER);
-	outage_run(&o, 3);
-}
-
-static void a_rollback_is_a_loss_at_any_key_count(void **state)
-{
-	(void)state;
-	for (int change = -5; change <= 5; change += 5)
-		FOR_EACH_KIND(kind)
-		{
-			roll_back(kind, change);
-			write_for(10, 0);
-			assert_int_equal(verdict(), VERDICT_LOST);
-			assert_has(verdict_text,
-				   change > 0 ? "5 of 505 keys lost (the last " : "of writes lost");
-			assert_int_equal(health(), HEALTH_CRITICAL);
-			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 1);
-		}
-}
-
-static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
-{
-	(void)state;
-	roll_back(KIND_SENTINEL, 5);
-	outage_run(&o, DATA_LOSS_ALERT_MS / 1000);
-	assert_int_equal(health(), HEALTH_OK);
-	assert_has(status_line()->text, "5 of 505 keys lost");
-	assert_string_equal(status_line()->todo, "type :ack");
-	outage_fail(&o, 2, IS_STOPPED);
-	outage_run(&o, 10);
-	assert_string_equal(status_line()->state, "DATA LOSS");
-	assert_has(status_line()->brief, "is down (9 s); mymaster lost data 1 h 0 m ago (:ack)");
-	assert_has(status_line()->todo, "start ");
-	outage_start(&o, 2, 0);
-	outage_run(&o, 60);
-	acknowledge();
-	assert_string_equal(status_line()->state, "OK");
-	assert_int_equal(verdict(), VERDICT_LOST);
-}
-
-static void a_clean_restart_of_a_drained_queue_is_no_loss(void **state)
-{
-	(void)state;
-	for (enum persistence p = PERSISTS_SNAPSHOTS; p <= PERSISTS_AOF; p++)
-		for (int drained = 400; drained <= 500; drained += 100) {
-			start(KIND_SENTINEL, p);
-			outage_write(&o, 0, -drained);
-			outage_stop(&o, 0);
-			outage_start(&o, 0, AS_MASTER);
-			outage_run(&o, 5);
-			assert_int_equal(verdict(), VERDICT_NO_LOSS);
-		}
-}
-
-static void writes_after_an_unseen_snapshot_are_not_known_without_a_witness(void **state)
-{
-	(void)state;
-	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
-	write_for(6, 0);
-	outage_save(&o, 0);
-	outage_write(&o, 0, 5);
-	for (int i = 0; i < OUTAGE_MEMBERS; i++)
-		outage_fail(&o, i, IS_STOPPED);
-	outage_run(&o, 1);
-	outage_start(&o, 0, AS_MASTER);
-	outage_run(&o, 3);
-	assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
-}
-
-static void heartbeats_after_a_snapshot_are_no_loss(void **state)
-{
-	(void)state;
-	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
-	outage_run(&o, 2);
-	outage_save(&o, 0);
-	outage_run(&o, 60);
-	restart(0, AS_MASTER);
-	outage_run(&o, 5);
-	assert_int_equal(verdict(), VERDICT_NO_LOSS);
-}
-
-static void a_crash_is_a_loss_only_if_the_successor_was_behind(void **state)
-{
-	(void)state;
-	for (int behind = 0; behind <= 1; behind++)
-		FOR_EACH_KIND(kind)
-		{
-			start(kind, PERSISTS_NOTHING);
-			o.servers[1].is_blocked = o.servers[2].is_blocked = behind;
-			write_for(3, 0);
-			outage_fail(&o, 0, IS_STOPPED);
-			outage_run(&o, 6);
-			outage_promote(&o, 1);
-			outage_run(&o, 5);
-			assert_int_equal(verdict(), behind ? VERDICT_LOST : VERDICT_NOT_KNOWN);
-			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), behind);
-			/* These Sentinels publish no failover; tests/releases.sh has real ones. */
-			assert_int_equal(events_of(&o.w, EVENT_WRITES_LOST),
-					 behind && kind != KIND_SENTINEL);
-		}
-}
-
-static void each_rollback_to_one_snapshot_is_a_loss(void **state)
-{
-	(void)state;
-	for (int is_acknowledged = 0; is_acknowledged <= 1; is_acknowledged++) {
-		roll_back(KIND_SENTINEL, 5);
-		if (is_acknowledged)
-			acknowledge();
-		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
-		outage_write(&o, 0, 2);
-		outage_run(&o, 2);
-		restart(0, AS_MASTER);
-		outage_run(&o, 3);
-		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 2);
-		assert_has(status_line()->text, is_acknowledged ? "ago lost 2 of 502 keys"
-								: "2 of 502 keys, 7 keys in all");
-	}
-}
-
-static void the_history_keeps_a_loss_and_its_acknowledgement(void **state)
-{
-	(void)state;
-	roll_back(KIND_SENTINEL, 5);
-	for (int session = 0; session < 3; session++) {
-		struct world old = o.w;
-		int64_t wall_ms = WALL + old.now - T0;
-
-		outage_watch(&o);
-		assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
-		world_end(&old);
-		outage_run(&o, 10);
-		assert_int_equal(verdict(), VERDICT_LOST);
-		assert_has(verdict_text, "5 of 505 keys lost");
-		assert_string_equal(status_line()->state, session < 2 ? "DATA LOSS" : "OK");
-		if (session == 1)
-			acknowledge();
-	}
-}
-
-static void hang_up(void)
-{
-	struct world old = o.w;
-	int64_t wall_ms = WALL + old.now - T0;
-
-	outage_watch(&o);
-	assert_true(import_copies(o.w.m, old.m, 0, 0));
-	assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
-	world_end(&old);
-}
-
-static void the_history_keeps_a_doubt(void **state)
-{
-	(void)state;
-	start(KIND_REPLICATION, PERSISTS_NOTHING);
-	for (int i = 0; i < 3; i++)
-		outage_fail(&o, i, IS_STOPPED);
-	for (int i = 0; i < 3; i++)
-		outage_start(&o, i, AS_CONFIGURED);
-	for (int session = 0; session < 2; session++) {
-		hang_up();
-		outage_run(&o, 10);
-		assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
-	}
-}
-
-static void a_silent_replica_is_still_reconnected_after_a_hangup(void **state)
-{
-	(void)state;
-	start(KIND_REPLICATION, PERSISTS_NOTHING);
-	o.servers[2].is_blocked = true;
-	write_for(5, 0);
-	outage_fail(&o, 1, IS_CUT_OFF);
-	outage_fail(&o, 0, IS_STOPPED);
-	outage_run(&o, 10);
-	assert_has(status_line()->todo, "reconnect");
-	hang_up();
-	outage_run(&o, 10);
-	assert_has(status_line()->todo, "reconnect");
-}
-
-static void a_crash_with_everything_saved_needs_no_rescue(void **state)
-{
-	(void)state;
-	for (int unseen = 0; unseen < 2; unseen++) {
-		start(KIND_REPLICATION, PERSISTS_SNAPSHOTS);
-		outage_save(&o, 0);
-		outage_run(&o, 30);
-		world_end(&o.w);
-		outage_watch(&o);
-		outage_run(&o, 15);
-		if (unseen)
-			outage_write(&o, 0, 100);
-		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
-		restart(0, AS_CONFIGURED);
-		outage_run(&o, 3);
-		assert_int_equal(status_line()->promotes, unseen);
-	}
-}
-
-static void promote_lagging_replica(enum lost_writes_state stored, int delay_s)
-{
-	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
-	write_for(3, 0);
-	outage_fail(&o, 0, IS_STOPPED);
-	outage_run(&o, 6);
-	outage_promote(&o, 1);
-	outage_run(&o, delay_s);
-	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = stored,
-							   .old_master_id = outage_node(&o, 0)->id,
-							   .new_master_id = outage_node(&o, 1)->id,
-							   .writes = stored == LOST_WRITES_ALL_KEPT,
-							   .lost_bytes = FACT_UNKNOWN});
-	outage_run(&o, 5);
-}
-
-static void only_captured_writes_lower_the_alert(void **state)
-{
-	(void)state;
-	for (enum lost_writes_state s = LOST_WRITES_ALL_KEPT; s <= LOST_WRITES_GONE; s++) {
-		start(KIND_SENTINEL, PERSISTS_NOTHING);
-		promote_lagging_replica(s, 3);
-		assert_int_equal(health(),
-				 s == LOST_WRITES_ALL_KEPT ? HEALTH_WARNING : HEALTH_CRITICAL);
-	}
-}
-
-static void captured_writes_decide_the_verdict_after_a_late_start(void **state)
-{
-	(void)state;
-	start(KIND_SENTINEL, PERSISTS_NOTHING);
-	world_end(&o.w);
-	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
-	outage_write(&o, 0, 100);
-	outage_fail(&o, 0, IS_STOPPED);
-	outage_promote(&o, 1);
-	outage_watch(&o);
-	outage_run(&o, 5);
-	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = LOST_WRITES_ALL_KEPT,
-							   .old_master_id = outage_node(&o, 0)->id,
-							   .new_master_id = outage_node(&o, 1)->id,
-							   .writes = 100});
-	outage_run(&o, 5);
-	assert_int_equal(group()->comeback.left_id, 0);
-	assert_int_equal(verdict(), VERDICT_LOST);
-	assert_has(verdict_text, "writes that only the old master had");
-	assert_int_equal(health(), HEALTH_WARNING);
-}
-
-static void captured_writes_do_not_replace_an_earlier_loss(void **state)
-{
-	(void)state;
-	roll_back(KIND_SENTINEL, 5);
-	promote_lagging_replica(LOST_WRITES_ALL_KEPT, 0);
-	assert_int_equal(verdict(), VERDICT_LOST);
-	assert_has(verdict_text, "5 of 505 keys lost");
-	assert_has(verdict_text, "before the last failover");
-}
-
-static void a_rescue_ends_the_loss(void **state)
-{
-	(void)state;
-	FOR_EACH_KIND(kind)
-	{
-		start(kind, PERSISTS_NOTHING);
-		o.servers[1].is_blocked = true;
-		restart(0, AS_MASTER);
-		outage_run(&o, 2);
-		assert_int_equal(verdict(), VERDICT_LOST);
-		outage_promote(&o, 1);
-		outage_run(&o, 5);
-		assert_int_equal(verdict(), VERDICT_NO_LOSS);
-	}
-}
-
-static void an_overwritten_copy_is_a_loss_after_a_late_start(void **state)
-{
-	(void)state;
-	start(KIND_SENTINEL, PERSISTS_AOF);
-	world_end(&o.w);
-	for (int i = 0; i < OUTAGE_MEMBERS; i++)
-		outage_fail(&o, i, IS_STOPPED);
-	outage_wipe(&o, 0);
-	outage_start(&o, 0, AS_MASTER);
-	outage_write(&o, 0, 20);
-	outage_watch(&o);
-	outage_run(&o, 10);
-	apply_local_facts(&o.w, ASK_ANSWER, outage_node(&o, 1)->id,
-			  (union local_facts){.answer = {ANSWER_SAVED, "op"}});
-	o.servers[1].is_blocked = true;
-	outage_start(&o, 1, 0);
-	outage_run(&o, 2);
-	o.servers[1].is_blocked = false;
-	outage_run(&o, 3);
-	assert_int_equal(verdict(), VERDICT_LOST);
-	assert_string_equal(group()->loss.record.backup, HOST ":7002");
-}
-
-static void a_write_does_not_hide_a_restart_with_a_new_aof(void **state)
-{
-	(void)state;
-	start(KIND_REPLICATION, PERSISTS_NOTHING);
-	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
-	outage_fail(&o, 0, IS_STOPPED);
-	o.servers[0].persistence = PERSISTS_AOF;
-	o.servers[0].memory = (struct contents){0};
-	outage_start(&o, 0, AS_CONFIGURED);
-	outage_write(&o, 0, 1);
-	outage_run(&o, 3);
-	assert_int_equal(group_of(&o.w, OUTAGE_PORT)->loss.record.verdict, VERDICT_LOST);
 }
 
 static void an_aof_enabled_at_run_time_is_not_expected_to_load(void **state)
@@ -862,22 +462,6 @@ static void one_backup_does_not_excuse_overwriting_two_copies(void **state)
 	}
 }
 
-static void writes_on_an_abandoned_branch_are_lost(void **state)
-{
-	(void)state;
-	start(KIND_REPLICATION, PERSISTS_NOTHING);
-	outage_replicaof(&o, 1, AS_MASTER);
-	outage_run(&o, 2);
-	struct copy kept = copy(0), branch = copy(1);
-
-	assert_int_equal(copy_verdict(&branch.held, &kept.held, (struct loss_evidence){0}),
-			 VERDICT_NO_LOSS);
-	write_for(3, 1);
-	branch = copy(1);
-	assert_int_equal(copy_verdict(&branch.held, &kept.held, (struct loss_evidence){0}),
-			 VERDICT_LOST);
-}
-
 static void an_empty_copy_is_newer_only_at_a_later_offset(void **state)
 {
 	const struct data_set full = {.kind = DATA_KEYS,
@@ -893,27 +477,6 @@ static void an_empty_copy_is_newer_only_at_a_later_offset(void **state)
 	assert_int_equal(copy_compare(&empty, &full), COPY_OLDER);
 	empty.last_write.offset = empty.lineage[0].offset = 950;
 	assert_int_equal(copy_compare(&empty, &full), COPY_NEWER);
-}
-
-static void missing_keys_prove_no_loss_if_they_may_have_expired(void **state)
-{
-	struct data_set old = {.kind = DATA_KEYS,
-			       .keys = 500,
-			       .depth = 1,
-			       .lineage = {{.stream = 1, .offset = 9000}},
-			       .last_write = {.stream = 1, .offset = 9000}};
-	const struct data_set kept = {
-	    .kind = DATA_KEYS,
-	    .keys = 400,
-	    .depth = 2,
-	    .lineage = {{.stream = 2, .offset = 900}, {.stream = 1, .offset = 900}},
-	    .last_write = {.stream = 1, .offset = 900}};
-
-	(void)state;
-	old.expiring = 99;
-	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_LOST);
-	old.expiring = 100;
-	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_NOT_KNOWN);
 }
 
 static void the_largest_of_several_losses_is_named(void **state)
@@ -962,6 +525,23 @@ static void an_unseen_replica_stopped_replicating_when_its_master_died(void **st
 	assert_in_range(copy(1).replicated_until_ms, died_ms - 1000, died_ms + 1000);
 }
 
+/* A link's age is a difference of whole seconds, so it can be a second too high. */
+static void a_rounded_link_age_does_not_make_a_replica_stale(void **state)
+{
+	(void)state;
+	for (int64_t excess_s = 0; excess_s <= 2; excess_s++) {
+		start(KIND_SENTINEL, PERSISTS_NOTHING);
+		world_end(&o.w);
+		o.fails_over = false;
+		outage_fail(&o, 0, IS_STOPPED);
+		outage_run(&o, 30);
+		o.servers[1].linked_ms = o.servers[0].reached_ms - excess_s * 1000;
+		outage_watch(&o);
+		outage_run(&o, 3);
+		assert_int_equal(copy(1).held.is_live, excess_s <= 1);
+	}
+}
+
 /* A reachable copy makes a failover with --yes refuse. */
 static void a_better_copy_is_reachable_only_on_a_running_server(void **state)
 {
@@ -986,9 +566,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(servers_lost_together_under_load_are_equal),
-	    cmocka_unit_test(seconds_of_missed_writes_are_not_in_flight),
-	    cmocka_unit_test(a_write_does_not_hide_a_restart_with_a_new_aof),
 	    cmocka_unit_test(a_reloaded_aof_shows_what_its_replica_missed),
+	    cmocka_unit_test(seconds_of_missed_writes_are_not_in_flight),
 	    cmocka_unit_test(overwriting_a_server_overwrites_its_replicas),
 	    cmocka_unit_test(a_hung_replica_with_newer_data_is_named),
 	    cmocka_unit_test(pings_do_not_make_a_copy_older),
@@ -1005,34 +584,17 @@ int main(void)
 	    cmocka_unit_test(a_resyncing_replica_with_expired_keys_needs_no_consent),
 	    cmocka_unit_test(a_rescue_says_how_to_steer_the_sentinels),
 	    cmocka_unit_test(a_resync_from_a_master_that_restarted_empty_needs_consent),
-	    cmocka_unit_test(a_rollback_is_a_loss_at_any_key_count),
-	    cmocka_unit_test(a_loss_outlasts_its_alert_until_it_is_acknowledged),
-	    cmocka_unit_test(a_clean_restart_of_a_drained_queue_is_no_loss),
-	    cmocka_unit_test(writes_after_an_unseen_snapshot_are_not_known_without_a_witness),
-	    cmocka_unit_test(heartbeats_after_a_snapshot_are_no_loss),
-	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
-	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
-	    cmocka_unit_test(the_history_keeps_a_loss_and_its_acknowledgement),
-	    cmocka_unit_test(the_history_keeps_a_doubt),
-	    cmocka_unit_test(a_crash_with_everything_saved_needs_no_rescue),
-	    cmocka_unit_test(a_silent_replica_is_still_reconnected_after_a_hangup),
-	    cmocka_unit_test(only_captured_writes_lower_the_alert),
-	    cmocka_unit_test(captured_writes_decide_the_verdict_after_a_late_start),
-	    cmocka_unit_test(captured_writes_do_not_replace_an_earlier_loss),
-	    cmocka_unit_test(a_rescue_ends_the_loss),
-	    cmocka_unit_test(an_overwritten_copy_is_a_loss_after_a_late_start),
 	    cmocka_unit_test(an_aof_enabled_at_run_time_is_not_expected_to_load),
 	    cmocka_unit_test(the_offset_of_a_redis_8_aof_keeps_its_lineage),
 	    cmocka_unit_test(the_operator_chooses_between_diverged_copies),
 	    cmocka_unit_test(a_long_dead_master_ranks_last_among_unknown_snapshots),
 	    cmocka_unit_test(a_lagging_replica_is_older_although_its_link_is_up),
 	    cmocka_unit_test(one_backup_does_not_excuse_overwriting_two_copies),
-	    cmocka_unit_test(writes_on_an_abandoned_branch_are_lost),
 	    cmocka_unit_test(an_empty_copy_is_newer_only_at_a_later_offset),
-	    cmocka_unit_test(missing_keys_prove_no_loss_if_they_may_have_expired),
 	    cmocka_unit_test(the_largest_of_several_losses_is_named),
 	    cmocka_unit_test(a_silent_master_may_have_writes_that_nobody_saw),
 	    cmocka_unit_test(an_unseen_replica_stopped_replicating_when_its_master_died),
+	    cmocka_unit_test(a_rounded_link_age_does_not_make_a_replica_stale),
 	    cmocka_unit_test(a_better_copy_is_reachable_only_on_a_running_server),
 	};
 

@@ -1,0 +1,423 @@
+/* Whether writes were lost, and how long that verdict lasts. */
+#include "analysis/plan/plan.h"
+#include "analysis/replication/data_loss.h"
+#include "analysis/status_line/headline.h"
+#include "model/history/history_import.h"
+#include "model/history/import_copies.h"
+#include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/kept_world.h"
+#include "tests/unit/helpers/outage_group.h"
+
+static char verdict_text[SENTENCE_BYTES];
+
+static enum loss_verdict verdict(void)
+{
+	return data_loss_verdict(o.w.m, group(), verdict_text);
+}
+
+static enum health health(void)
+{
+	struct verdict v;
+
+	health_group(o.w.m, group(), o.w.now, &v);
+	return v.health;
+}
+
+static const struct headline *status_line(void)
+{
+	static struct headline h;
+	struct verdict v;
+
+	health_deployment(o.w.m, only_deployment(&o.w), o.w.now, &v);
+	headline_of(o.w.m, only_deployment(&o.w), &v, o.w.now, true, &h);
+	return &h;
+}
+
+static void acknowledge(void)
+{
+	apply_local_facts(&o.w, ASK_ACK, outage_node(&o, 0)->id,
+			  (union local_facts){.ack = {.seconds = 60, .by = "op"}});
+}
+
+static void roll_back(enum deployment_kind kind, int key_change)
+{
+	start(kind, PERSISTS_SNAPSHOTS);
+	outage_save(&o, 0);
+	outage_run(&o, 3);
+	outage_write(&o, 0, key_change);
+	outage_run(&o, 3);
+	restart(0, AS_MASTER);
+	outage_run(&o, 3);
+}
+
+static void a_rollback_is_a_loss_at_any_key_count(void **state)
+{
+	(void)state;
+	for (int change = -5; change <= 5; change += 5)
+		FOR_EACH_KIND(kind)
+		{
+			roll_back(kind, change);
+			write_for(10, 0);
+			assert_int_equal(verdict(), VERDICT_LOST);
+			assert_has(verdict_text,
+				   change > 0 ? "5 of 505 keys lost (the last " : "of writes lost");
+			assert_int_equal(health(), HEALTH_CRITICAL);
+			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 1);
+		}
+}
+
+static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
+{
+	(void)state;
+	roll_back(KIND_SENTINEL, 5);
+	outage_run(&o, DATA_LOSS_ALERT_MS / 1000);
+	assert_int_equal(health(), HEALTH_OK);
+	assert_has(status_line()->text, "5 of 505 keys lost");
+	assert_string_equal(status_line()->todo, "type :ack");
+	outage_fail(&o, 2, IS_STOPPED);
+	outage_run(&o, 10);
+	assert_string_equal(status_line()->state, "DATA LOSS");
+	assert_has(status_line()->brief, "is down (9 s); mymaster lost data 1 h 0 m ago (:ack)");
+	assert_has(status_line()->todo, "start ");
+	outage_start(&o, 2, 0);
+	outage_run(&o, 60);
+	acknowledge();
+	assert_string_equal(status_line()->state, "OK");
+	assert_int_equal(verdict(), VERDICT_LOST);
+}
+
+static void a_clean_restart_of_a_drained_queue_is_no_loss(void **state)
+{
+	(void)state;
+	for (enum persistence p = PERSISTS_SNAPSHOTS; p <= PERSISTS_AOF; p++)
+		for (int drained = 400; drained <= 500; drained += 100) {
+			start(KIND_SENTINEL, p);
+			outage_write(&o, 0, -drained);
+			outage_stop(&o, 0);
+			outage_start(&o, 0, AS_MASTER);
+			outage_run(&o, 5);
+			assert_int_equal(verdict(), VERDICT_NO_LOSS);
+		}
+}
+
+static void writes_after_an_unseen_snapshot_are_not_known_without_a_witness(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+	write_for(6, 0);
+	outage_save(&o, 0);
+	outage_write(&o, 0, 5);
+	for (int i = 0; i < OUTAGE_MEMBERS; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	outage_run(&o, 1);
+	outage_start(&o, 0, AS_MASTER);
+	outage_run(&o, 3);
+	assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+}
+
+static void heartbeats_after_a_snapshot_are_no_loss(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+	outage_run(&o, 2);
+	outage_save(&o, 0);
+	outage_run(&o, 60);
+	restart(0, AS_MASTER);
+	outage_run(&o, 5);
+	assert_int_equal(verdict(), VERDICT_NO_LOSS);
+}
+
+static void a_crash_is_a_loss_only_if_the_successor_was_behind(void **state)
+{
+	(void)state;
+	for (int behind = 0; behind <= 1; behind++)
+		FOR_EACH_KIND(kind)
+		{
+			start(kind, PERSISTS_NOTHING);
+			o.servers[1].is_blocked = o.servers[2].is_blocked = behind;
+			write_for(3, 0);
+			outage_fail(&o, 0, IS_STOPPED);
+			outage_run(&o, 6);
+			outage_promote(&o, 1);
+			outage_run(&o, 5);
+			assert_int_equal(verdict(), behind ? VERDICT_LOST : VERDICT_NOT_KNOWN);
+			assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), behind);
+			/* These Sentinels publish no failover; tests/releases.sh has real ones. */
+			assert_int_equal(events_of(&o.w, EVENT_WRITES_LOST),
+					 behind && kind != KIND_SENTINEL);
+		}
+}
+
+static void each_rollback_to_one_snapshot_is_a_loss(void **state)
+{
+	(void)state;
+	for (int is_acknowledged = 0; is_acknowledged <= 1; is_acknowledged++) {
+		roll_back(KIND_SENTINEL, 5);
+		if (is_acknowledged)
+			acknowledge();
+		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+		outage_write(&o, 0, 2);
+		outage_run(&o, 2);
+		restart(0, AS_MASTER);
+		outage_run(&o, 3);
+		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 2);
+		assert_has(status_line()->text, is_acknowledged ? "ago lost 2 of 502 keys"
+								: "2 of 502 keys, 7 keys in all");
+	}
+}
+
+static void the_history_keeps_a_loss_and_its_acknowledgement(void **state)
+{
+	(void)state;
+	roll_back(KIND_SENTINEL, 5);
+	for (int session = 0; session < 3; session++) {
+		struct world old = o.w;
+		int64_t wall_ms = WALL + old.now - T0;
+
+		outage_watch(&o);
+		assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
+		world_end(&old);
+		outage_run(&o, 10);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		assert_has(verdict_text, "5 of 505 keys lost");
+		assert_string_equal(status_line()->state, session < 2 ? "DATA LOSS" : "OK");
+		if (session == 1)
+			acknowledge();
+	}
+}
+
+static void hang_up(void)
+{
+	struct world old = o.w;
+	int64_t wall_ms = WALL + old.now - T0;
+
+	outage_watch(&o);
+	assert_true(import_copies(o.w.m, old.m, 0, 0));
+	assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
+	world_end(&old);
+}
+
+static void the_history_keeps_a_doubt(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	for (int i = 0; i < 3; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	for (int i = 0; i < 3; i++)
+		outage_start(&o, i, AS_CONFIGURED);
+	for (int session = 0; session < 2; session++) {
+		hang_up();
+		outage_run(&o, 10);
+		assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+	}
+}
+
+static void a_silent_replica_is_still_reconnected_after_a_hangup(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[2].is_blocked = true;
+	write_for(5, 0);
+	outage_fail(&o, 1, IS_CUT_OFF);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 10);
+	assert_has(status_line()->todo, "reconnect");
+	hang_up();
+	outage_run(&o, 10);
+	assert_has(status_line()->todo, "reconnect");
+}
+
+static void a_crash_with_everything_saved_needs_no_rescue(void **state)
+{
+	(void)state;
+	for (int unseen = 0; unseen < 2; unseen++) {
+		start(KIND_REPLICATION, PERSISTS_SNAPSHOTS);
+		outage_save(&o, 0);
+		outage_run(&o, 30);
+		world_end(&o.w);
+		outage_watch(&o);
+		outage_run(&o, 15);
+		if (unseen)
+			outage_write(&o, 0, 100);
+		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+		restart(0, AS_CONFIGURED);
+		outage_run(&o, 3);
+		assert_int_equal(status_line()->promotes, unseen);
+	}
+}
+
+static void promote_lagging_replica(enum lost_writes_state stored, int delay_s)
+{
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	write_for(3, 0);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	outage_run(&o, delay_s);
+	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = stored,
+							   .old_master_id = outage_node(&o, 0)->id,
+							   .new_master_id = outage_node(&o, 1)->id,
+							   .writes = stored == LOST_WRITES_ALL_KEPT,
+							   .lost_bytes = FACT_UNKNOWN});
+	outage_run(&o, 5);
+}
+
+static void only_captured_writes_lower_the_alert(void **state)
+{
+	(void)state;
+	for (enum lost_writes_state s = LOST_WRITES_ALL_KEPT; s <= LOST_WRITES_GONE; s++) {
+		start(KIND_SENTINEL, PERSISTS_NOTHING);
+		promote_lagging_replica(s, 3);
+		assert_int_equal(health(),
+				 s == LOST_WRITES_ALL_KEPT ? HEALTH_WARNING : HEALTH_CRITICAL);
+	}
+}
+
+static void captured_writes_decide_the_verdict_after_a_late_start(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_NOTHING);
+	world_end(&o.w);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	outage_write(&o, 0, 100);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_promote(&o, 1);
+	outage_watch(&o);
+	outage_run(&o, 5);
+	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = LOST_WRITES_ALL_KEPT,
+							   .old_master_id = outage_node(&o, 0)->id,
+							   .new_master_id = outage_node(&o, 1)->id,
+							   .writes = 100});
+	outage_run(&o, 5);
+	assert_int_equal(group()->comeback.left_id, 0);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_has(verdict_text, "writes that only the old master had");
+	assert_int_equal(health(), HEALTH_WARNING);
+}
+
+static void captured_writes_do_not_replace_an_earlier_loss(void **state)
+{
+	(void)state;
+	roll_back(KIND_SENTINEL, 5);
+	promote_lagging_replica(LOST_WRITES_ALL_KEPT, 0);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_has(verdict_text, "5 of 505 keys lost");
+	assert_has(verdict_text, "before the last failover");
+}
+
+static void a_rescue_ends_the_loss(void **state)
+{
+	(void)state;
+	FOR_EACH_KIND(kind)
+	{
+		start(kind, PERSISTS_NOTHING);
+		o.servers[1].is_blocked = true;
+		restart(0, AS_MASTER);
+		outage_run(&o, 2);
+		assert_int_equal(verdict(), VERDICT_LOST);
+		outage_promote(&o, 1);
+		outage_run(&o, 5);
+		assert_int_equal(verdict(), VERDICT_NO_LOSS);
+	}
+}
+
+static void an_overwritten_copy_is_a_loss_after_a_late_start(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_AOF);
+	world_end(&o.w);
+	for (int i = 0; i < OUTAGE_MEMBERS; i++)
+		outage_fail(&o, i, IS_STOPPED);
+	outage_wipe(&o, 0);
+	outage_start(&o, 0, AS_MASTER);
+	outage_write(&o, 0, 20);
+	outage_watch(&o);
+	outage_run(&o, 10);
+	apply_local_facts(&o.w, ASK_ANSWER, outage_node(&o, 1)->id,
+			  (union local_facts){.answer = {ANSWER_SAVED, "op"}});
+	o.servers[1].is_blocked = true;
+	outage_start(&o, 1, 0);
+	outage_run(&o, 2);
+	o.servers[1].is_blocked = false;
+	outage_run(&o, 3);
+	assert_int_equal(verdict(), VERDICT_LOST);
+	assert_string_equal(group()->loss.record.backup, HOST ":7002");
+}
+
+static void a_write_does_not_hide_a_restart_with_a_new_aof(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	outage_fail(&o, 0, IS_STOPPED);
+	o.servers[0].persistence = PERSISTS_AOF;
+	o.servers[0].memory = (struct contents){0};
+	outage_start(&o, 0, AS_CONFIGURED);
+	outage_write(&o, 0, 1);
+	outage_run(&o, 3);
+	assert_int_equal(group_of(&o.w, OUTAGE_PORT)->loss.record.verdict, VERDICT_LOST);
+}
+
+static void writes_on_an_abandoned_branch_are_lost(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION, PERSISTS_NOTHING);
+	outage_replicaof(&o, 1, AS_MASTER);
+	outage_run(&o, 2);
+	struct copy kept = copy(0), branch = copy(1);
+
+	assert_int_equal(copy_verdict(&branch.held, &kept.held, (struct loss_evidence){0}),
+			 VERDICT_NO_LOSS);
+	write_for(3, 1);
+	branch = copy(1);
+	assert_int_equal(copy_verdict(&branch.held, &kept.held, (struct loss_evidence){0}),
+			 VERDICT_LOST);
+}
+
+static void missing_keys_prove_no_loss_if_they_may_have_expired(void **state)
+{
+	struct data_set old = {.kind = DATA_KEYS,
+			       .keys = 500,
+			       .depth = 1,
+			       .lineage = {{.stream = 1, .offset = 9000}},
+			       .last_write = {.stream = 1, .offset = 9000}};
+	const struct data_set kept = {
+	    .kind = DATA_KEYS,
+	    .keys = 400,
+	    .depth = 2,
+	    .lineage = {{.stream = 2, .offset = 900}, {.stream = 1, .offset = 900}},
+	    .last_write = {.stream = 1, .offset = 900}};
+
+	(void)state;
+	old.expiring = 99;
+	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_LOST);
+	old.expiring = 100;
+	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_NOT_KNOWN);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_rollback_is_a_loss_at_any_key_count),
+	    cmocka_unit_test(a_loss_outlasts_its_alert_until_it_is_acknowledged),
+	    cmocka_unit_test(a_clean_restart_of_a_drained_queue_is_no_loss),
+	    cmocka_unit_test(writes_after_an_unseen_snapshot_are_not_known_without_a_witness),
+	    cmocka_unit_test(heartbeats_after_a_snapshot_are_no_loss),
+	    cmocka_unit_test(a_crash_is_a_loss_only_if_the_successor_was_behind),
+	    cmocka_unit_test(each_rollback_to_one_snapshot_is_a_loss),
+	    cmocka_unit_test(the_history_keeps_a_loss_and_its_acknowledgement),
+	    cmocka_unit_test(the_history_keeps_a_doubt),
+	    cmocka_unit_test(a_silent_replica_is_still_reconnected_after_a_hangup),
+	    cmocka_unit_test(a_crash_with_everything_saved_needs_no_rescue),
+	    cmocka_unit_test(only_captured_writes_lower_the_alert),
+	    cmocka_unit_test(captured_writes_decide_the_verdict_after_a_late_start),
+	    cmocka_unit_test(captured_writes_do_not_replace_an_earlier_loss),
+	    cmocka_unit_test(a_rescue_ends_the_loss),
+	    cmocka_unit_test(an_overwritten_copy_is_a_loss_after_a_late_start),
+	    cmocka_unit_test(a_write_does_not_hide_a_restart_with_a_new_aof),
+	    cmocka_unit_test(writes_on_an_abandoned_branch_are_lost),
+	    cmocka_unit_test(missing_keys_prove_no_loss_if_they_may_have_expired),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, free_model);
+}
