@@ -65,9 +65,7 @@ bool contact_is_silent(const struct model *m, const struct deployment *d, int64_
 	if (!d || has_recent_reply(m, d, now_ms))
 		return false;
 	heard_ms = last_reply_ms(m, d);
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d->id) {
 		/* With one reachable server, its silence also ends the reports on the others. */
 		count += n->is_hidden && (d->kind != KIND_REPLICATION ||
 					  node_is_master_of(m, n, model_group(m, n->group_id)));
@@ -87,9 +85,7 @@ size_t contact_count_servers(const struct model *m, const struct deployment *d, 
 	size_t count = 0;
 
 	*share_host = true;
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d->id) {
 		if (!was_reachable(n, d->contact.since_ms))
 			continue;
 		first = first ? first : n;
@@ -141,9 +137,7 @@ static void end_contact_loss(struct model *m, struct deployment *d)
 /* A refused connection also proves that the network works. */
 static bool has_sign_of_life(const struct model *m, const struct deployment *d)
 {
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d->id) {
 		if (n->link.last_reply_ms > d->contact.heard_ms ||
 		    (was_reachable(n, d->contact.heard_ms) && n->link.lost_ms != 0 &&
 		     n->link.state != LINK_LOST && !n->link.woke && !has_timed_out(&n->link)))
