@@ -639,6 +639,8 @@ static void saves(struct world *w, int port, const char *mode, const char *how)
 static void start_is_not_advised_without_persistence(void **state)
 {
 	struct world w = cluster_world();
+	struct verdict v;
+	struct headline h;
 
 	(void)state;
 	saves(&w, 7002, "cluster", "aof_enabled:1\r\n");
@@ -653,6 +655,9 @@ static void start_is_not_advised_without_persistence(void **state)
 	    &w,
 	    "NO MASTER | 2 of 3 masters are down, and no replica is promoted automatically | some "
 	    "writes fail (3 s) | press f to promote 7004 and 7005; do not start 7001 yet");
+	health_deployment(w.m, only_deployment(&w), w.now, &v);
+	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
+	assert_has(h.brief, "no replica is promoted automatically");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");
