@@ -654,7 +654,6 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 {
 	const struct info_facts *f = &master->info;
 	const struct node *n;
-	bool has_hidden = false;
 
 	for (size_t i = 0; i < g->member_count + g->view_count; i++) {
 		n = node_get(m, i < g->member_count ? g->member_ids[i]
@@ -662,14 +661,13 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 		if (n && node_started_ms(n) != 0 &&
 		    node_started_ms(n) + FIRST_REPLIES_MS < node_started_ms(master))
 			return true;
-		has_hidden |= i < g->member_count && node_is_hidden(n);
 	}
 	/* A cluster node that knows its peers without any MEET has read them from nodes.conf. */
 	if (master->cluster_info.known_nodes > 1 && master->cluster_info.meets_sent <= 0 &&
 	    master->cluster_info.meets_received <= 0 && f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		return true;
-	/* Replicas that asked for another history, and might be older, are hidden or have left. */
-	if (f->sync_partial_err > 0 && (has_hidden || f->sync_full > (int64_t)f->replica_count) &&
+	/* Replicas that asked for another history, and might be older, have left. */
+	if (f->sync_partial_err > 0 && f->sync_full > (int64_t)f->replica_count &&
 	    f->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		return true;
 	return f->second_repl_offset > 0 || f->replicated_bytes > 0 || f->keys_loaded > 0 ||
@@ -677,16 +675,31 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 	       (m->adopted && history_import_node_restarted(m, master, node_started_ms(master)));
 }
 
+/* True if a replica that redoubt cannot query may have asked a new master for an older history. */
+static bool has_unseen_witness(const struct model *m, const struct group *g,
+			       const struct info_facts *master)
+{
+	if (master->sync_partial_err > 0 && master->uptime_s < DATA_LOSS_ALERT_MS / 1000)
+		FOR_EACH_MEMBER(n, m, g)
+			if (n->info_at_ms == 0 &&
+			    (n->is_hidden || n->link.lost_ms != 0 || node_refusal(n, ASK_INFO)))
+				return true;
+	return false;
+}
+
 static void check_at_startup(struct model *m, struct group *g, const struct node *n,
 			     const struct node *master)
 {
-	if (g->loss.at_ms == 0 || m->now_ms - g->loss.first_ms >= FIRST_REPLIES_MS)
-		return;
-	if (g->loss.doubt_ms == 0 && g->loss.record.at_ms == 0 && has_unseen_past(m, g, master)) {
+	bool is_early = g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS;
+
+	if (g->loss.doubt_ms == 0 && g->loss.record.at_ms == 0 &&
+	    ((is_early && has_unseen_past(m, g, master)) ||
+	     has_unseen_witness(m, g, &master->info))) {
 		g->loss.doubt_ms = m->now_ms;
 		m->log_imports += m->adopted != NULL; /* a replay lacks the history */
 	}
-	if (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms)
+	if (!is_early ||
+	    (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms))
 		return;
 	FOR_EACH_MEMBER(replica, m, g)
 		if (replica != master && (n == master || n == replica))
@@ -796,7 +809,7 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 		store_baseline(&g->loss, master, m->now_ms);
 	}
 	if (obs->question == ASK_INFO || obs->question == ASK_CLUSTER_INFO ||
-	    g->loss.first_ms == m->now_ms)
+	    g->loss.first_ms == m->now_ms || n->info_at_ms == 0)
 		check_at_startup(m, g, n, master);
 	update_alert(m, g, master);
 }

@@ -61,6 +61,7 @@ struct outage_server {
 	int run, linked_run, replid2, fork_offset, backlog_start;
 	int changes, saves, keys_loaded, aof_base_bytes, replicated_bytes;
 	int full_syncs, partial_syncs; /* served */
+	int refused_syncs;             /* set only by tests */
 	int reported_offset;           /* as the voters last saw it */
 	bool is_linked, has_backlog, can_continue;
 	bool is_preferred;  /* the Sentinels list it with a lower priority */

@@ -166,6 +166,8 @@ static void poll_info(struct outage *o, int index)
 			 "total_net_repl_input_bytes:%d\r\n",
 			 s->saves, s->keys_loaded, s->replicated_bytes);
 	buf_addf(&text, "sync_full:%d\r\nsync_partial_ok:%d\r\n", s->full_syncs, s->partial_syncs);
+	if (s->refused_syncs > 0)
+		buf_addf(&text, "sync_partial_err:%d\r\n", s->refused_syncs);
 	add_replication(o, index, &text);
 	buf_addstr(&text, "# Keyspace\r\n");
 	if (s->memory.keys > 0)

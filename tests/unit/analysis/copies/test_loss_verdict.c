@@ -395,6 +395,26 @@ static void missing_keys_prove_no_loss_if_they_may_have_expired(void **state)
 	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_NOT_KNOWN);
 }
 
+/* Only the unreachable replica's uptime could show that the master has restarted. */
+static void a_refused_resync_of_an_unseen_replica_leaves_a_doubt(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 4; i++) {
+		bool is_refused = i & 1, is_unseen = i & 2;
+
+		start(KIND_SENTINEL, PERSISTS_NOTHING);
+		world_end(&o.w);
+		o.servers[0].full_syncs = 1;
+		o.servers[0].refused_syncs = is_refused;
+		if (is_unseen)
+			outage_fail(&o, 1, IS_CUT_OFF);
+		outage_watch(&o);
+		outage_run(&o, 8);
+		assert_int_equal(verdict(),
+				 is_refused && is_unseen ? VERDICT_NOT_KNOWN : VERDICT_NO_LOSS);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -417,6 +437,7 @@ int main(void)
 	    cmocka_unit_test(a_write_does_not_hide_a_restart_with_a_new_aof),
 	    cmocka_unit_test(writes_on_an_abandoned_branch_are_lost),
 	    cmocka_unit_test(missing_keys_prove_no_loss_if_they_may_have_expired),
+	    cmocka_unit_test(a_refused_resync_of_an_unseen_replica_leaves_a_doubt),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);
