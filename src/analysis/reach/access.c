@@ -6,6 +6,7 @@
 #include "analysis/health/liveness.h"
 #include "base/text.h"
 #include "model/contact.h"
+#include "model/majority.h"
 #include "model/server_timing.h"
 #include "model/store.h"
 #include "analysis/state/server_state.h"
@@ -147,15 +148,16 @@ bool access_lacks_witness(const struct model *m, const struct node *n)
 bool access_hides_votes(const struct model *m, const struct deployment *d)
 {
 	bool has_hidden = false;
+	size_t unseen = 0;
 
-	for (size_t i = 0; d && i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
-
+	FOR_EACH_NODE(n, m, d ? d->id : 0) {
 		if ((n->is_sentinel || n->member) && node_is_connected(n) && !server_was_loading(n))
 			return false;
 		has_hidden |= (n->is_sentinel || n->member) && n->is_hidden;
+		unseen += node_has_slots(n) && n->info_at_ms == 0 &&
+			  node_presence(n) == PRESENCE_UNREACHABLE;
 	}
-	return has_hidden;
+	return has_hidden || (d && d->cluster && is_majority(unseen, d->cluster->owner_count));
 }
 
 bool access_explains(const struct model *m, const struct event *e)

@@ -313,6 +313,33 @@ static void ckquorum_is_unknown_before_the_slot_map(void **state)
 	world_end(&w);
 }
 
+/* Masters that refuse connections are down; a timeout may be a firewall. */
+static void ckquorum_is_unknown_if_most_masters_were_never_reached(void **state)
+{
+	(void)state;
+	for (int timeouts = 1; timeouts <= 2; timeouts++) {
+		struct world w = world_new();
+		target(&w, 7001);
+		link_up(&w, 7001);
+		info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+		cluster_nodes(&w, 7001,
+			      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")
+			      LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")
+			      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
+		link_lost(&w, 7001);
+		for (int i = 0; i < 2; i++)
+			if (i < timeouts)
+				link_state(&w, id_at(&w, 7002 + i), LINK_FAILED, "no connection within 2 s");
+			else
+				link_refused(&w, 7002 + i);
+		tick(&w, 3000);
+		struct action *a = open_on(&w, &action_ckquorum, 7001);
+		assert_has(a->sheet.lines[0].text, timeouts == 2 ? "cannot be checked" : "No quorum");
+		action_free(a);
+		world_end(&w);
+	}
+}
+
 /* --- what the log says --------------------------------------------------------------------------- */
 
 static void in_the_log(void **state)
@@ -529,6 +556,7 @@ int main(void)
 		cmocka_unit_test(ckquorum_does_not_call_a_connecting_sentinel_down),
 		cmocka_unit_test(ckquorum_of_one),
 		cmocka_unit_test(ckquorum_is_unknown_before_the_slot_map),
+		cmocka_unit_test(ckquorum_is_unknown_if_most_masters_were_never_reached),
 		cmocka_unit_test(in_the_log),
 		cmocka_unit_test(ckquorum_of_too_many),
 		cmocka_unit_test(loss_that_the_dialog_did_not_show_is_refused),
