@@ -4,6 +4,7 @@
 
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
+#include "base/number.h"
 #include "model/copies/copy_record.h"
 #include "model/node_settings.h"
 #include "model/server_timing.h"
@@ -77,9 +78,10 @@ static bool is_live(const struct model *m, const struct node *n)
 	const struct node *master = model_node(m, n->upstream_id);
 	int64_t master_lost_ms = liveness_of(m, master).since_ms,
 		heard_ms = last_heard_ms(m, master);
+	/* The age changes with the server's second, not with the time of the poll. */
+	int64_t second_ms = n->info_at_ms - max_i64(f->server_time_us, 0) / 1000 % 1000;
 
-	if (heard_ms != 0 &&
-	    (n->info_at_ms - heard_ms + SAME_TIME_MS) / 1000 < f->master_link_down_s)
+	if (heard_ms != 0 && (second_ms - heard_ms + SAME_TIME_MS) / 1000 < f->master_link_down_s)
 		return false;
 	return master_lost_ms == 0 ||
 	       (n->info_at_ms - master_lost_ms) / 1000 + DETECTION_S >= f->master_link_down_s;
@@ -338,9 +340,8 @@ struct copy copy_best(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	struct copy best = {0};
-	const struct node *other;
 
-	for (size_t cursor = 0; g && (other = copies_next(m, g, &cursor));) {
+	FOR_EACH_COPY(other, m, g) {
 		struct copy c = copy_of(m, other);
 		int order = best.node ? copy_rank(m, &c, &best) : 1;
 

@@ -74,6 +74,11 @@ int outage_index(const struct node *n)
 	return n->addr.port - OUTAGE_PORT;
 }
 
+static int64_t unix_time(int64_t at_ms)
+{
+	return (WALL + at_ms - T0) / 1000;
+}
+
 static int seconds_since(const struct outage *o, int64_t at_ms)
 {
 	return (int)((o->w.now - at_ms) / 1000);
@@ -112,7 +117,8 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 			 s->can_continue ? s->memory.offset : 1, s->setup.priority);
 	if (s->upstream != AS_MASTER && !is_up)
 		buf_addf(text, "master_link_down_since_seconds:%d\r\n",
-			 s->linked_ms != 0 ? seconds_since(o, s->linked_ms) : -1);
+			 s->linked_ms != 0 ? (int)(unix_time(o->w.now) - unix_time(s->linked_ms))
+					   : -1);
 	for (int i = 0; i < o->count; i++)
 		if ((o->servers[i].is_linked || o->servers[i].awaits_rdb) &&
 		    o->servers[i].upstream == index)

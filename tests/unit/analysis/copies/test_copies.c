@@ -538,7 +538,11 @@ static void a_rounded_link_age_does_not_make_a_replica_stale(void **state)
 		o.servers[1].linked_ms = o.servers[0].reached_ms - excess_s * 1000;
 		outage_watch(&o);
 		outage_run(&o, 3);
-		assert_int_equal(copy(1).held.is_live, excess_s <= 1);
+		for (int poll = 0; poll < 10; poll++) {
+			assert_int_equal(copy(1).held.is_live, excess_s <= 1);
+			o.w.now += 100;
+			outage_run(&o, 1);
+		}
 	}
 }
 
