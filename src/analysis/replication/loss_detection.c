@@ -682,6 +682,7 @@ static bool has_unseen_witness(const struct model *m, const struct group *g,
 	if (master->sync_partial_err > 0 && master->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		FOR_EACH_MEMBER(n, m, g)
 			if (n->info_at_ms == 0 &&
+			    n->joined_ms < g->loss.first_ms + FIRST_REPLIES_MS &&
 			    (n->is_hidden || n->link.lost_ms != 0 || node_refusal(n, ASK_INFO)))
 				return true;
 	return false;

@@ -415,6 +415,25 @@ static void a_refused_resync_of_an_unseen_replica_leaves_a_doubt(void **state)
 	}
 }
 
+static void a_replica_that_joins_later_raises_no_doubt(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL, PERSISTS_NOTHING);
+	world_end(&o.w);
+	outage_fail(&o, 2, IS_STOPPED);
+	outage_run(&o, 2);
+	o.servers[0].full_syncs = 1;
+	o.count = 2;
+	outage_watch_targets(&o, 1U << OUTAGE_MEMBERS);
+	outage_run(&o, 8);
+	assert_int_equal(group()->member_count, 2);
+	o.count = 3;
+	o.servers[0].refused_syncs = 1;
+	outage_run(&o, 8);
+	assert_int_equal(group()->member_count, 3);
+	assert_int_equal(verdict(), VERDICT_NO_LOSS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -438,6 +457,7 @@ int main(void)
 	    cmocka_unit_test(writes_on_an_abandoned_branch_are_lost),
 	    cmocka_unit_test(missing_keys_prove_no_loss_if_they_may_have_expired),
 	    cmocka_unit_test(a_refused_resync_of_an_unseen_replica_leaves_a_doubt),
+	    cmocka_unit_test(a_replica_that_joins_later_raises_no_doubt),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);
