@@ -313,11 +313,12 @@ static void ckquorum_is_unknown_before_the_slot_map(void **state)
 	world_end(&w);
 }
 
-/* Masters that refuse connections are down; a timeout may be a firewall. */
+/* Masters that refuse connections or are flagged are down; a timeout may be a firewall. */
 static void ckquorum_is_unknown_if_most_masters_were_never_reached(void **state)
 {
 	(void)state;
-	for (int timeouts = 1; timeouts <= 2; timeouts++) {
+	for (int variant = 0; variant < 3; variant++) {
+		int timeouts = variant == 0 ? 1 : 2;
 		struct world w = world_new();
 		target(&w, 7001);
 		link_up(&w, 7001);
@@ -326,6 +327,11 @@ static void ckquorum_is_unknown_if_most_masters_were_never_reached(void **state)
 			      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")
 			      LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922")
 			      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
+		if (variant == 1)
+			cluster_nodes(&w, 7001,
+				      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")
+				      LINE_MASTER(CID2, 7002, "", ",fail?", 2, " 5461-10922")
+				      LINE_MASTER(CID3, 7003, "", ",fail?", 3, " 10923-16383"));
 		link_lost(&w, 7001);
 		for (int i = 0; i < 2; i++)
 			if (i < timeouts)
@@ -334,7 +340,7 @@ static void ckquorum_is_unknown_if_most_masters_were_never_reached(void **state)
 				link_refused(&w, 7002 + i);
 		tick(&w, 3000);
 		struct action *a = open_on(&w, &action_ckquorum, 7001);
-		assert_has(a->sheet.lines[0].text, timeouts == 2 ? "cannot be checked" : "No quorum");
+		assert_has(a->sheet.lines[0].text, variant == 2 ? "cannot be checked" : "No quorum");
 		action_free(a);
 		world_end(&w);
 	}
