@@ -1,6 +1,7 @@
 #include "analysis/failover/readiness_private.h"
 
 #include "base/text.h"
+#include "analysis/failover/latest_failover.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/promotion_plan.h"
 #include "analysis/health/health_checks.h"
@@ -112,6 +113,15 @@ const struct readiness_reason *readiness_blocker(const struct readiness *r)
 	bool blocks = one != NULL && (one->verdict == READY_NO || (one->verdict == READY_DOUBTFUL && r->by_hand) ||
 				      one->problem.kind == PROBLEM_LAST_FAILED);
 	return blocks ? one : NULL;
+}
+
+bool readiness_is_stuck(const struct model *m, const struct group *g, const struct readiness *r)
+{
+	const struct readiness_reason *why = readiness_blocker(r);
+	const struct failover_record *f = why && r->running ? failover_latest(m, g) : NULL;
+	return why && model_deployment(m, g->deployment_id)->kind == KIND_SENTINEL &&
+	       (!f || f->new_master_id == 0 || why->problem.kind == PROBLEM_NEXT_LOADS ||
+		why->problem.kind == PROBLEM_PROMOTION_REFUSED);
 }
 
 /* --- what is against it -------------------------------------------------------------------------- */

@@ -17,6 +17,7 @@ void group_state_of(const struct model *m, const struct group *g, int64_t now_ms
 	readiness_of(m, g, now_ms, &out->readiness);
 	out->replicas_ready = redundancy_healthy(m, g);
 	out->blocker = readiness_blocker(r);
+	out->is_stuck = readiness_is_stuck(m, g, r);
 	out->failover = r->running                             ? FAILOVER_RUNNING
 			: r->verdict == READY_NO || r->by_hand ? FAILOVER_IMPOSSIBLE
 			: r->verdict == READY_YES              ? FAILOVER_READY

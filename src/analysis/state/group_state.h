@@ -13,6 +13,7 @@ struct group_state {
 	const struct node *master; /* NULL: unknown */
 	struct availability writes;
 	enum failover_state failover;
+	bool is_stuck; /* the Sentinels cannot fail over now, although they may keep trying */
 	int64_t replicas_ready;
 	struct readiness readiness;
 	const struct readiness_reason *blocker; /* in `readiness`; NULL: none */

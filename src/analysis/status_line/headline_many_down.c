@@ -139,7 +139,8 @@ bool headline_masters_down(struct headline_ctx *t, bool is_certain)
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
 
 		lost += node_is_confirmed_down(t->m, n) && !node_is_former_master(n) &&
-			headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE;
+			(headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE ||
+			 (t->state.failover == FAILOVER_RUNNING && t->state.is_stuck));
 	}
 	if (lost == 0)
 		return headline_choose(t,

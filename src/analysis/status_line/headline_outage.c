@@ -60,7 +60,6 @@ static bool report_down(struct headline_ctx *t)
 	const struct node *n = model_node(t->m, t->g->master_id);
 	const struct failover_record *f = failover_latest(t->m, t->g);
 	const struct readiness *r = &headline_group(t, t->g)->readiness;
-	const struct readiness_reason *why = t->state.blocker;
 	bool is_due = count_down(t);
 	uint32_t new_id = f ? f->new_master_id : 0;
 
@@ -69,11 +68,8 @@ static bool report_down(struct headline_ctx *t)
 	    t->state.writes.since_ms != 0 ? t->state.writes.since_ms : t->about.since_ms;
 	if (headline_masters_down(t, true))
 		return true;
-	/* Sentinels keep retrying even without a candidate, so a running failover may be stuck. */
-	if (t->d->kind == KIND_SENTINEL && why &&
-	    (!(r->running && new_id != 0) || why->problem.kind == PROBLEM_NEXT_LOADS ||
-	     why->problem.kind == PROBLEM_PROMOTION_REFUSED)) {
-		headline_describe_blocker(t, why, t->detail);
+	if (t->state.is_stuck) {
+		headline_describe_blocker(t, t->state.blocker, t->detail);
 		return headline_choose(t, LINE_STUCK);
 	}
 	t->about.other_id = r->next_id;

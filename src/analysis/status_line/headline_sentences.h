@@ -68,7 +68,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
 #define IS_DOWN            "{master} is [{silence}|{hung}|down]"
 #define ARE_DOWN           "[{count} of {of}|all {count}] masters are down[, on host {said}]"
-#define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .shortest = ARE_DOWN, __VA_ARGS__)
+#define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ in about {left}| shortly]"
 #define WITHIN             "[ within {left}| shortly]"
 #define SENTINELS_REPLACE  "the Sentinels replace it" SOON
@@ -83,11 +83,14 @@ NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
 	  .note = "if it stays down, promote " NEXT)
 NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, .note = SENTINELS_REPLACE)
 NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, .note = REPLICA_REPLACES)
-MASTERS(SENTINELS_ACT_ALL, .brief = ARE_DOWN, .note = "the Sentinels replace them" SOON)
-MASTERS(REPLICAS_ACT, .brief = ARE_DOWN, .note = "their replicas replace them" WITHIN)
-MASTERS(REPLICAS_WAIT, .brief = ARE_DOWN ", and no replica is promoted automatically")
-MASTERS(REPLICAS_NONE, .brief = ARE_DOWN ", and no replica can be promoted")
-MASTERS(REPLICAS_SOME, .brief = ARE_DOWN ", {needed} without a promotable replica")
+MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON)
+MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN)
+#define BLOCKED(id, why, briefly)                                                                  \
+	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
+		  .shortest = "[{count} of {of}|all {count}] masters are down" briefly)
+BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; no automatic failover")
+BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; no automatic failover")
+BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; {needed} cannot fail over")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 

@@ -658,6 +658,7 @@ static void start_is_not_advised_without_persistence(void **state)
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
 	assert_has(h.brief, "no replica is promoted automatically");
+	assert_has(h.least, "no automatic failover");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");
@@ -708,6 +709,29 @@ static void age_is_of_the_first_failure_and_countdown_of_the_last(void **state)
 	tick(&w, 1000);
 	assert_has(rendered(&w, true), "NO MASTER | 2 of 5 masters are down; their replicas "
 				       "replace them within 23 s | some writes fail (5 s)");
+	world_end(&w);
+}
+
+static void a_failover_without_a_candidate_counts_as_impossible(void **state)
+{
+	struct world w = listed_world();
+	const uint32_t down = SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_O_DOWN;
+	struct sentinel_instance items[] = {
+	    instance("mymaster", 21001, down | SFLAG_FAILOVER_IN_PROGRESS),
+	    instance("other", 21004, down)};
+
+	(void)state;
+	items[1].num_slaves = 0;
+	for (int port = 26001; port <= 26003; port++) {
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, items, 2);
+		listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "other", NULL, 0);
+		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
+	}
+	for (int port = 21001; port <= 21004; port++)
+		link_lost(&w, port);
+	tick(&w, 1000);
+	assert_has(rendered(&w, true),
+		   "masters are down, and no replica is promoted automatically");
 	world_end(&w);
 }
 
@@ -893,6 +917,7 @@ int main(void)
 	    cmocka_unit_test(master_failure_is_detected_without_sentinels),
 	    cmocka_unit_test(start_is_not_advised_without_persistence),
 	    cmocka_unit_test(age_is_of_the_first_failure_and_countdown_of_the_last),
+	    cmocka_unit_test(a_failover_without_a_candidate_counts_as_impossible),
 	    cmocka_unit_test(zero_priorities_advise_raising_one),
 	    cmocka_unit_test(old_master_is_advised_to_start_as_replica),
 	    cmocka_unit_test(late_sentinel_start_advises_direct_promotion),
