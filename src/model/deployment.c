@@ -81,8 +81,7 @@ static void find_seeds(const struct model *m, struct deployment *d)
 		const struct node *n = member_at(m, d, i);
 		d->found_answers = !n->is_target && n->link.last_reply_ms != 0;
 	}
-	for (size_t i = 0; i < d->member_count; i++) {
-		const struct node *n = member_at(m, d, i);
+	FOR_EACH_NODE(n, m, d->id) {
 		if (!n->is_target || n->link.state != LINK_UP || endpoint_is_unix(node_dial(n)))
 			continue;
 		if (first != NULL && strcmp(node_dial(first)->host, node_dial(n)->host) == 0)

@@ -54,10 +54,9 @@ static json_t *endpoint_json(const struct model *m, const struct client_endpoint
 
 json_t *endpoints_json(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
-	const struct client_endpoint *e;
 	json_t *list = json_array();
 
-	for (size_t cursor = 0; (e = model_next_endpoint(m, &cursor));)
+	FOR_EACH_ENDPOINT(e, m)
 		if (e->deployment_id == d->id)
 			json_array_append_new(list, endpoint_json(m, e, now_ms));
 	return list;
@@ -78,23 +77,21 @@ static bool begin_series(struct metrics *w, const struct client_endpoint *e)
 
 void output_metrics_endpoints(struct metrics *w)
 {
-	const struct client_endpoint *e;
-
 	metric_begin(w, "redoubt_endpoint_ok", "gauge",
 		     "1 when a client endpoint leads to its master, or to a node of its cluster");
-	for (size_t cursor = 0; (e = model_next_endpoint(w->m, &cursor));)
+	FOR_EACH_ENDPOINT(e, w->m)
 		if (client_endpoint_health(e) != HEALTH_UNKNOWN && e->state != LEADS_UNCHECKED &&
 		    begin_series(w, e))
 			metric_value(w, client_endpoint_health(e) == HEALTH_OK);
 	metric_begin(w, "redoubt_endpoint_state", "gauge", "Where a client endpoint leads");
-	for (size_t cursor = 0; (e = model_next_endpoint(w->m, &cursor));)
+	FOR_EACH_ENDPOINT(e, w->m)
 		if (begin_series(w, e)) {
 			metric_label(w, "state", endpoint_state_name(e->state));
 			metric_value(w, 1);
 		}
 	metric_begin(w, "redoubt_endpoint_delay_seconds", "gauge",
 		     "Time from the last promotion until all endpoints of the master led to it");
-	for (size_t cursor = 0; (e = model_next_endpoint(w->m, &cursor));)
+	FOR_EACH_ENDPOINT(e, w->m)
 		if (delay_ms(w->m, e) != FACT_UNKNOWN && begin_series(w, e))
 			metric_seconds(w, (double)delay_ms(w->m, e) / 1000.);
 }

@@ -84,11 +84,10 @@ static void complete_deployment(struct ui *ui, const char *typed, struct line_ca
 /* The whole address, or a part of it: a port will mostly do. Counts who could be meant. */
 static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const char *wanted, size_t *count)
 {
-	const struct node *n, *found = NULL;
+	const struct node *found = NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
-	size_t cursor = 0;
 	*count = 0;
-	while ((n = model_next_member(ui_model(ui), deployment_id, &cursor)) != NULL) {
+	FOR_EACH_NODE(n, ui_model(ui), deployment_id) {
 		endpoint_format(&n->addr, addr);
 		const char *name = node_short_name(ui_model(ui), n);
 		if (strcmp(addr, wanted) == 0 || strcmp(name, wanted) == 0) {

@@ -1,7 +1,6 @@
 /* What a row says: headings, notes, and a node's state in words. */
 #include <stdarg.h>
 #include <stdio.h>
-#include <string.h>
 
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/liveness.h"

@@ -23,9 +23,7 @@ static bool is_service_name(const char *host)
 
 static bool is_on_kubernetes(const struct doctor_ctx *e)
 {
-	const struct client_endpoint *endpoint;
-
-	for (size_t cursor = 0; (endpoint = model_next_endpoint(e->m, &cursor));)
+	FOR_EACH_ENDPOINT(endpoint, e->m)
 		if (endpoint->deployment_id == e->d->id &&
 		    is_service_name(endpoint->spec.addr.host))
 			return true;

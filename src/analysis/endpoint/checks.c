@@ -86,9 +86,7 @@ bool find_proxy_target(const struct model *m, const struct node *n, struct probl
 /* True if an endpoint of g has moved away from n, or with NULL, has changed in any way. */
 static bool has_moved(const struct model *m, const struct group *g, const struct node *n)
 {
-	const struct client_endpoint *e;
-
-	for (size_t cursor = 0; (e = group_next_endpoint(m, g, &cursor));)
+	FOR_EACH_GROUP_ENDPOINT(e, m, g)
 		if (n ? model_node_resolve(m, e->previous_id) == n->id : e->since_ms != 0)
 			return true;
 	return false;

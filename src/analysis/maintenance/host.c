@@ -133,13 +133,12 @@ bool host_of(const struct model *m, const struct node *n, struct host *out)
 static const struct node *find_node_by_host_name(const struct model *m, const char *typed)
 {
 	struct host wanted = {.count = 0};
-	const struct node *n, *fallback = NULL;
+	const struct node *fallback = NULL;
 	struct endpoint ep;
-	size_t cursor = 0;
 	add_name(&wanted, typed, strlen(typed));
 	if (endpoint_parse(&ep, typed, 1))
 		add_name(&wanted, ep.host, strlen(ep.host));
-	while ((n = model_next_node(m, &cursor)) != NULL) {
+	FOR_EACH_MODEL_NODE(n, m) {
 		if (runs_on(n, &wanted))
 			return n;
 		if (node_has_name(n, typed) ||

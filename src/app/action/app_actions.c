@@ -561,9 +561,8 @@ void app_actions_end_pause(struct app *app, const struct node *n)
 
 const struct node *app_actions_paused_node(const struct app *app)
 {
-	const struct node *n;
-	for (size_t cursor = 0; app->replay == NULL && (n = model_next_node(app->model, &cursor)) != NULL;)
-		if (n->copy.paused_ms != 0 && clock_mono_ms() - n->copy.paused_ms < BACKUP_PAUSE_MS &&
+	FOR_EACH_MODEL_NODE(n, app->model)
+		if (app->replay == NULL && n->copy.paused_ms != 0 && clock_mono_ms() - n->copy.paused_ms < BACKUP_PAUSE_MS &&
 		    node_presence(n) != PRESENCE_REFUSED && app_refusal(app, n->deployment_id) == NULL)
 			return n;
 	return NULL;

@@ -23,9 +23,7 @@ const struct client_endpoint *group_next_endpoint(const struct model *m, const s
 const struct client_endpoint *model_find_endpoint(const struct model *m, uint32_t profile,
 						  const struct endpoint *addr)
 {
-	const struct client_endpoint *e;
-
-	for (size_t cursor = 0; (e = model_next_endpoint(m, &cursor));)
+	FOR_EACH_ENDPOINT(e, m)
 		if (e->spec.profile == profile && endpoint_equal(&e->spec.addr, addr))
 			return e;
 	return NULL;
@@ -84,9 +82,7 @@ static bool leads_to(const struct model *m, const struct client_endpoint *e, uin
 const struct client_endpoint *group_pending_endpoint(const struct model *m, const struct group *g,
 						     uint32_t master_id)
 {
-	const struct client_endpoint *e;
-
-	for (size_t cursor = 0; (e = group_next_endpoint(m, g, &cursor));)
+	FOR_EACH_GROUP_ENDPOINT(e, m, g)
 		if (e->group_id != 0 && e->state != LEADS_TO_PROXY && e->state != LEADS_UNCHECKED &&
 		    !leads_to(m, e, master_id))
 			return e;
@@ -103,12 +99,11 @@ int64_t group_endpoint_wait_ms(const struct group *g)
 int64_t group_endpoints_followed_ms(const struct model *m, const struct group *g,
 				    uint32_t master_id)
 {
-	const struct client_endpoint *e;
 	int64_t last_ms = 0;
 
 	if (group_pending_endpoint(m, g, master_id))
 		return 0;
-	for (size_t cursor = 0; (e = group_next_endpoint(m, g, &cursor));)
+	FOR_EACH_GROUP_ENDPOINT(e, m, g)
 		if (leads_to(m, e, master_id) && e->arrived_ms > last_ms)
 			last_ms = e->arrived_ms;
 	return last_ms;

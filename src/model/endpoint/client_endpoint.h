@@ -74,9 +74,11 @@ struct client_endpoint {
 
 /* Iterates from *cursor = 0. Endpoints are never removed, so *cursor - 1 identifies the result. */
 const struct client_endpoint *model_next_endpoint(const struct model *m, size_t *cursor);
+#define FOR_EACH_ENDPOINT(e, m) FOR_EACH_OF(client_endpoint, e, model_next_endpoint, m)
 /* Iterates over the configured endpoints of group g, or of its cluster. */
 const struct client_endpoint *group_next_endpoint(const struct model *m, const struct group *g,
 						  size_t *cursor);
+#define FOR_EACH_GROUP_ENDPOINT(e, m, g) FOR_EACH_OF(client_endpoint, e, group_next_endpoint, m, g)
 const struct client_endpoint *model_find_endpoint(const struct model *m, uint32_t profile,
 						  const struct endpoint *addr);
 
