@@ -60,9 +60,8 @@ void output_acks_text(const struct model *m, const struct deployment *d, int64_t
 		      struct buf *out)
 {
 	const struct ack *a;
-	size_t cursor = 0;
 
-	while ((a = ack_next(m, d->id, &cursor))) {
+	for (size_t cursor = 0; (a = ack_next(m, d->id, &cursor));) {
 		const struct alert_subject of = {a->deployment_id, a->group_id, a->node_id};
 		char subject[NAME_BYTES], until[ACK_UNTIL_BYTES];
 

@@ -110,12 +110,11 @@ const struct node *cluster_member_of_id(const struct model *m, const struct depl
 const char *cluster_dead_id(const struct model *m, const struct deployment *d)
 {
 	const struct cluster *c = d->cluster;
-	size_t cursor = 0;
-	const struct node *n;
 
-	while (c && c->dead_id[0] != '\0' && (n = model_next_member(m, d->id, &cursor)))
-		if (cluster_node_responds(n) && n->member->self_ms <= c->dead_id_ms)
-			return c->dead_id;
+	if (c && c->dead_id[0] != '\0')
+		FOR_EACH_NODE(n, m, d->id)
+			if (cluster_node_responds(n) && n->member->self_ms <= c->dead_id_ms)
+				return c->dead_id;
 	return "";
 }
 

@@ -16,6 +16,8 @@
 #define DETECTION_S 60
 /* Servers that failed within this time of each other failed together. */
 #define TOGETHER_MS 5000
+/* A server dates a broken link in whole seconds, by a clock that can be one tick old. */
+#define LINK_DATE_MS 1100
 
 static enum copy_state state_of(const struct model *m, const struct node *n)
 {
@@ -60,10 +62,9 @@ static int64_t last_heard_ms(const struct model *m, const struct node *master)
 
 	if (v && !v->facts.run_id[0] && v->facts.num_slaves == 0)
 		return 0;
-	if (master->member)
-		return master->member->pong_ms;
 	peer_report_of(m, master, &report);
-	return report.silent_ms != 0 ? report.silent_ms - SENTINEL_PING_MS : 0;
+	return master->member ? master->member->pong_ms
+			      : report.silent_ms - (report.silent_ms != 0 ? SENTINEL_PING_MS : 0);
 }
 
 /* False for data that was only loaded from a file, and for a link that broke before the master. */
@@ -80,8 +81,9 @@ static bool is_live(const struct model *m, const struct node *n)
 		heard_ms = last_heard_ms(m, master);
 	/* The age changes with the server's second, not with the time of the poll. */
 	int64_t second_ms = n->info_at_ms - max_i64(f->server_time_us, 0) / 1000 % 1000;
+	int64_t error_ms = n->member ? SAME_TIME_MS : LINK_DATE_MS; /* gossip adds clock skew */
 
-	if (heard_ms != 0 && (second_ms - heard_ms + SAME_TIME_MS) / 1000 < f->master_link_down_s)
+	if (heard_ms != 0 && (second_ms - heard_ms + error_ms) / 1000 < f->master_link_down_s)
 		return false;
 	return master_lost_ms == 0 ||
 	       (n->info_at_ms - master_lost_ms) / 1000 + DETECTION_S >= f->master_link_down_s;

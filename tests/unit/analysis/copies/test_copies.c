@@ -529,17 +529,21 @@ static void an_unseen_replica_stopped_replicating_when_its_master_died(void **st
 static void a_rounded_link_age_does_not_make_a_replica_stale(void **state)
 {
 	(void)state;
-	for (int64_t excess_s = 0; excess_s <= 2; excess_s++) {
+	for (int64_t i = 0; i < 6; i++) {
+		int64_t earlier_s = i % 3;
+
 		start(KIND_SENTINEL, PERSISTS_NOTHING);
+		o.w.now += i / 3 * 800; /* early or late in the server's second */
+		outage_run(&o, 1);
 		world_end(&o.w);
 		o.fails_over = false;
 		outage_fail(&o, 0, IS_STOPPED);
 		outage_run(&o, 30);
-		o.servers[1].linked_ms = o.servers[0].reached_ms - excess_s * 1000;
+		o.servers[1].linked_ms = o.servers[0].reached_ms - earlier_s * 1000;
 		outage_watch(&o);
 		outage_run(&o, 3);
 		for (int poll = 0; poll < 10; poll++) {
-			assert_int_equal(copy(1).held.is_live, excess_s <= 1);
+			assert_int_equal(copy(1).held.is_live, earlier_s == 0);
 			o.w.now += 100;
 			outage_run(&o, 1);
 		}
