@@ -217,6 +217,12 @@ libanalysis_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/analysis/state/group_state.c src/analysis/state/group_state.h \
+	src/analysis/state/data_state.c \
+	src/analysis/state/deployment_state.c \
+	src/analysis/state/failover_state.c \
+	src/analysis/state/master_state.c \
+	src/analysis/state/state_private.h \
+	src/analysis/state/writes_state.c \
 	src/analysis/state/server_state.c src/analysis/state/server_state.h \
 	src/analysis/state/transition.c src/analysis/state/transition.h
 

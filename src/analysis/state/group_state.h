@@ -1,31 +1,164 @@
-/* Derives the state of a group and of a deployment from the states of their servers. */
+/*
+ * The final answers about a group: who is master, whether clients can write, whether an automatic
+ * failover comes, and whether data is missing. Outputs only put these into words.
+ *
+ * Each answer has its own function, so a reader pays only for what it asks. The checks may read the
+ * master and the data. The writes and the failover include the checks' results.
+ */
 #ifndef STATE_GROUP_STATE_H
 #define STATE_GROUP_STATE_H
 
 #include "analysis/failover/readiness.h"
 #include "analysis/health/availability.h"
+#include "analysis/health/health.h"
 #include "model/failover/failovers.h"
 
-/* The state of an automatic failover. */
-enum failover_state { FAILOVER_UNCERTAIN, FAILOVER_READY, FAILOVER_RUNNING, FAILOVER_IMPOSSIBLE };
+/* --- who is master, and is there a second one? (master_state.c) --- */
 
-struct group_state {
-	const struct node *master; /* NULL: unknown */
-	struct availability writes;
-	enum failover_state failover;
-	bool is_stuck; /* the Sentinels cannot fail over now, although they may keep trying */
-	int64_t replicas_ready;
-	struct readiness readiness;
-	const struct readiness_reason *blocker; /* in `readiness`; NULL: none */
+enum master_condition {
+	MASTER_RUNS,   /* nothing shows that it has failed; it may still refuse writes */
+	MASTER_SILENT, /* redoubt has lost it, but no server confirms an outage */
+	MASTER_HUNG,   /* standalone: silent, with its replicas still linked; do not replace it */
+	MASTER_DOWN,   /* also if the group has no master */
 };
 
-void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
-		    struct group_state *out);
+/* In ascending order of harm. */
+enum second_master_kind {
+	SECOND_NONE,
+	SECOND_REFUSES, /* it is paused, or fenced by min-replicas-to-write */
+	SECOND_IDLE,    /* it accepts writes, but none was seen */
+	SECOND_KEPT,    /* clients write to it, and redoubt keeps those writes */
+	SECOND_WRITTEN, /* clients write to it, and its demotion will lose those writes */
+};
 
+struct second_master {
+	enum second_master_kind kind;
+	const struct node *node; /* NULL for SECOND_NONE */
+	bool awaits_demotion;    /* it does no harm, and the servers are about to demote it */
+	int64_t since_ms;        /* 0: unknown */
+	int64_t bytes;           /* of its stream that the master lacks, or FACT_UNKNOWN */
+};
+
+struct master_state {
+	const struct node *node; /* NULL: none is known */
+	enum master_condition condition;
+	struct second_master second;             /* the most harmful one */
+	const struct failover_record *promotion; /* that made `node` master, at any age; or NULL */
+};
+
+struct master_state group_master_state(const struct model *m, const struct group *g,
+				       int64_t now_ms);
+/* Single parts of that answer. */
+enum master_condition group_master_condition(const struct model *m, const struct group *g,
+					     int64_t now_ms);
+struct second_master group_second_master(const struct model *m, const struct group *g);
+/* Decides whether n is a second master of g. Both may be NULL. */
+struct second_master second_master_of(const struct model *m, const struct group *g,
+				      const struct node *n);
+
+/* --- can clients write, why not, and since when? (writes_state.c) --- */
+
+enum client_impact {
+	IMPACT_UNOBSERVED, /* redoubt cannot check the master, and knows of no fault there */
+	IMPACT_UNKNOWN,    /* there is a fault, and its effect is not known */
+	IMPACT_NONE,       /* clients can write */
+	IMPACT_ACCEPTED,   /* the servers accept writes, but clients may not be using them yet */
+	IMPACT_SLOW,       /* clients wait for a slow master */
+	IMPACT_ERRORS,     /* writes are accepted, but some requests may fail */
+	IMPACT_AT_RISK,    /* accepted writes may be lost */
+	IMPACT_MAY_WAIT,
+	IMPACT_MAY_FAIL,
+	IMPACT_WAIT,           /* writes are paused */
+	IMPACT_NO_CONNECTIONS, /* only existing connections are served */
+	IMPACT_FAIL,
+};
+
+/* Which masters IMPACT_WAIT and IMPACT_FAIL apply to. */
+enum impact_extent { EXTENT_ALL, EXTENT_SOME, EXTENT_SOME_OR_ALL };
+
+/* The situation that decides the impact. */
+enum impact_basis {
+	BASIS_REPLIES,     /* the masters' replies, and the leading problem */
+	BASIS_UNWITNESSED, /* the only cluster nodes that redoubt can query are busy */
+	BASIS_PREPARATION, /* redoubt's own switchover has not paused writes yet */
+	BASIS_CHANGE,      /* a master is being replaced */
+	BASIS_GOSSIP,      /* a cluster has elected a master, and some nodes do not know that yet */
+	BASIS_CLUSTER_DOWN,
+	BASIS_MASTER_DOWN,
+};
+
+struct writes_state {
+	enum client_impact impact;
+	enum impact_extent extent;
+	enum impact_basis basis;
+	/* Whether the masters accept writes, why not, and since when. */
+	struct availability service;
+	bool is_older;        /* the outage may have begun before service.since_ms */
+	bool is_partial_view; /* `service` covers only redoubt's side of a possible partition */
+	const struct failover_record *change; /* for BASIS_PREPARATION, _CHANGE and _GOSSIP */
+};
+
+struct writes_state group_writes_state(const struct model *m, const struct group *g,
+				       int64_t now_ms);
+
+/* --- will an automatic failover come, when, or why not? (failover_state.c) --- */
+
+/* While the master runs, this is what would happen if it failed now. */
+enum failover_outlook {
+	FAILOVER_UNKNOWN,
+	FAILOVER_UNCERTAIN, /* it may fail; readiness.text has the reason */
+	FAILOVER_READY,
+	FAILOVER_RUNNING,
+	FAILOVER_DELAYED,    /* the last one failed, and the Sentinels wait before they retry */
+	FAILOVER_IMPOSSIBLE, /* also if one runs, but is stuck or has used the last replica */
+	FAILOVER_MANUAL,     /* standalone replication never has one */
+	FAILOVER_EXTERNAL,   /* another system, such as a managed service, decides */
+};
+
+/* Do not copy this struct: `blocker` points into it. */
+struct failover_state {
+	enum failover_outlook outlook;
+	/* The reason for FAILOVER_IMPOSSIBLE and FAILOVER_DELAYED; else NULL. */
+	const struct readiness_reason *blocker;
+	/* FAILOVER_IMPOSSIBLE deserves a warning: it is not by design, and not over in seconds. */
+	bool is_missing;
+	const struct node *successor; /* NULL: not certain */
+	/* When a failed master is due to be replaced; 0: unknown or overdue. May have just passed. */
+	int64_t due_ms;
+	bool is_electing;    /* FAILOVER_RUNNING is on time, and has not chosen a replica yet */
+	bool awaits_restart; /* FAILOVER_MANUAL: the master may be back with its data by due_ms */
+	struct readiness readiness; /* the evidence, which also covers a manual failover */
+};
+
+void group_failover_state(const struct model *m, const struct group *g, int64_t now_ms,
+			  struct failover_state *out);
+
+/* --- is data missing? (data_state.c) --- */
+
+/* What still needs the operator's decision, in ascending order of harm. */
+enum missing_data {
+	MISSING_NOTHING,
+	MISSING_KEPT,   /* redoubt has kept an old master's writes, and can give them back */
+	MISSING_WRITES, /* some of an old master's writes could not be kept */
+	MISSING_DATA,   /* a loss that nobody has acknowledged */
+};
+
+struct data_state {
+	enum missing_data missing;
+	const struct kept_writes *kept; /* the latest that await a decision; or NULL */
+};
+
+/* data_loss.h describes a loss, also after it was acknowledged. */
+struct data_state group_data_state(const struct group *g);
+
+/* --- the same answers for all groups of a deployment --- */
+
+/* Counts the masters (deployment_state.c). */
 struct deployment_state {
 	size_t masters, masters_down, writable, without_writes; /* none without slots */
 	size_t undecided;             /* masters that may or may not accept writes */
 	size_t hidden;                /* masters that redoubt cannot query */
+	double refused_per_s;         /* by the masters that are not down; negative: unknown */
 	bool is_outage_older;         /* the outage may predate the known failures */
 	bool has_stopped_master;      /* one refuses connections, so it is not just slow */
 	const struct group *last_due; /* of those with a dead master, the last to fail over */
@@ -36,5 +169,39 @@ struct deployment_state {
 };
 
 struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d);
+
+/* In the next two functions, v is the result of health_deployment. */
+struct writes_state deployment_writes_state(const struct model *m, const struct deployment *d,
+					    const struct deployment_state *all,
+					    const struct verdict *v, int64_t now_ms);
+
+/* The groups with failover_state.is_missing. The search ends at the second one. */
+struct unprotected {
+	const struct group *first; /* NULL: none */
+	bool has_more;
+};
+
+struct unprotected deployment_unprotected(const struct model *m, const struct deployment *d,
+					  const struct deployment_state *all,
+					  const struct verdict *v, int64_t now_ms);
+/* Counts the masters that are down, and that no automatic failover is about to replace. */
+size_t deployment_count_stuck(const struct model *m, const struct deployment *d, int64_t now_ms);
+/* Returns the group with the most harmful missing_data; NULL if nothing is missing. */
+const struct group *deployment_missing_data(const struct deployment *d);
+
+/* --- the status line's former view of a group --- */
+
+struct group_state {
+	const struct node *master; /* NULL: unknown */
+	struct availability writes;
+	enum failover_outlook failover;
+	bool is_stuck; /* the Sentinels cannot fail over now, although they may keep trying */
+	int64_t replicas_ready;
+	struct readiness readiness;
+	const struct readiness_reason *blocker; /* in `readiness`; NULL: none */
+};
+
+void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
+		    struct group_state *out);
 
 #endif

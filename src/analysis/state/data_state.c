@@ -1,0 +1,33 @@
+/* Decides whether a group lacks data that the operator must still give back or acknowledge. */
+#include "analysis/state/group_state.h"
+
+#include "model/lost_writes/lost_writes.h"
+
+struct data_state group_data_state(const struct group *g)
+{
+	struct data_state s = {.kept = lost_writes_latest_open(g, NULL)};
+
+	if (g->loss.record.is_announced && !g->loss.record.is_acknowledged)
+		s.missing = MISSING_DATA;
+	else if (s.kept && lost_writes_some_gone(&s.kept->facts))
+		s.missing = MISSING_WRITES;
+	else if (s.kept)
+		s.missing = MISSING_KEPT;
+	return s;
+}
+
+const struct group *deployment_missing_data(const struct deployment *d)
+{
+	enum missing_data worst = MISSING_NOTHING;
+	const struct group *found = NULL;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		enum missing_data missing = group_data_state(d->groups[i]).missing;
+
+		if (missing > worst) {
+			worst = missing;
+			found = d->groups[i];
+		}
+	}
+	return found;
+}

@@ -1,0 +1,251 @@
+/* Decides whether an automatic failover will come, when, or why not. */
+#include "analysis/state/state_private.h"
+
+#include <string.h>
+
+#include "analysis/failover/latest_failover.h"
+#include "analysis/failover/ranking.h"
+#include "analysis/health/liveness.h"
+#include "analysis/replication/redundancy.h"
+#include "analysis/state/transition.h"
+
+#define GROUPS_CHECKED_MAX 8 /* bounds the cost of a search in a mass failure */
+
+/* --- why not ---------------------------------------------------------------------------------- */
+
+static const struct readiness_reason no_replica_ready = {
+    .problem.kind = PROBLEM_NO_HEALTHY_REPLICA, .verdict = READY_NO, .text = "no replica is ready"};
+
+/* True if a member of g is in a load or transfer that lasts long enough to be measured. */
+static bool has_long_phase(const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g)
+		if (server_has_progress(m, n))
+			return true;
+	return false;
+}
+
+/* True if no replica is in sync, and one is on its way. If that one is chosen, it lacks the data. */
+static bool awaits_first_replica(const struct model *m, const struct group *g)
+{
+	if (redundancy_healthy(m, g) > 0)
+		return false;
+	FOR_EACH_MEMBER(n, m, g) {
+		if (node_is_master_of(m, n, g))
+			continue;
+		if (node_is_busy(m, n) || server_returns_to_cluster(m, n))
+			return true;
+	}
+	return false;
+}
+
+static bool have_all_replicas_failed(const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g) {
+		if (node_is_master_of(m, n, g) || node_hangs(n))
+			continue;
+		/* A closed connection proves nothing: a failover closes those of all replicas. */
+		bool has_evidence = n->said_down || node_connect_fails(n);
+
+		if (!has_evidence || !node_is_down(m, n))
+			return false;
+	}
+	return true;
+}
+
+/* Returns what would prevent a failover if the running master failed now; or NULL. */
+static const struct readiness_reason *
+blocker_with_master(const struct model *m, const struct group *g, const struct readiness *r)
+{
+	/* A failover runs on until the replicas have resynced. Only lasting obstacles count then. */
+	if (r->running) {
+		bool waits_long = awaits_first_replica(m, g) && has_long_phase(m, g);
+
+		return waits_long || have_all_replicas_failed(m, g) ? &no_replica_ready : NULL;
+	}
+	if (readiness_blocker(r))
+		return readiness_blocker(r);
+	return awaits_first_replica(m, g) ? &no_replica_ready : NULL;
+}
+
+/* Returns what prevents the replacement of a master that has failed; or NULL. */
+static const struct readiness_reason *
+blocker_in_outage(const struct model *m, const struct group *g, const struct readiness *r)
+{
+	if (r->running && !readiness_is_stuck(m, g, r))
+		return NULL;
+	return readiness_blocker(r);
+}
+
+static enum failover_outlook outlook_of(const struct readiness *r,
+					const struct readiness_reason *blocker)
+{
+	if (blocker && blocker->problem.kind == PROBLEM_LAST_FAILED)
+		return FAILOVER_DELAYED;
+	if (blocker)
+		return FAILOVER_IMPOSSIBLE;
+	if (r->running)
+		return FAILOVER_RUNNING;
+	if (r->verdict == READY_YES)
+		return FAILOVER_READY;
+	return r->verdict == READY_UNKNOWN ? FAILOVER_UNKNOWN : FAILOVER_UNCERTAIN;
+}
+
+/* True if p is a link or a flag that follows a change in seconds, unlike a load or a demotion. */
+static bool ends_in_seconds(const struct model *m, const struct problem *p)
+{
+	const struct node *n = model_node(m, p->node_id);
+
+	return p->is_progress && !node_is_busy(m, n) && !problem_is_demotion(p) &&
+	       !server_returns_to_cluster(m, n);
+}
+
+/* Decides whether the operator is warned that g has no automatic failover. */
+static bool deserves_warning(const struct model *m, const struct group *g,
+			     const struct readiness *r, int64_t now_ms)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	struct verdict v;
+
+	if (readiness_reason(r, PROBLEM_NO_SLOTS))
+		return false;
+	/* A cluster may be meant to have no replicas. */
+	if (d->kind == KIND_CLUSTER && g->member_count < 2)
+		return shard_is_lone(m, d, g);
+	health_group(m, g, now_ms, &v);
+	return !ends_in_seconds(m, &v.lead) || has_long_phase(m, g);
+}
+
+/* --- when, and who ---------------------------------------------------------------------------- */
+
+/* True if n has exited, and has persistence. Without it, a restart is not worth waiting for. */
+static bool can_restart_with_data(const struct node *n)
+{
+	if (node_presence(n) != PRESENCE_REFUSED || n->info_at_ms == 0)
+		return false;
+	return n->info.aof_enabled == 1 || n->config[CONFIG_SAVES] != 0;
+}
+
+/* Sets the time and the successor for a master that has failed. */
+static void expect_replacement(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct failover_state *s)
+{
+	const struct node *master = model_node(m, g->master_id);
+	int64_t due_ms = group_failover_due_ms(m, g);
+
+	if (due_ms != 0 && now_ms - due_ms < SENTINEL_ELECTION_MS)
+		s->due_ms = due_ms;
+	if (s->outlook == FAILOVER_MANUAL && now_ms < due_ms && can_restart_with_data(master)) {
+		s->successor = ranking_candidate(m, g, RANK_FOR_RECOVERY);
+		s->awaits_restart = s->successor != NULL;
+	}
+	if (s->outlook != FAILOVER_RUNNING)
+		return;
+
+	const struct failover_record *f = failover_latest(m, g);
+	const struct node *chosen = f ? model_node(m, f->new_master_id) : NULL;
+
+	/* If the chosen replica is the failed master, it has died after its promotion. */
+	s->successor = chosen != master ? chosen : NULL;
+	s->is_electing = f && f->cause == CAUSE_CRASH && !chosen && s->due_ms != 0;
+	if (s->due_ms > now_ms)
+		s->due_ms = now_ms;
+}
+
+void group_failover_state(const struct model *m, const struct group *g, int64_t now_ms,
+			  struct failover_state *out)
+{
+	const struct readiness *r = &out->readiness;
+	bool has_failed = group_master_condition(m, g, now_ms) != MASTER_RUNS;
+
+	memset(out, 0, offsetof(struct failover_state, readiness));
+	readiness_of(m, g, now_ms, &out->readiness);
+	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL)) {
+		out->outlook = FAILOVER_EXTERNAL;
+		return;
+	}
+	if (r->is_plain) {
+		out->outlook = r->running ? FAILOVER_RUNNING : FAILOVER_MANUAL;
+	} else {
+		out->blocker =
+		    has_failed ? blocker_in_outage(m, g, r) : blocker_with_master(m, g, r);
+		out->outlook = outlook_of(r, out->blocker);
+	}
+	if (out->outlook == FAILOVER_IMPOSSIBLE) {
+		out->is_missing = deserves_warning(m, g, r, now_ms);
+		return;
+	}
+	out->successor = model_node(m, r->next_id);
+	if (has_failed && !out->blocker)
+		expect_replacement(m, g, now_ms, out);
+}
+
+/* --- a deployment ----------------------------------------------------------------------------- */
+
+/* Adds g, which may be NULL, if its automatic failover is missing. */
+static void add_if_unprotected(const struct model *m, const struct group *g, int64_t now_ms,
+			       struct unprotected *found)
+{
+	struct failover_state s;
+
+	if (!g || g == found->first || found->has_more)
+		return;
+	group_failover_state(m, g, now_ms, &s);
+	if (!s.is_missing)
+		return;
+	if (found->first)
+		found->has_more = true;
+	else
+		found->first = g;
+}
+
+struct unprotected deployment_unprotected(const struct model *m, const struct deployment *d,
+					  const struct deployment_state *all,
+					  const struct verdict *v, int64_t now_ms)
+{
+	const struct node *subject = model_node(m, v->lead.node_id);
+	const struct group *likeliest = model_group(m, v->lead.group_id);
+	size_t left = v->bad_groups < GROUPS_CHECKED_MAX ? v->bad_groups : GROUPS_CHECKED_MAX;
+	struct unprotected found = {0};
+
+	if (d->group_count == 0 || d->kind == KIND_REPLICATION)
+		return found;
+	/* A Sentinel belongs to no group, but its failure can break every group's quorum. */
+	if (!likeliest && (d->group_count == 1 || (subject && subject->is_sentinel)))
+		likeliest = d->groups[0];
+	add_if_unprotected(m, likeliest, now_ms, &found);
+
+	for (size_t i = 0; i < d->group_count && left > 0 && !found.has_more; i++) {
+		struct verdict of_group;
+
+		health_group(m, d->groups[i], now_ms, &of_group);
+		if (of_group.health < HEALTH_WARNING || of_group.lead.is_access)
+			continue;
+		left--;
+		if (d->groups[i] != likeliest)
+			add_if_unprotected(m, d->groups[i], now_ms, &found);
+	}
+
+	/* These two can lack a replica without having a problem. */
+	add_if_unprotected(m, all->lone, now_ms, &found);
+	if (all->busy)
+		add_if_unprotected(m, model_group(m, all->busy->group_id), now_ms, &found);
+	return found;
+}
+
+size_t deployment_count_stuck(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	struct failover_state s;
+	size_t count = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *master = model_node(m, d->groups[i]->master_id);
+
+		if (!node_is_confirmed_down(m, master) || node_is_former_master(master))
+			continue;
+		group_failover_state(m, d->groups[i], now_ms, &s);
+		if (s.outlook == FAILOVER_IMPOSSIBLE || s.outlook == FAILOVER_MANUAL)
+			count++;
+	}
+	return count;
+}
