@@ -184,7 +184,7 @@ static void open_action(struct ui *ui, enum command cmd)
 	else if (cmd == CMD_FAILOVER)
 		ui_open_failover(ui);
 	else
-		ui_open_action(ui, &action_ckquorum);
+		ui_check_quorum(ui);
 }
 
 static void redraw(struct ui *ui, enum command cmd)

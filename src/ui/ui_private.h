@@ -107,6 +107,10 @@ struct ui {
 		struct judged judged; /* the last verdict for which line 2 named the key */
 		int64_t drawn_ms;     /* 0: some key was pressed since */
 	} advice[HEADLINE_ACTIONS + 1];
+	struct {
+		struct problem problem;
+		int64_t since_ms, drawn_ms; /* its first and last frame; 0: none yet */
+	} sick;                   /* the failing or slow master that the status line reported last */
 	int64_t values_due_ms;    /* 0: no numbers wait */
 	int64_t frame_ms, key_frame_ms, values_frame_ms;
 	ev_io readable, writable;
@@ -217,9 +221,10 @@ struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kin
 bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err); /* :disconnect [NAME|ADDRESS] */
 
 /* --- ui_target.c --- */
-/* Returns what that key acts on: the set or shard for which line 2 names it, else the selection. A selection that needs the
- * same help comes first. */
+/* Returns what that key acts on: the group for which the status line names it. For f and c (HEADLINE_NO_KEY) it is otherwise
+ * the master that it reports as failing or slow, unless the operator has selected another one since. Else it is the selection. */
 struct action_context ui_aim(struct ui *ui, enum headline_key key);
+void ui_check_quorum(struct ui *ui);
 /* Remembers which key line 2 names in this frame, and for which verdict. */
 void ui_aim_note(struct ui *ui);
 /* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */

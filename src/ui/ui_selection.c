@@ -21,6 +21,8 @@ static bool lists_servers(const struct view *v)
 
 void ui_selection_take(struct ui *ui, const struct view *v)
 {
+	if (v->ops == &fleet_view)
+		ui->selected_ms = app_now_ms(ui->app);
 	if (!lists_servers(v))
 		return;
 	ui->selection = (struct selection){0};

@@ -1,5 +1,4 @@
-/* Finds the target of a key that the status line advises ("press f", "press a"), wherever the
- * cursor is. */
+/* Finds the master that f, c and a act on: the one that the status line is about, or the selection. */
 #include <string.h>
 
 #include "actions/action/dry_run.h"
@@ -9,14 +8,52 @@
 #include "model/replication/second_master.h"
 #include "analysis/status_line/headline.h"
 #include "ui/ui_private.h"
-#include "analysis/reach/partial_view.h"
 
 #define ADVICE_GRACE_MS 5000
 
+/* True if the verdict is about a master that fails or is slow. */
+static bool reports_sick_master(const struct model *m, const struct verdict *v)
+{
+	const struct problem *p = &v->lead;
+	const struct problem_row *row = problem_row(p->kind);
+	const struct group *g = model_group(m, p->group_id);
+
+	if (v->health < HEALTH_WARNING || p->is_access)
+		return false;
+	if (p->of_master || p->kind == PROBLEM_CLUSTER_DOWN)
+		return true;
+	if (g && (p->node_id == g->master_id || row->event == EVENT_SDOWN))
+		return true;
+	return g && v->health == HEALTH_CRITICAL;
+}
+
+/* A master that stalls and recovers leaves the status line for moments. */
+static bool was_just_reported(const struct ui *ui, uint32_t deployment_id)
+{
+	return ui->sick.drawn_ms != 0 && ui->sick.problem.deployment_id == deployment_id &&
+	       app_now_ms(ui->app) - ui->sick.drawn_ms <= ADVICE_GRACE_MS;
+}
+
+static void note_sick_master(struct ui *ui)
+{
+	const struct problem *p = &ui->judged.verdict.lead;
+	uint32_t last_id = ui->sick.problem.group_id;
+	bool is_another = p->group_id != 0 && last_id != 0 && p->group_id != last_id;
+
+	if (is_another || !was_just_reported(ui, ui->judged.deployment_id))
+		ui->sick.since_ms = app_now_ms(ui->app);
+	ui->sick.problem = *p;
+	ui->sick.problem.deployment_id = ui->judged.deployment_id;
+	ui->sick.drawn_ms = app_now_ms(ui->app);
+}
+
 void ui_aim_note(struct ui *ui)
 {
-	if (!ui->past)
-		ui->advice[ui->judged.key] = (struct advice){ui->judged, app_now_ms(ui->app)};
+	if (ui->past)
+		return;
+	ui->advice[ui->judged.key] = (struct advice){ui->judged, app_now_ms(ui->app)};
+	if (reports_sick_master(ui->app->model, &ui->judged.verdict))
+		note_sick_master(ui);
 }
 
 const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id,
@@ -43,11 +80,6 @@ static const struct group *advised_group(const struct ui *ui, uint32_t deploymen
 		return NULL;
 	health_deployment(m, d, now_ms, &v);
 	headline_of(m, d, &v, now_ms, false, &h);
-	/* The plan may advise another step first, but an operator who proceeds means the failed master. */
-	if (key == HEADLINE_FAILOVER && v.health == HEALTH_CRITICAL &&
-	    (v.lead.of_master || v.lead.kind == PROBLEM_CLUSTER_DOWN ||
-	     view_is_partial(m, d, NULL)))
-		h.key = key;
 	if (h.key != key && !earlier)
 		return NULL;
 	if (h.key == key && h.promotes)
@@ -70,49 +102,122 @@ static bool needs_action(const struct model *m, const struct group *g, enum head
 				       : !peer_report_is_up(m, master);
 }
 
-/* On the Fleet screen, advice for the selected deployment takes precedence over the status line. */
-static const struct group *advised_on_screen(struct ui *ui, enum headline_key key,
-					     bool has_selection)
+/* Returns the group whose master the status line reports as failing or slow, or just did; else NULL. */
+static const struct group *sick_group(const struct ui *ui, uint32_t deployment_id)
+{
+	const struct model *m = ui->app->model;
+	const struct deployment *d = model_deployment(m, deployment_id);
+	int64_t now_ms = app_now_ms(ui->app);
+	struct verdict v;
+
+	if (!d)
+		return NULL;
+	health_deployment(m, d, now_ms, &v);
+	if (reports_sick_master(m, &v))
+		return dry_run_group(m, d, &v.lead, now_ms);
+	if (was_just_reported(ui, deployment_id))
+		return dry_run_group(m, d, &ui->sick.problem, now_ms);
+	return NULL;
+}
+
+/* False if the cursor only rests where its screen has put it. */
+static bool has_selection(struct ui *ui)
+{
+	const struct view *v = ui_focused_view(ui);
+	struct selection s;
+
+	if ((v->list.chosen && !v->list.held) || v->filter[0] || ui->current == SCREEN_NODE)
+		return true;
+	return v->ops != &fleet_view && ui_selection_get(ui, &s);
+}
+
+/* True if the operator has selected a master while the status line reported a sick one. */
+static bool has_selected_since(struct ui *ui, const struct action_context *on)
+{
+	return on->group_id != 0 && has_selection(ui) &&
+	       was_just_reported(ui, ui->sick.problem.deployment_id) &&
+	       ui->selected_ms >= ui->sick.since_ms;
+}
+
+/* Returns the group of that deployment to which the status line leads the key, or NULL. */
+static const struct group *reported_group(struct ui *ui, uint32_t deployment_id,
+					  enum headline_key key, const struct action_context *on)
+{
+	const struct group *advised = NULL;
+
+	/* "Press f to promote 6381" must stay true wherever the cursor is. */
+	if (key != HEADLINE_NO_KEY)
+		advised = advised_group(ui, deployment_id, key);
+	if (advised || key == HEADLINE_ACTIONS || has_selected_since(ui, on))
+		return advised;
+	return sick_group(ui, deployment_id);
+}
+
+/* Returns the deployment that the operator has selected on the Fleet screen, or 0. */
+static uint32_t selected_in_fleet(struct ui *ui)
 {
 	struct view *v = ui_focused_view(ui);
 	struct selection s = {0};
-	const struct group *g;
 
-	if (v->ops == &fleet_view && has_selection)
+	if (v->ops == &fleet_view && has_selection(ui))
 		v->ops->selection(v, &s);
-	g = advised_group(ui, s.deployment_id, key);
-	return g ? g : advised_group(ui, ui->deployment_id, key);
+	return s.deployment_id;
+}
+
+/* True if the selection takes precedence over g, the group that the status line is about. */
+static bool keeps_selection(struct ui *ui, enum headline_key key, const struct action_context *on,
+			    const struct group *g)
+{
+	const struct group *selected = model_group(ui->app->model, on->group_id);
+
+	if (g == selected)
+		return true;
+	if (!has_selection(ui))
+		return false;
+	/* The menu of a client or a key includes the advised action anyway. */
+	if (key == HEADLINE_ACTIONS && !action_target_is_empty(&on->aim))
+		return true;
+	return on->deployment_id == g->deployment_id && needs_action(ui->app->model, selected, key);
+}
+
+/* A replica that was selected before its master failed was not chosen to replace it. */
+static bool was_selected_before_failure(const struct ui *ui, const struct action_context *on)
+{
+	const struct model *m = ui->app->model;
+	const struct group *g = model_group(m, on->group_id);
+
+	return needs_action(m, g, HEADLINE_FAILOVER) &&
+	       ui->selected_ms < node_down_since(m, model_node(m, g->master_id));
 }
 
 struct action_context ui_aim(struct ui *ui, enum headline_key key)
 {
-	const struct list *l = &ui_focused_view(ui)->list;
-	struct selection s;
-	bool has_selection = (l->chosen && !l->held) || ui_focused_view(ui)->filter[0] != '\0' ||
-			     ui->current == SCREEN_NODE ||
-			     (ui_focused_view(ui)->ops != &fleet_view && ui_selection_get(ui, &s));
-	const struct group *g = ui->past ? NULL : advised_on_screen(ui, key, has_selection),
-			   *selected;
+	uint32_t shown_id = ui->deployment_id, fleet_id = selected_in_fleet(ui);
 	struct action_context on =
-	    key == HEADLINE_FAILOVER ? ui_selection_context(ui) : ui_action_context(ui);
+	    key == HEADLINE_ACTIONS ? ui_action_context(ui) : ui_selection_context(ui);
+	const struct group *g;
 
-	selected = model_group(ui->app->model, on.group_id);
 	ui->passed_over_id = 0;
-	/* A replica that was selected before its master failed was not chosen to replace it. */
-	if (key == HEADLINE_FAILOVER && needs_action(ui->app->model, selected, key) &&
-	    ui->selected_ms <
-		node_down_since(ui->app->model, model_node(ui->app->model, selected->master_id)))
-		on.node_id = 0;
-	/* Keep a manually selected client or key: its menu includes the advised action anyway. */
-	if (!g || g == selected ||
-	    (has_selection && key == HEADLINE_ACTIONS && !action_target_is_empty(&on.aim)) ||
-	    (has_selection && on.deployment_id == g->deployment_id &&
-	     needs_action(ui->app->model, selected, key)))
+	if (ui->past)
 		return on;
+	if (key == HEADLINE_FAILOVER && was_selected_before_failure(ui, &on))
+		on.node_id = 0;
+	g = reported_group(ui, fleet_id, key, &on);
+	if (!g)
+		g = reported_group(ui, shown_id, key, &on);
+	if (!g || keeps_selection(ui, key, &on, g))
+		return on;
+	ui->passed_over_id = has_selection(ui) ? on.group_id : 0;
 	if (g->deployment_id != ui->deployment_id)
 		ui_show_deployment(ui, g->deployment_id);
-	ui->passed_over_id = has_selection ? on.group_id : 0;
 	return (struct action_context){.deployment_id = g->deployment_id, .group_id = g->id};
+}
+
+void ui_check_quorum(struct ui *ui)
+{
+	struct action_context on = ui_aim(ui, HEADLINE_NO_KEY);
+
+	ui_open_sheet(ui, &action_ckquorum, &on, true);
 }
 
 struct action_context ui_aim_at_second_master(struct ui *ui)

@@ -22,7 +22,18 @@ WELL=${PORTS[0]} B=${PORTS[1]} C=${PORTS[2]}
 for key in a b c; do cli "$WELL" -c set "$key" 1 >/dev/null; done
 screen_redoubt 80x24 "127.0.0.1:$WELL"
 wait_screen '6/6 nodes' 60
-screen_keys j
+cli "$C" config set maxmemory 1 >/dev/null
+wait_for 60 "the full master is reported" status_has "NO WRITES"
+screen_keys f
+check "f opens for the master that refuses writes" wait_screen "127.0.0.1:$C \(master.*→"
+leave_sheet
+screen_keys c
+check "c checks that master too" wait_screen "┌.*$C"
+leave_sheet
+screen_keys j f
+check "a later selection takes precedence" wait_screen "127.0.0.1:$WELL \(master.*→"
+leave_sheet
+cli "$C" config set maxmemory 0 >/dev/null
 # Both at once: while one of them is there it elects the other's replica.
 kill -KILL "${NODE_PID[$B]}" "${NODE_PID[$C]}"
 kill_node "$B"
