@@ -12,12 +12,33 @@
 #define ROWS           5
 #define PASSWORD_LEAST 3 /* bytes; a shorter one cannot be masked in the history */
 
+/* A target that refuses the login cannot tell where it belongs, so it is a deployment of its own. */
+static bool find_lone_target(const struct ui *ui, bool only_missing, struct password_request *out)
+{
+	const struct model *m = ui->app->model;
+	const struct deployment *shown = model_deployment(m, ui->deployment_id);
+
+	FOR_EACH_DEPLOYMENT(d, m)
+		if (shown && d->profile == shown->profile && d->member_count == 1 &&
+		    password_request_find(ui->app, d->id, only_missing, out))
+			return true;
+	return false;
+}
+
+static bool find_request(const struct ui *ui, bool only_missing, struct password_request *out)
+{
+	bool skips_shown = only_missing && ui->judged.verdict.health == HEALTH_OK;
+
+	if (!skips_shown && password_request_find(ui->app, ui->deployment_id, only_missing, out))
+		return true;
+	return find_lone_target(ui, only_missing, out);
+}
+
 static bool open_dialog(struct ui *ui, bool only_missing)
 {
 	struct password_request request;
 
-	if (ui->replay ||
-	    !password_request_find(ui->app, ui->deployment_id, only_missing, &request))
+	if (ui->replay || !find_request(ui, only_missing, &request))
 		return false;
 	ui->password = (struct password_dialog){.is_open = true, .request = request};
 	ui->dirty = true;
@@ -28,7 +49,7 @@ void ui_password_tick(struct ui *ui)
 {
 	if (ui->headless || ui->password.is_open || ui->password.was_dismissed ||
 	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help || ui_theme_picking(ui) ||
-	    clock_mono_ms() - ui->key_frame_ms < IDLE_MS || ui->judged.verdict.health == HEALTH_OK)
+	    clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
 		return;
 	open_dialog(ui, true);
 }

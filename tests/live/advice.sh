@@ -27,9 +27,6 @@ wait_for 60 "the full master is reported" status_has "NO WRITES"
 screen_keys f
 check "f opens for the master that refuses writes" wait_screen "127.0.0.1:$C \(master.*→"
 leave_sheet
-screen_keys c
-check "c checks that master too" wait_screen "┌.*$C"
-leave_sheet
 screen_keys j f
 check "a later selection takes precedence" wait_screen "127.0.0.1:$WELL \(master.*→"
 leave_sheet
@@ -68,6 +65,9 @@ wait_screen "$REPLICA +replica" 60
 wait_for 60 "the Sentinel knows the replica" sentinel_has_read_replicas "$SENTINEL"
 kill_node "$MASTER"
 check "line 2 says to press f for the second set" wait_for 60 "the advice" status_has "NO MASTER.*$HINT"
+screen_keys c
+check "c checks that set, not the first one" wait_screen "Check the quorum  mymaster"
+leave_sheet
 screen_keys f
 check "and the sheet is for that one" wait_screen "$(prompt_for mymaster)"
 for port in "${!NODE_PID[@]}"; do kill_node "$port"; done
