@@ -59,6 +59,7 @@ libactions_a_SOURCES += \
 	src/actions/failover/failover_follow.c \
 	src/actions/failover/failover_follow_members.c \
 	src/actions/failover/failover_follow_sentinel.c \
+	src/actions/failover/failover_modes.c \
 	src/actions/failover/failover_plain.c \
 	src/actions/failover/failover_rescue.c \
 	src/actions/failover/failover_sentinel.c \
@@ -88,6 +89,10 @@ libactions_a_SOURCES += \
 libactions_a_SOURCES += \
 	src/actions/switchover/client_impact.c src/actions/switchover/client_impact.h \
 	src/actions/switchover/cluster_switchover.c src/actions/switchover/cluster_switchover.h \
+	src/actions/switchover/direct_dialog.c \
+	src/actions/switchover/direct_plan.c \
+	src/actions/switchover/direct_switchover.c src/actions/switchover/direct_switchover.h \
+	src/actions/switchover/direct_switchover_private.h \
 	src/actions/switchover/journal.c src/actions/switchover/journal.h \
 	src/actions/switchover/loss_proof.c src/actions/switchover/loss_proof.h \
 	src/actions/switchover/reconnects.c src/actions/switchover/reconnects.h \

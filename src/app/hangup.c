@@ -11,6 +11,7 @@
 #include "app/lost_writes/write_store.h"
 #include "base/clock.h"
 #include "io/probe/prober.h"
+#include "app/action/app_demotion.h"
 
 #define LINGER_MS 3600000
 /* Other redoubt processes poll for the operator's decision within this time. */
@@ -18,7 +19,8 @@
 
 static bool is_needed(const struct app *app)
 {
-	return write_store_count_undecided(app->write_store) > 0 || app_actions_paused_node(app);
+	return write_store_count_undecided(app->write_store) > 0 || app_actions_paused_node(app) ||
+	       app_demotion_any_pending(app);
 }
 
 /* Releases the history, the alerts and the probe for the next dashboard. */

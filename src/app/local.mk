@@ -9,6 +9,7 @@ libapp_a_SOURCES = \
 libapp_a_SOURCES += \
 	src/app/action/app_actions.c src/app/action/app_actions.h \
 	src/app/action/app_advice.c src/app/action/app_advice.h \
+	src/app/action/app_demotion.c src/app/action/app_demotion.h \
 	src/app/action/app_query.c src/app/action/app_query.h
 
 libapp_a_SOURCES += \

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
+#include "actions/failover/failover.h"
 
 #define SHEET_PAGE    8
 #define SHEET_DEAF_MS 500 /* keys on their way when the sheet opened are not for it */
@@ -66,7 +67,8 @@ struct action_context ui_action_context(struct ui *ui)
 	return (struct action_context){ .deployment_id = ui->deployment_id,
 					.group_id = s.group_id,
 					.node_id = s.node_id,
-					.aim = s.aim };
+					.aim = s.aim,
+					.is_attended = true };
 }
 
 static void name_deployment(struct ui *ui, const struct deployment *d)
@@ -91,7 +93,9 @@ void ui_open_sheet(struct ui *ui, const struct action_kind *kind, const struct a
 	if (ui_refuses_past(ui))
 		return;
 	prompt_clear(&ui->typed);
-	ui->sheet = app_action_open(ui->app, kind, on);
+	struct action_context attended = *on;
+	attended.is_attended = true;
+	ui->sheet = app_action_open(ui->app, kind, &attended);
 	if (ui->sheet != NULL && at_once && ui->sheet->sheet.state == SHEET_CONFIRM && !kind->needs_confirm)
 		app_action_send(ui->app, ui->sheet);
 	if (ui->sheet != NULL && d != NULL && ui->sheet->stage == ACTION_NONE)
@@ -207,7 +211,13 @@ static void next_form(struct ui *ui)
 {
 	struct action *a = ui->sheet;
 	size_t count = a->sheet.form_count;
-	if (count < 2 || !action_choose(a, ui->app->model, (a->form + 1) % count, clock_mono_ms()))
+	struct action_context on;
+	if (failover_next_mode(a, ui->app->model, clock_mono_ms(), &on)) {
+		close_sheet(ui);
+		ui_open_sheet(ui, &action_failover, &on, false);
+		return;
+	}
+	if (count < 2 || !action_choose(a, ui->app->model, (a->sheet.form + 1) % count, clock_mono_ms()))
 		return;
 	app_action_ask(ui->app, a);
 	type_again(ui);

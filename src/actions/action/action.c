@@ -12,6 +12,7 @@
 #include "actions/switchover/switchover.h"
 #include "actions/preflight/preflight.h"
 #include "actions/plan/step_commands.h"
+#include "actions/failover/failover.h"
 
 const struct action_kind *const action_kinds[] = {
 	&action_failover,
@@ -199,8 +200,8 @@ bool action_conflicts(const struct action *running, const struct action_context 
 
 bool action_goes_beside(const struct action_kind *kind, const struct action *running)
 {
-	return kind == &action_demote && running->kind == &action_failover && !running->by_commands &&
-	       running->new_master_id != 0;
+	return kind == &action_demote && running->kind == &action_failover && running->new_master_id != 0 &&
+	       (!running->by_commands || running->mode == FAILOVER_TAKEOVER);
 }
 
 static bool passes_preflight(struct action *a, const struct model *m)
@@ -254,6 +255,7 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	a->words = (struct action_wording){ a->kind->label, a->kind->help, a->kind->impact, a->kind->data_loss };
 	sheet_shorten_confirmation(&a->sheet, m, a->on.deployment_id);
 	bind_nodes(a, m);
+	a->opened_in_stall = failover_awaits_master(a, m);
 	brief(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->words.label, a->subject);
 	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
@@ -391,6 +393,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	struct action *again = mem_alloc(sizeof(*again));
 	again->kind = a->kind;
 	again->on = a->on;
+	again->on.mode = a->mode;
 	again->form = a->form;
 	again->variant = a->variant;
 	again->anyway = a->anyway;
@@ -419,7 +422,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		changed = words;
 	} else if (ready && target_is_silent(a, again, m))
 		changed = "the server that it would go to no longer answers";
-	else if (ready && again->form != a->form) {
+	else if (ready && (again->form != a->form || again->mode != a->mode)) {
 		text_format(words, sizeof(words), "%s: open it again", again->instead);
 		changed = words;
 	} else if (ready && !same_command(a, again))
@@ -433,7 +436,12 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		/* A master that answers again can be asked for more. */
 		memcpy(a->sheet.forms, again->sheet.forms, sizeof(a->sheet.forms));
 		a->sheet.form_count = again->sheet.form_count;
+		memcpy(a->modes, again->modes, sizeof(a->modes));
+		a->sheet.form = again->sheet.form;
+		a->on.lists_all_modes = again->on.lists_all_modes;
 	}
+	if (again->stall_allowance_ms > a->stall_allowance_ms)
+		a->stall_allowance_ms = again->stall_allowance_ms;
 	memcpy(a->worse, again->worse, sizeof(a->worse));
 	action_free(again);
 	return ready && changed == NULL;
@@ -463,12 +471,52 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 	return false;
 }
 
+/* A failover of somebody else ends the dialog for good, even if it is aborted. */
+static bool obstacle_may_end(const struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	return a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE && g != NULL &&
+	       a->may.state != MAY_NO && model_node_resolve(m, g->master_id) == a->old_master_id &&
+	       !group_failover_running(m, g, now_ms);
+}
+
+/* Unblocks the dialog, with the same mode and candidate, once all that it has shown holds again. */
+static void try_to_resume(struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct sheet *blocked = mem_alloc(sizeof(*blocked));
+	*blocked = a->sheet;
+	a->may_resume = obstacle_may_end(a, m, now_ms);
+	if (a->may_resume && action_still_holds(a, m, "", now_ms)) {
+		a->sheet.state = SHEET_CONFIRM;
+		a->sheet.outcome[0] = '\0';
+		a->may_resume = false;
+	} else {
+		a->sheet = *blocked;
+	}
+	free(blocked);
+}
+
+/* True if the dialog has been blocked since it opened during a stall, which is now over. */
+static bool has_outlasted_stall(const struct action *a, const struct model *m, int64_t now_ms)
+{
+	return a->opened_in_stall && a->blocked[0] != '\0' && !failover_awaits_master(a, m) &&
+	       obstacle_may_end(a, m, now_ms);
+}
+
 void action_watch(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (a->sheet.is_check)
 		a->kind->brief(a, m, now_ms);
-	if (!a->kind->live || a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
+	if (has_outlasted_stall(a, m, now_ms))
+		take_form(a, m, 0, now_ms);
+	if (a->may_resume)
+		try_to_resume(a, m, now_ms);
+	if (!a->kind->live || a->sheet.state != SHEET_CONFIRM)
 		return;
+	if (!action_still_holds(a, m, "", now_ms)) {
+		a->may_resume = obstacle_may_end(a, m, now_ms);
+		return;
+	}
 	a->sheet.line_count = 0;
 	brief(a, m, now_ms);
 }
@@ -503,6 +551,7 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 	    !a->kind->next_candidate(a, m, backwards, &node_id))
 		return false;
 	a->on.node_id = node_id;
+	a->on.mode = switchover_is_direct(a) ? a->mode : FAILOVER_ANY;
 	take_form(a, m, 0, now_ms);
 	return true;
 }
@@ -510,9 +559,10 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 bool action_choose(struct action *a, const struct model *m, size_t form, int64_t now_ms)
 {
 	bool open = accepts_choice(a, m, now_ms);
-	if (a->stage != ACTION_NONE || form >= a->sheet.form_count || form == a->form || !open)
+	if (a->stage != ACTION_NONE || form >= a->sheet.form_count || form == a->sheet.form || !open)
 		return false;
-	take_form(a, m, form, now_ms);
+	a->on.mode = a->modes[form];
+	take_form(a, m, 0, now_ms);
 	return true;
 }
 
@@ -542,6 +592,7 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
 	bool in_time = a->stage == ACTION_NONE || (a->by_commands && a->command_count == 0 && (a->suspended || !a->switchover));
 	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time ?
 			   a->kind->ask(a, m, a->may.questions, &node_id, argv) : 0;
+	a->may.is_deferred = false;
 	if (argc == 0)
 		return 0;
 	a->may = (struct action_may){ .state = MAY_ASKED, .node_id = node_id, .questions = a->may.questions + 1 };
@@ -580,8 +631,10 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 	memcpy(lacks, a->may.lacks, sizeof(lacks));
 	if (a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
 		return false;
+	a->on.mode = FAILOVER_ANY;
 	take_form(a, m, a->simple_form, now_ms);
 	memcpy(a->instead, why, sizeof(a->instead));
+	a->lacks_permission = true;
 	if (a->sheet.state == SHEET_CONFIRM)
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
 			    "not the usual command: the user lacks %s", lacks);
@@ -604,6 +657,11 @@ bool action_asked(struct action *a, enum answer answer, enum server_error error,
 	if (text == NULL || text[0] == '\0')
 		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
 	a->may.at_ms = now_ms;
+	if (answer != ANSWER_OK && answer != ANSWER_REFUSED && a->kind == &action_failover && a->on.is_attended &&
+	    a->may.node_id == a->old_master_id) {
+		a->may = (struct action_may){ .is_deferred = true, .questions = a->may.questions - 1 };
+		return false;
+	}
 	if (a->kind->heard != NULL && a->kind->heard(a, answer, text, now_ms)) {
 		a->may.state = MAY_YES;
 		return false;

@@ -38,6 +38,17 @@ enum step_intent {
 	INTENT_LAST_BACKUP,  /* pause writes first */
 };
 
+/* The modes of :failover, from the safest to the most dangerous. */
+enum failover_mode {
+	FAILOVER_ANY,
+	FAILOVER_GRACEFUL,
+	FAILOVER_COORDINATED,
+	FAILOVER_DIRECT,
+	FAILOVER_FORCE,
+	FAILOVER_IMMEDIATE,
+	FAILOVER_TAKEOVER,
+};
+
 struct action_context {       /* what it acts on, fixed when the sheet opens */
 	uint32_t deployment_id, group_id;
 	uint32_t node_id;     /* the selected node; 0: the group as such */
@@ -47,6 +58,10 @@ struct action_context {       /* what it acts on, fixed when the sheet opens */
 		uint32_t kind, node_id, target_id; /* as in analysis/plan/plan.h */
 		uint32_t problem, value;           /* PLAN_FIX: its kind, and the advised setting or 0 */
 	} step;
+	bool is_attended;        /* an operator reads the dialog; false for scripts and drains */
+	enum failover_mode mode; /* the requested mode */
+	bool lists_all_modes;    /* the usual modes have been in doubt */
+	unsigned failed_modes;   /* one bit for each mode that failed in the preceding dialogs */
 };
 
 /* What a node was when the sheet opened. An id alone is not enough: a moving address (a virtual IP, a
@@ -73,6 +88,7 @@ enum may { MAY_UNASKED, MAY_ASKED, MAY_YES, MAY_NO, MAY_UNKNOWN };
 /* Whether our user may do it, by the server's word since the sheet opened. */
 struct action_may {
 	enum may state;
+	bool is_deferred;     /* the next check waits until the master answers again */
 	size_t questions;     /* so many were asked */
 	uint32_t node_id;     /* who was asked */
 	int64_t at_ms;        /* of the answer */
@@ -176,11 +192,12 @@ struct action {
 	const struct action_kind *kind;
 	struct action_context on;
 	enum action_stage stage;
-	size_t form;                    /* of the command, as chosen: index of sheet.forms; 0 the usual. prepare
-					 * takes another where that is not possible */
+	size_t form;                    /* enum failover_form; prepare takes another where that is not possible */
 	int variant;                    /* the kind's own name for that form, from 1: a sheet keeps it, though
 					 * the list of forms may be another one by now */
 	/* set by prepare */
+	enum failover_mode mode, modes[SHEET_FORMS_MAX]; /* the chosen mode, and those of sheet.forms */
+	int64_t stall_allowance_ms;     /* extends each wait for a master that has stalled recently; else 0 */
 	uint32_t target_ids[ACTION_TARGETS_MAX]; /* nodes that the command goes to */
 	size_t target_count;
 	char whom[WITH_ADDRESSES(1, 96)]; /* them in words; "" made of target_ids */
@@ -218,8 +235,12 @@ struct action {
 	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
 	enum busy_cost offered_cost, accepted_cost;
 	bool failed_preflight;          /* it was confirmed, but nothing was sent */
+	bool has_rival;                 /* the preflight has found another operator */
+	bool opened_in_stall;
+	bool may_resume;                /* what has blocked the open dialog may end */
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
 	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
+	bool lacks_permission;          /* for the usual form, so it has taken the simple one */
 	char instead[SENTENCE_BYTES]; /* why it has not the form that was chosen */
 	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
 	bool anyway;                    /* the operator wants it all the same */

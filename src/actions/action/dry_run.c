@@ -173,5 +173,6 @@ enum advice_result dry_run_advice(const struct advice_query *q, void *session)
 		return try_drain(q, s);
 	if (strcmp(q->action, ADVICE_GIVE_BACK) == 0)
 		return s->is_read_only ? ADVICE_NOT_HERE : ADVICE_ACCEPTED;
+	on.is_attended = true;
 	return kind ? try_action(q, s, kind, &on) : ADVICE_REFUSED;
 }

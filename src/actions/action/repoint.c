@@ -56,20 +56,12 @@ static uint64_t fingerprint_of(const struct repoint_plan *p)
 	return hash;
 }
 
-/* A hello needs a sender. A Sentinel without peers gets its own port, and is reset later. */
 static bool write_hello(const struct repoint *r, const struct model *m, const struct group *g,
 			uint32_t sentinel_id, char out[static NAME_BYTES])
 {
-	const struct node *n = model_node(m, sentinel_id),
-			  *master = model_node(m, r->plan.master_id);
-	long long epoch = r->plan.epoch;
-
-	if (!r->is_alone)
-		return repoint_hello(m, g, &r->plan, sentinel_id, out);
-	return n && g && !group_name_was_cleaned(g) && !strpbrk(g->name, ",*?[\\") &&
-	       snprintf(out, NAME_BYTES, "127.0.0.1,%u,%040d,%lld,%s,%s,%u,%lld", n->addr.port, 0,
-			epoch, g->name, master->addr.host, master->addr.port,
-			epoch) < (int)NAME_BYTES;
+	if (r->is_alone)
+		return repoint_lone_hello(m, g, &r->plan, sentinel_id, out);
+	return repoint_hello(m, g, &r->plan, sentinel_id, out);
 }
 
 static void complete_plan(struct repoint *r, const struct model *m, const struct group *g)

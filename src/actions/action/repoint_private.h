@@ -5,9 +5,6 @@
 #include "actions/action/action.h"
 #include "analysis/sentinel/repoint_plan.h"
 
-#define HELLO_CHANNEL "__sentinel__:hello"
-#define HELLO_PROBE   "redoubt-asks-permission" /* a Sentinel ignores a malformed hello */
-
 enum repoint_step {
 	REPOINT_PROBE,
 	REPOINT_PROMOTE,

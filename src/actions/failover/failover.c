@@ -12,6 +12,7 @@
 #include "analysis/state/server_state.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/access.h"
+#include "actions/switchover/direct_switchover.h"
 
 bool failover_node_is_up(const struct node *n)
 {
@@ -78,15 +79,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		text_format(a->subject, sizeof(a->subject), "%s", g->name);
 		return false;
 	}
-	bool ready = d->kind == KIND_SENTINEL ? failover_prepare_sentinel(a, m, g) :
-		     d->kind == KIND_CLUSTER  ? failover_prepare_cluster(a, m, g, now_ms) :
-						failover_prepare_plain(a, m, g, now_ms);
-	ready = ready && failover_successor_fits(a, m, g);
+	bool ready = failover_prepare_mode(a, m, g, now_ms);
 	if (ready && a->on.step.intent != INTENT_NONE && a->on.node_id == a->on.step.node_id && a->candidate_id != 0 &&
 	    a->candidate_id != a->on.node_id)
 		ready = action_block(a, "a failover cannot promote the server that the plan chose");
-	a->sheet.form = a->form;
-	a->needs_dialog = switchover_is_graceful(a);
+	a->needs_dialog = switchover_is_graceful(a) || switchover_is_direct(a);
 	const struct node *selected = model_node(m, a->on.node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (!ready && selected != NULL && node_rejects_login(selected))
@@ -120,14 +117,17 @@ static bool predicts_error(const struct action *a, const struct model *m, int64_
 /* SENTINEL FAILOVER is only one step of a graceful switchover, and loses writes if it is sent alone. */
 static void preview(const struct action *a, struct menu_entry *out)
 {
-	if (!switchover_is_sentinel(a))
+	if (!switchover_is_sentinel(a) && !switchover_is_direct(a))
 		return;
-	text_format(out->command, sizeof(out->command), "a graceful switchover of %s", a->subject);
-	text_format(out->target, sizeof(out->target), "the master, its replicas and one Sentinel");
+	text_format(out->command, sizeof(out->command), "a %s switchover of %s", failover_mode_name(a->mode), a->subject);
+	text_format(out->target, sizeof(out->target), "%s",
+		    switchover_is_direct(a) ? "all servers of the group" : "the master, its replicas and one Sentinel");
 }
 
 static bool command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out)
 {
+	if (switchover_is_direct(a))
+		return direct_switchover_command_at(a, index, out);
 	if (index == 0)
 		return action_main_command(a, a->target_ids[0], out);
 	return switchover_is_standalone(a) && standalone_follow_up_at(a, m, index - 1, out);

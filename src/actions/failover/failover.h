@@ -9,14 +9,16 @@
 #include "analysis/failover/forecast.h"
 #include "analysis/failover/promotion_plan.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/failover/master_contact.h"
 
 /* replication.c: FAILOVER without TIMEOUT pauses writes for as long as it takes. */
 #define FAILOVER_PLAIN_TIMEOUT_TEXT "10000"
 #define FAILOVER_PLAIN_TIMEOUT_MS   10000
 #define FAILOVER_GRACE_MS           5000
 #define FAILOVER_STILL_WRITES       "but the old master still accepts writes that WILL BE LOST"
+#define FAILOVER_CUT_OFF            "%s is cut off from the master, and cannot get its latest writes"
 
-/* Index of sheet.forms; 0 is what a sheet opens with. */
+/* The variants of the usual modes. */
 enum failover_form {
 	/* Under Sentinels. */
 	FORM_SAFE = 0,        /* the switchover that loses nothing, sentinel_switchover.h */
@@ -47,8 +49,26 @@ enum role failover_reported_role(const struct model *m, const struct node *n, in
 /* As the server said it; what it did not say is no number. */
 const char *failover_exact(int64_t value, char *out);
 
+/* --- failover_modes.c --- */
+/* Lists the modes, and prepares the requested one, or else the safest that can work. */
+bool failover_prepare_mode(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+const char *failover_mode_name(enum failover_mode mode);
+void failover_offer_mode(struct action *a, enum failover_mode mode);
+bool failover_offers(const struct action *a, enum failover_mode mode);
+/* After a failure, or a change that blocked the dialog: finds the safest untried mode that can work. */
+bool failover_next_mode(const struct action *a, const struct model *m, int64_t now_ms, struct action_context *on);
+/* Returns the hint for Tab in a dialog that is blocked or has failed, or NULL. */
+const char *failover_keys(const struct action *a, const struct model *m, int64_t now_ms);
+/* True if the master is stalled, and the action will use its next reply. */
+bool failover_awaits_master(const struct action *a, const struct model *m);
+bool failover_can_demote(const struct model *m, const struct node *master);
+/* True if clients cannot write, so that no wait for a shorter pause helps them. */
+bool failover_writes_fail(const struct action *a, const struct model *m);
+
 /* --- failover_sentinel.c, failover_cluster.c, failover_plain.c --- */
 bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g);
+/* True if the Sentinel reaches that replica; for chosen_id 0, any replica. */
+bool failover_sentinel_reaches(const struct model *m, const struct group *g, const struct node *sentinel, uint32_t chosen_id);
 bool failover_prepare_cluster(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms);
 enum cluster_failover_mode failover_cluster_form(const struct action *a);

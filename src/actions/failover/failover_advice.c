@@ -73,8 +73,9 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 			       struct sheet_summary *s)
 {
 	const struct action *a = t->a;
-	bool has_graceful = a->sheet.form_count > 1 && !a->instead[0] && !a->worse[0] &&
-			    failover_cluster_form(a) != CLUSTER_TAKEOVER;
+	bool has_graceful = failover_offers(a, FAILOVER_GRACEFUL) &&
+			    !replica_is_cut_off(t->m, t->candidate) && !a->instead[0] &&
+			    !a->worse[0] && failover_cluster_form(a) != CLUSTER_TAKEOVER;
 
 	if (t->is_blocked || !t->candidate)
 		ADVISE(s, WARNING, "FIX FIRST: see the reason below; the master is unchanged");
@@ -84,6 +85,13 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 	else if (t->is_rescue)
 		ADVISE(s, CRITICAL,
 		       "ACT NOW: the master restarted empty; a replica still has the data");
+	else if (t->is_graceful && a->stall_allowance_ms > 0 && !t->candidate_lags)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: the master stalls; the switchover waits for its replies");
+	else if (a->mode == FAILOVER_IMMEDIATE && !has_graceful &&
+		 failover_offers(a, FAILOVER_FORCE))
+		ADVISE(s, WARNING,
+		       "NOT ADVISED: FORCE demotes the master first, and loses less (Tab)");
 	else if (h->promotes && h->health == HEALTH_CRITICAL)
 		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
 	else if (node_says_replica(t->master))
@@ -127,6 +135,10 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 	else if (t->master_loads)
 		ADVISE(s, WARNING, "CHECK FIRST: the master is loading; %s",
 		       h.todo[0] ? h.todo : "a replica that has the data can replace it");
+	else if (master_runs_script(t->master) && !t->is_blocked && t->d->kind != KIND_SENTINEL)
+		ADVISE(s, CRITICAL,
+		       "%s: a script blocks the master, and no automatic failover starts",
+		       h.promotes ? "ACT NOW" : "CHECK FIRST");
 	else if (t->master_serves)
 		advise_with_master(t, &h, s);
 	else

@@ -22,6 +22,7 @@
 #include "actions/switchover/standalone_switchover.h"
 #include "base/port.h"
 #include "base/units.h"
+#include "actions/switchover/direct_switchover.h"
 
 #define ASK_NAME "redoubt-asks-permission"
 
@@ -58,6 +59,8 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 	char name[NAME_BYTES];
 	if (d == NULL)
 		return 0;
+	if (switchover_is_direct(a))
+		return direct_switchover_permission_check(a, m, questions, node_id, argv);
 	if (switchover_is_standalone(a))
 		return has_acl(n, d->kind) ? standalone_switchover_permission_check(a, questions, ASK_NAME, node_id, argv) : 0;
 	if (a->by_commands && d->kind == KIND_CLUSTER) /* it was confirmed */

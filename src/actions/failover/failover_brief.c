@@ -9,6 +9,8 @@
 #include "analysis/cluster/open_slots.h"
 #include "model/majority.h"
 #include "analysis/failover/readiness_votes.h"
+#include "analysis/health/availability.h"
+#include "model/clients/clients.h"
 
 #define SENTINELS_LISTED 9
 
@@ -40,7 +42,7 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 		else
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
-	if (kind == KIND_SENTINEL && r.verdict > READY_UNKNOWN && a->form != FORM_COORDINATED)
+	if (kind == KIND_SENTINEL && r.verdict > READY_UNKNOWN && a->form != FORM_COORDINATED && !switchover_is_direct(a))
 		sheet_line_add(&a->sheet, HEALTH_OK, "manual",
 			       "works without a quorum: the Sentinel that gets the command leads it");
 }
@@ -149,13 +151,30 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 {
 	const struct node *master = model_node(m, g->master_id);
 	char why[SENTENCE_BYTES];
+	if (!a->lacks_permission && sentinel_switchover_possible(a, m, g, why, sizeof(why)))
+		return;
 	if (a->instead[0] == '\0' || switchover_is_standalone(a) || !failover_node_serves(m, master))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "graceful mode", "%s", a->instead);
-	if (sentinel_switchover_possible(m, g, why, sizeof(why)))
+	if (a->lacks_permission)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "it needs %s on each data node, and to choose "
 				"the replica %s",
 			       SWITCHOVER_PERMISSIONS, SWITCHOVER_CHOICE_PERMISSIONS);
+}
+
+/* From 7.0 on, a replica that cannot save panics at its master's first write (server.c:processCommand). */
+static void brief_sick_master(struct action *a, const struct model *m, const struct group *g)
+{
+	const struct node *old = model_node(m, a->old_master_id);
+	struct availability writes;
+	availability_of_writes_undated(m, g, &writes);
+	if (old == NULL)
+		return;
+	if (writes.why == DENIED_DISK && node_version_from(old, 7, 0))
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master",
+			       "EXITS as a replica while it cannot save, unless it has replica-ignore-disk-write-errors yes");
+	if (master_runs_script(old) && node_script(old)->kind != SCRIPT_OTHER && !node_script(old)->is_unkillable)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "script", "if it has not written, :stop-script ends it without loss");
 }
 
 void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
@@ -175,6 +194,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 		brief_ready(a, m, g, d->kind, now_ms);
 	if (d->kind == KIND_SENTINEL)
 		brief_no_safe_form(a, m, g);
+	brief_sick_master(a, m, g);
 	endpoint_warn_of_delay(&a->sheet, m, g);
 	failover_brief_load(a, m, g, now_ms);
 	failover_brief_permission(a, m, now_ms);

@@ -13,6 +13,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/address.h"
 #include "analysis/state/server_state.h"
+#include "actions/switchover/direct_switchover.h"
 
 #define REPLICAS_LISTED 12
 
@@ -126,7 +127,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (chosen == NULL)
 		return; /* blocked for that */
-	if (kind == KIND_SENTINEL && !sentinel_switchover_is_planned(a))
+	if (switchover_is_sentinel(a) && !sentinel_switchover_is_planned(a))
 		return; /* likewise */
 	const char *why = picked ? "selected by you" : ranking_explain(m, g, chosen);
 	if (kind == KIND_CLUSTER)
@@ -353,11 +354,14 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	expect_candidate(a, m, g, &f, candidate, now_ms);
 	say_versions(a, m, g, &f, candidate);
 	const struct node *master = model_node(m, g->master_id);
-	bool answers = failover_node_serves(m, master), writes = writes_go_on(a, m, kind);
+	bool answers = failover_node_serves(m, master) || failover_awaits_master(a, m);
+	bool writes = writes_go_on(a, m, kind);
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	a->risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);
-	if (switchover_is_standalone(a))
+	if (switchover_is_direct(a))
+		direct_switchover_describe(a, m);
+	else if (switchover_is_standalone(a))
 		standalone_switchover_describe(a, m, now_ms);
 	else if (kind == KIND_REPLICATION || rescue) {
 		/* blocked: nothing is promised; or it was said first */
@@ -375,7 +379,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	else if (kind == KIND_SENTINEL && failover_is_at_once(a))
 		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
 			       "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master accepts them until the "
-			       "Sentinels demote it%s", a->sheet.form_count > 0 && a->instead[0] == '\0' &&
+			       "Sentinels demote it%s", failover_offers(a, FAILOVER_GRACEFUL) && a->instead[0] == '\0' &&
 						       a->worse[0] == '\0' ? ". "
 			       "Graceful mode loses none (Tab)" : "");
 	/* What the others need is nothing against that. */

@@ -107,6 +107,13 @@ const struct node *failover_best_listed(const struct model *m, const struct grou
 	return best;
 }
 
+/* The Sentinel needs up to 10 s to read a new replica-priority. */
+static bool is_worth_steering(const struct action *a, const struct model *m,
+			      enum ranking_key reason)
+{
+	return reason != RANK_TIE && (reason != RANK_DISTANCE || !failover_writes_fail(a, m));
+}
+
 const struct node *failover_preferred_replica(const struct action *a, const struct model *m,
 					      const struct group *g)
 {
@@ -118,8 +125,9 @@ const struct node *failover_preferred_replica(const struct action *a, const stru
 	const struct node *best = f.more == 0 ? failover_best_listed(m, g, &f) : NULL;
 
 	for (size_t i = 0; best && node_answers(best) && i < candidates.count; i++)
-		if (ranking_reason(m, g, RANK_FOR_SWITCHOVER, best, candidates.nodes[i]) !=
-			RANK_TIE &&
+		if (is_worth_steering(
+			a, m,
+			ranking_reason(m, g, RANK_FOR_SWITCHOVER, best, candidates.nodes[i])) &&
 		    ranking_better(m, g, RANK_FOR_SWITCHOVER, best, candidates.nodes[i]) == best)
 			return best;
 	return NULL;
@@ -189,7 +197,8 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 	struct data_loss loss;
 	bool rejects_replicas = false;
 
-	if (!master_responds(m, g) || failover_is_rescue(m, g, &loss))
+	if ((!master_responds(m, g) && !failover_awaits_master(a, m)) ||
+	    failover_is_rescue(m, g, &loss))
 		return true;
 	a->worse[0] = '\0';
 	find_successors(a, m, g, &candidates);

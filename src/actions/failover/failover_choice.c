@@ -5,7 +5,7 @@
  * for that choice has forced the immediate mode, the operator can still undo the choice. */
 static bool sentinel_accepts_choice(const struct action *a, uint32_t selected)
 {
-	return a->form == FORM_SAFE || (a->sheet.form_count > 0 && a->instead[0] && selected != 0);
+	return a->form == FORM_SAFE || (a->lacks_permission && selected != 0);
 }
 
 static uint32_t selected_replica(const struct action *a, const struct model *m)
@@ -24,9 +24,11 @@ bool failover_next_candidate(const struct action *a, const struct model *m, bool
 
 	if (!g || g->member_count < 3 || model_node_resolve(m, g->master_id) != a->old_master_id)
 		return false;
-	if (g->view_count > 0 && !sentinel_accepts_choice(a, current))
+	bool sentinel_chooses = g->view_count > 0 && !switchover_is_direct(a);
+
+	if (sentinel_chooses && !sentinel_accepts_choice(a, current))
 		return false;
-	if (g->view_count > 0)
+	if (sentinel_chooses)
 		ids[count++] = 0; /* the Sentinel chooses */
 	else if (current == 0)
 		current = a->candidate_id;

@@ -41,14 +41,19 @@ static void offer_forms(struct action *a, enum cluster_failover_mode fits, bool 
 	struct sheet *s = &a->sheet;
 	bool is_second = fits == CLUSTER_TAKEOVER && master_works;
 	enum cluster_failover_mode forms[] = { is_second ? CLUSTER_SAFE : fits, is_second ? CLUSTER_TAKEOVER : CLUSTER_FORCE };
-	s->form_count = forms[0] == CLUSTER_SAFE ? 2 : 1;
-	for (size_t i = 0; i < s->form_count; i++)
-		s->forms[i] = forms[i] == CLUSTER_SAFE ? MODE_GRACEFUL : cluster_failover_mode_name(forms[i]);
+	static const enum failover_mode modes[] = {
+		[CLUSTER_SAFE] = FAILOVER_GRACEFUL, [CLUSTER_FORCE] = FAILOVER_FORCE, [CLUSTER_TAKEOVER] = FAILOVER_TAKEOVER };
+	failover_offer_mode(a, modes[forms[0]]);
+	if (forms[0] == CLUSTER_SAFE)
+		failover_offer_mode(a, modes[forms[1]]);
+	if (a->variant == 0 && s->form_count == 2 && a->on.mode == modes[forms[1]])
+		a->form = 1;
 	/* A sheet that is looked at again keeps its own, though another one would fit by now. */
 	size_t chosen = a->form < s->form_count ? a->form : 0;
 	if (a->variant == 0)
 		a->variant = 1 + (int)forms[chosen];
-	else if (forms[chosen] != failover_cluster_form(a))
+	a->mode = modes[failover_cluster_form(a)];
+	if (!failover_offers(a, a->mode))
 		s->form_count = 0;
 }
 
@@ -107,7 +112,8 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 				    endpoint_format(&master->addr, addr));
 	if (chosen == NULL)
 		return action_block(a, "no replica of this shard answers: start one");
-	enum cluster_failover_mode fits = cluster_failover_mode_for(m, g, chosen);
+	enum cluster_failover_mode fits = failover_awaits_master(a, m) ? cluster_failover_mode_after_stall(m, g, chosen) :
+									 cluster_failover_mode_for(m, g, chosen);
 	bool master_works = master != NULL && peer_report_is_up(m, master);
 	offer_forms(a, fits, master_works);
 	name_command(a, endpoint_format(&chosen->addr, addr));

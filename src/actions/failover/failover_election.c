@@ -145,12 +145,24 @@ static bool linked_from_start(const struct model *m, const struct node *n, int64
 				    llabs(linked_ms - n->phase.ended_ms) <= FIRST_LINK_MS));
 }
 
+/* The counters of MEET show that the statistics were not reset since the node joined. */
+static bool never_got_a_vote(const struct node *n, int64_t linked_ms)
+{
+	const struct cluster_info_facts *f = &n->cluster_info;
+
+	return n->cluster_info_at_ms > linked_ms && f->votes_received <= 0 &&
+	       (f->meets_sent > 0 || f->meets_received > 0);
+}
+
 /* Returns when n can be elected again, or 0. A restart resets its own timer, but not the voters'. */
 static int64_t electable_ms(const struct model *m, const struct node *n, int64_t linked_ms,
 			    int64_t timeout_ms)
 {
 	int64_t seen_ms = promoted_ms(m, n);
 
+	/* Every voter learns its new role from a ping, within half of the node timeout. */
+	if (seen_ms == 0 && never_got_a_vote(n, linked_ms) && !linked_from_start(m, n, linked_ms))
+		return linked_ms + timeout_ms / 2;
 	if (!linked_from_start(m, n, linked_ms))
 		return (seen_ms != 0 && seen_ms < linked_ms ? seen_ms : linked_ms) +
 		       election_cooldown_ms(m, n, timeout_ms);

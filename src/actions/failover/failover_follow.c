@@ -8,6 +8,7 @@
 #include "actions/switchover/standalone_switchover.h"
 #include "model/phase.h"
 #include "analysis/state/server_state.h"
+#include "actions/switchover/direct_switchover.h"
 
 #define MISSING_MAX 64 /* replicas that are named or counted as not linked yet */
 
@@ -194,6 +195,10 @@ static void end_without_group(struct action *a, const struct model *m)
 
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
+	if (switchover_is_direct(a)) {
+		direct_switchover_follow(a, m, now_ms);
+		return;
+	}
 	if (switchover_is_standalone(a)) {
 		standalone_switchover_follow(a, m, now_ms);
 		return;

@@ -10,7 +10,12 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 	struct promotion_plan t;
 	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
-	promotion_plan_of(m, g, a->on.node_id, now_ms, &t);
+	if (failover_awaits_master(a, m))
+		promotion_plan_after_stall(m, g, a->on.node_id, now_ms, &t);
+	else
+		promotion_plan_of(m, g, a->on.node_id, now_ms, &t);
+	bool needs_master = t.method == PROMOTION_SWITCHOVER || t.method == PROMOTION_IMPOSSIBLE;
+	a->mode = needs_master ? FAILOVER_GRACEFUL : FAILOVER_IMMEDIATE;
 	a->sheet.confirm_what = t.method == PROMOTION_MASTER_DEAD	   ? "the dead master" :
 				t.method == PROMOTION_NO_MASTER ? "the node that becomes master again" :
 				t.method == PROMOTION_MASTER_EMPTY  ? "the master that came back empty" :

@@ -12,6 +12,7 @@
 #include "analysis/reach/partial_view.h"
 #include "model/majority.h"
 #include "analysis/health/liveness.h"
+#include "actions/switchover/sentinel_switchover.h"
 
 /* A candidate lags if it lacks more than this many bytes, and this many seconds of writes. */
 #define LAG_BYTES   65536
@@ -19,6 +20,8 @@
 
 static bool is_graceful(const struct action *a, const struct deployment *d)
 {
+	if (switchover_is_direct(a))
+		return !a->loses_writes;
 	if (d->kind == KIND_SENTINEL)
 		return !failover_is_at_once(a);
 	return switchover_is_graceful(a);
@@ -80,6 +83,12 @@ static void set_loss(const struct failover_situation *t, struct sheet_summary *s
 		set_lossless(t->a, s);
 	else if (t->candidate_is_empty)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEYS: the candidate is empty");
+	else if (switchover_is_direct(t->a))
+		set_unreplicated_loss(t, s);
+	else if (replica_is_cut_off(t->m, t->candidate))
+		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL,
+			    "ALL WRITES to the old master since the replica was cut off, until it "
+			    "is demoted");
 	else if (t->master_serves)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL,
 			    "unreplicated writes, and ALL WRITES to the old master until %s",
@@ -106,9 +115,14 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 			   : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
 							 : "";
 
-	if (t->is_graceful && t->master_serves && a->effect.pause_ms > 0)
+	if (t->is_graceful && t->master_serves && a->stall_allowance_ms > 0)
+		text_format(writes, sizeof(writes),
+			    "writes pause, for seconds if the master stalls");
+	else if (t->is_graceful && t->master_serves && a->effect.pause_ms > 0)
 		text_format(writes, sizeof(writes), "writes pause for about %.1f s",
 			    (double)a->effect.pause_ms / 1000.);
+	else if (switchover_is_direct(a) && a->mode == FAILOVER_FORCE)
+		text_format(writes, sizeof(writes), "writes get READONLY until the promotion");
 	else if (t->master_serves && !node_says_replica(t->master))
 		text_format(writes, sizeof(writes), "%s",
 			    t->is_graceful ? "writes pause until the replica is in sync"
@@ -118,7 +132,8 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 	summary_set(s, SUMMARY_CLIENTS, must_repoint || has_endpoint ? HEALTH_WARNING : HEALTH_OK,
 		    "%s%s", writes, then);
 	if (switchover_is_sentinel(a))
-		summary_set(s, SUMMARY_START, HEALTH_OK, "within 10 s; writes continue until then");
+		summary_set(s, SUMMARY_START, HEALTH_OK, "%s",
+			    sentinel_switchover_start_text(a, t->m));
 }
 
 /* --- checks --- */
@@ -195,6 +210,7 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 			failover_next_candidate(a, t->m, false, &next);
 	if (t->is_blocked) {
 		text_format(s->to, sizeof(s->to), "no promotion");
+		s->can_choose &= t->master_serves || selected != NULL || a->candidate_id != 0;
 		how = s->can_choose ? "try another replica" : "";
 	} else if (!t->candidate) {
 		text_format(s->to, sizeof(s->to), "no eligible replica is known");
@@ -261,7 +277,8 @@ static void assess(struct failover_situation *t)
 	struct data_loss loss;
 
 	readiness_of(t->m, t->g, t->now_ms, &t->ready);
-	t->master_serves = failover_node_serves(t->m, t->master);
+	t->master_is_stalled = failover_awaits_master(a, t->m);
+	t->master_serves = failover_node_serves(t->m, t->master) || t->master_is_stalled;
 	t->master_loads = t->master && server_state_of(t->m, t->master).phase == SERVER_LOADING;
 	t->is_elsewhere = failover_is_elsewhere(t->m, t->g, (char[SENTENCE_BYTES]){0});
 	t->is_rescue = failover_is_rescue(t->m, t->g, &loss);
@@ -271,6 +288,19 @@ static void assess(struct failover_situation *t)
 	    t->candidate && manual_failover_replica_is_empty(t->m, t->g, t->candidate);
 	t->candidate_lags = t->master && a->risk_bytes > LAG_BYTES &&
 			    (double)a->risk_bytes > LAG_SECONDS * t->master->repl_rate_bytes_s;
+}
+
+static const char *master_note(const struct failover_situation *t)
+{
+	if (t->is_replaced)
+		return "old master";
+	if (t->master_is_stalled)
+		return "master, stalled";
+	if (master_runs_script(t->master))
+		return "master, blocked";
+	if (t->master_serves)
+		return "master";
+	return t->master_loads ? "master, loading" : "master, no reply";
 }
 
 /* --- progress --- */
@@ -331,12 +361,7 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	}
 	assess(&t);
 	s->from_is_down = !t.master_serves;
-	format_node(t.master,
-		    t.is_replaced     ? "old master"
-		    : t.master_serves ? "master"
-		    : t.master_loads  ? "master, loading"
-				      : "master, no reply",
-		    s->from, sizeof(s->from));
+	format_node(t.master, master_note(&t), s->from, sizeof(s->from));
 	if (t.is_replaced || t.ready.running)
 		describe_other_failover(&t, s);
 	else

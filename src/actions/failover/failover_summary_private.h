@@ -14,7 +14,7 @@ struct failover_situation {
 	const struct node *master;    /* the master when the dialog opened; may be NULL */
 	const struct node *candidate; /* may be NULL */
 	struct readiness ready;
-	bool master_serves, master_loads;
+	bool master_serves, master_loads, master_is_stalled;
 	bool is_graceful;
 	bool is_rescue;   /* the master restarted empty, and a replica still has the data */
 	bool is_replaced; /* another node has become master since the dialog opened */

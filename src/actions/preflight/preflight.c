@@ -21,8 +21,8 @@ enum action_urgency preflight_urgency(const struct action *a, const struct model
 
 	if (a->kind != &action_failover)
 		return a->kind->urgency;
-	if (!g || !master || !node_answers(master) || server_was_loading(master) ||
-	    failover_is_rescue(m, g, &loss))
+	if (!g || !master || (!node_answers(master) && !failover_awaits_master(a, m)) ||
+	    server_was_loading(master) || failover_is_rescue(m, g, &loss))
 		return URGENCY_EMERGENCY;
 	if (switchover_is_graceful(a) || (g->view_count > 0 && a->form == FORM_COORDINATED))
 		return URGENCY_PLANNED;
@@ -78,7 +78,9 @@ report(const struct check *c, enum preflight_verdict verdict, const char *fmt, .
 {
 	va_list ap;
 
-	if (verdict <= c->result->verdict || (verdict == PREFLIGHT_DELAY && c->a->accepted_cost))
+	if (verdict <= c->result->verdict)
+		return false;
+	if (verdict == PREFLIGHT_DELAY && (c->a->accepted_cost || failover_writes_fail(c->a, c->m)))
 		return false;
 	*c->result = (struct preflight_result){
 	    .verdict = verdict,
@@ -149,6 +151,10 @@ static void check_logins(const struct check *c)
 		const struct node *n = model_node(c->m, s->id);
 
 		if (!n || !s->login_error)
+			continue;
+		/* A cluster's replica makes its master pause over the cluster bus. */
+		if (c->a->on.is_attended && n->member && is_node(c, n, c->a->old_master_id) &&
+		    master_lacks_connections(n))
 			continue;
 		bool is_essential = is_node(c, n, c->a->old_master_id) ||
 				    is_node(c, n, c->a->candidate_id) ||

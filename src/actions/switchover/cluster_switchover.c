@@ -91,7 +91,7 @@ static const struct node *eligible_master(const struct action *a, const struct m
 	const struct node *master = model_node(m, a->old_master_id);
 
 	*why = NULL;
-	if (!master || !node_answers(master) || !a->switchover)
+	if (!master || !a->switchover || (!node_answers(master) && !failover_awaits_master(a, m)))
 		return NULL;
 	if (!has_reliable_unpause(master))
 		*why = "Redis before 6.2.6 may not end a pause of writes";

@@ -5,6 +5,7 @@
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 #include "analysis/state/server_state.h"
+#include "actions/failover/failover.h"
 
 #define PAUSE_BASE_MS     470 /* time for the Sentinel to promote the replica and poll it again */
 #define PAUSE_ROUND_TRIPS 4
@@ -64,6 +65,18 @@ static void describe_fence(struct action *a, const struct model *m)
 		    a->effect.loss_condition);
 }
 
+const char *sentinel_switchover_start_text(const struct action *a, const struct model *m)
+{
+	const struct priority_plan *target = &a->switchover->sentinel->target;
+	const struct group *g = model_group(m, a->on.group_id);
+
+	if (sentinel_timing_is_useful(a, m))
+		return "within 10 s; writes continue until then";
+	if (target->count > 0 || (target->id == 0 && failover_preferred_replica(a, m, g)))
+		return "within 10 s, when the Sentinel knows the candidate";
+	return a->stall_allowance_ms > 0 ? "with the master's next replies" : "immediately";
+}
+
 void sentinel_switchover_describe(struct action *a, const struct model *m)
 {
 	const struct sentinel_switchover *s = a->switchover->sentinel;
@@ -80,7 +93,7 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 	describe_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and query the Sentinels again");
-	sheet_line_add(&a->sheet, HEALTH_OK, "start", "within 10 s; writes continue until then");
+	sheet_line_add(&a->sheet, HEALTH_OK, "start", "%s", sentinel_switchover_start_text(a, m));
 	first = a->sheet.line_count;
 	describe_priorities(a, m, false);
 	describe_stage(a, m, SWITCH_PAUSE, "");

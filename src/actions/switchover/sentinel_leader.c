@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "actions/switchover/sentinel_switchover_private.h"
+#include "actions/failover/failover.h"
 
 #define MONITORING_IDLE_S 2 /* a client that polls this often is a monitoring tool */
 
@@ -114,6 +115,7 @@ void sentinel_leader_choose(struct action *a, const struct model *m, const struc
 
 		if (dependent_clients(s, l) < dependent_clients(s, best) && v != NULL &&
 		    may_lead(a, m, g, v) &&
+		    failover_sentinel_reaches(m, g, model_node(m, l->id), s->target.id) &&
 		    (s->target.count == 0 || sentinel_priority_is_seen_by(m, g, v, &s->target)))
 			best = l;
 	}

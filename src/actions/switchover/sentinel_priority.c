@@ -254,7 +254,8 @@ void sentinel_priority_choose(struct action *a, const struct model *m, const str
 	const struct node *best = failover_best_listed(m, g, &f);
 
 	if (s->target.id != 0 || v == NULL || best == NULL || !f.known || f.count < 2 ||
-	    (preferred == NULL && !polls_are_staggered(m, g, v, &s->target)))
+	    (preferred == NULL &&
+	     !(sentinel_timing_is_useful(a, m) && polls_are_staggered(m, g, v, &s->target))))
 		return;
 	t.id = best->id;
 	if (priorities_are_stable(a, m, &f) && sentinel_accepts(a, m, best, &f) &&

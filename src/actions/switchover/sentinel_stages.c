@@ -68,7 +68,8 @@ static void wait_until_seen(struct action *a, const struct model *m, const struc
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until the Sentinel has read the new replica-priority (10 s at "
-			 "most); writes go on");
+			 "most)%s",
+			 failover_writes_fail(a, m) ? "" : "; writes go on");
 }
 
 /*
@@ -215,7 +216,7 @@ static void wait_until_armed(struct action *a, const struct model *m, const stru
 				 "nothing was changed: the pause of writes ended too early");
 	else if (is_armed(a))
 		start_failover(a, m, g, now_ms);
-	else if (now_ms - s->run.since_ms > ARM_MS)
+	else if (now_ms - s->run.since_ms > ARM_MS + a->stall_allowance_ms)
 		switchover_abort(a, now_ms,
 				 "nothing was changed: the master did not answer in time");
 }
@@ -234,7 +235,7 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 		 (find_lagging_candidate(a, m, g, now_ms, &count) == NULL && count > 0)) {
 		record_synced_replicas(s, m, g);
 		arm(a, m, g, now_ms);
-	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS &&
+	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS + a->stall_allowance_ms &&
 		   !abort_if_group_changed(a, m, g, now_ms))
 		switchover_abort(a, now_ms, "nothing was changed: %s",
 				 s->run.offset != FACT_UNKNOWN

@@ -23,15 +23,20 @@ static int64_t pause_limit(const struct group *g)
 	return down_after_ms / 2 < PAUSE_MIN_MS ? PAUSE_MIN_MS : down_after_ms / 2;
 }
 
-bool sentinel_switchover_possible(const struct model *m, const struct group *g, char *why,
-				  size_t size)
+bool sentinel_switchover_possible(const struct action *a, const struct model *m,
+				  const struct group *g, char *why, size_t size)
 {
 	const struct node *master = model_node(m, g->master_id);
+	bool is_stalled = failover_awaits_master(a, m);
 
 	why[0] = '\0';
+	if (is_stalled && master->info_at_ms == 0)
+		return true; /* the dialog waits for its version */
 	if (node_is_hidden(master))
 		access_describe(m, model_deployment(m, g->deployment_id), why, size);
-	else if (!failover_node_is_up(master) || !node_says_master(master))
+	else if (master_runs_script(master))
+		snprintf(why, size, "a script blocks the master");
+	else if (!is_stalled && (!failover_node_is_up(master) || !node_says_master(master)))
 		snprintf(why, size, "the master does not answer");
 	else if (server_was_loading(master))
 		snprintf(why, size, "the master loads its data, and accepts no writes");

@@ -56,8 +56,8 @@
 
 /* True if the group allows a graceful switchover now. Otherwise writes the reason to `why`, such as
  * "the master does not answer". */
-bool sentinel_switchover_possible(const struct model *m, const struct group *g, char *why,
-				  size_t size);
+bool sentinel_switchover_possible(const struct action *a, const struct model *m,
+				  const struct group *g, char *why, size_t size);
 /* Plans the switchover, and stores the plan in a->switchover. The caller must have set the old master and
  * the Sentinel that will get SENTINEL FAILOVER. If the operator selected a replica that cannot be
  * promoted, blocks the action and returns false. */
@@ -121,5 +121,7 @@ int64_t sentinel_switchover_waited_ms(const struct action *a);
  * false if a loss of writes cannot be ruled out. */
 bool sentinel_switchover_format_outcome(struct action *a, const struct model *m, char *out,
 					size_t size);
+/* Returns when the write pause will start, for the dialog. */
+const char *sentinel_switchover_start_text(const struct action *a, const struct model *m);
 
 #endif

@@ -297,5 +297,7 @@ void sentinel_priority_command(const struct priority_change *c, int64_t priority
  * are restored. */
 void sentinel_priority_format_unrestored(const struct priority_plan *t, const struct model *m,
 					 char *out, size_t size);
+/* False if writes already fail, or stalls would spoil the timing of the pause. */
+bool sentinel_timing_is_useful(const struct action *a, const struct model *m);
 
 #endif

@@ -11,6 +11,7 @@
 
 #include "actions/switchover/sentinel_switchover_private.h"
 #include "model/server_timing.h"
+#include "actions/failover/failover.h"
 
 #define WINDOW_START_MS 715 /* counted from the Sentinel's last poll of the replica */
 #define WINDOW_END_MS   765
@@ -100,7 +101,13 @@ static void wait_for_current_role(struct action *a, const struct model *m,
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "waiting until every Sentinel has seen that the former master is a "
-			 "replica; writes go on");
+			 "replica%s",
+			 failover_writes_fail(a, m) ? "" : "; writes go on");
+}
+
+bool sentinel_timing_is_useful(const struct action *a, const struct model *m)
+{
+	return a->stall_allowance_ms == 0 && !failover_writes_fail(a, m);
 }
 
 void sentinel_timing_wait(struct action *a, const struct model *m, const struct group *g,
@@ -115,7 +122,7 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 		wait_for_current_role(a, m, outdated, now_ms);
 		return;
 	}
-	if (waited_ms < CONNECT_MS &&
+	if (waited_ms < CONNECT_MS + a->stall_allowance_ms &&
 	    (a->switchover->demotion.state == SAFEGUARD_CONNECTING ||
 	     (s->fence != FENCE_NONE && a->switchover->demotion.state == SAFEGUARD_READY &&
 	      a->switchover->fence.placeholders == SAFEGUARD_CONNECTING)))
@@ -127,7 +134,7 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 	 * modulo.
 	 */
 	arrival_ms = age_ms != FACT_UNKNOWN ? (age_ms + lead_ms(a, m)) % POLL_PERIOD_MS : 0;
-	if (age_ms == FACT_UNKNOWN || waited_ms > WAIT_MAX_MS ||
+	if (!sentinel_timing_is_useful(a, m) || age_ms == FACT_UNKNOWN || waited_ms > WAIT_MAX_MS ||
 	    (arrival_ms >= WINDOW_START_MS && arrival_ms <= WINDOW_END_MS)) {
 		steps_done(&s->run, SWITCH_PAUSE, now_ms);
 		return;

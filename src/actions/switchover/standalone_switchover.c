@@ -84,7 +84,7 @@ static void wait_for_drain(struct action *a, const struct model *m, int64_t now_
 	steps_record_offset(&t->run, m);
 	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id)))
 		standalone_step_done(t, now_ms);
-	else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS)
+	else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS + a->stall_allowance_ms)
 		switchover_abort(
 		    a, now_ms, "nothing was changed: the replica did not have every write in time");
 }
@@ -372,7 +372,7 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 						      : "nothing was changed: the replica is gone");
 	if (pause_expired(t, now_ms))
 		switchover_abort(a, now_ms,
-				 now_ms - t->run.renewed_ms >= STANDALONE_PAUSE_MS
+				 now_ms - t->run.renewed_ms >= t->run.limit_ms
 				     ? "nothing was changed: redoubt was delayed, and the pause of "
 				       "writes ran out"
 				     : STEPS_NOT_RENEWED);
@@ -489,7 +489,7 @@ static void rolled_back(struct action *a, int64_t now_ms)
 	if (r->rollback.may_remain_paused)
 		action_end(a, ACTION_UNKNOWN,
 			   "%s; when it answers again, writes may wait there for %d s", r->why,
-			   STANDALONE_PAUSE_MS / 1000);
+			   (int)(r->limit_ms / 1000));
 	else
 		action_end(a, ACTION_FAILED, "%s%s", r->why,
 			   r->paused_ms == 0 && r->renewed_ms != 0

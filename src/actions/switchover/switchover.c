@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "actions/switchover/steps.h"
+#include "analysis/failover/master_contact.h"
 
 struct switchover *switchover_new(struct action *a, const struct switchover_ops *ops,
 				  struct steps *steps)
@@ -21,6 +22,7 @@ void switchover_free(struct switchover *s)
 	free(s->sentinel);
 	free(s->standalone);
 	free(s->cluster);
+	free(s->direct);
 	free(s);
 }
 
@@ -39,6 +41,18 @@ bool switchover_is_standalone(const struct action *a)
 	return a->switchover && a->switchover->standalone;
 }
 
+bool switchover_is_direct(const struct action *a)
+{
+	return a->switchover && a->switchover->direct;
+}
+
+/* The pause is renewed after half of its time, and a stall may delay the renewal. */
+void switchover_allow_stalls(struct action *a)
+{
+	if (a->switchover)
+		a->switchover->steps->limit_ms += 2 * a->stall_allowance_ms;
+}
+
 bool switchover_is_preparing(const struct action *a)
 {
 	const struct steps *r = switchover_is_graceful(a) ? a->switchover->steps : NULL;
@@ -54,6 +68,9 @@ bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,
 	const struct node *old = model_node(m, a->old_master_id);
 
 	if (!g || !old || old->is_hidden || !switchover_is_graceful(a))
+		return false;
+	/* The recovery could not connect, and a cluster completes the failover by itself. */
+	if (a->switchover->cluster && master_lacks_connections(old))
 		return false;
 	journal_begin(out, m, g, old, model_node(m, a->candidate_id));
 	if (a->switchover->ops->journal)

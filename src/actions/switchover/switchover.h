@@ -1,4 +1,5 @@
 /* A switchover: the replacement of a master in several commands, by one of three protocols.
+ * A fourth (direct_switchover.h) has only steps, and so no operations for journal and rollback.
  *
  * It must end correctly even if any one command is the last that arrives. The steps of a protocol
  * are the fast path: they act on the model, and each leaves the servers in a state that loses no
@@ -96,9 +97,10 @@ struct switchover {
 	struct sentinel_switchover *sentinel;
 	struct standalone_switchover *standalone;
 	struct cluster_switchover *cluster;
+	struct direct_switchover *direct;
 	struct steps *steps; /* the part of that state which all protocols have */
 
-	bool is_graceful; /* false for a standalone promotion without a working master */
+	bool is_graceful; /* false for a direct switchover, and without a working master */
 	bool has_steps;   /* false if only CLUSTER FAILOVER can be sent */
 	bool must_wait;   /* the preflight has found a busy server, so the pause must not begin */
 	struct switchover_demotion demotion;
@@ -118,8 +120,11 @@ void switchover_free(struct switchover *s);
 bool switchover_is_graceful(const struct action *a);
 bool switchover_is_sentinel(const struct action *a);
 bool switchover_is_standalone(const struct action *a);
+bool switchover_is_direct(const struct action *a);
 /* True while a switchover waits for its replicas or Sentinels, before it pauses writes. */
 bool switchover_is_preparing(const struct action *a);
+/* Extends the write pause by the action's allowance for stalls. Call before the first command. */
+void switchover_allow_stalls(struct action *a);
 /* Fills the journal before the first command. Returns false unless the switchover is graceful. */
 bool switchover_journal(struct action *a, const struct model *m, int64_t now_ms,
 			struct journal *out);

@@ -8,6 +8,7 @@
 #include "analysis/health/peer_report.h"
 #include "model/majority.h"
 #include "analysis/state/server_state.h"
+#include "analysis/failover/master_contact.h"
 
 #define SILENT_MS 2000
 
@@ -83,7 +84,8 @@ static bool hangs(const struct node *master, const struct node *replica)
  * If only redoubt cannot reach the master, FORCE would risk writes needlessly. */
 static bool needs_force(const struct node *master, const struct node *replica)
 {
-	if (server_is_unlinked(replica))
+	/* A write pause does not stop a running script, so its writes could be lost. */
+	if (server_is_unlinked(replica) || master_runs_script(master))
 		return true;
 	return master && master->member &&
 	       (master->member->flags & CFLAG_FAIL || hangs(master, replica));
@@ -100,6 +102,15 @@ enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, cons
 	if (votes.up < votes.needed)
 		return CLUSTER_TAKEOVER;
 	return needs_force(model_node(m, g->master_id), replica) ? CLUSTER_FORCE : CLUSTER_SAFE;
+}
+
+enum cluster_failover_mode cluster_failover_mode_after_stall(const struct model *m,
+							     const struct group *g,
+							     const struct node *replica)
+{
+	enum cluster_failover_mode mode = cluster_failover_mode_for(m, g, replica);
+
+	return mode == CLUSTER_FORCE && server_is_linked(replica) ? CLUSTER_SAFE : mode;
 }
 
 /* --- data ---------------------------------------------------------------------------------- */

@@ -27,6 +27,10 @@ void cluster_votes_of(const struct model *m, const struct deployment *d, const s
 /* Returns the safest mode of CLUSTER FAILOVER that can promote this replica now. */
 enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
 						     const struct node *replica);
+/* The same for a master whose stall is about to end. */
+enum cluster_failover_mode cluster_failover_mode_after_stall(const struct model *m,
+							     const struct group *g,
+							     const struct node *replica);
 
 /* Returns the number of keys that the master last reported, or FACT_UNKNOWN. */
 int64_t manual_failover_master_keys(const struct model *m, const struct group *g);

@@ -305,11 +305,10 @@ static void plan_without_master(const struct model *m, const struct group *g,
 	}
 }
 
-void promotion_plan_of(const struct model *m, const struct group *g, uint32_t chosen_id,
-		       int64_t now_ms, struct promotion_plan *out)
+static void plan(const struct model *m, const struct group *g, uint32_t chosen_id,
+		 bool master_responds, int64_t now_ms, struct promotion_plan *out)
 {
 	const struct node *master = model_node(m, g->master_id);
-	bool master_responds = master && node_answers(master);
 	const struct node *n;
 
 	*out = (struct promotion_plan){.loss_bytes = FACT_UNKNOWN};
@@ -338,4 +337,18 @@ void promotion_plan_of(const struct model *m, const struct group *g, uint32_t ch
 	out->candidate_id = n->id;
 	if (!master_responds)
 		out->loss_bytes = loss_at_most(master, n);
+}
+
+void promotion_plan_of(const struct model *m, const struct group *g, uint32_t chosen_id,
+		       int64_t now_ms, struct promotion_plan *out)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	plan(m, g, chosen_id, master && node_answers(master), now_ms, out);
+}
+
+void promotion_plan_after_stall(const struct model *m, const struct group *g, uint32_t chosen_id,
+				int64_t now_ms, struct promotion_plan *out)
+{
+	plan(m, g, chosen_id, true, now_ms, out);
 }

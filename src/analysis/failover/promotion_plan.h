@@ -37,6 +37,9 @@ struct promotion_plan {
  * replica that the operator selected; 0 selects the best one (ranking.h). */
 void promotion_plan_of(const struct model *m, const struct group *g, uint32_t chosen_id,
 		       int64_t now_ms, struct promotion_plan *out);
+/* The same for a master whose stall is about to end. */
+void promotion_plan_after_stall(const struct model *m, const struct group *g, uint32_t chosen_id,
+				int64_t now_ms, struct promotion_plan *out);
 /* True if the master runs Redis 6.2.0 to 6.2.5, where CLIENT PAUSE may never expire. In those
  * versions a pause lasts until the latest end time of any earlier pause, and FAILOVER sets an
  * endless one. So a pause must be ended with CLIENT UNPAUSE. */

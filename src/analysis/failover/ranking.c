@@ -10,6 +10,7 @@
 #include "analysis/replication/data_loss.h"
 #include "model/replication/rdb_version.h"
 #include "analysis/state/server_state.h"
+#include "analysis/failover/master_contact.h"
 
 static const enum ranking_key key_order[][RANK_TIE + 1] = {
     [RANK_FOR_SWITCHOVER] = {RANK_READY, RANK_DATA, RANK_HARM, RANK_PRIORITY, RANK_DRAWBACK,
@@ -37,8 +38,8 @@ static bool is_connected(const struct contest *c, const struct node *n)
 
 static uint64_t unreadiness(const struct contest *c, const struct node *n)
 {
-	return !is_connected(c, n) + !node_answers(n) + n->said_down +
-	       node_is_sub_replica(c->m, c->g, n);
+	return (!is_connected(c, n) || replica_is_cut_off(c->m, n)) + !node_answers(n) +
+	       n->said_down + node_is_sub_replica(c->m, c->g, n);
 }
 
 /* Returns a member other than the master whose copy is known to be newer, or NULL. */

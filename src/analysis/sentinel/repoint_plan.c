@@ -90,6 +90,18 @@ bool repoint_hello(const struct model *m, const struct group *g, const struct re
 			(long long)p->epoch) < (int)NAME_BYTES;
 }
 
+bool repoint_lone_hello(const struct model *m, const struct group *g, const struct repoint_plan *p,
+			uint32_t sentinel_id, char out[static NAME_BYTES])
+{
+	const struct node *n = model_node(m, sentinel_id), *master = model_node(m, p->master_id);
+	long long epoch = p->epoch;
+
+	return n && g && !group_name_was_cleaned(g) && !strpbrk(g->name, ",*?[\\") &&
+	       snprintf(out, NAME_BYTES, "127.0.0.1,%u,%040d,%lld,%s,%s,%u,%lld", n->addr.port, 0,
+			epoch, g->name, master->addr.host, master->addr.port,
+			epoch) < (int)NAME_BYTES;
+}
+
 int64_t repoint_epoch(const struct group *g)
 {
 	int64_t epoch = 0;

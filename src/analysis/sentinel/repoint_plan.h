@@ -12,6 +12,9 @@
 
 #include "model/sentinel/reconcile.h"
 
+#define HELLO_CHANNEL "__sentinel__:hello"
+#define HELLO_PROBE   "redoubt-asks-permission" /* a Sentinel ignores a malformed hello */
+
 #define REPOINT_SERVERS_MAX 16 /* limit for Sentinels, and separately for replicas */
 
 /* Why a plan must not be carried out. */
@@ -50,6 +53,9 @@ int64_t repoint_epoch(const struct group *g);
 /* Writes the hello message for one Sentinel. Returns false if none can be formed. */
 bool repoint_hello(const struct model *m, const struct group *g, const struct repoint_plan *p,
 		   uint32_t sentinel_id, char out[static NAME_BYTES]);
+/* The same for a Sentinel without peers. The sender is its own port, so it needs a reset later. */
+bool repoint_lone_hello(const struct model *m, const struct group *g, const struct repoint_plan *p,
+			uint32_t sentinel_id, char out[static NAME_BYTES]);
 /* True if a server has reported the address of n; false if only the operator gave it. */
 bool repoint_address_is_announced(const struct model *m, const struct group *g,
 				  const struct node *n);

@@ -20,7 +20,10 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "app/preflight/preflight_run.h"
+#include "app/action/app_demotion.h"
+#include "actions/failover/failover.h"
 
+#define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */
 #define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
 
 /* --- may it be sent, and its sheet ------------------------------------------------------------ */
@@ -149,7 +152,8 @@ static void permission_answered(uint32_t action_id, enum answer answer, enum ser
 		action_brief_again(slot->action, app->model, clock_mono_ms());
 	else if (app->ui != NULL)
 		app->screen->sheet_changed(app->ui, slot->action);
-	app_action_ask(app, slot->action); /* the next question */
+	if (!slot->action->may.is_deferred)
+		app_action_ask(app, slot->action); /* the next question */
 	app_redraw(app);
 }
 
@@ -291,7 +295,9 @@ void app_action_close(struct app *app, struct action *a)
 		slot->open = false;
 		if (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED || a->has_paused)
 			return;
-		free_slot(slot);
+		slot->is_reported = true;
+		if (!app_demotion_is_pending(slot))
+			free_slot(slot);
 	}
 }
 
@@ -477,6 +483,27 @@ static void follow_roles(struct app *app)
 		watch_follow_roles(app->watch, of, count);
 }
 
+/* A typed confirmation is cleared if the Sentinel would now promote another replica. */
+static void watch_dialog(struct app *app, struct action *a)
+{
+	const struct action_effect shown = a->effect;
+	uint32_t id = a->id;
+	action_watch(a, app->model, clock_mono_ms());
+	bool has_other_candidate = a->sheet.state == SHEET_CONFIRM && shown.candidate_id != 0 && !shown.is_tie &&
+				   !a->effect.is_tie && a->effect.candidate_id != shown.candidate_id;
+	if ((a->id != id || has_other_candidate) && app->ui != NULL)
+		app->screen->sheet_changed(app->ui, a);
+	if (a->id != id || (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))
+		app_action_ask(app, a);
+}
+
+static const char *keys_of(const struct app *app, const struct app_action *slot)
+{
+	if (supervisor_can_cancel(slot->supervisor))
+		return slot->action->offered_cost ? "p proceeds now   x cancels" : "x cancels";
+	return failover_keys(slot->action, app->model, clock_mono_ms());
+}
+
 /* What a sheet says is kept up to date, before it is sent and after it. */
 static bool sheet_follows(struct app *app, struct app_action *slot)
 {
@@ -484,44 +511,42 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 	enum action_stage stage = a->stage;
 	struct sheet *before = mem_alloc(sizeof(*before));
 	*before = a->sheet;
-	action_watch(a, app->model, clock_mono_ms());
+	watch_dialog(app, a);
 	if (action_follow(a, app->model, clock_mono_ms()))
 		report_change(app, slot, stage);
 	supervisor_describe(slot->supervisor);
-	if (slot->supervisor != NULL)
-		a->sheet.keys = !supervisor_can_cancel(slot->supervisor) ? NULL :
-				a->offered_cost ? "p proceeds now   x cancels" : "x cancels";
+	if (slot->supervisor != NULL || a->kind == &action_failover)
+		a->sheet.keys = keys_of(app, slot);
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
 	return changed;
 }
 
-static bool is_rescue_by_sentinels(const struct app *app, const struct action *a)
+/* A timeout would discard the reply that a failover waits for. */
+static void extend_timeouts(struct app *app, const struct action *a)
 {
-	const struct deployment *d = a != NULL ? model_deployment(app->model, a->on.deployment_id) : NULL;
-	return d != NULL && d->kind == KIND_SENTINEL && a->kind == &action_failover && a->loses_writes &&
-	       a->stage == ACTION_ACCEPTED && action_goes_beside(&action_demote, a);
+	const struct group *g = model_group(app->model, a->on.group_id);
+	bool needs_master = a->mode == FAILOVER_GRACEFUL || (switchover_is_direct(a) && a->mode != FAILOVER_TAKEOVER);
+	if (action_is_over(a) || a->refusal != NULL || app->watch == NULL)
+		return;
+	if (needs_master && a->stall_allowance_ms > 0)
+		watch_extend_timeout(app->watch, a->old_master_id, a->stall_allowance_ms);
+	if (g == NULL || !switchover_is_direct(a) || a->stage == ACTION_NONE || a->suspended)
+		return;
+	for (size_t i = 0; i < g->view_count; i++)
+		watch_extend_timeout(app->watch, g->views[i].sentinel_id, SENTINEL_ALLOWANCE_MS);
 }
 
-/* The emptied master would take writes until the Sentinels demote it, 8 to 20 s later. The sheet has announced this. */
-static void demote_after_rescue(struct app *app, struct app_action *slot)
+/* Shows the result of an action whose dialog was left, and frees it once nothing remains to do. */
+static void retire(struct app *app, struct app_action *slot)
 {
-	if (slot->has_demoted || !is_rescue_by_sentinels(app, slot->action))
-		return;
-	struct action_context on = slot->action->on;
-	struct menu_entry preview;
-	char words[SENTENCE_BYTES];
-	on.node_id = model_node_resolve(app->model, slot->action->old_master_id);
-	action_preview(&action_demote, &on, app->model, NULL, clock_mono_ms(), &preview);
-	if (preview.blocked[0] != '\0' || app_action_refusal(app, &action_demote, &on, words) != NULL)
-		return;
-	slot->has_demoted = true;
-	struct action *demote = app_action_open(app, &action_demote, &on);
-	if (demote == NULL)
-		return;
-	demote->declines_rewrite = slot->action->declines_rewrite;
-	app_action_send(app, demote);
-	app_action_close(app, demote);
+	const struct action *a = slot->action;
+	if (!slot->is_reported)
+		app_notice(app, a->stage == ACTION_VERIFIED || a->sheet.is_cancelled ? HEALTH_OK : HEALTH_CRITICAL,
+			   "%s %s: %s", a->kind->name, a->subject, a->outcome);
+	slot->is_reported = true;
+	if (!app_demotion_is_pending(slot))
+		free_slot(slot);
 }
 
 static bool end_pause(struct app *app, const struct node *n)
@@ -577,6 +602,7 @@ void app_actions_follow(struct app *app)
 		supervisor_watch_contact(slot->supervisor);
 		if (sheet_follows(app, slot))
 			app_redraw(app);
+		extend_timeouts(app, slot->action);
 		preflight_find_rival(app, slot->action);
 		supervisor_prepare(slot->supervisor);
 		if (!slot->action->suspended)
@@ -589,15 +615,11 @@ void app_actions_follow(struct app *app)
 		if (app->run != NULL)
 			run_print_progress(app->run, slot->action);
 		follow_pause(app, slot->action);
-		if (action_is_over(slot->action) && !slot->open && !slot->action->has_paused) {
-			app_notice(app, slot->action->stage == ACTION_VERIFIED || slot->action->sheet.is_cancelled ? HEALTH_OK : HEALTH_CRITICAL,
-				   "%s %s: %s", slot->action->kind->name, slot->action->subject,
-				   slot->action->outcome);
-			free_slot(slot);
-		}
+		if (action_is_over(slot->action) && !slot->open && !slot->action->has_paused)
+			retire(app, slot);
 	}
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
-		demote_after_rescue(app, &app->actions[i]);
+		app_demotion_follow(app, &app->actions[i]);
 	follow_roles(app);
 	drain_advance(app);
 }
@@ -681,26 +703,35 @@ void app_actions_finish(struct app *app)
 	buf_free(&app->last_outcomes);
 }
 
+/* Returns what quitting now would leave undone, or NULL. */
+static const char *quit_warning(const struct app *app)
+{
+	bool is_running = drain_is_moving(app);
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *a = app->actions[i].action;
+		is_running |= is_on_its_way(a) && a->kind->changes;
+	}
+	if (is_running)
+		return "an action is running: q again quits; a switchover is then finished or rolled back";
+	if (write_store_count_undecided(app->write_store) > 0)
+		return "writes of an old master are kept only here: :give-back, or q again to lose them";
+	if (app_actions_paused_node(app) != NULL)
+		return "a backup has paused writes: q again quits, and leaves them paused";
+	return app_demotion_any_pending(app) ? "an old master is not demoted yet: q again quits, and leaves that to you" : NULL;
+}
+
 bool app_actions_hold(struct app *app)
 {
 	int64_t now_ms = clock_mono_ms();
 	bool asked = app->leave_asked_ms != 0 && now_ms - app->leave_asked_ms < LEAVE_ASKED_MS;
-	bool any = drain_is_moving(app), is_paused = app_actions_paused_node(app) != NULL;
-	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
-		const struct action *a = app->actions[i].action;
-		any |= is_on_its_way(a) && a->kind->changes;
-	}
-	bool keeps = write_store_count_undecided(app->write_store) > 0;
-	if ((!any && !keeps && !is_paused) || asked)
+	const char *warning = quit_warning(app);
+	if (warning == NULL || asked)
 		return false;
 	app->leave_asked_ms = now_ms;
 	/* A sheet may stand over the line for notices. */
 	if (app->ui != NULL)
 		app->screen->leave_sheet(app->ui);
-	app_notice(app, HEALTH_WARNING, "%s",
-		   any ? "an action is running: q again quits; a switchover is then finished or rolled back"
-		   : keeps ? "writes of an old master are kept only here: :give-back, or q again to lose them"
-			   : "a backup has paused writes: q again quits, and leaves them paused");
+	app_notice(app, HEALTH_WARNING, "%s", warning);
 	return true;
 }
 

@@ -24,7 +24,12 @@ struct app_action {
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
 	struct action_query inquiry; /* the last one */
 	bool has_sought_rival, seeks_rival; /* preflight_find_rival: it has run, and its reply is pending */
-	bool has_demoted;       /* a rescue has begun to demote the emptied master */
+	struct {
+		size_t attempts;
+		int64_t retry_ms;
+		bool is_over;
+	} demotion;             /* app_demotion.h */
+	bool is_reported;       /* the operator has seen its result */
 	bool inquires;          /* its answer is on its way */
 };
 

@@ -311,6 +311,7 @@ static bool decide(struct preflight_run *run, int64_t now_ms)
 	if (run->lock_result == LOCK_CONTENDED && now_ms - run->started_ms < CONTEND_MS)
 		return false;
 	if (run->lock_result != LOCK_FREE) {
+		run->action->has_rival = true;
 		run->result.verdict = PREFLIGHT_REFUSE;
 		text_format(run->result.reason, sizeof(run->result.reason), RIVAL_FORMAT,
 			    run->rival, group_name(run->app->model, run->action));
@@ -395,12 +396,18 @@ static void connect_to(struct preflight_run *run, struct peer *p)
 		text_format(p->error, sizeof(p->error), "%s", p->server->login_error);
 		p->server->login_error = p->error;
 	}
-	if (!node_is_connected(n) && n->link.state != LINK_LOST)
+	bool is_master = n->id == run->action->old_master_id;
+	bool is_awaited =
+	    is_master && run->urgency == URGENCY_PLANNED && run->action->stall_allowance_ms > 0;
+
+	if (!node_is_connected(n) && n->link.state != LINK_LOST && !is_awaited)
 		return;
+	if (is_awaited)
+		config.timeout_ms += run->action->stall_allowance_ms;
 	(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
 	    app->model, n, app->network->profiles, app->network->count, &config);
 	p->link = link_new(&config);
-	if (run->master || run->urgency != URGENCY_PLANNED || !node_says_master(n))
+	if (run->master || run->urgency != URGENCY_PLANNED || (!node_says_master(n) && !is_awaited))
 		return;
 	run->master = p;
 	if (n->info.paused_reason[0] != '\0' || !node_version_from(n, 6, 2))

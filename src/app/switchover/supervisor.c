@@ -106,10 +106,17 @@ static void find_broken_replicas(struct supervisor *s)
 	const struct model *m = s->app->model;
 	const struct group *g = model_group(m, s->action->on.group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+	const struct node *candidate = model_node(m, s->action->effect.candidate_id);
+	bool is_partitioned = replica_is_cut_off(m, candidate) ||
+			      (switchover_is_direct(s->action) && server_is_unlinked(candidate));
 
 	for (size_t i = 0; master && i < g->member_count && i < JOURNAL_NODES_MAX; i++) {
 		const struct node *n = model_node(m, g->member_ids[i]);
 
+		if (n && (n == master ? is_partitioned : replica_is_cut_off(m, n))) {
+			s->broken_ids[s->broken_count++] = n->id;
+			continue;
+		}
 		if (!n || server_last_role(n) != ROLE_REPLICA || server_was_linked(n))
 			continue;
 		if (n->info.master_link_down_s == -1 ||
@@ -138,8 +145,8 @@ static void find_routes(struct supervisor *s, bool only_reachable)
 		const struct node *n = model_node(app->model, s->journal.nodes[i].node_id);
 
 		if (n && only_reachable && n->id == s->action->old_master_id &&
-		    info_loads_files(&n->info))
-			continue; /* the result reports that it is demoted after loading */
+		    (info_loads_files(&n->info) || master_runs_script(n)))
+			continue; /* the result reports that it is demoted later */
 		if (n &&
 		    !(only_reachable && !node_is_connected(n) && n->link.lost_ms < s->since_ms))
 			(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
@@ -284,7 +291,7 @@ static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 	    .loop = s->app->loop,
 	    .recovery = s->recovery,
 	    .routes = s->routes,
-	    .timeout_ms = s->app->options->timeout_ms,
+	    .timeout_ms = s->app->options->timeout_ms + s->action->stall_allowance_ms,
 	    .decided = on_decided,
 	    .owner = s,
 	});
@@ -308,7 +315,8 @@ static bool plan_verification(struct supervisor *s)
 	if (a->kind == &action_assign_slots || (a->kind == &action_repoint && a->on.step.intent))
 		return false;
 	journal_begin(&s->journal, m, g, master, NULL);
-	s->journal.progress.asked = a->kind == &action_failover ? UINT64_MAX : 0;
+	s->journal.progress.asked =
+	    a->kind == &action_failover && !switchover_is_direct(a) ? UINT64_MAX : 0;
 	set_expectations(s);
 	find_routes(s, true);
 	return true;
@@ -407,7 +415,7 @@ static void start_guard(struct supervisor *s)
 	    .journal = &s->journal,
 	    .routes = s->routes,
 	    .tls = network_tls_options(settings),
-	    .timeout_ms = app->options->timeout_ms,
+	    .timeout_ms = app->options->timeout_ms + s->action->stall_allowance_ms,
 	    .stored_path = is_repair(s) ? s->stored_path : NULL,
 	    .log_path = app->options->log_file,
 	    .operator_name = app->operator_name,
@@ -437,7 +445,7 @@ static bool write_journal(struct supervisor *s)
 /* A node that is known to be silent is not stale: the action was planned without it. */
 static bool is_stale(const struct node *n, int64_t busy_ms)
 {
-	if (!n || !node_is_connected(n))
+	if (!n || !node_is_connected(n) || master_runs_script(n))
 		return false;
 	return clock_mono_ms() - n->link.last_reply_ms > FRESH_MS ||
 	       (!n->is_sentinel && n->info_at_ms < busy_ms) ||
@@ -465,6 +473,8 @@ static bool must_wait(struct supervisor *s)
 
 	if (s->action->may.state == MAY_ASKED)
 		return true;
+	if (switchover_is_graceful(s->action) && failover_awaits_master(s->action, app->model))
+		return clock_mono_ms() - s->since_ms < MASTER_STALL_MAX_MS;
 	if (!any_is_stale(app->model, model_group(app->model, s->action->on.group_id), s->busy_ms))
 		return false;
 	if (!s->has_polled)
@@ -492,7 +502,8 @@ static void describe_wait(const struct supervisor *s, const struct preflight_res
 	text_append(out, SENTENCE_BYTES, "%s", result->progress);
 	a->offered_cost = is_attended ? result->cost : COST_NOT_OFFERED;
 	if (a->offered_cost)
-		text_append(out, SENTENCE_BYTES, ". Writes continue. If you proceed now, %s",
+		text_append(out, SENTENCE_BYTES, ".%s If you proceed now, %s",
+			    failover_writes_fail(a, s->app->model) ? "" : " Writes continue.",
 			    costs[result->cost]);
 }
 
@@ -525,12 +536,12 @@ static bool plan_holds(struct supervisor *s)
 	return false;
 }
 
-/* A switchover handles a missing permission in its own steps. */
+/* A graceful switchover handles a missing permission in its own steps. */
 static bool is_permitted(struct supervisor *s)
 {
 	char why[SENTENCE_BYTES];
 
-	if (!is_repair(s) || s->action->may.state != MAY_NO)
+	if ((!is_repair(s) && !switchover_is_direct(s->action)) || s->action->may.state != MAY_NO)
 		return true;
 	text_format(why, sizeof(why), "the user lacks %s", s->action->may.lacks);
 	refuse(s, why);
@@ -555,6 +566,7 @@ static void start_action(struct supervisor *s, enum phase phase)
 		start_recovery(s, RECOVERY_REPAIR);
 	else
 		enter(s, phase);
+	switchover_allow_stalls(s->action);
 	app_action_started(s->app, s->action);
 }
 
@@ -574,7 +586,8 @@ static void advance(struct supervisor *s)
 		else
 			start_action(s, UNGUARDED);
 	} else if (s->phase == GUARDING && s->has_guard_reply) {
-		if (guard_state(s->guard) == GUARD_BUSY)
+		s->action->has_rival = guard_state(s->guard) == GUARD_BUSY;
+		if (s->action->has_rival)
 			refuse(s, "another redoubt or its guard is working on these servers");
 		else if (is_repair(s) || plan_holds(s))
 			start_action(s, RUNNING);

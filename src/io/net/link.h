@@ -98,6 +98,8 @@ void link_hand_over(struct link *l);
 void link_reset_on_close(struct link *l);
 /* Drops the connection, and connects again. */
 void link_reconnect(struct link *l);
+/* Waits extra_ms longer for each reply. The extension expires unless it is renewed within that time. */
+void link_extend_timeout(struct link *l, int64_t extra_ms);
 bool link_is_up(const struct link *l);
 /* The last attempt got as far as a socket: neither a name look-up nor a limit of our own has stopped it. */
 bool link_has_dialled(const struct link *l);

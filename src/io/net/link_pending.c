@@ -193,8 +193,16 @@ static void check_subscribed(struct link *l, int64_t now_us)
 	link_arm(l, link_timeout_us(l));
 }
 
+void link_extend_timeout(struct link *l, int64_t extra_ms)
+{
+	l->extra_us = extra_ms * 1000;
+	l->extra_until_us = clock_mono_us() + l->extra_us;
+}
+
 static int64_t patience_us(const struct link *l)
 {
+	if (l->extra_us > 0 && clock_mono_us() < l->extra_until_us)
+		return link_timeout_us(l) + l->extra_us;
 	return l->paused && LINK_PAUSED_US < link_timeout_us(l) ? LINK_PAUSED_US : link_timeout_us(l);
 }
 

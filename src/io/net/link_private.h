@@ -53,6 +53,7 @@ struct hub {
 
 struct link {
 	struct link_config config;
+	int64_t extra_us, extra_until_us; /* link_extend_timeout */
 	struct hub *hub;
 	struct link *dirty_next, **dirty_prev; /* dirty_prev NULL: not in the list */
 	struct link *own_next, **own_prev;     /* among all links: link_own.c */

@@ -62,6 +62,8 @@ typedef void watch_action_done(uint32_t tag, enum answer answer, enum server_err
 			       const char *text, void *owner);
 bool watch_send(struct watch *w, uint32_t node_id, int argc, const char *const *argv, uint32_t tag,
 		watch_action_done *done, void *owner);
+/* As link_extend_timeout, for the node's connection. */
+void watch_extend_timeout(struct watch *w, uint32_t node_id, int64_t extra_ms);
 /* Resets the connection to that node if a command of watch_send has no reply yet, so that it is not delivered late. */
 void watch_withdraw_commands(struct watch *w, uint32_t node_id);
 /* Asks a data node who its clients are, once: nothing of it goes into the model or a recording. False: no link to it

@@ -134,6 +134,14 @@ bool watch_send(struct watch *w, uint32_t node_id, int argc, const char *const *
 	return true;
 }
 
+void watch_extend_timeout(struct watch *w, uint32_t node_id, int64_t extra_ms)
+{
+	struct entry *e = watch_find_entry(w, node_id);
+
+	if (e && e->link)
+		link_extend_timeout(e->link, extra_ms);
+}
+
 void watch_withdraw_commands(struct watch *w, uint32_t node_id)
 {
 	struct entry *e = watch_find_up(w, node_id);

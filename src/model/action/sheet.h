@@ -6,7 +6,7 @@
 #include "model/model.h"
 
 #define SHEET_LINES_MAX 64
-#define SHEET_FORMS_MAX 3
+#define SHEET_FORMS_MAX 6
 
 #define MODE_GRACEFUL  "graceful"
 #define MODE_IMMEDIATE "immediate"

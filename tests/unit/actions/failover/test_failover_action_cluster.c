@@ -211,7 +211,8 @@ static void cluster_forced(void **state)
 					LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460"));
 	link_up(&w, 7001);
 	assert_true(action_recheck(a, w.m, w.now));
-	assert_int_equal(a->sheet.form_count, 0);
+	assert_int_equal(a->sheet.form_count, 2);
+	assert_string_equal(a->sheet.forms[a->sheet.form], "FORCE");
 	action_free(a);
 	/* and the other way round */
 	a = open_on(&w, &action_failover, 7004);
