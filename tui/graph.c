@@ -88,7 +88,6 @@ static int filled_of(int height, int below, int dots)
 #define BRAILLE_DOTS 4
 #define BLOCK_DOTS   8
 #define ASCII_DOTS   3
-#define LINE_ROWS    4 /* from here on braille is a line: an area would cost bytes for every row */
 
 /* Dots 1-3 and 7 are the left column from top to bottom, 4-6 and 8 the right one. */
 static uint32_t braille(int left, int right)
@@ -99,38 +98,11 @@ static uint32_t braille(int left, int right)
 	return left + right == 0 ? ' ' : 0x2800 + lefts[left] + rights[right];
 }
 
-/* The dots below the line, which joins a column to the one before it. `top` is its upper end. */
-static int line_bottom(const struct graph *g, size_t column, int *top)
-{
-	int here = height_at(g, column), before = column > 0 ? height_at(g, column - 1) : 0;
-
-	if (here == 0 || before == 0)
-		before = here;
-	*top = here > before ? here : before;
-	return (here < before ? here : before) - 1;
-}
-
-static uint32_t braille_line(const struct graph *g, int x, int below)
-{
-	int top[2], bottom[2];
-	uint32_t area, under;
-
-	for (size_t i = 0; i < 2; i++) {
-		bottom[i] = filled_of(line_bottom(g, (size_t)x * 2 + i, &top[i]), below, BRAILLE_DOTS);
-		top[i] = filled_of(top[i], below, BRAILLE_DOTS);
-	}
-	area = braille(top[0], top[1]);
-	under = braille(bottom[0], bottom[1]);
-	return area == under ? ' ' : under == ' ' ? area : area & ~(under & 0xff);
-}
-
 static uint32_t character_at(const struct graph *g, enum graph_style style, int x, int cell_below)
 {
 	static const char ascii[] = " .:#";
 	int left, right;
 
-	if (style == GRAPH_BRAILLE && g->dots >= LINE_ROWS * BRAILLE_DOTS)
-		return braille_line(g, x, cell_below * BRAILLE_DOTS);
 	if (style == GRAPH_BRAILLE) {
 		left = height_at(g, (size_t)x * 2);
 		right = height_at(g, (size_t)x * 2 + 1);
@@ -149,21 +121,31 @@ static int dots_of(enum graph_style style)
 	return style == GRAPH_BRAILLE ? BRAILLE_DOTS : style == GRAPH_BLOCK ? BLOCK_DOTS : ASCII_DOTS;
 }
 
+static bool reaches(const struct graph *g, int x, size_t per_column, float limit)
+{
+	for (size_t i = 0; limit > 0 && i < per_column; i++)
+		if (value_at(g, (size_t)x * per_column + i) >= limit)
+			return true;
+	return false;
+}
+
 void pane_graph_part(const struct pane *p, enum graph_style style, enum style_role role,
-		     const float *values, size_t count, float max, int rows, int first)
+		     const float *values, size_t count, float max, float warning, int rows, int first)
 {
 	struct graph g = { .values = values, .count = count };
+	size_t per_column = graph_values_per_column(p->screen, style);
 
 	if (p->height <= 0 || p->width <= 0 || rows <= 0)
 		return;
 	style = style_for(p->screen, style);
-	g.columns = (size_t)p->width * graph_values_per_column(p->screen, style);
+	g.columns = (size_t)p->width * per_column;
 	g.max = max > 0 ? max : graph_max(values, count);
 	g.dots = rows * dots_of(style);
 	for (int y = 0; y < p->height && y + first < rows; y++)
 		for (int x = 0; x < p->width; x++) {
 			uint32_t code = character_at(&g, style, x, rows - 1 - first - y);
+			enum style_role filled = reaches(&g, x, per_column, warning) ? STYLE_WARNING : role;
 
-			screen_put(p->screen, p->y + y, p->x + x, code == ' ' ? STYLE_TEXT : role, code, 1);
+			screen_put(p->screen, p->y + y, p->x + x, code == ' ' ? STYLE_TEXT : filled, code, 1);
 		}
 }

@@ -15,9 +15,10 @@ size_t graph_values_per_column(const struct screen *s, enum graph_style style);
 
 /* Values oldest first, newest at the right edge; NAN is a gap, never a zero; a known zero is a line
  * at the bottom. Scaled 0..max, max <= 0: the largest. Fewer values than columns are drawn at the
- * right; more are averaged. It is `rows` high, and the pane shows those from `first` on: for what scrolls. */
+ * right; more are averaged. It is `rows` high, and the pane shows those from `first` on: for what scrolls.
+ * Values from `warning` on have the warning colour; 0: none has. */
 void pane_graph_part(const struct pane *p, enum graph_style style, enum style_role role,
-		     const float *values, size_t count, float max, int rows, int first);
+		     const float *values, size_t count, float max, float warning, int rows, int first);
 /* The largest known value; 0 when there is none. */
 float graph_max(const float *values, size_t count);
 

@@ -1,6 +1,7 @@
 # The panes and screens. A view reads the model and draws; it sends nothing.
 
 libviews_a_SOURCES = \
+	views/filter.c views/filter.h \
 	views/health_order.c views/health_order.h \
 	views/keymap.c views/keymap.h \
 	views/keytable.c \
@@ -40,7 +41,8 @@ libviews_a_SOURCES += \
 	views/failovers/failovers.c \
 	views/failovers/failovers_draw.c \
 	views/failovers/failovers_lines.c \
-	views/failovers/failovers_private.h
+	views/failovers/failovers_private.h \
+	views/failovers/failovers_text.c views/failovers/failovers_text.h
 
 libviews_a_SOURCES += \
 	views/fleet/fleet.c \
@@ -117,4 +119,5 @@ libviews_a_SOURCES += \
 	views/topology/topology.c views/topology/topology.h \
 	views/topology/topology_draw.c \
 	views/topology/topology_rows.c \
+	views/topology/topology_spread.c \
 	views/topology/topology_tree.c

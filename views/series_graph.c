@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdio.h>
 
+#include "model/replication/lag_meter.h"
 #include "base/clock.h"
 
 #define PLOT_MAX    2000 /* values across the widest screen */
@@ -136,6 +137,11 @@ static void draw_axis(const struct pane *p, int y, int x, int columns, const str
 		pane_text_right(p, y, x, columns, STYLE_DIM, end);
 }
 
+static float warning_level(const struct series_graph *g)
+{
+	return g->id == SERIES_DELAY && !g->is_stale ? (float)LAG_WARNING_MS / 1000 : 0;
+}
+
 float series_graph_draw(const struct pane *p, int y, int height, const struct series_graph *g)
 {
 	int rows = height - g->shows_axis, scale = p->width >= 30 ? SCALE_WIDTH : 0,
@@ -161,6 +167,6 @@ float series_graph_draw(const struct pane *p, int y, int height, const struct se
 		pane_text_right(p, y + rows - 1, 0, scale - 1, STYLE_DIM, "0");
 	if (hidden < rows)
 		pane_graph_part(&in, g->style, g->is_stale ? STYLE_DIM : STYLE_SPARK, plot.values,
-				plot.count, (float)end, rows, hidden);
+				plot.count, (float)end, warning_level(g), rows, hidden);
 	return plot.most;
 }

@@ -46,30 +46,21 @@ void view_set_filter(struct view *v, const char *filter)
 	v->stale = true;
 }
 
-/* Takes the next alternative of a filter such as "sdown|odown". */
-static bool next_alternative(const char **filter, char out[static PROMPT_BYTES])
+void view_rebuild(struct view *v, const struct view_context *c)
 {
-	const char *at = *filter + strspn(*filter, "|");
-	size_t len = strcspn(at, "|");
-
-	memcpy(out, at, len);
-	out[len] = '\0';
-	*filter = at + len;
-	return len > 0;
+	/* Starts in the last mode: a pass that finds no row would lose the selection. */
+	v->filter_state.found_phrase = v->filter_state.found_words = false;
+	v->ops->rebuild(v, c);
+	if (filter_choose_mode(&v->filter_state))
+		v->ops->rebuild(v, c);
 }
 
-bool view_matches(const struct view *v, const char *text)
+bool view_matches(struct view *v, const char *text)
 {
-	bool invert = v->filter[0] == '!', is_empty = true; /* "!" alone is still being typed */
-	char word[PROMPT_BYTES];
-
-	for (const char *rest = v->filter + invert; next_alternative(&rest, word); is_empty = false)
-		if (text_contains(text, word))
-			return !invert;
-	return invert || is_empty;
+	return filter_matches(v->filter, &v->filter_state, text, "");
 }
 
-bool view_matches_node(const struct view *v, const struct view_context *c, uint32_t node_id, const char *text)
+bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id, const char *text)
 {
 	const struct node *n = model_node(c->model, node_id);
 	char whole[3 * SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
@@ -83,16 +74,13 @@ bool view_matches_node(const struct view *v, const struct view_context *c, uint3
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct pane in = *p;
-	char word[PROMPT_BYTES];
 
 	v->ops->draw(v, c, p, focused);
-	/* Of "!text" nothing is in sight, and a filter that is a question is not for text. */
-	if (!v->filter[0] || v->filter[0] == '!' || v->ops->filter_help)
+	if (v->ops->filter_help) /* that filter is a query, not text */
 		return;
 	if (view_is_framed(p->height, p->width))
 		in = pane_sub(p, 1, 1, p->height - 2, p->width - 2);
-	for (const char *rest = v->filter; next_alternative(&rest, word);)
-		pane_mark(&in, word);
+	filter_mark(v->filter, &v->filter_state, &in);
 }
 
 bool view_takes(const struct view *v, enum command cmd)
@@ -531,10 +519,27 @@ unsigned view_zoom_on_enter(struct view *v, const struct view_context *c, enum c
 	return cmd == CMD_ENTER && !c->zoomed ? EFFECT_ZOOM : EFFECT_NONE;
 }
 
-int view_hint(const struct pane *p, int x, const char *key, const char *label)
+int view_hint(const struct pane *p, int x, uint32_t key, const char *label)
 {
-	if (x + text_width(key) + 1 + text_width(label) > p->width)
+	char name[16];
+
+	if (key == KEYC_NONE)
 		return x;
-	x = pane_text(p, 0, x, -1, STYLE_KEY, key);
+	key_name(key, name);
+	int width = text_width(name) + 1 + text_width(label);
+
+	if (x + width > p->width)
+		return x;
+	const struct pane hint = pane_sub(p, 0, x, 1, width);
+
+	pane_hot(&hint, HOT_KEY, key);
+	x = pane_text(p, 0, x, -1, STYLE_KEY, name);
 	return pane_text(p, 0, x + 1, -1, STYLE_KEY_LABEL, label) + 2;
+}
+
+int view_command_hint(const struct pane *p, int x, const struct view_context *c, enum command cmd, const char *label)
+{
+	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
+
+	return view_hint(p, x, keys->keys[cmd][0], label);
 }

@@ -11,6 +11,7 @@
 #include "tui/list.h"
 #include "tui/pane.h"
 #include "tui/prompt.h"
+#include "views/filter.h"
 #include "views/keymap.h"
 
 struct plan_step;
@@ -119,6 +120,7 @@ struct view_ops {
 	/* Commands for which its act does something of its own, moving apart; the most useful first,
 	 * ends with CMD_NONE. Hints in the footer come from it. NULL: none. */
 	const enum command *takes;
+	enum command first_hints[3]; /* the footer keeps these however narrow it is */
 	/* For `:sort` and `:columns`: names of its columns, NULL at the end; and to sort by one (again:
 	 * the other way round), or to show a list "a,b,c" of them. False: it has no such column. */
 	const char *const *columns;
@@ -149,6 +151,7 @@ struct view {
 	struct list list;
 	struct arena texts;        /* the strings of its rows; a rebuild that uses it clears it first */
 	char filter[PROMPT_BYTES]; /* "" none; a leading '!' inverts */
+	struct filter_state filter_state;
 	bool stale;                /* rebuild before the next draw */
 	uint32_t opens;            /* with EFFECT_OPEN_NODE: this node; 0: the selection's */
 };
@@ -156,10 +159,12 @@ struct view {
 struct view *view_new(const struct view_ops *ops);
 void view_free(struct view *v);
 void view_set_filter(struct view *v, const char *filter);
-/* True when text passes the view's filter. */
-bool view_matches(const struct view *v, const char *text);
+/* Rebuilds the rows; twice if the filter changes between phrase and words. */
+void view_rebuild(struct view *v, const struct view_context *c);
+/* True when text passes the view's filter. A rebuild must test every row. */
+bool view_matches(struct view *v, const char *text);
 /* The same for a node's row: it is found by its address and its host too. */
-bool view_matches_node(const struct view *v, const struct view_context *c, uint32_t node_id, const char *text);
+bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id, const char *text);
 /* Draws it; what the filter looks for is marked. */
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 /* A command for which its act does something of its own. */
@@ -179,6 +184,8 @@ const char *topology_view_enter(const struct view *v);
 const struct plan_step *problems_view_step(const struct view *v);
 /* Returns the footer's label for Enter on the Problems screen. */
 const char *problems_view_enter(const struct view *v, const struct view_context *c);
+/* False if all servers share one host, so that the map has nothing to compare. */
+bool map_view_is_useful(const struct model *m, uint32_t deployment_id);
 /* It shows figures that servers are asked for only then. */
 bool slots_view_counts(const struct view *v);
 /* Somebody has read the screen of events: what it showed of outages and critical events need not stay any longer. */
@@ -204,8 +211,8 @@ void notice_draw(const struct pane *p, const struct view_context *c);
 enum help_topic { HELP_KEYS, HELP_LEGEND, HELP_COMMANDS, HELP_TOPICS };
 /* Draws the last line of the help, which has no other focus. */
 void footer_help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic);
-/* Draws one page of the help. Returns how far it can be scrolled. */
-int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, int scroll);
+/* Draws one page of the help, or what `search` finds on all pages. Returns how far it can be scrolled. */
+int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, const char *search, int scroll);
 /* The whole page, with its frame, on a screen of that width. */
 int help_height(const struct view_context *c, enum help_topic topic, int width);
 struct sheet;
@@ -214,8 +221,9 @@ struct sheet;
 int sheet_draw(const struct pane *p, const struct view_context *c, const struct sheet *sheet,
 	       const struct prompt *typed);
 struct menu;
-/* The menu of actions over the screen; scrolls so that the selected entry is in view. */
-void menu_draw(const struct pane *p, struct menu *menu);
+/* The menu of actions over the screen; scrolls so that the selected entry is in view. `search` is NULL
+ * unless one is being typed; `search_key` starts it. */
+void menu_draw(const struct pane *p, struct menu *menu, const struct prompt *search, uint32_t search_key);
 /* Is there one to be shown? */
 bool last_failover_is_known(const struct view_context *c);
 /* Panes of the dashboard for a size and kind: fills rects for the views given; returns how many
@@ -223,7 +231,9 @@ bool last_failover_is_known(const struct view_context *c);
 struct rect { int y, x, height, width; size_t view; };
 size_t dashboard_layout(struct view *const *views, size_t view_count, const struct view_context *c,
 			int height, int width, struct rect *out, size_t max);
-/* Draws a key and its label if both fit. Returns the next column. */
-int view_hint(const struct pane *p, int x, const char *key, const char *label);
+/* Draws a key and its label if both fit; a click there presses the key. Returns the next column. */
+int view_hint(const struct pane *p, int x, uint32_t key, const char *label);
+/* The same for the first key of a command, if it has one. */
+int view_command_hint(const struct pane *p, int x, const struct view_context *c, enum command cmd, const char *label);
 
 #endif

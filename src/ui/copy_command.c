@@ -1,14 +1,17 @@
 /* Copies the selection to the operator's clipboard. */
+#include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #include "base/arena.h"
+#include "base/mem.h"
 #include "base/process.h"
 #include "base/text.h"
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
 
-#define COPY_BYTES 4096 /* an empty pipe takes this much without blocking */
+#define LINE_BYTES 4096
+#define COPY_BYTES 65536 /* the capacity of a pipe */
 
 /*
  * By default, tmux ignores OSC 52 from its panes. From version 3.2, it sends the sequence itself
@@ -28,7 +31,7 @@ static void copy_through_tmux(const char *text, size_t len)
 			     arena_format(&a, "TMUX_PANE=%s", pane),
 			     arena_format(&a, "PATH=%s", path), NULL};
 
-	if (write(fds[1], text, len) == (ssize_t)len)
+	if (fcntl(fds[1], F_SETFL, O_NONBLOCK) == 0 && write(fds[1], text, len) == (ssize_t)len)
 		process_start("/bin/sh", argv, env, fds[0], -1);
 	close(fds[0]);
 	close(fds[1]);
@@ -48,39 +51,71 @@ static void add_selected_address(struct ui *ui, struct buf *out)
 		buf_addstr(out, endpoint_format(&n->addr, addr));
 }
 
+static void send_text(struct ui *ui, const char *text, const char *summary)
+{
+	if (!screen_copy(ui->screen, text)) {
+		app_notice(ui->app, HEALTH_UNKNOWN, "this terminal has no clipboard (OSC 52): %s", summary);
+		return;
+	}
+	copy_through_tmux(text, strlen(text));
+	app_notice(ui->app, HEALTH_OK, "sent to the clipboard: %s", summary);
+}
+
+/* Without a newline or control character, a paste runs nothing by itself. */
+static void copy_line(struct ui *ui, const struct buf *selected)
+{
+	char text[LINE_BYTES];
+
+	text_clean(text, sizeof(text), buf_str(selected), selected->len);
+	send_text(ui, text, text);
+}
+
+/* Each line becomes a comment, because a shell may run pasted lines immediately. */
+static void copy_lines(struct ui *ui, const struct buf *selected)
+{
+	const char *at = buf_str(selected), *end = at + selected->len;
+	char *line = mem_alloc(COPY_BYTES), summary[64];
+	struct buf text = BUF_INIT;
+	size_t copied = 0, total = 0;
+
+	for (; at < end; at = text_next_line(at, end), total++) {
+		size_t len = text_clean(line, COPY_BYTES, at, strcspn(at, "\n"));
+
+		if (copied < total || text.len + strlen("\n# ") + len > COPY_BYTES)
+			continue;
+		buf_addf(&text, "%s# %s", copied > 0 ? "\n" : "", line);
+		copied++;
+	}
+	if (copied < total)
+		text_format(summary, sizeof(summary), "only the first %zu of %zu lines", copied, total);
+	else
+		text_format(summary, sizeof(summary), "%zu line%s", total, total == 1 ? "" : "s");
+	send_text(ui, buf_str(&text), summary);
+	buf_free(&text);
+	free(line);
+}
+
 void ui_copy(struct ui *ui, enum command cmd)
 {
 	struct view *v = ui_focused_view(ui);
 	struct view_context c = ui_context(ui);
+	const struct plan_step *step = problems_view_step(v);
 	struct buf selected = BUF_INIT;
-	char text[COPY_BYTES];
-	size_t len;
 
 	(void)cmd;
-	if (problems_view_step(v))
-		ui_copy_step(ui, problems_view_step(v), &selected);
+	if (step)
+		ui_copy_step(ui, step, &selected);
 	else if (v->ops->copy)
 		v->ops->copy(v, &c, &selected);
 	if (selected.len == 0)
 		add_selected_address(ui, &selected);
-	/* Half a command must never reach a shell. */
-	if (problems_view_step(v) && selected.len >= sizeof(text)) {
-		app_notice(ui->app, HEALTH_UNKNOWN,
-			   "too many commands to copy; --once --format json lists them");
-		buf_free(&selected);
-		return;
-	}
-	/* Without a newline or control character, a paste runs nothing by itself. */
-	len = text_clean(text, sizeof(text), buf_str(&selected), selected.len);
+	if (selected.len == 0)
+		app_notice(ui->app, HEALTH_UNKNOWN, "nothing to copy: select a server, an event or a problem");
+	else if (step && selected.len >= LINE_BYTES) /* half a command must never reach a shell */
+		app_notice(ui->app, HEALTH_UNKNOWN, "too many commands to copy; --once --format json lists them");
+	else if (!step && strchr(buf_str(&selected), '\n'))
+		copy_lines(ui, &selected);
+	else
+		copy_line(ui, &selected);
 	buf_free(&selected);
-	if (len == 0) {
-		app_notice(ui->app, HEALTH_UNKNOWN,
-			   "nothing to copy: select a server, an event or a problem");
-	} else if (screen_copy(ui->screen, text)) {
-		copy_through_tmux(text, len);
-		app_notice(ui->app, HEALTH_OK, "sent to the clipboard: %s", text);
-	} else {
-		app_notice(ui->app, HEALTH_UNKNOWN, "this terminal has no clipboard (OSC 52): %s",
-			   text);
-	}
 }

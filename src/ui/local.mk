@@ -14,6 +14,7 @@ libui_a_SOURCES = \
 	src/ui/ui_answer.c \
 	src/ui/ui_drain.c \
 	src/ui/ui_give_back.c \
+	src/ui/ui_help.c src/ui/ui_help.h \
 	src/ui/ui_history.c src/ui/ui_history.h \
 	src/ui/ui_life.c \
 	src/ui/ui_line.c src/ui/ui_line.h \

@@ -140,7 +140,7 @@ static void rebuild_view(struct ui *ui, struct view *v, const struct view_contex
 	/* An action would be for the server that has the row now, and that nobody selected. */
 	if (rows->deployment_id != c->deployment_id && !v->ops->of_all)
 		list_forget(&v->list);
-	v->ops->rebuild(v, c);
+	view_rebuild(v, c);
 	v->stale = false;
 	rows->has_selection &= rows->deployment_id == c->deployment_id;
 	rows->deployment_id = c->deployment_id;
@@ -267,7 +267,7 @@ static void draw_body(struct ui *ui, const struct view_context *c, const struct 
 /* On a large terminal the help is a window over the screen; otherwise it takes the whole body. */
 static void draw_help(struct ui *ui, const struct view_context *c, const struct pane *body)
 {
-	int height = help_height(c, ui->help_topic, HELP_WIDTH);
+	int height = help_height(c, ui->help.topic, HELP_WIDTH);
 	struct pane p = *body;
 	if (body->width >= HELP_WIDTH && body->height >= height + 2 * HELP_MARGIN) {
 		draw_body(ui, c, body);
@@ -275,7 +275,7 @@ static void draw_help(struct ui *ui, const struct view_context *c, const struct 
 			pane_restyle(body, y, 0, body->width, STYLE_BORDER);
 		p = pane_sub(body, HELP_MARGIN, (body->width - HELP_WIDTH) / 2, height, HELP_WIDTH);
 	}
-	ui->help_scroll_max = help_draw(&p, c, ui->help_topic, ui->help_scroll);
+	ui->help.scroll_max = help_draw(&p, c, ui->help.topic, ui->help.search.text, ui->help.scroll);
 }
 
 static void draw_filter_prompt(const struct ui *ui, const struct view *v, const struct pane *p)
@@ -284,6 +284,8 @@ static void draw_filter_prompt(const struct ui *ui, const struct view *v, const 
 	char label[40];
 	snprintf(label, sizeof(label), "%s: ", v->ops->uses_filter ? what : "nothing to filter here, Esc leaves");
 	prompt_draw(&ui->prompt, p, 0, 0, label);
+	if (ui->prompt.len == 0 && v->ops->uses_filter && v->ops->filter_asks == NULL)
+		pane_text(p, 0, text_width(label) + 2, -1, STYLE_DIM, "a b: both words   a|b: either   !a: without");
 }
 
 static void draw_footer(struct ui *ui, const struct view_context *c, const struct pane *p)
@@ -293,8 +295,10 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 		draw_filter_prompt(ui, v, p);
 	else if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL || ui_menu_is_open(ui) || ui_theme_picking(ui))
 		return; /* which says itself what its keys are */
-	else if (ui->help)
-		footer_help_draw(p, c, ui->help_topic);
+	else if (ui->help.is_typing)
+		prompt_draw(&ui->help.search, p, 0, 0, "search: ");
+	else if (ui->help.is_open)
+		footer_help_draw(p, c, ui->help.topic);
 	else if (ui->current == SCREEN_ROLL)
 		roll_footer_draw(v, c, p);
 	else
@@ -336,7 +340,7 @@ static void draw_screen(struct ui *ui)
 	struct pane body = pane_sub(&whole, top, 0, whole.height - top - bottom - line, whole.width);
 	struct pane foot = pane_sub(&whole, whole.height - bottom, 0, bottom, whole.width);
 	struct pane below_header = pane_sub(&whole, top, 0, whole.height - top, whole.width);
-	(ui->help ? draw_help : draw_body)(ui, &c, &body);
+	(ui->help.is_open ? draw_help : draw_body)(ui, &c, &body);
 	if (line > 0) {
 		struct pane p = pane_sub(&whole, whole.height - bottom - line, 0, line, whole.width);
 		timeline_draw(&p, &c);
@@ -346,6 +350,8 @@ static void draw_screen(struct ui *ui)
 	/* A notice never takes line 2, and the keys only where the screen is very low. */
 	if (body.height >= NOTICE_ABOVE_KEYS || !typing)
 		notice_draw(body.height >= NOTICE_ABOVE_KEYS ? &body : &foot, &c);
+	if (body.height < NOTICE_ABOVE_KEYS && c.notice[0] != '\0') /* covered keys take no click */
+		pane_hot(&foot, HOT_NONE, 0);
 	if (ui->sheet != NULL)
 		draw_sheet(ui, &c, &whole);
 	if (ui->drain != NULL)

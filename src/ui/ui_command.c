@@ -1,4 +1,4 @@
-/* Keys to commands: prompts, help, and what the program itself does. */
+/* Keys to commands: prompts, and what the program itself does. */
 #include <string.h>
 
 #include "ui/ui_menu.h"
@@ -89,14 +89,6 @@ static void quit(struct ui *ui, enum command cmd)
 		return;
 	ui->app->has_left = true;
 	app_quit(ui->app);
-}
-
-static void open_help(struct ui *ui, enum command cmd)
-{
-	(void)cmd;
-	ui->help = true;
-	ui->help_topic = HELP_KEYS;
-	ui->help_scroll = 0;
 }
 
 static void move_focus(struct ui *ui, enum command cmd)
@@ -209,7 +201,7 @@ static void go_back(struct ui *ui, enum command cmd)
  * are ui_screens.c's, those of a recording ui_replay.c's. */
 static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_QUIT] = quit,
-	[CMD_HELP] = open_help,
+	[CMD_HELP] = ui_help_open,
 	[CMD_NEXT_PANE] = move_focus,
 	[CMD_PREV_PANE] = move_focus,
 	[CMD_ZOOM] = zoom,
@@ -301,21 +293,6 @@ bool ui_overlay_command(struct ui *ui, enum command cmd, int page, int last, int
 	return true;
 }
 
-static void help_key(struct ui *ui, uint32_t key)
-{
-	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
-	int page = screen_height(ui->screen) > 6 ? screen_height(ui->screen) - 6 : 1;
-	bool next = cmd == CMD_NEXT_PANE || cmd == CMD_RIGHT;
-	if (next || cmd == CMD_PREV_PANE || cmd == CMD_LEFT) {
-		ui->help_topic = (ui->help_topic + (next ? 1 : HELP_TOPICS - 1)) % HELP_TOPICS;
-		ui->help_scroll = 0;
-	} else if (!ui_overlay_command(ui, cmd, page, ui->help_scroll_max, &ui->help_scroll)) {
-		ui->help = false;
-		if (cmd == CMD_LINE) /* the letters that follow must not act as keys */
-			ui_command(ui, cmd);
-	}
-}
-
 static void take_key(struct ui *ui, uint32_t key)
 {
 	struct mouse mouse;
@@ -358,8 +335,8 @@ static void take_key(struct ui *ui, uint32_t key)
 		line_command_key(ui, key);
 		return;
 	}
-	if (ui->help) {
-		help_key(ui, key);
+	if (ui->help.is_open) {
+		ui_help_key(ui, key);
 		return;
 	}
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);

@@ -22,6 +22,9 @@ struct action_menu {
 	struct action_context on;
 	const struct action_kind *advised; /* by line 2, whatever is selected: the first entry; or NULL */
 	struct action_context advised_on;
+	bool lists_advised; /* the search has not removed that entry */
+	bool is_searching;
+	struct prompt search;
 	uint16_t demo_port; /* of the selected server; 0: it is not one of the demo's */
 };
 
@@ -123,10 +126,38 @@ static bool is_advised(const struct action_menu *am, const struct action_kind *k
 									action_target_is_same(&am->on.aim, &am->advised_on.aim)));
 }
 
+static bool entry_matches(const struct action_menu *am, size_t index, struct filter_state *state)
+{
+	const struct menu_entry *e = &am->menu.entries[index];
+	char text[sizeof(e->command) + SENTENCE_BYTES];
+	text_format(text, sizeof(text), "%s\n%s\n%s\n%s", e->label, e->name, e->command, e->help);
+	return filter_matches(am->search.text, state, text, "");
+}
+
+static void keep_matches(struct action_menu *am)
+{
+	struct menu *menu = &am->menu;
+	struct filter_state state = { 0 };
+	size_t total = menu->count, selected = menu->selected;
+	for (size_t i = 0; i < total; i++)
+		entry_matches(am, i, &state);
+	filter_choose_mode(&state);
+	am->lists_advised = am->advised != NULL && entry_matches(am, 0, &state);
+	menu->count = menu->selected = 0;
+	for (size_t i = 0; i < total; i++) {
+		if (!entry_matches(am, i, &state))
+			continue;
+		if (i == selected)
+			menu->selected = menu->count;
+		memmove(&menu->entries[menu->count], &menu->entries[i], sizeof(menu->entries[i]));
+		am->kinds[menu->count++] = am->kinds[i];
+	}
+}
+
 /* Made anew for each frame: what is in the way comes and goes while it is looked at. */
 static void fill(struct ui *ui, struct action_menu *am)
 {
-	bool on_advised = am->advised != NULL && am->menu.selected == 0;
+	bool on_advised = am->lists_advised && am->menu.selected == 0;
 	const struct action_kind *selected =
 		am->menu.count > 0 ? am->kinds[am->menu.selected] : NULL;
 	const struct app *app = ui->app;
@@ -145,6 +176,7 @@ static void fill(struct ui *ui, struct action_menu *am)
 	add_drain(ui, am, strcmp(on_sheet, DRAIN) == 0);
 	add_give_back(ui, am, strcmp(on_sheet, GIVE_BACK) == 0);
 	add_demo(ui, am, on_sheet);
+	keep_matches(am);
 	say_title(ui, am);
 }
 
@@ -212,7 +244,14 @@ bool ui_menu_is_open(const struct ui *ui)
 void ui_menu_draw(struct ui *ui, const struct pane *whole)
 {
 	fill(ui, ui->menu);
-	menu_draw(whole, &ui->menu->menu);
+	menu_draw(whole, &ui->menu->menu, ui->menu->is_searching ? &ui->menu->search : NULL,
+		  ui->app->options->config.keys.keys[CMD_FILTER][0]);
+}
+
+void ui_menu_select(struct ui *ui, size_t index)
+{
+	if (index < ui->menu->menu.count)
+		ui->menu->menu.selected = index;
 }
 
 static void open_other(struct ui *ui, const char *name, const struct action_context *on)
@@ -232,7 +271,7 @@ static void open_other(struct ui *ui, const char *name, const struct action_cont
 static void open_selected(struct ui *ui)
 {
 	const struct action_context on =
-		ui->menu->advised != NULL && ui->menu->menu.selected == 0 ? ui->menu->advised_on : ui->menu->on;
+		ui->menu->lists_advised && ui->menu->menu.selected == 0 ? ui->menu->advised_on : ui->menu->on;
 	const struct action_kind *kind =
 		ui->menu->menu.count > 0 ? ui->menu->kinds[ui->menu->menu.selected] : NULL;
 	const char *name = ui->menu->menu.count > 0 ? ui->menu->menu.entries[ui->menu->menu.selected].name : "";
@@ -247,6 +286,32 @@ static void open_selected(struct ui *ui)
 		open_other(ui, name, &on);
 }
 
+/* A match in a label is better than one in a command or a description. */
+static size_t best_match(const struct action_menu *am)
+{
+	struct filter_state state = { .by_words = true };
+	for (size_t i = 0; i < am->menu.count; i++)
+		if (filter_matches(am->search.text, &state, am->menu.entries[i].label, ""))
+			return i;
+	return 0;
+}
+
+/* Returns false if the key does not edit the search. Enter may follow before the next frame. */
+static bool search_key(struct ui *ui, struct action_menu *am, uint32_t key)
+{
+	if (key == KEYC_ESC) {
+		am->is_searching = false;
+		prompt_clear(&am->search);
+		fill(ui, am);
+		return true;
+	}
+	if (!prompt_key(&am->search, key))
+		return false;
+	fill(ui, am);
+	am->menu.selected = best_match(am);
+	return true;
+}
+
 void ui_menu_key(struct ui *ui, uint32_t key)
 {
 	struct menu *menu = &ui->menu->menu;
@@ -254,6 +319,8 @@ void ui_menu_key(struct ui *ui, uint32_t key)
 		open_selected(ui);
 		return;
 	}
+	if (ui->menu->is_searching && search_key(ui, ui->menu, key))
+		return;
 	if (key == KEYC_ESC || key == 'q') {
 		ui_menu_close(ui);
 		return;
@@ -262,6 +329,8 @@ void ui_menu_key(struct ui *ui, uint32_t key)
 	int at = (int)menu->selected, last = (int)menu->count - 1;
 	if (cmd == CMD_ACTIONS)
 		ui_menu_close(ui);
+	else if (cmd == CMD_FILTER)
+		ui->menu->is_searching = true;
 	else if (ui_overlay_command(ui, cmd, MENU_ENTRIES_MAX, last, &at))
 		menu->selected = (size_t)at;
 }

@@ -1,6 +1,6 @@
 /* The mouse, where it was asked for: the wheel scrolls what it is over, a click shows a screen, focuses a
- * pane, selects a row or sorts by a column, a second one on the same row opens it. It never triggers an
- * action, and does nothing under a sheet or a prompt, whose answer is typed. */
+ * pane, selects a row or sorts by a column, a second one on the same row opens it. A click on a key hint
+ * presses that key. The mouse does nothing under a dialog or a prompt, whose answer is typed. */
 #include "ui/ui_mouse.h"
 
 #include "base/clock.h"
@@ -94,6 +94,13 @@ static void click_tab(struct ui *ui, const struct hot *at)
 			ui_command(ui, ui_screens[i].command);
 }
 
+static void click_menu(struct ui *ui, const struct hot *at)
+{
+	ui_menu_select(ui, at->id);
+	if (is_second_click(ui, (uintptr_t)ui->menu, at->id))
+		ui_menu_key(ui, KEYC_ENTER);
+}
+
 /* A list over the screen is moved by the keys that a wheel stands for. */
 static void wheel_as_key(struct ui *ui, const struct mouse *mouse)
 {
@@ -106,7 +113,11 @@ void ui_mouse(struct ui *ui, const struct mouse *mouse)
 	struct hot at = screen_hot_at(ui->screen, mouse->y, mouse->x);
 	if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL || ui->prompting || ui->lining)
 		return;
-	if (ui->help || ui_theme_picking(ui) || ui_menu_is_open(ui))
+	if (mouse->kind == MOUSE_CLICK && at.kind == HOT_KEY)
+		ui_key(ui, (uint32_t)at.id);
+	else if (mouse->kind == MOUSE_CLICK && at.kind == HOT_MENU && ui_menu_is_open(ui))
+		click_menu(ui, &at);
+	else if (ui->help.is_open || ui_theme_picking(ui) || ui_menu_is_open(ui))
 		wheel_as_key(ui, mouse);
 	else if (mouse->kind != MOUSE_CLICK)
 		wheel(ui, &at, mouse->kind == MOUSE_WHEEL_UP);

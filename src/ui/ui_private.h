@@ -11,6 +11,7 @@
 #include "tui/screen.h"
 #include "ui/attention.h"
 #include "ui/ui.h"
+#include "ui/ui_help.h"
 #include "ui/ui_line.h"
 #include "ui/ui_load.h"
 #include "ui/ui_history.h"
@@ -25,7 +26,7 @@ enum {
 	SCREEN_NODE = 10,
 	SCREEN_LAG = 12, /* only a pane of the dashboard */
 	SCREEN_ROLL,
-	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
+	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first if there are several hosts */
 	SCREEN_PROBLEMS,
 	SCREEN_LOAD,
 	SCREEN_LOAD_PANES, /* the first of them */
@@ -79,9 +80,7 @@ struct ui {
 	struct { int64_t at_ms; uintptr_t list; uint64_t row; } clicked; /* last; at_ms 0: none */
 	bool picture_due;         /* the next frame is saved ... */
 	char picture_path[REPORT_PATH_BYTES]; /* ... there; "": under a name of its own */
-	bool help;
-	enum help_topic help_topic;
-	int help_scroll, help_scroll_max;
+	struct ui_help help;
 	bool prompting;
 	struct prompt prompt;
 	bool lining;              /* the `:` line is open */

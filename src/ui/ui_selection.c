@@ -79,7 +79,7 @@ void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *
 	list_forget(&v->list);
 	if (v->ops->reveal)
 		v->ops->reveal(v, &s);
-	v->ops->rebuild(v, c);
+	view_rebuild(v, c);
 	if (view_select(v, c, &s) && v->ops == &agreement_view &&
 	    ui_shown_kind(ui) == KIND_SENTINEL)
 		v->list.top = v->list.selected; /* the section that was opened follows it */

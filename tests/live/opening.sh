@@ -67,8 +67,8 @@ opens() {
 	wait_for 60 "the dashboard" shows_dashboard
 }
 check "dashboard: a node of the tree" opens 'g j Enter' "$NODE_SCREEN"
-check "map: the node" opens '2 j Enter' "$NODE_SCREEN"
-check "topology: details, then the node" opens '2 b g j Enter Enter' "$NODE_SCREEN"
+check "map: the node" opens '2 b j Enter' "$NODE_SCREEN"
+check "topology: details, then the node" opens '2 g j Enter Enter' "$NODE_SCREEN"
 check "replication: the replica" opens '3 g j Enter' "^┌ Node  127.0.0.1:$R"
 # A set that had settled before redoubt came has no event yet.
 scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null
@@ -112,7 +112,7 @@ sleep_off() {
 }
 wait_for 60 "the first row" sleep_off
 check "a double click opens" eval 'click "$FOURTH" 0 twice; wait_screen "^┌ Node  127.0.0.1:$FOURTH" 60'
-screen_keys 2 b
+screen_keys 2
 wait_screen '^┌ Topology' 60
 check "topology cannot be sorted, and says so" eval 'click "node "; wait_screen "Topology cannot be sorted" 60'
 

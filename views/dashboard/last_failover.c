@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/failover/failovers.h"
+#include "views/failovers/failovers_text.h"
 #include "views/parts.h"
 
 #define AT_ONCE_MS 50
@@ -187,6 +188,15 @@ static unsigned last_failover_act(struct view *v, const struct view_context *c, 
 	return cmd == CMD_ENTER ? EFFECT_OPEN_FAILOVERS : EFFECT_NONE;
 }
 
+static void last_failover_copy(struct view *v, const struct view_context *c, struct buf *out)
+{
+	const struct failover_record *f = newest(c);
+
+	(void)v;
+	if (f)
+		failover_timeline_text(f, c, out);
+}
+
 static const enum command last_failover_takes[] = {CMD_ENTER, CMD_NONE};
 
 const struct view_ops last_failover_view = {
@@ -196,6 +206,7 @@ const struct view_ops last_failover_view = {
     .state_size = sizeof(struct last_failover),
     .rebuild = last_failover_rebuild,
     .draw = last_failover_draw,
+    .copy = last_failover_copy,
     .takes = last_failover_takes,
     .act = last_failover_act,
     .wanted_height = last_failover_wanted_height,

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "views/parts.h"
 
@@ -106,7 +107,29 @@ static void detail_draw(const struct pane *p, const struct menu_entry *e, bool i
 		text_wrap_draw(p, y, 0, p->width, p->height - y, STYLE_DIALOG, e->help);
 }
 
-void menu_draw(const struct pane *p, struct menu *menu)
+static const char *enter_label(const struct menu_entry *e, int width)
+{
+	if (e->is_immediate)
+		return "runs it now";
+	return width < 65 ? "opens a dialog" : "opens a dialog; nothing is sent yet";
+}
+
+static void keys_draw(const struct pane *in, const struct menu *menu, const struct prompt *search, uint32_t search_key)
+{
+	struct pane line = pane_sub(in, in->height - 1, 0, 1, in->width);
+	int x = 0;
+	if (search != NULL) {
+		prompt_draw(search, &line, 0, 0, "search: ");
+		x = max_int(line.width / 2, text_width("search: ") + text_width(search->text) + 2);
+	}
+	if (menu->count > 0)
+		x = view_hint(&line, x, KEYC_ENTER, enter_label(&menu->entries[menu->selected], line.width - x));
+	x = view_hint(&line, x, KEYC_ESC, search != NULL ? "clears" : "leaves");
+	if (search == NULL)
+		view_hint(&line, x, search_key, "search");
+}
+
+void menu_draw(const struct pane *p, struct menu *menu, const struct prompt *search, uint32_t search_key)
 {
 	int width = p->width < MENU_WIDTH + 4 ? p->width : MENU_WIDTH;
 	int columns = view_is_framed(p->height, width) ? width - 2 : width;
@@ -118,6 +141,10 @@ void menu_draw(const struct pane *p, struct menu *menu)
 	pane_fill(&dialog, STYLE_DIALOG);
 	if (view_is_framed(height, width))
 		in = pane_box(&dialog, menu->title, true);
+	if (menu->count == 0 && search != NULL) {
+		view_say(&in, STYLE_DIM, "no action for this selection matches the search");
+		keys_draw(&in, menu, search, search_key);
+	}
 	if (in.height < 1 || menu->count == 0)
 		return;
 	int detail = detail_lines(menu, in.height, commands, notes);
@@ -136,6 +163,7 @@ void menu_draw(const struct pane *p, struct menu *menu)
 		size_t at = menu->top + (size_t)i;
 		struct pane line = pane_sub(&in, i, 0, 1, in.width - marked);
 		entry_draw(&line, &menu->entries[at], labels, at == menu->selected);
+		pane_hot(&line, HOT_MENU, at);
 	}
 	if (menu->top > 0)
 		pane_glyph(&in, 0, in.width - 1, STYLE_DIALOG, GLYPH_MORE_UP);
@@ -143,9 +171,6 @@ void menu_draw(const struct pane *p, struct menu *menu)
 		pane_glyph(&in, rows - 1, in.width - 1, STYLE_DIALOG, GLYPH_MORE_DOWN);
 	struct pane low = pane_sub(&in, in.height - detail - keys, 0, detail, in.width);
 	detail_draw(&low, &menu->entries[menu->selected], commands > 0);
-	if (keys)
-		pane_text(&in, in.height - 1, 0, -1, STYLE_KEY_LABEL,
-			  menu->entries[menu->selected].is_immediate ? "Enter runs it now   Esc leaves"
-			  : in.width < 55 ? "Enter opens a dialog   Esc leaves"
-					  : "Enter opens a dialog; nothing is sent yet   Esc leaves");
+	if (keys || search != NULL)
+		keys_draw(&in, menu, search, search_key);
 }

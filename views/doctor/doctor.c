@@ -73,7 +73,7 @@ static void domain_text(const struct fault_domain *d, char *out, size_t size)
 	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->counts.text);
 }
 
-static bool matches(const struct view *v, const struct finding *f)
+static bool matches(struct view *v, const struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES + FINDING_SUBJECT_BYTES + 400];
 
@@ -82,7 +82,7 @@ static bool matches(const struct view *v, const struct finding *f)
 	return view_matches(v, text);
 }
 
-static bool domain_matches(const struct view *v, const struct view_context *c,
+static bool domain_matches(struct view *v, const struct view_context *c,
 			   const struct fault_domain *d)
 {
 	char text[SENTENCE_BYTES], loss[SENTENCE_BYTES];

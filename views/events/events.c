@@ -31,6 +31,7 @@ struct events {
 	unsigned cuts; /* of the log */
 	uint32_t deployment_id;
 	char filter[PROMPT_BYTES];
+	struct filter_state filter_state; /* of the events that were already tested */
 	bool valid;
 	bool details;
 	bool is_browsed; /* keys have turned the dashboard's digest into the whole list */
@@ -63,24 +64,28 @@ void events_view_seen(struct view *v)
 
 /* --- which are shown ----------------------------------------------------------------------- */
 
-/* What is on the row, and what its details and sources say. */
-static bool event_passes(const struct events *ev, const struct view_context *c,
-			 const struct event *e)
+/* Newlines keep a phrase within one field. Separate words skip the sources that the row does not
+ * name: a host's Sentinel reports on all other hosts. */
+static bool event_passes(struct events *ev, const struct view_context *c, const struct event *e)
 {
-	char words[EVENT_DESCRIPTION_BYTES];
-	struct buf text = BUF_INIT;
+	char words[EVENT_DESCRIPTION_BYTES], seen[SENTENCE_BYTES], time[CLOCK_ISO_BYTES];
+	struct buf text = BUF_INIT, sources = BUF_INIT;
 	bool passes;
 
 	if (!ev->filter[0])
 		return true;
 	event_describe(c->model, e, words);
 	view_use_names(c, words, sizeof(words));
-	buf_addf(&text, "%s %s %s %s %s %s", e->name, e->subject, e->addr, e->detail, severity_name(e->severity),
-		 words);
+	event_seen_by(e, c, true, seen, sizeof(seen));
+	view_use_names(c, seen, sizeof(seen));
+	clock_format_hms(e->wall_ms, time);
+	buf_addf(&text, "%s\n%s\n%s\n%s\n%s\n%s\n%s\n%s", time, e->name, e->subject, e->addr, e->detail,
+		 severity_name(e->severity), words, seen);
 	for (size_t i = 0; i < e->source_count; i++)
-		buf_addf(&text, " %s", e->sources[i].addr);
-	passes = view_matches(&ev->view, buf_str(&text));
+		buf_addf(&sources, "%s\n", e->sources[i].addr);
+	passes = filter_matches(ev->filter, &ev->view.filter_state, buf_str(&text), buf_str(&sources));
 	buf_free(&text);
+	buf_free(&sources);
 	return passes;
 }
 
@@ -151,7 +156,9 @@ static void events_collect(struct events *ev, const struct view_context *c,
 {
 	size_t total = event_log_count(log), i = first_to_look_at(ev, log, c->now_ms);
 
-	if (!ev->valid)
+	if (ev->valid)
+		ev->view.filter_state = ev->filter_state;
+	else
 		ev->rows.count = ev->hidden.count = 0;
 	drop_old(&ev->rows, log);
 	drop_old(&ev->hidden, log);
@@ -163,7 +170,13 @@ static void events_collect(struct events *ev, const struct view_context *c,
 		event_take(ev, c, event_log_at(log, i));
 	ev->seen_seq = event_log_last_seq(log);
 	ev->generation = event_log_generation(log);
+	ev->filter_state = ev->view.filter_state;
 	ev->valid = true;
+}
+
+static bool has_lost_all_rows(const struct events *ev, const struct event_log *log)
+{
+	return ev->rows.count > 0 && !event_by_seq(log, ev->rows.seqs[ev->rows.count - 1]);
 }
 
 static void events_rebuild(struct view *v, const struct view_context *c)
@@ -181,10 +194,14 @@ static void events_rebuild(struct view *v, const struct view_context *c)
 	/* Events that were taken out renumber the others. */
 	ev->valid = ev->valid && ev->cuts == event_log_cuts(log);
 	ev->cuts = event_log_cuts(log);
+	if (ev->filter_state.by_words != v->filter_state.by_words || has_lost_all_rows(ev, log))
+		ev->valid = false;
 	/* Without a selection it is one of another moment that was shown. */
 	if (ev->valid && ev->generation == event_log_generation(log) &&
-	    (v->list.selected_id != 0 || ev->rows.count == 0))
+	    (v->list.selected_id != 0 || ev->rows.count == 0)) {
+		v->filter_state = ev->filter_state;
 		return;
+	}
 	/* The log may be one of another moment, before or after. */
 	if (c->replay)
 		ev->valid = false;
@@ -286,10 +303,13 @@ static void say_title(const struct events *ev, const struct view_context *c, con
 static void say_none(const struct pane *in, const struct view *v, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	char text[80] = "no events yet", wall[CLOCK_ISO_BYTES];
+	char text[128] = "no events yet", wall[CLOCK_ISO_BYTES], key[KEYMAP_HINT_BYTES];
 
 	if (v->filter[0])
 		snprintf(text, sizeof(text), "nothing matches the filter");
+	else if (c->is_demo && !c->replay && !c->read_only)
+		snprintf(text, sizeof(text), "For a failover, select a master, press %s and choose \"Demo: kill server\".",
+			 keymap_hint(c->keys, CMD_ACTIONS, key));
 	else if (((const struct events *)(const void *)v)->hidden.count + v->list.count > 0)
 		snprintf(text, sizeof(text), "nothing important");
 	else if (d && d->complete_ms != 0 && !c->replay)
@@ -442,6 +462,7 @@ const struct view_ops events_view = {
     .done = events_done,
     .rebuild = events_rebuild,
     .draw = events_draw,
+    .first_hints = {CMD_FILTER},
     .takes = events_takes,
     .act = events_act,
     .wanted_height = events_wanted_height,

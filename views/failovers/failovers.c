@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "views/failovers/failovers_private.h"
+#include "views/failovers/failovers_text.h"
 
 static struct failovers *failovers_of(const struct view *v)
 {
@@ -87,7 +88,7 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 	short_names_apply(&names, row->outcome, sizeof(row->outcome));
 }
 
-static bool row_matches(const struct view *v, const struct failover_row *row)
+static bool row_matches(struct view *v, const struct failover_row *row)
 {
 	char text[SENTENCE_BYTES];
 
@@ -383,6 +384,14 @@ uint32_t failovers_view_selected(const struct view *v)
 	return v->ops == &failovers_view ? (uint32_t)v->list.selected_id : 0;
 }
 
+static void failovers_copy(struct view *v, const struct view_context *c, struct buf *out)
+{
+	const struct failover_record *r = record_of(c->model, v->list.selected_id);
+
+	if (r)
+		failover_timeline_text(r, c, out);
+}
+
 static const enum command failovers_takes[] = {CMD_ENTER, CMD_SORT_NEXT, CMD_SORT_REVERSE,
 						 CMD_WRITE, CMD_NONE};
 
@@ -392,6 +401,8 @@ const struct view_ops failovers_view = {
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_EVENTS | TOPIC_VALUES,
     .state_size = sizeof(struct failovers),
     .uses_filter = true,
+    .copy = failovers_copy,
+    .first_hints = {CMD_COPY},
     .takes = failovers_takes,
     .columns = sort_columns,
     .sort = failovers_sort_by,

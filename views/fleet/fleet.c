@@ -243,7 +243,7 @@ static void events_find(struct fleet *f, const struct view_context *c)
 	}
 }
 
-static bool row_matches(const struct view *v, const struct fleet_row *row)
+static bool row_matches(struct view *v, const struct fleet_row *row)
 {
 	char text[SENTENCE_BYTES];
 

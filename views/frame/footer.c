@@ -105,30 +105,31 @@ static struct hint hint_make(enum command command, const struct view_context *c,
 	return h;
 }
 
-static int hint_put(const struct pane *p, int x, const struct keymap *keys, enum command command,
-		    const char *label)
+static int hint_rank(size_t index, const struct view_context *c, const struct view *v)
 {
-	char key[16];
+	enum command command = hints[index].command;
 
-	if (keys->keys[command][0] == KEYC_NONE)
-		return x;
-	key_name(keys->keys[command][0], key);
-	return view_hint(p, x, key, label);
+	for (size_t i = 0; v && i < sizeof(v->ops->first_hints) / sizeof(v->ops->first_hints[0]); i++)
+		if (v->ops->first_hints[i] == command)
+			return 0;
+	if (c->zoomed && command == CMD_ZOOM) /* it leads back */
+		return 2;
+	return hints[index].rank;
 }
 
 void footer_help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic)
 {
 	static const char *const next[HELP_TOPICS] = {"legend", "commands", "keys"};
-	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
 	int x = 1;
 
 	pane_fill(p, STYLE_KEY_LABEL);
-	x = hint_put(p, x, keys, CMD_BACK, "back");
-	x = hint_put(p, x, keys, CMD_NEXT_PANE, next[topic]);
-	x = hint_put(p, x, keys, CMD_DOWN, "scroll");
-	x = hint_put(p, x, keys, CMD_PAGE_DOWN, "page");
-	x = hint_put(p, x, keys, CMD_TOP, "first");
-	hint_put(p, x, keys, CMD_BOTTOM, "last");
+	x = view_command_hint(p, x, c, CMD_BACK, "back");
+	x = view_command_hint(p, x, c, CMD_FILTER, "search");
+	x = view_command_hint(p, x, c, CMD_NEXT_PANE, next[topic]);
+	x = view_command_hint(p, x, c, CMD_DOWN, "scroll");
+	x = view_command_hint(p, x, c, CMD_PAGE_DOWN, "page");
+	x = view_command_hint(p, x, c, CMD_TOP, "first");
+	view_command_hint(p, x, c, CMD_BOTTOM, "last");
 }
 
 void footer_draw(const struct pane *p, const struct view_context *c, const struct view *focused)
@@ -142,19 +143,12 @@ void footer_draw(const struct pane *p, const struct view_context *c, const struc
 		all[i] = hint_make(hints[i].command, c, focused);
 	for (int rank = 0; rank <= RANK_LAST; rank++)
 		for (size_t i = 0; i < HINTS; i++) {
-			bool way_back = c->zoomed && hints[i].command == CMD_ZOOM;
-			bool of_plan = focused && focused->ops == &problems_view &&
-				       (hints[i].command == CMD_ENTER || hints[i].command == CMD_COPY);
-
-			if ((of_plan ? 0 : way_back ? 2 : hints[i].rank) != rank || !all[i].label || all[i].width > room)
+			if (hint_rank(i, c, focused) != rank || !all[i].label || all[i].width > room)
 				continue;
 			room -= all[i].width;
 			shown[i] = true;
 		}
-	for (size_t i = 0; i < HINTS; i++) {
-		if (!shown[i])
-			continue;
-		x = pane_text(p, 0, x, -1, STYLE_KEY, all[i].key);
-		x = pane_text(p, 0, x + 1, -1, STYLE_KEY_LABEL, all[i].label) + 2;
-	}
+	for (size_t i = 0; i < HINTS; i++)
+		if (shown[i])
+			x = view_command_hint(p, x, c, hints[i].command, all[i].label);
 }

@@ -11,7 +11,7 @@
 #define NARROW         46 /* in fewer columns, the title names only the current page */
 #define KEY_COLUMNS    20 /* a wider key has a line to itself */
 #define TEXT_MIN_WIDTH 8
-#define ENTRIES_MAX    224
+#define ENTRIES_MAX    320
 #define LINES_MAX      1200
 
 enum entry_kind { ENTRY_BLANK, ENTRY_HEADING, ENTRY_ITEM };
@@ -37,6 +37,7 @@ struct help_page {
 	int entry_count, count, columns, width, rows;
 	int column_starts[COLUMNS_MAX + 1]; /* first line of each column */
 	bool is_ascii, has_sections;
+	struct filter_state filter_state;
 };
 
 /* --- the lines ------------------------------------------------------------------------------- */
@@ -198,6 +199,52 @@ static const struct {
     [HELP_COMMANDS] = {"Commands", 76, commands_add},
 };
 
+/* --- the search ------------------------------------------------------------------------------ */
+
+static bool entry_matches(struct help_page *h, const struct help_entry *e, const char *heading, const char *search)
+{
+	char text[SENTENCE_BYTES];
+
+	text_format(text, sizeof(text), "%s\n%s %s", heading, e->key, e->text);
+	return filter_matches(search, &h->filter_state, text, "");
+}
+
+/* Keeps the matching items, and their headings. */
+static void entries_filter(struct help_page *h, const char *search)
+{
+	const char *heading = "";
+	bool has_heading = false;
+	int total = h->entry_count;
+
+	h->entry_count = 0;
+	for (int i = 0; i < total; i++) {
+		const struct help_entry e = h->entries[i];
+
+		if (e.kind == ENTRY_HEADING) {
+			heading = e.text;
+			has_heading = false;
+		}
+		if (e.kind != ENTRY_ITEM || !entry_matches(h, &e, heading, search))
+			continue;
+		if (!has_heading)
+			heading_add(h, heading);
+		has_heading = true;
+		entry_add(h, e);
+	}
+}
+
+static void matches_add(struct help_page *h, const struct view_context *c, const char *search)
+{
+	do {
+		h->entry_count = 0;
+		keys_add(h, c);
+		heading_add(h, topics[HELP_COMMANDS].name);
+		commands_add(h, c);
+		legend_add(h, c);
+		entries_filter(h, search);
+	} while (filter_choose_mode(&h->filter_state));
+}
+
 /* --- the columns ----------------------------------------------------------------------------- */
 
 /* Neither an entry nor a section is split. */
@@ -227,15 +274,19 @@ static bool columns_fit(struct help_page *h, int rows)
 }
 
 static void page_make(struct help_page *h, const struct view_context *c, enum help_topic topic,
-		      int width, bool is_ascii)
+		      const char *search, int width, bool is_ascii)
 {
 	h->count = h->entry_count = 0;
 	h->has_sections = false;
 	h->is_ascii = is_ascii;
-	h->columns = width / topics[topic].column_width;
+	h->filter_state = (struct filter_state){0};
+	h->columns = width / topics[search[0] ? HELP_COMMANDS : topic].column_width;
 	h->columns = h->columns < 1 ? 1 : h->columns > COLUMNS_MAX ? COLUMNS_MAX : h->columns;
 	h->width = width / h->columns;
-	topics[topic].add(h, c);
+	if (search[0])
+		matches_add(h, c, search);
+	else
+		topics[topic].add(h, c);
 	lines_make(h);
 	h->rows = (h->count + h->columns - 1) / h->columns;
 	while (!columns_fit(h, h->rows))
@@ -246,7 +297,7 @@ int help_height(const struct view_context *c, enum help_topic topic, int width)
 {
 	struct help_page h;
 
-	page_make(&h, c, topic, view_is_framed(4, width) ? width - 2 : width, false);
+	page_make(&h, c, topic, "", view_is_framed(4, width) ? width - 2 : width, false);
 	return h.rows + 2; /* the frame */
 }
 
@@ -285,7 +336,15 @@ static struct pane draw_frame(const struct pane *p, enum help_topic topic)
 	return in;
 }
 
-int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, int scroll)
+static struct pane draw_search_frame(const struct pane *p, const char *search)
+{
+	char title[PROMPT_BYTES + 32];
+
+	text_format(title, sizeof(title), "Help  all pages  /%s", search);
+	return pane_box(p, title, true);
+}
+
+int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, const char *search, int scroll)
 {
 	struct pane in = *p;
 	struct help_page h;
@@ -293,8 +352,8 @@ int help_draw(const struct pane *p, const struct view_context *c, enum help_topi
 
 	pane_fill(p, STYLE_TEXT);
 	if (view_is_framed(p->height, p->width))
-		in = draw_frame(p, topic);
-	page_make(&h, c, topic, in.width, screen_is_ascii(p->screen));
+		in = search[0] ? draw_search_frame(p, search) : draw_frame(p, topic);
+	page_make(&h, c, topic, search, in.width, screen_is_ascii(p->screen));
 	scroll_max = h.rows > in.height ? h.rows - in.height : 0;
 	scroll = scroll > scroll_max ? scroll_max : scroll < 0 ? 0 : scroll;
 	for (int i = 0; i < h.columns; i++) {
@@ -305,6 +364,9 @@ int help_draw(const struct pane *p, const struct view_context *c, enum help_topi
 		     y < in.height && h.column_starts[i] + y + scroll < h.column_starts[i + 1]; y++)
 			draw_line(&part, y, &h.lines[h.column_starts[i] + y + scroll]);
 	}
+	filter_mark(search, &h.filter_state, &in);
+	if (h.count == 0)
+		view_say(&in, STYLE_DIM, "nothing matches the search");
 	if (scroll > 0)
 		pane_glyph(&in, 0, in.width - 1, STYLE_DIM, GLYPH_MORE_UP);
 	if (scroll < scroll_max)

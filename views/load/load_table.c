@@ -59,7 +59,7 @@ const struct load_row *load_table_selected(const struct load_table *t)
 	return t->view.list.selected < t->count ? &t->rows[t->view.list.selected] : NULL;
 }
 
-static bool matches_filter(const struct load_table *t, const struct load_row *row)
+static bool matches_filter(struct load_table *t, const struct load_row *row)
 {
 	char text[LOAD_COLUMNS_MAX * LOAD_CELL_BYTES] = "";
 

@@ -227,7 +227,7 @@ static void draw_graph(const struct thread_pane *pane, const struct view_context
 	count = count < VALUES_MAX ? count : VALUES_MAX;
 	read_values(pane, line, step_of(c), values, count);
 	pane_graph_part(p, style, STYLE_SPARK, values, count,
-			line == LATE && max > FULL_SCALE ? max : FULL_SCALE, p->height, 0);
+			line == LATE && max > FULL_SCALE ? max : FULL_SCALE, 0, p->height, 0);
 }
 
 /* The label and values go above a tall graph, and beside a one-row graph. */

@@ -30,7 +30,7 @@ static struct node_fact *item_add(struct node_facts *f)
 }
 
 struct sieve {
-	const struct view *view;
+	struct view *view;
 	struct node_fact title;      /* of the section */
 	const char *label;           /* of the lines that have none of their own */
 	bool is_titled, is_labelled; /* so is what was left */
@@ -64,7 +64,7 @@ static void sieve_take(struct sieve *s, struct node_facts *f, struct node_fact i
 	s->is_titled = s->is_labelled = true;
 }
 
-void node_facts_filter(struct node_facts *f, const struct view *v)
+void node_facts_filter(struct node_facts *f, struct view *v)
 {
 	struct sieve s = {.view = v, .label = ""};
 	size_t all = f->count;

@@ -214,7 +214,7 @@ static bool nodes_by(struct view *v, const char *way)
 }
 
 /* All that is said in words, and the numbers that are on the screen. */
-static bool passes(const struct nodes *t, const struct view_context *c, const struct node_row *row)
+static bool passes(struct nodes *t, const struct view_context *c, const struct node_row *row)
 {
 	char text[2 * SENTENCE_BYTES], cell[NODE_CELL_BYTES];
 	size_t len;

@@ -367,6 +367,7 @@ const struct view_ops problems_view = {
     .title = "Problems",
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct problems_view),
+    .first_hints = {CMD_ENTER, CMD_COPY},
     .takes = problems_takes,
     .done = problems_done,
     .rebuild = problems_rebuild,

@@ -1,9 +1,11 @@
 /* The delay of replicas over time: below the table, and as a pane of the dashboard. */
+#include "base/number.h"
 #include "base/text.h"
 #include "views/replication/replication_private.h"
 #include "views/series_graph.h"
 
 #define GRAPH_ROWS_MIN 3    /* the title, and two rows of the graph */
+#define NOW_COLUMNS 12 /* "  now 0.5 s " */
 #define NOTABLE_MS     1000 /* shorter delays do not reorder the graphs */
 
 int lag_graphs_fitting(int height)
@@ -23,14 +25,17 @@ static void draw_replica(const struct pane *p, const struct view_context *c, con
 	const struct lag_cells cells = lag_cells_of(c, n, &lag);
 	const struct series_graph graph = {axis,     n->series,   SERIES_DELAY,
 					   c->graph, cells.stale, is_last};
-	double peak = (double)series_graph_draw(p, 1, p->height - 1, &graph);
-	int x = addr_draw(p, 0, 0, p->width * 3 / 5, STYLE_STRONG, node_short_name(c->model, n));
+	bool is_one_row = p->height - is_last == 1; /* the graph then stands beside its title */
+	int top = is_one_row ? 0 : 1, left = is_one_row ? p->width * 3 / 4 : 0;
+	const struct pane plot = pane_sub(p, top, left, p->height - top, p->width - left);
+	double peak = (double)series_graph_draw(&plot, 0, plot.height, &graph);
+	int x = addr_draw(p, 0, 0, is_one_row ? left - NOW_COLUMNS : p->width * 3 / 5, STYLE_STRONG, node_short_name(c->model, n));
 
 	if (lag.delay_ms != FACT_UNKNOWN && !lag.syncing)
 		x = pane_textf(p, 0, x + 2, -1,
 			       lag.delay_ms >= LAG_WARNING_MS ? STYLE_WARNING : STYLE_TEXT,
 			       "now %-6s", lag_delay_text(&cells, text));
-	if (peak * 1000 >= NOTABLE_MS && peak * 1000 > (double)lag.delay_ms)
+	if (!is_one_row && peak * 1000 >= NOTABLE_MS && peak * 1000 > (double)lag.delay_ms)
 		pane_textf(p, 0, x + 2, -1, STYLE_DIM, "peak %s",
 			   series_value_text(UNIT_SECONDS, peak, text));
 }
@@ -47,6 +52,8 @@ void lag_graphs_draw(const struct pane *p, const struct view_context *c, const u
 		if (nodes[found])
 			time_axis_include(&axis, c, nodes[found++]);
 	}
+	if (found > 0 && room < 2 * found)
+		room = found; /* one row each, so that they share the time axis */
 	for (int i = 0; i < found; i++) {
 		bool is_last = i == found - 1;
 		int top = i * room / found;
@@ -99,11 +106,19 @@ static void lag_pane_rebuild(struct view *v, const struct view_context *c)
 		}
 }
 
+/* Smaller graphs are better than a missing replica, down to one row each. */
+static int lag_pane_fitting(int height, int total)
+{
+	if (total <= min_int(height - 1, LAG_GRAPHS_MAX))
+		return total;
+	return lag_graphs_fitting(height);
+}
+
 static void lag_pane_draw(struct view *v, const struct view_context *c, const struct pane *p,
 			  bool focused)
 {
 	const struct lag_pane *s = (const struct lag_pane *)(void *)v;
-	int most = lag_graphs_fitting(p->height - 2);
+	int most = lag_pane_fitting(p->height - 2, s->total);
 	char extra[64] = "";
 
 	if (most < s->total)

@@ -406,7 +406,6 @@ static void roll_draw(struct view *v, const struct view_context *c, const struct
 void roll_footer_draw(const struct view *v, const struct view_context *c, const struct pane *p)
 {
 	const struct roll *r = roll_of(v);
-	char key[KEYMAP_HINT_BYTES];
 	bool is_skipped;
 	int x = 1;
 
@@ -416,14 +415,14 @@ void roll_footer_draw(const struct view *v, const struct view_context *c, const 
 	}
 	pane_fill(p, STYLE_KEY_LABEL);
 	if (r->enter_hint)
-		x = view_hint(p, x, keymap_hint(c->keys, CMD_ENTER, key), r->enter_hint);
+		x = view_command_hint(p, x, c, CMD_ENTER, r->enter_hint);
 	if (roll_view_selected(v, &is_skipped)[0])
-		x = view_hint(p, x, "s", is_skipped ? "take it in" : "skip");
+		x = view_hint(p, x, 's', is_skipped ? "take it in" : "skip");
 	if (!c->read_only)
-		x = view_hint(p, x, "w", "write settings");
-	x = view_hint(p, x, "m", r->holds_masters ? "let masters go" : "hold masters");
-	x = view_hint(p, x, keymap_hint(c->keys, CMD_BACK, key), "close");
-	view_hint(p, x, keymap_hint(c->keys, CMD_HELP, key), "help");
+		x = view_hint(p, x, 'w', "write settings");
+	x = view_hint(p, x, 'm', r->holds_masters ? "let masters go" : "hold masters");
+	x = view_command_hint(p, x, c, CMD_BACK, "close");
+	view_command_hint(p, x, c, CMD_HELP, "help");
 }
 
 /* --- the view -------------------------------------------------------------------------------- */

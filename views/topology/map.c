@@ -286,6 +286,20 @@ static void map_rebuild(struct view *v, const struct view_context *c)
 	v->stale = false;
 }
 
+bool map_view_is_useful(const struct model *m, uint32_t deployment_id)
+{
+	const struct deployment *d = model_deployment(m, deployment_id);
+	struct reach_hosts hosts;
+
+	if (!d)
+		return false;
+	reach_hosts_of(m, d, &hosts);
+	size_t count = hosts.count;
+
+	reach_hosts_free(&hosts);
+	return count > 1;
+}
+
 size_t map_selected_place(const struct map *map)
 {
 	for (size_t i = 0; i < map->place_count; i++)

@@ -115,6 +115,11 @@ static void reasons_add(struct topology *t, const struct view_context *c, const 
 		}
 }
 
+static bool lists_healthy_targets(const struct view_context *c, enum topo_form form)
+{
+	return !c->dashboard && form < FORM_TIGHT;
+}
+
 /* The configured endpoints of a group, or with 0 those of the whole deployment; or else all forwarded targets. */
 static void endpoints_add(struct topology *t, const struct view_context *c, uint32_t group_id, bool targets)
 {
@@ -122,7 +127,7 @@ static void endpoints_add(struct topology *t, const struct view_context *c, uint
 
 	for (size_t cursor = 0; (e = model_next_endpoint(c->model, &cursor));)
 		if (client_endpoint_is_listed(e, c->deployment_id) && e->spec.is_target == targets &&
-		    (targets ? t->form < FORM_TIGHT || client_endpoint_health(e) != HEALTH_OK : e->group_id == group_id))
+		    (targets ? lists_healthy_targets(c, t->form) || client_endpoint_health(e) != HEALTH_OK : e->group_id == group_id))
 			topology_row_add(t, ID_ENDPOINT | (cursor - 1), ROW_NOTE)->group_id = e->group_id;
 }
 
@@ -173,19 +178,6 @@ static void heading_add(struct topology *t, const struct view_context *c, const 
 		widen_to(&t->name_width, node_short_name(c->model, master), 4);
 }
 
-static void replica_rows_add(struct topology *t, const struct view_context *c, const struct group *g)
-{
-	t->rows[t->count - 1].replica = 1;
-	for (size_t i = 2; i < g->member_count; i++) {
-		struct topo_row *row = topology_row_add(t, 0, ROW_GROUP);
-
-		row->group_id = g->id;
-		row->replica = i;
-		row->is_folded = true;
-		topology_fill_row(t, row, c); /* selects the replica, and thus the id */
-	}
-}
-
 static void group_add(struct topology *t, const struct view_context *c,
 		      const struct ranked_group *ranked, const struct index_entry *owners,
 		      size_t owner_count)
@@ -198,8 +190,6 @@ static void group_add(struct topology *t, const struct view_context *c,
 		heading_add(t, c, g);
 	if (t->lettered || !t->rows[first].is_folded)
 		members_add(t, c, ranked);
-	else if (t->spread && g->master_id != 0 && g->member_count <= FOLD_MEMBERS && !group_left_behind(c->model, g))
-		replica_rows_add(t, c, g);
 	if (t->count == first)
 		return;
 	row = &t->rows[first];
@@ -327,7 +317,7 @@ size_t topology_steady_rows(const struct view_context *c, enum topo_form form)
 	/* A target that has led to a server keeps its room while it is down. */
 	for (size_t cursor = 0; (e = model_next_endpoint(c->model, &cursor));)
 		rows += (client_endpoint_is_listed(e, d->id) || (e->deployment_id == d->id && e->server_id != 0)) &&
-			(form < FORM_TIGHT || !e->spec.is_target);
+			(lists_healthy_targets(c, form) || !e->spec.is_target);
 	if (form >= FORM_TIGHT && d->kind == KIND_CLUSTER)
 		return rows;
 	for (size_t cursor = 0; form >= FORM_TIGHT && (n = model_next_member(c->model, d->id, &cursor));)
@@ -353,16 +343,12 @@ static void fitting_rows_add(struct topology *t, const struct view_context *c, c
 	enum topo_form last = t->view.filter[0] ? FORM_BRIEF : d->group_count > 1 ? FORM_FOLDED : FORM_BARE;
 	size_t height = t->height > 0 ? (size_t)t->height : SIZE_MAX;
 
-	t->crowded = t->spread = false;
+	t->crowded = false;
 	for (t->form = FORM_FULL; t->form <= last; t->form++) {
 		if (topology_steady_rows(c, t->form) > height)
 			continue;
-		t->spread = t->form == FORM_FOLDED && d->cluster && d->member_count - d->group_count <= height;
 		rows_add(t, c, d);
-		if (t->spread && t->count > height) {
-			t->spread = false;
-			rows_add(t, c, d);
-		}
+		topology_spread(t, c);
 		if (t->count <= height)
 			return;
 	}

@@ -41,7 +41,7 @@ struct topo_chance {
 	uint32_t candidate_id;
 };
 
-#define FOLD_MEMBERS 4
+#define FOLD_MEMBERS 6
 
 /* A server in the row of a folded group. */
 struct topo_member {
@@ -82,7 +82,7 @@ struct topo_row {
 	/* A folded group has its master's numbers, and the longest lag. */
 	struct topo_member members[FOLD_MEMBERS]; /* the master, then the worst replicas */
 	size_t member_count;                      /* including those that are not stored */
-	size_t replica;                           /* the only one that this row shows; 0: all that fit */
+	bool is_replica;                          /* it continues the group above with one replica */
 };
 
 struct topology {
@@ -97,9 +97,9 @@ struct topology {
 	bool low;            /* no room for them beside the tree: the node's own screen has all */
 	bool on_dashboard;   /* where it was so: keys may be ahead of the frames */
 	int height;          /* available for rows; 0: not drawn yet */
+	int width;
 	enum topo_form form;
 	bool crowded;        /* the rows scroll, so what is wrong comes first and is pinned */
-	bool spread;         /* a folded group has a row for each replica */
 	bool lettered;       /* nodes are indented, and masters have their shard's letter */
 	uint64_t open_id;    /* of the row that is unfolded */
 	int group_width;     /* the longest name of a folded group */
@@ -136,7 +136,12 @@ struct topo_row topology_node_row(const struct view_context *c, struct arena *te
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);
 
+/* topology_spread.c */
+void topology_spread(struct topology *t, const struct view_context *c);
+
 /* topology_draw.c */
+/* Returns the number of replicas that a filled, folded row has room for. */
+size_t topology_replicas_fitting(const struct topology *t, const struct view_context *c, const struct topo_row *row);
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p,
 		   bool focused);
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width);

@@ -228,7 +228,7 @@ static void draw_replicas(const struct pane *p, int x, const struct topo_row *ro
 		const struct topo_member *m = &row->members[i];
 		int end = p->width - (i + 1 < row->member_count ? 4 : 0);
 
-		if (i == FOLD_MEMBERS || x + 2 + text_width(m->name) > (i == 1 ? p->width : end)) {
+		if (i == FOLD_MEMBERS || !m->name || x + 2 + text_width(m->name) > (i == 1 ? p->width : end)) {
 			if (x + 2 <= p->width)
 				pane_textf(p, 0, x, -1, STYLE_DIM, "+%zu", row->member_count - i);
 			return;
@@ -242,11 +242,39 @@ static void draw_replicas(const struct pane *p, int x, const struct topo_row *ro
 }
 
 /* A problem of the master, or of no single server, takes the place of the numbers. */
+static const char *folded_problem(const struct topo_row *row)
+{
+	if (row->members[0].health != HEALTH_OK)
+		return row->members[0].state;
+	return row->members[1].health != HEALTH_OK ? "" : row->state;
+}
+
+size_t topology_replicas_fitting(const struct topology *t, const struct view_context *c, const struct topo_row *row)
+{
+	const struct layout l = layout_for(t, c, t->width);
+	const char *problem = folded_problem(row);
+	int room = problem[0] ? t->width - l.replicas - text_width(problem) - 2 : l.x[COL_DELAY] - l.replicas;
+	size_t count = 0;
+
+	while (count + 1 < FOLD_MEMBERS && row->members[count + 1].name) {
+		const struct topo_member *m = &row->members[count + 1];
+		bool needs_no_other_row = count == 0 && !problem[0]; /* which would be no wider */
+
+		room -= 2 + text_width(m->name);
+		if (room < 0 && !needs_no_other_row)
+			break;
+		if (m->health != HEALTH_OK && !problem[0])
+			room -= 1 + text_width(m->state);
+		room -= 2;
+		count++;
+	}
+	return count;
+}
+
 static void draw_folded(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
 {
 	const struct topo_member *master = &row->members[0];
-	const char *problem = master->health != HEALTH_OK ? master->state
-			      : row->members[1].health != HEALTH_OK ? "" : row->state;
+	const char *problem = folded_problem(row);
 	struct pane line = pane_sub(p, y, 0, 1, problem[0] ? p->width : draw_cells(p, y, 0, row, l));
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 
@@ -478,7 +506,7 @@ static void draw_rows(struct topology *t, const struct view_context *c, const st
 		struct topo_row *row = &t->rows[list_row_at(list, y)];
 
 		topology_fill_row(t, row, c);
-		if (row->replica > 1) {
+		if (row->is_replica) {
 			struct pane line = pane_sub(&room, y, 0, 1, draw_cells(&room, y, 0, row, l));
 
 			draw_replicas(&line, l->replicas, row);
@@ -506,10 +534,11 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 		view_split(&in, &rows, &details);
 	titled = has_title_row(c, rows.height);
 	rows = pane_sub(&rows, titled, 0, rows.height - titled, rows.width);
-	refits = t->height != rows.height && (t->form != FORM_FULL || t->count > (size_t)rows.height);
+	refits = (t->height != rows.height || t->width != rows.width) && (t->form != FORM_FULL || t->count > (size_t)rows.height);
 	t->height = rows.height;
+	t->width = rows.width;
 	if (refits)
-		v->ops->rebuild(v, c);
+		view_rebuild(v, c);
 	if (c->frozen)
 		topology_fill_all(t, c);
 	if (t->count == 0) {

@@ -429,18 +429,6 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 			fold_replica(row, c, n);
 	if (old)
 		fold_replica(row, c, old);
-	if (row->replica > 0 && row->replica < row->member_count) {
-		row->members[1] = row->members[row->replica];
-		row->member_count = 2;
-		row->lag = row->members[1].lag;
-	}
-	if (row->replica > 1) { /* the first row has the master's figures and problems */
-		row->id = row->node_id = row->members[1].node_id;
-		row->health = row->members[1].health;
-		row->members[0].health = HEALTH_OK;
-		row->silent = true;
-		return;
-	}
 	health_group(c->model, g, c->now_ms, &verdict);
 	row->health = health_worse(row->health, verdict.health);
 	row->state = view_copy_with_names(c, row->texts, verdict.text);

@@ -383,7 +383,7 @@ static inline char *draw_view(struct view *v, const struct view_context *c, int 
 	char what[80];
 
 	if (v->stale)
-		v->ops->rebuild(v, c);
+		view_rebuild(v, c);
 	v->ops->draw(v, c, &p, true);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);

@@ -496,7 +496,7 @@ static void part_console(void)
 		pane_glyph(&w, 1, 1 + g, STYLE_OK, (enum glyph)g);
 	pane_bar(&w, 2, 1, 20, 5.4, 20);
 	pane_spark(&w, 2, 30, 4, sparks, 4, 4);
-	pane_graph_part(&graph, GRAPH_AUTO, STYLE_SPARK, values, 4, 4, graph.height, 0);
+	pane_graph_part(&graph, GRAPH_AUTO, STYLE_SPARK, values, 4, 4, 0, graph.height, 0);
 	screen_frame_end(s);
 	while (screen_flush(s) == 0)
 		continue;

@@ -280,7 +280,7 @@ static void check_help(bool replay)
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 
-	help_draw(&p, &c, HELP_KEYS, 0);
+	help_draw(&p, &c, HELP_KEYS, "", 0);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	dumped("help", buf_str(&out));
@@ -311,7 +311,7 @@ static void check_help_words(int width)
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 
-	assert_int_equal(help_draw(&p, &c, HELP_KEYS, 0), 0);
+	assert_int_equal(help_draw(&p, &c, HELP_KEYS, "", 0), 0);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	for (size_t i = 0; i < key_binding_count && width >= 40; i++) {
@@ -355,7 +355,7 @@ static void test_help_lists_every_key(void **state)
 		check_help_words(width);
 	s = open_screen(6, 30, false); /* scrolled too far shows the end */
 	p = pane_whole(s);
-	help_draw(&p, &c, HELP_KEYS, 1000);
+	help_draw(&p, &c, HELP_KEYS, "", 1000);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	assert_has(buf_str(&out), "Ctrl-O");

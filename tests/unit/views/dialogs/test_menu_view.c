@@ -25,7 +25,7 @@ static char *draw(struct menu *m, int rows, int width)
 	struct screen *s = open_screen(rows, width, true);
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
-	menu_draw(&p, m);
+	menu_draw(&p, m, NULL, '/');
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	screen_close(s);

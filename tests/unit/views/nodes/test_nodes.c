@@ -649,7 +649,7 @@ static void check_graph(enum graph_style style, bool ascii, int width, const flo
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 	pane_fill(&p, STYLE_TEXT);
-	pane_graph_part(&p, style, STYLE_SPARK, values, count, max, p.height, 0);
+	pane_graph_part(&p, style, STYLE_SPARK, values, count, max, 0, p.height, 0);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	assert_string_equal(buf_str(&out), expected);
@@ -679,7 +679,7 @@ static void test_graph_in_parts(void **state)
 	struct pane p = pane_whole(s);
 	struct buf out = BUF_INIT;
 	(void)state;
-	pane_graph_part(&p, GRAPH_ASCII, STYLE_SPARK, values, 2, 8, 4, 2);
+	pane_graph_part(&p, GRAPH_ASCII, STYLE_SPARK, values, 2, 8, 0, 4, 2);
 	screen_frame_end(s);
 	screen_dump(s, &out, false);
 	assert_string_equal(buf_str(&out), " #\n##\n");
