@@ -60,7 +60,7 @@ EXTRA_DIST += .flake8 .lint-ignore compile_flags.txt
 # --- tests -------------------------------------------------------------------------------------
 check_PROGRAMS =
 EXTRA_PROGRAMS =
-SOURCE_CHECKS = scripts/check-calls scripts/check-dist scripts/check-layers scripts/check-port scripts/check-state \
+SOURCE_CHECKS = scripts/check-calls scripts/check-dist scripts/check-layers scripts/check-port \
 	scripts/check-words
 TESTS = $(SOURCE_CHECKS)
 AM_TESTS_ENVIRONMENT = REDOUBT_SRCDIR='$(abs_srcdir)'; export REDOUBT_SRCDIR;

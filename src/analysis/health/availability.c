@@ -124,7 +124,11 @@ static bool append_only_fails(const struct info_facts *f)
 	return f->aof_enabled == 1 && status_failed(f->aof_last_write_status);
 }
 
-/* A failed save blocks writes exactly when it fails PING (writeCommandsDeniedByDiskError). */
+/*
+ * Two settings decide whether a failed save blocks writes
+ * (server.c:writeCommandsDeniedByDiskError). PING fails under the same conditions, so its reply
+ * shows the result.
+ */
 static bool cannot_save(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
@@ -146,7 +150,9 @@ static bool cannot_save(const struct node *n, struct availability *s)
 	return true;
 }
 
-/* INFO lacks min-replicas-to-write, so it may be unknown (checkGoodReplicasStatus). */
+/*
+ * INFO lacks min-replicas-to-write, so it may be unknown (replication.c:checkGoodReplicasStatus).
+ */
 static bool too_few_replicas(const struct node *n, struct availability *s)
 {
 	bool is_known;
@@ -183,7 +189,10 @@ static bool may_be_cluster_failover(const struct node *n)
 	       n->denials.paused_seen_ms - n->denials.paused_ms <= CLUSTER_FAILOVER_PAUSE_MS;
 }
 
-/* Only Valkey reports a reason (networking.c:getPausedReason); FAILOVER has its state in INFO. */
+/*
+ * Describes why writes are paused and how to end the pause. Only Valkey reports a reason
+ * (networking.c:getPausedReason); FAILOVER is recognized by its state in INFO.
+ */
 static void describe_pause(const struct node *n, bool has_sentinels, struct availability *s)
 {
 	const struct info_facts *f = &n->info;
@@ -284,14 +293,18 @@ bool node_rejects_our_password(const struct node *n)
 	       (n->link.error == ERROR_NOAUTH || n->link.error == ERROR_WRONGPASS);
 }
 
-/* --- a master --------------------------------------------------------------------------------- */
+/* --- a master ------------------------------------------------------------------------------------
+ */
 
+/* Checks a master to which redoubt has no working connection. */
 static void check_disconnected(const struct model *m, const struct group *g, const struct node *n,
 			       struct availability *s)
 {
 	if (node_hangs(n) && n->link.error == ERROR_PAUSED &&
 	    node_phase(m, n) != SERVER_SHUTTING_DOWN) {
-		/* CLIENT UNPAUSE would wait too, and a restart may leave the master empty. */
+		/*
+		 * CLIENT UNPAUSE would wait as well, and after a restart the master may be empty.
+		 */
 		refuse_with_advice(s, DENIED_PAUSE, "wait");
 		s->reads_too = true;
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
@@ -511,7 +524,9 @@ bool availability_needs_second_poll(const struct node *n)
 		return pause_is_brief(n);
 	if (at_maxclients(n, &s))
 		return s.state == AVAILABILITY_DEGRADED;
-	/* The counters are cumulative, so only a second poll shows whether errors continue. */
+	/*
+	 * The error counters are cumulative, so only a second poll shows whether errors continue.
+	 */
 	bool nearly_full = f->maxmemory_bytes > 0 &&
 			   f->used_memory_bytes >= f->maxmemory_bytes - f->maxmemory_bytes / 20;
 	return (f->errors_oom > 0 && nearly_full) ||

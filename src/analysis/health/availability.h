@@ -7,7 +7,10 @@
 
 #include "model/model.h"
 
-/* Why a server does not serve its clients: X(enum value, the error code that they get or ""). */
+/*
+ * Lists the reasons why a server does not serve its clients. Each row is X(enum value, error code
+ * that clients get). The code is "" if clients get no specific error.
+ */
 #define DENIALS(X)                                                                                 \
 	X(DENIED_NOT, "")                                                                          \
 	X(DENIED_NO_MASTER, "")                                                                    \
@@ -44,7 +47,10 @@ struct availability {
 	int64_t since_ms; /* when this state began; 0: redoubt did not observe the start */
 	/* Commands refused per second between the last two INFO replies; negative: unknown. */
 	double refused_per_s;
-	/* Such as "out of memory (maxmemory 2.0 GB, noeviction)"; "" if healthy. */
+	/*
+	 * Why clients are refused, such as "out of memory (maxmemory 2.0 GB, noeviction)"; "" if
+	 * the server is healthy.
+	 */
 	char reason[112];
 	/* Advice for a client pause or a full disk, such as "end it by CLIENT UNPAUSE"; else "". */
 	char advice[96];
@@ -54,6 +60,7 @@ struct availability {
 	bool reads_too; /* the client pause blocks reads as well as writes */
 };
 
+/* Returns the error code that clients get for `why`, such as "OOM"; "" if there is none. */
 const char *denial_error(enum denial why);
 /* Determines whether the group's master accepts writes. */
 void availability_of_writes(const struct model *m, const struct group *g, struct availability *out);
@@ -63,18 +70,34 @@ void availability_of_writes_undated(const struct model *m, const struct group *g
 /* The same for any server that has the master role. g and n may be NULL. */
 void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
 			    struct availability *s);
+/* Determines whether the group's master serves reads. */
 void availability_of_reads(const struct model *m, const struct group *g, struct availability *out);
-/* For a node other than the master. A replica without its link may refuse reads. */
+/*
+ * Determines whether a node other than the master serves reads. A replica that has lost the link to
+ * its master may refuse them.
+ */
 void availability_of_replica_reads(const struct node *n, struct availability *out);
-/* Returns the percentage of maxmemory in use; 0 below 90 %, and for a cache that evicts. */
+/*
+ * Returns the percentage of maxmemory in use if it deserves a warning; else 0. That is the case
+ * from 90 % on, if the server will refuse writes at the limit. A cache that evicts keys is always
+ * full, so it gets no warning.
+ */
 int maxmemory_warning_percent(const struct node *n);
 /* Returns the bytes that count towards maxmemory, even if no limit is set; or FACT_UNKNOWN. */
 int64_t maxmemory_counted_bytes(const struct info_facts *f);
-/* True if no key may be evicted, so that every write above maxmemory is refused. */
+/*
+ * True if the server has no key that it may evict, so that it refuses every write above maxmemory.
+ */
 bool maxmemory_evicts_nothing(const struct info_facts *f);
-/* True if n never returned INFO, but refuses all clients or all new ones, which proves it runs. */
+/*
+ * True if n refuses all clients, or all new ones, and has never returned INFO. The error replies
+ * prove that n is running, so its state is not "unknown".
+ */
 bool node_refuses_all_clients(const struct node *n);
-/* The result is AVAILABILITY_REFUSED if any master refuses writes. */
+/*
+ * Determines whether all masters of the deployment accept writes. The result is
+ * AVAILABILITY_REFUSED if any master refuses them.
+ */
 void availability_of_all_writes(const struct model *m, const struct deployment *d,
 				struct availability *out);
 
@@ -84,12 +107,18 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
  * also refuses PING (server.c:processCommand).
  */
 bool availability_needs_ping(const struct node *n);
-/* True if n has unexplained blocked clients, which may mean that writes are paused. */
+/*
+ * True if n has unexplained blocked clients, so that CLIENT LIST is needed to see whether writes
+ * are paused.
+ */
 bool availability_needs_client_list(const struct node *n, int64_t now_ms);
 /* True if a second INFO is needed to see whether a pause or errors continue. */
 bool availability_needs_second_poll(const struct node *n);
 
-/* A rejection proves that n is running, even if other servers report it as down. */
+/*
+ * True if n rejects redoubt's password. The rejection proves that n is running, even if other
+ * servers report it as down.
+ */
 bool node_rejects_our_password(const struct node *n);
 
 #endif

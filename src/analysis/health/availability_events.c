@@ -24,6 +24,13 @@ static bool is_new_cause(const struct group_writes *w, enum denial why)
 	return !w->said || (w->said_causes != 0 && !(w->said_causes & 1 << why));
 }
 
+static enum event_what variant_of(const struct group_writes *w, enum denial why)
+{
+	if (why == DENIED_FULL)
+		return WHAT_NEW_CLIENTS;
+	return w->said ? WHAT_NEXT_CAUSE : WHAT_ELSE;
+}
+
 static void log_refusal_start(struct model *m, struct group *g, const struct availability *s)
 {
 	char detail[sizeof(s->reason) + 48], rate[UNITS_BYTES];
@@ -31,10 +38,7 @@ static void log_refusal_start(struct model *m, struct group *g, const struct ava
 	if (s->refused_per_s > 0)
 		text_format(detail, sizeof(detail), "%s; %s commands refused per second", s->reason,
 			    units_count((int64_t)(s->refused_per_s + .5), rate));
-	model_node_event_what(m, EVENT_WRITES_REFUSED,
-			      s->why == DENIED_FULL ? WHAT_NEW_CLIENTS
-			      : g->writes.said      ? WHAT_NEXT_CAUSE
-						    : WHAT_ELSE,
+	model_node_event_what(m, EVENT_WRITES_REFUSED, variant_of(&g->writes, s->why),
 			      model_node(m, g->master_id), detail);
 	if (!g->writes.said)
 		g->writes.said_ms = m->now_ms;
@@ -57,9 +61,11 @@ static int64_t outage_start_ms(const struct model *m, const struct group *g, enu
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	const struct node *n = model_node(m, g->master_id);
+	bool saw_it_before = g->writes.looked && why != DENIED_CLUSTER;
+	bool was_watching = saw_it_before ? contact_gap_start(d, m->now_ms) == 0
+					  : deployment_saw_since(d, m->now_ms) != 0;
 
-	if (g->writes.looked && why != DENIED_CLUSTER ? contact_gap_start(d, m->now_ms) != 0
-						      : !deployment_saw_since(d, m->now_ms))
+	if (!was_watching)
 		return 0;
 	if (why == DENIED_PAUSE)
 		return n->denials.paused_ms != 0 ? n->denials.paused_ms : n->link.last_reply_ms;
@@ -68,34 +74,61 @@ static int64_t outage_start_ms(const struct model *m, const struct group *g, enu
 	return why == DENIED_DOWN || node_is_unresponsive(n) ? node_down_since(m, n) : m->now_ms;
 }
 
+/* True if the peers of a hidden master have current reports on it, which then end a refusal. */
+static bool is_cleared_by_peers(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (!node_is_hidden(n) || !peer_report_is_up(m, n))
+		return false;
+	return n->relayed_ms == 0 || (access_relayed(m, n) && n->relayed_ms > g->writes.since_ms);
+}
+
+/* Sets or clears the start of g's outage, which lasts until writes are accepted, whatever its cause. */
+static void date_outage(const struct model *m, struct group *g, const struct availability *s,
+			bool is_known)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct node *n = model_node(m, g->master_id);
+	struct group_writes *w = &g->writes;
+	bool is_blocked = s->state == AVAILABILITY_REFUSED || s->why == DENIED_PAUSE;
+	bool was_writable = !w->refused && w->since_ms == 0;
+	bool is_over;
+
+	if (was_writable && (is_blocked || node_is_confirmed_down(m, n))) {
+		w->since_ms = outage_start_ms(m, g, s->why);
+		return;
+	}
+	if (is_known)
+		is_over = !is_blocked && !(d->cluster && d->cluster->down);
+	else
+		is_over = !w->refused && node_is_running(m, n) && !server_is_starting(m, n);
+	if (is_over)
+		w->since_ms = 0;
+}
+
 void availability_update_group(struct model *m, struct group *g)
 {
 	const struct node *n = model_node(m, g->master_id);
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	struct group_writes *w = &g->writes;
 	struct availability s;
+
 	if (!d || contact_is_lost(d))
 		return;
 	availability_of_writes_undated(m, g, &s);
 	bool refused = s.state == AVAILABILITY_REFUSED;
-	/* Without direct replies, a refusal ends when the peers stop reporting it. */
-	bool is_known =
-	    s.state != AVAILABILITY_UNKNOWN ||
-	    (node_is_hidden(n) && peer_report_is_up(m, n) &&
-	     (n->relayed_ms == 0 || (access_relayed(m, n) && n->relayed_ms > w->since_ms)));
+	bool is_known = s.state != AVAILABILITY_UNKNOWN || is_cleared_by_peers(m, g, n);
+
 	client_recovery_update(m, g, refused);
-	/* One outage lasts until writes are accepted, however its cause changes. */
-	if (!w->refused && w->since_ms == 0 &&
-	    (refused || s.why == DENIED_PAUSE || node_is_confirmed_down(m, n)))
-		w->since_ms = outage_start_ms(m, g, s.why);
-	else if (is_known ? !refused && s.why != DENIED_PAUSE && !(d->cluster && d->cluster->down)
-			  : !w->refused && node_is_running(m, n) && !server_is_starting(m, n))
-		w->since_ms = 0;
+	date_outage(m, g, &s, is_known);
+	/* The outage may have been interrupted while redoubt was not watching. */
 	if (refused && w->since_ms <= contact_gap_start(d, m->now_ms))
 		w->since_ms = 0;
-	w->refused |= !is_known && node_presence(n) == PRESENCE_REFUSED && n->link.lost_with_all;
-	if (!is_known)
+	if (!is_known) {
+		bool exited_in_gap = node_presence(n) == PRESENCE_REFUSED && n->link.lost_with_all;
+
+		w->refused |= exited_in_gap;
 		return;
+	}
 	m->changed |= refused != w->refused ? TOPIC_HEALTH : 0;
 	w->refused = refused;
 	w->looked = true;

@@ -69,7 +69,10 @@ static void find_loopback(const struct model *m, const struct group *g, struct p
 	}
 }
 
-/* Before its first link a replica reports no downtime, and waits for repl-diskless-sync-delay. */
+/*
+ * True if the replica may still be connecting. Before its first link it reports no downtime, and
+ * waits for repl-diskless-sync-delay.
+ */
 static bool may_be_connecting(const struct model *m, const struct node *replica)
 {
 	int64_t role_ms = node_said_since(replica, replica->role_ms);
@@ -99,10 +102,13 @@ static bool replicas_are_cut_off(const struct model *m, const struct group *g)
 /* True if the master responds at another port than it announces, and no replica connects to it. */
 static bool responds_at_other_port(const struct node *master)
 {
-	return node_answers(master) && endpoint_is_set(&master->dial) &&
-	       master->dial.port != master->addr.port && master->info.connected_slaves == 0 &&
-	       (master->denials.no_login_ms == 0 ||
-		master->info_at_ms - master->denials.no_login_ms > LOGIN_GAP_MS);
+	int64_t no_login_ms = master->denials.no_login_ms;
+	bool rejects_logins = no_login_ms != 0 && master->info_at_ms - no_login_ms <= LOGIN_GAP_MS;
+	bool has_other_port =
+	    endpoint_is_set(&master->dial) && master->dial.port != master->addr.port;
+
+	return has_other_port && node_answers(master) && master->info.connected_slaves == 0 &&
+	       !rejects_logins;
 }
 
 /* Nodes communicate over the cluster bus port, so they do not notice a wrong client port. */
@@ -112,13 +118,20 @@ static void find_wrong_port(const struct model *m, const struct group *g, const 
 	bool is_unreachable =
 	    node_is_out_of_reach(master) && !model_is_seen_from_outside(m, g->deployment_id);
 
-	if ((is_unreachable || responds_at_other_port(master)) && master->member->link_connected &&
-	    !(master->member->flags & (CFLAG_PFAIL | CFLAG_FAIL)) && replicas_are_cut_off(m, g))
+	if (!is_unreachable && !responds_at_other_port(master))
+		return;
+	bool is_up_on_bus =
+	    master->member->link_connected && !(master->member->flags & (CFLAG_PFAIL | CFLAG_FAIL));
+
+	if (is_up_on_bus && replicas_are_cut_off(m, g))
 		problem_add(list, PROBLEM_ANNOUNCES_WRONG, master, 0)->health =
 		    is_unreachable ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
-/* Sentinels promote one entry, and repoint all others to it (sentinelFailoverReconfNextSlave). */
+/*
+ * Sentinels promote one entry, and make all others its replicas
+ * (sentinel.c:sentinelFailoverReconfNextSlave).
+ */
 static void find_duplicate(const struct model *m, const struct group *g, const struct node *n,
 			   struct problems *list)
 {

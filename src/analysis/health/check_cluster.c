@@ -18,6 +18,17 @@
 
 #define SLOT_STEP_MS 3000
 
+/*
+ * Detects CLUSTER DELSLOTS, which is not gossiped, so peers keep redirecting clients to n. Returns
+ * the number of unowned slots if n reports the same number; else 0.
+ */
+static int64_t dropped_slots(const struct deployment *d, const struct node *n)
+{
+	int64_t unowned = (int64_t)(SLOT_COUNT - d->cluster->assigned);
+
+	return n->cluster_info.slots_assigned == SLOT_COUNT - unowned ? unowned : 0;
+}
+
 /* Reports individual nodes with cluster_state:fail while the rest of the cluster is up. */
 static void find_refusing_nodes(const struct model *m, const struct deployment *d,
 				struct problems *list)
@@ -29,13 +40,10 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 	if (counts.refusing == 0 || !node_refuses_clients(counts.witness) ||
 	    (counts.owners_refusing == 0 && server_is_joining(m, counts.witness)))
 		return;
-	/* CLUSTER DELSLOTS is not gossiped, so peers keep redirecting clients to that node. */
-	int64_t assigned = (int64_t)d->cluster->assigned;
-
-	if (counts.refusing == 1 && counts.owners_refusing == 1 && assigned < SLOT_COUNT &&
-	    counts.witness->cluster_info.slots_assigned == assigned) {
+	if (counts.refusing == 1 && counts.owners_refusing == 1 &&
+	    dropped_slots(d, counts.witness) > 0) {
 		problem_add(list, PROBLEM_SLOTS_DROPPED, counts.witness, 0)->count =
-		    SLOT_COUNT - assigned;
+		    dropped_slots(d, counts.witness);
 		return;
 	}
 	p = problem_add(list, PROBLEM_NODES_REFUSE, counts.witness, 0);
@@ -94,7 +102,10 @@ static void find_master_problems(const struct model *m, const struct deployment 
 		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
 }
 
-/* Valkey lists Redis 8 nodes without an address, so they may be missing from the model. */
+/*
+ * Finds Redis 8 and Valkey in one cluster. Valkey lists Redis 8 nodes without an address, so they
+ * may be missing from the model.
+ */
 static void find_version_clash(const struct model *m, const struct deployment *d,
 			       struct problems *list)
 {
@@ -129,8 +140,9 @@ static bool find_other_part(const struct model *m, const struct deployment *d,
 	const struct node *other = cluster_other_part(m, d, &overlaps);
 
 	if (other)
-		problem_add_pair(list, overlaps ? PROBLEM_PARTS_OVERLAP : PROBLEM_PARTS_APART,
-				 model_node(m, d->cluster->owners[0]), other->id);
+		problem_add(list, overlaps ? PROBLEM_PARTS_OVERLAP : PROBLEM_PARTS_APART,
+			    model_node(m, d->cluster->owners[0]), 0)
+		    ->other_id = other->id;
 	return other != NULL;
 }
 
@@ -145,7 +157,10 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
-/* Names the replica with the best copy: the others may have synced from the new, empty owner. */
+/*
+ * Finds slots whose master was replaced by a new node. Names the replica with the best copy,
+ * because other replicas may have synced from the new, empty node.
+ */
 static void find_replaced_owner(const struct model *m, const struct deployment *d,
 				struct problems *list)
 {
@@ -164,12 +179,16 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 		    model_group(m, n->group_id))
 			best = ranking_better(m, model_group(m, n->group_id), RANK_FOR_RECOVERY,
 					      best, n);
-	p = problem_add_pair(list, PROBLEM_OWNER_REPLACED, NULL, best ? best->id : 0);
+	p = problem_add(list, PROBLEM_OWNER_REPLACED, NULL, 0);
 	p->count = d->cluster->lost_owner_slots;
+	p->other_id = best ? best->id : 0;
 	p->of = best ? best->info.keys : FACT_UNKNOWN;
 }
 
-/* Reports only the first. Nodes that refuse their clients are reported separately. */
+/*
+ * Reports the first node that disagrees with its peers. Skips nodes that refuse their clients,
+ * which are reported separately.
+ */
 static void find_dissent(const struct model *m, const struct deployment *d, int64_t now_ms,
 			 struct problems *list)
 {

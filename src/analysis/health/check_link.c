@@ -44,7 +44,10 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 	struct peer_report report;
 
 	peer_report_of(m, n, &report);
-	/* A replica behind NAT replicates, but no Sentinel can reach it to promote it. */
+	/*
+	 * A replica behind NAT replicates normally, but is listed at an unreachable address, so no
+	 * Sentinel can promote it.
+	 */
 	if (report.state == PEER_REPORT_DOWN && report.is_replicating && node_is_out_of_reach(n))
 		problem_add(list, PROBLEM_HIDDEN, n, 0)->count =
 		    (int64_t)alias_replicas_at(model_node(m, n->upstream_id), &n->addr);
@@ -85,7 +88,10 @@ void find_reported_link(const struct model *m, const struct node *n, struct prob
 		    model_now_ms(m) - r.role_ms < SENTINEL_DEMOTION_MS;
 }
 
-/* Critical only if the Sentinels also report the master down, because they may then replace it. */
+/*
+ * Classifies a failed login. It is critical only if the Sentinels also report the master down,
+ * because they may then replace it.
+ */
 static enum problem_kind login_problem(const struct model *m, const struct node *n, bool is_master,
 				       int64_t now_ms)
 {
@@ -94,12 +100,15 @@ static enum problem_kind login_problem(const struct model *m, const struct node 
 	if (is_master && g->view_count > 0 && n->said_down && node_rejects_our_password(n) &&
 	    !group_failover_running(m, g, now_ms))
 		return PROBLEM_PASSWORD_CHANGED;
-	return n->link.error == ERROR_WRONGPASS ? PROBLEM_PASSWORD_WRONG
-	       : n->link.error == ERROR_NOAUTH  ? PROBLEM_PASSWORD_MISSING
-						: PROBLEM_LOGIN_FAILS;
+	if (n->link.error == ERROR_WRONGPASS)
+		return PROBLEM_PASSWORD_WRONG;
+	return n->link.error == ERROR_NOAUTH ? PROBLEM_PASSWORD_MISSING : PROBLEM_LOGIN_FAILS;
 }
 
-/* Returns when n was replaced as master, if it has not been demoted since; else 0. */
+/*
+ * Returns when n was replaced as master without being demoted, or 0. If redoubt missed the
+ * failover, n qualifies if the Sentinels list it but have never read its INFO.
+ */
 static int64_t replaced_ms(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct failover_record *f = failover_latest(m, g);
@@ -114,7 +123,10 @@ static int64_t replaced_ms(const struct model *m, const struct group *g, const s
 	return prior_failover_of(m, g).at_ms;
 }
 
-/* Nobody can demote an old master without its password, and logged-in clients go on writing. */
+/*
+ * Nobody can demote an old master without its password, and clients that are logged in go on
+ * writing.
+ */
 static void find_locked_master(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -130,13 +142,24 @@ static void find_locked_master(const struct model *m, const struct node *n, stru
 		problem_add(list, PROBLEM_OLD_MASTER_LOCKED, n, since_ms)->other_id = g->master_id;
 }
 
+static enum problem_kind rejection_problem(const struct node *n)
+{
+	switch (n->link.error) {
+	case ERROR_DENIED:
+		return PROBLEM_PROTECTED_MODE;
+	case ERROR_TLS:
+		return PROBLEM_TLS_FAILS;
+	case ERROR_MAXCLIENTS:
+		return PROBLEM_LOGIN_FAILS;
+	default:
+		return PROBLEM_NOT_REDIS;
+	}
+}
+
 static void find_rejection(const struct model *m, const struct node *n, bool is_master,
 			   int64_t now_ms, struct problems *list)
 {
-	enum problem_kind kind = n->link.error == ERROR_DENIED       ? PROBLEM_PROTECTED_MODE
-				 : n->link.error == ERROR_TLS        ? PROBLEM_TLS_FAILS
-				 : n->link.error == ERROR_MAXCLIENTS ? PROBLEM_LOGIN_FAILS
-								     : PROBLEM_NOT_REDIS;
+	enum problem_kind kind = rejection_problem(n);
 
 	if (node_rejects_login(n)) {
 		problem_add(list, login_problem(m, n, is_master, now_ms), n, node_lost_since(n));
@@ -172,17 +195,17 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list)
 {
 	const struct deployment *d = model_deployment(m, deployment_id);
+	enum problem_kind kind = PROBLEM_NO_CONTACT;
 	bool share_host;
 	size_t count;
 
 	if (!contact_is_lost(d))
 		return false;
 	count = contact_count_servers(m, d, &share_host);
-	problem_add(list,
-		    d->contact.back_ms != 0 ? PROBLEM_RECONNECTING
-		    : share_host            ? PROBLEM_NO_CONTACT_WITH_HOST
-					    : PROBLEM_NO_CONTACT,
-		    NULL, d->contact.since_ms)
-	    ->count = (int64_t)count;
+	if (d->contact.back_ms != 0)
+		kind = PROBLEM_RECONNECTING;
+	else if (share_host)
+		kind = PROBLEM_NO_CONTACT_WITH_HOST;
+	problem_add(list, kind, NULL, d->contact.since_ms)->count = (int64_t)count;
 	return true;
 }

@@ -1,4 +1,7 @@
-/* Finds writes and messages that a replica or second master accepts, and the master never gets. */
+/*
+ * Finds writes that succeed but never reach the master: at a writable replica, at a second master,
+ * or by PUBLISH at a replica.
+ */
 #include "analysis/health/health_checks.h"
 
 #include "model/clients/client_errors.h"
@@ -13,11 +16,14 @@
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			    int64_t now_ms, struct problems *list)
 {
-	if (g && !node_is_master_of(m, n, g) && client_writes_to_writable_replica(n) &&
-	    (node_said_since(n, n->role_ms) == 0 || now_ms - n->role_ms >= DEMOTED_MS))
-		problem_add_pair(list, PROBLEM_REPLICA_WRITTEN, n,
-				 model_node_resolve(m, g->master_id))
-		    ->what = FAULT_WRITES_TO_REPLICA;
+	struct problem *p;
+
+	if (!g || node_is_master_of(m, n, g) || !client_writes_to_writable_replica(n) ||
+	    (node_said_since(n, n->role_ms) != 0 && now_ms - n->role_ms < DEMOTED_MS))
+		return;
+	p = problem_add(list, PROBLEM_REPLICA_WRITTEN, n, 0);
+	p->what = FAULT_WRITES_TO_REPLICA;
+	p->other_id = model_node_resolve(m, g->master_id);
 }
 
 bool may_keep_publishers(const struct model *m, const struct node *n, int64_t now_ms)
@@ -25,23 +31,28 @@ bool may_keep_publishers(const struct model *m, const struct node *n, int64_t no
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
-	return master && master != n && model_node(m, g->comeback.left_id) == n &&
-	       server_last_role(n) == ROLE_REPLICA && n->info.mode != MODE_CLUSTER &&
-	       node_answers(n) && !client_list_is_long(n) &&
-	       client_recovery_had_outage(g, now_ms) && server_has_subscribers(master, g);
+	bool is_old_master = master && master != n && model_node(m, g->comeback.left_id) == n;
+
+	if (!is_old_master || !server_is_replica(n))
+		return false;
+	if (n->info.mode == MODE_CLUSTER || client_list_is_long(n))
+		return false;
+	return client_recovery_had_outage(g, now_ms) && server_has_subscribers(master, g);
 }
 
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			      int64_t now_ms, struct problems *list)
 {
 	const struct culprit *c = culprit_of(n, FAULT_PUBLISHES);
+	struct problem *p;
 
 	/* The client's last PUBLISH must be from after the demotion. */
-	if (g && c && n->culprits_ms - (c->idle_s + 1) * 1000 >= n->role_ms &&
-	    may_keep_publishers(m, n, now_ms))
-		problem_add_pair(list, PROBLEM_REPLICA_PUBLISHED, n,
-				 model_node_resolve(m, g->master_id))
-		    ->what = FAULT_PUBLISHES;
+	if (!g || !c || n->culprits_ms - (c->idle_s + 1) * 1000 < n->role_ms ||
+	    !may_keep_publishers(m, n, now_ms))
+		return;
+	p = problem_add(list, PROBLEM_REPLICA_PUBLISHED, n, 0);
+	p->what = FAULT_PUBLISHES;
+	p->other_id = model_node_resolve(m, g->master_id);
 }
 
 /* Returns the group's master if clients write to it, and have done so after since_ms. */

@@ -79,7 +79,9 @@ static void find_missing_clients(const struct group *g, const struct node *n, st
 	p->other_id = g->comeback.left_id;
 }
 
-/* Finds a database or keyspace notifications that the master has lacked since the outage. */
+/*
+ * Finds a database or keyspace notifications that the master had before the outage and lacks now.
+ */
 static void find_lost_settings(const struct group *g, const struct node *n, int64_t now_ms,
 			       struct problems *list)
 {
@@ -132,7 +134,10 @@ static bool some_sentinel_serves(const struct model *m, uint32_t deployment_id)
 	return false;
 }
 
-/* With an expired or wrong certificate, existing connections are served and new ones fail. */
+/*
+ * A server whose certificate has expired, or was replaced by a wrong one, serves the connections
+ * that it has; new ones fail.
+ */
 static void find_bad_certificate(const struct model *m, const struct node *n, bool is_master,
 				 int64_t now_ms, struct problems *list)
 {
@@ -186,6 +191,14 @@ static enum problem_kind refine_by_cause(const struct model *m, const struct gro
 	return kind;
 }
 
+/* True for writes to a replica that is master now. A cluster's master can still redirect them. */
+static bool ended_with_promotion(const struct node *n, const struct error_run *r)
+{
+	if (r->fault != FAULT_WRITES_TO_REPLICA || server_last_role(n) != ROLE_MASTER)
+		return false;
+	return n->info.mode != MODE_CLUSTER || r->last_ms <= n->role_ms;
+}
+
 void find_client_errors(const struct model *m, const struct group *g, const struct node *n,
 			struct problems *list)
 {
@@ -209,10 +222,7 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 		enum problem_kind kind = of_fault[r->fault];
 		struct problem *p;
 
-		/* Writes to a replica are no longer a problem once it has been promoted. */
-		if (!r->said || kind == PROBLEM_NONE ||
-		    (kind == PROBLEM_WRITES_TO_REPLICA && server_last_role(n) == ROLE_MASTER &&
-		     (n->info.mode != MODE_CLUSTER || r->last_ms <= n->role_ms)))
+		if (!r->said || kind == PROBLEM_NONE || ended_with_promotion(n, r))
 			continue;
 		p = problem_add(list, refine_by_cause(m, g, n, kind), n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);

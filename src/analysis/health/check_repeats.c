@@ -11,6 +11,12 @@
 #define YOUNG_GAP_S     20
 #define RELAPSES_LEAST  3 /* failed saves, with successful ones in between */
 
+static void add_streak(struct problems *list, enum problem_kind kind, const struct node *n,
+		       const struct streak *s)
+{
+	problem_add(list, kind, n, s->first_ms)->count = s->count;
+}
+
 /* A restart loop counts as ended after GAPS_OVER average intervals without a restart. */
 static bool is_restart_loop(const struct node *n, int64_t now_ms)
 {
@@ -23,15 +29,12 @@ static bool is_restart_loop(const struct node *n, int64_t now_ms)
 void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *list)
 {
 	if (is_restart_loop(n, now_ms))
-		problem_add(list, PROBLEM_RESTARTS, n, n->restarts.first_ms)->count =
-		    n->restarts.count;
+		add_streak(list, PROBLEM_RESTARTS, n, &n->restarts);
 	if (link_is_flapping(&n->relinks, now_ms))
-		problem_add(list, PROBLEM_RELINKS, n, n->relinks.first_ms)->count =
-		    n->relinks.count;
+		add_streak(list, PROBLEM_RELINKS, n, &n->relinks);
 	if (n->save_relapses >= RELAPSES_LEAST &&
 	    streak_is_active(&n->failed_saves, SAVES_GAP_MS, now_ms))
-		problem_add(list, PROBLEM_SAVES_FAIL, n, n->failed_saves.first_ms)->count =
-		    n->failed_saves.count;
+		add_streak(list, PROBLEM_SAVES_FAIL, n, &n->failed_saves);
 }
 
 /* Counts the latest series of slow log entries before until_ms that exceeded down-after. */
@@ -92,6 +95,16 @@ static const struct node *restarted_replica(const struct model *m, const struct 
 	return NULL;
 }
 
+/* True if a master's resync counters are known, and cover only a short time in that role. */
+static bool has_recent_counters(const struct info_facts *f)
+{
+	if (f->uptime_s < 0 || f->sync_full < 0 || f->sync_partial_ok < 0)
+		return false;
+	bool was_replica = f->second_repl_offset > 0;
+
+	return !was_replica && f->uptime_s <= YOUNG_S && f->uptime_s * 1000 >= RELINKS_LAST_MS;
+}
+
 /*
  * Infers earlier link failures from the resync counters. These have no timestamps, so they are used
  * only for a recently started master that was never a replica, and only shortly after its
@@ -104,10 +117,9 @@ static void find_relinks_before(const struct model *m, const struct group *g, in
 	int64_t replicas = (int64_t)g->member_count - 1, count, gap_s;
 	struct problem *p;
 
-	if (!master || !node_answers(master) || replicas < 1 || master->info.uptime_s < 0 ||
-	    master->info.uptime_s > YOUNG_S || master->info.uptime_s * 1000 < RELINKS_LAST_MS ||
-	    master->info.second_repl_offset > 0 || master->info.sync_full < 0 ||
-	    master->info.sync_partial_ok < 0 || master->relinks.count > 0)
+	if (!master || !node_answers(master) || replicas < 1)
+		return;
+	if (!has_recent_counters(&master->info) || master->relinks.count > 0)
 		return;
 	count = (master->info.sync_full + master->info.sync_partial_ok) / replicas - 1;
 	if (count < RELINKS_LEAST)

@@ -7,8 +7,6 @@
 #include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/promotion_plan.h"
-#include "model/lost_writes/lost_writes.h"
-#include "analysis/reach/cause.h"
 #include "analysis/replication/data_loss.h"
 #include "model/replication/full_resync.h"
 #include "analysis/replication/lag_forecast.h"
@@ -21,6 +19,7 @@
 #include "model/change.h"
 #include "analysis/state/transition.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/state/group_state.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -82,15 +81,19 @@ static void find_capture(const struct model *m, const struct node *n, int64_t no
 	p->count = c->keys;
 }
 
-/* True if the master is older than n, was never a replica, and synced each replica once. */
+/*
+ * True if the master is older than n, was never a replica, and has served one full resync per
+ * replica.
+ */
 static bool has_synced_only_once(const struct node *n, const struct node *master)
 {
 	const struct info_facts *f = &master->info;
+	bool is_older = n->info.uptime_s >= 0 && f->uptime_s + 1 >= n->info.uptime_s;
+	bool was_always_master =
+	    server_last_role(master) == ROLE_MASTER && f->second_repl_offset <= 0;
+	bool served_one_each = f->sync_full > 0 && f->sync_full == f->connected_slaves;
 
-	return server_was_linked(n) && server_last_role(master) == ROLE_MASTER &&
-	       f->sync_full > 0 && f->sync_full == f->connected_slaves &&
-	       f->second_repl_offset <= 0 && n->info.uptime_s >= 0 &&
-	       f->uptime_s + 1 >= n->info.uptime_s;
+	return server_was_linked(n) && is_older && was_always_master && served_one_each;
 }
 
 /*
@@ -103,6 +106,7 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	const struct node *up = n->sync.skipped > 0 ? model_node(m, n->upstream_id) : NULL;
 	struct version own, other;
 	bool is_older;
+	struct problem *p;
 
 	if (!up || server_last_role(n) != ROLE_REPLICA)
 		return;
@@ -110,10 +114,11 @@ static void find_skipped_commands(const struct model *m, const struct node *n,
 	other = version_of(up);
 	is_older = other.major != 0 && (own.product != other.product ||
 					!version_at_least(&own, other.major, other.minor));
-	if (is_older || n->sync.skipped_ms != 0 || has_synced_only_once(n, up))
-		problem_add_pair(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS,
-				 n, up->id)
-		    ->count = n->sync.skipped;
+	if (!is_older && n->sync.skipped_ms == 0 && !has_synced_only_once(n, up))
+		return;
+	p = problem_add(list, is_older ? PROBLEM_SKIPS_COMMANDS : PROBLEM_FAILED_COMMANDS, n, 0);
+	p->other_id = up->id;
+	p->count = n->sync.skipped;
 }
 
 static void find_missing_database(const struct model *m, const struct node *n,
@@ -130,7 +135,17 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	p->of = up->info.last_database;
 }
 
-/* If true, this explains n's role and link. A standalone master is reported as orphaned. */
+/* At the first poll the role's age is unknown, so a running failover is sufficient evidence. */
+static bool is_fenced_by_switchover(const struct model *m, const struct group *g,
+				    const struct node *n, int64_t now_ms)
+{
+	return now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms);
+}
+
+/*
+ * Returns true if n replicates from itself, which explains its role and its broken link. A
+ * standalone master that does so is reported as orphaned.
+ */
 static bool find_self_replication(const struct model *m, const struct node *n, int64_t now_ms,
 				  struct problems *list)
 {
@@ -140,8 +155,7 @@ static bool find_self_replication(const struct model *m, const struct node *n, i
 
 	if (!g || !node_replicates_from_itself(m, n) || (is_master && g->view_count == 0))
 		return false;
-	/* At the first poll the role's age is unknown, so a running failover shows the fence. */
-	if (now_ms - n->role_ms < FENCED_MS && agreement_is_switching(m, g, now_ms))
+	if (is_fenced_by_switchover(m, g, n, now_ms))
 		return true;
 	if (is_master && group_needs_other_master(m, g))
 		return problem_add(list, PROBLEM_MASTER_OF_ITSELF_STALE, n,
@@ -182,6 +196,18 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 			       n->sync.tries <= 1 && node_phase_progress(m, n).stalled_ms == 0);
 }
 
+static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
+{
+	const struct node *n = data_loss_former_master(m, g);
+	struct problem *p;
+
+	if (!n)
+		return;
+	p = problem_add(list, PROBLEM_CAPTURED_BEFORE, n, 0);
+	p->other_id = g->master_id;
+	p->count = n->info.rdb_changes_since_last_save;
+}
+
 void find_data_loss(const struct model *m, const struct group *g, const struct node *master,
 		    int64_t now_ms, struct problems *list)
 {
@@ -189,13 +215,10 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 						  [LOSS_FAILOVER] = PROBLEM_DATA_LOST,
 						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
 						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED};
-	const struct node *former = data_loss_former_master(m, g);
 	struct data_loss loss;
 	enum problem_kind kind;
 
-	if (former)
-		problem_add_pair(list, PROBLEM_CAPTURED_BEFORE, former, g->master_id)->count =
-		    former->info.rdb_changes_since_last_save;
+	find_capture_before(m, g, list);
 	if (!data_loss_of(m, g, now_ms, &loss) || (loss.at_master && reconcile_sole_writer(m, g)))
 		return;
 	kind = loss.in_dump ? PROBLEM_DUMP_UNREAD : kinds[loss.cause];
@@ -206,65 +229,26 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	problem_add(list, kind, master, loss.since_ms)->other_id = loss.holder_id;
 }
 
-/* True while the Sentinels or the cluster can be expected to make the old master n a replica. */
-static bool awaits_demotion(const struct model *m, const struct group *g, const struct node *n,
-			    int64_t now_ms)
-{
-	const struct node *master = model_node(m, g->master_id);
-	int64_t promoted_ms =
-	    master && master->role_ms > n->role_ms
-		? deployment_saw_since(model_deployment(m, g->deployment_id), master->role_ms)
-		: 0;
-	/* A promotion after its return was an operator's doing. */
-	int64_t back_ms = n->role_ms > server_returned_ms(n) && n->repointed_ms >= n->role_ms
-			      ? 0
-			      : server_returned_ms(n);
-	int64_t since_ms =
-	    back_ms != 0 && (promoted_ms == 0 || back_ms > promoted_ms) ? back_ms : promoted_ms;
-	const struct member_view *entry = group_replica_answering(m, g, n->id);
-
-	/* A Sentinel tries to resolve a name every second. */
-	if (entry && entry->facts.addr_digest == 0 && entry->at_ms - since_ms > SENTINEL_REPLIES_MS)
-		return false;
-	return since_ms != 0 && now_ms - since_ms < SENTINEL_DEMOTION_MS &&
-	       (n->member || group_sentinels_reachable(m, g) > 0) && !root_cause_of_node(m, n);
-}
-
-/* Reports n, which has the master role although another node is the group's master. */
+/* Reports n if it has the master role although another node is the group's master. */
 static void find_second_master(const struct model *m, const struct group *g, const struct node *n,
 			       struct problems *list)
 {
-	const struct node *master = model_node(m, g->master_id);
-	enum problem_kind kind = PROBLEM_SECOND_MASTER_IDLE;
-	struct stray_master stray;
+	static const enum problem_kind kinds[] = {
+	    [SECOND_REFUSES] = PROBLEM_SECOND_MASTER_REFUSES,
+	    [SECOND_IDLE] = PROBLEM_SECOND_MASTER_IDLE,
+	    [SECOND_KEPT] = PROBLEM_SECOND_MASTER_KEPT,
+	    [SECOND_WRITTEN] = PROBLEM_SECOND_MASTER,
+	};
+	const struct second_master s = second_master_of(m, g, n);
 	struct problem *p;
 
-	if (reconcile_sole_writer(m, g) == n)
+	if (s.kind == SECOND_NONE)
 		return;
-	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id)
-		stray =
-		    (struct stray_master){.bytes = FACT_UNKNOWN,
-					  .is_written = node_presence(master) != PRESENCE_CLOSED &&
-							n->copy.changed_ms > n->role_ms &&
-							n->copy.changed_ms > n->outdated_ms};
-	if (stray.node_id != 0 && lost_writes_growing_at(m, g, n->id))
-		kind = PROBLEM_SECOND_MASTER_KEPT;
-	else if (stray.is_written)
-		kind = PROBLEM_SECOND_MASTER;
-	else if (change_outdates(n, ASK_INFO) || change_outdates(master, ASK_INFO) ||
-		 node_presence(master) == PRESENCE_CLOSED || change_outdates(n, ASK_CLUSTER_NODES))
-		return;
-
-	bool is_passing = kind == PROBLEM_SECOND_MASTER_IDLE && n->copy.paused_ms == 0 &&
-			  answer_of(n) != ANSWER_SAVED && awaits_demotion(m, g, n, model_now_ms(m));
-
-	if ((stray.refuses && !is_passing && kind != PROBLEM_SECOND_MASTER_KEPT) ||
-	    n->copy.paused_ms != 0)
-		kind = PROBLEM_SECOND_MASTER_REFUSES;
-	p = problem_add(list, kind, n, stray.since_ms);
+	p = problem_add(list, s.awaits_demotion ? PROBLEM_SECOND_MASTER_IDLE : kinds[s.kind], n,
+			s.since_ms);
 	p->other_id = g->master_id;
-	p->count = stray.bytes;
-	problem_expect(m, p, is_passing);
+	p->count = s.bytes;
+	problem_expect(m, p, s.awaits_demotion);
 }
 
 /* True if n has all the data of `other`. After a restart, n may have less. */
@@ -274,7 +258,10 @@ static bool has_all_data_of(const struct node *n, const struct node *other)
 	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
 }
 
-/* Advises promoting it again only if no other is master, is being promoted, or has more data. */
+/*
+ * Reports a master that has become a replica. Promoting it again is advised only if no other server
+ * is master, is being promoted, or has more data.
+ */
 static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
 				int64_t now_ms, struct problems *list)
 {
@@ -296,30 +283,24 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 		     int64_t now_ms, struct problems *list)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	bool is_master = node_is_master_of(m, n, g);
 
-	if (!g || server_last_role(n) == ROLE_UNKNOWN || n->info.is_active_replica ||
+	if (!node_is_master_of(m, n, g)) {
+		find_second_master(m, g, n, list);
+		return;
+	}
+	if (server_last_role(n) == ROLE_UNKNOWN || n->info.is_active_replica ||
 	    cluster_node_is_alone(d, n) || sentinels_monitor_replica_of(m, g))
 		return;
-	if (is_master && server_last_role(n) == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
+	if (server_last_role(n) == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n) && !reply_predates_promotion(g, n))
 		find_demoted_master(m, g, n, now_ms, list);
-	if (is_master && now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
+	if (now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
 	    group_has_only_replicas(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
-	if (is_master || server_last_role(n) != ROLE_MASTER || server_is_loading(n) ||
-	    n->info_at_ms < n->link.since_ms || group_promotes(m, g, n) ||
-	    group_is_outsider(m, g, n) || node_script(n) ||
-	    (n->member && !(n->member->flags & CFLAG_SLAVE) && !awaits_demotion(m, g, n, now_ms)))
-		return;
-	find_second_master(m, g, n, list);
 }
 
 void find_unlisted_old_master(const struct model *m, const struct group *g, struct problems *list)
 {
-	struct stray_master stray;
-	const struct node *n = stray_master_of(m, g, &stray) ? model_node(m, stray.node_id) : NULL;
-
-	if (n && n->group_id != g->id)
-		find_second_master(m, g, n, list);
+	if (!model_deployment(m, g->deployment_id)->cluster)
+		find_second_master(m, g, group_left_behind(m, g), list);
 }

@@ -111,7 +111,9 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 			       server_is_starting(m, model_node(m, a.sentinel_id)));
 }
 
-/* True if an unknown or forbidden command aborted transactions, and not the server's state. */
+/*
+ * True if transactions were aborted by an unknown or forbidden command, not by the server's state.
+ */
 static bool aborts_for_commands(const struct info_facts *f)
 {
 	if (f->errors_readonly < 0 || f->errors_oom < 0 || f->errors_loading < 0 ||

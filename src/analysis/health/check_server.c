@@ -34,16 +34,24 @@ void find_bus_fault(const struct model *m, const struct deployment *d, struct pr
 		problem_add(list, kinds[fault.kind], fault.node, 0)->count = fault.port;
 }
 
-/* A replica retries when its link breaks, then once a second. Its master counts the successes. */
+/*
+ * A replica tries to connect when its link breaks, and then once a second. Its master counts the
+ * attempts that succeeded.
+ */
 int64_t replica_reconnections(const struct model *m, const struct node *n, int64_t gap_s)
 {
 	const struct info_facts *f = &n->info;
 	const struct node *master = f->all_link_attempts > 1 ? model_node(m, n->upstream_id) : NULL;
 	int64_t count, served;
 
-	if (!master || f->link_attempts < 0 || f->disconnected_s < 0 || f->master_link_up_s < 0 ||
-	    f->master_link_up_s > gap_s || master->info.sync_full < 0 ||
-	    master->info.sync_partial_ok < 0 || master->info.connected_slaves < 0)
+	if (!master || f->master_link_up_s > gap_s)
+		return 0;
+	bool has_attempts =
+	    f->link_attempts >= 0 && f->disconnected_s >= 0 && f->master_link_up_s >= 0;
+	bool has_resyncs = master->info.sync_full >= 0 && master->info.sync_partial_ok >= 0 &&
+			   master->info.connected_slaves >= 0;
+
+	if (!has_attempts || !has_resyncs)
 		return 0;
 	count = f->all_link_attempts -
 		(f->link_attempts > f->disconnected_s ? f->link_attempts : f->disconnected_s + 1);

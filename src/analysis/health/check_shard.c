@@ -21,6 +21,18 @@ static void find_barred_replicas(const struct model *m, const struct group *g,
 		problem_add(list, PROBLEM_REPLICAS_BARRED, first, 0)->count = count;
 }
 
+static void find_stalled_migration(const struct node *master, struct problems *list)
+{
+	const struct open_slot *o = open_slot_stalled(master);
+	struct problem *p;
+
+	if (!o)
+		return;
+	p = problem_add(list, PROBLEM_MIGRATION_STALLED, master, 0);
+	p->count = o->slot;
+	p->other_id = o->peer_id;
+}
+
 void find_shard_problems(const struct model *m, const struct group *g, struct problems *list)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -29,9 +41,5 @@ void find_shard_problems(const struct model *m, const struct group *g, struct pr
 	    deployment_failover_owner(m, model_deployment(m, g->deployment_id)))
 		return;
 	find_barred_replicas(m, g, master, list);
-	const struct open_slot *o = open_slot_stalled(master);
-
-	if (o)
-		problem_add_pair(list, PROBLEM_MIGRATION_STALLED, master, o->peer_id)->count =
-		    o->slot;
+	find_stalled_migration(master, list);
 }

@@ -13,7 +13,10 @@ static bool is_replica_without_disk(const struct node *n)
 		status_failed(n->info.rdb_last_bgsave_status));
 }
 
-/* It replies MISCONF to PING, which Sentinels treat as no reply (sentinelPingReplyCallback). */
+/*
+ * Such a replica replies MISCONF to PING, which Sentinels treat as no reply
+ * (sentinel.c:sentinelPingReplyCallback).
+ */
 bool node_is_down_by_disk_error(const struct node *n)
 {
 	return n && node_answers(n) && n->said_down && n->info.mode != MODE_CLUSTER &&
@@ -43,16 +46,22 @@ static void find_unread_dump(const struct group *g, const struct node *n, struct
 		    ->count = bytes;
 }
 
-void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
-			   struct problems *list)
+static void find_missing_keys(const struct model *m, const struct group *g, const struct node *n,
+			      struct problems *list)
 {
 	struct successor s;
 
+	if (g && successor_lacks_keys(m, g, n, &s))
+		problem_add(list, PROBLEM_KEYS_MISSING, n, 0);
+}
+
+void find_storage_problems(const struct model *m, const struct group *g, const struct node *n,
+			   struct problems *list)
+{
 	find_full_disk(n, list);
 	find_unread_dump(g, n, list);
 	client_checks_find_problems(n, list);
-	if (g && successor_lacks_keys(m, g, n, &s))
-		problem_add(list, PROBLEM_KEYS_MISSING, n, 0);
+	find_missing_keys(m, g, n, list);
 }
 
 static bool would_be_worse(const struct model *m, const struct group *g, const struct node *n)
@@ -71,13 +80,19 @@ static bool has_worse_replica(const struct model *m, const struct group *g)
 	return false;
 }
 
-/* A switchover sets min-replicas-to-write on the old master as a fence. */
+/*
+ * True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the
+ * old master as a fence.
+ */
 static bool has_own_min_replicas(const struct node *master, const struct node *n)
 {
 	return n->info.good_replicas != FACT_UNKNOWN && master->info.good_replicas == FACT_UNKNOWN;
 }
 
-/* Checks every eligible replica: the offsets at the time of the crash decide which is promoted. */
+/*
+ * Reports a leftover min-replicas-to-write on any eligible replica, not only on the current
+ * candidate: the offsets at the time of the crash decide which one is promoted.
+ */
 static void find_leftover_fence(const struct model *m, const struct group *g,
 				const struct forecast *f, struct problems *list)
 {
@@ -90,8 +105,9 @@ static void find_leftover_fence(const struct model *m, const struct group *g,
 		if (!n || f->replicas[i].passed_over != 0 || !has_own_min_replicas(master, n) ||
 		    !would_be_worse(m, g, n))
 			continue;
-		p = problem_add_pair(list, PROBLEM_NEXT_IS_WORSE, n, g->master_id);
+		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
 		p->ready = READY_YES;
+		p->other_id = g->master_id;
 		p->count = (int64_t)f->eligible;
 		return;
 	}
@@ -118,7 +134,8 @@ void find_unfit_candidate(const struct model *m, const struct group *g, int64_t 
 
 		if (s.state != SUCCESSOR_WORSE || (is_switching && has_own_min_replicas(master, n)))
 			continue;
-		p = problem_add_pair(list, PROBLEM_NEXT_IS_WORSE, n, g->master_id);
+		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
+		p->other_id = g->master_id;
 		p->count = f.candidate_id ? 1 : (int64_t)f.eligible;
 		problem_expect(m, p, server_is_linking(m, n, now_ms));
 		return;

@@ -26,6 +26,7 @@
 #include "analysis/reach/cause.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/state/transition.h"
+#include "analysis/state/group_state.h"
 
 /* A node that only we cannot reach (NAT, firewall) is no incident for ever. */
 #define UNREACHABLE_IS_NEWS_MS 300000
@@ -181,9 +182,8 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 static void find_old_master(const struct model *m, const struct node *n, struct problems *list)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
-	struct stray_master stray;
 	for (size_t i = 0; d != NULL && d->kind == KIND_SENTINEL && node_says_master(n) && i < d->group_count; i++)
-		if (stray_master_of(m, d->groups[i], &stray) && stray.node_id == n->id) {
+		if (group_second_master(m, d->groups[i]).node == n) {
 			list->group_id = d->groups[i]->id;
 			find_unlisted_old_master(m, d->groups[i], list);
 			return;
@@ -301,7 +301,7 @@ static void find_unfinished_switchover(const struct model *m, const struct group
 void find_group_problems(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
 	const struct probe_outage *o = probe_outage_now(g);
-	const struct kept_writes *kept = lost_writes_latest_open(g, NULL);
+	const struct kept_writes *kept = group_data_state(g).kept;
 	find_sentinel_problems(m, g, now_ms, list);
 	if (model_node(m, g->master_id) == NULL)
 		problem_add(list, PROBLEM_MASTER_UNKNOWN, NULL, 0);
@@ -335,7 +335,7 @@ static void judge_group(const struct model *m, const struct group *g, int64_t no
 	if (!find_lost_contact(m, g->deployment_id, &list))
 		find_group_problems(m, g, now_ms, &list);
 	conclude(m, take_lead(&list), SCOPE_ROLE, now_ms, out);
-	out->kept_group_id = lost_writes_latest_open(g, NULL) != NULL ? g->id : 0;
+	out->kept_group_id = group_data_state(g).kept != NULL ? g->id : 0;
 }
 
 /* Frame and title ask one after the other: of 500 masters that takes a while. */

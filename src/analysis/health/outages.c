@@ -315,9 +315,10 @@ void outage_describe(const struct model *m, const struct outage *o,
 	int64_t partial_ms = o->partial_ms >= 1000 ? o->partial_ms : 0;
 	char length[UNITS_BYTES];
 
-	text_format(out, OUTAGE_TEXT_BYTES, "%s%s%s",
-		    is_named && d->kind == KIND_CLUSTER ? "shard of " : "", is_named ? g->name : "",
-		    is_named ? ": " : "");
+	out[0] = '\0';
+	if (is_named)
+		text_append(out, OUTAGE_TEXT_BYTES,
+			    "%s%s: ", d->kind == KIND_CLUSTER ? "shard of " : "", g->name);
 	if (partial_ms != 0)
 		text_append(out, OUTAGE_TEXT_BYTES, "a shard had no master for %s, then ",
 			    units_duration(partial_ms, length));

@@ -7,7 +7,10 @@
 
 #include "model/model.h"
 
-/* Overlapping outages are merged into one, which gets the highest kind among them. */
+/*
+ * The causes of an outage. Overlapping outages are merged into one, which gets the highest enum
+ * value among them.
+ */
 enum outage_kind {
 	OUTAGE_PROBE, /* the test writes that --probe sends failed */
 	/* A standalone master did not respond to redoubt; no other server can confirm that. */
@@ -32,13 +35,19 @@ struct outages {
 	int64_t total_ms;
 };
 
-/* Finds those that ended after since_ms, at full length. A switchover's wait is no outage. */
+/*
+ * Finds the outages that ended after since_ms, each with its full length. Writes that only waited
+ * during a switchover do not count as an outage.
+ */
 void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
 		struct outages *out);
 void outages_free(struct outages *list);
 
 #define OUTAGE_TEXT_BYTES (NAME_BYTES + 80)
-/* Writes "no master for 5.7 s"; with several masters, "cache: no master for 5.7 s". */
+/*
+ * Describes the outage: "no master for 5.7 s". If there are several masters, the master's name
+ * comes first: "cache: no master for 5.7 s".
+ */
 void outage_describe(const struct model *m, const struct outage *o,
 		     char out[static OUTAGE_TEXT_BYTES]);
 

@@ -1,4 +1,7 @@
-/* The peers' reports on a node. If redoubt cannot reach the node, they are the only evidence. */
+/*
+ * Collects what the responding members report about a node that redoubt cannot reach. Through a
+ * forwarded port or from a jump host, this is the only information about most nodes.
+ */
 #ifndef HEALTH_PEER_REPORT_H
 #define HEALTH_PEER_REPORT_H
 
@@ -14,7 +17,9 @@ struct peer_report {
 	enum peer_report_state state;
 	int64_t since_ms;  /* when the node went down, according to the other servers; 0: unknown */
 	int64_t silent_ms; /* its last reply to a flagging Sentinel plus one ping period, or 0 */
-	/* Its master lists it, and has recently had an acknowledgement from it. */
+	/*
+	 * The node's master lists it as a replica and has recently had an acknowledgement from it.
+	 */
 	bool is_replicating;
 	bool answers_sentinel; /* a Sentinel has had a reply since redoubt lost it */
 	bool link_down; /* the node is a running replica, but its link to its master is down */
@@ -26,11 +31,20 @@ struct peer_report {
 };
 
 void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out);
-/* While redoubt is connected, no server may flag n as down; otherwise they must report it up. */
+/*
+ * True if n is considered up. If redoubt is connected to n, no other server may flag n as down. If
+ * redoubt is not connected, the other servers must report n as up.
+ */
 bool peer_report_is_up(const struct model *m, const struct node *n);
-/* True if redoubt cannot connect to n, and never had even an error from it. n may be healthy. */
+/*
+ * True if redoubt cannot connect to n and has never had a reply from it, not even an error. n may
+ * still be healthy.
+ */
 bool node_is_out_of_reach(const struct node *n);
-/* True if n is reported up, but redoubt is outside its network and reaches only the targets. */
+/*
+ * True if the other servers report n as up, but redoubt cannot reach n because it runs outside the
+ * servers' network. In that case only the addresses that the operator gave (the targets) respond.
+ */
 bool node_is_up_but_out_of_reach(const struct model *m, const struct node *n);
 
 #endif

@@ -48,7 +48,9 @@ static int64_t restarted_ms(const struct model *m, const struct node *n, struct 
 	bool has_relinked = master && (node_was_promoted(master) || node_served_resync(master) ||
 				       master->info.sync_partial_ok > 0);
 
-	return later_ms >= (has_relinked ? RELINKED_MS : STARTED_TOGETHER_MS) ? at_ms : 0;
+	int64_t least_ms = has_relinked ? RELINKED_MS : STARTED_TOGETHER_MS;
+
+	return later_ms >= least_ms ? at_ms : 0;
 }
 
 /* Returns when the replica's last full resync ended, unless that was its first sync; otherwise 0. */
@@ -289,14 +291,23 @@ static void place_dead_target(struct model *m, struct deployment *d)
 	}
 }
 
-/* A snapshot does not last SETTLED_MS. */
+/* True if n may be reachable, and its discovery is not complete. */
+static bool owes_reply(const struct model *m, const struct deployment *d, const struct node *n)
+{
+	if (node_presence(n) > PRESENCE_ANSWERS)
+		return false;
+	if (n->info_at_ms == 0 || link_age_is_wanted(m, n))
+		return true;
+	bool has_unknown_sentinels = d->kind == KIND_REPLICATION && n->watchers > 0;
+
+	return has_unknown_sentinels || (n->is_sentinel && n->masters_at_ms == 0);
+}
+
+/* True once all evidence is in. A snapshot needs this, because it does not last SETTLED_MS. */
 static bool has_all_replies(const struct model *m, const struct deployment *d)
 {
 	FOR_EACH_NODE(n, m, d->id)
-		if (node_presence(n) <= PRESENCE_ANSWERS &&
-		    (n->info_at_ms == 0 || link_age_is_wanted(m, n) ||
-		     (n->is_sentinel && n->masters_at_ms == 0) ||
-		     (d->kind == KIND_REPLICATION && n->watchers > 0)))
+		if (owes_reply(m, d, n))
 			return false;
 	for (size_t i = 0; i < d->group_count; i++)
 		for (size_t k = 0; k < d->groups[i]->view_count; k++) {

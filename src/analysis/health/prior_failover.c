@@ -60,10 +60,12 @@ static int64_t master_since(const struct model *m, const struct group *g)
 		const struct node *s = model_node(m, v->sentinel_id);
 		int64_t since_ms = role_since(v->at_ms, v->facts.role_reported_time_ms);
 
-		if (!s || since_ms == 0 || v->facts.role_reported != ROLE_MASTER ||
-		    model_find_node(m, g->deployment_id, &v->facts.addr) !=
-			model_node(m, g->master_id) ||
-		    node_started_ms(s) == 0 || since_ms < node_started_ms(s) + STARTING_MS)
+		if (!s || since_ms == 0 || v->facts.role_reported != ROLE_MASTER)
+			continue;
+		if (model_find_node(m, g->deployment_id, &v->facts.addr) !=
+		    model_node(m, g->master_id))
+			continue;
+		if (node_started_ms(s) == 0 || since_ms < node_started_ms(s) + STARTING_MS)
 			continue;
 		if (first && since_ms >= first_ms)
 			continue;
@@ -249,6 +251,15 @@ struct prior_failover prior_failover_of(const struct model *m, const struct grou
 
 /* --- aborted attempts ------------------------------------------------------------------------- */
 
+static bool knows_later_vote(const struct sentinel_view *v)
+{
+	for (size_t i = 0; i < v->peer_count; i++)
+		if (v->facts.config_epoch >= 0 &&
+		    v->peers[i].facts.voted_leader_epoch > v->facts.config_epoch)
+			return true;
+	return false;
+}
+
 int64_t prior_attempt_ms(const struct model *m, const struct group *g)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
@@ -259,8 +270,7 @@ int64_t prior_attempt_ms(const struct model *m, const struct group *g)
 		const struct sentinel_view *v = &g->views[i];
 		int64_t at_ms = role_since(v->at_ms, v->facts.o_down_time_ms);
 
-		for (size_t k = 0; v->facts.config_epoch >= 0 && k < v->peer_count; k++)
-			has_vote |= v->peers[k].facts.voted_leader_epoch > v->facts.config_epoch;
+		has_vote |= knows_later_vote(v);
 		if ((v->facts.flags & SFLAG_O_DOWN) && group_view_answers(m, v) && at_ms != 0 &&
 		    (first_ms == 0 || at_ms < first_ms))
 			first_ms = at_ms;

@@ -28,26 +28,33 @@ const struct problem_row *problem_advice(const struct model *m, const struct pro
 	return &rows[p->kind];
 }
 
+/* True if the problem only says that redoubt may not query a hidden server. n may be NULL. */
+static bool is_limit_of_access(enum problem_kind kind, const struct node *n)
+{
+	if (!n || !n->is_hidden)
+		return false;
+	if (kind == PROBLEM_PERMISSION_LACKS)
+		return n->refused_error == ERROR_NOPERM;
+	return kind == PROBLEM_PASSWORD_MISSING || kind == PROBLEM_PASSWORD_WRONG ||
+	       kind == PROBLEM_NO_INFO;
+}
+
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms)
 {
 	struct problem *p = MEM_APPEND(list->items, list->count, list->cap);
 
-	*p = (struct problem){
-	    .kind = kind,
-	    .health = rows[kind].health,
-	    .ready = rows[kind].ready,
-	    .is_access = n && n->is_hidden &&
-			 (kind == PROBLEM_PASSWORD_MISSING || kind == PROBLEM_PASSWORD_WRONG ||
-			  kind == PROBLEM_NO_INFO ||
-			  (kind == PROBLEM_PERMISSION_LACKS && n->refused_error == ERROR_NOPERM)),
-	    .deployment_id = list->deployment_id,
-	    .group_id = list->group_id,
-	    .node_id = n ? n->id : 0,
-	    .since_ms = since_ms,
-	    .count = FACT_UNKNOWN,
-	    .of = FACT_UNKNOWN,
-	    .needed = FACT_UNKNOWN};
+	*p = (struct problem){.kind = kind,
+			      .health = rows[kind].health,
+			      .ready = rows[kind].ready,
+			      .is_access = is_limit_of_access(kind, n),
+			      .deployment_id = list->deployment_id,
+			      .group_id = list->group_id,
+			      .node_id = n ? n->id : 0,
+			      .since_ms = since_ms,
+			      .count = FACT_UNKNOWN,
+			      .of = FACT_UNKNOWN,
+			      .needed = FACT_UNKNOWN};
 	return p;
 }
 
@@ -107,9 +114,12 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 /* True if p outranks `other`, or is an older outage of the same rank. */
 static bool leads(const struct problem *p, const struct problem *other)
 {
-	return problem_outranks(p, other) ||
-	       (p->of_master && p->health == HEALTH_CRITICAL && p->since_ms != 0 &&
-		p->since_ms < other->since_ms && !problem_outranks(other, p));
+	bool is_outage = p->of_master && p->health == HEALTH_CRITICAL;
+	bool is_older = p->since_ms != 0 && p->since_ms < other->since_ms;
+
+	if (problem_outranks(p, other))
+		return true;
+	return is_outage && is_older && !problem_outranks(other, p);
 }
 
 const struct problem *problems_worst(const struct problems *list)

@@ -16,7 +16,11 @@
 /* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
 
-/* A cause on the Load screen. A slow command outlasts a failover, unlike a slow disk. */
+/*
+ * Whether the Load screen lists a problem as a cause of slowness, and whether a failover would
+ * help. A cause such as a slow command survives a failover; a cause such as a slow disk ends with
+ * it.
+ */
 enum load_cause { LOAD_NO_CAUSE, LOAD_SURVIVES_FAILOVER, LOAD_ENDS_WITH_FAILOVER };
 
 enum problem_kind {
@@ -27,10 +31,16 @@ enum problem_kind {
 	PROBLEM_COUNT
 };
 
-/* A row of problem_kinds.h. Its texts are templates for problem_expand_template, or NULL. */
+/*
+ * The constant description of one problem kind: one row of problem_kinds.h. Its texts are templates
+ * for problem_expand_template. A text that the kind lacks is NULL.
+ */
 struct problem_row {
 	const char *name;
-	/* The status line's first words at the kind's highest severity, such as "NO MASTER". */
+	/*
+	 * The first words of the status line, such as "NO MASTER"; used while the problem has the
+	 * kind's highest severity.
+	 */
 	const char *state;
 	enum alert_kind alert; /* the alert that the problem raises at its highest severity */
 	enum health health;    /* the kind's highest severity; a check may report a lower one */
@@ -38,7 +48,10 @@ struct problem_row {
 	enum event_kind event; /* the event that logs the problem's start; EVENT_UNKNOWN: none */
 	bool is_logged; /* the start and the end are logged as the events +problem and -problem */
 	bool of_node;   /* the problem is about one server, whose name is written before the text */
-	/* Some clients fail although writes are accepted; outranks failovers and warnings. */
+	/*
+	 * Some clients fail although the master accepts writes; the status line shows this before a
+	 * recent failover or another warning.
+	 */
 	bool affects_clients;
 	/* An unfinished switchover can cause the problem; the advice is then to run :repair. */
 	bool is_repairable;
@@ -58,36 +71,56 @@ struct problem_row {
 
 struct problem {
 	enum problem_kind kind;
-	/* HEALTH_OK if the problem matters only for a failover, or is informational. */
+	/*
+	 * The severity; HEALTH_OK if the problem matters only for a failover, or is informational.
+	 */
 	enum health health;
 	enum ready ready;
 	bool is_progress; /* the servers are about to end it by themselves: problem_expect */
 	bool is_access;   /* a limit of redoubt's access, not a fault: reach/access.h */
 	bool of_master;   /* the unresponsive node is a master, so clients may have no master */
-	/* A variant of the kind, such as an enum client_fault or an index into `means`. */
+	/*
+	 * Selects a variant of the kind, such as an enum client_fault or an index into
+	 * problem_row.means.
+	 */
 	uint8_t what;
 	/* For a cause of slowness, its percentage of the master's time; 0: unknown. */
 	uint8_t share;
-	/* other_id is a second node or group that the text names; 0: none. */
+	/*
+	 * Ids of what the problem is about; other_id is a second node or group that the text names;
+	 * 0: none.
+	 */
 	uint32_t deployment_id, group_id, node_id, other_id;
 	int64_t since_ms; /* when the problem began; 0: unknown */
-	/* The values of {count}, {of} and {needed}; FACT_UNKNOWN: none. */
+	/*
+	 * Values of the placeholders {count}, {of} and {needed}, as in "{count} of {of} Sentinels
+	 * up, {needed} needed"; FACT_UNKNOWN: no value.
+	 */
 	int64_t count, of, needed;
 };
 
 const struct problem_row *problem_row(enum problem_kind kind);
 
-/* Returns the row with p's advice: its own, or that of an unfinished switchover that caused p. */
+/*
+ * Returns the row that has the advice for p. This is normally the row of p's kind. If an unfinished
+ * switchover explains p, it is the row of PROBLEM_SWITCHOVER_UNFINISHED.
+ */
 const struct problem_row *problem_advice(const struct model *m, const struct problem *p);
 
 /* A list of problems, in the order in which they were found. */
 struct problems {
-	/* The scope of the check, copied into each new problem; 0: none or several. */
+	/*
+	 * The deployment and the group that are checked, copied into each new problem; 0: no single
+	 * one.
+	 */
 	uint32_t deployment_id, group_id;
 	struct problem *items; /* owned */
 	size_t count, cap;
 };
-/* Uses the kind's default severity. n may be NULL. The result is valid until the next append. */
+/*
+ * Appends a problem with the default severity of its kind. n is the affected node, or NULL. The
+ * returned pointer is valid until the next append.
+ */
 struct problem *problem_add(struct problems *list, enum problem_kind kind, const struct node *n,
 			    int64_t since_ms);
 /* The same for an undated problem that names a second node. */
@@ -100,6 +133,7 @@ struct problem *problem_add_pair(struct problems *list, enum problem_kind kind,
 void problem_expect(const struct model *m, struct problem *p, bool is_expected);
 /* True for a second master that no client writes to, and that the servers will demote. */
 bool problem_is_demotion(const struct problem *p);
+/* Appends a copy of p. */
 void problem_add_copy(struct problems *list, const struct problem *p);
 /* Returns the problem with the highest priority; NULL if the list is empty. */
 const struct problem *problems_worst(const struct problems *list);
@@ -108,6 +142,7 @@ void problems_rank(struct problems *list);
 /* Stays the same while the problem lasts. */
 uint64_t problem_id(const struct problem *p);
 void problems_free(struct problems *list);
+/* True if p has a higher priority than other. */
 bool problem_outranks(const struct problem *p, const struct problem *other);
 
 #endif

@@ -14,7 +14,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/failover/manual_failover.h"
-#include "analysis/failover/readiness.h"
+#include "analysis/state/group_state.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health_checks.h"
@@ -40,7 +40,6 @@
 
 /* The context for one placeholder. n, other and g may be NULL unless `details` requires them. */
 struct detail {
-	const char *word;
 	const struct format_ctx *s;
 	const struct problem *p;
 	const struct model *m;
@@ -56,83 +55,143 @@ struct detail {
 #define WRITE(d, ...) text_append((d)->out, (d)->size, __VA_ARGS__)
 #define NAME(d, n)    problem_node_name((d)->s, n, (char[PROBLEM_NAME_BYTES]){0})
 
-static bool is(const struct detail *d, const char *word)
-{
-	return d->word[0] == word[0] && strcmp(d->word, word) == 0;
-}
-
 /* --- links ------------------------------------------------------------------------------------ */
 
-/* Writes the placeholders for a node's connection errors and role. */
-static void node_field(const struct detail *d)
+/* Writes why the node counts as lost. */
+static void link_error(const struct detail *d)
 {
 	const struct node *n = d->n;
-	const struct {
-		const char *word, *text;
-	} words[] = {
-	    {"reason", n->is_hidden && n->hidden_lost_ms != 0 &&
-			       node_presence(n) != PRESENCE_REFUSED && node_is_down(d->s->m, n)
-			   ? "its peers get no reply"
-			   : n->link.reason},
-	    {"event reason", n->event_link.reason},
-	    {"denied", n->refused_text ? n->refused_text : ""},
-	    {"link", link_state_name(n->link.state)},
-	    {"kind of", n->is_sentinel ? "Sentinel" : "node"},
-	    {"witness", node_replies(n) ? "redoubt" : "another"},
-	    {"options", connect_advice(d->m, n)},
-	    {"next options", connect_advice_next(n)},
-	    {"accepted", n->info.good_replicas == 0 ? "has accepted" : ""},
-	    {"former", n->group_id == 0 && node_is_former_master(n) ? ", old master" : ""}};
+	bool only_peers_know =
+	    n->is_hidden && n->hidden_lost_ms != 0 && node_presence(n) != PRESENCE_REFUSED;
 
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		if (is(d, words[i].word))
-			WRITE(d, "%s", words[i].text);
+	if (only_peers_know && node_is_down(d->m, n))
+		WRITE(d, "its peers get no reply");
+	else
+		WRITE(d, "%s", n->link.reason);
 }
 
-static void phase(const struct detail *d)
+static void event_link_error(const struct detail *d)
 {
-	enum server_phase now = node_phase(d->m, d->n);
-
-	if (is(d, "progress"))
-		node_phase_text(d->m, d->n, d->out);
-	else if (is(d, "hung")) /* no peer reports it down */
-		WRITE(d, "%s",
-		      (node_hangs(d->n) || access_lacks_witness(d->m, d->n)) && !d->n->said_down
-			  ? "not responding"
-			  : "");
-	else if (is(d, "down or lost"))
-		WRITE(d, "%s",
-		      d->p->is_progress ? "reconnecting"
-		      : node_connect_fails(d->n) && access_lacks_witness(d->m, d->n)
-			  ? "no answer for"
-		      : node_connect_fails(d->n) && node_is_down(d->m, d->n) ? "down"
-									     : "lost");
-	else if (is(d, "stalled"))
-		WRITE(d, "%s",
-		      node_phase_progress(d->m, d->n).stalled_ms != 0 ? NAME(d, d->n) : "");
-	else if (now == SERVER_SHUTTING_DOWN || now == SERVER_FLUSHING)
-		WRITE(d, now == SERVER_FLUSHING ? "flushing its old data" : "shutting down");
+	WRITE(d, "%s", d->n->event_link.reason);
 }
 
-static void reported(const struct detail *d)
+static void refused_request(const struct detail *d)
 {
-	enum server_phase now = server_state_of(d->m, d->n).phase;
-	struct peer_report r;
+	if (d->n->refused_text)
+		WRITE(d, "%s", d->n->refused_text);
+}
 
-	peer_report_of(d->m, d->n, &r);
-	WRITE(d, "%s",
-	      now == SERVER_LOADING     ? "loading"
-	      : now == SERVER_RECEIVING ? "in a full resync"
-	      : r.role == ROLE_MASTER   ? "not demoted yet"
-	      : d->p->is_progress       ? "reconnecting"
-					: "");
+static void link_state(const struct detail *d)
+{
+	WRITE(d, "%s", link_state_name(d->n->link.state));
+}
+
+static void kind_of_server(const struct detail *d)
+{
+	WRITE(d, d->n->is_sentinel ? "Sentinel" : "node");
+}
+
+/* Writes who gets replies from a node that is reported down. */
+static void witness(const struct detail *d)
+{
+	WRITE(d, node_replies(d->n) ? "redoubt" : "another");
+}
+
+static void connect_options(const struct detail *d)
+{
+	WRITE(d, "%s", connect_advice(d->m, d->n));
+}
+
+static void next_connect_options(const struct detail *d)
+{
+	WRITE(d, "%s", connect_advice_next(d->n));
+}
+
+/* Has a value if min-replicas-to-write now keeps the node from accepting more writes. */
+static void accepted_before(const struct detail *d)
+{
+	if (d->n->info.good_replicas == 0)
+		WRITE(d, "has accepted");
+}
+
+static void former_master(const struct detail *d)
+{
+	if (d->n->group_id == 0 && node_is_former_master(d->n))
+		WRITE(d, ", old master");
+}
+
+static void progress(const struct detail *d)
+{
+	node_phase_text(d->m, d->n, d->out);
+}
+
+/* Has a value if the node is silent, but nothing proves that it is down. */
+static void not_responding(const struct detail *d)
+{
+	if (d->n->said_down)
+		return;
+	if (node_hangs(d->n) || access_lacks_witness(d->m, d->n))
+		WRITE(d, "not responding");
+}
+
+static void down_or_lost(const struct detail *d)
+{
+	if (d->p->is_progress)
+		WRITE(d, "reconnecting");
+	else if (node_connect_fails(d->n) && access_lacks_witness(d->m, d->n))
+		WRITE(d, "no answer for");
+	else if (node_connect_fails(d->n) && node_is_down(d->m, d->n))
+		WRITE(d, "down");
+	else
+		WRITE(d, "lost");
+}
+
+/* Writes the node's name if its load or transfer has stopped advancing. */
+static void stalled_node(const struct detail *d)
+{
+	if (node_phase_progress(d->m, d->n).stalled_ms != 0)
+		WRITE(d, "%s", NAME(d, d->n));
+}
+
+static void cause_of_silence(const struct detail *d)
+{
+	enum server_phase phase = node_phase(d->m, d->n);
+
+	if (phase == SERVER_FLUSHING)
+		WRITE(d, "flushing its old data");
+	else if (phase == SERVER_SHUTTING_DOWN)
+		WRITE(d, "shutting down");
+}
+
+/* Writes why a replica has no link, as its peers report it. */
+static void reported_phase(const struct detail *d)
+{
+	enum server_phase phase = server_state_of(d->m, d->n).phase;
+	struct peer_report report;
+
+	peer_report_of(d->m, d->n, &report);
+	if (phase == SERVER_LOADING)
+		WRITE(d, "loading");
+	else if (phase == SERVER_RECEIVING)
+		WRITE(d, "in a full resync");
+	else if (report.role == ROLE_MASTER)
+		WRITE(d, "not demoted yet");
+	else if (d->p->is_progress)
+		WRITE(d, "reconnecting");
 }
 
 static void version(const struct detail *d)
 {
 	char text[SERVER_TEXT_BYTES];
 
-	WRITE(d, "%s", server_version_text(is(d, "version") ? d->n : d->other, text));
+	WRITE(d, "%s", server_version_text(d->n, text));
+}
+
+static void other_version(const struct detail *d)
+{
+	char text[SERVER_TEXT_BYTES];
+
+	WRITE(d, "%s", server_version_text(d->other, text));
 }
 
 /* Writes the time since the last reply, or since the link was lost if the node never replied. */
@@ -146,7 +205,10 @@ static void waited(const struct detail *d)
 		WRITE(d, " for %s", units_age(d->now_ms - since_ms, age));
 }
 
-/* Guesses a --map option for NAT or containers: the same port on the host of the seed node. */
+/*
+ * Suggests a --map option for an unreachable announced address (NAT, containers). The guess is the
+ * same port on the host of the seed node.
+ */
 static void map_hint(const struct detail *d)
 {
 	const struct node *n = d->n, *seed = model_seed(d->m, n->deployment_id, n->addr.host);
@@ -180,94 +242,188 @@ static void out_of_reach(const struct detail *d)
 
 /* --- effects on clients ----------------------------------------------------------------------- */
 
-static void refusal(const struct detail *d)
+/* Returns whether the node serves its clients: writes for a master, else reads. */
+static struct availability service_of(const struct detail *d)
 {
 	struct availability s;
 
 	if (node_is_master_of(d->m, d->n, d->g))
-		availability_of_writes(d->m, d->g, &s);
+		availability_of_writes_undated(d->m, d->g, &s);
 	else
 		availability_of_replica_reads(d->n, &s);
-	if (is(d, "what waits"))
-		WRITE(d, s.reads_too ? "reads and writes" : "writes");
-	else
-		WRITE(d, "%s", is(d, "refusal") ? s.reason : s.advice);
+	return s;
 }
 
-/* Describes the client that causes the problem. */
+static void refusal_reason(const struct detail *d)
+{
+	const struct availability s = service_of(d);
+
+	WRITE(d, "%s", s.reason);
+}
+
+static void refusal_advice(const struct detail *d)
+{
+	const struct availability s = service_of(d);
+
+	WRITE(d, "%s", s.advice);
+}
+
+static void paused_commands(const struct detail *d)
+{
+	WRITE(d, service_of(d).reads_too ? "reads and writes" : "writes");
+}
+
+/* Returns the client that causes that fault on the node; NULL if it was not identified. */
+static const struct culprit *known_client(const struct detail *d, enum client_fault fault)
+{
+	const struct culprit *c = culprit_of(d->n, fault);
+
+	return c && c->addr[0] ? c : NULL;
+}
+
 static void client(const struct detail *d)
 {
-	const struct culprit *c =
-	    culprit_of(d->n, is(d, "their user") ? FAULT_NO_HELLO : d->p->what);
+	const struct culprit *c = known_client(d, d->p->what);
 
-	if (!c || !c->addr[0])
-		return;
-	if (is(d, "client"))
+	if (c)
 		culprit_text(c, d->out, d->size);
-	else if (!is(d, "monitor"))
-		WRITE(d, "%s",
-		      is(d, "their user")    ? c->user
-		      : is(d, "its command") ? c->command
-					     : c->addr);
-	else if (strcmp(c->command, "monitor") == 0)
+}
+
+static void client_address(const struct detail *d)
+{
+	const struct culprit *c = known_client(d, d->p->what);
+
+	if (c)
+		WRITE(d, "%s", c->addr);
+}
+
+static void client_command(const struct detail *d)
+{
+	const struct culprit *c = known_client(d, d->p->what);
+
+	if (c)
+		WRITE(d, "%s", c->command);
+}
+
+static void client_monitors(const struct detail *d)
+{
+	const struct culprit *c = known_client(d, d->p->what);
+
+	if (c && strcmp(c->command, "monitor") == 0)
 		WRITE(d, "MONITOR");
 }
 
-static void address(const struct detail *d)
+static void sentinels_user(const struct detail *d)
 {
-	const struct duplicate_entry *e =
-	    d->g ? address_duplicate_of(d->m, d->g, d->n, false) : NULL;
-	const struct cluster_member *cm = d->n->member;
+	const struct culprit *c = known_client(d, FAULT_NO_HELLO);
 
-	if (e && !endpoint_is_set(&e->second))
-		WRITE(d, "by name and by address");
-	else if (e && strcmp(e->first.host, e->second.host) == 0)
-		WRITE(d, "ports %u and %u", e->first.port, e->second.port);
-	else if (e)
-		WRITE(d, "%s and %s", e->first.host, e->second.host);
-	else if (cm && is(d, "new host"))
-		WRITE(d, "%s", address_for_peers(d->m, d->n).host);
-	else if (cm)
-		WRITE(d, "%s", is(d, "own host") ? cm->own_addr.host : cm->peer_addr.host);
+	if (c)
+		WRITE(d, "%s", c->user);
 }
 
-static void acl_name(const struct detail *d)
+/* Writes how a Sentinel's two entries for the node differ. */
+static void duplicate_entries(const struct detail *d)
+{
+	const struct duplicate_entry *e = address_duplicate_of(d->m, d->g, d->n, false);
+
+	if (!e)
+		return;
+	if (!endpoint_is_set(&e->second))
+		WRITE(d, "by name and by address");
+	else if (strcmp(e->first.host, e->second.host) == 0)
+		WRITE(d, "ports %u and %u", e->first.port, e->second.port);
+	else
+		WRITE(d, "%s and %s", e->first.host, e->second.host);
+}
+
+static void announced_host(const struct detail *d)
+{
+	if (d->n->member)
+		WRITE(d, "%s", d->n->member->own_addr.host);
+}
+
+static void listed_host(const struct detail *d)
+{
+	if (d->n->member)
+		WRITE(d, "%s", d->n->member->peer_addr.host);
+}
+
+static void host_for_peers(const struct detail *d)
+{
+	if (d->n->member)
+		WRITE(d, "%s", address_for_peers(d->m, d->n).host);
+}
+
+static void login_user(const struct detail *d)
 {
 	const struct culprit *login = culprit_of(d->n, FAULT_WRONG_PASSWORD);
-	const char *user = "", *command = promotion_denied_command(d->n, &user);
 
-	if (is(d, "login user"))
-		WRITE(d, "%s", login && strcmp(login->user, UNNAMED_USER) != 0 ? login->user : "");
-	else if (command)
-		WRITE(d, "%s", is(d, "denied command") ? command : user);
+	if (login && strcmp(login->user, UNNAMED_USER) != 0)
+		WRITE(d, "%s", login->user);
+}
+
+static void denied_command(const struct detail *d)
+{
+	const char *user = "";
+	const char *command = promotion_denied_command(d->n, &user);
+
+	if (command)
+		WRITE(d, "%s", command);
+}
+
+static void denied_user(const struct detail *d)
+{
+	const char *user = "";
+
+	if (promotion_denied_command(d->n, &user))
+		WRITE(d, "%s", user);
 }
 
 /* --- data ------------------------------------------------------------------------------------- */
 
-static void replica_fault(const struct detail *d)
+static void missing_module(const struct detail *d)
 {
 	struct module_difference module;
-	struct replication_fault t;
 
-	if (is(d, "module") && d->other && modules_find_missing(d->n, d->other, &module))
+	if (modules_find_missing(d->n, d->other, &module))
 		WRITE(d, "%s", module.name);
-	else if (is(d, "barred") && node_answers(d->n) && !d->n->said_down &&
-		 d->n->info.priority == 0)
-		WRITE(d, "%s", NAME(d, d->n));
-	else if ((is(d, "sync") || is(d, "sync advice")) &&
-		 replication_fault_of(d->m, d->n, d->now_ms, &t))
-		WRITE(d, "%s", is(d, "sync") ? t.text : t.advice);
 }
 
+/* Writes the node's name if it is up and has replica-priority 0. */
+static void zero_priority_replica(const struct detail *d)
+{
+	if (node_answers(d->n) && !d->n->said_down && d->n->info.priority == 0)
+		WRITE(d, "%s", NAME(d, d->n));
+}
+
+static void sync_fault(const struct detail *d)
+{
+	struct replication_fault fault;
+
+	if (replication_fault_of(d->m, d->n, d->now_ms, &fault))
+		WRITE(d, "%s", fault.text);
+}
+
+static void sync_advice(const struct detail *d)
+{
+	struct replication_fault fault;
+
+	if (replication_fault_of(d->m, d->n, d->now_ms, &fault))
+		WRITE(d, "%s", fault.advice);
+}
+
+/* Writes what must be fixed before a full resync, besides what the problem's advice names. */
 static void before_resync(const struct detail *d)
 {
-	enum resync_obstacle advised = d->p->kind == PROBLEM_DATABASES_FEW    ? OBSTACLE_DATABASES
-				       : d->p->kind == PROBLEM_SKIPS_COMMANDS ? OBSTACLE_VERSION
-									      : OBSTACLE_NONE;
+	const struct node *master = d->other ? d->other : model_node(d->m, d->n->upstream_id);
+	enum resync_obstacle advised = OBSTACLE_NONE;
 	char remedy[RESYNC_REMEDY_BYTES];
 
-	resync_check(d->n, d->other ? d->other : model_node(d->m, d->n->upstream_id), advised,
-		     remedy);
+	if (d->p->kind == PROBLEM_DATABASES_FEW)
+		advised = OBSTACLE_DATABASES;
+	else if (d->p->kind == PROBLEM_SKIPS_COMMANDS)
+		advised = OBSTACLE_VERSION;
+	resync_check(d->n, master, advised, remedy);
 	WRITE(d, "%s", remedy);
 }
 
@@ -282,30 +438,62 @@ static void network_cause(const struct detail *d)
 	text_format(d->out, d->size, "%s", text.full);
 }
 
-static void worse_master(const struct detail *d)
+static void candidate_flaw(const struct detail *d)
 {
 	struct successor s;
 
-	if (!is(d, "missing keys") && !is(d, "cure of that"))
-		successor_of(d->m, d->g, d->n, false, &s);
-	else if (!successor_lacks_keys(d->m, d->g, d->n, &s))
-		return;
-	WRITE(d, "%s",
-	      is(d, "its flaw") || is(d, "missing keys") ? s.text
-	      : is(d, "harm")                            ? s.harm
-							 : s.remedy);
+	successor_of(d->m, d->g, d->n, false, &s);
+	WRITE(d, "%s", s.text);
+}
+
+static void candidate_harm(const struct detail *d)
+{
+	struct successor s;
+
+	successor_of(d->m, d->g, d->n, false, &s);
+	WRITE(d, "%s", s.harm);
+}
+
+static void candidate_remedy(const struct detail *d)
+{
+	struct successor s;
+
+	successor_of(d->m, d->g, d->n, false, &s);
+	WRITE(d, "%s", s.remedy);
+}
+
+static void missing_keys(const struct detail *d)
+{
+	struct successor s;
+
+	if (successor_lacks_keys(d->m, d->g, d->n, &s))
+		WRITE(d, "%s", s.text);
+}
+
+static void missing_keys_remedy(const struct detail *d)
+{
+	struct successor s;
+
+	if (successor_lacks_keys(d->m, d->g, d->n, &s))
+		WRITE(d, "%s", s.remedy);
 }
 
 static void restart_cause(const struct detail *d)
 {
-	static const char *const words[][2] = {
-	    [RESTART_UNKNOWN] = {"", "find out what kills it"},
-	    [RESTART_LOADING] = {"it is killed while it loads its data",
-				 "give its health check more time"},
-	    [RESTART_DISK] = {"it cannot write to its disk", "make room on its disk"},
-	};
+	if (d->n->restart_cause == RESTART_LOADING)
+		WRITE(d, "it is killed while it loads its data");
+	else if (d->n->restart_cause == RESTART_DISK)
+		WRITE(d, "it cannot write to its disk");
+}
 
-	WRITE(d, "%s", words[d->n->restart_cause][!is(d, "why it ends")]);
+static void restart_remedy(const struct detail *d)
+{
+	if (d->n->restart_cause == RESTART_LOADING)
+		WRITE(d, "give its health check more time");
+	else if (d->n->restart_cause == RESTART_DISK)
+		WRITE(d, "make room on its disk");
+	else
+		WRITE(d, "find out what kills it");
 }
 
 static void failed_saves(const struct detail *d)
@@ -318,17 +506,33 @@ static void failed_saves(const struct detail *d)
 		      units_age(s->last_ms - s->first_ms, took));
 }
 
-static void losses(const struct detail *d)
+static void loss_text(const struct detail *d)
 {
-	const struct kept_writes *k = lost_writes_latest_open(d->g, NULL);
 	struct data_loss loss;
 
-	if (is(d, "kept advice"))
-		lost_writes_advice(d->s, d->g, d->out, d->size);
-	else if (is(d, "kept writes") && k)
+	if (data_loss_of(d->m, d->g, d->now_ms, &loss))
+		WRITE(d, "%s", loss.text);
+}
+
+static void loss_summary(const struct detail *d)
+{
+	struct data_loss loss;
+
+	if (data_loss_of(d->m, d->g, d->now_ms, &loss))
+		WRITE(d, "%s", loss.summary);
+}
+
+static void kept_writes(const struct detail *d)
+{
+	const struct kept_writes *k = group_data_state(d->g).kept;
+
+	if (k)
 		lost_writes_text(&k->facts, k->old_master, d->out);
-	else if (!is(d, "kept writes") && data_loss_of(d->m, d->g, d->now_ms, &loss))
-		WRITE(d, "%s", is(d, "loss") ? loss.text : loss.summary);
+}
+
+static void kept_advice(const struct detail *d)
+{
+	lost_writes_advice(d->s, d->g, d->out, d->size);
 }
 
 /* --- a second master -------------------------------------------------------------------------- */
@@ -339,69 +543,106 @@ static const char *why_not_demoted(const struct detail *d)
 	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
 	const struct root_cause *cause = root_cause_of_node(d->m, d->n);
 	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > SENTINEL_DEMOTION_MS;
+	bool is_cut_off = cause && cause->kind < ROOT_LINK_BLOCKED;
+	bool is_flagged = v && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
 
 	if (group_sentinels_reachable(d->m, d->g) == 0 && !group_sentinels_reject_us(d->m, d->g))
 		return "no Sentinel is up to stop it";
 	if (v && v->facts.addr_digest == 0)
 		return "the Sentinels cannot resolve its name";
-	if ((cause && cause->kind < ROOT_LINK_BLOCKED) ||
-	    ((late || d->p->since_ms == 0) && v &&
-	     (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED))))
+	if (is_cut_off || (is_flagged && (late || d->p->since_ms == 0)))
 		return "the Sentinels do not reach it";
 	return late ? "the Sentinels have not stopped it" : NULL;
 }
 
 static void demotion_status(const struct detail *d)
 {
-	const struct failover_record *f = failover_latest(d->m, d->g);
-	bool refuses = d->p->kind == PROBLEM_SECOND_MASTER_REFUSES;
 	const char *why = why_not_demoted(d);
 
-	if (is(d, "back") && f && f->step_ms[STEP_ROLE_MASTER] != 0 &&
-	    d->n->link.since_ms > f->step_ms[STEP_ROLE_MASTER] + 2000)
+	if (d->d->kind != KIND_SENTINEL)
+		return;
+	if (why)
+		WRITE(d, "%s", why);
+	else if (d->p->kind == PROBLEM_SECOND_MASTER_REFUSES)
+		WRITE(d, "the Sentinels demote the other within 20 s");
+	else
+		WRITE(d, "the Sentinels stop it within 20 s");
+}
+
+/* Writes " is back and" if redoubt reconnected to the old master after the promotion. */
+static void has_returned(const struct detail *d)
+{
+	const struct failover_record *f = failover_latest(d->m, d->g);
+	int64_t promoted_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0;
+
+	if (promoted_ms != 0 && d->n->link.since_ms > promoted_ms + 2000)
 		WRITE(d, " is back and");
-	else if (is(d, "stopper") && d->d->kind == KIND_SENTINEL)
-		WRITE(d, "%s",
-		      why       ? why
-		      : refuses ? "the Sentinels demote the other within 20 s"
-				: "the Sentinels stop it within 20 s");
 }
 
 /* --- a master and its Sentinels --------------------------------------------------------------- */
 
-static void group_field(const struct detail *d)
+static void master_name(const struct detail *d)
 {
-	if (is(d, "master"))
-		problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
-	else if (is(d, "a second"))
-		WRITE(d, node_is_down(d->m, model_node(d->m, d->g->master_id)) ? "an old"
-									       : "a second");
-	else if (is(d, "phase"))
-		group_failover_text(d->g, d->now_ms, d->out, d->size);
-	else if (is(d, "rival"))
-		problem_shorten_addresses(d->s, d->g->rival_addr, d->out, d->size);
-	else if (is(d, "rival name"))
-		WRITE(d, "%s", d->g->rival_name);
-	else if (is(d, "probe") && probe_outage_now(d->g))
-		WRITE(d, "%s", probe_outage_now(d->g)->reason);
+	problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
 }
 
-static void sentinel_view(const struct detail *d)
+static void second_or_old(const struct detail *d)
+{
+	bool is_master_down = node_is_down(d->m, model_node(d->m, d->g->master_id));
+
+	WRITE(d, is_master_down ? "an old" : "a second");
+}
+
+static void failover_phase(const struct detail *d)
+{
+	group_failover_text(d->g, d->now_ms, d->out, d->size);
+}
+
+static void rival_address(const struct detail *d)
+{
+	problem_shorten_addresses(d->s, d->g->rival_addr, d->out, d->size);
+}
+
+static void rival_name(const struct detail *d)
+{
+	WRITE(d, "%s", d->g->rival_name);
+}
+
+static void probe_error(const struct detail *d)
+{
+	const struct probe_outage *o = probe_outage_now(d->g);
+
+	if (o)
+		WRITE(d, "%s", o->reason);
+}
+
+static void replacement(const struct detail *d)
+{
+	if (sentinels_may_replace_master(d->m, d->g))
+		WRITE(d, "they will replace it");
+}
+
+static void undiscoverable(const struct detail *d)
+{
+	if (sentinels_hide_master(d->m, d->g))
+		WRITE(d, "clients cannot find the master");
+}
+
+static void ckquorum(const struct detail *d)
 {
 	const struct sentinel_view *v = group_view_of(d->m, d->g, d->p->node_id);
 	char words[CKQUORUM_WORDS_BYTES];
+
+	if (v)
+		WRITE(d, "%s", ckquorum_words(&v->ckquorum, words));
+}
+
+static void agreement(const struct detail *d)
+{
 	struct agreement a;
 
-	if (is(d, "replacement") && sentinels_may_replace_master(d->m, d->g))
-		WRITE(d, "they will replace it");
-	else if (is(d, "undiscoverable") && sentinels_hide_master(d->m, d->g))
-		WRITE(d, "clients cannot find the master");
-	else if (is(d, "ckquorum") && v)
-		WRITE(d, "%s", ckquorum_words(&v->ckquorum, words));
-	else if (is(d, "agreement")) {
-		agreement_of(d->m, d->g, d->now_ms, &a);
-		problem_shorten_addresses(d->s, a.text, d->out, d->size);
-	}
+	agreement_of(d->m, d->g, d->now_ms, &a);
+	problem_shorten_addresses(d->s, a.text, d->out, d->size);
 }
 
 static void are_down(const struct detail *d)
@@ -422,12 +663,10 @@ static void are_down(const struct detail *d)
 
 static void why_no_failover(const struct detail *d)
 {
-	struct readiness r;
-	const struct readiness_reason *blocker;
+	struct failover_state s;
 
-	readiness_of(d->m, d->g, d->now_ms, &r);
-	blocker = readiness_blocker(&r);
-	WRITE(d, "%s", blocker ? blocker->text : "the Sentinels do not agree");
+	group_failover_state(d->m, d->g, d->now_ms, &s);
+	WRITE(d, "%s", s.blocker ? s.blocker->text : "the Sentinels do not agree");
 }
 
 /* --- a cluster -------------------------------------------------------------------------------- */
@@ -447,6 +686,7 @@ static void failed_owner(const struct detail *d)
 		WRITE(d, ", and %zu more", failed - 1);
 }
 
+/* Writes why the cluster is down, if known. */
 static void cluster_cause(const struct detail *d)
 {
 	size_t uncovered = d->d->cluster ? SLOT_COUNT - d->d->cluster->assigned : 0;
@@ -466,20 +706,34 @@ static void cluster_cause(const struct detail *d)
 		WRITE(d, ": %zu slot%s no owner", uncovered, uncovered == 1 ? " has" : "s have");
 }
 
-static void cluster_field(const struct detail *d)
+static void bus_peer(const struct detail *d)
 {
-	const struct cluster *c = d->d->cluster;
 	char addr[ENDPOINT_TEXT_BYTES];
-	const struct node *newer;
 	struct bus_fault fault;
 
-	if (is(d, "bus peer") && bus_fault_of(d->m, d->d, &fault) && fault.peer)
+	if (bus_fault_of(d->m, d->d, &fault) && fault.peer)
 		problem_shorten_addresses(d->s, endpoint_format(fault.peer, addr), d->out, d->size);
-	else if (is(d, "bus versions") && bus_outdated_node(d->m, d->d, &newer))
+}
+
+static void bus_versions(const struct detail *d)
+{
+	const struct node *newer;
+
+	if (bus_outdated_node(d->m, d->d, &newer))
 		WRITE(d, BUS_VERSIONS_ADVICE);
-	else if (is(d, "migration error") && c && (uint64_t)d->p->needed < c->migration_count)
+}
+
+static void migration_error(const struct detail *d)
+{
+	const struct cluster *c = d->d->cluster;
+
+	if (c && (uint64_t)d->p->needed < c->migration_count)
 		WRITE(d, "%s", c->migrations[d->p->needed].message);
-	else if (is(d, "form") && d->p->what != CLUSTER_SAFE)
+}
+
+static void failover_mode(const struct detail *d)
+{
+	if (d->p->what != CLUSTER_SAFE)
 		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
 }
 
@@ -523,70 +777,126 @@ static void lag_bound(const struct detail *d)
 /* The objects that a placeholder needs besides the deployment. If one is gone, it has no value. */
 enum { NODE = 1, OTHER = 2, GROUP = 4 };
 
-static const struct {
+static const struct placeholder {
+	const char *word;
 	void (*write)(const struct detail *);
 	unsigned needs;
-	const char *words[9]; /* NULL-terminated */
 } details[] = {
-    {node_field,
-     NODE,
-     {"reason", "event reason", "denied", "link", "kind of", "options", "next options", "former"}},
-    {node_field, NODE, {"witness", "accepted"}},
-    {group_field, GROUP, {"master", "a second", "phase", "rival", "rival name", "probe"}},
-    {sentinel_view, GROUP, {"replacement", "undiscoverable", "ckquorum", "agreement"}},
-    {version, NODE, {"version"}},
-    {version, OTHER, {"other version"}},
-    {reported, NODE, {"reported"}},
-    {phase, NODE, {"progress", "down or lost", "stalled", "silence", "hung"}},
-    {waited, NODE, {"waited"}},
-    {map_hint, NODE, {"way"}},
-    {out_of_reach, 0, {"out of reach"}},
-    {refusal, NODE, {"refusal", "cure", "what waits"}},
-    {client, NODE, {"client", "client address", "its command", "monitor", "their user"}},
-    {address, NODE, {"own host", "real host", "new host", "entries"}},
-    {acl_name, NODE, {"login user", "denied command", "denied user"}},
-    {replica_fault, NODE, {"module", "barred", "sync", "sync advice"}},
-    {before_resync, NODE, {"before resync"}},
-    {lag_bound, 0, {"bound"}},
-    {network_cause, 0, {"network"}},
-    {worse_master, NODE | GROUP, {"its flaw", "harm", "its cure", "missing keys", "cure of that"}},
-    {restart_cause, NODE, {"why it ends", "what keeps it up"}},
-    {failed_saves, NODE, {"failed saves"}},
-    {losses, GROUP, {"loss", "lost", "kept writes", "kept advice"}},
-    {demotion_status, NODE | GROUP, {"stopper", "back"}},
-    {are_down, GROUP, {"are down"}},
-    {why_no_failover, GROUP, {"why"}},
-    {cluster_field, 0, {"bus peer", "bus versions", "migration error", "form"}},
-    {failed_owner, 0, {"owner"}},
-    {cluster_cause, 0, {"cause"}},
-    {half_open_slot, 0, {"half-open slot"}},
-    {dissent, 0, {"doubt"}},
+    {"reason", link_error, NODE},
+    {"event reason", event_link_error, NODE},
+    {"denied", refused_request, NODE},
+    {"link", link_state, NODE},
+    {"kind of", kind_of_server, NODE},
+    {"witness", witness, NODE},
+    {"options", connect_options, NODE},
+    {"next options", next_connect_options, NODE},
+    {"accepted", accepted_before, NODE},
+    {"former", former_master, NODE},
+    {"progress", progress, NODE},
+    {"hung", not_responding, NODE},
+    {"down or lost", down_or_lost, NODE},
+    {"stalled", stalled_node, NODE},
+    {"silence", cause_of_silence, NODE},
+    {"reported", reported_phase, NODE},
+    {"version", version, NODE},
+    {"other version", other_version, OTHER},
+    {"waited", waited, NODE},
+    {"way", map_hint, NODE},
+    {"out of reach", out_of_reach, 0},
+    {"refusal", refusal_reason, NODE},
+    {"cure", refusal_advice, NODE},
+    {"what waits", paused_commands, NODE},
+    {"client", client, NODE},
+    {"client address", client_address, NODE},
+    {"its command", client_command, NODE},
+    {"monitor", client_monitors, NODE},
+    {"their user", sentinels_user, NODE},
+    {"entries", duplicate_entries, NODE | GROUP},
+    {"own host", announced_host, NODE},
+    {"real host", listed_host, NODE},
+    {"new host", host_for_peers, NODE},
+    {"login user", login_user, NODE},
+    {"denied command", denied_command, NODE},
+    {"denied user", denied_user, NODE},
+    {"module", missing_module, NODE | OTHER},
+    {"barred", zero_priority_replica, NODE},
+    {"sync", sync_fault, NODE},
+    {"sync advice", sync_advice, NODE},
+    {"before resync", before_resync, NODE},
+    {"network", network_cause, 0},
+    {"its flaw", candidate_flaw, NODE | GROUP},
+    {"harm", candidate_harm, NODE | GROUP},
+    {"its cure", candidate_remedy, NODE | GROUP},
+    {"missing keys", missing_keys, NODE | GROUP},
+    {"cure of that", missing_keys_remedy, NODE | GROUP},
+    {"why it ends", restart_cause, NODE},
+    {"what keeps it up", restart_remedy, NODE},
+    {"failed saves", failed_saves, NODE},
+    {"loss", loss_text, GROUP},
+    {"lost", loss_summary, GROUP},
+    {"kept writes", kept_writes, GROUP},
+    {"kept advice", kept_advice, GROUP},
+    {"stopper", demotion_status, NODE | GROUP},
+    {"back", has_returned, NODE | GROUP},
+    {"master", master_name, GROUP},
+    {"a second", second_or_old, GROUP},
+    {"phase", failover_phase, GROUP},
+    {"rival", rival_address, GROUP},
+    {"rival name", rival_name, GROUP},
+    {"probe", probe_error, GROUP},
+    {"replacement", replacement, GROUP},
+    {"undiscoverable", undiscoverable, GROUP},
+    {"ckquorum", ckquorum, GROUP},
+    {"agreement", agreement, GROUP},
+    {"are down", are_down, GROUP},
+    {"why", why_no_failover, GROUP},
+    {"owner", failed_owner, 0},
+    {"cause", cluster_cause, 0},
+    {"bus peer", bus_peer, 0},
+    {"bus versions", bus_versions, 0},
+    {"migration error", migration_error, 0},
+    {"form", failover_mode, 0},
+    {"half-open slot", half_open_slot, 0},
+    {"doubt", dissent, 0},
+    {"bound", lag_bound, 0},
 };
 
-static enum placeholder_result write_detail(struct detail *d, size_t row)
+static const struct placeholder *find_placeholder(const char *word)
 {
-	d->d = d->m ? model_deployment(d->m, d->p->deployment_id) : NULL;
-	if (!d->d)
-		return PLACEHOLDER_MISSING;
-	d->n = model_node(d->m, d->p->node_id);
-	d->other = model_node(d->m, d->p->other_id);
-	d->g = model_group(d->m, d->p->group_id);
-	if (!(details[row].needs &
-	      ((d->n ? 0 : NODE) | (d->other ? 0 : OTHER) | (d->g ? 0 : GROUP))))
-		details[row].write(d);
-	return d->out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+	for (size_t i = 0; i < sizeof(details) / sizeof(details[0]); i++)
+		if (details[i].word[0] == word[0] && strcmp(details[i].word, word) == 0)
+			return &details[i];
+	return NULL;
+}
+
+static bool has_objects(const struct detail *d, unsigned needs)
+{
+	if ((needs & NODE) && !d->n)
+		return false;
+	if ((needs & OTHER) && !d->other)
+		return false;
+	if ((needs & GROUP) && !d->g)
+		return false;
+	return d->d != NULL;
 }
 
 enum placeholder_result problem_detail_placeholder(const struct format_ctx *s,
 						   const struct problem *p, const char *word,
 						   char *out, size_t size)
 {
+	const struct placeholder *placeholder = find_placeholder(word);
 	struct detail d = {
-	    .word = word, .s = s, .p = p, .m = s->m, .now_ms = s->now_ms, .out = out, .size = size};
+	    .s = s, .p = p, .m = s->m, .now_ms = s->now_ms, .out = out, .size = size};
 
-	for (size_t i = 0; i < sizeof(details) / sizeof(details[0]); i++)
-		for (const char *const *name = details[i].words; *name; name++)
-			if (is(&d, *name))
-				return write_detail(&d, i);
-	return PLACEHOLDER_UNKNOWN;
+	if (!placeholder)
+		return PLACEHOLDER_UNKNOWN;
+	if (!s->m)
+		return PLACEHOLDER_MISSING;
+	d.d = model_deployment(s->m, p->deployment_id);
+	d.g = model_group(s->m, p->group_id);
+	d.n = model_node(s->m, p->node_id);
+	d.other = model_node(s->m, p->other_id);
+	if (has_objects(&d, placeholder->needs))
+		placeholder->write(&d);
+	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 }

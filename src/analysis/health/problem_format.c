@@ -72,7 +72,10 @@ static enum placeholder_result name_placeholder(const struct format_ctx *s, cons
 	return PLACEHOLDER_UNKNOWN;
 }
 
-/* {age} is " 8 s", {for} " for 8 s". Undated, both are "", {duration} missing, {time} "0 s". */
+/*
+ * {age} is " 8 s", and {for} is " for 8 s". If the start time is unknown, both are empty,
+ * {duration} is missing, and {time} is "0 s".
+ */
 static enum placeholder_result number_placeholder(const struct format_ctx *s,
 						  const struct problem *p, const char *word,
 						  char *out, size_t size)
@@ -114,7 +117,10 @@ static enum placeholder_result number_placeholder(const struct format_ctx *s,
 	return PLACEHOLDER_UNKNOWN;
 }
 
-/* {in full} is empty; in brief texts it is missing, which drops the enclosing alternative. */
+/*
+ * Expands the placeholders that depend on format_ctx. {in full} is empty; in brief texts it is
+ * missing, which drops the enclosing alternative.
+ */
 static enum placeholder_result context_placeholder(const struct format_ctx *s,
 						   const struct problem *p, const char *word,
 						   char *out, size_t size)
@@ -196,6 +202,13 @@ static bool append_placeholder(struct expansion *w)
 	return found != PLACEHOLDER_MISSING;
 }
 
+static void append_command_mark(struct expansion *w)
+{
+	w->at++;
+	if (w->s->marks_commands)
+		append(w, COMMAND_MARK, 1);
+}
+
 static bool append_part(struct expansion *w);
 
 /* Expands the "[a|b]" at w->at to the first alternative whose placeholders all have values. */
@@ -231,10 +244,8 @@ static bool append_part(struct expansion *w)
 			known = append_placeholder(w) && known;
 		else if (*w->at == '[')
 			append_choice(w);
-		else if (*w->at == '`') {
-			append(w, COMMAND_MARK, w->s->marks_commands ? 1 : 0);
-			w->at++;
-		}
+		else if (*w->at == '`')
+			append_command_mark(w);
 	}
 	return known;
 }
@@ -261,7 +272,9 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 	return node_is_connected(n) && server_last_role(n) == ROLE_MASTER ? "" : "replica ";
 }
 
-/* Writes "replica 6381 of 6380 ". Without Sentinels, groups are named by their master. */
+/*
+ * Writes a subject such as "replica 6381 of 6380 ". Without Sentinels, groups are named by master.
+ */
 static void write_subject(const struct format_ctx *s, const struct problem *p,
 			  enum problem_scope scope, char *out, size_t size)
 {

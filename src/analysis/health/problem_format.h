@@ -8,14 +8,20 @@
 #define PROBLEM_TEXT_BYTES SENTENCE_BYTES
 #define COMMAND_MARK       "\001" /* text from servers has no control characters */
 
-/* With only m and now_ms set, the text is short and has full addresses. */
+/*
+ * The context and options for formatting. With only m and now_ms set, the text is short and has
+ * full addresses.
+ */
 struct format_ctx {
 	const struct model *m; /* NULL: placeholders that need the model have no value */
 	int64_t now_ms;
 	const struct short_names *names; /* how to shorten addresses; NULL: write them in full */
 	/* Texts that replace the placeholders {said} and {who}; NULL: no value. */
 	const char *said, *who;
-	/* Include the effect on clients ({means}) and the advice ({todo}). */
+	/*
+	 * Include the effect on clients ({means}) and the advice ({todo}) where the template has
+	 * them.
+	 */
 	bool with_means, with_todo;
 	bool without_ages, briefly;
 	bool marks_commands; /* puts COMMAND_MARK before and after each `command` */
@@ -35,9 +41,15 @@ struct format_ctx {
 bool problem_expand_template(const struct format_ctx *s, const struct problem *p,
 			     const char *template, char *out, size_t size);
 
-/* How a text names its subject: omitted (in its own row), name, with role, or with group too. */
+/*
+ * How a sentence names its subject: not at all (on the server's own row), by name, by role and
+ * name, or by role, name and group.
+ */
 enum problem_scope { SCOPE_ROW, SCOPE_NAME, SCOPE_ROLE, SCOPE_ALL };
-/* Writes "replica 6381 down 8 s: Connection refused". A NULL template means the kind's `words`. */
+/*
+ * Writes the problem as a sentence: "replica 127.0.0.1:6381 down 8 s: Connection refused". If
+ * template is NULL, the kind's default template (`words`) is used.
+ */
 void problem_format(const struct format_ctx *s, const struct problem *p, enum problem_scope scope,
 		    const char *template, char *out, size_t size);
 
@@ -45,8 +57,12 @@ void problem_format(const struct format_ctx *s, const struct problem *p, enum pr
 void problem_format_brief(const struct format_ctx *s, const struct problem *p,
 			  enum problem_scope scope, char *out, size_t size);
 
+/* The buffer size for problem_node_name. */
 #define PROBLEM_NAME_BYTES NAME_BYTES
-/* Writes "6380" if all servers share a host, and "10.0.0.1" if they share a port. */
+/*
+ * Writes a server's name as the status line shows it: "6380" if all servers share a host,
+ * "10.0.0.1" if they share a port.
+ */
 char *problem_node_name(const struct format_ctx *s, const struct node *n,
 			char out[static PROBLEM_NAME_BYTES]);
 
@@ -54,12 +70,16 @@ char *problem_node_name(const struct format_ctx *s, const struct node *n,
 char *problem_shorten_addresses(const struct format_ctx *s, const char *text, char *out,
 				size_t size);
 
+/* The result of expanding one {placeholder} of a template. */
 enum placeholder_result {
 	PLACEHOLDER_UNKNOWN, /* the placeholder's name is not recognized */
 	PLACEHOLDER_MISSING, /* the placeholder has no value now */
 	PLACEHOLDER_WRITTEN,
 };
-/* Expands a placeholder from the model. out must be empty, and have room for a sentence. */
+/*
+ * Expands the placeholder `word` if its value comes from the model. Called by problem_format.c. out
+ * must be empty on entry and have room for a sentence.
+ */
 enum placeholder_result problem_detail_placeholder(const struct format_ctx *s,
 						   const struct problem *p, const char *word,
 						   char *out, size_t size);

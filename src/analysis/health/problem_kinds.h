@@ -6,7 +6,10 @@
  * problem.h and problem.c include this file, each with its own definition of PROBLEM.
  */
 
-/* A problem of one server, whose name precedes the text except in its own table row. */
+/*
+ * Defines a problem of one server. The server's name is written before the text, except in that
+ * server's own table row.
+ */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 #define CLUSTER_OUTAGE(id, ...)                                                                    \
 	PROBLEM(id, .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",                          \
@@ -308,7 +311,10 @@ CRITICAL(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE,
 	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
 	"keys[{in "                                                                                \
 	"full} (press L)]]"
-/* For a hot shard, {count} is its busy percentage, {of} the others' median, {needed} the slot. */
+/*
+ * In the rows SLOW_SHARD and HOT_SHARD, {count} is the percentage of time that the shard's master
+ * is busy. {of} is the median of the other masters, and {needed} is the number of the hot slot.
+ */
 NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SLOW",
 	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .affects_clients = true,
 	     .words = "is slow{for}: a hot shard, {count} % busy versus {of} % on the others"
@@ -323,7 +329,9 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 #include "analysis/health/problem_kinds_slow.h"
 #include "analysis/health/problem_kinds_errors.h"
 
-/* --- leftovers of an interrupted switchover, which explain other warnings and rank first --- */
+/*
+ * --- leftovers of an interrupted switchover; they explain other warnings, so they rank first ---
+ */
 
 PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = true,
 	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",

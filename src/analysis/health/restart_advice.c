@@ -5,7 +5,10 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/state/server_state.h"
 
-/* A replaced master has no group until the Sentinels list it again, but its failover has one. */
+/*
+ * Returns n's group. A replaced master has none until the Sentinels list it again, so the group
+ * comes from its last failover.
+ */
 static const struct group *group_of_server(const struct model *m, const struct node *n)
 {
 	for (size_t i = model_failover_count(m); n->group_id == 0 && i-- > 0;) {
@@ -23,10 +26,12 @@ const struct node *restart_needs_replicaof(const struct model *m, const struct n
 	const struct group *g = group_of_server(m, n);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
+	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel)
+		return NULL;
 	/* A replica's configuration file names its master already. */
-	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel ||
-	    server_last_role(n) == ROLE_REPLICA || !master || master == n ||
-	    !peer_report_is_up(m, master))
+	if (server_last_role(n) == ROLE_REPLICA)
+		return NULL;
+	if (!master || master == n || !peer_report_is_up(m, master))
 		return NULL;
 	return master;
 }

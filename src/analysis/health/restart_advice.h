@@ -9,10 +9,16 @@
 
 #include "model/model.h"
 
-/* Returns the master that n must be started as a replica of; NULL: start it unchanged. */
+/*
+ * Returns the master that n must replicate from when it starts; NULL if n can be started unchanged.
+ */
 const struct node *restart_needs_replicaof(const struct model *m, const struct node *n);
+/* The buffer size for restart_replicaof_text. */
 #define RESTART_REPLICAOF_BYTES WITH_ADDRESSES(2, 200)
-/* Writes the directive and the option that start a server as a replica of `master`. */
+/*
+ * Writes how to start a server as a replica of `master`: "replicaof 127.0.0.1 6380 in its
+ * configuration file, or --replicaof 127.0.0.1 6380 on its command line".
+ */
 char *restart_replicaof_text(const struct node *master, char out[static RESTART_REPLICAOF_BYTES]);
 
 #endif

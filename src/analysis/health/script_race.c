@@ -17,7 +17,10 @@
 /* If no failover has started this long after down-after, killing the script is advised again. */
 #define BEGUN_MS 6000
 
-/* BUSY is no valid reply (sentinelPingReplyCallback), so last-ping-sent dates the script. */
+/*
+ * BUSY is no valid reply, so last-ping-sent counts from the script's begin
+ * (sentinel.c:sentinelPingReplyCallback).
+ */
 static bool is_due(const struct sentinel_view *v, int64_t now_ms)
 {
 	int64_t over_ms;
@@ -48,7 +51,9 @@ bool script_kill_is_too_late(const struct model *m, const struct node *n, int64_
 				 (due && (size_t)answering >= group_votes_needed(m, g)));
 }
 
-/* Without any INFO, n counts as the old master if the Sentinels list it without a run id. */
+/*
+ * If n never returned INFO, it counts as the old master if the Sentinels list it without a run id.
+ */
 static bool was_master(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);

@@ -39,6 +39,8 @@ static int64_t next_increment_ms(const struct node *n, int64_t count)
 	return gap_s < 1 || gap_s > FREQUENT_GAP_S ? RETRY_MS : FEW_POLLS_MS;
 }
 
+/* Each symptom below returns for how long after its discovery n is worth polling; 0: it is absent. */
+
 static int64_t refused_clients(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
@@ -71,11 +73,14 @@ static bool seems_to_lag(const struct model *m, const struct node *n)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
-	return master && node_answers(master) && server_is_linked(n) &&
-	       n->info.slave_repl_offset >= 0 &&
-	       n->info.slave_repl_offset < master->info.master_repl_offset && !n->in_step.kept &&
-	       n->info.replid[0] && strcmp(n->info.replid, master->info.replid) == 0 &&
-	       catch_up_is_listed_online(m, n, master);
+	if (!master || !node_answers(master) || !server_is_linked(n) || n->in_step.kept)
+		return false;
+	bool has_same_stream =
+	    n->info.replid[0] && strcmp(n->info.replid, master->info.replid) == 0;
+	bool is_behind = n->info.slave_repl_offset >= 0 &&
+			 n->info.slave_repl_offset < master->info.master_repl_offset;
+
+	return has_same_stream && is_behind && catch_up_is_listed_online(m, n, master);
 }
 
 static int64_t lag(const struct model *m, const struct node *n)
@@ -187,7 +192,6 @@ static int64_t cluster_node(const struct model *m, const struct node *n)
 
 static bool has_symptom(const struct model *m, const struct node *n)
 {
-	/* How long to poll n after its discovery, for each symptom; 0: symptom absent. */
 	const int64_t spans_ms[] = {refused_clients(n), failed_commands(n), lag(m, n),
 				    resyncs(n),         connection_leak(n), hot_shard(m, n),
 				    disagreement(m, n), cluster_node(m, n)};

@@ -12,7 +12,10 @@
 
 /* True if one INFO of n, ahead of the schedule, can clear a symptom. */
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
-/* True if more polls may reveal a problem where d looks healthy. A critical report never waits. */
+/*
+ * True if further polls may reveal a problem in a part of d that looks healthy. Always false for a
+ * critical deployment, whose report must not wait.
+ */
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms);
 
 #endif

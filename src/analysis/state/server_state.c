@@ -51,9 +51,11 @@ bool server_is_unlinked(const struct node *n)
 
 bool server_has_progress(const struct model *m, const struct node *n)
 {
-	if (!n || n->phase.advanced_ms == 0 || !node_answers(n))
-		return node_hangs(n) && node_is_busy(m, n) &&
+	if (node_hangs(n))
+		return node_is_busy(m, n) &&
 		       (node_loads_silently(m, n) || server_last_role(n) == ROLE_REPLICA);
+	if (!n || n->phase.advanced_ms == 0 || !node_answers(n))
+		return false;
 	int64_t since_ms = info_loads_files(&n->info) ? node_started_ms(n) : n->phase.first_ms;
 
 	return n->info_at_ms - since_ms > model_late_after(m) ||
@@ -62,12 +64,18 @@ bool server_has_progress(const struct model *m, const struct node *n)
 
 enum role node_role(const struct model *m, const struct node *n)
 {
-	enum role role = n && n->is_sentinel ? ROLE_SENTINEL : server_last_role(n);
+	if (!n)
+		return ROLE_UNKNOWN;
+	if (n->is_sentinel)
+		return ROLE_SENTINEL;
+	if (node_is_connected(n) && server_last_role(n) != ROLE_UNKNOWN)
+		return server_last_role(n);
 
-	if (!n || n->is_sentinel || (node_is_connected(n) && role != ROLE_UNKNOWN) ||
-	    !model_group(m, n->group_id))
-		return role;
-	return node_is_master_of(m, n, model_group(m, n->group_id)) ? ROLE_MASTER : ROLE_REPLICA;
+	const struct group *g = model_group(m, n->group_id);
+
+	if (!g)
+		return server_last_role(n);
+	return node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
 }
 
 static enum write_state writes_of(const struct model *m, const struct node *n,
@@ -79,33 +87,76 @@ static enum write_state writes_of(const struct model *m, const struct node *n,
 	if (s->role != ROLE_MASTER || node_is_former_master(n))
 		return s->role == ROLE_UNKNOWN ? WRITES_UNKNOWN : WRITES_NO;
 	availability_of_server(m, g, n, &a);
-	return a.state == AVAILABILITY_UNKNOWN   ? WRITES_UNKNOWN
-	       : a.state == AVAILABILITY_REFUSED ? WRITES_NO
-						 : WRITES_YES;
+	if (a.state == AVAILABILITY_UNKNOWN)
+		return WRITES_UNKNOWN;
+	return a.state == AVAILABILITY_REFUSED ? WRITES_NO : WRITES_YES;
 }
 
+/* True if the peers' reports agree with the role that n has in its group. */
+static bool peers_confirm_role(const struct node *n, enum role role,
+			       const struct peer_report *report)
+{
+	if (role != ROLE_REPLICA)
+		return report->role != ROLE_REPLICA;
+	if (report->is_replicating)
+		return true;
+	if (n->member)
+		return n->member->flags & CFLAG_SLAVE;
+	return report->info_ms > n->returned_ms;
+}
+
+/* Returns the phase of a running server, as its peers report it. */
+static enum server_phase reported_phase(const struct model *m, const struct node *n, enum role role,
+					const struct peer_report *report)
+{
+	const struct relayed_facts *relayed = access_relayed(m, n);
+
+	if (access_is_loading(m, n))
+		return SERVER_LOADING;
+	if (!peers_confirm_role(n, role, report))
+		return SERVER_UNKNOWN;
+	if (role == ROLE_MASTER || !report->link_down)
+		return SERVER_SERVING;
+	return relayed && relayed->is_receiving ? SERVER_RECEIVING : SERVER_CONNECTING;
+}
+
+/* Adds the age of the peers' reports, and their phase if redoubt merely lacks access to n. */
 static void add_reports(const struct model *m, const struct node *n, struct server_state *s)
 {
-	const struct relayed_facts *f = access_relayed(m, n);
 	struct peer_report report;
+	bool lacks_access;
 
 	peer_report_of(m, n, &report);
-	s->reported_ms = f && !n->member       ? n->relayed_ms
-			 : report.info_ms != 0 ? report.info_ms
-					       : report.reply_ms;
-	if (node_is_connected(n) ? !node_denies_info(n)
-				 : report.state != PEER_REPORT_UP || node_hangs(n))
-		return;
-	bool has_role = s->role != ROLE_REPLICA ? report.role != ROLE_REPLICA
-						: report.is_replicating ||
-						      (n->member ? n->member->flags & CFLAG_SLAVE
-								 : report.info_ms > n->returned_ms);
+	if (!n->member && access_relayed(m, n))
+		s->reported_ms = n->relayed_ms;
+	else
+		s->reported_ms = report.info_ms != 0 ? report.info_ms : report.reply_ms;
+	if (node_is_connected(n))
+		lacks_access = node_denies_info(n);
+	else
+		lacks_access = report.state == PEER_REPORT_UP && !node_hangs(n);
+	if (lacks_access)
+		s->phase = reported_phase(m, n, s->role, &report);
+}
 
-	s->phase = access_is_loading(m, n)                       ? SERVER_LOADING
-		   : !has_role                                   ? SERVER_UNKNOWN
-		   : !report.link_down || s->role == ROLE_MASTER ? SERVER_SERVING
-		   : f && f->is_receiving                        ? SERVER_RECEIVING
-								 : SERVER_CONNECTING;
+/* Sets the phase and the source for a server whose own replies do not show its phase. */
+static void judge_by_liveness(const struct model *m, const struct node *n, struct server_state *s)
+{
+	const struct liveness l = liveness_of(m, n);
+	bool is_down = l.state == LIVENESS_DOWN;
+	bool saw_failure = l.ours == PRESENCE_REFUSED || node_lost_since(n) != 0;
+	bool is_only_listed = n->member && n->is_hidden && node_is_connected(n);
+
+	if (is_down)
+		s->phase = node_hangs(n) ? SERVER_SILENT : SERVER_DOWN;
+	else
+		s->phase = SERVER_UNKNOWN;
+	if (is_down && saw_failure)
+		s->source = SOURCE_DIRECT;
+	else if (l.peers != PEER_REPORT_NONE || is_only_listed)
+		s->source = SOURCE_PEERS;
+	else
+		s->source = SOURCE_NONE;
 }
 
 struct server_state server_state_of(const struct model *m, const struct node *n)
@@ -114,18 +165,8 @@ struct server_state server_state_of(const struct model *m, const struct node *n)
 				 .phase = node_phase(m, n),
 				 .source = node_hangs(n) ? SOURCE_MEMORY : SOURCE_DIRECT};
 
-	if (s.phase == SERVER_SILENT || s.phase == SERVER_UNKNOWN) {
-		struct liveness l = liveness_of(m, n);
-		bool is_down = l.state == LIVENESS_DOWN;
-
-		s.phase = !is_down ? SERVER_UNKNOWN : node_hangs(n) ? SERVER_SILENT : SERVER_DOWN;
-		s.source = is_down && (l.ours == PRESENCE_REFUSED || node_lost_since(n) != 0)
-			       ? SOURCE_DIRECT
-			   : l.peers != PEER_REPORT_NONE ||
-				   (n->member && node_is_connected(n) && n->is_hidden)
-			       ? SOURCE_PEERS
-			       : SOURCE_NONE;
-	}
+	if (s.phase == SERVER_SILENT || s.phase == SERVER_UNKNOWN)
+		judge_by_liveness(m, n, &s);
 	if (s.source == SOURCE_PEERS)
 		add_reports(m, n, &s);
 	s.writes = writes_of(m, n, &s);

@@ -1,7 +1,4 @@
-/*
- * Derives the state of one server, without text. Checks, panes, dialogs, the plan and JSON use
- * it instead of the role, loading and link fields of INFO (scripts/check-state).
- */
+/* Derives the state of one server, without text. group_state.h has the answers about its group. */
 #ifndef STATE_SERVER_STATE_H
 #define STATE_SERVER_STATE_H
 

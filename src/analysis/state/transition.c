@@ -22,7 +22,11 @@ static bool has_returned(const struct model *m, const struct node *n, int64_t wi
 
 bool server_is_joining(const struct model *m, const struct node *n)
 {
-	if (!n || n->has_served || n->link.lost_ms != 0 || n->said_down || n->sync.tries > 1 ||
+	if (!n || n->has_served)
+		return false;
+	bool has_failed = n->link.lost_ms != 0 || n->said_down || n->sync.tries > 1;
+
+	if (has_failed ||
 	    deployment_saw_since(model_deployment(m, n->deployment_id), n->joined_ms) == 0)
 		return false;
 	return is_within(n->joined_ms, PEERS_NOTICE_MS, model_now_ms(m)) ||
@@ -50,10 +54,11 @@ bool server_is_rejoining(const struct model *m, const struct node *n)
 /* A master with slots keeps its flag for twice the node timeout (clearNodeFailureIfNeeded). */
 bool server_awaits_peers(const struct model *m, const struct node *n)
 {
-	return has_returned(
-	    m, n,
-	    PEERS_NOTICE_MS +
-		(node_has_slots(n) ? 2 * server_config_of(n, CONFIG_NODE_TIMEOUT, NULL) : 0));
+	int64_t flagged_ms = PEERS_NOTICE_MS;
+
+	if (node_has_slots(n))
+		flagged_ms += 2 * server_config_of(n, CONFIG_NODE_TIMEOUT, NULL);
+	return has_returned(m, n, flagged_ms);
 }
 
 bool server_is_starting(const struct model *m, const struct node *n)
@@ -68,7 +73,7 @@ bool server_returns_to_cluster(const struct model *m, const struct node *n)
 	       (n->said_down || has_returned(m, n, PEERS_CONNECT_MS));
 }
 
-/* Sentinels repoint the replicas one by one, and a returned one as late as a second master. */
+/* True while the Sentinels or the cluster can be expected to point n to the group's new master. */
 static bool awaits_repointing(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -76,38 +81,50 @@ static bool awaits_repointing(const struct model *m, const struct node *n, int64
 
 	if (!master || !node_says_master(master) || n->upstream_id == master->id)
 		return false;
-	return group_failover_running(m, g, now_ms) ||
-	       ((n->member || g->view_count > 0) &&
-		is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms)) ||
-	       (group_replica_answering(m, g, n->id) &&
-		is_within(node_free_since(m, n, n->returned_ms), SENTINEL_DEMOTION_MS, now_ms));
+	if (group_failover_running(m, g, now_ms))
+		return true;
+	bool is_managed = n->member || g->view_count > 0;
+
+	if (is_managed && is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
+		return true;
+	/* The Sentinels repoint a replica that has returned as late as they demote a second master. */
+	return group_replica_answering(m, g, n->id) &&
+	       is_within(node_free_since(m, n, n->returned_ms), SENTINEL_DEMOTION_MS, now_ms);
 }
 
 bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
-	if (node_is_busy(m, n) || !node_is_connected(n) || !server_was_unlinked(n))
-		return node_is_busy(m, n) && n->sync.tries <= 1;
-	return awaits_repointing(m, n, now_ms) ||
-	       (node_is_connected(master) &&
-		(is_within(n->changed_ms, PEERS_CONNECT_MS, now_ms) ||
-		 is_within(node_free_since(m, master, master->changed_ms), PEERS_CONNECT_MS,
-			   now_ms)));
+	if (node_is_busy(m, n))
+		return n->sync.tries <= 1;
+	if (!node_is_connected(n) || !server_was_unlinked(n))
+		return false;
+	if (awaits_repointing(m, n, now_ms))
+		return true;
+	if (!node_is_connected(master))
+		return false;
+	int64_t master_ready_ms = node_free_since(m, master, master->changed_ms);
+
+	return is_within(n->changed_ms, PEERS_CONNECT_MS, now_ms) ||
+	       is_within(master_ready_ms, PEERS_CONNECT_MS, now_ms);
 }
 
-/* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */
 const struct failover_record *switchover_in_progress(const struct model *m, const struct group *g,
 						     int64_t now_ms)
 {
 	const struct failover_record *f = failover_latest(m, g);
 	const struct node *next = f ? model_node(m, f->new_master_id) : NULL;
 
-	if (!f || f->over || !failover_is_switchover(f) || group_has_unfinished_switchover(m, g) ||
-	    !is_within(failover_end_ms(f), SENTINEL_INFO_MS + PEERS_CONNECT_MS, now_ms))
+	if (!f || f->over || !failover_is_switchover(f) || group_has_unfinished_switchover(m, g))
 		return NULL;
-	return node_is_master_of(m, next, g) && node_says_master(next) && node_answers(next) ? NULL
-											     : f;
+	/* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */
+	if (!is_within(failover_end_ms(f), SENTINEL_INFO_MS + PEERS_CONNECT_MS, now_ms))
+		return NULL;
+	bool is_done =
+	    node_is_master_of(m, next, g) && node_says_master(next) && node_answers(next);
+
+	return is_done ? NULL : f;
 }
 
 const struct failover_record *promotion_in_gossip(const struct model *m, const struct deployment *d,
@@ -116,13 +133,12 @@ const struct failover_record *promotion_in_gossip(const struct model *m, const s
 	size_t count = model_failover_count(m);
 	const struct failover_record *f = count > 0 ? model_failover_at(m, count - 1) : NULL;
 
-	return f && f->deployment_id == d->id && f->step_ms[STEP_ODOWN] != 0 &&
-		       is_within(failover_replaced_ms(f), GOSSIP_MS, now_ms)
-		   ? f
-		   : NULL;
+	if (!f || f->deployment_id != d->id || f->step_ms[STEP_ODOWN] == 0)
+		return NULL;
+	return is_within(failover_replaced_ms(f), GOSSIP_MS, now_ms) ? f : NULL;
 }
 
-/* The Sentinel that completes the quorum decides. */
+/* Returns the down-after time of the Sentinel that completes the quorum; 0 without a quorum. */
 static int64_t quorum_down_after_ms(const struct model *m, const struct group *g)
 {
 	int64_t least_ms = 0;
@@ -147,12 +163,11 @@ int64_t group_failover_due_ms(const struct model *m, const struct group *g)
 
 	if (since_ms == 0)
 		return 0;
-	/* Gossip collects the failure reports within half of the timeout (clusterCron). */
-	if (master->member)
-		return shard_node_timeout_ms(m, g) > 0
-			   ? since_ms + shard_node_timeout_ms(m, g) * 3 / 2 +
-				 CLUSTER_ELECTION_DELAY_MS
-			   : 0;
+	if (master->member) {
+		/* Gossip collects the failure reports within half of the timeout (clusterCron). */
+		wait_ms = shard_node_timeout_ms(m, g) * 3 / 2;
+		return wait_ms > 0 ? since_ms + wait_ms + CLUSTER_ELECTION_DELAY_MS : 0;
+	}
 	wait_ms = g->view_count > 0 ? quorum_down_after_ms(m, g) : RESTARTS_WITHIN_MS;
 	return wait_ms > 0 ? since_ms + wait_ms : 0;
 }

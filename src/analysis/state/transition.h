@@ -29,7 +29,10 @@ const struct failover_record *switchover_in_progress(const struct model *m, cons
 /* Returns the cluster's latest failover while the news of its promotion spreads; else NULL. */
 const struct failover_record *promotion_in_gossip(const struct model *m, const struct deployment *d,
 						  int64_t now_ms);
-/* When g's unresponsive master is due to be replaced, or if standalone, restarted. 0: unknown. */
+/*
+ * Returns when the servers will begin to replace g's unresponsive master. For standalone
+ * replication, that is when a restart should have ended. 0: unknown.
+ */
 int64_t group_failover_due_ms(const struct model *m, const struct group *g);
 
 #endif
