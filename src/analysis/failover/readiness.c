@@ -17,6 +17,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/server_timing.h"
 #include "analysis/reach/access.h"
+#include "model/clients/clients.h"
 
 const char *ready_name(enum ready r)
 {
@@ -388,6 +389,16 @@ static void judge_loading(struct readiness_ctx *w)
 	READINESS_REASON(w, NULL, PROBLEM_MASTER_LOADS);
 }
 
+/* A master that a script blocks still answers on the cluster bus (networking.c:processEventsWhileBlocked). */
+static void judge_script(struct readiness_ctx *w)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+	if (w->d->kind != KIND_CLUSTER || !node_is_connected(master) || master->said_down || !node_script(master))
+		return;
+	w->r->by_hand |= w->r->verdict != READY_NO;
+	READINESS_REASON(w, NULL, PROBLEM_MASTER_SCRIPTED);
+}
+
 /* What is wrong with the next master, and no reason for the servers to take another one. */
 static void judge_candidate(struct readiness_ctx *w)
 {
@@ -520,6 +531,7 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 	else
 		judge_plain(&w);
 	judge_loading(&w);
+	judge_script(&w);
 	judge_candidate(&w);
 	judge_versions(&w);
 	judge_permissions(&w);

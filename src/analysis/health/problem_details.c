@@ -665,7 +665,7 @@ static void why_no_failover(const struct detail *d)
 {
 	struct failover_state s;
 
-	group_failover_state(d->m, d->g, d->now_ms, &s);
+	group_failover_outlook(d->m, d->g, d->now_ms, &s);
 	WRITE(d, "%s", s.blocker ? s.blocker->text : "the Sentinels do not agree");
 }
 

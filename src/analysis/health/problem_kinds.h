@@ -788,6 +788,8 @@ PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
 	.words = "the replicas have been without a master for too long")
 PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
 	.words = "a master that loads its data is not replaced")
+PROBLEM(MASTER_SCRIPTED, .name = "master-blocked", .ready = READY_DOUBTFUL,
+	.words = "a cluster does not replace a master that a script blocks")
 PROBLEM(PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
 	.means = {"no automatic failover"},
 	.words = "{node} refuses the Sentinels' commands: [their user lacks {denied command}|one "

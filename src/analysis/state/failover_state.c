@@ -8,7 +8,14 @@
 #include "analysis/health/liveness.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/state/transition.h"
+#include "base/number.h"
+#include "model/clients/clients.h"
+#include "analysis/health/down_since.h"
 
+/* Covers an election, a retry of it in a cluster, and the promotion. */
+#define COMPLETES_WITHIN_MS 20000
+/* An estimate: redoubt cannot read the timeouts of another system. */
+#define EXTERNAL_WITHIN_MS 120000
 #define GROUPS_CHECKED_MAX 8 /* bounds the cost of a search in a mass failure */
 
 /* --- why not ---------------------------------------------------------------------------------- */
@@ -65,6 +72,8 @@ blocker_with_master(const struct model *m, const struct group *g, const struct r
 	}
 	if (readiness_blocker(r))
 		return readiness_blocker(r);
+	if (r->verdict == READY_UNKNOWN)
+		return NULL;
 	return awaits_first_replica(m, g) ? &no_replica_ready : NULL;
 }
 
@@ -86,6 +95,10 @@ static enum failover_outlook outlook_of(const struct readiness *r,
 		return FAILOVER_IMPOSSIBLE;
 	if (r->running)
 		return FAILOVER_RUNNING;
+	if (r->is_plain)
+		return FAILOVER_MANUAL;
+	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL))
+		return FAILOVER_EXTERNAL;
 	if (r->verdict == READY_YES)
 		return FAILOVER_READY;
 	return r->verdict == READY_UNKNOWN ? FAILOVER_UNKNOWN : FAILOVER_UNCERTAIN;
@@ -126,58 +139,120 @@ static bool can_restart_with_data(const struct node *n)
 	return n->info.aof_enabled == 1 || n->config[CONFIG_SAVES] != 0;
 }
 
-/* Sets the time and the successor for a master that has failed. */
+/* Returns when the master failed. If that is unknown, returns when redoubt first missed it. */
+static int64_t failed_by_ms(const struct model *m, const struct node *master)
+{
+	int64_t down_ms = node_down_since(m, master);
+
+	if (down_ms != 0)
+		return down_ms;
+	if (master->link.lost_ms != 0)
+		return master->link.lost_ms;
+	return master->info_at_ms != 0 ? master->info_at_ms : master->joined_ms;
+}
+
+/* Returns the time after which it is no longer reasonable to wait for the failover. */
+static int64_t deadline_ms(const struct model *m, const struct group *g,
+			   const struct failover_state *s, int64_t now_ms)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct sentinel_view *view = group_best_view(g);
+
+	if (s->outlook == FAILOVER_EXTERNAL)
+		return failed_by_ms(m, master) + EXTERNAL_WITHIN_MS;
+	if (s->outlook == FAILOVER_DELAYED)
+		return s->due_ms + COMPLETES_WITHIN_MS;
+
+	int64_t start_ms = failed_by_ms(m, master) + group_failover_wait_ms(m, g);
+
+	if (master->said_down)
+		start_ms = max_i64(start_ms, master->said_down_ms);
+	if (s->outlook != FAILOVER_RUNNING)
+		return start_ms + COMPLETES_WITHIN_MS;
+
+	/* A slow leader goes on until failover-timeout, and must not get a competitor before. */
+	start_ms = max_i64(start_ms, g->failover.started_ms);
+	if (view && now_ms - start_ms >= COMPLETES_WITHIN_MS)
+		return start_ms + max_i64(view->facts.failover_timeout_ms, COMPLETES_WITHIN_MS);
+	return start_ms + COMPLETES_WITHIN_MS;
+}
+
+/* Takes the successor from the running failover, which needs no further countdown. */
+static void follow_running(const struct model *m, const struct group *g, int64_t now_ms,
+			   struct failover_state *s)
+{
+	const struct failover_record *f = failover_latest(m, g);
+	const struct node *chosen = f ? model_node(m, f->new_master_id) : NULL;
+
+	/* If the chosen replica is the failed master, it has died after its promotion. */
+	s->successor = chosen != model_node(m, g->master_id) ? chosen : NULL;
+	s->is_electing = f && f->cause == CAUSE_CRASH && !chosen && s->due_ms != 0;
+	if (s->due_ms > now_ms)
+		s->due_ms = now_ms;
+}
+
+/* Sets the times and the successor for a master that has failed. */
 static void expect_replacement(const struct model *m, const struct group *g, int64_t now_ms,
 			       struct failover_state *s)
 {
 	const struct node *master = model_node(m, g->master_id);
 	int64_t due_ms = group_failover_due_ms(m, g);
 
-	if (due_ms != 0 && now_ms - due_ms < SENTINEL_ELECTION_MS)
+	if (s->outlook == FAILOVER_DELAYED)
+		due_ms = max_i64(due_ms, now_ms + s->blocker->problem.needed);
+	if (s->outlook != FAILOVER_EXTERNAL && now_ms - due_ms < SENTINEL_ELECTION_MS)
 		s->due_ms = due_ms;
-	if (s->outlook == FAILOVER_MANUAL && now_ms < due_ms && can_restart_with_data(master)) {
-		s->successor = ranking_candidate(m, g, RANK_FOR_RECOVERY);
-		s->awaits_restart = s->successor != NULL;
-	}
-	if (s->outlook != FAILOVER_RUNNING)
+
+	if (s->outlook == FAILOVER_MANUAL) {
+		if (now_ms < due_ms && can_restart_with_data(master)) {
+			s->successor = ranking_candidate(m, g, RANK_FOR_RECOVERY);
+			s->awaits_restart = s->successor != NULL;
+		}
 		return;
+	}
+	if (s->outlook == FAILOVER_RUNNING)
+		follow_running(m, g, now_ms, s);
+	if (master) {
+		s->overdue_ms = deadline_ms(m, g, s, now_ms);
+		s->is_overdue = now_ms >= s->overdue_ms;
+	}
+}
 
-	const struct failover_record *f = failover_latest(m, g);
-	const struct node *chosen = f ? model_node(m, f->new_master_id) : NULL;
+/* True if g's master is lost, or runs but is likely to be replaced by its peers all the same. */
+static bool has_master_failed(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct node *master = model_node(m, g->master_id);
 
-	/* If the chosen replica is the failed master, it has died after its promotion. */
-	s->successor = chosen != master ? chosen : NULL;
-	s->is_electing = f && f->cause == CAUSE_CRASH && !chosen && s->due_ms != 0;
-	if (s->due_ms > now_ms)
-		s->due_ms = now_ms;
+	if (group_master_condition(m, g, now_ms) != MASTER_RUNS)
+		return true;
+	return master->said_down || node_script(master);
+}
+
+void group_failover_outlook(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct failover_state *out)
+{
+	const struct readiness *r = &out->readiness;
+	bool has_failed = has_master_failed(m, g, now_ms);
+
+	memset(out, 0, offsetof(struct failover_state, readiness));
+	readiness_of(m, g, now_ms, &out->readiness);
+	if (!r->is_plain)
+		out->blocker =
+		    has_failed ? blocker_in_outage(m, g, r) : blocker_with_master(m, g, r);
+	out->outlook = outlook_of(r, out->blocker);
+	if (out->outlook == FAILOVER_IMPOSSIBLE)
+		return;
+	out->successor = model_node(m, r->next_id);
+	if (has_failed)
+		expect_replacement(m, g, now_ms, out);
 }
 
 void group_failover_state(const struct model *m, const struct group *g, int64_t now_ms,
 			  struct failover_state *out)
 {
-	const struct readiness *r = &out->readiness;
-	bool has_failed = group_master_condition(m, g, now_ms) != MASTER_RUNS;
-
-	memset(out, 0, offsetof(struct failover_state, readiness));
-	readiness_of(m, g, now_ms, &out->readiness);
-	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL)) {
-		out->outlook = FAILOVER_EXTERNAL;
-		return;
-	}
-	if (r->is_plain) {
-		out->outlook = r->running ? FAILOVER_RUNNING : FAILOVER_MANUAL;
-	} else {
-		out->blocker =
-		    has_failed ? blocker_in_outage(m, g, r) : blocker_with_master(m, g, r);
-		out->outlook = outlook_of(r, out->blocker);
-	}
-	if (out->outlook == FAILOVER_IMPOSSIBLE) {
-		out->is_missing = deserves_warning(m, g, r, now_ms);
-		return;
-	}
-	out->successor = model_node(m, r->next_id);
-	if (has_failed && !out->blocker)
-		expect_replacement(m, g, now_ms, out);
+	group_failover_outlook(m, g, now_ms, out);
+	if (out->outlook == FAILOVER_IMPOSSIBLE)
+		out->is_missing = deserves_warning(m, g, &out->readiness, now_ms);
 }
 
 /* --- a deployment ----------------------------------------------------------------------------- */
@@ -243,7 +318,7 @@ size_t deployment_count_stuck(const struct model *m, const struct deployment *d,
 
 		if (!node_is_confirmed_down(m, master) || node_is_former_master(master))
 			continue;
-		group_failover_state(m, d->groups[i], now_ms, &s);
+		group_failover_outlook(m, d->groups[i], now_ms, &s);
 		if (s.outlook == FAILOVER_IMPOSSIBLE || s.outlook == FAILOVER_MANUAL)
 			count++;
 	}

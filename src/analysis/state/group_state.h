@@ -123,8 +123,11 @@ struct failover_state {
 	/* FAILOVER_IMPOSSIBLE deserves a warning: it is not by design, and not over in seconds. */
 	bool is_missing;
 	const struct node *successor; /* NULL: not certain */
-	/* When a failed master is due to be replaced; 0: unknown or overdue. May have just passed. */
+	/* When a failed master is due to be replaced; it may have just passed. 0: unknown or late. */
 	int64_t due_ms;
+	/* When waiting for that stops being reasonable; 0: no automatic failover is expected. */
+	int64_t overdue_ms;
+	bool is_overdue;
 	bool is_electing;    /* FAILOVER_RUNNING is on time, and has not chosen a replica yet */
 	bool awaits_restart; /* FAILOVER_MANUAL: the master may be back with its data by due_ms */
 	struct readiness readiness; /* the evidence, which also covers a manual failover */
@@ -132,6 +135,9 @@ struct failover_state {
 
 void group_failover_state(const struct model *m, const struct group *g, int64_t now_ms,
 			  struct failover_state *out);
+/* The same without is_missing, which needs the group's verdict. The text of a verdict may use it. */
+void group_failover_outlook(const struct model *m, const struct group *g, int64_t now_ms,
+			    struct failover_state *out);
 
 /* --- is data missing? (data_state.c) --- */
 

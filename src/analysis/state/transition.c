@@ -156,18 +156,24 @@ static int64_t quorum_down_after_ms(const struct model *m, const struct group *g
 	return least_ms;
 }
 
+int64_t group_failover_wait_ms(const struct model *m, const struct group *g)
+{
+	if (g->view_count > 0)
+		return quorum_down_after_ms(m, g);
+	if (model_deployment(m, g->deployment_id)->kind != KIND_CLUSTER)
+		return RESTARTS_WITHIN_MS;
+
+	int64_t timeout_ms = shard_node_timeout_ms(m, g);
+
+	/* Gossip collects the failure reports within half of the timeout (clusterCron). */
+	return timeout_ms > 0 ? timeout_ms * 3 / 2 + CLUSTER_ELECTION_DELAY_MS : 0;
+}
+
 int64_t group_failover_due_ms(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
-	int64_t since_ms = master ? node_down_since(m, master) : 0, wait_ms;
+	int64_t since_ms = master ? node_down_since(m, master) : 0;
+	int64_t wait_ms = since_ms != 0 ? group_failover_wait_ms(m, g) : 0;
 
-	if (since_ms == 0)
-		return 0;
-	if (master->member) {
-		/* Gossip collects the failure reports within half of the timeout (clusterCron). */
-		wait_ms = shard_node_timeout_ms(m, g) * 3 / 2;
-		return wait_ms > 0 ? since_ms + wait_ms + CLUSTER_ELECTION_DELAY_MS : 0;
-	}
-	wait_ms = g->view_count > 0 ? quorum_down_after_ms(m, g) : RESTARTS_WITHIN_MS;
 	return wait_ms > 0 ? since_ms + wait_ms : 0;
 }

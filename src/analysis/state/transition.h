@@ -34,5 +34,7 @@ const struct failover_record *promotion_in_gossip(const struct model *m, const s
  * replication, that is when a restart should have ended. 0: unknown.
  */
 int64_t group_failover_due_ms(const struct model *m, const struct group *g);
+/* Returns how long that takes from the failure on; 0: unknown. */
+int64_t group_failover_wait_ms(const struct model *m, const struct group *g);
 
 #endif

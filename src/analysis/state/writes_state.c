@@ -241,7 +241,7 @@ static enum client_impact impact_if_accepted(const struct scope *s)
 /* Judges by the leading fault, because some master has not shown whether it accepts writes. */
 static enum client_impact impact_if_unknown(const struct scope *s)
 {
-	if (s->lead->health == HEALTH_CRITICAL)
+	if (s->lead->health == HEALTH_CRITICAL || s->lead->of_master)
 		return IMPACT_MAY_FAIL;
 	if (s->counts->hidden == 0)
 		return s->lead->health == HEALTH_OK ? IMPACT_UNOBSERVED : IMPACT_UNKNOWN;
