@@ -11,9 +11,10 @@ from concurrent.futures import ThreadPoolExecutor
 from day_client import VALUE_BYTES, Client
 from day_events import EVENTS, INTERRUPTIONS
 from day_operator import Operator
+from day_sickness import mount_small_disk
 from deployment import PASSWORD, PATIENCE_S, Deployment, slot_of
 from sampler import of_group
-from stage import wait_for  # deployment adds tests/live/reach to the path
+from stage import directory_of, wait_for  # deployment adds tests/live/reach to the path
 
 KEYS = 2000
 EXPIRING_KEYS = 300  # one every two seconds
@@ -28,10 +29,11 @@ class Day(Deployment):
         self.has_aof = day["persistence"] == "aof"
         self.names = ["mymaster", *(f"queue{group}" for group in range(1, day["masters"]))]
         self.settings = (f"user limited on >{PASSWORD} ~* &* +@all -@dangerous\n"
-                         "loading-process-events-interval-bytes 1024\nrdbcompression no\n"
+                         "loading-process-events-interval-bytes 1024\nrdbcompression no\nenable-debug-command local\n"
                          f"cluster-require-full-coverage {day['full-coverage']}\n"
                          + 'save ""\n' * (day["persistence"] == "none"))
         self.pool = ThreadPoolExecutor(64)
+        self.remedy = None  # what happened to a sick master
 
     def members(self):
         return [server for server in self.servers if not self.truth.get(server, "member")]
@@ -56,6 +58,9 @@ class Day(Deployment):
             slot = slot_of(self.keys[group])
             masters = [server for server in masters if any(slot in slots for slots in server.slots)]
         return max(masters, key=lambda server: self.truth.replicated.get(server.label, 0), default=None)
+
+    def group_of(self, master):
+        return next(group for group in range(len(self.keys)) if self.master(group) is master)
 
     @staticmethod
     def node_id(server):
@@ -90,7 +95,7 @@ class Day(Deployment):
                 self._fill(group, KEYS)
             if traffic == "expiring":
                 self._fill(group, EXPIRING_KEYS, ", 'EX', 2 * i")
-        clients = [Client(self, group) for group in range(len(keys))]
+        self.clients = [Client(self, group) for group in range(len(keys))]
         self.pause(2)
         self.delay = self.day["size"] * 1000000 // KEYS
         settings = (f"min-replicas-to-write {self.day['min-replicas-to-write']}\n"
@@ -106,9 +111,11 @@ class Day(Deployment):
                 self.send(server, command)
             with open(server.directory / "conf", "a") as file:
                 file.write(settings)
-        self.background = [self.pool.submit(client.run) for client in clients]
+        self.background = [self.pool.submit(client.run) for client in self.clients]
 
     def _add(self, host, port, settings):
+        if self.day["remedy"] != "none":
+            mount_small_disk(directory_of(host, port))
         server = super()._add(host, port, settings)
         self.pool.submit(self._spare_aof_commands, server)
         return server
@@ -221,9 +228,14 @@ class Day(Deployment):
         self.truth.set("settings", replicas=self.day["min-replicas-to-write"])
         self.pause(2)
         self.origin = time.time()
+        if self.day["remedy"] == "command":  # only a yardstick, so nobody watches
+            time.sleep(lines[0].delay)
+            self._play(lines[0])
+            return
         if all(line.name != "late-start" for line in lines):
             self.operator.start()
-        self.background.append(self.pool.submit(self._keep_checking))
+        if self.day["remedy"] == "none":
+            self.background.append(self.pool.submit(self._keep_checking))
         for line in lines:
             if line.start == "after":
                 self._settle(events, SETTLE_S)

@@ -21,6 +21,7 @@ class Client:
         self.key, self.acknowledged = site.keys[group], set(map(str, OLD_WRITES))
         self.server, self.stream, self.audited, self.missing = None, None, site.master(group).process, set()
         self.complete_at = time.time()  # when the audited process last served
+        self.acknowledgements = []  # (time, server, number), also those that arrived after the timeout
         site.master(group).call(f"SADD {self.key} {' '.join(self.acknowledged)}")
 
     def run(self):
@@ -56,7 +57,7 @@ class Client:
             if not master.call(f"SADD {self.key} {' '.join(self.acknowledged - self.missing)}", 1).isdigit():
                 self.acknowledged = set(self.missing)  # it refuses writes, so the ledger starts again
 
-    def _call(self, command):
+    def _call(self, command, number=None):
         self.stream.write(f"{command}\r\n".encode())
         self.stream.flush()
         try:
@@ -64,16 +65,19 @@ class Client:
         except socket.timeout:
             if not command.startswith("AUTH"):
                 connection = socket.socket(fileno=os.dup(self.fd))
-                threading.Thread(target=self._await_reply, args=(connection, self.server), daemon=True).start()
+                threading.Thread(target=self._await_reply, args=(connection, self.server, number), daemon=True).start()
             raise
         if reply[:1] not in (b"+", b":"):
             raise ConnectionError
 
-    def _await_reply(self, connection, server):
+    def _await_reply(self, connection, server, number):
         """A hung master still executes and acknowledges the write when it resumes, even if it was replaced."""
         with connection, contextlib.suppress(OSError):
             connection.setblocking(True)
-            if connection.recv(1) in (b"+", b":") and self.site.master(self.group) not in (None, server):
+            if connection.recv(1) not in (b"+", b":"):
+                return
+            self.acknowledgements.append((time.time(), server.label, number))
+            if self.site.master(self.group) not in (None, server):
                 self.truth.set(self.subject, writes="lost")
 
     def _write(self, master, number):
@@ -88,12 +92,13 @@ class Client:
                 self._call(f"AUTH application {PASSWORD}")
             if self.site.day["traffic"] == "evicting":
                 self._call(f"SET {{{self.key}}}page:{number} {'x' * VALUE_BYTES}")
-            self._call(f"SADD {self.key} {number}")
+            self._call(f"SADD {self.key} {number}", number)
         except OSError:
             self.stream = None
             self.truth.set(self.subject, began, writes="failed")
             return
         self.acknowledged.add(str(number))
+        self.acknowledgements.append((time.time(), self.server.label, number))
         if time.time() - began > SLOW_WRITE_S:
             self.truth.set(self.subject, began, writes="delayed")
         if self.server is not master:

@@ -8,6 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 from deployment import PATIENCE_S, dropping
 from day_operator import Operator
+from day_remedy import Remedy
+from day_sickness import SICKNESSES
 from routines import request_failover, reshard, throttled
 from stage import BASTION, directory_of, wait_for  # deployment adds tests/live/reach to the path
 
@@ -25,6 +27,16 @@ def event(*seconds, roles=("master",), kinds=(*AUTOMATIC, "standalone"), weight=
         EVENTS[play.__name__.replace("_", "-")] = Event(play, seconds, roles, kinds, weight)
         return play
     return register
+
+
+def sickness_event(name):
+    """Only a day with a remedy draws it."""
+    def play(site, master, seconds):
+        Remedy(site, master, name).play(seconds)
+    return Event(play, (6, 9, 14), ("master",), (*AUTOMATIC, "standalone"), 0)
+
+
+EVENTS.update({name: sickness_event(name) for name in SICKNESSES})
 
 
 def together(action, servers):

@@ -3,6 +3,7 @@ import random
 from collections import namedtuple
 
 from day_events import EVENTS, INTERRUPTIONS
+from day_sickness import OF_THE_HOST, SICKNESSES
 
 # The first value is the default. A repeated value is drawn more often.
 SETTINGS: dict[str, list] = {
@@ -17,7 +18,8 @@ SETTINGS: dict[str, list] = {
     "traffic": ["steady", "steady", "none", "expiring", "evicting"],
     "access": ["full"] * 7 + ["peers"] * 2 + ["no-info"],
 }
-DEFAULTS = {"seed": 0, "server": "any", "check-every": 20, "aftermath": 45,
+REMEDIES = ["none", "f", "command"]
+DEFAULTS = {"seed": 0, "server": "any", "check-every": 20, "aftermath": 45, "remedy": "none",
             **{name: values[0] for name, values in SETTINGS.items()}}
 
 Line = namedtuple("Line", "start delay name seconds role group", defaults=(None, 0))
@@ -36,17 +38,42 @@ def draw_events(draw, kind, groups):
         yield f"{start} {name} {draw.choice(EVENTS[name].seconds)} {role} {draw.choice([0, *range(groups)])}"
 
 
+def format_day(settings, lines):
+    return "".join(f"{name} {value}\n" for name, value in settings.items()) + "\n" + "\n".join(lines) + "\n"
+
+
+def draw_sick_day(seed, settings, fixed):
+    """Consecutive seeds go through all pairs of a kind and a sickness."""
+    draw, kinds = random.Random(seed), fixed.get("kind", sorted(set(SETTINGS["kind"])))
+    name = list(SICKNESSES)[seed // len(kinds) % len(SICKNESSES)]
+    settings.update(kind=kinds[seed % len(kinds)], size=0, traffic="steady", access="full", aftermath=5)
+    if name == "full-disk" and settings["persistence"] == "none":
+        settings["persistence"] = "rdb"
+    if name in OF_THE_HOST:  # it would affect several groups
+        settings["masters"] = 1
+    if settings["kind"] == "cluster":  # a shard's only replica could not replace its master
+        settings["min-replicas-to-write"] = 0
+    settings["masters"] = count_groups(settings)
+    seconds, group = draw.choice(EVENTS[name].seconds), draw.randrange(settings["masters"])
+    lines = [f"after {draw.randint(5, 15)} {name} {seconds} master {group}"]
+    if draw.random() < 0.3:
+        lines.append("during 0 late-start 2")
+    return format_day(settings, lines)
+
+
 def draw_day(seed, servers, fixed):
     """fixed: for some settings, the values to draw from instead."""
     settings = {name: random.Random(f"{seed} {name}").choice(values)
                 for name, values in {"seed": [seed], "server": servers, **SETTINGS, **fixed}.items()}
+    if settings.get("remedy", "none") != "none":
+        return draw_sick_day(seed, settings, fixed)
     draw, kind = random.Random(seed), settings["kind"]
     settings["masters"] = count_groups(settings)
     lines = list(draw_events(draw, kind, settings["masters"]))
     if name := draw.choice([None, None, *INTERRUPTIONS]):
         position = 1 if name == "late-start" else draw.randint(1, len(lines))
         lines.insert(position, f"during {draw.randint(0, 10)} {name} {draw.choice((4, 20, 45, 60))}")
-    return "".join(f"{name} {value}\n" for name, value in settings.items()) + "\n" + "\n".join(lines) + "\n"
+    return format_day(settings, lines)
 
 
 def read_day(text, name="day"):
@@ -87,6 +114,8 @@ def check_setting(name, value):
         expect_number(value)
     elif name in SETTINGS:
         expect(value, SETTINGS[name])
+    elif name == "remedy":
+        expect(value, REMEDIES)
 
 
 def read_event(words, settings):
@@ -95,6 +124,8 @@ def read_event(words, settings):
     expect_number(line.delay)
     expect(line.name, [*(name for name, event in EVENTS.items() if kind in event.kinds), *INTERRUPTIONS])
     expect_number(line.seconds)
+    if line.name in SICKNESSES and settings["remedy"] == "none":
+        raise ValueError(f"{line.name} needs a remedy")
     roles = roles_of(line.name, kind) if line.name in EVENTS else ["master"]
     line = line._replace(role=line.role or roles[0])
     expect(line.role, roles)

@@ -1,6 +1,7 @@
 """The operator of a day: the access, the dashboard, its dialogs and interruptions, and new redoubts beside it."""
 import re
 import subprocess
+import sys
 import threading
 import time
 from pathlib import Path
@@ -10,6 +11,8 @@ from stage import BASTION, SENTINEL_PORT, Stage, wait_for  # deployment adds tes
 
 # Ctrl-Z needs a shell with job control. Enter resumes the dashboard.
 SHELL = ["sh", "-mc", '"$@"; while [ $? = 148 ]; do read -r line; fg; done', "sh"]
+ASKS = r"Type (.+?) to go ahead"
+MODES = 6
 WITHOUT_NAMES = ["unshare", "--mount", "sh", "-c", 'umount /etc/hosts && exec "$@"', "sh"]
 
 
@@ -85,40 +88,64 @@ class Operator:
             time.sleep(seconds)
         self.truth.set("operator", network="up")
 
-    def _note_dialog(self):
+    def _dialog(self):
+        """Returns the text of the open dialog as one line."""
         rows = self.dashboard.text().splitlines()
         for top, row in enumerate(rows):
             if frame := re.search(r"┌ (Failover|Switchover|Check the quorum)[^┐]*┐", row):
                 text = " ".join(row[frame.start():frame.end()] for row in rows[top:]).partition("└")[0]
-                text = re.split(" Commands | Details ", re.sub("[─│┌┐]", " ", text))[0]
-                self.dialogs.append((time.time(), " ".join(text.split())))
-                break
+                return " ".join(re.sub("[─│┌┐]", " ", text).split())
+        return ""
 
-    def _open(self, key):
+    def _note_dialog(self):
+        if text := self._dialog():
+            self.dialogs.append((time.time(), re.split(" Commands | Details ", text)[0]))
+
+    def open(self, key):
         self.dashboard.keys(key)
         time.sleep(2.5)
         self._note_dialog()
+
+    def _summary(self):
+        """The dialog without its commands and details. The screen goes into the trace."""
+        print(f"{time.time() - self.site.origin:.1f}", self.dashboard.text(), file=sys.stderr)
+        return re.sub(" (Commands|Details) .*?(?= Type | Done| Promoted:| Failed| Outcome|$)", "", self._dialog())
+
+    def confirm(self):
+        """Confirms the open dialog, and returns its text and its result; None if it takes no confirmation."""
+        if not (asked := re.search(ASKS, self._summary())):
+            return None
+        self.dashboard.keys("-l", asked[1])
+        time.sleep(0.5)
+        dialog, confirmed = self._summary(), time.time()
+        self.truth.step("switchover with f" if "data loss none" in dialog else "FAILOVER with f")
+        self.dashboard.keys("Enter")
+        time.sleep(0.5)
+        self.dashboard.shows(f"Esc closes|{ASKS}", 60)
+        self._note_dialog()
+        return {"dialog": dialog, "confirmed": confirmed, "result": self._summary(), "ended": time.time()}
+
+    def open_next_mode(self):
+        """Returns whether a refusal or a failure offered one."""
+        offer = re.search(r"Tab: (\w+).*Esc closes", self.dashboard.text())
+        for _ in range(MODES if offer else 0):
+            self.dashboard.keys("Tab")
+            time.sleep(0.7)
+            if f"[{offer[1]}]" in self.dashboard.text():
+                break
+        return bool(offer)
 
     def fail_over(self):
         """Presses f, and confirms unless the dialog advises against it."""
         with self.keyboard:
             if not self.dashboard:
                 raise RuntimeError("the operator has not arrived")
-            self._open("f")
-            text = self.dashboard.text()
-            if (asked := re.search(r"Type (\S+) to go ahead", text)) and not re.search("NOT ADVISED|WAIT:", text):
-                self.truth.step("switchover with f" if re.search("data loss +none", text) else "FAILOVER with f")
-                self.dashboard.keys("-l", asked[1])
-                time.sleep(0.5)
-                self.dashboard.keys("Enter")
-                for _ in range(15):
-                    time.sleep(2)
-                    if "Esc closes" in self.dashboard.text():
-                        self._note_dialog()
-                        break
-            self._close()
+            self.open("f")
+            if re.search(r"Type \S+ to go ahead", text := self._dialog()) and not re.search("NOT ADVISED|WAIT:", text):
+                self.confirm()
+            self.close()
 
-    def _close(self):
+    def close(self):
         self.dashboard.keys("Escape")
         time.sleep(0.7)
 
@@ -126,8 +153,8 @@ class Operator:
         """Reads the dialog of f, and in turn that of c or the state according to a new redoubt."""
         with self.keyboard:
             for key in "fc"[:1 + number % 2] if self.dashboard else "":
-                self._open(key)
-                self._close()
+                self.open(key)
+                self.close()
         if number % 2 == 0 and self.dashboard and (target := self._target()):
             prefix, arguments = self._command(f"home{number}", target)
             subprocess.run(["env", *prefix, self.site.options.redoubt, "--once", "--record", f"new{number:02}.rec",

@@ -5,12 +5,34 @@ import subprocess
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
-CLASSES = ["false", "missing", "calm", "dialog", "order", "harm", "loss", "layout"]
+import remedy_rules
+from day_file import read_day
+
+CLASSES = ["false", "missing", "calm", "dialog", "order", "harm", "loss", "layout", "remedy", "promise", "delay"]
 TWO_POLLS_S = 2
 VIOLATION = re.compile(r"^ *([\d.]+) +([\d.]+) s  !! (.*?): \[(\w+)\] (.*)", re.MULTILINE)
 
 Violation = namedtuple("Violation", "day at seconds rule kind text")
 Result = namedtuple("Result", "day seconds violations error overload", defaults=(0, (), "", ""))
+
+
+def judge_remedy(options, file, remedy):
+    outcome, plain = remedy_rules.read_outcomes(file)
+    if not outcome:
+        return Result(file.stem, error="the sickness was not staged")
+    if remedy == "command":
+        return Result(file.stem)
+    return Result(file.stem, violations=[Violation(file.stem, 0, 0, rule, kind, "") for kind, rule
+                                         in remedy_rules.violations(outcome, plain) if kind in options.classes])
+
+
+def print_remedies(files):
+    for file in files:
+        outcome, plain = remedy_rules.read_outcomes(file)
+        if outcome:
+            comparison = f"; plain command: {remedy_rules.describe(plain)}" if plain else ""
+            print(f"# {file.stem}, {outcome.facts['kind']}, {outcome.facts['sickness']}: "
+                  f"{remedy_rules.describe(outcome)}{comparison}")
 
 
 def judge(options, file):
@@ -19,6 +41,8 @@ def judge(options, file):
     late = max(map(float, re.findall(r"sampler late (.*)", file.with_suffix(".truth").read_text())))
     if late > options.late:
         return Result(file.stem, overload=f"overloaded, a sample was {late} s late")
+    if (remedy := read_day(file.read_text("utf-8-sig"))[0]["remedy"]) != "none":
+        return judge_remedy(options, file, remedy)
     output = subprocess.run([options.replay, "--dir", file.parent, f"{file.stem}."], stdout=subprocess.PIPE,
                             encoding="utf-8", errors="replace").stdout
     file.with_suffix(".violations").write_text(output)
@@ -68,6 +92,7 @@ def summarize(options, files):
     for truth in filter(os.path.exists, (file.with_suffix(".truth") for file in files)):
         for event in re.findall(r"step skip (.*)", truth.read_text()):
             print(f"# {truth.stem} skipped {event}")
+    print_remedies(files)
     judged = [result for result in results if not result.error and not result.overload]
     print_tables(options.classes, judged)
     print(f"# {len(results) - len(judged)} days were not judged")

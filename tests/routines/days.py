@@ -5,6 +5,7 @@
   days.py --output DIR                 judge the days in DIR again, without servers
 """
 import argparse
+import json
 import os
 import re
 import shutil
@@ -34,6 +35,8 @@ class Recording:
         time.sleep(STAGGER_S * self.index * (self.index < self.options.jobs))
         site = Day(settings, {"any": self.options.server[0], **self.options.programs}[settings["server"]], self.options)
         site.play(lines)
+        if site.remedy:
+            self.file.with_suffix(".remedy").write_text(json.dumps(site.remedy))
         for recording in Path().glob("*.rec"):
             shutil.copyfile(recording, self.file.with_suffix(f".{recording}"))
         self.file.with_suffix(".dialogs").write_text(
@@ -54,7 +57,8 @@ def days_of(options):
     for word in options.seeds:
         if seeds := re.fullmatch(r"(\d+)(?:-(\d+))?", word):
             for seed in range(int(seeds[1]), int(seeds[2] or seeds[1]) + 1):
-                yield f"day-{seed}", draw_day(seed, sorted(options.programs), options.fixed)
+                text = draw_day(seed, sorted(options.programs), options.fixed)
+                yield f"day-{seed}" + "-command" * (read_day(text)[0]["remedy"] == "command"), text
         else:
             yield Path(word).stem.replace(".", "-"), Path(word).read_text("utf-8-sig")
 
@@ -67,7 +71,7 @@ def record(options, days):
         raise ValueError("running a day needs root and network namespaces")
     os.makedirs(options.output, exist_ok=True)
     for name, text in days.items():
-        for suffix in ("*.rec", "truth", "dialogs", "violations"):
+        for suffix in ("*.rec", "truth", "dialogs", "remedy", "violations"):
             for stale in Path(options.output).glob(f"{name}.{suffix}"):
                 stale.unlink()
         Path(options.output, f"{name}.day").write_text(text)

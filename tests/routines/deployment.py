@@ -52,6 +52,7 @@ def reports_of(writer, connection):
 
 class Member(Server):
     password, slots = PASSWORD, ()
+    refuses_writes = False  # because of a staged fault
 
     def __init__(self, program, host, port, settings):
         self.label = f"{host.label}:{port}"

@@ -82,6 +82,9 @@ class Sampler:
         if not data:
             self.connection = self.asked = None
         self.text += data.decode()
+        if "-BUSY" in self.text:  # counts as silence, but the end of the script must be noticed
+            self.is_retry = False
+            return False
         return END.search(self.text[-30:])
 
     def _of_sentinel(self):
@@ -118,7 +121,8 @@ class Sampler:
         offsets = self.truth.offsets[info["master_replid"]]
         if info["role"] == "master":
             offsets.append((int(info["master_repl_offset"]), time.time()))
-            state.update(role="master", ready="no" if info.get("min_slaves_good_slaves") == "0" else "yes")
+            is_unready = self.server.refuses_writes or info.get("min_slaves_good_slaves") == "0"
+            state.update(role="master", ready="no" if is_unready else "yes")
         else:
             self.truth.replicated[self.server.label] = time.time()
             # The lag is the age of the oldest write that the replica lacks.
