@@ -1,8 +1,9 @@
-/* Detects that a server without a password has been given one. Existing connections stay logged in,
- * so the check needs a new connection. */
+/* Makes new connections where a password hides a change: existing connections stay logged in when a
+ * server gets one, and a server that has refused redoubt's has no connection that could break. */
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"
+#include "analysis/reach/edges.h"
 
 #define POLL_INTERVAL_MS 3000
 
@@ -41,4 +42,27 @@ void watch_look_for_password(struct entry *e)
 		return;
 	e->greeting_ms = now_ms + POLL_INTERVAL_MS;
 	e->greeting = link_new_twin(e->link, &callbacks);
+}
+
+static void note_lost_edge(void *owner, const struct reach_edge *edge)
+{
+	bool *is_missed = owner;
+
+	if (edge->is_flagged || edge->state == REACH_LOST)
+		*is_missed = true;
+}
+
+void watch_recheck_rejection(struct entry *e)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	bool is_missed = false;
+
+	if (!n || !e->link)
+		return;
+	reach_newest_edges_to(m, n, note_lost_edge, &is_missed);
+	/* Only once for each loss, because the server logs every refused login. */
+	if (is_missed && e->peers_reached_it)
+		link_retry_now(e->link);
+	e->peers_reached_it = !is_missed;
 }

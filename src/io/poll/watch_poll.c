@@ -466,6 +466,8 @@ static void poll_nodes_of_slice(struct watch *w, unsigned slice)
 		const struct node *n = model_node(w->config.model, e->id);
 
 		warm_next(e);
+		if (node_rejects_login(n))
+			watch_recheck_rejection(e);
 		if (n && node_says_replica(n))
 			deferred = e->poll_deferred = true;
 		else

@@ -72,6 +72,7 @@ struct entry { /* a node that is watched */
 	bool settings_round;     /* its questions are on their way */
 	struct link *greeting;   /* a second link that watch_password.c makes for a moment; owned */
 	int64_t greeting_ms;     /* the next one is not made before this time */
+	bool peers_reached_it;   /* in the last round, while it refused our login */
 	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
 	bool knocks_announced;   /* that link goes to the address that the node announces */
 	int64_t sentinel_user_ms; /* the next CLIENT LIST for the Sentinels' user is due then */
@@ -251,6 +252,8 @@ bool watch_compared_is_pending(const struct entry *e);
 void watch_knock(struct entry *e); /* after each INFO */
 
 /* --- watch_password.c --- */
+/* Reconnects at once to a server that refused our login, if its peers have just lost it. */
+void watch_recheck_rejection(struct entry *e);
 void watch_look_for_password(struct entry *e); /* after each INFO */
 
 /* --- watch_users.c --- */
