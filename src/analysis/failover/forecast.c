@@ -173,12 +173,15 @@ static bool is_second_master(const struct model *m, const struct group *g, const
 	return node_says_master(n);
 }
 
-/* sentinel.c:sentinelSendPeriodicCommands asks them each second then: what was listed before that says
- * nothing of the INFO that the choice is made by. */
+/* True if the Sentinel has had time to renew the INFO that it chooses by. It polls each second only once the master
+ * is o_down, or the replica's link is broken (sentinel.c:sentinelSendPeriodicCommands). */
 static bool is_asked_anew(const struct sentinel_view *by, const struct member_view *v)
 {
-	int64_t down_ms = by->at_ms - age_of(by->facts.s_down_time_ms);
-	return (by->facts.flags & SFLAG_S_DOWN) && v->at_ms - down_ms >= ASKED_ANEW_MS;
+	bool is_unlinked = age_of(v->facts.master_link_down_time_ms) != 0;
+	if (!(by->facts.flags & (is_unlinked ? SFLAG_S_DOWN : SFLAG_O_DOWN)))
+		return false;
+	int64_t down_ms = by->at_ms - age_of(is_unlinked ? by->facts.s_down_time_ms : by->facts.o_down_time_ms);
+	return v->at_ms - down_ms >= ASKED_ANEW_MS;
 }
 
 /* The link to a silent master stays up until repl-timeout. A crash closes it. */

@@ -14,6 +14,7 @@
 #include "model/rewrite_policy.h"
 #include "model/cluster/migrations.h"
 #include "analysis/state/server_state.h"
+#include "analysis/state/transition.h"
 
 /* Tolerance when comparing the memory of a full cache and its replica, whose client buffers
  * differ. */
@@ -56,7 +57,7 @@ static bool master_refuses_writes(const struct model *m, const struct group *g)
 
 	if (!master || !node_answers(master))
 		return false;
-	availability_of_writes(m, g, &s);
+	availability_of_writes_undated(m, g, &s);
 	return s.state == AVAILABILITY_REFUSED &&
 	       (s.why == DENIED_MEMORY || s.why == DENIED_DISK || s.why == DENIED_REPLICAS);
 }
@@ -311,6 +312,12 @@ static void check_keys(const struct model *m, const struct node *source, const s
 
 /* --- min-replicas-to-write -------------------------------------------------------------------- */
 
+/* True for a server that has just returned or still loads. Its peers then make it a replica. */
+static bool is_about_to_rejoin(const struct model *m, const struct node *n)
+{
+	return node_is_connected(n) && (server_is_loading(n) || server_is_rejoining(m, n));
+}
+
 /* Counts the replicas that the new master would have. */
 static int64_t replicas_left(const struct model *m, const struct group *g,
 			     const struct node *replica, bool with_master)
@@ -318,13 +325,14 @@ static int64_t replicas_left(const struct model *m, const struct group *g,
 	int64_t count = 0;
 
 	FOR_EACH_MEMBER(n, m, g) {
-		if (n == replica || !node_answers(n))
+		if (n == replica)
 			continue;
 		if (n->id == model_node_resolve(m, g->master_id))
-			count += with_master;
+			count += with_master && node_answers(n);
+		else if (with_master)
+			count += server_is_replica(n) && server_is_linked(n);
 		else
-			count += server_last_role(n) == ROLE_REPLICA &&
-				 (server_was_linked(n) || !with_master);
+			count += server_is_replica(n) || is_about_to_rejoin(m, n);
 	}
 	return count;
 }

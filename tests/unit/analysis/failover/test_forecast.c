@@ -131,7 +131,9 @@ static void master_has_just_gone_down(void **state)
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &master, 1);
 	f = by_first(&w, FORECAST_CRASH);
 	assert_int_equal(f.eligible, 2);
-	/* Still so old when they were listed again: the Sentinel got no answer. */
+	/* Still so old when they were listed again after o_down: the Sentinel got no answer. */
+	master.flags |= SFLAG_O_DOWN;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &master, 1);
 	tick(&w, 3000);
 	lists(&w, 26001, a, b);
 	f = by_first(&w, FORECAST_CRASH);
