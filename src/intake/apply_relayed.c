@@ -3,6 +3,8 @@
 #include <sys/param.h>
 
 #include "model/store.h"
+#include "model/server_timing.h"
+#include "model/phase.h"
 
 /* INFO has no address, so the Sentinel's lists identify the server. */
 static struct node *listed_as(struct model *m, const struct sentinel_view *v, const char *run_id)
@@ -36,6 +38,17 @@ static void measure_replicas(struct model *m, const struct node *master, const s
 	}
 }
 
+/* True for a cluster node that has just started. It lists offset 0 until a peer has answered it. */
+static bool may_lack_gossip(const struct model *m, const struct node *by)
+{
+	int64_t started_ms = by->returned_ms != 0 ? by->returned_ms : node_started_ms(by);
+
+	if (by->is_sentinel || started_ms == 0)
+		return false;
+	return info_loads_files(&by->info) ||
+	       m->now_ms - node_free_since(m, by, started_ms) < PEERS_CONNECT_MS;
+}
+
 void apply_relayed(struct model *m, const struct observation *obs, struct node *by)
 {
 	const struct relayed_list *list = obs->u.relayed;
@@ -49,6 +62,8 @@ void apply_relayed(struct model *m, const struct observation *obs, struct node *
 
 		bound_number(&f.offset);
 		if (!n || !f.id[0] || f.offset < 0 || f.age_ms < 0 || f.age_ms > INT32_MAX)
+			continue;
+		if (f.offset == 0 && may_lack_gossip(m, by))
 			continue;
 		if (list->master && i + 1 == list->count)
 			measure_replicas(m, n, list->master, f.offset,

@@ -11,6 +11,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/change.h"
 #include "analysis/state/server_state.h"
+#include "analysis/reach/access.h"
 
 #define AGE_MAX_MS (INT64_C(1) << 50) /* no limit */
 
@@ -68,6 +69,8 @@ static void check_electable(const struct model *m, const struct group *g, const 
 		r->passed_over &= ~(unsigned)PASS_NOFAILOVER;
 	else if (server_is_replica(n))
 		check_data_age(n, failed, r);
+	else if (access_is_unsynced(m, n))
+		r->passed_over |= PASS_NEVER_LINKED;
 }
 
 static void evaluate_replica(const struct model *m, const struct node *n, bool is_cluster,

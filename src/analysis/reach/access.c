@@ -87,6 +87,14 @@ bool access_wants_relay(const struct model *m, const struct group *g)
 	return false;
 }
 
+/* True if peers have recently reported on n, and redoubt has nothing newer from n itself. */
+static bool has_current_relay(const struct model *m, const struct node *n)
+{
+	if (!n || n->relayed_ms == 0 || !is_barred(n))
+		return false;
+	return n->relayed_ms > n->info_at_ms && m->now_ms - n->relayed_ms <= SENTINEL_INFO_SEEN_MS;
+}
+
 const struct relayed_facts *access_relayed(const struct model *m, const struct node *n)
 {
 	const struct failover_record *f =
@@ -96,10 +104,7 @@ const struct relayed_facts *access_relayed(const struct model *m, const struct n
 	if (f && f->new_master_id == n->id &&
 	    n->relayed_ms < failover_replaced_ms(f) + PEERS_CONNECT_MS)
 		return NULL;
-	return n && n->relayed_ms != 0 && is_barred(n) && n->relayed_ms > n->info_at_ms &&
-		       m->now_ms - n->relayed_ms <= SENTINEL_INFO_SEEN_MS && peer_report_is_up(m, n)
-		   ? &n->relayed
-		   : NULL;
+	return has_current_relay(m, n) && peer_report_is_up(m, n) ? &n->relayed : NULL;
 }
 
 bool access_is_loading(const struct model *m, const struct node *n)
@@ -110,6 +115,20 @@ bool access_is_loading(const struct model *m, const struct node *n)
 	    (d->ping == ERROR_LOADING || (d->ping == ERROR_NONE && d->ping_ms > n->relayed_ms)))
 		return d->ping == ERROR_LOADING;
 	return access_relayed(m, n) && n->relayed.is_loading;
+}
+
+bool access_is_unsynced(const struct model *m, const struct node *n)
+{
+	if (!has_current_relay(m, n) || !n->member || !(n->member->flags & CFLAG_SLAVE))
+		return false;
+
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || n->relayed.offset != 0)
+		return false;
+	/* In a new shard, the offset is also 0 until the first ping or write has arrived. */
+	return master->relayed_ms != 0 && master->relayed.offset > REPL_PING_BYTES;
 }
 
 bool access_is_replica(const struct model *m, const struct node *n)

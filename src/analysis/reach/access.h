@@ -16,6 +16,11 @@ const struct relayed_facts *access_relayed(const struct model *m, const struct n
 bool access_hides_votes(const struct model *m, const struct deployment *d);
 /* Without INFO, a PING on each new connection shows whether the server loads; so may its peers. */
 bool access_is_loading(const struct model *m, const struct node *n);
+/*
+ * True for a cluster replica that has never received its master's data. CLUSTER SHARDS gives it the
+ * health "loading", which stands for a replica with offset 0 (addNodeDetailsToShardReply).
+ */
+bool access_is_unsynced(const struct model *m, const struct node *n);
 /* True if n, which may be NULL, is hidden, and last told a Sentinel that it is a replica. */
 bool access_is_replica(const struct model *m, const struct node *n);
 /* True if the Sentinels still await a hidden master's reply, which a pause also delays. */

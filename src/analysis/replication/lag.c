@@ -8,6 +8,7 @@
 #include "model/phase.h"
 #include "analysis/state/server_state.h"
 #include "analysis/reach/access.h"
+#include "model/server_timing.h"
 
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */
 #define TREND_WINDOW_MS 10000
@@ -282,14 +283,22 @@ void lag_measured(const struct model *m, const struct node *replica, int64_t now
 	add_forecast(m, replica, now_ms, out);
 }
 
-/* Gossiped offsets have different ages, so no delay can be computed. */
+/* Gossiped offsets differ in age by seconds, so their difference is a lag only while nothing is written. */
+static int64_t gossiped_lag_bytes(int64_t master_offset, int64_t offset)
+{
+	int64_t bytes = master_offset - offset;
+	if (bytes > REPL_PING_BYTES || bytes < -REPL_PING_BYTES)
+		return FACT_UNKNOWN;
+	return bytes > 0 ? bytes : 0;
+}
+
 static void add_relayed(const struct model *m, const struct node *replica, struct lag *out)
 {
 	const struct node *master = model_node(m, replica->upstream_id);
 	const struct relayed_facts *from = access_relayed(m, master), *own = &replica->relayed;
 	if (from == NULL || replica->relayed_ms == 0 || out->bytes != FACT_UNKNOWN || !(node_answers(replica) || access_relayed(m, replica)))
 		return;
-	out->bytes = replica->member == NULL ? own->lag_bytes : from->offset > own->offset ? from->offset - own->offset : 0;
+	out->bytes = replica->member == NULL ? own->lag_bytes : gossiped_lag_bytes(from->offset, own->offset);
 	out->delay_ms = out->bytes == 0 && own->offset > 0 ? 0 : replica->relayed_delay_ms;
 	out->bound = DELAY_AT_MOST;
 }
