@@ -95,23 +95,3 @@ void output_metrics_endpoints(struct metrics *w)
 		if (delay_ms(w->m, e) != FACT_UNKNOWN && begin_series(w, e))
 			metric_seconds(w, (double)delay_ms(w->m, e) / 1000.);
 }
-
-void endpoints_limit_writes(const struct model *m, const struct deployment *d,
-			    struct availability *writes)
-{
-	const struct client_endpoint *e;
-
-	for (size_t cursor = 0;
-	     writes->state != AVAILABILITY_REFUSED && (e = model_next_endpoint(m, &cursor));) {
-		if (e->deployment_id != d->id || client_endpoint_health(e) != HEALTH_CRITICAL ||
-		    (e->state != LEADS_TO_REPLICA && e->state != LEADS_TO_SENTINEL &&
-		     e->state != LEADS_NOWHERE))
-			continue;
-		*writes = (struct availability){
-		    .state = AVAILABILITY_REFUSED,
-		    .why = e->state == LEADS_TO_REPLICA ? DENIED_REPLICA : DENIED_NO_MASTER,
-		    .since_ms = e->since_ms,
-		    .refused_per_s = writes->refused_per_s,
-		    .reason = "a client endpoint does not lead to the master"};
-	}
-}

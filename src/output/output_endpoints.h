@@ -2,17 +2,13 @@
 #ifndef OUTPUT_OUTPUT_ENDPOINTS_H
 #define OUTPUT_OUTPUT_ENDPOINTS_H
 
-#include "analysis/health/availability.h"
+#include "model/model.h"
 #include "output/metric_writer.h"
 #include "output/output_values.h"
 #include "output/text_page.h"
 
 void output_endpoints_text(struct text_page *p, const struct problem *except);
 json_t *endpoints_json(const struct model *m, const struct deployment *d, int64_t now_ms);
-/* Marks writes as refused if the servers accept them, but the clients of an endpoint cannot
- * write. */
-void endpoints_limit_writes(const struct model *m, const struct deployment *d,
-			    struct availability *writes);
 void output_metrics_endpoints(struct metrics *w);
 
 #endif

@@ -102,8 +102,11 @@ static json_t *ckquorum_json(const struct model *m, const struct group *g)
 
 static json_t *with_client_verdicts(json_t *o, const struct model *m, const struct group *g, int64_t now_ms)
 {
+	const struct writes_state writes = group_writes_state(m, g, now_ms);
+	const struct node *second = group_second_master(m, g).node;
+	json_object_set_new(o, "second_master", value_node(m, second != NULL ? second->id : 0));
 	json_object_set_new(o, "client", client_json(m, g, now_ms));
-	json_object_set_new(o, "writes", writes_json(m, g, now_ms));
+	json_object_set_new(o, "writes", writes_json(&writes, now_ms));
 	json_object_set_new(o, "reads", reads_json(m, g, now_ms));
 	json_object_set_new(o, "data_lost", data_lost_json(m, g, now_ms));
 	json_object_set_new(o, "loss", loss_verdict_json(m, g));
@@ -419,12 +422,11 @@ static json_t *node_json(const struct model *m, const struct node *n, int64_t no
 	return o;
 }
 
-static json_t *all_writes_json(const struct model *m, const struct deployment *d, int64_t now_ms)
+static json_t *all_writes_json(const struct model *m, const struct deployment *d, const struct verdict *v, int64_t now_ms)
 {
-	struct availability s;
-	availability_of_all_writes(m, d, &s);
-	endpoints_limit_writes(m, d, &s);
-	return service_json(&s, now_ms);
+	const struct deployment_state all = deployment_state_of(m, d);
+	const struct writes_state writes = deployment_writes_state(m, d, &all, v, now_ms);
+	return writes_json(&writes, now_ms);
 }
 
 /* The status line, such as "NO MASTER  writes fail (8 s); 10.0.0.1:6379 is down". */
@@ -466,7 +468,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "causes", causes_json(m, d, now_ms));
 	json_object_set_new(o, "partial_view", json_boolean(view_is_partial(m, d, NULL)));
 	json_object_set_new(o, "alerts", alerts_json(m, d, now_ms));
-	json_object_set_new(o, "writes", all_writes_json(m, d, now_ms));
+	json_object_set_new(o, "writes", all_writes_json(m, d, &v, now_ms));
 	json_object_set_new(o, "endpoints", endpoints_json(m, d, now_ms));
 	json_object_set_new(o, "masters", masters);
 	json_object_set_new(o, "sentinels", sentinels);

@@ -23,14 +23,14 @@
 #include "output/output_causes.h"
 #include "analysis/replication/redundancy.h"
 #include "model/contact.h"
+#include "analysis/state/group_state.h"
 
 /* --- metrics per master ----------------------------------------------------------------------- */
 
 static void write_writable(struct metrics *w, const struct deployment *d, const struct group *g)
 {
-	struct availability s;
+	const struct availability s = group_writes_state(w->m, g, w->now_ms).service;
 
-	availability_of_writes(w->m, g, &s);
 	if (s.state == AVAILABILITY_UNKNOWN)
 		return;
 	metric_of_group(w, d, g);
@@ -40,16 +40,17 @@ static void write_writable(struct metrics *w, const struct deployment *d, const 
 static void write_failover_possible(struct metrics *w, const struct deployment *d,
 				    const struct group *g)
 {
-	struct readiness r;
+	struct failover_state s;
 
 	/* Standalone replication has no automatic failover. */
 	if (d->kind == KIND_REPLICATION)
 		return;
-	readiness_of(w->m, g, w->now_ms, &r);
-	if (r.verdict == READY_UNKNOWN)
+	group_failover_outlook(w->m, g, w->now_ms, &s);
+	if (s.outlook == FAILOVER_UNKNOWN || s.outlook == FAILOVER_EXTERNAL)
 		return;
 	metric_of_group(w, d, g);
-	metric_value(w, r.verdict != READY_NO && !r.by_hand);
+	/* No further failover can start while one runs. */
+	metric_value(w, s.outlook != FAILOVER_IMPOSSIBLE && s.outlook != FAILOVER_RUNNING);
 }
 
 static void write_replicas_wanted(struct metrics *w, const struct deployment *d,

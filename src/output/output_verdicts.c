@@ -15,6 +15,7 @@
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/state/group_state.h"
 
 static json_t *reason_ids(unsigned passed_over)
 {
@@ -255,13 +256,20 @@ json_t *cluster_agreement_json(const struct model *m, const struct deployment *d
 
 json_t *readiness_json(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	struct readiness r;
-	readiness_of(m, g, now_ms, &r);
+	static const char *const outlooks[] = {
+		[FAILOVER_UNKNOWN] = "unknown", [FAILOVER_UNCERTAIN] = "uncertain", [FAILOVER_READY] = "ready",
+		[FAILOVER_RUNNING] = "running", [FAILOVER_DELAYED] = "delayed", [FAILOVER_IMPOSSIBLE] = "impossible",
+		[FAILOVER_MANUAL] = "manual", [FAILOVER_EXTERNAL] = "external",
+	};
+	struct failover_state s;
+	const struct readiness *r = &s.readiness;
+	group_failover_outlook(m, g, now_ms, &s);
 	json_t *o = json_object(), *reasons = json_array();
-	json_object_set_new(o, "verdict", value_string(ready_name(r.verdict)));
-	json_object_set_new(o, "message", value_string(r.text));
-	for (size_t i = 0; i < r.reason_count; i++)
-		json_array_append_new(reasons, value_string(r.reasons[i].text));
+	json_object_set_new(o, "verdict", value_string(ready_name(r->verdict)));
+	json_object_set_new(o, "automatic", value_string(outlooks[s.outlook]));
+	json_object_set_new(o, "message", value_string(r->text));
+	for (size_t i = 0; i < r->reason_count; i++)
+		json_array_append_new(reasons, value_string(r->reasons[i].text));
 	json_object_set_new(o, "reasons", reasons);
 	return o;
 }
@@ -278,11 +286,17 @@ json_t *service_json(const struct availability *s, int64_t now_ms)
 	return o;
 }
 
-json_t *writes_json(const struct model *m, const struct group *g, int64_t now_ms)
+json_t *writes_json(const struct writes_state *w, int64_t now_ms)
 {
-	struct availability s;
-	availability_of_writes(m, g, &s);
-	return service_json(&s, now_ms);
+	static const char *const impacts[] = {
+		[IMPACT_UNOBSERVED] = "unknown", [IMPACT_UNKNOWN] = "unknown", [IMPACT_NONE] = "none",
+		[IMPACT_ACCEPTED] = "accepted", [IMPACT_SLOW] = "slow", [IMPACT_ERRORS] = "errors",
+		[IMPACT_AT_RISK] = "at-risk", [IMPACT_MAY_WAIT] = "may-wait", [IMPACT_MAY_FAIL] = "may-fail",
+		[IMPACT_WAIT] = "wait", [IMPACT_NO_CONNECTIONS] = "no-connections", [IMPACT_FAIL] = "fail",
+	};
+	json_t *o = service_json(&w->service, now_ms);
+	json_object_set_new(o, "impact", value_string(impacts[w->impact]));
+	return o;
 }
 
 json_t *reads_json(const struct model *m, const struct group *g, int64_t now_ms)

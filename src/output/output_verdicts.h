@@ -6,6 +6,7 @@
 
 #include "model/model.h"
 #include "analysis/health/availability.h"
+#include "analysis/state/group_state.h"
 
 /* Each returns a new reference; null where nothing is known. */
 json_t *forecast_json(const struct model *m, const struct group *g, int64_t now_ms);
@@ -13,7 +14,7 @@ json_t *agreement_json(const struct model *m, const struct group *g, int64_t now
 json_t *readiness_json(const struct model *m, const struct group *g, int64_t now_ms);
 /* Whether clients can write, or read. */
 json_t *service_json(const struct availability *s, int64_t now_ms);
-json_t *writes_json(const struct model *m, const struct group *g, int64_t now_ms);
+json_t *writes_json(const struct writes_state *w, int64_t now_ms);
 json_t *reads_json(const struct model *m, const struct group *g, int64_t now_ms);
 /* What keeps the Sentinels of a master from their work. */
 json_t *faults_json(const struct model *m, const struct group *g, int64_t now_ms);

@@ -10,6 +10,7 @@
 #include "model/cluster/agreement_cluster.h"
 #include "model/server_kind.h"
 #include "analysis/failover/readiness_votes.h"
+#include "analysis/state/group_state.h"
 
 #define DISSENTS_MAX 8
 
@@ -115,19 +116,20 @@ static bool is_repeated(const struct snapshot *s, const struct problem *p)
 static void add_group(struct snapshot *s, const struct group *g)
 {
 	char shard[WITH_ADDRESSES(1, 16)] = "";
-	struct readiness r;
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
 
 	if (s->d->kind == KIND_SENTINEL)
 		add_sentinels(s, g);
 	else if (s->d->group_count > 1)
 		text_format(shard, sizeof(shard), "%s  ", g->name);
-	readiness_of(s->m, g, s->now_ms, &r);
+	group_failover_outlook(s->m, g, s->now_ms, &failover);
 	s->page.label = NULL;
-	text_page_row(&s->page, "readiness", "%s%s", shard, r.text);
-	for (size_t i = 0; i < r.reason_count; i++)
-		if (i != r.lead && !is_repeated(s, &r.reasons[i].problem))
-			text_page_row(&s->page, "readiness", "%s", r.reasons[i].text);
-	add_candidates(s, g, &r);
+	text_page_row(&s->page, "readiness", "%s%s", shard, r->text);
+	for (size_t i = 0; i < r->reason_count; i++)
+		if (i != r->lead && !is_repeated(s, &r->reasons[i].problem))
+			text_page_row(&s->page, "readiness", "%s", r->reasons[i].text);
+	add_candidates(s, g, r);
 }
 
 void snapshot_readiness(struct snapshot *s)

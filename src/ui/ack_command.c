@@ -2,9 +2,9 @@
 #include <string.h>
 
 #include "analysis/alert/ack.h"
-#include "analysis/replication/data_loss.h"
 #include "base/number.h"
 #include "ui/ui_private.h"
+#include "analysis/state/group_state.h"
 
 #define DEFAULT_ACK_S 3600
 
@@ -57,7 +57,7 @@ static bool acknowledge(struct ui *ui, int64_t seconds, struct buf *err)
 
 	if (member)
 		active_alerts_each(m, d, app_now_ms(ui->app), count_alert, &problems);
-	if (problems == 0 && seconds > 0 && !(d && data_loss_unacknowledged(d))) {
+	if (problems == 0 && seconds > 0 && !(d && deployment_missing_data(d))) {
 		buf_addstr(err, "nothing is wrong that could be acknowledged");
 		return false;
 	}

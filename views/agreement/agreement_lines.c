@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "analysis/failover/readiness.h"
 #include "views/agreement/agreement_private.h"
+#include "analysis/state/group_state.h"
 
 #define LINES_MAX 20000 /* of servers that list without end */
 
@@ -115,7 +116,8 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 {
 	const struct group *g = model_group(c->model, line->group_id);
 	struct agreement a;
-	struct readiness r;
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
 	struct verdict verdict;
 	bool open = line->group_id == open_group(t) && t->table.kind != KIND_CLUSTER;
 	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
@@ -125,9 +127,9 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 	if (line->text != SIZE_MAX || !g)
 		return;
 	agreement_of(c->model, g, c->now_ms, &a);
-	readiness_of(c->model, g, c->now_ms, &r);
+	group_failover_outlook(c->model, g, c->now_ms, &failover);
 	health_group(c->model, g, c->now_ms, &verdict);
-	worst = health_worse(verdict.health, readiness_health(&r));
+	worst = health_worse(verdict.health, readiness_health(r));
 	line->glyph = (int)health_glyph(worst);
 	line->style = health_style(worst);
 	master = address_of(c->model, g->master_id, addr);
@@ -138,7 +140,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 		    a.split_brain && !agree_awaits_demotion(c, g, &a) ? "SPLIT BRAIN: " : "",
 		    a.split_brain ? a.text
 		    : open	       ? verdict.text[0] ? verdict.text : "ok"
-				  : r.text);
+				  : r->text);
 	view_use_names(c, text, sizeof(text));
 	line->text = store(t, text, strlen(text));
 }

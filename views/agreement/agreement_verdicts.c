@@ -12,6 +12,7 @@
 #include "analysis/failover/readiness.h"
 #include "analysis/replication/lag.h"
 #include "views/agreement/agreement_private.h"
+#include "analysis/state/group_state.h"
 
 #define DISSENT_LINES 12 /* of a cluster; the table has them all */
 #define GHOSTS_MAX    32
@@ -52,17 +53,20 @@ static void named_by_add(struct agree_view *t, const struct view_context *c, con
 
 bool agree_awaits_demotion(const struct view_context *c, const struct group *g, const struct agreement *a)
 {
-	struct stray_master stray;
-
-	if (a->masters_differ || !stray_master_of(c->model, g, &stray))
-		return false;
-	struct problem lead = node_lead(c->model, model_node(c->model, stray.node_id), c->now_ms);
-	return problem_is_demotion(&lead);
+	return !a->masters_differ && group_second_master(c->model, g).awaits_demotion;
 }
 
 static void split_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 		      const struct agreement *a)
 {
+	static const char *const consequences[] = {
+	    [SECOND_NONE] = "",
+	    [SECOND_REFUSES] = ", and refuses writes",
+	    [SECOND_IDLE] = ": writes to it WILL BE LOST",
+	    [SECOND_KEPT] = ": redoubt backs up its writes",
+	    [SECOND_WRITTEN] = ": writes to it WILL BE LOST",
+	};
+
 	agree_text_add(t, ABOUT_SPLIT, g->id, g->master_id, STYLE_CRITICAL, GLYPH_DOWN, 0,
 		       "SPLIT BRAIN: %s", a->text);
 	for (size_t i = 0; i < g->view_count && i < 64; i++)
@@ -73,9 +77,7 @@ static void split_add(struct agree_view *t, const struct view_context *c, const 
 
 		if (n && node_says_master(n) && !is_named(c->model, g, n))
 			agree_text_add(t, ABOUT_SPLIT, g->id, n->id, STYLE_CRITICAL, -1, 2, "%s runs as master%s", ADDR(c, n->id),
-				       node_is_master_of(c->model, n, g)   ? ""
-				       : lost_writes_growing_at(c->model, g, n->id) ? ": redoubt backs up its writes"
-									   : ": writes to it WILL BE LOST");
+				       consequences[second_master_of(c->model, g, n).kind]);
 	}
 }
 
@@ -91,14 +93,15 @@ static void judged_add(struct agree_view *t, const struct group *g, enum health 
 static void readiness_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 			  bool has_split)
 {
-	struct readiness r;
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
 
-	readiness_of(c->model, g, c->now_ms, &r);
-	judged_add(t, g, readiness_health(&r), 0,
-		   has_split && readiness_lead_is(&r, PROBLEM_DISAGREEMENT) ? ready_words(&r) : r.text);
-	for (size_t i = 0; i < r.reason_count; i++)
-		if (i != r.lead && !(has_split && r.reasons[i].problem.kind == PROBLEM_DISAGREEMENT))
-			judged_add(t, g, ready_health(r.reasons[i].verdict), 2, r.reasons[i].text);
+	group_failover_outlook(c->model, g, c->now_ms, &failover);
+	judged_add(t, g, readiness_health(r), 0,
+		   has_split && readiness_lead_is(r, PROBLEM_DISAGREEMENT) ? ready_words(r) : r->text);
+	for (size_t i = 0; i < r->reason_count; i++)
+		if (i != r->lead && !(has_split && r->reasons[i].problem.kind == PROBLEM_DISAGREEMENT))
+			judged_add(t, g, ready_health(r->reasons[i].verdict), 2, r->reasons[i].text);
 }
 
 static void at_risk(const struct forecast *f, char *out, size_t size)

@@ -12,6 +12,7 @@
 #include "analysis/health/availability.h"
 #include "analysis/status_line/discovery.h"
 #include "views/fleet/fleet_private.h"
+#include "analysis/state/group_state.h"
 
 #define SINCE_JITTER_MS 3000 /* servers count whole seconds: a "since" of theirs wobbles */
 
@@ -46,10 +47,9 @@ static bool is_served(const struct view_context *c, const struct group *g,
 
 static bool takes_writes(const struct view_context *c, const struct group *g)
 {
-	struct availability service;
+	const struct writes_state writes = group_writes_state(c->model, g, c->now_ms);
 
-	availability_of_writes(c->model, g, &service);
-	return is_served(c, g, &service);
+	return is_served(c, g, &writes.service);
 }
 
 static bool takes_reads(const struct view_context *c, const struct node *owner)

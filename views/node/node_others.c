@@ -9,6 +9,7 @@
 #include "analysis/failover/readiness.h"
 #include "views/node/node_private.h"
 #include "model/server_timing.h"
+#include "analysis/state/group_state.h"
 
 #define SENTINELS_ASKED 16
 #define HELLO_QUIET_MS  (2 * SENTINEL_HELLO_MS + 1000)
@@ -180,12 +181,13 @@ static void add_promotion(struct node_facts *f, const struct view_context *c, co
 
 static void add_ready(struct node_facts *f, const struct view_context *c, const struct group *g)
 {
-	struct readiness r;
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
 
 	if (g->view_count == 0)
 		return;
-	readiness_of(c->model, g, c->now_ms, &r);
-	facts_add(f, "ready", r.verdict == READY_YES ? STYLE_TEXT : STYLE_WARNING, "%s", r.text);
+	group_failover_outlook(c->model, g, c->now_ms, &failover);
+	facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s", r->text);
 }
 
 static void add_peer_views(struct node_facts *f, const struct deployment *d, const struct node *n)

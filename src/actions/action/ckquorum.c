@@ -13,6 +13,7 @@
 #include "model/short_names.h"
 #include "analysis/reach/access.h"
 #include "model/contact.h"
+#include "analysis/state/group_state.h"
 
 #define VOTERS_LISTED 30
 #define REPLY_BYTES   80
@@ -62,21 +63,58 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return g != NULL;
 }
 
-static void add_cluster_verdict(struct sheet *s, const struct model *m, const struct deployment *d)
+/* Adds the verdict on the votes, and whether g then has an automatic failover. g may be NULL. */
+static void add_verdict(struct sheet *s, const struct model *m, const struct group *g,
+			enum health health, const char *count, int64_t now_ms)
 {
+	bool has_quorum = health != HEALTH_CRITICAL;
+	struct failover_state failover = {0};
+
+	if (g)
+		group_failover_state(m, g, now_ms, &failover);
+	if (!has_quorum) {
+		sheet_line_add(s, health, "", "No quorum: %s.%s", count,
+			       failover.blocker ? " No automatic failover." : "");
+		return;
+	}
+	sheet_line_add(s, health, "", "Quorum reached: %s.", count);
+	if (!g || !failover.blocker)
+		return;
+	if (failover.is_missing || failover.outlook == FAILOVER_DELAYED)
+		sheet_line_add(s, HEALTH_WARNING, "", "No automatic failover of %s: %s.", g->name,
+			       failover.blocker->text);
+}
+
+/* Returns the selected shard, or else the first one with slots; NULL if there is none. */
+static const struct group *checked_shard(const struct model *m, const struct deployment *d,
+					 uint32_t selected_id)
+{
+	const struct group *g = model_group(m, selected_id);
+
+	for (size_t i = 0; !g && i < d->group_count; i++)
+		if (node_has_slots(model_node(m, d->groups[i]->master_id)))
+			g = d->groups[i];
+	return g;
+}
+
+static void add_cluster_verdict(struct action *a, const struct model *m, const struct deployment *d,
+				int64_t now_ms)
+{
+	enum health health = HEALTH_OK;
 	struct cluster_votes v;
+	char count[96];
 
 	cluster_votes_of(m, d, NULL, &v);
-	sheet_line_add(s,
-		       v.up < v.needed                       ? HEALTH_CRITICAL
-		       : v.up == v.needed || v.up < v.voting ? HEALTH_WARNING
-							     : HEALTH_OK,
-		       "", "%s: %zu of %zu masters can vote, %zu needed.%s",
-		       v.up < v.needed ? "No quorum" : "Quorum reached", v.up, v.voting, v.needed,
-		       v.up < v.needed ? " No automatic failover."
-		       : v.up == v.needed
-			   ? " If one of them fails, it is not replaced automatically."
-			   : "");
+	text_format(count, sizeof(count), "%zu of %zu masters can vote, %zu needed", v.up, v.voting,
+		    v.needed);
+	if (v.up < v.needed)
+		health = HEALTH_CRITICAL;
+	else if (v.up == v.needed || v.up < v.voting)
+		health = HEALTH_WARNING;
+	add_verdict(&a->sheet, m, checked_shard(m, d, a->on.group_id), health, count, now_ms);
+	if (v.up == v.needed)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "",
+			       "If one of these masters fails, it is not replaced automatically.");
 }
 
 static void add_sentinel_verdict(struct action *a, const struct model *m, const struct group *g,
@@ -90,8 +128,7 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 	text_format(count, sizeof(count), "%zu of %zu Sentinels can vote, %zu needed", v.usable,
 		    v.known, v.needed);
 	if (group_lacks_votes(m, g))
-		sheet_line_add(s, HEALTH_CRITICAL, "", "No quorum: %s. No automatic failover.",
-			       count);
+		add_verdict(s, m, g, HEALTH_CRITICAL, count, now_ms);
 	else if (a->answered < a->target_count)
 		sheet_line_add(s, HEALTH_UNKNOWN, "", "Waiting for the Sentinels' replies.");
 	else if (a->agreed < a->answered)
@@ -99,8 +136,8 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 			       "Quorum not confirmed: CKQUORUM failed on %zu of %zu Sentinels.",
 			       a->answered - a->agreed, a->answered);
 	else
-		sheet_line_add(s, v.usable < v.known ? HEALTH_WARNING : HEALTH_OK, "",
-			       "Quorum reached: %s.", count);
+		add_verdict(s, m, g, v.usable < v.known ? HEALTH_WARNING : HEALTH_OK, count,
+			    now_ms);
 }
 
 /* A Sentinel flags a new peer as disconnected while it connects. Only s_down has a time. */
@@ -213,7 +250,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (is_blind(m, &a->on) || (!cluster && a->target_count == 0))
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "", "The quorum cannot be checked.");
 	else if (cluster)
-		add_cluster_verdict(&a->sheet, m, cluster);
+		add_cluster_verdict(a, m, cluster, now_ms);
 	else
 		add_sentinel_verdict(a, m, g, now_ms);
 	add_voters(a, m, g, now_ms);

@@ -113,6 +113,15 @@ static bool ends_in_seconds(const struct model *m, const struct problem *p)
 	       !server_returns_to_cluster(m, n);
 }
 
+/* True if too few Sentinels or masters could vote, which no replica's return changes. */
+static bool lacks_votes(const struct readiness *r)
+{
+	return readiness_reason(r, PROBLEM_NO_SENTINEL) ||
+	       readiness_reason(r, PROBLEM_SENTINELS_FEW) ||
+	       readiness_reason(r, PROBLEM_SENTINELS_TILT) ||
+	       readiness_reason(r, PROBLEM_VOTES_FEW);
+}
+
 /* Decides whether the operator is warned that g has no automatic failover. */
 static bool deserves_warning(const struct model *m, const struct group *g,
 			     const struct readiness *r, int64_t now_ms)
@@ -125,6 +134,8 @@ static bool deserves_warning(const struct model *m, const struct group *g,
 	/* A cluster may be meant to have no replicas. */
 	if (d->kind == KIND_CLUSTER && g->member_count < 2)
 		return shard_is_lone(m, d, g);
+	if (lacks_votes(r))
+		return true;
 	health_group(m, g, now_ms, &v);
 	return !ends_in_seconds(m, &v.lead) || has_long_phase(m, g);
 }
@@ -224,6 +235,9 @@ static bool has_master_failed(const struct model *m, const struct group *g, int6
 	const struct node *master = model_node(m, g->master_id);
 
 	if (group_master_condition(m, g, now_ms) != MASTER_RUNS)
+		return true;
+	/* A restart does not end the failover that its outage has started. */
+	if (server_is_loading(master) && group_failover_running(m, g, now_ms))
 		return true;
 	return master->said_down || node_script(master);
 }

@@ -58,7 +58,7 @@ struct second_master second_master_of(const struct model *m, const struct group 
 
 /* --- can clients write, why not, and since when? (writes_state.c) --- */
 
-enum client_impact {
+enum write_impact {
 	IMPACT_UNOBSERVED, /* redoubt cannot check the master, and knows of no fault there */
 	IMPACT_UNKNOWN,    /* there is a fault, and its effect is not known */
 	IMPACT_NONE,       /* clients can write */
@@ -88,7 +88,7 @@ enum impact_basis {
 };
 
 struct writes_state {
-	enum client_impact impact;
+	enum write_impact impact;
 	enum impact_extent extent;
 	enum impact_basis basis;
 	/* Whether the masters accept writes, why not, and since when. */

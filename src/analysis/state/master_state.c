@@ -142,8 +142,12 @@ static bool is_role_explained(const struct model *m, const struct group *g, cons
 /* True if either server may have changed its role since its last reply. */
 static bool are_roles_outdated(const struct node *n, const struct node *master)
 {
-	return change_outdates(n, ASK_INFO) || change_outdates(n, ASK_CLUSTER_NODES) ||
-	       change_outdates(master, ASK_INFO) || node_presence(master) == PRESENCE_CLOSED;
+	if (change_outdates(n, ASK_CLUSTER_NODES) || node_presence(master) == PRESENCE_CLOSED)
+		return true;
+	/* Nobody demotes a server while the master is unresponsive. */
+	if (node_is_unresponsive(master))
+		return false;
+	return change_outdates(n, ASK_INFO) || change_outdates(master, ASK_INFO);
 }
 
 /* Compares n's stream with the master's. If that is impossible, n's change counter must do. */

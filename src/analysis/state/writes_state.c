@@ -14,6 +14,8 @@
 #include "analysis/state/transition.h"
 #include "base/text.h"
 #include "model/cluster/slots.h"
+#include "analysis/endpoint/checks.h"
+#include "model/endpoint/client_endpoint.h"
 
 /* The masters that the question is about: those of a deployment, or that of one group. */
 struct scope {
@@ -201,7 +203,7 @@ static void set_outage(struct writes_state *w, enum denial why, const char *reas
 /* --- the masters' replies --------------------------------------------------------------------- */
 
 /* Returns how a critical problem affects clients, although the masters accept writes. */
-static enum client_impact impact_of_critical(const struct scope *s)
+static enum write_impact impact_of_critical(const struct scope *s)
 {
 	const struct problem_row *row = problem_row(s->lead->kind);
 	bool is_of_data = row->alert == ALERT_DATA_LOSS;
@@ -221,13 +223,11 @@ static enum client_impact impact_of_critical(const struct scope *s)
 }
 
 /* Clients may not reach the masters, even if those accept writes. */
-static enum client_impact impact_if_accepted(const struct scope *s)
+static enum write_impact impact_if_accepted(const struct scope *s)
 {
 	const struct problem_row *row = problem_row(s->lead->kind);
 	struct client_recovery clients;
 
-	if (s->lead->kind == PROBLEM_PROBE_FAILS)
-		return IMPACT_FAIL;
 	if (s->lead->health == HEALTH_CRITICAL)
 		return impact_of_critical(s);
 	if (row->affects_clients && s->lead->is_progress)
@@ -239,7 +239,7 @@ static enum client_impact impact_if_accepted(const struct scope *s)
 }
 
 /* Judges by the leading fault, because some master has not shown whether it accepts writes. */
-static enum client_impact impact_if_unknown(const struct scope *s)
+static enum write_impact impact_if_unknown(const struct scope *s)
 {
 	if (s->lead->health == HEALTH_CRITICAL || s->lead->of_master)
 		return IMPACT_MAY_FAIL;
@@ -251,7 +251,7 @@ static enum client_impact impact_if_unknown(const struct scope *s)
 	return IMPACT_UNOBSERVED;
 }
 
-static enum client_impact impact_of_replies(const struct scope *s, const struct availability *a)
+static enum write_impact impact_of_replies(const struct scope *s, const struct availability *a)
 {
 	if (s->lead->health == HEALTH_UNKNOWN)
 		return IMPACT_UNOBSERVED;
@@ -318,7 +318,7 @@ static bool is_partial_view(const struct scope *s)
 }
 
 /* No server on this side of a partition knows whether the other side has a master. */
-static enum client_impact impact_in_partial_view(const struct scope *s)
+static enum write_impact impact_in_partial_view(const struct scope *s)
 {
 	if (s->d->cluster || !s->subject)
 		return IMPACT_MAY_FAIL;
@@ -353,7 +353,10 @@ static void judge(const struct scope *s, struct writes_state *w)
 	switch (w->basis) {
 	case BASIS_REPLIES:
 	case BASIS_PREPARATION:
-		w->impact = impact_of_replies(s, &w->service);
+		if (s->lead->kind == PROBLEM_PROBE_FAILS && w->service.state == AVAILABILITY_OK)
+			set_outage(w, DENIED_NOT, "the write probe fails", s->lead->since_ms);
+		else
+			w->impact = impact_of_replies(s, &w->service);
 		break;
 	case BASIS_UNWITNESSED:
 		w->impact = IMPACT_MAY_FAIL;
@@ -390,6 +393,29 @@ struct writes_state group_writes_state(const struct model *m, const struct group
 	return w;
 }
 
+/* Records a refusal if some clients use an endpoint that does not lead to a master. */
+static void check_endpoints(const struct model *m, const struct deployment *d,
+			    struct availability *service)
+{
+	const struct client_endpoint *e;
+
+	for (size_t cursor = 0; (e = model_next_endpoint(m, &cursor));) {
+		bool misses_master = e->state == LEADS_TO_REPLICA ||
+				     e->state == LEADS_TO_SENTINEL || e->state == LEADS_NOWHERE;
+
+		if (e->deployment_id != d->id || !misses_master ||
+		    client_endpoint_health(e) != HEALTH_CRITICAL)
+			continue;
+		*service = (struct availability){
+		    .state = AVAILABILITY_REFUSED,
+		    .why = e->state == LEADS_TO_REPLICA ? DENIED_REPLICA : DENIED_NO_MASTER,
+		    .since_ms = e->since_ms,
+		    .refused_per_s = service->refused_per_s,
+		    .reason = "a client endpoint does not lead to the master"};
+		return;
+	}
+}
+
 struct writes_state deployment_writes_state(const struct model *m, const struct deployment *d,
 					    const struct deployment_state *all,
 					    const struct verdict *v, int64_t now_ms)
@@ -404,5 +430,7 @@ struct writes_state deployment_writes_state(const struct model *m, const struct 
 	if (all->writable == 0 || all->writable < d->group_count)
 		availability_of_all_writes(m, d, &w.service);
 	judge(&s, &w);
+	if (w.service.state != AVAILABILITY_REFUSED)
+		check_endpoints(m, d, &w.service);
 	return w;
 }

@@ -1,0 +1,165 @@
+/* Tests the four answers about a group. */
+#include "tests/unit/helpers/told.h"
+
+#include "analysis/failover/successor.h"
+#include "analysis/replication/lag.h"
+#include "analysis/state/group_state.h"
+
+static const struct failover_state *failover_at(const struct world *w, int port)
+{
+	static struct failover_state s;
+
+	group_failover_state(w->m, group_of(w, port), w->now, &s);
+	return &s;
+}
+
+static struct writes_state writes_at(const struct world *w, int port)
+{
+	return group_writes_state(w->m, group_of(w, port), w->now);
+}
+
+/* 21001 crashes, and 21002 replaces it. */
+static struct world after_failover(void)
+{
+	struct world w = sentinel_world();
+
+	tick(&w, 5000);
+	link_lost(&w, 21001);
+	tick(&w, 5000);
+	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
+	for (int port = 26001; port <= 26003; port++) {
+		masters(&w, port, 21002, 1, 0);
+		replicas(&w, port, 21001, SFLAG_S_DOWN, 21003, 0);
+	}
+	info_replica(&w, 21003, 21002, 5000);
+	tick(&w, 30000);
+	return w;
+}
+
+static void old_master_returns(struct world *w)
+{
+	link_up(w, 21001);
+	for (int poll = 0; poll < 2; poll++) {
+		tick(w, 500);
+		info_master(w, 21001, 5000, "");
+		info_master(w, 21002, 5000, LISTED(0, 21003, 5000));
+	}
+}
+
+static void healthy_group(void **state)
+{
+	struct world w = one_candidate();
+	const struct group *g = group_of(&w, 21001);
+	const struct master_state master = group_master_state(w.m, g, w.now);
+
+	(void)state;
+	assert_ptr_equal(master.node, node_at(&w, 21001));
+	assert_int_equal(master.condition, MASTER_RUNS);
+	assert_null(master.second.node);
+	assert_int_equal(writes_at(&w, 21001).impact, IMPACT_NONE);
+	assert_int_equal(failover_at(&w, 21001)->outlook, FAILOVER_READY);
+	assert_ptr_equal(failover_at(&w, 21001)->successor, node_at(&w, 21002));
+	assert_int_equal(failover_at(&w, 21001)->due_ms, 0);
+	assert_int_equal(group_data_state(g).missing, MISSING_NOTHING);
+	world_end(&w);
+}
+
+static void failover_is_due_and_then_overdue(void **state)
+{
+	struct world w = one_candidate();
+
+	(void)state;
+	tick(&w, 5000);
+	link_lost(&w, 21001);
+	assert_int_equal(failover_at(&w, 21001)->due_ms, w.now + 5000);
+	assert_false(failover_at(&w, 21001)->is_overdue);
+	w.now = failover_at(&w, 21001)->overdue_ms;
+	assert_int_equal(failover_at(&w, 21001)->due_ms, 0);
+	assert_true(failover_at(&w, 21001)->is_overdue);
+	world_end(&w);
+}
+
+static void second_master_puts_writes_at_risk_unless_it_is_demoted(void **state)
+{
+	struct world w = after_failover();
+	const struct group *g = group_of(&w, 21002);
+
+	(void)state;
+	assert_null(group_second_master(w.m, g).node);
+	old_master_returns(&w);
+	assert_true(group_second_master(w.m, g).awaits_demotion);
+	tick(&w, 30000);
+	assert_int_equal(group_second_master(w.m, g).kind, SECOND_IDLE);
+	assert_int_equal(writes_at(&w, 21002).impact, IMPACT_AT_RISK);
+	assert_int_equal(writes_at(&w, 21002).service.state, AVAILABILITY_OK);
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply");
+	assert_ptr_equal(group_second_master(w.m, g).node, node_at(&w, 21001));
+	world_end(&w);
+}
+
+static enum successor_state fitness_of(const struct world *w, int port)
+{
+	struct successor s;
+
+	successor_of(w->m, group_of(w, port), node_at(w, port), false, &s);
+	return s.state;
+}
+
+static void rejoining_master_counts_for_min_replicas(void **state)
+{
+	struct world w = after_failover();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21002, 5000,
+			INFO_LINKED "min_slaves_good_slaves:0\r\n");
+	assert_int_equal(fitness_of(&w, 21003), SUCCESSOR_WORSE);
+	old_master_returns(&w);
+	assert_int_not_equal(fitness_of(&w, 21003), SUCCESSOR_WORSE);
+	tick(&w, 60000);
+	assert_int_equal(fitness_of(&w, 21003), SUCCESSOR_WORSE);
+	world_end(&w);
+}
+
+/* Two Sentinels report the master down with those flags, and have an 8 s old INFO of each replica. */
+static void report_old_info(struct world *w, uint32_t flags)
+{
+	struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER | flags);
+	struct sentinel_instance a = good(21002), b = good(21003);
+
+	master.quorum = 3;
+	master.s_down_time_ms = master.o_down_time_ms = 9000;
+	a.info_refresh_ms = b.info_refresh_ms = 8000;
+	for (int port = 26001; port <= 26002; port++) {
+		listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &master, 1);
+		lists(w, port, a, b);
+	}
+}
+
+static void missing_quorum_is_not_blamed_on_a_replica(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	link_state(&w, id_at(&w, 21001), LINK_SILENT, "no reply");
+	link_lost(&w, 26003);
+	tick(&w, 14000);
+	report_old_info(&w, SFLAG_S_DOWN);
+	assert_int_equal(failover_at(&w, 21001)->outlook, FAILOVER_IMPOSSIBLE);
+	assert_int_equal(failover_at(&w, 21001)->blocker->problem.kind, PROBLEM_SENTINELS_FEW);
+	report_old_info(&w, SFLAG_S_DOWN | SFLAG_O_DOWN);
+	assert_int_equal(by_first(&w, FORECAST_CRASH).eligible, 0);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(healthy_group),
+	    cmocka_unit_test(failover_is_due_and_then_overdue),
+	    cmocka_unit_test(second_master_puts_writes_at_risk_unless_it_is_demoted),
+	    cmocka_unit_test(rejoining_master_counts_for_min_replicas),
+	    cmocka_unit_test(missing_quorum_is_not_blamed_on_a_replica),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
