@@ -8,6 +8,7 @@
 #include "analysis/replication/self_replication.h"
 #include "base/text.h"
 #include "model/lost_writes/lost_writes.h"
+#include "analysis/state/server_state.h"
 
 /* --- the question of each action -------------------------------------------------------------- */
 
@@ -68,11 +69,16 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 	bool is_failover = a->kind == &action_failover;
 	bool is_rescue = is_failover && master && node_says_master(master) &&
 			 failover_is_rescue(m, g, &emptied) && !has_stream_of(candidate, master);
-	struct overwrite o = {
-	    .kept =
-		copy_of(m, is_failover && has_stream_of(candidate, master) ? master : candidate)};
+	/* A mode without loss waits until the candidate has all writes of a stalled master. */
+	bool will_sync = is_failover && a->mode <= FAILOVER_DIRECT &&
+			 failover_awaits_master(a, m) && server_is_linked(candidate);
+	bool keeps_master = will_sync || (is_failover && has_stream_of(candidate, master));
+	struct overwrite o = {.kept = copy_of(m, keeps_master ? master : candidate)};
 
 	FOR_EACH_MEMBER(n, m, g) {
+		if (will_sync &&
+		    (n == master || (n->upstream_id == master->id && server_is_linked(n))))
+			continue;
 		if ((is_failover && (n->is_hidden || candidate->is_hidden)) ||
 		    stays_master(m, g, n) || (is_rescue && has_stream_of(n, master)) ||
 		    obsolete_of(m, n) != OBSOLETE_NO)

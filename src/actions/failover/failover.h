@@ -55,6 +55,7 @@ bool failover_prepare_mode(struct action *a, const struct model *m, const struct
 const char *failover_mode_name(enum failover_mode mode);
 void failover_offer_mode(struct action *a, enum failover_mode mode);
 bool failover_offers(const struct action *a, enum failover_mode mode);
+bool failover_graceful_works(const struct action *a, const struct model *m, int64_t now_ms);
 /* After a failure, or a change that blocked the dialog: finds the safest untried mode that can work. */
 bool failover_next_mode(const struct action *a, const struct model *m, int64_t now_ms, struct action_context *on);
 /* Returns the hint for Tab in a dialog that is blocked or has failed, or NULL. */

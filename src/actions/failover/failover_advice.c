@@ -73,11 +73,11 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 			       struct sheet_summary *s)
 {
 	const struct action *a = t->a;
-	bool has_graceful = failover_offers(a, FAILOVER_GRACEFUL) &&
-			    !replica_is_cut_off(t->m, t->candidate) && !a->instead[0] &&
-			    !a->worse[0] && failover_cluster_form(a) != CLUSTER_TAKEOVER;
+	bool has_graceful = !t->is_graceful && failover_graceful_works(a, t->m, t->now_ms);
 
-	if (t->is_blocked || !t->candidate)
+	if (t->is_blocked && t->master_is_stalled && t->master->info_at_ms == 0)
+		ADVISE(s, WARNING, "WAIT: the dialog continues with the master's next reply");
+	else if (t->is_blocked || !t->candidate)
 		ADVISE(s, WARNING, "FIX FIRST: see the reason below; the master is unchanged");
 	else if (group_needs_other_master(t->m, t->g))
 		ADVISE(s, CRITICAL,

@@ -29,7 +29,7 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 	/* The summary names the candidate, and in an outage its advice has this verdict. */
 	const char *text = r.lead < r.reason_count ? r.text : ready_words(&r);
 	bool is_outage = master != NULL && !failover_node_serves(m, master);
-	if (is_outage)
+	if (is_outage || (r.is_plain && switchover_is_direct(a)))
 		sheet_detail_add(&a->sheet, health_worse(ready_health(r.verdict), HEALTH_WARNING), "ready", "%s", text);
 	else
 		sheet_line_add(&a->sheet, ready_health(r.verdict), "ready", "%s", text);

@@ -23,7 +23,7 @@ static void say_old(struct action *a, const struct node *old, bool follows)
 	if (old == NULL || old->is_hidden)
 		return;
 	endpoint_format(&old->addr, addr);
-	if (!failover_node_is_up(old))
+	if (!failover_node_is_up(old) || master_runs_script(old))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer%s", addr,
 			       failover_cluster_form(a) != CLUSTER_SAFE ?
 				       ": when it is back it becomes a replica, and writes that only it has are lost" : "");
@@ -45,7 +45,7 @@ static size_t nodes_at_epoch(const struct model *m, uint32_t deployment_id, int6
 	size_t reached = 0;
 	*asked = 0;
 	FOR_EACH_NODE(n, m, deployment_id) {
-		if (!node_is_connected(n) || n->cluster_info_at_ms == 0 || server_was_loading(n))
+		if (!node_is_connected(n) || n->cluster_info_at_ms == 0 || server_was_loading(n) || master_runs_script(n))
 			continue;
 		(*asked)++;
 		reached += n->cluster_info.current_epoch >= epoch;

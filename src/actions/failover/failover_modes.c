@@ -232,6 +232,15 @@ static bool mode_works(const struct action *a, const struct model *m,
 	return works;
 }
 
+bool failover_graceful_works(const struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct action_context on = a->on;
+
+	on.mode = FAILOVER_GRACEFUL;
+	return !a->lacks_permission && !(on.failed_modes >> on.mode & 1) &&
+	       mode_works(a, m, &on, now_ms);
+}
+
 /* Sets on->mode to the safest mode that can work, and has not failed. */
 static bool find_safest(const struct action *a, const struct model *m, int64_t now_ms,
 			struct action_context *on)

@@ -210,7 +210,9 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 			failover_next_candidate(a, t->m, false, &next);
 	if (t->is_blocked) {
 		text_format(s->to, sizeof(s->to), "no promotion");
-		s->can_choose &= t->master_serves || selected != NULL || a->candidate_id != 0;
+		/* If the master is the obstacle, no other replica helps. */
+		s->can_choose &= server_acts_as_master(t->master) || a->candidate_id != 0 ||
+				 (selected && selected != t->master);
 		how = s->can_choose ? "try another replica" : "";
 	} else if (!t->candidate) {
 		text_format(s->to, sizeof(s->to), "no eligible replica is known");

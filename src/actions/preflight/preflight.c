@@ -225,6 +225,15 @@ static void check_background_work(const struct check *c, const struct info_facts
 	}
 }
 
+/* The fence counts the master's good replicas, and the switchover ends if their number changes. */
+static void check_fence(const struct check *c, const struct node *n)
+{
+	if (switchover_is_sentinel(c->a) && c->a->on.is_attended && replica_is_cut_off(c->m, n) &&
+	    n->lag_now_s <= c->a->switchover->fence.max_lag_s)
+		report(c, PREFLIGHT_DELAY, "%s is cut off, but the master still counts it",
+		       ADDRESS(&n->addr));
+}
+
 static void check_switchover(const struct check *c)
 {
 	const struct node *master = model_node(c->m, c->a->old_master_id);
@@ -235,6 +244,7 @@ static void check_switchover(const struct check *c)
 		const struct node *n = model_node(c->m, s->id);
 
 		is_resharding |= s->is_resharding;
+		check_fence(c, n);
 		if (!n || !is_involved(c, n))
 			continue;
 		if (s->info)

@@ -233,7 +233,9 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 			       "make the configuration directory of Sentinel %s writable, then run "
 			       "SENTINEL FLUSHCONFIG on every Sentinel",
 			       address_of(m, s->timeout.sentinel_id, addr));
-	if (s->requested_ms != 0 && !a->switchover->demotion.was_sent)
+	/* A master that is out of memory queues no transaction, and its clients already get errors. */
+	if (s->requested_ms != 0 && !a->switchover->demotion.was_sent &&
+	    !text_starts_with(a->switchover->demotion.why, "OOM"))
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "clients",
 		    "got the error READONLY while they waited: on each data node redoubt "

@@ -36,6 +36,8 @@ bool sentinel_switchover_possible(const struct action *a, const struct model *m,
 		access_describe(m, model_deployment(m, g->deployment_id), why, size);
 	else if (master_runs_script(master))
 		snprintf(why, size, "a script blocks the master");
+	else if (!node_is_connected(master) && master_lacks_connections(master))
+		snprintf(why, size, "redoubt cannot connect: the master has reached maxclients");
 	else if (!is_stalled && (!failover_node_is_up(master) || !node_says_master(master)))
 		snprintf(why, size, "the master does not answer");
 	else if (server_was_loading(master))

@@ -53,7 +53,8 @@ bool master_is_stalled(const struct model *m, const struct node *master)
 	if (silence_s == INT64_MAX)
 		return false;
 	/* If one long command follows another, every reply is late, but the replicas get data. */
-	return silence_s <= RECENT_DATA_S || model_now_ms(m) - since_ms < MASTER_STALL_MAX_MS;
+	return link->woke || silence_s <= RECENT_DATA_S ||
+	       model_now_ms(m) - since_ms < MASTER_STALL_MAX_MS;
 }
 
 bool master_may_stall(const struct model *m, const struct node *master)
