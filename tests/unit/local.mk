@@ -62,6 +62,7 @@ UNIT_TESTS += \
 	tests/unit/actions/failover/test_failover_coordinated \
 	tests/unit/actions/failover/test_failover_dialog \
 	tests/unit/actions/failover/test_failover_forms \
+	tests/unit/actions/failover/test_failover_modes \
 	tests/unit/actions/failover/test_failover_summary \
 	tests/unit/model/failover/test_failovers \
 	tests/unit/actions/failover/test_failovers_cluster \

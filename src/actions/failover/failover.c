@@ -88,7 +88,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (!ready && selected != NULL && node_rejects_login(selected))
 		action_block(a, "redoubt cannot log in to %s: %s", endpoint_format(&selected->addr, addr), selected->link.reason);
-	if (!group_failover_running(m, g, now_ms))
+	if (!group_failover_running(m, g, now_ms) || failover_overrides_election(a, m, g))
 		return ready;
 	char text[SENTENCE_BYTES];
 	group_failover_text(g, now_ms, text, sizeof(text));

@@ -70,6 +70,8 @@ bool failover_writes_fail(const struct action *a, const struct model *m);
 bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g);
 /* True if the Sentinel reaches that replica; for chosen_id 0, any replica. */
 bool failover_sentinel_reaches(const struct model *m, const struct group *g, const struct node *sentinel, uint32_t chosen_id);
+/* True if the action bypasses Sentinels that cannot continue their election. Its hello ends that election. */
+bool failover_overrides_election(const struct action *a, const struct model *m, const struct group *g);
 bool failover_prepare_cluster(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms);
 enum cluster_failover_mode failover_cluster_form(const struct action *a);

@@ -127,8 +127,8 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 		ADVISE(s, WARNING, "NOT HERE: redoubt cannot start this failover; see below");
 	else if (view_is_partial(t->m, t->d, t->g))
 		ADVISE(s, WARNING, PARTIAL_VIEW_WARNING);
-	else if (t->ready.running && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
-				      t->master_serves || !readiness_blocker(&t->ready)))
+	else if (t->is_overtaken && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
+				     t->master_serves || !readiness_blocker(&t->ready)))
 		ADVISE(s, WARNING, "WAIT: a failover is in progress");
 	else if (t->master_loads && h.promotes && !t->is_blocked && !t->candidate_is_empty)
 		ADVISE(s, CRITICAL, "ACT NOW: the master is loading, and a replica has the data");

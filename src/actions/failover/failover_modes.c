@@ -11,6 +11,7 @@
 #include "analysis/state/server_state.h"
 #include "base/mem.h"
 #include "model/plan/answer.h"
+#include "model/server_timing.h"
 
 #define STALL_ALLOWANCE_MS 6000
 
@@ -166,6 +167,15 @@ static void offer_direct_modes(struct action *a, const struct model *m, const st
 	}
 }
 
+/* After a failover, the Sentinels need a moment to connect to the replicas again. */
+static bool sentinels_are_cut_off(const struct action *a, const struct model *m,
+				  const struct group *g, int64_t now_ms)
+{
+	return switchover_is_sentinel(a) && now_ms - g->failover.ended_ms > SENTINEL_INFO_SEEN_MS &&
+	       a->kind->predicts_error(a, m, now_ms) &&
+	       !failover_sentinel_reaches(m, g, model_node(m, a->target_ids[0]), 0);
+}
+
 /* Returns the mode that replaces a blocked usual one. Losing writes is left to the operator, unless
  * the master is known to serve no client. */
 static enum failover_mode preselect(const struct action *a, const struct model *m,
@@ -201,6 +211,9 @@ static bool add_direct_modes(struct action *a, const struct model *m, const stru
 		offer_direct_modes(a, m, g);
 	if (mode == FAILOVER_ANY && !is_ready)
 		mode = preselect(a, m, g);
+	else if (mode == FAILOVER_ANY && failover_offers(a, FAILOVER_DIRECT) &&
+		 sentinels_are_cut_off(a, m, g, now_ms))
+		mode = FAILOVER_DIRECT;
 	return is_direct(mode) ? prepare_direct(a, m, g, mode) : is_ready;
 }
 

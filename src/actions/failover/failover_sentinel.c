@@ -4,6 +4,7 @@
 #include "actions/switchover/sentinel_switchover.h"
 #include "base/text.h"
 #include "analysis/failover/ranking.h"
+#include "model/sentinel/reconcile.h"
 
 /* Where redoubt's user was refused before, another Sentinel may let him. */
 static bool is_refused(const struct node *n)
@@ -58,6 +59,12 @@ static const struct node *acting_sentinel(const struct action *a, const struct m
 		}
 	}
 	return fittest;
+}
+
+bool failover_overrides_election(const struct action *a, const struct model *m, const struct group *g)
+{
+	return switchover_is_direct(a) && g->view_count > 0 && acting_sentinel(a, m, g) == NULL &&
+	       !reconcile_sentinels_promote(m, g);
 }
 
 static const enum failover_mode mode_of_form[] = {

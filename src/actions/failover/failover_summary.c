@@ -279,6 +279,7 @@ static void assess(struct failover_situation *t)
 	struct data_loss loss;
 
 	readiness_of(t->m, t->g, t->now_ms, &t->ready);
+	t->is_overtaken = t->ready.running && !failover_overrides_election(a, t->m, t->g);
 	t->master_is_stalled = failover_awaits_master(a, t->m);
 	t->master_serves = failover_node_serves(t->m, t->master) || t->master_is_stalled;
 	t->master_loads = t->master && server_state_of(t->m, t->master).phase == SERVER_LOADING;
@@ -364,13 +365,13 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	assess(&t);
 	s->from_is_down = !t.master_serves;
 	format_node(t.master, master_note(&t), s->from, sizeof(s->from));
-	if (t.is_replaced || t.ready.running)
+	if (t.is_replaced || t.is_overtaken)
 		describe_other_failover(&t, s);
 	else
 		describe_decision(&t, s);
 	failover_advise(&t, s);
 	/* A rescue cannot wait for a copy that is out of reach: the replicas resync in seconds. */
-	if (!t.is_blocked && !t.is_replaced && !t.ready.running)
+	if (!t.is_blocked && !t.is_replaced && !t.is_overtaken)
 		action_loss_summarize(
 		    a, (t.is_rescue && !a->loss.is_reachable) || view_is_partial(m, t.d, t.g), s);
 }

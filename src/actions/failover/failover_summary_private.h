@@ -16,9 +16,10 @@ struct failover_situation {
 	struct readiness ready;
 	bool master_serves, master_loads, master_is_stalled;
 	bool is_graceful;
-	bool is_rescue;   /* the master restarted empty, and a replica still has the data */
-	bool is_replaced; /* another node has become master since the dialog opened */
-	bool is_blocked;  /* the failover is refused, for a reason other than read-only mode */
+	bool is_rescue;    /* the master restarted empty, and a replica still has the data */
+	bool is_replaced;  /* another node has become master since the dialog opened */
+	bool is_blocked;   /* the failover is refused, for a reason other than read-only mode */
+	bool is_overtaken; /* another failover is running */
 	bool is_elsewhere;
 	bool candidate_is_empty;
 	bool candidate_lags;

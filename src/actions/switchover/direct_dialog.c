@@ -86,6 +86,21 @@ static size_t count_informed_sentinels(const struct model *m, const struct group
 	return count;
 }
 
+/* True if a Sentinel has accepted the hello, but still reports the old master. */
+static bool awaits_sentinel_poll(const struct direct_switchover *d, const struct model *m,
+				 const struct group *g)
+{
+	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++) {
+		const struct sentinel_view *v = group_view_of(m, g, c->command.node_id);
+
+		if (c->step == DIRECT_ANNOUNCE && c->state == DIRECT_OK && v &&
+		    group_view_answers(m, v) &&
+		    group_named(m, g, v) != model_node(m, d->run.new_id))
+			return true;
+	}
+	return false;
+}
+
 /* Returns what the polls have not confirmed yet, or NULL. */
 static const char *find_unconfirmed(const struct action *a, const struct model *m)
 {
@@ -95,8 +110,9 @@ static const char *find_unconfirmed(const struct action *a, const struct model *
 
 	if (!g || !server_acts_as_master(n))
 		return "it does not answer as master";
-	if (count_informed_sentinels(m, g, n) < d->sentinels_needed)
-		return "most Sentinels have not confirmed it";
+	if (count_informed_sentinels(m, g, n) < d->sentinels_needed ||
+	    awaits_sentinel_poll(d, m, g))
+		return "not all Sentinels have confirmed it";
 	if (direct_step_is_pending(d, m, DIRECT_RELEASE) ||
 	    (d->run.maybe_demoted && d->run.released_ms == 0))
 		return "the old master has not rejoined";

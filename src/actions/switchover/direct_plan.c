@@ -29,6 +29,8 @@ static bool check_master(struct action *a, const struct model *m, const struct g
 
 	if (fixed)
 		return action_block(a, "%s", fixed);
+	if (server_is_replica(master))
+		return action_block(a, "the master is a replica now: press ! for the plan");
 	if (a->mode == FAILOVER_TAKEOVER)
 		return !server_acts_as_master(master) ||
 		       action_block(a, "the master answers again, so a safer mode can demote it");

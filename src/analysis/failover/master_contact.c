@@ -31,6 +31,14 @@ static bool has_just_resumed(const struct model *m, const struct node *n)
 	return resumed_ms != 0 && model_now_ms(m) - resumed_ms < STALL_REMEMBERED_MS;
 }
 
+static void find_latest_reply(void *owner, const struct reach_edge *edge)
+{
+	int64_t *latest_ms = owner;
+
+	if (edge->source <= REACH_BUS && edge->since_ms > *latest_ms)
+		*latest_ms = edge->since_ms;
+}
+
 static bool reply_is_overdue(const struct model *m, const struct node *n)
 {
 	if (node_is_connected(n))
@@ -52,7 +60,9 @@ bool master_is_stalled(const struct model *m, const struct node *master)
 
 	if (silence_s == INT64_MAX)
 		return false;
-	/* If one long command follows another, every reply is late, but the replicas get data. */
+	/* If one long command follows another, only more patient peers get replies. */
+	if (node_hangs(master))
+		reach_newest_edges_to(m, master, find_latest_reply, &since_ms);
 	return link->woke || silence_s <= RECENT_DATA_S ||
 	       model_now_ms(m) - since_ms < MASTER_STALL_MAX_MS;
 }

@@ -57,6 +57,8 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = k->app->actions[i].action;
 
+		if (a && switchover_is_direct(a) && a->loses_writes)
+			continue; /* the old master's writes must be kept */
 		if (a && a->by_commands && a->on.group_id == group_id && a->stage != ACTION_NONE)
 			return true;
 	}

@@ -427,7 +427,7 @@ struct preflight_run *preflight_run_new(struct app *app, struct action *a)
 	run->resolver = resolver_new(app->loop);
 	run->started_ms = run->phase_ms = clock_mono_ms();
 	init_lock(&run->lock, app, a);
-	if (run->urgency == URGENCY_EMERGENCY)
+	if (run->urgency == URGENCY_EMERGENCY && !switchover_is_direct(a))
 		run->lock.rank = LOCK_EMERGENCY;
 	/* A guard may be waiting for an operator to choose the master. */
 	if (run->urgency != URGENCY_PLANNED && a->kind != &action_repair)

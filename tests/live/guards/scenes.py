@@ -122,6 +122,35 @@ def endless_script(scene):
     master.add_client("report", 'EVAL "while true do end" 0')
 
 
+def master_out_of_memory(scene):
+    """FORCE and direct are listed only for a sick master. The commands run, since both wait for their effect."""
+    master, replica = scene.add_group("replica")
+    master.call("CONFIG SET maxmemory 1")
+    master.add_client("webshop", "SET stock 2")
+    scene.watch()
+    for operator in scene.operators:
+        wait_for("the refusal is seen", lambda: "out of memory" in operator.press("1")["screen"])
+    scene.writer.recorder.forwards = True
+    scene.restage = lambda: (replica.wait("INFO", "role:master"), master.wait("INFO", "master_link_status:up"))
+
+
+def blocked_master(scene):
+    master, replica = scene.add_group("replica")
+    master.call("CONFIG SET lua-time-limit 10")
+    os.setpriority(os.PRIO_PROCESS, master.process.pid, 19)
+    scene.watch()
+    master.add_client("report", 'EVAL "while true do end" 0')
+    for operator in scene.operators:
+        wait_for("the script is seen", lambda: "script blocks" in operator.press("1")["screen"])
+    scene.writer.recorder.forwards = True
+
+    def is_demoted_once_it_answers():
+        replica.wait("INFO", "role:master")
+        master.call("SCRIPT KILL")
+        master.wait("INFO", "role:slave")
+    scene.restage = is_demoted_once_it_answers
+
+
 def dead_master(scene):
     standalone(scene)
     scene.servers[0].stop()

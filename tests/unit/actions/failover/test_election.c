@@ -112,6 +112,26 @@ static void old_replication_link_causes_no_delay(void **state)
 	world_end(&w);
 }
 
+/* A master since the cluster's creation, and demoted before redoubt started. */
+static void replica_that_never_got_a_vote_has_no_cooldown(void **state)
+{
+	(void)state;
+	for (int64_t votes = 0; votes <= 1; votes++) {
+		struct world w = cluster_world();
+		struct cluster_info_facts facts = {
+		    .state_ok = true, .size = 3, .meets_sent = 1, .votes_received = votes};
+		struct observation o = observe(&w, ASK_CLUSTER_INFO, id_at(&w, 7004));
+
+		o.u.cluster_info = &facts;
+		apply(&w, &o);
+		struct action *a = open_with_link_age(&w, 8);
+
+		assert_int_equal(has_line(a, "waits", ""), votes > 0);
+		action_free(a);
+		world_end(&w);
+	}
+}
+
 /* The replication link is new only because the replica has just started. */
 static void restarted_replica_causes_no_delay(void **state)
 {
@@ -268,6 +288,7 @@ int main(void)
 	    cmocka_unit_test(stopping_during_cooldown_sends_nothing),
 	    cmocka_unit_test(epoch_change_cancels_delayed_failover),
 	    cmocka_unit_test(old_replication_link_causes_no_delay),
+	    cmocka_unit_test(replica_that_never_got_a_vote_has_no_cooldown),
 	    cmocka_unit_test(restarted_replica_causes_no_delay),
 	    cmocka_unit_test(link_after_lost_connection_may_follow_an_election),
 	    cmocka_unit_test(restart_keeps_the_cooldown_of_the_voters),

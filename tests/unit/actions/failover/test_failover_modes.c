@@ -1,0 +1,405 @@
+/* Tests the modes that the dialog offers for a master that is alive but sick, and their steps. */
+#include "config.h"
+
+#include "tests/unit/helpers/takeovers.h"
+
+#include "actions/failover/failover.h"
+#include "actions/switchover/sentinel_switchover.h"
+
+#define IN_SYNC         LISTED(0, 21002, 5000) LISTED(1, 21003, 5000)
+#define FULL            IN_SYNC "connected_clients:60\r\nmaxclients:60\r\n"
+#define SILENT(n, port) "slave" #n ":ip=" HOST ",port=" #port ",state=online,offset=5000,lag=8\r\n"
+#define PARK            "REPLICAOF " HOST " 0"
+
+static struct run open_dialog(struct world w, int port, enum failover_mode mode)
+{
+	const struct node *n = node_at(&w, port);
+	const struct action_context on = {.deployment_id = n->deployment_id,
+					  .group_id = n->group_id,
+					  .is_attended = true,
+					  .mode = mode};
+
+	return (struct run){w, action_open(&action_failover, &on, w.m, NULL, w.now)};
+}
+
+static void assert_ready(const struct run *r, enum failover_mode mode)
+{
+	assert_string_equal(r->a->sheet.outcome, "");
+	assert_int_equal(r->a->sheet.state, SHEET_CONFIRM);
+	assert_string_equal(failover_mode_name(r->a->mode), failover_mode_name(mode));
+}
+
+static const char *keys(const struct run *r)
+{
+	const char *text = failover_keys(r->a, r->w.m, r->w.now);
+
+	return text ? text : "";
+}
+
+static void replicas_hear_nothing(struct world *w, int seconds)
+{
+	char link[120];
+
+	snprintf(link, sizeof(link), INFO_LINKED "master_last_io_seconds_ago:%d\r\n", seconds);
+	for (int port = NEW; port <= OTHER; port++)
+		info_replica_as(w, id_at(w, port), "standalone", port, HOST, OLD, 5000, link);
+}
+
+static void stall(struct world *w, int seconds)
+{
+	w->now += (int64_t)seconds * 1000;
+	link_state(w, id_at(w, OLD), LINK_SILENT, "no reply within 2 s");
+	w->now++;
+	replicas_hear_nothing(w, seconds);
+}
+
+static struct world with_info(struct world w, const char *info)
+{
+	w.now += 1000;
+	info_master(&w, OLD, 5000, info);
+	replicas_hear_nothing(&w, 0);
+	return w;
+}
+
+static struct world with_script(struct world w, int port)
+{
+	w.now += 1000;
+	struct observation o = observe(&w, ASK_INFO, id_at(&w, port));
+
+	o.answer = ANSWER_REFUSED;
+	o.error = ERROR_BUSY;
+	o.text = "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN "
+		 "NOSAVE.";
+	apply(&w, &o);
+	return w;
+}
+
+static struct world in_tilt(void)
+{
+	struct world w = with_info(known_world(), IN_SYNC);
+
+	for (int port = 26001; port <= 26003; port++)
+		infof(&w, id_at(&w, port),
+		      INFO_HEAD "# Sentinel\r\nsentinel_masters:1\r\nsentinel_tilt:1\r\n",
+		      "sentinel", port);
+	return w;
+}
+
+/* --- stalls --- */
+
+static void stall_keeps_the_graceful_mode(void **state)
+{
+	(void)state;
+	for (int has_sentinels = 0; has_sentinels <= 1; has_sentinels++) {
+		struct run r = open_dialog(has_sentinels ? known_world() : standalone_world(), OLD,
+					   FAILOVER_ANY);
+
+		assert_false(failover_offers(r.a, FAILOVER_FORCE));
+		stall(&r.w, 4);
+		action_watch(r.a, r.w.m, r.w.now);
+		assert_ready(&r, FAILOVER_GRACEFUL);
+		action_free(r.a);
+		r = open_dialog(r.w, OLD, FAILOVER_ANY);
+		assert_ready(&r, FAILOVER_GRACEFUL);
+		assert_int_equal(r.a->loss.level, OVERWRITE_NONE);
+		finish(&r);
+	}
+}
+
+static void hang_blocks_the_dialog_until_the_master_answers(void **state)
+{
+	struct run r = open_dialog(known_world(), OLD, FAILOVER_ANY);
+
+	(void)state;
+	stall(&r.w, 15);
+	action_watch(r.a, r.w.m, r.w.now);
+	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
+	assert_int_equal(r.a->mode, FAILOVER_GRACEFUL);
+	link_up(&r.w, OLD);
+	r.w = with_info(r.w, IN_SYNC);
+	action_watch(r.a, r.w.m, r.w.now);
+	assert_ready(&r, FAILOVER_GRACEFUL);
+	finish(&r);
+}
+
+static void permission_check_is_repeated_after_a_stall(void **state)
+{
+	struct run r = open_dialog(standalone_world(), OLD, FAILOVER_ANY);
+
+	(void)state;
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_TIMEOUT, "");
+	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, "ERR not an integer");
+	assert_int_equal(r.a->may.state, MAY_YES);
+	finish(&r);
+}
+
+/* --- the choice of the mode --- */
+
+static void cut_off_replicas_need_force_which_is_not_preselected(void **state)
+{
+	struct run r = open_dialog(with_info(standalone_world(), SILENT(0, 21002) SILENT(1, 21003)),
+				   OLD, FAILOVER_ANY);
+
+	(void)state;
+	assert_has(r.a->sheet.outcome, "is cut off from the master");
+	assert_string_equal(keys(&r), "Tab: FORCE");
+	assert_true(action_choose(r.a, r.w.m, 1, r.w.now));
+	assert_false(action_confirmed(r.a, HOST ":21001"));
+	assert_true(action_confirmed(r.a, "FORCE " HOST ":21001"));
+	sent(r.a, &r.w);
+	command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+static void connected_replica_is_preferred_to_one_that_is_cut_off(void **state)
+{
+	struct run r =
+	    open_dialog(with_info(standalone_world(), SILENT(0, 21002) LISTED(1, 21003, 5000)), OLD,
+			FAILOVER_ANY);
+
+	(void)state;
+	assert_ready(&r, FAILOVER_GRACEFUL);
+	assert_int_equal(r.a->candidate_id, id_at(&r.w, OTHER));
+	finish(&r);
+}
+
+static void cut_off_sentinel_is_not_used(void **state)
+{
+	struct world w = known_world();
+
+	(void)state;
+	list_of(&w, ASK_SENTINEL_REPLICAS, 26001, (const int[]){NEW, OTHER, 0},
+		SFLAG_SLAVE | SFLAG_DISCONNECTED, 0);
+	struct run r = open_dialog(w, OLD, FAILOVER_IMMEDIATE);
+
+	assert_int_equal(target_port(&w, r.a, 0), 26002);
+	finish(&r);
+}
+
+static void script_needs_a_takeover_which_no_unattended_run_gets(void **state)
+{
+	struct run r = open_dialog(with_script(standalone_world(), OLD), OLD, FAILOVER_ANY);
+
+	(void)state;
+	blocked(&r.w, &action_failover, OLD, "does not answer");
+	assert_ready(&r, FAILOVER_TAKEOVER);
+	assert_false(action_confirmed(r.a, HOST ":21001"));
+	r.w = with_info(r.w, IN_SYNC);
+	assert_false(action_recheck(r.a, r.w.m, r.w.now));
+	assert_string_equal(keys(&r), "Tab: graceful");
+	finish(&r);
+}
+
+static void script_in_a_cluster_needs_force(void **state)
+{
+	struct run r = open_dialog(with_script(cluster_world(), 7001), 7001, FAILOVER_ANY);
+
+	(void)state;
+	assert_ready(&r, FAILOVER_FORCE);
+	finish(&r);
+}
+
+static void hung_master_is_not_taken_over_by_default(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	stall(&w, 15);
+	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
+	assert_string_equal(keys(&r), "Tab: TAKEOVER");
+	finish(&r);
+}
+
+static void full_disk_skips_the_timing_and_announces_the_exit(void **state)
+{
+	struct run r = open_dialog(
+	    with_info(known_world(), IN_SYNC "aof_enabled:1\r\naof_last_write_status:err\r\n"), OLD,
+	    FAILOVER_ANY);
+
+	(void)state;
+	assert_ready(&r, FAILOVER_GRACEFUL);
+	assert_string_equal(sentinel_switchover_start_text(r.a, r.w.m), "immediately");
+	assert_true(has_line(r.a, "old master", "EXITS"));
+	finish(&r);
+}
+
+static void failure_offers_the_next_mode_unless_another_operator_acts(void **state)
+{
+	struct run r = open_dialog(standalone_world(), OLD, FAILOVER_ANY);
+
+	(void)state;
+	sent(r.a, &r.w);
+	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_REFUSED, "ERR no");
+	assert_string_equal(keys(&r), "Tab: direct");
+	r.a->has_rival = true;
+	assert_string_equal(keys(&r), "");
+	finish(&r);
+}
+
+/* --- the direct mode --- */
+
+static struct run paused_at_maxclients(int64_t replica_offset)
+{
+	struct run r = open_dialog(with_info(standalone_world(), FULL), OLD, FAILOVER_ANY);
+
+	assert_ready(&r, FAILOVER_DIRECT);
+	sent(r.a, &r.w);
+	command_is(&r, OLD, "CLIENT PAUSE 5000 WRITE", ANSWER_OK, "OK");
+	no_command(&r);
+	r.w.now += 20;
+	role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+	role_at(&r, NEW, ROLE_REPLICA, OLD, replica_offset);
+	return r;
+}
+
+static void expect_rollback(struct run *r, bool was_demoted)
+{
+	if (was_demoted)
+		command_is(r, OLD, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	no_command(r);
+	assert_int_equal(r->a->stage, ACTION_FAILED);
+}
+
+static void direct_mode_demotes_first_and_proves_no_loss(void **state)
+{
+	struct run r = paused_at_maxclients(5100);
+
+	(void)state;
+	command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
+	command_is(&r, OLD, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
+	command_is(&r, OLD, "CLIENT KILL TYPE normal", ANSWER_OK, "58");
+	command_is(&r, OLD, "CLIENT KILL TYPE pubsub", ANSWER_OK, "0");
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	assert_false(action_follow(r.a, r.w.m, r.w.now));
+	report_full_syncs(&r, 0);
+	action_follow(r.a, r.w.m, r.w.now);
+	assert_int_equal(r.a->stage, ACTION_VERIFIED);
+	assert_int_equal(r.a->switchover->claim, CLAIM_NO_LOSS);
+	finish(&r);
+}
+
+static void direct_mode_never_promotes_a_lagging_replica(void **state)
+{
+	struct run r = paused_at_maxclients(5099);
+
+	(void)state;
+	no_command(&r);
+	r.w.now += 2100;
+	expect_rollback(&r, false);
+	assert_string_equal(keys(&r), "Tab: FORCE");
+	finish(&r);
+}
+
+static void demotion_after_the_pause_is_rolled_back(void **state)
+{
+	struct run r = paused_at_maxclients(5100);
+
+	(void)state;
+	r.w.now += 5000;
+	command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+	expect_rollback(&r, true);
+	finish(&r);
+}
+
+static void refused_promotion_is_rolled_back(void **state)
+{
+	struct run r = paused_at_maxclients(5100);
+
+	(void)state;
+	command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_REFUSED, "LOADING");
+	expect_rollback(&r, true);
+	finish(&r);
+}
+
+static void unanswered_promotion_creates_no_second_master(void **state)
+{
+	struct run r = paused_at_maxclients(5100);
+
+	(void)state;
+	command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_TIMEOUT, "");
+	r.w.now += 9000;
+	no_command(&r);
+	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
+	assert_string_equal(keys(&r), "");
+	finish(&r);
+}
+
+/* --- Sentinels that cannot act --- */
+
+static void nothing_changes_unless_most_sentinels_accept_a_hello(void **state)
+{
+	static const char probe[] = "PUBLISH __sentinel__:hello redoubt-asks-permission";
+	struct run r = open_dialog(in_tilt(), OLD, FAILOVER_ANY);
+
+	(void)state;
+	blocked(&r.w, &action_failover, OLD, "no Sentinel can act");
+	assert_ready(&r, FAILOVER_DIRECT);
+	sent(r.a, &r.w);
+	command_is(&r, 26001, probe, ANSWER_OK, "1");
+	command_is(&r, 26002, probe, ANSWER_REFUSED, "NOPERM");
+	command_is(&r, 26003, probe, ANSWER_REFUSED, "NOPERM");
+	no_command(&r);
+	assert_has(r.a->outcome, "nothing was changed");
+	finish(&r);
+}
+
+static void report_failover_state(struct world *w, const char *state)
+{
+	struct sentinel_instance master =
+	    instance("mymaster", OLD, SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_FAILOVER_IN_PROGRESS);
+
+	snprintf(master.failover_state, sizeof(master.failover_state), "%s", state);
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, 26001), NULL, &master, 1);
+}
+
+static void takeover_overrides_a_frozen_election_but_no_promotion(void **state)
+{
+	struct world w = in_tilt();
+
+	(void)state;
+	link_refused(&w, OLD);
+	w.now += 1000;
+	info_orphan(&w, NEW, 5000);
+	info_orphan(&w, OTHER, 5000);
+	report_failover_state(&w, "wait_start");
+	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+	assert_ready(&r, FAILOVER_TAKEOVER);
+	report_failover_state(&r.w, "wait_promotion");
+	not_sent(r.a, &r.w, "a failover is already running");
+	world_end(&r.w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(stall_keeps_the_graceful_mode),
+	    cmocka_unit_test(hang_blocks_the_dialog_until_the_master_answers),
+	    cmocka_unit_test(permission_check_is_repeated_after_a_stall),
+	    cmocka_unit_test(cut_off_replicas_need_force_which_is_not_preselected),
+	    cmocka_unit_test(connected_replica_is_preferred_to_one_that_is_cut_off),
+	    cmocka_unit_test(cut_off_sentinel_is_not_used),
+	    cmocka_unit_test(script_needs_a_takeover_which_no_unattended_run_gets),
+	    cmocka_unit_test(script_in_a_cluster_needs_force),
+	    cmocka_unit_test(hung_master_is_not_taken_over_by_default),
+	    cmocka_unit_test(full_disk_skips_the_timing_and_announces_the_exit),
+	    cmocka_unit_test(failure_offers_the_next_mode_unless_another_operator_acts),
+	    cmocka_unit_test(direct_mode_demotes_first_and_proves_no_loss),
+	    cmocka_unit_test(direct_mode_never_promotes_a_lagging_replica),
+	    cmocka_unit_test(demotion_after_the_pause_is_rolled_back),
+	    cmocka_unit_test(refused_promotion_is_rolled_back),
+	    cmocka_unit_test(unanswered_promotion_creates_no_second_master),
+	    cmocka_unit_test(nothing_changes_unless_most_sentinels_accept_a_hello),
+	    cmocka_unit_test(takeover_overrides_a_frozen_election_but_no_promotion),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
