@@ -137,6 +137,19 @@ static void draw_axis(const struct pane *p, int y, int x, int columns, const str
 		pane_text_right(p, y, x, columns, STYLE_DIM, end);
 }
 
+static void draw_scale(const struct pane *p, int y, int rows, enum series_unit unit, double end)
+{
+	/* In a single row, "1.0 s" alone would read as the delay. */
+	bool is_range = rows == 1 && unit == UNIT_SECONDS;
+	char value[UNITS_BYTES], label[UNITS_BYTES + 2];
+
+	snprintf(label, sizeof(label), "%s%s", is_range ? "0-" : "",
+		 series_value_text(unit, end, value));
+	pane_text_right(p, y, 0, SCALE_WIDTH - 1, STYLE_DIM, label);
+	if (rows > 1)
+		pane_text_right(p, y + rows - 1, 0, SCALE_WIDTH - 1, STYLE_DIM, "0");
+}
+
 static float warning_level(const struct series_graph *g)
 {
 	return g->id == SERIES_DELAY && !g->is_stale ? (float)LAG_WARNING_MS / 1000 : 0;
@@ -148,7 +161,6 @@ float series_graph_draw(const struct pane *p, int y, int height, const struct se
 	    hidden = y < 0 ? -y : 0;
 	struct pane in = pane_sub(p, y + hidden, scale, rows - hidden, p->width - scale);
 	enum series_unit unit = series_unit_of(g->id);
-	char text[UNITS_BYTES];
 	struct plot plot;
 	double end;
 
@@ -162,9 +174,7 @@ float series_graph_draw(const struct pane *p, int y, int height, const struct se
 	}
 	end = scale_of(unit, (double)plot.most);
 	if (scale > 0)
-		pane_text_right(p, y, 0, scale - 1, STYLE_DIM, series_value_text(unit, end, text));
-	if (scale > 0 && rows > 1)
-		pane_text_right(p, y + rows - 1, 0, scale - 1, STYLE_DIM, "0");
+		draw_scale(p, y, rows, unit, end);
 	if (hidden < rows)
 		pane_graph_part(&in, g->style, g->is_stale ? STYLE_DIM : STYLE_SPARK, plot.values,
 				plot.count, (float)end, warning_level(g), rows, hidden);

@@ -77,10 +77,15 @@ void apply_ckquorum(struct model *m, const struct observation *obs, struct node 
 	own->ckquorum_at_ms = m->now_ms;
 }
 
+static bool is_check(const struct action_facts *a)
+{
+	return strcmp(a->name, "ckquorum") == 0;
+}
+
 static enum severity action_severity(const struct action_facts *a)
 {
 	enum action_stage stage = a->stage;
-	bool changes_server = strcmp(a->name, "ckquorum") != 0;
+	bool changes_server = !is_check(a);
 
 	if (strcmp(a->outcome, ACTION_CANCELLED) == 0)
 		return SEVERITY_NOTICE;
@@ -108,18 +113,26 @@ void apply_action(struct model *m, const struct observation *obs, struct node *n
 	}
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
-	text_format(detail, sizeof(detail), "action %u, %s %s: %s%s%s, by %s", a->action_id, a->name,
+	text_format(detail, sizeof(detail), "action %u, %s %s: %s%s", a->action_id, a->name,
 		 strcmp(a->outcome, ACTION_CANCELLED) == 0 ? a->outcome : action_stage_name(a->stage),
-		 a->command, a->outcome[0] != '\0' ? " -> " : "",
-		 a->outcome, a->operator_name);
-	model_event(m, &(struct event_args){ .kind = EVENT_ACTION,
-					     .use_severity = true,
-					     .severity = action_severity(a),
-					     .deployment_id = n != NULL ? n->deployment_id : 0,
-					     .node_id = obs->node_id,
-					     .subject = a->subject,
-					     .addr = addr,
-					     .detail = detail });
+		 a->command, a->outcome[0] != '\0' ? " -> " : "");
+	size_t outcome_at = strlen(detail);
+	text_append(detail, sizeof(detail), "%s, by %s", a->outcome, a->operator_name);
+	struct event_args event = { .kind = EVENT_ACTION,
+				    .use_severity = true,
+				    .severity = action_severity(a),
+				    .deployment_id = n != NULL ? n->deployment_id : 0,
+				    .node_id = obs->node_id,
+				    .subject = a->subject,
+				    .addr = addr,
+				    .detail = detail };
+	if (is_check(a)) {
+		event.n[CHECK_IS_PENDING] = a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED;
+		event.n[CHECK_RESULT_AT] = (int64_t)outcome_at;
+		if (a->stage == ACTION_VERIFIED || a->stage == ACTION_FAILED)
+			event.n[CHECK_RESULT_BYTES] = (int64_t)strlen(a->outcome);
+	}
+	model_event(m, &event);
 	failovers_action(m, a, n);
 	if (n != NULL)
 		node_note_action(m, n, obs);

@@ -14,6 +14,8 @@
 
 /* Other servers may have lost a node that gave redoubt no reply for this long. */
 #define STALL_MS 1500
+/* Fewer servers keep a row each in the log. */
+#define SUMMARY_SERVERS_MIN 3
 
 static bool is_trouble(enum link_state s)
 {
@@ -99,9 +101,54 @@ static void permissions_event(struct model *m, const struct node *n, size_t befo
 		model_node_event(m, EVENT_REFUSED_OVER, n, NULL);
 }
 
+static bool awaits_first_login(const struct node *n)
+{
+	return node_rejects_login(n) && n->info_at_ms == 0;
+}
+
+/* Counts the connections that just broke, if none is left, as when a tunnel fails. */
+static int64_t count_lost_together(const struct model *m, uint32_t deployment_id)
+{
+	int64_t count = 0;
+	FOR_EACH_NODE(n, m, deployment_id) {
+		if (node_is_connected(n))
+			return 0;
+		count += n->link.last_reply_ms != 0 && n->link.lost_ms != 0 &&
+			 m->now_ms - n->link.lost_ms <= LINKS_LOST_WITHIN_MS;
+	}
+	return count;
+}
+
+/* Counts the connections that just returned, if there is no older one. */
+static int64_t count_back_together(const struct model *m, uint32_t deployment_id)
+{
+	int64_t count = 0;
+	FOR_EACH_NODE(n, m, deployment_id) {
+		if (!node_is_connected(n))
+			continue;
+		if (n->link.resumed_ms == 0 || m->now_ms - n->link.resumed_ms > LINKS_BACK_WITHIN_MS)
+			return 0;
+		count++;
+	}
+	return count;
+}
+
+static void link_event(struct model *m, const struct node *n, bool is_first_login)
+{
+	bool lost = n->link.lost_ms != 0;
+	int64_t servers = lost ? count_lost_together(m, n->deployment_id) : count_back_together(m, n->deployment_id);
+	if (is_first_login || servers < SUMMARY_SERVERS_MIN)
+		servers = 0;
+	model_event_of(m, n, (struct event_args){ .kind = lost ? EVENT_LINK_LOST : EVENT_LINK_BACK,
+						  .detail = lost ? n->link.reason : NULL,
+						  .n = { [LINK_IS_MINOR] = is_first_login, [LINK_IS_SETUP] = is_first_login,
+							 [LINK_SERVERS] = servers } });
+}
+
 static void command_link_update(struct model *m, const struct observation *obs, struct node *n)
 {
 	enum presence before = node_presence(n);
+	bool awaited_login = awaits_first_login(n);
 	bool turned = link_update(m, &n->link, obs);
 	/* A forwarded port acknowledges requests itself. */
 	if (n->link.cause == LINK_CAUSE_HUNG && model_is_seen_from_outside(m, n->deployment_id))
@@ -122,8 +169,7 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	if (lost && alias_is_likely(m, n))
 		n->link.is_unlogged = true;
 	else if (!contact_absorbs_event(m, d, n))
-		model_node_event(m, lost ? EVENT_LINK_LOST : EVENT_LINK_BACK, n,
-				 lost ? n->link.reason : NULL);
+		link_event(m, n, awaited_login || awaits_first_login(n));
 	/* Neither its own lag nor that of who it feeds is known from here on. */
 	if (lost)
 		history_add(&n->lag_bytes, m->now_ms, FACT_UNKNOWN);

@@ -84,14 +84,24 @@ static bool loss_is_logged(const struct node *n)
 	return n->link.lost_ms != 0 && !n->link.is_unlogged;
 }
 
+/* For a member that was only ever unreachable at its announced address, this is no recovery. */
+static void log_reconnection(struct model *m, const struct node *n, bool is_setup)
+{
+	model_event_of(
+	    m, n,
+	    (struct event_args){.kind = EVENT_LINK_BACK,
+				.n = {[LINK_IS_MINOR] = is_setup, [LINK_IS_SETUP] = is_setup}});
+}
+
 struct node *route_merge_nodes(struct model *m, struct node *a, struct node *b)
 {
 	const bool is_reconnected = (loss_is_logged(a) && b->link.state == LINK_UP) ||
 				    (loss_is_logged(b) && a->link.state == LINK_UP);
+	const bool is_setup = (loss_is_logged(a) ? a : b)->link.last_reply_ms == 0;
 	struct node *n = node_merge(m, a, b);
 
 	if (is_reconnected)
-		model_node_event(m, EVENT_LINK_BACK, n, NULL);
+		log_reconnection(m, n, is_setup);
 	return n;
 }
 
@@ -99,6 +109,7 @@ static struct node *merge_target(struct model *m, struct node *member, struct no
 {
 	const struct endpoint addr = member->addr, dial = target->addr;
 	const bool was_connected = member->link.state == LINK_UP, was_lost = loss_is_logged(member);
+	const bool is_setup = member->link.last_reply_ms == 0;
 	struct node_link link = target->link;
 
 	route_forget_identity(m, member);
@@ -112,7 +123,7 @@ static struct node *merge_target(struct model *m, struct node *member, struct no
 	n->dial = dial;
 	record_listed(m, n, n->run_id);
 	if (was_lost && link.lost_ms == 0)
-		model_node_event(m, EVENT_LINK_BACK, n, NULL);
+		log_reconnection(m, n, is_setup);
 	return n;
 }
 

@@ -54,7 +54,8 @@ static void add_selected_address(struct ui *ui, struct buf *out)
 static void send_text(struct ui *ui, const char *text, const char *summary)
 {
 	if (!screen_copy(ui->screen, text)) {
-		app_notice(ui->app, HEALTH_UNKNOWN, "this terminal has no clipboard (OSC 52): %s", summary);
+		app_notice(ui->app, HEALTH_UNKNOWN, "this terminal has no clipboard (OSC 52): %s",
+			   summary);
 		return;
 	}
 	copy_through_tmux(text, strlen(text));
@@ -87,7 +88,8 @@ static void copy_lines(struct ui *ui, const struct buf *selected)
 		copied++;
 	}
 	if (copied < total)
-		text_format(summary, sizeof(summary), "only the first %zu of %zu lines", copied, total);
+		text_format(summary, sizeof(summary), "only the first %zu of %zu lines", copied,
+			    total);
 	else
 		text_format(summary, sizeof(summary), "%zu line%s", total, total == 1 ? "" : "s");
 	send_text(ui, buf_str(&text), summary);
@@ -110,9 +112,11 @@ void ui_copy(struct ui *ui, enum command cmd)
 	if (selected.len == 0)
 		add_selected_address(ui, &selected);
 	if (selected.len == 0)
-		app_notice(ui->app, HEALTH_UNKNOWN, "nothing to copy: select a server, an event or a problem");
+		app_notice(ui->app, HEALTH_UNKNOWN,
+			   "nothing to copy: select a server, an event or a problem");
 	else if (step && selected.len >= LINE_BYTES) /* half a command must never reach a shell */
-		app_notice(ui->app, HEALTH_UNKNOWN, "too many commands to copy; --once --format json lists them");
+		app_notice(ui->app, HEALTH_UNKNOWN,
+			   "too many commands to copy; --once --format json lists them");
 	else if (!step && strchr(buf_str(&selected), '\n'))
 		copy_lines(ui, &selected);
 	else

@@ -48,8 +48,8 @@ static bool open_dialog(struct ui *ui, bool only_missing)
 void ui_password_tick(struct ui *ui)
 {
 	if (ui->headless || ui->password.is_open || ui->password.was_dismissed ||
-	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help.is_open || ui_theme_picking(ui) ||
-	    clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
+	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help.is_open ||
+	    ui_theme_picking(ui) || clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
 		return;
 	open_dialog(ui, true);
 }

@@ -1,5 +1,5 @@
 #!/bin/bash
-# y copies an address, an event and an advised command, also through a tmux with its default settings.
+# y copies an address, an event, an advised command and a timeline, also through a tmux with its default settings.
 # The test's own tmux plays the operator's terminal: it stores what it receives by OSC 52.
 #
 # Functions are called through check and wait_for.
@@ -20,6 +20,7 @@ clipboard_has() {
 	tm show-buffer | grep -Ex -- "$1"
 }
 
+RECORDING=$(cd "$(dirname "$0")/../golden" && pwd)/valkey-crash.rec
 free_ports 3
 MASTER=${PORTS[0]} REPLICA=${PORTS[1]} SENTINEL=${PORTS[2]}
 start_node "$MASTER"
@@ -48,5 +49,11 @@ tm set -s set-clipboard on
 wait_screen 'to do: CONFIG SET' 60
 check "through tmux" copies "127.0.0.1:$MASTER"
 tmux -L inner kill-server
+
+screen_start 80x24 env -u TMUX "$REDOUBT" --replay "$RECORDING" --at -1
+tm set -s set-clipboard on
+wait_screen REPLAY 60
+check "a failover's timeline" copies '# odown +[0-9]+ +[0-9]+' 9
+equal "a shell would run none of its lines" 0 "$(tm show-buffer | grep -cv '^# ')"
 screen_stop
 finish

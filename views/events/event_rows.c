@@ -90,6 +90,10 @@ static void format_description(const struct drawing *d, const struct event *e, b
 {
 	char description[EVENT_DESCRIPTION_BYTES];
 
+	if (event_describe_summary(e, out)) {
+		short_names_apply(&d->names, out, EVENT_DESCRIPTION_BYTES);
+		return;
+	}
 	if (!(d->is_over && event_describe_past(d->context->model, e, description)) &&
 	    !(subject_only && event_describe_subject(d->context->model, e, description)))
 		event_describe(d->context->model, e, description);

@@ -64,23 +64,41 @@ void events_view_seen(struct view *v)
 
 /* --- which are shown ----------------------------------------------------------------------- */
 
+static void add_field(struct buf *out, const struct view_context *c, char text[static EVENT_DESCRIPTION_BYTES])
+{
+	view_use_names(c, text, EVENT_DESCRIPTION_BYTES);
+	buf_addf(out, "\n%s", text);
+}
+
+/* Adds every wording that the row can have. */
+static void add_descriptions(struct buf *out, const struct view_context *c, const struct event *e)
+{
+	char text[EVENT_DESCRIPTION_BYTES];
+
+	event_describe(c->model, e, text);
+	add_field(out, c, text);
+	if (event_describe_summary(e, text) || event_describe_subject(c->model, e, text))
+		add_field(out, c, text);
+	if (event_describe_past(c->model, e, text))
+		add_field(out, c, text);
+	event_seen_by(e, c, true, text, sizeof(text));
+	add_field(out, c, text);
+}
+
 /* Newlines keep a phrase within one field. Separate words skip the sources that the row does not
  * name: a host's Sentinel reports on all other hosts. */
 static bool event_passes(struct events *ev, const struct view_context *c, const struct event *e)
 {
-	char words[EVENT_DESCRIPTION_BYTES], seen[SENTENCE_BYTES], time[CLOCK_ISO_BYTES];
+	char time[CLOCK_ISO_BYTES];
 	struct buf text = BUF_INIT, sources = BUF_INIT;
 	bool passes;
 
 	if (!ev->filter[0])
 		return true;
-	event_describe(c->model, e, words);
-	view_use_names(c, words, sizeof(words));
-	event_seen_by(e, c, true, seen, sizeof(seen));
-	view_use_names(c, seen, sizeof(seen));
 	clock_format_hms(e->wall_ms, time);
-	buf_addf(&text, "%s\n%s\n%s\n%s\n%s\n%s\n%s\n%s", time, e->name, e->subject, e->addr, e->detail,
-		 severity_name(e->severity), words, seen);
+	buf_addf(&text, "%s\n%s\n%s\n%s\n%s\n%s", time, e->name, e->subject, e->addr, e->detail,
+		 severity_name(e->severity));
+	add_descriptions(&text, c, e);
 	for (size_t i = 0; i < e->source_count; i++)
 		buf_addf(&sources, "%s\n", e->sources[i].addr);
 	passes = filter_matches(ev->filter, &ev->view.filter_state, buf_str(&text), buf_str(&sources));
@@ -126,6 +144,8 @@ static size_t first_to_look_at(const struct events *ev, const struct event_log *
 			    rechecked >= RECHECK_MAX)
 				break;
 			rechecked++;
+		} else if (e->kind == EVENT_LINK_BACK && e->n[LINK_IS_SETUP]) {
+			return 0; /* it has made an event of any age minor */
 		}
 		i--;
 	}
@@ -274,8 +294,6 @@ static void say_hidden(const struct events *ev, const struct view_context *c, ch
 
 	out[0] = '\0';
 	keymap_hint(c->keys, CMD_ALL_EVENTS, key);
-	if (ev->filter[0])
-		return;
 	if (is_following(ev, c)) {
 		keymap_hint(c->keys, CMD_SCREEN_5, key);
 		if (ev->rows.count + ev->hidden.count > 0)
@@ -293,6 +311,9 @@ static void say_title(const struct events *ev, const struct view_context *c, con
 	int columns = p->width - UNSEEN_TITLE_COLUMNS;
 	char hidden[80];
 
+	out[0] = '\0';
+	if (ev->filter[0]) /* the title shows it instead */
+		return;
 	say_hidden(ev, c, hidden, sizeof(hidden));
 	unseen_title(&ev->unseen, c, &ev->view.list, p, out, size);
 	if (!out[0] || (hidden[0] && !is_following(ev, c) && text_width(out) + 2 + text_width(hidden) <= columns))

@@ -201,7 +201,8 @@ static const struct {
 
 /* --- the search ------------------------------------------------------------------------------ */
 
-static bool entry_matches(struct help_page *h, const struct help_entry *e, const char *heading, const char *search)
+static bool entry_matches(struct help_page *h, const struct help_entry *e, const char *heading,
+			  const char *search)
 {
 	char text[SENTENCE_BYTES];
 
@@ -344,7 +345,8 @@ static struct pane draw_search_frame(const struct pane *p, const char *search)
 	return pane_box(p, title, true);
 }
 
-int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, const char *search, int scroll)
+int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic,
+	      const char *search, int scroll)
 {
 	struct pane in = *p;
 	struct help_page h;

@@ -5,7 +5,7 @@
 #include "views/series_graph.h"
 
 #define GRAPH_ROWS_MIN 3    /* the title, and two rows of the graph */
-#define NOW_COLUMNS 12 /* "  now 0.5 s " */
+#define NOW_COLUMNS    12   /* "  now 0.5 s " */
 #define NOTABLE_MS     1000 /* shorter delays do not reorder the graphs */
 
 int lag_graphs_fitting(int height)
@@ -16,7 +16,7 @@ int lag_graphs_fitting(int height)
 }
 
 static void draw_replica(const struct pane *p, const struct view_context *c, const struct node *n,
-			 const struct time_axis *axis, bool is_last)
+			 const struct time_axis *axis, bool shows_axis, bool is_beside)
 {
 	char text[UNITS_BYTES];
 	struct lag lag;
@@ -24,18 +24,18 @@ static void draw_replica(const struct pane *p, const struct view_context *c, con
 	lag_shown(c->model, n, c->now_ms, &lag);
 	const struct lag_cells cells = lag_cells_of(c, n, &lag);
 	const struct series_graph graph = {axis,     n->series,   SERIES_DELAY,
-					   c->graph, cells.stale, is_last};
-	bool is_one_row = p->height - is_last == 1; /* the graph then stands beside its title */
-	int top = is_one_row ? 0 : 1, left = is_one_row ? p->width * 3 / 4 : 0;
+					   c->graph, cells.stale, shows_axis};
+	int top = is_beside ? 0 : 1, left = is_beside ? p->width * 3 / 4 : 0;
 	const struct pane plot = pane_sub(p, top, left, p->height - top, p->width - left);
 	double peak = (double)series_graph_draw(&plot, 0, plot.height, &graph);
-	int x = addr_draw(p, 0, 0, is_one_row ? left - NOW_COLUMNS : p->width * 3 / 5, STYLE_STRONG, node_short_name(c->model, n));
+	int x = addr_draw(p, 0, 0, is_beside ? left - NOW_COLUMNS : p->width * 3 / 5, STYLE_STRONG,
+			  node_short_name(c->model, n));
 
 	if (lag.delay_ms != FACT_UNKNOWN && !lag.syncing)
 		x = pane_textf(p, 0, x + 2, -1,
 			       lag.delay_ms >= LAG_WARNING_MS ? STYLE_WARNING : STYLE_TEXT,
 			       "now %-6s", lag_delay_text(&cells, text));
-	if (!is_one_row && peak * 1000 >= NOTABLE_MS && peak * 1000 > (double)lag.delay_ms)
+	if (!is_beside && peak * 1000 >= NOTABLE_MS && peak * 1000 > (double)lag.delay_ms)
 		pane_textf(p, 0, x + 2, -1, STYLE_DIM, "peak %s",
 			   series_value_text(UNIT_SECONDS, peak, text));
 }
@@ -45,22 +45,25 @@ void lag_graphs_draw(const struct pane *p, const struct view_context *c, const u
 {
 	const struct node *nodes[LAG_GRAPHS_MAX];
 	struct time_axis axis = {0};
-	int room = p->height - 1, found = 0;
+	int found = 0;
 
 	for (int i = 0; i < count; i++) {
 		nodes[found] = model_node(c->model, node_ids[i]);
 		if (nodes[found])
 			time_axis_include(&axis, c, nodes[found++]);
 	}
-	if (found > 0 && room < 2 * found)
-		room = found; /* one row each, so that they share the time axis */
+	/* Without two rows for each replica, the graphs stand beside their titles. */
+	bool is_beside = p->height < 2 * found;
+	bool has_axis = p->height > (is_beside ? found : 2 * found);
+	int room = is_beside ? found : p->height - has_axis;
+
 	for (int i = 0; i < found; i++) {
-		bool is_last = i == found - 1;
+		bool shows_axis = has_axis && i == found - 1;
 		int top = i * room / found;
 		struct pane block =
-		    pane_sub(p, top, 0, (i + 1) * room / found - top + is_last, p->width - 1);
+		    pane_sub(p, top, 0, (i + 1) * room / found - top + shows_axis, p->width - 1);
 
-		draw_replica(&block, c, nodes[i], &axis, is_last);
+		draw_replica(&block, c, nodes[i], &axis, shows_axis, is_beside);
 	}
 }
 
@@ -109,9 +112,9 @@ static void lag_pane_rebuild(struct view *v, const struct view_context *c)
 /* Smaller graphs are better than a missing replica, down to one row each. */
 static int lag_pane_fitting(int height, int total)
 {
-	if (total <= min_int(height - 1, LAG_GRAPHS_MAX))
+	if (total <= min_int(height, LAG_GRAPHS_MAX))
 		return total;
-	return lag_graphs_fitting(height);
+	return min_int(height / 2, LAG_GRAPHS_MAX);
 }
 
 static void lag_pane_draw(struct view *v, const struct view_context *c, const struct pane *p,

@@ -255,6 +255,51 @@ static void choose_faults(struct choice *c, const struct event *failover, int64_
 	}
 }
 
+/* True if redoubt had lost the server of e by the end of the failover. */
+static bool was_lost_in(const struct choice *c, const struct event *failover, const struct event *e,
+			size_t at)
+{
+	for (size_t back = 1; back <= at && back <= RECENT_MAX; back++) {
+		const struct event *before = event_log_at(c->log, at - back);
+
+		if (before->kind == EVENT_LINK_LOST && before->node_id == e->node_id)
+			return before->mono_ms - failover->mono_ms <= AFTERMATH_MS;
+	}
+	return e->node_id == failover->node_id;
+}
+
+/* The return of the servers that failed still belongs to the failover. */
+static bool starts_news(const struct choice *c, const struct event *failover, const struct event *e,
+			size_t at)
+{
+	if (e->mono_ms - failover->mono_ms > INCIDENT_MS || e->what == WHAT_CHANGE)
+		return true;
+	if (event_is_of_link(e) && e->n[LINK_SERVERS] > 0)
+		return true;
+	if (e->mono_ms - failover->mono_ms <= AFTERMATH_MS)
+		return false;
+	if (e->kind == EVENT_LINK_LOST) /* one connection of redoubt's own is no incident */
+		return false;
+	if (e->kind == EVENT_RESTARTED || reports_down(e))
+		return !was_lost_in(c, failover, e, at);
+	return e->kind == EVENT_NO_CONTACT;
+}
+
+/* The events of a later incident displace the failover, even when that incident is over. */
+static void choose_news(struct choice *c, const struct event *failover)
+{
+	const struct event *later[RECENT_MAX], *e;
+	size_t at = event_log_count(c->log), count = 0, news = 0;
+
+	while (failover && count < RECENT_MAX && (e = previous(c, &at)) && e != failover) {
+		later[count++] = e;
+		if (starts_news(c, failover, e, at))
+			news = count;
+	}
+	for (size_t i = 0; i < news; i++)
+		choose(c, later[i]);
+}
+
 static int by_seq(const void *left, const void *right)
 {
 	const uint64_t *a = left, *b = right;
@@ -281,6 +326,7 @@ void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64
 	size_t count = find_milestones(&c, milestones);
 
 	choose_faults(&c, milestones[0], now_ms);
+	choose_news(&c, milestones[0]);
 	choose_milestones(&c, milestones, count);
 	for (size_t at = event_log_count(c.log);
 	     out->count < c.rows / 2 && (e = previous(&c, &at));)

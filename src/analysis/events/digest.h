@@ -13,7 +13,8 @@ struct digest {
 
 /*
  * Fills `rows` rows in this order: data loss after seen_ms, faults that began after the last
- * failover and still last, the milestones of that failover, critical events after seen_ms, and the newest other events.
+ * failover and still last, the events of later incidents, the milestones of that failover,
+ * critical events after seen_ms, and the newest other events.
  * redoubt's own bookkeeping is left out.
  */
 void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64_t seen_ms,

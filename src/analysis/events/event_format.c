@@ -299,6 +299,28 @@ void event_describe(const struct model *m, const struct event *e,
 		text_append(out, EVENT_DESCRIPTION_BYTES, ", and %u more", e->servers - 1);
 }
 
+bool event_describe_summary(const struct event *e, char out[static EVENT_DESCRIPTION_BYTES])
+{
+	if (e->kind == EVENT_ACTION && e->n[CHECK_RESULT_BYTES] > 0) {
+		const char *result = skip_bytes(e->detail, e->n[CHECK_RESULT_AT]);
+		int len = (int)(skip_bytes(result, e->n[CHECK_RESULT_BYTES]) - result);
+
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %.*s", e->subject, len, result);
+		return true;
+	}
+	if (!event_is_of_link(e) || e->n[LINK_SERVERS] <= 0 || e->n[LINK_IS_MINOR])
+		return false;
+	if (e->kind == EVENT_LINK_LOST)
+		text_format(out, EVENT_DESCRIPTION_BYTES,
+			    "redoubt lost its connections to %lld servers; the last was %s",
+			    (long long)e->n[LINK_SERVERS], e->addr);
+	else
+		text_format(out, EVENT_DESCRIPTION_BYTES,
+			    "redoubt reaches %lld servers again; the last was %s",
+			    (long long)e->n[LINK_SERVERS], e->addr);
+	return true;
+}
+
 bool event_describe_subject(const struct model *m, const struct event *e,
 			    char out[static EVENT_DESCRIPTION_BYTES])
 {

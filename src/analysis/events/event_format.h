@@ -21,5 +21,8 @@ bool event_describe_subject(const struct model *m, const struct event *e,
 /* The same for an event that is over, if its usual sentence would claim that it lasts. */
 bool event_describe_past(const struct model *m, const struct event *e,
 			 char out[static EVENT_DESCRIPTION_BYTES]);
+/* Describes an event that stands for minor ones: the result of a check, or the connections to
+ * several servers. Returns false for any other. */
+bool event_describe_summary(const struct event *e, char out[static EVENT_DESCRIPTION_BYTES]);
 
 #endif

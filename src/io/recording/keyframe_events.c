@@ -153,8 +153,10 @@ static void take(struct event_log *log, struct event_changes *c)
 		log->last_seq = c->last_seq;
 	if (log->generation < c->generation)
 		log->generation = c->generation;
-	for (size_t i = 0; i < log->count; i++)
+	for (size_t i = 0; i < log->count; i++) {
 		event_pair_brief(log, i);
+		event_summarize_links(log, i);
+	}
 }
 
 bool event_log_restore(struct event_log *log, const char *data, size_t len)

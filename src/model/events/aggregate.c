@@ -66,6 +66,11 @@ void event_crowd_join(struct event_log *log, struct event *e, const struct event
 	struct buf others = BUF_INIT;
 
 	e->servers++;
+	if (event_is_of_link(e)) { /* it is minor only if all its parts are */
+		e->n[LINK_IS_MINOR] &= d->n[LINK_IS_MINOR];
+		if (e->n[LINK_SERVERS] > 0 && d->n[LINK_SERVERS] > 0)
+			e->n[LINK_SERVERS] = d->n[LINK_SERVERS];
+	}
 	e->last_ms = d->mono_ms;
 	e->generation = log->generation;
 	if (strlen(e->others) + strlen(d->addr) >= OTHERS_BYTES)

@@ -296,6 +296,7 @@ uint64_t event_log_add(struct event_log *log, const struct event_draft *draft)
 	e->generation = log->generation;
 	e->seq = ++log->last_seq;
 	event_pair_brief(log, log->count - 1);
+	event_summarize_links(log, log->count - 1);
 	return e->seq;
 }
 

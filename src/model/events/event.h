@@ -188,6 +188,15 @@ enum { EPOCH_NOW };                 /* +cluster-epoch */
 enum { BEFORE_IS_BOUND };           /* +before: 1 if its time is only a limit */
 enum { DETAIL_HAS_SUBJECT };        /* -problem: 1 if its detail names the server */
 enum { REFUSED_QUESTION };          /* +refused: enum question */
+/* +link-lost, -link-lost: 1 if it is not notable; the number of servers whose events it summarizes;
+ * 1 if it only concerns how redoubt first got access */
+enum { LINK_IS_MINOR, LINK_SERVERS, LINK_IS_SETUP };
+/* +action of a check: 1 if it has no result yet; the place of the result in the detail */
+enum { CHECK_IS_PENDING, CHECK_RESULT_AT, CHECK_RESULT_BYTES };
+
+/* The time that such a summary covers. Reconnections are spread by their backoff. */
+#define LINKS_LOST_WITHIN_MS 3000
+#define LINKS_BACK_WITHIN_MS 10000
 
 enum event_kind {
 #define X(id, name, origin, severity, window, help) id,
@@ -243,6 +252,7 @@ void event_read_quorum(const char *words, int64_t n[static EVENT_NUMBERS]);
 const char *severity_name(enum severity s);             /* info notice warning critical */
 /* One of those that tell the story: what is critical always, steps of another event not. */
 bool event_is_notable(const struct event *e);
+bool event_is_of_link(const struct event *e); /* +link-lost or -link-lost */
 /* One of redoubt's own, which it took from what nodes said: those are the sources. */
 bool event_is_by_nodes(const struct event *e);
 

@@ -24,6 +24,8 @@ void event_log_set_evidence(struct event_log *log, uint64_t seq, const char *evi
 struct event *event_log_room(struct event_log *log);
 /* Marks the event at index and the one that it ends, if that was a moment ago. */
 void event_pair_brief(struct event_log *log, size_t index);
+/* Marks the earlier +link-lost and -link-lost events that the one at index makes minor. */
+void event_summarize_links(struct event_log *log, size_t index);
 
 /* The event that counts what happens to many, if the draft belongs to it; else NULL, and whether it begins one. */
 struct event *event_crowd(struct event_log *log, const struct event_draft *d, bool *is_crowded);

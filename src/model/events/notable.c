@@ -2,6 +2,8 @@
  * Decides which events are notable. A failover causes about thirty events, and most are steps that
  * another event summarizes. A new kind is notable unless it is listed here.
  */
+#include <string.h>
+
 #include "model/events/event_ring.h"
 
 #define BRIEF_MS          1000
@@ -42,9 +44,58 @@ static const bool is_step[EVENT_KIND_COUNT] = {
     [EVENT_NODE_JOINED] = true,
 };
 
+bool event_is_of_link(const struct event *e)
+{
+	return e->kind == EVENT_LINK_LOST || e->kind == EVENT_LINK_BACK;
+}
+
 bool event_is_notable(const struct event *e)
 {
-	return e->severity == SEVERITY_CRITICAL || (!is_step[e->kind] && !e->brief);
+	if (e->severity == SEVERITY_CRITICAL)
+		return true;
+	if (event_is_of_link(e))
+		return !e->n[LINK_IS_MINOR] && (!e->brief || e->n[LINK_SERVERS] > 0);
+	if (e->kind == EVENT_ACTION)
+		return !e->n[CHECK_IS_PENDING];
+	return !is_step[e->kind];
+}
+
+static void mark_loss_before_setup(struct event_log *log, size_t index)
+{
+	const struct event *end = event_slot(log, index);
+
+	for (size_t back = 1; back <= index && back <= SEARCH_EVENTS_MAX; back++) {
+		struct event *e = event_slot(log, index - back);
+
+		if (e->kind == EVENT_LINK_LOST && e->servers <= 1 &&
+		    strcmp(e->addr, end->addr) == 0) {
+			e->n[LINK_IS_MINOR] = 1;
+			return;
+		}
+	}
+}
+
+void event_summarize_links(struct event_log *log, size_t index)
+{
+	const struct event *summary = event_slot(log, index);
+	int64_t within_ms =
+	    summary->kind == EVENT_LINK_LOST ? LINKS_LOST_WITHIN_MS : LINKS_BACK_WITHIN_MS;
+
+	if (summary->kind == EVENT_LINK_BACK && summary->n[LINK_IS_SETUP])
+		mark_loss_before_setup(log, index);
+	if (!event_is_of_link(summary) || summary->n[LINK_SERVERS] <= 0)
+		return;
+	for (size_t back = 1; back <= index && back <= SEARCH_EVENTS_MAX; back++) {
+		struct event *e = event_slot(log, index - back);
+
+		if (summary->mono_ms - e->mono_ms > within_ms)
+			return;
+		if (!event_is_of_link(e) || e->deployment_id != summary->deployment_id)
+			continue;
+		if (e->kind != summary->kind)
+			return;
+		e->n[LINK_IS_MINOR] = 1;
+	}
 }
 
 /*

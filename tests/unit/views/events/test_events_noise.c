@@ -1,0 +1,144 @@
+/* Which events get a row on the screen. The log itself keeps all of them. */
+#include "config.h"
+
+#include "tests/unit/helpers/worlds.h"
+
+static const int ports[] = {21001, 21002, 21003, 26001, 26002, 26003};
+#define SERVERS (sizeof(ports) / sizeof(ports[0]))
+
+static int count_in(struct view_context c, int height, const char *word)
+{
+	struct view *v = view_new(&events_view);
+	char *text = draw_view(v, &c, height, 80, false);
+	int count = 0;
+
+	for (const char *at = text; (at = strstr(at, word)); at++)
+		count++;
+	free(text);
+	view_free(v);
+	return count;
+}
+
+static int on_screen(const struct world *w, const char *word)
+{
+	struct view_context c = context(w);
+
+	c.dashboard = false;
+	return count_in(c, 40, word);
+}
+
+static int on_dashboard(const struct world *w, const char *word)
+{
+	struct view_context c = context(w);
+
+	c.dashboard = true;
+	return count_in(c, 6, word);
+}
+
+static void only_the_first_login_is_minor(void **state)
+{
+	struct world w = world_new();
+	uint32_t id = target(&w, 21001);
+
+	(void)state;
+	link_state(&w, id, LINK_AUTH_ERROR, "NOAUTH");
+	assert_int_equal(on_screen(&w, "link-lost"), 0);
+	tick(&w, 5000);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 0, "");
+	assert_int_equal(on_screen(&w, "link-lost"), 0);
+	assert_int_equal(on_screen(&w, "outage"), 0);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 1);
+	assert_int_equal(events_of(&w, EVENT_LINK_BACK), 1);
+	link_state(&w, id, LINK_AUTH_ERROR, "WRONGPASS");
+	assert_int_equal(on_screen(&w, "+link-lost"), 1);
+	world_end(&w);
+}
+
+static void failed_tunnel_has_one_row(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	for (size_t i = 0; i < SERVERS; i++) {
+		assert_int_equal(on_screen(&w, "+link-lost"), i);
+		link_lost(&w, ports[i]);
+	}
+	assert_int_equal(on_screen(&w, "+link-lost"), 1);
+	assert_int_equal(on_dashboard(&w, "connections to 6 servers"), 1);
+	tick(&w, 5000);
+	for (size_t i = 0; i < SERVERS; i++)
+		link_up(&w, ports[i]);
+	assert_int_equal(on_screen(&w, "-link-lost"), 1);
+	assert_int_equal(on_screen(&w, "reaches 6 servers again"), 1);
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), SERVERS);
+	assert_int_equal(events_of(&w, EVENT_LINK_BACK), SERVERS);
+	world_end(&w);
+}
+
+static void quorum_check_has_one_row_with_its_result(void **state)
+{
+	struct world w = sentinel_world();
+	struct action_facts a = {
+	    1, ACTION_SENT, "ckquorum", "mymaster", "SENTINEL CKQUORUM mymaster", "root", ""};
+	struct observation o = observe(&w, ASK_ACTION, id_at(&w, 26001));
+
+	(void)state;
+	o.u.action = &a;
+	apply(&w, &o);
+	a.stage = ACTION_VERIFIED;
+	a.outcome = "Quorum reached: 3 of 3 Sentinels can vote, 2 needed.";
+	apply(&w, &o);
+	assert_int_equal(on_screen(&w, "+action"), 1);
+	assert_int_equal(on_screen(&w, "mymaster: Quorum reached"), 1);
+	assert_int_equal(events_of(&w, EVENT_ACTION), 2);
+	world_end(&w);
+}
+
+static void later_incident_displaces_the_failover(void **state)
+{
+	const char *replica = "slave 127.0.0.1:21003 127.0.0.1 21003 @ mymaster 127.0.0.1 21002";
+	struct world w = sentinel_world();
+
+	(void)state;
+	message(&w, 26001, "+sdown", ABOUT_MASTER);
+	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	assert_int_equal(on_dashboard(&w, "+sdown"), 1);
+	w.now += 20000;
+	link_lost(&w, 21003);
+	w.now += 5000;
+	message(&w, 26001, "+sdown", replica);
+	w.now += 3000;
+	link_up(&w, 21003);
+	message(&w, 26001, "-sdown", replica);
+	assert_int_equal(on_dashboard(&w, "-sdown"), 1);
+	world_end(&w);
+}
+
+static void only_the_demo_suggests_a_kill(void **state)
+{
+	struct world w = sentinel_world();
+	struct view_context c = context(&w);
+
+	(void)state;
+	assert_int_equal(count_in(c, 6, "Demo: kill server"), 0);
+	c.is_demo = true;
+	assert_int_equal(count_in(c, 6, "Demo: kill server"), 1);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(only_the_first_login_is_minor),
+	    cmocka_unit_test(failed_tunnel_has_one_row),
+	    cmocka_unit_test(quorum_check_has_one_row_with_its_result),
+	    cmocka_unit_test(later_incident_displaces_the_failover),
+	    cmocka_unit_test(only_the_demo_suggests_a_kill),
+	};
+
+	setlocale(LC_ALL, "C.UTF-8");
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
