@@ -13,10 +13,10 @@ bench_timed_SOURCES = bench/timed.c
 bench_timed_LDADD =
 CLEANFILES += $(EXTRA_PROGRAMS)
 EXTRA_DIST += bench/distance bench/large.sh bench/load bench/logs.sh bench/network.sh bench/replay bench/run bench/scrape.sh bench/servers.sh bench/thin \
-	bench/changes.sh bench/watchers.py bench/watchers.sh
+	bench/changes.sh bench/replies.sh bench/watchers.py bench/watchers.sh
 
 .PHONY: bench bench-thin
-bench: redoubt $(BENCH_TOOLS) tests/sim/sim
+bench: redoubt $(BENCH_TOOLS) tests/sim/sim tests/tools/longrec
 	@REDOUBT=./redoubt BENCH_TOOLS=./bench $(srcdir)/bench/run
 bench-thin: redoubt bench/pty bench/thinlink
 	@REDOUBT=./redoubt BENCH_TOOLS=./bench $(srcdir)/bench/thin

@@ -63,7 +63,7 @@ void pane_spark(const struct pane *p, int y, int x, int columns, const double *v
 
 /* What a click means here: kept until the next frame, and what was named last counts. row, column:
  * within it, which is `columns` wide. Nothing is kept where there is no mouse. */
-enum hot_kind { HOT_NONE, HOT_TAB, HOT_LIST, HOT_TITLE, HOT_TIMELINE, HOT_KEY, HOT_MENU };
+enum hot_kind { HOT_NONE, HOT_TAB, HOT_LIST, HOT_TITLE, HOT_TIMELINE, HOT_KEY, HOT_MENU, HOT_REPLY_TAB };
 struct hot { enum hot_kind kind; uintptr_t id; int part, row, column, columns; };
 void pane_hot(const struct pane *p, enum hot_kind kind, uintptr_t id);
 /* One of several places with the same id. */

@@ -134,7 +134,7 @@ static int check_needed(const struct keymap *m, enum command command, struct buf
 }
 
 /* Since the first release. */
-static const enum command newer[] = {CMD_ALL_EVENTS, CMD_PICTURE, CMD_BY, CMD_PROBLEMS, CMD_COPY};
+static const enum command newer[] = {CMD_ALL_EVENTS, CMD_PICTURE, CMD_BY, CMD_PROBLEMS, CMD_COPY, CMD_INFO};
 
 static bool file_has(const struct keymap *m, uint32_t key)
 {

@@ -57,6 +57,7 @@ const struct key_binding key_bindings[] = {
     {{'0'}, CMD_SCREEN_0, "fleet", NULL, "fleet: all deployments", "Screens", BOTH},
     {{'L'}, CMD_SCREEN_LOAD, "load", NULL, "load: slow log and clients", "Screens", BOTH},
     {{'!'}, CMD_PROBLEMS, "problems", "problems", "incident and recovery plan", "Screens", BOTH},
+    {{'i'}, CMD_INFO, "info", "info", "raw replies, such as INFO", "Screens", BOTH},
     {{'['}, CMD_PREV_DEPLOYMENT, "previous-deployment", NULL, "previous deployment", "Screens", BOTH},
     {{']'}, CMD_NEXT_DEPLOYMENT, "next-deployment", "deployment", "next deployment", "Screens", BOTH},
 

@@ -182,6 +182,8 @@ const char *nodes_view_enter(const struct view *v);
 const char *topology_view_enter(const struct view *v);
 /* Returns the selected step of the recovery plan, valid until the next rebuild; or NULL. */
 const struct plan_step *problems_view_step(const struct view *v);
+/* Returns the problem of the selected row, or else the leading one. */
+const struct problem *problems_view_problem(const struct view *v);
 /* Returns the footer's label for Enter on the Problems screen. */
 const char *problems_view_enter(const struct view *v, const struct view_context *c);
 /* False if all servers share one host, so that the map has nothing to compare. */

@@ -199,6 +199,10 @@ libanalysis_a_SOURCES += \
 	src/analysis/reach/partial_view.c src/analysis/reach/partial_view.h
 
 libanalysis_a_SOURCES += \
+	src/analysis/replies/evidence.c src/analysis/replies/evidence.h \
+	src/analysis/replies/reply_sources.c src/analysis/replies/reply_sources.h
+
+libanalysis_a_SOURCES += \
 	src/analysis/replication/agreement_set.c src/analysis/replication/agreement_set.h \
 	src/analysis/replication/data_loss.c src/analysis/replication/data_loss.h \
 	src/analysis/replication/loss_detection.c \

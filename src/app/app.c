@@ -14,6 +14,8 @@
 #include "io/recording/local_entry.h"
 #include "io/recording/recorder.h"
 #include "app/recording/replay.h"
+#include "app/replies/last_replies.h"
+#include "app/replies/reply_feed.h"
 #include "app/switchover/journal_scan.h"
 
 #define POLL_LAG_STEP_MS 250
@@ -119,6 +121,10 @@ unsigned app_observe(struct app *app, const struct observation *obs)
 	if (app->recorder != NULL)
 		recorder_add(app->recorder, app->model, obs);
 	history_store_add(app->history, app->model, obs);
+	if (app->last_replies != NULL)
+		last_replies_add(app->last_replies, app->model, obs);
+	if (app->reply_feed != NULL)
+		reply_feed_observe(app->reply_feed, app, obs);
 	unsigned topics = model_apply(app->model, obs);
 	app->pending |= topics;
 	/* Here and not once a turn: what a line says must depend on what came, not on when we slept. */

@@ -105,6 +105,10 @@ libapp_a_SOURCES += \
 	src/app/recording/replay.c src/app/recording/replay.h
 
 libapp_a_SOURCES += \
+	src/app/replies/last_replies.c src/app/replies/last_replies.h \
+	src/app/replies/reply_feed.c src/app/replies/reply_feed.h
+
+libapp_a_SOURCES += \
 	src/app/switchover/guard.c src/app/switchover/guard.h \
 	src/app/switchover/guard_main.c \
 	src/app/switchover/guard_protocol.c src/app/switchover/guard_protocol.h \

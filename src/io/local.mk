@@ -51,6 +51,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_poll.c \
 	src/io/poll/watch_private.h \
 	src/io/poll/watch_rdb_file.c \
+	src/io/poll/watch_replies.c \
 	src/io/poll/watch_sentinel_masters.c \
 	src/io/poll/watch_settings.c \
 	src/io/poll/watch_slots.c \
@@ -89,6 +90,7 @@ libio_a_SOURCES += \
 	src/io/recording/recording_delta.c src/io/recording/recording_delta.h \
 	src/io/recording/recording_entry.c src/io/recording/recording_entry.h \
 	src/io/recording/recording_writer.c src/io/recording/recording_writer.h \
+	src/io/recording/reply_search.c src/io/recording/reply_search.h \
 	src/io/recording/reply_cache.c src/io/recording/reply_cache.h
 
 libio_a_SOURCES += \
@@ -110,6 +112,7 @@ libio_a_SOURCES += \
 	src/io/redis/migrations.c src/io/redis/migrations.h \
 	src/io/redis/parse.c src/io/redis/parse.h \
 	src/io/redis/reply.c src/io/redis/reply.h \
+	src/io/redis/reply_text.c src/io/redis/reply_text.h \
 	src/io/redis/resp.c src/io/redis/resp.h \
 	src/io/redis/sentinel.c src/io/redis/sentinel.h \
 	src/io/redis/settings.c src/io/redis/settings.h \

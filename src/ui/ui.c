@@ -12,6 +12,7 @@
 #include "io/recording/recorder.h"
 #include "io/recording/keyframe.h"
 #include "analysis/status_line/discovery.h"
+#include "views/replies/replies.h"
 #include "views/roll/roll.h"
 
 #define FRAME_MS         33   /* at most 30 frames a second */
@@ -301,6 +302,8 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 		footer_help_draw(p, c, ui->help.topic);
 	else if (ui->current == SCREEN_ROLL)
 		roll_footer_draw(v, c, p);
+	else if (ui->current == SCREEN_REPLIES)
+		replies_footer_draw(v, c, p);
 	else
 		footer_draw(p, c, v);
 }
@@ -329,6 +332,7 @@ static void draw_screen(struct ui *ui)
 	c.status = &ui->status;
 	c.shows_plan = ui->current == ui_screen_of(CMD_PROBLEMS);
 	ui_theme_follow(ui);
+	ui_replies_update(ui);
 	struct pane whole = pane_whole(ui->screen);
 	pane_fill(&whole, STYLE_TEXT);
 	size_t active, tab_count = ui_tabs(ui, tabs, &active);
@@ -539,6 +543,7 @@ void ui_tick(struct ui *ui)
 	ui_load_tick(ui);
 	ui_password_tick(ui);
 	ui_replay_tick(ui);
+	ui_replies_update(ui);
 	app_demo_tick(ui->app);
 	end_discovery(ui, now_ms);
 	if (now_ms - ui->attention_ms >= ATTENTION_LATE_MS)

@@ -220,6 +220,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_THEME] = pick_theme,
 	[CMD_WRITE] = write_report,
 	[CMD_COPY] = ui_copy,
+	[CMD_INFO] = ui_replies_open_selected,
 	[CMD_PICTURE] = save_picture,
 	[CMD_ACTIONS] = open_action,
 	[CMD_FAILOVER] = open_action,
@@ -245,14 +246,14 @@ static void program_command(struct ui *ui, enum command cmd)
 static bool acts_on_selection(enum command cmd)
 {
 	return cmd == CMD_ENTER || cmd == CMD_ACTIONS || cmd == CMD_FAILOVER || cmd == CMD_CKQUORUM ||
-	       cmd == CMD_ACK || cmd == CMD_WRITE || cmd == CMD_LINE;
+	       cmd == CMD_ACK || cmd == CMD_WRITE || cmd == CMD_LINE || cmd == CMD_INFO;
 }
 
 void ui_command(struct ui *ui, enum command cmd)
 {
 	struct view *v = ui_focused_view(ui);
 	struct view_context c = ui_context(ui);
-	if (cmd == CMD_NONE)
+	if (cmd == CMD_NONE || ui_replies_command(ui, cmd))
 		return;
 	/* Keys may be ahead of the frames. */
 	if (cmd == CMD_ENTER || (cmd == CMD_COPY && v->list.count == 0))

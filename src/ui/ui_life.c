@@ -173,6 +173,7 @@ struct ui *ui_open(struct app *app, struct buf *err)
 		return NULL;
 	}
 	ui_screens_open(ui);
+	ui_replies_init(ui);
 	ui->replay = ui_replay_open(ui);
 	ui_all_stale(ui);
 	ui->dirty = true;
@@ -205,6 +206,7 @@ void ui_close(struct ui *ui)
 	ui_menu_close(ui);
 	ui_theme_close(ui);
 	attention_done(&ui->attention);
+	ui_replies_free(ui);
 	ui_screens_close(ui);
 	line_done(&ui->line);
 	free(ui->drain);
@@ -243,6 +245,7 @@ bool ui_dump(struct ui *ui, struct buf *out, struct buf *err)
 	for (size_t i = 0; i < count && !ui->app->quitting; i++) {
 		ui_key(ui, keys[i]);
 		await_replies(ui);
+		ui_replies_await(ui);
 		headless_frame(ui);
 	}
 	headless_frame(ui);

@@ -102,7 +102,7 @@ static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const
 	return found;
 }
 
-static bool run_node(struct ui *ui, const char *argument, struct buf *err)
+static const struct node *node_named(struct ui *ui, const char *argument, struct buf *err)
 {
 	const struct deployment *d;
 	size_t count, cursor = 0;
@@ -112,8 +112,16 @@ static bool run_node(struct ui *ui, const char *argument, struct buf *err)
 		n = find_node(ui, d->id, argument, &count);
 	if (count != 1) {
 		buf_addf(err, count == 0 ? "there is no %s" : "%s could be more than one", argument);
-		return false;
+		return NULL;
 	}
+	return n;
+}
+
+static bool run_node(struct ui *ui, const char *argument, struct buf *err)
+{
+	const struct node *n = node_named(ui, argument, err);
+	if (n == NULL)
+		return false;
 	if (n->deployment_id != ui->deployment_id)
 		ui_show_deployment(ui, n->deployment_id);
 	ui_open_node(ui, n->id);
@@ -124,6 +132,29 @@ static void complete_node(struct ui *ui, const char *typed, struct line_candidat
 {
 	FOR_EACH_NODE(n, ui_model(ui), ui->deployment_id)
 		line_candidates_add(out, node_short_name(ui_model(ui), n), typed, strlen(typed));
+}
+
+static const struct group *master_named(struct ui *ui, const char *name)
+{
+	const struct deployment *d = model_deployment(ui_model(ui), ui->deployment_id);
+	for (size_t i = 0; d != NULL && d->kind == KIND_SENTINEL && i < d->group_count; i++)
+		if (strcmp(d->groups[i]->name, name) == 0)
+			return d->groups[i];
+	return NULL;
+}
+
+static bool run_info(struct ui *ui, const char *argument, struct buf *err)
+{
+	if (argument[0] == '\0') {
+		ui_command(ui, CMD_INFO);
+		return true;
+	}
+	const struct group *g = master_named(ui, argument);
+	const struct node *n = g == NULL ? node_named(ui, argument, err) : NULL;
+	if (n == NULL && g == NULL)
+		return false;
+	ui_replies_open(ui, n, g);
+	return true;
 }
 
 /* --- the focused view -------------------------------------------------------------------------- */
@@ -337,6 +368,7 @@ static const struct line_command line_commands[] = {
 	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
 	{ "node", "NAME", "show a node, by its name or address", KEYS_ALWAYS, run_node, complete_node },
+	{ "info", "[SERVER]", "raw replies: INFO, SENTINEL, CLUSTER NODES", KEYS_ALWAYS, run_info, complete_node },
 	{ "slot", "KEY", "find a key, slot or shard in the slot map", KEYS_ALWAYS, run_slot, NULL },
 	{ "screen", "NAME", "go to a screen", KEYS_ALWAYS, run_screen, complete_screen },
 	{ "deployment", "NAME", "go to a deployment", KEYS_ALWAYS, run_deployment, complete_deployment },
@@ -441,6 +473,12 @@ static bool is_name(const char *word, const char *const *names, size_t count)
 	return false;
 }
 
+/* ":i" and ":in" abbreviated other commands before there was :info. */
+static bool yields_prefix(const char *name, const char *typed)
+{
+	return strcmp(name, "info") == 0 && (strcmp(typed, "i") == 0 || strcmp(typed, "in") == 0);
+}
+
 static const char *name_in_full(const char *word, const char *const *names, size_t count, struct buf *err)
 {
 	struct line_candidates begin = { .count = 0 };
@@ -448,7 +486,8 @@ static const char *name_in_full(const char *word, const char *const *names, size
 	if (is_name(word, names, count) || command_named(word) != NULL || b != NULL)
 		return word;
 	for (size_t i = 0; i < count; i++)
-		line_candidates_add(&begin, names[i], word, strlen(word));
+		if (!yields_prefix(names[i], word))
+			line_candidates_add(&begin, names[i], word, strlen(word));
 	if (strcmp(word, "repo") == 0) /* this abbreviation is older than :report */
 		return action_repoint.name;
 	if (begin.count == 1)
@@ -563,7 +602,8 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 	size_t count = all_names(ui, names);
 	for (size_t i = 0; i < count; i++) {
 		details[i] = detail_of(ui, names[i]);
-		line_candidates_add_command(out, names[i], &details[i], typed);
+		if (!yields_prefix(names[i], typed))
+			line_candidates_add_command(out, names[i], &details[i], typed);
 	}
 	for (size_t i = 0; i < count; i++)
 		line_candidates_search(out, names[i], &details[i], typed);

@@ -7,6 +7,7 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"
+#include "views/replies/replies.h"
 
 #define WHEEL_ROWS 3
 #define DOUBLE_MS  400
@@ -123,6 +124,8 @@ void ui_mouse(struct ui *ui, const struct mouse *mouse)
 		wheel(ui, &at, mouse->kind == MOUSE_WHEEL_UP);
 	else if (at.kind == HOT_TAB)
 		click_tab(ui, &at);
+	else if (at.kind == HOT_REPLY_TAB)
+		replies_view_choose(ui->views[SCREEN_REPLIES], (enum question)at.id);
 	else if (at.kind == HOT_TIMELINE)
 		ui_replay_click(ui, at.column, at.columns);
 	else if (at.kind == HOT_LIST)

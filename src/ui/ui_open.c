@@ -5,7 +5,7 @@
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
 
-static void push_location(struct ui *ui)
+void ui_push_location(struct ui *ui)
 {
 	if (ui->back_count == BACK_MAX)
 		memmove(ui->back, ui->back + 1, --ui->back_count * sizeof(ui->back[0]));
@@ -15,13 +15,18 @@ static void push_location(struct ui *ui)
 						       .node_id = ui->node_id};
 }
 
+bool ui_is_detail_screen(size_t screen)
+{
+	return screen == SCREEN_NODE || screen == SCREEN_REPLIES;
+}
+
 size_t ui_screen_below(const struct ui *ui)
 {
 	size_t screen = ui->current;
 
-	for (size_t i = ui->back_count; screen == SCREEN_NODE && i-- > 0;)
+	for (size_t i = ui->back_count; ui_is_detail_screen(screen) && i-- > 0;)
 		screen = ui->back[i].screen;
-	return screen == SCREEN_NODE ? SCREEN_DASHBOARD : screen;
+	return ui_is_detail_screen(screen) ? SCREEN_DASHBOARD : screen;
 }
 
 void ui_open_node(struct ui *ui, uint32_t node_id)
@@ -30,7 +35,7 @@ void ui_open_node(struct ui *ui, uint32_t node_id)
 
 	if (!n || !ui->views[SCREEN_NODE] || (ui->current == SCREEN_NODE && n->id == ui->node_id))
 		return;
-	push_location(ui);
+	ui_push_location(ui);
 	ui->deployment_id = n->deployment_id; /* the node may be in another deployment */
 	ui->node_id = n->id;
 	ui->selected_ms = app_now_ms(ui->app);
@@ -42,7 +47,7 @@ static void open_screen(struct ui *ui, uint32_t deployment_id, size_t screen)
 {
 	struct ui_place from;
 
-	push_location(ui);
+	ui_push_location(ui);
 	from = ui->back[ui->back_count - 1];
 	ui_show_deployment(ui, deployment_id);
 	ui_go_to(ui, screen);

@@ -17,6 +17,7 @@
 #include "ui/ui_history.h"
 #include "ui/ui_password.h"
 #include "ui/ui_replay.h"
+#include "ui/ui_replies.h"
 #include "views/view.h"
 
 /* Rows of the table of screens; the one of a key is found by ui_screen_of. */
@@ -28,6 +29,7 @@ enum {
 	SCREEN_ROLL,
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first if there are several hosts */
 	SCREEN_PROBLEMS,
+	SCREEN_REPLIES,
 	SCREEN_LOAD,
 	SCREEN_LOAD_PANES, /* the first of them */
 	SCREEN_COUNT = SCREEN_LOAD_PANES + LOAD_PANES
@@ -75,6 +77,7 @@ struct ui {
 	uint32_t node_id;         /* of the node's detail screen; 0: it is not open */
 	uint32_t dashboard_node;  /* whose details the dashboard shows */
 	struct ui_load load;
+	struct reply_feed *reply_feed;
 	struct ui_place back[BACK_MAX]; /* the last one is the next */
 	size_t back_count;
 	struct { int64_t at_ms; uintptr_t list; uint64_t row; } clicked; /* last; at_ms 0: none */
@@ -192,6 +195,9 @@ struct action_context ui_selection_context(struct ui *ui);
 void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *c);
 
 /* --- ui_open.c: what Enter opens, and the way back --- */
+void ui_push_location(struct ui *ui); /* Esc returns there */
+/* True for a screen about one server or group, which lies over the screen that opened it. */
+bool ui_is_detail_screen(size_t screen);
 void ui_open_node(struct ui *ui, uint32_t node_id);
 /* What the focused view wished for. */
 void ui_open_wished(struct ui *ui, unsigned effect);

@@ -1,6 +1,7 @@
 /* Which screens there are, which is shown, and what has the focus. Keys, tabs, the dashboard's panes
  * and the views themselves all come from the table: a screen is one line here. */
 #include "ui/ui_private.h"
+#include "views/replies/replies.h"
 #include "views/roll/roll.h"
 
 const struct ui_screen ui_screens[] = {
@@ -20,6 +21,7 @@ const struct ui_screen ui_screens[] = {
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
 	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
 	{ '\0', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
+	{ '\0', CMD_NONE, "Replies", "Replies", &replies_view, false }, /* SCREEN_REPLIES */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
 	{ '\0', CMD_NONE, "Causes", "", &load_causes_view, false },
@@ -220,7 +222,7 @@ void ui_show_deployment(struct ui *ui, uint32_t deployment_id)
 	size_t screen = ui_screen_below(ui);
 	ui->deployment_id = deployment_id;
 	ui->node_id = 0;
-	if (ui->current == SCREEN_NODE)
+	if (ui_is_detail_screen(ui->current))
 		ui_show(ui, screen);
 	ui->back_count = 0;
 	if (ui->views[ui->current] != NULL && !ui_view_applies(ui, ui->views[ui->current]))

@@ -47,7 +47,7 @@ void ui_selection_take_found(struct ui *ui, struct view *v)
 struct action_context ui_selection_context(struct ui *ui)
 {
 	struct action_context on = ui_action_context(ui);
-	bool has_own_subject = ui->current == SCREEN_NODE || ui->current == SCREEN_LOAD ||
+	bool has_own_subject = ui_is_detail_screen(ui->current) || ui->current == SCREEN_LOAD ||
 			       ui->current == SCREEN_ROLL || ui_focused_view(ui)->filter[0];
 	struct selection s;
 

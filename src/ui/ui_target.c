@@ -126,7 +126,7 @@ static bool has_selection(struct ui *ui)
 	const struct view *v = ui_focused_view(ui);
 	struct selection s;
 
-	if ((v->list.chosen && !v->list.held) || v->filter[0] || ui->current == SCREEN_NODE)
+	if ((v->list.chosen && !v->list.held) || v->filter[0] || ui_is_detail_screen(ui->current))
 		return true;
 	return v->ops != &fleet_view && ui_selection_get(ui, &s);
 }

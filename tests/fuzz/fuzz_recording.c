@@ -13,6 +13,7 @@
 #include "io/recording/keyframe.h"
 #include "io/recording/local_entry.h"
 #include "io/recording/player.h"
+#include "io/recording/reply_search.h"
 #include "io/recording/recording.h"
 #include "io/recording/recording_delta.h"
 
@@ -84,6 +85,21 @@ static void check_marks(const struct player *p)
 		FUZZ_ASSERT(player_mark_at(p, i - 1)->at_ms <= player_mark_at(p, i)->at_ms);
 }
 
+static void search_replies(const char *path, int64_t at_ms)
+{
+	struct reply_set set = { 0 };
+	struct reply_search *search;
+
+	for (uint16_t id = 1; id <= 3; id++)
+		reply_set_obtain(&set, &(struct endpoint){ id, "a" }, ASK_INFO, "")->node_id = id;
+	search = reply_search_new(&set, "", at_ms, 0);
+	reply_search_read(search, path, true);
+	reply_search_finish(search, &set);
+	FUZZ_CLEAN(set.trouble);
+	reply_search_free(search);
+	reply_set_clear(&set);
+}
+
 static void play(const char *path)
 {
 	struct buf err = BUF_INIT;
@@ -98,6 +114,7 @@ static void play(const char *path)
 		begin_ms = player_begin_ms(p);
 		end_ms = player_end_ms(p);
 		FUZZ_ASSERT(begin_ms <= end_ms);
+		search_replies(path, end_ms);
 		check_marks(p);
 		FUZZ_CLEAN_TEXT(player_version(p));
 		for (int64_t at = begin_ms; at <= end_ms && to.given < 2; at = at < end_ms ? end_ms : end_ms + 1) {

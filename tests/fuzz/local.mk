@@ -3,7 +3,7 @@ FUZZ_SOURCES = tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/fuzz_base.c tests/
 	tests/fuzz/fuzz_facts.c tests/fuzz/fuzz_facts.h tests/fuzz/fuzz_kept.c tests/fuzz/fuzz_model.c \
 	tests/fuzz/fuzz_model.h tests/fuzz/fuzz_model_check.c tests/fuzz/fuzz_model_cluster.c \
 	tests/fuzz/fuzz_model_sentinel.c tests/fuzz/fuzz_model_steps.c \
-	tests/fuzz/fuzz_inventory.c tests/fuzz/fuzz_journal.c tests/fuzz/fuzz_logs.c \
+	tests/fuzz/fuzz_inventory.c tests/fuzz/fuzz_journal.c tests/fuzz/fuzz_logs.c tests/fuzz/fuzz_replies.c \
 	tests/fuzz/fuzz_parsers.c tests/fuzz/fuzz_recording.c tests/fuzz/fuzz_reply.c tests/fuzz/fuzz_socks.c \
 	tests/fuzz/fuzz_roll.c tests/fuzz/fuzz_state.c tests/fuzz/fuzz_tui.c tests/fuzz/fuzz_typed.c \
 	tests/fuzz/fuzz_verdicts.c

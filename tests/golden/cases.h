@@ -16,6 +16,15 @@ struct golden_case {
 };
 
 static const struct golden_case golden_cases[] = {
+	/* --- the servers' replies --------------------------------------------------------------------- */
+	{ "replies-group-80", "sentinel-crash", "+failover-end", 1, 1500, 80, 24, COLOUR, "i/role|link_status|repl_offset<Enter>", 0 },
+	{ "replies-dead-120", "sentinel-crash", "+sdown", 1, 50, 120, 35, COLOUR, "ji/memory<Enter>", 0 },
+	{ "replies-problem-80", "sentinel-crash", "+failover-state-wait-promotion", 1, 300, 80, 24, COLOUR, "!i", 0 },
+	{ "replies-event-80", "sentinel-crash", "+failover-end", 1, 1500, 80, 24, COLOUR, "5/+odown<Enter>i", 0 },
+	{ "replies-nodes-80", "cluster-crash", "+node-fail", 1, 500, 80, 24, COLOUR, "i<Left>", 0 },
+	{ "replies-limited-80", "limited", NULL, 0, 5000, 80, 24, COLOUR, "i", 0 },
+	{ "replies-40-ascii", "sentinel-crash", NULL, 0, 3000, 40, 12, ASCII_MONO, "i<Tab><Tab><Tab>", 0 },
+
 	/* --- a Sentinel set loses its master: moment by moment --------------------------------------- */
 	{ "crash-before-80", "sentinel-crash", NULL, 0, 3000, 80, 24, COLOUR, "", 0 },
 	{ "crash-lost-80", "sentinel-crash", "+link-lost", 1, 1500, 80, 24, COLOUR, "", 0 },

@@ -36,6 +36,7 @@ void server_publish(struct server *s, const char *channel, const char *text);
 bool server_listen(struct server *s);
 /* All bytes that went to clients. */
 int64_t clients_sent(void);
+int64_t clients_commands(void); /* the number received */
 /* A closed server refuses connections; a paused server keeps them but does not reply. */
 void server_close(struct server *s);
 void server_pause(struct server *s, bool paused);

@@ -44,7 +44,12 @@ static void client_free(struct client *c)
 
 /* --- out --- */
 
-static int64_t sent;
+static int64_t sent, commands;
+
+int64_t clients_commands(void)
+{
+	return commands;
+}
 
 int64_t clients_sent(void)
 {
@@ -111,6 +116,7 @@ static void handle_command(struct client *c, const redisReply *r)
 	for (size_t i = 0; i < r->elements && i < 8; i++)
 		if (r->element[i]->type == REDIS_REPLY_STRING)
 			command.words[command.count++] = r->element[i]->str;
+	commands++;
 	if (command.count > 0)
 		answer_command(c, c->server, &command);
 }

@@ -5,7 +5,7 @@
  *   hang TARGET              the servers keep their connections, but do not reply
  *   back TARGET              the servers restart or resume
  *   move FIRST-LAST SHARD    migrates these slots, one at a time
- *   sent                     prints "sent N": the bytes of all replies so far
+ *   sent                     prints "sent N M": the bytes of all replies, and the number of commands
  *
  * TARGET: rack N, node N, node N-M, or master N (group N's current master). All count from 0. */
 #include "config.h"
@@ -109,7 +109,8 @@ static bool run_command(struct world *w, const char *line)
 		return true;
 	}
 	if (strcmp(verb, "sent") == 0 && words == 1) {
-		printf("sent %lld\n", (long long)clients_sent());
+		printf("sent %lld %lld\n", (long long)clients_sent(),
+		       (long long)clients_commands());
 		return fflush(stdout) == 0;
 	}
 	if (strcmp(verb, "move") == 0 && words == 3)

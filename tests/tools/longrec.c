@@ -2,6 +2,7 @@
  *
  *   longrec make SOURCE OUT HOURS   plays SOURCE again and again into the recorder, with a clock that goes
  *                                   on, until OUT is that long
+ *   longrec extend SOURCE OUT HOURS the same, but repeats only the last 30 s, and starts HOURS earlier
  *   longrec jump FILE COUNT         opens FILE and goes to COUNT places of it, the same ones each time;
  *                                   prints "open MS" and a line "jump MS" for each */
 #include "config.h"
@@ -16,11 +17,15 @@
 #include "io/recording/player.h"
 #include "io/recording/recorder.h"
 
+#define TAIL_MS 30000
+
 /* Where observations go: into a model, and on the way there into a recording. */
 struct target {
 	struct model *m;
 	struct recorder *recorder; /* NULL: only into the model */
 	int64_t shift_ms;          /* both clocks of what comes */
+	int64_t earlier_ms;        /* the wall clock alone */
+	int64_t from_ms;           /* earlier entries of the source are skipped */
 };
 
 static unsigned take_observation(const struct observation *obs, void *owner)
@@ -28,10 +33,12 @@ static unsigned take_observation(const struct observation *obs, void *owner)
 	struct target *t = owner;
 	struct observation later = *obs;
 
+	if (obs->recv_ms < t->from_ms)
+		return 0;
 	if (obs->sent_ms != 0)
 		later.sent_ms += t->shift_ms;
 	later.recv_ms += t->shift_ms;
-	later.wall_ms += t->shift_ms;
+	later.wall_ms += t->shift_ms - t->earlier_ms;
 	if (t->recorder)
 		recorder_add(t->recorder, t->m, &later);
 	return model_apply(t->m, &later);
@@ -41,6 +48,9 @@ static void take_tick(int64_t now_ms, int64_t wall_ms, void *owner)
 {
 	struct target *t = owner;
 
+	if (now_ms < t->from_ms)
+		return;
+	wall_ms -= t->earlier_ms;
 	if (t->recorder)
 		recorder_tick(t->recorder, t->m, now_ms + t->shift_ms, wall_ms + t->shift_ms);
 	model_tick(t->m, now_ms + t->shift_ms, wall_ms + t->shift_ms);
@@ -118,11 +128,11 @@ static bool play_once(struct player *p, struct target *t, int64_t until_ms)
 	return !recorder_trouble(t->recorder, words, sizeof(words)) || fail("recording", words) == 0;
 }
 
-static int make(const char *source, const char *out, double hours)
+static int make(const char *source, const char *out, double hours, bool repeats_tail)
 {
 	const struct recorder_config config = { .path = out, .version = "longrec", .operator_name = "" };
 	struct buf err = BUF_INIT;
-	struct target t = { .shift_ms = 0 };
+	struct target t = { .earlier_ms = repeats_tail ? (int64_t)(hours * 3600000.0) : 0 };
 	struct player *p = open_player(source);
 	bool ok = p != NULL;
 
@@ -133,8 +143,12 @@ static int make(const char *source, const char *out, double hours)
 	int64_t until_ms = ok ? player_begin_ms(p) + (int64_t)(hours * 3600000.0) : 0;
 	if (ok && length_ms < 1000)
 		ok = fail(source, "is too short") == 0;
-	for (; ok && player_begin_ms(p) + t.shift_ms < until_ms; t.shift_ms += length_ms + 200)
+	if (repeats_tail && length_ms > TAIL_MS)
+		length_ms = TAIL_MS;
+	for (; ok && player_begin_ms(p) + t.shift_ms < until_ms; t.shift_ms += length_ms + 200) {
 		ok = play_once(p, &t, until_ms);
+		t.from_ms = player_end_ms(p) - length_ms;
+	}
 	if (t.m)
 		recorder_flush(t.recorder, t.m);
 	recorder_close(t.recorder, 60000);
@@ -189,12 +203,12 @@ int main(int argc, char **argv)
 	double hours;
 	int64_t count;
 
-	if (argc == 5 && strcmp(argv[1], "make") == 0 &&
+	if (argc == 5 && (strcmp(argv[1], "make") == 0 || strcmp(argv[1], "extend") == 0) &&
 	    number_parse_double(argv[4], strlen(argv[4]), 0.001, 1000, &hours))
-		return make(argv[2], argv[3], hours);
+		return make(argv[2], argv[3], hours, strcmp(argv[1], "extend") == 0);
 	if (argc == 4 && strcmp(argv[1], "jump") == 0 &&
 	    number_parse(argv[3], strlen(argv[3]), 1, 100000, &count))
 		return jumps(argv[2], count);
-	fprintf(stderr, "usage: longrec make SOURCE OUT HOURS\n       longrec jump FILE COUNT\n");
+	fprintf(stderr, "usage: longrec make|extend SOURCE OUT HOURS\n       longrec jump FILE COUNT\n");
 	return 64;
 }

@@ -157,6 +157,7 @@ UNIT_TESTS += \
 	tests/unit/io/recording/test_entry_round_trip \
 	tests/unit/io/recording/test_local_entry \
 	tests/unit/io/recording/test_recording \
+	tests/unit/io/recording/test_reply_search \
 	tests/unit/io/recording/test_recording_file \
 	tests/unit/io/recording/test_recording_format \
 	tests/unit/io/redis/test_client_list_parse \
@@ -227,6 +228,7 @@ UNIT_TESTS += \
 	tests/unit/views/nodes/test_nodes \
 	tests/unit/views/nodes/test_nodes_folds \
 	tests/unit/views/replication/test_replication_view \
+	tests/unit/views/replies/test_replies_view \
 	tests/unit/views/slots/test_slots_view \
 	tests/unit/views/frame/test_timeline \
 	tests/unit/views/topology/test_map \

@@ -34,6 +34,9 @@ const struct legend_entry legend_entries[] = {
     {NULL, "┌─ ─┐", "+- -+", STYLE_BORDER_FOCUS, "the focused pane"},
     {NULL, "message", NULL, STYLE_NOTICE, "a notice, shown for a few seconds"},
 
+    {"Replies", "≠", "!", STYLE_STRONG, "the servers report different values"},
+    {NULL, "•", "o", STYLE_NOTICE, "changed since the previous reply"},
+
     {"Header badges", "READ-ONLY RO", NULL, STYLE_BADGE, "actions are disabled"},
     {NULL, "PROBE P", NULL, STYLE_BADGE, "redoubt writes a test key to each master"},
     {NULL, "REC", NULL, STYLE_BADGE, "--record is writing a file"},

@@ -339,14 +339,35 @@ static unsigned problems_act(struct view *v, const struct view_context *c, enum 
 	return EFFECT_REDRAW;
 }
 
-static void problems_selection(const struct view *v, struct selection *out)
+static const struct problem *selected_problem(const struct view *v)
 {
 	const struct problems_view *s = problems_of(v);
 	const struct plan_step *step = problems_view_step(v);
 	const struct problem *p = step ? &step->about : problem_at(s, v->list.selected);
 
-	out->group_id = (p ? p : &s->status.lead)->group_id;
-	out->node_id = (p ? p : &s->status.lead)->node_id;
+	return p ? p : &s->status.lead;
+}
+
+/* Most steps only name a server or a group. Its worst problem is then the reason for the step. */
+const struct problem *problems_view_problem(const struct view *v)
+{
+	const struct problems *found = &problems_of(v)->found;
+	const struct problem *selected = selected_problem(v);
+
+	for (size_t i = 0; selected->kind == PROBLEM_NONE && i < found->count; i++) {
+		const struct problem *p = &found->items[i];
+
+		if (selected->node_id != 0 ? p->node_id == selected->node_id
+					   : p->group_id == selected->group_id)
+			return p;
+	}
+	return selected;
+}
+
+static void problems_selection(const struct view *v, struct selection *out)
+{
+	out->group_id = selected_problem(v)->group_id;
+	out->node_id = selected_problem(v)->node_id;
 }
 
 /* Copies a problem, with full addresses. ui_step.c copies steps. */
@@ -367,7 +388,7 @@ const struct view_ops problems_view = {
     .title = "Problems",
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct problems_view),
-    .first_hints = {CMD_ENTER, CMD_COPY},
+    .first_hints = {CMD_ENTER, CMD_COPY, CMD_INFO},
     .takes = problems_takes,
     .done = problems_done,
     .rebuild = problems_rebuild,

@@ -55,6 +55,7 @@ static bool jump(struct app *app, int64_t at_ms, struct buf *err)
 		return false;
 	model_free(app->model);
 	app->model = m;
+	app->replay->jumps++;
 	app->pending = ~0u; /* nothing of what is on the screen holds any more */
 	return true;
 }

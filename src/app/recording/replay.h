@@ -17,6 +17,7 @@ struct replay {
 	int64_t now_ms;     /* the moment that is shown, on the clock of the recorded run */
 	bool playing;       /* time goes on */
 	double speed;
+	unsigned jumps;     /* how often a key frame has replaced the model */
 	int64_t played_us;  /* real clock at the last step of playing */
 	int write_error;    /* errno of the first line of --events that was not taken; 0 none */
 };

@@ -107,6 +107,8 @@ void watch_want_settings(struct watch *w, uint32_t deployment_id);
 void watch_call_link(struct watch *w, uint32_t node_id, const char *name);
 /* Asks a cluster node for CLUSTER NODES ahead of its turn; the answer counts even if it is unchanged. False: not sent. */
 bool watch_ask_list(struct watch *w, uint32_t node_id);
+/* Sends a command that the schedule has for this node now. master: its argument, or "". False: not sent. */
+bool watch_request_reply(struct watch *w, uint32_t node_id, enum question q, const char *master);
 /* How a node is reached, in words: address, plain or TLS, as which user. No secrets. False: it has no
  * link. */
 bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t size);

@@ -452,6 +452,14 @@ int64_t player_now_ms(const struct player *p)
 
 /* --- playing --------------------------------------------------------------------------------- */
 
+static bool read_entries(struct player *p, const struct chunk *c)
+{
+	if (c->head.new_stream)
+		entry_reader_restart(p->reader);
+	return read_payload(p, c) && unpacker_stream(p->unpacker, c->head.new_stream, p->payload.data, p->payload.len,
+						     c->head.raw_bytes, &p->entries);
+}
+
 /* The next chunk of entries into p->entries. False at the end. */
 static bool next_chunk(struct player *p)
 {
@@ -459,12 +467,7 @@ static bool next_chunk(struct player *p)
 		p->next++;
 	if (p->next >= p->count)
 		return false;
-	const struct chunk *c = &p->chunks[p->next];
-	if (c->head.new_stream)
-		entry_reader_restart(p->reader);
-	if (!read_payload(p, c) ||
-	    !unpacker_stream(p->unpacker, c->head.new_stream, p->payload.data, p->payload.len,
-			     c->head.raw_bytes, &p->entries)) {
+	if (!read_entries(p, &p->chunks[p->next])) {
 		end_at(p, p->next, END_DAMAGED);
 		return false;
 	}
@@ -676,4 +679,51 @@ bool player_can_advance(const struct player *p, int64_t at_ms)
 {
 	return at_ms >= p->now_ms &&
 	       p->chunks[p->states[state_at(p, at_ms)]].head.first_ms <= p->now_ms;
+}
+
+/* --- segments -------------------------------------------------------------------------------- */
+
+size_t player_segment_at(const struct player *p, int64_t at_ms)
+{
+	return state_at(p, at_ms);
+}
+
+int64_t player_segment_begin_ms(const struct player *p, size_t segment)
+{
+	return p->chunks[p->states[segment]].head.first_ms;
+}
+
+struct model *player_segment_model(struct player *p, size_t segment)
+{
+	struct buf err = BUF_INIT;
+	struct model *m = segment < p->state_count ? load_state(p, segment, 0, &err) : NULL;
+
+	buf_free(&err);
+	return m;
+}
+
+static bool scan_chunk(struct player *p, const struct chunk *c, const struct player_scanner *scanner)
+{
+	if (!read_entries(p, c))
+		return false;
+	for (p->at = p->entries.data; p->entries.len > 0 && p->at < entries_end(p);) {
+		if (!entry_get(p->reader, &p->at, entries_end(p), &p->entry))
+			return false;
+		if (p->entry.kind == ENTRY_OBSERVATION && !p->entry.is_skipped)
+			scanner->take(&p->entry, scanner->owner);
+	}
+	return true;
+}
+
+bool player_scan_segment(struct player *p, size_t segment, const struct player_scanner *scanner)
+{
+	size_t end = segment + 1 < p->state_count ? p->states[segment + 1] : p->count;
+	bool ok = true;
+
+	entry_reader_filter(p->reader, scanner->wants, scanner->owner);
+	for (size_t i = p->states[segment]; ok && i < end; i++)
+		if (p->chunks[i].head.type == CHUNK_ENTRIES)
+			ok = scan_chunk(p, &p->chunks[i], scanner);
+	entry_reader_filter(p->reader, NULL, NULL);
+	return ok;
 }

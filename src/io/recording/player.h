@@ -67,4 +67,19 @@ struct model *player_last_look(struct player *p, struct buf *err);
 /* True when advancing from here to at_ms needs no key frame: it is ahead and none lies between. */
 bool player_can_advance(const struct player *p, int64_t at_ms);
 
+/* A segment is a key frame with the entries up to the next one. They are numbered from 0. */
+size_t player_segment_at(const struct player *p, int64_t at_ms);
+int64_t player_segment_begin_ms(const struct player *p, size_t segment);
+/* Returns its key frame without events, owned by the caller. NULL: it is damaged, or there is no such segment. */
+struct model *player_segment_model(struct player *p, size_t segment);
+struct entry;
+struct player_scanner {
+	bool (*wants)(const struct observation *obs, void *owner); /* see entry_reader_filter */
+	void (*take)(const struct entry *e, void *owner);
+	void *owner;
+};
+/* Passes on the wanted observations without parsing them. False: the segment is damaged. Playing needs a player_seek
+ * afterwards. */
+bool player_scan_segment(struct player *p, size_t segment, const struct player_scanner *scanner);
+
 #endif

@@ -38,6 +38,7 @@ struct source {
 	uint32_t number;
 	uint32_t node_id;
 	enum question question;
+	bool is_skipped; /* by the reader's filter */
 	char *arg;       /* or NULL */
 	struct buf last; /* reply kept for the next one's delta; a writer's is packed: reply_cache.h */
 	size_t last_len; /* of that reply itself; 0: none */
@@ -368,6 +369,8 @@ bool entry_put_observation(struct entry_writer *w, const struct observation *obs
 struct entry_reader {
 	struct table table;
 	struct buf reply;
+	bool (*wants)(const struct observation *obs, void *owner);
+	void *owner;
 	/* what the last entry points to */
 	struct target_facts target;
 	struct link_facts link;
@@ -389,6 +392,12 @@ struct entry_reader *entry_reader_new(void)
 void entry_reader_restart(struct entry_reader *r)
 {
 	table_clear(&r->table);
+}
+
+void entry_reader_filter(struct entry_reader *r, bool (*wants)(const struct observation *obs, void *owner), void *owner)
+{
+	r->wants = wants;
+	r->owner = owner;
 }
 
 void entry_reader_free(struct entry_reader *r)
@@ -678,6 +687,8 @@ static bool get_reply(struct entry_reader *r, struct span *in, struct source *s,
 {
 	if (has_facts(s->question) || !string_get(&in->at, in->end, &e->raw, &e->raw_len))
 		return false;
+	if (s->is_skipped)
+		return true;
 	if (flags & IS_DELTA) {
 		buf_reset(&r->reply);
 		if (!line_delta_apply(buf_str(&s->last), s->last.len, e->raw, e->raw_len,
@@ -706,6 +717,9 @@ static bool get_observation(struct entry_reader *r, struct span *in, unsigned fl
 	obs->question = s->question;
 	obs->node_id = s->node_id;
 	obs->arg = s->arg;
+	if ((flags & NEW_SOURCE) && r->wants)
+		s->is_skipped = !r->wants(obs, r->owner);
+	e->is_skipped = s->is_skipped;
 	obs->recv_ms = e->now_ms;
 	obs->wall_ms = e->wall_ms;
 	obs->rtt_us = rtt_us < 0 ? -1 : (int32_t)rtt_us;

@@ -37,6 +37,7 @@ struct entry {
 	struct observation obs; /* of a reply all but what parse_reply fills in */
 	const char *raw;        /* RESP of the reply, or NULL; till the next entry */
 	size_t raw_len;
+	bool is_skipped;        /* by entry_reader_filter; raw is then invalid */
 };
 
 struct entry_reader;
@@ -44,6 +45,8 @@ struct entry_reader;
 struct entry_reader *entry_reader_new(void);
 void entry_reader_free(struct entry_reader *r);
 void entry_reader_restart(struct entry_reader *r);
+/* From the next stream on, replies are decoded only if `wants` accepts their node, question and arg. NULL: all are. */
+void entry_reader_filter(struct entry_reader *r, bool (*wants)(const struct observation *obs, void *owner), void *owner);
 /* The next entry from *at, which moves on. What it points to is valid until the next call. False:
  * damaged. */
 bool entry_get(struct entry_reader *r, const char **at, const char *end, struct entry *out);

@@ -138,11 +138,14 @@ static void newer_keys_yield(void **state)
 	char hint[KEYMAP_HINT_BYTES];
 	(void)state;
 	takes(&m, "failover", "e", 3);
+	takes(&m, "up", "i", 2);
 	keymap_yield(&m);
 	checked(&m, 0, "");
 	assert_int_equal(keymap_command(&m, 'e', false), CMD_FAILOVER);
 	assert_string_equal(keymap_hint(&m, CMD_ALL_EVENTS, hint), ":all-events");
 	assert_string_equal(keymap_hint(NULL, CMD_ALL_EVENTS, hint), "e");
+	assert_int_equal(keymap_command(&m, 'i', false), CMD_UP);
+	assert_string_equal(keymap_hint(&m, CMD_INFO, hint), ":info");
 	takes(&m, "all-events", "e", 4);
 	keymap_yield(&m);
 	checked(&m, 4, "all-events: e is a key of failover: give that another one");

@@ -36,7 +36,7 @@ static void test_header_and_footer(void **state)
 	assert_has(text, "3 sentinels");
 	assert_has(text, "Clients can write. 10.0.0.1 is master");
 	assert_has(text, "2 Topology");
-	assert_has(text, "f failover  c ckquorum  a actions  : commands");
+	assert_has(text, "f failover  c ckquorum  a actions  i info  : commands");
 	assert_has(text, "? help");
 	assert_has(text, "q quit");
 	free(text);

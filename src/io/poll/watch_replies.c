@@ -1,0 +1,44 @@
+/* Sends a command of the poll schedule ahead of its turn, for the Replies screen. */
+#include "io/poll/watch_private.h"
+
+#include <string.h>
+
+static bool request_list(struct entry *e, enum question q, const char *master)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
+
+	for (size_t i = 0; d && i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+
+		if (strcmp(g->name, master) == 0)
+			return group_view_of(m, g, n->id) && !group_name_was_cleaned(g) &&
+			       watch_ask(e, q, g);
+	}
+	return false;
+}
+
+bool watch_request_reply(struct watch *w, uint32_t node_id, enum question q, const char *master)
+{
+	struct entry *e = watch_find_up(w, node_id);
+
+	if (!e || e->state != LINK_UP)
+		return false;
+	switch (q) {
+	case ASK_INFO:
+		return watch_ask_once(e, q);
+	case ASK_CLUSTER_INFO:
+		return watch_entry_mode(e) == MODE_CLUSTER && watch_ask_once(e, q);
+	case ASK_CLUSTER_NODES:
+		return watch_ask_list(w, node_id);
+	case ASK_SENTINEL_MASTERS:
+		return watch_entry_mode(e) == MODE_SENTINEL && watch_ask_once(e, q);
+	case ASK_SENTINEL_REPLICAS:
+	case ASK_SENTINEL_SENTINELS:
+	case ASK_SENTINEL_CKQUORUM:
+		return request_list(e, q, master);
+	default:
+		return false;
+	}
+}
