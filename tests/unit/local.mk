@@ -218,10 +218,12 @@ UNIT_TESTS += \
 	tests/unit/ui/test_ui_line \
 	tests/unit/views/agreement/test_agreement_view \
 	tests/unit/views/dashboard/test_dashboard \
+	tests/unit/views/events/test_events_noise \
 	tests/unit/views/events/test_events_view \
 	tests/unit/views/failovers/test_failovers_view \
 	tests/unit/views/fleet/test_fleet \
 	tests/unit/views/frame/test_header \
+	tests/unit/views/test_filter \
 	tests/unit/views/test_keymap \
 	tests/unit/views/dialogs/test_menu_view \
 	tests/unit/views/test_mono \
