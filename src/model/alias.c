@@ -76,14 +76,24 @@ static int64_t heard_master_ms(const struct node *replica)
 	return age_s < 0 ? INT64_MIN : replica->info_at_ms - age_s * 1000;
 }
 
+/* A link that was cut is silent at both ends. A replica that has left gets data from elsewhere. */
+static bool fell_silent_at_both_ends(const struct node *replica)
+{
+	const struct info_facts *f = &replica->info;
+
+	return f->master_link_up == 1 && f->master_last_io_s >= SLACK_MS / 1000 &&
+	       f->master_last_io_s >= replica->lag_now_s - SLACK_MS / 1000;
+}
+
 /* A whole chain shares one replication id, but only the direct master lists the replica. */
 static struct node *listing_master(const struct model *m, const struct node *replica)
 {
 	struct node *master = node_get(m, replica->listed_by);
 
 	if (!master || master == replica || !node_answers(master) ||
-	    replica->lag_at_ms != master->info_at_ms ||
-	    replica->lag_at_ms <= replica->repointed_ms || replica->lag_now_s >= SLACK_MS / 1000)
+	    replica->lag_at_ms != master->info_at_ms || replica->lag_at_ms <= replica->repointed_ms)
+		return NULL;
+	if (replica->lag_now_s >= SLACK_MS / 1000 && !fell_silent_at_both_ends(replica))
 		return NULL;
 	/* A replica gets the id with its first snapshot. */
 	if (replica->info.master_link_up != 1)

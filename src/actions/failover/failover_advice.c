@@ -6,6 +6,7 @@
 #include "analysis/replication/self_replication.h"
 #include "analysis/status_line/headline.h"
 #include "analysis/reach/partial_view.h"
+#include "analysis/reach/cause.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
@@ -69,6 +70,17 @@ static bool has_warning(const struct sheet *sheet)
 	return false;
 }
 
+/* The candidate has passed the checks for these limits, or the dialog would be blocked. */
+static bool is_cured_by_switchover(const struct failover_situation *t)
+{
+	struct availability writes;
+
+	availability_of_writes_undated(t->m, t->g, &writes);
+	return writes.state == AVAILABILITY_REFUSED &&
+	       (writes.why == DENIED_MEMORY || writes.why == DENIED_DISK ||
+		writes.why == DENIED_FULL);
+}
+
 static void advise_with_master(const struct failover_situation *t, const struct headline *h,
 			       struct sheet_summary *s)
 {
@@ -105,8 +117,13 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 		       s->can_choose ? ". Or choose another replica" : "");
 	else if (!node_answers(t->master))
 		ADVISE(s, WARNING, "CHECK FIRST: only its peers report that the master is up");
+	else if (is_cured_by_switchover(t))
+		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
 	else if (h->health == HEALTH_CRITICAL)
 		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
+	else if (root_cause_in_network(t->m, t->d))
+		ADVISE(s, WARNING, "CHECK FIRST: servers that are cut off from the new master %s",
+		       t->d->cluster ? "may refuse their clients" : "cannot follow it");
 	else if (has_warning(&a->sheet))
 		ADVISE(s, WARNING, "CHECK FIRST: the master is up; read the warnings below");
 	else

@@ -120,7 +120,7 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 		return;
 	}
 	health_node(m, master, now_ms, &verdict);
-	if (!node_answers(master) || !failover_node_serves(m, master)) {
+	if (!node_answers(master) || !failover_node_serves(m, master) || failover_writes_fail(a, m)) {
 		sheet_detail_add(&a->sheet, verdict.health, "master", "%s  %s", endpoint_format(&master->addr, addr),
 				 verdict.text);
 		return;
@@ -185,7 +185,8 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d == NULL || d->id != a->on.deployment_id || failover_is_elsewhere(m, g, (char[SENTENCE_BYTES]){ 0 }))
 		return;
 	const struct node *old = model_node(m, a->old_master_id);
-	a->effect = (struct action_effect){ .master_is_reported = !failover_node_is_up(old) && failover_node_serves(m, old) };
+	a->effect = (struct action_effect){ .candidate_id = a->effect.candidate_id,
+					    .master_is_reported = !failover_node_is_up(old) && failover_node_serves(m, old) };
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	if (rescue)

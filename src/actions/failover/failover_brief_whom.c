@@ -244,7 +244,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
-	if (n->id != a->effect.candidate_id || !server_acts_as_master(model_node(m, a->old_master_id)))
+	if (n->id != a->effect.candidate_id || replica_is_cut_off(m, n) || !server_acts_as_master(model_node(m, a->old_master_id)))
 		hide_unless_critical(&a->sheet);
 }
 
@@ -312,11 +312,25 @@ static void say_versions(struct action *a, const struct model *m, const struct g
 		       s.count > 1 ? "them" : "it");
 }
 
+/* Among replicas of equal priority the Sentinel goes by offsets, which move while the master runs. */
+static bool may_still_be_chosen(const struct model *m, const struct forecast *f, uint32_t id)
+{
+	const struct forecast_replica *r = forecast_find(f, id);
+	return r != NULL && r->passed_over == 0 && r->priority == f->replicas[0].priority &&
+	       server_is_linked(model_node(m, id)) && !replica_is_cut_off(m, model_node(m, id));
+}
+
 /* Of equal replicas the summary names the one that the dashboard marks as the candidate. */
 static void expect_candidate(struct action *a, const struct model *m, const struct group *g,
 			     const struct forecast *f, const struct node *candidate, int64_t now_ms)
 {
 	struct forecast crash;
+	uint32_t shown_id = a->effect.candidate_id;
+	if (a->candidate_id == 0 && shown_id != 0 && model_node(m, shown_id) != candidate &&
+	    failover_can_demote(m, model_node(m, a->old_master_id)) && may_still_be_chosen(m, f, shown_id)) {
+		a->effect.is_tie = true;
+		return;
+	}
 	a->effect.candidate_id = candidate != NULL ? candidate->id : 0;
 	a->effect.is_tie = a->effect.master_is_reported && f->eligible > 1 && f->replicas[0].priority == f->replicas[1].priority;
 	if (candidate != NULL || g->view_count == 0 || f->eligible == 0)

@@ -112,7 +112,7 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 	/* Each phase may take failover-timeout; two follow one another. */
 	a->deadline_ms = timeout_ms > 0 ? 2 * timeout_ms + FAILOVER_GRACE_MS : 60000;
 	if (sentinel == NULL)
-		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree. Start one, or wait 30 s");
+		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree. Start one, or press ! for the plan");
 	a->target_ids[a->target_count++] = sentinel->id;
 	if (group_name_was_cleaned(g))
 		return action_block(a, "its name contains bytes that cannot be sent: use redis-cli");

@@ -118,6 +118,8 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 	if (t->is_graceful && t->master_serves && a->stall_allowance_ms > 0)
 		text_format(writes, sizeof(writes),
 			    "writes pause, for seconds if the master stalls");
+	else if (t->is_graceful && t->master_serves && root_cause_in_network(t->m, t->d))
+		text_format(writes, sizeof(writes), "writes pause, possibly for seconds");
 	else if (t->is_graceful && t->master_serves && a->effect.pause_ms > 0)
 		text_format(writes, sizeof(writes), "writes pause for about %.1f s",
 			    (double)a->effect.pause_ms / 1000.);

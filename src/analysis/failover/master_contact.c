@@ -5,9 +5,14 @@
 #include "model/clients/client_errors.h"
 #include "model/plan/answer.h"
 #include "model/clients/clients.h"
+#include "model/series.h"
+#include "model/load/load.h"
 
 #define STALL_REMEMBERED_MS 30000
-#define RECENT_DATA_S       3
+/* A lost packet delays a reply by at least TCP's retransmission timeout of 200 ms. A cell of
+ * the series averages two polls. */
+#define LATE_REPLY_MS 95
+#define RECENT_DATA_S 3
 /* The preflight's two, the queued demotion and the recovery. Each placeholder replica adds one. */
 #define SWITCHOVER_CONNECTIONS 4
 
@@ -22,6 +27,18 @@ static int64_t silence_at_replicas_s(const struct model *m, const struct node *m
 		    n->info.master_last_io_s >= 0 && n->info.master_last_io_s < shortest)
 			shortest = n->info.master_last_io_s;
 	return shortest;
+}
+
+/* Counts the recent polls whose reply took much longer than the fastest one. */
+static size_t count_late_replies(const struct model *m, const struct node *n)
+{
+	float latency_ms[STALL_REMEMBERED_MS / SERIES_STEP_MS];
+	size_t count = sizeof(latency_ms) / sizeof(latency_ms[0]), late = 0;
+
+	series_read(n->series, SERIES_LATENCY, model_now_ms(m), 0, 1, latency_ms, count);
+	for (size_t i = 0; i < count; i++)
+		late += latency_ms[i] >= (float)n->link.least_rtt_us / 1000 + LATE_REPLY_MS;
+	return late;
 }
 
 static bool has_just_resumed(const struct model *m, const struct node *n)
@@ -67,10 +84,22 @@ bool master_is_stalled(const struct model *m, const struct node *master)
 	       model_now_ms(m) - since_ms < MASTER_STALL_MAX_MS;
 }
 
+/* A restart or a refused login also ends with a resumption, but is no stall. */
+static bool has_just_stalled(const struct model *m, const struct node *n)
+{
+	const struct load_stop *stall = n->load ? &n->load->stall : NULL;
+
+	return has_just_resumed(m, n) &&
+	       (n->link.resumed_ms > n->returned_ms ||
+		(stall && stall->ms > 0 &&
+		 model_now_ms(m) - stall->from_ms - stall->ms < STALL_REMEMBERED_MS));
+}
+
 bool master_may_stall(const struct model *m, const struct node *master)
 {
-	return master_is_stalled(m, master) ||
-	       (server_acts_as_master(master) && has_just_resumed(m, master));
+	if (!server_acts_as_master(master))
+		return master_is_stalled(m, master);
+	return has_just_stalled(m, master) || count_late_replies(m, master) > 1;
 }
 
 bool master_runs_script(const struct node *master)

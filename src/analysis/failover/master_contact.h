@@ -11,7 +11,7 @@
 
 /* True if the master does not respond now, but its next reply can be expected. */
 bool master_is_stalled(const struct model *m, const struct node *master);
-/* True during a stall, and shortly after one. */
+/* True during a stall, shortly after one, and while replies are erratic, as with packet loss. */
 bool master_may_stall(const struct model *m, const struct node *master);
 /* True if it answers commands with BUSY. */
 bool master_runs_script(const struct node *master);

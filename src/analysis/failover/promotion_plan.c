@@ -129,7 +129,7 @@ static bool refuse_hanging(const struct node *master, int64_t now_ms, struct pro
 
 	out->hangs_ms = since_ms;
 	return refuse(out,
-		      "the master hangs for %s: wait, or stop it before you promote. Its replicas "
+		      "the master hangs for %s: stop it before you promote. Its replicas "
 		      "are still linked to it",
 		      units_age(now_ms - since_ms, age));
 }

@@ -483,14 +483,13 @@ static void follow_roles(struct app *app)
 		watch_follow_roles(app->watch, of, count);
 }
 
-/* A typed confirmation is cleared if the Sentinel would now promote another replica. */
+/* A typed confirmation is cleared if the replica that the dialog has shown can no longer be chosen. */
 static void watch_dialog(struct app *app, struct action *a)
 {
-	const struct action_effect shown = a->effect;
-	uint32_t id = a->id;
+	uint32_t id = a->id, shown_id = a->effect.candidate_id;
 	action_watch(a, app->model, clock_mono_ms());
-	bool has_other_candidate = a->sheet.state == SHEET_CONFIRM && shown.candidate_id != 0 && !shown.is_tie &&
-				   !a->effect.is_tie && a->effect.candidate_id != shown.candidate_id;
+	bool has_other_candidate = a->sheet.state == SHEET_CONFIRM && switchover_is_sentinel(a) && shown_id != 0 &&
+				   a->effect.candidate_id != 0 && a->effect.candidate_id != shown_id;
 	if ((a->id != id || has_other_candidate) && app->ui != NULL)
 		app->screen->sheet_changed(app->ui, a);
 	if (a->id != id || (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))

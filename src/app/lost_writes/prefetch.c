@@ -532,6 +532,8 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 				   failover_phase_is_running(&g->failover, now_ms)
 				       ? "a failover is running"
 				       : "it is flagged as down");
+		if (write_store_expects_force(app->write_store, w->group_id))
+			read_until(w, now_ms + AFTER_FAILOVER_MS, "an operator has chosen FORCE");
 		if (sum.has_promoted)
 			read_until(w, now_ms + AFTER_FAILOVER_MS, "a replica was promoted");
 		has_stalled = sum.all_cut_off || (sum.all_silent && !voters_answer(app->model, g));

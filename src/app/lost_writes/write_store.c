@@ -65,6 +65,20 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 	return false;
 }
 
+bool write_store_expects_force(const struct write_store *k, uint32_t group_id)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *a = k->app->actions[i].action;
+
+		if (a && switchover_is_direct(a) && a->mode == FAILOVER_FORCE &&
+		    a->on.group_id == group_id &&
+		    (a->sheet.state == SHEET_CONFIRM || a->sheet.state == SHEET_SENT) &&
+		    a->new_master_id == 0)
+			return true;
+	}
+	return false;
+}
+
 /* --- write sets ------------------------------------------------------------------------------- */
 
 struct write_set *write_store_by_divergence(const struct write_store *k, int64_t id)

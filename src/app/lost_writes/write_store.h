@@ -28,6 +28,8 @@ const struct tail_reader *write_store_reader(const struct write_store *k);
 bool write_store_is_reading(const struct write_store *k, const char *replid);
 /* True while this redoubt performs a graceful switchover of the group, which loses no writes. */
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id);
+/* True while a dialog is about to demote the master first. Its stream cannot be requested afterwards. */
+bool write_store_expects_force(const struct write_store *k, uint32_t group_id);
 
 /* Returns the number of write sets in the store. write_store_at indexes them, oldest first. */
 size_t write_store_count(const struct write_store *k);

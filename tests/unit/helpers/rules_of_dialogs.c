@@ -73,7 +73,8 @@ static void dialogs_agree(const struct moment *m)
 	headline_of(m->model, deployment, &d.verdict, m->now_ms, false, &d.line);
 	for (size_t i = 0; i < deployment->group_count; i++) {
 		const struct action_context on = {.deployment_id = deployment->id,
-						  .group_id = deployment->groups[i]->id};
+						  .group_id = deployment->groups[i]->id,
+						  .is_attended = true};
 		struct action *a = action_open(&action_failover, &on, m->model, NULL, m->now_ms);
 		size_t mode = 0;
 

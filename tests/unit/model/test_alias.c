@@ -63,6 +63,17 @@ static void replication_id_alone_is_no_match(void **state)
 	}
 }
 
+static void link_that_is_silent_at_both_ends_is_a_match(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	poll_by_name(&w, 21001, "slave0:ip=127.0.0.1,port=21003,state=online,offset=5000,lag=9\r\n",
+		     INFO_LINKED "master_last_io_seconds_ago:9\r\n");
+	assert_int_equal(named(&w)->id, id_at(&w, 21001));
+	world_end(&w);
+}
+
 static void former_master_of_a_repointed_replica_stays_apart(void **state)
 {
 	struct world w = sentinel_world();
@@ -315,6 +326,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(name_is_the_master_that_lists_the_replica),
 	    cmocka_unit_test(replication_id_alone_is_no_match),
+	    cmocka_unit_test(link_that_is_silent_at_both_ends_is_a_match),
 	    cmocka_unit_test(former_master_of_a_repointed_replica_stays_apart),
 	    cmocka_unit_test(name_moves_to_the_next_master),
 	    cmocka_unit_test(projects_with_equal_names_stay_apart),

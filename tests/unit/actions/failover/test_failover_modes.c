@@ -164,6 +164,47 @@ static void connected_replica_is_preferred_to_one_that_is_cut_off(void **state)
 	finish(&r);
 }
 
+static void report_offsets(struct world *w, int leading_port)
+{
+	struct sentinel_instance items[2];
+
+	for (int port = NEW; port <= OTHER; port++) {
+		items[port - NEW] = instance("replica", port, SFLAG_SLAVE);
+		items[port - NEW].info_refresh_ms = 1000;
+		items[port - NEW].repl_offset = 4000 + (port == leading_port) * 1000;
+	}
+	listed(w, ASK_SENTINEL_REPLICAS, id_at(w, 26001), "mymaster", items, 2);
+}
+
+static void moving_offsets_do_not_change_the_shown_candidate(void **state)
+{
+	struct world w = with_info(known_world(), IN_SYNC);
+
+	(void)state;
+	report_offsets(&w, NEW);
+	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+	report_offsets(&r.w, OTHER);
+	action_watch(r.a, r.w.m, r.w.now);
+	assert_int_equal(r.a->effect.candidate_id, id_at(&w, NEW));
+	assert_true(r.a->effect.is_tie);
+	finish(&r);
+}
+
+static void refused_login_is_no_stall(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	link_state(&w, id_at(&w, OLD), LINK_AUTH_ERROR, "NOAUTH");
+	w.now += 6000;
+	link_up(&w, OLD);
+	struct run r = open_dialog(with_info(w, IN_SYNC), OLD, FAILOVER_ANY);
+
+	assert_int_equal(r.a->stall_allowance_ms, 0);
+	finish(&r);
+}
+
 static void cut_off_sentinel_is_not_used(void **state)
 {
 	struct world w = known_world();
@@ -386,6 +427,8 @@ int main(void)
 	    cmocka_unit_test(permission_check_is_repeated_after_a_stall),
 	    cmocka_unit_test(cut_off_replicas_need_force_which_is_not_preselected),
 	    cmocka_unit_test(connected_replica_is_preferred_to_one_that_is_cut_off),
+	    cmocka_unit_test(moving_offsets_do_not_change_the_shown_candidate),
+	    cmocka_unit_test(refused_login_is_no_stall),
 	    cmocka_unit_test(cut_off_sentinel_is_not_used),
 	    cmocka_unit_test(script_needs_a_takeover_which_no_unattended_run_gets),
 	    cmocka_unit_test(script_in_a_cluster_needs_force),

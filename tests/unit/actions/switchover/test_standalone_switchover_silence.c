@@ -68,7 +68,7 @@ static void hung_master_is_not_treated_as_dead(void **state)
 	(void)state;
 	link_state(&w, id_at(&w, OLD), LINK_SILENT, "no reply within 2 s");
 	w.now += 10000;
-	blocked(&w, &action_failover, NEW, "hangs for 12 s: wait, or stop it before you promote");
+	blocked(&w, &action_failover, NEW, "hangs for 12 s: stop it before you promote");
 	info_orphan(&w, NEW, 5000);
 	info_orphan(&w, OTHER, 5000);
 	a = open_on(&w, &action_failover, NEW);
