@@ -121,6 +121,7 @@ libviews_a_SOURCES += \
 libviews_a_SOURCES += \
 	views/topology/map.c views/topology/map.h \
 	views/topology/map_draw.c \
+	views/topology/master_marks.c views/topology/master_marks.h \
 	views/topology/topology.c views/topology/topology.h \
 	views/topology/topology_draw.c \
 	views/topology/topology_rows.c \

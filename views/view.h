@@ -30,6 +30,7 @@ struct judged {
 	uint32_t deployment_id; /* 0: not yet */
 	struct verdict verdict;
 	enum headline_key key; /* that line 2 named for it */
+	size_t problem_count;  /* as on the Problems screen; 0: not counted yet */
 	bool is_worded;        /* its headline is cached in struct shown_status */
 };
 
@@ -80,7 +81,6 @@ struct view_context {
 	const struct keymap *keys; /* in force; NULL: as built in */
 	bool (*typed_command_at)(size_t index, struct typed_command *out); /* false behind the last; or NULL */
 	struct shown_status *status; /* NULL: the status line keeps nothing between frames */
-	bool shows_plan;           /* the Problems screen is open */
 	struct judged *judged;     /* NULL: each judges for itself */
 	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */

@@ -235,7 +235,11 @@ libanalysis_a_SOURCES += \
 	src/analysis/status_line/discovery.c src/analysis/status_line/discovery.h \
 	src/analysis/status_line/headline.c src/analysis/status_line/headline.h \
 	src/analysis/status_line/headline_wording.c \
+	src/analysis/status_line/headline_cause.c \
 	src/analysis/status_line/headline_effect.c \
+	src/analysis/status_line/headline_facts.c \
+	src/analysis/status_line/headline_loss.c \
+	src/analysis/status_line/headline_progress.c \
 	src/analysis/status_line/headline_many_down.c \
 	src/analysis/status_line/headline_news.c \
 	src/analysis/status_line/headline_outage.c \

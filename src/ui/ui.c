@@ -330,7 +330,6 @@ static void draw_screen(struct ui *ui)
 	struct tab tabs[SCREEN_COUNT];
 	c.judged = &ui->judged;
 	c.status = &ui->status;
-	c.shows_plan = ui->current == ui_screen_of(CMD_PROBLEMS);
 	ui_theme_follow(ui);
 	ui_replies_update(ui);
 	struct pane whole = pane_whole(ui->screen);

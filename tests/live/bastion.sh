@@ -107,7 +107,7 @@ history_has_resync() {
 }
 wait_for 60 "the service's history has the old master's resync" history_has_resync
 screen_start 80x24 "${LOGIN[@]}" redoubt production
-check "an operator who arrives later is advised to give the write back" wait_for 60 "the advice" status_has 'is kept[.;] .*give them back \(:give-back\)'
+check "an operator who arrives later is advised to give the write back" wait_for 60 "the advice" status_has 'give back 1 missing write to .* \(:give-back\)'
 type_line give-back
 check ":give-back shows a command" wait_screen 'run: sudo '
 advised=$(screen_text | sed -n 's/.*run: \(sudo .*[^ ]\) *$/\1/p')
@@ -131,7 +131,7 @@ equal "without sudo, the operator gives nothing back" "5 0" "$? $(cli "$new" exi
 operator_runs "$advised"
 equal "the new master has the write" paid "$(cli "$new" get order)"
 wait_check 60 "the alert ends" service_has 'all(.alerts[]; .id != "lost-writes")'
-check "and the warning on the screen" wait_for 60 "the status" eval '! status_has "kept|LOST"'
+check "and the warning on the screen" wait_for 60 "the status" eval '! status_has "kept|missing|LOST"'
 
 # --- the advice of a read-only service with two deployments -----------------------------------------
 
@@ -146,7 +146,7 @@ wait_for 120 "the servers settle" settled
 start_service
 lose_write invoice
 screen_start 80x24 "${LOGIN[@]}" redoubt production
-check "the screen advises saving" wait_for 60 "the advice" status_has 'save them to a file'
+check "the screen advises saving" wait_for 60 "the advice" status_has 'save [0-9]+ missing writes? of .* to a file'
 operator_runs "$(alert_command)"
 check "a file has the write" grep -q invoice /var/lib/redoubt/redoubt-writes-*.resp
 finish

@@ -33,11 +33,11 @@ start_redoubt
 write_after_failover 300
 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
 check "who comes later reads that they are kept" \
-	wait_for 60 "the status" status_has '300 writes of the old one are kept\. .*to do: give them back'
+	wait_for 60 "the status" status_has '300 writes of the old one are kept\. .*to do: give back 300 missing writes'
 type_line give-back
 check "and where" wait_screen 'another redoubt of this user keeps them: redoubt --give-back' 10
 check "they are given back" redoubt --give-back mymaster --yes
-check "and is told that it is done" wait_lacks 'writes of the old one' 60
+check "and is told that it is done" wait_lacks 'missing writes to|writes missing' 60
 screen_stop
 
 # --- those that are started when it has ended -------------------------------------------------------

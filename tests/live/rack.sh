@@ -92,7 +92,8 @@ start_after_the_loss() {
 	screen_start 80x24 "$REDOUBT" --no-history --timeout 10 "$SIM_TARGET"
 	wait_for 60 "the failovers" status_has "$WRITABLE.*$RACK"
 	screen_start 80x24 "$REDOUBT" --no-history --timeout 10 "$SIM_TARGET"
-	wait_check 60 "late start: the plan has several steps" status_has "$WRITABLE.*$RACK.*then [1-8] more"
+	wait_check 60 "late start: there is a step" status_has "$WRITABLE.*$RACK.*to do: "
+	check "late start: the footer counts the problems" screen_has '! [0-9]+ problems'
 	screen_keys '!'
 	check "late start: the whole plan is above the folded symptoms" wait_screen "$SYMPTOMS"
 	screen_stop

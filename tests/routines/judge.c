@@ -11,6 +11,7 @@
 #include "base/text.h"
 
 #define TEXT_BYTES 4096
+#define HEADER     0
 #define STATUS     1 /* the passages that take the place of the two status rows */
 #define ORDER      2
 #define PASSAGES   (JUDGED_ROWS + 3)
@@ -204,28 +205,40 @@ static void add_shape(struct buf *shape, const struct passage *p)
 	}
 }
 
+/* True if the header has a count such as "3/4 nodes". */
+static bool counts_fault(const char *header)
+{
+	for (const char *at = strchr(header, ' '); at; at = strchr(at + 1, ' ')) {
+		char *end;
+		long up = strtol(at, &end, 10);
+
+		if (end != at && *end == '/' && up < strtol(end + 1, NULL, 10))
+			return true;
+	}
+	return false;
+}
+
 void judge_read(struct judge *judge, char *const rows[JUDGED_ROWS])
 {
-	const char *second = strstr(rows[2], "1 Dash") ? "" : rows[2] + strspn(rows[2], " ");
+	const char *second = rows[2] + strspn(rows[2], " ");
 	char status[TEXT_BYTES], *order;
 	bool is_log = false; /* events are about the past */
 
 	text_format(status, sizeof(status), "%s%s%s", rows[1] + strspn(rows[1], " "),
 		    *second ? " | " : "", second);
-	bool has_third = strstr(rows[4], "1 Dash") != NULL;
-	if (has_third)
-		text_append(status, sizeof(status), " | %s", rows[3] + strspn(rows[3], " "));
 	memcpy(judge->status, status, sizeof(status));
 	if ((order = strstr(status, "to do:")) != NULL ||
 	    (order = strstr(status, "To do:")) != NULL)
 		*order = '\0';
+	read_passage(judge, HEADER, IN_HEADER,
+		     counts_fault(rows[0]) ? "some servers do not answer" : "");
 	read_passage(judge, STATUS, IN_STATUS, status);
 	read_passage(judge, ORDER, IN_ORDER, order ? order + strlen("to do:") : "");
 	buf_reset(&judge->shape);
 	add_shape(&judge->shape, &judge->passages[STATUS]);
 	add_shape(&judge->shape, &judge->passages[ORDER]);
 	for (int y = ORDER + 1; y < JUDGED_ROWS; y++) {
-		read_passage(judge, y, IN_PANES, is_log || (y == 3 && has_third) ? "" : rows[y]);
+		read_passage(judge, y, IN_PANES, is_log ? "" : rows[y]);
 		is_log |= strstr(rows[y], "┌ Events") || strstr(rows[y], "├ Events");
 	}
 }
@@ -278,11 +291,13 @@ static const char *kind_of(const struct rule *rule, enum scope scope)
 	return scope & (IN_ORDER | IN_PLAN) ? "order" : rule->is_due ? "missing" : "false";
 }
 
-static bool has_claim(const struct passage *p, const struct rule *rule)
+/* True if some row of the frame has what the rule requires. */
+static bool is_shown(const struct judge *judge, const struct rule *rule)
 {
-	for (size_t i = 0; i < p->count; i++)
-		if (p->claims[i].rule == rule)
-			return true;
+	for (const struct passage *p = judge->passages; p < judge->passages + JUDGED_ROWS; p++)
+		for (size_t i = 0; i < p->count; i++)
+			if (strcmp(p->claims[i].rule->violation, rule->violation) == 0)
+				return true;
 	return false;
 }
 
@@ -305,8 +320,7 @@ void judge_check(struct judge *judge, int64_t now_ms, violation_handler *report,
 		}
 	}
 	for (const struct rule *rule = rules; rule < rules + rule_count; rule++)
-		if (rule->is_due && !has_claim(&judge->passages[STATUS], rule) &&
-		    !has_claim(&judge->passages[ORDER], rule) &&
+		if (rule->is_due && !is_shown(judge, rule) &&
 		    !ever(truth, rule->within_ms, rule->is_due, &moment, false))
 			report(rule->violation, kind_of(rule, IN_STATUS), judge->status, owner);
 }

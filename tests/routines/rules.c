@@ -224,6 +224,7 @@ STATE(may_be_losing, is_losing(s, c) ||
 STATE(is_affected, some_fail(s, c) || is_losing(s, c) || truth_count_writes(s, WRITE_DELAYED) > 0)
 STATE(is_paused, is_affected(s, c) || is_switching(s, c))
 STATE(had_outage, s->outage_ms > 0 || s->had_disruption)
+STATE(may_lack_writes, s->had_loss || may_be_losing(s, c))
 STATE(had_loss, s->had_loss)
 STATE(had_disruption, s->had_disruption)
 STATE(fails_that_long,
@@ -331,12 +332,13 @@ STATE(may_end_unknown, s->is_day || (s->had_loss ? s->lost_ms <= ROLLBACK_MS : !
 /* The dialog of f */
 NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged || s->may_fail)
 
-#define ANYWHERE     (IN_STATUS | IN_PANES)
-#define ROLE         "@ (old master|master|replica|sentinel)[!?]? "
-#define NAMES_MASTER "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
-#define NEW_MASTERS  "[0-9] (new masters|failovers|masters (were replaced|failed over))"
-#define HEDGE        " (may|might|could|probably|possibly|perhaps|or) "
-#define ORDER(verbs) "(^|[;,.] |then |or )(" verbs ")"
+#define ANYWHERE       (IN_STATUS | IN_PANES)
+#define ROLE           "@ (old master|master|replica|sentinel)[!?]? "
+#define NAMES_MASTER   "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
+#define NEW_MASTERS    "[0-9] (new masters|failovers|masters (were replaced|failed over))"
+#define NEW_MASTER_ROW "^[^@]*@( [^@]*)? new master( [^a-z]|$| $)"
+#define HEDGE          " (may|might|could|probably|possibly|perhaps|or) "
+#define ORDER(verbs)   "(^|[;,.] |then |or )(" verbs ")"
 
 const struct rule rules[] = {
     {"false OK", IN_STATUS, "^ok ", .is_true = is_ok, .kind = "calm"},
@@ -380,10 +382,14 @@ const struct rule rules[] = {
     {"wrong age of the outage", IN_STATUS, "writes fail \\(>?#", .is_true = fails_that_long},
     {"wrong length of the outage", IN_STATUS, "(as master after|replaced @ after|outage lasted) #",
      .is_true = failed_that_long},
-    {"no write was lost", IN_STATUS, "^(data loss|writes lost)", .is_true = had_loss,
+    {"no write was lost", IN_STATUS, "^(data loss|writes lost)|lacks writes", .is_true = had_loss,
      .kind = "loss"},
     {"no write was lost", IN_STATUS, "(were|was) lost", .is_true = had_loss,
      .unless = "(no writes?|nothing|whether[^.;]*) (were|was) lost", .kind = "loss"},
+    {"no write was lost", IN_PANES, "@ [^@]*(data lost|writes lost)", .is_true = had_loss,
+     .kind = "loss"},
+    {"no write was lost", IN_PANES, "@ [^@]*writes missing", .is_true = may_lack_writes,
+     .kind = "loss"},
     {"the ledger has no loss", IN_FACTS, "verdict lost|a loss event", .is_true = had_loss,
      .kind = "loss"},
     {"the ledger has a loss", IN_FACTS, "verdict none", .is_true = lost_nothing, .kind = "loss"},
@@ -397,6 +403,7 @@ const struct rule rules[] = {
      .kind = "loss"},
 
     {"not a master", ANYWHERE, NAMES_MASTER "|@ master up", .is_true = is_master},
+    {"not a master", IN_PANES, NEW_MASTER_ROW, .is_true = is_master},
     {"not several new masters", IN_STATUS, NEW_MASTERS, .is_true = had_promotions},
     {"not a replica", ANYWHERE,
      "promotes @|if it fails[,:] @|candidate: @|@ replaces it|stays down, promote @|@ replica up",
@@ -425,9 +432,10 @@ const struct rule rules[] = {
     {"not up", ANYWHERE, "@ is (back|joining|connecting)|" ROLE "up", .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
     {"it can fail over", ANYWHERE | IN_DIALOG,
-     "no (automatic|further) failover|no replica is ready", .is_true = cannot_fail_over},
+     "no (automatic|further) failover|no replica is ready|@ [^@]*no failover",
+     .is_true = cannot_fail_over},
     {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
-     .unless = "(for|down|lost|within|times in|risk in|\\+[0-9]) ~?# $"},
+     .unless = "(for|down|lost|reachable|within|times in|risk in|\\+[0-9]) ~?# $"},
     {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
     {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
     {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},
@@ -453,6 +461,11 @@ const struct rule rules[] = {
     {"the Sentinels agree", IN_STATUS, "sentinels (do not agree|disagree)",
      .is_true = sentinels_differ},
     {"cut off in mid-sentence", IN_STATUS | IN_ORDER, "…", .is_true = never, .kind = "layout"},
+    {"a count instead of a fact", IN_STATUS | IN_ORDER, "\\(\\+[0-9]", .is_true = never,
+     .kind = "layout"},
+    {"a third row", IN_PANES, "^to do:", .is_true = never, .kind = "layout"},
+    {"an order without its subject", IN_ORDER, "^(press . to )?[a-z]+ (about )?(them|that)( |$)",
+     .is_true = never, .kind = "layout"},
 
     {"an order without a fault", IN_ORDER, "^.", .is_true = has_fault},
     {"progress as an order", IN_ORDER, "^wait", .is_true = never, .unless = ", or stop"},
@@ -484,7 +497,11 @@ const struct rule rules[] = {
     {"the missing failover is not shown", IN_STATUS,
      "no (automatic |further )?failover|no replica|no quorum|cannot fail over",
      .is_due = is_unprotected, .within_ms = STEADY_MS},
-    {"a dead server is not shown", IN_STATUS | IN_ORDER,
+    {"the missing failover is not shown", IN_PANES, .pattern = "no (automatic )?failover( |$)",
+     .unless = "no failover (seen|yet|since)"},
+    {"a dead server is not shown", IN_PANES,
+     .pattern = "(@ |" ROLE ")(down|lost|no answer|unreachable)"},
+    {"a dead server is not shown", IN_HEADER | IN_STATUS | IN_ORDER,
      " down([^-a-z]|$)|is (saving|stopping)|stale entry|start (sentinels? )?(@|[0-9])|"
      "not (answer|respond|reach)|no (answer|reply)|unreachable|silent| hang|check power|"
      "refuses? connections|cut off|unblock|reconnect @",
@@ -494,5 +511,6 @@ const struct rule rules[] = {
      .within_ms = 2000},
     {"the new master is not named", IN_STATUS, NAMES_MASTER "|" NEW_MASTERS,
      .is_due = has_new_master, .within_ms = TRAIL_MS},
+    {"the new master is not named", IN_PANES, .pattern = NEW_MASTER_ROW},
 };
 const size_t rule_count = sizeof(rules) / sizeof(rules[0]);

@@ -15,16 +15,17 @@
 #define PEERS_TRAIL_MS (10000 + TRAIL_MS)
 
 /*
- * The status line before and after "to do:", the other rows outside the event log, the sentences
- * of snapshot.h, and the dialogs of f and c.
+ * The header's counts, the status line before and after "to do:", the other rows outside the event
+ * log, the sentences of snapshot.h, and the dialogs of f and c.
  */
 enum scope {
-	IN_STATUS = 1,
-	IN_ORDER = 2,
-	IN_PANES = 4,
-	IN_FACTS = 8,
-	IN_PLAN = 16,
-	IN_DIALOG = 32
+	IN_HEADER = 1,
+	IN_STATUS = 2,
+	IN_ORDER = 4,
+	IN_PANES = 8,
+	IN_FACTS = 16,
+	IN_PLAN = 32,
+	IN_DIALOG = 64
 };
 
 /* One match of a pattern. */
@@ -45,7 +46,7 @@ struct rule {
 	/* A match is false unless this held at some moment of the last TRAIL_MS. */
 	condition *is_true;
 	const char *unless; /* a pattern that exempts the text */
-	/* A match is required once this has held for within_ms. */
+	/* Once this has held for within_ms, some rule with this violation must match. */
 	condition *is_due;
 	int within_ms;
 	const char *kind; /* "calm", "harm", "loss" or "layout"; else the scope decides */

@@ -222,6 +222,7 @@ UNIT_TESTS += \
 	tests/unit/views/events/test_events_view \
 	tests/unit/views/failovers/test_failovers_view \
 	tests/unit/views/fleet/test_fleet \
+	tests/unit/views/frame/test_fixed_places \
 	tests/unit/views/frame/test_header \
 	tests/unit/views/test_filter \
 	tests/unit/views/test_keymap \

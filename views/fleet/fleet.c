@@ -118,7 +118,7 @@ static void row_fill(struct fleet_row *row, const struct view_context *c,
 	struct headline h;
 
 	health_deployment(c->model, d, c->now_ms, &verdict);
-	headline_of(c->model, d, &verdict, c->now_ms, true, &h);
+	headline_of_row(c->model, d, &verdict, c->now_ms, &h);
 	row->health = verdict.health;
 	if (c->discovering && discovery_replace_headline(c->model, d, &h))
 		row->health = h.health;

@@ -64,8 +64,7 @@ void notice_draw(const struct pane *p, const struct view_context *c)
 		text_wrap_draw(&place, 0, 1, p->width - 1, lines, role, text);
 }
 
-/* The panes may be frozen, the alert line never is: it is judged by the clock that goes on. */
-static struct view_context live_context(const struct view_context *c)
+struct view_context live_context(const struct view_context *c)
 {
 	struct view_context live = *c;
 
@@ -186,11 +185,11 @@ static struct pane draw_ack(const struct pane *line, const struct view_context *
 /* "2 of 3 members answer", where nothing more is known. */
 static void say_members(const struct view_context *c, struct headline *h)
 {
+	if (h->health != HEALTH_OK || h->text[0])
+		return;
 	struct member_counts n = members_count(c);
 	size_t all = n.nodes + n.sentinels, up = n.nodes_up + n.sentinels_up;
 
-	if (h->health != HEALTH_OK || h->text[0])
-		return;
 	if (up < all)
 		snprintf(h->text, sizeof(h->text), "%zu of %zu members answer", up, all);
 	else
@@ -198,9 +197,9 @@ static void say_members(const struct view_context *c, struct headline *h)
 			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
 }
 
-/* `below` may have no height. Returns true if it also used the row `spare`. */
-static bool draw_headline(const struct pane *spare, const struct pane *line, const struct pane *below, const struct view_context *c,
-			 const struct headline *h)
+/* `below` may have no height. */
+static void draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
+			  const struct headline *h)
 {
 	static const enum command commands[] = {
 	    [HEADLINE_FAILOVER] = CMD_FAILOVER, [HEADLINE_ACTIONS] = CMD_ACTIONS};
@@ -214,8 +213,6 @@ static bool draw_headline(const struct pane *spare, const struct pane *line, con
 
 	if (h->key != HEADLINE_NO_KEY && keys->keys[commands[h->key]][0] != KEYC_NONE)
 		key_name(keys->keys[commands[h->key]][0], key);
-	if (keys->keys[CMD_PROBLEMS][0] != KEYC_NONE && !c->shows_plan)
-		key_name(keys->keys[CMD_PROBLEMS][0], rows.plan_key);
 	x = pane_text(line, 0, x, -1, role, h->state) + 2;
 	if (below->height > 0 && screen_width(line->screen) >= ALIGNED_LEAST && x < TEXT_COLUMN && !c->frozen)
 		rows.padding = TEXT_COLUMN - x;
@@ -223,18 +220,12 @@ static bool draw_headline(const struct pane *spare, const struct pane *line, con
 	rows.names = (struct short_names){c->model, c->deployment_id};
 	rows.columns[0] = line->width - x;
 	rows.columns[1] = below->height > 0 ? below->width - 1 : 0;
-	rows.may_grow = spare->height > 0;
 	status_rows_fill(&rows, h, key[0] ? key : NULL);
 	role = well ? STYLE_TEXT : role;
 	if (rows.padding > 0 && x + text_width(rows.text[0]) > line->width)
 		x -= rows.padding;
 	pane_text(line, 0, x, -1, role, rows.text[0]);
 	pane_text(below, 0, x + text_width(rows.text[1]) <= below->width ? x : 1, -1, role, rows.text[1]);
-	if (!rows.text[2][0])
-		return false;
-	pane_fill(spare, role);
-	pane_text(spare, 0, x + text_width(rows.text[2]) <= spare->width ? x : 1, -1, role, rows.text[2]);
-	return true;
 }
 
 /* While the replies after a change are arriving, the previous status stays: model/change.h. */
@@ -269,7 +260,7 @@ static void word(const struct view_context *c, const struct deployment *d, const
 	}
 }
 
-int alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
+void alert_draw(const struct pane *p, const struct view_context *shown, const struct deployment *d)
 {
 	const struct view_context live = live_context(shown), *c = &live;
 	struct headline h = {
@@ -285,9 +276,7 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 		if (h.health == HEALTH_UNKNOWN && problem_row(verdict.lead.kind)->event == EVENT_NO_CONTACT)
 			h.health = HEALTH_WARNING; /* only for the colour: grey is overlooked */
 	}
-	const struct pane usual = pane_sub(p, 0, 0, 2, p->width), spare = pane_sub(p, 2, 0, 1, p->width);
-
-	pane_fill(&usual, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
+	pane_fill(p, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));
 	/* A narrow first row is needed for the cause, so the hint goes beside a short advice. */
 	bool is_below = below.height > 0 && p->width < ACK_LONG && !h.hold[0] &&
 			 text_width(h.todo[0] && !h.waits ? h.todo : h.note) < p->width - HINT_ROOM;
@@ -301,5 +290,5 @@ int alert_draw(const struct pane *p, const struct view_context *shown, const str
 
 		line = pane_sub(&line, 0, used, 1, line.width - used);
 	}
-	return usual.height + draw_headline(&spare, &line, &below, c, &h);
+	draw_headline(&line, &below, c, &h);
 }

@@ -1,6 +1,8 @@
 /* Key hints: what works where the focus is, made from the keys in force. */
+#include "analysis/health/health_checks.h"
 #include "base/text.h"
 #include "model/server_kind.h"
+#include "views/frame/header_private.h"
 #include "views/frame/timeline.h"
 
 /* From left to right. The rank says who is left out last: 0 is never. */
@@ -20,7 +22,7 @@ static const struct {
 
 struct hint {
 	char key[16];
-	const char *label; /* NULL: not shown */
+	char label[80]; /* "": not shown */
 	int width;
 };
 
@@ -90,17 +92,37 @@ static const char *hint_label(enum command command, const struct view_context *c
 	return key_binding_of(command)->label;
 }
 
+/* Counts what the Problems screen lists, once for each verdict. Like the verdict, the count is never frozen. */
+static size_t count_problems(const struct view_context *shown)
+{
+	const struct view_context c = live_context(shown);
+	const struct deployment *d = model_deployment(c.model, c.judged->deployment_id);
+	struct problems found = {0};
+
+	if (!d || c.judged->problem_count > 0)
+		return c.judged->problem_count;
+	problem_add_copy(&found, &c.judged->verdict.lead);
+	find_all_problems(c.model, d, c.now_ms, &found);
+	problems_rank(&found);
+	c.judged->problem_count = found.count;
+	problems_free(&found);
+	return c.judged->problem_count;
+}
+
 static struct hint hint_make(enum command command, const struct view_context *c,
 			     const struct view *v)
 {
 	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
-	struct hint h = {"", NULL, 0};
+	struct hint h = {"", "", 0};
 
 	/* Where the key was taken away, nobody is to be told of it. */
 	if (keys->keys[command][0] == KEYC_NONE || !hint_applies(command, c, v))
 		return h;
 	key_name(keys->keys[command][0], h.key);
-	h.label = hint_label(command, c, v);
+	if (command == CMD_PROBLEMS)
+		text_format(h.label, sizeof(h.label), "%zu problem%s", count_problems(c), count_problems(c) == 1 ? "" : "s");
+	else
+		text_format(h.label, sizeof(h.label), "%s", hint_label(command, c, v));
 	h.width = text_width(h.key) + 1 + text_width(h.label) + 2;
 	return h;
 }
@@ -143,7 +165,7 @@ void footer_draw(const struct pane *p, const struct view_context *c, const struc
 		all[i] = hint_make(hints[i].command, c, focused);
 	for (int rank = 0; rank <= RANK_LAST; rank++)
 		for (size_t i = 0; i < HINTS; i++) {
-			if (hint_rank(i, c, focused) != rank || !all[i].label || all[i].width > room)
+			if (hint_rank(i, c, focused) != rank || !all[i].label[0] || all[i].width > room)
 				continue;
 			room -= all[i].width;
 			shown[i] = true;

@@ -33,9 +33,29 @@ struct part {
 #define RANK_SENTINELS 3
 #define RANK_MAX 10
 
+/* Raises *worst to the severity of a server that is not up. Limited access is no fault. */
+static void note_fault(const struct view_context *c, const struct node *n, enum health *worst)
+{
+	if (*worst == HEALTH_CRITICAL)
+		return;
+	const struct problem lead = node_lead(c->model, n, c->now_ms);
+
+	if (!lead.is_access)
+		*worst = health_worse(*worst, lead.health);
+}
+
+static enum style_role count_style(size_t up, size_t all, enum health health)
+{
+	if (health == HEALTH_CRITICAL)
+		return STYLE_ALERT_CRITICAL;
+	if (health == HEALTH_WARNING)
+		return STYLE_ALERT_WARNING;
+	return up < all ? STYLE_HEADER_STRONG : STYLE_HEADER;
+}
+
 struct member_counts members_count(const struct view_context *c)
 {
-	struct member_counts n = {0, 0, 0, 0, 0};
+	struct member_counts n = {0};
 
 	FOR_EACH_NODE(node, c->model, c->deployment_id) {
 		bool up = node_is_connected(node) || (node->is_hidden && node_is_running(c->model, node));
@@ -43,6 +63,8 @@ struct member_counts members_count(const struct view_context *c)
 		/* While a Sentinel answers, that the only master is down is of now. */
 		if (node->link.last_reply_ms > n.heard_ms)
 			n.heard_ms = node->link.last_reply_ms;
+		if (!up)
+			note_fault(c, node, node->is_sentinel ? &n.sentinels_health : &n.nodes_health);
 		if (node->is_sentinel) {
 			n.sentinels++;
 			n.sentinels_up += up;
@@ -191,13 +213,12 @@ static size_t parts_of_numbers(const struct view_context *c, const struct member
 
 	if (n->sentinels > 0 && is_known) {
 		part = part_add(parts, &count, RANK_SENTINELS,
-				n->sentinels_up < n->sentinels ? STYLE_HEADER_STRONG : STYLE_HEADER);
+				count_style(n->sentinels_up, n->sentinels, n->sentinels_health));
 		count_text(part->text, n->sentinels_up, n->sentinels, "sentinel", "sentinels");
 		part->counts = true;
 	}
 	if (is_known) {
-		part = part_add(parts, &count, 4,
-				n->nodes_up < n->nodes ? STYLE_HEADER_STRONG : STYLE_HEADER);
+		part = part_add(parts, &count, 4, count_style(n->nodes_up, n->nodes, n->nodes_health));
 		count_text(part->text, n->nodes_up, n->nodes, "node", "nodes");
 		part->counts = true;
 	}
@@ -476,8 +497,9 @@ int header_draw(const struct pane *p, const struct view_context *c, const struct
 	line_top(p, c, d);
 	if (height < 5)
 		return 1;
-	line = pane_sub(p, 1, 0, height < 10 ? 1 : height < 20 ? 2 : 3, p->width);
-	used = 1 + alert_draw(&line, c, d);
+	line = pane_sub(p, 1, 0, height < 10 ? 1 : 2, p->width);
+	alert_draw(&line, c, d);
+	used = 1 + line.height;
 	if (height < 10)
 		return used;
 	line = pane_sub(p, used, 0, 1, p->width);

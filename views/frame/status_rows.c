@@ -6,8 +6,9 @@
 #include "base/text.h"
 #include "model/clients/clients.h"
 
-#define GAP      "  "
-#define TEXT_MIN 12 /* columns; less of a text says nothing */
+#define GAP        "  "
+#define TEXT_MIN   12 /* columns; less of a text says nothing */
+#define BRIEF_FORM 1  /* the index of the second longest form */
 
 /* Variants of one field, from the longest to the shortest. */
 struct forms {
@@ -28,31 +29,39 @@ static bool is_client_of(const struct node *n, const char *text, size_t len)
 			      is_client(&n->clients->leak.client, text, len));
 }
 
+/* True if the first word must keep its case, as the name of a server, a master or a client does. */
 static bool begins_with_name(const struct status_rows *r, const char *text)
 {
 	const struct model *m = r->names.model;
 	const struct deployment *d = m ? model_deployment(m, r->names.deployment_id) : NULL;
 	size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz");
-	const struct node *n;
 	char word[NAME_BYTES];
 
 	if (len == 0 || text[len] != ' ' || text_is(text, len, "redoubt"))
 		return true;
-	if (text_is(text, len, "all")) /* spares a healthy deployment the search */
+	if (!d || text_is(text, len, "all")) /* spares a healthy deployment the search */
 		return false;
 	text_format(word, sizeof(word), "%.*s", (int)len, text);
-	for (size_t cursor = 0; d && (n = model_next_member(m, d->id, &cursor));)
+	for (size_t i = 0; i < d->group_count; i++)
+		if (strcmp(d->groups[i]->name, word) == 0)
+			return true;
+	FOR_EACH_NODE(n, m, d->id)
 		if (node_has_short_name(m, n, word) || is_client_of(n, text, len))
 			return true;
 	return false;
 }
 
+/* Appends the text with a capital and a full stop, unless it is empty. */
 static void add_sentence(char out[static STATUS_ROW_BYTES], const char *text, bool keeps_case)
 {
-	if (text[0])
-		text_append(out, STATUS_ROW_BYTES, "%s%c%s%s", out[0] ? " " : "",
-			    keeps_case ? text[0] : text[0] - 'a' + 'A', text + 1,
-			    text[strlen(text) - 1] == '.' ? "" : ".");
+	if (!text[0])
+		return;
+	if (out[0])
+		text_append(out, STATUS_ROW_BYTES, " ");
+	text_append(out, STATUS_ROW_BYTES, "%c%s", keeps_case ? text[0] : text[0] - 'a' + 'A',
+		    text + 1);
+	if (text[strlen(text) - 1] != '.')
+		text_append(out, STATUS_ROW_BYTES, ".");
 }
 
 static char *next_form(struct forms *forms)
@@ -61,20 +70,24 @@ static char *next_form(struct forms *forms)
 	return forms->text[forms->count++];
 }
 
+static void add_statement(const struct status_rows *r, const char *effect, const char *text,
+			  struct forms *out)
+{
+	char *form = next_form(out);
+
+	add_sentence(form, effect, false);
+	add_sentence(form, text, begins_with_name(r, text));
+}
+
 static void list_statements(const struct status_rows *r, const struct headline *h,
 			    struct forms *out)
 {
-	const char *const texts[] = {h->text, h->brief, h->least};
-
 	out->count = 0;
-	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
-		char *form = i == 0 || texts[i][0] ? next_form(out) : NULL;
-
-		if (!form)
-			continue;
-		add_sentence(form, h->effect, false);
-		add_sentence(form, texts[i], begins_with_name(r, texts[i]));
-	}
+	add_statement(r, h->effect, h->text, out);
+	if (h->brief[0])
+		add_statement(r, h->effect, h->brief, out);
+	if (h->least[0])
+		add_statement(r, h->effect, h->least, out);
 }
 
 static bool has_order(const struct headline *h)
@@ -82,146 +95,172 @@ static bool has_order(const struct headline *h)
 	return h->todo[0] && !h->waits;
 }
 
-static void list_next_steps(const struct status_rows *r, const struct headline *h, const char *key,
-			    struct forms *out)
+/* Lists the forms of the operator's step. */
+static void list_orders(const struct headline *h, const char *key, struct forms *out)
 {
-	const char *note = h->note[0] || h->topic == HEADLINE_CHANGE ? h->note : h->todo;
 	char orders[HEADLINE_FORMS][HEADLINE_TODO_BYTES];
-	size_t count = has_order(h) ? headline_todo_forms(h, key, orders) : 0;
+	size_t count = headline_todo_forms(h, key, orders);
 
 	out->count = 0;
 	for (size_t i = 0; i < count; i++)
 		text_format(next_form(out), STATUS_ROW_BYTES, "to do: %s", orders[i]);
-	if (count > 0)
-		return;
-	add_sentence(next_form(out), note, begins_with_name(r, note));
-	if (h->topic == HEADLINE_CHANGE || !h->hold[0]) {
-		next_form(out);
-		return;
+}
+
+static void add_wait(const struct status_rows *r, const char *text, const char *hold,
+		     struct forms *out)
+{
+	char *form = next_form(out);
+
+	add_sentence(form, text, begins_with_name(r, text));
+	add_sentence(form, hold, false);
+}
+
+/* Lists the forms of what the servers do next, each with what the operator must not do meanwhile. */
+static void list_waits(const struct status_rows *r, const struct headline *h, struct forms *out)
+{
+	/* The plan lags behind a running change of master. */
+	bool uses_plan = h->topic != HEADLINE_CHANGE;
+	const char *hold = uses_plan ? h->hold : "";
+
+	out->count = 0;
+	if (h->note[0] || !uses_plan) {
+		add_wait(r, h->note, hold, out);
+	} else {
+		add_wait(r, h->todo, hold, out);
+		add_wait(r, h->todo_brief, hold, out);
 	}
-	add_sentence(out->text[0], h->hold, false);
-	add_sentence(next_form(out), h->hold, false);
+	add_wait(r, "", hold, out);
 }
 
 /* --- placing them ----------------------------------------------------------------------------- */
 
-/* Puts `len` bytes of the statement into the first row, and the rest before the next step. */
-static bool place(struct status_rows *r, const char *statement, size_t len, const char *next)
+/* Each function returns false if its text does not fit. The next attempt overwrites the rows. */
+
+enum break_at { AT_CLAUSE, AT_WORD };
+
+/* Puts `len` bytes of the statement into the first row, and the rest before the step. */
+static bool place(struct status_rows *r, const char *statement, size_t len, const char *step)
 {
 	const char *rest = statement + len + strspn(statement + len, " ");
 
 	text_format(r->text[0], STATUS_ROW_BYTES, "%.*s", (int)len, statement);
-	text_format(r->text[1], STATUS_ROW_BYTES, "%s%s%s", rest, rest[0] && next[0] ? GAP : "",
-		    next);
+	text_format(r->text[1], STATUS_ROW_BYTES, "%s%s%s", rest, rest[0] && step[0] ? GAP : "",
+		    step);
 	return text_width(r->text[1]) <= r->columns[1];
 }
 
-/* Breaks the statement after a clause, or after any word but a number. */
-static bool wrap(struct status_rows *r, const char *statement, int columns, bool at_clause,
-		 const char *next)
+/* True if a row may end after `len` bytes of the text. A number stays with its unit. */
+static bool can_break(const char *text, size_t len, enum break_at where)
+{
+	if (text[len] == '\0')
+		return true;
+	if (text[len] != ' ')
+		return false;
+	if (where == AT_CLAUSE)
+		return strchr(":;.,", text[len - 1]) != NULL;
+	return !isdigit((unsigned char)text[len - 1]);
+}
+
+/* Breaks the statement at the last possible place within `columns`. */
+static bool wrap(struct status_rows *r, const char *statement, int columns, enum break_at where,
+		 const char *step)
 {
 	size_t len = text_fit(statement, columns);
 
-	while (len > 0 && statement[len] &&
-	       (statement[len] != ' ' || (at_clause ? !strchr(":;.,", statement[len - 1])
-						    : isdigit((unsigned char)statement[len - 1]))))
+	while (len > 0 && !can_break(statement, len, where))
 		len--;
-	return len > 0 && place(r, statement, len, next);
+	return len > 0 && place(r, statement, len, step);
 }
 
-/* A next step should have the second row to itself, unless that leaves only the least statement. */
-static bool fit(struct status_rows *r, const struct forms *statements, const char *next)
+/* Places the longest statement that fits if it may continue in the second row. */
+static bool fit_wrapped(struct status_rows *r, const struct forms *statements, enum break_at where,
+			const char *step)
 {
-	const int widths[] = {r->columns[0], r->columns[0] + r->padding};
-
-	for (size_t w = 0; w < 2 && next[0]; w++)
-		for (size_t i = 0; i < statements->count && i < 2; i++)
-			if (text_width(statements->text[i]) <= widths[w])
-				return place(r, statements->text[i], strlen(statements->text[i]),
-					     next);
-	for (int at_clause = 1; at_clause >= 0; at_clause--)
-		for (size_t i = 0; i < 2 * statements->count; i++)
-			if (wrap(r, statements->text[i / 2], widths[i % 2], at_clause, next))
-				return true;
-	return false;
-}
-
-/* Replaces clauses by a count to avoid truncation: first the minor ones, then the last ones. */
-static bool fit_fewer_clauses(struct status_rows *r, const struct headline *h, const char *next,
-			      bool only_minor)
-{
-	bool is_dropped[HEADLINE_CLAUSES] = {false};
-
-	for (size_t dropped = 1; dropped < h->clause_count; dropped++) {
-		struct forms shorter = {.count = 1};
-		char text[SENTENCE_BYTES] = "";
-		size_t last = 0;
-
-		for (size_t i = 1; i < h->clause_count; i++)
-			if (!is_dropped[i] &&
-			    (is_dropped[last] || h->is_minor[i] || !h->is_minor[last]))
-				last = i;
-		if (only_minor && !h->is_minor[last])
-			return false;
-		is_dropped[last] = true;
-		for (size_t i = 0, at = 0; i < h->clause_count && at < h->clause_ends[i];
-		     at = h->clause_ends[i++] + strlen("; "))
-			if (!is_dropped[i])
-				text_append(text, sizeof(text), "%s%.*s", text[0] ? "; " : "",
-					    (int)(h->clause_ends[i] - at), h->least + at);
-		text_append(text, sizeof(text), " (+%zu)", dropped);
-		add_sentence(shorter.text[0], h->effect, false);
-		add_sentence(shorter.text[0], text, begins_with_name(r, text));
-		if (fit(r, &shorter, next))
+	for (size_t i = 0; i < statements->count; i++) {
+		if (wrap(r, statements->text[i], r->columns[0], where, step))
+			return true;
+		if (wrap(r, statements->text[i], r->columns[0] + r->padding, where, step))
 			return true;
 	}
 	return false;
 }
 
-/* Returns the longest form from i on that fits the second row, or else the shortest. */
-static const char *fitting_step(const struct status_rows *r, const struct forms *steps, size_t i)
+/* Places the full or the brief statement within `columns`, and the step alone in the second row. */
+static bool fit_unwrapped(struct status_rows *r, const struct forms *statements, int columns,
+			  const char *step)
 {
-	while (i + 1 < steps->count && text_width(steps->text[i]) > r->columns[1])
+	for (size_t i = 0; i < statements->count && i <= BRIEF_FORM; i++)
+		if (text_width(statements->text[i]) <= columns)
+			return place(r, statements->text[i], strlen(statements->text[i]), step);
+	return false;
+}
+
+/* Places the step with the best form of the statement that leaves room for it. */
+static bool fit(struct status_rows *r, const struct forms *statements, const char *step)
+{
+	if (step[0] && fit_unwrapped(r, statements, r->columns[0], step))
+		return true;
+	if (step[0] && fit_unwrapped(r, statements, r->columns[0] + r->padding, step))
+		return true;
+	return fit_wrapped(r, statements, AT_CLAUSE, step) ||
+	       fit_wrapped(r, statements, AT_WORD, step);
+}
+
+/* Returns the longest form from `first` on that fits into `columns`, or else the shortest. */
+static const char *fitting_form(const struct forms *forms, size_t first, int columns)
+{
+	size_t i = first;
+
+	while (i + 1 < forms->count && text_width(forms->text[i]) > columns)
 		i++;
-	return steps->text[i];
+	return forms->text[i];
 }
 
-static void cut(struct status_rows *r, const struct forms *statements, const struct forms *steps)
+/* Fills the first row with the shortest statement: its first clause, or else the words that fit. */
+static void cut_statement(struct status_rows *r, const struct forms *statements)
 {
-	text_cut(statements->text[statements->count - 1], r->columns[0] + r->padding, r->mark,
-		 r->text[0], STATUS_ROW_BYTES);
-	text_cut(fitting_step(r, steps, 0), r->columns[1], r->mark, r->text[1], STATUS_ROW_BYTES);
+	const char *statement = statements->text[statements->count - 1];
+	int columns = r->columns[0] + r->padding;
+	size_t clause = strcspn(statement, ";"), fitting = text_fit(statement, columns);
+
+	if (statement[fitting] && clause < fitting)
+		text_format(r->text[0], STATUS_ROW_BYTES, "%.*s.", (int)clause, statement);
+	else
+		text_cut(statement, columns, r->mark, r->text[0], STATUS_ROW_BYTES);
 }
 
-static void count_later_steps(struct status_rows *r, const struct headline *h)
+static void fill_two_rows(struct status_rows *r, const struct forms *statements,
+			  const struct forms *steps)
 {
-	char text[64], *row = r->text[r->text[2][0] ? 2 : 1];
+	if (fit(r, statements, steps->text[0]))
+		return;
+	/* Even shorter orders lack what must not be done, which matters more than a whole statement. */
+	if (fit(r, statements, fitting_form(steps, BRIEF_FORM, r->columns[1])))
+		return;
+	cut_statement(r, statements);
+	text_cut(fitting_form(steps, 0, r->columns[1]), r->columns[1], r->mark, r->text[1],
+		 STATUS_ROW_BYTES);
+}
 
-	for (int has_key = r->plan_key[0] != '\0';
-	     has_order(h) && h->step_count > 1 && has_key >= 0; has_key--) {
-		text_format(text, sizeof(text), GAP "(then %zu more%s%s)", h->step_count - 1,
-			    has_key ? "; press " : "", has_key ? r->plan_key : "");
-		if (text_width(row) + text_width(text) <= r->columns[has_key ? 0 : 1]) {
-			text_append(row, STATUS_ROW_BYTES, "%s", text);
-			return;
-		}
+/* On a screen that is too low for two rows, the statement gets the room that an order leaves. */
+static void fill_one_row(struct status_rows *r, const struct forms *statements,
+			 const struct forms *orders)
+{
+	char order[STATUS_ROW_BYTES] = "";
+
+	if (orders) {
+		text_cut(fitting_form(orders, 0, r->columns[0]), r->columns[0], r->mark, order,
+			 sizeof(order));
+		r->columns[0] -= text_width(order) + (int)strlen(GAP);
 	}
-}
-
-/* On a screen that is too low for two rows, an order goes before the explanation. */
-static void fill_single(struct status_rows *r, const struct forms *statements,
-			const struct forms *steps, bool has_order)
-{
-	struct status_rows order = {.columns[1] = r->columns[0], .mark = r->mark};
-
-	if (has_order) {
-		cut(&order, statements, steps);
-		r->columns[0] -= text_width(order.text[1]) + (int)strlen(GAP);
+	if (orders && r->columns[0] < TEXT_MIN) {
+		text_format(r->text[0], STATUS_ROW_BYTES, "%s", order);
+		return;
 	}
-	if ((!has_order || r->columns[0] >= TEXT_MIN) && !fit(r, statements, ""))
-		cut(r, statements, steps);
-	text_append(r->text[0], STATUS_ROW_BYTES, "%s%s", r->text[0][0] && has_order ? GAP : "",
-		    order.text[1]);
+	if (!fit(r, statements, ""))
+		cut_statement(r, statements);
+	if (orders)
+		text_append(r->text[0], STATUS_ROW_BYTES, GAP "%s", order);
 }
 
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key)
@@ -229,22 +268,12 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 	struct forms statements, steps;
 
 	list_statements(rows, h, &statements);
-	list_next_steps(rows, h, key, &steps);
-	if (rows->columns[1] == 0) {
-		fill_single(rows, &statements, &steps, has_order(h));
-		return;
-	}
-	/* The later forms lack what must not be done, which matters more than a whole statement. */
-	const char *brief = fitting_step(rows, &steps, 1);
-
-	if (!fit(rows, &statements, steps.text[0]) && !fit(rows, &statements, brief) &&
-	    !fit_fewer_clauses(rows, h, brief, true)) {
-		if (rows->may_grow && brief[0] &&
-		    (fit(rows, &statements, "") || fit_fewer_clauses(rows, h, "", false)))
-			text_cut(fitting_step(rows, &steps, 0), rows->columns[1], rows->mark,
-				 rows->text[rows->text[1][0] ? 2 : 1], STATUS_ROW_BYTES);
-		else if (!fit_fewer_clauses(rows, h, brief, false))
-			cut(rows, &statements, &steps);
-	}
-	count_later_steps(rows, h);
+	if (has_order(h))
+		list_orders(h, key, &steps);
+	else
+		list_waits(rows, h, &steps);
+	if (rows->columns[1] > 0)
+		fill_two_rows(rows, &statements, &steps);
+	else
+		fill_one_row(rows, &statements, has_order(h) ? &steps : NULL);
 }

@@ -1,8 +1,8 @@
 /*
  * Fits a headline into the two rows of the status line, as sentences. The first row has the effect
  * on clients and what happened. The second has the next step: the operator's, after "to do:", or
- * else the servers' own. A long text takes its short form, or continues in the second row. The next
- * step moves to a third row before it would displace a fault. A text is cut last, and then visibly.
+ * else the servers' own. A long statement takes a shorter form, or continues in the second row
+ * before the step. A text is cut last, and then visibly.
  */
 #ifndef VIEWS_STATUS_ROWS_H
 #define VIEWS_STATUS_ROWS_H
@@ -16,9 +16,7 @@ struct status_rows {
 	int columns[2];           /* the room in each row; 0: there is no second row */
 	int padding;              /* after the state: more room for the first row, if it needs it */
 	const char *mark;         /* ends a text that was cut */
-	char plan_key[16];        /* the key of the Problems screen, or "" */
-	bool may_grow;            /* the screen has room for a third row */
-	char text[3][STATUS_ROW_BYTES];
+	char text[2][STATUS_ROW_BYTES];
 };
 
 /* Fills rows->text with all but the state. `key` is the name of the headline's key, or NULL. */

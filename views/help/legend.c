@@ -12,6 +12,8 @@ const struct legend_entry legend_entries[] = {
     {"Topology and replication", "master", NULL, STYLE_MASTER_NODE, "accepts writes"},
     {NULL, "├─ └─ replica", "|- `- replica", STYLE_REPLICA_NODE, "replicates from the node above"},
     {NULL, "sentinel", NULL, STYLE_SENTINEL_NODE, "monitors masters and fails them over"},
+    {NULL, "new master", NULL, STYLE_STRONG, "promoted in the last 5 minutes"},
+    {NULL, "data lost", NULL, STYLE_CRITICAL, "a loss that nobody has acknowledged (:ack)"},
     {NULL, "master!", NULL, STYLE_CRITICAL, "other servers expect a different role"},
     {NULL, "≠", "!", STYLE_WARNING, "the value differs from the majority"},
     {NULL, "→", ">", STYLE_TEXT, "failover candidate; current step or row"},

@@ -11,7 +11,6 @@
 #include "base/port.h"
 #include "base/text.h"
 #include "analysis/endpoint/describe.h"
-#include "model/lost_writes/lost_writes.h"
 #include "model/probe/probe.h"
 #include "model/replication/second_master.h"
 #include "model/cluster/slots.h"
@@ -93,7 +92,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 static void reasons_add(struct topology *t, const struct view_context *c, const struct group *g,
 			bool sentinels, bool ckquorum)
 {
-	const struct readiness *r = &t->ready;
+	const struct readiness *r = &t->failover.readiness;
 	struct verdict verdict;
 	size_t shown = 0;
 
@@ -140,7 +139,7 @@ static void notes_add(struct topology *t, const struct view_context *c, const st
 		topology_row_add(t, ID_FAILOVER | g->id, ROW_NOTE)->group_id = g->id;
 	if (ckquorum && !ckquorum->ok)
 		topology_row_add(t, ID_CKQUORUM | g->id, ROW_NOTE)->group_id = g->id;
-	if (lost_writes_latest_open(g, NULL))
+	if (group_data_state(g).kept)
 		topology_row_add(t, ID_KEPT | g->id, ROW_NOTE)->group_id = g->id;
 	endpoints_add(t, c, g->id, false);
 	if (probe_of(g) != NULL)

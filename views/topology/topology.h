@@ -2,9 +2,9 @@
 #ifndef VIEWS_TOPOLOGY_H
 #define VIEWS_TOPOLOGY_H
 
-#include "analysis/failover/readiness.h"
 #include "views/lag_cells.h"
 #include "views/parts.h"
+#include "views/topology/master_marks.h"
 
 enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
 
@@ -13,7 +13,7 @@ enum topo_form {
 	FORM_FULL,
 	FORM_BRIEF,  /* only the first reason against a failover */
 	FORM_TIGHT,  /* a shard has no heading, and healthy Sentinels share one row */
-	FORM_BARE,   /* no notes about failovers, which the status line reports too */
+	FORM_BARE,   /* no notes about failovers, beyond the heading or the master's marks */
 	FORM_FOLDED, /* one row for each master or shard */
 };
 
@@ -76,6 +76,7 @@ struct topo_row {
 	bool more_is_bad;
 	char version[24];
 	struct topo_chance chance;
+	struct master_marks marks;
 	int64_t uptime_s, clients, ops, memory_bytes;
 	struct lag_cells lag;
 	bool can_fold, is_folded;
@@ -105,7 +106,7 @@ struct topology {
 	int group_width;     /* the longest name of a folded group */
 	/* Of the group that was asked for last. */
 	uint32_t weighed_id;
-	struct readiness ready;
+	struct failover_state failover;
 	struct topo_chance chance;
 };
 
@@ -132,7 +133,7 @@ uint32_t topology_index_find(const struct index_entry *index, size_t count, uint
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
 /* Returns a node's filled row for another screen. Its state does not say whether the node is the candidate. */
 struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id);
-/* Can it fail over, and to whom: kept in t->ready and t->chance until the next rebuild. */
+/* Can it fail over, and to whom: kept in t->failover and t->chance until the next rebuild. */
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);
 

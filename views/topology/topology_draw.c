@@ -59,6 +59,7 @@ static void cell_text(const struct topo_row *row, enum column column, char out[s
 #define ROLE_WIDTH     9 /* "sentinel" and a gap */
 #define BESIDE_NAME    43 /* columns for role, state, lag and bar; longer names are cut to keep them */
 #define SHARD_WIDTH    13 /* "A  5461 slots" */
+#define STATE_LEAST    14 /* "no answer 12 s" */
 #define NOTE_ROWS      2  /* kept free, so that the notes of an incident move no pane */
 
 struct layout {
@@ -116,7 +117,7 @@ static int draw_tree(const struct pane *p, int y, int x, const struct topo_row *
 }
 
 /* What is worse comes first in it: where there is no room for all, the rest goes. */
-static void draw_state(const struct pane *p, int y, int x, int room, enum style_role style,
+static int draw_state(const struct pane *p, int y, int x, int room, enum style_role style,
 		       const struct topo_row *row)
 {
 	const char *state = row->state;
@@ -130,7 +131,7 @@ static void draw_state(const struct pane *p, int y, int x, int room, enum style_
 	text_format(text, sizeof(text), "%.*s", clause ? (int)clause : (int)strlen(state), state);
 	if (!clause && !row->silent && row->resync.kind != PROBLEM_NONE)
 		problem_format_brief(&(struct format_ctx){0}, &row->resync, SCOPE_ROW, text, sizeof(text));
-	sentence_draw(p, y, x, room, style, text);
+	return sentence_draw(p, y, x, room, style, text);
 }
 
 /* A silent node's numbers are outdated, except its lag, which its master still reports. */
@@ -195,6 +196,12 @@ static int draw_letter(const struct pane *p, int y, int x, const struct topo_row
 	return row->owner == NONE ? x : pane_text(p, y, x, 1, owner_style(row->rank), letter) + 1;
 }
 
+/* Returns how much of `room` a state may take before the marks. They never displace its first words. */
+static int room_beside_marks(int room, int marks)
+{
+	return max_int(room - marks, min_int(room, STATE_LEAST));
+}
+
 static void draw_node(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
 {
 	enum style_role style = health_style(row->health);
@@ -206,8 +213,13 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	pane_text(p, y, l->role, l->state - l->role,
 		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), row->role_text);
 	draw_letter(p, y, 0, row);
-	end = draw_cells(p, y, l->state + essential_width(row), row, l);
-	draw_state(p, y, l->state, end - l->state, style, row);
+	int marks_room = p->width - l->state - text_width(row->state);
+	int marks = master_marks_width(&row->marks, marks_room);
+	int essential = marks > 0 ? text_width(row->state) + marks : essential_width(row);
+
+	end = draw_cells(p, y, l->state + essential, row, l);
+	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks), style, row);
+	master_marks_draw(p, y, x + 2, &row->marks, marks_room);
 }
 
 /* A problem that is cut after its first word, or before a unit, can mean anything. */
@@ -249,6 +261,18 @@ static const char *folded_problem(const struct topo_row *row)
 	return row->members[1].health != HEALTH_OK ? "" : row->state;
 }
 
+/* Returns the columns that a folded row needs for its problem, or else for its first replica. */
+static int folded_essential(const struct topo_row *row)
+{
+	const struct topo_member *replica = &row->members[1];
+
+	if (folded_problem(row)[0])
+		return text_width(folded_problem(row));
+	if (!replica->name)
+		return 0;
+	return 2 + text_width(replica->name) + (replica->health != HEALTH_OK ? 1 + STATE_LEAST : 0);
+}
+
 size_t topology_replicas_fitting(const struct topology *t, const struct view_context *c, const struct topo_row *row)
 {
 	const struct layout l = layout_for(t, c, t->width);
@@ -256,6 +280,7 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 	int room = problem[0] ? t->width - l.replicas - text_width(problem) - 2 : l.x[COL_DELAY] - l.replicas;
 	size_t count = 0;
 
+	room -= master_marks_width(&row->marks, t->width - l.replicas - folded_essential(row));
 	while (count + 1 < FOLD_MEMBERS && row->members[count + 1].name) {
 		const struct topo_member *m = &row->members[count + 1];
 		bool needs_no_other_row = count == 0 && !problem[0]; /* which would be no wider */
@@ -275,7 +300,11 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 {
 	const struct topo_member *master = &row->members[0];
 	const char *problem = folded_problem(row);
-	struct pane line = pane_sub(p, y, 0, 1, problem[0] ? p->width : draw_cells(p, y, 0, row, l));
+	int marks_room = p->width - l->replicas - folded_essential(row);
+	int marks = master_marks_width(&row->marks, marks_room);
+	int cells_from = marks > 0 ? l->replicas + marks + folded_essential(row) : 0;
+	bool has_cells = !problem[0] && cells_from <= l->x[COL_DELAY];
+	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, 0, row, l) : p->width);
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 
 	draw_letter(p, y, x, row);
@@ -287,8 +316,9 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	addr_draw(p, y, l->master, l->replicas - l->master - 2, STYLE_STRONG, master->name);
 	x = l->replicas;
 	if (problem[0])
-		x = sentence_draw(p, y, x, -1, health_style(row->health), problem) + 2;
-	else if (row->member_count == 1)
+		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks), health_style(row->health), problem) + 2;
+	x = master_marks_draw(p, y, x, &row->marks, marks_room);
+	if (!problem[0] && row->member_count == 1)
 		pane_text(&line, 0, x, -1, STYLE_DIM, "no replica");
 	draw_replicas(&line, x, row);
 	if (row->health >= HEALTH_WARNING)

@@ -59,13 +59,13 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g)
 {
 	const struct node *master = model_node(c->model, g->master_id);
-	const struct readiness *r = &t->ready;
+	const struct readiness *r = &t->failover.readiness;
 	struct forecast f;
 
 	if (t->weighed_id == g->id)
 		return;
 	t->weighed_id = g->id;
-	readiness_of(c->model, g, c->now_ms, &t->ready);
+	group_failover_state(c->model, g, c->now_ms, &t->failover);
 	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &f, NULL);
 	t->chance = (struct topo_chance){
 	    .verdict = ready_words(r),
@@ -74,6 +74,11 @@ void topology_weigh(struct topology *t, const struct view_context *c, const stru
 	    .lost = node_is_down(c->model, master),
 	    .candidate_id = f.candidate_id};
 	t->chance.harm = successor_harm(c->model, g, &f, &t->chance.certain);
+	if (t->failover.outlook == FAILOVER_IMPOSSIBLE) {
+		t->chance.verdict = "NO automatic failover";
+		t->chance.style = health_style(health_worse(readiness_health(r), HEALTH_WARNING));
+		t->chance.tells_next = false;
+	}
 }
 
 static void fill_group(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -106,7 +111,7 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 	if (d->kind == KIND_REPLICATION)
 		return;
 	topology_weigh(t, c, g);
-	if (!readiness_reason(&t->ready, PROBLEM_NO_SLOTS))
+	if (!readiness_reason(&t->failover.readiness, PROBLEM_NO_SLOTS))
 		row->chance = t->chance;
 }
 
@@ -134,7 +139,7 @@ static void fill_endpoint(struct topo_row *row, const struct model *m)
 static void fill_note(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct group *g = model_group(c->model, row->group_id);
-	const struct readiness *r = &t->ready;
+	const struct readiness *r = &t->failover.readiness;
 
 	if (!g)
 		return;
@@ -145,7 +150,7 @@ static void fill_note(struct topology *t, struct topo_row *row, const struct vie
 		if (nth < r->reason_count)
 			say(row, ready_health(r->reasons[nth].verdict), "%s", r->reasons[nth].text);
 	} else if (row->id >= ID_KEPT) {
-		const struct kept_writes *k = lost_writes_latest_open(g, NULL);
+		const struct kept_writes *k = group_data_state(g).kept;
 		char words[LOST_WRITES_TEXT_BYTES];
 
 		if (k) {
@@ -299,7 +304,6 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 	const char *change = row->old_master ? "" : role_change(c->model, n, g, c->now_ms);
 	const struct problem *lead = problems_worst(list);
 	bool tells_role = lead && is_about_role(lead->kind);
-	struct stray_master stray;
 
 	say(row, HEALTH_OK, "%s", row->old_master && !row->silent ? "old master" : change);
 	if (!change[0] && lead && problem_is_demotion(lead)) {
@@ -310,7 +314,7 @@ static void fill_state(struct topo_row *row, const struct view_context *c, const
 		fill_trouble(row, c, n, list);
 	/* Until the Sentinels list it as a replica nobody says what it should be. */
 	if (row->old_master)
-		row->odd_role = stray_master_of(c->model, g, &stray) && stray.node_id == n->id;
+		row->odd_role = second_master_of(c->model, g, n).kind != SECOND_NONE;
 	else
 		row->odd_role = !change[0] && has_odd_role(c->model, n, g);
 	/* The verdict decides how severe that is. */
@@ -431,7 +435,32 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 		fold_replica(row, c, old);
 	health_group(c->model, g, c->now_ms, &verdict);
 	row->health = health_worse(row->health, verdict.health);
-	row->state = view_copy_with_names(c, row->texts, verdict.text);
+	bool has_mark = verdict.lead.kind == PROBLEM_DATA_LOST || verdict.lead.kind == PROBLEM_WRITES_KEPT;
+
+	if (has_mark && group_data_state(g).missing != MISSING_NOTHING)
+		row->state = "";
+	else
+		row->state = view_copy_with_names(c, row->texts, verdict.text);
+}
+
+/* Marks a folded group, or the master in a tree. */
+static void fill_marks(struct topology *t, struct topo_row *row, const struct view_context *c)
+{
+	const struct group *g = model_group(c->model, row->group_id);
+	const struct node *master = g ? model_node(c->model, g->master_id) : NULL;
+	bool is_master = master && model_node(c->model, row->node_id) == master;
+
+	if (!g || !(row->is_folded || is_master))
+		return;
+	topology_weigh(t, c, g);
+	row->marks = master_marks_of(c, g, &t->failover);
+	if (row->marks.has[MARK_DATA_LOST] && master && node_lead(c->model, master, c->now_ms).kind == PROBLEM_DATA_LOST)
+		row->marks.has[MARK_DATA_LOST] = false; /* the state begins with these words */
+	if (row->is_folded)
+		return;
+	row->marks.has[MARK_TWO_MASTERS] = false; /* the second one has its own row */
+	if (!t->lettered)
+		row->marks.has[MARK_NO_FAILOVER] = false; /* the heading has that */
 }
 
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -449,6 +478,7 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 		fill_note(t, row, c);
 	else if (row->kind == ROW_NODE)
 		fill_node(t, row, c);
+	fill_marks(t, row, c);
 }
 
 struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id)

@@ -25,7 +25,9 @@
 #define NODE_DATA_LOSS(id, ...)                                                                    \
 	NODE_PROBLEM(id, .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, __VA_ARGS__)
 
-#define REPAIR        "[{can repair}type :repair|repair it in a session that may change servers]"
+#define REPAIR                                                                                     \
+	"[{can repair}type :repair to clean up the switchover|repair the switchover in a session " \
+	"that may change servers]"
 #define UNOWNED_SLOTS "see \"Slots without an owner\" in the runbook"
 #define FINISH_MIGRATION                                                                           \
 	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
@@ -53,7 +55,8 @@ CONTACT_PROBLEM(
     .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
     .line = "redoubt's network or the servers' host is down: none of {count} servers answers{for}, "
 	    "so their state is unknown",
-    .brief = "redoubt's network or the servers' host is down{for}", .todo = "check both")
+    .brief = "redoubt's network or the servers' host is down{for}",
+    .todo = "check the servers' host, and the network of this one")
 CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
 		.line = "redoubt is reconnecting to the servers")
 #undef CONTACT_PROBLEM
@@ -132,7 +135,7 @@ PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "N
 	.line = "the master of {count} slots likely lost its nodes.conf, and no automatic failover "
 		"comes[; {other} has {of} keys]",
 	.brief = "the master of {count} slots lost its nodes.conf",
-	.todo = "restore that file[{in full}; or " UNOWNED_SLOTS "]")
+	.todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -201,18 +204,20 @@ REFUSAL(FULL, .name = "full", .state = "FULL",
 	.words = "refuses new clients{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses new clients{for}: {refusal}",
 	.brief = "{node} has reached maxclients", .todo = "raise maxclients or close connections")
-NODE_CRITICAL(CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true,
-	      .state = "EXPIRED",
-	      .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
-	      .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
-	      .brief = "certificate of {node} expired",
-	      .todo = "renew it[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
-		      "--insecure; if it is a Sentinel, restart it]")
-NODE_CRITICAL(AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
-	      .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
-	      .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
-	      .brief = "CA of {node} expired",
-	      .todo = "renew it[{in full} for servers and clients, and restart redoubt with it]")
+NODE_CRITICAL(
+    CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true, .state = "EXPIRED",
+    .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
+    .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
+    .brief = "certificate of {node} expired",
+    .todo = "renew its certificate[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
+	    "--insecure; if it is a Sentinel, restart it]")
+NODE_CRITICAL(
+    AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
+    .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
+    .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
+    .brief = "CA of {node} expired",
+    .todo =
+	"renew the CA certificate[{in full} for servers and clients, and restart redoubt with it]")
 NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 	      .affects_clients = true,
 	      .words = "is up, but its replica does not reach it at the port that it announces, "
@@ -232,7 +237,8 @@ NODE_DATA_LOSS(
     .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
     .line = "{node}{back} [{accepted} writes that its demotion discards|accepts writes that "
 	    "WILL BE LOST[, {bytes} already]]: {other} is master[ ({stopper})]",
-    .brief = "[{node} {accepted} writes that {other} lacks|writes to {node} WILL BE LOST]")
+    .brief =
+	"[{node} {accepted} writes that {other} lacks|writes to second master {node} WILL BE LOST]")
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
 	       .words = "is {a second} master{for}: redoubt keeps its writes",
@@ -295,7 +301,7 @@ CRITICAL(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clie
 	     "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
 	     "{count} {slot|slots}[; {todo}]",
 	 .brief = "{node} refuses its clients",
-	 .todo = "if unintended, assign {it|them} again[{in full}: " UNOWNED_SLOTS "]")
+	 .todo = "if unintended, assign the {slot|slots} again[{in full}: " UNOWNED_SLOTS "]")
 CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
 	 .words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
 		  "cluster_state:fail: {its|their} "
@@ -303,7 +309,7 @@ CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clien
 	 .brief = "{count} of {of} nodes {refuses its|refuse their} clients")
 CRITICAL(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true,
 	 .words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	 .todo = "bring {its|their} owner back[{in full}; or " UNOWNED_SLOTS "]")
+	 .todo = "bring the {slot's|slots'} owner back[{in full}; or " UNOWNED_SLOTS "]")
 #include "analysis/health/problem_kinds_endpoints.h"
 CRITICAL(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE,
 	 .words = "clients cannot write: {probe}", .brief = "clients cannot write")
@@ -366,12 +372,14 @@ NODE_WARNING(LISTED_TWICE, .name = "listed-twice", .is_logged = true, .ready = R
 		 "[is listed twice by the Sentinels ({entries}): promoted, it would replicate from "
 		 "itself|is still listed at its former address too]",
 	     .brief = "is listed twice")
-PROBLEM(SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
-	.ready = READY_DOUBTFUL,
-	.means = {"two Sentinels may fail over concurrently", "no automatic failover"},
-	.words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
-	.todo = "[{in full}Stop them, delete 'sentinel myid' from their files, start them|give "
-		"each Sentinel its own myid]")
+PROBLEM(
+    SAME_ID, .name = "same-id", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL,
+    .means = {"two Sentinels may fail over concurrently", "no automatic failover"},
+    .words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
+    .todo =
+	"[{in full}Stop the Sentinels, delete 'sentinel myid' from their files, start them|give "
+	"each Sentinel its own myid]")
 PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
@@ -385,7 +393,8 @@ PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL
 	.words =
 	    "[{means}: ][the master has a new address, {other}, which Sentinels do not know|no "
 	    "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
-	.todo = "[Point them at {other}|Check their tls-replication, its address and the network "
+	.todo = "[Point the Sentinels at {other}|Check the Sentinels' tls-replication, the "
+		"master's address and the network "
 		"between them]")
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
@@ -404,12 +413,13 @@ PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .is_logged = true, .health =
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
 		 "{todo}]",
-	.todo = "[{in full}If it is theirs: ACL SETUSER it &__sentinel__:hello at each data "
+	.todo = "[{in full}If the Sentinels use the denied user: ACL SETUSER it "
+		"&__sentinel__:hello at each data "
 		"node|check the ACL for &__sentinel__:hello]")
 PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
-	.todo = "Check sentinel-pass and the ports between them")
+	.todo = "Check sentinel-pass and the ports between the Sentinels")
 PROBLEM(
     TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repairable = true,
     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
@@ -423,7 +433,7 @@ PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALT
 	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "
 		 "{node} does not watch {group}]"
 		 "[. {todo}]",
-	.todo = "SENTINEL MONITOR it there")
+	.todo = "SENTINEL MONITOR [{group}|the master] there")
 PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
@@ -443,11 +453,11 @@ PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .heal
 	.words = "likely {count} failovers in {time}: commands stalled {node} {of} times for "
 		 "longer than down-after[; {todo}]",
 	.brief = "likely {count} failovers in {time}",
-	.todo = "raise down-after[{in full}, or stop these commands (SLOWLOG GET)]")
+	.todo = "raise down-after[{in full}, or stop the slow commands (SLOWLOG GET)]")
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}[; {todo}]",
-	.todo = "see why[{in full} each master was lost] (screen 9)")
+	.todo = "see why each master was lost (screen 9)")
 NODE_WARNING(
     SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
     .words = "is {a second} master{for}: refuses writes",
@@ -484,7 +494,8 @@ CRITICAL(
 	"clients that still fail]")
 PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
-	.todo = "[{can close-slot}type :close-slot|" FINISH_MIGRATION "]", .action = "close-slot")
+	.todo = "[{can close-slot}type :close-slot to end the migration|" FINISH_MIGRATION "]",
+	.action = "close-slot")
 PROBLEM(MIGRATION_STALLED, .name = "migration-stalled", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of slot {count} from {node}[ to {other}] has stalled: multi-key "
 		 "commands can get TRYAGAIN[; {todo}]",
@@ -584,7 +595,7 @@ NODE_WARNING(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSE
 NODE_WARNING(IN_TILT, .name = "tilt", .event = EVENT_TILT, .words = "TILT: does not act",
 	     .brief = "is in TILT mode")
 NODE_WARNING(WATCHES_NOBODY, .name = "watches-nobody", .words = "watches no master[. {todo}]",
-	     .todo = "SENTINEL MONITOR one, or stop it")
+	     .todo = "SENTINEL MONITOR a master, or stop it")
 NODE_WARNING(NO_EVENTS, .name = "no-events", .words = "sends no events: {event reason}",
 	     .brief = "sends no events")
 NODE_WARNING(READS_REFUSED, .name = "reads-refused", .words = "refuses reads: {refusal}",
@@ -597,7 +608,7 @@ NODE_WARNING(
     MODULE_MISSING, .name = "module-missing", .is_logged = true, .ready = READY_DOUBTFUL,
     .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
     .brief = "lacks the module[ {module}]",
-    .todo = "load it[{in full} at {node} (loadmodule) before any full resync]")
+    .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]")
 NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check its disk, its log and its master's]",
 	     .event = EVENT_REPLICA_STUCK, .words = "{sync}", .brief = "full resync fails")
@@ -640,15 +651,15 @@ NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
 NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
-	     .brief = "lost its replicas {count} times", .todo = "check the network between them")
+	     .brief = "lost its replicas {count} times", .todo = "check the network to its master")
 NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
-	     .todo = "[find out what kills {other}|check the network between them]")
+	     .todo = "[find out what kills {other}|check the network to its master]")
 NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
-	     .brief = "reconnected {count} times", .todo = "check the network between them")
+	     .brief = "reconnected {count} times", .todo = "check the network to its master")
 NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .ready = READY_DOUBTFUL,
 	     .words = "{missing keys}[; {todo}]", .brief = "lacks keys of its master",
 	     .todo = "{cure of that}")
@@ -804,7 +815,7 @@ PROBLEM(REPLICA_PROTECTED, .name = "replica-protected", .ready = READY_NO,
 	.words = "replica {node} is in protected mode",
 	.todo = "on the host of {node}: set a password, or CONFIG SET protected-mode no")
 PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
-	.words = "the replicas refuse the password", .todo = "check the password")
+	.words = "the replicas refuse the password", .todo = "check the password of the replicas")
 PROBLEM(REPLICA_UNLISTED, .name = "replica-unlisted", .ready = READY_NO,
 	.words = "the Sentinels do not list the replica {node}")
 PROBLEM(LISTS_EMPTY, .name = "lists-empty", .ready = READY_NO,

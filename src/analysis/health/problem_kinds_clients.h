@@ -19,7 +19,7 @@
 	    .brief = "[{script by} blocks {node}|{script} blocks {node}{for}]",                    \
 	    .load = LOAD_SURVIVES_FAILOVER, .cause = "{script}", __VA_ARGS__)
 
-SCRIPT(SCRIPT_RUNS, PRESS_A("stop it"),
+SCRIPT(SCRIPT_RUNS, PRESS_A("stop the script on {node}"),
        .todo = "`{kill}`[{in full}; if UNKILLABLE, stop its service]")
 SCRIPT(SCRIPT_UNKILLABLE, .todo = "wait, or stop its service[{in full}: it has written, so it "
 				  "cannot be stopped]")
@@ -48,15 +48,16 @@ NODE_WARNING(LEAK, .name = "connection-leak", .is_logged = true,
 	     .brief = "{its name} likely leaks connections ({count})",
 	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
 	     .load = LOAD_SURVIVES_FAILOVER, .cause = "the connections of {its name}")
-NODE_WARNING(
-    MONITORED, .name = "monitored", .is_logged = true,
-    .words = "copies every command to [{several} clients[ ({application})]|{application}|a "
-	     "client]{for} (MONITOR)[; {todo}]",
-    .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "
-	    "every command of {node}{for} (MONITOR), which costs it time",
-    .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
-    .todo = "end {that MONITOR|those MONITORs}[{in full}: flags=O in CLIENT LIST]",
-    .load = LOAD_ENDS_WITH_FAILOVER, .cause = "MONITOR[ by {its name}]", PRESS_A("end {it|them}"))
+NODE_WARNING(MONITORED, .name = "monitored", .is_logged = true,
+	     .words =
+		 "copies every command to [{several} clients[ ({application})]|{application}|a "
+		 "client]{for} (MONITOR)[; {todo}]",
+	     .line = "[{several} clients[ ({application})]|{application}|a client] {reads|read} "
+		     "every command of {node}{for} (MONITOR), which costs it time",
+	     .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
+	     .todo = "end {the MONITOR|each MONITOR}[{in full}: flags=O in CLIENT LIST]",
+	     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "MONITOR[ by {its name}]",
+	     PRESS_A("end MONITOR on {node}"))
 
 #endif
 #undef PRESS_A

@@ -7,7 +7,7 @@
 		.affects_clients = true,                                                           \
 		.words = "endpoint {endpoint} {leads}" effect "[; {todo}]",                        \
 		.line = "[for {duration}: ]endpoint {endpoint} {leads}" effect, __VA_ARGS__)
-#define REPOINT "point it at [{other}|this deployment]"
+#define REPOINT "point the endpoint at [{other}|this deployment]"
 ENDPOINT_PROBLEM(ENDPOINT_OLD_MASTER, ": writes there can be lost", .name = "endpoint-old-master",
 		 .state = "WRONG MASTER", .health = HEALTH_CRITICAL, .brief = "endpoint {leads}",
 		 .todo = REPOINT)
@@ -16,17 +16,19 @@ ENDPOINT_PROBLEM(ENDPOINT_FOREIGN, "", .name = "endpoint-foreign", .state = "WRO
 		 .todo = REPOINT)
 ENDPOINT_PROBLEM(ENDPOINT_READ_ONLY, "", .name = "endpoint-read-only", .state = "NO WRITES",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint {leads}", .todo = REPOINT)
-ENDPOINT_PROBLEM(ENDPOINT_UNREACHABLE, "", .name = "endpoint-unreachable", .state = "NO SERVICE",
-		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to no server{for}",
-		 .todo = "[check that it leads to {other}|check its backends]")
+ENDPOINT_PROBLEM(
+    ENDPOINT_UNREACHABLE, "", .name = "endpoint-unreachable", .state = "NO SERVICE",
+    .health = HEALTH_CRITICAL, .brief = "endpoint leads to no server{for}",
+    .todo = "[check that the endpoint leads to {other}|check the backends of {endpoint}]")
 ENDPOINT_PROBLEM(ENDPOINT_SEVERAL, "; some writes miss the master", .name = "endpoint-several",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to several servers",
 		 .todo = REPOINT " only")
 ENDPOINT_PROBLEM(ENDPOINT_INTERMITTENT, "", .name = "endpoint-intermittent",
 		 .health = HEALTH_WARNING, .brief = "endpoint fails for some connections",
-		 .todo = "check its backends")
+		 .todo = "check the backends of {endpoint}")
 ENDPOINT_PROBLEM(ENDPOINT_UNCHECKED, "", .name = "endpoint-unchecked", .health = HEALTH_WARNING,
-		 .brief = "endpoint cannot be checked", .todo = "check redoubt's settings for it")
+		 .brief = "endpoint cannot be checked",
+		 .todo = "check redoubt's settings for {endpoint}")
 #undef ENDPOINT_PROBLEM
 #undef REPOINT
 PROBLEM(TARGET_SEVERAL, .name = "target-several", .event = EVENT_ENDPOINT_WRONG,
@@ -38,14 +40,15 @@ NODE_WARNING(
     PROXY_TARGET, .name = "proxy-target", .is_logged = true, .affects_clients = true,
     .words = "has no INFO: likely a proxy such as twemproxy or Envoy[; {todo}]",
     .brief = "is likely a proxy",
-    .todo = "name a server behind it[{in full} as the target, and the proxy with --endpoint]")
+    .todo =
+	"name a server behind the proxy[{in full} as the target, and the proxy with --endpoint]")
 NODE_WARNING(CLIENTS_STUCK, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} writes in {time}: clients likely stayed there after the "
 		      "endpoint moved[; {todo}]",
 	     .brief = "likely has stuck clients",
-	     .todo = "disconnect them[{in full} (:disconnect-stuck)]", .action = ADVICE_MENU,
-	     .action_does = "disconnect them")
+	     .todo = "disconnect the stuck clients[{in full} (:disconnect-stuck)]",
+	     .action = ADVICE_MENU, .action_does = "disconnect the stuck clients")
 
 #define LOOPBACK_PROBLEM(id, ...)                                                                  \
 	PROBLEM(id, .name = "announces-loopback", .is_logged = true, .health = HEALTH_WARNING,     \
@@ -55,7 +58,8 @@ LOOPBACK_PROBLEM(
     .words = "clients on other hosts cannot connect: the Sentinels announce {node} with a loopback "
 	     "address[; {todo}]",
     .brief = "Sentinels send clients to loopback",
-    .todo = "monitor its real address[{in full} (sentinel monitor), and use that in replicaof]")
+    .todo = "monitor the master's real address[{in full} (sentinel monitor), and use that in "
+	    "replicaof]")
 LOOPBACK_PROBLEM(LOOPBACK_CLUSTER, .affects_clients = true,
 		 .words = "clients on other hosts cannot connect: the cluster announces {node} "
 			  "with a loopback address[; {todo}]",

@@ -6,18 +6,19 @@ NODE_WARNING(
     .words = "was promoted[ {duration} ago] beside {other}, and clients write to both[; {todo}]",
     .line = "{node} was promoted[ {duration} ago] beside {other}, and clients write to both",
     .brief = "clients write to {node} and {other}",
-    .todo = "if unwanted, send all to one[{in full}; the other loses its writes as a replica]")
+    .todo = "if unwanted, send all clients to one master[{in full}; the other loses its writes as "
+	    "a replica]")
 NODE_WARNING(REPLICA_WRITTEN, .name = "replica-written", .is_logged = true, .affects_clients = true,
 	     .words = "accepts writes from {client} that its master never gets (replica-read-only "
 		      "is no)[; {todo}]",
 	     .brief = "accepts a client's writes",
-	     .todo = "[{in full}if unwanted, ]send [{client}|it] to [{other}|the master]")
+	     .todo = "[{in full}if unwanted, ]send [{client}|the client] to [{other}|the master]")
 NODE_WARNING(
     REPLICA_PUBLISHED, .name = "replica-published", .is_logged = true, .affects_clients = true,
     .words =
 	"accepts messages from {client} that the subscribers of its master never get[; {todo}]",
     .brief = "accepts a client's messages",
-    .todo = "[{in full}if unwanted, ]send [{client}|it] to [{other}|the master]")
+    .todo = "[{in full}if unwanted, ]send [{client}|the client] to [{other}|the master]")
 NODE_WARNING(
     NO_NEW_CONNECTIONS, .name = "no-new-connections", .is_logged = true, .affects_clients = true,
     .words = "accepts no new connection from here{for}, and counts none of others; old ones "
@@ -29,14 +30,14 @@ NODE_WARNING(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIE
 	     .words = "refused {count} writes in {time}: [{client}|a client] treats it as the "
 		      "master[; {todo}]",
 	     .brief = "refuses a client's writes",
-	     .todo = "send [{client}|it] to [{other}|the master]")
+	     .todo = "send [{client}|the client] to [{other}|the master]")
 NODE_WARNING(
     REDIRECTS, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
     .words = "redirected {count} commands in {time}: [{client}|a client] treats it as the master, "
 	     "and may fail[; {todo}]",
     .brief = "is mistaken for the master",
-    .todo =
-	"send [{client}|it] to [{other}|the master][{in full}, or make it refresh its slot map]")
+    .todo = "send [{client}|the client] to [{other}|the master][{in full}, or make it refresh its "
+	    "slot map]")
 NODE_WARNING(
     WRONG_SHARD, .name = "wrong-shard", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
     .words = "redirected {count} commands in {time} (MOVED): a client ignores the slot map, and "
@@ -48,7 +49,7 @@ NODE_WARNING(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_E
 	     .words = "refused {count} commands in {time}: a client calls a script that it does "
 		      "not have[; {todo}]",
 	     .brief = "lacks a client's script",
-	     .todo = "SCRIPT LOAD it there[{in full}, or restart that client]")
+	     .todo = "SCRIPT LOAD the missing script[{in full}, or restart that client]")
 NODE_WARNING(GROUP_UNKNOWN, .name = "group-unknown", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client reads a stream or consumer "
@@ -98,7 +99,7 @@ NODE_WARNING(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 		     "which names the client]]")
 NODE_WARNING(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client has no password[; {todo}]",
-	     .brief = "refuses a client without a password", .todo = "give it the password")
+	     .brief = "refuses a client without a password", .todo = "give the client the password")
 NODE_WARNING(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "

@@ -34,12 +34,14 @@ static void advise_copying_aof(const char *old, enum lost_writes_aof file, char 
 {
 	if (file == LOST_WRITES_IN_AOF)
 		text_format(out, size,
-			    "copy the append-only file of %s, which still has them, before it "
+			    "copy the append-only file of %s, which still has the missing writes, "
+			    "before it "
 			    "becomes a replica",
 			    old);
 	else
 		text_format(out, size,
-			    "copy the append-only file of %s, which may still have them, before "
+			    "copy the append-only file of %s, which may still have the missing "
+			    "writes, before "
 			    "you start it",
 			    old);
 }
@@ -67,46 +69,78 @@ static bool is_backed_up(const struct model *m, const struct group *g, const str
 	       (k->old_master[0] && strcmp(g->loss.record.backup, k->old_master) == 0);
 }
 
+/* Writes the master's name if the Sentinels monitor several, and else the master's address. */
+static void name_destination(const struct format_ctx *s, const struct group *g,
+			     char out[static PROBLEM_NAME_BYTES])
+{
+	const struct deployment *d = model_deployment(s->m, g->deployment_id);
+
+	if (d->kind == KIND_SENTINEL && d->group_count > 1)
+		text_format(out, PROBLEM_NAME_BYTES, "%s", g->name);
+	else
+		problem_node_name(s, model_node(s->m, g->master_id), out);
+}
+
+/* Advises on an old master's writes of which some or all could not be kept. */
+static void advise_on_gone(const struct format_ctx *s, const struct group *g,
+			   const struct kept_writes *k, char *out, size_t size)
+{
+	enum lost_writes_aof aof = lost_writes_in_aof(s->m, k);
+	char old[PROBLEM_NAME_BYTES], master[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES];
+
+	problem_shorten_addresses(s, k->old_master[0] ? k->old_master : "the old master", old,
+				  sizeof(old));
+	name_destination(s, g, master);
+	lost_writes_command_for(k, command);
+	if (aof != LOST_WRITES_NOT_IN_AOF && s->briefly)
+		text_format(out, size, "first copy the AOF of %s", old);
+	else if (aof != LOST_WRITES_NOT_IN_AOF)
+		advise_copying_aof(old, aof, out, size);
+	else if (k->facts.writes > 0)
+		text_format(out, size, "save the kept writes of %s to a file (%s)", old, command);
+	else if (is_backed_up(s->m, g, k))
+		text_format(out, size, "recover the writes from the backup of %s%s (%s)", old,
+			    s->briefly ? "" : ", then dismiss this", command);
+	else
+		text_format(out, size, "check what applications miss in %s%s (%s)", master,
+			    s->briefly ? "" : ", then dismiss this", command);
+}
+
+/* Advises on an old master's writes that are all kept, here or by another redoubt. */
+static void advise_on_kept(const struct format_ctx *s, const struct group *g,
+			   const struct kept_writes *k, char *out, size_t size)
+{
+	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
+	long long count = k->facts.left > 0 ? k->facts.left : k->facts.writes;
+	char master[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES], writes[64];
+
+	name_destination(s, g, master);
+	lost_writes_command_for(k, command);
+	text_format(writes, sizeof(writes), "%lld missing write%s", count, count == 1 ? "" : "s");
+	if (k->facts.state == LOST_WRITES_ELSEWHERE)
+		text_format(out, size, "give back the missing writes to %s (%s)", master,
+			    s->briefly ? "in the other redoubt" : command);
+	else if (!advice_is_accepted(s->m, ADVICE_GIVE_BACK, &about, s->now_ms))
+		text_format(out, size, "save %s of %s to a file (%s)", writes, master, command);
+	else if (k->facts.left > 0)
+		text_format(out, size, "decide about %s of %s (%s)", writes, master, command);
+	else
+		text_format(out, size, "give back %s to %s (%s)", writes, master, command);
+}
+
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size)
 {
 	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
-	char old[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES];
-	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
 	struct stray_master stray;
-	bool is_gone;
 
 	if (!k)
 		return false;
-	is_gone = k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE;
 	if (k->facts.state == LOST_WRITES_GROWING ||
 	    (k->facts.state == LOST_WRITES_ELSEWHERE && stray_master_of(s->m, g, &stray)))
 		return advise_redirecting_clients(s, g, out, size);
-	text_format(old, sizeof(old), "%s", k->old_master[0] ? k->old_master : "the old master");
-	if (s->names)
-		short_names_apply(s->names, old, sizeof(old));
-	lost_writes_command_for(k, command);
-	bool has_aof = is_gone && lost_writes_in_aof(s->m, k) != LOST_WRITES_NOT_IN_AOF;
-
-	if (has_aof && s->briefly)
-		text_format(out, size, "first copy the AOF of %s", old);
-	else if (has_aof)
-		advise_copying_aof(old, lost_writes_in_aof(s->m, k), out, size);
-	else if (k->facts.state == LOST_WRITES_ELSEWHERE && s->briefly)
-		text_format(out, size, "give them back there");
-	else if (is_gone && k->facts.writes == 0 && is_backed_up(s->m, g, k))
-		text_format(out, size, "recover them from the backup of %s, then dismiss this (%s)",
-			    old, command);
-	else if (is_gone && k->facts.writes == 0)
-		text_format(out, size, "check what applications miss, then dismiss this (%s)",
-			    command);
-	else if (!is_gone && k->facts.state != LOST_WRITES_ELSEWHERE &&
-		 !advice_is_accepted(s->m, ADVICE_GIVE_BACK, &about, s->now_ms))
-		text_format(out, size, "save them to a file (%s)", command);
+	if (k->facts.state == LOST_WRITES_PARTLY_GONE || k->facts.state == LOST_WRITES_GONE)
+		advise_on_gone(s, g, k, out, size);
 	else
-		text_format(out, size, "%s (%s)",
-			    is_gone             ? "save the others to a file"
-			    : k->facts.left > 0 ? "decide about them"
-						: "give them back",
-			    command);
+		advise_on_kept(s, g, k, out, size);
 	return true;
 }

@@ -73,10 +73,10 @@ static void describe_split(const struct root_cause *c, const char *others, struc
 		ADD(t->brief, " (%zu sides)", c->count);
 	ADD(t->brief, "%s", may_be(c, ROOT_PORT_BLOCKED) ? ", or only a port is blocked" : "");
 	if (may_be(c, ROOT_PORT_BLOCKED))
-		PUT(t->todo, "ping between these hosts: if that works, port %u is blocked",
-		    c->ports[1]);
+		PUT(t->todo, "ping between %s and %s: if that works, port %u is blocked",
+		    t->subject, others, c->ports[1]);
 	else
-		PUT(t->todo, "check routes and firewalls between these hosts");
+		PUT(t->todo, "check routes and firewalls between %s and %s", t->subject, others);
 }
 
 static void describe_ports(const struct root_cause *c, const char *others, struct cause_text *t)
@@ -90,15 +90,16 @@ static void describe_ports(const struct root_cause *c, const char *others, struc
 			    c->has_more_ports ? "to" : "and", c->ports[1]);
 	PUT(t->brief, "%s cannot reach %s%s on %s", others, c->is_bus ? "bus " : "", ports,
 	    t->subject);
-	PUT(t->todo, "open %s in the firewall; if open, check TLS and the announced address",
-	    ports);
+	PUT(t->todo, "open %s in the firewall of %s; if open, check TLS and the announced address",
+	    ports, t->subject);
 }
 
 static void describe_replication(const char *others, struct cause_text *t)
 {
 	PUT(t->brief, "no replication between %s and %s: network, port, TLS or address", others,
 	    t->subject);
-	PUT(t->todo, "read the replica's log: it says why the connection fails");
+	PUT(t->todo, "read the replica's log: it says why the connection between %s and %s fails",
+	    others, t->subject);
 }
 
 static void describe_refusal(const struct root_cause *c, struct cause_text *t)
@@ -121,11 +122,12 @@ static void describe_own_loss(const struct root_cause *c, struct cause_text *t)
 {
 	if (c->subject.count == 0) {
 		PUT(t->brief, "redoubt is cut off, or all hosts are down");
-		PUT(t->todo, "check from another host");
+		PUT(t->todo, "check from another host whether the servers run");
 	} else if (may_be(c, ROOT_PORT_BLOCKED)) {
 		PUT(t->brief, "redoubt cannot reach %s, but other servers can", t->subject);
 		PUT(t->todo,
-		    "try from an application's host: if that fails too, the port is blocked");
+		    "try %s from an application's host: if that fails too, the port is blocked",
+		    t->subject);
 	} else {
 		PUT(t->brief, "only redoubt cannot reach %s", t->subject);
 		PUT(t->todo, "check the network from here to %s", t->subject);
@@ -141,7 +143,7 @@ static void advise_on_proxy_error(const struct model *m, const struct root_cause
 	if (c->kind != ROOT_REDOUBT_CUT_OFF || !n || n->link.cause != LINK_CAUSE_PROXY)
 		return;
 	PUT(t->todo, "fix %s", n->link.reason);
-	t->todo_brief = "fix the port-forward";
+	PUT(t->todo_brief, "fix the port-forward to %s", t->subject);
 }
 
 static void advise_on_versions(const struct model *m, const struct root_cause *c,
@@ -153,14 +155,19 @@ static void advise_on_versions(const struct model *m, const struct root_cause *c
 	    !bus_outdated_node(m, model_deployment(m, n->deployment_id), &newer))
 		return;
 	PUT(t->todo, BUS_VERSIONS_ADVICE);
-	t->todo_brief = "check the versions";
+	PUT(t->todo_brief, "check the versions of the nodes");
 }
 
-static const char *brief_advice(const struct root_cause *c)
+static void advise_briefly(const struct root_cause *c, const char *others, struct cause_text *t)
 {
-	if (c->is_only_replication)
-		return "read the replica's log";
-	return c->kind == ROOT_PORT_BLOCKED ? "check the firewall" : "check the network";
+	if (c->subject.count == 0)
+		PUT(t->todo_brief, "check the network of this host");
+	else if (c->is_only_replication)
+		PUT(t->todo_brief, "read the logs of %s and %s", others, t->subject);
+	else if (c->kind == ROOT_PORT_BLOCKED)
+		PUT(t->todo_brief, "check the firewall of %s", t->subject);
+	else
+		PUT(t->todo_brief, "check the network to %s", t->subject);
 }
 
 static void add_servers(const struct root_cause *c, char *out)
@@ -203,7 +210,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	} else {
 		describe_own_loss(c, out);
 	}
-	out->todo_brief = brief_advice(c);
+	advise_briefly(c, others, out);
 	advise_on_proxy_error(s->m, c, out);
 	advise_on_versions(s->m, c, out);
 	PUT(out->full, "%s", out->brief);

@@ -11,7 +11,7 @@ struct cause_text {
 	char full[SENTENCE_BYTES];    /* with the affected servers and the duration */
 	/* The text of the plan's step for a fault in the network. Other causes have none. */
 	char todo[SENTENCE_BYTES];
-	const char *todo_brief;
+	char todo_brief[SENTENCE_BYTES];
 };
 
 void cause_describe(const struct format_ctx *s, const struct root_cause *c, struct cause_text *out);

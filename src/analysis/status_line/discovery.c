@@ -40,18 +40,26 @@ static bool awaits_sentinels(const struct model *m, const struct group *g)
 	return g->view_count == 0 && master && master->watchers > 0 && master->refusal_count == 0;
 }
 
-static bool is_running(const struct model *m, const struct deployment *d, size_t *polled)
+static size_t count_polled(const struct model *m, const struct deployment *d)
 {
-	bool waits = false;
+	size_t count = 0;
 
-	*polled = 0;
-	FOR_EACH_NODE(n, m, d->id) {
-		*polled += !has_failed(n) && is_polled(n);
-		waits |= !has_failed(n) && !is_polled(n);
-	}
-	for (size_t i = 0; !waits && i < d->group_count; i++)
-		waits = awaits_members(m, d->groups[i]) || awaits_sentinels(m, d->groups[i]);
-	return waits || (d->cluster && !d->cluster->mapped && *polled > 0);
+	FOR_EACH_NODE(n, m, d->id)
+		if (!has_failed(n) && is_polled(n))
+			count++;
+	return count;
+}
+
+/* True while a first poll, a list of members or the slot map is still to come. */
+static bool is_running(const struct model *m, const struct deployment *d)
+{
+	FOR_EACH_NODE(n, m, d->id)
+		if (!has_failed(n) && !is_polled(n))
+			return true;
+	for (size_t i = 0; i < d->group_count; i++)
+		if (awaits_members(m, d->groups[i]) || awaits_sentinels(m, d->groups[i]))
+			return true;
+	return d->cluster && !d->cluster->mapped && count_polled(m, d) > 0;
 }
 
 static bool has_failed_master(const struct model *m, const struct deployment *d)
@@ -67,10 +75,8 @@ static bool has_failed_master(const struct model *m, const struct deployment *d)
 
 bool discovery_is_running(const struct model *m)
 {
-	size_t polled;
-
 	FOR_EACH_DEPLOYMENT(d, m)
-		if (is_running(m, d, &polled))
+		if (is_running(m, d))
 			return true;
 	return model_deployment_count(m) == 0;
 }
@@ -78,12 +84,10 @@ bool discovery_is_running(const struct model *m)
 bool discovery_replace_headline(const struct model *m, const struct deployment *d,
 				struct headline *h)
 {
-	size_t polled;
-
-	if (h->health == HEALTH_CRITICAL || has_failed_master(m, d) || !is_running(m, d, &polled))
+	if (h->health == HEALTH_CRITICAL || has_failed_master(m, d) || !is_running(m, d))
 		return false;
 	*h = (struct headline){.health = HEALTH_UNKNOWN, .state = "CONNECTING"};
-	text_format(h->text, sizeof(h->text), "%zu of %zu server%s", polled, d->member_count,
-		    d->member_count == 1 ? "" : "s");
+	text_format(h->text, sizeof(h->text), "%zu of %zu server%s", count_polled(m, d),
+		    d->member_count, d->member_count == 1 ? "" : "s");
 	return true;
 }

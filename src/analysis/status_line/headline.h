@@ -1,8 +1,7 @@
 /*
- * Builds the headline, which an operator reads first: the state of a deployment in a word, what it
- * means for clients, and what to do. The headline is based on the same health results as all other
- * outputs. If no sentence of headline_sentences.h applies, it shows the text of the most severe
- * problem.
+ * Builds the headline, which an operator reads first: a status word, the effect on clients, one
+ * statement and one step. The statement is about what the status word stands for, and may add its
+ * cause or consequence. Outputs without panes append the facts that the dashboard's rows show.
  */
 #ifndef STATUS_LINE_HEADLINE_H
 #define STATUS_LINE_HEADLINE_H
@@ -11,14 +10,16 @@
 #include "analysis/health/health.h"
 #include "analysis/health/problem_format.h"
 #include "analysis/reach/cause.h"
+#include "model/failover/failovers.h"
 
-/* HEALTHY: clients are served, possibly after an outage. CHANGE: the master is being replaced. */
-enum headline_topic { HEADLINE_PROBLEM, HEADLINE_HEALTHY, HEADLINE_CHANGE };
+enum headline_topic {
+	HEADLINE_PROBLEM,
+	HEADLINE_HEALTHY, /* clients are served, possibly after an outage */
+	HEADLINE_CHANGE,  /* the master is being replaced */
+};
 
 /* The key that carries out the advice. */
 enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
-
-#define HEADLINE_CLAUSES 10
 
 struct headline {
 	enum health health;
@@ -30,21 +31,18 @@ struct headline {
 	char effect[64];   /* on clients, such as "writes fail (8 s)"; "": nothing is known */
 	/* The statement: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
 	char text[SENTENCE_BYTES];
-	size_t warning_at; /* where further clauses follow the statement in `text`; 0: none does */
-	char brief[SENTENCE_BYTES]; /* a short form of `text` */
-	char least[SENTENCE_BYTES]; /* replaces `brief` if even that is too long */
-	size_t clause_ends[HEADLINE_CLAUSES], clause_count; /* of `least` */
-	bool is_minor[HEADLINE_CLAUSES];      /* low priority: dropped first if space is short */
+	size_t warning_at; /* where further facts follow the statement in `text`; 0: none does */
+	char brief[SENTENCE_BYTES];           /* a short form of the statement */
+	char least[SENTENCE_BYTES];           /* replaces `brief` if even that is too long */
 	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
-	bool adds_no_failover;                /* a clause reports no automatic failover */
+	bool adds_no_failover; /* `text` or `note` adds that no failover would come */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
 	char todo[SENTENCE_BYTES]; /* the next step of the plan (plan.h); or "" */
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
 	/* Only the most urgent part of the advice; or "". */
 	char todo_brief[SENTENCE_BYTES];
 	char hold[SENTENCE_BYTES]; /* what must not be done yet; or "" */
-	size_t step_count;         /* of the whole plan, without its waits */
 	bool waits;                /* the operator need not act now */
 	bool names_dead;           /* the advice is to bring a server back */
 	bool promotes;             /* the advised step is a promotion */
@@ -54,23 +52,35 @@ struct headline {
 	char key_does[SENTENCE_BYTES]; /* such as "promote 6381" */
 };
 
-/* verdict must be that of health_deployment at now_ms. short_names: it is for the screen. */
+/*
+ * Builds the headline of d. verdict must be the result of health_deployment at now_ms. With
+ * is_status_line, servers have their short names, and no further facts follow the statement.
+ */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
-		 int64_t now_ms, bool short_names, struct headline *out);
-/* The same without the root cause, for outputs that list the causes below. `text` may be empty. */
+		 int64_t now_ms, bool is_status_line, struct headline *out);
+/* Builds a headline with short names and all facts, for a list of deployments. */
+void headline_of_row(const struct model *m, const struct deployment *d,
+		     const struct verdict *verdict, int64_t now_ms, struct headline *out);
+/* Builds a headline with all facts but the root cause, which the caller lists. `text` may be "". */
 void headline_of_impact(const struct model *m, const struct deployment *d,
 			const struct verdict *verdict, int64_t now_ms, bool short_names,
 			struct headline *out);
-/* Has only the problem itself, without additions such as a recent failover. */
+/* Builds the headline of an alert: only the problem, without news such as a recent failover. */
 void headline_of_alert(const struct model *m, const struct deployment *d,
 		       const struct verdict *verdict, int64_t now_ms, struct headline *out);
+/* True if the promotion f, which may be NULL, is recent enough to show. */
+bool headline_is_news(const struct failover_record *f, int64_t now_ms);
 /* Writes the effect, the text and the note as one line, after the state if `with_state`. */
 void headline_join(const struct headline *h, bool with_state, char *out, size_t size);
 /* Sets the advice to the next step against p; with p NULL, to the first step of the plan. */
 void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		     const struct problem *p, struct headline *h);
-/* Writes "press f to promote 6381; do not start 6380 yet", or "". key_name may be NULL. */
+/*
+ * Writes the advice with its key and its hold: "press f to promote 6381; do not start 6380 yet".
+ * key_name may be NULL. Writes "" if there is nothing to do.
+ */
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size);
+/* The most variants of the advice that headline_todo_forms writes. */
 #define HEADLINE_FORMS      4
 #define HEADLINE_TODO_BYTES SENTENCE_BYTES
 /* Writes the advice in variants of decreasing length. Returns their number. */

@@ -5,19 +5,29 @@
 
 #include "analysis/plan/plan_text.h"
 
+/* True if the dialog that the key opens would accept the action. */
+static bool dialog_accepts(const struct format_ctx *s, const struct plan_step *step,
+			   const char *action)
+{
+	const struct advice_query query = {
+	    .m = s->m, .action = action, .about = &step->about, .step = step, .now_ms = s->now_ms};
+
+	/* For a direct rescue, the key opens the step itself. */
+	if (step->form == STEP_RESCUE_DIRECTLY)
+		return advice_check_query(&query) == ADVICE_ACCEPTED;
+	return advice_is_accepted(s->m, action, &step->about, s->now_ms);
+}
+
+/* Sets the key that carries out the step, if there is one. */
 static void offer_action(const struct format_ctx *s, const struct plan_step *step,
 			 const struct plan_text *text, struct headline *h)
 {
 	const char *action = plan_action(s->m, step, s->now_ms);
 	const char *does = problem_row(step->about.kind)->action_does;
-	const struct advice_query q = {
-	    .m = s->m, .action = action, .about = &step->about, .step = step, .now_ms = s->now_ms};
-	bool is_direct = step->form == STEP_RESCUE_DIRECTLY; /* the key opens this step */
 
-	if (!action || !(is_direct ? advice_check_query(&q) == ADVICE_ACCEPTED
-				   : advice_is_accepted(s->m, action, &step->about, s->now_ms)))
+	if (!action || !dialog_accepts(s, step, action))
 		return;
-	if (is_direct || strcmp(action, "failover") == 0)
+	if (step->form == STEP_RESCUE_DIRECTLY || strcmp(action, "failover") == 0)
 		h->key = HEADLINE_FAILOVER;
 	else if (strcmp(action, ADVICE_MENU) == 0 || strcmp(action, "demote") == 0)
 		h->key = HEADLINE_ACTIONS;
@@ -27,20 +37,28 @@ static void offer_action(const struct format_ctx *s, const struct plan_step *ste
 		PUT(h->key_does, "%s", text->brief);
 }
 
+/* True if the step has a server of that group, or with 0 of any group. */
+static bool concerns_group(const struct plan_step *step, uint32_t group_id)
+{
+	for (size_t i = 0; i < step->server_count; i++)
+		if (group_id == 0 || step->servers[i].group_id == group_id)
+			return true;
+	return false;
+}
+
+/* Adds the first thing that must not be done yet in the group of the advised step. */
 static void add_hold(const struct format_ctx *s, const struct recovery_plan *plan,
 		     struct headline *h)
 {
 	struct plan_text text;
 
-	for (const struct plan_step *hold = plan->holds; hold < plan->holds + plan->hold_count;
-	     hold++)
-		for (size_t i = 0; i < hold->server_count; i++)
-			if (h->about.group_id == 0 ||
-			    hold->servers[i].group_id == h->about.group_id) {
-				plan_outline(s, hold, &text);
-				PUT(h->hold, "%s", text.brief);
-				return;
-			}
+	for (size_t i = 0; i < plan->hold_count; i++) {
+		if (!concerns_group(&plan->holds[i], h->about.group_id))
+			continue;
+		plan_outline(s, &plan->holds[i], &text);
+		PUT(h->hold, "%s", text.brief);
+		return;
+	}
 }
 
 void headline_advise(const struct format_ctx *s, const struct deployment *d,
@@ -57,9 +75,6 @@ void headline_advise(const struct format_ctx *s, const struct deployment *d,
 	plan_outline(s, &step, &text);
 	PUT(h->todo, "%s", text.text);
 	PUT(h->todo_brief, "%s", text.brief);
-	h->step_count = 0;
-	for (size_t i = 0; i < plan->step_count; i++)
-		h->step_count += plan->steps[i].kind != PLAN_WAIT;
 	h->waits = plan_step_waits(s->m, &step);
 	h->promotes = step.kind == PLAN_PROMOTE;
 	h->names_dead = step.kind == PLAN_START ||

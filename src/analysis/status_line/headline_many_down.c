@@ -15,6 +15,16 @@
 #define MANY_LEAST 10
 #define SHARE      20 /* at least 1 in 20 members must be down */
 
+/* The servers that are down, and what they have in common. */
+struct down_servers {
+	int64_t count, masters;
+	int64_t members; /* of the deployment, whether down or not */
+	int64_t since_ms[MANY_LEAST];
+	const struct node *last;
+	const char *zone;                 /* NULL: unknown, or several */
+	char prefix[ENDPOINT_HOST_BYTES]; /* of their addresses */
+};
+
 /* Keeps the earliest MANY_LEAST times sorted; the last is when the threshold was reached. */
 static void insert_failure_time(int64_t since[static MANY_LEAST], size_t count, int64_t at_ms)
 {
@@ -40,56 +50,75 @@ static void narrow_prefix(char *prefix, const char *host)
 	prefix[same] = '\0';
 }
 
-/* Writes the failed servers' common address prefix, unless all members share it. */
-static void describe_network(struct headline_ctx *t, const char *prefix, const struct node *failed)
+static void add_down_server(const struct model *m, const struct node *n, struct down_servers *down)
 {
-	bool is_named = t->format.names && strcmp(prefix, failed->addr.host) == 0;
-	const struct node *n;
-	size_t cursor = 0, len = strlen(prefix);
+	if (down->count == 0) {
+		down->zone = zone_of(m, n);
+		PUT(down->prefix, "%s", n->addr.host);
+	} else if (down->zone) {
+		const char *zone = zone_of(m, n);
 
-	while (len > 0 && !t->detail[0] && (n = model_next_member(t->m, t->d->id, &cursor)))
-		if (strncmp(n->addr.host, prefix, len) != 0)
-			PUT(t->detail, " at %s%s",
-			    is_named ? node_short_host(t->m, failed) : prefix,
-			    prefix[len - 1] == '.' ? "*" : "");
+		if (!zone || strcmp(zone, down->zone) != 0)
+			down->zone = NULL;
+	}
+	narrow_prefix(down->prefix, n->addr.host);
+	insert_failure_time(down->since_ms, down->count, node_down_since(m, n));
+	if (node_is_master_of(m, n, model_group(m, n->group_id)))
+		down->masters++;
+	down->last = n;
+	down->count++;
 }
 
-/* True if many are unresponsive. Puts counts in t->about, and the zone or network in t->detail. */
-static bool count_unresponsive(struct headline_ctx *t)
+/* Collects the servers that are down. Returns true if they are many. */
+static bool find_mass_failure(const struct headline_ctx *t, struct down_servers *down)
 {
-	int64_t since[MANY_LEAST] = {0}, gone = 0, members = 0, masters = 0;
-	char prefix[ENDPOINT_HOST_BYTES] = "";
-	const char *zone = NULL, *own;
-	const struct node *n, *failed = NULL;
-
-	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor)); members++) {
-		if (!node_is_confirmed_down(t->m, n))
-			continue;
-		own = gone == 0 || zone ? zone_of(t->m, n) : NULL;
-		zone = own && (gone == 0 || strcmp(own, zone) == 0) ? own : NULL;
-		if (gone == 0)
-			PUT(prefix, "%s", n->addr.host);
-		failed = n;
-		narrow_prefix(prefix, n->addr.host);
-		insert_failure_time(since, gone++, node_down_since(t->m, n));
-		masters += node_is_master_of(t->m, n, model_group(t->m, n->group_id));
+	*down = (struct down_servers){0};
+	FOR_EACH_NODE(n, t->m, t->d->id) {
+		down->members++;
+		if (node_is_confirmed_down(t->m, n))
+			add_down_server(t->m, n, down);
 	}
-	if (!failed || gone < MANY_LEAST || gone * SHARE < members)
-		return false;
-	t->about = (struct problem){.count = gone,
-				    .of = members,
-				    .needed = masters > 0 ? masters : FACT_UNKNOWN,
-				    .since_ms = since[MANY_LEAST - 1]};
-	if (zone)
-		PUT(t->detail, " in %s", zone);
-	else
-		describe_network(t, prefix, failed);
+	return down->count >= MANY_LEAST && down->count * SHARE >= down->members;
+}
+
+static bool is_prefix_of_all(const struct headline_ctx *t, const char *prefix)
+{
+	FOR_EACH_NODE(n, t->m, t->d->id)
+		if (strncmp(n->addr.host, prefix, strlen(prefix)) != 0)
+			return false;
 	return true;
+}
+
+/* Sets the counts, and {said} to the zone, network or host that sets these servers apart. */
+static void describe_mass_failure(struct headline_ctx *t, const struct down_servers *down)
+{
+	const char *prefix = down->prefix;
+
+	t->about = (struct problem){.count = down->count,
+				    .of = down->members,
+				    .needed = down->masters > 0 ? down->masters : FACT_UNKNOWN,
+				    .since_ms = down->since_ms[MANY_LEAST - 1]};
+	if (down->zone) {
+		PUT(t->detail, " in %s", down->zone);
+		return;
+	}
+	if (!prefix[0] || is_prefix_of_all(t, prefix))
+		return;
+	if (prefix[strlen(prefix) - 1] == '.')
+		PUT(t->detail, " at %s*", prefix);
+	else
+		PUT(t->detail, " at %s",
+		    t->format.names ? node_short_host(t->m, down->last) : prefix);
 }
 
 bool headline_many_down(struct headline_ctx *t)
 {
-	return count_unresponsive(t) && headline_choose(t, LINE_MANY_GONE);
+	struct down_servers down;
+
+	if (!find_mass_failure(t, &down))
+		return false;
+	describe_mass_failure(t, &down);
+	return headline_choose(t, LINE_MANY_GONE);
 }
 
 static bool has_exited(const struct headline_ctx *t, const struct node *n)
@@ -100,63 +129,74 @@ static bool has_exited(const struct headline_ctx *t, const struct node *n)
 
 bool headline_several_down(struct headline_ctx *t)
 {
-	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
+	int64_t count = 0, since_ms = 0;
+	bool is_one_group = true;
 
-	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0 ||
-	    !has_exited(t, n))
+	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0)
 		return false;
-	t->about.count = t->about.since_ms = 0;
-	for (size_t cursor = 0; (n = model_next_member(t->m, t->d->id, &cursor));) {
+	if (!has_exited(t, model_node(t->m, t->verdict->lead.node_id)))
+		return false;
+	FOR_EACH_NODE(n, t->m, t->d->id) {
 		if (!has_exited(t, n))
 			continue;
-		t->about.count++;
-		t->about.since_ms = max_i64(t->about.since_ms, node_down_since(t->m, n));
+		count++;
+		since_ms = max_i64(since_ms, node_down_since(t->m, n));
+		if (n->group_id != t->about.group_id)
+			is_one_group = false;
 	}
-	if (t->about.count < 2)
+	if (count < 2)
 		return false;
-	t->h->since_ms = t->about.since_ms;
-	t->h->dates_cause = t->h->since_ms != 0;
-	return t->counts_exits = headline_choose(t, LINE_SEVERAL_DOWN);
+	if (!is_one_group)
+		t->about.group_id = 0;
+	t->about.count = count;
+	t->about.since_ms = since_ms;
+	t->h->since_ms = since_ms;
+	t->h->dates_cause = since_ms != 0;
+	return headline_choose(t, LINE_SEVERAL_DOWN);
 }
 
-/* Each group fails over independently, so count those that cannot do so automatically. */
-bool headline_masters_down(struct headline_ctx *t, bool is_certain)
+/* Returns the host of all masters that are down, if there are other hosts too; else "". */
+static const char *common_host(const struct headline_ctx *t)
+{
+	const struct node *n = t->all.on_host;
+
+	if (!n || root_causes_of(t->m, t->d)->host_count < 2)
+		return "";
+	return t->format.names ? node_short_host(t->m, n) : node_host(n);
+}
+
+bool headline_masters_down(struct headline_ctx *t)
 {
 	const struct group *first;
-	size_t lost = 0, down = t->all.masters_down;
+	size_t down = t->all.masters_down;
 
 	if (down < 2 || deployment_failover_owner(t->m, t->d))
 		return false;
 	t->about.count = (int64_t)down;
 	t->about.of = down < t->all.masters ? (int64_t)t->all.masters : FACT_UNKNOWN;
-	PUT(t->detail, "%s",
-	    !t->all.on_host || root_causes_of(t->m, t->d)->host_count < 2 ? ""
-	    : t->format.names ? node_short_host(t->m, t->all.on_host)
-			      : node_host(t->all.on_host));
-	if (!is_certain)
+	PUT(t->detail, "%s", common_host(t));
+	if (t->writes.basis != BASIS_MASTER_DOWN)
 		return headline_choose(t, LINE_ALL_LOST);
-	for (size_t i = 0; i < t->d->group_count; i++) {
-		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
 
-		lost += node_is_confirmed_down(t->m, n) && !node_is_former_master(n) &&
-			(headline_group(t, t->d->groups[i])->failover == FAILOVER_IMPOSSIBLE ||
-			 (t->state.failover == FAILOVER_RUNNING && t->state.is_stuck));
-	}
-	if (lost == 0)
+	/* Each group fails over independently. */
+	size_t stuck = deployment_count_stuck(t->m, t->d, t->now_ms);
+
+	if (stuck == 0) {
+		headline_set_countdown(t, t->all.last_due);
 		return headline_choose(t,
 				       t->d->cluster ? LINE_REPLICAS_ACT : LINE_SENTINELS_ACT_ALL);
-	t->about.needed = (int64_t)lost;
-	if (lost < down)
+	}
+	t->about.needed = (int64_t)stuck;
+	if (stuck < down)
 		return headline_choose(t, LINE_REPLICAS_SOME);
-	return headline_choose(t, !t->d->cluster ||
-					  manual_failover_count_shards(t->m, t->d, NULL, &first) > 0
-				      ? LINE_REPLICAS_WAIT
-				      : LINE_REPLICAS_NONE);
+	if (t->d->cluster && manual_failover_count_shards(t->m, t->d, NULL, &first) == 0)
+		return headline_choose(t, LINE_REPLICAS_NONE);
+	return headline_choose(t, LINE_REPLICAS_WAIT);
 }
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
-/* Returns FACT_UNKNOWN instead of 0, so that the template omits the number. */
+/* Counts the slots that have no owner, or one that the cluster has marked as failed. */
 static int64_t slots_without_master(const struct headline_ctx *t)
 {
 	int64_t count = SLOT_COUNT - t->d->cluster->assigned;
@@ -167,7 +207,7 @@ static int64_t slots_without_master(const struct headline_ctx *t)
 		if (n && n->member && n->member->fail_since_ms != 0)
 			count += slot_count_of(t->d, n->id);
 	}
-	return count > 0 ? count : FACT_UNKNOWN;
+	return count;
 }
 
 static bool recovers_by_itself(const struct headline_ctx *t)
@@ -179,39 +219,35 @@ static bool recovers_by_itself(const struct headline_ctx *t)
 
 bool headline_promotion_spreads(struct headline_ctx *t)
 {
-	const struct failover_record *f =
-	    t->d->cluster && (t->is_for_screen || t->verdict->lead.kind == PROBLEM_CLUSTER_DOWN)
-		? promotion_in_gossip(t->m, t->d, t->now_ms)
-		: NULL;
-	struct availability writes;
+	struct down_servers down;
 
-	if (!f || t->verdict->lead.of_master || slots_without_master(t) != FACT_UNKNOWN)
+	if (t->writes.basis != BASIS_GOSSIP)
 		return false;
-	availability_of_all_writes(t->m, t->d, &writes);
-	/* At the start, a target that has missed an earlier failover makes that one look new. */
-	if (!t->d->cluster->down && writes.why != DENIED_CLUSTER &&
-	    (t->verdict->lead.kind != PROBLEM_NODES_REFUSE ||
-	     deployment_saw_since(t->d, f->step_ms[STEP_LOST]) == 0))
+	/* Scripts and alerts get the status word of the leading problem. */
+	if (!t->is_for_screen && t->verdict->lead.kind != PROBLEM_CLUSTER_DOWN)
 		return false;
 	/* In a mass failure, one promotion is not the news. */
-	struct headline_ctx trial = *t;
-
-	if (count_unresponsive(&trial))
+	if (find_mass_failure(t, &down))
 		return false;
-	t->h->since_ms = f->step_ms[STEP_LOST];
+	t->h->since_ms = t->writes.service.since_ms;
 	t->is_electing = t->is_for_screen;
 	return headline_choose(t, LINE_CLUSTER_MENDS);
 }
 
 bool headline_cluster_down(struct headline_ctx *t)
 {
-	bool many = count_unresponsive(t);
+	struct down_servers down;
 
-	t->about.since_ms = t->h->since_ms;
-	t->is_electing = !many && t->is_for_screen && !t->omits_cause && recovers_by_itself(t);
-	if (!many)
-		t->about.count = slots_without_master(t);
-	return headline_choose(t, many                    ? LINE_CLUSTER_GONE
-				  : recovers_by_itself(t) ? LINE_CLUSTER_MENDS
-							  : LINE_CLUSTER_DOWN);
+	if (find_mass_failure(t, &down)) {
+		describe_mass_failure(t, &down);
+		return headline_choose(t, LINE_CLUSTER_GONE);
+	}
+	if (recovers_by_itself(t)) {
+		t->is_electing = t->is_for_screen && !t->omits_cause;
+		return headline_choose(t, LINE_CLUSTER_MENDS);
+	}
+	int64_t slots = slots_without_master(t);
+
+	t->about.count = slots > 0 ? slots : FACT_UNKNOWN;
+	return headline_choose(t, LINE_CLUSTER_DOWN);
 }

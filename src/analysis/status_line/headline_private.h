@@ -31,12 +31,15 @@ struct line {
 	const char *text;         /* if set, replaces brief + more as the full text */
 	const char *shortest, *note, *todo;
 	bool names_old_master;               /* the text reports it as down */
-	const char *effect;                  /* NULL: derived from write availability */
 	bool is_outage;                      /* writes have failed since h->since_ms */
 	bool counts_servers, counts_masters; /* the text has a count, and names no group */
-	bool
-	    needs_patience; /* the plan may be outdated in a moment, so the screen gives no order */
+	bool counts_exits;                   /* the text counts all servers that have exited */
+	bool is_progress;                    /* the text is what a server is doing by itself */
+	bool needs_patience;                 /* the plan may change soon, so give no order */
 };
+
+/* What the statement is about. Missing data can replace the line that was chosen. */
+enum headline_subject { SUBJECT_LINE, SUBJECT_KEPT_WRITES, SUBJECT_LOSS };
 
 struct headline_ctx {
 	const struct model *m;
@@ -44,50 +47,100 @@ struct headline_ctx {
 	const struct group *g; /* the group that the statement is about; NULL: no single one */
 	const struct verdict *verdict;
 	int64_t now_ms;
-	bool is_of_group; /* the text is for one group's alert, not for the whole deployment */
-	bool is_for_screen, omits_cause;
+	bool is_alert;               /* it is about one problem, not the whole deployment */
+	bool is_for_screen;          /* servers have their short names */
+	bool has_panes;              /* the dashboard shows all facts besides the statement */
+	bool omits_cause;            /* the caller lists the root causes */
 	char access[SENTENCE_BYTES]; /* describes limited access, if nothing else is wrong */
-	bool hides_master;
+	enum health access_health;   /* the severity of that limit */
+	bool hides_master;           /* that limit keeps redoubt from querying a master */
 	struct format_ctx format;
 	struct deployment_state all;
-	const struct group *state_of; /* the group whose state is cached */
-	struct group_state state;
+	struct writes_state writes;
+	const struct group *failover_of; /* the group whose failover state is cached */
+	struct failover_state failover;
 	struct headline *h;
 
 	/* --- the choice --- */
 	struct line line;
-	struct problem about;                   /* the values of its placeholders */
-	char detail[SENTENCE_BYTES];            /* the value of {said} */
-	const struct failover_record *change;   /* the change of master that is reported */
-	const struct readiness_reason *blocker; /* what prevents a failover of state_of */
-	bool blocks_several;
+	struct problem about;                 /* the values of its placeholders */
+	char detail[SENTENCE_BYTES];          /* the value of {said} */
+	const struct failover_record *change; /* the change of master that is reported */
 	const struct root_cause *cause;
-	bool cause_replaces; /* the statement would only be a symptom of that cause */
-	bool counts_exits;   /* the statement counts all servers that have exited */
-	bool is_electing;    /* a cluster is down for the second or two of an election */
+	bool cause_replaces;            /* the statement would only be a symptom of that cause */
+	bool is_electing;               /* a cluster is down for the second or two of an election */
+	const struct group *kept_group; /* has an old master's writes that await a decision */
+	const struct kept_writes *kept; /* those writes */
+	const struct group *lost_group; /* has a loss that nobody has acknowledged */
+	enum headline_subject subject;
+	const struct group *unprotected; /* has no automatic failover, which the line omits */
+	bool has_more_unprotected;
+	const struct node *noted_node; /* the server whose activity is the note */
+};
+
+/* One statement in three lengths. An empty form means the next longer one. */
+struct wording {
+	char text[SENTENCE_BYTES], brief[SENTENCE_BYTES], least[SENTENCE_BYTES];
 };
 
 /* These write into `text`, which must be an array. */
 #define PUT(text, ...) text_format(text, sizeof(text), __VA_ARGS__)
 #define ADD(text, ...) text_append(text, sizeof(text), __VA_ARGS__)
+/* These return a text that is valid until the end of the enclosing block. */
+#define SCRATCH                ((char[SENTENCE_BYTES]){""})
+#define EXPAND(t, p, template) headline_expand(t, p, template, SCRATCH)
+#define SHORTEN(t, text)       problem_shorten_addresses(&(t)->format, text, SCRATCH, SENTENCE_BYTES)
 
 /* Chooses a row of headline_sentences.h. Always returns true. */
 bool headline_choose(struct headline_ctx *t, enum headline_sentence_id id);
-/* The result is valid until the next call for another group. */
-const struct group_state *headline_group(struct headline_ctx *t, const struct group *g);
-/* Returns the server whose progress is the verdict, or else one that is joining; or NULL. */
-const struct node *headline_node_in_progress(const struct headline_ctx *t);
+/* Returns the failover state of g. It is valid until the next call for another group. */
+const struct failover_state *headline_failover(struct headline_ctx *t, const struct group *g);
+void headline_choose_cause(struct headline_ctx *t);
+/* Writes the effect on clients, and the age of an outage. */
+void headline_write_effect(const struct headline_ctx *t);
+
+/* --- headline_wording.c --- */
+/* Writes all text of t->h from what was chosen. */
 void headline_word(struct headline_ctx *t);
-const char *headline_effect(const struct headline_ctx *t);
+/* Expands a template with the values of p. Returns out. */
+char *headline_expand(const struct headline_ctx *t, const struct problem *p, const char *template,
+		      char out[static SENTENCE_BYTES]);
+/* Appends a clause, if it is not empty. Names g (may be NULL) if the Sentinels monitor several. */
+void headline_append(const struct headline_ctx *t, char text[static SENTENCE_BYTES],
+		     const struct group *g, const char *clause);
+
+/* --- headline_facts.c --- */
+/* Appends what the dashboard shows in its panes. */
+void headline_add_facts(struct headline_ctx *t);
+/* Appends that g has no automatic failover, and why unless that is known from the statement. */
+void headline_add_no_failover(struct headline_ctx *t, const struct group *g);
+/* Writes the warning alone, such as "no automatic failover of 7001". */
+void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
+			       char out[static SENTENCE_BYTES]);
+
+/* --- headline_loss.c --- */
+/* Sets kept_group, lost_group and the subject, unless something worse leads. */
+void headline_find_missing_data(struct headline_ctx *t);
+/* Returns "DATA LOSS" or "WRITES LOST" if these groups call for it; else NULL. */
+const char *headline_loss_state(const struct headline_ctx *t);
+void headline_word_kept(const struct headline_ctx *t, struct wording *out);
+void headline_word_loss(const struct headline_ctx *t, struct wording *out);
+/* Sets the step that ends the display of a loss. */
+void headline_advise_acknowledging(const struct headline_ctx *t);
+
+/* --- headline_progress.c --- */
+/* The only warning is about a server that is catching up. */
+bool headline_progress(struct headline_ctx *t);
+/* Returns a server that is catching up or joining while nothing else is wrong; or NULL. */
+const struct node *headline_active_node(const struct headline_ctx *t);
+/* Returns the template for what that server is doing. */
+const char *headline_activity(const struct headline_ctx *t, const struct node *n);
 
 /* --- headline_news.c --- */
 /* Returns the group of the latest failover, if that explains the verdict; else NULL. */
 const struct group *headline_changed_group(const struct headline_ctx *t);
-/* True if the latest change of master is recent enough to show. */
-bool headline_has_change(const struct headline_ctx *t);
-bool headline_failover_running(struct headline_ctx *t);
-/* Reports a switchover instead of the pause, the fence and the reconnections that it causes. */
-bool headline_switchover_running(struct headline_ctx *t);
+/* Reports a change of master instead of the pause, the fence and the reconnections that it causes. */
+bool headline_change_running(struct headline_ctx *t);
 /* Clients that left, or a recent failover, outage, restart or resync. */
 bool headline_news(struct headline_ctx *t);
 
@@ -99,13 +152,20 @@ bool headline_cluster_down(struct headline_ctx *t);
 bool headline_many_down(struct headline_ctx *t);
 /* Several servers are down while clients can still write. */
 bool headline_several_down(struct headline_ctx *t);
-bool headline_masters_down(struct headline_ctx *t, bool is_certain);
+/* Several masters are down or silent. */
+bool headline_masters_down(struct headline_ctx *t);
 
 /* --- headline_outage.c --- */
 bool headline_master_down(struct headline_ctx *t);
+/* Sets {left} to the time until the automatic failover of g, if that is known. */
+void headline_set_countdown(struct headline_ctx *t, const struct group *g);
+/* The master is up, but the Sentinels could not replace it. */
 bool headline_no_failover(struct headline_ctx *t);
-/* Returns why a master has no automatic failover, unless the statement says so; or NULL. */
-const struct readiness_reason *headline_unprotected(struct headline_ctx *t);
+/* Sets t->unprotected, preferably to the statement's own group. */
+void headline_find_unprotected(struct headline_ctx *t);
+/* True if too few Sentinels can vote. */
+bool headline_is_lack_of_votes(const struct problem *p);
+/* Writes why a failover would not work, such as "2 of 3 Sentinels are down". */
 void headline_describe_blocker(const struct headline_ctx *t, const struct readiness_reason *why,
 			       char out[static SENTENCE_BYTES]);
 

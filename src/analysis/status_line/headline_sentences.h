@@ -10,8 +10,7 @@
 LINE(PROBLEM, .text = NULL) /* the templates of the problem's kind */
 LINE(MASTER_LOADS, .state = "NO SERVICE", .brief = "{node} is loading[: {progress}]",
      .text = "{node} is loading its data[: {progress}], and no automatic failover comes")
-LINE(UNWITNESSED, .state = "PARTIAL VIEW", .effect = "writes may fail",
-     .text = "{node} is [{silence}|loading[: {progress}]]")
+LINE(UNWITNESSED, .state = "PARTIAL VIEW", .text = "{node} is [{silence}|loading[: {progress}]]")
 LINE(NO_FAILOVER, .text = "no automatic failover: {said}", .shortest = "no automatic failover")
 LINE(NO_QUORUM, .text = "no automatic failover: {said}")
 LINE(FAILOVER_DOUBTED, .text = "failover may fail: {said}", .shortest = "failover may fail")
@@ -22,6 +21,7 @@ LINE(FAILOVER_DOUBTED, .text = "failover may fail: {said}", .shortest = "failove
 #define NEXT             "[{other}|a replica]"
 
 HEALTHY(ALL_WELL, .text = "{said}")
+HEALTHY(PROGRESS, .is_progress = true, .text = "{said}")
 HEALTHY(MASTER_WELL, .text = "{master} is master")
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted")
 HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
@@ -32,9 +32,9 @@ HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all m
 	.note = RECONNECTING)
 #define HAVE_LEFT ": {count} of {of} clients {has|have} left"
 HEALTHY(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
-	.todo = "if unwanted, check them and their proxy")
+	.todo = "if unwanted, check the clients and their proxy")
 HEALTHY(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT,
-	.todo = "if unwanted, check them and their proxy")
+	.todo = "if unwanted, check the clients and their proxy")
 HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of master; {other} is the old master --- */
@@ -46,7 +46,7 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 #define CHANGED(id, when)                                                                          \
 	HEALTHY(id, .text = "{master} replaced " OLD " as master " when,                           \
-		.brief = "{master} is master (was " OLD ")", .shortest = "{master} is master")
+		.brief = "{master} is master (was " OLD ")", .shortest = "{master} is master now")
 
 CHANGE(PREPARING, .text = "redoubt prepares to replace " OLD, .note = "writes will pause briefly")
 CHANGE(CHOOSING, .text = "a replica is replacing " OLD)
@@ -77,7 +77,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
        .note = "the Sentinels are promoting " NEXT)
 NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
-	  .brief = "no automatic failover: {said}", .shortest = "no automatic failover")
+	  .brief = "no automatic failover: {said}", .shortest = IS_DOWN "; no failover")
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
 NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
 	  .note = "if it stays down, promote " NEXT)
@@ -88,8 +88,8 @@ MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN)
 #define BLOCKED(id, why, briefly)                                                                  \
 	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
 		  .shortest = "[{count} of {of}|all {count}] masters are down" briefly)
-BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; no automatic failover")
-BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; no automatic failover")
+BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; no failover")
+BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; no failover")
 BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; {needed} cannot fail over")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
@@ -125,4 +125,4 @@ LINE(MANY_GONE, .counts_servers = true, .state = "NO ANSWER", .least = HEALTH_WA
      .brief = "{count} of {of} servers{said} do not answer" AGE,
      .more = "[: {needed} of them are masters]",
      .shortest = "{count} of {of} servers do not answer")
-LINE(SEVERAL_DOWN, .text = "{count} servers are down" AGE)
+LINE(SEVERAL_DOWN, .counts_exits = true, .text = "{count} servers are down" AGE)

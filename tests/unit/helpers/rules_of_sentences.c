@@ -56,7 +56,7 @@ static bool is_recovery_notice(const char *headline)
 		 strncmp(headline, "SWITCHOVER ", 11) == 0) &&
 		strstr(headline, " as master ")) ||
 	       (strncmp(headline, "WARNING ", 8) == 0 &&
-		(strstr(headline, " is master;") || strstr(headline, " as master;") ||
+		(strstr(headline, " is back, and ") || strstr(headline, " as master;") ||
 		 strstr(headline, " is master since ")));
 }
 

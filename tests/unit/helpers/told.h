@@ -44,6 +44,18 @@ static inline struct headline line_of(const struct world *w)
 	return h;
 }
 
+/* The headline of an output without panes, which has further facts. */
+static inline struct headline line_with_facts(const struct world *w)
+{
+	const struct deployment *d = only_deployment(w);
+	struct headline h;
+	struct verdict v;
+
+	health_deployment(w->m, d, w->now, &v);
+	headline_of_row(w->m, d, &v, w->now, &h);
+	return h;
+}
+
 static inline void assert_warning(const struct world *w, const char *text, const char *todo)
 {
 	struct headline h = line_of(w);

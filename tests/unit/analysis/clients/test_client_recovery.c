@@ -156,7 +156,7 @@ static void recovering_state_lasts_until_clients_return(void **state)
 	(void)state;
 	fail_over(&s, false, 5);
 	assert_state(&s, "RECOVERING");
-	assert_string_equal(line_of(&s.w).text,
+	assert_string_equal(line_with_facts(&s.w).text,
 			    "21002 replaced 21001 as master after 6.0 s; 21001 is down");
 	run_seconds(&s, 20);
 	assert_string_equal(line_of(&s.w).note, "5 of 9 clients are back");
@@ -458,12 +458,11 @@ static void second_master_is_reported_while_master_is_unresponsive(void **state)
 	run_seconds(&s, 60);
 	link_state(&s.w, id_at(&s.w, 21002), LINK_SILENT, "no reply within 2 s");
 	tick(&s.w, 1000);
-	assert_lacks(line_of(&s.w).text, "second master");
+	assert_lacks(line_with_facts(&s.w).text, "second master");
 	link_up(&s.w, 21001);
 	master_info_with(&s.w, "");
 	assert_state(&s, "NO ANSWER");
-	assert_has(line_of(&s.w).text, "; 21001 is an old master");
-	assert_has(line_of(&s.w).brief, "; 21001 is an old master");
+	assert_has(line_with_facts(&s.w).text, "; 21001 is an old master");
 	world_end(&s.w);
 }
 

@@ -74,7 +74,7 @@ static void each_wrong_destination_gets_specific_message(void **state)
 	(void)state;
 	leads_to(&w, 21002);
 	assert_critical(&w, "NO WRITES", "endpoint db:6379 leads to replica 21002",
-			"point it at 21001");
+			"point the endpoint at 21001");
 	leads_to(&w, 0);
 	assert_critical(&w, "NO SERVICE", "leads to no working server: Connection refused",
 			"21001");
@@ -167,7 +167,7 @@ static void cluster_endpoint_may_lead_to_any_node(void **state)
 	assert_int_equal(endpoint(&w)->state, LEADS_TO_CLUSTER);
 	assert_healthy(&w);
 	leads_to(&w, 0);
-	assert_critical(&w, "NO SERVICE", "endpoint db:6379", "check its backends");
+	assert_critical(&w, "NO SERVICE", "endpoint db:6379", "check the backends of db:6379");
 	world_end(&w);
 }
 
@@ -179,7 +179,7 @@ static void a_mistyped_master_is_reported(void **state)
 	snprintf(spec.master, sizeof(spec.master), "typo");
 	leads_to(&w, 21001);
 	assert_warning(&w, "endpoint db:6379 cannot be checked: no Sentinel monitors typo",
-		       "check redoubt's settings for it");
+		       "check redoubt's settings for db:6379");
 	world_end(&w);
 }
 

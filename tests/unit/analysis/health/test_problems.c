@@ -61,7 +61,7 @@ static const char *format_line(struct world *w, enum headline_sentence_id id)
 	const struct verdict verdict = {0};
 	struct headline_ctx t = {.m = w->m,
 				 .d = only_deployment(w),
-				 .is_of_group = true,
+				 .is_alert = true,
 				 .verdict = &verdict,
 				 .format = {.m = w->m, .now_ms = w->now, .said = "X"},
 				 .about = {.deployment_id = master->deployment_id,

@@ -105,12 +105,12 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	}
 	assert_drawn(&w, 80,
-		     "No automatic failover.\n to do: make room on "
+		     "21001 is down; no failover.\n              to do: make room on "
 		     "the disk of 21002");
-	assert_drawn(&w, 66, "No automatic failover.\n to do: make room on the disk of 21002");
+	assert_drawn(&w, 66, "21001 is down; no failover.\n to do: make room on the disk of 21002");
 	assert_drawn(
 	    &w, 60,
-	    "No automatic failover.\n to do: free the disk of 21002; do not start 21001 yet");
+	    "21001 is down; no failover.\n to do: free the disk of 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -282,7 +282,7 @@ static void lost_links_are_counted(void **state)
 		tick(&w, 4000);
 	}
 	assert_warning(&w, "master 21001 lost its replicas 4 times in 16 s",
-		       "check the network between them");
+		       "check the network to its master");
 	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
@@ -383,7 +383,7 @@ static void prior_link_failures_are_inferred_from_counters(void **state)
 	(void)state;
 	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
 	assert_warning(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
-		       "check the network between them");
+		       "check the network to its master");
 	replica_info_with(&w, "uptime_in_seconds:3\r\n");
 	assert_has(line_of(&w).todo, "find out what kills 21002");
 	tick(&w, 15000);

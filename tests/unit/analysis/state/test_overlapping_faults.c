@@ -124,7 +124,7 @@ static void silent_load_shows_beside_another_warning(void **state)
 	replica_info_with(&w, "loading:1\r\nloading_loaded_perc:58\r\n");
 	w.now += 4000;
 	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply");
-	assert_has(line_of(&w).least, "21002 is loading: 58 %, no reply for 4 s");
+	assert_has(line_with_facts(&w).text, "21002 is loading: 58 %, no reply for 4 s");
 	world_end(&w);
 }
 

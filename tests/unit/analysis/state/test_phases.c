@@ -68,8 +68,8 @@ static void loading_cluster_replica_stays_a_replica(void **state)
 	assert_int_equal(state_of(&w, 7004).role, ROLE_REPLICA);
 	assert_int_equal(events_of(&w, EVENT_OWN_ROLE_CHANGED) + events_of(&w, EVENT_REPLICA_STUCK),
 			 0);
-	assert_string_equal(line_of(&w).text, "7004 is loading: 58 %, 40 s left");
-	assert_string_equal(line_of(&w).note, "no automatic failover of 7001 until then");
+	assert_string_equal(line_of(&w).text,
+			    "7004 is loading: 58 %, 40 s left; no automatic failover of 7001");
 	assert_true(line_of(&w).waits);
 
 	w.now += 30000;
@@ -172,7 +172,9 @@ static void load_explains_silence_until_it_stalls(void **state)
 	loads(&w, 7004, 5, 300);
 	w.now += 3000;
 	link_state(&w, id_at(&w, 7004), LINK_SILENT, "no reply");
-	assert_string_equal(line_of(&w).text, "7004 is loading: 5 %, no reply for 3 s");
+	assert_string_equal(
+	    line_of(&w).text,
+	    "7004 is loading: 5 %, no reply for 3 s; no automatic failover of 7001");
 	assert_true(line_of(&w).waits);
 	tick(&w, 20000);
 	assert_int_not_equal(state_of(&w, 7004).phase, SERVER_LOADING);
@@ -270,7 +272,7 @@ static void older_refusal_neither_hides_nor_dates_a_crash(void **state)
 		       "used_memory:9000\r\nmaxmemory:1000\r\nmaxmemory_policy:noeviction\r\n");
 	w.now += 30000;
 	link_refused(&w, 7001);
-	assert_has(line_of(&w).least, "7001");
+	assert_has(line_with_facts(&w).text, "7001");
 	w.now += 7000;
 	cluster_info(&w, 7002, false, 3);
 	cluster_info(&w, 7003, false, 3);

@@ -101,8 +101,8 @@ static void loading_candidate_blocks_failover(void **state)
 
 	(void)state;
 	replica_info_with(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
-	assert_warning(&w, "21002 is loading: 30 s left", "wait for 21002 to load");
-	assert_string_equal(line_of(&w).note, "no automatic failover until then");
+	assert_warning(&w, "21002 is loading: 30 s left; no automatic failover",
+		       "wait for 21002 to load");
 	world_end(&w);
 }
 
@@ -142,8 +142,8 @@ static void no_failover_warning_is_appended_to_other_problem(void **state)
 		master_info_with(&w, lines);
 	}
 	assert_has(line_of(&w).text, "a client has no password");
-	assert_has(line_of(&w).text, "; no automatic failover: 2 of 3 Sentinels are down");
-	assert_has(line_of(&w).least, "no automatic failover");
+	assert_has(line_with_facts(&w).text, "; no automatic failover: 2 of 3 Sentinels are down");
+	assert_lacks(line_of(&w).text, "no automatic failover");
 	world_end(&w);
 }
 
@@ -472,7 +472,7 @@ static void a_server_at_the_port_of_a_dropped_replica_is_left_alone(void **state
 
 	(void)state;
 	info_master(&w, 21001, 5000, "");
-	assert_has(line_of(&w).note, "21003 is back, and rejoins as a replica");
+	assert_has(line_of(&w).text, "21003 is back, and rejoins as a replica");
 	world_end(&w);
 
 	w = with_another_server(true);
@@ -499,7 +499,7 @@ static void deleted_slot_advises_assigning_it(void **state)
 	o.u.cluster_info = &facts;
 	apply(&w, &o);
 	assert_critical(&w, "CRITICAL", "refuses its clients: it knows no owner of 1 slot",
-			"if unintended, assign it again");
+			"if unintended, assign the slot again");
 	world_end(&w);
 }
 

@@ -16,7 +16,10 @@ static const char *rendered(const struct world *w, bool short_names)
 	char todo[SENTENCE_BYTES];
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, short_names, &h);
+	if (short_names)
+		headline_of_row(w->m, d, &v, w->now, &h);
+	else
+		headline_of(w->m, d, &v, w->now, false, &h);
 	headline_todo(&h, "f", todo, sizeof(todo));
 	snprintf(out, sizeof(out), "%s | %s%s%s | %s | %s", h.state, h.text, h.note[0] ? "; " : "",
 		 h.note, h.effect, todo);
@@ -351,7 +354,8 @@ static void failed_shard_announces_promotion(void **state)
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
-		   "7001 is down | some writes fail (2 s) | start 7004; do not start 7001 yet");
+		   "7001 is down; no automatic failover: no replica is up | some writes fail (2 s) "
+		   "| start 7004; do not start 7001 yet");
 	world_end(&w);
 }
 
@@ -364,7 +368,8 @@ static void cluster_down_is_dated_from_master_failure(void **state)
 	link_lost(&w, 7004);
 	shard_loses_its_master(&w);
 	w.now += 5000;
-	assert_has(rendered(&w, true), "NO MASTER | 7001 is down | some writes fail (7 s)");
+	assert_has(rendered(&w, true), "NO MASTER | 7001 is down; no automatic failover: no "
+				       "replica is up | some writes fail (7 s)");
 	for (int port = 7002; port <= 7003; port++)
 		cluster_info(&w, port, false, 3);
 	w.now += 1000;
@@ -658,7 +663,7 @@ static void start_is_not_advised_without_persistence(void **state)
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
 	assert_has(h.brief, "no replica is promoted automatically");
-	assert_has(h.least, "no automatic failover");
+	assert_has(h.least, "masters are down; no failover");
 	link_lost(&w, 7004);
 	tick(&w, 3000);
 	assert_has(rendered(&w, true), "| start 7004; do not start 7001 yet");

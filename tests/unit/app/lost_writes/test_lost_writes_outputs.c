@@ -113,7 +113,8 @@ static void text_snapshot_warns_of_lost_writes(void **state)
 	output_snapshot_text(w.m, w.now, WALL, NULL, 0, &out);
 	assert_has(out.data, "mymaster  sentinel  warning\n impact     WRITES LOST  clients can "
 			     "write; 127.0.0.1:21002 is master");
-	assert_has(out.data, " to do      save the others to a file (:give-back)\n");
+	assert_has(out.data,
+		   " to do      save the kept writes of 127.0.0.1:21001 to a file (:give-back)\n");
 	/* The writes are mentioned even if the group has another problem. */
 	link_lost(&w, 21003);
 	w.now += 9000;
@@ -135,7 +136,7 @@ static void advice_names_a_backup_of_the_old_master(void **state)
 	apply_lost_writes_facts(&w, &f);
 	node_get(w.m, id_at(&w, 21001))->copy.backup_ms = w.now;
 	output_snapshot_text(w.m, w.now, WALL, NULL, 0, &out);
-	assert_has(out.data, "recover them from the backup of 127.0.0.1:21001");
+	assert_has(out.data, "recover the writes from the backup of 127.0.0.1:21001");
 	buf_free(&out);
 	world_end(&w);
 }

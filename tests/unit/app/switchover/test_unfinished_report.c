@@ -40,7 +40,8 @@ static void unfinished_switchover_warns_until_withdrawn(void **state)
 	(void)state;
 	report(&w, 21001, WALL - 8000);
 	assert_true(group_has_unfinished_switchover(w.m, group_of(&w, 21003)));
-	assert_warning(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
+	assert_warning(&w, "a switchover was not finished (started 8 s ago)",
+		       "type :repair to clean up the switchover");
 	assert_int_equal(events_of(&w, EVENT_ACTION), 0);
 	report(&w, 21002, 0);
 	assert_healthy(&w);
@@ -73,7 +74,8 @@ static void a_key_frame_keeps_the_report(void **state)
 	model_free(w.m);
 	w.m = model_load(frame.data, frame.len, &err);
 	assert_non_null(w.m);
-	assert_warning(&w, "a switchover was not finished (started 8 s ago)", "type :repair");
+	assert_warning(&w, "a switchover was not finished (started 8 s ago)",
+		       "type :repair to clean up the switchover");
 	buf_free(&frame);
 	buf_free(&err);
 	world_end(&w);
@@ -88,7 +90,8 @@ static void without_a_master_the_advice_is_to_repair(void **state)
 	tick(&w, 3000);
 	assert_int_equal(line_of(&w).key, HEADLINE_FAILOVER);
 	report(&w, 21002, WALL);
-	assert_critical(&w, "NO MASTER", "all nodes are replicas", "type :repair");
+	assert_critical(&w, "NO MASTER", "all nodes are replicas",
+			"type :repair to clean up the switchover");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
 }
@@ -102,11 +105,12 @@ static void self_replicating_master_is_critical(void **state)
 	replicate_from_itself(&w, 21001);
 	assert_ptr_equal(group_self_replicating_node(w.m, group_of(&w, 21001)), node_at(&w, 21001));
 	assert_critical(&w, "NO WRITES", "21001 should be master, but replicates from itself",
-			"type :repair");
+			"type :repair to clean up the switchover");
 	/* The Sentinels mark the master as down, because it reports the replica role. */
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN);
-	assert_critical(&w, "NO WRITES", "replicates from itself", "type :repair");
+	assert_critical(&w, "NO WRITES", "replicates from itself",
+			"type :repair to clean up the switchover");
 	world_end(&w);
 }
 
@@ -117,7 +121,8 @@ static void self_replicating_replica_is_reported_as_stale(void **state)
 	(void)state;
 	replicate_from_itself(&w, 21003);
 	assert_ptr_equal(group_self_replicating_node(w.m, group_of(&w, 21001)), node_at(&w, 21003));
-	assert_warning(&w, "21003 replicates from itself, so its data is stale", "type :repair");
+	assert_warning(&w, "21003 replicates from itself, so its data is stale",
+		       "type :repair to clean up the switchover");
 	world_end(&w);
 }
 
@@ -132,7 +137,8 @@ static void a_running_switchover_may_fence_its_master_for_a_moment(void **state)
 	assert_lacks(line_of(&w).todo, ":repair");
 	tick(&w, 6000);
 	replicate_from_itself(&w, 21001);
-	assert_critical(&w, "NO WRITES", "replicates from itself", "type :repair");
+	assert_critical(&w, "NO WRITES", "replicates from itself",
+			"type :repair to clean up the switchover");
 	world_end(&w);
 }
 
@@ -155,7 +161,7 @@ static void short_failover_timeout_at_one_sentinel_is_reported(void **state)
 	has_timeout(&w, 26002, 2000, 0);
 	assert_has(line_of(&w).text, "failover-timeout 2000 ms");
 	report(&w, 21001, WALL);
-	assert_string_equal(line_of(&w).todo, "type :repair");
+	assert_string_equal(line_of(&w).todo, "type :repair to clean up the switchover");
 	report(&w, 21001, 0);
 	has_timeout(&w, 26002, 1, SFLAG_FAILOVER_IN_PROGRESS);
 	assert_lacks(line_of(&w).text, "failover-timeout");

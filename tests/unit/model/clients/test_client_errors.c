@@ -104,7 +104,7 @@ static void writes_to_replica_are_reported_with_client(void **state)
 	deny_request(&w, 21002, ASK_CULPRITS);
 	assert_warning(&w,
 		       "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
-		       "send it to 21001");
+		       "send the client to 21001");
 	assert_string_equal(line_of(&w).effect, "requests may fail");
 	lists_clients(&w, 21002,
 		      CLIENT("10.0.0.1:21001", "", "0", "M", "0", "set")
@@ -403,7 +403,8 @@ static void denied_hello_channel_gets_acl_advice(void **state)
 		tick(&w, 1000);
 		report_error_count(&w, 21001, "NOPERM", 10 * second);
 	}
-	assert_has(line_of(&w).todo, "If it is theirs: ACL SETUSER it &__sentinel__:hello");
+	assert_has(line_of(&w).todo,
+		   "If the Sentinels use the denied user: ACL SETUSER it &__sentinel__:hello");
 	assert_string_equal(line_of(&w).todo_brief, "check the ACL for &__sentinel__:hello");
 	reply_acl_log(&w, "channel", SENTINEL_HELLO_CHANNEL, "sen");
 	assert_string_equal(line_of(&w).todo,
@@ -457,7 +458,7 @@ static void sentinel_password_advice_outranks_client_advice(void **state)
 	struct world w = with_errors(21001, "NOAUTH", 100);
 
 	(void)state;
-	assert_string_equal(line_of(&w).todo, "give it the password");
+	assert_string_equal(line_of(&w).todo, "give the client the password");
 	item.last_ping_reply_ms = 700;
 	item.last_ok_ping_reply_ms = item.s_down_time_ms = 8000;
 	for (int port = 26001; port <= 26003; port++)
@@ -474,7 +475,8 @@ static void disconnected_sentinel_gets_tls_advice(void **state)
 	(void)state;
 	assert_critical(&w, "CRITICAL",
 			"no Sentinel reaches 21001, which answers us, so clients cannot find",
-			"Check their tls-replication, its address and the network between them");
+			"Check the Sentinels' tls-replication, the master's address and the "
+			"network between them");
 	world_end(&w);
 }
 

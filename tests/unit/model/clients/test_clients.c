@@ -102,7 +102,7 @@ static void monitor_is_reported_while_it_runs(void **state)
 	apply_client_list(&w, 21001, "monitors", &list);
 	assert_null(master_clients(&w));
 	assert_has(line_of(&w).text, "profiler at 10.0.0.7 reads every command of 21001");
-	assert_todo(&w, "press a to end it", "end that MONITOR");
+	assert_todo(&w, "press a to end MONITOR on 21001", "end the MONITOR");
 	add_clients(&list, 1, 1, "profiler", "flags=O");
 	add_clients(&list, 2, 3, "", "flags=O");
 	apply_client_list(&w, 21001, NULL, &list);
@@ -273,7 +273,7 @@ static void busy_error_reports_script_and_likely_sender(void **state)
 	assert_has(line_of(&w).brief, "a function likely by report blocks 21001");
 	apply_text_reply(&w, 21001, ASK_FUNCTION, NULL, REPLY_STRING, "report_all");
 	assert_has(line_of(&w).text, "function report_all blocks it, likely sent by report at");
-	assert_todo(&w, "press a to stop it", "FUNCTION KILL");
+	assert_todo(&w, "press a to stop the script on 21001", "FUNCTION KILL");
 	master_info_with(&w, "");
 	assert_healthy(&w);
 	add_clients(&list, 1, 1, "report", "cmd=eval");
@@ -281,7 +281,7 @@ static void busy_error_reports_script_and_likely_sender(void **state)
 	apply_client_list(&w, 21001, NULL, &list);
 	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
 	assert_has(line_of(&w).text, "likely sent by web or report");
-	assert_todo(&w, "press a to stop it", "SCRIPT KILL;");
+	assert_todo(&w, "press a to stop the script on 21001", "SCRIPT KILL;");
 	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR,
 			 "BUSY Redis is busy running a module command.");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
@@ -317,7 +317,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	(void)state;
 	apply_text_reply(&w, 21001, ASK_INFO, NULL, REPLY_ERROR, BUSY_WITH("SCRIPT"));
 	sentinels_wait(&w, 3000);
-	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
+	assert_todo(&w, "press a to stop the script on 21001", "SCRIPT KILL");
 	a = open_at(&w, &action_stop_script, (struct action_target){0});
 	assert_string_equal(a->blocked, "");
 	tick(&w, 1000);
@@ -328,7 +328,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	action_free(a);
 	/* down-after has long expired without a failover. */
 	sentinels_wait(&w, 12000);
-	assert_todo(&w, "press a to stop it", "SCRIPT KILL");
+	assert_todo(&w, "press a to stop the script on 21001", "SCRIPT KILL");
 	for (int port = 26001; port <= 26003; port++) {
 		masters(&w, port, 21002, 1, 0);
 		lists(&w, port, good(21001), good(21003));

@@ -180,7 +180,7 @@ static void client_that_ignores_moved_is_reported(void **state)
 	(void)state;
 	assert_has(line_of(&stays).text,
 		   "redirected 60 commands in 6 s: a client treats it as the master");
-	assert_has(line_of(&stays).todo, "send it to 7001");
+	assert_has(line_of(&stays).todo, "send the client to 7001");
 	assert_healthy(&follows);
 	world_end(&stays);
 	world_end(&follows);

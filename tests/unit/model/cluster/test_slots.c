@@ -251,9 +251,9 @@ static void half_open(void **state)
 	assert_has(v.text, "new keys in it are refused; to close it: type :close-slot");
 	struct headline line;
 	headline_of(w.m, d, &v, w.now, false, &line);
-	assert_string_equal(line.todo, "type :close-slot");
+	assert_string_equal(line.todo, "type :close-slot to end the migration");
 	headline_of(w.m, d, &v, w.now, true, &line); /* on the screen */
-	assert_string_equal(line.todo, "type :close-slot");
+	assert_string_equal(line.todo, "type :close-slot to end the migration");
 	assert_string_equal(line.brief, "slot 12182 is half-open");
 	/* closed */
 	cluster_nodes(&w, 7003, LINE_MASTER(CID3, 7003, "myself,", "", 3, " 10923-16383"));

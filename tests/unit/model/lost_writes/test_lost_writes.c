@@ -18,7 +18,7 @@ static const char *status_line(const struct world *w, struct headline *h)
 	char todo[SENTENCE_BYTES];
 
 	health_deployment(w->m, d, w->now, &v);
-	headline_of(w->m, d, &v, w->now, true, h);
+	headline_of_row(w->m, d, &v, w->now, h);
 	headline_todo(h, "f", todo, sizeof(todo));
 	snprintf(out, sizeof(out), "%s | %s | %s | %s", h->state, h->text, h->effect, todo);
 	return out;
@@ -63,8 +63,8 @@ static void warning_stays_until_operator_decides(void **state)
 	advance_one_hour(&w);
 	assert_has(status_line(&w, &h), "WARNING | 21002 is master since ");
 	assert_has(status_line(&w, &h), "; 311 writes of the old one are kept | clients can write "
-					"| give them back (:give-back)");
-	assert_string_equal(h.least, "21002 is master; writes are kept");
+					"| give back 311 missing writes to 21002 (:give-back)");
+	assert_string_equal(h.least, "the new master lacks writes");
 	health_deployment(w.m, only_deployment(&w), w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_string_equal(v.text, "mymaster: 311 writes of 127.0.0.1:21001 are kept");
@@ -92,8 +92,9 @@ static void recovery_headline_mentions_stored_writes(void **state)
 	assert_has(status_line(&w, &h), "RECOVERED | ");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 1);
 	assert_has(status_line(&w, &h), "RECOVERED | 21002 is master since ");
-	assert_has(status_line(&w, &h), "; 1 write of the old one is kept | ");
-	assert_has(status_line(&w, &h), "give them back (:give-back)");
+	assert_has(status_line(&w, &h),
+		   "; 1 write of the old one is kept; 21001 does not answer | ");
+	assert_has(status_line(&w, &h), "give back 1 missing write to 21002 (:give-back)");
 	assert_has(printed_plan(&w), "2. start 127.0.0.1:21001");
 	world_end(&w);
 }
@@ -109,7 +110,7 @@ static void partial_give_back_reports_remaining_writes(void **state)
 	apply_lost_writes_facts(&w, &f);
 	assert_has(status_line(&w, &h),
 		   "4 writes of the old one are still kept: left for the operator");
-	assert_has(status_line(&w, &h), "decide about them (:give-back)");
+	assert_has(status_line(&w, &h), "decide about 4 missing writes of 21002 (:give-back)");
 	assert_string_equal(latest(&w, EVENT_WRITES_GIVEN_BACK)->detail,
 			    "307 writes of 127.0.0.1:21001 were given back to the new master; "
 			    "4 left for the operator");
@@ -151,7 +152,7 @@ static void stored_writes_are_shown_before_minor_warnings(void **state)
 	w.now += 9000;
 	assert_has(status_line(&w, &h), "WARNING | replica 21003 is down (9 s)");
 	assert_has(h.text, "; 311 writes of 21001 are kept");
-	assert_has(h.todo, "give them back (:give-back)");
+	assert_has(h.todo, "give back 311 missing writes to 21002 (:give-back)");
 	assert_has(printed_plan(&w), "2. start 127.0.0.1:21003");
 	world_end(&w);
 }
@@ -203,7 +204,7 @@ static void headline_reports_permanently_lost_writes(void **state)
 	f.writes = 20;
 	apply_lost_writes_facts(&w, &f);
 	assert_has(status_line(&w, &h), "its backlog was too small; 20 are kept");
-	assert_has(h.todo, "save the others to a file (:give-back)");
+	assert_has(h.todo, "save the kept writes of 21001 to a file (:give-back)");
 	world_end(&w);
 }
 
@@ -327,7 +328,7 @@ static void entry_survives_removal_of_old_master(void **state)
 	apply_local_facts(&w, ASK_REPLICAS, id_at(&w, 21002),
 			  (union local_facts){.replicas = {1, false}});
 	assert_has(status_line(&w, &h), "311 writes of the old one are kept");
-	assert_string_equal(h.least, "21002 is master; writes are kept");
+	assert_string_equal(h.least, "the new master lacks writes");
 	world_end(&w);
 }
 

@@ -100,10 +100,10 @@ static void test_the_instruction_survives(void **state)
 	    {140, " NO MASTER    Writes fail (8 s). 21001 is down; no automatic failover: 2 of 3 Sentinels are down.\n"
 		  "              to do: "},
 	    {80, " NO MASTER  Writes fail (8 s). No automatic failover: 2 of 3 Sentinels are down.\n"
-		 " to do: press f to promote 21002; do not start 21001 yet  (then 2 more)\n"},
-	    {60, " NO MASTER  Writes fail (8 s). No automatic failover.\n to do: press f to promote 21002; do not start 21001 yet\n"},
-	    {40, " NO MASTER  Writes fail (8 s). No…\n to do: press f to promote 21002\n"},
-	    {30, "\n to do: press f  (then 2 more)\n"},
+		 "            to do: press f to promote 21002; do not start 21001 yet\n"},
+	    {60, " NO MASTER  Writes fail (8 s). 21001 is down; no failover.\n to do: press f to promote 21002; do not start 21001 yet\n"},
+	    {40, " NO MASTER  Writes fail (8 s). 21001 is…\n to do: press f to promote 21002\n"},
+	    {30, " to do: press f\n"},
 	};
 	struct world w = sentinel_world();
 	struct view_context c;

@@ -1,0 +1,258 @@
+/*
+ * Alerts, --once, JSON and reports have no panes, so their headline continues with the facts that
+ * the dashboard shows there. Each fact is one clause, in a fixed order.
+ */
+#include "analysis/status_line/headline_private.h"
+
+#include <string.h>
+
+#include "analysis/maintenance/host.h"
+#include "analysis/replication/obsolete.h"
+#include "model/lost_writes/lost_writes.h"
+
+static void add_fact(const struct headline_ctx *t, const struct group *g, const char *fact)
+{
+	headline_append(t, t->h->text, g, fact);
+}
+
+/* True if the statement is a problem's sentence, which names that server besides its subject. */
+static bool statement_mentions(const struct headline_ctx *t, uint32_t node_id)
+{
+	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id;
+}
+
+/* Adds an old master that still has the master role while the new one has a problem. */
+static void add_second_master(const struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	bool stops_writes = lead->of_master || problem_row(lead->kind)->alert == ALERT_NO_WRITES;
+
+	if (!t->g || t->d->kind != KIND_SENTINEL)
+		return;
+	if (t->line.topic != HEADLINE_PROBLEM || t->cause_replaces)
+		return;
+	if (t->is_alert && !stops_writes)
+		return;
+	const struct second_master second = group_second_master(t->m, t->g);
+
+	if (!second.node || second.node->id == lead->node_id || second.node->id == lead->other_id)
+		return;
+	const struct problem about = {
+	    .deployment_id = t->d->id, .group_id = t->g->id, .node_id = second.node->id};
+
+	if (second.kind == SECOND_WRITTEN && !lead->of_master)
+		add_fact(t, NULL, EXPAND(t, &about, problem_row(PROBLEM_SECOND_MASTER)->brief));
+	else
+		add_fact(t, NULL, EXPAND(t, &about, "{node} is {a second} master"));
+}
+
+/* Adds the progress of a load or a transfer. */
+static void add_long_phase(const struct headline_ctx *t)
+{
+	const struct node *n = t->all.busy;
+
+	if (!n || n == t->noted_node)
+		return;
+	bool states_phase =
+	    t->line.is_progress || t->h->quotes_lead || t->about.kind == PROBLEM_NEXT_LOADS;
+	const struct problem about = {.deployment_id = t->d->id, .node_id = n->id};
+
+	if (states_phase && n->id == t->about.node_id)
+		return;
+	add_fact(t, NULL, EXPAND(t, &about, headline_activity(t, n)));
+}
+
+/* --- no automatic failover -------------------------------------------------------------------- */
+
+/* True if the warning is about several masters. The status line stays with its own group. */
+static bool warns_of_several(const struct headline_ctx *t)
+{
+	if (t->has_panes && t->about.group_id != 0)
+		return false;
+	return t->has_more_unprotected;
+}
+
+void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
+			       char out[static SENTENCE_BYTES])
+{
+	const struct problem *why = &headline_failover(t, g)->blocker->problem;
+	bool is_other_group = g->id != t->about.group_id && !headline_is_lack_of_votes(why);
+	const char *name = warns_of_several(t) ? "several masters" : SHORTEN(t, g->name);
+
+	if (why->kind == PROBLEM_NO_HEALTHY_REPLICA && !is_other_group)
+		text_format(out, SENTENCE_BYTES, "no replica is ready");
+	else if (is_other_group || (t->d->cluster && !t->change))
+		text_format(out, SENTENCE_BYTES, "no automatic failover of %s", name);
+	else if (!t->change)
+		text_format(out, SENTENCE_BYTES, "no automatic failover");
+	else if (t->d->cluster)
+		text_format(out, SENTENCE_BYTES, "no replica is ready");
+	else
+		text_format(out, SENTENCE_BYTES, "no further failover");
+}
+
+/* False if the statement or the warning already says why, or each master has its own reason. */
+static bool needs_reason(const struct headline_ctx *t, const struct group *g,
+			 const struct problem *why)
+{
+	if (t->change || t->line.is_progress || why->kind == PROBLEM_NO_HEALTHY_REPLICA)
+		return false;
+	if (g == t->g && why->kind == t->verdict->lead.kind)
+		return false;
+	return !warns_of_several(t) || headline_is_lack_of_votes(why);
+}
+
+void headline_add_no_failover(struct headline_ctx *t, const struct group *g)
+{
+	const struct readiness_reason *why = headline_failover(t, g)->blocker;
+	char warning[SENTENCE_BYTES], reason[SENTENCE_BYTES];
+
+	headline_word_no_failover(t, g, warning);
+	if (needs_reason(t, g, &why->problem)) {
+		headline_describe_blocker(t, why, reason);
+		ADD(warning, ": %s", reason);
+	}
+	add_fact(t, NULL, warning);
+	t->h->adds_no_failover = true;
+}
+
+/* --- further servers that are down ------------------------------------------------------------ */
+
+/* True if the step brings back n or its host, which implies that n is down. */
+static bool step_restores(const struct headline_ctx *t, const struct node *n)
+{
+	const struct node *subject = model_node(t->m, t->h->about.node_id);
+
+	if (!t->h->names_dead || !node_is_unresponsive(subject))
+		return false;
+	return n == subject ||
+	       (nodes_share_host(n, subject) && node_hangs(n) == node_hangs(subject));
+}
+
+/* True if the headline gives the number of Sentinels that cannot vote. */
+static bool counts_sentinels(struct headline_ctx *t)
+{
+	if (headline_is_lack_of_votes(&t->about))
+		return true;
+	return t->unprotected &&
+	       headline_is_lack_of_votes(&headline_failover(t, t->unprotected)->blocker->problem);
+}
+
+/* True if the headline already accounts for n, which is down. */
+static bool is_accounted_for(struct headline_ctx *t, const struct node *n)
+{
+	if (n == t->all.busy)
+		return true;
+	if (t->change && !t->line.names_old_master)
+		return step_restores(t, n);
+	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
+		return true;
+	if (n->is_sentinel && counts_sentinels(t))
+		return true;
+	if (t->line.counts_exits && !node_hangs(n))
+		return true;
+	if (n->id == t->verdict->lead.node_id)
+		return !t->h->unprotected && t->line.topic != HEADLINE_CHANGE;
+	return statement_mentions(t, n->id);
+}
+
+/* Adds the server that failed last, and the number of others. */
+static void add_down_servers(struct headline_ctx *t)
+{
+	struct problem about = {.deployment_id = t->d->id};
+	const struct node *latest = NULL;
+	char fact[SENTENCE_BYTES];
+
+	if (t->h->health < HEALTH_WARNING)
+		return;
+	FOR_EACH_NODE(n, t->m, t->d->id) {
+		if (node_presence(n) == PRESENCE_CLOSED || !node_is_confirmed_down(t->m, n))
+			continue;
+		if (is_accounted_for(t, n) || obsolete_is_harmless(t->m, n))
+			continue;
+		about.count++;
+		if (!latest || node_down_since(t->m, n) > node_down_since(t->m, latest))
+			latest = n;
+	}
+	if (!latest)
+		return;
+	/* As in node_status, a server is down only if a peer agrees. */
+	bool is_down = latest->said_down && !node_hangs(latest);
+
+	about.node_id = latest->id;
+	PUT(fact, "%s%s %s", latest->is_sentinel ? "Sentinel " : "",
+	    EXPAND(t, &about, "{node}[ and {others} more]"),
+	    EXPAND(t, &about, is_down ? "{is|are} down" : "{does|do} not answer"));
+	add_fact(t, NULL, fact);
+}
+
+/* --- a new master, and missing data ----------------------------------------------------------- */
+
+static void add_new_master(const struct headline_ctx *t)
+{
+	const struct failover_record *f = t->all.change;
+
+	if (!headline_is_news(f, t->now_ms) || t->line.topic == HEADLINE_CHANGE)
+		return;
+	if (t->change && t->change->group_id == f->group_id)
+		return;
+	/* A problem between the old and the new master says which is which. */
+	if (t->about.kind != PROBLEM_NEXT_IS_WORSE &&
+	    (statement_mentions(t, f->new_master_id) || statement_mentions(t, f->old_master_id)))
+		return;
+	const struct problem about = {
+	    .deployment_id = t->d->id, .node_id = f->new_master_id, .other_id = f->old_master_id};
+	bool is_group_named = f->group_id == t->about.group_id && t->h->text[0];
+
+	add_fact(t, is_group_named ? NULL : model_group(t->m, f->group_id),
+		 EXPAND(t, &about, "{node} [replaced {other} as master|is master now]"));
+}
+
+static void add_kept_writes(const struct headline_ctx *t)
+{
+	const char *old = t->kept->old_master[0] ? t->kept->old_master : "the old master";
+	char fact[LOST_WRITES_TEXT_BYTES];
+
+	lost_writes_text(&t->kept->facts, SHORTEN(t, old), fact);
+	add_fact(t, t->kept_group, fact);
+	t->h->quotes_lost_writes = true;
+}
+
+static void add_loss(const struct headline_ctx *t)
+{
+	struct wording loss;
+
+	headline_word_loss(t, &loss);
+	add_fact(t, NULL, loss.text);
+}
+
+/* False during an outage, when single servers and past failovers would only distract. */
+static bool lists_servers(const struct headline_ctx *t)
+{
+	if (t->line.is_outage || t->line.counts_servers || t->verdict->lead.of_master)
+		return false;
+	return t->line.topic == HEADLINE_HEALTHY || t->h->health != HEALTH_UNKNOWN;
+}
+
+void headline_add_facts(struct headline_ctx *t)
+{
+	add_second_master(t);
+	if (t->is_alert)
+		return;
+	size_t statement_end = strlen(t->h->text);
+
+	if (lists_servers(t))
+		add_long_phase(t);
+	if (t->unprotected && !t->h->adds_no_failover)
+		headline_add_no_failover(t, t->unprotected);
+	if (lists_servers(t)) {
+		add_down_servers(t);
+		add_new_master(t);
+	}
+	if (t->kept_group && t->subject != SUBJECT_KEPT_WRITES)
+		add_kept_writes(t);
+	if (t->lost_group && t->subject != SUBJECT_LOSS)
+		add_loss(t);
+	if (t->h->text[statement_end])
+		t->h->warning_at = statement_end;
+}

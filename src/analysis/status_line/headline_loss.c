@@ -1,0 +1,143 @@
+/* Statements about missing data, which stay until the operator has dealt with it. */
+#include "analysis/status_line/headline_private.h"
+
+#include <string.h>
+
+#include "analysis/replication/data_loss.h"
+#include "base/clock.h"
+#include "model/lost_writes/lost_writes.h"
+
+/* True if clients are affected now, or the master is being replaced. */
+static bool has_worse_matter(const struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+
+	if (t->h->health == HEALTH_CRITICAL || t->line.topic == HEADLINE_CHANGE)
+		return true;
+	return t->has_panes && problem_row(lead->kind)->affects_clients && !lead->is_progress;
+}
+
+/* True if the chosen line says only that the group with the kept writes has a master. */
+static bool line_yields_to_kept_writes(const struct headline_ctx *t)
+{
+	if (t->line.topic != HEADLINE_HEALTHY || t->line.names_old_master)
+		return false;
+	return !t->change || t->g == t->kept_group;
+}
+
+/* The status line has one statement, which must explain its status word. */
+static enum headline_subject subject_with_panes(const struct headline_ctx *t)
+{
+	if (t->lost_group)
+		return SUBJECT_LOSS;
+	if (!t->kept_group)
+		return SUBJECT_LINE;
+	bool is_only_warning = t->verdict->health == HEALTH_OK;
+
+	if (is_only_warning || lost_writes_some_gone(&t->kept->facts) ||
+	    line_yields_to_kept_writes(t))
+		return SUBJECT_KEPT_WRITES;
+	return SUBJECT_LINE;
+}
+
+/* Other outputs list missing data after the line, so they drop only a line that says nothing. */
+static enum headline_subject subject_without_panes(const struct headline_ctx *t)
+{
+	if (t->kept_group)
+		return line_yields_to_kept_writes(t) ? SUBJECT_KEPT_WRITES : SUBJECT_LINE;
+	if (t->lost_group && t->h->health == HEALTH_OK && !t->change)
+		return SUBJECT_LOSS;
+	return SUBJECT_LINE;
+}
+
+void headline_find_missing_data(struct headline_ctx *t)
+{
+	if (t->is_alert || has_worse_matter(t))
+		return;
+	const struct group *g = deployment_missing_data(t->d);
+
+	if (!g || t->h->health == HEALTH_UNKNOWN)
+		return;
+	if (group_data_state(g).missing == MISSING_DATA) {
+		/* Only the screen shows a loss after its alert has ended. */
+		if (t->is_for_screen)
+			t->lost_group = g;
+		g = model_group(t->m, t->verdict->kept_group_id);
+	}
+	t->kept = g ? group_data_state(g).kept : NULL;
+	if (t->kept)
+		t->kept_group = g;
+	t->subject = t->has_panes ? subject_with_panes(t) : subject_without_panes(t);
+}
+
+const char *headline_loss_state(const struct headline_ctx *t)
+{
+	if (t->lost_group)
+		return "DATA LOSS";
+	if (t->kept_group && lost_writes_some_gone(&t->kept->facts))
+		return "WRITES LOST";
+	return NULL;
+}
+
+/* Appends " since 12:28": the time of the promotion if known, else of the first missing write. */
+static void add_promotion_time(const struct headline_ctx *t, char out[static SENTENCE_BYTES])
+{
+	const struct failover_record *f = failover_latest(t->m, t->kept_group);
+	int64_t since_ms = t->kept->facts.since_ms;
+	char at[CLOCK_ISO_BYTES];
+
+	if (f && f->step_ms[STEP_ROLE_MASTER] != 0)
+		since_ms = f->step_ms[STEP_ROLE_MASTER];
+	if (since_ms == 0)
+		return;
+	clock_format_dated(model_wall_ms(t->m, since_ms), model_wall_ms(t->m, t->now_ms), at);
+	text_append(out, SENTENCE_BYTES, " since %.*s", (int)(strlen(at) - strlen(":ss")), at);
+}
+
+void headline_word_kept(const struct headline_ctx *t, struct wording *out)
+{
+	const struct kept_facts *facts = &t->kept->facts;
+	const struct problem about = {.deployment_id = t->d->id, .group_id = t->kept_group->id};
+	const char *master = EXPAND(t, &about, "{master}");
+	const char *old =
+	    SHORTEN(t, t->kept->old_master[0] ? t->kept->old_master : "its predecessor");
+	char writes[LOST_WRITES_TEXT_BYTES];
+
+	lost_writes_text(facts, "the old one", writes);
+	PUT(out->text, "%s is master", master);
+	add_promotion_time(t, out->text);
+	ADD(out->text, "; %s", writes);
+
+	if (lost_writes_some_gone(facts)) {
+		lost_writes_text(facts, old, writes);
+		PUT(out->brief, "%s", writes);
+		PUT(out->least, "a failover lost writes");
+		return;
+	}
+	PUT(out->brief, "new master %s lacks writes of %s", master, old);
+	PUT(out->least, "the new master lacks writes");
+}
+
+void headline_word_loss(const struct headline_ctx *t, struct wording *out)
+{
+	const struct group *g = t->lost_group;
+	const char *name = SHORTEN(t, g->name);
+	char verdict[SENTENCE_BYTES], age[UNITS_BYTES];
+
+	units_age(t->now_ms - g->loss.record.at_ms, age);
+	data_loss_verdict(t->m, g, verdict);
+	PUT(out->text, "%s, %s ago: %s", name, age, verdict);
+	PUT(out->brief, "%s lost data %s ago", name, age);
+}
+
+void headline_advise_acknowledging(const struct headline_ctx *t)
+{
+	const struct group *g = t->lost_group;
+	const char *backup = SHORTEN(t, g->loss.record.backup);
+
+	if (backup[0])
+		PUT(t->h->todo, "recover the keys in the backup of %s, then type :ack", backup);
+	else
+		PUT(t->h->todo, "check what applications miss in %s, then type :ack",
+		    SHORTEN(t, g->name));
+}

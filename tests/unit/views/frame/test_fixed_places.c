@@ -1,0 +1,131 @@
+/* The status line says one thing. The other facts have fixed places, and stay in the summary. */
+#include "config.h"
+
+#include "tests/unit/helpers/kept_world.h"
+#include "tests/unit/helpers/told.h"
+#include "tests/unit/helpers/worlds.h"
+
+#define TREE   20 /* heights of the Topology pane */
+#define TIGHT  8
+#define FOLDED 5
+
+static void assert_row(struct world *w, int height, const char *server, const char *mark,
+		       bool is_shown)
+{
+	char *text = draw_fresh(&topology_view, w, "", height, 80);
+
+	if (is_shown)
+		assert_has(line_with(text, server), mark);
+	else
+		assert_lacks(line_with(text, server), mark);
+	free(text);
+}
+
+/* Returns the style of a text in the header's first row or in the footer, which must have it. */
+static enum style_role style_in_frame(struct world *w, int y, const char *text)
+{
+	struct screen *s = open_screen(24, 80, true);
+	struct pane whole = pane_whole(s), footer = pane_sub(&whole, 23, 0, 1, 80);
+	struct view_context c = context(w);
+	struct judged judged = {0};
+	struct buf dump = BUF_INIT;
+
+	c.judged = &judged;
+	assert_int_equal(header_draw(&whole, &c, tabs, 5, 1), 4);
+	footer_draw(&footer, &c, NULL);
+	screen_frame_end(s);
+	screen_dump(s, &dump, false);
+	const char *row = line_with(buf_str(&dump), text);
+	enum style_role role = screen_role_at(s, y, (int)(strstr(row, text) - row));
+
+	buf_free(&dump);
+	screen_close(s);
+	return role;
+}
+
+static void another_warning_leaves_kept_writes_to_the_step_and_the_row(void **state)
+{
+	struct world w = replaced_world();
+
+	(void)state;
+	assert_row(&w, TREE, "21002 ", "writes missing", false);
+	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 45);
+	assert_string_equal(line_of(&w).brief, "new master 21002 lacks writes of 21001");
+	w.now += 1000;
+	link_refused(&w, 21003);
+	w.now += 9000;
+	assert_string_equal(line_of(&w).text, "replica 21003 is down (9 s): Connection refused");
+	assert_string_equal(line_of(&w).todo, "give back 45 missing writes to 21002 (:give-back)");
+	assert_row(&w, TREE, "21002 ", "writes missing", true);
+	assert_has(line_with_facts(&w).text, "; 45 writes of 21001 are kept");
+	world_end(&w);
+}
+
+static void the_statement_explains_the_status_word(void **state)
+{
+	struct world w = replaced_world();
+
+	(void)state;
+	report_lost_writes(&w, LOST_WRITES_PARTLY_GONE, 45);
+	w.now += 1000;
+	link_refused(&w, 21003);
+	w.now += 9000;
+	assert_string_equal(line_of(&w).state, "WRITES LOST");
+	assert_has(line_of(&w).text, "permanently lost");
+	assert_lacks(line_of(&w).text, "21003");
+	assert_has(line_with_facts(&w).text, "21003 is down");
+
+	link_refused(&w, 21002);
+	w.now += 2000;
+	assert_string_equal(line_of(&w).state, "NO ANSWER");
+	assert_row(&w, TREE, "21002 ", "writes lost", true);
+	world_end(&w);
+}
+
+static void a_missing_failover_shows_in_every_form_of_the_pane(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	w.now += 2000;
+	assert_row(&w, FOLDED, "7001", "failover", false);
+	link_refused(&w, 7004);
+	assert_row(&w, FOLDED, "7001", "no automatic failover", true);
+	assert_row(&w, FOLDED, "7001", "7004 down", true);
+	assert_row(&w, FOLDED, "7002", "failover", false);
+	assert_row(&w, TIGHT, "7001", "no automatic failover", true);
+	assert_row(&w, TREE, "7001", "NO automatic failover", true);
+	world_end(&w);
+}
+
+static void the_header_colours_faults_and_the_footer_counts_them(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	w.now += 1000;
+	assert_int_equal(style_in_frame(&w, 0, "3/3 nodes"), STYLE_HEADER);
+	link_refused(&w, 21003);
+	assert_int_equal(style_in_frame(&w, 0, "2/3 nodes"), STYLE_ALERT_WARNING);
+	assert_int_equal(style_in_frame(&w, 0, "3/3 sentinels"), STYLE_HEADER);
+	assert_int_equal(style_in_frame(&w, 23, "1 problem "), STYLE_KEY_LABEL);
+	link_refused(&w, 26003);
+	assert_int_equal(style_in_frame(&w, 0, "2/3 sentinels"), STYLE_ALERT_WARNING);
+	assert_int_equal(style_in_frame(&w, 23, "2 problems"), STYLE_KEY_LABEL);
+	link_refused(&w, 21001);
+	assert_int_equal(style_in_frame(&w, 0, "1/3 nodes"), STYLE_ALERT_CRITICAL);
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(another_warning_leaves_kept_writes_to_the_step_and_the_row),
+	    cmocka_unit_test(the_statement_explains_the_status_word),
+	    cmocka_unit_test(a_missing_failover_shows_in_every_form_of_the_pane),
+	    cmocka_unit_test(the_header_colours_faults_and_the_footer_counts_them),
+	};
+
+	setlocale(LC_ALL, "C.UTF-8");
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,34 @@
+/*
+ * The facts that have a fixed place in a master's row, whether its group is folded or not. They
+ * stay visible while the status line is about something else.
+ */
+#ifndef VIEWS_MASTER_MARKS_H
+#define VIEWS_MASTER_MARKS_H
+
+#include "analysis/state/group_state.h"
+#include "views/parts.h"
+
+/* In the order of the row. */
+enum master_mark {
+	MARK_TWO_MASTERS,
+	MARK_DATA_LOST,
+	MARK_WRITES_LOST,
+	MARK_WRITES_KEPT,
+	MARK_NO_FAILOVER,
+	MARK_NEW_MASTER,
+	MASTER_MARK_COUNT
+};
+
+struct master_marks {
+	bool has[MASTER_MARK_COUNT];
+};
+
+struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
+				    const struct failover_state *failover);
+/* Returns the width with a gap after each mark. If that exceeds `room`, the marks are abbreviated. */
+int master_marks_width(const struct master_marks *marks, int room);
+/* Draws the marks that fit into the pane. Returns the column after their last gap. */
+int master_marks_draw(const struct pane *p, int y, int x, const struct master_marks *marks,
+		      int room);
+
+#endif
