@@ -101,19 +101,6 @@ int screen_read_input(struct screen *s)
 	return 1;
 }
 
-/* screen_cells.c has it for the cells, and all of curses behind it. */
-int screen_encode_utf8(uint32_t code, char out[5])
-{
-	int len = code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
-	static const unsigned char lead[] = { 0, 0, 0xc0, 0xe0, 0xf0 };
-
-	for (int i = len - 1; i > 0; i--, code >>= 6)
-		out[i] = (char)(0x80 | (code & 0x3f));
-	out[0] = (char)(lead[len] | code);
-	out[len] = '\0';
-	return len;
-}
-
 static void check_key(uint32_t key)
 {
 	char name[16];
