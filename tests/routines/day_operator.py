@@ -88,7 +88,7 @@ class Operator:
             time.sleep(seconds)
         self.truth.set("operator", network="up")
 
-    def _dialog(self):
+    def dialog(self):
         """Returns the text of the open dialog as one line."""
         rows = self.dashboard.text().splitlines()
         for top, row in enumerate(rows):
@@ -98,7 +98,7 @@ class Operator:
         return ""
 
     def _note_dialog(self):
-        if text := self._dialog():
+        if text := self.dialog():
             self.dialogs.append((time.time(), re.split(" Commands | Details ", text)[0]))
 
     def open(self, key):
@@ -109,7 +109,7 @@ class Operator:
     def _summary(self):
         """The dialog without its commands and details. The screen goes into the trace."""
         print(f"{time.time() - self.site.origin:.1f}", self.dashboard.text(), file=sys.stderr)
-        return re.sub(" (Commands|Details) .*?(?= Type | Done| Promoted:| Failed| Outcome|$)", "", self._dialog())
+        return re.sub(" (Commands|Details) .*?(?= Type | Done| Promoted:| Failed| Outcome|$)", "", self.dialog())
 
     def confirm(self):
         """Confirms the open dialog, and returns its text and its result; None if it takes no confirmation."""
@@ -141,7 +141,7 @@ class Operator:
             if not self.dashboard:
                 raise RuntimeError("the operator has not arrived")
             self.open("f")
-            if re.search(r"Type \S+ to go ahead", text := self._dialog()) and not re.search("NOT ADVISED|WAIT:", text):
+            if re.search(r"Type \S+ to go ahead", text := self.dialog()) and not re.search("NOT ADVISED|WAIT:", text):
                 self.confirm()
             self.close()
 

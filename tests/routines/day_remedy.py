@@ -5,7 +5,7 @@ import time
 
 from day_operator import MODES
 from day_sickness import SICKNESSES
-from stage import wait_for  # deployment adds tests/live/reach to the path
+from stage import Stage, wait_for  # deployment adds tests/live/reach to the path
 
 GIVE_UP_S = 90
 RETRY_S = 6  # CLUSTER FAILOVER gives up after 5 s
@@ -46,6 +46,10 @@ class Remedy:
             for other in set(self.replicas) - {server}:
                 other.call(f"REPLICAOF {server.host} {server.port}")
 
+    def _block_clients(self):
+        Stage.drop(f"ip saddr {self.site.application_host.ip} ip daddr {self.master.host.ip} "
+                   f"tcp dport {self.master.port}", table="fence")
+
     def _follow_screen(self):
         """Confirms the mode that f preselects, whatever its advice, and then each that it offers next."""
         operator = self.site.operator
@@ -53,6 +57,8 @@ class Remedy:
         with operator.keyboard:
             operator.open("f")
             for _ in range(MODES):
+                if "no client can write to the old master" in operator.dialog():
+                    self._block_clients()
                 if attempt := operator.confirm():
                     self.attempts.append(attempt)
                 if self._has_worked() or not operator.open_next_mode():
