@@ -10,7 +10,7 @@ FUZZ_SOURCES = tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/fuzz_base.c tests/
 # This copy of keys.c reads from the terminal of fuzz_tui.c. The views link the real one.
 FUZZ_TERMINAL = -Dscreen_has_mouse=fuzz_has_mouse -Dscreen_input=fuzz_pending_input \
 	-Dscreen_key_times=fuzz_key_times -Dscreen_read_input=fuzz_read_input
-FUZZ_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS) $(CURSES_CFLAGS) $(FUZZ_TERMINAL) -I$(srcdir)/tests/fuzz
+FUZZ_CFLAGS = $(AM_CFLAGS) $(JANSSON_CFLAGS) -DNCURSES_WIDECHAR=1 $(FUZZ_TERMINAL) -I$(srcdir)/tests/fuzz
 FUZZ_LIBS = $(TIERS) $(CURSES_LIBS) $(INIH_LIBS) \
 	$(JANSSON_LIBS) $(HIREDIS_LIBS) $(OPENSSL_LIBS) $(ZSTD_LIBS) $(ZLIB_LIBS) -lm
 check_PROGRAMS += tests/fuzz/run_corpus

@@ -157,12 +157,19 @@ static void put_stacked(struct layout *l)
 	}
 }
 
-static bool is_in_every_reply(const struct layout *l)
+/* Returns the label of a value that is shown once for all replies, or NULL if one lacks it. */
+static const char *shared_label(const struct layout *l)
 {
-	for (size_t i = 0; i < l->r->column_count; i++)
-		if (!l->row->cells[i].text)
-			return false;
-	return true;
+	size_t count = 0;
+
+	for (size_t i = 0; i < l->r->column_count; i++) {
+		if (l->r->columns[i].has_reply && !l->row->cells[i].text)
+			return NULL;
+		count += l->r->columns[i].has_reply;
+	}
+	if (count == l->r->column_count)
+		return "(all)";
+	return count > 1 ? "(all replies)" : "";
 }
 
 static void put_compared(struct layout *l, struct reply_line *first)
@@ -179,8 +186,8 @@ static void put_compared(struct layout *l, struct reply_line *first)
 		x = l->values_x;
 	if (has_name && fits_columns(l))
 		put_in_columns(l, x);
-	else if (common && is_in_every_reply(l))
-		put_wrapped(l, put_wrapped(l, x, style, common) + 1, STYLE_DIM, "(all)");
+	else if (common && shared_label(l))
+		put_wrapped(l, put_wrapped(l, x, style, common) + 1, STYLE_DIM, shared_label(l));
 	else
 		put_stacked(l);
 }

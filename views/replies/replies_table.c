@@ -384,6 +384,8 @@ static int compare_columns(const void *a, const void *b)
 {
 	const struct reply_column *x = a, *y = b;
 
+	if (x->has_reply != y->has_reply)
+		return x->has_reply ? -1 : 1;
 	if (x->is_subject != y->is_subject)
 		return x->is_subject ? -1 : 1;
 	return endpoint_compare(&x->source, &y->source);

@@ -176,6 +176,7 @@ static void add_senders(struct reply_subject *s, const struct event *e)
 struct evidence evidence_of_event(const struct model *m, const struct event *e,
 				  const struct node *fallback)
 {
+	const struct deployment *d = model_deployment(m, e->deployment_id);
 	const struct node *n = model_node(m, e->node_id);
 	const struct group *g = model_group(m, e->group_id);
 	struct evidence found =
@@ -183,10 +184,10 @@ struct evidence evidence_of_event(const struct model *m, const struct event *e,
 	struct reply_subject *s = &found.subject;
 	struct endpoint addr;
 
-	if (event_kind_info(e->kind)->origin == ORIGIN_SENTINEL) {
-		add_senders(s, e);
+	if (event_kind_info(e->kind)->origin == ORIGIN_SENTINEL)
 		found.question = ASK_MESSAGE;
-	}
+	if (found.question == ASK_MESSAGE || (d && d->kind == KIND_CLUSTER && event_is_by_nodes(e)))
+		add_senders(s, e);
 	if (!n && endpoint_parse(&addr, e->addr, 0)) /* the server may have left since */
 		s->server = addr;
 	else if (!n && !g && s->sender_count > 0)

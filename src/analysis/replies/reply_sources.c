@@ -134,12 +134,27 @@ static bool add_peer(struct reply_set *set, const struct model *m, const struct 
 	return true;
 }
 
+/* The last report before an event has caused it; later ones only confirm it. */
+static void add_reporters(struct reply_set *set)
+{
+	const struct reply_subject *s = &set->subject;
+	size_t added = 0;
+
+	for (size_t i = s->sender_count; i-- > 0 && added < CLUSTER_PEERS;) {
+		if (s->senders[i].at_ms > s->at_ms)
+			continue;
+		reply_set_obtain(set, &s->senders[i].addr, ASK_CLUSTER_NODES, "");
+		added++;
+	}
+}
+
 /* The nodes on whose reports the model relies come first: a recording has their replies. */
 static void add_cluster_peers(struct reply_set *set, const struct model *m,
 			      const struct deployment *d, const struct node *n)
 {
 	const struct cluster_member *member = n ? n->member : NULL;
 
+	add_reporters(set);
 	for (size_t i = 0; member && i < member->claim_count; i++)
 		add_peer(set, m, model_node(m, member->claims[i].by));
 	if (member)
@@ -174,7 +189,7 @@ void reply_sources_update(struct reply_set *set, const struct model *m, uint32_t
 
 	if (!d)
 		return;
-	for (size_t i = 0; i < s->sender_count; i++)
+	for (size_t i = 0; d->kind != KIND_CLUSTER && i < s->sender_count; i++)
 		reply_set_obtain(set, &s->senders[i].addr, ASK_MESSAGE, s->event)->message_ms =
 		    s->senders[i].at_ms;
 	if (n && n->is_sentinel)

@@ -36,7 +36,7 @@ struct reply_search {
 };
 
 #define FOR_EACH_TARGET(t, s)                                                                      \
-	for (struct target *t = (s)->targets; t < (s)->targets + (s)->found.count; t++)
+	for (struct target * (t) = (s)->targets; (t) < (s)->targets + (s)->found.count; (t)++)
 
 static struct target target_for(struct reply_slot *slot, int64_t at_ms)
 {

@@ -37,7 +37,7 @@ struct reply_subject {
 	struct {
 		struct endpoint addr;
 		int64_t at_ms;
-	} senders[EVENT_SOURCES_MAX]; /* the Sentinels that published it */
+	} senders[EVENT_SOURCES_MAX]; /* the Sentinels or cluster nodes that reported it */
 	size_t sender_count;
 };
 

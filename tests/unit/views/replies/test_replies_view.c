@@ -172,6 +172,33 @@ static void a_problem_starts_at_its_fields(void **state)
 	assert_int_equal(evidence_of_problem(f->w.m, &p, NULL).question, ASK_SENTINEL_REPLICAS);
 }
 
+/* In a large cluster, the recording has CLUSTER NODES of only a few nodes. */
+static void a_cluster_event_shows_the_node_that_reported_it(void **state)
+{
+	struct fixture *f = *state;
+	struct reply_set *set = replies_view_set(f->v);
+	struct event_source reporter = {"127.0.0.9:7000", T0};
+	const struct node *n;
+
+	f->w = cluster_world();
+	n = model_next_node(f->w.m, &(size_t){0});
+	const struct event e = {.kind = EVENT_NODE_FAIL,
+				.name = "+node-fail",
+				.mono_ms = T0,
+				.deployment_id = n->deployment_id,
+				.node_id = n->id,
+				.sources = &reporter,
+				.source_count = 1,
+				.source_total = 1};
+	const struct evidence start = evidence_of_event(f->w.m, &e, NULL);
+
+	replies_view_open(f->v, &start);
+	reply_sources_update(set, f->w.m, n->deployment_id);
+	assert_int_equal(start.question, ASK_CLUSTER_NODES);
+	assert_has(draw_at(f, 22, 200), reporter.addr);
+	assert_lacks(f->screen, "message");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -182,6 +209,7 @@ int main(void)
 	    TEST(copies_everything_a_section_or_a_value),
 	    TEST(hides_the_password_of_an_old_sentinel),
 	    TEST(a_problem_starts_at_its_fields),
+	    TEST(a_cluster_event_shows_the_node_that_reported_it),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
