@@ -126,7 +126,11 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	a->agreed_ms = d->run.done_ms[DIRECT_RELEASE] = now_ms;
-	if (a->loses_writes)
+	/* The copies are compared only after the old master's next polls. */
+	if (a->loses_writes && node_presence(model_node(m, d->run.old_id)) != PRESENCE_REFUSED)
+		text_format(text, sizeof(text),
+			    "any writes that only the old master has are lost unless given back");
+	else if (a->loses_writes)
 		data_loss_verdict(m, model_group(m, n->group_id), text);
 	else
 		steps_format_loss(a, m, text, sizeof(text));
