@@ -184,7 +184,8 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_promotion.c \
 	src/analysis/plan/plan_strangers.c \
 	src/analysis/plan/plan_text.c \
-	src/analysis/plan/plan_text.h
+	src/analysis/plan/plan_text.h \
+	src/analysis/plan/plan_waits.c
 
 libanalysis_a_SOURCES += \
 	src/analysis/reach/cause.c src/analysis/reach/cause.h \
@@ -218,6 +219,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/sentinel/faults.c src/analysis/sentinel/faults.h \
 	src/analysis/sentinel/reset_check.c src/analysis/sentinel/reset_check.h \
 	src/analysis/sentinel/promotion_acl.c src/analysis/sentinel/promotion_acl.h \
+	src/analysis/sentinel/tilt.c src/analysis/sentinel/tilt.h \
 	src/analysis/sentinel/repoint_plan.c src/analysis/sentinel/repoint_plan.h
 
 libanalysis_a_SOURCES += \

@@ -354,6 +354,8 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	connect_probe_observe_info(m, n, f);
 	clients_record_memory(n, f);
 	repeats_note(m, n, f);
+	if (f->sentinel_tilt == 1 && (n->info.sentinel_tilt != 1 || n->tilt_seen_ms == 0))
+		n->tilt_seen_ms = m->now_ms;
 	/* A Sentinel that hung publishes +tilt before we listen again. */
 	if (n->info.sentinel_tilt == 0 && f->sentinel_tilt == 1 &&
 	    (n->event_link.state != LINK_UP || n->event_link.since_ms > n->info_at_ms))

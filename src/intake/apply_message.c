@@ -56,6 +56,8 @@ static void set_down_flag(struct model *m, struct group *g, const struct node *s
 static void set_tilt(struct model *m, struct node *sentinel, bool tilt)
 {
 	struct deployment *d = deployment_get(m, sentinel->deployment_id);
+	if (tilt && sentinel->info.sentinel_tilt != 1)
+		sentinel->tilt_seen_ms = m->now_ms;
 	sentinel->info.sentinel_tilt = tilt;
 	if (d != NULL)
 		d->judge = true;

@@ -101,6 +101,7 @@
 	X(COUNT, denied_logins, "acl_access_denied_auth")      /* 7.2+; Sentinels have it too */   \
 	X(COUNT, denied_channels, "acl_access_denied_channel") /* 7.0+ */                          \
 	X(COUNT, tilts, "sentinel_total_tilt")                                                     \
+	X(SIGNED, tilt_since_s, "sentinel_tilt_since_seconds") /* 7.0+ */                          \
 	X(COUNT, sentinel_tilt, "sentinel_tilt")
 
 /*

@@ -318,6 +318,7 @@ struct node {
 	int64_t role_ms;         /* since when it says this role, as far as we saw */
 	int64_t repointed_ms;    /* when it was seen to change its role or its master; 0: never */
 	int64_t changed_ms, outdated_ms; /* its own last change, and the last one around it: model/change.h */
+	int64_t tilt_seen_ms;    /* when a Sentinel was last seen to enter TILT mode; 0: never */
 	int64_t exited_ms;       /* when its peers last confirmed that the process is down */
 	int64_t returned_ms;     /* when it answered again after an outage; 0: none was seen */
 	bool has_served;         /* it was seen as a linked replica, a master with keys or slots, or a Sentinel */

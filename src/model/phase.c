@@ -25,6 +25,11 @@ int64_t node_data_time_ms(const struct node *n)
 		   2000 * MIN(MAX(n->info.last_save_s, 0), ESTIMATE_MAX_S));
 }
 
+int64_t node_shutdown_time_ms(const struct node *n)
+{
+	return REPL_TIMEOUT_MS + node_data_time_ms(n);
+}
+
 bool info_shuts_down(const struct info_facts *f)
 {
 	return strcmp(f->paused_reason, "shutdown_in_progress") == 0;
@@ -145,7 +150,7 @@ struct phase_progress node_phase_progress(const struct model *m, const struct no
 			patience_ms = REPL_TIMEOUT_MS;
 	} else if (phase == SERVER_SHUTTING_DOWN) {
 		idle_ms = m->now_ms - n->info_at_ms;
-		patience_ms = REPL_TIMEOUT_MS + node_data_time_ms(n);
+		patience_ms = node_shutdown_time_ms(n);
 	}
 	if (idle_ms > patience_ms)
 		p = (struct phase_progress){p.percent, FACT_UNKNOWN, idle_ms};

@@ -9,6 +9,7 @@
 #define SENTINEL_INFO_MS       10000  /* sentinel_info_period */
 #define SENTINEL_RECONNECT_MS  15000  /* sentinel_min_link_reconnect_period */
 #define SENTINEL_ELECTION_MS   10000  /* sentinel_election_timeout */
+#define SENTINEL_TILT_MS       30000  /* sentinel_tilt_period */
 #define SENTINEL_FAST_INFO_MS  1000   /* in a failover: sentinelSendPeriodicCommands */
 #define SENTINEL_DOWN_AFTER_MS 30000  /* sentinel_default_down_after */
 #define SENTINEL_FAILOVER_MS   180000 /* sentinel_default_failover_timeout */

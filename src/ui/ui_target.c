@@ -5,7 +5,8 @@
 #include "base/text.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/peer_report.h"
-#include "model/replication/second_master.h"
+#include "analysis/maintenance/host.h"
+#include "analysis/state/group_state.h"
 #include "analysis/status_line/headline.h"
 #include "ui/ui_private.h"
 
@@ -20,7 +21,7 @@ static bool reports_sick_master(const struct model *m, const struct verdict *v)
 
 	if (v->health < HEALTH_WARNING || p->is_access)
 		return false;
-	if (p->of_master || p->kind == PROBLEM_CLUSTER_DOWN)
+	if (p->of_master || p->kind == PROBLEM_CLUSTER_DOWN || p->kind == PROBLEM_NETWORK)
 		return true;
 	if (g && (p->node_id == g->master_id || row->event == EVENT_SDOWN))
 		return true;
@@ -94,12 +95,50 @@ static const struct group *advised_group(const struct ui *ui, uint32_t deploymen
 static bool needs_action(const struct model *m, const struct group *g, enum headline_key key)
 {
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	struct stray_master stray;
 
 	if (!master)
 		return false;
-	return key == HEADLINE_ACTIONS ? stray_master_of(m, g, &stray)
+	return key == HEADLINE_ACTIONS ? group_second_master(m, g).kind != SECOND_NONE
 				       : !peer_report_is_up(m, master);
+}
+
+static bool is_on_side(const struct model *m, const struct cause_side *side, const struct node *n)
+{
+	for (size_t i = 0; n && i < side->count && i < CAUSE_NAMED_MAX; i++) {
+		const struct node *named = model_node(m, side->node_ids[i]);
+
+		if (named == n || (named && !side->is_servers && nodes_share_host(named, n)))
+			return true;
+	}
+	return false;
+}
+
+/* Returns a group whose master the network fault names; preferably one that is cut from its replica. */
+static const struct group *cut_off_group(const struct model *m, const struct deployment *d)
+{
+	const struct root_cause *cause = root_cause_in_network(m, d);
+	const struct group *named = NULL;
+
+	for (size_t i = 0; cause && i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+		const struct node *master = model_node(m, g->master_id);
+		bool is_subject = is_on_side(m, &cause->subject, master);
+
+		if (!is_subject && !is_on_side(m, &cause->others, master))
+			continue;
+		FOR_EACH_MEMBER(n, m, g)
+			if (is_on_side(m, is_subject ? &cause->others : &cause->subject, n))
+				return g;
+		if (!named || is_subject)
+			named = g;
+	}
+	return named;
+}
+
+static const struct group *group_of_problem(const struct model *m, const struct deployment *d,
+					    const struct problem *p, int64_t now_ms)
+{
+	return p->kind == PROBLEM_NETWORK ? cut_off_group(m, d) : dry_run_group(m, d, p, now_ms);
 }
 
 /* Returns the group whose master the status line reports as failing or slow, or just did; else NULL. */
@@ -114,9 +153,9 @@ static const struct group *sick_group(const struct ui *ui, uint32_t deployment_i
 		return NULL;
 	health_deployment(m, d, now_ms, &v);
 	if (reports_sick_master(m, &v))
-		return dry_run_group(m, d, &v.lead, now_ms);
+		return group_of_problem(m, d, &v.lead, now_ms);
 	if (was_just_reported(ui, deployment_id))
-		return dry_run_group(m, d, &ui->sick.problem, now_ms);
+		return group_of_problem(m, d, &ui->sick.problem, now_ms);
 	return NULL;
 }
 

@@ -38,4 +38,11 @@ screen_start 80x24 "$REDOUBT" --no-history --askpass "127.0.0.1:$S"
 wait_screen '^Password:' && screen_keys "$PASSWORD" Enter
 enter_password 'Password of the target' "$SENTINEL_PASSWORD"
 check "--askpass is no dead end" wait_screen "$ALL_UP"
+
+# Behind published ports, a data node is not known to be a member before the login.
+free_ports 1
+start_node "${PORTS[0]}"
+scli "$S" sentinel remove mymaster >/dev/null
+screen_start 80x24 "$REDOUBT" --no-history --sentinel-pass-file "$SENTINEL_PASS_FILE" "127.0.0.1:$S" "127.0.0.1:${PORTS[0]}"
+check "it asks for a target outside the shown deployment" wait_screen "password is needed for .*${PORTS[0]}"
 finish

@@ -439,7 +439,7 @@ const struct rule rules[] = {
     {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
     {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
     {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},
-    {"the master serves", IN_DIALOG, "writes resume after|failover is about to start",
+    {"the master serves", IN_DIALOG, "writes resume after|failover is (about to start|expected)",
      .is_true = has_failed},
     {"no warning of lost writes", IN_DIALOG, "mode immediate|\\[immediate", .is_true = has_failed,
      .unless = "all (its |their )?writes|writes since|not advised|cannot be done"},

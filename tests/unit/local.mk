@@ -91,6 +91,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/plan/test_plan_rules \
 	tests/unit/analysis/plan/test_plan_states \
 	tests/unit/analysis/plan/test_scenarios \
+	tests/unit/analysis/plan/test_waits \
 	tests/unit/analysis/health/test_shards \
 	tests/unit/model/health/test_surges \
 	tests/unit/analysis/health/test_suspicion \

@@ -5,6 +5,7 @@
 #include "analysis/health/liveness.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "analysis/sentinel/tilt.h"
 #include "model/failover/failovers.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/health/health.h"
@@ -163,6 +164,12 @@ void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
 	bool vetoed = v->ckquorum_bad > 0 && v->ckquorum_ok == 0;
 	size_t up = v->usable + v->tilted;
 	size_t unknown = up < v->needed ? count_unknown_votes(w->m, w->g) : 0;
+	const struct node *unresolved = group_blocked_lookup(w->m, w->g);
+
+	if (unresolved) {
+		READINESS_REASON(w, NULL, PROBLEM_LOOKUPS_BLOCK, .node_id = unresolved->id);
+		return;
+	}
 	up += unknown;
 	if (unknown > 0 && up >= v->needed)
 		READINESS_REASON(w, NULL, PROBLEM_SENTINELS_UNKNOWN, .count = (int64_t)unknown,

@@ -189,6 +189,23 @@ static bool may_be_cluster_failover(const struct node *n)
 	       n->denials.paused_seen_ms - n->denials.paused_ms <= CLUSTER_FAILOVER_PAUSE_MS;
 }
 
+/* Advises on a pause that the cluster ends by itself. Only Valkey reports the remaining time. */
+static void advise_timed_pause(const struct node *n, struct availability *s)
+{
+	int64_t age_ms = n->denials.paused_seen_ms - n->denials.paused_ms;
+	int64_t left_ms = n->info.pause_left_ms;
+	char time[UNITS_BYTES];
+
+	refuse_with_advice(s, DENIED_PAUSE, "check its log: the pause is overdue");
+	if (age_ms > CLUSTER_FAILOVER_PAUSE_MS)
+		return;
+	if (left_ms <= 0)
+		left_ms = CLUSTER_FAILOVER_PAUSE_MS - age_ms;
+	s->ends_by_itself = true;
+	text_format(s->advice, sizeof(s->advice), "wait up to %s for the pause to end",
+		    units_age(fact_add(left_ms, 999), time));
+}
+
 /*
  * Describes why writes are paused and how to end the pause. Only Valkey reports a reason
  * (networking.c:getPausedReason); FAILOVER is recognized by its state in INFO.
@@ -199,10 +216,8 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 	static const struct {
 		const char *paused_reason, *text, *cure, *command;
 	} others[] = {
-	    {"failover_in_progress", "paused by a failover of the cluster",
-	     "wait, it ends by itself", NULL},
-	    {"slot_migration_in_progress", "paused by a slot migration", "wait, it ends by itself",
-	     NULL},
+	    {"failover_in_progress", "paused by a failover of the cluster", NULL, NULL},
+	    {"slot_migration_in_progress", "paused by a slot migration", NULL, NULL},
 	    {"shutdown_in_progress", "paused by SHUTDOWN, which waits for replicas",
 	     "end it by SHUTDOWN ABORT", "SHUTDOWN"},
 	};
@@ -218,7 +233,7 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 	}
 	if (may_be_cluster_failover(n)) {
 		REASON(s, "paused by CLUSTER FAILOVER, or by CLIENT PAUSE");
-		refuse_with_advice(s, DENIED_PAUSE, "wait 10 s, a failover ends it by itself");
+		advise_timed_pause(n, s);
 		return;
 	}
 	REASON(s, "paused by CLIENT PAUSE");
@@ -227,7 +242,10 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (strcmp(f->paused_reason, others[i].paused_reason) == 0) {
 			REASON(s, "%s", others[i].text);
-			refuse_with_advice(s, DENIED_PAUSE, others[i].cure);
+			if (others[i].cure)
+				refuse_with_advice(s, DENIED_PAUSE, others[i].cure);
+			else
+				advise_timed_pause(n, s);
 			s->command_to_abort = others[i].command;
 			s->needs_unpause = false;
 		}
@@ -305,7 +323,7 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 		/*
 		 * CLIENT UNPAUSE would wait as well, and after a restart the master may be empty.
 		 */
-		refuse_with_advice(s, DENIED_PAUSE, "wait");
+		refuse_with_advice(s, DENIED_PAUSE, "ask who paused it, and for how long");
 		s->reads_too = true;
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
 		return;

@@ -57,7 +57,8 @@ struct availability {
 	/* To end the pause: the command that takes ABORT, or NULL; then CLIENT UNPAUSE. */
 	const char *command_to_abort;
 	bool needs_unpause;
-	bool reads_too; /* the client pause blocks reads as well as writes */
+	bool ends_by_itself; /* the server's own timer ends the pause soon */
+	bool reads_too;      /* the client pause blocks reads as well as writes */
 };
 
 /* Returns the error code that clients get for `why`, such as "OOM"; "" if there is none. */

@@ -119,6 +119,9 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 		mark_up(out);
 	if (out->state == PEER_REPORT_UP && refusal_may_be_outdated(m, n))
 		out->state = PEER_REPORT_NONE;
+	/* A replica reports its link to a host without power as up until repl-timeout. */
+	if (d->kind == KIND_REPLICATION && answer_is_off(n) && !out->is_replicating)
+		mark_down(out, 0);
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down && !(n->is_hidden && access_hides_votes(m, d)))
 		mark_down(out, deployment_saw_since(d, n->said_down_ms));

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "analysis/sentinel/tilt.h"
+#include "base/loopback.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/clients/client_errors.h"
@@ -413,6 +415,28 @@ static void sync_advice(const struct detail *d)
 }
 
 /* Writes what must be fixed before a full resync, besides what the problem's advice names. */
+static void login_fault(const struct detail *d)
+{
+	struct replication_fault fault;
+
+	if (replication_fault_of(d->m, d->n, d->now_ms, &fault) && fault.is_login)
+		WRITE(d, "likely cannot log in");
+}
+
+static void dns_name(const struct detail *d)
+{
+	const char *name = server_dns_name(d->m, d->n);
+
+	if (name)
+		WRITE(d, "%s", name);
+}
+
+static void last_ip(const struct detail *d)
+{
+	if (endpoint_is_numeric(&d->n->addr) && !endpoint_is_loopback(&d->n->addr))
+		WRITE(d, "%s", d->n->addr.host);
+}
+
 static void before_resync(const struct detail *d)
 {
 	const struct node *master = d->other ? d->other : model_node(d->m, d->n->upstream_id);
@@ -823,6 +847,9 @@ static const struct placeholder {
     {"sync", sync_fault, NODE},
     {"sync advice", sync_advice, NODE},
     {"before resync", before_resync, NODE},
+    {"login fault", login_fault, NODE},
+    {"dns name", dns_name, NODE},
+    {"last ip", last_ip, NODE},
     {"network", network_cause, 0},
     {"its flaw", candidate_flaw, NODE | GROUP},
     {"harm", candidate_harm, NODE | GROUP},

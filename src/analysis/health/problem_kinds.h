@@ -33,7 +33,7 @@
 	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
 #define STALLED      "[check the log, disk and network of {stalled}]"
 #define NAME_REPLICA "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
-#define MORE_MEMORY  "raise maxmemory or delete keys"
+#define MORE_MEMORY  "raise maxmemory or UNLINK keys"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
 	"less, or use SPUBLISH]"
@@ -524,6 +524,7 @@ NODE_WARNING(HIDDEN, .name = "hidden", .is_logged = true,
 	     .words = "[not reachable at this address, which {several} replicas "
 		      "announce|replicates, but is not reachable at "
 		      "this address][: {todo}]",
+	     .brief = "is not reachable at its address",
 	     .todo = "set replica-announce-ip and -port")
 NODE_WARNING(STRANDED, .name = "stranded", .is_logged = true,
 	     .words = "still replicates from {other}, which is down, and no Sentinel lists it",
@@ -613,7 +614,7 @@ NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check its disk, its log and its master's]",
 	     .event = EVENT_REPLICA_STUCK, .words = "{sync}", .brief = "full resync fails")
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
-	     .brief = "can't reach its master", .todo = "{sync advice}")
+	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}")
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
 	     .words = "full resync[: {silence}| {progress}| running]", .todo = STALLED)
 NODE_WARNING(
@@ -762,6 +763,8 @@ PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALE
 		 "cluster-replica-no-failover[; {todo}]",
 	.brief = "no automatic failover",
 	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}", .action = "fix")
+PROBLEM(LOOKUPS_BLOCK, .name = "sentinels-tilt", .ready = READY_NO,
+	.words = "DNS lookups[ of {dns name}] likely stall the Sentinels")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down")
 PROBLEM(

@@ -21,9 +21,9 @@
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop the script on {node}"),
        .todo = "`{kill}`[{in full}; if UNKILLABLE, stop its service]")
-SCRIPT(SCRIPT_UNKILLABLE, .todo = "wait, or stop its service[{in full}: it has written, so it "
-				  "cannot be stopped]")
-SCRIPT(SCRIPT_OVERTAKEN, .todo = "wait for the Sentinels to replace it")
+SCRIPT(SCRIPT_UNKILLABLE, .todo = "stop {node} if its script is endless[{in full}: the script has "
+				  "written, so it cannot be killed]")
+SCRIPT(SCRIPT_OVERTAKEN, .todo = NULL)
 SCRIPT(SCRIPT_REPLACED, .todo = NULL)
 
 #undef SCRIPT

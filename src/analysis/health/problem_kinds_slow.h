@@ -70,7 +70,7 @@ SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy")
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
      "{rate} keys/s expire on {node}",
-     "wait; spread expiry times[{in full} in the application, this wave ends by itself]",
+     "spread expiry times[{in full} in the application, this wave ends by itself]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = "expiry",
      .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy")
 SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {count} % busy",
@@ -92,9 +92,8 @@ SLOW(
 	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]")
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
-     "{node} sends all its data to [{taker}|a replica]",
-     "wait[{in full} for the end of the resync]", .load = LOAD_SURVIVES_FAILOVER,
-     .cause = "a full resync", .needs_patience = true,
+     "{node} sends all its data to [{taker}|a replica]", "wait for the resync[ of {taker}]",
+     .load = LOAD_SURVIVES_FAILOVER, .cause = "a full resync", .needs_patience = true,
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
@@ -137,8 +136,8 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
 	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), __VA_ARGS__)
 
 STILL(AGAIN, "again", "{command}[ by {name}]", .todo = STOP_THEM)
-STILL(SCRIPT, "script", "a script", .needs_patience = true,
-      .todo = "wait[{in full} until the server answers BUSY, then stop the script]")
+STILL(SCRIPT, "script", "a script",
+      .todo = "stop its script once it answers BUSY[{in full}, by default after 5 s]")
 
 NODE_WARNING(
     SLOW_NETWORK, .name = "slow-network", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,

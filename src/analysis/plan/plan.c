@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/restart_advice.h"
+#include "analysis/sentinel/tilt.h"
 #include "model/contact.h"
 #include "model/server_kind.h"
 #include "model/store.h"
@@ -63,6 +64,9 @@ static void plan_ungrouped(struct planner *p, const struct node *n)
 	const struct node *master = restart_needs_replicaof(p->m, n);
 	struct chain c = {.p = p, .future = master, .phase = PLAN_REDUNDANCY};
 
+	/* A Sentinel that has never recovered may hang for another reason, so it keeps its step. */
+	if (n->tilt_seen_ms != 0 && sentinel_stalls_on_lookup(p->m, n))
+		return;
 	if (n->is_sentinel && answer_of(n) == ANSWER_GONE &&
 	    count_remaining_sentinels(p) < SENTINELS_LEAST)
 		chain_add(&c, STEP_ADD_SENTINEL, n, NULL)->phase = PLAN_CLEANUP;

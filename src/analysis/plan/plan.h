@@ -53,6 +53,7 @@ struct plan_server {
 	/* The step can replace the copy on lost_id with that on kept_id. */
 	uint32_t lost_id, kept_id;
 	uint32_t fallback_id;   /* the best copy without this server */
+	int64_t until_ms;       /* when a wait ends; 0: it lasts while the server makes progress */
 	bool has_own_data;      /* giving it up may lose data */
 	bool lost_may_be_ahead; /* lost_id may have gone on replicating beyond a partition */
 };

@@ -3,7 +3,10 @@
  * ready, the form listed first comes first.
  *
  * The texts are templates (problem_format.h): {said} names the step's servers, and {other} their
- * common target.
+ * common target. {left} is the rest of a wait.
+ *
+ * The status line shows `text` or `brief` alone, and the plan shows `reason` below either one. So
+ * each names its subject, and the shorter one fits 58 columns.
  */
 
 #define IF_GONE "Can it be brought back?"
@@ -34,16 +37,18 @@ FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
      .question = "Are the backups done?", .answers = {ANSWER_SAVED})
 FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM,
      .text = "decide whether to interrupt the service for the data on {said}",
-     .brief = "decide on the data of {said}",
+     .brief = "decide whether to recover the data of {said}",
      .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
 	       "data can return",
      .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
 FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on {other}]",
+     .brief = "stop {said}[, to recover {other}]",
      .reason =
 	 "a running master would erase that copy when it returns. Writes stop until it is promoted",
      .provides = GATE_RESYNC)
 FORM(STEP_SAVE_AND_STOP, PLAN_STOP,
      .text = "save and stop {said}[, to recover the data on {other}]",
+     .brief = "save and stop {said}[, to recover {other}]",
      .reason = "{it has|they have} newer writes. Disable automatic restarts, run SHUTDOWN SAVE, "
 	       "and copy the RDB file",
      .provides = GATE_RESYNC)
@@ -51,6 +56,9 @@ FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, .action = "failover",
      .text = "promote {said}: {it has|they have} the data",
      .reason = "the master refuses all clients until it has loaded its files",
      .provides = GATE_RESYNC)
+FORM(STEP_REPLACE_BLOCKED, PLAN_PROMOTE, .action = "failover",
+     .text = "promote {said}[{in full}: a script blocks {other}]",
+     .reason = "the script has written, so it cannot be killed. A promotion discards its writes")
 FORM(STEP_STOP_LOADING, PLAN_STOP,
      .text = "unless {said} saved at a clean shutdown, stop {it|them} now[, to promote {other}]",
      .brief = "if {said} crashed, stop {it|them} now",
@@ -67,6 +75,7 @@ FORM(STEP_START_BEST, PLAN_START, .text = "start {said}",
      .answers = {ANSWER_GONE})
 FORM(STEP_START_TO_COMPARE, PLAN_START,
      .text = "start {said} as {a replica|replicas}[ of {other}], not as the master",
+     .brief = "start {said} as {a replica|replicas}[ of {other}]",
      .reason =
 	 "{its|their} files may have the best copy; no server resyncs while none is the master",
      .question = IF_GONE, .answers = {ANSWER_GONE})
@@ -86,9 +95,10 @@ FORM(STEP_CONFIRM, PLAN_RECONNECT,
      .text = "check from an application's host whether {said} still {works|work}",
      .brief = "check whether {said} {is|are} off",
      .reason =
-	 "if so, repair the network for all at once: a promotion here would create a second master",
+	 "if {it still runs|they still run}, repair the network for all at once: a promotion here "
+	 "would create a second master",
      .question = IF_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
-FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "wait for {said}, or stop it before you promote",
+FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "unblock {said}, or stop it before you promote",
      .reason = "a master that hangs can resume at any time, beside the new one", .question = IF_OFF,
      .answers = {ANSWER_OFF})
 FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}[, or start {other}]",
@@ -108,6 +118,7 @@ FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, .action = "repoint", .is_typed = true,
 FORM(STEP_DETACH, PLAN_PROMOTE, .action = "repoint",
      .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
+     .brief = "if {said} should be master, detach it",
      .reason = "it was the master, and replicates from a server outside its group")
 FORM(
     STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
@@ -116,7 +127,7 @@ FORM(
 FORM(STEP_DEMOTE, PLAN_REPLICATE, .action = "demote",
      .text = "make {said} {a replica|replicas}[{in full} of {other}]",
      .reason = "writes to a second master never reach [{other}|the master]; send its clients there")
-FORM(STEP_STOP_SECOND, PLAN_STOP, .text = "stop {said}",
+FORM(STEP_STOP_SECOND, PLAN_STOP, .text = "stop the old {master|masters} {said}",
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
 FORM(STEP_MEET, PLAN_MEET, .action = "meet", .provides = GATE_JOINED,
      .text = "rejoin {said} with CLUSTER MEET",
@@ -127,16 +138,22 @@ FORM(
     STEP_CLEAR, PLAN_FIX,
     .text = "if {said} lost nodes.conf, copy {its|their} data files, then run FLUSHALL and CLUSTER "
 	    "RESET there",
-    .brief = "reset {said} if nodes.conf was lost",
+    .brief = "if {said} lost nodes.conf, back up and reset {it|them}",
     .reason =
 	"[{other}|another master] serves those slots, and only an empty node can join as a replica")
 FORM(STEP_RESOLVE, PLAN_RECONNECT, .text = "repair the DNS {name|names} of {said}",
      .reason = "open connections still work, but new ones fail")
+FORM(STEP_RESTORE_NAME, PLAN_RECONNECT,
+     .text = "end the DNS stalls: add {dns name} to each Sentinel's /etc/hosts",
+     .brief = "DNS: add {dns name} to each Sentinel's /etc/hosts",
+     .reason =
+	 "lookups of that name seem to block, which keeps the Sentinels in TILT mode. Use its "
+	 "last address[, {last ip}], until the server is back. They can fail over 30 s later")
 FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
 FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
      .reason = "it may have the best data, but redoubt cannot query it",
      .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
-FORM(STEP_CHECK_FAILOVER, PLAN_FIX, .text = "check whether a failover follows",
+FORM(STEP_CHECK_FAILOVER, PLAN_FIX, .text = "check whether a replica replaces {said}",
      .reason = "redoubt reaches no replica; look on their hosts, or use --proxy or --map")
 FORM(STEP_ASK_PROVIDER, PLAN_FIX, .text = "check the {who} console",
      .reason = "the provider operates these servers")
@@ -147,14 +164,23 @@ FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS, .action = "assign-slots",
 FORM(STEP_REBUILD, PLAN_RESTORE,
      .text = "start a new master from a backup, at the address of {said}",
      .brief = "restore {said} from a backup", .reason = "all servers of the group are gone")
-FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, .text = "wait for the {failover|failovers}",
+FORM(STEP_CHECK_ELECTION, PLAN_FIX,
+     .text = "check why the failover of {said} is stuck[{in full}: see the logs of its peers]",
+     .reason = "it is overdue, or cannot finish. If clients cannot write there, fail over "
+	       "manually")
+FORM(STEP_CHECK_TILT, PLAN_FIX, .text = "check the Sentinels' DNS, CPU and disk: TILT recurs",
+     .reason = "each stall or jump of the clock suspends failovers for another 30 s")
+FORM(STEP_CHECK_STALLED, PLAN_FIX,
+     .text = "check the log, disk and network of {said}[{in full}, or stop it and promote {other}]",
+     .reason = "{its|their} load or resync has stopped advancing")
+FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, .text = "wait [up to {left} ]for the failover of {said}",
      .reason = "the servers replace {said} by themselves")
-FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait until TILT ends",
+FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait [{left} ]for the Sentinels to leave TILT mode",
      .reason = "Sentinels do not act for 30 s after a stall")
-FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait for the servers to reconnect",
+FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait [up to {left} ]for the servers to reconnect",
      .reason = "their reports are out of date", .provides = GATE_SETTLED)
 FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
-     .text = "wait for {said} to load[, or stop it and promote {other}]",
+     .text = "wait [about {left} ]for {said} to load[{in full}, or stop it and promote {other}]",
      .reason = "a server that loads refuses all clients")
 
 /* --- restoring redundancy --- */
@@ -194,7 +220,7 @@ FORM(STEP_RESUME, PLAN_RECONNECT,
 FORM(STEP_FIX, PLAN_FIX, .text = NULL)
 FORM(STEP_START_UNKNOWN, PLAN_START,
      .text = "check the address of {said}; if all is down, start replicas before masters",
-     .brief = "check the address, or start the servers",
+     .brief = "check the address of {said}, or start the servers",
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_START_STRANGER, PLAN_START,
      .text = "start {said}, or check {its address|their addresses}", .brief = "start {said}",
@@ -203,27 +229,32 @@ FORM(STEP_FIND, PLAN_RECONNECT, .text = "check address, power and network of {sa
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",
      .text = "if unintended, make {said} a replica[ of {other}] again",
+     .brief = "if {said} left by mistake, reattach it",
      .reason = "it has left the group; if that is intended, run redoubt --accept-replicas")
 FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, .action = "replicate",
      .text = "make {said} {a replica|replicas}[ of {other}]",
      .reason = "that master lacks a replica, and no other master needs this node")
-FORM(STEP_AWAIT_EXIT, PLAN_WAIT, .text = "wait for {said} to shut down",
+FORM(STEP_AWAIT_EXIT, PLAN_WAIT, .text = "wait [up to {left} ]for {said} to shut down",
      .reason = "a server does not answer during its last save")
-FORM(STEP_AWAIT_SYNC, PLAN_WAIT, .text = "wait for the resync of {said}",
+FORM(STEP_AWAIT_DEMOTION, PLAN_WAIT, .text = "wait [up to {left} ]for the demotion of {said}",
+     .reason = "the servers make a returned master a replica by themselves")
+FORM(STEP_AWAIT_SYNC, PLAN_WAIT, .text = "wait [about {left} ]for {said} to sync",
      .reason = "the group is redundant again afterwards")
 
 /* --- cleaning up --- */
 
-FORM(STEP_FORGET, PLAN_FORGET, .action = "forget", .text = "forget {said}",
+FORM(STEP_FORGET, PLAN_FORGET, .action = "forget", .text = "make the cluster forget {said}",
      .reason = "cluster nodes list a dead member for ever")
-FORM(STEP_FORGET_ID, PLAN_FORGET, .action = "forget", .text = "forget the old node id",
+FORM(STEP_FORGET_ID, PLAN_FORGET, .action = "forget",
+     .text = "forget the old node id[ of the replica of {node}]",
      .reason = "another node has its address now")
 FORM(STEP_RESET, PLAN_FORGET, .action = "reset", .is_typed = true,
-     .text = "remove {said}[{in full} from the Sentinels]",
+     .text = "remove {said} from the Sentinels", .brief = "remove the entry of {said}",
      .reason = "Sentinels list a dead member for ever")
-FORM(STEP_RESET_DUPLICATE, PLAN_FORGET, .action = "reset", .is_typed = true,
-     .text = "remove the second entry[{in full} (SENTINEL RESET, one Sentinel at a time)]",
-     .reason = "Sentinels keep a former address of {said} for ever")
+FORM(
+    STEP_RESET_DUPLICATE, PLAN_FORGET, .action = "reset", .is_typed = true,
+    .text = "remove the second entry of {said}[{in full} (SENTINEL RESET, one Sentinel at a time)]",
+    .reason = "Sentinels keep a former address of {said} for ever")
 FORM(STEP_UNMONITOR, PLAN_FORGET, .action = "unmonitor",
      .text = "remove {group} from its Sentinels",
      .reason = "{said} is a replica; clients must use the name of its master[ {other}]")
@@ -232,9 +263,9 @@ FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA,
      .reason = "{it has|they have} too few, unless that is intended")
 FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
-FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup",
+FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup to {said}",
      .reason = "{said} lost keys that no running replica has")
-FORM(STEP_REPEAT_WRITES, PLAN_RESTORE, .text = "repeat the lost writes, then type :ack",
+FORM(STEP_REPEAT_WRITES, PLAN_RESTORE, .text = "repeat the lost writes to {said}, then type :ack",
      .reason = "restoring an older backup would undo the later writes to {said}")
 FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets",
      .reason = "redoubt keeps reporting a target that is down")
@@ -245,7 +276,7 @@ FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_CRASHED, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet if {it|they} crashed",
-     .brief = "do not start {a crashed master|crashed masters} yet",
+     .brief = "do not start {said} if crashed",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",

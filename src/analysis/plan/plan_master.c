@@ -132,7 +132,10 @@ static void fetch(struct chain c, const struct node *n)
 		return;
 	planner_claim(c.p, n);
 	rival = guard_election(&c, n);
-	step = chain_add(&c, forms[standing], n, is_start && !n->member ? master : NULL);
+	if (standing == STANDING_LOADING)
+		step = await_phase(&c, forms[standing], n, NULL);
+	else
+		step = chain_add(&c, forms[standing], n, is_start && !n->member ? master : NULL);
 	if (rival && !is_start)
 		state_loss(&c, step, n, rival);
 	state_cost(&c, step, n);
@@ -320,23 +323,23 @@ static bool plan_hidden(struct chain *c, const struct node *master)
 	const struct node *n = master->is_hidden && master->said_down ? hidden_candidate(c) : NULL;
 	bool is_blind = c->p->d->kind == KIND_REPLICATION && !master->is_hidden &&
 			node_is_out_of_reach(c->future);
-	struct readiness r;
+	struct failover_state s;
 
-	readiness_of(c->p->m, c->g, c->p->now_ms, &r);
-	bool waits = r.running ? !readiness_blocker(&r)
-			       : !r.by_hand && (r.verdict == READY_YES ||
-						readiness_lead_is(&r, PROBLEM_LAST_FAILED));
+	group_failover_outlook(c->p->m, c->g, c->p->now_ms, &s);
+	bool waits = s.outlook == FAILOVER_READY || s.outlook == FAILOVER_RUNNING ||
+		     s.outlook == FAILOVER_DELAYED;
 	bool promotes = !waits && n && group_lacks_votes(c->p->m, c->g);
 
 	if (!waits && !promotes && !is_blind)
 		return false;
 	c->phase = PLAN_WRITES;
 	planner_claim(c->p, master);
-	chain_then(c,
-		   promotes   ? STEP_PROMOTE
-		   : is_blind ? STEP_CHECK_FAILOVER
-			      : STEP_AWAIT_FAILOVER,
-		   promotes ? n : master, NULL);
+	if (promotes)
+		chain_then(c, STEP_PROMOTE, n, NULL);
+	else if (is_blind)
+		chain_then(c, STEP_CHECK_FAILOVER, master, NULL);
+	else
+		chain_wait(c, await_failover(c, &s));
 	chain_add(c, HOLD_CRASHED, master, NULL);
 	return true;
 }
@@ -488,13 +491,16 @@ static void plan_loading(struct chain *c, const struct node *master)
 {
 	const struct node *replica = find_best(c, STANDING_RUNNING, master);
 	struct draft *step;
-	bool runs = group_failover_running(c->p->m, c->g, c->p->now_ms);
+	struct failover_state s;
 
-	if (runs || can_replace_loading(*c, master, replica)) {
+	group_failover_outlook(c->p->m, c->g, c->p->now_ms, &s);
+	if (s.readiness.running || can_replace_loading(*c, master, replica)) {
 		planner_claim(c->p, master);
 		c->phase = PLAN_WRITES;
-		chain_then(c, runs ? STEP_AWAIT_FAILOVER : STEP_REPLACE_LOADING,
-			   runs ? master : replica, NULL);
+		if (s.readiness.running)
+			chain_wait(c, await_failover(c, &s));
+		else
+			chain_then(c, STEP_REPLACE_LOADING, replica, NULL);
 		return;
 	}
 	if (c->future != master) {
@@ -504,7 +510,8 @@ static void plan_loading(struct chain *c, const struct node *master)
 		return;
 	}
 	c->phase = PLAN_WRITES;
-	step = chain_then(c, STEP_AWAIT_LOAD, master, replica);
+	step = await_phase(c, STEP_AWAIT_LOAD, master, replica);
+	chain_wait(c, step);
 	if (replica && master->info.aof_enabled != 1)
 		state_loss(c, step, replica, master);
 }
@@ -544,13 +551,17 @@ static struct chain plan_master(struct chain c, const struct node *master)
 	c.future = choose_future_master(&c);
 	if (lacks_master(&c)) {
 		plan_outage(&c, master);
+	} else if (chain_problem(&c, PROBLEM_SCRIPT_UNKILLABLE, master) ||
+		   chain_problem(&c, PROBLEM_SCRIPT_OVERTAKEN, master)) {
+		plan_blocked_master(&c);
 	} else if (standing == STANDING_LOADING) {
 		plan_loading(&c, master);
 	} else if (standing == STANDING_OPAQUE) {
 		c.phase = PLAN_WRITES;
-		if (node_hangs(master))
-			chain_add(&c, node_is_busy(c.p->m, master) ? STEP_AWAIT_EXIT : STEP_RESUME,
-				  master, NULL);
+		if (node_hangs(master) && node_is_busy(c.p->m, master))
+			await_phase(&c, STEP_AWAIT_EXIT, master, NULL);
+		else if (node_hangs(master))
+			chain_add(&c, STEP_RESUME, master, NULL);
 		/* A load that only one report has shown may be over. */
 		else if (c.g->writes.said && master->relayed_ms > c.g->writes.said_ms &&
 			 server_state_of(c.p->m, master).phase == SERVER_LOADING &&

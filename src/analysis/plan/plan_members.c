@@ -28,7 +28,8 @@ static void add_resync(const struct chain *c, enum plan_form form, const struct 
 /* A resync that is under way needs no backup any more, but is not offered as free. */
 static struct draft *add_wait(const struct chain *c, enum plan_form form, const struct node *n)
 {
-	struct draft *step = chain_add(c, form, n, NULL);
+	struct draft *step =
+	    form == STEP_AWAIT_DEMOTION ? await_demotion(c, n) : await_phase(c, form, n, NULL);
 
 	if (loss_of(c, n, c->future) == OVERWRITE_BETTER)
 		state_loss(c, step, n, c->future);
@@ -46,10 +47,7 @@ static bool is_second_master(const struct chain *c, const struct node *n)
 	const struct problem *loss = chain_problem(c, PROBLEM_DATA_AT_OLD_MASTER, NULL);
 
 	return (loss && loss->other_id == n->id && node_says_master(n)) ||
-	       chain_problem(c, PROBLEM_SECOND_MASTER, n) ||
-	       chain_problem(c, PROBLEM_SECOND_MASTER_IDLE, n) ||
-	       chain_problem(c, PROBLEM_SECOND_MASTER_KEPT, n) ||
-	       chain_problem(c, PROBLEM_SECOND_MASTER_REFUSES, n);
+	       second_master_of(c->p->m, c->g, n).kind != SECOND_NONE;
 }
 
 static bool is_in_progress(const struct chain *c, enum problem_kind kind, const struct node *n)
@@ -72,7 +70,7 @@ static void plan_second_master(struct chain c, const struct node *n, const struc
 		back_up_first(&c, n);
 	c.phase = PLAN_WRITES;
 	if (is_in_progress(&c, PROBLEM_SECOND_MASTER_IDLE, n))
-		add_wait(&c, STEP_AWAIT_SYNC, n)->phase = PLAN_REDUNDANCY;
+		add_wait(&c, STEP_AWAIT_DEMOTION, n)->phase = PLAN_REDUNDANCY;
 	else if (!n->member && stray_word_of(c.p->m, c.g, n, master, &by) <= STRAY_UNHEARD)
 		add_resync(&c, STEP_DEMOTE, n);
 }
@@ -124,7 +122,7 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
 		add_resync(&c, STEP_REPLICATE, n);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n) && mirrors_old_master(&c, n))
-		chain_add(&c, STEP_AWAIT_SYNC, n, NULL);
+		await_phase(&c, STEP_AWAIT_SYNC, n, NULL);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n))
 		add_wait(&c, STEP_AWAIT_SYNC, n);
 }
@@ -221,7 +219,7 @@ void plan_rejoin(struct chain c, const struct node *n)
 	     (n->copy.held.at_ms == 0 || !needs_backup(&c, n, master))))
 		plan_removal(c, n);
 	else if (standing == STANDING_HUNG && node_is_busy(c.p->m, n))
-		chain_add(&c, STEP_AWAIT_EXIT, n, NULL);
+		await_phase(&c, STEP_AWAIT_EXIT, n, NULL);
 	else if (standing == STANDING_LOADING)
 		add_wait(&c, STEP_AWAIT_LOAD, n);
 	else if (standing == STANDING_RUNNING && master && c.g)

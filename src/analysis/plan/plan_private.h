@@ -5,6 +5,7 @@
 #include "base/arena.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan_text.h"
+#include "analysis/state/group_state.h"
 
 /* A running server may close its connections, so a closed one proves nothing for this time. */
 #define RECONNECTS_WITHIN_MS 2000
@@ -119,6 +120,19 @@ const struct problem *chain_problem(const struct chain *c, enum problem_kind kin
 /* Marks n as handled. Returns false if it was already. */
 bool planner_claim(struct planner *p, const struct node *n);
 
+/* --- plan_waits.c: like chain_add, but for a wait, or for the check that replaces it --- */
+struct draft *await_failover(const struct chain *c, const struct failover_state *s);
+/* Waits for the end of TILT mode. */
+struct draft *await_sentinels(const struct chain *c);
+/* Waits until the peers have reconnected to n, or with n NULL, to each other. */
+struct draft *await_peers(const struct chain *c, const struct node *n);
+struct draft *await_demotion(const struct chain *c, const struct node *n);
+/* Waits for a load, a resync or a shutdown of n. */
+struct draft *await_phase(const struct chain *c, enum plan_form form, const struct node *n,
+			  const struct node *target);
+/* Returns when n last became usable after a start or a stall; 0: unknown. */
+int64_t last_return_ms(const struct model *m, const struct node *n);
+
 /* --- plan_order.c --- */
 /* Sorts the drafts by what they wait for, and folds equal ones. The caller frees the result. */
 struct recovery_plan *plan_order(struct planner *p);
@@ -173,6 +187,8 @@ void plan_recovery(struct planner *p, const struct group *g);
 /* --- plan_promotion.c --- */
 /* Promotes the future master, which runs by then, in place of one that is down. */
 void plan_promotion(struct chain *c);
+/* Replaces a master whose script cannot be killed, or that the Sentinels are about to replace. */
+void plan_blocked_master(struct chain *c);
 /* Asks about the silent servers if they may still serve clients. */
 void plan_partial_view(struct chain *c, const struct node *candidate);
 /* True if SENTINEL FAILOVER would promote a server that has all the data of the future master. */

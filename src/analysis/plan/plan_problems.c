@@ -71,6 +71,10 @@ static bool supersedes(const struct planner *p, const struct draft *step,
 	if (about->kind == PROBLEM_PAUSED)
 		return step->is_urgent &&
 		       (has_node || answer_of(model_node(p->m, about->node_id)) == ANSWER_SAVED);
+	if (about->kind == PROBLEM_SCRIPT_UNKILLABLE)
+		return step->server.form == STEP_REPLACE_BLOCKED;
+	if (about->kind == PROBLEM_LOADING || about->kind == PROBLEM_RESYNC_RUNS)
+		return has_node && step->server.form == STEP_CHECK_STALLED;
 	if (about->kind == PROBLEM_OUT_OF_REACH)
 		return has_node && step->server.form == STEP_RESOLVE;
 	/* Priority 0 is usually deliberate, and another replica is on its way. */
@@ -299,9 +303,8 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 static void plan_obstacles(struct planner *p)
 {
 	size_t left = p->d->kind == KIND_SENTINEL ? GROUPS_CHECKED_MAX : 0;
-	const struct readiness_reason *why;
 	struct problem obstacle;
-	struct readiness r;
+	struct failover_state s;
 	struct verdict v;
 
 	for (size_t i = 0; left > 0 && i < p->d->group_count; i++) {
@@ -309,11 +312,10 @@ static void plan_obstacles(struct planner *p)
 		if (v.health < HEALTH_WARNING && p->d->group_count > 1)
 			continue;
 		left--;
-		readiness_of(p->m, p->d->groups[i], p->now_ms, &r);
-		why = readiness_blocker(&r);
-		if (!why)
+		group_failover_outlook(p->m, p->d->groups[i], p->now_ms, &s);
+		if (!s.blocker)
 			continue;
-		obstacle = why->problem;
+		obstacle = s.blocker->problem;
 		if (v.lead.of_master)
 			obstacle.health = v.health;
 		/* Priority 0 is usually deliberate, so another replica should return first. */

@@ -7,14 +7,12 @@
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
+#include "analysis/sentinel/tilt.h"
 #include "model/replication/second_master.h"
 #include "model/majority.h"
 #include "model/failover/group_failover.h"
 #include "model/phase.h"
 #include "model/server_timing.h"
-
-/* An automatic failover that has not begun this long after it became possible is not awaited. */
-#define BEGINS_WITHIN_MS 20000
 
 static struct draft *ask_if_off(const struct chain *c, enum plan_form form, const struct node *n,
 				const struct node *candidate)
@@ -73,7 +71,7 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 	c->phase = PLAN_WRITES;
 	c->needs |= GATE_VIEW;
 	if (root_causes_of(p->m, p->d)->is_healing) {
-		chain_add(&now, STEP_AWAIT_PEERS, NULL, NULL);
+		await_peers(&now, NULL);
 		return;
 	}
 	FOR_EACH_NODE(n, p->m, p->d->id)
@@ -127,29 +125,32 @@ bool is_electable(const struct chain *c, const struct node *n)
 	return !r || !(r->passed_over & (PASS_PRIORITY_0 | PASS_BY_HAND));
 }
 
-static bool returned_within(const struct chain *c, const struct node *n, int64_t span_ms)
+/* True if the peers may not have connected to n yet. */
+static bool has_just_returned(const struct chain *c, const struct node *n)
 {
-	return (node_started_ms(n) != 0 &&
-		c->p->now_ms - node_free_since(c->p->m, n, node_started_ms(n)) < span_ms) ||
-	       (n->link.resumed_ms != 0 && c->p->now_ms - n->link.resumed_ms < span_ms);
+	int64_t returned_ms = last_return_ms(c->p->m, n);
+
+	return returned_ms != 0 && c->p->now_ms - returned_ms < PEERS_CONNECT_MS;
 }
 
+/* True if the promotion of n is left to the servers. */
 static bool fails_over_by_itself(const struct chain *c, const struct node *n,
-				 const struct readiness *r)
+				 const struct failover_state *s)
 {
 	const struct node *master = chain_master(c);
 
 	if (may_elect_worse(c) || was_started_to_compare(master) ||
 	    group_leader_waits_in_vain(c->p->m, c->g, c->p->now_ms))
 		return false;
-	if (r->running || group_promotes(c->p->m, c->g, n))
-		return !readiness_reason(r, PROBLEM_PROMOTION_REFUSED);
-	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL))
+	/* The servers refuse a manual failover while their own one runs, even if it is stuck. */
+	if (s->readiness.running || group_promotes(c->p->m, c->g, n))
+		return !readiness_reason(&s->readiness, PROBLEM_PROMOTION_REFUSED);
+	if (s->outlook == FAILOVER_EXTERNAL)
 		return true;
-	if (r->by_hand || readiness_blocker(r) || n == master || node_says_master(n))
+	if (s->outlook == FAILOVER_MANUAL || s->blocker || n == master || node_says_master(n))
 		return false;
-	return !master->said_down || c->p->now_ms - master->said_down_ms < BEGINS_WITHIN_MS ||
-	       returned_within(c, n, PEERS_CONNECT_MS);
+	/* Time alone justifies no promotion: its peers must report the master down. */
+	return !s->is_overdue || !master->said_down || has_just_returned(c, n);
 }
 
 /* Returns the standing of the Sentinel that is easiest to use. */
@@ -157,9 +158,12 @@ static enum standing best_sentinel(const struct chain *c)
 {
 	enum standing best = STANDING_GONE;
 
-	FOR_EACH_NODE(n, c->p->m, c->p->d->id)
+	FOR_EACH_NODE(n, c->p->m, c->p->d->id) {
+		if (sentinel_stalls_on_lookup(c->p->m, n))
+			return STANDING_RUNNING;
 		if (n->is_sentinel && standing_of(c->p->m, n) < best)
 			best = standing_of(c->p->m, n);
+	}
 	return best;
 }
 
@@ -183,9 +187,10 @@ static bool a_sentinel_can_act(const struct chain *c)
 }
 
 static enum plan_form sentinel_form(struct chain *c, const struct node *n,
-				    const struct readiness *r)
+				    const struct failover_state *s)
 {
-	const struct readiness_reason *why = readiness_blocker(r);
+	const struct readiness *r = &s->readiness;
+	const struct readiness_reason *why = s->blocker;
 	enum standing sentinel = best_sentinel(c);
 	struct repoint_plan repoint;
 
@@ -215,9 +220,8 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 	if (!chain_is_ready(c) || (a_sentinel_can_act(c) && sentinels_would_keep(c)))
 		return STEP_PROMOTE;
 	c->provides = GATE_VOTE;
-	return returned_within(c, n, PEERS_CONNECT_MS) && !may_elect_worse(c)
-		   ? STEP_AWAIT_PEERS
-		   : STEP_PROMOTE_DIRECTLY;
+	return has_just_returned(c, n) && !may_elect_worse(c) ? STEP_AWAIT_PEERS
+							      : STEP_PROMOTE_DIRECTLY;
 }
 
 static enum plan_form standalone_form(struct chain *c, const struct node *n)
@@ -234,10 +238,11 @@ static enum plan_form standalone_form(struct chain *c, const struct node *n)
 	return STEP_PROMOTE;
 }
 
-static enum plan_form manual_form(struct chain *c, const struct node *n, const struct readiness *r)
+static enum plan_form manual_form(struct chain *c, const struct node *n,
+				  const struct failover_state *s)
 {
 	if (c->p->d->kind == KIND_SENTINEL)
-		return sentinel_form(c, n, r);
+		return sentinel_form(c, n, s);
 	if (c->p->d->kind != KIND_CLUSTER)
 		return standalone_form(c, n);
 	if (node_says_master(n))
@@ -258,29 +263,59 @@ static const struct node *restartable_master(const struct chain *c, const struct
 		   : NULL;
 }
 
+static void add_promotion(struct chain *c, enum plan_form form)
+{
+	const struct node *n = c->future;
+	struct overwrite overwrite = overwrite_group(c->p->m, c->g, n);
+	struct draft *step = chain_then(c, form, n, restartable_master(c, n));
+
+	step->server.kept_id = n->id;
+	if (overwrite.loss >= OVERWRITE_MAYBE)
+		step->server.lost_id = overwrite.lost.node->id;
+	if (form == STEP_PROMOTE_DIRECTLY && n->id != c->g->master_id)
+		chain_then(c, STEP_REPOINT, n, NULL);
+}
+
 void plan_promotion(struct chain *c)
 {
 	const struct node *n = c->future;
 	const struct model *m = c->p->m;
-	struct overwrite overwrite = overwrite_group(m, c->g, n);
-	struct readiness r;
+	const struct node *unresolved = group_blocked_lookup(m, c->g);
+	struct failover_state s;
 	enum plan_form form;
-	struct draft *step;
 
-	readiness_of(m, c->g, c->p->now_ms, &r);
+	group_failover_outlook(m, c->g, c->p->now_ms, &s);
 	plan_partial_view(c, n);
-	if (chain_is_ready(c) && fails_over_by_itself(c, n, &r) &&
-	    !group_needs_other_master(m, c->g)) {
-		chain_then(c, STEP_AWAIT_FAILOVER, model_node(m, c->g->master_id), NULL);
-		return;
-	}
-	form = manual_form(c, n, &r);
-	if (form == STEP_PROMOTE && node_says_master(n))
-		return;
-	step = chain_then(c, form, n, restartable_master(c, n));
-	step->server.kept_id = n->id;
-	if (overwrite.loss >= OVERWRITE_MAYBE && form_row(form)->kind != PLAN_WAIT)
-		step->server.lost_id = overwrite.lost.node->id;
-	if (form == STEP_PROMOTE_DIRECTLY && n->id != c->g->master_id)
-		chain_then(c, STEP_REPOINT, n, NULL);
+	/* A promotion does not end these stalls, and clients need the Sentinels to find the master. */
+	if (unresolved && !may_elect_worse(c))
+		chain_then(c, STEP_RESTORE_NAME, unresolved, NULL);
+	if (chain_is_ready(c) && fails_over_by_itself(c, n, &s) &&
+	    !group_needs_other_master(m, c->g))
+		form = s.is_overdue && has_just_returned(c, n) ? STEP_AWAIT_PEERS
+							       : STEP_AWAIT_FAILOVER;
+	else
+		form = manual_form(c, n, &s);
+
+	if (form == STEP_AWAIT_FAILOVER)
+		chain_wait(c, await_failover(c, &s));
+	else if (form == STEP_AWAIT_SENTINELS)
+		chain_wait(c, await_sentinels(c));
+	else if (form == STEP_AWAIT_PEERS)
+		chain_wait(c, await_peers(c, n));
+	else if (form != STEP_PROMOTE || !node_says_master(n))
+		add_promotion(c, form);
+}
+
+void plan_blocked_master(struct chain *c)
+{
+	const struct node *master = chain_master(c);
+	const struct node *replica = find_best(c, STANDING_RUNNING, master);
+	struct failover_state s;
+
+	c->phase = PLAN_WRITES;
+	group_failover_outlook(c->p->m, c->g, c->p->now_ms, &s);
+	if (chain_problem(c, PROBLEM_SCRIPT_OVERTAKEN, master))
+		chain_wait(c, await_failover(c, &s));
+	else if (server_is_replica(replica) && loss_of(c, master, replica) != OVERWRITE_BETTER)
+		chain_then(c, STEP_REPLACE_BLOCKED, replica, master);
 }

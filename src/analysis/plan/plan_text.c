@@ -1,5 +1,7 @@
 #include "analysis/plan/plan_private.h"
 
+#include <sys/param.h>
+
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/health/advice_check.h"
@@ -15,6 +17,8 @@
 #define NAME(s, id)    problem_node_name(s, model_node((s)->m, id), (char[PROBLEM_NAME_BYTES]){0})
 
 #define NAMED_MOST 3
+/* The room for a step in the status line of an 80-column screen. */
+#define BRIEF_COLUMNS 58
 
 /* True if the step checks the power of all servers of one host. */
 static bool checks_one_host(const struct model *m, const struct plan_step *step)
@@ -204,33 +208,65 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 
 /* --- steps ------------------------------------------------------------------------------------ */
 
-static void describe_fix(const struct format_ctx *s, const struct plan_step *step,
-			 struct plan_text *out)
+/* Writes the server or the group that a simple fix applies to, or "" if that is evident. */
+static void name_fix_subject(const struct format_ctx *s, const struct plan_step *step, char *out)
 {
 	const struct deployment *d = model_deployment(s->m, step->about.deployment_id);
 	const struct group *g = model_group(s->m, step->about.group_id);
-	const char *todo = problem_advice(s->m, &step->about)->todo;
-	struct format_ctx brief = *s;
-	char label[SENTENCE_BYTES] = "", text[SENTENCE_BYTES];
+	bool has_other_groups = g && d && d->group_count > 1;
+	bool is_of_server = step->about.node_id != 0;
 
-	/* The status line names the subject of the first problem only. */
-	if (step->form == STEP_FIX || step->server_count > 1 ||
-	    (!s->names && d && d->group_count > 1 && g)) {
-		if (step->about.node_id != 0)
-			name_servers(s, step, 1, label);
-		else if (g && d && d->group_count > 1)
-			problem_shorten_addresses(s, g->name, label, sizeof(label));
-	}
-	brief.briefly = true;
-	problem_expand_template(s, &step->about, todo, text, sizeof(text));
-	/* This advice begins with its server. */
-	if (step->server_count == 1 &&
-	    problem_advice(s->m, &step->about) == problem_row(PROBLEM_NEXT_IS_WORSE))
-		PUT(out->text, "%s", text);
+	out[0] = '\0';
+	/* This advice names its group, and does not apply to the old master. */
+	if (step->about.kind == PROBLEM_WRITES_KEPT && s->names)
+		return;
+	if (step->form == STEP_FIX_FIRST && step->server_count == 1)
+		is_of_server &=
+		    s->names ? problem_row(step->about.kind)->of_node : has_other_groups;
+	if (is_of_server)
+		name_servers(s, step, 1, out);
+	else if (has_other_groups)
+		problem_shorten_addresses(s, g->name, out, SENTENCE_BYTES);
+}
+
+/* Writes "6380: raise maxmemory", unless the fix names its subject anyway. */
+static void write_fix(const struct format_ctx *s, const struct plan_step *step, char *out)
+{
+	char subject[SENTENCE_BYTES], fix[SENTENCE_BYTES];
+
+	name_fix_subject(s, step, subject);
+	problem_expand_template(s, &step->about, problem_advice(s->m, &step->about)->todo, fix,
+				sizeof(fix));
+	if (!subject[0] || text_contains(fix, subject))
+		PUT(out, "%s", fix);
 	else
-		PUT(out->text, "%s%s%s", label, label[0] ? ": " : "", text);
-	problem_expand_template(&brief, &step->about, todo, text, sizeof(text));
-	PUT(out->brief, "%s%s%s", label, label[0] ? ": " : "", text);
+		PUT(out, "%s: %s", subject, fix);
+}
+
+/* True if the master is out of memory, disk or connections, and the dialog would replace it. */
+static bool switchover_helps(const struct format_ctx *s, const struct plan_step *step)
+{
+	const struct problem *p = &step->about;
+	const struct group *g = model_group(s->m, p->group_id);
+	bool is_exhausted = p->kind == PROBLEM_OUT_OF_MEMORY || p->kind == PROBLEM_CANNOT_SAVE ||
+			    p->kind == PROBLEM_FULL;
+
+	return is_exhausted && step->form == STEP_FIX_FIRST && g && g->master_id == p->node_id &&
+	       advice_is_accepted(s->m, "failover", p, s->now_ms);
+}
+
+static void describe_fix(const struct format_ctx *s, const struct plan_step *step,
+			 struct plan_text *out)
+{
+	struct format_ctx brief = *s;
+
+	write_fix(s, step, out->text);
+	brief.briefly = true;
+	write_fix(&brief, step, out->brief);
+	if (s->names && switchover_helps(s, step)) {
+		ADD(out->text, ", or press f to switch over");
+		ADD(out->brief, ", or press f");
+	}
 	brief.with_todo = false;
 	problem_format(&brief, &step->about, SCOPE_NAME, NULL, out->reason, sizeof(out->reason));
 }
@@ -252,6 +288,19 @@ static void describe_network(const struct format_ctx *s, const struct plan_step 
 		}
 }
 
+/* Returns how long a wait lasts for its slowest server, in whole seconds; 0: unknown. */
+static int64_t time_left_ms(const struct plan_step *step, int64_t now_ms)
+{
+	int64_t left_ms = 1000;
+
+	for (size_t i = 0; i < step->server_count; i++) {
+		if (step->servers[i].until_ms == 0)
+			return 0;
+		left_ms = MAX(left_ms, step->servers[i].until_ms - now_ms);
+	}
+	return (left_ms + 500) / 1000 * 1000;
+}
+
 static void describe_form(const struct format_ctx *s, const struct plan_step *step,
 			  struct plan_text *out)
 {
@@ -263,17 +312,23 @@ static void describe_form(const struct format_ctx *s, const struct plan_step *st
 
 	values.count = (int64_t)step->server_count;
 	values.other_id = target ? target->id : 0;
+	values.needed = s->without_ages ? 0 : time_left_ms(step, s->now_ms);
 	format.said = servers;
 	if (step->form == STEP_ASK_PROVIDER)
 		format.who =
 		    deployment_provider(s->m, model_deployment(s->m, values.deployment_id));
-	name_servers(s, step, NAMED_MOST, servers);
+	/* The status line has no shorter form of a wait, and nobody acts on its servers. */
+	name_servers(s, step, s->names && row->kind == PLAN_WAIT ? 1 : NAMED_MOST, servers);
 	problem_expand_template(&format, &values, row->text, out->text, sizeof(out->text));
 	problem_expand_template(&format, &values, row->reason, out->reason, sizeof(out->reason));
 	format.briefly = true;
-	name_servers(s, step, 2, servers);
-	problem_expand_template(&format, &values, row->brief ? row->brief : row->text, out->brief,
-				sizeof(out->brief));
+	for (size_t most = 2; most > 0; most--) {
+		name_servers(s, step, most, servers);
+		problem_expand_template(&format, &values, row->brief ? row->brief : row->text,
+					out->brief, sizeof(out->brief));
+		if (text_width(out->brief) <= BRIEF_COLUMNS)
+			break;
+	}
 }
 
 /* Names the backup to restore, or the choice that a backup makes between two copies. */
@@ -379,8 +434,7 @@ bool plan_step_waits(const struct model *m, const struct plan_step *step)
 	if (!g || problem_advice(m, &step->about) != problem_row(PROBLEM_PAUSED))
 		return step->kind == PLAN_WAIT || problem_row(step->about.kind)->needs_patience;
 	availability_of_writes_undated(m, g, &writes);
-	return writes.why == DENIED_PAUSE && !writes.reads_too && !writes.needs_unpause &&
-	       !writes.command_to_abort;
+	return writes.why == DENIED_PAUSE && writes.ends_by_itself;
 }
 
 const char *plan_action_at(const struct model *m, const struct plan_step *step, size_t index)

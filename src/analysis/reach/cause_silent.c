@@ -6,6 +6,7 @@
 
 #include "analysis/health/down_since.h"
 #include "analysis/health/peer_report.h"
+#include "analysis/sentinel/tilt.h"
 #include "base/mem.h"
 #include "base/string_map.h"
 #include "model/inventory/node_labels.h"
@@ -84,7 +85,9 @@ static void read_server(struct silence *w, size_t i)
 	struct machine *host = &w->machines[w->s->hosts.of_member[i]];
 	struct server *server = &w->servers[i];
 
-	server->own = reach_own_state(w->s->m, n);
+	/* Such a Sentinel replies between its stalls, so neither its host nor the network has failed. */
+	server->own =
+	    sentinel_stalls_on_lookup(w->s->m, n) ? OWN_ANSWERS : reach_own_state(w->s->m, n);
 	if (server->own == OWN_ANSWERS) {
 		int64_t reply_ms = node_is_connected(n) ? n->link.last_reply_ms : w->s->m->now_ms;
 
@@ -350,6 +353,8 @@ static bool is_healing(const struct cause_search *s)
 	for (size_t i = 0; named_ms != 0 && i < s->d->member_count; i++) {
 		const struct node *n = member_at(s->m, s->d, i);
 
+		if (sentinel_stalls_on_lookup(s->m, n))
+			continue;
 		has_resumed |= node_is_connected(n) && n->link.resumed_ms == n->link.since_ms &&
 			       n->link.resumed_ms > named_ms && !has_started_since(n, named_ms) &&
 			       s->m->now_ms - n->link.resumed_ms < SAME_FAULT_MS;

@@ -560,6 +560,7 @@ static const struct state_field fields_node[] = {
 	TIME(node, changed_ms),
 	TIME(node, outdated_ms),
 	TIME(node, returned_ms),
+	TIME(node, tilt_seen_ms),
 	TIME(node, exited_ms),
 	BOOL(node, has_served),
 	TIME(node, rejoined_ms),

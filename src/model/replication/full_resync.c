@@ -125,10 +125,19 @@ bool replica_login_fails(const struct node *n, const struct node *master)
 	       (master->denials.no_login_ms != 0 || errors >= MIN(down_s, f->uptime_s));
 }
 
-static const char *link_advice(const struct node *n, const struct node *master)
+/* Adds the cause and the advice for a link that is down although the master responds. */
+static void explain_link(const struct node *n, const struct node *master, int64_t now_ms,
+			 struct replication_fault *out)
 {
-	return replica_login_fails(n, master) ? "check masterauth, address, network"
-					      : "check its log and the network";
+	bool has_retried = n->repointed_ms == 0 || now_ms - n->repointed_ms >= ADVICE_MS;
+
+	out->advice = "check its log and the network";
+	if (!has_retried || !replica_login_fails(n, master))
+		return;
+	/* The master counts refused logins, but does not tell whose they are. */
+	text_format(out->text, sizeof(out->text), "likely cannot log in to its master");
+	out->advice = "set masterauth to its master's password";
+	out->is_login = true;
 }
 
 /*
@@ -221,7 +230,8 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	if (f->master_link_down_s < 0) {
 		text_format(out->text, sizeof(out->text), "no contact with its master %s",
 			    has_restarted(n) ? "since its restart" : "yet");
-		out->advice = master_responds ? link_advice(n, master) : "";
+		if (master_responds)
+			explain_link(n, master, now_ms, out);
 		return f->master_link_down_s != FACT_UNKNOWN;
 	}
 	out->since_ms = link_down_since(n, master);
@@ -229,7 +239,7 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	text_format(out->text, sizeof(out->text),
 		    master_responds ? "can't reach its master for %s" : "link down %s", age);
 	if (master_responds && now_ms - out->since_ms >= ADVICE_MS)
-		out->advice = link_advice(n, master);
+		explain_link(n, master, now_ms, out);
 	return true;
 }
 

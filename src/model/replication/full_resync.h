@@ -30,6 +30,7 @@ struct replication_fault {
 	int64_t since_ms; /* when replication stopped; 0: unknown */
 	char text[REPLICATION_FAULT_BYTES];
 	const char *advice; /* what the operator should do, or "" */
+	bool is_login;      /* the master seems to refuse its password */
 };
 /* Writes a message that replica n cannot load the RDB format of its master. */
 void full_resync_format_incompatible(const struct node *n, const struct node *master, char *text);

@@ -32,7 +32,9 @@ static void note(struct follower *f, int index, const char *what)
 
 static void describe(const struct follower *f, const struct plan_step *step, struct plan_text *out)
 {
-	plan_describe(&(struct format_ctx){.m = f->o->w.m, .now_ms = f->o->w.now}, step, out);
+	plan_describe(
+	    &(struct format_ctx){.m = f->o->w.m, .now_ms = f->o->w.now, .without_ages = true}, step,
+	    out);
 }
 
 static void pass_time(struct follower *f, int seconds)

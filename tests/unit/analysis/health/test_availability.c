@@ -374,7 +374,7 @@ static void pause_all_blocks_reads_and_writes(void **state)
 	o.text = "no reply to any command: CLIENT PAUSE ALL";
 	o.u.link = &silent;
 	apply(&w, &o);
-	assert_refused(&w, DENIED_PAUSE, "reads and writes paused 4 s: wait");
+	assert_refused(&w, DENIED_PAUSE, "reads and writes paused 4 s: ask who paused it");
 	world_end(&w);
 }
 
@@ -389,9 +389,9 @@ static void pause_advice_depends_on_pause_reason(void **state)
 	    /* Redis reports no paused_reason. */
 	    {"shutdown_in_milliseconds:7400\r\n", "writes paused 3 s: end it by SHUTDOWN ABORT"},
 	    {"paused_reason:slot_migration_in_progress\r\n",
-	     "writes paused 3 s: wait, it ends by itself"},
+	     "writes paused 3 s: wait up to 7 s for the pause to end"},
 	    {"paused_reason:failover_in_progress\r\n",
-	     "writes paused 3 s: wait, it ends by itself"},
+	     "writes paused 3 s: wait up to 7 s for the pause to end"},
 	};
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -405,7 +405,7 @@ static void pause_advice_depends_on_pause_reason(void **state)
 		struct headline h;
 		health_deployment(w.m, only_deployment(&w), w.now, &v);
 		headline_of(w.m, only_deployment(&w), &v, w.now, true, &h);
-		assert_int_equal(h.waits, strstr(cases[i].phrase, "wait,") != NULL);
+		assert_int_equal(h.waits, strstr(cases[i].phrase, "wait up to") != NULL);
 		apply_master_info(&w, "");
 		assert_served(&w);
 		world_end(&w);

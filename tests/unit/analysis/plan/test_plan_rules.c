@@ -409,7 +409,7 @@ static void forgotten_master_needs_takeover(void **state)
 	cluster_nodes(&w, 7004,
 		      LINE_MASTER(CID1, 7001, "", ",fail?", 1, " 0-5460") OTHERS("", "")
 			  REPLICAS("myself,"));
-	assert_has(printed_plan(&w), "1. wait for the failover");
+	assert_has(printed_plan(&w), "1. wait up to 20 s for the failover of");
 	tick(&w, 100);
 	cluster_nodes(&w, 7002, OTHERS("myself,", "") REPLICAS(""));
 	cluster_nodes(&w, 7003, OTHERS("", "myself,") REPLICAS(""));

@@ -102,7 +102,7 @@ static void loading_candidate_blocks_failover(void **state)
 	(void)state;
 	replica_info_with(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
 	assert_warning(&w, "21002 is loading: 30 s left; no automatic failover",
-		       "wait for 21002 to load");
+		       "wait about 30 s for 21002 to load");
 	world_end(&w);
 }
 
@@ -118,7 +118,7 @@ static void loading_master_gets_advice_to_wait_or_stop(void **state)
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
 	assert_critical(&w, "NO SERVICE",
 			"21001 is loading its data: 50 s left, and no automatic failover comes",
-			"wait for 21001 to load, or stop it and promote 21002");
+			"wait about 50 s for 21001 to load, or stop it and promote 21002");
 	assert_has(line_of(&w).brief, "21001 is loading");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
 	assert_string_equal(v.text, "waits for its master, which loads its data");
@@ -218,7 +218,7 @@ static void old_master_with_changed_password_is_critical(void **state)
 	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
 	assert_critical(&w, "CRITICAL",
 			"old master 21001 refuses our password, and may still accept writes",
-			"stop 21001");
+			"stop the old master 21001");
 	world_end(&w);
 }
 
@@ -342,7 +342,7 @@ static void promotion_is_not_offered_while_master_hangs(void **state)
 	tick(&w, 14000);
 	replica_info_with(&w, "master_last_io_seconds_ago:14\r\n");
 	assert_critical(&w, "NO ANSWER", "21001 hangs for 14 s",
-			"wait for 21001, or stop it before you promote");
+			"unblock 21001, or stop it before you promote");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	link_refused(&w, 21001);
 	tick(&w, 1000);

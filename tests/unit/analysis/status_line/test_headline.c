@@ -97,7 +97,8 @@ static void running_failover_names_promoted_replica(void **state)
 	(void)state;
 	kill_master(&w);
 	assert_headline(&w, "FAILOVER | 10.0.0.1 is down; the Sentinels are promoting 10.0.0.2 | "
-			    "writes fail (6 s) | wait for the failover; do not start 10.0.0.1 yet");
+			    "writes fail (6 s) | wait up to 19 s for the failover of 10.0.0.1; do "
+			    "not start 10.0.0.1 yet");
 	model_free(w.m);
 }
 
@@ -226,9 +227,10 @@ static void returning_old_master_is_reported_as_second_master(void **state)
 	assert_has(rendered(&w, true), "21001 is back, and rejoins as a replica");
 	comes_back(&w, "min_slaves_good_slaves:0\r\n");
 	assert_has(rendered(&w, true), "FAILOVER | 21002 replaced 21001 as master at ");
-	assert_has(rendered(&w, true),
-		   "; 21001 is back, and "
-		   "rejoins as a replica | clients can write | wait for the resync of 21001");
+	assert_has(
+	    rendered(&w, true),
+	    "; 21001 is back, and "
+	    "rejoins as a replica | clients can write | wait up to 30 s for the demotion of 21001");
 	/* The Sentinels cannot reach the old master, but redoubt and some clients can. */
 	w.now += 60000;
 	comes_back(&w, "");
@@ -349,8 +351,9 @@ static void failed_shard_announces_promotion(void **state)
 
 	(void)state;
 	shard_loses_its_master(&w);
-	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
-			    "(2 s) | wait for the failover; do not start a crashed master yet");
+	assert_headline(
+	    &w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
+		"(2 s) | wait up to 18 s for the failover of 7001; do not start 7001 if crashed");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
@@ -423,7 +426,7 @@ static void standalone_outage_offers_manual_promotion(void **state)
 			INFO_UNLINKED);
 	assert_headline(&w,
 			"NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
-			"(5 s) | press f to promote 21002; do not start a crashed master yet");
+			"(5 s) | press f to promote 21002; do not start 21001 if crashed");
 	world_end(&w);
 }
 
@@ -441,7 +444,7 @@ static void full_memory_advises_raising_maxmemory(void **state)
 	    "standalone", 1);
 	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
 	assert_has(rendered(&w, true), "out of memory (maxmemory 1.0 MB, noeviction) | writes fail "
-				       "| raise maxmemory or delete keys");
+				       "| 21001: raise maxmemory or UNLINK keys, or press f");
 	world_end(&w);
 }
 
@@ -481,7 +484,7 @@ static void advice_for_lost_replica_depends_on_link_state(void **state)
 	link_state(&w, id_at(&w, 21003), LINK_SILENT, "no reply within 2 s");
 	assert_has(rendered(&w, true), "| check why 21003 hangs");
 	refuses_us(&w, 21003, ERROR_WRONGPASS);
-	assert_has(rendered(&w, true), "| check the password");
+	assert_has(rendered(&w, true), "| 21003: check the password");
 	world_end(&w);
 }
 
@@ -495,11 +498,11 @@ static void missing_password_advice_names_the_option(void **state)
 	refuses_us(&w, 26001, ERROR_NOAUTH);
 	assert_has(rendered(&w, true), "needs a password");
 	assert_has(rendered(&w, true),
-		   "| use --pass-file for data nodes, and --sentinel-pass-file");
+		   "| 26001: use --pass-file for data nodes, and --sentinel-pass-file");
 	world_end(&w);
 	w = listed_world();
 	refuses_us(&w, 21003, ERROR_NOAUTH);
-	assert_has(rendered(&w, true), "| use --pass-file");
+	assert_has(rendered(&w, true), "| 21003: use --pass-file");
 	world_end(&w);
 }
 
@@ -591,9 +594,10 @@ static void tilt_on_all_sentinels_blocks_failover(void **state)
 		      "sentinel", port);
 	}
 	w.now += 3000;
-	assert_headline(&w, "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels "
-			    "pause for 30 s after a hang or a jump of the clock | writes fail (3 "
-			    "s) | wait until TILT ends; do not start 21001 yet");
+	assert_headline(
+	    &w, "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels "
+		"pause for 30 s after a hang or a jump of the clock | writes fail (3 "
+		"s) | wait 27 s for the Sentinels to leave TILT mode; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -831,7 +835,7 @@ static void hung_master_is_not_reported_as_network_fault(void **state)
 	}
 	assert_headline(&w,
 			"NO ANSWER | master 21001 hangs for 14 s; its replicas are still linked to "
-			"it | writes fail | wait for 21001, or stop it before you promote");
+			"it | writes fail | unblock 21001, or stop it before you promote");
 	world_end(&w);
 }
 
@@ -879,7 +883,8 @@ static void master_refusing_password_is_not_reported_dead(void **state)
 	w.now += 3000;
 	assert_has(rendered(&w, true),
 		   "CRITICAL | 21001 refuses our password, and the Sentinels report it down |");
-	assert_has(rendered(&w, true), "| check the password that redoubt and the Sentinels have");
+	assert_has(rendered(&w, true),
+		   "| 21001: check the password that redoubt and the Sentinels have");
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 	assert_has(

@@ -1,0 +1,206 @@
+/* Tests that each wait of the plan says how long it lasts, and gives way to a step. */
+#include "analysis/health/liveness.h"
+#include "analysis/plan/plan_private.h"
+#include "analysis/sentinel/tilt.h"
+#include "base/text.h"
+#include "tests/unit/helpers/plan_steps.h"
+#include "tests/unit/helpers/told.h"
+
+#define UNLINKED "master_link_status:down\r\nmaster_link_down_since_seconds:1\r\n"
+
+static enum plan_form first_form(const struct world *w)
+{
+	assert_true(plan_in(w)->step_count > 0);
+	return plan_in(w)->steps[0].form;
+}
+
+/* Polls the replicas, which know their master by that host. */
+static void poll_replicas(struct world *w, const char *host, const char *link)
+{
+	for (int port = 21002; port <= 21003; port++)
+		info_replica_as(w, id_at(w, port), "standalone", port, host, 21001, 5000, link);
+}
+
+/* Polls the Sentinels, which last stalled that long ago; -1: they are not in TILT mode. */
+static void poll_sentinels(struct world *w, int stalled_s)
+{
+	for (int port = 26001; port <= 26003; port++) {
+		infof(w, id_at(w, port),
+		      INFO_HEAD "sentinel_tilt:%d\r\nsentinel_tilt_since_seconds:%d\r\n",
+		      "sentinel", port, stalled_s >= 0, stalled_s);
+		masters(w, port, 21001, 0, SFLAG_DISCONNECTED);
+		replicas(w, port, 21002, 0, 21003, 0);
+	}
+}
+
+static struct world crashed_master(const char *host)
+{
+	struct world w = sentinel_world();
+
+	for (int i = 0; i < 3; i++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+		poll_replicas(&w, host, INFO_LINKED);
+	}
+	link_refused(&w, 21001);
+	tick(&w, 2000);
+	poll_replicas(&w, host, UNLINKED);
+	return w;
+}
+
+static void a_failover_that_never_starts_becomes_a_check(void **state)
+{
+	struct world w = crashed_master(HOST);
+
+	(void)state;
+	poll_sentinels(&w, -1);
+	assert_has(printed_plan(&w), "1. wait up to ");
+	int64_t until_ms = plan_in(&w)->steps[0].servers[0].until_ms;
+
+	while (w.now < until_ms) {
+		assert_int_equal(first_form(&w), STEP_AWAIT_FAILOVER);
+		tick(&w, 1000);
+		poll_sentinels(&w, -1);
+	}
+	assert_int_equal(first_form(&w), STEP_CHECK_ELECTION);
+	world_end(&w);
+}
+
+static void recurring_tilt_becomes_a_check(void **state)
+{
+	struct world w = crashed_master(HOST);
+
+	(void)state;
+	poll_sentinels(&w, 12);
+	assert_has(printed_plan(&w), "1. wait 18 s for the Sentinels");
+	for (int second = 0; second < 18; second++) {
+		tick(&w, 1000);
+		poll_sentinels(&w, 0);
+	}
+	assert_int_equal(first_form(&w), STEP_CHECK_TILT);
+	world_end(&w);
+}
+
+static void silence_sentinels(struct world *w)
+{
+	tick(w, 3000);
+	for (int port = 26001; port <= 26003; port++)
+		link_state(w, id_at(w, port), LINK_SILENT, "no reply within 2 s");
+}
+
+static void blocked_lookups_are_named_until_the_stalls_end(void **state)
+{
+	struct world w = crashed_master("redis-master");
+
+	(void)state;
+	silence_sentinels(&w);
+	assert_null(group_blocked_lookup(w.m, group_of(&w, 21002)));
+	for (int round = 0; round < 3; round++) {
+		for (int port = 26001; port <= 26003; port++)
+			link_up(&w, port);
+		poll_sentinels(&w, 0);
+		assert_has(printed_plan(&w), "1. end the DNS stalls: add redis-master");
+		silence_sentinels(&w);
+		assert_int_equal(first_form(&w), STEP_RESTORE_NAME);
+	}
+	for (int port = 26001; port <= 26003; port++)
+		link_up(&w, port);
+	for (int second = 0; second <= 20; second++) {
+		tick(&w, 1000);
+		poll_sentinels(&w, second);
+	}
+	assert_has(printed_plan(&w), "1. wait 10 s for the Sentinels");
+	world_end(&w);
+}
+
+static void poll_loading_replica(struct world *w, int percent)
+{
+	char lines[256];
+
+	tick(w, 1000);
+	text_format(lines, sizeof(lines),
+		    UNLINKED "loading:1\r\nloading_loaded_perc:%d\r\nloading_eta_seconds:40\r\n",
+		    percent);
+	info_master(w, 21001, 5000, LISTED(0, 21003, 5000));
+	info_replica(w, 21003, 21001, 5000);
+	info_replica_as(w, id_at(w, 21002), "standalone", 21002, HOST, 21001, 5000, lines);
+}
+
+static void a_load_is_awaited_only_while_it_advances(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	for (int percent = 1; percent <= 60; percent++)
+		poll_loading_replica(&w, percent);
+	assert_has(printed_plan(&w), "wait about 40 s for 127.0.0.1:21002 to load");
+	for (int second = 0; second < 30; second++)
+		poll_loading_replica(&w, 60);
+	assert_int_equal(first_form(&w), STEP_CHECK_STALLED);
+	assert_lacks(printed_plan(&w), "wait about");
+	world_end(&w);
+}
+
+static void the_answer_off_outranks_a_replica_link(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21002);
+	link_up(&w, 21002);
+	info_replica(&w, 21002, 21001, 5000);
+	link_state(&w, id_at(&w, 21001), LINK_FAILED, "no connection within 2 s");
+	tick(&w, 3000);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
+			INFO_LINKED "master_last_io_seconds_ago:9\r\n");
+	assert_true(node_is_running(w.m, node_at(&w, 21001)));
+	apply_local_facts(&w, ASK_ANSWER, id_at(&w, 21001),
+			  (union local_facts){.answer = {ANSWER_OFF, "operator"}});
+	assert_true(node_is_down(w.m, node_at(&w, 21001)));
+	world_end(&w);
+}
+
+static void every_form_names_its_subject_within_one_row(void **state)
+{
+	struct world w = crashed_master("redis-master");
+	const struct short_names names = {w.m, only_deployment(&w)->id};
+	const struct format_ctx format = {.m = w.m, .now_ms = w.now, .names = &names};
+	const struct plan_server server = {
+	    .node_id = id_at(&w, 21001), .target_id = id_at(&w, 21002), .until_ms = w.now + 25000};
+	struct plan_step step = {
+	    .about = {.node_id = server.node_id, .group_id = group_of(&w, 21001)->id},
+	    .servers = &server,
+	    .server_count = 1};
+	struct plan_text text;
+	char bad[4096] = "";
+
+	(void)state;
+	for (step.form = STEP_RESCUE; step.form <= HOLD_UNDO; step.form++) {
+		if (!form_row(step.form)->text || step.form == STEP_ASK_PROVIDER)
+			continue;
+		plan_outline(&format, &step, &text);
+		bool has_subject = strstr(text.brief, "21001") || strstr(text.brief, "Sentinel") ||
+				   step.form == STEP_AWAIT_PEERS;
+
+		if (!has_subject || text_width(text.brief) > 58)
+			text_append(bad, sizeof(bad), "%s\n", text.brief);
+		if (form_row(step.form)->kind == PLAN_WAIT)
+			assert_has(text.brief, "25 s");
+	}
+	assert_string_equal(bad, "");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_failover_that_never_starts_becomes_a_check),
+	    cmocka_unit_test(recurring_tilt_becomes_a_check),
+	    cmocka_unit_test(blocked_lookups_are_named_until_the_stalls_end),
+	    cmocka_unit_test(a_load_is_awaited_only_while_it_advances),
+	    cmocka_unit_test(the_answer_off_outranks_a_replica_link),
+	    cmocka_unit_test(every_form_names_its_subject_within_one_row),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
