@@ -63,6 +63,7 @@ libactions_a_SOURCES += \
 	src/actions/failover/failover_plain.c \
 	src/actions/failover/failover_rescue.c \
 	src/actions/failover/failover_sentinel.c \
+	src/actions/failover/failover_result.c \
 	src/actions/failover/failover_summary.c \
 	src/actions/failover/failover_summary_private.h
 

@@ -94,4 +94,38 @@ check "once it is stopped, it does" wait_screen "$HINT" 60
 screen_redoubt 80x24 --read-only "127.0.0.1:$REPLICA"
 check "a read-only session names the step" wait_screen "to do: .*(start $MASTER|promote $REPLICA)" 60
 check "but no key" screen_lacks "$HINT"
+kill_node "$REPLICA"
+
+# --- the old master cannot log in to its successor -------------------------------------------------------
+
+free_ports 2
+MASTER=${PORTS[0]} REPLICA=${PORTS[1]}
+start_node "$MASTER"
+start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER" "lua-time-limit 100"
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+screen_redoubt 80x24 "127.0.0.1:$MASTER"
+wait_screen '2/2 nodes' 60
+server_has 602 || finish
+screen_keys f
+wait_screen "$PERMITTED"
+confirm "$MASTER"
+check "the result names the master" wait_screen "master +$REPLICA" 60
+check "and the loss" screen_has "data loss +none"
+cli "$MASTER" config set masterauth wrong >/dev/null
+cli "$MASTER" client kill type master >/dev/null
+check "it names a refused login" wait_screen "replicas +$MASTER.*cannot log in"
+check "and the fix" wait_screen "to do +$MASTER: set masterauth"
+cli "$MASTER" config set masterauth "$PASSWORD" >/dev/null
+check "its rows follow the servers" wait_screen "replicas +1 linked"
+leave_sheet
+
+# --- a script that has written blocks the master ---------------------------------------------------------
+
+cli "$REPLICA" eval 'redis.call("set", "k", 1) while true do end' 0 >/dev/null 2>&1 &
+wait_screen 'press a'
+type_line stop-script
+wait_screen "$PROMPT"
+confirm "$(prompted_name)"
+check "if it cannot be killed, the step is a promotion" wait_screen "$HINT to promote $MASTER"
+kill_node "$REPLICA"
 finish

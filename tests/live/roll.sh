@@ -104,7 +104,7 @@ confirm() {
 	fi
 	screen_has "$PROMPT" && sheet_listens || return
 	name=$(prompted_name)
-	answer "$name" && wait_screen 'Done|Failed|[Nn]ot sent' 90 || return
+	answer "$name" && wait_screen 'Done|Promoted|Failed|[Nn]ot sent' 90 || return
 	screen_has Done || { screen_text | sed 's/^/# /' && note_retry "the step failed: $DID" && DID=$NOTHING; }
 	screen_keys Escape
 	wait_lacks "$DIALOG_EXIT"

@@ -209,7 +209,7 @@ said=127.0.0.1:$(screen_text | grep -oE "$DONE" | head -n 1 | grep -oE '[0-9]+$'
 check "all Sentinels have switched" wait_for 60 "all agree" all_name "${said##*:}"
 equal "the screen agrees with the Sentinels" "$(sentinel_master "${S[1]}")" "$said"
 no_write_was_lost() {
-	screen_text | sed 's/│//g' | tr -s ' \n' ' ' | grep -q 'no write was lost'
+	screen_text | sed 's/│//g' | tr -s ' \n' ' ' | grep -q 'data loss none'
 }
 ! server_has 602 || wait_check 30 "and no write was lost" no_write_was_lost
 close_sheet

@@ -21,6 +21,8 @@
 
 static enum health outcome_health(const struct sheet *s)
 {
+	if (s->summary.verdict[0])
+		return s->summary.verdict_health;
 	if (s->is_cancelled && s->state == SHEET_FAILED)
 		return HEALTH_UNKNOWN;
 	switch (s->state) {
@@ -54,8 +56,8 @@ static void outcome_text(const struct sheet *s, char *out, size_t size)
 {
 	const char *words = s->own_words ? "" : state_words[s->state];
 
-	out[0] = '\0';
-	if (s->is_check && s->state != SHEET_BLOCKED)
+	text_format(out, size, "%s", s->summary.verdict);
+	if (s->summary.verdict[0] || (s->is_check && s->state != SHEET_BLOCKED))
 		return;
 	if (s->is_cancelled && s->state == SHEET_FAILED)
 		words = "Cancelled";
@@ -310,6 +312,8 @@ int sheet_draw(const struct pane *p, const struct view_context *c, const struct 
 {
 	struct sheet s = *sheet;
 
+	if (s.summary.verdict[0])
+		sheet_detail_add(&s, HEALTH_OK, "outcome", "%s", sheet->outcome);
 	sheet_use_short_names(&s, c->model, c->deployment_id);
 	return dialog_draw(p, c, &s, typed);
 }

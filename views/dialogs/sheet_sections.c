@@ -136,6 +136,18 @@ static void put_checklist(struct cursor *c, const struct sheet *sheet)
 	}
 }
 
+static void put_results(struct cursor *c, const struct sheet_summary *s)
+{
+	for (size_t i = 0; i < s->result_count; i++) {
+		const struct summary_result *row = &s->results[i];
+
+		if (!row->is_todo)
+			put_symbol(c, 0, row->health);
+		put_row(c, STYLE_STRONG, row->label,
+			row->health == HEALTH_CRITICAL ? STYLE_CRITICAL : STYLE_DIALOG, row->text);
+	}
+}
+
 static void put_summary(struct cursor *c, const struct sheet *sheet)
 {
 	static const char *const labels[SUMMARY_ROWS] = {
@@ -144,6 +156,7 @@ static void put_summary(struct cursor *c, const struct sheet *sheet)
 	};
 	const struct sheet_summary *s = &sheet->summary;
 
+	put_results(c, s);
 	for (int i = 0; i < SUMMARY_ROWS; i++) {
 		enum health health = s->rows[i].health;
 		bool stands_out = i == SUMMARY_ADVICE || health == HEALTH_CRITICAL;

@@ -17,6 +17,7 @@
 #include "analysis/action/action_target.h"
 #include "analysis/health/health.h"
 #include "model/clients/client_list.h"
+#include "actions/switchover/loss_proof.h"
 #include "model/action/menu_items.h"
 #include "model/model.h"
 #include "model/action/sheet.h"
@@ -253,6 +254,11 @@ struct action {
 	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
 	char outcome[SENTENCE_BYTES]; /* words for the stage */
 	char unverified[SENTENCE_BYTES]; /* a member that failed the verification, and the fix; or "" */
+	struct {
+		bool has_loss;          /* writes were paused, so the offsets can prove the loss */
+		struct loss_proof loss;
+		char files[SENTENCE_BYTES]; /* what to correct in configuration files; or "" */
+	} checked;                      /* what the final check of the servers found */
 	struct restart_notes restart;
 	enum server_error refused;      /* class of the first error reply, and what it said */
 	char refused_words[160];

@@ -149,6 +149,8 @@ void failover_say_attached(struct action *a, const struct model *m, const struct
 void failover_say_steps(struct action *a, const struct failover_record *f);
 
 /* --- failover_follow_sentinel.c, failover_follow_members.c --- */
+/* Counts the Sentinels that name this master. *asked is the number of those that answer. */
+size_t failover_sentinels_naming(const struct model *m, const struct group *g, const struct node *master, size_t *asked);
 void failover_follow_sentinel(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms);
 void failover_follow_cluster(struct action *a, const struct model *m, const struct deployment *d,

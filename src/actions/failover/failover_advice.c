@@ -7,46 +7,82 @@
 #include "analysis/status_line/headline.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/reach/cause.h"
+#include "base/text.h"
+#include "base/units.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
-static bool is_automatic(const struct readiness *r)
+static bool is_automatic(const struct failover_state *f)
 {
-	return !r->is_plain && !r->by_hand && !readiness_blocker(r);
+	return f->outlook != FAILOVER_MANUAL && !f->blocker;
 }
 
-static const char *blocker_text(const struct readiness *r)
+static const char *blocker_text(const struct failover_state *f)
 {
-	const struct readiness_reason *why = readiness_blocker(r);
+	const struct readiness *r = &f->readiness;
 
-	if (r->is_plain)
+	if (f->outlook == FAILOVER_MANUAL)
 		return "this is standalone replication";
-	if (why)
-		return why->text;
+	if (f->blocker)
+		return f->blocker->text;
 	return r->lead < r->reason_count ? r->reasons[r->lead].text : "none has started";
 }
 
 static bool peers_reach_master(const struct failover_situation *t)
 {
-	struct availability writes;
+	/* A cluster node answers its peers while a script blocks its clients. */
+	return t->master && !node_script(t->master) && peer_report_is_up(t->m, t->master) &&
+	       group_writes_state(t->m, t->g, t->now_ms).service.why != DENIED_DOWN;
+}
 
-	availability_of_writes(t->m, t->g, &writes);
-	return t->master && writes.why != DENIED_DOWN && peer_report_is_up(t->m, t->master);
+/* Rounds up to whole seconds. */
+static const char *time_until(const struct failover_situation *t, int64_t at_ms,
+			      char out[UNITS_BYTES])
+{
+	return units_age(at_ms > t->now_ms ? at_ms - t->now_ms + 999 : 1000, out);
+}
+
+/* Says how long to wait for the servers' own failover. */
+static void advise_wait(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const struct failover_state *f = &t->automatic;
+	char time[UNITS_BYTES], limit[UNITS_BYTES + 16] = "";
+
+	if (f->overdue_ms != 0)
+		text_format(limit, sizeof(limit), " within %s", time_until(t, f->overdue_ms, time));
+	if (f->is_overdue)
+		ADVISE(
+		    s, WARNING,
+		    "CHECK FIRST: the automatic failover is overdue. Act if clients cannot write");
+	else if (f->readiness.running)
+		ADVISE(s, WARNING, "WAIT: a failover is in progress%s%s",
+		       limit[0] ? ", and should end" : "", limit);
+	else if (f->outlook != FAILOVER_READY)
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: automatic failover is uncertain (%s). Act if none starts%s",
+		       blocker_text(f), limit);
+	else if (f->due_ms > t->now_ms)
+		ADVISE(s, WARNING, "WAIT: automatic failover starts in about %s%s",
+		       time_until(t, f->due_ms, time),
+		       peers_reach_master(t) ? " if the master stays down" : "");
+	else
+		ADVISE(s, WARNING, "WAIT: automatic failover is expected%s", limit);
 }
 
 static void advise_in_outage(const struct failover_situation *t, const struct headline *h,
 			     struct sheet_summary *s)
 {
-	const struct readiness *r = &t->ready;
+	const struct failover_state *r = &t->automatic;
 	bool is_unconfirmed = !h->promotes && peers_reach_master(t);
 
-	if (!h->promotes && is_automatic(r) && r->verdict != READY_YES)
+	if (h->about.kind == PROBLEM_SCRIPT_RUNS)
 		ADVISE(s, WARNING,
-		       "CHECK FIRST: automatic failover is uncertain (%s). Act if none starts",
-		       blocker_text(r));
+		       "CHECK FIRST: a script blocks the master. Try :stop-script, which loses "
+		       "nothing");
 	else if (!h->promotes && is_automatic(r))
-		ADVISE(s, WARNING, "WAIT: automatic failover %s",
-		       is_unconfirmed ? "starts if the master stays down" : "is about to start");
+		advise_wait(t, s);
+	else if (h->promotes && t->master && node_script(t->master))
+		ADVISE(s, CRITICAL, "ACT NOW: a script that cannot be killed blocks the master");
 	else if (is_unconfirmed)
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
@@ -113,7 +149,8 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 		       node_is_hidden(t->master) ? "reported up" : "up",
 		       has_graceful ? ". Press Tab for graceful mode" : "");
 	else if (t->candidate_lags)
-		ADVISE(s, WARNING, "WAIT: the candidate lags, so the switchover may time out%s",
+		ADVISE(s, WARNING,
+		       "CHECK FIRST: the candidate lags, so the switchover may time out%s",
 		       s->can_choose ? ". Or choose another replica" : "");
 	else if (!node_answers(t->master))
 		ADVISE(s, WARNING, "CHECK FIRST: only its peers report that the master is up");
@@ -137,16 +174,15 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 
 	health_group(t->m, t->g, t->now_ms, &verdict);
 	headline_of_alert(t->m, t->d, &verdict, t->now_ms, &h);
-	if (t->is_replaced && !t->ready.running)
+	if (t->is_replaced && !t->automatic.readiness.running)
 		ADVISE(s, WARNING, "CLOSE THIS DIALOG: the master has already changed");
-	else if (t->is_elsewhere &&
-		 (t->master_serves || !is_automatic(&t->ready) || t->ready.verdict != READY_YES))
+	else if (t->is_elsewhere && (t->master_serves || t->automatic.outlook != FAILOVER_READY))
 		ADVISE(s, WARNING, "NOT HERE: redoubt cannot start this failover; see below");
 	else if (view_is_partial(t->m, t->d, t->g))
 		ADVISE(s, WARNING, PARTIAL_VIEW_WARNING);
 	else if (t->is_overtaken && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
-				     t->master_serves || !readiness_blocker(&t->ready)))
-		ADVISE(s, WARNING, "WAIT: a failover is in progress");
+				     t->master_serves || !t->automatic.blocker))
+		advise_wait(t, s);
 	else if (t->master_loads && h.promotes && !t->is_blocked && !t->candidate_is_empty)
 		ADVISE(s, CRITICAL, "ACT NOW: the master is loading, and a replica has the data");
 	else if (t->master_loads)

@@ -153,7 +153,7 @@ void failover_say_attached(struct action *a, const struct model *m, const struct
 			continue;
 		missing[count++] = n->id;
 	}
-	sheet_line_add(&a->sheet, attached == of ? HEALTH_OK : HEALTH_WARNING, "replicas",
+	sheet_detail_add(&a->sheet, attached == of ? HEALTH_OK : HEALTH_WARNING, "replicas",
 		       "%zu of %zu linked to it%s%s", attached, of, count > 0 ? "; not yet " : "",
 		       count > 0 ? node_names(m, missing, count, names, sizeof(names)) : "");
 }

@@ -31,8 +31,7 @@ struct progress {
 	struct stray_master stray;
 };
 
-/* Sentinels that name this node as master now, of those that answer. */
-static size_t sentinels_naming(const struct model *m, const struct group *g, const struct node *master,
+size_t failover_sentinels_naming(const struct model *m, const struct group *g, const struct node *master,
 			       size_t *asked)
 {
 	size_t naming = 0;
@@ -57,7 +56,7 @@ static void look(const struct action *a, const struct model *m, const struct gro
 	p->promoted = failover_is_another(m, a, p->master) &&
 		      (failover_says_master_since(p->master, a->sent_ms) ||
 		       (!switchover_is_sentinel(a) && failover_reported_role(m, p->master, a->sent_ms) == ROLE_MASTER));
-	p->naming = sentinels_naming(m, g, p->master, &p->asked);
+	p->naming = failover_sentinels_naming(m, g, p->master, &p->asked);
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
 	enum role role = failover_node_is_up(p->old) ? server_last_role(p->old) : failover_reported_role(m, p->old, a->sent_ms);
 	p->is_reported = p->old != NULL && !failover_node_is_up(p->old) && (p->old->is_hidden || a->effect.master_is_reported);
@@ -99,7 +98,7 @@ static void say_old(struct action *a, const struct progress *p)
 		return;
 	endpoint_format(&p->old->addr, addr);
 	if (!p->runs)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer", addr);
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer", addr);
 	else if (f != NULL && f->demoted_ms != 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master",
 			       "%s was demoted %s after the promotion. Writes to it that were LOST: %s",
@@ -125,7 +124,7 @@ static void say_sentinels(struct action *a, const struct model *m, const struct 
 	const struct node *asked = model_node(m, a->target_ids[0]);
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (p->promoted)
-		sheet_line_add(&a->sheet, p->naming == p->asked ? HEALTH_OK : HEALTH_WARNING, "Sentinels",
+		sheet_detail_add(&a->sheet, p->naming == p->asked ? HEALTH_OK : HEALTH_WARNING, "Sentinels",
 			       "%zu of %zu reachable ones agree (%zu known)", p->naming, p->asked,
 			       group_sentinels_known(m, g));
 	if (asked != NULL && !node_is_connected(asked))
@@ -163,7 +162,7 @@ static const struct node *undone_master(const struct action *a, const struct mod
 	/* A switchover is followed here only after its last step, when the promotion may be history. */
 	const struct node *was = model_node(m, promoted_ms == 0 && switchover_is_sentinel(a) ?
 						   switchover_promoted_id(a, &promoted_ms) : a->new_master_id);
-	size_t asked, naming = sentinels_naming(m, g, p->old, &asked);
+	size_t asked, naming = failover_sentinels_naming(m, g, p->old, &asked);
 	bool undone = promoted_ms != 0 && !p->promoted && p->old != NULL && asked > 0 && naming == asked &&
 		      failover_says_master_since(p->old, promoted_ms) && was != NULL &&
 		      was->info_at_ms > promoted_ms && server_last_role(was) == ROLE_REPLICA;

@@ -218,8 +218,8 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 		how = s->can_choose ? "try another replica" : "";
 	} else if (!t->candidate) {
 		text_format(s->to, sizeof(s->to), "no eligible replica is known");
-		format_node(model_node(t->m, t->ready.next_id), "once eligible", s->to,
-			    sizeof(s->to));
+		format_node(model_node(t->m, t->automatic.readiness.next_id), "once eligible",
+			    s->to, sizeof(s->to));
 		how = "chosen by the Sentinel";
 	} else if (a->candidate_id == 0) {
 		format_node(t->candidate, "expected new master", s->to, sizeof(s->to));
@@ -245,7 +245,7 @@ static void describe_other_failover(const struct failover_situation *t, struct s
 	text_format(s->to, sizeof(s->to), "a replica (election in progress)");
 	format_node(model_node(t->m, new_id), t->is_replaced ? "master now" : "being promoted",
 		    s->to, sizeof(s->to));
-	if (!t->ready.running)
+	if (!t->automatic.readiness.running)
 		return;
 	if (f && t->master && model_node(t->m, new_id) == t->master)
 		format_node(model_node(t->m, f->old_master_id), "old master", s->from,
@@ -280,8 +280,9 @@ static void assess(struct failover_situation *t)
 	const struct action *a = t->a;
 	struct data_loss loss;
 
-	readiness_of(t->m, t->g, t->now_ms, &t->ready);
-	t->is_overtaken = t->ready.running && !failover_overrides_election(a, t->m, t->g);
+	group_failover_outlook(t->m, t->g, t->now_ms, &t->automatic);
+	t->is_overtaken =
+	    t->automatic.readiness.running && !failover_overrides_election(a, t->m, t->g);
 	t->master_is_stalled = failover_awaits_master(a, t->m);
 	t->master_serves = failover_node_serves(t->m, t->master) || t->master_is_stalled;
 	t->master_loads = t->master && server_state_of(t->m, t->master).phase == SERVER_LOADING;
@@ -356,6 +357,7 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	    .candidate = model_node(m, a->effect.candidate_id),
 	};
 
+	failover_describe_result(a, m, now_ms, s);
 	if (!t.d || !t.g || t.g->deployment_id != t.d->id)
 		return;
 	t.is_graceful = is_graceful(a, t.d);

@@ -3,7 +3,7 @@
 #define FAILOVER_FAILOVER_SUMMARY_PRIVATE_H
 
 #include "actions/failover/failover.h"
-#include "analysis/failover/readiness.h"
+#include "analysis/state/group_state.h"
 
 struct failover_situation {
 	const struct action *a;
@@ -13,7 +13,7 @@ struct failover_situation {
 	int64_t now_ms;
 	const struct node *master;    /* the master when the dialog opened; may be NULL */
 	const struct node *candidate; /* may be NULL */
-	struct readiness ready;
+	struct failover_state automatic;
 	bool master_serves, master_loads, master_is_stalled;
 	bool is_graceful;
 	bool is_rescue;    /* the master restarted empty, and a replica still has the data */
@@ -27,5 +27,8 @@ struct failover_situation {
 
 /* Writes the row that says whether to wait or to act. */
 void failover_advise(const struct failover_situation *t, struct sheet_summary *s);
+/* Adds the rows of a failover that has ended. */
+void failover_describe_result(const struct action *a, const struct model *m, int64_t now_ms,
+			      struct sheet_summary *s);
 
 #endif

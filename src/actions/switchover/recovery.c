@@ -284,6 +284,7 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->result.findings = 0;
 	r->result.awaits_links = false;
 	r->result.unverified[0] = '\0';
+	r->result.files[0] = '\0';
 	if (r->purpose == RECOVERY_VERIFY) {
 		r->result.master = 0;
 		r->result.is_complete = true;

@@ -81,6 +81,7 @@ struct recovery_result {
 	enum verification verification; /* the worst finding */
 	unsigned findings;              /* bit mask by enum verification */
 	bool awaits_links;
+	char files[SENTENCE_BYTES]; /* the findings about configuration files alone */
 	char unverified
 	    [SENTENCE_BYTES]; /* one finding of each kind, with its fix; the worst first */
 };
@@ -99,6 +100,8 @@ struct recovery {
 	int64_t values[JOURNAL_SETTINGS_MAX];
 	/* Bit mask of the journal's settings that redoubt's user may not read. */
 	uint32_t unreadable;
+	/* The replicas whose login the master seems to refuse, if the caller knows. */
+	bool login_fails[JOURNAL_NODES_MAX];
 
 	struct recovery_command commands[RECOVERY_COMMANDS_MAX];
 	size_t command_count;

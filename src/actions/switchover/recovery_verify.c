@@ -28,6 +28,9 @@ report(struct recovery *r, enum verification level, const char *fmt, ...)
 	va_start(ap, fmt);
 	text_vformat(text, sizeof(text), fmt, ap);
 	va_end(ap);
+	if (level != VERIFY_NO_LINK && level != VERIFY_WAS_BROKEN)
+		text_append(result->files, sizeof(result->files), "%s%s",
+			    result->files[0] ? "; " : "", text);
 	memcpy(others, result->unverified, sizeof(others));
 	text_format(result->unverified, sizeof(result->unverified), "%s%s%s", leads ? text : others,
 		    others[0] ? "; " : "", leads ? others : text);
@@ -89,6 +92,10 @@ static void report_link(struct recovery *r, size_t node)
 		if (!r->is_impatient && resyncs_advance(r, master))
 			r->resyncing_ms = r->now_ms;
 		report(r, level, "%s is still in a full resync: wait for it",
+		       RECOVERY_ADDR(r, node));
+	} else if (r->login_fails[node]) {
+		report(r, level,
+		       "%s has no link to the new master, which refuses logins: set its masterauth",
 		       RECOVERY_ADDR(r, node));
 	} else if (r->journal->kind == KIND_CLUSTER ||
 		   recovery_points_at(r, node, r->result.master)) {

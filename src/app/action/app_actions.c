@@ -309,7 +309,7 @@ static void say_finished(struct app *app, const struct action *a)
 	if (a->stage != ACTION_VERIFIED)
 		app->exit_status = run_status_of(a->stage, a->new_master_id != 0);
 	buf_addf(&app->last_outcomes, "redoubt: %s %s: %s%s\n", a->kind->name, a->subject,
-		 a->stage == ACTION_UNKNOWN ? "outcome unknown: " : "", a->outcome);
+		 a->stage == ACTION_UNKNOWN && a->new_master_id == 0 ? "outcome unknown: " : "", a->outcome);
 }
 
 static void action_report(struct app *app, const struct action *a)

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/replication/full_resync.h"
 #include "io/net/link_route.h"
 #include "app/switchover/guard.h"
 #include "app/switchover/journal_scan.h"
@@ -213,6 +214,33 @@ static void add_restart_notes(struct supervisor *s)
 	restart_notes_describe(&a->restart, &a->sheet);
 }
 
+static void keep_findings(struct supervisor *s)
+{
+	const struct recovery_result *result = &s->recovery->result;
+	struct action *a = s->action;
+
+	if (s->recovery->purpose != RECOVERY_VERIFY) {
+		a->checked.has_loss = true;
+		a->checked.loss = result->loss;
+	}
+	text_format(a->checked.files, sizeof(a->checked.files), "%s%s%s", result->files,
+		    result->files[0] && result->temporary[0] ? "; " : "", result->temporary);
+}
+
+/* The recovery has no model, which alone tells recent login errors from old ones. */
+static void note_failed_logins(struct supervisor *s)
+{
+	const struct model *m = s->app->model;
+	struct replication_fault fault;
+
+	for (size_t i = 0; i < s->journal.node_count; i++) {
+		const struct node *n = model_node(m, s->journal.nodes[i].node_id);
+
+		s->recovery->login_fails[i] =
+		    n && replication_fault_of(m, n, model_now_ms(m), &fault) && fault.is_login;
+	}
+}
+
 static void apply_result(struct supervisor *s)
 {
 	const struct recovery_result *result = &s->recovery->result;
@@ -237,6 +265,7 @@ static void apply_result(struct supervisor *s)
 		    result->unverified[0] && result->temporary[0] ? "; " : "", result->temporary);
 	if (a->unverified[0] != '\0')
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "to do", "%s", a->unverified);
+	keep_findings(s);
 	add_restart_notes(s);
 	if (result->note[0] != '\0') {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "note", "%s", result->note);
@@ -254,6 +283,7 @@ static void on_decided(bool is_over, void *owner)
 
 	s->action->awaits_replicas = !is_over && is_complete && s->recovery->result.awaits_links;
 	if (!is_over) {
+		note_failed_logins(s);
 		describe_commands(s);
 		describe_progress(s);
 	} else {

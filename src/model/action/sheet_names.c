@@ -83,6 +83,9 @@ void sheet_use_short_names(struct sheet *s, const struct model *m, uint32_t depl
 	SHORTEN(s->outcome);
 	for (size_t i = 0; i < SUMMARY_ROWS; i++)
 		SHORTEN(s->summary.rows[i].text);
+	for (size_t i = 0; i < s->summary.result_count; i++)
+		SHORTEN(s->summary.results[i].text);
+	SHORTEN(s->summary.verdict);
 	n.place = s->is_check ? IN_SUMMARY : IN_DETAILS;
 	for (size_t i = 0; i < count; i++)
 		SHORTEN(s->lines[i].text);

@@ -34,3 +34,26 @@ void summary_add_step(struct sheet_summary *s, const char *text, bool is_done)
 	s->steps[s->step_count].text = text;
 	s->steps[s->step_count++].is_done = is_done;
 }
+
+void summary_add_result(struct sheet_summary *s, enum health health, const char *label,
+			const char *fmt, ...)
+{
+	struct summary_result *row;
+	va_list ap;
+
+	if (s->result_count == SUMMARY_RESULTS_MAX)
+		return;
+	row = &s->results[s->result_count++];
+	*row = (struct summary_result){.health = health, .label = label};
+	va_start(ap, fmt);
+	text_vformat(row->text, sizeof(row->text), fmt, ap);
+	va_end(ap);
+}
+
+void summary_add_todo(struct sheet_summary *s, const char *text)
+{
+	if (s->result_count == SUMMARY_RESULTS_MAX)
+		return;
+	summary_add_result(s, HEALTH_OK, "to do", "%s", text);
+	s->results[s->result_count - 1].is_todo = true;
+}

@@ -5,7 +5,8 @@
 
 #include "model/model.h"
 
-#define SUMMARY_ITEMS_MAX 8
+#define SUMMARY_ITEMS_MAX   8
+#define SUMMARY_RESULTS_MAX 12
 
 enum summary_row {
 	SUMMARY_ADVICE,
@@ -35,7 +36,16 @@ struct sheet_summary {
 		const char *text; /* a static string */
 		bool is_done;
 	} steps[SUMMARY_ITEMS_MAX];
-	size_t check_count, step_count;
+	struct summary_result {
+		enum health health;
+		bool is_todo;      /* it has no health */
+		const char *label; /* a static string */
+		char text[SENTENCE_BYTES];
+	} results[SUMMARY_RESULTS_MAX];
+	size_t check_count, step_count, result_count;
+	/* Below the results, this replaces the dialog's outcome, which becomes a detail; or "". */
+	char verdict[WITH_ADDRESSES(1, 64)];
+	enum health verdict_health;
 	char candidate[96]; /* how the new master is chosen; "": no such row */
 	bool can_choose;    /* the arrow keys select another candidate */
 	/* Name of the mode (a static string) if only one is available, else NULL. */
@@ -48,5 +58,8 @@ void summary_set(struct sheet_summary *s, enum summary_row row, enum health heal
 void summary_add_check(struct sheet_summary *s, enum health health, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 void summary_add_step(struct sheet_summary *s, const char *text, bool is_done);
+void summary_add_result(struct sheet_summary *s, enum health health, const char *label,
+			const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+void summary_add_todo(struct sheet_summary *s, const char *text);
 
 #endif
