@@ -11,6 +11,7 @@
 #include "model/cluster/slots.h"
 #include "model/sentinel/unlisted.h"
 #include "model/change.h"
+#include "model/phase.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16
@@ -377,7 +378,7 @@ static bool stands_alone(const struct model *m, const struct deployment *d, cons
 	const struct node *master = node_get(m, g->master_id);
 	const struct node *successor;
 	if (!node_says_master(n) || n->info.replica_count > 0 || master == n || is_followed(m, d, n) ||
-	    m->listener->was_replaced_by(m, n, &successor))
+	    (n->id == g->led_by && info_loads_files(&n->info)) || m->listener->was_replaced_by(m, n, &successor))
 		return false;
 	if (m->now_ms - n->role_ms >= ALONE_AFTER_MS)
 		return true;
@@ -403,6 +404,16 @@ void deployment_look_for_loners(struct model *m, struct deployment *d)
 
 enum lead_rank { LEADS_OTHERS, LED_BEFORE, LEADS_ITSELF, LEADS_NO_MORE, LEAD_RANKS };
 
+/* Returns since when the master serves no client and cannot be demoted, or 0. */
+static int64_t out_of_service_ms(const struct node *n)
+{
+	if (n->link.lost_ms != 0)
+		return n->link.lost_ms;
+	if (node_refusal(n, ASK_INFO) != NULL && node_refusal(n, ASK_INFO)->error == ERROR_BUSY)
+		return n->info_at_ms != 0 ? n->info_at_ms : n->link.since_ms;
+	return info_loads_files(&n->info) ? n->link.since_ms : 0;
+}
+
 /* A master that is gone, to its replicas as well, and one of them was promoted: in a plain set only an operator
  * does that. */
 static bool is_succeeded(const struct model *m, const struct deployment *d, const struct node *n,
@@ -415,14 +426,15 @@ static bool is_succeeded(const struct model *m, const struct deployment *d, cons
 	    (node_says_master(successor) ||
 	     (successor->info.role != ROLE_REPLICA && (!node_answers(n) || answer_of(successor) != ANSWER_GONE))))
 		return true;
-	if (n->link.lost_ms == 0 || old_group_id == 0)
+	int64_t lost_ms = out_of_service_ms(n);
+	if (lost_ms == 0 || old_group_id == 0)
 		return false;
 	for (size_t i = 0; i < d->member_count; i++) {
 		const struct node *other = member_at(m, d, i);
 		if (other->upstream_id == n->id && node_answers(other) && other->info.master_link_up == 1)
 			return false;
 		succeeded |= other != n && old_groups[i] == old_group_id && node_says_master(other) &&
-			     other->role_ms > n->link.lost_ms;
+			     other->role_ms > lost_ms;
 	}
 	return succeeded;
 }

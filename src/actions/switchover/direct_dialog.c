@@ -113,6 +113,8 @@ static const char *find_unconfirmed(const struct action *a, const struct model *
 	if (count_informed_sentinels(m, g, n) < d->sentinels_needed ||
 	    awaits_sentinel_poll(d, m, g))
 		return "not all Sentinels have confirmed it";
+	if (!node_is_master_of(m, n, g))
+		return "the other servers do not follow it";
 	if (direct_step_is_pending(d, m, DIRECT_RELEASE) ||
 	    (d->run.maybe_demoted && d->run.released_ms == 0))
 		return "the old master has not rejoined";

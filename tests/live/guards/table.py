@@ -97,7 +97,7 @@ TABLE = [
 
 # Actions and `:` commands that change no server, or only open the dialog of a row.
 HARMLESS = set("""ckquorum ping look-at-key to-copy roll set ack password note answer at speed node slot screen
-    deployment filter sort by columns interval theme write report picture switchover""".split())
+    deployment filter sort by columns interval theme write report picture switchover info""".split())
 
 
 def check_completeness(commands):

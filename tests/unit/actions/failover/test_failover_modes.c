@@ -232,6 +232,23 @@ static void script_needs_a_takeover_which_no_unattended_run_gets(void **state)
 	finish(&r);
 }
 
+static void promoted_replica_replaces_a_blocked_or_loading_master(void **state)
+{
+	(void)state;
+	for (int is_loading = 0; is_loading <= 1; is_loading++) {
+		struct run r = {.w = is_loading ? with_info(standalone_world(), "loading:1\r\n")
+						: with_script(standalone_world(), OLD)};
+		const struct node *successor;
+
+		r.w.now += 1000;
+		report_full_syncs(&r, 0);
+		info_replica(&r.w, OTHER, NEW, 5100);
+		assert_int_equal(master_port(&r.w, group_of(&r.w, OLD)), NEW);
+		assert_true(left_behind_by(r.w.m, node_at(&r.w, OLD), &successor));
+		finish(&r);
+	}
+}
+
 static void script_in_a_cluster_needs_force(void **state)
 {
 	struct run r = open_dialog(with_script(cluster_world(), 7001), 7001, FAILOVER_ANY);
@@ -319,6 +336,7 @@ static void direct_mode_demotes_first_and_proves_no_loss(void **state)
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_false(action_follow(r.a, r.w.m, r.w.now));
 	report_full_syncs(&r, 0);
+	info_replica(&r.w, OLD, NEW, 5100);
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_int_equal(r.a->switchover->claim, CLAIM_NO_LOSS);
@@ -431,6 +449,7 @@ int main(void)
 	    cmocka_unit_test(refused_login_is_no_stall),
 	    cmocka_unit_test(cut_off_sentinel_is_not_used),
 	    cmocka_unit_test(script_needs_a_takeover_which_no_unattended_run_gets),
+	    cmocka_unit_test(promoted_replica_replaces_a_blocked_or_loading_master),
 	    cmocka_unit_test(script_in_a_cluster_needs_force),
 	    cmocka_unit_test(hung_master_is_not_taken_over_by_default),
 	    cmocka_unit_test(full_disk_skips_the_timing_and_announces_the_exit),
