@@ -136,6 +136,9 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 		data_loss_verdict(m, model_group(m, n->group_id), text);
 	else
 		steps_format_loss(a, m, text, sizeof(text));
+	a->checked.has_loss = !a->loses_writes;
+	a->checked.loss.kind =
+	    a->switchover->claim == CLAIM_NO_LOSS ? PROOF_NO_LOSS : PROOF_UNKNOWN;
 	if (d->sentinels_needed == 0)
 		text_append(text, sizeof(text),
 			    ". Point DNS, proxy, virtual IP or applications at the new master");

@@ -340,6 +340,7 @@ static void direct_mode_demotes_first_and_proves_no_loss(void **state)
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_int_equal(r.a->switchover->claim, CLAIM_NO_LOSS);
+	assert_true(r.a->checked.has_loss && r.a->checked.loss.kind == PROOF_NO_LOSS);
 	finish(&r);
 }
 
