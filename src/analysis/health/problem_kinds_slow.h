@@ -92,8 +92,9 @@ SLOW(
 	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]")
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
-     "{node} sends all its data to [{taker}|a replica]", "wait for the resync[ of {taker}]",
-     .load = LOAD_SURVIVES_FAILOVER, .cause = "a full resync", .needs_patience = true,
+     "{node} sends all its data to [{taker}|a replica]",
+     "wait for the resync [of {taker}|from {node}]", .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "a full resync", .needs_patience = true,
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",

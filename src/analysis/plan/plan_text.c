@@ -1,5 +1,6 @@
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 #include "base/text.h"
@@ -213,13 +214,17 @@ static void name_fix_subject(const struct format_ctx *s, const struct plan_step 
 {
 	const struct deployment *d = model_deployment(s->m, step->about.deployment_id);
 	const struct group *g = model_group(s->m, step->about.group_id);
+	const struct problem_row *advice = problem_advice(s->m, &step->about);
 	bool has_other_groups = g && d && d->group_count > 1;
 	bool is_of_server = step->about.node_id != 0;
 
 	out[0] = '\0';
-	/* This advice names its group, and does not apply to the old master. */
-	if (step->about.kind == PROBLEM_WRITES_KEPT && s->names)
+	/* This advice names its own subject, which is not the problem's server. */
+	if (s->names && (step->about.kind == PROBLEM_WRITES_KEPT || advice->needs_patience))
 		return;
+	/* A repair applies to the whole group. */
+	if (s->names && advice->action && strcmp(advice->action, "repair") == 0)
+		is_of_server = false;
 	if (step->form == STEP_FIX_FIRST && step->server_count == 1)
 		is_of_server &=
 		    s->names ? problem_row(step->about.kind)->of_node : has_other_groups;
@@ -237,7 +242,10 @@ static void write_fix(const struct format_ctx *s, const struct plan_step *step, 
 	name_fix_subject(s, step, subject);
 	problem_expand_template(s, &step->about, problem_advice(s->m, &step->about)->todo, fix,
 				sizeof(fix));
-	if (!subject[0] || text_contains(fix, subject))
+	bool names_server = step->server_count == 1 && step->about.node_id != 0 &&
+			    text_contains(fix, NAME(s, step->about.node_id));
+
+	if (!subject[0] || names_server || text_contains(fix, subject))
 		PUT(out, "%s", fix);
 	else
 		PUT(out, "%s: %s", subject, fix);

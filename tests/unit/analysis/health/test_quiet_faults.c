@@ -25,7 +25,7 @@ static void failed_aof_rewrite_is_reported(void **state)
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
 	assert_warning(&w,
 		       "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
-		       "make room on its disk, or correct the owner of its directory");
+		       "21001: make room on its disk, or correct the owner of its directory");
 	world_end(&w);
 }
 
@@ -149,7 +149,7 @@ static void large_client_buffers_are_reported(void **state)
 	assert_warning(
 	    &w,
 	    "master 21001 spends 90 % of its memory (54 MB) on replies that clients do not read",
-	    "close the client with the highest omem");
+	    "21001: close the client with the highest omem");
 	master_info_with(
 	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
 	assert_healthy(&w);
@@ -174,7 +174,7 @@ static void keys_evicted_by_replica_are_reported(void **state)
 	replica_info_with(&w, "evicted_keys:18909\r\n# Keyspace\r\ndb0:keys=11091,expires=0\r\n");
 	assert_warning(
 	    &w, "replica 21002 has only 11k of 30k keys: it evicted 19k for its own maxmemory",
-	    "raise its maxmemory, and force a full resync");
+	    "21002: raise its maxmemory, and force a full resync");
 	world_end(&w);
 }
 
@@ -201,7 +201,8 @@ static void restarts_are_counted(void **state)
 	assert_healthy(&w);
 	restart(&w, 21002, 3);
 	tick(&w, 1000);
-	assert_warning(&w, "replica 21002 restarted 3 times in 17 s", "find out what kills it");
+	assert_warning(&w, "replica 21002 restarted 3 times in 17 s",
+		       "21002: find out what kills it");
 	/* The warning ends once the replica has stayed up. */
 	tick(&w, RESTARTS_GAP_MS);
 	restart(&w, 21002, 3);
@@ -220,7 +221,7 @@ static void restarts_have_their_likely_cause(void **state)
 				INFO_LINKED "aof_last_write_status:err\r\n");
 	}
 	assert_warning(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
-		       "make room on its disk");
+		       "21002: make room on its disk");
 	/* A server can fail to save and exit between two polls. */
 	for (int run = 4; run <= 5; run++) {
 		tick(&w, 8000);
@@ -244,7 +245,7 @@ static void a_save_that_fails_later_explains_the_restarts(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 3, HOST, 21001, 5000,
 			INFO_LINKED "rdb_saves:1\r\nrdb_last_bgsave_status:err\r\n");
 	assert_warning(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
-		       "make room on its disk");
+		       "21002: make room on its disk");
 	world_end(&w);
 }
 
@@ -263,7 +264,7 @@ static void failed_saves_are_counted(void **state)
 			assert_healthy(&w);
 	}
 	assert_warning(&w, "replica 21002 failed to save 3 times in 50 s",
-		       "check its disk, and that the host has memory for a fork");
+		       "21002: check its disk, and that the host has memory for a fork");
 	assert_int_equal(events_of(&w, EVENT_SAVE_FAILED), 3);
 	world_end(&w);
 }
@@ -282,7 +283,7 @@ static void lost_links_are_counted(void **state)
 		tick(&w, 4000);
 	}
 	assert_warning(&w, "master 21001 lost its replicas 4 times in 16 s",
-		       "check the network to its master");
+		       "21001: check the network to its master");
 	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
@@ -383,7 +384,7 @@ static void prior_link_failures_are_inferred_from_counters(void **state)
 	(void)state;
 	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
 	assert_warning(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
-		       "check the network to its master");
+		       "21001: check the network to its master");
 	replica_info_with(&w, "uptime_in_seconds:3\r\n");
 	assert_has(line_of(&w).todo, "find out what kills 21002");
 	tick(&w, 15000);

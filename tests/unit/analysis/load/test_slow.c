@@ -19,7 +19,7 @@ static void slow_command_is_reported_until_it_ends(void **state)
 	    line_of(&s).text,
 	    "for 10 s: KEYS blocks 21001 62 % of the time; clients wait up to 0.6 s");
 	assert_string_equal(line_of(&s).effect, "clients wait");
-	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
+	assert_string_equal(line_of(&s).todo_brief, "21001: stop the KEYS client");
 	health_deployment(s.w.m, only_deployment(&s.w), s.w.now, &v);
 	active_alert_of(s.w.m, only_deployment(&s.w), &v, s.w.now, &t);
 	assert_string_equal(alert_kind_name(t.kind), "slow");
@@ -198,11 +198,13 @@ static void advice_names_likely_client_from_client_list(void **state)
 	} cases[] = {
 	    {{.cpu = 600, .connections = 8000, .commands = 9000},
 	     "age=0",
-	     "use a pool in client feed"},
-	    {{.cpu = 600, .connections = 8000, .commands = 9000}, "", "use a pool in the clients"},
+	     "21001: use a pool in client feed"},
+	    {{.cpu = 600, .connections = 8000, .commands = 9000},
+	     "",
+	     "21001: use a pool in the clients"},
 	    {{.cpu = 400, .commands = 470, .sent_mb = 900},
 	     "omem=5000000",
-	     "make client feed read less"},
+	     "21001: make client feed read less"},
 	    {{.cpu = 400,
 	      .commands = 470,
 	      .sent_mb = 900,
@@ -210,9 +212,9 @@ static void advice_names_likely_client_from_client_list(void **state)
 	      .calls = 400,
 	      .command_ms = 200},
 	     "cmd=hget",
-	     "make client feed read less"},
-	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000000", "slow down client feed"},
-	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000", "add a shard"},
+	     "21001: make client feed read less"},
+	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000000", "21001: slow down client feed"},
+	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000", "21001: add a shard"},
 	};
 
 	(void)state;

@@ -13,9 +13,9 @@ static const struct second flood = {
 
 static void the_only_sender_of_the_top_command_is_named(void **state)
 {
-	static const char *const cases[][2] = {{"", "slow down client feed"},
-					       {"cmd=hget idle=9", "slow down client feed"},
-					       {"cmd=hget", "add a shard"}};
+	static const char *const cases[][2] = {{"", "21001: slow down client feed"},
+					       {"cmd=hget idle=9", "21001: slow down client feed"},
+					       {"cmd=hget", "21001: add a shard"}};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

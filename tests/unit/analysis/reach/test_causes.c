@@ -292,7 +292,7 @@ static void healing_partition_gets_no_urgent_advice(void **state)
 	lose_host(&n, 1);
 	run(&n, 12);
 	link_state(&n.w, server(&n, 1, true), LINK_UP, NULL);
-	assert_string_equal(line_of(&n.w).todo, "wait for the servers to reconnect");
+	assert_string_equal(line_of(&n.w).todo, "wait up to 5 s for the servers to reconnect");
 	assert_int_equal(line_of(&n.w).key, HEADLINE_NO_KEY);
 	world_end(&n.w);
 }

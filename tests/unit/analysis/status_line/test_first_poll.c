@@ -159,7 +159,7 @@ static void old_master_refusing_password_is_critical(void **state)
 	apply(&w, &o);
 	assert_critical(&w, "CRITICAL",
 			"old master 21001 refuses our password, and may still accept writes",
-			"stop 21001");
+			"stop the old master 21001");
 	world_end(&w);
 }
 

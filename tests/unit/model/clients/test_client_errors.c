@@ -104,14 +104,14 @@ static void writes_to_replica_are_reported_with_client(void **state)
 	deny_request(&w, 21002, ASK_CULPRITS);
 	assert_warning(&w,
 		       "replica 21002 refused 30 writes in 3 s: a client treats it as the master",
-		       "send the client to 21001");
+		       "21002: send the client to 21001");
 	assert_string_equal(line_of(&w).effect, "requests may fail");
 	lists_clients(&w, 21002,
 		      CLIENT("10.0.0.1:21001", "", "0", "M", "0", "set")
 			  CLIENT("10.0.0.6:5000", "reader", "0", "N", "0", "get")
 			      CLIENT("10.0.0.7:5000", "billing", "1", "N", "0", "set")
 				  CLIENT("10.0.0.8:5000", "asleep", "900", "N", "0", "set"));
-	assert_string_equal(line_of(&w).todo, "send billing at 10.0.0.7 to 21001");
+	assert_string_equal(line_of(&w).todo, "21002: send billing at 10.0.0.7 to 21001");
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 1);
 	tick(&w, 4000);
 	report_error_count(&w, 21002, "READONLY", 30);
@@ -148,7 +148,7 @@ static void writes_to_writable_replica_are_reported(void **state)
 	    &w,
 	    "replica 21002 accepts writes from billing at 10.0.0.7 that its master never gets "
 	    "(replica-read-only is no)",
-	    "if unwanted, send billing at 10.0.0.7 to 21001");
+	    "21002: if unwanted, send billing at 10.0.0.7 to 21001");
 	replica_info_with(&w, "slave_read_only:1\r\n");
 	assert_healthy(&w);
 	world_end(&w);
@@ -198,9 +198,10 @@ static void errors_at_startup_are_reported_after_two_polls(void **state)
 	report_error_count(&w, 21001, "WRONGPASS", 509);
 	deny_request(&w, 21001, ASK_ACL_LOG);
 	assert_warning(&w, "master 21001 refused 9 logins in 1 s: a client has a wrong password",
-		       "see ACL LOG there, which names the client");
+		       "21001: see ACL LOG there, which names the client");
 	reply_acl_log(&w, "auth", "AUTH", "default");
-	assert_string_equal(line_of(&w).todo, "correct the password of a client at 10.0.0.7");
+	assert_string_equal(line_of(&w).todo,
+			    "21001: correct the password of a client at 10.0.0.7");
 	world_end(&w);
 }
 
@@ -369,7 +370,7 @@ static void monitor_client_with_unread_replies_is_named(void **state)
 			  CLIENT("10.0.0.7:5000", "", "700", "O", "54000000", "monitor"));
 	assert_has(line_of(&w).text, "that a client at 10.0.0.7 does not read: it runs MONITOR");
 	assert_has(line_of(&w).brief, "unread by 10.0.0.7 (MONITOR)");
-	assert_string_equal(line_of(&w).todo, "CLIENT KILL ADDR 10.0.0.7:5000");
+	assert_string_equal(line_of(&w).todo, "21001: CLIENT KILL ADDR 10.0.0.7:5000");
 	world_end(&w);
 }
 
@@ -458,7 +459,7 @@ static void sentinel_password_advice_outranks_client_advice(void **state)
 	struct world w = with_errors(21001, "NOAUTH", 100);
 
 	(void)state;
-	assert_string_equal(line_of(&w).todo, "give the client the password");
+	assert_string_equal(line_of(&w).todo, "21001: give the client the password");
 	item.last_ping_reply_ms = 700;
 	item.last_ok_ping_reply_ms = item.s_down_time_ms = 8000;
 	for (int port = 26001; port <= 26003; port++)

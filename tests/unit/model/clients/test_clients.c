@@ -322,7 +322,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	assert_string_equal(a->blocked, "");
 	tick(&w, 1000);
 	assert_false(action_recheck(a, w.m, w.now));
-	assert_has(line_of(&w).todo, "wait for the Sentinels");
+	assert_has(line_of(&w).todo, "wait up to 24 s for the failover of 21001");
 	a->on.aim.cause = PROBLEM_SCRIPT_OVERTAKEN;
 	assert_ptr_equal(action_for_aim(w.m, &a->on), &action_stop_script);
 	action_free(a);
@@ -334,7 +334,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 		lists(&w, port, good(21001), good(21003));
 	}
 	info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
-	assert_string_equal(line_of(&w).todo, "stop 21001");
+	assert_string_equal(line_of(&w).todo, "stop the old master 21001");
 	link_refused(&w, 21001);
 	assert_string_equal(line_of(&w).todo, "start 21001 as a replica of 21002");
 	world_end(&w);

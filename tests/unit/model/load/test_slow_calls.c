@@ -95,15 +95,15 @@ static void client_of_slow_calls_is_named(void **state)
 	(void)state;
 	run(&s, &report, 10);
 	assert_has(line_of(&s).brief, "KEYS by report blocks 21001 up to 0.6 s (9 s)");
-	assert_string_equal(line_of(&s).todo_brief, "stop report");
+	assert_string_equal(line_of(&s).todo_brief, "21001: stop report");
 	assert_string_equal(line_of(&s).todo,
-			    "stop client report (10.0.0.7:36866); in its code use SCAN");
+			    "21001: stop client report (10.0.0.7:36866); in its code use SCAN");
 	assert_has(last_detail(&s, EVENT_SLOW), "KEYS by report takes");
 	other.client = "export";
 	for (int i = 0; i < 16; i++)
 		run(&s, i % 2 ? &report : &other, 1);
 	assert_has(line_of(&s).text, "KEYS by 2 clients blocks");
-	assert_string_equal(line_of(&s).todo_brief, "stop the KEYS client");
+	assert_string_equal(line_of(&s).todo_brief, "21001: stop the KEYS client");
 	assert_in_range(s.logs_asked, 4, 7);
 	other.client = "";
 	run(&s, &other, 22);

@@ -273,7 +273,7 @@ static void masterauth_is_named_only_if_logins_fail(void **state)
 			    "master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
 		}
 		assert_has(replica_verdict(&w, 21002).text,
-			   accepts ? "check its log" : "check masterauth");
+			   accepts ? "check its log" : "set masterauth");
 		world_end(&w);
 	}
 }
