@@ -52,7 +52,7 @@ clauses_missing() {
 
 # same STATE ARGUMENT...: all four of them.
 same() {
-	local state=$1 status again health words todo hold dump
+	local state=$1 status again health words todo hold dump statement
 	shift
 	redoubt --once --format json --record "$WORK/moment" "$@" >"$JSON"
 	status=$?
@@ -69,6 +69,9 @@ same() {
 	equal "$state: --once, text and JSON: readiness" "$(j '[.deployments[0] | (.masters + .shards)[].readiness.message] | sort | join("|")' | ageless)" \
 		"$(sed -En 's/^ readiness  ([^ ]+  )?//p' "$WORK/text" | ageless | LC_ALL=C sort | paste -sd'|')"
 	dump=$(redoubt --dump "$SIZE" "$@" | alert)
+	# The JSON continues with facts that the screen has in its panes.
+	statement=$(as_clauses <<<"${dump%% to do: *}")
+	[[ $(as_clauses <<<"$words") != "$statement; "* ]] || words=$statement
 	equal "$state: --dump: the same sentence, and the same advice" \
 		"$(as_clauses <<<"$words${todo:+; to do: $todo}${hold:+; $hold}")" "$(as_clauses <<<"$dump")"
 	screen_redoubt "$SIZE" "$@"

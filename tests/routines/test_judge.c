@@ -172,10 +172,12 @@ static const struct example {
     {limited, 65, 15, "false LIMITED", "LIMITED"},
     {hung, 25, 21, "false OK", "OK  Clients can write."},
     {hung, 25, 21, "a dead server is not shown", "WARNING"},
+    {hung, 25, 0, "a dead server is not shown", "redoubt  6/6 nodes\nWARNING"},
+    {hung, 0, 25, "a dead server is not shown", "redoubt  5/6 nodes\nWARNING"},
     {hung, 0, 25, "a dead server is not shown", "WARNING\n\n│✖ node-1  replica  no answer 5 s"},
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n│◐ node-1  replica  link down"},
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n┌ Events\n│node-1 down"},
-    {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  no failover"},
+    {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  cannot fail over"},
     {sentinel, 0, 75, "the new master is not named", "X\n\n│● node-1  master  up  new master"},
     {sentinel, 10, 75, "not a master", "X\n\n│● locks  node-1  new master  ✖ node-0"},
     {day, 10, 95, "no write was lost", "X\n\n│✖ locks  node-0  data lost"},
@@ -208,8 +210,9 @@ static bool finds(const char *truth_text, double seconds, const char *frames, co
 	}
 	while (rest) {
 		char *frame = strsep(&rest, "\f");
-		for (int y = 0; y < JUDGED_ROWS; y++)
-			rows[y] = y > 0 && frame ? strsep(&frame, "\n") : empty;
+		rows[0] = strncmp(frame, "redoubt ", 8) == 0 ? strsep(&frame, "\n") : empty;
+		for (int y = 1; y < JUDGED_ROWS; y++)
+			rows[y] = frame ? strsep(&frame, "\n") : empty;
 		transcript_add(transcript, rows, (int64_t)(seconds * 1000));
 	}
 	transcript_write(transcript, WITH_VIOLATIONS, &out);

@@ -14,7 +14,7 @@ static const struct {
     [MARK_DATA_LOST] = {"data lost", "data lost", STYLE_CRITICAL},
     [MARK_WRITES_LOST] = {"writes lost", "writes lost", STYLE_CRITICAL},
     [MARK_WRITES_KEPT] = {"writes missing", "writes missing", STYLE_WARNING},
-    [MARK_NO_FAILOVER] = {"no automatic failover", "no failover", STYLE_WARNING},
+    [MARK_NO_FAILOVER] = {"no automatic failover", "cannot fail over", STYLE_WARNING},
     [MARK_NEW_MASTER] = {"new master", "new master", STYLE_STRONG},
 };
 

@@ -278,12 +278,13 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 	const struct layout l = layout_for(t, c, t->width);
 	const char *problem = folded_problem(row);
 	int room = problem[0] ? t->width - l.replicas - text_width(problem) - 2 : l.x[COL_DELAY] - l.replicas;
+	int marks = master_marks_width(&row->marks, t->width - l.replicas - folded_essential(row));
 	size_t count = 0;
 
-	room -= master_marks_width(&row->marks, t->width - l.replicas - folded_essential(row));
+	room -= marks;
 	while (count + 1 < FOLD_MEMBERS && row->members[count + 1].name) {
 		const struct topo_member *m = &row->members[count + 1];
-		bool needs_no_other_row = count == 0 && !problem[0]; /* which would be no wider */
+		bool needs_no_other_row = count == 0 && !problem[0] && marks == 0; /* which would be no wider */
 
 		room -= 2 + text_width(m->name);
 		if (room < 0 && !needs_no_other_row)

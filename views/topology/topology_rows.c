@@ -435,12 +435,18 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 		fold_replica(row, c, old);
 	health_group(c->model, g, c->now_ms, &verdict);
 	row->health = health_worse(row->health, verdict.health);
-	bool has_mark = verdict.lead.kind == PROBLEM_DATA_LOST || verdict.lead.kind == PROBLEM_WRITES_KEPT;
+	row->state = view_copy_with_names(c, row->texts, verdict.text);
+}
 
-	if (has_mark && group_data_state(g).missing != MISSING_NOTHING)
-		row->state = "";
-	else
-		row->state = view_copy_with_names(c, row->texts, verdict.text);
+/* True if a mark says the same as the group's leading problem. */
+static bool marks_state_verdict(const struct master_marks *marks, const struct view_context *c, const struct group *g)
+{
+	struct verdict verdict;
+
+	health_group(c->model, g, c->now_ms, &verdict);
+	if (verdict.lead.kind == PROBLEM_WRITES_KEPT)
+		return marks->has[MARK_WRITES_KEPT] || marks->has[MARK_WRITES_LOST];
+	return verdict.lead.kind == PROBLEM_CKQUORUM_FAILS && marks->has[MARK_NO_FAILOVER];
 }
 
 /* Marks a folded group, or the master in a tree. */
@@ -456,8 +462,11 @@ static void fill_marks(struct topology *t, struct topo_row *row, const struct vi
 	row->marks = master_marks_of(c, g, &t->failover);
 	if (row->marks.has[MARK_DATA_LOST] && master && node_lead(c->model, master, c->now_ms).kind == PROBLEM_DATA_LOST)
 		row->marks.has[MARK_DATA_LOST] = false; /* the state begins with these words */
-	if (row->is_folded)
+	if (row->is_folded) {
+		if (marks_state_verdict(&row->marks, c, g))
+			row->state = "";
 		return;
+	}
 	row->marks.has[MARK_TWO_MASTERS] = false; /* the second one has its own row */
 	if (!t->lettered)
 		row->marks.has[MARK_NO_FAILOVER] = false; /* the heading has that */

@@ -13,7 +13,7 @@ typedef void lost_writes_command(const struct kept_facts *f, char *out, size_t s
 /* Sets that command for all models of the process. NULL restores LOST_WRITES_COMMAND. */
 void lost_writes_set_command(lost_writes_command *command, void *owner);
 
-/* Formats the advice on the group's lost writes, such as "give them back (:give-back)". Returns
+/* Formats the advice on the group's lost writes, such as "give back 45 missing writes". Returns
  * false if the operator has nothing to do yet. */
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size);
 

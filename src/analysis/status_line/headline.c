@@ -213,7 +213,7 @@ static void read_state(struct headline_ctx *t, const struct verdict *v)
 }
 
 /* Returns the group with a recent failover that explains the verdict, or else the verdict's. */
-static const struct group *subject_of(const struct headline_ctx *t)
+static const struct group *group_to_report(const struct headline_ctx *t)
 {
 	const struct group *g = t->is_alert ? NULL : headline_changed_group(t);
 
@@ -271,7 +271,7 @@ static void build(struct headline_ctx *t, const struct verdict *v)
 	}
 
 	read_state(t, v);
-	t->g = subject_of(t);
+	t->g = group_to_report(t);
 	t->about = t->verdict->lead;
 	t->about.deployment_id = t->d->id;
 	t->about.group_id = t->g ? t->g->id : 0;

@@ -17,7 +17,7 @@ static bool adds_nothing(const struct headline_ctx *t, const struct root_cause *
 static void choose_partial_view(struct headline_ctx *t)
 {
 	t->line = (struct line){.state = "PARTIAL VIEW",
-				.least = t->line.least,
+				.min_health = t->line.min_health,
 				.counts_servers = t->line.counts_servers};
 	if (t->writes.impact == IMPACT_AT_RISK)
 		t->line.note = "writes on this side may be lost";

@@ -23,13 +23,16 @@ enum headline_sentence_id {
 	LINE_COUNT
 };
 
+/* A row of headline_sentences.h. Its texts are templates, or NULL. */
 struct line {
-	const char *state; /* NULL: the name of the severity */
-	enum health least; /* the minimum severity; the verdict may raise it */
+	const char *state;      /* NULL: the name of the severity */
+	enum health min_health; /* the verdict may raise it */
 	enum headline_topic topic;
-	const char *brief, *more; /* the short text, and the rest of the full text */
-	const char *text;         /* if set, replaces brief + more as the full text */
-	const char *shortest, *note, *todo;
+	const char *brief, *more;            /* the short text, and the rest of the full text */
+	const char *text;                    /* if set, replaces brief + more as the full text */
+	const char *shortest;                /* if even `brief` does not fit */
+	const char *note;                    /* what the servers do next */
+	const char *todo;                    /* the step, if the plan has none */
 	bool names_old_master;               /* the text reports it as down */
 	bool is_outage;                      /* writes have failed since h->since_ms */
 	bool counts_servers, counts_masters; /* the text has a count, and names no group */
@@ -95,6 +98,7 @@ struct wording {
 bool headline_choose(struct headline_ctx *t, enum headline_sentence_id id);
 /* Returns the failover state of g. It is valid until the next call for another group. */
 const struct failover_state *headline_failover(struct headline_ctx *t, const struct group *g);
+/* Sets t->cause. If the chosen line is only a symptom, reduces it to its consequence. */
 void headline_choose_cause(struct headline_ctx *t);
 /* Writes the effect on clients, and the age of an outage. */
 void headline_write_effect(const struct headline_ctx *t);
@@ -123,6 +127,7 @@ void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 void headline_find_missing_data(struct headline_ctx *t);
 /* Returns "DATA LOSS" or "WRITES LOST" if these groups call for it; else NULL. */
 const char *headline_loss_state(const struct headline_ctx *t);
+/* These word the statement for kept_group, and for lost_group. */
 void headline_word_kept(const struct headline_ctx *t, struct wording *out);
 void headline_word_loss(const struct headline_ctx *t, struct wording *out);
 /* Sets the step that ends the display of a loss. */
@@ -156,6 +161,7 @@ bool headline_several_down(struct headline_ctx *t);
 bool headline_masters_down(struct headline_ctx *t);
 
 /* --- headline_outage.c --- */
+/* The leading problem is a master that does not respond. Always returns true. */
 bool headline_master_down(struct headline_ctx *t);
 /* Sets {left} to the time until the automatic failover of g, if that is known. */
 void headline_set_countdown(struct headline_ctx *t, const struct group *g);

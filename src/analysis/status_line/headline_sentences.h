@@ -40,7 +40,7 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 /* --- a change of master; {other} is the old master --- */
 
 #define CHANGE(id, ...)                                                                            \
-	LINE(id, .least = HEALTH_WARNING, .needs_patience = true, .topic = HEADLINE_CHANGE,        \
+	LINE(id, .min_health = HEALTH_WARNING, .needs_patience = true, .topic = HEADLINE_CHANGE,   \
 	     __VA_ARGS__)
 #define OLD "[{other}|a removed server]"
 
@@ -53,8 +53,8 @@ CHANGE(CHOOSING, .text = "a replica is replacing " OLD)
 CHANGE(CHANGING, .text = "[{node}|a replica] is replacing " OLD)
 CHANGED(CHANGED, "at {said}")
 CHANGED(CHANGED_AFTER, "after {said}")
-HEALTHY(CHANGED_BEFORE, .names_old_master = true, .state = "RECOVERED", .least = HEALTH_WARNING,
-	.brief = "{other} was promoted; {node} is [{hung}|down]",
+HEALTHY(CHANGED_BEFORE, .names_old_master = true, .state = "RECOVERED",
+	.min_health = HEALTH_WARNING, .brief = "{other} was promoted; {node} is [{hung}|down]",
 	.text = "{other} was promoted {said}; {node} is [{hung}|down]")
 HEALTHY(PROMOTED_BEFORE, .brief = "{other} was promoted {said}",
 	.more = "[; {node} was started {time} ago]")
@@ -64,7 +64,7 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 /* --- a master is down; {other} is the replica to be promoted --- */
 
 #define OUTAGE(id, word, ...)                                                                      \
-	LINE(id, .state = (word), .least = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
+	LINE(id, .state = (word), .min_health = HEALTH_CRITICAL, .is_outage = true, __VA_ARGS__)
 #define NO_MASTER(id, ...) OUTAGE(id, "NO MASTER", __VA_ARGS__)
 #define IS_DOWN            "{master} is [{silence}|{hung}|down]"
 #define ARE_DOWN           "[{count} of {of}|all {count}] masters are down[, on host {said}]"
@@ -94,9 +94,10 @@ BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; {needed} ca
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 
-#define NO_ANSWER(id, ...) LINE(id, .state = "NO ANSWER", .least = HEALTH_CRITICAL, __VA_ARGS__)
-#define AGE                "[ ({duration})]"
-#define FROM               "master {node} does not answer" AGE
+#define NO_ANSWER(id, ...)                                                                         \
+	LINE(id, .state = "NO ANSWER", .min_health = HEALTH_CRITICAL, __VA_ARGS__)
+#define AGE  "[ ({duration})]"
+#define FROM "master {node} does not answer" AGE
 
 NO_ANSWER(ALL_LOST, .counts_masters = true,
 	  .text = "[{count} of {of}|all {count}] masters do not answer" AGE "[, on host {said}]")
@@ -121,7 +122,7 @@ CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new m
 CLUSTER(CLUSTER_GONE, .counts_servers = true,
 	.text = REFUSED ": no answer from {count} of {of} servers{said}",
 	.brief = "{count} of {of} servers do not answer")
-LINE(MANY_GONE, .counts_servers = true, .state = "NO ANSWER", .least = HEALTH_WARNING,
+LINE(MANY_GONE, .counts_servers = true, .state = "NO ANSWER", .min_health = HEALTH_WARNING,
      .brief = "{count} of {of} servers{said} do not answer" AGE,
      .more = "[: {needed} of them are masters]",
      .shortest = "{count} of {of} servers do not answer")

@@ -403,7 +403,7 @@ void headline_word(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
 
-	h->health = health_worse(t->verdict->health, t->line.least);
+	h->health = health_worse(t->verdict->health, t->line.min_health);
 	h->topic = t->line.topic;
 	headline_write_effect(t);
 
