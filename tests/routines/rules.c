@@ -464,8 +464,8 @@ const struct rule rules[] = {
     {"a count instead of a fact", IN_STATUS | IN_ORDER, "\\(\\+[0-9]", .is_true = never,
      .kind = "layout"},
     {"a third row", IN_PANES, "^to do:", .is_true = never, .kind = "layout"},
-    {"an order without its subject", IN_ORDER, "^(press . to )?[a-z]+ (about )?(them|that)( |$)",
-     .is_true = never, .kind = "layout"},
+    {"an order without its subject", IN_ORDER,
+     "^(press . to )?[a-z]+ (about )?(it|its|them|that)( |$)", .is_true = never, .kind = "layout"},
 
     {"an order without a fault", IN_ORDER, "^.", .is_true = has_fault},
     {"progress as an order", IN_ORDER, "^wait", .is_true = never, .unless = ", or stop"},

@@ -219,14 +219,15 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 	    {"failover_in_progress", "paused by a failover of the cluster", NULL, NULL},
 	    {"slot_migration_in_progress", "paused by a slot migration", NULL, NULL},
 	    {"shutdown_in_progress", "paused by SHUTDOWN, which waits for replicas",
-	     "end it by SHUTDOWN ABORT", "SHUTDOWN"},
+	     "end the pause with SHUTDOWN ABORT", "SHUTDOWN"},
 	};
 	if (f->failover_state[0] != '\0' && strcmp(f->failover_state, "no-failover") != 0) {
 		REASON(s, "paused by FAILOVER, which waits for a replica");
 		/* Valkey's Sentinels send CLIENT PAUSE as well. */
 		refuse_with_advice(s, DENIED_PAUSE,
-				   has_sentinels ? "end it by FAILOVER ABORT and CLIENT UNPAUSE"
-						 : "end it by FAILOVER ABORT");
+				   has_sentinels
+				       ? "end the pause with FAILOVER ABORT and CLIENT UNPAUSE"
+				       : "end the pause with FAILOVER ABORT");
 		s->command_to_abort = "FAILOVER";
 		s->needs_unpause = has_sentinels;
 		return;
@@ -237,7 +238,7 @@ static void describe_pause(const struct node *n, bool has_sentinels, struct avai
 		return;
 	}
 	REASON(s, "paused by CLIENT PAUSE");
-	refuse_with_advice(s, DENIED_PAUSE, "end it by CLIENT UNPAUSE");
+	refuse_with_advice(s, DENIED_PAUSE, "end the pause with CLIENT UNPAUSE");
 	s->needs_unpause = true;
 	for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
 		if (strcmp(f->paused_reason, others[i].paused_reason) == 0) {

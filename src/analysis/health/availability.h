@@ -52,7 +52,7 @@ struct availability {
 	 * the server is healthy.
 	 */
 	char reason[112];
-	/* Advice for a client pause or a full disk, such as "end it by CLIENT UNPAUSE"; else "". */
+	/* Advice for a client pause or a full disk, such as "end the pause with CLIENT UNPAUSE"; else "". */
 	char advice[96];
 	/* To end the pause: the command that takes ABORT, or NULL; then CLIENT UNPAUSE. */
 	const char *command_to_abort;

@@ -593,6 +593,13 @@ static void demotion_status(const struct detail *d)
 		WRITE(d, "the Sentinels stop it within 20 s");
 }
 
+/* Writes "paused" while a backup has paused the server's writes. */
+static void backup_pause(const struct detail *d)
+{
+	if (d->n->copy.paused_ms != 0)
+		WRITE(d, "paused");
+}
+
 /* Writes " is back and" if redoubt reconnected to the old master after the promotion. */
 static void has_returned(const struct detail *d)
 {
@@ -865,6 +872,7 @@ static const struct placeholder {
     {"kept advice", kept_advice, GROUP},
     {"stopper", demotion_status, NODE | GROUP},
     {"back", has_returned, NODE | GROUP},
+    {"paused", backup_pause, NODE},
     {"master", master_name, GROUP},
     {"a second", second_or_old, GROUP},
     {"phase", failover_phase, GROUP},

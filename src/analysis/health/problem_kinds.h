@@ -458,11 +458,11 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}[; {todo}]",
 	.todo = "see why each master was lost (screen 9)")
-NODE_WARNING(
-    SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
-    .words = "is {a second} master{for}: refuses writes",
-    .line = "{node} is a second master, and refuses writes: {other} is master[ ({stopper})]",
-    .brief = "{node} is a second master, and refuses writes")
+NODE_WARNING(SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
+	     .words = "is {a second} master{for}: refuses writes",
+	     .line = "{node} is a second master, and [is {paused}|refuses writes]: {other} is "
+		     "master[ ({stopper})]",
+	     .brief = "second master {node} [is {paused}|refuses writes]")
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "failover running[: {phase}]", .brief = "failover running")
 PROBLEM(NETWORK, .name = "network", .event = EVENT_CAUSE, .health = HEALTH_WARNING,

@@ -89,9 +89,10 @@ static void dialog_reports_paused_writes(void **state)
 	for (int i = 0; i < 5; i++)
 		master_info(&r, 1000, true);
 	assert_false(advance(&r));
-	assert_true(has_line(r.a, "writes",
-			     "paused for 4.0 s at 127.0.0.1:21001: end it by FAILOVER ABORT and "
-			     "CLIENT UNPAUSE"));
+	assert_true(
+	    has_line(r.a, "writes",
+		     "paused for 4.0 s at 127.0.0.1:21001: end the pause with FAILOVER ABORT and "
+		     "CLIENT UNPAUSE"));
 	play_out(&r.p);
 	master_info(&r, 100, false);
 	assert_true(advance(&r));

@@ -351,9 +351,9 @@ static void only_lasting_pause_is_an_outage(void **state)
 	assert_int_equal(events_of(&w, EVENT_WRITES_REFUSED), 0); /* too short to be logged */
 	apply_master_info(&w, client);
 	apply_master_info(&w, client);
-	assert_refused(&w, DENIED_PAUSE, "writes paused 1 s: end it by CLIENT UNPAUSE");
+	assert_refused(&w, DENIED_PAUSE, "writes paused 1 s: end the pause with CLIENT UNPAUSE");
 	apply_master_info(&w, "master_failover_state:waiting-for-sync\r\n");
-	assert_refused(&w, DENIED_PAUSE, "writes paused 2 s: end it by FAILOVER ABORT");
+	assert_refused(&w, DENIED_PAUSE, "writes paused 2 s: end the pause with FAILOVER ABORT");
 	world_end(&w);
 }
 
@@ -385,9 +385,10 @@ static void pause_advice_depends_on_pause_reason(void **state)
 		const char *info, *phrase;
 	} cases[] = {
 	    {"paused_reason:shutdown_in_progress\r\n",
-	     "writes paused 3 s: end it by SHUTDOWN ABORT"},
+	     "writes paused 3 s: end the pause with SHUTDOWN ABORT"},
 	    /* Redis reports no paused_reason. */
-	    {"shutdown_in_milliseconds:7400\r\n", "writes paused 3 s: end it by SHUTDOWN ABORT"},
+	    {"shutdown_in_milliseconds:7400\r\n",
+	     "writes paused 3 s: end the pause with SHUTDOWN ABORT"},
 	    {"paused_reason:slot_migration_in_progress\r\n",
 	     "writes paused 3 s: wait up to 7 s for the pause to end"},
 	    {"paused_reason:failover_in_progress\r\n",
@@ -464,7 +465,7 @@ static void client_list_reveals_pause(void **state)
 	assert_int_equal(health(&w).health, HEALTH_WARNING);
 	apply_master_info(&w, BLOCKED(1, 10));
 	client_list(&w, CLIENT("N", "client|list") CLIENT("b", "set"));
-	assert_refused(&w, DENIED_PAUSE, "writes paused 1 s: end it by CLIENT UNPAUSE");
+	assert_refused(&w, DENIED_PAUSE, "writes paused 1 s: end the pause with CLIENT UNPAUSE");
 	apply_master_info(&w, BLOCKED(0, 10)); /* the client timed out, and will retry */
 	assert_refused(&w, DENIED_PAUSE, "writes paused 2 s");
 	apply_master_info(&w, BLOCKED(1, 11));

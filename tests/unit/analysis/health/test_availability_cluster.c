@@ -46,7 +46,7 @@ static void unpause_is_not_advised_during_cluster_failover(void **state)
 	}
 	clients_wait(&w);
 	assert_string_equal(writes(&w).reason, "paused by CLIENT PAUSE");
-	assert_string_equal(writes(&w).advice, "end it by CLIENT UNPAUSE");
+	assert_string_equal(writes(&w).advice, "end the pause with CLIENT UNPAUSE");
 	world_end(&w);
 }
 

@@ -82,6 +82,22 @@ static void the_statement_explains_the_status_word(void **state)
 	world_end(&w);
 }
 
+static void the_statement_has_the_pause_of_a_second_master(void **state)
+{
+	struct world w = replaced_world();
+	struct node *old = (struct node *)(uintptr_t)node_at(&w, 21001);
+
+	(void)state;
+	w.now += 1000;
+	master_info_with(&w, "");
+	w.now += 1000;
+	report_new_master(&w);
+	old->copy.paused_ms = w.now;
+	master_info_with(&w, "");
+	assert_string_equal(line_of(&w).brief, "second master 21001 is paused");
+	world_end(&w);
+}
+
 static void a_missing_failover_shows_in_every_form_of_the_pane(void **state)
 {
 	struct world w = cluster_world();
@@ -122,6 +138,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(another_warning_leaves_kept_writes_to_the_step_and_the_row),
 	    cmocka_unit_test(the_statement_explains_the_status_word),
+	    cmocka_unit_test(the_statement_has_the_pause_of_a_second_master),
 	    cmocka_unit_test(a_missing_failover_shows_in_every_form_of_the_pane),
 	    cmocka_unit_test(the_header_colours_faults_and_the_footer_counts_them),
 	};
