@@ -83,6 +83,7 @@ struct topo_row {
 	/* A folded group has its master's numbers, and the longest lag. */
 	struct topo_member members[FOLD_MEMBERS]; /* the master, then the worst replicas */
 	size_t member_count;                      /* including those that are not stored */
+	bool is_spread;                           /* some of its replicas have rows below */
 	bool is_replica;                          /* it continues the group above with one replica */
 };
 

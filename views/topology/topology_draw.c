@@ -258,7 +258,7 @@ static const char *folded_problem(const struct topo_row *row)
 {
 	if (row->members[0].health != HEALTH_OK)
 		return row->members[0].state;
-	return row->members[1].health != HEALTH_OK ? "" : row->state;
+	return row->state;
 }
 
 /* Returns the columns that a folded row needs for its problem, or else for its first replica. */
@@ -319,7 +319,7 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	if (problem[0])
 		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks), health_style(row->health), problem) + 2;
 	x = master_marks_draw(p, y, x, &row->marks, marks_room);
-	if (!problem[0] && row->member_count == 1)
+	if (!problem[0] && row->member_count == 1 && !row->is_spread)
 		pane_text(&line, 0, x, -1, STYLE_DIM, "no replica");
 	draw_replicas(&line, x, row);
 	if (row->health >= HEALTH_WARNING)

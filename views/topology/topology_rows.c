@@ -435,7 +435,8 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 		fold_replica(row, c, old);
 	health_group(c->model, g, c->now_ms, &verdict);
 	row->health = health_worse(row->health, verdict.health);
-	row->state = view_copy_with_names(c, row->texts, verdict.text);
+	/* A faulty replica states its own problem, in this row or in one below. */
+	row->state = row->members[1].health != HEALTH_OK ? "" : view_copy_with_names(c, row->texts, verdict.text);
 }
 
 /* True if a mark says the same as the group's leading problem. */

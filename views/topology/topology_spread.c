@@ -16,6 +16,9 @@ static struct topo_member take_member(struct topo_row *row, size_t index)
 		(FOLD_MEMBERS - index - 1) * sizeof(member));
 	row->members[FOLD_MEMBERS - 1] = (struct topo_member){.health = HEALTH_OK};
 	row->member_count--;
+	row->is_spread = true;
+	if (row->member_count == 1)
+		row->lag = (struct lag_cells){.bytes = FACT_UNKNOWN};
 	if (row->member_count == 2 && row->members[1].name)
 		row->lag = row->members[1].lag;
 	return member;

@@ -652,12 +652,13 @@ NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
 NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
-	     .brief = "lost its replicas {count} times", .todo = "check the network to its master")
+	     .brief = "lost its replicas {count} times",
+	     .todo = "check the network to its replicas")
 NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
-	     .todo = "[find out what kills {other}|check the network to its master]")
+	     .todo = "[find out what kills {other}|check the network to its replicas]")
 NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
 	     .brief = "reconnected {count} times", .todo = "check the network to its master")

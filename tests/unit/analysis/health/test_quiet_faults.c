@@ -283,7 +283,7 @@ static void lost_links_are_counted(void **state)
 		tick(&w, 4000);
 	}
 	assert_warning(&w, "master 21001 lost its replicas 4 times in 16 s",
-		       "21001: check the network to its master");
+		       "21001: check the network to its replicas");
 	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
@@ -384,7 +384,7 @@ static void prior_link_failures_are_inferred_from_counters(void **state)
 	(void)state;
 	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
 	assert_warning(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
-		       "21001: check the network to its master");
+		       "21001: check the network to its replicas");
 	replica_info_with(&w, "uptime_in_seconds:3\r\n");
 	assert_has(line_of(&w).todo, "find out what kills 21002");
 	tick(&w, 15000);

@@ -143,11 +143,11 @@ static void test_paused_writes(void **state)
 	c = context(&w);
 	text = draw_chrome(&c, 12, 80);
 	assert_has(line_with(text, " PAUSED "), "for 5 s");
-	assert_has(text, " to do: end the pause with FAILOVER ABORT and CLIENT UNPAUSE");
+	assert_has(text, " to do: 10.0.0.1: end the pause with FAILOVER ABORT and CLIENT UNPAUSE");
 	free(text);
 	text = draw_chrome(&c, 12, 160);
 	assert_has(text, "10.0.0.1 pauses writes for 5 s: paused by FAILOVER");
-	assert_has(text, "to do: end the pause with FAILOVER ABORT and CLIENT UNPAUSE");
+	assert_has(text, "to do: 10.0.0.1: end the pause with FAILOVER ABORT and CLIENT UNPAUSE");
 	free(text);
 	model_free(w.m);
 }
