@@ -223,7 +223,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/sentinel/repoint_plan.c src/analysis/sentinel/repoint_plan.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/state/group_state.c src/analysis/state/group_state.h \
+	src/analysis/state/group_state.h \
 	src/analysis/state/data_state.c \
 	src/analysis/state/deployment_state.c \
 	src/analysis/state/failover_state.c \

@@ -6,7 +6,7 @@ ROUTINES_JUDGE = tests/routines/judge.c tests/routines/judge.h tests/routines/ru
 	tests/routines/transcript.c tests/routines/transcript.h tests/routines/truth.c tests/routines/truth.h \
 	tests/routines/truth_derive.c
 tests_routines_replay_SOURCES = tests/routines/replay.c tests/routines/playback.c tests/routines/playback.h \
-	tests/routines/snapshot.c tests/routines/snapshot.h tests/golden/frame.c $(ROUTINES_JUDGE)
+	tests/routines/snapshot.c tests/routines/snapshot.h tests/golden/frame.c tests/unit/helpers/four_answers.c $(ROUTINES_JUDGE)
 tests_routines_replay_CFLAGS = $(AM_CFLAGS) $(INIH_CFLAGS) $(CURSES_CFLAGS) \
 	-DROUTINES_RECORDINGS='"$(abs_srcdir)/tests/routines/recordings"'
 tests_routines_replay_LDADD = $(redoubt_LDADD)

@@ -52,6 +52,7 @@ struct viewer {
 	int opinion;         /* the next one */
 	bool is_new;         /* the recording is of such a new redoubt */
 	int64_t first_ms, last_ms, snapshot_ms;
+	struct buf *err;
 };
 
 static bool is_opinion_due(const struct viewer *v)
@@ -74,6 +75,9 @@ static void add_snapshot(struct viewer *v, const struct model *m, bool is_last)
 		buf_addstr(&snapshot.facts, "the end.");
 	transcript_add_text(v->transcript, IN_FACTS, buf_str(&snapshot.facts), v->last_ms);
 	transcript_add_text(v->transcript, IN_PLAN, buf_str(&snapshot.plan), v->last_ms);
+	if (snapshot.conflicts.len > 0)
+		buf_addf(v->err, "%.2f %s", (double)v->last_ms / 1000,
+			 buf_str(&snapshot.conflicts));
 	snapshot_free(&snapshot);
 }
 
@@ -146,7 +150,8 @@ static void replay(const char *path, const struct truth *truth, const char *dial
 	/* The transcript of a day in the tests is the list of its known violations. */
 	bool has_known = truth_at(truth, 0)->is_day && !run.directory;
 	struct transcript *transcript = transcript_new(truth);
-	struct viewer viewer = {truth, transcript, dialogs, .is_new = strstr(path, ".new") != NULL};
+	struct viewer viewer = {truth, transcript, dialogs, .is_new = strstr(path, ".new") != NULL,
+				.err = err};
 	const struct playback playback = {
 	    .path = path,
 	    .size = run.at ? run.size : "80x24",

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "output/output.h"
+#include "tests/unit/helpers/four_answers.h"
 
 #define EACH(item, array) for (const char *(item) = first(array); item; (item) = next(item))
 
@@ -137,6 +138,24 @@ static bool has_loss_event(const struct event_log *log)
 	return false;
 }
 
+/* Parses only the parts that are compared, because the whole JSON would take much longer. */
+static void compare_with_screen(struct snapshot *s, const struct model *m, const char *deployments)
+{
+	size_t cursor = 0;
+
+	EACH(json, deployments)
+	{
+		const struct deployment *d = model_next_deployment(m, &cursor);
+		const char *key = d->kind == KIND_CLUSTER ? "shards" : "masters";
+		json_t *writes = json_loads(get(json, "writes"), JSON_DISABLE_EOF_CHECK, NULL);
+		json_t *groups = json_loads(get(json, key), JSON_DISABLE_EOF_CHECK, NULL);
+
+		four_answers_compare(m, d, writes, groups, model_now_ms(m), &s->conflicts);
+		json_decref(writes);
+		json_decref(groups);
+	}
+}
+
 void snapshot_take(struct snapshot *out, const struct model *m, const struct truth *truth,
 		   int64_t at_ms)
 {
@@ -145,6 +164,7 @@ void snapshot_take(struct snapshot *out, const struct model *m, const struct tru
 	*out = (struct snapshot){.opinion.wall_ms = truth->origin_wall_ms + at_ms};
 	output_snapshot_json(m, model_now_ms(m), out->opinion.wall_ms, "", &json);
 	add_deployment(out, first(get(buf_str(&json), "deployments")), truth);
+	compare_with_screen(out, m, get(buf_str(&json), "deployments"));
 	if (has_loss_event(model_events(m)))
 		buf_addstr(&out->facts, "a loss event. ");
 	buf_free(&json);
@@ -167,4 +187,5 @@ void snapshot_free(struct snapshot *s)
 {
 	buf_free(&s->facts);
 	buf_free(&s->plan);
+	buf_free(&s->conflicts);
 }

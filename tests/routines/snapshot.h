@@ -16,8 +16,9 @@ struct opinion {
 
 struct snapshot {
 	struct opinion opinion;
-	struct buf facts; /* "health ok. verdict none (no loss seen)." */
-	struct buf plan;  /* the ready steps: "stop node-0:6379." */
+	struct buf facts;     /* "health ok. verdict none (no loss seen)." */
+	struct buf plan;      /* the ready steps: "stop node-0:6379." */
+	struct buf conflicts; /* between the JSON and the screen, one on each line */
 };
 
 void snapshot_take(struct snapshot *out, const struct model *m, const struct truth *truth,

@@ -259,6 +259,7 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/outage_report.c \
 	tests/unit/helpers/outage_script.c \
 	tests/unit/helpers/outage_voters.c \
+	tests/unit/helpers/four_answers.c tests/unit/helpers/four_answers.h \
 	tests/unit/helpers/recorded.c \
 	tests/unit/helpers/rules_of_advice.c \
 	tests/unit/helpers/rules_of_dialogs.c \

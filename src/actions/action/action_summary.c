@@ -4,7 +4,7 @@
 #include "actions/action/action.h"
 #include "base/text.h"
 #include "analysis/reach/partial_view.h"
-#include "analysis/health/availability.h"
+#include "analysis/state/group_state.h"
 #include "analysis/status_line/headline.h"
 
 static void set_effect(struct sheet_summary *s, enum summary_row row, const char *harm,
@@ -34,7 +34,7 @@ bool action_leaves_outage(const struct action *a, const struct model *m, int64_t
 
 	if (!g || a->stage != ACTION_VERIFIED || a->kind->urgency == URGENCY_NONE)
 		return false;
-	availability_of_writes_undated(m, g, &writes);
+	writes = group_writes_state(m, g, now_ms).service;
 	if (writes.state != AVAILABILITY_REFUSED)
 		return false;
 	health_group(m, g, now_ms, &verdict);

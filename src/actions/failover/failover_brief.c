@@ -11,6 +11,7 @@
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/health/availability.h"
 #include "model/clients/clients.h"
+#include "analysis/state/group_state.h"
 
 #define SENTINELS_LISTED 9
 
@@ -23,26 +24,27 @@ static bool hinders_manual_failover(enum problem_kind kind)
 static void brief_ready(struct action *a, const struct model *m, const struct group *g,
 			enum deployment_kind kind, int64_t now_ms)
 {
-	struct readiness r;
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
 	const struct node *master = model_node(m, g->master_id);
-	readiness_of(m, g, now_ms, &r);
+	group_failover_outlook(m, g, now_ms, &failover);
 	/* The summary names the candidate, and in an outage its advice has this verdict. */
-	const char *text = r.lead < r.reason_count ? r.text : ready_words(&r);
+	const char *text = r->lead < r->reason_count ? r->text : ready_words(r);
 	bool is_outage = master != NULL && !failover_node_serves(m, master);
-	if (is_outage || (r.is_plain && switchover_is_direct(a)))
-		sheet_detail_add(&a->sheet, health_worse(ready_health(r.verdict), HEALTH_WARNING), "ready", "%s", text);
+	if (is_outage || (r->is_plain && switchover_is_direct(a)))
+		sheet_detail_add(&a->sheet, health_worse(ready_health(r->verdict), HEALTH_WARNING), "ready", "%s", text);
 	else
-		sheet_line_add(&a->sheet, ready_health(r.verdict), "ready", "%s", text);
-	for (size_t i = 0; i < r.reason_count; i++) {
-		const struct readiness_reason *why = &r.reasons[i];
-		if (i == r.lead)
+		sheet_line_add(&a->sheet, ready_health(r->verdict), "ready", "%s", text);
+	for (size_t i = 0; i < r->reason_count; i++) {
+		const struct readiness_reason *why = &r->reasons[i];
+		if (i == r->lead)
 			continue;
 		if (is_outage && !hinders_manual_failover(why->problem.kind))
 			sheet_detail_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 		else
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
-	if (kind == KIND_SENTINEL && r.verdict > READY_UNKNOWN && a->form != FORM_COORDINATED && !switchover_is_direct(a))
+	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && a->form != FORM_COORDINATED && !switchover_is_direct(a))
 		sheet_line_add(&a->sheet, HEALTH_OK, "manual",
 			       "works without a quorum: the Sentinel that gets the command leads it");
 }

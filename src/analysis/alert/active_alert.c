@@ -9,6 +9,7 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/contact.h"
 #include "analysis/health/problem_format.h"
+#include "analysis/state/group_state.h"
 
 static const char *const names[] = {
 #define X(id, name, help) name,
@@ -256,7 +257,7 @@ static void report_lost_writes(struct alert_scan *scan, const struct group *g,
 
 static void report_group(struct alert_scan *scan, const struct group *g)
 {
-	const struct kept_writes *kept = lost_writes_latest_open(g, NULL);
+	const struct kept_writes *kept = group_data_state(g).kept;
 	struct problems list = {.deployment_id = scan->d->id, .group_id = g->id};
 	struct verdict cached;
 

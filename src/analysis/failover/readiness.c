@@ -18,6 +18,7 @@
 #include "model/server_timing.h"
 #include "analysis/reach/access.h"
 #include "model/clients/clients.h"
+#include "analysis/replication/redundancy.h"
 
 const char *ready_name(enum ready r)
 {
@@ -399,6 +400,16 @@ static void judge_script(struct readiness_ctx *w)
 	READINESS_REASON(w, NULL, PROBLEM_MASTER_SCRIPTED);
 }
 
+/* The servers may choose a replica that is not in sync yet, but it lacks the data, so it protects no running master. */
+static void judge_unsynced(struct readiness_ctx *w)
+{
+	const struct readiness *r = w->r;
+	if (r->is_plain || r->running || readiness_blocker(r) != NULL)
+		return;
+	if (redundancy_awaits_first(w->m, w->g) && !master_is_gone(w))
+		READINESS_REASON(w, NULL, PROBLEM_NO_HEALTHY_REPLICA, .ready = READY_NO);
+}
+
 /* What is wrong with the next master, and no reason for the servers to take another one. */
 static void judge_candidate(struct readiness_ctx *w)
 {
@@ -533,6 +544,7 @@ void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, 
 	judge_loading(&w);
 	judge_script(&w);
 	judge_candidate(&w);
+	judge_unsynced(&w);
 	judge_versions(&w);
 	judge_permissions(&w);
 	judge_own_refusals(&w);

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "analysis/health/advice_check.h"
 #include "model/replication/second_master.h"
+#include "analysis/state/group_state.h"
 
 static lost_writes_command *format_command;
 static void *command_owner;
@@ -130,7 +131,7 @@ static void advise_on_kept(const struct format_ctx *s, const struct group *g,
 
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size)
 {
-	const struct kept_writes *k = lost_writes_latest_open(g, NULL);
+	const struct kept_writes *k = group_data_state(g).kept;
 	struct stray_master stray;
 
 	if (!k)

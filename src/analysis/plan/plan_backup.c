@@ -8,6 +8,7 @@
 #include "analysis/reach/cause.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/server_timing.h"
+#include "analysis/state/group_state.h"
 
 /* A link that fails again within this time is flapping or losing packets. */
 #define UNSTABLE_MS    10000
@@ -167,7 +168,7 @@ static bool has_backup(const struct chain *c, const struct node *n)
 /* True if redoubt has stored all writes that n accepted after it was replaced. */
 static bool is_captured(const struct chain *c, const struct node *n)
 {
-	const struct kept_writes *kept = c->g ? lost_writes_latest_open(c->g, NULL) : NULL;
+	const struct kept_writes *kept = c->g ? group_data_state(c->g).kept : NULL;
 
 	return c->g &&
 	       (lost_writes_growing_at(c->p->m, c->g, n->id) ||

@@ -302,15 +302,6 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 	return VERDICT_NO_LOSS;
 }
 
-const struct group *data_loss_unacknowledged(const struct deployment *d)
-{
-	for (size_t i = 0; i < d->group_count; i++)
-		if (d->groups[i]->loss.record.is_announced &&
-		    !d->groups[i]->loss.record.is_acknowledged)
-			return d->groups[i];
-	return NULL;
-}
-
 bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 		  struct data_loss *out)
 {

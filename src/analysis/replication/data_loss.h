@@ -16,8 +16,6 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 				    char text[static SENTENCE_BYTES]);
 /* Returns "none", "unknown" or "lost". */
 const char *loss_verdict_name(enum loss_verdict verdict);
-/* Returns a group whose loss the screen must still show, or NULL. */
-const struct group *data_loss_unacknowledged(const struct deployment *d);
 /* Returns the write store's entry for the last failover, which has its own alert; or NULL. */
 const struct kept_writes *data_loss_captured(const struct model *m, const struct group *g);
 

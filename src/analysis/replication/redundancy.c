@@ -62,6 +62,19 @@ int64_t redundancy_healthy(const struct model *m, const struct group *g)
 	return count_replicas(m, g, is_healthy);
 }
 
+bool redundancy_awaits_first(const struct model *m, const struct group *g)
+{
+	if (redundancy_healthy(m, g) > 0)
+		return false;
+	FOR_EACH_MEMBER(n, m, g) {
+		if (node_is_master_of(m, n, g))
+			continue;
+		if (node_is_busy(m, n) || server_returns_to_cluster(m, n))
+			return true;
+	}
+	return false;
+}
+
 bool redundancy_is_met(const struct model *m, const struct group *g)
 {
 	return g && g->redundancy.is_known && redundancy_healthy(m, g) >= redundancy_wanted(g);

@@ -9,6 +9,8 @@
 int64_t redundancy_wanted(const struct group *g);
 /* Counts the replicas that run and replicate. */
 int64_t redundancy_healthy(const struct model *m, const struct group *g);
+/* True if no replica is in sync, and one is on its way: it loads, resyncs or has just returned. */
+bool redundancy_awaits_first(const struct model *m, const struct group *g);
 /* True if the group has at least the wanted number of healthy replicas. g may be NULL. */
 bool redundancy_is_met(const struct model *m, const struct group *g);
 /* True for a replica that is down, and that its group does not need any more. */

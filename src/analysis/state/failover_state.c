@@ -20,29 +20,16 @@
 
 /* --- why not ---------------------------------------------------------------------------------- */
 
-static const struct readiness_reason no_replica_ready = {
-    .problem.kind = PROBLEM_NO_HEALTHY_REPLICA, .verdict = READY_NO, .text = "no replica is ready"};
+static const struct readiness_reason no_replica_ready = {.problem.kind = PROBLEM_NO_HEALTHY_REPLICA,
+							 .verdict = READY_NO,
+							 .text = "no replica is healthy"};
 
-/* True if a member of g is in a load or transfer that lasts long enough to be measured. */
+/* True if a member of g loads, or is in a transfer that lasts long enough to be measured. */
 static bool has_long_phase(const struct model *m, const struct group *g)
 {
 	FOR_EACH_MEMBER(n, m, g)
-		if (server_has_progress(m, n))
+		if (server_has_progress(m, n) || server_is_loading(n))
 			return true;
-	return false;
-}
-
-/* True if no replica is in sync, and one is on its way. If that one is chosen, it lacks the data. */
-static bool awaits_first_replica(const struct model *m, const struct group *g)
-{
-	if (redundancy_healthy(m, g) > 0)
-		return false;
-	FOR_EACH_MEMBER(n, m, g) {
-		if (node_is_master_of(m, n, g))
-			continue;
-		if (node_is_busy(m, n) || server_returns_to_cluster(m, n))
-			return true;
-	}
 	return false;
 }
 
@@ -60,30 +47,26 @@ static bool have_all_replicas_failed(const struct model *m, const struct group *
 	return true;
 }
 
-/* Returns what would prevent a failover if the running master failed now; or NULL. */
-static const struct readiness_reason *
-blocker_with_master(const struct model *m, const struct group *g, const struct readiness *r)
+/* Returns what prevents an automatic failover, or NULL. */
+static const struct readiness_reason *find_blocker(const struct model *m, const struct group *g,
+						   const struct readiness *r, bool has_failed)
 {
-	/* A failover runs on until the replicas have resynced. Only lasting obstacles count then. */
-	if (r->running) {
-		bool waits_long = awaits_first_replica(m, g) && has_long_phase(m, g);
-
-		return waits_long || have_all_replicas_failed(m, g) ? &no_replica_ready : NULL;
-	}
-	if (readiness_blocker(r))
+	if (r->is_plain)
+		return NULL;
+	if (!r->running)
 		return readiness_blocker(r);
-	if (r->verdict == READY_UNKNOWN)
-		return NULL;
-	return awaits_first_replica(m, g) ? &no_replica_ready : NULL;
-}
+	if (has_failed)
+		return readiness_is_stuck(m, g, r) ? readiness_blocker(r) : NULL;
 
-/* Returns what prevents the replacement of a master that has failed; or NULL. */
-static const struct readiness_reason *
-blocker_in_outage(const struct model *m, const struct group *g, const struct readiness *r)
-{
-	if (r->running && !readiness_is_stuck(m, g, r))
-		return NULL;
-	return readiness_blocker(r);
+	/*
+ * After its promotion, a failover runs on until the replicas follow the new master. The question is
+ * then whether another one could follow, and only a lasting lack of replicas counts.
+ */
+	if (have_all_replicas_failed(m, g))
+		return &no_replica_ready;
+	if (redundancy_awaits_first(m, g) && has_long_phase(m, g))
+		return &no_replica_ready;
+	return NULL;
 }
 
 static enum failover_outlook outlook_of(const struct readiness *r,
@@ -250,9 +233,7 @@ void group_failover_outlook(const struct model *m, const struct group *g, int64_
 
 	memset(out, 0, offsetof(struct failover_state, readiness));
 	readiness_of(m, g, now_ms, &out->readiness);
-	if (!r->is_plain)
-		out->blocker =
-		    has_failed ? blocker_in_outage(m, g, r) : blocker_with_master(m, g, r);
+	out->blocker = find_blocker(m, g, r, has_failed);
 	out->outlook = outlook_of(r, out->blocker);
 	if (out->outlook == FAILOVER_IMPOSSIBLE)
 		return;

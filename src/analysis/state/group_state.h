@@ -195,19 +195,4 @@ size_t deployment_count_stuck(const struct model *m, const struct deployment *d,
 /* Returns the group with the most harmful missing_data; NULL if nothing is missing. */
 const struct group *deployment_missing_data(const struct deployment *d);
 
-/* --- the status line's former view of a group --- */
-
-struct group_state {
-	const struct node *master; /* NULL: unknown */
-	struct availability writes;
-	enum failover_outlook failover;
-	bool is_stuck; /* the Sentinels cannot fail over now, although they may keep trying */
-	int64_t replicas_ready;
-	struct readiness readiness;
-	const struct readiness_reason *blocker; /* in `readiness`; NULL: none */
-};
-
-void group_state_of(const struct model *m, const struct group *g, int64_t now_ms,
-		    struct group_state *out);
-
 #endif

@@ -11,6 +11,7 @@
 #include "analysis/health/health.h"
 #include "contradictions.h"
 #include "statement_words.h"
+#include "four_answers.h"
 
 /* --- severity -------------------------------------------------------------------------------- */
 
@@ -286,7 +287,23 @@ static void server_called_down_has_status_down(const struct moment *m)
 	}
 }
 
+static void outputs_agree_on_the_state(const struct moment *m)
+{
+	const struct deployment *d = model_deployment(m->model, m->deployment_id);
+	const json_t *groups =
+	    json_object_get(m->deployment, d->kind == KIND_CLUSTER ? "shards" : "masters");
+	struct buf conflicts = BUF_INIT;
+
+	four_answers_compare(m->model, d, json_object_get(m->deployment, "writes"), groups,
+			     m->now_ms, &conflicts);
+	if (conflicts.len > 0)
+		contradict(m, "screen", buf_str(&conflicts), "JSON",
+			   json_text(m->deployment, "headline"));
+	buf_free(&conflicts);
+}
+
 const struct output_rule rules_of_health[] = {
+    {"master, writes, failover and data have one answer", outputs_agree_on_the_state},
     {"a server has one health, and so has the whole", outputs_agree_on_health},
     {"a master that is not up is not ok", lost_master_is_not_ok},
     {"the first word of a sentence is the health", first_word_is_the_health},
