@@ -3,6 +3,7 @@
 #
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/prometheus/http.sh"
 need_redoubt
 server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
 SENTINEL_PASSWORD=$PASSWORD SENTINEL_SECRETS=("requirepass $PASSWORD")
@@ -38,4 +39,17 @@ run --user app --switchover mymaster --yes --may-lose-writes
 equal "the Sentinels verify it, up to the demotion" "0 slave" "$? $(info_field "$R" replication role)"
 check "the result reports lost writes" grep -q "promotion are LOST" "$WORK/out"
 [ "$FAILED" = 0 ] || sed 's/^/# /' "$WORK/out"
+
+# A refused login is repeated only after 8 to 12 s, and the Sentinels take 30 s to report a crash.
+if can_serve; then
+	free_ports 1
+	HTTP=${PORTS[0]}
+	REDISCLI_AUTH=wrong "$REDOUBT" --serve="127.0.0.1:$HTTP" "127.0.0.1:${S[0]}" >/dev/null 2>&1 </dev/null &
+	OTHER_PIDS+=($!)
+	served() { http_get "$HTTP" /snapshot | query "$1"; }
+	wait_equal 30 "the master refuses a wrong password" auth-error served "node($M).status"
+	wait_equal 30 "its peers report on it" serving served "node($M).state.phase"
+	kill_node "$M"
+	wait_equal 7 "its crash shows before the next regular login" false served .writes.ok
+fi
 finish

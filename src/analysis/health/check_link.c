@@ -82,10 +82,12 @@ void find_reported_link(const struct model *m, const struct node *n, struct prob
 	struct peer_report r;
 
 	peer_report_of(m, n, &r);
-	if (r.state == PEER_REPORT_UP && r.link_down && (n->is_hidden || n->link.lost_ms != 0))
-		problem_add(list, PROBLEM_LINK_DOWN, n, r.link_since_ms)->is_progress =
-		    server_state_of(m, n).phase != SERVER_CONNECTING ||
-		    model_now_ms(m) - r.role_ms < SENTINEL_DEMOTION_MS;
+	if (r.state != PEER_REPORT_UP || !r.link_down || (!n->is_hidden && n->link.lost_ms == 0))
+		return;
+	bool has_new_role = r.role_ms != 0 && model_now_ms(m) - r.role_ms < SENTINEL_DEMOTION_MS;
+
+	problem_add(list, PROBLEM_LINK_DOWN, n, r.link_since_ms)->is_progress =
+	    has_new_role || server_state_of(m, n).phase != SERVER_CONNECTING;
 }
 
 /*

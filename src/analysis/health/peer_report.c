@@ -10,14 +10,21 @@
 /* A report counts only if it is at least this much newer than redoubt's loss of the connection. */
 #define REPORT_AFTER_MS 1000
 
+/* True if a report from that time is newer than what redoubt's own connection has shown of n. */
 static bool is_current(const struct node *n, int64_t report_ms)
 {
-	if (report_ms == 0 ||
-	    (!n->is_hidden && n->link.last_reply_ms == 0 && n->link.lost_ms != 0 &&
-	     n->link.since_ms > n->link.lost_ms && report_ms < n->link.since_ms))
+	const struct node_link *link = &n->link;
+
+	if (report_ms == 0)
 		return false;
-	return n->link.last_reply_ms == 0 || n->link.lost_ms == 0 ||
-	       report_ms > n->link.lost_ms + REPORT_AFTER_MS;
+	if (link->lost_ms == 0)
+		return true;
+	if (link->last_reply_ms != 0)
+		return report_ms > link->lost_ms + REPORT_AFTER_MS;
+	/* It has never replied, but fails differently now, as when a hung server exits. */
+	bool failure_has_changed = !n->is_hidden && link->since_ms > link->lost_ms;
+
+	return !failure_has_changed || report_ms >= link->since_ms;
 }
 
 /* One down report overrides all up reports. The earliest time is kept. */
@@ -62,13 +69,28 @@ static bool has_recent_reply(const struct reach_edge *e)
 	       is_current(e->to, e->since_ms);
 }
 
-/* A failover resets the Sentinels' connections, and redoubt has no evidence of its own. */
+/* True if a peer is probably just reconnecting to a hidden server, as after each failover. */
 static bool only_reconnects(const struct reach_edge *e)
 {
-	return e->to->is_hidden && e->to->hidden_lost_ms == 0 && e->state == REACH_WAITING &&
-	       (node_presence(e->to) != PRESENCE_REFUSED ||
-		(e->to->link.since_ms == e->to->link.lost_ms && node_is_out_of_reach(e->to))) &&
-	       (e->entry ? e->at_ms - e->since_ms < PING_FRESH_MS : !e->is_flagged);
+	const struct node *n = e->to;
+
+	if (!n->is_hidden || n->hidden_lost_ms != 0 || e->state != REACH_WAITING)
+		return false;
+	bool has_always_failed = n->link.since_ms == n->link.lost_ms && node_is_out_of_reach(n);
+
+	if (node_presence(n) == PRESENCE_REFUSED && !has_always_failed)
+		return false;
+	return e->entry ? e->at_ms - e->since_ms < PING_FRESH_MS : !e->is_flagged;
+}
+
+/* True if a hidden cluster node has answered a peer since the time of that edge. */
+static bool has_newer_pong(const struct reach_edge *e)
+{
+	const struct cluster_member *member = e->to->member;
+
+	if (!e->to->is_hidden || !member || e->since_ms == 0)
+		return false;
+	return member->link_connected && member->pong_ms > e->since_ms + REPORT_AFTER_MS;
 }
 
 static void read_edge(void *owner, const struct reach_edge *e)
@@ -82,13 +104,12 @@ static void read_edge(void *owner, const struct reach_edge *e)
 	if (!is_current(e->to, e->at_ms) && !confirms_exit)
 		return;
 	/* A replica's link also breaks for other reasons. A newer reply to a peer overrides it. */
-	if (e->source == REACH_UPSTREAM &&
-	    (report->answers_sentinel || (e->to->is_hidden && e->to->member && e->since_ms != 0 &&
-					  e->to->member->link_connected &&
-					  e->to->member->pong_ms > e->since_ms + REPORT_AFTER_MS)))
+	if (e->source == REACH_UPSTREAM && (report->answers_sentinel || has_newer_pong(e)))
 		return;
-	if (e->entry && (e->is_flagged || e->to->is_hidden) && e->state == REACH_LOST &&
-	    (report->silent_ms == 0 || e->since_ms > report->silent_ms))
+	bool sentinel_lost_it =
+	    e->entry && e->state == REACH_LOST && (e->is_flagged || e->to->is_hidden);
+
+	if (sentinel_lost_it && (report->silent_ms == 0 || e->since_ms > report->silent_ms))
 		report->silent_ms = e->since_ms;
 	if (e->since_ms > report->reply_ms && e->source != REACH_ACK)
 		report->reply_ms = e->since_ms;
@@ -105,6 +126,28 @@ static void read_edge(void *owner, const struct reach_edge *e)
 		read_sentinel_entry(report, e);
 	else if (e->state == REACH_OK && has_recent_reply(e))
 		mark_up(report);
+}
+
+/* Settles conflicting or missing reports on a server that redoubt cannot check itself. */
+static void judge_hidden(const struct model *m, const struct deployment *d, const struct node *n,
+			 struct peer_report *report)
+{
+	/* It is up if it replied to one Sentinel after the others had lost it. */
+	bool replied_later =
+	    report->silent_ms != 0 && report->reply_ms > report->silent_ms + REPORT_AFTER_MS;
+
+	if (replied_later && report->answers_sentinel && report->info_ms != 0)
+		report->state = PEER_REPORT_UP;
+	if (report->state == PEER_REPORT_UP)
+		return;
+	/* Without a report, an earlier outage goes on, as long as some peer would see its end. */
+	if (report->state == PEER_REPORT_NONE) {
+		if (n->hidden_lost_ms == 0 || node_replies(n))
+			return;
+		if (d->kind == KIND_REPLICATION || contact_is_lost(d) || access_hides_votes(m, d))
+			return;
+	}
+	mark_down(report, deployment_saw_since(d, n->hidden_lost_ms));
 }
 
 void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out)
@@ -125,16 +168,10 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down && !(n->is_hidden && access_hides_votes(m, d)))
 		mark_down(out, deployment_saw_since(d, n->said_down_ms));
-	/* A hidden node is up if it replied to one Sentinel after the others had lost it. */
-	if (n->is_hidden && out->answers_sentinel && out->info_ms != 0 &&
-	    out->reply_ms > out->silent_ms + REPORT_AFTER_MS && out->silent_ms != 0)
-		out->state = PEER_REPORT_UP;
-	/* A peer's new entry or link for a lost server does not end its outage. */
-	if (n->is_hidden &&
-	    (out->state == PEER_REPORT_DOWN ||
-	     (out->state == PEER_REPORT_NONE && n->hidden_lost_ms != 0 && !node_replies(n) &&
-	      d->kind != KIND_REPLICATION && !contact_is_lost(d) && !access_hides_votes(m, d))))
-		mark_down(out, deployment_saw_since(d, n->hidden_lost_ms));
+	if (n->is_hidden)
+		judge_hidden(m, d, n, out);
+	if (access_is_unsynced(m, n))
+		out->link_down = true;
 }
 
 bool peer_report_is_up(const struct model *m, const struct node *n)

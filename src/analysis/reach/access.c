@@ -119,16 +119,21 @@ bool access_is_loading(const struct model *m, const struct node *n)
 
 bool access_is_unsynced(const struct model *m, const struct node *n)
 {
-	if (!has_current_relay(m, n) || !n->member || !(n->member->flags & CFLAG_SLAVE))
+	if (n->relayed_ms == 0 || n->relayed.offset != 0 || !n->member ||
+	    !(n->member->flags & CFLAG_SLAVE))
 		return false;
 
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
-	if (!master || n->relayed.offset != 0)
-		return false;
 	/* In a new shard, the offset is also 0 until the first ping or write has arrived. */
-	return master->relayed_ms != 0 && master->relayed.offset > REPL_PING_BYTES;
+	if (!master || master->relayed_ms == 0 || master->relayed.offset <= REPL_PING_BYTES)
+		return false;
+	if (has_current_relay(m, n))
+		return true;
+	/* It cannot sync from a dead master, so the last report before the failure stays true. */
+	return n->is_hidden && master->hidden_lost_ms != 0 &&
+	       master->hidden_lost_ms - n->relayed_ms <= SENTINEL_INFO_SEEN_MS;
 }
 
 bool access_is_replica(const struct model *m, const struct node *n)

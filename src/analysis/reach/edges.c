@@ -343,3 +343,19 @@ enum reach_own reach_own_state(const struct model *m, const struct node *n)
 		return OWN_HUNG;
 	return OWN_UNDECIDED;
 }
+
+static void note_lost_edge(void *owner, const struct reach_edge *e)
+{
+	bool *is_missed = owner;
+
+	if (e->is_flagged || e->state == REACH_LOST)
+		*is_missed = true;
+}
+
+bool reach_is_missed(const struct model *m, const struct node *n)
+{
+	bool is_missed = false;
+
+	reach_newest_edges_to(m, n, note_lost_edge, &is_missed);
+	return is_missed;
+}

@@ -58,5 +58,7 @@ enum reach_own {
 };
 
 enum reach_own reach_own_state(const struct model *m, const struct node *n);
+/* True if some peer has flagged n, or has stopped getting its replies. */
+bool reach_is_missed(const struct model *m, const struct node *n);
 
 #endif

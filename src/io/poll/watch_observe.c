@@ -342,6 +342,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	give_link_state(e, false, state, error, reason);
 	if (state >= LINK_FAILED) {
 		watch_try_other_way(e, error);
+		watch_ask_peer_about(e);
 		watch_look_soon(e->watch);
 	}
 	if (state != LINK_UP)

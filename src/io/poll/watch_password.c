@@ -44,25 +44,17 @@ void watch_look_for_password(struct entry *e)
 	e->greeting = link_new_twin(e->link, &callbacks);
 }
 
-static void note_lost_edge(void *owner, const struct reach_edge *edge)
-{
-	bool *is_missed = owner;
-
-	if (edge->is_flagged || edge->state == REACH_LOST)
-		*is_missed = true;
-}
-
 void watch_recheck_rejection(struct entry *e)
 {
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
-	bool is_missed = false;
 
 	if (!n || !e->link)
 		return;
-	reach_newest_edges_to(m, n, note_lost_edge, &is_missed);
+	bool is_missed = reach_is_missed(m, n);
+
 	/* Only once for each loss, because the server logs every refused login. */
-	if (is_missed && e->peers_reached_it)
+	if (is_missed && !e->was_missed)
 		link_retry_now(e->link);
-	e->peers_reached_it = !is_missed;
+	e->was_missed = is_missed;
 }

@@ -182,6 +182,26 @@ static void poll_cluster(struct watch *w, const struct deployment *d)
 	}
 }
 
+void watch_ask_peer_about(struct entry *lost)
+{
+	struct watch *w = lost->watch;
+	const struct model *m = w->config.model;
+	const struct node *n = model_node(m, lost->id);
+	const struct group *g = n && n->member ? model_group(m, n->group_id) : NULL;
+
+	if (w->config.subscribe || !g || !access_wants_relay(m, g))
+		return;
+	FOR_EACH_NODE(peer, m, n->deployment_id) {
+		struct entry *e = watch_find_up(w, peer->id);
+
+		if (!e)
+			continue;
+		if (!(e->asked & QUESTION_BIT(ASK_CLUSTER_SHARDS)))
+			watch_ask_once(e, ASK_CLUSTER_SHARDS);
+		return;
+	}
+}
+
 /* --- follow-ups ------------------------------------------------------------------------------ */
 
 /* A snapshot has no second round. */

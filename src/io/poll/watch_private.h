@@ -72,7 +72,7 @@ struct entry { /* a node that is watched */
 	bool settings_round;     /* its questions are on their way */
 	struct link *greeting;   /* a second link that watch_password.c makes for a moment; owned */
 	int64_t greeting_ms;     /* the next one is not made before this time */
-	bool peers_reached_it;   /* in the last round, while it refused our login */
+	bool was_missed;         /* by its peers in the last round, while it refused our login */
 	struct link *knock;      /* a second link that watch_connect_probe.c makes for a moment; owned */
 	bool knocks_announced;   /* that link goes to the address that the node announces */
 	int64_t sentinel_user_ms; /* the next CLIENT LIST for the Sentinels' user is due then */
@@ -220,6 +220,8 @@ void watch_poll_entry(struct entry *e, bool hurry);
 void watch_poll_group(struct watch *w, const struct group *g, struct group_entry *ge);
 /* What a node is asked besides INFO as soon as its kind is known. */
 void watch_ask_follow_ups(struct entry *e);
+/* A snapshot has no rounds, so it requests CLUSTER SHARDS when a running node proves unreachable. */
+void watch_ask_peer_about(struct entry *lost);
 void watch_ask_in_doubt(struct entry *e); /* after each INFO */
 void watch_look_twice(struct entry *e);   /* and after what was asked then */
 void watch_look_soon(struct watch *w);    /* a member cannot be reached: others may have to tell who they are */
