@@ -197,6 +197,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/reach/edges.c src/analysis/reach/edges.h \
 	src/analysis/reach/hosts.c src/analysis/reach/hosts.h \
 	src/analysis/reach/access.c src/analysis/reach/access.h \
+	src/analysis/reach/own_link.c src/analysis/reach/own_link.h \
 	src/analysis/reach/partial_view.c src/analysis/reach/partial_view.h
 
 libanalysis_a_SOURCES += \

@@ -316,6 +316,48 @@ bool node_rejects_our_password(const struct node *n)
  */
 
 /* Checks a master to which redoubt has no working connection. */
+/*
+ * True if the master and another server of g refuse connections, and none is left to confirm that.
+ * A forwarded port proves nothing: it also refuses when only its tunnel has ended.
+ */
+static bool is_whole_group_stopped(const struct model *m, const struct group *g,
+				   const struct node *master)
+{
+	size_t stopped = 0;
+
+	if (!g || node_presence(master) != PRESENCE_REFUSED || master->link.last_reply_ms == 0)
+		return false;
+	if (node_dial(master)->port != master->addr.port)
+		return false;
+	for (size_t i = 0; i < g->member_count + g->view_count; i++) {
+		uint32_t id = i < g->member_count ? g->member_ids[i]
+						  : g->views[i - g->member_count].sentinel_id;
+		const struct node *n = model_node(m, id);
+
+		if (node_replies(n) || node_is_hidden(n))
+			return false;
+		stopped += node_presence(n) == PRESENCE_REFUSED;
+	}
+	return stopped > 1;
+}
+
+/* True if more than redoubt's own connection shows that the master n serves nobody. */
+static bool is_down_for_clients(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (n->said_down && !(n->is_hidden && peer_report_is_up(m, n)))
+		return true;
+	if (node_phase(m, n) == SERVER_SHUTTING_DOWN)
+		return true;
+	if (!node_is_unresponsive(n))
+		return false;
+
+	enum peer_report_state peers = liveness_of(m, n).peers;
+
+	if (peers == PEER_REPORT_NONE)
+		return is_whole_group_stopped(m, g, n);
+	return peers == PEER_REPORT_DOWN;
+}
+
 static void check_disconnected(const struct model *m, const struct group *g, const struct node *n,
 			       struct availability *s)
 {
@@ -334,10 +376,9 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 		REASON(s, "the master refuses our password");
 		return;
 	}
-	if (!rejected_by_maxclients(n, s) && !certificate_expired(n, s) &&
-	    ((n->said_down && !(n->is_hidden && peer_report_is_up(m, n))) ||
-	     node_phase(m, n) == SERVER_SHUTTING_DOWN ||
-	     (node_is_unresponsive(n) && liveness_of(m, n).peers == PEER_REPORT_DOWN)))
+	if (rejected_by_maxclients(n, s) || certificate_expired(n, s))
+		return;
+	if (is_down_for_clients(m, g, n))
 		refuse_for(s, DENIED_DOWN, "the master is down");
 }
 
@@ -371,6 +412,18 @@ static bool cluster_down(const struct node *n, struct availability *s)
 	       refuse_for(s, DENIED_CLUSTER, "the cluster is down");
 }
 
+/* Finds the first limit that keeps a running master from accepting writes. */
+static void check_limits(const struct group *g, const struct node *n, struct availability *s)
+{
+	bool has_sentinels = g && g->view_count > 0;
+
+	if (out_of_memory(n, s) || cannot_save(n, s) || too_few_replicas(n, s))
+		return;
+	if (writes_paused(n, has_sentinels, s) || certificate_expired(n, s))
+		return;
+	at_maxclients(n, s);
+}
+
 void availability_of_server(const struct model *m, const struct group *g, const struct node *n,
 			    struct availability *s)
 {
@@ -386,9 +439,8 @@ void availability_of_server(const struct model *m, const struct group *g, const 
 		s->state = AVAILABILITY_UNKNOWN;
 	else if (server_last_role(n) == ROLE_REPLICA || (g && sentinels_monitor_replica(m, g)))
 		refuse_for(s, DENIED_REPLICA, "the node that should be master is a replica");
-	else if (!out_of_memory(n, s) && !cannot_save(n, s) && !too_few_replicas(n, s) &&
-		 !writes_paused(n, g && g->view_count > 0, s) && !certificate_expired(n, s))
-		at_maxclients(n, s);
+	else
+		check_limits(g, n, s);
 }
 
 /* Returns when the refusal began, consistent with other reports of the same outage; 0: unknown. */
@@ -474,14 +526,28 @@ bool node_refuses_all_clients(const struct node *n)
 	       s.state == AVAILABILITY_REFUSED;
 }
 
+/* While no master is known, a node that refuses all clients may be the master. */
+static void check_without_master(const struct model *m, const struct deployment *d,
+				 struct availability *out)
+{
+	*out = (struct availability){.refused_per_s = FACT_UNKNOWN_DOUBLE};
+	FOR_EACH_NODE(n, m, d->id)
+		if (node_refuses_all_clients(n)) {
+			availability_of_replica_reads(n, out);
+			return;
+		}
+}
+
 void availability_of_all_writes(const struct model *m, const struct deployment *d,
 				struct availability *out)
 {
-	const struct node *n;
 	size_t refused = 0, alike = 0;
-	*out = (struct availability){.state = d->group_count > 0 ? AVAILABILITY_OK
-								 : AVAILABILITY_UNKNOWN,
-				     .refused_per_s = d->group_count > 0 ? 0 : FACT_UNKNOWN_DOUBLE};
+
+	if (d->group_count == 0) {
+		check_without_master(m, d, out);
+		return;
+	}
+	*out = (struct availability){.state = AVAILABILITY_OK};
 	for (size_t i = 0; i < d->group_count; i++) {
 		struct availability s;
 		double sum = out->refused_per_s;
@@ -494,12 +560,6 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 		alike += s.state == AVAILABILITY_REFUSED && s.why == out->why;
 		out->refused_per_s = sum;
 	}
-	/* While no master is known, a node that refuses all clients may be the master. */
-	for (size_t cursor = 0; d->group_count == 0 && (n = model_next_member(m, d->id, &cursor));)
-		if (node_refuses_all_clients(n)) {
-			availability_of_replica_reads(n, out);
-			return;
-		}
 	if (refused == 0 || d->group_count == 1)
 		return;
 	char reason[sizeof(out->reason)];
@@ -518,17 +578,21 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 
 bool availability_needs_ping(const struct node *n)
 {
-	return node_answers(n) && !n->is_sentinel &&
-	       (status_failed(n->info.rdb_last_bgsave_status) || append_only_fails(&n->info) ||
-		(server_is_replica(n) && server_was_unlinked(n)));
+	if (!node_answers(n) || n->is_sentinel)
+		return false;
+	bool disk_fails =
+	    status_failed(n->info.rdb_last_bgsave_status) || append_only_fails(&n->info);
+
+	return disk_fails || (server_is_replica(n) && server_was_unlinked(n));
 }
 
 bool availability_needs_client_list(const struct node *n, int64_t now_ms)
 {
 	const struct info_facts *f = &n->info;
 	const struct node_denials *d = &n->denials;
-	if (!node_answers(n) || n->is_sentinel || server_last_role(n) != ROLE_MASTER ||
-	    f->paused_reason[0] != '\0' || f->blocked_clients <= 0 || now_ms < d->clients_ms)
+	if (!node_answers(n) || n->is_sentinel || server_last_role(n) != ROLE_MASTER)
+		return false;
+	if (f->paused_reason[0] != '\0' || f->blocked_clients <= 0 || now_ms < d->clients_ms)
 		return false;
 	return d->paused_ms != 0 || f->blocked_clients > d->waiting || (d->moved && d->still);
 }

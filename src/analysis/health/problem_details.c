@@ -182,6 +182,11 @@ static void reported_phase(const struct detail *d)
 		WRITE(d, "reconnecting");
 }
 
+static void reporters(const struct detail *d)
+{
+	WRITE(d, d->d->cluster ? "its peers" : "the Sentinels");
+}
+
 static void version(const struct detail *d)
 {
 	char text[SERVER_TEXT_BYTES];
@@ -829,6 +834,7 @@ static const struct placeholder {
     {"stalled", stalled_node, NODE},
     {"silence", cause_of_silence, NODE},
     {"reported", reported_phase, NODE},
+    {"reporters", reporters, 0},
     {"version", version, NODE},
     {"other version", other_version, OTHER},
     {"waited", waited, NODE},

@@ -46,10 +46,13 @@
 		__VA_ARGS__)
 CONTACT_PROBLEM(
     NO_CONTACT,
-    .words = "redoubt has probably lost its network: none of {count} servers answers{for}",
-    .line = "redoubt has probably lost its network: none of {count} servers answers{for}, so their "
+    .words =
+	"redoubt's network or the whole deployment is down: none of {count} servers answers{for}",
+    .line = "redoubt's network or the whole deployment is down: none of {count} servers "
+	    "answers{for}, so their "
 	    "state is unknown",
-    .brief = "redoubt's network is probably down{for}", .todo = "check the network of this host")
+    .brief = "redoubt's network or all servers are down{for}",
+    .todo = "check the network here, then the servers from another host")
 CONTACT_PROBLEM(
     NO_CONTACT_WITH_HOST,
     .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
@@ -558,7 +561,7 @@ NODE_WARNING(NOT_REDIS, .name = "not-redis", .words = "not a Redis server: {reas
 NODE_WARNING(TLS_FAILS, .name = "tls-fails", .words = "{reason}",
 	     .todo = "{options}[{in full}. {next options}]")
 NODE_WARNING(LINK_DOWN, .name = "link-down",
-	     .words = "[is {reported}|can't reach its master{age}], the Sentinels report",
+	     .words = "[is {reported}|can't reach its master{age}], {reporters} report",
 	     .brief = "[is {reported}|can't reach its master]")
 NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
 	     .words = "not reachable from here: {reason}[; {way}]",

@@ -68,13 +68,14 @@ struct problem *add_script_problem(const struct model *m, const struct node *n, 
 	if (script_problem(n) == PROBLEM_BLOCKED)
 		return problem_add(list, PROBLEM_BLOCKED, n, since_ms);
 	const struct node *successor = was_master(m, n) ? restart_needs_replicaof(m, n) : NULL;
-	struct problem *p =
-	    problem_add(list,
-			successor                               ? PROBLEM_SCRIPT_REPLACED
-			: script_kill_is_too_late(m, n, now_ms) ? PROBLEM_SCRIPT_OVERTAKEN
-								: script_problem(n),
-			n, since_ms);
+	enum problem_kind kind = script_problem(n);
+	struct problem *p;
 
+	if (successor)
+		kind = PROBLEM_SCRIPT_REPLACED;
+	else if (script_kill_is_too_late(m, n, now_ms))
+		kind = PROBLEM_SCRIPT_OVERTAKEN;
+	p = problem_add(list, kind, n, since_ms);
 	p->other_id = successor ? successor->id : 0;
 	return p;
 }

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/restart_advice.h"
+#include "analysis/reach/own_link.h"
 #include "analysis/sentinel/tilt.h"
 #include "model/contact.h"
 #include "model/server_kind.h"
@@ -142,6 +143,31 @@ static void leave_to_provider(struct planner *p)
 			  NULL);
 }
 
+/* Waits if only redoubt may have lost the silent servers, since any step could then harm them. */
+static bool await_reports(struct planner *p)
+{
+	int64_t until_ms = own_link_suspected_until_ms(p->m, p->d, p->now_ms);
+	const struct chain c = {.p = p, .phase = PLAN_WRITES};
+
+	/* A rescue has only seconds. */
+	if (until_ms == 0 || p->has_kind[PROBLEM_DATA_AT_STAKE])
+		return false;
+	chain_add(&c, STEP_AWAIT_REPORTS, NULL, NULL)->server.until_ms = until_ms;
+	return true;
+}
+
+static void add_steps(struct planner *p)
+{
+	if (p->problems.count > 0) {
+		if (await_reports(p))
+			return;
+		plan_servers(p);
+	}
+	if (contact_is_lost(p->d) && (p->d->contact.back_ms != 0 || !is_real_outage(p)))
+		keep_first_contacts(p);
+	plan_problems(p);
+}
+
 static struct recovery_plan *derive(const struct model *m, const struct deployment *d,
 				    int64_t now_ms)
 {
@@ -154,11 +180,7 @@ static struct recovery_plan *derive(const struct model *m, const struct deployme
 	find_all_problems(m, d, now_ms, &p.problems);
 	for (size_t i = 0; i < p.problems.count; i++)
 		p.has_kind[p.problems.items[i].kind] = true;
-	if (p.problems.count > 0)
-		plan_servers(&p);
-	if (contact_is_lost(d) && (d->contact.back_ms != 0 || !is_real_outage(&p)))
-		keep_first_contacts(&p);
-	plan_problems(&p);
+	add_steps(&p);
 	state_shared_losses(&p);
 	if (p.count > 0 && deployment_provider(m, d))
 		leave_to_provider(&p);

@@ -179,6 +179,9 @@ FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait [{left} ]for the Sentinels t
      .reason = "Sentinels do not act for 30 s after a stall")
 FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait [up to {left} ]for the servers to reconnect",
      .reason = "their reports are out of date", .provides = GATE_SETTLED)
+FORM(STEP_AWAIT_REPORTS, PLAN_WAIT,
+     .text = "wait[ up to {left}]: redoubt's own network may be failing",
+     .reason = "servers on several hosts have timed out, but none of their peers has lost them")
 FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
      .text = "wait [about {left} ]for {said} to load[{in full}, or stop it and promote {other}]",
      .reason = "a server that loads refuses all clients")

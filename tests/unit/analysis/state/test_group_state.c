@@ -151,6 +151,111 @@ static void missing_quorum_is_not_blamed_on_a_replica(void **state)
 	world_end(&w);
 }
 
+static void writes_fail_once_every_port_refuses(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	tick(&w, 5000);
+	for (int port = 21001; port <= 21003; port++)
+		link_lost(&w, port);
+	link_lost(&w, 26001);
+	link_lost(&w, 26002);
+	assert_int_equal(writes_at(&w, 21001).impact, IMPACT_MAY_FAIL);
+	link_lost(&w, 26003);
+	assert_int_equal(writes_at(&w, 21001).impact, IMPACT_FAIL);
+	assert_int_equal(writes_at(&w, 21001).service.since_ms, w.now);
+	world_end(&w);
+}
+
+/* Only 7001 is reachable. Its CLUSTER SHARDS has these offsets for 7002 and its replica 7005. */
+static struct world with_gossiped_offsets(int64_t of_master, int64_t of_replica)
+{
+	struct relayed_facts items[] = {{.id = CID2, .offset = of_master},
+					{.id = CID5, .offset = of_replica}};
+	const struct relayed_list list = {.items = items, .count = 2};
+	const char *const lines[] = {LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460"),
+				     LINE_MASTER(CID2, 7002, "", "", 2, " 5461-10922"),
+				     LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"),
+				     LINE_SLAVE(CID5, 7005, "", "", CID2, 2)};
+	struct world w = world_new();
+	struct observation shards;
+	char nodes[1000];
+
+	snprintf(nodes, sizeof(nodes), "%s%s%s%s", lines[0], lines[1], lines[2], lines[3]);
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	cluster_nodes(&w, 7001, nodes);
+	link_state(&w, id_at(&w, 7002), LINK_FAILED, "no route");
+	link_state(&w, id_at(&w, 7003), LINK_FAILED, "no route");
+	link_state(&w, id_at(&w, 7005), LINK_FAILED, "no route");
+	tick(&w, 5000);
+	cluster_nodes(&w, 7001, nodes);
+	shards = observe(&w, ASK_CLUSTER_SHARDS, id_at(&w, 7001));
+	shards.u.relayed = &list;
+	apply(&w, &shards);
+	return w;
+}
+
+static void replica_that_never_synced_is_no_successor(void **state)
+{
+	struct world w = with_gossiped_offsets(50000, 0);
+
+	(void)state;
+	assert_int_equal(failover_at(&w, 7002)->outlook, FAILOVER_IMPOSSIBLE);
+	assert_int_equal(server_state_of(w.m, node_at(&w, 7005)).phase, SERVER_CONNECTING);
+	world_end(&w);
+	w = with_gossiped_offsets(0, 0);
+	assert_int_equal(failover_at(&w, 7002)->outlook, FAILOVER_READY);
+	world_end(&w);
+}
+
+static void gossiped_offsets_give_a_lag_only_without_writes(void **state)
+{
+	struct world w = with_gossiped_offsets(9000000, 50000);
+
+	(void)state;
+	assert_int_equal(lag_bytes_of(w.m, node_at(&w, 7005)), FACT_UNKNOWN);
+	world_end(&w);
+	w = with_gossiped_offsets(50000, 50000);
+	assert_int_equal(lag_bytes_of(w.m, node_at(&w, 7005)), 0);
+	world_end(&w);
+}
+
+/* A master and two replicas on three hosts. The master and one replica time out. */
+static struct world with_two_timeouts(void)
+{
+	struct world w = world_new();
+	const uint32_t ids[] = {target_host(&w, "10.0.0.1", 6379),
+				target_host(&w, "10.0.0.2", 6379),
+				target_host(&w, "10.0.0.3", 6379)};
+
+	for (int i = 0; i < 3; i++)
+		link_state(&w, ids[i], LINK_UP, NULL);
+	info_master_as(&w, ids[0], "standalone", 1, 100, "");
+	for (int i = 1; i < 3; i++)
+		info_replica_as(&w, ids[i], "standalone", i + 1, "10.0.0.1", 6379, 100,
+				INFO_LINKED);
+	tick(&w, 5000);
+	link_state(&w, ids[0], LINK_SILENT, "no reply");
+	assert_lacks(printed_plan(&w), "own network");
+	link_state(&w, ids[1], LINK_SILENT, "no reply");
+	return w;
+}
+
+static void unconfirmed_timeouts_on_several_hosts_get_a_short_wait(void **state)
+{
+	struct world w = with_two_timeouts();
+
+	(void)state;
+	assert_int_equal(plan_in(&w)->step_count, 1);
+	assert_int_equal(plan_in(&w)->steps[0].form, STEP_AWAIT_REPORTS);
+	tick(&w, 20000);
+	assert_int_not_equal(plan_in(&w)->steps[0].form, STEP_AWAIT_REPORTS);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -159,6 +264,10 @@ int main(void)
 	    cmocka_unit_test(second_master_puts_writes_at_risk_unless_it_is_demoted),
 	    cmocka_unit_test(rejoining_master_counts_for_min_replicas),
 	    cmocka_unit_test(missing_quorum_is_not_blamed_on_a_replica),
+	    cmocka_unit_test(writes_fail_once_every_port_refuses),
+	    cmocka_unit_test(replica_that_never_synced_is_no_successor),
+	    cmocka_unit_test(gossiped_offsets_give_a_lag_only_without_writes),
+	    cmocka_unit_test(unconfirmed_timeouts_on_several_hosts_get_a_short_wait),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
