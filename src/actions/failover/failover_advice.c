@@ -87,6 +87,9 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
 		       "it as down");
+	else if (h->waits && h->todo[0] && !h->promotes && !t->is_blocked)
+		ADVISE(s, WARNING, "CHECK FIRST: no automatic failover yet; %s, or go ahead",
+		       h->todo);
 	else if (t->is_blocked || !t->candidate || !h->promotes ||
 		 (t->candidate_is_empty &&
 		  copy_best(t->m, t->candidate).survives.kind != DATA_EMPTY &&

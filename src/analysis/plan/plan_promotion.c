@@ -3,6 +3,7 @@
 
 #include "analysis/replication/self_replication.h"
 #include "analysis/failover/manual_failover.h"
+#include "analysis/failover/master_contact.h"
 #include "analysis/failover/readiness.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
@@ -263,6 +264,14 @@ static const struct node *restartable_master(const struct chain *c, const struct
 		   : NULL;
 }
 
+/* True if the master may only be stalled, and there is time to find out before an election. */
+static bool may_recover_first(const struct chain *c, const struct failover_state *s)
+{
+	return chain_is_ready(c) && s->outlook != FAILOVER_MANUAL &&
+	       s->due_ms - c->p->now_ms > SENTINEL_ELECTION_MS &&
+	       master_is_stalled(c->p->m, chain_master(c));
+}
+
 static void add_promotion(struct chain *c, enum plan_form form)
 {
 	const struct node *n = c->future;
@@ -296,6 +305,9 @@ void plan_promotion(struct chain *c)
 	else
 		form = manual_form(c, n, &s);
 
+	if (form_row(form)->kind == PLAN_PROMOTE && may_recover_first(c, &s) &&
+	    planner_claim(c->p, chain_master(c)))
+		chain_then(c, STEP_RESUME, chain_master(c), NULL);
 	if (form == STEP_AWAIT_FAILOVER)
 		chain_wait(c, await_failover(c, &s));
 	else if (form == STEP_AWAIT_SENTINELS)

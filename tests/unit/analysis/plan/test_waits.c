@@ -3,6 +3,7 @@
 #include "analysis/plan/plan_private.h"
 #include "analysis/sentinel/tilt.h"
 #include "base/text.h"
+#include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
 #include "tests/unit/helpers/told.h"
 
@@ -141,6 +142,34 @@ static void a_load_is_awaited_only_while_it_advances(void **state)
 	world_end(&w);
 }
 
+static void a_stall_is_checked_before_a_promotion(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	outage_init(&o, KIND_SENTINEL, 3, PERSISTS_SNAPSHOTS);
+	o.down_after_ms = 30000;
+	for (size_t i = 0; i < sizeof(o.servers) / sizeof(o.servers[0]); i++)
+		o.servers[i].setup.down_after_ms = o.down_after_ms;
+	o.servers[1].setup.priority = 10;
+	outage_run(&o, 100);
+	outage_watch(&o);
+	outage_write(&o, 0, 1000);
+	outage_run(&o, 3);
+	/* The Sentinels would elect this outdated replica. */
+	o.servers[1].is_blocked = true;
+	outage_run(&o, 1);
+	outage_write(&o, 0, 1000);
+	outage_run(&o, 3);
+	outage_fail(&o, 0, IS_HUNG);
+	o.servers[2].has_dead_link = true;
+	outage_run(&o, 4);
+	assert_int_equal(first_form(&o.w), STEP_RESUME);
+	outage_run(&o, 18);
+	assert_int_equal(first_form(&o.w), STEP_PROMOTE_DIRECTLY);
+	world_end(&o.w);
+}
+
 static void the_answer_off_outranks_a_replica_link(void **state)
 {
 	struct world w = world_new();
@@ -198,6 +227,7 @@ int main(void)
 	    cmocka_unit_test(recurring_tilt_becomes_a_check),
 	    cmocka_unit_test(blocked_lookups_are_named_until_the_stalls_end),
 	    cmocka_unit_test(a_load_is_awaited_only_while_it_advances),
+	    cmocka_unit_test(a_stall_is_checked_before_a_promotion),
 	    cmocka_unit_test(the_answer_off_outranks_a_replica_link),
 	    cmocka_unit_test(every_form_names_its_subject_within_one_row),
 	};
