@@ -398,7 +398,13 @@ bool ui_history_at(struct ui *ui, const char *time, struct buf *err)
 	ui_replies_unpin(ui);
 	if (ui->app->replay)
 		return ui_replay_at(ui, time, err);
-	if (!flush_history(ui, err) || !replay_parse_past(time, clock_wall_ms(), &wall_ms, err))
+	return replay_parse_past(time, clock_wall_ms(), &wall_ms, err) &&
+	       ui_history_seek(ui, wall_ms, err);
+}
+
+bool ui_history_seek(struct ui *ui, int64_t wall_ms, struct buf *err)
+{
+	if (!flush_history(ui, err))
 		return false;
 	search(ui, SEARCH_TIME, wall_ms / 1000, wall_ms, CMD_NONE);
 	return true;

@@ -4,6 +4,7 @@
 #define UI_UI_HISTORY_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "base/buf.h"
 #include "views/keymap.h"
@@ -20,6 +21,8 @@ struct app *ui_shown_app(const struct ui *ui);
 bool ui_history_command(struct ui *ui, enum command cmd);
 /* Handles `:at TIME` on the live screen. */
 bool ui_history_at(struct ui *ui, const char *time, struct buf *err);
+/* Goes to a time of the history. Returns false if there is no history (reason in err). */
+bool ui_history_seek(struct ui *ui, int64_t wall_ms, struct buf *err);
 /* Returns the screen to the present, and cancels a command that is waiting for a history file. */
 void ui_history_leave(struct ui *ui);
 void ui_past_close(struct ui *ui);

@@ -167,7 +167,7 @@ void ui_replay_tick(struct ui *ui)
 
 /* --- commands ---------------------------------------------------------------------------------- */
 
-static void pause_at(struct ui *ui, int64_t at_ms)
+void ui_replay_pause_at(struct ui *ui, int64_t at_ms)
 {
 	replay_set_playing(ui_shown_app(ui)->replay, false);
 	go(ui, at_ms);
@@ -207,7 +207,7 @@ static void step_to_mark(struct ui *ui, bool forward, bool critical_only)
 {
 	const struct timeline_mark *found = find_mark(ui, forward, critical_only);
 	if (found != NULL)
-		pause_at(ui, found->at_ms);
+		ui_replay_pause_at(ui, found->at_ms);
 	else
 		app_notice(ui->app, HEALTH_UNKNOWN, "no %s %s in the recording",
 			   critical_only ? "failover or critical event" : "event",
@@ -289,7 +289,7 @@ bool ui_replay_at(struct ui *ui, const char *time, struct buf *err)
 	int64_t at_ms;
 	if (!replay_parse_time(player_of(ui), time, &at_ms, err))
 		return false;
-	pause_at(ui, at_ms);
+	ui_replay_pause_at(ui, at_ms);
 	return true;
 }
 

@@ -26,6 +26,7 @@ bool ui_replay_command(struct ui *ui, enum command cmd);
 bool ui_replay_can_step(struct ui *ui, enum command cmd);
 /* A click on the time line. */
 void ui_replay_click(struct ui *ui, int column, int columns);
+void ui_replay_pause_at(struct ui *ui, int64_t at_ms);
 /* :at and :speed. False with the reason in err. */
 bool ui_replay_at(struct ui *ui, const char *time, struct buf *err);
 bool ui_replay_speed(struct ui *ui, const char *speed, struct buf *err);

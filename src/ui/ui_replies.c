@@ -53,6 +53,7 @@ void ui_replies_await(struct ui *ui)
 {
 	if (ui->current != SCREEN_REPLIES)
 		return;
+	reply_feed_await(ui->reply_feed); /* a search for an earlier key would prevent a new one */
 	ui_replies_update(ui);
 	reply_feed_await(ui->reply_feed);
 	ui->views[SCREEN_REPLIES]->stale = true;
@@ -159,13 +160,29 @@ void ui_replies_unpin(struct ui *ui)
 	reload(ui);
 }
 
+/* A step in time starts at the event on the screen. Without a history, that event stays. */
+static void seek_pinned_time(struct ui *ui)
+{
+	const struct reply_subject *s = &set_of(ui)->subject;
+	struct buf err = BUF_INIT; /* the step itself reports it */
+
+	if (ui->app->replay)
+		ui_replay_pause_at(ui, s->at_ms);
+	if (ui->app->replay || ui_history_seek(ui, s->wall_ms, &err))
+		ui_replies_unpin(ui);
+	buf_free(&err);
+}
+
 bool ui_replies_command(struct ui *ui, enum command cmd)
 {
 	bool is_time_travel = cmd >= CMD_PLAY && cmd <= CMD_END;
+	bool is_step = cmd >= CMD_NEXT_EVENT && cmd <= CMD_REWIND;
 
 	if (ui->current != SCREEN_REPLIES)
 		return false;
-	if (is_time_travel)
+	if (is_step && set_of(ui)->subject.is_pinned)
+		seek_pinned_time(ui);
+	else if (is_time_travel)
 		ui_replies_unpin(ui);
 	if (cmd == CMD_BY) {
 		set_of(ui)->subject.compares = !set_of(ui)->subject.compares;

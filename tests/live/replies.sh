@@ -91,8 +91,8 @@ if server_has 700; then
 	cli "$R" acl setuser redoubt -info >/dev/null
 	check "a refusal is shown in the server's words" shows "$R" '' "(error) $(cli "$R" --user redoubt info 2>&1 | head -n 1)"
 	check "and the Sentinels still describe that server" shows "$R" '<Tab><Tab>' "$(info_field "$R" server run_id)"
-	cli "$M" eval "return redis.error_reply('x${PASSWORD}x y')" 0 >/dev/null 2>&1
-	check "a password that INFO quotes is masked" shows "$M" '' "errorstat_x${PASSWORD//?/*}x"
+	cli "$M" eval "return redis.error_reply('X${PASSWORD}X y')" 0 >/dev/null 2>&1
+	check "a password that INFO quotes is masked" shows "$M" '' "errorstat_X${PASSWORD//?/*}X"
 fi
 
 # --- a dead master -----------------------------------------------------------------------------------

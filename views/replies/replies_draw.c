@@ -82,6 +82,20 @@ static void draw_legend(const struct replies *r, const struct view_context *c, c
 		pane_text(p, p->height - 1, p->width - 2 - text_width(text), -1, STYLE_DIM, text);
 }
 
+static bool filter_hides_all_fields(const struct replies *r)
+{
+	bool has_fields = false;
+
+	for (const struct reply_row *row = r->rows; row; row = row->next) {
+		if (row->kind <= REPLY_HEADING)
+			continue;
+		if (row->is_shown)
+			return false;
+		has_fields = true;
+	}
+	return has_fields;
+}
+
 void replies_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	struct replies *r = replies_of(v);
@@ -98,11 +112,14 @@ void replies_draw(struct view *v, const struct view_context *c, const struct pan
 		r->height = body.height;
 		replies_layout(r);
 	}
+	const struct pane blank =
+	    pane_sub(&body, (int)r->line_count, 0, body.height - (int)r->line_count, body.width);
+
 	draw_lines(r, &body, focused);
 	if (r->column_count == 0)
 		view_say(&body, STYLE_DIM, "no server is known at this time");
-	else if (r->line_count == v->list.pinned && v->filter[0])
-		view_say(&body, STYLE_DIM, "nothing matches the filter");
+	else if (filter_hides_all_fields(r))
+		view_say(&blank, STYLE_DIM, "nothing matches the filter");
 	draw_legend(r, c, p);
 }
 

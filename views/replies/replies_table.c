@@ -393,8 +393,10 @@ static int compare_columns(const void *a, const void *b)
 
 static void add_note(struct builder *b, enum reply_row_kind kind, const char *text)
 {
-	if (strcmp(b->tail->name, text) != 0)
-		insert_row(b, b->tail, kind, text);
+	for (const struct reply_row *row = b->r->rows; row; row = row->next)
+		if (row->kind == kind && strcmp(row->name, text) == 0)
+			return;
+	insert_row(b, b->tail, kind, text);
 }
 
 static void add_slot_notes(struct builder *b, const struct reply_slot *slot)
@@ -409,14 +411,28 @@ static void add_slot_notes(struct builder *b, const struct reply_slot *slot)
 		add_note(b, REPLY_FAILURE,
 			 arena_format(b->texts, "%s, %s: %s", name, age_of(b, slot->error.at_ms),
 				      failure));
-	else if (failure)
-		add_note(b, REPLY_FAILURE, arena_format(b->texts, "%s: %s", name, failure));
+	else if (failure) /* of the connection, and thus the same for all masters */
+		add_note(b, REPLY_FAILURE,
+			 arena_format(b->texts, "%s: %s", source_name(b, slot), failure));
 	if (!slot->last.text && slot->is_searched && !slot->is_polled)
 		add_note(b, REPLY_NOTE,
 			 arena_format(b->texts, "%s: %s recorded%s", name, what,
 				      b->r->set.has_recording ? "" : "; the history is off"));
 	if (slot->last.text && !slot->last.text[0])
 		add_note(b, REPLY_NOTE, arena_format(b->texts, "%s: the reply is empty", name));
+}
+
+/* Agreement among a few nodes must not pass for that of the cluster. */
+static void add_sample_note(struct builder *b)
+{
+	const struct deployment *d = model_deployment(b->c->model, b->c->deployment_id);
+
+	if (d && b->r->column_count < d->member_count)
+		add_note(b, REPLY_NOTE,
+			 arena_format(
+			     b->texts,
+			     "replies of %zu of %zu nodes; for another, type :info and its name",
+			     b->r->column_count, d->member_count));
 }
 
 /* --- the table -------------------------------------------------------------------------------- */
@@ -489,6 +505,8 @@ void replies_build_table(struct replies *r, const struct view_context *c)
 			 arena_format(b.texts,
 				      "masters not shown: %zu; type :info and a master's name",
 				      set->omitted_groups));
+	if (r->question == ASK_CLUSTER_NODES)
+		add_sample_note(&b);
 	add_fields(&b);
 	if (b.is_full)
 		add_note(&b, REPLY_NOTE, "the remaining fields are omitted");

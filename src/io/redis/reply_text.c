@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "base/hash.h"
 #include "base/mem.h"
 #include "base/span.h"
 #include "io/redis/bus_secret.h"
@@ -9,6 +10,7 @@
 #include "io/redis/sentinel.h"
 
 #define TEXT_MAX_BYTES ((size_t)2 * 1024 * 1024)
+#define ERROR_PREFIX   "errorstat_"
 #define ESCAPE_BYTES   4 /* "\x1b" */
 
 struct converter {
@@ -40,6 +42,36 @@ static void add_clean(struct converter *c, struct span s)
 	out->len += text_clean(out->data + out->len, room, s.at, s.len);
 }
 
+/* Asterisks are left by a masked password. */
+static bool is_error_code(struct span word)
+{
+	for (size_t i = 0; i < word.len; i++) {
+		bool is_capital = word.at[i] >= 'A' && word.at[i] <= 'Z';
+
+		if (!is_capital && word.at[i] != '_' && word.at[i] != '*')
+			return false;
+	}
+	return true;
+}
+
+/* INFO counts errors by their first word, which a script may have built from application data. A
+ * short hash replaces such a word, so that the counters can still be compared. */
+static void add_error_counter(struct converter *c, struct span line)
+{
+	struct span value = {line.at + strlen(ERROR_PREFIX), line.len - strlen(ERROR_PREFIX)};
+	struct span word = span_cut(&value, ':');
+	uint64_t hash = HASH_INIT;
+
+	if (is_error_code(word)) {
+		add_clean(c, line);
+		return;
+	}
+	for (size_t i = 0; i < word.len; i++)
+		hash = hash_add(hash, (unsigned char)word.at[i]);
+	buf_addf(&c->text, ERROR_PREFIX "(hidden %04x):", (unsigned)(hash & UINT16_MAX));
+	add_clean(c, value);
+}
+
 static void add_lines(struct converter *c, struct span rest)
 {
 	while (rest.len > 0 && !c->is_cut) {
@@ -47,7 +79,10 @@ static void add_lines(struct converter *c, struct span rest)
 
 		if (line.len > 0 && line.at[line.len - 1] == '\r')
 			line.len--;
-		add_clean(c, line);
+		if (span_starts_with(line, ERROR_PREFIX))
+			add_error_counter(c, line);
+		else
+			add_clean(c, line);
 		buf_addch(&c->text, '\n');
 	}
 }

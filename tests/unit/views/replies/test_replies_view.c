@@ -199,6 +199,47 @@ static void a_cluster_event_shows_the_node_that_reported_it(void **state)
 	assert_lacks(f->screen, "message");
 }
 
+static void hides_application_data_in_error_counters(void **state)
+{
+	struct fixture *f = *state;
+
+	f->w = sentinel_world();
+	open_server(f, 21001, ASK_INFO, false);
+	replies(f, 21001, REPLY_STRING,
+		"errorstat_OOM:count=1\r\nerrorstat_alice@example.com:count=2\r\n"
+		"errorstat_41111111:count=3\r\n");
+	assert_has(draw(f), "errorstat_OOM:count=1");
+	assert_has(line_with(f->screen, "count=2"), "errorstat_(hidden ");
+	assert_lacks(f->screen, "alice");
+	assert_lacks(copy_after(f, CMD_NONE), "41111111");
+}
+
+static void a_dead_sentinel_has_one_error_for_all_masters(void **state)
+{
+	struct fixture *f = *state;
+
+	f->w = sentinel_world();
+	link_state(&f->w, id_at(&f->w, 26001), LINK_FAILED, "refused");
+	reply_set_obtain(replies_view_set(f->v), &node_at(&f->w, 26001)->addr,
+			 ASK_SENTINEL_SENTINELS, "other");
+	open_server(f, 26001, ASK_SENTINEL_SENTINELS, false);
+	assert_has(draw(f), "26001: refused");
+	assert_lacks(strstr(f->screen, "refused") + 1, "refused");
+}
+
+static void says_what_it_leaves_out(void **state)
+{
+	struct fixture *f = *state;
+
+	f->w = cluster_world();
+	open_server(f, 7001, ASK_CLUSTER_NODES, false);
+	view_set_filter(f->v, "absent");
+	assert_has(draw(f), "replies of 3 of 6 nodes");
+	assert_lacks(f->screen, "nothing matches");
+	replies(f, 7001, REPLY_STRING, CID1 " 127.0.0.1:7001@17001 master - 0 0 1 connected\n");
+	assert_has(draw(f), "nothing matches");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -208,6 +249,9 @@ int main(void)
 	    TEST(compares_members_without_cutting_ids),
 	    TEST(copies_everything_a_section_or_a_value),
 	    TEST(hides_the_password_of_an_old_sentinel),
+	    TEST(hides_application_data_in_error_counters),
+	    TEST(a_dead_sentinel_has_one_error_for_all_masters),
+	    TEST(says_what_it_leaves_out),
 	    TEST(a_problem_starts_at_its_fields),
 	    TEST(a_cluster_event_shows_the_node_that_reported_it),
 	};
