@@ -323,10 +323,41 @@ static void a_dead_target_moves_no_row(void **state)
 	world_end(&w);
 }
 
+static bool has_endpoint_row(const struct world *w, bool on_dashboard)
+{
+	const struct view_context c = {.model = w->m,
+				       .deployment_id = only_deployment(w)->id,
+				       .now_ms = w->now,
+				       .dashboard = on_dashboard};
+	struct view *v = view_new(&topology_view);
+	bool is_found = false;
+
+	view_rebuild(v, &c);
+	for (size_t i = 0; i < v->list.count; i++)
+		is_found |= v->list.ids[i] == ID_ENDPOINT;
+	view_free(v);
+	return is_found;
+}
+
+static void the_dashboard_lists_only_unhealthy_targets(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	spec.is_target = true;
+	leads_to(&w, 21001);
+	assert_true(has_endpoint_row(&w, false));
+	assert_false(has_endpoint_row(&w, true));
+	alternates(&w, 21001, 21002);
+	assert_true(has_endpoint_row(&w, true));
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test_setup(a_dead_target_moves_no_row, reset),
+	    cmocka_unit_test_setup(the_dashboard_lists_only_unhealthy_targets, reset),
 	    cmocka_unit_test_setup(each_wrong_destination_gets_specific_message, reset),
 	    cmocka_unit_test_setup(single_failure_or_restart_raises_no_alarm, reset),
 	    cmocka_unit_test_setup(random_balancer_logs_one_event, reset),

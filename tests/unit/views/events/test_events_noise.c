@@ -55,6 +55,32 @@ static void only_the_first_login_is_minor(void **state)
 	world_end(&w);
 }
 
+/* The announced address is unreachable, and the target can be matched to it only after the login. */
+static void login_through_a_forwarded_port_is_minor(void **state)
+{
+	struct world w = world_new();
+	uint32_t sentinel = target_host(&w, "here", 26379),
+		 forwarded = target_host(&w, "here", 6379);
+	struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER);
+
+	(void)state;
+	snprintf(master.run_id, ID_BYTES, "%040d", 21001);
+	link_state(&w, sentinel, LINK_UP, NULL);
+	info_sentinel(&w, sentinel, 26001);
+	link_state(&w, forwarded, LINK_AUTH_ERROR, "NOAUTH");
+	listed(&w, ASK_SENTINEL_MASTERS, sentinel, NULL, &master, 1);
+	link_lost(&w, 21001);
+	tick(&w, 5000);
+	link_state(&w, forwarded, LINK_UP, NULL);
+	infof(&w, forwarded, INFO_HEAD "# Replication\r\nrole:master\r\n", "standalone", 21001);
+	assert_int_equal(find_at(&w, "here", 6379)->id, id_at(&w, 21001));
+	assert_int_equal(events_of(&w, EVENT_LINK_LOST), 2);
+	assert_int_equal(on_screen(&w, "link-lost"), 0);
+	link_lost(&w, 21001);
+	assert_int_equal(on_screen(&w, "+link-lost"), 1);
+	world_end(&w);
+}
+
 static void failed_tunnel_has_one_row(void **state)
 {
 	struct world w = sentinel_world();
@@ -133,6 +159,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(only_the_first_login_is_minor),
+	    cmocka_unit_test(login_through_a_forwarded_port_is_minor),
 	    cmocka_unit_test(failed_tunnel_has_one_row),
 	    cmocka_unit_test(quorum_check_has_one_row_with_its_result),
 	    cmocka_unit_test(later_incident_displaces_the_failover),
