@@ -186,8 +186,6 @@ const struct plan_step *problems_view_step(const struct view *v);
 const struct problem *problems_view_problem(const struct view *v);
 /* Returns the footer's label for Enter on the Problems screen. */
 const char *problems_view_enter(const struct view *v, const struct view_context *c);
-/* False if all servers share one host, so that the map has nothing to compare. */
-bool map_view_is_useful(const struct model *m, uint32_t deployment_id);
 /* It shows figures that servers are asked for only then. */
 bool slots_view_counts(const struct view *v);
 /* Somebody has read the screen of events: what it showed of outages and critical events need not stay any longer. */

@@ -27,7 +27,7 @@ enum {
 	SCREEN_NODE = 10,
 	SCREEN_LAG = 12, /* only a pane of the dashboard */
 	SCREEN_ROLL,
-	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first if there are several hosts */
+	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_PROBLEMS,
 	SCREEN_REPLIES,
 	SCREEN_LOAD,

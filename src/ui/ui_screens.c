@@ -210,9 +210,7 @@ void ui_go_to(struct ui *ui, size_t screen)
 	}
 	if (screen == SCREEN_LOAD && ui->current != SCREEN_LOAD)
 		ui_load_open(ui);
-	if (screen == SCREEN_TREE && map_view_is_useful(ui_model(ui), ui->deployment_id))
-		screen = SCREEN_MAP;
-	ui_show(ui, screen);
+	ui_show(ui, screen == SCREEN_TREE ? SCREEN_MAP : screen);
 	ui->node_id = 0;
 	ui->back_count = 0;
 }

@@ -153,7 +153,7 @@ sends() {
 # send_failover NAME
 send_failover() {
 	wait_node '[0-9]+' replica || return 1
-	screen_keys 2 g
+	screen_keys 2 b g
 	retry_for 120 "the failover of $1" sends "$1" sheet_opens "$1"
 }
 
@@ -187,7 +187,7 @@ refused_without() {
 	local before
 	before=$(times_sent failover)
 	check "$1 is missing: watched" wait_node '[0-9]+' replica
-	screen_keys 2 g
+	screen_keys 2 b g
 	check "$1 is missing: the sheet is blocked" wait_for 90 "such a sheet" sheet_is_blocked "$1"
 	check "$1 is missing: it says at which server" wait_dialog "$(literal "$1") at [0-9]{5}"
 	leave_sheet
@@ -368,7 +368,7 @@ quick_without() {
 	return 1
 }
 check "the operator watches" wait_node '[0-9]+' replica
-screen_keys 2 g
+screen_keys 2 b g
 for permission in '+client|pause' +replicaof; do
 	[ "$permission" = +replicaof ] || server_has 700 || continue
 	apply_acl "ACL SETUSER $OPERATE -${permission#+}" "${DATA[@]}"
@@ -392,7 +392,7 @@ if server_has 700; then
 	apply_acl "ACL SETUSER $OPERATE -client|pause" "${DATA[@]}"
 	screen_start 120x40 "$REDOUBT" "${USERS[@]}" --timeout 20 --log "$LOG" "127.0.0.1:${S[0]}"
 	check "a slow master: the operator watches" wait_node '[0-9]+' replica
-	screen_keys 2 g
+	screen_keys 2 b g
 	before=$(times_sent failover)
 	check "a slow master: the name is typed before it refuses" retry_for 90 "typing before the master answers" types_too_early
 	check "it has to be typed again" screen_lacks '[^-]> mymaster'
@@ -405,7 +405,7 @@ if server_has 700; then
 fi
 operator_screen "${S[0]}"
 check "the operator watches again" wait_node '[0-9]+' replica
-screen_keys 2 g
+screen_keys 2 b g
 reset_acl_log "${S[@]}" "${DATA[@]}"
 check "the failover of an operator is sent" send_failover mymaster
 check "Sentinel, to operate: the failover is verified, and lost nothing" \
@@ -430,7 +430,7 @@ check "with it the replica is chosen" wait_for 90 "that sheet" selected_says "$c
 check "and its sheet says so" wait_dialog "$(promotes "${chosen_replica##*:}").*$SELECTED"
 check "nothing of that was refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 leave_sheet
-screen_keys Escape 2 g
+screen_keys Escape 2 b g
 # The other two are asked for on its way.
 refused_on_the_way() {
 	local port
@@ -444,7 +444,7 @@ if server_has 700; then
 	leave_sheet
 	apply_acl "$(acl_line operate data)" "${DATA[@]}"
 fi
-screen_keys 2 g
+screen_keys 2 b g
 try_action "set quorum 2" mymaster '+sentinel|set' 'set sentinel' "${S[@]}"
 try_action flushconfig mymaster '+sentinel|flushconfig' 'flushconfig sentinel' "${S[@]}"
 try_action reset mymaster '+sentinel|reset' 'reset sentinel' "${S[@]}"
@@ -475,7 +475,7 @@ check "replication: nothing that was asked for was refused" acl_log_is_empty "$M
 NAME=$(jq -r '.deployments[0].masters[0].name' "$JSON")
 operator_screen "$M"
 check "+failover is missing: watched" wait_node '[0-9]+' replica
-screen_keys 2 g
+screen_keys 2 b g
 check "+failover is missing, and +client|pause: the sheet is blocked" wait_for 90 "such a sheet" \
 	sheet_is_blocked +failover
 check "+failover is missing: the sheet says at which server" wait_dialog '\+failover at [0-9]{5}'

@@ -155,7 +155,7 @@ check "it opens over a node" opens_menu
 check "and is about that node" wait_screen "Actions +127.0.0.1:$R1"
 leave_sheet
 screen_keys Escape
-screen_keys 2 g
+screen_keys 2 b g
 
 # --- a test of the connection ----------------------------------------------------------------------
 
@@ -173,7 +173,7 @@ leave_sheet
 
 # --- settings --------------------------------------------------------------------------------------
 
-screen_keys 2 g
+screen_keys 2 b g
 check "the menu opens" opens_menu
 check "it goes to the quorum" menu_to 'Set the quorum'
 screen_keys Enter

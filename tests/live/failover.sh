@@ -478,7 +478,7 @@ cli "$heir" config set cluster-replica-no-failover yes >/dev/null
 : >"$LOG"
 screen_redoubt 80x24 --log "$LOG" "127.0.0.1:$witness"
 check "cluster: the shard" wait_node "$heir" replica
-screen_keys 2 g
+screen_keys 2 b g
 sends_to_heir() {
 	[ "$(dialog_text | grep -oE 'CLUSTER FAILOVER( [A-Z]{2,})?' | head -n 1) $(dialog_target)" = "CLUSTER FAILOVER${1:+ $1} $heir" ]
 }

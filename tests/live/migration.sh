@@ -128,7 +128,7 @@ cli "$a" config set rdb-key-save-delay 10000 >/dev/null # it is ended before its
 reply=$(migrate 1500 2999)
 [[ $reply =~ ^(OK|[0-9a-f]+)$ ]] || bail "the server starts a second migration" "$reply" "$(cli "$a" cluster nodes)"
 wait_for 60 "+slot-migration" event_has +slot-migration "1500-2999"
-screen_keys 2
+screen_keys 2 b
 check "the master's row" wait_node "$a" master
 another_is() {
 	[ "$(selected_line)" != "$1" ]

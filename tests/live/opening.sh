@@ -67,8 +67,8 @@ opens() {
 	wait_for 60 "the dashboard" shows_dashboard
 }
 check "dashboard: a node of the tree" opens 'g j Enter' "$NODE_SCREEN"
-check "map: the node" opens '2 b j Enter' "$NODE_SCREEN"
-check "topology: details, then the node" opens '2 g j Enter Enter' "$NODE_SCREEN"
+check "map: the node" opens '2 j Enter' "$NODE_SCREEN"
+check "topology: details, then the node" opens '2 b g j Enter Enter' "$NODE_SCREEN"
 check "replication: the replica" opens '3 g j Enter' "^┌ Node  127.0.0.1:$R"
 # A set that had settled before redoubt came has no event yet.
 scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null
@@ -112,14 +112,14 @@ sleep_off() {
 }
 wait_for 60 "the first row" sleep_off
 check "a double click opens" eval 'click "$FOURTH" 0 twice; wait_screen "^┌ Node  127.0.0.1:$FOURTH" 60'
-screen_keys 2 g
+screen_keys 2 b g
 wait_screen '^┌ Topology' 60
 check "topology cannot be sorted, and says so" eval 'click "node "; wait_screen "Topology cannot be sorted" 60'
 check "a click on a hint presses its key" eval 'click "a actions"; wait_screen "┌ Actions" 60'
 check "a click selects an action" eval 'click "Test the connection"; wait_screen "> Test the connection" 60'
 check "a double click opens its dialog" eval 'click "Set the quorum" 0 twice; wait_screen "┌ Set the quorum" 60'
 wait_for 60 "the dialog closes" eval 'screen_keys Escape; screen_lacks "┌ Set the quorum"'
-screen_keys 2 a / p i n g Enter
+screen_keys 2 b a / p i n g Enter
 check "Enter opens the action that a search found" wait_screen "┌ Test the connection" 60
 wait_for 60 "the dialog closes" eval 'screen_keys Escape; screen_lacks "┌ Test the connection"'
 

@@ -11,7 +11,6 @@
 #include "analysis/reach/hosts.h"
 #include "base/mem.h"
 #include "base/text.h"
-#include "views/topology/topology.h"
 
 #define UNFOLDED_HOSTS_MAX   9
 #define UNFOLDED_SERVERS_MAX 64
@@ -151,11 +150,20 @@ static void add_server(const struct builder *b, const struct map_place *place, c
 		text_format(text, sizeof(text), row.brief[0] ? "%u" : "%-5u", n->addr.port);
 	text_append(text, sizeof(text), " %s%s%s", row.role_text, row.brief[0] ? " " : "",
 		    row.brief);
-	if (view_matches_node(&b->map->view, b->c, n->id,
-			      arena_format(texts, "%s %s", text, master_name(b, n))))
-		add_line(b->map, n->id,
-			 (struct map_line){n->id, n->group_id, row.health, arena_copy(texts, text),
-					   arena_copy(texts, master_name(b, n))});
+	if (!view_matches_node(&b->map->view, b->c, n->id,
+			       arena_format(texts, "%s %s", text, master_name(b, n))))
+		return;
+	struct map_line line = {.node_id = n->id,
+				.group_id = n->group_id,
+				.health = row.health,
+				.text = arena_copy(texts, text),
+				.master_name = arena_copy(texts, master_name(b, n))};
+
+	if (b->map->place_count == 1) {
+		line.row = arena_alloc(texts, sizeof(*line.row));
+		*line.row = topology_flat_row(&b->map->table, b->c, texts, n, line.master_name);
+	}
+	add_line(b->map, n->id, line);
 }
 
 /* Data nodes precede Sentinels. */
@@ -278,26 +286,13 @@ static void map_rebuild(struct view *v, const struct view_context *c)
 	arena_clear(&v->texts);
 	memset(b.map->places, 0, sizeof(b.map->places));
 	memset(b.map->cells, 0, sizeof(b.map->cells));
+	memset(&b.map->table, 0, sizeof(b.map->table));
 	b.map->place_count = b.map->line_count = 0;
 	list_begin(&v->list);
 	if (b.d)
 		build(&b);
 	list_end(&v->list);
 	v->stale = false;
-}
-
-bool map_view_is_useful(const struct model *m, uint32_t deployment_id)
-{
-	const struct deployment *d = model_deployment(m, deployment_id);
-	struct reach_hosts hosts;
-
-	if (!d)
-		return false;
-	reach_hosts_of(m, d, &hosts);
-	size_t count = hosts.count;
-
-	reach_hosts_free(&hosts);
-	return count > 1;
 }
 
 size_t map_selected_place(const struct map *map)

@@ -6,6 +6,7 @@
 #define VIEWS_TOPOLOGY_MAP_H
 
 #include "views/parts.h"
+#include "views/topology/topology.h"
 
 #define MAP_PLACES_MAX 12
 
@@ -14,6 +15,7 @@ struct map_line {
 	enum health health;
 	const char *text;
 	const char *master_name; /* drawn where there is room; may be NULL */
+	struct topo_row *row;    /* replaces the text in the wide box of a single place; or NULL */
 };
 
 struct map_place {
@@ -36,6 +38,7 @@ struct map {
 	size_t place_count;
 	struct map_line *lines;
 	size_t line_count, line_cap;
+	struct topology table; /* the columns of the lines' rows */
 	/* By origin and destination. The row after the last place is redoubt's. */
 	struct map_cell cells[MAP_PLACES_MAX + 1][MAP_PLACES_MAX];
 };

@@ -5,18 +5,38 @@
 #include "base/text.h"
 #include "base/units.h"
 
-#define BOX_WIDTH_MIN  26
-#define BOX_HEIGHT_MIN 3
-#define CELL_WIDTH     9
-#define CORNER         "from \\ to"
+#define BOX_WIDTH_MIN   26
+#define BOX_HEIGHT_MIN  3
+#define STATE_WIDTH_MIN 24
+#define CELL_WIDTH      9
+#define CORNER          "from \\ to"
 
 /* --- boxes ------------------------------------------------------------------------------------ */
 
-static void draw_box(const struct map *map, size_t at, const struct pane *p)
+static void draw_line(const struct map_line *line, const struct pane *p)
+{
+	int end = pane_text(p, 0, 2, -1, health_tint(line->health), line->text);
+
+	pane_glyph(p, 0, 0, health_style(line->health), health_glyph(line->health));
+	if (line->master_name && end + text_width(line->master_name) < p->width)
+		pane_text_right(p, 0, 0, p->width, STYLE_DIM, line->master_name);
+}
+
+static bool has_room_for_table(const struct map *map, int width)
+{
+	const struct topology *t = &map->table;
+
+	return t->name_width > 0 && t->name_width + t->role_width + STATE_WIDTH_MIN <= width;
+}
+
+static void draw_box(const struct map *map, const struct view_context *c, size_t at,
+		     const struct pane *p)
 {
 	const struct map_place *place = &map->places[at];
 	bool is_selected = at == map_selected_place(map) && place->line_count > 0;
 	int selected = is_selected ? (int)(map->view.list.selected - place->first_line) : -1;
+	bool is_table = has_room_for_table(map, p->width);
+	const struct pane border = pane_sub(p, 0, 1, 1, p->width - 2);
 	char title[SENTENCE_BYTES];
 	struct pane in;
 	int top;
@@ -24,17 +44,19 @@ static void draw_box(const struct map *map, size_t at, const struct pane *p)
 	text_format(title, sizeof(title), "%s%s%s", place->name, place->note[0] ? "  " : "",
 		    place->note);
 	in = pane_box(p, title, is_selected);
+	if (is_table)
+		topology_draw_flat_titles(&map->table, c, &border, text_width(title) + 2);
 	if (place->state)
 		pane_textf(p, p->height - 1, 1, p->width - 2, STYLE_CRITICAL, " %s ", place->state);
 	top = max_int(0, selected + 1 - in.height);
 	for (int y = 0; y < in.height && top + y < (int)place->line_count; y++) {
 		const struct map_line *line = &map->lines[place->first_line + (size_t)(top + y)];
+		const struct pane room = pane_sub(&in, y, 0, 1, in.width);
 
-		pane_glyph(&in, y, 0, health_style(line->health), health_glyph(line->health));
-		int end = pane_text(&in, y, 2, -1, health_tint(line->health), line->text);
-
-		if (line->master_name && end + text_width(line->master_name) < in.width)
-			pane_text_right(&in, y, 0, in.width, STYLE_DIM, line->master_name);
+		if (is_table && line->row)
+			topology_draw_flat_row(&map->table, c, &room, line->row);
+		else
+			draw_line(line, &room);
 		if (top + y == selected)
 			pane_restyle(&in, y, 0, in.width, STYLE_SELECTED);
 	}
@@ -64,7 +86,7 @@ static int band_height(const struct map *map, size_t first, size_t per_band)
 }
 
 /* Returns the number of rows used. */
-static int draw_boxes(const struct map *map, const struct pane *p)
+static int draw_boxes(const struct map *map, const struct view_context *c, const struct pane *p)
 {
 	size_t per_band = boxes_per_band(map, p->width);
 	size_t top = map_selected_place(map) / per_band * per_band, first;
@@ -79,7 +101,7 @@ static int draw_boxes(const struct map *map, const struct pane *p)
 		for (size_t i = 0; i < per_band && first + i < map->place_count; i++) {
 			const struct pane box = pane_sub(p, y, (int)i * width, height, width);
 
-			draw_box(map, first + i, &box);
+			draw_box(map, c, first + i, &box);
 		}
 		y += height;
 	}
@@ -179,7 +201,7 @@ void map_draw(struct view *v, const struct view_context *c, const struct pane *p
 		matrix_height = 0;
 	part = pane_sub(&in, 0, 0, in.height - matrix_height, in.width);
 	list_layout(&v->list, part.height);
-	y = draw_boxes(map, &part);
+	y = draw_boxes(map, c, &part);
 	y += y + matrix_height + 1 < in.height;
 	part = pane_sub(&in, y, 0, in.height - y, in.width);
 	if (matrix_height > 0)

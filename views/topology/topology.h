@@ -134,6 +134,10 @@ uint32_t topology_index_find(const struct index_entry *index, size_t count, uint
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
 /* Returns a node's filled row for another screen. Its state does not say whether the node is the candidate. */
 struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id);
+/* Returns a row for a table without tree lines, and widens t's columns. Its role names the server that it
+ * follows, or else master_name, which may be "". */
+struct topo_row topology_flat_row(struct topology *t, const struct view_context *c, struct arena *texts,
+				  const struct node *n, const char *master_name);
 /* Can it fail over, and to whom: kept in t->failover and t->chance until the next rebuild. */
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);
@@ -144,6 +148,10 @@ void topology_spread(struct topology *t, const struct view_context *c);
 /* topology_draw.c */
 /* Returns the number of replicas that a filled, folded row has room for. */
 size_t topology_replicas_fitting(const struct topology *t, const struct view_context *c, const struct topo_row *row);
+/* These draw one line of such a table. The titles begin after column `from`. */
+void topology_draw_flat_row(const struct topology *t, const struct view_context *c, const struct pane *p,
+			    const struct topo_row *row);
+void topology_draw_flat_titles(const struct topology *t, const struct view_context *c, const struct pane *p, int from);
 void topology_draw(struct view *v, const struct view_context *c, const struct pane *p,
 		   bool focused);
 int topology_wanted_height(const struct view *v, const struct view_context *c, int width);

@@ -445,6 +445,21 @@ static void draw_titles(const struct pane *p, int from, const struct layout *l)
 	lag_draw_scale(&scale);
 }
 
+void topology_draw_flat_row(const struct topology *t, const struct view_context *c, const struct pane *p,
+			    const struct topo_row *row)
+{
+	const struct layout l = layout_for(t, c, p->width);
+
+	draw_row(p, 0, c->model, row, &l);
+}
+
+void topology_draw_flat_titles(const struct topology *t, const struct view_context *c, const struct pane *p, int from)
+{
+	const struct layout l = layout_for(t, c, p->width);
+
+	draw_titles(p, from, &l);
+}
+
 /* --- details ------------------------------------------------------------------------------- */
 
 static int detail_sentinels(const struct pane *p, int y, const struct view_context *c,

@@ -491,16 +491,39 @@ void topology_fill_row(struct topology *t, struct topo_row *row, const struct vi
 	fill_marks(t, row, c);
 }
 
-struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id)
+static struct topo_row node_row(struct topology *t, const struct view_context *c, struct arena *texts,
+				uint32_t node_id, uint32_t group_id)
 {
 	struct topo_row row = {.kind = ROW_NODE, .node_id = node_id, .group_id = group_id, .texts = texts,
-			       .name = "", .state = "", .more = "", .role_text = "", .filled = true};
+			       .name = "", .state = "", .more = "", .role_text = "", .filled = true, .owner = NONE};
 	const struct node *n = model_node(c->model, node_id);
 	const struct group *former = n ? node_former_group(c->model, n) : NULL;
 
 	row.old_master = former != NULL;
 	row.group_id = former ? former->id : group_id;
-	fill_node(NULL, &row, c);
+	fill_node(t, &row, c);
+	return row;
+}
+
+struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id)
+{
+	return node_row(NULL, c, texts, node_id, group_id);
+}
+
+struct topo_row topology_flat_row(struct topology *t, const struct view_context *c, struct arena *texts,
+				  const struct node *n, const char *master_name)
+{
+	struct topo_row row = node_row(t, c, texts, n->id, n->group_id);
+	const struct node *upstream = model_node(c->model, n->upstream_id);
+
+	if (upstream && row.role == ROLE_REPLICA && !row.silent)
+		master_name = node_short_name(c->model, upstream);
+	if (master_name[0])
+		row.role_text = arena_format(texts, "%s of %s", row.role_text, master_name);
+	row.name = arena_copy(texts, node_short_name(c->model, n));
+	fill_marks(t, &row, c);
+	widen_to(&t->name_width, row.name, 2);
+	widen_to(&t->role_width, row.role_text, 2);
 	return row;
 }
 
