@@ -393,7 +393,7 @@ screen_keys Enter
 check "frozen: a filter acts at once" wait_lacks "│.*\b${S[1]}" 30
 screen_keys Escape
 check "frozen: and is dropped" wait_screen "│.*\b${S[1]}" 30
-screen_keys 2
+screen_keys 2 b
 check "frozen: another screen" wait_screen '^┌ Topology' 30
 check "frozen: all the same" wait_screen FROZEN 30
 screen_keys Space
