@@ -192,6 +192,8 @@ struct evidence evidence_of_event(const struct model *m, const struct event *e,
 		s->server = addr;
 	else if (!n && !g && s->sender_count > 0)
 		s->server = s->senders[0].addr;
+	if (!n) /* the id is that of another server */
+		s->cluster_id[0] = '\0';
 	if (e->kind == EVENT_REFUSED)
 		found.question = (enum question)e->n[REFUSED_QUESTION];
 	pin(s, e->mono_ms, e->wall_ms);

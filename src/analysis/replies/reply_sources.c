@@ -23,8 +23,10 @@ struct reply_subject reply_subject_of(const struct model *m, const struct node *
 		n = group_next_member(m, g, &(size_t){0});
 	if (n && !g)
 		g = group_of(m, n);
-	if (n)
+	if (n) {
 		s.server = n->addr;
+		text_format(s.cluster_id, sizeof(s.cluster_id), "%s", n->cluster_id);
+	}
 	if (g && g->view_count > 0)
 		text_format(s.group, sizeof(s.group), "%s", g->name);
 	return s;
@@ -181,11 +183,28 @@ static void add_data_nodes(struct reply_set *set, const struct model *m, const s
 			add_lists(set, sentinel, g);
 }
 
+/* A cluster node can have another address after a restart, or at an earlier time. */
+static const struct node *follow_subject(struct reply_subject *s, const struct model *m,
+					 uint32_t deployment_id)
+{
+	const struct node *found = reply_subject_node(s, m, deployment_id);
+
+	if (found || !s->cluster_id[0])
+		return found;
+	FOR_EACH_NODE(n, m, deployment_id) {
+		if (endpoint_is_set(&n->addr) && strcmp(n->cluster_id, s->cluster_id) == 0) {
+			s->server = n->addr;
+			return n;
+		}
+	}
+	return NULL;
+}
+
 void reply_sources_update(struct reply_set *set, const struct model *m, uint32_t deployment_id)
 {
 	const struct reply_subject *s = &set->subject;
 	const struct deployment *d = model_deployment(m, deployment_id);
-	const struct node *n = reply_subject_node(s, m, deployment_id);
+	const struct node *n = follow_subject(&set->subject, m, deployment_id);
 
 	if (!d)
 		return;

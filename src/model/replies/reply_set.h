@@ -28,10 +28,11 @@ struct reply_slot {
 
 /* What the operator has opened. */
 struct reply_subject {
-	struct endpoint server; /* for a group, its master */
-	char group[NAME_BYTES]; /* a master's name under Sentinel, or "" */
-	bool compares;          /* the server's whole group, or all Sentinels */
-	bool is_pinned;         /* to the time below, instead of the time of the screen */
+	struct endpoint server;    /* for a group, its master */
+	char cluster_id[ID_BYTES]; /* of that server, or "" */
+	char group[NAME_BYTES];    /* a master's name under Sentinel, or "" */
+	bool compares;             /* the server's whole group, or all Sentinels */
+	bool is_pinned;            /* to the time below, instead of the time of the screen */
 	int64_t at_ms, wall_ms;
 	char event[NAME_BYTES]; /* the name of the event at that time, or "" */
 	struct {

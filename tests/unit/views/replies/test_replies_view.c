@@ -240,6 +240,21 @@ static void says_what_it_leaves_out(void **state)
 	assert_has(draw(f), "nothing matches");
 }
 
+static void follows_a_cluster_node_to_its_new_address(void **state)
+{
+	struct fixture *f = *state;
+
+	f->w = cluster_world();
+	open_server(f, 7004, ASK_INFO, false);
+	link_lost(&f->w, 7004);
+	tick(&f->w, 1000);
+	cluster_nodes(&f->w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")
+			  LINE_SLAVE(CID4, 7100, "", "", CID1, 1));
+	reply_sources_update(replies_view_set(f->v), f->w.m, only_deployment(&f->w)->id);
+	assert_has(draw(f), "Replies  7100");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -252,6 +267,7 @@ int main(void)
 	    TEST(hides_application_data_in_error_counters),
 	    TEST(a_dead_sentinel_has_one_error_for_all_masters),
 	    TEST(says_what_it_leaves_out),
+	    TEST(follows_a_cluster_node_to_its_new_address),
 	    TEST(a_problem_starts_at_its_fields),
 	    TEST(a_cluster_event_shows_the_node_that_reported_it),
 	};
