@@ -470,7 +470,7 @@ static int detail_sentinels(const struct pane *p, int y, const struct view_conte
 	char text[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES];
 	const struct node *who = said ? model_node(c->model, said->sentinel_id) : NULL;
 
-	if (node_is_master_of(c->model, n, g) && g->view_count > 0)
+	if (g && node_is_master_of(c->model, n, g) && g->view_count > 0)
 		snprintf(
 		    text, sizeof(text), "%zu of %zu report it down (s_down), %zu agreed (o_down)",
 		    group_sdown_count(c->model, g), g->view_count, group_odown_count(c->model, g));
