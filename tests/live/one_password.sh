@@ -46,6 +46,7 @@ if can_serve; then
 	HTTP=${PORTS[0]}
 	REDISCLI_AUTH=wrong "$REDOUBT" --serve="127.0.0.1:$HTTP" "127.0.0.1:${S[0]}" >/dev/null 2>&1 </dev/null &
 	OTHER_PIDS+=($!)
+	# shellcheck disable=SC2317 # wait_equal calls it
 	served() { http_get "$HTTP" /snapshot | query "$1"; }
 	wait_equal 30 "the master refuses a wrong password" auth-error served "node($M).status"
 	wait_equal 30 "its peers report on it" serving served "node($M).state.phase"
