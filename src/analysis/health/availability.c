@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/health/liveness.h"
+#include "analysis/reach/own_link.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/clients/client_errors.h"
@@ -315,7 +316,6 @@ bool node_rejects_our_password(const struct node *n)
 /* --- a master ------------------------------------------------------------------------------------
  */
 
-/* Checks a master to which redoubt has no working connection. */
 /*
  * True if the master and another server of g refuse connections, and none is left to confirm that.
  * A forwarded port proves nothing: it also refuses when only its tunnel has ended.
@@ -327,7 +327,7 @@ static bool is_whole_group_stopped(const struct model *m, const struct group *g,
 
 	if (!g || node_presence(master) != PRESENCE_REFUSED || master->link.last_reply_ms == 0)
 		return false;
-	if (node_dial(master)->port != master->addr.port)
+	if (own_link_is_forwarded(master))
 		return false;
 	for (size_t i = 0; i < g->member_count + g->view_count; i++) {
 		uint32_t id = i < g->member_count ? g->member_ids[i]
@@ -358,6 +358,7 @@ static bool is_down_for_clients(const struct model *m, const struct group *g, co
 	return peers == PEER_REPORT_DOWN;
 }
 
+/* Checks a master to which redoubt has no working connection. */
 static void check_disconnected(const struct model *m, const struct group *g, const struct node *n,
 			       struct availability *s)
 {

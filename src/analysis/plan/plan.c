@@ -156,11 +156,21 @@ static bool await_reports(struct planner *p)
 	return true;
 }
 
+/* The servers may have stopped as well, so their steps still follow this one. */
+static void check_forwards(struct planner *p)
+{
+	const struct chain c = {.p = p, .phase = PLAN_PROTECT};
+
+	if (own_link_lost_forwards(p->m, p->d))
+		chain_add(&c, STEP_CHECK_FORWARDS, NULL, NULL);
+}
+
 static void add_steps(struct planner *p)
 {
 	if (p->problems.count > 0) {
 		if (await_reports(p))
 			return;
+		check_forwards(p);
 		plan_servers(p);
 	}
 	if (contact_is_lost(p->d) && (p->d->contact.back_ms != 0 || !is_real_outage(p)))
@@ -218,7 +228,8 @@ const struct recovery_plan *recovery_plan_of(const struct model *m, const struct
 		return owner->plan;
 	plan = derive(m, owner, now_ms);
 	free(owner->plan);
-	return owner->plan = plan;
+	owner->plan = plan;
+	return plan;
 }
 
 struct plan_step plan_step_at(const struct plan_step *step, size_t index)

@@ -22,6 +22,9 @@ FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
      .text = "promote {said} NOW: {it has|they have} the data",
      .reason = "the master lost its data, and the Sentinels may choose another replica",
      .provides = GATE_RESYNC)
+FORM(STEP_CHECK_FORWARDS, PLAN_FIX,
+     .text = "check redoubt's port forwarding: all ports closed together",
+     .reason = "if only the tunnel has ended, the servers still run and need no further step")
 FORM(STEP_BACK_UP, PLAN_BACKUP, .action = "bgsave", .text = "back up {said} NOW",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED},
@@ -145,7 +148,7 @@ FORM(STEP_RESOLVE, PLAN_RECONNECT, .text = "repair the DNS {name|names} of {said
      .reason = "open connections still work, but new ones fail")
 FORM(STEP_RESTORE_NAME, PLAN_RECONNECT,
      .text = "end the DNS stalls: add {dns name} to each Sentinel's /etc/hosts",
-     .brief = "DNS: add {dns name} to each Sentinel's /etc/hosts",
+     .brief = "DNS stalls the Sentinels: add the dead host to /etc/hosts",
      .reason =
 	 "lookups of that name seem to block, which keeps the Sentinels in TILT mode. Use its "
 	 "last address[, {last ip}], until the server is back. They can fail over 30 s later")

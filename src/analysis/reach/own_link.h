@@ -13,5 +13,9 @@
  */
 int64_t own_link_suspected_until_ms(const struct model *m, const struct deployment *d,
 				    int64_t now_ms);
+/* True if redoubt reaches n through another port than the one that n announces. */
+bool own_link_is_forwarded(const struct node *n);
+/* True if redoubt reached d only through several forwarded ports, and all have closed together. */
+bool own_link_lost_forwards(const struct model *m, const struct deployment *d);
 
 #endif

@@ -114,6 +114,20 @@ static void blocked_lookups_are_named_until_the_stalls_end(void **state)
 	world_end(&w);
 }
 
+static void the_step_against_blocked_lookups_fits_with_a_long_name(void **state)
+{
+	struct world w = crashed_master("redis-0.redis-headless.payments.svc.cluster.local");
+
+	(void)state;
+	silence_sentinels(&w);
+	for (int port = 26001; port <= 26003; port++)
+		link_up(&w, port);
+	poll_sentinels(&w, 0);
+	assert_has(line_of(&w).todo_brief, "DNS stalls the Sentinels");
+	assert_true(strlen(" to do: ") + strlen(line_of(&w).todo_brief) < 80);
+	world_end(&w);
+}
+
 static void poll_loading_replica(struct world *w, int percent)
 {
 	char lines[256];
@@ -209,7 +223,7 @@ static void every_form_names_its_subject_within_one_row(void **state)
 			continue;
 		plan_outline(&format, &step, &text);
 		bool has_subject = strstr(text.brief, "21001") || strstr(text.brief, "Sentinel") ||
-				   step.form == STEP_AWAIT_PEERS;
+				   strstr(text.brief, "redoubt's") || step.form == STEP_AWAIT_PEERS;
 
 		if (!has_subject || text_width(text.brief) > 58)
 			text_append(bad, sizeof(bad), "%s\n", text.brief);
@@ -225,6 +239,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_failover_that_never_starts_becomes_a_check),
 	    cmocka_unit_test(recurring_tilt_becomes_a_check),
+	    cmocka_unit_test(the_step_against_blocked_lookups_fits_with_a_long_name),
 	    cmocka_unit_test(blocked_lookups_are_named_until_the_stalls_end),
 	    cmocka_unit_test(a_load_is_awaited_only_while_it_advances),
 	    cmocka_unit_test(a_stall_is_checked_before_a_promotion),

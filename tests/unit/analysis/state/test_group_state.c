@@ -168,6 +168,38 @@ static void writes_fail_once_every_port_refuses(void **state)
 	world_end(&w);
 }
 
+/* Returns the first step after all ports have closed, `gap_ms` apart. */
+static enum plan_form step_after_ports_close(bool are_forwarded, int64_t gap_ms)
+{
+	static const int ports[] = {21001, 21002, 21003, 26001, 26002, 26003};
+	struct world w = sentinel_world();
+
+	tick(&w, 5000);
+	for (size_t i = 0; i < sizeof(ports) / sizeof(ports[0]); i++) {
+		struct node *n = (struct node *)(uintptr_t)node_at(&w, ports[i]);
+
+		w.now += gap_ms;
+		link_lost(&w, ports[i]);
+		if (are_forwarded) {
+			n->dial = n->addr;
+			n->dial.port += 100;
+		}
+	}
+	tick(&w, 1000);
+	enum plan_form form = plan_in(&w)->steps[0].form;
+
+	world_end(&w);
+	return form;
+}
+
+static void a_closed_tunnel_is_checked_before_the_servers(void **state)
+{
+	(void)state;
+	assert_int_equal(step_after_ports_close(true, 10), STEP_CHECK_FORWARDS);
+	assert_int_not_equal(step_after_ports_close(true, 5000), STEP_CHECK_FORWARDS);
+	assert_int_not_equal(step_after_ports_close(false, 10), STEP_CHECK_FORWARDS);
+}
+
 /* Only 7001 is reachable. Its CLUSTER SHARDS has these offsets for 7002 and its replica 7005. */
 static struct world with_gossiped_offsets(int64_t of_master, int64_t of_replica)
 {
@@ -265,6 +297,7 @@ int main(void)
 	    cmocka_unit_test(rejoining_master_counts_for_min_replicas),
 	    cmocka_unit_test(missing_quorum_is_not_blamed_on_a_replica),
 	    cmocka_unit_test(writes_fail_once_every_port_refuses),
+	    cmocka_unit_test(a_closed_tunnel_is_checked_before_the_servers),
 	    cmocka_unit_test(replica_that_never_synced_is_no_successor),
 	    cmocka_unit_test(gossiped_offsets_give_a_lag_only_without_writes),
 	    cmocka_unit_test(unconfirmed_timeouts_on_several_hosts_get_a_short_wait),
