@@ -66,6 +66,9 @@ int master_marks_draw(const struct pane *p, int y, int x, const struct master_ma
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++) {
 		const char *label = label_of(mark, is_brief);
 
+		/* After a shard's failover, 80 columns must hold this and "cannot fail over". */
+		if (mark == MARK_NEW_MASTER && x + text_width(label) > p->width)
+			label = "promoted";
 		if (marks->has[mark] && x + text_width(label) <= p->width)
 			x = pane_text(p, y, x, -1, labels[mark].style, label) + GAP;
 	}

@@ -59,9 +59,9 @@ static const struct readiness_reason *find_blocker(const struct model *m, const 
 		return readiness_is_stuck(m, g, r) ? readiness_blocker(r) : NULL;
 
 	/*
- * After its promotion, a failover runs on until the replicas follow the new master. The question is
- * then whether another one could follow, and only a lasting lack of replicas counts.
- */
+	 * After its promotion, a failover runs on until the replicas follow the new master. The
+	 * question is then whether another one could follow. Only a lasting lack of replicas counts.
+	 */
 	if (have_all_replicas_failed(m, g))
 		return &no_replica_ready;
 	if (redundancy_awaits_first(m, g) && has_long_phase(m, g))

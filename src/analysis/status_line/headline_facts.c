@@ -138,6 +138,12 @@ static bool counts_sentinels(struct headline_ctx *t)
 	       headline_is_lack_of_votes(&headline_failover(t, t->unprotected)->blocker->problem);
 }
 
+/* True if a missing failover or a change of master is stated instead of the leading problem. */
+static bool is_lead_displaced(const struct headline_ctx *t)
+{
+	return t->h->unprotected || t->line.topic == HEADLINE_CHANGE;
+}
+
 /* True if the headline already accounts for n, which is down. */
 static bool is_accounted_for(struct headline_ctx *t, const struct node *n)
 {
@@ -152,7 +158,7 @@ static bool is_accounted_for(struct headline_ctx *t, const struct node *n)
 	if (t->line.counts_exits && !node_hangs(n))
 		return true;
 	if (n->id == t->verdict->lead.node_id)
-		return !t->h->unprotected && t->line.topic != HEADLINE_CHANGE;
+		return !is_lead_displaced(t);
 	return statement_mentions(t, n->id);
 }
 

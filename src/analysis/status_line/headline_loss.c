@@ -7,14 +7,20 @@
 #include "base/clock.h"
 #include "model/lost_writes/lost_writes.h"
 
-/* True if clients are affected now, or the master is being replaced. */
-static bool has_worse_matter(const struct headline_ctx *t)
+/* True if the chosen line matters more than the data that is missing. */
+static bool has_worse_matter(const struct headline_ctx *t, enum missing_data missing)
 {
 	const struct problem *lead = &t->verdict->lead;
 
 	if (t->h->health == HEALTH_CRITICAL || t->line.topic == HEADLINE_CHANGE)
 		return true;
-	return t->has_panes && problem_row(lead->kind)->affects_clients && !lead->is_progress;
+	if (!t->has_panes || lead->is_progress)
+		return false;
+	/* A master that has fallen silent may be the start of an outage. */
+	if (t->writes.impact >= IMPACT_MAY_WAIT)
+		return true;
+	/* A warning about some clients can last for days, so it must not hide a loss. */
+	return missing == MISSING_KEPT && problem_row(lead->kind)->affects_clients;
 }
 
 /* True if the chosen line says only that the group with the kept writes has a master. */
@@ -52,11 +58,11 @@ static enum headline_subject subject_without_panes(const struct headline_ctx *t)
 
 void headline_find_missing_data(struct headline_ctx *t)
 {
-	if (t->is_alert || has_worse_matter(t))
+	if (t->is_alert || t->h->health == HEALTH_UNKNOWN)
 		return;
 	const struct group *g = deployment_missing_data(t->d);
 
-	if (!g || t->h->health == HEALTH_UNKNOWN)
+	if (!g || has_worse_matter(t, group_data_state(g).missing))
 		return;
 	if (group_data_state(g).missing == MISSING_DATA) {
 		/* Only the screen shows a loss after its alert has ended. */
@@ -94,6 +100,23 @@ static void add_promotion_time(const struct headline_ctx *t, char out[static SEN
 	text_append(out, SENTENCE_BYTES, " since %.*s", (int)(strlen(at) - strlen(":ss")), at);
 }
 
+/* Words the writes of a server that was a second master, without a known failover. */
+static void word_stray_writes(const struct headline_ctx *t, const char *master, const char *stray,
+			      struct wording *out)
+{
+	char writes[LOST_WRITES_TEXT_BYTES];
+
+	lost_writes_text(&t->kept->facts, stray, writes);
+	PUT(out->text, "%s is master; %s", master, writes);
+	if (lost_writes_some_gone(&t->kept->facts)) {
+		PUT(out->brief, "%s", writes);
+		PUT(out->least, "writes were lost");
+		return;
+	}
+	PUT(out->brief, "master %s lacks writes of %s", master, stray);
+	PUT(out->least, "the master lacks writes");
+}
+
 void headline_word_kept(const struct headline_ctx *t, struct wording *out)
 {
 	const struct kept_facts *facts = &t->kept->facts;
@@ -103,6 +126,10 @@ void headline_word_kept(const struct headline_ctx *t, struct wording *out)
 	    SHORTEN(t, t->kept->old_master[0] ? t->kept->old_master : "its predecessor");
 	char writes[LOST_WRITES_TEXT_BYTES];
 
+	if (!group_master_state(t->m, t->kept_group, t->now_ms).promotion) {
+		word_stray_writes(t, master, old, out);
+		return;
+	}
 	lost_writes_text(facts, "the old one", writes);
 	PUT(out->text, "%s is master", master);
 	add_promotion_time(t, out->text);

@@ -224,31 +224,51 @@ static bool has_dead_member(const struct model *m, const struct group *g)
 	return false;
 }
 
-/* True if t->unprotected lacks its automatic failover because of what the statement reports. */
-static bool statement_prevents_failover(struct headline_ctx *t)
+/* True if the statement is about a Sentinel, or about a cause such as a lost host. */
+static bool states_lost_votes(const struct headline_ctx *t)
 {
-	if (!t->unprotected || t->subject != SUBJECT_LINE)
-		return false;
 	const struct node *n = model_node(t->m, t->about.node_id);
-	const struct problem *why = &headline_failover(t, t->unprotected)->blocker->problem;
 
-	if (why->kind == t->about.kind || t->about.ready == READY_NO)
-		return true;
-	if (t->h->health == HEALTH_CRITICAL)
+	if (t->change)
 		return false;
-	if (headline_is_lack_of_votes(why))
-		return !t->change && (t->cause_replaces || (n && n->is_sentinel));
+	return t->cause_replaces || (n && n->is_sentinel);
+}
+
+/* True if the statement reports why a replica of g cannot be promoted. */
+static bool states_lost_replica(const struct headline_ctx *t, const struct group *g)
+{
+	const struct node *n = model_node(t->m, t->about.node_id);
+
 	if (t->line.counts_exits)
-		return has_dead_member(t->m, t->unprotected);
-	if (t->unprotected->id != t->about.group_id)
+		return has_dead_member(t->m, g);
+	if (g->id != t->about.group_id)
 		return false;
 	/* The failover has used the last replica. */
 	if (t->change)
 		return true;
-	if (!n || node_is_master_of(t->m, n, t->unprotected))
+	if (!n || node_is_master_of(t->m, n, g))
 		return false;
-	/* A replica that is catching up, silent or without its link cannot be promoted. */
+	/* The replica is catching up, silent, or without its link. */
 	return t->line.is_progress || !node_answers(n) || !server_was_linked(n);
+}
+
+/* True if t->unprotected lacks its automatic failover because of what the statement reports. */
+static bool statement_prevents_failover(struct headline_ctx *t)
+{
+	bool states_missing_data = t->subject != SUBJECT_LINE;
+
+	if (!t->unprotected || states_missing_data)
+		return false;
+	const struct problem *why = &headline_failover(t, t->unprotected)->blocker->problem;
+	bool states_blocker = why->kind == t->about.kind || t->about.ready == READY_NO;
+
+	if (states_blocker)
+		return true;
+	if (t->h->health == HEALTH_CRITICAL)
+		return false;
+	if (headline_is_lack_of_votes(why))
+		return states_lost_votes(t);
+	return states_lost_replica(t, t->unprotected);
 }
 
 /* Adds the missing failover where the status line has room. The master's row always has it. */

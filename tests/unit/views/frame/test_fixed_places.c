@@ -1,9 +1,11 @@
 /* The status line says one thing. The other facts have fixed places, and stay in the summary. */
 #include "config.h"
 
+#include "tests/unit/helpers/client_lines.h"
 #include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/told.h"
 #include "tests/unit/helpers/worlds.h"
+#include "views/topology/master_marks.h"
 
 #define TREE   20 /* heights of the Topology pane */
 #define TIGHT  8
@@ -82,6 +84,70 @@ static void the_statement_explains_the_status_word(void **state)
 	world_end(&w);
 }
 
+/* For five seconds, a client writes to the replica 21003. */
+static void replica_refuses_writes(struct world *w)
+{
+	char lines[200];
+
+	for (int i = 0; i < 5; i++) {
+		w->now += 1000;
+		snprintf(lines, sizeof(lines),
+			 INFO_LINKED "# Errorstats\r\nerrorstat_READONLY:count=%d\r\n", 10 * i);
+		info_master(w, 21002, 6000, LISTED(0, 21001, 6000) LISTED(1, 21003, 6000));
+		info_replica_as(w, id_at(w, 21003), "standalone", 21003, HOST, 21002, 6000, lines);
+		apply_text_reply(w, 21003, ASK_CULPRITS, NULL, REPLY_ERROR, "NOPERM no");
+	}
+}
+
+static void a_warning_about_clients_does_not_hide_a_loss(void **state)
+{
+	struct world w = replaced_world();
+	struct group *g = (struct group *)(uintptr_t)group_of(&w, 21002);
+
+	(void)state;
+	replica_refuses_writes(&w);
+	assert_string_equal(line_of(&w).state, "WARNING");
+	g->loss.record.is_announced = true;
+	assert_string_equal(line_of(&w).state, "DATA LOSS");
+	assert_string_equal(line_of(&w).effect, "requests may fail");
+	g->loss.record.is_acknowledged = true;
+	assert_has(line_of(&w).text, "21003");
+	world_end(&w);
+}
+
+static void stray_writes_do_not_make_the_master_new(void **state)
+{
+	struct world w = sentinel_world();
+	struct kept_facts facts = facts_of(&w, LOST_WRITES_ALL_KEPT, 45);
+
+	(void)state;
+	facts.old_master_id = id_at(&w, 21002);
+	facts.new_master_id = id_at(&w, 21001);
+	apply_lost_writes_facts(&w, &facts);
+	assert_string_equal(line_of(&w).text, "21001 is master; 45 writes of 21002 are kept");
+	assert_string_equal(line_of(&w).brief, "master 21001 lacks writes of 21002");
+	world_end(&w);
+}
+
+static void a_narrow_row_keeps_the_new_master(void **state)
+{
+	const struct master_marks marks = {
+	    .has = {[MARK_NO_FAILOVER] = true, [MARK_NEW_MASTER] = true}};
+	struct screen *s = open_screen(24, 80, true);
+	struct pane whole = pane_whole(s);
+	struct buf dump = BUF_INIT;
+
+	(void)state;
+	master_marks_draw(&whole, 0, 80 - 26, &marks, 26);
+	master_marks_draw(&whole, 1, 80 - 28, &marks, 28);
+	screen_frame_end(s);
+	screen_dump(s, &dump, false);
+	assert_has(buf_str(&dump), "cannot fail over  promoted");
+	assert_has(buf_str(&dump), "cannot fail over  new master");
+	buf_free(&dump);
+	screen_close(s);
+}
+
 static void the_statement_has_the_pause_of_a_second_master(void **state)
 {
 	struct world w = replaced_world();
@@ -138,6 +204,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(another_warning_leaves_kept_writes_to_the_step_and_the_row),
 	    cmocka_unit_test(the_statement_explains_the_status_word),
+	    cmocka_unit_test(a_warning_about_clients_does_not_hide_a_loss),
+	    cmocka_unit_test(stray_writes_do_not_make_the_master_new),
+	    cmocka_unit_test(a_narrow_row_keeps_the_new_master),
 	    cmocka_unit_test(the_statement_has_the_pause_of_a_second_master),
 	    cmocka_unit_test(a_missing_failover_shows_in_every_form_of_the_pane),
 	    cmocka_unit_test(the_header_colours_faults_and_the_footer_counts_them),
