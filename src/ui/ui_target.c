@@ -178,18 +178,27 @@ static bool has_selected_since(struct ui *ui, const struct action_context *on)
 	       ui->selected_ms >= ui->sick.since_ms;
 }
 
+static bool has_failed_since_selection(const struct ui *ui, const struct group *g)
+{
+	const struct model *m = ui->app->model;
+
+	return needs_action(m, g, HEADLINE_FAILOVER) &&
+	       ui->selected_ms < node_down_since(m, model_node(m, g->master_id));
+}
+
 /* Returns the group of that deployment to which the status line leads the key, or NULL. */
 static const struct group *reported_group(struct ui *ui, uint32_t deployment_id,
 					  enum headline_key key, const struct action_context *on)
 {
 	const struct group *advised = NULL;
 
-	/* "Press f to promote 6381" must stay true wherever the cursor is. */
 	if (key != HEADLINE_NO_KEY)
 		advised = advised_group(ui, deployment_id, key);
-	if (advised || key == HEADLINE_ACTIONS || has_selected_since(ui, on))
+	if (key == HEADLINE_ACTIONS)
 		return advised;
-	return sick_group(ui, deployment_id);
+	const struct group *g = advised ? advised : sick_group(ui, deployment_id);
+
+	return has_selected_since(ui, on) && !has_failed_since_selection(ui, g) ? NULL : g;
 }
 
 /* Returns the deployment that the operator has selected on the Fleet screen, or 0. */
@@ -219,16 +228,6 @@ static bool keeps_selection(struct ui *ui, enum headline_key key, const struct a
 	return on->deployment_id == g->deployment_id && needs_action(ui->app->model, selected, key);
 }
 
-/* A replica that was selected before its master failed was not chosen to replace it. */
-static bool was_selected_before_failure(const struct ui *ui, const struct action_context *on)
-{
-	const struct model *m = ui->app->model;
-	const struct group *g = model_group(m, on->group_id);
-
-	return needs_action(m, g, HEADLINE_FAILOVER) &&
-	       ui->selected_ms < node_down_since(m, model_node(m, g->master_id));
-}
-
 struct action_context ui_aim(struct ui *ui, enum headline_key key)
 {
 	uint32_t shown_id = ui->deployment_id, fleet_id = selected_in_fleet(ui);
@@ -239,7 +238,9 @@ struct action_context ui_aim(struct ui *ui, enum headline_key key)
 	ui->passed_over_id = 0;
 	if (ui->past)
 		return on;
-	if (key == HEADLINE_FAILOVER && was_selected_before_failure(ui, &on))
+	/* A replica that was selected before its master failed was not chosen to replace it. */
+	if (key == HEADLINE_FAILOVER &&
+	    has_failed_since_selection(ui, model_group(ui->app->model, on.group_id)))
 		on.node_id = 0;
 	g = reported_group(ui, fleet_id, key, &on);
 	if (!g)
