@@ -118,7 +118,10 @@ static bool can_forget(struct action *a, const struct model *m, const struct nod
 	case LISTED_REACHED:
 		return action_block(a, "%s still reaches it", addr);
 	case LISTED_PFAIL:
-		return action_block(a, "%s has not marked it as failed yet: wait a moment", addr);
+		return action_block(a,
+				    "%s has not marked it as failed yet: if cluster-node-timeout "
+				    "passes, check that most masters are up",
+				    addr);
 	default:
 		return true;
 	}

@@ -69,7 +69,7 @@ static bool views_agree(struct action *a, const struct model *m, const struct gr
 		if (n->info.sentinel_tilt == 1)
 			return action_block(a, "Sentinel %s is in TILT", addr);
 		if (v->replicas_at_ms == 0 || v->peers_at_ms == 0)
-			return action_block(a, "Sentinel %s has not been polled yet: wait a moment",
+			return action_block(a, "Sentinel %s has not been polled yet: try again after the next poll",
 					    addr);
 	}
 	return true;
