@@ -1,5 +1,5 @@
 #!/bin/bash
-# What line 2 advises is done to the server that it means, wherever the cursor stands; and a plain master that hangs is not
+# What line 2 advises is done to the server that it means, unless another is selected later; and a plain master that hangs is not
 # replaced.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -39,6 +39,9 @@ check "line 2 says to press f" wait_for 60 "the advice" status_has "CLUSTER DOWN
 screen_keys f
 check "the sheet is for a lost master" wait_screen "127.0.0.1:($B|$C) \(master.*→"
 check "which is taken over" wait_screen "$(prompt_for 'TAKEOVER [0-9.:]+')"
+leave_sheet
+screen_keys j k f
+check "a later selection also takes precedence over the advice" wait_screen 'master works'
 leave_sheet
 type_line failover
 check "typed, it is for the selection, whose master works" wait_screen 'master works'
@@ -128,4 +131,28 @@ wait_screen "$PROMPT"
 confirm "$(prompted_name)"
 check "if it cannot be killed, the step is a promotion" wait_screen "$HINT to promote $MASTER"
 kill_node "$REPLICA"
+
+# --- a script ends after a Sentinel has replaced its master ----------------------------------------------
+
+free_ports 3
+MASTER=${PORTS[0]} REPLICA=${PORTS[1]} SENTINEL=${PORTS[2]}
+start_node "$MASTER" "lua-time-limit 100"
+start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+start_sentinel "$SENTINEL" "$MASTER" 1 600000
+wait_for 60 "the Sentinel knows the replica" sentinel_has_read_replicas "$SENTINEL"
+LOG=$WORK/script.log
+screen_redoubt 80x24 --log "$LOG" "127.0.0.1:$SENTINEL"
+wait_screen '2/2 nodes' 60
+# The server runs the pipelined SET as soon as the script ends.
+exec {client}<>"/dev/tcp/127.0.0.1/$MASTER"
+printf 'AUTH %s\r\nEVAL "while true do end" 0\r\nSET late 1\r\n' "$PASSWORD" >&"$client"
+wait_screen 'script blocks'
+screen_keys f
+wait_screen "$PERMITTED"
+confirm mymaster
+wait_for 60 "the promotion" grep -q '+switch-master' "$LOG"
+cli "$MASTER" script kill >/dev/null
+check "redoubt demotes the old master" wait_for 30 "the demotion" grep -q 'demote accepted' "$LOG"
+check "and has read its last write before" wait_screen 'give back 1 missing write'
 finish

@@ -55,6 +55,8 @@ bool failover_prepare_mode(struct action *a, const struct model *m, const struct
 const char *failover_mode_name(enum failover_mode mode);
 void failover_offer_mode(struct action *a, enum failover_mode mode);
 bool failover_offers(const struct action *a, enum failover_mode mode);
+/* True if a replica may have been promoted, and the dialog has promised to demote the old master later. */
+bool failover_owes_demotion(const struct action *a);
 bool failover_graceful_works(const struct action *a, const struct model *m, int64_t now_ms);
 /* After a failure, or a change that blocked the dialog: finds the safest untried mode that can work. */
 bool failover_next_mode(const struct action *a, const struct model *m, int64_t now_ms, struct action_context *on);

@@ -177,6 +177,11 @@ static void brief_sick_master(struct action *a, const struct model *m, const str
 			       "EXITS as a replica while it cannot save, unless it has replica-ignore-disk-write-errors yes");
 	if (master_runs_script(old) && node_script(old)->kind != SCRIPT_OTHER && !node_script(old)->is_unkillable)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "script", "if it has not written, :stop-script ends it without loss");
+	/* Its connected clients would write there until the Sentinels demote it, 8 to 20 s later. */
+	a->effect.demotes_later = a->on.is_attended && g->view_count > 0 && a->mode == FAILOVER_IMMEDIATE &&
+				  master_runs_script(old) && (a->blocked[0] == '\0' || a->is_only_refused);
+	if (a->effect.demotes_later)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "keep redoubt running: it demotes that server if its script ends");
 }
 
 void failover_brief(struct action *a, const struct model *m, int64_t now_ms)

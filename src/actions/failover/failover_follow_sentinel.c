@@ -87,7 +87,7 @@ static void say_writes(struct action *a, const struct progress *p, int64_t now_m
 		       "after the promotion", endpoint_format(&p->old->addr, addr),
 		       failover_node_is_up(p->old) ? "still accepts" : "may still accept",
 		       units_age(now_ms - a->promoted_ms, age), bytes,
-		       a->loses_writes ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
+		       a->loses_writes || a->effect.demotes_later ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
 }
 
 static void say_old(struct action *a, const struct progress *p)

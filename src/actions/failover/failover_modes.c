@@ -59,6 +59,13 @@ bool failover_can_demote(const struct model *m, const struct node *master)
 	return server_acts_as_master(master) || master_is_stalled(m, master);
 }
 
+bool failover_owes_demotion(const struct action *a)
+{
+	if (switchover_is_direct(a) && a->mode == FAILOVER_TAKEOVER)
+		return a->new_master_id != 0 || a->stage == ACTION_UNKNOWN;
+	return a->effect.demotes_later && a->new_master_id != 0;
+}
+
 /* --- the usual modes -------------------------------------------------------------------------- */
 
 /* Finds what would make a graceful switchover fail after the confirmation. */

@@ -110,6 +110,9 @@ static const char *find_unconfirmed(const struct action *a, const struct model *
 
 	if (!g || !server_acts_as_master(n))
 		return "it does not answer as master";
+	/* ROLE can report the promotion first, but the proof needs the replication ids of INFO. */
+	if (n->info_at_ms <= a->promoted_ms)
+		return "it has not answered INFO";
 	if (count_informed_sentinels(m, g, n) < d->sentinels_needed ||
 	    awaits_sentinel_poll(d, m, g))
 		return "not all Sentinels have confirmed it";

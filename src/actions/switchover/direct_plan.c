@@ -11,6 +11,8 @@
 #include "model/inventory/node_labels.h"
 #include "model/majority.h"
 #include "model/switchover/unfinished_switchover.h"
+#include "analysis/health/peer_report.h"
+#include "model/plan/answer.h"
 
 #define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
 
@@ -131,13 +133,33 @@ static bool add_sentinel(struct action *a, const struct model *m, const struct g
 	return true;
 }
 
+/* A stopped Sentinel elects nobody, and learns the new master from its peers when it starts. */
+static bool is_stopped(const struct model *m, const struct node *n)
+{
+	return !node_is_connected(n) && !peer_report_is_up(m, n) &&
+	       (node_presence(n) == PRESENCE_REFUSED || answer_is_off(n));
+}
+
+static size_t count_possible_voters(const struct model *m, const struct group *g)
+{
+	size_t count = group_sentinels_known(m, g);
+
+	for (size_t i = 0; i < g->peer_count && count > 0; i++) {
+		const struct node *n = model_node(m, g->peers[i].node_id);
+
+		/* A merged node is listed again under its surviving id. */
+		count -= n && n->id == g->peers[i].node_id && is_stopped(m, n);
+	}
+	return count;
+}
+
 static bool add_sentinels(struct action *a, const struct model *m, const struct group *g)
 {
 	struct direct_switchover *d = a->switchover->direct;
 	size_t running = 0;
 
 	a->epoch = repoint_epoch(g);
-	d->sentinels_needed = majority_of(group_sentinels_known(m, g));
+	d->sentinels_needed = majority_of(count_possible_voters(m, g));
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
 

@@ -30,7 +30,7 @@ struct direct_command {
 
 struct direct_switchover {
 	struct steps run;
-	size_t sentinels_needed;            /* a majority; 0 in standalone replication */
+	size_t sentinels_needed;            /* most of those that may run; standalone: 0 */
 	char error[WITH_ADDRESSES(1, 200)]; /* the first error reply of the current step */
 	bool maybe_promoted;
 	size_t count;

@@ -291,6 +291,11 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 	const struct standalone_switchover *t = a->switchover->standalone;
 	char waited[SENTENCE_BYTES];
 
+	/* No server accepted writes, and the new master has the best copy. */
+	if (t->had_no_master && a->loss.level == OVERWRITE_NONE) {
+		a->checked.has_loss = true;
+		a->checked.loss.kind = PROOF_NO_LOSS;
+	}
 	if (action_overwrites(a) && !switchover_is_graceful(a))
 		snprintf(out, size, "its data replaces the other copies");
 	else if (t->had_no_master)

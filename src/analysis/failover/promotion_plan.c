@@ -246,6 +246,8 @@ static bool is_in_replication_loop(const struct model *m, const struct node *n)
 	for (int step = 0; step < CHAIN_MAX; step++) {
 		if (!upstream || !server_is_replica(upstream))
 			return false;
+		if (info_is_parked(&upstream->info))
+			return upstream == n;
 		upstream = model_find_node(m, n->deployment_id, &upstream->info.master);
 		if (upstream == n)
 			return step > 0 || !server_was_linked(n);

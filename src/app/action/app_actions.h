@@ -27,6 +27,7 @@ struct app_action {
 	struct {
 		size_t attempts;
 		int64_t retry_ms;
+		int64_t answered_ms, offset; /* of the old master's first reply */
 		bool is_over;
 	} demotion;             /* app_demotion.h */
 	bool is_reported;       /* the operator has seen its result */

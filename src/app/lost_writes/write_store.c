@@ -52,6 +52,17 @@ bool write_store_is_reading(const struct write_store *k, const char *replid)
 	return false;
 }
 
+bool write_store_has_read(const struct write_store *k, const char *replid, int64_t offset)
+{
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		const struct old_stream *stream = k->sets[i]->stream;
+
+		if (stream && strcmp(stream->replid, replid) == 0 && stream->next > offset)
+			return true;
+	}
+	return false;
+}
+
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {

@@ -26,6 +26,8 @@ struct prefetch *write_store_prefetch(const struct write_store *k);
 const struct tail_reader *write_store_reader(const struct write_store *k);
 /* True if lost writes are still being read from the stream with the replication id `replid`. */
 bool write_store_is_reading(const struct write_store *k, const char *replid);
+/* True if the lost writes of that stream have been read up to `offset`. */
+bool write_store_has_read(const struct write_store *k, const char *replid, int64_t offset);
 /* True while this redoubt performs a graceful switchover of the group, which loses no writes. */
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id);
 /* True while a dialog is about to demote the master first. Its stream cannot be requested afterwards. */

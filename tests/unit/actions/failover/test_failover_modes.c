@@ -5,6 +5,7 @@
 
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover.h"
+#include "analysis/failover/promotion_plan.h"
 
 #define IN_SYNC         LISTED(0, 21002, 5000) LISTED(1, 21003, 5000)
 #define FULL            IN_SYNC "connected_clients:60\r\nmaxclients:60\r\n"
@@ -34,6 +35,15 @@ static const char *keys(const struct run *r)
 	const char *text = failover_keys(r->a, r->w.m, r->w.now);
 
 	return text ? text : "";
+}
+
+static const struct sheet_summary *summary_of(const struct run *r)
+{
+	static struct sheet_summary s;
+
+	memset(&s, 0, sizeof(s));
+	failover_summarize(r->a, r->w.m, r->w.now, &s);
+	return &s;
 }
 
 static void replicas_hear_nothing(struct world *w, int seconds)
@@ -335,8 +345,13 @@ static void direct_mode_demotes_first_and_proves_no_loss(void **state)
 	command_is(&r, OLD, "CLIENT KILL TYPE pubsub", ANSWER_OK, "0");
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 	assert_false(action_follow(r.a, r.w.m, r.w.now));
-	report_full_syncs(&r, 0);
+	r.w.now += 20;
+	role_at(&r, NEW, ROLE_MASTER, 0, 5100);
 	info_replica(&r.w, OLD, NEW, 5100);
+	info_replica(&r.w, OTHER, NEW, 5100);
+	action_follow(r.a, r.w.m, r.w.now);
+	assert_false(action_is_over(r.a));
+	report_full_syncs(&r, 0);
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_int_equal(r.a->switchover->claim, CLAIM_NO_LOSS);
@@ -352,7 +367,27 @@ static void direct_mode_never_promotes_a_lagging_replica(void **state)
 	no_command(&r);
 	r.w.now += 2100;
 	expect_rollback(&r, false);
+	assert_has(summary_of(&r)->verdict, "Failed: the master has not changed");
+	assert_has(summary_of(&r)->results[1].text, "did not have every write");
 	assert_string_equal(keys(&r), "Tab: FORCE");
+	finish(&r);
+}
+
+static void old_master_that_does_not_rejoin_is_not_reported_as_done(void **state)
+{
+	struct run r = paused_at_maxclients(5100);
+
+	(void)state;
+	command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+	command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
+	command_is(&r, OLD, "REPLICAOF " HOST " 21002", ANSWER_LOST, "");
+	link_refused(&r.w, OLD);
+	r.w.now += 46000;
+	report_full_syncs(&r, 0);
+	info_replica(&r.w, OTHER, NEW, 5100);
+	action_follow(r.a, r.w.m, r.w.now);
+	assert_has(summary_of(&r)->verdict, "Promoted:");
 	finish(&r);
 }
 
@@ -392,6 +427,49 @@ static void unanswered_promotion_creates_no_second_master(void **state)
 	finish(&r);
 }
 
+static void master_that_was_left_demoted_can_be_promoted_again(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	w.now += 1000;
+	info_replica_as(&w, id_at(&w, OLD), "standalone", OLD, HOST, 0, 5000,
+			"master_link_status:down\r\n");
+	assert_true(group_has_only_replicas(w.m, group_of(&w, OLD)));
+	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+	assert_ready(&r, FAILOVER_IMMEDIATE);
+	assert_int_equal(r.a->candidate_id, id_at(&w, OLD));
+	finish(&r);
+}
+
+static void unanswered_takeover_still_owes_the_demotion(void **state)
+{
+	struct run r = open_dialog(with_script(standalone_world(), OLD), OLD, FAILOVER_ANY);
+
+	(void)state;
+	sent(r.a, &r.w);
+	assert_false(failover_owes_demotion(r.a));
+	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_TIMEOUT, "");
+	r.w.now += 9000;
+	no_command(&r);
+	assert_true(failover_owes_demotion(r.a));
+	finish(&r);
+}
+
+static void script_under_sentinel_announces_the_demotion(void **state)
+{
+	struct run r = open_dialog(with_script(known_world(), OLD), OLD, FAILOVER_ANY);
+
+	(void)state;
+	assert_ready(&r, FAILOVER_IMMEDIATE);
+	assert_true(has_line(r.a, "old master", "demotes"));
+	assert_false(failover_owes_demotion(r.a));
+	r.a->new_master_id = id_at(&r.w, NEW);
+	assert_true(failover_owes_demotion(r.a));
+	finish(&r);
+}
+
 /* --- Sentinels that cannot act --- */
 
 static void nothing_changes_unless_most_sentinels_accept_a_hello(void **state)
@@ -409,6 +487,24 @@ static void nothing_changes_unless_most_sentinels_accept_a_hello(void **state)
 	no_command(&r);
 	assert_has(r.a->outcome, "nothing was changed");
 	finish(&r);
+}
+
+static void stopped_sentinels_allow_the_direct_mode_but_unreachable_ones_do_not(void **state)
+{
+	(void)state;
+	for (int are_stopped = 0; are_stopped <= 1; are_stopped++) {
+		struct world w = known_world();
+
+		for (int port = 26002; port <= 26003; port++)
+			if (are_stopped)
+				link_refused(&w, port);
+			else
+				link_state(&w, id_at(&w, port), LINK_FAILED, "No route to host");
+		struct run r = open_dialog(with_info(w, FULL), OLD, FAILOVER_ANY);
+
+		assert_int_equal(r.a->mode == FAILOVER_DIRECT, are_stopped);
+		finish(&r);
+	}
 }
 
 static void report_failover_state(struct world *w, const char *state)
@@ -433,6 +529,7 @@ static void takeover_overrides_a_frozen_election_but_no_promotion(void **state)
 	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
 
 	assert_ready(&r, FAILOVER_TAKEOVER);
+	assert_has(summary_of(&r)->rows[SUMMARY_ADVICE].text, "or go ahead");
 	report_failover_state(&r.w, "wait_promotion");
 	not_sent(r.a, &r.w, "a failover is already running");
 	world_end(&r.w);
@@ -457,9 +554,14 @@ int main(void)
 	    cmocka_unit_test(failure_offers_the_next_mode_unless_another_operator_acts),
 	    cmocka_unit_test(direct_mode_demotes_first_and_proves_no_loss),
 	    cmocka_unit_test(direct_mode_never_promotes_a_lagging_replica),
+	    cmocka_unit_test(old_master_that_does_not_rejoin_is_not_reported_as_done),
 	    cmocka_unit_test(demotion_after_the_pause_is_rolled_back),
 	    cmocka_unit_test(refused_promotion_is_rolled_back),
 	    cmocka_unit_test(unanswered_promotion_creates_no_second_master),
+	    cmocka_unit_test(master_that_was_left_demoted_can_be_promoted_again),
+	    cmocka_unit_test(unanswered_takeover_still_owes_the_demotion),
+	    cmocka_unit_test(script_under_sentinel_announces_the_demotion),
+	    cmocka_unit_test(stopped_sentinels_allow_the_direct_mode_but_unreachable_ones_do_not),
 	    cmocka_unit_test(nothing_changes_unless_most_sentinels_accept_a_hello),
 	    cmocka_unit_test(takeover_overrides_a_frozen_election_but_no_promotion),
 	};

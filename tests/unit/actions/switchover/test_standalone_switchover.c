@@ -389,6 +389,7 @@ static void self_replicating_master_is_promoted_again(void **state)
 	action_follow(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->stage, ACTION_VERIFIED);
 	assert_has(r.a->outcome, "127.0.0.1:21001 is master; nothing was lost");
+	assert_true(r.a->checked.has_loss && r.a->checked.loss.kind == PROOF_NO_LOSS);
 	finish(&r);
 }
 
