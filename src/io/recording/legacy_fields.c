@@ -67,11 +67,29 @@ static void read_slots(const char *text, int64_t cut[static EVENT_NUMBERS])
 	cut[CUT_OTHERS] = others;
 }
 
+/* Finds the stage and the result in "action 1, ckquorum STAGE: COMMAND -> RESULT, by OPERATOR". */
+static void read_check(const char *text, int64_t n[static EVENT_NUMBERS])
+{
+	const char *arrow = strstr(text, " -> "), *end = strstr(text, ", by ");
+	char stage[16];
+
+	if (!end || sscanf(text, "action %*u, ckquorum %15[a-z]", stage) != 1)
+		return;
+	const char *result = arrow && arrow < end ? arrow + strlen(" -> ") : end;
+
+	n[CHECK_RESULT_AT] = result - text;
+	n[CHECK_IS_PENDING] = strcmp(stage, "sent") == 0 || strcmp(stage, "accepted") == 0;
+	if (strcmp(stage, "verified") == 0 || strcmp(stage, "failed") == 0)
+		n[CHECK_RESULT_BYTES] = end - result;
+}
+
 void legacy_fill_event(struct event *e)
 {
 	e->what = parse_subtype(e);
 	if (e->kind == EVENT_ODOWN)
 		event_read_quorum(e->detail, e->n);
+	else if (e->kind == EVENT_ACTION)
+		read_check(e->detail, e->n);
 	else if (e->kind == EVENT_CLUSTER_EPOCH)
 		e->n[EPOCH_NOW] = strtoll(e->detail, NULL, 10);
 	else if (e->kind == EVENT_SLOTS_MOVED || e->kind == EVENT_MIGRATION ||
