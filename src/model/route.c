@@ -395,9 +395,12 @@ struct node *way_listed(struct model *m, struct node *n, const struct sentinel_i
 	bool is_live = !(f->flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
 
 	/* Another server has the address now, unless n has only restarted. */
-	if (is_live && !has_run_id(n, f->run_id) && alias_is_of(n, &f->addr) &&
-	    f->info_refresh_ms >= 0 &&
-	    m->now_ms - f->info_refresh_ms > node_started_ms(n) + START_SLACK_MS) {
+	bool is_reassigned = is_live && !has_run_id(n, f->run_id) && f->info_refresh_ms >= 0 &&
+			     m->now_ms - f->info_refresh_ms > node_started_ms(n) + START_SLACK_MS;
+	/* The alias is the target's announced address, if a replica named it before any Sentinel. */
+	bool is_first_listing = has_run_id(n, f->run_id) && is_unmatched_target(n);
+
+	if ((is_reassigned || is_first_listing) && alias_is_of(n, &f->addr)) {
 		alias_drop(m, n, &f->addr);
 		if ((n = node_obtain(m, n->deployment_id, &f->addr, false)) == NULL)
 			return NULL;

@@ -45,6 +45,29 @@ static void name_is_the_master_that_lists_the_replica(void **state)
 	world_end(&w);
 }
 
+static void published_master_takes_its_listed_address_if_a_replica_replied_first(void **state)
+{
+	struct world w = world_new();
+	struct sentinel_instance entry = instance("mymaster", 21001, SFLAG_MASTER);
+
+	(void)state;
+	link_state(&w, target(&w, 21001), LINK_UP, NULL);
+	link_state(&w, target(&w, 21003), LINK_UP, NULL);
+	poll_by_name(&w, 21001, LISTS(0, 21003), INFO_LINKED);
+	assert_string_equal(named(&w)->addr.host, HOST);
+
+	assert_true(endpoint_parse(&entry.addr, NAME, 21001));
+	memcpy(entry.run_id, named(&w)->run_id, sizeof(entry.run_id));
+	link_state(&w, target(&w, 21011), LINK_UP, NULL);
+	info_sentinel(&w, id_at(&w, 21011), 21011);
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 21011), NULL, &entry, 1);
+	assert_string_equal(named(&w)->addr.host, NAME);
+	assert_string_equal(node_dial(named(&w))->host, HOST);
+	assert_true(node_answers(named(&w)));
+	assert_int_equal(node_count(&w), 3);
+	world_end(&w);
+}
+
 /* The middle of a chain, a list that outlasts the link, and a mistyped name. */
 static void replication_id_alone_is_no_match(void **state)
 {
@@ -325,6 +348,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(name_is_the_master_that_lists_the_replica),
+	    cmocka_unit_test(published_master_takes_its_listed_address_if_a_replica_replied_first),
 	    cmocka_unit_test(replication_id_alone_is_no_match),
 	    cmocka_unit_test(link_that_is_silent_at_both_ends_is_a_match),
 	    cmocka_unit_test(former_master_of_a_repointed_replica_stays_apart),
