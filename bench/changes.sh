@@ -23,7 +23,7 @@ find_replica() {
 
 # shows_master ADDRESS: the screen may leave out the host or the port.
 shows_master() {
-	changes_tmux capture-pane -p | sed '/[┌├] Events/,$d' | grep -Eq " ($1|${1%:*}|${1#*:}) +(is master|([a-z ]*fail ?over +)?new master|replaced|master )"
+	changes_tmux capture-pane -p | sed '/[┌├] Events/,$d' | grep -Eq " ($1|${1%:*}|${1#*:}) +(is master|([a-z ]*fail ?over +)?(new master|promoted)|replaced|master )"
 }
 
 # shows_all_up NODES: including that no outdated failure report is left.

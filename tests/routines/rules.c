@@ -336,7 +336,7 @@ NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged |
 #define ROLE           "@ (old master|master|replica|sentinel)[!?]? "
 #define NAMES_MASTER   "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
 #define NEW_MASTERS    "[0-9] (new masters|failovers|masters (were replaced|failed over))"
-#define NEW_MASTER_ROW "^[^@]*@( [^@]*)? new master( [^a-z]|$| $)"
+#define NEW_MASTER_ROW "^[^@]*@( [^@]*)? (new master|promoted)( [^a-z]|$| $)"
 #define HEDGE          " (may|might|could|probably|possibly|perhaps|or) "
 #define ORDER(verbs)   "(^|[;,.] |then |or )(" verbs ")"
 

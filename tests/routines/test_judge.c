@@ -179,6 +179,7 @@ static const struct example {
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n┌ Events\n│node-1 down"},
     {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  cannot fail over"},
     {sentinel, 0, 75, "the new master is not named", "X\n\n│● node-1  master  up  new master"},
+    {sentinel, 10, 75, "not a master", "X\n\n│● locks  node-1  promoted  ✖ node-0"},
     {sentinel, 10, 75, "not a master", "X\n\n│● locks  node-1  new master  ✖ node-0"},
     {day, 10, 95, "no write was lost", "X\n\n│✖ locks  node-0  data lost"},
     {sentinel, 10, 0, "a count instead of a fact", "X node-0 is master now (+1)."},
