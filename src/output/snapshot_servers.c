@@ -73,8 +73,9 @@ static void add_problem(struct server_table *t, struct row *r, const struct node
 		return;
 	t->limit = p.is_access ? p.kind : t->limit;
 	format.with_means = true;
-	format.without_ages = is_dated_by_cause(s->m, &p, n) ||
-			      (s->verdict.lead.of_master && s->verdict.lead.node_id == n->id);
+	format.without_ages =
+	    is_dated_by_cause(s->m, &p, n) ||
+	    (s->verdict.lead.is_master_unresponsive && s->verdict.lead.node_id == n->id);
 	if (!snapshot_has_stated(s, &p))
 		problem_format(&format, &p, SCOPE_ROW,
 			       is_lost ? "{reason}[ (for {duration})]" : NULL, text, sizeof(text));

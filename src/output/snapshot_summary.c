@@ -86,7 +86,7 @@ static bool is_implied(const struct snapshot *s, const struct problem *p)
 	const struct problem *lead = &s->verdict.lead;
 
 	return problem_row(p->kind)->of_node || problem_row(p->kind)->alert == ALERT_SLOW ||
-	       problem_row(p->kind)->alert == ALERT_ENDPOINT || p->of_master ||
+	       problem_row(p->kind)->alert == ALERT_ENDPOINT || p->is_master_unresponsive ||
 	       p->kind == PROBLEM_NO_HEALTHY_REPLICA || p->kind == PROBLEM_SLOT_HALF_OPEN ||
 	       p->kind == PROBLEM_NODE_DOUBTED ||
 	       (problem_is_symptom(p) && root_cause_of_problem(s->m, p)) ||

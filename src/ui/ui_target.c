@@ -21,7 +21,8 @@ static bool reports_sick_master(const struct model *m, const struct verdict *v)
 
 	if (v->health < HEALTH_WARNING || p->is_access)
 		return false;
-	if (p->of_master || p->kind == PROBLEM_CLUSTER_DOWN || p->kind == PROBLEM_NETWORK)
+	if (p->is_master_unresponsive || p->kind == PROBLEM_CLUSTER_DOWN ||
+	    p->kind == PROBLEM_NETWORK)
 		return true;
 	if (g && (p->node_id == g->master_id || row->event == EVENT_SDOWN))
 		return true;

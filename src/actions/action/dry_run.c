@@ -20,7 +20,8 @@ const struct group *dry_run_group(const struct model *m, const struct deployment
 	 * Prefer a shard that needs a manual failover. The reported master may have no replica, or
 	 * may be replaced automatically.
 	 */
-	if (d->kind == KIND_CLUSTER && (p->kind == PROBLEM_CLUSTER_DOWN || p->of_master))
+	if (d->kind == KIND_CLUSTER &&
+	    (p->kind == PROBLEM_CLUSTER_DOWN || p->is_master_unresponsive))
 		failed_shard = manual_failover_first_shard(m, d, now_ms);
 	return failed_shard ? failed_shard : model_group(m, p->group_id);
 }

@@ -24,7 +24,7 @@ static enum family family_of(const struct problem *p)
 	case PROBLEM_CALLED_DOWN:
 	case PROBLEM_NO_INFO_AGAIN:
 	case PROBLEM_NO_EVENTS:
-		return p->health == HEALTH_CRITICAL || p->of_master ? MASTER : DOWN;
+		return p->health == HEALTH_CRITICAL || p->is_master_unresponsive ? MASTER : DOWN;
 	case PROBLEM_LOADING:
 		return p->health == HEALTH_CRITICAL ? MASTER : REPLICATION;
 	case PROBLEM_LINK_DOWN:
@@ -145,7 +145,8 @@ static bool is_listed(const char *list, const char *name)
 static bool is_muted(const struct model *m, const struct problem *p)
 {
 	return is_listed(model_alerts(m)->muted, fault_of(m, p).name) ||
-	       (!p->of_master && is_listed(model_alerts(m)->muted, problem_row(p->kind)->name));
+	       (!p->is_master_unresponsive &&
+		is_listed(model_alerts(m)->muted, problem_row(p->kind)->name));
 }
 
 static bool may_be_ordinary(const struct model *m, const struct problem *p)

@@ -21,7 +21,7 @@ static struct problem *add_loss(struct problems *list, enum problem_kind kind, c
 {
 	struct problem *p = problem_add(list, kind, n, since_ms);
 
-	p->of_master = is_master;
+	p->is_master_unresponsive = is_master;
 	p->health = is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
 	return p;
 }

@@ -44,7 +44,7 @@ static void find_reported_down(const struct model *m, const struct group *g, int
 	struct problem *p = problem_add(list, kind, master, node_down_since(m, master));
 	if (sentinels_hide_master(m, g))
 		p->health = HEALTH_CRITICAL;
-	p->of_master = !node_is_connected(master) && kind != PROBLEM_MASTER_DISPUTED;
+	p->is_master_unresponsive = !node_is_connected(master) && kind != PROBLEM_MASTER_DISPUTED;
 	p->count = (int64_t)sdown;
 	p->of = (int64_t)g->view_count;
 }

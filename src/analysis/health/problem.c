@@ -90,7 +90,7 @@ void problem_add_copy(struct problems *list, const struct problem *p)
 /* A lower rank has priority. An unresponsive master ranks directly before PROBLEM_SECOND_MASTER. */
 static int rank_of(const struct problem *p)
 {
-	bool is_outage = p->of_master && p->health == HEALTH_CRITICAL;
+	bool is_outage = p->is_master_unresponsive && p->health == HEALTH_CRITICAL;
 
 	return is_outage ? 2 * PROBLEM_SECOND_MASTER - 1 : 2 * (int)p->kind;
 }
@@ -114,7 +114,7 @@ bool problem_outranks(const struct problem *p, const struct problem *other)
 /* True if p outranks `other`, or is an older outage of the same rank. */
 static bool leads(const struct problem *p, const struct problem *other)
 {
-	bool is_outage = p->of_master && p->health == HEALTH_CRITICAL;
+	bool is_outage = p->is_master_unresponsive && p->health == HEALTH_CRITICAL;
 	bool is_older = p->since_ms != 0 && p->since_ms < other->since_ms;
 
 	if (problem_outranks(p, other))

@@ -78,7 +78,7 @@ struct problem {
 	enum ready ready;
 	bool is_progress; /* the servers are about to end it by themselves: problem_expect */
 	bool is_access;   /* a limit of redoubt's access, not a fault: reach/access.h */
-	bool of_master;   /* the unresponsive node is a master, so clients may have no master */
+	bool is_master_unresponsive; /* clients may have no master */
 	/*
 	 * Selects a variant of the kind, such as an enum client_fault or an index into
 	 * problem_row.means.

@@ -880,7 +880,7 @@ static const struct placeholder {
     {"back", has_returned, NODE | GROUP},
     {"paused", backup_pause, NODE},
     {"master", master_name, GROUP},
-    {"a second", second_or_old, GROUP},
+    {"second or old", second_or_old, GROUP},
     {"phase", failover_phase, GROUP},
     {"rival", rival_address, GROUP},
     {"rival name", rival_name, GROUP},

@@ -237,20 +237,20 @@ NODE_WARNING(
     .action = "fix")
 NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
-    .words = "is {a second} master{for}: loses [{bytes} of|its] writes",
+    .words = "is {second or old} master{for}: loses [{bytes} of|its] writes",
     .line = "{node}{back} [{accepted} writes that its demotion discards|accepts writes that "
 	    "WILL BE LOST[, {bytes} already]]: {other} is master[ ({stopper})]",
     .brief =
 	"[{node} {accepted} writes that {other} lacks|writes to second master {node} WILL BE LOST]")
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
-	       .words = "is {a second} master{for}: redoubt keeps its writes",
+	       .words = "is {second or old} master{for}: redoubt keeps its writes",
 	       .line = "{node}{back} accepts writes, which redoubt keeps[ ({bytes})]: {other} is "
 		       "master[ ({stopper})]",
 	       .brief = "{node} is a second master; redoubt keeps its writes")
 NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
-    .words = "is {a second} master{for}: no client write seen",
+    .words = "is {second or old} master{for}: no client write seen",
     .line =
 	"{node} is a second master, where writes would be lost: {other} is master[ ({stopper})]",
     .brief = "{node} is a second master")
@@ -462,7 +462,7 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.words = "{count} failovers in {time}[; {todo}]",
 	.todo = "see why each master was lost (screen 9)")
 NODE_WARNING(SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
-	     .words = "is {a second} master{for}: refuses writes",
+	     .words = "is {second or old} master{for}: refuses writes",
 	     .line = "{node} is a second master, and [is {paused}|refuses writes]: {other} is "
 		     "master[ ({stopper})]",
 	     .brief = "second master {node} [is {paused}|refuses writes]")

@@ -316,7 +316,7 @@ static void plan_obstacles(struct planner *p)
 		if (!s.blocker)
 			continue;
 		obstacle = s.blocker->problem;
-		if (v.lead.of_master)
+		if (v.lead.is_master_unresponsive)
 			obstacle.health = v.health;
 		/* Priority 0 is usually deliberate, so another replica should return first. */
 		plan_fix(p, &obstacle, obstacle.kind != PROBLEM_NOT_PROMOTABLE);

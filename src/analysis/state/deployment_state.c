@@ -14,19 +14,26 @@ static bool outage_may_be_older(const struct model *m, const struct deployment *
 
 	if (!n)
 		return false;
-	/* Only its peers date the failure of a master that never replied, and they notice late. */
+	/* A cluster master that redoubt cannot query may refuse writes before any peer flags it. */
 	if (n->is_hidden && d->cluster)
 		return true;
+	/* Only its peers date the failure of a master that never replied, and they notice late. */
 	bool is_dated_by_peers = n->is_hidden || (d->cluster && n->info_at_ms == 0);
 
 	if (is_dated_by_peers && node_is_confirmed_down(m, n))
 		return true;
-	/* The master already refused writes when redoubt first saw it, before its later failure. */
+	/* Writes already failed when redoubt began to watch, or returned from a gap. */
 	bool has_unseen_start = g->writes.refused && g->writes.since_ms == 0;
 
 	if (!has_unseen_start)
 		return false;
-	return d->cluster || (node_lost_since(n) != 0 && !n->link.lost_with_all);
+	/* A cluster's outage can take its date from another master that failed later. */
+	if (d->cluster)
+		return true;
+	/* Otherwise it gets a date, which is too late, if redoubt then sees this master fail. */
+	bool was_lost_in_gap = n->link.lost_with_all;
+
+	return node_lost_since(n) != 0 && !was_lost_in_gap;
 }
 
 static bool has_replicas(const struct deployment *d)

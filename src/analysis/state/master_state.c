@@ -176,15 +176,17 @@ struct second_master second_master_of(const struct model *m, const struct group 
 
 	const struct stray_master stray = measure_writes(m, g, n);
 	struct second_master s = {.node = n, .since_ms = stray.since_ms, .bytes = stray.bytes};
-	bool is_kept = stray.node_id != 0 && lost_writes_growing_at(m, g, n->id);
+	bool were_streams_compared = stray.node_id != 0;
+	bool is_kept = were_streams_compared && lost_writes_growing_at(m, g, n->id);
 	bool is_idle = !is_kept && !stray.is_written;
-	bool is_paused = n->copy.paused_ms != 0;
+	bool is_paused_for_backup = n->copy.paused_ms != 0;
+	/* An operator who backs the server up follows the plan, which ends with its demotion. */
+	bool is_with_operator = is_paused_for_backup || answer_of(n) == ANSWER_SAVED;
 
 	if (is_idle && are_roles_outdated(n, model_node(m, g->master_id)))
 		return none;
-	s.awaits_demotion =
-	    is_idle && !is_paused && answer_of(n) != ANSWER_SAVED && is_demotion_due(m, g, n);
-	if (is_paused || (stray.refuses && !is_kept))
+	s.awaits_demotion = is_idle && !is_with_operator && is_demotion_due(m, g, n);
+	if (is_paused_for_backup || (stray.refuses && !is_kept))
 		s.kind = SECOND_REFUSES;
 	else if (is_kept)
 		s.kind = SECOND_KEPT;

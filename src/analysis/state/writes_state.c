@@ -81,7 +81,7 @@ static bool outweighs_failover(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
-	if (p->of_master || (p->health == HEALTH_CRITICAL && row->state))
+	if (p->is_master_unresponsive || (p->health == HEALTH_CRITICAL && row->state))
 		return true;
 	if (p->kind == PROBLEM_REPLICA_WATCHED || p->kind == PROBLEM_SWITCHOVER_UNFINISHED ||
 	    p->kind == PROBLEM_REPLICA_OF_ITSELF)
@@ -150,7 +150,7 @@ static bool are_slots_covered(const struct model *m, const struct deployment *d)
 /* Returns the cluster's latest failover while nodes that have not heard of it refuse clients. */
 static const struct failover_record *spreading_promotion(const struct scope *s, enum denial why)
 {
-	if (s->only || !s->d->cluster || s->lead->of_master)
+	if (s->only || !s->d->cluster || s->lead->is_master_unresponsive)
 		return NULL;
 
 	const struct failover_record *f = promotion_in_gossip(s->m, s->d, s->now_ms);
@@ -168,7 +168,7 @@ static const struct failover_record *spreading_promotion(const struct scope *s, 
 /* True if the leading fault is a master that is certainly down. */
 static bool is_master_down(const struct scope *s)
 {
-	if (!s->lead->of_master || !s->subject)
+	if (!s->lead->is_master_unresponsive || !s->subject)
 		return false;
 	if (s->counts->masters_down > 1 && s->counts->has_stopped_master)
 		return true;
@@ -202,21 +202,35 @@ static void set_outage(struct writes_state *w, enum denial why, const char *reas
 
 /* --- the masters' replies --------------------------------------------------------------------- */
 
+/* True if the problem is that two servers act as master of one group. */
+static bool is_about_two_masters(enum problem_kind kind)
+{
+	switch (kind) {
+	case PROBLEM_MASTER_RETURNED:
+	case PROBLEM_SECOND_MASTER:
+	case PROBLEM_SECOND_MASTER_KEPT:
+	case PROBLEM_SECOND_MASTER_IDLE:
+		return true;
+	default:
+		return problem_row(kind)->alert == ALERT_SPLIT_BRAIN;
+	}
+}
+
 /* Returns how a critical problem affects clients, although the masters accept writes. */
 static enum write_impact impact_of_critical(const struct scope *s)
 {
 	const struct problem_row *row = problem_row(s->lead->kind);
-	bool is_of_data = row->alert == ALERT_DATA_LOSS;
-	bool has_two_masters =
-	    row->alert == ALERT_SPLIT_BRAIN || (is_of_data && row->is_repairable);
-	bool is_outage = row->state || s->lead->of_master;
+	bool has_own_status_word = row->state != NULL; /* such as NO MASTER */
+	bool may_be_outage = has_own_status_word || s->lead->is_master_unresponsive;
+	bool lets_writes_succeed = row->alert == ALERT_DATA_LOSS || row->alert == ALERT_SLOW;
 
-	if (has_two_masters)
+	if (is_about_two_masters(s->lead->kind))
 		return IMPACT_AT_RISK;
 	if (row->affects_clients)
 		return row->alert == ALERT_SLOW ? IMPACT_SLOW : IMPACT_ERRORS;
-	if (is_outage && !is_of_data && row->alert != ALERT_SLOW)
+	if (may_be_outage && !lets_writes_succeed)
 		return IMPACT_MAY_FAIL;
+	/* Slots without an owner count for the deployment, but for none of its groups. */
 	if (!s->only && s->d->cluster && s->d->cluster->assigned < SLOT_COUNT)
 		return IMPACT_MAY_FAIL;
 	return IMPACT_ACCEPTED;
@@ -241,7 +255,7 @@ static enum write_impact impact_if_accepted(const struct scope *s)
 /* Judges by the leading fault, because some master has not shown whether it accepts writes. */
 static enum write_impact impact_if_unknown(const struct scope *s)
 {
-	if (s->lead->health == HEALTH_CRITICAL || s->lead->of_master)
+	if (s->lead->health == HEALTH_CRITICAL || s->lead->is_master_unresponsive)
 		return IMPACT_MAY_FAIL;
 	if (s->counts->hidden == 0)
 		return s->lead->health == HEALTH_OK ? IMPACT_UNOBSERVED : IMPACT_UNKNOWN;
@@ -338,7 +352,10 @@ static enum impact_extent extent_of(const struct scope *s, enum impact_basis bas
 	return c->without_writes + c->undecided == c->masters ? EXTENT_SOME_OR_ALL : EXTENT_SOME;
 }
 
-/* Completes w, whose `service` has what the masters themselves admit. */
+/*
+ * Completes w, whose `service` has what the masters themselves admit. An outage that is found here
+ * sets the start time, but its reason applies only if the masters gave none.
+ */
 static void judge(const struct scope *s, struct writes_state *w)
 {
 	w->basis = find_basis(s, w);

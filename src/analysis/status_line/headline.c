@@ -114,7 +114,7 @@ static bool report_outage(struct headline_ctx *t)
 		return headline_cluster_down(t);
 	if (v->health >= HEALTH_WARNING && !threatens_data(&v->lead) && headline_many_down(t))
 		return true;
-	if (t->g && v->lead.of_master)
+	if (t->g && v->lead.is_master_unresponsive)
 		return headline_master_down(t);
 	return false;
 }

@@ -9,7 +9,8 @@ static bool adds_nothing(const struct headline_ctx *t, const struct root_cause *
 	if (c->kind == ROOT_PROCESS_DOWN)
 		return t->line.counts_servers || lead->kind != PROBLEM_CLUSTER_DOWN;
 	if (c->kind == ROOT_PROCESS_HUNG)
-		return t->line.counts_servers || (lead->kind == PROBLEM_SILENT && lead->of_master);
+		return t->line.counts_servers ||
+		       (lead->kind == PROBLEM_SILENT && lead->is_master_unresponsive);
 	return c->kind == ROOT_REDOUBT_CUT_OFF && lead->kind == PROBLEM_OUT_OF_REACH;
 }
 
@@ -52,7 +53,8 @@ static bool dates_outage(const struct headline_ctx *t)
 
 	if (t->line.topic == HEADLINE_HEALTHY || t->h->since_ms == 0)
 		return false;
-	return lead->of_master || lead->kind == PROBLEM_CLUSTER_DOWN || t->line.counts_servers;
+	return lead->is_master_unresponsive || lead->kind == PROBLEM_CLUSTER_DOWN ||
+	       t->line.counts_servers;
 }
 
 void headline_choose_cause(struct headline_ctx *t)

@@ -21,11 +21,12 @@ static bool statement_mentions(const struct headline_ctx *t, uint32_t node_id)
 	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id;
 }
 
-/* Adds an old master that still has the master role while the new one has a problem. */
+/* Adds an old master that the Sentinels have not demoted, while another problem leads. */
 static void add_second_master(const struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
-	bool stops_writes = lead->of_master || problem_row(lead->kind)->alert == ALERT_NO_WRITES;
+	bool stops_writes =
+	    lead->is_master_unresponsive || problem_row(lead->kind)->alert == ALERT_NO_WRITES;
 
 	if (!t->g || t->d->kind != KIND_SENTINEL)
 		return;
@@ -40,10 +41,10 @@ static void add_second_master(const struct headline_ctx *t)
 	const struct problem about = {
 	    .deployment_id = t->d->id, .group_id = t->g->id, .node_id = second.node->id};
 
-	if (second.kind == SECOND_WRITTEN && !lead->of_master)
+	if (second.kind == SECOND_WRITTEN && !lead->is_master_unresponsive)
 		add_fact(t, NULL, EXPAND(t, &about, problem_row(PROBLEM_SECOND_MASTER)->brief));
 	else
-		add_fact(t, NULL, EXPAND(t, &about, "{node} is {a second} master"));
+		add_fact(t, NULL, EXPAND(t, &about, "{node} is {second or old} master"));
 }
 
 /* Adds the progress of a load or a transfer. */
@@ -172,7 +173,9 @@ static void add_down_servers(struct headline_ctx *t)
 	if (t->h->health < HEALTH_WARNING)
 		return;
 	FOR_EACH_NODE(n, t->m, t->d->id) {
-		if (node_presence(n) == PRESENCE_CLOSED || !node_is_confirmed_down(t->m, n))
+		bool is_reconnecting = node_presence(n) == PRESENCE_CLOSED;
+
+		if (is_reconnecting || !node_is_confirmed_down(t->m, n))
 			continue;
 		if (is_accounted_for(t, n) || obsolete_is_harmless(t->m, n))
 			continue;
@@ -182,13 +185,13 @@ static void add_down_servers(struct headline_ctx *t)
 	}
 	if (!latest)
 		return;
-	/* As in node_status, a server is down only if a peer agrees. */
-	bool is_down = latest->said_down && !node_hangs(latest);
+	/* As in node_status, the word "down" needs a peer that agrees, and a server that does not hang. */
+	bool is_called_down = latest->said_down && !node_hangs(latest);
 
 	about.node_id = latest->id;
 	PUT(fact, "%s%s %s", latest->is_sentinel ? "Sentinel " : "",
 	    EXPAND(t, &about, "{node}[ and {others} more]"),
-	    EXPAND(t, &about, is_down ? "{is|are} down" : "{does|do} not answer"));
+	    EXPAND(t, &about, is_called_down ? "{is|are} down" : "{does|do} not answer"));
 	add_fact(t, NULL, fact);
 }
 
@@ -235,7 +238,7 @@ static void add_loss(const struct headline_ctx *t)
 /* False during an outage, when single servers and past failovers would only distract. */
 static bool lists_servers(const struct headline_ctx *t)
 {
-	if (t->line.is_outage || t->line.counts_servers || t->verdict->lead.of_master)
+	if (t->line.is_outage || t->line.counts_servers || t->verdict->lead.is_master_unresponsive)
 		return false;
 	return t->line.topic == HEADLINE_HEALTHY || t->h->health != HEALTH_UNKNOWN;
 }

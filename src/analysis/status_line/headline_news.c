@@ -284,8 +284,10 @@ static bool report_recovered(struct headline_ctx *t)
 	if (!t->h->is_unsettled && report_recovering(t))
 		return true;
 
+	bool has_lost_writes = failover_discarded(t->m, f);
+
 	choose_replacement(t, f);
-	if (has_measured_outage(f) || failover_discarded(t->m, f))
+	if (has_measured_outage(f) || has_lost_writes)
 		t->line.state = t->h->is_unsettled ? "RECOVERING" : "RECOVERED";
 	else if (t->verdict->health != HEALTH_OK || t->h->is_unsettled)
 		t->line.state = state_of_change(f);

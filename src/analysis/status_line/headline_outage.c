@@ -41,6 +41,7 @@ static bool report_down(struct headline_ctx *t)
 	case FAILOVER_READY:
 		return headline_choose(t, has_sentinels ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
 	case FAILOVER_RUNNING:
+		/* Without Sentinels, only the master itself runs one (FAILOVER), and it is down. */
 		if (!has_sentinels)
 			break;
 		return headline_choose(t,
@@ -203,7 +204,7 @@ static bool states_failover(const struct headline_ctx *t)
 		return true;
 	if (t->line.topic == HEADLINE_CHANGE || t->is_electing)
 		return true;
-	if (lead->of_master || is_master_loading)
+	if (lead->is_master_unresponsive || is_master_loading)
 		return true;
 	return row->event == EVENT_CLUSTER_DOWN || lead->kind == PROBLEM_OWNER_REPLACED;
 }

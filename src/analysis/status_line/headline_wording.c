@@ -163,7 +163,7 @@ static void add_cause(const struct headline_ctx *t, struct wording *w)
 	if (t->line.topic == HEADLINE_HEALTHY || t->line.counts_masters)
 		return;
 	/* The cause names the master, and the note has its failover. */
-	if (t->verdict->lead.of_master && t->line.note && t->cause->masters > 0)
+	if (t->verdict->lead.is_master_unresponsive && t->line.note && t->cause->masters > 0)
 		PUT(w->brief, "%s", cause.brief);
 	else
 		ADD(w->brief, "; cause: %s", cause.brief);

@@ -175,7 +175,7 @@ static void most_severe_problem_has_priority(void **state)
 	problem_add(&list, PROBLEM_DATA_LOST, NULL, 0);
 	assert_int_equal(problems_worst(&list)->kind, PROBLEM_DATA_LOST);
 	/* A lost master has priority. */
-	problem_add(&list, PROBLEM_LOST, NULL, 0)->of_master = true;
+	problem_add(&list, PROBLEM_LOST, NULL, 0)->is_master_unresponsive = true;
 	assert_int_equal(problems_worst(&list)->kind, PROBLEM_LOST);
 	problems_free(&list);
 }
