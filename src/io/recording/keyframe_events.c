@@ -163,8 +163,11 @@ bool event_log_restore(struct event_log *log, const char *data, size_t len)
 {
 	struct event_changes c = { 0 };
 	bool ok = state_read(&state_event_changes, &c, NULL, data, len, NULL) && is_sound(&c);
-	for (size_t i = 0; ok && !c.has_what && i < c.count; i++)
-		legacy_fill_event(&c.events[i]);
+	for (size_t i = 0; ok && i < c.count; i++) {
+		if (!c.has_what)
+			legacy_fill_event(&c.events[i]);
+		legacy_fill_check(&c.events[i]);
+	}
 	if (ok)
 		take(log, &c);
 	for (size_t i = 0; i < c.count; i++)

@@ -83,13 +83,17 @@ static void read_check(const char *text, int64_t n[static EVENT_NUMBERS])
 		n[CHECK_RESULT_BYTES] = end - result;
 }
 
+void legacy_fill_check(struct event *e)
+{
+	if (e->kind == EVENT_ACTION && e->n[CHECK_RESULT_AT] == 0)
+		read_check(e->detail, e->n);
+}
+
 void legacy_fill_event(struct event *e)
 {
 	e->what = parse_subtype(e);
 	if (e->kind == EVENT_ODOWN)
 		event_read_quorum(e->detail, e->n);
-	else if (e->kind == EVENT_ACTION)
-		read_check(e->detail, e->n);
 	else if (e->kind == EVENT_CLUSTER_EPOCH)
 		e->n[EPOCH_NOW] = strtoll(e->detail, NULL, 10);
 	else if (e->kind == EVENT_SLOTS_MOVED || e->kind == EVENT_MIGRATION ||

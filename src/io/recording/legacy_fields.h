@@ -7,6 +7,8 @@
 
 /* Fills in e->what and e->n, which older recordings lack, by parsing the text in e->detail. */
 void legacy_fill_event(struct event *e);
+/* Sets the numbers of a quorum check, which releases up to 1.5 did not store. */
+void legacy_fill_check(struct event *e);
 /* Derives why a connection failed, which older recordings do not store, from the connection's state
  * and its error text. `reason` may be NULL. */
 enum link_cause legacy_link_cause(enum link_state state, const char *reason);
