@@ -60,6 +60,17 @@ static size_t count_remaining_sentinels(const struct planner *p)
 	return count;
 }
 
+/* Without any Sentinel, clients cannot find the master. New ones must monitor the promoted one. */
+static void replace_sentinel(struct chain c, const struct node *n)
+{
+	c.phase = PLAN_CLEANUP;
+	if (sentinels_are_gone(&c)) {
+		c.phase = PLAN_WRITES;
+		c.needs = GATE_VOTE;
+	}
+	chain_add(&c, STEP_ADD_SENTINEL, n, NULL);
+}
+
 static void plan_ungrouped(struct planner *p, const struct node *n)
 {
 	const struct node *master = restart_needs_replicaof(p->m, n);
@@ -70,7 +81,7 @@ static void plan_ungrouped(struct planner *p, const struct node *n)
 		return;
 	if (n->is_sentinel && answer_of(n) == ANSWER_GONE &&
 	    count_remaining_sentinels(p) < SENTINELS_LEAST)
-		chain_add(&c, STEP_ADD_SENTINEL, n, NULL)->phase = PLAN_CLEANUP;
+		replace_sentinel(c, n);
 	if (n->is_sentinel && (p->needed & GATE_SENTINEL) && answer_of(n) != ANSWER_GONE) {
 		c.phase = PLAN_WRITES;
 		c.provides = GATE_SENTINEL;

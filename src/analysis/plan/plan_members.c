@@ -81,7 +81,10 @@ static bool is_astray(const struct chain *c, const struct node *n, const struct 
 	const struct node *upstream = model_node(c->p->m, n->upstream_id);
 
 	if (n->member || upstream == master || !node_says_master(master) ||
-	    master != chain_master(c) || group_failover_running(c->p->m, c->g, c->p->now_ms))
+	    group_failover_running(c->p->m, c->g, c->p->now_ms))
+		return false;
+	/* Pointing the Sentinels at a new master moves the replicas too. */
+	if (master != chain_master(c) && !sentinels_are_gone(c))
 		return false;
 	/* Under Sentinels that is the leftover of a switchover, for :repair. */
 	if (chain_problem(c, PROBLEM_REPLICA_OF_ITSELF, n))

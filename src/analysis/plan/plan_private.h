@@ -197,6 +197,8 @@ bool sentinels_would_keep(const struct chain *c);
 bool may_elect_worse(const struct chain *c);
 /* True if too many Sentinels are stopped for an automatic failover. */
 bool sentinels_cannot_elect(const struct chain *c);
+/* True if the operator has given up every Sentinel. */
+bool sentinels_are_gone(const struct chain *c);
 /* True if an automatic failover could promote the running replica n. */
 bool is_electable(const struct chain *c, const struct node *n);
 

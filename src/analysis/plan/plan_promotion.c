@@ -168,6 +168,11 @@ static enum standing best_sentinel(const struct chain *c)
 	return best;
 }
 
+bool sentinels_are_gone(const struct chain *c)
+{
+	return c->p->d->kind == KIND_SENTINEL && best_sentinel(c) == STANDING_GONE;
+}
+
 bool sentinels_cannot_elect(const struct chain *c)
 {
 	size_t known = group_sentinels_known(c->p->m, c->g), voters = 0;
@@ -202,6 +207,9 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 		c->isolated = NULL;
 		return node_says_master(n) ? STEP_REPOINT : STEP_PROMOTE;
 	}
+	/* No Sentinel is left to point at n, so its promotion is complete. */
+	if (node_says_master(n) && sentinel == STANDING_GONE)
+		return STEP_PROMOTE;
 	if (node_says_master(n)) {
 		c->provides = GATE_VOTE;
 		return STEP_REPOINT;
@@ -281,7 +289,7 @@ static void add_promotion(struct chain *c, enum plan_form form)
 	step->server.kept_id = n->id;
 	if (overwrite.loss >= OVERWRITE_MAYBE)
 		step->server.lost_id = overwrite.lost.node->id;
-	if (form == STEP_PROMOTE_DIRECTLY && n->id != c->g->master_id)
+	if (form == STEP_PROMOTE_DIRECTLY && n->id != c->g->master_id && !sentinels_are_gone(c))
 		chain_then(c, STEP_REPOINT, n, NULL);
 }
 

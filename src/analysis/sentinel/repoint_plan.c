@@ -19,7 +19,7 @@ const char *repoint_obstacle_text(enum repoint_obstacle obstacle)
 	    [REPOINT_NOT_NEEDED] = "no Sentinel or replica needs to be re-pointed",
 	    [REPOINT_FAILOVER_RUNS] = "the Sentinels are promoting a replica",
 	    [REPOINT_UNFINISHED] = "a switchover was not finished: type :repair",
-	    [REPOINT_NO_SENTINEL] = "no Sentinel is up",
+	    [REPOINT_NO_SENTINEL] = "no Sentinel is up: start one",
 	    [REPOINT_MINORITY] = "most Sentinels do not answer, and may have another master",
 	    [REPOINT_STILL_LINKED] = "{node} may still accept writes: a replica is linked to it",
 	    [REPOINT_OTHER_MASTER] = "{node} is a master too, and would lose its writes",
