@@ -1,7 +1,6 @@
 /* Advises the operator whether to wait or to fail over, based on the group's problems and its
  * status line. */
 #include "actions/failover/failover_summary_private.h"
-#include "analysis/health/availability.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/self_replication.h"
 #include "analysis/status_line/headline.h"
@@ -9,6 +8,7 @@
 #include "analysis/reach/cause.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "analysis/sentinel/tilt.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
@@ -74,6 +74,8 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 {
 	const struct failover_state *r = &t->automatic;
 	bool is_unconfirmed = !h->promotes && peers_reach_master(t);
+	bool can_take_over = t->a->mode == FAILOVER_TAKEOVER && !t->is_blocked && t->candidate &&
+			     !t->candidate_is_empty;
 
 	if (h->about.kind == PROBLEM_SCRIPT_RUNS)
 		ADVISE(s, WARNING,
@@ -87,6 +89,9 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: the master does not respond to redoubt, but no server reports "
 		       "it as down");
+	else if (can_take_over && !h->promotes && h->todo[0] && group_blocked_lookup(t->m, t->g))
+		ADVISE(s, CRITICAL, "ACT NOW: %s; or go ahead with TAKEOVER, and do that next",
+		       h->todo);
 	else if (h->waits && h->todo[0] && !h->promotes && !t->is_blocked)
 		ADVISE(s, WARNING, "CHECK FIRST: no automatic failover yet; %s, or go ahead",
 		       h->todo);
@@ -112,12 +117,12 @@ static bool has_warning(const struct sheet *sheet)
 /* The candidate has passed the checks for these limits, or the dialog would be blocked. */
 static bool is_cured_by_switchover(const struct failover_situation *t)
 {
-	struct availability writes;
+	struct writes_state writes = group_writes_state(t->m, t->g, t->now_ms);
+	enum denial why = writes.service.why;
 
-	availability_of_writes_undated(t->m, t->g, &writes);
-	return writes.state == AVAILABILITY_REFUSED &&
-	       (writes.why == DENIED_MEMORY || writes.why == DENIED_DISK ||
-		writes.why == DENIED_FULL);
+	if (writes.impact == IMPACT_NO_CONNECTIONS)
+		return why == DENIED_FULL && writes.service.state == AVAILABILITY_REFUSED;
+	return writes.impact == IMPACT_FAIL && (why == DENIED_MEMORY || why == DENIED_DISK);
 }
 
 static void advise_with_master(const struct failover_situation *t, const struct headline *h,

@@ -122,7 +122,8 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 		return;
 	}
 	health_node(m, master, now_ms, &verdict);
-	if (!node_answers(master) || !failover_node_serves(m, master) || failover_writes_fail(a, m)) {
+	bool writes_fail = group_writes_state(m, g, now_ms).service.state == AVAILABILITY_REFUSED;
+	if (!node_answers(master) || !failover_node_serves(m, master) || writes_fail) {
 		sheet_detail_add(&a->sheet, verdict.health, "master", "%s  %s", endpoint_format(&master->addr, addr),
 				 verdict.text);
 		return;
@@ -177,11 +178,13 @@ static void brief_sick_master(struct action *a, const struct model *m, const str
 			       "EXITS as a replica while it cannot save, unless it has replica-ignore-disk-write-errors yes");
 	if (master_runs_script(old) && node_script(old)->kind != SCRIPT_OTHER && !node_script(old)->is_unkillable)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "script", "if it has not written, :stop-script ends it without loss");
+	bool is_locked_out = writes.why == DENIED_FULL && !node_answers(old);
+	bool may_answer_later = master_runs_script(old) || node_hangs(old) || is_locked_out;
 	/* Its connected clients would write there until the Sentinels demote it, 8 to 20 s later. */
 	a->effect.demotes_later = a->on.is_attended && g->view_count > 0 && a->mode == FAILOVER_IMMEDIATE &&
-				  master_runs_script(old) && (a->blocked[0] == '\0' || a->is_only_refused);
+				  may_answer_later && (a->blocked[0] == '\0' || a->is_only_refused);
 	if (a->effect.demotes_later)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "keep redoubt running: it demotes that server if its script ends");
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "keep redoubt running: it demotes that server if it answers");
 }
 
 void failover_brief(struct action *a, const struct model *m, int64_t now_ms)

@@ -78,6 +78,7 @@ static void look(const struct action *a, const struct model *m, const struct gro
 static void say_writes(struct action *a, const struct progress *p, int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], text[UNITS_BYTES], bytes[40] = "";
+	bool is_demoting = a->loses_writes || (a->effect.demotes_later && failover_node_is_up(p->old));
 	if (!p->writes)
 		return;
 	if (p->stray.bytes != FACT_UNKNOWN)
@@ -87,7 +88,7 @@ static void say_writes(struct action *a, const struct progress *p, int64_t now_m
 		       "after the promotion", endpoint_format(&p->old->addr, addr),
 		       failover_node_is_up(p->old) ? "still accepts" : "may still accept",
 		       units_age(now_ms - a->promoted_ms, age), bytes,
-		       a->loses_writes || a->effect.demotes_later ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
+		       is_demoting ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
 }
 
 static void say_old(struct action *a, const struct progress *p)

@@ -38,6 +38,7 @@ void failover_offer_mode(struct action *a, enum failover_mode mode)
 	a->sheet.forms[a->sheet.form_count++] = modes[mode].name;
 }
 
+/* Dry runs reach this from the checks, so group_writes_state would recurse. */
 bool failover_writes_fail(const struct action *a, const struct model *m)
 {
 	const struct group *g = model_group(m, a->on.group_id);

@@ -111,6 +111,8 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 	int64_t timeout_ms = best != NULL ? best->facts.failover_timeout_ms : FACT_UNKNOWN;
 	/* Each phase may take failover-timeout; two follow one another. */
 	a->deadline_ms = timeout_ms > 0 ? 2 * timeout_ms + FAILOVER_GRACE_MS : 60000;
+	if (sentinel == NULL && group_sentinels_reachable(m, g) == 0)
+		return action_block(a, "no Sentinel can act: none answers. Start one Sentinel, or press ! for the plan");
 	if (sentinel == NULL)
 		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree. Start one, or press ! for the plan");
 	a->target_ids[a->target_count++] = sentinel->id;

@@ -305,6 +305,7 @@ static void full_disk_skips_the_timing_and_announces_the_exit(void **state)
 	assert_ready(&r, FAILOVER_GRACEFUL);
 	assert_string_equal(sentinel_switchover_start_text(r.a, r.w.m), "immediately");
 	assert_true(has_line(r.a, "old master", "EXITS"));
+	assert_has(summary_of(&r)->rows[SUMMARY_ADVICE].text, "ACT NOW");
 	finish(&r);
 }
 
@@ -484,6 +485,25 @@ static void script_under_sentinel_announces_the_demotion(void **state)
 	finish(&r);
 }
 
+static void hung_master_is_demoted_later_but_a_stopped_one_is_not(void **state)
+{
+	(void)state;
+	for (int hangs = 0; hangs <= 1; hangs++) {
+		struct world w = known_world();
+
+		if (hangs)
+			stall(&w, 15);
+		else
+			link_refused(&w, OLD);
+		struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+		assert_ready(&r, FAILOVER_IMMEDIATE);
+		r.a->new_master_id = id_at(&r.w, NEW);
+		assert_int_equal(failover_owes_demotion(r.a), hangs);
+		finish(&r);
+	}
+}
+
 /* --- Sentinels that cannot act --- */
 
 static void nothing_changes_unless_most_sentinels_accept_a_hello(void **state)
@@ -549,6 +569,48 @@ static void takeover_overrides_a_frozen_election_but_no_promotion(void **state)
 	world_end(&r.w);
 }
 
+static void blocked_lookups_name_the_fix_and_the_takeover(void **state)
+{
+	struct world w = known_world();
+
+	(void)state;
+	link_refused(&w, OLD);
+	w.now += 3000;
+	for (int port = NEW; port <= OTHER; port++)
+		info_replica_as(&w, id_at(&w, port), "standalone", port, "redis-master", OLD, 5000,
+				"master_link_status:down\r\nmaster_link_down_since_seconds:3\r\n");
+	w.now += 3000;
+	for (int port = 26001; port <= 26003; port++) {
+		link_state(&w, id_at(&w, port), LINK_SILENT, "no reply within 2 s");
+		link_up(&w, port);
+		infof(&w, id_at(&w, port),
+		      INFO_HEAD "sentinel_tilt:1\r\nsentinel_tilt_since_seconds:0\r\n", "sentinel",
+		      port);
+		masters(&w, port, OLD, 0, SFLAG_DISCONNECTED);
+	}
+	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+	assert_ready(&r, FAILOVER_TAKEOVER);
+	assert_has(summary_of(&r)->rows[SUMMARY_ADVICE].text, "ACT NOW: end the DNS stalls");
+	assert_has(summary_of(&r)->rows[SUMMARY_ADVICE].text, "or go ahead with TAKEOVER");
+	finish(&r);
+}
+
+static void refusal_without_sentinels_says_to_start_one(void **state)
+{
+	struct world w = known_world();
+
+	(void)state;
+	link_refused(&w, OLD);
+	for (int port = 26001; port <= 26003; port++)
+		link_refused(&w, port);
+	struct run r = open_dialog(w, OLD, FAILOVER_ANY);
+
+	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
+	assert_has(r.a->sheet.outcome, "Start one Sentinel");
+	finish(&r);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -579,6 +641,9 @@ int main(void)
 	    cmocka_unit_test(stopped_sentinels_allow_the_direct_mode_but_unreachable_ones_do_not),
 	    cmocka_unit_test(nothing_changes_unless_most_sentinels_accept_a_hello),
 	    cmocka_unit_test(takeover_overrides_a_frozen_election_but_no_promotion),
+	    cmocka_unit_test(hung_master_is_demoted_later_but_a_stopped_one_is_not),
+	    cmocka_unit_test(blocked_lookups_name_the_fix_and_the_takeover),
+	    cmocka_unit_test(refusal_without_sentinels_says_to_start_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
