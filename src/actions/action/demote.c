@@ -22,6 +22,7 @@
 #include "model/replication/second_master.h"
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/step_down.h"
+#include "model/sentinel/reconcile.h"
 
 enum demote_step {
 	DEMOTE_LIST_CLIENTS, /* CLIENT LIST, to recognize clients that later stay on this server */
@@ -224,6 +225,16 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 
 /* --- preconditions ---------------------------------------------------------------------------- */
 
+static bool block_during_failover(struct action *a, const struct group *g, const char *addr)
+{
+	const struct sentinel_view *best = group_best_view(g);
+	int64_t timeout_ms = best ? best->facts.failover_timeout_ms : FACT_UNKNOWN;
+	char time[UNITS_BYTES];
+
+	return action_block(a, "%s is being replaced: wait up to %s, then press 6 to check", addr,
+			    timeout_ms > 0 ? units_age(timeout_ms, time) : "failover-timeout");
+}
+
 /* Blocks the action if the Sentinels disagree about the master, or are replacing it. */
 static bool sentinels_agree(struct action *a, const struct model *m, const struct node *n,
 			    const struct node *master)
@@ -234,8 +245,7 @@ static bool sentinels_agree(struct action *a, const struct model *m, const struc
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (agreement == STRAY_MOVING)
-		return action_block(a, "%s is being replaced: wait until that is over",
-				    endpoint_format(&master->addr, addr));
+		return block_during_failover(a, g, endpoint_format(&master->addr, addr));
 	if (agreement == STRAY_DISPUTED)
 		return action_block(
 		    a, "the Sentinels disagree: for %s this one is the right master. Press 6",

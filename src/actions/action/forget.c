@@ -188,12 +188,13 @@ static bool command_at(const struct action *a, const struct model *m, size_t ind
 static void describe_downtime(struct action *a, const struct node *gone, int64_t now_ms)
 {
 	int64_t since_ms = node_lost_since(gone);
-	char age[UNITS_BYTES];
+	char age[UNITS_BYTES], left[UNITS_BYTES];
 
 	if (since_ms != 0 && now_ms - since_ms < JUST_DOWN_MS)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "down",
-			       "for %s only: if it was just restarted, wait until it is back",
-			       units_age(now_ms - since_ms, age));
+			       "for %s only: if it was just restarted, wait up to %s more",
+			       units_age(now_ms - since_ms, age),
+			       units_age(since_ms + JUST_DOWN_MS - now_ms + 999, left));
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "down", "%s%s: no node reaches it",
 			       since_ms != 0 ? "for " : "since before redoubt was started",

@@ -96,8 +96,8 @@ static bool none_just_lost(struct action *a, const struct model *m, const struct
 		const struct node *n = model_node(m, i < r->replica_count ? r->replicas[i]
 								  : r->sentinels[i - r->replica_count]);
 		if (n != NULL && !node_is_connected(n) && n->link.last_reply_ms != 0)
-			return action_block(a, "%s no longer answers: wait until it is back or counts as a stale entry",
-					    endpoint_format(&n->addr, addr));
+			return action_block(a, "%s no longer answers: wait until it is back or reported down for %d s",
+					    endpoint_format(&n->addr, addr), STALE_ENTRY_AFTER_MS / 1000);
 	}
 	return true;
 }

@@ -8,6 +8,8 @@
 #include "analysis/health/restart_advice.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/state/server_state.h"
+#include "analysis/state/group_state.h"
+#include "base/text.h"
 
 #define STOP_TIMEOUT_MS 10000
 
@@ -44,6 +46,22 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	return blocked_node(m, on) != NULL;
 }
 
+static bool block_until_replaced(struct action *a, const struct model *m, const struct node *n,
+				 int64_t now_ms)
+{
+	char time[UNITS_BYTES], advice[64] = "Press 6 to check the failover";
+	struct failover_state s;
+
+	group_failover_outlook(m, model_group(m, n->group_id), now_ms, &s);
+	if (s.overdue_ms > now_ms)
+		text_format(advice, sizeof(advice), "Wait up to %s for the new master",
+			    units_age(s.overdue_ms - now_ms + 999, time));
+	return action_block(a,
+			    "the Sentinels are about to replace it: if it served clients "
+			    "again now, their writes would be lost. %s",
+			    advice);
+}
+
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = blocked_node(m, &a->on);
@@ -58,9 +76,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (s->kind == SCRIPT_OTHER)
 		return action_block(a, "a command of a module blocks it, which no KILL stops");
 	if (script_kill_is_too_late(m, n, now_ms))
-		return action_block(
-		    a, "the Sentinels are about to replace it: if it served clients "
-		       "again now, their writes would be lost. Wait for the new master");
+		return block_until_replaced(a, m, n, now_ms);
 	action_set_argv(
 	    a, 2,
 	    (const char *const[]){s->kind == SCRIPT_FUNCTION ? "FUNCTION" : "SCRIPT", "KILL"});
@@ -87,7 +103,8 @@ static void describe_alternatives(struct action *a, const struct model *m)
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "wait", "if it ends by itself, nothing is lost");
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "wait",
+		       "if it ends by itself, nothing is lost; no timeout ends it");
 	if (!has_replica(m, model_node(m, a->target_ids[0]))) {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "stop it",
 			       "kill its service: unsaved writes are lost");

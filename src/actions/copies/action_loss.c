@@ -154,7 +154,7 @@ static const char *remedy_of(const struct action *a, const struct group *g,
 				   : "promote that server instead";
 		return "run :bgsave there and copy its RDB file first";
 	case COPY_LOADING:
-		return "wait until it has loaded";
+		return "wait while its load advances";
 	case COPY_LOCKED:
 		return "restore access to it first";
 	case COPY_SILENT:

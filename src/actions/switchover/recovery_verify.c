@@ -91,8 +91,10 @@ static void report_link(struct recovery *r, size_t node)
 				(f->sync_read_bytes > 0 || master->rdb_bgsave_in_progress == 1))) {
 		if (!r->is_impatient && resyncs_advance(r, master))
 			r->resyncing_ms = r->now_ms;
-		report(r, level, "%s is still in a full resync: wait for it",
-		       RECOVERY_ADDR(r, node));
+		report(r, level,
+		       "%s is still in a full resync: check its log if that restarts, or stalls "
+		       "for %d s",
+		       RECOVERY_ADDR(r, node), (int)(REPL_TIMEOUT_MS / 1000));
 	} else if (r->login_fails[node]) {
 		report(r, level,
 		       "%s has no link to the new master, which refuses logins: set its masterauth",

@@ -442,18 +442,36 @@ static void check_restart(const struct model *m, const struct node *n, struct su
 
 /* --- overall result --------------------------------------------------------------------------- */
 
+/* Says how long to wait for the load or resync of n. Returns out. */
+static const char *wait_advice(const struct model *m, const struct node *n, char *out, size_t size)
+{
+	struct phase_progress progress = node_phase_progress(m, n);
+	char time[UNITS_BYTES];
+
+	if (progress.stalled_ms != 0)
+		text_format(out, size, "check its log, disk and network");
+	else if (progress.left_ms >= 1000)
+		text_format(out, size, "wait about %s", units_age(progress.left_ms, time));
+	else
+		text_format(out, size, "wait while it advances; check its log if it stalls");
+	return out;
+}
+
 static bool is_not_ready(const struct model *m, const struct node *n, struct successor *out)
 {
-	char progress[PHASE_TEXT_BYTES];
+	char progress[PHASE_TEXT_BYTES], advice[sizeof(out->remedy)];
 
 	if (full_resync_incompatible_master(m, n))
 		report(out, SUCCESSOR_WORSE, "", "cannot load the data of its master's version");
 	else if (server_is_loading(n) && node_phase_text(m, n, progress)[0])
-		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data: %s", progress);
+		report(out, SUCCESSOR_WORSE, wait_advice(m, n, advice, sizeof(advice)),
+		       "still loads its data: %s", progress);
 	else if (server_was_loading(n))
-		report(out, SUCCESSOR_WORSE, "wait for it", "still loads its data");
+		report(out, SUCCESSOR_WORSE, wait_advice(m, n, advice, sizeof(advice)),
+		       "still loads its data");
 	else if (full_resync_is_running(m, n))
-		report(out, SUCCESSOR_WORSE, "wait for it", "still copies its master's data");
+		report(out, SUCCESSOR_WORSE, wait_advice(m, n, advice, sizeof(advice)),
+		       "still copies its master's data");
 	else
 		return false;
 	out->harm = "not be ready";

@@ -29,6 +29,22 @@ static size_t send_all(struct world *w, struct action *a)
 	return count;
 }
 
+static void recent_failure_says_how_long_to_wait(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	all_report_nodes(&w, "");
+	link_lost(&w, 7006);
+	w.now += 20000;
+	all_report_nodes(&w, ",fail");
+	struct action *a = open_on(&w, &action_forget, 7006);
+
+	assert_true(has_line(a, "down", "wait up to 40 s more"));
+	action_free(a);
+	world_end(&w);
+}
+
 static void forget_is_sent_to_all_nodes_and_verified(void **state)
 {
 	struct world w = dead_replica();
@@ -277,6 +293,7 @@ static void large_cluster_verifies_forget_by_node_count(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(recent_failure_says_how_long_to_wait),
 	    cmocka_unit_test(forget_is_sent_to_all_nodes_and_verified),
 	    cmocka_unit_test(forget_is_retried_after_a_timeout),
 	    cmocka_unit_test(forget_is_blocked_unless_node_is_dead_and_slotless),

@@ -68,7 +68,7 @@ static void refused_before(void **state)
 			break;
 		case 5:
 			link_lost(&w, 21002);
-			why = "21002 no longer answers";
+			why = "21002 no longer answers: wait until it is back or reported down for 60 s";
 			break;
 		case 6:
 			link_lost(&w, 21002);

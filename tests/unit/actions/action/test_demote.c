@@ -253,8 +253,7 @@ static void failover_of_new_master_blocks_the_demotion(void **state)
 
 	(void)state;
 	masters(&w, 26003, NEW, 1, SFLAG_FAILOVER_IN_PROGRESS);
-	blocked(&w, &action_demote, OLD,
-		"127.0.0.1:21002 is being replaced: wait until that is over");
+	blocked(&w, &action_demote, OLD, "127.0.0.1:21002 is being replaced: wait up to ");
 	world_end(&w);
 }
 

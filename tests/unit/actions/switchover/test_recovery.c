@@ -872,6 +872,7 @@ static void verification_awaits_a_resync_until_it_stalls_or_repeats(void **state
 			master->sync_full += repeats && second > 1000;
 		} while (!recovery_decide(r, ++second * 1000) && second < 2000);
 		assert_in_range(second, 1000, 1100);
+		assert_non_null(strstr(r->result.unverified, "stalls for 60 s"));
 		free(r);
 	}
 }

@@ -322,6 +322,7 @@ static void script_kill_is_blocked_when_failover_is_imminent(void **state)
 	assert_string_equal(a->blocked, "");
 	tick(&w, 1000);
 	assert_false(action_recheck(a, w.m, w.now));
+	assert_has(a->sheet.outcome, "Wait up to 24 s for the new master");
 	assert_has(line_of(&w).todo, "wait up to 24 s for the failover of 21001");
 	a->on.aim.cause = PROBLEM_SCRIPT_OVERTAKEN;
 	assert_ptr_equal(action_for_aim(w.m, &a->on), &action_stop_script);
