@@ -30,7 +30,7 @@ static bool outage_may_be_older(const struct model *m, const struct deployment *
 	/* A cluster's outage can take its date from another master that failed later. */
 	if (d->cluster)
 		return true;
-	/* Otherwise it gets a date, which is too late, if redoubt then sees this master fail. */
+	/* A later failure that redoubt saw dates the outage too late; one in a gap is not used. */
 	bool was_lost_in_gap = n->link.lost_with_all;
 
 	return node_lost_since(n) != 0 && !was_lost_in_gap;

@@ -126,7 +126,8 @@ static bool reports_master_role(const struct node *n)
 }
 
 /* True if n has a reason for its master role, or that role is part of a different fault. */
-static bool is_role_explained(const struct model *m, const struct group *g, const struct node *n)
+static bool is_expected_or_other_fault(const struct model *m, const struct group *g,
+				       const struct node *n)
 {
 	if (n->info.is_active_replica || group_promotes(m, g, n) || group_is_outsider(m, g, n))
 		return true;
@@ -171,7 +172,7 @@ struct second_master second_master_of(const struct model *m, const struct group 
 	const struct second_master none = {.kind = SECOND_NONE};
 
 	if (!g || !reports_master_role(n) || node_is_master_of(m, n, g) ||
-	    is_role_explained(m, g, n))
+	    is_expected_or_other_fault(m, g, n))
 		return none;
 
 	const struct stray_master stray = measure_writes(m, g, n);
@@ -186,6 +187,7 @@ struct second_master second_master_of(const struct model *m, const struct group 
 	if (is_idle && are_roles_outdated(n, model_node(m, g->master_id)))
 		return none;
 	s.awaits_demotion = is_idle && !is_with_operator && is_demotion_due(m, g, n);
+	/* Kept writes still need a decision, even if min-replicas-to-write refuses new ones. */
 	if (is_paused_for_backup || (stray.refuses && !is_kept))
 		s.kind = SECOND_REFUSES;
 	else if (is_kept)

@@ -71,7 +71,10 @@ static const struct failover_record *unfinished_failover(const struct scope *s,
 	if (is_out_of_service(s->m, model_node(s->m, f->new_master_id)))
 		return NULL;
 	/* The old master may still have clients, so the promotion alone ends nothing. */
-	if (failover_is_switchover(f) || s->lead->health == HEALTH_CRITICAL)
+	if (failover_is_switchover(f))
+		return f;
+	/* The caller has excluded unrelated faults, so this one is a side effect of the failover. */
+	if (s->lead->health == HEALTH_CRITICAL)
 		return f;
 	return has_promoted(s->m, g, f) ? NULL : f;
 }
@@ -370,6 +373,7 @@ static void judge(const struct scope *s, struct writes_state *w)
 	switch (w->basis) {
 	case BASIS_REPLIES:
 	case BASIS_PREPARATION:
+		/* The probe can fail although no server admits a refusal (DENIED_NOT). */
 		if (s->lead->kind == PROBLEM_PROBE_FAILS && w->service.state == AVAILABILITY_OK)
 			set_outage(w, DENIED_NOT, "the write probe fails", s->lead->since_ms);
 		else

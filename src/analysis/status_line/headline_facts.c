@@ -21,7 +21,10 @@ static bool statement_mentions(const struct headline_ctx *t, uint32_t node_id)
 	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id;
 }
 
-/* Adds an old master that the Sentinels have not demoted, while another problem leads. */
+/*
+ * Adds a second master that the Sentinels have not demoted, while another problem leads. The text
+ * calls it "old" instead of "second" while the current master is down.
+ */
 static void add_second_master(const struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;

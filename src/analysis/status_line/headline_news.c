@@ -111,7 +111,7 @@ static bool report_unwatched(struct headline_ctx *t)
 
 /* --- what redoubt saw ------------------------------------------------------------------------- */
 
-static const char *state_of_change(const struct failover_record *f)
+static const char *status_word_of_change(const struct failover_record *f)
 {
 	return failover_is_switchover(f) ? "SWITCHOVER" : "FAILOVER";
 }
@@ -133,11 +133,11 @@ bool headline_change_running(struct headline_ctx *t)
 		headline_choose(t, LINE_PREPARING);
 	else
 		headline_choose(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
-	t->line.state = state_of_change(f);
+	t->line.state = status_word_of_change(f);
 	return true;
 }
 
-/* True if the deployment is healthy, or warns only of progress or of the old master's host. */
+/* True if the deployment is healthy, or its leading warning is progress or on f's old host. */
 static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
 {
 	const struct verdict *v = t->verdict;
@@ -196,7 +196,7 @@ static void check_clients(struct headline_ctx *t, const struct group *g)
 	t->h->is_unsettled = clients.state == CLIENT_RECOVERY_PENDING;
 }
 
-static bool has_fault(const struct verdict *v)
+static bool has_fault_besides_progress(const struct verdict *v)
 {
 	return v->health != HEALTH_OK && !v->lead.is_progress;
 }
@@ -204,7 +204,7 @@ static bool has_fault(const struct verdict *v)
 /* Reports that an outage is over, but its clients may not be back yet. */
 static bool report_recovering(struct headline_ctx *t)
 {
-	if (has_fault(t->verdict))
+	if (has_fault_besides_progress(t->verdict))
 		return false;
 	check_clients(t, NULL);
 	if (!t->h->is_unsettled)
@@ -277,7 +277,7 @@ static bool report_recovered(struct headline_ctx *t)
 
 	if (!f || !is_recent_promotion(t, f) || !is_its_aftermath(t, f))
 		return false;
-	if (!has_measured_outage(f) && has_fault(t->verdict))
+	if (!has_measured_outage(f) && has_fault_besides_progress(t->verdict))
 		return false;
 	/* Once this master's clients are back, those of another master are the news. */
 	check_clients(t, t->g);
@@ -290,7 +290,7 @@ static bool report_recovered(struct headline_ctx *t)
 	if (has_measured_outage(f) || has_lost_writes)
 		t->line.state = t->h->is_unsettled ? "RECOVERING" : "RECOVERED";
 	else if (t->verdict->health != HEALTH_OK || t->h->is_unsettled)
-		t->line.state = state_of_change(f);
+		t->line.state = status_word_of_change(f);
 	if (t->h->is_unsettled)
 		t->line.note = RECONNECTING;
 	return true;
