@@ -110,7 +110,7 @@ struct action_effect {
 	uint32_t candidate_id;      /* the new master, also if a Sentinel chooses it; 0: none */
 	bool is_tie;                /* the Sentinel may choose another replica */
 	bool master_is_reported;    /* it runs, but only its peers say so */
-	bool demotes_later;         /* redoubt demotes the old master when its script ends */
+	bool demotes_later;         /* redoubt demotes the old master when it answers */
 	int64_t pause_ms;           /* of writes; 0: unknown */
 	const char *loss_condition; /* static; limits the promise that no write is lost; or NULL */
 };

@@ -262,7 +262,7 @@ static void describe_decision(const struct failover_situation *t, struct sheet_s
 	if (t->is_blocked) {
 		summary_set(s, SUMMARY_LOSS, t->master_serves ? HEALTH_OK : HEALTH_UNKNOWN, "%s",
 			    t->master_serves ? "none: no replica is promoted"
-					     : "unknown until the master or a replica is back");
+					     : "unknown until the group has a master again");
 	} else {
 		set_loss(t, s);
 		set_clients(t, s);
