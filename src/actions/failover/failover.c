@@ -71,7 +71,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
 	const struct deployment *shown = model_deployment(m, a->on.deployment_id);
 	if (shown != NULL && shown->group_count == 0 && a->on.group_id == 0)
-		return action_block(a, "no master is known: fix what the status line reports first");
+		return action_block(a, "no master is known: fix what the status line reports first, or add a replica as a target");
 	if (d == NULL)
 		return false;
 	a->old_master_id = model_node_resolve(m, g->master_id);
