@@ -1,5 +1,5 @@
 #!/bin/bash
-# Five short days, whose verdicts on data loss must agree with the ledger.
+# Six short days, whose verdicts and promises on data loss must agree with the ledger.
 #
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -18,10 +18,11 @@ day switchover 'after 12 switchover 0'
 day lagging-replica 'kind cluster' 'after 12 lagging-crash 28'
 day rollback 'kind standalone' 'after 12 crash 1'
 day clean-restart 'kind standalone' 'traffic expiring' 'after 12 restart 1'
+day blocked-master 'kind standalone' 'remedy f' 'aftermath 1' 'after 8 reading-script 12'
 
 # A verdict is due only after ten steady seconds, so a loaded machine can judge it.
 TMPDIR=$WORK python3 -B "$SRC/tests/routines/days.py" "$WORK"/*.day --redoubt "$REDOUBT" --server "$REDIS_SERVER" \
-	--replay "$(dirname "$REDOUBT")/tests/routines/replay" --output "$WORK/days" --classes loss --late 5 >"$WORK/results"
+	--replay "$(dirname "$REDOUBT")/tests/routines/replay" --output "$WORK/days" --classes loss promise --late 5 >"$WORK/results"
 status=$?
 adopt_results "$WORK/results"
 [ "$FAILED" -gt 0 ] || equal "the days run to their end" 0 "$status"
@@ -29,4 +30,5 @@ for name in lost-disk lagging-replica rollback; do
 	check "$name loses writes" grep -q 'missing [1-9]' "$WORK/days/$name.truth"
 done
 check "the switchover is confirmed" grep -q 'switchover with f' "$WORK/days/switchover.truth"
+check "f takes over from the blocked master" grep -q 'TAKEOVER.*"result"' "$WORK/days/blocked-master.remedy"
 finish
