@@ -8,6 +8,7 @@
 #include "model/store.h"
 #include "model/server_timing.h"
 #include "model/phase.h"
+#include "analysis/state/group_state.h"
 #include "analysis/state/server_state.h"
 #include "analysis/state/transition.h"
 
@@ -137,7 +138,7 @@ static bool runs_as_master(const struct node *n)
 
 /*
  * True if a shard needs a replica although redoubt has never seen one: an empty node could replace
- * it, or the master was promoted and no failed master is left to return.
+ * it, or the master was promoted, other shards have replicas, and no failed master can return.
  */
 static bool was_left_alone(const struct model *m, const struct group *g, const struct node *master)
 {
@@ -148,6 +149,8 @@ static bool was_left_alone(const struct model *m, const struct group *g, const s
 	if (spare_replica_find(m, g, &spare) && !spare.master)
 		return true;
 	if (data_stream_of(master->info.replid2) == 0 || master->info.replicated_bytes == 0)
+		return false;
+	if (g->member_count == 1 && !shard_is_lone(m, model_deployment(m, g->deployment_id), g))
 		return false;
 	FOR_EACH_NODE(n, m, g->deployment_id)
 		if (node_is_former_master(n) && !node_answers(n) && answer_of(n) != ANSWER_GONE)

@@ -175,6 +175,8 @@ struct deployment_state {
 };
 
 struct deployment_state deployment_state_of(const struct model *m, const struct deployment *d);
+/* True for a shard that has slots and no replica, although other shards have replicas. */
+bool shard_is_lone(const struct model *m, const struct deployment *d, const struct group *g);
 
 /* In the next two functions, v is the result of health_deployment. */
 struct writes_state deployment_writes_state(const struct model *m, const struct deployment *d,

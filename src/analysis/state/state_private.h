@@ -10,7 +10,5 @@ const struct failover_record *promotion_in_effect(const struct model *m, uint32_
 /* Adds the master of g to the counts in s, unless it is a cluster node without slots. */
 void count_master(const struct model *m, const struct deployment *d, const struct group *g,
 		  struct deployment_state *s);
-/* True for a shard that has slots and no replica, although other shards have replicas. */
-bool shard_is_lone(const struct model *m, const struct deployment *d, const struct group *g);
 
 #endif

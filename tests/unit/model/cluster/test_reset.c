@@ -191,6 +191,34 @@ static void shard_that_gains_slots_wants_its_replica_even_if_that_dies(void **st
 	world_end(&w);
 }
 
+/* Counts the warnings for 7001, which was once promoted and has no replica. */
+static size_t count_missing_replicas(const char *nodes)
+{
+	struct world w = world_new();
+	struct problems found = {0};
+
+	target(&w, 7001);
+	link_up(&w, 7001);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100,
+		       "connected_slaves:0\r\nmaster_replid2:" CID4 "\r\n");
+	cluster_nodes(&w, 7001, nodes);
+	find_missing_replicas(w.m, group_of(&w, 7001), w.now, &found);
+	size_t count = found.count;
+
+	problems_free(&found);
+	world_end(&w);
+	return count;
+}
+
+static void promoted_master_needs_a_replica_only_if_another_shard_has_one(void **state)
+{
+#define MASTERS LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460") OTHER_SHARDS
+	(void)state;
+	assert_int_equal(count_missing_replicas(MASTERS LINE_SLAVE(CID5, 7005, "", "", CID2, 2)),
+			 1);
+	assert_int_equal(count_missing_replicas(MASTERS), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -203,6 +231,7 @@ int main(void)
 	    cmocka_unit_test(replica_that_forgot_several_peers_is_not_promoted),
 	    cmocka_unit_test(same_failover_after_a_rebuild_is_listed_again),
 	    cmocka_unit_test(shard_that_gains_slots_wants_its_replica_even_if_that_dies),
+	    cmocka_unit_test(promoted_master_needs_a_replica_only_if_another_shard_has_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
