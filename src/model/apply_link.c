@@ -311,9 +311,6 @@ static bool is_refusal(const struct node *n, const struct observation *obs)
 	    (obs->question == ASK_CLUSTER_NODES && node_refusal(n, ASK_INFO) != NULL && n->member == NULL) ||
 	    obs->question == ASK_LINK_AGE || obs->question == ASK_SLOT_KEYS || obs->question == ASK_SLOT_STATS)
 		return false;
-	/* INFO reports the script. ROLE is polled only during an action, so its error would outlast the script. */
-	if (obs->question == ASK_ROLE && obs->error == ERROR_BUSY)
-		return false;
 	/* Sentinels up to 6.0 do not know it: their peers tell their ids all the same. */
 	if (obs->question == ASK_SENTINEL_MYID && obs->error == ERROR_UNKNOWN_COMMAND)
 		return false;

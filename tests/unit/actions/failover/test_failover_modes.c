@@ -259,20 +259,6 @@ static void promoted_replica_replaces_a_blocked_or_loading_master(void **state)
 	}
 }
 
-static void busy_reply_to_role_does_not_outlast_the_script(void **state)
-{
-	struct world w = with_script(standalone_world(), OLD);
-	struct observation o = observe(&w, ASK_ROLE, id_at(&w, OLD));
-
-	(void)state;
-	o.answer = ANSWER_REFUSED;
-	o.error = ERROR_BUSY;
-	apply(&w, &o);
-	w = with_info(w, IN_SYNC);
-	assert_int_equal(node_at(&w, OLD)->refused, ASK_NONE);
-	world_end(&w);
-}
-
 static void script_in_a_cluster_needs_force(void **state)
 {
 	struct run r = open_dialog(with_script(cluster_world(), 7001), 7001, FAILOVER_ANY);
@@ -624,7 +610,6 @@ int main(void)
 	    cmocka_unit_test(cut_off_sentinel_is_not_used),
 	    cmocka_unit_test(script_needs_a_takeover_which_no_unattended_run_gets),
 	    cmocka_unit_test(promoted_replica_replaces_a_blocked_or_loading_master),
-	    cmocka_unit_test(busy_reply_to_role_does_not_outlast_the_script),
 	    cmocka_unit_test(script_in_a_cluster_needs_force),
 	    cmocka_unit_test(hung_master_is_not_taken_over_by_default),
 	    cmocka_unit_test(full_disk_skips_the_timing_and_announces_the_exit),
