@@ -138,7 +138,7 @@ static bool runs_as_master(const struct node *n)
 
 /*
  * True if a shard needs a replica although redoubt has never seen one: an empty node could replace
- * it, or the master was promoted, other shards have replicas, and no failed master can return.
+ * it, or the master was promoted and no failed master is left to return.
  */
 static bool was_left_alone(const struct model *m, const struct group *g, const struct node *master)
 {
@@ -150,12 +150,17 @@ static bool was_left_alone(const struct model *m, const struct group *g, const s
 		return true;
 	if (data_stream_of(master->info.replid2) == 0 || master->info.replicated_bytes == 0)
 		return false;
-	if (g->member_count == 1 && !shard_is_lone(m, model_deployment(m, g->deployment_id), g))
-		return false;
-	FOR_EACH_NODE(n, m, g->deployment_id)
-		if (node_is_former_master(n) && !node_answers(n) && answer_of(n) != ANSWER_GONE)
+	bool is_member_missing = g->member_count > 1;
+
+	FOR_EACH_NODE(n, m, g->deployment_id) {
+		if (!node_is_former_master(n) || node_answers(n))
+			continue;
+		if (answer_of(n) != ANSWER_GONE)
 			return false;
-	return true;
+		is_member_missing = true;
+	}
+	/* Otherwise the cluster has no replicas by design, and only a host was replaced. */
+	return is_member_missing || shard_is_lone(m, model_deployment(m, g->deployment_id), g);
 }
 
 void find_missing_replicas(const struct model *m, const struct group *g, int64_t now_ms,
