@@ -93,7 +93,7 @@ SLOW(
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
-     "wait while the resync [of {taker}|from {node}] advances", .load = LOAD_SURVIVES_FAILOVER,
+     "wait while [{taker}|a replica of {node}] syncs", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "a full resync", .needs_patience = true,
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
