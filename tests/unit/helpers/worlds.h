@@ -459,8 +459,10 @@ static inline const char *line_with(const char *text, const char *word)
 	static char line[2048];
 	const char *hit = strstr(text, word), *start = hit, *end;
 
-	if (!hit)
+	if (!hit) {
 		fail_msg("no \"%s\" in:\n%s", word, text);
+		return "";
+	}
 	while (start > text && start[-1] != '\n')
 		start--;
 	end = strchr(hit, '\n');
