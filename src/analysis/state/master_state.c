@@ -177,8 +177,8 @@ struct second_master second_master_of(const struct model *m, const struct group 
 
 	const struct stray_master stray = measure_writes(m, g, n);
 	struct second_master s = {.node = n, .since_ms = stray.since_ms, .bytes = stray.bytes};
-	bool were_streams_compared = stray.node_id != 0;
-	bool is_kept = were_streams_compared && lost_writes_growing_at(m, g, n->id);
+	bool is_known_stray = stray.node_id != 0;
+	bool is_kept = is_known_stray && lost_writes_growing_at(m, g, n->id);
 	bool is_idle = !is_kept && !stray.is_written;
 	bool is_paused_for_backup = n->copy.paused_ms != 0;
 	/* An operator who backs the server up follows the plan, which ends with its demotion. */
@@ -187,7 +187,7 @@ struct second_master second_master_of(const struct model *m, const struct group 
 	if (is_idle && are_roles_outdated(n, model_node(m, g->master_id)))
 		return none;
 	s.awaits_demotion = is_idle && !is_with_operator && is_demotion_due(m, g, n);
-	/* Kept writes still need a decision, even if min-replicas-to-write refuses new ones. */
+	/* `refuses`: min-replicas-to-write fences it, and its stream is not known to be ahead. */
 	if (is_paused_for_backup || (stray.refuses && !is_kept))
 		s.kind = SECOND_REFUSES;
 	else if (is_kept)

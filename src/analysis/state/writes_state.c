@@ -73,7 +73,7 @@ static const struct failover_record *unfinished_failover(const struct scope *s,
 	/* The old master may still have clients, so the promotion alone ends nothing. */
 	if (failover_is_switchover(f))
 		return f;
-	/* The caller has excluded unrelated faults, so this one is a side effect of the failover. */
+	/* While any critical fault leads, only the Sentinels' switch ends the failover. */
 	if (s->lead->health == HEALTH_CRITICAL)
 		return f;
 	return has_promoted(s->m, g, f) ? NULL : f;

@@ -188,7 +188,7 @@ static void add_down_servers(struct headline_ctx *t)
 	}
 	if (!latest)
 		return;
-	/* As in node_status, the word "down" needs a peer that agrees, and a server that does not hang. */
+	/* The word "down" needs a peer that agrees, and a server that does not hang. */
 	bool is_called_down = latest->said_down && !node_hangs(latest);
 
 	about.node_id = latest->id;

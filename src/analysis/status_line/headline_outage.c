@@ -41,7 +41,7 @@ static bool report_down(struct headline_ctx *t)
 	case FAILOVER_READY:
 		return headline_choose(t, has_sentinels ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
 	case FAILOVER_RUNNING:
-		/* Without Sentinels, only the master itself runs one (FAILOVER), and it is down. */
+		/* Both statements name the Sentinels as the actor. */
 		if (!has_sentinels)
 			break;
 		return headline_choose(t,
