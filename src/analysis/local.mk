@@ -100,6 +100,12 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/check_shard.c \
 	src/analysis/health/check_storage.c \
 	src/analysis/health/connect_advice.c src/analysis/health/connect_advice.h \
+	src/analysis/health/details_client.c \
+	src/analysis/health/details_cluster.c \
+	src/analysis/health/details_data.c \
+	src/analysis/health/details_group.c \
+	src/analysis/health/details_link.c \
+	src/analysis/health/details_private.h \
 	src/analysis/health/down_since.c src/analysis/health/down_since.h \
 	src/analysis/health/health.c src/analysis/health/health.h \
 	src/analysis/health/health_checks.h \

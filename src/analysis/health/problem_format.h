@@ -30,7 +30,7 @@ struct format_ctx {
 /*
  * Expands a template, which may contain:
  * - {word}: a placeholder for a value from the problem or the model. problem_format.c and
- *   problem_details.c list them.
+ *   details_*.c list them.
  * - [a|b]: the first alternative whose placeholders all have values; else nothing.
  * - {can ACTION}: empty; has a value only if the action would be accepted (advice_check.h).
  * - `command`: a complete command, which the operator can copy. The quotes are not shown.

@@ -1,0 +1,177 @@
+/* The placeholders of problem texts for a group's master, a second master and the Sentinels. */
+#include "analysis/health/details_private.h"
+
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/liveness.h"
+#include "analysis/reach/cause.h"
+#include "analysis/sentinel/agreement_verdict.h"
+#include "analysis/sentinel/faults.h"
+#include "analysis/state/group_state.h"
+#include "analysis/state/transition.h"
+#include "model/failover/group_failover.h"
+#include "model/probe/probe.h"
+
+/* Returns why the Sentinels have not demoted the second master; NULL if they are about to. */
+static const char *why_not_demoted(const struct detail *d)
+{
+	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
+	const struct root_cause *cause = root_cause_of_node(d->m, d->n);
+	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > SENTINEL_DEMOTION_MS;
+	bool is_cut_off = cause && cause->kind < ROOT_LINK_BLOCKED;
+	bool is_flagged = v && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
+
+	if (group_sentinels_reachable(d->m, d->g) == 0 && !group_sentinels_reject_us(d->m, d->g))
+		return "no Sentinel is up to stop it";
+	if (v && v->facts.addr_digest == 0)
+		return "the Sentinels cannot resolve its name";
+	if (is_cut_off || (is_flagged && (late || d->p->since_ms == 0)))
+		return "the Sentinels do not reach it";
+	return late ? "the Sentinels have not stopped it" : NULL;
+}
+
+static void demotion_status(const struct detail *d)
+{
+	const char *why = why_not_demoted(d);
+
+	if (d->d->kind != KIND_SENTINEL)
+		return;
+	if (why)
+		WRITE(d, "%s", why);
+	else if (d->p->kind == PROBLEM_SECOND_MASTER_REFUSES)
+		WRITE(d, "the Sentinels demote the other within 20 s");
+	else
+		WRITE(d, "the Sentinels stop it within 20 s");
+}
+
+/* Writes "paused" while a backup has paused the server's writes. */
+static void backup_pause(const struct detail *d)
+{
+	if (d->n->copy.paused_ms != 0)
+		WRITE(d, "paused");
+}
+
+/* Writes " is back and" if redoubt reconnected to the old master after the promotion. */
+static void has_returned(const struct detail *d)
+{
+	const struct failover_record *f = failover_latest(d->m, d->g);
+	int64_t promoted_ms = f ? f->step_ms[STEP_ROLE_MASTER] : 0;
+
+	if (promoted_ms != 0 && d->n->link.since_ms > promoted_ms + 2000)
+		WRITE(d, " is back and");
+}
+
+/* Has a value if min-replicas-to-write now keeps the node from accepting more writes. */
+static void accepted_before(const struct detail *d)
+{
+	if (d->n->info.good_replicas == 0)
+		WRITE(d, "has accepted");
+}
+
+static void master_name(const struct detail *d)
+{
+	problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
+}
+
+static void second_or_old(const struct detail *d)
+{
+	bool is_master_down = node_is_down(d->m, model_node(d->m, d->g->master_id));
+
+	WRITE(d, is_master_down ? "an old" : "a second");
+}
+
+static void failover_phase(const struct detail *d)
+{
+	group_failover_text(d->g, d->now_ms, d->out, d->size);
+}
+
+static void rival_address(const struct detail *d)
+{
+	problem_shorten_addresses(d->s, d->g->rival_addr, d->out, d->size);
+}
+
+static void rival_name(const struct detail *d)
+{
+	WRITE(d, "%s", d->g->rival_name);
+}
+
+static void probe_error(const struct detail *d)
+{
+	const struct probe_outage *o = probe_outage_now(d->g);
+
+	if (o)
+		WRITE(d, "%s", o->reason);
+}
+
+static void replacement(const struct detail *d)
+{
+	if (sentinels_may_replace_master(d->m, d->g))
+		WRITE(d, "they will replace it");
+}
+
+static void undiscoverable(const struct detail *d)
+{
+	if (sentinels_hide_master(d->m, d->g))
+		WRITE(d, "clients cannot find the master");
+}
+
+static void ckquorum(const struct detail *d)
+{
+	const struct sentinel_view *v = group_view_of(d->m, d->g, d->p->node_id);
+	char words[CKQUORUM_WORDS_BYTES];
+
+	if (v)
+		WRITE(d, "%s", ckquorum_words(&v->ckquorum, words));
+}
+
+static void agreement(const struct detail *d)
+{
+	struct agreement a;
+
+	agreement_of(d->m, d->g, d->now_ms, &a);
+	problem_shorten_addresses(d->s, a.text, d->out, d->size);
+}
+
+static void are_down(const struct detail *d)
+{
+	size_t silent = 0, locked = 0;
+
+	for (size_t i = 0; i < d->g->peer_count; i++) {
+		const struct node *n = model_node(d->m, d->g->peers[i].node_id);
+
+		silent += n && node_hangs(n);
+		locked += n && node_rejects_our_password(n);
+	}
+	if (locked > 0 && (int64_t)locked == d->p->of - d->p->count)
+		WRITE(d, "refuse our password");
+	else
+		WRITE(d, silent > 0 ? "do not answer" : "are down");
+}
+
+static void why_no_failover(const struct detail *d)
+{
+	struct failover_state s;
+
+	group_failover_outlook(d->m, d->g, d->now_ms, &s);
+	WRITE(d, "%s", s.blocker ? s.blocker->text : "the Sentinels do not agree");
+}
+
+const struct placeholder group_placeholders[] = {
+    {"accepted", accepted_before, NODE},
+    {"stopper", demotion_status, NODE | GROUP},
+    {"back", has_returned, NODE | GROUP},
+    {"paused", backup_pause, NODE},
+    {"master", master_name, GROUP},
+    {"second or old", second_or_old, GROUP},
+    {"phase", failover_phase, GROUP},
+    {"rival", rival_address, GROUP},
+    {"rival name", rival_name, GROUP},
+    {"probe", probe_error, GROUP},
+    {"replacement", replacement, GROUP},
+    {"undiscoverable", undiscoverable, GROUP},
+    {"ckquorum", ckquorum, GROUP},
+    {"agreement", agreement, GROUP},
+    {"are down", are_down, GROUP},
+    {"why", why_no_failover, GROUP},
+    {NULL, NULL, 0},
+};

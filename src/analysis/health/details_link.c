@@ -1,0 +1,270 @@
+/* The placeholders of problem texts for a server's connection, liveness and addresses. */
+#include "analysis/health/details_private.h"
+
+#include <string.h>
+
+#include "analysis/health/connect_advice.h"
+#include "analysis/health/liveness.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/reach/access.h"
+#include "analysis/reach/cause_text.h"
+#include "analysis/sentinel/tilt.h"
+#include "analysis/state/server_state.h"
+#include "base/loopback.h"
+#include "base/units.h"
+#include "model/address.h"
+
+/* Writes why the node counts as lost. */
+static void link_error(const struct detail *d)
+{
+	const struct node *n = d->n;
+	bool only_peers_know =
+	    n->is_hidden && n->hidden_lost_ms != 0 && node_presence(n) != PRESENCE_REFUSED;
+
+	if (only_peers_know && node_is_down(d->m, n))
+		WRITE(d, "its peers get no reply");
+	else
+		WRITE(d, "%s", n->link.reason);
+}
+
+static void event_link_error(const struct detail *d)
+{
+	WRITE(d, "%s", d->n->event_link.reason);
+}
+
+static void refused_request(const struct detail *d)
+{
+	if (d->n->refused_text)
+		WRITE(d, "%s", d->n->refused_text);
+}
+
+static void link_state(const struct detail *d)
+{
+	WRITE(d, "%s", link_state_name(d->n->link.state));
+}
+
+static void kind_of_server(const struct detail *d)
+{
+	WRITE(d, d->n->is_sentinel ? "Sentinel" : "node");
+}
+
+/* Writes who gets replies from a node that is reported down. */
+static void witness(const struct detail *d)
+{
+	WRITE(d, node_replies(d->n) ? "redoubt" : "another");
+}
+
+static void connect_options(const struct detail *d)
+{
+	WRITE(d, "%s", connect_advice(d->m, d->n));
+}
+
+static void next_connect_options(const struct detail *d)
+{
+	WRITE(d, "%s", connect_advice_next(d->n));
+}
+
+static void former_master(const struct detail *d)
+{
+	if (d->n->group_id == 0 && node_is_former_master(d->n))
+		WRITE(d, ", old master");
+}
+
+static void progress(const struct detail *d)
+{
+	node_phase_text(d->m, d->n, d->out);
+}
+
+/* Has a value if the node is silent, but nothing proves that it is down. */
+static void not_responding(const struct detail *d)
+{
+	if (d->n->said_down)
+		return;
+	if (node_hangs(d->n) || access_lacks_witness(d->m, d->n))
+		WRITE(d, "not responding");
+}
+
+static void down_or_lost(const struct detail *d)
+{
+	if (d->p->is_progress)
+		WRITE(d, "reconnecting");
+	else if (node_connect_fails(d->n) && access_lacks_witness(d->m, d->n))
+		WRITE(d, "no answer for");
+	else if (node_connect_fails(d->n) && node_is_down(d->m, d->n))
+		WRITE(d, "down");
+	else
+		WRITE(d, "lost");
+}
+
+/* Writes the node's name if its load or transfer has stopped advancing. */
+static void stalled_node(const struct detail *d)
+{
+	if (node_phase_progress(d->m, d->n).stalled_ms != 0)
+		WRITE(d, "%s", NAME(d, d->n));
+}
+
+static void cause_of_silence(const struct detail *d)
+{
+	enum server_phase phase = node_phase(d->m, d->n);
+
+	if (phase == SERVER_FLUSHING)
+		WRITE(d, "flushing its old data");
+	else if (phase == SERVER_SHUTTING_DOWN)
+		WRITE(d, "shutting down");
+}
+
+/* Writes why a replica has no link, as its peers report it. */
+static void reported_phase(const struct detail *d)
+{
+	enum server_phase phase = server_state_of(d->m, d->n).phase;
+	struct peer_report report;
+
+	peer_report_of(d->m, d->n, &report);
+	if (phase == SERVER_LOADING)
+		WRITE(d, "loading");
+	else if (phase == SERVER_RECEIVING)
+		WRITE(d, "in a full resync");
+	else if (report.role == ROLE_MASTER)
+		WRITE(d, "not demoted yet");
+	else if (d->p->is_progress)
+		WRITE(d, "reconnecting");
+}
+
+static void reporters(const struct detail *d)
+{
+	WRITE(d, d->d->cluster ? "its peers" : "the Sentinels");
+}
+
+/* Writes the time since the last reply, or since the link was lost if the node never replied. */
+static void waited(const struct detail *d)
+{
+	const struct node_link *link = &d->n->link;
+	int64_t since_ms = link->last_reply_ms != 0 ? link->last_reply_ms : link->lost_ms;
+	char age[UNITS_BYTES];
+
+	if (d->now_ms - since_ms >= 1000 && !d->s->without_ages)
+		WRITE(d, " for %s", units_age(d->now_ms - since_ms, age));
+}
+
+/*
+ * Suggests a --map option for an unreachable announced address (NAT, containers). The guess is the
+ * same port on the host of the seed node.
+ */
+static void map_hint(const struct detail *d)
+{
+	const struct node *n = d->n, *seed = model_seed(d->m, n->deployment_id, n->addr.host);
+	char from[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES];
+	struct endpoint guess;
+
+	if (!endpoint_is_set(&n->addr) || n->info_at_ms != 0 || n->is_target ||
+	    !node_connect_fails(n) || !seed)
+		return;
+	guess = *node_dial(seed);
+	guess.port = n->addr.port;
+	endpoint_format(&n->addr, from);
+	if (!model_find_node(d->m, n->deployment_id, &guess))
+		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
+	else /* the guessed address belongs to another member */
+		WRITE(d, "add its forwarded port as a target, or use --map");
+}
+
+static void out_of_reach(const struct detail *d)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (d->p->of - d->p->count > 2) {
+		WRITE(d, "the others");
+		return;
+	}
+	FOR_EACH_NODE(n, d->m, d->d->id)
+		if (!node_is_connected(n) && node_is_up_but_out_of_reach(d->m, n))
+			WRITE(d, "%s%s", d->out[0] ? " and " : "", endpoint_format(&n->addr, addr));
+}
+
+/* Writes how a Sentinel's two entries for the node differ. */
+static void duplicate_entries(const struct detail *d)
+{
+	const struct duplicate_entry *e = address_duplicate_of(d->m, d->g, d->n, false);
+
+	if (!e)
+		return;
+	if (!endpoint_is_set(&e->second))
+		WRITE(d, "by name and by address");
+	else if (strcmp(e->first.host, e->second.host) == 0)
+		WRITE(d, "ports %u and %u", e->first.port, e->second.port);
+	else
+		WRITE(d, "%s and %s", e->first.host, e->second.host);
+}
+
+static void announced_host(const struct detail *d)
+{
+	if (d->n->member)
+		WRITE(d, "%s", d->n->member->own_addr.host);
+}
+
+static void listed_host(const struct detail *d)
+{
+	if (d->n->member)
+		WRITE(d, "%s", d->n->member->peer_addr.host);
+}
+
+static void host_for_peers(const struct detail *d)
+{
+	if (d->n->member)
+		WRITE(d, "%s", address_for_peers(d->m, d->n).host);
+}
+
+static void dns_name(const struct detail *d)
+{
+	const char *name = server_dns_name(d->m, d->n);
+
+	if (name)
+		WRITE(d, "%s", name);
+}
+
+static void last_ip(const struct detail *d)
+{
+	if (endpoint_is_numeric(&d->n->addr) && !endpoint_is_loopback(&d->n->addr))
+		WRITE(d, "%s", d->n->addr.host);
+}
+
+static void network_cause(const struct detail *d)
+{
+	const struct root_cause *c = root_cause_in_network(d->m, d->d);
+	struct cause_text text;
+
+	if (!c)
+		return;
+	cause_describe(d->s, c, &text);
+	text_format(d->out, d->size, "%s", text.full);
+}
+
+const struct placeholder link_placeholders[] = {
+    {"reason", link_error, NODE},
+    {"event reason", event_link_error, NODE},
+    {"denied", refused_request, NODE},
+    {"link", link_state, NODE},
+    {"kind of", kind_of_server, NODE},
+    {"witness", witness, NODE},
+    {"options", connect_options, NODE},
+    {"next options", next_connect_options, NODE},
+    {"former", former_master, NODE},
+    {"progress", progress, NODE},
+    {"hung", not_responding, NODE},
+    {"down or lost", down_or_lost, NODE},
+    {"stalled", stalled_node, NODE},
+    {"silence", cause_of_silence, NODE},
+    {"reported", reported_phase, NODE},
+    {"reporters", reporters, 0},
+    {"waited", waited, NODE},
+    {"way", map_hint, NODE},
+    {"out of reach", out_of_reach, 0},
+    {"entries", duplicate_entries, NODE | GROUP},
+    {"own host", announced_host, NODE},
+    {"real host", listed_host, NODE},
+    {"new host", host_for_peers, NODE},
+    {"dns name", dns_name, NODE},
+    {"last ip", last_ip, NODE},
+    {"network", network_cause, 0},
+    {NULL, NULL, 0},
+};
