@@ -6,6 +6,20 @@
 #include "analysis/state/transition.h"
 #include "model/cluster/slots.h"
 
+/* True if only its peers can date an outage of the master n. They notice one late. */
+static bool is_dated_by_peers(const struct model *m, const struct deployment *d,
+			      const struct node *n)
+{
+	if (!d->cluster)
+		return n->is_hidden && node_is_confirmed_down(m, n);
+	/* A cluster master that redoubt cannot query may refuse writes before any peer flags it. */
+	if (n->is_hidden)
+		return true;
+	bool has_never_replied = n->info_at_ms == 0;
+
+	return has_never_replied && node_is_confirmed_down(m, n);
+}
+
 /* True if an outage of g may have begun before the time that redoubt knows. */
 static bool outage_may_be_older(const struct model *m, const struct deployment *d,
 				const struct group *g)
@@ -14,13 +28,7 @@ static bool outage_may_be_older(const struct model *m, const struct deployment *
 
 	if (!n)
 		return false;
-	/* A cluster master that redoubt cannot query may refuse writes before any peer flags it. */
-	if (n->is_hidden && d->cluster)
-		return true;
-	/* Only its peers date the failure of a master that never replied, and they notice late. */
-	bool is_dated_by_peers = n->is_hidden || (d->cluster && n->info_at_ms == 0);
-
-	if (is_dated_by_peers && node_is_confirmed_down(m, n))
+	if (is_dated_by_peers(m, d, n))
 		return true;
 	/* Writes already failed when redoubt began to watch, or returned from a gap. */
 	bool has_unseen_start = g->writes.refused && g->writes.since_ms == 0;

@@ -269,29 +269,47 @@ static void add_if_unprotected(const struct model *m, const struct group *g, int
 		found->first = g;
 }
 
+/* Returns the group whose failover the leading problem most likely prevents; or NULL. */
+static const struct group *group_of_lead(const struct model *m, const struct deployment *d,
+					 const struct problem *lead)
+{
+	const struct group *g = model_group(m, lead->group_id);
+	const struct node *n = model_node(m, lead->node_id);
+
+	if (g)
+		return g;
+	/* A Sentinel belongs to no group, but its failure can break every group's quorum. */
+	if (d->group_count == 1 || (n && n->is_sentinel))
+		return d->groups[0];
+	return NULL;
+}
+
+static bool has_fault(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	struct verdict v;
+
+	health_group(m, g, now_ms, &v);
+	return v.health >= HEALTH_WARNING && !v.lead.is_access;
+}
+
 struct unprotected deployment_unprotected(const struct model *m, const struct deployment *d,
 					  const struct deployment_state *all,
 					  const struct verdict *v, int64_t now_ms)
 {
-	const struct node *subject = model_node(m, v->lead.node_id);
-	const struct group *likeliest = model_group(m, v->lead.group_id);
-	size_t left = v->bad_groups < GROUPS_CHECKED_MAX ? v->bad_groups : GROUPS_CHECKED_MAX;
+	int64_t faulty_left = min_i64((int64_t)v->bad_groups, GROUPS_CHECKED_MAX);
 	struct unprotected found = {0};
 
 	if (d->group_count == 0 || d->kind == KIND_REPLICATION)
 		return found;
-	/* A Sentinel belongs to no group, but its failure can break every group's quorum. */
-	if (!likeliest && (d->group_count == 1 || (subject && subject->is_sentinel)))
-		likeliest = d->groups[0];
+	const struct group *likeliest = group_of_lead(m, d, &v->lead);
+
 	add_if_unprotected(m, likeliest, now_ms, &found);
-
-	for (size_t i = 0; i < d->group_count && left > 0 && !found.has_more; i++) {
-		struct verdict of_group;
-
-		health_group(m, d->groups[i], now_ms, &of_group);
-		if (of_group.health < HEALTH_WARNING || of_group.lead.is_access)
+	for (size_t i = 0; i < d->group_count && faulty_left > 0; i++) {
+		if (found.has_more)
+			return found;
+		if (!has_fault(m, d->groups[i], now_ms))
 			continue;
-		left--;
+		faulty_left--;
 		if (d->groups[i] != likeliest)
 			add_if_unprotected(m, d->groups[i], now_ms, &found);
 	}

@@ -101,6 +101,11 @@ struct writes_state {
 struct writes_state group_writes_state(const struct model *m, const struct group *g,
 				       int64_t now_ms);
 
+/* True for a data loss or a split brain. */
+bool problem_threatens_data(const struct problem *p);
+/* True if p harms clients or data, and so matters more than a running or recent failover. */
+bool problem_outweighs_failover(const struct problem *p);
+
 /* --- will an automatic failover come, when, or why not? (failover_state.c) --- */
 
 /* While the master runs, this is what would happen if it failed now. */

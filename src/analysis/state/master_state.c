@@ -166,34 +166,59 @@ static struct stray_master measure_writes(const struct model *m, const struct gr
 				     .is_written = has_changed && !master_reconnects};
 }
 
+static bool is_paused_for_backup(const struct node *n)
+{
+	return n->copy.paused_ms != 0;
+}
+
+/* True if the operator is backing n up. The plan then ends with its demotion. */
+static bool is_with_operator(const struct node *n)
+{
+	return is_paused_for_backup(n) || answer_of(n) == ANSWER_SAVED;
+}
+
+/* Returns what clients have done at the second master n: SECOND_IDLE, _KEPT or _WRITTEN. */
+static enum second_master_kind use_by_clients(const struct model *m, const struct group *g,
+					      const struct node *n,
+					      const struct stray_master *stray)
+{
+	if (stray->node_id == n->id && lost_writes_growing_at(m, g, n->id))
+		return SECOND_KEPT;
+	return stray->is_written ? SECOND_WRITTEN : SECOND_IDLE;
+}
+
+/* True if n serves as a master besides g's own, without a reason. */
+static bool is_extra_master(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (!g || !reports_master_role(n) || node_is_master_of(m, n, g))
+		return false;
+	return !is_expected_or_other_fault(m, g, n);
+}
+
 struct second_master second_master_of(const struct model *m, const struct group *g,
 				      const struct node *n)
 {
 	const struct second_master none = {.kind = SECOND_NONE};
 
-	if (!g || !reports_master_role(n) || node_is_master_of(m, n, g) ||
-	    is_expected_or_other_fault(m, g, n))
+	if (!is_extra_master(m, g, n))
 		return none;
 
 	const struct stray_master stray = measure_writes(m, g, n);
 	struct second_master s = {.node = n, .since_ms = stray.since_ms, .bytes = stray.bytes};
-	bool is_known_stray = stray.node_id != 0;
-	bool is_kept = is_known_stray && lost_writes_growing_at(m, g, n->id);
-	bool is_idle = !is_kept && !stray.is_written;
-	bool is_paused_for_backup = n->copy.paused_ms != 0;
-	/* An operator who backs the server up follows the plan, which ends with its demotion. */
-	bool is_with_operator = is_paused_for_backup || answer_of(n) == ANSWER_SAVED;
 
-	if (is_idle && are_roles_outdated(n, model_node(m, g->master_id)))
-		return none;
-	s.awaits_demotion = is_idle && !is_with_operator && is_demotion_due(m, g, n);
-	/* `refuses`: min-replicas-to-write fences it, and its stream is not known to be ahead. */
-	if (is_paused_for_backup || (stray.refuses && !is_kept))
+	s.kind = use_by_clients(m, g, n, &stray);
+	if (s.kind == SECOND_IDLE) {
+		/* Without writes, the two roles are the only evidence, so they must be current. */
+		if (are_roles_outdated(n, model_node(m, g->master_id)))
+			return none;
+		s.awaits_demotion = !is_with_operator(n) && is_demotion_due(m, g, n);
+	}
+
+	/* Writes that are still arriving disprove a fence by min-replicas-to-write. */
+	bool is_fenced = stray.refuses && s.kind != SECOND_KEPT;
+
+	if (is_fenced || is_paused_for_backup(n))
 		s.kind = SECOND_REFUSES;
-	else if (is_kept)
-		s.kind = SECOND_KEPT;
-	else
-		s.kind = is_idle ? SECOND_IDLE : SECOND_WRITTEN;
 	return s;
 }
 

@@ -145,6 +145,7 @@ static void judge_by_liveness(const struct model *m, const struct node *n, struc
 	const struct liveness l = liveness_of(m, n);
 	bool is_down = l.state == LIVENESS_DOWN;
 	bool saw_failure = l.ours == PRESENCE_REFUSED || node_lost_since(n) != 0;
+	/* A cluster node that denies INFO is known only from the cluster's list of nodes. */
 	bool is_only_listed = n->member && n->is_hidden && node_is_connected(n);
 
 	if (is_down)

@@ -20,19 +20,26 @@ static bool has_returned(const struct model *m, const struct node *n, int64_t wi
 	return node_is_connected(n) && is_within(n->returned_ms, within_ms, model_now_ms(m));
 }
 
+/* True if n has just appeared, advanced in its sync, been given a master, or come back. */
+static bool has_taken_step(const struct model *m, const struct node *n)
+{
+	int64_t now_ms = model_now_ms(m);
+
+	return is_within(n->joined_ms, PEERS_NOTICE_MS, now_ms) ||
+	       is_within(n->phase.advanced_ms, PEERS_NOTICE_MS, now_ms) ||
+	       is_within(n->repointed_ms, PEERS_CONNECT_MS, now_ms) ||
+	       has_returned(m, n, PEERS_CONNECT_MS);
+}
+
 bool server_is_joining(const struct model *m, const struct node *n)
 {
 	if (!n || n->has_served)
 		return false;
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool saw_it_join = deployment_saw_since(d, n->joined_ms) != 0;
 	bool has_failed = n->link.lost_ms != 0 || n->said_down || n->sync.tries > 1;
 
-	if (has_failed ||
-	    deployment_saw_since(model_deployment(m, n->deployment_id), n->joined_ms) == 0)
-		return false;
-	return is_within(n->joined_ms, PEERS_NOTICE_MS, model_now_ms(m)) ||
-	       is_within(n->phase.advanced_ms, PEERS_NOTICE_MS, model_now_ms(m)) ||
-	       is_within(n->repointed_ms, PEERS_CONNECT_MS, model_now_ms(m)) ||
-	       has_returned(m, n, PEERS_CONNECT_MS);
+	return saw_it_join && !has_failed && has_taken_step(m, n);
 }
 
 int64_t server_returned_ms(const struct node *n)
@@ -83,13 +90,16 @@ static bool awaits_repointing(const struct model *m, const struct node *n, int64
 		return false;
 	if (group_failover_running(m, g, now_ms))
 		return true;
-	bool is_managed = n->member || g->view_count > 0;
+	bool has_cluster_or_sentinels = n->member || g->view_count > 0;
 
-	if (is_managed && is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
+	/* The master has just changed, for example by its promotion. */
+	if (has_cluster_or_sentinels && is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
 		return true;
 	/* The Sentinels repoint a replica that has returned as late as they demote a second master. */
-	return group_replica_answering(m, g, n->id) &&
-	       is_within(node_free_since(m, n, n->returned_ms), SENTINEL_DEMOTION_MS, now_ms);
+	bool is_listed_by_sentinel = group_replica_answering(m, g, n->id) != NULL;
+	int64_t back_and_loaded_ms = node_free_since(m, n, n->returned_ms);
+
+	return is_listed_by_sentinel && is_within(back_and_loaded_ms, SENTINEL_DEMOTION_MS, now_ms);
 }
 
 bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
@@ -114,13 +124,16 @@ const struct failover_record *switchover_in_progress(const struct model *m, cons
 						     int64_t now_ms)
 {
 	const struct failover_record *f = failover_latest(m, g);
-	const struct node *next = f ? model_node(m, f->new_master_id) : NULL;
 
-	if (!f || f->over || !failover_is_switchover(f) || group_has_unfinished_switchover(m, g))
+	if (!f || f->over || !failover_is_switchover(f))
+		return NULL;
+	/* It was interrupted, and needs a repair. */
+	if (group_has_unfinished_switchover(m, g))
 		return NULL;
 	/* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */
 	if (!is_within(failover_end_ms(f), SENTINEL_INFO_MS + PEERS_CONNECT_MS, now_ms))
 		return NULL;
+	const struct node *next = model_node(m, f->new_master_id);
 	bool is_done =
 	    node_is_master_of(m, next, g) && node_says_master(next) && node_answers(next);
 

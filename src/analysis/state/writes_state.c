@@ -55,9 +55,8 @@ static bool has_promoted(const struct model *m, const struct group *g,
 	       server_acts_as_master(model_node(m, g->master_id));
 }
 
-/* Returns g's running failover until clients can use the new master; else NULL. */
-static const struct failover_record *unfinished_failover(const struct scope *s,
-							 const struct group *g)
+/* Returns the failover that redoubt is watching in g, until its switch is announced; or NULL. */
+static const struct failover_record *running_failover(const struct scope *s, const struct group *g)
 {
 	if (!g || !group_failover_running(s->m, g, s->now_ms))
 		return NULL;
@@ -66,33 +65,50 @@ static const struct failover_record *unfinished_failover(const struct scope *s,
 
 	if (!f || f->step_ms[STEP_SWITCHED] != 0 || failover_is_inferred(f))
 		return NULL;
-	if (f->new_master_id == 0)
-		return f->old_master_id == g->master_id ? f : NULL;
-	if (is_out_of_service(s->m, model_node(s->m, f->new_master_id)))
-		return NULL;
-	/* The old master may still have clients, so the promotion alone ends nothing. */
-	if (failover_is_switchover(f))
-		return f;
-	/* While any critical fault leads, only the Sentinels' switch ends the failover. */
-	if (s->lead->health == HEALTH_CRITICAL)
-		return f;
-	return has_promoted(s->m, g, f) ? NULL : f;
+	return f;
 }
 
-/* True if p harms clients or data in a way that a running failover does not explain. */
-static bool outweighs_failover(const struct problem *p)
+/* True if the running failover f will give g a new master, which clients cannot rely on yet. */
+static bool clients_await(const struct scope *s, const struct group *g,
+			  const struct failover_record *f)
+{
+	if (f->new_master_id == 0)
+		return f->old_master_id == g->master_id;
+	if (is_out_of_service(s->m, model_node(s->m, f->new_master_id)))
+		return false;
+	/* The old master may still have clients, so the promotion alone ends nothing. */
+	if (failover_is_switchover(f))
+		return true;
+	/* Neither does it while the group is still in a critical state. */
+	if (s->lead->health == HEALTH_CRITICAL && s->subject == g)
+		return true;
+	return !has_promoted(s->m, g, f);
+}
+
+/* True for the faults that a change of master leaves behind if it goes wrong. */
+static bool is_failed_change(enum problem_kind kind)
+{
+	return kind == PROBLEM_REPLICA_WATCHED || kind == PROBLEM_SWITCHOVER_UNFINISHED ||
+	       kind == PROBLEM_REPLICA_OF_ITSELF;
+}
+
+bool problem_threatens_data(const struct problem *p)
+{
+	enum alert_kind alert = problem_row(p->kind)->alert;
+
+	return alert == ALERT_DATA_LOSS || alert == ALERT_SPLIT_BRAIN;
+}
+
+bool problem_outweighs_failover(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
+	bool has_own_status_word = p->health == HEALTH_CRITICAL && row->state;
 
-	if (p->is_master_unresponsive || (p->health == HEALTH_CRITICAL && row->state))
-		return true;
-	if (p->kind == PROBLEM_REPLICA_WATCHED || p->kind == PROBLEM_SWITCHOVER_UNFINISHED ||
-	    p->kind == PROBLEM_REPLICA_OF_ITSELF)
+	if (p->is_master_unresponsive || has_own_status_word || is_failed_change(p->kind))
 		return true;
 	if (p->is_progress)
 		return false;
-	return row->affects_clients || row->alert == ALERT_DATA_LOSS ||
-	       row->alert == ALERT_SPLIT_BRAIN;
+	return row->affects_clients || problem_threatens_data(p);
 }
 
 /* Returns the group in the scope that began a failover last; or NULL. */
@@ -116,7 +132,10 @@ static const struct failover_record *leading_change(const struct scope *s, const
 
 	if (f && s->lead->health == HEALTH_WARNING)
 		return f;
-	return outweighs_failover(s->lead) ? NULL : unfinished_failover(s, g);
+	if (problem_outweighs_failover(s->lead))
+		return NULL;
+	f = running_failover(s, g);
+	return f && clients_await(s, g, f) ? f : NULL;
 }
 
 static bool is_own_switchover(const struct failover_record *f)
@@ -153,7 +172,9 @@ static bool are_slots_covered(const struct model *m, const struct deployment *d)
 /* Returns the cluster's latest failover while nodes that have not heard of it refuse clients. */
 static const struct failover_record *spreading_promotion(const struct scope *s, enum denial why)
 {
-	if (s->only || !s->d->cluster || s->lead->is_master_unresponsive)
+	bool is_whole_cluster = s->d->cluster && !s->only;
+
+	if (!is_whole_cluster || s->lead->is_master_unresponsive)
 		return NULL;
 
 	const struct failover_record *f = promotion_in_gossip(s->m, s->d, s->now_ms);
@@ -219,6 +240,18 @@ static bool is_about_two_masters(enum problem_kind kind)
 	}
 }
 
+/* Returns the impact of a problem whose row has affects_clients. */
+static enum write_impact impact_on_requests(const struct problem_row *row)
+{
+	return row->alert == ALERT_SLOW ? IMPACT_SLOW : IMPACT_ERRORS;
+}
+
+/* Slots without an owner count for the deployment, but for none of its groups. */
+static bool has_unassigned_slots(const struct scope *s)
+{
+	return !s->only && s->d->cluster && s->d->cluster->assigned < SLOT_COUNT;
+}
+
 /* Returns how a critical problem affects clients, although the masters accept writes. */
 static enum write_impact impact_of_critical(const struct scope *s)
 {
@@ -230,11 +263,10 @@ static enum write_impact impact_of_critical(const struct scope *s)
 	if (is_about_two_masters(s->lead->kind))
 		return IMPACT_AT_RISK;
 	if (row->affects_clients)
-		return row->alert == ALERT_SLOW ? IMPACT_SLOW : IMPACT_ERRORS;
+		return impact_on_requests(row);
 	if (may_be_outage && !lets_writes_succeed)
 		return IMPACT_MAY_FAIL;
-	/* Slots without an owner count for the deployment, but for none of its groups. */
-	if (!s->only && s->d->cluster && s->d->cluster->assigned < SLOT_COUNT)
+	if (has_unassigned_slots(s))
 		return IMPACT_MAY_FAIL;
 	return IMPACT_ACCEPTED;
 }
@@ -250,7 +282,7 @@ static enum write_impact impact_if_accepted(const struct scope *s)
 	if (row->affects_clients && s->lead->is_progress)
 		return IMPACT_ACCEPTED;
 	if (row->affects_clients)
-		return row->alert == ALERT_SLOW ? IMPACT_SLOW : IMPACT_ERRORS;
+		return impact_on_requests(row);
 	client_recovery_of(s->m, s->d, s->only, s->now_ms, &clients);
 	return clients.state == CLIENT_RECOVERY_DONE ? IMPACT_NONE : IMPACT_ACCEPTED;
 }
@@ -298,6 +330,7 @@ static bool is_unwitnessed(const struct scope *s)
 /* Returns the first situation that applies. Sets w->change if that is a change of master. */
 static enum impact_basis find_basis(const struct scope *s, struct writes_state *w)
 {
+	/* Without contact to any server, the evidence for the situations below is outdated. */
 	if (problem_row(s->lead->kind)->event == EVENT_NO_CONTACT)
 		return BASIS_REPLIES;
 	if (is_unwitnessed(s))
@@ -356,20 +389,11 @@ static enum impact_extent extent_of(const struct scope *s, enum impact_basis bas
 }
 
 /*
- * Completes w, whose `service` has what the masters themselves admit. An outage that is found here
- * sets the start time, but its reason applies only if the masters gave none.
+ * Sets the impact that follows from w->basis. An outage also gets its start time, and its reason
+ * unless the masters gave one.
  */
-static void judge(const struct scope *s, struct writes_state *w)
+static void set_impact(const struct scope *s, struct writes_state *w)
 {
-	w->basis = find_basis(s, w);
-	w->extent = extent_of(s, w->basis);
-	w->is_older =
-	    s->counts->is_outage_older || node_is_hidden(model_node(s->m, s->lead->node_id));
-	w->is_partial_view = w->basis != BASIS_GOSSIP && is_partial_view(s);
-	if (w->is_partial_view) {
-		w->impact = impact_in_partial_view(s);
-		return;
-	}
 	switch (w->basis) {
 	case BASIS_REPLIES:
 	case BASIS_PREPARATION:
@@ -395,6 +419,20 @@ static void judge(const struct scope *s, struct writes_state *w)
 		set_outage(w, DENIED_DOWN, "the master is down", outage_since_ms(s->m, s->subject));
 		break;
 	}
+}
+
+/* Completes w, whose `service` has what the masters themselves admit. */
+static void judge(const struct scope *s, struct writes_state *w)
+{
+	w->basis = find_basis(s, w);
+	w->extent = extent_of(s, w->basis);
+	w->is_older =
+	    s->counts->is_outage_older || node_is_hidden(model_node(s->m, s->lead->node_id));
+	w->is_partial_view = w->basis != BASIS_GOSSIP && is_partial_view(s);
+	if (w->is_partial_view)
+		w->impact = impact_in_partial_view(s);
+	else
+		set_impact(s, w);
 }
 
 struct writes_state group_writes_state(const struct model *m, const struct group *g, int64_t now_ms)

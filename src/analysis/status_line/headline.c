@@ -40,24 +40,34 @@ static bool report_healthy_master(struct headline_ctx *t)
 	return headline_choose(t, LINE_MASTER_GUARDED);
 }
 
-static bool report_healthy(struct headline_ctx *t)
+/* Gives the number of masters, without those of a cluster that have no slots. */
+static bool report_healthy_masters(struct headline_ctx *t)
 {
 	const struct deployment *d = t->d;
+	bool has_slot_map = d->cluster && d->cluster->mapped;
+
+	t->about.count = has_slot_map ? d->cluster->owner_count : d->group_count;
+	return headline_choose(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL : LINE_MASTERS_WELL);
+}
+
+/* Reports a deployment without a fault. */
+static bool report_healthy(struct headline_ctx *t)
+{
+	size_t groups = t->d->group_count;
+	const char *remark = t->verdict->text;
+	bool are_all_writable = groups > 0 && t->all.writable == t->all.masters;
 
 	if (t->verdict->health != HEALTH_OK)
 		return false;
-	PUT(t->detail, "%s", t->verdict->text);
 	if (t->hides_master)
-		return headline_choose(t, d->group_count > 1 ? LINE_MASTERS_REPORTED
-							     : LINE_MASTER_REPORTED);
-	if (t->detail[0] || t->all.writable < t->all.masters || d->group_count == 0)
+		return headline_choose(t,
+				       groups > 1 ? LINE_MASTERS_REPORTED : LINE_MASTER_REPORTED);
+	if (remark[0] || !are_all_writable) {
+		/* This line is only the remark, which may be empty. */
+		PUT(t->detail, "%s", remark);
 		return headline_choose(t, LINE_ALL_WELL);
-	if (d->group_count == 1)
-		return report_healthy_master(t);
-	/* A cluster's master without slots serves no key. */
-	t->about.count =
-	    d->cluster && d->cluster->mapped ? d->cluster->owner_count : d->group_count;
-	return headline_choose(t, d->kind == KIND_CLUSTER ? LINE_CLUSTER_WELL : LINE_MASTERS_WELL);
+	}
+	return groups == 1 ? report_healthy_master(t) : report_healthy_masters(t);
 }
 
 /* Reports the leading problem in its own words. This always applies. */
@@ -96,13 +106,6 @@ static bool report_busy_witness(struct headline_ctx *t)
 	return headline_choose(t, LINE_UNWITNESSED);
 }
 
-static bool threatens_data(const struct problem *p)
-{
-	enum alert_kind alert = problem_row(p->kind)->alert;
-
-	return alert == ALERT_DATA_LOSS || alert == ALERT_SPLIT_BRAIN;
-}
-
 /* Reports that a cluster, a large part of the servers, or a master is down. */
 static bool report_outage(struct headline_ctx *t)
 {
@@ -112,26 +115,12 @@ static bool report_outage(struct headline_ctx *t)
 		return true;
 	if (v->lead.kind == PROBLEM_CLUSTER_DOWN)
 		return headline_cluster_down(t);
-	if (v->health >= HEALTH_WARNING && !threatens_data(&v->lead) && headline_many_down(t))
+	if (v->health >= HEALTH_WARNING && !problem_threatens_data(&v->lead) &&
+	    headline_many_down(t))
 		return true;
 	if (t->g && v->lead.is_master_unresponsive)
 		return headline_master_down(t);
 	return false;
-}
-
-/* True if the leading problem matters more than the news of a failover. */
-static bool is_urgent(const struct verdict *v)
-{
-	const struct problem *lead = &v->lead;
-	const struct problem_row *row = problem_row(lead->kind);
-
-	if (v->health == HEALTH_CRITICAL && row->state)
-		return true;
-	/* A change of master that went wrong leaves these behind. */
-	if (lead->kind == PROBLEM_REPLICA_WATCHED || lead->kind == PROBLEM_SWITCHOVER_UNFINISHED ||
-	    lead->kind == PROBLEM_REPLICA_OF_ITSELF)
-		return true;
-	return !lead->is_progress && (threatens_data(lead) || row->affects_clients);
 }
 
 /* True if more servers are down than the one lost host that a failover explains. */
@@ -160,7 +149,10 @@ static bool report_news(struct headline_ctx *t)
 	return headline_news(t) || headline_progress(t);
 }
 
-/* Chooses the first statement that applies: harm to clients or data, then news, then warnings. */
+/*
+ * Chooses the first statement that applies: harm to clients or data, then news, then warnings.
+ * Each function returns true if it has chosen one.
+ */
 static void choose_statement(struct headline_ctx *t)
 {
 	if (problem_row(t->verdict->lead.kind)->event == EVENT_NO_CONTACT) {
@@ -169,10 +161,10 @@ static void choose_statement(struct headline_ctx *t)
 	}
 	if (report_busy_witness(t) || report_outage(t))
 		return;
-	/* The problems that a change of master causes keep their own alerts. */
+	/* An alert states its own harmful problem first, so report_news has this case for it. */
 	if (!t->is_alert && headline_change_running(t))
 		return;
-	if (is_urgent(t->verdict)) {
+	if (problem_outweighs_failover(&t->verdict->lead)) {
 		report_problem(t);
 		return;
 	}

@@ -21,6 +21,21 @@ static bool statement_mentions(const struct headline_ctx *t, uint32_t node_id)
 	return t->h->quotes_lead && node_id != 0 && t->verdict->lead.other_id == node_id;
 }
 
+/* True if the statement is a problem of one Sentinel group, to which a second master matters. */
+static bool may_add_second_master(const struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+
+	if (!t->g || t->d->kind != KIND_SENTINEL)
+		return false;
+	if (t->line.topic != HEADLINE_PROBLEM || t->cause_replaces)
+		return false;
+	if (!t->is_alert)
+		return true;
+	/* Of the alerts, only one about failing writes needs it. */
+	return lead->is_master_unresponsive || problem_row(lead->kind)->alert == ALERT_NO_WRITES;
+}
+
 /*
  * Adds a second master that the Sentinels have not demoted, while another problem leads. The text
  * calls it "old" instead of "second" while the current master is down.
@@ -28,14 +43,8 @@ static bool statement_mentions(const struct headline_ctx *t, uint32_t node_id)
 static void add_second_master(const struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
-	bool stops_writes =
-	    lead->is_master_unresponsive || problem_row(lead->kind)->alert == ALERT_NO_WRITES;
 
-	if (!t->g || t->d->kind != KIND_SENTINEL)
-		return;
-	if (t->line.topic != HEADLINE_PROBLEM || t->cause_replaces)
-		return;
-	if (t->is_alert && !stops_writes)
+	if (!may_add_second_master(t))
 		return;
 	const struct second_master second = group_second_master(t->m, t->g);
 
@@ -83,16 +92,18 @@ void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 	bool is_other_group = g->id != t->about.group_id && !headline_is_lack_of_votes(why);
 	const char *name = warns_of_several(t) ? "several masters" : SHORTEN(t, g->name);
 
-	if (why->kind == PROBLEM_NO_HEALTHY_REPLICA && !is_other_group)
+	/* With only one replica, a shard has none left after its failover. */
+	bool has_used_replica = t->d->cluster && t->change;
+	bool lacks_replica = why->kind == PROBLEM_NO_HEALTHY_REPLICA || has_used_replica;
+
+	if (lacks_replica && !is_other_group)
 		text_format(out, SENTENCE_BYTES, "no replica is ready");
-	else if (is_other_group || (t->d->cluster && !t->change))
+	else if (is_other_group || t->d->cluster)
 		text_format(out, SENTENCE_BYTES, "no automatic failover of %s", name);
-	else if (!t->change)
-		text_format(out, SENTENCE_BYTES, "no automatic failover");
-	else if (t->d->cluster)
-		text_format(out, SENTENCE_BYTES, "no replica is ready");
-	else
+	else if (t->change)
 		text_format(out, SENTENCE_BYTES, "no further failover");
+	else
+		text_format(out, SENTENCE_BYTES, "no automatic failover");
 }
 
 /* False if the statement or the warning already says why, or each master has its own reason. */
@@ -148,22 +159,40 @@ static bool is_lead_displaced(const struct headline_ctx *t)
 	return t->h->unprotected || t->line.topic == HEADLINE_CHANGE;
 }
 
-/* True if the headline already accounts for n, which is down. */
-static bool is_accounted_for(struct headline_ctx *t, const struct node *n)
+/* True if the headline's cause, or its number of dead servers, includes n. */
+static bool is_in_summary(struct headline_ctx *t, const struct node *n)
 {
-	if (n == t->all.busy)
-		return true;
-	if (t->change && !t->line.names_old_master)
-		return step_restores(t, n);
 	if (t->cause && root_cause_of_node(t->m, n) == t->cause)
 		return true;
 	if (n->is_sentinel && counts_sentinels(t))
 		return true;
-	if (t->line.counts_exits && !node_hangs(n))
+	return t->line.counts_exits && !node_hangs(n);
+}
+
+/* True if the headline already accounts for n, which is down. */
+static bool is_accounted_for(struct headline_ctx *t, const struct node *n)
+{
+	/* add_long_phase has said why it is silent. */
+	if (n == t->all.busy)
+		return true;
+	/* "6380 replaced 6379" calls no server down, so only the step can. */
+	if (t->change && !t->line.names_old_master)
+		return step_restores(t, n);
+	if (is_in_summary(t, n))
 		return true;
 	if (n->id == t->verdict->lead.node_id)
 		return !is_lead_displaced(t);
 	return statement_mentions(t, n->id);
+}
+
+/* True if n is down, that matters, and the headline does not say so yet. */
+static bool is_unreported_failure(struct headline_ctx *t, const struct node *n)
+{
+	bool is_reconnecting = node_presence(n) == PRESENCE_CLOSED;
+
+	if (is_reconnecting || !node_is_confirmed_down(t->m, n))
+		return false;
+	return !is_accounted_for(t, n) && !obsolete_is_harmless(t->m, n);
 }
 
 /* Adds the server that failed last, and the number of others. */
@@ -176,11 +205,7 @@ static void add_down_servers(struct headline_ctx *t)
 	if (t->h->health < HEALTH_WARNING)
 		return;
 	FOR_EACH_NODE(n, t->m, t->d->id) {
-		bool is_reconnecting = node_presence(n) == PRESENCE_CLOSED;
-
-		if (is_reconnecting || !node_is_confirmed_down(t->m, n))
-			continue;
-		if (is_accounted_for(t, n) || obsolete_is_harmless(t->m, n))
+		if (!is_unreported_failure(t, n))
 			continue;
 		about.count++;
 		if (!latest || node_down_since(t->m, n) > node_down_since(t->m, latest))
@@ -200,17 +225,26 @@ static void add_down_servers(struct headline_ctx *t)
 
 /* --- a new master, and missing data ----------------------------------------------------------- */
 
+/* True if the statement already shows which server f has made master. */
+static bool states_new_master(const struct headline_ctx *t, const struct failover_record *f)
+{
+	if (t->change && t->change->group_id == f->group_id)
+		return true;
+	/* This problem is about the next failover, and does not say that there was one. */
+	if (t->about.kind == PROBLEM_NEXT_IS_WORSE)
+		return false;
+	/* A problem between the old and the new master says which is which. */
+	return statement_mentions(t, f->new_master_id) || statement_mentions(t, f->old_master_id);
+}
+
+/* Adds a recent change of master, unless the next one is running. */
 static void add_new_master(const struct headline_ctx *t)
 {
 	const struct failover_record *f = t->all.change;
 
 	if (!headline_is_news(f, t->now_ms) || t->line.topic == HEADLINE_CHANGE)
 		return;
-	if (t->change && t->change->group_id == f->group_id)
-		return;
-	/* A problem between the old and the new master says which is which. */
-	if (t->about.kind != PROBLEM_NEXT_IS_WORSE &&
-	    (statement_mentions(t, f->new_master_id) || statement_mentions(t, f->old_master_id)))
+	if (states_new_master(t, f))
 		return;
 	const struct problem about = {
 	    .deployment_id = t->d->id, .node_id = f->new_master_id, .other_id = f->old_master_id};
@@ -246,6 +280,15 @@ static bool lists_servers(const struct headline_ctx *t)
 	return t->line.topic == HEADLINE_HEALTHY || t->h->health != HEALTH_UNKNOWN;
 }
 
+/* Adds the kept writes and the loss, except for the one that is the statement. */
+static void add_missing_data(const struct headline_ctx *t)
+{
+	if (t->kept_group && t->subject != SUBJECT_KEPT_WRITES)
+		add_kept_writes(t);
+	if (t->lost_group && t->subject != SUBJECT_LOSS)
+		add_loss(t);
+}
+
 void headline_add_facts(struct headline_ctx *t)
 {
 	add_second_master(t);
@@ -261,10 +304,7 @@ void headline_add_facts(struct headline_ctx *t)
 		add_down_servers(t);
 		add_new_master(t);
 	}
-	if (t->kept_group && t->subject != SUBJECT_KEPT_WRITES)
-		add_kept_writes(t);
-	if (t->lost_group && t->subject != SUBJECT_LOSS)
-		add_loss(t);
+	add_missing_data(t);
 	if (t->h->text[statement_end])
 		t->h->warning_at = statement_end;
 }

@@ -165,21 +165,11 @@ static const char *common_host(const struct headline_ctx *t)
 	return t->format.names ? node_short_host(t->m, n) : node_host(n);
 }
 
-bool headline_masters_down(struct headline_ctx *t)
+/* Reports for how many of the dead masters an automatic failover comes. */
+static bool report_their_failovers(struct headline_ctx *t)
 {
-	const struct group *first;
-	size_t down = t->all.masters_down;
-
-	if (down < 2 || deployment_failover_owner(t->m, t->d))
-		return false;
-	t->about.count = (int64_t)down;
-	t->about.of = down < t->all.masters ? (int64_t)t->all.masters : FACT_UNKNOWN;
-	PUT(t->detail, "%s", common_host(t));
-	if (t->writes.basis != BASIS_MASTER_DOWN)
-		return headline_choose(t, LINE_ALL_LOST);
-
-	/* Each group fails over independently. */
 	size_t stuck = deployment_count_stuck(t->m, t->d, t->now_ms);
+	const struct group *first;
 
 	if (stuck == 0) {
 		headline_set_countdown(t, t->all.last_due);
@@ -187,11 +177,26 @@ bool headline_masters_down(struct headline_ctx *t)
 				       t->d->cluster ? LINE_REPLICAS_ACT : LINE_SENTINELS_ACT_ALL);
 	}
 	t->about.needed = (int64_t)stuck;
-	if (stuck < down)
+	if (stuck < t->all.masters_down)
 		return headline_choose(t, LINE_REPLICAS_SOME);
 	if (t->d->cluster && manual_failover_count_shards(t->m, t->d, NULL, &first) == 0)
 		return headline_choose(t, LINE_REPLICAS_NONE);
 	return headline_choose(t, LINE_REPLICAS_WAIT);
+}
+
+bool headline_masters_down(struct headline_ctx *t)
+{
+	size_t down = t->all.masters_down;
+
+	/* These lines forecast the servers' own failovers, not those of another system. */
+	if (down < 2 || deployment_failover_owner(t->m, t->d))
+		return false;
+	t->about.count = (int64_t)down;
+	t->about.of = down < t->all.masters ? (int64_t)t->all.masters : FACT_UNKNOWN;
+	PUT(t->detail, "%s", common_host(t));
+	if (t->writes.basis != BASIS_MASTER_DOWN)
+		return headline_choose(t, LINE_ALL_LOST);
+	return report_their_failovers(t);
 }
 
 /* --- a cluster -------------------------------------------------------------------------------- */

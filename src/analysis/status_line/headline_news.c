@@ -18,25 +18,33 @@ bool headline_is_news(const struct failover_record *f, int64_t now_ms)
 
 /* --- before redoubt was started --------------------------------------------------------------- */
 
-/* True if the only problem is the old master, or a member that went down at about its time. */
+/* True if n, which does not respond, seems to have failed in the incident that led to f. */
+static bool failed_with(const struct model *m, const struct node *n,
+			const struct failover_record *f)
+{
+	int64_t promoted_ms = failover_replaced_ms(f);
+	int64_t down_ms = node_noticed_down_since(m, n);
+	bool was_lost_in_gap = n->link.lost_with_all;
+
+	/* A server that redoubt saw fail after the promotion is a new fault. */
+	if (!was_lost_in_gap && node_lost_since(n) > promoted_ms)
+		return false;
+	return down_ms != 0 && llabs(promoted_ms - down_ms) <= ONE_INCIDENT_MS;
+}
+
+/* True if the leading warning is about a data node that failed with f, such as its old master. */
 static bool explains_warning(const struct headline_ctx *t, const struct failover_record *f)
 {
 	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
-	int64_t promoted_ms = failover_replaced_ms(f);
 
 	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups > 1)
 		return false;
-	/* A node that responds again may still be flagged down by the Sentinels. */
 	if (!n || n->is_sentinel || node_answers(n))
 		return false;
-	if (!t->d->cluster && n->group_id != f->group_id)
-		return false;
-	/* A server that redoubt saw fail after the promotion is a new fault. */
-	if (!n->link.lost_with_all && node_lost_since(n) > promoted_ms)
-		return false;
-	int64_t down_ms = node_noticed_down_since(t->m, n);
+	/* A cluster lists a dead old master as a shard of its own. */
+	bool may_be_of_group = t->d->cluster || n->group_id == f->group_id;
 
-	return down_ms != 0 && llabs(promoted_ms - down_ms) <= ONE_INCIDENT_MS;
+	return may_be_of_group && failed_with(t->m, n, f);
 }
 
 /* Sets {other} to the new master, and {said} to the age of its promotion. */
@@ -137,25 +145,42 @@ bool headline_change_running(struct headline_ctx *t)
 	return true;
 }
 
-/* True if the deployment is healthy, or its leading warning is progress or on f's old host. */
-static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
+/* True if the progress p is in f's group, in no group at all, or on the old master's host. */
+static bool is_progress_after(const struct model *m, const struct problem *p,
+			      const struct failover_record *f)
 {
-	const struct verdict *v = t->verdict;
-	const struct node *old = model_node(t->m, f->old_master_id);
-	const struct node *n = model_node(t->m, v->lead.node_id);
-	bool is_of_group = v->lead.group_id == f->group_id;
+	const struct node *old = model_node(m, f->old_master_id);
+	const struct node *n = model_node(m, p->node_id);
 
-	if (v->health != HEALTH_WARNING)
-		return v->health == HEALTH_OK;
-	if (v->lead.is_progress || v->lead.kind == PROBLEM_FAILOVER_RUNS)
-		return is_of_group || v->lead.group_id == 0 ||
-		       (n && old && nodes_share_host(n, old));
+	if (p->group_id == f->group_id || p->group_id == 0)
+		return true;
+	return n && old && nodes_share_host(n, old);
+}
+
+/* True if the leading fault is the failure that caused f: of the old master, or of its host. */
+static bool is_lead_cause_of(const struct headline_ctx *t, const struct failover_record *f)
+{
+	const struct node *old = model_node(t->m, f->old_master_id);
+	const struct node *n = model_node(t->m, t->verdict->lead.node_id);
+
 	if (!n || !old)
 		return false;
 	/* On a single host, two servers that are down are two faults. */
 	if (root_causes_of(t->m, t->d)->host_count > 1 && node_is_unresponsive(n))
 		return nodes_share_host(n, old);
-	return n == old && !node_answers(n) && v->bad_groups <= 1;
+	return n == old && !node_answers(n) && t->verdict->bad_groups <= 1;
+}
+
+/* True if the deployment is healthy, or its leading warning belongs to the same incident as f. */
+static bool is_its_aftermath(const struct headline_ctx *t, const struct failover_record *f)
+{
+	const struct verdict *v = t->verdict;
+
+	if (v->health != HEALTH_WARNING)
+		return v->health == HEALTH_OK;
+	if (v->lead.is_progress || v->lead.kind == PROBLEM_FAILOVER_RUNS)
+		return is_progress_after(t->m, &v->lead, f);
+	return is_lead_cause_of(t, f);
 }
 
 /* Returns the latest failover of a group that the deployment still has, or NULL. */
@@ -270,6 +295,18 @@ static void choose_replacement(struct headline_ctx *t, const struct failover_rec
 	headline_choose(t, LINE_CHANGED);
 }
 
+/* Returns the status word after the completed change f; NULL if that is just OK. */
+static const char *status_word_after(const struct headline_ctx *t, const struct failover_record *f)
+{
+	bool did_harm = has_measured_outage(f) || failover_discarded(t->m, f);
+
+	if (did_harm)
+		return t->h->is_unsettled ? "RECOVERING" : "RECOVERED";
+	if (t->verdict->health != HEALTH_OK || t->h->is_unsettled)
+		return status_word_of_change(f);
+	return NULL;
+}
+
 /* Reports a completed change of master, unless something else is wrong. */
 static bool report_recovered(struct headline_ctx *t)
 {
@@ -277,6 +314,7 @@ static bool report_recovered(struct headline_ctx *t)
 
 	if (!f || !is_recent_promotion(t, f) || !is_its_aftermath(t, f))
 		return false;
+	/* Without an outage to report, a server that is still down matters more. */
 	if (!has_measured_outage(f) && has_fault_besides_progress(t->verdict))
 		return false;
 	/* Once this master's clients are back, those of another master are the news. */
@@ -284,13 +322,8 @@ static bool report_recovered(struct headline_ctx *t)
 	if (!t->h->is_unsettled && report_recovering(t))
 		return true;
 
-	bool has_lost_writes = failover_discarded(t->m, f);
-
 	choose_replacement(t, f);
-	if (has_measured_outage(f) || has_lost_writes)
-		t->line.state = t->h->is_unsettled ? "RECOVERING" : "RECOVERED";
-	else if (t->verdict->health != HEALTH_OK || t->h->is_unsettled)
-		t->line.state = status_word_of_change(f);
+	t->line.state = status_word_after(t, f);
 	if (t->h->is_unsettled)
 		t->line.note = RECONNECTING;
 	return true;

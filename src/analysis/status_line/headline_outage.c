@@ -41,19 +41,17 @@ static bool report_down(struct headline_ctx *t)
 	case FAILOVER_READY:
 		return headline_choose(t, has_sentinels ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
 	case FAILOVER_RUNNING:
-		/* Both statements name the Sentinels as the actor. */
-		if (!has_sentinels)
-			break;
-		return headline_choose(t,
-				       failover->is_electing ? LINE_SENTINELS_ACT : LINE_REPLACING);
+		/* Only Sentinels report that they are replacing a dead master. */
+		if (failover->is_electing)
+			return headline_choose(t, LINE_SENTINELS_ACT);
+		return headline_choose(t, LINE_REPLACING);
 	case FAILOVER_DELAYED:
 	case FAILOVER_IMPOSSIBLE:
 		headline_describe_blocker(t, failover->blocker, t->detail);
 		return headline_choose(t, LINE_STUCK);
 	case FAILOVER_UNKNOWN:
 	case FAILOVER_UNCERTAIN:
-		if (t->d->kind != KIND_REPLICATION)
-			PUT(t->detail, "%s", SHORTEN(t, failover->readiness.text));
+		PUT(t->detail, "%s", SHORTEN(t, failover->readiness.text));
 		break;
 	case FAILOVER_MANUAL:
 		if (failover->awaits_restart)
@@ -161,27 +159,40 @@ static const struct readiness_reason *obstacle_to_state(const struct failover_st
 	return NULL;
 }
 
-bool headline_no_failover(struct headline_ctx *t)
+/*
+ * Returns the leading problem instead of `obstacle` if it hinders a failover too, and says how.
+ * For example, Sentinels list no replicas because they cannot reach the master.
+ */
+static const struct readiness_reason *prefer_lead(const struct problem *lead,
+						  const struct readiness *r,
+						  const struct readiness_reason *obstacle)
+{
+	const struct readiness_reason *same = readiness_reason(r, lead->kind);
+	bool describes_effect = problem_row(lead->kind)->means[0] != NULL;
+
+	return same && describes_effect ? same : obstacle;
+}
+
+static bool is_lead_about_master(const struct headline_ctx *t)
 {
 	const struct problem *lead = &t->verdict->lead;
-	const struct problem_row *row = problem_row(lead->kind);
 
+	return problem_row(lead->kind)->of_node &&
+	       node_is_master_of(t->m, model_node(t->m, lead->node_id), t->g);
+}
+
+bool headline_no_failover(struct headline_ctx *t)
+{
 	if (t->d->kind != KIND_SENTINEL || !t->g || t->verdict->health != HEALTH_WARNING)
 		return false;
-	/* A problem of the master itself has priority. */
-	if (row->of_node && node_is_master_of(t->m, model_node(t->m, lead->node_id), t->g))
+	if (is_lead_about_master(t))
 		return false;
 	const struct failover_state *failover = headline_failover(t, t->g);
 	const struct readiness_reason *why = obstacle_to_state(failover);
 
 	if (!why)
 		return false;
-	/*
-	 * Prefer a Sentinel's fault as the root cause. For example, Sentinels list no replicas of a
-	 * master that they cannot reach.
-	 */
-	if (row->means[0] && readiness_reason(&failover->readiness, lead->kind))
-		why = readiness_reason(&failover->readiness, lead->kind);
+	why = prefer_lead(&t->verdict->lead, &failover->readiness, why);
 	t->about = why->problem;
 	t->h->since_ms = why->problem.since_ms;
 	t->h->unprotected = failover->is_missing;

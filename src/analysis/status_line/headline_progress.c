@@ -45,6 +45,7 @@ const char *headline_activity(const struct headline_ctx *t, const struct node *n
 {
 	if (server_has_progress(t->m, n))
 		return long_phase_template(node_phase(t->m, n));
+	/* Only a new server is active without a warning. */
 	if (t->verdict->health == HEALTH_OK)
 		return n->is_sentinel ? "Sentinel {node} is joining" : "{node} is joining";
 	if (n->is_sentinel)
@@ -55,6 +56,7 @@ const char *headline_activity(const struct headline_ctx *t, const struct node *n
 		return "{node} is back, and rejoins as a replica";
 	if (problem_is_demotion(&t->verdict->lead))
 		return "{node} becomes a replica next";
+	/* The transfer has not lasted long enough to be measured. */
 	if (node_is_busy(t->m, n))
 		return "{node} is in a full resync";
 	return "{node} is connecting to its master";
