@@ -188,6 +188,8 @@ UNIT_TESTS += \
 	tests/unit/analysis/status_line/test_first_poll \
 	tests/unit/analysis/status_line/test_headline \
 	tests/unit/analysis/status_line/test_headline_many_down \
+	tests/unit/analysis/status_line/test_headline_outage \
+	tests/unit/analysis/status_line/test_headline_steps \
 	tests/unit/actions/switchover/test_cluster_switchover \
 	tests/unit/app/switchover/test_journal_file \
 	tests/unit/actions/preflight/test_operator_lock \
