@@ -96,7 +96,7 @@ static bool has_left(const struct model *m, const struct deployment *d, const st
 	    redundancy_is_surplus(m, n))
 		patience_ms = m->leave_after_ms;
 	/* The first lists after a gap do not cover every node. */
-	if (m->keeps_nodes_in_gaps && (contact_gap_start(d, m->now_ms) != 0 ||
+	if (m->rules >= RULES_1_5 && (contact_gap_start(d, m->now_ms) != 0 ||
 	    (d->gaps[0].to_ms != 0 && node_is_connected(n) && d->listed_ms - d->gaps[0].to_ms <= patience_ms)))
 		return false;
 	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&

@@ -28,6 +28,7 @@ libmodel_a_SOURCES = \
 	src/model/server_timing.h \
 	src/model/presence.c src/model/presence.h \
 	src/model/rewrite_policy.h \
+	src/model/retired_targets.h \
 	src/model/alias.c src/model/alias.h \
 	src/model/route.c src/model/route.h \
 	src/model/series.c src/model/series.h \

@@ -19,7 +19,7 @@ struct model *store_new(size_t event_capacity, const struct store_listener *list
 	m->addresses = mem_alloc(ADDRESS_CACHE_SLOTS * sizeof(*m->addresses));
 	m->events = event_log_new(event_capacity);
 	m->leave_after_ms = LEAVE_AFTER_MS;
-	m->keeps_nodes_in_gaps = true;
+	m->rules = RULES_CURRENT;
 	m->alerts = ALERTS_DEFAULT;
 	return m;
 }
@@ -102,6 +102,7 @@ void store_free(struct model *m)
 	free(m->dead);
 	free(m->deployments);
 	free(m->acks);
+	free(m->retired);
 	free(m->endpoints);
 	event_log_free(m->events);
 	free(m);

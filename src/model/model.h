@@ -269,7 +269,7 @@ struct node {
 	int64_t replaced_ms;     /* when that was noted */
 	uint32_t leads_to;       /* another member, whose server answers at this address; 0: as it should be */
 	uint32_t listed_by;      /* the master whose INFO listed it last, 0 none */
-	bool is_target;          /* named on the command line: never forgotten */
+	bool is_target;          /* named by the operator: polled even after it has left */
 	bool is_sentinel;        /* by its own word or a Sentinel's */
 	bool mode_known;         /* it answered INFO once */
 	bool gone;               /* left or merged: freed before the next observation */
@@ -296,6 +296,7 @@ struct node {
 	char sentinel_id[ID_BYTES]; /* SENTINEL MYID */
 	char cluster_id[ID_BYTES];
 	int64_t claimed_ms;      /* when anybody last listed it */
+	int64_t ungrouped_ms;    /* since when it is in no group; 0: it is in one, or never was */
 	bool said_down;          /* its deployment (Sentinel, cluster) says that it is down */
 	int64_t said_down_ms;    /* since when */
 	uint32_t said_down_by;   /* the Sentinel that said so first; 0: all of them, or the cluster */
@@ -398,6 +399,7 @@ struct sentinel_view {
 	int64_t at_ms;            /* of the last MASTERS that listed it */
 	int64_t switched_ms;      /* +switch-master came after that; 0: no */
 	int64_t freed_ms;         /* a reset or switch ended its wait after a failover; 0: none was seen */
+	bool is_outvoted;         /* its Sentinel is silent, and a majority has reported since */
 	struct sentinel_instance facts;
 	struct member_view *replicas, *peers; /* its own lists, by node id; owned */
 	size_t replica_count, replica_cap, peer_count, peer_cap;
@@ -760,6 +762,7 @@ struct deployment {
 	size_t member_count, member_cap;
 	struct former_member *former; /* owned */
 	size_t former_count;
+	int64_t sentinels_wanted;     /* analysis/replication/redundancy.h; 0: no Sentinel has left */
 	struct name_table *names;     /* the cache of model/short_names.c; owned, or NULL */
 	bool full;                    /* more were listed than are watched: MEMBERS_MAX */
 	struct cluster *cluster;      /* owned; cluster only */

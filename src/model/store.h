@@ -50,6 +50,9 @@ struct store_listener {
 struct model *store_new(size_t event_capacity, const struct store_listener *listener);
 void store_free(struct model *m);
 
+/* Entries of a recording name nodes by id, so a replay must add, merge and remove nodes as the recording release did. */
+enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_CURRENT = RULES_1_6 };
+
 struct model {
 	const struct store_listener *listener;
 	struct node **nodes;          /* index: id - 1; NULL: gone */
@@ -83,7 +86,9 @@ struct model {
 	struct client_endpoint *endpoints; /* model/endpoint/client_endpoint.h; owned */
 	size_t endpoint_count;
 	int64_t leave_after_ms;
-	bool keeps_nodes_in_gaps; /* false in recordings before 1.5, whose node ids depend on those removals */
+	enum model_rules rules;
+	struct retired_target *retired; /* model/retired_targets.h; owned */
+	size_t retired_count, retired_cap;
 	int64_t late_after_ms;
 	int64_t poll_lag_ms;          /* poll_lag.h */
 	int64_t swept_ms;             /* last look for members that nobody lists */

@@ -631,6 +631,22 @@ discarded() {
 	outage discarded discard
 }
 
+# The sample of format 9: a Sentinel that is a target is removed, and returns.
+retired() {
+	local port
+	small_set
+	start_recording retired --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "127.0.0.1:${S[0]}"
+	await_well retired
+	kill_node "${S[0]}"
+	await +sdown 60
+	for port in "${S[@]:1}"; do scli "$port" sentinel reset '*' >/dev/null; done
+	let_pass 12
+	launch_node "${S[0]}" --sentinel
+	let_pass 6
+	end_recording retired
+	end_set
+}
+
 has_link() {
 	[ "$(info_field "$1" replication master_link_status)" = up ]
 }
@@ -747,7 +763,7 @@ fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired)
 		"${name//-/_}"
 		;;
 	hosts/kubernetes | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;

@@ -16,7 +16,7 @@ void model_save_edited(const struct model *m, text_edit *edit, state_drain *drai
 struct model *model_load(const char *data, size_t len, struct buf *err)
 {
 	struct model *m = model_new(1);
-	m->keeps_nodes_in_gaps = false; /* unless the key frame has it */
+	m->rules = RULES_1_4; /* unless the key frame has it */
 	if (state_read(&state_model, m, m, data, len, err) && state_settle(m, err))
 		return m;
 	model_free(m);
