@@ -1,5 +1,6 @@
 /* Tests the four answers about a group. */
 #include "tests/unit/helpers/told.h"
+#include "tests/unit/helpers/worlds.h"
 
 #include "analysis/failover/successor.h"
 #include "analysis/replication/lag.h"
@@ -62,6 +63,31 @@ static void healthy_group(void **state)
 	assert_int_equal(failover_at(&w, 21001)->due_ms, 0);
 	assert_int_equal(group_data_state(g).missing, MISSING_NOTHING);
 	world_end(&w);
+}
+
+static void critical_fault_of_another_group_does_not_prolong_a_failover(void **state)
+{
+	struct world w = shown_set();
+	struct sentinel_instance both[] = {
+	    shown_instance("mymaster", "10.0.0.1", 6379, SFLAG_MASTER | SFLAG_S_DOWN),
+	    shown_instance("other", "10.0.0.7", 6379, SFLAG_MASTER)};
+	struct verdict v = {.health = HEALTH_CRITICAL,
+			    .lead = {.kind = PROBLEM_SENTINEL_PASSWORD, .health = HEALTH_CRITICAL}};
+
+	(void)state;
+	kill_master(&w);
+	listed(&w, ASK_SENTINEL_MASTERS, id_of(&w, "10.0.0.9", 26380), NULL, both, 2);
+	shown_master(&w, id_of(&w, "10.0.0.2", 6379), "standalone", 2, 5880000, "");
+	shown_message(&w, 0, "+promoted-slave");
+
+	const struct deployment *d = only_deployment(&w);
+	const struct deployment_state all = deployment_state_of(w.m, d);
+
+	v.lead.group_id = d->groups[0]->id;
+	assert_int_equal(deployment_writes_state(w.m, d, &all, &v, w.now).basis, BASIS_CHANGE);
+	v.lead.group_id = d->groups[1]->id;
+	assert_int_equal(deployment_writes_state(w.m, d, &all, &v, w.now).basis, BASIS_REPLIES);
+	model_free(w.m);
 }
 
 static void failover_is_due_and_then_overdue(void **state)
@@ -292,6 +318,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(healthy_group),
+	    cmocka_unit_test(critical_fault_of_another_group_does_not_prolong_a_failover),
 	    cmocka_unit_test(failover_is_due_and_then_overdue),
 	    cmocka_unit_test(second_master_puts_writes_at_risk_unless_it_is_demoted),
 	    cmocka_unit_test(rejoining_master_counts_for_min_replicas),
