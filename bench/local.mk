@@ -15,8 +15,14 @@ CLEANFILES += $(EXTRA_PROGRAMS)
 EXTRA_DIST += bench/distance bench/large.sh bench/load bench/logs.sh bench/network.sh bench/replay bench/run bench/scrape.sh bench/servers.sh bench/thin \
 	bench/changes.sh bench/replies.sh bench/watchers.py bench/watchers.sh
 
+# Benchmarks measure what packages contain. ./run and ./check optimise less, so their directory gets a second build.
+BENCH_BUILD = case ' $(CFLAGS) ' in *' -O2 '*) ;; *) mkdir -p optimised && cd optimised && \
+	{ test -f Makefile || '$(abs_srcdir)/configure' -q CFLAGS=-O2; } ;; esac
+
 .PHONY: bench bench-thin
-bench: redoubt $(BENCH_TOOLS) tests/sim/sim tests/tools/longrec
-	@REDOUBT=./redoubt BENCH_TOOLS=./bench $(srcdir)/bench/run
-bench-thin: redoubt bench/pty bench/thinlink
-	@REDOUBT=./redoubt BENCH_TOOLS=./bench $(srcdir)/bench/thin
+bench:
+	@$(BENCH_BUILD) && $(MAKE) -s redoubt $(BENCH_TOOLS) tests/sim/sim tests/tools/longrec && \
+		REDOUBT=./redoubt BENCH_TOOLS=./bench '$(abs_srcdir)/bench/run'
+bench-thin:
+	@$(BENCH_BUILD) && $(MAKE) -s redoubt bench/pty bench/thinlink && \
+		REDOUBT=./redoubt BENCH_TOOLS=./bench '$(abs_srcdir)/bench/thin'
