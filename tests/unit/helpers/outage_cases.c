@@ -112,6 +112,11 @@ static bool is_selected(int number, int sample)
 	char text[16];
 
 	text_format(text, sizeof(text), "%d", number);
+	const char *slash = wanted ? strchr(wanted, '/') : NULL;
+	unsigned long parts = slash ? strtoul(slash + 1, NULL, 10) : 0;
+
+	if (parts > 0)
+		return hash_field(HASH_INIT, text) % parts + 1 == strtoul(wanted, NULL, 10);
 	if (wanted)
 		return strcmp(wanted, "all") == 0 || strcmp(wanted, text) == 0;
 	return (int)(hash_field(HASH_INIT, text) % (CASES + 1)) < sample;
