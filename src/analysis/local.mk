@@ -213,6 +213,8 @@ libanalysis_a_SOURCES += \
 libanalysis_a_SOURCES += \
 	src/analysis/replication/agreement_set.c src/analysis/replication/agreement_set.h \
 	src/analysis/replication/data_loss.c src/analysis/replication/data_loss.h \
+	src/analysis/replication/loss_settled.c src/analysis/replication/loss_settled.h \
+	src/analysis/replication/stranger.c src/analysis/replication/stranger.h \
 	src/analysis/replication/loss_detection.c \
 	src/analysis/replication/lag.c src/analysis/replication/lag.h \
 	src/analysis/replication/lag_forecast.c src/analysis/replication/lag_forecast.h \

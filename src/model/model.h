@@ -247,7 +247,8 @@ struct error_run {
 struct capture {
 	int64_t since_ms;        /* 0: it was not */
 	bool said;               /* nothing has shown that the other one went on with its data */
-	int64_t keys;            /* before */
+	int64_t keys, expiring;  /* before; all, and those with a TTL */
+	enum loss_verdict verdict; /* once a resync has replaced its data */
 	char replid[ID_BYTES];   /* of its own history */
 };
 
@@ -505,6 +506,8 @@ struct loss {
 	int64_t shrunk_ms;                 /* when clients last reduced its key count */
 	int64_t doubt_ms;                  /* when an unknown verdict was replaced; 0: never */
 	uint32_t old_master_id;            /* it still runs as master, so its writes are not judged yet */
+	int64_t cutover_stream;            /* of the data that a cutover left behind; 0: none did */
+	struct stream_position acknowledged; /* loss_branch of the last acknowledged loss */
 	struct loss_record earlier;        /* the largest unacknowledged loss before `record` */
 	struct loss_record record;
 	enum loss_cause cause;

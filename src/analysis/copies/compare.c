@@ -106,6 +106,8 @@ static enum loss_verdict judge_unrelated(const struct data_set *old, const struc
 {
 	bool began_empty = kept->kind == DATA_EMPTY || (kept->began_empty && !old->is_untraced);
 
+	if (e.may_be_copied && old->kind != DATA_EMPTY)
+		return VERDICT_NOT_KNOWN;
 	if (e.replaced_ms != 0 && old->changed_after.stream != 0 && old->written_ms > e.replaced_ms)
 		return VERDICT_LOST;
 	if (old->kind == DATA_EMPTY)

@@ -84,6 +84,7 @@ struct loss_evidence {
 	    is_saved;    /* a restart found clients' changes outside the snapshot, or none */
 	bool lacks_keys; /* the new master started with fewer keys, and no deletion explains that */
 	bool is_unseen;  /* clients may have written to the old set after its last poll */
+	bool may_be_copied; /* the keys may have reached the new master without replication */
 };
 /*
  * Judges whether `kept` lacks client writes that `old` had. Expiry, eviction and heartbeats do

@@ -1,6 +1,7 @@
 /* Checks for a server that responds, but refuses its clients' commands or connections. */
 #include "analysis/health/health_checks.h"
 
+#include "analysis/replication/stranger.h"
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
 #include "analysis/health/availability.h"
@@ -223,6 +224,10 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 		struct problem *p;
 
 		if (!r->said || kind == PROBLEM_NONE || ended_with_promotion(n, r))
+			continue;
+		/* The clients are right to write there, and must not be sent to a foreign master. */
+		if (kind == PROBLEM_WRITES_TO_REPLICA &&
+		    stranger_effect_on(m, n, model_now_ms(m)) == STRANGER_UNREACHED)
 			continue;
 		p = problem_add(list, refine_by_cause(m, g, n, kind), n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);

@@ -8,6 +8,7 @@
 #include "model/failover/group_failover.h"
 #include "analysis/failover/promotion_plan.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/replication/stranger.h"
 #include "model/replication/full_resync.h"
 #include "analysis/replication/lag_forecast.h"
 #include "analysis/replication/obsolete.h"
@@ -25,8 +26,6 @@
 #define ORPHANED_GRACE_MS 2000
 /* A switchover may fence its old master by making it a replica of itself, for this long at most. */
 #define FENCED_MS 5000
-/* How long replication from a foreign master is reported; the same as for lost keys. */
-#define CAPTURE_SHOWN_MS 3600000
 
 /* Skips a running resync, which find_replica_problems reports. */
 void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
@@ -66,19 +65,17 @@ static void find_lag(const struct model *m, const struct node *n, struct problem
 static void find_capture(const struct model *m, const struct node *n, int64_t now_ms,
 			 struct problems *list)
 {
-	const struct capture *c = &n->capture;
-	const struct node *up = model_node(m, n->upstream_id);
+	static const enum problem_kind kinds[] = {[STRANGER_UNREACHED] = PROBLEM_CAPTURE_WAITS,
+						  [STRANGER_UNCOMPARED] = PROBLEM_CAPTURE_SYNCS,
+						  [STRANGER_ERASED] = PROBLEM_CAPTURED};
+	enum stranger_effect effect = stranger_effect_on(m, n, now_ms);
 	struct problem *p;
-	bool is_intact;
 
-	if (!c->said || now_ms - c->since_ms > CAPTURE_SHOWN_MS || !up)
+	if (effect == STRANGER_NONE)
 		return;
-	is_intact = up->info_at_ms == 0 && server_was_unlinked(n) && n->info.keys > 0 &&
-		    !full_resync_is_transferring(&n->info) &&
-		    strcmp(n->info.replid, c->replid) == 0;
-	p = problem_add(list, is_intact ? PROBLEM_CAPTURE_WAITS : PROBLEM_CAPTURED, n, c->since_ms);
-	p->other_id = up->id;
-	p->count = c->keys;
+	p = problem_add(list, kinds[effect], n, n->capture.since_ms);
+	p->other_id = model_node_resolve(m, n->upstream_id);
+	p->count = n->capture.said ? n->capture.keys : n->info.keys;
 }
 
 /*
@@ -198,7 +195,7 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 
 static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
 {
-	const struct node *n = data_loss_former_master(m, g);
+	const struct node *n = stranger_emptied_before(m, g);
 	struct problem *p;
 
 	if (!n)

@@ -1,6 +1,7 @@
 /* Checks for memory and disk problems of a data node that still serves its clients. */
 #include "analysis/health/health_checks.h"
 
+#include "analysis/replication/data_loss.h"
 #include "model/sentinel/agreement.h"
 #include "analysis/clients/client_checks.h"
 #include "analysis/failover/successor.h"
@@ -39,9 +40,9 @@ static void find_full_disk(const struct node *n, struct problems *list)
 /* Skipped if redoubt saw the restart: data_loss.c then reports the number of lost keys. */
 static void find_unread_dump(const struct group *g, const struct node *n, struct problems *list)
 {
-	int64_t bytes = server_config_of(n, CONFIG_UNREAD_DUMP, NULL);
+	int64_t bytes = data_loss_unread_dump_bytes(n);
 
-	if (bytes > 0 && server_started_with_empty_aof(n) && !(g && g->loss.since_ms != 0))
+	if (bytes > 0 && !(g && g->loss.since_ms != 0))
 		problem_add(list, PROBLEM_DUMP_LEFT, n, n->info_at_ms - n->info.uptime_s * 1000)
 		    ->count = bytes;
 }

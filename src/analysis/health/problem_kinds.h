@@ -76,6 +76,12 @@ NODE_DATA_LOSS(
 	"this replication group",
     .brief = "{node} syncs from foreign {other}")
 NODE_DATA_LOSS(
+    CAPTURE_SYNCS, .name = "follows-stranger", .event = EVENT_CAPTURED,
+    .words = "was master with {count} keys, and replicates from the foreign master {other}{for}",
+    .line = "{node} was master, and replicates from the foreign master {other}{for}, which may "
+	    "lack its {count} keys",
+    .brief = "{node} syncs from foreign {other}")
+NODE_DATA_LOSS(
     CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
     .words = "was master, and tries to replicate from the foreign master {other}{for}: it loses "
 	     "its keys once "

@@ -122,7 +122,8 @@ FORM(STEP_DETACH, PLAN_PROMOTE, .action = "repoint",
      .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
      .brief = "if {said} should be master, detach it",
-     .reason = "it was the master, and replicates from a server outside its group")
+     .reason = "it was the master, and replicates from a server outside its group"
+	       "[. If {other} is its intended master, restore that link instead]")
 FORM(
     STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
     .text = "point the Sentinels at {said}",
@@ -271,8 +272,9 @@ FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
 FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup to {said}",
      .reason = "{said} lost keys that no running replica has")
-FORM(STEP_REPEAT_WRITES, PLAN_RESTORE, .text = "repeat the lost writes to {said}, then type :ack",
-     .reason = "restoring an older backup would undo the later writes to {said}")
+FORM(STEP_CHECK_WRITES, PLAN_RESTORE, .text = "check which writes {said} lacks, then type :ack",
+     .reason = "redoubt cannot know whether clients saw the replies, or have retried: a repeated "
+	       "write may apply twice. An older backup would undo later writes")
 FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets",
      .reason = "redoubt keeps reporting a target that is down")
 

@@ -531,14 +531,18 @@ static void plan_unresolved(struct chain c, const struct node *master)
 
 static bool plan_capture(struct chain *c)
 {
-	static const enum problem_kind kinds[] = {PROBLEM_CAPTURED, PROBLEM_CAPTURE_WAITS,
-						  PROBLEM_CAPTURED_BEFORE};
+	static const enum problem_kind kinds[] = {PROBLEM_CAPTURED, PROBLEM_CAPTURE_SYNCS,
+						  PROBLEM_CAPTURE_WAITS, PROBLEM_CAPTURED_BEFORE};
 
 	for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
 		const struct problem *p = chain_problem(c, kinds[i], NULL);
 
-		if (p)
-			return chain_then(c, STEP_DETACH, model_node(c->p->m, p->node_id), NULL);
+		if (!p)
+			continue;
+		uint32_t unreached_id = p->kind == PROBLEM_CAPTURE_WAITS ? p->other_id : 0;
+
+		return chain_then(c, STEP_DETACH, model_node(c->p->m, p->node_id),
+				  model_node(c->p->m, unreached_id));
 	}
 	return false;
 }

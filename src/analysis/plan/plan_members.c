@@ -12,6 +12,7 @@
 #include "analysis/replication/obsolete.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/sentinel/reset_check.h"
+#include "analysis/state/transition.h"
 #include "model/failover/group_failover.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
@@ -109,6 +110,20 @@ static bool mirrors_old_master(const struct chain *c, const struct node *n)
 	       strcmp(n->info.replid, model_node(c->p->m, c->g->master_id)->info.replid2) == 0;
 }
 
+/*
+ * A cluster master that returns after its replacement demotes itself, and resyncs within seconds.
+ * That resync kills a save, or overwrites its file.
+ */
+static bool is_past_saving(const struct chain *c, const struct node *n, const struct node *master)
+{
+	bool has_returned = n->id == c->g->comeback.left_id && n->link.resumed_ms > master->role_ms;
+
+	if (!n->member || !has_returned || strcmp(n->info.replid, master->info.replid2) != 0)
+		return false;
+	return is_in_progress(c, PROBLEM_RESYNC_RUNS, n) ||
+	       server_is_linking(c->p->m, n, c->p->now_ms);
+}
+
 static void plan_running(struct chain c, const struct node *n, const struct node *master)
 {
 	if (group_has_unfinished_switchover(c.p->m, c.g))
@@ -120,7 +135,7 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	if (!node_says_replica(n) || (!chain_is_ready(&c) && !node_says_master(master)))
 		return;
 	if (server_was_unlinked(n) && standing_of(c.p->m, master) == STANDING_RUNNING &&
-	    !mirrors_old_master(&c, n))
+	    !mirrors_old_master(&c, n) && !is_past_saving(&c, n, master))
 		back_up_first(&c, n);
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
 		add_resync(&c, STEP_REPLICATE, n);

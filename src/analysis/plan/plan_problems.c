@@ -256,7 +256,7 @@ static void plan_restore(struct chain *c, const struct node *master)
 	bool is_partial =
 	    c->g && data_loss_is_partial(&c->g->loss.record) && !c->g->loss.record.backup[0];
 
-	chain_add(c, is_partial ? STEP_REPEAT_WRITES : STEP_RESTORE, master, NULL);
+	chain_add(c, is_partial ? STEP_CHECK_WRITES : STEP_RESTORE, master, NULL);
 }
 
 static void plan_problem(struct planner *p, const struct problem *about, bool is_first)

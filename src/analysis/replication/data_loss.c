@@ -8,12 +8,9 @@
 #include "analysis/copies/copies.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/replication/loss_settled.h"
+#include "analysis/replication/stranger.h"
 #include "analysis/state/server_state.h"
-
-/* A lower bound on the replication bytes per change; the shortest RESP argument has 7 bytes. */
-#define CHANGE_BYTES_MIN 4
-/* An hour of pings, by the default repl-ping-replica-period. */
-#define YOUNG_STREAM_BYTES 5040
 
 const char *loss_cause_name(enum loss_cause c)
 {
@@ -209,61 +206,89 @@ static void write_text(const struct model *m, const struct group *g, const char 
 					 : "no reachable replica has them");
 }
 
-static bool predates_failover(const struct model *m, const struct group *g)
-{
-	const struct node *master = model_node(m, g->master_id);
-
-	return master && g->loss.record.is_announced && g->comeback.left_id != 0 &&
-	       master->role_ms > g->loss.record.at_ms;
-}
-
-const struct kept_writes *data_loss_captured(const struct model *m, const struct group *g)
-{
-	const struct loss_record *r = &g->loss.record;
-	const struct failover_record *latest = failover_latest(m, g);
-	/* The loss of an automatic failover is critical, unless the store has all of it. */
-	bool is_critical = r->verdict == VERDICT_LOST &&
-			   (r->is_announced || (latest && latest->cause == CAUSE_CRASH));
-
-	for (size_t i = g->kept_count; !r->is_restart && !predates_failover(m, g) && i-- > 0;) {
-		const struct kept_facts *f = &g->kept[i].facts;
-
-		if (f->state != LOST_WRITES_NONE &&
-		    (f->state != LOST_WRITES_GROWING || lost_writes_are_undecided(f)) &&
-		    !(is_critical && f->lost_bytes != 0) &&
-		    (r->keys_after > 0 || r->fork.stream != 0 || r->verdict != VERDICT_LOST) &&
-		    (g->comeback.left_id == 0 || model_node_resolve(m, f->old_master_id) ==
-						     model_node_resolve(m, g->comeback.left_id)) &&
-		    model_node_resolve(m, f->new_master_id) ==
-			model_node_resolve(m, g->master_id) &&
-		    (&g->kept[i] == lost_writes_latest_open(g, NULL) ||
-		     (latest && &g->kept[i] == lost_writes_of_failover(m, latest))))
-			return &g->kept[i];
-	}
-	return NULL;
-}
-
 const char *loss_verdict_name(enum loss_verdict verdict)
 {
 	return verdict == VERDICT_LOST ? "lost" : verdict == VERDICT_NOT_KNOWN ? "unknown" : "none";
 }
 
-enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g,
-				    char text[static SENTENCE_BYTES])
+int64_t data_loss_unread_dump_bytes(const struct node *n)
+{
+	int64_t bytes = server_config_of(n, CONFIG_UNREAD_DUMP, NULL);
+
+	return bytes > 0 && server_started_with_empty_aof(n) ? bytes : 0;
+}
+
+/* Judges the losses that a server's present state shows. Writes `text` unless there is none. */
+static enum loss_verdict judge_members(const struct model *m, const struct group *g,
+				       char text[static SENTENCE_BYTES])
+{
+	const struct node *emptied = stranger_emptied_before(m, g);
+	enum loss_verdict verdict = VERDICT_NO_LOSS;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	FOR_EACH_MEMBER(n, m, g) {
+		enum stranger_effect effect = stranger_effect_on(m, n, model_now_ms(m));
+
+		if (n == emptied || effect == STRANGER_ERASED) {
+			text_format(text, SENTENCE_BYTES,
+				    "a resync from a foreign master erased keys of %s",
+				    endpoint_format(&n->addr, addr));
+			return VERDICT_LOST;
+		}
+		if (data_loss_unread_dump_bytes(n) > 0) {
+			text_format(text, SENTENCE_BYTES,
+				    "%s started empty, and did not load its dump.rdb",
+				    endpoint_format(&n->addr, addr));
+			return VERDICT_LOST;
+		}
+		if (effect == STRANGER_UNCOMPARED) {
+			text_format(text, SENTENCE_BYTES,
+				    "not known whether the foreign master has the keys of %s",
+				    endpoint_format(&n->addr, addr));
+			verdict = VERDICT_NOT_KNOWN;
+		}
+	}
+	return verdict;
+}
+
+/* False from a master's failure until its successor's data has been compared. */
+static bool is_master_judged(const struct group *g, const struct node *master)
+{
+	return master && node_says_master(master) && master->id == g->loss.master_id &&
+	       !server_was_loading(master);
+}
+
+static bool is_still_master(const struct model *m, const struct group *g, uint32_t node_id)
+{
+	const struct node *n = model_node(m, node_id);
+
+	return n && node_is_master_of(m, n, g) && node_says_master(n);
+}
+
+static bool is_given_back(const struct kept_facts *f)
+{
+	return f->state == LOST_WRITES_RESTORED && f->left == 0 && f->lost_bytes == 0;
+}
+
+/* Judges the restarts, failovers and resyncs that redoubt has recorded. */
+static enum loss_verdict judge_changes(const struct model *m, const struct group *g,
+				       char text[static SENTENCE_BYTES])
 {
 	const struct loss_record *r = &g->loss.record;
-	const struct kept_writes *k = data_loss_captured(m, g);
+	const struct kept_writes *k = loss_captured(m, g);
 	const struct kept_writes *open = lost_writes_latest_open(g, NULL);
 	const struct node *master = model_node(m, g->master_id);
 	struct data_loss loss;
 
+	if (k && !open && is_given_back(&k->facts) &&
+	    !is_still_master(m, g, k->facts.new_master_id)) {
+		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
+		return VERDICT_NOT_KNOWN;
+	}
 	if (k && (!open || k == open)) {
 		text_format(text, SENTENCE_BYTES, "writes that only the old master had %s",
 			    lost_writes_outcome_text(k));
-		return k->facts.state == LOST_WRITES_RESTORED && k->facts.left == 0 &&
-			       k->facts.lost_bytes == 0
-			   ? VERDICT_NO_LOSS
-			   : VERDICT_LOST;
+		return is_given_back(&k->facts) ? VERDICT_NO_LOSS : VERDICT_LOST;
 	}
 	if (open && (k || r->verdict != VERDICT_LOST)) {
 		text_format(text, SENTENCE_BYTES, "writes that only an earlier master had %s",
@@ -272,7 +297,7 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 	}
 	if (r->verdict == VERDICT_LOST) {
 		write_summary(m, g, r, text, SENTENCE_BYTES);
-		if (predates_failover(m, g))
+		if (loss_predates_failover(m, g))
 			text_append(text, SENTENCE_BYTES, ", before the last failover");
 		return VERDICT_LOST;
 	}
@@ -280,8 +305,13 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 		text_format(text, SENTENCE_BYTES, "%s", loss.text);
 		return loss.cause == LOSS_HINT ? VERDICT_NOT_KNOWN : VERDICT_LOST;
 	}
-	if (r->verdict == VERDICT_NOT_KNOWN || !master || !node_says_master(master) ||
-	    master->id != g->loss.master_id || server_was_loading(master)) {
+	if (r->verdict == VERDICT_NOT_KNOWN && data_set_reach(&r->lost, g->loss.cutover_stream)) {
+		text_format(text, SENTENCE_BYTES,
+			    "not known whether the new master has all keys: it has another "
+			    "replication history");
+		return VERDICT_NOT_KNOWN;
+	}
+	if (r->verdict == VERDICT_NOT_KNOWN || !is_master_judged(g, master)) {
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
 		return VERDICT_NOT_KNOWN;
 	}
@@ -300,6 +330,18 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 	}
 	text_format(text, SENTENCE_BYTES, r->at_ms != 0 ? "no write was lost" : "no loss seen");
 	return VERDICT_NO_LOSS;
+}
+
+enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g,
+				    char text[static SENTENCE_BYTES])
+{
+	enum loss_verdict of_changes = judge_changes(m, g, text);
+
+	if (of_changes == VERDICT_LOST)
+		return VERDICT_LOST;
+	enum loss_verdict of_members = judge_members(m, g, text);
+
+	return of_members != VERDICT_NO_LOSS ? of_members : of_changes;
 }
 
 bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
@@ -355,32 +397,4 @@ bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t
 	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < IMMINENT_MS && master != NULL &&
 	       node_answers(master) && data_loss_of(m, g, now_ms, out) && out->holder_id != 0 &&
 	       !out->at_master && data_loss_justifies_rescue(m, g, model_node(m, out->holder_id));
-}
-
-/*
- * True if a replica counts more changes than replication can explain, so it accepted writes as a
- * master. With AOF this proves nothing, because replayed commands count as changes too.
- */
-static bool accepted_client_writes(const struct node *n)
-{
-	const struct info_facts *f = &n->info;
-
-	return server_last_role(n) == ROLE_REPLICA && f->aof_enabled != 1 && f->read_only != 0 &&
-	       f->keys == 0 && f->replicated_bytes != FACT_UNKNOWN &&
-	       f->rdb_changes_since_last_save > f->replicated_bytes / CHANGE_BYTES_MIN;
-}
-
-const struct node *data_loss_former_master(const struct model *m, const struct group *g)
-{
-	const struct node *master = model_node(m, g->master_id);
-	if (g->view_count > 0 || master == NULL || master->member != NULL ||
-	    !node_answers(master) || master->info.keys != 0 ||
-	    master->info.rdb_changes_since_last_save != 0 ||
-	    master->info.master_repl_offset > YOUNG_STREAM_BYTES)
-		return NULL;
-	FOR_EACH_MEMBER(n, m, g)
-		if (node_answers(n) && n->capture.since_ms == 0 &&
-		    node_said_since(n, n->role_ms) == 0 && accepted_client_writes(n))
-			return n;
-	return NULL;
 }

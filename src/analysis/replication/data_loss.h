@@ -16,8 +16,6 @@ enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g
 				    char text[static SENTENCE_BYTES]);
 /* Returns "none", "unknown" or "lost". */
 const char *loss_verdict_name(enum loss_verdict verdict);
-/* Returns the write store's entry for the last failover, which has its own alert; or NULL. */
-const struct kept_writes *data_loss_captured(const struct model *m, const struct group *g);
 
 /* What is still missing: keys where they can be counted, and else bytes of the stream. */
 struct loss_amount {
@@ -59,12 +57,8 @@ bool data_loss_justifies_rescue(const struct model *m, const struct group *g,
 				const struct node *holder);
 /* True if n responds and still has data that the group's master has lost. */
 bool data_loss_node_has_keys(const struct model *m, const struct group *g, const struct node *n);
-/*
- * Returns the former master that was made a replica of the current, empty master before redoubt
- * started; or NULL. The former master must have accepted writes. Applies only to standalone
- * replication.
- */
-const struct node *data_loss_former_master(const struct model *m, const struct group *g);
+/* Returns the size of the RDB file that n ignored when it started with an empty AOF; or 0. */
+int64_t data_loss_unread_dump_bytes(const struct node *n);
 /* Returns the cause's name: "restart", "failover", "deleted" or "hint". */
 const char *loss_cause_name(enum loss_cause c);
 /* True if the master lacks only some writes, so that restoring a backup would lose more. */

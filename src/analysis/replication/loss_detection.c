@@ -4,6 +4,8 @@
 #include "analysis/copies/copies.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/replication/loss_settled.h"
+#include "analysis/replication/stranger.h"
 #include "base/text.h"
 #include "model/copies/copy_record.h"
 #include "model/failover/failovers_store.h"
@@ -121,7 +123,8 @@ static void update_alert(struct model *m, struct group *g, const struct node *ma
 	struct loss_record *r = &l->record;
 	const struct node *old = node_get(m, g->comeback.left_id);
 
-	if (r->verdict == VERDICT_LOST && data_loss_captured(m, g) && !return_to_earlier(l)) {
+	loss_mark_captured(m, g);
+	if (r->verdict == VERDICT_LOST && loss_captured(m, g) && !return_to_earlier(l)) {
 		if (r->is_announced)
 			end_alert(m, g, "the old master's writes have their own alert");
 		r->is_announced = false;
@@ -171,7 +174,9 @@ static void record(struct model *m, struct group *g, const struct data_set *old,
 	int64_t bytes = fork ? end->offset - fork->offset : 0;
 	/* A master in a crash loop returns to the same snapshot, and loses other writes each time. */
 	bool is_new = is_restart && old == &g->loss.served && verdict == VERDICT_LOST;
-	bool is_same = !is_new && is_same_loss(r, old, fork);
+	/* The next master may lack the writes that were given back, which is a loss of its own. */
+	bool follows_capture = old == &g->loss.served && !r->is_announced && loss_captured(m, g);
+	bool is_same = !is_new && !follows_capture && is_same_loss(r, old, fork);
 	bool is_shown = r->is_announced && !r->is_acknowledged;
 	const struct kept_writes *k = is_restart ? NULL : lost_writes_latest_open(g, NULL);
 	bool is_captured = k && fork && k->facts.lost_bytes == 0 &&
@@ -217,6 +222,7 @@ static void acknowledge(struct model *m, const struct deployment *d, int64_t sec
 
 		if (seconds == 0 && r->is_acknowledged && m->now_ms < r->acked_until_ms) {
 			r->is_acknowledged = false;
+			g->loss.acknowledged = (struct stream_position){0};
 			if (node_get(m, g->master_id) && m->now_ms - r->at_ms < DATA_LOSS_ALERT_MS)
 				begin_alert(m, g, node_get(m, g->master_id),
 					    r->is_restart ? LOSS_RESTART : LOSS_FAILOVER, r->at_ms);
@@ -224,6 +230,7 @@ static void acknowledge(struct model *m, const struct deployment *d, int64_t sec
 		} else if (seconds > 0 && r->is_announced && !r->is_acknowledged &&
 			   !data_loss_is_imminent(m, g, m->now_ms, &loss)) {
 			r->is_acknowledged = true;
+			g->loss.acknowledged = loss_branch(r);
 			r->acked_until_ms = m->now_ms + seconds * 1000;
 			end_alert(m, g, "the loss was acknowledged");
 		}
@@ -340,6 +347,37 @@ static void bound_last_writes(struct model *m, const struct group *g, const stru
 	}
 }
 
+/* True if the server was already running as a master when it joined the group. */
+static bool has_joined_as_master(const struct loss *l, const struct node *master)
+{
+	bool is_newcomer = master->joined_ms > l->first_ms + FIRST_REPLIES_MS;
+
+	return is_newcomer && node_started_ms(master) <= master->joined_ms &&
+	       node_said_since(master, master->role_ms) == 0;
+}
+
+/*
+ * True if clients were moved to a server that was filled without replication, as by MIGRATE or an
+ * import. Unlike a master that restarted empty, it ran beside the old one, or has as many keys.
+ */
+static bool is_cutover(const struct loss *l, const struct node *master, bool has_same_address)
+{
+	const struct data_set *kept = &master->copy.held;
+	bool ran_beside =
+	    node_started_ms(master) != 0 && !node_may_have_started_since(master, l->at_ms);
+
+	if (kept->kind != DATA_KEYS || copy_fork(kept, &l->served) || master->member)
+		return false;
+	if (has_same_address)
+		return ran_beside;
+	return has_joined_as_master(l, master) && (ran_beside || kept->keys >= l->served.keys);
+}
+
+static bool predates_cutover(const struct loss *l, const struct data_set *set)
+{
+	return data_set_reach(set, l->cutover_stream) != NULL;
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
@@ -349,6 +387,7 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	bool has_gap = model_deployment(m, g->deployment_id)->gaps[0].to_ms > l->at_ms;
 	struct loss_evidence e = {
 	    .lasting_keys = l->ttl_ms > 4 * (m->now_ms - l->at_ms) ? l->served.expiring : 0,
+	    .may_be_copied = is_cutover(l, master, is_restart),
 	    .is_unsaved = is_restart && l->unsaved > 0,
 	    .is_saved = is_restart && l->unsaved == 0,
 	    .lacks_keys = started_without_keys(l, master, is_restart),
@@ -358,6 +397,10 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 			     : has_gap || was_busy(&l->served) || (old && old->link.fell_silent)};
 	enum loss_verdict verdict = copy_verdict(&l->served, kept, e);
 
+	if (e.may_be_copied)
+		l->cutover_stream = l->served.lineage[0].stream;
+	else if (predates_cutover(l, kept))
+		l->cutover_stream = 0;
 	if (is_restart && verdict == VERDICT_NO_LOSS)
 		bound_last_writes(m, g, kept);
 	if (l->record.verdict == VERDICT_NOT_KNOWN)
@@ -390,6 +433,7 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	    copy_verdict(set, &master->copy.held,
 			 (struct loss_evidence){
 			     .replaced_ms = master->role_ms,
+			     .may_be_copied = predates_cutover(&g->loss, set),
 			     .is_unseen = contact_gap_start(model_deployment(m, g->deployment_id),
 							    old->role_ms) != 0});
 	/* Only new writes are lost if it restarted empty, or the new master has its earlier data. */
@@ -437,6 +481,29 @@ static bool lacks_keys_of(const struct node *master, const struct data_set *old)
 	return !(has_own_aof && old->is_untraced) && never_had(f, old->keys - old->expiring);
 }
 
+static bool was_known_before(const struct node *n, const struct node *master)
+{
+	return n->joined_ms + FIRST_REPLIES_MS < master->joined_ms;
+}
+
+/* A cutover without Sentinels starts a new group, to which the known servers are then moved. */
+static void note_moved_replica(struct model *m, struct group *g, const struct node *n,
+			       const struct node *master)
+{
+	const struct data_set *old =
+	    n->copy.replaced.at_ms != 0 ? &n->copy.replaced : &n->copy.held;
+	const struct data_set *kept = &master->copy.held;
+	bool is_new_group = m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS;
+
+	if (!is_new_group || !was_known_before(n, master) || old->kind != DATA_KEYS ||
+	    copy_fork(kept, old))
+		return;
+	if (kept->kind != DATA_KEYS || kept->keys < old->keys - old->expiring)
+		return;
+	g->loss.cutover_stream = old->lineage[0].stream;
+	g->loss.doubt_ms = m->now_ms;
+}
+
 /* An unrelated copy with a known history came from another group, or was judged with its master. */
 static void judge_replaced(struct model *m, struct group *g, struct node *n,
 			   const struct node *master)
@@ -451,8 +518,11 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 	bool is_from_file = is_stranger && old->is_untraced && old->depth == 1 && !old->is_original;
 	enum loss_verdict verdict = copy_verdict(
 	    old, kept,
-	    (struct loss_evidence){.lacks_keys = is_from_file && lacks_keys_of(master, old)});
+	    (struct loss_evidence){.lacks_keys = is_from_file && lacks_keys_of(master, old),
+				   .may_be_copied = predates_cutover(&g->loss, old)});
 
+	if (loss_is_settled(g, old, kept))
+		return;
 	if ((is_related && second && second != n && node_says_master(second)) ||
 	    (is_stranger && !is_from_file && n->copy.backup_ms == 0))
 		return;
@@ -605,6 +675,16 @@ static bool held_data(const struct info_facts *c, const struct info_facts *maste
 	       c->used_memory_bytes < c->peak_memory_bytes / 4;
 }
 
+/* A node that joins a cluster can get data and replicas between two polls of either server. */
+static bool are_replies_current(const struct model *m, const struct node *replica,
+				const struct node *master)
+{
+	if (!replica->member || !was_known_before(replica, master))
+		return true;
+	return master->info_at_ms >= replica->info_at_ms &&
+	       model_find_node(m, replica->deployment_id, &replica->info.master) == master;
+}
+
 /*
  * A replica that has been disconnected since its master restarted still has the earlier data. If it
  * has already resynced, its counters give only a hint.
@@ -617,6 +697,9 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 
 	if (g->loss.since_ms != 0 || server_was_loading(replica) || f->uptime_s < 0 ||
 	    !node_says_replica(replica) || c->keys == FACT_UNKNOWN || c->uptime_s <= f->uptime_s)
+		return;
+	note_moved_replica(m, g, replica, master);
+	if (g->loss.cutover_stream != 0 || !are_replies_current(m, replica, master))
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
 	bool is_known =
@@ -644,7 +727,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 			g->loss.record.is_announced &= m->now_ms - since_ms > DATA_LOSS_ALERT_MS;
 		}
 	} else if (!is_known && f->uptime_s * 1000 < DATA_LOSS_ALERT_MS && held_data(c, f) &&
-		   replica->capture.since_ms == 0 && data_loss_former_master(m, g) != replica) {
+		   replica->capture.since_ms == 0 && stranger_emptied_before(m, g) != replica) {
 		begin_alert(m, g, master, LOSS_HINT, since_ms);
 	}
 }
@@ -771,6 +854,7 @@ static void observe_master(struct model *m, struct group *g, const struct node *
 static void observe_member(struct model *m, struct group *g, struct node *n,
 			   const struct node *master)
 {
+	note_moved_replica(m, g, n, master);
 	if (n->copy.replaced.at_ms != 0) {
 		if (n != master)
 			judge_replaced(m, g, n, master);

@@ -398,6 +398,8 @@ static const struct state_field fields_capture[] = {
 	TIME(capture, since_ms),
 	BOOL(capture, said),
 	FACT(capture, keys),
+	INT(capture, expiring, 0, STATE_LIMIT),
+	INT(capture, verdict, 0, VERDICT_LOST),
 	TEXT(capture, replid),
 };
 RECORD_OF(capture, capture, NULL);

@@ -17,6 +17,7 @@ struct kept_writes {
 	/* Addresses of both masters. They are copies, because the nodes may be removed from the
 	 * model. */
 	char old_master[ENDPOINT_TEXT_BYTES], new_master[ENDPOINT_TEXT_BYTES];
+	struct stream_position branch; /* loss_branch of these writes; 0 until they are judged */
 	/* The state, time and counts of the last event that was logged about the lost writes. */
 	enum lost_writes_state logged_state;
 	int64_t logged_ms, logged_writes, logged_lost_bytes;

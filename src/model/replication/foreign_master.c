@@ -37,6 +37,34 @@ static bool shares_history(const struct model *m, const struct node *n, const st
 				 (upstream && strcmp(upstream->info.replid2, own_replid) == 0));
 }
 
+/* An old master that restarted from its RDB file has the same replid2 as its promoted replica. */
+static bool shares_ancestor(const struct model *m, const struct node *n, const struct info_facts *f)
+{
+	if (n->capture.since_ms == 0)
+		return false;
+	const struct node *upstream = node_by_addr(m, &f->master);
+	const struct data_set *own =
+	    n->copy.replaced.at_ms != 0 ? &n->copy.replaced : &n->copy.held;
+
+	return upstream && own->lineage[0].stream == data_stream_of(n->capture.replid) &&
+	       data_set_reach(own, data_stream_of(upstream->info.replid2));
+}
+
+/* The foreign master may have a copy of the keys, so only a lower count proves a loss. */
+static void judge_resync(struct model *m, struct capture *c, const struct info_facts *f)
+{
+	bool is_replaced =
+	    f->master_link_up == 1 || f->keys == 0 || strcmp(f->replid, c->replid) != 0;
+
+	if (c->verdict != VERDICT_UNJUDGED || !is_replaced || f->loading == 1 ||
+	    f->keys == FACT_UNKNOWN)
+		return;
+	bool lacks_keys = f->keys == 0 || f->keys < c->keys - c->expiring;
+
+	c->verdict = lacks_keys ? VERDICT_LOST : VERDICT_NOT_KNOWN;
+	m->changed |= TOPIC_HEALTH;
+}
+
 void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct capture *c = &n->capture;
@@ -44,13 +72,17 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 	char addr[ENDPOINT_TEXT_BYTES], detail[SENTENCE_BYTES];
 
 	if (f->role != ROLE_REPLICA || !endpoint_equal(&f->master, &n->info.master) ||
-	    shares_history(m, n, f))
+	    shares_history(m, n, f) || shares_ancestor(m, n, f))
 		*c = (struct capture){0};
 	if (f->role == ROLE_REPLICA && becomes_foreign_replica(m, n, f)) {
-		*c = (struct capture){.since_ms = m->now_ms, .keys = n->info.keys};
+		*c = (struct capture){
+		    .since_ms = m->now_ms, .keys = n->info.keys, .expiring = n->copy.held.expiring};
 		memcpy(c->replid, n->info.replid, sizeof(c->replid));
 	}
-	if (c->since_ms == 0 || c->said || m->now_ms - c->since_ms < CONFIRM_MS)
+	if (c->since_ms == 0)
+		return;
+	judge_resync(m, c, f);
+	if (c->said || m->now_ms - c->since_ms < CONFIRM_MS)
 		return;
 	c->said = true;
 	foreign = node_by_addr(m, &f->master);

@@ -78,11 +78,6 @@ static bool lacks_data(const json_t *group)
 	return is(member(group, "loss", "verdict"), "lost");
 }
 
-static bool may_lack_data(const json_t *group)
-{
-	return !is(member(group, "loss", "verdict"), "none");
-}
-
 static bool any_group(const struct comparison *c, bool (*holds)(const json_t *))
 {
 	for (size_t i = 0; i < json_array_size(c->groups); i++)
@@ -167,9 +162,6 @@ static void compare_failover_and_data(const struct comparison *c)
 	if (says(c, "DATA LOSS  writes are at risk"))
 		expect(c, any_group(c, has_second_master),
 		       "the JSON has the master whose writes will be lost");
-	/* A foreign master's data cannot be compared, so the alarm has no proof of a loss. */
-	else if (says(c, "never in this replication group"))
-		expect(c, any_group(c, may_lack_data), "the JSON does not rule out a loss");
 	else if (says(c, "DATA LOSS") || says(c, "WRITES LOST") || says(c, " were lost"))
 		expect(c, any_group(c, lacks_data), "the JSON has the loss");
 }

@@ -365,7 +365,7 @@ static void replication_from_foreign_master_is_data_loss(void **state)
 	struct world w = lone_master(KEYS(500));
 
 	(void)state;
-	replicate_from_foreign(&w, "");
+	replicate_from_foreign(&w, KEYS(3));
 	assert_critical(&w, "DATA LOSS",
 			"21001 was master with 500 keys, and replicates from 21009",
 			"make 21001 a master again");
@@ -404,7 +404,7 @@ static void unreachable_foreign_master_is_not_yet_data_loss(void **state)
 	assert_critical(&w, "NO WRITES", "its 500 keys are lost once that works",
 			"make 21001 a master again");
 	replicate_with_replid(&w, CID4);
-	assert_string_equal(line_of(&w).state, "DATA LOSS");
+	assert_critical(&w, "CRITICAL", "may lack its 500 keys", "make 21001 a master again");
 	link_refused(&w, 21009);
 	for (int second = 0; second < 5; second++) {
 		tick(&w, 1000);
