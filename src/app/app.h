@@ -113,6 +113,7 @@ struct app {
 	int exit_status;
 	int signal_number;             /* of the signal that ended it; 0 none */
 	int stop_requests;             /* SIGINT and SIGTERM; any number of hangups counts as one */
+	int64_t woken_by_hangup_ms;    /* when a suspension ended without a terminal; 0: never */
 	bool has_left;                 /* the operator chose to quit, and was warned of running actions */
 	bool is_finishing;             /* the screen is closed, and actions go on */
 	struct buf last_outcomes;      /* of those actions, for standard error */

@@ -17,6 +17,7 @@
 #include "app/cli/run_roll.h"
 #include "app/cli/serve.h"
 #include "io/endpoint/sampler.h"
+#include "app/hangup.h"
 #include "app/history/app_recordings.h"
 #include "app/history/history_load.h"
 #include "app/inventory/inventory_watch.h"
@@ -213,7 +214,7 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 	if (w->signum == SIGINT && app->ui != NULL && app_actions_hold(app))
 		return;
 	app->has_left |= w->signum == SIGINT;
-	app_note_signal(app, w->signum);
+	app_note_signal(app, w->signum == SIGTERM && hangup_explains_sigterm(app) ? SIGHUP : w->signum);
 	app_quit(app);
 }
 

@@ -10,28 +10,58 @@
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/write_store.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "io/probe/prober.h"
 #include "app/action/app_demotion.h"
 
 #define LINGER_MS 3600000
 /* Other redoubt processes poll for the operator's decision within this time. */
 #define HANDOVER_MS 15000
+/* After a hangup, a shell signals its stopped jobs within this time. */
+#define SHELL_EXIT_MS 2000
 
-static bool is_needed(const struct app *app)
+/* Returns why the process must continue, or NULL. */
+static const char *remaining_task(const struct app *app)
 {
-	return write_store_count_undecided(app->write_store) > 0 || app_actions_paused_node(app) ||
-	       app_demotion_any_pending(app);
+	if (write_store_count_valuable(app->write_store) > 0)
+		return "keeps lost writes";
+	if (app_actions_paused_node(app))
+		return "waits to end a write pause";
+	if (app_demotion_any_pending(app))
+		return "waits to demote an old master";
+	return NULL;
 }
 
-/* Releases the history, the alerts and the probe for the next dashboard. */
+static void log_detachment(struct app *app, int64_t deadline_wall_ms)
+{
+	char detail[SENTENCE_BYTES], time[CLOCK_ISO_BYTES], zone[CLOCK_ISO_BYTES];
+
+	text_format(detail, sizeof(detail), "the terminal hung up; process %ld %s until %s%s",
+		    (long)getpid(), remaining_task(app), clock_format_hms(deadline_wall_ms, time),
+		    clock_format_zone(deadline_wall_ms, zone));
+	app_observe_local(app, ASK_DETACHED, 0, (union local_facts){.detached = {true, detail}});
+}
+
+static void log_exit(struct app *app)
+{
+	char detail[SENTENCE_BYTES];
+
+	text_format(detail, sizeof(detail), "the detached process %ld exits", (long)getpid());
+	app_observe_local(app, ASK_DETACHED, 0, (union local_facts){.detached = {false, detail}});
+}
+
+/* Releases the streams, the history, the alerts and the probe for the next dashboard. */
 static void detach(struct app *app)
 {
+	int64_t deadline_wall_ms = clock_wall_ms() + LINGER_MS;
 	int null = open("/dev/null", O_RDWR);
 
 	for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
 		dup2(null, fd);
 	if (null >= 0)
 		close(null);
+	log_detachment(app, deadline_wall_ms);
+	write_store_detach(app->write_store, deadline_wall_ms);
 	app_recordings_close(app);
 	app_alerts_free(app->alerts);
 	app->alerts = NULL;
@@ -45,21 +75,51 @@ static bool may_continue(const struct app *app)
 	       control_socket_exists(app->control_socket);
 }
 
-void hangup_linger(struct app *app)
+static void run_detached(struct app *app)
 {
-	int64_t began_ms = clock_mono_ms(), needed_ms = began_ms;
-	size_t kept = write_store_count_undecided(app->write_store);
+	int64_t needed_ms = clock_mono_ms(), deadline_ms = needed_ms + LINGER_MS;
+	size_t kept = write_store_count_valuable(app->write_store);
 
-	if (app->demo || !may_continue(app) || !is_needed(app))
-		return;
-	detach(app);
 	while (may_continue(app) && clock_mono_ms() - needed_ms < HANDOVER_MS) {
+		bool is_overdue, has_writes;
+
 		ev_run(app->loop, EVRUN_ONCE);
-		if (give_back_is_busy(app) ||
-		    (is_needed(app) && clock_mono_ms() - began_ms < LINGER_MS))
+		is_overdue = clock_mono_ms() >= deadline_ms;
+		/* Only an open give-back keeps writes beyond the deadline. */
+		has_writes = write_store_count_valuable(app->write_store) > 0;
+		if (has_writes || give_back_is_busy(app) || (!is_overdue && remaining_task(app)))
 			needed_ms = clock_mono_ms();
+		if (is_overdue)
+			write_store_discard(app->write_store,
+					    "discarded an hour after the terminal hung up");
 		/* Without this, the next session would report writes as lost that were given back. */
-		if (write_store_count_undecided(app->write_store) < kept)
+		if (write_store_count_valuable(app->write_store) < kept)
 			app_history_resume(app);
 	}
+}
+
+void hangup_linger(struct app *app)
+{
+	if (app->demo || !may_continue(app))
+		return;
+	write_store_dismiss_probes(app->write_store);
+	if (!remaining_task(app))
+		return;
+	detach(app);
+	run_detached(app);
+	give_back_free(app);
+	write_store_discard(app->write_store, "discarded when the detached dashboard was stopped");
+	log_exit(app);
+}
+
+void hangup_note_resume(struct app *app, int terminal_fd)
+{
+	if (!isatty(terminal_fd))
+		app->woken_by_hangup_ms = clock_mono_ms();
+}
+
+bool hangup_explains_sigterm(const struct app *app)
+{
+	return app->woken_by_hangup_ms != 0 &&
+	       clock_mono_ms() - app->woken_by_hangup_ms < SHELL_EXIT_MS;
 }

@@ -57,7 +57,9 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/lost_writes/conflict_tracker.c src/app/lost_writes/conflict_tracker.h \
+	src/app/lost_writes/control_dialog.c src/app/lost_writes/control_dialog.h \
 	src/app/lost_writes/control_socket.c src/app/lost_writes/control_socket.h \
+	src/app/lost_writes/dialog_state.c src/app/lost_writes/dialog_state.h \
 	src/app/lost_writes/divergence.c src/app/lost_writes/divergence.h \
 	src/app/lost_writes/give_back.c src/app/lost_writes/give_back.h \
 	src/app/lost_writes/give_back_batch.c \
@@ -66,6 +68,7 @@ libapp_a_SOURCES += \
 	src/app/lost_writes/give_back_plan.c \
 	src/app/lost_writes/give_back_private.h \
 	src/app/lost_writes/give_back_probe.c \
+	src/app/lost_writes/give_back_remote.c \
 	src/app/lost_writes/give_back_save.c \
 	src/app/lost_writes/given_check.c src/app/lost_writes/given_check.h \
 	src/app/lost_writes/old_stream.c src/app/lost_writes/old_stream.h \

@@ -24,6 +24,14 @@ static void log_on_alert(struct model *m, const union local_facts *f)
 			   .kind = kind, .subject = "on-alert", .detail = f->on_alert.error});
 }
 
+static void log_detached(struct model *m, const union local_facts *f)
+{
+	enum event_kind kind = f->detached.is_start ? EVENT_DETACHED : EVENT_DETACHED_OVER;
+
+	model_event(m, &(struct event_args){
+			   .kind = kind, .subject = "redoubt", .detail = f->detached.detail});
+}
+
 bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 {
 	const union local_facts *f = obs->u.local;
@@ -34,6 +42,9 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 		return true;
 	case ASK_ON_ALERT:
 		log_on_alert(m, f);
+		return true;
+	case ASK_DETACHED:
+		log_detached(m, f);
 		return true;
 	case ASK_WRITE_PAUSE:
 		failovers_waited(m, n, f->write_pause.master, f->write_pause.ms);

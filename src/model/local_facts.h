@@ -56,6 +56,11 @@ union local_facts {
 	} stream;
 	/* ASK_BACKUP_PAUSE: redoubt pauses the node's writes for a backup, or ends that pause. */
 	int64_t is_paused;
+	/* ASK_DETACHED: the dashboard continues after a hangup, or that process ends. */
+	struct {
+		int64_t is_start;
+		const char *detail;
+	} detached;
 	/* ASK_POLL_LAG: see poll_lag.h. */
 	int64_t poll_lag_ms;
 	/* ASK_LABEL: sets a label of the node; an empty value removes it. */

@@ -86,10 +86,12 @@ void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candida
 {
 	const struct write_store *store = ui->app->write_store;
 
-	for (size_t i = 0; i < write_store_count(store); i++)
-		if (write_set_is_undecided(write_store_at(store, i)))
-			line_candidates_add(out, write_store_at(store, i)->name, typed,
-					    strlen(typed));
+	for (size_t i = 0; i < write_store_count(store); i++) {
+		const struct write_set *s = write_store_at(store, i);
+
+		if (write_set_is_undecided(s) || write_set_is_kept_by_peer(s))
+			line_candidates_add(out, s->name, typed, strlen(typed));
+	}
 }
 
 /* A give-back that --give-back started is freed when that command ends. Closes the dialog in that

@@ -9,6 +9,7 @@
 #include "ui/key_priority.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
+#include "app/hangup.h"
 #include "app/suspend.h"
 #include "ui/ui_theme.h"
 
@@ -23,6 +24,7 @@ void ui_suspend(struct ui *ui)
 		return;
 	screen_suspend(ui->screen);
 	suspend_process(ui->app->loop, SIGTSTP);
+	hangup_note_resume(ui->app, screen_fd(ui->screen));
 	screen_resume(ui->screen);
 	ui_all_stale(ui);
 	ui->dirty = true;

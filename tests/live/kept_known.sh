@@ -34,9 +34,10 @@ write_after_failover 300
 screen_redoubt 120x40 "127.0.0.1:${S[0]}"
 check "who comes later reads that they are kept" \
 	wait_for 60 "the status" status_has '300 writes of the old one are kept\. .*to do: give back 300 missing writes'
-type_line give-back
-check "and where" wait_screen 'another redoubt of this user keeps them: redoubt --give-back' 10
-check "they are given back" redoubt --give-back mymaster --yes
+check "its dialog offers them" open_give_back 300
+answer mymaster
+check "they are given back" given_back 300
+leave_sheet
 check "and is told that it is done" wait_lacks 'missing writes to|writes missing' 60
 screen_stop
 

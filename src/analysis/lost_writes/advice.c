@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/text.h"
 #include "analysis/health/advice_check.h"
 #include "model/replication/second_master.h"
@@ -27,6 +28,18 @@ static const char *lost_writes_command_for(const struct kept_writes *k,
 		format_command(&k->facts, out, SENTENCE_BYTES, command_owner);
 	else
 		text_format(out, SENTENCE_BYTES, LOST_WRITES_COMMAND);
+	return out;
+}
+
+/* Writes " by 10:27" if the writes will be discarded then, and else "". Returns `out`. */
+static const char *format_deadline(const struct kept_writes *k, char out[static CLOCK_ISO_BYTES])
+{
+	char time[CLOCK_ISO_BYTES];
+
+	out[0] = '\0';
+	if (k->facts.deadline_wall_ms != 0)
+		text_format(out, CLOCK_ISO_BYTES, " by %.*s", (int)strlen("hh:mm"),
+			    clock_format_hms(k->facts.deadline_wall_ms, time));
 	return out;
 }
 
@@ -88,6 +101,7 @@ static void advise_on_gone(const struct format_ctx *s, const struct group *g,
 {
 	enum lost_writes_aof aof = lost_writes_in_aof(s->m, k);
 	char old[PROBLEM_NAME_BYTES], master[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES];
+	char deadline[CLOCK_ISO_BYTES];
 
 	problem_shorten_addresses(s, k->old_master[0] ? k->old_master : "the old master", old,
 				  sizeof(old));
@@ -98,7 +112,8 @@ static void advise_on_gone(const struct format_ctx *s, const struct group *g,
 	else if (aof != LOST_WRITES_NOT_IN_AOF)
 		advise_copying_aof(old, aof, out, size);
 	else if (k->facts.writes > 0)
-		text_format(out, size, "save the kept writes of %s to a file (%s)", old, command);
+		text_format(out, size, "save the kept writes of %s to a file%s (%s)", old,
+			    format_deadline(k, deadline), command);
 	else if (is_backed_up(s->m, g, k))
 		text_format(out, size, "recover the writes from the backup of %s%s (%s)", old,
 			    s->briefly ? "" : ", then dismiss this", command);
@@ -114,7 +129,9 @@ static void advise_on_kept(const struct format_ctx *s, const struct group *g,
 	const struct problem about = {.deployment_id = g->deployment_id, .group_id = g->id};
 	long long count = k->facts.left > 0 ? k->facts.left : k->facts.writes;
 	char master[PROBLEM_NAME_BYTES], command[SENTENCE_BYTES], writes[64];
+	char deadline[CLOCK_ISO_BYTES];
 
+	format_deadline(k, deadline);
 	name_destination(s, g, master);
 	lost_writes_command_for(k, command);
 	text_format(writes, sizeof(writes), "%lld missing write%s", count, count == 1 ? "" : "s");
@@ -122,11 +139,14 @@ static void advise_on_kept(const struct format_ctx *s, const struct group *g,
 		text_format(out, size, "give back the missing writes to %s (%s)", master,
 			    s->briefly ? "in the other redoubt" : command);
 	else if (!advice_is_accepted(s->m, ADVICE_GIVE_BACK, &about, s->now_ms))
-		text_format(out, size, "save %s of %s to a file (%s)", writes, master, command);
+		text_format(out, size, "save %s of %s to a file%s (%s)", writes, master, deadline,
+			    command);
 	else if (k->facts.left > 0)
-		text_format(out, size, "decide about %s of %s (%s)", writes, master, command);
+		text_format(out, size, "decide about %s of %s%s (%s)", writes, master, deadline,
+			    command);
 	else
-		text_format(out, size, "give back %s to %s (%s)", writes, master, command);
+		text_format(out, size, "give back %s to %s%s (%s)", writes, master, deadline,
+			    command);
 }
 
 bool lost_writes_advice(const struct format_ctx *s, const struct group *g, char *out, size_t size)

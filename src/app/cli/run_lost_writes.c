@@ -121,6 +121,9 @@ static void handle_line(struct control_session *c, const char *line)
 	case CONTROL_END:
 		finish_session(c, (int)strtol(line + 1, NULL, 10));
 		break;
+	case CONTROL_STATE:
+	case CONTROL_REFUSAL:
+		break; /* only dashboards get these */
 	}
 }
 

@@ -390,6 +390,17 @@ void conflict_tracker_listen(struct conflict_tracker *f, void (*on_update)(void 
 		open_tail(f);
 }
 
+void conflict_tracker_detach(struct conflict_tracker *f)
+{
+	const struct node *source =
+	    f && f->tail ? model_node(f->set->app->model, f->source_id) : NULL;
+
+	if (!source)
+		return;
+	close_tail(f, STREAM_DETACHED_TEXT);
+	read_from(f, source);
+}
+
 const char *conflict_tracker_marker(const struct conflict_tracker *f)
 {
 	return f->marker;

@@ -37,5 +37,7 @@ bool conflict_tracker_has_reached(const struct conflict_tracker *f, const char *
 bool conflict_tracker_lacks_slot(const struct conflict_tracker *f);
 /* Returns why the new master's replication stream cannot be read, or NULL if there is no error. */
 const char *conflict_tracker_error(const struct conflict_tracker *f);
+/* After a hangup: reconnects as a detached reader. Accepts NULL. */
+void conflict_tracker_detach(struct conflict_tracker *f);
 
 #endif

@@ -15,6 +15,7 @@
 #include "base/user_group.h"
 #include "app/cli/run_output.h"
 #include "config/target.h"
+#include "app/lost_writes/control_dialog.h"
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/write_list.h"
 #include "app/lost_writes/write_store.h"
@@ -32,6 +33,7 @@ enum request { REQUEST_GIVE, REQUEST_LOCATE, REQUEST_DISMISS, REQUEST_SAVE, REQU
 
 struct control_client {
 	enum request request;
+	struct control_dialog dialog;
 	bool is_listing;
 	size_t next_row; /* next row of the plan to send */
 	struct control_socket *server;
@@ -224,6 +226,27 @@ static void report_progress(struct control_client *c, const struct give_back *g)
 	send_event(c, (struct run_line){.event = RUN_STEP, .detail = text});
 }
 
+static bool has_dialog(const struct control_client *c)
+{
+	return c->dialog.requests > 0;
+}
+
+/* A client that does not read gets only the latest state, once it reads again. */
+static void send_dialog_state(struct control_client *c, const struct give_back *g)
+{
+	struct buf state = BUF_INIT;
+
+	if (c->out.len == 0 && control_dialog_next_state(&c->dialog, g, &state))
+		send_line(c, CONTROL_STATE, buf_str(&state));
+	mem_wipe_free(state.data, state.cap);
+}
+
+static void refuse_dialog(struct control_client *c, const char *why)
+{
+	send_line(c, CONTROL_REFUSAL, why);
+	c->is_closing = true;
+}
+
 static void update_client(struct control_client *c)
 {
 	const struct give_back *g = give_back_of(c);
@@ -231,12 +254,18 @@ static void update_client(struct control_client *c)
 
 	if (c->set_id == 0 || c->is_closing)
 		return;
+	if (!g && has_dialog(c)) {
+		refuse_dialog(c, "its own operator has closed the give-back");
+		return;
+	}
 	if (!g) {
 		finish_request(c, EXIT_UNKNOWN, "another redoubt is handling these writes");
 		return;
 	}
 	c->stage = g->stage;
-	if (g->stage == GIVE_RUNS)
+	if (has_dialog(c))
+		send_dialog_state(c, g);
+	else if (g->stage == GIVE_RUNS)
 		report_progress(c, g);
 	else if (g->stage == GIVE_PLANNED && before != GIVE_PLANNED)
 		present_plan(c, g);
@@ -271,8 +300,7 @@ static void open_give_back(struct control_client *c, enum request request, const
 		   app_is_read_only(app, s->divergence.deployment_id)) {
 		finish_request(c, EXIT_REFUSED, "read-only: nothing can be given back");
 	} else if (app->give_back) {
-		finish_request(c, EXIT_REFUSED,
-			       "somebody else is deciding about kept writes right now");
+		finish_request(c, EXIT_REFUSED, GIVE_BACK_IN_USE);
 	} else if (!give_back_open(app, s, why, sizeof(why))) {
 		finish_request(c, EXIT_REFUSED, why);
 	} else {
@@ -283,6 +311,32 @@ static void open_give_back(struct control_client *c, enum request request, const
 		c->stage = GIVE_CHECKING;
 		update_client(c);
 	}
+}
+
+static void open_dialog(struct control_client *c, const char *divergence, const char *directory)
+{
+	char why[SENTENCE_BYTES];
+	struct give_back *g = control_dialog_open(&c->dialog, c->server->app, divergence, why);
+
+	if (!g) {
+		refuse_dialog(c, why);
+		return;
+	}
+	if (directory[0] == '/')
+		g->directory = mem_strdup(directory);
+	c->set_id = g->set_id;
+	update_client(c);
+}
+
+static void continue_dialog(struct control_client *c, const char *request, const char *argument)
+{
+	struct give_back *g = give_back_of(c);
+	const char *refusal = g ? control_dialog_handle(&c->dialog, g, request, argument) : NULL;
+
+	if (refusal)
+		refuse_dialog(c, refusal);
+	else
+		update_client(c);
 }
 
 /* --- requests --------------------------------------------------------------------------------- */
@@ -361,6 +415,8 @@ static void handle_request(struct control_client *c, char *line)
 	if (c->server->is_shared && strcmp(args[0], "known") != 0) {
 		send_line(c, CONTROL_END, "64");
 		c->is_closing = true;
+	} else if (has_dialog(c)) {
+		continue_dialog(c, args[0], args[1]);
 	} else if (strcmp(args[0], "yes") == 0 && give_back_of(c) && c->stage == GIVE_PLANNED &&
 		   !c->is_listing) {
 		if (!give_back_start(c->server->app)) {
@@ -381,6 +437,8 @@ static void handle_request(struct control_client *c, char *line)
 			handle_list(c, args[2]);
 		else if (strcmp(args[0], "known") == 0)
 			handle_peer_request(c);
+		else if (strcmp(args[0], "dialog") == 0)
+			open_dialog(c, args[2], args[4]);
 		else if (strcmp(args[0], "give") == 0)
 			open_give_back(c, REQUEST_GIVE, args);
 		else if (strcmp(args[0], "save") == 0)
@@ -407,7 +465,8 @@ static void close_client(struct control_client *c)
 		if (c->server->clients[i] == c)
 			c->server->clients[i] = NULL;
 	if (give_back_of(c)) {
-		give_back_stop(app);
+		if (!has_dialog(c)) /* a dashboard's give-back outlasts its terminal */
+			give_back_stop(app);
 		give_back_close(app);
 	}
 	ev_io_stop(app->loop, &c->readable);

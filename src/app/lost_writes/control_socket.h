@@ -24,17 +24,21 @@
  *   replicas FORMAT NAME TARGET           --accept-replicas
  *   master FORMAT NAME                    prints the run id of each master with that name
  *   known                                 from another redoubt (peer_poller.h)
+ *   dialog json DIVERGENCE_ID "" DIRECTORY   from another dashboard (control_dialog.h)
  *
- * While a give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is
+ * A dialog continues with "mode MODE", "page next|previous", "start MODE" and "stop".
+ * While any other give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is
  * any member of the deployment, or empty for all deployments. The reply to "known" is a JSON list
  * with the divergence_id of each write set. */
 
 /* The first character of each line that the socket sends in a reply. It says what the line is. */
 enum control_line {
-	CONTROL_PRINT = '+',  /* text for standard output */
-	CONTROL_DIALOG = '!', /* text of the confirmation dialog */
-	CONTROL_PROMPT = '?', /* the name that the operator must type to confirm */
-	CONTROL_END = '=',    /* exit status */
+	CONTROL_PRINT = '+',   /* text for standard output */
+	CONTROL_DIALOG = '!',  /* text of the confirmation dialog */
+	CONTROL_PROMPT = '?',  /* the name that the operator must type to confirm */
+	CONTROL_END = '=',     /* exit status */
+	CONTROL_STATE = '#',   /* a dialog's state, after each change (dialog_state.h) */
+	CONTROL_REFUSAL = '-', /* why a dialog's request is refused; ends the connection */
 };
 
 struct app;

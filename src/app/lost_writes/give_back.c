@@ -48,20 +48,33 @@ size_t give_back_remaining(const struct give_back *g)
 
 /* --- the outcome ------------------------------------------------------------------------------ */
 
-/* Logs the result of the give-back as an operator action. */
-static void log_action(const struct give_back *g, enum action_stage stage)
+const char *give_mode_name(enum give_mode mode)
 {
 	static const char *const names[] = {[GIVE_TO_MASTER] = "give-back",
 					    [GIVE_TO_FILE] = "save-writes",
 					    [GIVE_DISCARD] = "dismiss-writes"};
+
+	return names[mode];
+}
+
+static enum action_stage action_stage_of(enum give_stage stage)
+{
+	if (stage == GIVE_UNKNOWN)
+		return ACTION_UNKNOWN;
+	return stage == GIVE_DONE ? ACTION_VERIFIED : ACTION_FAILED;
+}
+
+/* Logs the result of the give-back as an operator action. */
+static void log_action(const struct give_back *g)
+{
 	char from[ENDPOINT_TEXT_BYTES], command[ENDPOINT_TEXT_BYTES + 20];
 	struct action_facts facts = {.action_id = action_new_id(),
-				     .stage = stage,
+				     .stage = action_stage_of(g->stage),
 				     .command = command,
 				     .outcome = buf_str(&g->outcome)};
 
 	snprintf(command, sizeof(command), "writes of %s", endpoint_format(&g->from, from));
-	snprintf(facts.name, sizeof(facts.name), "%s", names[g->mode]);
+	snprintf(facts.name, sizeof(facts.name), "%s", give_mode_name(g->mode));
 	text_format(facts.subject, sizeof(facts.subject), "%s", g->name);
 	app_tell_action(g->app, g->work->node_id, &facts);
 }
@@ -83,7 +96,7 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	if (stage == GIVE_FAILED) /* a transaction may be open */
 		give_disconnect(g);
 	if (ran)
-		log_action(g, stage == GIVE_DONE ? ACTION_VERIFIED : ACTION_FAILED);
+		log_action(g);
 	app_redraw(g->app);
 }
 
@@ -282,11 +295,11 @@ static const char *refusal_reason(const struct app *app, const struct write_set 
 				  const struct node *to)
 {
 	if (app->give_back || s->busy)
-		return "somebody else is deciding about kept writes right now";
-	if (!write_set_is_undecided(s) && s->facts.writes > 0)
-		return "another redoubt of this user keeps them: redoubt --give-back";
+		return GIVE_BACK_IN_USE;
+	if (write_set_is_kept_by_peer(s))
+		return NULL; /* that process checks the rest */
 	if (!write_set_is_undecided(s))
-		return NULL;
+		return s->facts.writes > 0 ? "these writes are no longer kept" : NULL;
 	if (s->facts.state == LOST_WRITES_GROWING)
 		return "the old master still accepts writes: make it a replica first";
 	if (!to || !node_says_master(to))
@@ -324,6 +337,10 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 	g->work = mem_alloc(sizeof(*g->work));
 	g->work->node_id = to ? to->id : s->facts.new_master_id;
 	app->give_back = g;
+	if (write_set_is_kept_by_peer(s)) {
+		give_remote_open(g, s);
+		return g;
+	}
 	if (write_set_is_undecided(s)) {
 		give_set(g)->busy = true;
 		conflict_tracker_listen(s->tracker, resume_if_caught_up, g);
@@ -352,8 +369,13 @@ static bool is_waiting(const struct give_back *g)
 
 void give_back_choose(struct app *app, enum give_mode mode)
 {
-	if (is_waiting(app->give_back) && !app->give_back->is_lost)
-		app->give_back->mode = mode;
+	struct give_back *g = app->give_back;
+
+	if (!is_waiting(g) || g->is_lost)
+		return;
+	g->mode = mode;
+	if (g->remote)
+		give_remote_send(g, "mode", give_mode_name(mode));
 }
 
 static bool refuse(struct give_back *g, const char *why)
@@ -368,22 +390,26 @@ bool give_back_start(struct app *app)
 	struct give_back *g = app->give_back;
 	struct write_set *s = g ? give_set(g) : NULL;
 	const struct group *group = s ? model_group(app->model, s->divergence.group_id) : NULL;
+	bool is_read_only = !group || app_is_read_only(app, group->deployment_id);
 
-	if (!is_waiting(g) || !s || !(s->buffer || g->is_lost))
+	if (!is_waiting(g) || !s || !(s->buffer || g->is_lost || g->remote))
 		return false;
 	if (g->is_lost && s->facts.writes > 0) {
 		return refuse(g, "another redoubt has them after all");
 	}
-	if (g->mode == GIVE_TO_MASTER && (!group || app_is_read_only(app, group->deployment_id))) {
+	if (g->mode == GIVE_TO_MASTER && is_read_only)
 		return refuse(g, "read-only: nothing can be given back");
-	}
+	if (g->mode == GIVE_DISCARD && g->remote && is_read_only)
+		return refuse(g, "read-only: the writes of another redoubt cannot be discarded");
 	if (g->mode == GIVE_TO_MASTER && g->planned == 0)
 		return refuse(g, "none of the writes can be given back");
 	g->stage = GIVE_RUNS;
 	g->work->next_group = 0;
 	g->work->disconnects = 0;
 	buf_reset(&g->outcome);
-	if (g->mode == GIVE_DISCARD) {
+	if (g->remote) {
+		give_remote_send(g, "start", give_mode_name(g->mode));
+	} else if (g->mode == GIVE_DISCARD) {
 		write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
 		/* This process now reports the dismissal to the other redoubt processes. */
 		s->socket_name[0] = '\0';
@@ -399,8 +425,13 @@ bool give_back_start(struct app *app)
 
 void give_back_stop(struct app *app)
 {
-	if (give_back_is_busy(app) && app->give_back->mode == GIVE_TO_MASTER)
-		app->give_back->stopping = true;
+	struct give_back *g = app->give_back;
+
+	if (!give_back_is_busy(app) || g->mode != GIVE_TO_MASTER)
+		return;
+	g->stopping = true;
+	if (g->remote)
+		give_remote_send(g, "stop", "");
 }
 
 void give_back_tick(struct app *app)
@@ -417,6 +448,10 @@ void give_back_tick(struct app *app)
 			app_notice(app, g->stage == GIVE_DONE ? HEALTH_OK : HEALTH_WARNING, "%s",
 				   buf_str(&g->outcome));
 		give_back_free(app);
+		return;
+	}
+	if (g->remote) {
+		give_remote_tick(g);
 		return;
 	}
 	resume_if_caught_up(g);
@@ -444,6 +479,7 @@ void give_back_free(struct app *app)
 		conflict_tracker_listen(s->tracker, NULL, NULL);
 	if (s)
 		s->busy = false;
+	give_remote_free(g);
 	link_free(g->work->link);
 	resolver_free(g->work->resolver);
 	give_batch_clear(&g->work->batch);

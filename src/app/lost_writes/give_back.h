@@ -17,8 +17,12 @@
 #include "actions/lost_writes/plan.h"
 #include "app/lost_writes/write_set.h"
 
-struct give_back_work;
+#define GIVE_BACK_IN_USE "somebody else is deciding about kept writes right now"
 
+struct give_back_work;
+struct give_remote;
+
+/* Other processes receive these numbers (dialog_state.h). */
 enum give_stage {
 	GIVE_CHECKING, /* checking which keys the new master has changed */
 	/* The writes cannot be given back now; give_back.outcome has the reason. */
@@ -28,6 +32,7 @@ enum give_stage {
 	GIVE_STOPPED, /* stopped between two transactions; can be resumed */
 	GIVE_FAILED,  /* ended with an error; can be resumed */
 	GIVE_DONE,
+	GIVE_UNKNOWN, /* contact with the process that does the work was lost */
 };
 
 enum give_mode { GIVE_TO_MASTER, GIVE_TO_FILE, GIVE_DISCARD, GIVE_MODES };
@@ -57,7 +62,11 @@ struct give_back {
 	bool stopping;
 	bool is_dialog_closed; /* the dialog was closed while the give-back ran */
 	struct give_back_work *work;
+	struct give_remote *remote; /* NULL unless another process keeps the writes */
 };
+
+/* Returns the name of the action in the log, such as "save-writes". */
+const char *give_mode_name(enum give_mode mode);
 
 /* Prepares to give the lost writes in s back to the new master, and changes no data. If that
  * give-back is already running, returns it. On failure, returns NULL with the reason in `why`. */

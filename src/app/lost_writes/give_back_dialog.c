@@ -44,6 +44,10 @@ static void add_stored_writes(const struct give_back *g, const struct write_set 
 		       units_bytes(s->facts.bytes, bytes),
 		       clock_format_dated(s->first_wall_ms, app_wall_ms(g->app), from),
 		       clock_format_hms(s->last_wall_ms, to));
+	if (s->facts.deadline_wall_ms != 0 && write_set_is_undecided(s))
+		sheet_line_add(out, HEALTH_WARNING, "deadline",
+			       "%s, when the detached dashboard discards them",
+			       clock_format_hms(s->facts.deadline_wall_ms, to));
 	if (s->facts.state == LOST_WRITES_PARTLY_GONE)
 		add_loss(s, out);
 	else if (old && divergence_master_is_unreachable(old, s->divergence.replid))
@@ -98,7 +102,9 @@ void give_back_turn_page(struct app *app, int step)
 {
 	struct give_back *g = app->give_back;
 
-	if (g && g->plan && page_count(g) > 0)
+	if (g && g->remote)
+		give_remote_send(g, "page", step > 0 ? "next" : "previous");
+	else if (g && g->plan && page_count(g) > 0)
 		g->page = (g->page + (step > 0 ? 1 : page_count(g) - 1)) % page_count(g);
 }
 
@@ -196,7 +202,7 @@ static void set_state(const struct give_back *g, struct sheet *out)
 	    [GIVE_CHECKING] = SHEET_SENT,   [GIVE_BLOCKED] = SHEET_BLOCKED,
 	    [GIVE_PLANNED] = SHEET_CONFIRM, [GIVE_RUNS] = SHEET_SENT,
 	    [GIVE_STOPPED] = SHEET_UNKNOWN, [GIVE_FAILED] = SHEET_FAILED,
-	    [GIVE_DONE] = SHEET_DONE};
+	    [GIVE_DONE] = SHEET_DONE,       [GIVE_UNKNOWN] = SHEET_UNKNOWN};
 
 	if (g->stage == GIVE_PLANNED && out->state != SHEET_CONFIRM)
 		out->outcome[0] = '\0';
@@ -246,7 +252,8 @@ static void summarize(const struct give_back *g, struct sheet_summary *s)
 	endpoint_format(&g->to, s->to);
 	if (g->stage == GIVE_PLANNED || g->stage == GIVE_BLOCKED)
 		return;
-	summary_add_step(s, "Check for conflicts", g->stage != GIVE_CHECKING && g->plan);
+	summary_add_step(s, "Check for conflicts",
+			 g->stage != GIVE_CHECKING && (g->plan || g->remote));
 	summary_add_step(s, "Apply the writes", g->stage == GIVE_DONE);
 }
 
@@ -269,7 +276,10 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 		add_stored_writes(g, set, s);
 	if (g->plan)
 		add_plan(g, s);
-	give_back_add_risks(g, s);
+	if (g->remote)
+		give_remote_add_facts(g, s);
+	else
+		give_back_add_risks(g, s);
 	if (g->refused[0])
 		sheet_line_add(s, HEALTH_CRITICAL, "refused", "%s", g->refused);
 	if (g->stage != GIVE_PLANNED)

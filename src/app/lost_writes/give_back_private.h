@@ -137,4 +137,12 @@ void give_probe_reply(struct give_back *g, enum give_request request, struct bat
 /* Starts to save the lost writes to files (give_back_save.c). */
 void give_save_begin(struct give_back *g);
 
+/* Connects to the process that keeps the writes of s, and sets g->remote (give_back_remote.c). */
+void give_remote_open(struct give_back *g, const struct write_set *s);
+void give_remote_send(struct give_back *g, const char *request, const char *argument);
+void give_remote_tick(struct give_back *g);
+/* Adds the lines of that process's dialog. */
+void give_remote_add_facts(const struct give_back *g, struct sheet *out);
+void give_remote_free(struct give_back *g);
+
 #endif

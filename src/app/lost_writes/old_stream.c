@@ -202,7 +202,7 @@ static void open_tail(struct old_stream *s)
 				     .model = s->app->model,
 				     .profiles = s->app->network->profiles,
 				     .profile_count = s->app->network->count,
-				     .reader = write_store_reader(s->app->write_store),
+				     .reader = s->reader,
 				     .reason = s->reason,
 				     .node_id = s->node_id,
 				     .data = on_data,
@@ -224,6 +224,12 @@ void old_stream_close(struct old_stream *s, const char *reason)
 	s->has_ended = false;
 }
 
+void old_stream_detach(struct old_stream *s)
+{
+	s->reader = write_store_reader(s->app->write_store);
+	old_stream_close(s, STREAM_DETACHED_TEXT);
+}
+
 void old_stream_stand_by(struct old_stream *s, bool is_wanted)
 {
 	if (s->buffer)
@@ -241,8 +247,7 @@ static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms
 	if (now_ms < s->resume_ms)
 		return;
 	if (node_answers(n) &&
-	    !stream_readers_admit(&n->info, (struct reader_counts){0},
-				  write_store_reader(s->app->write_store)->name)) {
+	    !stream_readers_admit(&n->info, (struct reader_counts){0}, s->reader->name)) {
 		s->lacks_slot = true;
 		return;
 	}
@@ -371,6 +376,7 @@ struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char 
 	struct old_stream *s = mem_alloc(sizeof(*s));
 
 	s->app = app;
+	s->reader = write_store_reader(app->write_store);
 	s->node_id = node_id;
 	text_format(s->replid, sizeof(s->replid), "%s", replid);
 	return s;
@@ -379,6 +385,7 @@ struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char 
 void old_stream_reset(struct old_stream *s, const char *reason)
 {
 	struct old_stream idle = {.app = s->app,
+				  .reader = s->reader,
 				  .node_id = s->node_id,
 				  .boundary_count = s->boundary_count,
 				  .reached = s->reached,

@@ -18,6 +18,7 @@
 
 struct app;
 struct tail;
+struct tail_reader;
 
 struct stream_gap {
 	/* `end` is the offset of the first byte after the gap, and `bytes` is the gap's length. */
@@ -26,6 +27,7 @@ struct stream_gap {
 
 struct old_stream {
 	struct app *app;
+	const struct tail_reader *reader; /* the name under which the stream is read */
 	uint32_t node_id;
 	char replid[ID_BYTES];
 	/* Ring buffer of replication offsets at which a command begins. */
@@ -89,6 +91,8 @@ void old_stream_diverges_at(struct old_stream *s, int64_t offset);
 void old_stream_tick(struct old_stream *s, int64_t now_ms);
 /* Closes the connection. The next tick reopens it. */
 void old_stream_close(struct old_stream *s, const char *reason);
+/* After a hangup: reconnects as a detached reader, which keeps no other redoubt out. */
+void old_stream_detach(struct old_stream *s);
 /* Stops reading the stream, closes the connection, and forgets the read position. */
 void old_stream_reset(struct old_stream *s, const char *reason);
 

@@ -24,6 +24,7 @@
 
 #define FIRST_POLL_MS    2000 /* gives redoubt time to discover the masters */
 #define POLL_INTERVAL_MS 10000
+#define FAST_INTERVAL_MS 1000 /* while another process may have writes */
 #define REPLY_TIMEOUT_MS 3000
 #define PEERS_MAX        16
 #define REPLY_MAX_BYTES  (256 * 1024)
@@ -59,7 +60,7 @@ struct peer_poller {
 	struct peer_connection *pending[PEERS_MAX]; /* peers that have not replied yet */
 	size_t count;
 	uint32_t round;
-	int64_t next_ms, sent_ms;
+	int64_t next_ms, began_ms, sent_ms;
 	bool all_replied;
 };
 
@@ -86,6 +87,16 @@ static bool parse_endpoint(const json_t *o, const char *name, struct endpoint *o
 
 	parse_text(o, name, text, sizeof(text));
 	return endpoint_parse(out, text, 0);
+}
+
+/* Returns 0 if there is no such time. */
+static int64_t wall_ms_of(const json_t *o, const char *name)
+{
+	char text[CLOCK_ISO_BYTES];
+	int64_t wall_ms;
+
+	parse_text(o, name, text, sizeof(text));
+	return clock_parse_iso(text, &wall_ms) && wall_ms > 0 ? wall_ms : 0;
 }
 
 static bool parse_state(const json_t *o, enum lost_writes_state *out)
@@ -117,6 +128,7 @@ static void parse_report(const struct peer_connection *peer, const char *line)
 
 	parse_text(o, "command", command, sizeof(command));
 	service_command_with_sudo(peer->user, command, r.service_command);
+	r.facts.deadline_wall_ms = wall_ms_of(o, "deadline");
 	r.facts.lost_at_least = json_is_true(json_object_get(o, "lost_at_least"));
 	parse_text(o, "name", r.name, sizeof(r.name));
 	parse_text(o, "reason", r.facts.why, sizeof(r.facts.why));
@@ -293,19 +305,30 @@ static void send_requests(void *data)
 	free_scan(s);
 }
 
+static bool is_due(const struct peer_poller *poller, int64_t now_ms)
+{
+	if (poller->job || poller->sent_ms != 0)
+		return false;
+	if (now_ms >= poller->next_ms)
+		return true;
+	return now_ms - poller->began_ms >= FAST_INTERVAL_MS &&
+	       peer_writes_are_expected(poller->app);
+}
+
 void peer_poller_tick(struct peer_poller *poller)
 {
 	int64_t now_ms = clock_mono_ms();
 
 	if (!poller)
 		return;
-	if (!poller->job && poller->sent_ms == 0 && now_ms >= poller->next_ms) {
+	if (is_due(poller, now_ms)) {
 		struct scan *s = mem_alloc(sizeof(*s));
 
 		s->poller = poller;
 		if (poller->app->history)
 			memcpy(s->shared, history_location(poller->app->history)->shared,
 			       sizeof(s->shared));
+		poller->began_ms = now_ms;
 		poller->next_ms = now_ms + POLL_INTERVAL_MS;
 		poller->job =
 		    background_job_start(poller->app->loop, connect_all, send_requests, s);

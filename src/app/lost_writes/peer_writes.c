@@ -64,6 +64,34 @@ void peer_writes_import(struct app *app)
 		}
 }
 
+/* True if the previous session has left writes of two masters that are discovered by now. */
+static bool history_has_writes(const struct model *m)
+{
+	FOR_EACH_DEPLOYMENT(d, m)
+		for (size_t i = 0; i < d->group_count; i++) {
+			const struct kept_writes *k = lost_writes_latest_open(d->groups[i], NULL);
+
+			if (k && k->facts.old_master_id != 0 && k->facts.new_master_id != 0)
+				return true;
+		}
+	return false;
+}
+
+bool peer_writes_are_expected(const struct app *app)
+{
+	if (!peer_poller_all_replied(app->peer_poller))
+		return history_has_writes(app->model);
+	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
+		const struct write_set *s = write_store_at(app->write_store, i);
+		bool is_elsewhere =
+		    s->facts.state == LOST_WRITES_ELSEWHERE && s->keeper_seen_ms != 0;
+
+		if (is_elsewhere || write_set_is_kept_by_peer(s))
+			return true;
+	}
+	return false;
+}
+
 /* --- reports from other redoubt processes ----------------------------------------------------- */
 
 /* Finds the report's group by the addresses of both masters. With Sentinels the master name must

@@ -25,6 +25,8 @@ bool write_set_is_remote(const struct write_set *s);
 /* Adds a write set for each undecided report of lost writes that the model has loaded from the
  * previous session. */
 void peer_writes_import(struct app *app);
+/* True if the operator is shown writes that another process may keep. */
+bool peer_writes_are_expected(const struct app *app);
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r);
 /* Handles a redoubt process that is running but did not answer on its socket `socket_name`. The
  * lost writes that it reported earlier are assumed to still exist. */

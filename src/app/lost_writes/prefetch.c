@@ -709,6 +709,13 @@ struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *di
 	return unwatch(w);
 }
 
+void prefetch_detach(struct prefetch *p)
+{
+	for (size_t i = 0; i < p->node_count; i++)
+		if (p->by_node[i])
+			old_stream_detach(p->by_node[i]->stream);
+}
+
 bool prefetch_is_reading(const struct prefetch *p)
 {
 	for (size_t i = 0; i < READING_MAX(p); i++)

@@ -16,6 +16,7 @@ struct prefetch *prefetch_new(struct app *app);
 void prefetch_free(struct prefetch *p); /* also wipes the prefetched writes from memory */
 /* Checks the model for signs of a failover, and starts or stops reading the masters' streams. */
 void prefetch_tick(struct prefetch *p, int64_t now_ms);
+void prefetch_detach(struct prefetch *p); /* see old_stream_detach */
 bool prefetch_is_reading(const struct prefetch *p);
 /* Returns the memory used by all prefetched writes. */
 size_t prefetch_bytes(const struct prefetch *p);

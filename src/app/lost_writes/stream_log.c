@@ -39,6 +39,8 @@ void stream_log_init(struct stream_log *log, bool is_service)
 	gethostname(host, sizeof(host) - 1);
 	reader_name_format(is_service, (uint16_t)(hash_text(HASH_INIT, host) + (uint64_t)getpid()),
 			   user, host, log->reader.name);
+	log->detached_reader = log->reader;
+	reader_name_detach(log->detached_reader.name);
 }
 
 void stream_log_flush(struct stream_log *log, struct app *app)

@@ -9,6 +9,7 @@ struct stream_event;
 
 struct stream_log {
 	struct tail_reader reader;
+	struct tail_reader detached_reader; /* the same process after a hangup */
 	/* Streams start and end while the model is being read, so their events are queued. */
 	struct stream_event *events;
 	size_t count, cap;

@@ -57,6 +57,8 @@ static void format_text(const struct write_set *s, struct buf *out)
 			 clock_format_iso(s->last_wall_ms, to));
 	if (s->facts.left > 0)
 		buf_addf(out, ", %lld left", (long long)s->facts.left);
+	if (s->facts.deadline_wall_ms != 0)
+		buf_addf(out, ", kept until %s", clock_format_iso(s->facts.deadline_wall_ms, to));
 	if (lost_bytes(s) > 0)
 		buf_addf(out, ", %s%s permanently lost", s->facts.lost_at_least ? "at least " : "",
 			 units_bytes(lost_bytes(s), bytes));
@@ -87,6 +89,7 @@ static json_t *set_value(const struct app *app, const struct write_set *s)
 			    json_boolean(lost_bytes(s) > 0 && s->facts.lost_at_least));
 	json_object_set_new(o, "first", time_value(s->first_wall_ms));
 	json_object_set_new(o, "last", time_value(s->last_wall_ms));
+	json_object_set_new(o, "deadline", time_value(s->facts.deadline_wall_ms));
 	json_object_set_new(o, "reason", value_text(s->facts.why));
 	return o;
 }

@@ -13,6 +13,7 @@
 #include "model/lost_writes/lost_writes.h"
 #include "app/lost_writes/given_check.h"
 #include "io/net/tail.h"
+#include "io/probe/prober.h"
 #include "model/lost_writes/stream_readers.h"
 #include "app/lost_writes/prefetch.h"
 #include "app/lost_writes/write_store.h"
@@ -33,6 +34,17 @@ bool write_set_is_undecided(const struct write_set *s)
 	return s->buffer && (state == LOST_WRITES_GROWING || state == LOST_WRITES_ALL_KEPT ||
 			     (state == LOST_WRITES_PARTLY_GONE && s->facts.writes > 0) ||
 			     (state == LOST_WRITES_RESTORED && s->facts.left > 0));
+}
+
+bool write_set_is_kept_by_peer(const struct write_set *s)
+{
+	return !s->buffer && s->socket_name[0] && s->facts.writes > 0 &&
+	       lost_writes_are_undecided(&s->facts);
+}
+
+bool write_set_has_only_probes(const struct write_set *s)
+{
+	return s->buffer && s->facts.writes > 0 && (int64_t)s->probe_writes == s->facts.writes;
 }
 
 bool write_set_is_reportable(const struct write_set *s)
@@ -102,6 +114,15 @@ static void note_client_writes(struct write_set *s, const struct node *old)
 	s->has_client_writes = s->has_client_writes || (s->stream && finds_client_write(s, old));
 }
 
+static bool is_probe_write(const struct buffered_write *w)
+{
+	const size_t len = strlen(PROBE_KEY_PREFIX);
+	bool has_one_key = w->argc == 2 || (w->argc > 2 && arg_is(w->argv, "SET"));
+
+	return has_one_key && w->argv[1].len > len &&
+	       memcmp(w->argv[1].data, PROBE_KEY_PREFIX, len) == 0;
+}
+
 static void count_writes(struct write_set *s)
 {
 	size_t count = s->has_client_writes ? write_buffer_count(s->buffer) : 0;
@@ -112,6 +133,8 @@ static void count_writes(struct write_set *s)
 		s->last_wall_ms = write_buffer_at(s->buffer, count - 1, &w) ? w.at_ms : 0;
 		s->facts.until_ms = clock_mono_ms();
 	}
+	while (write_buffer_at(s->buffer, s->probe_writes, &w) && is_probe_write(&w))
+		s->probe_writes++;
 	s->facts.writes = (int64_t)count;
 	s->facts.bytes = count > 0 ? (int64_t)write_buffer_bytes(s->buffer) : 0;
 }
@@ -132,7 +155,7 @@ static void count_loss(struct write_set *s, bool is_over)
 
 static void read_stream(struct write_set *s)
 {
-	s->deletions = 0;
+	s->deletions = s->probe_writes = 0;
 	s->buffer = s->stream->buffer ? s->stream->buffer : write_buffer_new(WRITE_STORE_BYTES);
 	if (!s->buffer) {
 		write_set_change_state(s, LOST_WRITES_GONE, 0, "no memory left");
@@ -215,8 +238,7 @@ static const char *find_keeper(const struct write_set *s, const struct node *old
 	FOR_EACH_MEMBER(n, s->app->model, g) {
 		const char *name = node_answers(n) ? stream_readers_other(&n->info, own) : NULL;
 
-		if (name && (!keeper || reader_is_dashboard(keeper)))
-			keeper = name;
+		keeper = reader_preferred(keeper, name);
 	}
 	return keeper;
 }
@@ -247,17 +269,38 @@ static void follow_keeper(struct write_set *s, const struct node *old, int64_t n
 	}
 }
 
+static bool backlog_has(const struct node *n, int64_t offset)
+{
+	return n && n->info.backlog_first_byte_offset > 0 &&
+	       n->info.backlog_first_byte_offset <= offset;
+}
+
+/* True if a redoubt that is not detached reads the old master, and came in time to get both
+ * masters' streams from the divergence on. */
+static bool live_reader_has_all(const struct write_set *s, const struct node *old)
+{
+	const struct node *next = model_node(s->app->model, s->divergence.new_id);
+	const char *keeper = is_still_master(s, old) ? find_keeper(s, old) : NULL;
+
+	return keeper && !reader_is_detached(keeper) && backlog_has(old, s->divergence.offset) &&
+	       backlog_has(next, s->divergence.offset);
+}
+
 /* A give-back needs both streams in one process. While the old master hangs, only the new one's
  * slots can be taken, so they decide. */
 static bool must_yield(const struct write_set *s, const struct node *old)
 {
-	if (s->stream->was_admitted || s->divergence.is_tentative)
+	if (s->divergence.is_tentative)
+		return false;
+	if (reader_is_detached(s->stream->reader->name) && live_reader_has_all(s, old))
+		return true;
+	if (s->stream->was_admitted)
 		return false;
 	/* A claim counts a reader twice while it attaches, so only INFO proves that none is free. */
 	if (s->stream->lacks_slot)
 		return !is_still_master(s, old) ||
 		       !stream_readers_admit(&old->info, (struct reader_counts){0},
-					     write_store_reader(s->store)->name);
+					     s->stream->reader->name);
 	return s->stream->next == 0 && conflict_tracker_lacks_slot(s->tracker) && old &&
 	       divergence_master_is_unreachable(old, s->divergence.replid);
 }
@@ -331,14 +374,20 @@ void write_set_reopen(struct write_set *s)
 	read_stream(s);
 }
 
+void write_set_discard(struct write_set *s, const char *why)
+{
+	old_stream_close(s->stream, why);
+	write_buffer_free(s->buffer);
+	s->buffer = NULL;
+	lost_writes_mark_gone(&s->facts, why);
+}
+
 static void expire(struct write_set *s)
 {
 	char why[40];
 
 	snprintf(why, sizeof(why), "nobody decided for %d h", WRITE_STORE_HOURS);
-	write_buffer_free(s->buffer);
-	s->buffer = NULL;
-	lost_writes_mark_gone(&s->facts, why);
+	write_set_discard(s, why);
 }
 
 /* Wipes the writes once the operator has decided and the give-back is closed. Runs the conflict

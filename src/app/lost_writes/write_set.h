@@ -45,6 +45,7 @@ struct write_set {
 	int64_t counted_offset; /* of the old master's last poll in that stream */
 	bool was_busy;          /* clients were writing at that poll */
 	size_t deletions;       /* how many of the first writes may be expiry or eviction */
+	size_t probe_writes;    /* how many of the first writes are those of a write probe */
 	/* Notices a give-back by another redoubt; NULL before the first sign of one. */
 	struct given_check *given_check;
 	size_t own_transactions; /* that this process has sent to give the writes back */
@@ -91,5 +92,11 @@ void write_set_change_state(struct write_set *s, enum lost_writes_state state, i
 bool write_set_is_reportable(const struct write_set *s);
 /* True if the lost writes are stored in this process and await an operator's decision. */
 bool write_set_is_undecided(const struct write_set *s);
+/* True if they await the decision in the process at s->socket_name. */
+bool write_set_is_kept_by_peer(const struct write_set *s);
+/* True if writes are stored here, and all are those of a write probe. */
+bool write_set_has_only_probes(const struct write_set *s);
+/* Wipes the writes, and marks them as permanently lost. */
+void write_set_discard(struct write_set *s, const char *why);
 
 #endif

@@ -28,6 +28,7 @@ struct write_store {
 	uint32_t last_id;
 	ev_timer scan_timer;
 	int64_t scanned_ms;
+	int64_t deadline_wall_ms; /* 0: the process is not detached */
 };
 
 /* --- masters that are being replaced ---------------------------------------------------------- */
@@ -39,7 +40,7 @@ struct prefetch *write_store_prefetch(const struct write_store *k)
 
 const struct tail_reader *write_store_reader(const struct write_store *k)
 {
-	return &k->log.reader;
+	return k->deadline_wall_ms != 0 ? &k->log.detached_reader : &k->log.reader;
 }
 
 bool write_store_is_reading(const struct write_store *k, const char *replid)
@@ -157,6 +158,8 @@ static bool needs_report(const struct write_set *s, int64_t now_ms)
 	/* Delay the first report until there are writes, to avoid a false alert. */
 	if (!s->is_reported)
 		return write_set_is_reportable(s);
+	if (s->facts.deadline_wall_ms != s->reported.deadline_wall_ms)
+		return true;
 	if (s->facts.state != s->reported.state || s->facts.left != s->reported.left ||
 	    (s->facts.state == LOST_WRITES_ELSEWHERE &&
 	     (strcmp(s->facts.why, s->reported.why) != 0 ||
@@ -180,6 +183,19 @@ static void report_to_model(struct write_store *k, struct write_set *s, int64_t 
 	s->is_reported = true;
 	s->reported_ms = now_ms;
 	app_observe(k->app, &obs);
+}
+
+static void report_changes(struct write_store *k, int64_t now_ms)
+{
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		struct write_set *s = k->sets[i];
+
+		if (s->socket_name[0] == '\0')
+			s->facts.deadline_wall_ms =
+			    write_set_is_undecided(s) ? k->deadline_wall_ms : 0;
+		if (needs_report(s, now_ms))
+			report_to_model(k, s, now_ms);
+	}
 }
 
 /* --- timers ----------------------------------------------------------------------------------- */
@@ -225,9 +241,61 @@ void write_store_tick(struct write_store *k)
 	for (size_t i = 0; i < k->count; i++)
 		write_set_tick(k->sets[i], now_ms);
 	stream_log_flush(&k->log, k->app);
-	for (size_t i = 0; i < k->count; i++)
-		if (needs_report(k->sets[i], now_ms))
-			report_to_model(k, k->sets[i], now_ms);
+	report_changes(k, now_ms);
+}
+
+/* --- after a hangup --------------------------------------------------------------------------- */
+
+static bool has_undecided_writes(const struct write_set *s)
+{
+	return write_set_is_undecided(s) && s->facts.writes > 0 && !s->divergence.is_tentative;
+}
+
+size_t write_store_count_valuable(const struct write_store *k)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < write_store_count(k); i++)
+		count += has_undecided_writes(k->sets[i]) && !write_set_has_only_probes(k->sets[i]);
+	return count;
+}
+
+void write_store_detach(struct write_store *k, int64_t deadline_wall_ms)
+{
+	if (!k)
+		return;
+	k->deadline_wall_ms = deadline_wall_ms;
+	prefetch_detach(k->prefetch);
+	for (size_t i = 0; i < k->count; i++) {
+		struct write_set *s = k->sets[i];
+
+		/* A capture that has writes keeps its slot: no other redoubt may get them all. */
+		if (s->stream && !has_undecided_writes(s))
+			old_stream_detach(s->stream);
+		conflict_tracker_detach(s->tracker);
+	}
+	write_store_tick(k);
+}
+
+void write_store_dismiss_probes(struct write_store *k)
+{
+	for (size_t i = 0; i < write_store_count(k); i++) {
+		struct write_set *s = k->sets[i];
+
+		if (s->facts.state == LOST_WRITES_ALL_KEPT && write_set_has_only_probes(s) &&
+		    s->stream->is_final && !s->busy)
+			write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
+	}
+	report_changes(k, clock_mono_ms());
+}
+
+void write_store_discard(struct write_store *k, const char *why)
+{
+	write_store_dismiss_probes(k);
+	for (size_t i = 0; i < write_store_count(k); i++)
+		if (has_undecided_writes(k->sets[i]) && !k->sets[i]->busy)
+			write_set_discard(k->sets[i], why);
+	report_changes(k, clock_mono_ms());
 }
 
 /* --- public functions ------------------------------------------------------------------------- */
@@ -253,9 +321,9 @@ struct write_set *write_store_by_id(const struct write_store *k, uint32_t id)
 static int rank(const struct write_set *s)
 {
 	if (s->facts.state == LOST_WRITES_GROWING && !lost_writes_are_undecided(&s->facts))
-		return 3;
+		return 4;
 	if (!s->buffer)
-		return 2;
+		return write_set_is_kept_by_peer(s) ? 2 : 3;
 	return s->facts.state == LOST_WRITES_RESTORED ? 1 : 0;
 }
 
@@ -306,8 +374,7 @@ size_t write_store_count_undecided(const struct write_store *k)
 	size_t open = 0;
 
 	for (size_t i = 0; i < write_store_count(k); i++)
-		open += write_set_is_undecided(k->sets[i]) && k->sets[i]->facts.writes > 0 &&
-			!k->sets[i]->divergence.is_tentative;
+		open += has_undecided_writes(k->sets[i]);
 	return open;
 }
 

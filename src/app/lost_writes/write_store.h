@@ -12,6 +12,8 @@
 #define WRITE_STORE_BYTES ((size_t)256 * 1024 * 1024)
 #define WRITE_STORE_HOURS 24
 
+#define STREAM_DETACHED_TEXT "the dashboard has lost its terminal"
+
 struct write_store *write_store_new(struct app *app);
 /* Wipes all writes and frees the store. The _free, _tick and _model_changed functions accept
  * NULL. */
@@ -51,6 +53,15 @@ struct write_set *write_store_find(const struct write_store *k,
 struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id);
 /* Counts the write sets whose writes would be lost if the program ended now. */
 size_t write_store_count_undecided(const struct write_store *k);
+/* The same, without the sets that hold only keys of the write probe. */
+size_t write_store_count_valuable(const struct write_store *k);
+/* After a hangup: leaves later failovers to other redoubts, and announces when the writes will be
+ * discarded. This and the next two functions accept NULL. */
+void write_store_detach(struct write_store *k, int64_t deadline_wall_ms);
+/* Dismisses the complete sets that hold only keys of the write probe. */
+void write_store_dismiss_probes(struct write_store *k);
+/* Wipes all writes that are not in use, and reports them as lost. */
+void write_store_discard(struct write_store *k, const char *why);
 /* At exit, prints to standard error how many stored writes are discarded. */
 void write_store_print_discarded(const struct write_store *k);
 /* Returns how many more bytes can be stored. */

@@ -36,6 +36,8 @@ static void send_claim(struct stream_slot *s)
 	if (!s->is_denied)
 		SEND(s, REQUEST_COUNT, "PUBSUB", "NUMSUB", SERVICE_CHANNEL, DASHBOARD_CHANNEL);
 	SEND(s, REQUEST_CLAIM, "INFO", "replication");
+	if (reader_is_detached(s->reader))
+		return; /* its claim must keep no other reader out */
 	s->is_subscribed = !s->is_denied && SEND(s, REQUEST_SUBSCRIBE, "SUBSCRIBE",
 						 reader_is_dashboard(s->reader) ? DASHBOARD_CHANNEL
 										: SERVICE_CHANNEL);

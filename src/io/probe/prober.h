@@ -15,6 +15,8 @@
 #include "model/probe/probe.h"
 #include "io/poll/watch.h"
 
+#define PROBE_KEY_PREFIX "redoubt:probe:"
+
 #define EYE_EVERY_MS    PROBE_EVERY_MS
 #define EYE_DEADLINE_MS 500   /* of a write, with the connection that it may need first */
 #define EYE_EXPIRE_MS   60000

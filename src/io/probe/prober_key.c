@@ -51,7 +51,7 @@ static unsigned slot_with(char *key, size_t len, char *digit)
  * x^8i are as independent as x^i are. So sixteen such digits reach every slot: no key has to be tried. */
 bool prober_key_in_slot(char out[KEY_BYTES], uint64_t n, unsigned slot)
 {
-	int len = snprintf(out, KEY_BYTES, "redoubt:probe:{%016" PRIx64 NO_DIGITS "}", n);
+	int len = snprintf(out, KEY_BYTES, PROBE_KEY_PREFIX "{%016" PRIx64 NO_DIGITS "}", n);
 	char *digits = out + len - 1 - DIGITS;
 	unsigned base = slot_of_key(out, (size_t)len), want = base ^ slot, flips = 0;
 	struct {
@@ -95,6 +95,6 @@ bool prober_choose_key(struct target *t, const struct deployment *d)
 	t->number++;
 	if (d->kind == KIND_CLUSTER)
 		return choose_slot(t, d, n, &t->slot) && prober_key_in_slot(t->key, n, t->slot);
-	snprintf(t->key, sizeof(t->key), "redoubt:probe:%016" PRIx64, n);
+	snprintf(t->key, sizeof(t->key), PROBE_KEY_PREFIX "%016" PRIx64, n);
 	return true;
 }

@@ -116,6 +116,7 @@ static const struct state_field fields_kept_facts[] = {
 	INT(kept_facts, left, 0, STATE_LIMIT),
 	TIME(kept_facts, since_ms),
 	TIME(kept_facts, until_ms),
+	INT(kept_facts, deadline_wall_ms, 0, STATE_LIMIT),
 	TEXT(kept_facts, why),
 };
 RECORD_OF(kept_facts, kept_facts, NULL);

@@ -224,12 +224,13 @@ static void put_probe(const struct probe_facts *p, struct buf *out)
 	varint_put_signed(out, p->lost);
 }
 
-/* A flag in the state of kept writes. */
+/* Flags in the state of kept writes. */
 #define KEPT_AT_LEAST 16u
+#define KEPT_DEADLINE 32u /* since format 9: a deadline follows the text */
 
 static void put_kept(const struct kept_facts *k, struct buf *out)
 {
-	varint_put(out, k->state | (k->lost_at_least ? KEPT_AT_LEAST : 0));
+	varint_put(out, k->state | (k->lost_at_least ? KEPT_AT_LEAST : 0) | (k->deadline_wall_ms != 0 ? KEPT_DEADLINE : 0));
 	varint_put_signed(out, k->divergence_id);
 	varint_put(out, k->group_id);
 	varint_put(out, k->old_master_id);
@@ -241,6 +242,8 @@ static void put_kept(const struct kept_facts *k, struct buf *out)
 	varint_put_signed(out, k->since_ms);
 	varint_put_signed(out, k->until_ms);
 	text_put(out, k->why);
+	if (k->deadline_wall_ms != 0)
+		varint_put_signed(out, k->deadline_wall_ms);
 }
 
 static void put_local(enum question q, union local_facts facts, struct buf *out)
@@ -620,7 +623,7 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	struct kept_facts *k = &r->kept;
 	uint64_t state;
 
-	if (!get_below(in, KEPT_AT_LEAST + LOST_WRITES_ELSEWHERE + 1, &state) ||
+	if (!get_below(in, KEPT_DEADLINE + KEPT_AT_LEAST + LOST_WRITES_ELSEWHERE + 1, &state) ||
 	    state % KEPT_AT_LEAST > LOST_WRITES_ELSEWHERE || !get_count(in, &k->divergence_id) ||
 	    !get_id(in, &k->group_id) ||
 	    !get_id(in, &k->old_master_id) || !get_id(in, &k->new_master_id) ||
@@ -630,9 +633,10 @@ static bool get_kept(struct entry_reader *r, struct span *in, struct observation
 	    !get_text(in, k->why, sizeof(k->why), NULL))
 		return false;
 	k->state = (enum lost_writes_state)(state % KEPT_AT_LEAST);
-	k->lost_at_least = state >= KEPT_AT_LEAST;
+	k->lost_at_least = (state & KEPT_AT_LEAST) != 0;
+	k->deadline_wall_ms = 0;
 	obs->u.kept = k;
-	return true;
+	return !(state & KEPT_DEADLINE) || get_count(in, &k->deadline_wall_ms);
 }
 
 static bool get_local(struct entry_reader *r, struct span *in, struct observation *obs)

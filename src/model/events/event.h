@@ -148,7 +148,9 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_WRITES_DISMISSED, "+writes-dismissed", ORIGIN_OWN, SEVERITY_WARNING, 0, "an operator discarded kept writes, or acknowledged their loss") \
 	X(EVENT_WRITES_KEPT_OVER, "-writes-kept", ORIGIN_OWN, SEVERITY_NOTICE, 0, "no writes were lost after all, or another redoubt stopped tracking them") \
 	X(EVENT_STREAM, "+stream", ORIGIN_OWN, SEVERITY_INFO, 0, "redoubt starts to read a server's replication stream") \
-	X(EVENT_STREAM_OVER, "-stream", ORIGIN_OWN, SEVERITY_INFO, 0, "redoubt stops reading that stream")
+	X(EVENT_STREAM_OVER, "-stream", ORIGIN_OWN, SEVERITY_INFO, 0, "redoubt stops reading that stream") \
+	X(EVENT_DETACHED, "+detached", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a dashboard has lost its terminal, and continues in the background") \
+	X(EVENT_DETACHED_OVER, "-detached", ORIGIN_OWN, SEVERITY_NOTICE, 0, "that process exits")
 
 /* X(id, its name in recordings). What an event tells where its kind leaves that open. */
 #define EVENT_WHATS(X)                                                                             \

@@ -66,7 +66,7 @@ void lost_writes_mark_gone(struct kept_facts *f, const char *why)
 	f->lost_at_least = !is_rest && (f->lost_at_least || f->state == LOST_WRITES_GROWING);
 	f->lost_bytes = is_rest ? FACT_UNKNOWN : f->bytes + (f->lost_bytes > 0 ? f->lost_bytes : 0);
 	f->state = is_rest ? LOST_WRITES_PARTLY_GONE : LOST_WRITES_GONE;
-	f->writes = f->bytes = f->left = 0;
+	f->writes = f->bytes = f->left = f->deadline_wall_ms = 0;
 	text_format(f->why, sizeof(f->why), "%s", why);
 }
 

@@ -48,6 +48,8 @@ struct kept_facts {
 	 * distinguishes the writes that the same master lost in two failovers.
 	 */
 	int64_t since_ms, until_ms;
+	/* When the detached dashboard that keeps the writes discards them; 0: none keeps them. */
+	int64_t deadline_wall_ms;
 	char why[WITH_ADDRESSES(1, 160)];
 };
 

@@ -6,6 +6,7 @@
 #include "base/text.h"
 
 #define KIND_AT         sizeof(READER_PREFIX)
+#define PROCESS_AT      (KIND_AT + 1)
 #define IDENTITY_LEN    (KIND_AT + 6) /* up to the user; old servers get a truncated name */
 #define USER_MAX        32
 #define HOST_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-"
@@ -37,25 +38,61 @@ static bool has_identity(const char *name)
 	return strlen(name) >= IDENTITY_LEN;
 }
 
+void reader_name_detach(char name[static READER_NAME_BYTES])
+{
+	name[KIND_AT] = 'h';
+}
+
+/* In ascending order of how long they keep writes. */
+enum reader_kind { READER_DETACHED, READER_DASHBOARD, READER_SERVICE };
+
+static enum reader_kind kind_of(const char *name)
+{
+	if (has_identity(name) && name[KIND_AT] == 'h')
+		return READER_DETACHED;
+	if (has_identity(name) && name[KIND_AT] == 'd')
+		return READER_DASHBOARD;
+	return READER_SERVICE;
+}
+
+/* A dashboard is the same process before and after a hangup. */
 static bool is_same(const char *a, const char *b)
 {
-	return has_identity(a) && strncmp(a, b, IDENTITY_LEN) == 0;
+	if (!has_identity(a) || !has_identity(b))
+		return false;
+	if ((kind_of(a) == READER_SERVICE) != (kind_of(b) == READER_SERVICE))
+		return false;
+	return strncmp(a + PROCESS_AT, b + PROCESS_AT, IDENTITY_LEN - PROCESS_AT) == 0;
 }
 
 bool reader_is_dashboard(const char *name)
 {
-	return has_identity(name) && name[KIND_AT] == 'd';
+	return kind_of(name) == READER_DASHBOARD;
+}
+
+bool reader_is_detached(const char *name)
+{
+	return kind_of(name) == READER_DETACHED;
+}
+
+const char *reader_preferred(const char *a, const char *b)
+{
+	if (!a || !b)
+		return a ? a : b;
+	return kind_of(b) > kind_of(a) ? b : a;
 }
 
 const char *reader_describe(const char *name, char out[static READER_TEXT_BYTES])
 {
+	static const char *const kinds[] = {[READER_DETACHED] = "detached dashboard",
+					    [READER_DASHBOARD] = "dashboard",
+					    [READER_SERVICE] = "service"};
 	const char *user = has_identity(name) ? name + IDENTITY_LEN : "";
 	const char *end = strrchr(user, '_');
 
 	if (end)
-		text_format(out, READER_TEXT_BYTES, "the %s of %.*s on %s",
-			    reader_is_dashboard(name) ? "dashboard" : "service", (int)(end - user),
-			    user, end + 1);
+		text_format(out, READER_TEXT_BYTES, "the %s of %.*s on %s", kinds[kind_of(name)],
+			    (int)(end - user), user, end + 1);
 	else
 		text_format(out, READER_TEXT_BYTES, "another redoubt");
 	return out;
@@ -70,20 +107,35 @@ static void count_reader(struct reader_counts *counts, const char *name)
 {
 	if (reader_is_dashboard(name))
 		counts->dashboards++;
-	else if (name[0])
+	else if (name[0] && !reader_is_detached(name))
 		counts->services++;
 }
 
 bool stream_readers_admit(const struct info_facts *f, struct reader_counts connecting,
 			  const char *name)
 {
+	int64_t taken;
+
 	if (stream_readers_include(f, name))
 		return true;
 	count_reader(&connecting, f->first_reader);
 	count_reader(&connecting, f->second_reader);
 	if (connecting.dashboards > 0 && reader_is_dashboard(name))
 		return false;
-	return connecting.services + (connecting.dashboards > 0) < STREAM_READERS_MAX;
+	taken = connecting.services + (connecting.dashboards > 0);
+	if (reader_is_detached(name))
+		taken += reader_is_detached(f->first_reader) + reader_is_detached(f->second_reader);
+	return taken < STREAM_READERS_MAX;
+}
+
+/* Returns the slot for an admitted reader: a free one, or else that of a detached dashboard. */
+static char *next_slot(struct info_facts *f)
+{
+	if (f->first_reader[0] == '\0')
+		return f->first_reader;
+	if (f->second_reader[0] == '\0' || reader_is_detached(f->second_reader))
+		return f->second_reader;
+	return f->first_reader;
 }
 
 void stream_readers_add(struct info_facts *f, const char *name, size_t len)
@@ -94,8 +146,7 @@ void stream_readers_add(struct info_facts *f, const char *name, size_t len)
 	keep_only(clean, HOST_CHARACTERS "_");
 	if (!stream_readers_include(f, clean) &&
 	    stream_readers_admit(f, (struct reader_counts){0}, clean))
-		memcpy(f->first_reader[0] ? f->second_reader : f->first_reader, clean,
-		       sizeof(clean));
+		memcpy(next_slot(f), clean, sizeof(clean));
 }
 
 const char *stream_readers_other(const struct info_facts *f, const char *own)
@@ -103,9 +154,8 @@ const char *stream_readers_other(const struct info_facts *f, const char *own)
 	bool has_first = f->first_reader[0] && !is_same(f->first_reader, own);
 	bool has_second = f->second_reader[0] && !is_same(f->second_reader, own);
 
-	if (has_second && (!has_first || reader_is_dashboard(f->first_reader)))
-		return f->second_reader;
-	return has_first ? f->first_reader : NULL;
+	return reader_preferred(has_first ? f->first_reader : NULL,
+				has_second ? f->second_reader : NULL);
 }
 
 /* Half of the budget is left for the writes that arrive until the server sees the disconnect. */

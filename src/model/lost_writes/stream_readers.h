@@ -3,7 +3,10 @@
  * A reader announces its name as its replica address, so every redoubt finds it in INFO:
  * "redoubt_tail_s1a2b_USER_HOST" for a service, and the same with "d" for a dashboard. The four
  * digits identify the process. A server feeds at most STREAM_READERS_MAX readers, and only one of
- * them may be a dashboard. A service therefore never has to displace a reader that has data. */
+ * them may be a dashboard. A service therefore never has to displace a reader that has data.
+ *
+ * A dashboard that has lost its terminal announces "h". It gets only a slot that is left over, and
+ * loses that slot to any other reader. */
 #ifndef LOST_WRITES_STREAM_READERS_H
 #define LOST_WRITES_STREAM_READERS_H
 
@@ -19,7 +22,12 @@ struct reader_counts {
 
 void reader_name_format(bool is_service, uint16_t process, const char *user, const char *host,
 			char out[static READER_NAME_BYTES]);
-bool reader_is_dashboard(const char *name);
+/* Turns a dashboard's name into the one that it has after a hangup. */
+void reader_name_detach(char name[static READER_NAME_BYTES]);
+bool reader_is_dashboard(const char *name); /* false once it is detached */
+bool reader_is_detached(const char *name);
+/* Returns the reader that will keep writes longer, or else `a`. Either may be NULL. */
+const char *reader_preferred(const char *a, const char *b);
 /* Writes "the service of redoubt on bastion1". */
 const char *reader_describe(const char *name, char out[static READER_TEXT_BYTES]);
 
@@ -28,7 +36,7 @@ void stream_readers_add(struct info_facts *f, const char *name, size_t len);
 /* True if `name` may read, besides the listed readers and those that are `connecting`. */
 bool stream_readers_admit(const struct info_facts *f, struct reader_counts connecting,
 			  const char *name);
-/* Returns a reader other than `own`, preferably a service, or NULL. */
+/* Returns the preferred reader other than `own`, or NULL. */
 const char *stream_readers_other(const struct info_facts *f, const char *own);
 
 /* Returns how many bytes a reader may lag behind this server. `shares_backlog` is true from Redis

@@ -203,6 +203,7 @@ static void check_kept(struct observation obs)
 			       .bytes = any_count(),
 			       .lost_bytes = any_fact(),
 			       .lost_at_least = one_of(2),
+			       .deadline_wall_ms = one_of(2) ? any_count() : 0,
 			       .left = any_count(),
 			       .since_ms = up_to(RECORDING_TIME_MAX),
 			       .until_ms = up_to(RECORDING_TIME_MAX)};
@@ -220,6 +221,7 @@ static void check_kept(struct observation obs)
 	SAME(u.kept->lost_bytes);
 	SAME(u.kept->lost_at_least);
 	SAME(u.kept->left);
+	SAME(u.kept->deadline_wall_ms);
 	SAME(u.kept->since_ms);
 	SAME(u.kept->until_ms);
 	SAME_TEXT(u.kept->why);
