@@ -620,7 +620,7 @@ static bool stays_idle(struct prefetch *p, const struct group *g, int64_t now_ms
 {
 	struct watched_master *w = g->master_id < p->node_count ? p->by_node[g->master_id] : NULL;
 
-	if (w && w->idle_revision == group_revision(p->app->model, g) &&
+	if (w && w->group_id == g->id && w->idle_revision == group_revision(p->app->model, g) &&
 	    !failover_phase_is_running(&g->failover, now_ms)) {
 		w->seen_ms = now_ms;
 		return true;
@@ -632,6 +632,8 @@ static bool stays_idle(struct prefetch *p, const struct group *g, int64_t now_ms
 
 static void tick_master(struct watched_master *w, int64_t now_ms)
 {
+	const struct group *g = model_group(model_of(w), w->group_id);
+
 	if (w->stream->buffer &&
 	    write_store_free_bytes(w->prefetch->app->write_store) < RESERVED_BYTES)
 		old_stream_close(w->stream, "the memory for lost writes is full");
@@ -640,9 +642,8 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 	prefetch_adjust_polls(w, now_ms);
 	prefetch_collect_offsets(w, now_ms);
 	prefetch_decide(w, now_ms);
-	if (w->seen_ms == now_ms && !w->expects_failover && !ev_is_active(&w->poll))
-		w->idle_revision =
-		    group_revision(model_of(w), model_group(model_of(w), w->group_id));
+	if (g && w->seen_ms == now_ms && !w->expects_failover && !ev_is_active(&w->poll))
+		w->idle_revision = group_revision(model_of(w), g);
 	/* Remember a replaced master for a while: its command boundaries are needed to read its
 	 * lost writes. */
 	if (!w->stream->buffer && w->seen_ms != now_ms &&
