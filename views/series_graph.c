@@ -12,20 +12,13 @@
 void time_axis_include(struct time_axis *axis, const struct view_context *c, const struct node *n)
 {
 	static const int spans[] = {15, 30, 60, 150, SERIES_CELLS};
-	float values[SERIES_CELLS];
 	size_t step = 0;
 
 	axis->now_ms = c->now_ms;
 	axis->hold_ms = 2 * c->interval_ms + SERIES_STEP_MS;
 	if (axis->age == 0)
 		axis->age = 1;
-	for (int id = 0; id < SERIES_COUNT; id++) {
-		series_read(n->series, (enum series_id)id, axis->now_ms, 0, 1, values,
-			    SERIES_CELLS);
-		for (int i = 0; i < SERIES_CELLS - axis->age; i++)
-			if (!isnan(values[i]))
-				axis->age = SERIES_CELLS - i;
-	}
+	axis->age = series_age(n->series, axis->now_ms, axis->age);
 	/* With a long interval the oldest cells of a full series may lie between two polls. */
 	if ((int64_t)(SERIES_CELLS - axis->age) * SERIES_STEP_MS <= axis->hold_ms)
 		axis->age = SERIES_CELLS;

@@ -274,6 +274,16 @@ static float held_value(const struct series *s, enum series_id id, int64_t cell,
 	return cell - held->cell <= hold_cells ? held->value : NAN;
 }
 
+int series_age(const struct series *s, int64_t now_ms, int least)
+{
+	int64_t last = cell_of(now_ms);
+	for (int age = SERIES_CELLS; age > least; age--)
+		for (enum series_id id = 0; id < SERIES_COUNT; id++)
+			if (!isnan(cell_value(s, id, last + 1 - age)))
+				return age;
+	return least;
+}
+
 void series_read(const struct series *s, enum series_id id, int64_t now_ms, int64_t hold_ms,
 		 size_t step, float *out, size_t count)
 {

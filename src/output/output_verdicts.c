@@ -264,6 +264,7 @@ json_t *readiness_json(const struct model *m, const struct group *g, int64_t now
 	struct failover_state s;
 	const struct readiness *r = &s.readiness;
 	group_failover_outlook(m, g, now_ms, &s);
+	readiness_add_manual_choice(m, g, now_ms, &s.readiness);
 	json_t *o = json_object(), *reasons = json_array();
 	json_object_set_new(o, "verdict", value_string(ready_name(r->verdict)));
 	json_object_set_new(o, "automatic", value_string(outlooks[s.outlook]));

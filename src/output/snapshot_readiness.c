@@ -124,6 +124,7 @@ static void add_group(struct snapshot *s, const struct group *g)
 	else if (s->d->group_count > 1)
 		text_format(shard, sizeof(shard), "%s  ", g->name);
 	group_failover_outlook(s->m, g, s->now_ms, &failover);
+	readiness_add_manual_choice(s->m, g, s->now_ms, &failover.readiness);
 	s->page.label = NULL;
 	text_page_row(&s->page, "readiness", "%s%s", shard, r->text);
 	for (size_t i = 0; i < r->reason_count; i++)

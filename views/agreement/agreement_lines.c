@@ -128,6 +128,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 		return;
 	agreement_of(c->model, g, c->now_ms, &a);
 	group_failover_outlook(c->model, g, c->now_ms, &failover);
+	readiness_add_manual_choice(c->model, g, c->now_ms, &failover.readiness);
 	health_group(c->model, g, c->now_ms, &verdict);
 	worst = health_worse(verdict.health, readiness_health(r));
 	line->glyph = (int)health_glyph(worst);

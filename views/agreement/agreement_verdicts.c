@@ -97,6 +97,7 @@ static void readiness_add(struct agree_view *t, const struct view_context *c, co
 	const struct readiness *r = &failover.readiness;
 
 	group_failover_outlook(c->model, g, c->now_ms, &failover);
+	readiness_add_manual_choice(c->model, g, c->now_ms, &failover.readiness);
 	judged_add(t, g, readiness_health(r), 0,
 		   has_split && readiness_lead_is(r, PROBLEM_DISAGREEMENT) ? ready_words(r) : r->text);
 	for (size_t i = 0; i < r->reason_count; i++)

@@ -36,8 +36,17 @@ struct part {
 /* Raises *worst to the severity of a server that is not up. Limited access is no fault. */
 static void note_fault(const struct view_context *c, const struct node *n, enum health *worst)
 {
+	const struct group *g = model_group(c->model, n->group_id);
+	struct verdict of_group;
+
 	if (*worst == HEALTH_CRITICAL)
 		return;
+	/* A group's verdict is cached, and none of its servers is worse. */
+	if (g) {
+		health_group(c->model, g, c->now_ms, &of_group);
+		if (of_group.health <= *worst)
+			return;
+	}
 	const struct problem lead = node_lead(c->model, n, c->now_ms);
 
 	if (!lead.is_access)

@@ -187,6 +187,7 @@ static void add_ready(struct node_facts *f, const struct view_context *c, const 
 	if (g->view_count == 0)
 		return;
 	group_failover_outlook(c->model, g, c->now_ms, &failover);
+	readiness_add_manual_choice(c->model, g, c->now_ms, &failover.readiness);
 	facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s", r->text);
 }
 

@@ -107,6 +107,7 @@ struct topology {
 	int group_width;     /* the longest name of a folded group */
 	/* Of the group that was asked for last. */
 	uint32_t weighed_id;
+	bool has_chance;
 	struct failover_state failover;
 	struct topo_chance chance;
 };
@@ -138,7 +139,7 @@ struct topo_row topology_node_row(const struct view_context *c, struct arena *te
  * follows, or else master_name, which may be "". */
 struct topo_row topology_flat_row(struct topology *t, const struct view_context *c, struct arena *texts,
 				  const struct node *n, const char *master_name);
-/* Can it fail over, and to whom: kept in t->failover and t->chance until the next rebuild. */
+/* Sets t->failover, which is cached until the next rebuild. */
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);
 

@@ -58,14 +58,24 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g)
 {
+	if (t->weighed_id == g->id)
+		return;
+	t->weighed_id = g->id;
+	t->has_chance = false;
+	group_failover_state(c->model, g, c->now_ms, &t->failover);
+}
+
+/* Also sets t->chance, which only the rows of an unfolded group show. */
+static void find_chance(struct topology *t, const struct view_context *c, const struct group *g)
+{
 	const struct node *master = model_node(c->model, g->master_id);
 	const struct readiness *r = &t->failover.readiness;
 	struct forecast f;
 
-	if (t->weighed_id == g->id)
+	topology_weigh(t, c, g);
+	if (t->has_chance)
 		return;
-	t->weighed_id = g->id;
-	group_failover_state(c->model, g, c->now_ms, &t->failover);
+	t->has_chance = true;
 	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &f, NULL);
 	t->chance = (struct topo_chance){
 	    .verdict = ready_words(r),
@@ -110,7 +120,7 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 	}
 	if (d->kind == KIND_REPLICATION)
 		return;
-	topology_weigh(t, c, g);
+	find_chance(t, c, g);
 	if (!readiness_reason(&t->failover.readiness, PROBLEM_NO_SLOTS))
 		row->chance = t->chance;
 }
@@ -372,7 +382,7 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	if (!row->state[0])
 		say(row, HEALTH_OK, "%s", node_status_name(node_status(n)));
 	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms)) {
-		topology_weigh(t, c, g);
+		find_chance(t, c, g);
 		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
 	}
 	if (t && row->owner != NONE && row->health == HEALTH_OK) /* in place of the shard's heading */

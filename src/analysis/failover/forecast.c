@@ -510,9 +510,16 @@ void forecast_choose(const struct model *m, const struct group *g, enum forecast
 	forecast_cost(m, g, out);
 }
 
-static void forecast_clear(struct forecast *out)
+void forecast_clear(struct forecast *out)
 {
-	*out = (struct forecast){ .loss_bytes = FACT_UNKNOWN, .loss_ms = FACT_UNKNOWN };
+	memset(out, 0, offsetof(struct forecast, replicas));
+	out->loss_bytes = FACT_UNKNOWN;
+	out->loss_ms = FACT_UNKNOWN;
+}
+
+static void forecast_copy(struct forecast *out, const struct forecast *f)
+{
+	memcpy(out, f, offsetof(struct forecast, replicas) + f->count * sizeof(f->replicas[0]));
 }
 
 void forecast_by_sentinel(const struct model *m, const struct group *g, const struct sentinel_view *v,
@@ -590,7 +597,7 @@ static void forecast_sentinels(const struct model *m, const struct group *g, enu
 		if (!one.known && out->known)
 			continue;
 		if (!one.known || !out->known) {
-			*out = one;
+			forecast_copy(out, &one);
 			continue;
 		}
 		bool second_master = out->second_master || one.second_master;
@@ -598,10 +605,10 @@ static void forecast_sentinels(const struct model *m, const struct group *g, enu
 			const struct forecast first = *out;
 			*differ = true;
 			if (out->eligible == 0)
-				*out = one;
+				forecast_copy(out, &one);
 			say_difference(m, &first, &one, out);
 		} else if (!*differ && one.tie) {
-			*out = one;
+			forecast_copy(out, &one);
 		}
 		out->second_master = second_master;
 	}

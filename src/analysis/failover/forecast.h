@@ -69,9 +69,13 @@ struct forecast {
 	bool tie;                    /* eligible ones, but the rules do not decide: text says between whom */
 	int64_t loss_bytes, loss_ms; /* at risk with the candidate; FACT_UNKNOWN */
 	size_t eligible, count, more;
-	struct forecast_replica replicas[FORECAST_REPLICAS_MAX]; /* in the order of choice */
 	char text[WITH_ADDRESSES(4, 200)]; /* why this one: "lowest priority 50", "highest offset, 1.2 MB ahead" */
+	/* In the order of choice. This stays the last member: only `count` entries are initialised. */
+	struct forecast_replica replicas[FORECAST_REPLICAS_MAX];
 };
+
+/* Makes an empty forecast, in which nothing is known. */
+void forecast_clear(struct forecast *out);
 
 /* A manual failover acts on the data of one Sentinel as it is: offsets may be 10 s old. A crash is
  * judged after every replica was asked again. */

@@ -1,5 +1,7 @@
 #include "analysis/failover/readiness_private.h"
 
+#include <string.h>
+
 #include "base/text.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/failover/manual_failover.h"
@@ -465,18 +467,21 @@ static void judge_plain(struct readiness_ctx *w)
 #define ADD(r, ...) text_append((r)->text, sizeof((r)->text), __VA_ARGS__)
 
 /* Sentinels that fail over by hand act on the last INFO as it is; after a crash they ask all replicas again. */
-static void add_by_hand(const struct readiness_ctx *w)
+void readiness_add_manual_choice(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *r)
 {
 	struct forecast f;
 	char addr[ENDPOINT_TEXT_BYTES];
-	forecast_group(w->m, w->g, FORECAST_MANUAL, w->now_ms, &f, NULL);
-	const struct node *n = model_node(w->m, f.candidate_id);
-	if (!f.known || f.candidate_id == w->f.candidate_id)
+	bool names_candidate = r->lead == r->reason_count && model_node(m, r->next_id) != NULL;
+	if (!names_candidate || model_deployment(m, g->deployment_id)->kind != KIND_SENTINEL)
+		return;
+	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
+	const struct node *n = model_node(m, f.candidate_id);
+	if (!f.known || f.candidate_id == r->next_id)
 		return;
 	if (n != NULL)
-		ADD(w->r, "; a manual failover picks %s", endpoint_format(&n->addr, addr));
+		ADD(r, "; a manual failover picks %s", endpoint_format(&n->addr, addr));
 	else
-		ADD(w->r, "; a manual failover %s", f.eligible > 0 ? "may pick another" : "has no candidate yet");
+		ADD(r, "; a manual failover %s", f.eligible > 0 ? "may pick another" : "has no candidate yet");
 }
 
 /* who: how many can vote, or "" */
@@ -499,16 +504,28 @@ static void sum_up(const struct readiness_ctx *w, const char *who)
 		ADD(r, "candidate %s", endpoint_format(&next->addr, addr));
 	else
 		ADD(r, "%zu replica%s to choose from", w->f.eligible, w->f.eligible == 1 ? "" : "s");
-	if (next != NULL && w->d->kind == KIND_SENTINEL)
-		add_by_hand(w);
+}
+
+/* Leaves the large arrays alone: clearing them would cost more than judging a healthy group. */
+static void begin(struct readiness_ctx *w, const struct model *m, const struct group *g, int64_t now_ms,
+		  struct readiness *out)
+{
+	w->m = m;
+	w->d = model_deployment(m, g->deployment_id);
+	w->g = g;
+	w->now_ms = now_ms;
+	w->r = out;
+	forecast_clear(&w->f);
+	memset(out, 0, offsetof(struct readiness, reasons));
+	out->verdict = READY_YES;
 }
 
 void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *out)
 {
-	struct readiness_ctx w = { .m = m, .d = model_deployment(m, g->deployment_id), .g = g, .now_ms = now_ms, .r = out };
+	struct readiness_ctx w;
 	struct problems faults = { 0 };
 	char who[SENTENCE_BYTES] = "";
-	*out = (struct readiness){ .verdict = READY_YES };
+	begin(&w, m, g, now_ms, out);
 	if (w.d == NULL)
 		return;
 	if (find_lost_contact(m, w.d->id, &faults)) {

@@ -17,16 +17,19 @@ struct readiness {
 	bool by_hand;                /* an operator's failover works, none comes by itself */
 	bool is_plain;               /* a set that never has one by itself */
 	bool running;                /* one is: no further one now, and that is no bad news */
-	struct readiness_reason reasons[READINESS_REASONS_MAX];
 	size_t reason_count;
 	size_t lead;                 /* the reason that `text` has; reason_count: none */
 	bool has_next;               /* the rules choose a replica, or one of several that are equal */
 	uint32_t next_id;            /* that replica; 0: none for certain */
 	char text[SENTENCE_BYTES]; /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
+	/* This stays the last member: only `reason_count` entries are initialised. */
+	struct readiness_reason reasons[READINESS_REASONS_MAX];
 };
 
 /* After a crash now. A reason that stands only against an operator's command says so. */
 void readiness_of(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *out);
+/* Appends to r->text whom a manual failover would pick, if that differs. It costs a second forecast. */
+void readiness_add_manual_choice(const struct model *m, const struct group *g, int64_t now_ms, struct readiness *r);
 const char *ready_name(enum ready r); /* "yes" "unknown" "doubtful" "no" */
 enum health ready_health(enum ready r);
 /* Of the whole verdict. What is bad about a failover that runs is why it runs. */

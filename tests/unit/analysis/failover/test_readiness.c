@@ -7,6 +7,7 @@ static struct readiness look(const struct world *w)
 {
 	struct readiness r;
 	readiness_of(w->m, only_deployment(w)->groups[0], w->now, &r);
+	readiness_add_manual_choice(w->m, only_deployment(w)->groups[0], w->now, &r);
 	return r;
 }
 
