@@ -269,13 +269,19 @@ static bool is_final_parenthesis(const char *s)
 static size_t clause_end(const char *s, int columns, const char *marks)
 {
 	size_t end = 0, fits = text_fit(s, columns);
+	bool in_parentheses = false;
 
 	if (!s[fits])
 		return fits;
-	for (size_t i = 1; i <= fits; i++)
+	for (size_t i = 1; i <= fits; i++) {
+		if (s[i] == '(' || s[i] == ')')
+			in_parentheses = s[i] == '(';
+		if (in_parentheses)
+			continue;
 		if (s[i] == ' ' ? is_final_parenthesis(s + i + 1) || s[i + 1] == ' '
 				: strchr(marks, s[i]) && s[i + 1] == ' ')
 			end = i;
+	}
 	return end;
 }
 

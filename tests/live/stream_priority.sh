@@ -43,7 +43,7 @@ wait_equal 30 "one dashboard claims the stream" 1 claims
 sleep 2
 cli "$OLD" rpush lost 1 >/dev/null
 wait_equal 20 "the operator's, although the viewer polls faster" growing state_at operator
-wait_check 20 "the viewer names it" shows viewer 'kept by the dashboard of'
+wait_check 20 "the viewer names it" shows viewer 'kept by another redoubt .the dashboard of'
 cli "$OLD" replicaof 127.0.0.1 "$NEW" >/dev/null
 wait_equal 20 "the write is kept" complete state_at operator
 check "and given back" as operator redoubt --give-back "127.0.0.1:$OLD" --yes

@@ -152,7 +152,7 @@ static const struct example {
     {day, 68, 85, "interrupts a clean shutdown", PLAN "conditional stop node-0."},
     {day, 10, 95, "needless backup", PLAN "backup node-1."},
     {day, 95, 155, "needless change of a setting", "X\nto do: lower min-replicas-to-write"},
-    {day, 53, 52, "failing writes are not shown", "WARNING  Effect on clients not known."},
+    {day, 53, 52, "failing writes are not shown", "WARNING  Write status unknown."},
     {day, 0, 55, "failing writes are not shown", "NO MASTER  Some writes fail."},
     {day, 125, 115, "the missing failover is not shown", "WARNING  Sentinel node-1 is down."},
     {day, 0, 125, "the missing failover is not shown", "X Shard B has no automatic failover."},
@@ -170,6 +170,8 @@ static const struct example {
     {sentinel, 115, 95, "wrong final verdict", FACTS "verdict none. the end."},
     {cluster, 55, 45, "wrong final verdict", FACTS "verdict unknown. the end."},
     {limited, 65, 15, "false LIMITED", "LIMITED"},
+    {limited, 15, 0, "no effect on clients", "LIMITED  All masters are up."},
+    {limited, 0, 15, "no effect on clients", "LIMITED  Write status unknown."},
     {hung, 25, 21, "false OK", "OK  Clients can write."},
     {hung, 25, 21, "a dead server is not shown", "WARNING"},
     {hung, 25, 0, "a dead server is not shown", "redoubt  6/6 nodes\nWARNING"},
@@ -177,7 +179,7 @@ static const struct example {
     {hung, 0, 25, "a dead server is not shown", "WARNING\n\n│✖ node-1  replica  no answer 5 s"},
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n│◐ node-1  replica  link down"},
     {hung, 25, 0, "a dead server is not shown", "WARNING\n\n┌ Events\n│node-1 down"},
-    {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  cannot fail over"},
+    {day, 0, 125, "the missing failover is not shown", "X\n\n│◐ locks  node-0  no failover"},
     {sentinel, 0, 75, "the new master is not named", "X\n\n│● node-1  master  up  new master"},
     {sentinel, 10, 75, "not a master", "X\n\n│● locks  node-1  promoted  ✖ node-0"},
     {sentinel, 10, 75, "not a master", "X\n\n│● locks  node-1  new master  ✖ node-0"},
@@ -229,7 +231,7 @@ static bool finds(const char *truth_text, double seconds, const char *frames, co
 static bool accepts(const char *truth, double seconds, const char *frames, const char *subject)
 {
 	static const char optional[] = "failing writes are not shown, a dead server is not shown, "
-				       "the missing failover is not shown";
+				       "the missing failover is not shown, no effect on clients";
 	char name[80];
 
 	if (!finds(truth, seconds, frames, ""))

@@ -1,5 +1,5 @@
 /* Key hints: what works where the focus is, made from the keys in force. */
-#include "analysis/health/health_checks.h"
+#include "analysis/plan/plan.h"
 #include "base/text.h"
 #include "model/server_kind.h"
 #include "views/frame/header_private.h"
@@ -97,15 +97,13 @@ static size_t count_problems(const struct view_context *shown)
 {
 	const struct view_context c = live_context(shown);
 	const struct deployment *d = model_deployment(c.model, c.judged->deployment_id);
-	struct problems found = {0};
 
 	if (!d || c.judged->problem_count > 0)
 		return c.judged->problem_count;
-	problem_add_copy(&found, &c.judged->verdict.lead);
-	find_all_problems(c.model, d, c.now_ms, &found);
-	problems_rank(&found);
-	c.judged->problem_count = found.count;
-	problems_free(&found);
+	/* The status line's plan has collected them already, except one that only the verdict has. */
+	c.judged->problem_count = recovery_plan_of(c.model, d, c.now_ms)->problem_count;
+	if (c.judged->problem_count == 0 || c.judged->verdict.lead.kind == PROBLEM_NOT_ALL_WATCHED)
+		c.judged->problem_count++;
 	return c.judged->problem_count;
 }
 

@@ -121,15 +121,20 @@ static void list_waits(const struct status_rows *r, const struct headline *h, st
 	/* The plan lags behind a running change of master. */
 	bool uses_plan = h->topic != HEADLINE_CHANGE;
 	const char *hold = uses_plan ? h->hold : "";
+	const char *hold_brief = uses_plan ? h->hold_brief : "";
+	const char *text = h->todo, *brief = h->todo_brief;
 
-	out->count = 0;
 	if (h->note[0] || !uses_plan) {
-		add_wait(r, h->note, hold, out);
-	} else {
-		add_wait(r, h->todo, hold, out);
-		add_wait(r, h->todo_brief, hold, out);
+		text = h->note;
+		brief = h->note;
 	}
-	add_wait(r, "", hold, out);
+	if (h->note_brief[0] && text[0])
+		brief = h->note_brief;
+	out->count = 0;
+	add_wait(r, text, hold, out);
+	add_wait(r, brief, hold, out);
+	add_wait(r, brief, hold_brief, out);
+	add_wait(r, "", hold_brief, out);
 }
 
 /* --- placing them ----------------------------------------------------------------------------- */
@@ -229,13 +234,29 @@ static void cut_statement(struct status_rows *r, const struct forms *statements)
 		text_cut(statement, columns, r->mark, r->text[0], STATUS_ROW_BYTES);
 }
 
-static void fill_two_rows(struct status_rows *r, const struct forms *statements,
-			  const struct forms *steps)
+/* Places the longest form of a wait that leaves room for the statement. */
+static bool fit_wait(struct status_rows *r, const struct forms *statements,
+		     const struct forms *waits)
 {
-	if (fit(r, statements, steps->text[0]))
-		return;
+	for (size_t i = 0; i < waits->count; i++)
+		if (fit(r, statements, waits->text[i]))
+			return true;
+	return false;
+}
+
+static bool fit_order(struct status_rows *r, const struct forms *statements,
+		      const struct forms *orders)
+{
+	if (fit(r, statements, orders->text[0]))
+		return true;
 	/* Even shorter orders lack what must not be done, which matters more than a whole statement. */
-	if (fit(r, statements, fitting_form(steps, BRIEF_FORM, r->columns[1])))
+	return fit(r, statements, fitting_form(orders, BRIEF_FORM, r->columns[1]));
+}
+
+static void fill_two_rows(struct status_rows *r, const struct forms *statements,
+			  const struct forms *steps, bool is_wait)
+{
+	if (is_wait ? fit_wait(r, statements, steps) : fit_order(r, statements, steps))
 		return;
 	cut_statement(r, statements);
 	text_cut(fitting_form(steps, 0, r->columns[1]), r->columns[1], r->mark, r->text[1],
@@ -273,7 +294,7 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 	else
 		list_waits(rows, h, &steps);
 	if (rows->columns[1] > 0)
-		fill_two_rows(rows, &statements, &steps);
+		fill_two_rows(rows, &statements, &steps, !has_order(h));
 	else
 		fill_one_row(rows, &statements, has_order(h) ? &steps : NULL);
 }

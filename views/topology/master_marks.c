@@ -7,16 +7,44 @@
 #define GAP 2
 
 static const struct {
-	const char *text, *brief;
+	const char *text;
 	enum style_role style;
 } labels[MASTER_MARK_COUNT] = {
-    [MARK_TWO_MASTERS] = {"two masters", "two masters", STYLE_CRITICAL},
-    [MARK_DATA_LOST] = {"data lost", "data lost", STYLE_CRITICAL},
-    [MARK_WRITES_LOST] = {"writes lost", "writes lost", STYLE_CRITICAL},
-    [MARK_WRITES_KEPT] = {"writes missing", "writes missing", STYLE_WARNING},
-    [MARK_NO_FAILOVER] = {"no automatic failover", "cannot fail over", STYLE_WARNING},
-    [MARK_NEW_MASTER] = {"new master", "new master", STYLE_STRONG},
+    [MARK_TWO_MASTERS] = {"two masters", STYLE_CRITICAL},
+    [MARK_DATA_LOST] = {"data lost", STYLE_CRITICAL},
+    [MARK_WRITES_LOST] = {"writes lost", STYLE_CRITICAL},
+    [MARK_WRITES_KEPT] = {"writes missing", STYLE_WARNING},
+    [MARK_NO_FAILOVER] = {"no failover", STYLE_WARNING},
+    [MARK_NEW_MASTER] = {"new master", STYLE_STRONG},
 };
+
+/* Returns the mark with its reason in two words. Rarer reasons need the Quorum screen. */
+static const char *explain_no_failover(const struct failover_state *failover)
+{
+	switch (failover->blocker->problem.kind) {
+	case PROBLEM_NO_SENTINEL:
+	case PROBLEM_SENTINELS_FEW:
+	case PROBLEM_CKQUORUM_FAILS:
+	case PROBLEM_VOTE_NEEDED:
+	case PROBLEM_VOTES_FEW:
+		return "no failover: no quorum";
+	case PROBLEM_SENTINELS_TILT:
+		return "no failover: TILT mode";
+	case PROBLEM_NO_REPLICA:
+	case PROBLEM_REPLICAS_DOWN:
+		return "no failover: no replica";
+	case PROBLEM_NO_HEALTHY_REPLICA:
+	case PROBLEM_NO_CANDIDATE:
+	case PROBLEM_NOT_PROMOTABLE:
+	case PROBLEM_NEEDS_FORCE:
+	case PROBLEM_NEXT_LOADS:
+	case PROBLEM_DISK_BARS:
+	case PROBLEM_REPLICAS_LATE:
+		return "no failover: replica unfit";
+	default:
+		return "no failover: see Quorum";
+	}
+}
 
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
 				    const struct failover_state *failover)
@@ -31,14 +59,18 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 	marks.has[MARK_WRITES_KEPT] = missing == MISSING_KEPT;
 	/* During the discovery, voters and candidates are still being found. */
 	marks.has[MARK_NO_FAILOVER] = failover->is_missing && !c->discovering;
+	if (marks.has[MARK_NO_FAILOVER])
+		marks.no_failover = explain_no_failover(failover);
 	marks.has[MARK_NEW_MASTER] =
 	    headline_is_news(master.promotion, c->now_ms) && node_is_running(c->model, master.node);
 	return marks;
 }
 
-static const char *label_of(enum master_mark mark, bool is_brief)
+static const char *label_of(const struct master_marks *marks, enum master_mark mark, bool is_brief)
 {
-	return is_brief ? labels[mark].brief : labels[mark].text;
+	if (mark == MARK_NO_FAILOVER && marks->no_failover && !is_brief)
+		return marks->no_failover;
+	return labels[mark].text;
 }
 
 static int width_of(const struct master_marks *marks, bool is_brief)
@@ -47,7 +79,7 @@ static int width_of(const struct master_marks *marks, bool is_brief)
 
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++)
 		if (marks->has[mark])
-			width += text_width(label_of(mark, is_brief)) + GAP;
+			width += text_width(label_of(marks, mark, is_brief)) + GAP;
 	return width;
 }
 
@@ -64,11 +96,8 @@ int master_marks_draw(const struct pane *p, int y, int x, const struct master_ma
 	bool is_brief = width_of(marks, false) > room;
 
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++) {
-		const char *label = label_of(mark, is_brief);
+		const char *label = label_of(marks, mark, is_brief);
 
-		/* After a shard's failover, 80 columns must hold this and "cannot fail over". */
-		if (mark == MARK_NEW_MASTER && x + text_width(label) > p->width)
-			label = "promoted";
 		if (marks->has[mark] && x + text_width(label) <= p->width)
 			x = pane_text(p, y, x, -1, labels[mark].style, label) + GAP;
 	}

@@ -21,11 +21,12 @@ enum master_mark {
 
 struct master_marks {
 	bool has[MASTER_MARK_COUNT];
+	const char *no_failover; /* that mark with its reason; or NULL */
 };
 
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
 				    const struct failover_state *failover);
-/* Returns the width with a gap after each mark. If that exceeds `room`, the marks are abbreviated. */
+/* Returns the width with a gap after each mark. If that exceeds `room`, the reason is left out. */
 int master_marks_width(const struct master_marks *marks, int room);
 /* Draws the marks that fit into the pane. Returns the column after their last gap. */
 int master_marks_draw(const struct pane *p, int y, int x, const struct master_marks *marks,

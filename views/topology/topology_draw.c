@@ -196,10 +196,16 @@ static int draw_letter(const struct pane *p, int y, int x, const struct topo_row
 	return row->owner == NONE ? x : pane_text(p, y, x, 1, owner_style(row->rank), letter) + 1;
 }
 
-/* Returns how much of `room` a state may take before the marks. They never displace its first words. */
-static int room_beside_marks(int room, int marks)
+/* Returns how much of `room` a state may take before the marks. They never displace its first `least` columns. */
+static int room_beside_marks(int room, int marks, int least)
 {
-	return max_int(room - marks, min_int(room, STATE_LEAST));
+	return max_int(room - marks, min_int(room, least));
+}
+
+/* Returns how much of a state matters more than a mark's reason: a whole fault, or only "up". */
+static int width_before_marks(const struct topo_row *row)
+{
+	return row->health == HEALTH_OK ? (int)strcspn(row->state, ",") : text_width(row->state);
 }
 
 static void draw_node(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
@@ -213,12 +219,14 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	pane_text(p, y, l->role, l->state - l->role,
 		      row->odd_role ? STYLE_CRITICAL : row->silent ? STYLE_TEXT : role_style(row->role), row->role_text);
 	draw_letter(p, y, 0, row);
-	int marks_room = p->width - l->state - text_width(row->state);
+	int marks_room = p->width - l->state - width_before_marks(row);
 	int marks = master_marks_width(&row->marks, marks_room);
 	int essential = marks > 0 ? text_width(row->state) + marks : essential_width(row);
 
 	end = draw_cells(p, y, l->state + essential, row, l);
-	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks), style, row);
+	int least = row->health == HEALTH_OK ? width_before_marks(row) : STATE_LEAST;
+
+	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks, least), style, row);
 	master_marks_draw(p, y, x + 2, &row->marks, marks_room);
 }
 
@@ -317,7 +325,7 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	addr_draw(p, y, l->master, l->replicas - l->master - 2, STYLE_STRONG, master->name);
 	x = l->replicas;
 	if (problem[0])
-		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks), health_style(row->health), problem) + 2;
+		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks, STATE_LEAST), health_style(row->health), problem) + 2;
 	x = master_marks_draw(p, y, x, &row->marks, marks_room);
 	if (!problem[0] && row->member_count == 1 && !row->is_spread)
 		pane_text(&line, 0, x, -1, STYLE_DIM, "no replica");

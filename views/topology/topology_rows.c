@@ -274,8 +274,13 @@ static void say_reported(struct topo_row *row, const struct view_context *c, con
 	struct server_state s = server_state_of(c->model, n);
 	char age[UNITS_BYTES];
 
-	say(row, health, s.phase != SERVER_SERVING ? "running" : s.reported_ms != 0 ? "up (peers, %s ago)" : "up (peers)",
-	    units_age(c->now_ms - s.reported_ms, age));
+	if (s.phase != SERVER_SERVING) {
+		say(row, health, "running");
+		return;
+	}
+	say(row, health, "reported up");
+	if (s.reported_ms != 0)
+		say(row, health, "%s ago", units_age(c->now_ms - s.reported_ms, age));
 }
 
 /* That it will cost a full resync is worth more than why it is behind, or does not answer:
@@ -471,7 +476,8 @@ static void fill_marks(struct topology *t, struct topo_row *row, const struct vi
 		return;
 	topology_weigh(t, c, g);
 	row->marks = master_marks_of(c, g, &t->failover);
-	if (row->marks.has[MARK_DATA_LOST] && master && node_lead(c->model, master, c->now_ms).kind == PROBLEM_DATA_LOST)
+	if (row->marks.has[MARK_DATA_LOST] && master &&
+	    problem_row(node_lead(c->model, master, c->now_ms).kind)->event == EVENT_DATA_LOST)
 		row->marks.has[MARK_DATA_LOST] = false; /* the state begins with these words */
 	if (row->is_folded) {
 		if (marks_state_verdict(&row->marks, c, g))

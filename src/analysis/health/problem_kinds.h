@@ -315,7 +315,7 @@ CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clien
 	 .words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
 		  "cluster_state:fail: {its|their} "
 		  "clients are refused",
-	 .brief = "{count} of {of} nodes {refuses its|refuse their} clients")
+	 .brief = "{node}[ and {others} more] {refuses its|refuse their} clients")
 CRITICAL(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true,
 	 .words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
 	 .todo = "bring the {slot's|slots'} owner back[{in full}; or " UNOWNED_SLOTS "]")

@@ -208,6 +208,8 @@ static struct recovery_plan *derive(const struct model *m, const struct deployme
 	plan = plan_order(&p);
 	plan->change = m->change;
 	plan->at_ms = now_ms;
+	problems_rank(&p.problems);
+	plan->problem_count = p.problems.count;
 	problems_free(&p.problems);
 	free(p.drafts);
 	free(p.members);

@@ -76,6 +76,7 @@ struct recovery_plan {
 	uint64_t change; /* of the model, when the plan was derived */
 	int64_t at_ms;
 	size_t step_count, hold_count;
+	size_t problem_count;          /* the distinct problems that it was derived from */
 	const struct plan_step *holds; /* what must not be done yet */
 	struct plan_step steps[];      /* the first one is ready */
 };

@@ -6,11 +6,13 @@
  * common target. {left} is the rest of a wait.
  *
  * The status line shows `text` or `brief` alone, and the plan shows `reason` below either one. So
- * each names its subject, and the shorter one fits 58 columns.
+ * each names its subject, and the shorter one fits 58 columns. A step that would puzzle without its
+ * reason has a `line`, which the status line shows instead of `text`.
  */
 
-#define IF_GONE "Can it be brought back?"
-#define IF_OFF  "Is it really off?"
+#define IF_GONE     "Can it be brought back?"
+#define IF_OFF      "Is it really off?"
+#define SAVE_IN_LOG " (log: \"final RDB snapshot\", then \"DB saved\")"
 
 /* --- restoring writes --- */
 
@@ -26,6 +28,7 @@ FORM(STEP_CHECK_FORWARDS, PLAN_FIX,
      .text = "check redoubt's port forwarding: all ports closed together",
      .reason = "if only the tunnel has ended, the servers still run and need no further step")
 FORM(STEP_BACK_UP, PLAN_BACKUP, .action = "bgsave", .text = "back up {said} NOW",
+     .line = "back up {said} NOW: {it has|they have} data that the master may lack",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED},
      .provides = GATE_RESYNC | GATE_TWIN)
@@ -62,10 +65,11 @@ FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, .action = "failover",
 FORM(STEP_REPLACE_BLOCKED, PLAN_PROMOTE, .action = "failover",
      .text = "promote {said}[{in full}: a script blocks {other}]",
      .reason = "the script has written, so it cannot be killed. A promotion discards its writes")
-FORM(STEP_STOP_LOADING, PLAN_STOP,
-     .text = "unless {said} saved at a clean shutdown, stop {it|them} now[, to promote {other}]",
-     .brief = "if {said} crashed, stop {it|them} now",
-     .reason = "its snapshot may lack the last writes, and [{other}|the replicas] would copy it",
+FORM(STEP_STOP_LOADING, PLAN_STOP, .text = "stop {said} now[, to promote {other}]",
+     .line = "stop {said} now: [{other}|a replica] may have newer data",
+     .brief = "stop {said} now: {its|their} data may be old",
+     .reason = "its snapshot may lack the last writes, and [{other}|the replicas] would copy it. "
+	       "Let it load only if it saved at shutdown" SAVE_IN_LOG,
      .provides = GATE_RESYNC)
 FORM(
     STEP_STOP_RIVAL, PLAN_STOP, .text = "stop {said}[ until {other} is back]",
@@ -155,6 +159,7 @@ FORM(STEP_RESTORE_NAME, PLAN_RECONNECT,
 	 "last address[, {last ip}], until the server is back. They can fail over 30 s later")
 FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
 FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
+     .brief = "let redoubt query {said}",
      .reason = "it may have the best data, but redoubt cannot query it",
      .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
 FORM(STEP_CHECK_FAILOVER, PLAN_FIX, .text = "check whether a replica replaces {said}",
@@ -193,6 +198,7 @@ FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
 /* --- restoring redundancy --- */
 
 FORM(STEP_COPY_FILES, PLAN_BACKUP, .text = "back up the data files of {said}",
+     .line = "back up the data files of {said}: the master may lack writes",
      .reason = "a resync erases any writes that [{other}|the master] lacks",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
@@ -283,9 +289,9 @@ FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets
 FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_CRASHED, PLAN_START, .is_hold = true,
-     .text = "do not start {said} yet if {it|they} crashed",
-     .brief = "do not start {said} if crashed",
-     .reason = "replicas would copy {its|their} old or empty data")
+     .text = "do not start {said} yet, unless {it|they} saved at shutdown",
+     .line = "starting {said} now loses any unsaved writes", .brief = "do not start {said} yet",
+     .reason = "replicas would copy {its|their} old or empty data without that save" SAVE_IN_LOG)
 FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",
      .brief = "do not start {said} yet",
@@ -308,3 +314,4 @@ FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
 
 #undef IF_GONE
 #undef IF_OFF
+#undef SAVE_IN_LOG

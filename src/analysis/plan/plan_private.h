@@ -16,7 +16,7 @@ struct form_row {
 	bool is_typed;      /* the text names the action's : command */
 	bool is_hold;
 	unsigned needs, provides; /* enum gate */
-	const char *text, *brief, *reason, *question;
+	const char *text, *brief, *line, *reason, *question;
 	enum operator_answer answers[PLAN_ANSWERS_MAX];
 };
 

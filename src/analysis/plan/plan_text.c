@@ -329,6 +329,7 @@ static void describe_form(const struct format_ctx *s, const struct plan_step *st
 	name_servers(s, step, s->names && row->kind == PLAN_WAIT ? 1 : NAMED_MOST, servers);
 	problem_expand_template(&format, &values, row->text, out->text, sizeof(out->text));
 	problem_expand_template(&format, &values, row->reason, out->reason, sizeof(out->reason));
+	problem_expand_template(&format, &values, row->line, out->line, sizeof(out->line));
 	format.briefly = true;
 	for (size_t most = 2; most > 0; most--) {
 		name_servers(s, step, most, servers);

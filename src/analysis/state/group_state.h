@@ -59,8 +59,8 @@ struct second_master second_master_of(const struct model *m, const struct group 
 /* --- can clients write, why not, and since when? (writes_state.c) --- */
 
 enum write_impact {
-	IMPACT_UNOBSERVED, /* redoubt cannot check the master, and knows of no fault there */
-	IMPACT_UNKNOWN,    /* there is a fault, and its effect is not known */
+	IMPACT_UNOBSERVED, /* redoubt has no contact, or awaits a first reply */
+	IMPACT_UNKNOWN,    /* a master is hidden, or a fault's effect is not known */
 	IMPACT_NONE,       /* clients can write */
 	IMPACT_ACCEPTED,   /* the servers accept writes, but clients may not be using them yet */
 	IMPACT_SLOW,       /* clients wait for a slow master */

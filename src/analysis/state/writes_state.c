@@ -287,6 +287,40 @@ static enum write_impact impact_if_accepted(const struct scope *s)
 	return clients.state == CLIENT_RECOVERY_DONE ? IMPACT_NONE : IMPACT_ACCEPTED;
 }
 
+/* True if a server that redoubt can query has min-replicas-to-write. Replicas report that too. */
+static bool uses_min_replicas(const struct scope *s)
+{
+	FOR_EACH_NODE(n, s->m, s->d->id)
+		if (!n->is_sentinel && node_answers(n) && n->info.good_replicas != FACT_UNKNOWN)
+			return true;
+	return false;
+}
+
+static bool has_serving_replica(const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g)
+		if (!node_is_master_of(m, n, g) && server_state_of(m, n).phase == SERVER_SERVING)
+			return true;
+	return false;
+}
+
+/* True if a hidden master has no replica left, which it needs if it has its peers' settings. */
+static bool hidden_master_may_refuse(const struct scope *s)
+{
+	if (s->lead->health == HEALTH_OK || !uses_min_replicas(s))
+		return false;
+	for (size_t i = 0; i < s->d->group_count; i++) {
+		const struct group *g = s->d->groups[i];
+		const struct node *master = model_node(s->m, g->master_id);
+
+		if ((s->only && g != s->only) || !node_is_hidden(master))
+			continue;
+		if (!master_has_no_clients(s->m, master) && !has_serving_replica(s->m, g))
+			return true;
+	}
+	return false;
+}
+
 /* Judges by the leading fault, because some master has not shown whether it accepts writes. */
 static enum write_impact impact_if_unknown(const struct scope *s)
 {
@@ -297,7 +331,7 @@ static enum write_impact impact_if_unknown(const struct scope *s)
 	/* No Sentinel or cluster would report the failure of a hidden standalone master. */
 	if (s->d->kind == KIND_REPLICATION && s->counts->undecided > 0)
 		return IMPACT_MAY_FAIL;
-	return IMPACT_UNOBSERVED;
+	return hidden_master_may_refuse(s) ? IMPACT_MAY_FAIL : IMPACT_UNKNOWN;
 }
 
 static enum write_impact impact_of_replies(const struct scope *s, const struct availability *a)

@@ -236,7 +236,7 @@ static void choose_step(struct headline_ctx *t, const struct verdict *v)
 		return;
 	}
 	if (needs_plan(t, v))
-		headline_advise(&t->format, t->d, NULL, t->h);
+		headline_advise_next(t);
 	if (t->line.needs_patience)
 		t->h->waits = true;
 }

@@ -35,6 +35,7 @@ struct headline {
 	char brief[SENTENCE_BYTES];           /* a short form of the statement */
 	char least[SENTENCE_BYTES];           /* replaces `brief` if even that is too long */
 	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
+	char note_brief[SENTENCE_BYTES];      /* replaces a long note or wait; or "" */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
 	bool adds_no_failover; /* `text` or `note` adds that no failover would come */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
@@ -42,13 +43,14 @@ struct headline {
 	int64_t since_ms;          /* when the reported condition began; 0: unknown */
 	/* Only the most urgent part of the advice; or "". */
 	char todo_brief[SENTENCE_BYTES];
-	char hold[SENTENCE_BYTES]; /* what must not be done yet; or "" */
-	bool waits;                /* the operator need not act now */
-	bool names_dead;           /* the advice is to bring a server back */
-	bool promotes;             /* the advised step is a promotion */
-	struct problem about;      /* the subject of the advised step */
-	bool unprotected;          /* the headline reports that there is no automatic failover */
-	enum headline_key key;     /* only set if its dialog would accept */
+	char hold[SENTENCE_BYTES];       /* what must not be done yet; or "" */
+	char hold_brief[SENTENCE_BYTES]; /* the same without its reason */
+	bool waits;                      /* the operator need not act now */
+	bool names_dead;                 /* the advice is to bring a server back */
+	bool promotes;                   /* the advised step is a promotion */
+	struct problem about;            /* the subject of the advised step */
+	bool unprotected;      /* the headline reports that there is no automatic failover */
+	enum headline_key key; /* only set if its dialog would accept */
 	char key_does[SENTENCE_BYTES]; /* such as "promote 6381" */
 };
 
@@ -72,7 +74,7 @@ void headline_of_alert(const struct model *m, const struct deployment *d,
 bool headline_is_news(const struct failover_record *f, int64_t now_ms);
 /* Writes the effect, the text and the note as one line, after the state if `with_state`. */
 void headline_join(const struct headline *h, bool with_state, char *out, size_t size);
-/* Sets the advice to the next step against p; with p NULL, to the first step of the plan. */
+/* Sets the advice to the next step against p. */
 void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		     const struct problem *p, struct headline *h);
 /*

@@ -56,48 +56,124 @@ static void add_hold(const struct format_ctx *s, const struct recovery_plan *pla
 		if (!concerns_group(&plan->holds[i], h->about.group_id))
 			continue;
 		plan_outline(s, &plan->holds[i], &text);
-		PUT(h->hold, "%s", text.brief);
+		PUT(h->hold, "%s", text.line[0] ? text.line : text.brief);
+		PUT(h->hold_brief, "%s", text.brief);
 		return;
 	}
+}
+
+static void set_step(const struct format_ctx *s, const struct recovery_plan *plan,
+		     const struct plan_step *step, struct headline *h)
+{
+	struct plan_text text;
+
+	plan_outline(s, step, &text);
+	PUT(h->todo, "%s", s->names && text.line[0] ? text.line : text.text);
+	PUT(h->todo_brief, "%s", text.brief);
+	h->waits = plan_step_waits(s->m, step);
+	h->promotes = step->kind == PLAN_PROMOTE;
+	h->names_dead = step->kind == PLAN_START ||
+			(step->kind == PLAN_RECONNECT && step->form != STEP_CHECK_HIDDEN);
+	h->about = step->about;
+	offer_action(s, step, &text, h);
+	add_hold(s, plan, h);
+}
+
+/* On the screen, limited access is a note instead of a step. */
+static bool has_advice(const struct format_ctx *s, const struct recovery_plan *plan)
+{
+	return plan->step_count > 0 && !(s->names && plan->steps[0].about.is_access);
 }
 
 void headline_advise(const struct format_ctx *s, const struct deployment *d,
 		     const struct problem *p, struct headline *h)
 {
 	const struct recovery_plan *plan = recovery_plan_of(s->m, d, s->now_ms);
+	struct plan_step step;
+
+	if (has_advice(s, plan) && plan_step_for(plan, p, &step))
+		set_step(s, plan, &step, h);
+}
+
+/* True if `step` may be advised instead of the plan's first step. */
+static bool is_as_urgent(const struct model *m, const struct plan_step *step,
+			 const struct plan_step *first)
+{
+	if (!step->is_ready || step->phase != first->phase || step->about.is_access)
+		return false;
+	/* A copy that is about to be overwritten cannot wait. */
+	if (first->phase == PLAN_PROTECT || first->kind == PLAN_BACKUP)
+		return false;
+	return !plan_step_waits(m, step) || plan_step_waits(m, first);
+}
+
+/* Returns the first step. If that is about another group, prefers one about the statement's. */
+static const struct plan_step *step_for_statement(const struct headline_ctx *t,
+						  const struct recovery_plan *plan)
+{
+	const struct plan_step *first = &plan->steps[0];
+	uint32_t group_id = t->about.group_id;
+
+	if (first->about.group_id == 0 || concerns_group(first, group_id))
+		return first;
+	for (const struct plan_step *step = first + 1; step < first + plan->step_count; step++)
+		if (concerns_group(step, group_id) && is_as_urgent(t->m, step, first))
+			return step;
+	return first;
+}
+
+/* Adds the later step for the statement's server to a wait for another server. */
+static void add_step_after_wait(const struct headline_ctx *t, const struct recovery_plan *plan)
+{
+	uint32_t node_id = t->about.node_id;
 	struct plan_text text;
 
-	if (plan->step_count == 0 || (s->names && plan->steps[0].about.is_access))
+	if (node_id == 0 || node_id == t->h->about.node_id)
 		return;
-	struct plan_step step = plan->steps[0];
-	if (p && !plan_step_for(plan, p, &step))
+	for (const struct plan_step *step = plan->steps; step < plan->steps + plan->step_count;
+	     step++)
+		for (size_t i = 0; step->kind != PLAN_WAIT && i < step->server_count; i++) {
+			struct plan_step one = plan_step_at(step, i);
+
+			if (one.about.node_id != node_id)
+				continue;
+			one.is_ready = false; /* so that it offers no command yet */
+			plan_outline(&t->format, &one, &text);
+			ADD(t->h->todo, "; then %s", text.brief);
+			return;
+		}
+}
+
+void headline_advise_next(const struct headline_ctx *t)
+{
+	const struct recovery_plan *plan = recovery_plan_of(t->m, t->d, t->now_ms);
+
+	if (!has_advice(&t->format, plan))
 		return;
-	plan_outline(s, &step, &text);
-	PUT(h->todo, "%s", text.text);
-	PUT(h->todo_brief, "%s", text.brief);
-	h->waits = plan_step_waits(s->m, &step);
-	h->promotes = step.kind == PLAN_PROMOTE;
-	h->names_dead = step.kind == PLAN_START ||
-			(step.kind == PLAN_RECONNECT && step.form != STEP_CHECK_HIDDEN);
-	h->about = step.about;
-	offer_action(s, &step, &text, h);
-	add_hold(s, plan, h);
+	/* Outputs without panes have all facts, so the first step needs no introduction. */
+	if (!t->has_panes) {
+		set_step(&t->format, plan, &plan->steps[0], t->h);
+		return;
+	}
+	set_step(&t->format, plan, step_for_statement(t, plan), t->h);
+	if (t->h->waits && t->h->quotes_lead)
+		add_step_after_wait(t, plan);
 }
 
 static void write_advice(const struct headline *h, const char *key_name, const char *todo,
-			 bool with_hold, char *out, size_t size)
+			 const char *hold, char *out, size_t size)
 {
 	if (key_name && h->key != HEADLINE_NO_KEY)
 		text_format(out, size, "press %s to %s", key_name, h->key_does);
 	else
 		text_format(out, size, "%s", todo);
-	if (with_hold && h->hold[0])
-		text_append(out, size, "; %s", h->hold);
+	if (hold[0])
+		text_append(out, size, "; %s", hold);
 }
 
 void headline_todo(const struct headline *h, const char *key_name, char *out, size_t size)
 {
-	write_advice(h, key_name, h->todo, true, out, size);
+	write_advice(h, key_name, h->todo, h->hold, out, size);
 }
 
 size_t headline_todo_forms(const struct headline *h, const char *key_name,
@@ -106,10 +182,10 @@ size_t headline_todo_forms(const struct headline *h, const char *key_name,
 	const char *brief = h->todo_brief[0] ? h->todo_brief : h->todo;
 	size_t count = 0;
 
-	write_advice(h, key_name, h->todo, true, out[count++], HEADLINE_TODO_BYTES);
-	write_advice(h, key_name, brief, true, out[count++], HEADLINE_TODO_BYTES);
+	write_advice(h, key_name, h->todo, h->hold, out[count++], HEADLINE_TODO_BYTES);
+	write_advice(h, key_name, brief, h->hold_brief, out[count++], HEADLINE_TODO_BYTES);
 	if (h->hold[0])
-		write_advice(h, key_name, brief, false, out[count++], HEADLINE_TODO_BYTES);
+		write_advice(h, key_name, brief, "", out[count++], HEADLINE_TODO_BYTES);
 	if (key_name && h->key != HEADLINE_NO_KEY)
 		text_format(out[count++], HEADLINE_TODO_BYTES, "press %s", key_name);
 	return count;

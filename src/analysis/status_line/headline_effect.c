@@ -3,7 +3,7 @@
 
 static const char *const impacts[] = {
     [IMPACT_UNOBSERVED] = "",
-    [IMPACT_UNKNOWN] = "effect on clients not known",
+    [IMPACT_UNKNOWN] = "write status unknown",
     [IMPACT_NONE] = "clients can write",
     [IMPACT_ACCEPTED] = "servers accept writes",
     [IMPACT_SLOW] = "clients wait",

@@ -201,6 +201,11 @@ bool headline_masters_down(struct headline_ctx *t)
 
 /* --- a cluster -------------------------------------------------------------------------------- */
 
+static bool is_marked_failed(const struct node *n)
+{
+	return n && n->member && n->member->fail_since_ms != 0;
+}
+
 /* Counts the slots that have no owner, or one that the cluster has marked as failed. */
 static int64_t slots_without_master(const struct headline_ctx *t)
 {
@@ -209,10 +214,22 @@ static int64_t slots_without_master(const struct headline_ctx *t)
 	for (size_t i = 0; i < t->d->group_count; i++) {
 		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
 
-		if (n && n->member && n->member->fail_since_ms != 0)
+		if (is_marked_failed(n))
 			count += slot_count_of(t->d, n->id);
 	}
 	return count;
+}
+
+/* Returns the failed master that owns all of that many slots; or NULL. */
+static const struct node *only_failed_owner(const struct headline_ctx *t, int64_t slots)
+{
+	for (size_t i = 0; slots > 0 && i < t->d->group_count; i++) {
+		const struct node *n = model_node(t->m, t->d->groups[i]->master_id);
+
+		if (is_marked_failed(n) && (int64_t)slot_count_of(t->d, n->id) == slots)
+			return n;
+	}
+	return NULL;
 }
 
 static bool recovers_by_itself(const struct headline_ctx *t)
@@ -252,7 +269,13 @@ bool headline_cluster_down(struct headline_ctx *t)
 		return headline_choose(t, LINE_CLUSTER_MENDS);
 	}
 	int64_t slots = slots_without_master(t);
+	const struct node *owner = only_failed_owner(t, slots);
 
 	t->about.count = slots > 0 ? slots : FACT_UNKNOWN;
-	return headline_choose(t, LINE_CLUSTER_DOWN);
+	/* A root cause names the servers itself. */
+	if (!owner || root_cause_of_problem(t->m, &t->verdict->lead))
+		return headline_choose(t, LINE_CLUSTER_DOWN);
+	t->about.node_id = owner->id;
+	PUT(t->detail, "%s", server_is_loading(owner) ? "is loading" : "has failed");
+	return headline_choose(t, LINE_OWNER_FAILED);
 }

@@ -48,11 +48,11 @@ static bool report_down(struct headline_ctx *t)
 	case FAILOVER_DELAYED:
 	case FAILOVER_IMPOSSIBLE:
 		headline_describe_blocker(t, failover->blocker, t->detail);
-		return headline_choose(t, LINE_STUCK);
+		return headline_choose(t, t->d->cluster ? LINE_SHARD_STUCK : LINE_STUCK);
 	case FAILOVER_UNKNOWN:
 	case FAILOVER_UNCERTAIN:
 		PUT(t->detail, "%s", SHORTEN(t, failover->readiness.text));
-		break;
+		return headline_choose(t, LINE_MAY_FAIL_OVER);
 	case FAILOVER_MANUAL:
 		if (failover->awaits_restart)
 			return headline_choose(t, LINE_MAY_RESTART);
@@ -201,6 +201,8 @@ bool headline_no_failover(struct headline_ctx *t)
 		return headline_choose(t, LINE_FAILOVER_DOUBTED);
 	if (why->problem.kind == PROBLEM_SENTINELS_FEW)
 		return headline_choose(t, LINE_NO_QUORUM);
+	if (why->problem.kind == PROBLEM_NEXT_LOADS)
+		return headline_choose(t, LINE_CANDIDATE_LOADS);
 	return headline_choose(t, LINE_NO_FAILOVER);
 }
 

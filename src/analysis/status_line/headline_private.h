@@ -31,7 +31,7 @@ struct line {
 	const char *brief, *more;            /* the short text, and the rest of the full text */
 	const char *text;                    /* if set, replaces brief + more as the full text */
 	const char *shortest;                /* if even `brief` does not fit */
-	const char *note;                    /* what the servers do next */
+	const char *note, *note_brief;       /* what the servers do next */
 	const char *todo;                    /* the step, if the plan has none */
 	bool names_old_master;               /* the text reports it as down */
 	bool is_outage;                      /* writes have failed since h->since_ms */
@@ -102,6 +102,9 @@ const struct failover_state *headline_failover(struct headline_ctx *t, const str
 void headline_choose_cause(struct headline_ctx *t);
 /* Writes the effect on clients, and the age of an outage. */
 void headline_write_effect(const struct headline_ctx *t);
+
+/* Sets the advice to the plan's next step, preferably one about the statement's group. */
+void headline_advise_next(const struct headline_ctx *t);
 
 /* --- headline_wording.c --- */
 /* Writes all text of t->h from what was chosen. */

@@ -12,6 +12,8 @@ LINE(MASTER_LOADS, .state = "NO SERVICE", .brief = "{node} is loading[: {progres
      .text = "{node} is loading its data[: {progress}], and no automatic failover comes")
 LINE(UNWITNESSED, .state = "PARTIAL VIEW", .text = "{node} is [{silence}|loading[: {progress}]]")
 LINE(NO_FAILOVER, .text = "no automatic failover: {said}", .shortest = "no automatic failover")
+LINE(CANDIDATE_LOADS, .text = "no automatic failover: {said}",
+     .brief = "no failover while {node} loads")
 LINE(NO_QUORUM, .text = "no automatic failover: {said}")
 LINE(FAILOVER_DOUBTED, .text = "failover may fail: {said}", .shortest = "failover may fail")
 
@@ -25,8 +27,10 @@ HEALTHY(PROGRESS, .is_progress = true, .text = "{said}")
 HEALTHY(MASTER_WELL, .text = "{master} is master")
 HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted")
 HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
-HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault")
-HEALTHY(MASTERS_REPORTED, .text = "all masters are up, their peers report")
+HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault",
+	.brief = "master {master} is reported up")
+HEALTHY(MASTERS_REPORTED, .text = "all masters are up, their peers report",
+	.brief = "all masters are reported up")
 #define RECONNECTING "[{count} of {of} clients {is|are} back|clients may still be reconnecting]"
 HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]",
 	.note = RECONNECTING)
@@ -71,26 +75,30 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 #define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
 #define SOON               "[ in about {left}| shortly]"
 #define WITHIN             "[ within {left}| shortly]"
-#define SENTINELS_REPLACE  "the Sentinels replace it" SOON
-#define REPLICA_REPLACES   NEXT " replaces it" WITHIN
+#define SENTINELS_REPLACE  .note = "the Sentinels replace it" SOON, .note_brief = "failover" SOON
+#define REPLICA_REPLACES   .note = NEXT " replaces it" WITHIN, .note_brief = "failover" WITHIN
 
 OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
-       .note = "the Sentinels are promoting " NEXT)
+       .note = "the Sentinels are promoting " NEXT, .note_brief = "failover running")
 NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
 	  .brief = "no automatic failover: {said}", .shortest = IS_DOWN "; no failover")
+NO_MASTER(SHARD_STUCK, .text = IS_DOWN "; no automatic failover: {said}",
+	  .brief = IS_DOWN "; no failover: {said}", .shortest = IS_DOWN "; no failover")
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
+NO_MASTER(MAY_FAIL_OVER, .brief = IS_DOWN, .more = "[; {said}]",
+	  .note_brief = "a failover may come" WITHIN)
 NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
-	  .note = "if it stays down, promote " NEXT)
-NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, .note = SENTINELS_REPLACE)
-NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, .note = REPLICA_REPLACES)
-MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON)
-MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN)
+	  .note = "if it stays down, promote " NEXT, .note_brief = "fail over if it lasts")
+NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, SENTINELS_REPLACE)
+NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, REPLICA_REPLACES)
+MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON, .note_brief = "failover" SOON)
+MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN, .note_brief = "failover" WITHIN)
 #define BLOCKED(id, why, briefly)                                                                  \
 	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
 		  .shortest = "[{count} of {of}|all {count}] masters are down" briefly)
 BLOCKED(REPLICAS_WAIT, ", and no replica is promoted automatically", "; no failover")
 BLOCKED(REPLICAS_NONE, ", and no replica can be promoted", "; no failover")
-BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; {needed} cannot fail over")
+BLOCKED(REPLICAS_SOME, ", {needed} without a promotable replica", "; no failover for {needed}")
 
 /* --- redoubt seems to be the only one that has lost the master --- */
 
@@ -106,7 +114,7 @@ NO_ANSWER(LOST_HERE, .brief = FROM ", but others reach it", .more = ": {reason}"
 NO_ANSWER(LOST_AT_PROXY, .brief = FROM ", but others reach it")
 NO_ANSWER(HANGS, .brief = "{node} hangs{for}",
 	  .text = "master {node} hangs{for}; its replicas are still linked to it")
-NO_ANSWER(STALLED, .text = FROM "[, likely because of {said}]", .note = SENTINELS_REPLACE)
+NO_ANSWER(STALLED, .text = FROM "[, likely because of {said}]", SENTINELS_REPLACE)
 NO_ANSWER(SLOW, .brief = FROM, .more = "; it {said}")
 NO_ANSWER(LATE, .brief = FROM, .more = ": it runs, but each answer comes too late")
 NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
@@ -118,7 +126,9 @@ NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 #define SLOTS            "{count} {slot has|slots have} no master"
 
 CLUSTER(CLUSTER_DOWN, .text = REFUSED "[: " SLOTS "]", .brief = "[" SLOTS "|" REFUSED "]")
-CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new master")
+CLUSTER(OWNER_FAILED, .text = REFUSED ": " SLOTS, .brief = "master {node} {said}")
+CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new master",
+	.note_brief = "an election is due")
 CLUSTER(CLUSTER_GONE, .counts_servers = true,
 	.text = REFUSED ": no answer from {count} of {of} servers{said}",
 	.brief = "{count} of {of} servers do not answer")

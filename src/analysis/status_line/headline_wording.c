@@ -121,6 +121,8 @@ static void word_line(const struct headline_ctx *t, struct wording *out)
 static void word_cause(const struct headline_ctx *t, struct wording *out)
 {
 	struct format_ctx format = t->format;
+	const struct problem servers = {.node_id = t->cause->subject.node_ids[0],
+					.count = (int64_t)t->cause->servers};
 	struct cause_text text;
 
 	format.without_ages = t->h->dates_cause;
@@ -130,9 +132,10 @@ static void word_cause(const struct headline_ctx *t, struct wording *out)
 	if (t->cause->accepts_writes && !t->cause_replaces)
 		PUT(out->least, "%s: cut off, but accepting writes", text.subject);
 	else if (t->cause->kind == ROOT_PROCESS_DOWN && t->cause->servers > 1)
-		PUT(out->least, "%zu servers refuse connections", t->cause->servers);
+		PUT(out->least, "%s",
+		    EXPAND(t, &servers, "{node} and {others} more refuse connections"));
 	else if (t->cause->kind == ROOT_PARTITION)
-		PUT(out->least, "network partition");
+		PUT(out->least, "a partition cuts off %s", text.subject);
 	else if (t->cause->kind == ROOT_HOST_ISOLATED && t->cause->subject.count == 1)
 		PUT(out->least, "%s is cut off", text.subject);
 	else
@@ -167,7 +170,9 @@ static void add_cause(const struct headline_ctx *t, struct wording *w)
 		PUT(w->brief, "%s", cause.brief);
 	else
 		ADD(w->brief, "; cause: %s", cause.brief);
-	PUT(w->least, "%s", cause.least);
+	/* The cause of a refusal can be another server, while the step is about the master. */
+	if (problem_row(t->verdict->lead.kind)->alert != ALERT_NO_WRITES)
+		PUT(w->least, "%s", cause.least);
 }
 
 static bool may_come_from_bus(enum problem_kind kind)
@@ -390,6 +395,7 @@ static void write_note(struct headline_ctx *t)
 		return;
 	}
 	headline_expand(t, &t->about, t->line.note, h->note);
+	headline_expand(t, &t->about, t->line.note_brief, h->note_brief);
 }
 
 /* Gives the statement's own advice where the plan has none. */
@@ -403,6 +409,12 @@ static void write_default_step(const struct headline_ctx *t)
 		headline_expand(t, &t->about, t->line.todo, t->h->todo);
 }
 
+static bool states_broken_link(const struct headline_ctx *t)
+{
+	return t->h->quotes_lead &&
+	       (t->about.kind == PROBLEM_CUT_OFF || t->about.kind == PROBLEM_LINK_DOWN);
+}
+
 /* Uses the second row of the status line, if there is neither a step nor a note. */
 static void fill_second_row(struct headline_ctx *t)
 {
@@ -412,6 +424,10 @@ static void fill_second_row(struct headline_ctx *t)
 		return;
 	if (t->line.is_progress) {
 		PUT(h->note, "no action is needed");
+	} else if (t->verdict->lead.is_progress && h->topic != HEADLINE_CHANGE) {
+		PUT(h->note, "no action is needed yet");
+	} else if (states_broken_link(t)) {
+		PUT(h->note, "the replica keeps retrying; if this lasts, read its log");
 	} else if (h->health == HEALTH_OK && t->unprotected && !h->adds_no_failover) {
 		/* The counterpart of "if it fails, 6380 is promoted". */
 		headline_word_no_failover(t, t->unprotected, h->note);

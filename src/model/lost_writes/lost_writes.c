@@ -136,8 +136,8 @@ void lost_writes_text(const struct kept_facts *f, const char *old_master,
 	if (lost_writes_some_gone(f)) {
 		format_gone(f, old_master, out);
 	} else if (f->state == LOST_WRITES_ELSEWHERE) {
-		text_format(out, LOST_WRITES_TEXT_BYTES, "writes of %s are kept by %s", old_master,
-			    f->why);
+		text_format(out, LOST_WRITES_TEXT_BYTES,
+			    "writes of %s are kept by another redoubt (%s)", old_master, f->why);
 	} else if (f->left > 0) {
 		format_remaining(f, old_master, out);
 	} else {

@@ -94,7 +94,7 @@ const char *reader_describe(const char *name, char out[static READER_TEXT_BYTES]
 		text_format(out, READER_TEXT_BYTES, "the %s of %.*s on %s", kinds[kind_of(name)],
 			    (int)(end - user), user, end + 1);
 	else
-		text_format(out, READER_TEXT_BYTES, "another redoubt");
+		text_format(out, READER_TEXT_BYTES, "an unnamed redoubt");
 	return out;
 }
 

@@ -51,9 +51,9 @@ static void failed_shard_announces_promotion(void **state)
 
 	(void)state;
 	shard_loses_its_master(&w);
-	assert_headline(
-	    &w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
-		"(2 s) | wait up to 18 s for the failover of 7001; do not start 7001 if crashed");
+	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
+			    "(2 s) | wait up to 18 s for the failover of 7001; starting 7001 now "
+			    "loses any unsaved writes");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
@@ -96,7 +96,8 @@ static void outage_without_replicas_holds_the_master_back(void **state)
 	w.now += 8000;
 	assert_headline(
 	    &w, "NO MASTER | 21001 is down; no automatic failover: no replica is up | writes fail "
-		"(8 s) | back up the data files of 21002 and 21003; do not start 21001 yet");
+		"(8 s) | back up the data files of 21002 and 21003: the master may lack writes; do "
+		"not start 21001 yet");
 	world_end(&w);
 }
 
@@ -110,9 +111,9 @@ static void standalone_outage_offers_manual_promotion(void **state)
 	w.now += 5000;
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
-	assert_headline(&w,
-			"NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
-			"(5 s) | press f to promote 21002; do not start 21001 if crashed");
+	assert_headline(
+	    &w, "NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
+		"(5 s) | press f to promote 21002; starting 21001 now loses any unsaved writes");
 	world_end(&w);
 }
 

@@ -132,18 +132,19 @@ static void stray_writes_do_not_make_the_master_new(void **state)
 static void a_narrow_row_keeps_the_new_master(void **state)
 {
 	const struct master_marks marks = {
-	    .has = {[MARK_NO_FAILOVER] = true, [MARK_NEW_MASTER] = true}};
+	    .has = {[MARK_NO_FAILOVER] = true, [MARK_NEW_MASTER] = true},
+	    .no_failover = "no failover: no quorum"};
 	struct screen *s = open_screen(24, 80, true);
 	struct pane whole = pane_whole(s);
 	struct buf dump = BUF_INIT;
 
 	(void)state;
 	master_marks_draw(&whole, 0, 80 - 26, &marks, 26);
-	master_marks_draw(&whole, 1, 80 - 28, &marks, 28);
+	master_marks_draw(&whole, 1, 80 - 36, &marks, 36);
 	screen_frame_end(s);
 	screen_dump(s, &dump, false);
-	assert_has(buf_str(&dump), "cannot fail over  promoted");
-	assert_has(buf_str(&dump), "cannot fail over  new master");
+	assert_has(buf_str(&dump), "no failover  new master");
+	assert_has(buf_str(&dump), "no failover: no quorum  new master");
 	buf_free(&dump);
 	screen_close(s);
 }
@@ -172,10 +173,10 @@ static void a_missing_failover_shows_in_every_form_of_the_pane(void **state)
 	w.now += 2000;
 	assert_row(&w, FOLDED, "7001", "failover", false);
 	link_refused(&w, 7004);
-	assert_row(&w, FOLDED, "7001", "no automatic failover", true);
+	assert_row(&w, FOLDED, "7001", "no failover: no replica", true);
 	assert_row(&w, FOLDED, "7001", "7004 down", true);
 	assert_row(&w, FOLDED, "7002", "failover", false);
-	assert_row(&w, TIGHT, "7001", "no automatic failover", true);
+	assert_row(&w, TIGHT, "7001", "no failover: no replica", true);
 	assert_row(&w, TREE, "7001", "NO automatic failover", true);
 	world_end(&w);
 }
