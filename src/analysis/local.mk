@@ -220,6 +220,9 @@ libanalysis_a_SOURCES += \
 	src/analysis/replication/lag_forecast.c src/analysis/replication/lag_forecast.h \
 	src/analysis/replication/redundancy.c src/analysis/replication/redundancy.h \
 	src/analysis/replication/obsolete.c src/analysis/replication/obsolete.h \
+	src/analysis/membership/membership.c src/analysis/membership/membership.h \
+	src/analysis/membership/retention.c src/analysis/membership/retention.h \
+	src/analysis/membership/voters.c src/analysis/membership/voters.h \
 	src/analysis/replication/second_master_agreement.c \
 	src/analysis/replication/self_replication.c src/analysis/replication/self_replication.h
 

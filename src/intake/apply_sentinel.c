@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "model/sentinel/agreement_fields.h"
+#include "intake/departures.h"
 #include "model/store.h"
 #include "model/route.h"
 #include "model/address.h"
@@ -98,6 +99,8 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 	v->facts = facts;
 	v->at_ms = m->now_ms;
 	v->switched_ms = 0;
+	d->regroup |= v->is_outvoted;
+	v->is_outvoted = false;
 	group_claim_master(m, g);
 	if (news)
 		group_judge_agreement(m, g);
@@ -188,21 +191,6 @@ void apply_sentinel_masters(struct model *m, const struct observation *obs, stru
  * not stand before the others for ever. */
 #define SWITCH_STANDS_MS 10000
 
-/* The epoch of a Sentinel that has left would outrank successors that started again at 0. A group keeps one view. */
-static void drop_departed_views(struct model *m, struct group *g)
-{
-	for (size_t i = g->view_count; i-- > 0 && g->view_count > 1;) {
-		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		/* A target never leaves the model, even if nobody lists it. */
-		if (n != NULL && (node_replies(n) || g->peer_count == 0 || member_view_find(g->peers, g->peer_count, n->id) ||
-				  deployment_get(m, g->deployment_id)->listed_ms - n->claimed_ms <= m->leave_after_ms))
-			continue;
-		view_release(&g->views[i]);
-		memmove(&g->views[i], &g->views[i + 1], (--g->view_count - i) * sizeof(*g->views));
-		deployment_get(m, g->deployment_id)->regroup = true;
-	}
-}
-
 /* A Sentinel that no longer answers cannot withdraw its report that a server is down. */
 static void drop_orphaned_reports(struct model *m, const struct group *g)
 {
@@ -220,7 +208,6 @@ static void drop_orphaned_reports(struct model *m, const struct group *g)
 
 void group_expire(struct model *m, struct group *g)
 {
-	drop_departed_views(m, g);
 	if (g->view_count > 0 && group_sentinels_reachable(m, g) == 0)
 		drop_orphaned_reports(m, g);
 	for (size_t i = 0; i < g->view_count; i++) {
@@ -287,16 +274,13 @@ static void members_trim(const struct model *m, struct member_view *list, size_t
 	*count = kept;
 }
 
-/* Drops what no Sentinel has listed for a while; the others may still list what this one does not. */
+/* Drops the entries of nodes that have left or were merged. */
 static bool members_expire(struct model *m, struct member_view *list, size_t *count)
 {
 	size_t kept = 0;
 	for (size_t i = 0; i < *count; i++) {
 		const struct node *n = model_node(m, list[i].node_id);
-		/* The sweep removes such a replica, which must not be left without a group before that. */
-		bool leaves = n && !n->is_target && !n->is_sentinel && node_connect_fails(n) && n->claimed_ms <= list[i].at_ms;
-		if (!n || (!leaves && m->now_ms - list[i].at_ms > m->leave_after_ms) ||
-		    model_node_resolve(m, list[i].node_id) != list[i].node_id)
+		if (!n || n->id != list[i].node_id || (m->rules < RULES_1_6 && legacy_entry_has_ended(m, n, list[i].at_ms)))
 			continue;
 		list[kept++] = list[i];
 	}

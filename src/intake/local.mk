@@ -10,6 +10,8 @@ libintake_a_SOURCES = \
 	src/intake/apply_message.c \
 	src/intake/apply_relayed.c \
 	src/intake/apply_sentinel.c \
+	src/intake/departures.c src/intake/departures.h \
+	src/intake/departures_legacy.c \
 	src/intake/log_data.c \
 	src/intake/log_outages.c \
 	src/intake/log_failovers.c \

@@ -2,10 +2,8 @@
 #include "analysis/copies/copies.h"
 #include "analysis/endpoint/tracking.h"
 #include "model/history/import_copies.h"
-#include "model/inventory/node_labels.h"
-#include "model/lost_writes/lost_writes.h"
-#include "analysis/replication/obsolete.h"
-#include "model/replication/second_master.h"
+#include "intake/departures.h"
+#include "model/retired_targets.h"
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
 #include "model/contact.h"
@@ -27,11 +25,14 @@
 #include "model/alias.h"
 #include "analysis/reach/access.h"
 
-/* Who is down in a plain set counts as gone that much later. */
-#define PLAIN_LEAVE_AFTER_MS 3600000
-#define FOREIGN_LEAVES_AFTER_MS 3000
 #define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
 #define SWEEP_EVERY_MS 1000
+
+static void redirect_deployment(struct model *m, uint32_t from_id, uint32_t to_id)
+{
+	failovers_redirect(m, from_id, to_id);
+	retired_targets_redirect(m, from_id, to_id);
+}
 
 struct model *model_new(size_t event_capacity)
 {
@@ -39,7 +40,7 @@ struct model *model_new(size_t event_capacity)
 		.event = failovers_event,
 		.master_changed = failovers_master_changed,
 		.views_differ = group_judge_agreement,
-		.deployments_merged = failovers_redirect,
+		.deployments_merged = redirect_deployment,
 		.group_goes = kept_move,
 		.was_replaced_by = left_behind_by,
 	};
@@ -58,72 +59,14 @@ void model_free(struct model *m)
 
 /* --- time ------------------------------------------------------------------------------------ */
 
-/* True for an old master that still accepts writes which redoubt keeps. Only its polls show when they are complete. */
-static bool is_losing_writes(const struct model *m, const struct deployment *d, const struct node *n)
+static void expire_nodes(struct model *m, const struct deployment *d)
 {
-	for (size_t i = 0; node_says_master(n) && i < d->group_count; i++)
-		if (lost_writes_growing_at(m, d->groups[i], n->id))
-			return true;
-	return false;
-}
-
-/* True for an old master whose target now leads to its successor, once that has as many replicas. */
-static bool is_former_route(const struct model *m, const struct group *g, const struct node *n)
-{
-	const struct node *master = g != NULL ? model_node(m, g->master_id) : NULL;
-	return route_is_only_address(n) && n->info.role == ROLE_MASTER && n->listed_by == 0 && master != NULL &&
-	       node_answers(master) && n->info.replica_count > 0 && master->info.replica_count >= n->info.replica_count;
-}
-
-/* A node that nobody lists any more has left; targets stay, since the operator named them. */
-static bool has_left(const struct model *m, const struct deployment *d, const struct node *n)
-{
-	/* A plain set has no list but its master's, which drops a replica the moment it dies: who still
-	 * answers is worth seeing, and who crashed more so. */
-	bool plain = d->kind == KIND_REPLICATION && !node_was_replaced(n);
-	const struct group *g = model_group(m, n->group_id);
-	/* A node that was reset, or a mistyped address of a master, is not waited for. */
-	bool is_foreign = n->was_reset || (n->is_stranger && n->info_at_ms == 0 && !node_is_master_of(m, n, g));
-	int64_t patience_ms = is_foreign ? FOREIGN_LEAVES_AFTER_MS : plain ? PLAIN_LEAVE_AFTER_MS : m->leave_after_ms;
-	if (group_is_outsider(m, g, n) || obsolete_is_removed(m, n))
-		return true;
-	if (plain && !is_foreign && redundancy_awaits(m, n))
-		return false;
-	if (plain && is_former_route(m, g, n))
-		patience_ms = FOREIGN_LEAVES_AFTER_MS;
-	/* An old master may return as a second master, which only a working route would show. */
-	if (plain && !is_foreign && (n->info.role == ROLE_REPLICA || route_is_only_address(n)) &&
-	    redundancy_is_surplus(m, n))
-		patience_ms = m->leave_after_ms;
-	/* The first lists after a gap do not cover every node. */
-	if (m->rules >= RULES_1_5 && (contact_gap_start(d, m->now_ms) != 0 ||
-	    (d->gaps[0].to_ms != 0 && node_is_connected(n) && d->listed_ms - d->gaps[0].to_ms <= patience_ms)))
-		return false;
-	return !n->is_target && d->listed_ms - n->claimed_ms > patience_ms &&
-	       !(plain && n->link.state == LINK_UP) && !node_replaces_master(m, n);
-}
-
-static void sweep(struct model *m, struct deployment *d)
-{
-	size_t i = 0;
-	while (i < d->member_count) {
+	for (size_t i = 0; i < d->member_count; i++) {
 		struct node *n = member_at(m, d, i);
-		/* A target that was removed and shut down is not needed while its cluster still serves. */
-		if (n->was_reset && node_connect_fails(n) && !node_has_slots(n) && d->cluster != NULL &&
-		    !d->cluster->down && d->listed_ms > n->link.lost_ms)
-			n->is_target = false;
-		if (!has_left(m, d, n) || is_losing_writes(m, d, n)) {
-			if (n->refusal_count > 0)
-				node_expire_refusals(m, n);
-			if (n->clients != NULL)
-				clients_expire(m, n);
-			i++;
-			continue;
-		}
-		cluster_moves_end(m, d, n);
-		log_node_left(m, n);
-		m->scope = d->profile;
-		node_remove(m, n);
+		if (n->refusal_count > 0)
+			node_expire_refusals(m, n);
+		if (n->clients != NULL)
+			clients_expire(m, n);
 	}
 }
 
@@ -144,7 +87,8 @@ static void expire_all(struct model *m)
 		if (d->gone)
 			continue;
 		m->scope = d->profile;
-		sweep(m, d);
+		departures_apply(m, d);
+		expire_nodes(m, d);
 		if (!d->has_plain_names)
 			access_update(m, d);
 		alias_expire(m, d);
@@ -345,6 +289,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	if ((m->changed & TOPIC_HEALTH) && (n = node_get(m, obs->node_id)) != NULL &&
 	    deployment_get(m, n->deployment_id)->member_count <= CLAIMS_KEPT_NODES) /* else at the next tick */
 		access_update(m, deployment_get(m, n->deployment_id));
+	if (m->changed & TOPIC_NODES)
+		retired_targets_restore(m);
 	import_copies_observe(m, obs);
 	answer_expire(m, node_get(m, obs->node_id));
 	client_checks_observe(m, obs);

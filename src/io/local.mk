@@ -52,6 +52,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_private.h \
 	src/io/poll/watch_rdb_file.c \
 	src/io/poll/watch_replies.c \
+	src/io/poll/watch_retired.c \
 	src/io/poll/watch_sentinel_masters.c \
 	src/io/poll/watch_settings.c \
 	src/io/poll/watch_slots.c \

@@ -554,6 +554,29 @@ static void name_deployment(struct model *m, struct deployment *d)
 	(void)m;
 }
 
+/* A renamed master keeps its wanted number of replicas. */
+static void pass_on_redundancy(const struct deployment *d, const struct group *from)
+{
+	if (!from->redundancy.is_known || from->redundancy.is_configured)
+		return;
+	for (size_t i = 0; i < d->group_count; i++) {
+		struct group *to = d->groups[i];
+		if (to != from && to->master_id == from->master_id && !to->redundancy.is_configured)
+			to->redundancy = from->redundancy;
+	}
+}
+
+/* Runs before the members are placed, so that they are free to join another group. */
+static void empty_unmonitored_groups(const struct deployment *d)
+{
+	for (size_t i = d->group_count; i-- > 0;) {
+		if (d->groups[i]->view_count > 0)
+			continue;
+		pass_on_redundancy(d, d->groups[i]);
+		d->groups[i]->replica_count = 0;
+	}
+}
+
 void deployment_regroup(struct model *m, struct deployment *d)
 {
 	uint32_t *old_groups = mem_alloc((d->member_count + 1) * sizeof(*old_groups));
@@ -562,6 +585,8 @@ void deployment_regroup(struct model *m, struct deployment *d)
 		old_groups[i] = member_at(m, d, i)->group_id;
 	clear_groups(m, d);
 	if (d->kind == KIND_SENTINEL) {
+		if (m->rules >= RULES_1_6)
+			empty_unmonitored_groups(d);
 		groups_place_listed(m, d);
 		groups_place_unlisted(m, d, old_groups);
 		adopt_followers(m, d);

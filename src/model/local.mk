@@ -28,7 +28,7 @@ libmodel_a_SOURCES = \
 	src/model/server_timing.h \
 	src/model/presence.c src/model/presence.h \
 	src/model/rewrite_policy.h \
-	src/model/retired_targets.h \
+	src/model/retired_targets.c src/model/retired_targets.h \
 	src/model/alias.c src/model/alias.h \
 	src/model/route.c src/model/route.h \
 	src/model/series.c src/model/series.h \
@@ -168,7 +168,7 @@ libmodel_a_SOURCES += \
 	src/model/sentinel/agreement_cells.h \
 	src/model/sentinel/group_views.c \
 	src/model/sentinel/listed_facts.c \
-	src/model/sentinel/membership.c \
+	src/model/sentinel/placement.c \
 	src/model/sentinel/reconcile.c src/model/sentinel/reconcile.h \
 	src/model/sentinel/repeated_list.c src/model/sentinel/repeated_list.h \
 	src/model/sentinel/unlisted.c src/model/sentinel/unlisted.h

@@ -297,7 +297,7 @@ struct node {
 	char sentinel_id[ID_BYTES]; /* SENTINEL MYID */
 	char cluster_id[ID_BYTES];
 	int64_t claimed_ms;      /* when anybody last listed it */
-	int64_t ungrouped_ms;    /* since when it is in no group; 0: it is in one, or never was */
+	int64_t monitored_ms;    /* when a Sentinel last did; 0: never */
 	bool said_down;          /* its deployment (Sentinel, cluster) says that it is down */
 	int64_t said_down_ms;    /* since when */
 	uint32_t said_down_by;   /* the Sentinel that said so first; 0: all of them, or the cluster */
@@ -927,6 +927,8 @@ const struct sentinel_view *group_best_answering(const struct model *m, const st
 bool group_sentinels_reject_us(const struct model *m, const struct group *g);
 /* The latest CKQUORUM that agrees with most answering Sentinels; in a tie, a failure. NULL: none was asked. */
 const struct sentinel_view *group_ckquorum_view(const struct model *m, const struct group *g);
+/* True if the last CKQUORUM of v failed, but other reports show enough Sentinels now. */
+bool group_noquorum_may_be_over(const struct model *m, const struct sentinel_view *v);
 /* The Sentinels' name of the master cannot be sent back to them. */
 bool group_name_was_cleaned(const struct group *g);
 const struct member_view *group_replica_view(const struct group *g, uint32_t node_id);

@@ -158,10 +158,11 @@ struct group *group_find(struct deployment *d, const char *name);
 void view_release(struct sentinel_view *v);
 struct sentinel_view *group_view(const struct group *g, uint32_t sentinel_id); /* or NULL */
 struct sentinel_view *group_view_obtain(const struct model *m, struct group *g, const struct node *sentinel);
+void group_view_remove(struct model *m, struct group *g, size_t index);
 /* Whom the one that they name follows, if that is what says master and is followed; else the one named. */
 const struct node *group_real_master(const struct model *m, const struct sentinel_view *best,
 				     const struct node *named);
-/* Masters and replicas as the Sentinels list them (membership.c). */
+/* Masters and replicas as the Sentinels list them (placement.c). */
 void groups_place_listed(struct model *m, struct deployment *d);
 /* Works the groups out anew where the named one has said since that it follows another master. */
 void groups_look_for_masters(const struct model *m, struct deployment *d);

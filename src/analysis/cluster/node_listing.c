@@ -47,20 +47,6 @@ enum node_listing node_listing_of(const struct model *m, const struct node *by,
 				  : LISTED_UNKNOWN;
 }
 
-bool cluster_node_is_forgotten(const struct model *m, const struct node *about)
-{
-	bool is_missing = false;
-
-	FOR_EACH_NODE(by, m, about->deployment_id) {
-		enum node_listing listing = node_listing_of(m, by, about);
-
-		if (listing > LISTED_MISSING)
-			return false;
-		is_missing |= listing == LISTED_MISSING;
-	}
-	return is_missing;
-}
-
 /* Binary search in the sorted member_ids. Returns member_count if id is not a member. */
 static size_t member_index(const struct deployment *d, uint32_t id)
 {

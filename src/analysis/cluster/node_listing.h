@@ -22,8 +22,6 @@ enum node_listing *node_listing_by_all(const struct model *m, const struct deplo
 				       const struct node *about);
 enum node_listing node_listing_at(const struct deployment *d, const enum node_listing *all,
 				  uint32_t id);
-/* True if no responding node lists `about` any more, as after CLUSTER FORGET. */
-bool cluster_node_is_forgotten(const struct model *m, const struct node *about);
 /* True if n responds to redoubt, and runs in cluster mode. */
 bool cluster_node_responds(const struct node *n);
 /*

@@ -243,6 +243,10 @@ void find_cluster_problems(const struct model *m, const struct deployment *d, in
 
 	if (!c || c->nodes_at_ms == 0)
 		return;
+	if (cluster_is_spare_node(m, d)) {
+		problem_add(list, PROBLEM_NODE_UNJOINED, model_node(m, d->member_ids[0]), 0);
+		return;
+	}
 	if (cluster_was_never_created(m, d)) {
 		problem_add(list, PROBLEM_CLUSTER_UNCREATED, NULL, 0);
 		return;

@@ -384,6 +384,7 @@ void find_deployment_problems(const struct model *m, const struct deployment *d,
 {
 	find_cluster_problems(m, d, now_ms, list);
 	find_network_fault(m, d, list);
+	find_missing_sentinels(m, d, list);
 	find_endpoint_problems(m, list);
 }
 
@@ -452,6 +453,7 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 	}
 	find_cluster_problems(m, d, now_ms, &list);
 	find_network_fault(m, d, &list);
+	find_missing_sentinels(m, d, &list);
 	if (health_any_member_reported(m, d))
 		find_endpoint_problems(m, &list);
 	if (d->full)

@@ -9,6 +9,7 @@
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/reach/cause.h"
+#include "analysis/membership/membership.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/sentinel/reset_check.h"
@@ -190,13 +191,13 @@ static void plan_removal(struct chain c, const struct node *n)
 {
 	c.phase = PLAN_CLEANUP;
 	c.g = obsolete_listing_group(c.p->m, n);
-	if (n->member ? cluster_node_is_forgotten(c.p->m, n) : !c.g || c.g->view_count == 0) {
-		if (n->is_target)
+	if (membership_is_unlisted(c.p->m, n)) {
+		if (n->is_target && !membership_is_ending(c.p->m, n))
 			chain_add(&c, STEP_REMOVE_TARGET, n, NULL);
 	} else if (n->member) {
 		if (n->member->fail_since_ms != 0 || !chain_is_ready(&c))
 			chain_add(&c, STEP_FORGET, n, NULL);
-	} else if (reset_can_remove(c.p->m, c.g, n, c.p->now_ms)) {
+	} else if (c.g && reset_can_remove(c.p->m, c.g, n, c.p->now_ms)) {
 		chain_add(&c, STEP_RESET, n, NULL);
 	}
 }
@@ -209,20 +210,6 @@ static bool is_on_lost_host(const struct model *m, const struct node *n)
 	return node_connect_fails(n) && cause && cause->kind == ROOT_HOST_DOWN;
 }
 
-/* True if the operator has made its peers forget n, which then leaves the model. */
-static bool was_removed(const struct chain *c, const struct node *n)
-{
-	const struct model *m = c->p->m;
-
-	if (n->is_target || !node_connect_fails(n) || server_last_role(n) == ROLE_MASTER ||
-	    !c->future || !server_acts_as_master(c->future) ||
-	    c->p->d->listed_ms - n->claimed_ms < SENTINEL_PING_MS)
-		return false;
-	return n->member ? cluster_node_is_forgotten(m, n)
-			 : c->g && group_best_answering(m, c->g) &&
-			       !group_replica_answering(m, c->g, n->id);
-}
-
 void plan_rejoin(struct chain c, const struct node *n)
 {
 	const struct node *master = c.future;
@@ -233,7 +220,7 @@ void plan_rejoin(struct chain c, const struct node *n)
 		return;
 	if (standing == STANDING_GONE ||
 	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n) ||
-	      was_removed(&c, n)) &&
+	      membership_is_ending(c.p->m, n)) &&
 	     (n->copy.held.at_ms == 0 || !needs_backup(&c, n, master))))
 		plan_removal(c, n);
 	else if (standing == STANDING_HUNG && node_is_busy(c.p->m, n))

@@ -210,13 +210,3 @@ bool obsolete_is_harmless(const struct model *m, const struct node *n)
 			return false;
 	return obsolete_of(m, n) != OBSOLETE_NO;
 }
-
-bool obsolete_is_removed(const struct model *m, const struct node *n)
-{
-	const struct group *g =
-	    node_connect_fails(n) && !n->is_target ? model_group(m, n->group_id) : NULL;
-
-	return g && group_best_answering(m, g) && !group_replica_answering(m, g, n->id) &&
-	       m->now_ms - n->claimed_ms > SLACK_MS && server_last_role(n) != ROLE_MASTER &&
-	       obsolete_of(m, n) != OBSOLETE_NO;
-}

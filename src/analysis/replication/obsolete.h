@@ -16,8 +16,6 @@ enum obsolete {
 enum obsolete obsolete_of(const struct model *m, const struct node *n);
 /* True if n is obsolete, and no server that joined after its failure still lacks the data. */
 bool obsolete_is_harmless(const struct model *m, const struct node *n);
-/* True for an obsolete replica that the Sentinels no longer list, so that it can be dropped. */
-bool obsolete_is_removed(const struct model *m, const struct node *n);
 /* Returns the group of a data node, or the first group that lists a Sentinel; or NULL. */
 const struct group *obsolete_listing_group(const struct model *m, const struct node *n);
 

@@ -5,6 +5,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/replication/obsolete.h"
+#include "base/number.h"
 #include "model/store.h"
 #include "model/server_timing.h"
 #include "model/phase.h"
@@ -220,6 +221,97 @@ static bool has_detached_replica(const struct model *m, const struct group *g)
 	return false;
 }
 
+/* True if `other` ran when n failed, and was not added shortly before to replace a server. */
+static bool was_established(const struct model *m, const struct node *other, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	int64_t failed_ms = n->link.lost_ms != 0 ? n->link.lost_ms : m->now_ms;
+	bool is_addition = deployment_saw_since(d, other->joined_ms) != 0 &&
+			   failed_ms - other->joined_ms < RAISE_MS;
+
+	if (is_addition)
+		return false;
+	return node_is_running(m, other) || node_lost_since(other) >= failed_ms;
+}
+
+static int64_t count_established_replicas(const struct model *m, const struct group *g,
+					  const struct node *n)
+{
+	int64_t count = -1; /* the master, which may have been another member then */
+
+	FOR_EACH_MEMBER(other, m, g)
+		count += was_established(m, other, n);
+	return count;
+}
+
+/* Ends the first count with the number from before the failure of n. */
+static void settle_before(const struct model *m, struct group *g, const struct node *n)
+{
+	struct redundancy *r = &g->redundancy;
+
+	r->is_known = true;
+	r->wanted = max_i64(count_established_replicas(m, g, n), redundancy_healthy(m, g));
+	r->known_ms = n->joined_ms;
+	FOR_EACH_MEMBER(other, m, g)
+		if (was_established(m, other, n))
+			r->known_ms = max_i64(r->known_ms, other->joined_ms);
+}
+
+/* Returns a stopped replica whose place a newer one has taken, or NULL. */
+static const struct node *replaced_replica(const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g) {
+		if (!node_connect_fails(n) || !is_dead_replica(m, g, n) || !was_established(m, n, n))
+			continue;
+		if (redundancy_healthy(m, g) >= count_established_replicas(m, g, n))
+			return n;
+	}
+	return NULL;
+}
+
+static void note_sentinel_departure(struct model *m, const struct node *n)
+{
+	struct deployment *d = deployment_get(m, n->deployment_id);
+	int64_t count = 0;
+
+	FOR_EACH_NODE(other, m, d->id)
+		count += other->is_sentinel && was_established(m, other, n);
+	/* One that was down from the start may be a stale entry, but an even number is no design. */
+	if (n->link.last_reply_ms == 0 && count % 2 == 0)
+		count++;
+	d->sentinels_wanted = max_i64(d->sentinels_wanted, count);
+}
+
+void redundancy_note_departure(struct model *m, const struct node *n)
+{
+	struct group *g = group_get(m, n->group_id);
+
+	if (n->is_sentinel && n->monitored_ms != 0)
+		note_sentinel_departure(m, n);
+	else if (g && !g->redundancy.is_known && !n->was_reset && node_lost_since(n) != 0)
+		settle_before(m, g, n);
+}
+
+static int64_t count_sentinels(const struct model *m, const struct deployment *d)
+{
+	int64_t count = 0;
+
+	FOR_EACH_NODE(n, m, d->id)
+		count += n->is_sentinel;
+	return count;
+}
+
+void find_missing_sentinels(const struct model *m, const struct deployment *d,
+			    struct problems *list)
+{
+	if (d->sentinels_wanted == 0 || count_sentinels(m, d) >= d->sentinels_wanted)
+		return;
+	struct problem *p = problem_add(list, PROBLEM_SENTINELS_MISSING, NULL, 0);
+
+	p->count = count_sentinels(m, d);
+	p->of = d->sentinels_wanted;
+}
+
 void redundancy_learn(struct model *m, struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -236,6 +328,8 @@ void redundancy_learn(struct model *m, struct group *g)
 		return;
 	if (r->has_no_slots)
 		r->wanted = 0;
+	if (!r->is_known && m->rules >= RULES_1_6 && replaced_replica(m, g))
+		settle_before(m, g, replaced_replica(m, g));
 	count = count_replicas(m, g, r->is_known ? is_healthy : was_seen_running);
 	/* The first change ends the first count, so that a replacement is not taken for an addition. */
 	if (!r->is_known && (count < r->seen ? has_detached_replica(m, g)
@@ -267,9 +361,11 @@ void redundancy_set(struct model *m, const struct node *n, const union local_fac
 		return;
 	g->redundancy.wanted = f->replicas.count;
 	g->redundancy.is_known = true;
-	if (f->replicas.is_configured)
+	if (f->replicas.is_configured) {
 		g->redundancy.is_configured = true;
-	else
+	} else {
 		g->redundancy.accepted_ms = m->now_ms;
+		deployment_get(m, g->deployment_id)->sentinels_wanted = 0;
+	}
 	m->changed |= TOPIC_HEALTH;
 }

@@ -20,7 +20,12 @@ bool redundancy_awaits(const struct model *m, const struct node *n);
 /* Reports replicas that are no longer members. An unhealthy member has its own problem. */
 void find_missing_replicas(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct problems *list);
+/* Reports Sentinels that were removed and not replaced, until an operator accepts that. */
+void find_missing_sentinels(const struct model *m, const struct deployment *d,
+			    struct problems *list);
 
+/* Call before n leaves, so that it is missed afterwards. */
+void redundancy_note_departure(struct model *m, const struct node *n);
 /* Call once a second. */
 void redundancy_learn(struct model *m, struct group *g);
 /* Applies ASK_REPLICAS to the group of n, which may be NULL. */

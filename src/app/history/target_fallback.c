@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "model/retired_targets.h"
 
 #define COMPARE_MS     2000
 #define REFRESH_MS     600000 /* unchanged members are stored again after this time */
@@ -21,7 +22,8 @@
 #define HINTED_MAX     3
 
 struct target_state {
-	uint32_t node_id;
+	uint32_t node_id, profile;
+	struct endpoint addr;
 	struct member_check *check;
 	int64_t checked_ms; /* when the check began */
 	int64_t retry_ms;   /* when the next one may begin */
@@ -74,6 +76,8 @@ struct target_fallback *target_fallback_new(struct app *app)
 		const struct settings *s = app_settings(app, n->deployment_id);
 
 		f->targets[f->count].node_id = n->id;
+		f->targets[f->count].addr = n->addr;
+		f->targets[f->count].profile = model_deployment(app->model, n->deployment_id)->profile;
 		text_format(f->lists[f->count].key, sizeof(f->lists->key), "%s [%s] %s",
 			    endpoint_format(&n->addr, addr), s->name, s->proxy.addr.host);
 	}
@@ -139,6 +143,23 @@ static bool update_list(const struct model *m, const struct deployment *d, struc
 	return true;
 }
 
+/* A target that has left has no node, and gets a new one when it returns. */
+static const struct deployment *deployment_of(const struct model *m, const struct target_state *t)
+{
+	const struct node *n = model_node(m, t->node_id);
+
+	FOR_EACH_RETIRED_TARGET(retired, m) {
+		const struct deployment *d = model_deployment(m, retired->deployment_id);
+
+		if (d->profile == t->profile && endpoint_equal(&retired->addr, &t->addr))
+			return d;
+	}
+	FOR_EACH_DEPLOYMENT(d, m)
+		if (!n && d->profile == t->profile)
+			n = model_find_node(m, d->id, &t->addr);
+	return n ? model_deployment(m, n->deployment_id) : NULL;
+}
+
 static void remember(struct target_fallback *f)
 {
 	const struct model *m = f->app->model;
@@ -148,8 +169,7 @@ static void remember(struct target_fallback *f)
 	if (f->app->no_history[0] || now_ms - f->compared_ms < COMPARE_MS)
 		return;
 	for (size_t i = 0; i < f->count; i++) {
-		const struct node *n = model_node(m, f->targets[i].node_id);
-		const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
+		const struct deployment *d = deployment_of(m, &f->targets[i]);
 
 		if (!d || !d->past_told || now_ms - d->listed_ms > REFRESH_MS)
 			continue;

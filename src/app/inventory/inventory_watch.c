@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/file.h"
 #include "base/mem.h"
+#include "model/retired_targets.h"
 #include "analysis/inventory/label_changes.h"
 
 #define READ_EVERY_S 1.0
@@ -62,17 +63,35 @@ static bool is_target_in(const struct inventory *inv, const struct endpoint *add
 	return e && e->is_target;
 }
 
+static bool is_dropped(const struct inventory_watch *w, const struct inventory *next,
+		       const struct endpoint *addr)
+{
+	return is_target_in(&w->file, addr) && !is_target_in(next, addr);
+}
+
+static bool is_in_profile(const struct inventory_watch *w, const struct retired_target *t)
+{
+	return model_deployment(w->app->model, t->deployment_id)->profile == w->sources.profile;
+}
+
+/* Returns the former node id of a retired target that `next` lacks, or 0. */
+static uint32_t dropped_retired_id(const struct inventory_watch *w, const struct inventory *next)
+{
+	FOR_EACH_RETIRED_TARGET(t, w->app->model)
+		if (is_in_profile(w, t) && is_dropped(w, next, &t->addr))
+			return t->node_id;
+	return 0;
+}
+
 static void drop_targets(struct inventory_watch *w, const struct inventory *next)
 {
 	const struct node *n;
 
-	for (size_t cursor = 0;
-	     (n = profile_next_node(w->app->model, w->sources.profile, &cursor));) {
-		const struct endpoint *addr = node_dial(n);
-
-		if (is_target_in(&w->file, addr) && !is_target_in(next, addr))
+	for (size_t cursor = 0; (n = profile_next_node(w->app->model, w->sources.profile, &cursor));)
+		if (is_dropped(w, next, node_dial(n)))
 			app_observe_local(w->app, ASK_DROP_TARGET, n->id, (union local_facts){0});
-	}
+	for (uint32_t id; (id = dropped_retired_id(w, next)) != 0;)
+		app_observe_local(w->app, ASK_DROP_TARGET, id, (union local_facts){0});
 	watch_nodes_changed(w->app->watch);
 }
 
@@ -88,6 +107,12 @@ static void add_targets(struct inventory_watch *w)
 
 		member_id = member_id ? member_id : n->id;
 		if (e)
+			is_known[e - w->file.entries] = true;
+	}
+	FOR_EACH_RETIRED_TARGET(t, w->app->model) {
+		const struct inventory_entry *e = inventory_find(&w->file, t->addr.host, t->addr.port);
+
+		if (e && is_in_profile(w, t))
 			is_known[e - w->file.entries] = true;
 	}
 	for (size_t i = 0; i < w->file.count; i++) {

@@ -323,6 +323,7 @@ static void follow_nodes(struct watch *w)
 	for (size_t i = w->entry_count; i-- > 0;)
 		if (w->entries[i]->generation != w->generation)
 			drop_entry(w->entries[i]);
+	watch_follow_retired(w);
 }
 
 static void on_follow(struct ev_loop *loop, ev_prepare *p, int events)
@@ -367,6 +368,7 @@ void watch_free(struct watch *w)
 		free(a);
 	}
 	watch_forget_censuses(w);
+	watch_forget_retired(w);
 	while (w->entry_count > 0)
 		drop_entry(w->entries[w->entry_count - 1]);
 	w->generation++;

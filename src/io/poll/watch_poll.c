@@ -27,6 +27,7 @@
 #define SECOND_LOOK_MS 900 /* after the first INFO; beyond a failover's pause, and a writer's next try */
 #define LOOK_SOON_S    .05 /* members that cannot be reached come in crowds */
 #define SHARDS_EVERY 5 /* rounds */
+#define RECHECKS_MAX 16 /* pending at one Sentinel */
 #define SLICE_NODES  64
 #define SLICE_NODES_MAX 256
 #define SLICE_GROUPS 84 /* their questions may all go to one Sentinel: LINK_MAX_PENDING */
@@ -104,6 +105,17 @@ static bool ask_relay(struct watch *w, const struct group *g, struct entry *e, b
 	return e && !e->relay_refused && (has_spare || may_take_turn) && watch_ask(e, ASK_INFO_CACHE, g) && !has_spare;
 }
 
+/* Asks again as soon as a NOQUORUM may be over: that Sentinel's turn may be far away. */
+static void recheck_quorum(struct watch *w, const struct group *g)
+{
+	FOR_EACH_ANSWERING_VIEW(v, w->config.model, g) {
+		struct entry *e = group_noquorum_may_be_over(w->config.model, v) ? watch_find_up(w, v->sentinel_id) : NULL;
+
+		if (e && link_pending_count(e->link, ASK_SENTINEL_CKQUORUM) < RECHECKS_MAX)
+			watch_ask(e, ASK_SENTINEL_CKQUORUM, g);
+	}
+}
+
 /* In a hurry each group has a question of its own under way, whatever else its Sentinel was asked, and
  * the turn goes on with each. What is asked every few rounds has turns of its own: five Sentinels would
  * else leave every fifth round to one and the same. */
@@ -113,6 +125,8 @@ void watch_poll_group(struct watch *w, const struct group *g, struct group_entry
 
 	if (ge)
 		ge->hurries++;
+	else
+		recheck_quorum(w, g);
 	for (unsigned i = 0; i < poll_count; i++) {
 		const struct poll *p = &polls[i];
 		unsigned every = p->every > 1 ? p->every : lists_every;

@@ -131,6 +131,7 @@ struct watch {
 	struct entry **entries;  /* owned; in no order */
 	size_t entry_count, entry_cap;
 	struct group_entry *groups;
+	struct retired_link *retired;
 	struct pending_action *actions;
 	struct pending_client_list *censuses;
 	int64_t masters_news_ms; /* of any Sentinel */
@@ -194,6 +195,9 @@ bool watch_is_plain(const struct entry *e);
 void watch_init_groups(struct watch *w);
 struct group_entry *watch_find_group(const struct watch *w, uint32_t group_id);
 void watch_forget_groups(struct watch *w);
+/* watch_retired.c */
+void watch_follow_retired(struct watch *w);
+void watch_forget_retired(struct watch *w);
 void watch_forget_unanswered(struct watch *w);
 void watch_note_group_answer(struct entry *e, enum question q, uint32_t group_id, enum answer answer);
 /* Whom it takes to know the group have answered once what is asked about it. */

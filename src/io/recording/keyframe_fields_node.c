@@ -577,7 +577,7 @@ static const struct state_field fields_node[] = {
 	TEXT(node, sentinel_id),
 	TEXT(node, cluster_id),
 	TIME(node, claimed_ms),
-	TIME(node, ungrouped_ms),
+	TIME(node, monitored_ms),
 	BOOL(node, said_down),
 	TIME(node, said_down_ms),
 	NODE(node, said_down_by),

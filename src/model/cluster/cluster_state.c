@@ -36,8 +36,16 @@ static bool is_still_listed_replica(const struct deployment *d, const struct nod
 	return n->claimed_ms > n->role_ms + FORGOTTEN_WITHIN_MS;
 }
 
+static bool is_only_owner(const struct deployment *d, const struct node *n)
+{
+	return d->cluster && d->cluster->owner_count == 1 && d->cluster->owners[0] == n->id;
+}
+
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n)
 {
+	/* The last master of a cluster has forgotten the others on purpose. */
+	if (is_only_owner(d, n) && n->cluster_info.state_ok)
+		return false;
 	return has_current_state(n) && n->cluster_info.known_nodes == 1 && d->member_count > 1 &&
 	       (!n->was_reset || is_still_listed_replica(d, n));
 }
@@ -193,6 +201,16 @@ bool cluster_was_never_created(const struct model *m, const struct deployment *d
 		if (!node_answers(n) || n->info.keys > 0 || n->cluster_info.known_nodes != 1)
 			return false;
 	return true;
+}
+
+bool cluster_is_spare_node(const struct model *m, const struct deployment *d)
+{
+	if (d->member_count == 0 || !cluster_was_never_created(m, d))
+		return false;
+	FOR_EACH_DEPLOYMENT(other, m)
+		if (other->profile == d->profile && other->cluster && other->cluster->assigned > 0)
+			return true;
+	return false;
 }
 
 static bool is_incomplete(const struct deployment *d)

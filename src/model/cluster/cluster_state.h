@@ -31,6 +31,8 @@ bool node_refuses_clients(const struct node *n);
  * nodes. False if CLUSTER RESET explains that.
  */
 bool cluster_node_is_alone(const struct deployment *d, const struct node *n);
+/* True if no responding node lists n any more, as after CLUSTER FORGET. */
+bool cluster_node_is_forgotten(const struct model *m, const struct node *n);
 /*
  * Without nodes.conf, each node forms a cluster of its own with the slots of its keys. If d lacks
  * slots, returns a master of another such cluster, or NULL. One that shares a slot with d comes first.
@@ -43,6 +45,8 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 
 /* True if no node has slots, keys or peers. */
 bool cluster_was_never_created(const struct model *m, const struct deployment *d);
+/* True for such nodes if another target leads to a cluster with slots: no client depends on them. */
+bool cluster_is_spare_node(const struct model *m, const struct deployment *d);
 /* True until the nodes of a new cluster have had the time to meet. */
 bool cluster_is_forming(const struct deployment *d, int64_t now_ms);
 

@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/cluster/cluster_state.h"
 #include "model/majority.h"
 #include "model/phase.h"
 
@@ -107,6 +108,29 @@ void failure_reports_expire(struct model *m, struct cluster_member *cm, const st
 		if (silent || stale)
 			cm->claims[i] = cm->claims[--cm->claim_count];
 	}
+}
+
+static bool has_current_list(const struct node *n)
+{
+	return node_is_connected(n) && n->member && n->member->self_ms >= n->link.since_ms;
+}
+
+bool cluster_node_is_forgotten(const struct model *m, const struct node *n)
+{
+	bool is_missing = false;
+
+	if (!n->member || n->member->claim_count == 0)
+		return false;
+	FOR_EACH_NODE(by, m, n->deployment_id) {
+		if (by == n || !has_current_list(by))
+			continue;
+		const struct fail_claim *c = claim_find(n->member, by->id);
+
+		if (!c || c->how < CLAIM_HANDSHAKE)
+			return false;
+		is_missing = true;
+	}
+	return is_missing;
 }
 
 /* --- deciding whether a node is down ---------------------------------------------------------- */

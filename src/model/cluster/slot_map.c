@@ -15,6 +15,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/slot_text.h"
+#include "model/cluster/cluster_state.h"
 #include "model/cluster/slots.h"
 #include "model/cluster/bus_reports.h"
 
@@ -444,6 +445,16 @@ bool slot_map_confirms(const struct model *m, const struct cluster *c,
 	return c->mapped && slots == c->assigned;
 }
 
+/* Returns the owner, or NULL if only its own last report supports its claim. */
+static const struct node *supported_owner(const struct model *m, uint32_t id)
+{
+	const struct node *n = node_get(m, id);
+
+	if (m->rules >= RULES_1_6 && node_is_unresponsive(n) && cluster_node_is_forgotten(m, n))
+		return NULL;
+	return n;
+}
+
 bool slot_map_update(struct model *m, struct deployment *d, const struct node *by,
 		     const struct cluster_nodes_facts *f, int64_t asked_ms)
 {
@@ -454,16 +465,19 @@ bool slot_map_update(struct model *m, struct deployment *d, const struct node *b
 	uint16_t *named = mem_alloc(SLOT_COUNT * sizeof(*named));
 	uint32_t *before = owners_by_slot(m, c), *now = mem_alloc(SLOT_COUNT * sizeof(*now));
 	struct listed_owner *listed = read_listed_owners(m, by, f, named);
+	const struct node *old_owner = NULL;
 	bool changed = !c->mapped, given = false;
 	bool settled = asked_ms >= c->given_ms && m->now_ms - c->given_ms >= HANDOVER_SETTLE_MS;
 
 	for (unsigned slot = 0; slot < SLOT_COUNT; slot++) {
 		const struct listed_owner *p = named[slot] ? &listed[named[slot] - 1] : NULL;
 
+		if (slot == 0 || before[slot] != before[slot - 1])
+			old_owner = supported_owner(m, before[slot]);
 		now[slot] = before[slot];
 		if ((p ? p->node->id : 0) == before[slot])
 			continue;
-		now[slot] = decide_owner(by, node_get(m, before[slot]), p, slot, settled);
+		now[slot] = decide_owner(by, old_owner, p, slot, settled);
 		changed |= now[slot] != before[slot];
 		given |= before[slot] != 0 && now[slot] != before[slot] && now[slot] != by->id &&
 			 now[slot] != 0;

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
+#include "model/retired_targets.h"
 #include "model/store.h"
 
 static void set_label(struct model *m, const union local_facts *f, struct node *n)
@@ -51,6 +52,8 @@ static void drop_target(struct model *m, struct node *n)
 void apply_inventory_change(struct model *m, const struct observation *obs, struct node *n)
 {
 	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
+	if (obs->question == ASK_DROP_TARGET)
+		retired_target_drop(m, obs->node_id);
 	if (!n)
 		return;
 	if (obs->question == ASK_LABEL)

@@ -43,6 +43,8 @@ const struct sentinel_view *group_view_of(const struct model *m, const struct gr
  * (sentinel.c:sentinelFailoverSwitchToPromotedSlave); a Sentinel that has switched is ahead. */
 static bool view_is_better(const struct sentinel_view *a, const struct sentinel_view *b)
 {
+	if (a->is_outvoted != b->is_outvoted)
+		return b->is_outvoted;
 	if ((a->switched_ms != 0) != (b->switched_ms != 0))
 		return a->switched_ms > b->switched_ms;
 	if (a->facts.config_epoch != b->facts.config_epoch)
@@ -99,6 +101,22 @@ const struct sentinel_view *group_ckquorum_view(const struct model *m, const str
 			latest[ok] = v;
 	}
 	return latest[count[true] > count[false]];
+}
+
+bool group_noquorum_may_be_over(const struct model *m, const struct sentinel_view *v)
+{
+	if (v->ckquorum_at_ms == 0 || v->ckquorum.ok || v->facts.num_other_sentinels < 0)
+		return false;
+	size_t known = (size_t)v->facts.num_other_sentinels + 1, usable = known;
+
+	/* A peer that has returned may not be in its list as such yet. */
+	for (size_t i = 0; i < v->peer_count && usable > 0; i++) {
+		const struct node *peer = model_node(m, v->peers[i].node_id);
+		bool has_returned = node_replies(peer) && peer->returned_ms > v->peers_at_ms;
+
+		usable -= (v->peers[i].facts.flags & SFLAG_S_DOWN) && !has_returned;
+	}
+	return usable >= sentinel_votes_needed(known, v->facts.quorum);
 }
 
 bool group_sentinels_reject_us(const struct model *m, const struct group *g)
@@ -277,6 +295,14 @@ struct sentinel_view *group_view_obtain(const struct model *m, struct group *g,
 	memset(v, 0, sizeof(*v));
 	v->sentinel_id = sentinel->id;
 	return v;
+}
+
+void group_view_remove(struct model *m, struct group *g, size_t index)
+{
+	view_release(&g->views[index]);
+	g->view_count--;
+	memmove(&g->views[index], &g->views[index + 1], (g->view_count - index) * sizeof(*g->views));
+	deployment_get(m, g->deployment_id)->regroup = true;
 }
 
 /* --- merging two deployments ------------------------------------------------------------------ */

@@ -1,0 +1,29 @@
+/*
+ * Decides who is a member; intake/departures.c applies the result.
+ *
+ * Sentinels and cluster nodes keep listing their dead. A silent server that none of them lists was
+ * therefore removed on purpose, if a majority answers and the master works (voters.h). Some servers
+ * stay nevertheless (retention.h). A standalone master lists only the living, so there a server
+ * leaves after a timeout, and a target never does.
+ */
+#ifndef MEMBERSHIP_MEMBERSHIP_H
+#define MEMBERSHIP_MEMBERSHIP_H
+
+#include "model/model.h"
+
+bool membership_has_ended(const struct model *m, const struct node *n);
+/* True if no SENTINEL RESET or CLUSTER FORGET is needed to remove n. */
+bool membership_is_unlisted(const struct model *m, const struct node *n);
+/* True for a silent server that leaves in a moment, unless it is listed again. */
+bool membership_is_ending(const struct model *m, const struct node *n);
+
+/* True if n, which the Sentinels last listed for g at that time, is no longer in g's lists. */
+bool membership_entry_has_ended(const struct model *m, const struct group *g, const struct node *n,
+				int64_t listed_ms);
+/* True if only the last reports of a silent minority still name this master. */
+bool membership_group_has_ended(const struct model *m, const struct group *g);
+/* True if the Sentinel of v is silent, and a majority has reported since. */
+bool membership_is_outvoted(const struct model *m, const struct group *g,
+			    const struct sentinel_view *v);
+
+#endif
