@@ -471,7 +471,7 @@ void apply_cluster_info(struct model *m, const struct observation *obs, struct n
 	if (d != NULL && news)
 		d->judge = true;
 	if (!first)
-		cluster_reset_observe_meets(m, n, f);
+		cluster_reset_observe_state(m, n, f);
 	n->cluster_info = *f;
 	int64_t *const numbers[] = { &n->cluster_info.slots_assigned, &n->cluster_info.slots_ok,
 				     &n->cluster_info.slots_pfail, &n->cluster_info.slots_fail,

@@ -5,7 +5,6 @@
 
 #include "analysis/membership/membership.h"
 #include "analysis/replication/redundancy.h"
-#include "base/mem.h"
 #include "model/retired_targets.h"
 #include "model/store.h"
 
@@ -74,12 +73,9 @@ static void remove_member(struct model *m, struct deployment *d, struct node *n)
 /* Judges all members first, because the verdict on a replica can depend on its master. */
 static void remove_members(struct model *m, struct deployment *d)
 {
-	uint32_t *ids = NULL;
-	size_t count = 0, cap = 0;
+	uint32_t *ids;
+	size_t count = membership_find_departed(m, d, &ids);
 
-	FOR_EACH_NODE(n, m, d->id)
-		if (membership_has_ended(m, n))
-			*MEM_APPEND(ids, count, cap) = n->id;
 	for (size_t i = 0; i < count; i++)
 		redundancy_note_departure(m, model_node(m, ids[i]));
 	for (size_t i = 0; i < count; i++)
@@ -95,7 +91,7 @@ static void remove_members_of_old_recording(struct model *m, struct deployment *
 		struct node *n = member_at(m, d, i);
 
 		legacy_release_target(d, n);
-		if (membership_has_ended(m, n))
+		if (membership_ended_in_1_5(m, n))
 			remove_member(m, d, n);
 		else
 			i++;

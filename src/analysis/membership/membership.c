@@ -5,6 +5,7 @@
 #include "analysis/replication/obsolete.h"
 #include "analysis/replication/redundancy.h"
 #include "analysis/state/server_state.h"
+#include "base/mem.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
 #include "model/inventory/node_labels.h"
@@ -298,59 +299,64 @@ static bool has_left_sentinels(const struct model *m, const struct node *n)
 static bool is_forgotten(const struct model *m, const struct node *n)
 {
 	/* In a large cluster, it takes minutes to poll every node's list. */
-	return cluster_node_is_forgotten(m, n) || unclaimed_ms(m, n) > timeout_ms(m, n);
+	return unclaimed_ms(m, n) > timeout_ms(m, n) || cluster_node_is_forgotten(m, n);
 }
 
-static bool has_left_cluster(const struct model *m, const struct node *n)
+static bool has_left_cluster(const struct model *m, const struct node *n, enum authority of_cluster)
 {
 	int64_t absent_ms = m->now_ms - n->claimed_ms;
 
 	if (!is_forgotten(m, n) || retention_keeps(m, n))
 		return false;
 	if (node_is_unresponsive(n) && !n->was_reset)
-		return absent_ms > wait_for_silent(m, n, cluster_authority(m, n));
+		return absent_ms > wait_for_silent(m, n, shard_authority(m, n, of_cluster));
 	if (has_timed_out(m, n))
 		return true;
 	if (node_has_slots(n) || cluster_node_is_alone(deployment_of(m, n), n))
 		return false;
 	if (n->is_target && !node_is_unresponsive(n))
 		return false;
-	return absent_ms > wait_for(m, cluster_authority(m, n));
+	return absent_ms > wait_for(m, shard_authority(m, n, of_cluster));
 }
 
 /* --- the decision ----------------------------------------------------------------------------- */
 
-/* Up to 1.5, only the timeout removed a server, except for an obsolete replica. */
-static bool had_left_in_1_5(const struct model *m, const struct node *n)
+bool membership_ended_in_1_5(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 
-	if (has_timed_out(m, n))
-		return true;
+	if (group_is_outsider(m, g, n) || has_timed_out(m, n))
+		return !is_losing_writes(m, n);
 	if (!g || n->is_target || !node_connect_fails(n) || server_last_role(n) == ROLE_MASTER)
 		return false;
 	return group_best_answering(m, g) && !group_replica_answering(m, g, n->id) &&
 	       m->now_ms - n->claimed_ms > OBSOLETE_WAIT_MS && obsolete_of(m, n) != OBSOLETE_NO;
 }
 
-static bool has_left(const struct model *m, const struct node *n)
+static bool has_left(const struct model *m, const struct node *n, enum authority of_cluster)
 {
 	enum deployment_kind kind = deployment_of(m, n)->kind;
 
 	if (group_is_outsider(m, model_group(m, n->group_id), n))
 		return true;
-	if (m->rules < RULES_1_6)
-		return had_left_in_1_5(m, n);
 	if (kind == KIND_SENTINEL)
 		return has_left_sentinels(m, n) && !follows_gap(m, n);
 	if (kind == KIND_CLUSTER && n->member)
-		return has_left_cluster(m, n) && !follows_gap(m, n);
+		return has_left_cluster(m, n, of_cluster) && !follows_gap(m, n);
 	return has_timed_out(m, n);
 }
 
-bool membership_has_ended(const struct model *m, const struct node *n)
+size_t membership_find_departed(const struct model *m, const struct deployment *d, uint32_t **ids)
 {
-	return has_left(m, n) && !is_losing_writes(m, n);
+	enum authority of_cluster = cluster_authority(m, d);
+	size_t count = 0, cap = 0;
+	uint32_t *found = NULL;
+
+	FOR_EACH_NODE(n, m, d->id)
+		if (has_left(m, n, of_cluster) && !is_losing_writes(m, n))
+			*MEM_APPEND(found, count, cap) = n->id;
+	*ids = found;
+	return count;
 }
 
 bool membership_is_unlisted(const struct model *m, const struct node *n)
@@ -367,7 +373,8 @@ bool membership_is_ending(const struct model *m, const struct node *n)
 	if (!membership_is_unlisted(m, n) || retention_keeps(m, n))
 		return false;
 	if (n->member)
-		return cluster_authority(m, n) != AUTHORITY_NONE;
+		return shard_authority(m, n, cluster_authority(m, deployment_of(m, n))) !=
+		       AUTHORITY_NONE;
 	const struct group *g = obsolete_listing_group(m, n);
 
 	return g && sentinels_authority(m, g) != AUTHORITY_NONE;

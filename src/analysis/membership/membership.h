@@ -11,7 +11,10 @@
 
 #include "model/model.h"
 
-bool membership_has_ended(const struct model *m, const struct node *n);
+/* Finds the nodes of d that have left, and returns their number. The caller frees *ids. */
+size_t membership_find_departed(const struct model *m, const struct deployment *d, uint32_t **ids);
+/* The rule of older recordings, in which only an obsolete replica left before the timeout. */
+bool membership_ended_in_1_5(const struct model *m, const struct node *n);
 /* True if no SENTINEL RESET or CLUSTER FORGET is needed to remove n. */
 bool membership_is_unlisted(const struct model *m, const struct node *n);
 /* True for a silent server that leaves in a moment, unless it is listed again. */

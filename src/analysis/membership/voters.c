@@ -31,7 +31,8 @@ static bool can_elect_by_themselves(const struct model *m, const struct group *g
 	FOR_EACH_ANSWERING_VIEW(v, m, g) {
 		int64_t others = v->facts.num_other_sentinels;
 
-		if (others < 0 || count < sentinel_votes_needed((size_t)others + 1, v->facts.quorum))
+		if (others < 0 ||
+		    count < sentinel_votes_needed((size_t)others + 1, v->facts.quorum))
 			return false;
 	}
 	return group_best_answering(m, g) != NULL;
@@ -73,14 +74,20 @@ enum authority sentinels_authority(const struct model *m, const struct group *g)
 	return has_majority(m, g, node_is_running) ? AUTHORITY_RELAYED : AUTHORITY_NONE;
 }
 
-enum authority cluster_authority(const struct model *m, const struct node *n)
+enum authority shard_authority(const struct model *m, const struct node *n,
+			       enum authority of_cluster)
 {
-	const struct deployment *d = model_deployment(m, n->deployment_id);
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return node_has_slots(master) && !works_as_master(m, master) ? AUTHORITY_NONE : of_cluster;
+}
+
+enum authority cluster_authority(const struct model *m, const struct deployment *d)
+{
 	struct cluster_state_counts counts;
 
-	if (node_has_slots(master) && !works_as_master(m, master))
+	if (!d->cluster)
 		return AUTHORITY_NONE;
 	cluster_state_count(m, d, &counts);
 	if (is_majority(counts.owners_answering - counts.owners_refusing, counts.owners))

@@ -14,8 +14,11 @@ enum authority {
 };
 
 enum authority sentinels_authority(const struct model *m, const struct group *g);
-/* For the shard of n, or for the whole cluster if n has none. */
-enum authority cluster_authority(const struct model *m, const struct node *n);
+/* Takes linear time. */
+enum authority cluster_authority(const struct model *m, const struct deployment *d);
+/* Returns the cluster's authority, unless the master of n's shard has failed. */
+enum authority shard_authority(const struct model *m, const struct node *n,
+			       enum authority of_cluster);
 
 /* True if a majority of g's Sentinels answer, whether or not they still monitor g. */
 bool sentinels_majority_answers(const struct model *m, const struct group *g);

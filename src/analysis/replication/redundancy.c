@@ -261,7 +261,8 @@ static void settle_before(const struct model *m, struct group *g, const struct n
 static const struct node *replaced_replica(const struct model *m, const struct group *g)
 {
 	FOR_EACH_MEMBER(n, m, g) {
-		if (!node_connect_fails(n) || !is_dead_replica(m, g, n) || !was_established(m, n, n))
+		if (!node_connect_fails(n) || !is_dead_replica(m, g, n) ||
+		    !was_established(m, n, n))
 			continue;
 		if (redundancy_healthy(m, g) >= count_established_replicas(m, g, n))
 			return n;

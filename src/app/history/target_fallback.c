@@ -77,7 +77,8 @@ struct target_fallback *target_fallback_new(struct app *app)
 
 		f->targets[f->count].node_id = n->id;
 		f->targets[f->count].addr = n->addr;
-		f->targets[f->count].profile = model_deployment(app->model, n->deployment_id)->profile;
+		f->targets[f->count].profile =
+		    model_deployment(app->model, n->deployment_id)->profile;
 		text_format(f->lists[f->count].key, sizeof(f->lists->key), "%s [%s] %s",
 			    endpoint_format(&n->addr, addr), s->name, s->proxy.addr.host);
 	}

@@ -87,7 +87,8 @@ static void drop_targets(struct inventory_watch *w, const struct inventory *next
 {
 	const struct node *n;
 
-	for (size_t cursor = 0; (n = profile_next_node(w->app->model, w->sources.profile, &cursor));)
+	for (size_t cursor = 0;
+	     (n = profile_next_node(w->app->model, w->sources.profile, &cursor));)
 		if (is_dropped(w, next, node_dial(n)))
 			app_observe_local(w->app, ASK_DROP_TARGET, n->id, (union local_facts){0});
 	for (uint32_t id; (id = dropped_retired_id(w, next)) != 0;)
@@ -110,7 +111,8 @@ static void add_targets(struct inventory_watch *w)
 			is_known[e - w->file.entries] = true;
 	}
 	FOR_EACH_RETIRED_TARGET(t, w->app->model) {
-		const struct inventory_entry *e = inventory_find(&w->file, t->addr.host, t->addr.port);
+		const struct inventory_entry *e =
+		    inventory_find(&w->file, t->addr.host, t->addr.port);
 
 		if (e && is_in_profile(w, t))
 			is_known[e - w->file.entries] = true;

@@ -117,20 +117,21 @@ static bool has_current_list(const struct node *n)
 
 bool cluster_node_is_forgotten(const struct model *m, const struct node *n)
 {
-	bool is_missing = false;
+	size_t missing = 0, lists = 0;
 
-	if (!n->member || n->member->claim_count == 0)
+	for (size_t i = 0; n->member && i < n->member->claim_count; i++) {
+		const struct fail_claim *c = &n->member->claims[i];
+
+		missing += c->how >= CLAIM_HANDSHAKE && has_current_list(model_node(m, c->by));
+	}
+	if (missing == 0)
 		return false;
 	FOR_EACH_NODE(by, m, n->deployment_id) {
-		if (by == n || !has_current_list(by))
-			continue;
-		const struct fail_claim *c = claim_find(n->member, by->id);
-
-		if (!c || c->how < CLAIM_HANDSHAKE)
+		lists += by != n && has_current_list(by);
+		if (lists > missing)
 			return false;
-		is_missing = true;
 	}
-	return is_missing;
+	return true;
 }
 
 /* --- deciding whether a node is down ---------------------------------------------------------- */

@@ -35,6 +35,12 @@ static bool has_forgotten_peers(const struct model *m, const struct node *n,
 	       n->info.cluster_connections - f->cluster_connections > 2 && !has_lost_master(m, n);
 }
 
+/* A master with keys refuses CLUSTER RESET (cluster.c:clusterCommand), so it used CLUSTER FORGET. */
+static bool has_kept_keys(const struct model *m, const struct node *n, const struct info_facts *f)
+{
+	return m->rules >= RULES_1_6 && node_has_slots(n) && f->keys > 0;
+}
+
 void cluster_reset_observe_info(struct model *m, struct node *n, const struct info_facts *f)
 {
 	deployment_get(m, n->deployment_id)->regroup |= n->was_reset && f->cluster_connections > 0;
@@ -42,16 +48,21 @@ void cluster_reset_observe_info(struct model *m, struct node *n, const struct in
 	if (f->cluster_connections != 0)
 		n->was_reset = false;
 	else if (n->info.cluster_connections > 0 && strcmp(f->run_id, n->info.run_id) == 0)
-		n->was_reset = true;
+		n->was_reset = !has_kept_keys(m, n, f);
 	if (n->was_reset || has_forgotten_peers(m, n, f))
 		mark(m, n);
 	else if (f->role == ROLE_REPLICA)
 		n->rejoined_ms = 0;
 }
 
-void cluster_reset_observe_meets(struct model *m, struct node *n,
+void cluster_reset_observe_state(struct model *m, struct node *n,
 				 const struct cluster_info_facts *f)
 {
+	/* A reset would have released its slots: it has only forgotten its last peer. */
+	if (m->rules >= RULES_1_6 && n->was_reset && node_has_slots(n) && f->slots_assigned > 0) {
+		n->was_reset = false;
+		cluster_state_received(m, deployment_get(m, n->deployment_id));
+	}
 	if (n->info.role != ROLE_MASTER || has_lost_master(m, n))
 		return;
 	if (f->meets_sent > n->cluster_info.meets_sent ||

@@ -13,7 +13,7 @@ bool node_has_rejoined(const struct model *m, const struct node *n);
 
 /* Call these before the new facts are stored. */
 void cluster_reset_observe_info(struct model *m, struct node *n, const struct info_facts *f);
-void cluster_reset_observe_meets(struct model *m, struct node *n,
+void cluster_reset_observe_state(struct model *m, struct node *n,
 				 const struct cluster_info_facts *f);
 void cluster_reset_observe_new_id(struct model *m, struct node *n);
 

@@ -301,7 +301,8 @@ void group_view_remove(struct model *m, struct group *g, size_t index)
 {
 	view_release(&g->views[index]);
 	g->view_count--;
-	memmove(&g->views[index], &g->views[index + 1], (g->view_count - index) * sizeof(*g->views));
+	memmove(&g->views[index], &g->views[index + 1],
+		(g->view_count - index) * sizeof(*g->views));
 	deployment_get(m, g->deployment_id)->regroup = true;
 }
 

@@ -172,9 +172,15 @@ static void check_result(const struct trial *t, int master)
 				 (!t->has_faults && (s->sentinels[0].replicas & 1u << i)));
 }
 
+/* A dead Sentinel leaves once the others have been reset. */
+static int first_sentinel_port(const struct trial *t)
+{
+	return SIM_SENTINEL_PORT + (find_at(&t->s.w, HOST, SIM_SENTINEL_PORT) ? 0 : 1);
+}
+
 static enum action_stage run(struct trial *t)
 {
-	struct action *a = open_on(&t->s.w, &action_repoint, SIM_SENTINEL_PORT);
+	struct action *a = open_on(&t->s.w, &action_repoint, first_sentinel_port(t));
 	bool is_running = a->sheet.state == SHEET_CONFIRM;
 	struct action_command c;
 	enum action_stage stage;

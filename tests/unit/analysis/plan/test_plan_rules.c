@@ -457,7 +457,10 @@ static void plan_advances_when_a_lost_shard_is_forgotten(void **state)
 	assert_has(printed_plan(&w), "CLUSTER FORGET " CID4);
 	list_survivors(&w, "7 connected 0-10922", "");
 	assert_lacks(printed_plan(&w), "forget");
-	assert_has(printed_plan(&w), "remove 127.0.0.1:7001 from redoubt's targets");
+	assert_lacks(printed_plan(&w), "127.0.0.1:7001");
+	for (int second = 0; second < 5; second++)
+		list_survivors(&w, "7 connected 0-10922", "");
+	assert_null(find_at(&w, HOST, 7001));
 	world_end(&w);
 }
 
