@@ -640,7 +640,8 @@ retired() {
 	kill_node "${S[0]}"
 	await +sdown 60
 	for port in "${S[@]:1}"; do scli "$port" sentinel reset '*' >/dev/null; done
-	let_pass 12
+	await -node 60
+	let_pass 3
 	launch_node "${S[0]}" --sentinel
 	let_pass 6
 	end_recording retired

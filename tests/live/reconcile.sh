@@ -84,6 +84,18 @@ phantom_entry() {
 	both_report "an entry that never answered is to be removed" "$(advises :reset)"
 }
 
+# The only target is removed, and comes back as a server that nobody lists.
+retired_target() {
+	local port
+	kill_node "${S[0]}"
+	for port in "${S[@]:1}"; do scli "$port" sentinel reset mymaster; done >/dev/null
+	wait_check 60 "a removed target leaves, and its vote is missed" recording_holds "$REC" \
+		"all(.nodes[]; .addr != (${S[0]} | address)) and any(.alerts[]; .problem == \"sentinels-missing\")"
+	start_node "${S[0]}"
+	is_polled() { cli "${S[0]}" client list | grep -Eq 'cmd=(info|config|pubsub)'; }
+	wait_check 60 "it is polled again when it answers" is_polled
+}
+
 reset_then_crash() {
 	local port before new
 	start_group
@@ -162,7 +174,7 @@ second_site_repointed() {
 	check "and none is reported" no_loss_is_logged
 }
 
-for name in ${CASES:-replaced_pods phantom_entry reset_then_crash second_site_undone second_site_undone_aof second_site_repointed}; do
+for name in ${CASES:-replaced_pods phantom_entry retired_target reset_then_crash second_site_undone second_site_undone_aof second_site_repointed}; do
 	echo "# $name, at $SECONDS s"
 	"$name"
 done

@@ -174,6 +174,7 @@ UNIT_TESTS += \
 	tests/unit/model/replication/test_full_resync \
 	tests/unit/analysis/replication/test_lag \
 	tests/unit/analysis/replication/test_lag_forecast \
+	tests/unit/analysis/membership/test_membership \
 	tests/unit/model/replication/test_lag_meter \
 	tests/unit/model/replication/test_second_master \
 	tests/unit/model/sentinel/test_agreement \

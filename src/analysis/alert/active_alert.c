@@ -101,7 +101,7 @@ static enum alert_kind kind_of(const struct model *m, const struct verdict *v,
 		return row->alert;
 	if (h->unprotected)
 		return ALERT_NO_FAILOVER;
-	if (n && n->is_sentinel)
+	if (row->alert == ALERT_SENTINEL || (n && n->is_sentinel))
 		return ALERT_SENTINEL;
 	return n && node_role(m, n) == ROLE_REPLICA ? ALERT_REPLICA : ALERT_WARNING;
 }
@@ -122,6 +122,8 @@ static void describe_alone(const struct model *m, const struct problem *p, int64
 static bool is_overshadowed(const struct model *m, const struct problem *p,
 			    const struct headline *h)
 {
+	if (p->kind == PROBLEM_SENTINELS_MISSING)
+		return h->unprotected || h->topic == HEADLINE_CHANGE;
 	if (h->topic == HEADLINE_CHANGE && fault_of(m, p).node_id != 0)
 		return true;
 	return (h->unprotected || h->topic == HEADLINE_CHANGE) && !fault_has_symptoms(p) &&

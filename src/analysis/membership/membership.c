@@ -379,3 +379,27 @@ bool membership_is_ending(const struct model *m, const struct node *n)
 
 	return g && sentinels_authority(m, g) != AUTHORITY_NONE;
 }
+
+static bool has_working_voters(const struct model *m, const struct deployment *d)
+{
+	if (d->kind != KIND_SENTINEL)
+		return cluster_authority(m, d) == AUTHORITY_DIRECT;
+	for (size_t i = 0; i < d->group_count; i++)
+		if (sentinels_authority(m, d->groups[i]) != AUTHORITY_DIRECT)
+			return false;
+	return d->group_count > 0;
+}
+
+bool membership_may_be_retired(const struct model *m, const struct node *n)
+{
+	const struct deployment *own = deployment_of(m, n);
+
+	if (!n->is_target || n->link.last_reply_ms != 0 || !node_connect_fails(n))
+		return false;
+	if (own->kind != KIND_UNKNOWN)
+		return has_working_voters(m, own);
+	FOR_EACH_DEPLOYMENT(d, m)
+		if (d->profile == own->profile && has_working_voters(m, d))
+			return true;
+	return false;
+}

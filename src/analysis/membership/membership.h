@@ -19,6 +19,11 @@ bool membership_ended_in_1_5(const struct model *m, const struct node *n);
 bool membership_is_unlisted(const struct model *m, const struct node *n);
 /* True for a silent server that leaves in a moment, unless it is listed again. */
 bool membership_is_ending(const struct model *m, const struct node *n);
+/*
+ * True for a target that never answered, beside voters that work and do not list it. It stays,
+ * because it may as well be a wrong address, or another deployment that is down.
+ */
+bool membership_may_be_retired(const struct model *m, const struct node *n);
 
 /* True if n, which the Sentinels last listed for g at that time, is no longer in g's lists. */
 bool membership_entry_has_ended(const struct model *m, const struct group *g, const struct node *n,

@@ -238,6 +238,12 @@ FORM(STEP_START_UNKNOWN, PLAN_START,
 FORM(STEP_START_STRANGER, PLAN_START,
      .text = "start {said}, or check {its address|their addresses}", .brief = "start {said}",
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
+FORM(STEP_CHECK_TARGET, PLAN_FIX,
+     .text = "if {said} {was|were} retired, remove {it|them} from redoubt's targets; else check "
+	     "{its address|their addresses} and start {it|them}",
+     .brief = "check whether {said} {was|were} retired",
+     .reason = "redoubt has never reached {it|them}, and no server lists {it|them}",
+     .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_FIND, PLAN_RECONNECT, .text = "check address, power and network of {said}",
      .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",

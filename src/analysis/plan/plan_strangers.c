@@ -4,6 +4,8 @@
  */
 #include "analysis/plan/plan_private.h"
 
+#include "analysis/membership/membership.h"
+
 static bool is_stranger(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -80,6 +82,10 @@ bool plan_stranger(struct planner *p, const struct node *n)
 		chain_add(&c, is_stopped ? HOLD_REJOIN : HOLD_RECONNECT, n, NULL);
 		chain_then(&c, is_stopped ? STEP_COPY_FILES : STEP_BACK_UP_ISOLATED, n, NULL)
 		    ->server.has_own_data = true;
+	}
+	if (membership_may_be_retired(p->m, n) && (masters > 0 || down + running == 0)) {
+		chain_add(&c, STEP_CHECK_TARGET, n, NULL);
+		return true;
 	}
 	/* A server that is no target was listed in the only group. */
 	const struct node *master = !n->is_target && p->d->group_count == 1 && masters > 0

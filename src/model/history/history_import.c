@@ -95,6 +95,7 @@ static void copy_groups(struct adopted *a, const struct model *old, const uint32
 						    .id = g->id,
 						    .epoch = import_epoch(d, g),
 						    .redundancy = g->redundancy,
+						    .sentinels_wanted = d->sentinels_wanted,
 						    .loss = shifted_loss(g->loss.record, shift_ms),
 						    .earlier_loss =
 							shifted_loss(g->loss.earlier, shift_ms)};
@@ -290,12 +291,14 @@ void history_import_drop_lost_writes(struct model *m)
 
 /* --- linking to current groups and nodes ------------------------------------------------------ */
 
-/* A restart of redoubt must not end the alert for a missing replica. */
+/* A restart of redoubt must not end the alert for a missing replica or Sentinel. */
 static void keep_redundancy(struct model *m, const struct import_group *old_group)
 {
 	const struct redundancy *old = &old_group->redundancy;
 	struct group *g = old_group->now ? group_get(m, old_group->now->id) : NULL;
 
+	if (g)
+		deployment_get(m, g->deployment_id)->sentinels_wanted = old_group->sentinels_wanted;
 	if (!g || g->redundancy.is_known || !old->is_known || old->is_configured)
 		return;
 	g->redundancy.is_known = true;

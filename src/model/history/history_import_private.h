@@ -42,6 +42,7 @@ struct import_group {
 	struct endpoint master;
 	int64_t epoch; /* config epoch in the previous session; negative if unknown */
 	struct redundancy redundancy;
+	int64_t sentinels_wanted; /* by its deployment */
 	struct loss_record loss, earlier_loss;
 	bool is_in_doubt; /* whether writes were lost is not known */
 };

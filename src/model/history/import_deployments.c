@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "model/history/history_import.h"
 #include "model/history/history_import_private.h"
+#include "model/retired_targets.h"
 #include "model/store.h"
 
 /* An announced or dialled address of a node in the previous session. */
@@ -32,18 +33,21 @@ static void add_address(struct address_index *p, const struct endpoint *addr,
 	*MEM_APPEND(p->items, p->count, p->cap) = (struct address_entry){addr, deployment_id};
 }
 
-static struct address_index index_addresses(const struct model *old)
+static struct address_index index_addresses(const struct model *old, bool with_silent)
 {
 	struct address_index p = {0};
 
 	for (size_t i = 0; i < old->node_count; i++) {
 		const struct node *n = old->nodes[i];
 
-		if (!n)
+		if (!n || (!with_silent && node_is_unresponsive(n)))
 			continue;
 		add_address(&p, &n->addr, n->deployment_id);
 		add_address(&p, &n->dial, n->deployment_id);
 	}
+	FOR_EACH_RETIRED_TARGET(t, old)
+		if (with_silent)
+			add_address(&p, &t->addr, t->deployment_id);
 	mem_sort(p.items, p.count, sizeof(*p.items), by_addr);
 	return p;
 }
@@ -98,11 +102,17 @@ static bool has_any(const struct model *old, const uint32_t *deployment_map)
 uint32_t *import_map_deployments(const struct model *m, const struct model *old)
 {
 	uint32_t *deployment_map = new_deployment_map(old);
-	struct address_index p = index_addresses(old);
+	struct address_index running = index_addresses(old, false),
+			     all = index_addresses(old, true);
 
+	/* A silent target may have been retired, and would then keep the history to itself. */
 	FOR_EACH_DEPLOYMENT(d, m)
-		match(m, d, old, &p, deployment_map);
-	free(p.items);
+		match(m, d, old, d->named ? &all : &running, deployment_map);
+	FOR_EACH_DEPLOYMENT(d, m)
+		if (!d->named)
+			match(m, d, old, &all, deployment_map);
+	free(running.items);
+	free(all.items);
 	if (has_any(old, deployment_map))
 		return deployment_map;
 	free(deployment_map);
@@ -141,7 +151,7 @@ bool model_shares_deployment(const struct model *other, const struct model *m)
 /* Matches each deployment separately, because two targets of m may be one deployment in `other`. */
 bool model_has_all_deployments(const struct model *other, const struct model *m)
 {
-	struct address_index p = index_addresses(other);
+	struct address_index p = index_addresses(other, true);
 	const struct deployment *d;
 	size_t cursor = 0;
 	bool ok = true;
