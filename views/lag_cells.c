@@ -149,6 +149,8 @@ void lag_draw_bar(const struct pane *cell, const struct lag_cells *l)
 	    l->delay_ms >= LAG_WARNING_MS || outruns ? STYLE_WARNING : STYLE_BAR;
 	char text[UNITS_BYTES];
 
+	if (l->syncing && l->sync_percent < 0 && l->sync_read_bytes <= 0)
+		return;
 	if (l->syncing && l->sync_percent < 0)
 		pane_textf(cell, 0, 0, -1, STYLE_TEXT, "%s read",
 			   units_bytes(l->sync_read_bytes, text));

@@ -44,6 +44,7 @@
 	X(COUNT, functions, "number_of_functions") /* 7.0+ */                                      \
 	X(COUNT, loading, "loading")                                                               \
 	X(COUNT, loading_eta_s, "loading_eta_seconds")                                             \
+	X(COUNT, loading_total_bytes, "loading_total_bytes") /* 0: from a socket */                \
 	X(COUNT, aof_enabled, "aof_enabled")                                                       \
 	X(COUNT, aof_size_bytes, "aof_current_size")                                               \
 	X(COUNT, aof_base_bytes, "aof_base_size")            /* at last load or rewrite; else 0 */ \

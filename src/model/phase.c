@@ -110,24 +110,39 @@ static void estimate(struct phase_progress *p, int64_t done, int64_t total, int6
 }
 
 /* Until a snapshot has a size, its master counts the keys that it has saved or sent. */
-static void measure_transfer(const struct model *m, const struct node *n, struct phase_progress *p)
+static void measure_snapshot(const struct model *m, const struct node *n, struct phase_progress *p)
 {
 	const struct node *master = responding_master(m, n);
-	const struct info_facts *f = &n->info, *from = master ? &master->info : NULL;
 
-	if (f->sync_in_progress == 1 && f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
+	if (!master || !n->sync.listed_busy)
+		return;
+	const struct info_facts *f = &master->info;
+
+	if (f->rdb_bgsave_in_progress != 0 && f->save_keys_total > 0 && f->save_keys_processed >= 0)
+		estimate(p, f->save_keys_processed, f->save_keys_total, f->save_keys_processed,
+			 (double)f->save_s * 1000);
+}
+
+static void measure_transfer(const struct model *m, const struct node *n, struct phase_progress *p)
+{
+	const struct info_facts *f = &n->info;
+
+	/* The master replies to PSYNC when this replica's snapshot begins. An earlier save is unrelated. */
+	if (f->sync_in_progress != 1)
+		return;
+	if (f->sync_total_bytes > 0 && f->sync_read_bytes >= 0)
 		estimate(p, f->sync_read_bytes, f->sync_total_bytes,
 			 f->sync_read_bytes - n->phase.first_bytes,
 			 (double)(n->info_at_ms - n->phase.first_ms));
-	else if (from && from->save_keys_total > 0 && from->save_keys_processed >= 0)
-		estimate(p, from->save_keys_processed, from->save_keys_total,
-			 from->save_keys_processed, (double)from->save_s * 1000);
-	else if (!full_resync_is_transferring(f))
-		p->percent = 0;
+	else
+		measure_snapshot(m, n, p);
 }
 
 static void measure_load(const struct info_facts *f, struct phase_progress *p)
 {
+	/* Without a size, the server divides by its master's memory, which is several times larger. */
+	if (f->loading_total_bytes == 0)
+		return;
 	if (f->loading_percent >= 0)
 		p->percent = (int)(units_percent(f->loading_percent, 100) + .5);
 	/* The server reports 1 s until it has an estimate, and years until it has read something. */

@@ -5,6 +5,7 @@
 
 #include "base/text.h"
 #include "analysis/replication/lag.h"
+#include "model/phase.h"
 #include "views/node/node_private.h"
 #include "views/lag_cells.h"
 #include "views/outlook.h"
@@ -221,9 +222,12 @@ static void add_persistence(struct node_facts *f, const struct view_context *c,
 	const struct info_facts *i = &n->info;
 
 	own_section(f, c, n, "Persistence");
-	if (i->loading == 1)
-		facts_add(f, "loading", STYLE_WARNING, "%.0f %%",
-			  units_percent(i->loading_percent > 0 ? i->loading_percent : 0, 100));
+	int percent = node_phase_progress(c->model, n).percent;
+
+	if (i->loading == 1 && percent >= 0)
+		facts_add(f, "loading", STYLE_WARNING, "%d %%", percent);
+	else if (i->loading == 1)
+		facts_add(f, "loading", STYLE_WARNING, "progress not known");
 	facts_add(f, "last RDB", status_style(f, i->rdb_last_bgsave_status), "%s",
 		  i->rdb_last_bgsave_status[0] ? i->rdb_last_bgsave_status : "?");
 	facts_add(f, "last AOF", status_style(f, i->aof_last_write_status), "write %s",

@@ -39,9 +39,11 @@ static void fill_sync(struct repl_row *row, const struct model *m, const struct 
 	if (node_phase_progress(m, n).left_ms != FACT_UNKNOWN || !node_is_busy(m, n))
 		say(row, HEALTH_WARNING, "full resync %s", node_phase_text(m, n, (char[PHASE_TEXT_BYTES]){0}));
 	else if (lag->sync_total_bytes != FACT_UNKNOWN && lag->sync_total_bytes > 0 &&
-	    lag->sync_read_bytes >= 0)
+	    lag->sync_percent >= 0)
 		say(row, HEALTH_WARNING, "full resync %d %% of %s", lag->sync_percent,
 		    units_bytes(lag->sync_total_bytes, text));
+	else if (node_phase(m, n) == SERVER_LOADING)
+		say(row, HEALTH_WARNING, "full resync, loading");
 	else if (lag->sync_read_bytes != FACT_UNKNOWN && lag->sync_read_bytes > 0)
 		say(row, HEALTH_WARNING, "full resync, %s read",
 		    units_bytes(lag->sync_read_bytes, text));
