@@ -210,6 +210,7 @@ static void totals_fill(struct failovers *f)
 	append(out, sizeof(f->totals), &said, fates[FATE_HUNG], "after a hang");
 	append(out, sizeof(f->totals), &said, fates[FATE_CUT_OFF] + fates[FATE_UNREACHABLE], "in a partition");
 	append(out, sizeof(f->totals), &said, fates[FATE_LOCKED], "after a password error");
+	append(out, sizeof(f->totals), &said, fates[FATE_REPLICA], "after the master became a replica");
 	append(out, sizeof(f->totals), &said, fates[FATE_OPEN], "after the master fell silent");
 	append(out, sizeof(f->totals), &said, by[CAUSE_MANUAL] + by[CAUSE_REDOUBT], "manual");
 	append(out, sizeof(f->totals), &said, switchovers, switchovers == 1 ? "switchover" : "switchovers");

@@ -89,6 +89,7 @@ static const struct state_field fields_failover_record[] = {
 	{ MEMBER(failover_record, old_died), .type = STATE_INT, .high = 1, .fallback = 1 },
 	BOOL(failover_record, old_locked),
 	BOOL(failover_record, old_refused),
+	BOOL(failover_record, old_was_replica),
 	BOOL(failover_record, old_heard),
 	BOOL(failover_record, old_unreachable),
 	FACT(failover_record, old_changes),

@@ -419,10 +419,32 @@ static void take_restart(struct model *m, struct failover_record *f, const struc
 	f->old_died = true;
 }
 
+/* True if the old master responds as a new process, which came too late or still loads. */
+static bool has_restarted(const struct failover_record *f, const struct node *old)
+{
+	if (old->info.role != ROLE_MASTER || node_started_ms(old) == 0)
+		return false;
+	if (old->info.loading == 1 && old->info.connected_slaves <= 0)
+		return true;
+	return f->step_ms[STEP_SDOWN] != 0 && node_answers(old) && node_may_have_started_since(old, f->step_ms[STEP_SDOWN]);
+}
+
+/* A master that became a replica keeps replying. Its last good reply was the last as master. */
+static void take_demotion(struct model *m, struct failover_record *f)
+{
+	const struct group *g = model_group(m, f->group_id);
+	if (g != NULL && g->writes.since_ms != 0)
+		failover_note(m, f, STEP_LAST_REPLY, g->writes.since_ms);
+}
+
 static void take_loss(struct model *m, struct failover_record *f, const struct node *old)
 {
 	int64_t since = f->step_ms[STEP_SDOWN] != 0 ? f->step_ms[STEP_SDOWN] : m->now_ms;
-	if (old->info.loading == 1 && old->info.role == ROLE_MASTER && old->info.connected_slaves <= 0 && node_started_ms(old) != 0) {
+	if (f->old_was_replica) {
+		take_demotion(m, f);
+		return;
+	}
+	if (has_restarted(f, old)) {
 		take_restart(m, f, old);
 		return;
 	}
@@ -468,13 +490,14 @@ struct failover_record *failover_open(struct model *m, const struct group *g, ui
 		f->old_offset = old->info_at_ms != 0 ? old->info.master_repl_offset : FACT_UNKNOWN;
 		f->old_changes = old->info_at_ms != 0 ? old->info.rdb_changes_since_last_save : FACT_UNKNOWN;
 		name_node(old, f->old_master);
-		failover_fate_begin(m, f, old);
 	}
 	snapshot_group(m, f, g);
 	if (f->kind == KIND_SENTINEL && old != NULL)
 		take_outage(m, f);
-	if (old != NULL)
+	if (old != NULL) {
+		failover_fate_begin(m, f, old);
 		take_loss(m, f, old);
+	}
 	/* Of a full ring the oldest went, which may have been a live one. */
 	if (m->failovers_live < m->failover_count)
 		m->failovers_live++;

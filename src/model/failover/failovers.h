@@ -135,6 +135,7 @@ enum old_fate {
 	FATE_CRASH_REPORT,
 	FATE_KILLED,
 	FATE_SILENT,
+	FATE_REPLICA, /* observed: it ran as a replica, which Sentinels count as down */
 	FATE_COUNT
 };
 
@@ -182,6 +183,7 @@ struct failover_record {
 	bool old_died;            /* nobody listened at its port, or another process answers there */
 	bool old_locked;          /* it refused redoubt's password before it was replaced */
 	bool old_refused;         /* it answered the Sentinels' PING with errors */
+	bool old_was_replica;     /* it had the replica role when the Sentinels flagged it */
 	bool old_heard;           /* it answered redoubt promptly when the failover began */
 	bool old_unreachable;     /* redoubt could not connect to it */
 	int64_t old_changes;      /* its rdb_changes_since_last_save, last known; FACT_UNKNOWN */

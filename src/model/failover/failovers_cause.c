@@ -23,11 +23,22 @@ static void record_link_state(struct failover_record *f, const struct node *old)
 	f->old_died |= old->link.cause == LINK_CAUSE_REFUSED;
 }
 
+/* True if redoubt saw a stall or a pause that explains why the Sentinels got no reply. */
+static bool was_stalled(const struct failover_record *f, const struct node *old)
+{
+	int64_t flagged_ms = f->step_ms[STEP_SDOWN];
+
+	if (flagged_ms == 0 || f->step_ms[STEP_ODOWN] == 0)
+		return false;
+	return old->link.resumed_ms >= flagged_ms || old->denials.paused_ms != 0;
+}
+
 void failover_fate_begin(const struct model *m, struct failover_record *f, const struct node *old)
 {
 	const struct group *g = model_group(m, f->group_id);
 
-	f->old_heard = answers_promptly(m, old);
+	f->old_heard = answers_promptly(m, old) && !was_stalled(f, old);
+	f->old_was_replica = node_says_replica(old) && old->role_ms < f->step_ms[STEP_SDOWN];
 	for (size_t i = 0; f->old_heard && g && i < g->view_count; i++)
 		f->old_refused |= group_view_is_refused(&g->views[i]);
 	record_link_state(f, old);
@@ -69,6 +80,8 @@ enum old_fate failover_old_fate(const struct failover_record *f)
 		return FATE_NONE;
 	if (f->logged_fate != FATE_NONE)
 		return f->logged_fate;
+	if (f->old_was_replica)
+		return FATE_REPLICA;
 	if (f->old_locked)
 		return FATE_LOCKED;
 	if (f->old_refused)
@@ -90,13 +103,14 @@ static const struct {
     [FATE_CRASH_REPORT] = {"crash", "the old master crashed"},
     [FATE_KILLED] = {"crash", "the old master restarted; no shutdown is logged"},
     [FATE_SILENT] = {"silence", "the old master did not answer"},
-    [FATE_HUNG] = {"hang", "the old master likely hung: it answered nobody, but ran on"},
+    [FATE_HUNG] = {"hang", "the old master kept running, but stalled or was cut off: see its log"},
     [FATE_CUT_OFF] = {"partition", "the old master was cut off: it still answered redoubt"},
-    [FATE_UNREACHABLE] = {"partition", "the old master was cut off, also from redoubt: it ran on"},
+    [FATE_UNREACHABLE] = {"partition",
+			  "the old master kept running, but its host was cut off or frozen"},
     [FATE_REFUSED] = {"refused",
 		      "the old master refused the Sentinels: their password, or its disk was full"},
-    [FATE_LOCKED] = {"password",
-		     "the old master refused redoubt's password, and likely the Sentinels'"},
+    [FATE_LOCKED] = {"password", "the old master refused redoubt's password"},
+    [FATE_REPLICA] = {"replica", "the old master had become a replica, and refused writes"},
 };
 
 const char *old_fate_name(enum old_fate fate)
