@@ -314,9 +314,10 @@ static void note_report(struct log_replay *r, struct logged_node *n, bool is_agr
 	if (r->e->about == ROLE_SENTINEL && self != n && self->outage.sdown &&
 	    writer_of(r, self->outage.sdown) == n &&
 	    r->e->at_ms - self->outage.sdown->at_ms <= TOGETHER_MS)
-		log_fact(r, IF_FAULT, n, r->e,
-			 "likely a network partition: Sentinels %s and %s saw each other as down",
-			 self->name, n->name);
+		log_fact(
+		    r, IF_FAULT, n, r->e,
+		    "a network partition or stalls: Sentinels %s and %s saw each other as down",
+		    self->name, n->name);
 	/* A Sentinel flags a master that has reported the replica role for too long. */
 	if (r->e->event == EVENT_SDOWN && r->e->about == ROLE_MASTER && !n->is_master && n->last &&
 	    n->last->role == ROLE_REPLICA)

@@ -15,6 +15,8 @@
 #define RECONNECT_MS 10000
 /* A gap exceeds two poll intervals by this much. Shorter stalls are common on a busy host. */
 #define GAP_MARGIN_MS 3000
+/* Finding a state, or its end, can take two polls. */
+#define DETECTION_MS 2000
 
 bool contact_is_lost(const struct deployment *d)
 {
@@ -199,6 +201,13 @@ int64_t contact_gap_start(const struct deployment *d, int64_t at_ms)
 		if (at_ms > d->gaps[i].from_ms)
 			return d->gaps[i].from_ms;
 	return 0;
+}
+
+bool contact_watched_period(const struct deployment *d, int64_t from_ms, int64_t to_ms)
+{
+	return d && deployment_saw_since(d, from_ms) != 0 &&
+	       deployment_saw_since(d, from_ms - DETECTION_MS) != 0 &&
+	       contact_gap_start(d, to_ms + DETECTION_MS) == 0;
 }
 
 static bool is_gap(const struct model *m, int64_t from_ms)

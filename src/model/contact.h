@@ -36,6 +36,11 @@ size_t contact_count_servers(const struct model *m, const struct deployment *d, 
 
 /* Returns the start of the gap that contains at_ms, or 0 if that time was watched. d may be NULL. */
 int64_t contact_gap_start(const struct deployment *d, int64_t at_ms);
+/*
+ * True if redoubt was watching before a state that it found at from_ms, and until after to_ms.
+ * Otherwise the state lasted at least that long. d may be NULL.
+ */
+bool contact_watched_period(const struct deployment *d, int64_t from_ms, int64_t to_ms);
 /* Sets the model's clocks. A jump means that redoubt was suspended, and is a gap. */
 void contact_advance_time(struct model *m, int64_t now_ms, int64_t wall_ms);
 void contact_log_gap(struct model *m, const struct deployment *d, int64_t from_wall_ms,

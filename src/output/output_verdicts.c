@@ -297,6 +297,7 @@ json_t *writes_json(const struct writes_state *w, int64_t now_ms)
 	};
 	json_t *o = service_json(&w->service, now_ms);
 	json_object_set_new(o, "impact", value_string(impacts[w->impact]));
+	json_object_set_new(o, "since_at_least", json_boolean(w->is_older && w->service.since_ms != 0));
 	return o;
 }
 

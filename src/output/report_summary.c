@@ -121,7 +121,7 @@ static void add_total(const struct report *r, const struct incident_fact *facts,
 	for (; outages < count && facts[outages].kind <= IF_REFUSED; outages++)
 		ms += facts[outages].to_ms - facts[outages].from_ms;
 	if (outages > 1 && !r->o->logs)
-		buf_addf(out, "%zu outages, %s in all: ", outages, units_duration(ms, length));
+		buf_addf(out, "%zu outages, %s seen in all: ", outages, units_duration(ms, length));
 }
 
 /* Drops the evidence, then all facts but the first, until the row fits. False if it dropped any. */

@@ -184,6 +184,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/state/test_group_state \
 	tests/unit/analysis/state/test_outdated_replies \
 	tests/unit/analysis/state/test_overlapping_faults \
+	tests/unit/analysis/state/test_missing_evidence \
 	tests/unit/analysis/state/test_phases \
 	tests/unit/analysis/status_line/test_advice \
 	tests/unit/analysis/status_line/test_discovery \

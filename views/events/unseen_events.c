@@ -102,7 +102,8 @@ void unseen_title(const struct unseen *u, const struct view_context *c, const st
 	/* Cluster nodes ping too rarely to date the failure of a hidden master. */
 	bool is_bound = d && d->cluster && access_describe(c->model, d, summary, sizeof(summary));
 
-	format_summary(u, is_bound ? "at least " : "", summary, sizeof(summary));
+	format_summary(u, is_bound || u->outages.may_be_longer ? "at least " : "", summary,
+		       sizeof(summary));
 	keymap_hint(c->keys, CMD_SCREEN_5, key);
 	if (c->dashboard)
 		text_format(hint, sizeof(hint), " (press %s)", key);

@@ -108,7 +108,7 @@ static void show_valkey(struct action *a, const struct hot_keys_facts *f)
 	a->sheet.state = f->count > 0 ? SHEET_DONE : SHEET_BLOCKED;
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s",
 		    f->count > 0 ? "accesses per second, as the server estimates them"
-				 : "the server lists no hot key: likely it is turned off");
+				 : "the server lists no hot key: it is idle, or tracking is off");
 }
 
 static void show_foreign_session(struct action *a, const struct hot_keys_facts *f)

@@ -60,8 +60,11 @@ static bool resync_loops(const struct doctor_ctx *e, const struct node *n, char 
 
 	if (cannot_load(e, n, text))
 		return false;
-	text_format(text, FINDING_TEXT_BYTES, "%" PRId64 " full resyncs in a row have failed",
-		    failures);
+	if (failures == 1)
+		text_format(text, FINDING_TEXT_BYTES, "its last full resync has failed");
+	else
+		text_format(text, FINDING_TEXT_BYTES,
+			    "%" PRId64 " full resyncs in a row have failed", failures);
 	return failures > 0;
 }
 

@@ -174,7 +174,7 @@ static bool entry_has_no_name(const struct doctor_ctx *e, const struct group *g,
 static bool entry_has_no_port(const struct doctor_ctx *e, const struct group *g, char *text)
 {
 	text_format(text, FINDING_TEXT_BYTES,
-		    "a Sentinel lists a replica with port 0, likely a backup tool");
+		    "a Sentinel lists a replica with port 0, such as a backup tool");
 	return lists_unusable(e, g, false);
 }
 

@@ -12,8 +12,6 @@
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
 
-#define FIRST_POLL_MS 3000
-
 size_t incident_votes(const struct server_logs *logs, const struct failover_record *f)
 {
 	size_t votes = 0, peers = logs ? server_logs_evidence(logs, f)->peer_votes : 0;
@@ -179,7 +177,7 @@ static void add_outages(const struct incident_scope *s, struct incident_facts *o
 	    [OUTAGE_NO_MASTER] = {.kind = IF_NO_MASTER, .evidence = "see Timeline"},
 	    [OUTAGE_CLUSTER_DOWN] = {.kind = IF_CLUSTER_DOWN, .evidence = "+cluster-down"},
 	};
-	char text[OUTAGE_TEXT_BYTES + 32];
+	char text[OUTAGE_TEXT_BYTES];
 	struct outages all;
 
 	outages_of(s->m, s->d, s->since_ms, s->now_ms, &all);
@@ -190,9 +188,6 @@ static void add_outages(const struct incident_scope *s, struct incident_facts *o
 		fact.to_ms = all.items[i].to_ms;
 		fact.is_open = all.items[i].is_ongoing;
 		outage_describe(s->m, &all.items[i], text);
-		if (fact.kind != IF_NO_MASTER &&
-		    llabs(fact.from_ms - s->d->complete_ms) <= FIRST_POLL_MS)
-			text_append(text, sizeof(text), ", counted from redoubt's start");
 		incident_fact_add(out, fact, "%s", text);
 		if (!fact.is_open)
 			incident_fact_add(

@@ -48,9 +48,14 @@ static void log_refusal_start(struct model *m, struct group *g, const struct ava
 
 static void log_refusal_end(struct model *m, struct group *g)
 {
-	char detail[UNITS_BYTES + 8], age[UNITS_BYTES];
-	text_format(detail, sizeof(detail), "after %s",
-		    units_duration(m->now_ms - g->writes.said_ms, age));
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	int64_t from_ms = g->writes.said_ms, gap_ms = contact_gap_start(d, m->now_ms);
+	int64_t to_ms = gap_ms >= from_ms ? gap_ms : m->now_ms;
+	char detail[UNITS_BYTES + 16], age[UNITS_BYTES];
+
+	text_format(detail, sizeof(detail), "after %s%s",
+		    contact_watched_period(d, from_ms, to_ms) ? "" : "at least ",
+		    units_duration(to_ms - from_ms, age));
 	model_node_event(m, EVENT_WRITES_REFUSED_OVER, model_node(m, g->master_id), detail);
 	g->writes.said = false;
 	failover_note_served(m, g, g->writes.said_ms);

@@ -3,6 +3,7 @@
 
 #include "model/failover/failovers.h"
 #include "model/load/slow_calls.h"
+#include "model/replication/full_resync.h"
 
 #define RESTARTS_LEAST  3
 #define GAPS_OVER       4
@@ -66,7 +67,6 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 	const struct node *master = model_node(m, g->master_id);
 	const struct load_log *log = slow_calls_of(master ? master->load : NULL, ASK_SLOW_LOG);
 	const struct sentinel_view *v = log->count > 1 ? group_best_answering(m, g) : NULL;
-	struct problem *p;
 	int64_t promoted_ms;
 	struct streak s;
 
@@ -79,9 +79,7 @@ static void find_failovers_before(const struct model *m, const struct group *g, 
 	s = stalls_before(log, v->facts.down_after_ms, promoted_ms);
 	if (2 * s.count < FAILOVERS_LEAST || 2 * s.count > v->facts.config_epoch)
 		return;
-	p = problem_add(list, PROBLEM_FAILOVERS_BEFORE, master, s.first_ms);
-	p->count = 2 * s.count;
-	p->of = s.count;
+	problem_add(list, PROBLEM_FAILOVERS_BEFORE, master, s.first_ms)->count = s.count;
 }
 
 /* Returns a replica that started long after its master and at most 2 * gap_s ago, or NULL. */
@@ -105,6 +103,14 @@ static bool has_recent_counters(const struct info_facts *f)
 	return !was_replica && f->uptime_s <= YOUNG_S && f->uptime_s * 1000 >= RELINKS_LAST_MS;
 }
 
+static bool has_resync_loop(const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g)
+		if (full_resync_failures(n) > 0)
+			return true;
+	return false;
+}
+
 /*
  * Infers earlier link failures from the resync counters. These have no timestamps, so they are used
  * only for a recently started master that was never a replica, and only shortly after its
@@ -119,7 +125,8 @@ static void find_relinks_before(const struct model *m, const struct group *g, in
 
 	if (!master || !node_answers(master) || replicas < 1)
 		return;
-	if (!has_recent_counters(&master->info) || master->relinks.count > 0)
+	if (!has_recent_counters(&master->info) || master->relinks.count > 0 ||
+	    has_resync_loop(m, g))
 		return;
 	count = (master->info.sync_full + master->info.sync_partial_ok) / replicas - 1;
 	if (count < RELINKS_LEAST)

@@ -110,7 +110,7 @@ static void missing_keys_remedy(const struct detail *d)
 static void restart_cause(const struct detail *d)
 {
 	if (d->n->restart_cause == RESTART_LOADING)
-		WRITE(d, "it is killed while it loads its data");
+		WRITE(d, "it ends while it loads its data");
 	else if (d->n->restart_cause == RESTART_DISK)
 		WRITE(d, "it cannot write to its disk");
 }
@@ -118,7 +118,7 @@ static void restart_cause(const struct detail *d)
 static void restart_remedy(const struct detail *d)
 {
 	if (d->n->restart_cause == RESTART_LOADING)
-		WRITE(d, "give its health check more time");
+		WRITE(d, "check its health check's timeout, its memory limit and its log");
 	else if (d->n->restart_cause == RESTART_DISK)
 		WRITE(d, "make room on its disk");
 	else

@@ -143,7 +143,8 @@ static void waited(const struct detail *d)
 	char age[UNITS_BYTES];
 
 	if (d->now_ms - since_ms >= 1000 && !d->s->without_ages)
-		WRITE(d, " for %s", units_age(d->now_ms - since_ms, age));
+		WRITE(d, " for %s%s", link->last_reply_ms == 0 ? "at least " : "",
+		      units_age(d->now_ms - since_ms, age));
 }
 
 /*

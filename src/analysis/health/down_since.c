@@ -5,6 +5,9 @@
 #include "analysis/state/transition.h"
 #include "base/number.h"
 
+/* Peers that lose a server within this time of each other report the same failure. */
+#define SAME_FAILURE_MS 3000
+
 int64_t node_unresponsive_since(const struct node *n)
 {
 	int64_t lost_ms = node_lost_since(n);
@@ -15,6 +18,11 @@ int64_t node_unresponsive_since(const struct node *n)
 		   : lost_ms;
 }
 
+bool node_failed_unwatched(const struct node *n)
+{
+	return node_is_unresponsive(n) && (node_lost_since(n) == 0 || n->link.lost_with_all);
+}
+
 static int64_t down_since(const struct model *m, const struct node *n, bool counts_down_after)
 {
 	struct peer_report report;
@@ -23,6 +31,10 @@ static int64_t down_since(const struct model *m, const struct node *n, bool coun
 	if (lost_ms != 0 && !n->link.lost_with_all)
 		return lost_ms;
 	peer_report_of(m, n, &report);
+	/* A peer that lost it while it still served others had a fault of its own. */
+	if (node_failed_unwatched(n) && report.since_ms != 0 && report.served_ms != 0 &&
+	    report.served_ms > report.since_ms + SAME_FAILURE_MS)
+		return report.served_ms;
 	return counts_down_after && report.silent_ms != 0 && report.silent_ms < report.since_ms
 		   ? report.silent_ms
 		   : report.since_ms;

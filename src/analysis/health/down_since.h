@@ -19,6 +19,11 @@ int64_t node_noticed_down_since(const struct model *m, const struct node *n);
  * server this is the time of its last reply, not of the later timeout.
  */
 int64_t node_unresponsive_since(const struct node *n);
+/*
+ * True if only peers date n's failure, so that its age is a lower bound. They notice a dead host
+ * late, and their timers restart with them, or with a failover. n may be NULL.
+ */
+bool node_failed_unwatched(const struct node *n);
 /* Returns the time at which the cluster's outage began; 0 if unknown. */
 int64_t cluster_down_since(const struct model *m, const struct deployment *d);
 /* Returns cluster-node-timeout as any member of the shard reports it; 0: unknown. */

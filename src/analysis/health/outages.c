@@ -262,8 +262,22 @@ static void join(struct outage *o, const struct outage *later)
 	o->to_ms = later->to_ms > o->to_ms ? later->to_ms : o->to_ms;
 }
 
+static bool is_partly_watched(const struct deployment *d, const struct outage *o)
+{
+	bool is_from_history = o->to_ms < d->complete_ms;
+
+	if (is_from_history)
+		return false;
+	/* These begin with a reply, or with the loss of a working connection. */
+	if (o->kind == OUTAGE_NO_MASTER || o->kind == OUTAGE_NO_ANSWER || o->partial_ms != 0)
+		return contact_gap_start(d, o->from_ms) != 0 ||
+		       contact_gap_start(d, o->to_ms + 1) != 0;
+	return !contact_watched_period(d, o->from_ms, o->to_ms);
+}
+
 /* Joins the outages that overlap, and keeps those that lasted beyond since_ms. */
-static void merge(struct outages *list, int64_t since_ms, int64_t now_ms)
+static void merge(const struct deployment *d, struct outages *list, int64_t since_ms,
+		  int64_t now_ms)
 {
 	size_t count = list->count;
 
@@ -276,6 +290,8 @@ static void merge(struct outages *list, int64_t since_ms, int64_t now_ms)
 			join(&o, &list->items[i++]);
 		if (o.to_ms <= since_ms || o.from_ms > now_ms)
 			continue;
+		o.may_be_longer = is_partly_watched(d, &o);
+		list->may_be_longer |= o.may_be_longer;
 		list->total_ms += o.to_ms - o.from_ms;
 		list->items[list->count++] = o;
 	}
@@ -290,7 +306,7 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 	read_failovers(&r);
 	read_events(&r, now_ms);
 	free(r.open);
-	merge(out, since_ms, now_ms);
+	merge(d, out, since_ms, now_ms);
 }
 
 void outages_free(struct outages *list)
@@ -322,7 +338,8 @@ void outage_describe(const struct model *m, const struct outage *o,
 	if (partial_ms != 0)
 		text_append(out, OUTAGE_TEXT_BYTES, "a shard had no master for %s, then ",
 			    units_duration(partial_ms, length));
-	text_append(out, OUTAGE_TEXT_BYTES, "%s for %s%s", labels[o->kind],
+	text_append(out, OUTAGE_TEXT_BYTES, "%s for %s%s%s", labels[o->kind],
+		    o->may_be_longer ? "at least " : "",
 		    units_duration(o->to_ms - o->from_ms - partial_ms, length),
 		    o->is_ongoing ? ", not over" : "");
 }

@@ -24,6 +24,7 @@ struct outage {
 	enum outage_kind kind;
 	int64_t from_ms, to_ms; /* start and end, on the monotonic clock */
 	bool is_ongoing;        /* the outage has not ended; to_ms is the current time */
+	bool may_be_longer;     /* it began or ended while redoubt was not watching */
 	/* The affected replication group; 0: several groups, or the whole deployment. */
 	uint32_t group_id;
 	int64_t partial_ms; /* OUTAGE_CLUSTER_DOWN: at first only a shard failed, for this long */
@@ -33,6 +34,7 @@ struct outages {
 	struct outage *items; /* oldest first, without overlaps; owned */
 	size_t count, cap;
 	int64_t total_ms;
+	bool may_be_longer; /* any of them */
 };
 
 /*
@@ -43,7 +45,7 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 		struct outages *out);
 void outages_free(struct outages *list);
 
-#define OUTAGE_TEXT_BYTES (NAME_BYTES + 80)
+#define OUTAGE_TEXT_BYTES (NAME_BYTES + 100)
 /*
  * Describes the outage: "no master for 5.7 s". If there are several masters, the master's name
  * comes first: "cache: no master for 5.7 s".

@@ -4,6 +4,7 @@
 #include "analysis/reach/edges.h"
 #include "model/change.h"
 #include "model/contact.h"
+#include "model/server_timing.h"
 
 /* Sentinels ping once a second; an older valid reply does not prove that a node is up. */
 #define PING_FRESH_MS 3000
@@ -93,6 +94,30 @@ static bool has_newer_pong(const struct reach_edge *e)
 	return member->link_connected && member->pong_ms > e->since_ms + REPORT_AFTER_MS;
 }
 
+/* Returns until when the peer of that edge had contact with a server that it has lost; 0: unknown. */
+static int64_t contact_until(const struct reach_edge *e)
+{
+	if (!e->is_flagged || e->since_ms == 0)
+		return 0;
+	/* An entry without a run id counts from its creation. */
+	if (e->entry)
+		return e->entry->run_id[0] && e->entry->last_ok_ping_reply_ms >= 0
+			   ? e->at_ms - e->entry->last_ok_ping_reply_ms
+			   : 0;
+	if (e->source != REACH_UPSTREAM)
+		return 0;
+	bool may_have_timed_out =
+	    e->state == REACH_BROKEN && node_presence(e->to) != PRESENCE_REFUSED;
+
+	return may_have_timed_out ? e->since_ms - REPL_TIMEOUT_MS : e->since_ms;
+}
+
+static void note_contact(struct peer_report *report, int64_t until_ms)
+{
+	if (until_ms != 0 && (report->served_ms == 0 || until_ms > report->served_ms))
+		report->served_ms = until_ms;
+}
+
 static void read_edge(void *owner, const struct reach_edge *e)
 {
 	struct peer_report *report = owner;
@@ -111,6 +136,7 @@ static void read_edge(void *owner, const struct reach_edge *e)
 
 	if (sentinel_lost_it && (report->silent_ms == 0 || e->since_ms > report->silent_ms))
 		report->silent_ms = e->since_ms;
+	note_contact(report, contact_until(e));
 	if (e->since_ms > report->reply_ms && e->source != REACH_ACK)
 		report->reply_ms = e->since_ms;
 	if (e->source == REACH_ACK)

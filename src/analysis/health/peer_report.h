@@ -25,6 +25,7 @@ struct peer_report {
 	bool link_down; /* the node is a running replica, but its link to its master is down */
 	int64_t link_since_ms; /* when the replication link went down; 0: unknown */
 	int64_t reply_ms;      /* its latest reply to any peer; 0: unknown */
+	int64_t served_ms;     /* until when a peer that has now lost it had contact; 0: unknown */
 	int64_t info_ms,
 	    role_ms; /* the Sentinels' latest INFO, and since when it has this role; 0: none */
 	enum role role;

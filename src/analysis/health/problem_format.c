@@ -3,11 +3,13 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/clients/client_checks.h"
 #include "analysis/endpoint/checks.h"
 #include "analysis/health/advice_check.h"
+#include "analysis/health/down_since.h"
 #include "analysis/load/slow.h"
 #include "analysis/load/stalls.h"
 #include "analysis/failover/latest_failover.h"
@@ -72,44 +74,72 @@ static enum placeholder_result name_placeholder(const struct format_ctx *s, cons
 	return PLACEHOLDER_UNKNOWN;
 }
 
+/* True if the problem may have begun before p->since_ms. */
+static bool may_be_older(const struct model *m, const struct problem *p)
+{
+	const struct deployment *d = m ? model_deployment(m, p->deployment_id) : NULL;
+	const struct problem_row *row = problem_row(p->kind);
+
+	if (!d || deployment_saw_since(d, p->since_ms) != 0 || row->event == EVENT_NO_CONTACT)
+		return false;
+	if (p->kind == PROBLEM_CLUSTER_DOWN || p->kind == PROBLEM_HOT_SHARD ||
+	    row->alert == ALERT_SLOW)
+		return true;
+	return node_failed_unwatched(model_node(m, p->node_id));
+}
+
 /*
- * {age} is " 8 s", and {for} is " for 8 s". If the start time is unknown, both are empty,
- * {duration} is missing, and {time} is "0 s".
+ * {duration} is "8 s" or "at least 8 s", and missing if the start is unknown. {age} is " 8 s", and
+ * {for} is " for 8 s"; both are then empty.
  */
+static enum placeholder_result age_placeholder(const struct format_ctx *s, const struct problem *p,
+					       const char *word, char *out, size_t size)
+{
+	const char *before = "";
+	char text[UNITS_BYTES];
+
+	if (is(word, "age"))
+		before = " ";
+	else if (is(word, "for"))
+		before = " for ";
+	else if (!is(word, "duration"))
+		return PLACEHOLDER_UNKNOWN;
+	if (p->since_ms == 0 || s->without_ages)
+		return before[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+	text_format(out, size, "%s%s%s", before, may_be_older(s->m, p) ? "at least " : "",
+		    units_age(max_i64(s->now_ms - p->since_ms, 0), text));
+	return PLACEHOLDER_WRITTEN;
+}
+
+/* {time} is "0 s" if the start is unknown. */
 static enum placeholder_result number_placeholder(const struct format_ctx *s,
 						  const struct problem *p, const char *word,
 						  char *out, size_t size)
 {
 	int64_t known = p->count != FACT_UNKNOWN ? p->count : 0;
 	int64_t time_ms = p->since_ms != 0 && s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0;
-	int64_t age_ms = p->since_ms != 0 && !s->without_ages ? time_ms : FACT_UNKNOWN;
 	const struct {
 		const char *word;
 		int64_t value, least; /* a value below `least` is omitted */
 		char *(*unit)(int64_t, char *);
-		const char *before; /* a prefix; with one, the placeholder is never missing */
-	} numbers[] = {{"count", p->count, 0, NULL, NULL},
-		       {"several", known, 2, NULL, NULL},
-		       {"others", known - 1, 1, NULL, NULL},
-		       {"of", p->of, 0, NULL, NULL},
-		       {"down", fact_add(p->of, -known), 1, NULL, NULL},
-		       {"needed", p->needed, 0, NULL, NULL},
-		       {"bytes", p->count, 1, units_bytes, NULL},
-		       {"left", p->needed, 1, units_age, NULL},
-		       {"time", time_ms, 0, units_age, NULL},
-		       {"duration", age_ms, 0, units_age, NULL},
-		       {"age", age_ms, 0, units_age, " "},
-		       {"for", age_ms, 0, units_age, " for "}};
+	} numbers[] = {{"count", p->count, 0, NULL},
+		       {"several", known, 2, NULL},
+		       {"others", known - 1, 1, NULL},
+		       {"of", p->of, 0, NULL},
+		       {"down", fact_add(p->of, -known), 1, NULL},
+		       {"needed", p->needed, 0, NULL},
+		       {"bytes", p->count, 1, units_bytes},
+		       {"left", p->needed, 1, units_age},
+		       {"time", time_ms, 0, units_age}};
 	char text[UNITS_BYTES];
 
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {
 		if (!is(word, numbers[i].word))
 			continue;
 		if (numbers[i].value < numbers[i].least)
-			return numbers[i].before ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
+			return PLACEHOLDER_MISSING;
 		if (numbers[i].unit)
-			text_format(out, size, "%s%s", numbers[i].before ? numbers[i].before : "",
-				    numbers[i].unit(numbers[i].value, text));
+			text_format(out, size, "%s", numbers[i].unit(numbers[i].value, text));
 		else
 			snprintf(out, size, "%lld", (long long)numbers[i].value);
 		return PLACEHOLDER_WRITTEN;
@@ -178,9 +208,10 @@ static void append_form(struct expansion *w, const char *forms, size_t len)
 static bool append_placeholder(struct expansion *w)
 {
 	static enum placeholder_result (*const writers[])(
-	    const struct format_ctx *, const struct problem *, const char *, char *, size_t) = {
-	    name_placeholder, number_placeholder, context_placeholder,  stalls_placeholder,
-	    slow_placeholder, client_placeholder, endpoint_placeholder, problem_detail_placeholder};
+	    const struct format_ctx *, const struct problem *, const char *, char *,
+	    size_t) = {name_placeholder,    number_placeholder,   age_placeholder,
+		       context_placeholder, stalls_placeholder,   slow_placeholder,
+		       client_placeholder,  endpoint_placeholder, problem_detail_placeholder};
 	const char *begin = ++w->at;
 	size_t len = strcspn(begin, "}");
 	char word[32] = "", text[SENTENCE_BYTES] = "";

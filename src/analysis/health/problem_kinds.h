@@ -33,6 +33,7 @@
 	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
 #define STALLED      "[check the log, disk and network of {stalled}]"
 #define NAME_REPLICA "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
+#define LINK_CAUSES  "[{in full} for the cause: output buffer limit, timeout or network]"
 #define MORE_MEMORY  "raise maxmemory or UNLINK keys"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
@@ -120,13 +121,12 @@ CLUSTER_OUTAGE(
     .words = "{node} and {other} each have some slots, but do not know each other: nodes.conf "
 	     "is lost, or the bus port is closed",
     .brief = "{node} does not know {other}")
-CLUSTER_OUTAGE(
-    PARTS_OVERLAP, .name = "cluster-down",
-    .words = "{node} and {other} claim the same slots, and do not know each other: nodes.conf "
-	     "is likely lost",
-    .brief = "{node} and {other} claim the same slots",
-    .todo = "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
-	    "MEET could erase the newer copy]")
+CLUSTER_OUTAGE(PARTS_OVERLAP, .name = "cluster-down",
+	       .words = "{node} and {other} claim the same slots, and do not know each other",
+	       .brief = "{node} and {other} claim the same slots",
+	       .todo =
+		   "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
+		   "MEET could erase the newer copy]")
 CRITICAL(REPLICA_MONITORED, .name = "replica-watched", .is_logged = true, .state = "NO WRITES",
 	 .ready = READY_NO,
 	 .words = "Sentinel {node} sends clients to {master}, a replica in {other set}",
@@ -136,15 +136,17 @@ NODE_CRITICAL(
     .words = "is listed twice[ ({entries})], so the Sentinels make it replicate from itself",
     .brief = "is listed as its own replica",
     .todo = "[end the failover that {other} leads|reset all Sentinels at once]", .action = "fix")
-PROBLEM(OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
-	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
-	.words =
-	    "keys of {count} slots are refused: their master likely lost its nodes.conf, and no "
-	    "automatic failover comes[; {other} has {of} keys]",
-	.line = "the master of {count} slots likely lost its nodes.conf, and no automatic failover "
-		"comes[; {other} has {of} keys]",
-	.brief = "the master of {count} slots lost its nodes.conf",
-	.todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]")
+PROBLEM(
+    OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
+    .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+    .words =
+	"keys of {count} slots are refused: their master was reset or lost its nodes.conf, and no "
+	"automatic failover comes[; {other} has {of} keys]",
+    .line =
+	"the master of {count} slots was reset or lost its nodes.conf, and no automatic failover "
+	"comes[; {other} has {of} keys]",
+    .brief = "the master of {count} slots has a new node id",
+    .todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]")
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -334,10 +336,10 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 	     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .affects_clients = true,
 	     .words = "is slow{for}: a hot shard, {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
-	     .line = "[for {lasted}: ]{node} is a hot shard, {count} % busy versus {of} % on the "
+	     .line = "[for {duration}: ]{node} is a hot shard, {count} % busy versus {of} % on the "
 		     "others[, most of it for slot {needed}][, likely by {likely by}]",
 	     .brief = "[slot {needed} overloads {node}|{node} is a hot shard, {count} % busy]"
-		      "[ ({lasted})]",
+		      "[ ({duration})]",
 	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
 	     .cause = "[the hot slot {needed}|a hot shard]",
 	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
@@ -457,11 +459,11 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
 	.brief = "{count} failovers in {time}, and no crash",
-	.todo = "raise {patience}[{in full}: the masters pause for longer]")
+	.todo = "raise {patience}[{in full}: the masters stall or are cut off for longer]")
 PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "likely {count} failovers in {time}: commands stalled {node} {of} times for "
-		 "longer than down-after[; {todo}]",
-	.brief = "likely {count} failovers in {time}",
+	.words = "commands stalled {node} {count} times in {time} for longer than down-after, "
+		 "which starts a failover[; {todo}]",
+	.brief = "{count} stalls above down-after in {time}",
 	.todo = "raise down-after[{in full}, or stop the slow commands (SLOWLOG GET)]")
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
@@ -661,16 +663,15 @@ NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
 NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
-	     .brief = "lost its replicas {count} times",
-	     .todo = "check the network to its replicas")
+	     .brief = "lost its replicas {count} times", .todo = "read its log" LINK_CAUSES)
 NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
-	     .todo = "[find out what kills {other}|check the network to its replicas]")
+	     .todo = "[find out what kills {other}|read its log" LINK_CAUSES "]")
 NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
-	     .brief = "reconnected {count} times", .todo = "check the network to its master")
+	     .brief = "reconnected {count} times", .todo = "read its master's log" LINK_CAUSES)
 NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .ready = READY_DOUBTFUL,
 	     .words = "{missing keys}[; {todo}]", .brief = "lacks keys of its master",
 	     .todo = "{cure of that}")
@@ -734,12 +735,12 @@ PROBLEM(
     .todo =
 	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]")
 NODE_WARNING(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
-	     .words = "down{age}: a stale entry, likely replaced by a new server",
+	     .words = "down{age}: a stale entry, as a new server has joined since",
 	     .brief = "is a stale entry")
 NODE_WARNING(
     ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true,
-    .words = "never answered: a stale entry, likely of a backup tool or a NAT address",
-    .line = "the Sentinels list [{one}|a replica without a port], which never answered: likely a "
+    .words = "never answered: a stale entry, such as a backup tool or a NAT address",
+    .line = "the Sentinels list [{one}|a replica without a port], which never answered, such as a "
 	    "backup tool or a NAT address",
     .brief = "[{one} is|the Sentinels list] a stale entry")
 PROBLEM(UNREPLICATED, .name = "no-replica", .is_logged = true, .alert = ALERT_NO_FAILOVER,
@@ -758,8 +759,7 @@ PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_W
 	.todo = "see which Sentinels the clients use[{in full}, and retire the other name ({rival "
 		"name} is at {rival})]")
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "{node} has lost its replica: a new node runs at that address, likely without "
-		 "nodes.conf",
+	.words = "{node} has lost its replica: a new node runs at that address",
 	.brief = "{node} has lost its replica")
 PROBLEM(
     NO_ELECTION, .name = "no-election", .is_logged = true, .alert = ALERT_NO_FAILOVER,
@@ -894,5 +894,6 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 #undef STALLED
 #undef UNOWNED_SLOTS
 #undef FINISH_MIGRATION
+#undef LINK_CAUSES
 #undef MORE_MEMORY
 #undef LIMIT_BUS

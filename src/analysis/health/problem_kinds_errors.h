@@ -68,8 +68,8 @@ NODE_WARNING(EVENTS_GONE, .name = "events-gone", .is_logged = true, .affects_cli
 	     .todo = "set notify-keyspace-events there[{in full}, also in its file]")
 NODE_WARNING(PASSWORD_GONE, .name = "password-gone", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
-	     .words = "failed {count} commands in {time}: it has no password, and clients likely "
-		      "still send the old one[; {todo}]",
+	     .words = "failed {count} commands in {time}: it has no password, which fails "
+		      "clients that still send the old one[; {todo}]",
 	     .brief = "has no password",
 	     .todo = "set requirepass there[{in full}, also in its file]")
 NODE_WARNING(COMMANDS_FAIL, .name = "commands-fail", .event = EVENT_CLIENT_ERRORS,
@@ -84,12 +84,13 @@ NODE_WARNING(USER_MISSING, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .brief = "lacks [the user {login user}|a client's user]",
 	     .todo = "add the user with ACL SETUSER[{in full} on every server (ACL LOG names it): "
 		     "users are not replicated]")
-NODE_WARNING(USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true,
-	     .words = "refused {count} logins in {time}: [{client}|a client] likely has a user "
-		      "that only the old master had[; {todo}]",
-	     .brief = "lacks a user of the old master",
-	     .todo = "see `ACL LOG` there[{in full}, and add its user with ACL SETUSER]")
+NODE_WARNING(
+    USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
+    .words =
+	"refused {count} logins in {time}: [{client}|a client] has a wrong password, or a user "
+	"that only the old master had[; {todo}]",
+    .brief = "refuses logins",
+    .todo = "see `ACL LOG` there[{in full}, and add its user with ACL SETUSER]")
 NODE_WARNING(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "

@@ -30,8 +30,8 @@
 	NODE_PROBLEM(SLOW_##id, .name = "slow-" row_name, .event = EVENT_SLOW, .state = "SLOW",    \
 		     .alert = ALERT_SLOW, .health = HEALTH_CRITICAL, .affects_clients = true,      \
 		     .words = "is slow{for}: " is WAITS "[; {todo}]",                              \
-		     .line = "[for {lasted}: ]" status_text WAITS,                                 \
-		     .brief = briefly "[ ({lasted})]", .todo = (advice), __VA_ARGS__)
+		     .line = "[for {duration}: ]" status_text WAITS,                               \
+		     .brief = briefly "[ ({duration})]", .todo = (advice), __VA_ARGS__)
 
 SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}" BY " blocks {node} {count} % of the time",
@@ -145,7 +145,7 @@ NODE_WARNING(
     .cause = "the network",
     .words =
 	"answers after {way}{for}, though it is {count} % busy: the network[ {or disk}][; {todo}]",
-    .line = "[for {lasted}: ]the network to {node}[ {or disk}] takes {way}; the server is only "
+    .line = "[for {duration}: ]the network to {node}[ {or disk}] takes {way}; the server is only "
 	    "{count} % busy",
     .brief = "the network to {node}[ {or disk}] takes {way}",
     .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
@@ -155,7 +155,7 @@ NODE_WARNING(
 NODE_WARNING(
     SLOW_DISK_LIKELY, .name = "slow-disk", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,
     .cause = "its disk", .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
-    .line = "[for {lasted}: ]{node} likely waits for its disk, up to {way} at a time",
+    .line = "[for {duration}: ]{node} likely waits for its disk, up to {way} at a time",
     .brief = "{node} likely waits for its disk, up to {way}",
     .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
     .todo = "check its disk[{in full}, or set appendfsync everysec, which risks 1 s of writes]")

@@ -7,6 +7,7 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/health/problem_format.h"
 #include "model/hooks.h"
+#include "model/contact.h"
 #include "model/store.h"
 
 #define DEBOUNCE_MS     2000 /* delay before a start or end is logged */
@@ -53,10 +54,12 @@ static void log_start(struct model *m, const struct problems *list, const struct
 
 static void log_end(struct model *m, const struct problems *list, const struct logged_problem *e)
 {
-	char detail[sizeof(e->summary) + UNITS_BYTES + 32], lasted[UNITS_BYTES];
+	char detail[sizeof(e->summary) + UNITS_BYTES + 48], lasted[UNITS_BYTES];
+	bool is_exact = contact_watched_period(model_deployment(m, list->deployment_id),
+					       e->first_ms, e->last_ms);
 
-	text_format(detail, sizeof(detail), "%s (resolved after %s)",
-		    e->summary[0] ? e->summary : e->name,
+	text_format(detail, sizeof(detail), "%s (resolved after %s%s)",
+		    e->summary[0] ? e->summary : e->name, is_exact ? "" : "at least ",
 		    units_age(e->last_ms - e->first_ms, lasted));
 	log_event(m, list, model_node(m, e->node_id),
 		  (struct event_args){

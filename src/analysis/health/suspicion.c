@@ -9,6 +9,7 @@
 #include "analysis/health/health_checks.h"
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
+#include "model/replication/full_resync.h"
 #include "model/replication/lag_meter.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/reach/cause.h"
@@ -215,12 +216,22 @@ static bool looks_healthy(const struct model *m, const struct node *n, int64_t n
 	return v.health < HEALTH_WARNING;
 }
 
+/* Until its failures are counted, a resync loop looks like a resync that needs only time. */
+static bool may_have_resync_loop(const struct model *m, const struct deployment *d)
+{
+	FOR_EACH_NODE(n, m, d->id)
+		if (n->info_at_ms - n->joined_ms < RETRY_MS && full_resync_awaits_count(m, n))
+			return true;
+	return false;
+}
+
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	const struct node *n;
 	struct verdict v;
 
-	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms))
+	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms) ||
+	    may_have_resync_loop(m, d))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))

@@ -10,6 +10,7 @@
 #include "model/load/commandstats.h"
 #include "analysis/load/slow_causes.h"
 #include "model/hooks.h"
+#include "model/contact.h"
 #include "model/store.h"
 #include "analysis/state/server_state.h"
 
@@ -40,8 +41,10 @@ static void log_slow_over(struct model *m, const struct node *n)
 	const char *cause = l->detail ? l->detail->cause : "";
 	char detail[PROBLEM_TEXT_BYTES], lasted[UNITS_BYTES], longest[UNITS_BYTES];
 	bool had_stalls = l->longest_ms >= 100;
+	bool is_exact = contact_watched_period(model_deployment(m, n->deployment_id), l->slow_ms,
+					       l->confirmed_ms);
 
-	text_format(detail, sizeof(detail), "after %s%s%s%s%s",
+	text_format(detail, sizeof(detail), "after %s%s%s%s%s%s", is_exact ? "" : "at least ",
 		    units_age(l->confirmed_ms - l->slow_ms, lasted), cause[0] ? ": " : "", cause,
 		    had_stalls ? ", longest stall " : "",
 		    had_stalls ? units_duration(l->longest_ms, longest) : "");

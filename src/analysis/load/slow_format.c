@@ -232,18 +232,6 @@ static bool is_load_problem(enum problem_kind kind)
 	       kind == PROBLEM_SLOW_DISK_LIKELY || kind == PROBLEM_HOT_SHARD;
 }
 
-static enum placeholder_result write_duration(const struct format_ctx *s, const struct problem *p,
-					      char *out, size_t size)
-{
-	char text[UNITS_BYTES];
-
-	if (p->since_ms == 0 || s->without_ages)
-		return PLACEHOLDER_MISSING;
-	text_format(out, size, "%s",
-		    units_age(s->now_ms > p->since_ms ? s->now_ms - p->since_ms : 0, text));
-	return PLACEHOLDER_WRITTEN;
-}
-
 enum placeholder_result slow_placeholder(const struct format_ctx *s, const struct problem *p,
 					 const char *word, char *out, size_t size)
 {
@@ -251,8 +239,6 @@ enum placeholder_result slow_placeholder(const struct format_ctx *s, const struc
 
 	if (!is_load_problem(p->kind))
 		return PLACEHOLDER_UNKNOWN;
-	if (strcmp(word, "lasted") == 0)
-		return write_duration(s, p, out, size);
 	t.n = s->m ? model_node(s->m, p->node_id) : NULL;
 	for (size_t i = 0; i < sizeof(writers) / sizeof(writers[0]); i++) {
 		if (strcmp(word, writers[i].word) != 0)

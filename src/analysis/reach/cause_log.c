@@ -8,6 +8,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/hooks.h"
+#include "model/contact.h"
 #include "model/store.h"
 
 /* Connections recover one by one, and a failover resets the Sentinels' evidence. */
@@ -101,7 +102,8 @@ void cause_log_update(struct model *m, struct deployment *d)
 		}
 		if (e->size == 0)
 			continue;
-		text_format(detail, sizeof(detail), "%s (ended after %s)", e->text,
+		text_format(detail, sizeof(detail), "%s (ended after %s%s)", e->text,
+			    contact_watched_period(d, e->first_ms, e->last_ms) ? "" : "at least ",
 			    units_age(e->last_ms - e->first_ms, lasted));
 		log_event(m, d, EVENT_CAUSE_OVER, detail, 0);
 		d->cause_ended_ms = e->last_ms;

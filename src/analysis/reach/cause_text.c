@@ -4,6 +4,7 @@
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/cluster/bus.h"
+#include "analysis/health/down_since.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
 #define ADD(text, ...) text_append(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -188,6 +189,16 @@ static void add_servers(const struct root_cause *c, char *out)
 	ADD(out, "%s", listed > 0 ? ")" : "");
 }
 
+/* True if only the servers' timers date the cause. */
+static bool may_be_older(const struct model *m, const struct root_cause *c)
+{
+	const struct node *n = model_node(m, c->subject.node_ids[0]);
+
+	if (!n || deployment_saw_since(model_deployment(m, n->deployment_id), c->since_ms) != 0)
+		return false;
+	return root_kind_is_network(c->kind) || node_failed_unwatched(n);
+}
+
 void cause_describe(const struct format_ctx *s, const struct root_cause *c, struct cause_text *out)
 {
 	char others[SENTENCE_BYTES], age[UNITS_BYTES];
@@ -215,8 +226,9 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	advise_on_versions(s->m, c, out);
 	PUT(out->full, "%s", out->brief);
 	if (c->since_ms != 0 && !s->without_ages && s->now_ms >= c->since_ms)
-		ADD(out->full, "%s for %s",
+		ADD(out->full, "%s for %s%s",
 		    c->kind == ROOT_PROCESS_DOWN && may_be(c, ROOT_PORT_BLOCKED) ? "," : "",
+		    may_be_older(s->m, c) ? "at least " : "",
 		    units_age(s->now_ms - c->since_ms, age));
 	if (c->accepts_writes)
 		ADD(out->full, ", and still %s writes",

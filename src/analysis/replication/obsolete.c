@@ -88,6 +88,15 @@ static bool ran_before(const struct node *n, int64_t at_ms)
 				      n->info.uptime_s > (n->info_at_ms - at_ms + SLACK_MS) / 1000);
 }
 
+/* A cluster that restarts dates all pongs from its start, and start scripts often repeat MEET. */
+static bool masters_ran_before(const struct model *m, const struct group *g, int64_t at_ms)
+{
+	FOR_EACH_NODE(n, m, g->deployment_id)
+		if (node_has_slots(n) && node_answers(n) && !ran_before(n, at_ms))
+			return false;
+	return true;
+}
+
 /*
  * A restarted old master looks like a newcomer, because its role is new. But the Sentinels wait
  * before they demote it, and it then asks for a partial resync.
@@ -144,7 +153,9 @@ static bool is_replaced(const struct model *m, const struct group *g, const stru
 			all[count].joined_ms = NEVER;
 		count++;
 	}
-	return has_regained_size(all, count, ended_ms);
+	if (!has_regained_size(all, count, ended_ms))
+		return false;
+	return !is_inferred || masters_ran_before(m, g, ended_ms);
 }
 
 /* An entry as old as the master's was inherited from a failover or from the configuration file. */

@@ -1,6 +1,7 @@
 /* Counts the masters of a deployment by their state. */
 #include "analysis/state/state_private.h"
 
+#include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/state/transition.h"
@@ -10,14 +11,10 @@
 static bool is_dated_by_peers(const struct model *m, const struct deployment *d,
 			      const struct node *n)
 {
-	if (!d->cluster)
-		return n->is_hidden && node_is_confirmed_down(m, n);
 	/* A cluster master that redoubt cannot query may refuse writes before any peer flags it. */
-	if (n->is_hidden)
+	if (n->is_hidden && d->cluster)
 		return true;
-	bool has_never_replied = n->info_at_ms == 0;
-
-	return has_never_replied && node_is_confirmed_down(m, n);
+	return (n->is_hidden || node_failed_unwatched(n)) && node_is_confirmed_down(m, n);
 }
 
 /* True if an outage of g may have begun before the time that redoubt knows. */
@@ -31,17 +28,7 @@ static bool outage_may_be_older(const struct model *m, const struct deployment *
 	if (is_dated_by_peers(m, d, n))
 		return true;
 	/* Writes already failed when redoubt began to watch, or returned from a gap. */
-	bool has_unseen_start = g->writes.refused && g->writes.since_ms == 0;
-
-	if (!has_unseen_start)
-		return false;
-	/* A cluster's outage can take its date from another master that failed later. */
-	if (d->cluster)
-		return true;
-	/* A later failure that redoubt saw dates the outage too late; one in a gap is not used. */
-	bool was_lost_in_gap = n->link.lost_with_all;
-
-	return node_lost_since(n) != 0 && !was_lost_in_gap;
+	return g->writes.refused && g->writes.since_ms == 0;
 }
 
 static bool has_replicas(const struct deployment *d)

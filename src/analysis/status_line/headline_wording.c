@@ -47,7 +47,7 @@ static const char *sentence_for(const struct headline_ctx *t, const struct probl
 	    [PROBLEM_BEHIND] = "is {bytes} behind",
 	    [PROBLEM_PAUSE_BEGINS] = "is {refusal}",
 	    [PROBLEM_ENTRY_REPLACED] =
-		"is a stale entry[{in full}, likely replaced by a new server]",
+		"is a stale entry[{in full}, as a new server has joined since]",
 	};
 	const struct node *n = model_node(t->m, p->node_id);
 

@@ -74,7 +74,7 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_SCRIPT_TIMEOUT, "-script-timeout", ORIGIN_SENTINEL, SEVERITY_WARNING, 0, "a notification script was killed")  \
 	X(EVENT_LINK_LOST, "+link-lost", ORIGIN_OWN, SEVERITY_WARNING, 0, "redoubt lost the node: no connection, or a reply is overdue") \
 	X(EVENT_LINK_BACK, "-link-lost", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt reaches the node again")                    \
-	X(EVENT_NO_CONTACT, "+no-contact", ORIGIN_OWN, SEVERITY_WARNING, 0, "all servers fell silent at once: redoubt has probably lost its network") \
+	X(EVENT_NO_CONTACT, "+no-contact", ORIGIN_OWN, SEVERITY_WARNING, 0, "all servers fell silent at once: redoubt's network or the whole deployment is down") \
 	X(EVENT_NO_CONTACT_OVER, "-no-contact", ORIGIN_OWN, SEVERITY_NOTICE, 0, "redoubt reaches the servers again") \
 	X(EVENT_CAUSE, "+cause", ORIGIN_OWN, SEVERITY_WARNING, 0, "why servers are unreachable: a process, a host, a zone or the network") \
 	X(EVENT_CAUSE_OVER, "-cause", ORIGIN_OWN, SEVERITY_NOTICE, 0, "that cause has not been seen for 10 s") \

@@ -175,20 +175,25 @@ static bool may_lack_a_type(const struct node *n, const struct node *master)
 static void explain_failures(const struct node *n, const struct node *master,
 			     struct replication_fault *out)
 {
-	const char *cause = "see its log and its master's";
+	const char *cause = "cause not known";
 	long long count = full_resync_failures(n);
+	bool is_limit_known = false;
 
+	if (master)
+		server_config_of(master, CONFIG_BUFFER_HARD, &is_limit_known);
 	if (may_lack_a_type(n, master)) {
 		cause = "its master may have keys that need a newer version: upgrade it";
-	} else if (n->sync.has_overflowed) {
-		cause = "the master's output buffer likely overflows";
+	} else if (n->sync.has_overflowed && is_limit_known) {
+		cause = "the writes exceed the master's output buffer";
 		out->advice = "raise the master's client-output-buffer-limit for replicas";
 	} else if (n->sync.has_timed_out) {
-		cause = "the transfer stalls, and likely times out";
+		cause = "the transfer stalled";
 		out->advice = "check the network and the disks, or raise repl-timeout";
 	} else if (master && status_failed(master->info.rdb_last_bgsave_status)) {
 		cause = "its master cannot save the snapshot";
 		out->advice = "free the master's disk, or set repl-diskless-sync yes";
+	} else {
+		out->advice = "read its log and its master's: output buffer limit, timeout or disk";
 	}
 	if (count == 1)
 		text_format(out->text, sizeof(out->text), "full resync failed; %s", cause);

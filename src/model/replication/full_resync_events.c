@@ -86,18 +86,36 @@ static void begin_attempt(const struct model *m, const struct node *master, stru
 	s->began_offset = offset;
 }
 
+/* A replica that was never linked has received nothing but snapshots. */
+static bool has_lost_snapshot(const struct info_facts *f, const struct info_facts *master)
+{
+	bool is_empty = f->keys == 0 && f->master_repl_offset <= 1;
+	bool was_never_linked =
+	    f->master_link_down_s == -1 && (is_empty || f->backlog_histlen_bytes == 0);
+	bool is_master_older =
+	    f->uptime_s > 0 && f->uptime_s < INT32_MAX && master->uptime_s >= f->uptime_s;
+
+	return was_never_linked && is_master_older && f->loading != 1 &&
+	       f->replicated_bytes > MAX(f->sync_read_bytes, 0) + HANDSHAKE_BYTES;
+}
+
+bool full_resync_awaits_count(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	return master && node_answers(master) && node_answers(n) && n->sync.told_ms == 0 &&
+	       master->info.sync_full > 1 && has_lost_snapshot(&n->info, &master->info);
+}
+
 /*
  * Counts an attempt that was under way when redoubt started. Since 7.0 the master's backlog keeps
- * all writes since its start. A replica that never had data has received nothing but snapshots.
+ * all writes since its start.
  */
 static void adopt_attempt(const struct model *m, const struct node *master, struct node *n)
 {
 	const struct info_facts *f = &n->info, *from = &master->info;
 	struct sync_state *s = &n->sync;
-	bool has_failed =
-	    f->master_link_down_s == -1 && f->keys == 0 && f->master_repl_offset <= 1 &&
-	    f->loading != 1 && f->replicated_bytes > MAX(f->sync_read_bytes, 0) + HANDSHAKE_BYTES &&
-	    f->uptime_s > 0 && f->uptime_s < INT32_MAX && from->uptime_s >= f->uptime_s;
+	bool has_failed = has_lost_snapshot(f, from);
 	double rate = MAX(master->repl_rate_bytes_s,
 			  (double)from->master_repl_offset / (double)MAX(from->uptime_s, 1));
 
@@ -105,7 +123,7 @@ static void adopt_attempt(const struct model *m, const struct node *master, stru
 	s->told_ms = s->began_ms = m->now_ms;
 	s->began_offset = MAX(from->backlog_first_byte_offset, 0);
 	s->has_overflowed =
-	    has_failed &&
+	    has_failed && from->closed_for_output != 0 &&
 	    exceeds_output_buffer(master, (int64_t)MIN(rate * (double)f->uptime_s, 1e15),
 				  f->uptime_s * 1000);
 }
@@ -391,6 +409,17 @@ static void track_skipped_commands(struct model *m, struct node *n, const struct
 	}
 }
 
+/* True if n is in a full resync that began before the first poll. */
+static bool is_uncounted(const struct model *m, const struct node *master, const struct node *n)
+{
+	if (n->sync.told_ms != 0 || master->sync.due != 0 || !node_answers(master))
+		return false;
+	if (node_phase(m, n) != SERVER_RECEIVING)
+		return false;
+	/* A replica still reads buffered data after its master has dropped it. */
+	return n->sync.listed_busy || full_resync_awaits_count(m, n);
+}
+
 void sync_note(struct model *m, struct node *n, const struct info_facts *f)
 {
 	if (n->is_sentinel)
@@ -398,8 +427,7 @@ void sync_note(struct model *m, struct node *n, const struct info_facts *f)
 	if (n->sync.tries > 0 && strcmp(n->info.version, f->version) != 0)
 		n->sync.tries = 0; /* the failed attempts were made by another version */
 	const struct node *master = model_node(m, n->upstream_id);
-	if (master && n->sync.listed_busy && n->sync.told_ms == 0 && master->sync.due == 0 &&
-	    node_answers(master) && node_phase(m, n) == SERVER_RECEIVING)
+	if (master && is_uncounted(m, master, n))
 		adopt_attempt(m, master, n);
 	track_served_resyncs(m, n, f);
 	if (f->role == ROLE_REPLICA)

@@ -130,7 +130,7 @@ static void full_memory_refuses_writes(void **state)
 	    &w, FULL(500000, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
 	assert_served(&w);
 	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED_OVER, &e), 1);
-	assert_string_equal(e->detail, "after 2.0 s");
+	assert_string_equal(e->detail, "after at least 2.0 s"); /* found in the first polls */
 	world_end(&w);
 }
 

@@ -174,7 +174,7 @@ static void never_reached(void **state)
 	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "not reachable from here: no route");
 	/* It may have been away for long when we came: the Sentinel knows since when. */
 	replica_down(&w, 21004, 3600000);
-	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "down 1 h 0 m: no route");
+	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "down at least 1 h 0 m: no route");
 	assert_int_equal(of_node(&w, 21004).lead.since_ms, w.now - 3600000);
 	replicas(&w, 26001, 21002, 0, 21004, SFLAG_DISCONNECTED);
 	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "not reachable: no route");
@@ -182,7 +182,7 @@ static void never_reached(void **state)
 	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "no reply");
 	/* So long we have waited; for how long it hangs nobody knows. */
 	w.now += 3000;
-	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "no reply for 3 s");
+	verdict_is(of_node(&w, 21004), HEALTH_WARNING, "no reply for at least 3 s");
 	assert_int_equal(of_node(&w, 21004).lead.since_ms, 0);
 	link_up(&w, 21004);
 	verdict_is(of_node(&w, 21004), HEALTH_UNKNOWN, "no INFO yet");

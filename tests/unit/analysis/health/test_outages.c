@@ -219,7 +219,7 @@ static void report_sums_outage_durations(void **state)
 	(void)state;
 	report_write(w.m, &o, &text);
 	assert_has(buf_str(&text), "**Action:** none seen");
-	assert_has(buf_str(&text), "**Outage:** 2 outages, 15 s in all");
+	assert_has(buf_str(&text), "**Outage:** 2 outages, 15 s seen in all");
 	assert_has(buf_str(&text), "no master for 6.0 s");
 	buf_free(&text);
 	world_end(&w);

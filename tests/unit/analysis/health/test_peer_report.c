@@ -106,13 +106,15 @@ static void master_reported_down_by_sentinel_is_critical(void **state)
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
 	assert_int_equal(deployment_verdict(&w).health, HEALTH_CRITICAL);
 	assert_has(deployment_verdict(&w).text,
-		   "the master is down for 40 s, 1 of 1 Sentinels agree");
-	assert_string_equal(node_verdict(&w, 21001).text, "down 40 s: its peers get no reply");
+		   "the master is down for at least 40 s, 1 of 1 Sentinels agree");
+	assert_string_equal(node_verdict(&w, 21001).text,
+			    "down at least 40 s: its peers get no reply");
 	assert_string_equal(group_status(w.m, group_of(&w, 21001)), "odown");
 	/* The outage began with the first unanswered ping, not down-after later. */
 	item.last_ping_reply_ms = item.last_ok_ping_reply_ms = 71000;
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
-	assert_string_equal(node_verdict(&w, 21001).text, "down 1 m 10 s: its peers get no reply");
+	assert_string_equal(node_verdict(&w, 21001).text,
+			    "down at least 1 m 10 s: its peers get no reply");
 	world_end(&w);
 }
 
@@ -157,7 +159,8 @@ static void master_reported_failed_by_cluster_peer_is_critical(void **state)
 		LINE_TIMED(CID3, 7003, "master", "1700000095000 1700000094000",
 			   "3 connected 10923-16383") LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
 	(void)state;
-	assert_string_equal(node_verdict(&w, 7002).text, "down 59 s: its peers get no reply");
+	assert_string_equal(node_verdict(&w, 7002).text,
+			    "down at least 59 s: its peers get no reply");
 	assert_int_equal(node_verdict(&w, 7002).health, HEALTH_CRITICAL);
 	assert_int_equal(node_verdict(&w, 7003).health, HEALTH_CRITICAL);
 	assert_int_equal(ready(&w, 7001).verdict, READY_NO);

@@ -142,7 +142,7 @@ static void prior_failovers_are_inferred_from_slow_log(void **state)
 	item.config_epoch = 4;
 	for (int port = 26001; port <= 26003; port++)
 		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &item, 1);
-	assert_has(headline(&w).text, "likely 4 failovers in 1 m 1");
+	assert_has(headline(&w).text, "2 times in 1 m 1");
 	assert_has(headline(&w).todo, "raise down-after");
 	world_end(&w);
 }

@@ -60,7 +60,8 @@ static void a_lasting_problem_is_in_the_log(void **state)
 	for (int i = 0; i < 3; i++)
 		rewrites_end_with(&w, "ok");
 	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 1);
-	assert_string_equal(e->detail, "cannot rewrite its append-only file (resolved after 11 s)");
+	assert_string_equal(e->detail,
+			    "cannot rewrite its append-only file (resolved after at least 11 s)");
 	char sentence[EVENT_DESCRIPTION_BYTES];
 
 	event_describe(w.m, e, sentence);
@@ -282,8 +283,9 @@ static void lost_links_are_counted(void **state)
 		master_info_with(&w, lines);
 		tick(&w, 4000);
 	}
-	assert_warning(&w, "master 21001 lost its replicas 4 times in 16 s",
-		       "21001: check the network to its replicas");
+	assert_warning(
+	    &w, "master 21001 lost its replicas 4 times in 16 s",
+	    "21001: read its log for the cause: output buffer limit, timeout or network");
 	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
@@ -383,8 +385,9 @@ static void prior_link_failures_are_inferred_from_counters(void **state)
 
 	(void)state;
 	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
-	assert_warning(&w, "master 21001 lost its replicas 8 times since its start 40 s ago",
-		       "21001: check the network to its replicas");
+	assert_warning(
+	    &w, "master 21001 lost its replicas 8 times since its start 40 s ago",
+	    "21001: read its log for the cause: output buffer limit, timeout or network");
 	replica_info_with(&w, "uptime_in_seconds:3\r\n");
 	assert_has(line_of(&w).todo, "find out what kills 21002");
 	tick(&w, 15000);

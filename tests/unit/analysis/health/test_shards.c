@@ -53,7 +53,8 @@ static void master_without_nodes_conf_needs_forced_failover(void **state)
 	assert_lacks(line_of(&w).todo, "promote"); /* that master still answers us */
 	cluster_nodes(&w, 7003, LINE_MASTER(CID("7777"), 7003, "myself,", "", 0, ""));
 	cluster_nodes(&w, 7001, SHARDS_A_AND_B LOST_C("") REPLICA_C(""));
-	assert_critical(&w, "NO MASTER", "the master of 5461 slots likely lost its nodes.conf",
+	assert_critical(&w, "NO MASTER",
+			"the master of 5461 slots was reset or lost its nodes.conf",
 			"promote 7006");
 	assert_has(line_of(&w).text, "7006 has 40 keys");
 	/* The new node's own list changes nothing. */

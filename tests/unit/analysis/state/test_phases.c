@@ -258,7 +258,9 @@ static void late_start_finds_earlier_attempts(void **state)
 			 "uptime_in_seconds:200\r\ntotal_net_repl_input_bytes:800000000\r\n# "
 			 "Keyspace\r\n");
 	}
-	assert_has(line_of(&w).text, "output buffer likely overflows");
+	assert_has(line_of(&w).text, "full resync failed; cause not known");
+	apply_config_reply(&w, 21001, "client-output-buffer-limit", "slave 268435456 0 0");
+	assert_has(line_of(&w).text, "the writes exceed the master's output buffer");
 	world_end(&w);
 }
 

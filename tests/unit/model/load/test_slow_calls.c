@@ -143,13 +143,13 @@ static void slow_log_reveals_slowness_before_first_poll(void **state)
 	struct stage s = first_poll(0);
 
 	(void)state;
-	assert_has(line_of(&s).text, "for 11 s: KEYS by report blocks 21001 6");
+	assert_has(line_of(&s).text, "for at least 11 s: KEYS by report blocks 21001 6");
 	/* A second poll adds the main thread's times. */
 	assert_true(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	run(&s, &report, 1);
 	assert_false(slow_needs_another_poll(s.w.m, node_at(&s.w, MASTER)));
 	assert_true(slow_times_of(node_at(&s.w, MASTER)).on_cpu > .5);
-	assert_has(line_of(&s).text, "for 12 s: KEYS by report blocks 21001 6");
+	assert_has(line_of(&s).text, "for at least 12 s: KEYS by report blocks 21001 6");
 	world_end(&s.w);
 	s = first_poll(4);
 	assert_string_equal(line_of(&s).state, "OK");

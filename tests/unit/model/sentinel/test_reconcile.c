@@ -203,7 +203,7 @@ static void replaced_replica_advises_sentinel_reset(void **state)
 			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
 	assert_has(printed_plan(&s.w), "remove 127.0.0.1:21002 from the Sentinels");
 	add_replica(&s);
-	assert_has(line_of(&s.w).text, "a stale entry, likely replaced");
+	assert_has(line_of(&s.w).text, "a stale entry, as a new server has joined");
 	assert_string_equal(line_of(&s.w).todo_brief, "type :reset to remove the entry of 21002");
 	s.nodes[2].is_down = true;
 	sim_run(&s, 5);
