@@ -356,6 +356,8 @@ static const struct golden_case golden_cases[] = {
 	{ "master-loads-old-data-80", "../routines/recordings/day-expiry-at-promotion.run1", NULL, 0, 257000, 80, 24, COLOUR, "", 0 },
 	{ "uncertain-election-80", "../routines/recordings/day-old-address.run1", NULL, 0, 127000, 80, 24, COLOUR, "", 0 },
 	{ "refusal-with-cause-80", "../routines/recordings/day-masters-fail-in-turn.run1", NULL, 0, 48000, 80, 24, COLOUR, "", 0 },
+	{ "step-of-same-shard-80", "../routines/recordings/day-replaced-master-loads.run1", NULL, 0, 186000, 80, 24, COLOUR, "", 0 },
+	{ "step-after-wait-80", "../routines/recordings/day-queued-hellos.run1", NULL, 0, 486000, 80, 24, COLOUR, "", 0 },
 	{ "calm-rejoining-120", "../routines/recordings/sentinel-crash", "+disagreement", 1, 4000, 120, 40, COLOUR, "", 0 },
 	{ "calm-resyncing-80", "../routines/recordings/cluster-scale-in", "+resync", 1, 3000, 80, 24, COLOUR, "", 0 },
 	{ "calm-resynced-80", "../routines/recordings/cluster-crash-12", "+resync", 1, 15000, 80, 24, COLOUR, "", 0 },

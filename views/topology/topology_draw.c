@@ -327,7 +327,7 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	if (problem[0])
 		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks, STATE_LEAST), health_style(row->health), problem) + 2;
 	x = master_marks_draw(p, y, x, &row->marks, marks_room);
-	if (!problem[0] && row->member_count == 1 && !row->is_spread)
+	if (!problem[0] && row->member_count == 1 && !row->is_spread && !row->marks.has[MARK_NO_FAILOVER])
 		pane_text(&line, 0, x, -1, STYLE_DIM, "no replica");
 	draw_replicas(&line, x, row);
 	if (row->health >= HEALTH_WARNING)

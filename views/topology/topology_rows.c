@@ -360,6 +360,15 @@ static const char *brief_state(const struct topo_row *row, const struct view_con
 	return view_copy_with_names(c, row->texts, text);
 }
 
+/* True if g has no replica, and no mark warns of that. */
+static bool lacks_replica_by_design(struct topology *t, const struct view_context *c, const struct group *g)
+{
+	if (g->member_count != 1)
+		return false;
+	topology_weigh(t, c, g);
+	return !t->failover.is_missing;
+}
+
 static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct node *n = model_node(c->model, row->node_id);
@@ -392,7 +401,7 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	}
 	if (t && row->owner != NONE && row->health == HEALTH_OK) /* in place of the shard's heading */
 		say(row, HEALTH_OK, "%zu slots%s", t->owned[row->owner].slots,
-		    g && g->member_count == 1 ? ", no replica" : "");
+		    g && lacks_replica_by_design(t, c, g) ? ", no replica" : "");
 	/* The trouble of a lost one says since when already. */
 	if (row->stale && n->link.lost_ms == 0)
 		say(row, HEALTH_UNKNOWN, "last answer %s ago",

@@ -56,7 +56,9 @@ static void add_hold(const struct format_ctx *s, const struct recovery_plan *pla
 		if (!concerns_group(&plan->holds[i], h->about.group_id))
 			continue;
 		plan_outline(s, &plan->holds[i], &text);
-		PUT(h->hold, "%s", text.line[0] ? text.line : text.brief);
+		const char *explained = s->names ? text.line : text.text;
+
+		PUT(h->hold, "%s", text.line[0] ? explained : text.brief);
 		PUT(h->hold_brief, "%s", text.brief);
 		return;
 	}
@@ -107,17 +109,26 @@ static bool is_as_urgent(const struct model *m, const struct plan_step *step,
 	return !plan_step_waits(m, step) || plan_step_waits(m, first);
 }
 
-/* Returns the first step. If that is about another group, prefers one about the statement's. */
+/* True if the step is about the statement's group, or repairs the network that causes a refusal. */
+static bool fits_statement(const struct headline_ctx *t, const struct plan_step *step)
+{
+	bool is_refusal = problem_row(t->about.kind)->alert == ALERT_NO_WRITES;
+
+	if (is_refusal && t->cause && root_kind_is_network(t->cause->kind))
+		return step->form == STEP_REPAIR_NETWORK;
+	return concerns_group(step, t->about.group_id);
+}
+
+/* Returns the first step, unless an equally urgent one fits the statement better. */
 static const struct plan_step *step_for_statement(const struct headline_ctx *t,
 						  const struct recovery_plan *plan)
 {
 	const struct plan_step *first = &plan->steps[0];
-	uint32_t group_id = t->about.group_id;
 
-	if (first->about.group_id == 0 || concerns_group(first, group_id))
+	if (first->about.group_id == 0 || fits_statement(t, first))
 		return first;
 	for (const struct plan_step *step = first + 1; step < first + plan->step_count; step++)
-		if (concerns_group(step, group_id) && is_as_urgent(t->m, step, first))
+		if (fits_statement(t, step) && is_as_urgent(t->m, step, first))
 			return step;
 	return first;
 }

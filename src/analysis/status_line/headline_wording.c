@@ -2,6 +2,7 @@
 #include "analysis/status_line/headline_private.h"
 
 #include "analysis/reach/cause_text.h"
+#include "analysis/replication/redundancy.h"
 #include "model/lost_writes/lost_writes.h"
 
 char *headline_expand(const struct headline_ctx *t, const struct problem *p, const char *template,
@@ -170,8 +171,9 @@ static void add_cause(const struct headline_ctx *t, struct wording *w)
 		PUT(w->brief, "%s", cause.brief);
 	else
 		ADD(w->brief, "; cause: %s", cause.brief);
-	/* The cause of a refusal can be another server, while the step is about the master. */
-	if (problem_row(t->verdict->lead.kind)->alert != ALERT_NO_WRITES)
+	/* A failed replica does not explain which master refuses writes. */
+	if (problem_row(t->verdict->lead.kind)->alert != ALERT_NO_WRITES ||
+	    root_kind_is_network(t->cause->kind))
 		PUT(w->least, "%s", cause.least);
 }
 
@@ -415,6 +417,14 @@ static bool states_broken_link(const struct headline_ctx *t)
 	       (t->about.kind == PROBLEM_CUT_OFF || t->about.kind == PROBLEM_LINK_DOWN);
 }
 
+/* True if the statement is about a dead replica that its master can do without. */
+static bool states_dead_spare(const struct headline_ctx *t)
+{
+	const struct node *n = model_node(t->m, t->about.node_id);
+
+	return t->h->quotes_lead && n && redundancy_is_surplus(t->m, n);
+}
+
 /* Uses the second row of the status line, if there is neither a step nor a note. */
 static void fill_second_row(struct headline_ctx *t)
 {
@@ -426,8 +436,10 @@ static void fill_second_row(struct headline_ctx *t)
 		PUT(h->note, "no action is needed");
 	} else if (t->verdict->lead.is_progress && h->topic != HEADLINE_CHANGE) {
 		PUT(h->note, "no action is needed yet");
+	} else if (states_dead_spare(t)) {
+		PUT(h->note, "its master has enough other replicas");
 	} else if (states_broken_link(t)) {
-		PUT(h->note, "the replica keeps retrying; if this lasts, read its log");
+		PUT(h->note, "if this lasts, read the replica's log");
 	} else if (h->health == HEALTH_OK && t->unprotected && !h->adds_no_failover) {
 		/* The counterpart of "if it fails, 6380 is promoted". */
 		headline_word_no_failover(t, t->unprotected, h->note);

@@ -206,7 +206,7 @@ static bool reads_as(const struct moment *m, const char *advice, const struct pl
 	advice += strlen(text.text);
 	for (size_t i = 0; strncmp(advice, "; ", 2) == 0 && i < plan->hold_count; i++) {
 		describe(m, &plan->holds[i], &text);
-		if (strcmp(advice + 2, text.brief) == 0)
+		if (strcmp(advice + 2, text.line[0] ? text.text : text.brief) == 0)
 			return true;
 	}
 	return advice[0] == '\0';
