@@ -102,14 +102,15 @@ void hangup_linger(struct app *app)
 {
 	if (app->demo || !may_continue(app))
 		return;
+	if (remaining_task(app)) {
+		detach(app);
+		run_detached(app);
+		give_back_free(app);
+		write_store_discard(app->write_store,
+				    "discarded when the detached dashboard was stopped");
+		log_exit(app);
+	}
 	write_store_dismiss_probes(app->write_store);
-	if (!remaining_task(app))
-		return;
-	detach(app);
-	run_detached(app);
-	give_back_free(app);
-	write_store_discard(app->write_store, "discarded when the detached dashboard was stopped");
-	log_exit(app);
 }
 
 void hangup_note_resume(struct app *app, int terminal_fd)

@@ -52,10 +52,11 @@ start_node "$MASTER"
 for port in "$REPLICA" "$OTHER"; do start_node "$port" "replicaof 127.0.0.1 $MASTER"; done
 for port in "$REPLICA" "$OTHER"; do wait_for 60 "the replica is linked" is_linked "$port"; done
 
-dashboard
+dashboard --log "$LOG"
 lose_write redoubt:probe:0123456789abcdef live
 screen_stop
 wait_check 10 "the probe's key keeps no process alive" has_exited "$DASHBOARD"
+wait_check 10 "and is dismissed" logged writes-dismissed
 
 dashboard --log "$LOG"
 DETACHED=$DASHBOARD

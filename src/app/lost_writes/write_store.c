@@ -251,12 +251,17 @@ static bool has_undecided_writes(const struct write_set *s)
 	return write_set_is_undecided(s) && s->facts.writes > 0 && !s->divergence.is_tentative;
 }
 
+static bool is_valuable(const struct write_set *s)
+{
+	return has_undecided_writes(s) && !write_set_has_only_probes(s);
+}
+
 size_t write_store_count_valuable(const struct write_store *k)
 {
 	size_t count = 0;
 
 	for (size_t i = 0; i < write_store_count(k); i++)
-		count += has_undecided_writes(k->sets[i]) && !write_set_has_only_probes(k->sets[i]);
+		count += is_valuable(k->sets[i]);
 	return count;
 }
 
@@ -283,7 +288,7 @@ void write_store_dismiss_probes(struct write_store *k)
 		struct write_set *s = k->sets[i];
 
 		if (s->facts.state == LOST_WRITES_ALL_KEPT && write_set_has_only_probes(s) &&
-		    s->stream->is_final && !s->busy)
+		    !s->busy)
 			write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
 	}
 	report_changes(k, clock_mono_ms());
@@ -291,9 +296,8 @@ void write_store_dismiss_probes(struct write_store *k)
 
 void write_store_discard(struct write_store *k, const char *why)
 {
-	write_store_dismiss_probes(k);
 	for (size_t i = 0; i < write_store_count(k); i++)
-		if (has_undecided_writes(k->sets[i]) && !k->sets[i]->busy)
+		if (is_valuable(k->sets[i]) && !k->sets[i]->busy)
 			write_set_discard(k->sets[i], why);
 	report_changes(k, clock_mono_ms());
 }

@@ -15,7 +15,7 @@
 #define STREAM_DETACHED_TEXT "the dashboard has lost its terminal"
 
 struct write_store *write_store_new(struct app *app);
-/* Wipes all writes and frees the store. The _free, _tick and _model_changed functions accept
+/* Wipes the valuable writes and frees the store. The _free, _tick and _model_changed functions accept
  * NULL. */
 void write_store_free(struct write_store *k);
 void write_store_tick(struct write_store *k);
@@ -58,7 +58,8 @@ size_t write_store_count_valuable(const struct write_store *k);
 /* After a hangup: leaves later failovers to other redoubts, and announces when the writes will be
  * discarded. This and the next two functions accept NULL. */
 void write_store_detach(struct write_store *k, int64_t deadline_wall_ms);
-/* Dismisses the complete sets that hold only keys of the write probe. */
+/* Dismisses the complete sets that hold only keys of the write probe, so that the next session
+ * reports no loss. Call it only at exit: a peer with slightly more writes would adopt the decision. */
 void write_store_dismiss_probes(struct write_store *k);
 /* Wipes all writes that are not in use, and reports them as lost. */
 void write_store_discard(struct write_store *k, const char *why);
