@@ -16,7 +16,7 @@
 	X(reply) X(info) X(answer) X(message) X(hello) X(clients) X(cluster_nodes) X(cluster_info)               \
 	X(target) X(endpoint) X(number) X(text) X(theme) X(keys) X(config)                            \
 	X(address_map) X(socks) X(kept) X(textfile) X(value) X(model) X(state) X(recording) X(roll) \
-	X(journal) X(inventory) X(logs) X(replies)
+	X(journal) X(inventory) X(logs) X(replies) X(dialog_state)
 
 typedef void fuzz_function(const uint8_t *data, size_t size);
 

@@ -6,7 +6,7 @@ FUZZ_SOURCES = tests/fuzz/fuzz.c tests/fuzz/fuzz.h tests/fuzz/fuzz_base.c tests/
 	tests/fuzz/fuzz_inventory.c tests/fuzz/fuzz_journal.c tests/fuzz/fuzz_logs.c tests/fuzz/fuzz_replies.c \
 	tests/fuzz/fuzz_parsers.c tests/fuzz/fuzz_recording.c tests/fuzz/fuzz_reply.c tests/fuzz/fuzz_socks.c \
 	tests/fuzz/fuzz_roll.c tests/fuzz/fuzz_state.c tests/fuzz/fuzz_tui.c tests/fuzz/fuzz_typed.c \
-	tests/fuzz/fuzz_verdicts.c tui/keys.c
+	tests/fuzz/fuzz_dialog_state.c tests/fuzz/fuzz_verdicts.c tui/keys.c
 # This copy of keys.c reads from the terminal of fuzz_tui.c. The views link the real one.
 FUZZ_TERMINAL = -Dscreen_has_mouse=fuzz_has_mouse -Dscreen_input=fuzz_pending_input \
 	-Dscreen_key_times=fuzz_key_times -Dscreen_read_input=fuzz_read_input

@@ -109,6 +109,7 @@ UNIT_TESTS += \
 	tests/unit/actions/lost_writes/test_key_changes \
 	tests/unit/actions/lost_writes/test_key_rules \
 	tests/unit/model/lost_writes/test_lost_writes \
+	tests/unit/model/lost_writes/test_stream_readers \
 	tests/unit/app/lost_writes/test_lost_writes_outputs \
 	tests/unit/actions/lost_writes/test_plan \
 	tests/unit/app/lost_writes/test_replica_progress \
