@@ -39,26 +39,22 @@ is_whole() {
 check "they have lost each other" eval '! is_whole "${NEW[0]}"'
 
 screen_redoubt 120x44 --log "$LOG" "${NEW[@]/#/127.0.0.1:}"
-# Until the node timeout has passed, no node suspects the others, and the dialog refuses.
 wait_screen "CLUSTER MEET" 60
 has_met() {
 	[ "$(verified_count meet)" -gt "$1" ]
 }
-# take_back PORT: unless the others have found it already.
 take_back() {
-	is_whole "$1" && return
 	leave_sheet
 	screen_keys Escape
 	local before
 	before=$(verified_count meet)
 	select_node "$1" || return 1
-	# Gossip may have found the node meanwhile, and then the dialog refuses.
-	line_says meet "$(prompt_for "127.0.0.1:$1")" || { wait_for 20 "it was found" is_whole "$1"; return; }
+	line_says meet "$(prompt_for "127.0.0.1:$1")" || return 1
 	screen_has "CLUSTER MEET 127.0.0.1 $1" && confirm_permitted "127.0.0.1:$1" &&
 		wait_for 60 "it is verified" has_met "$before"
 }
 for port in "${NEW[@]:1}"; do
-	check "$port is taken back, or was found" retry_for 150 "meet of $port" take_back "$port"
+	check "$port is taken back" take_back "$port"
 done
 for port in "${NEW[@]}"; do
 	wait_check 120 "$port sees the whole cluster" is_whole "$port"

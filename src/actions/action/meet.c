@@ -41,11 +41,23 @@ struct connectivity {
 	bool is_sought;   /* the seed has no valid address for it */
 };
 
+/* True if `by` has no working address for n. It suspects n only after the node timeout. */
+static bool lacks_address(const struct model *m, const struct node *by, const struct node *n)
+{
+	if (!n->member)
+		return false;
+	if (address_is_reached(n))
+		return address_has_moved(m, n) && n->member->sought_by == by->id;
+	return address_has_moved(m, n) || !endpoint_is_set(&n->member->peer_addr);
+}
+
 /* `listings` holds each member's view of n. */
 static bool reach_each_other(const struct model *m, const struct deployment *d,
 			     const struct node *n, const enum node_listing *listings,
 			     const struct node *other)
 {
+	if (lacks_address(m, other, n) || lacks_address(m, n, other))
+		return false;
 	return n->deployment_id == d->id &&
 	       node_listing_at(d, listings, other->id) == LISTED_REACHED &&
 	       node_listing_of(m, n, other) == LISTED_REACHED;
@@ -133,6 +145,23 @@ static bool would_lose_keys(const struct model *m, const struct node *n)
 	return n->member->slot_count > 0 && n->info.keys != 0;
 }
 
+/* The ranking can change while the dialog is open. True if the seed that it shows can stay. */
+static bool seed_still_serves(const struct model *m, const struct node *n, const struct node *shown,
+			      const struct node *best)
+{
+	struct connectivity c;
+
+	if (!shown || !cluster_node_responds(shown) || shown->deployment_id != best->deployment_id)
+		return false;
+	if (!address_has_moved(m, n))
+		return node_has_slots(shown);
+	/* A replica that no peer reaches must meet its master first. */
+	if (best->id == n->upstream_id && !address_is_reached(n))
+		return false;
+	c = connectivity_of(m, n, shown);
+	return c.is_sought;
+}
+
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = cluster_selected_member(m, &a->on), *seed;
@@ -151,11 +180,9 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	seed = cluster_meet_seed(m, cluster_to_join(m, n), n);
 	if (!seed)
 		return action_block(a, "no other node of the cluster answers");
-	/* The ranking can change while the dialog is open, but its seed still serves. */
 	const struct node *shown = model_node(m, a->target_ids[0]);
 
-	if (node_has_slots(shown) && cluster_node_responds(shown) &&
-	    shown->deployment_id == seed->deployment_id && !address_has_moved(m, n))
+	if (seed_still_serves(m, n, shown, seed))
 		seed = shown;
 	a->target_ids[a->target_count++] = seed->id;
 	at = address_for_peers(m, n);

@@ -297,6 +297,65 @@ static void meet_rejoins_isolated_nodes_one_by_one(void **state)
 	world_end(&w);
 }
 
+/* The node lists the others at their old ports, with a ping that is unanswered for 3 s. */
+static void lists_old_addresses(struct world *w, int port, const char *flags)
+{
+	long long ping_ms = model_wall_ms(w->m, w->now) - 3000;
+	struct buf text = BUF_INIT;
+
+	for (int other = 7001; other <= 7006; other++) {
+		const char *id = node_at(w, other)->cluster_id;
+		int first = (other - 7001) * 100;
+
+		if (other == port)
+			buf_addf(&text, "%s 127.0.0.1:%d@1%d myself,master - 0 0 %d connected", id,
+				 port, port, other);
+		else
+			buf_addf(&text, "%s 127.0.0.1:%d@1%d %s - %lld 0 %d disconnected", id,
+				 other - 100, other - 100, flags, ping_ms, other);
+		buf_addf(&text, " %d-%d\n", first, first + 99);
+	}
+	cluster_nodes(w, port, buf_str(&text));
+	buf_free(&text);
+}
+
+static struct world moved_cluster(const char *flags)
+{
+	struct world w = cluster_world();
+
+	for (int port = 7001; port <= 7006; port++)
+		lists_old_addresses(&w, port, flags);
+	return w;
+}
+
+static void meet_does_not_wait_for_the_node_timeout(void **state)
+{
+	struct world w = moved_cluster("master");
+	struct action *a = open_on(&w, &action_meet, 7002);
+
+	(void)state;
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	assert_false(action_follow(a, w.m, w.now));
+	action_free(a);
+	world_end(&w);
+}
+
+static void meet_keeps_the_seed_that_its_dialog_shows(void **state)
+{
+	struct world w = moved_cluster("master,fail?");
+	struct action *a = open_on(&w, &action_meet, 7002);
+
+	(void)state;
+	assert_string_equal(a->sheet.target, "127.0.0.1:7001  (master)");
+	cluster_info(&w, 7001, false, 3);
+	cluster_info(&w, 7003, true, 3);
+	assert_true(action_recheck(a, w.m, w.now));
+	action_free(a);
+	world_end(&w);
+}
+
 /* 7007 was already isolated when redoubt started, so the model shows it as a separate cluster. */
 static void meet_joins_a_lone_node_to_the_other_cluster(void **state)
 {
@@ -383,6 +442,8 @@ int main(void)
 	    cmocka_unit_test(meet_succeeds_only_when_the_node_has_rejoined),
 	    cmocka_unit_test(meet_is_blocked_if_keys_would_be_lost),
 	    cmocka_unit_test(meet_rejoins_isolated_nodes_one_by_one),
+	    cmocka_unit_test(meet_does_not_wait_for_the_node_timeout),
+	    cmocka_unit_test(meet_keeps_the_seed_that_its_dialog_shows),
 	    cmocka_unit_test(meet_joins_a_lone_node_to_the_other_cluster),
 	    cmocka_unit_test(replicate_names_a_better_copy),
 	    cmocka_unit_test(link_timer_starts_when_the_load_ends),
