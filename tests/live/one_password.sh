@@ -25,6 +25,21 @@ run --once --format json
 equal "a discovered Sentinel gets the password too" up "$(query "node(${S[1]}).status" <"$WORK/out")"
 REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json "127.0.0.1:$M" >"$WORK/out" </dev/null
 equal "also if a data node on its host is the target" up "$(query "node(${S[1]}).status" <"$WORK/out")"
+cli "$M" acl setuser own on '>own-secret' +@all allchannels >/dev/null
+cli "$R" acl setuser own on '>own-secret' +@all allchannels >/dev/null
+scli "${S[0]}" acl setuser own on '>own-secret' +@all allchannels >/dev/null
+timeout 90 "$REDOUBT" --once --format json "redis://own:own-secret@127.0.0.1:$M" "127.0.0.1:$R" >"$WORK/out" </dev/null
+equal "but not a password of one target" auth-error "$(query "node(${S[0]}).status" <"$WORK/out")"
+REDISCLI_AUTH=own-secret "$REDOUBT" --events --user own "127.0.0.1:$M" >/dev/null </dev/null &
+EVENTS=$!
+OTHER_PIDS+=("$EVENTS")
+# shellcheck disable=SC2317 # wait_check calls it
+is_subscribed() { scli "${S[0]}" client list | grep 'user=own' | grep -q 'psub=1'; }
+wait_check 30 "--events subscribes with a borrowed password" is_subscribed
+sleep 1 # for a second attempt
+kill "$EVENTS"
+equal "and does not repeat a refused one" 1 "$(scli "${S[1]}" acl log | sed -n 2p)"
+scli "${S[1]}" acl log reset >/dev/null
 for port in "$M" "$R"; do cli "$port" acl setuser app on ">$PASSWORD" +@all -@dangerous allchannels >/dev/null; done
 REDOUBT_SENTINEL_AUTH=$PASSWORD REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json --user app "127.0.0.1:$M" >"$WORK/out" </dev/null
 equal "without INFO, the Sentinels are found and report on the replica" "1 peers" "$? $(query "node($R).state.source" <"$WORK/out")"

@@ -271,10 +271,18 @@ static void follow_address(struct entry *e, struct link **l, const struct endpoi
 }
 
 /* Messages of every Sentinel; hellos on data nodes that lead to Sentinels not known yet. */
+/* True while the command connection may still try a data node's password, which must fail only once. */
+static bool awaits_borrowed_login(const struct watch *w, const struct entry *e, const struct node *n)
+{
+	const struct credentials *c = profile_of(w, n)->credentials;
+
+	return !e->events && !link_is_up(e->link) && c && credentials_can_borrow(c, CREDENTIAL_SENTINEL);
+}
+
 static bool wants_events(const struct watch *w, const struct entry *e, const struct node *n)
 {
 	if (n->is_sentinel)
-		return w->config.subscribe;
+		return w->config.subscribe && !awaits_borrowed_login(w, e, n);
 	return n->watchers > 0 && n->link.state == LINK_UP &&
 	       (watch_is_plain(e) || sentinels_may_have_rivals(w->config.model, n, e->listened));
 }

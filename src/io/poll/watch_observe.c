@@ -332,6 +332,19 @@ static void give_link_state(struct entry *e, bool events, enum link_state state,
 	watch_give(e->watch, &obs);
 }
 
+/* Only the command connection tries a data node's password at a Sentinel. The subscription follows it. */
+static void follow_login_with_events(struct entry *e)
+{
+	const struct node *n = model_node(e->watch->config.model, e->id);
+
+	if (!n || !n->is_sentinel || !e->watch->config.subscribe)
+		return;
+	if (e->events)
+		link_retry_now(e->events);
+	else
+		watch_nodes_changed(e->watch);
+}
+
 static void on_state(struct link *l, enum link_state state, enum server_error error,
 		     const char *reason, void *owner)
 {
@@ -347,6 +360,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	}
 	if (state != LINK_UP)
 		return;
+	follow_login_with_events(e);
 	e->asked = 0;
 	e->has_name = false;
 	e->users_ms = 0;
@@ -454,7 +468,7 @@ const struct link_callbacks watch_command_callbacks = {
 	.state = on_state, .reply = on_reply, .master = master_of, .neighbour = neighbour_of
 };
 const struct link_callbacks watch_event_callbacks = {
-	.master = master_of, .neighbour = neighbour_of,
+	.master = master_of,
 	.state = on_event_state,
 	.reply = on_reply,
 	.message = on_message,
