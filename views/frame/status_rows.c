@@ -286,7 +286,7 @@ static void fill_one_row(struct status_rows *r, const struct forms *statements,
 
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key)
 {
-	struct forms statements, steps;
+	struct forms statements, steps = {0};
 
 	list_statements(rows, h, &statements);
 	if (has_order(h))
