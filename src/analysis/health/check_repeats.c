@@ -112,6 +112,22 @@ static bool has_resync_loop(const struct model *m, const struct group *g)
 }
 
 /*
+ * Each partial resync is a reconnection. Full resyncs also go to new replicas, which may have left
+ * again, so they count only while a replica that has run for most of that time needs another.
+ */
+static int64_t count_reconnections(const struct model *m, const struct group *g,
+				   const struct node *master)
+{
+	const struct info_facts *f = &master->info;
+	int64_t first_syncs = (int64_t)g->member_count - 1;
+
+	FOR_EACH_MEMBER(n, m, g)
+		if (full_resync_is_running(m, n) && n->info.uptime_s > f->uptime_s / 2)
+			return f->sync_partial_ok + f->sync_full - first_syncs;
+	return f->sync_partial_ok;
+}
+
+/*
  * Infers earlier link failures from the resync counters. These have no timestamps, so they are used
  * only for a recently started master that was never a replica, and only shortly after its
  * discovery.
@@ -128,7 +144,7 @@ static void find_relinks_before(const struct model *m, const struct group *g, in
 	if (!has_recent_counters(&master->info) || master->relinks.count > 0 ||
 	    has_resync_loop(m, g))
 		return;
-	count = (master->info.sync_full + master->info.sync_partial_ok) / replicas - 1;
+	count = count_reconnections(m, g, master) / replicas;
 	if (count < RELINKS_LEAST)
 		return;
 	gap_s = master->info.uptime_s / count;

@@ -91,6 +91,18 @@ static void snapshot_waits_for_the_cause_of_a_resync_loop(void **state)
 	}
 }
 
+static void replicas_that_joined_and_left_are_no_lost_links(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	master_info_with(&w, "uptime_in_seconds:60\r\nsync_full:14\r\nsync_partial_ok:0\r\n");
+	assert_healthy(&w);
+	unlinked(&w, 21002, 50, TRANSFER "uptime_in_seconds:60\r\n");
+	assert_has(line_of(&w).todo, "output buffer limit");
+	world_end(&w);
+}
+
 static void flag_master(struct world *w)
 {
 	message(w, 26001, "+sdown", ABOUT_MASTER);
@@ -238,6 +250,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(resync_counts_only_its_own_measured_snapshot),
 	    cmocka_unit_test(snapshot_waits_for_the_cause_of_a_resync_loop),
+	    cmocka_unit_test(replicas_that_joined_and_left_are_no_lost_links),
 	    cmocka_unit_test(master_that_became_a_replica_was_not_cut_off),
 	    cmocka_unit_test(master_that_returns_too_late_was_not_cut_off),
 	    cmocka_unit_test(late_start_knows_only_a_lower_bound),
