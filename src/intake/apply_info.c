@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/replication/redundancy.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/clients/client_errors.h"
@@ -117,6 +118,8 @@ static void apply_own_role(struct model *m, struct node *n, const struct info_fa
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	bool moved = f->role == ROLE_REPLICA && !endpoint_equal(&f->master, &n->info.master);
 	cluster_reset_observe_info(m, n, f);
+	if (m->rules >= RULES_1_6 && n->was_reset && n->info.role == ROLE_REPLICA)
+		redundancy_note_departure(m, n);
 	if (d == NULL || (!first && f->role == n->info.role && !moved))
 		return;
 	m->changed |= TOPIC_TOPOLOGY;

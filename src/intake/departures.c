@@ -5,6 +5,7 @@
 
 #include "analysis/membership/membership.h"
 #include "analysis/replication/redundancy.h"
+#include "model/cluster/reset.h"
 #include "model/retired_targets.h"
 #include "model/store.h"
 
@@ -85,6 +86,13 @@ static void remove_members(struct model *m, struct deployment *d)
 	free(ids);
 }
 
+static void release_detached_targets(const struct model *m, struct deployment *d)
+{
+	FOR_EACH_NODE(n, m, d->id)
+		if (n->group_id != 0 && node_is_detached_target(m, n))
+			d->regroup = true;
+}
+
 static void remove_members_of_old_recording(struct model *m, struct deployment *d)
 {
 	for (size_t i = 0; i < d->member_count;) {
@@ -113,5 +121,6 @@ void departures_apply(struct model *m, struct deployment *d)
 		update_entries(m, g, g->peers, &g->peer_count);
 		update_views(m, d, g);
 	}
+	release_detached_targets(m, d);
 	remove_members(m, d);
 }

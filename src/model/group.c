@@ -347,7 +347,7 @@ static void regroup_cluster(struct model *m, struct deployment *d, const uint32_
 			followed = followed_members(m, d);
 		for (size_t i = 0; i < d->member_count; i++) {
 			struct node *n = member_at(m, d, i);
-			if (n->group_id != 0 ||
+			if (n->group_id != 0 || node_is_detached_target(m, n) ||
 			    n->member == NULL || (!owns[i] && !(n->member->flags & CFLAG_MASTER)) ||
 			    owns[i] != (with_slots == 1))
 				continue;

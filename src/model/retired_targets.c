@@ -47,6 +47,9 @@ void retired_targets_restore(struct model *m)
 
 		if (!n)
 			continue;
+		/* If a list led to it instead, that has logged the event. */
+		if (n->is_target)
+			model_node_event(m, EVENT_NODE_JOINED, n, NULL);
 		node_get(m, n->id)->is_target = true;
 		m->retired[i] = m->retired[--m->retired_count];
 		m->changed |= TOPIC_NODES;

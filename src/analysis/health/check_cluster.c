@@ -13,6 +13,7 @@
 #include "model/cluster/migrations.h"
 #include "analysis/state/transition.h"
 #include "model/address.h"
+#include "model/cluster/reset.h"
 #include "model/cluster/slots.h"
 #include "model/change.h"
 
@@ -294,6 +295,10 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	/* If the whole cluster is down, that is reported once instead of for each node. */
 	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
 		return;
+	if (node_is_detached_target(m, n)) {
+		problem_add(list, PROBLEM_NODE_UNJOINED, n, 0);
+		return;
+	}
 	bool is_alone = cluster_node_is_alone(d, n), has_keys = is_master && node_has_slots(n);
 	struct problem *p = problem_add(list, is_alone ? PROBLEM_ALONE : PROBLEM_REFUSES_ALL, n, 0);
 

@@ -798,9 +798,8 @@ PROBLEM(REPLICAS_MISSING, .name = "replicas-missing", .is_logged = true, .alert 
 PROBLEM(SENTINELS_MISSING, .name = "sentinels-missing", .is_logged = true, .alert = ALERT_SENTINEL,
 	.health = HEALTH_WARNING, .words = "only {count} {Sentinel is|Sentinels are} left of {of}",
 	.todo = "add a Sentinel[{in full}, or run redoubt --accept-replicas if that is intended]")
-PROBLEM(
-    NODE_UNJOINED, .name = "alone", .health = HEALTH_WARNING,
-    .words = "{node} is empty, and has joined no cluster",
+NODE_WARNING(
+    NODE_UNJOINED, .name = "alone", .words = "is empty, and belongs to no cluster",
     .todo = "add it with redis-cli --cluster add-node[{in full}, or remove it from the targets]")
 PROBLEM(NOT_ALL_WATCHED, .name = "not-all-watched", .health = HEALTH_WARNING,
 	.words = "more than {count} nodes listed: the rest is not watched")

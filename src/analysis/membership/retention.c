@@ -85,11 +85,13 @@ bool retention_keeps(const struct model *m, const struct node *n)
 		return awaits_demotion(m, n);
 	if (node_has_slots(n))
 		return true;
+	if (n->group_id == 0 && model_now_ms(m) - n->claimed_ms > UNLISTED_WAIT_MS)
+		return false;
 	const struct group *g = retention_group(m, n);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	if (master && master != n)
 		return may_return_as_master(m, n) || may_have_better_copy(m, n, master);
 	/* Its slots were reassigned without their keys, so it has the only copy. */
-	return n->member && was_serving(n) && model_now_ms(m) - n->claimed_ms < UNLISTED_WAIT_MS;
+	return n->member && was_serving(n);
 }

@@ -250,7 +250,8 @@ static void settle_before(const struct model *m, struct group *g, const struct n
 	struct redundancy *r = &g->redundancy;
 
 	r->is_known = true;
-	r->wanted = max_i64(count_established_replicas(m, g, n), redundancy_healthy(m, g));
+	r->wanted = max_i64(count_established_replicas(m, g, n),
+			    redundancy_healthy(m, g) - is_healthy(m, n));
 	r->known_ms = n->joined_ms;
 	FOR_EACH_MEMBER(other, m, g)
 		if (was_established(m, other, n))
@@ -289,7 +290,7 @@ void redundancy_note_departure(struct model *m, const struct node *n)
 
 	if (n->is_sentinel && n->monitored_ms != 0)
 		note_sentinel_departure(m, n);
-	else if (g && !g->redundancy.is_known && !n->was_reset && node_lost_since(n) != 0)
+	else if (g && !g->redundancy.is_known && (n->was_reset || node_lost_since(n) != 0))
 		settle_before(m, g, n);
 }
 

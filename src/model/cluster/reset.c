@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "model/cluster/cluster_state.h"
 #include "model/failover/failovers_store.h"
 
 /* A new cluster's roles and slots are known within this time of its last MEET. */
@@ -10,6 +11,15 @@
 bool node_has_rejoined(const struct model *m, const struct node *n)
 {
 	return n->rejoined_ms != 0 && m->now_ms - n->rejoined_ms < REJOINING_MS;
+}
+
+bool node_is_detached_target(const struct model *m, const struct node *n)
+{
+	if (m->rules < RULES_1_6 || !n->is_target || !n->was_reset || node_has_slots(n))
+		return false;
+	const struct cluster *c = deployment_get(m, n->deployment_id)->cluster;
+
+	return c && c->assigned > 0 && cluster_node_is_forgotten(m, n);
 }
 
 static void mark(struct model *m, struct node *n)

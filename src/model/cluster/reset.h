@@ -10,6 +10,8 @@
 
 /* True if n recently showed such a sign and has not been a replica since: it was not promoted. */
 bool node_has_rejoined(const struct model *m, const struct node *n);
+/* True for a target that was reset and forgotten. It is in no shard, but stays while it runs. */
+bool node_is_detached_target(const struct model *m, const struct node *n);
 
 /* Call these before the new facts are stored. */
 void cluster_reset_observe_info(struct model *m, struct node *n, const struct info_facts *f);

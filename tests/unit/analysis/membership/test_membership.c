@@ -222,6 +222,9 @@ static void minority_decides_only_with_its_own_quorum(void **state)
 	s->quorum = 1;
 	run_for(s, SETTLE_S);
 	assert_int_equal(node_count(&s->w), 3);
+	s->nodes[1].runs = false;
+	reset_and_run(s, SETTLE_S);
+	assert_has(alerts_of(&s->w), "sentinels-missing replicas-missing");
 }
 
 static void nobody_leaves_without_a_master(void **state)
@@ -428,6 +431,26 @@ static void cluster_target_leaves_when_all_have_forgotten_it(void **state)
 	world_end(&w);
 }
 
+static void reset_target_leaves_its_shard_while_it_runs(void **state)
+{
+	struct world w = cluster_world();
+	uint32_t id = target(&w, 7006);
+
+	(void)state;
+	infof(&w, id, INFO_HEAD "cluster_connections:10\r\nrole:slave\r\n", "cluster", 7006);
+	infof(&w, id, INFO_HEAD "cluster_connections:0\r\nrole:master\r\n", "cluster", 7006);
+	for (int second = 0; second < SETTLE_S; second++) {
+		tick(&w, 1000);
+		cluster_info(&w, 7006, false, 0);
+		cluster_nodes(&w, 7006, LINE_MASTER(CID6, 7006, "myself,", "", 0, ""));
+		all_report_nodes(&w, NULL);
+	}
+	assert_int_equal(node_at(&w, 7006)->group_id, 0);
+	assert_has(alerts_of(&w), "replica");
+	assert_has(alerts_of(&w), "alone");
+	world_end(&w);
+}
+
 static void poll_survivor(struct world *w, int peers, const char *nodes, bool is_ok)
 {
 	tick(w, 1000);
@@ -496,6 +519,7 @@ int main(void)
 	    SITE_TEST(history_of_1_5_follows_the_live_target),
 	    SITE_TEST(standalone_replica_is_missed_unless_replaced),
 	    cmocka_unit_test(cluster_target_leaves_when_all_have_forgotten_it),
+	    cmocka_unit_test(reset_target_leaves_its_shard_while_it_runs),
 	    cmocka_unit_test(last_master_takes_the_slots_of_forgotten_ones),
 	    cmocka_unit_test(empty_target_beside_a_cluster_is_no_outage),
 	};
