@@ -188,6 +188,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_private.h \
 	src/analysis/plan/plan_problems.c \
 	src/analysis/plan/plan_promotion.c \
+	src/analysis/plan/plan_split.c \
 	src/analysis/plan/plan_strangers.c \
 	src/analysis/plan/plan_text.c \
 	src/analysis/plan/plan_text.h \

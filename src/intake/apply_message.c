@@ -71,7 +71,9 @@ static void apply_to_model(struct model *m, struct node *n, struct group *g, enu
 		set_tilt(m, n, kind == EVENT_TILT);
 		return;
 	}
-	failovers_message(m, g, n, kind, msg);
+	const struct sentinel_view *v = g != NULL ? group_view(g, n->id) : NULL;
+	if (v == NULL || !v->is_foreign)
+		failovers_message(m, g, n, kind, msg);
 	if (g == NULL)
 		return;
 	if (kind == EVENT_SWITCH_MASTER)

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "model/sentinel/agreement_fields.h"
 #include "intake/departures.h"
+#include "model/sentinel/sides.h"
 #include "model/store.h"
 #include "model/route.h"
 #include "model/address.h"
@@ -105,7 +106,8 @@ static void apply_master(struct model *m, struct node *sentinel, const struct se
 	if (news)
 		group_judge_agreement(m, g);
 	group_say_agreement(m, g);
-	failovers_leader_state(m, g, sentinel, f);
+	if (!v->is_foreign)
+		failovers_leader_state(m, g, sentinel, f);
 	group_judge_master_down(m, g);
 }
 
@@ -173,6 +175,14 @@ static struct deployment *listing(struct model *m, struct node *sentinel)
 	return d;
 }
 
+static bool is_in_dispute(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->group_count; i++)
+		if (group_has_sides(m, d->groups[i]))
+			return true;
+	return false;
+}
+
 void apply_sentinel_masters(struct model *m, const struct observation *obs, struct node *n)
 {
 	struct deployment *d = listing(m, n);
@@ -182,9 +192,12 @@ void apply_sentinel_masters(struct model *m, const struct observation *obs, stru
 	d = deployment_get(m, n->deployment_id);
 	if (d == NULL)
 		return;
+	bool is_first = n->masters_at_ms == 0;
 	n->claimed_ms = n->masters_at_ms = m->now_ms;
 	n->masters_listed = (int64_t)obs->u.list->count;
 	drop_unlisted_views(m, d, n->id);
+	if (is_first || is_in_dispute(m, d))
+		sentinel_match_id(m, n);
 }
 
 /* A switch shows in everybody's next reply; a Sentinel that fell silent after its +switch-master must
@@ -340,8 +353,11 @@ static struct group *listed_group(struct model *m, const struct observation *obs
 	return d != NULL && obs->arg != NULL ? group_find(d, obs->arg) : NULL;
 }
 
-static void mark_complete(struct model *m, struct deployment *d)
+static void finish_list(struct model *m, const struct group *g)
 {
+	struct deployment *d = deployment_get(m, g->deployment_id);
+	/* Any list may show that two sides belong together. */
+	d->regroup |= group_has_sides(m, g);
 	if (d->complete_ms == 0)
 		d->complete_ms = m->now_ms;
 }
@@ -388,7 +404,7 @@ void apply_sentinel_replicas(struct model *m, const struct observation *obs, str
 	}
 	if (members_expire(m, g->replicas, &g->replica_count))
 		deployment_get(m, g->deployment_id)->regroup = true;
-	mark_complete(m, deployment_get(m, g->deployment_id));
+	finish_list(m, g);
 }
 
 void apply_sentinel_sentinels(struct model *m, const struct observation *obs, struct node *n)
@@ -399,7 +415,7 @@ void apply_sentinel_sentinels(struct model *m, const struct observation *obs, st
 		return;
 	for (size_t i = 0; i < obs->u.list->count; i++) {
 		const struct sentinel_instance *f = &obs->u.list->items[i];
-		struct node *peer = sentinel_obtain(m, n->deployment_id, f);
+		struct node *peer = sentinel_obtain(m, n, f);
 		struct group *g = listed_group(m, obs, n);
 		if (g == NULL || peer == NULL)
 			continue;
@@ -427,5 +443,5 @@ void apply_sentinel_sentinels(struct model *m, const struct observation *obs, st
 		own->peers_at_ms = m->now_ms;
 	}
 	members_expire(m, g->peers, &g->peer_count);
-	mark_complete(m, deployment_get(m, g->deployment_id));
+	finish_list(m, g);
 }

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "model/store.h"
 #include "model/route.h"
+#include "model/sentinel/sides.h"
 
 /* Out of reach for so long a process may be back: until then one that has its id is another one. */
 #define MAY_COME_BACK_MS 60000
@@ -257,12 +258,27 @@ static void take_listed_addr(struct model *m, struct node *n, const struct senti
 	bool up = n->link.state == LINK_UP;
 	if (endpoint_equal(&n->addr, &f->addr) || (up && !n->is_target))
 		return;
+	if (m->rules >= RULES_1_6 && (f->flags & SFLAG_S_DOWN) && route_is_former(n, &f->addr))
+		return;
 	int64_t heard = endpoint_is_set(&n->addr) ? heard_ms(m, n) : 0;
 	if (heard != 0 && (up || hello_ms(m->now_ms, f->last_hello_message_ms) <= heard + HELLO_SLACK_MS))
 		return;
 	if (n->is_target && !endpoint_is_set(&n->dial))
 		n->dial = n->addr;
 	n->addr = f->addr;
+	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
+}
+
+void sentinel_leave_address(struct model *m, const struct group *g, const struct sentinel_view *v)
+{
+	struct node *n = node_get(m, v->sentinel_id);
+	char text[ENDPOINT_TEXT_BYTES];
+	if (!group_view_answers(m, v) || !n->is_target || !endpoint_is_set(&n->dial) ||
+	    !side_has_left_address(m, g, v, &n->addr))
+		return;
+	node_add_key(m, n, FORMER, endpoint_format(&n->addr, text));
+	n->addr = n->dial;
+	n->dial = (struct endpoint){ 0 };
 	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
 }
 
@@ -274,10 +290,38 @@ static bool lives(const struct model *m, const struct node *n)
 	       (n->link.last_reply_ms != 0 && m->now_ms - n->link.last_reply_ms < MAY_COME_BACK_MS);
 }
 
+/* Peers list a dead Sentinel for ever, so only the order of events shows that it has moved. */
+static bool is_successor(const struct node *n, const struct node *old)
+{
+	return old->said_down && !node_replies(old) && node_may_have_started_since(n, old->link.last_reply_ms);
+}
+
 /* Two processes that have answered, with one id: a configuration was copied. They stay two. */
 static bool are_two_processes(const struct model *m, const struct node *a, const struct node *b)
 {
+	if (m->rules >= RULES_1_6 && (is_successor(a, b) || is_successor(b, a)))
+		return false;
 	return text_conflicts(a->run_id, b->run_id) && lives(m, a) && lives(m, b);
+}
+
+/* True if n may have a copy of the id that `other` has, or sees at work. A merge would hide one of the two. */
+static bool may_be_copy(const struct model *m, const struct node *n, const struct node *other)
+{
+	if (m->rules < RULES_1_6)
+		return false;
+	bool awaits_masters = node_answers(n) && n->masters_at_ms == 0 && n->refusal_count == 0;
+	if (awaits_masters && !sentinel_has_side(m, n))
+		return sentinel_has_side(m, other) && other->link.state != LINK_FAILED;
+	return sentinels_monitor_different_servers(m, n, other);
+}
+
+/* Returns the Sentinel with that id, or NULL. Its deployment and that of n become one. */
+static struct node *join_by_id(struct model *m, const struct node *n, const char *id)
+{
+	struct node *same = id[0] != '\0' ? node_by_key(m, "sentinel:", id) : NULL;
+	if (same != NULL && m->rules >= RULES_1_6)
+		deployment_merge(m, same->deployment_id, n->deployment_id);
+	return same;
 }
 
 static struct node *obtain_listed(struct model *m, uint32_t deployment_id,
@@ -309,12 +353,13 @@ static struct node *obtain_unplaced(struct model *m, uint32_t deployment_id, con
 	return n;
 }
 
-struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const struct sentinel_instance *f)
+struct node *sentinel_obtain(struct model *m, const struct node *lister, const struct sentinel_instance *f)
 {
+	struct node *same = join_by_id(m, lister, f->run_id);
+	uint32_t deployment_id = lister->deployment_id;
 	if (!endpoint_is_set(&f->addr))
 		return obtain_unplaced(m, deployment_id, f);
 	struct node *there = node_by_addr(m, &f->addr);
-	struct node *same = f->run_id[0] != '\0' ? node_by_key(m, "sentinel:", f->run_id) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (same == NULL || same->deployment_id != deployment_id)
 		return obtain_listed(m, deployment_id, f);
@@ -328,6 +373,8 @@ struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const stru
 		return same;
 	if (there != NULL && are_two_processes(m, there, same))
 		return obtain_listed(m, deployment_id, f);
+	if (!(f->flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED)) && may_be_copy(m, same, lister))
+		return obtain_listed(m, deployment_id, f);
 	if (there != NULL)
 		same = route_merge_nodes(m, same, there);
 	else
@@ -337,16 +384,32 @@ struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const stru
 	return same;
 }
 
+static bool is_same_sentinel(const struct model *m, const struct node *n, const struct node *other)
+{
+	return !are_two_processes(m, other, n) && !may_be_copy(m, n, other);
+}
+
+void sentinel_match_id(struct model *m, struct node *n)
+{
+	if (m->rules < RULES_1_6 || n->sentinel_id[0] == '\0')
+		return;
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other != n && strcmp(other->sentinel_id, n->sentinel_id) == 0 && is_same_sentinel(m, n, other)) {
+			route_merge_nodes(m, node_get(m, other->id), n);
+			return;
+		}
+}
+
 void apply_myid(struct model *m, const struct observation *obs, struct node *n)
 {
-	struct node *same = node_by_key(m, "sentinel:", obs->u.myid);
+	struct node *same = join_by_id(m, n, obs->u.myid);
 	if (same == n && strcmp(n->sentinel_id, obs->u.myid) == 0)
 		return;
 	if (n->sentinel_id[0] != '\0' && strcmp(n->sentinel_id, obs->u.myid) != 0)
 		node_drop_key(m, n, "sentinel:", n->sentinel_id);
 	snprintf(n->sentinel_id, sizeof(n->sentinel_id), "%s", obs->u.myid);
 	m->changed |= TOPIC_TOPOLOGY;
-	if (same != NULL && same != n && are_two_processes(m, same, n))
+	if (same != NULL && same != n && !is_same_sentinel(m, n, same))
 		return;
 	if (same != NULL && same != n)
 		n = route_merge_nodes(m, same, n);

@@ -170,6 +170,7 @@ libmodel_a_SOURCES += \
 	src/model/sentinel/listed_facts.c \
 	src/model/sentinel/placement.c \
 	src/model/sentinel/reconcile.c src/model/sentinel/reconcile.h \
+	src/model/sentinel/sides.c src/model/sentinel/sides.h \
 	src/model/sentinel/repeated_list.c src/model/sentinel/repeated_list.h \
 	src/model/sentinel/unlisted.c src/model/sentinel/unlisted.h
 

@@ -400,6 +400,7 @@ struct sentinel_view {
 	int64_t at_ms;            /* of the last MASTERS that listed it */
 	int64_t switched_ms;      /* +switch-master came after that; 0: no */
 	int64_t freed_ms;         /* a reset or switch ended its wait after a failover; 0: none was seen */
+	bool is_foreign;          /* only a copied id links its Sentinel to the group: sentinel/sides.h */
 	bool is_outvoted;         /* its Sentinel is silent, and a majority has reported since */
 	struct sentinel_instance facts;
 	struct member_view *replicas, *peers; /* its own lists, by node id; owned */

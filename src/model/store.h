@@ -280,7 +280,11 @@ void group_claim_master(struct model *m, const struct group *g);
 /* The node that the view names. */
 struct node *group_master_by(struct model *m, const struct group *g, const struct sentinel_view *v);
 /* The Sentinel of that run id, under whatever address it is known, else the one at that address. */
-struct node *sentinel_obtain(struct model *m, uint32_t deployment_id, const struct sentinel_instance *f);
+struct node *sentinel_obtain(struct model *m, const struct node *lister, const struct sentinel_instance *f);
+/* Names the Sentinel of v by its target if it has moved, and its peers cannot learn the new address. */
+void sentinel_leave_address(struct model *m, const struct group *g, const struct sentinel_view *v);
+/* Merges n with the Sentinel of the same id, unless its SENTINEL MASTERS shows that it may be a copy. */
+void sentinel_match_id(struct model *m, struct node *n);
 /* Another member, whose server answers at this one's address; NULL: none as far as is known. */
 struct node *node_leads_to(const struct model *m, const struct node *n, const char *run_id);
 /* --- members reached at a target's address instead of their own (route.c) --- */

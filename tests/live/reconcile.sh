@@ -174,7 +174,30 @@ second_site_repointed() {
 	check "and none is reported" no_loss_is_logged
 }
 
-for name in ${CASES:-replaced_pods phantom_entry retired_target reset_then_crash second_site_undone second_site_undone_aof second_site_repointed}; do
+# The master returns on a new port, with a Sentinel that has kept only its id.
+returned_pod() {
+	local id master pod sentinel
+	start_group
+	id=$(scli "${S[2]}" sentinel myid)
+	[[ $id =~ ^[0-9a-f]{40}$ ]] || return 0 # before Redis 6.2
+	kill_node "$A"
+	kill_node "${S[2]}"
+	wait_for 90 "a failover" once_holds "master.addr != ($A | address)" "127.0.0.1:${S[0]}" || bail "the Sentinels fail over"
+	free_ports 2
+	pod=${PORTS[0]} sentinel=${PORTS[1]}
+	start_node "$pod"
+	local SENTINEL_SECRETS=("${SENTINEL_SECRETS[@]}" "sentinel myid $id")
+	start_sentinel "$sentinel" "$pod" 2 3000
+	wait_check 60 "the plan demotes the second master of a split brain" \
+		once_holds "master.agreement.split_brain and any(.todo[]; contains(\"make 127.0.0.1:$pod a replica\"))" \
+		"127.0.0.1:$sentinel" "127.0.0.1:${S[0]}"
+	master=$(sentinel_field "${S[0]}" port)
+	cli "$pod" replicaof 127.0.0.1 "$master" >/dev/null
+	wait_check 60 "which reunites the Sentinels" once_holds 'master.agreement.agree and master.sentinels.known == 3' \
+		"127.0.0.1:$sentinel" "127.0.0.1:${S[0]}"
+}
+
+for name in ${CASES:-returned_pod replaced_pods phantom_entry retired_target reset_then_crash second_site_undone second_site_undone_aof second_site_repointed}; do
 	echo "# $name, at $SECONDS s"
 	"$name"
 done

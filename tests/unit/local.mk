@@ -182,6 +182,7 @@ UNIT_TESTS += \
 	tests/unit/model/sentinel/test_agreement_masters \
 	tests/unit/analysis/sentinel/test_faults \
 	tests/unit/model/sentinel/test_reconcile \
+	tests/unit/model/sentinel/test_sides \
 	tests/unit/analysis/state/test_group_state \
 	tests/unit/analysis/state/test_outdated_replies \
 	tests/unit/analysis/state/test_overlapping_faults \

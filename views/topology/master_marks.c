@@ -3,6 +3,7 @@
 #include "analysis/health/liveness.h"
 #include "analysis/status_line/headline.h"
 #include "base/text.h"
+#include "model/sentinel/sides.h"
 
 #define GAP 2
 
@@ -16,6 +17,7 @@ static const struct {
     [MARK_WRITES_KEPT] = {"writes missing", STYLE_WARNING},
     [MARK_NO_FAILOVER] = {"no failover", STYLE_WARNING},
     [MARK_NEW_MASTER] = {"new master", STYLE_STRONG},
+    [MARK_SAME_NAME] = {"name used twice", STYLE_STRONG},
 };
 
 /* Returns the mark with its reason in two words. Rarer reasons need the Quorum screen. */
@@ -63,11 +65,14 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 		marks.no_failover = explain_no_failover(failover);
 	marks.has[MARK_NEW_MASTER] =
 	    headline_is_news(master.promotion, c->now_ms) && node_is_running(c->model, master.node);
+	marks.has[MARK_SAME_NAME] = !c->discovering && group_with_same_name(c->model, g);
 	return marks;
 }
 
 static const char *label_of(const struct master_marks *marks, enum master_mark mark, bool is_brief)
 {
+	if (mark == MARK_SAME_NAME && !is_brief)
+		return "name used twice: one deployment?";
 	if (mark == MARK_NO_FAILOVER && marks->no_failover && !is_brief)
 		return marks->no_failover;
 	return labels[mark].text;

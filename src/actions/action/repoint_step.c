@@ -2,6 +2,7 @@
 #include "actions/action/repoint_private.h"
 
 #include "actions/action/nodes.h"
+#include "model/sentinel/sides.h"
 #include "model/switchover/unfinished_switchover.h"
 #include "analysis/state/server_state.h"
 
@@ -46,7 +47,8 @@ static void add_group(const struct model *m, const struct group *g, const struct
 {
 	p->epoch = repoint_epoch(g);
 	FOR_EACH_ANSWERING_VIEW(v, m, g)
-		add_server(m, p, model_node(m, v->sentinel_id));
+		if (!side_needs_consent(m, g, v))
+			add_server(m, p, model_node(m, v->sentinel_id));
 	FOR_EACH_MEMBER(n, m, g)
 		if (node_answers(n))
 			add_member(m, master, n, p);

@@ -13,6 +13,7 @@
 #include "model/switchover/unfinished_switchover.h"
 #include "analysis/health/peer_report.h"
 #include "model/plan/answer.h"
+#include "model/sentinel/sides.h"
 
 #define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
 
@@ -148,7 +149,8 @@ static size_t count_possible_voters(const struct model *m, const struct group *g
 		const struct node *n = model_node(m, g->peers[i].node_id);
 
 		/* A merged node is listed again under its surviving id. */
-		count -= n && n->id == g->peers[i].node_id && is_stopped(m, n);
+		count -= n && n->id == g->peers[i].node_id && is_stopped(m, n) &&
+			 !node_is_on_separate_side(m, g, n);
 	}
 	return count;
 }
@@ -163,6 +165,8 @@ static bool add_sentinels(struct action *a, const struct model *m, const struct 
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
 
+		if (side_needs_consent(m, g, &g->views[i]))
+			continue;
 		if (!node_is_connected(n) && !node_hangs(n))
 			continue;
 		if (!add_sentinel(a, m, g, n))

@@ -591,7 +591,7 @@ static void forecast_sentinels(const struct model *m, const struct group *g, enu
 		    group_sentinels_reject_us(m, g) ? "the Sentinels reject redoubt" : "no Sentinel is up");
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		if (n == NULL || !node_is_connected(n))
+		if (n == NULL || !node_is_connected(n) || g->views[i].is_foreign)
 			continue;
 		forecast_by_sentinel(m, g, &g->views[i], which, now_ms, &one);
 		if (!one.known && out->known)

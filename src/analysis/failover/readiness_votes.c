@@ -14,6 +14,7 @@
 #include "analysis/sentinel/faults.h"
 #include "analysis/health/prior_failover.h"
 #include "model/majority.h"
+#include "model/sentinel/sides.h"
 
 /* Older CKQUORUM replies are ignored. With N Sentinels, each is queried every 5 * N polls, so the
  * limit grows to 2 * N * leave_after_ms, which is at least 6 * N polls. */
@@ -90,7 +91,8 @@ void readiness_count_votes(const struct model *m, const struct group *g, const u
 		const struct sentinel_view *v = &g->views[i];
 		const struct node *n = model_node(m, v->sentinel_id);
 		int64_t voters = fact_add(v->facts.num_other_sentinels, 1);
-		if (n == NULL || !node_is_connected(n) || v->at_ms == 0)
+		if (n == NULL || !node_is_connected(n) || v->at_ms == 0 ||
+		    node_is_on_separate_side(m, g, n))
 			continue;
 		/* Sentinels that share an id have only one vote together. */
 		bool is_duplicate = sentinel_has_duplicate_id(m, g, i);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "analysis/sentinel/agreement_verdict.h"
 #include "model/clients/clients.h"
 #include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
@@ -21,6 +22,7 @@
 #include "analysis/state/transition.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/group_state.h"
+#include "model/sentinel/sides.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -226,6 +228,14 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 	problem_add(list, kind, master, loss.since_ms)->other_id = loss.holder_id;
 }
 
+static bool has_split_brain(const struct model *m, const struct group *g)
+{
+	struct agreement a;
+
+	agreement_of(m, g, model_now_ms(m), &a);
+	return a.masters_differ;
+}
+
 /* Reports n if it has the master role although another node is the group's master. */
 static void find_second_master(const struct model *m, const struct group *g, const struct node *n,
 			       struct problems *list)
@@ -245,6 +255,9 @@ static void find_second_master(const struct model *m, const struct group *g, con
 			s.since_ms);
 	p->other_id = g->master_id;
 	p->count = s.bytes;
+	/* Nothing overwrites such a master by itself. The critical problem is the split brain. */
+	if (node_is_returned_master(m, g, n) && has_split_brain(m, g))
+		p->health = HEALTH_WARNING;
 	problem_expect(m, p, s.awaits_demotion);
 }
 

@@ -11,6 +11,7 @@
 #include "analysis/state/transition.h"
 #include "model/failover/group_failover.h"
 #include "model/probe/probe.h"
+#include "model/sentinel/sides.h"
 
 /* Returns why the Sentinels have not demoted the second master; NULL if they are about to. */
 static const char *why_not_demoted(const struct detail *d)
@@ -23,6 +24,8 @@ static const char *why_not_demoted(const struct detail *d)
 
 	if (group_sentinels_reachable(d->m, d->g) == 0 && !group_sentinels_reject_us(d->m, d->g))
 		return "no Sentinel is up to stop it";
+	if (node_is_returned_master(d->m, d->g, d->n))
+		return "the Sentinels do not know its new address";
 	if (v && v->facts.addr_digest == 0)
 		return "the Sentinels cannot resolve its name";
 	if (is_cut_off || (is_flagged && (late || d->p->since_ms == 0)))

@@ -10,6 +10,7 @@
 #include "analysis/sentinel/tilt.h"
 #include "model/contact.h"
 #include "model/server_kind.h"
+#include "model/sentinel/sides.h"
 #include "model/store.h"
 
 #define SAME_MOMENT_MS 200
@@ -107,7 +108,7 @@ static void plan_servers(struct planner *p)
 			plan_recovery(p, p->d->groups[i]);
 	}
 	FOR_EACH_NODE(n, p->m, p->d->id)
-		if (n->group_id == 0)
+		if (n->group_id == 0 && !node_may_be_foreign(p->m, n))
 			plan_ungrouped(p, n);
 }
 

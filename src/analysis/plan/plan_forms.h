@@ -132,6 +132,20 @@ FORM(
     STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
     .text = "point the Sentinels at {said}",
     .reason = "they send clients [to the former address of {other}|elsewhere, and would demote it]")
+FORM(STEP_SEPARATE, PLAN_FIX, .text = "give Sentinel {said} its own id, then restart redoubt",
+     .brief = "give Sentinel {said} its own id",
+     .reason =
+	 "only a copied id links [{other}|its master] to this group, so demote neither master. "
+	 "Delete 'sentinel myid' from the stopped Sentinel's file")
+FORM(STEP_CHOOSE_MASTER, PLAN_CONFIRM,
+     .text = "decide whether {said} should replicate from [{other}|the master]",
+     .brief = "decide whether to demote {said}",
+     .reason =
+	 "{it|they} may have the data to keep, or serve another deployment. Before you agree, "
+	 "stop {its|their} writes and back {it|them} up",
+     .question = "May it be overwritten?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
+FORM(STEP_UNITE, PLAN_REPOINT, .action = "repoint", .text = "point all Sentinels at {said}",
+     .reason = "they then make [{other}|the other master] a replica, which erases its data")
 FORM(STEP_DEMOTE, PLAN_REPLICATE, .action = "demote",
      .text = "make {said} {a replica|replicas}[{in full} of {other}]",
      .reason = "writes to a second master never reach [{other}|the master]; send its clients there")

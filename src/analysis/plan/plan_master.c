@@ -596,6 +596,7 @@ void plan_recovery(struct planner *p, const struct group *g)
 		return;
 	if (has_data)
 		c = plan_master(c, master);
+	plan_split_brain(c);
 	c.phase = chain_problem(&c, PROBLEM_REPLICAS_FEW, NULL) ? PLAN_WRITES : PLAN_REDUNDANCY;
 	FOR_EACH_MEMBER(n, p->m, g)
 		if ((c.future || !has_data) && n != c.future)

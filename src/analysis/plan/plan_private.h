@@ -209,6 +209,10 @@ void plan_replica_count(struct chain c);
 /* Gives the future master a replica. A spare cluster node is offered to one shard at a time. */
 void plan_new_replica(struct chain *c);
 
+/* --- plan_split.c --- */
+/* Adds the steps for each further master that Sentinels name, unless it simply needs a demotion. */
+void plan_split_brain(struct chain c);
+
 /* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */
 bool plan_stranger(struct planner *p, const struct node *n);

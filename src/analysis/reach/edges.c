@@ -69,6 +69,8 @@ static bool entry_is_misdirected(const struct visitor *v, const struct sentinel_
 	bool found = (f->addr_digest == 0 && node_replies(v->to)) ||
 		     route_is_former(master, &view->facts.addr) ||
 		     (own && route_is_former(master, &own->facts.addr));
+	found |= v->to->is_sentinel && route_is_former(v->to, NULL) &&
+		 f->addr_digest != listed_digest(&v->to->addr);
 	for (size_t i = 0; i < view->duplicate_count; i++)
 		found |= route_is_former(v->to, &view->duplicates[i].second) &&
 			 f->addr_digest != listed_digest(&v->to->addr);

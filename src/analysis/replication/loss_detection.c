@@ -832,13 +832,24 @@ static bool is_known_process(const struct loss *l, const struct node *master)
 	return l->master_id == master->id && strcmp(l->run_id, master->info.run_id) == 0;
 }
 
+/* True if the previous master was not replaced, but belongs to another deployment. */
+static bool old_master_is_foreign(const struct model *m, const struct group *g)
+{
+	const struct node *old = model_node(m, g->loss.master_id);
+
+	for (size_t i = 0; old && i < g->view_count; i++)
+		if (g->views[i].is_foreign && group_named(m, g, &g->views[i]) == old)
+			return true;
+	return false;
+}
+
 static void observe_master(struct model *m, struct group *g, const struct node *n)
 {
 	struct loss *l = &g->loss;
 
 	if (l->at_ms != 0 && is_known_process(l, n)) {
 		check_key_drop(m, g, n);
-	} else if (l->at_ms != 0) {
+	} else if (l->at_ms != 0 && !old_master_is_foreign(m, g)) {
 		l->dump_unread = l->master_id == n->id && l->dumps_only && n->info.aof_enabled == 1;
 		l->dump_saved_s = n->info.rdb_last_save_time;
 		bound_number(&l->dump_saved_s);

@@ -17,6 +17,7 @@
 #include "model/route.h"
 #include "model/server_timing.h"
 #include "analysis/state/server_state.h"
+#include "model/sentinel/sides.h"
 
 /* Limits the pairwise comparison of Sentinel ids; real deployments have far fewer. */
 #define IDS_COMPARED_MAX 64
@@ -233,7 +234,8 @@ static bool find_password_refused(const struct model *m, const struct group *g,
 }
 
 /*
- * Stores each view's Sentinel, or NULL if it is down or its id is unknown. Returns the entry count.
+ * Stores each view's Sentinel, or NULL if it is down, on a separate side, or its id is unknown.
+ * Returns the entry count.
  */
 static size_t sentinels_with_ids(const struct model *m, const struct group *g,
 				 const struct node *out[static IDS_COMPARED_MAX])
@@ -241,7 +243,8 @@ static size_t sentinels_with_ids(const struct model *m, const struct group *g,
 	size_t count = g->view_count < IDS_COMPARED_MAX ? g->view_count : IDS_COMPARED_MAX;
 	for (size_t i = 0; i < count; i++) {
 		const struct node *n = model_node(m, g->views[i].sentinel_id);
-		bool is_known = n != NULL && n->sentinel_id[0] != '\0';
+		bool is_known =
+		    n != NULL && n->sentinel_id[0] != '\0' && !node_is_on_separate_side(m, g, n);
 		out[i] = is_known && group_view_answers(m, &g->views[i]) ? n : NULL;
 	}
 	return count;

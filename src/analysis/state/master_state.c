@@ -14,6 +14,7 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
 #include "model/sentinel/reconcile.h"
+#include "model/sentinel/sides.h"
 
 /* --- the master ------------------------------------------------------------------------------- */
 
@@ -114,7 +115,7 @@ static bool is_demotion_due(const struct model *m, const struct group *g, const 
 		return false;
 	if (!n->member && group_sentinels_reachable(m, g) == 0)
 		return false;
-	return !root_cause_of_node(m, n);
+	return !root_cause_of_node(m, n) && !node_is_returned_master(m, g, n);
 }
 
 /* True if n serves as a master, by a reply on its current connection. */

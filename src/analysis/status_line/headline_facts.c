@@ -9,6 +9,7 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/replication/obsolete.h"
 #include "model/lost_writes/lost_writes.h"
+#include "model/sentinel/sides.h"
 
 static void add_fact(const struct headline_ctx *t, const struct group *g, const char *fact)
 {
@@ -272,6 +273,28 @@ static void add_loss(const struct headline_ctx *t)
 	add_fact(t, NULL, loss.text);
 }
 
+/* Adds that the Sentinels of another target use the name of one of the masters. */
+static void add_same_name(const struct headline_ctx *t)
+{
+	char fact[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+
+	for (size_t i = 0; i < t->d->group_count; i++) {
+		const struct group *other = group_with_same_name(t->m, t->d->groups[i]);
+		const struct node *master = other ? model_node(t->m, other->master_id) : NULL;
+
+		if (!master)
+			continue;
+		PUT(fact, "other Sentinels report %s as %s: the two may be one deployment",
+		    endpoint_format(&master->addr, addr), other->name);
+		/* "If it fails" must directly follow the statement. */
+		if (t->line.topic == HEADLINE_HEALTHY && t->h->note[0])
+			ADD(t->h->note, "; %s", fact);
+		else
+			add_fact(t, NULL, fact);
+		return;
+	}
+}
+
 /* False during an outage, when single servers and past failovers would only distract. */
 static bool lists_servers(const struct headline_ctx *t)
 {
@@ -305,6 +328,7 @@ void headline_add_facts(struct headline_ctx *t)
 		add_new_master(t);
 	}
 	add_missing_data(t);
+	add_same_name(t);
 	if (t->h->text[statement_end])
 		t->h->warning_at = statement_end;
 }

@@ -48,6 +48,7 @@ static const struct state_field fields_view[] = {
 	TIME(sentinel_view, switched_ms),
 	TIME(sentinel_view, freed_ms),
 	BOOL(sentinel_view, is_outvoted),
+	BOOL(sentinel_view, is_foreign),
 	RECORD(sentinel_view, facts, instance),
 	LIST(sentinel_view, replicas, replica_count, replica_cap, member_view),
 	LIST(sentinel_view, peers, peer_count, peer_cap, member_view),

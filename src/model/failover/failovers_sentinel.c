@@ -6,6 +6,7 @@
 #include "model/failover/failovers_store.h"
 #include "model/contact.h"
 #include "model/server_timing.h"
+#include "model/sentinel/sides.h"
 
 /* A reply of the leader that was under way when its failover ended or moved on. */
 #define JUST_ENDED_MS 2000
@@ -271,7 +272,7 @@ static void judge_agreement(struct model *m, struct failover_record *f, const st
 		return;
 	for (size_t i = 0; i < g->view_count; i++) {
 		const struct node *n = node_get(m, g->views[i].sentinel_id);
-		if (n == NULL || n->link.state != LINK_UP)
+		if (n == NULL || n->link.state != LINK_UP || g->views[i].is_foreign)
 			continue;
 		if (!failover_announced_by(m, f, n->id))
 			return;
@@ -331,6 +332,9 @@ static void take_switch(struct model *m, struct group *g, const struct node *sen
 		judge_agreement(m, f, g);
 	}
 	if (taken || old == NULL || now == NULL || old == now)
+		return;
+	/* A Sentinel that rejoins the others changes no master. */
+	if (node_is_master_of(m, now, g) && (node_is_returned_master(m, g, old) || node_is_on_separate_side(m, g, old)))
 		return;
 	/* Nothing of it was heard before: its leader's messages do not reach us. */
 	f = failover_open(m, g, old->id, CAUSE_UNKNOWN);

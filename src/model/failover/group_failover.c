@@ -65,7 +65,7 @@ bool group_failover_running(const struct model *m, const struct group *g, int64_
 		 * last poll. */
 		bool outdated =
 		    f->leader_id == v->sentinel_id && (is_futile || v->at_ms < f->ended_ms);
-		if (!outdated && reports_flag(m, v, SFLAG_FAILOVER_IN_PROGRESS) &&
+		if (!outdated && !v->is_foreign && reports_flag(m, v, SFLAG_FAILOVER_IN_PROGRESS) &&
 		    v->at_ms >= model_node(m, v->sentinel_id)->returned_ms)
 			return true;
 	}

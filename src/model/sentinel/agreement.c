@@ -160,7 +160,7 @@ bool agreement_cell_text(const struct model *m, const struct group *g, const str
 /* The leader names the old master until the very end of its failover: it does not vote on that. */
 static bool has_vote(const struct model *m, const struct sentinel_view *v, enum agreement_field f)
 {
-	return group_view_answers(m, v) && !(fields[f].grave && v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS);
+	return group_view_answers(m, v) && !v->is_foreign && !(fields[f].grave && v->facts.flags & SFLAG_FAILOVER_IN_PROGRESS);
 }
 
 /* Whether all that answer have one configuration epoch: else the highest of them is right. */

@@ -12,6 +12,7 @@
 #include "model/store.h"
 #include "model/sentinel/agreement_fields.h"
 #include "model/majority.h"
+#include "model/sentinel/sides.h"
 
 void view_release(struct sentinel_view *v)
 {
@@ -43,6 +44,8 @@ const struct sentinel_view *group_view_of(const struct model *m, const struct gr
  * (sentinel.c:sentinelFailoverSwitchToPromotedSlave); a Sentinel that has switched is ahead. */
 static bool view_is_better(const struct sentinel_view *a, const struct sentinel_view *b)
 {
+	if (a->is_foreign != b->is_foreign)
+		return b->is_foreign;
 	if (a->is_outvoted != b->is_outvoted)
 		return b->is_outvoted;
 	if ((a->switched_ms != 0) != (b->switched_ms != 0))
@@ -200,13 +203,22 @@ const struct group *group_namesake(const struct model *m, const struct group *g)
 		   : NULL;
 }
 
+/* Returns NULL for a Sentinel that has left, or that only a separate side knows. */
+static const struct node *voter_of(const struct model *m, const struct group *g, uint32_t id,
+				   bool has_sides)
+{
+	const struct node *n = model_node(m, id);
+	return has_sides && node_is_on_separate_side(m, g, n) ? NULL : n;
+}
+
 size_t group_sentinels_known(const struct model *m, const struct group *g)
 {
+	bool has_sides = group_has_sides(m, g);
 	size_t known = 0;
 	for (size_t i = 0; i < g->view_count; i++)
-		known += model_node(m, g->views[i].sentinel_id) != NULL;
+		known += voter_of(m, g, g->views[i].sentinel_id, has_sides) != NULL;
 	for (size_t i = 0; i < g->peer_count; i++) {
-		const struct node *n = model_node(m, g->peers[i].node_id);
+		const struct node *n = voter_of(m, g, g->peers[i].node_id, has_sides);
 		/* Skip a merged node: it is, or will be, listed under its surviving id. */
 		bool viewed = n == NULL || n->id != g->peers[i].node_id;
 		for (size_t k = 0; !viewed && k < g->view_count; k++)
@@ -218,9 +230,10 @@ size_t group_sentinels_known(const struct model *m, const struct group *g)
 
 size_t group_sentinels_reachable(const struct model *m, const struct group *g)
 {
+	bool has_sides = group_has_sides(m, g);
 	size_t reachable = 0;
 	for (size_t i = 0; i < g->view_count; i++) {
-		const struct node *n = model_node(m, g->views[i].sentinel_id);
+		const struct node *n = voter_of(m, g, g->views[i].sentinel_id, has_sides);
 		reachable += n != NULL && n->link.state == LINK_UP;
 	}
 	return reachable;

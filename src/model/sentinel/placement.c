@@ -1,6 +1,7 @@
 /* Assigns nodes to replication groups according to the Sentinels' lists. */
 #include "model/store.h"
 #include "model/sentinel/reconcile.h"
+#include "model/sentinel/sides.h"
 #include "model/server_timing.h"
 
 /* The Sentinels name a promoted replica this long after the end of the failover at the latest. */
@@ -70,6 +71,7 @@ static void recheck_disagreement(struct model *m, struct group *g)
 
 static void place_master(struct model *m, const struct deployment *d, struct group *g)
 {
+	sides_mark_foreign(m, g);
 	recheck_disagreement(m, g);
 	const struct sentinel_view *best = group_best_view(g);
 	struct node *master = best != NULL ? group_master_by(m, g, best) : NULL;
@@ -95,6 +97,8 @@ static void place_replicas(struct model *m, const struct deployment *d, struct g
 	struct node *master = node_get(m, g->master_id);
 	for (size_t k = 0; k < g->replica_count; k++) {
 		struct node *n = node_get(m, g->replicas[k].node_id);
+		if (n != NULL && node_is_on_separate_side(m, g, n))
+			continue;
 		if (n != NULL && n->group_id == 0 && n->deployment_id == d->id)
 			group_member_add(m, g, n);
 		else if (n != NULL && n->group_id != g->id)
@@ -110,6 +114,20 @@ static void place_replicas(struct model *m, const struct deployment *d, struct g
 		master->upstream_id = 0;
 }
 
+/* Places a master and a Sentinel that have returned at addresses which no peer lists. */
+static void place_returned(struct model *m, struct group *g)
+{
+	if (!group_has_sides(m, g))
+		return;
+	for (size_t i = 0; i < g->view_count; i++) {
+		struct node *n = node_by_addr(m, &g->views[i].facts.addr);
+		sentinel_leave_address(m, g, &g->views[i]);
+		if (n != NULL && n->group_id == 0 && n->deployment_id == g->deployment_id &&
+		    node_is_returned_master(m, g, n))
+			group_member_add(m, g, n);
+	}
+}
+
 /* Places masters first, so that a master is never assigned to another group as a replica. */
 void groups_place_listed(struct model *m, struct deployment *d)
 {
@@ -119,6 +137,8 @@ void groups_place_listed(struct model *m, struct deployment *d)
 		place_real_master(m, d->groups[i]);
 	for (size_t i = 0; i < d->group_count; i++)
 		place_replicas(m, d, d->groups[i]);
+	for (size_t i = 0; i < d->group_count; i++)
+		place_returned(m, d->groups[i]);
 }
 
 /* While the Sentinels reject redoubt, only the data nodes show the result of a failover. */

@@ -1,5 +1,6 @@
 #include "model/sentinel/unlisted.h"
 
+#include "model/sentinel/sides.h"
 #include "model/store.h"
 
 /* A Sentinel may have seen the promotion before redoubt started. */
@@ -44,6 +45,8 @@ static bool may_replace_master(const struct model *m, const struct group *g, con
 	if (!master || n->deployment_id != g->deployment_id || n->info.role != ROLE_MASTER ||
 	    (!replid_is_set(n->info.replid2) && n->info.replica_count == 0) ||
 	    strcmp(master->info.replid2, n->info.replid) == 0)
+		return false;
+	if (node_is_on_separate_side(m, g, n))
 		return false;
 	return !node_answers(master) || node_promoted_before_restart(g, n, master);
 }
