@@ -419,6 +419,15 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 
 /* --- the other copies ------------------------------------------------------------------------- */
 
+/* A master that returns at a new address may start before the promotion, but gets no replica. */
+static bool has_returned_alone(const struct node *old, const struct node *master)
+{
+	if (node_started_ms(old) > master->role_ms)
+		return true;
+	return old->info.sync_full == 0 && old->info.sync_partial_ok == 0 &&
+	       node_started_ms(old) > node_started_ms(master);
+}
+
 /* The old master's data is final once it is demoted. A partial resync proves that none is lost. */
 static void judge_old_master(struct model *m, struct group *g, const struct node *master)
 {
@@ -439,7 +448,7 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	/* Only new writes are lost if it restarted empty, or the new master has its earlier data. */
 	bool has_only_those = !copy_fork(&master->copy.held, set) &&
 			      set->written_ms > master->role_ms && set->changed_after.stream != 0 &&
-			      node_started_ms(old) > master->role_ms &&
+			      has_returned_alone(old, master) &&
 			      (set->began_empty || master->info.second_repl_offset > 1);
 
 	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
