@@ -247,6 +247,40 @@ static void a_returned_master_is_backed_up_and_demoted(void **state)
 	in_every_order(&scene);
 }
 
+#define INFO_WRITTEN                                                                               \
+	"uptime_in_seconds:%d\r\nrdb_changes_since_last_save:%d\r\nsync_full:0\r\n"                \
+	"sync_partial_ok:0\r\nmaster_replid:%040d\r\nmaster_repl_offset:100\r\n"                   \
+	"# Keyspace\r\ndb0:keys=4000,expires=0,avg_ttl=0\r\n"
+
+static void check_loss(struct world *w)
+{
+	for (int i = 1; i <= 3; i++) {
+		w->now += 1000;
+		infof(w, id_at(w, 21002),
+		      INFO_HEAD "role:master\r\nsecond_repl_offset:50\r\n" INFO_WRITTEN,
+		      "standalone", 21002, 900 + i, 0, 21002);
+		infof(w, id_at(w, 21004), INFO_HEAD "role:master\r\n" INFO_WRITTEN, "standalone",
+		      21004, 30 + i, i, 21004);
+	}
+	w->now += 1000;
+	infof(w, id_at(w, 21004),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST
+			"\r\nmaster_port:21002\r\n" INFO_LINKED INFO_WRITTEN,
+	      "standalone", 21004, 34, 3, 21002);
+	message(w, 26004, "+switch-master", "mymaster " HOST " 21004 " HOST " 21002");
+	assert_int_equal(model_failover_count(w->m), 0);
+	assert_int_equal(group_of(w, 21002)->loss.record.verdict, VERDICT_LOST);
+	assert_true(group_of(w, 21002)->loss.record.is_after_return);
+}
+
+static void its_demotion_loses_only_its_new_writes(void **state)
+{
+	struct scene scene = returned_pod(check_loss);
+
+	(void)state;
+	play(&scene, (1U << REPLY_COUNT) - 1, 0, false);
+}
+
 static void check_after_move(struct world *w)
 {
 	const struct scene later = returned_pod(NULL);
@@ -398,6 +432,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_returned_master_is_backed_up_and_demoted),
 	    cmocka_unit_test(a_sentinel_that_ran_beside_its_original_needs_a_decision),
+	    cmocka_unit_test(its_demotion_loses_only_its_new_writes),
 	    cmocka_unit_test(a_quick_move_is_no_copy),
 	    cmocka_unit_test(equal_epochs_need_a_decision),
 	    cmocka_unit_test(a_copied_id_warrants_no_demotion),
