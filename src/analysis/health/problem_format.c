@@ -85,7 +85,9 @@ static bool may_be_older(const struct model *m, const struct problem *p)
 	if (p->kind == PROBLEM_CLUSTER_DOWN || p->kind == PROBLEM_HOT_SHARD ||
 	    row->alert == ALERT_SLOW)
 		return true;
-	return node_failed_unwatched(model_node(m, p->node_id));
+	bool is_mass_failure = p->kind == PROBLEM_DOWN && p->node_id == 0;
+
+	return is_mass_failure || node_failed_unwatched(model_node(m, p->node_id));
 }
 
 /*

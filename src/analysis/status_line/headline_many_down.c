@@ -94,7 +94,9 @@ static void describe_mass_failure(struct headline_ctx *t, const struct down_serv
 {
 	const char *prefix = down->prefix;
 
-	t->about = (struct problem){.count = down->count,
+	t->about = (struct problem){.deployment_id = t->d->id,
+				    .kind = PROBLEM_DOWN,
+				    .count = down->count,
 				    .of = down->members,
 				    .needed = down->masters > 0 ? down->masters : FACT_UNKNOWN,
 				    .since_ms = down->since_ms[MANY_LEAST - 1]};

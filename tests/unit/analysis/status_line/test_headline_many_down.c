@@ -169,12 +169,12 @@ static void mass_failure_headline_names_network_or_zone(void **state)
 	w.now += 4000;
 	h = headline(&w);
 	assert_string_equal(h.state, "NO ANSWER");
-	assert_string_equal(h.brief, "40 of 81 servers at 10.0.1.* do not answer (4 s)");
+	assert_string_equal(h.brief, "40 of 81 servers at 10.0.1.* do not answer (at least 4 s)");
 	/* A configured zone name replaces the address prefix. */
 	model_add_zone(w.m, &(struct zone){.name = "rack-b", .pattern = "10.0.1.*"});
-	assert_has(headline(&w).text, "40 of 81 servers in rack-b do not answer (4 s)");
+	assert_has(headline(&w).text, "40 of 81 servers in rack-b do not answer (at least 4 s)");
 	change_rack(&w, 0, 1, LINK_LOST);
-	assert_has(headline(&w).text, "41 of 81 servers at 10.0.* do not answer (4 s)");
+	assert_has(headline(&w).text, "41 of 81 servers at 10.0.* do not answer (at least 4 s)");
 	world_end(&w);
 }
 
