@@ -489,6 +489,9 @@ static void place_without_root(struct model *m, struct deployment *d, struct nod
 {
 	struct group *g = group_by_id(m, d, old_group_id);
 	struct node *lead = g == NULL ? n : g->member_count == 0 ? node_get(m, g->master_id) : NULL;
+	/* The master has joined another group, and takes its silent members along. */
+	if (lead != NULL && lead->group_id != 0 && node_is_unresponsive(n))
+		g = group_by_id(m, d, lead->group_id);
 	if (lead != NULL && lead->group_id == 0) {
 		group_for_master(m, d, ring_head(m, d, lead), old_group_id);
 		adopt_followers(m, d);
@@ -499,6 +502,20 @@ static void place_without_root(struct model *m, struct deployment *d, struct nod
 		group_for_master(m, d, n, 0);
 }
 
+/* True for a silent member that only its last report makes a root: an old master, or the replica of a server that has left. */
+static bool is_outdated_root(const struct model *m, const struct deployment *d, const struct node *n,
+			     uint32_t old_group_id)
+{
+	const struct group *g = group_by_id(m, d, old_group_id);
+	const struct node *master = g != NULL ? node_get(m, g->master_id) : NULL;
+	if (master == NULL || master == n || n->info_at_ms == 0 || !node_is_unresponsive(n))
+		return false;
+	for (size_t i = 0; i < d->member_count; i++)
+		if (member_at(m, d, i)->upstream_id == n->id && node_answers(member_at(m, d, i)))
+			return false;
+	return n->info_at_ms < master->info_at_ms;
+}
+
 /* Roots of the replication trees lead; a node whose master nobody can name leads itself. */
 static void regroup_replication(struct model *m, struct deployment *d, const uint32_t *old_groups)
 {
@@ -506,6 +523,7 @@ static void regroup_replication(struct model *m, struct deployment *d, const uin
 		for (size_t i = 0; i < d->member_count; i++) {
 			struct node *n = member_at(m, d, i);
 			if (n->group_id != 0 || n->is_sentinel || n->upstream_id != 0 ||
+			    is_outdated_root(m, d, n, old_groups[i]) ||
 			    lead_rank(m, d, n, old_groups[i], old_groups) != rank)
 				continue;
 			struct group *g = rank == LEADS_NO_MORE ? successors_group(m, d, n) : NULL;
