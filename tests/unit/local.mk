@@ -130,6 +130,7 @@ UNIT_TESTS += \
 	tests/unit/model/test_lookup \
 	tests/unit/model/test_model_discovery \
 	tests/unit/model/test_model_identity \
+	tests/unit/model/test_standalone_master \
 	tests/unit/model/test_model_limits \
 	tests/unit/model/test_model_members \
 	tests/unit/model/test_names \
