@@ -377,6 +377,17 @@ static struct node *says_another(const struct model *m, const struct node *n,
 	return NULL;
 }
 
+/* True if the sender of this list knows no running node that could list it. */
+static bool is_last_running(const struct model *m, const struct cluster_nodes_facts *f)
+{
+	if (m->rules < RULES_1_6)
+		return f->count == 1;
+	for (size_t i = 0; i < f->count; i++)
+		if (!(f->lines[i].flags & (CFLAG_MYSELF | CFLAG_PFAIL | CFLAG_FAIL | CFLAG_NOADDR)))
+			return false;
+	return true;
+}
+
 void apply_cluster_nodes(struct model *m, const struct observation *obs, struct node *n)
 {
 	const struct cluster_nodes_facts *f = obs->u.cluster_nodes;
@@ -426,7 +437,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		}
 		follow_address(m, member, line);
 		/* A node that the others forgot still lists itself. */
-		if (member != n || (f->count == 1 && !n->was_reset))
+		if (member != n || (is_last_running(m, f) && !n->was_reset))
 			member->claimed_ms = m->now_ms;
 		take_line(m, member, n, line);
 		failure_reports_expire(m, member->member, n, f->count);

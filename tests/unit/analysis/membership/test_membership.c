@@ -484,6 +484,26 @@ static void last_master_takes_the_slots_of_forgotten_ones(void **state)
 	world_end(&w);
 }
 
+/* Nobody else can list the survivor, which is no target. */
+static void last_running_node_stays(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int port = 7001; port <= 7006; port++)
+		if (port != 7002)
+			link_refused(&w, port);
+	for (int second = 0; second < LONG_S; second++) {
+		tick(&w, 1000);
+		assert_true(is_member(&w, 7002));
+		info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "");
+		cluster_nodes(&w, 7002,
+			      LINE_MASTER(CID2, 7002, "myself,", "", 9, " 0-16383")
+				  LINE_MASTER(CID1, 7001, "", ",fail", 1, ""));
+	}
+	world_end(&w);
+}
+
 static void empty_target_beside_a_cluster_is_no_outage(void **state)
 {
 	struct world w = cluster_world();
@@ -521,6 +541,7 @@ int main(void)
 	    cmocka_unit_test(cluster_target_leaves_when_all_have_forgotten_it),
 	    cmocka_unit_test(reset_target_leaves_its_shard_while_it_runs),
 	    cmocka_unit_test(last_master_takes_the_slots_of_forgotten_ones),
+	    cmocka_unit_test(last_running_node_stays),
 	    cmocka_unit_test(empty_target_beside_a_cluster_is_no_outage),
 	};
 
