@@ -694,6 +694,12 @@ static bool are_replies_current(const struct model *m, const struct node *replic
 	       model_find_node(m, replica->deployment_id, &replica->info.master) == master;
 }
 
+/* True for a cluster node that joined a newer master with data: its counters are of another shard. */
+static bool came_from_other_shard(const struct node *replica, const struct node *master)
+{
+	return replica->member && was_known_before(replica, master) && master->info.keys > 0;
+}
+
 /*
  * A replica that has been disconnected since its master restarted still has the earlier data. If it
  * has already resynced, its counters give only a hint.
@@ -736,7 +742,8 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 			g->loss.record.is_announced &= m->now_ms - since_ms > DATA_LOSS_ALERT_MS;
 		}
 	} else if (!is_known && f->uptime_s * 1000 < DATA_LOSS_ALERT_MS && held_data(c, f) &&
-		   replica->capture.since_ms == 0 && stranger_emptied_before(m, g) != replica) {
+		   !came_from_other_shard(replica, master) && replica->capture.since_ms == 0 &&
+		   stranger_emptied_before(m, g) != replica) {
 		begin_alert(m, g, master, LOSS_HINT, since_ms);
 	}
 }
