@@ -111,7 +111,8 @@ def tally(names):
 def summarize(results):
     yield "servers: " + tally(result["program"] for result in results)
     for kind in sorted({result["kind"] for result in results}):
-        yield f"{kind}: " + tally(name for result in results if result["kind"] == kind for name in result["completed"])
+        completed = [name for result in results if result["kind"] == kind for name in result["completed"]]
+        yield f"{kind}: {tally(completed) or 'no procedure'}"
     checkpoints = [checkpoint for result in results for checkpoint in result["checkpoints"]]
     agreed = [checkpoint for checkpoint in checkpoints if checkpoint["agreed_after"] is not None]
     yield (f"{len(results)} life cycles, {len(checkpoints)} checkpoints, "

@@ -94,6 +94,8 @@ class AlertJudge:
         past = {(name, "warning") for name in NEEDS_HISTORY}
         if self.deployment.may_have_lost_data:
             past |= {(name, severity) for name in LOSSES for severity in ("warning", "critical")}
+        if self.deployment.faulty() and not self.deployment.running("replica"):
+            past.add(("no-election", "warning"))  # only history shows the shard of a dead node
         if self.deployment.was_overwritten:
             past.add(("follows-stranger", "critical"))
         return alerts_of(state)["problems"] - past

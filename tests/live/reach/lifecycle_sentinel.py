@@ -129,7 +129,7 @@ class Sentinels(Replication):
         yield f"move to a copy on {new}"
         for member in old_servers:
             member.kill()
-            member.failed_as_master = False  # its group is no longer monitored
+        old.failed_as_master = False  # its group is no longer monitored
         yield "stop the old servers"
         yield from self.replace_faulty()
 
