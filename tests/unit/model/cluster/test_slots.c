@@ -728,7 +728,7 @@ static void on_the_minority_side(void **state)
 	count_events(&w, EVENT_CLUSTER_DOWN, &e);
 	assert_string_equal(e->detail, "1 of 3 masters reports cluster_state:fail, 2 do not answer");
 	health_deployment(w.m, d, w.now, &v);
-	assert_string_equal(v.text, "cluster down 5 s: 2 of 3 masters lost  (+2 more)");
+	assert_string_equal(v.text, "cluster down at least 5 s: 2 of 3 masters lost  (+2 more)");
 	world_end(&w);
 }
 
