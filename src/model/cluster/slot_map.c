@@ -267,10 +267,23 @@ static void settle_letters(struct model *m, struct deployment *d)
 	}
 }
 
+/* An owner that gave up its slots right after another handover must confirm that. */
+static void poll_owners_without_slots(const struct model *m, const struct cluster *c)
+{
+	for (size_t i = 0; c && i < c->owner_count; i++) {
+		const struct node *n = node_get(m, c->owners[i]);
+
+		if (n && n->member && !node_has_slots(n) &&
+		    m->now_ms - n->member->self_ms >= HANDOVER_SETTLE_MS)
+			n->member->wanted_ms = m->now_ms;
+	}
+}
+
 void cluster_moves_expire(struct model *m, struct deployment *d)
 {
 	struct cluster *c = d->cluster;
 
+	poll_owners_without_slots(m, c);
 	for (size_t i = c ? c->move_count : 0; i-- > 0;) {
 		if (!is_over(m, &c->moves[i])) {
 			request_polls(m, &c->moves[i]);

@@ -504,6 +504,26 @@ static void last_running_node_stays(void **state)
 	world_end(&w);
 }
 
+/* The second reply follows a handover too closely to change the map. */
+static void owner_without_slots_is_polled_again(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	tick(&w, 5000);
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, "")
+			  LINE_MASTER(CID2, 7002, "", "", 2, " 0-10922")
+			      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
+	cluster_nodes(&w, 7003,
+		      LINE_MASTER(CID3, 7003, "myself,", "", 3, "")
+			  LINE_MASTER(CID2, 7002, "", "", 2, " 0-16383"));
+	assert_int_equal(only_deployment(&w)->cluster->owner_count, 2);
+	tick(&w, 1000);
+	assert_int_equal(node_at(&w, 7003)->member->wanted_ms, w.now);
+	world_end(&w);
+}
+
 static void empty_target_beside_a_cluster_is_no_outage(void **state)
 {
 	struct world w = cluster_world();
@@ -542,6 +562,7 @@ int main(void)
 	    cmocka_unit_test(reset_target_leaves_its_shard_while_it_runs),
 	    cmocka_unit_test(last_master_takes_the_slots_of_forgotten_ones),
 	    cmocka_unit_test(last_running_node_stays),
+	    cmocka_unit_test(owner_without_slots_is_polled_again),
 	    cmocka_unit_test(empty_target_beside_a_cluster_is_no_outage),
 	};
 
