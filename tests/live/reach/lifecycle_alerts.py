@@ -169,6 +169,14 @@ class AlertJudge:
                       if not failover["over"]]
         return found
 
+    def against_fresh(self, state, fresh):
+        old, new = self.current_problems(state), self.current_problems(fresh)
+        # An old master that only the service remembers is the missing replica, and has its own alert.
+        old_masters = {member.address for member in self.deployment.may_stay() if member.failed_as_master}
+        if alerts_of(state)["alerts for dead servers"] & (old_masters - self.deployment.listed()):
+            old |= new & {("no-replica", "warning")}
+        return compare("the service against a new redoubt", {"problems": old}, {"problems": new})
+
     def differences(self, state, fresh, wanted_rows):
         wanted = self.wanted(wanted_rows)
         found = (self.against_servers("the service", state, wanted) + self.against_former_size(state, wanted)
@@ -177,6 +185,5 @@ class AlertJudge:
         if not self.deployment.running("master") and state["writes"]["ok"] is None:
             found.append("the service still does not know that writes fail")
         if not needs_history(self.deployment):
-            found += compare("the service against a new redoubt", {"problems": self.current_problems(state)},
-                             {"problems": self.current_problems(fresh)})
+            found += self.against_fresh(state, fresh)
         return found
