@@ -502,13 +502,15 @@ static void place_without_root(struct model *m, struct deployment *d, struct nod
 		group_for_master(m, d, n, 0);
 }
 
-/* True for a silent member that only its last report makes a root: an old master, or the replica of a server that has left. */
+/* True for a member that only its report from before an outage makes a root: an old master, or the replica of a server that has left. */
 static bool is_outdated_root(const struct model *m, const struct deployment *d, const struct node *n,
 			     uint32_t old_group_id)
 {
 	const struct group *g = group_by_id(m, d, old_group_id);
 	const struct node *master = g != NULL ? node_get(m, g->master_id) : NULL;
-	if (master == NULL || master == n || n->info_at_ms == 0 || !node_is_unresponsive(n))
+	if (master == NULL || master == n || n->info_at_ms == 0)
+		return false;
+	if (!node_is_unresponsive(n) && n->info_at_ms >= n->link.since_ms)
 		return false;
 	for (size_t i = 0; i < d->member_count; i++)
 		if (member_at(m, d, i)->upstream_id == n->id && node_answers(member_at(m, d, i)))

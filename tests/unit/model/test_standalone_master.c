@@ -76,6 +76,9 @@ static void the_group_moves_to_a_new_master(void **state)
 		link_up(&w, 21009);
 		info_master(&w, 21009, 5000, LISTED(0, 21002, 5000) LISTED(1, 21004, 5000));
 		assert_only_master(&w, 21009);
+		if (!is_orphan)
+			link_up(&w, 21001);
+		assert_only_master(&w, 21009);
 		world_end(&w);
 	}
 }
