@@ -85,7 +85,8 @@ class AlertJudge:
         problems = {alert["problem"] for alert in state["alerts"]}
         if is_short and not problems & {"replicas-missing", "no-replica", "cluster-down", *DOWN}:
             return ["the service has no alert for a missing replica"]
-        if not is_short and "replicas-missing" in problems:
+        has_lone_master = not all(map(self.deployment.replicas_of, self.deployment.running("master")))
+        if not is_short and not has_lone_master and "replicas-missing" in problems:
             return ["the service misses a replica, although all are there"]
         return []
 

@@ -1,7 +1,7 @@
 """The life cycle of a cluster."""
 import time
 
-from lifecycle_deployment import DEMOTION_SEEN_S, FILLED_SLOTS, KEY_IN_SLOT, SLOTS, TIMEOUT_MS, Deployment, Member
+from lifecycle_deployment import ROLE_SEEN_S, FILLED_SLOTS, KEY_IN_SLOT, SLOTS, TIMEOUT_MS, Deployment, Member
 
 NODES = 7
 SMALL_SHARD = 40  # slots; few, so that a shard is drained quickly
@@ -160,7 +160,7 @@ class Cluster(Deployment):
         for master in self.shuffled([one for one in self.running("master") if one is not self.largest()]):
             shard = [*self.replicas_of(master), master]
             self.remove_shard(master)
-            time.sleep(DEMOTION_SEEN_S)
+            time.sleep(ROLE_SEEN_S)
             self.settle()
             for member in shard:
                 self.retire(member)

@@ -12,7 +12,7 @@ from credentials import PASSWORD
 from resp import Client, ServerError
 
 TIMEOUT_MS = 4000
-DEMOTION_SEEN_S = 2.5  # a master that stops before a poll has shown its demotion rightly stays
+ROLE_SEEN_S = 2.5  # redoubt cannot know of a role that began and ended between two polls
 USER = "watcher"
 LOGIN = f"requirepass {PASSWORD}\n" + "".join(f"user {user} on >{PASSWORD} ~* &* +@all\n" for user in (USER, "admin"))
 SLOTS = 16384
@@ -230,9 +230,10 @@ class Deployment:
             successor = self.add_successor(member)
             self.settle()
             if member.role == "master":
+                time.sleep(ROLE_SEEN_S)
                 self.switch_over(successor)
                 wait_for(lambda: member.role == "replica", 120, f"{member} is demoted")
-                time.sleep(DEMOTION_SEEN_S)
+                time.sleep(ROLE_SEEN_S)
                 self.settle()
             self.retire(member)
             yield description
