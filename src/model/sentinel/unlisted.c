@@ -27,9 +27,22 @@ static bool was_succeeded(const struct group *g, const struct node *n, const str
 	       (master->info_at_ms - master->role_ms) / 1000 - 1 > master->info.uptime_s;
 }
 
+/* True for a new server that clients have filled with as many keys as n has: it did not restart. */
+static bool is_copy_of(const struct node *master, const struct node *n)
+{
+	int64_t lasting_keys = n->copy.held.keys - n->copy.held.expiring;
+	bool is_new = master->joined_ms > n->role_ms && node_started_ms(master) > n->role_ms;
+
+	if (!is_new || master->info.keys_loaded != 0)
+		return false;
+	return lasting_keys > 0 && master->info.keys >= lasting_keys;
+}
+
 bool node_promoted_before_restart(const struct group *g, const struct node *n,
 				  const struct node *master)
 {
+	if (is_copy_of(master, n))
+		return false;
 	return n->info.role == ROLE_MASTER && replid_is_set(n->info.replid2) &&
 	       n->info.replicated_bytes != 0 && master->info.role == ROLE_MASTER &&
 	       master->info.replicated_bytes <= 0 && master->info.uptime_s >= 0 &&
