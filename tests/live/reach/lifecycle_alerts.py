@@ -152,6 +152,8 @@ class AlertJudge:
             found += [f"{who} claims a loss: {group['loss']['message']}" for group in state["masters"] + state["shards"]
                       if group["loss"] and group["loss"]["verdict"] == "lost"]
         gone = {member.address for member in deployment.retired if member not in deployment.may_stay()}
+        if is_new and not deployment.is_writable():  # nobody leaves without a working master
+            gone -= unplaced_targets(state, deployment)
         return found + [f"{who} advises for a retired server: {step['text']}" for step in state["plan"]["steps"]
                         if step["kind"] == "start" and gone.intersection(step["servers"])]
 
