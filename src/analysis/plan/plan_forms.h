@@ -173,7 +173,9 @@ FORM(STEP_RESTORE_NAME, PLAN_RECONNECT,
 	 "last address[, {last ip}], until the server is back. They can fail over 30 s later")
 FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
 FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
-     .line = "let redoubt query {said}[: {options}]", .brief = "let redoubt query {said}",
+     .line = "[let redoubt query {said}: {options}|give redoubt a route to {said}, and permission "
+	     "for INFO]",
+     .brief = "give redoubt access to {said}",
      .reason = "it may have the best data, but redoubt cannot query it",
      .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
 FORM(STEP_CHECK_FAILOVER, PLAN_FIX, .text = "check whether a replica replaces {said}",
