@@ -49,3 +49,15 @@ const char *node_role_label(const struct model *m, const struct node *n)
 		return "old master";
 	return role_name(node_role(m, n));
 }
+
+const struct failover_record *deployment_last_failover(const struct model *m,
+						       const struct deployment *d)
+{
+	for (size_t i = model_failover_count(m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (f->deployment_id == d->id && model_group(m, f->group_id))
+			return f;
+	}
+	return NULL;
+}

@@ -95,11 +95,12 @@ static bool awaits_repointing(const struct model *m, const struct node *n, int64
 	/* The master has just changed, for example by its promotion. */
 	if (has_cluster_or_sentinels && is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
 		return true;
-	/* The Sentinels repoint a replica that has returned as late as they demote a second master. */
+	/* After its return or a load, the Sentinels repoint it as late as they demote a second master. */
 	bool is_listed_by_sentinel = group_replica_answering(m, g, n->id) != NULL;
-	int64_t back_and_loaded_ms = node_free_since(m, n, n->returned_ms);
+	int64_t returned_or_loaded_ms = node_free_since(m, n, n->returned_ms);
 
-	return is_listed_by_sentinel && is_within(back_and_loaded_ms, SENTINEL_DEMOTION_MS, now_ms);
+	return is_listed_by_sentinel &&
+	       is_within(returned_or_loaded_ms, SENTINEL_DEMOTION_MS, now_ms);
 }
 
 bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
@@ -143,10 +144,9 @@ const struct failover_record *switchover_in_progress(const struct model *m, cons
 const struct failover_record *promotion_in_gossip(const struct model *m, const struct deployment *d,
 						  int64_t now_ms)
 {
-	size_t count = model_failover_count(m);
-	const struct failover_record *f = count > 0 ? model_failover_at(m, count - 1) : NULL;
+	const struct failover_record *f = deployment_last_failover(m, d);
 
-	if (!f || f->deployment_id != d->id || f->step_ms[STEP_ODOWN] == 0)
+	if (!f || f->step_ms[STEP_ODOWN] == 0)
 		return NULL;
 	return is_within(failover_replaced_ms(f), GOSSIP_MS, now_ms) ? f : NULL;
 }

@@ -116,13 +116,9 @@ static const struct group *last_changed_group(const struct scope *s)
 {
 	if (s->only)
 		return s->only;
-	for (size_t i = model_failover_count(s->m); i-- > 0;) {
-		const struct failover_record *f = model_failover_at(s->m, i);
+	const struct failover_record *f = deployment_last_failover(s->m, s->d);
 
-		if (f->deployment_id == s->d->id)
-			return model_group(s->m, f->group_id);
-	}
-	return NULL;
+	return f ? model_group(s->m, f->group_id) : NULL;
 }
 
 /* Returns the change of g's master, if that matters more to clients than the leading fault. */

@@ -89,12 +89,13 @@ static bool warns_of_several(const struct headline_ctx *t)
 void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 			       char out[static SENTENCE_BYTES])
 {
-	const struct problem *why = &headline_failover(t, g)->blocker->problem;
-	bool is_other_group = g->id != t->about.group_id && !headline_is_lack_of_votes(why);
+	const struct failover_state *failover = headline_failover(t, g);
+	const struct problem *why = &failover->blocker->problem;
+	bool is_other_group = g->id != t->about.group_id && !headline_lacks_sentinels(why);
 	const char *name = warns_of_several(t) ? "several masters" : SHORTEN(t, g->name);
 
-	/* With only one replica, a shard has none left after its failover. */
-	bool has_used_replica = t->d->cluster && t->change;
+	/* The line reports a change of master in a cluster, and g has no candidate left. */
+	bool has_used_replica = t->d->cluster && t->change && !failover->readiness.has_next;
 	bool lacks_replica = why->kind == PROBLEM_NO_HEALTHY_REPLICA || has_used_replica;
 
 	if (lacks_replica && !is_other_group)
@@ -115,7 +116,7 @@ static bool needs_reason(const struct headline_ctx *t, const struct group *g,
 		return false;
 	if (g == t->g && why->kind == t->verdict->lead.kind)
 		return false;
-	return !warns_of_several(t) || headline_is_lack_of_votes(why);
+	return !warns_of_several(t) || headline_lacks_sentinels(why);
 }
 
 void headline_add_no_failover(struct headline_ctx *t, const struct group *g)
@@ -148,10 +149,10 @@ static bool step_restores(const struct headline_ctx *t, const struct node *n)
 /* True if the headline gives the number of Sentinels that cannot vote. */
 static bool counts_sentinels(struct headline_ctx *t)
 {
-	if (headline_is_lack_of_votes(&t->about))
+	if (headline_lacks_sentinels(&t->about))
 		return true;
 	return t->unprotected &&
-	       headline_is_lack_of_votes(&headline_failover(t, t->unprotected)->blocker->problem);
+	       headline_lacks_sentinels(&headline_failover(t, t->unprotected)->blocker->problem);
 }
 
 /* True if a missing failover or a change of master is stated instead of the leading problem. */

@@ -68,6 +68,7 @@ void headline_find_missing_data(struct headline_ctx *t)
 		/* Only the screen shows a loss after its alert has ended. */
 		if (t->is_for_screen)
 			t->lost_group = g;
+		/* Besides the loss, this or another group may have kept writes. */
 		g = model_group(t->m, t->verdict->kept_group_id);
 	}
 	t->kept = g ? group_data_state(g).kept : NULL;

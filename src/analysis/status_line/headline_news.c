@@ -183,21 +183,9 @@ static bool is_its_aftermath(const struct headline_ctx *t, const struct failover
 	return is_lead_cause_of(t, f);
 }
 
-/* Returns the latest failover of a group that the deployment still has, or NULL. */
-static const struct failover_record *latest_failover(const struct headline_ctx *t)
-{
-	for (size_t i = model_failover_count(t->m); i-- > 0;) {
-		const struct failover_record *f = model_failover_at(t->m, i);
-
-		if (f->deployment_id == t->d->id && model_group(t->m, f->group_id))
-			return f;
-	}
-	return NULL;
-}
-
 const struct group *headline_changed_group(const struct headline_ctx *t)
 {
-	const struct failover_record *f = latest_failover(t);
+	const struct failover_record *f = deployment_last_failover(t->m, t->d);
 
 	if (!f)
 		return NULL;

@@ -140,7 +140,7 @@ bool headline_master_down(struct headline_ctx *t)
 
 /* --- the master is up, but has no automatic failover ------------------------------------------ */
 
-bool headline_is_lack_of_votes(const struct problem *p)
+bool headline_lacks_sentinels(const struct problem *p)
 {
 	return p->kind >= PROBLEM_NO_SENTINEL && p->kind <= PROBLEM_CKQUORUM_FAILS;
 }

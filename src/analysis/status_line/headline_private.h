@@ -173,7 +173,7 @@ bool headline_no_failover(struct headline_ctx *t);
 /* Sets t->unprotected, preferably to the statement's own group. */
 void headline_find_unprotected(struct headline_ctx *t);
 /* True if too few Sentinels can vote. */
-bool headline_is_lack_of_votes(const struct problem *p);
+bool headline_lacks_sentinels(const struct problem *p);
 /* Writes why a failover would not work, such as "2 of 3 Sentinels are down". */
 void headline_describe_blocker(const struct headline_ctx *t, const struct readiness_reason *why,
 			       char out[static SENTENCE_BYTES]);

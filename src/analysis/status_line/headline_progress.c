@@ -15,7 +15,8 @@ static const struct node *node_in_progress(const struct headline_ctx *t)
 	}
 	if (!lead->is_progress)
 		return NULL;
-	if (lead->kind == PROBLEM_NODE_DOUBTED && doubted && server_is_rejoining(t->m, doubted))
+	/* That problem's own node only flags the one that has returned. */
+	if (lead->kind == PROBLEM_NODE_DOUBTED && doubted && server_awaits_peers(t->m, doubted))
 		return doubted;
 	return model_node(t->m, lead->node_id);
 }
@@ -50,7 +51,10 @@ const char *headline_activity(const struct headline_ctx *t, const struct node *n
 		return n->is_sentinel ? "Sentinel {node} is joining" : "{node} is joining";
 	if (n->is_sentinel)
 		return "Sentinel {node} is back, and is reconnecting";
-	if (node_is_master_of(t->m, n, model_group(t->m, n->group_id)) && !node_is_former_master(n))
+	bool is_master = node_is_master_of(t->m, n, model_group(t->m, n->group_id));
+	bool is_cluster_master_without_slots = node_is_former_master(n);
+
+	if (is_master && !is_cluster_master_without_slots)
 		return "{node} is back, and is reconnecting";
 	if (server_is_rejoining(t->m, n))
 		return "{node} is back, and rejoins as a replica";

@@ -273,7 +273,7 @@ static bool statement_prevents_failover(struct headline_ctx *t)
 		return true;
 	if (t->h->health == HEALTH_CRITICAL)
 		return false;
-	if (headline_is_lack_of_votes(why))
+	if (headline_lacks_sentinels(why))
 		return states_lost_votes(t);
 	return states_lost_replica(t, t->unprotected);
 }

@@ -5,6 +5,8 @@
 #include "analysis/failover/successor.h"
 #include "analysis/replication/lag.h"
 #include "analysis/state/group_state.h"
+#include "analysis/state/transition.h"
+#include "model/store.h"
 
 static const struct failover_state *failover_at(const struct world *w, int port)
 {
@@ -87,6 +89,23 @@ static void critical_fault_of_another_group_does_not_prolong_a_failover(void **s
 	assert_int_equal(deployment_writes_state(w.m, d, &all, &v, w.now).basis, BASIS_CHANGE);
 	v.lead.group_id = d->groups[1]->id;
 	assert_int_equal(deployment_writes_state(w.m, d, &all, &v, w.now).basis, BASIS_REPLIES);
+	model_free(w.m);
+}
+
+static void failover_of_another_deployment_does_not_end_the_gossip(void **state)
+{
+	struct world w = one_candidate();
+	const struct deployment *d = only_deployment(&w);
+	struct failover_record *f = failover_add(w.m);
+
+	(void)state;
+	f->deployment_id = d->id;
+	f->group_id = d->groups[0]->id;
+	f->step_ms[STEP_ODOWN] = w.now - 500;
+	f->step_ms[STEP_ROLE_MASTER] = w.now;
+	failover_add(w.m)->deployment_id = d->id + 1;
+	assert_non_null(promotion_in_gossip(w.m, d, w.now));
+	assert_null(promotion_in_gossip(w.m, d, w.now + 5000));
 	model_free(w.m);
 }
 
@@ -318,6 +337,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(healthy_group),
+	    cmocka_unit_test(failover_of_another_deployment_does_not_end_the_gossip),
 	    cmocka_unit_test(critical_fault_of_another_group_does_not_prolong_a_failover),
 	    cmocka_unit_test(failover_is_due_and_then_overdue),
 	    cmocka_unit_test(second_master_puts_writes_at_risk_unless_it_is_demoted),
