@@ -173,6 +173,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/replication/test_data_loss \
 	tests/unit/analysis/replication/test_loss_rules \
 	tests/unit/analysis/replication/test_loss_evidence \
+	tests/unit/analysis/replication/test_loss_life_cycle \
 	tests/unit/model/replication/test_full_resync \
 	tests/unit/analysis/replication/test_lag \
 	tests/unit/analysis/replication/test_lag_forecast \

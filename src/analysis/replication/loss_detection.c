@@ -524,13 +524,15 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 	/* A detached replica loses its own writes, not any that the master had before a restart. */
 	bool was_detached =
 	    copy_fork(kept, old) == kept->lineage && copy_fork(old, kept) != old->lineage;
+	/* A replica that was reset and reused as a shard has given its keys away with its slots. */
+	bool is_drained_shard = n->member && was_detached && old->kind == DATA_EMPTY;
 	bool is_from_file = is_stranger && old->is_untraced && old->depth == 1 && !old->is_original;
 	enum loss_verdict verdict = copy_verdict(
 	    old, kept,
 	    (struct loss_evidence){.lacks_keys = is_from_file && lacks_keys_of(master, old),
 				   .may_be_copied = predates_cutover(&g->loss, old)});
 
-	if (loss_is_settled(g, old, kept))
+	if (is_drained_shard || loss_is_settled(g, old, kept))
 		return;
 	if ((is_related && second && second != n && node_says_master(second)) ||
 	    (is_stranger && !is_from_file && n->copy.backup_ms == 0))

@@ -7,12 +7,15 @@
 #include "model/server_timing.h"
 
 /* PINGs and Sentinel hellos stay below this rate. */
-#define IDLE_BYTES_PER_MS 1
-#define COMMAND_BYTES_MIN 20
-#define STEADY_GAP_MS     900 /* the extra polls around a change may fall between two writes */
-#define STEADY_POLLS      3
-#define EMPTY_AOF_BYTES   200 /* a base file without keys */
-#define DEFAULT_UNSEEN_MS 2000
+#define IDLE_BYTES_PER_MS  1
+#define COMMAND_BYTES_MIN  20
+#define ARGUMENT_BYTES_MIN 7   /* one command can count a change for each argument */
+#define STEADY_GAP_MS      900 /* the extra polls around a change may fall between two writes */
+#define STEADY_POLLS       3
+#define EMPTY_AOF_BYTES    200 /* a base file without keys */
+#define DEFAULT_UNSEEN_MS  2000
+/* A Sentinel repeats an unanswered hello at every tick (sentinel.c:sentinelSendPeriodicCommands). */
+#define QUEUED_HELLO_BYTES_PER_MS 2
 
 static int64_t offset_of(const struct info_facts *f)
 {
@@ -261,13 +264,40 @@ static bool was_written(const struct info_facts *before, const struct info_facts
 	       (!counts_only_clients(before, f) && copy_record_exceeds_idle(growth, span_ms));
 }
 
-/* After missed polls, assumes that each change took at least half its usual replication bytes. */
+/* Returns how much of the growth may be hellos that were queued while the server hung. */
+static int64_t queued_hello_bytes(const struct model *m, const struct node *n, int64_t growth)
+{
+	int64_t sentinels = 0;
+
+	if (!copy_record_exceeds_idle(growth, 0))
+		return 0;
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		sentinels += other->is_sentinel;
+	return sentinels * QUEUED_HELLO_BYTES_PER_MS * (m->now_ms - n->info_at_ms);
+}
+
+/*
+ * Returns a lower bound on the replication bytes of each change during missed polls: half the usual
+ * size, if the growth confirms that. Otherwise the changes may be one batch, as of MSET.
+ */
+static int64_t unseen_change_bytes(const struct model *m, const struct node *n, int64_t changes,
+				   int64_t growth)
+{
+	int64_t usual = n->copy.change_bytes;
+	int64_t bytes = usual > 0 ? usual / 2 + 1 : COMMAND_BYTES_MIN;
+
+	if (changes > growth / bytes)
+		return 0;
+	bool is_confirmed = changes <= (growth - queued_hello_bytes(m, n, growth)) / bytes;
+
+	return is_confirmed || bytes < ARGUMENT_BYTES_MIN ? bytes : ARGUMENT_BYTES_MIN;
+}
+
 static void note_changes(const struct model *m, const struct node *n, const struct info_facts *f,
 			 struct copy_record *r)
 {
 	const struct info_facts *before = &n->info;
 	int64_t changes = f->rdb_changes_since_last_save, growth = offset_of(f) - offset_of(before);
-	int64_t bytes = r->change_bytes > 0 ? r->change_bytes / 2 + 1 : COMMAND_BYTES_MIN;
 
 	/* A promotion can set the role before an INFO has reported it. */
 	if (!r->held.is_original || !counts_only_clients(before, f))
@@ -282,8 +312,9 @@ static void note_changes(const struct model *m, const struct node *n, const stru
 		return;
 	if (m->now_ms - n->info_at_ms <= unseen_ms(m))
 		r->change_bytes = r->held.rate > 0 ? growth / changes : 0;
-	else if (changes <= growth / bytes)
-		r->held.changed_after.offset += (changes - 1) * bytes;
+	else
+		r->held.changed_after.offset +=
+		    (changes - 1) * unseen_change_bytes(m, n, changes, growth);
 }
 
 static void continue_set(const struct model *m, const struct node *n, const struct info_facts *f,
@@ -381,6 +412,33 @@ static bool was_emptied(const struct copy_record *r, const struct data_set *prev
 	       r->held.lineage[0].offset == previous->lineage[0].offset;
 }
 
+/* True if a cluster replica became an empty master, and no command can have deleted its keys. */
+static bool was_reset(const struct info_facts *before, const struct info_facts *f)
+{
+	bool is_promoted = f->role == ROLE_MASTER && strcmp(f->replid2, before->replid) == 0;
+	int64_t growth = offset_of(f) - offset_of(before);
+
+	if (f->mode != MODE_CLUSTER || !is_promoted || f->keys != 0 || before->keys <= 0)
+		return false;
+	if (growth == 0)
+		return true;
+	if (before->rdb_changes_since_last_save < 0 || has_new_save(before, f))
+		return false;
+	return f->rdb_changes_since_last_save - before->rdb_changes_since_last_save <
+		   before->keys &&
+	       growth / ARGUMENT_BYTES_MIN < before->keys;
+}
+
+/* CLUSTER RESET keeps the shard's replication id as replid2, but none of its data. */
+static struct data_set set_after_reset(const struct info_facts *f)
+{
+	struct data_set set = {.began_empty = true};
+
+	data_set_advance(&set, data_stream_of(f->replid), offset_of(f));
+	set.last_write = set.lineage[0];
+	return set;
+}
+
 /* True if a replica still has the data of a record from the history. */
 static bool is_at_position(const struct copy_record *r, const struct info_facts *f)
 {
@@ -442,7 +500,9 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	if (upstream)
 		learn_from_master(&r->held, &upstream->copy.held,
 				  offset_of(f) > offset_of(&n->info));
-	if (was_emptied(r, &previous, f, continues))
+	if (continues && was_reset(&n->info, f))
+		r->held = set_after_reset(f);
+	else if (was_emptied(r, &previous, f, continues))
 		r->held = (struct data_set){.began_empty = true};
 	r->held.kind = f->keys > 0 ? DATA_KEYS : f->keys == 0 ? DATA_EMPTY : DATA_UNKNOWN;
 	r->held.keys = f->keys > 0 ? f->keys : 0;
