@@ -28,6 +28,7 @@ from stage import start_router
 KINDS = (("sentinel", Sentinels), ("cluster", Cluster), ("standalone", Standalone))
 PROCEDURES = ("replace", "scale-in", "move", "rename", "monitor")
 CHANGES = {"sentinel": 3, "cluster": 8, "standalone": 14}  # so that all kinds take about equally long
+NEIGHBOUR_EVERY = 4  # one of so many life cycles shares its service with a second deployment
 
 
 class LifeCycle:
@@ -79,13 +80,22 @@ class LifeCycle:
                                  "agreed_after": checkpoint.agreed_after})
         self.report(f"{number}. {step}", found and found + checkpoint.keep_evidence(number))
 
+    def start_neighbour(self):
+        """Returns an idle deployment of the same kind, with the same ports and master name, or None."""
+        if self.seed % NEIGHBOUR_EVERY != NEIGHBOUR_EVERY - 1:
+            return None
+        neighbour = type(self.deployment)(self.kind, self.program, random.Random(self.seed))
+        neighbour.create()
+        neighbour.settle()
+        return neighbour
+
     def run(self):
         options, deployment = self.options, self.deployment
         os.umask(0o077)
         deployment.create()
         deployment.settle()
         deployment.fill()
-        redoubt = Redoubt(options, deployment)
+        redoubt = Redoubt(options, deployment, self.start_neighbour())
         time.sleep(options.learn)
         alert_judge = AlertJudge(deployment, has_learned=bool(options.learn))
         try:

@@ -95,9 +95,12 @@ class AlertJudge:
         past = {(name, "warning") for name in NEEDS_HISTORY}
         if self.deployment.may_have_lost_data:
             past |= {(name, severity) for name in LOSSES for severity in ("warning", "critical")}
-        if self.deployment.faulty() and not self.deployment.running("replica"):
+        has_dead_member = not all(member.runs for member in self.deployment.members)
+        if has_dead_member and not self.deployment.running("replica"):
             past.add(("no-election", "warning"))  # only history shows the shard of a dead node
-        if self.deployment.was_overwritten:
+        followers = {alert["addr"] for alert in state["alerts"] if alert["problem"] == "follows-stranger"}
+        overwritten = self.deployment.overwritten
+        if overwritten and overwritten.runs and followers == {overwritten.address}:
             past.add(("follows-stranger", "critical"))
         return alerts_of(state)["problems"] - past
 

@@ -71,13 +71,28 @@ class Checkpoint:
         return compare("the replay", facts_of(replayed) | alerts_of(replayed),
                        facts_of(self.state) | alerts_of(self.state))
 
+    def check_neighbour(self):
+        """Nothing happens to the service's other deployment."""
+        neighbour, state = self.redoubt.neighbour, self.state["neighbour"]
+        if not neighbour:
+            return []
+        if not state:
+            return ["the service has lost the neighbour"]
+        truth = facts_at_servers(neighbour)
+        if not truth:
+            raise TimeoutError("the neighbour stays settled")
+        found = compare("the neighbour", facts_of({**state, "others": []}), truth)
+        found += [f"the neighbour has failover {failover['id']}" for failover in state["failovers"]]
+        return found + [f"the neighbour reports {alert['problem']}" for alert in state["alerts"]
+                        if alert["problem"] != "tilt"]
+
     def run(self):
         """Returns the disagreements."""
         found = self.check_facts()
         self.alert_judge.note_members()
         found = found or self.check_alerts()
         self.alert_judge.miscounted = self.alert_judge.miscount(self.state)
-        return found + self.check_replay()
+        return found + self.check_neighbour() + self.check_replay()
 
     def keep_evidence(self, number):
         """Saves both snapshots and the new redoubt's recording, and returns lines that describe them."""

@@ -89,7 +89,9 @@ class Cluster(Deployment):
             member.kill()
             member.failed_as_master = False  # only the reset made it a master
         else:
+            was_running = member.runs
             super().retire(member)
+            member.failed_as_master &= not was_running  # a master is drained before it is stopped
             self.forget(member)
 
     def replace(self, member):

@@ -98,7 +98,7 @@ class Deployment:
     is_monitored = True
     is_original = True  # False once the group has been set up anew, so that its former size need not count
     may_have_lost_data = False
-    was_overwritten = False  # a master has replicated from a server outside the deployment
+    overwritten = None  # the master that was made a replica of a server outside the deployment
 
     def __init__(self, name, program, draw):
         self.name, self.program, self.draw = name, program, draw

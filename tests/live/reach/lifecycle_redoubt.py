@@ -9,6 +9,8 @@ from campaign import HTTP_PORT
 from lifecycle_deployment import PASSWORD, USER
 from stage import wait_for
 
+NEIGHBOUR = "neighbour"
+
 
 def fetch(path):
     connection = http.client.HTTPConnection("127.0.0.1", HTTP_PORT, timeout=60)
@@ -18,15 +20,24 @@ def fetch(path):
 
 
 def parse_snapshot(text):
-    """Returns the largest deployment, with the time and the names of any others."""
+    """Returns the largest deployment, with the time, the neighbour and the names of any others."""
     snapshot = json.loads(text)
-    *others, state = sorted(snapshot["deployments"], key=lambda one: len(one["nodes"]))
-    return {**state, "time": snapshot["time"], "others": [other["name"] for other in others]}
+    neighbour = next((one for one in snapshot["deployments"] if one["name"] == NEIGHBOUR), None)
+    own = [one for one in snapshot["deployments"] if one is not neighbour]
+    *others, state = sorted(own, key=lambda one: len(one["nodes"]))
+    return {**state, "time": snapshot["time"], "neighbour": neighbour, "others": [other["name"] for other in others]}
+
+
+def config_section(name, deployment):
+    targets = ", ".join(target.address for target in deployment.current_targets())
+    return (f"[deployment {name}]\ntargets = {targets}\nuser = {USER}\n"
+            f"pass-file = password\nsentinel-user = {USER}\nsentinel-pass-file = password\n")
 
 
 class Redoubt:
-    def __init__(self, options, deployment):
+    def __init__(self, options, deployment, neighbour):
         self.options, self.deployment, self.section = options, deployment, deployment.name
+        self.neighbour = neighbour
         Path("password").write_text(PASSWORD)
         self.write_config("config")
         self.service = subprocess.Popen([options.redoubt, "--config", "config", f"--serve=127.0.0.1:{HTTP_PORT}",
@@ -35,9 +46,8 @@ class Redoubt:
 
     def write_config(self, path):
         muted = f"[alerts]\nmute = {self.options.mute}\n" if self.options.mute else ""
-        targets = ", ".join(target.address for target in self.deployment.current_targets())
-        Path(path).write_text(f"{muted}[deployment {self.section}]\ntargets = {targets}\nuser = {USER}\n"
-                              f"pass-file = password\nsentinel-user = {USER}\nsentinel-pass-file = password\n")
+        neighbour = config_section(NEIGHBOUR, self.neighbour) if self.neighbour else ""
+        Path(path).write_text(muted + config_section(self.section, self.deployment) + neighbour)
 
     def once(self, *arguments):
         return parse_snapshot(subprocess.run([self.options.redoubt, "--once", "--format", "json", *arguments],
@@ -55,8 +65,8 @@ class Redoubt:
         return self.once("--replay", "run.rec", "--at", moment)
 
     def wanted_replicas(self):
-        rows = re.findall(r'redoubt_replicas_wanted{deployment=".*?",master="(.*?)"} (\d+)', fetch("/metrics"))
-        return {master: int(count) for master, count in rows}
+        rows = re.findall(r'redoubt_replicas_wanted{deployment="(.*?)",master="(.*?)"} (\d+)', fetch("/metrics"))
+        return {master: int(count) for name, master, count in rows if name != NEIGHBOUR}
 
     def stop(self):
         """Returns whether the service ended normally."""

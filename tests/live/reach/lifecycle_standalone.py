@@ -92,7 +92,7 @@ class Standalone(Replication):
         old, new = self.master, self.start()
         self.copy(old, new)
         self.repoint(new)
-        self.is_original, self.was_overwritten = False, True
+        self.is_original, self.overwritten = False, old
         yield f"move to a copy on {new}"
         self.retire(old)
         yield f"remove the former master {old}"
