@@ -400,15 +400,16 @@ static void unresolved_lost_writes_are_imported(void **state)
 	report_lost_writes(&old, LOST_WRITES_ALL_KEPT, old.now - 5000);
 	w = next_session(&old, 0);
 	g = only_deployment(&w)->groups[0];
-	assert_int_equal(g->kept_count, 1);
-	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_ALL_KEPT);
-	assert_int_equal(g->kept[0].facts.writes, 311);
-	assert_int_equal(g->kept[0].facts.since_ms, old.now - 5000);
-	assert_int_equal(g->kept[0].facts.old_master_id, id_at(&w, 21001));
+	assert_int_equal(g->kept_count, 2);
+	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_SAVED);
+	assert_int_equal(g->kept[1].facts.state, LOST_WRITES_ALL_KEPT);
+	assert_int_equal(g->kept[1].facts.writes, 311);
+	assert_int_equal(g->kept[1].facts.since_ms, old.now - 5000);
+	assert_int_equal(g->kept[1].facts.old_master_id, id_at(&w, 21001));
 	assert_int_equal(count_events(&w, EVENT_WRITES_KEPT, &e), 1);
 	report_lost_writes(&w, LOST_WRITES_DISMISSED, old.now - 5000);
-	assert_int_equal(g->kept_count, 1);
-	assert_int_equal(g->kept[0].facts.state, LOST_WRITES_DISMISSED);
+	assert_int_equal(g->kept_count, 2);
+	assert_int_equal(g->kept[1].facts.state, LOST_WRITES_DISMISSED);
 	world_end(&old);
 	world_end(&w);
 }
