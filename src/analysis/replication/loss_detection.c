@@ -12,6 +12,7 @@
 #include "model/hooks.h"
 #include "model/load/load.h"
 #include "model/lost_writes/lost_writes.h"
+#include "model/lost_writes/stream_readers.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
 #include "analysis/state/server_state.h"
@@ -117,20 +118,39 @@ static void keep_as_earlier(struct loss *l)
 	l->earlier.more_bytes += is_larger ? b.bytes : a.bytes;
 }
 
+static bool has_stream_reader(const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_answers(n) && stream_readers_other(&n->info, ""))
+			return true;
+	return false;
+}
+
+/* True while this redoubt, or one that ran before it, may still report that it has the writes. */
+static bool awaits_write_store(const struct model *m, const struct group *g)
+{
+	const struct loss_record *r = &g->loss.record;
+	const struct node *old = node_get(m, g->comeback.left_id);
+
+	if (r->is_restart || r->keys_after == 0)
+		return false;
+	if (m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS && has_stream_reader(m, g))
+		return true;
+	return old && node_answers(old) && was_busy(&r->lost) &&
+	       m->now_ms - r->at_ms < STORE_REPORT_MS;
+}
+
 static void update_alert(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	struct loss_record *r = &l->record;
-	const struct node *old = node_get(m, g->comeback.left_id);
 
 	loss_mark_captured(m, g);
 	if (r->verdict == VERDICT_LOST && loss_captured(m, g) && !return_to_earlier(l)) {
 		if (r->is_announced)
 			end_alert(m, g, "the old master's writes have their own alert");
 		r->is_announced = false;
-	} else if (r->verdict == VERDICT_LOST && !r->is_announced &&
-		   (r->is_restart || r->keys_after == 0 || !old || !node_answers(old) ||
-		    !was_busy(&r->lost) || m->now_ms - r->at_ms >= STORE_REPORT_MS)) {
+	} else if (r->verdict == VERDICT_LOST && !r->is_announced && !awaits_write_store(m, g)) {
 		r->is_announced = true;
 		begin_alert(m, g, master, r->is_restart ? LOSS_RESTART : LOSS_FAILOVER, r->at_ms);
 	}
@@ -367,6 +387,9 @@ static bool is_cutover(const struct loss *l, const struct node *master, bool has
 	    node_started_ms(master) != 0 && !node_may_have_started_since(master, l->at_ms);
 
 	if (kept->kind != DATA_KEYS || copy_fork(kept, &l->served) || master->member)
+		return false;
+	/* An empty server gets its first keys from clients before a poll sees it. */
+	if (kept->keys <= l->served.keys / 10)
 		return false;
 	if (has_same_address)
 		return ran_beside;

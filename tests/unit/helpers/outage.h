@@ -65,6 +65,7 @@ struct outage_server {
 	int reported_offset;           /* as the voters last saw it */
 	bool is_linked, has_backlog, can_continue;
 	bool is_preferred;  /* the Sentinels list it with a lower priority */
+	bool has_reader;    /* another redoubt reads its replication stream */
 	bool awaits_rdb;    /* with is_blocked: its master lists it as wait_bgsave */
 	bool is_blocked;    /* it cannot log in to any master */
 	bool has_dead_link; /* with is_blocked: it still reports its link as up */

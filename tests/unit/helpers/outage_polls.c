@@ -1,6 +1,8 @@
 /* The replies of the simulated servers; see outage.h. */
 #include "outage.h"
 
+#define READER_PORT 65536 /* what a redoubt announces as a replica */
+
 static const struct node *find_node(const struct outage *o, const char *host, int index)
 {
 	return host[0] && o->servers[index].state != IS_ABSENT
@@ -126,6 +128,11 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 				 count++, o->servers[i].setup.ip, OUTAGE_PORT + i,
 				 o->servers[i].is_linked ? "online" : "wait_bgsave",
 				 o->servers[i].memory.offset);
+	if (s->has_reader)
+		buf_addf(text,
+			 "slave%d:ip=redoubt_tail_d0002_anna_bastion,port=%d,state=online,offset=0,"
+			 "lag=0\r\n",
+			 count++, READER_PORT);
 	buf_addf(text,
 		 "connected_slaves:%d\r\nmaster_failover_state:no-failover\r\n"
 		 "master_replid:%040d\r\nmaster_replid2:%040d\r\nmaster_repl_offset:%d\r\n"

@@ -3,6 +3,8 @@
 
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/stranger.h"
+#include "model/history/history_import.h"
+#include "model/history/import_copies.h"
 #include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/outage_group.h"
 
@@ -20,6 +22,7 @@ static enum loss_verdict verdict_of(const struct group *g)
 static void report_store(enum lost_writes_state state)
 {
 	apply_lost_writes_facts(&o.w, &(struct kept_facts){.state = state,
+							   .divergence_id = 7,
 							   .old_master_id = outage_node(&o, 0)->id,
 							   .new_master_id = outage_node(&o, 1)->id,
 							   .writes = 300});
@@ -96,6 +99,49 @@ static void given_back_writes_can_be_lost_again(void **state)
 	assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 2);
 }
 
+static void restart_redoubt(void)
+{
+	struct world old = o.w;
+	int64_t wall_ms = WALL + old.now - T0;
+
+	outage_watch(&o);
+	assert_true(import_copies(o.w.m, old.m, 0, 0));
+	assert_true(history_import(o.w.m, old.m, old.now, wall_ms, old.now, wall_ms));
+	world_end(&old);
+}
+
+static void given_back_writes_stay_settled_in_the_next_session(void **state)
+{
+	(void)state;
+	strand_writes(KIND_SENTINEL);
+	report_store(LOST_WRITES_ALL_KEPT);
+	report_store(LOST_WRITES_RESTORED);
+	restart_redoubt();
+	switch_over_and_rejoin();
+	assert_int_not_equal(verdict_of(group()), VERDICT_LOST);
+	assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 1); /* from the history */
+}
+
+static void a_new_session_waits_briefly_for_the_reader_of_lost_writes(void **state)
+{
+	(void)state;
+	for (int has_reader = 0; has_reader <= 1; has_reader++) {
+		start(KIND_SENTINEL, PERSISTS_AOF);
+		o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+		write_for(3, 0);
+		o.servers[1].has_reader = has_reader;
+		world_end(&o.w);
+		outage_watch(&o);
+		write_for(1, 0);
+		outage_fail(&o, 0, IS_STOPPED);
+		outage_promote(&o, 1);
+		outage_run(&o, 1);
+		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), !has_reader);
+		outage_run(&o, 5);
+		assert_int_equal(events_of(&o.w, EVENT_DATA_LOST), 1);
+	}
+}
+
 /* --- unrelated data --------------------------------------------------------------------------- */
 
 /* A process that began empty. `role` has the lines that differ. */
@@ -129,6 +175,7 @@ static void a_cutover_is_unknown_but_an_empty_start_is_a_loss(void **state)
 	    {NEW, 3, 1000, VERDICT_NOT_KNOWN},  {OLD, 60, 990, VERDICT_NOT_KNOWN},
 	    {NEW, 60, 0, VERDICT_LOST},         {NEW, 3, 5, VERDICT_LOST},
 	    {OLD, 3, 5, VERDICT_LOST},          {OLD, 3, 1000, VERDICT_LOST},
+	    {NEW, 60, 5, VERDICT_LOST},         {OLD, 60, 5, VERDICT_LOST},
 	};
 
 	(void)state;
@@ -262,6 +309,8 @@ int main(void)
 	    cmocka_unit_test(given_back_writes_stay_settled),
 	    cmocka_unit_test(an_acknowledged_loss_stays_settled),
 	    cmocka_unit_test(given_back_writes_can_be_lost_again),
+	    cmocka_unit_test(given_back_writes_stay_settled_in_the_next_session),
+	    cmocka_unit_test(a_new_session_waits_briefly_for_the_reader_of_lost_writes),
 	    cmocka_unit_test(a_cutover_is_unknown_but_an_empty_start_is_a_loss),
 	    cmocka_unit_test(only_missing_keys_prove_a_loss_to_a_foreign_master),
 	    cmocka_unit_test(a_former_master_is_told_from_a_restarted_replica),
