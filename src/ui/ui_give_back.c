@@ -41,7 +41,10 @@ static const struct write_set *find_set(struct ui *ui, const char *name)
 
 	if (name[0] && !(s && strcmp(s->name, name) == 0))
 		return write_list_find(ui->app, name, "");
-	return s ? s : write_store_find(store, match_any, NULL);
+	if (s)
+		return s;
+	s = write_store_find(store, match_any, NULL);
+	return s ? write_store_of_group(store, s->divergence.group_id) : NULL;
 }
 
 static void show_service_command(struct app *app, const struct write_set *s)

@@ -80,7 +80,8 @@ kill -CONT "$DETACHED"
 leave_sheet
 
 lose_write late live
-for key in late early; do
+lose_write later live
+for key in later late early; do # in the order of the status line
 	check "the dialog offers $key" open_give_back 1
 	check "and lists it" dialog_has "set $key 1"
 	answer wrong

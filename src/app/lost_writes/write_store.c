@@ -368,8 +368,23 @@ static bool is_of_group(const struct write_set *s, const void *group_id)
 	return s->divergence.group_id == *(const uint32_t *)group_id;
 }
 
+static bool awaits_first_decision(const struct write_set *s)
+{
+	bool is_captured =
+	    s->facts.state == LOST_WRITES_ALL_KEPT || s->facts.state == LOST_WRITES_PARTLY_GONE;
+
+	return is_captured && s->facts.writes > 0 && s->service_command[0] == '\0';
+}
+
 struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id)
 {
+	const struct group *g = k ? model_group(k->app->model, group_id) : NULL;
+	const struct kept_writes *shown = g ? lost_writes_latest_open(g, NULL) : NULL;
+	struct write_set *s =
+	    shown ? write_store_by_divergence(k, shown->facts.divergence_id) : NULL;
+
+	if (s && awaits_first_decision(s))
+		return s;
 	return write_store_find(k, is_of_group, &group_id);
 }
 

@@ -50,6 +50,7 @@ uint32_t write_store_new_id(struct write_store *k);
 struct write_set *write_store_find(const struct write_store *k,
 				   bool (*matches)(const struct write_set *s, const void *context),
 				   const void *context);
+/* The same for a group, but prefers the writes that its status line offers to give back. */
 struct write_set *write_store_of_group(const struct write_store *k, uint32_t group_id);
 /* Counts the write sets whose writes would be lost if the program ended now. */
 size_t write_store_count_undecided(const struct write_store *k);
