@@ -85,10 +85,25 @@ static void record(struct model *m, struct deployment *d, const struct root_caus
 	log_event(m, d, EVENT_CAUSE, text.full, len);
 }
 
+/* The duration is a lower bound, because finding a cause takes the servers' timeouts. */
+static void log_end(struct model *m, const struct deployment *d, const struct logged_cause *e)
+{
+	/* After a gap, the replies from before it show the cause until the next poll. */
+	int64_t gap_ms = contact_gap_start(d, e->last_ms);
+	int64_t seen_ms = (gap_ms != 0 ? gap_ms : e->last_ms) - e->first_ms;
+	char detail[SENTENCE_BYTES], lasted[UNITS_BYTES];
+
+	if (seen_ms < 1000)
+		text_format(detail, sizeof(detail), "%s (ended)", e->text);
+	else
+		text_format(detail, sizeof(detail), "%s (ended after at least %s)", e->text,
+			    units_age(seen_ms, lasted));
+	log_event(m, d, EVENT_CAUSE_OVER, detail, 0);
+}
+
 void cause_log_update(struct model *m, struct deployment *d)
 {
 	const struct root_causes *all = root_causes_of(m, d);
-	char detail[SENTENCE_BYTES], lasted[UNITS_BYTES];
 	size_t kept = 0;
 
 	for (size_t i = 0; all->host_count > 1 && i < all->count; i++)
@@ -102,10 +117,7 @@ void cause_log_update(struct model *m, struct deployment *d)
 		}
 		if (e->size == 0)
 			continue;
-		text_format(detail, sizeof(detail), "%s (ended after %s%s)", e->text,
-			    contact_watched_period(d, e->first_ms, e->last_ms) ? "" : "at least ",
-			    units_age(e->last_ms - e->first_ms, lasted));
-		log_event(m, d, EVENT_CAUSE_OVER, detail, 0);
+		log_end(m, d, e);
 		d->cause_ended_ms = e->last_ms;
 	}
 	d->logged_cause_count = kept;

@@ -226,6 +226,26 @@ static void healing_isolation_is_no_new_cause(void **state)
 	world_end(&n.w);
 }
 
+static void suspension_does_not_prolong_a_cause(void **state)
+{
+	struct net n = net_new();
+	const struct event *end = NULL;
+
+	(void)state;
+	model_set_interval(n.w.m, 1000);
+	lose_host(&n, 2);
+	run(&n, 10);
+	tick(&n.w, 40000);
+	run(&n, 2); /* until redoubt has reconnected */
+	memset(n.lost_ms, 0, sizeof(n.lost_ms));
+	link_state(&n.w, server(&n, 2, false), LINK_UP, NULL);
+	link_state(&n.w, server(&n, 2, true), LINK_UP, NULL);
+	run(&n, 15);
+	assert_int_equal(count_events(&n.w, EVENT_CAUSE_OVER, &end), 1);
+	assert_has(end ? end->detail : "", "ended after at least 5 s"); /* found after 5 of 10 s */
+	world_end(&n.w);
+}
+
 static void other_traffic_shows_a_blocked_port(void **state)
 {
 	struct net n = net_new();
@@ -934,6 +954,7 @@ int main(void)
 	    cmocka_unit_test(dead_master_host_is_critical_before_down_after),
 	    cmocka_unit_test(blocked_link_blames_no_server),
 	    cmocka_unit_test(healing_isolation_is_no_new_cause),
+	    cmocka_unit_test(suspension_does_not_prolong_a_cause),
 	    cmocka_unit_test(other_traffic_shows_a_blocked_port),
 	    cmocka_unit_test(peers_show_that_only_redoubt_is_cut_off),
 	    cmocka_unit_test(two_faults_are_two_causes),
