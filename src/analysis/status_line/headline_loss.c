@@ -101,7 +101,7 @@ static void add_promotion_time(const struct headline_ctx *t, char out[static SEN
 	text_append(out, SENTENCE_BYTES, " since %.*s", (int)(strlen(at) - strlen(":ss")), at);
 }
 
-/* Words the writes of a server that was a second master, without a known failover. */
+/* Words writes that the last failover does not explain, such as those of a second master. */
 static void word_stray_writes(const struct headline_ctx *t, const char *master, const char *stray,
 			      struct wording *out)
 {
@@ -127,6 +127,13 @@ void headline_word_kept(const struct headline_ctx *t, struct wording *out)
 	    SHORTEN(t, t->kept->old_master[0] ? t->kept->old_master : "its predecessor");
 	char writes[LOST_WRITES_TEXT_BYTES];
 
+	if (facts->old_master_id != 0 &&
+	    model_node_resolve(t->m, facts->old_master_id) == t->kept_group->master_id) {
+		/* After a failback, the writes are the master's own. */
+		word_stray_writes(t, master,
+				  lost_writes_some_gone(facts) ? old : "an earlier failover", out);
+		return;
+	}
 	if (!group_master_state(t->m, t->kept_group, t->now_ms).promotion) {
 		word_stray_writes(t, master, old, out);
 		return;

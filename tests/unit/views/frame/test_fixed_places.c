@@ -45,6 +45,20 @@ static enum style_role style_in_frame(struct world *w, int y, const char *text)
 	return role;
 }
 
+static void kept_writes_can_be_the_masters_own_after_a_failback(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts facts = facts_of(&w, LOST_WRITES_ALL_KEPT, 45);
+
+	(void)state;
+	facts.old_master_id = id_at(&w, 21002);
+	facts.new_master_id = id_at(&w, 21001);
+	apply_lost_writes_facts(&w, &facts);
+	assert_string_equal(line_of(&w).brief, "master 21002 lacks writes of an earlier failover");
+	assert_has(line_of(&w).text, "45 writes of an earlier failover are kept");
+	world_end(&w);
+}
+
 static void another_warning_leaves_kept_writes_to_the_step_and_the_row(void **state)
 {
 	struct world w = replaced_world();
@@ -204,6 +218,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(another_warning_leaves_kept_writes_to_the_step_and_the_row),
+	    cmocka_unit_test(kept_writes_can_be_the_masters_own_after_a_failback),
 	    cmocka_unit_test(the_statement_explains_the_status_word),
 	    cmocka_unit_test(a_warning_about_clients_does_not_hide_a_loss),
 	    cmocka_unit_test(stray_writes_do_not_make_the_master_new),
