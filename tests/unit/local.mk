@@ -112,6 +112,7 @@ UNIT_TESTS += \
 	tests/unit/model/lost_writes/test_stream_readers \
 	tests/unit/app/lost_writes/test_lost_writes_outputs \
 	tests/unit/actions/lost_writes/test_plan \
+	tests/unit/app/lost_writes/test_prefetch \
 	tests/unit/app/lost_writes/test_replica_progress \
 	tests/unit/app/lost_writes/test_service_command \
 	tests/unit/actions/lost_writes/test_rewrite \
