@@ -152,7 +152,12 @@ void app_tick(struct app *app, int64_t now_ms, int64_t wall_ms)
 	if (app->recorder != NULL)
 		recorder_tick(app->recorder, app->model, now_ms, wall_ms);
 	history_store_tick(app->history, app->model, now_ms, wall_ms);
-	app->pending |= model_tick(app->model, now_ms, wall_ms);
+	unsigned topics = model_tick(app->model, now_ms, wall_ms);
+
+	/* Members leave at a tick, which does not pass through the poller. */
+	if ((topics & TOPIC_NODES) && app->watch != NULL)
+		watch_nodes_changed(app->watch);
+	app->pending |= topics;
 	app_pump_events(app, false);
 }
 

@@ -92,8 +92,27 @@ retired_target() {
 	wait_check 60 "a removed target leaves, and its vote is missed" recording_holds "$REC" \
 		"all(.nodes[]; .addr != (${S[0]} | address)) and any(.alerts[]; .problem == \"sentinels-missing\")"
 	start_node "${S[0]}"
-	is_polled() { cli "${S[0]}" client list | grep -Eq 'cmd=(info|config|pubsub)'; }
-	wait_check 60 "it is polled again when it answers" is_polled
+	is_shown() {
+		recorded_json "$REC" | jq -e --arg addr "127.0.0.1:${S[0]}" 'any(.deployments[].nodes[]; .addr == $addr)' >/dev/null
+	}
+	wait_check 60 "it is shown again when it answers" is_shown
+}
+
+# No other server joins or leaves, and no list leads back to the target.
+forgotten_target() {
+	local port id
+	screen_stop
+	free_ports 6
+	local nodes=("${PORTS[@]}") gone=${PORTS[5]} rec=$WORK/forgotten.rec
+	start_cluster "${nodes[@]}"
+	id=$(cli "$gone" cluster myid)
+	screen_redoubt 140x50 --record "$rec" "${nodes[@]/#/127.0.0.1:}"
+	wait_for 60 "redoubt sees all nodes" recording_holds "$rec" '.health == "ok" and (.nodes | length) == 6' || bail "redoubt starts"
+	pause_node "$gone"
+	for port in "${nodes[@]:0:5}"; do cli "$port" cluster forget "$id"; done >/dev/null
+	wait_check 40 "a hung target leaves once it is forgotten" recording_holds "$rec" '(.nodes | length) == 5'
+	resume_node "$gone"
+	wait_check 30 "it returns when it answers" recording_holds "$rec" '(.nodes | length) == 6'
 }
 
 reset_then_crash() {
@@ -197,7 +216,7 @@ returned_pod() {
 		"127.0.0.1:$sentinel" "127.0.0.1:${S[0]}"
 }
 
-for name in ${CASES:-returned_pod replaced_pods phantom_entry retired_target reset_then_crash second_site_undone second_site_undone_aof second_site_repointed}; do
+for name in ${CASES:-returned_pod replaced_pods phantom_entry retired_target forgotten_target reset_then_crash second_site_undone second_site_undone_aof second_site_repointed}; do
 	echo "# $name, at $SECONDS s"
 	"$name"
 done
