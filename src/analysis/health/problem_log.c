@@ -6,6 +6,7 @@
 #include "base/units.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/problem_format.h"
+#include "analysis/replication/redundancy.h"
 #include "model/hooks.h"
 #include "model/contact.h"
 #include "model/store.h"
@@ -125,6 +126,7 @@ static void update_deployment_log(struct model *m, struct deployment *d)
 	struct problems found = {.deployment_id = d->id};
 
 	find_cluster_problems(m, d, m->now_ms, &found);
+	find_missing_sentinels(m, d, &found);
 	FOR_EACH_NODE(n, m, d->id)
 		if (n->group_id == 0)
 			problems_of_node(m, n, m->now_ms, &found);

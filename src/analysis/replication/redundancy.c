@@ -4,6 +4,7 @@
 #include "analysis/health/liveness.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/maintenance/spare_replicas.h"
+#include "analysis/membership/voters.h"
 #include "analysis/replication/obsolete.h"
 #include "base/number.h"
 #include "model/store.h"
@@ -132,9 +133,26 @@ static bool has_no_slots(const struct node *master)
 	return master->member && master->member->slot_count == 0;
 }
 
-static bool runs_as_master(const struct node *n)
+bool redundancy_can_count(const struct model *m, const struct group *g)
 {
-	return node_says_master(n) || (node_rejects_login(n) && server_last_role(n) == ROLE_MASTER);
+	const struct node *master = model_node(m, g->master_id);
+
+	if (!master)
+		return false;
+	if (node_says_master(master))
+		return true;
+	/* Its Sentinels notice a failure later than redoubt does. */
+	if (node_is_unresponsive(master) && node_lost_since(master) != 0)
+		return false;
+	return sentinels_authority(m, g) != AUTHORITY_NONE &&
+	       sentinels_latest_list_ms(g, master) != 0;
+}
+
+static bool runs_as_master(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (!node_rejects_login(n))
+		return node_says_master(n);
+	return server_last_role(n) == ROLE_MASTER || redundancy_can_count(m, g);
 }
 
 /*
@@ -173,7 +191,7 @@ void find_missing_replicas(const struct model *m, const struct group *g, int64_t
 
 	if (wanted <= 0 && was_left_alone(m, g, master))
 		wanted = 1;
-	if (wanted <= 0 || !master || !runs_as_master(master) || has_no_slots(master) ||
+	if (wanted <= 0 || !master || !runs_as_master(m, g, master) || has_no_slots(master) ||
 	    count_replicas(m, g, is_current) >= wanted ||
 	    (now_ms - master->joined_ms < SENTINEL_INFO_SEEN_MS &&
 	     master->info.connected_slaves >= wanted))

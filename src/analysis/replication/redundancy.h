@@ -7,6 +7,8 @@
 
 /* Returns FACT_UNKNOWN until the number is learned. A shard without slots needs no replica. */
 int64_t redundancy_wanted(const struct group *g);
+/* True if the master lists its replicas, or its Sentinels do where redoubt has no access to it. */
+bool redundancy_can_count(const struct model *m, const struct group *g);
 /* Counts the replicas that run and replicate. */
 int64_t redundancy_healthy(const struct model *m, const struct group *g);
 /* True if no replica is in sync, and one is on its way: it loads, resyncs or has just returned. */

@@ -55,6 +55,18 @@ static bool contains(const struct model *m, const struct deployment *d, const ch
 	return false;
 }
 
+static void describe_accepted_sentinels(const struct model *m, const struct group *g,
+					char text[static SENTENCE_BYTES])
+{
+	struct problems missing = {.deployment_id = g->deployment_id};
+
+	find_missing_sentinels(m, model_deployment(m, g->deployment_id), &missing);
+	if (missing.count > 0)
+		text_append(text, SENTENCE_BYTES, ", and %lld of the former %lld Sentinels",
+			    (long long)missing.items[0].count, (long long)missing.items[0].of);
+	problems_free(&missing);
+}
+
 static bool accept_group(struct app *app, const struct group *g, struct buf *out)
 {
 	const struct node *master = model_node(app->model, g->master_id);
@@ -62,13 +74,14 @@ static bool accept_group(struct app *app, const struct group *g, struct buf *out
 	char text[SENTENCE_BYTES];
 
 	buf_addf(out, "%s%s: ", out->len > 0 ? "; " : "", g->name);
-	if (!master || !node_says_master(master)) {
+	if (!redundancy_can_count(app->model, g)) {
 		buf_addstr(out, "its replicas cannot be counted until its master answers");
 		return false;
 	}
 	text_format(text, sizeof(text), "%lld replica%s expected from now on%s", (long long)count,
 		    count == 1 ? " is" : "s are",
 		    g->redundancy.is_configured ? " (change the configuration file too)" : "");
+	describe_accepted_sentinels(app->model, g, text);
 	buf_addstr(out, text);
 	app_observe_local(app, ASK_REPLICAS, master->id,
 			  (union local_facts){.replicas = {count, false}});

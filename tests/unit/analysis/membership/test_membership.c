@@ -5,6 +5,7 @@
 #include "tests/unit/helpers/plan_steps.h"
 
 #include "analysis/alert/active_alert.h"
+#include "analysis/replication/redundancy.h"
 #include "io/recording/keyframe.h"
 #include "model/history/history_import.h"
 #include "model/retired_targets.h"
@@ -24,6 +25,7 @@ struct site {
 	} sentinels[SERVERS];
 	const char *name; /* NULL: nothing is monitored */
 	int master, epoch, quorum;
+	bool lacks_password; /* of the data nodes */
 };
 
 static bool is_member(const struct world *w, int port)
@@ -47,6 +49,10 @@ static void poll_node(struct site *s, int i)
 	struct buf role = BUF_INIT;
 	int source = s->nodes[i].source;
 
+	if (s->lacks_password && s->nodes[i].runs) {
+		link_state(&s->w, id_at(&s->w, 21001 + i), LINK_AUTH_ERROR, "NOAUTH");
+		return;
+	}
 	if (!connect_to(&s->w, 21001 + i, s->nodes[i].runs))
 		return;
 	if (source == i)
@@ -210,6 +216,37 @@ static void removed_servers_are_missed_until_accepted(void **state)
 	apply_local_facts(&s->w, ASK_REPLICAS, id_at(&s->w, 21001),
 			  (union local_facts){.replicas = {1, false}});
 	assert_string_equal(alerts_of(&s->w), "");
+}
+
+static void missing_sentinel_is_logged(void **state)
+{
+	struct site *s = *state;
+
+	s->sentinels[2].runs = false;
+	reset_and_run(s, LONG_S);
+	assert_int_equal(events_of(&s->w, EVENT_PROBLEM), 1);
+	s->sentinels[3].runs = true;
+	reset_and_run(s, SETTLE_S);
+	assert_int_equal(events_of(&s->w, EVENT_PROBLEM_OVER), 1);
+}
+
+static void sentinels_count_replicas_that_reject_redoubt(void **state)
+{
+	struct site *s = *state;
+
+	world_end(&s->w);
+	s->w = world_new();
+	s->lacks_password = true;
+	target(&s->w, 26001);
+	run_for(s, LONG_S);
+	assert_null(strstr(alerts_of(&s->w), "replicas-missing"));
+	s->nodes[2].runs = false;
+	reset_and_run(s, LONG_S);
+	assert_has(alerts_of(&s->w), "replicas-missing");
+	assert_true(redundancy_can_count(s->w.m, group_of(&s->w, 21001)));
+	s->nodes[0].runs = false;
+	run_for(s, 2);
+	assert_false(redundancy_can_count(s->w.m, group_of(&s->w, 21001)));
 }
 
 static void minority_decides_only_with_its_own_quorum(void **state)
@@ -546,6 +583,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    SITE_TEST(replaced_target_leaves_and_can_return),
 	    SITE_TEST(removed_servers_are_missed_until_accepted),
+	    SITE_TEST(missing_sentinel_is_logged),
+	    SITE_TEST(sentinels_count_replicas_that_reject_redoubt),
 	    SITE_TEST(minority_decides_only_with_its_own_quorum),
 	    SITE_TEST(nobody_leaves_without_a_master),
 	    SITE_TEST(old_master_stays_until_it_is_demoted),
