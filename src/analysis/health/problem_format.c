@@ -299,6 +299,8 @@ static const char *role_of(const struct model *m, const struct group *g, const s
 {
 	if (!g)
 		return n->is_sentinel ? "Sentinel " : "";
+	if (server_is_presumed_master(m, n))
+		return "";
 	if (node_is_master_of(m, n, g) || node_was_lost_as_master(m, n))
 		return node_is_master_of(m, n, g) ? "master " : "old master ";
 	/* A second master gets no prefix, because the problem's text names its role. */

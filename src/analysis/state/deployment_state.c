@@ -49,14 +49,6 @@ bool shard_is_lone(const struct model *m, const struct deployment *d, const stru
 	return lacks_replica(m, g) && has_replicas(d);
 }
 
-/* True for a standalone target that has never answered, and that no replica names as its master. */
-static bool is_only_presumed_master(const struct model *m, const struct group *g,
-				    const struct node *n)
-{
-	return model_deployment(m, g->deployment_id)->kind == KIND_REPLICATION &&
-	       g->member_count == 1 && node_is_out_of_reach(n);
-}
-
 static void count_dead_master(const struct model *m, const struct group *g, const struct node *n,
 			      struct deployment_state *s)
 {
@@ -64,7 +56,7 @@ static void count_dead_master(const struct model *m, const struct group *g, cons
 		s->on_host = n;
 	else if (s->on_host && !nodes_share_host(s->on_host, n))
 		s->on_host = NULL;
-	if (node_presence(n) == PRESENCE_REFUSED && !is_only_presumed_master(m, g, n))
+	if (node_presence(n) == PRESENCE_REFUSED && !server_is_presumed_master(m, n))
 		s->has_stopped_master = true;
 	if (!s->last_due || group_failover_due_ms(m, g) > group_failover_due_ms(m, s->last_due))
 		s->last_due = g;

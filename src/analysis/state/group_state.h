@@ -133,8 +133,12 @@ struct failover_state {
 	/* When waiting for that stops being reasonable; 0: no automatic failover is expected. */
 	int64_t overdue_ms;
 	bool is_overdue;
-	bool is_electing;    /* FAILOVER_RUNNING is on time, and has not chosen a replica yet */
-	bool awaits_restart; /* FAILOVER_MANUAL: the master may be back with its data by due_ms */
+	bool is_electing; /* FAILOVER_RUNNING is on time, and has not chosen a replica yet */
+	/*
+	 * FAILOVER_MANUAL: the master has exited, has persistence, and may be back by due_ms. It also
+	 * has a successor, in case it is not.
+	 */
+	bool awaits_restart;
 	struct readiness readiness; /* the evidence, which also covers a manual failover */
 };
 

@@ -62,6 +62,15 @@ bool server_has_progress(const struct model *m, const struct node *n)
 	       node_phase_progress(m, n).left_ms != FACT_UNKNOWN;
 }
 
+bool server_is_presumed_master(const struct model *m, const struct node *n)
+{
+	const struct group *g = n ? model_group(m, n->group_id) : NULL;
+
+	if (!g || g->member_count > 1 || !node_is_out_of_reach(n))
+		return false;
+	return model_deployment(m, g->deployment_id)->kind == KIND_REPLICATION;
+}
+
 enum role node_role(const struct model *m, const struct node *n)
 {
 	if (!n)
@@ -73,7 +82,7 @@ enum role node_role(const struct model *m, const struct node *n)
 
 	const struct group *g = model_group(m, n->group_id);
 
-	if (!g)
+	if (!g || server_is_presumed_master(m, n))
 		return server_last_role(n);
 	return node_is_master_of(m, n, g) ? ROLE_MASTER : ROLE_REPLICA;
 }

@@ -28,6 +28,11 @@ const char *server_phase_name(enum server_phase phase);
 
 /* Its own role while it responds, else the role that it has in its group. */
 enum role node_role(const struct model *m, const struct node *n);
+/*
+ * True for a standalone target that has never answered, and that no replica names as its master.
+ * It has a group of its own, but its role is unknown.
+ */
+bool server_is_presumed_master(const struct model *m, const struct node *n);
 /* These hold only while the server responds. A master that still loads is not acting as one. */
 bool server_is_loading(const struct node *n);
 bool server_acts_as_master(const struct node *n);

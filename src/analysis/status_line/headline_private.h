@@ -68,7 +68,7 @@ struct headline_ctx {
 	struct line line;
 	struct problem about;                 /* the values of its placeholders */
 	char detail[SENTENCE_BYTES];          /* the value of {said} */
-	const struct failover_record *change; /* the change of master that is reported */
+	const struct failover_record *change; /* the completed change of master that is reported */
 	const struct root_cause *cause;
 	bool cause_replaces;            /* the statement would only be a symptom of that cause */
 	bool is_electing;               /* a cluster is down for the second or two of an election */
@@ -121,7 +121,7 @@ void headline_append(const struct headline_ctx *t, char text[static SENTENCE_BYT
 void headline_add_facts(struct headline_ctx *t);
 /* Appends that g has no automatic failover, and why unless that is known from the statement. */
 void headline_add_no_failover(struct headline_ctx *t, const struct group *g);
-/* Writes the warning alone, such as "no automatic failover of 7001". */
+/* Writes the warning alone, such as "no automatic failover of 7001". g must lack its failover. */
 void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 			       char out[static SENTENCE_BYTES]);
 

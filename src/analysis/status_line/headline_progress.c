@@ -60,9 +60,9 @@ const char *headline_activity(const struct headline_ctx *t, const struct node *n
 		return "{node} is back, and rejoins as a replica";
 	if (problem_is_demotion(&t->verdict->lead))
 		return "{node} becomes a replica next";
-	/* The transfer has not lasted long enough to be measured. */
+	/* A load, resync or shutdown that has not lasted long enough to be measured. */
 	if (node_is_busy(t->m, n))
-		return "{node} is in a full resync";
+		return long_phase_template(node_phase(t->m, n));
 	return "{node} is connecting to its master";
 }
 

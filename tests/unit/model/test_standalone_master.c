@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/state/group_state.h"
+#include "analysis/state/server_state.h"
 #include "model/store.h"
 #include "tests/unit/helpers/observe.h"
 
@@ -96,6 +97,7 @@ static void a_target_that_never_answered_is_no_stopped_master(void **state)
 	deployment_regroup(w.m, d);
 	assert_int_equal(deployment_state_of(w.m, d).masters, 1);
 	assert_false(deployment_state_of(w.m, d).has_stopped_master);
+	assert_int_equal(node_role(w.m, node_at(&w, 21001)), ROLE_UNKNOWN);
 	world_end(&w);
 }
 
