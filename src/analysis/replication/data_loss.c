@@ -278,10 +278,16 @@ static enum loss_verdict judge_changes(const struct model *m, const struct group
 	const struct kept_writes *k = loss_captured(m, g);
 	const struct kept_writes *open = lost_writes_latest_open(g, NULL);
 	const struct node *master = model_node(m, g->master_id);
+	bool is_made_good = k && !open && is_given_back(&k->facts);
 	struct data_loss loss;
+	bool has_alert = data_loss_of(m, g, model_now_ms(m), &loss);
 
-	if (k && !open && is_given_back(&k->facts) &&
-	    !is_still_master(m, g, k->facts.new_master_id)) {
+	/* A give-back settles a failover's writes, not keys that were deleted. */
+	if (is_made_good && has_alert && loss.cause == LOSS_DELETED) {
+		text_format(text, SENTENCE_BYTES, "%s", loss.text);
+		return VERDICT_LOST;
+	}
+	if (is_made_good && !is_still_master(m, g, k->facts.new_master_id)) {
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
 		return VERDICT_NOT_KNOWN;
 	}
@@ -301,7 +307,7 @@ static enum loss_verdict judge_changes(const struct model *m, const struct group
 			text_append(text, SENTENCE_BYTES, ", before the last failover");
 		return VERDICT_LOST;
 	}
-	if (data_loss_of(m, g, model_now_ms(m), &loss)) {
+	if (has_alert) {
 		text_format(text, SENTENCE_BYTES, "%s", loss.text);
 		return loss.cause == LOSS_HINT ? VERDICT_NOT_KNOWN : VERDICT_LOST;
 	}

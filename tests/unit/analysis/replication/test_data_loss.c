@@ -282,6 +282,22 @@ static void peak_memory_is_no_hint_once_the_master_has_had_keys(void **state)
 	}
 }
 
+static void a_give_back_does_not_cover_a_later_flush(void **state)
+{
+	struct world w = replaced_world();
+	struct kept_facts f = facts_of(&w, LOST_WRITES_RESTORED, 311);
+	char text[SENTENCE_BYTES];
+
+	(void)state;
+	report_master(&w, (struct master_info){21002, 21002, 900, 5000, 0, 0, 0});
+	apply_lost_writes_facts(&w, &f);
+	assert_int_equal(data_loss_verdict(w.m, group_of(&w, 21002), text), VERDICT_NO_LOSS);
+	report_master(&w, (struct master_info){21002, 21002, 901, 3, 0, 0, 0});
+	assert_int_equal(events_of(&w, EVENT_FLUSHED), 1);
+	assert_int_equal(data_loss_verdict(w.m, group_of(&w, 21002), text), VERDICT_LOST);
+	world_end(&w);
+}
+
 static void only_a_complete_give_back_undoes_the_loss(void **state)
 {
 	static const struct {
@@ -328,6 +344,7 @@ int main(void)
 	    cmocka_unit_test(long_host_name_does_not_truncate_advice),
 	    cmocka_unit_test(peak_memory_is_no_hint_once_the_master_has_had_keys),
 	    cmocka_unit_test(only_a_complete_give_back_undoes_the_loss),
+	    cmocka_unit_test(a_give_back_does_not_cover_a_later_flush),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
