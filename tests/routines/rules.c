@@ -402,12 +402,12 @@ const struct rule rules[] = {
     {"no write is being lost", ANYWHERE, "will be lost|loses its writes", .is_true = may_be_losing,
      .kind = "loss"},
 
-    {"not a master", ANYWHERE, NAMES_MASTER "|@ master (reported )?up", .is_true = is_master},
+    {"not a master", ANYWHERE, NAMES_MASTER "|@ master (peers say )?up", .is_true = is_master},
     {"not a master", IN_PANES, NEW_MASTER_ROW, .is_true = is_master},
     {"not several new masters", IN_STATUS, NEW_MASTERS, .is_true = had_promotions},
     {"not a replica", ANYWHERE,
      "promotes @|if it fails[,:] @|candidate: @|@ replaces it|stays down, promote @|"
-     "@ replica (reported )?up",
+     "@ replica (peers say )?up",
      .is_true = is_replica},
     {"not down", ANYWHERE, "@ (of @ )?is down", .is_true = is_down, .unless = "down or "},
     {"not down", ANYWHERE, "@ (of @ )?(is not running|refuses connections|crashed)",
@@ -431,7 +431,7 @@ const struct rule rules[] = {
      "(calls?|reports?) @ down|@ (of @ |[a-z]+ )?(is )?reported down|@ cannot be promoted: down",
      .is_true = is_flagged},
     {"it was not restarted", IN_STATUS, "@ (was )?restarted", .is_true = was_down},
-    {"not up", ANYWHERE, "@ is (back|joining|connecting)|" ROLE "(reported )?up",
+    {"not up", ANYWHERE, "@ is (back|joining|connecting)|" ROLE "(peers say )?up",
      .is_true = is_running},
     {"the link is up", IN_PANES, ROLE "link down", .is_true = is_unlinked},
     {"it can fail over", ANYWHERE | IN_DIALOG,

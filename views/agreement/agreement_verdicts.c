@@ -184,7 +184,7 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 	if (f.candidate_id)
 		at_risk(&f, risk, sizeof(risk));
 	else if (differ) /* each one's choice follows */
-		why = "the Sentinels choose differently";
+		why = "the Sentinels prefer different replicas";
 	else if (!f.text[0])
 		why = "the replicas are not known";
 	agree_text_add(t, ABOUT_FORECAST, g->id, f.candidate_id,

@@ -284,6 +284,18 @@ static void fill_one_row(struct status_rows *r, const struct forms *statements,
 		text_append(r->text[0], STATUS_ROW_BYTES, GAP "%s", order);
 }
 
+/* Says how to go on after a warning without a step or a wait, if the statement has left room. */
+static void add_default_step(struct status_rows *r, const struct headline *h)
+{
+	const char *gap = r->text[1][0] ? GAP : "";
+	const char *step = "If this lasts, see Problems (!).";
+
+	if (h->topic == HEADLINE_CHANGE)
+		step = "Wait for it to finish.";
+	if (text_width(r->text[1]) + text_width(gap) + text_width(step) <= r->columns[1])
+		text_append(r->text[1], STATUS_ROW_BYTES, "%s%s", gap, step);
+}
+
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key)
 {
 	struct forms statements, steps = {0};
@@ -297,4 +309,6 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 		fill_two_rows(rows, &statements, &steps, !has_order(h));
 	else
 		fill_one_row(rows, &statements, has_order(h) ? &steps : NULL);
+	if (h->health >= HEALTH_WARNING && !steps.text[0][0])
+		add_default_step(rows, h);
 }

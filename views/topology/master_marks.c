@@ -7,6 +7,8 @@
 
 #define GAP 2
 
+enum length { LENGTH_FULL, LENGTH_MEDIUM, LENGTH_BRIEF };
+
 static const struct {
 	const char *text;
 	enum style_role style;
@@ -61,47 +63,63 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 	marks.has[MARK_WRITES_KEPT] = missing == MISSING_KEPT;
 	/* During the discovery, voters and candidates are still being found. */
 	marks.has[MARK_NO_FAILOVER] = failover->is_missing && !c->discovering;
-	if (marks.has[MARK_NO_FAILOVER])
+	if (marks.has[MARK_NO_FAILOVER]) {
+		enum problem_kind why = failover->blocker->problem.kind;
+		bool lacks_votes = why == PROBLEM_VOTE_NEEDED || why == PROBLEM_VOTES_FEW;
+
 		marks.no_failover = explain_no_failover(failover);
+		marks.lacks_votes_if_it_fails =
+		    lacks_votes && node_is_running(c->model, master.node);
+	}
 	marks.has[MARK_NEW_MASTER] =
 	    headline_is_news(master.promotion, c->now_ms) && node_is_running(c->model, master.node);
 	marks.has[MARK_SAME_NAME] = !c->discovering && group_with_same_name(c->model, g);
 	return marks;
 }
 
-static const char *label_of(const struct master_marks *marks, enum master_mark mark, bool is_brief)
+static const char *label_of(const struct master_marks *marks, enum master_mark mark,
+			    enum length length)
 {
-	if (mark == MARK_SAME_NAME && !is_brief)
+	if (length == LENGTH_BRIEF)
+		return labels[mark].text;
+	if (mark == MARK_NO_FAILOVER && marks->lacks_votes_if_it_fails && length == LENGTH_FULL)
+		return "no failover if it fails: no quorum";
+	if (mark == MARK_SAME_NAME)
 		return "name used twice: one deployment?";
-	if (mark == MARK_NO_FAILOVER && marks->no_failover && !is_brief)
+	if (mark == MARK_NO_FAILOVER && marks->no_failover)
 		return marks->no_failover;
 	return labels[mark].text;
 }
 
-static int width_of(const struct master_marks *marks, bool is_brief)
+static int width_of(const struct master_marks *marks, enum length length)
 {
 	int width = 0;
 
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++)
 		if (marks->has[mark])
-			width += text_width(label_of(marks, mark, is_brief)) + GAP;
+			width += text_width(label_of(marks, mark, length)) + GAP;
 	return width;
+}
+
+static enum length longest_fitting(const struct master_marks *marks, int room)
+{
+	if (width_of(marks, LENGTH_FULL) <= room)
+		return LENGTH_FULL;
+	return width_of(marks, LENGTH_MEDIUM) <= room ? LENGTH_MEDIUM : LENGTH_BRIEF;
 }
 
 int master_marks_width(const struct master_marks *marks, int room)
 {
-	bool is_brief = width_of(marks, false) > room;
-
-	return width_of(marks, is_brief);
+	return width_of(marks, longest_fitting(marks, room));
 }
 
 int master_marks_draw(const struct pane *p, int y, int x, const struct master_marks *marks,
 		      int room)
 {
-	bool is_brief = width_of(marks, false) > room;
+	enum length length = longest_fitting(marks, room);
 
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++) {
-		const char *label = label_of(marks, mark, is_brief);
+		const char *label = label_of(marks, mark, length);
 
 		if (marks->has[mark] && x + text_width(label) <= p->width)
 			x = pane_text(p, y, x, -1, labels[mark].style, label) + GAP;

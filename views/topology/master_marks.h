@@ -22,7 +22,8 @@ enum master_mark {
 
 struct master_marks {
 	bool has[MASTER_MARK_COUNT];
-	const char *no_failover; /* that mark with its reason; or NULL */
+	const char *no_failover;      /* that mark with its reason; or NULL */
+	bool lacks_votes_if_it_fails; /* it runs, while another shard may be failing over */
 };
 
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,

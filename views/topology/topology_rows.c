@@ -278,7 +278,7 @@ static void say_reported(struct topo_row *row, const struct view_context *c, con
 		say(row, health, "running");
 		return;
 	}
-	say(row, health, "reported up");
+	say(row, health, "peers say up");
 	if (s.reported_ms != 0)
 		say(row, health, "%s ago", units_age(c->now_ms - s.reported_ms, age));
 }

@@ -30,7 +30,7 @@ static const char *why_not_demoted(const struct detail *d)
 		return "the Sentinels cannot resolve its name";
 	if (is_cut_off || (is_flagged && (late || d->p->since_ms == 0)))
 		return "the Sentinels do not reach it";
-	return late ? "the Sentinels have not stopped it" : NULL;
+	return late ? "the Sentinels have not demoted it" : NULL;
 }
 
 static void demotion_status(const struct detail *d)
@@ -44,7 +44,7 @@ static void demotion_status(const struct detail *d)
 	else if (d->p->kind == PROBLEM_SECOND_MASTER_REFUSES)
 		WRITE(d, "the Sentinels demote the other within 20 s");
 	else
-		WRITE(d, "the Sentinels stop it within 20 s");
+		WRITE(d, "the Sentinels demote it within 20 s");
 }
 
 /* Writes "paused" while a backup has paused the server's writes. */

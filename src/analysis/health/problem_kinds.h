@@ -240,8 +240,8 @@ NODE_WARNING(
     .words =
 	"runs at {real host}, but sends clients to {own host}, where it does not answer[; {todo}]",
     .brief = "announces its old address",
-    .todo = "[{in full}`CONFIG SET cluster-announce-ip {real host}` at {real host}|set "
-	    "cluster-announce-ip]",
+    .todo = "[{in full}connect to {real host}, and run `CONFIG SET cluster-announce-ip "
+	    "{real host}`|set cluster-announce-ip to {real host}]",
     .action = "fix")
 NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
@@ -252,10 +252,10 @@ NODE_DATA_LOSS(
 	"[{node} {accepted} writes that {other} lacks|writes to second master {node} WILL BE LOST]")
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
-	       .words = "is {second or old} master{for}: redoubt keeps its writes",
-	       .line = "{node}{back} accepts writes, which redoubt keeps[ ({bytes})]: {other} is "
+	       .words = "is {second or old} master{for}: redoubt copies its writes",
+	       .line = "{node}{back} accepts writes, which redoubt copies[ ({bytes})]: {other} is "
 		       "master[ ({stopper})]",
-	       .brief = "{node} is a second master; redoubt keeps its writes")
+	       .brief = "{node} is a second master; redoubt copies its writes")
 NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
     .words = "is {second or old} master{for}: no client write seen",

@@ -118,8 +118,8 @@ static void advise_on_gone(const struct format_ctx *s, const struct group *g,
 		text_format(out, size, "recover the writes from the backup of %s%s (%s)", old,
 			    s->briefly ? "" : ", then dismiss this", command);
 	else
-		text_format(out, size, "check what applications miss in %s%s (%s)", master,
-			    s->briefly ? "" : ", then dismiss this", command);
+		text_format(out, size, "report the loss on %s%s dismiss it (%s)", master,
+			    s->briefly ? ";" : " to its users, then", command);
 }
 
 /* Advises on an old master's writes that are all kept, here or by another redoubt. */

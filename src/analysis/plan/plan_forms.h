@@ -312,7 +312,7 @@ FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
 FORM(HOLD_CRASHED, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet, unless {it|they} saved at shutdown",
-     .line = "starting {said} now loses any unsaved writes", .brief = "do not start {said} yet",
+     .line = "starting {said} now would lose unsaved writes", .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data without that save" SAVE_IN_LOG)
 FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",

@@ -267,6 +267,12 @@ void plan_replica_count(struct chain c)
 		enum standing standing = standing_of(m, n);
 
 		is_short |= answer_of(n) == ANSWER_GONE && obsolete_of(m, n) == OBSOLETE_NO;
+		/* No step starts a replica that the cluster has forgotten. */
+		if (n->member && membership_is_ending(m, n) &&
+		    chain_problem(&c, PROBLEM_NO_HEALTHY_REPLICA, NULL)) {
+			is_short = true;
+			continue;
+		}
 		/* An empty node that started after this one failed is its replacement. */
 		if (has_spare && !spare.master && node_is_down(m, n) &&
 		    node_may_have_started_since(spare.node,

@@ -173,6 +173,5 @@ void headline_advise_acknowledging(const struct headline_ctx *t)
 	if (backup[0])
 		PUT(t->h->todo, "recover the keys in the backup of %s, then type :ack", backup);
 	else
-		PUT(t->h->todo, "check what applications miss in %s, then type :ack",
-		    SHORTEN(t, g->name));
+		PUT(t->h->todo, "check which data %s lacks, then type :ack", SHORTEN(t, g->name));
 }

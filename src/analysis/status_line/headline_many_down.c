@@ -132,9 +132,9 @@ static bool has_exited(const struct headline_ctx *t, const struct node *n)
 bool headline_several_down(struct headline_ctx *t)
 {
 	int64_t count = 0, since_ms = 0;
-	bool is_one_group = true;
+	bool is_one_group = true, are_all_sentinels = true;
 
-	if (t->verdict->health != HEALTH_WARNING || t->verdict->bad_groups == 0)
+	if (t->verdict->health != HEALTH_WARNING)
 		return false;
 	if (!has_exited(t, model_node(t->m, t->verdict->lead.node_id)))
 		return false;
@@ -145,8 +145,13 @@ bool headline_several_down(struct headline_ctx *t)
 		since_ms = max_i64(since_ms, node_down_since(t->m, n));
 		if (n->group_id != t->about.group_id)
 			is_one_group = false;
+		if (!n->is_sentinel)
+			are_all_sentinels = false;
 	}
-	if (count < 2)
+	/* Outputs without panes name the Sentinels instead. */
+	bool counts_sentinels = are_all_sentinels && t->has_panes;
+
+	if (count < 2 || (t->verdict->bad_groups == 0 && !counts_sentinels))
 		return false;
 	if (!is_one_group)
 		t->about.group_id = 0;
@@ -154,7 +159,7 @@ bool headline_several_down(struct headline_ctx *t)
 	t->about.since_ms = since_ms;
 	t->h->since_ms = since_ms;
 	t->h->dates_cause = since_ms != 0;
-	return headline_choose(t, LINE_SEVERAL_DOWN);
+	return headline_choose(t, counts_sentinels ? LINE_SENTINELS_DOWN : LINE_SEVERAL_DOWN);
 }
 
 /* Returns the host of all masters that are down, if there are other hosts too; else "". */

@@ -137,3 +137,4 @@ LINE(MANY_GONE, .counts_servers = true, .state = "NO ANSWER", .min_health = HEAL
      .more = "[: {needed} of them are masters]",
      .shortest = "{count} of {of} servers do not answer")
 LINE(SEVERAL_DOWN, .counts_exits = true, .text = "{count} servers are down" AGE)
+LINE(SENTINELS_DOWN, .counts_exits = true, .text = "{count} Sentinels are down" AGE)

@@ -138,7 +138,7 @@ static void word_cause(const struct headline_ctx *t, struct wording *out)
 	else if (t->cause->kind == ROOT_PARTITION)
 		PUT(out->least, "a partition cuts off %s", text.subject);
 	else if (t->cause->kind == ROOT_HOST_ISOLATED && t->cause->subject.count == 1)
-		PUT(out->least, "%s is cut off", text.subject);
+		PUT(out->least, "%s is cut off from its peers", text.subject);
 	else
 		PUT(out->least, "%s", text.brief);
 }
@@ -205,6 +205,24 @@ static void add_bus_fault(const struct headline_ctx *t, struct wording *w)
 	if (found.count > 0)
 		ADD(w->text, "; %s", EXPAND(t, found.items, problem_row(found.items->kind)->words));
 	problems_free(&found);
+}
+
+/* Explains a lack of replicas by a second master that has them. Other outputs list it as a fact. */
+static void add_lost_replicas(const struct headline_ctx *t, struct wording *w)
+{
+	if (!t->has_panes || !t->g || t->cause || !t->h->quotes_lead)
+		return;
+	if (t->about.kind != PROBLEM_REPLICAS_FEW)
+		return;
+	const struct node *second = group_second_master(t->m, t->g).node;
+	struct problem about = t->about;
+
+	if (!second || second->id == about.node_id || second->info.replica_count == 0)
+		return;
+	about.other_id = second->id;
+	ADD(w->text, "; %s", EXPAND(t, &about, "second master {other} has its replicas"));
+	headline_expand(t, &about, "{node} lost its replicas to second master {other}", w->brief);
+	headline_expand(t, &about, "second master {other} has the replicas", w->least);
 }
 
 /* --- its consequence -------------------------------------------------------------------------- */
@@ -305,6 +323,7 @@ static void word_explained_line(const struct headline_ctx *t, struct wording *ou
 	if (t->cause && !t->omits_cause)
 		add_cause(t, out);
 	add_bus_fault(t, out);
+	add_lost_replicas(t, out);
 	add_discarded_writes(t, out);
 }
 
@@ -425,6 +444,15 @@ static bool states_dead_spare(const struct headline_ctx *t)
 	return t->h->quotes_lead && n && redundancy_is_surplus(t->m, n);
 }
 
+static bool states_second_master(const struct headline_ctx *t)
+{
+	if (!t->h->quotes_lead)
+		return false;
+	return t->about.kind == PROBLEM_SECOND_MASTER ||
+	       t->about.kind == PROBLEM_SECOND_MASTER_KEPT ||
+	       t->about.kind == PROBLEM_SECOND_MASTER_IDLE;
+}
+
 /* Uses the second row of the status line, if there is neither a step nor a note. */
 static void fill_second_row(struct headline_ctx *t)
 {
@@ -436,6 +464,9 @@ static void fill_second_row(struct headline_ctx *t)
 		PUT(h->note, "no action is needed");
 	} else if (t->verdict->lead.is_progress && h->topic != HEADLINE_CHANGE) {
 		PUT(h->note, "no action is needed yet");
+	} else if (states_second_master(t)) {
+		/* Says whether the Sentinels demote it. */
+		headline_expand(t, &t->about, "[{stopper}]", h->note);
 	} else if (states_dead_spare(t)) {
 		PUT(h->note, "its master has enough other replicas");
 	} else if (states_broken_link(t)) {

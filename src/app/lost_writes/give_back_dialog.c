@@ -191,7 +191,7 @@ static void add_modes(const struct give_back *g, struct sheet *out)
 static void add_dismissal(const struct write_set *s, struct sheet *out)
 {
 	add_loss(s, out);
-	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know what your applications miss");
+	sheet_line_add(out, HEALTH_OK, "dismiss", "once you know which writes are missing");
 	text_format(out->command, sizeof(out->command),
 		    "nothing: the status line no longer shows them");
 }

@@ -73,8 +73,7 @@ static void a_loss_outlasts_its_alert_until_it_is_acknowledged(void **state)
 	outage_run(&o, DATA_LOSS_ALERT_MS / 1000);
 	assert_int_equal(health(), HEALTH_OK);
 	assert_has(status_line()->text, "5 of 505 keys lost");
-	assert_string_equal(status_line()->todo,
-			    "check what applications miss in mymaster, then type :ack");
+	assert_string_equal(status_line()->todo, "check which data mymaster lacks, then type :ack");
 	outage_fail(&o, 2, IS_STOPPED);
 	outage_run(&o, 10);
 	assert_string_equal(status_line()->state, "DATA LOSS");

@@ -1,7 +1,9 @@
 /* Who leaves a deployment, who stays, and what is missed afterwards. */
 #include "config.h"
 
+#include "analysis/membership/membership.h"
 #include "tests/unit/helpers/members.h"
+#include "tests/unit/helpers/told.h"
 #include "tests/unit/helpers/plan_steps.h"
 
 #include "analysis/alert/active_alert.h"
@@ -462,6 +464,8 @@ static void cluster_target_leaves_when_all_have_forgotten_it(void **state)
 	for (int second = 0; second < SETTLE_S; second++) {
 		tick(&w, 1000);
 		all_report_nodes(&w, NULL);
+		if (is_member(&w, 7006) && membership_is_ending(w.m, node_at(&w, 7006)))
+			assert_has(line_of(&w).todo, "add a replica");
 	}
 	assert_false(is_member(&w, 7006));
 	assert_has(alerts_of(&w), "replica");

@@ -53,7 +53,7 @@ static void failed_shard_announces_promotion(void **state)
 	shard_loses_its_master(&w);
 	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
 			    "(2 s) | wait up to 18 s for the failover of 7001; starting 7001 now "
-			    "loses any unsaved writes");
+			    "would lose unsaved writes");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
@@ -113,7 +113,7 @@ static void standalone_outage_offers_manual_promotion(void **state)
 			INFO_UNLINKED);
 	assert_headline(
 	    &w, "NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
-		"(5 s) | press f to promote 21002; starting 21001 now loses any unsaved writes");
+		"(5 s) | press f to promote 21002; starting 21001 now would lose unsaved writes");
 	world_end(&w);
 }
 

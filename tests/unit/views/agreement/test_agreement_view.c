@@ -192,11 +192,11 @@ static void test_sentinels_differ(void **state)
 	listed(&w, ASK_SENTINEL_REPLICAS, id_of(&w, "10.0.0.9", 26380), "mymaster", items, 2);
 	for (int width = 44; width <= 80; width += 36) {
 		text = draw_fresh(&topology_view, &w, "", 24, width);
-		assert_has(text, "Sentinels choose differently");
+		assert_has(text, "Sentinels differ on the next master");
 		free(text);
 	}
 	text = draw_fresh(&agreement_view, &w, "", 40, 80);
-	assert_has(text, "next: the Sentinels choose differently");
+	assert_has(text, "next: the Sentinels prefer different replicas");
 	assert_has(text, "10.0.0.9:26380 would promote 10.0.0.2");
 	free(text);
 	v = view_new(&node_view);

@@ -147,7 +147,8 @@ static void a_narrow_row_keeps_the_new_master(void **state)
 {
 	const struct master_marks marks = {
 	    .has = {[MARK_NO_FAILOVER] = true, [MARK_NEW_MASTER] = true},
-	    .no_failover = "no failover: no quorum"};
+	    .no_failover = "no failover: no quorum",
+	    .lacks_votes_if_it_fails = true};
 	struct screen *s = open_screen(24, 80, true);
 	struct pane whole = pane_whole(s);
 	struct buf dump = BUF_INIT;
@@ -155,10 +156,12 @@ static void a_narrow_row_keeps_the_new_master(void **state)
 	(void)state;
 	master_marks_draw(&whole, 0, 80 - 26, &marks, 26);
 	master_marks_draw(&whole, 1, 80 - 36, &marks, 36);
+	master_marks_draw(&whole, 2, 80 - 48, &marks, 48);
 	screen_frame_end(s);
 	screen_dump(s, &dump, false);
 	assert_has(buf_str(&dump), "no failover  new master");
 	assert_has(buf_str(&dump), "no failover: no quorum  new master");
+	assert_has(buf_str(&dump), "no failover if it fails: no quorum  new master");
 	buf_free(&dump);
 	screen_close(s);
 }
