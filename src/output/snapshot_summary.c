@@ -1,5 +1,6 @@
 #include "output/snapshot_private.h"
 
+#include "analysis/state/group_state.h"
 #include "analysis/alert/fault.h"
 #include "analysis/cluster/open_slots.h"
 #include "analysis/health/health_checks.h"
@@ -151,7 +152,7 @@ void snapshot_summary(struct snapshot *s)
 		problem_add_copy(&s->stated, &s->verdict.lead);
 	if (h.quotes_lost_writes)
 		problem_add(&s->stated, PROBLEM_WRITES_KEPT, NULL, 0)->group_id =
-		    s->verdict.kept_group_id;
+		    deployment_kept_writes(s->d)->id;
 	const struct problem quoted = h.quotes_lead ? s->verdict.lead : (struct problem){0};
 
 	add_impact(s, &h);

@@ -335,7 +335,6 @@ static void judge_group(const struct model *m, const struct group *g, int64_t no
 	if (!find_lost_contact(m, g->deployment_id, &list))
 		find_group_problems(m, g, now_ms, &list);
 	conclude(m, take_lead(&list), SCOPE_ROLE, now_ms, out);
-	out->kept_group_id = group_data_state(g).kept != NULL ? g->id : 0;
 }
 
 /* Frame and title ask one after the other: of 500 masters that takes a while. */
@@ -426,8 +425,6 @@ static size_t find_worst(const struct model *m, const struct deployment *d, int6
 	for (size_t i = 0; i < d->group_count; i++) {
 		health_group(m, d->groups[i], now_ms, &one);
 		out->bad_groups += one.health >= HEALTH_WARNING && !one.lead.is_access;
-		if (out->kept_group_id == 0)
-			out->kept_group_id = one.kept_group_id;
 		if (one.health != HEALTH_OK)
 			problem_add_copy(list, &one.lead);
 	}
@@ -468,7 +465,6 @@ void health_deployment(const struct model *m, const struct deployment *d, int64_
 		find_out_of_reach(m, d, &list);
 	conclude(m, take_lead(&list), SCOPE_ALL, now_ms, out);
 	out->bad_groups = parts.bad_groups;
-	out->kept_group_id = parts.kept_group_id;
 	/* Nobody there has told anything: what is wrong with it may be wrong with the way to it. */
 	if (out->health == HEALTH_WARNING && !health_any_member_reported(m, d) && (out->lead.is_access || d->cluster == NULL))
 		out->health = out->lead.health = HEALTH_UNKNOWN;

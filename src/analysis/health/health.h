@@ -24,7 +24,6 @@ struct verdict {
 	enum health health;
 	struct problem lead;    /* PROBLEM_NONE: all is well */
 	size_t bad_groups;      /* of a deployment: so many of its masters need attention */
-	uint32_t kept_group_id; /* what its old master took is kept or lost, and nobody has decided yet; 0: of none */
 	/* `lead` in words: "down 12 s: Connection refused"; "" while all is well. Last, so that a copy can end with it. */
 	char text[SENTENCE_BYTES];
 };

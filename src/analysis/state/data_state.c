@@ -31,3 +31,18 @@ const struct group *deployment_missing_data(const struct deployment *d)
 	}
 	return found;
 }
+
+const struct group *deployment_kept_writes(const struct deployment *d)
+{
+	const struct group *first = NULL;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct kept_writes *kept = group_data_state(d->groups[i]).kept;
+
+		if (kept && lost_writes_some_gone(&kept->facts))
+			return d->groups[i];
+		if (kept && !first)
+			first = d->groups[i];
+	}
+	return first;
+}

@@ -205,5 +205,7 @@ struct unprotected deployment_unprotected(const struct model *m, const struct de
 size_t deployment_count_stuck(const struct model *m, const struct deployment *d, int64_t now_ms);
 /* Returns the group with the most harmful missing_data; NULL if nothing is missing. */
 const struct group *deployment_missing_data(const struct deployment *d);
+/* Returns a group with data_state.kept, preferably one where some writes are gone; or NULL. */
+const struct group *deployment_kept_writes(const struct deployment *d);
 
 #endif

@@ -88,12 +88,14 @@ static bool awaits_repointing(const struct model *m, const struct node *n, int64
 
 	if (!master || !node_says_master(master) || n->upstream_id == master->id)
 		return false;
+	bool is_standalone = !n->member && g->view_count == 0;
+
+	if (is_standalone)
+		return false;
 	if (group_failover_running(m, g, now_ms))
 		return true;
-	bool has_cluster_or_sentinels = n->member || g->view_count > 0;
-
 	/* The master has just changed, for example by its promotion. */
-	if (has_cluster_or_sentinels && is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
+	if (is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
 		return true;
 	/* After its return or a load, the Sentinels repoint it as late as they demote a second master. */
 	bool is_listed_by_sentinel = group_replica_answering(m, g, n->id) != NULL;

@@ -161,7 +161,7 @@ static void choose_statement(struct headline_ctx *t)
 	}
 	if (report_busy_witness(t) || report_outage(t))
 		return;
-	/* An alert states its own harmful problem first, so report_news has this case for it. */
+	/* For an alert, a running change of master ranks below harm, as news. */
 	if (!t->is_alert && headline_change_running(t))
 		return;
 	if (problem_outweighs_failover(&t->verdict->lead)) {
@@ -244,7 +244,7 @@ static void choose_step(struct headline_ctx *t, const struct verdict *v)
 /* Builds t->h. The caller has set the model, the deployment, the time and the kind of output. */
 static void build(struct headline_ctx *t, const struct verdict *v)
 {
-	struct verdict healthy = {.kept_group_id = v->kept_group_id};
+	struct verdict healthy = {.health = HEALTH_OK};
 	struct short_names names;
 
 	short_names_of(t->m, t->d, &names);

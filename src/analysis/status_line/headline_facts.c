@@ -91,6 +91,7 @@ void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 {
 	const struct failover_state *failover = headline_failover(t, g);
 	const struct problem *why = &failover->blocker->problem;
+	/* A lack of Sentinels usually affects all their groups, so it is not attributed to one. */
 	bool is_other_group = g->id != t->about.group_id && !headline_lacks_sentinels(why);
 	const char *name = warns_of_several(t) ? "several masters" : SHORTEN(t, g->name);
 

@@ -60,20 +60,16 @@ void headline_find_missing_data(struct headline_ctx *t)
 {
 	if (t->is_alert || t->h->health == HEALTH_UNKNOWN)
 		return;
-	const struct group *g = deployment_missing_data(t->d);
+	const struct group *worst = deployment_missing_data(t->d);
 
-	if (!g || has_worse_matter(t, group_data_state(g).missing))
+	if (!worst || has_worse_matter(t, group_data_state(worst).missing))
 		return;
-	if (group_data_state(g).missing == MISSING_DATA) {
-		/* Only the screen shows a loss after its alert has ended. */
-		if (t->is_for_screen)
-			t->lost_group = g;
-		/* Besides the loss, this or another group may have kept writes. */
-		g = model_group(t->m, t->verdict->kept_group_id);
-	}
-	t->kept = g ? group_data_state(g).kept : NULL;
-	if (t->kept)
-		t->kept_group = g;
+	/* Only the screen shows a loss after its alert has ended. */
+	if (t->is_for_screen && group_data_state(worst).missing == MISSING_DATA)
+		t->lost_group = worst;
+	t->kept_group = deployment_kept_writes(t->d);
+	if (t->kept_group)
+		t->kept = group_data_state(t->kept_group).kept;
 	t->subject = t->has_panes ? subject_with_panes(t) : subject_without_panes(t);
 }
 

@@ -1,4 +1,5 @@
 /* Tests the four answers about a group. */
+#include "tests/unit/helpers/kept_world.h"
 #include "tests/unit/helpers/told.h"
 #include "tests/unit/helpers/worlds.h"
 
@@ -107,6 +108,24 @@ static void failover_of_another_deployment_does_not_end_the_gossip(void **state)
 	assert_non_null(promotion_in_gossip(w.m, d, w.now));
 	assert_null(promotion_in_gossip(w.m, d, w.now + 5000));
 	model_free(w.m);
+}
+
+static void writes_that_are_gone_outrank_kept_ones_of_an_earlier_group(void **state)
+{
+	struct world w = cluster_world();
+	struct kept_facts f = {.state = LOST_WRITES_ALL_KEPT, .writes = 5};
+	const struct deployment *d = only_deployment(&w);
+
+	(void)state;
+	assert_null(deployment_kept_writes(d));
+	f.new_master_id = d->groups[0]->master_id;
+	apply_lost_writes_facts(&w, &f);
+	assert_ptr_equal(deployment_kept_writes(d), d->groups[0]);
+	f.state = LOST_WRITES_PARTLY_GONE;
+	f.new_master_id = d->groups[1]->master_id;
+	apply_lost_writes_facts(&w, &f);
+	assert_ptr_equal(deployment_kept_writes(d), d->groups[1]);
+	world_end(&w);
 }
 
 static void failover_is_due_and_then_overdue(void **state)
@@ -337,6 +356,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(healthy_group),
+	    cmocka_unit_test(writes_that_are_gone_outrank_kept_ones_of_an_earlier_group),
 	    cmocka_unit_test(failover_of_another_deployment_does_not_end_the_gossip),
 	    cmocka_unit_test(critical_fault_of_another_group_does_not_prolong_a_failover),
 	    cmocka_unit_test(failover_is_due_and_then_overdue),
