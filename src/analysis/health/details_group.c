@@ -161,7 +161,7 @@ static void why_no_failover(const struct detail *d)
 
 const struct placeholder group_placeholders[] = {
     {"accepted", accepted_before, NODE},
-    {"stopper", demotion_status, NODE | GROUP},
+    {"demotion", demotion_status, NODE | GROUP},
     {"back", has_returned, NODE | GROUP},
     {"paused", backup_pause, NODE},
     {"master", master_name, GROUP},

@@ -247,20 +247,20 @@ NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
     .words = "is {second or old} master{for}: loses [{bytes} of|its] writes",
     .line = "{node}{back} [{accepted} writes that its demotion discards|accepts writes that "
-	    "WILL BE LOST[, {bytes} already]]: {other} is master[ ({stopper})]",
+	    "WILL BE LOST[, {bytes} already]]: {other} is master[ ({demotion})]",
     .brief =
 	"[{node} {accepted} writes that {other} lacks|writes to second master {node} WILL BE LOST]")
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
 	       .words = "is {second or old} master{for}: redoubt copies its writes",
 	       .line = "{node}{back} accepts writes, which redoubt copies[ ({bytes})]: {other} is "
-		       "master[ ({stopper})]",
+		       "master[ ({demotion})]",
 	       .brief = "{node} is a second master; redoubt copies its writes")
 NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
     .words = "is {second or old} master{for}: no client write seen",
     .line =
-	"{node} is a second master, where writes would be lost: {other} is master[ ({stopper})]",
+	"{node} is a second master, where writes would be lost: {other} is master[ ({demotion})]",
     .brief = "{node} is a second master")
 PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
 	.state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
@@ -472,7 +472,7 @@ PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 NODE_WARNING(SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
 	     .words = "is {second or old} master{for}: refuses writes",
 	     .line = "{node} is a second master, and [is {paused}|refuses writes]: {other} is "
-		     "master[ ({stopper})]",
+		     "master[ ({demotion})]",
 	     .brief = "second master {node} [is {paused}|refuses writes]")
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "failover running[: {phase}]", .brief = "failover running")

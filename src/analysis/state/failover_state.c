@@ -321,10 +321,11 @@ struct unprotected deployment_unprotected(const struct model *m, const struct de
 	return found;
 }
 
-size_t deployment_count_stuck(const struct model *m, const struct deployment *d, int64_t now_ms)
+struct dead_masters deployment_dead_masters(const struct model *m, const struct deployment *d,
+					    int64_t now_ms)
 {
 	struct failover_state s;
-	size_t count = 0;
+	struct dead_masters dead = {0};
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *master = model_node(m, d->groups[i]->master_id);
@@ -333,7 +334,9 @@ size_t deployment_count_stuck(const struct model *m, const struct deployment *d,
 			continue;
 		group_failover_outlook(m, d->groups[i], now_ms, &s);
 		if (s.outlook == FAILOVER_IMPOSSIBLE || s.outlook == FAILOVER_MANUAL)
-			count++;
+			dead.stuck++;
+		else if (s.outlook != FAILOVER_READY && s.outlook != FAILOVER_RUNNING)
+			dead.doubtful++;
 	}
-	return count;
+	return dead;
 }

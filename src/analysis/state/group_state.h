@@ -201,8 +201,15 @@ struct unprotected {
 struct unprotected deployment_unprotected(const struct model *m, const struct deployment *d,
 					  const struct deployment_state *all,
 					  const struct verdict *v, int64_t now_ms);
-/* Counts the masters that are down, and that no automatic failover is about to replace. */
-size_t deployment_count_stuck(const struct model *m, const struct deployment *d, int64_t now_ms);
+
+/* Counts masters that are down, by the outlook of their automatic failover. */
+struct dead_masters {
+	size_t stuck;    /* there is none, or it is impossible */
+	size_t doubtful; /* it is unknown, may fail, or has failed before */
+};
+
+struct dead_masters deployment_dead_masters(const struct model *m, const struct deployment *d,
+					    int64_t now_ms);
 /* Returns the group with the most harmful missing_data; NULL if nothing is missing. */
 const struct group *deployment_missing_data(const struct deployment *d);
 /* Returns a group with data_state.kept, preferably one where some writes are gone; or NULL. */

@@ -148,10 +148,13 @@ bool headline_several_down(struct headline_ctx *t)
 		if (!n->is_sentinel)
 			are_all_sentinels = false;
 	}
-	/* Outputs without panes name the Sentinels instead. */
+	if (count < 2)
+		return false;
+	bool has_faulty_group = t->verdict->bad_groups > 0;
 	bool counts_sentinels = are_all_sentinels && t->has_panes;
 
-	if (count < 2 || (t->verdict->bad_groups == 0 && !counts_sentinels))
+	/* If all groups are healthy, the dead are outside them. Only the dashboard counts such Sentinels. */
+	if (!has_faulty_group && !counts_sentinels)
 		return false;
 	if (!is_one_group)
 		t->about.group_id = 0;
@@ -175,16 +178,18 @@ static const char *common_host(const struct headline_ctx *t)
 /* Reports for how many of the dead masters an automatic failover comes. */
 static bool report_their_failovers(struct headline_ctx *t)
 {
-	size_t stuck = deployment_count_stuck(t->m, t->d, t->now_ms);
+	const struct dead_masters dead = deployment_dead_masters(t->m, t->d, t->now_ms);
 	const struct group *first;
 
-	if (stuck == 0) {
+	if (dead.stuck == 0) {
 		headline_set_countdown(t, t->all.last_due);
+		if (dead.doubtful > 0)
+			return headline_choose(t, LINE_ALL_MAY_FAIL_OVER);
 		return headline_choose(t,
 				       t->d->cluster ? LINE_REPLICAS_ACT : LINE_SENTINELS_ACT_ALL);
 	}
-	t->about.needed = (int64_t)stuck;
-	if (stuck < t->all.masters_down)
+	t->about.needed = (int64_t)dead.stuck;
+	if (dead.stuck < t->all.masters_down)
 		return headline_choose(t, LINE_REPLICAS_SOME);
 	if (t->d->cluster && manual_failover_count_shards(t->m, t->d, NULL, &first) == 0)
 		return headline_choose(t, LINE_REPLICAS_NONE);

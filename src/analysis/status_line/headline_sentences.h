@@ -10,7 +10,11 @@
 LINE(PROBLEM, .text = NULL) /* the templates of the problem's kind */
 LINE(MASTER_LOADS, .state = "NO SERVICE", .brief = "{node} is loading[: {progress}]",
      .text = "{node} is loading its data[: {progress}], and no automatic failover comes")
-LINE(UNWITNESSED, .state = "PARTIAL VIEW", .text = "{node} is [{silence}|loading[: {progress}]]")
+LINE(UNWITNESSED, .state = "PARTIAL VIEW",
+     .text = "the cluster's state is unknown: redoubt reaches only {node}, which is "
+	     "[{silence}|loading[: {progress}]]",
+     .brief = "no fresh data: {node} is [{silence}|loading]",
+     .shortest = "{node} is [{silence}|loading]")
 LINE(NO_FAILOVER, .text = "no automatic failover: {said}", .shortest = "no automatic failover")
 LINE(CANDIDATE_LOADS, .text = "no automatic failover: {said}",
      .brief = "no failover while {node} loads")
@@ -93,6 +97,7 @@ NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, SENTINELS_REPLACE)
 NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, REPLICA_REPLACES)
 MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON, .note_brief = "failover" SOON)
 MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN, .note_brief = "failover" WITHIN)
+MASTERS(ALL_MAY_FAIL_OVER, .note_brief = "a failover may come" WITHIN)
 #define BLOCKED(id, why, briefly)                                                                  \
 	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
 		  .shortest = "[{count} of {of}|all {count}] masters are down" briefly)

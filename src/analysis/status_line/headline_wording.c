@@ -466,7 +466,8 @@ static void fill_second_row(struct headline_ctx *t)
 		PUT(h->note, "no action is needed yet");
 	} else if (states_second_master(t)) {
 		/* Says whether the Sentinels demote it. */
-		headline_expand(t, &t->about, "[{stopper}]", h->note);
+		/* When the Sentinels demote it, or why they do not; empty without Sentinels. */
+		headline_expand(t, &t->about, "[{demotion}]", h->note);
 	} else if (states_dead_spare(t)) {
 		PUT(h->note, "its master has enough other replicas");
 	} else if (states_broken_link(t)) {

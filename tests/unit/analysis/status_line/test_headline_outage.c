@@ -287,9 +287,29 @@ static void a_failover_without_a_candidate_counts_as_impossible(void **state)
 	world_end(&w);
 }
 
+static void an_unknown_failover_of_several_masters_is_not_promised(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance items[] = {
+	    instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN),
+	    instance("other", 21004, SFLAG_MASTER | SFLAG_S_DOWN)};
+
+	(void)state;
+	/* No Sentinel lists the replicas of the second master. */
+	for (int port = 26001; port <= 26003; port++)
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, items, 2);
+	link_lost(&w, 21001);
+	link_lost(&w, 21004);
+	tick(&w, 1000);
+	assert_has(rendered(&w, true), "NO MASTER | all 2 masters are down |");
+	assert_lacks(rendered(&w, true), "replace them");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(an_unknown_failover_of_several_masters_is_not_promised),
 	    cmocka_unit_test(lost_quorum_offers_manual_failover),
 	    cmocka_unit_test(outdated_ckquorum_reply_is_ignored),
 	    cmocka_unit_test(failed_shard_announces_promotion),
