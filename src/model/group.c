@@ -515,7 +515,8 @@ static bool is_outdated_root(const struct model *m, const struct deployment *d, 
 	for (size_t i = 0; i < d->member_count; i++)
 		if (member_at(m, d, i)->upstream_id == n->id && node_answers(member_at(m, d, i)))
 			return false;
-	return n->info_at_ms < master->info_at_ms;
+	/* A master that its replicas have just named has sent no report yet. */
+	return n->info_at_ms < master->info_at_ms || n->info_at_ms < master->joined_ms;
 }
 
 /* Roots of the replication trees lead; a node whose master nobody can name leads itself. */

@@ -74,6 +74,7 @@ static void the_group_moves_to_a_new_master(void **state)
 			node_remove(w.m, node_get(w.m, id_at(&w, 21001)));
 		info_replica(&w, 21002, 21009, 5000);
 		info_replica(&w, 21004, 21009, 5000);
+		assert_only_master(&w, 21009);
 		link_up(&w, 21009);
 		info_master(&w, 21009, 5000, LISTED(0, 21002, 5000) LISTED(1, 21004, 5000));
 		assert_only_master(&w, 21009);
