@@ -19,7 +19,7 @@
 #define LINK_MAX_PENDING 240 /* commands without a reply yet; at most UINT8_MAX */
 #define LINK_BACKOFF_MIN_MS 250
 #define LINK_BACKOFF_MAX_MS     1000  /* a node that comes back is seen soon: it is what one waits for */
-#define LINK_BACKOFF_REFUSED_MS 10000 /* who refuses our password, or is no Redis server */
+#define LINK_BACKOFF_REFUSED_MS 7000 /* who refuses our password, or is no Redis server */
 
 struct client_list_reply;
 struct link;
