@@ -126,7 +126,7 @@ void availability_update_group(struct model *m, struct group *g)
 	client_recovery_update(m, g, refused);
 	date_outage(m, g, &s, is_known);
 	/* The outage may have been interrupted while redoubt was not watching. */
-	if (refused && w->since_ms <= contact_gap_start(d, m->now_ms))
+	if ((refused || !is_known) && w->since_ms <= contact_gap_start(d, m->now_ms))
 		w->since_ms = 0;
 	if (!is_known) {
 		bool exited_in_gap = node_presence(n) == PRESENCE_REFUSED && n->link.lost_with_all;
