@@ -29,7 +29,8 @@ cli "$M" acl setuser own on '>own-secret' +@all allchannels >/dev/null
 cli "$R" acl setuser own on '>own-secret' +@all allchannels >/dev/null
 scli "${S[0]}" acl setuser own on '>own-secret' +@all allchannels >/dev/null
 timeout 90 "$REDOUBT" --once --format json "redis://own:own-secret@127.0.0.1:$M" "127.0.0.1:$R" >"$WORK/out" </dev/null
-equal "but not a password of one target" auth-error "$(query "node(${S[0]}).status" <"$WORK/out")"
+equal "and if the password was given for that target only" up "$(query "node(${S[0]}).status" <"$WORK/out")"
+scli "${S[1]}" acl log reset >/dev/null
 REDISCLI_AUTH=own-secret "$REDOUBT" --events --user own "127.0.0.1:$M" >/dev/null </dev/null &
 EVENTS=$!
 OTHER_PIDS+=("$EVENTS")

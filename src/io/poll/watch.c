@@ -270,7 +270,6 @@ static void follow_address(struct entry *e, struct link **l, const struct endpoi
 		close_link(l);
 }
 
-/* Messages of every Sentinel; hellos on data nodes that lead to Sentinels not known yet. */
 /* True while the command connection may still try a data node's password, which must fail only once. */
 static bool awaits_borrowed_login(const struct watch *w, const struct entry *e, const struct node *n)
 {
@@ -279,6 +278,7 @@ static bool awaits_borrowed_login(const struct watch *w, const struct entry *e, 
 	return !e->events && !link_is_up(e->link) && c && credentials_can_borrow(c, CREDENTIAL_SENTINEL);
 }
 
+/* Messages of every Sentinel; hellos on data nodes that lead to Sentinels not known yet. */
 static bool wants_events(const struct watch *w, const struct entry *e, const struct node *n)
 {
 	if (n->is_sentinel)

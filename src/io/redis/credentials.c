@@ -250,18 +250,8 @@ static void set_known(struct credentials *c, struct known_login login)
 	*known = login;
 }
 
-/* True for the password of a URI, unless it was given for all data nodes too. */
-static bool is_for_one_target(const struct credentials *c, size_t login)
-{
-	bool is_of_target = login >= KIND_PAIRS && login - KIND_PAIRS < c->target_count;
-
-	return is_of_target && !pairs_equal(pair_at(c, login), &c->kinds[CREDENTIAL_DATA]);
-}
-
 bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login)
 {
-	if (is_for_one_target(c, login))
-		return false;
 	if (!find_known(c, node))
 		set_known(c, (struct known_login){ *node, login, true });
 	return find_known(c, node)->is_lent && find_known(c, node)->login != CREDENTIALS_NO_LOGIN;

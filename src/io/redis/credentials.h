@@ -45,7 +45,7 @@ size_t credentials_login(const struct credentials *c, const struct endpoint *nod
  * the accepted login a candidate for every later connection. If it is the other kind's pair, all nodes of this kind get it. */
 void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
 			  enum credential_kind kind, size_t login);
-/* Makes a login the first candidate at a Sentinel that has none. False if it was refused there before, or belongs to one target. */
+/* Makes a login the first candidate at a Sentinel that has none. False if it was refused there before. */
 bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login);
 /* Call after a refusal. True if the refused login was borrowed from a data node. */
 bool credentials_end_loan(struct credentials *c, const struct endpoint *node, size_t login);
