@@ -270,6 +270,29 @@ static bool is_given_back(const struct kept_facts *f)
 	return f->state == LOST_WRITES_RESTORED && f->left == 0 && f->lost_bytes == 0;
 }
 
+/* Judges a group without a recorded loss: one may have happened while redoubt was not watching. */
+static enum loss_verdict judge_unwatched(const struct model *m, const struct group *g,
+					 const struct node *master,
+					 char text[static SENTENCE_BYTES])
+{
+	const struct loss_record *r = &g->loss.record;
+	/* A new deployment looks like one whose servers have all restarted empty. */
+	bool may_be_emptied = r->at_ms == 0 && master->info.keys == 0 && !master->member &&
+			      master->info.uptime_s >= 0 &&
+			      master->info.uptime_s < DATA_LOSS_ALERT_MS / 1000;
+
+	if ((g->loss.doubt_ms != 0 || may_be_emptied) &&
+	    (r->at_ms == 0 || model_now_ms(m) - g->loss.doubt_ms < DATA_LOSS_ALERT_MS)) {
+		text_format(text, SENTENCE_BYTES,
+			    r->at_ms != 0
+				? "no write was lost this time; earlier losses are not known"
+				: "not known whether the last failover or restart lost writes");
+		return VERDICT_NOT_KNOWN;
+	}
+	text_format(text, SENTENCE_BYTES, r->at_ms != 0 ? "no write was lost" : "no loss seen");
+	return VERDICT_NO_LOSS;
+}
+
 /* Judges the restarts, failovers and resyncs that redoubt has recorded. */
 static enum loss_verdict judge_changes(const struct model *m, const struct group *g,
 				       char text[static SENTENCE_BYTES])
@@ -321,21 +344,7 @@ static enum loss_verdict judge_changes(const struct model *m, const struct group
 		text_format(text, SENTENCE_BYTES, "not known whether the last writes were lost");
 		return VERDICT_NOT_KNOWN;
 	}
-	/* A new deployment looks like one whose servers have all restarted empty. */
-	bool may_be_emptied = r->at_ms == 0 && master->info.keys == 0 && !master->member &&
-			      master->info.uptime_s >= 0 &&
-			      master->info.uptime_s < DATA_LOSS_ALERT_MS / 1000;
-
-	if ((g->loss.doubt_ms != 0 || may_be_emptied) &&
-	    (r->at_ms == 0 || model_now_ms(m) - g->loss.doubt_ms < DATA_LOSS_ALERT_MS)) {
-		text_format(text, SENTENCE_BYTES,
-			    r->at_ms != 0
-				? "no write was lost this time; earlier losses are not known"
-				: "not known whether the last failover or restart lost writes");
-		return VERDICT_NOT_KNOWN;
-	}
-	text_format(text, SENTENCE_BYTES, r->at_ms != 0 ? "no write was lost" : "no loss seen");
-	return VERDICT_NO_LOSS;
+	return judge_unwatched(m, g, master, text);
 }
 
 enum loss_verdict data_loss_verdict(const struct model *m, const struct group *g,
