@@ -43,7 +43,7 @@ FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
      .question = "Are the backups done?", .answers = {ANSWER_SAVED})
 FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM,
      .text = "decide whether to interrupt the service for the data on {said}",
-     .brief = "decide in the plan (!) whether to recover the data of {said}",
+     .brief = "decide whether to recover the data of {said} (!)",
      .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
 	       "data can return",
      .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
