@@ -1,5 +1,7 @@
 #include "analysis/membership/retention.h"
 
+#include <string.h>
+
 #include "analysis/copies/copies.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/replication/redundancy.h"
@@ -77,12 +79,23 @@ static bool awaits_demotion(const struct model *m, const struct node *n)
 	       n->role_ms;
 }
 
+/* True if n still runs as master, and the Sentinels were set up anew for its promoted replica. */
+static bool was_left_behind(const struct model *m, const struct node *n)
+{
+	if (n->group_id != 0 || n->member || server_last_role(n) != ROLE_MASTER)
+		return false;
+	const struct group *g = retention_group(m, n);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return master && strcmp(master->info.replid2, n->info.replid) == 0;
+}
+
 bool retention_keeps(const struct model *m, const struct node *n)
 {
 	if (n->is_sentinel || n->was_reset || answer_of(n) == ANSWER_GONE)
 		return false;
 	if (!node_is_unresponsive(n))
-		return awaits_demotion(m, n);
+		return awaits_demotion(m, n) || was_left_behind(m, n);
 	if (node_has_slots(n))
 		return true;
 	if (n->group_id == 0 && model_now_ms(m) - n->claimed_ms > UNLISTED_WAIT_MS)

@@ -77,16 +77,17 @@ static bool totals_show_client_write(const struct write_set *s, const struct gro
 		return true;
 	return (server_acts_as_master(next) && old->copy.busy_polls > 0 &&
 		!deletes_by_itself(old) && old->info.keys > next->info.keys) ||
-	       (stray_master_of(s->app->model, g, &stray) && stray.node_id == old->id &&
+	       (g && stray_master_of(s->app->model, g, &stray) && stray.node_id == old->id &&
 		stray.is_far_ahead);
 }
 
 /* Only the old master's counters can show that a DEL or an unread write is a client's. */
 static bool finds_client_write(struct write_set *s, const struct node *old)
 {
+	/* NULL once the Sentinels have removed or renamed the master. */
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
 	int64_t stream = data_stream_of(s->divergence.replid);
-	const struct data_set *held = old && g ? &old->copy.held : NULL;
+	const struct data_set *held = old ? &old->copy.held : NULL;
 	struct buffered_write w;
 
 	if (!held || (held->changed_after.stream == stream &&
@@ -102,7 +103,7 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 	return s->counted_offset > 0 && s->stream->reached > s->counted_offset &&
 	       s->stream->reached >= s->divergence.offset &&
 	       (held->lineage[0].stream != stream || node_connect_fails(old)) &&
-	       (s->was_busy || (g->view_count == 0 && !deletes_by_itself(old)));
+	       (s->was_busy || (g && g->view_count == 0 && !deletes_by_itself(old)));
 }
 
 static void note_client_writes(struct write_set *s, const struct node *old)
