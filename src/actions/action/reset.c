@@ -25,6 +25,7 @@
 struct plan {
 	struct roll roll;
 	int64_t took_ms[ACTION_TARGETS_MAX]; /* until it knew all again */
+	char lost_names[NODE_NAMES_BYTES];   /* those servers can leave the model before the end */
 };
 
 /* --- whether it may be done -------------------------------------------------------------------- */
@@ -159,6 +160,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	const struct sentinel_view *best = group_best_view(g);
 	roll_call(&plan->roll, m, g);
+	node_names(m, plan->roll.lost, plan->roll.lost_count, plan->lost_names, sizeof(plan->lost_names));
 	a->fingerprint = roll_fingerprint(&plan->roll);
 	a->epoch = best != NULL ? best->facts.config_epoch : 0;
 	if (!sentinel_name_pattern(g->name, pattern))
@@ -320,8 +322,8 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 static void finish(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct plan *plan = a->plan;
-	uint32_t still[ROLL_MAX], gone[ROLL_MAX];
-	size_t still_count = 0, gone_count = 0;
+	uint32_t still[ROLL_MAX];
+	size_t still_count = 0;
 	struct roll now;
 	char names[NODE_NAMES_BYTES], slowest[UNITS_BYTES];
 	int64_t longest_ms = 0;
@@ -332,8 +334,6 @@ static void finish(struct action *a, const struct model *m, const struct group *
 			listed |= now.lost[k] == plan->roll.lost[i];
 		if (listed)
 			still[still_count++] = plan->roll.lost[i];
-		else
-			gone[gone_count++] = plan->roll.lost[i];
 	}
 	for (size_t i = 0; i < a->target_count; i++)
 		longest_ms = plan->took_ms[i] > longest_ms ? plan->took_ms[i] : longest_ms;
@@ -348,8 +348,7 @@ static void finish(struct action *a, const struct model *m, const struct group *
 			   "%zu of %zu Sentinels were reset and know %zu replicas and %zu Sentinels again, each "
 			   "within %s; forgotten: %s",
 			   a->target_count, a->target_count, plan->roll.replica_count,
-			   plan->roll.sentinel_count, slowest,
-			   node_names(m, gone, gone_count, names, sizeof(names)));
+			   plan->roll.sentinel_count, slowest, plan->lost_names);
 }
 
 /* Why the sequence cannot go on; NULL: it can. */
