@@ -137,6 +137,7 @@ kill_node "$REPLICA"
 free_ports 3
 MASTER=${PORTS[0]} REPLICA=${PORTS[1]} SENTINEL=${PORTS[2]}
 start_node "$MASTER" "lua-time-limit 100"
+cli "$MASTER" set before 1 >/dev/null # an empty master can have a warning of its own
 start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
 wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
 start_sentinel "$SENTINEL" "$MASTER" 1 600000

@@ -72,6 +72,8 @@ same() {
 	# The JSON continues with facts that the screen has in its panes.
 	statement=$(as_clauses <<<"${dump%% to do: *}")
 	[[ $(as_clauses <<<"$words") != "$statement; "* ]] || words=$statement
+	# Without a step, the screen points to its own list of problems.
+	[[ -n $todo || $dump != *'see Problems (!)'* ]] || words="$words; if this lasts, see Problems (!)"
 	equal "$state: --dump: the same sentence, and the same advice" \
 		"$(as_clauses <<<"$words${todo:+; to do: $todo}${hold:+; $hold}")" "$(as_clauses <<<"$dump")"
 	screen_redoubt "$SIZE" "$@"
