@@ -540,7 +540,7 @@ static void check_without_master(const struct model *m, const struct deployment 
 }
 
 void availability_of_all_writes(const struct model *m, const struct deployment *d,
-				struct availability *out)
+				const struct group *subject, struct availability *out)
 {
 	size_t refused = 0, alike = 0;
 
@@ -548,14 +548,18 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 		check_without_master(m, d, out);
 		return;
 	}
-	*out = (struct availability){.state = AVAILABILITY_OK};
+	if (subject)
+		availability_of_writes(m, subject, out);
+	if (!subject || out->state != AVAILABILITY_REFUSED)
+		*out = (struct availability){.state = AVAILABILITY_OK};
+	out->refused_per_s = 0;
 	for (size_t i = 0; i < d->group_count; i++) {
 		struct availability s;
 		double sum = out->refused_per_s;
 		availability_of_writes_undated(m, d->groups[i], &s);
 		sum = sum < 0 || s.refused_per_s < 0 ? FACT_UNKNOWN_DOUBLE : sum + s.refused_per_s;
 		refused += s.state == AVAILABILITY_REFUSED;
-		if ((s.state == AVAILABILITY_REFUSED && refused == 1) ||
+		if ((s.state == AVAILABILITY_REFUSED && out->state != AVAILABILITY_REFUSED) ||
 		    (s.state != AVAILABILITY_OK && out->state == AVAILABILITY_OK))
 			availability_of_writes(m, d->groups[i], out);
 		alike += s.state == AVAILABILITY_REFUSED && s.why == out->why;

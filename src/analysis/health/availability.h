@@ -97,10 +97,11 @@ bool maxmemory_evicts_nothing(const struct info_facts *f);
 bool node_refuses_all_clients(const struct node *n);
 /*
  * Determines whether all masters of the deployment accept writes. The result is
- * AVAILABILITY_REFUSED if any master refuses them.
+ * AVAILABILITY_REFUSED if any master refuses them. Its reason and start are those of `subject`
+ * (may be NULL) if that group refuses, and otherwise those of the first group that does.
  */
 void availability_of_all_writes(const struct model *m, const struct deployment *d,
-				struct availability *out);
+				const struct group *subject, struct availability *out);
 
 /*
  * True if redoubt must send PING to find out whether n refuses clients: n has failed to write to

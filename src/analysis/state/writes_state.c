@@ -517,7 +517,7 @@ struct writes_state deployment_writes_state(const struct model *m, const struct 
 	s.subject = d->group_count == 1 ? d->groups[0] : model_group(m, s.lead->group_id);
 	/* If all masters are writable, a second pass over them would find nothing. */
 	if (all->writable == 0 || all->writable < d->group_count)
-		availability_of_all_writes(m, d, &w.service);
+		availability_of_all_writes(m, d, s.subject, &w.service);
 	judge(&s, &w);
 	if (w.service.state != AVAILABILITY_REFUSED)
 		check_endpoints(m, d, &w.service);

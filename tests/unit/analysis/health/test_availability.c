@@ -581,7 +581,7 @@ static void busy_server_at_first_poll_is_critical(void **state)
 	assert_int_equal(health(&w).health, HEALTH_CRITICAL);
 	assert_has(health(&w).text, "serves no client: a script blocks it");
 	assert_true(node_refuses_all_clients(node_at(&w, 21001)));
-	availability_of_all_writes(w.m, only_deployment(&w), &s);
+	availability_of_all_writes(w.m, only_deployment(&w), NULL, &s);
 	assert_int_equal(s.why, DENIED_BUSY);
 	world_end(&w);
 }
@@ -613,7 +613,7 @@ static void reads_in_down_cluster_depend_on_setting(void **state)
 	struct world w = cluster_world();
 	struct availability s;
 	(void)state;
-	availability_of_all_writes(w.m, only_deployment(&w), &s);
+	availability_of_all_writes(w.m, only_deployment(&w), NULL, &s);
 	assert_int_equal(s.state, AVAILABILITY_OK);
 	cluster_info(&w, 7002, false, 3);
 	availability_of_writes(w.m, group_of(&w, 7002), &s);
@@ -628,13 +628,13 @@ static void reads_in_down_cluster_depend_on_setting(void **state)
 	assert_int_equal(s.state, AVAILABILITY_OK);
 	availability_of_writes(w.m, group_of(&w, 7001), &s);
 	assert_int_equal(s.state, AVAILABILITY_OK);
-	availability_of_all_writes(w.m, only_deployment(&w), &s);
+	availability_of_all_writes(w.m, only_deployment(&w), NULL, &s);
 	assert_int_equal(s.state, AVAILABILITY_REFUSED);
 	assert_string_equal(s.reason, "1 of 3 masters: the cluster is down");
 	/* Masters that fail for another reason are counted apart. */
 	link_lost(&w, 7001);
 	node_get(w.m, id_at(&w, 7001))->said_down = true;
-	availability_of_all_writes(w.m, only_deployment(&w), &s);
+	availability_of_all_writes(w.m, only_deployment(&w), NULL, &s);
 	assert_string_equal(s.reason, "1 of 3 masters is down; writes fail on 1 more");
 	world_end(&w);
 }
