@@ -41,6 +41,9 @@ sleep 1 # for a second attempt
 kill "$EVENTS"
 equal "and does not repeat a refused one" 1 "$(scli "${S[1]}" acl log | sed -n 2p)"
 scli "${S[1]}" acl log reset >/dev/null
+REDISCLI_AUTH=own-secret timeout --foreground 14 "$REDOUBT" --events --user own "127.0.0.1:$M" "127.0.0.1:${S[1]}" >/dev/null </dev/null
+equal "nor after the backoff, if that Sentinel is a target too" 1 "$(scli "${S[1]}" acl log | sed -n 2p)"
+scli "${S[1]}" acl log reset >/dev/null
 for port in "$M" "$R"; do cli "$port" acl setuser app on ">$PASSWORD" +@all -@dangerous allchannels >/dev/null; done
 REDOUBT_SENTINEL_AUTH=$PASSWORD REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json --user app "127.0.0.1:$M" >"$WORK/out" </dev/null
 equal "without INFO, the Sentinels are found and report on the replica" "1 peers" "$? $(query "node($R).state.source" <"$WORK/out")"

@@ -243,7 +243,9 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 		link_send_ping(l);
 		return;
 	}
-	if (!l->guise.both && credentials_end_loan(l->config.credentials, link_identity(l), l->login)) {
+	if (l->guise.both) {
+		credentials_note_wrong_guess(l->config.credentials, link_identity(l), l->login);
+	} else if (credentials_end_loan(l->config.credentials, link_identity(l), l->login)) {
 		send_greeting(l);
 		return;
 	}

@@ -20,6 +20,8 @@
 struct pair {
 	char *user;     /* NULL: AUTH with the password alone */
 	char *password; /* NULL: nothing to try */
+	struct endpoint *refused_by; /* targets that got it before their kind was known */
+	size_t refused_count, refused_cap;
 };
 
 struct target_pair {
@@ -80,8 +82,8 @@ static void pair_set(struct pair *pair, const char *user, const char *password)
 
 	wipe_string(&pair->user);
 	wipe_string(&pair->password);
-	pair->user = new_user;
-	pair->password = new_password;
+	free(pair->refused_by);
+	*pair = (struct pair){ .user = new_user, .password = new_password };
 }
 
 struct credentials *credentials_new(void)
@@ -250,8 +252,26 @@ static void set_known(struct credentials *c, struct known_login login)
 	*known = login;
 }
 
+static bool was_refused(const struct pair *pair, const struct endpoint *node)
+{
+	for (size_t i = 0; pair && i < pair->refused_count; i++)
+		if (endpoint_equal(&pair->refused_by[i], node))
+			return true;
+	return false;
+}
+
+void credentials_note_wrong_guess(struct credentials *c, const struct endpoint *node, size_t login)
+{
+	struct pair *pair = (struct pair *)pair_at(c, login);
+
+	if (pair && !was_refused(pair, node))
+		*MEM_APPEND(pair->refused_by, pair->refused_count, pair->refused_cap) = *node;
+}
+
 bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login)
 {
+	if (was_refused(pair_at(c, login), node))
+		return false;
 	if (!find_known(c, node))
 		set_known(c, (struct known_login){ *node, login, true });
 	return find_known(c, node)->is_lent && find_known(c, node)->login != CREDENTIALS_NO_LOGIN;

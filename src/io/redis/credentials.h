@@ -45,6 +45,8 @@ size_t credentials_login(const struct credentials *c, const struct endpoint *nod
  * the accepted login a candidate for every later connection. If it is the other kind's pair, all nodes of this kind get it. */
 void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
 			  enum credential_kind kind, size_t login);
+/* Call when a server of unknown kind has refused a login, so that it is not lent to that server later. */
+void credentials_note_wrong_guess(struct credentials *c, const struct endpoint *node, size_t login);
 /* Makes a login the first candidate at a Sentinel that has none. False if it was refused there before. */
 bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login);
 /* Call after a refusal. True if the refused login was borrowed from a data node. */
