@@ -3,6 +3,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 
+#include "model/address.h"
 #include "model/load/fsync_waits.h"
 #include "model/load/load_history.h"
 #include "model/store.h"
@@ -131,7 +132,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		return false;
 	switch (c) {
 	case CONFIG_NODE_TIMEOUT:
-		return has_lost_its_master(n) || has_stalled_in_cluster(n);
+		return has_lost_its_master(n) || has_stalled_in_cluster(n) ||
+		       address_has_moved(m, n);
 	case CONFIG_VALIDITY_FACTOR:
 		return has_lost_its_master(n);
 	case CONFIG_SLOW_LOG_US:

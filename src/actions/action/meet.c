@@ -216,7 +216,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	    &a->sheet, HEALTH_OK, "address", "%s, port %s, cluster bus %u", a->argv[2], a->argv[3],
 	    n->member->bus_port != 0 ? n->member->bus_port : n->addr.port + BUS_PORT_OFFSET);
 	sheet_line_add(&a->sheet, HEALTH_OK, "the others",
-		       "learn of it from that one within seconds, if they reach its bus port");
+		       "learn of it within the node timeout, if they reach its bus port");
 	failover_brief_permission(a, m, now_ms);
 }
 
@@ -230,6 +230,16 @@ static const char *follow_up_advice(const struct model *m, const struct node *n)
 		   : "";
 }
 
+/* Peers take a new address from gossip only once they suspect the node, after the node timeout. */
+static int64_t verify_timeout_ms(const struct node *n, const struct connectivity *c)
+{
+	int64_t gossip_ms = VERIFY_MS + VERIFY_NODE_MS * (int64_t)c->others;
+
+	if (c->connected == 0)
+		return gossip_ms;
+	return fact_add(gossip_ms, server_config_of(n, CONFIG_NODE_TIMEOUT, NULL));
+}
+
 static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->on.node_id);
@@ -238,13 +248,13 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 
 	units_duration(now_ms - a->sent_ms, took);
 	if (c.seed_peers < c.others)
-		snprintf(lost, sizeof(lost), ". %zu more are lost: repeat this there",
-			 c.others - c.seed_peers);
+		snprintf(lost, sizeof(lost), ". %zu more %s lost: repeat this there",
+			 c.others - c.seed_peers, c.others - c.seed_peers == 1 ? "is" : "are");
 	if (n && has_joined(&c))
 		action_end(a, ACTION_VERIFIED,
 			   "it and %zu of %zu others know each other after %s%s%s", c.connected,
 			   c.seed_peers, took, lost, follow_up_advice(m, n));
-	else if (now_ms - a->sent_ms > VERIFY_MS + VERIFY_NODE_MS * (int64_t)c.others)
+	else if (now_ms - a->sent_ms > verify_timeout_ms(n, &c))
 		action_end(
 		    a, ACTION_FAILED,
 		    "it and only %zu of %zu others know each other after %s: do they reach its "

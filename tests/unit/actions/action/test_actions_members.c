@@ -1,6 +1,7 @@
 /* Tests the cluster actions replicate and meet: their commands, preconditions and verification. */
 #include "config.h"
 
+#include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/members.h"
 
 /* --- replicate --------------------------------------------------------------------------------- */
@@ -322,9 +323,15 @@ static void lists_old_addresses(struct world *w, int port, const char *flags)
 static struct world moved_cluster(const char *flags)
 {
 	struct world w = cluster_world();
+	char clock[80];
 
-	for (int port = 7001; port <= 7006; port++)
+	/* Without a node's clock, its pings have no age. */
+	snprintf(clock, sizeof(clock), "# Server\r\nserver_time_usec:%lld000\r\n# Replication\r\n",
+		 (long long)model_wall_ms(w.m, w.now));
+	for (int port = 7001; port <= 7006; port++) {
+		info_master_as(&w, id_at(&w, port), "cluster", port, 100, clock);
 		lists_old_addresses(&w, port, flags);
+	}
 	return w;
 }
 
@@ -338,6 +345,36 @@ static void meet_does_not_wait_for_the_node_timeout(void **state)
 	sent(a, &w);
 	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
 	assert_false(action_follow(a, w.m, w.now));
+	action_free(a);
+	world_end(&w);
+}
+
+/* Only the seed knows the node again. The others can take a node timeout longer. */
+static void meet_allows_for_a_long_node_timeout(void **state)
+{
+	struct world w = moved_cluster("master");
+
+	(void)state;
+	assert_true(server_config_matters(w.m, node_at(&w, 7002), CONFIG_NODE_TIMEOUT));
+	world_end(&w);
+	w = lost_node(17006);
+	apply_config_reply(&w, 7006, "cluster-node-timeout", "60000");
+	struct action *a = open_on(&w, &action_meet, 7006);
+	struct buf text = BUF_INIT;
+
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_OK, "OK", w.now);
+	w.now += 60000;
+	buf_addf(&text, "%s 127.0.0.1:7006@17006 myself,master - 0 0 0 connected\n",
+		 node_at(&w, 7006)->cluster_id);
+	buf_addf(&text, "%s 127.0.0.1:7001@17001 master - 0 0 1 connected\n",
+		 node_at(&w, 7001)->cluster_id);
+	cluster_nodes(&w, 7006, buf_str(&text));
+	assert_false(action_follow(a, w.m, w.now));
+	w.now += 30000;
+	assert_true(action_follow(a, w.m, w.now));
+	assert_has(a->outcome, "it and only 1 of 5 others");
+	buf_free(&text);
 	action_free(a);
 	world_end(&w);
 }
@@ -443,6 +480,7 @@ int main(void)
 	    cmocka_unit_test(meet_is_blocked_if_keys_would_be_lost),
 	    cmocka_unit_test(meet_rejoins_isolated_nodes_one_by_one),
 	    cmocka_unit_test(meet_does_not_wait_for_the_node_timeout),
+	    cmocka_unit_test(meet_allows_for_a_long_node_timeout),
 	    cmocka_unit_test(meet_keeps_the_seed_that_its_dialog_shows),
 	    cmocka_unit_test(meet_joins_a_lone_node_to_the_other_cluster),
 	    cmocka_unit_test(replicate_names_a_better_copy),
