@@ -53,6 +53,12 @@ scripts/build 2>output
 grep -q '^UNIT_TESTS' build/Makefile || fail "a later installation of cmocka must enable the unit tests"
 ! grep -q compiling output || fail "the objects were not reused"
 
+touch -d '1 minute ago' build/Makefile
+scripts/build 2>output
+grep -q 'configuring again' output || fail "an update of the build rules is silent"
+scripts/build 2>output
+[ ! -s output ] || fail "the update was not completed"
+
 rm build/*.o
 script -qec scripts/build /dev/null >output </dev/null
 grep -qE '\[#{30}\] 21 of 21 files' output || fail "the bar does not end full"
