@@ -49,7 +49,26 @@ static const struct node *next_holder(const struct model *m, const struct copy *
 	return NULL;
 }
 
-/* True if a moved or stopped replica's data survives on its master, or in that master's save. */
+/* True if `replica` runs, and had its link until its master n failed, which redoubt or a peer saw. */
+static bool was_linked_to_the_end(const struct model *m, const struct node *replica,
+				  const struct node *n)
+{
+	return server_is_replica(replica) && replica->upstream_id == n->id &&
+	       (n->info_at_ms != 0 || n->said_down) && copy_of(m, replica).held.is_live;
+}
+
+/* True for a master, and for a replica that can take the place of its failed master. */
+static bool keeps_its_data(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (node_says_master(n))
+		return true;
+	return master && !node_answers(master) && was_linked_to_the_end(m, n, master) &&
+	       n->copy.held.lineage[0].stream == master->copy.held.lineage[0].stream;
+}
+
+/* True if a moved or stopped replica's data survives in its old group, or in its master's save. */
 static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 {
 	const struct node *n = model_node(c->p->m, copy->node->upstream_id);
@@ -62,9 +81,25 @@ static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 	if (copy->held.is_original && copy->state != COPY_RUNNING)
 		return false;
 	for (size_t cursor = 0; c->g && (n = next_holder(c->p->m, copy, &cursor));)
-		if (n->group_id != c->g->id && node_says_master(n))
+		if (n->group_id != c->g->id && keeps_its_data(c->p->m, n))
 			return true;
 	return false;
+}
+
+/*
+ * True if a replica is ahead of `kept` only by the keys that expired on the old master. A replica
+ * counts those as changes, but the old master knows that no client wrote.
+ */
+static bool is_ahead_by_expiry(const struct chain *c, const struct copy *copy,
+			       const struct copy *kept)
+{
+	const struct failover_record *f = c->g ? failover_latest(c->p->m, c->g) : NULL;
+	const struct node *old = f ? model_node(c->p->m, f->old_master_id) : NULL;
+
+	if (!old || !node_answers(old) || copy->held.is_original || copy->held.at_ms == 0)
+		return false;
+	return copy_covers_exactly(&old->copy.held, &copy->survives) &&
+	       copy_covers_exactly(&kept->survives, &old->copy.held);
 }
 
 enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const struct node *master)
@@ -78,7 +113,8 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 	/* An empty master is no sign of a loss if the unseen server has been its peer. */
 	kept.survives.is_live |= copy.held.at_ms == 0 && master->info.keys == 0 &&
 				 node_says_master(master) && !may_have_restarted_alone(master);
-	if (copy_covers(&kept.survives, &copy.survives) || is_kept_elsewhere(c, &copy))
+	if (copy_covers(&kept.survives, &copy.survives) || is_kept_elsewhere(c, &copy) ||
+	    is_ahead_by_expiry(c, &copy, &kept))
 		return OVERWRITE_NONE;
 	if (n != master && is_hidden(c->p->m, master) &&
 	    (n->info_at_ms == 0 || node_is_master_of(c->p->m, master, c->g)))
@@ -107,14 +143,6 @@ static bool is_only_failure(const struct chain *c, const struct node *n)
 		faults += causes->items[i].kind != ROOT_REDOUBT_CUT_OFF;
 	/* A hang beside a fault of the network gets no cause of its own. */
 	return faults <= 1 && !(node_hangs(n) && root_cause_in_network(c->p->m, c->p->d));
-}
-
-/* True if `replica` runs, and had its link until its master n failed, which redoubt or a peer saw. */
-static bool was_linked_to_the_end(const struct model *m, const struct node *replica,
-				  const struct node *n)
-{
-	return server_is_replica(replica) && replica->upstream_id == n->id &&
-	       (n->info_at_ms != 0 || n->said_down) && copy_of(m, replica).held.is_live;
 }
 
 /* Unknown data counts if the master has restarted since, or was promoted amid several failures. */
