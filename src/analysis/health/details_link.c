@@ -163,10 +163,12 @@ static void map_hint(const struct detail *d)
 	guess = *node_dial(seed);
 	guess.port = n->addr.port;
 	endpoint_format(&n->addr, from);
-	if (!model_find_node(d->m, n->deployment_id, &guess))
-		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
-	else /* the guessed address belongs to another member */
+	if (model_find_node(d->m, n->deployment_id, &guess)) /* that is another member */
 		WRITE(d, "add its forwarded port as a target, or use --map");
+	else if (d->s->briefly)
+		WRITE(d, "behind NAT? use --map");
+	else
+		WRITE(d, "behind NAT? --map %s=%s", from, endpoint_format(&guess, to));
 }
 
 static void out_of_reach(const struct detail *d)

@@ -207,7 +207,7 @@ REFUSAL(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true, .state = "N
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}",
 	.brief = "{node} has too few replicas{for}",
-	.todo = "repair its replicas, or lower min-replicas-to-write")
+	.todo = "repair its replicas[{in full}, or lower min-replicas-to-write]")
 REFUSAL(PAUSED, .name = "paused", .is_repairable = true, .state = "PAUSED",
 	.words = "{what waits} paused{age}: {cure}", .line = "{node} pauses writes{for}: {refusal}",
 	.brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix")
