@@ -110,7 +110,7 @@ static bool play(struct session *s, struct buf *last, struct buf *err)
 	draw(s, end_ms, true);
 	screen_dump(s->app.ui->screen, last, false);
 	buf_addstr(err, player_damage(player));
-	return err->len == 0;
+	return player_damage(player)[0] == '\0';
 }
 
 bool playback_run(const struct playback *playback, struct buf *last, struct buf *err)

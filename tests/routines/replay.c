@@ -76,7 +76,8 @@ static void add_snapshot(struct viewer *v, const struct model *m, bool is_last)
 	transcript_add_text(v->transcript, IN_FACTS, buf_str(&snapshot.facts), v->last_ms);
 	transcript_add_text(v->transcript, IN_PLAN, buf_str(&snapshot.plan), v->last_ms);
 	if (snapshot.conflicts.len > 0)
-		buf_addf(v->err, "%.2f %s", (double)v->last_ms / 1000,
+		buf_addf(v->err, "%6.2f %5.1f s  !! the screen contradicts the JSON: [false] %s",
+			 (double)v->last_ms / 1000, SNAPSHOT_MS / 1000.,
 			 buf_str(&snapshot.conflicts));
 	snapshot_free(&snapshot);
 }

@@ -117,7 +117,7 @@ static void loading_master_gets_advice_to_wait_or_stop(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
 	assert_critical(&w, "NO SERVICE",
-			"21001 is loading its data: 50 s left, and no automatic failover comes",
+			"21001 is loading its data: 50 s left, which triggers no failover",
 			"wait about 50 s for 21001 to load, or stop it and promote 21002");
 	assert_has(line_of(&w).brief, "21001 is loading");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
