@@ -32,6 +32,12 @@ apply_acl() {
 	done
 }
 
+# apply_without PERMISSION LINE PORT...: before 7.0, a single subcommand cannot be revoked.
+apply_without() {
+	local line="$2 "
+	apply_acl "${line/ "$1" / }" "${@:3}"
+}
+
 node_cli() {
 	if is_sentinel "$1"; then scli "$@"; else cli "$@"; fi
 }
@@ -103,10 +109,11 @@ first_rule() {
 
 # Ignores the optional commands of docs/acl.md. redoubt requests the slow log whenever a busy machine stalls a server.
 acl_log_is_empty() {
-	local port
+	local port parents=()
+	server_has 700 || parents=(-e config -e acl -e sentinel -e slowlog) # its ACL LOG omits the subcommand
 	for port; do
 		! node_cli "$port" acl log | grep -A 1 '^object$' | grep -vFx -e object -e -- -e 'config|get' -e 'acl|users' -e 'pubsub|numsub' -e pubsub -e 'config|set' -e 'sentinel|set' \
-			-e 'cluster|migration' -e 'slowlog|get' -e 'commandlog|get' || return 1
+			-e 'cluster|migration' -e 'slowlog|get' -e 'commandlog|get' "${parents[@]}" || return 1
 	done
 }
 
@@ -224,7 +231,11 @@ try_action() {
 	check "$line: its line is taken" apply_acl "$(acl_line $block)" "$@"
 	reset_acl_log "${S[@]}" "${DATA[@]}"
 	check "$line of an operator is sent" send_action "$line" "$confirm"
-	check "$line is verified" action_ends "$action" verified '' 180
+	if [ "$action" != flushconfig ] || server_has 700; then
+		check "$line is verified" action_ends "$action" verified '' 180
+	else
+		check "$line is accepted, but cannot be verified before 7.0" action_ends "$action" 'outcome unknown' 'OK from 3 of 3'
+	fi
 	leave_sheet
 	check "$line: nothing that was asked for was refused" acl_log_is_empty "${S[@]}" "${DATA[@]}"
 }
@@ -278,7 +289,7 @@ names_and_watches() {
 	[ "$(jq -r '.deployments[0].masters[0].addr' "$JSON") $(is_watched "$M")" = "127.0.0.1:$M up" ]
 }
 for permission in $(permissions_of "$(acl_line watch sentinel)" | grep -Ev '^(&|\+ping|\+psubscribe)'); do
-	apply_acl "ACL SETUSER $WATCH -${permission#+}" "${S[@]}"
+	apply_without "$permission" "$(acl_line watch sentinel)" "${S[@]}"
 	wait_check 60 "Sentinel without $permission: it is named, and the rest is watched" names_and_watches "$permission"
 	apply_acl "$(acl_line watch sentinel)" "${S[@]}"
 done
@@ -520,7 +531,7 @@ error_of_first() {
 	error_of "${PORTS[0]}" | first_rule
 }
 for permission in $(permissions_of "$(acl_line watch cluster)" | grep -v '^+ping'); do
-	apply_acl "ACL SETUSER ${USERS[1]} -${permission#+}" "${PORTS[0]}"
+	apply_without "$permission" "$(acl_line watch cluster)" "${PORTS[0]}"
 	if [ "$permission" = '+cluster|nodes' ]; then
 		# Another node was asked, or it was this one's turn.
 		wait_equal 60 "cluster, one node without $permission: the others tell" 3 shards
@@ -555,7 +566,11 @@ try_member() {
 			node_dialog_has "$port" "$line" "$BLOCKED.*$(literal "$permission")"
 		apply_acl "ACL SETUSER ${USERS[1]} $permission" "${UP[@]}"
 	done
-	apply_acl "ACL SETUSER ${USERS[1]} ${*/#+/-}" "${UP[@]}"
+	if server_has 700; then
+		apply_acl "ACL SETUSER ${USERS[1]} ${*/#+/-}" "${UP[@]}"
+	else
+		apply_acl "$(acl_line operate cluster)" "${UP[@]}"
+	fi
 	check "$line: its line is taken" apply_acl "$(acl_line "$line" cluster)" "${UP[@]}"
 	reset_acl_log "${UP[@]}"
 	check "$line of an operator is sent" retry_for 150 "the action $line" \

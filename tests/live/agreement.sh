@@ -101,6 +101,7 @@ monitor_other() {
 	scli "$S2" sentinel remove mymaster
 	scli "$S2" sentinel monitor mymaster "$HOST" "$1" 2
 	scli "$S2" sentinel set mymaster auth-pass "$PASSWORD" down-after-milliseconds 5000 failover-timeout 10000
+	sentinels_reconnect_to "$1"
 }
 monitor_other "$OTHER" >/dev/null
 expect_timed "split brain: its alert" 'alert("split-brain")'
@@ -205,7 +206,7 @@ info_field() {
 sentinel_at() {
 	local port=$2
 	mkdir -p "$WORK/$port"
-	printf '%s\n' "bind $1" "bind-source-addr $1" "port $port" "dir ." "logfile node.log" \
+	printf '%s\n' "bind $1" "$(source_conf "$1")" "port $port" "dir ." "logfile node.log" \
 		"requirepass $SENTINEL_PASSWORD" "sentinel sentinel-pass $SENTINEL_PASSWORD" \
 		"sentinel monitor mymaster $HERE $M 2" "sentinel auth-pass mymaster $PASSWORD" \
 		"sentinel down-after-milliseconds mymaster 3000" "sentinel failover-timeout mymaster 10000" \
@@ -225,7 +226,7 @@ start_node "$R2" "bind $HERE" "replicaof $HERE $M"
 for port in "$R1" "$R2"; do
 	wait_for 60 "replica is linked" linked "$port" || bail "replica $port synchronises"
 done
-sentinel_at "$HERE" "$S1" || { skip "this server knows no bind-source-addr: a partitioned Sentinel"; finish; }
+sentinel_at "$HERE" "$S1" || bail "the first Sentinel starts"
 sentinel_at "$HERE" "$S2" || bail "the second Sentinel starts"
 REDIS_SERVER=$WORK/far-server
 sentinel_at "$THERE" "$S3" || bail "the Sentinel in the other network starts"

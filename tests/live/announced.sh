@@ -6,6 +6,7 @@
 . "$(dirname "$0")/containers/namespace.sh" --net --mount
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/containers/far.sh"
+server_has 700 || skip_all "bind-source-addr needs Redis 7.0"
 
 far_node a 127.77.0.2
 publish 7002 a

@@ -46,5 +46,7 @@ equal "--yes alone does not overwrite the last copy" "5 master" "$? $(info_field
 check "the refusal names it" grep -q "overwrites .* on 127.0.0.1:$GOOD" "$WORK/steps"
 unhurried "$WORK/steps" switch_to "$STALE" --may-lose-writes
 equal "--may-lose-writes does" master "$(info_field "$STALE" replication role)"
-check "the result names it" grep -q "LOST .* on 127.0.0.1:$GOOD" "$WORK/steps"
+# Before 7.0, INFO lacks rdb_last_load_keys_loaded, which proves that the master restarted empty.
+if server_has 700; then verdict=LOST; else verdict="not known whether lost"; fi
+check "the result names it" grep -q "$verdict .* on 127.0.0.1:$GOOD" "$WORK/steps"
 finish

@@ -4,6 +4,7 @@
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
 need_redoubt
+server_has 700 || skip_all "generated days use settings of Redis 7.0"
 command -v python3 >/dev/null || skip_all "python3 is not installed"
 command -v tmux >/dev/null || skip_all "tmux is not installed"
 unshare --net --pid --mount-proc --fork sh -c 'ip link add type veth && nft add table ip probe' 2>/dev/null ||

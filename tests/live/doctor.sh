@@ -27,6 +27,12 @@ well_again() {
 	wait_check 60 "$1, and that is all" is_well
 }
 
+# Some servers here have no password, and redis-cli 6.2 exits if AUTH fails. With a user name, they accept any password.
+if server_has 602 && ! server_has 700; then
+	node_answers() { [ "$(cli "$1" --user default ping)" = PONG ]; }
+	sentinel_answers() { [ "$(scli "$1" --user default ping)" = PONG ]; }
+fi
+
 # --- Sentinels ------------------------------------------------------------------------------------
 
 free_ports 6

@@ -63,7 +63,7 @@ start_shards() {
 		i=$((i + 1))
 	done
 	for i in 0 1 2; do
-		cli "${SHARDS[i]}" cluster addslotsrange $((i * 5461)) $((i == 2 ? 16383 : i * 5461 + 5460))
+		add_slots "${SHARDS[i]}" $((i * 5461)) $((i == 2 ? 16383 : i * 5461 + 5460))
 	done >/dev/null
 	for i in 1 2 3 4 5; do
 		cli "${SHARDS[0]}" cluster meet "${hosts[i]}" "${SHARDS[i]}"

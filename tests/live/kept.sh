@@ -162,6 +162,7 @@ equal "nothing that was acknowledged is lost" 0 "$(missing)"
 wait_for 180 "it settles" settled
 for port in "${DATA[@]}"; do cli "$port" acl setuser watcher on ">$PASSWORD" '~*' '&*' +@all >/dev/null; done
 for port in "${S[@]}"; do scli "$port" sentinel set mymaster auth-user watcher >/dev/null; done
+sentinels_reconnect_to "${DATA[@]}"
 wait_for 180 "it settles" settled
 old=$(master_port)
 write_keys

@@ -56,9 +56,9 @@ is_ok() {
 
 for port in "$N1" "$N2" "$R"; do cli "$port" cluster meet "$THERE" "$M" >/dev/null; done
 for port in "$M" "$N1" "$N2" "$R"; do wait_for 60 "all know one another" knows "$port" 4 || bail "the nodes meet"; done
-cli "$M" cluster addslotsrange 0 5460 >/dev/null
-cli "$N1" cluster addslotsrange 5461 10922 >/dev/null
-cli "$N2" cluster addslotsrange 10923 16383 >/dev/null
+add_slots "$M" 0 5460 >/dev/null
+add_slots "$N1" 5461 10922 >/dev/null
+add_slots "$N2" 10923 16383 >/dev/null
 replicates() {
 	[ "$(cli "$R" cluster replicate "$(cli "$M" cluster myid)")" = OK ]
 }

@@ -34,6 +34,7 @@ begin() {
 	start_node "$NEW" "replicaof 127.0.0.1 $OLD"
 	start_node "$OTHER" "replicaof 127.0.0.1 $OLD"
 	wait_for 60 "the replicas are in sync" in_sync
+	cli "$NEW" config set repl-diskless-sync yes >/dev/null # the default since 7.0
 	cli "$NEW" config set repl-diskless-sync-delay 3 >/dev/null
 }
 

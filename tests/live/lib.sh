@@ -374,6 +374,28 @@ sentinels_never_tilt() {
 	for port; do scli "$port" sentinel debug tilt-trigger 600000 >/dev/null 2>&1; done
 }
 
+# sentinels_reconnect_to PORT...: before 7.0, Sentinels use changed credentials only for new connections.
+sentinels_reconnect_to() {
+	local port
+	server_has 700 && return
+	for port; do
+		cli "$port" client kill type pubsub >/dev/null
+		cli "$port" client kill type normal >/dev/null
+	done
+}
+
+# add_slots PORT FIRST LAST: CLUSTER ADDSLOTSRANGE needs 7.0.
+add_slots() {
+	local slots
+	mapfile -t slots < <(seq "$2" "$3")
+	cli "$1" cluster addslots "${slots[@]}"
+}
+
+# source_conf ADDRESS: before 7.0, a server always connects from the first address that it binds.
+source_conf() {
+	! server_has 700 || echo "bind-source-addr $1"
+}
+
 # Once more with the configuration it has written itself.
 restart_node() {
 	launch_node "$@"

@@ -47,19 +47,23 @@ free_ports 4
 MASTER=${PORTS[0]} REPLICA=${PORTS[1]} PLAIN=${PORTS[2]} NAMED=${PORTS[3]}
 start_node "$MASTER"
 start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER" "replica-announce-ip localhost"
-names_sentinel "$PLAIN" "monitor shop 127.0.0.1 $MASTER 2" "auth-pass shop $PASSWORD" "known-replica shop $GONE 6379" \
-	"monitor old $GONE 6379 1"
+if server_has 700; then
+	names_sentinel "$PLAIN" "monitor shop 127.0.0.1 $MASTER 2" "auth-pass shop $PASSWORD" "known-replica shop $GONE 6379" \
+		"monitor old $GONE 6379 1"
 
-wait_equal 120 "a master whose name is gone is shown, and the other one is well" "old null sdown, shop 127.0.0.1:$MASTER ok" \
-	says '[.deployments[0].masters[] | "\(.name) \(.addr) \(.status)"] | join(", ")' "127.0.0.1:$PLAIN"
-wait_equal 60 "it is critical, with the reason" "critical true" \
-	says '.deployments[0] | .summary as $summary |
-		"\(.health) \(any(.nodes[]; .addr == null and (.error as $error | $summary | contains($error))))"' "127.0.0.1:$PLAIN"
-# By its name or by its address, whichever was heard first.
-wait_equal 120 "an entry whose name is gone is only a finding, and the replica is next" "true 1 $REPLICA" \
-	says '.deployments[0] | any(.findings[]; .id == "entry-no-name") as $found | .masters[] | select(.name == "shop") |
-		"\($found) \(.replicas | length) \(.forecast.candidate // "" | split(":") | last)"' \
-	"127.0.0.1:$PLAIN"
+	wait_equal 120 "a master whose name is gone is shown, and the other one is well" "old null sdown, shop 127.0.0.1:$MASTER ok" \
+		says '[.deployments[0].masters[] | "\(.name) \(.addr) \(.status)"] | join(", ")' "127.0.0.1:$PLAIN"
+	wait_equal 60 "it is critical, with the reason" "critical true" \
+		says '.deployments[0] | .summary as $summary |
+			"\(.health) \(any(.nodes[]; .addr == null and (.error as $error | $summary | contains($error))))"' "127.0.0.1:$PLAIN"
+	# By its name or by its address, whichever was heard first.
+	wait_equal 120 "an entry whose name is gone is only a finding, and the replica is next" "true 1 $REPLICA" \
+		says '.deployments[0] | any(.findings[]; .id == "entry-no-name") as $found | .masters[] | select(.name == "shop") |
+			"\($found) \(.replicas | length) \(.forecast.candidate // "" | split(":") | last)"' \
+		"127.0.0.1:$PLAIN"
+else
+	skip "a Sentinel of 6.2.6 does not start with a name that does not resolve"
+fi
 
 names_sentinel "$NAMED" "announce-hostnames yes" "monitor mymaster localhost $MASTER 2" "auth-pass mymaster $PASSWORD" \
 	"known-replica mymaster 127.0.0.1 $REPLICA" "known-replica mymaster localhost $REPLICA"

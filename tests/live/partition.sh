@@ -294,10 +294,15 @@ is_saved() {
 }
 wait_for 60 "they are on its disk" is_saved "$R2" || bail "replica $R2 saves its data"
 kill_node "$R2"
-again "$R2" --key-load-delay 2000 --loading-process-events-interval-bytes 1024
-wait_check 60 "LOADING: in the JSON, and the others are up" says_alone "$THERE:$R2" '^loading ' "$TARGET"
-expect_node "LOADING: the watcher has it too" "$THERE:$R2" '.status == "loading"'
-cli "$R2" config set key-load-delay 0 >/dev/null
+if server_has 700; then
+	again "$R2" --key-load-delay 2000 --loading-process-events-interval-bytes 1024
+	wait_check 60 "LOADING: in the JSON, and the others are up" says_alone "$THERE:$R2" '^loading ' "$TARGET"
+	expect_node "LOADING: the watcher has it too" "$THERE:$R2" '.status == "loading"'
+	cli "$R2" config set key-load-delay 0 >/dev/null
+else
+	again "$R2"
+	skip "LOADING: loading-process-events-interval-bytes needs Redis 7.0"
+fi
 expect_node "LOADING: up when it is done" "$THERE:$R2" "$REPLICA_UP" 120
 watcher_stop
 
@@ -310,9 +315,12 @@ start_at "$THERE" "$B" "replicaof $THERE $A" "replica-serve-stale-data no"
 wait_for 60 "replica is linked" linked "$B" || bail "replica $B synchronises"
 kill_node "$A"
 # Without a password the greeting is a PING, which such a replica refuses.
-cli "$B" config set requirepass "" protected-mode no >/dev/null
+cli "$B" config set protected-mode no >/dev/null
+cli "$B" config set requirepass "" >/dev/null
 masterdown() {
-	[[ $(far "$REDIS_CLI" -h "$THERE" -p "$B" ping) == MASTERDOWN* ]]
+	local command=ping
+	server_has 700 || command=dbsize # it still answers PING
+	[[ $(far "$REDIS_CLI" -h "$THERE" -p "$B" "$command") == MASTERDOWN* ]]
 }
 wait_for 60 "MASTERDOWN" masterdown
 link_is() {
@@ -332,8 +340,12 @@ wait_check 90 "MASTERDOWN: over when the master is back" masterdown_is_over
 
 # --- turned away -----------------------------------------------------------------------------------
 
-cli "$A" config set protected-mode yes requirepass "" >/dev/null
-wait_check 60 "protected mode: named" says "$THERE:$A" DENIED "$THERE:$A"
+if server_has 700; then
+	cli "$A" config set protected-mode yes requirepass "" >/dev/null
+	wait_check 60 "protected mode: named" says "$THERE:$A" DENIED "$THERE:$A"
+else
+	skip "protected mode: before 7.0, a bind directive disables it"
+fi
 kill_node "$A"
 again "$A"
 wait_for 60 "it answers" node_answers "$A"

@@ -41,9 +41,9 @@ form_cluster() {
 		launch_member "$port"
 		cli "$port" cluster set-config-epoch $((++at)) >/dev/null
 	done
-	cli "${M[0]}" cluster addslotsrange 0 5460 >/dev/null
-	cli "${M[1]}" cluster addslotsrange 5461 10922 >/dev/null
-	cli "${M[2]}" cluster addslotsrange 10923 16383 >/dev/null
+	add_slots "${M[0]}" 0 5460 >/dev/null
+	add_slots "${M[1]}" 5461 10922 >/dev/null
+	add_slots "${M[2]}" 10923 16383 >/dev/null
 	for port in "${PORTS[@]:1}"; do
 		cli "${M[0]}" cluster meet 127.0.0.1 "$port" >/dev/null
 	done

@@ -19,6 +19,7 @@ watch_from() {
 	scli "$1" sentinel remove mymaster >/dev/null
 	scli "$1" sentinel monitor mymaster "$HOST" "$2" 2 >/dev/null
 	scli "$1" sentinel set mymaster auth-pass "$PASSWORD" down-after-milliseconds "$DOWN_AFTER" >/dev/null
+	sentinels_reconnect_to "$2"
 }
 
 all_know_all() {
@@ -88,6 +89,7 @@ watch_from "${S[2]}" "$M"
 for port in "${S[@]}"; do
 	scli "$port" sentinel set mymaster auth-pass wrong down-after-milliseconds 2000 >/dev/null
 done
+sentinels_reconnect_to "$M" "$R"
 wait_check 60 "Sentinels with a wrong password: critical, since clients find no master" \
 	says 2 "$(fault password-refused)"
 equal "although it accepts writes" OK "$(cli "$M" set live-key value)"
@@ -109,6 +111,7 @@ if server_has 602; then
 	done
 	for port in "${S[@]}"; do
 		scli "$port" sentinel set mymaster down-after-milliseconds 2000 >/dev/null
+		server_has 700 || scli "$port" client kill type normal >/dev/null # its peers keep their connections
 	done
 	wait_check 60 "Sentinels that do not let each other in: no automatic failover" says 1 "$(fault no-quorum)"
 	kill_node "$M"

@@ -47,14 +47,25 @@ mentions() {
 	watcher_json | jq -e --arg text "$1" 'any(.. | strings; contains($text))'
 }
 
+far_cli a config set repl-diskless-sync yes >/dev/null
 far_cli a config set repl-diskless-sync-delay 3 >/dev/null
-far_cli a --rdb "$WORK/backup.rdb" >/dev/null 2>&1
+# A backup must coincide with a Sentinel's INFO. Before 7.0, that is sent only every 10 s.
+backup_is_listed() {
+	far_cli a --rdb "$WORK/backup.rdb" >/dev/null 2>&1
+	far_cli s1 sentinel replicas mymaster | grep -q ':0$'
+}
+wait_for 60 "a Sentinel lists the backup" backup_is_listed
 wait_check 60 "entry-no-port is found" mentions entry-no-port
 wait_equal 60 "a backup is no server" "ok $THREE" shape
 
 : >"$WORK/hosts"
 close_gate 6379
 kill_node a
+if ! server_has 700; then
+	wait_equal 60 "the stopped master keeps its one row" "warning $THREE" shape
+	skip "a Sentinel of 6.2.6 forgets an old master whose name does not resolve"
+	finish
+fi
 wait_check 90 "entry-no-name is found" mentions entry-no-name
 wait_equal 60 "the stopped master keeps its one row" "warning $THREE" shape
 wait_equal 60 "a new redoubt sees that a server is down" "warning ${THREE#* } null" \

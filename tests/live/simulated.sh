@@ -24,9 +24,10 @@ form() {
 }
 
 ask() {
-	local at=$1
+	local at=$1 secret
 	shift
-	REDISCLI_AUTH=$(secret_of "$at") timeout 10 "$REDIS_CLI" -h "${at%:*}" -p "${at#*:}" "$@" 2>/dev/null
+	secret=$(secret_of "$at")
+	env -u REDISCLI_AUTH ${secret:+"REDISCLI_AUTH=$secret"} timeout 10 "$REDIS_CLI" -h "${at%:*}" -p "${at#*:}" "$@" 2>/dev/null
 }
 
 secret_of() {
@@ -65,6 +66,15 @@ compare() {
 	fi
 }
 
+# same_form TEXT COMMAND
+same_form() {
+	if ! server_has 700 && [[ $2 =~ ^(config.*nonsense|cluster\ nonsense|nonsense|cluster\ info) ]]; then
+		skip "$1: the reply changed in 7.0"
+	else
+		wait_same 30 "$1" "form $REAL $2" "form $SIM_TARGET $2"
+	fi
+}
+
 free_ports 6
 REAL=127.0.0.1:${PORTS[0]} SENTINEL=none
 start_cluster "${PORTS[@]}"
@@ -77,7 +87,7 @@ compare "CLUSTER INFO" "$(names "$SIM_TARGET" cluster info)" "$(names "$REAL" cl
 for command in "cluster nodes" "cluster myid" "cluster countkeysinslot 5" ping role "config get cluster-node-timeout" \
 	"config get client-output-buffer-limit" "config get bind nonsense" \
 	"cluster nonsense" "nonsense 1 2" dbsize; do
-	wait_same 30 "${command^^}" "form $REAL $command" "form $SIM_TARGET $command"
+	same_form "${command^^}" "$command"
 done
 compare "CLIENT LIST" "$(client_names "$SIM_TARGET")" "$(client_names "$REAL")"
 check "redis-cli finds nothing wrong with the simulated cluster" \
@@ -100,7 +110,7 @@ for list in masters replicas sentinels; do
 	compare "SENTINEL ${list^^}" "$(keys "$SIM_TARGET" sentinel $list $name)" "$(keys "$REAL" sentinel $list $real)"
 done
 for command in ping "sentinel myid" "sentinel master nonsense" "cluster info"; do
-	wait_same 30 "of a Sentinel: ${command^^}" "form $REAL $command" "form $SIM_TARGET $command"
+	same_form "of a Sentinel: ${command^^}" "$command"
 done
 compare "of a Sentinel: CLIENT LIST" "$(client_names "$SIM_TARGET")" "$(client_names "$REAL")"
 finish

@@ -37,10 +37,11 @@ watcher_start "127.0.0.1:$OLD"
 wait_for 60 "all is well" fact_holds "$ALL_WELL and replica($NEW).link == \"up\"" || bail "all is well at first"
 
 cli "$NEW" config set requirepass '' >/dev/null
-cli "$NEW" client kill type normal >/dev/null 2>&1
+# redis-cli 6.2 exits if AUTH fails. With a user name, any password is accepted now.
+cli "$NEW" --user default client kill type normal >/dev/null
 expect_fact "the doctor finds a replica without the password" \
 	'any(.findings[]; .id == "successor-worse" and (.message | contains("requirepass")))'
-cli "$NEW" config set requirepass "$PASSWORD" >/dev/null 2>&1
+cli "$NEW" --user default config set requirepass "$PASSWORD" >/dev/null
 expect_fact "until it has one, although our connection stays" 'finding("successor-worse") | not' 30
 
 cli "$NEW" client pause 120000 write >/dev/null

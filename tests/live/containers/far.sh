@@ -39,7 +39,7 @@ far_node() {
 	ADDRESS[$name]=$2
 	far ip address add "$2/32" dev lo 2>/dev/null
 	mkdir -p "$WORK/$name"
-	printf '%s\n' "bind $2" "bind-source-addr $2" "port 6379" "dir ." "logfile node.log" "requirepass $PASSWORD" \
+	printf '%s\n' "bind $2" "$(source_conf "$2")" "port 6379" "dir ." "logfile node.log" "requirepass $PASSWORD" \
 		"masterauth $PASSWORD" 'save ""' "repl-diskless-sync-delay 0" "${@:3}" >"$WORK/$name/node.conf"
 	far_start "$name"
 }
@@ -50,7 +50,7 @@ far_sentinel() {
 	ADDRESS[$name]=$2
 	far ip address add "$2/32" dev lo 2>/dev/null
 	mkdir -p "$WORK/$name"
-	printf '%s\n' "bind $2" "bind-source-addr $2" "port 26379" "dir ." "logfile node.log" "${SENTINEL_SECRETS[@]}" \
+	printf '%s\n' "bind $2" "$(source_conf "$2")" "port 26379" "dir ." "logfile node.log" "${SENTINEL_SECRETS[@]}" \
 		"sentinel monitor $4 ${ADDRESS[$3]} 6379 2" "sentinel auth-pass $4 $PASSWORD" \
 		"sentinel down-after-milliseconds $4 2000" "sentinel failover-timeout $4 10000" "${@:5}" >"$WORK/$name/node.conf"
 	far_start "$name" --sentinel
