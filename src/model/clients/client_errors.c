@@ -538,8 +538,10 @@ static void record_usual_errors(struct model *m, const struct node *n, const str
 	bool is_heavy = f->commands_processed != FACT_UNKNOWN &&
 			2 * growth(f->errors_err, n->info.errors_err) >=
 			    growth(f->commands_processed, n->info.commands_processed);
+	/* The first poll may cover only the very start of a storm. */
+	bool is_light = g && r->looks > 1 && !is_heavy;
 
-	if (g && (is_explained(m, n, r->fault) || (!follows_outage && !is_heavy)))
+	if (g && (is_explained(m, n, r->fault) || (!follows_outage && is_light)))
 		g->usual_errors_ms = m->now_ms;
 }
 

@@ -305,6 +305,19 @@ static void give_errors(struct fixture *s, int seconds, int errors, int connecti
 	s->extra_info = "";
 }
 
+static void storm_that_begins_just_before_a_poll_is_reported(void **state)
+{
+	struct fixture s = with_clients(3);
+
+	(void)state;
+	give_errors(&s, 10, 0, 0);
+	give_errors(&s, 1, 100, 0);
+	give_errors(&s, 20, 900, 0);
+	assert_int_equal(line_of(&s.w).health, HEALTH_WARNING);
+	assert_has(line_of(&s.w).text, "ERR");
+	world_end(&s.w);
+}
+
 static void new_errors_after_outage_are_reported(void **state)
 {
 	struct fixture s = with_clients(3);
@@ -605,6 +618,7 @@ int main(void)
 	    cmocka_unit_test(missing_idle_clients_cause_no_warning),
 	    cmocka_unit_test(writers_leaving_without_outage_show_quiet_state),
 	    cmocka_unit_test(restarted_old_master_is_only_a_warning_without_writes),
+	    cmocka_unit_test(storm_that_begins_just_before_a_poll_is_reported),
 	    cmocka_unit_test(new_errors_after_outage_are_reported),
 	    cmocka_unit_test(errors_that_predate_outage_are_ignored),
 	    cmocka_unit_test(high_error_rate_is_reported_without_outage),
