@@ -76,10 +76,16 @@ static void set_leader(struct failover_record *f, const struct node *sentinel)
 
 /* Somebody made it one, maybe by a COORDINATED failover that it carried out late: to Sentinels a master that says
  * so for long enough is down (sentinel.c:sentinelCheckSubjectivelyDown). A restart as a replica does not count. */
-static bool is_a_replica_now(const struct model *m, uint32_t old_master_id)
+static bool is_a_replica_now(const struct model *m, const struct failover_record *f)
 {
-	const struct node *n = node_get(m, old_master_id);
-	return n != NULL && n->link.state == LINK_UP && node_says_replica(n) && n->role_ms > n->returned_ms + PEERS_CONNECT_MS;
+	const struct node *n = node_get(m, f->old_master_id);
+	int64_t served_ms = f->step_ms[STEP_LAST_REPLY];
+
+	if (n == NULL || n->link.state != LINK_UP || !node_says_replica(n))
+		return false;
+	bool is_same_process = served_ms != 0 && node_started_ms(n) != 0 && !node_may_have_started_since(n, served_ms);
+
+	return is_same_process || n->role_ms > n->returned_ms + PEERS_CONNECT_MS;
 }
 
 /* Its view names the old master until the very end, and says whether an operator forced it. */
@@ -87,7 +93,7 @@ static enum failover_cause cause_of(const struct model *m, const struct failover
 				    const struct sentinel_view *v)
 {
 	uint32_t flags = v != NULL ? v->facts.flags : 0;
-	if (flags & (SFLAG_FORCE_FAILOVER | SFLAG_COORDINATED_FAILOVER) || is_a_replica_now(m, f->old_master_id))
+	if (flags & (SFLAG_FORCE_FAILOVER | SFLAG_COORDINATED_FAILOVER) || is_a_replica_now(m, f))
 		return CAUSE_MANUAL;
 	/* sentinel.c:sentinelStartFailoverIfNeeded wants O_DOWN; SENTINEL FAILOVER does not. */
 	if (f->step_ms[STEP_ODOWN] != 0 || flags & SFLAG_O_DOWN)
