@@ -176,9 +176,9 @@ form_cluster() {
 		start_node "$port" "cluster-enabled yes" "cluster-config-file nodes.conf" "cluster-node-timeout 2000"
 		cli "$port" cluster set-config-epoch "$((port - C[0] + 1))" >/dev/null
 	done
-	cli "${C[0]}" cluster addslotsrange 0 5460 >/dev/null
-	cli "${C[1]}" cluster addslotsrange 5461 10922 >/dev/null
-	cli "${C[2]}" cluster addslotsrange 10923 16383 >/dev/null
+	add_slots "${C[0]}" 0 5460 >/dev/null
+	add_slots "${C[1]}" 5461 10922 >/dev/null
+	add_slots "${C[2]}" 10923 16383 >/dev/null
 	for port in "${C[@]:1}"; do
 		cli "${C[0]}" cluster meet 127.0.0.1 "$port" >/dev/null
 	done
@@ -193,7 +193,12 @@ FORGOTTEN=$(cli "${C[2]}" cluster myid)
 disagree() {
 	cli "${C[0]}" cluster forget "$FORGOTTEN" >/dev/null
 	wait_for 60 "one says fail" cluster_says "${C[0]}" fail
-	! server_has 702 || wait_for 60 "it was passed on" cluster_says "${C[1]}" fail
+	if server_has 702; then
+		wait_for 60 "it was passed on" cluster_says "${C[1]}" fail
+		# A forgotten Valkey node keeps starting handshakes, so the others' lists would never settle.
+		pause_node "${C[2]}"
+		sleep 3 # a handshake ends after the node timeout
+	fi
 	"$@"
 }
 settled "one node of three says fail" disagree same "one node of three says fail" "$ONE"
