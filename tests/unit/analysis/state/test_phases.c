@@ -104,7 +104,7 @@ static void a_load_that_has_read_nothing_has_no_estimate(void **state)
 
 	(void)state;
 	loads(&w, 21001, 0, 7000);
-	assert_critical(&w, "NO SERVICE", "21001 is loading its data, and no automatic", "wait");
+	assert_critical(&w, "NO SERVICE", "21001 is loading its data, which triggers", "wait");
 	world_end(&w);
 }
 
