@@ -217,6 +217,8 @@ libanalysis_a_SOURCES += \
 	src/analysis/replication/loss_settled.c src/analysis/replication/loss_settled.h \
 	src/analysis/replication/stranger.c src/analysis/replication/stranger.h \
 	src/analysis/replication/loss_detection.c \
+	src/analysis/replication/loss_flush.c src/analysis/replication/loss_flush.h \
+	src/analysis/replication/loss_record.c src/analysis/replication/loss_record.h \
 	src/analysis/replication/lag.c src/analysis/replication/lag.h \
 	src/analysis/replication/lag_forecast.c src/analysis/replication/lag_forecast.h \
 	src/analysis/replication/redundancy.c src/analysis/replication/redundancy.h \

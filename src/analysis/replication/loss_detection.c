@@ -4,38 +4,22 @@
 #include "analysis/copies/copies.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/replication/loss_flush.h"
+#include "analysis/replication/loss_record.h"
 #include "analysis/replication/loss_settled.h"
 #include "analysis/replication/stranger.h"
 #include "base/text.h"
 #include "model/copies/copy_record.h"
 #include "model/failover/failovers_store.h"
 #include "model/hooks.h"
-#include "model/load/load.h"
 #include "model/lost_writes/lost_writes.h"
-#include "model/lost_writes/stream_readers.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
 #include "analysis/state/server_state.h"
 #include "model/contact.h"
 
-/* A flush is shown only briefly: it is either intended or soon noticed. */
-#define DELETED_SHOWN_MS 300000
-/* Writes or deletions this close to the last poll may have continued after it. */
-#define RECENT_MS 10000
-/* If the write store has captured an old master's writes, it reports them within this time. */
-#define STORE_REPORT_MS 2000
-/* The longest time between the end of an import and the deletion of its keys. */
-#define IMPORT_CLEANUP_MS 30000
 /* Clients may delete this many keys unseen as they exit before a clean shutdown. */
 #define LAST_DELETIONS 10
-/* Minimum key count for reporting a flush. Smaller changes are normal. */
-#define FLUSHED_KEYS 100
-/* Without commandstats after this time, a drop counts as a flush. */
-#define COMMANDSTATS_WAIT_MS 10000
-/* Redis 8 counts a FLUSHALL only after it has freed the memory, which can take this long. */
-#define FLUSH_COUNTED_MS 120000
-/* Time for all members to reply to their first poll. */
-#define FIRST_REPLIES_MS 5000
 /* A smaller drop from peak memory does not suggest lost data: buffers and the backlog vary too. */
 #define HINT_BYTES (16 << 20)
 /* Allowance for several full resyncs of an empty data set, about 260 bytes each. */
@@ -48,215 +32,6 @@
  */
 #define REFUSAL_BYTES_MAX 200
 
-/* --- the record and its alert ----------------------------------------------------------------- */
-
-static bool was_busy(const struct data_set *set)
-{
-	return set->written_ms != 0 && set->at_ms - set->written_ms < RECENT_MS;
-}
-
-/* True if +writes-lost reports the loss: a replaced master accepted these writes. */
-static bool has_own_event(const struct model *m, const struct group *g)
-{
-	const struct failover_record *f = failover_latest(m, g);
-	const struct kept_writes *k = f ? lost_writes_of_failover(m, f) : NULL;
-
-	return f && f->verdict == VERDICT_LOST && g->loss.cause == LOSS_FAILOVER &&
-	       g->loss.record.keys_after > 0 &&
-	       (k ? lost_writes_some_gone(&k->facts) : f->old_wrote && f->discarded_ms != 0);
-}
-
-static void begin_alert(struct model *m, struct group *g, const struct node *master,
-			enum loss_cause cause, int64_t since_ms)
-{
-	struct data_loss loss;
-
-	g->loss.cause = cause;
-	g->loss.since_ms = since_ms;
-	m->changed |= TOPIC_HEALTH;
-	/* A hint is only a suspicion, so it gets no event. */
-	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
-		model_event_of(m, master,
-			       (struct event_args){
-				   .kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST,
-				   .what = has_own_event(m, g) ? WHAT_SAME_LOSS : WHAT_ELSE,
-				   .detail = loss.text + loss.summary_at,
-				   .n = {loss.before, loss.now, (int64_t)loss.summary_len}});
-}
-
-static void end_alert(struct model *m, struct group *g, const char *reason)
-{
-	const struct node *master = node_get(m, g->master_id);
-
-	if (master && g->loss.since_ms != 0 && g->loss.cause < LOSS_DELETED)
-		model_node_event(m, EVENT_DATA_BACK, master, reason);
-	g->loss.since_ms = 0;
-	m->changed |= TOPIC_HEALTH;
-}
-
-/* Replaces the latest loss by the one before it. Returns false if there is none. */
-static bool return_to_earlier(struct loss *l)
-{
-	if (l->earlier.verdict != VERDICT_LOST)
-		return false;
-	l->record = l->earlier;
-	l->earlier = (struct loss_record){0};
-	l->cause = l->record.is_restart ? LOSS_RESTART : LOSS_FAILOVER;
-	l->since_ms = l->since_ms != 0 ? l->record.at_ms : 0;
-	return true;
-}
-
-/* Makes room for a further loss. Only the largest earlier one can be recognised when it is restored. */
-static void keep_as_earlier(struct loss *l)
-{
-	struct loss_amount a = data_loss_amount(&l->record), b = data_loss_amount(&l->earlier);
-	bool is_larger = a.keys != b.keys ? a.keys > b.keys : a.bytes >= b.bytes;
-
-	if (is_larger)
-		l->earlier = l->record;
-	l->earlier.more_keys += is_larger ? b.keys : a.keys;
-	l->earlier.more_bytes += is_larger ? b.bytes : a.bytes;
-}
-
-static bool has_stream_reader(const struct model *m, const struct group *g)
-{
-	FOR_EACH_MEMBER(n, m, g)
-		if (node_answers(n) && stream_readers_other(&n->info, ""))
-			return true;
-	return false;
-}
-
-/* True while this redoubt, or one that ran before it, may still report that it has the writes. */
-static bool awaits_write_store(const struct model *m, const struct group *g)
-{
-	const struct loss_record *r = &g->loss.record;
-	const struct node *old = node_get(m, g->comeback.left_id);
-
-	if (r->is_restart || r->keys_after == 0)
-		return false;
-	if (m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS && has_stream_reader(m, g))
-		return true;
-	return old && node_answers(old) && was_busy(&r->lost) &&
-	       m->now_ms - r->at_ms < STORE_REPORT_MS;
-}
-
-static void update_alert(struct model *m, struct group *g, const struct node *master)
-{
-	struct loss *l = &g->loss;
-	struct loss_record *r = &l->record;
-
-	loss_mark_captured(m, g);
-	if (r->verdict == VERDICT_LOST && loss_captured(m, g) && !return_to_earlier(l)) {
-		if (r->is_announced)
-			end_alert(m, g, "the old master's writes have their own alert");
-		r->is_announced = false;
-	} else if (r->verdict == VERDICT_LOST && !r->is_announced && !awaits_write_store(m, g)) {
-		r->is_announced = true;
-		begin_alert(m, g, master, r->is_restart ? LOSS_RESTART : LOSS_FAILOVER, r->at_ms);
-	}
-	if (l->since_ms != 0 &&
-	    (l->cause == LOSS_DELETED
-		 ? m->now_ms - l->since_ms > DELETED_SHOWN_MS || l->keys >= l->before
-		 : m->now_ms - l->since_ms > DATA_LOSS_ALERT_MS))
-		end_alert(m, g, "the data was not restored; its alert ends after an hour");
-}
-
-/* Returns the keys that a master started with: new ones do not replace lost ones. */
-static int64_t initial_keys(const struct node *master, bool is_restart)
-{
-	const struct info_facts *f = &master->info;
-
-	return is_restart && f->aof_enabled == 0 && f->keys_loaded >= 0 ? f->keys_loaded
-									: master->copy.held.keys;
-}
-
-static bool is_same_loss(const struct loss_record *r, const struct data_set *old,
-			 const struct stream_position *fork)
-{
-	return r->verdict == VERDICT_LOST &&
-	       (fork ? fork->stream == r->fork.stream
-		     : r->fork.stream == 0 && (copy_fork(old, &r->lost) || !old->is_original));
-}
-
-/* Records the verdict on `old`. Further copies of the same lost history extend that loss. */
-static void record(struct model *m, struct group *g, const struct data_set *old,
-		   enum loss_verdict verdict, bool is_restart)
-{
-	const struct node *master = node_get(m, g->master_id);
-	const struct data_set *kept = &master->copy.held;
-	const struct stream_position *fork = copy_fork(kept, old);
-	struct loss_record *r = &g->loss.record;
-	const struct stream_position *end =
-	    fork && old->last_write.stream != fork->stream &&
-		    old->changed_after.stream != old->lineage[0].stream
-		? data_set_reach(old, fork->stream)
-		: &old->last_write;
-	int64_t bytes = fork ? end->offset - fork->offset : 0;
-	/* A master in a crash loop returns to the same snapshot, and loses other writes each time. */
-	bool is_new = is_restart && old == &g->loss.served && verdict == VERDICT_LOST;
-	/* The next master may lack the writes that were given back, which is a loss of its own. */
-	bool follows_capture = old == &g->loss.served && !r->is_announced && loss_captured(m, g);
-	bool is_same = !is_new && !follows_capture && is_same_loss(r, old, fork);
-	bool is_shown = r->is_announced && !r->is_acknowledged;
-	const struct kept_writes *k = is_restart ? NULL : lost_writes_latest_open(g, NULL);
-	bool is_captured = k && fork && k->facts.lost_bytes == 0 &&
-			   model_node_resolve(m, k->facts.new_master_id) == g->master_id;
-
-	if (!is_new && g->loss.earlier.verdict == VERDICT_LOST &&
-	    data_set_reach(&g->loss.earlier.lost, old->lineage[0].stream))
-		return;
-	if (is_same ? verdict != VERDICT_LOST || bytes <= r->bytes
-		    : (is_shown || (g->loss.earlier.is_announced && !r->is_acknowledged)) &&
-			  (verdict != VERDICT_LOST || is_captured))
-		return;
-	if (!is_same) {
-		if (is_shown)
-			keep_as_earlier(&g->loss);
-		else if (r->is_acknowledged)
-			g->loss.earlier = (struct loss_record){0};
-		*r = (struct loss_record){
-		    .verdict = verdict,
-		    .at_ms = m->now_ms,
-		    .keys_after = !fork && kept->began_empty ? 0 : initial_keys(master, is_restart),
-		    .is_restart = is_restart};
-		if (fork && is_restart && g->loss.saved_ms != 0)
-			r->from_ms = g->loss.saved_ms;
-		else if (!is_restart && bytes > 0 && old->rate > 0 &&
-			 bytes / old->rate < DATA_LOSS_ALERT_MS / 1000)
-			r->from_ms =
-			    old->written_ms - (int64_t)(1000.0 * (double)bytes / (double)old->rate);
-	}
-	r->lost = *old;
-	r->fork = fork ? *fork : r->fork;
-	r->bytes = bytes > 0 ? bytes : 0;
-	m->changed |= TOPIC_HEALTH;
-}
-
-/* While a server still has the data, the rescue matters more than the acknowledgement. */
-static void acknowledge(struct model *m, const struct deployment *d, int64_t seconds)
-{
-	for (size_t i = 0; d && i < d->group_count; i++) {
-		struct group *g = d->groups[i];
-		struct loss_record *r = &g->loss.record;
-		struct data_loss loss;
-
-		if (seconds == 0 && r->is_acknowledged && m->now_ms < r->acked_until_ms) {
-			r->is_acknowledged = false;
-			g->loss.acknowledged = (struct stream_position){0};
-			if (node_get(m, g->master_id) && m->now_ms - r->at_ms < DATA_LOSS_ALERT_MS)
-				begin_alert(m, g, node_get(m, g->master_id),
-					    r->is_restart ? LOSS_RESTART : LOSS_FAILOVER, r->at_ms);
-			m->changed |= TOPIC_HEALTH;
-		} else if (seconds > 0 && r->is_announced && !r->is_acknowledged &&
-			   !data_loss_is_imminent(m, g, m->now_ms, &loss)) {
-			r->is_acknowledged = true;
-			g->loss.acknowledged = loss_branch(r);
-			r->acked_until_ms = m->now_ms + seconds * 1000;
-			end_alert(m, g, "the loss was acknowledged");
-		}
-	}
-}
-
 /* --- a new master process --------------------------------------------------------------------- */
 
 static void record_failover(struct model *m, struct group *g, const struct data_set *old,
@@ -264,7 +39,7 @@ static void record_failover(struct model *m, struct group *g, const struct data_
 {
 	const struct failover_record *latest = failover_latest(m, g);
 
-	record(m, g, old, verdict, false);
+	loss_record_verdict(m, g, old, verdict, false);
 	for (size_t age = 0; latest && age < model_failover_count(m); age++)
 		if (failover_recent(m, age) == latest && latest->verdict != VERDICT_LOST &&
 		    model_node_resolve(m, latest->new_master_id) == g->master_id)
@@ -295,8 +70,8 @@ static void clear_if_restored(struct model *m, struct group *g, const struct dat
 		l->record.more_bytes += l->earlier.more_bytes;
 		l->earlier = (struct loss_record){0};
 	} else if (is_restored(l, &l->record, kept) &&
-		   (l->record.is_acknowledged || !return_to_earlier(l))) {
-		end_alert(m, g, "the lost data is back");
+		   (l->record.is_acknowledged || !loss_return_to_earlier(l))) {
+		loss_alert_end(m, g, "the lost data is back");
 		l->record = l->earlier = (struct loss_record){0};
 	} else if (l->record.verdict == VERDICT_LOST && !copy_fork(kept, &l->served) &&
 		   !kept->began_empty && l->record.fork.stream == 0 && kept->keys > l->keys &&
@@ -332,10 +107,10 @@ static bool has_witness(const struct model *m, const struct group *g)
 /* A clean shutdown saves deletions that no poll saw. A crash returns to the last snapshot, or AOF. */
 static bool started_without_keys(const struct loss *l, const struct node *master, bool is_restart)
 {
-	int64_t keys = initial_keys(master, is_restart),
+	int64_t keys = loss_initial_keys(master, is_restart),
 		missing = l->served.keys - (l->expiring > 0 ? l->expiring : 0) - keys;
 
-	if (missing <= 0 || (l->shrunk_ms != 0 && l->at_ms - l->shrunk_ms <= RECENT_MS))
+	if (missing <= 0 || (l->shrunk_ms != 0 && l->at_ms - l->shrunk_ms <= LOSS_RECENT_MS))
 		return false;
 	if (!is_restart || l->unsaved < 0)
 		return true;
@@ -361,7 +136,7 @@ static void bound_last_writes(struct model *m, const struct group *g, const stru
 
 		if (!copy_covers(kept, set) &&
 		    (unseen <= 0 ||
-		     (served->expiring > 0 && !was_busy(served) && set->keys <= served->keys &&
+		     (served->expiring > 0 && !loss_was_busy(served) && set->keys <= served->keys &&
 		      !copy_record_exceeds_idle(unseen, 0))))
 			set->last_write = *fork;
 	}
@@ -370,7 +145,7 @@ static void bound_last_writes(struct model *m, const struct group *g, const stru
 /* True if the server was already running as a master when it joined the group. */
 static bool has_joined_as_master(const struct loss *l, const struct node *master)
 {
-	bool is_newcomer = master->joined_ms > l->first_ms + FIRST_REPLIES_MS;
+	bool is_newcomer = master->joined_ms > l->first_ms + LOSS_FIRST_REPLIES_MS;
 
 	return is_newcomer && node_started_ms(master) <= master->joined_ms &&
 	       node_said_since(master, master->role_ms) == 0;
@@ -414,10 +189,11 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	    .is_unsaved = is_restart && l->unsaved > 0,
 	    .is_saved = is_restart && l->unsaved == 0,
 	    .lacks_keys = started_without_keys(l, master, is_restart),
-	    .is_unseen = is_restart
-			     ? master->info.aof_enabled == 0 &&
-				   (has_gap || (was_busy(&l->served) && !has_witness(m, g)))
-			     : has_gap || was_busy(&l->served) || (old && old->link.fell_silent)};
+	    .is_unseen =
+		is_restart
+		    ? master->info.aof_enabled == 0 &&
+			  (has_gap || (loss_was_busy(&l->served) && !has_witness(m, g)))
+		    : has_gap || loss_was_busy(&l->served) || (old && old->link.fell_silent)};
 	enum loss_verdict verdict = copy_verdict(&l->served, kept, e);
 
 	if (e.may_be_copied)
@@ -431,11 +207,11 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 	clear_if_restored(m, g, kept);
 	l->old_master_id = old && !is_restart ? old->id : 0;
 	/* A second master's data is judged at its demotion. */
-	if (!is_restart && was_busy(&l->served) && old && node_says_master(old) &&
+	if (!is_restart && loss_was_busy(&l->served) && old && node_says_master(old) &&
 	    kept->kind == DATA_KEYS && copy_fork(kept, &l->served))
 		record_failover(m, g, &l->served, VERDICT_NOT_KNOWN);
 	else if (is_restart)
-		record(m, g, &l->served, verdict, true);
+		loss_record_verdict(m, g, &l->served, verdict, true);
 	else
 		record_failover(m, g, &l->served, verdict);
 }
@@ -515,7 +291,7 @@ static bool lacks_keys_of(const struct node *master, const struct data_set *old)
 
 static bool was_known_before(const struct node *n, const struct node *master)
 {
-	return n->joined_ms + FIRST_REPLIES_MS < master->joined_ms;
+	return n->joined_ms + LOSS_FIRST_REPLIES_MS < master->joined_ms;
 }
 
 /* A cutover without Sentinels starts a new group, to which the known servers are then moved. */
@@ -525,7 +301,7 @@ static void note_moved_replica(struct model *m, struct group *g, const struct no
 	const struct data_set *old =
 	    n->copy.replaced.at_ms != 0 ? &n->copy.replaced : &n->copy.held;
 	const struct data_set *kept = &master->copy.held;
-	bool is_new_group = m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS;
+	bool is_new_group = m->now_ms - g->loss.first_ms < LOSS_FIRST_REPLIES_MS;
 
 	if (!is_new_group || !was_known_before(n, master) || old->kind != DATA_KEYS ||
 	    copy_fork(kept, old))
@@ -562,108 +338,12 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 		return;
 	if (verdict == VERDICT_LOST ||
 	    (verdict == VERDICT_NOT_KNOWN && g->loss.record.verdict < verdict &&
-	     (!is_related || was_busy(old))))
-		record(m, g, old, verdict,
-		       master->info.replicated_bytes == 0 && !old->is_original && !was_detached);
+	     (!is_related || loss_was_busy(old))))
+		loss_record_verdict(m, g, old, verdict,
+				    master->info.replicated_bytes == 0 && !old->is_original &&
+					!was_detached);
 	if (verdict != VERDICT_NO_LOSS && n->copy.backup_ms != 0)
 		endpoint_format(&n->addr, g->loss.record.backup);
-}
-
-/* --- FLUSHALL --------------------------------------------------------------------------------- */
-
-static int64_t expired_or_evicted(const struct info_facts *f)
-{
-	return f->expired_keys == FACT_UNKNOWN || f->evicted_keys == FACT_UNKNOWN
-		   ? FACT_UNKNOWN
-		   : f->expired_keys + f->evicted_keys;
-}
-
-/* True if the same process lost 90 % of its keys, and expiry and eviction do not explain that. */
-static bool was_flushed(const struct loss *l, const struct info_facts *f)
-{
-	int64_t decrease = l->keys - f->keys, gone = expired_or_evicted(f);
-	if (l->keys < FLUSHED_KEYS || f->keys > l->keys / 10)
-		return false;
-	if (gone == FACT_UNKNOWN || l->gone == FACT_UNKNOWN || gone < l->gone)
-		return l->expiring < l->keys / 2;
-	return gone - l->gone < decrease / 2;
-}
-
-static bool has_migrating_slot(const struct node *n)
-{
-	for (size_t i = 0; n->member != NULL && i < n->member->open_count; i++)
-		if (!n->member->open[i].importing)
-			return true;
-	return false;
-}
-
-/* The target of a cancelled or failed atomic migration deletes the keys that it has received. */
-static bool drops_imported_keys(const struct model *m, const struct node *n, int64_t drop_ms)
-{
-	const struct cluster *c = model_deployment(m, n->deployment_id)->cluster;
-	for (size_t i = 0; c != NULL && i < c->migration_count; i++) {
-		const struct slot_migration *move = &c->migrations[i];
-		if (model_node_resolve(m, move->to) == n->id && move->range_count > 0 &&
-		    n->member != NULL && !member_has_slot(n->member, move->ranges[0].first) &&
-		    (move->over_ms == 0 || drop_ms - move->over_ms < IMPORT_CLEANUP_MS))
-			return true;
-	}
-	return false;
-}
-
-/* Requests the commandstats that tell a flush from a queue that was drained key by key. */
-static bool awaits_commandstats(const struct model *m, const struct loss *l, struct load *load)
-{
-	if (!load || load->commands_ms == 0 || load->commands_ms >= l->drop_ms ||
-	    m->now_ms - l->drop_ms >= COMMANDSTATS_WAIT_MS)
-		return false;
-	load->commands_due = true;
-	return true;
-}
-
-static bool was_drained(const struct loss *l, const struct load *load)
-{
-	return load && load->commands_ms >= l->drop_ms && load->flushed_ms < l->full_ms;
-}
-
-/* The alert of an earlier loss stays. */
-static void report_flush(struct model *m, struct group *g, const struct node *master)
-{
-	enum loss_cause cause = g->loss.cause;
-	int64_t since_ms = g->loss.since_ms;
-
-	g->loss.keys = master->info.keys;
-	begin_alert(m, g, master, LOSS_DELETED, g->loss.drop_ms);
-	if (since_ms != 0 && cause < LOSS_DELETED) {
-		g->loss.cause = cause;
-		g->loss.since_ms = since_ms;
-	}
-}
-
-/*
- * In a cluster, waits for the next CLUSTER NODES, because the keys may have moved with their slots.
- */
-static void check_key_drop(struct model *m, struct group *g, const struct node *master)
-{
-	struct loss *l = &g->loss;
-	if ((l->drop_ms == 0 || was_drained(l, master->load)) && was_flushed(l, &master->info)) {
-		l->drop_ms = m->now_ms;
-		l->full_ms = l->at_ms;
-		l->before = l->keys;
-	}
-	if (l->drop_ms == 0 || awaits_commandstats(m, l, master->load) ||
-	    (master->member != NULL && master->member->self_ms <= l->drop_ms))
-		return;
-	if (was_drained(l, master->load) && m->now_ms - l->drop_ms < FLUSH_COUNTED_MS) {
-		/* The interval doubles. */
-		master->load->commands_due |=
-		    m->now_ms - master->load->commands_ms > master->load->commands_ms - l->drop_ms;
-		return;
-	}
-	if (!was_drained(l, master->load) && (int64_t)node_slot_count(master) >= l->drop_slots &&
-	    !has_migrating_slot(master) && !drops_imported_keys(m, master, l->drop_ms))
-		report_flush(m, g, master);
-	l->drop_ms = 0;
 }
 
 /* --- before redoubt started ------------------------------------------------------------------- */
@@ -696,7 +376,7 @@ static bool held_data(const struct info_facts *c, const struct info_facts *maste
 	/* The replies are from different moments, and a replica counts some commands differently. */
 	if (master->keys > 0 || master->rdb_changes_since_last_save > 0)
 		return c->aof_enabled == 0 && c->slave_repl_offset <= master->master_repl_offset &&
-		       expired_or_evicted(master) == 0 &&
+		       loss_expired_or_evicted(master) == 0 &&
 		       never_had(master, c->rdb_changes_since_last_save / 2) &&
 		       master->keys_loaded == 0;
 	if (c->keys > 0)
@@ -743,7 +423,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 		return;
 	int64_t since_ms = m->now_ms - f->uptime_s * 1000;
 	bool is_known =
-	    g->loss.record.is_announced && g->loss.record.at_ms + FIRST_REPLIES_MS > since_ms;
+	    g->loss.record.is_announced && g->loss.record.at_ms + LOSS_FIRST_REPLIES_MS > since_ms;
 	/* After a restart behind a partition, the link stays up until the replica gets a reset. */
 	bool has_dead_link = server_was_linked(replica) && strcmp(c->replid, f->replid) != 0;
 	int64_t silent_s = has_dead_link ? c->master_last_io_s : c->master_link_down_s;
@@ -759,7 +439,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 
 		if (verdict == VERDICT_LOST && !is_known && g->loss.record.is_announced)
 			g->loss.record = (struct loss_record){0};
-		record(m, g, old, verdict, true);
+		loss_record_verdict(m, g, old, verdict, true);
 		if (verdict == VERDICT_LOST) {
 			g->loss.keys =
 			    f->keys; /* not set yet if the master restarted as a replica */
@@ -769,7 +449,7 @@ static void infer_loss_from_replica(struct model *m, struct group *g, const stru
 	} else if (!is_known && f->uptime_s * 1000 < DATA_LOSS_ALERT_MS && held_data(c, f) &&
 		   !came_from_other_shard(replica, master) && replica->capture.since_ms == 0 &&
 		   stranger_emptied_before(m, g) != replica) {
-		begin_alert(m, g, master, LOSS_HINT, since_ms);
+		loss_alert_begin(m, g, master, LOSS_HINT, since_ms);
 	}
 }
 
@@ -783,7 +463,7 @@ static bool has_unseen_past(const struct model *m, const struct group *g, const 
 		n = node_get(m, i < g->member_count ? g->member_ids[i]
 						    : g->views[i - g->member_count].sentinel_id);
 		if (n && node_started_ms(n) != 0 &&
-		    node_started_ms(n) + FIRST_REPLIES_MS < node_started_ms(master))
+		    node_started_ms(n) + LOSS_FIRST_REPLIES_MS < node_started_ms(master))
 			return true;
 	}
 	/* A cluster node that knows its peers without any MEET has read them from nodes.conf. */
@@ -806,7 +486,7 @@ static bool has_unseen_witness(const struct model *m, const struct group *g,
 	if (master->sync_partial_err > 0 && master->uptime_s < DATA_LOSS_ALERT_MS / 1000)
 		FOR_EACH_MEMBER(n, m, g)
 			if (n->info_at_ms == 0 &&
-			    n->joined_ms < g->loss.first_ms + FIRST_REPLIES_MS &&
+			    n->joined_ms < g->loss.first_ms + LOSS_FIRST_REPLIES_MS &&
 			    (n->is_hidden || n->link.lost_ms != 0 || node_refusal(n, ASK_INFO)))
 				return true;
 	return false;
@@ -815,7 +495,7 @@ static bool has_unseen_witness(const struct model *m, const struct group *g,
 static void check_at_startup(struct model *m, struct group *g, const struct node *n,
 			     const struct node *master)
 {
-	bool is_early = g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < FIRST_REPLIES_MS;
+	bool is_early = g->loss.at_ms != 0 && m->now_ms - g->loss.first_ms < LOSS_FIRST_REPLIES_MS;
 
 	if (g->loss.doubt_ms == 0 && g->loss.record.at_ms == 0 &&
 	    ((is_early && has_unseen_past(m, g, master)) ||
@@ -847,8 +527,8 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 	text_format(l->run_id, sizeof(l->run_id), "%s", f->run_id);
 	l->first_ms = l->first_ms != 0 ? l->first_ms : now_ms;
 	l->at_ms = now_ms;
-	if (f->keys < l->keys && (l->gone < 0 || expired_or_evicted(f) < l->gone ||
-				  l->keys - f->keys > expired_or_evicted(f) - l->gone))
+	if (f->keys < l->keys && (l->gone < 0 || loss_expired_or_evicted(f) < l->gone ||
+				  l->keys - f->keys > loss_expired_or_evicted(f) - l->gone))
 		l->shrunk_ms = now_ms;
 	l->served = master->copy.held;
 	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1 && !is_inflated
@@ -861,7 +541,7 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 	l->keys = f->keys;
 	l->expiring = f->volatile_keys;
 	l->ttl_ms = f->keys_ttl_ms;
-	l->gone = expired_or_evicted(f);
+	l->gone = loss_expired_or_evicted(f);
 	if (l->drop_ms == 0)
 		l->drop_slots = (int64_t)node_slot_count(master);
 	l->dumps_only = f->aof_enabled == 0 &&
@@ -889,7 +569,7 @@ static void observe_master(struct model *m, struct group *g, const struct node *
 	struct loss *l = &g->loss;
 
 	if (l->at_ms != 0 && is_known_process(l, n)) {
-		check_key_drop(m, g, n);
+		loss_check_key_drop(m, g, n);
 	} else if (l->at_ms != 0 && !old_master_is_foreign(m, g)) {
 		l->dump_unread = l->master_id == n->id && l->dumps_only && n->info.aof_enabled == 1;
 		l->dump_saved_s = n->info.rdb_last_save_time;
@@ -924,7 +604,8 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	struct group *g;
 
 	if (n && obs->question == ASK_ACK)
-		acknowledge(m, model_deployment(m, n->deployment_id), obs->u.local->ack.seconds);
+		loss_acknowledge(m, model_deployment(m, n->deployment_id),
+				 obs->u.local->ack.seconds);
 	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF &&
 	    answer_of(n) != ANSWER_RECOVER)
 		n->copy.backup_ms = answer_of(n) == ANSWER_SAVED ? m->now_ms : 0;
@@ -948,5 +629,5 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	if (obs->question == ASK_INFO || obs->question == ASK_CLUSTER_INFO ||
 	    g->loss.first_ms == m->now_ms || n->info_at_ms == 0)
 		check_at_startup(m, g, n, master);
-	update_alert(m, g, master);
+	loss_alert_update(m, g, master);
 }
