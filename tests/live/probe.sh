@@ -220,8 +220,8 @@ equal "the recording's snapshot has all" "true $(count_events -client-outage)" \
 check "they are on the failovers' time lines" jq -e '[.deployments[0].failovers[] | select(.aborted | not) |
 	select(.client.outage_ms > 0 and .client.failed >= 1)] | length >= 3' "$JSON"
 
-# By hand: the old master goes on acknowledging until all have heard of the new one. Whether a write comes
-# in between is chance.
+# By hand: the old master goes on acknowledging until all have heard of the new one. That can be shorter than the
+# time between two writes, so the replicas are disconnected first.
 start_probe "${S[0]}"
 failover_is_taken() {
 	[ "$(scli "${S[1]}" sentinel failover mymaster)" = OK ]
@@ -230,10 +230,31 @@ failover_is_taken() {
 another_than() {
 	set_is_quiet && [ "$MASTER" != "$1" ] && has_key "$MASTER" && outage_is_over 0
 }
+# set_masterauth PASSWORD: also in the files, which Sentinels rewrite.
+set_masterauth() {
+	local port
+	for port in "$M" "$R1" "$R2"; do
+		cli "$port" config set masterauth "$1"
+		cli "$port" config rewrite
+	done >/dev/null
+}
+probe_value() {
+	cli "$MASTER" get "$(cli "$MASTER" --scan --pattern 'redoubt:probe:*')"
+}
+written_since() {
+	[ "$(probe_value)" != "$1" ]
+}
+is_replaced() {
+	[ "$(sentinel_master "${S[1]}")" != "127.0.0.1:$MASTER" ]
+}
 by_hand_loses() {
 	local over
 	over=$(count_events -client-outage)
-	wait_for 60 "a failover by hand" failover_is_taken || return 1
+	set_masterauth wrong
+	cli "$MASTER" client kill type replica >/dev/null
+	wait_for 60 "a write that the replicas lack" written_since "$(probe_value)"
+	wait_for 60 "a failover by hand" failover_is_taken && wait_for 60 "a promotion" is_replaced
+	set_masterauth "$PASSWORD"
 	wait_for 180 "the new master is written to" another_than "$MASTER" || return 1
 	wait_for 10 "an outage" outage_is_over $((over + 1)) || return 1
 	wait_for 30 "it is recorded" read_outage "$(count_events -client-outage)" || return 1
@@ -241,11 +262,8 @@ by_hand_loses() {
 	[ "$LOST" -ge 1 ]
 }
 LOST=none
-for attempt in 1 2 3 4 5; do
-	[ "$attempt" = 1 ] || note_retry "a failover by hand lost no write of the probe"
-	wait_for 60 "a key" is_written_to
-	by_hand_loses && break
-done
+wait_for 60 "a key" is_written_to
+by_hand_loses
 check "by hand: acknowledged writes were lost, and it is told ($LOST)" [ "${LOST//[!0-9]/0}" -ge 1 ]
 check "by hand: the new master is written to" wait_for 60 "a key" has_key "$MASTER"
 stop_probe

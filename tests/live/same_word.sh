@@ -189,6 +189,9 @@ form_cluster() {
 }
 form_cluster
 FORGOTTEN=$(cli "${C[2]}" cluster myid)
+no_handshake() {
+	[[ $(cli "${C[0]}" cluster nodes && cli "${C[1]}" cluster nodes) != *handshake* ]]
+}
 # disagree COMMAND...: while one says fail. After a minute it meets the one that it forgot again.
 disagree() {
 	cli "${C[0]}" cluster forget "$FORGOTTEN" >/dev/null
@@ -197,7 +200,7 @@ disagree() {
 		wait_for 60 "it was passed on" cluster_says "${C[1]}" fail
 		# A forgotten Valkey node keeps starting handshakes, so the others' lists would never settle.
 		pause_node "${C[2]}"
-		sleep 3 # a handshake ends after the node timeout
+		wait_for 60 "the handshakes time out" no_handshake
 	fi
 	"$@"
 }

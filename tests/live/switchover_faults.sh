@@ -354,15 +354,16 @@ stage_second_operator_late() {
 # The old master is the only replica that can be promoted.
 stage_second_operator_back() {
 	begin 'writes resumed' only_lowest
-	retry_for 30 "a failover back" fails_back
+	wait_for 30 "the Sentinel can promote the old master" can_fail_back "${S[2]}"
+	equal "somebody else fails back: the Sentinel accepts it" OK "$(scli "${S[2]}" sentinel failover mymaster)"
 	wait_check 90 "somebody else fails back: redoubt ends" is_gone "$SWITCH"
 	end
 	order_replicas >/dev/null
 	verdict "somebody else fails back to the old master"
 }
 
-fails_back() {
-	[ "$(scli "${S[2]}" sentinel failover mymaster)" = OK ]
+can_fail_back() {
+	[ "$(sentinel_master "$1")" = "127.0.0.1:$CHOSEN" ] && sentinel_is_settled "$1" 2 2
 }
 
 # The pause is not renewed, and the old master must take no write after it.
