@@ -289,12 +289,18 @@ static int64_t allowance_for_other_redoubts(const struct node *n, const struct e
 	return starts * n->denials.own_forbidden_ever;
 }
 
+/* True if the errors showed in the first polls, and `f` counts more than redoubt has seen. */
+static bool began_before_start(const struct node *n, const struct info_facts *f,
+			       const struct error_run *r)
+{
+	return r->first_ms - n->joined_ms < STARTUP_MS &&
+	       counter_of(f, r->fault) > r->count * (1 + rule_of(f, r->fault)->grace_ms / 1000);
+}
+
 static bool is_problem(const struct model *m, const struct node *n, const struct error_run *r)
 {
 	const struct rule *rule = rule_of(&n->info, r->fault);
-	bool predates_start =
-	    r->first_ms - n->joined_ms < STARTUP_MS &&
-	    counter_of(&n->info, r->fault) > r->count * (1 + rule->grace_ms / 1000);
+	bool predates_start = began_before_start(n, &n->info, r);
 	/* A client that rarely retries may cause only one error between two polls. */
 	bool is_old =
 	    predates_start && rule->many > 0 && counter_of(&n->info, r->fault) >= rule->many;
@@ -538,8 +544,8 @@ static void record_usual_errors(struct model *m, const struct node *n, const str
 	bool is_heavy = f->commands_processed != FACT_UNKNOWN &&
 			2 * growth(f->errors_err, n->info.errors_err) >=
 			    growth(f->commands_processed, n->info.commands_processed);
-	/* The first poll may cover only the very start of a storm. */
-	bool is_light = g && r->looks > 1 && !is_heavy;
+	/* The first poll of new errors may cover only the very start of a storm. */
+	bool is_light = g && (r->looks > 1 || began_before_start(n, f, r)) && !is_heavy;
 
 	if (g && (is_explained(m, n, r->fault) || (!follows_outage && is_light)))
 		g->usual_errors_ms = m->now_ms;

@@ -318,6 +318,21 @@ static void storm_that_begins_just_before_a_poll_is_reported(void **state)
 	world_end(&s.w);
 }
 
+static void errors_that_predate_the_start_warn_only_in_a_storm(void **state)
+{
+	static const int errors_per_second[] = {10, 900};
+
+	(void)state;
+	for (int is_storm = 0; is_storm <= 1; is_storm++) {
+		struct fixture s = {
+		    .w = listed_world(), .master = 21001, .run = 21001, .errors = 50000};
+
+		give_errors(&s, 20, errors_per_second[is_storm], 0);
+		assert_int_equal(line_of(&s.w).health, is_storm ? HEALTH_WARNING : HEALTH_OK);
+		world_end(&s.w);
+	}
+}
+
 static void new_errors_after_outage_are_reported(void **state)
 {
 	struct fixture s = with_clients(3);
@@ -619,6 +634,7 @@ int main(void)
 	    cmocka_unit_test(writers_leaving_without_outage_show_quiet_state),
 	    cmocka_unit_test(restarted_old_master_is_only_a_warning_without_writes),
 	    cmocka_unit_test(storm_that_begins_just_before_a_poll_is_reported),
+	    cmocka_unit_test(errors_that_predate_the_start_warn_only_in_a_storm),
 	    cmocka_unit_test(new_errors_after_outage_are_reported),
 	    cmocka_unit_test(errors_that_predate_outage_are_ignored),
 	    cmocka_unit_test(high_error_rate_is_reported_without_outage),
