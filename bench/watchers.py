@@ -5,6 +5,7 @@ import contextlib
 import functools
 import http.client
 import os
+import signal
 import socket
 import subprocess
 import sys
@@ -99,10 +100,10 @@ class Bench:
 
         ports, tmux = self.options.ports[6:], ["tmux", "-S", tempfile.mkdtemp(dir=self.options.work) + "/tmux"]
         with contextlib.ExitStack() as stack:
-            if dashboards:
-                stack.callback(subprocess.run, [*tmux, "kill-server"])
             for _ in range(dashboards):
-                subprocess.run([*tmux, "new-session", "-d", *redoubt()], check=True)
+                pid = subprocess.check_output([*tmux, "new-session", "-dPF", "#{pane_pid}", *redoubt()])
+                # After a mere hangup, a dashboard with kept writes would continue to poll.
+                stack.callback(os.kill, int(pid), signal.SIGTERM)
             for port in ports[:services]:
                 start(redoubt(f"--serve={HOST}:{port}"))
             for port in ports[:exporters]:
