@@ -95,6 +95,7 @@ struct model {
 	struct imported_copies *imported_copies; /* model/history/import_copies.h; owned, or NULL */
 	struct adopted *adopted;      /* of the session before; owned, NULL: none */
 	unsigned log_imports;         /* import_logs.h, import_copies.h */
+	unsigned history_doubts;      /* history_import_doubt_count */
 	struct failover_record *failovers; /* ring; grows to FAILOVERS_MAX before it wraps */
 	size_t failover_first, failover_count, failover_cap;
 	uint32_t last_failover_id;

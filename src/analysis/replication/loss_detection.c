@@ -501,7 +501,7 @@ static void check_at_startup(struct model *m, struct group *g, const struct node
 	    ((is_early && has_unseen_past(m, g, master)) ||
 	     has_unseen_witness(m, g, &master->info))) {
 		g->loss.doubt_ms = m->now_ms;
-		m->log_imports += m->adopted != NULL; /* a replay lacks the history */
+		m->history_doubts += m->adopted != NULL; /* a replay lacks the history */
 	}
 	if (!is_early ||
 	    (g->loss.record.lost.is_original && g->loss.record.at_ms >= g->loss.first_ms))

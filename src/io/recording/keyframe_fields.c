@@ -124,6 +124,7 @@ static const struct state_field fields_model[] = {
 	      failovers),
 	INT(model, last_failover_id, 0, INT32_MAX),
 	NOT_SAVED("log_imports", "it only requests a key frame"),
+	NOT_SAVED("history_doubts", "it only requests a key frame"),
 	INT(model, failovers_live, 0, FAILOVERS_MAX),
 	NODE(model, role_changed_id),
 	TIME(model, last_as_master_ms),

@@ -26,6 +26,8 @@
 #define STATE_ROUNDS   5
 #define MANY_SOURCES   2000 /* their kept replies make room for the key frame */
 #define MANY_NODES     1000 /* their key frame is large, whatever the previous one was */
+#define FEW_NODES      30   /* their key frame is cheap enough to write for each group */
+#define DOUBTS_MS      2000 /* with more nodes, the groups of this period share one */
 #define PIECE_BYTES    60000
 
 struct recorder {
@@ -46,6 +48,7 @@ struct recorder {
 	struct buf packed;
 	unsigned since_state;       /* entries */
 	unsigned adopted;           /* history_import_linked_count in the last key frame */
+	unsigned doubts;            /* history_import_doubt_count in the last key frame */
 	bool ended;
 	int64_t interval_ms;
 	uint64_t events_generation; /* of the log, as far as it is written */
@@ -194,11 +197,18 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 	r->state_ms = now_ms;
 	r->since_state = 0;
 	r->adopted = history_import_linked_count(m);
+	r->doubts = history_import_doubt_count(m);
 	/* A stream has the interval that holds when it begins. */
 	if (r->interval_ms > 0)
 		entry_put_interval(r->entries, now_ms, wall_ms, r->interval_ms, &r->chunk);
 	r->first_ms = r->last_ms = now_ms;
 	r->wall_ms = r->last_wall_ms = wall_ms;
+}
+
+static bool doubts_are_due(const struct recorder *r, const struct model *m, int64_t now_ms)
+{
+	return r->doubts != history_import_doubt_count(m) &&
+	       (model_node_count(m) <= FEW_NODES || now_ms - r->state_ms >= DOUBTS_MS);
 }
 
 /* Before an entry of that time is put into the chunk: m is as all entries so far have made it. */
@@ -207,7 +217,7 @@ static void before_entry(struct recorder *r, const struct model *m, int64_t now_
 	bool much = ++r->since_state > STATE_ENTRIES &&
 		    r->since_state > STATE_ROUNDS * entry_writer_sources(r->entries);
 	bool state_due = r->state_ms == 0 || now_ms - r->state_ms >= RECORDER_KEY_FRAME_MS || much ||
-			 r->adopted != history_import_linked_count(m);
+			 r->adopted != history_import_linked_count(m) || doubts_are_due(r, m, now_ms);
 
 	if (state_due || recording_writer_wants_state(r->writer)) {
 		give_state(r, m, now_ms, wall_ms);

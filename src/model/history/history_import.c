@@ -472,6 +472,11 @@ unsigned history_import_linked_count(const struct model *m)
 	return m->log_imports + (m->adopted ? m->adopted->linked_count : 0);
 }
 
+unsigned history_import_doubt_count(const struct model *m)
+{
+	return m->history_doubts;
+}
+
 static void drop_unrelated_history(struct model *m, const struct deployment *d)
 {
 	struct adopted *a = m->adopted;

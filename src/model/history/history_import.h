@@ -36,5 +36,8 @@ bool model_has_all_deployments(const struct model *other, const struct model *m)
  * nodes, also from server logs. A replay cannot reproduce that linking, so a recording must write a key frame (a full
  * snapshot) whenever this number changes. */
 unsigned history_import_linked_count(const struct model *m);
+/* Returns the number of groups whose loss verdict the history may have made unknown. A replay needs
+ * a key frame for that too, but one key frame can serve many groups. */
+unsigned history_import_doubt_count(const struct model *m);
 
 #endif

@@ -181,7 +181,7 @@ void message(struct run *run, uint32_t node, const char *channel, const char *pa
 	buf_free(&bytes);
 }
 
-static void target(struct run *run, int port)
+void target(struct run *run, int port)
 {
 	struct target_facts facts = { .name = "prod" };
 	struct observation obs = asked(run, ASK_TARGET, 0);

@@ -52,6 +52,7 @@ void answer_line(struct run *run, enum question q, uint32_t node, const char *ar
 void answer_text(struct run *run, enum question q, uint32_t node, const char *text);
 void message(struct run *run, uint32_t node, const char *channel, const char *payload);
 void link_state(struct run *run, uint32_t node, bool events, enum link_state state, const char *why);
+void target(struct run *run, int port);
 void tick(struct run *run, int64_t forward_ms);
 void info(struct run *run, uint32_t node, const char *mode, int run_id, const char *more);
 

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "io/recording/keyframe.h"
 #include "io/recording/recording.h"
+#include "model/history/history_import.h"
 
 /* --- the whole way ----------------------------------------------------------------------------- */
 
@@ -428,6 +429,46 @@ static void frames_hold_together(void **state)
 	run_end(&run);
 }
 
+static size_t key_frame_count(const char *path)
+{
+	struct buf bytes = file_bytes(path);
+	struct chunk_head h;
+	size_t count = 0;
+
+	for (size_t at = RECORDING_HEAD_BYTES; at < bytes.len; at += CHUNK_HEAD_BYTES + h.bytes) {
+		assert_true(chunk_head_get(&h, bytes.data + at));
+		count += h.type == CHUNK_STATE;
+	}
+	buf_free(&bytes);
+	return count;
+}
+
+/* Each master has loaded a snapshot, which makes its loss verdict unknown. */
+static void many_masters_with_a_history_share_a_key_frame(void **state)
+{
+	enum { MASTERS = 100 };
+	struct run old, run;
+
+	(void)state;
+	record_seconds(&old, path_of("previous"), 3);
+	run_begin(&run, path_of("many"), 1 << 30);
+	for (int i = 0; i < MASTERS; i++)
+		target(&run, 6379 + i);
+	assert_true(history_import(run.m, old.m, old.now, old.wall, run.now, run.wall));
+	for (int id = 1; id <= MASTERS; id++) {
+		link_state(&run, (uint32_t)id, false, LINK_UP, NULL);
+		info(&run, (uint32_t)id, "standalone", id,
+		     "rdb_last_load_keys_loaded:5\r\n# Replication\r\nrole:master\r\n"
+		     "# Keyspace\r\ndb0:keys=5,expires=0\r\n");
+	}
+	assert_int_equal(history_import_doubt_count(run.m), MASTERS);
+	tick(&run, 2000);
+	run_close(&run);
+	assert_int_equal(key_frame_count(path_of("many")), 2);
+	run_end(&run);
+	run_end(&old);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -443,6 +484,7 @@ int main(void)
 		cmocka_unit_test(words_are_no_secrets),
 		cmocka_unit_test(digits_are_secrets),
 		cmocka_unit_test(frames_hold_together),
+		cmocka_unit_test(many_masters_with_a_history_share_a_key_frame),
 	};
 
 	return cmocka_run_group_tests(tests, recorded_make_folder, recorded_remove_folder);
