@@ -394,8 +394,11 @@ bool recorder_is_behind(struct recorder *r)
 
 void recorder_flush(struct recorder *r, const struct model *m)
 {
-	if (r->state_ms != 0 && !has_ended(r))
-		give_chunk(r, m);
+	if (r->state_ms == 0 || has_ended(r))
+		return;
+	if (r->doubts != history_import_doubt_count(m))
+		give_state(r, m, r->last_ms, r->last_wall_ms);
+	give_chunk(r, m);
 }
 
 void recorder_last_state(struct recorder *r, const struct model *m)

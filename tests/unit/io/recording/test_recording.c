@@ -444,14 +444,14 @@ static size_t key_frame_count(const char *path)
 }
 
 /* Each master has loaded a snapshot, which makes its loss verdict unknown. */
-static void many_masters_with_a_history_share_a_key_frame(void **state)
+static size_t key_frames_of_many_masters(const char *name, int64_t duration_ms)
 {
 	enum { MASTERS = 100 };
 	struct run old, run;
 
-	(void)state;
-	record_seconds(&old, path_of("previous"), 3);
-	run_begin(&run, path_of("many"), 1 << 30);
+	record_seconds(&old, path_of(name), 3);
+	assert_int_equal(remove(path_of(name)), 0);
+	run_begin(&run, path_of(name), 1 << 30);
 	for (int i = 0; i < MASTERS; i++)
 		target(&run, 6379 + i);
 	assert_true(history_import(run.m, old.m, old.now, old.wall, run.now, run.wall));
@@ -462,11 +462,17 @@ static void many_masters_with_a_history_share_a_key_frame(void **state)
 		     "# Keyspace\r\ndb0:keys=5,expires=0\r\n");
 	}
 	assert_int_equal(history_import_doubt_count(run.m), MASTERS);
-	tick(&run, 2000);
-	run_close(&run);
-	assert_int_equal(key_frame_count(path_of("many")), 2);
+	tick(&run, duration_ms);
 	run_end(&run);
 	run_end(&old);
+	return key_frame_count(path_of(name));
+}
+
+static void many_masters_with_a_history_share_a_key_frame(void **state)
+{
+	(void)state;
+	assert_int_equal(key_frames_of_many_masters("many", 2000), 2);
+	assert_int_equal(key_frames_of_many_masters("many-brief", 200), 2);
 }
 
 int main(void)
