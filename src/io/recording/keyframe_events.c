@@ -143,6 +143,17 @@ static void put(struct event_log *log, const struct event *e)
 	event_copy(log, at, e);
 }
 
+/* An event marks only itself and earlier ones, so those before `seq` need no second pass. */
+static void mark_links_from(struct event_log *log, uint64_t seq)
+{
+	uint64_t oldest = log->last_seq - log->count + 1;
+
+	for (uint64_t i = seq > oldest ? seq - oldest : 0; i < log->count; i++) {
+		event_pair_brief(log, (size_t)i);
+		event_summarize_links(log, (size_t)i);
+	}
+}
+
 static void take(struct event_log *log, struct event_changes *c)
 {
 	for (size_t i = 0; i < c->count; i++)
@@ -153,10 +164,8 @@ static void take(struct event_log *log, struct event_changes *c)
 		log->last_seq = c->last_seq;
 	if (log->generation < c->generation)
 		log->generation = c->generation;
-	for (size_t i = 0; i < log->count; i++) {
-		event_pair_brief(log, i);
-		event_summarize_links(log, i);
-	}
+	if (c->count > 0)
+		mark_links_from(log, c->events[0].seq);
 }
 
 bool event_log_restore(struct event_log *log, const char *data, size_t len)
