@@ -257,7 +257,7 @@ static json_t *cluster_json(const struct model *m, const struct deployment *d, i
 		return json_null();
 	const struct cluster_info_facts *f = &n->cluster_info;
 	json_t *o = json_object();
-	json_object_set_new(o, "state", value_string(d->cluster->down ? "fail" : "ok"));
+	json_object_set_new(o, "state", value_string(cluster_reports_fail(m, d) ? "fail" : "ok"));
 	json_object_set_new(o, "refusing", refusing_json(m, d));
 	json_object_set_new(o, "slots_assigned", value_number(f->slots_assigned));
 	json_object_set_new(o, "slots_ok", value_number(f->slots_ok));

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/probe/probe.h"
+#include "model/cluster/cluster_state.h"
 #include "model/cluster/slots.h"
 #include "output/report_private.h"
 #include "analysis/replication/lag.h"
@@ -205,7 +206,8 @@ void report_slots(struct report *r)
 		return;
 	size_t uncovered = slot_uncovered(r->d, list, RANGES_MAX);
 	buf_addf(r->out, "\n## Slots\n\n%zu of %d have an owner; the cluster state is %s.\n",
-		 r->d->cluster->assigned, SLOT_COUNT, r->d->cluster->down ? "**down**" : "ok");
+		 r->d->cluster->assigned, SLOT_COUNT,
+		 cluster_reports_fail(r->m, r->d) ? "**down**" : "ok");
 	if (uncovered > 0) {
 		buf_addstr(r->out, "Without an owner: ");
 		ranges(r, list, uncovered);

@@ -84,6 +84,7 @@ leave_sheet
 # --- meet ----------------------------------------------------------------------------------------
 
 # The machine was replaced: an empty server at the same address.
+wait_check 60 "the forgotten node leaves" grep -qE -- " -node .*:$gone " "$LOG"
 rm "$WORK/$gone/nodes.conf"
 restart_node "$gone"
 wait_for 60 "the new server" node_answers "$gone"

@@ -293,7 +293,7 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 
 	/* If the whole cluster is down, that is reported once instead of for each node. */
-	if (!d || !d->cluster || d->cluster->down || !node_refuses_clients(n))
+	if (!d || !d->cluster || !node_refuses_clients(n) || cluster_reports_fail(m, d))
 		return;
 	if (node_is_detached_target(m, n)) {
 		problem_add(list, PROBLEM_NODE_UNJOINED, n, 0);

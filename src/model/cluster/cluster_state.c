@@ -8,7 +8,8 @@
 #include "model/change.h"
 #include "model/phase.h"
 
-#define FORMING_MS 10000
+#define FORMING_MS       10000
+#define OTHER_TARGETS_MS 3000
 
 /* True if n is connected and has replied to CLUSTER INFO on the current connection. */
 /* A node that loads its files has not joined the bus yet, and always reports cluster_state:fail. */
@@ -142,6 +143,33 @@ static void up_text(const struct model *m, const struct deployment *d,
 			 counts->nodes - counts->refusing, counts->nodes);
 }
 
+static bool has_other_cluster(const struct model *m, const struct deployment *d)
+{
+	FOR_EACH_DEPLOYMENT(other, m)
+		if (other->profile == d->profile && other->cluster && other->cluster->assigned > 0)
+			return true;
+	return false;
+}
+
+/* A spare node reports cluster_state:fail until it has joined, but no client depends on it. */
+static bool has_yet_to_join(const struct model *m, const struct deployment *d)
+{
+	return cluster_is_spare_node(m, d) ||
+	       (d->cluster->assigned == 0 && cluster_is_forming(d, m->now_ms) &&
+		has_other_cluster(m, d));
+}
+
+/* At the start, a spare node can reply before the cluster does. */
+static bool awaits_other_target(const struct model *m, const struct deployment *d)
+{
+	if (m->now_ms - d->complete_ms >= OTHER_TARGETS_MS || !cluster_was_never_created(m, d))
+		return false;
+	FOR_EACH_DEPLOYMENT(other, m)
+		if (other->profile == d->profile && other->complete_ms == 0)
+			return true;
+	return false;
+}
+
 void cluster_judge_state(struct model *m, struct deployment *d)
 {
 	struct cluster_state_counts counts;
@@ -154,6 +182,10 @@ void cluster_judge_state(struct model *m, struct deployment *d)
 	/* The slot owners are unknown until the first CLUSTER NODES reply. */
 	if (!d->cluster->mapped)
 		return;
+	if (has_yet_to_join(m, d) || awaits_other_target(m, d)) {
+		d->cluster->state_due = true;
+		return;
+	}
 	cluster_state_count(m, d, &counts);
 	down = counts_show_down(&counts);
 	/*
@@ -205,12 +237,17 @@ bool cluster_was_never_created(const struct model *m, const struct deployment *d
 
 bool cluster_is_spare_node(const struct model *m, const struct deployment *d)
 {
-	if (d->member_count == 0 || !cluster_was_never_created(m, d))
-		return false;
-	FOR_EACH_DEPLOYMENT(other, m)
-		if (other->profile == d->profile && other->cluster && other->cluster->assigned > 0)
-			return true;
-	return false;
+	return d->member_count > 0 && cluster_was_never_created(m, d) && has_other_cluster(m, d);
+}
+
+bool cluster_reports_fail(const struct model *m, const struct deployment *d)
+{
+	struct cluster_state_counts counts;
+
+	if (d->cluster->down || d->cluster->assigned > 0)
+		return d->cluster->down;
+	cluster_state_count(m, d, &counts);
+	return counts.refusing > 0;
 }
 
 static bool is_incomplete(const struct deployment *d)

@@ -47,6 +47,8 @@ void cluster_state_count(const struct model *m, const struct deployment *d,
 bool cluster_was_never_created(const struct model *m, const struct deployment *d);
 /* True for such nodes if another target leads to a cluster with slots: no client depends on them. */
 bool cluster_is_spare_node(const struct model *m, const struct deployment *d);
+/* True if the cluster is down, or is a spare node that reports cluster_state:fail. */
+bool cluster_reports_fail(const struct model *m, const struct deployment *d);
 /* True until the nodes of a new cluster have had the time to meet. */
 bool cluster_is_forming(const struct deployment *d, int64_t now_ms);
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "model/cluster/cluster_state.h"
 #include "model/cluster/slots.h"
 
 struct share {
@@ -123,6 +124,6 @@ size_t slot_count_of(const struct deployment *d, uint32_t node_id)
 bool master_has_no_clients(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
-	return d && d->cluster && d->cluster->mapped && !d->cluster->down &&
+	return d && d->cluster && d->cluster->mapped && !cluster_reports_fail(m, d) &&
 	       slot_count_of(d, n->id) == 0 && (node_is_former_master(n) || node_is_connected(n));
 }
