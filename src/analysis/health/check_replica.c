@@ -261,16 +261,9 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	problem_expect(m, p, s.awaits_demotion);
 }
 
-/* True if n has all the data of `other`. After a restart, n may have less. */
-static bool has_all_data_of(const struct node *n, const struct node *other)
-{
-	return !server_was_loading(n) && strcmp(n->info.replid, other->info.replid) == 0 &&
-	       n->info.slave_repl_offset >= other->info.slave_repl_offset;
-}
-
 /*
- * Reports a master that has become a replica. Promoting it again is advised only if no other server
- * is master, is being promoted, or has more data.
+ * Reports a master that has become a replica. A loop lasts unless another server is master or is
+ * being promoted; the plan chooses the copy to promote.
  */
 static void find_demoted_master(const struct model *m, const struct group *g, const struct node *n,
 				int64_t now_ms, struct problems *list)
@@ -281,7 +274,7 @@ static void find_demoted_master(const struct model *m, const struct group *g, co
 		       !group_failover_running(m, g, now_ms);
 
 	FOR_EACH_MEMBER(other, m, g)
-		is_loop &= server_last_role(other) == ROLE_REPLICA && has_all_data_of(n, other);
+		is_loop &= server_last_role(other) == ROLE_REPLICA;
 	if (is_loop)
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
 	else

@@ -293,6 +293,16 @@ static void add_promotion(struct chain *c, enum plan_form form)
 		chain_then(c, STEP_REPOINT, n, NULL);
 }
 
+/*
+ * Sentinels flag a master that has become a replica 20 s later than a dead one. Its replicas may
+ * be too stale for them by then.
+ */
+static bool is_flagged_late(const struct chain *c)
+{
+	return group_needs_other_master(c->p->m, c->g) ||
+	       (chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL) && !chain_master(c)->said_down);
+}
+
 void plan_promotion(struct chain *c)
 {
 	const struct node *n = c->future;
@@ -306,8 +316,7 @@ void plan_promotion(struct chain *c)
 	/* A promotion does not end these stalls, and clients need the Sentinels to find the master. */
 	if (unresolved && !may_elect_worse(c))
 		chain_then(c, STEP_RESTORE_NAME, unresolved, NULL);
-	if (chain_is_ready(c) && fails_over_by_itself(c, n, &s) &&
-	    !group_needs_other_master(m, c->g))
+	if (chain_is_ready(c) && fails_over_by_itself(c, n, &s) && !is_flagged_late(c))
 		form = s.is_overdue && has_just_returned(c, n) ? STEP_AWAIT_PEERS
 							       : STEP_AWAIT_FAILOVER;
 	else

@@ -367,8 +367,11 @@ def data_promoted_replica_listed_twice(site):
     sentinels[0].call("SENTINEL SET mymaster parallel-syncs 2")
     sentinels[0].call("SENTINEL FAILOVER mymaster")
     replica.wait("INFO", f"master_port:{replica.port}")
+    # With the shorter timeout, the leader may point the replica back at the old master: see data_replication_loop.
+    sentinels[0].call("SENTINEL SET mymaster rename-command SLAVEOF EXISTS")
     sentinels[1].call("ACL SETUSER operator -sentinel|reset")
     wait_for("the failover has ended", lambda: "lacks +sentinel|reset" in site.confirm("fix", MAY_BE_BLOCKED))
+    sentinels[0].call("SENTINEL SET mymaster rename-command SLAVEOF SLAVEOF")
     other.call("CONFIG SET masterauth admin-secret")
     assert "+reset-master" not in (sentinels[0].directory / "log").read_text()
     sentinels[1].call("ACL SETUSER operator +sentinel|reset")
@@ -382,6 +385,24 @@ def data_promoted_replica_listed_twice(site):
     replica.wait("INFO", "(?s)role:master.*state=online")
     assert "'failover-timeout', '180000'" in sentinels[0].call("SENTINEL MASTER mymaster")
     assert all(run_id not in server.call("SENTINEL REPLICAS mymaster") for server in sentinels)
+
+
+def data_replication_loop(site):
+    master, (newer, _), sentinels = monitor(site, 2)
+    for server in sentinels:
+        server.call("SENTINEL SET mymaster down-after-milliseconds 600000")  # the plan must not wait for them
+    newer.call("REPLICAOF NO ONE")
+    newer.call("SET late 1")
+    for server in (master, newer):
+        server.call("CONFIG SET masterauth wrong")  # no resync before the loop is closed
+    master.call(f"REPLICAOF {newer.words}")
+    newer.call(f"REPLICAOF {master.words}")
+    for server in (master, newer):
+        server.call("CONFIG SET masterauth admin-secret")
+    site.shows(f"promote {newer.port}", "<Esc><Esc>1!")
+    site.do("failover repoint")  # which one depends on whether the Sentinels would choose it
+    newer.wait("INFO", "role:master")
+    master.wait("GET late", "^1$")
 
 
 def data_pasted_line(site):

@@ -2,21 +2,75 @@
 #include "config.h"
 
 #include "tests/unit/helpers/told.h"
+#include "analysis/health/availability.h"
 #include "analysis/health/health_checks.h"
+#include "model/cluster/cluster_state.h"
+
+static void add_empty_cluster_node(struct world *w)
+{
+	struct cluster_info_facts facts = {.known_nodes = 1};
+	struct observation o = observe(w, ASK_CLUSTER_INFO, target(w, 7001));
+
+	link_up(w, 7001);
+	info_master_as(w, id_at(w, 7001), "cluster", 7001, 0, "");
+	cluster_nodes(w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 0, ""));
+	o.u.cluster_info = &facts;
+	apply(w, &o);
+}
 
 static void uncreated_cluster_is_not_to_be_fixed(void **state)
 {
 	struct world w = world_new();
-	struct cluster_info_facts facts = {.known_nodes = 1};
-	struct observation o = observe(&w, ASK_CLUSTER_INFO, target(&w, 7001));
 
 	(void)state;
-	link_up(&w, 7001);
-	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 0, "");
-	cluster_nodes(&w, 7001, LINE_MASTER(CID1, 7001, "myself,", "", 0, ""));
-	o.u.cluster_info = &facts;
-	apply(&w, &o);
+	add_empty_cluster_node(&w);
 	assert_critical(&w, "CLUSTER DOWN", "joined no cluster", "--cluster create");
+	assert_int_equal(count_events(&w, EVENT_CLUSTER_DOWN, NULL), 1);
+	world_end(&w);
+}
+
+static void empty_node_beside_a_cluster_logs_no_outage(void **state)
+{
+	(void)state;
+	for (int replies_first = 0; replies_first < 2; replies_first++) {
+		struct world w = world_new();
+
+		target(&w, 7002);
+		if (replies_first)
+			add_empty_cluster_node(&w);
+		link_up(&w, 7002);
+		info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 0, "");
+		cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 1, " 0-16383"));
+		if (!replies_first)
+			add_empty_cluster_node(&w);
+		tick(&w, 1000);
+		assert_int_equal(count_events(&w, EVENT_CLUSTER_DOWN, NULL), 0);
+		const struct deployment *d =
+		    model_deployment(w.m, node_at(&w, 7001)->deployment_id);
+
+		assert_false(d->cluster->down);
+		assert_true(cluster_reports_fail(w.m, d));
+		struct availability writes;
+		struct problems list = {0};
+
+		availability_of_writes(w.m, group_of(&w, 7001), &writes);
+		assert_int_equal(writes.state, AVAILABILITY_REFUSED);
+		find_cluster_refusal(w.m, node_at(&w, 7001), true, &list);
+		assert_int_equal(list.count, 0);
+		world_end(&w);
+	}
+}
+
+static void dead_target_does_not_hide_an_uncreated_cluster(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 7002);
+	link_refused(&w, 7002);
+	add_empty_cluster_node(&w);
+	tick(&w, 3000);
+	assert_int_equal(count_events(&w, EVENT_CLUSTER_DOWN, NULL), 1);
 	world_end(&w);
 }
 
@@ -106,15 +160,15 @@ static void master_in_a_loop_is_restored_only_with_all_the_data(void **state)
 
 		tick(&w, 2000);
 		assert_has(line_of(&w).text, "replicates from its own replica");
+		assert_has(line_of(&w).todo, "promote 21001");
 		info_replica(&w, port, 21001, 5001);
-		assert_lacks(line_of(&w).text, "replicates from its own replica");
-		assert_master_problem(&w, PROBLEM_NOT_MASTER);
+		assert_has(line_of(&w).todo, port == 21002 ? "promote 21002" : "promote 21003");
 		/* A lower offset in another replication stream proves nothing. */
 		infof(&w, id_at(&w, port),
 		      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21001\r\n"
 				"slave_repl_offset:10\r\nmaster_replid:%040d\r\n",
 		      "standalone", port, 2);
-		assert_master_problem(&w, PROBLEM_NOT_MASTER);
+		assert_has(line_of(&w).todo, "back up");
 		world_end(&w);
 	}
 }
@@ -140,6 +194,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(uncreated_cluster_is_not_to_be_fixed),
+	    cmocka_unit_test(empty_node_beside_a_cluster_logs_no_outage),
+	    cmocka_unit_test(dead_target_does_not_hide_an_uncreated_cluster),
 	    cmocka_unit_test(master_with_data_and_no_replica_is_a_warning),
 	    cmocka_unit_test(offset_of_a_former_history_is_no_lag),
 	    cmocka_unit_test(isolated_old_master_does_not_report_a_replicas_lag),
