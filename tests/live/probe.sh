@@ -221,7 +221,7 @@ check "they are on the failovers' time lines" jq -e '[.deployments[0].failovers[
 	select(.client.outage_ms > 0 and .client.failed >= 1)] | length >= 3' "$JSON"
 
 # By hand: the old master goes on acknowledging until all have heard of the new one. That can be shorter than the
-# time between two writes, so the replicas are disconnected first.
+# time between two writes, so the leader gets no INFO until the probe has written again.
 start_probe "${S[0]}"
 failover_is_taken() {
 	[ "$(scli "${S[1]}" sentinel failover mymaster)" = OK ]
@@ -230,31 +230,26 @@ failover_is_taken() {
 another_than() {
 	set_is_quiet && [ "$MASTER" != "$1" ] && has_key "$MASTER" && outage_is_over 0
 }
-# set_masterauth PASSWORD: also in the files, which Sentinels rewrite.
-set_masterauth() {
-	local port
-	for port in "$M" "$R1" "$R2"; do
-		cli "$port" config set masterauth "$1"
-		cli "$port" config rewrite
-	done >/dev/null
-}
 probe_value() {
 	cli "$MASTER" get "$(cli "$MASTER" --scan --pattern 'redoubt:probe:*')"
 }
 written_since() {
 	[ "$(probe_value)" != "$1" ]
 }
-is_replaced() {
-	[ "$(sentinel_master "${S[1]}")" != "127.0.0.1:$MASTER" ]
+has_second_master() {
+	local port
+	for port in "$M" "$R1" "$R2"; do
+		[ "$port" != "$MASTER" ] && [ "$(info_field "$port" replication role)" = master ] && return
+	done
+	return 1
 }
 by_hand_loses() {
 	local over
 	over=$(count_events -client-outage)
-	set_masterauth wrong
-	cli "$MASTER" client kill type replica >/dev/null
-	wait_for 60 "a write that the replicas lack" written_since "$(probe_value)"
-	wait_for 60 "a failover by hand" failover_is_taken && wait_for 60 "a promotion" is_replaced
-	set_masterauth "$PASSWORD"
+	scli "${S[1]}" sentinel set mymaster rename-command INFO TIME >/dev/null
+	wait_for 60 "a failover by hand" failover_is_taken && wait_for 60 "a promotion" has_second_master &&
+		wait_for 60 "a write to the old master" written_since "$(probe_value)"
+	scli "${S[1]}" sentinel set mymaster rename-command INFO INFO >/dev/null
 	wait_for 180 "the new master is written to" another_than "$MASTER" || return 1
 	wait_for 10 "an outage" outage_is_over $((over + 1)) || return 1
 	wait_for 30 "it is recorded" read_outage "$(count_events -client-outage)" || return 1

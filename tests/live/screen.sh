@@ -131,9 +131,26 @@ check "200x60: lag in seconds" wait_screen "│.*\b$R2 .* <?[0-9.]+ s +[0-9.]+ k
 
 # --- the crash of the master, at 200x60 ----------------------------------------------------------------
 
+# send_hellos_with COMMAND
+send_hellos_with() {
+	local port
+	for port in "${S[@]}"; do
+		scli "$port" sentinel set mymaster rename-command PUBLISH "$1" >/dev/null
+	done
+}
+# Sentinels disconnect from a replica whose channel is silent, and cannot promote it meanwhile.
+shows_promotion() {
+	cli "$R1" publish __sentinel__:hello ""
+	cli "$R2" publish __sentinel__:hello ""
+	screen_has '\+promoted-slave'
+}
+# Events of different Sentinels have no order if they arrive together, so the others learn of the promotion later.
+send_hellos_with EXISTS
 kill_node "$M"
 check "killed master: lost link" wait_screen "\+link-lost .*$M: " 30
 check "killed master: marked in the tree" wait_screen "\b$M +(master|old master) +(down|not reach|refus|object|subj)" 30
+wait_check 120 "killed master: +promoted-slave" shows_promotion
+send_hellos_with PUBLISH
 check "killed master: +switch-master" wait_screen '\+switch-master' 120
 new_master() {
 	new=$(sentinel_master "${S[0]}")
