@@ -458,6 +458,52 @@ static void unanswered_takeover_still_owes_the_demotion(void **state)
 	finish(&r);
 }
 
+static void takeover_is_abandoned_if_the_master_answers_again(void **state)
+{
+	(void)state;
+	for (int answers = 0; answers <= 1; answers++) {
+		struct run r =
+		    open_dialog(with_script(standalone_world(), OLD), OLD, FAILOVER_TAKEOVER);
+
+		sent(r.a, &r.w);
+		if (answers) {
+			r.w = with_info(r.w, IN_SYNC);
+			no_command(&r);
+			assert_string_equal(r.a->outcome,
+					    "nothing was changed: the master answers again");
+		} else {
+			command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+		}
+		finish(&r);
+	}
+}
+
+static void replica_that_returns_as_a_master_is_not_repointed(void **state)
+{
+	(void)state;
+	for (int is_master = 0; is_master <= 1; is_master++) {
+		struct run r = paused_at_maxclients(5100);
+
+		link_refused(&r.w, OTHER);
+		command_is(&r, OLD, PARK, ANSWER_OK, "OK");
+		command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+		command_is(&r, OLD, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
+		command_is(&r, OLD, "CLIENT KILL TYPE normal", ANSWER_OK, "58");
+		command_is(&r, OLD, "CLIENT KILL TYPE pubsub", ANSWER_OK, "0");
+		command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+		r.w.now += 1000;
+		link_up(&r.w, OTHER);
+		if (is_master) {
+			info_master(&r.w, OTHER, 5200, "");
+		} else {
+			info_replica(&r.w, OTHER, OLD, 5100);
+			command_is(&r, OTHER, "REPLICAOF " HOST " 21002", ANSWER_OK, "OK");
+		}
+		no_command(&r);
+		finish(&r);
+	}
+}
+
 static void script_under_sentinel_announces_the_demotion(void **state)
 {
 	struct run r = open_dialog(with_script(known_world(), OLD), OLD, FAILOVER_ANY);
@@ -622,6 +668,8 @@ int main(void)
 	    cmocka_unit_test(unanswered_promotion_creates_no_second_master),
 	    cmocka_unit_test(master_that_was_left_demoted_can_be_promoted_again),
 	    cmocka_unit_test(unanswered_takeover_still_owes_the_demotion),
+	    cmocka_unit_test(takeover_is_abandoned_if_the_master_answers_again),
+	    cmocka_unit_test(replica_that_returns_as_a_master_is_not_repointed),
 	    cmocka_unit_test(script_under_sentinel_announces_the_demotion),
 	    cmocka_unit_test(stopped_sentinels_allow_the_direct_mode_but_unreachable_ones_do_not),
 	    cmocka_unit_test(nothing_changes_unless_most_sentinels_accept_a_hello),
