@@ -60,6 +60,7 @@ libactions_a_SOURCES += \
 	src/actions/failover/failover_follow_members.c \
 	src/actions/failover/failover_follow_sentinel.c \
 	src/actions/failover/failover_modes.c \
+	src/actions/failover/mode_table.c src/actions/failover/mode_table.h \
 	src/actions/failover/failover_plain.c \
 	src/actions/failover/failover_rescue.c \
 	src/actions/failover/failover_sentinel.c \

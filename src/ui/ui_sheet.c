@@ -207,17 +207,16 @@ void ui_sheet_changed(struct ui *ui, const struct action *a)
 	ui->sheet->sheet.opened_ms = clock_mono_ms();
 }
 
-static void next_form(struct ui *ui)
+static void next_mode(struct ui *ui)
 {
 	struct action *a = ui->sheet;
-	size_t count = a->sheet.form_count;
 	struct action_context on;
 	if (failover_next_mode(a, ui->app->model, clock_mono_ms(), &on)) {
 		close_sheet(ui);
 		ui_open_sheet(ui, &action_failover, &on, false);
 		return;
 	}
-	if (count < 2 || !action_choose(a, ui->app->model, (a->sheet.form + 1) % count, clock_mono_ms()))
+	if (a->offered_count < 2 || !action_choose(a, ui->app->model, failover_next_tab(a), clock_mono_ms()))
 		return;
 	app_action_ask(ui->app, a);
 	type_again(ui);
@@ -269,7 +268,7 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 		return;
 	}
 	if (key == KEYC_TAB) {
-		next_form(ui);
+		next_mode(ui);
 		return;
 	}
 	if (sheet->state != SHEET_CONFIRM && sheet->state != SHEET_VALUE) {

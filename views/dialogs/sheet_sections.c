@@ -182,17 +182,18 @@ static void put_key(const struct cursor *c, int used, const char *key)
 		pane_text(c->p, c->y, x, -1, STYLE_KEY, key);
 }
 
-static void put_modes(struct cursor *c, const struct sheet *s)
+static void put_modes(struct cursor *c, const struct sheet_summary *s)
 {
 	int x = text_column(c);
 
 	put_label(c, STYLE_STRONG, "mode");
-	for (size_t i = 0; i < s->form_count && i < SHEET_FORMS_MAX; i++) {
-		int width = text_width(s->forms[i]) + 2;
+	for (size_t i = 0; i < s->mode_count; i++) {
+		bool is_current = s->mode && strcmp(s->modes[i], s->mode) == 0;
+		int width = text_width(s->modes[i]) + 2;
 
 		x = flow(c, x, width);
-		pane_textf(c->p, c->y, x, -1, i == s->form ? STYLE_SELECTED : STYLE_DIALOG,
-			   i == s->form ? "[%s]" : " %s ", s->forms[i]);
+		pane_textf(c->p, c->y, x, -1, is_current ? STYLE_SELECTED : STYLE_DIALOG,
+			   is_current ? "[%s]" : " %s ", s->modes[i]);
 		x += width + 1;
 	}
 	put_key(c, x, "Tab");
@@ -211,8 +212,8 @@ static void put_choices(struct cursor *c, const struct sheet *s)
 			put_key(c, TEXT_COLUMN + text_width(summary->candidate), "Up/Down");
 		put_row(c, STYLE_STRONG, "candidate", STYLE_DIALOG, summary->candidate);
 	}
-	if (s->form_count > 1)
-		put_modes(c, s);
+	if (summary->mode_count > 1)
+		put_modes(c, summary);
 	else if (summary->mode)
 		put_row(c, STYLE_STRONG, "mode", STYLE_DIALOG, summary->mode);
 }

@@ -201,7 +201,7 @@ bool action_conflicts(const struct action *running, const struct action_context 
 bool action_goes_beside(const struct action_kind *kind, const struct action *running)
 {
 	return kind == &action_demote && running->kind == &action_failover && running->new_master_id != 0 &&
-	       (!running->by_commands || running->mode == FAILOVER_TAKEOVER);
+	       (!running->by_commands || failover_mode_has(running->mode, MODE_DEMOTES_LATER));
 }
 
 static bool passes_preflight(struct action *a, const struct model *m)
@@ -299,11 +299,11 @@ void action_free(struct action *a)
 	free(a);
 }
 
-/* Prepares the action again, with a new id, so that replies to earlier requests are dropped. */
-static void take_form(struct action *a, const struct model *m, size_t form, int64_t now_ms)
+/* Prepares the action again, with a new id, so that replies to earlier requests are dropped. `mode` may be NULL. */
+static void reopen(struct action *a, const struct model *m, const struct failover_mode *mode, int64_t now_ms)
 {
 	struct action fresh = { .id = action_new_id(), .kind = a->kind, .on = a->on, .refusal = a->refusal,
-				.form = form, .anyway = a->anyway, .declines_rewrite = a->declines_rewrite,
+				.mode = mode, .anyway = a->anyway, .declines_rewrite = a->declines_rewrite,
 				.has_value = a->has_value, .value = a->value,
 				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
 	free(a->plan);
@@ -325,7 +325,7 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 	}
 	a->has_value = true;
 	a->value = value;
-	take_form(a, m, 0, now_ms);
+	reopen(a, m, NULL, now_ms);
 	return true;
 }
 
@@ -393,9 +393,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	struct action *again = mem_alloc(sizeof(*again));
 	again->kind = a->kind;
 	again->on = a->on;
-	again->on.mode = a->mode;
-	again->form = a->form;
-	again->variant = a->variant;
+	again->mode = a->mode;
 	again->anyway = a->anyway;
 	again->has_value = a->has_value;
 	again->value = a->value;
@@ -422,7 +420,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		changed = words;
 	} else if (ready && target_is_silent(a, again, m))
 		changed = "the server that it would go to no longer answers";
-	else if (ready && (again->form != a->form || again->mode != a->mode)) {
+	else if (ready && again->mode != a->mode) {
 		text_format(words, sizeof(words), "%s: open it again", again->instead);
 		changed = words;
 	} else if (ready && !same_command(a, again))
@@ -434,10 +432,8 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		stop_lines(a, m, now_ms);
 	} else {
 		/* A master that answers again can be asked for more. */
-		memcpy(a->sheet.forms, again->sheet.forms, sizeof(a->sheet.forms));
-		a->sheet.form_count = again->sheet.form_count;
-		memcpy(a->modes, again->modes, sizeof(a->modes));
-		a->sheet.form = again->sheet.form;
+		memcpy(a->offered, again->offered, sizeof(a->offered));
+		a->offered_count = again->offered_count;
 		a->on.lists_all_modes = again->on.lists_all_modes;
 	}
 	if (again->stall_allowance_ms > a->stall_allowance_ms)
@@ -508,7 +504,7 @@ void action_watch(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->sheet.is_check)
 		a->kind->brief(a, m, now_ms);
 	if (has_outlasted_stall(a, m, now_ms))
-		take_form(a, m, 0, now_ms);
+		reopen(a, m, NULL, now_ms);
 	if (a->may_resume)
 		try_to_resume(a, m, now_ms);
 	if (!a->kind->live || a->sheet.state != SHEET_CONFIRM)
@@ -534,7 +530,7 @@ bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_
 void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 {
 	a->anyway = true;
-	take_form(a, m, 0, now_ms); /* a fallback mode is chosen again, with its warning */
+	reopen(a, m, NULL, now_ms); /* a fallback mode is chosen again, with its warning */
 }
 
 /* A change that blocked the open dialog blocks every mode and candidate. */
@@ -551,18 +547,18 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 	    !a->kind->next_candidate(a, m, backwards, &node_id))
 		return false;
 	a->on.node_id = node_id;
-	a->on.mode = switchover_is_direct(a) ? a->mode : FAILOVER_ANY;
-	take_form(a, m, 0, now_ms);
+	a->on.mode = switchover_is_direct(a) ? a->mode->id : FAILOVER_ANY;
+	reopen(a, m, NULL, now_ms);
 	return true;
 }
 
-bool action_choose(struct action *a, const struct model *m, size_t form, int64_t now_ms)
+bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms)
 {
 	bool open = accepts_choice(a, m, now_ms);
-	if (a->stage != ACTION_NONE || form >= a->sheet.form_count || form == a->sheet.form || !open)
+	if (a->stage != ACTION_NONE || index >= a->offered_count || a->offered[index]->id == a->mode->id || !open)
 		return false;
-	a->on.mode = a->modes[form];
-	take_form(a, m, 0, now_ms);
+	a->on.mode = a->offered[index]->id;
+	reopen(a, m, NULL, now_ms);
 	return true;
 }
 
@@ -612,11 +608,11 @@ static enum may may_by(enum answer answer, enum server_error error, const char *
 	return strncmp(text, "ERR ", 4) == 0 && error != ERROR_UNKNOWN_COMMAND ? MAY_YES : MAY_UNKNOWN;
 }
 
-/* The first question is of the command itself, which the usual form has as well. */
+/* The first question is of the command itself, which the fallback sends as well. */
 static bool may_fall_back(const struct action *a)
 {
-	return a->by_commands && a->stage == ACTION_NONE && a->may.state == MAY_NO &&
-	       a->form != a->simple_form && (a->may.questions > 1 || switchover_is_standalone(a));
+	return a->by_commands && a->stage == ACTION_NONE && a->may.state == MAY_NO && a->mode != NULL &&
+	       a->mode->fallback != NULL && (a->may.questions > 1 || switchover_is_standalone(a));
 }
 
 bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
@@ -632,7 +628,7 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
 		return false;
 	a->on.mode = FAILOVER_ANY;
-	take_form(a, m, a->simple_form, now_ms);
+	reopen(a, m, a->mode->fallback, now_ms);
 	memcpy(a->instead, why, sizeof(a->instead));
 	a->lacks_permission = true;
 	if (a->sheet.state == SHEET_CONFIRM)

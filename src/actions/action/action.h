@@ -15,6 +15,7 @@
 #include "actions/inventory/operator_warning.h"
 #include "model/permission.h"
 #include "analysis/action/action_target.h"
+#include "analysis/failover/mode_id.h"
 #include "analysis/health/health.h"
 #include "model/clients/client_list.h"
 #include "actions/switchover/loss_proof.h"
@@ -39,17 +40,6 @@ enum step_intent {
 	INTENT_LAST_BACKUP,  /* pause writes first */
 };
 
-/* The modes of :failover, from the safest to the most dangerous. */
-enum failover_mode {
-	FAILOVER_ANY,
-	FAILOVER_GRACEFUL,
-	FAILOVER_COORDINATED,
-	FAILOVER_DIRECT,
-	FAILOVER_FORCE,
-	FAILOVER_IMMEDIATE,
-	FAILOVER_TAKEOVER,
-};
-
 struct action_context {       /* what it acts on, fixed when the sheet opens */
 	uint32_t deployment_id, group_id;
 	uint32_t node_id;     /* the selected node; 0: the group as such */
@@ -60,7 +50,7 @@ struct action_context {       /* what it acts on, fixed when the sheet opens */
 		uint32_t problem, value;           /* PLAN_FIX: its kind, and the advised setting or 0 */
 	} step;
 	bool is_attended;        /* an operator reads the dialog; false for scripts and drains */
-	enum failover_mode mode; /* the requested mode */
+	enum failover_mode_id mode; /* the requested mode */
 	bool lists_all_modes;    /* the usual modes have been in doubt */
 	unsigned failed_modes;   /* one bit for each mode that failed in the preceding dialogs */
 };
@@ -74,6 +64,7 @@ struct action_bound {
 };
 
 struct action;
+struct failover_mode;
 struct journal;
 
 /* One of several different ones, to whichever node. */
@@ -194,11 +185,11 @@ struct action {
 	const struct action_kind *kind;
 	struct action_context on;
 	enum action_stage stage;
-	size_t form;                    /* enum failover_form; prepare takes another where that is not possible */
-	int variant;                    /* the kind's own name for that form, from 1: a sheet keeps it, though
-					 * the list of forms may be another one by now */
+	/* A failover's entry in failover/mode_table.h, or NULL. If it is set before prepare, it overrides on.mode. */
+	const struct failover_mode *mode;
 	/* set by prepare */
-	enum failover_mode mode, modes[SHEET_FORMS_MAX]; /* the chosen mode, and those of sheet.forms */
+	const struct failover_mode *offered[SUMMARY_MODES_MAX]; /* the dialog's tabs; may be none */
+	size_t offered_count;
 	int64_t stall_allowance_ms;     /* extends each wait for a master that has stalled recently; else 0 */
 	uint32_t target_ids[ACTION_TARGETS_MAX]; /* nodes that the command goes to */
 	size_t target_count;
@@ -241,9 +232,8 @@ struct action {
 	bool opened_in_stall;
 	bool may_resume;                /* what has blocked the open dialog may end */
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
-	size_t simple_form;             /* of by_commands: the one to take where a permission is missing */
-	bool lacks_permission;          /* for the usual form, so it has taken the simple one */
-	char instead[SENTENCE_BYTES]; /* why it has not the form that was chosen */
+	bool lacks_permission;          /* for the usual mode, so it has taken the fallback */
+	char instead[SENTENCE_BYTES]; /* why the requested mode was replaced */
 	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
 	bool anyway;                    /* the operator wants it all the same */
 	const char *refusal;            /* why nothing that changes something is sent; NULL */
@@ -316,9 +306,8 @@ void action_refuse(struct action *a, const struct model *m, const char *why, int
 /* Call when the model changed or time passed, as long as the sheet waits: it is kept up to date, and is
  * blocked at once when what it was opened on does not hold any more. */
 void action_watch(struct action *a, const struct model *m, int64_t now_ms);
-/* Another form of the command, while nothing was sent: the sheet is made anew with it. False: there is
- * none. */
-bool action_choose(struct action *a, const struct model *m, size_t form, int64_t now_ms);
+/* Rebuilds the dialog with a->offered[index], while nothing was sent. False: that mode cannot be chosen. */
+bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms);
 /* Selects the next or previous candidate, and rebuilds the dialog in its safest mode. False: there is no choice. */
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
 /* Builds the dialog's summary from the current model. */
@@ -335,9 +324,8 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
  * action_brief_again, once the model knows it. */
 bool action_asked(struct action *a, enum answer answer, enum server_error error, const char *text,
 		  int64_t now_ms, struct action_facts *out);
-/* The form that was chosen goes by several commands, and our user may not send one of them: the simple one is
- * taken, and `instead` says why: a name that is typed already was meant for another command. False: there is no
- * need. */
+/* Switches to the mode's fallback if the user may not send one of its commands; `instead` says why. A name that
+ * is typed already was meant for another command. False: there is no need. */
 bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms);
 /* While nothing was sent: the lines alone, a sheet that is blocked stays so. */
 void action_brief_again(struct action *a, const struct model *m, int64_t now_ms);

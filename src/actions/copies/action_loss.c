@@ -70,7 +70,7 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 	bool is_rescue = is_failover && master && node_says_master(master) &&
 			 failover_is_rescue(m, g, &emptied) && !has_stream_of(candidate, master);
 	/* A mode without loss waits until the candidate has all writes of a stalled master. */
-	bool will_sync = is_failover && a->mode <= FAILOVER_DIRECT &&
+	bool will_sync = is_failover && !failover_mode_has(a->mode, MODE_SKIPS_SYNC) &&
 			 failover_awaits_master(a, m) && server_is_linked(candidate);
 	bool keeps_master = will_sync || (is_failover && has_stream_of(candidate, master));
 	struct overwrite o = {.kept = copy_of(m, keeps_master ? master : candidate)};

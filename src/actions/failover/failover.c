@@ -75,10 +75,9 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (d == NULL)
 		return false;
 	a->old_master_id = model_node_resolve(m, g->master_id);
-	if (failover_is_elsewhere(m, g, a->blocked)) {
-		text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	if (failover_is_elsewhere(m, g, a->blocked))
 		return false;
-	}
 	bool ready = failover_prepare_mode(a, m, g, now_ms);
 	if (ready && a->on.step.intent != INTENT_NONE && a->on.node_id == a->on.step.node_id && a->candidate_id != 0 &&
 	    a->candidate_id != a->on.node_id)
@@ -93,6 +92,19 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	char text[SENTENCE_BYTES];
 	group_failover_text(g, now_ms, text, sizeof(text));
 	return action_block(a, "a failover is already running%s%s", text[0] != '\0' ? ": " : "", text);
+}
+
+static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	if (a->mode == NULL || model_deployment(m, a->on.deployment_id) == NULL)
+		return 0;
+	return a->mode->check_permission(a, m, questions, node_id, argv);
+}
+
+static void follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	a->mode->follow(a, m, now_ms);
 }
 
 static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
@@ -119,7 +131,7 @@ static void preview(const struct action *a, struct menu_entry *out)
 {
 	if (!switchover_is_sentinel(a) && !switchover_is_direct(a))
 		return;
-	text_format(out->command, sizeof(out->command), "a %s switchover of %s", failover_mode_name(a->mode), a->subject);
+	text_format(out->command, sizeof(out->command), "a %s switchover of %s", a->mode->name, a->subject);
 	text_format(out->target, sizeof(out->target), "%s",
 		    switchover_is_direct(a) ? "all servers of the group" : "the master, its replicas and one Sentinel");
 }
@@ -154,10 +166,10 @@ const struct action_kind action_failover = {
 	.predicts_error = predicts_error,
 	.command_at = command_at,
 	.preview = preview,
-	.ask = failover_ask,
+	.ask = ask,
 	.heard = heard,
 	.brief = failover_brief,
 	.summarize = failover_summarize,
 	.next_candidate = failover_next_candidate,
-	.follow = failover_follow,
+	.follow = follow,
 };

@@ -3,6 +3,7 @@
 #ifndef FAILOVER_FAILOVER_H
 #define FAILOVER_FAILOVER_H
 
+#include "actions/failover/mode_table.h"
 #include "actions/switchover/switchover.h"
 #include "model/failover/failovers.h"
 #include "analysis/failover/manual_failover.h"
@@ -18,24 +19,7 @@
 #define FAILOVER_STILL_WRITES       "but the old master still accepts writes that WILL BE LOST"
 #define FAILOVER_CUT_OFF            "%s is cut off from the master, and cannot get its latest writes"
 
-/* The variants of the usual modes. */
-enum failover_form {
-	/* Under Sentinels. */
-	FORM_SAFE = 0,        /* the switchover that loses nothing, sentinel_switchover.h */
-	FORM_AT_ONCE = 1,     /* SENTINEL FAILOVER alone: all there is without the master */
-	FORM_COORDINATED = 2, /* Sentinels of Valkey 9: an election, and the master hands over */
-	/* Plain set: each is for a user who lacks a permission for the one before. */
-	FORM_QUIET = 0,       /* writes are paused, and the old master closes its clients' connections */
-	FORM_HAND_OVER = 1,   /* FAILOVER */
-	FORM_BARE = 2,        /* writes are paused, and clients get errors from the old master */
-};
-
 /* --- failover.c --- */
-/* Under Sentinels: the old master takes writes that will be lost. */
-static inline bool failover_is_at_once(const struct action *a)
-{
-	return a->form == FORM_AT_ONCE;
-}
 /* Returns how long writes waited for the action, or FACT_UNKNOWN. */
 int64_t failover_waited_ms(const struct action *a);
 bool failover_node_is_up(const struct node *n);
@@ -52,14 +36,17 @@ const char *failover_exact(int64_t value, char *out);
 /* --- failover_modes.c --- */
 /* Lists the modes, and prepares the requested one, or else the safest that can work. */
 bool failover_prepare_mode(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
-const char *failover_mode_name(enum failover_mode mode);
-void failover_offer_mode(struct action *a, enum failover_mode mode);
-bool failover_offers(const struct action *a, enum failover_mode mode);
+void failover_offer_mode(struct action *a, const struct failover_mode *mode);
+bool failover_offers(const struct action *a, enum failover_mode_id id);
+/* Returns the index in a->offered of the mode that Tab selects. At least one must be offered. */
+size_t failover_next_tab(const struct action *a);
 /* True if a replica may have been promoted, and the dialog has promised to demote the old master later. */
 bool failover_owes_demotion(const struct action *a);
 bool failover_graceful_works(const struct action *a, const struct model *m, int64_t now_ms);
-/* After a failure, or a change that blocked the dialog: finds the safest untried mode that can work. */
-bool failover_next_mode(const struct action *a, const struct model *m, int64_t now_ms, struct action_context *on);
+/* After a failure, or a change that blocked the dialog: returns the safest untried mode that can work, or NULL.
+ * *on opens it. */
+const struct failover_mode *failover_next_mode(const struct action *a, const struct model *m, int64_t now_ms,
+					       struct action_context *on);
 /* Returns the hint for Tab in a dialog that is blocked or has failed, or NULL. */
 const char *failover_keys(const struct action *a, const struct model *m, int64_t now_ms);
 /* True if the master is stalled, and the action will use its next reply. */
@@ -69,14 +56,26 @@ bool failover_can_demote(const struct model *m, const struct node *master);
 bool failover_writes_fail(const struct action *a, const struct model *m);
 
 /* --- failover_sentinel.c, failover_cluster.c, failover_plain.c --- */
-bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g);
+/* These three list the usual modes in a->offered, and return the entry to prepare: a->mode if that can be kept, else
+ * the wanted mode or its replacement. NULL: no mode can work, and the action is blocked. */
+const struct failover_mode *failover_choose_sentinel(struct action *a, const struct model *m, const struct group *g,
+						     enum failover_mode_id wanted);
+const struct failover_mode *failover_choose_cluster(struct action *a, const struct model *m, const struct group *g,
+						    enum failover_mode_id wanted);
+const struct failover_mode *failover_choose_plain(const struct action *a, const struct model *m, const struct group *g,
+						  int64_t now_ms);
+/* failover_prepare_* implement `prepare` of struct failover_mode. */
+bool failover_prepare_sentinel_graceful(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+bool failover_prepare_sentinel_coordinated(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
+bool failover_prepare_sentinel_immediate(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 /* True if the Sentinel reaches that replica; for chosen_id 0, any replica. */
 bool failover_sentinel_reaches(const struct model *m, const struct group *g, const struct node *sentinel, uint32_t chosen_id);
 /* True if the action bypasses Sentinels that cannot continue their election. Its hello ends that election. */
 bool failover_overrides_election(const struct action *a, const struct model *m, const struct group *g);
 bool failover_prepare_cluster(struct action *a, const struct model *m, const struct group *g,
 			      int64_t now_ms);
-enum cluster_failover_mode failover_cluster_form(const struct action *a);
+/* True for CLUSTER FAILOVER with FORCE or TAKEOVER. */
+bool failover_forces_cluster(const struct action *a);
 /* So long a replica may take to catch up with its paused master, by their own settings. */
 int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id);
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
@@ -103,8 +102,12 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g);
 
 /* --- failover_ask.c: whether our user may, asked when the sheet opens --- */
-int failover_ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-		 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+int failover_ask_sentinel(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+int failover_ask_cluster(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+int failover_ask_standalone(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms);
 void failover_brief_load(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 
@@ -130,6 +133,7 @@ void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 void failover_brief_cluster(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 
 /* --- failover_follow.c: what all kinds share after it was sent --- */
+/* For the modes in which Sentinels or the cluster promote the replica. */
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* Not the master that the sheet was opened on: by process, since a moving address keeps its id. */
 bool failover_is_another(const struct model *m, const struct action *a, const struct node *n);

@@ -22,7 +22,6 @@
 #include "actions/switchover/standalone_switchover.h"
 #include "base/port.h"
 #include "base/units.h"
-#include "actions/switchover/direct_switchover.h"
 
 #define ASK_NAME "redoubt-asks-permission"
 
@@ -37,8 +36,9 @@ static bool unheard_of_name(char out[NAME_BYTES])
 }
 
 /* ACLs came with Redis 6.0, to Sentinels with 6.2: before that everybody may do everything. */
-static bool has_acl(const struct node *n, enum deployment_kind kind)
+static bool target_has_acl(const struct action *a, const struct model *m, enum deployment_kind kind)
 {
+	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
 	return n != NULL && n->info_at_ms != 0 && node_version_from(n, 6, kind == KIND_SENTINEL ? 2 : 0);
 }
 
@@ -51,21 +51,19 @@ static int words(char argv[ACTION_ASK_ARGV][NAME_BYTES], const char *a, const ch
 	return argc;
 }
 
-int failover_ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-		 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+int failover_ask_standalone(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+			    char argv[ACTION_ASK_ARGV][NAME_BYTES])
 {
-	const struct deployment *d = model_deployment(m, a->on.deployment_id);
-	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
+	if (!switchover_is_standalone(a) || !target_has_acl(a, m, KIND_REPLICATION))
+		return 0;
+	return standalone_switchover_permission_check(a, questions, ASK_NAME, node_id, argv);
+}
+
+int failover_ask_sentinel(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+			  char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
 	char name[NAME_BYTES];
-	if (d == NULL)
-		return 0;
-	if (switchover_is_direct(a))
-		return direct_switchover_permission_check(a, m, questions, node_id, argv);
-	if (switchover_is_standalone(a))
-		return has_acl(n, d->kind) ? standalone_switchover_permission_check(a, questions, ASK_NAME, node_id, argv) : 0;
-	if (a->by_commands && d->kind == KIND_CLUSTER) /* it was confirmed */
-		return 0;
-	/* What the safe form needs at the master, to choose the replica, and for the fence. */
+	/* What the graceful mode needs at the master, to choose the replica, and for the fence. */
 	if (switchover_is_sentinel(a) && questions > 0) {
 		*node_id = a->old_master_id;
 		int argc = questions == 1 ? words(argv, "CLIENT", "PAUSE", ASK_NAME) :
@@ -73,15 +71,19 @@ int failover_ask(const struct action *a, const struct model *m, size_t questions
 					    sentinel_switchover_permission_check(a, questions - 3, node_id, argv);
 		return argc > 0 ? argc : sentinel_fence_probe(a, m, node_id, argv);
 	}
-	bool may_lack = has_acl(n, d->kind);
-	if (switchover_is_sentinel(a) && !may_lack)
-		return sentinel_fence_probe(a, m, node_id, argv);
-	if (questions == 0 && may_lack && d->kind == KIND_SENTINEL)
-		return unheard_of_name(name) ? words(argv, "SENTINEL", "FAILOVER", name) : 0;
+	if (!target_has_acl(a, m, KIND_SENTINEL))
+		return switchover_is_sentinel(a) ? sentinel_fence_probe(a, m, node_id, argv) : 0;
+	return questions == 0 && unheard_of_name(name) ? words(argv, "SENTINEL", "FAILOVER", name) : 0;
+}
+
+int failover_ask_cluster(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+			 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	bool may_lack = target_has_acl(a, m, KIND_CLUSTER);
+	if (a->by_commands) /* it was confirmed */
+		return 0;
 	if (questions == 0 && may_lack)
 		return words(argv, "CLUSTER", "FAILOVER", ASK_NAME);
-	if (d->kind != KIND_CLUSTER)
-		return 0;
 	questions -= may_lack;
 	size_t elections = failover_election_questions(a, m);
 	return questions < elections ? failover_election_ask(questions, argv) :

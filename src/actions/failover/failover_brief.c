@@ -44,7 +44,7 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 		else
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
-	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && a->form != FORM_COORDINATED && !switchover_is_direct(a))
+	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && a->mode != &mode_sentinel_coordinated && !switchover_is_direct(a))
 		sheet_line_add(&a->sheet, HEALTH_OK, "manual",
 			       "works without a quorum: the Sentinel that gets the command leads it");
 }
@@ -181,7 +181,7 @@ static void brief_sick_master(struct action *a, const struct model *m, const str
 	bool is_locked_out = writes.why == DENIED_FULL && !node_answers(old);
 	bool may_answer_later = master_runs_script(old) || node_hangs(old) || is_locked_out;
 	/* Its connected clients would write there until the Sentinels demote it, 8 to 20 s later. */
-	a->effect.demotes_later = a->on.is_attended && g->view_count > 0 && a->mode == FAILOVER_IMMEDIATE &&
+	a->effect.demotes_later = a->on.is_attended && a->mode == &mode_sentinel_immediate &&
 				  may_answer_later && (a->blocked[0] == '\0' || a->is_only_refused);
 	if (a->effect.demotes_later)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "keep redoubt running: it demotes that server if it answers");

@@ -106,7 +106,7 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 				    "until it hears of it";
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";
-	if (failover_cluster_form(a) == CLUSTER_FORCE) {
+	if (a->mode == &mode_cluster_force) {
 		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "FORCE", "%s", force);
 		return;
 	}
@@ -162,7 +162,7 @@ void failover_brief_cluster(struct action *a, const struct model *m, const struc
 			    int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->candidate_id);
-	if (n && node_answers(n) && failover_cluster_form(a) != CLUSTER_SAFE) {
+	if (n && node_answers(n) && failover_forces_cluster(a)) {
 		add_data_line(a, m, g, n, now_ms);
 		add_mode_warning(a, m, g, n);
 	}

@@ -141,9 +141,9 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 
 /* --- what all kinds share -------------------------------------------------------------------------- */
 
-static bool is_safe(const struct action *a, enum deployment_kind kind)
+static bool is_safe(const struct action *a)
 {
-	return kind == KIND_SENTINEL ? !failover_is_at_once(a) : failover_cluster_form(a) == CLUSTER_SAFE;
+	return a->mode != &mode_sentinel_immediate && !failover_forces_cluster(a);
 }
 
 /* Of the candidate; where the rules do not tell which, the worst of those that it may be. */
@@ -203,10 +203,10 @@ static void say_safe(struct action *a, enum deployment_kind kind)
 
 /* The old master takes writes for a while still. Who takes them in is beyond the point at which the new
  * master's history began: replication.c:masterTryPartialResync. */
-static bool writes_go_on(const struct action *a, const struct model *m, enum deployment_kind kind)
+static bool writes_go_on(const struct action *a, const struct model *m)
 {
 	const struct node *master = model_node(m, a->old_master_id);
-	return !is_safe(a, kind) && failover_node_serves(m, master);
+	return !is_safe(a) && failover_node_serves(m, master);
 }
 
 /* The part of a line that says how the replica would go on. */
@@ -225,8 +225,8 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 	const struct node *n = model_node(m, r->node_id);
 	char addr[ENDPOINT_TEXT_BYTES], bytes[UNITS_BYTES], why[FORECAST_REASONS_BYTES], priority[32] = "";
 	struct verdict verdict = { .health = HEALTH_OK };
-	/* Where the form may lose writes, its data has a line of its own. */
-	if (n == NULL || (n == candidate && failover_cluster_form(a) != CLUSTER_SAFE))
+	/* Where the mode may lose writes, its data has a line of its own. */
+	if (n == NULL || (n == candidate && failover_forces_cluster(a)))
 		return;
 	health_node(m, n, now_ms, &verdict);
 	if (r->priority > 0 && !node_is_unresponsive(n))
@@ -369,7 +369,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	say_versions(a, m, g, &f, candidate);
 	const struct node *master = model_node(m, g->master_id);
 	bool answers = failover_node_serves(m, master) || failover_awaits_master(a, m);
-	bool writes = writes_go_on(a, m, kind);
+	bool writes = writes_go_on(a, m);
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
 	a->risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);
@@ -379,18 +379,18 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 		standalone_switchover_describe(a, m, now_ms);
 	else if (kind == KIND_REPLICATION || rescue) {
 		/* blocked: nothing is promised; or it was said first */
-	} else if (is_safe(a, kind) && !answers)
+	} else if (is_safe(a) && !answers)
 		say_no_consent(a);
 	else if (switchover_is_sentinel(a))
 		sentinel_switchover_describe(a, m);
-	else if (is_safe(a, kind))
+	else if (is_safe(a))
 		say_safe(a, kind);
 	else if (kind != KIND_CLUSTER || answers) /* else what it lacks is said with its data */
 		say_risk(a, m, g, &f, candidate != NULL ? candidate->id : 0);
-	if (kind == KIND_SENTINEL && failover_is_at_once(a) && !answers)
+	if (a->mode == &mode_sentinel_immediate && !answers)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "after it",
 			       "if the old master comes back, WRITES TO IT ARE LOST until the Sentinels demote it");
-	else if (kind == KIND_SENTINEL && failover_is_at_once(a))
+	else if (a->mode == &mode_sentinel_immediate)
 		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
 			       "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master accepts them until the "
 			       "Sentinels demote it%s", failover_offers(a, FAILOVER_GRACEFUL) && a->instead[0] == '\0' &&

@@ -170,13 +170,9 @@ uint32_t failover_required_replica(const struct action *a, const struct model *m
 /* --- allowing or refusing the switchover ------------------------------------------------------ */
 
 /* True for a planned switchover, which is safe to refuse because the old master still works. */
-static bool is_planned(const struct action *a, const struct model *m, const struct group *g)
+static bool is_planned(const struct action *a)
 {
-	const struct deployment *d = model_deployment(m, g->deployment_id);
-
-	if (a->loses_writes)
-		return false;
-	return !d || d->kind != KIND_SENTINEL || !failover_is_at_once(a);
+	return !a->loses_writes && a->mode != &mode_sentinel_immediate;
 }
 
 /* Only the current master's label counts, so a switchover back to the fixed master is allowed. */
@@ -214,7 +210,7 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 	refuse_if_fixed(a, model_node(m, g->master_id));
 	/* An operator may override the refusal, unless the new master would reject its replicas.
 	 * The switchover would then leave clients without any master. */
-	return a->worse[0] == '\0' || (a->anyway && !rejects_replicas) || !is_planned(a, m, g) ||
+	return a->worse[0] == '\0' || (a->anyway && !rejects_replicas) || !is_planned(a) ||
 	       action_block(a, "%s", a->worse);
 }
 

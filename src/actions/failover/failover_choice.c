@@ -5,7 +5,8 @@
  * for that choice has forced the immediate mode, the operator can still undo the choice. */
 static bool sentinel_accepts_choice(const struct action *a, uint32_t selected)
 {
-	return a->form == FORM_SAFE || (a->lacks_permission && selected != 0);
+	return !failover_mode_has(a->mode, MODE_SENTINEL_CHOOSES) ||
+	       (a->lacks_permission && selected != 0);
 }
 
 static uint32_t selected_replica(const struct action *a, const struct model *m)

@@ -1,4 +1,4 @@
-/* A failover of a cluster's shard: CLUSTER FAILOVER goes to the replica that is to take over. Of its forms
+/* A failover of a cluster's shard: CLUSTER FAILOVER goes to the replica that is to take over. Of its modes
  * only those are offered that can work now, the one that may lose least first (analysis/failover/manual_failover.h). */
 #include <stdio.h>
 
@@ -12,7 +12,6 @@
 
 /* An election may follow, and the others have to hear of it. */
 #define RESULT_SPREADS_MS 10000
-#define FORM_WORD_BYTES (sizeof("TAKEOVER") + 1)
 
 /* Its own master has no slots that it could take over: cluster_legacy.c:clusterHandleSlaveFailover. */
 static const struct node *replica_above(const struct model *m, const struct node *chosen)
@@ -21,9 +20,9 @@ static const struct node *replica_above(const struct model *m, const struct node
 	return up != NULL && server_last_role(up) == ROLE_REPLICA ? up : NULL;
 }
 
-enum cluster_failover_mode failover_cluster_form(const struct action *a)
+bool failover_forces_cluster(const struct action *a)
 {
-	return a->variant > 0 ? (enum cluster_failover_mode)(a->variant - 1) : CLUSTER_SAFE;
+	return failover_mode_fits(a->mode, KIND_CLUSTER) && failover_mode_has(a->mode, MODE_SKIPS_SYNC);
 }
 
 int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id)
@@ -34,53 +33,86 @@ int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint
 	return by_candidate > by_master ? by_candidate : by_master;
 }
 
-/* The one that fits is first. FORCE is there for an operator who cannot wait for a master that hangs. The TAKEOVER
- * of a master that works is never first: the sheet opens blocked, and Tab asks for it. */
-static void offer_forms(struct action *a, enum cluster_failover_mode fits, bool master_works)
+static const struct node *choose_candidate(const struct action *a, const struct model *m, const struct group *g)
 {
-	struct sheet *s = &a->sheet;
-	bool is_second = fits == CLUSTER_TAKEOVER && master_works;
-	enum cluster_failover_mode forms[] = { is_second ? CLUSTER_SAFE : fits, is_second ? CLUSTER_TAKEOVER : CLUSTER_FORCE };
-	static const enum failover_mode modes[] = {
-		[CLUSTER_SAFE] = FAILOVER_GRACEFUL, [CLUSTER_FORCE] = FAILOVER_FORCE, [CLUSTER_TAKEOVER] = FAILOVER_TAKEOVER };
-	failover_offer_mode(a, modes[forms[0]]);
-	if (forms[0] == CLUSTER_SAFE)
-		failover_offer_mode(a, modes[forms[1]]);
-	if (a->variant == 0 && s->form_count == 2 && a->on.mode == modes[forms[1]])
-		a->form = 1;
-	/* A sheet that is looked at again keeps its own, though another one would fit by now. */
-	size_t chosen = a->form < s->form_count ? a->form : 0;
-	if (a->variant == 0)
-		a->variant = 1 + (int)forms[chosen];
-	a->mode = modes[failover_cluster_form(a)];
-	if (!failover_offers(a, a->mode))
-		s->form_count = 0;
+	const struct node *selected = model_node(m, a->on.node_id);
+	return selected != NULL && selected->id != g->master_id ? selected : ranking_candidate(m, g, ranking_purpose_of(m, g));
+}
+
+static enum failover_mode_id safest_mode(const struct action *a, const struct model *m, const struct group *g,
+					 const struct node *candidate)
+{
+	return failover_awaits_master(a, m) ? cluster_failover_mode_after_stall(m, g, candidate) :
+					      cluster_failover_mode_for(m, g, candidate);
+}
+
+/* True if only TAKEOVER can promote a replica, although its master works. */
+static bool must_overrule(const struct model *m, const struct group *g, enum failover_mode_id safest)
+{
+	const struct node *master = model_node(m, g->master_id);
+	return safest == FAILOVER_TAKEOVER && master != NULL && peer_report_is_up(m, master);
+}
+
+/* The safest is first. FORCE is there for an operator who cannot wait for a master that hangs. The TAKEOVER
+ * of a master that works is never first: the dialog opens blocked, and Tab asks for it. */
+static void offer_modes(struct action *a, const struct model *m, const struct group *g, enum failover_mode_id safest)
+{
+	if (must_overrule(m, g, safest)) {
+		failover_offer_mode(a, &mode_cluster_graceful);
+		failover_offer_mode(a, &mode_cluster_overrule);
+		return;
+	}
+	failover_offer_mode(a, failover_mode_find(KIND_CLUSTER, safest));
+	if (safest == FAILOVER_GRACEFUL)
+		failover_offer_mode(a, &mode_cluster_force);
+}
+
+static void refuse_without_candidate(struct action *a, const struct node *master)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	if (master != NULL && !failover_node_is_up(master))
+		action_block(a, "no replica of this shard answers: start one, or the master %s",
+			     endpoint_format(&master->addr, addr));
+	else
+		action_block(a, "no replica of this shard answers: start one");
+}
+
+const struct failover_mode *failover_choose_cluster(struct action *a, const struct model *m, const struct group *g,
+						    enum failover_mode_id wanted)
+{
+	const struct node *candidate = choose_candidate(a, m, g);
+	if (candidate == NULL) {
+		refuse_without_candidate(a, model_node(m, g->master_id));
+		return NULL;
+	}
+	offer_modes(a, m, g, safest_mode(a, m, g, candidate));
+	/* An open dialog keeps its mode, even if another one would fit by now. */
+	if (failover_mode_fits(a->mode, KIND_CLUSTER))
+		return a->mode;
+	return a->offered_count == 2 && a->offered[1]->id == wanted ? a->offered[1] : a->offered[0];
 }
 
 static void name_command(struct action *a, const char *addr)
 {
-	enum cluster_failover_mode form = failover_cluster_form(a);
-	const char *const argv[] = { "CLUSTER", "FAILOVER", cluster_failover_mode_name(form) };
-	char word[FORM_WORD_BYTES] = "";
-	action_set_argv(a, form == CLUSTER_SAFE ? 2 : 3, argv);
-	a->loses_writes = form != CLUSTER_SAFE;
+	const char *option = cluster_failover_option(a->mode->id);
+	const char *const argv[] = { "CLUSTER", "FAILOVER", option };
+	a->loses_writes = failover_mode_has(a->mode, MODE_SKIPS_SYNC);
+	action_set_argv(a, a->loses_writes ? 3 : 2, argv);
 	snprintf(a->subject, sizeof(a->subject), "%s", addr);
 	/* What may lose writes is typed differently. */
-	if (form != CLUSTER_SAFE)
-		snprintf(word, sizeof(word), "%s ", cluster_failover_mode_name(form));
-	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s", word, addr);
-	a->sheet.confirm_what = form == CLUSTER_SAFE ? "the new master" : NULL;
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s%s", option, a->loses_writes ? " " : "", addr);
+	a->sheet.confirm_what = a->loses_writes ? NULL : "the new master";
 }
 
-/* The sheet is open, and its form does not fit any more. */
-static bool still_fits(struct action *a, enum cluster_failover_mode fits)
+/* Blocks an open dialog whose mode no longer fits. */
+static bool still_fits(struct action *a, enum failover_mode_id safest)
 {
-	enum cluster_failover_mode form = failover_cluster_form(a);
-	if (fits == CLUSTER_TAKEOVER && form != CLUSTER_TAKEOVER)
+	enum failover_mode_id mode = a->mode->id;
+	if (safest == FAILOVER_TAKEOVER && mode != FAILOVER_TAKEOVER)
 		return action_block(a, "most masters are lost now: only TAKEOVER can do it. Open this again");
-	if (form == CLUSTER_TAKEOVER && fits != CLUSTER_TAKEOVER)
+	if (mode == FAILOVER_TAKEOVER && safest != FAILOVER_TAKEOVER)
 		return action_block(a, "enough masters can vote again: no need for TAKEOVER. Open this again");
-	if (form < fits)
+	if (mode < safest)
 		return action_block(a, "its master is down now, or has no link to it: only FORCE can do it. "
 				       "Open this again");
 	return true;
@@ -90,7 +122,7 @@ static bool still_fits(struct action *a, enum cluster_failover_mode fits)
 static bool refuse_takeover(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct group *needy = manual_failover_first_shard(m, model_deployment(m, g->deployment_id), now_ms);
-	if (failover_cluster_form(a) == CLUSTER_TAKEOVER)
+	if (a->mode->id == FAILOVER_TAKEOVER)
 		return action_block(a, "its master works again: no need for TAKEOVER");
 	if (needy == NULL)
 		return action_block(a, "its master works, and too few masters can vote: start the lost masters");
@@ -102,22 +134,11 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 			      int64_t now_ms)
 {
 	const struct node *master = model_node(m, g->master_id);
-	const struct node *chosen = model_node(m, a->on.node_id);
+	const struct node *chosen = choose_candidate(a, m, g);
+	enum failover_mode_id safest = safest_mode(a, m, g, chosen);
 	char addr[ENDPOINT_TEXT_BYTES], above[ENDPOINT_TEXT_BYTES];
-	if (chosen == NULL || chosen->id == g->master_id)
-		chosen = ranking_candidate(m, g, ranking_purpose_of(m, g));
-	text_format(a->subject, sizeof(a->subject), "%s", g->name);
-	if (chosen == NULL && master != NULL && !failover_node_is_up(master))
-		return action_block(a, "no replica of this shard answers: start one, or the master %s",
-				    endpoint_format(&master->addr, addr));
-	if (chosen == NULL)
-		return action_block(a, "no replica of this shard answers: start one");
-	enum cluster_failover_mode fits = failover_awaits_master(a, m) ? cluster_failover_mode_after_stall(m, g, chosen) :
-									 cluster_failover_mode_for(m, g, chosen);
-	bool master_works = master != NULL && peer_report_is_up(m, master);
-	offer_forms(a, fits, master_works);
 	name_command(a, endpoint_format(&chosen->addr, addr));
-	if (failover_cluster_form(a) == CLUSTER_SAFE)
+	if (a->mode == &mode_cluster_graceful)
 		cluster_switchover_plan(a);
 	a->candidate_id = chosen->id;
 	a->deadline_ms = failover_hand_over_ms(m, chosen->id, g->master_id) + RESULT_SPREADS_MS;
@@ -130,7 +151,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (replica_above(m, chosen) != NULL)
 		return action_block(a, "%s replicates from a replica, %s, and cannot be promoted: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));
-	if (fits == CLUSTER_TAKEOVER && master_works && a->form == 0)
+	if (must_overrule(m, g, safest) && a->mode != &mode_cluster_overrule)
 		return refuse_takeover(a, m, g, now_ms);
-	return still_fits(a, fits);
+	return still_fits(a, safest);
 }

@@ -70,8 +70,7 @@ static int64_t election_cooldown_ms(const struct model *m, const struct node *ca
 
 static bool may_have_to_wait(const struct action *a, const struct model *m, const struct node *n)
 {
-	return n && failover_cluster_form(a) != CLUSTER_TAKEOVER &&
-	       election_cooldown_ms(m, n, 1) > 0;
+	return n && a->mode->id != FAILOVER_TAKEOVER && election_cooldown_ms(m, n, 1) > 0;
 }
 
 static int copy_argv(char argv[ACTION_ASK_ARGV][NAME_BYTES], const char *const *args, int argc)

@@ -5,10 +5,8 @@
 #include "actions/failover/failover.h"
 #include "actions/action/sentinels.h"
 #include "actions/switchover/sentinel_switchover.h"
-#include "actions/switchover/standalone_switchover.h"
 #include "model/phase.h"
 #include "analysis/state/server_state.h"
-#include "actions/switchover/direct_switchover.h"
 
 #define MISSING_MAX 64 /* replicas that are named or counted as not linked yet */
 
@@ -195,14 +193,6 @@ static void end_without_group(struct action *a, const struct model *m)
 
 void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	if (switchover_is_direct(a)) {
-		direct_switchover_follow(a, m, now_ms);
-		return;
-	}
-	if (switchover_is_standalone(a)) {
-		standalone_switchover_follow(a, m, now_ms);
-		return;
-	}
 	const struct group *g = followed_group(a, m);
 	const struct deployment *d = followed_deployment(a, m, g);
 	a->sheet.line_count = 0;

@@ -25,7 +25,7 @@ static void say_old(struct action *a, const struct node *old, bool follows)
 	endpoint_format(&old->addr, addr);
 	if (!failover_node_is_up(old) || master_runs_script(old))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer%s", addr,
-			       failover_cluster_form(a) != CLUSTER_SAFE ?
+			       failover_forces_cluster(a) ?
 				       ": when it is back it becomes a replica, and writes that only it has are lost" : "");
 	else if (!follows && server_is_loading(old))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "%s is still loading, and rejoins afterwards", addr);
@@ -70,7 +70,7 @@ static const struct node *seconder(const struct action *a, const struct model *m
 		return old;
 	const struct node *by = n->member != NULL ? model_node(m, n->member->seconded_by) : NULL;
 	/* With access to this node alone, its own list is all the evidence. */
-	if (by == NULL && old != NULL && old->is_hidden && (failover_cluster_form(a) != CLUSTER_SAFE || old->upstream_id == n->id))
+	if (by == NULL && old != NULL && old->is_hidden && (failover_forces_cluster(a) || old->upstream_id == n->id))
 		return n;
 	return by != NULL && by != n && n->member->seconded_ms > a->sent_ms ? by : NULL;
 }
@@ -79,7 +79,7 @@ static const struct node *seconder(const struct action *a, const struct model *m
  * over. cluster.c:clusterHandleSlaveFailover then is the automatic one, whatever was asked for. */
 static bool did_without(const struct action *a, const struct failover_record *f, const struct node *old)
 {
-	if (failover_cluster_form(a) != CLUSTER_SAFE)
+	if (failover_forces_cluster(a))
 		return false;
 	if (f != NULL && f->step_ms[STEP_ODOWN] != 0 && f->step_ms[STEP_ODOWN] <= a->promoted_ms)
 		return true;

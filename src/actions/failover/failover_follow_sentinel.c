@@ -137,7 +137,7 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 		    const struct progress *p, int64_t now_ms)
 {
 	say_writes(a, p, now_ms);
-	if (a->form == FORM_COORDINATED && !p->promoted)
+	if (a->mode == &mode_sentinel_coordinated && !p->promoted)
 		failover_describe_coordinated(a, m, g, p->record, p->old, now_ms);
 	say_master(a, p);
 	say_sentinels(a, m, g, p);
@@ -243,7 +243,7 @@ static void end_aborted(struct action *a, const struct progress *p, int64_t now_
 	const struct failover_record *f = p->record;
 	char what[SENTENCE_BYTES], still[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES], waited[40] = "", took[UNITS_BYTES];
 	int64_t paused_ms = failover_coordinated_paused_ms(a);
-	if (a->form == FORM_COORDINATED && failover_end_coordinated(a, f, p->old, now_ms))
+	if (a->mode == &mode_sentinel_coordinated && failover_end_coordinated(a, f, p->old, now_ms))
 		return;
 	snprintf(what, sizeof(what), "%s", abort_cause_text(f->abort_cause));
 	if (f->abort_cause == ABORT_SLAVE_TIMEOUT && f->new_master[0] != '\0')

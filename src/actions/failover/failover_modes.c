@@ -3,10 +3,7 @@
  * deployment. The direct ones (direct_switchover.h) are added once the usual ones are in doubt, and
  * only for an operator: scripts and drains never get them.
  */
-#include <string.h>
-
 #include "actions/failover/failover.h"
-#include "actions/switchover/direct_switchover.h"
 #include "analysis/health/availability.h"
 #include "analysis/state/server_state.h"
 #include "base/mem.h"
@@ -15,27 +12,28 @@
 
 #define STALL_ALLOWANCE_MS 6000
 
-#define MODE(name)                                                                                 \
-	{                                                                                          \
-		name, "Tab: " name, "Tab: " name " (repeat Tab)"                                   \
-	}
-static const struct {
-	const char *name, *key, *distant_key;
-} modes[] = {
-    [FAILOVER_GRACEFUL] = MODE(MODE_GRACEFUL),   [FAILOVER_COORDINATED] = MODE("COORDINATED"),
-    [FAILOVER_DIRECT] = MODE("direct"),          [FAILOVER_FORCE] = MODE("FORCE"),
-    [FAILOVER_IMMEDIATE] = MODE(MODE_IMMEDIATE), [FAILOVER_TAKEOVER] = MODE("TAKEOVER"),
-};
-
-const char *failover_mode_name(enum failover_mode mode)
+void failover_offer_mode(struct action *a, const struct failover_mode *mode)
 {
-	return modes[mode].name;
+	a->offered[a->offered_count++] = mode;
 }
 
-void failover_offer_mode(struct action *a, enum failover_mode mode)
+static size_t index_of(const struct action *a, enum failover_mode_id id)
 {
-	a->modes[a->sheet.form_count] = mode;
-	a->sheet.forms[a->sheet.form_count++] = modes[mode].name;
+	size_t i = 0;
+
+	while (i < a->offered_count && a->offered[i]->id != id)
+		i++;
+	return i;
+}
+
+bool failover_offers(const struct action *a, enum failover_mode_id id)
+{
+	return index_of(a, id) < a->offered_count;
+}
+
+size_t failover_next_tab(const struct action *a)
+{
+	return (index_of(a, a->mode->id) + 1) % a->offered_count;
 }
 
 /* Dry runs reach this from the checks, so group_writes_state would recurse. */
@@ -62,12 +60,12 @@ bool failover_can_demote(const struct model *m, const struct node *master)
 
 bool failover_owes_demotion(const struct action *a)
 {
-	if (switchover_is_direct(a) && a->mode == FAILOVER_TAKEOVER)
+	if (failover_mode_has(a->mode, MODE_DEMOTES_LATER))
 		return a->new_master_id != 0 || a->stage == ACTION_UNKNOWN;
 	return a->effect.demotes_later && a->new_master_id != 0;
 }
 
-/* --- the usual modes -------------------------------------------------------------------------- */
+/* --- preparing a mode ------------------------------------------------------------------------- */
 
 /* Finds what would make a graceful switchover fail after the confirmation. */
 static bool check_graceful(struct action *a, const struct model *m, const struct group *g)
@@ -84,93 +82,79 @@ static bool check_graceful(struct action *a, const struct model *m, const struct
 	return true;
 }
 
-static bool prepare_usual(struct action *a, const struct model *m, const struct group *g,
-			  int64_t now_ms)
+static bool prepare(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
-	enum deployment_kind kind = model_deployment(m, g->deployment_id)->kind;
-	bool is_ready;
+	bool is_ready = a->mode->prepare(a, m, g, now_ms);
 
-	if (kind == KIND_SENTINEL)
-		is_ready = failover_prepare_sentinel(a, m, g);
-	else if (kind == KIND_CLUSTER)
-		is_ready = failover_prepare_cluster(a, m, g, now_ms);
-	else
-		is_ready = failover_prepare_plain(a, m, g, now_ms);
-	if (!a->on.is_attended || a->mode != FAILOVER_GRACEFUL)
-		return is_ready;
-	if (failover_awaits_master(a, m) && model_node(m, a->old_master_id)->info_at_ms == 0)
-		return action_block(a, "the master is stalled: waiting for its first reply");
-	return is_ready && (!a->switchover || check_graceful(a, m, g));
+	if (a->on.is_attended && a->mode->id == FAILOVER_GRACEFUL) {
+		if (failover_awaits_master(a, m) &&
+		    model_node(m, a->old_master_id)->info_at_ms == 0)
+			return action_block(a,
+					    "the master is stalled: waiting for its first reply");
+		is_ready = is_ready && (!a->switchover || check_graceful(a, m, g));
+	}
+	return is_ready && failover_successor_fits(a, m, g);
 }
 
-/* --- the direct modes ------------------------------------------------------------------------- */
-
-static bool is_direct(enum failover_mode mode)
-{
-	return mode == FAILOVER_DIRECT || mode == FAILOVER_FORCE || mode == FAILOVER_TAKEOVER;
-}
-
-/* Discards the plan of the usual mode. */
-static bool prepare_direct(struct action *a, const struct model *m, const struct group *g,
-			   enum failover_mode mode)
-{
-	switchover_free(a->switchover);
-	memset(a->target_ids, 0, sizeof(a->target_ids));
-	a->target_count = a->form = a->simple_form = 0;
-	a->fingerprint = a->candidate_id = 0;
-	a->blocked[0] = a->instead[0] = a->worse[0] = '\0';
-	a->mode = mode;
-	return direct_switchover_plan(a, m, g) && failover_successor_fits(a, m, g);
-}
-
-static struct action *new_trial(const struct action *a)
+/* Returns an unprepared action, in which a mode can be tried without changing the dialog. */
+static struct action *new_trial(const struct action *a, const struct failover_mode *mode)
 {
 	struct action *trial = mem_alloc(sizeof(*trial));
 
 	trial->kind = a->kind;
 	trial->on = a->on;
+	trial->mode = mode;
 	trial->old_master_id = a->old_master_id;
 	return trial;
 }
 
-static bool direct_works(const struct action *a, const struct model *m, const struct group *g,
-			 enum failover_mode mode)
+/* --- choosing a mode -------------------------------------------------------------------------- */
+
+static const struct failover_mode *choose_usual(struct action *a, const struct model *m,
+						const struct group *g, enum failover_mode_id wanted,
+						int64_t now_ms)
 {
-	struct action *trial = new_trial(a);
-	bool works = prepare_direct(trial, m, g, mode);
+	switch (model_deployment(m, g->deployment_id)->kind) {
+	case KIND_SENTINEL:
+		return failover_choose_sentinel(a, m, g, wanted);
+	case KIND_CLUSTER:
+		return failover_choose_cluster(a, m, g, wanted);
+	default:
+		return failover_choose_plain(a, m, g, now_ms);
+	}
+}
+
+static bool direct_works(const struct action *a, const struct model *m, const struct group *g,
+			 const struct failover_mode *mode, int64_t now_ms)
+{
+	if (failover_mode_has(mode, MODE_NEEDS_MASTER) !=
+	    failover_can_demote(m, model_node(m, a->old_master_id)))
+		return false;
+	struct action *trial = new_trial(a, mode);
+	bool works = prepare(trial, m, g, now_ms);
 
 	action_free(trial);
 	return works;
 }
 
-static size_t index_of(const struct action *a, enum failover_mode mode)
+/* `usual` is a trial of the usual mode. The wanted mode is offered even if it cannot work. */
+static void offer_direct_modes(struct action *a, const struct model *m, const struct group *g,
+			       const struct action *usual, const struct failover_mode *wanted,
+			       int64_t now_ms)
 {
-	size_t i = 0;
-
-	while (i < a->sheet.form_count && a->modes[i] != mode)
-		i++;
-	return i;
-}
-
-bool failover_offers(const struct action *a, enum failover_mode mode)
-{
-	return index_of(a, mode) < a->sheet.form_count;
-}
-
-static void offer_direct_modes(struct action *a, const struct model *m, const struct group *g)
-{
+	enum deployment_kind kind = model_deployment(m, g->deployment_id)->kind;
 	/* The usual failover of a dead standalone master already promotes directly. */
-	bool is_redundant = switchover_is_standalone(a) && !switchover_is_graceful(a);
-	bool can_demote = failover_can_demote(m, model_node(m, a->old_master_id));
+	bool is_redundant = switchover_is_standalone(usual) && !switchover_is_graceful(usual);
 
-	for (enum failover_mode mode = FAILOVER_DIRECT; mode <= FAILOVER_TAKEOVER; mode++) {
-		bool fits = !is_redundant && can_demote == (mode != FAILOVER_TAKEOVER);
+	for (enum failover_mode_id id = FAILOVER_GRACEFUL; id <= FAILOVER_TAKEOVER; id++) {
+		const struct failover_mode *mode = failover_mode_find(kind, id);
 
-		if (!is_direct(mode) ||
-		    (mode != a->on.mode && !(fits && direct_works(a, m, g, mode))))
+		if (!failover_mode_has(mode, MODE_IS_DIRECT))
 			continue;
-		if (a->sheet.form_count == 0)
-			failover_offer_mode(a, a->mode);
+		if (mode != wanted && (is_redundant || !direct_works(a, m, g, mode, now_ms)))
+			continue;
+		if (a->offered_count == 0)
+			failover_offer_mode(a, usual->mode);
 		failover_offer_mode(a, mode);
 	}
 }
@@ -186,71 +170,88 @@ static bool sentinels_are_cut_off(const struct action *a, const struct model *m,
 
 /* Returns the mode that replaces a blocked usual one. Losing writes is left to the operator, unless
  * the master is known to serve no client. */
-static enum failover_mode preselect(const struct action *a, const struct model *m,
-				    const struct group *g)
+static const struct failover_mode *preselect(const struct action *a, const struct model *m,
+					     const struct group *g, const struct action *usual)
 {
 	const struct node *master = model_node(m, a->old_master_id);
-	bool lacks_sentinel = g->view_count > 0 && a->target_count == 0;
+	bool lacks_sentinel = g->view_count > 0 && usual->target_count == 0;
 
 	if (failover_offers(a, FAILOVER_DIRECT) &&
 	    (lacks_sentinel || master_lacks_connections(master)))
-		return FAILOVER_DIRECT;
+		return &mode_direct;
 	if (!failover_offers(a, FAILOVER_TAKEOVER))
-		return a->mode;
+		return usual->mode;
 	if (master_runs_script(master))
-		return FAILOVER_TAKEOVER;
+		return &mode_direct_takeover;
 	FOR_EACH_MEMBER(n, m, g)
 		if (n->upstream_id == master->id && server_is_linked(n) && !answer_is_off(master))
-			return a->mode;
-	return lacks_sentinel && !node_replies(master) ? FAILOVER_TAKEOVER : a->mode;
+			return usual->mode;
+	return lacks_sentinel && !node_replies(master) ? &mode_direct_takeover : usual->mode;
 }
 
-static bool add_direct_modes(struct action *a, const struct model *m, const struct group *g,
-			     bool is_ready, int64_t now_ms)
+static bool master_is_sick(const struct action *a, const struct model *m)
 {
 	const struct node *master = model_node(m, a->old_master_id);
-	bool is_sick = master_may_stall(m, master) ||
-		       (server_acts_as_master(master) && failover_writes_fail(a, m));
-	enum failover_mode mode = a->on.mode;
 
-	if (!is_ready || is_sick || is_direct(mode) || a->kind->predicts_error(a, m, now_ms))
+	return master_may_stall(m, master) ||
+	       (server_acts_as_master(master) && failover_writes_fail(a, m));
+}
+
+/* Tries the usual mode in a->mode, offers the direct ones if it is in doubt, and may take one. */
+static void consider_direct_modes(struct action *a, const struct model *m, const struct group *g,
+				  const struct failover_mode *wanted, int64_t now_ms)
+{
+	struct action *usual = new_trial(a, a->mode);
+	bool wants_direct = failover_mode_has(wanted, MODE_IS_DIRECT);
+
+	usual->anyway = a->anyway;
+	usual->target_ids[0] = a->target_ids[0]; /* an open dialog keeps its Sentinel */
+	bool is_ready = prepare(usual, m, g, now_ms);
+
+	if (!is_ready || wants_direct || master_is_sick(a, m) ||
+	    a->kind->predicts_error(usual, m, now_ms))
 		a->on.lists_all_modes = true;
 	if (a->on.lists_all_modes)
-		offer_direct_modes(a, m, g);
-	if (mode == FAILOVER_ANY && !is_ready)
-		mode = preselect(a, m, g);
-	else if (mode == FAILOVER_ANY && failover_offers(a, FAILOVER_DIRECT) &&
-		 sentinels_are_cut_off(a, m, g, now_ms))
-		mode = FAILOVER_DIRECT;
-	return is_direct(mode) ? prepare_direct(a, m, g, mode) : is_ready;
+		offer_direct_modes(a, m, g, usual, wanted, now_ms);
+	if (wants_direct)
+		a->mode = wanted;
+	else if (!wanted && !is_ready)
+		a->mode = preselect(a, m, g, usual);
+	else if (!wanted && failover_offers(a, FAILOVER_DIRECT) &&
+		 sentinels_are_cut_off(usual, m, g, now_ms))
+		a->mode = &mode_direct;
+	action_free(usual);
 }
 
 bool failover_prepare_mode(struct action *a, const struct model *m, const struct group *g,
 			   int64_t now_ms)
 {
-	bool is_ready = prepare_usual(a, m, g, now_ms) && failover_successor_fits(a, m, g);
+	enum deployment_kind kind = model_deployment(m, g->deployment_id)->kind;
+	enum failover_mode_id wanted = a->mode ? a->mode->id : a->on.mode;
 
-	if (a->on.is_attended && model_deployment(m, g->deployment_id)->kind != KIND_CLUSTER)
-		is_ready = add_direct_modes(a, m, g, is_ready, now_ms);
-	a->sheet.form = a->sheet.form_count > 0 ? index_of(a, a->mode) : a->form;
+	a->mode = choose_usual(a, m, g, wanted, now_ms);
+	if (a->on.is_attended && kind != KIND_CLUSTER)
+		consider_direct_modes(a, m, g, failover_mode_find(kind, wanted), now_ms);
 	if (a->on.is_attended && master_may_stall(m, model_node(m, a->old_master_id)))
 		a->stall_allowance_ms = STALL_ALLOWANCE_MS;
-	return is_ready;
+	return a->mode && prepare(a, m, g, now_ms);
 }
 
 /* --- the next mode ---------------------------------------------------------------------------- */
 
-static bool mode_works(const struct action *a, const struct model *m,
-		       const struct action_context *on, int64_t now_ms)
+/* Returns the entry of on->mode if that mode can work, else NULL. */
+static const struct failover_mode *try_mode(const struct action *a, const struct model *m,
+					    const struct action_context *on, int64_t now_ms)
 {
-	struct action *trial = new_trial(a);
+	struct action *trial = new_trial(a, NULL);
 
 	trial->on = *on;
-	bool works = action_would_work(trial, m, now_ms) && trial->mode == on->mode &&
+	bool works = action_would_work(trial, m, now_ms) && trial->mode->id == on->mode &&
 		     trial->old_master_id == a->old_master_id;
+	const struct failover_mode *mode = works ? trial->mode : NULL;
 
 	action_free(trial);
-	return works;
+	return mode;
 }
 
 bool failover_graceful_works(const struct action *a, const struct model *m, int64_t now_ms)
@@ -259,26 +260,27 @@ bool failover_graceful_works(const struct action *a, const struct model *m, int6
 
 	on.mode = FAILOVER_GRACEFUL;
 	return !a->lacks_permission && !(on.failed_modes >> on.mode & 1) &&
-	       mode_works(a, m, &on, now_ms);
+	       try_mode(a, m, &on, now_ms) != NULL;
 }
 
-/* Sets on->mode to the safest mode that can work, and has not failed. */
-static bool find_safest(const struct action *a, const struct model *m, int64_t now_ms,
-			struct action_context *on)
+/* Returns the safest mode that can work and has not failed, or NULL. Sets on->mode to its id. */
+static const struct failover_mode *find_safest(const struct action *a, const struct model *m,
+					       int64_t now_ms, struct action_context *on)
 {
-	for (enum failover_mode mode = FAILOVER_GRACEFUL; mode <= FAILOVER_TAKEOVER; mode++) {
-		/* COORDINATED needs as much from the servers as the graceful mode. */
-		bool is_futile = on->failed_modes >> mode & 1 || mode == FAILOVER_COORDINATED;
+	const struct failover_mode *mode = NULL;
 
-		on->mode = mode;
-		if (!is_futile && mode_works(a, m, on, now_ms))
-			return true;
+	for (enum failover_mode_id id = FAILOVER_GRACEFUL; !mode && id <= FAILOVER_TAKEOVER; id++) {
+		/* COORDINATED needs as much from the servers as the graceful mode. */
+		if (on->failed_modes >> id & 1 || id == FAILOVER_COORDINATED)
+			continue;
+		on->mode = id;
+		mode = try_mode(a, m, on, now_ms);
 	}
-	return false;
+	return mode;
 }
 
-bool failover_next_mode(const struct action *a, const struct model *m, int64_t now_ms,
-			struct action_context *on)
+const struct failover_mode *failover_next_mode(const struct action *a, const struct model *m,
+					       int64_t now_ms, struct action_context *on)
 {
 	bool has_failed = action_is_over(a) && a->stage != ACTION_VERIFIED &&
 			  a->new_master_id == 0 && !a->sheet.is_cancelled;
@@ -288,27 +290,27 @@ bool failover_next_mode(const struct action *a, const struct model *m, int64_t n
 	/* After an unknown outcome, a second promotion could create a second master. */
 	if (a->kind != &action_failover || !a->on.is_attended || a->stage == ACTION_UNKNOWN ||
 	    a->may.state == MAY_NO || a->has_rival || (!has_failed && !is_outdated))
-		return false;
+		return NULL;
 	*on = a->on;
 	on->lists_all_modes |= has_failed;
 	if (has_failed)
-		on->failed_modes |= 1u << a->mode;
+		on->failed_modes |= 1u << a->mode->id;
 	return find_safest(a, m, now_ms, on);
 }
 
 const char *failover_keys(const struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct action_context on;
+	const struct failover_mode *mode = failover_next_mode(a, m, now_ms, &on);
 
-	if (failover_next_mode(a, m, now_ms, &on))
-		return modes[on.mode].key;
+	if (mode)
+		return mode->key;
 	if (a->stage != ACTION_NONE || !a->blocked[0] || a->is_only_refused ||
-	    a->sheet.form_count < 2)
+	    a->offered_count < 2 || a->opened_in_stall)
 		return NULL;
 	on = a->on;
-	if (a->opened_in_stall || !find_safest(a, m, now_ms, &on))
+	mode = find_safest(a, m, now_ms, &on);
+	if (!mode)
 		return NULL;
-	bool is_adjacent = a->modes[(a->sheet.form + 1) % a->sheet.form_count] == on.mode;
-
-	return is_adjacent ? modes[on.mode].key : modes[on.mode].distant_key;
+	return a->offered[failover_next_tab(a)]->id == mode->id ? mode->key : mode->distant_key;
 }

@@ -5,17 +5,34 @@
 #include "base/text.h"
 #include "actions/action/nodes.h"
 
+static void plan_promotion(const struct action *a, const struct model *m, const struct group *g, int64_t now_ms,
+			   struct promotion_plan *out)
+{
+	if (failover_awaits_master(a, m))
+		promotion_plan_after_stall(m, g, a->on.node_id, now_ms, out);
+	else
+		promotion_plan_of(m, g, a->on.node_id, now_ms, out);
+}
+
+const struct failover_mode *failover_choose_plain(const struct action *a, const struct model *m, const struct group *g,
+						  int64_t now_ms)
+{
+	struct promotion_plan t;
+	plan_promotion(a, m, g, now_ms, &t);
+	if (t.method != PROMOTION_SWITCHOVER && t.method != PROMOTION_IMPOSSIBLE)
+		return &mode_standalone_immediate;
+	if (t.method == PROMOTION_SWITCHOVER && client_pause_can_stick(model_node(m, g->master_id)))
+		return &mode_standalone_no_pause;
+	if (a->mode == &mode_standalone_handover || a->mode == &mode_standalone_bare)
+		return a->mode;
+	return &mode_standalone_graceful;
+}
+
 bool failover_prepare_plain(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct promotion_plan t;
-	text_format(a->subject, sizeof(a->subject), "%s", g->name);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
-	if (failover_awaits_master(a, m))
-		promotion_plan_after_stall(m, g, a->on.node_id, now_ms, &t);
-	else
-		promotion_plan_of(m, g, a->on.node_id, now_ms, &t);
-	bool needs_master = t.method == PROMOTION_SWITCHOVER || t.method == PROMOTION_IMPOSSIBLE;
-	a->mode = needs_master ? FAILOVER_GRACEFUL : FAILOVER_IMMEDIATE;
+	plan_promotion(a, m, g, now_ms, &t);
 	a->sheet.confirm_what = t.method == PROMOTION_MASTER_DEAD	   ? "the dead master" :
 				t.method == PROMOTION_NO_MASTER ? "the node that becomes master again" :
 				t.method == PROMOTION_MASTER_EMPTY  ? "the master that came back empty" :
@@ -29,6 +46,10 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 	FOR_EACH_MEMBER(n, m, g)
 		if (failover_node_is_up(n) && !action_check_address(a, m, model_node(m, t.candidate_id), n))
 			return false;
+	if (a->mode == &mode_standalone_no_pause)
+		text_format(a->instead, sizeof(a->instead),
+			    "not possible: Redis %s can go on with a pause for ever, 6.2.6 or later can not",
+			    master->info.version);
 	standalone_switchover_plan(a, m, g, &t);
 	return true;
 }

@@ -1,4 +1,4 @@
-/* A failover through Sentinels: which of them is asked, and in which form. */
+/* A failover through Sentinels: which of them is asked, and in which mode. */
 
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover.h"
@@ -67,44 +67,36 @@ bool failover_overrides_election(const struct action *a, const struct model *m, 
 	       !reconcile_sentinels_promote(m, g);
 }
 
-static const enum failover_mode mode_of_form[] = {
-	[FORM_SAFE] = FAILOVER_GRACEFUL,
-	[FORM_AT_ONCE] = FAILOVER_IMMEDIATE,
-	[FORM_COORDINATED] = FAILOVER_COORDINATED,
-};
-
-/* Without a master that answers there is one form only, and nothing to choose. COORDINATED is of Valkey 9's
- * Sentinels: the master must know FAILOVER, or the answer is NOGOODPRIMARY. */
-static void offer_forms(struct action *a, const struct model *m, const struct group *g,
-			const struct node *sentinel)
+/* COORDINATED is of Valkey 9's Sentinels: the master must know FAILOVER, or the answer is NOGOODPRIMARY. */
+static bool can_coordinate(const struct node *sentinel)
 {
-	struct data_loss loss;
-	/* While nothing was lost, or nobody has it any more, the sheet is another one. */
-	a->fingerprint = failover_is_rescue(m, g, &loss);
-	if (a->fingerprint != 0 || sentinel == NULL || !sentinel_switchover_possible(a, m, g, a->instead, sizeof(a->instead))) {
-		a->form = FORM_AT_ONCE;
-		return;
-	}
-	a->simple_form = FORM_AT_ONCE;
-	failover_offer_mode(a, FAILOVER_GRACEFUL);
-	failover_offer_mode(a, FAILOVER_IMMEDIATE);
-	if (sentinel->info.valkey && node_version_from(sentinel, 9, 0))
-		failover_offer_mode(a, FAILOVER_COORDINATED);
+	return sentinel->info.valkey && node_version_from(sentinel, 9, 0);
 }
 
-bool failover_prepare_sentinel(struct action *a, const struct model *m, const struct group *g)
+/* A rescue, or a master that does not answer, leaves only the immediate mode. */
+const struct failover_mode *failover_choose_sentinel(struct action *a, const struct model *m, const struct group *g,
+						     enum failover_mode_id wanted)
+{
+	const struct failover_mode *mode = failover_mode_find(KIND_SENTINEL, wanted);
+	const struct node *sentinel = acting_sentinel(a, m, g);
+	struct data_loss loss;
+	char why[SENTENCE_BYTES];
+	if (failover_is_rescue(m, g, &loss) || sentinel == NULL || !sentinel_switchover_possible(a, m, g, why, sizeof(why)))
+		return &mode_sentinel_immediate;
+	failover_offer_mode(a, &mode_sentinel_graceful);
+	failover_offer_mode(a, &mode_sentinel_immediate);
+	if (can_coordinate(sentinel))
+		failover_offer_mode(a, &mode_sentinel_coordinated);
+	return mode == NULL || failover_mode_has(mode, MODE_IS_DIRECT) ? &mode_sentinel_graceful : mode;
+}
+
+/* Addresses SENTINEL FAILOVER to a Sentinel that can act. */
+static bool prepare_command(struct action *a, const struct model *m, const struct group *g)
 {
 	const struct sentinel_view *best = group_best_view(g);
 	const struct node *sentinel = acting_sentinel(a, m, g);
 	const char *const argv[] = { "SENTINEL", "FAILOVER", g->name, "COORDINATED" };
-	for (size_t form = FORM_SAFE; form <= FORM_COORDINATED; form++)
-		if (mode_of_form[form] == a->on.mode)
-			a->form = form;
-	offer_forms(a, m, g, sentinel);
-	a->mode = mode_of_form[a->form];
-	bool coordinated = a->form == FORM_COORDINATED;
-	action_set_argv(a, coordinated ? 4 : 3, argv);
-	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	action_set_argv(a, a->mode == &mode_sentinel_coordinated ? 4 : 3, argv);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	a->sheet.confirm_what = "the master's name";
 	a->epoch = best != NULL ? best->facts.config_epoch : 0;
@@ -120,16 +112,40 @@ bool failover_prepare_sentinel(struct action *a, const struct model *m, const st
 		return action_block(a, "its name contains bytes that cannot be sent: use redis-cli");
 	if (g->replica_count == 0)
 		return action_block(a, "the Sentinels list no replica that could be promoted: start or add one");
-	if (coordinated && a->sheet.form_count < 3)
-		return action_block(a, "COORDINATED needs a Sentinel of Valkey 9 and a master that answers");
-	a->loses_writes = a->fingerprint != 0;
-	if (a->fingerprint != 0)
-		return failover_rescue_fits(a, m, g);
-	if (a->form != FORM_SAFE)
-		return true;
+	return true;
+}
+
+bool failover_prepare_sentinel_graceful(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
 	uint32_t selected = a->on.node_id;
+	(void)now_ms;
+	if (!prepare_command(a, m, g))
+		return false;
 	a->on.node_id = failover_required_replica(a, m, g);
 	bool planned = sentinel_switchover_plan(a, m, g);
 	a->on.node_id = selected;
 	return planned;
+}
+
+bool failover_prepare_sentinel_coordinated(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	(void)now_ms;
+	if (!prepare_command(a, m, g))
+		return false;
+	return can_coordinate(model_node(m, a->target_ids[0])) ||
+	       action_block(a, "COORDINATED needs a Sentinel of Valkey 9 and a master that answers");
+}
+
+bool failover_prepare_sentinel_immediate(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	struct data_loss loss;
+	bool is_rescue = failover_is_rescue(m, g, &loss);
+	(void)now_ms;
+	a->fingerprint = is_rescue; /* a rescue has a dialog of its own */
+	if (!is_rescue && acting_sentinel(a, m, g) != NULL)
+		sentinel_switchover_possible(a, m, g, a->instead, sizeof(a->instead));
+	if (!prepare_command(a, m, g))
+		return false;
+	a->loses_writes = is_rescue;
+	return !is_rescue || failover_rescue_fits(a, m, g);
 }

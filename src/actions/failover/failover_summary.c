@@ -23,7 +23,7 @@ static bool is_graceful(const struct action *a, const struct deployment *d)
 	if (switchover_is_direct(a))
 		return !a->loses_writes;
 	if (d->kind == KIND_SENTINEL)
-		return !failover_is_at_once(a);
+		return a->mode != &mode_sentinel_immediate;
 	return switchover_is_graceful(a);
 }
 
@@ -123,7 +123,7 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 	else if (t->is_graceful && t->master_serves && a->effect.pause_ms > 0)
 		text_format(writes, sizeof(writes), "writes pause for about %.1f s",
 			    (double)a->effect.pause_ms / 1000.);
-	else if (switchover_is_direct(a) && a->mode == FAILOVER_FORCE)
+	else if (a->mode == &mode_direct_force)
 		text_format(writes, sizeof(writes), "writes get READONLY until the promotion");
 	else if (t->master_serves && !node_says_replica(t->master))
 		text_format(writes, sizeof(writes), "%s",
@@ -266,9 +266,7 @@ static void describe_decision(const struct failover_situation *t, struct sheet_s
 	} else {
 		set_loss(t, s);
 		set_clients(t, s);
-		s->mode = t->a->sheet.form_count == 1 ? t->a->sheet.forms[0]
-			  : t->is_graceful            ? MODE_GRACEFUL
-						      : MODE_IMMEDIATE;
+		s->mode = t->a->mode->name;
 	}
 	if (!t->is_blocked)
 		check_candidate(t, s);
@@ -344,6 +342,17 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 		summary_add_step(s, "Wait for the endpoint", true);
 }
 
+/* The tabs are shown even in a blocked dialog. */
+static void list_modes(const struct action *a, struct sheet_summary *s)
+{
+	if (a->offered_count < 2)
+		return;
+	s->mode = a->mode->name;
+	s->mode_count = a->offered_count;
+	for (size_t i = 0; i < a->offered_count; i++)
+		s->modes[i] = a->offered[i]->name;
+}
+
 void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms,
 			struct sheet_summary *s)
 {
@@ -357,6 +366,7 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	    .candidate = model_node(m, a->effect.candidate_id),
 	};
 
+	list_modes(a, s);
 	failover_describe_result(a, m, now_ms, s);
 	if (!t.d || !t.g || t.g->deployment_id != t.d->id)
 		return;

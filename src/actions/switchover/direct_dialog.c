@@ -31,9 +31,9 @@ void direct_switchover_describe(struct action *a, const struct model *m)
 
 	if (a->blocked[0] && !a->is_only_refused)
 		return;
-	if (a->mode == FAILOVER_DIRECT)
+	if (a->mode == &mode_direct)
 		a->effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
-	if (a->mode == FAILOVER_TAKEOVER)
+	if (a->mode == &mode_direct_takeover)
 		describe_takeover(a, model_node(m, a->old_master_id));
 	else
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "no guard",
@@ -56,9 +56,9 @@ static const char *step_text(const struct action *a, enum direct_step step)
 	case DIRECT_PROBE:
 		return has_sentinels ? "Reach most Sentinels" : NULL;
 	case DIRECT_SYNC:
-		return a->mode == FAILOVER_DIRECT ? "Pause writes and sync the replica" : NULL;
+		return a->mode == &mode_direct ? "Pause writes and sync the replica" : NULL;
 	case DIRECT_DEMOTE:
-		return a->mode != FAILOVER_TAKEOVER ? "Demote the old master" : NULL;
+		return a->mode != &mode_direct_takeover ? "Demote the old master" : NULL;
 	case DIRECT_PROMOTE:
 		return "Promote the replica";
 	case DIRECT_RELEASE:
@@ -145,7 +145,7 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 	if (d->sentinels_needed == 0)
 		text_append(text, sizeof(text),
 			    ". Point DNS, proxy, virtual IP or applications at the new master");
-	if (a->mode == FAILOVER_TAKEOVER)
+	if (a->mode == &mode_direct_takeover)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master",
 			       "redoubt demotes %s when it answers; keep clients away until then",
 			       address_of(m, d->run.old_id, addr));

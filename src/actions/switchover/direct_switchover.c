@@ -169,7 +169,7 @@ static void check_servers(struct action *a, const struct model *m, int64_t now_m
 		roll_back(a, "another failover has started", now_ms);
 	else if (action_server_was_replaced(a, m))
 		roll_back(a, "a server was restarted", now_ms);
-	else if (a->mode == FAILOVER_TAKEOVER && server_acts_as_master(old))
+	else if (a->mode == &mode_direct_takeover && server_acts_as_master(old))
 		roll_back(a, "the master answers again", now_ms);
 }
 

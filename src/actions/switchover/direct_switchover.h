@@ -16,7 +16,8 @@
 #include "actions/switchover/switchover.h"
 
 /* Plans a->mode. Returns false, and blocks the action, if that cannot work. */
-bool direct_switchover_plan(struct action *a, const struct model *m, const struct group *g);
+bool direct_switchover_plan(struct action *a, const struct model *m, const struct group *g,
+			    int64_t now_ms);
 /* Lists the commands that change a server. Returns false past the last one. */
 bool direct_switchover_command_at(const struct action *a, size_t index, struct action_command *out);
 /* Implements the callback `ask` of struct action_kind. */

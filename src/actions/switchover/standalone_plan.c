@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/mem.h"
-#include "base/text.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/standalone_switchover_private.h"
 #include "model/address.h"
@@ -107,20 +106,19 @@ void standalone_find_masters(struct action *a, const struct model *m)
 			t->others[i].id = t->run.old_id;
 }
 
-/* Chooses the method for a reachable master, and the fallback for missing permissions. */
-static enum standalone_method choose_method(struct action *a, const struct node *master)
+static enum standalone_method method_of(const struct action *a,
+					const struct promotion_plan *promotion)
 {
-	if (a->form == FORM_QUIET && client_pause_can_stick(master)) {
-		a->form = FORM_HAND_OVER;
-		text_format(a->instead, sizeof(a->instead),
-			    "not possible: Redis %s can go on with a pause for ever, 6.2.6 or "
-			    "later can not",
-			    master->info.version);
+	switch (promotion->method) {
+	case PROMOTION_MASTER_DEAD:
+		return METHOD_DEAD;
+	case PROMOTION_NO_MASTER:
+		return METHOD_ORPHANED;
+	case PROMOTION_MASTER_EMPTY:
+		return METHOD_EMPTIED;
+	default:
+		return failover_mode_has(a->mode, MODE_HANDS_OVER) ? METHOD_HANDOVER : METHOD_PAUSE;
 	}
-	a->simple_form = a->form == FORM_QUIET            ? FORM_HAND_OVER
-			 : client_pause_can_stick(master) ? a->form
-							  : FORM_BARE;
-	return a->form == FORM_HAND_OVER ? METHOD_HANDOVER : METHOD_PAUSE;
 }
 
 void standalone_switchover_plan(struct action *a, const struct model *m, const struct group *g,
@@ -132,13 +130,10 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 	struct action_command c;
 	const char *argv[ACTION_ARGV_MAX];
 
-	a->simple_form = a->form;
 	*t = (struct standalone_switchover){
-	    .method = promotion->method == PROMOTION_MASTER_DEAD    ? METHOD_DEAD
-		      : promotion->method == PROMOTION_NO_MASTER    ? METHOD_ORPHANED
-		      : promotion->method == PROMOTION_MASTER_EMPTY ? METHOD_EMPTIED
-								    : choose_method(a, master),
-	    .run.down.how = a->form == FORM_BARE ? STEP_DOWN_BARE : STEP_DOWN_TRANSACTION,
+	    .method = method_of(a, promotion),
+	    .run.down.how =
+		a->mode == &mode_standalone_bare ? STEP_DOWN_BARE : STEP_DOWN_TRANSACTION,
 	    .had_no_master = group_has_only_replicas(m, g),
 	    .run.new_id = new->id,
 	    .loss_bytes = promotion->loss_bytes,

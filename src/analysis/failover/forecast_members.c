@@ -173,15 +173,15 @@ static void suggest_manual_candidate(const struct model *m, const struct group *
 				     struct forecast *out)
 {
 	const struct node *n = ranking_candidate(m, g, ranking_purpose_of(m, g));
-	enum cluster_failover_mode mode =
-	    n != NULL ? cluster_failover_mode_for(m, g, n) : CLUSTER_SAFE;
+	enum failover_mode_id mode =
+	    n != NULL ? cluster_failover_mode_for(m, g, n) : FAILOVER_GRACEFUL;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (n != NULL)
-		text_format(out->text, sizeof(out->text), "none automatically; %s manually%s%s%s",
-			    endpoint_format(&n->addr, addr), mode != CLUSTER_SAFE ? ", with " : "",
-			    mode != CLUSTER_SAFE ? cluster_failover_mode_name(mode) : "",
-			    manual_failover_replica_is_empty(m, g, n) ? ", but it has NO KEYS"
-								      : "");
+		text_format(
+		    out->text, sizeof(out->text), "none automatically; %s manually%s%s%s",
+		    endpoint_format(&n->addr, addr), mode != FAILOVER_GRACEFUL ? ", with " : "",
+		    cluster_failover_option(mode),
+		    manual_failover_replica_is_empty(m, g, n) ? ", but it has NO KEYS" : "");
 }
 
 static bool awaits_member(const struct model *m, const struct group *g, int64_t now_ms)

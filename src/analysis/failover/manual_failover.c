@@ -12,14 +12,11 @@
 
 #define SILENT_MS 2000
 
-const char *cluster_failover_mode_name(enum cluster_failover_mode mode)
+const char *cluster_failover_option(enum failover_mode_id mode)
 {
-	static const char *const names[] = {
-	    [CLUSTER_SAFE] = "safe",
-	    [CLUSTER_FORCE] = "FORCE",
-	    [CLUSTER_TAKEOVER] = "TAKEOVER",
-	};
-	return names[mode];
+	if (mode == FAILOVER_TAKEOVER)
+		return "TAKEOVER";
+	return mode == FAILOVER_FORCE ? "FORCE" : "";
 }
 
 /* --- votes --------------------------------------------------------------------------------- */
@@ -91,26 +88,27 @@ static bool needs_force(const struct node *master, const struct node *replica)
 	       (master->member->flags & CFLAG_FAIL || hangs(master, replica));
 }
 
-enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
-						     const struct node *replica)
+enum failover_mode_id cluster_failover_mode_for(const struct model *m, const struct group *g,
+						const struct node *replica)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
 	struct cluster_votes votes;
 	if (!d)
-		return CLUSTER_SAFE;
+		return FAILOVER_GRACEFUL;
 	cluster_votes_of(m, d, replica, &votes);
 	if (votes.up < votes.needed)
-		return CLUSTER_TAKEOVER;
-	return needs_force(model_node(m, g->master_id), replica) ? CLUSTER_FORCE : CLUSTER_SAFE;
+		return FAILOVER_TAKEOVER;
+	return needs_force(model_node(m, g->master_id), replica) ? FAILOVER_FORCE
+								 : FAILOVER_GRACEFUL;
 }
 
-enum cluster_failover_mode cluster_failover_mode_after_stall(const struct model *m,
-							     const struct group *g,
-							     const struct node *replica)
+enum failover_mode_id cluster_failover_mode_after_stall(const struct model *m,
+							const struct group *g,
+							const struct node *replica)
 {
-	enum cluster_failover_mode mode = cluster_failover_mode_for(m, g, replica);
+	enum failover_mode_id mode = cluster_failover_mode_for(m, g, replica);
 
-	return mode == CLUSTER_FORCE && server_is_linked(replica) ? CLUSTER_SAFE : mode;
+	return mode == FAILOVER_FORCE && server_is_linked(replica) ? FAILOVER_GRACEFUL : mode;
 }
 
 /* --- data ---------------------------------------------------------------------------------- */

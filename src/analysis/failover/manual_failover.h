@@ -4,16 +4,16 @@
 #define FAILOVER_MANUAL_FAILOVER_H
 
 #include "analysis/failover/forecast.h"
+#include "analysis/failover/mode_id.h"
 
-/* The modes of CLUSTER FAILOVER. Each needs the consent of fewer nodes than the one before, and may
- * lose more writes. */
-enum cluster_failover_mode {
-	CLUSTER_SAFE,     /* the master pauses writes and hands over; needs a majority of votes */
-	CLUSTER_FORCE,    /* FORCE: the old master is not asked; needs a majority of votes */
-	CLUSTER_TAKEOVER, /* TAKEOVER: the old master is not asked, and there is no vote */
-};
-/* Returns "safe", "FORCE" or "TAKEOVER". */
-const char *cluster_failover_mode_name(enum cluster_failover_mode mode);
+/* CLUSTER FAILOVER has three modes. Each needs the consent of fewer nodes than the one before:
+ *
+ *   FAILOVER_GRACEFUL  the master pauses writes and hands over; needs a majority of votes
+ *   FAILOVER_FORCE     the old master is not asked; needs a majority of votes
+ *   FAILOVER_TAKEOVER  the old master is not asked, and there is no vote
+ *
+ * Returns the command's option for that mode: "FORCE", "TAKEOVER" or "". */
+const char *cluster_failover_option(enum failover_mode_id mode);
 
 /* The votes for a cluster failover. `voting` is the number of masters with slots, `up` is how many
  * of them a vote request can reach, and `needed` is the size of a majority. */
@@ -25,12 +25,12 @@ struct cluster_votes {
 void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
 		      struct cluster_votes *out);
 /* Returns the safest mode of CLUSTER FAILOVER that can promote this replica now. */
-enum cluster_failover_mode cluster_failover_mode_for(const struct model *m, const struct group *g,
-						     const struct node *replica);
+enum failover_mode_id cluster_failover_mode_for(const struct model *m, const struct group *g,
+						const struct node *replica);
 /* The same for a master whose stall is about to end. */
-enum cluster_failover_mode cluster_failover_mode_after_stall(const struct model *m,
-							     const struct group *g,
-							     const struct node *replica);
+enum failover_mode_id cluster_failover_mode_after_stall(const struct model *m,
+							const struct group *g,
+							const struct node *replica);
 
 /* Returns the number of keys that the master last reported, or FACT_UNKNOWN. */
 int64_t manual_failover_master_keys(const struct model *m, const struct group *g);

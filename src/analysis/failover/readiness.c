@@ -294,11 +294,11 @@ static void judge_unelected(struct readiness_ctx *w)
 		char why[FORECAST_REASONS_BYTES];
 		if (n == NULL || (one->passed_over & ~PASS_BY_HAND) != 0)
 			continue;
-		enum cluster_failover_mode form = cluster_failover_mode_for(w->m, w->g, n);
-		if (form == CLUSTER_SAFE && (master_is_gone(w) || forecast_needs_force(one)))
-			form = CLUSTER_FORCE;
+		enum failover_mode_id mode = cluster_failover_mode_for(w->m, w->g, n);
+		if (mode == FAILOVER_GRACEFUL && (master_is_gone(w) || forecast_needs_force(one)))
+			mode = FAILOVER_FORCE;
 		w->r->by_hand = true;
-		READINESS_REASON(w, forecast_reasons(one, why), PROBLEM_NEEDS_FORCE, .node_id = n->id, .what = form);
+		READINESS_REASON(w, forecast_reasons(one, why), PROBLEM_NEEDS_FORCE, .node_id = n->id, .what = mode);
 	}
 }
 

@@ -70,8 +70,8 @@ static void migration_error(const struct detail *d)
 
 static void failover_mode(const struct detail *d)
 {
-	if (d->p->what != CLUSTER_SAFE)
-		WRITE(d, "%s", cluster_failover_mode_name(d->p->what));
+	if (d->p->what != FAILOVER_GRACEFUL)
+		WRITE(d, "%s", cluster_failover_option(d->p->what));
 }
 
 static void half_open_slot(const struct detail *d)

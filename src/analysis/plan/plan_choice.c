@@ -178,7 +178,7 @@ static bool should_restart(const struct chain *c, const struct node *master,
 	       (view_is_partial(m, c->p->d, c->g) ||
 		(c->p->d->cluster && standing_of(m, best) != STANDING_RUNNING &&
 		 copy_of(m, master).loads == LOADS_AOF &&
-		 cluster_failover_mode_for(m, c->g, best) == CLUSTER_TAKEOVER));
+		 cluster_failover_mode_for(m, c->g, best) == FAILOVER_TAKEOVER));
 }
 
 /* An unseen cluster master cannot be inspected. It probably has an AOF if its replica has one. */

@@ -483,7 +483,7 @@ static bool can_replace_loading(struct chain c, const struct node *master,
 	if (!is_urgent || !replica || !node_says_replica(replica) || replica->info.keys <= 0 ||
 	    overwrite_group(m, c.g, replica).loss >= OVERWRITE_MAYBE)
 		return false;
-	return c.p->d->cluster ? cluster_failover_mode_for(m, c.g, replica) == CLUSTER_FORCE
+	return c.p->d->cluster ? cluster_failover_mode_for(m, c.g, replica) == FAILOVER_FORCE
 			       : c.g->view_count > 0 && sentinels_would_keep(&c);
 }
 

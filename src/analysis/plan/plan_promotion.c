@@ -256,8 +256,8 @@ static enum plan_form manual_form(struct chain *c, const struct node *n,
 		return standalone_form(c, n);
 	if (node_says_master(n))
 		return STEP_AWAIT_FAILOVER;
-	return cluster_failover_mode_for(c->p->m, c->g, n) == CLUSTER_TAKEOVER ? STEP_TAKEOVER
-									       : STEP_PROMOTE;
+	return cluster_failover_mode_for(c->p->m, c->g, n) == FAILOVER_TAKEOVER ? STEP_TAKEOVER
+										: STEP_PROMOTE;
 }
 
 /* Returns the standalone master if starting it is as good as promoting n; else NULL. */

@@ -525,10 +525,9 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 static void extend_timeouts(struct app *app, const struct action *a)
 {
 	const struct group *g = model_group(app->model, a->on.group_id);
-	bool needs_master = a->mode == FAILOVER_GRACEFUL || (switchover_is_direct(a) && a->mode != FAILOVER_TAKEOVER);
 	if (action_is_over(a) || a->refusal != NULL || app->watch == NULL)
 		return;
-	if (needs_master && a->stall_allowance_ms > 0)
+	if (failover_mode_has(a->mode, MODE_NEEDS_MASTER) && a->stall_allowance_ms > 0)
 		watch_extend_timeout(app->watch, a->old_master_id, a->stall_allowance_ms);
 	if (g == NULL || !switchover_is_direct(a) || a->stage == ACTION_NONE || a->suspended)
 		return;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/failover/mode_table.h"
 #include "app/net/ambiguity.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -135,15 +136,15 @@ bool run_should_continue(struct run *r, struct action *a)
 static void print_start(struct run *r, const struct action *a)
 {
 	const struct sheet *s = &a->sheet;
-	const char *form = s->form < s->form_count ? s->forms[s->form] : NULL;
+	const char *mode = a->offered_count > 0 ? a->mode->name : NULL;
 	const struct group *g = model_group(r->app->model, a->on.group_id);
 	char text[sizeof(s->command) + sizeof(s->target) + 64];
 
 	r->deployment_id = a->on.deployment_id;
 	if (r->several)
 		text_format(r->subject, sizeof(r->subject), "%s", g ? g->name : a->subject);
-	text_format(text, sizeof(text), "%s%s%s%s, to %s", form ? "mode: " : "", form ? form : "",
-		    form ? "; sending " : "", s->command, s->target);
+	text_format(text, sizeof(text), "%s%s%s%s, to %s", mode ? "mode: " : "", mode ? mode : "",
+		    mode ? "; sending " : "", s->command, s->target);
 	run_print(r,
 		  a->kind == &action_failover || a->kind == &action_repair ? RUN_START : RUN_STEP,
 		  a->old_master_id, text);

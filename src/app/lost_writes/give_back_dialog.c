@@ -173,7 +173,7 @@ void give_back_add_risks(const struct give_back *g, struct sheet *out)
 
 static void add_modes(const struct give_back *g, struct sheet *out)
 {
-	static const char *const forms[GIVE_MODES] = {[GIVE_TO_MASTER] = "give back",
+	static const char *const names[GIVE_MODES] = {[GIVE_TO_MASTER] = "give back",
 						      [GIVE_TO_FILE] = "save to a file",
 						      [GIVE_DISCARD] = "throw away"};
 	static const char *const commands[GIVE_MODES] = {
@@ -182,9 +182,9 @@ static void add_modes(const struct give_back *g, struct sheet *out)
 		"a file for redis-cli --pipe, and a second one with what is left to you",
 	    [GIVE_DISCARD] = "nothing: ALL THESE WRITES ARE LOST then"};
 
-	memcpy(out->forms, forms, sizeof(forms));
-	out->form_count = GIVE_MODES;
-	out->form = g->mode;
+	memcpy(out->summary.modes, names, sizeof(names));
+	out->summary.mode_count = GIVE_MODES;
+	out->summary.mode = names[g->mode];
 	text_format(out->command, sizeof(out->command), "%s", commands[g->mode]);
 }
 
@@ -269,7 +269,6 @@ void give_back_fill_dialog(const struct app *app, struct sheet *s)
 	s->own_words = true;
 	s->line_count = 0;
 	s->command[0] = s->target[0] = '\0';
-	s->form_count = 0;
 	summarize(g, &s->summary);
 	set_state(g, s);
 	if (set && set->buffer)

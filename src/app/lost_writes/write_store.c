@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/failover/mode_table.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -82,8 +83,7 @@ bool write_store_expects_force(const struct write_store *k, uint32_t group_id)
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = k->app->actions[i].action;
 
-		if (a && switchover_is_direct(a) && a->mode == FAILOVER_FORCE &&
-		    a->on.group_id == group_id &&
+		if (a && a->mode == &mode_direct_force && a->on.group_id == group_id &&
 		    (a->sheet.state == SHEET_CONFIRM || a->sheet.state == SHEET_SENT) &&
 		    a->new_master_id == 0)
 			return true;

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/failover/mode_table.h"
 #include "app/preflight/preflight_run.h"
 #include "app/app.h"
 #include "base/clock.h"
@@ -41,8 +42,8 @@ bool drain_choose_graceful(const struct app *app, struct action *a)
 
 	if (overrides)
 		action_insist(a, app->model, clock_mono_ms());
-	for (size_t i = 0; i < a->sheet.form_count; i++)
-		if (strcmp(a->sheet.forms[i], MODE_GRACEFUL) == 0)
+	for (size_t i = 0; i < a->offered_count; i++)
+		if (a->offered[i]->id == FAILOVER_GRACEFUL)
 			return action_choose(a, app->model, i, clock_mono_ms()) || overrides;
 	return overrides;
 }

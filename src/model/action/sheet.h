@@ -6,10 +6,6 @@
 #include "model/model.h"
 
 #define SHEET_LINES_MAX 64
-#define SHEET_FORMS_MAX 6
-
-#define MODE_GRACEFUL  "graceful"
-#define MODE_IMMEDIATE "immediate"
 
 enum sheet_state {
 	SHEET_VALUE,    /* waits for a number; the name comes after it */
@@ -50,8 +46,6 @@ struct sheet {
 	const char *confirm_what; /* what that is; static; NULL: plain enough */
 	struct sheet_line lines[SHEET_LINES_MAX];
 	size_t line_count;
-	const char *forms[SHEET_FORMS_MAX]; /* of the command, to choose from; static; none: one only */
-	size_t form_count, form;
 	int scroll, scroll_max;   /* of the lines; how far it goes is known when it is drawn */
 	char outcome[SENTENCE_BYTES]; /* the verdict in one sentence; "" until there is one */
 	const char *keys;         /* static; what else can be pressed once nothing is asked; NULL: nothing */

@@ -7,6 +7,7 @@
 
 #define SUMMARY_ITEMS_MAX   8
 #define SUMMARY_RESULTS_MAX 12
+#define SUMMARY_MODES_MAX   6
 
 enum summary_row {
 	SUMMARY_ADVICE,
@@ -48,8 +49,9 @@ struct sheet_summary {
 	enum health verdict_health;
 	char candidate[96]; /* how the new master is chosen; "": no such row */
 	bool can_choose;    /* the arrow keys select another candidate */
-	/* Name of the mode (a static string) if only one is available, else NULL. */
-	const char *mode;
+	/* Static names: the current mode or NULL, and those that Tab steps through. */
+	const char *mode, *modes[SUMMARY_MODES_MAX];
+	size_t mode_count;
 	enum summary_facts facts;
 };
 

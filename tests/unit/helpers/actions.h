@@ -4,6 +4,7 @@
 #define TESTS_ACTIONS_H
 
 #include "actions/action/action.h"
+#include "actions/failover/mode_table.h"
 #include "observe.h"
 
 static inline struct action *open_on(const struct world *w, const struct action_kind *kind, int port)
@@ -57,9 +58,9 @@ static inline struct action *open_form(const struct world *w, int port, const ch
 {
 	struct action *a = open_on(w, &action_failover, port);
 	size_t i = 0;
-	while (i < a->sheet.form_count && strcmp(a->sheet.forms[i], form) != 0)
+	while (i < a->offered_count && strcmp(a->offered[i]->name, form) != 0)
 		i++;
-	assert_true(i < a->sheet.form_count);
+	assert_true(i < a->offered_count);
 	assert_true(action_choose(a, w->m, i, w->now));
 	return a;
 }

@@ -201,7 +201,7 @@ static void cluster_forced(void **state)
 	lists_as_failed(&w);
 	a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER FORCE");
-	assert_int_equal(a->sheet.form_count, 1);
+	assert_int_equal(a->offered_count, 1);
 	assert_false(action_choose(a, w.m, 1, w.now));
 	assert_false(action_confirmed(a, "127.0.0.1:7004"));
 	assert_true(action_confirmed(a, "FORCE 127.0.0.1:7004"));
@@ -211,8 +211,8 @@ static void cluster_forced(void **state)
 					LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460"));
 	link_up(&w, 7001);
 	assert_true(action_recheck(a, w.m, w.now));
-	assert_int_equal(a->sheet.form_count, 2);
-	assert_string_equal(a->sheet.forms[a->sheet.form], "FORCE");
+	assert_int_equal(a->offered_count, 2);
+	assert_string_equal(a->mode->name, "FORCE");
 	action_free(a);
 	/* and the other way round */
 	a = open_on(&w, &action_failover, 7004);
@@ -273,7 +273,7 @@ static void cluster_takes_over(void **state)
 	not_sent(a, &w, "only TAKEOVER can do it");
 	a = open_on(&w, &action_failover, 7001);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER TAKEOVER");
-	assert_int_equal(a->sheet.form_count, 1);
+	assert_int_equal(a->offered_count, 1);
 	assert_false(action_confirmed(a, "FORCE 127.0.0.1:7004"));
 	assert_true(action_confirmed(a, "TAKEOVER 127.0.0.1:7004"));
 	assert_true(has_line(a, "TAKEOVER", "127.0.0.1:7004 takes the slots without a vote"));

@@ -160,11 +160,11 @@ static void coordinated_is_a_choice(void **state)
 		valkey_sentinels(&w, cases[i].version);
 		struct action *a = open_on(&w, &action_failover, 21001);
 		assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster");
-		assert_int_equal(a->sheet.form_count, cases[i].forms);
+		assert_int_equal(a->offered_count, cases[i].forms);
 		assert_int_equal(action_choose(a, w.m, 2, w.now), cases[i].forms > 2);
 		if (cases[i].forms > 2) {
 			assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster COORDINATED");
-			assert_string_equal(a->sheet.forms[a->sheet.form], "COORDINATED");
+			assert_string_equal(a->mode->name, "COORDINATED");
 			assert_true(has_line(a, "at risk", "nothing: the master pauses writes"));
 			assert_false(has_line(a, "after it", ""));
 			assert_true(action_recheck(a, w.m, w.now));
@@ -176,7 +176,7 @@ static void coordinated_is_a_choice(void **state)
 	}
 	struct world w = sentinel_world();
 	struct action *a = open_on(&w, &action_failover, 21001);
-	assert_int_equal(a->sheet.form_count, 2);
+	assert_int_equal(a->offered_count, 2);
 	action_free(a);
 	world_end(&w);
 }

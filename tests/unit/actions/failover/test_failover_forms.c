@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "actions/failover/failover.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/candidates.h"
 
@@ -15,7 +16,7 @@
 
 static const char *mode_of(const struct action *a)
 {
-	return a->sheet.form < a->sheet.form_count ? a->sheet.forms[a->sheet.form] : "";
+	return failover_offers(a, a->mode->id) ? a->mode->name : "";
 }
 
 /* Returns the health of the first dialog line that contains `part`. */
@@ -59,7 +60,7 @@ static void unreachable_master_allows_only_immediate_mode(void **state)
 	link_lost(&w, MASTER);
 	a = open_on(&w, &action_failover, MASTER);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_int_equal(a->sheet.form_count, 0);
+	assert_int_equal(a->offered_count, 0);
 	assert_false(a->by_commands);
 	assert_false(has_line(a, "graceful mode", ""));
 	/* When the master returns, immediate mode stays selected, and graceful mode is offered
@@ -102,7 +103,7 @@ static void master_before_6_2_has_no_graceful_mode(void **state)
 	      "# Replication\r\nrole:master\r\nmaster_repl_offset:5000\r\n",
 	      MASTER);
 	a = open_on(&w, &action_failover, MASTER);
-	assert_int_equal(a->sheet.form_count, 0);
+	assert_int_equal(a->offered_count, 0);
 	assert_true(has_line(a, "graceful mode", "from Redis 6.2 on, the master runs 6.0.16"));
 	assert_true(has_line(a, "after it", "CAN BE LOST"));
 	action_free(a);

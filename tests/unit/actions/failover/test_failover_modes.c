@@ -12,7 +12,7 @@
 #define SILENT(n, port) "slave" #n ":ip=" HOST ",port=" #port ",state=online,offset=5000,lag=8\r\n"
 #define PARK            "REPLICAOF " HOST " 0"
 
-static struct run open_dialog(struct world w, int port, enum failover_mode mode)
+static struct run open_dialog(struct world w, int port, enum failover_mode_id mode)
 {
 	const struct node *n = node_at(&w, port);
 	const struct action_context on = {.deployment_id = n->deployment_id,
@@ -23,11 +23,11 @@ static struct run open_dialog(struct world w, int port, enum failover_mode mode)
 	return (struct run){w, action_open(&action_failover, &on, w.m, NULL, w.now)};
 }
 
-static void assert_ready(const struct run *r, enum failover_mode mode)
+static void assert_ready(const struct run *r, enum failover_mode_id mode)
 {
 	assert_string_equal(r->a->sheet.outcome, "");
 	assert_int_equal(r->a->sheet.state, SHEET_CONFIRM);
-	assert_string_equal(failover_mode_name(r->a->mode), failover_mode_name(mode));
+	assert_int_equal(r->a->mode->id, mode);
 }
 
 static const char *keys(const struct run *r)
@@ -124,7 +124,7 @@ static void hang_blocks_the_dialog_until_the_master_answers(void **state)
 	stall(&r.w, 15);
 	action_watch(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
-	assert_int_equal(r.a->mode, FAILOVER_GRACEFUL);
+	assert_int_equal(r.a->mode->id, FAILOVER_GRACEFUL);
 	link_up(&r.w, OLD);
 	r.w = with_info(r.w, IN_SYNC);
 	action_watch(r.a, r.w.m, r.w.now);
@@ -568,7 +568,7 @@ static void stopped_sentinels_allow_the_direct_mode_but_unreachable_ones_do_not(
 				link_state(&w, id_at(&w, port), LINK_FAILED, "No route to host");
 		struct run r = open_dialog(with_info(w, FULL), OLD, FAILOVER_ANY);
 
-		assert_int_equal(r.a->mode == FAILOVER_DIRECT, are_stopped);
+		assert_int_equal(r.a->mode->id == FAILOVER_DIRECT, are_stopped);
 		finish(&r);
 	}
 }

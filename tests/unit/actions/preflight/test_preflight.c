@@ -76,7 +76,7 @@ static void foreign_pause_does_not_delay_an_immediate_failover(void **state)
 	(void)state;
 	server_at(MASTER)->is_paused = true;
 	expect_verdict(PREFLIGHT_WAIT, "paused writes at 127.0.0.1:21001");
-	assert_true(action_choose(r.a, r.w.m, FORM_AT_ONCE, r.w.now));
+	assert_true(action_choose(r.a, r.w.m, 1, r.w.now));
 	expect_verdict(PREFLIGHT_CLEAR, "");
 	assert_int_equal(preflight_urgency(r.a, r.w.m), URGENCY_IMMEDIATE);
 	link_refused(&r.w, MASTER);

@@ -93,7 +93,7 @@ static void check_dialogs(const struct outage *o, const struct outage_case *c)
 					       o->w.m, NULL, o->w.now);
 
 		check_dialog(o, c, a);
-		for (size_t form = 1; form < a->sheet.form_count; form++)
+		for (size_t form = 1; form < a->offered_count; form++)
 			if (action_choose(a, o->w.m, form, o->w.now))
 				check_dialog(o, c, a);
 		action_free(a);
