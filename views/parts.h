@@ -33,7 +33,7 @@ void view_say(const struct pane *p, enum style_role role, const char *text);
 /* Replaces the addresses of the shown deployment's servers in text by their short names. */
 void view_use_names(const struct view_context *c, char *text, size_t size);
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text);
-/* For details and confirmations, where a server without a configured name keeps its address. */
+/* For details and confirmations, where a server without a configured name or a host name keeps its address. */
 void view_use_configured_names(const struct view_context *c, char *text, size_t size);
 /* Raises *width to that of the indented text. */
 void widen_to(int *width, const char *text, int indent);

@@ -346,7 +346,7 @@ void view_use_names(const struct view_context *c, char *text, size_t size)
 
 void view_use_configured_names(const struct view_context *c, char *text, size_t size)
 {
-	node_names_apply(c->model, c->deployment_id, text, size);
+	assigned_names_apply(&(struct short_names){c->model, c->deployment_id}, text, size);
 }
 
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text)

@@ -93,6 +93,7 @@ struct app {
 	struct app_action actions[APP_ACTIONS_MAX];
 	struct journal_scan *journals; /* of unfinished switchovers; NULL in a replay */
 	struct inventory_watch *inventories; /* a list; NULL: no deployment has labels for its nodes */
+	struct name_lookups *name_lookups; /* NULL: host names are not looked up */
 	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
 	struct app_logs *server_logs;  /* NULL: none are read */
 	struct target_fallback *fallback; /* NULL in a replay or a demo */

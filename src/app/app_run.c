@@ -28,6 +28,7 @@
 #include "app/lost_writes/write_store.h"
 #include "app/maintenance/drain.h"
 #include "app/maintenance/roll_session.h"
+#include "app/net/name_lookups.h"
 #include "app/net/secret_reload.h"
 #include "io/net/listens.h"
 #include "output/report_save.h"
@@ -54,8 +55,10 @@ static unsigned app_sink(const struct observation *obs, void *owner)
 	if (topics & (TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH))
 		write_store_model_changed(app->write_store);
 	app->has_new_topology |= (topics & TOPIC_TOPOLOGY) != 0;
-	if (topics & TOPIC_NODES)
+	if (topics & TOPIC_NODES) {
 		inventory_watch_nodes_changed(app);
+		name_lookups_nodes_changed(app->name_lookups);
+	}
 	app_actions_end_pause(app, model_node(app->model, obs->node_id));
 	/* Numbers alone decide no action, but for those that are asked for one. */
 	if ((topics & ~(unsigned)TOPIC_VALUES) || obs->question == ASK_ROLE ||
@@ -154,6 +157,7 @@ static void tick_world(struct app *app)
 	app_actions_follow(app);
 	sampler_tick(app->sampler, app->interval_ms);
 	secret_reload_tick(app->secret_reload);
+	name_lookups_tick(app->name_lookups);
 	journal_scan_tick(app->journals);
 	ack_store_tick(app->ack_store);
 	app_rolls_tick(app);
@@ -357,6 +361,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	start_prober(app);
 	start_keeper(app);
 	app->secret_reload = secret_reload_new(app);
+	app->name_lookups = name_lookups_new(app);
 	app->journals = journal_scan_new(app);
 	if (o->log_file != NULL && !open_log(app, o->log_file))
 		return false;
@@ -386,6 +391,8 @@ static void app_stop(struct app *app)
 	stop_prober(app);
 	secret_reload_free(app->secret_reload);
 	app->secret_reload = NULL;
+	name_lookups_free(app->name_lookups);
+	app->name_lookups = NULL;
 	journal_scan_free(app->journals);
 	stop_keeper(app);
 	app_alerts_free(app->alerts);

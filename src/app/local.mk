@@ -95,6 +95,7 @@ libapp_a_SOURCES += \
 libapp_a_SOURCES += \
 	src/app/net/ambiguity.c src/app/net/ambiguity.h \
 	src/app/net/cli_call.c \
+	src/app/net/name_lookups.c src/app/net/name_lookups.h \
 	src/app/net/network.c src/app/net/network.h \
 	src/app/net/password_request.c src/app/net/password_request.h \
 	src/app/net/password_source.c src/app/net/password_source.h \

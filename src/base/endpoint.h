@@ -8,6 +8,7 @@
 
 /* RFC 1035 allows 253 bytes for a name, sun_path 107. */
 #define ENDPOINT_HOST_BYTES 254
+#define NUMERIC_HOST_BYTES  46 /* an IPv6 address without a zone */
 /* "[" host "]:" port NUL */
 #define ENDPOINT_TEXT_BYTES (ENDPOINT_HOST_BYTES + 9)
 

@@ -14,6 +14,7 @@ libbase_a_SOURCES = \
 	src/base/file_replace.c src/base/file_replace.h \
 	src/base/hash.h \
 	src/base/locale.c src/base/locale.h \
+	src/base/host_name.c src/base/host_name.h \
 	src/base/loopback.c src/base/loopback.h \
 	src/base/hash_table.h \
 	src/base/mem.c src/base/mem.h \

@@ -42,6 +42,7 @@ enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRA
 	X(UI_TEXT, "history-group", history_group, "", "a group, by name or number, that may read the history: for redoubt --serve") \
 	X(UI_TEXT, "history-from", history_from, "/var/lib/redoubt", "read the history that redoubt --serve on this host keeps in this directory; no: disabled") \
 	X(UI_FLAG, "keep-writes", keep_writes, "yes", "keep writes that an old master accepts after a failover, to give them back") \
+	X(UI_FLAG, "reverse-dns", reverse_dns, "yes", "show host names in place of numeric addresses, from reverse lookups") \
 	X(UI_TEXT, "log", log_file, "", "append events and operator actions to this file")
 
 enum ui_index {
@@ -59,7 +60,7 @@ struct config {
 	int ui_lines[UI_KEY_COUNT];   /* where a key of [ui] was set; 0: it was not */
 	/* [ui]: -1 or NULL where the file says nothing */
 	int64_t interval_ms, timeout_ms;
-	int low_bandwidth, read_only, keep_writes, ascii, no_color, truecolor, mouse, title, bell, notify, graph;
+	int low_bandwidth, read_only, keep_writes, reverse_dns, ascii, no_color, truecolor, mouse, title, bell, notify, graph;
 	char *theme, *log_file, *node_columns, *muted_findings, *history, *history_group, *history_from;
 	struct alerts alerts;
 	char *on_alert;       /* as it stands in the file; NULL: none */

@@ -55,7 +55,7 @@ struct options {
 	bool askpass;
 	bool no_history, no_keep_writes;
 	struct history_limits history_limits;
-	bool low_bandwidth, read_only, keep_writes, probe, ascii, no_color, color, mouse, title, bell;
+	bool low_bandwidth, read_only, keep_writes, reverse_dns, probe, ascii, no_color, color, mouse, title, bell;
 	int truecolor, notify, graph; /* enum truecolor, screen_notify, graph_style */
 	char *log_file, *theme, *node_columns, *muted_findings, *history, *history_group, *history_from;
 	enum demo_kind demo;

@@ -1,5 +1,6 @@
 /* Applies the facts that come from the operator or from redoubt itself (model/local_facts.h). */
 #include "base/text.h"
+#include "model/host_names.h"
 #include "model/inventory/apply_labels.h"
 #include "model/store.h"
 #include "model/switchover/unfinished_switchover.h"
@@ -72,6 +73,9 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 	case ASK_POLL_LAG:
 		m->poll_lag_ms = f->poll_lag_ms;
 		m->changed |= TOPIC_HEALTH;
+		return true;
+	case ASK_HOST_NAME:
+		apply_host_name(m, f, n);
 		return true;
 	case ASK_LABEL:
 	case ASK_ADD_TARGET:

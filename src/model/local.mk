@@ -34,6 +34,7 @@ libmodel_a_SOURCES = \
 	src/model/series.c src/model/series.h \
 	src/model/server_config.c src/model/server_config.h \
 	src/model/server_kind.c src/model/server_kind.h \
+	src/model/host_names.c src/model/host_names.h \
 	src/model/short_names.c src/model/short_names.h \
 	src/model/store.h \
 	src/model/streak.h \

@@ -77,6 +77,8 @@ union local_facts {
 		int64_t kind;
 		const char *by;
 	} answer;
+	/* ASK_HOST_NAME: the name of the node's numeric address (host_names.h); "": it has none. */
+	const char *host_name;
 };
 
 #endif

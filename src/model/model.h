@@ -293,6 +293,8 @@ struct node {
 	struct endpoint dial;    /* how the target was written, when it differs; else unset */
 	char host_addrs[96];     /* what its host name stands for here, with blanks between; "" no name */
 	struct node_labels *labels; /* model/inventory/node_labels.h; owned; NULL: none */
+	char *host_name;         /* model/host_names.h; owned; NULL: none */
+	char named_address[NUMERIC_HOST_BYTES]; /* the host of addr when host_name was stored */
 	char run_id[ID_BYTES];   /* of the process, from INFO */
 	char sentinel_id[ID_BYTES]; /* SENTINEL MYID */
 	char cluster_id[ID_BYTES];
@@ -724,6 +726,7 @@ struct former_member {
 	struct endpoint addr;
 	bool is_sentinel;
 	int64_t joined_ms;
+	char host_name[ENDPOINT_HOST_BYTES]; /* "": none */
 };
 
 /* A cause for which +cause was logged: analysis/reach/cause_log.c. */

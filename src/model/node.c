@@ -47,6 +47,8 @@ void node_release(struct node *n)
 	n->load_past = NULL;
 	node_labels_free(n->labels);
 	n->labels = NULL;
+	free(n->host_name);
+	n->host_name = NULL;
 	node_settings_free(n->settings);
 	n->settings = NULL;
 	series_free(n->series);

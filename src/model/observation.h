@@ -76,7 +76,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_INFO_CACHE, "sentinel info-cache")        /* since format 8; arg: master name */ \
 	X(ASK_CLUSTER_SHARDS, "cluster shards") \
 	X(ASK_BACKUP_PAUSE, "backup pause") \
-	X(ASK_DETACHED, "detached")                     /* since format 9 */
+	X(ASK_DETACHED, "detached")                     /* since format 9 */ \
+	X(ASK_HOST_NAME, "host name")                   /* since format 10 */
 
 enum question {
 #define X(id, name) id,

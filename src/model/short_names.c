@@ -2,12 +2,15 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/hash.h"
 #include "base/loopback.h"
 #include "base/mem.h"
 #include "base/short_hosts.h"
 #include "base/string_map.h"
+#include "base/text.h"
+#include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "model/store.h"
 
@@ -15,11 +18,19 @@
 #define REDIS_PORT 6379
 
 struct server {
-	const struct endpoint *addr; /* valid only while the table is built */
-	int64_t joined_ms;           /* 0 for an initial member */
-	bool is_sentinel;
+	const struct endpoint
+	    *addr;             /* this and the next two are valid only while the table is built */
+	const char *host_name; /* of a numeric address, or NULL */
+	const char *label;     /* the configured name, or NULL */
+	int64_t joined_ms;     /* 0 for an initial member */
+	bool is_sentinel, has_left;
 	size_t host; /* index into name_table.hosts */
 	const char *name;
+};
+
+struct named_address {
+	const char *address, *name;
+	size_t host; /* index into name_table.hosts */
 };
 
 struct name_table {
@@ -27,6 +38,9 @@ struct name_table {
 	struct server *servers;
 	size_t count;
 	const char **hosts;
+	size_t host_count;
+	struct named_address *named; /* the numeric hosts that are shown by a host name */
+	size_t named_count;
 	struct string_map *by_address; /* index into servers, plus 1 */
 	struct string_map *by_host;    /* index into hosts, plus 1 */
 	struct arena texts;
@@ -34,13 +48,11 @@ struct name_table {
 
 /* --- building the table ----------------------------------------------------------------------- */
 
-static void add_server(struct name_table *t, const struct deployment *d,
-		       const struct endpoint *addr, int64_t joined_ms, bool is_sentinel)
+static void add_server(struct name_table *t, const struct deployment *d, struct server s)
 {
-	bool is_initial = d->complete_ms == 0 || joined_ms - d->complete_ms <= INITIAL_MS;
-
-	t->servers[t->count++] = (struct server){
-	    .addr = addr, .joined_ms = is_initial ? 0 : joined_ms, .is_sentinel = is_sentinel};
+	if (d->complete_ms == 0 || s.joined_ms - d->complete_ms <= INITIAL_MS)
+		s.joined_ms = 0;
+	t->servers[t->count++] = s;
 }
 
 static int by_arrival(const void *left, const void *right)
@@ -60,10 +72,22 @@ static void list_servers(struct name_table *t, const struct model *m, const stru
 
 	t->servers = mem_alloc((d->member_count + d->former_count + 1) * sizeof(*t->servers));
 	FOR_EACH_NODE(n, m, d->id)
-		add_server(t, d, &n->addr, n->joined_ms, n->is_sentinel);
-	for (size_t i = 0; i < d->former_count; i++)
-		add_server(t, d, &d->former[i].addr, d->former[i].joined_ms,
-			   d->former[i].is_sentinel);
+		add_server(t, d,
+			   (struct server){.addr = &n->addr,
+					   .host_name = node_host_name(n),
+					   .label = node_label(n, NODE_NAME),
+					   .joined_ms = n->joined_ms,
+					   .is_sentinel = n->is_sentinel});
+	for (size_t i = 0; i < d->former_count; i++) {
+		const struct former_member *f = &d->former[i];
+
+		add_server(t, d,
+			   (struct server){.addr = &f->addr,
+					   .host_name = f->host_name[0] ? f->host_name : NULL,
+					   .joined_ms = f->joined_ms,
+					   .is_sentinel = f->is_sentinel,
+					   .has_left = true});
+	}
 	qsort(t->servers, t->count, sizeof(*t->servers), by_arrival);
 	for (size_t i = 0; i < t->count; i++) {
 		size_t *place =
@@ -72,6 +96,10 @@ static void list_servers(struct name_table *t, const struct model *m, const stru
 		if (*place == 0) {
 			t->servers[kept] = t->servers[i];
 			*place = ++kept;
+		} else if (!t->servers[i].has_left) {
+			t->servers[i].joined_ms = t->servers[*place - 1].joined_ms;
+			t->servers[i].is_sentinel = t->servers[*place - 1].is_sentinel;
+			t->servers[*place - 1] = t->servers[i];
 		}
 	}
 	t->count = kept;
@@ -95,11 +123,131 @@ static size_t name_hosts(struct name_table *t)
 		}
 		s->host = *place - 1;
 	}
+	t->host_count = count;
 	t->hosts = mem_alloc((count + 1) * sizeof(*t->hosts));
 	short_hosts(hosts, count, initial, &t->texts, t->hosts);
 	free(hosts);
 	return initial;
 }
+
+/* --- host names in place of numeric addresses --- */
+
+#define SEVERAL_HOSTS SIZE_MAX
+
+struct name_choice {
+	const struct server **sources; /* for each host, the server whose name it has, or NULL */
+	bool *is_settled;              /* for each host: a present member runs there */
+	struct string_map *owners;     /* by name: its host plus 1, or SEVERAL_HOSTS */
+};
+
+static void claim(struct string_map **owners, const char *name, size_t len, size_t host)
+{
+	char key[ENDPOINT_HOST_BYTES];
+
+	text_format(key, sizeof(key), "%.*s", (int)len, name);
+	size_t *owner = string_map_put(owners, key);
+
+	*owner = *owner == 0 || *owner == host + 1 ? host + 1 : SEVERAL_HOSTS;
+}
+
+/* Members that left name only an address and use only a name that no present member has. */
+static void choose_sources(const struct name_table *t, struct name_choice *c)
+{
+	for (const struct server *s = t->servers; s < t->servers + t->count; s++) {
+		if (s->has_left || !endpoint_is_set(s->addr))
+			continue;
+		c->is_settled[s->host] = true;
+		if (!s->host_name)
+			continue;
+		claim(&c->owners, s->host_name, strlen(s->host_name), s->host);
+		if (!c->sources[s->host])
+			c->sources[s->host] = s;
+		else if (strcmp(c->sources[s->host]->host_name, s->host_name) != 0)
+			*string_map_put(&c->owners, c->sources[s->host]->host_name) = SEVERAL_HOSTS;
+	}
+	for (const struct server *s = t->servers; s < t->servers + t->count; s++) {
+		if (!s->host_name || c->is_settled[s->host] || c->sources[s->host] ||
+		    string_map_get(c->owners, s->host_name) != 0)
+			continue;
+		claim(&c->owners, s->host_name, strlen(s->host_name), s->host);
+		c->sources[s->host] = s;
+	}
+}
+
+/* Lists the hosts that have one name, and share it with no other. Returns how many are initial. */
+static size_t list_named_addresses(struct name_table *t)
+{
+	struct name_choice c = {.sources = mem_alloc((t->host_count + 1) * sizeof(struct server *)),
+				.is_settled = mem_alloc((t->host_count + 1) * sizeof(bool))};
+	size_t initial = 0;
+
+	choose_sources(t, &c);
+	t->named = mem_alloc((t->host_count + 1) * sizeof(*t->named));
+	for (size_t host = 0; host < t->host_count; host++) {
+		const struct server *s = c.sources[host];
+
+		if (!s || string_map_get(c.owners, s->host_name) != host + 1)
+			continue;
+		t->named[t->named_count++] =
+		    (struct named_address){arena_copy(&t->texts, s->addr->host),
+					   arena_copy(&t->texts, s->host_name), host};
+		initial += s->joined_ms == 0;
+	}
+	string_map_free(c.owners);
+	free(c.sources);
+	free(c.is_settled);
+	return initial;
+}
+
+/* Returns the host of each name that was announced or configured. */
+static struct string_map *given_names(const struct name_table *t)
+{
+	struct string_map *owners = NULL;
+
+	for (const struct server *s = t->servers; s < t->servers + t->count; s++) {
+		if (!endpoint_is_set(s->addr))
+			continue;
+		claim(&owners, s->addr->host, strlen(s->addr->host), s->host);
+		claim(&owners, t->hosts[s->host], strlen(t->hosts[s->host]), s->host);
+		if (s->label)
+			claim(&owners, s->label, node_name_stem(s->label), s->host);
+	}
+	return owners;
+}
+
+static bool is_free_for(const struct string_map *owners, const char *name, size_t host)
+{
+	size_t owner = string_map_get(owners, name);
+
+	return owner == 0 || owner == host + 1;
+}
+
+/* They are shortened among themselves, so that they never change a name that was given. */
+static void use_host_names(struct name_table *t)
+{
+	size_t initial = list_named_addresses(t), kept = 0;
+	const char **full = mem_alloc((t->named_count + 1) * sizeof(*full));
+	const char **names = mem_alloc((t->named_count + 1) * sizeof(*names));
+	struct string_map *given = t->named_count > 0 ? given_names(t) : NULL;
+
+	for (size_t i = 0; i < t->named_count; i++)
+		full[i] = t->named[i].name;
+	short_hosts(full, t->named_count, initial, &t->texts, names);
+	for (size_t i = 0; i < t->named_count; i++) {
+		size_t host = t->named[i].host;
+
+		if (!is_free_for(given, full[i], host) || !is_free_for(given, names[i], host))
+			continue;
+		t->hosts[host] = names[i];
+		t->named[kept++] = t->named[i];
+	}
+	t->named_count = kept;
+	string_map_free(given);
+	free(full);
+	free(names);
+}
+
+/* --- the servers' names --- */
 
 /* Returns the port that goes without saying for a data node, or 0. */
 static uint16_t usual_port(const struct name_table *t)
@@ -123,6 +271,7 @@ static void name_servers(struct name_table *t)
 	uint16_t usual = usual_port(t);
 	char addr[ENDPOINT_TEXT_BYTES];
 
+	use_host_names(t);
 	for (struct server *s = t->servers; s < t->servers + t->count; s++) {
 		const char *host = t->hosts[s->host];
 		unsigned port = s->addr->port;
@@ -175,6 +324,8 @@ static uint64_t members_digest(const struct model *m, const struct deployment *d
 
 		digest = hash_add(hash_add(hash_add(digest, n->id), n->addr.port), n->is_sentinel);
 		digest = hash_field(hash_field(digest, n->addr.host), name ? name : "");
+		if (node_host_name(n))
+			digest = hash_field(digest, node_host_name(n));
 	}
 	return digest;
 }
@@ -187,6 +338,7 @@ static void table_free(struct name_table *t)
 	string_map_free(t->by_host);
 	arena_clear(&t->texts);
 	free(t->hosts);
+	free(t->named);
 	free(t->servers);
 	free(t);
 }
@@ -217,8 +369,11 @@ void short_names_retain(struct deployment *d, const struct node *n)
 	if (d->former_count == FORMER_MEMBERS_MAX)
 		memmove(d->former, d->former + 1, --d->former_count * sizeof(*d->former));
 	d->former = mem_realloc(d->former, (d->former_count + 1) * sizeof(*d->former));
-	d->former[d->former_count++] =
-	    (struct former_member){n->addr, n->is_sentinel, n->joined_ms};
+	struct former_member *f = &d->former[d->former_count++];
+
+	*f = (struct former_member){n->addr, n->is_sentinel, n->joined_ms, ""};
+	if (node_host_name(n))
+		text_format(f->host_name, sizeof(f->host_name), "%s", node_host_name(n));
 }
 
 void short_names_release(struct deployment *d)
@@ -277,6 +432,29 @@ const char *short_name_at(const struct short_names *names, const char *address)
 	return s ? s->name : find_host(m, deployment_id, address);
 }
 
+const char *host_name_to_address(const struct model *m, uint32_t deployment_id, const char *typed,
+				 char out[static ENDPOINT_TEXT_BYTES])
+{
+	struct deployment *d = deployment_get(m, deployment_id);
+	const struct name_table *t = d ? table_of(m, d) : NULL;
+	size_t len = strcspn(typed, ":");
+	const char *port = typed + len;
+	char name[ENDPOINT_TEXT_BYTES];
+
+	text_format(name, sizeof(name), "%.*s", (int)len, typed);
+	for (size_t i = 0; t && i < t->named_count; i++) {
+		const struct named_address *a = &t->named[i];
+
+		if (strcasecmp(name, a->name) != 0 && strcmp(name, t->hosts[a->host]) != 0)
+			continue;
+		text_format(out, ENDPOINT_TEXT_BYTES,
+			    port[0] && strchr(a->address, ':') ? "[%s]%s" : "%s%s", a->address,
+			    port);
+		return out;
+	}
+	return typed;
+}
+
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out)
 {
 	*out = (struct short_names){m, d->id};
@@ -293,6 +471,27 @@ void short_names_apply(const struct short_names *s, char *text, size_t size)
 
 	if (s->model)
 		addresses_replace(look_up, &names, text, size);
+}
+
+static const char *look_up_assigned(void *owner, const char *address)
+{
+	const struct short_names *s = owner;
+	struct endpoint addr;
+	const struct node *n = endpoint_parse(&addr, address, 0)
+				   ? model_find_node(s->model, s->deployment_id, &addr)
+				   : NULL;
+
+	return n && node_host_name(n) && endpoint_equal(&n->addr, &addr)
+		   ? node_short_name(s->model, n)
+		   : node_name_at(s->model, s->deployment_id, address);
+}
+
+void assigned_names_apply(const struct short_names *s, char *text, size_t size)
+{
+	struct short_names names = *s;
+
+	if (s->model)
+		addresses_replace(look_up_assigned, &names, text, size);
 }
 
 const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host)
@@ -312,7 +511,7 @@ const struct node *node_by_short_name(const struct model *m, const char *typed, 
 /* A short name is a label or a part of the host name, which spares most nodes the costly lookup. */
 bool node_has_short_name(const struct model *m, const struct node *n, const char *word)
 {
-	return (strstr(n->addr.host, word) || node_label(n, NODE_NAME) ||
+	return (strstr(n->addr.host, word) || n->host_name || node_label(n, NODE_NAME) ||
 		node_label(n, NODE_HOST)) &&
 	       (strcmp(node_short_name(m, n), word) == 0 ||
 		strcmp(node_short_host(m, n), word) == 0);

@@ -3,7 +3,8 @@
  *
  * A configured name wins. Otherwise the name is the short host (base/short_hosts.h), followed by
  * the port for a Sentinel or if the data nodes use several ports. If all servers share a loopback
- * address, it is the port alone.
+ * address, it is the port alone. A numeric host is replaced by its name (model/host_names.h), unless
+ * another host has that name too.
  *
  * The members that were found at the start are named together. Later members are named in the order
  * of their arrival, and the last FORMER_MEMBERS_MAX that left still count. So names do not change
@@ -26,6 +27,11 @@ bool node_has_short_name(const struct model *m, const struct node *n, const char
  * deployment. NULL: there is none, or the name is ambiguous. */
 const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host);
 
+/* Translates "NAME" or "NAME:PORT", where NAME is the whole or short host name of a numeric address.
+ * Returns `typed` for any other text, and otherwise `out`. */
+const char *host_name_to_address(const struct model *m, uint32_t deployment_id, const char *typed,
+				 char out[static ENDPOINT_TEXT_BYTES]);
+
 /* The deployment whose names a text uses. Zeroed, it shortens nothing. */
 struct short_names {
 	const struct model *model;
@@ -37,6 +43,8 @@ void short_names_of(const struct model *m, const struct deployment *d, struct sh
 const char *short_name_at(const struct short_names *names, const char *address);
 /* Replaces the addresses and hosts of present and former members, as addresses_replace does. */
 void short_names_apply(const struct short_names *s, char *text, size_t size);
+/* Replaces only the addresses of servers that have a configured name or a host name. */
+void assigned_names_apply(const struct short_names *s, char *text, size_t size);
 
 /* For the store: reserves the name of a member that leaves. */
 void short_names_retain(struct deployment *d, const struct node *n);

@@ -7,7 +7,6 @@
 #include "output/output_findings.h"
 #include "output/output_plan.h"
 #include "output/snapshot_private.h"
-#include "model/inventory/node_labels.h"
 
 /* Lists the addresses that the table of servers had no room for. */
 static void add_addresses(struct snapshot *s)
@@ -15,7 +14,7 @@ static void add_addresses(struct snapshot *s)
 	char addr[ENDPOINT_TEXT_BYTES];
 	buf_addstr(s->page.out, "\n addresses\n");
 	FOR_EACH_NODE(n, s->m, s->d->id) {
-		const char *name = node_label(n, NODE_NAME); /* any other name is a part of the address */
+		const char *name = snapshot_other_name(s, n);
 		buf_addf(s->page.out, " %s%s%s\n", name ? name : "", name ? " is " : "", endpoint_format(&n->addr, addr));
 	}
 }

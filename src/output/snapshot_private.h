@@ -21,5 +21,7 @@ bool snapshot_has_stated(const struct snapshot *s, const struct problem *p);
 void snapshot_servers(struct snapshot *s);
 /* Writes whether each master can fail over, and whether the voters agree. */
 void snapshot_readiness(struct snapshot *s);
+/* Returns the name by which the text calls n, or NULL if that is a part of its address. */
+const char *snapshot_other_name(const struct snapshot *s, const struct node *n);
 
 #endif

@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/cluster/slots.h"
+#include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "model/server_kind.h"
 #include "output/report_private.h"
@@ -124,6 +125,12 @@ static const char *name_of(const struct snapshot *s, const struct node *n, char 
 	return s->page.format.names ? node_short_name(s->m, n) : endpoint_format(&n->addr, addr);
 }
 
+const char *snapshot_other_name(const struct snapshot *s, const struct node *n)
+{
+	return s->page.format.names && node_host_name(n) ? node_short_name(s->m, n)
+							 : node_label(n, NODE_NAME);
+}
+
 static void add_membership(struct server_table *t, struct row *r, const struct group *g,
 			   const struct node *n)
 {
@@ -157,7 +164,7 @@ static void add_row(struct server_table *t, const struct group *g, const struct 
 						   node_is_running(s->m, n) && n->is_hidden
 					       ? STATUS_UNREACHABLE
 					       : node_status(n));
-	r->cells[NAME] = s->lists_addresses ? NULL : node_label(n, NODE_NAME);
+	r->cells[NAME] = s->lists_addresses ? NULL : snapshot_other_name(s, n);
 	if (node_answers(n))
 		r->cells[RELEASE] =
 		    arena_format(&t->texts, "%s %s", server_name(n), server_release(n));

@@ -278,9 +278,10 @@ static bool parse_answer(const char *word, enum operator_answer *out)
 
 static bool is_named(const struct model *m, const struct node *n, const char *name)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[ENDPOINT_TEXT_BYTES];
+	const char *as_address = host_name_to_address(m, n->deployment_id, name, text);
 
-	return strcasecmp(name, endpoint_format(&n->addr, addr)) == 0 ||
+	return strcasecmp(as_address, endpoint_format(&n->addr, addr)) == 0 ||
 	       strcasecmp(name, node_short_name(m, n)) == 0;
 }
 
@@ -293,10 +294,12 @@ static bool add_named(const struct model *m, struct answer_dialog *a, const char
 {
 	const struct node *running = NULL;
 	bool is_server = false, is_found = false;
+	char text[ENDPOINT_TEXT_BYTES];
+	const char *as_address = host_name_to_address(m, a->deployment_id, name, text);
 	struct host host;
 
 	/* host_by_name also accepts the address of one server. */
-	bool is_host = host_by_name(m, name, &host) && host_has_name(&host, name);
+	bool is_host = host_by_name(m, as_address, &host) && host_has_name(&host, as_address);
 
 	FOR_EACH_NODE(n, m, a->deployment_id) {
 		if (is_named(m, n, name))

@@ -48,11 +48,15 @@ static bool reuses_last_drain(const struct app *app, const char *host)
 static const char *full_host(const struct ui *ui, const char *typed)
 {
 	const struct model *m = ui->app->model;
-	const struct node *n;
+	char text[ENDPOINT_TEXT_BYTES];
+	const char *as_address = host_name_to_address(m, ui->deployment_id, typed, text);
+	const struct node *n = node_by_name_or_address(m, ui->deployment_id, typed, 0);
 
+	if (n && as_address != typed)
+		return node_host(n);
 	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
-		if (strcmp(typed, node_host(n)) == 0)
-			return typed;
+		if (strcmp(as_address, node_host(n)) == 0)
+			return node_host(n);
 	for (size_t cursor = 0; typed[0] && (n = model_next_member(m, ui->deployment_id, &cursor));)
 		if (strcmp(typed, node_short_host(m, n)) == 0 ||
 		    strcmp(typed, node_short_name(m, n)) == 0)

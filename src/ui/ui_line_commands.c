@@ -85,16 +85,17 @@ static void complete_deployment(struct ui *ui, const char *typed, struct line_ca
 static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const char *wanted, size_t *count)
 {
 	const struct node *found = NULL;
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], text[ENDPOINT_TEXT_BYTES];
+	const char *as_address = host_name_to_address(ui_model(ui), deployment_id, wanted, text);
 	*count = 0;
 	FOR_EACH_NODE(n, ui_model(ui), deployment_id) {
 		endpoint_format(&n->addr, addr);
 		const char *name = node_short_name(ui_model(ui), n);
-		if (strcmp(addr, wanted) == 0 || strcmp(name, wanted) == 0) {
+		if (strcmp(addr, as_address) == 0 || strcmp(name, wanted) == 0) {
 			*count = 1;
 			return n;
 		}
-		if (!text_contains(addr, wanted) && !text_contains(name, wanted))
+		if (!text_contains(addr, as_address) && !text_contains(name, wanted))
 			continue;
 		found = n;
 		(*count)++;

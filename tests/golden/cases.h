@@ -309,6 +309,8 @@ static const struct golden_case golden_cases[] = {
 	{ "ipv4-problems-end-80", "hosts/ipv4", "+node-fail", 1, 100, 80, 16, COLOUR, "!G", 0 },
 	{ "kubernetes-doctor-80", "hosts/kubernetes", NULL, 0, 5000, 80, 24, COLOUR, "8G", 0 },
 	{ "kubernetes-roll-hosts-80", "hosts/kubernetes", NULL, 0, 5000, 80, 24, COLOUR, ":roll hosts<Enter>", 0 },
+	{ "named-down-80", "hosts/named", "+odown", 1, 10, 80, 24, COLOUR, "", 0 },
+	{ "named-dialog-80", "hosts/named", NULL, 0, 5000, 80, 24, COLOUR, "", SHEET },
 	{ "ipv6-lag-80", "hosts/ipv6", NULL, 0, 10000, 80, 24, COLOUR, "", 0 },
 	{ "ipv6-ended-80", "hosts/ipv6", "+failover-end", 1, 5000, 80, 24, COLOUR, "", 0 },
 	{ "ipv6-quorum-80", "hosts/ipv6", "+failover-end", 1, 5000, 80, 24, COLOUR, "6", 0 },

@@ -692,7 +692,7 @@ make_hosts() {
 	for n in "${!NODE_PID[@]}"; do kill_node "$n"; done
 	for n in 0 1 2; do
 		ip address replace "${IPS[n]}" dev lo
-		echo "${IPS[n]} ${NAMES[n]}"
+		echo "${IPS[n]} ${HOST_NAMES[n]:-${NAMES[n]}}"
 	done >"$WORK/hosts/file"
 	mount --bind "$WORK/hosts/file" /etc/hosts || bail "the hosts file is replaced"
 }
@@ -728,6 +728,14 @@ hosts_kubernetes() {
 	IPS=(10.77.11.104 10.77.12.217 10.77.13.35)
 	NAMES=(sessions-redis-node-{0,1,2}.sessions-redis-headless.payments.svc.cluster.local)
 	host_fails hosts/kubernetes
+}
+
+# The sample of format 10: the servers announce addresses, whose names are in the hosts file.
+hosts_named() {
+	local HOST_NAMES=(redis-{1,2,3}.dc1.example.com)
+	IPS=(10.77.11.104 10.77.12.217 10.77.13.35)
+	NAMES=("${IPS[@]}")
+	host_fails hosts/named
 }
 
 hosts_ipv6() {
@@ -767,7 +775,7 @@ for name; do
 		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired)
 		"${name//-/_}"
 		;;
-	hosts/kubernetes | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;
+	hosts/kubernetes | hosts/named | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;
 	*) bail "there is no recording $name" ;;
 	esac
 done

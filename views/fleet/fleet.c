@@ -125,6 +125,7 @@ static void row_fill(struct fleet_row *row, const struct view_context *c,
 	row->since_ms = h.since_ms;
 	row->kind = d->kind;
 	text_format(row->name, sizeof(row->name), "%s", d->name);
+	assigned_names_apply(&(struct short_names){c->model, d->id}, row->name, sizeof(row->name));
 	if (c->settings) {
 		struct view_settings settings = c->settings(c->settings_owner, d->id);
 

@@ -438,6 +438,7 @@ static const struct state_field fields_former_member[] = {
 	RECORD(former_member, addr, endpoint),
 	BOOL(former_member, is_sentinel),
 	TIME(former_member, joined_ms),
+	TEXT(former_member, host_name),
 };
 RECORD_OF(former_member, former_member, NULL);
 

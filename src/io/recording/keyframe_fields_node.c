@@ -573,6 +573,8 @@ static const struct state_field fields_node[] = {
 	RECORD(node, dial, endpoint),
 	TEXT(node, host_addrs),
 	OPTIONAL(node, labels, node_labels),
+	STRING(node, host_name),
+	TEXT(node, named_address),
 	TEXT(node, run_id),
 	TEXT(node, sentinel_id),
 	TEXT(node, cluster_id),

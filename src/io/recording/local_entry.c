@@ -47,6 +47,7 @@ static const struct {
     [ASK_ADD_TARGET] = FIELDS(TEXT(target.host), NUMBER(target.port, UINT16_MAX)),
     [ASK_DROP_TARGET] = FIELDS({LOCAL_END, 0, 0}),
     [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_RECOVER), TEXT(answer.by)),
+    [ASK_HOST_NAME] = FIELDS(TEXT(host_name)),
 };
 
 const struct local_field *local_fields(enum question q)

@@ -66,6 +66,23 @@ static const char *name_and_list(void *owner, const char *address)
 	return name;
 }
 
+/* A title may name a host. */
+static const char *name_and_list_host(void *owner, const char *host)
+{
+	struct naming *n = owner;
+	const char *name = short_name_at(&n->names, host);
+	char address[ENDPOINT_TEXT_BYTES];
+
+	if (name && n->sheet->line_count < SHEET_LINES_MAX && strcmp(host, name) != 0 &&
+	    host_name_to_address(n->names.model, n->names.deployment_id, name, address) ==
+		address &&
+	    (*string_map_put(&n->listed, host))++ == 0) {
+		sheet_line_add(n->sheet, HEALTH_OK, "", "%s is %s", name, host);
+		n->sheet->lines[n->sheet->line_count - 1].kind = SHEET_ADDRESS;
+	}
+	return name;
+}
+
 #define SHORTEN(text) addresses_replace(name_and_list, &n, text, sizeof(text))
 
 void sheet_use_short_names(struct sheet *s, const struct model *m, uint32_t deployment_id)
@@ -79,7 +96,7 @@ void sheet_use_short_names(struct sheet *s, const struct model *m, uint32_t depl
 	SHORTEN(s->summary.to);
 	n.place = IN_SUMMARY;
 	SHORTEN(s->title);
-	short_names_apply(&n.names, s->title, sizeof(s->title));
+	addresses_replace(name_and_list_host, &n, s->title, sizeof(s->title));
 	SHORTEN(s->outcome);
 	for (size_t i = 0; i < SUMMARY_ROWS; i++)
 		SHORTEN(s->summary.rows[i].text);

@@ -76,6 +76,7 @@ const struct node *node_by_name_or_address(const struct model *m, uint32_t deplo
 					   const char *typed, uint16_t default_port)
 {
 	const struct node *n, *found = NULL;
+	char text[ENDPOINT_TEXT_BYTES];
 	struct endpoint addr;
 
 	for (size_t cursor = 0; (n = model_next_member(m, deployment_id, &cursor));) {
@@ -87,6 +88,10 @@ const struct node *node_by_name_or_address(const struct model *m, uint32_t deplo
 	}
 	/* A configured name overrides an address, and an address overrides a derived name. */
 	if (!(found && node_label(found, NODE_NAME)) && endpoint_parse(&addr, typed, default_port))
+		n = model_find_node(m, deployment_id, &addr);
+	if (!n && !found &&
+	    endpoint_parse(&addr, host_name_to_address(m, deployment_id, typed, text),
+			   default_port))
 		n = model_find_node(m, deployment_id, &addr);
 	return n ? n : found;
 }

@@ -1,8 +1,11 @@
 /* Short names: what they are, and that they are unique and stable. */
 #include "config.h"
 
+#include "base/host_name.h"
 #include "base/short_hosts.h"
 #include "io/recording/keyframe.h"
+#include "model/action/sheet.h"
+#include "model/inventory/node_labels.h"
 #include "tests/unit/helpers/named_hosts.h"
 
 static const char *name_at(const struct world *w, const char *host, int port)
@@ -150,6 +153,89 @@ static void names_stay_while_members_come_and_go(void **state)
 	}
 }
 
+static void names_that_spell_the_address_are_useless(void **state)
+{
+	static const struct {
+		const char *name, *address;
+		bool is_useful;
+	} cases[] = {
+	    {"redis-1", "10.0.3.1", true},
+	    {"db17.dc3.example.com", "10.0.3.17", true},
+	    {"ip-10-0-3-170.internal", "10.0.3.17", true},
+	    {"redis-1.example.com", "2001:db8::1", true},
+	    {"ip-10-0-3-17.ec2.internal", "10.0.3.17", false},
+	    {"10-0-3-17.redis.shop.svc.cluster.local", "10.0.3.17", false},
+	    {"17.3.0.10.bc.example.com", "10.0.3.17", false},
+	    {"static010-000-003-017.example.net", "10.0.3.17", false},
+	    {"host010000003017", "10.0.3.17", false},
+	    {"ip-0A000311", "10.0.3.17", false},
+	    {"2001-db8--17.redis.svc", "2001:db8::17", false},
+	    {"2001-0db8-0000-0000-0000-0000-0000-0017.example.net", "2001:db8::17", false},
+	    {"localhost.localdomain", "10.0.3.17", false},
+	    {"10.0.3.18", "10.0.3.17", false},
+	    {"db1\x1b[2J", "10.0.3.17", false},
+	    {"--yes", "10.0.3.17", false},
+	    {"", "10.0.3.17", false},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+		if (host_name_is_useful(cases[i].name, cases[i].address) != cases[i].is_useful)
+			fail_msg("%s at %s", cases[i].name, cases[i].address);
+}
+
+static void name_host(struct world *w, const char *host, const char *name)
+{
+	apply_local_facts(w, ASK_HOST_NAME, id_of(w, host, 6379),
+			  (union local_facts){.host_name = name});
+}
+
+static void host_names_replace_addresses(void **state)
+{
+	const struct host_set h = {{"10.0.0.1", "2001:db8::2", "10.0.0.3"}};
+	struct world w = world_on_hosts(&h);
+	const struct node *n = find_at(&w, h.names[1], 6379);
+	static struct sheet s = {.confirm = "10.0.0.1:6379"};
+	char text[SENTENCE_BYTES] = "10.0.0.1:6379 on host 10.0.0.1; REPLICAOF 10.0.0.1 6379";
+
+	(void)state;
+	name_host(&w, h.names[0], "db1.example.com");
+	name_host(&w, h.names[1], "db2.example.com");
+	short_names_apply(&(struct short_names){w.m, n->deployment_id}, text, sizeof(text));
+	assert_string_equal(text, "db1 on host db1; REPLICAOF 10.0.0.1 6379");
+	assert_ptr_equal(node_by_name_or_address(w.m, n->deployment_id, "db2:6379", 0), n);
+	assert_ptr_equal(node_by_name_or_address(w.m, n->deployment_id, "db2.example.com", 6379),
+			 n);
+	assert_string_equal(node_host(n), h.names[1]);
+	sheet_shorten_confirmation(&s, w.m, n->deployment_id);
+	assert_true(sheet_accepts(&s, "db1") && sheet_accepts(&s, "10.0.0.1:6379"));
+	reload(&w);
+	assert_string_equal(name_at(&w, h.names[0], 26379), "db1:26379");
+	assert_string_equal(name_at(&w, h.names[2], 6379), "10.0.0.3");
+	name_host(&w, h.names[2], "db1.example.com");
+	assert_string_equal(name_at(&w, h.names[0], 6379), "10.0.0.1");
+	assert_string_equal(name_at(&w, h.names[2], 6379), "10.0.0.3");
+	world_end(&w);
+}
+
+static void given_names_win_over_host_names(void **state)
+{
+	const struct host_set h = {{"db1.eu.example.com", "10.0.0.2", "10.0.0.3"}};
+	struct world w = world_on_hosts(&h);
+
+	(void)state;
+	name_host(&w, h.names[1], "db1.us.example.com");
+	assert_string_equal(name_at(&w, h.names[0], 6379), "db1");
+	assert_string_equal(name_at(&w, h.names[1], 6379), "10.0.0.2");
+	name_host(&w, h.names[1], "db2");
+	name_host(&w, h.names[2], "db3");
+	apply_local_facts(&w, ASK_LABEL, id_of(&w, h.names[1], 6379),
+			  (union local_facts){.label = {"name", "db3"}});
+	assert_string_equal(name_at(&w, h.names[1], 6379), "db3");
+	assert_string_equal(name_at(&w, h.names[2], 6379), "10.0.0.3");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -158,6 +244,9 @@ int main(void)
 	    cmocka_unit_test(only_loopback_is_named_by_its_port),
 	    cmocka_unit_test(commands_and_other_addresses_stay_whole),
 	    cmocka_unit_test(names_stay_while_members_come_and_go),
+	    cmocka_unit_test(names_that_spell_the_address_are_useless),
+	    cmocka_unit_test(host_names_replace_addresses),
+	    cmocka_unit_test(given_names_win_over_host_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,24 @@
+#include "model/host_names.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/host_name.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/store.h"
+
+const char *node_host_name(const struct node *n)
+{
+	return n->host_name && strcmp(n->named_address, n->addr.host) == 0 ? n->host_name : NULL;
+}
+
+void apply_host_name(struct model *m, const union local_facts *f, struct node *n)
+{
+	if (!n)
+		return;
+	free(n->host_name);
+	n->host_name = host_name_is_valid(f->host_name) ? mem_strdup(f->host_name) : NULL;
+	text_format(n->named_address, sizeof(n->named_address), "%s", n->addr.host);
+	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_EVENTS;
+}
