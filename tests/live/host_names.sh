@@ -101,9 +101,9 @@ screen_keys q
 wait_check 30 "a lookup that hangs does not delay the exit" screen_ended
 
 : >"$WORK/hosts"
-check "a replay has the recorded names" grep -E 'db-1:7001 +master' <("$REDOUBT" --replay "$WORK/names.rec" --at -0s --dump 100x30)
+check "a replay has the recorded names" grep -E 'db-1:7001 +master' <("$REDOUBT" --replay "$WORK/names.rec" --at -1s --dump 100x30)
 for format in text json; do
 	equal "--once keeps addresses, $format" "$TARGET" \
-		"$("$REDOUBT" --replay "$WORK/names.rec" --at -0s --once --format $format | grep -oE "db-[0-9]|$TARGET" | sort -u)"
+		"$("$REDOUBT" --replay "$WORK/names.rec" --at -1s --once --format $format | grep -oE "db-[0-9]|$TARGET" | sort -u)"
 done
 finish
