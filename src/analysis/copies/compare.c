@@ -117,22 +117,31 @@ static enum loss_verdict judge_unrelated(const struct data_set *old, const struc
 	return e.is_saved && kept->keys == old->keys ? VERDICT_NO_LOSS : VERDICT_NOT_KNOWN;
 }
 
+/* True if a client has changed the set's keys in a stream that began after `stream` ended. */
+static bool has_changed_after_stream(const struct data_set *set, int64_t stream)
+{
+	for (size_t i = 0; i < set->depth && set->lineage[i].stream != stream; i++)
+		if (set->lineage[i].stream == set->changed_after.stream)
+			return true;
+	return false;
+}
+
 static enum loss_verdict judge_related(const struct data_set *old, const struct data_set *kept,
 				       struct loss_evidence e)
 {
 	const struct stream_position *fork = copy_fork(kept, old),
 				     *end = data_set_reach(old, fork->stream);
-	const struct stream_position *change = data_set_reach(old, old->changed_after.stream);
 	int64_t bytes = end->offset - fork->offset - fork->margin;
 	/* The missing bytes alone may be heartbeats, Pub/Sub or expiry. */
-	bool lacks_change =
-	    change == end && old->changed_after.offset >= fork->offset + fork->margin;
+	bool lacks_change = old->changed_after.stream == fork->stream &&
+			    old->changed_after.offset >= fork->offset + fork->margin;
 	bool lacks_keys = kept->keys < old->keys - old->expiring && old->rate == 0 &&
 			  kept->changed_after.stream != kept->lineage[0].stream;
 
 	if (old->kind == DATA_EMPTY && kept->kind == DATA_EMPTY)
 		return VERDICT_NO_LOSS;
-	if (change && change < end)
+	/* The fork is in the last stream that both share, so `kept` lacks all later ones. */
+	if (has_changed_after_stream(old, fork->stream))
 		return VERDICT_LOST;
 	if (reaches(kept, old, true) ||
 	    (old->last_write.stream == fork->stream &&

@@ -1,4 +1,5 @@
 /* The copies in situations that the enumeration lacks: load, failovers, flushes and the history. */
+#include "analysis/membership/retention.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan.h"
@@ -570,6 +571,27 @@ static void a_better_copy_is_reachable_only_on_a_running_server(void **state)
 	}
 }
 
+/* The master returns to a snapshot and accepts other writes, while the replica is out of reach. */
+static void a_lost_replica_is_retained_if_its_data_has_diverged(void **state)
+{
+	(void)state;
+	for (int diverges = 0; diverges <= 1; diverges++) {
+		start(KIND_SENTINEL, PERSISTS_SNAPSHOTS);
+		outage_save(&o, 0);
+		write_for(10, 0);
+		outage_run(&o, 3);
+		outage_fail(&o, 2, IS_CUT_OFF);
+		if (diverges)
+			restart(0, AS_MASTER);
+		write_for(20, 0);
+		const struct copy lost = copy(2), served = copy(0);
+
+		assert_int_equal(copy_compare(&lost.survives, &served.survives),
+				 diverges ? COPY_DIVERGED : COPY_OLDER);
+		assert_int_equal(retention_keeps(o.w.m, lost.node), diverges);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -604,6 +626,7 @@ int main(void)
 	    cmocka_unit_test(an_unseen_replica_stopped_replicating_when_its_master_died),
 	    cmocka_unit_test(a_rounded_link_age_does_not_make_a_replica_stale),
 	    cmocka_unit_test(a_better_copy_is_reachable_only_on_a_running_server),
+	    cmocka_unit_test(a_lost_replica_is_retained_if_its_data_has_diverged),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);

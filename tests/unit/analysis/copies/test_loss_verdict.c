@@ -435,6 +435,29 @@ static void a_replica_that_joins_later_raises_no_doubt(void **state)
 	assert_int_equal(verdict(), VERDICT_NO_LOSS);
 }
 
+/* The old master was promoted once more after the fork, and so began stream 3. */
+static void a_change_in_a_stream_after_the_fork_is_lost(void **state)
+{
+	struct data_set old = {
+	    .kind = DATA_KEYS,
+	    .keys = 500,
+	    .depth = 2,
+	    .lineage = {{.stream = 3, .offset = 950}, {.stream = 1, .offset = 900}},
+	    .last_write = {.stream = 3, .offset = 950}};
+	const struct data_set kept = {
+	    .kind = DATA_KEYS,
+	    .keys = 500,
+	    .depth = 2,
+	    .lineage = {{.stream = 2, .offset = 900}, {.stream = 1, .offset = 900}},
+	    .last_write = {.stream = 1, .offset = 900}};
+
+	(void)state;
+	old.changed_after = (struct stream_position){.stream = 1, .offset = 800};
+	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_NOT_KNOWN);
+	old.changed_after = (struct stream_position){.stream = 3, .offset = 900};
+	assert_int_equal(copy_verdict(&old, &kept, (struct loss_evidence){0}), VERDICT_LOST);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -459,6 +482,7 @@ int main(void)
 	    cmocka_unit_test(missing_keys_prove_no_loss_if_they_may_have_expired),
 	    cmocka_unit_test(a_refused_resync_of_an_unseen_replica_leaves_a_doubt),
 	    cmocka_unit_test(a_replica_that_joins_later_raises_no_doubt),
+	    cmocka_unit_test(a_change_in_a_stream_after_the_fork_is_lost),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, free_model);

@@ -289,6 +289,27 @@ static void messages(void **state)
 	world_end(&w);
 }
 
+static void merges_only_within_a_deployment(void **state)
+{
+	struct event_log *log = event_log_new(32);
+	size_t servers[2] = { 0 };
+	char addr[ENDPOINT_TEXT_BYTES];
+	(void)state;
+	for (uint32_t i = 0; i < 20; i++) {
+		snprintf(addr, sizeof(addr), "10.0.0.%u:6379", i);
+		event_log_add(log, &(struct event_draft){ .kind = EVENT_RESTARTED, .deployment_id = 1 + i / 10,
+							  .node_id = 1 + i, .mono_ms = 1000 + i, .deployment = "d",
+							  .subject = addr, .addr = addr, .detail = "",
+							  .source = "redoubt", .of_many = true });
+	}
+	assert_int_equal(event_log_count(log), 8); /* each has three single events, and a merged one */
+	for (size_t i = 0; i < event_log_count(log); i++)
+		servers[event_log_at(log, i)->deployment_id - 1] += event_log_at(log, i)->servers;
+	assert_int_equal(servers[0], 7);
+	assert_int_equal(servers[1], 7);
+	event_log_free(log);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -299,6 +320,7 @@ int main(void)
 		cmocka_unit_test(up_and_down),	  cmocka_unit_test(ring),
 		cmocka_unit_test(many_sources),	  cmocka_unit_test(redirect),
 		cmocka_unit_test(messages),	  cmocka_unit_test(strings_are_shared),
+		cmocka_unit_test(merges_only_within_a_deployment),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -255,6 +255,42 @@ static void follows_a_cluster_node_to_its_new_address(void **state)
 	assert_has(draw(f), "Replies  7100");
 }
 
+static void mask_password(void *owner, char *text, size_t len)
+{
+	const char *password = owner;
+
+	for (size_t i = 0; i + strlen(password) <= len; i++)
+		if (memcmp(text + i, password, strlen(password)) == 0)
+			memset(text + i, '*', strlen(password));
+}
+
+static void hides_passwords_in_every_type_of_reply(void **state)
+{
+	static const char *const encoded[] = {
+	    "$10\r\nis hunter2\r\n",
+	    "-ERR is hunter2\r\n",
+	    "*1\r\n+is hunter2\r\n",
+	    "*1\r\n*2\r\n+name\r\n+is hunter2\r\n",
+	};
+	struct fixture *f = *state;
+	char password[] = "hunter2";
+
+	f->w = sentinel_world();
+	open_server(f, 21001, ASK_INFO, false);
+	for (size_t i = 0; i < sizeof(encoded) / sizeof(encoded[0]); i++) {
+		struct reply_slot *slot = reply_set_obtain(
+		    replies_view_set(f->v), &node_at(&f->w, 21001)->addr, ASK_INFO, "");
+		struct buf resp = BUF_INIT;
+
+		buf_addstr(&resp, encoded[i]);
+		reply_text_store_encoded(slot, &resp, f->w.now, mask_password, password);
+		buf_free(&resp);
+		tick(&f->w, 1);
+		assert_has(draw(f), "is *******");
+		assert_lacks(f->screen, password);
+	}
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -270,6 +306,7 @@ int main(void)
 	    TEST(follows_a_cluster_node_to_its_new_address),
 	    TEST(a_problem_starts_at_its_fields),
 	    TEST(a_cluster_event_shows_the_node_that_reported_it),
+	    TEST(hides_passwords_in_every_type_of_reply),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");
