@@ -74,7 +74,7 @@ static void leader_text(const struct failover_record *r, char *out, size_t size)
 		votes += r->observers[i].voted_ms != 0;
 	if (r->epoch != FACT_UNKNOWN)
 		snprintf(epoch, sizeof(epoch), ", epoch %lld", (long long)r->epoch);
-	if (r->kind != KIND_SENTINEL)
+	if (r->kind != KIND_SENTINEL || (r->cause == CAUSE_REDOUBT && !r->leader[0]))
 		text_format(out, size, "%s", epoch);
 	else if (votes > 0)
 		text_format(out, size, ", led by Sentinel %s%s, %zu vote%s", r->leader[0] ? r->leader : "(unknown)",

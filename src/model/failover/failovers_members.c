@@ -430,6 +430,10 @@ void failovers_action(struct model *m, const struct action_facts *a, const struc
 		failover_note(m, f, STEP_TRY, m->now_ms);
 		return;
 	}
+	if (a->stage == ACTION_ACCEPTED && g->view_count > 0 && !n->is_sentinel) {
+		failover_sentinel_bypassed(m, g, n);
+		return;
+	}
 	/* What Sentinels began by then ends by their word. */
 	if (f == NULL || (f->kind == KIND_SENTINEL && f->leader_id != 0))
 		return;

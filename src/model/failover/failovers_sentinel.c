@@ -592,6 +592,36 @@ void failover_sentinel_settle(struct model *m, struct failover_record *f, const 
 	judge_agreement(m, f, g);
 }
 
+/* The steps before the promotion may have taken longer than ASKED_MS. */
+void failover_sentinel_bypassed(struct model *m, const struct group *g, const struct node *n)
+{
+	struct failover_record *f = failover_recent(m, 0);
+	for (size_t age = 1; f != NULL && !(failover_is_of(m, f, g) && f->cause == CAUSE_REDOUBT); age++)
+		f = failover_recent(m, age);
+	if (f == NULL || f->leader_id != 0)
+		return;
+	f->over = false;
+	f->step_ms[STEP_ABORTED] = f->step_last_ms[STEP_ABORTED] = 0;
+	f->step_sources[STEP_ABORTED] = 0;
+	failover_set_abort(f, ABORT_NONE);
+	failover_set_new_master(m, f, n);
+	failover_note(m, f, STEP_PROMOTING, m->now_ms);
+}
+
+/* For a failover of redoubt's that no Sentinel has reported to lead. */
+static void expire_without_leader(struct model *m, struct failover_record *f)
+{
+	bool is_overdue = m->now_ms - failover_end_ms(f) > ASKED_MS;
+	if (f->step_ms[STEP_SWITCHED_ALL] != 0 && f->step_ms[STEP_ROLE_MASTER] != 0) {
+		failover_note(m, f, STEP_ENDED, failover_end_ms(f));
+		end_unseen(m, f, ABORT_NONE);
+	} else if (is_overdue && f->new_master_id != 0) {
+		end_unseen(m, f, ABORT_NONE);
+	} else if (is_overdue) {
+		failover_finish(m, f, STEP_ABORTED, ABORT_UNKNOWN);
+	}
+}
+
 void failover_sentinel_expire(struct model *m, struct failover_record *f)
 {
 	const struct group *g = model_group(m, f->group_id);
@@ -601,8 +631,7 @@ void failover_sentinel_expire(struct model *m, struct failover_record *f)
 				 best->facts.failover_timeout_ms :
 				 SENTINEL_FAILOVER_MS;
 	if (f->phase == PHASE_NONE) {
-		if (m->now_ms - f->step_ms[STEP_TRY] > ASKED_MS)
-			failover_finish(m, f, STEP_ABORTED, ABORT_UNKNOWN);
+		expire_without_leader(m, f);
 		return;
 	}
 	bool silent = leader == NULL || leader->link.state != LINK_UP || g == NULL;

@@ -66,6 +66,8 @@ void failover_starter_expire(struct model *m, struct failover_record *f);
 void failover_sentinel_settle(struct model *m, struct failover_record *f, const struct node *n,
 			      enum question q);
 void failover_sentinel_expire(struct model *m, struct failover_record *f);
+/* redoubt has promoted n itself, in a direct switchover. No Sentinel will lead that failover. */
+void failover_sentinel_bypassed(struct model *m, const struct group *g, const struct node *n);
 
 /* --- clusters and plain sets (failovers_members.c) --- */
 void failover_members_cue(struct model *m, struct node *n);

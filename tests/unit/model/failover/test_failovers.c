@@ -606,6 +606,44 @@ static void returning_leader_continues_its_record(void **state)
 	world_end(&w);
 }
 
+/* No Sentinel leads it, so only their +switch-master is heard. It may have waited for a slow server. */
+static void direct_switchover_ends_when_the_sentinels_agree(void **state)
+{
+	(void)state;
+	for (int wait_s = 0; wait_s <= 30; wait_s += 30) {
+		struct world w = sentinel_world();
+		char outcome[SENTENCE_BYTES];
+		act(&w, 21002, ACTION_SENT, "mymaster");
+		tick(&w, wait_s * 1000);
+		act(&w, 21002, ACTION_ACCEPTED, "mymaster");
+		for (int port = 26001; port <= 26003; port++)
+			message(&w, port, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+		promoted(&w, 2);
+		for (int second = 0; second < 20; second++)
+			tick(&w, 1000);
+		assert_int_equal(records(&w), 1);
+		assert_int_equal(record(&w, 0)->cause, CAUSE_REDOUBT);
+		failover_outcome_text(record(&w, 0), outcome, sizeof(outcome));
+		assert_string_equal(outcome, "ended, 127.0.0.1:21002 is master");
+		world_end(&w);
+	}
+}
+
+static void direct_promotion_is_known_without_the_sentinels(void **state)
+{
+	struct world w = sentinel_world();
+	char outcome[SENTENCE_BYTES];
+	(void)state;
+	act(&w, 21002, ACTION_SENT, "mymaster");
+	act(&w, 21002, ACTION_ACCEPTED, "mymaster");
+	promoted(&w, 2);
+	for (int second = 0; second < 20; second++)
+		tick(&w, 1000);
+	failover_outcome_text(record(&w, 0), outcome, sizeof(outcome));
+	assert_string_equal(outcome, "127.0.0.1:21002 is master, its end was not seen");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -633,6 +671,8 @@ int main(void)
 		cmocka_unit_test(words),
 		cmocka_unit_test(sentinels_outrank_the_record_of_a_stopped_leader),
 		cmocka_unit_test(returning_leader_continues_its_record),
+		cmocka_unit_test(direct_switchover_ends_when_the_sentinels_agree),
+		cmocka_unit_test(direct_promotion_is_known_without_the_sentinels),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
