@@ -5,10 +5,12 @@
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/master_contact.h"
 #include "analysis/failover/readiness.h"
+#include "analysis/failover/readiness_votes.h"
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
 #include "analysis/sentinel/tilt.h"
+#include "analysis/state/transition.h"
 #include "model/replication/second_master.h"
 #include "model/majority.h"
 #include "model/failover/group_failover.h"
@@ -303,6 +305,42 @@ static bool is_flagged_late(const struct chain *c)
 	       (chain_problem(c, PROBLEM_FOLLOWS_ITS_REPLICA, NULL) && !chain_master(c)->said_down);
 }
 
+static bool has_electable_replica(const struct chain *c)
+{
+	FOR_EACH_MEMBER(n, c->p->m, c->g)
+		if (n != chain_master(c) && server_is_replica(n) && is_electable(c, n))
+			return true;
+	return false;
+}
+
+/*
+ * Returns when the Sentinels would undo the promotion of their own master, or 0. Its replicas count
+ * even if they are stale, because the promotion reconnects them. If they lack some of its data, it
+ * is promoted all the same, so that they copy that first.
+ */
+static int64_t promotion_undone_ms(const struct chain *c, const struct failover_state *s)
+{
+	if (c->future != chain_master(c) || !chain_is_ready(c) || !has_electable_replica(c) ||
+	    group_lacks_votes(c->p->m, c->g) ||
+	    readiness_reason(&s->readiness, PROBLEM_LAST_FAILED) || may_elect_worse(c))
+		return 0;
+	return group_role_failover_due_ms(c->p->m, c->g, c->p->now_ms);
+}
+
+static void add_direct_promotion(struct chain *c, const struct failover_state *s)
+{
+	int64_t undone_ms = promotion_undone_ms(c, s);
+
+	if (undone_ms == 0) {
+		add_promotion(c, STEP_PROMOTE_DIRECTLY);
+		return;
+	}
+	struct draft *step = chain_add(c, STEP_AWAIT_FAILOVER, chain_master(c), NULL);
+
+	step->server.until_ms = undone_ms + SENTINEL_ELECTION_MS;
+	chain_wait(c, step);
+}
+
 void plan_promotion(struct chain *c)
 {
 	const struct node *n = c->future;
@@ -331,6 +369,8 @@ void plan_promotion(struct chain *c)
 		chain_wait(c, await_sentinels(c));
 	else if (form == STEP_AWAIT_PEERS)
 		chain_wait(c, await_peers(c, n));
+	else if (form == STEP_PROMOTE_DIRECTLY)
+		add_direct_promotion(c, &s);
 	else if (form != STEP_PROMOTE || !node_says_master(n))
 		add_promotion(c, form);
 }

@@ -9,6 +9,8 @@
 #define RESTARTS_WITHIN_MS 10000
 /* The winner broadcasts its new role at once. */
 #define GOSSIP_MS 1500
+/* Covers the checks before a command, and the drift of the Sentinels' timers. */
+#define COMMAND_MARGIN_MS 3000
 
 static bool is_within(int64_t since_ms, int64_t span_ms, int64_t now_ms)
 {
@@ -191,4 +193,45 @@ int64_t group_failover_due_ms(const struct model *m, const struct group *g)
 	int64_t wait_ms = since_ms != 0 ? group_failover_wait_ms(m, g) : 0;
 
 	return wait_ms > 0 ? since_ms + wait_ms : 0;
+}
+
+/* Returns when the Sentinel flags a master that reports the replica role; 0: it reports another.
+ * See sentinel.c:sentinelCheckSubjectivelyDown. */
+static int64_t role_flagged_ms(const struct model *m, const struct sentinel_view *v)
+{
+	const struct sentinel_instance *f = &v->facts;
+
+	if (!group_view_answers(m, v) || f->role_reported != ROLE_REPLICA ||
+	    f->role_reported_time_ms == FACT_UNKNOWN || f->down_after_ms == FACT_UNKNOWN)
+		return 0;
+	return v->at_ms - f->role_reported_time_ms + f->down_after_ms +
+	       2 * (int64_t)SENTINEL_INFO_MS;
+}
+
+static int64_t count_role_flags(const struct model *m, const struct group *g, int64_t at_ms)
+{
+	int64_t count = 0;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		int64_t flagged_ms = role_flagged_ms(m, &g->views[i]);
+
+		count += flagged_ms != 0 && flagged_ms <= at_ms;
+	}
+	return count;
+}
+
+int64_t group_role_failover_due_ms(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const int64_t window_ms = SENTINEL_INFO_MS + COMMAND_MARGIN_MS;
+	int64_t due_ms = 0;
+
+	for (size_t i = 0; i < g->view_count; i++) {
+		int64_t flagged_ms = role_flagged_ms(m, &g->views[i]);
+
+		if (flagged_ms != 0 && (due_ms == 0 || flagged_ms < due_ms) &&
+		    count_role_flags(m, g, flagged_ms) >= g->views[i].facts.quorum)
+			due_ms = flagged_ms;
+	}
+	/* Well after that time, their failover is not coming. */
+	return due_ms - now_ms < window_ms && now_ms - due_ms < SENTINEL_ELECTION_MS ? due_ms : 0;
 }

@@ -36,5 +36,10 @@ const struct failover_record *promotion_in_gossip(const struct model *m, const s
 int64_t group_failover_due_ms(const struct model *m, const struct group *g);
 /* Returns how long that takes from the failure on; 0: unknown. */
 int64_t group_failover_wait_ms(const struct model *m, const struct group *g);
+/*
+ * Sentinels also replace a master that has become a replica, and read its role only every 10 s.
+ * Returns when they will do so, if promoting that master now would come too late; else 0.
+ */
+int64_t group_role_failover_due_ms(const struct model *m, const struct group *g, int64_t now_ms);
 
 #endif

@@ -234,6 +234,46 @@ static void every_form_names_its_subject_within_one_row(void **state)
 	world_end(&w);
 }
 
+/* The Sentinels have seen their master as a replica for that long. Their limit is 25 s. */
+static void poll_loop(struct world *w, const int seconds[3])
+{
+	tick(w, 2000);
+	info_replica(w, 21001, 21002, 5000);
+	poll_replicas(w, HOST, UNLINKED);
+	for (int i = 0; i < 3; i++) {
+		struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER);
+
+		master.role_reported = ROLE_REPLICA;
+		master.role_reported_time_ms = (int64_t)seconds[i] * 1000;
+		listed(w, ASK_SENTINEL_MASTERS, id_at(w, 26001 + i), NULL, &master, 1);
+		replicas(w, 26001 + i, 21002, 0, 21003, 0);
+	}
+}
+
+static void a_promotion_does_not_race_the_sentinels(void **state)
+{
+	static const struct {
+		int seconds[3];
+		enum plan_form form;
+	} cases[] = {
+	    {{5, 5, 5}, STEP_PROMOTE_DIRECTLY},
+	    {{16, 7, 7}, STEP_PROMOTE_DIRECTLY}, /* one Sentinel is no quorum */
+	    {{16, 16, 7}, STEP_AWAIT_FAILOVER},
+	    {{35, 26, 26}, STEP_AWAIT_FAILOVER},
+	    {{45, 45, 45}, STEP_PROMOTE_DIRECTLY}, /* their failover has not come */
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = sentinel_world();
+
+		for (int poll = 0; poll < 5; poll++)
+			poll_loop(&w, cases[i].seconds);
+		assert_int_equal(first_form(&w), cases[i].form);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -245,6 +285,7 @@ int main(void)
 	    cmocka_unit_test(a_stall_is_checked_before_a_promotion),
 	    cmocka_unit_test(the_answer_off_outranks_a_replica_link),
 	    cmocka_unit_test(every_form_names_its_subject_within_one_row),
+	    cmocka_unit_test(a_promotion_does_not_race_the_sentinels),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
