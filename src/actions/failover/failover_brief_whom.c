@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "actions/failover/failover.h"
+#include "analysis/state/group_state.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "actions/switchover/standalone_switchover.h"
 #include "base/units.h"
@@ -341,6 +342,19 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 	a->effect.is_tie = true;
 }
 
+static void say_writes_until_demotion(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const char *obstacle = sentinel_demotion_obstacle(m, g, model_node(m, g->master_id), 0, now_ms);
+	bool has_graceful = failover_offers(a, FAILOVER_GRACEFUL) && a->instead[0] == '\0' && a->worse[0] == '\0';
+	if (obstacle != NULL)
+		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
+				 "ALL WRITES TO THE OLD MASTER CAN BE LOST until you demote it: %s", obstacle);
+	else
+		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
+				 "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master accepts them until the "
+				 "Sentinels demote it%s", has_graceful ? ". Graceful mode loses none (Tab)" : "");
+}
+
 void failover_brief_whom(struct action *a, const struct model *m, const struct group *g,
 			 enum deployment_kind kind, int64_t now_ms)
 {
@@ -391,11 +405,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "after it",
 			       "if the old master comes back, WRITES TO IT ARE LOST until the Sentinels demote it");
 	else if (a->mode == &mode_sentinel_immediate)
-		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
-			       "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST: the old master accepts them until the "
-			       "Sentinels demote it%s", failover_offers(a, FAILOVER_GRACEFUL) && a->instead[0] == '\0' &&
-						       a->worse[0] == '\0' ? ". "
-			       "Graceful mode loses none (Tab)" : "");
+		say_writes_until_demotion(a, m, g, now_ms);
 	/* What the others need is nothing against that. */
 	if (rescue)
 		return;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "actions/failover/failover.h"
+#include "analysis/state/group_state.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -75,20 +76,32 @@ static void look(const struct action *a, const struct model *m, const struct gro
 
 /* --- the lines ----------------------------------------------------------------------------------- */
 
-static void say_writes(struct action *a, const struct progress *p, int64_t now_ms)
+static void format_demotion(const struct action *a, const struct model *m, const struct group *g,
+			    const struct progress *p, int64_t now_ms, char out[SENTENCE_BYTES])
 {
-	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], text[UNITS_BYTES], bytes[40] = "";
+	const char *obstacle = sentinel_demotion_obstacle(m, g, p->old, a->promoted_ms, now_ms);
 	bool is_demoting = a->loses_writes || (a->effect.demotes_later && failover_node_is_up(p->old));
+	if (obstacle != NULL)
+		text_format(out, SENTENCE_BYTES, "%s, because %s: press Esc, then ! for the plan",
+			    is_demoting ? "redoubt demotes it now; should that fail, demote it yourself" : "Demote it yourself", obstacle);
+	else
+		text_format(out, SENTENCE_BYTES, "%s demote it 8 to 20 s after the promotion",
+			    is_demoting ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
+}
+
+static void say_writes(struct action *a, const struct model *m, const struct group *g, const struct progress *p,
+		       int64_t now_ms)
+{
+	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], text[UNITS_BYTES], bytes[40] = "", demotion[SENTENCE_BYTES];
 	if (!p->writes)
 		return;
+	format_demotion(a, m, g, p, now_ms, demotion);
 	if (p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
-		       "%s %s writes that WILL BE LOST: for %s%s. %s demote it 8 to 20 s "
-		       "after the promotion", endpoint_format(&p->old->addr, addr),
+		       "%s %s writes that WILL BE LOST: for %s%s. %s", endpoint_format(&p->old->addr, addr),
 		       failover_node_is_up(p->old) ? "still accepts" : "may still accept",
-		       units_age(now_ms - a->promoted_ms, age), bytes,
-		       is_demoting ? "redoubt demotes it now; should that fail, the Sentinels" : "The Sentinels");
+		       units_age(now_ms - a->promoted_ms, age), bytes, demotion);
 }
 
 static void say_old(struct action *a, const struct progress *p)
@@ -136,7 +149,7 @@ static void say_sentinels(struct action *a, const struct model *m, const struct 
 static void say_all(struct action *a, const struct model *m, const struct group *g,
 		    const struct progress *p, int64_t now_ms)
 {
-	say_writes(a, p, now_ms);
+	say_writes(a, m, g, p, now_ms);
 	if (a->mode == &mode_sentinel_coordinated && !p->promoted)
 		failover_describe_coordinated(a, m, g, p->record, p->old, now_ms);
 	say_master(a, p);

@@ -124,17 +124,23 @@ static const struct failover_mode *choose_usual(struct action *a, const struct m
 	}
 }
 
+static bool can_prepare(const struct action *a, const struct model *m, const struct group *g,
+			const struct failover_mode *mode, int64_t now_ms)
+{
+	struct action *trial = new_trial(a, mode);
+	bool is_ready = prepare(trial, m, g, now_ms);
+
+	action_free(trial);
+	return is_ready;
+}
+
 static bool direct_works(const struct action *a, const struct model *m, const struct group *g,
 			 const struct failover_mode *mode, int64_t now_ms)
 {
-	if (failover_mode_has(mode, MODE_NEEDS_MASTER) !=
-	    failover_can_demote(m, model_node(m, a->old_master_id)))
-		return false;
-	struct action *trial = new_trial(a, mode);
-	bool works = prepare(trial, m, g, now_ms);
+	bool can_demote = failover_can_demote(m, model_node(m, a->old_master_id));
 
-	action_free(trial);
-	return works;
+	return failover_mode_has(mode, MODE_NEEDS_MASTER) == can_demote &&
+	       can_prepare(a, m, g, mode, now_ms);
 }
 
 /* `usual` is a trial of the usual mode. The wanted mode is offered even if it cannot work. */
@@ -156,6 +162,22 @@ static void offer_direct_modes(struct action *a, const struct model *m, const st
 		if (a->offered_count == 0)
 			failover_offer_mode(a, usual->mode);
 		failover_offer_mode(a, mode);
+	}
+}
+
+/* Lets Tab lead from a blocked graceful mode to the direct ones, which lose less than the others. */
+static void put_direct_modes_second(struct action *a)
+{
+	size_t next = 1;
+
+	for (size_t i = 1; i < a->offered_count; i++) {
+		const struct failover_mode *mode = a->offered[i];
+
+		if (!failover_mode_has(mode, MODE_IS_DIRECT) || mode->id > FAILOVER_IMMEDIATE)
+			continue;
+		for (size_t k = i; k > next; k--)
+			a->offered[k] = a->offered[k - 1];
+		a->offered[next++] = mode;
 	}
 }
 
@@ -213,6 +235,9 @@ static void consider_direct_modes(struct action *a, const struct model *m, const
 		a->on.lists_all_modes = true;
 	if (a->on.lists_all_modes)
 		offer_direct_modes(a, m, g, usual, wanted, now_ms);
+	if (a->on.lists_all_modes && a->offered[0] == &mode_sentinel_graceful &&
+	    !can_prepare(a, m, g, a->offered[0], now_ms))
+		put_direct_modes_second(a);
 	if (wants_direct)
 		a->mode = wanted;
 	else if (!wanted && !is_ready)

@@ -72,6 +72,16 @@ static void set_lossless(const struct action *a, struct sheet_summary *s)
 		    condition ? condition : "", is_verified ? "" : "; ", a->loss.text);
 }
 
+/* Says what ends the writes to an old master that keeps running. */
+static const char *demotion_text(const struct failover_situation *t)
+{
+	if (t->d->cluster)
+		return "it learns of the new one";
+	if (sentinel_demotion_obstacle(t->m, t->g, t->master, 0, t->now_ms))
+		return "you demote it";
+	return "the Sentinels demote it after 8 to 20 s";
+}
+
 static void set_loss(const struct failover_situation *t, struct sheet_summary *s)
 {
 	if (view_is_partial(t->m, t->d, t->g) && !t->candidate_is_empty)
@@ -92,8 +102,7 @@ static void set_loss(const struct failover_situation *t, struct sheet_summary *s
 	else if (t->master_serves)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL,
 			    "unreplicated writes, and ALL WRITES to the old master until %s",
-			    t->d->cluster ? "it learns of the new one"
-					  : "the Sentinels demote it after 8 to 20 s");
+			    demotion_text(t));
 	else if (firewall_may_hide_master(t))
 		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING,
 			    "unreplicated writes; if the master runs behind a firewall, ALL its "

@@ -13,29 +13,9 @@
 #include "model/probe/probe.h"
 #include "model/sentinel/sides.h"
 
-/* Returns why the Sentinels have not demoted the second master; NULL if they are about to. */
-static const char *why_not_demoted(const struct detail *d)
-{
-	const struct member_view *v = group_replica_answering(d->m, d->g, d->n->id);
-	const struct root_cause *cause = root_cause_of_node(d->m, d->n);
-	bool late = d->p->since_ms != 0 && d->now_ms - d->p->since_ms > SENTINEL_DEMOTION_MS;
-	bool is_cut_off = cause && cause->kind < ROOT_LINK_BLOCKED;
-	bool is_flagged = v && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
-
-	if (group_sentinels_reachable(d->m, d->g) == 0 && !group_sentinels_reject_us(d->m, d->g))
-		return "no Sentinel is up to stop it";
-	if (node_is_returned_master(d->m, d->g, d->n))
-		return "the Sentinels do not know its new address";
-	if (v && v->facts.addr_digest == 0)
-		return "the Sentinels cannot resolve its name";
-	if (is_cut_off || (is_flagged && (late || d->p->since_ms == 0)))
-		return "the Sentinels do not reach it";
-	return late ? "the Sentinels have not demoted it" : NULL;
-}
-
 static void demotion_status(const struct detail *d)
 {
-	const char *why = why_not_demoted(d);
+	const char *why = sentinel_demotion_obstacle(d->m, d->g, d->n, d->p->since_ms, d->now_ms);
 
 	if (d->d->kind != KIND_SENTINEL)
 		return;

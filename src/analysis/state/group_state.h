@@ -55,6 +55,12 @@ struct second_master group_second_master(const struct model *m, const struct gro
 /* Decides whether n is a second master of g. Both may be NULL. */
 struct second_master second_master_of(const struct model *m, const struct group *g,
 				      const struct node *n);
+/*
+ * Returns why the Sentinels do not demote n, as a static clause; NULL if they can be expected to.
+ * n has been a second master since since_ms; 0: unknown, or not yet.
+ */
+const char *sentinel_demotion_obstacle(const struct model *m, const struct group *g,
+				       const struct node *n, int64_t since_ms, int64_t now_ms);
 
 /* --- can clients write, why not, and since when? (writes_state.c) --- */
 

@@ -118,6 +118,26 @@ static bool is_demotion_due(const struct model *m, const struct group *g, const 
 	return !root_cause_of_node(m, n) && !node_is_returned_master(m, g, n);
 }
 
+const char *sentinel_demotion_obstacle(const struct model *m, const struct group *g,
+				       const struct node *n, int64_t since_ms, int64_t now_ms)
+{
+	const struct member_view *v = group_replica_answering(m, g, n->id);
+	const struct root_cause *cause = root_cause_of_node(m, n);
+	bool is_late = since_ms != 0 && now_ms - since_ms > SENTINEL_DEMOTION_MS;
+	bool is_cut_off = cause && cause->kind < ROOT_LINK_BLOCKED;
+	bool is_flagged = v && (v->facts.flags & (SFLAG_S_DOWN | SFLAG_DISCONNECTED));
+
+	if (group_sentinels_reachable(m, g) == 0 && !group_sentinels_reject_us(m, g))
+		return "no Sentinel is up to stop it";
+	if (node_is_returned_master(m, g, n))
+		return "the Sentinels do not know its new address";
+	if (v && v->facts.addr_digest == 0)
+		return "the Sentinels cannot resolve its name";
+	if (is_cut_off || (is_flagged && (is_late || since_ms == 0)))
+		return "the Sentinels do not reach it";
+	return is_late ? "the Sentinels have not demoted it" : NULL;
+}
+
 /* True if n serves as a master, by a reply on its current connection. */
 static bool reports_master_role(const struct node *n)
 {

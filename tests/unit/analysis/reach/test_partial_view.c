@@ -1,6 +1,8 @@
 /* Tests the advice and the dialogs while redoubt may see only one side of a partition. */
 #include "tests/unit/helpers/three_hosts.h"
 
+#include "actions/failover/failover.h"
+
 static void only_refused_connections_justify_urgent_advice(void **state)
 {
 	struct net n = net_new();
@@ -306,6 +308,59 @@ static void cluster_master_that_a_peer_reaches_may_serve(void **state)
 	assert_false(is_partial_with_witness("master", "0 80000"));
 }
 
+static struct action *open_for_cut_off_master(struct net *n, enum failover_mode_id mode)
+{
+	const struct deployment *d = only_deployment(&n->w);
+	const struct action_context on = {.deployment_id = d->id,
+					  .group_id = d->groups[0]->id,
+					  .is_attended = true,
+					  .mode = mode};
+
+	n->down_after_ms = 30000;
+	cut(n, 0, 1);
+	cut(n, 0, 2);
+	run(n, 12);
+	return action_open(&action_failover, &on, n->w.m, NULL, n->w.now);
+}
+
+static void one_tab_opens_force_for_a_cut_off_master(void **state)
+{
+	struct net n = net_new();
+	struct action *a = open_for_cut_off_master(&n, FAILOVER_ANY);
+
+	(void)state;
+	assert_string_equal(failover_keys(a, n.w.m, n.w.now), "Tab: FORCE");
+	assert_true(action_choose(a, n.w.m, failover_next_tab(a), n.w.now));
+	assert_int_equal(a->mode->id, FAILOVER_FORCE);
+	assert_true(action_choose(a, n.w.m, failover_next_tab(a), n.w.now));
+	assert_int_equal(a->mode->id, FAILOVER_IMMEDIATE);
+	action_free(a);
+	world_end(&n.w);
+}
+
+static void no_demotion_is_promised_for_a_cut_off_master(void **state)
+{
+	struct net n = net_new();
+	struct action *a = open_for_cut_off_master(&n, FAILOVER_IMMEDIATE);
+	struct sentinel_instance named = entry(&n, 1, 1, SFLAG_MASTER);
+
+	(void)state;
+	assert_true(has_line(a, "after it", "the Sentinels do not reach it"));
+	assert_false(has_line(a, "after it", "20 s"));
+	sent(a, &n.w);
+	action_replied(a, n.w.m, 0, ANSWER_OK, "OK", n.w.now);
+	named.config_epoch = 1;
+	for (int host = 1; host < HOSTS; host++)
+		listed(&n.w, ASK_SENTINEL_MASTERS, server(&n, host, true), NULL, &named, 1);
+	info_master_as(&n.w, server(&n, 1, false), "standalone", DATA_PORT + 1, 10, "");
+	tick(&n.w, 1000);
+	action_follow(a, n.w.m, n.w.now);
+	assert_true(has_line(a, "old master", "the Sentinels do not reach it"));
+	assert_false(has_line(a, "old master", "20 s"));
+	action_free(a);
+	world_end(&n.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -323,6 +378,8 @@ int main(void)
 	    cmocka_unit_test(demote_warns_on_a_partial_view),
 	    cmocka_unit_test(shared_cluster_hostname_keeps_the_partial_view),
 	    cmocka_unit_test(cluster_master_that_a_peer_reaches_may_serve),
+	    cmocka_unit_test(one_tab_opens_force_for_a_cut_off_master),
+	    cmocka_unit_test(no_demotion_is_promised_for_a_cut_off_master),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
