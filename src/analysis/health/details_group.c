@@ -4,14 +4,12 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/liveness.h"
-#include "analysis/reach/cause.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/transition.h"
 #include "model/failover/group_failover.h"
 #include "model/probe/probe.h"
-#include "model/sentinel/sides.h"
 
 static void demotion_status(const struct detail *d)
 {
