@@ -39,6 +39,12 @@ libactions_a_SOURCES = \
 	src/actions/action/targeted.c src/actions/action/targeted.h
 
 libactions_a_SOURCES += \
+	src/actions/consent/action_consent.c src/actions/consent/action_consent.h \
+	src/actions/consent/consent.c src/actions/consent/consent.h \
+	src/actions/consent/consent_model.c src/actions/consent/consent_model.h \
+	src/actions/consent/consent_report.c \
+	src/actions/consent/consent_text.c \
+	src/actions/consent/withdrawal.c src/actions/consent/withdrawal.h \
 	src/actions/copies/action_loss.c src/actions/copies/action_loss.h \
 	src/actions/endpoint/dialog.c src/actions/endpoint/dialog.h
 
@@ -69,6 +75,7 @@ libactions_a_SOURCES += \
 	src/actions/failover/failover_summary_private.h
 
 libactions_a_SOURCES += \
+	src/actions/failover/pending_demotion.c src/actions/failover/pending_demotion.h \
 	src/actions/inventory/operator_warning.c src/actions/inventory/operator_warning.h
 
 libactions_a_SOURCES += \
@@ -99,6 +106,8 @@ libactions_a_SOURCES += \
 	src/actions/switchover/loss_proof.c src/actions/switchover/loss_proof.h \
 	src/actions/switchover/reconnects.c src/actions/switchover/reconnects.h \
 	src/actions/switchover/recovery.c src/actions/switchover/recovery.h \
+	src/actions/switchover/recovery_consent.c \
+	src/actions/switchover/recovery_forecast.c \
 	src/actions/switchover/recovery_format.c \
 	src/actions/switchover/recovery_private.h \
 	src/actions/switchover/recovery_roles.c \

@@ -8,6 +8,7 @@
 #include "analysis/doctor/doctor.h"
 #include "app/action/app_actions.h"
 #include "app/action/app_advice.h"
+#include "app/action/detached_demotions.h"
 #include "app/alert/ack_store.h"
 #include "app/app.h"
 #include "base/clock.h"
@@ -83,13 +84,13 @@ static bool prober_may_write(uint32_t deployment_id, void *owner)
 
 static void start_prober(struct app *app)
 {
-	const struct prober_config config = { .loop = app->loop,
-					   .model = app->model,
-					   .profiles = app->network->profiles,
-					   .profile_count = app->network->count,
-					   .sink = prober_sink,
-					   .may_write = prober_may_write,
-					   .owner = app };
+	const struct prober_config config = {.loop = app->loop,
+					     .model = app->model,
+					     .profiles = app->network->profiles,
+					     .profile_count = app->network->count,
+					     .sink = prober_sink,
+					     .may_write = prober_may_write,
+					     .owner = app};
 	app->prober = prober_new(&config);
 	if (app->options->probe)
 		prober_set_all(app->prober);
@@ -109,7 +110,8 @@ static void start_keeper(struct app *app)
 	const struct options *o = app->options;
 	struct buf err = BUF_INIT;
 	bool keeps_writes = o->keep_writes && !o->no_keep_writes;
-	doctor_set_session((struct doctor_session){ keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
+	doctor_set_session(
+	    (struct doctor_session){keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST")});
 	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
 		return;
 	if (keeps_writes) {
@@ -118,14 +120,16 @@ static void start_keeper(struct app *app)
 	}
 	app->control_socket = control_socket_new(app, &err);
 	if (app->control_socket == NULL && keeps_writes)
-		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt", buf_str(&err));
+		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt",
+				buf_str(&err));
 	buf_reset(&err);
 	if (o->mode == RUN_SERVE && keeps_writes) {
 		app->service_command = service_command_new(app);
 		app->shared_socket = control_socket_new_shared(app, &err);
 	}
 	if (err.len > 0)
-		app_say_trouble(app, "other users' dashboards cannot show kept writes", buf_str(&err));
+		app_say_trouble(app, "other users' dashboards cannot show kept writes",
+				buf_str(&err));
 	buf_free(&err);
 }
 
@@ -159,6 +163,7 @@ static void tick_world(struct app *app)
 	secret_reload_tick(app->secret_reload);
 	name_lookups_tick(app->name_lookups);
 	journal_scan_tick(app->journals);
+	detached_demotions_tick(app->detached_demotions);
 	ack_store_tick(app->ack_store);
 	app_rolls_tick(app);
 	write_store_tick(app->write_store);
@@ -170,7 +175,8 @@ static void tick_world(struct app *app)
 	app_logs_tick(app->server_logs);
 	target_fallback_tick(app->fallback);
 	app_recordings_tick(app);
-	if (app->log != NULL && (app->options->mode == RUN_SERVE || app->options->mode == RUN_EVENTS))
+	if (app->log != NULL &&
+	    (app->options->mode == RUN_SERVE || app->options->mode == RUN_EVENTS))
 		service_errors_check_log(&app->errors, app->log, clock_mono_ms());
 }
 
@@ -185,7 +191,8 @@ static void on_tick(struct ev_loop *loop, ev_timer *w, int revents)
 		if (losses.error != 0)
 			app_quit(app);
 		else if (!app->losses_said)
-			fprintf(stderr, "redoubt: --events: the reader is too slow, lines are lost\n");
+			fprintf(stderr,
+				"redoubt: --events: the reader is too slow, lines are lost\n");
 		app->losses_said = true;
 	}
 	if (app->notice[0] != '\0' && clock_mono_ms() > app->notice_until_ms) {
@@ -218,7 +225,8 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 	if (w->signum == SIGINT && app->ui != NULL && app_actions_hold(app))
 		return;
 	app->has_left |= w->signum == SIGINT;
-	app_note_signal(app, w->signum == SIGTERM && hangup_explains_sigterm(app) ? SIGHUP : w->signum);
+	app_note_signal(app,
+			w->signum == SIGTERM && hangup_explains_sigterm(app) ? SIGHUP : w->signum);
 	app_quit(app);
 }
 
@@ -282,8 +290,8 @@ static void add_targets(struct app *app, const struct demo *demo)
 static void add_endpoints(struct app *app)
 {
 	enum run_mode mode = app->options->mode;
-	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS || mode == RUN_DUMP ||
-			    mode == RUN_SERVE;
+	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS ||
+			    mode == RUN_DUMP || mode == RUN_SERVE;
 	for (uint32_t i = 0; i < app->network->count; i++) {
 		const struct settings *s = app->network->settings[i];
 		for (size_t k = 0; k < s->endpoints.count; k++) {
@@ -292,8 +300,10 @@ static void add_endpoints(struct app *app)
 			sampler_add(app->sampler, &spec);
 		}
 		for (size_t k = 0; with_targets && k < s->target_count; k++)
-			sampler_add(app->sampler, &(struct endpoint_spec){ .addr = s->targets[k].addr, .profile = i,
-									   .is_target = true });
+			sampler_add(app->sampler,
+				    &(struct endpoint_spec){.addr = s->targets[k].addr,
+							    .profile = i,
+							    .is_target = true});
 	}
 }
 
@@ -302,7 +312,8 @@ static bool open_log(struct app *app, const char *path)
 	struct buf err = BUF_INIT, place = BUF_INIT;
 	app->log = logfile_open(path, &err);
 	gid_t group;
-	if (app->log != NULL && app->options->mode == RUN_SERVE && app->options->history_group != NULL &&
+	if (app->log != NULL && app->options->mode == RUN_SERVE &&
+	    app->options->history_group != NULL &&
 	    user_group_find(app->options->history_group, &group))
 		logfile_share(app->log, group);
 	options_place(app->options, UI_INDEX_log_file, &place);
@@ -344,18 +355,18 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	model_set_alerts(app->model, &o->config.alerts);
 	network_add_zones(network, app->model);
 	bool only_watches = o->mode == RUN_SCREEN || o->mode == RUN_EVENTS || o->mode == RUN_SERVE;
-	const struct watch_config config = { .loop = app->loop,
-					     .operator_name = app->operator_name,
-					     .model = app->model,
-					     .profiles = network->profiles,
-					     .profile_count = network->count,
-					     .interval_ms = o->interval_ms,
-					     .timeout_ms = o->timeout_ms,
-					     .subscribe = subscribe,
-					     .low_bandwidth = o->low_bandwidth,
-					     .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
-					     .sink = app_sink,
-					     .owner = app };
+	const struct watch_config config = {.loop = app->loop,
+					    .operator_name = app->operator_name,
+					    .model = app->model,
+					    .profiles = network->profiles,
+					    .profile_count = network->count,
+					    .interval_ms = o->interval_ms,
+					    .timeout_ms = o->timeout_ms,
+					    .subscribe = subscribe,
+					    .low_bandwidth = o->low_bandwidth,
+					    .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
+					    .sink = app_sink,
+					    .owner = app};
 	app->watch = watch_new(&config);
 	app->sampler = sampler_new(&config);
 	start_prober(app);
@@ -363,6 +374,8 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->secret_reload = secret_reload_new(app);
 	app->name_lookups = name_lookups_new(app);
 	app->journals = journal_scan_new(app);
+	if (o->mode == RUN_SCREEN && !app->demo)
+		app->detached_demotions = detached_demotions_new(app->loop);
 	if (o->log_file != NULL && !open_log(app, o->log_file))
 		return false;
 	if (o->record_file != NULL && !app_record_open(app))
@@ -381,7 +394,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 
 static void app_stop(struct app *app)
 {
-	struct logfile_losses losses = { 0 };
+	struct logfile_losses losses = {0};
 	drain_print_unfinished(app);
 	app_actions_leave(app);
 	/* Before the loop turns again: nothing more is sent. */
@@ -394,6 +407,8 @@ static void app_stop(struct app *app)
 	name_lookups_free(app->name_lookups);
 	app->name_lookups = NULL;
 	journal_scan_free(app->journals);
+	detached_demotions_free(app->detached_demotions);
+	app->detached_demotions = NULL;
 	stop_keeper(app);
 	app_alerts_free(app->alerts);
 	app_logs_free(app->server_logs);
@@ -417,23 +432,18 @@ static void app_stop(struct app *app)
 
 /* main.c handles the other modes itself. */
 static int (*const modes[])(struct app *app) = {
-	[RUN_SCREEN] = run_screen,
-	[RUN_ONCE] = run_once,
-	[RUN_EVENTS] = run_events,
-	[RUN_DUMP] = run_dump,
-	[RUN_SWITCHOVER] = run_switchover,
-	[RUN_REPAIR] = run_repair,
-	[RUN_DRAIN] = run_drain,
-	[RUN_ROLL] = run_roll,
-	[RUN_OK_TO_STOP] = run_ok_to_stop,
-	[RUN_WAIT_READY] = run_wait_ready,
-	[RUN_SERVE] = run_serve,
+    [RUN_SCREEN] = run_screen,         [RUN_ONCE] = run_once,
+    [RUN_EVENTS] = run_events,         [RUN_DUMP] = run_dump,
+    [RUN_SWITCHOVER] = run_switchover, [RUN_REPAIR] = run_repair,
+    [RUN_DRAIN] = run_drain,           [RUN_ROLL] = run_roll,
+    [RUN_OK_TO_STOP] = run_ok_to_stop, [RUN_WAIT_READY] = run_wait_ready,
+    [RUN_SERVE] = run_serve,
 };
 
 int app_run(const struct options *o, const struct network *network, const struct demo *demo,
 	    const struct screen_ops *screen)
 {
-	struct app app = { .exit_status = 0, .screen = screen };
+	struct app app = {.exit_status = 0, .screen = screen};
 	bool subscribe = o->mode != RUN_ONCE && o->mode != RUN_DUMP;
 	int status;
 	signal(SIGPIPE, SIG_IGN);

@@ -4,6 +4,8 @@
 #include <unistd.h>
 
 #include "app/action/app_actions.h"
+#include "app/action/app_demotion.h"
+#include "app/action/detached_demotions.h"
 #include "app/app.h"
 #include "app/history/app_recordings.h"
 #include "app/lost_writes/control_socket.h"
@@ -12,7 +14,6 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "io/probe/prober.h"
-#include "app/action/app_demotion.h"
 
 #define LINGER_MS 3600000
 /* Other redoubt processes poll for the operator's decision within this time. */
@@ -62,6 +63,9 @@ static void detach(struct app *app)
 		close(null);
 	log_detachment(app, deadline_wall_ms);
 	write_store_detach(app->write_store, deadline_wall_ms);
+	app_demotion_detach(app);
+	detached_demotions_free(app->detached_demotions);
+	app->detached_demotions = NULL;
 	app_recordings_close(app);
 	app_alerts_free(app->alerts);
 	app->alerts = NULL;

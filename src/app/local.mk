@@ -10,7 +10,8 @@ libapp_a_SOURCES += \
 	src/app/action/app_actions.c src/app/action/app_actions.h \
 	src/app/action/app_advice.c src/app/action/app_advice.h \
 	src/app/action/app_demotion.c src/app/action/app_demotion.h \
-	src/app/action/app_query.c src/app/action/app_query.h
+	src/app/action/app_query.c src/app/action/app_query.h \
+	src/app/action/detached_demotions.c src/app/action/detached_demotions.h
 
 libapp_a_SOURCES += \
 	src/app/alert/ack_store.c src/app/alert/ack_store.h \

@@ -3,6 +3,7 @@ if HAVE_CMOCKA
 # The longest start first, so that no core is idle at the end.
 UNIT_TESTS = \
 	tests/unit/io/poll/test_watch \
+	tests/unit/actions/consent/test_every_step \
 	tests/unit/io/net/test_tail \
 	tests/unit/model/probe/test_probe \
 	tests/unit/io/net/test_link
@@ -14,6 +15,9 @@ UNIT_TESTS += \
 	tests/unit/actions/action/test_actions_reset \
 	tests/unit/actions/action/test_actions_set \
 	tests/unit/actions/action/test_actions_slots \
+	tests/unit/actions/consent/test_consent \
+	tests/unit/actions/consent/test_pending_demotion \
+	tests/unit/actions/consent/test_refusals \
 	tests/unit/app/action/test_app_actions \
 	tests/unit/actions/action/test_demote \
 	tests/unit/actions/action/test_repoint \
@@ -258,6 +262,7 @@ check_PROGRAMS += $(UNIT_TESTS) $(EXHAUSTIVE_TESTS)
 TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
 check_LIBRARIES = libunit.a
 libunit_a_SOURCES = \
+	tests/unit/actions/consent/staged_action.c tests/unit/actions/consent/staged_action.h \
 	tests/unit/helpers/contradictions.c \
 	tests/unit/helpers/link_owner.c \
 	tests/unit/helpers/live.c \

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actions/action/support.h"
+#include "actions/consent/action_consent.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -15,38 +16,39 @@
 #include "actions/failover/failover.h"
 
 const struct action_kind *const action_kinds[] = {
-	&action_failover,
-	&action_repair,
-	&action_demote,
-	&action_repoint,
-	&action_replicate,
-	&action_meet,
-	&action_forget,
-	&action_close_slot,
-	&action_ckquorum,
-	&action_reset,
-	&action_clear_ghost,
-	&action_set_quorum,
-	&action_set_down_after,
-	&action_set_failover_timeout,
-	&action_set_parallel_syncs,
-	&action_flushconfig,
-	&action_rewrite,
-	&action_bgsave,
-	&action_ping,
-	&action_stop_script,
-	&action_disconnect,
-	&action_disconnect_stuck,
-	&action_end_monitor,
-	&action_look_at_key,
-	&action_hot_keys,
-	&action_to_copy,
+    &action_failover,
+    &action_repair,
+    &action_demote,
+    &action_repoint,
+    &action_replicate,
+    &action_meet,
+    &action_forget,
+    &action_close_slot,
+    &action_ckquorum,
+    &action_reset,
+    &action_clear_ghost,
+    &action_set_quorum,
+    &action_set_down_after,
+    &action_set_failover_timeout,
+    &action_set_parallel_syncs,
+    &action_flushconfig,
+    &action_rewrite,
+    &action_bgsave,
+    &action_ping,
+    &action_stop_script,
+    &action_disconnect,
+    &action_disconnect_stuck,
+    &action_end_monitor,
+    &action_look_at_key,
+    &action_hot_keys,
+    &action_to_copy,
 };
 const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
 
 const struct action_kind *action_kind_named(const char *name)
 {
-	static const struct action_kind *const of_plan[] = { &action_assign_slots, &action_unmonitor, &action_fix };
+	static const struct action_kind *const of_plan[] = {&action_assign_slots, &action_unmonitor,
+							    &action_fix};
 	for (size_t i = 0; i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			return action_kinds[i];
@@ -84,7 +86,7 @@ char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t s
 
 char *action_command_text(const struct action *a, char *out, size_t size)
 {
-	return action_words(a->argc, (const char (*)[NAME_BYTES])a->argv, out, size);
+	return action_words(a->argc, (const char(*)[NAME_BYTES])a->argv, out, size);
 }
 
 static void describe_targets(struct action *a, const struct model *m)
@@ -108,8 +110,9 @@ static void describe_targets(struct action *a, const struct model *m)
 		text_format(a->sheet.target, sizeof(a->sheet.target),
 			    "%zu Sentinels, one after the other, first %s", a->target_count, addr);
 	else
-		text_format(a->sheet.target, sizeof(a->sheet.target), "%zu Sentinels: %s and %zu more",
-			    a->target_count, addr, a->target_count - 1);
+		text_format(a->sheet.target, sizeof(a->sheet.target),
+			    "%zu Sentinels: %s and %zu more", a->target_count, addr,
+			    a->target_count - 1);
 }
 
 const struct group *action_group(struct action *a, const struct model *m)
@@ -122,8 +125,9 @@ const struct group *action_group(struct action *a, const struct model *m)
 	}
 	/* Sentinels are in no group, nor is a node between two switches: where the command names only the
 	 * master, they stand for the group that was selected with them. */
-	bool member = n == NULL || n->group_id == g->id ||
-		      (n->group_id == 0 && n->deployment_id == g->deployment_id && g->view_count > 0);
+	bool member =
+	    n == NULL || n->group_id == g->id ||
+	    (n->group_id == 0 && n->deployment_id == g->deployment_id && g->view_count > 0);
 	if (g->deployment_id == a->on.deployment_id && member)
 		return g;
 	action_block(a, "the selection belongs to another deployment; select again");
@@ -133,7 +137,7 @@ const struct group *action_group(struct action *a, const struct model *m)
 static void bind_node(struct action_bound *b, const struct model *m, uint32_t id)
 {
 	const struct node *n = model_node(m, id);
-	*b = (struct action_bound){ .id = id };
+	*b = (struct action_bound){.id = id};
 	if (n == NULL)
 		return;
 	memcpy(b->run_id, n->run_id, sizeof(b->run_id));
@@ -165,8 +169,8 @@ static bool bound_holds(const struct action_bound *b, const struct model *m)
 	const struct node *n = model_node(m, b->id);
 	if (n == NULL)
 		return b->id == 0;
-	return !text_conflicts(b->run_id, n->run_id) && !text_conflicts(b->cluster_id, n->cluster_id) &&
-	       node_is_at(m, n, &b->addr);
+	return !text_conflicts(b->run_id, n->run_id) &&
+	       !text_conflicts(b->cluster_id, n->cluster_id) && node_is_at(m, n, &b->addr);
 }
 
 static const struct action_bound *broken_bound(const struct action *a, const struct model *m)
@@ -193,14 +197,15 @@ bool action_conflicts(const struct action *running, const struct action_context 
 		return false;
 	if (on->group_id != 0 && running->on.group_id == on->group_id)
 		return true;
-	return on->node_id != 0 && (on->node_id == running->old_master_id ||
-				    on->node_id == running->candidate_id ||
-				    on->node_id == running->on.node_id);
+	return on->node_id != 0 &&
+	       (on->node_id == running->old_master_id || on->node_id == running->candidate_id ||
+		on->node_id == running->on.node_id);
 }
 
 bool action_goes_beside(const struct action_kind *kind, const struct action *running)
 {
-	return kind == &action_demote && running->kind == &action_failover && running->new_master_id != 0 &&
+	return kind == &action_demote && running->kind == &action_failover &&
+	       running->new_master_id != 0 &&
 	       (!running->by_commands || failover_mode_has(running->mode, MODE_DEMOTES_LATER));
 }
 
@@ -219,7 +224,8 @@ static bool action_prepare(struct action *a, const struct model *m, int64_t now_
 	if (a->is_only_refused)
 		ready = action_block(a, "%s", a->refusal);
 	if (ready && a->may.state == MAY_NO)
-		ready = action_block(a, "the user lacks %s there: grant it with ACL SETUSER", a->may.lacks);
+		ready = action_block(a, "the user lacks %s there: grant it with ACL SETUSER",
+				     a->may.lacks);
 	/* Nothing is confirmed by an empty line. */
 	if (ready && a->kind->needs_confirm && a->sheet.confirm[0] == '\0')
 		ready = action_block(a, "it has no name that could be typed");
@@ -230,7 +236,8 @@ static bool action_prepare(struct action *a, const struct model *m, int64_t now_
 
 bool action_would_work(struct action *a, const struct model *m, int64_t now_ms)
 {
-	return action_prepare(a, m, now_ms) && !(a->kind->predicts_error && a->kind->predicts_error(a, m, now_ms));
+	return action_prepare(a, m, now_ms) &&
+	       !(a->kind->predicts_error && a->kind->predicts_error(a, m, now_ms));
 }
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
@@ -240,7 +247,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	action_loss_of(a, m, &a->loss);
 	preflight_check_model(a, m, &result);
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason, result.progress);
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason,
+			       result.progress);
 	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
@@ -252,13 +260,17 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
 	bool ready = action_prepare(a, m, now_ms);
-	a->words = (struct action_wording){ a->kind->label, a->kind->help, a->kind->impact, a->kind->data_loss };
+	a->words = (struct action_wording){a->kind->label, a->kind->help, a->kind->impact,
+					   a->kind->data_loss};
 	sheet_shorten_confirmation(&a->sheet, m, a->on.deployment_id);
 	bind_nodes(a, m);
 	a->opened_in_stall = failover_awaits_master(a, m);
 	brief(a, m, now_ms);
+	action_consent_begin(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->words.label, a->subject);
-	a->sheet.state = !ready ? SHEET_BLOCKED : p != NULL && !a->has_value ? SHEET_VALUE : SHEET_CONFIRM;
+	a->sheet.state = !ready                       ? SHEET_BLOCKED
+			 : p != NULL && !a->has_value ? SHEET_VALUE
+						      : SHEET_CONFIRM;
 	if (ready && (a->kind->only_tells || (a->sheet.is_check && a->target_count == 0)))
 		a->sheet.state = SHEET_DONE;
 	if (p != NULL)
@@ -293,6 +305,7 @@ void action_free(struct action *a)
 {
 	if (a != NULL) {
 		free(a->plan);
+		free(a->consent);
 		switchover_free(a->switchover);
 		free(a->felt);
 	}
@@ -300,13 +313,22 @@ void action_free(struct action *a)
 }
 
 /* Prepares the action again, with a new id, so that replies to earlier requests are dropped. `mode` may be NULL. */
-static void reopen(struct action *a, const struct model *m, const struct failover_mode *mode, int64_t now_ms)
+static void reopen(struct action *a, const struct model *m, const struct failover_mode *mode,
+		   int64_t now_ms)
 {
-	struct action fresh = { .id = action_new_id(), .kind = a->kind, .on = a->on, .refusal = a->refusal,
-				.mode = mode, .anyway = a->anyway, .declines_rewrite = a->declines_rewrite,
-				.has_value = a->has_value, .value = a->value,
-				.sheet = { .opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details } };
+	struct action fresh = {
+	    .id = action_new_id(),
+	    .kind = a->kind,
+	    .on = a->on,
+	    .refusal = a->refusal,
+	    .mode = mode,
+	    .anyway = a->anyway,
+	    .declines_rewrite = a->declines_rewrite,
+	    .has_value = a->has_value,
+	    .value = a->value,
+	    .sheet = {.opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details}};
 	free(a->plan);
+	free(a->consent);
 	switchover_free(a->switchover);
 	*a = fresh;
 	write_sheet(a, m, now_ms);
@@ -319,8 +341,9 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 	if (p == NULL || a->sheet.state != SHEET_VALUE)
 		return false;
 	if (!number_parse(typed, strlen(typed), p->min, p->max, &value)) {
-		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s must be a number from %lld to %lld",
-			    p->name, (long long)p->min, (long long)p->max);
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
+			    "%s must be a number from %lld to %lld", p->name, (long long)p->min,
+			    (long long)p->max);
 		return false;
 	}
 	a->has_value = true;
@@ -340,14 +363,17 @@ bool action_applies(const struct action_kind *kind, const struct action_context 
 }
 
 void action_preview(const struct action_kind *kind, const struct action_context *on,
-		    const struct model *m, const char *refusal, int64_t now_ms, struct menu_entry *out)
+		    const struct model *m, const char *refusal, int64_t now_ms,
+		    struct menu_entry *out)
 {
 	struct action *a = mem_alloc(sizeof(*a));
 	a->kind = kind;
 	a->on = *on;
 	action_prepare(a, m, now_ms);
-	*out = (struct menu_entry){ .name = kind->name, .label = kind->label, .help = kind->help,
-				    .needs_confirm = kind->needs_confirm };
+	*out = (struct menu_entry){.name = kind->name,
+				   .label = kind->label,
+				   .help = kind->help,
+				   .needs_confirm = kind->needs_confirm};
 	memcpy(out->command, a->sheet.command, sizeof(out->command));
 	memcpy(out->target, a->sheet.target, sizeof(out->target));
 	if (kind->preview != NULL)
@@ -363,14 +389,16 @@ void action_preview(const struct action_kind *kind, const struct action_context 
 static bool same_command(const struct action *a, const struct action *again)
 {
 	if (again->target_count == 0 || again->target_ids[0] != a->target_ids[0] ||
-	    (a->kind->changes && memcmp(again->target_ids, a->target_ids, sizeof(a->target_ids)) != 0) ||
+	    (a->kind->changes &&
+	     memcmp(again->target_ids, a->target_ids, sizeof(a->target_ids)) != 0) ||
 	    again->argc != a->argc || memcmp(again->argv, a->argv, sizeof(a->argv)) != 0)
 		return false;
 	return !a->kind->changes || (strcmp(again->sheet.confirm, a->sheet.confirm) == 0 &&
 				     strcmp(again->sheet.target, a->sheet.target) == 0);
 }
 
-static bool target_is_silent(const struct action *a, const struct action *again, const struct model *m)
+static bool target_is_silent(const struct action *a, const struct action *again,
+			     const struct model *m)
 {
 	const struct node *n = a->target_count > 0 ? model_node(m, a->target_ids[0]) : NULL;
 	return again->target_ids[0] != a->target_ids[0] && (n == NULL || !node_is_connected(n));
@@ -456,12 +484,14 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 	if (!action_still_holds(a, m, "not sent: ", now_ms))
 		return false;
 	/* A failover has its own checks, and lets the operator choose another server. */
-	if (a->on.step.intent != INTENT_NONE && a->kind != &action_failover && !step_is_due(m, &a->on, now_ms)) {
+	if (a->on.step.intent != INTENT_NONE && a->kind != &action_failover &&
+	    !step_is_due(m, &a->on, now_ms)) {
 		action_refuse(a, m, "the recovery plan has changed", now_ms);
 		return false;
 	}
 	action_loss_of(a, m, &loss);
-	if (loss.level < OVERWRITE_MAYBE || (action_overwrites(a) && loss.is_reachable <= a->loss.is_reachable))
+	if (loss.level < OVERWRITE_MAYBE ||
+	    (action_overwrites(a) && loss.is_reachable <= a->loss.is_reachable))
 		return true;
 	action_refuse(a, m, loss.remedy, now_ms);
 	return false;
@@ -471,8 +501,9 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 static bool obstacle_may_end(const struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	return a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE && g != NULL &&
-	       a->may.state != MAY_NO && model_node_resolve(m, g->master_id) == a->old_master_id &&
+	return a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE &&
+	       g != NULL && a->may.state != MAY_NO &&
+	       model_node_resolve(m, g->master_id) == a->old_master_id &&
 	       !group_failover_running(m, g, now_ms);
 }
 
@@ -536,15 +567,17 @@ void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 /* A change that blocked the open dialog blocks every mode and candidate. */
 static bool accepts_choice(struct action *a, const struct model *m, int64_t now_ms)
 {
-	return a->sheet.state == SHEET_CONFIRM ? action_still_holds(a, m, "", now_ms) :
-						 a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
+	return a->sheet.state == SHEET_CONFIRM
+		   ? action_still_holds(a, m, "", now_ms)
+		   : a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
 }
 
-bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms)
+bool action_choose_candidate(struct action *a, const struct model *m, bool backwards,
+			     int64_t now_ms)
 {
 	uint32_t node_id;
-	if (a->stage != ACTION_NONE || a->kind->next_candidate == NULL || !accepts_choice(a, m, now_ms) ||
-	    !a->kind->next_candidate(a, m, backwards, &node_id))
+	if (a->stage != ACTION_NONE || a->kind->next_candidate == NULL ||
+	    !accepts_choice(a, m, now_ms) || !a->kind->next_candidate(a, m, backwards, &node_id))
 		return false;
 	a->on.node_id = node_id;
 	a->on.mode = switchover_is_direct(a) ? a->mode->id : FAILOVER_ANY;
@@ -555,7 +588,8 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms)
 {
 	bool open = accepts_choice(a, m, now_ms);
-	if (a->stage != ACTION_NONE || index >= a->offered_count || a->offered[index]->id == a->mode->id || !open)
+	if (a->stage != ACTION_NONE || index >= a->offered_count ||
+	    a->offered[index]->id == a->mode->id || !open)
 		return false;
 	a->on.mode = a->offered[index]->id;
 	reopen(a, m, NULL, now_ms);
@@ -585,13 +619,16 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
 {
 	uint32_t node_id = a->target_ids[0];
 	bool next = a->may.state == MAY_UNASKED || a->may.state == MAY_YES;
-	bool in_time = a->stage == ACTION_NONE || (a->by_commands && a->command_count == 0 && (a->suspended || !a->switchover));
-	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time ?
-			   a->kind->ask(a, m, a->may.questions, &node_id, argv) : 0;
+	bool in_time = a->stage == ACTION_NONE || (a->by_commands && a->command_count == 0 &&
+						   (a->suspended || !a->switchover));
+	int argc = a->kind->ask != NULL && a->refusal == NULL && next && in_time
+		       ? a->kind->ask(a, m, a->may.questions, &node_id, argv)
+		       : 0;
 	a->may.is_deferred = false;
 	if (argc == 0)
 		return 0;
-	a->may = (struct action_may){ .state = MAY_ASKED, .node_id = node_id, .questions = a->may.questions + 1 };
+	a->may = (struct action_may){
+	    .state = MAY_ASKED, .node_id = node_id, .questions = a->may.questions + 1};
 	words_of(argv, argc, a->may.command, sizeof(a->may.command));
 	action_brief_again(a, m, now_ms);
 	return argc;
@@ -601,24 +638,30 @@ int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARG
  * server does not know (renamed, or kept back by a proxy) and LOADING and its like say nothing. */
 static enum may may_by(enum answer answer, enum server_error error, const char *text)
 {
-	if (answer != ANSWER_REFUSED) /* SENTINEL RESET matches no name; a Sentinel answers PUBLISH with 1 */
-		return answer == ANSWER_OK && (strcmp(text, "0") == 0 || strcmp(text, "1") == 0) ? MAY_YES : MAY_UNKNOWN;
+	if (answer !=
+	    ANSWER_REFUSED) /* SENTINEL RESET matches no name; a Sentinel answers PUBLISH with 1 */
+		return answer == ANSWER_OK && (strcmp(text, "0") == 0 || strcmp(text, "1") == 0)
+			   ? MAY_YES
+			   : MAY_UNKNOWN;
 	if (error == ERROR_NOPERM)
 		return MAY_NO;
-	return strncmp(text, "ERR ", 4) == 0 && error != ERROR_UNKNOWN_COMMAND ? MAY_YES : MAY_UNKNOWN;
+	return strncmp(text, "ERR ", 4) == 0 && error != ERROR_UNKNOWN_COMMAND ? MAY_YES
+									       : MAY_UNKNOWN;
 }
 
 /* The first question is of the command itself, which the fallback sends as well. */
 static bool may_fall_back(const struct action *a)
 {
-	return a->by_commands && a->stage == ACTION_NONE && a->may.state == MAY_NO && a->mode != NULL &&
-	       a->mode->fallback != NULL && (a->may.questions > 1 || switchover_is_standalone(a));
+	return a->by_commands && a->stage == ACTION_NONE && a->may.state == MAY_NO &&
+	       a->mode != NULL && a->mode->fallback != NULL &&
+	       (a->may.questions > 1 || switchover_is_standalone(a));
 }
 
 bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->may.node_id);
-	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", why[sizeof(a->instead)], lacks[sizeof(a->may.lacks)];
+	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", why[sizeof(a->instead)],
+	     lacks[sizeof(a->may.lacks)];
 	if (!may_fall_back(a))
 		return false;
 	if (n != NULL)
@@ -641,8 +684,10 @@ bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 /* A plain set's master that refuses FAILOVER was asked for the other way: the first permission alone is enough. */
 static void say_lacks(struct action *a)
 {
-	bool other_way = switchover_is_standalone(a) && a->instead[0] != '\0' && strcmp(a->may.lacks, "+failover") != 0;
-	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "the user lacks %s there%s%s: nothing is sent. Grant it with ACL SETUSER",
+	bool other_way = switchover_is_standalone(a) && a->instead[0] != '\0' &&
+			 strcmp(a->may.lacks, "+failover") != 0;
+	snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
+		 "the user lacks %s there%s%s: nothing is sent. Grant it with ACL SETUSER",
 		 other_way ? "+failover" : a->may.lacks, other_way ? ", and to do without it " : "",
 		 other_way ? a->may.lacks : "");
 }
@@ -653,9 +698,10 @@ bool action_asked(struct action *a, enum answer answer, enum server_error error,
 	if (text == NULL || text[0] == '\0')
 		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
 	a->may.at_ms = now_ms;
-	if (answer != ANSWER_OK && answer != ANSWER_REFUSED && a->kind == &action_failover && a->on.is_attended &&
-	    a->may.node_id == a->old_master_id) {
-		a->may = (struct action_may){ .is_deferred = true, .questions = a->may.questions - 1 };
+	if (answer != ANSWER_OK && answer != ANSWER_REFUSED && a->kind == &action_failover &&
+	    a->on.is_attended && a->may.node_id == a->old_master_id) {
+		a->may =
+		    (struct action_may){.is_deferred = true, .questions = a->may.questions - 1};
 		return false;
 	}
 	if (a->kind->heard != NULL && a->kind->heard(a, answer, text, now_ms)) {

@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "actions/consent/action_consent.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/client_impact.h"
 
@@ -105,6 +106,8 @@ bool action_stop(struct action *a, int64_t now_ms)
 	}
 	if (!is_running || !a->by_commands)
 		return false;
+	if (withdrawal_has_begun(a))
+		return true;
 	if (a->switchover)
 		return a->switchover->ops->stop(a, now_ms);
 	return a->kind->stop != NULL && a->kind->stop(a, now_ms);
@@ -144,6 +147,10 @@ void action_replied(struct action *a, const struct model *m, size_t index, enum 
 		return;
 	if (text == NULL || text[0] == '\0')
 		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
+	if (withdrawal_has_begun(a)) {
+		withdrawal_replied(a, index, answer == ANSWER_OK);
+		return;
+	}
 	if (a->by_commands) {
 		if (a->switchover)
 			a->switchover->ops->replied(a, m, index, answer, text, now_ms);
@@ -187,12 +194,21 @@ void action_listed(struct action *a, size_t index, const struct client_list_repl
 		a->switchover->ops->listed(a, index, list);
 }
 
-bool action_next(struct action *a, const struct model *m, int64_t now_ms,
-		 struct action_command *out)
+bool action_next_target(struct action *a, const struct model *m, int64_t now_ms,
+			struct action_command *out)
 {
-	if (!a->by_commands || a->suspended ||
-	    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED))
-		return false;
+	while (a->sent < a->due && !action_is_over(a) && !a->suspended) {
+		action_main_command(a, a->target_ids[a->sent++], out);
+		action_consent_observe(a, m);
+		if (action_admit(a, m, out, a->sent - 1, now_ms))
+			return true;
+	}
+	return false;
+}
+
+static bool next_of_kind(struct action *a, const struct model *m, int64_t now_ms,
+			 struct action_command *out)
+{
 	if (a->switchover)
 		return a->switchover->ops->next(a, m, now_ms, out);
 	/* The operator may have confirmed before the permission checks were over. */
@@ -201,6 +217,27 @@ bool action_next(struct action *a, const struct model *m, int64_t now_ms,
 			   a->may.lacks);
 	return a->may.state != MAY_NO && a->may.state != MAY_ASKED &&
 	       a->kind->next(a, m, now_ms, out);
+}
+
+bool action_next(struct action *a, const struct model *m, int64_t now_ms,
+		 struct action_command *out)
+{
+	while (a->by_commands && !a->suspended &&
+	       (a->stage == ACTION_SENT || a->stage == ACTION_ACCEPTED)) {
+		action_consent_observe(a, m);
+		withdrawal_check(a, now_ms);
+		if (withdrawal_has_begun(a))
+			return withdrawal_next(a, now_ms, out);
+		bool is_due = next_of_kind(a, m, now_ms, out);
+
+		if (withdrawal_has_begun(a))
+			continue;
+		if (!is_due)
+			return false;
+		if (action_admit(a, m, out, a->command_count - 1, now_ms))
+			return true;
+	}
+	return false;
 }
 
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms)
@@ -266,7 +303,9 @@ bool action_follow(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	if (action_is_held(a))
 		return end_wait(a, m, now_ms);
-	if (a->kind->follow != NULL)
+	action_consent_observe(a, m);
+	withdrawal_check(a, now_ms);
+	if (a->kind->follow != NULL && !withdrawal_has_begun(a))
 		a->kind->follow(a, m, now_ms);
 	return a->stage != before;
 }

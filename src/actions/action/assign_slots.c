@@ -123,6 +123,7 @@ const struct action_kind action_assign_slots = {
     .impact = "clients are redirected to the new owner",
     .needs_confirm = true,
     .changes = true,
+    .changes_roles = true,
     .urgency = URGENCY_EMERGENCY,
     .undoable = UNDOABLE_ROLES,
     .prepare = prepare,

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "actions/action/nodes.h"
+#include "actions/consent/action_consent.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/drift/resync_check.h"
@@ -46,7 +47,8 @@ struct demotion {
 };
 
 #define INVALID_ARG         "redoubt-asks-permission"
-#define CLIENT_LIST_WAIT_MS 300 /* short, because writes are lost during the wait */
+#define IDENTIFY_MS         5000 /* for a server's first reply on a new connection */
+#define CLIENT_LIST_WAIT_MS 300  /* short, because writes are lost during the wait */
 
 static const struct node *demote_find_second_master(const struct model *m,
 						    const struct action_context *on,
@@ -383,6 +385,21 @@ static void wait_for_client_list(struct action *a, const struct model *m, const 
 		enter(a->plan, DEMOTE_STEP_DOWN);
 }
 
+/* The check must precede MULTI. */
+static bool may_step_down(struct action *a, const struct model *m, const struct node *old,
+			  const struct node *master, int64_t now_ms)
+{
+	struct consent_answer answer = action_may_change(a, m, CHANGE_FOLLOW, old->id, master->id);
+	char obstacle[CONSENT_TEXT_BYTES];
+
+	if (answer.verdict == CONSENT_GIVEN)
+		return true;
+	if (consent_is_refusal(answer) || now_ms - a->sent_ms > IDENTIFY_MS)
+		action_end(a, ACTION_FAILED, "nothing was changed: %s",
+			   consent_text(a->consent, answer, obstacle));
+	return false;
+}
+
 static bool step_down(struct action *a, const struct node *old, const struct node *master,
 		      struct action_command *out)
 {
@@ -406,7 +423,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	if (d->step == DEMOTE_LIST_CLIENTS)
 		wait_for_client_list(a, m, old, master, now_ms);
 	if (d->step == DEMOTE_STEP_DOWN)
-		return step_down(a, old, master, out);
+		return may_step_down(a, m, old, master, now_ms) && step_down(a, old, master, out);
 	if (d->step == DEMOTE_REWRITE && action_rewrite_policy(a, m) == REWRITE_NEVER)
 		enter(d, DEMOTE_VERIFY);
 	if (d->step != DEMOTE_REWRITE)
@@ -509,6 +526,7 @@ const struct action_kind action_demote = {
     .impact = "clients of the old master must reconnect to the new master",
     .needs_confirm = true,
     .changes = true,
+    .changes_roles = true,
     .urgency = URGENCY_EMERGENCY,
     .live = true,
     .applies = applies,

@@ -145,6 +145,7 @@ const struct action_kind action_replicate = {
     .impact = "the master forks for a full resync",
     .needs_confirm = true,
     .changes = true,
+    .changes_roles = true,
     .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,

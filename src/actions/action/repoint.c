@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "actions/action/sentinels.h"
+#include "actions/consent/action_consent.h"
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -17,7 +18,8 @@
 #include "model/route.h"
 #include "model/phase.h"
 
-#define STEP_MS 20000
+#define STEP_MS     20000
+#define IDENTIFY_MS 3000 /* for a server's first reply on a new connection */
 
 /* --- before anything is sent ------------------------------------------------------------------ */
 
@@ -202,11 +204,15 @@ static uint32_t awaited_sentinel(const struct repoint *r, const struct model *m,
  * Returns the id of a replica that has not confirmed the step, or 0. A started full resync counts
  * as confirmation.
  */
-static uint32_t awaited_replica(const struct repoint *r, const struct model *m)
+static uint32_t awaited_replica(const struct action *a, const struct model *m)
 {
+	const struct repoint *r = a->plan;
+
 	for (size_t i = 0; i < r->plan.replica_count; i++) {
 		const struct node *n = model_node(m, r->plan.replicas[i]);
 
+		if (consent_is_refusal(action_skipped(a, m, r->plan.replicas[i])))
+			continue;
 		if (!is_polled_since(n, r->step_ms) ||
 		    (r->step == REPOINT_PERSIST &&
 		     (n->upstream_id != r->plan.master_id ||
@@ -216,9 +222,9 @@ static uint32_t awaited_replica(const struct repoint *r, const struct model *m)
 	return 0;
 }
 
-static uint32_t awaited_server(const struct repoint *r, const struct model *m,
-			       const struct group *g)
+static uint32_t awaited_server(const struct action *a, const struct model *m, const struct group *g)
 {
+	const struct repoint *r = a->plan;
 	const struct node *master = model_node(m, r->plan.master_id);
 	uint32_t id;
 
@@ -231,7 +237,7 @@ static uint32_t awaited_server(const struct repoint *r, const struct model *m,
 	if (r->step == REPOINT_PROMOTE)
 		return 0;
 	id = awaited_sentinel(r, m, g);
-	return id != 0 || r->step == REPOINT_ANNOUNCE ? id : awaited_replica(r, m);
+	return id != 0 || r->step == REPOINT_ANNOUNCE ? id : awaited_replica(a, m);
 }
 
 /* True if the Sentinels can still be re-pointed without overriding another master. */
@@ -274,11 +280,15 @@ static void finish(struct action *a, const struct model *m)
 	const struct repoint_plan *p = &r->plan;
 	bool is_partial = r->rewrite_failed && action_rewrite_policy(a, m) == REWRITE_REQUIRE;
 	char addr[ENDPOINT_TEXT_BYTES], others[80] = "";
+	size_t replicas = 0;
 
+	for (size_t i = 0; i < p->replica_count; i++)
+		replicas += !consent_is_refusal(action_skipped(a, m, p->replicas[i]));
+	is_partial |= replicas < p->replica_count;
 	if (p->sentinel_count + p->replica_count > 0)
 		text_format(others, sizeof(others), "; re-pointed %zu Sentinel%s and %zu replica%s",
-			    p->sentinel_count, p->sentinel_count == 1 ? "" : "s", p->replica_count,
-			    p->replica_count == 1 ? "" : "s");
+			    p->sentinel_count, p->sentinel_count == 1 ? "" : "s", replicas,
+			    replicas == 1 ? "" : "s");
 	else if (a->on.step.intent == INTENT_PROMOTE_ONLY && a->old_master_id != a->candidate_id)
 		text_format(others, sizeof(others),
 			    ", but writes still fail until the Sentinels name it: type :repoint");
@@ -291,7 +301,7 @@ static void finish(struct action *a, const struct model *m)
 static bool advance(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	struct repoint *r = a->plan;
-	uint32_t awaited = awaited_server(r, m, g);
+	uint32_t awaited = awaited_server(a, m, g);
 	char name[NODE_NAMES_BYTES];
 
 	if (r->answered < r->sent)
@@ -328,14 +338,16 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 
 	if (r->step_ms == 0)
 		r->step_ms = now_ms;
-	if (!g || !master || strcmp(master->run_id, a->candidate.run_id) != 0) {
-		end_failed(a, endpoint_format(&a->candidate.addr, addr),
-			   "was restarted or has left");
+	if (!g || !master) {
+		end_failed(a, endpoint_format(&a->candidate.addr, addr), "has left");
 		return false;
 	}
 	while (!repoint_command(a, m, r->step, r->sent, out))
 		if (!advance(a, m, g, now_ms))
 			return false;
+	if (action_may_send(a, m, out).verdict == CONSENT_AWAITS_REPLY &&
+	    now_ms - r->step_ms < IDENTIFY_MS)
+		return false;
 	r->is_changing |= r->step != REPOINT_PROBE;
 	r->sent++;
 	a->command_count++;
@@ -385,6 +397,7 @@ const struct action_kind action_repoint = {
     .impact = "the Sentinels send clients to the new master",
     .needs_confirm = true,
     .changes = true,
+    .changes_roles = true,
     .urgency = URGENCY_EMERGENCY,
     .undoable = UNDOABLE_ROLES,
     .live = true,

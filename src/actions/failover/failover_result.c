@@ -4,6 +4,7 @@
  */
 #include "actions/failover/failover_summary_private.h"
 
+#include "actions/consent/action_consent.h"
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/state/group_state.h"
@@ -164,6 +165,8 @@ static void add_replicas(const struct result *r)
 			continue;
 		if (replicates(r, n))
 			linked++;
+		else if (consent_is_refusal(action_skipped(r->a, r->m, n->id)))
+			continue;
 		else if (++unlinked <= REPLICA_ROWS_MAX)
 			add_unlinked(r, n);
 	}
@@ -173,6 +176,21 @@ static void add_replicas(const struct result *r)
 	else if (unlinked == 0 && linked > 0)
 		summary_add_result(r->s, HEALTH_OK, "replicas", "%zu linked to the new master",
 				   linked);
+}
+
+static void add_skipped(const struct result *r)
+{
+	const struct consent *c = r->a->consent;
+	char obstacle[CONSENT_TEXT_BYTES];
+
+	for (size_t i = 0; i < c->count; i++) {
+		struct consent_answer answer = {c->servers[i].skipped, i};
+		const struct node *n = model_node(r->m, c->servers[i].node_id);
+
+		if (consent_is_refusal(answer) && !(n && replicates(r, n)))
+			summary_add_result(r->s, HEALTH_WARNING, "skipped", "%s",
+					   consent_text(c, answer, obstacle));
+	}
 }
 
 /* Adds the recovery plan's next step for this group. */
@@ -226,6 +244,7 @@ static void describe_promotion(const struct result *r)
 	add_loss(r);
 	add_overwritten_copy(r);
 	add_replicas(r);
+	add_skipped(r);
 	add_todos(r);
 	if (r->a->stage == ACTION_VERIFIED) {
 		text_format(s->verdict, sizeof(s->verdict), "Done: %s is master", ADDR(r->master));

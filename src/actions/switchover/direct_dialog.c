@@ -168,8 +168,16 @@ void direct_switchover_follow(struct action *a, const struct model *m, int64_t n
 	if (r->step != DIRECT_RELEASE)
 		return;
 	const char *unconfirmed = find_unconfirmed(a, m);
+	struct consent_answer skipped = action_skipped(a, m, r->old_id);
+	char obstacle[CONSENT_TEXT_BYTES];
 
-	if (!unconfirmed)
+	if (consent_is_refusal(skipped) &&
+	    !direct_step_is_pending(a->switchover->direct, m, DIRECT_RELEASE))
+		action_end(a, ACTION_UNKNOWN,
+			   "%s was promoted, but %s, and was skipped: follow the recovery plan",
+			   address_of(m, r->new_id, addr),
+			   consent_text(a->consent, skipped, obstacle));
+	else if (!unconfirmed)
 		finish(a, m, now_ms);
 	else if (now_ms - r->since_ms > DIRECT_SENTINEL_MS)
 		action_end(a, ACTION_UNKNOWN, "%s was promoted, but %s",

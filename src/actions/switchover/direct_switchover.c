@@ -36,6 +36,14 @@ bool direct_step_is_pending(const struct direct_switchover *d, const struct mode
 	return false;
 }
 
+static bool awaits_reply(const struct direct_switchover *d)
+{
+	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++)
+		if ((int)c->step == d->run.step && c->state == DIRECT_SENT)
+			return true;
+	return false;
+}
+
 static void complete_step(struct direct_switchover *d, int64_t now_ms)
 {
 	d->error[0] = '\0';
@@ -47,7 +55,7 @@ static bool is_overdue(const struct action *a, int64_t limit_ms, int64_t now_ms)
 	return now_ms - a->switchover->steps->since_ms > limit_ms + a->stall_allowance_ms;
 }
 
-/* Call only if the candidate has certainly not been promoted. */
+/* Call only if the candidate has certainly not been promoted, or has replied that it is unfit. */
 static void roll_back(struct action *a, const char *why, int64_t now_ms)
 {
 	struct direct_switchover *d = a->switchover->direct;
@@ -55,6 +63,13 @@ static void roll_back(struct action *a, const char *why, int64_t now_ms)
 	text_format(d->run.why, sizeof(d->run.why), "%s%s%s", why, d->error[0] ? ": " : "",
 		    d->error);
 	steps_enter(&d->run, d->run.maybe_demoted ? DIRECT_RESTORE : DIRECT_RESUME, now_ms);
+}
+
+static bool sentinels_promote(const struct action *a, const struct model *m)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+
+	return g && reconcile_sentinels_promote(m, g);
 }
 
 /* --- the steps -------------------------------------------------------------------------------- */
@@ -82,11 +97,15 @@ static void await_sync(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct direct_switchover *d = a->switchover->direct;
 
-	steps_record_offset(&d->run, m);
-	if (a->loses_writes || steps_has_all_writes(&d->run, model_node(m, d->run.new_id)))
+	steps_record_offset(a, m);
+	if (a->loses_writes) {
 		complete_step(d, now_ms);
-	else if (is_overdue(a, STEPS_DRAIN_MS, now_ms))
+	} else if (steps_has_all_writes(&d->run, model_node(m, d->run.new_id))) {
+		steps_require_all_writes(a);
+		complete_step(d, now_ms);
+	} else if (is_overdue(a, STEPS_DRAIN_MS, now_ms)) {
 		roll_back(a, "the replica did not have every write in time", now_ms);
+	}
 }
 
 static void await_demotion(struct action *a, struct tally t, int64_t now_ms)
@@ -101,13 +120,14 @@ static void await_demotion(struct action *a, struct tally t, int64_t now_ms)
 		roll_back(a, "the master did not step down", now_ms);
 }
 
-static void await_promotion(struct action *a, struct tally t, int64_t now_ms)
+static void await_promotion(struct action *a, const struct model *m, struct tally t, int64_t now_ms)
 {
 	struct direct_switchover *d = a->switchover->direct;
 
 	if (t.ok > 0) {
 		a->promoted_ms = a->replied_ms = now_ms;
 		a->new_master_id = d->run.new_id;
+		action_adopt_master(a, m, d->run.new_id);
 		action_accepted(a, "OK");
 		complete_step(d, now_ms);
 		return;
@@ -122,12 +142,19 @@ static void await_promotion(struct action *a, struct tally t, int64_t now_ms)
 		roll_back(a, "the replica was not promoted", now_ms);
 }
 
-static void await_restore(struct action *a, struct tally t, int64_t now_ms)
+static void await_restore(struct action *a, const struct model *m, struct tally t, int64_t now_ms)
 {
 	struct direct_switchover *d = a->switchover->direct;
+	struct consent_answer answer =
+	    action_may_change(a, m, CHANGE_PROMOTE, d->run.old_id, d->run.old_id);
 
 	if (t.ok > 0)
 		complete_step(d, now_ms);
+	else if (consent_is_refusal(answer))
+		withdrawal_begin(a, answer, now_ms);
+	else if (sentinels_promote(a, m))
+		action_end(a, ACTION_UNKNOWN,
+			   "the master was demoted, but then another failover started");
 	else if (t.refused > 0 || is_overdue(a, REPLY_MS, now_ms))
 		action_end(a, ACTION_UNKNOWN,
 			   "%s. If the old master is now a replica, type :repair", d->run.why);
@@ -145,31 +172,22 @@ static void await_resume(struct action *a, const struct model *m, int64_t now_ms
 			   d->run.why);
 }
 
-static bool has_rival(const struct action *a, const struct model *m)
-{
-	const struct group *g = model_group(m, a->on.group_id);
-
-	FOR_EACH_MEMBER(n, m, g)
-		if (n->id != a->old_master_id && failover_says_master_since(n, a->sent_ms))
-			return true;
-	return g && reconcile_sentinels_promote(m, g);
-}
-
 /* Checks what may have changed since the confirmation. Call only between two commands. */
 static void check_servers(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct steps *r = a->switchover->steps;
-	const struct node *old = model_node(m, r->old_id);
-	bool is_contested = has_rival(a, m);
+	const struct direct_switchover *d = a->switchover->direct;
+	struct consent_answer answer =
+	    steps_check_promotion(a, m, d->sentinels_needed > 0 ? CHANGE_ANNOUNCE : CHANGE_PROMOTE);
+	char obstacle[CONSENT_TEXT_BYTES];
 
-	if (is_contested && r->maybe_demoted)
-		action_end(a, ACTION_UNKNOWN,
-			   "the master was demoted, but then another failover started");
-	else if (is_contested)
+	if (consent_is_refusal(answer))
+		roll_back(a, consent_text(a->consent, answer, obstacle), now_ms);
+	else if (d->maybe_promoted)
+		return;
+	else if (sentinels_promote(a, m))
 		roll_back(a, "another failover has started", now_ms);
-	else if (action_server_was_replaced(a, m))
-		roll_back(a, "a server was restarted", now_ms);
-	else if (a->mode == &mode_direct_takeover && server_acts_as_master(old))
+	else if (a->mode == &mode_direct_takeover &&
+		 server_acts_as_master(model_node(m, d->run.old_id)))
 		roll_back(a, "the master answers again", now_ms);
 }
 
@@ -192,7 +210,7 @@ static void advance(struct action *a, const struct model *m, int64_t now_ms)
 		await_demotion(a, t, now_ms);
 		break;
 	case DIRECT_PROMOTE:
-		await_promotion(a, t, now_ms);
+		await_promotion(a, m, t, now_ms);
 		break;
 	case DIRECT_ANNOUNCE:
 		if (!direct_step_is_pending(d, m, DIRECT_ANNOUNCE) ||
@@ -200,7 +218,7 @@ static void advance(struct action *a, const struct model *m, int64_t now_ms)
 			complete_step(d, now_ms);
 		break;
 	case DIRECT_RESTORE:
-		await_restore(a, t, now_ms);
+		await_restore(a, m, t, now_ms);
 		break;
 	case DIRECT_RESUME:
 		await_resume(a, m, now_ms);
@@ -212,19 +230,29 @@ static void advance(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- commands and replies --------------------------------------------------------------------- */
 
-static bool is_due(const struct direct_switchover *d, const struct direct_command *c,
-		   const struct model *m, int64_t now_ms)
+/* The old master's clients are disconnected, and its pause ends, only after it has rejoined. */
+static struct consent_answer check_command(const struct action *a, const struct direct_command *c,
+					   const struct model *m)
 {
+	const struct steps *r = a->switchover->steps;
+
+	if (c->step == DIRECT_RELEASE && c->command.node_id == r->old_id)
+		return action_may_change(a, m, CHANGE_FOLLOW, r->old_id, r->new_id);
+	return action_may_send(a, m, &c->command);
+}
+
+static bool is_due(const struct action *a, const struct direct_command *c, const struct model *m,
+		   int64_t now_ms)
+{
+	const struct direct_switchover *d = a->switchover->direct;
 	const struct node *n = model_node(m, c->command.node_id);
 	bool is_late = c->step == DIRECT_ANNOUNCE && d->run.step == DIRECT_RELEASE;
 
 	if (c->state != DIRECT_DUE || now_ms < c->retry_ms || !n ||
 	    ((int)c->step != d->run.step && !is_late))
 		return false;
-	/* A replica that returns as a master may have writes of its own. */
-	if (c->step == DIRECT_ANNOUNCE && !n->is_sentinel)
-		return server_is_replica(n);
-	return node_is_connected(n) || n->link.woke;
+	return (node_is_connected(n) || n->link.woke) &&
+	       check_command(a, c, m).verdict != CONSENT_AWAITS_REPLY;
 }
 
 static bool next_command(struct action *a, const struct model *m, int64_t now_ms,
@@ -235,7 +263,7 @@ static bool next_command(struct action *a, const struct model *m, int64_t now_ms
 	for (size_t i = 0; i < d->count; i++) {
 		struct direct_command *c = &d->commands[i];
 
-		if (!is_due(d, c, m, now_ms) || !steps_record_command(a, (int)c->step, i))
+		if (!is_due(a, c, m, now_ms) || !steps_record_command(a, (int)c->step, i))
 			continue;
 		if (c->step == DIRECT_PAUSE) {
 			steps_pause_command(&d->run, &c->command);
@@ -261,12 +289,13 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 		int before = r->step;
 
 		advance(a, m, now_ms);
+		if (!action_is_over(a) && r->step <= DIRECT_PROMOTE &&
+		    !awaits_reply(a->switchover->direct))
+			check_servers(a, m, now_ms);
 		if (r->step == before)
 			break;
-		if (r->step <= DIRECT_PROMOTE)
-			check_servers(a, m, now_ms);
 	}
-	return !action_is_over(a) && next_command(a, m, now_ms, out);
+	return !action_is_over(a) && !withdrawal_has_begun(a) && next_command(a, m, now_ms, out);
 }
 
 static void handle_refusal(struct direct_switchover *d, struct direct_command *c,
@@ -293,8 +322,10 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 
 	if (c->step == DIRECT_PAUSE)
 		steps_pause_replied(&d->run, true, answer, now_ms);
-	if (c->step == DIRECT_DEMOTE && answer == ANSWER_OK)
+	if (c->step == DIRECT_DEMOTE && answer == ANSWER_OK) {
 		steps_record_read_only(&d->run, now_ms);
+		action_note_demotion(a, m, d->run.old_id, now_ms);
+	}
 	if (c->step == DIRECT_RELEASE && answer == ANSWER_OK && c->command.node_id == d->run.old_id)
 		d->run.released_ms = now_ms;
 	if (answer == ANSWER_OK) {

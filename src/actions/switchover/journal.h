@@ -6,6 +6,7 @@
 #ifndef SWITCHOVER_JOURNAL_H
 #define SWITCHOVER_JOURNAL_H
 
+#include "actions/consent/consent.h"
 #include "model/model.h"
 #include "model/rewrite_policy.h"
 
@@ -27,6 +28,7 @@ struct journal_node {
 	char run_id[ID_BYTES];
 	bool is_sentinel;
 	bool was_broken; /* a replica that had no link beforehand; not stored in the journal file */
+	enum consent_verdict skipped; /* why the action left it out; not stored either */
 	int64_t full_syncs; /* the node's sync_full (INFO) before the switchover, or FACT_UNKNOWN */
 };
 
@@ -53,6 +55,7 @@ struct journal_progress {
 	/* The old master has queued its own demotion, to run when the pause ends. */
 	bool demotion_queued;
 	bool held; /* it is proved that the old master acknowledged no write after `offset` */
+	bool spared_candidate; /* the standalone candidate has certainly not been promoted */
 	bool saw_two_promoted; /* two different replicas were seen promoted */
 	int64_t offset; /* the old master's replication offset while paused, or FACT_UNKNOWN */
 	/* CLIENT ID of the connection on which the old master's demotion is queued; 0: none. */

@@ -8,6 +8,7 @@
 
 #define ATTEMPTS_MAX 4      /* a node gets no more commands after refusing this many */
 #define LIMIT_MS     600000 /* time limit for the recovery, apart from resyncs */
+#define REFUSAL_MS   1000   /* the replies of one round can contradict each other */
 #define RESYNC_MS    3000   /* longest wait for replicas to connect to the new master */
 
 /*
@@ -34,6 +35,7 @@ struct recovery *recovery_new(const struct journal *j, enum recovery_purpose pur
 	r->started_ms = r->silent_ms = now_ms;
 	r->result.master = JOURNAL_NONE;
 	r->result.full_resyncs = FACT_UNKNOWN;
+	recovery_begin_consent(r);
 	return r;
 }
 
@@ -95,6 +97,12 @@ bool recovery_is_same_process(const struct recovery *r, size_t node)
 
 /* --- evidence about lost writes --------------------------------------------------------------- */
 
+static bool has_restarted(const struct recovery *r, size_t node)
+{
+	return node != JOURNAL_NONE && r->nodes[node].reach == REACH_ANSWERED &&
+	       !recovery_is_same_process(r, node);
+}
+
 static void record_evidence(struct recovery *r)
 {
 	const struct journal *j = r->journal;
@@ -106,8 +114,7 @@ static void record_evidence(struct recovery *r)
 	/*
 	 * A restart ends the pause, and the configuration file may make the server a master again.
 	 */
-	r->old_was_writable |= r->nodes[JOURNAL_OLD_MASTER].reach == REACH_ANSWERED &&
-			       !recovery_is_same_process(r, JOURNAL_OLD_MASTER);
+	r->old_was_writable |= has_restarted(r, JOURNAL_OLD_MASTER);
 	/* A promotion gives it a new replication id. */
 	r->old_was_writable |= recovery_has_role(r, JOURNAL_OLD_MASTER, ROLE_MASTER) &&
 			       strcmp(r->nodes[JOURNAL_OLD_MASTER].info.replid, j->replid) != 0;
@@ -119,7 +126,7 @@ static void record_evidence(struct recovery *r)
 				      recovery_points_at(r, JOURNAL_OLD_MASTER, JOURNAL_OLD_MASTER);
 }
 
-static bool has_expected_epoch(const struct recovery *r, size_t master)
+bool recovery_has_expected_epoch(const struct recovery *r, size_t master)
 {
 	const struct journal *j = r->journal;
 
@@ -159,6 +166,7 @@ static bool may_have_had_third_master(const struct recovery *r, size_t master)
 
 	if (j->kind != KIND_SENTINEL)
 		return saw_third_master || (rolled_back && j->candidate != JOURNAL_NONE &&
+					    !j->progress.spared_candidate &&
 					    !recovery_is_same_process(r, j->candidate));
 	if (j->progress.saw_two_promoted)
 		return true;
@@ -167,8 +175,8 @@ static bool may_have_had_third_master(const struct recovery *r, size_t master)
 	 * it also requires that a third master was seen.
 	 */
 	if (r->purpose == RECOVERY_CHECK && !rolled_back)
-		return saw_third_master && !has_expected_epoch(r, master);
-	return !has_expected_epoch(r, master) &&
+		return saw_third_master && !recovery_has_expected_epoch(r, master);
+	return !recovery_has_expected_epoch(r, master) &&
 	       (saw_third_master || rolled_back || r->purpose == RECOVERY_REPAIR ||
 		!all_replicas_continue(r));
 }
@@ -203,7 +211,7 @@ static void record_loss(struct recovery *r, size_t previous_master)
 	if (master != JOURNAL_NONE)
 		loss = evaluate_loss(r, master);
 	if (loss.kind != PROOF_UNKNOWN || master != previous_master ||
-	    master == JOURNAL_OLD_MASTER || r->old_was_writable)
+	    master == JOURNAL_OLD_MASTER || r->old_was_writable || has_restarted(r, master))
 		r->loss = loss;
 	r->result.loss = r->loss;
 	if (master != JOURNAL_NONE && may_have_had_third_master(r, master))
@@ -271,6 +279,23 @@ static bool has_promoted(const struct recovery *r)
 	       r->result.master != JOURNAL_OLD_MASTER;
 }
 
+/* The operator must act soon, and a running recovery would block that. The fence stays. */
+static bool may_hand_over(struct recovery *r)
+{
+	if (!r->result.is_refused) {
+		r->refused_ms = 0;
+		return false;
+	}
+	r->refused_ms = r->refused_ms != 0 ? r->refused_ms : r->now_ms;
+	return r->command_count == 0 && r->now_ms - r->refused_ms >= REFUSAL_MS &&
+	       (r->unrestored & ~NODE_BIT(JOURNAL_OLD_MASTER)) == 0;
+}
+
+bool recovery_needs_journal(const struct recovery *r)
+{
+	return !r->result.is_complete && (!r->result.is_handed_over || r->unrestored != 0);
+}
+
 bool recovery_decide(struct recovery *r, int64_t now_ms)
 {
 	size_t previous_master = r->result.master;
@@ -279,12 +304,13 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	r->now_ms = now_ms;
 	r->command_count = 0;
 	r->result.left[0] = '\0';
-	r->result.is_complete = false;
+	r->result.is_complete = r->result.is_refused = false;
 	r->result.verification = VERIFY_PASSED;
 	r->result.findings = 0;
 	r->result.awaits_links = false;
 	r->result.unverified[0] = '\0';
 	r->result.files[0] = '\0';
+	recovery_update_consent(r);
 	if (r->purpose == RECOVERY_VERIFY) {
 		r->result.master = 0;
 		r->result.is_complete = true;
@@ -301,6 +327,9 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	roles_are_right = recovery_fix_roles(r);
 	all_right = recovery_restore_settings(r, roles_are_right) && roles_are_right;
 	record_loss(r, previous_master);
+	r->result.is_handed_over = may_hand_over(r);
+	if (r->result.is_handed_over)
+		return true;
 	if (all_right && r->command_count == 0) {
 		r->settled_ms = r->settled_ms != 0 ? r->settled_ms : now_ms;
 		r->result.is_complete = true;

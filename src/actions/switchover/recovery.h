@@ -5,6 +5,7 @@
  * polls every server, recovery_decide lists the missing commands, and the caller sends them and
  * polls again. Recovery ends with a round that needs no command. It completes a promotion that has
  * happened and rolls back one that has not; it never asks a Sentinel or a cluster for a failover.
+ * If either would overwrite a copy without the operator's consent, it hands over to the plan.
  *
  * Recovery runs as the final check of every switchover, after a lost connection, in the guard, and
  * for the action `repair`. These functions do no I/O; src/app/switchover/recovery_run.h does. */
@@ -65,13 +66,16 @@ enum verification {
 	VERIFY_NO_FILE,
 	VERIFY_NO_ACCESS,
 	VERIFY_STALE_FILE,
+	VERIFY_SKIPPED, /* a member was left as it is, for lack of consent */
 	VERIFY_NO_LINK
 };
 
 struct recovery_result {
-	bool is_complete;  /* the roles are consistent, and every setting is as before */
-	bool has_repaired; /* a role or a setting had to be corrected */
-	size_t master;     /* index of the current master in journal.nodes; JOURNAL_NONE: unknown */
+	bool is_complete;    /* the roles are consistent, and every setting is as before */
+	bool is_refused;     /* only a new confirmation can make the roles consistent */
+	bool is_handed_over; /* the recovery has ended for that reason */
+	bool has_repaired;   /* a role or a setting had to be corrected */
+	size_t master; /* index of the current master in journal.nodes; JOURNAL_NONE: unknown */
 	struct loss_proof loss; /* whether writes were lost; PROOF_UNKNOWN if no master is known */
 	/* Full resyncs served by the master since the switchover began, or FACT_UNKNOWN. */
 	int64_t full_resyncs;
@@ -108,7 +112,9 @@ struct recovery {
 	struct recovery_result result;
 
 	/* The remaining members are state that persists from one round to the next. */
+	struct consent consent;
 	int64_t started_ms, now_ms;
+	int64_t refused_ms; /* since when result.is_refused holds; 0: it does not */
 	/* Start of the current period in which at least one server answers; 0: none answers. */
 	int64_t contact_ms;
 	int64_t silent_ms; /* start of the latest period in which no server answered */
@@ -157,8 +163,15 @@ bool recovery_wants_value(const struct recovery *r, size_t setting);
 /* Evaluates the servers' latest replies. Fills r->commands with the commands to send next, and
  * updates r->result. Returns true when recovery has ended, successfully or not. */
 bool recovery_decide(struct recovery *r, int64_t now_ms);
+/* True if the journal is still needed after the recovery has ended. */
+bool recovery_needs_journal(const struct recovery *r);
 /* Handles the reply to commands[index]. `text` is the server's error, or "". */
 void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text);
+
+/* --- recovery_forecast.c --- */
+/* True if a repair of this bound journal would only hand over to the plan. Writes the reason. */
+bool recovery_would_hand_over(const struct journal *j, const struct model *m, const struct group *g,
+			      char reason[static SENTENCE_BYTES]);
 
 /* --- recovery_format.c --- */
 /* Writes the final message of a switchover or repair, based on the recovery's result. Returns the

@@ -27,6 +27,15 @@ static enum action_stage repair_outcome(const struct recovery *r, char *out, siz
 	return ACTION_VERIFIED;
 }
 
+static enum action_stage format_refusal(const struct recovery *r, char *out, size_t size)
+{
+	text_format(out, size, "%s: %s", r->purpose == RECOVERY_REPAIR ? "not repaired" : "stopped",
+		    r->result.left);
+	if (r->unrestored != 0)
+		text_append(out, size, ". Afterwards, :repair restores the temporary settings");
+	return ACTION_UNKNOWN;
+}
+
 static enum action_stage format_roles(const struct recovery *r, char *out, size_t size)
 {
 	const struct recovery_result *result = &r->result;
@@ -35,6 +44,8 @@ static enum action_stage format_roles(const struct recovery *r, char *out, size_
 			result->master != r->journal->candidate;
 	char loss[PROOF_TEXT_BYTES];
 
+	if (result->is_refused)
+		return format_refusal(r, out, size);
 	if (r->purpose == RECOVERY_REPAIR)
 		return repair_outcome(r, out, size);
 	out[0] = '\0';
@@ -115,6 +126,8 @@ static enum action_stage merge_results(const struct recovery *r, const struct ac
 	}
 	text_format(own, sizeof(own), "%s", line);
 	concluded = format_roles(r, line, size);
+	if (result->is_refused)
+		return concluded;
 	if (stage == ACTION_NONE && r->purpose == RECOVERY_RESUME)
 		text_append(line, size, " (redoubt had lost contact)");
 	else if (stage != ACTION_NONE && a->new_master_id != 0)

@@ -30,6 +30,25 @@ bool recovery_points_at(const struct recovery *r, size_t node, size_t master);
 /* True if the node answered, and has not restarted since the switchover began. */
 bool recovery_is_same_process(const struct recovery *r, size_t node);
 
+/* True if no Sentinel reports more failovers than it takes to make that node master. */
+bool recovery_has_expected_epoch(const struct recovery *r, size_t master);
+
+/* --- recovery_consent.c: the only source of commands that change a role --- */
+void recovery_begin_consent(struct recovery *r);
+/* Call at the start of each round. */
+void recovery_update_consent(struct recovery *r);
+/* Makes the node a replica of `master`, if the consent allows that. */
+struct consent_answer recovery_point(struct recovery *r, size_t node, size_t master);
+struct consent_answer recovery_check_promotion(const struct recovery *r, size_t node);
+/* Returns false if the consent does not allow the promotion. */
+bool recovery_promote(struct recovery *r, size_t node);
+/* Checks whether the node is the confirmed process, or has the group's data. */
+struct consent_answer recovery_identify(const struct recovery *r, size_t node);
+/* Parks the replicas that are about to copy an unfit candidate. Returns true if there are any. */
+bool recovery_detach_copies(struct recovery *r);
+/* Leaves the roles to the plan if the answer is a refusal, and else waits. Returns false. */
+bool recovery_hand_over(struct recovery *r, struct consent_answer answer, size_t unfit);
+
 /* --- recovery_roles.c, recovery_sentinel.c --- */
 /* Adds the commands that correct the servers' roles, and sets r->result.master. Returns true if the
  * roles are already correct. */

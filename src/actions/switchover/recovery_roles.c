@@ -59,18 +59,18 @@ static bool resume_writes(struct recovery *r)
 	return recovery_mark_incomplete(r, "writes may be paused at %s", RECOVERY_ADDR(r, OLD));
 }
 
-static void repoint(struct recovery *r, size_t node, size_t master)
+static struct consent_answer repoint(struct recovery *r, size_t node, size_t master)
 {
-	const struct endpoint *to = &r->journal->nodes[master].addr;
-	char port[8];
+	struct consent_answer answer = recovery_point(r, node, master);
 
-	snprintf(port, sizeof(port), "%u", to->port);
-	RECOVERY_SEND(r, node, RECOVERY_ROLE, "REPLICAOF", to->host, port);
+	if (answer.verdict != CONSENT_GIVEN)
+		return answer;
 	r->must_disconnect |= node == OLD;
 	/* After a promotion, the verification saves the roles. */
 	if (r->journal->kind == KIND_SENTINEL && r->journal->rewrite != REWRITE_NEVER &&
 	    (master == OLD || !r->journal->progress.roles))
 		r->stale_files |= NODE_BIT(node);
+	return answer;
 }
 
 /*
@@ -79,7 +79,7 @@ static void repoint(struct recovery *r, size_t node, size_t master)
  */
 static void disconnect_clients(struct recovery *r)
 {
-	if (!r->must_disconnect)
+	if (!r->must_disconnect || recovery_identify(r, OLD).verdict != CONSENT_GIVEN)
 		return;
 	r->must_disconnect = false;
 	RECOVERY_SEND(r, OLD, RECOVERY_OPTIONAL, "CLIENT", "KILL", "TYPE", "normal");
@@ -97,12 +97,36 @@ bool recovery_never_stepped_down(const struct recovery *r)
 	       recovery_has_role(r, OLD, ROLE_MASTER) && has_original_replid(r);
 }
 
-static bool would_lose_its_data(const struct recovery *r, size_t node, size_t master)
+static bool is_parked(const struct recovery *r, size_t node)
 {
-	const struct info_facts *to = &r->nodes[master].info;
+	return recovery_points_at(r, node, node);
+}
 
-	return to->keys == 0 && r->nodes[node].info.keys > 0 &&
-	       !loss_proof_continues(to, r->nodes[node].info.replid);
+static bool must_be_repointed(const struct recovery *r, size_t node)
+{
+	return recovery_points_at(r, node, OLD) || is_parked(r, node) ||
+	       (node == OLD && recovery_has_role(r, OLD, ROLE_MASTER));
+}
+
+/* Points a node at the new master. Returns true if the consent excludes only that node. */
+static bool attach_or_skip(struct recovery *r, size_t node, size_t master)
+{
+	struct consent_answer answer = repoint(r, node, master);
+
+	if (!consent_is_refusal(answer))
+		return recovery_mark_incomplete(r, "%s does not replicate from the new master",
+						RECOVERY_ADDR(r, node));
+	if (consent_has_old_history(&r->consent, node) &&
+	    (answer.server == master || (node == OLD && answer.verdict == CONSENT_OWN_WRITES)))
+		return recovery_hand_over(r, answer, master);
+	if (recovery_has_role(r, node, ROLE_MASTER))
+		return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
+						RECOVERY_ADDR(r, node), RECOVERY_ADDR(r, master));
+	if (answer.verdict == CONSENT_OWN_WRITES && !recovery_is_same_process(r, master))
+		return recovery_hand_over(r, answer, master);
+	r->consent.servers[node].skipped =
+	    answer.server == node ? answer.verdict : CONSENT_OWN_WRITES;
+	return true;
 }
 
 bool recovery_complete_promotion(struct recovery *r, size_t master)
@@ -112,21 +136,11 @@ bool recovery_complete_promotion(struct recovery *r, size_t master)
 	r->result.master = master;
 	r->idle_ms = 0;
 	for (size_t i = 0; r->journal->progress.roles && i < r->journal->node_count; i++) {
-		if (!recovery_points_at(r, i, OLD) &&
-		    !(i == OLD && recovery_has_role(r, OLD, ROLE_MASTER)))
-			continue;
-		/* A new replication id means that someone has promoted the old master again. */
-		if (i == OLD && recovery_has_role(r, OLD, ROLE_MASTER) && !has_original_replid(r))
-			return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
-							RECOVERY_ADDR(r, OLD),
-							RECOVERY_ADDR(r, master));
-		if (would_lose_its_data(r, i, master))
-			return recovery_mark_incomplete(
-			    r, "%s has data, and the master %s has none", RECOVERY_ADDR(r, i),
-			    RECOVERY_ADDR(r, master));
-		repoint(r, i, master);
-		is_done = recovery_mark_incomplete(r, "%s does not replicate from the new master",
-						   RECOVERY_ADDR(r, i));
+		if (must_be_repointed(r, i) && !attach_or_skip(r, i, master))
+			is_done = false;
+		/* The other replicas stay with an old master that keeps its data. */
+		if (i == OLD && !is_done && r->command_count == 0)
+			break;
 	}
 	if (!is_done || !recovery_has_role(r, OLD, ROLE_REPLICA))
 		return is_done;
@@ -141,12 +155,17 @@ static bool restore_replicas(struct recovery *r)
 
 	for (size_t i = OLD + 1; i < r->journal->node_count; i++) {
 		if (!(r->journal->progress.repointed & NODE_BIT(i)) ||
-		    !recovery_has_role(r, i, ROLE_REPLICA) || recovery_points_at(r, i, OLD) ||
-		    would_lose_its_data(r, i, OLD))
+		    !recovery_has_role(r, i, ROLE_REPLICA) || recovery_points_at(r, i, OLD))
 			continue;
-		repoint(r, i, OLD);
-		is_done = recovery_mark_incomplete(r, "%s does not replicate from the master",
-						   RECOVERY_ADDR(r, i));
+		struct consent_answer answer = repoint(r, i, OLD);
+		char obstacle[CONSENT_TEXT_BYTES];
+
+		if (consent_is_refusal(answer))
+			recovery_add_remark(r, "%s was skipped: %s", RECOVERY_ADDR(r, i),
+					    consent_text(&r->consent, answer, obstacle));
+		else
+			is_done = recovery_mark_incomplete(
+			    r, "%s does not replicate from the master", RECOVERY_ADDR(r, i));
 	}
 	return is_done;
 }
@@ -154,6 +173,8 @@ static bool restore_replicas(struct recovery *r)
 /* True if the old master is still where the switchover put it, and has no master there. */
 static bool is_stranded(const struct recovery *r)
 {
+	if (is_parked(r, OLD))
+		return true;
 	if (r->journal->kind == KIND_REPLICATION)
 		return r->journal->candidate != JOURNAL_NONE &&
 		       recovery_points_at(r, OLD, r->journal->candidate);
@@ -183,9 +204,13 @@ bool recovery_roll_back(struct recovery *r)
 	if (!is_stranded(r))
 		return recovery_mark_incomplete(r, "%s was pointed at another master",
 						RECOVERY_ADDR(r, OLD));
+	struct consent_answer answer = recovery_check_promotion(r, OLD);
+
+	if (answer.verdict != CONSENT_GIVEN)
+		return recovery_hand_over(r, answer, CONSENT_NONE);
 	r->old_was_writable = true;
 	cancel_queued_demotion(r);
-	RECOVERY_SEND(r, OLD, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
+	recovery_promote(r, OLD);
 	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
 					RECOVERY_ADDR(r, OLD));
 }
@@ -198,8 +223,6 @@ bool recovery_roll_back(struct recovery *r)
  */
 static bool decide_without_master(struct recovery *r, size_t candidate)
 {
-	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[candidate].info;
-
 	if (r->nodes[candidate].reach != REACH_ANSWERED && r->purpose == RECOVERY_REPAIR)
 		return recovery_mark_incomplete(
 		    r, "%s may have been master and is down: start it, or fail over",
@@ -207,20 +230,25 @@ static bool decide_without_master(struct recovery *r, size_t candidate)
 	if (!recovery_is_idle_for(r, r->nodes[candidate].reach == REACH_ANSWERED ? LATE_COMMAND_MS
 										 : RELINK_MS))
 		return recovery_mark_incomplete(r, "no server is master");
-	if (r->nodes[candidate].reach != REACH_ANSWERED || r->nodes[OLD].reach != REACH_ANSWERED ||
-	    r->attempts[candidate] > 0 || !loss_proof_continues(new, old->replid) ||
-	    new->master_repl_offset < old->master_repl_offset)
+	if (r->nodes[OLD].reach != REACH_ANSWERED || r->attempts[candidate] > 0 ||
+	    !recovery_promote(r, candidate))
 		return recovery_roll_back(r);
-	RECOVERY_SEND(r, candidate, RECOVERY_ROLE, "REPLICAOF", "NO", "ONE");
 	return recovery_mark_incomplete(r, "%s is a replica, and no server is master",
 					RECOVERY_ADDR(r, candidate));
+}
+
+/* A repair runs so late that anybody may have promoted a restarted server. */
+static bool may_have_been_promoted(const struct recovery *r, size_t node)
+{
+	return r->journal->kind == KIND_CLUSTER || r->purpose == RECOVERY_REPAIR ||
+	       recovery_is_same_process(r, node) || r->consent.servers[node].may_be_promoted;
 }
 
 /* Returns a master other than the old one; the candidate comes first in the journal. */
 static size_t find_new_master(const struct recovery *r)
 {
 	for (size_t i = OLD + 1; i < r->journal->node_count; i++)
-		if (recovery_has_role(r, i, ROLE_MASTER))
+		if (recovery_has_role(r, i, ROLE_MASTER) && may_have_been_promoted(r, i))
 			return i;
 	return JOURNAL_NONE;
 }
@@ -235,17 +263,12 @@ static bool is_running_failover(const struct recovery *r)
 }
 
 /*
- * True if somebody else promoted `master` with all writes, just before the switchover pointed the
- * old master at the candidate.
+ * Call if another replica than the candidate is master. True if somebody else promoted it just
+ * before the switchover pointed the old master at the candidate.
  */
-static bool was_overtaken_by(const struct recovery *r, size_t master)
+static bool was_overtaken(const struct recovery *r)
 {
-	const struct info_facts *old = &r->nodes[OLD].info, *new = &r->nodes[master].info;
-
-	return r->purpose != RECOVERY_REPAIR && is_stranded(r) &&
-	       (strcmp(old->replid, new->replid) == 0 ||
-		(strcmp(old->replid, new->replid2) == 0 &&
-		 old->master_repl_offset < new->second_repl_offset));
+	return r->purpose != RECOVERY_REPAIR && is_stranded(r);
 }
 
 static bool standalone_roles(struct recovery *r)
@@ -263,7 +286,7 @@ static bool standalone_roles(struct recovery *r)
 			return recovery_mark_incomplete(r, "%s and %s are both masters: demote one",
 							RECOVERY_ADDR(r, master),
 							RECOVERY_ADDR(r, i));
-	if (master != JOURNAL_NONE && master != candidate && was_overtaken_by(r, master))
+	if (master != JOURNAL_NONE && master != candidate && was_overtaken(r))
 		repoint(r, OLD, master);
 	if (master != JOURNAL_NONE && master != candidate && !recovery_points_at(r, OLD, master))
 		return recovery_mark_incomplete(r, "%s is master, and was not chosen",
@@ -276,9 +299,10 @@ static bool standalone_roles(struct recovery *r)
 	if (r->nodes[candidate].reach == REACH_SILENT && r->journal->nodes[candidate].node_id != 0)
 		return recovery_mark_incomplete(r, "%s does not answer, and may have been promoted",
 						RECOVERY_ADDR(r, candidate));
-	if (recovery_has_role(r, OLD, ROLE_REPLICA) && !recovery_points_at(r, OLD, candidate))
+	if (recovery_has_role(r, OLD, ROLE_REPLICA) && !is_stranded(r))
 		return true; /* the old master has since been pointed at another master */
-	if (recovery_has_role(r, candidate, ROLE_REPLICA) && !recovery_points_at(r, candidate, OLD))
+	if (recovery_has_role(r, candidate, ROLE_REPLICA) &&
+	    !recovery_points_at(r, candidate, OLD) && !is_parked(r, OLD))
 		return true;
 	return recovery_has_role(r, OLD, ROLE_MASTER) ? recovery_roll_back(r)
 						      : decide_without_master(r, candidate);
@@ -310,7 +334,10 @@ bool recovery_fix_roles(struct recovery *r)
 {
 	if (r->needs_old_master && r->nodes[OLD].reach != REACH_ANSWERED)
 		return recovery_mark_incomplete(r, "%s does not answer", RECOVERY_ADDR(r, OLD));
-	if (r->journal->kind == KIND_SENTINEL)
-		return recovery_fix_sentinel_roles(r);
-	return r->journal->kind == KIND_CLUSTER ? cluster_roles(r) : standalone_roles(r);
+	if (r->journal->kind == KIND_CLUSTER)
+		return cluster_roles(r);
+	if (recovery_detach_copies(r))
+		return recovery_mark_incomplete(r, "replicas are about to copy an unfit server");
+	return r->journal->kind == KIND_SENTINEL ? recovery_fix_sentinel_roles(r)
+						 : standalone_roles(r);
 }

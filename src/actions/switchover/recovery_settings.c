@@ -57,6 +57,10 @@ static bool file_may_have_value(const struct recovery *r, size_t setting)
 {
 	const struct journal *j = r->journal;
 
+	/* A new process has loaded the file, and so has shown any temporary value in it. */
+	if (recovery_identify(r, j->settings[setting].node).verdict == CONSENT_STRANGER &&
+	    !(r->changed >> setting & 1))
+		return false;
 	return j->settings[setting].key != SETTING_TIMEOUT &&
 	       !(j->progress.restored >> setting & 1) &&
 	       (j->progress.asked != 0 || r->result.master != JOURNAL_OLD_MASTER);

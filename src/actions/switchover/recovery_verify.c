@@ -28,7 +28,7 @@ report(struct recovery *r, enum verification level, const char *fmt, ...)
 	va_start(ap, fmt);
 	text_vformat(text, sizeof(text), fmt, ap);
 	va_end(ap);
-	if (level != VERIFY_NO_LINK && level != VERIFY_WAS_BROKEN)
+	if (level > VERIFY_WAS_BROKEN && level < VERIFY_SKIPPED)
 		text_append(result->files, sizeof(result->files), "%s%s",
 			    result->files[0] ? "; " : "", text);
 	memcpy(others, result->unverified, sizeof(others));
@@ -77,6 +77,25 @@ static bool resyncs_advance(struct recovery *r, const struct info_facts *master)
 	r->progress = progress;
 	return r->now_ms - r->advanced_ms < REPL_TIMEOUT_MS &&
 	       master->sync_full <= fact_add(r->full_syncs, (int64_t)r->journal->node_count);
+}
+
+/* Reports a member that must not be pointed at the new master. Returns false for any other. */
+static bool report_skipped(struct recovery *r, size_t node)
+{
+	struct consent_answer answer = {r->consent.servers[node].skipped, node};
+	char obstacle[CONSENT_TEXT_BYTES];
+
+	if (r->journal->kind == KIND_CLUSTER || recovery_points_at(r, node, r->result.master))
+		return false;
+	if (!consent_is_refusal(answer))
+		answer = recovery_identify(r, node);
+	if (!consent_is_refusal(answer))
+		return false;
+	report(r, VERIFY_SKIPPED, "%s, and was skipped: see the recovery plan",
+	       consent_text(&r->consent, answer, obstacle));
+	/* The Sentinels may still reconfigure it. */
+	r->result.awaits_links |= r->journal->kind == KIND_SENTINEL;
+	return true;
 }
 
 static void report_link(struct recovery *r, size_t node)
@@ -199,8 +218,13 @@ bool recovery_verify(struct recovery *r)
 			continue;
 		bool has_role = i == master || replicates(r, i);
 
+		if (!has_role && report_skipped(r, i))
+			continue;
 		if (!has_role)
 			report_link(r, i);
+		if (recovery_identify(r, i).verdict != CONSENT_GIVEN ||
+		    recovery_identify(r, master).verdict != CONSENT_GIVEN)
+			continue;
 		if (j->kind == KIND_CLUSTER || (r->role_files & NODE_BIT(i)) ||
 		    (i == JOURNAL_OLD_MASTER && j->progress.has_saved_demotion))
 			continue;

@@ -77,7 +77,8 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	sheet_line_add(&a->sheet, HEALTH_OK, "roles",
 		       "REPLICAOF points the old master and its replicas at the current master; "
 		       "if there is none, REPLICAOF NO ONE promotes one server");
-	sheet_line_add(&a->sheet, HEALTH_OK, "", "no failover is started");
+	sheet_line_add(&a->sheet, HEALTH_OK, "",
+		       "a replica whose master has lost data is detached; no failover is started");
 	if (!group_has_unfinished_switchover(m, g))
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "settings",

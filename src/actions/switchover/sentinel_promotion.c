@@ -143,6 +143,8 @@ static bool reassign_failover(struct action *a, const struct model *m, const str
 	 */
 	if ((s->failover_unconfirmed && !is_dead_now) || now_ms > s->run.held_until_ms)
 		return false;
+	if (consent_is_refusal(sentinel_replicas_check(a, m, CHANGE_NO_ROLE)))
+		return false;
 	s->reassigned_ms = now_ms;
 	if (s->hung_id == 0 && !is_dead_now)
 		s->hung_id = s->sentinel_id;
@@ -195,13 +197,14 @@ static const struct node *find_promoted(const struct action *a, const struct mod
 	return promoted_by_sentinels(a, m, g, f);
 }
 
-static void record_promotion(struct action *a, const struct node *n)
+static void record_promotion(struct action *a, const struct model *m, const struct node *n)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	client_impact_promoted(a, n->id, true);
 	s->saw_two_promoted |= s->run.new_id != 0 && s->run.new_id != n->id;
 	s->run.new_id = n->id;
+	action_adopt_master(a, m, n->id);
 	s->run.full_syncs_before = n->info.sync_full;
 }
 
@@ -270,7 +273,7 @@ void sentinel_promotion_wait(struct action *a, const struct model *m, const stru
 	if (n != NULL || (f != NULL && f->step_ms[STEP_SELECTED] != 0))
 		sentinel_priority_restore(&s->target, now_ms);
 	if (n != NULL) {
-		record_promotion(a, n);
+		record_promotion(a, m, n);
 		sentinel_replicas_list(s, m, g);
 		steps_done(&s->run, SWITCH_ANNOUNCE, now_ms);
 	} else if (leader_has_aborted(s, m, g, f)) {
@@ -392,7 +395,7 @@ void sentinel_promotion_wait_for_sentinels(struct action *a, const struct model 
 	listed = listed_by_all(a, m, g);
 	if (listed != NULL && listed->id != model_node_resolve(m, s->run.old_id)) {
 		if (listed->id != model_node_resolve(m, s->run.new_id))
-			record_promotion(a, listed);
+			record_promotion(a, m, listed);
 		steps_done(&s->run, SWITCH_STEP_DOWN, now_ms);
 	} else if (announcement_timed_out(s, now_ms)) {
 		steps_enter(&s->run, SWITCH_STEP_DOWN, now_ms);

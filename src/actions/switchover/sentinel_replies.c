@@ -7,6 +7,7 @@
 
 #define STEP_DOWN_RETRY_MS 200
 #define STEP_DOWN_MS       1500
+#define NEW_MASTER_MS      5000 /* the promotion closes redoubt's connection to the new master */
 
 /* Enters `stage`. The current stage is marked as completed only if its command succeeded. */
 static void enter_next_stage(struct sentinel_switchover *s, enum answer answer,
@@ -101,11 +102,15 @@ static void handle_priority_reply(struct action *a, const struct model *m, size_
 }
 
 /* Without a reply, REPLICAOF may still have demoted the old master. */
-static void handle_read_only_reply(struct sentinel_switchover *s, enum answer answer,
+static void handle_read_only_reply(struct action *a, const struct model *m, enum answer answer,
 				   int64_t now_ms)
 {
-	if (answer == ANSWER_OK)
+	struct sentinel_switchover *s = a->switchover->sentinel;
+
+	if (answer == ANSWER_OK) {
 		steps_record_read_only(&s->run, now_ms);
+		action_note_demotion(a, m, s->run.old_id, now_ms);
+	}
 	s->run.maybe_demoted = answer != ANSWER_REFUSED;
 	enter_next_stage(s, answer, SWITCH_PROMOTION, now_ms);
 }
@@ -118,6 +123,25 @@ static void skip_step_down(struct action *a, int64_t now_ms)
 {
 	client_impact_disconnected(a, now_ms);
 	steps_enter(a->switchover->steps, SWITCH_CLEANUP, now_ms);
+}
+
+bool sentinel_may_step_down(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct steps *r = a->switchover->steps;
+	struct consent_answer answer = action_may_change(a, m, CHANGE_FOLLOW, r->old_id, r->new_id);
+	bool is_about_old = action_obstacle_is(a, m, answer, r->old_id);
+
+	if (answer.verdict == CONSENT_GIVEN)
+		return true;
+	if (!consent_is_refusal(answer) &&
+	    now_ms - r->since_ms <=
+		(is_about_old ? STEP_DOWN_MS + a->stall_allowance_ms : NEW_MASTER_MS))
+		return false;
+	if (is_about_old)
+		skip_step_down(a, now_ms);
+	else
+		withdrawal_begin(a, answer, now_ms);
+	return false;
 }
 
 /*
@@ -191,7 +215,7 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 		handle_failover_reply(a, answer, text, now_ms);
 		break;
 	case SWITCH_READ_ONLY:
-		handle_read_only_reply(s, answer, now_ms);
+		handle_read_only_reply(a, m, answer, now_ms);
 		break;
 	case SWITCH_STEP_DOWN:
 		handle_step_down_reply(a, s->run.commands[index].part, answer, text, now_ms);

@@ -162,7 +162,14 @@ static void start_failover(struct action *a, const struct model *m, const struct
 		switchover_abort(a, now_ms, "nothing was changed: another failover interfered");
 		return;
 	}
+	struct consent_answer answer = sentinel_replicas_check(a, m, CHANGE_ANNOUNCE);
+	char obstacle[CONSENT_TEXT_BYTES];
 
+	if (f == NULL && answer.verdict != CONSENT_GIVEN) {
+		switchover_abort(a, now_ms, "nothing was changed: %s",
+				 consent_text(a->consent, answer, obstacle));
+		return;
+	}
 	steps_done(&s->run, SWITCH_FAILOVER, now_ms);
 	if (f == NULL)
 		return;
@@ -227,13 +234,14 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 	struct sentinel_switchover *s = a->switchover->sentinel;
 	size_t count;
 
-	steps_record_offset(&s->run, m);
+	steps_record_offset(a, m);
 	s->is_overtaken = foreign_failover(a, m, g) != NULL;
 	if (now_ms > s->run.held_until_ms)
 		switchover_abort(a, now_ms, STEPS_NOT_RENEWED);
 	else if ((s->is_overtaken && s->run.offset != FACT_UNKNOWN) ||
 		 (find_lagging_candidate(a, m, g, now_ms, &count) == NULL && count > 0)) {
 		record_synced_replicas(s, m, g);
+		steps_require_all_writes(a);
 		arm(a, m, g, now_ms);
 	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS + a->stall_allowance_ms &&
 		   !abort_if_group_changed(a, m, g, now_ms))

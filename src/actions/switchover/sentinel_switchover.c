@@ -132,7 +132,8 @@ static bool next_stage_command(struct action *a, const struct model *m, int64_t 
 	if (stage == SWITCH_ABORT)
 		return rollback_next(a, now_ms, out);
 	if (stage == SWITCH_STEP_DOWN)
-		return steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
+		return steps_is_due(&s->run, now_ms) && sentinel_may_step_down(a, m, now_ms) &&
+		       steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
 	return steps_is_due(&s->run, now_ms) && sentinel_switchover_command(a, m, stage, out) &&
 	       steps_send(a, stage, stage == SWITCH_PAUSE, now_ms);
 }
@@ -145,11 +146,11 @@ static bool next_timeout_command(struct action *a, int64_t now_ms, struct action
 }
 
 /* REPLICAOF for the other replicas may use only the first half of the command slots. */
-static bool next_repoint_command(struct action *a, const struct model *m,
+static bool next_repoint_command(struct action *a, const struct model *m, int64_t now_ms,
 				 struct action_command *out)
 {
 	return a->command_count < ACTION_COMMANDS_MAX / 2 &&
-	       sentinel_replicas_next(a->switchover->sentinel, m, out) &&
+	       sentinel_replicas_next(a, m, now_ms, out) &&
 	       steps_record_command(a, SWITCH_REPOINT, 0);
 }
 
@@ -185,11 +186,12 @@ static bool sentinel_switchover_next(struct action *a, const struct model *m, in
 	} while (s->run.step != before && !action_is_over(a));
 	if (s->run.rollback.phase != ROLLBACK_NONE)
 		sentinel_priority_restore(&s->target, now_ms);
-	if (sentinel_switchover_holds_writes(s) && steps_renew_pause(a, SWITCH_PAUSE, now_ms, out))
+	if (sentinel_switchover_holds_writes(s) &&
+	    steps_renew_pause(a, m, SWITCH_PAUSE, now_ms, out))
 		return true;
 	return !action_is_over(a) &&
 	       (sentinel_fence_next(a, out) || next_stage_command(a, m, now_ms, out) ||
-		next_timeout_command(a, now_ms, out) || next_repoint_command(a, m, out) ||
+		next_timeout_command(a, now_ms, out) || next_repoint_command(a, m, now_ms, out) ||
 		next_priority_command(a, now_ms, out));
 }
 

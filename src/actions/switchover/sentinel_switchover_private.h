@@ -200,13 +200,22 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 void sentinel_replicas_list(struct sentinel_switchover *s, const struct model *m,
 			    const struct group *g);
 /* Writes REPLICAOF for the next replica that needs it. Returns false if none does. */
-bool sentinel_replicas_next(struct sentinel_switchover *s, const struct model *m,
+bool sentinel_replicas_next(struct action *a, const struct model *m, int64_t now_ms,
 			    struct action_command *out);
+/*
+ * Checks the replicas that SENTINEL FAILOVER may promote. One that is down is no obstacle
+ * if another is fit, because the Sentinel then chooses that one.
+ */
+struct consent_answer sentinel_replicas_check(const struct action *a, const struct model *m,
+					      enum role_change change);
 
 /* --- sentinel_replies.c --- */
 /* Updates the switchover's state from the demotion that is queued at the old master: whether it
  * still waits for the pause to end, or has already run. */
 void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms);
+
+/* True if the old master may be pointed at the new one now. Otherwise waits, skips it or withdraws. */
+bool sentinel_may_step_down(struct action *a, const struct model *m, int64_t now_ms);
 
 /* --- sentinel_dialog.c --- */
 /* Formats the temporary settings that are not restored, as "; 127.0.0.1:6381 may still have ...".

@@ -236,6 +236,12 @@ static const char *backup_note(const struct action *a)
 	return action_overwrites(a) && !a->loss.is_saved ? "after a backup, " : "";
 }
 
+static bool is_skipped(const struct action *a, const struct model *m,
+		       const struct standalone_replica *o)
+{
+	return consent_is_refusal(action_skipped(a, m, o->id));
+}
+
 static void describe_replica(struct action *a, const struct model *m,
 			     const struct standalone_replica *o)
 {
@@ -244,6 +250,11 @@ static void describe_replica(struct action *a, const struct model *m,
 	char addr[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES];
 
 	address_of(m, o->id, addr);
+	if (is_skipped(a, m, o)) {
+		sheet_detail_add(&a->sheet, HEALTH_WARNING, "skipped", "%s",
+				 consent_text(a->consent, action_skipped(a, m, o->id), text));
+		return;
+	}
 	/* The recovery reconfigures it once it has loaded, or reports that it could not. */
 	if (o->linked_ms == 0 && n && server_is_loading(n) && switchover_is_graceful(a) &&
 	    t->run.step == STANDALONE_END)
@@ -301,6 +312,9 @@ static void writes_text(struct action *a, const struct model *m, char *out, size
 	else if (t->had_no_master)
 		text_format(out, size, "%s",
 			    a->loss.level == OVERWRITE_NONE ? "nothing was lost" : a->loss.text);
+	else if (t->method == METHOD_EMPTIED &&
+		 consent_is_refusal(action_skipped(a, m, t->run.old_id)))
+		snprintf(out, size, "the data is saved, but the old master is still a master");
 	else if (t->method == METHOD_EMPTIED)
 		snprintf(out, size, "the data is saved, and writes to the empty master are LOST");
 	else if (t->method != METHOD_DEAD) {
@@ -329,6 +343,8 @@ static void todo_text(const struct action *a, const struct model *m, char *out, 
 	char addr[ENDPOINT_TEXT_BYTES], command[SENTENCE_BYTES], more[48] = "";
 
 	for (size_t i = 0; i < t->other_count; i++) {
+		if (is_skipped(a, m, &t->others[i]))
+			continue;
 		unlinked += t->others[i].linked_ms == 0;
 		if (t->others[i].linked_ms == 0 && !first)
 			first = &t->others[i];

@@ -81,43 +81,53 @@ static void wait_for_drain(struct action *a, const struct model *m, int64_t now_
 {
 	struct standalone_switchover *t = a->switchover->standalone;
 
-	steps_record_offset(&t->run, m);
-	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id)))
+	steps_record_offset(a, m);
+	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id))) {
+		steps_require_all_writes(a);
 		standalone_step_done(t, now_ms);
-	else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS + a->stall_allowance_ms)
+	} else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS + a->stall_allowance_ms) {
 		switchover_abort(
 		    a, now_ms, "nothing was changed: the replica did not have every write in time");
-}
-
-/* Returns a member other than the candidate that has become master since the action started. */
-static const struct node *find_rival(const struct action *a, const struct model *m)
-{
-	const struct standalone_switchover *t = a->switchover->standalone;
-
-	for (size_t i = 0; i < t->other_count; i++) {
-		const struct node *n = model_node(m, t->others[i].id);
-
-		if (t->others[i].id != t->run.old_id && failover_says_master_since(n, a->sent_ms))
-			return n;
 	}
-	return NULL;
 }
 
-/* Before a role change, aborts if somebody else has changed the roles. */
+static void abort_unpromoted(struct action *a, struct consent_answer answer, int64_t now_ms)
+{
+	char obstacle[CONSENT_TEXT_BYTES];
+
+	switchover_abort(a, now_ms, "not promoted: %s", consent_text(a->consent, answer, obstacle));
+}
+
+/* Before a role change, aborts if the promotion is no longer what the operator has confirmed. */
 static void check_roles(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct steps *r = a->switchover->steps;
-	const struct node *rival = find_rival(a, m), *old = model_node(m, r->old_id);
+	const struct node *old = model_node(m, r->old_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (r->sent || r->step > STANDALONE_PROMOTE)
 		return;
-	if (rival)
-		switchover_abort(a, now_ms, "not promoted: somebody else has made %s master",
-				 endpoint_format(&rival->addr, addr));
+	struct consent_answer answer = steps_check_promotion(a, m, CHANGE_PROMOTE);
+
+	if (consent_is_refusal(answer))
+		abort_unpromoted(a, answer, now_ms);
 	else if (a->switchover->is_graceful && !r->maybe_demoted && old && node_says_replica(old))
 		switchover_abort(a, now_ms, "not promoted: somebody else has demoted %s",
 				 endpoint_format(&old->addr, addr));
+	else if (r->lapsed) /* the recovery compares the copies */
+		switchover_abort(a, now_ms,
+				 "not promoted: the write pause ended before the demotion");
+}
+
+/* Returns true if the step's role change may be sent. Otherwise waits for up to limit_ms, or aborts. */
+static bool has_consent(struct action *a, struct consent_answer answer, int64_t limit_ms,
+			int64_t now_ms)
+{
+	if (answer.verdict == CONSENT_GIVEN)
+		return true;
+	if (consent_is_refusal(answer) || now_ms - a->switchover->steps->since_ms > limit_ms)
+		abort_unpromoted(a, answer, now_ms);
+	return false;
 }
 
 static void wait_for_roles(struct standalone_switchover *t, const struct model *m, int64_t now_ms)
@@ -149,6 +159,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 	if (n && n->role_fast_at_ms > requested_ms && n->role_fast.role == ROLE_MASTER) {
 		a->promoted_ms = now_ms;
 		a->new_master_id = n->id;
+		action_adopt_master(a, m, n->id);
 		if (uses_failover)
 			client_impact_disconnected(a, now_ms);
 		standalone_step_done(t, now_ms);
@@ -235,7 +246,7 @@ static void wait_for_others(struct action *a, const struct model *m, int64_t now
 		    (master->info.sync_full != t->run.full_syncs_before ||
 		     master->info_at_ms < o->sent_ms))
 			t->run.since_ms = now_ms;
-		all = all && !is_awaited(o, n);
+		all = all && (!is_awaited(o, n) || consent_is_refusal(action_skipped(a, m, o->id)));
 		last_ms = o->linked_ms > last_ms ? o->linked_ms : last_ms;
 	}
 	/*
@@ -258,12 +269,6 @@ static bool needs_replicaof(const struct standalone_replica *o, const struct nod
 	       (o->sent_ms == 0 || (o->unconfirmed && o->linked_ms == 0 && now_ms >= o->retry_ms));
 }
 
-static bool is_confirmed_replica(const struct node *n)
-{
-	return !node_says_master(n) &&
-	       (n->role_fast_at_ms >= n->link.since_ms || n->info_at_ms >= n->link.since_ms);
-}
-
 static bool next_repoint_command(struct action *a, const struct model *m, int64_t now_ms,
 				 struct action_command *out)
 {
@@ -276,8 +281,7 @@ static bool next_repoint_command(struct action *a, const struct model *m, int64_
 
 		if (!needs_replicaof(o, n, now_ms) || a->command_count == ACTION_COMMANDS_MAX)
 			continue;
-		/* Demoting a server that somebody else has promoted would erase its writes. */
-		if (n->id != t->run.old_id && !is_confirmed_replica(n))
+		if (!o->is_old && !steps_may_repoint(a, m, n->id, now_ms))
 			continue;
 		o->sent_ms = now_ms;
 		o->unconfirmed = false;
@@ -347,6 +351,20 @@ static bool is_full(const struct action *a)
 	return a->command_count + STEP_DOWN_COMMANDS >= ACTION_COMMANDS_MAX;
 }
 
+static bool step_has_consent(struct action *a, const struct model *m,
+			     enum standalone_switchover_step step, int64_t now_ms)
+{
+	const struct steps *r = a->switchover->steps;
+
+	if (step == STANDALONE_DEMOTE)
+		return has_consent(a, action_may_change(a, m, CHANGE_FOLLOW, r->old_id, r->new_id),
+				   STEPS_DRAIN_MS + a->stall_allowance_ms, now_ms);
+	if (step == STANDALONE_PROMOTE)
+		return has_consent(a, action_may_change(a, m, CHANGE_PROMOTE, r->new_id, r->new_id),
+				   PROMOTION_MS, now_ms);
+	return true;
+}
+
 static bool standalone_switchover_next(struct action *a, const struct model *m, int64_t now_ms,
 				       struct action_command *out)
 {
@@ -382,7 +400,7 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 		return false;
 	if (t->run.step == STANDALONE_ABORT)
 		return rollback_next(a, now_ms, out);
-	if (holds_writes(&t->run) && steps_renew_pause(a, STANDALONE_PAUSE, now_ms, out))
+	if (holds_writes(&t->run) && steps_renew_pause(a, m, STANDALONE_PAUSE, now_ms, out))
 		return true;
 	if (t->run.step == STANDALONE_REPOINT)
 		return next_repoint_command(a, m, now_ms, out);
@@ -392,8 +410,11 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 		   : t->run.step;
 	if (!steps_is_due(&t->run, now_ms) || is_full(a))
 		return false;
+	if (!step_has_consent(a, m, step, now_ms))
+		return rollback_next(a, now_ms, out);
 	if (step == STANDALONE_DEMOTE)
 		return steps_step_down(a, STANDALONE_DEMOTE, to, now_ms, out);
+	t->has_sent_promotion |= step == STANDALONE_PROMOTE;
 	return standalone_step_command(t, step, to ? address_at_master(m, to) : &no_address, out) &&
 	       steps_send(a, step, step == STANDALONE_PAUSE, now_ms);
 }
@@ -587,6 +608,8 @@ static void record_progress(const struct action *a, struct journal *j)
 	const struct steps *r = a->switchover->steps;
 
 	steps_progress(r, &j->progress);
+	j->progress.spared_candidate = a->switchover->standalone->method == METHOD_PAUSE &&
+				       !a->switchover->standalone->has_sent_promotion;
 	j->progress.roles |=
 	    r->sent && (r->step == STANDALONE_DEMOTE || r->step == STANDALONE_FAILOVER);
 }

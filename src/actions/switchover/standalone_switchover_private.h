@@ -58,6 +58,7 @@ struct standalone_switchover {
 	size_t step_index;
 	bool had_no_master; /* all members were replicas, so none has accepted writes */
 	int64_t loss_bytes; /* if the master is dead: the most bytes of writes that can be lost */
+	bool has_sent_promotion;
 	bool promotion_unconfirmed; /* the command that promotes the replica had no reply */
 	struct standalone_replica others[STANDALONE_REPLICAS_MAX];
 	size_t other_count, more;

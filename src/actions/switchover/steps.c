@@ -88,6 +88,29 @@ bool steps_step_down(struct action *a, int step, const struct node *to, int64_t 
 	    a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
 }
 
+struct consent_answer steps_check_promotion(const struct action *a, const struct model *m,
+					    enum role_change change)
+{
+	struct consent_answer answer =
+	    action_may_change(a, m, change, 0, a->switchover->steps->new_id);
+
+	if (answer.verdict == CONSENT_OWN_WRITES && !a->consent->gives_up_rest)
+		answer.verdict = CONSENT_AWAITS_REPLY;
+	return answer;
+}
+
+bool steps_may_repoint(struct action *a, const struct model *m, uint32_t node_id, int64_t now_ms)
+{
+	if (consent_is_refusal(action_skipped(a, m, node_id)))
+		return false;
+	struct consent_answer answer =
+	    action_may_change(a, m, CHANGE_FOLLOW, node_id, a->switchover->steps->new_id);
+
+	if (consent_is_refusal(answer) && action_obstacle_is(a, m, answer, node_id))
+		action_skip(a, answer, now_ms);
+	return answer.verdict == CONSENT_GIVEN;
+}
+
 /* --- the pause -------------------------------------------------------------------------------- */
 
 void steps_pause_command(const struct steps *r, struct action_command *out)
@@ -98,12 +121,13 @@ void steps_pause_command(const struct steps *r, struct action_command *out)
 	ACTION_COMMAND(out, r->old_id, "CLIENT", "PAUSE", limit, "WRITE");
 }
 
-bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action_command *out)
+bool steps_renew_pause(struct action *a, const struct model *m, int step, int64_t now_ms,
+		       struct action_command *out)
 {
 	struct steps *r = a->switchover->steps;
 
 	if (r->renewal_pending || now_ms - r->renewed_ms <= r->limit_ms / 2 ||
-	    !steps_record_command(a, step, 0))
+	    !action_node_is_unchanged(a, m, r->old_id) || !steps_record_command(a, step, 0))
 		return false;
 	r->renewed_ms = now_ms;
 	r->renewal_pending = true;
@@ -168,12 +192,20 @@ static bool reported_role_in_pause(const struct steps *r, const struct node *n, 
 	return n && n->role_fast_at_ms > r->paused_ms && n->role_fast.role == role;
 }
 
-void steps_record_offset(struct steps *r, const struct model *m)
+void steps_record_offset(struct action *a, const struct model *m)
 {
+	struct steps *r = a->switchover->steps;
 	const struct node *old = model_node(m, r->old_id);
 
-	if (reported_role_in_pause(r, old, ROLE_MASTER))
+	if (reported_role_in_pause(r, old, ROLE_MASTER) &&
+	    action_node_is_unchanged(a, m, r->old_id))
 		r->offset = old->role_fast.offset;
+}
+
+void steps_require_all_writes(struct action *a)
+{
+	a->consent->needed_offset = a->switchover->steps->offset;
+	a->consent->gives_up_rest = true;
 }
 
 bool steps_has_all_writes(const struct steps *r, const struct node *n)

@@ -9,6 +9,7 @@
 #ifndef SWITCHOVER_STEPS_H
 #define SWITCHOVER_STEPS_H
 
+#include "actions/consent/action_consent.h"
 #include "actions/switchover/journal.h"
 #include "actions/switchover/loss_proof.h"
 #include "actions/switchover/step_down.h"
@@ -93,12 +94,19 @@ bool steps_reply_is_missing(enum answer answer);
 bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
 		     struct action_command *out);
 
+/* Checks the candidate and its rivals. Until the drain ends, other replicas may be ahead of it. */
+struct consent_answer steps_check_promotion(const struct action *a, const struct model *m,
+					    enum role_change change);
+/* True if the node may be pointed at the new master now. If it never may, it is skipped. */
+bool steps_may_repoint(struct action *a, const struct model *m, uint32_t node_id, int64_t now_ms);
+
 /* --- the pause: short and renewed, so that it ends by itself if redoubt dies --- */
 
 void steps_pause_command(const struct steps *r, struct action_command *out);
 /* Writes a CLIENT PAUSE that renews the write pause, once half of the last pause has elapsed. Its
  * reply is handled as part of `step`. Returns false if no renewal is due. */
-bool steps_renew_pause(struct action *a, int step, int64_t now_ms, struct action_command *out);
+bool steps_renew_pause(struct action *a, const struct model *m, int step, int64_t now_ms,
+		       struct action_command *out);
 void steps_pause_replied(struct steps *r, bool is_first, enum answer answer, int64_t now_ms);
 /* Records that the old master is now read-only. Sets r->lapsed if the write pause expired earlier,
  * because the old master may then have accepted writes. */
@@ -116,9 +124,11 @@ bool steps_has_caught_up(const struct steps *r, const struct model *m, const str
 /* Shows the lag of a replica that has not caught up, and aborts after STEPS_CATCH_UP_MS. */
 void steps_wait_for_catch_up(struct action *a, const struct model *m, const struct node *n,
 			     int64_t now_ms);
-/* Stores the old master's replication offset in r->offset, if a ROLE reply has arrived since writes
- * were paused. */
-void steps_record_offset(struct steps *r, const struct model *m);
+/* Stores the old master's replication offset, if the process that was paused has replied to ROLE
+ * since. */
+void steps_record_offset(struct action *a, const struct model *m);
+/* Ends the drain: the new master must have all writes up to that offset, and no more are to come. */
+void steps_require_all_writes(struct action *a);
 /* True if the replica has reached the paused master's replication offset. Only a ROLE reply that
  * arrived after the pause began counts. */
 bool steps_has_all_writes(const struct steps *r, const struct node *n);

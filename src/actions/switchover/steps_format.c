@@ -1,6 +1,7 @@
 /* Determines and formats the outcome of a switchover of any kind. */
 #include <stdio.h>
 
+#include "actions/consent/consent_model.h"
 #include "base/text.h"
 #include "actions/switchover/steps.h"
 
@@ -17,18 +18,32 @@ void steps_progress(const struct steps *r, struct journal_progress *p)
 	p->held = r->read_only && !r->lapsed && r->why[0] == '\0';
 }
 
+/* Returns NULL if the node's last INFO is from another process than the confirmed one. */
+static const struct node *confirmed_process(const struct action *a, const struct model *m,
+					    uint32_t node_id)
+{
+	const struct node *n = model_node(m, node_id);
+	size_t server = consent_find(a->consent, m, node_id);
+
+	if (server == CONSENT_NONE || n->info_at_ms == 0)
+		return NULL;
+	return consent_is_same_process(a->consent, server) ? n : NULL;
+}
+
 /* Returns whether the switchover lost writes, judged by the latest INFO of the old and new
  * master. */
-static struct loss_proof steps_loss(const struct steps *r, const struct model *m)
+static struct loss_proof steps_loss(const struct action *a, const struct model *m)
 {
-	const struct node *old = model_node(m, r->old_id), *new = model_node(m, r->new_id);
+	const struct steps *r = a->switchover->steps;
+	const struct node *old = confirmed_process(a, m, r->old_id);
+	const struct node *new = confirmed_process(a, m, r->new_id);
 	const struct loss_proof_facts facts = {
 	    .replid = r->replid,
 	    .offset = r->offset,
-	    .held = !r->lapsed,
-	    .rejoined = r->rejoined && r->full_syncs == 0,
-	    .old = old && old->info_at_ms != 0 ? &old->info : NULL,
-	    .new = new &&new->info_at_ms != 0 ? &new->info : NULL,
+	    .held = !r->lapsed && old, /* a restart ends the pause */
+	    .rejoined = r->rejoined && r->full_syncs == 0 && old,
+	    .old = old ? &old->info : NULL,
+	    .new = new ? &new->info : NULL,
 	};
 
 	return loss_proof_of_switchover(&facts);
@@ -37,7 +52,7 @@ static struct loss_proof steps_loss(const struct steps *r, const struct model *m
 bool steps_format_loss(struct action *a, const struct model *m, char *out, size_t size)
 {
 	const struct steps *r = a->switchover->steps;
-	struct loss_proof loss = steps_loss(r, m);
+	struct loss_proof loss = steps_loss(a, m);
 	char text[PROOF_TEXT_BYTES];
 
 	loss.overwrites_others = action_overwrites(a);

@@ -1,7 +1,7 @@
 #include "app/action/app_demotion.h"
 
 #include "actions/failover/failover.h"
-#include "analysis/state/server_state.h"
+#include "app/action/detached_demotions.h"
 #include "app/app.h"
 #include "app/lost_writes/write_store.h"
 #include "base/clock.h"
@@ -33,6 +33,7 @@ static bool is_rescue_by_sentinels(const struct app *app, const struct action *a
 	       a->stage == ACTION_ACCEPTED && action_goes_beside(&action_demote, a);
 }
 
+/* The new :demote notes the servers as they are now, so call only with the failover's consent. */
 static void demote(struct app *app, struct app_action *slot, const struct action_context *on)
 {
 	struct menu_entry preview;
@@ -48,7 +49,9 @@ static void demote(struct app *app, struct app_action *slot, const struct action
 	if (!a)
 		return;
 	a->declines_rewrite = slot->action->declines_rewrite;
-	if (a->target_ids[0] == on->node_id)
+	if (a->target_ids[0] == on->node_id &&
+	    model_node(app->model, a->old_master_id) ==
+		pending_demotion_master(slot->action, app->model))
 		app_action_send(app, a);
 	app_action_close(app, a);
 }
@@ -65,39 +68,117 @@ static bool awaits_lost_writes(const struct app *app, struct app_action *slot,
 	       !write_store_has_read(app->write_store, old->info.replid, slot->demotion.offset);
 }
 
+static void give_up(struct app *app, struct app_action *slot, const char *outcome)
+{
+	struct action_facts facts = {.action_id = action_new_id(),
+				     .stage = ACTION_FAILED,
+				     .command = "REPLICAOF",
+				     .outcome = outcome};
+
+	slot->demotion.is_over = true;
+	text_format(facts.name, sizeof(facts.name), "%s", action_demote.name);
+	endpoint_format(&slot->action->old_master.addr, facts.subject);
+	app_tell_action(app, model_node_resolve(app->model, slot->action->old_master_id), &facts);
+}
+
+static void end_unsafe(struct app *app, struct app_action *slot)
+{
+	char outcome[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
+
+	text_format(outcome, sizeof(outcome), "the pending demotion has ended: %s",
+		    slot->demotion.pending.why);
+	give_up(app, slot, outcome);
+	app_notice(app, HEALTH_WARNING, "%s will not be demoted: %s",
+		   endpoint_format(&slot->action->old_master.addr, addr),
+		   slot->demotion.pending.why);
+}
+
 static void follow_old_master(struct app *app, struct app_action *slot)
 {
-	const struct action *a = slot->action;
-	const struct node *old = model_node(app->model, a->old_master_id);
-	bool is_confirmed = a->new_master_id != 0;
-	const struct node *master =
-	    model_node(app->model, is_confirmed ? a->new_master_id : a->candidate_id);
-	bool is_unchanged =
-	    !is_confirmed && server_is_replica(master) && server_acts_as_master(old);
+	const struct node *old = model_node(app->model, slot->action->old_master_id);
+	enum demotion_verdict verdict = pending_demotion_judge(
+	    &slot->demotion.pending, slot->action, app->model, clock_mono_ms());
 
-	/* If the new master has restarted, the old one may have the only copy of the data. */
-	slot->demotion.is_over = !old || !master || server_is_replica(old) || is_unchanged ||
-				 text_conflicts(master->run_id, a->candidate.run_id) ||
-				 slot->demotion.attempts == ATTEMPTS_MAX;
-	if (slot->demotion.is_over || !server_acts_as_master(old) ||
-	    clock_mono_ms() < slot->demotion.retry_ms || awaits_lost_writes(app, slot, old))
-		return;
-	demote(app, slot,
-	       &(struct action_context){.deployment_id = old->deployment_id,
-					.group_id = old->group_id,
-					.node_id = old->id});
+	if (verdict == DEMOTION_IS_UNSAFE)
+		end_unsafe(app, slot);
+	else if (verdict == DEMOTION_IS_NEEDLESS || slot->demotion.attempts == ATTEMPTS_MAX)
+		slot->demotion.is_over = true;
+	else if (verdict == DEMOTION_IS_DUE && clock_mono_ms() >= slot->demotion.retry_ms &&
+		 !awaits_lost_writes(app, slot, old))
+		demote(app, slot,
+		       &(struct action_context){.deployment_id = old->deployment_id,
+						.group_id = old->group_id,
+						.node_id = old->id});
+}
+
+static void follow_rescue(struct app *app, struct app_action *slot)
+{
+	struct action *a = slot->action;
+	struct action_context on = a->on;
+
+	on.node_id = model_node_resolve(app->model, a->old_master_id);
+	action_consent_observe(a, app->model);
+	if (action_may_change(a, app->model, CHANGE_FOLLOW, a->old_master_id, a->new_master_id)
+		.verdict == CONSENT_GIVEN)
+		demote(app, slot, &on);
 }
 
 void app_demotion_follow(struct app *app, struct app_action *slot)
 {
 	const struct action *a = slot->action;
 
-	if (app_demotion_is_pending(slot)) {
+	if (app_demotion_is_pending(slot) && demotion_file_was_deleted(slot->demotion.file))
+		give_up(app, slot, ACTION_CANCELLED);
+	else if (app_demotion_is_pending(slot))
 		follow_old_master(app, slot);
-	} else if (a && slot->demotion.attempts == 0 && is_rescue_by_sentinels(app, a)) {
-		struct action_context on = a->on;
+	else if (a && slot->demotion.attempts == 0 && !slot->demotion.is_over &&
+		 is_rescue_by_sentinels(app, a))
+		follow_rescue(app, slot);
+}
 
-		on.node_id = model_node_resolve(app->model, a->old_master_id);
-		demote(app, slot, &on);
+void app_demotion_detach(struct app *app)
+{
+	for (struct app_action *slot = app->actions; slot < app->actions + APP_ACTIONS_MAX;
+	     slot++) {
+		const struct action *a = slot->action;
+
+		if (app_demotion_is_pending(slot))
+			slot->demotion.file =
+			    demotion_file_create(a->id, model_node(app->model, a->old_master_id),
+						 pending_demotion_master(a, app->model));
 	}
+}
+
+/* Returns APP_ACTIONS_MAX if this process has no pending demotion in the deployment. */
+static size_t find_slot(const struct app *app, uint32_t deployment_id)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		if (!app_demotion_is_pending(&app->actions[i]))
+			continue;
+		const struct node *master =
+		    pending_demotion_master(app->actions[i].action, app->model);
+
+		if (master && master->deployment_id == deployment_id)
+			return i;
+	}
+	return APP_ACTIONS_MAX;
+}
+
+const struct endpoint *app_demotion_shown(const struct app *app, uint32_t deployment_id)
+{
+	size_t slot = find_slot(app, deployment_id);
+
+	if (slot < APP_ACTIONS_MAX)
+		return &app->actions[slot].action->old_master.addr;
+	return detached_demotions_find(app->detached_demotions, app->model, deployment_id);
+}
+
+void app_demotion_cancel_shown(struct app *app, uint32_t deployment_id)
+{
+	size_t slot = find_slot(app, deployment_id);
+
+	if (slot < APP_ACTIONS_MAX)
+		give_up(app, &app->actions[slot], ACTION_CANCELLED);
+	else
+		detached_demotions_cancel(app->detached_demotions, app->model, deployment_id);
 }

@@ -43,6 +43,7 @@ static int end_without_repair(struct run *r, const struct group *g)
 
 static int repair_group(struct run *r, const struct action_context *on)
 {
+	char reason[SENTENCE_BYTES];
 	struct action *a;
 	int status;
 
@@ -50,6 +51,8 @@ static int repair_group(struct run *r, const struct action_context *on)
 	if (journal_scan_find(r->app->journals, on->group_id, true))
 		return run_end(r, EXIT_REFUSED, 0,
 			       "another redoubt or its guard is working on these servers");
+	if (journal_scan_is_handed_over(r->app->journals, on->group_id, reason))
+		return run_end(r, EXIT_REFUSED, 0, reason);
 	if (!action_applies(&action_repair, on, r->app->model, clock_mono_ms()))
 		return end_without_repair(r, model_group(r->app->model, on->group_id));
 	a = app_action_open(r->app, &action_repair, on);

@@ -153,7 +153,7 @@ static const char *lock_name(const struct guard_job *job, char out[LOCK_NAME_BYT
 	return operator_lock_name(&lock, out);
 }
 
-/* Runs the recovery and logs its outcome. Returns true if the recovery is complete. */
+/* Runs the recovery and logs its outcome. Returns true if the journal is no longer needed. */
 static bool recover(struct process *p)
 {
 	const struct guard_job *job = &p->setup.job;
@@ -170,15 +170,15 @@ static bool recover(struct process *p)
 	    .decided = on_decided,
 	    .owner = loop,
 	});
-	bool is_complete;
+	bool is_finished;
 
 	ev_run(loop, 0);
 	recovery_run_free(run);
 	log_outcome(p, r);
-	is_complete = r->result.is_complete;
+	is_finished = !recovery_needs_journal(r);
 	free(r);
 	ev_loop_destroy(loop);
-	return is_complete;
+	return is_finished;
 }
 
 static void guard(struct process *p)
@@ -190,7 +190,8 @@ static void guard(struct process *p)
 	if (verdict == GUARD_TAKE_OVER && p->was_updated)
 		release_journal(p, recover(p));
 	else
-		release_journal(p, p->setup.job.stored_path ? verdict == GUARD_FINISHED : true);
+		release_journal(p, p->setup.job.stored_path ? verdict == GUARD_FINISHED
+							    : verdict != GUARD_LEAVE);
 	/*
 	 * Keep the queued demotion's connection open until the server runs the demotion or closes
 	 * the connection.

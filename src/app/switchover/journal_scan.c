@@ -136,9 +136,14 @@ static void report(struct journal_scan *s)
 
 	for (size_t i = 0; i < s->known.count; i++) {
 		struct stored_journal *stored = &s->known.items[i];
-		uint32_t id = member_of(s->app->model, &stored->journal, group_of(s, stored));
+		const struct group *g = group_of(s, stored);
+		uint32_t id = member_of(s->app->model, &stored->journal, g);
+		char reason[SENTENCE_BYTES];
 
 		if (id == 0 || stored->is_locked || ids_contain(nodes, count, id))
+			continue;
+		/* The plan offers no other step than :repair for an unfinished switchover. */
+		if (recovery_would_hand_over(&stored->journal, s->app->model, g, reason))
 			continue;
 		started_ms[count] = stored->journal.started_wall_ms;
 		nodes[count++] = id;
@@ -168,10 +173,22 @@ void journal_scan_forget(struct journal_scan *s, const char *path)
 		text_format(s->repaired, sizeof(s->repaired), "%s", path);
 }
 
+bool journal_scan_is_handed_over(struct journal_scan *s, uint32_t group_id,
+				 char reason[static SENTENCE_BYTES])
+{
+	const struct stored_journal *stored = journal_scan_find(s, group_id, false);
+
+	return stored && recovery_would_hand_over(&stored->journal, s->app->model,
+						  model_group(s->app->model, group_id), reason);
+}
+
 void journal_scan_describe(struct journal_scan *s, struct action *repair)
 {
 	const struct stored_journal *stored = journal_scan_find(s, repair->on.group_id, false);
+	char reason[SENTENCE_BYTES];
 
-	if (stored)
+	if (journal_scan_is_handed_over(s, repair->on.group_id, reason))
+		action_refuse(repair, s->app->model, reason, clock_mono_ms());
+	else if (stored)
 		recovery_describe(&stored->journal, &repair->sheet);
 }

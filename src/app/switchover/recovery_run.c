@@ -78,6 +78,10 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	bool had_contact = any_is_up(p->run);
 
 	(void)reason;
+	/* Another process may answer the next connection, so its reply of this round is void. */
+	if (p->is_up && p->run->phase == POLLING &&
+	    p->run->config.recovery->nodes[p->node].reach == REACH_ANSWERED)
+		p->run->polled_ms = -1;
 	p->is_up = state == LINK_UP;
 	if (state >= LINK_UP)
 		p->refuses_login = state == LINK_AUTH_ERROR || error == ERROR_MAXCLIENTS;

@@ -138,6 +138,13 @@ static void set_expectations(struct supervisor *s)
 	}
 }
 
+static void note_skipped_nodes(struct supervisor *s)
+{
+	for (size_t i = 0; i < s->journal.node_count; i++)
+		s->journal.nodes[i].skipped =
+		    action_skipped(s->action, s->app->model, s->journal.nodes[i].node_id).verdict;
+}
+
 static void find_routes(struct supervisor *s, bool only_reachable)
 {
 	const struct app *app = s->app;
@@ -258,8 +265,10 @@ static void apply_result(struct supervisor *s)
 			? model_node_resolve(s->app->model,
 					     s->journal.nodes[result->master].node_id)
 			: 0;
+	if (result->is_refused)
+		a->new_master_id = 0;
 	a->sheet.is_cancelled &= result->is_complete && a->new_master_id == 0;
-	if (!result->is_complete)
+	if (!result->is_complete && !result->is_refused)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not finished", "%s", result->left);
 	text_format(a->unverified, sizeof(a->unverified), "%s%s%s", result->unverified,
 		    result->unverified[0] && result->temporary[0] ? "; " : "", result->temporary);
@@ -272,6 +281,13 @@ static void apply_result(struct supervisor *s)
 		action_step(a, clock_mono_ms(), "%s", result->note);
 	}
 	action_end(a, stage, "%s", outcome);
+}
+
+static enum guard_verdict verdict_for_guard(const struct supervisor *s)
+{
+	if (!recovery_needs_journal(s->recovery))
+		return GUARD_FINISHED;
+	return is_repair(s) || s->recovery->result.is_handed_over ? GUARD_LEAVE : GUARD_TAKE_OVER;
 }
 
 static void on_decided(bool is_over, void *owner)
@@ -287,14 +303,14 @@ static void on_decided(bool is_over, void *owner)
 		describe_commands(s);
 		describe_progress(s);
 	} else {
+		enum guard_verdict verdict = verdict_for_guard(s);
+
 		recovery_run_free(s->run);
 		s->run = NULL;
-		if (!is_complete && !is_repair(s))
+		if (verdict == GUARD_TAKE_OVER)
 			describe_guard_handoff(s);
-		end_guard(s, is_complete    ? GUARD_FINISHED
-			     : is_repair(s) ? GUARD_LEAVE
-					    : GUARD_TAKE_OVER);
-		if (is_complete && is_repair(s))
+		end_guard(s, verdict);
+		if (verdict == GUARD_FINISHED && is_repair(s))
 			journal_scan_forget(app->journals, s->stored_path);
 		enter(s, OVER);
 		apply_result(s);
@@ -315,6 +331,7 @@ void supervisor_end_verification(struct supervisor *s)
 static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 {
 	enter(s, RECOVERING);
+	note_skipped_nodes(s);
 	s->recovery = recovery_new(&s->journal, purpose, clock_mono_ms());
 	s->recovery->needs_old_master = purpose == RECOVERY_REPAIR && !s->stored_path[0];
 	s->run = recovery_run_new(&(struct recovery_run_config){
@@ -700,7 +717,7 @@ bool supervisor_can_cancel(const struct supervisor *s)
 
 	return s->phase < RUNNING ||
 	       (w && s->action->by_commands && w->steps->rollback.phase == ROLLBACK_NONE &&
-		w->ops->can_cancel(s->action));
+		!withdrawal_has_begun(s->action) && w->ops->can_cancel(s->action));
 }
 
 bool supervisor_is_busy(const struct supervisor *s)

@@ -38,8 +38,7 @@ static bool has_offset_of_aof(const struct info_facts *f)
 	return f->aof_enabled == 1 && f->master_link_down_s == -1 && f->backlog_active == 0;
 }
 
-/* Returns the data set as far as one reply describes it. */
-static struct data_set reported_set(const struct info_facts *f)
+struct data_set copy_record_reported_set(const struct info_facts *f)
 {
 	struct data_set set = {0};
 	int64_t parent = f->second_repl_offset > 0 ? data_stream_of(f->replid2) : 0;
@@ -181,7 +180,7 @@ static bool has_new_aof(const struct copy_record *r, const struct info_facts *f)
 static struct data_set restarted_set(const struct model *m, const struct copy_record *r,
 				     const struct info_facts *f)
 {
-	struct data_set set = reported_set(f);
+	struct data_set set = copy_record_reported_set(f);
 	bool is_master = f->role == ROLE_MASTER, has_parent = set.lineage[1].stream != 0;
 	bool has_position = has_parent || (!is_master && !set.is_untraced);
 
@@ -333,7 +332,8 @@ static void continue_set(const struct model *m, const struct node *n, const stru
 		return;
 	}
 	set->lineage[0].offset += lacks_backlog(f);
-	set->last_write = lacks_backlog(f) ? set->lineage[0] : reported_set(f).last_write;
+	set->last_write =
+	    lacks_backlog(f) ? set->lineage[0] : copy_record_reported_set(f).last_write;
 	set->written_ms = m->now_ms;
 	if (f->rdb_changes_since_last_save == FACT_UNKNOWN)
 		r->changed_ms = m->now_ms;
@@ -481,7 +481,7 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	} else if (is_same_run && is_at_position(r, f)) {
 		r->held.is_outdated = false;
 	} else {
-		r->held = is_same_run ? reported_set(f) : restarted_set(m, r, f);
+		r->held = is_same_run ? copy_record_reported_set(f) : restarted_set(m, r, f);
 		data_set_inherit(&r->held, &previous);
 		r->busy_polls = r->changed_ms = 0;
 		if (r->replaced.at_ms == 0 && !previous.is_outdated && r->held.at_ms == 0)

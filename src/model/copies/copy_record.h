@@ -12,6 +12,8 @@
  * Call before f replaces n->info.
  */
 void copy_record_update(struct model *m, struct node *n, const struct info_facts *f);
+/* Returns the replication history as far as one reply describes it. The kind stays unknown. */
+struct data_set copy_record_reported_set(const struct info_facts *f);
 /* Derives the record from n->info, if a key frame of an earlier format had none. */
 void copy_record_restore(struct model *m, struct node *n);
 /* Returns the data that the server had when contact ended, some time after the last poll. */

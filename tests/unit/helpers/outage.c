@@ -369,6 +369,12 @@ static void pass_second(struct outage *o)
 			write_as_client(o, i);
 }
 
+void outage_pass(struct outage *o, int seconds)
+{
+	while (seconds-- > 0)
+		pass_second(o);
+}
+
 void outage_run(struct outage *o, int seconds)
 {
 	while (seconds-- > 0) {

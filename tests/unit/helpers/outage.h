@@ -83,6 +83,7 @@ struct outage {
 	bool fails_over;     /* the voters replace a master that is down */
 	bool sends_no_pings; /* offsets grow only with writes */
 	bool is_redis_8;
+	bool is_valkey_9; /* only the versions differ */
 	bool has_clients; /* they write to `master` every second */
 	int down_after_ms;
 	int notice_s; /* until the voters reach a server that has been reconnected */
@@ -105,6 +106,8 @@ void outage_watch(struct outage *o);
 /* The same with targets on the command line, a bit for each. The others must be discovered. */
 void outage_watch_targets(struct outage *o, unsigned targets);
 void outage_run(struct outage *o, int seconds);
+/* The same without polls. */
+void outage_pass(struct outage *o, int seconds);
 void outage_poll(struct outage *o);
 
 /* Writes a batch that changes the number of keys; linked replicas receive it. */

@@ -144,6 +144,11 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 		 s->has_backlog ? s->memory.offset - s->backlog_start : 0);
 }
 
+static const char *valkey_version(const struct outage *o)
+{
+	return o->is_valkey_9 ? "server_name:valkey\r\nvalkey_version:9.1.0\r\n" : "";
+}
+
 static void poll_info(struct outage *o, int index)
 {
 	const struct outage_server visible = visible_state(o, index), *s = &visible;
@@ -163,6 +168,7 @@ static void poll_info(struct outage *o, int index)
 	    seconds_since(o, s->started_ms), outage_is_loading(o, index), s->changes,
 	    s->save_ends_ms != 0, s->has_failed_save ? "err" : "ok",
 	    (WALL + s->saved_ms - T0) / 1000, s->persistence == PERSISTS_AOF);
+	buf_addstr(&text, valkey_version(o));
 	if (s->setup.is_cache)
 		buf_addstr(&text, "maxmemory:100000000\r\nmaxmemory_policy:allkeys-lru\r\n");
 	buf_addf(&text, "server_time_usec:%lld000\r\n", (long long)(WALL + o->w.now - T0));
@@ -241,9 +247,9 @@ static void poll_sentinel(struct outage *o, int index)
 
 	infof(&o->w, id,
 	      INFO_HEAD
-	      "uptime_in_seconds:%d\r\n# Sentinel\r\nsentinel_masters:%d\r\nsentinel_tilt:0\r\n",
+	      "uptime_in_seconds:%d\r\n%s# Sentinel\r\nsentinel_masters:%d\r\nsentinel_tilt:0\r\n",
 	      "sentinel", o->servers[index].run, seconds_since(o, o->servers[index].started_ms),
-	      own->monitored >= 0);
+	      valkey_version(o), own->monitored >= 0);
 	if (own->monitored < 0) {
 		listed(&o->w, ASK_SENTINEL_MASTERS, id, NULL, NULL, 0);
 		return;

@@ -69,8 +69,9 @@ static inline void priority_at(struct world *w, int port, int priority, bool is_
 	infof(w, id_at(w, port),
 	      INFO_HEAD
 	      "# Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:21001\r\n"
-	      "master_link_status:up\r\nslave_repl_offset:5000\r\nslave_priority:%d\r\n",
-	      "standalone", port, priority);
+	      "master_link_status:up\r\nslave_repl_offset:5000\r\nslave_priority:%d\r\n"
+	      "master_replid:%040d\r\n",
+	      "standalone", port, priority, 1);
 	a.priority = node_at(w, 21002)->info.priority;
 	b.priority = node_at(w, 21003)->info.priority;
 	a.info_refresh_ms = b.info_refresh_ms = RIGHT_MOMENT;

@@ -289,6 +289,7 @@ static void report_data_node(const struct servers *w, int i, struct info_facts *
 	info->connected_slaves = replicas_of(w, i);
 	info->has_config_file = 1;
 	info->sync_full = s->full_syncs;
+	info->replicated_bytes = i != OLD ? s->offset : 0;
 	for (uint64_t writes = s->writes; writes != 0; writes &= writes - 1)
 		info->keys++;
 }

@@ -121,6 +121,8 @@ static void second_master_is_not_mistaken_for_promoted_replica(void **state)
 
 	(void)state;
 	info_master(&r.w, 21002, 9000, "");
+	action_insist(r.a, r.w.m, r.w.now); /* the new dialog shows the second master */
+	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r.a, &r.w);
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");
 	r.w.now += 50;
@@ -150,7 +152,10 @@ static void restarted_replica_is_not_mistaken_for_promoted_replica(void **state)
 	r.w.now += 50;
 	role_at(&r.w, 21002, ROLE_MASTER, 0);
 	no_command(&r);
-	promoted_at(&r, 21003);
+	role_at(&r.w, 21003, ROLE_MASTER, 7000);
+	no_command(&r); /* clients may be writing to 21002, so it is skipped */
+	sentinels_report_master(&r, 21003);
+	expect_demotion(&r, 21003, ANSWER_OK, "OK 4 1");
 	finish(&r);
 }
 

@@ -49,7 +49,7 @@ static void foreign_promotion_stops_the_switchover(void **state)
 		role_at(&r, OTHER, ROLE_MASTER, 0, 5100);
 		command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
 		assert_int_equal(r.a->stage, ACTION_FAILED);
-		assert_has(r.a->outcome, "somebody else has made 127.0.0.1:21003 master");
+		assert_has(r.a->outcome, "127.0.0.1:21003 has become a master meanwhile");
 		finish(&r);
 	}
 }
@@ -125,6 +125,8 @@ static void unconfirmed_replicaof_is_resent(void **state)
 		link_up(&r.w, OTHER);
 		no_command(&r); /* somebody may have promoted it meanwhile */
 		role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
+		no_command(&r); /* it may be another process */
+		info_replica(&r.w, OTHER, OLD, 5100);
 		command_is(&r, OTHER, "REPLICAOF 127.0.0.1 21002", ANSWER_OK, "OK");
 		r.w.now += 100;
 		role_at(&r, OTHER, ROLE_REPLICA, NEW, 5100);
@@ -172,8 +174,9 @@ static struct run run_until_resync(const char *version)
 
 	infof(&r.w, id_at(&r.w, NEW),
 	      "# Server\r\nredis_version:%s\r\nredis_mode:standalone\r\nrun_id:%040d\r\n"
-	      "# Replication\r\nrole:master\r\nmaster_repl_offset:5100\r\n",
-	      version, NEW);
+	      "# Replication\r\nrole:master\r\nmaster_replid:%040d\r\nmaster_replid2:%040d\r\n"
+	      "master_repl_offset:5100\r\nsecond_repl_offset:5101\r\n",
+	      version, NEW, 2, 1);
 	report_syncing(&r);
 	r.w.now += 100;
 	no_command(&r);
@@ -361,7 +364,7 @@ static void expect_outcome(struct run *r, int full_syncs, const char *expected)
 }
 
 /* late_ms is the time that the old master takes to confirm its demotion. */
-static struct run switch_with_pause(int64_t late_ms)
+static struct run demote_with_pause(int64_t late_ms)
 {
 	struct run r = begin_with_pause();
 	struct action_command c;
@@ -370,8 +373,13 @@ static struct run switch_with_pause(int64_t late_ms)
 		continue;
 	r.w.now += late_ms;
 	action_replied(r.a, r.w.m, r.a->command_count - 1, ANSWER_OK, "OK 4 1", r.w.now);
-	if (late_ms > 1500)
-		command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+	return r;
+}
+
+static struct run switch_with_pause(void)
+{
+	struct run r = demote_with_pause(5);
+
 	role_at(&r, OTHER, ROLE_REPLICA, OLD, 5100);
 	command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
 	report_promotion(&r);
@@ -391,12 +399,20 @@ static void full_resync_makes_loss_unknown_unless_pause_held(void **state)
 	command_is(&r, OLD, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000", ANSWER_OK, "OK");
 	report_promotion(&r);
 	expect_outcome(&r, 1, "; lost writes: unknown");
-	r = switch_with_pause(3100);
-	expect_outcome(&r, 1, "; lost writes: unknown");
-	r = switch_with_pause(3100);
-	expect_outcome(&r, 0, "; no write was lost");
-	r = switch_with_pause(5);
+	r = switch_with_pause();
 	expect_outcome(&r, 1, "; no write was lost");
+}
+
+/* The old master may have accepted writes, so only the recovery's comparison can allow it. */
+static void nothing_is_promoted_after_the_pause_has_expired(void **state)
+{
+	struct run r = demote_with_pause(3100);
+
+	(void)state;
+	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	no_command(&r);
+	assert_has(r.a->outcome, "not promoted: the write pause ended before the demotion");
+	finish(&r);
 }
 
 int main(void)
@@ -416,6 +432,7 @@ int main(void)
 	    cmocka_unit_test(switchover_rolls_back_if_candidate_disappears),
 	    cmocka_unit_test(unanswered_renewal_does_not_extend_the_pause),
 	    cmocka_unit_test(full_resync_makes_loss_unknown_unless_pause_held),
+	    cmocka_unit_test(nothing_is_promoted_after_the_pause_has_expired),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

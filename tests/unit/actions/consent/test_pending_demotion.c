@@ -1,0 +1,150 @@
+/* When the old master of a TAKEOVER is demoted, and when it is left alone. */
+#include "actions/failover/pending_demotion.h"
+#include "tests/unit/actions/consent/staged_action.h"
+
+static struct staged s;
+static struct pending_demotion pending;
+
+static enum demotion_verdict judge_after(int seconds)
+{
+	enum demotion_verdict verdict = DEMOTION_WAITS;
+
+	while (seconds-- > 0 && verdict == DEMOTION_WAITS) {
+		outage_run(&s.o, 1);
+		verdict = pending_demotion_judge(&pending, s.a, s.o.w.m, s.o.w.now);
+	}
+	return verdict;
+}
+
+static void take_over(bool has_seen_master)
+{
+	pending = (struct pending_demotion){0};
+	staged_start(&s, KIND_REPLICATION, has_seen_master);
+	outage_fail(&s.o, OLD, IS_HUNG);
+	if (!has_seen_master)
+		outage_watch(&s.o);
+	outage_run(&s.o, 12);
+	staged_open(&s, &action_failover, FAILOVER_TAKEOVER);
+	assert_true(staged_confirm(&s));
+	staged_run_action(&s);
+	assert_int_equal(s.a->stage, ACTION_VERIFIED);
+	assert_int_equal(judge_after(3), DEMOTION_WAITS);
+}
+
+static void ends_because(const char *reason)
+{
+	assert_int_equal(judge_after(3), DEMOTION_IS_UNSAFE);
+	assert_has(pending.why, reason);
+	staged_end(&s);
+}
+
+static void is_due(void)
+{
+	assert_int_equal(judge_after(1), DEMOTION_IS_DUE);
+	staged_end(&s);
+}
+
+static void a_master_that_resumes_is_demoted_at_its_first_reply(void **state)
+{
+	(void)state;
+	for (int has_seen_master = 0; has_seen_master < 2; has_seen_master++) {
+		take_over(has_seen_master);
+		outage_reconnect(&s.o, OLD);
+		outage_write(&s.o, OLD, 10);
+		is_due();
+	}
+}
+
+static void another_process_at_its_address_is_left_alone(void **state)
+{
+	(void)state;
+	for (int has_seen_master = 0; has_seen_master < 2; has_seen_master++) {
+		take_over(has_seen_master);
+		staged_fault(&s, FOREIGN_MASTER, OLD);
+		ends_because("7001 has restarted, or is another server");
+		take_over(has_seen_master);
+		staged_fault(&s, RESTARTS_AS_MASTER, OLD);
+		ends_because("7001 has become a master meanwhile");
+	}
+}
+
+static void it_ends_if_the_new_master_restarts(void **state)
+{
+	(void)state;
+	take_over(true);
+	outage_save(&s.o, NEW); /* it keeps all its data */
+	staged_fault(&s, RESTARTS_AS_MASTER, NEW);
+	ends_because("7002 has restarted");
+}
+
+static void it_ends_if_the_new_master_is_replaced(void **state)
+{
+	(void)state;
+	take_over(true);
+	outage_promote(&s.o, OTHER);
+	ends_because("7002 has restarted, or is no longer master");
+	take_over(true);
+	outage_fail(&s.o, NEW, IS_STOPPED);
+	assert_int_equal(judge_after(3), DEMOTION_WAITS);
+	outage_promote(&s.o, OTHER);
+	ends_because("7002 has restarted, or is no longer master");
+}
+
+static void it_ends_if_the_new_master_is_flushed(void **state)
+{
+	(void)state;
+	take_over(true);
+	outage_write(&s.o, NEW, -s.o.servers[NEW].memory.keys);
+	outage_reconnect(&s.o, OLD);
+	ends_because("7002 has lost most of its keys");
+}
+
+static void it_ends_if_a_replica_is_pointed_at_the_old_master(void **state)
+{
+	(void)state;
+	take_over(true);
+	outage_replicaof(&s.o, OTHER, OLD);
+	ends_because("7003 was pointed at the old master");
+}
+
+static void after_a_minute_it_ends_only_if_the_old_master_has_writes(void **state)
+{
+	(void)state;
+	for (int writes = 0; writes < 2; writes++) {
+		take_over(true);
+		assert_int_equal(judge_after(DEMOTION_UNSEEN_MS / 1000), DEMOTION_WAITS);
+		outage_reconnect(&s.o, OLD);
+		if (writes) {
+			outage_write(&s.o, OLD, 10);
+			ends_because("may be in use again");
+		} else {
+			is_due();
+		}
+	}
+}
+
+static void a_replica_needs_no_demotion(void **state)
+{
+	(void)state;
+	take_over(true);
+	outage_reconnect(&s.o, OLD);
+	outage_replicaof(&s.o, OLD, NEW);
+	assert_int_equal(judge_after(1), DEMOTION_IS_NEEDLESS);
+	staged_end(&s);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_master_that_resumes_is_demoted_at_its_first_reply),
+	    cmocka_unit_test(another_process_at_its_address_is_left_alone),
+	    cmocka_unit_test(it_ends_if_the_new_master_restarts),
+	    cmocka_unit_test(it_ends_if_the_new_master_is_replaced),
+	    cmocka_unit_test(it_ends_if_the_new_master_is_flushed),
+	    cmocka_unit_test(it_ends_if_a_replica_is_pointed_at_the_old_master),
+	    cmocka_unit_test(after_a_minute_it_ends_only_if_the_old_master_has_writes),
+	    cmocka_unit_test(a_replica_needs_no_demotion),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

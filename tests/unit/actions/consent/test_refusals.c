@@ -1,0 +1,144 @@
+/* How an action ends when the consent refuses one of its commands. */
+#include "tests/unit/actions/consent/staged_action.h"
+
+static struct staged s;
+
+/* The fault strikes after that many commands. */
+static void switch_over(enum deployment_kind kind, enum failover_mode_id mode, int commands,
+			enum staged_fault fault, int victim)
+{
+	staged_start(&s, kind, true);
+	staged_open(&s, &action_failover, mode);
+	s.fault_at = commands;
+	s.fault = fault;
+	s.victim = victim;
+	assert_true(staged_confirm(&s));
+	staged_run_action(&s);
+	assert_int_equal(s.struck_at, commands);
+	if (s.has_journal && journal_has_changes(&s.journal))
+		staged_run_recovery(&s, RECOVERY_CHECK);
+	assert_string_equal(s.violation, "");
+}
+
+static void has_all_writes(int index, int upstream)
+{
+	assert_int_equal(s.o.servers[index].upstream, upstream);
+	assert_int_equal(s.o.servers[index].memory.writes & s.promised, s.promised);
+}
+
+static void is_parked(int index)
+{
+	has_all_writes(index, index);
+}
+
+static void a_stale_candidate_is_rolled_back(void **state)
+{
+	static const enum failover_mode_id modes[] = {FAILOVER_DIRECT, FAILOVER_GRACEFUL};
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		switch_over(KIND_REPLICATION, modes[i], 2, RESTARTS_STALE, NEW);
+		assert_has(s.outcome, "7002 has restarted without the latest writes");
+		assert_has(s.outcome, "rolled back");
+		assert_true(outage_accepts_writes(&s.o, OLD));
+		has_all_writes(OLD, AS_MASTER);
+		staged_end(&s);
+	}
+}
+
+static void a_stranger_at_the_candidates_address_is_rolled_back(void **state)
+{
+	(void)state;
+	switch_over(KIND_REPLICATION, FAILOVER_GRACEFUL, 2, FOREIGN_MASTER, NEW);
+	assert_has(s.outcome, "rolled back");
+	has_all_writes(OLD, AS_MASTER);
+	staged_end(&s);
+}
+
+static void nothing_is_rolled_back_after_another_promotion(void **state)
+{
+	(void)state;
+	switch_over(KIND_REPLICATION, FAILOVER_DIRECT, 2, IS_PROMOTED, OTHER);
+	assert_has(s.outcome, "stopped: 127.0.0.1:7003 has become a master meanwhile");
+	assert_has(s.outcome, "the best reachable copy is on 127.0.0.1:7003");
+	is_parked(OLD);
+	assert_int_equal(s.o.servers[NEW].upstream, OLD);
+	staged_end(&s);
+}
+
+static void copies_are_detached_from_a_promoted_candidate_that_restarts(void **state)
+{
+	(void)state;
+	switch_over(KIND_REPLICATION, FAILOVER_DIRECT, 6, RESTARTS_AS_MASTER, NEW);
+	assert_int_equal(s.stage, ACTION_UNKNOWN);
+	assert_has(s.outcome,
+		   "the best reachable copy is on 127.0.0.1:7001; follow the recovery plan");
+	is_parked(OLD);
+	is_parked(OTHER);
+	staged_end(&s);
+
+	switch_over(KIND_REPLICATION, FAILOVER_GRACEFUL, 3, RESTARTS_AS_MASTER, NEW);
+	assert_int_equal(s.stage, ACTION_UNKNOWN);
+	assert_has(s.outcome,
+		   "the best reachable copy is on 127.0.0.1:7001; follow the recovery plan");
+	is_parked(OLD);
+	staged_end(&s);
+}
+
+static void under_sentinel_the_old_master_stays_parked_for_the_plan(void **state)
+{
+	char reason[SENTENCE_BYTES];
+
+	(void)state;
+	switch_over(KIND_SENTINEL, FAILOVER_GRACEFUL, 4, RESTARTS_AS_MASTER, NEW);
+	assert_has(s.outcome, "stopped: 127.0.0.1:7002 has restarted without the latest writes");
+	is_parked(OLD);
+	assert_true(s.o.servers[OLD].pause_ends_ms == 0);
+
+	journal_assume_all_sent(&s.journal);
+	const struct group *g = journal_bind(&s.journal, s.o.w.m);
+
+	assert_true(recovery_would_hand_over(&s.journal, s.o.w.m, g, reason));
+	assert_has(reason, "the best reachable copy is on 127.0.0.1:7001");
+	outage_promote(&s.o, OLD);
+	outage_run(&s.o, 2);
+	assert_false(recovery_would_hand_over(&s.journal, s.o.w.m, g, reason));
+	staged_end(&s);
+}
+
+static void a_bystander_is_skipped_and_named(void **state)
+{
+	(void)state;
+	switch_over(KIND_REPLICATION, FAILOVER_GRACEFUL, 2, FOREIGN_REPLICA, OTHER);
+	assert_has(s.outcome, "127.0.0.1:7002 is master");
+	assert_has(s.outcome, "7003 has restarted, or is another server, and was skipped");
+	assert_lacks(s.outcome, "REPLICAOF");
+	has_all_writes(NEW, AS_MASTER);
+	has_all_writes(OLD, NEW);
+	staged_end(&s);
+}
+
+static void a_restarted_bystander_with_our_data_is_repointed(void **state)
+{
+	(void)state;
+	switch_over(KIND_REPLICATION, FAILOVER_DIRECT, 2, RESTARTS_STALE, OTHER);
+	assert_int_equal(s.stage, ACTION_VERIFIED);
+	assert_has(s.outcome, "no write was lost");
+	assert_int_equal(s.o.servers[OTHER].upstream, NEW);
+	staged_end(&s);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_stale_candidate_is_rolled_back),
+	    cmocka_unit_test(a_stranger_at_the_candidates_address_is_rolled_back),
+	    cmocka_unit_test(nothing_is_rolled_back_after_another_promotion),
+	    cmocka_unit_test(copies_are_detached_from_a_promoted_candidate_that_restarts),
+	    cmocka_unit_test(under_sentinel_the_old_master_stays_parked_for_the_plan),
+	    cmocka_unit_test(a_bystander_is_skipped_and_named),
+	    cmocka_unit_test(a_restarted_bystander_with_our_data_is_repointed),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
