@@ -88,9 +88,9 @@ static bool is_astray(const struct chain *c, const struct node *n, const struct 
 	/* Pointing the Sentinels at a new master moves the replicas too. */
 	if (master != chain_master(c) && !sentinels_are_gone(c))
 		return false;
-	/* Under Sentinels that is the leftover of a switchover, for :repair. */
+	/* Under Sentinels that is a switchover's leftover, for :repair, which gives up no writes. */
 	if (chain_problem(c, PROBLEM_REPLICA_OF_ITSELF, n))
-		return c->g->view_count == 0;
+		return c->g->view_count == 0 || loss_of(c, n, c->future) >= OVERWRITE_MAYBE;
 	if (server_was_linked(n))
 		return upstream && node_says_master(upstream) && c->g->view_count > 0 &&
 		       n->also_listed_in == 0 && upstream->group_id == c->g->id;
