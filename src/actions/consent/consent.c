@@ -58,7 +58,7 @@ static bool is_identified(const struct consent *c, size_t server, size_t master)
 		return s->latest.names_member;
 	if (consent_has_old_history(c, server) || copy_fork(&s->latest.data, &s->confirmed.data))
 		return true;
-	return master != CONSENT_NONE && master != server &&
+	return master != CONSENT_NONE &&
 	       copy_fork(&s->latest.data, &c->servers[master].latest.data);
 }
 

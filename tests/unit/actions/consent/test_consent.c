@@ -183,6 +183,53 @@ static void without_info_only_the_connection_identifies_a_server(void **state)
 	expect(CHANGE_PROMOTE, NEW, NEW, CONSENT_STRANGER, NEW);
 }
 
+static void the_run_id_identifies_a_server_on_any_connection(void **state)
+{
+	(void)state;
+	promoted();
+	latest(OLD)->connected_ms++;
+	allowed(CHANGE_FOLLOW, OLD, NEW);
+	promoted();
+	latest(OLD)->run_id[0] = '\0';
+	allowed(CHANGE_FOLLOW, OLD, NEW);
+	latest(OLD)->run_id[0] = 'x';
+	expect(CHANGE_FOLLOW, OLD, NEW, CONSENT_OTHER_MASTER, OLD);
+}
+
+static void the_new_master_needs_only_the_data_that_it_was_known_to_have(void **state)
+{
+	(void)state;
+	promoted();
+	consent.servers[NEW].confirmed.data = (struct data_set){0};
+	allowed(CHANGE_FOLLOW, OLD, NEW);
+
+	/* A process loses nothing of its stream, so a lower offset comes from an earlier reply. */
+	drained();
+	consent.needed_offset = 0;
+	holds(NEW, ROLE_REPLICA, ORIGINAL, 499);
+	allowed(CHANGE_FOLLOW, OLD, NEW);
+}
+
+/* As an index, CONSENT_NONE would select the memory before the servers. */
+static void a_missing_master_identifies_nobody(void **state)
+{
+	static struct {
+		struct consent_server before;
+		struct consent consent;
+	} memory;
+
+	(void)state;
+	promoted();
+	restarts(OTHER);
+	holds(OTHER, ROLE_REPLICA, FOREIGN, 10);
+	memory.before.confirmed = memory.before.latest = *latest(OTHER);
+	memory.consent = consent;
+	memory.consent.old_master = CONSENT_NONE;
+	assert_int_equal(
+	    consent_check(&memory.consent, CHANGE_NO_ROLE, OTHER, CONSENT_NONE).verdict,
+	    CONSENT_STRANGER);
+}
+
 static void a_master_that_never_answered_is_known_by_stream_and_start(void **state)
 {
 	(void)state;
@@ -399,6 +446,9 @@ int main(void)
 	    cmocka_unit_test(another_process_needs_related_data),
 	    cmocka_unit_test(a_restarted_sentinel_must_monitor_a_member),
 	    cmocka_unit_test(without_info_only_the_connection_identifies_a_server),
+	    cmocka_unit_test(the_run_id_identifies_a_server_on_any_connection),
+	    cmocka_unit_test(the_new_master_needs_only_the_data_that_it_was_known_to_have),
+	    cmocka_unit_test(a_missing_master_identifies_nobody),
 	    cmocka_unit_test(a_master_that_never_answered_is_known_by_stream_and_start),
 	    cmocka_unit_test(only_the_confirmed_master_is_demoted),
 	    cmocka_unit_test(a_server_that_was_moved_stays_there),

@@ -84,6 +84,9 @@ static void it_ends_if_the_new_master_is_replaced(void **state)
 	outage_promote(&s.o, OTHER);
 	ends_because("7002 has restarted, or is no longer master");
 	take_over(true);
+	outage_replicaof(&s.o, NEW, OTHER);
+	ends_because("7002 has restarted, or is no longer master");
+	take_over(true);
 	outage_fail(&s.o, NEW, IS_STOPPED);
 	assert_int_equal(judge_after(3), DEMOTION_WAITS);
 	outage_promote(&s.o, OTHER);
@@ -96,6 +99,14 @@ static void it_ends_if_the_new_master_is_flushed(void **state)
 	take_over(true);
 	outage_write(&s.o, NEW, -s.o.servers[NEW].memory.keys);
 	outage_reconnect(&s.o, OLD);
+	ends_because("7002 has lost most of its keys");
+
+	/* The number of keys does not tell this: the old master has not answered since its failure. */
+	take_over(false);
+	outage_write(&s.o, NEW, 5000);
+	assert_int_equal(judge_after(3), DEMOTION_WAITS);
+	outage_write(&s.o, NEW, -s.o.servers[NEW].memory.keys);
+	outage_run(&s.o, 12);
 	ends_because("7002 has lost most of its keys");
 }
 
