@@ -156,8 +156,10 @@ static void await_restore(struct action *a, const struct model *m, struct tally 
 		action_end(a, ACTION_UNKNOWN,
 			   "the master was demoted, but then another failover started");
 	else if (t.refused > 0 || is_overdue(a, REPLY_MS, now_ms))
-		action_end(a, ACTION_UNKNOWN,
-			   "%s. If the old master is now a replica, type :repair", d->run.why);
+		action_end(
+		    a, ACTION_UNKNOWN,
+		    "%s. The old master may now be a replica: press Esc, then ! for the plan",
+		    d->run.why);
 }
 
 /* A pause that cannot be ended expires. */

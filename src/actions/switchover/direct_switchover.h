@@ -7,7 +7,7 @@
  *   TAKEOVER  Only promote. The operator has confirmed that clients cannot write to the master,
  *             which is demoted when it answers (app/action/app_demotion.h).
  *
- * The demotion parks the master (step_down.h), so an interruption leaves its data for :repair.
+ * The demotion parks the master (step_down.h), so an interruption leaves its data intact.
  * Sentinels learn of the new master from the hello message of :repoint. These functions do no I/O.
  */
 #ifndef SWITCHOVER_DIRECT_SWITCHOVER_H

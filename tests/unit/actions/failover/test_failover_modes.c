@@ -643,6 +643,24 @@ static void refusal_without_sentinels_says_to_start_one(void **state)
 	finish(&r);
 }
 
+/* The direct mode has no journal, so :repair would find nothing in standalone replication. */
+static void unanswered_rollback_refers_to_the_plan(void **state)
+{
+	struct run r = paused_at_maxclients(5100);
+
+	(void)state;
+	command_is(&r, OLD, PARK, ANSWER_TIMEOUT, "");
+	link_lost(&r.w, OLD);
+	for (int step = 0; step < 2; step++) {
+		r.w.now += 9000;
+		no_command(&r);
+	}
+	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
+	assert_has(r.a->outcome, "! for the plan");
+	assert_lacks(r.a->outcome, ":repair");
+	finish(&r);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -677,6 +695,7 @@ int main(void)
 	    cmocka_unit_test(hung_master_is_demoted_later_but_a_stopped_one_is_not),
 	    cmocka_unit_test(blocked_lookups_name_the_fix_and_the_takeover),
 	    cmocka_unit_test(refusal_without_sentinels_says_to_start_one),
+	    cmocka_unit_test(unanswered_rollback_refers_to_the_plan),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
