@@ -22,7 +22,7 @@ const struct key_binding key_bindings[] = {
     {{'q', CTRL('c')}, CMD_QUIT, "quit", "quit", "quit", "General", BOTH},
 
     {{KEYC_SPACE}, CMD_PLAY, "play", "play", "play or pause", "Time travel", KEYS_REPLAY},
-    {{'<'}, CMD_REWIND, "rewind", "rewind", "go back 10 s", "Time travel", BOTH},
+    {{'<'}, CMD_REWIND, "rewind", "rewind", "rewind 10 s", "Time travel", BOTH},
     {{'>'}, CMD_FORWARD, "forward", "10 s", "go forward 10 s", "Time travel", KEYS_REPLAY},
     {{'N'}, CMD_PREV_EVENT, "previous", NULL, "previous event", "Time travel", KEYS_REPLAY},
     {{'n'}, CMD_NEXT_EVENT, "next", "event", "next event", "Time travel", KEYS_REPLAY},

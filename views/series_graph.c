@@ -148,6 +148,14 @@ static float warning_level(const struct series_graph *g)
 	return g->id == SERIES_DELAY && !g->is_stale ? (float)LAG_WARNING_MS / 1000 : 0;
 }
 
+bool series_graph_is_empty(const struct series_graph *g)
+{
+	struct plot plot;
+
+	read_plot(g, g->axis->span, 1, &plot);
+	return plot.most < 0;
+}
+
 float series_graph_draw(const struct pane *p, int y, int height, const struct series_graph *g)
 {
 	int rows = height - g->shows_axis, scale = p->width >= 30 ? SCALE_WIDTH : 0,

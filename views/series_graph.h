@@ -26,6 +26,8 @@ struct series_graph {
 
 /* Extends an axis, which starts zeroed, to the first value of the node. */
 void time_axis_include(struct time_axis *axis, const struct view_context *c, const struct node *n);
+/* True if the graph would have no value. */
+bool series_graph_is_empty(const struct series_graph *g);
 /* Draws `height` rows from y on, which may be above the pane. Returns the peak; negative: none. */
 float series_graph_draw(const struct pane *p, int y, int height, const struct series_graph *g);
 char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTES]);

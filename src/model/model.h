@@ -156,6 +156,7 @@ struct sync_state {
 	bool has_overflowed;     /* the writes during the attempt before it exceeded the master's output buffer */
 	bool has_timed_out;      /* that attempt had stopped advancing */
 	int64_t tries;           /* begun since its link last held */
+	int64_t completed_try;   /* the last of those after which it replicated again; 0: none */
 	int64_t down_ms;         /* its link is down since, as far as we saw; 0: it is up */
 	int64_t stuck_ms;        /* +replica-stuck was said then; 0: not, or it is over */
 	int64_t emptied;         /* keys that it had before a failed one threw them away; 0: none */
@@ -250,6 +251,7 @@ struct capture {
 	int64_t keys, expiring;  /* before; all, and those with a TTL */
 	enum loss_verdict verdict; /* once a resync has replaced its data */
 	char replid[ID_BYTES];   /* of its own history */
+	char replid2[ID_BYTES];  /* of the history that its own continued */
 };
 
 /* model/replication/link_age.h */

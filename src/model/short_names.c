@@ -19,8 +19,9 @@
 
 struct server {
 	const struct endpoint
-	    *addr;             /* this and the next two are valid only while the table is built */
+	    *addr;             /* this and the next three are valid only while the table is built */
 	const char *host_name; /* of a numeric address, or NULL */
+	const char *resolved;  /* the addresses of an announced or given name */
 	const char *label;     /* the configured name, or NULL */
 	int64_t joined_ms;     /* 0 for an initial member */
 	bool is_sentinel, has_left;
@@ -75,6 +76,7 @@ static void list_servers(struct name_table *t, const struct model *m, const stru
 		add_server(t, d,
 			   (struct server){.addr = &n->addr,
 					   .host_name = node_host_name(n),
+					   .resolved = n->host_addrs,
 					   .label = node_label(n, NODE_NAME),
 					   .joined_ms = n->joined_ms,
 					   .is_sentinel = n->is_sentinel});
@@ -199,7 +201,7 @@ static size_t list_named_addresses(struct name_table *t)
 	return initial;
 }
 
-/* Returns the host of each name that was announced or configured. */
+/* Returns the host of each announced or configured name; the numeric one, if it leads to one. */
 static struct string_map *given_names(const struct name_table *t)
 {
 	struct string_map *owners = NULL;
@@ -207,10 +209,13 @@ static struct string_map *given_names(const struct name_table *t)
 	for (const struct server *s = t->servers; s < t->servers + t->count; s++) {
 		if (!endpoint_is_set(s->addr))
 			continue;
-		claim(&owners, s->addr->host, strlen(s->addr->host), s->host);
-		claim(&owners, t->hosts[s->host], strlen(t->hosts[s->host]), s->host);
+		size_t place = s->resolved ? string_map_get(t->by_host, s->resolved) : 0;
+		size_t host = place > 0 ? place - 1 : s->host;
+
+		claim(&owners, s->addr->host, strlen(s->addr->host), host);
+		claim(&owners, t->hosts[s->host], strlen(t->hosts[s->host]), host);
 		if (s->label)
-			claim(&owners, s->label, node_name_stem(s->label), s->host);
+			claim(&owners, s->label, node_name_stem(s->label), host);
 	}
 	return owners;
 }
@@ -324,6 +329,7 @@ static uint64_t members_digest(const struct model *m, const struct deployment *d
 
 		digest = hash_add(hash_add(hash_add(digest, n->id), n->addr.port), n->is_sentinel);
 		digest = hash_field(hash_field(digest, n->addr.host), name ? name : "");
+		digest = hash_field(digest, n->host_addrs);
 		if (node_host_name(n))
 			digest = hash_field(digest, node_host_name(n));
 	}

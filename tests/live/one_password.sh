@@ -25,6 +25,8 @@ run --once --format json
 equal "a discovered Sentinel gets the password too" up "$(query "node(${S[1]}).status" <"$WORK/out")"
 REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json "127.0.0.1:$M" >"$WORK/out" </dev/null
 equal "also if a data node on its host is the target" up "$(query "node(${S[1]}).status" <"$WORK/out")"
+REDISCLI_AUTH=$PASSWORD timeout 90 "$REDOUBT" --once --format json "localhost:$R" >"$WORK/out" </dev/null
+equal "or a name of that host" up "$(query "node(${S[1]}).status" <"$WORK/out")"
 cli "$M" acl setuser own on '>own-secret' +@all allchannels >/dev/null
 cli "$R" acl setuser own on '>own-secret' +@all allchannels >/dev/null
 scli "${S[0]}" acl setuser own on '>own-secret' +@all allchannels >/dev/null

@@ -23,6 +23,8 @@
 #define ROW_MARK     2
 
 /* Beside the model's own fields. */
+#define CKQUORUM_FRESH_MS 5000
+
 enum { SENTINEL_CANDIDATE = AGREE_COUNT, SENTINEL_CKQUORUM, SENTINEL_ANSWERS, SENTINEL_FIELDS };
 enum { CLUSTER_ANSWERS = CLUSTER_AGREE_COUNT, CLUSTER_FIELDS };
 enum { SET_ANSWERS = SET_AGREE_COUNT, SET_FIELDS };
@@ -87,19 +89,24 @@ static void answers_cell(const struct node *n, const struct view_context *c, str
 			 units_age(c->now_ms > heard_ms ? c->now_ms - heard_ms : 0, age));
 }
 
-static void ckquorum_cell(const struct sentinel_view *v, bool lacks_votes, struct agree_cell *out)
+/* The Sentinels take turns to be asked, so their replies differ in age. */
+static void ckquorum_cell(const struct sentinel_view *v, bool lacks_votes, int64_t now_ms, struct agree_cell *out)
 {
+	char age[UNITS_BYTES], old[UNITS_BYTES + 8] = "";
+
 	out->known = v->ckquorum_at_ms != 0;
 	if (!out->known)
 		return;
+	if (now_ms - v->ckquorum_at_ms >= CKQUORUM_FRESH_MS)
+		text_format(old, sizeof(old), "%s ago: ", units_age(now_ms - v->ckquorum_at_ms, age));
 	out->dissents = !v->ckquorum.ok;
 	out->bad = !v->ckquorum.ok || lacks_votes;
 	if (v->ckquorum.ok && lacks_votes)
 		text_format(out->text, sizeof(out->text), "outdated");
 	else if (v->ckquorum.ok && v->ckquorum.usable != FACT_UNKNOWN)
-		snprintf(out->text, sizeof(out->text), "OK %lld", (long long)v->ckquorum.usable);
+		text_format(out->text, sizeof(out->text), "%sOK %lld", old, (long long)v->ckquorum.usable);
 	else
-		text_format(out->text, sizeof(out->text), "%s",
+		text_format(out->text, sizeof(out->text), "%s%s", old,
 			    v->ckquorum.ok ? "OK" : v->ckquorum.message);
 }
 
@@ -126,7 +133,7 @@ static void sentinel_cell(const struct agree_view *t, const struct view_context 
 							      : address_of(c->model, s->candidate_id, addr));
 		break;
 	case SENTINEL_CKQUORUM:
-		ckquorum_cell(v, group_lacks_votes(c->model, g), out);
+		ckquorum_cell(v, group_lacks_votes(c->model, g), c->now_ms, out);
 		break;
 	default:
 		agreement_cell(c->model, g, v, (enum agreement_field)field, &cell);

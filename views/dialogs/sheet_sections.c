@@ -269,6 +269,44 @@ static void put_facts(struct cursor *c, const struct sheet *s, bool worst_first)
 				put_line(c, &s->lines[i], SECTION_FACTS);
 }
 
+/* Two blanks separate a command from the servers that get it. Returns the bytes before, or 0. */
+static size_t recipient_length(const struct sheet_line *line)
+{
+	for (size_t i = 0; line->kind == SHEET_COMMAND && line->text[i]; i++)
+		if (line->text[i] == ' ' && line->text[i + 1] == ' ')
+			return i;
+	return 0;
+}
+
+/* Returns the column in which all commands start. A very long recipient does not count. */
+static int command_column(const struct cursor *c, const struct sheet *s)
+{
+	int widest = 0;
+
+	for (size_t i = 0; i < s->line_count; i++) {
+		int width = (int)recipient_length(&s->lines[i]);
+
+		if (width > widest && width <= c->p->width / 4)
+			widest = width;
+	}
+	return widest + 4;
+}
+
+static void put_command(struct cursor *c, const struct sheet_line *line, int column)
+{
+	size_t len = recipient_length(line);
+	enum style_role role = line->before ? STYLE_DIM : STYLE_DIALOG;
+	char recipient[SENTENCE_BYTES];
+
+	if (len == 0 || (int)len + 4 > column) {
+		put_line(c, line, SECTION_COMMANDS);
+		return;
+	}
+	text_format(recipient, sizeof(recipient), "%.*s", (int)len, line->text);
+	pane_text(c->p, c->y, 2, -1, role, recipient);
+	put_text(c, column, role, line->text + len + 2);
+}
+
 /* Draws a section's lines. The heading, which may be NULL, is omitted if there are none. */
 static void put_lines(struct cursor *c, const struct sheet *s, enum sheet_section section,
 		      const char *heading)
@@ -279,7 +317,10 @@ static void put_lines(struct cursor *c, const struct sheet *s, enum sheet_sectio
 		if (heading)
 			put_heading(c, heading);
 		heading = NULL;
-		put_line(c, &s->lines[i], section);
+		if (section == SECTION_COMMANDS)
+			put_command(c, &s->lines[i], command_column(c, s));
+		else
+			put_line(c, &s->lines[i], section);
 	}
 }
 

@@ -21,6 +21,7 @@ struct help_entry {
 	char key[64];
 	enum style_role role; /* of the key */
 	const char *text;
+	const char *command; /* the name of a key's command, which a search finds too; or NULL */
 	int text_at;
 };
 
@@ -171,6 +172,7 @@ static void keys_add(struct help_page *h, const struct view_context *c)
 		if (!keys[0])
 			text_format(keys, sizeof(keys), ":%s", b->name);
 		item_add(h, keys, STYLE_KEY, b->help);
+		h->entries[h->entry_count - 1].command = b->name;
 	}
 	local_keys_add(h, c);
 }
@@ -206,7 +208,8 @@ static bool entry_matches(struct help_page *h, const struct help_entry *e, const
 {
 	char text[SENTENCE_BYTES];
 
-	text_format(text, sizeof(text), "%s\n%s %s", heading, e->key, e->text);
+	text_format(text, sizeof(text), "%s\n%s %s\n%s", heading, e->key, e->text,
+		    e->command ? e->command : "");
 	return filter_matches(search, &h->filter_state, text, "");
 }
 

@@ -55,6 +55,8 @@ static const struct root_cause *add_impact(const struct collector *k, const stru
 	headline_join(&h, false, summary, sizeof(summary));
 	k->out->health = h.health;
 	k->out->impact = arena_format(k->texts, "%s  %s", h.state, summary);
+	if (h.quotes_lead && h.effect[0] && h.warning_at == 0 && !h.adds_no_failover && !h.note[0])
+		k->out->effect = arena_format(k->texts, "%s  %s", h.state, h.effect);
 	if (h.brief[0])
 		text_format(h.text, sizeof(h.text), "%s", h.brief);
 	h.note[0] = '\0';

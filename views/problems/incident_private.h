@@ -29,6 +29,8 @@ enum copy_column { COPY_SERVER, COPY_STATE, COPY_HELD, COPY_RESTARTED, COPY_NOTE
 struct incident {
 	enum health health;
 	bool is_pane; /* on the dashboard, where the status line has the impact and the cause */
+	const char
+	    *effect; /* the impact without the leading problem; NULL if it says more than that */
 	const char *impact, *brief_impact, *cause, *brief_cause;
 	const char *copies[INCIDENT_ROWS_MAX][COPY_COLUMNS];
 	const char *holds[INCIDENT_HOLDS_MAX], *brief_holds[INCIDENT_HOLDS_MAX];

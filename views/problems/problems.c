@@ -113,6 +113,18 @@ static void add_problems(struct problems_view *s, const struct view_context *c,
 		list_add(&s->view.list, problem_id(&found->items[i]));
 }
 
+/* The only problem has its own row, right below the impact and the step that would quote it. */
+static void omit_repetitions(struct problems_view *s)
+{
+	if (s->found.count != 1)
+		return;
+	if (s->incident.effect)
+		s->incident.impact = s->incident.brief_impact = s->incident.effect;
+	for (size_t i = 0; i < s->step_count; i++)
+		if (s->steps[i].form == STEP_FIX || s->steps[i].form == STEP_FIX_FIRST)
+			s->details[i].text.reason[0] = '\0';
+}
+
 static void problems_rebuild(struct view *v, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
@@ -127,6 +139,7 @@ static void problems_rebuild(struct view *v, const struct view_context *c)
 		add_steps(s, recovery_plan_of(c->model, d, c->now_ms));
 		describe_steps(s, c);
 		add_problems(s, c, d);
+		omit_repetitions(s);
 	}
 	list_end(&v->list);
 }

@@ -15,9 +15,11 @@ int lag_graphs_fitting(int height)
 	return count < LAG_GRAPHS_MAX ? count : LAG_GRAPHS_MAX;
 }
 
+/* The graph starts at column `left` beside its title, or with 0 below it. */
 static void draw_replica(const struct pane *p, const struct view_context *c, const struct node *n,
-			 const struct time_axis *axis, bool shows_axis, bool is_beside)
+			 const struct time_axis *axis, bool shows_axis, int left)
 {
+	bool is_beside = left > 0;
 	char text[UNITS_BYTES];
 	struct lag lag;
 
@@ -25,7 +27,7 @@ static void draw_replica(const struct pane *p, const struct view_context *c, con
 	const struct lag_cells cells = lag_cells_of(c, n, &lag);
 	const struct series_graph graph = {axis,     n->series,   SERIES_DELAY,
 					   c->graph, cells.stale, shows_axis};
-	int top = is_beside ? 0 : 1, left = is_beside ? p->width * 3 / 4 : 0;
+	int top = is_beside ? 0 : 1;
 	const struct pane plot = pane_sub(p, top, left, p->height - top, p->width - left);
 	double peak = (double)series_graph_draw(&plot, 0, plot.height, &graph);
 	int x = addr_draw(p, 0, 0, is_beside ? left - NOW_COLUMNS : p->width * 3 / 5, STYLE_STRONG,
@@ -40,31 +42,68 @@ static void draw_replica(const struct pane *p, const struct view_context *c, con
 			   series_value_text(UNIT_SECONDS, peak, text));
 }
 
+/* Returns the width of the longest title, up to three quarters of the pane. */
+static int title_columns(const struct pane *p, const struct view_context *c,
+			 const struct node *const *nodes, int count)
+{
+	int widest = 0;
+
+	for (int i = 0; i < count; i++)
+		widest = max_int(widest, text_width(node_short_name(c->model, nodes[i])));
+	return min_int(widest + NOW_COLUMNS + 1, (p->width - 1) * 3 / 4);
+}
+
+static void draw_replicas(const struct pane *p, const struct view_context *c,
+			  const struct node *const *nodes, int count, const struct time_axis *axis)
+{
+	/* Without two rows for each replica, the graphs stand beside their titles. */
+	bool is_beside = p->height < 2 * count;
+	bool has_axis = p->height > (is_beside ? count : 2 * count);
+	int room = is_beside ? count : p->height - has_axis;
+	int left = is_beside ? title_columns(p, c, nodes, count) : 0;
+
+	for (int i = 0; i < count; i++) {
+		bool shows_axis = has_axis && i == count - 1;
+		int top = i * room / count;
+		struct pane block =
+		    pane_sub(p, top, 0, (i + 1) * room / count - top + shows_axis, p->width - 1);
+
+		draw_replica(&block, c, nodes[i], axis, shows_axis, left);
+	}
+}
+
+static bool has_nothing_to_draw(const struct node *n, const struct time_axis *axis)
+{
+	const struct series_graph graph = {.axis = axis, .series = n->series, .id = SERIES_DELAY};
+
+	return !node_answers(n) && series_graph_is_empty(&graph);
+}
+
 void lag_graphs_draw(const struct pane *p, const struct view_context *c, const uint32_t *node_ids,
 		     int count)
 {
 	const struct node *nodes[LAG_GRAPHS_MAX];
 	struct time_axis axis = {0};
-	int found = 0;
+	int found = 0, drawn = 0, y = 0;
 
 	for (int i = 0; i < count; i++) {
 		nodes[found] = model_node(c->model, node_ids[i]);
 		if (nodes[found])
 			time_axis_include(&axis, c, nodes[found++]);
 	}
-	/* Without two rows for each replica, the graphs stand beside their titles. */
-	bool is_beside = p->height < 2 * found;
-	bool has_axis = p->height > (is_beside ? found : 2 * found);
-	int room = is_beside ? found : p->height - has_axis;
-
 	for (int i = 0; i < found; i++) {
-		bool shows_axis = has_axis && i == found - 1;
-		int top = i * room / found;
-		struct pane block =
-		    pane_sub(p, top, 0, (i + 1) * room / found - top + shows_axis, p->width - 1);
+		if (!has_nothing_to_draw(nodes[i], &axis)) {
+			nodes[drawn++] = nodes[i];
+			continue;
+		}
+		int x = addr_draw(p, y, 0, p->width * 3 / 5, STYLE_STRONG,
+				  node_short_name(c->model, nodes[i]));
 
-		draw_replica(&block, c, nodes[i], &axis, shows_axis, is_beside);
+		pane_text(p, y++, x + 2, -1, STYLE_DIM, "no data");
 	}
+	const struct pane rest = pane_sub(p, y, 0, p->height - y, p->width);
+
+	draw_replicas(&rest, c, nodes, drawn, &axis);
 }
 
 /* --- the pane of the dashboard ---------------------------------------------------------------- */

@@ -142,6 +142,31 @@ static void read_fields(struct builder *b, struct span rest)
 	}
 }
 
+/* Reads either the section of INFO that operators want first, or all others. */
+static void read_sections(struct builder *b, struct span rest, bool wants_first)
+{
+	bool is_first = false;
+
+	while (rest.len > 0) {
+		struct span line = span_cut(&rest, '\n');
+
+		if (span_starts_with(line, "# "))
+			is_first = span_is(line, "# Replication") || span_is(line, "# Sentinel");
+		if (is_first == wants_first)
+			read_fields(b, line);
+	}
+}
+
+static void read_first_section(struct builder *b, struct span text)
+{
+	read_sections(b, text, true);
+}
+
+static void read_other_sections(struct builder *b, struct span text)
+{
+	read_sections(b, text, false);
+}
+
 static struct span field_of(struct span entry, const char *name)
 {
 	while (entry.len > 0) {
@@ -470,6 +495,10 @@ static void add_fields(struct builder *b)
 	case ASK_CLUSTER_NODES:
 		read_replies(b, read_subject_nodes);
 		read_replies(b, read_all_nodes);
+		break;
+	case ASK_INFO:
+		read_replies(b, read_first_section);
+		read_replies(b, read_other_sections);
 		break;
 	case ASK_MESSAGE:
 		read_replies(b, read_messages);

@@ -164,6 +164,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	failover_brief_permission(a, m, now_ms);
 	if (a->on.step.intent != INTENT_NONE)
 		describe_backup(a, m, n);
+	else if (node_role(m, n) == ROLE_MASTER && failed)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "master", "it stalls for about 10 ms per GB; only a save here clears the failed status");
 	else if (node_role(m, n) == ROLE_MASTER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "master",
 			       "it stalls for about 10 ms per GB, and its disk is busy: save on a replica instead, "

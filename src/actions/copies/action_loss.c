@@ -127,7 +127,7 @@ static void format_loss(const struct overwrite *o, const char *addr, char *out, 
 	const char *state = copy_state_name(o->lost.state);
 
 	if (o->loss == OVERWRITE_UNSEEN) {
-		text_format(out, size, "the data on %s (%s) is not verified", addr, state);
+		text_format(out, size, "%s (%s) could not be checked for newer data", addr, state);
 		return;
 	}
 	text_format(out, size, "%s%s on %s (%s", o->loss == OVERWRITE_MAYBE ? "possibly " : "",

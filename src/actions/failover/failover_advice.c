@@ -1,6 +1,7 @@
 /* Advises the operator whether to wait or to fail over, based on the group's problems and its
  * status line. */
 #include "actions/failover/failover_summary_private.h"
+#include "analysis/failover/successor.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/self_replication.h"
 #include "analysis/status_line/headline.h"
@@ -114,8 +115,8 @@ static bool has_warning(const struct sheet *sheet)
 	return false;
 }
 
-/* The candidate has passed the checks for these limits, or the dialog would be blocked. */
-static bool is_cured_by_switchover(const struct failover_situation *t)
+/* True if the master refuses clients because it has run out of connections, memory or disk. */
+static bool is_master_exhausted(const struct failover_situation *t)
 {
 	struct writes_state writes = group_writes_state(t->m, t->g, t->now_ms);
 	enum denial why = writes.service.why;
@@ -163,8 +164,11 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 		       s->can_choose ? ". Or choose another replica" : "");
 	else if (!node_answers(t->master))
 		ADVISE(s, WARNING, "CHECK FIRST: only its peers report that the master is up");
-	else if (is_cured_by_switchover(t))
+	else if (is_master_exhausted(t) && successor_ends_refusal(t->m, t->g, t->candidate))
 		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
+	else if (is_master_exhausted(t))
+		ADVISE(s, WARNING, "NOT ADVISED: the new master would soon refuse writes too%s%s",
+		       h->todo[0] ? "; instead, " : "", h->todo);
 	else if (h->health == HEALTH_CRITICAL)
 		ADVISE(s, WARNING, "CHECK FIRST: %s", h->text);
 	else if (root_cause_in_network(t->m, t->d))

@@ -42,11 +42,23 @@ static bool is_in_sync(const struct model *m, const struct node *n)
 	       strcmp(master->info.replid, n->info.replid) == 0;
 }
 
+/*
+ * A master creates its backlog for its first replica, or continues the history of its RDB file, at
+ * second_repl_offset (server.c:loadDataFromDisk). Unlike the counters, that outlasts CONFIG RESETSTAT.
+ */
+static bool has_backlog_of_replication(const struct info_facts *f)
+{
+	return f->backlog_active == 1 && f->backlog_histlen_bytes > 0 &&
+	       (f->second_repl_offset == -1 ||
+		(f->backlog_first_byte_offset > 0 &&
+		 f->backlog_first_byte_offset < f->second_repl_offset));
+}
+
 /* True if this process has had a replica or a master. */
 static bool has_replicated(const struct info_facts *f)
 {
 	return f->replica_count > 0 || f->sync_full > 0 || f->sync_partial_ok > 0 ||
-	       f->replicated_bytes > 0;
+	       f->replicated_bytes > 0 || has_backlog_of_replication(f);
 }
 
 /* Returns when its peers last heard from a failed master that redoubt has never seen; else 0. */

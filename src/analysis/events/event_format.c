@@ -153,6 +153,7 @@ static const struct {
     {EVENT_OWN_ROLE_CHANGED, WHAT_RESET,
      "{who} left the cluster: reset, {it knows|they know} no other node"},
     {EVENT_OWN_ROLE_CHANGED, WHAT_PROMOTION, "{who} became {master|masters}"},
+    {EVENT_REPLICA_STUCK, WHAT_RESYNC, "{who} {said}"},
     {EVENT_RESYNC, WHAT_SERVED, "{who} {said}"},
     {EVENT_DISAGREEMENT, WHAT_LONE_SENTINEL, "{who} {said}"},
     {EVENT_WRITES_REFUSED, WHAT_NEW_CLIENTS, "{who} refuses new clients: {said}"},

@@ -69,6 +69,7 @@ static void report_refused_writes(const struct model *m, const struct group *g,
 
 	report(out, already ? SUCCESSOR_HAS_DRAWBACK : SUCCESSOR_WORSE, cure,
 	       "would refuse every write%s: %s", already ? ", as the master does now" : "", why);
+	out->refuses_writes = true;
 }
 
 /* Reports that the result depends on a setting that redoubt has not read yet, or is not permitted
@@ -407,13 +408,13 @@ static void check_disk(const struct node *n, struct successor *out)
 	bool is_known, stops;
 
 	if (f->aof_enabled == 1 && status_failed(f->aof_last_write_status))
-		report_disk_error(out, "make room on its disk",
+		report_disk_error(out, "check its log and disk space",
 				  "it cannot write its append-only file");
 	if (!status_failed(f->rdb_last_bgsave_status))
 		return;
 	stops = stops_writes(n, &is_known);
 	if (is_known && stops)
-		report_disk_error(out, "make room on its disk, then BGSAVE",
+		report_disk_error(out, "check its log and disk space, then BGSAVE",
 				  "its last save to disk failed");
 	else if (!is_known)
 		report_unknown_setting(
@@ -528,6 +529,27 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 	}
 	check_replicas(m, g, replica, with_master, out);
 	check_restart(m, replica, out);
+}
+
+/* The old master's clients bring their buffers along, and soon fill a little more room. */
+static bool is_nearly_out_of_memory(const struct info_facts *f)
+{
+	return f->maxmemory_bytes > 0 && maxmemory_evicts_nothing(f) &&
+	       maxmemory_counted_bytes(f) >= f->maxmemory_bytes / 100 * NEAR_PERCENT;
+}
+
+bool successor_ends_refusal(const struct model *m, const struct group *g,
+			    const struct node *replica)
+{
+	struct availability master;
+	struct successor s;
+
+	if (!is_replica(m, g, replica))
+		return false;
+	availability_of_writes_undated(m, g, &master);
+	successor_of(m, g, replica, true, &s);
+	return s.state != SUCCESSOR_WORSE && !s.refuses_writes &&
+	       !(master.why == DENIED_MEMORY && is_nearly_out_of_memory(&replica->info));
 }
 
 static bool may_be_next(const struct forecast *f, const struct forecast_replica *r)

@@ -31,6 +31,7 @@ struct successor {
 	/* As master, the replica would reject its own replicas, so a switchover would end without a
 	 * master. */
 	bool rejects_replicas;
+	bool refuses_writes; /* as master; that is only a drawback if the present one does too */
 };
 
 #define SUCCESSOR_TEXT_BYTES WITH_ADDRESSES(4, 300)
@@ -39,6 +40,9 @@ struct successor {
  * master will become its replica, as in every switchover. */
 void successor_of(const struct model *m, const struct group *g, const struct node *replica,
 		  bool with_master, struct successor *out);
+/* True if the replica, which may be NULL, would serve the clients that its master refuses. */
+bool successor_ends_refusal(const struct model *m, const struct group *g,
+			    const struct node *replica);
 /* True if the replica is in sync but has fewer keys than its master; *out then has the details.
  * This happens if the replica evicts keys under its own maxmemory, or clients wrote to it. */
 bool successor_lacks_keys(const struct model *m, const struct group *g, const struct node *replica,

@@ -144,8 +144,8 @@ static bool cannot_save(const struct node *n, struct availability *s)
 	}
 	/* The server retries AOF writes by itself, but the next RDB save can be an hour away. */
 	refuse_with_advice(s, DENIED_DISK,
-			   aof_works ? "make room on its disk, then BGSAVE"
-				     : "make room on its disk");
+			   aof_works ? "check its log and disk space, then BGSAVE"
+				     : "check its log and disk space");
 	REASON(s,
 	       aof_works ? "its last save to disk failed" : "it cannot write its append-only file");
 	return true;

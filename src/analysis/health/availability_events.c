@@ -61,6 +61,29 @@ static void log_refusal_end(struct model *m, struct group *g)
 	failover_note_served(m, g, g->writes.said_ms);
 }
 
+/* A target is a group of its own until its Sentinels are found. That group may have logged it. */
+static void adopt_logged_refusal(const struct model *m, struct group *g, enum denial why)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	for (size_t i = event_log_count(m->events); master && i-- > 0;) {
+		const struct event *e = event_log_at(m->events, i);
+
+		if (e->mono_ms < master->joined_ms)
+			return;
+		if (model_node_resolve(m, e->node_id) != master->id)
+			continue;
+		if (e->kind == EVENT_WRITES_REFUSED_OVER)
+			return;
+		if (e->kind == EVENT_WRITES_REFUSED) {
+			g->writes.said = true;
+			g->writes.said_ms = e->mono_ms;
+			g->writes.said_causes = 1 << why;
+			return;
+		}
+	}
+}
+
 /* Returns when the master stopped accepting writes; 0 if redoubt did not watch that. */
 static int64_t outage_start_ms(const struct model *m, const struct group *g, enum denial why)
 {
@@ -135,6 +158,8 @@ void availability_update_group(struct model *m, struct group *g)
 		return;
 	}
 	m->changed |= refused != w->refused ? TOPIC_HEALTH : 0;
+	if (refused && !w->looked)
+		adopt_logged_refusal(m, g, s.why);
 	w->refused = refused;
 	w->looked = true;
 	if (refused && is_new_cause(w, s.why) && has_own_event(s.why))

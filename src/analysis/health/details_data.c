@@ -53,6 +53,12 @@ static void login_fault(const struct detail *d)
 		WRITE(d, "likely cannot log in");
 }
 
+static void resync_repeats(const struct detail *d)
+{
+	if (full_resync_repeats(d->n))
+		WRITE(d, "resyncs repeatedly");
+}
+
 static void before_resync(const struct detail *d)
 {
 	const struct node *master = d->other ? d->other : model_node(d->m, d->n->upstream_id);
@@ -120,7 +126,7 @@ static void restart_remedy(const struct detail *d)
 	if (d->n->restart_cause == RESTART_LOADING)
 		WRITE(d, "check its health check's timeout, its memory limit and its log");
 	else if (d->n->restart_cause == RESTART_DISK)
-		WRITE(d, "make room on its disk");
+		WRITE(d, "check its log and disk space");
 	else
 		WRITE(d, "find out what kills it");
 }
@@ -195,6 +201,7 @@ const struct placeholder data_placeholders[] = {
     {"sync advice", sync_advice, NODE},
     {"before resync", before_resync, NODE},
     {"login fault", login_fault, NODE},
+    {"resync repeats", resync_repeats, NODE},
     {"its flaw", candidate_flaw, NODE | GROUP},
     {"harm", candidate_harm, NODE | GROUP},
     {"its cure", candidate_remedy, NODE | GROUP},

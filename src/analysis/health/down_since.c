@@ -77,7 +77,10 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 		    (n->info.good_replicas == 0 &&
 		     d->cluster->down_since_ms - refused_ms < ONE_INCIDENT_MS))
 			keep_earliest(&first_ms, refused_ms);
-		if (n->member->fail_since_ms == 0)
+		/* Without a majority of masters, a failed one is never flagged as more than PFAIL. */
+		bool is_suspected = !node_answers(n) && n->member->flags & CFLAG_PFAIL;
+
+		if (n->member->fail_since_ms == 0 && !is_suspected)
 			continue;
 		if (!node_answers(n) || refused_ms == 0)
 			keep_earliest(&first_ms, node_down_since(m, n));

@@ -599,7 +599,7 @@ NODE_WARNING(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
-    .todo = "[{in full}make room on the disk of {node}|free the disk of {node}]")
+    .todo = "[{in full}check the disk and log of {node}|check the disk of {node}]")
 NODE_CRITICAL(CALLED_DOWN, .name = "called-down", .is_repairable = true,
 	      .words = "is reported down{for}, but redoubt reaches it", .brief = "is reported down")
 NODE_WARNING(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
@@ -623,7 +623,8 @@ NODE_WARNING(
     .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]")
 NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check its disk, its log and its master's]",
-	     .event = EVENT_REPLICA_STUCK, .words = "{sync}", .brief = "full resync fails")
+	     .event = EVENT_REPLICA_STUCK, .words = "{sync}",
+	     .brief = "[{resync repeats}|full resync fails]")
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
 	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}")
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
@@ -647,7 +648,7 @@ NODE_WARNING(
 	    "files]")
 NODE_WARNING(DISK_FAILS, .name = "disk-fails",
 	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
-	     .brief = "failed its last save", .todo = "make room on its disk")
+	     .brief = "failed its last save", .todo = "check its log and disk space")
 NODE_WARNING(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
 	     .brief = "has a certificate that we refuse",
@@ -656,7 +657,7 @@ NODE_WARNING(
     REPLICA_DISK, .name = "replica-disk", .ready = READY_DOUBTFUL,
     .words =
 	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
-    .brief = "cannot write to its disk", .todo = "make room on its disk")
+    .brief = "cannot write to its disk", .todo = "check its log and disk space")
 NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 	     .words = "failed to save {count} times in {time}[; {todo}]",
 	     .brief = "failed to save {count} times",
@@ -682,7 +683,7 @@ PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEA
 NODE_WARNING(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
-	     .todo = "make room on its disk, or correct the owner of its directory")
+	     .todo = "check its log, its disk space and the owner of its directory")
 #include "analysis/health/problem_kinds_clients.h"
 NODE_WARNING(BUS_BUFFERS, .name = "bus-buffers", .is_logged = true,
 	     .words = "holds {bytes} in cluster bus buffers, which take memory from keys[; {todo}]",
@@ -694,8 +695,8 @@ NODE_WARNING(PAUSE_BEGINS, .name = "pause-begins", .words = "writes {refusal}")
 NODE_WARNING(NEARLY_FULL, .name = "nearly-full", .words = "{refusal}")
 NODE_CRITICAL(BEHIND, .name = "behind", .words = "lag {bytes}")
 NODE_WARNING(RESYNC_AHEAD, .name = "resync-ahead",
-	     .words = "full resync [in {left}|when it reconnects]",
-	     .brief = "full resync [in {left}|due]")
+	     .words = "full resync [unless it reconnects in {left}|when it reconnects]",
+	     .brief = "full resync [risk in {left}|due]")
 NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
 	     .words = "full resync [risk in {left}|if the link drops]",
 	     .brief = "full resync risk[ in {left}]")

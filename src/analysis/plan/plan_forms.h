@@ -12,6 +12,7 @@
 
 #define IF_GONE     "Can it be brought back?"
 #define IF_OFF      "Is it really off?"
+#define SEE_LOG     "check {its log|their logs}; "
 #define SAVE_IN_LOG " (log: \"final RDB snapshot\", then \"DB saved\")"
 
 /* --- restoring writes --- */
@@ -78,7 +79,7 @@ FORM(STEP_FENCE, PLAN_STOP, .text = "make sure that {said} is stopped",
      .reason = "if that master returns, its replicas copy its worse data", .question = IF_OFF,
      .answers = {ANSWER_OFF, ANSWER_GONE})
 FORM(STEP_START_BEST, PLAN_START, .text = "start {said}",
-     .reason = "{its|their} files may have the best copy", .question = IF_GONE,
+     .reason = SEE_LOG "{its|their} files may have the best copy", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_START_TO_COMPARE, PLAN_START,
      .text = "start {said} as {a replica|replicas}[ of {other}], not as the master",
@@ -96,7 +97,7 @@ FORM(STEP_POWER_BEST, PLAN_RECONNECT, .text = "power on the {host|hosts} of {sai
      .reason = "{its|their} files may have the best copy", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_START_MASTER, PLAN_START, .text = "start {said}",
-     .reason = "no other server has more data than {its|their} files", .question = IF_GONE,
+     .reason = SEE_LOG "no other server has more data than {its|their} files", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_CONFIRM, PLAN_RECONNECT,
      .text = "check from an application's host whether {said} still {works|work}",
@@ -223,18 +224,18 @@ FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
 	       "resume it if needed, and copy its data",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
-     .reason = "an automatic failover needs most Sentinels", .question = IF_GONE,
+     .reason = SEE_LOG "an automatic failover needs most Sentinels", .question = IF_GONE,
      .answers = {ANSWER_GONE})
 FORM(STEP_REPLICATE, PLAN_REPLICATE, .action = "repoint", .is_typed = true,
      .text = "make {said} {a replica|replicas}[ of {other}][, but {before resync}]",
      .reason = "{it does|they do} not replicate from the master")
 FORM(STEP_START_AS_REPLICA, PLAN_START, .text = "start {said} as {a replica|replicas}[ of {other}]",
-     .reason = "{its|their} configuration may name no master, or a former one", .question = IF_GONE,
-     .answers = {ANSWER_GONE})
+     .reason = SEE_LOG "{its|their} configuration may name no master, or a former one",
+     .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
-     .reason =
-	 "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, run redoubt "
-	 "--accept-replicas",
+     .reason = SEE_LOG
+     "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, run redoubt "
+     "--accept-replicas",
      .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
      .reason = "the {server does|servers do} not respond", .question = IF_GONE,
@@ -336,4 +337,5 @@ FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
 
 #undef IF_GONE
 #undef IF_OFF
+#undef SEE_LOG
 #undef SAVE_IN_LOG

@@ -5,6 +5,8 @@
 
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
+#include "analysis/failover/ranking.h"
+#include "analysis/failover/successor.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/health/availability.h"
 #include "analysis/maintenance/host.h"
@@ -259,7 +261,9 @@ static bool switchover_helps(const struct format_ctx *s, const struct plan_step 
 	bool is_exhausted = p->kind == PROBLEM_OUT_OF_MEMORY || p->kind == PROBLEM_CANNOT_SAVE ||
 			    p->kind == PROBLEM_FULL;
 
-	return is_exhausted && step->form == STEP_FIX_FIRST && g && g->master_id == p->node_id &&
+	if (!is_exhausted || step->form != STEP_FIX_FIRST || !g || g->master_id != p->node_id)
+		return false;
+	return successor_ends_refusal(s->m, g, ranking_candidate(s->m, g, RANK_FOR_SWITCHOVER)) &&
 	       advice_is_accepted(s->m, "failover", p, s->now_ms);
 }
 
@@ -369,8 +373,7 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		    ". Copy the old file FIRST: it may hold keys that the server lacks");
 	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
 	    status_failed(n->info.rdb_last_bgsave_status)) {
-		PUT(out->reason,
-		    "the last save of %s failed: first make room on its disk, or see its log",
+		PUT(out->reason, "the last save of %s failed: first check its log and disk space",
 		    NAME(s, n->id));
 		return;
 	}

@@ -28,8 +28,12 @@ void headline_write_effect(const struct headline_ctx *t)
 	const struct problem outage = {.since_ms = t->h->since_ms};
 	bool has_extent = writes->impact == IMPACT_WAIT || writes->impact == IMPACT_FAIL;
 
-	PUT(t->h->effect, "%s%s", has_extent ? extents[writes->extent] : "",
-	    impacts[writes->impact]);
+	/* The nodes that redoubt reaches refuse all keys; only the other side is unknown. */
+	if (writes->is_partial_view && writes->basis == BASIS_CLUSTER_DOWN)
+		PUT(t->h->effect, "writes fail here");
+	else
+		PUT(t->h->effect, "%s%s", has_extent ? extents[writes->extent] : "",
+		    impacts[writes->impact]);
 	/* Other statements have their own age. */
 	if (!t->line.is_outage)
 		return;

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/span.h"
 #include "base/cpu_cache.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -416,6 +417,17 @@ static const char *master_of(void *owner)
 	return g ? g->name : NULL;
 }
 
+/* True if redoubt knows n by a name of that host. The model keeps no name of several hosts. */
+static bool resolves_to(const struct node *n, const char *host)
+{
+	struct span rest = { n->host_addrs, endpoint_is_set(&n->dial) ? 0 : strlen(n->host_addrs) };
+
+	while (rest.len > 0)
+		if (span_is(span_cut(&rest, ' '), host))
+			return true;
+	return false;
+}
+
 static const struct link *neighbour_of(void *owner)
 {
 	const struct entry *e = owner;
@@ -426,7 +438,8 @@ static const struct link *neighbour_of(void *owner)
 		struct endpoint beside = sentinel->addr;
 
 		beside.port = n->addr.port;
-		if (!n->is_sentinel && !n->link.open && node_is_at(m, n, &beside) && watch_find_up(e->watch, n->id))
+		if (!n->is_sentinel && !n->link.open && (node_is_at(m, n, &beside) || resolves_to(n, beside.host)) &&
+		    watch_find_up(e->watch, n->id))
 			return watch_find_up(e->watch, n->id)->link;
 	}
 	return NULL;

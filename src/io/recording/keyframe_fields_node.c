@@ -254,6 +254,7 @@ RECORD_OF(series, series, NULL);
 static const struct state_field fields_sync[] = {
 	INT(sync_state, due, 0, STATE_LIMIT),
 	TIME(sync_state, due_ms),
+	INT(sync_state, completed_try, 0, STATE_LIMIT),
 	BOOL(sync_state, listed_busy),
 	BOOL(sync_state, told),
 	TIME(sync_state, told_ms),
@@ -401,6 +402,7 @@ static const struct state_field fields_capture[] = {
 	INT(capture, expiring, 0, STATE_LIMIT),
 	INT(capture, verdict, 0, VERDICT_LOST),
 	TEXT(capture, replid),
+	TEXT(capture, replid2),
 };
 RECORD_OF(capture, capture, NULL);
 

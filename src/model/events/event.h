@@ -159,7 +159,7 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(WHAT_SENTINEL, "sentinel")           /* ... about a Sentinel */                         \
 	X(WHAT_PROMOTION, "promotion")         /* +role-changed, +before: a promotion */          \
 	X(WHAT_RESET, "reset")                 /* ... because it left its cluster */              \
-	X(WHAT_RESYNC, "resync")               /* +before: a full resync */                       \
+	X(WHAT_RESYNC, "resync")               /* +before: a full resync; +replica-stuck: several */ \
 	X(WHAT_SERVED, "served")               /* +resync: said of the master */                  \
 	X(WHAT_FAILED_SYNCS, "failed-syncs")   /* +replica-stuck: each full resync fails */       \
 	X(WHAT_NO_REPLICA, "no-replica")       /* -replica-stuck: it is none any more */          \

@@ -50,6 +50,22 @@ static bool shares_ancestor(const struct model *m, const struct node *n, const s
 	       data_set_reach(own, data_stream_of(upstream->info.replid2));
 }
 
+/*
+ * A replica that was promoted, or restarted without replicaof, has its master's history as replid2.
+ * `f` has that history again after the resync.
+ */
+static bool returns_to_master(const struct model *m, const char *replid2,
+			      const struct info_facts *f)
+{
+	if (data_stream_of(replid2) == 0)
+		return false;
+	const struct node *upstream = node_by_addr(m, &f->master);
+
+	return strcmp(f->replid, replid2) == 0 ||
+	       (upstream && (strcmp(upstream->info.replid, replid2) == 0 ||
+			     strcmp(upstream->info.replid2, replid2) == 0));
+}
+
 /* The foreign master may have a copy of the keys, so only a lower count proves a loss. */
 static void judge_resync(struct model *m, struct capture *c, const struct info_facts *f)
 {
@@ -72,12 +88,15 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 	char addr[ENDPOINT_TEXT_BYTES], detail[SENTENCE_BYTES];
 
 	if (f->role != ROLE_REPLICA || !endpoint_equal(&f->master, &n->info.master) ||
-	    shares_history(m, n, f) || shares_ancestor(m, n, f))
+	    shares_history(m, n, f) || shares_ancestor(m, n, f) ||
+	    returns_to_master(m, c->replid2, f))
 		*c = (struct capture){0};
-	if (f->role == ROLE_REPLICA && becomes_foreign_replica(m, n, f)) {
+	if (f->role == ROLE_REPLICA && becomes_foreign_replica(m, n, f) &&
+	    !returns_to_master(m, n->info.replid2, f)) {
 		*c = (struct capture){
 		    .since_ms = m->now_ms, .keys = n->info.keys, .expiring = n->copy.held.expiring};
 		memcpy(c->replid, n->info.replid, sizeof(c->replid));
+		memcpy(c->replid2, n->info.replid2, sizeof(c->replid2));
 	}
 	if (c->since_ms == 0)
 		return;

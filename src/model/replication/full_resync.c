@@ -92,6 +92,11 @@ int64_t full_resync_failures(const struct node *n)
 		   : 0;
 }
 
+bool full_resync_repeats(const struct node *n)
+{
+	return full_resync_failures(n) > 0 && n->sync.completed_try >= n->sync.tries - 1;
+}
+
 /* True if the process started after redoubt discovered the node. */
 static bool has_restarted(const struct node *n)
 {
@@ -195,7 +200,10 @@ static void explain_failures(const struct node *n, const struct node *master,
 	} else {
 		out->advice = "read its log and its master's: output buffer limit, timeout or disk";
 	}
-	if (count == 1)
+	if (full_resync_repeats(n))
+		text_format(out->text, sizeof(out->text), "needed %lld full resyncs in a row; %s",
+			    (long long)n->sync.tries, cause);
+	else if (count == 1)
 		text_format(out->text, sizeof(out->text), "full resync failed; %s", cause);
 	else
 		text_format(out->text, sizeof(out->text),

@@ -36,10 +36,11 @@ static int64_t count_new_resyncs(const struct node *n, const struct info_facts *
 
 static void log_stuck(struct model *m, struct node *n, const char *reason)
 {
+	enum event_what what = full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE;
+
 	n->sync.stuck_ms = m->now_ms;
-	model_node_event_what(m, EVENT_REPLICA_STUCK,
-			      full_resync_failures(n) > 0 ? WHAT_FAILED_SYNCS : WHAT_ELSE, n,
-			      reason);
+	model_node_event_what(m, EVENT_REPLICA_STUCK, full_resync_repeats(n) ? WHAT_RESYNC : what,
+			      n, reason);
 	m->changed |= TOPIC_HEALTH;
 }
 
@@ -349,6 +350,13 @@ static void track_emptied_replica(struct model *m, struct node *n, const struct 
 					   .detail = text});
 }
 
+/* True if the master has listed replica n as online, in a reply after that time. */
+static bool is_online_since(const struct node *master, const struct node *n, int64_t since_ms)
+{
+	return master && n->lag_at_ms == master->info_at_ms && !n->sync.listed_busy &&
+	       n->lag_at_ms > since_ms;
+}
+
 static void track_link(struct model *m, struct node *n, const struct info_facts *f)
 {
 	struct sync_state *s = &n->sync;
@@ -358,6 +366,10 @@ static void track_link(struct model *m, struct node *n, const struct info_facts 
 	bool link_ok = f->role != ROLE_REPLICA || f->master_link_up == 1;
 	if (link_ok && m->now_ms - s->told_ms >= LINK_STABLE_MS)
 		s->tries = s->began_ms = 0;
+	if (s->completed_try > s->tries)
+		s->completed_try = 0;
+	if (link_ok && s->began_ms != 0 && is_online_since(upstream, n, s->began_ms))
+		s->completed_try = s->tries;
 	if (node_phase(m, n) == SERVER_RECEIVING && node_phase_progress(m, n).stalled_ms != 0)
 		s->has_timed_out = true;
 	/* Failed attempts say nothing about the next master. */

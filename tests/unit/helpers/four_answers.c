@@ -138,6 +138,12 @@ static void compare_writes(const struct comparison *c, const json_t *writes)
 	const json_t *impact = json_object_get(writes, "impact"),
 		     *ok = json_object_get(writes, "ok");
 
+	/* One side of a cluster refuses all writes, and the other may accept them. */
+	if (strcmp(c->line.effect, "writes fail here") == 0) {
+		expect(c, is(impact, "may-fail") && json_is_false(ok),
+		       "the reached nodes refuse writes, and others may not");
+		return;
+	}
 	for (size_t i = 0; i < sizeof(effects) / sizeof(effects[0]); i++) {
 		bool is_said = strstr(c->line.effect, effects[i].words) != NULL;
 

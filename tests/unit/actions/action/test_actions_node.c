@@ -53,6 +53,11 @@ static void bgsave_sheet(void **state)
 	a = action_open(&action_bgsave, &backup, w.m, NULL, w.now);
 	assert_true(has_line(a, "writes", "the backup lacks later ones"));
 	action_free(a);
+	says(&w, 21001, (struct saving){ .time = 100, .status = "err", .saves = 3 });
+	a = open_on(&w, &action_bgsave, 21001);
+	assert_true(has_line(a, "master", "only a save here"));
+	assert_false(has_line(a, "master", "on a replica"));
+	action_free(a);
 	world_end(&w);
 }
 

@@ -215,7 +215,7 @@ static void ping_shows_whether_failed_save_blocks_writes(void **state)
 	ping(&w, 21001, ERROR_MISCONF);
 	assert_refused(
 	    &w, DENIED_DISK,
-	    "refuses writes 0 s: its last save to disk failed: make room on its disk, then "
+	    "refuses writes 0 s: its last save to disk failed: check its log and disk space, then "
 	    "BGSAVE");
 	assert_int_equal(node_at(&w, 21001)->refused, ASK_NONE);
 	ping(&w, 21001, ERROR_NONE);
@@ -239,7 +239,7 @@ static void aof_write_error_refuses_writes(void **state)
 	assert_served(&w);
 	apply_master_info(&w, "aof_enabled:1\r\naof_last_write_status:err\r\n");
 	assert_refused(&w, DENIED_DISK,
-		       "it cannot write its append-only file: make room on its disk");
+		       "it cannot write its append-only file: check its log and disk space");
 	world_end(&w);
 }
 

@@ -204,11 +204,11 @@ static void full_replica_disk_appears_in_all_outputs(void **state)
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_int_equal(v.lead.kind, PROBLEM_REPLICA_DISK);
 	assert_string_equal(v.text, "mymaster: replica 127.0.0.1:21002 cannot write to its disk: "
-				    "promoted, it may refuse writes; make room on its disk");
+				    "promoted, it may refuse writes; check its log and disk space");
 	headline_of(w.m, d, &v, w.now, true, &line);
 	assert_string_equal(
 	    line.text, "replica 21002 cannot write to its disk: promoted, it may refuse writes");
-	assert_string_equal(line.todo, "21002: make room on its disk");
+	assert_string_equal(line.todo, "21002: check its log and disk space");
 	readiness_of(w.m, d->groups[0], w.now, &ready);
 	assert_int_equal(ready.verdict, READY_DOUBTFUL);
 	assert_has(ready.text, "replica 127.0.0.1:21002 cannot write to its disk");

@@ -25,7 +25,7 @@ static void failed_aof_rewrite_is_reported(void **state)
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
 	assert_warning(&w,
 		       "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
-		       "21001: make room on its disk, or correct the owner of its directory");
+		       "21001: check its log, its disk space and the owner of its directory");
 	world_end(&w);
 }
 
@@ -79,8 +79,8 @@ static void full_disk_is_named_as_failover_blocker(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
-	assert_string_equal(line_of(&w).todo, "make room on the disk of 21002");
-	assert_string_equal(line_of(&w).todo_brief, "free the disk of 21002");
+	assert_string_equal(line_of(&w).todo, "check the disk and log of 21002");
+	assert_string_equal(line_of(&w).todo_brief, "check the disk of 21002");
 	world_end(&w);
 }
 
@@ -106,12 +106,13 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	}
 	assert_drawn(&w, 80,
-		     "21001 is down; no failover.\n              to do: make room on "
-		     "the disk of 21002");
-	assert_drawn(&w, 66, "21001 is down; no failover.\n to do: make room on the disk of 21002");
+		     "21001 is down; no failover.\n              to do: check the disk and "
+		     "log of 21002");
+	assert_drawn(&w, 66,
+		     "21001 is down; no failover.\n to do: check the disk and log of 21002");
 	assert_drawn(
 	    &w, 60,
-	    "21001 is down; no failover.\n to do: free the disk of 21002; do not start 21001 yet");
+	    "21001 is down; no failover.\n to do: check the disk of 21002; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -222,7 +223,7 @@ static void restarts_have_their_likely_cause(void **state)
 				INFO_LINKED "aof_last_write_status:err\r\n");
 	}
 	assert_warning(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
-		       "21002: make room on its disk");
+		       "21002: check its log and disk space");
 	/* A server can fail to save and exit between two polls. */
 	for (int run = 4; run <= 5; run++) {
 		tick(&w, 8000);
@@ -246,7 +247,7 @@ static void a_save_that_fails_later_explains_the_restarts(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 3, HOST, 21001, 5000,
 			INFO_LINKED "rdb_saves:1\r\nrdb_last_bgsave_status:err\r\n");
 	assert_warning(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
-		       "21002: make room on its disk");
+		       "21002: check its log and disk space");
 	world_end(&w);
 }
 
