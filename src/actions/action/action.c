@@ -256,6 +256,12 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		support_warning_add(&a->sheet, m, &a->on);
 }
 
+/* True if only the size of the server's integers limits the value. */
+static bool is_unbounded(const struct action_param *p)
+{
+	return p->max >= INT32_MAX;
+}
+
 static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct action_param *p = a->kind->param;
@@ -273,7 +279,9 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 						      : SHEET_CONFIRM;
 	if (ready && (a->kind->only_tells || (a->sheet.is_check && a->target_count == 0)))
 		a->sheet.state = SHEET_DONE;
-	if (p != NULL)
+	if (p != NULL && is_unbounded(p))
+		text_format(a->sheet.value, sizeof(a->sheet.value), "%s, at least %lld %s", p->name, (long long)p->min, p->unit);
+	else if (p != NULL)
 		text_format(a->sheet.value, sizeof(a->sheet.value), "%s, %lld to %lld %s", p->name,
 			    (long long)p->min, (long long)p->max, p->unit);
 	if (!ready)

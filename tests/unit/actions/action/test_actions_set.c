@@ -22,7 +22,7 @@ static void value_is_asked(void **state)
 	(void)state;
 	assert_int_equal(a->sheet.state, SHEET_VALUE);
 	assert_string_equal(a->sheet.command, "SENTINEL SET mymaster quorum N");
-	assert_has(a->sheet.value, "quorum, 1 to 2147483647");
+	assert_has(a->sheet.value, "quorum, at least 1");
 	assert_true(has_line(a, "now", "127.0.0.1:26002  quorum 2"));
 	/* The name alone sends nothing. */
 	assert_false(action_confirmed(a, "mymaster"));
