@@ -16,6 +16,11 @@ fields() {
 	tr -d '\r' | awk -F: -v stable="$STABLE" '/^[^ #]+:/ && !/^errorstat/ { print $1 ~ stable ? $0 : $1 }'
 }
 
+# The screen starts with the section of INFO that describes the role.
+first_section_first() {
+	awk '/^# / { is_first = /^# (Replication|Sentinel)/ } is_first { print; next } { rest = rest $0 "\n" } END { printf "%s", rest }'
+}
+
 # The lines below the tabs, without the frame and the marks. Wrapped lines are joined.
 body() {
 	sed -n '/reply of/,$p' | sed -n 's/^|..//p' | sed 's/ *|$//' |
@@ -29,7 +34,7 @@ shown() {
 
 our_fields() { shown "$SERVER" "$KEYS" | fields; }
 our_lines() { shown "$SERVER" "$KEYS" 250 | sed -n '/^# whole/,$p' | node_lines; }
-their_fields() { "${ASK[@]}" | fields; }
+their_fields() { "${ASK[@]}" | first_section_first | fields; }
 their_lines() { cli "$SERVER" cluster nodes | node_lines; }
 node_lines() { awk 'NF >= 8 { $5 = $6 = ""; print }' | sort; }
 pairs() { scli "$@" | paste -d: - -; }

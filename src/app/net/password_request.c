@@ -3,6 +3,9 @@
 #include "base/text.h"
 #include "io/net/link.h"
 
+/* A new Sentinel may be found before the data node on its host, whose password it then gets. */
+#define LOAN_MS 4000
+
 static const struct net_profile *profile_of(const struct app *app, const struct node *n)
 {
 	return &app->network->profiles[model_deployment(app->model, n->deployment_id)->profile];
@@ -67,6 +70,9 @@ bool password_request_find(const struct app *app, uint32_t deployment_id, bool o
 		out->can_borrow = !has_unknown_kind(app, n) &&
 				  credentials_can_borrow(out->credentials, out->kind) &&
 				  profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel;
+		if (only_missing && out->can_borrow && n->is_sentinel &&
+		    app_now_ms(app) - n->joined_ms < LOAN_MS)
+			continue;
 		describe(app, n, out);
 		return !only_missing || !link_retries_login(out->credentials);
 	}
