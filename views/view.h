@@ -4,6 +4,7 @@
 
 #include "analysis/action/action_target.h"
 #include "base/arena.h"
+#include "analysis/doctor/doctor_summary.h"
 #include "analysis/status_line/headline.h"
 #include "model/model.h"
 #include "tui/graph.h"
@@ -82,6 +83,7 @@ struct view_context {
 	bool (*typed_command_at)(size_t index, struct typed_command *out); /* false behind the last; or NULL */
 	struct shown_status *status; /* NULL: the status line keeps nothing between frames */
 	struct judged *judged;     /* NULL: each judges for itself */
+	const struct doctor_summary *doctor; /* of the live deployment; or NULL */
 	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */
 	bool dashboard;            /* several panes: Tab and zoom do something */
@@ -200,6 +202,8 @@ struct tab {
 	const char *name, *short_name;
 	int spare; /* the highest is left out, if that leaves room for the names of the others; 0: never */
 	bool dimmed; /* the screen does not apply to this deployment */
+	size_t warnings; /* on that screen; the tab shows their number */
+	bool has_critical;
 };
 /* What is watched, the headline and the tabs: returns the lines used (fewer when the
  * screen is low). */

@@ -32,6 +32,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/copies/overwrite.c src/analysis/copies/overwrite.h \
 	src/analysis/doctor/doctor.c src/analysis/doctor/doctor.h \
 	src/analysis/doctor/doctor_private.h \
+	src/analysis/doctor/doctor_summary.c src/analysis/doctor/doctor_summary.h \
 	src/analysis/doctor/locations.c \
 	src/analysis/doctor/rules_access.c \
 	src/analysis/doctor/rules_cluster.c \
@@ -67,6 +68,10 @@ libanalysis_a_SOURCES += \
 	src/analysis/events/incidents.c src/analysis/events/incidents.h \
 	src/analysis/events/digest.c src/analysis/events/digest.h \
 	src/analysis/events/event_format.c src/analysis/events/event_format.h
+
+libanalysis_a_SOURCES += \
+	src/analysis/facts/server_facts.c src/analysis/facts/server_facts.h \
+	src/analysis/facts/server_facts_text.c
 
 libanalysis_a_SOURCES += \
 	src/analysis/failover/distance.c src/analysis/failover/distance.h \
@@ -258,6 +263,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/status_line/headline_facts.c \
 	src/analysis/status_line/headline_loss.c \
 	src/analysis/status_line/headline_progress.c \
+	src/analysis/status_line/headline_remark.c \
 	src/analysis/status_line/headline_many_down.c \
 	src/analysis/status_line/headline_news.c \
 	src/analysis/status_line/headline_outage.c \

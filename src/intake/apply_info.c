@@ -11,6 +11,7 @@
 #include "model/copies/copy_record.h"
 #include "model/replication/catch_up.h"
 #include "model/replication/lag_meter.h"
+#include "model/replication/shared_history.h"
 #include "model/connect_probe.h"
 #include "model/store.h"
 #include "model/series.h"
@@ -357,6 +358,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	connect_probe_observe_info(m, n, f);
 	clients_record_memory(n, f);
 	repeats_note(m, n, f);
+	pressure_observe(n, f, m->now_ms);
 	if (f->sentinel_tilt == 1 && (n->info.sentinel_tilt != 1 || n->tilt_seen_ms == 0))
 		n->tilt_seen_ms = m->now_ms;
 	/* A Sentinel that hung publishes +tilt before we listen again. */
@@ -370,8 +372,10 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	n->has_served |= f->role == ROLE_REPLICA ? f->master_link_up == 1 : n->is_sentinel || f->keys > 0 || node_has_slots(n);
 	copy_info(n, f);
 	n->info_at_ms = m->now_ms;
-	if (succeeds)
+	if (succeeds) {
 		node_note_succession(m, n);
+		shared_history_observe(m, n);
+	}
 	if (node_refusal(n, ASK_ROLE) != NULL)
 		take_role(n, &n->info, m->now_ms);
 	n->link.rtt_us = obs->rtt_us;

@@ -47,6 +47,18 @@ static bool is_same_server(const struct sentinel_instance *a, const struct senti
 		b->last_ping_reply_ms <= fact_add(a->last_ping_reply_ms, STALL_MS));
 }
 
+/*
+ * True if the replica entry b has its master's own address. A switch gives the old master such an
+ * entry, so b must be older than v's report on the master.
+ */
+static bool repeats_master(const struct model *m, const struct sentinel_view *v,
+			   const struct sentinel_instance *b)
+{
+	return endpoint_equal(&v->facts.addr, &b->addr) && is_live(b) &&
+	       !((v->facts.flags | b->flags) & (SFLAG_S_DOWN | SFLAG_FAILOVER_IN_PROGRESS)) &&
+	       b->role_reported_time_ms > m->now_ms - v->at_ms;
+}
+
 void address_observe_replicas(struct model *m, struct sentinel_view *v,
 			      const struct sentinel_list *list)
 {
@@ -65,7 +77,8 @@ void address_observe_replicas(struct model *m, struct sentinel_view *v,
 				       route_is_former(node_by_addr(m, &b->addr), &b->addr));
 			struct duplicate_entry e = {is_dead ? b->addr : a->addr, b->addr};
 
-			if (!is_dead && !is_same_server(a, b, is_known))
+			if (!is_dead && !is_same_server(a, b, is_known) &&
+			    !(k == 0 && repeats_master(m, v, b)))
 				continue;
 			if (!is_dead && endpoint_equal(&e.first, &e.second))
 				e.second = (struct endpoint){.port = e.first.port};

@@ -103,6 +103,7 @@ libmodel_a_SOURCES += \
 
 libmodel_a_SOURCES += \
 	src/model/health/repeat_counts.c \
+	src/model/health/pressure.c src/model/health/pressure.h \
 	src/model/health/surges.c
 
 libmodel_a_SOURCES += \
@@ -159,6 +160,7 @@ libmodel_a_SOURCES += \
 	src/model/replication/full_resync_events.c \
 	src/model/replication/lag_meter.c src/model/replication/lag_meter.h \
 	src/model/replication/lineage.c \
+	src/model/replication/shared_history.c src/model/replication/shared_history.h \
 	src/model/replication/link_age.c src/model/replication/link_age.h \
 	src/model/replication/rdb_version.c src/model/replication/rdb_version.h \
 	src/model/replication/second_master.c src/model/replication/second_master.h

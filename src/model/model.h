@@ -24,6 +24,7 @@
 #include "model/copies/data_set.h"
 #include "model/events/event.h"
 #include "model/facts.h"
+#include "model/health/pressure.h"
 #include "model/observation.h"
 #include "model/plan/answer.h"
 #include "model/presence.h"
@@ -270,6 +271,7 @@ struct node {
 	uint32_t successor_id;   /* a plain set's master that went on with this one's data; 0 none is known */
 	uint32_t replaced_by;    /* the standalone server that was promoted before this one's first reply; 0: none */
 	int64_t replaced_ms;     /* when that was noted */
+	uint32_t history_peer_id; /* model/replication/shared_history.h; 0: none was found */
 	uint32_t leads_to;       /* another member, whose server answers at this address; 0: as it should be */
 	uint32_t listed_by;      /* the master whose INFO listed it last, 0 none */
 	bool is_target;          /* named by the operator: polled even after it has left */
@@ -364,6 +366,7 @@ struct node {
 	struct knocks knocks;
 	struct node_denials denials;
 	struct node_surges surges;
+	struct node_pressure pressure;
 	struct load *load;            /* a master's: model/load/load.h; owned, else NULL */
 	struct load_past *load_past;  /* a master's, and of one that was: model/load/load_history.h; owned, else NULL */
 	struct node_settings *settings; /* model/node_settings.h; owned; NULL before the first reply */

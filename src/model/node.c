@@ -427,6 +427,7 @@ static void take_better_facts(struct node *keep, struct node *drop)
 		keep->denials = drop->denials;
 		keep->phase = drop->phase;
 		keep->surges = drop->surges;
+		keep->pressure = drop->pressure;
 		keep->mode_known = drop->mode_known;
 	}
 	if (keep->member == NULL && drop->member != NULL) {

@@ -324,12 +324,26 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 #define NOTICE_ABOVE_KEYS 6 /* rows of the body */
 #define MENU_BELOW_HEADER 20 /* rows of the screen; on a lower one the menu may cover the header */
 
+/* While the Doctor screen is open, its tab must agree with its list. */
+static void update_doctor_summary(struct ui *ui, const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->live_model, c->deployment_id);
+	const struct view *shown = ui->views[ui->current];
+	bool list_changes = shown != NULL && shown->ops == &doctor_view && shown->stale;
+	if (d == NULL || c->discovering)
+		ui->doctor = (struct doctor_summary){ 0 };
+	else if (list_changes || doctor_summary_is_due(&ui->doctor, d, c->live_now_ms))
+		doctor_summary_update(&ui->doctor, c->live_model, d, c->live_now_ms, c->muted_findings);
+}
+
 static void draw_screen(struct ui *ui)
 {
 	struct view_context c = ui_context(ui);
 	struct tab tabs[SCREEN_COUNT];
 	c.judged = &ui->judged;
 	c.status = &ui->status;
+	c.doctor = &ui->doctor;
+	update_doctor_summary(ui, &c);
 	ui_theme_follow(ui);
 	ui_replies_update(ui);
 	struct pane whole = pane_whole(ui->screen);

@@ -31,6 +31,8 @@ void ui_load_open(struct ui *ui)
 		health_deployment(c.model, d, c.now_ms, &v);
 	if (v.lead.group_id != 0 && (load_explains(v.lead.kind) || selected_id == 0))
 		selected_id = v.lead.group_id;
+	else if (ui->status.headline.note_group_id != 0 && selected_id == 0)
+		selected_id = ui->status.headline.note_group_id;
 	list_forget(&pane_of(ui, LOAD_MASTERS)->list);
 	ui->load = (struct ui_load){.group_id = selected_id, .focus = LOAD_MASTERS};
 }

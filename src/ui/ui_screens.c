@@ -9,7 +9,7 @@ const struct ui_screen ui_screens[] = {
 	{ '2', CMD_SCREEN_2, "Topology", "Topo", &topology_view, true },
 	{ '3', CMD_SCREEN_3, "Replication", "Lag", &replication_view, false },
 	{ '4', CMD_SCREEN_4, "Slots", "Slots", &slots_view, true },
-	{ '5', CMD_SCREEN_5, "Events", "Events", &events_view, true },
+	{ '5', CMD_SCREEN_5, "Events", "Log", &events_view, true },
 	{ '6', CMD_SCREEN_6, "Quorum", "Quorum", &agreement_view, false },
 	{ '7', CMD_SCREEN_7, "Nodes", "Nodes", &nodes_view, false },
 	{ '8', CMD_SCREEN_8, "Doctor", "Doctor", &doctor_view, false },
@@ -91,9 +91,11 @@ size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active
 		if (i == shown)
 			*active = count;
 		bool applies = tab_applies(ui, i);
+		bool is_doctor = ui_screens[i].ops == &doctor_view;
 		out[count++] = (struct tab){ ui_screens[i].key, ui_screens[i].name,
 					     ui_screens[i].short_name,
-					     i == shown ? 0 : tab_spare(ui_screens[i].command, applies), !applies };
+					     i == shown ? 0 : tab_spare(ui_screens[i].command, applies), !applies,
+					     is_doctor ? ui->doctor.warnings : 0, is_doctor && ui->doctor.has_critical };
 	}
 	return count;
 }

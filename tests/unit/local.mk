@@ -55,6 +55,9 @@ UNIT_TESTS += \
 	tests/unit/analysis/doctor/test_doctor \
 	tests/unit/analysis/doctor/test_doctor_ahead \
 	tests/unit/analysis/doctor/test_doctor_settings \
+	tests/unit/analysis/doctor/test_doctor_summary \
+	tests/unit/analysis/facts/test_server_facts \
+	tests/unit/analysis/health/test_hidden_faults \
 	tests/unit/analysis/endpoint/test_endpoints \
 	tests/unit/analysis/drift/test_differences \
 	tests/unit/model/events/test_event \

@@ -10,7 +10,8 @@ static const char intro[] =
     "-->\n"
     "# Doctor checks\n\n"
     "The doctor finds risks before they cause an outage. Findings appear on screen `8`,\n"
-    "in `--once` and in JSON. They never change the health or the exit status.\n\n"
+    "in `--once` and in JSON. They never change the health or the exit status.\n"
+    "At equal severity, findings about the present precede advice on the setup.\n\n"
     "Some checks need [`CONFIG GET`](acl.md#settings-of-the-servers). To hide a finding,\n"
     "add its id to [`mute-findings`](config.md#ui).\n";
 

@@ -197,12 +197,21 @@ static void say_members(const struct view_context *c, struct headline *h)
 			 n.nodes == 1 ? "" : "s", n.sentinels > 0 ? " and their Sentinels" : "");
 }
 
+/* Returns the command that carries out the step, or else the one that explains the note. */
+static enum command command_of(const struct headline *h)
+{
+	static const enum command steps[] = {
+	    [HEADLINE_NO_KEY] = CMD_NONE, [HEADLINE_FAILOVER] = CMD_FAILOVER, [HEADLINE_ACTIONS] = CMD_ACTIONS};
+	static const enum command screens[] = {[HEADLINE_LOAD] = CMD_SCREEN_LOAD, [HEADLINE_DOCTOR] = CMD_SCREEN_8};
+
+	return h->note_screen != HEADLINE_NO_SCREEN ? screens[h->note_screen] : steps[h->key];
+}
+
 /* `below` may have no height. */
 static void draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
 			  const struct headline *h)
 {
-	static const enum command commands[] = {
-	    [HEADLINE_FAILOVER] = CMD_FAILOVER, [HEADLINE_ACTIONS] = CMD_ACTIONS};
+	enum command command = command_of(h);
 	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
 	bool well = h->health == HEALTH_OK;
 	bool green = well && !h->is_unsettled;
@@ -211,8 +220,8 @@ static void draw_headline(const struct pane *line, const struct pane *below, con
 	char key[16] = "";
 	int x = green ? pane_glyph(line, 0, 1, STYLE_OK, GLYPH_OK) + 1 : 1;
 
-	if (h->key != HEADLINE_NO_KEY && keys->keys[commands[h->key]][0] != KEYC_NONE)
-		key_name(keys->keys[commands[h->key]][0], key);
+	if (command != CMD_NONE && keys->keys[command][0] != KEYC_NONE)
+		key_name(keys->keys[command][0], key);
 	x = pane_text(line, 0, x, -1, role, h->state) + 2;
 	if (below->height > 0 && screen_width(line->screen) >= ALIGNED_LEAST && x < TEXT_COLUMN && !c->frozen)
 		rows.padding = TEXT_COLUMN - x;
@@ -249,7 +258,7 @@ static void word(const struct view_context *c, const struct deployment *d, const
 		*h = c->status->headline;
 		return;
 	}
-	headline_of(c->model, d, verdict, c->now_ms, true, h);
+	headline_of_screen(c->model, d, verdict, c->doctor && c->doctor->risk.rule ? &c->doctor->risk : NULL, c->now_ms, h);
 	if (c->discovering)
 		discovery_replace_headline(c->model, d, h);
 	if (c->status)

@@ -400,14 +400,35 @@ static void line_top(const struct pane *p, const struct view_context *c, const s
 
 enum tab_form { TAB_NAMES, TAB_SHORT, TAB_DENSE, TAB_KEYS };
 
+/* Writes the number of warnings as "!2"; draw_tab_warnings replaces the mark by the symbol. */
+static void tab_warnings(const struct tab *tab, char out[static UNITS_BYTES])
+{
+	out[0] = '\0';
+	if (tab->warnings > 0)
+		snprintf(out, UNITS_BYTES, "!%zu", tab->warnings);
+}
+
+static void draw_tab_warnings(const struct pane *p, const struct tab *tab, const char *text, bool is_active)
+{
+	enum health health = tab->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING;
+	const char *mark = strchr(text, '!');
+
+	if (mark)
+		pane_glyph(p, 0, (int)(mark - text), is_active ? STYLE_TAB_ACTIVE : health_style(health),
+			   health_glyph(health));
+}
+
 static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t size)
 {
+	char warnings[UNITS_BYTES];
+
+	tab_warnings(tab, warnings);
 	if (form == TAB_KEYS) /* which alone still say what the keys are */
 		snprintf(out, size, " %c ", tab->key);
 	else if (form == TAB_DENSE)
-		text_format(out, size, " %c %s", tab->key, tab->short_name);
+		text_format(out, size, " %c %s%s", tab->key, tab->short_name, warnings);
 	else
-		text_format(out, size, " %c %s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name);
+		text_format(out, size, " %c %s%s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name, warnings);
 	return text_width(out);
 }
 
@@ -486,6 +507,7 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 		if (role == STYLE_TAB) /* distinguishes it from a dimmed tab without colour, too */
 			pane_restyle(&line, 0, x + 1 - skip, 1, STYLE_KEY);
 		tab = pane_sub(&line, 0, x, 1, width);
+		draw_tab_warnings(&tab, &tabs[i], text + skip, i == active);
 		pane_hot(&tab, HOT_TAB, (uintptr_t)tabs[i].key);
 		x += width;
 	}

@@ -137,6 +137,26 @@ static void list_waits(const struct status_rows *r, const struct headline *h, st
 	add_wait(r, "", hold_brief, out);
 }
 
+/* Lists the forms of a fact or a risk, with the key of the screen that explains it. */
+static void list_remarks(const struct status_rows *r, const struct headline *h, const char *key,
+			 struct forms *out)
+{
+	const char *brief = h->note_brief[0] ? h->note_brief : h->note;
+	char text[STATUS_ROW_BYTES];
+
+	out->count = 0;
+	if (key) {
+		text_format(text, sizeof(text), "%s (press %s)", h->note, key);
+		add_wait(r, text, "", out);
+		text_format(text, sizeof(text), "%s (press %s)", brief, key);
+		add_wait(r, text, "", out);
+	} else {
+		add_wait(r, h->note, "", out);
+	}
+	add_wait(r, brief, "", out);
+	add_wait(r, "", "", out);
+}
+
 /* --- placing them ----------------------------------------------------------------------------- */
 
 /* Each function returns false if its text does not fit. The next attempt overwrites the rows. */
@@ -303,6 +323,8 @@ void status_rows_fill(struct status_rows *rows, const struct headline *h, const 
 	list_statements(rows, h, &statements);
 	if (has_order(h))
 		list_orders(h, key, &steps);
+	else if (h->note_screen != HEADLINE_NO_SCREEN)
+		list_remarks(rows, h, key, &steps);
 	else
 		list_waits(rows, h, &steps);
 	if (rows->columns[1] > 0)

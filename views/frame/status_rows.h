@@ -19,7 +19,7 @@ struct status_rows {
 	char text[2][STATUS_ROW_BYTES];
 };
 
-/* Fills rows->text with all but the state. `key` is the name of the headline's key, or NULL. */
+/* Fills rows->text with all but the state. `key` names the key of the step or note, or is NULL. */
 void status_rows_fill(struct status_rows *rows, const struct headline *h, const char *key);
 
 #endif

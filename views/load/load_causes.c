@@ -1,6 +1,7 @@
 /* The top pane of the Load screen: causes of slowness, ordered by the time that they explain, then
  * advice and the causes that were ruled out. */
 #include "analysis/cluster/slot_heat.h"
+#include "analysis/facts/server_facts.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/load/slow_clients.h"
 #include "analysis/load/stalls.h"
@@ -297,6 +298,42 @@ static bool add_other_problem(const struct subject *s)
 	return true;
 }
 
+/* --- facts without a verdict ----------------------------------------------------------------- */
+
+/* Each kind is explained only once, because the servers of a group often share it. */
+static void add_facts_of(const struct subject *s, const struct node *n,
+			 bool is_explained[static SERVER_FACT_KINDS])
+{
+	struct server_facts facts;
+	char text[SENTENCE_BYTES];
+
+	server_facts_of(s->c->model, n, s->c->now_ms, &facts);
+	for (const struct server_fact *f = facts.items; f < facts.items + facts.count; f++) {
+		bool is_first = !is_explained[f->kind];
+		bool leads = is_first && s->causes.count == 0;
+
+		load_line_add(s->lines, NULL, STYLE_STRONG, "%s",
+			      server_fact_sentence(&s->format, f, text))
+		    ->rank = leads ? RANK_TODO : RANK_HINT;
+		if (is_first)
+			load_line_add(s->lines, NULL, STYLE_TEXT, "%s",
+				      server_fact_explanation(f, text))
+			    ->rank = leads ? RANK_OTHER : RANK_PAST;
+		is_explained[f->kind] = true;
+	}
+}
+
+/* Lists the facts of the master, of its replicas, and of the Sentinels. */
+static void add_facts(const struct subject *s)
+{
+	bool is_explained[SERVER_FACT_KINDS] = {false};
+
+	add_facts_of(s, s->n, is_explained);
+	FOR_EACH_NODE(n, s->c->model, s->n->deployment_id)
+		if (n != s->n && (n->group_id == s->n->group_id || n->group_id == 0))
+			add_facts_of(s, n, is_explained);
+}
+
 /* --- past stalls ----------------------------------------------------------------------------- */
 
 static void add_longest_stall(const struct subject *s)
@@ -383,6 +420,8 @@ static void add_lines(const struct subject *s)
 		add_cause(s, &s->causes.items[i], i == 0);
 	if (!s->causes.is_slow && !has_other_problem && !is_delayed(s))
 		add_not_slow(s);
+	if (!s->causes.is_slow)
+		add_facts(s);
 	add_waits(s);
 	add_stall_period(s);
 	add_longest_stall(s);

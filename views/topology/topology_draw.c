@@ -149,7 +149,7 @@ static int essential_width(const struct topo_row *row)
 	char text[SENTENCE_BYTES];
 
 	if (row->health < HEALTH_WARNING || row->lag.syncing)
-		return 0;
+		return row->fact_end;
 	if (row->odd_role || row->lag.bytes == FACT_UNKNOWN || row->refused != ASK_NONE ||
 	    (row->silent && row->resync.kind == PROBLEM_NONE))
 		return text_width(row->state);
@@ -241,8 +241,8 @@ static bool fits_legibly(const char *problem, int columns)
 	return columns >= 8 && (!cut || (cut > shorter && strchr(shorter, ' ') && !isdigit((unsigned char)cut[-1])));
 }
 
-/* Lists the replicas that fit, each with its problem, and counts the others. */
-static void draw_replicas(const struct pane *p, int x, const struct topo_row *row)
+/* Lists the replicas that fit, each with its problem, and counts the others. Returns the next free column. */
+static int draw_replicas(const struct pane *p, int x, const struct topo_row *row)
 {
 	for (size_t i = 1; i < row->member_count; i++) {
 		const struct topo_member *m = &row->members[i];
@@ -250,8 +250,8 @@ static void draw_replicas(const struct pane *p, int x, const struct topo_row *ro
 
 		if (i == FOLD_MEMBERS || !m->name || x + 2 + text_width(m->name) > (i == 1 ? p->width : end)) {
 			if (x + 2 <= p->width)
-				pane_textf(p, 0, x, -1, STYLE_DIM, "+%zu", row->member_count - i);
-			return;
+				x = pane_textf(p, 0, x, -1, STYLE_DIM, "+%zu", row->member_count - i);
+			return x + 2;
 		}
 		x = pane_glyph(p, 0, x, health_style(m->health), health_glyph(m->health)) + 1;
 		x = pane_text(p, 0, x, -1, STYLE_TEXT, m->name);
@@ -259,6 +259,7 @@ static void draw_replicas(const struct pane *p, int x, const struct topo_row *ro
 			x = sentence_draw(p, 0, x + 1, end - x - 1, health_style(m->health), m->state);
 		x += 2;
 	}
+	return x;
 }
 
 /* A problem of the master, or of no single server, takes the place of the numbers. */
@@ -305,6 +306,19 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 	return count;
 }
 
+/* Returns the column at which the fact of a healthy folded row would end; 0: it is not shown. */
+static int folded_fact_end(const struct topo_row *row, int x, int width)
+{
+	if (!row->fact || row->health != HEALTH_OK)
+		return 0;
+	if (row->member_count == 1)
+		x += (int)strlen("no replica") + 2;
+	for (size_t i = 1; i < row->member_count && i < FOLD_MEMBERS && row->members[i].name; i++)
+		x += 2 + text_width(row->members[i].name) + 2;
+	x += text_width(row->fact);
+	return x < width ? x : 0;
+}
+
 static void draw_folded(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
 {
 	const struct topo_member *master = &row->members[0];
@@ -313,7 +327,8 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	int marks = master_marks_width(&row->marks, marks_room);
 	int cells_from = marks > 0 ? l->replicas + marks + folded_essential(row) : 0;
 	bool has_cells = !problem[0] && cells_from <= l->x[COL_DELAY];
-	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, 0, row, l) : p->width);
+	int fact_end = folded_fact_end(row, l->replicas + marks, p->width);
+	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, fact_end, row, l) : p->width);
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 
 	draw_letter(p, y, x, row);
@@ -328,8 +343,10 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks, STATE_LEAST), health_style(row->health), problem) + 2;
 	x = master_marks_draw(p, y, x, &row->marks, marks_room);
 	if (!problem[0] && row->member_count == 1 && !row->is_spread && !row->marks.has[MARK_NO_FAILOVER])
-		pane_text(&line, 0, x, -1, STYLE_DIM, "no replica");
-	draw_replicas(&line, x, row);
+		x = pane_text(&line, 0, x, -1, STYLE_DIM, "no replica") + 2;
+	x = draw_replicas(&line, x, row);
+	if (fact_end > 0)
+		sentence_draw(&line, 0, x, -1, STYLE_TEXT, row->fact);
 	if (row->health >= HEALTH_WARNING)
 		pane_tint(p, y, health_tint(row->health));
 }

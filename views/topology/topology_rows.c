@@ -2,6 +2,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "analysis/facts/server_facts.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/liveness.h"
 #include "base/text.h"
@@ -369,6 +370,22 @@ static bool lacks_replica_by_design(struct topology *t, const struct view_contex
 	return !t->failover.is_missing;
 }
 
+static void say_facts(struct topo_row *row, const struct view_context *c, const struct node *n)
+{
+	const struct format_ctx format = {.m = c->model, .now_ms = c->now_ms};
+	struct server_facts facts;
+	char text[SENTENCE_BYTES];
+
+	server_facts_of(c->model, n, c->now_ms, &facts);
+	for (size_t i = 0; i < facts.count; i++) {
+		say(row, HEALTH_OK, "%s", server_fact_text(&format, &facts.items[i], text));
+		if (i > 0)
+			continue;
+		row->fact = view_copy_with_names(c, row->texts, text);
+		row->fact_end = text_width(view_copy_with_names(c, row->texts, row->state));
+	}
+}
+
 static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct node *n = model_node(c->model, row->node_id);
@@ -402,6 +419,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	if (t && row->owner != NONE && row->health == HEALTH_OK) /* in place of the shard's heading */
 		say(row, HEALTH_OK, "%zu slots%s", t->owned[row->owner].slots,
 		    g && lacks_replica_by_design(t, c, g) ? ", no replica" : "");
+	if (row->health == HEALTH_OK && !row->stale)
+		say_facts(row, c, n);
 	/* The trouble of a lost one says since when already. */
 	if (row->stale && n->link.lost_ms == 0)
 		say(row, HEALTH_UNKNOWN, "last answer %s ago",
@@ -428,6 +447,8 @@ static void fold_replica(struct topo_row *row, const struct view_context *c, con
 	if (at < FOLD_MEMBERS)
 		row->members[at] = member_of(c, n, &own);
 	row->member_count++;
+	if (own.fact && !row->fact)
+		row->fact = arena_format(row->texts, "%s: %s", node_short_name(c->model, n), own.fact);
 	/* The lag must be that of the replica whose problem the row states. */
 	if (at == 1 || (row->members[1].health == HEALTH_OK && own.lag.delay_ms > row->lag.delay_ms))
 		row->lag = own.lag;

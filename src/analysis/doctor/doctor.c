@@ -151,12 +151,14 @@ static bool run_rule(const struct doctor_ctx *e, const struct doctor_rule *rule,
 
 /* --- all rules -------------------------------------------------------------------------------- */
 
-/* Sorts the worst findings first, and equal ones in the order of the documentation. */
+/* Sorts by severity, then the present before the setup, then in the order of the documentation. */
 static int by_severity(const void *a, const void *b)
 {
 	const struct finding *x = a, *y = b;
 	int order = (int)y->rule->severity - (int)x->rule->severity;
 
+	if (order == 0)
+		order = (int)y->rule->topic - (int)x->rule->topic;
 	return order ? order : (x->order > y->order) - (x->order < y->order);
 }
 

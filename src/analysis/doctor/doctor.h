@@ -13,6 +13,15 @@
 
 enum finding_severity { FINDING_INFO, FINDING_WARNING, FINDING_CRITICAL };
 
+/* What a finding is about. At equal severity, a later topic is listed first. */
+enum finding_topic {
+	FINDING_SETUP,   /* the configuration, or where the servers run */
+	FINDING_ROLES,   /* where the masters are, which a failover changes */
+	FINDING_PAST,    /* something that has happened, and may happen again */
+	FINDING_PRESENT, /* something that is happening now */
+};
+
+#define DOCTOR_RULES_MAX      128
 #define FINDING_TEXT_BYTES    WITH_ADDRESSES(3, 260)
 #define FINDING_SUBJECT_BYTES NAME_BYTES
 #define FINDING_ADVICE_BYTES  WITH_ADDRESSES(1, 512)
@@ -23,6 +32,7 @@ struct doctor_rule {
 	/* The rule's name in JSON and in the configuration; never changes. */
 	const char *id;
 	enum finding_severity severity;
+	enum finding_topic topic;
 	const char *what; /* a general description, for the documentation */
 	const char *why;  /* why the finding matters to the operator */
 	/* A command to copy, or numbered steps, one per line. <node> becomes a responding node. */

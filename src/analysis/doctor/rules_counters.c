@@ -50,6 +50,7 @@ static bool command_stalled(const struct doctor_ctx *e, const struct node *n, ch
 static const struct doctor_rule rules[] = {
     {.id = "link-unstable",
      .severity = FINDING_WARNING,
+     .topic = FINDING_PAST,
      .what = "a replica reconnects to its master about once an hour, or more often (Redis 8.2)",
      .why =
 	 "A failover while the link is down loses writes, and each break can cost a full resync.",
@@ -59,6 +60,7 @@ static const struct doctor_rule rules[] = {
      .of_node = link_unstable},
     {.id = "tilt-earlier",
      .severity = FINDING_INFO,
+     .topic = FINDING_PAST,
      .what = "a Sentinel has been in TILT mode",
      .why = "It stalled for 2 s, or its clock jumped. Each time it cannot fail over for 30 s.",
      .advice = "look for +tilt in its log; check its CPU limit, disk, DNS and clock",
@@ -66,6 +68,7 @@ static const struct doctor_rule rules[] = {
      .of_node = tilted},
     {.id = "command-stalled",
      .severity = FINDING_INFO,
+     .topic = FINDING_PAST,
      .what = "a command has taken more than half of the failure timeout (Redis 8.8)",
      .why = "A master that stalls for the whole timeout is replaced, although it has not crashed.",
      .advice = "find the command with SLOWLOG GET or INFO commandstats at <node>",

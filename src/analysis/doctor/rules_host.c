@@ -49,6 +49,7 @@ static const struct doctor_rule rules[] = {
      .of_all = one_machine},
     {.id = "replicas-with-master",
      .severity = FINDING_WARNING,
+     .topic = FINDING_ROLES,
      .what = "all replicas of a master run on its host",
      .why = "When that host dies, no copy of the data is left.",
      .advice = "run one of them elsewhere",
@@ -56,6 +57,7 @@ static const struct doctor_rule rules[] = {
      .of_group = replicas_share_master_host},
     {.id = "masters-together",
      .severity = FINDING_WARNING,
+     .topic = FINDING_ROLES,
      .what = "so many of a cluster's masters run on one host that the others have no majority",
      .why = "When that host dies, no replica can be elected in their place, and the cluster stays "
 	    "down.",

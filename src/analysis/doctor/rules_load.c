@@ -162,6 +162,7 @@ static bool fsyncs_late(const struct doctor_ctx *e, const struct node *n, char *
 static const struct doctor_rule rules[] = {
     {.id = "failovers-needless",
      .severity = FINDING_WARNING,
+     .topic = FINDING_PAST,
      .what = "masters that had not crashed were replaced twice or more within minutes",
      .why =
 	 "A master that stalls or is cut off for longer than down-after-milliseconds (in a "
@@ -173,6 +174,7 @@ static const struct doctor_rule rules[] = {
      .of_group = has_needless_failovers},
     {.id = "stops-long",
      .severity = FINDING_WARNING,
+     .topic = FINDING_PAST,
      .what = "the longest stall of the last 24 hours took more than half of "
 	     "down-after-milliseconds (in "
 	     "a cluster: cluster-node-timeout)",
@@ -185,6 +187,7 @@ static const struct doctor_rule rules[] = {
      .of_group = has_long_stall},
     {.id = "fsync-late",
      .severity = FINDING_WARNING,
+     .topic = FINDING_PAST,
      .what = "an fsync of the append-only file exceeds 2 s, once an hour or more often",
      .why = "The server then writes without waiting for it, and can stall until the disk is "
 	    "done. A power cut loses more than a second of writes.",

@@ -212,6 +212,7 @@ static const struct doctor_rule rules[] = {
      .of_node = cannot_load},
     {.id = "resync-loop",
      .severity = FINDING_CRITICAL,
+     .topic = FINDING_PRESENT,
      .what = "a replica copies the whole data set again and again, and never gets it",
      .why =
 	 "The replica is no help after a crash, and each try costs its master memory and network.",
@@ -223,6 +224,7 @@ static const struct doctor_rule rules[] = {
      .of_node = resync_loops},
     {.id = "lag-high",
      .severity = FINDING_WARNING,
+     .topic = FINDING_PRESENT,
      .what = "a replica lags by more than 10 MB or 10 s",
      .why = "If it is promoted now, the writes that it lacks are lost.",
      .advice = "look for slow commands (SLOWLOG GET 10), a full network or a busy disk on its host",

@@ -273,6 +273,7 @@ static const struct doctor_rule rules[] = {
      .of_group = too_few_sentinels},
     {.id = "sentinels-with-master",
      .severity = FINDING_WARNING,
+     .topic = FINDING_ROLES,
      .what = "too many Sentinels run on the master's host",
      .why = "When that host dies the others have too few votes, and the master is not replaced.",
      .advice = "move Sentinels to other hosts",

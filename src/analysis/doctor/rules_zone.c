@@ -99,6 +99,7 @@ static const struct doctor_rule rules[] = {
      .of_group = sentinels_together},
     {.id = "masters-one-zone",
      .severity = FINDING_WARNING,
+     .topic = FINDING_ROLES,
      .what = "so many of a cluster's masters are in one zone that the others have no majority",
      .why =
 	 "When that zone is lost, no replica can be elected in their place, and the cluster stays "
@@ -108,6 +109,7 @@ static const struct doctor_rule rules[] = {
      .of_all = masters_together},
     {.id = "replicas-one-zone",
      .severity = FINDING_WARNING,
+     .topic = FINDING_ROLES,
      .what = "all replicas of a master are in its zone",
      .why = "When that zone is lost, no copy of the data is left.",
      .advice = "run one of them in another zone",

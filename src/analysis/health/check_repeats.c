@@ -127,10 +127,21 @@ static int64_t count_reconnections(const struct model *m, const struct group *g,
 	return f->sync_partial_ok;
 }
 
+/* True if the counters are mostly from before the first poll, and no pause has exceeded limit_ms. */
+static bool reconnections_continue(const struct node *master, int64_t limit_ms, int64_t now_ms)
+{
+	const struct streak *seen = &master->relinks;
+	int64_t unseen_ms = (seen->count > 0 ? seen->first_ms : now_ms) - master->joined_ms;
+	int64_t earlier_ms = master->info.uptime_s * 1000 - (now_ms - master->joined_ms);
+
+	return unseen_ms <= limit_ms && unseen_ms <= earlier_ms &&
+	       (seen->count == 0 || now_ms - seen->last_ms <= limit_ms);
+}
+
 /*
  * Infers earlier link failures from the resync counters. These have no timestamps, so they are used
- * only for a recently started master that was never a replica, and only shortly after its
- * discovery.
+ * only for a recently started master that was never a replica. The problem lasts while further
+ * reconnections follow at that rate, until redoubt has seen enough of them for PROBLEM_RELINKS.
  */
 static void find_relinks_before(const struct model *m, const struct group *g, int64_t now_ms,
 				struct problems *list)
@@ -141,15 +152,14 @@ static void find_relinks_before(const struct model *m, const struct group *g, in
 
 	if (!master || !node_answers(master) || replicas < 1)
 		return;
-	if (!has_recent_counters(&master->info) || master->relinks.count > 0 ||
+	if (!has_recent_counters(&master->info) || link_is_flapping(&master->relinks, now_ms) ||
 	    has_resync_loop(m, g))
 		return;
 	count = count_reconnections(m, g, master) / replicas;
-	if (count < RELINKS_LEAST)
+	if (count - master->relinks.count < RELINKS_LEAST)
 		return;
 	gap_s = master->info.uptime_s / count;
-	if (gap_s > YOUNG_GAP_S || now_ms - master->joined_ms > (gap_s + 1) * 2000 ||
-	    master->info.uptime_s * 1000 < 2 * (now_ms - master->joined_ms))
+	if (gap_s > YOUNG_GAP_S || !reconnections_continue(master, (gap_s + 1) * 2000, now_ms))
 		return;
 	replica = restarted_replica(m, g, master, gap_s);
 	p = problem_add(list, PROBLEM_RELINKS_BEFORE, master,

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/sentinel/agreement_verdict.h"
+#include "base/number.h"
 #include "model/clients/clients.h"
 #include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
@@ -28,6 +29,8 @@
 #define ORPHANED_GRACE_MS 2000
 /* A switchover may fence its old master by making it a replica of itself, for this long at most. */
 #define FENCED_MS 5000
+/* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
+#define PING_OVERDUE_S 12
 
 /* Skips a running resync, which find_replica_problems reports. */
 void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
@@ -165,6 +168,31 @@ static bool find_self_replication(const struct model *m, const struct node *n, i
 	return true;
 }
 
+static int64_t count_linked_replicas(const struct model *m, const struct node *master)
+{
+	int64_t count = 0;
+
+	FOR_EACH_MEMBER(n, m, model_group(m, master->group_id))
+		count += server_is_replica(n) && server_was_linked(n) &&
+			 model_node(m, n->upstream_id) == master;
+	return count;
+}
+
+/*
+ * True if the master has closed n's link, and n has not noticed, as when a firewall forgets the
+ * connection. Behind NAT the master lists n under another address, so its count must agree.
+ */
+static bool has_half_open_link(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (n->info.master_last_io_s < PING_OVERDUE_S || !server_is_replica(n) ||
+	    !server_was_linked(n) || !master || !node_answers(master))
+		return false;
+	return n->lag_at_ms != master->info_at_ms && master->info.connected_slaves >= 0 &&
+	       master->info.connected_slaves < count_linked_replicas(m, master);
+}
+
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
@@ -193,6 +221,9 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	else if (full_resync_is_running(m, n))
 		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0),
 			       n->sync.tries <= 1 && node_phase_progress(m, n).stalled_ms == 0);
+	else if (has_half_open_link(m, n))
+		problem_add(list, PROBLEM_HALF_OPEN, n,
+			    n->info_at_ms - min_i64(n->info.master_last_io_s, INT32_MAX) * 1000);
 }
 
 static void find_capture_before(const struct model *m, const struct group *g, struct problems *list)
@@ -306,4 +337,29 @@ void find_unlisted_old_master(const struct model *m, const struct group *g, stru
 {
 	if (!model_deployment(m, g->deployment_id)->cluster)
 		find_second_master(m, g, group_left_behind(m, g), list);
+}
+
+/* Of two masters with one history, the second lacks Sentinels, has fewer replicas, or came later. */
+static bool is_second_of(const struct model *m, const struct node *n, const struct node *peer)
+{
+	if (node_is_watched_master(m, n) || node_is_watched_master(m, peer))
+		return !node_is_watched_master(m, n);
+	if (n->info.connected_slaves != peer->info.connected_slaves)
+		return n->info.connected_slaves < peer->info.connected_slaves;
+	return n->id > peer->id;
+}
+
+/*
+ * Reports two masters that are configured as one deployment, and had parted before redoubt came.
+ * A parting that redoubt watched is a missing replica or a split group (find_split_group).
+ */
+void find_shared_history(const struct model *m, const struct node *n, struct problems *list)
+{
+	const struct node *peer = master_with_shared_history(m, n);
+
+	if (!peer || peer->deployment_id != n->deployment_id || n->repointed_ms != 0 ||
+	    peer->repointed_ms != 0)
+		return;
+	if (model_deployment(m, n->deployment_id)->named && is_second_of(m, n, peer))
+		problem_add(list, PROBLEM_SHARED_HISTORY, n, 0)->other_id = peer->id;
 }

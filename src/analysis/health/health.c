@@ -222,6 +222,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_claims(m, n, is_master && (d->cluster == NULL || slot_count_of(d, n->id) > 0), list);
 	} else {
 		find_own_word(m, g, n, is_master, now_ms, list);
+		find_shared_history(m, n, list);
 	}
 	if (n->info_at_ms == 0 && !is_master)
 		find_reported_link(m, n, list);

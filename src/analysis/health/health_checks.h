@@ -84,6 +84,7 @@ void find_failover_repeats(const struct model *m, const struct group *g, int64_t
 void find_unfit_candidate(const struct model *m, const struct group *g, int64_t now_ms,
 			  struct problems *list);
 /* Checks for an old master that no Sentinel lists as a replica yet. */
+void find_shared_history(const struct model *m, const struct node *n, struct problems *list);
 void find_unlisted_old_master(const struct model *m, const struct group *g, struct problems *list);
 /*
  * True if clients are affected when Sentinels flag the master as down. They are affected if redoubt

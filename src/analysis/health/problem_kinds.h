@@ -625,6 +625,17 @@ NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check its disk, its log and its master's]",
 	     .event = EVENT_REPLICA_STUCK, .words = "{sync}",
 	     .brief = "[{resync repeats}|full resync fails]")
+NODE_WARNING(SHARED_HISTORY, .name = "shared-history", .is_logged = true,
+	     .words = "is a second master: it shares its history with {other}, and their writes "
+		      "do not reach each other[; {todo}]",
+	     .line = "{node} and {other} are both masters, and share a history",
+	     .brief = "{node} and {other} are both masters",
+	     .todo = "find out which one clients should use[{in full}; back up the other before "
+		     "you make it a replica]")
+NODE_WARNING(HALF_OPEN, .name = "link-half-open", .is_logged = true,
+	     .words = "gets no data{for}: its master has dropped the link[; {todo}]",
+	     .brief = "was dropped by its master",
+	     .todo = "`CLIENT KILL TYPE master` on {node}[{in full}, so that it reconnects]")
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
 	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}")
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",

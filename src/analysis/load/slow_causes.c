@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "analysis/clients/client_checks.h"
+#include "analysis/facts/server_facts.h"
 #include "analysis/health/health.h"
 #include "model/load/commandstats.h"
 
@@ -107,6 +108,20 @@ static void add_network_latency(const struct node *n, struct slow_causes *out)
 		add_cause(out, out->count, &p);
 }
 
+/* Where the master is slow, pressure that is too light to explain that is still ruled out. */
+static void find_pressure(const struct model *m, const struct node *n, int64_t now_ms,
+			  struct slow_causes *out)
+{
+	struct server_facts facts;
+
+	if (out->is_slow)
+		return;
+	server_facts_of(m, n, now_ms, &facts);
+	out->shows_evictions = server_facts_include(&facts, SERVER_FACT_EVICTIONS);
+	out->shows_connections = server_facts_include(&facts, SERVER_FACT_CONNECTIONS) ||
+				 server_facts_include(&facts, SERVER_FACT_REFUSED);
+}
+
 void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 		    struct slow_causes *out)
 {
@@ -121,6 +136,7 @@ void slow_causes_of(const struct model *m, const struct node *n, int64_t now_ms,
 	else if (out->is_slow)
 		add_measured_causes(n, out);
 	add_problems(m, n, now_ms, out);
+	find_pressure(m, n, now_ms, out);
 	if (n->load)
 		add_network_latency(n, out);
 }
@@ -200,12 +216,13 @@ void slow_ruled_out_text(const struct node *n, const struct slow_causes *causes,
 		  (s->deltas[LOAD_BUSY_MS] > 0 &&
 		   slow_percent(load_busy_ms(s) - s->deltas[LOAD_CPU_MS], s->ms) < 10))},
 	    {"eviction", PROBLEM_SLOW_EVICTION,
-	     f->evicted_keys >= 0 && slow_per_second(s, LOAD_EVICTED) < 1000},
+	     f->evicted_keys >= 0 && !causes->shows_evictions &&
+		 slow_per_second(s, LOAD_EVICTED) < 1000},
 	    {"expiry", PROBLEM_SLOW_EXPIRY,
 	     f->expiry_ms >= 0 && slow_percent(s->deltas[LOAD_EXPIRY_MS], s->ms) < 5},
 	    {"connections", PROBLEM_SLOW_CONNECTIONS,
-	     f->connections_received >= 0 && !has_cause(causes, PROBLEM_LEAK) &&
-		 slow_per_second(s, LOAD_CONNECTIONS) < 20},
+	     f->connections_received >= 0 && !causes->shows_connections &&
+		 !has_cause(causes, PROBLEM_LEAK) && slow_per_second(s, LOAD_CONNECTIONS) < 20},
 	    {"big replies", PROBLEM_SLOW_REPLIES,
 	     f->net_output_bytes >= 0 && !has_cause(causes, PROBLEM_BUFFERS) &&
 		 slow_per_second(s, LOAD_SENT_BYTES) < 10000000},

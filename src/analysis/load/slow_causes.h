@@ -19,6 +19,8 @@ struct slow_causes {
 	size_t count;
 	/* The master is slow; if false, the causes are only warnings or informational. */
 	bool is_slow;
+	/* It is not slow, but has such a fact (server_facts.h), which must not be called fine. */
+	bool shows_evictions, shows_connections;
 	/*
 	 * A client's average wait, and the longest stall; both are FACT_UNKNOWN if the master is
 	 * not slow.

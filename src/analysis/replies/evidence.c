@@ -4,7 +4,7 @@
 #include "base/text.h"
 
 #define PEERS_LIST ASK_NONE /* the list in which Sentinels or cluster nodes describe the server */
-#define KINDS_MAX  16
+#define KINDS_MAX  20
 
 static const struct evidence_row {
 	enum question question;
@@ -26,12 +26,13 @@ static const struct evidence_row {
 		  PROBLEM_SECOND_MASTER_REFUSES, PROBLEM_SPLIT_BRAIN, PROBLEM_NOT_MASTER,
 		  PROBLEM_CAPTURED, PROBLEM_CAPTURE_SYNCS, PROBLEM_ORPHANED,
 		  PROBLEM_MASTER_OF_ITSELF, PROBLEM_REPLICA_OF_ITSELF, PROBLEM_FOLLOWS_ITS_REPLICA,
-		  PROBLEM_DATA_AT_STAKE, PROBLEM_DATA_AT_OLD_MASTER, PROBLEM_WRITES_KEPT},
+		  PROBLEM_DATA_AT_STAKE, PROBLEM_DATA_AT_OLD_MASTER, PROBLEM_WRITES_KEPT,
+		  PROBLEM_SHARED_HISTORY},
      .events = {EVENT_OWN_ROLE_CHANGED, EVENT_CAPTURED, EVENT_WRITES_KEPT, EVENT_WRITES_LOST}},
     {.question = ASK_INFO,
      .fields = "role:|master_host|master_port|master_link|last_io|master_sync",
      .problems = {PROBLEM_LINK_DOWN, PROBLEM_CUT_OFF, PROBLEM_RECONNECTS, PROBLEM_STRANDED,
-		  PROBLEM_STALE, PROBLEM_UPSTREAM_MOVED},
+		  PROBLEM_STALE, PROBLEM_UPSTREAM_MOVED, PROBLEM_HALF_OPEN},
      .events = {EVENT_REPLICA_STUCK, EVENT_REPLICA_STUCK_OVER}},
     {.question = ASK_INFO,
      .fields = "role:|repl_offset|offset=|last_io|backlog_size",

@@ -1,6 +1,7 @@
 /* Decides who is the master of a group, whether it has failed, and whether there is a second one. */
 #include "analysis/state/state_private.h"
 
+#include "analysis/failover/latest_failover.h"
 #include "analysis/failover/promotion_plan.h"
 #include "analysis/health/liveness.h"
 #include "analysis/reach/access.h"
@@ -13,6 +14,7 @@
 #include "model/cluster/cluster_state.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
+#include "model/replication/shared_history.h"
 #include "model/sentinel/reconcile.h"
 #include "model/sentinel/sides.h"
 
@@ -257,6 +259,15 @@ struct second_master group_second_master(const struct model *m, const struct gro
 			worst = s;
 	}
 	return worst;
+}
+
+const struct node *master_with_shared_history(const struct model *m, const struct node *n)
+{
+	const struct node *peer = shared_history_peer(m, n);
+
+	if (!peer || (peer->group_id == n->group_id && n->group_id != 0))
+		return NULL;
+	return node_former_group(m, n) || node_former_group(m, peer) ? NULL : peer;
 }
 
 struct master_state group_master_state(const struct model *m, const struct group *g, int64_t now_ms)

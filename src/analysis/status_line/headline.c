@@ -285,6 +285,17 @@ void headline_of(const struct model *m, const struct deployment *d, const struct
 	build(&t, verdict);
 }
 
+void headline_of_screen(const struct model *m, const struct deployment *d,
+			const struct verdict *verdict, const struct finding *risk, int64_t now_ms,
+			struct headline *out)
+{
+	struct headline_ctx t = {.m = m, .d = d, .now_ms = now_ms, .h = out, .risk = risk};
+
+	t.is_for_screen = true;
+	t.has_panes = true;
+	build(&t, verdict);
+}
+
 void headline_of_row(const struct model *m, const struct deployment *d,
 		     const struct verdict *verdict, int64_t now_ms, struct headline *out)
 {

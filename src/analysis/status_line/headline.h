@@ -6,6 +6,7 @@
 #ifndef STATUS_LINE_HEADLINE_H
 #define STATUS_LINE_HEADLINE_H
 
+#include "analysis/doctor/doctor.h"
 #include "analysis/health/advice_check.h"
 #include "analysis/health/health.h"
 #include "analysis/health/problem_format.h"
@@ -21,6 +22,9 @@ enum headline_topic {
 /* The key that carries out the advice. */
 enum headline_key { HEADLINE_NO_KEY, HEADLINE_FAILOVER, HEADLINE_ACTIONS };
 
+/* The screen that explains the note. */
+enum headline_screen { HEADLINE_NO_SCREEN, HEADLINE_LOAD, HEADLINE_DOCTOR };
+
 struct headline {
 	enum health health;
 	enum headline_topic topic;
@@ -32,10 +36,12 @@ struct headline {
 	/* The statement: "6379 is down; no automatic failover: 2 of 3 Sentinels are down". */
 	char text[SENTENCE_BYTES];
 	size_t warning_at; /* where further facts follow the statement in `text`; 0: none does */
-	char brief[SENTENCE_BYTES];           /* a short form of the statement */
-	char least[SENTENCE_BYTES];           /* replaces `brief` if even that is too long */
-	char note[SENTENCE_BYTES];            /* what the servers do next; or "" */
-	char note_brief[SENTENCE_BYTES];      /* replaces a long note or wait; or "" */
+	char brief[SENTENCE_BYTES];      /* a short form of the statement */
+	char least[SENTENCE_BYTES];      /* replaces `brief` if even that is too long */
+	char note[SENTENCE_BYTES];       /* what the servers do next, or a fact; or "" */
+	char note_brief[SENTENCE_BYTES]; /* replaces a long note or wait; or "" */
+	enum headline_screen note_screen;
+	uint32_t note_group_id;               /* the group that this screen should show; 0: any */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
 	bool adds_no_failover; /* `text` or `note` adds that no failover would come */
 	bool dates_cause; /* the duration in `text` or `effect` is also that of the lead's cause */
@@ -60,6 +66,10 @@ struct headline {
  */
 void headline_of(const struct model *m, const struct deployment *d, const struct verdict *verdict,
 		 int64_t now_ms, bool is_status_line, struct headline *out);
+/* Builds the status line. `risk` is a finding that is news (doctor_summary.h), or NULL. */
+void headline_of_screen(const struct model *m, const struct deployment *d,
+			const struct verdict *verdict, const struct finding *risk, int64_t now_ms,
+			struct headline *out);
 /* Builds a headline with short names and all facts, for a list of deployments. */
 void headline_of_row(const struct model *m, const struct deployment *d,
 		     const struct verdict *verdict, int64_t now_ms, struct headline *out);

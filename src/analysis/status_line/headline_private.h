@@ -49,6 +49,7 @@ struct headline_ctx {
 	const struct deployment *d;
 	const struct group *g; /* the group that the statement is about; NULL: no single one */
 	const struct verdict *verdict;
+	const struct finding *risk; /* of the doctor, if one is news; or NULL */
 	int64_t now_ms;
 	bool is_alert;               /* it is about one problem, not the whole deployment */
 	bool is_for_screen;          /* servers have their short names */
@@ -124,6 +125,10 @@ void headline_add_no_failover(struct headline_ctx *t, const struct group *g);
 /* Writes the warning alone, such as "no automatic failover of 7001". g must lack its failover. */
 void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 			       char out[static SENTENCE_BYTES]);
+
+/* --- headline_remark.c --- */
+/* Sets the note to the most important fact or new risk. Returns false if there is none. */
+bool headline_remark(const struct headline_ctx *t);
 
 /* --- headline_loss.c --- */
 /* Sets kept_group, lost_group and the subject, unless something worse leads. */

@@ -453,11 +453,23 @@ static bool states_second_master(const struct headline_ctx *t)
 	       t->about.kind == PROBLEM_SECOND_MASTER_IDLE;
 }
 
+/* True if the status is OK, nothing is under way, and the second row has at most the candidate. */
+static bool has_room_for_remark(const struct headline_ctx *t)
+{
+	const struct headline *h = t->h;
+
+	return h->health == HEALTH_OK && h->is_health && h->topic == HEADLINE_HEALTHY &&
+	       !h->is_unsettled && !h->todo[0] && !t->access[0] && !t->noted_node &&
+	       !t->line.is_progress;
+}
+
 /* Uses the second row of the status line, if there is neither a step nor a note. */
 static void fill_second_row(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
 
+	if (has_room_for_remark(t) && headline_remark(t))
+		return;
 	if (h->todo[0] || h->note[0])
 		return;
 	if (t->line.is_progress) {

@@ -22,7 +22,7 @@ const struct poll polls[] = {
 	{ ASK_SLOT_STATS, POLL_IN_DOUBT, 1, false, "somebody looks at the map: a part of its slots, every 20 s" },
 	{ ASK_REWRITES, POLL_IN_DOUBT, 1, false, "INFO counts new errors: can it write down its role? Once a minute" },
 	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else up to a minute apart" },
-	{ ASK_SLOW_LOG, POLL_IN_DOUBT, 5, false, "calls are long, or somebody looks at the load: whose are they?" },
+	{ ASK_SLOW_LOG, POLL_IN_DOUBT, 5, false, "calls are long, or somebody looks at the load: whose are they? Else once a minute, up to 100 nodes" },
 	{ ASK_LARGE_REPLIES, POLL_IN_DOUBT, 5, false, "a Valkey master is busy with large replies: whose are they?" },
 	{ ASK_INFO_CACHE, POLL_IN_DOUBT, 5, false, "a Sentinel has newer INFO of a server that redoubt cannot query" },
 	{ ASK_CLUSTER_SHARDS, POLL_IN_DOUBT, 5, false, "the offsets of nodes that redoubt cannot query" },

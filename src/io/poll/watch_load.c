@@ -1,5 +1,5 @@
-/* Polls a master's commandstats and slow logs while the master seems slow or its load is on the
- * screen. */
+/* Polls a master's commandstats and slow logs: rarely, unless the master seems slow or its load is
+ * on the screen. */
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"
@@ -65,6 +65,13 @@ void watch_ask_logs(struct entry *e)
 		watch_ask_once(e, ASK_LARGE_REPLIES);
 }
 
+/* Only screens show the result, and slow_log_strip needs the command names from commandstats. */
+static bool needs_routine_log(const struct entry *e, const struct load *l)
+{
+	return e->watch->config.subscribe && (l->commands_due || l->commands_ms != 0) &&
+	       slow_calls_need_routine_poll(e->watch->config.model, l);
+}
+
 void watch_ask_load(struct entry *e)
 {
 	const struct load *l = load_of(e);
@@ -77,6 +84,8 @@ void watch_ask_load(struct entry *e)
 		request_for_screen(e, l);
 	if (l->commands_due)
 		watch_ask_logs(e);
+	if (needs_routine_log(e, l))
+		watch_ask_once(e, ASK_SLOW_LOG);
 }
 
 bool watch_samples(const struct watch *w, const struct group *g)

@@ -374,6 +374,28 @@ static const struct state_field fields_node_surges[] = {
 };
 RECORD_OF(node_surges, node_surges, NULL);
 
+static const struct state_field fields_counter_growth[] = {
+	RECORD(counter_growth, polls, streak),
+	INT(counter_growth, count, 0, INT32_MAX),
+	INT(counter_growth, per_minute, 0, INT32_MAX),
+	TIME(counter_growth, window_ms),
+	INT(counter_growth, window_count, 0, INT32_MAX),
+};
+RECORD_OF(counter_growth, counter_growth, NULL);
+
+static const struct state_field fields_node_pressure[] = {
+	TIME(node_pressure, first_ms),
+	RECORD(node_pressure, evicted, counter_growth),
+	RECORD(node_pressure, refused, counter_growth),
+	RECORD(node_pressure, errors, counter_growth),
+	INT(node_pressure, own_errors, 0, STATE_LIMIT),
+	TIME(node_pressure, crowded_ms),
+	INT(node_pressure, errors_before, 0, STATE_LIMIT),
+	INT(node_pressure, full_resyncs_before, 0, STATE_LIMIT),
+	INT(node_pressure, partial_resyncs_before, 0, STATE_LIMIT),
+};
+RECORD_OF(node_pressure, node_pressure, NULL);
+
 static const struct state_field fields_error_run[] = {
 	INT(error_run, fault, 0, FAULT_COUNT - 1),
 	TIME(error_run, begin_ms),
@@ -553,6 +575,7 @@ static const struct state_field fields_node[] = {
 	NODE(node, upstream_id),
 	NODE(node, successor_id),
 	NODE(node, replaced_by),
+	NODE(node, history_peer_id),
 	TIME(node, replaced_ms),
 	NODE(node, leads_to),
 	NODE(node, listed_by),
@@ -653,6 +676,7 @@ static const struct state_field fields_node[] = {
 	RECORD(node, knocks, knocks),
 	RECORD(node, denials, node_denials),
 	RECORD(node, surges, node_surges),
+	RECORD(node, pressure, node_pressure),
 	OPTIONAL(node, load, load),
 	OPTIONAL(node, load_past, load_past),
 	OPTIONAL(node, settings, node_settings),

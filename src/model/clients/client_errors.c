@@ -37,8 +37,6 @@
  * (replication.c:syncWithMaster).
  */
 #define ERRORS_PER_RETRY 7
-/* Client libraries send up to this many optional commands on connect, and ignore their errors. */
-#define HANDSHAKE_ERRORS_MAX 3
 /*
  * Some applications get ERR routinely. So ERR is reported only if it starts within AFTER_OUTAGE_MS
  * of an outage or affects half of all commands, and the group had no routine errors within

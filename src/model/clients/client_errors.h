@@ -8,6 +8,9 @@
 
 #include "model/model.h"
 
+/* Client libraries send up to this many optional commands on connect, and ignore their errors. */
+#define HANDSHAKE_ERRORS_MAX 3
+
 /*
  * True if the server's error counters are already high, so that a second INFO is needed to see
  * whether they still grow.

@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
+#include "model/clients/client_list.h"
 #include "model/load/commandstats.h"
 
 #define DENIED_RETRY_MS 600000 /* each denied request adds to the server's ACL LOG */
@@ -14,6 +16,11 @@
 #define ROUNDING_MS     1000 /* the log has whole seconds */
 #define SERIES_MIN_MS   2500
 #define SERIES_CALLS    3
+
+#define REPEATS_WINDOW_MS 300000
+#define REPEATS_QUIET_MS  15000 /* they end after three average intervals, but not before this */
+#define REPEATS_POLL_MS   5000
+#define ROUTINE_POLL_MS   60000
 
 const struct load_log *slow_calls_of(const struct load *l, enum question q)
 {
@@ -201,6 +208,70 @@ bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_ca
 	return s->ms >= SERIES_MIN_MS && out->began_ms > 0 &&
 	       log->at_ms - newest_ms <= s->ms / s->calls + ROUNDING_MS &&
 	       is_inherently_slow(l, s->command, s->from_ms);
+}
+
+/* --- repeated slow calls ---------------------------------------------------------------------- */
+
+static bool is_from_application(const struct slow_call *c)
+{
+	return strncmp(c->client, POLL_CLIENT_NAME, strlen(POLL_CLIENT_NAME)) != 0 &&
+	       strcmp(c->command, "?") != 0 && !command_forks(c->command);
+}
+
+/* A command that is usually fast counts only if it fills half of the log. */
+static bool is_repeated(const struct load *l, const char *command, struct repeated_calls *out)
+{
+	const struct load_log *log = &l->detail->slow_log;
+	int64_t from_ms = log->at_ms - REPEATS_WINDOW_MS, newest_ms = 0, oldest_ms = 0;
+
+	*out = (struct repeated_calls){.command = command};
+	for (const struct slow_call *c = log->calls; c < log->calls + log->count; c++) {
+		if (c->at_ms < from_ms || !is_long_call(c, command) || !is_from_application(c))
+			continue;
+		if (out->count++ == 0)
+			newest_ms = c->at_ms;
+		oldest_ms = c->at_ms;
+		out->longest_ms = max_i64(out->longest_ms, c->amount / 1000);
+	}
+	if (out->count < SERIES_CALLS ||
+	    (newest_ms - oldest_ms < 2 * ROUNDING_MS && out->count < SLOW_CALLS_MAX))
+		return false;
+	int64_t gap_ms = (newest_ms - oldest_ms) / (out->count - 1);
+
+	return log->at_ms - newest_ms <= max_i64(3 * gap_ms, REPEATS_QUIET_MS) &&
+	       (out->count >= SLOW_CALLS_MAX / 2 || is_inherently_slow(l, command, from_ms));
+}
+
+bool slow_calls_find_repeated(const struct load *l, int64_t now_ms, struct repeated_calls *out)
+{
+	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
+	struct repeated_calls calls;
+
+	*out = (struct repeated_calls){0};
+	if (log->refused != ERROR_NONE || now_ms - log->at_ms > ROUTINE_POLL_MS)
+		return false;
+	for (size_t i = 0; i < log->count; i++)
+		if (is_repeated(l, log->calls[i].command, &calls) &&
+		    calls.count * calls.longest_ms > out->count * out->longest_ms)
+			*out = calls;
+	return out->count > 0;
+}
+
+/* The log is read more often after a slow call, to see whether it recurs. */
+bool slow_calls_need_routine_poll(const struct model *m, const struct load *l)
+{
+	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
+	int64_t now_ms = model_now_ms(m);
+	struct repeated_calls calls;
+
+	if (model_node_count(m) > LOAD_MANY_NODES ||
+	    !slow_calls_are_older(log, now_ms, REPEATS_POLL_MS))
+		return false;
+	bool had_recent_call = log->count > 0 && log->calls[0].amount >= LONG_CALL_US &&
+			       log->at_ms - log->calls[0].at_ms < REPEATS_POLL_MS;
+
+	return had_recent_call || slow_calls_are_older(log, now_ms, ROUTINE_POLL_MS) ||
+	       slow_calls_find_repeated(l, now_ms, &calls);
 }
 
 /* --- storing the reply ------------------------------------------------------------------------ */

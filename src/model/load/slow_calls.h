@@ -68,4 +68,14 @@ struct slow_call_series {
  */
 bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_call_series *out);
 
+/* Slow calls of one command that keep recurring, however little of the master's time they take. */
+struct repeated_calls {
+	const char *command; /* points into the log */
+	int64_t count, longest_ms;
+};
+/* Returns false if there are none, or if the stored log is out of date. l may be NULL. */
+bool slow_calls_find_repeated(const struct load *l, int64_t now_ms, struct repeated_calls *out);
+/* True if it is time to read the slow log of a master that shows no symptom. */
+bool slow_calls_need_routine_poll(const struct model *m, const struct load *l);
+
 #endif

@@ -185,7 +185,7 @@ static void parse_headline(struct moment *m, const char *output, const char *lin
 
 static void collect_status_line(struct moment *m, struct screen *s, const struct view_context *c)
 {
-	static const struct tab tab = {'1', "Dashboard", "Dash", 0, false};
+	static const struct tab tab = {.key = '1', .name = "Dashboard", .short_name = "Dash"};
 	struct pane whole = pane_whole(s), two = pane_sub(&whole, 0, 0, 2, whole.width);
 	struct buf drawn = BUF_INIT;
 

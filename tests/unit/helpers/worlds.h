@@ -409,11 +409,11 @@ static inline char *draw_fresh(const struct view_ops *ops, const struct world *w
 	return text;
 }
 
-static const struct tab tabs[] = {{'1', "Dashboard", "Dash", 0, false},
-				  {'2', "Topology", "Topo", 0, false},
-				  {'3', "Replication", "Repl", 0, false},
-				  {'4', "Slots", "Slots", 0, false},
-				  {'5', "Events", "Events", 0, false}};
+static const struct tab tabs[] = {{.key = '1', .name = "Dashboard", .short_name = "Dash"},
+				  {.key = '2', .name = "Topology", .short_name = "Topo"},
+				  {.key = '3', .name = "Replication", .short_name = "Repl"},
+				  {.key = '4', .name = "Slots", .short_name = "Slots"},
+				  {.key = '5', .name = "Events", .short_name = "Events"}};
 
 /* What the program shows: header, dashboard, footer. */
 static inline char *draw_dashboard(const struct view_context *c, int height, int width, bool ascii,

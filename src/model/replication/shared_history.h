@@ -1,0 +1,15 @@
+/*
+ * Relates two masters whose replication ids show that they once had the same data. One may be a
+ * replica that was promoted or restarted without its master, or else a restored backup.
+ */
+#ifndef REPLICATION_SHARED_HISTORY_H
+#define REPLICATION_SHARED_HISTORY_H
+
+#include "model/model.h"
+
+/* Call after n's role or replication ids have changed. */
+void shared_history_observe(struct model *m, struct node *n);
+/* Returns a responding master that shares the history of master n; or NULL. */
+const struct node *shared_history_peer(const struct model *m, const struct node *n);
+
+#endif
