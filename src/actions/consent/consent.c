@@ -150,6 +150,10 @@ static enum consent_verdict check_receiver(const struct consent *c, enum role_ch
 {
 	if (!c->servers[receiver].is_current)
 		return CONSENT_AWAITS_REPLY;
+	/* A server reports the history of its data only when it has loaded them. */
+	if (change == CHANGE_FOLLOW && c->servers[receiver].latest.is_loading &&
+	    !consent_is_unchanged(c, receiver))
+		return CONSENT_AWAITS_REPLY;
 	if (!is_identified(c, receiver, master))
 		return CONSENT_STRANGER;
 	if (change != CHANGE_STEP_DOWN && change != CHANGE_FOLLOW)

@@ -20,7 +20,7 @@ struct server_report {
 	int64_t started_ms; /* the latest time at which the process can have started; 0: unknown */
 	enum role role;
 	struct data_set data; /* only its replication history */
-	bool is_empty;
+	bool is_empty, is_loading;
 	int64_t upstream; /* a digest of the address of its master */
 	/* It is parked, or names a server of the consent as its master. Also for Sentinels. */
 	bool names_member;

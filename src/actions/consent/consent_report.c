@@ -10,6 +10,7 @@ struct server_report consent_report_of(const struct info_facts *info)
 	    .role = info->role,
 	    .data = copy_record_reported_set(info),
 	    .is_empty = info->keys == 0 && info->loading != 1,
+	    .is_loading = info->loading == 1,
 	    .upstream = listed_digest(&info->master),
 	    .names_member = info_is_parked(info),
 	};

@@ -156,6 +156,21 @@ static void another_process_needs_related_data(void **state)
 	expect(CHANGE_FOLLOW, OLD, NEW, CONSENT_STRANGER, NEW);
 }
 
+static void a_replica_is_judged_after_it_has_loaded(void **state)
+{
+	(void)state;
+	promoted();
+	latest(OTHER)->is_loading = true;
+	allowed(CHANGE_FOLLOW, OTHER, NEW);
+	restarts(OTHER);
+	holds(OTHER, ROLE_REPLICA, THIRD, 0);
+	expect(CHANGE_FOLLOW, OTHER, NEW, CONSENT_AWAITS_REPLY, OTHER);
+	expect(CHANGE_NO_ROLE, OTHER, CONSENT_NONE, CONSENT_STRANGER, OTHER);
+	latest(OTHER)->is_loading = false;
+	holds(OTHER, ROLE_REPLICA, ORIGINAL, 10);
+	allowed(CHANGE_FOLLOW, OTHER, NEW);
+}
+
 static void a_restarted_sentinel_must_monitor_a_member(void **state)
 {
 	(void)state;
@@ -444,6 +459,7 @@ int main(void)
 	    cmocka_unit_test(an_undisturbed_switchover_is_allowed),
 	    cmocka_unit_test(both_servers_must_have_replied_on_their_connections),
 	    cmocka_unit_test(another_process_needs_related_data),
+	    cmocka_unit_test(a_replica_is_judged_after_it_has_loaded),
 	    cmocka_unit_test(a_restarted_sentinel_must_monitor_a_member),
 	    cmocka_unit_test(without_info_only_the_connection_identifies_a_server),
 	    cmocka_unit_test(the_run_id_identifies_a_server_on_any_connection),
