@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "actions/switchover/recovery_private.h"
+#include "analysis/state/transition.h"
 #include "model/majority.h"
 #include "model/server_timing.h"
 
@@ -99,19 +100,14 @@ static void abort_stuck_failover(struct recovery *r)
 
 /*
  * True if the Sentinel will soon replace the demoted master, so that a rollback would lose writes.
- * A Sentinel marks a master as down once it has reported the replica role for down-after plus two
- * INFO periods (sentinel.c:sentinelCheckSubjectivelyDown). Well after that limit, no failover is
- * expected.
+ * Well after the time at which it is due, no failover is expected.
  */
 static bool is_about_to_fail_over(const struct recovery *r, size_t node)
 {
-	const struct sentinel_instance *v = &r->nodes[node].master;
 	int64_t left_ms;
 
-	if (!has_view(r, node) || v->role_reported != ROLE_REPLICA ||
-	    v->role_reported_time_ms == FACT_UNKNOWN || v->down_after_ms == FACT_UNKNOWN)
+	if (!has_view(r, node) || !sentinel_will_flag_role(&r->nodes[node].master, &left_ms))
 		return false;
-	left_ms = v->down_after_ms + 2 * SENTINEL_INFO_MS - v->role_reported_time_ms;
 	return left_ms < SENTINEL_INFO_MS + MARGIN_MS && left_ms > -(SENTINEL_INFO_MS + MARGIN_MS);
 }
 

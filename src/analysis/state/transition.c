@@ -195,17 +195,25 @@ int64_t group_failover_due_ms(const struct model *m, const struct group *g)
 	return wait_ms > 0 ? since_ms + wait_ms : 0;
 }
 
-/* Returns when the Sentinel flags a master that reports the replica role; 0: it reports another.
- * See sentinel.c:sentinelCheckSubjectivelyDown. */
+/* See sentinel.c:sentinelCheckSubjectivelyDown. */
+bool sentinel_will_flag_role(const struct sentinel_instance *master, int64_t *in_ms)
+{
+	if (master->role_reported != ROLE_REPLICA ||
+	    master->role_reported_time_ms == FACT_UNKNOWN || master->down_after_ms == FACT_UNKNOWN)
+		return false;
+	*in_ms =
+	    master->down_after_ms + 2 * (int64_t)SENTINEL_INFO_MS - master->role_reported_time_ms;
+	return true;
+}
+
+/* Returns when the Sentinel flags its master for its role; 0: it will not. */
 static int64_t role_flagged_ms(const struct model *m, const struct sentinel_view *v)
 {
-	const struct sentinel_instance *f = &v->facts;
+	int64_t in_ms;
 
-	if (!group_view_answers(m, v) || f->role_reported != ROLE_REPLICA ||
-	    f->role_reported_time_ms == FACT_UNKNOWN || f->down_after_ms == FACT_UNKNOWN)
-		return 0;
-	return v->at_ms - f->role_reported_time_ms + f->down_after_ms +
-	       2 * (int64_t)SENTINEL_INFO_MS;
+	return group_view_answers(m, v) && sentinel_will_flag_role(&v->facts, &in_ms)
+		   ? v->at_ms + in_ms
+		   : 0;
 }
 
 static int64_t count_role_flags(const struct model *m, const struct group *g, int64_t at_ms)

@@ -41,5 +41,7 @@ int64_t group_failover_wait_ms(const struct model *m, const struct group *g);
  * Returns when they will do so, if promoting that master now would come too late; else 0.
  */
 int64_t group_role_failover_due_ms(const struct model *m, const struct group *g, int64_t now_ms);
+/* True if the master reports the replica role. The Sentinel flags it as down *in_ms after this reply. */
+bool sentinel_will_flag_role(const struct sentinel_instance *master, int64_t *in_ms);
 
 #endif
