@@ -6,6 +6,9 @@
 #include "analysis/state/server_state.h"
 #include "base/text.h"
 
+/* Fewer keys come and go in ordinary use, as the lists of a queue do. */
+#define LOST_KEYS_MIN 10
+
 #define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
 
 const struct node *pending_demotion_master(const struct action *failover, const struct model *m)
@@ -23,7 +26,8 @@ static enum demotion_verdict unsafe(struct pending_demotion *p, const struct nod
 
 /* --- the new master --------------------------------------------------------------------------- */
 
-static bool was_replaced(const struct action *a, const struct model *m, const struct node *master)
+static bool was_replaced(const struct pending_demotion *p, const struct action *a,
+			 const struct model *m, const struct node *master)
 {
 	const struct group *g = model_group(m, master->group_id);
 	const struct node *current = g ? model_node(m, g->master_id) : NULL;
@@ -32,7 +36,7 @@ static bool was_replaced(const struct action *a, const struct model *m, const st
 	if (server != CONSENT_NONE && a->consent->servers[server].is_current &&
 	    !consent_is_same_process(a->consent, server))
 		return true;
-	if (a->new_master_id == 0)
+	if (!p->was_promoted)
 		return false;
 	if (node_says_replica(master))
 		return true;
@@ -40,18 +44,16 @@ static bool was_replaced(const struct action *a, const struct model *m, const st
 }
 
 /* A flush has an event only from 100 keys on. Keys with a TTL vanish without one. */
-static bool has_lost_data(const struct action *a, const struct model *m, const struct node *old,
-			  const struct node *master)
+static bool has_lost_data(const struct pending_demotion *p, const struct action *a,
+			  const struct model *m, const struct node *master)
 {
 	const struct group *g = model_group(m, master->group_id);
-	const struct data_set *theirs = &old->copy.held, *ours = &master->copy.held;
-	int64_t lasting_keys = theirs->keys - theirs->expiring;
+	const struct data_set *held = &master->copy.held;
 
 	if (g && g->loss.cause == LOSS_DELETED && g->loss.since_ms > a->sent_ms)
 		return true;
-	if (!node_answers(old) || theirs->kind != DATA_KEYS || ours->kind == DATA_UNKNOWN)
-		return false;
-	return lasting_keys > 0 && ours->keys <= lasting_keys / 10;
+	return p->lasting_keys >= LOST_KEYS_MIN && held->kind != DATA_UNKNOWN &&
+	       held->keys <= p->lasting_keys / 10;
 }
 
 /* --- the old master --------------------------------------------------------------------------- */
@@ -96,7 +98,19 @@ static bool may_be_in_use(const struct pending_demotion *p, const struct action 
 	int64_t since_ms = p->idle_ms > a->sent_ms ? p->idle_ms : a->sent_ms;
 
 	return now_ms - since_ms > DEMOTION_UNSEEN_MS && server_acts_as_master(old) &&
+	       !copy_covers_exactly(&p->old_data, &old->copy.held) &&
 	       !copy_covers_exactly(&master->copy.held, &old->copy.held);
+}
+
+static void note_servers(struct pending_demotion *p, const struct node *old,
+			 const struct node *master)
+{
+	if (!p->has_begun) {
+		p->has_begun = true;
+		p->old_data = old->copy.held;
+		p->lasting_keys = master->copy.held.keys - master->copy.held.expiring;
+	}
+	p->was_promoted |= node_says_master(master);
 }
 
 enum demotion_verdict pending_demotion_judge(struct pending_demotion *p, struct action *failover,
@@ -112,11 +126,12 @@ enum demotion_verdict pending_demotion_judge(struct pending_demotion *p, struct 
 		text_format(p->why, sizeof(p->why), "the new master has left");
 		return DEMOTION_IS_UNSAFE;
 	}
+	note_servers(p, old, master);
 	if (failover->new_master_id == 0 && server_is_replica(master) && server_acts_as_master(old))
 		return DEMOTION_IS_NEEDLESS;
-	if (was_replaced(failover, m, master))
+	if (was_replaced(p, failover, m, master))
 		return unsafe(p, master, "has restarted, or is no longer master");
-	if (has_lost_data(failover, m, old, master))
+	if (has_lost_data(p, failover, m, master))
 		return unsafe(p, master, "has lost most of its keys");
 	const struct node *replica = find_new_replica(failover, m, old);
 

@@ -19,6 +19,10 @@ enum demotion_verdict {
 };
 
 struct pending_demotion {
+	bool has_begun;
+	struct data_set old_data; /* what the old master was last seen with */
+	int64_t lasting_keys;     /* without a TTL, on the new master at its promotion */
+	bool was_promoted;        /* the new master has reported that role */
 	int64_t idle_ms; /* when the old master last was certain to accept no writes; 0: never */
 	char why[CONSENT_TEXT_BYTES]; /* for DEMOTION_IS_UNSAFE */
 };

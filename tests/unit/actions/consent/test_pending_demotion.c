@@ -16,16 +16,21 @@ static enum demotion_verdict judge_after(int seconds)
 	return verdict;
 }
 
-static void take_over(bool has_seen_master)
+static void open_takeover(bool has_seen_master)
 {
 	pending = (struct pending_demotion){0};
-	staged_start(&s, KIND_REPLICATION, has_seen_master);
 	outage_fail(&s.o, OLD, IS_HUNG);
 	if (!has_seen_master)
 		outage_watch(&s.o);
 	outage_run(&s.o, 12);
 	staged_open(&s, &action_failover, FAILOVER_TAKEOVER);
 	assert_true(staged_confirm(&s));
+}
+
+static void take_over(bool has_seen_master)
+{
+	staged_start(&s, KIND_REPLICATION, has_seen_master);
+	open_takeover(has_seen_master);
 	staged_run_action(&s);
 	assert_int_equal(s.a->stage, ACTION_VERIFIED);
 	assert_int_equal(judge_after(3), DEMOTION_WAITS);
@@ -134,6 +139,46 @@ static void after_a_minute_it_ends_only_if_the_old_master_has_writes(void **stat
 	}
 }
 
+static void it_waits_for_the_first_report_after_the_promotion(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_REPLICATION, true);
+	open_takeover(true);
+	s.a->new_master_id = s.a->candidate_id; /* as the reply to the promotion does */
+	assert_int_equal(pending_demotion_judge(&pending, s.a, s.o.w.m, s.o.w.now), DEMOTION_WAITS);
+	staged_end(&s);
+}
+
+static void writes_from_before_the_dialog_do_not_end_it(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_REPLICATION, true);
+	s.o.servers[NEW].is_blocked = s.o.servers[OTHER].is_blocked = true;
+	outage_write(&s.o, OLD, 10);
+	outage_run(&s.o, 2);
+	open_takeover(true);
+	s.o.servers[NEW].is_blocked = s.o.servers[OTHER].is_blocked = false;
+	staged_run_action(&s);
+	assert_int_equal(judge_after(DEMOTION_UNSEEN_MS / 1000 + 3), DEMOTION_WAITS);
+	outage_reconnect(&s.o, OLD);
+	is_due();
+}
+
+static void a_drained_queue_does_not_end_it(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_REPLICATION, false);
+	outage_write(&s.o, OLD, 1 - s.o.servers[OLD].memory.keys);
+	outage_watch(&s.o);
+	outage_run(&s.o, 2);
+	open_takeover(true);
+	staged_run_action(&s);
+	assert_int_equal(judge_after(3), DEMOTION_WAITS);
+	outage_write(&s.o, NEW, -1);
+	outage_reconnect(&s.o, OLD);
+	is_due();
+}
+
 static void a_replica_needs_no_demotion(void **state)
 {
 	(void)state;
@@ -154,6 +199,9 @@ int main(void)
 	    cmocka_unit_test(it_ends_if_the_new_master_is_flushed),
 	    cmocka_unit_test(it_ends_if_a_replica_is_pointed_at_the_old_master),
 	    cmocka_unit_test(after_a_minute_it_ends_only_if_the_old_master_has_writes),
+	    cmocka_unit_test(it_waits_for_the_first_report_after_the_promotion),
+	    cmocka_unit_test(writes_from_before_the_dialog_do_not_end_it),
+	    cmocka_unit_test(a_drained_queue_does_not_end_it),
 	    cmocka_unit_test(a_replica_needs_no_demotion),
 	};
 
