@@ -45,7 +45,10 @@ static bool must_be_parked(const struct action *a, size_t server)
 
 	if (a->withdrawal.parked >> server & 1 || server == c->new_master)
 		return false;
-	return c->servers[server].was_pointed || (server == c->old_master && holds_writes(a));
+	if (server == c->old_master && holds_writes(a))
+		return true;
+	/* A new master that is only out of redoubt's reach keeps its replicas. */
+	return c->servers[server].was_pointed && consent_is_refusal(a->withdrawal.cause);
 }
 
 static bool count_command(struct action *a)

@@ -184,6 +184,26 @@ static bool is_stranded(const struct recovery *r)
 	return false;
 }
 
+/*
+ * The old master has copied another server, which has therefore been promoted. That rules out a
+ * rollback. If that server has restarted since, only the plan can choose the next master.
+ */
+static bool leave_to_its_master(struct recovery *r)
+{
+	size_t master = journal_find_addr(r->journal, &r->nodes[OLD].info.master);
+
+	if (r->nodes[OLD].info.master_link_up == 1)
+		return true;
+	if (master == JOURNAL_NONE || master == OLD)
+		master = r->journal->candidate;
+	if (master != JOURNAL_NONE && r->nodes[master].reach == REACH_ANSWERED &&
+	    !recovery_is_same_process(r, master))
+		return recovery_hand_over(r, (struct consent_answer){CONSENT_STRANGER, master},
+					  CONSENT_NONE);
+	return recovery_mark_incomplete(r, "%s has replicated from another master since",
+					RECOVERY_ADDR(r, OLD));
+}
+
 bool recovery_roll_back(struct recovery *r)
 {
 	if (r->nodes[OLD].reach != REACH_ANSWERED)
@@ -198,9 +218,7 @@ bool recovery_roll_back(struct recovery *r)
 	if (!r->journal->progress.roles)
 		return true; /* this switchover did not demote the old master */
 	if (!has_original_replid(r))
-		return r->nodes[OLD].info.master_link_up == 1 ||
-		       recovery_mark_incomplete(r, "%s has replicated from another master since",
-						RECOVERY_ADDR(r, OLD));
+		return leave_to_its_master(r);
 	if (!is_stranded(r))
 		return recovery_mark_incomplete(r, "%s was pointed at another master",
 						RECOVERY_ADDR(r, OLD));

@@ -10,6 +10,7 @@
 #include "analysis/failover/ranking.h"
 #include "model/server_config.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/replication/self_replication.h"
 #include "analysis/state/server_state.h"
 #include "model/plan/answer.h"
 
@@ -255,6 +256,14 @@ static bool is_in_replication_loop(const struct model *m, const struct node *n)
 	return false;
 }
 
+/* True if n has restarted without the data since `top` was parked, and so has not succeeded it. */
+static bool is_unfit_successor(const struct model *m, const struct node *n, const struct node *top)
+{
+	return node_replicates_from_itself(m, top) &&
+	       node_may_have_started_since(n, top->role_ms) &&
+	       !copy_covers(&n->copy.held, &top->copy.held);
+}
+
 bool group_has_only_replicas(const struct model *m, const struct group *g)
 {
 	const struct deployment *d = model_deployment(m, g->deployment_id);
@@ -263,7 +272,7 @@ bool group_has_only_replicas(const struct model *m, const struct group *g)
 	if (!d || d->kind != KIND_REPLICATION || !top || !is_in_replication_loop(m, top))
 		return false;
 	FOR_EACH_MEMBER(n, m, g)
-		if (node_says_master(n))
+		if (node_says_master(n) && !is_unfit_successor(m, n, top))
 			return false;
 	return true;
 }

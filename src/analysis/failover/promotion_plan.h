@@ -46,7 +46,8 @@ void promotion_plan_after_stall(const struct model *m, const struct group *g, ui
 bool client_pause_can_stick(const struct node *master);
 /* True if a standalone group has no master because its replication forms a loop: the node that
  * should be master replicates from itself, directly or through other replicas. An aborted
- * switchover or an operator's mistake leaves this state. */
+ * switchover or an operator's mistake leaves this state. A candidate that has restarted without the
+ * data counts as no master. */
 bool group_has_only_replicas(const struct model *m, const struct group *g);
 
 #endif

@@ -141,8 +141,9 @@ const struct failover_record *switchover_in_progress(const struct model *m, cons
 	const struct node *next = model_node(m, f->new_master_id);
 	bool is_done =
 	    node_is_master_of(m, next, g) && node_says_master(next) && node_answers(next);
+	bool has_restarted = next && node_may_have_started_since(next, failover_begin_ms(f));
 
-	return is_done ? NULL : f;
+	return is_done || has_restarted ? NULL : f;
 }
 
 const struct failover_record *promotion_in_gossip(const struct model *m, const struct deployment *d,

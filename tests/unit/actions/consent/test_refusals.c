@@ -1,5 +1,6 @@
 /* How an action ends when the consent refuses one of its commands. */
 #include "tests/unit/actions/consent/staged_action.h"
+#include "tests/unit/helpers/plan_steps.h"
 
 static struct staged s;
 
@@ -85,6 +86,21 @@ static void copies_are_detached_from_a_promoted_candidate_that_restarts(void **s
 	staged_end(&s);
 }
 
+static void the_plan_promotes_the_parked_master(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_REPLICATION, true);
+	outage_fail(&s.o, NEW, IS_STOPPED);
+	outage_replicaof(&s.o, OLD, OLD);
+	outage_run(&s.o, 1);
+	outage_wipe(&s.o, NEW);
+	outage_start(&s.o, NEW, AS_MASTER);
+	outage_run(&s.o, 8);
+	assert_has(printed_plan(&s.o.w), "1. promote 127.0.0.1:7001");
+	assert_has(printed_plan(&s.o.w), "make 127.0.0.1:7002 a replica of 127.0.0.1:7001");
+	staged_end(&s);
+}
+
 static void under_sentinel_the_old_master_stays_parked_for_the_plan(void **state)
 {
 	char reason[SENTENCE_BYTES];
@@ -135,6 +151,7 @@ int main(void)
 	    cmocka_unit_test(a_stranger_at_the_candidates_address_is_rolled_back),
 	    cmocka_unit_test(nothing_is_rolled_back_after_another_promotion),
 	    cmocka_unit_test(copies_are_detached_from_a_promoted_candidate_that_restarts),
+	    cmocka_unit_test(the_plan_promotes_the_parked_master),
 	    cmocka_unit_test(under_sentinel_the_old_master_stays_parked_for_the_plan),
 	    cmocka_unit_test(a_bystander_is_skipped_and_named),
 	    cmocka_unit_test(a_restarted_bystander_with_our_data_is_repointed),
