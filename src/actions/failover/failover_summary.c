@@ -68,7 +68,7 @@ static void set_lossless(const struct action *a, struct sheet_summary *s)
 	bool is_verified = a->loss.level == OVERWRITE_NONE;
 
 	summary_set(s, SUMMARY_LOSS, condition ? HEALTH_WARNING : HEALTH_OK, "%s%s%s%s%s",
-		    is_verified ? "none" : "none on the master", condition ? ", " : "",
+		    is_verified ? "none" : "the master loses no write", condition ? ", " : "",
 		    condition ? condition : "", is_verified ? "" : "; ", a->loss.text);
 }
 
