@@ -108,4 +108,29 @@ wait_screen Stopped
 screen_stop
 wait_equal 20 "a suspended dashboard survives a hangup too" detached keepers complete
 check "and gives its write back" redoubt --give-back "127.0.0.1:$MASTER" --yes
+
+next_mode_is() { screen_keys Tab && wait_for 1 "the mode" screen_has "Type $1 "; }
+
+# The next dashboard can cancel a demotion that is pending in a detached one.
+dashboard --log "$LOG" --no-keep-writes
+DETACHED=$DASHBOARD
+pause_node "$MASTER"
+select_node "$REPLICA"
+type_line failover
+wait_check 60 "TAKEOVER is offered for the hung master" next_mode_is TAKEOVER
+sheet_listens
+submit "TAKEOVER 127.0.0.1:$REPLICA"
+check "the replica takes over" action_ends failover verified
+leave_sheet
+screen_keys '!'
+check "the Problems screen shows the pending demotion" wait_screen "Pending .*demote.* $MASTER"
+dashboard --no-keep-writes
+screen_keys '!'
+check "so does the next dashboard" wait_screen "Pending .*demote.* $MASTER"
+screen_keys x
+wait_check 10 "x cancels it" action_event demote failed ancelled
+check "and removes it from the screen" wait_lacks Pending
+resume_node "$MASTER"
+wait_check 30 "the detached process exits" has_exited "$DETACHED"
+equal "without demoting the old master" master "$(info_field "$MASTER" replication role)"
 finish

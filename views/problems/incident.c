@@ -168,6 +168,19 @@ static void add_holds(const struct collector *k, const struct recovery_plan *pla
 	}
 }
 
+static void add_demotion(const struct collector *k)
+{
+	char addr[ENDPOINT_TEXT_BYTES], key[KEYMAP_HINT_BYTES], text[SENTENCE_BYTES];
+
+	if (!k->c->pending_demotion)
+		return;
+	text_format(text, sizeof(text), "redoubt will demote %s when it answers; %s cancels that",
+		    endpoint_format(k->c->pending_demotion, addr),
+		    keymap_hint(k->c->keys, CMD_CANCEL_DEMOTION, key));
+	view_use_names(k->c, text, sizeof(text));
+	k->out->demotion = arena_copy(k->texts, text);
+}
+
 void incident_of(const struct view_context *c, const struct verdict *status, struct arena *texts,
 		 struct incident *out)
 {
@@ -176,6 +189,7 @@ void incident_of(const struct view_context *c, const struct verdict *status, str
 	*out = (struct incident){
 	    .cause = "", .brief_cause = "", .is_pane = c->dashboard && !c->zoomed};
 	add_causes(&k, add_impact(&k, status));
+	add_demotion(&k);
 	add_copies(&k, recovery_plan_of(c->model, k.d, c->now_ms));
 	add_holds(&k, recovery_plan_of(c->model, k.d, c->now_ms));
 }
@@ -279,6 +293,11 @@ void incident_draw(struct page *p, const struct incident *incident)
 {
 	if (!incident->is_pane)
 		draw_impact(p, incident);
+	if (incident->demotion) {
+		page_label(p, "Pending");
+		page_text(p, LABEL_COLUMNS, STYLE_WARNING, incident->demotion);
+		page_gap(p);
+	}
 	if (incident->copy_count > 0 && (!incident->is_pane || p->density < DENSITY_BRIEF))
 		draw_copies(p, incident);
 	if (incident->hold_count > 0)

@@ -32,6 +32,7 @@ struct incident {
 	const char
 	    *effect; /* the impact without the leading problem; NULL if it says more than that */
 	const char *impact, *brief_impact, *cause, *brief_cause;
+	const char *demotion; /* the pending one, or NULL */
 	const char *copies[INCIDENT_ROWS_MAX][COPY_COLUMNS];
 	const char *holds[INCIDENT_HOLDS_MAX], *brief_holds[INCIDENT_HOLDS_MAX];
 	size_t copy_count, hold_count; /* including those that found no room */
