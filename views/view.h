@@ -20,7 +20,7 @@ struct timeline;
 
 /* What a deployment's settings say of it. */
 struct view_settings {
-	const char *label; /* shown as a badge; or NULL */
+	const char *label;         /* shown as a badge; or NULL */
 	bool read_only;
 	const char *restart_command; /* or NULL */
 };
@@ -38,8 +38,7 @@ struct judged {
 /* The status line of the previous frame. */
 struct shown_status {
 	uint32_t deployment_id;
-	int64_t at_ms,
-	    held_ms; /* when it was built; since when it stands in for newer ones, or 0 */
+	int64_t at_ms, held_ms; /* when it was built; since when it stands in for newer ones, or 0 */
 	struct headline headline;
 };
 
@@ -52,61 +51,58 @@ struct typed_command {
 /* What the views may look at; filled by the app before each rebuild. */
 struct view_context {
 	const struct model *model;
-	int64_t now_ms, wall_ms;        /* now_ms stands still while the screen is frozen */
-	int64_t live_now_ms;            /* goes on: for the alert line, which is never frozen */
+	int64_t now_ms, wall_ms;   /* now_ms stands still while the screen is frozen */
+	int64_t live_now_ms;       /* goes on: for the alert line, which is never frozen */
 	const struct model *live_model; /* as well; model is that of the freeze */
 	int64_t interval_ms;
-	bool low_bandwidth;     /* the clock has no seconds: frames are seconds apart */
-	uint32_t deployment_id; /* the one shown */
-	int64_t shown_wall_ms;  /* of now_ms */
-	int64_t looked_ms;      /* what happened until then is no news to the operator; 0: all is */
-	bool discovering; /* redoubt has just started, and some servers have not replied yet */
-	bool past;        /* frozen at a moment of the history */
-	uint32_t
-	    node_id; /* of a node's own screen, or whose details the dashboard shows; 0 elsewhere */
+	bool low_bandwidth;        /* the clock has no seconds: frames are seconds apart */
+	uint32_t deployment_id;    /* the one shown */
+	int64_t shown_wall_ms;     /* of now_ms */
+	int64_t looked_ms;         /* what happened until then is no news to the operator; 0: all is */
+	bool discovering;          /* redoubt has just started, and some servers have not replied yet */
+	bool past;                 /* frozen at a moment of the history */
+	uint32_t node_id;          /* of a node's own screen, or whose details the dashboard shows; 0 elsewhere */
 	size_t deployment_index, deployment_count; /* "1/3" */
-	const char *label; /* of the deployment's settings, shown as a badge; or NULL */
+	const char *label;         /* of the deployment's settings, shown as a badge; or NULL */
 	bool read_only, frozen;
-	bool is_demo;         /* redoubt owns the servers, and can start them */
-	int64_t frozen_at_ms; /* monotonic */
-	const char *notice;   /* one-line message for the operator, or "" */
+	bool is_demo;              /* redoubt owns the servers, and can start them */
+	int64_t frozen_at_ms;      /* monotonic */
+	const char *notice;        /* one-line message for the operator, or "" */
 	enum health notice_health;
-	const char *log_error; /* --log's trouble, or "" */
+	const char *log_error;     /* --log's trouble, or "" */
 	/* Of any deployment, for the fleet; NULL: nothing is known of the others. */
 	struct view_settings (*settings)(const void *owner, uint32_t deployment_id);
 	const void *settings_owner;
-	bool recording;                  /* --record */
-	int64_t recording_bytes;         /* written so far */
-	const char *recording_error;     /* why it stopped, or "" */
-	bool replay;                     /* --replay: nothing is live */
-	const char *replay_name;         /* of its file */
+	bool recording;            /* --record */
+	int64_t recording_bytes;   /* written so far */
+	const char *recording_error; /* why it stopped, or "" */
+	bool replay;               /* --replay: nothing is live */
+	const char *replay_name;   /* of its file */
 	const struct timeline *timeline; /* of a replay; NULL live */
-	const struct keymap *keys;       /* in force; NULL: as built in */
-	bool (*typed_command_at)(size_t index,
-				 struct typed_command *out); /* false behind the last; or NULL */
+	const struct keymap *keys; /* in force; NULL: as built in */
+	bool (*typed_command_at)(size_t index, struct typed_command *out); /* false behind the last; or NULL */
 	struct shown_status *status; /* NULL: the status line keeps nothing between frames */
-	struct judged *judged;       /* NULL: each judges for itself */
+	struct judged *judged;     /* NULL: each judges for itself */
 	const struct doctor_summary *doctor; /* of the live deployment; or NULL */
-	const struct endpoint
-	    *pending_demotion;      /* the old master that redoubt will demote; or NULL */
-	enum graph_style graph;     /* of [ui] */
+	const struct endpoint *pending_demotion; /* the old master that redoubt will demote; or NULL */
+	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */
-	bool dashboard;             /* several panes: Tab and zoom do something */
-	bool has_selection;         /* the operator has selected a node */
-	bool zoomed;                /* one of them alone */
+	bool dashboard;            /* several panes: Tab and zoom do something */
+	bool has_selection;        /* the operator has selected a node */
+	bool zoomed;               /* one of them alone */
 };
 
 /* What a view wishes for; the app carries it out. */
 enum effect {
-	EFFECT_NONE = 0, /* not mine: try the next one */
+	EFFECT_NONE   = 0,      /* not mine: try the next one */
 	EFFECT_REDRAW = 1u << 0,
-	EFFECT_DONE = 1u << 1,            /* handled, nothing to draw */
-	EFFECT_OPEN_NODE = 1u << 2,       /* the screen of the selection's node; Esc comes back */
+	EFFECT_DONE   = 1u << 1, /* handled, nothing to draw */
+	EFFECT_OPEN_NODE       = 1u << 2, /* the screen of the selection's node; Esc comes back */
 	EFFECT_OPEN_DEPLOYMENT = 1u << 3, /* the dashboard of the selection's deployment */
-	EFFECT_OPEN_FAILOVERS = 1u << 4,  /* the screen of all of them */
-	EFFECT_ZOOM = 1u << 5,            /* the pane alone; Esc comes back */
-	EFFECT_LIST_CLIENTS = 1u << 6,    /* the selection's node is asked for them, however many */
-	EFFECT_OPEN_STEP = 1u << 7,       /* the dialog or the question of problems_view_step */
+	EFFECT_OPEN_FAILOVERS  = 1u << 4, /* the screen of all of them */
+	EFFECT_ZOOM            = 1u << 5, /* the pane alone; Esc comes back */
+	EFFECT_LIST_CLIENTS    = 1u << 6, /* the selection's node is asked for them, however many */
+	EFFECT_OPEN_STEP       = 1u << 7, /* the dialog or the question of problems_view_step */
 };
 
 /* What is selected: for actions. Any may be 0. */
@@ -118,13 +114,12 @@ struct selection {
 struct view;
 struct view_ops {
 	const char *name, *title;
-	unsigned topics;   /* TOPIC_ bits that make it stale */
-	size_t state_size; /* of the view's own struct, whose first member is struct view */
+	unsigned topics;     /* TOPIC_ bits that make it stale */
+	size_t state_size;   /* of the view's own struct, whose first member is struct view */
 	bool uses_filter;
-	bool of_all; /* its rows are of every deployment, whichever is shown */
-	const char
-	    *filter_help; /* a filter that is a question: its name for the footer; else NULL */
-	const char *filter_asks; /* and for the prompt */
+	bool of_all;         /* its rows are of every deployment, whichever is shown */
+	const char *filter_help;  /* a filter that is a question: its name for the footer; else NULL */
+	const char *filter_asks;  /* and for the prompt */
 	/* Commands for which its act does something of its own, moving apart; the most useful first,
 	 * ends with CMD_NONE. Hints in the footer come from it. NULL: none. */
 	const enum command *takes;
@@ -141,8 +136,7 @@ struct view_ops {
 	void (*done)(struct view *v);
 	/* Model to rows: the only callback that walks the model. */
 	void (*rebuild)(struct view *v, const struct view_context *c);
-	void (*draw)(struct view *v, const struct view_context *c, const struct pane *p,
-		     bool focused);
+	void (*draw)(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 	unsigned (*act)(struct view *v, const struct view_context *c, enum command cmd);
 	/* Rows it would like to have, for sharing out a screen; <= 0: all it can get. */
 	int (*wanted_height)(const struct view *v, const struct view_context *c, int width);
@@ -158,11 +152,11 @@ struct view_ops {
 struct view {
 	const struct view_ops *ops;
 	struct list list;
-	struct arena texts; /* the strings of its rows; a rebuild that uses it clears it first */
+	struct arena texts;        /* the strings of its rows; a rebuild that uses it clears it first */
 	char filter[PROMPT_BYTES]; /* "" none; a leading '!' inverts */
 	struct filter_state filter_state;
-	bool stale;     /* rebuild before the next draw */
-	uint32_t opens; /* with EFFECT_OPEN_NODE: this node; 0: the selection's */
+	bool stale;                /* rebuild before the next draw */
+	uint32_t opens;            /* with EFFECT_OPEN_NODE: this node; 0: the selection's */
 };
 
 struct view *view_new(const struct view_ops *ops);
@@ -173,8 +167,7 @@ void view_rebuild(struct view *v, const struct view_context *c);
 /* True when text passes the view's filter. A rebuild must test every row. */
 bool view_matches(struct view *v, const char *text);
 /* The same for a node's row: it is found by its address and its host too. */
-bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id,
-		       const char *text);
+bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id, const char *text);
 /* Draws it; what the filter looks for is marked. */
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 /* A command for which its act does something of its own. */
@@ -184,9 +177,8 @@ bool view_select(struct view *v, const struct view_context *c, const struct sele
 /* The stock handling of the moving commands on v->list. */
 unsigned view_list_act(struct view *v, enum command cmd);
 
-extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view,
-    slots_view, events_view, fleet_view, nodes_view, node_view, lag_view, last_failover_view,
-    failovers_view, problems_view;
+extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
+	fleet_view, nodes_view, node_view, lag_view, last_failover_view, failovers_view, problems_view;
 /* What Enter does to the selected group of nodes: "open" or "close"; NULL: none is selected. */
 const char *nodes_view_enter(const struct view *v);
 /* The same for the topology. */
@@ -210,7 +202,7 @@ struct tab {
 	char key;
 	const char *name, *short_name;
 	int spare; /* the highest is left out, if that leaves room for the names of the others; 0: never */
-	bool dimmed;     /* the screen does not apply to this deployment */
+	bool dimmed; /* the screen does not apply to this deployment */
 	size_t warnings; /* on that screen; the tab shows their number */
 	bool has_critical;
 };
@@ -225,8 +217,7 @@ enum help_topic { HELP_KEYS, HELP_LEGEND, HELP_COMMANDS, HELP_TOPICS };
 /* Draws the last line of the help, which has no other focus. */
 void footer_help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic);
 /* Draws one page of the help, or what `search` finds on all pages. Returns how far it can be scrolled. */
-int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic,
-	      const char *search, int scroll);
+int help_draw(const struct pane *p, const struct view_context *c, enum help_topic topic, const char *search, int scroll);
 /* The whole page, with its frame, on a screen of that width. */
 int help_height(const struct view_context *c, enum help_topic topic, int width);
 struct sheet;
@@ -237,22 +228,17 @@ int sheet_draw(const struct pane *p, const struct view_context *c, const struct 
 struct menu;
 /* The menu of actions over the screen; scrolls so that the selected entry is in view. `search` is NULL
  * unless one is being typed; `search_key` starts it. */
-void menu_draw(const struct pane *p, struct menu *menu, const struct prompt *search,
-	       uint32_t search_key);
+void menu_draw(const struct pane *p, struct menu *menu, const struct prompt *search, uint32_t search_key);
 /* Is there one to be shown? */
 bool last_failover_is_known(const struct view_context *c);
 /* Panes of the dashboard for a size and kind: fills rects for the views given; returns how many
  * are visible. A zoomed dashboard shows only the focused one. */
-struct rect {
-	int y, x, height, width;
-	size_t view;
-};
+struct rect { int y, x, height, width; size_t view; };
 size_t dashboard_layout(struct view *const *views, size_t view_count, const struct view_context *c,
 			int height, int width, struct rect *out, size_t max);
 /* Draws a key and its label if both fit; a click there presses the key. Returns the next column. */
 int view_hint(const struct pane *p, int x, uint32_t key, const char *label);
 /* The same for the first key of a command, if it has one. */
-int view_command_hint(const struct pane *p, int x, const struct view_context *c, enum command cmd,
-		      const char *label);
+int view_command_hint(const struct pane *p, int x, const struct view_context *c, enum command cmd, const char *label);
 
 #endif

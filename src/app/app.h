@@ -47,8 +47,7 @@ struct screen_ops {
 	void (*tick)(struct ui *ui);
 	void (*look_for_keys)(struct ui *ui); /* between two replies */
 	void (*leave_sheet)(struct ui *ui);
-	void (*sheet_changed)(struct ui *ui,
-			      const struct action *a); /* its command is another one */
+	void (*sheet_changed)(struct ui *ui, const struct action *a); /* its command is another one */
 };
 
 /* Beside the TOPIC_ bits: something to draw that the model does not know, such as a notice or a sheet. */
@@ -58,79 +57,71 @@ struct app {
 	const struct options *options;
 	struct ev_loop *loop;
 	struct model *model;
-	struct watch *watch;       /* NULL in a replay */
-	struct prober *prober;     /* --probe, :probe; NULL in a replay */
-	struct sampler *sampler;   /* of client endpoints; NULL in a replay */
-	struct recorder *recorder; /* --record; NULL without */
-	struct record_reopening
-	    *record_reopening;         /* after SIGHUP, until the old file is closed; else NULL */
+	struct watch *watch;           /* NULL in a replay */
+	struct prober *prober;               /* --probe, :probe; NULL in a replay */
+	struct sampler *sampler;       /* of client endpoints; NULL in a replay */
+	struct recorder *recorder;     /* --record; NULL without */
+	struct record_reopening *record_reopening; /* after SIGHUP, until the old file is closed; else NULL */
 	uint64_t record_inode;         /* of the file */
-	struct ack_store *ack_store;   /* NULL: acknowledgements are not kept */
-	struct history_store *history; /* the history; NULL: none is kept */
+	struct ack_store *ack_store; /* NULL: acknowledgements are not kept */
+	struct history_store *history;       /* the history; NULL: none is kept */
 	char no_history[300];          /* why */
-	struct history_loader *
-	    history_load; /* the session before, as long as something of it is still to be played */
+	struct history_loader *history_load;   /* the session before, as long as something of it is still to be played */
 	int64_t looked_ms; /* the history until then is no news; 0: there is none */
 	const struct credentials **secrets; /* that it keeps out */
-	struct last_replies *last_replies;  /* NULL in a replay, and without a screen */
+	struct last_replies *last_replies; /* NULL in a replay, and without a screen */
 	struct reply_feed *reply_feed; /* borrowed; NULL unless the Replies screen shows this app */
 	struct replay *replay;         /* --replay; NULL live */
 	const struct network *network; /* how each deployment is reached */
-	bool has_new_topology;         /* since the loop last slept */
+	bool has_new_topology; /* since the loop last slept */
 	struct secret_reload *secret_reload; /* NULL in a replay or demo */
-	const struct demo *demo;             /* --demo; NULL without */
-	struct demo_status demo_status;      /* its servers; none without --demo */
+	const struct demo *demo;       /* --demo; NULL without */
+	struct demo_status demo_status; /* its servers; none without --demo */
 	const struct screen_ops *screen;
-	struct ui *ui;              /* NULL without a screen */
-	struct run *run;            /* --switchover, --drain; else NULL */
-	struct logfile *log;        /* --log; NULL without */
-	struct logfile *events_out; /* --events: standard output */
-	struct buf *events_text;    /* the same in a replay */
+	struct ui *ui;                 /* NULL without a screen */
+	struct run *run;               /* --switchover, --drain; else NULL */
+	struct logfile *log;           /* --log; NULL without */
+	struct logfile *events_out;    /* --events: standard output */
+	struct buf *events_text;       /* the same in a replay */
 	struct event_stream log_stream, events_stream;
-	unsigned pending; /* TOPIC_ bits and PENDING_DRAW since the last frame */
+	unsigned pending;              /* TOPIC_ bits and PENDING_DRAW since the last frame */
 	int64_t interval_ms;
-	int64_t poll_lag_ms;         /* as last reported to the model */
-	char operator_name[160];     /* user, and where from */
+	int64_t poll_lag_ms; /* as last reported to the model */
+	char operator_name[160];       /* user, and where from */
 	char notice[SENTENCE_BYTES]; /* one line for the operator */
 	enum health notice_health;
 	int64_t notice_until_ms;
 	struct app_action actions[APP_ACTIONS_MAX];
 	struct journal_scan *journals; /* of unfinished switchovers; NULL in a replay */
 	struct detached_demotions *detached_demotions; /* NULL unless this is a live dashboard */
-	struct inventory_watch
-	    *inventories; /* a list; NULL: no deployment has labels for its nodes */
+	struct inventory_watch *inventories; /* a list; NULL: no deployment has labels for its nodes */
 	struct name_lookups *name_lookups; /* NULL: host names are not looked up */
-	struct app_alerts *alerts;         /* on-alert; NULL: there is none */
-	struct app_logs *server_logs;      /* NULL: none are read */
-	struct target_fallback *fallback;  /* NULL in a replay or a demo */
-	struct drain *drain;        /* the last host that was emptied, or is being; NULL none */
-	struct roll_session *rolls; /* of rolling restarts, a list; NULL none */
-	struct write_store *write_store; /* of old masters' writes; NULL: none are kept */
-	struct give_back
-	    *give_back; /* those that somebody decides on, or that go back; NULL none */
-	struct control_socket
-	    *control_socket; /* where --give-back and --lost-writes ask; NULL: they cannot */
-	struct control_socket
-	    *shared_socket; /* where other users' dashboards ask a service; NULL: nowhere */
-	struct service_command
-	    *service_command; /* NULL unless this is a service that keeps writes */
-	struct peer_poller
-	    *peer_poller; /* other redoubts of the same user; NULL: nothing is kept */
+	struct app_alerts *alerts;     /* on-alert; NULL: there is none */
+	struct app_logs *server_logs;  /* NULL: none are read */
+	struct target_fallback *fallback; /* NULL in a replay or a demo */
+	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
+	struct roll_session *rolls;     /* of rolling restarts, a list; NULL none */
+	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */
+	struct give_back *give_back;   /* those that somebody decides on, or that go back; NULL none */
+	struct control_socket *control_socket;   /* where --give-back and --lost-writes ask; NULL: they cannot */
+	struct control_socket *shared_socket;    /* where other users' dashboards ask a service; NULL: nowhere */
+	struct service_command *service_command; /* NULL unless this is a service that keeps writes */
+	struct peer_poller *peer_poller; /* other redoubts of the same user; NULL: nothing is kept */
 	ev_timer tick, settle;
 	ev_signal on_int, on_term, on_hup;
 	ev_prepare flush;
 	struct report_save *report_save; /* on its way to its file; NULL none */
-	bool losses_said;                /* that the reader of --events is too slow */
+	bool losses_said;              /* that the reader of --events is too slow */
 	struct service_errors errors;
 	int exit_status;
-	int signal_number;          /* of the signal that ended it; 0 none */
-	int stop_requests;          /* SIGINT and SIGTERM; any number of hangups counts as one */
-	int64_t woken_by_hangup_ms; /* when a suspension ended without a terminal; 0: never */
-	bool has_left;     /* the operator chose to quit, and was warned of running actions */
-	bool is_finishing; /* the screen is closed, and actions go on */
-	struct buf last_outcomes; /* of those actions, for standard error */
+	int signal_number;             /* of the signal that ended it; 0 none */
+	int stop_requests;             /* SIGINT and SIGTERM; any number of hangups counts as one */
+	int64_t woken_by_hangup_ms;    /* when a suspension ended without a terminal; 0: never */
+	bool has_left;                 /* the operator chose to quit, and was warned of running actions */
+	bool is_finishing;             /* the screen is closed, and actions go on */
+	struct buf last_outcomes;      /* of those actions, for standard error */
 	bool quitting;
-	int64_t leave_asked_ms; /* to leave, while an action was on its way; 0: not */
+	int64_t leave_asked_ms;        /* to leave, while an action was on its way; 0: not */
 };
 
 /* A step_client_writer (output/step_line.h); owner is the app. */
@@ -149,8 +140,7 @@ bool output_losses(const char *what, const struct logfile_losses *losses);
 
 /* The settings that a deployment came from. */
 const struct settings *app_settings(const struct app *app, uint32_t deployment_id);
-const char *app_section_name(const struct app *app,
-			     uint32_t deployment_id); /* "" if it is not configured */
+const char *app_section_name(const struct app *app, uint32_t deployment_id); /* "" if it is not configured */
 bool app_is_read_only(const struct app *app, uint32_t deployment_id);
 
 /* What the model, the views and the outputs count from: the clocks, in a replay those of the

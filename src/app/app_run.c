@@ -84,13 +84,13 @@ static bool prober_may_write(uint32_t deployment_id, void *owner)
 
 static void start_prober(struct app *app)
 {
-	const struct prober_config config = {.loop = app->loop,
-					     .model = app->model,
-					     .profiles = app->network->profiles,
-					     .profile_count = app->network->count,
-					     .sink = prober_sink,
-					     .may_write = prober_may_write,
-					     .owner = app};
+	const struct prober_config config = { .loop = app->loop,
+					   .model = app->model,
+					   .profiles = app->network->profiles,
+					   .profile_count = app->network->count,
+					   .sink = prober_sink,
+					   .may_write = prober_may_write,
+					   .owner = app };
 	app->prober = prober_new(&config);
 	if (app->options->probe)
 		prober_set_all(app->prober);
@@ -110,8 +110,7 @@ static void start_keeper(struct app *app)
 	const struct options *o = app->options;
 	struct buf err = BUF_INIT;
 	bool keeps_writes = o->keep_writes && !o->no_keep_writes;
-	doctor_set_session(
-	    (struct doctor_session){keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST")});
+	doctor_set_session((struct doctor_session){ keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
 	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
 		return;
 	if (keeps_writes) {
@@ -120,16 +119,14 @@ static void start_keeper(struct app *app)
 	}
 	app->control_socket = control_socket_new(app, &err);
 	if (app->control_socket == NULL && keeps_writes)
-		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt",
-				buf_str(&err));
+		app_say_trouble(app, "--give-back and --lost-writes cannot reach this redoubt", buf_str(&err));
 	buf_reset(&err);
 	if (o->mode == RUN_SERVE && keeps_writes) {
 		app->service_command = service_command_new(app);
 		app->shared_socket = control_socket_new_shared(app, &err);
 	}
 	if (err.len > 0)
-		app_say_trouble(app, "other users' dashboards cannot show kept writes",
-				buf_str(&err));
+		app_say_trouble(app, "other users' dashboards cannot show kept writes", buf_str(&err));
 	buf_free(&err);
 }
 
@@ -175,8 +172,7 @@ static void tick_world(struct app *app)
 	app_logs_tick(app->server_logs);
 	target_fallback_tick(app->fallback);
 	app_recordings_tick(app);
-	if (app->log != NULL &&
-	    (app->options->mode == RUN_SERVE || app->options->mode == RUN_EVENTS))
+	if (app->log != NULL && (app->options->mode == RUN_SERVE || app->options->mode == RUN_EVENTS))
 		service_errors_check_log(&app->errors, app->log, clock_mono_ms());
 }
 
@@ -191,8 +187,7 @@ static void on_tick(struct ev_loop *loop, ev_timer *w, int revents)
 		if (losses.error != 0)
 			app_quit(app);
 		else if (!app->losses_said)
-			fprintf(stderr,
-				"redoubt: --events: the reader is too slow, lines are lost\n");
+			fprintf(stderr, "redoubt: --events: the reader is too slow, lines are lost\n");
 		app->losses_said = true;
 	}
 	if (app->notice[0] != '\0' && clock_mono_ms() > app->notice_until_ms) {
@@ -225,8 +220,7 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 	if (w->signum == SIGINT && app->ui != NULL && app_actions_hold(app))
 		return;
 	app->has_left |= w->signum == SIGINT;
-	app_note_signal(app,
-			w->signum == SIGTERM && hangup_explains_sigterm(app) ? SIGHUP : w->signum);
+	app_note_signal(app, w->signum == SIGTERM && hangup_explains_sigterm(app) ? SIGHUP : w->signum);
 	app_quit(app);
 }
 
@@ -290,8 +284,8 @@ static void add_targets(struct app *app, const struct demo *demo)
 static void add_endpoints(struct app *app)
 {
 	enum run_mode mode = app->options->mode;
-	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS ||
-			    mode == RUN_DUMP || mode == RUN_SERVE;
+	bool with_targets = mode == RUN_SCREEN || mode == RUN_ONCE || mode == RUN_EVENTS || mode == RUN_DUMP ||
+			    mode == RUN_SERVE;
 	for (uint32_t i = 0; i < app->network->count; i++) {
 		const struct settings *s = app->network->settings[i];
 		for (size_t k = 0; k < s->endpoints.count; k++) {
@@ -300,10 +294,8 @@ static void add_endpoints(struct app *app)
 			sampler_add(app->sampler, &spec);
 		}
 		for (size_t k = 0; with_targets && k < s->target_count; k++)
-			sampler_add(app->sampler,
-				    &(struct endpoint_spec){.addr = s->targets[k].addr,
-							    .profile = i,
-							    .is_target = true});
+			sampler_add(app->sampler, &(struct endpoint_spec){ .addr = s->targets[k].addr, .profile = i,
+									   .is_target = true });
 	}
 }
 
@@ -312,8 +304,7 @@ static bool open_log(struct app *app, const char *path)
 	struct buf err = BUF_INIT, place = BUF_INIT;
 	app->log = logfile_open(path, &err);
 	gid_t group;
-	if (app->log != NULL && app->options->mode == RUN_SERVE &&
-	    app->options->history_group != NULL &&
+	if (app->log != NULL && app->options->mode == RUN_SERVE && app->options->history_group != NULL &&
 	    user_group_find(app->options->history_group, &group))
 		logfile_share(app->log, group);
 	options_place(app->options, UI_INDEX_log_file, &place);
@@ -355,18 +346,18 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	model_set_alerts(app->model, &o->config.alerts);
 	network_add_zones(network, app->model);
 	bool only_watches = o->mode == RUN_SCREEN || o->mode == RUN_EVENTS || o->mode == RUN_SERVE;
-	const struct watch_config config = {.loop = app->loop,
-					    .operator_name = app->operator_name,
-					    .model = app->model,
-					    .profiles = network->profiles,
-					    .profile_count = network->count,
-					    .interval_ms = o->interval_ms,
-					    .timeout_ms = o->timeout_ms,
-					    .subscribe = subscribe,
-					    .low_bandwidth = o->low_bandwidth,
-					    .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
-					    .sink = app_sink,
-					    .owner = app};
+	const struct watch_config config = { .loop = app->loop,
+					     .operator_name = app->operator_name,
+					     .model = app->model,
+					     .profiles = network->profiles,
+					     .profile_count = network->count,
+					     .interval_ms = o->interval_ms,
+					     .timeout_ms = o->timeout_ms,
+					     .subscribe = subscribe,
+					     .low_bandwidth = o->low_bandwidth,
+					     .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
+					     .sink = app_sink,
+					     .owner = app };
 	app->watch = watch_new(&config);
 	app->sampler = sampler_new(&config);
 	start_prober(app);
@@ -394,7 +385,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 
 static void app_stop(struct app *app)
 {
-	struct logfile_losses losses = {0};
+	struct logfile_losses losses = { 0 };
 	drain_print_unfinished(app);
 	app_actions_leave(app);
 	/* Before the loop turns again: nothing more is sent. */
@@ -432,18 +423,23 @@ static void app_stop(struct app *app)
 
 /* main.c handles the other modes itself. */
 static int (*const modes[])(struct app *app) = {
-    [RUN_SCREEN] = run_screen,         [RUN_ONCE] = run_once,
-    [RUN_EVENTS] = run_events,         [RUN_DUMP] = run_dump,
-    [RUN_SWITCHOVER] = run_switchover, [RUN_REPAIR] = run_repair,
-    [RUN_DRAIN] = run_drain,           [RUN_ROLL] = run_roll,
-    [RUN_OK_TO_STOP] = run_ok_to_stop, [RUN_WAIT_READY] = run_wait_ready,
-    [RUN_SERVE] = run_serve,
+	[RUN_SCREEN] = run_screen,
+	[RUN_ONCE] = run_once,
+	[RUN_EVENTS] = run_events,
+	[RUN_DUMP] = run_dump,
+	[RUN_SWITCHOVER] = run_switchover,
+	[RUN_REPAIR] = run_repair,
+	[RUN_DRAIN] = run_drain,
+	[RUN_ROLL] = run_roll,
+	[RUN_OK_TO_STOP] = run_ok_to_stop,
+	[RUN_WAIT_READY] = run_wait_ready,
+	[RUN_SERVE] = run_serve,
 };
 
 int app_run(const struct options *o, const struct network *network, const struct demo *demo,
 	    const struct screen_ops *screen)
 {
-	struct app app = {.exit_status = 0, .screen = screen};
+	struct app app = { .exit_status = 0, .screen = screen };
 	bool subscribe = o->mode != RUN_ONCE && o->mode != RUN_DUMP;
 	int status;
 	signal(SIGPIPE, SIG_IGN);

@@ -16,11 +16,11 @@
 #include "views/replies/replies.h"
 #include "views/roll/roll.h"
 
-#define FRAME_MS         33 /* at most 30 frames a second */
-#define VALUES_GATHER_MS 60 /* the replies of one poll make one frame */
+#define FRAME_MS         33   /* at most 30 frames a second */
+#define VALUES_GATHER_MS 60   /* the replies of one poll make one frame */
 /* All deployments are judged so often, for title and bell: with what got worse, with each frame that has new
  * numbers, which judges them anyway, and where neither comes. */
-#define ATTENTION_EACH_MS 500
+#define ATTENTION_EACH_MS  500
 #define ATTENTION_LATE_MS 1500
 
 /* --- what is shown ----------------------------------------------------------------------------- */
@@ -53,18 +53,16 @@ const struct deployment *ui_shown_deployment(struct ui *ui, size_t *index, size_
 static struct view_settings settings_of(const void *owner, uint32_t deployment_id)
 {
 	const struct app *app = owner;
-	return (struct view_settings){.label = app_settings(app, deployment_id)->label,
-				      .restart_command =
-					  app_settings(app, deployment_id)->restart_command,
-				      .read_only = app_is_read_only(app, deployment_id)};
+	return (struct view_settings){ .label = app_settings(app, deployment_id)->label,
+				       .restart_command = app_settings(app, deployment_id)->restart_command,
+				       .read_only = app_is_read_only(app, deployment_id) };
 }
 
 struct view_context ui_context(struct ui *ui)
 {
 	struct app *app = ui->app;
 	const struct app *shown = ui_shown_app(ui);
-	int64_t now_ms = app_now_ms(app),
-		shown_ms = ui->frozen ? ui->frozen_at_ms : app_now_ms(shown);
+	int64_t now_ms = app_now_ms(app), shown_ms = ui->frozen ? ui->frozen_at_ms : app_now_ms(shown);
 	size_t index, count;
 	ui_shown_deployment(ui, &index, &count);
 	ui->log_error[0] = '\0';
@@ -74,47 +72,46 @@ struct view_context ui_context(struct ui *ui)
 	if (app->recorder != NULL)
 		recorder_trouble(app->recorder, ui->record_error, sizeof(ui->record_error));
 	return (struct view_context){
-	    .model = ui_model(ui),
-	    .live_model = app->model,
-	    .now_ms = shown_ms,
-	    .live_now_ms = now_ms,
-	    .graph = (enum graph_style)app->options->graph,
-	    .wall_ms = app_wall_ms(app),
-	    .shown_wall_ms = ui->past ? app_wall_ms(shown) : app_wall_ms(app) - (now_ms - shown_ms),
-	    .discovering = ui->discovery_ends_ms != 0,
-	    .past = ui->past != NULL,
-	    .looked_ms = app->looked_ms,
-	    .interval_ms = app->interval_ms,
-	    .low_bandwidth = app->options->low_bandwidth,
-	    .deployment_id = ui->deployment_id,
-	    .node_id = ui->current == SCREEN_DASHBOARD ? ui->dashboard_node
-		       : ui->current == SCREEN_LOAD    ? ui_load_node(ui)
-						       : ui->node_id,
-	    .deployment_index = index,
-	    .deployment_count = count,
-	    .read_only = app_is_read_only(app, ui->deployment_id),
-	    .label = app_settings(app, ui->deployment_id)->label,
-	    .is_demo = ui->app->demo != NULL,
-	    .pending_demotion = ui->past ? NULL : app_demotion_shown(app, ui->deployment_id),
-	    .frozen = ui->frozen || ui->past,
-	    .frozen_at_ms = ui->frozen_at_ms,
-	    .notice = app->notice,
-	    .notice_health = app->notice_health,
-	    .log_error = ui->log_error,
-	    .recording = app->recorder != NULL,
-	    .recording_bytes = app->recorder != NULL ? (int64_t)recorder_bytes(app->recorder) : 0,
-	    .recording_error = ui->record_error,
-	    .replay = ui->replay != NULL,
-	    .replay_name = ui->past ? NULL : ui_replay_name(ui),
-	    .timeline = ui_replay_line(ui),
-	    .settings = settings_of,
-	    .settings_owner = app,
-	    .keys = &app->options->config.keys,
-	    .typed_command_at = ui_line_command_at,
-	    .dashboard = ui_has_panes(ui),
-	    .has_selection = ui->selection.node_id != 0,
-	    .zoomed = ui_has_panes(ui) && ui->zoomed,
-	    .muted_findings = app->options->muted_findings,
+		.model = ui_model(ui),
+		.live_model = app->model,
+		.now_ms = shown_ms,
+		.live_now_ms = now_ms,
+		.graph = (enum graph_style)app->options->graph,
+		.wall_ms = app_wall_ms(app),
+		.shown_wall_ms = ui->past ? app_wall_ms(shown) : app_wall_ms(app) - (now_ms - shown_ms),
+		.discovering = ui->discovery_ends_ms != 0,
+		.past = ui->past != NULL,
+		.looked_ms = app->looked_ms,
+		.interval_ms = app->interval_ms,
+		.low_bandwidth = app->options->low_bandwidth,
+		.deployment_id = ui->deployment_id,
+		.node_id = ui->current == SCREEN_DASHBOARD ? ui->dashboard_node :
+			   ui->current == SCREEN_LOAD ? ui_load_node(ui) : ui->node_id,
+		.deployment_index = index,
+		.deployment_count = count,
+		.read_only = app_is_read_only(app, ui->deployment_id),
+		.label = app_settings(app, ui->deployment_id)->label,
+		.is_demo = ui->app->demo != NULL,
+		.pending_demotion = ui->past ? NULL : app_demotion_shown(app, ui->deployment_id),
+		.frozen = ui->frozen || ui->past,
+		.frozen_at_ms = ui->frozen_at_ms,
+		.notice = app->notice,
+		.notice_health = app->notice_health,
+		.log_error = ui->log_error,
+		.recording = app->recorder != NULL,
+		.recording_bytes = app->recorder != NULL ? (int64_t)recorder_bytes(app->recorder) : 0,
+		.recording_error = ui->record_error,
+		.replay = ui->replay != NULL,
+		.replay_name = ui->past ? NULL : ui_replay_name(ui),
+		.timeline = ui_replay_line(ui),
+		.settings = settings_of,
+		.settings_owner = app,
+		.keys = &app->options->config.keys,
+		.typed_command_at = ui_line_command_at,
+		.dashboard = ui_has_panes(ui),
+		.has_selection = ui->selection.node_id != 0,
+		.zoomed = ui_has_panes(ui) && ui->zoomed,
+		.muted_findings = app->options->muted_findings,
 	};
 }
 
@@ -157,14 +154,12 @@ static bool is_of_another(const struct ui *ui, const struct view *v, const struc
 {
 	size_t i = view_index(ui, v);
 	return ui->built_for[i].deployment_id != c->deployment_id ||
-	       ((i == SCREEN_NODE || i == SCREEN_LAG || i > SCREEN_LOAD_PANES) &&
-		ui->built_for[i].node_id != c->node_id);
+	       ((i == SCREEN_NODE || i == SCREEN_LAG || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
 }
 
 void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_context *c)
 {
-	if ((is_of_another(ui, v, c) || !ui->built_for[view_index(ui, v)].has_selection) &&
-	    ui_view_applies(ui, v))
+	if ((is_of_another(ui, v, c) || !ui->built_for[view_index(ui, v)].has_selection) && ui_view_applies(ui, v))
 		ui_refresh_view(ui, v, c);
 }
 
@@ -224,13 +219,11 @@ static void want_visible_nodes(struct ui *ui, struct view *v)
 {
 	size_t selected = v->list.selected;
 	for (int row = 0; v->ops->selection != NULL && (row == 0 || row < v->list.page); row++) {
-		struct selection shown = {0};
+		struct selection shown = { 0 };
 		v->list.selected = (size_t)row + ((size_t)row < v->list.pinned ? 0 : v->list.top);
 		v->ops->selection(v, &shown);
-		const struct group *g =
-		    shown.node_id == 0 ? model_group(ui_model(ui), shown.group_id) : NULL;
-		app_want_full_info(ui->app, g != NULL && v->ops == &topology_view ? g->master_id
-										  : shown.node_id);
+		const struct group *g = shown.node_id == 0 ? model_group(ui_model(ui), shown.group_id) : NULL;
+		app_want_full_info(ui->app, g != NULL && v->ops == &topology_view ? g->master_id : shown.node_id);
 	}
 	v->list.selected = selected;
 }
@@ -256,8 +249,7 @@ static void draw_dashboard(struct ui *ui, const struct view_context *frame, cons
 	ui_settle_focus(ui, rects, count);
 	own.node_id = ui->dashboard_node = ui_dashboard_node(ui, frame);
 	for (size_t i = 0; i < count; i++) {
-		struct pane p =
-		    pane_sub(body, rects[i].y, rects[i].x, rects[i].height, rects[i].width);
+		struct pane p = pane_sub(body, rects[i].y, rects[i].x, rects[i].height, rects[i].width);
 		draw_view(ui, ui->views[rects[i].view], c, &p, rects[i].view == ui->focus);
 	}
 }
@@ -286,20 +278,17 @@ static void draw_help(struct ui *ui, const struct view_context *c, const struct 
 			pane_restyle(body, y, 0, body->width, STYLE_BORDER);
 		p = pane_sub(body, HELP_MARGIN, (body->width - HELP_WIDTH) / 2, height, HELP_WIDTH);
 	}
-	ui->help.scroll_max =
-	    help_draw(&p, c, ui->help.topic, ui->help.search.text, ui->help.scroll);
+	ui->help.scroll_max = help_draw(&p, c, ui->help.topic, ui->help.search.text, ui->help.scroll);
 }
 
 static void draw_filter_prompt(const struct ui *ui, const struct view *v, const struct pane *p)
 {
 	const char *what = v->ops->filter_asks != NULL ? v->ops->filter_asks : "filter";
 	char label[40];
-	snprintf(label, sizeof(label),
-		 "%s: ", v->ops->uses_filter ? what : "nothing to filter here, Esc leaves");
+	snprintf(label, sizeof(label), "%s: ", v->ops->uses_filter ? what : "nothing to filter here, Esc leaves");
 	prompt_draw(&ui->prompt, p, 0, 0, label);
 	if (ui->prompt.len == 0 && v->ops->uses_filter && v->ops->filter_asks == NULL)
-		pane_text(p, 0, text_width(label) + 2, -1, STYLE_DIM,
-			  "a b: both words   a|b: either   !a: without");
+		pane_text(p, 0, text_width(label) + 2, -1, STYLE_DIM, "a b: both words   a|b: either   !a: without");
 }
 
 static void draw_footer(struct ui *ui, const struct view_context *c, const struct pane *p)
@@ -307,8 +296,7 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 	const struct view *v = ui_focused_view(ui);
 	if (ui->prompting)
 		draw_filter_prompt(ui, v, p);
-	else if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL ||
-		 ui->answer != NULL || ui_menu_is_open(ui) || ui_theme_picking(ui))
+	else if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL || ui_menu_is_open(ui) || ui_theme_picking(ui))
 		return; /* which says itself what its keys are */
 	else if (ui->help.is_typing)
 		prompt_draw(&ui->help.search, p, 0, 0, "search: ");
@@ -328,15 +316,14 @@ static void draw_sheet(struct ui *ui, const struct view_context *c, const struct
 	action_summarize(ui->sheet, ui->app->model, app_now_ms(ui->app), &shown.summary);
 	ui_aim_tell(ui, &shown);
 	const char *name = app_section_name(ui->app, ui->sheet->on.deployment_id);
-	text_format(shown.title, sizeof(shown.title), "%s%s%s", name, name[0] != '\0' ? ": " : "",
-		    ui->sheet->sheet.title);
+	text_format(shown.title, sizeof(shown.title), "%s%s%s", name, name[0] != '\0' ? ": " : "", ui->sheet->sheet.title);
 	struct view_context of_action = *c;
 	of_action.deployment_id = ui->sheet->on.deployment_id;
 	ui->sheet->sheet.scroll_max = sheet_draw(whole, &of_action, &shown, &ui->typed);
 	ui->typed.unseen = false;
 }
 
-#define NOTICE_ABOVE_KEYS 6  /* rows of the body */
+#define NOTICE_ABOVE_KEYS 6 /* rows of the body */
 #define MENU_BELOW_HEADER 20 /* rows of the screen; on a lower one the menu may cover the header */
 
 /* While the Doctor screen is open, its tab must agree with its list. */
@@ -346,10 +333,9 @@ static void update_doctor_summary(struct ui *ui, const struct view_context *c)
 	const struct view *shown = ui->views[ui->current];
 	bool list_changes = shown != NULL && shown->ops == &doctor_view && shown->stale;
 	if (d == NULL || c->discovering)
-		ui->doctor = (struct doctor_summary){0};
+		ui->doctor = (struct doctor_summary){ 0 };
 	else if (list_changes || doctor_summary_is_due(&ui->doctor, d, c->live_now_ms))
-		doctor_summary_update(&ui->doctor, c->live_model, d, c->live_now_ms,
-				      c->muted_findings);
+		doctor_summary_update(&ui->doctor, c->live_model, d, c->live_now_ms, c->muted_findings);
 }
 
 static void draw_screen(struct ui *ui)
@@ -370,14 +356,12 @@ static void draw_screen(struct ui *ui)
 	bool typing = ui->prompting || ui->lining;
 	int bottom = whole.height >= 4 || (typing && whole.height >= 2) ? 1 : 0;
 	int line = ui->replay != NULL ? timeline_height(whole.height) : 0;
-	struct pane body =
-	    pane_sub(&whole, top, 0, whole.height - top - bottom - line, whole.width);
+	struct pane body = pane_sub(&whole, top, 0, whole.height - top - bottom - line, whole.width);
 	struct pane foot = pane_sub(&whole, whole.height - bottom, 0, bottom, whole.width);
 	struct pane below_header = pane_sub(&whole, top, 0, whole.height - top, whole.width);
 	(ui->help.is_open ? draw_help : draw_body)(ui, &c, &body);
 	if (line > 0) {
-		struct pane p =
-		    pane_sub(&whole, whole.height - bottom - line, 0, line, whole.width);
+		struct pane p = pane_sub(&whole, whole.height - bottom - line, 0, line, whole.width);
 		timeline_draw(&p, &c);
 	}
 	if (bottom > 0 && !ui->lining)
@@ -407,7 +391,7 @@ static void draw_screen(struct ui *ui)
 
 void ui_draw(struct ui *ui)
 {
-	ui->judged = (struct judged){0};
+	ui->judged = (struct judged){ 0 };
 	draw_screen(ui);
 }
 
@@ -462,7 +446,7 @@ static void take_values(struct ui *ui, int64_t now_ms)
 {
 	if (!values_are_due(ui, now_ms))
 		return;
-	ui->judged = (struct judged){0};
+	ui->judged = (struct judged){ 0 };
 	for (size_t i = 0; ui->values_due_ms != 0 && i < SCREEN_COUNT; i++)
 		if (ui->views[i] != NULL && ui->views[i]->ops->topics & TOPIC_VALUES)
 			ui->views[i]->stale = true;
@@ -560,8 +544,7 @@ static bool is_due_by_time(const struct ui *ui, int64_t now_ms)
 /* Discovery ends once: a server that joins later does not bring it back. */
 static void end_discovery(struct ui *ui, int64_t now_ms)
 {
-	if (ui->discovery_ends_ms == 0 ||
-	    (now_ms < ui->discovery_ends_ms && discovery_is_running(ui->app->model)))
+	if (ui->discovery_ends_ms == 0 || (now_ms < ui->discovery_ends_ms && discovery_is_running(ui->app->model)))
 		return;
 	ui->discovery_ends_ms = ui->attention_ms = 0;
 	ui_all_stale(ui);

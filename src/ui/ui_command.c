@@ -67,7 +67,7 @@ static void toggle_freeze(struct ui *ui, enum command cmd)
 
 static void change_interval(struct ui *ui, enum command cmd)
 {
-	static const int64_t steps[] = {100, 200, 500, 1000, 2000, 5000, 10000, 30000, 60000};
+	static const int64_t steps[] = { 100, 200, 500, 1000, 2000, 5000, 10000, 30000, 60000 };
 	const size_t count = sizeof(steps) / sizeof(steps[0]);
 	const bool faster = cmd == CMD_FASTER;
 	int64_t now = ui->app->interval_ms, next = now;
@@ -94,8 +94,7 @@ static void quit(struct ui *ui, enum command cmd)
 
 static void move_focus(struct ui *ui, enum command cmd)
 {
-	(ui->current == SCREEN_LOAD ? ui_load_move_focus
-				    : ui_move_focus)(ui, cmd == CMD_NEXT_PANE ? 1 : -1);
+	(ui->current == SCREEN_LOAD ? ui_load_move_focus : ui_move_focus)(ui, cmd == CMD_NEXT_PANE ? 1 : -1);
 }
 
 static void zoom(struct ui *ui, enum command cmd)
@@ -150,8 +149,7 @@ static void toggle_map(struct ui *ui, enum command cmd)
 	if (ui->current == SCREEN_MAP || ui->current == SCREEN_TREE)
 		ui_show(ui, ui->current == SCREEN_MAP ? SCREEN_TREE : SCREEN_MAP);
 	else
-		app_notice(ui->app, HEALTH_UNKNOWN, "%s cannot be grouped: go to Nodes or Slots",
-			   ui_focused_view(ui)->ops->title);
+		app_notice(ui->app, HEALTH_UNKNOWN, "%s cannot be grouped: go to Nodes or Slots", ui_focused_view(ui)->ops->title);
 }
 
 static void pick_theme(struct ui *ui, enum command cmd)
@@ -220,38 +218,38 @@ static void go_back(struct ui *ui, enum command cmd)
 /* What the program does itself when the focused view has no use for the key. The keys of screens
  * are ui_screens.c's, those of a recording ui_replay.c's. */
 static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
-    [CMD_QUIT] = quit,
-    [CMD_HELP] = ui_help_open,
-    [CMD_NEXT_PANE] = move_focus,
-    [CMD_PREV_PANE] = move_focus,
-    [CMD_ZOOM] = zoom,
-    [CMD_FILTER] = start_filter,
-    [CMD_LINE] = open_line,
-    [CMD_FREEZE] = toggle_freeze,
-    [CMD_REFRESH] = refresh,
-    [CMD_FASTER] = change_interval,
-    [CMD_SLOWER] = change_interval,
-    [CMD_NEXT_DEPLOYMENT] = move_deployment,
-    [CMD_PREV_DEPLOYMENT] = move_deployment,
-    [CMD_SORT_NEXT] = refuse_to_sort,
-    [CMD_SORT_REVERSE] = refuse_to_sort,
-    [CMD_BY] = toggle_map,
-    [CMD_ALL_EVENTS] = toggle_events,
-    [CMD_THEME] = pick_theme,
-    [CMD_WRITE] = write_report,
-    [CMD_COPY] = ui_copy,
-    [CMD_INFO] = ui_replies_open_selected,
-    [CMD_PICTURE] = save_picture,
-    [CMD_ACTIONS] = open_action,
-    [CMD_FAILOVER] = open_action,
-    [CMD_CKQUORUM] = open_action,
-    [CMD_ACK] = ui_ack_key,
-    [CMD_ROLL] = ui_roll_command,
-    [CMD_CANCEL_DEMOTION] = cancel_demotion,
-    [CMD_REDRAW] = redraw,
-    [CMD_SUSPEND] = suspend,
-    [CMD_BACK] = go_back,
-    [CMD_ENTER] = ui_open_anything,
+	[CMD_QUIT] = quit,
+	[CMD_HELP] = ui_help_open,
+	[CMD_NEXT_PANE] = move_focus,
+	[CMD_PREV_PANE] = move_focus,
+	[CMD_ZOOM] = zoom,
+	[CMD_FILTER] = start_filter,
+	[CMD_LINE] = open_line,
+	[CMD_FREEZE] = toggle_freeze,
+	[CMD_REFRESH] = refresh,
+	[CMD_FASTER] = change_interval,
+	[CMD_SLOWER] = change_interval,
+	[CMD_NEXT_DEPLOYMENT] = move_deployment,
+	[CMD_PREV_DEPLOYMENT] = move_deployment,
+	[CMD_SORT_NEXT] = refuse_to_sort,
+	[CMD_SORT_REVERSE] = refuse_to_sort,
+	[CMD_BY] = toggle_map,
+	[CMD_ALL_EVENTS] = toggle_events,
+	[CMD_THEME] = pick_theme,
+	[CMD_WRITE] = write_report,
+	[CMD_COPY] = ui_copy,
+	[CMD_INFO] = ui_replies_open_selected,
+	[CMD_PICTURE] = save_picture,
+	[CMD_ACTIONS] = open_action,
+	[CMD_FAILOVER] = open_action,
+	[CMD_CKQUORUM] = open_action,
+	[CMD_ACK] = ui_ack_key,
+	[CMD_ROLL] = ui_roll_command,
+	[CMD_CANCEL_DEMOTION] = cancel_demotion,
+	[CMD_REDRAW] = redraw,
+	[CMD_SUSPEND] = suspend,
+	[CMD_BACK] = go_back,
+	[CMD_ENTER] = ui_open_anything,
 };
 
 static void program_command(struct ui *ui, enum command cmd)
@@ -259,17 +257,15 @@ static void program_command(struct ui *ui, enum command cmd)
 	size_t screen = ui_screen_of(cmd);
 	if (screen < SCREEN_COUNT)
 		ui_go_to(ui, screen);
-	else if (!ui_history_command(ui, cmd) && !ui_replay_command(ui, cmd) &&
-		 program_commands[cmd] != NULL)
+	else if (!ui_history_command(ui, cmd) && !ui_replay_command(ui, cmd) && program_commands[cmd] != NULL)
 		program_commands[cmd](ui, cmd);
 }
 
 /* What is done to the selected row: that one must not give way to another that is first now. */
 static bool acts_on_selection(enum command cmd)
 {
-	return cmd == CMD_ENTER || cmd == CMD_ACTIONS || cmd == CMD_FAILOVER ||
-	       cmd == CMD_CKQUORUM || cmd == CMD_ACK || cmd == CMD_WRITE || cmd == CMD_LINE ||
-	       cmd == CMD_INFO;
+	return cmd == CMD_ENTER || cmd == CMD_ACTIONS || cmd == CMD_FAILOVER || cmd == CMD_CKQUORUM ||
+	       cmd == CMD_ACK || cmd == CMD_WRITE || cmd == CMD_LINE || cmd == CMD_INFO;
 }
 
 void ui_command(struct ui *ui, enum command cmd)
@@ -300,14 +296,10 @@ void ui_command(struct ui *ui, enum command cmd)
 bool ui_overlay_command(struct ui *ui, enum command cmd, int page, int last, int *at)
 {
 	const int steps[CMD_COUNT] = {
-	    [CMD_UP] = -1,
-	    [CMD_DOWN] = 1,
-	    [CMD_PAGE_UP] = -page,
-	    [CMD_PAGE_DOWN] = page,
-	    [CMD_HALF_UP] = -page / 2,
-	    [CMD_HALF_DOWN] = page / 2,
-	    [CMD_TOP] = -*at,
-	    [CMD_BOTTOM] = last - *at,
+		[CMD_UP] = -1,          [CMD_DOWN] = 1,
+		[CMD_PAGE_UP] = -page,  [CMD_PAGE_DOWN] = page,
+		[CMD_HALF_UP] = -page / 2, [CMD_HALF_DOWN] = page / 2,
+		[CMD_TOP] = -*at,       [CMD_BOTTOM] = last - *at,
 	};
 	if (cmd == CMD_REDRAW || cmd == CMD_SUSPEND)
 		program_commands[cmd](ui, cmd);

@@ -4,7 +4,8 @@
  * model's changes. Every stage is reported as action_facts, which become an ASK_ACTION observation.
  *
  * Right before sending, action_recheck prepares the action again: with another master, epoch, command or `fingerprint`, or
- * a running failover, nothing is sent. From then on, consent/action_consent.h checks each role change. An OK is only an acceptance: `follow` reads the outcome back. Commands go to all
+ * a running failover, nothing is sent. From then on, consent/action_consent.h checks each role change.
+ * An OK is only an acceptance: `follow` reads the outcome back. Commands go to all
  * targets at once, `in_turn` to one after the other, or `by_commands` as the kind names them (action_next). */
 #ifndef ACTION_ACTION_H
 #define ACTION_ACTION_H
@@ -24,42 +25,42 @@
 #include "model/model.h"
 #include "model/action/sheet.h"
 
-#define ACTION_ARGV_MAX     8
-#define ACTION_TARGETS_MAX  16
-#define ACTION_ASK_ARGV     5
-#define ACTION_COMMANDS_MAX 256   /* of a failover's, with pauses renewed for a minute */
+#define ACTION_ARGV_MAX    8
+#define ACTION_TARGETS_MAX 16
+#define ACTION_ASK_ARGV    5
+#define ACTION_COMMANDS_MAX 256 /* of a failover's, with pauses renewed for a minute */
 #define ACTION_REPLIES_MAX  32768 /* replies of one action that can be told apart */
-#define ACTION_STEPS_MAX    32
+#define ACTION_STEPS_MAX   32
 
 /* The variant of an action that a step of the recovery plan needs. */
 enum step_intent {
-	INTENT_NONE, /* the operator opened it, and it chooses its servers */
+	INTENT_NONE,         /* the operator opened it, and it chooses its servers */
 	INTENT_STEP,
 	INTENT_ATTACH,       /* make the server a replica of the target */
 	INTENT_PROMOTE_ONLY, /* change no other server */
-	INTENT_DETACH, /* the same, without saving settings that an intruder may have changed */
-	INTENT_LAST_BACKUP, /* pause writes first */
+	INTENT_DETACH,       /* the same, without saving settings that an intruder may have changed */
+	INTENT_LAST_BACKUP,  /* pause writes first */
 };
 
-struct action_context { /* what it acts on, fixed when the sheet opens */
+struct action_context {       /* what it acts on, fixed when the sheet opens */
 	uint32_t deployment_id, group_id;
-	uint32_t node_id;         /* the selected node; 0: the group as such */
-	struct action_target aim; /* what is selected within that node */
+	uint32_t node_id;     /* the selected node; 0: the group as such */
+	struct action_target aim;       /* what is selected within that node */
 	struct {
 		enum step_intent intent;
 		uint32_t kind, node_id, target_id; /* as in analysis/plan/plan.h */
-		uint32_t problem, value; /* PLAN_FIX: its kind, and the advised setting or 0 */
+		uint32_t problem, value;           /* PLAN_FIX: its kind, and the advised setting or 0 */
 	} step;
-	bool is_attended;           /* an operator reads the dialog; false for scripts and drains */
+	bool is_attended;        /* an operator reads the dialog; false for scripts and drains */
 	enum failover_mode_id mode; /* the requested mode */
-	bool lists_all_modes;       /* the usual modes have been in doubt */
-	unsigned failed_modes;      /* one bit for each mode that failed in the preceding dialogs */
+	bool lists_all_modes;    /* the usual modes have been in doubt */
+	unsigned failed_modes;   /* one bit for each mode that failed in the preceding dialogs */
 };
 
 /* What a node was when the sheet opened. An id alone is not enough: a moving address (a virtual IP, a
  * service name) takes its id along to another process. */
 struct action_bound {
-	uint32_t id;                                 /* 0: none */
+	uint32_t id;          /* 0: none */
 	char run_id[ID_BYTES], cluster_id[ID_BYTES]; /* "" not known */
 	struct endpoint addr;
 };
@@ -81,19 +82,19 @@ enum may { MAY_UNASKED, MAY_ASKED, MAY_YES, MAY_NO, MAY_UNKNOWN };
 /* Whether our user may do it, by the server's word since the sheet opened. */
 struct action_may {
 	enum may state;
-	bool is_deferred; /* the next check waits until the master answers again */
-	size_t questions; /* so many were asked */
-	uint32_t node_id; /* who was asked */
-	int64_t at_ms;    /* of the answer */
+	bool is_deferred;     /* the next check waits until the master answers again */
+	size_t questions;     /* so many were asked */
+	uint32_t node_id;     /* who was asked */
+	int64_t at_ms;        /* of the answer */
 	char command[WITH_ADDRESSES(1, 160)]; /* with which it was asked */
-	char lacks[PERMISSION_BYTES];         /* MAY_NO */
-	char words[160];                      /* the server's, for MAY_NO and MAY_UNKNOWN */
+	char lacks[PERMISSION_BYTES]; /* MAY_NO */
+	char words[160];      /* the server's, for MAY_NO and MAY_UNKNOWN */
 };
 
 /* A number that is typed before the name: what the server itself takes. */
 struct action_param {
-	const char *name; /* "quorum" */
-	const char *unit; /* "Sentinels", "ms" */
+	const char *name;     /* "quorum" */
+	const char *unit;     /* "Sentinels", "ms" */
 	int64_t min, max;
 };
 
@@ -119,24 +120,21 @@ enum action_urgency {
 enum busy_cost { COST_NOT_OFFERED, COST_SLOWER, COST_READERS_HANG, COST_CLIENTS_HANG };
 
 struct action_kind {
-	const char *name;  /* "failover"; typed behind `:` */
-	const char *label; /* for menus */
+	const char *name;     /* "failover"; typed behind `:` */
+	const char *label;    /* for menus */
 	const char *help;
-	const char *data_loss,
-	    *impact; /* for the summary: what can be lost, and what clients notice; NULL: nothing */
-	bool needs_confirm;     /* changes something: the name must be typed */
-	bool changes;           /* refused in read-only */
-	bool changes_roles;     /* without this, consent/action_consent.h lets it change none */
+	const char *data_loss, *impact; /* for the summary: what can be lost, and what clients notice; NULL: nothing */
+	bool needs_confirm;   /* changes something: the name must be typed */
+	bool changes;         /* refused in read-only */
+	bool changes_roles;   /* without this, consent/action_consent.h lets it change none */
 	enum undoable undoable; /* what a Kubernetes operator could revert */
 	enum action_urgency urgency;
-	bool live;       /* its sheet is kept up to date while it waits for the name */
-	bool in_turn;    /* to one target after the other: the kind says when the next is due */
-	bool about_link; /* its sheet says how the node is reached */
-	bool
-	    is_aimed; /* at something within the node: without a selection, at what line 2 is about */
-	bool
-	    yields; /* no other action waits for it: a failover must not wait for a client to come back */
-	bool only_tells;                  /* its sheet is all there is to it */
+	bool live;            /* its sheet is kept up to date while it waits for the name */
+	bool in_turn;         /* to one target after the other: the kind says when the next is due */
+	bool about_link;      /* its sheet says how the node is reached */
+	bool is_aimed;        /* at something within the node: without a selection, at what line 2 is about */
+	bool yields;          /* no other action waits for it: a failover must not wait for a client to come back */
+	bool only_tells;      /* its sheet is all there is to it */
 	const struct action_param *param; /* NULL: nothing to type but the name */
 	/* Whether it makes sense for the selection at all; NULL: whenever a group is selected. Why it
 	 * cannot be done now is prepare's. */
@@ -146,25 +144,22 @@ struct action_kind {
 	/* After prepare: true if the dialog warns that the server will refuse the command. NULL: it never does. */
 	bool (*predicts_error)(const struct action *a, const struct model *m, int64_t now_ms);
 	/* After prepare: lists the changing commands in their order. NULL: argv goes to each target. */
-	bool (*command_at)(const struct action *a, const struct model *m, size_t index,
-			   struct action_command *out);
+	bool (*command_at)(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 	/* After prepare: corrects the menu's entry where one command does not describe the action. May be NULL. */
 	void (*preview)(const struct action *a, struct menu_entry *out);
 	/* The command that asks whether our user may, and does nothing: words in argv, their count; 0: there
 	 * is nothing to ask, or no more after so many questions. It goes to the first target, or to *node_id.
 	 * NULL: it shows when it is sent. */
-	int (*ask)(const struct action *a, const struct model *m, size_t questions,
-		   uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+	int (*ask)(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
+		   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 	/* The answer to a question of ask that was about something else, while a->may.command has its words. */
 	bool (*heard)(struct action *a, enum answer answer, const char *text, int64_t now_ms);
 	/* What is said before anything is sent. */
 	void (*brief)(struct action *a, const struct model *m, int64_t now_ms);
 	/* Fills the dialog's summary. NULL: it consists of help, data_loss and impact. */
-	void (*summarize)(const struct action *a, const struct model *m, int64_t now_ms,
-			  struct sheet_summary *out);
+	void (*summarize)(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 	/* Finds the node that an arrow key selects. False, or NULL: there is no choice. */
-	bool (*next_candidate)(const struct action *a, const struct model *m, bool backwards,
-			       uint32_t *node_id);
+	bool (*next_candidate)(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
 	/* A reply, or its absence; text is never empty. NULL: one OK is followed, or all are counted. */
 	void (*replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
 			const char *text, int64_t now_ms);
@@ -172,17 +167,14 @@ struct action_kind {
 	void (*follow)(struct action *a, const struct model *m, int64_t now_ms);
 	/* Of an action that goes by_commands: the next one that is due, counted in command_count; and the
 	 * answer to that of an index. */
-	bool (*next)(struct action *a, const struct model *m, int64_t now_ms,
-		     struct action_command *out);
-	void (*command_replied)(struct action *a, const struct model *m, size_t index,
-				enum answer answer, const char *text, int64_t now_ms);
+	bool (*next)(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
+	void (*command_replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
+				const char *text, int64_t now_ms);
 	/* Of one that goes by_commands: as action_stop. */
 	bool (*stop)(struct action *a, int64_t now_ms);
 	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
-	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms,
-			struct action_query *out);
-	void (*informed)(struct action *a, const struct model *m, const struct query_reply *r,
-			 int64_t now_ms);
+	bool (*inquire)(struct action *a, const struct model *m, int64_t now_ms, struct action_query *out);
+	void (*informed)(struct action *a, const struct model *m, const struct query_reply *r, int64_t now_ms);
 };
 
 /* What is over of an action that was sent, for who prints it as it happens. */
@@ -192,7 +184,7 @@ struct action_step {
 };
 
 struct action {
-	uint32_t id; /* of this run, from 1 */
+	uint32_t id;                    /* of this run, from 1 */
 	const struct action_kind *kind;
 	struct action_context on;
 	enum action_stage stage;
@@ -201,98 +193,88 @@ struct action {
 	/* set by prepare */
 	const struct failover_mode *offered[SUMMARY_MODES_MAX]; /* the dialog's tabs; may be none */
 	size_t offered_count;
-	int64_t
-	    stall_allowance_ms; /* extends each wait for a master that has stalled recently; else 0 */
+	int64_t stall_allowance_ms;     /* extends each wait for a master that has stalled recently; else 0 */
 	uint32_t target_ids[ACTION_TARGETS_MAX]; /* nodes that the command goes to */
 	size_t target_count;
 	char whom[WITH_ADDRESSES(1, 96)]; /* them in words; "" made of target_ids */
-	size_t due, sent;                 /* how many of them may be sent to by now, and were */
-	bool
-	    by_commands; /* several different ones, as the kind says, and not argv to each target */
-	bool loses_writes; /* it does not wait for the replica: what was not replicated is gone */
-	bool
-	    needs_dialog; /* its commands are unsafe on their own, and are not offered for copying */
-	bool has_paused;  /* a backup has paused writes at its target, and has not ended */
-	bool declines_rewrite;                /* the operator wants no CONFIG REWRITE this time */
-	size_t command_count;                 /* of those, sent so far */
-	size_t answered, agreed;              /* replies so far, and those that were OK */
+	size_t due, sent;               /* how many of them may be sent to by now, and were */
+	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
+	bool loses_writes;              /* it does not wait for the replica: what was not replicated is gone */
+	bool needs_dialog;              /* its commands are unsafe on their own, and are not offered for copying */
+	bool has_paused;                /* a backup has paused writes at its target, and has not ended */
+	bool declines_rewrite;          /* the operator wants no CONFIG REWRITE this time */
+	size_t command_count;           /* of those, sent so far */
+	size_t answered, agreed;        /* replies so far, and those that were OK */
 	int64_t reply_ms[ACTION_TARGETS_MAX]; /* when it said OK; 0: it did not */
 	int32_t rtt_us[ACTION_TARGETS_MAX];   /* of that reply, by whoever hands it over */
 	bool has_value;
-	int64_t value; /* of kind->param */
+	int64_t value;                  /* of kind->param */
 	int argc;
 	char argv[ACTION_ARGV_MAX][NAME_BYTES];
 	char subject[NAME_BYTES];
 	char blocked[SENTENCE_BYTES]; /* why not; "" when it can be done */
 	/* bound when the sheet opened; a change stops it from sending */
 	uint32_t old_master_id;
-	uint32_t candidate_id; /* replica that the command names; 0: the server chooses */
+	uint32_t candidate_id;          /* replica that the command names; 0: the server chooses */
 	struct action_bound old_master, candidate, targets[ACTION_TARGETS_MAX];
 	int64_t epoch;
-	uint64_t fingerprint;    /* of whatever else the sheet says that must not change */
-	struct consent *consent; /* owned; NULL unless kind->changes_roles */
+	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
+	struct consent *consent;        /* owned; NULL unless kind->changes_roles */
 	struct withdrawal withdrawal;
-	void *plan; /* the kind's own; owned, one block */
-	struct switchover
-	    *switchover; /* owned; NULL unless this is a failover in several commands */
-	struct client_impact
-	    *felt; /* what clients feel of a move; owned; NULL: it is none, or not yet */
+	void *plan;                     /* the kind's own; owned, one block */
+	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
+	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_wording {
 		const char *label, *help, *impact, *data_loss;
-	} words; /* those of its kind, unless `brief` has replaced them */
+	} words;                        /* those of its kind, unless `brief` has replaced them */
 	struct action_effect effect;
-	struct action_loss loss; /* as the dialog last showed it */
+	struct action_loss loss;        /* as the dialog last showed it */
 	struct action_may may;
-	bool
-	    awaits_replicas; /* only its verification still runs, which yields to the next action */
+	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
 	enum busy_cost offered_cost, accepted_cost;
-	bool failed_preflight; /* it was confirmed, but nothing was sent */
-	bool has_rival;        /* the preflight has found another operator */
+	bool failed_preflight;          /* it was confirmed, but nothing was sent */
+	bool has_rival;                 /* the preflight has found another operator */
 	bool opened_in_stall;
-	bool may_resume; /* what has blocked the open dialog may end */
-	bool suspended; /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
-	bool lacks_permission;        /* for the usual mode, so it has taken the fallback */
+	bool may_resume;                /* what has blocked the open dialog may end */
+	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
+	bool lacks_permission;          /* for the usual mode, so it has taken the fallback */
 	char instead[SENTENCE_BYTES]; /* why the requested mode was replaced */
-	char worse
-	    [SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
-	bool anyway;          /* the operator wants it all the same */
-	const char *refusal;  /* why nothing that changes something is sent; NULL */
-	bool is_only_refused; /* nothing but `refusal` blocks it */
-	int64_t
-	    held_until_ms; /* nothing is sent before, though it was confirmed; the sheet says why */
-	int64_t linked_ms,
-	    node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
+	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
+	bool anyway;                    /* the operator wants it all the same */
+	const char *refusal;            /* why nothing that changes something is sent; NULL */
+	bool is_only_refused;           /* nothing but `refusal` blocks it */
+	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
+	int64_t linked_ms, node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
 	/* while followed */
 	int64_t sent_ms, deadline_ms;
-	int64_t replied_ms;           /* by a reply of the server, not by its lack; 0: none */
+	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
 	char outcome[SENTENCE_BYTES]; /* words for the stage */
-	char unverified
-	    [SENTENCE_BYTES]; /* a member that failed the verification, and the fix; or "" */
+	char unverified[SENTENCE_BYTES]; /* a member that failed the verification, and the fix; or "" */
 	struct {
-		bool has_loss; /* writes were paused, so the offsets can prove the loss */
+		bool has_loss;          /* writes were paused, so the offsets can prove the loss */
 		struct loss_proof loss;
 		char files[SENTENCE_BYTES]; /* what to correct in configuration files; or "" */
-	} checked;                          /* what the final check of the servers found */
+	} checked;                      /* what the final check of the servers found */
 	struct restart_notes restart;
-	enum server_error refused; /* class of the first error reply, and what it said */
+	enum server_error refused;      /* class of the first error reply, and what it said */
 	char refused_words[160];
-	int64_t risk_bytes; /* failover: not replicated, by the last look before it was sent */
-	bool unconsented;   /* failover: the cluster did it by itself, without the old master */
+	int64_t risk_bytes;             /* failover: not replicated, by the last look before it was sent */
+	bool unconsented;               /* failover: the cluster did it by itself, without the old master */
 	uint32_t new_master_id;
-	int64_t promoted_ms; /* role:master by its own word */
-	int64_t agreed_ms;   /* everybody who answers named it */
+	int64_t promoted_ms;            /* role:master by its own word */
+	int64_t agreed_ms;              /* everybody who answers named it */
 	struct action_step steps[ACTION_STEPS_MAX];
 	size_t step_count;
 	struct sheet sheet;
 };
 
 extern const struct action_kind action_failover, action_ckquorum, action_reset, action_set_quorum,
-    action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
-    action_flushconfig, action_bgsave, action_ping, action_clear_ghost, action_rewrite,
-    action_demote, action_repoint, action_forget, action_replicate, action_meet, action_repair,
-    action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
-    action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy,
-    action_assign_slots, action_unmonitor, action_fix;
+	action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
+	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
+	action_rewrite, action_demote, action_repoint, action_forget, action_replicate,
+	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
+	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy, action_assign_slots, action_unmonitor,
+	action_fix;
 /* Also finds the actions that only the recovery plan opens. NULL: there is none. */
 const struct action_kind *action_kind_named(const char *name);
 /* Returns the action that fits the context's aim best; NULL: none does. */
@@ -314,16 +296,14 @@ bool action_applies(const struct action_kind *kind, const struct action_context 
 		    const struct model *m, int64_t now_ms);
 /* What a menu says of it, without a sheet. */
 void action_preview(const struct action_kind *kind, const struct action_context *on,
-		    const struct model *m, const char *refusal, int64_t now_ms,
-		    struct menu_entry *out);
+		    const struct model *m, const char *refusal, int64_t now_ms, struct menu_entry *out);
 /* The value that was typed, while the sheet waits for one: the sheet is made anew with it. False: it
  * stays as it is and says why. */
 bool action_set_value(struct action *a, const struct model *m, const char *typed, int64_t now_ms);
 /* Declines the rewrite of configuration files, or accepts it again. False: the dialog has no such choice. */
 bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_ms);
 /* True if everything that the operator read on the sheet still holds. If not, the sheet says what changed, behind the prefix. */
-bool action_still_holds(struct action *a, const struct model *m, const char *prefix,
-			int64_t now_ms);
+bool action_still_holds(struct action *a, const struct model *m, const char *prefix, int64_t now_ms);
 /* Everything is checked again, right before sending. False: it must not be sent, sheet says why. */
 bool action_recheck(struct action *a, const struct model *m, int64_t now_ms);
 /* The same for what it does not know of: another action, or read-only. */
@@ -334,14 +314,11 @@ void action_watch(struct action *a, const struct model *m, int64_t now_ms);
 /* Rebuilds the dialog with a->offered[index], while nothing was sent. False: that mode cannot be chosen. */
 bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms);
 /* Selects the next or previous candidate, and rebuilds the dialog in its safest mode. False: there is no choice. */
-bool action_choose_candidate(struct action *a, const struct model *m, bool backwards,
-			     int64_t now_ms);
+bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
 /* Builds the dialog's summary from the current model. */
-void action_summarize(const struct action *a, const struct model *m, int64_t now_ms,
-		      struct sheet_summary *out);
+void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 /* True if a change of master is done, but clients cannot write. Writes why, and the next step. */
-bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms,
-			  char out[SENTENCE_BYTES]);
+bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms, char out[SENTENCE_BYTES]);
 /* The operator wants it although `worse` speaks against it: the sheet is made anew. */
 void action_insist(struct action *a, const struct model *m, int64_t now_ms);
 /* What asks, once the sheet is open, whether our user may: count of words, to may.node_id; 0: nothing. */
@@ -375,12 +352,10 @@ void action_listed(struct action *a, size_t index, const struct client_list_repl
 bool action_next_target(struct action *a, const struct model *m, int64_t now_ms,
 			struct action_command *out);
 /* The next command of one that goes by_commands; false: none is due. Call until then. */
-bool action_next(struct action *a, const struct model *m, int64_t now_ms,
-		 struct action_command *out);
+bool action_next(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
 /* Returns the node whose clients must be listed now, or 0. action_sees_clients gets the list, or NULL without a reply. */
 uint32_t action_wants_clients(struct action *a, const struct model *m, int64_t now_ms);
-void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c,
-			 int64_t now_ms);
+void action_sees_clients(struct action *a, uint32_t node_id, const struct client_list_reply *c, int64_t now_ms);
 /* Sentinels have a node write its configuration file when they give it another role or master. By its ROLE
  * after a setting was put back: the file may hold the other value. */
 bool action_file_is_stale(const struct endpoint *upstream, const struct role_facts *now);
@@ -390,8 +365,7 @@ bool action_follow(struct action *a, const struct model *m, int64_t now_ms);
  * wait for what is still to be sent. Call until then. */
 bool action_stop(struct action *a, int64_t now_ms);
 /* For the kinds: a step is over. What was said before is not said again. */
-void action_step(struct action *a, int64_t at_ms, const char *fmt, ...)
-    __attribute__((format(printf, 3, 4)));
+void action_step(struct action *a, int64_t at_ms, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 /* For the kinds: ends the action with a stage and words; the sheet follows. */
 void action_end(struct action *a, enum action_stage stage, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
@@ -425,25 +399,22 @@ int64_t action_waited_ms(const struct action *a);
 
 /* --- action_commands.c --- */
 /* These two fill *out, and return true. */
-#define ACTION_COMMAND(out, node_id, ...)                                                          \
-	action_command(out, node_id, (const char *const[]){__VA_ARGS__, NULL})
+#define ACTION_COMMAND(out, node_id, ...) action_command(out, node_id, (const char *const[]){__VA_ARGS__, NULL})
 bool action_command(struct action_command *out, uint32_t node_id, const char *const *words);
 bool action_main_command(const struct action *a, uint32_t node_id, struct action_command *out);
 /* These two return false past the last command. The main one is shown in the audit log. */
-bool action_command_at(const struct action *a, const struct model *m, size_t index,
-		       struct action_command *out);
+bool action_command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 bool action_set_main_command(struct action *a, const struct model *m, size_t index);
 void action_describe_commands(struct action *a, const struct model *m);
 /* For kind->ask: these two test the permission for one command, which is overwritten, and for each. */
 int action_check_command(const struct model *m, struct action_command *c, uint32_t *node_id,
 			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-int action_check_commands(const struct action *a, const struct model *m, size_t checks_sent,
-			  uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+int action_check_commands(const struct action *a, const struct model *m, size_t checks_sent, uint32_t *node_id,
+			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /* For kind->next and kind->command_replied: one command at a time, until the first error. */
-bool action_next_command(struct action *a, const struct model *m, int64_t now_ms,
-			 struct action_command *out);
-void action_command_replied(struct action *a, const struct model *m, size_t index,
-			    enum answer answer, const char *text, int64_t now_ms);
+bool action_next_command(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
+void action_command_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+			    const char *text, int64_t now_ms);
 
 /* A command as one line of text, words with spaces quoted. */
 char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t size);

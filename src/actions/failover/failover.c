@@ -21,8 +21,7 @@ bool failover_node_is_up(const struct node *n)
 
 bool failover_node_serves(const struct model *m, const struct node *n)
 {
-	return n != NULL && (node_answers(n) ? !server_was_loading(n)
-					     : server_state_of(m, n).phase == SERVER_SERVING);
+	return n != NULL && (node_answers(n) ? !server_was_loading(n) : server_state_of(m, n).phase == SERVER_SERVING);
 }
 
 enum role failover_reported_role(const struct model *m, const struct node *n, int64_t since_ms)
@@ -31,17 +30,14 @@ enum role failover_reported_role(const struct model *m, const struct node *n, in
 	if (n == NULL || failover_node_is_up(n))
 		return ROLE_UNKNOWN;
 	peer_report_of(m, n, &report);
-	return report.state == PEER_REPORT_UP && report.info_ms > since_ms ? report.role
-									   : ROLE_UNKNOWN;
+	return report.state == PEER_REPORT_UP && report.info_ms > since_ms ? report.role : ROLE_UNKNOWN;
 }
 
 bool failover_hides_replicas(const struct model *m, const struct group *g)
 {
 	size_t hidden = 0;
 	FOR_EACH_MEMBER(n, m, g)
-		hidden += n->id != g->master_id &&
-			  (n->is_hidden || (g->view_count > 0 && node_is_out_of_reach(n) &&
-					    peer_report_is_up(m, n)));
+		hidden += n->id != g->master_id && (n->is_hidden || (g->view_count > 0 && node_is_out_of_reach(n) && peer_report_is_up(m, n)));
 	return hidden > 0 && hidden + 1 == g->member_count;
 }
 
@@ -51,16 +47,13 @@ bool failover_is_elsewhere(const struct model *m, const struct group *g, char ou
 	const char *provider = deployment_provider(m, d);
 	bool needs_sentinel = d->cluster == NULL && access_hides_votes(m, d);
 	if (provider != NULL)
-		text_format(out, SENTENCE_BYTES,
-			    "%s manages these servers: use its own failover, in its console or API",
-			    provider);
-	if (provider != NULL ||
-	    (!needs_sentinel && (g->view_count > 0 || !failover_hides_replicas(m, g))))
+		text_format(out, SENTENCE_BYTES, "%s manages these servers: use its own failover, in its console or API", provider);
+	if (provider != NULL || (!needs_sentinel && (g->view_count > 0 || !failover_hides_replicas(m, g))))
 		return provider != NULL;
 	access_describe(m, d, out, SENTENCE_BYTES);
 	text_append(out, SENTENCE_BYTES, ". Or %s",
-		    d->cluster != NULL ? "have CLUSTER FAILOVER run on a replica of this shard"
-				       : "run redoubt where it can query all servers");
+		    d->cluster != NULL ? "have CLUSTER FAILOVER run on a replica of this shard" :
+		    "run redoubt where it can query all servers");
 	return true;
 }
 
@@ -78,8 +71,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const struct deployment *d = g != NULL ? model_deployment(m, g->deployment_id) : NULL;
 	const struct deployment *shown = model_deployment(m, a->on.deployment_id);
 	if (shown != NULL && shown->group_count == 0 && a->on.group_id == 0)
-		return action_block(a, "no master is known: fix what the status line reports "
-				       "first, or add a replica as a target");
+		return action_block(a, "no master is known: fix what the status line reports first, or add a replica as a target");
 	if (d == NULL)
 		return false;
 	a->old_master_id = model_node_resolve(m, g->master_id);
@@ -87,21 +79,19 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (failover_is_elsewhere(m, g, a->blocked))
 		return false;
 	bool ready = failover_prepare_mode(a, m, g, now_ms);
-	if (ready && a->on.step.intent != INTENT_NONE && a->on.node_id == a->on.step.node_id &&
-	    a->candidate_id != 0 && a->candidate_id != a->on.node_id)
+	if (ready && a->on.step.intent != INTENT_NONE && a->on.node_id == a->on.step.node_id && a->candidate_id != 0 &&
+	    a->candidate_id != a->on.node_id)
 		ready = action_block(a, "a failover cannot promote the server that the plan chose");
 	a->needs_dialog = switchover_is_graceful(a) || switchover_is_direct(a);
 	const struct node *selected = model_node(m, a->on.node_id);
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (!ready && selected != NULL && node_rejects_login(selected))
-		action_block(a, "redoubt cannot log in to %s: %s",
-			     endpoint_format(&selected->addr, addr), selected->link.reason);
+		action_block(a, "redoubt cannot log in to %s: %s", endpoint_format(&selected->addr, addr), selected->link.reason);
 	if (!group_failover_running(m, g, now_ms) || failover_overrides_election(a, m, g))
 		return ready;
 	char text[SENTENCE_BYTES];
 	group_failover_text(g, now_ms, text, sizeof(text));
-	return action_block(a, "a failover is already running%s%s", text[0] != '\0' ? ": " : "",
-			    text);
+	return action_block(a, "a failover is already running%s%s", text[0] != '\0' ? ": " : "", text);
 }
 
 static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
@@ -141,15 +131,12 @@ static void preview(const struct action *a, struct menu_entry *out)
 {
 	if (!switchover_is_sentinel(a) && !switchover_is_direct(a))
 		return;
-	text_format(out->command, sizeof(out->command), "a %s switchover of %s", a->mode->name,
-		    a->subject);
+	text_format(out->command, sizeof(out->command), "a %s switchover of %s", a->mode->name, a->subject);
 	text_format(out->target, sizeof(out->target), "%s",
-		    switchover_is_direct(a) ? "all servers of the group"
-					    : "the master, its replicas and one Sentinel");
+		    switchover_is_direct(a) ? "all servers of the group" : "the master, its replicas and one Sentinel");
 }
 
-static bool command_at(const struct action *a, const struct model *m, size_t index,
-		       struct action_command *out)
+static bool command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out)
 {
 	if (switchover_is_direct(a))
 		return direct_switchover_command_at(a, index, out);

@@ -25,7 +25,7 @@
 #include "actions/failover/failover.h"
 
 #define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */
-#define LEAVE_ASKED_MS        5000  /* as long as the question is on the screen */
+#define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
 
 /* --- may it be sent, and its sheet ------------------------------------------------------------ */
 
@@ -44,16 +44,12 @@ const char *app_action_refusal(const struct app *app, const struct action_kind *
 		return "a replay: no action is possible";
 	/* Its picture must not have the name of a key. */
 	if (!kind->changes)
-		return kind->inquire != NULL && app->options->mode == RUN_DUMP
-			   ? "--dump sends nothing"
-			   : NULL;
+		return kind->inquire != NULL && app->options->mode == RUN_DUMP ? "--dump sends nothing" : NULL;
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *other = app->actions[i].action;
-		if (other == NULL || !action_conflicts(other, on) ||
-		    action_goes_beside(kind, other))
+		if (other == NULL || !action_conflicts(other, on) || action_goes_beside(kind, other))
 			continue;
-		text_format(out, SENTENCE_BYTES, "a %s of %s is running", other->kind->name,
-			    other->subject);
+		text_format(out, SENTENCE_BYTES, "a %s of %s is running", other->kind->name, other->subject);
 		return out;
 	}
 	return app_refusal(app, on->deployment_id);
@@ -72,8 +68,7 @@ static bool is_busy(const struct app *app, const struct action_kind *kind,
 {
 	for (size_t i = 0; kind->changes && i < APP_ACTIONS_MAX; i++) {
 		const struct action *other = app->actions[i].action;
-		if (other != NULL && action_conflicts(other, on) &&
-		    !action_goes_beside(kind, other))
+		if (other != NULL && action_conflicts(other, on) && !action_goes_beside(kind, other))
 			return true;
 	}
 	return false;
@@ -106,14 +101,14 @@ struct app_action *app_action_slot(struct app *app, uint32_t action_id)
 static void observe_action(struct app *app, uint32_t node_id, struct action_facts *facts,
 			   enum server_error error, const char *text)
 {
-	const struct observation obs = {.question = ASK_ACTION,
-					.node_id = node_id,
-					.recv_ms = clock_mono_ms(),
-					.wall_ms = clock_wall_ms(),
-					.rtt_us = -1,
-					.error = error,
-					.text = text,
-					.u.action = facts};
+	const struct observation obs = { .question = ASK_ACTION,
+					 .node_id = node_id,
+					 .recv_ms = clock_mono_ms(),
+					 .wall_ms = clock_wall_ms(),
+					 .rtt_us = -1,
+					 .error = error,
+					 .text = text,
+					 .u.action = facts };
 	facts->operator_name = app->operator_name;
 	app_observe(app, &obs);
 	app_redraw(app);
@@ -121,20 +116,17 @@ static void observe_action(struct app *app, uint32_t node_id, struct action_fact
 
 void app_note(struct app *app, uint32_t node_id, const char *subject, const char *text)
 {
-	app_observe_local(app, ASK_NOTE, node_id,
-			  (union local_facts){.note = {subject, text, app->operator_name}});
+	app_observe_local(app, ASK_NOTE, node_id, (union local_facts){ .note = { subject, text, app->operator_name } });
 }
 
 static void note_pause(struct app *app, const struct node *n, bool is_paused)
 {
-	app_observe_local(app, ASK_BACKUP_PAUSE, n->id,
-			  (union local_facts){.is_paused = is_paused});
+	app_observe_local(app, ASK_BACKUP_PAUSE, n->id, (union local_facts){ .is_paused = is_paused });
 }
 
 void app_ack(struct app *app, uint32_t node_id, int64_t seconds)
 {
-	app_observe_local(app, ASK_ACK, node_id,
-			  (union local_facts){.ack = {seconds, app->operator_name}});
+	app_observe_local(app, ASK_ACK, node_id, (union local_facts){ .ack = { seconds, app->operator_name } });
 }
 
 void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *facts)
@@ -144,8 +136,7 @@ void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *fac
 
 void app_tell_alert(struct app *app, const char *why)
 {
-	app_observe_local(app, ASK_ON_ALERT, 0,
-			  (union local_facts){.on_alert = {why != NULL, why != NULL ? why : ""}});
+	app_observe_local(app, ASK_ON_ALERT, 0, (union local_facts){ .on_alert = { why != NULL, why != NULL ? why : "" } });
 }
 
 static void permission_answered(uint32_t action_id, enum answer answer, enum server_error error,
@@ -176,15 +167,14 @@ void app_action_ask(struct app *app, struct action *a)
 	int argc = action_ask(a, app->model, words, clock_mono_ms());
 	for (int i = 0; i < argc; i++)
 		argv[i] = words[i];
-	if (argc == 0 ||
-	    watch_send(app->watch, a->may.node_id, argc, argv, a->id, permission_answered, app))
+	if (argc == 0 || watch_send(app->watch, a->may.node_id, argc, argv, a->id, permission_answered, app))
 		return;
 	action_asked(a, ANSWER_LOST, ERROR_OTHER, "no connection to it", clock_mono_ms(), &facts);
 	action_brief_again(a, app->model, clock_mono_ms());
 }
 
-void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeguard_state state,
-				 const char *client_id, const char *why)
+void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeguard_state state, const char *client_id,
+		      const char *why)
 {
 	struct app_action *slot = app_action_slot(app, action_id);
 	if (slot == NULL)
@@ -197,14 +187,11 @@ void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeg
 }
 
 /* Placeholders keep the fence open, so they exist only beside a standing order that holds. */
-static void keep_placeholders(struct app *app, struct app_action *slot, const struct node *n,
-			      enum safeguard_need wish)
+static void keep_placeholders(struct app *app, struct app_action *slot, const struct node *n, enum safeguard_need wish)
 {
 	struct action *a = slot->action;
-	bool has_order = a->switchover->demotion.state == SAFEGUARD_READY ||
-			 a->switchover->demotion.state == SAFEGUARD_PLACED;
-	if (wish == SAFEGUARD_UNWANTED || !has_order || a->suspended ||
-	    a->switchover->fence.replicas == 0) {
+	bool has_order = a->switchover->demotion.state == SAFEGUARD_READY || a->switchover->demotion.state == SAFEGUARD_PLACED;
+	if (wish == SAFEGUARD_UNWANTED || !has_order || a->suspended || a->switchover->fence.replicas == 0) {
 		placeholder_replicas_free(slot->placeholders);
 		slot->placeholders = NULL;
 		return;
@@ -224,8 +211,7 @@ static void keep_order(struct app *app, struct app_action *slot)
 	if (a->switchover == NULL)
 		return;
 	/* An order that the server has not confirmed must not reach it late. */
-	if (wish == SAFEGUARD_UNWANTED ||
-	    (a->suspended && a->switchover->demotion.state != SAFEGUARD_PLACED)) {
+	if (wish == SAFEGUARD_UNWANTED || (a->suspended && a->switchover->demotion.state != SAFEGUARD_PLACED)) {
 		queued_demotion_free(slot->order);
 		slot->order = NULL;
 	} else if (!a->suspended && slot->order == NULL && n != NULL) {
@@ -239,12 +225,10 @@ static void keep_order(struct app *app, struct app_action *slot)
 /* Before each command: the guard must know what may have been sent. */
 static void keep_guard(struct app_action *slot)
 {
-	supervisor_report_progress(slot->supervisor,
-				   slot->order != NULL ? queued_demotion_fd(slot->order) : -1);
+	supervisor_report_progress(slot->supervisor, slot->order != NULL ? queued_demotion_fd(slot->order) : -1);
 }
 
-static void clients_came(uint32_t action_id, const struct client_list_reply *census,
-			 const char *why, void *owner)
+static void clients_came(uint32_t action_id, const struct client_list_reply *census, const char *why, void *owner)
 {
 	struct app *app = owner;
 	struct app_action *slot = app_action_slot(app, action_id);
@@ -258,9 +242,7 @@ static void clients_came(uint32_t action_id, const struct client_list_reply *cen
 
 static void ask_clients(struct app *app, struct app_action *slot)
 {
-	uint32_t node_id = slot->clients_of == 0
-			       ? action_wants_clients(slot->action, app->model, clock_mono_ms())
-			       : 0;
+	uint32_t node_id = slot->clients_of == 0 ? action_wants_clients(slot->action, app->model, clock_mono_ms()) : 0;
 	if (node_id == 0)
 		return;
 	slot->clients_of = node_id;
@@ -275,7 +257,7 @@ static void free_slot(struct app_action *slot)
 	queued_demotion_free(slot->order);
 	demotion_file_free(slot->demotion.file);
 	action_free(slot->action);
-	*slot = (struct app_action){.action = NULL};
+	*slot = (struct app_action){ .action = NULL };
 }
 
 struct action *app_action_open(struct app *app, const struct action_kind *kind,
@@ -292,9 +274,9 @@ struct action *app_action_open(struct app *app, const struct action_kind *kind,
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		if (app->actions[i].action != NULL)
 			continue;
-		struct action *a = action_open(
-		    kind, on, app->model, app_refusal(app, on->deployment_id), clock_mono_ms());
-		app->actions[i] = (struct app_action){.action = a, .open = true};
+		struct action *a = action_open(kind, on, app->model, app_refusal(app, on->deployment_id),
+					       clock_mono_ms());
+		app->actions[i] = (struct app_action){ .action = a, .open = true };
 		say_link(app, a);
 		if (kind == &action_repair)
 			journal_scan_describe(app->journals, a);
@@ -329,8 +311,7 @@ static void say_finished(struct app *app, const struct action *a)
 	if (a->stage != ACTION_VERIFIED)
 		app->exit_status = run_status_of(a->stage, a->new_master_id != 0);
 	buf_addf(&app->last_outcomes, "redoubt: %s %s: %s%s\n", a->kind->name, a->subject,
-		 a->stage == ACTION_UNKNOWN && a->new_master_id == 0 ? "outcome unknown: " : "",
-		 a->outcome);
+		 a->stage == ACTION_UNKNOWN && a->new_master_id == 0 ? "outcome unknown: " : "", a->outcome);
 }
 
 static void action_report(struct app *app, const struct action *a)
@@ -340,7 +321,7 @@ static void action_report(struct app *app, const struct action *a)
 	int64_t waited_ms = action_waited_ms(a);
 	if (waited_ms != FACT_UNKNOWN)
 		app_observe_local(app, ASK_WRITE_PAUSE, action_target_now(a),
-				  (union local_facts){.write_pause = {a->subject, waited_ms}});
+				  (union local_facts){ .write_pause = { a->subject, waited_ms } });
 	action_facts_fill(a, &facts);
 	facts.command = action_command_text(a, command, sizeof(command));
 	if (a->sheet.is_cancelled && a->stage == ACTION_FAILED)
@@ -391,8 +372,7 @@ static struct app_action *action_of_tag(struct app *app, uint32_t tag)
 {
 	/* A tag has room for only the low bits of an id. */
 	for (struct app_action *slot = app->actions; slot < app->actions + APP_ACTIONS_MAX; slot++)
-		if (slot->action != NULL &&
-		    action_tag(slot->action, tag % ACTION_REPLIES_MAX) == tag)
+		if (slot->action != NULL && action_tag(slot->action, tag % ACTION_REPLIES_MAX) == tag)
 			return slot;
 	return NULL;
 }
@@ -457,8 +437,7 @@ static void send_due(struct app *app, struct app_action *slot)
 	}
 }
 
-static void clients_listed(uint32_t tag, const struct client_list_reply *census, const char *why,
-			   void *owner)
+static void clients_listed(uint32_t tag, const struct client_list_reply *census, const char *why, void *owner)
 {
 	struct app *app = owner;
 	struct app_action *slot = action_of_tag(app, tag);
@@ -486,8 +465,7 @@ static void send_commands(struct app *app, struct app_action *slot)
 		/* Without a history, only the server shows the pause of an earlier session's backup. */
 		const struct node *n = model_node(app->model, command.node_id);
 		if (n != NULL &&
-		    (a->has_paused || (a->kind == &action_demote && a->command_count == 1 &&
-				       n->denials.paused_ms != 0)))
+		    (a->has_paused || (a->kind == &action_demote && a->command_count == 1 && n->denials.paused_ms != 0)))
 			note_pause(app, n, true);
 		if (!command.lists_clients)
 			send_command(app, &command, tag);
@@ -505,11 +483,10 @@ static void follow_roles(struct app *app)
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = app->actions[i].action;
 		if (a == NULL || (a->kind != &action_failover && a->kind != &action_demote) ||
-		    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED) ||
-		    (a->suspended && a->offered_cost))
+		    (a->stage != ACTION_SENT && a->stage != ACTION_ACCEPTED) || (a->suspended && a->offered_cost))
 			continue;
 		bool leads = a->by_commands && a->kind == &action_failover;
-		of[count++] = (struct watch_roles){a->on.group_id, leads ? a->target_ids[0] : 0};
+		of[count++] = (struct watch_roles){ a->on.group_id, leads ? a->target_ids[0] : 0 };
 	}
 	if (app->watch != NULL)
 		watch_follow_roles(app->watch, of, count);
@@ -520,13 +497,11 @@ static void watch_dialog(struct app *app, struct action *a)
 {
 	uint32_t id = a->id, shown_id = a->effect.candidate_id;
 	action_watch(a, app->model, clock_mono_ms());
-	bool has_other_candidate = a->sheet.state == SHEET_CONFIRM && switchover_is_sentinel(a) &&
-				   shown_id != 0 && a->effect.candidate_id != 0 &&
-				   a->effect.candidate_id != shown_id;
+	bool has_other_candidate = a->sheet.state == SHEET_CONFIRM && switchover_is_sentinel(a) && shown_id != 0 &&
+				   a->effect.candidate_id != 0 && a->effect.candidate_id != shown_id;
 	if ((a->id != id || has_other_candidate) && app->ui != NULL)
 		app->screen->sheet_changed(app->ui, a);
-	if (a->id != id ||
-	    (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))
+	if (a->id != id || (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))
 		app_action_ask(app, a);
 }
 
@@ -574,9 +549,7 @@ static void retire(struct app *app, struct app_action *slot)
 {
 	const struct action *a = slot->action;
 	if (!slot->is_reported)
-		app_notice(app,
-			   a->stage == ACTION_VERIFIED || a->sheet.is_cancelled ? HEALTH_OK
-										: HEALTH_CRITICAL,
+		app_notice(app, a->stage == ACTION_VERIFIED || a->sheet.is_cancelled ? HEALTH_OK : HEALTH_CRITICAL,
 			   "%s %s: %s", a->kind->name, a->subject, a->outcome);
 	slot->is_reported = true;
 	if (!app_demotion_is_pending(slot))
@@ -585,9 +558,8 @@ static void retire(struct app *app, struct app_action *slot)
 
 static bool end_pause(struct app *app, const struct node *n)
 {
-	const char *argv[] = {"CLIENT", "UNPAUSE"};
-	if (app_refusal(app, n->deployment_id) != NULL ||
-	    !watch_send(app->watch, n->id, 2, argv, 0, action_done, app))
+	const char *argv[] = { "CLIENT", "UNPAUSE" };
+	if (app_refusal(app, n->deployment_id) != NULL || !watch_send(app->watch, n->id, 2, argv, 0, action_done, app))
 		return false;
 	note_pause(app, n, false);
 	return true;
@@ -598,9 +570,8 @@ static void follow_pause(struct app *app, struct action *a)
 {
 	const struct node *n = model_node(app->model, a->target_ids[0]);
 	if (a->has_paused && action_is_over(a))
-		a->has_paused = n != NULL && a->stage != ACTION_VERIFIED &&
-				n->copy.paused_ms != 0 && node_presence(n) != PRESENCE_REFUSED &&
-				!end_pause(app, n);
+		a->has_paused = n != NULL && a->stage != ACTION_VERIFIED && n->copy.paused_ms != 0 &&
+				node_presence(n) != PRESENCE_REFUSED && !end_pause(app, n);
 }
 
 /* True if n is the master, and its rival has become its replica during the pause. */
@@ -608,26 +579,23 @@ static bool was_chosen(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
 	FOR_EACH_MEMBER(other, m, g)
-		if (other->upstream_id == n->id &&
-		    node_said_since(other, other->role_ms) > n->copy.paused_ms)
+		if (other->upstream_id == n->id && node_said_since(other, other->role_ms) > n->copy.paused_ms)
 			return node_is_master_of(m, n, g);
 	return false;
 }
 
 void app_actions_end_pause(struct app *app, const struct node *n)
 {
-	if (n != NULL && n->copy.paused_ms != 0 &&
-	    (node_says_replica(n) || was_chosen(app->model, n)) && app->options->mode == RUN_SCREEN)
+	if (n != NULL && n->copy.paused_ms != 0 && (node_says_replica(n) || was_chosen(app->model, n)) &&
+	    app->options->mode == RUN_SCREEN)
 		end_pause(app, n);
 }
 
 const struct node *app_actions_paused_node(const struct app *app)
 {
 	FOR_EACH_MODEL_NODE(n, app->model)
-		if (app->replay == NULL && n->copy.paused_ms != 0 &&
-		    clock_mono_ms() - n->copy.paused_ms < BACKUP_PAUSE_MS &&
-		    node_presence(n) != PRESENCE_REFUSED &&
-		    app_refusal(app, n->deployment_id) == NULL)
+		if (app->replay == NULL && n->copy.paused_ms != 0 && clock_mono_ms() - n->copy.paused_ms < BACKUP_PAUSE_MS &&
+		    node_presence(n) != PRESENCE_REFUSED && app_refusal(app, n->deployment_id) == NULL)
 			return n;
 	return NULL;
 }
@@ -668,8 +636,7 @@ void app_action_started(struct app *app, struct action *a)
 	action_started(a, clock_mono_ms());
 	action_report(app, a);
 	/* The steps need current facts, and unreachable servers get another attempt. */
-	if (a->by_commands && !(a->switchover != NULL && a->switchover->cluster != NULL) &&
-	    !a->kind->is_aimed)
+	if (a->by_commands && !(a->switchover != NULL && a->switchover->cluster != NULL) && !a->kind->is_aimed)
 		watch_poll_now(app->watch);
 }
 
@@ -690,8 +657,7 @@ void app_action_send(struct app *app, struct action *a)
 	else
 		app_action_started(app, a);
 	for (size_t i = 0; a->kind->urgency != URGENCY_NONE && i < APP_ACTIONS_MAX; i++)
-		if (app->actions[i].action != NULL &&
-		    app->actions[i].action->on.group_id == a->on.group_id)
+		if (app->actions[i].action != NULL && app->actions[i].action->on.group_id == a->on.group_id)
 			supervisor_end_verification(app->actions[i].supervisor);
 	app_actions_follow(app);
 }
@@ -705,8 +671,7 @@ bool app_action_stop(struct app *app, struct action *a)
 {
 	struct app_action *slot = app_action_slot(app, a->id);
 	enum action_stage before = a->stage;
-	bool goes_on =
-	    a->suspended ? supervisor_stop(slot->supervisor) : action_stop(a, clock_mono_ms());
+	bool goes_on = a->suspended ? supervisor_stop(slot->supervisor) : action_stop(a, clock_mono_ms());
 	report_change(app, slot, before);
 	return goes_on || supervisor_is_busy(slot->supervisor);
 }
@@ -734,7 +699,7 @@ static bool stop_all(struct app *app)
 
 void app_actions_finish(struct app *app)
 {
-	struct pollfd err = {.fd = STDERR_FILENO, .events = POLLOUT};
+	struct pollfd err = { .fd = STDERR_FILENO, .events = POLLOUT };
 	app->is_finishing = true;
 	while (app->stop_requests < 2 && stop_all(app))
 		ev_run(app->loop, EVRUN_ONCE);
@@ -754,16 +719,12 @@ static const char *quit_warning(const struct app *app)
 		is_running |= is_on_its_way(a) && a->kind->changes;
 	}
 	if (is_running)
-		return "an action is running: q again quits; a switchover is then finished or "
-		       "rolled back";
+		return "an action is running: q again quits; a switchover is then finished or rolled back";
 	if (write_store_count_undecided(app->write_store) > 0)
-		return "writes of an old master are kept only here: :give-back, or q again to lose "
-		       "them";
+		return "writes of an old master are kept only here: :give-back, or q again to lose them";
 	if (app_actions_paused_node(app) != NULL)
 		return "a backup has paused writes: q again quits, and leaves them paused";
-	return app_demotion_any_pending(app)
-		   ? "an old master is not demoted yet: q again quits, and leaves that to you"
-		   : NULL;
+	return app_demotion_any_pending(app) ? "an old master is not demoted yet: q again quits, and leaves that to you" : NULL;
 }
 
 bool app_actions_hold(struct app *app)
@@ -789,25 +750,20 @@ static void say_left(const struct app *app, const struct action *a)
 	    (by_signal && !isatty(STDERR_FILENO)))
 		return;
 	bool unknown = a->stage == ACTION_UNKNOWN;
-	fprintf(stderr, "redoubt: %s %s: %s%s", a->kind->name, a->subject,
-		unknown ? "outcome unknown: " : "", a->outcome);
+	fprintf(stderr, "redoubt: %s %s: %s%s", a->kind->name, a->subject, unknown ? "outcome unknown: " : "",
+		a->outcome);
 	if (unknown && a->sent < a->target_count)
-		fprintf(stderr, "; not sent to %zu of %zu", a->target_count - a->sent,
-			a->target_count);
+		fprintf(stderr, "; not sent to %zu of %zu", a->target_count - a->sent, a->target_count);
 	fputc('\n', stderr);
 }
 
 /* What is on its way has an outcome that nobody here will see: the log must not end with "sent". */
 void app_actions_leave(struct app *app)
 {
-	const struct node *paused = app->options->mode == RUN_SCREEN && app->model != NULL
-					? app_actions_paused_node(app)
-					: NULL;
+	const struct node *paused = app->options->mode == RUN_SCREEN && app->model != NULL ? app_actions_paused_node(app) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES];
 	if (paused != NULL && isatty(STDERR_FILENO))
-		fprintf(stderr,
-			"redoubt: writes to %s stay paused for up to 10 minutes, or until CLIENT "
-			"UNPAUSE\n",
+		fprintf(stderr, "redoubt: writes to %s stay paused for up to 10 minutes, or until CLIENT UNPAUSE\n",
 			endpoint_format(&paused->addr, addr));
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		struct action *a = app->actions[i].action;
@@ -819,9 +775,7 @@ void app_actions_leave(struct app *app)
 			action_stop(a, clock_mono_ms());
 		else
 			action_end(a, ACTION_UNKNOWN, "quit before the end was seen: %s%s", last,
-				   supervisor_has_guard(app->actions[i].supervisor)
-				       ? "; redoubt-guard goes on"
-				       : "");
+				   supervisor_has_guard(app->actions[i].supervisor) ? "; redoubt-guard goes on" : "");
 		action_report(app, a);
 		say_left(app, a);
 	}

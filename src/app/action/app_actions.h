@@ -22,10 +22,9 @@ struct app_action {
 	struct supervisor *supervisor; /* of a failover or a repair that was sent; else NULL */
 	struct queued_demotion *order; /* NULL: none is wanted */
 	struct placeholder_replicas *placeholders; /* NULL: none are wanted */
-	uint32_t clients_of;         /* whose clients were asked for; 0: there is no question */
+	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
 	struct action_query inquiry; /* the last one */
-	bool has_sought_rival,
-	    seeks_rival; /* preflight_find_rival: it has run, and its reply is pending */
+	bool has_sought_rival, seeks_rival; /* preflight_find_rival: it has run, and its reply is pending */
 	struct {
 		struct pending_demotion pending;
 		struct demotion_file *file; /* after a hangup: detached_demotions.h */
@@ -33,9 +32,9 @@ struct app_action {
 		int64_t retry_ms;
 		int64_t answered_ms, offset; /* of the old master's first reply */
 		bool is_over;
-	} demotion;       /* app_demotion.h */
-	bool is_reported; /* the operator has seen its result */
-	bool inquires;    /* its answer is on its way */
+	} demotion;             /* app_demotion.h */
+	bool is_reported;       /* the operator has seen its result */
+	bool inquires;          /* its answer is on its way */
 };
 
 /* Why it cannot be sent now, whatever the servers are like: a recording, read-only, another one on
@@ -54,11 +53,10 @@ void app_action_started(struct app *app, struct action *a);
 /* Returns the slot of that action; NULL: it was left meanwhile. */
 struct app_action *app_action_slot(struct app *app, uint32_t action_id);
 /* Hands an action the answer to its inquiry, and tells what comes of that. */
-void app_action_informed(struct app *app, struct app_action *slot,
-			 const struct query_reply *answer);
+void app_action_informed(struct app *app, struct app_action *slot, const struct query_reply *answer);
 /* What has become of its standing order. */
-void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeguard_state state,
-				 const char *client_id, const char *why);
+void app_action_demotion_changed(struct app *app, uint32_t action_id, enum safeguard_state state, const char *client_id,
+		      const char *why);
 /* Its supervisor has ended it, or has news for its dialog. before: its stage until then. */
 void app_action_changed(struct app *app, struct action *a, enum action_stage before);
 /* Asks an action to end soon: a switchover is rolled back, or finished if it is too late for that. True: it is not over, and
