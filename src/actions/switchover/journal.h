@@ -29,6 +29,8 @@ struct journal_node {
 	bool is_sentinel;
 	bool was_broken; /* a replica that had no link beforehand; not stored in the journal file */
 	enum consent_verdict skipped; /* why the action left it out; not stored either */
+	int64_t
+	    master_stream; /* of a second master that a repair's dialog has shown, or 0; not stored */
 	int64_t full_syncs; /* the node's sync_full (INFO) before the switchover, or FACT_UNKNOWN */
 };
 

@@ -20,13 +20,15 @@ void recovery_begin_consent(struct recovery *r)
 	c->new_master = CONSENT_NONE;
 	for (size_t i = 0; i < j->node_count; i++) {
 		struct consent_server *s = &c->servers[i];
+		int64_t own_stream = j->nodes[i].master_stream;
 
 		s->addr = j->nodes[i].addr;
 		s->is_sentinel = j->nodes[i].is_sentinel;
 		s->skipped = j->nodes[i].skipped;
-		s->confirmed.role = i == OLD ? ROLE_MASTER : ROLE_REPLICA;
+		s->confirmed.role = i == OLD || own_stream != 0 ? ROLE_MASTER : ROLE_REPLICA;
 		memcpy(s->confirmed.run_id, j->nodes[i].run_id, sizeof(s->confirmed.run_id));
-		data_set_advance(&s->confirmed.data, data_stream_of(j->replid), 0);
+		data_set_advance(&s->confirmed.data,
+				 own_stream != 0 ? own_stream : data_stream_of(j->replid), 0);
 		s->confirmed.data.last_write = s->confirmed.data.lineage[0];
 	}
 }

@@ -74,6 +74,12 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (n)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "server", "%s replicates from itself",
 			       endpoint_format(&n->addr, addr));
+	FOR_EACH_MEMBER(other, m, g)
+		if (n && node_says_master(other) && !node_is_master_of(m, other, g))
+			sheet_line_add(
+			    &a->sheet, HEALTH_WARNING, "server",
+			    "%s is a second master, whose own writes its demotion will discard",
+			    endpoint_format(&other->addr, addr));
 	sheet_line_add(&a->sheet, HEALTH_OK, "roles",
 		       "REPLICAOF points the old master and its replicas at the current master; "
 		       "if there is none, REPLICAOF NO ONE promotes one server");
@@ -100,6 +106,12 @@ bool repair_journal(const struct action *a, const struct model *m, struct journa
 	/* It may have two addresses, and Sentinels that were just reset report no run id. */
 	if (v && endpoint_equal(&v->facts.addr, &old->info.master))
 		j->nodes[JOURNAL_OLD_MASTER].addr = v->facts.addr;
+	for (size_t i = JOURNAL_OLD_MASTER + 1; i < j->node_count; i++) {
+		const struct node *n = model_node(m, j->nodes[i].node_id);
+
+		if (n && node_says_master(n))
+			j->nodes[i].master_stream = data_stream_of(n->info.replid);
+	}
 	journal_assume_all_sent(j);
 	return true;
 }
