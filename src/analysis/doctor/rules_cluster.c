@@ -271,6 +271,7 @@ static const struct doctor_rule rules[] = {
      .of_all = versions_incompatible},
     {.id = "master-alone",
      .severity = FINDING_WARNING,
+     .topic = FINDING_ROLES,
      .what = "a master without a replica",
      .why = "When it dies its keys are gone, and by default the whole cluster refuses all keys.",
      .advice = "redis-cli --cluster add-node <new> <node> --cluster-slave --cluster-master-id <id>",
