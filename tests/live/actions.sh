@@ -177,7 +177,7 @@ screen_keys 2 b g
 check "the menu opens" opens_menu
 check "it goes to the quorum" menu_to 'Set the quorum'
 screen_keys Enter
-check "Enter opens the sheet and sends nothing" wait_screen 'quorum.* 2147483647'
+check "Enter opens the sheet and sends nothing" wait_screen 'quorum, at least 1'
 check "the old values are there, Sentinel by Sentinel" wait_screen "${S[2]} +quorum 2"
 check "who is missed as well" wait_screen "missed +$GHOST_SENTINEL"
 check "the sheet listens" sheet_listens
