@@ -109,28 +109,30 @@ screen_stop
 wait_equal 20 "a suspended dashboard survives a hangup too" detached keepers complete
 check "and gives its write back" redoubt --give-back "127.0.0.1:$MASTER" --yes
 
-next_mode_is() { screen_keys Tab && wait_for 1 "the mode" screen_has "Type $1 "; }
-
 # The next dashboard can cancel a demotion that is pending in a detached one.
 dashboard --log "$LOG" --no-keep-writes
 DETACHED=$DASHBOARD
 pause_node "$MASTER"
 select_node "$REPLICA"
+wait_screen "stop it before you promote" 60
 type_line failover
-wait_check 60 "TAKEOVER is offered for the hung master" next_mode_is TAKEOVER
+check "TAKEOVER is offered for the hung master" wait_screen "Tab: TAKEOVER"
+screen_keys Tab
+wait_screen "Type TAKEOVER "
 sheet_listens
-submit "TAKEOVER 127.0.0.1:$REPLICA"
+submit "TAKEOVER 127.0.0.1:$MASTER"
 check "the replica takes over" action_ends failover verified
 leave_sheet
+OLD=$MASTER MASTER=$REPLICA REPLICA=$OTHER
 screen_keys '!'
-check "the Problems screen shows the pending demotion" wait_screen "Pending .*demote.* $MASTER"
+check "the Problems screen shows the pending demotion" wait_screen "Pending .*demote .*$OLD"
 dashboard --no-keep-writes
 screen_keys '!'
-check "so does the next dashboard" wait_screen "Pending .*demote.* $MASTER"
+check "so does the next dashboard" wait_screen "Pending .*demote .*$OLD"
 screen_keys x
-wait_check 10 "x cancels it" action_event demote failed ancelled
+wait_check 10 "x cancels it" logged '\+action .* demote .*cancelled'
 check "and removes it from the screen" wait_lacks Pending
-resume_node "$MASTER"
+resume_node "$OLD"
 wait_check 30 "the detached process exits" has_exited "$DETACHED"
-equal "without demoting the old master" master "$(info_field "$MASTER" replication role)"
+equal "without demoting the old master" master "$(info_field "$OLD" replication role)"
 finish

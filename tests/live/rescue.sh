@@ -49,7 +49,7 @@ comes_back_empty() {
 
 # The sheet before it is told that the master is empty is another one.
 has_sheet() {
-	screen_keys f
+	if [ "$1" = Sentinels ]; then screen_keys '!' g Enter; else screen_keys f; fi
 	wait_for 10 "a sheet" screen_has "$SHEET" && wait_for 2 "it is that" screen_has "$RESCUE +[0-9]+" && return
 	leave_sheet
 	return 1
@@ -60,7 +60,7 @@ rescue() {
 	local what=$1 name=$2
 	shift 2
 	check "$what: the loss is told" wait_for 60 "+data-lost" loss_is_logged
-	check "$what: the sheet is in a hurry" wait_for 60 "that sheet" has_sheet
+	check "$what: the sheet is in a hurry" wait_for 60 "that sheet" has_sheet "$what"
 	check "$what: and promises no more than it can" screen_lacks 'none is lost|NO failover'
 	check "$what: and does not advise waiting for the resync" screen_lacks 'Wait for it'
 	sheet_listens

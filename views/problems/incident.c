@@ -174,9 +174,11 @@ static void add_demotion(const struct collector *k)
 
 	if (!k->c->pending_demotion)
 		return;
-	text_format(text, sizeof(text), "redoubt will demote %s when it answers; %s cancels that",
-		    endpoint_format(k->c->pending_demotion, addr),
-		    keymap_hint(k->c->keys, CMD_CANCEL_DEMOTION, key));
+	text_format(text, sizeof(text), "redoubt will demote %s when it answers",
+		    endpoint_format(k->c->pending_demotion, addr));
+	if (!k->c->read_only)
+		text_append(text, sizeof(text), "; %s cancels that",
+			    keymap_hint(k->c->keys, CMD_CANCEL_DEMOTION, key));
 	view_use_names(k->c, text, sizeof(text));
 	k->out->demotion = arena_copy(k->texts, text);
 }

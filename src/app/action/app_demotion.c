@@ -34,8 +34,10 @@ static bool is_rescue_by_sentinels(const struct app *app, const struct action *a
 }
 
 /* The new :demote notes the servers as they are now, so call only with the failover's consent. */
-static void demote(struct app *app, struct app_action *slot, const struct action_context *on)
+static void demote(struct app *app, struct app_action *slot, const struct node *old)
 {
+	const struct action_context *on = &(struct action_context){
+	    .deployment_id = old->deployment_id, .group_id = old->group_id, .node_id = old->id};
 	struct menu_entry preview;
 	char words[SENTENCE_BYTES];
 
@@ -105,22 +107,19 @@ static void follow_old_master(struct app *app, struct app_action *slot)
 		slot->demotion.is_over = true;
 	else if (verdict == DEMOTION_IS_DUE && clock_mono_ms() >= slot->demotion.retry_ms &&
 		 !awaits_lost_writes(app, slot, old))
-		demote(app, slot,
-		       &(struct action_context){.deployment_id = old->deployment_id,
-						.group_id = old->group_id,
-						.node_id = old->id});
+		demote(app, slot, old);
 }
 
 static void follow_rescue(struct app *app, struct app_action *slot)
 {
 	struct action *a = slot->action;
-	struct action_context on = a->on;
+	const struct node *old = model_node(app->model, a->old_master_id);
 
-	on.node_id = model_node_resolve(app->model, a->old_master_id);
 	action_consent_observe(a, app->model);
-	if (action_may_change(a, app->model, CHANGE_FOLLOW, a->old_master_id, a->new_master_id)
-		.verdict == CONSENT_GIVEN)
-		demote(app, slot, &on);
+	if (old &&
+	    action_may_change(a, app->model, CHANGE_FOLLOW, a->old_master_id, a->new_master_id)
+		    .verdict == CONSENT_GIVEN)
+		demote(app, slot, old);
 }
 
 void app_demotion_follow(struct app *app, struct app_action *slot)
@@ -134,6 +133,11 @@ void app_demotion_follow(struct app *app, struct app_action *slot)
 	else if (a && slot->demotion.attempts == 0 && !slot->demotion.is_over &&
 		 is_rescue_by_sentinels(app, a))
 		follow_rescue(app, slot);
+	/* The slot outlasts its demotion if the dialog was open at the hangup. */
+	if (!app_demotion_is_pending(slot)) {
+		demotion_file_free(slot->demotion.file);
+		slot->demotion.file = NULL;
+	}
 }
 
 void app_demotion_detach(struct app *app)
