@@ -125,6 +125,7 @@ libactions_a_SOURCES += \
 	src/actions/switchover/sentinel_replicas.c \
 	src/actions/switchover/sentinel_replies.c \
 	src/actions/switchover/sentinel_stages.c \
+	src/actions/switchover/sentinel_step_down.c \
 	src/actions/switchover/sentinel_switchover.c src/actions/switchover/sentinel_switchover.h \
 	src/actions/switchover/sentinel_switchover_private.h \
 	src/actions/switchover/sentinel_timeout.c \

@@ -47,8 +47,7 @@ struct demotion {
 };
 
 #define INVALID_ARG         "redoubt-asks-permission"
-#define IDENTIFY_MS         5000 /* for a server's first reply on a new connection */
-#define CLIENT_LIST_WAIT_MS 300  /* short, because writes are lost during the wait */
+#define CLIENT_LIST_WAIT_MS 300 /* short, because writes are lost during the wait */
 
 static const struct node *demote_find_second_master(const struct model *m,
 						    const struct action_context *on,
@@ -394,7 +393,7 @@ static bool may_step_down(struct action *a, const struct model *m, const struct 
 
 	if (answer.verdict == CONSENT_GIVEN)
 		return true;
-	if (consent_is_refusal(answer) || now_ms - a->sent_ms > IDENTIFY_MS)
+	if (consent_is_refusal(answer) || now_ms - a->sent_ms > CONSENT_REPLY_MS)
 		action_end(a, ACTION_FAILED, "nothing was changed: %s",
 			   consent_text(a->consent, answer, obstacle));
 	return false;

@@ -15,11 +15,9 @@
 #include "base/text.h"
 #include "analysis/health/problem_format.h"
 #include "actions/action/nodes.h"
-#include "model/route.h"
 #include "model/phase.h"
 
-#define STEP_MS     20000
-#define IDENTIFY_MS 3000 /* for a server's first reply on a new connection */
+#define STEP_MS 20000
 
 /* --- before anything is sent ------------------------------------------------------------------ */
 
@@ -193,11 +191,25 @@ static uint32_t awaited_sentinel(const struct repoint *r, const struct model *m,
 
 		if (!v || (r->step == REPOINT_PROBE
 			       ? v->at_ms <= r->step_ms
-			       : group_named(m, g, v) != model_node(m, r->plan.master_id) ||
-				     route_is_former(group_named(m, g, v), &v->facts.addr)))
+			       : repoint_hello_effect(m, g, v->sentinel_id, r->plan.master_id,
+						      r->step_ms, r->step_ms) != HELLO_ADOPTED))
 			return r->plan.sentinels[i];
 	}
 	return 0;
+}
+
+static bool hello_is_ignored(const struct repoint *r, const struct model *m, const struct group *g,
+			     int64_t now_ms)
+{
+	enum hello_effect best = HELLO_UNCONFIRMED;
+
+	for (size_t i = 0; i < r->plan.sentinel_count; i++) {
+		enum hello_effect effect = repoint_hello_effect(
+		    m, g, r->plan.sentinels[i], r->plan.master_id, r->step_ms, now_ms);
+
+		best = effect > best ? effect : best;
+	}
+	return best == HELLO_IGNORED;
 }
 
 /*
@@ -306,6 +318,11 @@ static bool advance(struct action *a, const struct model *m, const struct group 
 
 	if (r->answered < r->sent)
 		return false;
+	if (r->step == REPOINT_ANNOUNCE && hello_is_ignored(r, m, g, now_ms)) {
+		end_failed(a, HELLO_IGNORED_TEXT ",",
+			   "so redoubt changes no further role: follow the recovery plan");
+		return false;
+	}
 	if (awaited != 0) {
 		if (now_ms - node_free_since(m, model_node(m, awaited), r->step_ms) >
 		    STEP_MS + model_late_after(m))
@@ -346,7 +363,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 		if (!advance(a, m, g, now_ms))
 			return false;
 	if (action_may_send(a, m, out).verdict == CONSENT_AWAITS_REPLY &&
-	    now_ms - r->step_ms < IDENTIFY_MS)
+	    now_ms - r->step_ms < CONSENT_REPLY_MS)
 		return false;
 	r->is_changing |= r->step != REPOINT_PROBE;
 	r->sent++;

@@ -9,6 +9,8 @@
 #include "actions/action/action.h"
 #include "actions/consent/consent.h"
 
+#define CONSENT_REPLY_MS 5000 /* an action waits this long for a reply on a new connection */
+
 /* Notes the servers as the new dialog shows them, if the action changes roles. */
 void action_consent_begin(struct action *a, const struct model *m, int64_t now_ms);
 /* Takes the servers' latest replies from the model. Accepts any action. */

@@ -165,7 +165,7 @@ void direct_switchover_follow(struct action *a, const struct model *m, int64_t n
 		texts[step] = step_text(a, step);
 	a->sheet.line_count = 0;
 	steps_describe_done(a, DIRECT_PROBE, texts);
-	if (r->step != DIRECT_RELEASE)
+	if (r->step != DIRECT_RELEASE || direct_end_if_hello_is_ignored(a, m, now_ms))
 		return;
 	const char *unconfirmed = find_unconfirmed(a, m);
 	struct consent_answer skipped = action_skipped(a, m, r->old_id);

@@ -1,6 +1,9 @@
 /* Runs the steps of a direct switchover. */
+#include <string.h>
+
 #include "actions/failover/failover.h"
 #include "actions/switchover/direct_switchover_private.h"
+#include "analysis/sentinel/repoint_plan.h"
 #include "analysis/state/server_state.h"
 #include "base/text.h"
 #include "model/sentinel/reconcile.h"
@@ -142,6 +145,64 @@ static void await_promotion(struct action *a, const struct model *m, struct tall
 		roll_back(a, "the replica was not promoted", now_ms);
 }
 
+static bool is_accepted_hello(const struct direct_command *c)
+{
+	return c->step == DIRECT_ANNOUNCE && c->state == DIRECT_OK &&
+	       strcmp(c->command.argv[0], "PUBLISH") == 0;
+}
+
+/* Sets *first_ms to the time at which a Sentinel first accepted the hello, or to 0. */
+static enum hello_effect effect_of_hello(const struct action *a, const struct model *m,
+					 int64_t now_ms, int64_t *first_ms)
+{
+	const struct direct_switchover *d = a->switchover->direct;
+	const struct group *g = model_group(m, a->on.group_id);
+	enum hello_effect best = HELLO_UNCONFIRMED;
+
+	*first_ms = 0;
+	for (const struct direct_command *c = d->commands; g && c < d->commands + d->count; c++) {
+		if (!is_accepted_hello(c))
+			continue;
+		enum hello_effect effect = repoint_hello_effect(
+		    m, g, c->command.node_id, d->run.new_id, c->replied_ms, now_ms);
+
+		best = effect > best ? effect : best;
+		if (*first_ms == 0 || c->replied_ms < *first_ms)
+			*first_ms = c->replied_ms;
+	}
+	return best;
+}
+
+bool direct_end_if_hello_is_ignored(struct action *a, const struct model *m, int64_t now_ms)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	int64_t first_ms;
+
+	if (effect_of_hello(a, m, now_ms, &first_ms) != HELLO_IGNORED)
+		return false;
+	action_end(a, ACTION_UNKNOWN,
+		   "%s was promoted, but " HELLO_IGNORED_TEXT ", so redoubt changes no further "
+		   "role: follow the recovery plan",
+		   address_of(m, a->switchover->steps->new_id, addr));
+	return true;
+}
+
+/* The old master keeps its data until a Sentinel has adopted the hello, or is too slow to tell. */
+static void await_announcement(struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct direct_switchover *d = a->switchover->direct;
+	int64_t first_ms;
+	enum hello_effect effect = effect_of_hello(a, m, now_ms, &first_ms);
+
+	if (direct_end_if_hello_is_ignored(a, m, now_ms))
+		return;
+	if (effect != HELLO_ADOPTED && first_ms != 0 && now_ms - first_ms < HELLO_ADOPTION_MS)
+		return;
+	if (!direct_step_is_pending(d, m, DIRECT_ANNOUNCE) ||
+	    now_ms - d->run.since_ms > ANNOUNCE_MS)
+		complete_step(d, now_ms);
+}
+
 static void await_restore(struct action *a, const struct model *m, struct tally t, int64_t now_ms)
 {
 	struct direct_switchover *d = a->switchover->direct;
@@ -215,9 +276,7 @@ static void advance(struct action *a, const struct model *m, int64_t now_ms)
 		await_promotion(a, m, t, now_ms);
 		break;
 	case DIRECT_ANNOUNCE:
-		if (!direct_step_is_pending(d, m, DIRECT_ANNOUNCE) ||
-		    now_ms - d->run.since_ms > ANNOUNCE_MS)
-			complete_step(d, now_ms);
+		await_announcement(a, m, now_ms);
 		break;
 	case DIRECT_RESTORE:
 		await_restore(a, m, t, now_ms);
@@ -322,6 +381,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	struct direct_switchover *d = a->switchover->direct;
 	struct direct_command *c = &d->commands[d->run.commands[index].part];
 
+	c->replied_ms = now_ms;
 	if (c->step == DIRECT_PAUSE)
 		steps_pause_replied(&d->run, true, answer, now_ms);
 	if (c->step == DIRECT_DEMOTE && answer == ANSWER_OK) {

@@ -24,7 +24,7 @@ enum direct_step {
 struct direct_command {
 	enum direct_step step;
 	enum { DIRECT_DUE, DIRECT_SENT, DIRECT_OK, DIRECT_REFUSED } state;
-	int64_t retry_ms;
+	int64_t retry_ms, replied_ms;
 	struct action_command command;
 };
 
@@ -42,6 +42,8 @@ extern const struct switchover_ops direct_switchover_ops;
 /* True if a connected server has not yet answered a command of this step. */
 bool direct_step_is_pending(const struct direct_switchover *d, const struct model *m,
 			    enum direct_step step);
+/* Ends the action, and returns true, if the Sentinels have ignored the hello. */
+bool direct_end_if_hello_is_ignored(struct action *a, const struct model *m, int64_t now_ms);
 void direct_switchover_checklist(const struct action *a, struct sheet_summary *out);
 
 #endif

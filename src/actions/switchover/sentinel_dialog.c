@@ -137,6 +137,7 @@ static const char *const stage_texts[STEPS_MAX] = {
     [SWITCH_STEP_DOWN] =
 	"old master replicates from the new one, its clients' connections are closed",
     [SWITCH_UNPAUSE] = "writes resumed",
+    [SWITCH_REJOIN] = "old master replicates from the new one",
     [SWITCH_DISCONNECT] = "old connections closed",
     [SWITCH_REWRITE] = "old master's file has the replica role",
     [SWITCH_HOLD] = "old master demoted by the Sentinels",
@@ -150,6 +151,9 @@ static void describe_steps(struct action *a)
 	memcpy(texts, stage_texts, sizeof(texts));
 	if (s->fence == FENCE_NONE)
 		texts[SWITCH_ARM] = "old master prepared; no fence was raised";
+	if (s->was_parked)
+		texts[SWITCH_STEP_DOWN] =
+		    "old master is read-only, its clients' connections are closed";
 	steps_describe_done(a, s->target.count > 0 ? SWITCH_CHOOSE : SWITCH_CATCH_UP, texts);
 }
 

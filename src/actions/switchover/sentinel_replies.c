@@ -5,10 +5,6 @@
 #include "actions/switchover/client_impact.h"
 #include "actions/switchover/sentinel_switchover_private.h"
 
-#define STEP_DOWN_RETRY_MS 200
-#define STEP_DOWN_MS       1500
-#define NEW_MASTER_MS      5000 /* the promotion closes redoubt's connection to the new master */
-
 /* Enters `stage`. The current stage is marked as completed only if its command succeeded. */
 static void enter_next_stage(struct sentinel_switchover *s, enum answer answer,
 			     enum sentinel_stage stage, int64_t now_ms)
@@ -115,62 +111,6 @@ static void handle_read_only_reply(struct action *a, const struct model *m, enum
 	enter_next_stage(s, answer, SWITCH_PROMOTION, now_ms);
 }
 
-/*
- * Continues without the old master, which hangs or is dead. Its clients find the new master by
- * themselves. The queued demotion or the Sentinels demote it when it returns.
- */
-static void skip_step_down(struct action *a, int64_t now_ms)
-{
-	client_impact_disconnected(a, now_ms);
-	steps_enter(a->switchover->steps, SWITCH_CLEANUP, now_ms);
-}
-
-bool sentinel_may_step_down(struct action *a, const struct model *m, int64_t now_ms)
-{
-	const struct steps *r = a->switchover->steps;
-	struct consent_answer answer = action_may_change(a, m, CHANGE_FOLLOW, r->old_id, r->new_id);
-	bool is_about_old = action_obstacle_is(a, m, answer, r->old_id);
-
-	if (answer.verdict == CONSENT_GIVEN)
-		return true;
-	if (!consent_is_refusal(answer) &&
-	    now_ms - r->since_ms <=
-		(is_about_old ? STEP_DOWN_MS + a->stall_allowance_ms : NEW_MASTER_MS))
-		return false;
-	if (is_about_old)
-		skip_step_down(a, now_ms);
-	else
-		withdrawal_begin(a, answer, now_ms);
-	return false;
-}
-
-/*
- * Handles a reply to one of the demotion's commands. A missing reply causes a retry, which is safe
- * because REPLICAOF is idempotent.
- */
-static void handle_step_down_reply(struct action *a, size_t index, enum answer answer,
-				   const char *text, int64_t now_ms)
-{
-	struct sentinel_switchover *s = a->switchover->sentinel;
-	enum step_down_result result = step_down_replied(&s->run.down, index, answer, text);
-
-	if (s->run.step != SWITCH_STEP_DOWN || result == STEP_DOWN_PENDING)
-		return;
-	if (result == STEP_DOWN_DONE) {
-		steps_record_read_only(&s->run, now_ms);
-		client_impact_disconnected(a, now_ms);
-		steps_done(&s->run, SWITCH_UNPAUSE, now_ms);
-	} else if (result == STEP_DOWN_REFUSED && s->run.down.how == STEP_DOWN_BARE) {
-		steps_enter(&s->run, SWITCH_DISCONNECT, now_ms);
-	} else if (result == STEP_DOWN_UNCONFIRMED && now_ms - s->run.since_ms > STEP_DOWN_MS) {
-		skip_step_down(a, now_ms);
-	} else {
-		s->run.down.how = result == STEP_DOWN_REFUSED ? STEP_DOWN_BARE : s->run.down.how;
-		steps_resend_at(&s->run,
-				result == STEP_DOWN_UNCONFIRMED ? now_ms + STEP_DOWN_RETRY_MS : 0);
-	}
-}
-
 static void handle_timeout_reply(struct sentinel_switchover *s, enum answer answer,
 				 const char *text, int64_t now_ms)
 {
@@ -218,7 +158,10 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 		handle_read_only_reply(a, m, answer, now_ms);
 		break;
 	case SWITCH_STEP_DOWN:
-		handle_step_down_reply(a, s->run.commands[index].part, answer, text, now_ms);
+		sentinel_step_down_replied(a, m, s->run.commands[index].part, answer, text, now_ms);
+		break;
+	case SWITCH_REJOIN:
+		sentinel_rejoin_replied(a, m, answer, now_ms);
 		break;
 	case SWITCH_TIMEOUT:
 		report_save_failure(a, m, text, now_ms);
@@ -232,10 +175,7 @@ void sentinel_switchover_replied(struct action *a, const struct model *m, size_t
 		break;
 	case SWITCH_UNPAUSE:
 		s->run.released_ms = now_ms;
-		enter_next_stage(s, answer,
-				 action_rewrite_policy(a, m) == REWRITE_NEVER ? SWITCH_CLEANUP
-									      : SWITCH_REWRITE,
-				 now_ms);
+		enter_next_stage(s, answer, sentinel_stage_after_unpause(a, m), now_ms);
 		break;
 	case SWITCH_DISCONNECT:
 		enter_next_stage(s, answer, SWITCH_HOLD, now_ms);

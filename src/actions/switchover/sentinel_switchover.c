@@ -132,8 +132,9 @@ static bool next_stage_command(struct action *a, const struct model *m, int64_t 
 	if (stage == SWITCH_ABORT)
 		return rollback_next(a, now_ms, out);
 	if (stage == SWITCH_STEP_DOWN)
-		return steps_is_due(&s->run, now_ms) && sentinel_may_step_down(a, m, now_ms) &&
-		       steps_step_down(a, stage, model_node(m, s->run.new_id), now_ms, out);
+		return sentinel_step_down_next(a, m, now_ms, out);
+	if (stage == SWITCH_REJOIN)
+		return sentinel_rejoin_next(a, m, now_ms, out);
 	return steps_is_due(&s->run, now_ms) && sentinel_switchover_command(a, m, stage, out) &&
 	       steps_send(a, stage, stage == SWITCH_PAUSE, now_ms);
 }
@@ -217,7 +218,7 @@ static bool sentinel_switchover_stop(struct action *a, int64_t now_ms)
 		action_end(a, ACTION_FAILED, "%s", s->run.why);
 	return !action_is_over(a) &&
 	       (sentinel_switchover_holds_writes(s) || s->run.step == SWITCH_ABORT ||
-		!sentinel_switchover_is_restored(s));
+		s->run.step == SWITCH_REJOIN || !sentinel_switchover_is_restored(s));
 }
 
 bool sentinel_switchover_is_done(const struct action *a)

@@ -29,8 +29,10 @@
  *              others; a short failover-timeout ends its failover immediately.
  *   REASSIGN   Send SENTINEL FAILOVER to another Sentinel if the leader stops before then.
  *   STEP_DOWN  Make the old master a replica and disconnect its clients in one transaction
- *              (step_down.h). No client gets READONLY or UNBLOCKED.
+ *              (step_down.h). No client gets READONLY or UNBLOCKED. If the new master is not
+ *              identified yet, only park the old one (sentinel_step_down.c).
  *   UNPAUSE    Lower the fence and send CLIENT UNPAUSE.
+ *   REJOIN     Point a parked old master at the new one, once that is identified.
  *   REWRITE    Send CONFIG REWRITE to the old master, or a restart would make it master again.
  *   DISCONNECT If the old master refuses to step down, disconnect its clients and keep writes
  *              paused until the Sentinels demote it.

@@ -24,8 +24,9 @@ enum sentinel_stage {
 	SWITCH_STEP_DOWN,
 	SWITCH_UNPAUSE,
 	SWITCH_DISCONNECT,
-	SWITCH_HOLD,  /* the old master refused to step down: wait for the Sentinels */
-	SWITCH_ABORT, /* the rollback runs (rollback.h) */
+	SWITCH_HOLD,   /* the old master refused to step down: wait for the Sentinels */
+	SWITCH_ABORT,  /* the rollback runs (rollback.h) */
+	SWITCH_REJOIN, /* the old master was parked: point it at the new one */
 	SWITCH_REWRITE,
 	SWITCH_CLEANUP, /* wait until every setting is restored; then report the abort, if any */
 	SWITCH_DONE,
@@ -152,6 +153,7 @@ struct sentinel_switchover {
 	 * replica. */
 	const char *fence_obstacle; /* why the promised fence is impossible, or NULL */
 	bool keeps_fence;
+	bool was_parked; /* the last demotion was sent before the new master was identified */
 	/* When a Sentinel last reported an outdated role (master) for a replica that may be
 	 * promoted; 0: never. */
 	int64_t outdated_ms;
@@ -214,8 +216,16 @@ struct consent_answer sentinel_replicas_check(const struct action *a, const stru
  * still waits for the pause to end, or has already run. */
 void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms);
 
-/* True if the old master may be pointed at the new one now. Otherwise waits, skips it or withdraws. */
-bool sentinel_may_step_down(struct action *a, const struct model *m, int64_t now_ms);
+/* --- sentinel_step_down.c: the stages STEP_DOWN and REJOIN --- */
+bool sentinel_step_down_next(struct action *a, const struct model *m, int64_t now_ms,
+			     struct action_command *out);
+void sentinel_step_down_replied(struct action *a, const struct model *m, size_t part,
+				enum answer answer, const char *text, int64_t now_ms);
+bool sentinel_rejoin_next(struct action *a, const struct model *m, int64_t now_ms,
+			  struct action_command *out);
+void sentinel_rejoin_replied(struct action *a, const struct model *m, enum answer answer,
+			     int64_t now_ms);
+enum sentinel_stage sentinel_stage_after_unpause(const struct action *a, const struct model *m);
 
 /* --- sentinel_dialog.c --- */
 /* Formats the temporary settings that are not restored, as "; 127.0.0.1:6381 may still have ...".

@@ -413,7 +413,7 @@ static bool standalone_switchover_next(struct action *a, const struct model *m, 
 	if (!step_has_consent(a, m, step, now_ms))
 		return rollback_next(a, now_ms, out);
 	if (step == STANDALONE_DEMOTE)
-		return steps_step_down(a, STANDALONE_DEMOTE, to, now_ms, out);
+		return steps_step_down(a, STANDALONE_DEMOTE, to ? &to->addr : NULL, now_ms, out);
 	t->has_sent_promotion |= step == STANDALONE_PROMOTE;
 	return standalone_step_command(t, step, to ? address_at_master(m, to) : &no_address, out) &&
 	       steps_send(a, step, step == STANDALONE_PAUSE, now_ms);

@@ -75,7 +75,7 @@ bool steps_reply_is_missing(enum answer answer)
 	return answer == ANSWER_LOST || answer == ANSWER_TIMEOUT;
 }
 
-bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
+bool steps_step_down(struct action *a, int step, const struct endpoint *to, int64_t now_ms,
 		     struct action_command *out)
 {
 	struct steps *r = a->switchover->steps;
@@ -84,8 +84,7 @@ bool steps_step_down(struct action *a, int step, const struct node *to, int64_t 
 	if (!r->down.in_progress && (!to || !steps_is_due(r, now_ms) || !has_room))
 		return false;
 	r->sent |= !r->down.in_progress;
-	return steps_record_command(
-	    a, step, step_down_next(&r->down, r->old_id, to ? &to->addr : NULL, out));
+	return steps_record_command(a, step, step_down_next(&r->down, r->old_id, to, out));
 }
 
 struct consent_answer steps_check_promotion(const struct action *a, const struct model *m,

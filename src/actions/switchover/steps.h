@@ -91,7 +91,7 @@ bool steps_reply_is_missing(enum answer answer);
  * Writes the next command that makes the old master a replica of `to`. No other command may be sent
  * while down.in_progress is true.
  */
-bool steps_step_down(struct action *a, int step, const struct node *to, int64_t now_ms,
+bool steps_step_down(struct action *a, int step, const struct endpoint *to, int64_t now_ms,
 		     struct action_command *out);
 
 /* Checks the candidate and its rivals. Until the drain ends, other replicas may be ahead of it. */

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/drift/resync_check.h"
+#include "model/route.h"
 #include "model/replication/rdb_version.h"
 #include "model/switchover/unfinished_switchover.h"
 #include "model/majority.h"
@@ -100,6 +101,21 @@ bool repoint_lone_hello(const struct model *m, const struct group *g, const stru
 	       snprintf(out, NAME_BYTES, "127.0.0.1,%u,%040d,%lld,%s,%s,%u,%lld", n->addr.port, 0,
 			epoch, g->name, master->addr.host, master->addr.port,
 			epoch) < (int)NAME_BYTES;
+}
+
+/* A Sentinel handles a hello before it replies to PUBLISH, so any later poll shows the effect. */
+enum hello_effect repoint_hello_effect(const struct model *m, const struct group *g,
+				       uint32_t sentinel_id, uint32_t master_id,
+				       int64_t accepted_ms, int64_t now_ms)
+{
+	const struct sentinel_view *v = group_view_of(m, g, sentinel_id);
+	const struct node *named = v ? group_named(m, g, v) : NULL;
+
+	if (named && named == model_node(m, master_id) && !route_is_former(named, &v->facts.addr))
+		return HELLO_ADOPTED;
+	if (v && v->at_ms > accepted_ms && now_ms - accepted_ms >= HELLO_ADOPTION_MS)
+		return HELLO_IGNORED;
+	return HELLO_UNCONFIRMED;
 }
 
 int64_t repoint_epoch(const struct group *g)

@@ -56,6 +56,18 @@ bool repoint_hello(const struct model *m, const struct group *g, const struct re
 /* The same for a Sentinel without peers. The sender is its own port, so it needs a reset later. */
 bool repoint_lone_hello(const struct model *m, const struct group *g, const struct repoint_plan *p,
 			uint32_t sentinel_id, char out[static NAME_BYTES]);
+
+#define HELLO_ADOPTION_MS  5000
+#define HELLO_IGNORED_TEXT "no Sentinel adopted the hello message within 5 s"
+
+/* Ordered: for several Sentinels, the greatest value counts. */
+enum hello_effect { HELLO_UNCONFIRMED, HELLO_IGNORED, HELLO_ADOPTED };
+
+/* What became of a hello for `master_id`, which this Sentinel accepted at accepted_ms. */
+enum hello_effect repoint_hello_effect(const struct model *m, const struct group *g,
+				       uint32_t sentinel_id, uint32_t master_id,
+				       int64_t accepted_ms, int64_t now_ms);
+
 /* True if a server has reported the address of n; false if only the operator gave it. */
 bool repoint_address_is_announced(const struct model *m, const struct group *g,
 				  const struct node *n);

@@ -247,6 +247,8 @@ static const char *execute(struct staged *s, int index, const struct action_comm
 	for (size_t i = 0; i < sizeof(inert) / sizeof(inert[0]); i++)
 		if (matches(inert[i], words))
 			return NULL;
+	if (s->ignores_hello && matches("PUBLISH *", words))
+		return NULL;
 	judge(s, index, c, words);
 	s->commands += !matches("CLIENT KILL *", words);
 	if (matches("REPLICAOF * 0", words)) {

@@ -25,11 +25,12 @@ struct staged {
 	struct action *a;
 	struct journal journal;
 	bool has_journal;
-	uint64_t given_up; /* the batches of writes whose loss the operator has confirmed */
-	uint64_t promised; /* the batches that must survive if the result says "none" */
-	uint64_t foreign;  /* the batch of another application */
-	int unreported;    /* a server that has restarted since the last poll, or -1 */
-	int commands;      /* that change a server; a transaction counts once */
+	uint64_t given_up;  /* the batches of writes whose loss the operator has confirmed */
+	uint64_t promised;  /* the batches that must survive if the result says "none" */
+	uint64_t foreign;   /* the batch of another application */
+	int unreported;     /* a server that has restarted since the last poll, or -1 */
+	int commands;       /* that change a server; a transaction counts once */
+	bool ignores_hello; /* the Sentinels reply to PUBLISH, and do nothing */
 
 	/* The fault strikes when `commands` has reached fault_at; -1: it has struck, or there is none. */
 	int fault_at, victim;

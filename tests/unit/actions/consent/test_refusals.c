@@ -144,6 +144,42 @@ static void a_restarted_bystander_with_our_data_is_repointed(void **state)
 	staged_end(&s);
 }
 
+static void run_with_ignored_hello(const struct action_kind *kind, enum failover_mode_id mode)
+{
+	int64_t started_ms = s.o.w.now;
+
+	staged_open(&s, kind, mode);
+	s.ignores_hello = true;
+	assert_true(staged_confirm(&s));
+	staged_run_action(&s);
+	assert_has(s.outcome, "no Sentinel adopted the hello message within 5 s");
+	assert_has(s.outcome, "follow the recovery plan");
+	assert_in_range(s.o.w.now - started_ms, 5000, 9000);
+	has_all_writes(NEW, AS_MASTER);
+}
+
+static void direct_stops_if_no_sentinel_adopts_the_hello(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_SENTINEL, true);
+	run_with_ignored_hello(&action_failover, FAILOVER_DIRECT);
+	is_parked(OLD);
+	staged_end(&s);
+}
+
+static void repoint_stops_if_no_sentinel_adopts_the_hello(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_SENTINEL, true);
+	outage_fail(&s.o, OLD, IS_STOPPED);
+	outage_run(&s.o, 3);
+	outage_replicaof(&s.o, NEW, AS_MASTER);
+	outage_run(&s.o, 3);
+	run_with_ignored_hello(&action_repoint, FAILOVER_ANY);
+	assert_int_equal(s.o.servers[OTHER].upstream, OLD);
+	staged_end(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -155,6 +191,8 @@ int main(void)
 	    cmocka_unit_test(under_sentinel_the_old_master_stays_parked_for_the_plan),
 	    cmocka_unit_test(a_bystander_is_skipped_and_named),
 	    cmocka_unit_test(a_restarted_bystander_with_our_data_is_repointed),
+	    cmocka_unit_test(direct_stops_if_no_sentinel_adopts_the_hello),
+	    cmocka_unit_test(repoint_stops_if_no_sentinel_adopts_the_hello),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -107,6 +107,96 @@ static void promoted_slave_event_confirms_the_promotion(void **state)
 	finish(&r);
 }
 
+/* The promotion closes redoubt's connection to the new master. */
+static struct run promoted_out_of_sight(const char *more_info)
+{
+	const char *replica = "slave 127.0.0.1:21003 127.0.0.1 21003 @ mymaster 127.0.0.1 21001";
+	struct run r = begin();
+
+	infof(&r.w, id_at(&r.w, 21003),
+	      INFO_HEAD "# Replication\r\nrole:slave\r\nmaster_host:127.0.0.1\r\n"
+			"master_port:21001\r\nmaster_link_status:up\r\n"
+			"slave_repl_offset:5000\r\nmaster_replid:%040d\r\n%s",
+	      "standalone", 21003, 1, more_info);
+	frozen(&r);
+	link_lost(&r.w, 21003);
+	message(&r.w, SENTINEL, "+try-failover", ABOUT_MASTER);
+	message(&r.w, SENTINEL, "+selected-slave", replica);
+	message(&r.w, SENTINEL, "+promoted-slave", replica);
+	command_is(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 1", ANSWER_OK, "OK");
+	return r;
+}
+
+static void sentinels_switch(struct run *r)
+{
+	sentinels_report_master(r, 21003);
+	command_is_first(r, MASTER, "MULTI");
+	command_is_first(r, MASTER, "REPLICAOF 127.0.0.1 0");
+	command_is_first(r, MASTER, "CLIENT KILL TYPE normal SKIPME yes");
+	command_is_first(r, MASTER, "CLIENT KILL TYPE pubsub");
+	command_is_first(r, MASTER, "EXEC");
+	size_t exec = r->a->command_count - 1;
+
+	command_is(r, SENTINEL, "SENTINEL SET mymaster failover-timeout 10000", ANSWER_OK, "OK");
+	action_replied(r->a, r->w.m, exec, ANSWER_OK, "OK", r->w.now);
+	command_is(r, MASTER, "CLIENT UNPAUSE", ANSWER_OK, "OK");
+	no_command(r);
+}
+
+static void new_master_reconnects(struct run *r, int offset)
+{
+	r->w.now += 300;
+	link_up(&r->w, 21003);
+	infof(&r->w, id_at(&r->w, 21003),
+	      INFO_HEAD "# Replication\r\nrole:master\r\nmaster_replid:%040d\r\n"
+			"master_replid2:%040d\r\nmaster_repl_offset:%d\r\n"
+			"second_repl_offset:%d\r\n",
+	      "standalone", 21003, 2, 1, offset, offset + 1);
+}
+
+static void writes_resume_before_the_new_master_is_identified(void **state)
+{
+	struct run r = promoted_out_of_sight("");
+
+	(void)state;
+	sentinels_switch(&r);
+	new_master_reconnects(&r, 7000);
+	command_is_first(&r, MASTER, "REPLICAOF 127.0.0.1 21003");
+	size_t rejoin = r.a->command_count - 1;
+
+	command_is(&r, 21002, "REPLICAOF 127.0.0.1 21003", ANSWER_OK, "OK");
+	action_replied(r.a, r.w.m, rejoin, ANSWER_OK, "OK", r.w.now);
+	command_is(&r, MASTER, "CONFIG REWRITE", ANSWER_OK, "OK");
+	finish(&r);
+}
+
+static void parked_master_never_copies_a_stale_new_master(void **state)
+{
+	struct run r = promoted_out_of_sight("");
+
+	(void)state;
+	sentinels_switch(&r);
+	new_master_reconnects(&r, 6000);
+	no_command(&r);
+	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
+	assert_has(r.a->outcome, "stopped: 127.0.0.1:21003");
+	finish(&r);
+}
+
+static void clients_wait_if_the_new_master_needs_replicas(void **state)
+{
+	struct run r = promoted_out_of_sight("min_slaves_good_slaves:0\r\n");
+
+	(void)state;
+	sentinels_report_master(&r, 21003);
+	command_is_first(&r, SENTINEL, "SENTINEL SET mymaster failover-timeout 10000");
+	no_command(&r);
+	new_master_reconnects(&r, 7000);
+	command_is_first(&r, MASTER, "MULTI");
+	command_is_first(&r, MASTER, "REPLICAOF 127.0.0.1 21003");
+	finish(&r);
+}
+
 /* The old master refuses REPLICAOF, so any write that it accepted would be lost. */
 static void writes_stay_paused_until_sentinels_demote_old_master(void **state)
 {
@@ -176,6 +266,9 @@ int main(void)
 	    cmocka_unit_test(switchover_aborts_if_all_sentinels_die),
 	    cmocka_unit_test(rollback_is_retried_until_confirmed),
 	    cmocka_unit_test(promoted_slave_event_confirms_the_promotion),
+	    cmocka_unit_test(writes_resume_before_the_new_master_is_identified),
+	    cmocka_unit_test(parked_master_never_copies_a_stale_new_master),
+	    cmocka_unit_test(clients_wait_if_the_new_master_needs_replicas),
 	    cmocka_unit_test(writes_stay_paused_until_sentinels_demote_old_master),
 	    cmocka_unit_test(undemoted_old_master_is_reported_as_losing_writes),
 	};
