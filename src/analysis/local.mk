@@ -214,6 +214,10 @@ libanalysis_a_SOURCES += \
 	src/analysis/reach/partial_view.c src/analysis/reach/partial_view.h
 
 libanalysis_a_SOURCES += \
+	src/analysis/remedy/remedy.c src/analysis/remedy/remedy.h \
+	src/analysis/remedy/remedy_table.h
+
+libanalysis_a_SOURCES += \
 	src/analysis/replies/evidence.c src/analysis/replies/evidence.h \
 	src/analysis/replies/reply_sources.c src/analysis/replies/reply_sources.h
 

@@ -95,7 +95,7 @@ libapp_a_SOURCES += \
 
 libapp_a_SOURCES += \
 	src/app/net/ambiguity.c src/app/net/ambiguity.h \
-	src/app/net/cli_call.c \
+	src/app/net/cli_call.c src/app/net/cli_call.h \
 	src/app/net/name_lookups.c src/app/net/name_lookups.h \
 	src/app/net/network.c src/app/net/network.h \
 	src/app/net/password_request.c src/app/net/password_request.h \
@@ -105,6 +105,9 @@ libapp_a_SOURCES += \
 libapp_a_SOURCES += \
 	src/app/output/service_errors.c src/app/output/service_errors.h \
 	src/app/output/logfile.c src/app/output/logfile.h
+
+libapp_a_SOURCES += \
+	src/app/remedy/remedy_line.c src/app/remedy/remedy_line.h
 
 libapp_a_SOURCES += \
 	src/app/recording/replay.c src/app/recording/replay.h

@@ -51,24 +51,38 @@ static void add_selected_address(struct ui *ui, struct buf *out)
 		buf_addstr(out, endpoint_format(&n->addr, addr));
 }
 
-static void send_text(struct ui *ui, const char *text, const char *summary)
+static bool send_text(struct ui *ui, const char *text)
 {
-	if (!screen_copy(ui->screen, text)) {
+	if (!screen_copy(ui->screen, text))
+		return false;
+	copy_through_tmux(text, strlen(text));
+	return true;
+}
+
+static void report(struct ui *ui, bool was_sent, const char *summary)
+{
+	if (was_sent)
+		app_notice(ui->app, HEALTH_OK, "sent to the clipboard: %s", summary);
+	else
 		app_notice(ui->app, HEALTH_UNKNOWN, "this terminal has no clipboard (OSC 52): %s",
 			   summary);
-		return;
-	}
-	copy_through_tmux(text, strlen(text));
-	app_notice(ui->app, HEALTH_OK, "sent to the clipboard: %s", summary);
 }
 
 /* Without a newline or control character, a paste runs nothing by itself. */
+bool ui_copy_line(struct ui *ui, const char *line)
+{
+	char text[LINE_BYTES];
+
+	text_clean(text, sizeof(text), line, strlen(line));
+	return send_text(ui, text);
+}
+
 static void copy_line(struct ui *ui, const struct buf *selected)
 {
 	char text[LINE_BYTES];
 
 	text_clean(text, sizeof(text), buf_str(selected), selected->len);
-	send_text(ui, text, text);
+	report(ui, send_text(ui, text), text);
 }
 
 /* Each line becomes a comment, because a shell may run pasted lines immediately. */
@@ -92,7 +106,7 @@ static void copy_lines(struct ui *ui, const struct buf *selected)
 			    total);
 	else
 		text_format(summary, sizeof(summary), "%zu line%s", total, total == 1 ? "" : "s");
-	send_text(ui, buf_str(&text), summary);
+	report(ui, send_text(ui, buf_str(&text)), summary);
 	buf_free(&text);
 	free(line);
 }

@@ -27,6 +27,7 @@ libui_a_SOURCES = \
 	src/ui/ui_password.c src/ui/ui_password.h \
 	src/ui/ui_private.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \
+	src/ui/ui_remedies.c src/ui/ui_remedies.h \
 	src/ui/ui_replies.c src/ui/ui_replies.h \
 	src/ui/ui_roll.c src/ui/ui_roll.h \
 	src/ui/ui_screens.c \

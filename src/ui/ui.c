@@ -7,6 +7,7 @@
 #include "app/demo/app_demo.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
+#include "ui/ui_remedies.h"
 #include "ui/ui_theme.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -296,7 +297,7 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 	const struct view *v = ui_focused_view(ui);
 	if (ui->prompting)
 		draw_filter_prompt(ui, v, p);
-	else if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL || ui_menu_is_open(ui) || ui_theme_picking(ui))
+	else if (ui_has_dialog(ui) || ui_theme_picking(ui))
 		return; /* which says itself what its keys are */
 	else if (ui->help.is_typing)
 		prompt_draw(&ui->help.search, p, 0, 0, "search: ");
@@ -377,6 +378,8 @@ static void draw_screen(struct ui *ui)
 		ui_drain_draw(ui, &c, &whole);
 	if (ui->answer != NULL)
 		ui_answer_draw(ui, &c, &whole);
+	if (ui->remedies != NULL)
+		ui_remedies_draw(ui, &c, &whole);
 	if (ui->give_back != NULL)
 		ui_give_back_draw(ui, &c, &whole);
 	if (ui_menu_is_open(ui))

@@ -5,6 +5,7 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"
+#include "ui/ui_remedies.h"
 #include "ui/ui_roll.h"
 #include "ui/ui_theme.h"
 
@@ -329,6 +330,10 @@ static void take_key(struct ui *ui, uint32_t key)
 	}
 	if (ui->answer != NULL) {
 		ui_answer_key(ui, key);
+		return;
+	}
+	if (ui->remedies != NULL) {
+		ui_remedies_key(ui, key);
 		return;
 	}
 	if (ui->drain != NULL) {

@@ -9,6 +9,7 @@
 #include "ui/key_priority.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
+#include "ui/ui_remedies.h"
 #include "app/hangup.h"
 #include "app/suspend.h"
 #include "ui/ui_theme.h"
@@ -209,6 +210,7 @@ void ui_close(struct ui *ui)
 	ui_theme_close(ui);
 	attention_done(&ui->attention);
 	ui_replies_free(ui);
+	ui_remedies_close(ui);
 	ui_screens_close(ui);
 	line_done(&ui->line);
 	free(ui->drain);

@@ -93,6 +93,7 @@ struct ui {
 	uint32_t passed_over_id;  /* the group that was selected when line 2 led sheet or menu to another one; 0: none */
 	struct sheet *drain;      /* that of a host that is emptied; NULL: closed */
 	struct answer_dialog *answer; /* NULL: closed */
+	struct remedy_dialog *remedies; /* NULL: closed */
 	struct sheet *give_back;  /* that of kept writes; NULL: closed */
 	struct prompt typed;
 	struct password_dialog password;
@@ -276,6 +277,8 @@ void ui_take_picture(struct ui *ui);
 
 /* --- copy_command.c --- */
 void ui_copy(struct ui *ui, enum command cmd);
+/* Sends one line to the clipboard, without a notice. False: the terminal has none. */
+bool ui_copy_line(struct ui *ui, const char *line);
 
 /* --- ack_command.c --- */
 /* Acknowledges all that is wrong in the selected deployment for so long: "30m", "off". False with the reason in err. */

@@ -10,6 +10,7 @@ static struct sheet_line *new_line(struct sheet *s, enum sheet_line_kind kind, e
 	if (s->line_count == SHEET_LINES_MAX)
 		return NULL;
 	struct sheet_line *line = &s->lines[s->line_count++];
+	line->look = LOOK_FACT;
 	line->kind = kind;
 	line->health = health;
 	line->before = false; /* lines are written anew in their places */

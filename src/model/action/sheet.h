@@ -26,7 +26,15 @@ enum sheet_line_kind {
 	SHEET_ADDRESS,       /* the full address of a server that the summary names */
 };
 
+enum sheet_line_look {
+	LOOK_FACT,     /* with the symbol of its health */
+	LOOK_PLAIN,    /* without a symbol */
+	LOOK_SELECTED, /* the chosen entry of a list */
+	LOOK_COMMAND,  /* for a shell, so its addresses are never replaced by names */
+};
+
 struct sheet_line {
+	enum sheet_line_look look;
 	enum sheet_line_kind kind;
 	enum health health; /* how it is drawn */
 	bool before;        /* as it was then, and is not looked at any more */

@@ -105,7 +105,8 @@ void sheet_use_short_names(struct sheet *s, const struct model *m, uint32_t depl
 	SHORTEN(s->summary.verdict);
 	n.place = s->is_check ? IN_SUMMARY : IN_DETAILS;
 	for (size_t i = 0; i < count; i++)
-		SHORTEN(s->lines[i].text);
+		if (s->lines[i].look != LOOK_COMMAND)
+			SHORTEN(s->lines[i].text);
 	SHORTEN(s->target);
 	string_map_free(n.listed);
 }

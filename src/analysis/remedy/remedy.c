@@ -1,0 +1,242 @@
+#include "analysis/remedy/remedy.h"
+
+#include <string.h>
+
+#include "analysis/action/action_target.h"
+#include "analysis/failover/ranking.h"
+#include "model/cluster/slots.h"
+
+static const struct remedy rows[REMEDY_COUNT] = {
+#define REMEDY(id, ...) [REMEDY_##id] = {__VA_ARGS__},
+#include "analysis/remedy/remedy_table.h"
+#undef REMEDY
+};
+
+const struct remedy *remedy_row(enum remedy_id id)
+{
+	return &rows[id];
+}
+
+enum remedy_id remedy_named(const char *name)
+{
+	for (enum remedy_id id = REMEDY_NONE; id < REMEDY_COUNT; id++)
+		if (rows[id].name && strcmp(rows[id].name, name) == 0)
+			return id;
+	return REMEDY_NONE;
+}
+
+/* --- the servers ------------------------------------------------------------------------------ */
+
+static void add(struct remedy_servers *out, const struct node *n)
+{
+	if (n && out->count < REMEDY_SERVERS_MAX)
+		out->nodes[out->count++] = n;
+}
+
+static bool is_data_node(const struct node *n)
+{
+	return n && !n->is_sentinel;
+}
+
+static bool is_linked_replica(const struct node *n)
+{
+	return is_data_node(n) && node_answers(n) && n->info.master_link_up == 1;
+}
+
+/* Prefers one that responds. */
+static const struct node *any_data_node(const struct model *m, uint32_t deployment_id)
+{
+	const struct node *found = NULL;
+
+	FOR_EACH_NODE(n, m, deployment_id)
+		if (is_data_node(n) && (!found || (node_answers(n) && !node_answers(found))))
+			found = n;
+	return found;
+}
+
+static const struct node *master_of(const struct model *m, const struct group *g)
+{
+	return g ? model_node(m, g->master_id) : NULL;
+}
+
+static const struct node *replica_for(const struct model *m, const struct group *g,
+				      const struct node *n)
+{
+	if (!is_linked_replica(n))
+		n = g ? ranking_candidate(m, g, RANK_FOR_SWITCHOVER) : NULL;
+	return is_linked_replica(n) ? n : NULL;
+}
+
+/* The redis-cli of 7.0 sends no READONLY, so a cluster's replica redirects its scan. */
+static const struct node *scanned_node(const struct model *m, const struct group *g,
+				       const struct node *n)
+{
+	const struct node *replica = replica_for(m, g, n);
+
+	if (n && n->member)
+		return master_of(m, g);
+	return replica ? replica : n;
+}
+
+static void add_link(const struct model *m, const struct problem *p, const struct node *n,
+		     struct remedy_servers *out)
+{
+	const struct node *other = n ? model_node(m, n->upstream_id) : NULL;
+
+	if (!other)
+		other = model_node(m, p->other_id);
+	if (!other && out->group)
+		other = ranking_candidate(m, out->group, RANK_FOR_SWITCHOVER);
+	add(out, n);
+	add(out, other != n ? other : NULL);
+}
+
+static void add_group(const struct model *m, struct remedy_servers *out)
+{
+	const struct node *master = master_of(m, out->group);
+
+	FOR_EACH_MEMBER(n, m, out->group)
+		if (n != master && node_answers(n) && out->count + 1 < REMEDY_SERVERS_MAX)
+			add(out, n);
+	if (master && node_answers(master))
+		add(out, master);
+}
+
+static void add_sentinels(const struct model *m, uint32_t deployment_id, struct remedy_servers *out)
+{
+	if (out->group)
+		FOR_EACH_ANSWERING_VIEW(v, m, out->group)
+			add(out, model_node(m, v->sentinel_id));
+	if (out->count > 0)
+		return;
+	FOR_EACH_NODE(n, m, deployment_id)
+		if (n->is_sentinel)
+			add(out, n);
+}
+
+static bool is_responding_master(const struct node *n)
+{
+	return n && n->member && node_answers(n) && node_says_master(n) && n->cluster_id[0];
+}
+
+/* After a failover, a slot's peer is the current master of that shard. */
+static const struct node *shard_master(const struct model *m, uint32_t node_id)
+{
+	const struct node *n = model_node(m, node_id);
+
+	return n ? master_of(m, model_group(m, n->group_id)) : NULL;
+}
+
+/* Takes the first such slot that n has open, if its source still owns it. */
+static bool add_open_slot(const struct model *m, const struct node *n, bool is_half_open,
+			  struct remedy_servers *out)
+{
+	for (size_t i = 0; is_responding_master(n) && i < n->member->open_count; i++) {
+		const struct open_slot *o = &n->member->open[i];
+		const struct node *peer = shard_master(m, o->peer_id);
+		const struct node *source = o->importing ? peer : n;
+
+		if (o->half != is_half_open || peer == n || !is_responding_master(peer) ||
+		    slot_owner(model_deployment(m, n->deployment_id), o->slot) != source->id)
+			continue;
+		add(out, source);
+		out->target = o->importing ? n : peer;
+		out->slot = o->slot;
+		return true;
+	}
+	return false;
+}
+
+static void add_migration(const struct model *m, const struct problem *p, bool is_half_open,
+			  struct remedy_servers *out)
+{
+	if (add_open_slot(m, model_node(m, p->node_id), is_half_open, out))
+		return;
+	FOR_EACH_NODE(n, m, p->deployment_id)
+		if (add_open_slot(m, n, is_half_open, out))
+			return;
+}
+
+static void add_servers(const struct model *m, const struct problem *p, enum remedy_place at,
+			struct remedy_servers *out)
+{
+	const struct node *n = model_node(m, p->node_id), *master = master_of(m, out->group);
+	const struct node *any = any_data_node(m, p->deployment_id);
+	const struct node *data = is_data_node(n) ? n : master ? master : any;
+
+	switch (at) {
+	case AT_REDOUBT:
+		break;
+	case AT_SERVER:
+		add(out, n ? n : data);
+		break;
+	case AT_DATA_NODE:
+		add(out, data);
+		break;
+	case AT_MASTER:
+		add(out, master ? master : data);
+		break;
+	case AT_REPLICA:
+		add(out, replica_for(m, out->group, n));
+		break;
+	case AT_NAMED_REPLICA:
+		add(out, is_linked_replica(n) ? n : NULL);
+		break;
+	case AT_SCANNED:
+		add(out, scanned_node(m, out->group, data));
+		break;
+	case AT_LINK:
+		add_link(m, p, n ? n : data, out);
+		break;
+	case AT_GROUP:
+		if (out->group)
+			add_group(m, out);
+		break;
+	case AT_SENTINELS:
+		add_sentinels(m, p->deployment_id, out);
+		break;
+	case AT_CLUSTER:
+		data = data && node_answers(data) ? data : any;
+		add(out, data && data->member ? data : NULL);
+		break;
+	case AT_EMPTY_MASTER:
+		add(out, is_responding_master(n) && !node_has_slots(n) ? n : NULL);
+		break;
+	case AT_MIGRATION:
+	case AT_HALF_OPEN:
+		add_migration(m, p, at == AT_HALF_OPEN, out);
+		break;
+	}
+}
+
+static const struct group *group_for(const struct model *m, const struct deployment *d,
+				     const struct problem *p)
+{
+	const struct node *n = model_node(m, p->node_id);
+	const struct group *g = model_group(m, p->group_id == 0 && n ? n->group_id : p->group_id);
+
+	return g || d->group_count == 0 ? g : d->groups[0];
+}
+
+static bool has_aim(const struct model *m, const struct problem *p, enum remedy_id id)
+{
+	const struct action_target aim = action_target_of_problem(m, p);
+
+	return id == REMEDY_LOOK_AT_KEY ? aim.has_key : aim.kind != ACTION_TARGET_NONE;
+}
+
+bool remedy_servers_of(const struct model *m, const struct remedy_choice *choice,
+		       struct remedy_servers *out)
+{
+	const struct remedy *r = remedy_row(choice->id);
+	const struct deployment *d = model_deployment(m, choice->about.deployment_id);
+
+	*out = (struct remedy_servers){.count = 0};
+	if (!d || (r->only_in != KIND_UNKNOWN && r->only_in != d->kind) ||
+	    (r->needs_name && !choice->name[0]) ||
+	    (r->needs_aim && !has_aim(m, &choice->about, choice->id)))
+		return false;
+	out->group = group_for(m, d, &choice->about);
+	add_servers(m, &choice->about, r->at, out);
+	return out->count > 0 || r->at == AT_REDOUBT;
+}

@@ -1,0 +1,84 @@
+/*
+ * A remedy is something that the operator can do about a step or a finding: open one of redoubt's
+ * dialogs, run a complete command, or check a named host. remedy_table.h lists them, and leads.h
+ * decides which ones a step leads to. redoubt never runs the commands itself.
+ */
+#ifndef REMEDY_REMEDY_H
+#define REMEDY_REMEDY_H
+
+#include "analysis/health/problem.h"
+
+enum remedy_id {
+	REMEDY_NONE,
+#define REMEDY(id, ...) REMEDY_##id,
+#include "analysis/remedy/remedy_table.h"
+#undef REMEDY
+	REMEDY_COUNT
+};
+
+enum remedy_kind {
+	REMEDY_IS_ACTION,  /* opens an action on the chosen server */
+	REMEDY_IS_TYPED,   /* runs a `:` command, or starts it if it ends with a blank */
+	REMEDY_IS_COMMAND, /* a redis-cli command for this host */
+	REMEDY_IS_CHECK,   /* work on the servers' hosts; it may have a command to run there */
+};
+
+/* The servers that a remedy applies to, relative to the problem's server. */
+enum remedy_place {
+	AT_REDOUBT,   /* none: redoubt itself, or its host */
+	AT_SERVER,    /* that server; without one, the master or any member */
+	AT_DATA_NODE, /* the same, but never a Sentinel */
+	AT_MASTER,
+	AT_REPLICA,       /* that server if it is a replica, else the candidate of a switchover */
+	AT_NAMED_REPLICA, /* that server, if it is a replica */
+	AT_SCANNED,       /* where a scan of the keys disturbs least */
+	AT_LINK,          /* that server, and its master or the problem's other server */
+	AT_GROUP,         /* each data node of the group that responds, the master last */
+	AT_SENTINELS,     /* each Sentinel of the group that responds */
+	AT_CLUSTER,       /* a cluster node that responds */
+	AT_EMPTY_MASTER,  /* that server, if it is a cluster's master without slots */
+	AT_MIGRATION,     /* the source of a slot that both sides have open */
+	AT_HALF_OPEN,     /* the source of a slot that only one side has open */
+};
+
+/* A row of remedy_table.h. A text that it lacks is NULL. */
+struct remedy {
+	enum remedy_kind kind;
+	enum remedy_place at;
+	enum deployment_kind only_in; /* KIND_UNKNOWN: in any */
+	const char *title;
+	const char *name, *words;   /* of a command: a unique word, and more words that find it */
+	const char *action, *value; /* the action's name or the `:` line, and a value to propose */
+	const char *command, *risk;
+	const char *prompt; /* the command first asks for this secret */
+	bool needs_name;    /* the command needs remedy_choice.name */
+	bool needs_aim;     /* the action needs the client or key that the problem blames */
+};
+
+#define REMEDY_WORD_BYTES 256
+
+/* A remedy for one problem or server. */
+struct remedy_choice {
+	enum remedy_id id;
+	struct problem about;                                   /* only the ids are required */
+	char name[REMEDY_WORD_BYTES], value[REMEDY_WORD_BYTES]; /* for {name} and {value} */
+};
+
+#define REMEDY_SERVERS_MAX 16
+
+struct remedy_servers {
+	const struct node *nodes[REMEDY_SERVERS_MAX];
+	size_t count;
+	const struct group *group; /* may be NULL */
+	const struct node *target; /* of a migration */
+	uint16_t slot;
+};
+
+const struct remedy *remedy_row(enum remedy_id id);
+/* Returns the command with that name, or REMEDY_NONE. */
+enum remedy_id remedy_named(const char *name);
+/* Chooses the servers. Returns false if the remedy does not apply now. */
+bool remedy_servers_of(const struct model *m, const struct remedy_choice *choice,
+		       struct remedy_servers *out);
+
+#endif

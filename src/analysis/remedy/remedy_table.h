@@ -1,0 +1,297 @@
+/*
+ * Lists everything that a step or a finding can lead to, and with that every command that redoubt
+ * shows for a shell: REMEDY(id, members of struct remedy). app/remedy/remedy_line.c lists the
+ * placeholders of commands.
+ *
+ * No command may delete keys, skip a confirmation of redis-cli, or have a password as an argument.
+ * tests/live/remedies.py runs every row that has a `name`.
+ */
+
+#define ACTION(id, where, name, text, ...)                                                         \
+	REMEDY(id, .kind = REMEDY_IS_ACTION, .at = (where), .action = (name), .title = (text),     \
+	       __VA_ARGS__)
+#define TYPED(id, line, text, ...)                                                                 \
+	REMEDY(id, .kind = REMEDY_IS_TYPED, .at = AT_REDOUBT, .action = (line), .title = (text),   \
+	       __VA_ARGS__)
+#define COMMAND(id, where, word, text, ...)                                                        \
+	REMEDY(id, .kind = REMEDY_IS_COMMAND, .at = (where), .name = (word), .title = (text),      \
+	       __VA_ARGS__)
+#define CHECK(id, where, text, ...)                                                                \
+	REMEDY(id, .kind = REMEDY_IS_CHECK, .at = (where), .title = (text), __VA_ARGS__)
+#define SETTING(id, where, setting, value, text, danger)                                           \
+	COMMAND(id, where, setting, text,                                                          \
+		.command = "{cli} CONFIG SET " setting " " value "{rewrite}", .risk = (danger))
+
+#define READS          "none: it only reads"
+#define SCANS          "it scans all keys, which costs that server some CPU time. It changes nothing"
+#define MOVES_KEYS     "clients are redirected meanwhile, and a large key stalls both masters"
+#define IN_CLUSTER     .only_in = KIND_CLUSTER
+#define UNDER_SENTINEL .only_in = KIND_SENTINEL
+
+/* --- dialogs of redoubt --- */
+
+ACTION(SWITCH_OVER, AT_REPLICA, "failover", "switch over to a replica", .risk = NULL)
+ACTION(SPREAD_MASTERS, AT_NAMED_REPLICA, "failover", "switch over to that replica", .risk = NULL)
+ACTION(SAVE, AT_DATA_NODE, "bgsave", "save again, once the cause is fixed", .risk = NULL)
+ACTION(REPAIR, AT_MASTER, "repair", "finish or roll back the switchover", .risk = NULL)
+ACTION(STOP_SCRIPT, AT_DATA_NODE, "stop-script", "stop the script", .risk = NULL)
+ACTION(REPLICATE, AT_EMPTY_MASTER, "replicate", "make it a replica", .risk = NULL)
+ACTION(DISCONNECT, AT_DATA_NODE, "disconnect", "close that client's connections", .needs_aim = true)
+ACTION(DISCONNECT_STUCK, AT_DATA_NODE, "disconnect-stuck",
+       "disconnect the stuck clients, so that they reconnect through their proxy", .risk = NULL)
+ACTION(LOOK_AT_KEY, AT_DATA_NODE, "look-at-key", "see the key's type and size", .needs_aim = true)
+ACTION(HOT_KEYS, AT_DATA_NODE, "hot-keys", "find the hot keys", .risk = NULL)
+ACTION(CLOSE_SLOT, AT_SERVER, "close-slot", "close the slot, if no key has moved", IN_CLUSTER)
+ACTION(RESET, AT_MASTER, "reset", "make the Sentinels forget stale entries", UNDER_SENTINEL)
+ACTION(SET_QUORUM, AT_MASTER, "set-quorum", "change the quorum", UNDER_SENTINEL)
+ACTION(SET_DOWN_AFTER, AT_MASTER, "set-down-after", "change down-after-milliseconds",
+       UNDER_SENTINEL)
+ACTION(RESET_DOWN_AFTER, AT_MASTER, "set-down-after", "set down-after-milliseconds to 5000",
+       UNDER_SENTINEL, .value = "5000")
+ACTION(SET_FAILOVER_TIMEOUT, AT_MASTER, "set-failover-timeout", "set failover-timeout to 60000",
+       UNDER_SENTINEL, .value = "60000")
+ACTION(SET_PARALLEL_SYNCS, AT_MASTER, "set-parallel-syncs", "set parallel-syncs to 1",
+       UNDER_SENTINEL, .value = "1")
+TYPED(ENTER_PASSWORD, "password", "enter the password", .risk = NULL)
+TYPED(GIVE_BACK, "give-back", "give back or save the kept writes", .risk = NULL)
+TYPED(ACKNOWLEDGE, "ack ", "acknowledge the alert", .risk = NULL)
+TYPED(SEE_LOAD, "screen load", "see the commands and clients on the Load screen", .risk = NULL)
+TYPED(SEE_QUORUM, "screen quorum", "compare the members on the Quorum screen", .risk = NULL)
+TYPED(SEE_FAILOVERS, "screen failovers", "see each failover and its cause", .risk = NULL)
+TYPED(ROLL, "roll", "restart or upgrade the servers, replicas first", .risk = NULL)
+
+/* --- commands that only read --- */
+
+COMMAND(MEMKEYS, AT_SCANNED, "memkeys", "find the keys that use the most memory",
+	.words = "memory usage largest keys", .command = "{cli} --memkeys -i 0.01",
+	.risk = SCANS ". Delete a key (UNLINK, on the master) only if it can be rebuilt")
+COMMAND(BIGKEYS, AT_SCANNED, "bigkeys", "find the keys with the most elements",
+	.words = "big large keys scan", .command = "{cli} --bigkeys -i 0.01", .risk = SCANS)
+COMMAND(SLOWLOG, AT_DATA_NODE, "slowlog", "list the last slow commands, with their clients",
+	.command = "{cli} SLOWLOG GET 10", .risk = READS ", but it prints keys and values")
+COMMAND(CLIENT_LIST, AT_DATA_NODE, "client-list", "list the clients, with their hosts and names",
+	.words = "connections", .command = "{cli} CLIENT LIST",
+	.risk = "with many thousands of clients, it stalls the server briefly")
+COMMAND(ACL_LOG, AT_DATA_NODE, "acl-log",
+	"list the refused logins and commands, with their clients", .command = "{cli} ACL LOG 10",
+	.risk = READS)
+COMMAND(COMMANDSTATS, AT_DATA_NODE, "commandstats", "list the calls and failures of each command",
+	.command = "{cli} INFO commandstats", .risk = READS)
+COMMAND(KEYSPACE, AT_DATA_NODE, "keyspace", "show the keys, their lifetimes and the evictions",
+	.command = "{cli} INFO stats && {cli} INFO keyspace", .risk = READS)
+COMMAND(CONFIG_GET, AT_GROUP, "config-get", "show the setting", .needs_name = true,
+	.command = "{cli} CONFIG GET {name}", .risk = READS)
+COMMAND(CLUSTER_CHECK, AT_CLUSTER, "check", "check the slots, and that all nodes agree",
+	.words = "cluster fix", .command = "{cluster cli} --cluster check {address}",
+	.risk = READS ". Do not follow it with --cluster fix, which can delete keys")
+COMMAND(CLUSTER_LINKS, AT_CLUSTER, "links", "show the buffer of each link of the cluster bus",
+	.command = "{cli} CLUSTER LINKS", .risk = READS)
+
+/* --- commands that change a cluster --- */
+
+COMMAND(REBALANCE, AT_CLUSTER, "rebalance", "spread the slots evenly, also over empty masters",
+	.words = "add shard slots scale",
+	.command = "{cluster cli} --cluster rebalance {address} --cluster-use-empty-masters",
+	.risk = "it starts immediately, and every empty master gets slots: attach replicas first. "
+		"Do not interrupt it; " MOVES_KEYS)
+COMMAND(RESHARD, AT_CLUSTER, "reshard", "move slots between masters", .words = "migrate slots",
+	.command = "{cluster cli} --cluster reshard {address}",
+	.risk = "it asks for the slots and a confirmation. Do not interrupt it; " MOVES_KEYS)
+COMMAND(DEL_NODE, AT_EMPTY_MASTER, "del-node", "remove the master without slots from the cluster",
+	.words = "remove node", .command = "{cluster cli} --cluster del-node {address} {id}",
+	.risk = "it starts immediately, and gives that master's replicas to other masters")
+/*
+ * `--cluster fix` can delete keys here. The source gets SETSLOT NODE first, because it refuses that
+ * while it has keys; the target would take the slot, and the source would then delete them.
+ */
+#define FINISH                                                                                     \
+	"{cli} --no-raw CLUSTER GETKEYSINSLOT {slot} 1000000 | grep '\"' | while read -r n key; "  \
+	"do printf '%s ' MIGRATE {other host} {other port} \"$key\" 0 60000 REPLACE{auth}; echo; " \
+	"done | {cli} | sort | uniq -c && {cli} CLUSTER SETSLOT {slot} NODE {other id} && "        \
+	"{other cli} CLUSTER SETSLOT {slot} NODE {other id}"
+#define FINISH_RISK                                                                                \
+	"first make sure that the resharding tool has stopped. A large key stalls both masters. "  \
+	"It fails without loss while keys of the slot are left, as in another database"
+COMMAND(FINISH_MIGRATION, AT_MIGRATION, "finish-migration",
+	"move the slot's remaining keys, and end the migration", .words = "stalled open slot fix",
+	.command = FINISH, .risk = FINISH_RISK)
+COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, "resume-migration",
+	"reopen the slot, move its remaining keys, and end the migration",
+	.words = "half-open slot fix",
+	.command = "{other cli} CLUSTER SETSLOT {slot} IMPORTING {id} && {cli} CLUSTER SETSLOT "
+		   "{slot} MIGRATING {other id} && " FINISH,
+	.risk = FINISH_RISK)
+#undef FINISH
+#undef FINISH_RISK
+
+/* --- commands that change a server --- */
+
+COMMAND(CONFIG_SET, AT_GROUP, "config-set", "change the setting", .needs_name = true,
+	.command = "{cli} CONFIG SET {name} {value}{rewrite}",
+	.risk = "redoubt has not checked this value, and it takes effect immediately")
+COMMAND(CONFIG_SET_SECRET, AT_GROUP, "config-set-secret", "change the setting", .needs_name = true,
+	.prompt = "New value", .command = "{secret} | {cli} -x CONFIG SET {name}",
+	.risk = "a wrong value locks out clients or replicas. Change the configuration file too")
+COMMAND(MASTERAUTH, AT_DATA_NODE, "masterauth", "give it the password of its master",
+	.prompt = "Password of the master",
+	.command = "{secret} | {cli} -x CONFIG SET masterauth{rewrite}",
+	.risk = "the replica then syncs, and its master's data replaces its own")
+COMMAND(REQUIREPASS, AT_DATA_NODE, "requirepass", "set its password", .prompt = "New password",
+	.command = "{secret} | {cli} -x CONFIG SET requirepass",
+	.risk = "clients, replicas and Sentinels without that password are locked out. Add it to "
+		"the configuration file too")
+COMMAND(AUTH_PASS, AT_SENTINELS, "auth-pass", "give the Sentinels the password of the data nodes",
+	.prompt = "Password of the data nodes",
+	.command = "{secret} | {cli} -x SENTINEL SET {group} auth-pass",
+	.risk = "with a wrong password, they take the master for down")
+COMMAND(ACL_DENY, AT_DATA_NODE, "acl-deny", "deny the command to that client's user",
+	.needs_name = true, .command = "{cli} ACL SETUSER {name} {value}",
+	.risk = "it affects EVERY client of that user immediately, on this server only")
+COMMAND(ACL_ALLOW, AT_GROUP, "acl-allow", "grant the missing permission", .needs_name = true,
+	.command = "{cli} ACL SETUSER {name} {value}",
+	.risk = "a restart undoes it, unless you also run ACL SAVE or CONFIG REWRITE")
+COMMAND(RECONNECT_REPLICA, AT_DATA_NODE, "reconnect-replica", "make the replica reconnect",
+	.command = "{cli} CLIENT KILL TYPE master",
+	.risk = "it needs a full resync if the master's backlog no longer reaches back")
+COMMAND(KILL_CLIENTS, AT_NAMED_REPLICA, "kill-clients",
+	"disconnect the replica's clients, so that those behind a proxy reach the master",
+	.words = "stuck connections", .command = "{cli} CLIENT KILL TYPE normal",
+	.risk = "clients that read there on purpose must reconnect too. First check that the proxy "
+		"leads to the master")
+COMMAND(MEMORY_PURGE, AT_DATA_NODE, "purge", "return unused memory to the host",
+	.words = "fragmentation", .command = "{cli} MEMORY PURGE",
+	.risk = "it stalls the server briefly")
+COMMAND(NODE_TIMEOUT, AT_CLUSTER, "cluster-node-timeout", "show the node timeout of each node",
+	.command = "{cluster cli} --cluster call {address} CONFIG GET cluster-node-timeout",
+	.risk = READS ". Type :set cluster-node-timeout VALUE for the command that changes it")
+SETTING(NO_SAVES, AT_DATA_NODE, "save", "''", "end its saves; let a replica save",
+	"if the master restarts without an append-only file, it has old data or none")
+SETTING(NO_FSYNC_IN_SAVES, AT_DATA_NODE, "no-appendfsync-on-rewrite", "yes",
+	"skip fsync while a save keeps the disk busy",
+	"a crash of the host during a save can lose 30 s of writes")
+SETTING(FSYNC_EVERYSEC, AT_DATA_NODE, "appendfsync", "everysec", "sync the disk once a second",
+	"a crash of the host can then lose the writes of 2 s")
+SETTING(APPENDONLY, AT_GROUP, "appendonly", "yes", "keep an append-only file",
+	"each server forks, and needs the disk space for its data")
+SETTING(DISKLESS_SYNC, AT_MASTER, "repl-diskless-sync", "yes", "resync without the master's disk",
+	"replicas that arrive during a transfer wait for the next one")
+SETTING(CLIENT_BUFFERS, AT_DATA_NODE, "client-output-buffer-limit", "'normal 256mb 64mb 60'",
+	"limit the unread replies of each client",
+	"it closes each client with 256 MB of unread replies, or with 64 MB for a minute")
+SETTING(IDLE_TIMEOUT, AT_DATA_NODE, "timeout", "300",
+	"close connections that are idle for 5 minutes",
+	"it also closes the idle connections of pools")
+SETTING(BUS_LIMIT, AT_CLUSTER, "cluster-link-sendbuf-limit", "256mb",
+	"limit each buffer of the cluster bus",
+	"a link above the limit is closed, and its Pub/Sub messages are lost")
+SETTING(READ_ONLY, AT_DATA_NODE, "replica-read-only", "yes", "make the replica refuse writes",
+	"clients that write there get READONLY errors")
+SETTING(MIN_REPLICAS, AT_GROUP, "min-replicas-to-write", "1", "require one replica for writes",
+	"the master refuses writes while no replica is connected")
+SETTING(NO_EVICTION, AT_GROUP, "maxmemory-policy", "noeviction", "stop evicting keys",
+	"a full server then refuses writes: raise maxmemory first")
+SETTING(IGNORE_MAXMEMORY, AT_DATA_NODE, "replica-ignore-maxmemory", "yes",
+	"stop the replica's own evictions", "its host needs room for all of its master's data")
+SETTING(SLOWLOG_ON, AT_GROUP, "slowlog-log-slower-than", "10000", "log commands above 10 ms",
+	"the slow log then holds keys and values")
+SETTING(LATENCY_MONITOR, AT_GROUP, "latency-monitor-threshold", "100", "record stalls above 100 ms",
+	"none that clients notice")
+#define CLUSTER_SETTING(id, setting, value, text, danger)                                          \
+	COMMAND(id, AT_CLUSTER, setting, text,                                                     \
+		.command = "{cluster cli} --cluster call {address} CONFIG SET " setting " " value  \
+			   "{rewrite all}",                                                        \
+		.risk = (danger))
+CLUSTER_SETTING(MIGRATION_BARRIER, "cluster-migration-barrier", "1",
+		"let spare replicas move to a master without one, on all nodes",
+		"replicas then change their master by themselves, with a full resync")
+CLUSTER_SETTING(REPLICA_MIGRATION, "cluster-allow-replica-migration", "yes",
+		"allow replicas to move, on all nodes",
+		"replicas then change their master by themselves, with a full resync")
+CLUSTER_SETTING(PARTIAL_COVERAGE, "cluster-require-full-coverage", "no",
+		"serve the other slots while a shard is down, on all nodes",
+		"applications then see only a part of their keys")
+CLUSTER_SETTING(ENDPOINTS_BY_IP, "cluster-preferred-endpoint-type", "ip",
+		"redirect clients to IP addresses, on all nodes",
+		"clients that verify host names in certificates then fail")
+#undef CLUSTER_SETTING
+
+/* --- checks and work on a host --- */
+
+CHECK(LOG, AT_SERVER, "read the end of the server's log", .command = NULL)
+CHECK(BOTH_LOGS, AT_LINK, "read the end of both servers' logs", .command = NULL)
+CHECK(SENTINEL_LOGS, AT_SENTINELS, "read the Sentinels' logs; check their CPU, disk, DNS and clock",
+      .command = NULL)
+CHECK(PEER_LOGS, AT_GROUP, "read the logs of the group's other servers", .command = NULL)
+CHECK(PROCESS, AT_SERVER, "check that the host and the server's process run, and read its log",
+      .command = NULL)
+CHECK(DISK, AT_SERVER, "check the free space and the owner of its data directory, and its log",
+      .command = "df -h {dir} && ls -la {dir}")
+CHECK(MASTER_DISK, AT_MASTER, "check the free space of the master's data directory",
+      .command = "df -h {dir} && ls -la {dir}")
+CHECK(DISK_LOAD, AT_SERVER, "see what else keeps its disk busy", .command = "cat /proc/pressure/io")
+CHECK(CPU, AT_SERVER, "check for other processes and a CPU limit",
+      .command = "cat /proc/pressure/cpu && redis-cli --intrinsic-latency 10")
+CHECK(MEMORY, AT_SERVER, "check the host's memory and swap, and the service's memory limit",
+      .command = "free -m")
+CHECK(CLOCK, AT_SERVER, "start a time service, here and on the other hosts", .command = NULL)
+CHECK(FIREWALL, AT_SERVER, "check its firewall, and the server's bind and port", .command = NULL)
+CHECK(LINK, AT_LINK, "check the firewalls, rate limits and network between them", .command = NULL)
+CHECK(SENTINEL_LINKS, AT_SENTINELS,
+      "check their firewalls, and that they reach each other and the master", .command = NULL)
+CHECK(BUS, AT_LINK, "check the firewall for the cluster bus port (by default the port + 10000)",
+      .command = NULL)
+CHECK(CONFIG_FILE, AT_SERVER, "make that change in the server's configuration file",
+      .command = NULL)
+CHECK(SENTINEL_FILES, AT_SENTINELS, "make that change in each Sentinel's configuration file",
+      .command = NULL)
+CHECK(SENTINEL_HOSTS, AT_SENTINELS, "add that name and its last address to /etc/hosts",
+      .command = NULL)
+CHECK(IO_THREADS, AT_SERVER,
+      "if CPUs are free and the network takes most time, raise io-threads in its file and restart",
+      .command = NULL)
+CHECK(ANNOUNCE, AT_SERVER, "compare the address that the server announces with that of its host",
+      .command = NULL)
+CHECK(VERSIONS, AT_SERVER, "install the version or module that it needs, and restart the server",
+      .command = NULL)
+CHECK(CERTIFICATE, AT_SERVER, "replace its certificate files, and reload or restart the server",
+      .command = NULL)
+CHECK(DATA_FILES, AT_SERVER, "copy its data files to a safe place before anything else",
+      .command = "ls -la {dir}")
+CHECK(RESTORE, AT_SERVER,
+      "load the backup into a separate server, and copy the missing keys from there",
+      .command = NULL)
+CHECK(APPLICATION_WRITES, AT_MASTER, "compare the applications' own records with this master",
+      .command = NULL)
+CHECK(STOP, AT_SERVER, "if you decide so, stop its service, so that no supervisor restarts it",
+      .command = NULL)
+CHECK(START_MASTERS, AT_CLUSTER, "start every master that is down, with its old nodes.conf",
+      .command = NULL)
+CHECK(NEW_SERVER, AT_MASTER, "start the new server on another host than this one", .command = NULL)
+CHECK(MOVE_SERVER, AT_SERVER, "move servers until each host or zone has a master and a replica",
+      .command = NULL)
+CHECK(NEW_CLUSTER, AT_SERVER,
+      "check that it is the right server; then :meet it from the cluster, or create a new cluster",
+      .command = NULL)
+CHECK(NEW_SENTINEL, AT_SENTINELS,
+      "copy one's settings, without its myid, to a new Sentinel on another host", .command = NULL)
+CHECK(APPLICATION, AT_DATA_NODE,
+      "change, stop or restart the client of this server, on its own host", .command = NULL)
+CHECK(PROXY, AT_MASTER, "check that the proxy, virtual IP or DNS name leads to this master",
+      .command = NULL)
+CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the servers",
+      .command = NULL)
+CHECK(OWN_SETTINGS, AT_REDOUBT, "change redoubt's targets, options or configuration file",
+      .command = NULL)
+CHECK(PROVIDER, AT_SERVER, "look up this server in the provider's console", .command = NULL)
+CHECK(WATCH, AT_SERVER, "wait; if nothing advances, read the server's log", .command = NULL)
+
+#undef ACTION
+#undef TYPED
+#undef COMMAND
+#undef CHECK
+#undef SETTING
+#undef READS
+#undef SCANS
+#undef MOVES_KEYS
+#undef IN_CLUSTER
+#undef UNDER_SENTINEL

@@ -1,0 +1,283 @@
+#include "ui/ui_remedies.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "app/remedy/remedy_line.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/inventory/node_labels.h"
+#include "model/short_names.h"
+#include "ui/ui_private.h"
+
+struct remedy_dialog {
+	struct sheet sheet;
+	char what[SENTENCE_BYTES], why[SENTENCE_BYTES];
+	char keys[96];
+	struct remedy_choice choices[REMEDIES_SHOWN_MAX];
+	size_t count, selected;
+	struct buf shown; /* the command as it was last drawn, if it may be copied */
+};
+
+static bool opens_something(const struct remedy *r)
+{
+	return r->kind == REMEDY_IS_ACTION || r->kind == REMEDY_IS_TYPED;
+}
+
+/* --- the text --------------------------------------------------------------------------------- */
+
+static void add_line(struct sheet *s, enum health health, const char *label, const char *text,
+		     enum sheet_line_look look)
+{
+	sheet_line_add(s, health, label, "%s", text);
+	s->lines[s->line_count - 1].look = look;
+}
+
+static void add_servers(const struct model *m, const struct remedy *r,
+			const struct remedy_servers *servers, struct sheet *s)
+{
+	struct buf text = BUF_INIT;
+
+	for (size_t i = 0; i < servers->count; i++) {
+		const struct node *n = servers->nodes[i];
+
+		buf_addstr(&text, i > 0 ? ", " : "");
+		if (r->kind != REMEDY_IS_CHECK)
+			buf_addstr(&text, node_short_name(m, n));
+		else if (strcmp(node_short_host(m, n), node_host(n)) == 0)
+			buf_addf(&text, "%s (port %u)", node_host(n), n->addr.port);
+		else
+			buf_addf(&text, "%s (%s, port %u)", node_short_host(m, n), node_host(n),
+				 n->addr.port);
+	}
+	if (servers->target)
+		buf_addf(&text, " moves slot %u to %s", servers->slot,
+			 node_short_name(m, servers->target));
+	if (r->kind == REMEDY_IS_CHECK)
+		add_line(s, HEALTH_OK, "  on host",
+			 text.len > 0 ? buf_str(&text) : "this one, where redoubt runs",
+			 LOOK_PLAIN);
+	else if (text.len > 0)
+		add_line(s, HEALTH_OK, servers->count > 1 ? "  servers" : "  server",
+			 buf_str(&text), LOOK_PLAIN);
+	buf_free(&text);
+}
+
+static void add_command(const struct ui *ui, struct remedy_dialog *d, const struct remedy *r)
+{
+	bool is_complete = remedy_line(ui->app, &d->choices[d->selected], &d->shown);
+	bool fits = d->shown.len < SENTENCE_BYTES;
+
+	if (d->shown.len > 0 && fits)
+		add_line(&d->sheet, HEALTH_OK, "  run", buf_str(&d->shown), LOOK_COMMAND);
+	if (!fits) /* half a command must never reach a shell */
+		add_line(&d->sheet, HEALTH_WARNING, "  no command",
+			 "it is too long for this many servers", LOOK_FACT);
+	else if (!is_complete && r->kind == REMEDY_IS_COMMAND)
+		add_line(&d->sheet, HEALTH_WARNING, "  incomplete",
+			 "redoubt does not know how redis-cli would reach the servers from here",
+			 LOOK_FACT);
+	if (r->risk)
+		add_line(&d->sheet, HEALTH_OK, "  risk", r->risk, LOOK_PLAIN);
+	if (!is_complete || !fits)
+		buf_reset(&d->shown);
+}
+
+/* Follows the model, so that a command disappears when it no longer applies. */
+static void add_details(const struct ui *ui, struct remedy_dialog *d)
+{
+	const struct remedy_choice *choice = &d->choices[d->selected];
+	const struct remedy *r = remedy_row(choice->id);
+	struct remedy_servers servers;
+
+	if (!remedy_servers_of(ui->app->model, choice, &servers)) {
+		add_line(&d->sheet, HEALTH_OK, "", "this no longer applies", LOOK_PLAIN);
+		return;
+	}
+	add_servers(ui->app->model, r, &servers, &d->sheet);
+	if (r->command)
+		add_command(ui, d, r);
+}
+
+static void describe_keys(const struct ui *ui, struct remedy_dialog *d)
+{
+	char key[KEYMAP_HINT_BYTES];
+
+	text_format(d->keys, sizeof(d->keys), "%s", d->count > 1 ? "Up/Down chooses" : "");
+	const char *gap = d->count > 1 ? "   " : "";
+
+	if (opens_something(remedy_row(d->choices[d->selected].id)))
+		text_append(d->keys, sizeof(d->keys), "%sEnter opens it", gap);
+	else if (d->shown.len > 0)
+		text_append(d->keys, sizeof(d->keys), "%s%s copies the command", gap,
+			    keymap_hint(&ui->app->options->config.keys, CMD_COPY, key));
+	d->sheet.keys = d->keys[0] ? d->keys : NULL;
+}
+
+static void fill(const struct ui *ui, struct remedy_dialog *d)
+{
+	static const char *const kinds[] = {[REMEDY_IS_ACTION] = "dialog",
+					    [REMEDY_IS_TYPED] = "open",
+					    [REMEDY_IS_COMMAND] = "command",
+					    [REMEDY_IS_CHECK] = "on a host"};
+	struct sheet *s = &d->sheet;
+	char label[sizeof(s->lines[0].label)];
+
+	s->line_count = 0;
+	buf_reset(&d->shown);
+	if (d->what[0])
+		add_line(s, HEALTH_OK, "to do", d->what, LOOK_PLAIN);
+	if (d->why[0])
+		add_line(s, HEALTH_OK, "because", d->why, LOOK_PLAIN);
+	for (size_t i = 0; i < d->count; i++) {
+		const struct remedy *r = remedy_row(d->choices[i].id);
+
+		if (s->line_count > 0 && (i == 0 || i == d->selected + 1))
+			add_line(s, HEALTH_OK, "", "", LOOK_PLAIN);
+		text_format(label, sizeof(label), "%zu %s", i + 1, kinds[r->kind]);
+		add_line(s, HEALTH_OK, label, r->title,
+			 i == d->selected ? LOOK_SELECTED : LOOK_PLAIN);
+		if (i == d->selected)
+			add_details(ui, d);
+	}
+	describe_keys(ui, d);
+}
+
+void ui_remedies_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
+{
+	fill(ui, ui->remedies);
+	ui->remedies->sheet.scroll_max = sheet_draw(whole, c, &ui->remedies->sheet, NULL);
+}
+
+/* --- opening ---------------------------------------------------------------------------------- */
+
+static void open_action(struct ui *ui, const struct remedy_choice *choice, const struct node *n)
+{
+	const struct remedy *r = remedy_row(choice->id);
+	const struct action_kind *kind = action_kind_named(r->action);
+	struct action_context on = {
+	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
+
+	if (r->needs_aim)
+		on.aim = action_target_of_problem(ui->app->model, &choice->about);
+	ui->passed_over_id = 0;
+	ui_open_sheet(ui, kind, &on, false);
+	if (r->value && ui->sheet &&
+	    action_set_value(ui->sheet, ui->app->model, r->value, app_now_ms(ui->app)))
+		app_action_ask(ui->app, ui->sheet);
+}
+
+static void open_typed(struct ui *ui, const char *line)
+{
+	if (line[strlen(line) - 1] != ' ') {
+		ui_line_run(ui, line);
+		return;
+	}
+	ui_command(ui, CMD_LINE);
+	for (; *line; line++)
+		line_key(&ui->line, (unsigned char)*line);
+}
+
+/* Takes a copy, because the dialog that holds the choice closes. */
+static void open_choice(struct ui *ui, struct remedy_choice choice)
+{
+	const struct remedy *r = remedy_row(choice.id);
+	struct remedy_servers servers;
+
+	if (!opens_something(r) || !remedy_servers_of(ui->app->model, &choice, &servers))
+		return;
+	ui_leave_sheet(ui);
+	if (r->kind == REMEDY_IS_ACTION)
+		open_action(ui, &choice, servers.nodes[0]);
+	else
+		open_typed(ui, r->action);
+}
+
+bool ui_remedies_open(struct ui *ui, const char *what, const char *why,
+		      const struct remedy_choice *choices, size_t count)
+{
+	if (ui_refuses_past(ui))
+		return true;
+
+	struct remedy_dialog *d = mem_alloc(sizeof(*d));
+	struct remedy_servers servers;
+
+	for (size_t i = 0; i < count && d->count < REMEDIES_SHOWN_MAX; i++)
+		if (remedy_servers_of(ui->app->model, &choices[i], &servers))
+			d->choices[d->count++] = choices[i];
+	if (d->count == 0) {
+		free(d);
+		return false;
+	}
+	ui_leave_sheet(ui);
+	ui->remedies = d;
+	text_format(d->sheet.title, sizeof(d->sheet.title), "What to do");
+	text_format(d->what, sizeof(d->what), "%s", what);
+	text_format(d->why, sizeof(d->why), "%s", why);
+	d->sheet.state = SHEET_DONE;
+	d->sheet.own_words = true;
+	fill(ui, d);
+	if (d->count == 1 && remedy_row(d->choices[0].id)->kind == REMEDY_IS_ACTION)
+		open_choice(ui, d->choices[0]);
+	return true;
+}
+
+void ui_remedies_close(struct ui *ui)
+{
+	if (!ui->remedies)
+		return;
+	buf_free(&ui->remedies->shown);
+	free(ui->remedies);
+	ui->remedies = NULL;
+	ui_all_stale(ui);
+}
+
+/* --- keys ------------------------------------------------------------------------------------- */
+
+static void report(struct remedy_dialog *d, enum sheet_state state, const char *text)
+{
+	d->sheet.state = state;
+	text_format(d->sheet.outcome, sizeof(d->sheet.outcome), "%s", text);
+}
+
+static void choose(struct ui *ui, size_t index)
+{
+	struct remedy_dialog *d = ui->remedies;
+
+	if (index >= d->count)
+		return;
+	d->selected = index;
+	d->sheet.scroll = 0;
+	report(d, SHEET_DONE, "");
+	fill(ui, d);
+}
+
+static void copy(struct ui *ui, struct remedy_dialog *d)
+{
+	if (d->shown.len == 0)
+		report(d, SHEET_UNKNOWN, "nothing was copied: this entry has no complete command");
+	else if (ui_copy_line(ui, buf_str(&d->shown)))
+		report(d, SHEET_DONE, "sent to the clipboard; paste it into bash or zsh");
+	else
+		report(d, SHEET_UNKNOWN,
+		       "this terminal has no clipboard (OSC 52): type the command as one line");
+}
+
+void ui_remedies_key(struct ui *ui, uint32_t key)
+{
+	struct remedy_dialog *d = ui->remedies;
+	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
+
+	if (key == KEYC_ESC || cmd == CMD_QUIT)
+		ui_remedies_close(ui);
+	else if (key >= '1' && key <= '9')
+		choose(ui, key - '1');
+	else if (d->count > 1 && (cmd == CMD_UP || cmd == CMD_DOWN))
+		choose(ui, cmd == CMD_UP ? d->selected - 1 : d->selected + 1);
+	else if (key == KEYC_ENTER)
+		open_choice(ui, d->choices[d->selected]);
+	else if (cmd == CMD_COPY)
+		copy(ui, d);
+	else if (key != (KEYC_CTRL | 'o'))
+		ui_sheet_scroll(&d->sheet, key);
+}
