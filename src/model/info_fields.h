@@ -42,6 +42,7 @@
 	X(COUNT, cluster_connections, "cluster_connections")                                       \
 	X(COUNT, expired_keys, "expired_keys")                                                     \
 	X(COUNT, peak_memory_bytes, "used_memory_peak")                                            \
+	X(COUNT, host_memory_bytes, "total_system_memory")                                         \
 	X(COUNT, functions, "number_of_functions") /* 7.0+ */                                      \
 	X(COUNT, loading, "loading")                                                               \
 	X(COUNT, loading_eta_s, "loading_eta_seconds")                                             \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/setting/set_setting.h"
 #include "model/inventory/node_labels.h"
 #include "app/lost_writes/write_store.h"
 #include "base/mem.h"
@@ -385,6 +386,16 @@ bool ui_action_set(struct ui *ui, const char *argument, struct buf *err)
 		if (value[0] != '\0' && ui->sheet != NULL &&
 		    action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app)))
 			app_action_ask(ui->app, ui->sheet);
+		return true;
+	}
+	for (size_t i = 0; data_setting_at(i) != NULL; i++) {
+		if (!text_is(argument, len, data_setting_at(i)->name))
+			continue;
+		struct action_context on = ui_action_context(ui);
+		on.setting.name = data_setting_at(i)->name;
+		ui_open_sheet(ui, &action_set_setting, &on, false);
+		if (value[0] != '\0' && ui->sheet != NULL)
+			action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app));
 		return true;
 	}
 	buf_addf(err, "%.*s is no setting:", (int)len, argument);

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "app/action/app_query.h"
 #include "app/switchover/journal_scan.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -199,6 +200,14 @@ static void type_again(struct ui *ui)
 		name_deployment(ui, d);
 }
 
+/* The operator has chosen other commands or servers. */
+static void ask_again(struct ui *ui)
+{
+	app_action_ask(ui->app, ui->sheet);
+	app_send_query(ui->app, app_action_slot(ui->app, ui->sheet->id));
+	type_again(ui);
+}
+
 void ui_sheet_changed(struct ui *ui, const struct action *a)
 {
 	if (ui->sheet != a)
@@ -216,10 +225,10 @@ static void next_mode(struct ui *ui)
 		ui_open_sheet(ui, &action_failover, &on, false);
 		return;
 	}
-	if (a->offered_count < 2 || !action_choose(a, ui->app->model, failover_next_tab(a), clock_mono_ms()))
+	if (!action_choose_scope(a, ui->app->model, clock_mono_ms()) &&
+	    (a->offered_count < 2 || !action_choose(a, ui->app->model, failover_next_tab(a), clock_mono_ms())))
 		return;
-	app_action_ask(ui->app, a);
-	type_again(ui);
+	ask_again(ui);
 }
 
 /* False: the key selects no candidate, and may scroll instead. */
@@ -229,8 +238,7 @@ static bool choose_candidate(struct ui *ui, uint32_t key)
 	if ((key != KEYC_UP && key != KEYC_DOWN) || a->sheet.shows_details || ui_sheet_is_deaf(ui, &a->sheet) ||
 	    !action_choose_candidate(a, ui->app->model, key == KEYC_UP, clock_mono_ms()))
 		return false;
-	app_action_ask(ui->app, a);
-	type_again(ui);
+	ask_again(ui);
 	return true;
 }
 

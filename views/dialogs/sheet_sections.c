@@ -182,11 +182,16 @@ static void put_key(const struct cursor *c, int used, const char *key)
 		pane_text(c->p, c->y, x, -1, STYLE_KEY, key);
 }
 
+static const char *mode_label(const struct sheet_summary *s)
+{
+	return s->mode_label ? s->mode_label : "mode";
+}
+
 static void put_modes(struct cursor *c, const struct sheet_summary *s)
 {
 	int x = text_column(c);
 
-	put_label(c, STYLE_STRONG, "mode");
+	put_label(c, STYLE_STRONG, mode_label(s));
 	for (size_t i = 0; i < s->mode_count; i++) {
 		bool is_current = s->mode && strcmp(s->modes[i], s->mode) == 0;
 		int width = text_width(s->modes[i]) + 2;
@@ -204,18 +209,20 @@ static void put_choices(struct cursor *c, const struct sheet *s)
 {
 	const struct sheet_summary *summary = &s->summary;
 
-	if ((s->state != SHEET_CONFIRM && s->state != SHEET_BLOCKED) ||
+	if ((s->state != SHEET_CONFIRM && s->state != SHEET_VALUE && s->state != SHEET_BLOCKED) ||
 	    summary->facts == SHOW_NO_FACTS)
 		return;
 	if (summary->candidate[0] && c->p->width >= NARROW && !s->shows_details) {
 		if (summary->can_choose)
 			put_key(c, TEXT_COLUMN + text_width(summary->candidate), "Up/Down");
-		put_row(c, STYLE_STRONG, "candidate", STYLE_DIALOG, summary->candidate);
+		put_row(c, STYLE_STRONG,
+			summary->candidate_label ? summary->candidate_label : "candidate",
+			STYLE_DIALOG, summary->candidate);
 	}
 	if (summary->mode_count > 1)
 		put_modes(c, summary);
 	else if (summary->mode)
-		put_row(c, STYLE_STRONG, "mode", STYLE_DIALOG, summary->mode);
+		put_row(c, STYLE_STRONG, mode_label(summary), STYLE_DIALOG, summary->mode);
 }
 
 /* --- lines --- */

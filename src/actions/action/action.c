@@ -7,6 +7,7 @@
 
 #include "actions/action/support.h"
 #include "actions/consent/action_consent.h"
+#include "actions/setting/set_setting.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -48,7 +49,7 @@ const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
 const struct action_kind *action_kind_named(const char *name)
 {
 	static const struct action_kind *const of_plan[] = {&action_assign_slots, &action_unmonitor,
-							    &action_fix};
+							    &action_fix, &action_set_setting};
 	for (size_t i = 0; i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			return action_kinds[i];
@@ -197,6 +198,8 @@ bool action_conflicts(const struct action *running, const struct action_context 
 		return false;
 	if (on->group_id != 0 && running->on.group_id == on->group_id)
 		return true;
+	if (on->setting.scope == SETTING_SCOPE_CLUSTER || running->on.setting.scope == SETTING_SCOPE_CLUSTER)
+		return on->deployment_id == running->on.deployment_id;
 	return on->node_id != 0 &&
 	       (on->node_id == running->old_master_id || on->node_id == running->candidate_id ||
 		on->node_id == running->on.node_id);
@@ -249,7 +252,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason,
 			       result.progress);
-	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->blocked[0] == '\0')
+	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->kind != &action_set_setting &&
+	    a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
 	if (a->kind->changes && a->blocked[0] == '\0')
@@ -275,6 +279,7 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 	action_consent_begin(a, m, now_ms);
 	text_format(a->sheet.title, sizeof(a->sheet.title), "%s  %s", a->words.label, a->subject);
 	a->sheet.state = !ready                       ? SHEET_BLOCKED
+			 : a->kind->awaits != NULL    ? a->kind->awaits(a)
 			 : p != NULL && !a->has_value ? SHEET_VALUE
 						      : SHEET_CONFIRM;
 	if (ready && (a->kind->only_tells || (a->sheet.is_check && a->target_count == 0)))
@@ -346,12 +351,17 @@ bool action_set_value(struct action *a, const struct model *m, const char *typed
 {
 	const struct action_param *p = a->kind->param;
 	int64_t value;
-	if (p == NULL || a->sheet.state != SHEET_VALUE)
+	if (a->sheet.state != SHEET_VALUE)
 		return false;
+	if (p == NULL)
+		return a->kind->take_value(a, m, typed, now_ms);
 	if (!number_parse(typed, strlen(typed), p->min, p->max, &value)) {
-		text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
-			    "%s must be a number from %lld to %lld", p->name, (long long)p->min,
-			    (long long)p->max);
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s must be a number from %lld", p->name,
+			    (long long)p->min);
+		if (is_unbounded(p))
+			text_append(a->sheet.outcome, sizeof(a->sheet.outcome), " up, without a unit");
+		else
+			text_append(a->sheet.outcome, sizeof(a->sheet.outcome), " to %lld", (long long)p->max);
 		return false;
 	}
 	a->has_value = true;
@@ -575,6 +585,8 @@ void action_insist(struct action *a, const struct model *m, int64_t now_ms)
 /* A change that blocked the open dialog blocks every mode and candidate. */
 static bool accepts_choice(struct action *a, const struct model *m, int64_t now_ms)
 {
+	if (a->sheet.state == SHEET_VALUE)
+		return true;
 	return a->sheet.state == SHEET_CONFIRM
 		   ? action_still_holds(a, m, "", now_ms)
 		   : a->sheet.state == SHEET_BLOCKED && a->blocked[0] != '\0';
@@ -589,6 +601,16 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 		return false;
 	a->on.node_id = node_id;
 	a->on.mode = switchover_is_direct(a) ? a->mode->id : FAILOVER_ANY;
+	reopen(a, m, NULL, now_ms);
+	return true;
+}
+
+bool action_choose_scope(struct action *a, const struct model *m, int64_t now_ms)
+{
+	struct action_context on = a->on;
+	if (a->stage != ACTION_NONE || a->kind->next_scope == NULL || !a->kind->next_scope(a, m, &on))
+		return false;
+	a->on = on;
 	reopen(a, m, NULL, now_ms);
 	return true;
 }

@@ -15,6 +15,7 @@
 #include "actions/consent/withdrawal.h"
 #include "actions/copies/action_loss.h"
 #include "actions/inventory/operator_warning.h"
+#include "actions/setting/setting_request.h"
 #include "model/permission.h"
 #include "analysis/action/action_target.h"
 #include "analysis/failover/mode_id.h"
@@ -51,6 +52,7 @@ struct action_context {       /* what it acts on, fixed when the sheet opens */
 		uint32_t kind, node_id, target_id; /* as in analysis/plan/plan.h */
 		uint32_t problem, value;           /* PLAN_FIX: its kind, and the advised setting or 0 */
 	} step;
+	struct setting_request setting; /* of :set for data nodes */
 	bool is_attended;        /* an operator reads the dialog; false for scripts and drains */
 	enum failover_mode_id mode; /* the requested mode */
 	bool lists_all_modes;    /* the usual modes have been in doubt */
@@ -160,6 +162,12 @@ struct action_kind {
 	void (*summarize)(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 	/* Finds the node that an arrow key selects. False, or NULL: there is no choice. */
 	bool (*next_candidate)(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
+	/* Changes *on to the servers that Tab selects. False, or NULL: there is no choice. */
+	bool (*next_scope)(const struct action *a, const struct model *m, struct action_context *on);
+	/* After prepare: returns what the dialog waits for first. NULL: the param, if any, and the confirmation. */
+	enum sheet_state (*awaits)(const struct action *a);
+	/* Replaces action_set_value for a value that is no `param`. May be NULL. */
+	bool (*take_value)(struct action *a, const struct model *m, const char *typed, int64_t now_ms);
 	/* A reply, or its absence; text is never empty. NULL: one OK is followed, or all are counted. */
 	void (*replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
 			const char *text, int64_t now_ms);
@@ -315,6 +323,8 @@ void action_watch(struct action *a, const struct model *m, int64_t now_ms);
 bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms);
 /* Selects the next or previous candidate, and rebuilds the dialog in its safest mode. False: there is no choice. */
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
+/* Rebuilds the dialog for the kind's next scope. False: there is no choice. */
+bool action_choose_scope(struct action *a, const struct model *m, int64_t now_ms);
 /* Builds the dialog's summary from the current model. */
 void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 /* True if a change of master is done, but clients cannot write. Writes why, and the next step. */

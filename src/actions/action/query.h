@@ -11,8 +11,10 @@
 
 #define QUERY_ARGS_MAX 4
 
+struct settings_facts;
+
 /* Selects the parser for the reply. */
-enum query_parser { READS_VALUE, READS_CLIENTS, READS_SLOW_KEY, READS_HOT_KEYS };
+enum query_parser { READS_VALUE, READS_CLIENTS, READS_SLOW_KEY, READS_HOT_KEYS, READS_SETTING };
 
 struct action_query {
 	uint32_t node_id;
@@ -34,6 +36,7 @@ struct query_reply {
 	int64_t number; /* the value of an integer reply; otherwise FACT_UNKNOWN */
 	const struct client_list_reply *clients;
 	const struct hot_keys_facts *hot_keys;
+	const struct settings_facts *settings;
 };
 
 #endif

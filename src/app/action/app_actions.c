@@ -23,6 +23,7 @@
 #include "app/action/app_demotion.h"
 #include "app/action/detached_demotions.h"
 #include "actions/failover/failover.h"
+#include "actions/setting/set_setting.h"
 
 #define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */
 #define LEAVE_ASKED_MS 5000 /* as long as the question is on the screen */
@@ -327,6 +328,8 @@ static void action_report(struct app *app, const struct action *a)
 	if (a->sheet.is_cancelled && a->stage == ACTION_FAILED)
 		facts.outcome = ACTION_CANCELLED;
 	bool refused = a->stage == ACTION_REFUSED;
+	if (a->kind == &action_set_setting && action_is_over(a))
+		watch_reread_settings(app->watch, a->on.deployment_id);
 	if (app->is_finishing && a->kind->changes && action_is_over(a))
 		say_finished(app, a);
 	observe_action(app, action_target_now(a), &facts, refused ? a->refused : ERROR_NONE,

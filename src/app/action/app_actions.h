@@ -34,7 +34,7 @@ struct app_action {
 		bool is_over;
 	} demotion;             /* app_demotion.h */
 	bool is_reported;       /* the operator has seen its result */
-	bool inquires;          /* its answer is on its way */
+	uint32_t inquirer_id;   /* the action's id when it sent the pending inquiry, which a rebuilt dialog drops; 0: none */
 };
 
 /* Why it cannot be sent now, whatever the servers are like: a recording, read-only, another one on

@@ -8,6 +8,7 @@
 #include "io/redis/hot_keys.h"
 #include "io/redis/parse.h"
 #include "io/redis/resp.h"
+#include "io/redis/settings.h"
 #include "io/redis/slow_log.h"
 
 static void write_command(struct buf *wire, const struct action_query *q)
@@ -33,17 +34,29 @@ static void parse_value(struct query_reply *out, const struct reply *value)
 	}
 }
 
+static void parse_setting(struct settings_facts *out, const struct reply *r)
+{
+	settings_clear(out);
+	if (r->type == REPLY_ARRAY && r->element_count == 2 &&
+	    r->elements[0]->type == REPLY_STRING && r->elements[1]->type == REPLY_STRING)
+		settings_parse_value(out, r->elements[0], r->elements[1]);
+}
+
 static void handle_reply(struct app *app, struct app_action *slot, const struct reply *reply)
 {
 	const struct action_query *q = &slot->inquiry;
 	struct query_reply answer = {.answer = ANSWER_OK, .why = "", .number = FACT_UNKNOWN};
 	struct client_list_reply clients = {0};
 	struct hot_keys_facts hot_keys;
+	struct settings_facts settings;
 
 	answer.clients = &clients;
 	answer.hot_keys = &hot_keys;
+	answer.settings = &settings;
 	if (q->parser == READS_HOT_KEYS) {
 		hot_keys_parse(&hot_keys, reply);
+	} else if (q->parser == READS_SETTING) {
+		parse_setting(&settings, reply);
 	} else if (q->parser != READS_CLIENTS) {
 		parse_value(&answer, q->parser == READS_VALUE
 					 ? reply
@@ -78,7 +91,7 @@ static void on_reply(uint32_t action_id, const struct reply *reply, const char *
 
 	if (!slot)
 		return;
-	slot->inquires = false;
+	slot->inquirer_id = 0;
 	if (reply && reply->type != REPLY_ERROR)
 		handle_reply(app, slot, reply);
 	else
@@ -91,13 +104,13 @@ void app_send_query(struct app *app, struct app_action *slot)
 	struct action *a = slot->action;
 	struct buf wire = BUF_INIT;
 
-	if (slot->inquires || !a->kind->inquire || app->options->mode == RUN_DUMP ||
+	if (slot->inquirer_id == a->id || !a->kind->inquire || app->options->mode == RUN_DUMP ||
 	    !a->kind->inquire(a, app->model, clock_mono_ms(), &slot->inquiry))
 		return;
 	write_command(&wire, &slot->inquiry);
-	slot->inquires =
-	    watch_ask_reply(app->watch, slot->inquiry.node_id, &wire, a->id, on_reply, app);
-	buf_free(&wire);
-	if (!slot->inquires)
+	if (watch_ask_reply(app->watch, slot->inquiry.node_id, &wire, a->id, on_reply, app))
+		slot->inquirer_id = a->id;
+	else
 		handle_failure(app, slot, NULL, "it does not answer");
+	buf_free(&wire);
 }

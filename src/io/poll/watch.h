@@ -103,6 +103,8 @@ void watch_want_load(struct watch *w, uint32_t node_id);
 /* Settings and users of that deployment's data nodes (0: of all) are compared: to be asked for during the next 10 s.
  * Before the first answers as well: watch_settled then waits for them. */
 void watch_want_settings(struct watch *w, uint32_t deployment_id);
+/* Polls that deployment's data nodes and their settings now, because redoubt has changed one. */
+void watch_reread_settings(struct watch *w, uint32_t deployment_id);
 /* Gives our connection to that node a name for CLIENT LIST; "": none. One that names a failover's operator stays. */
 void watch_call_link(struct watch *w, uint32_t node_id, const char *name);
 /* Asks a cluster node for CLUSTER NODES ahead of its turn; the answer counts even if it is unchanged. False: not sent. */

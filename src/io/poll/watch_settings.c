@@ -217,3 +217,17 @@ void watch_want_settings(struct watch *w, uint32_t deployment_id)
 			request_all(w->entries[i], n, now_ms);
 	}
 }
+
+void watch_reread_settings(struct watch *w, uint32_t deployment_id)
+{
+	for (size_t i = 0; i < w->entry_count; i++) {
+		struct entry *e = w->entries[i];
+		const struct node *n = connected_node(e);
+
+		if (!n || n->is_sentinel || n->deployment_id != deployment_id)
+			continue;
+		memset(e->config_ms, 0, sizeof(e->config_ms));
+		e->compared_round = 0;
+		watch_ask_once(e, ASK_INFO);
+	}
+}

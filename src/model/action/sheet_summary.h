@@ -52,6 +52,7 @@ struct sheet_summary {
 	/* Static names: the current mode or NULL, and those that Tab steps through. */
 	const char *mode, *modes[SUMMARY_MODES_MAX];
 	size_t mode_count;
+	const char *candidate_label, *mode_label; /* static; NULL: "candidate" and "mode" */
 	enum summary_facts facts;
 };
 

@@ -29,7 +29,7 @@ static void value_is_asked(void **state)
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		assert_false(action_set_value(a, w.m, bad[i], w.now));
 		assert_int_equal(a->sheet.state, SHEET_VALUE);
-		assert_has(a->sheet.outcome, "must be a number from 1 to 2147483647");
+		assert_has(a->sheet.outcome, "must be a number from 1 up, without a unit");
 	}
 	assert_true(action_set_value(a, w.m, "3", w.now));
 	assert_string_equal(a->sheet.command, "SENTINEL SET mymaster quorum 3");

@@ -1,0 +1,77 @@
+/* What the checks, the dialog and the run of `:set` share. */
+#ifndef SETTING_SET_SETTING_PRIVATE_H
+#define SETTING_SET_SETTING_PRIVATE_H
+
+#include "actions/action/sentinels.h"
+#include "actions/setting/set_setting.h"
+
+#define NAME_OF(m, id) node_names(m, &(id), 1, (char[NODE_NAMES_BYTES]){0}, NODE_NAMES_BYTES)
+
+enum member_progress {
+	MEMBER_UNREAD,
+	MEMBER_READ,
+	MEMBER_SENT, /* it may have the new value */
+	MEMBER_VERIFIED,
+	MEMBER_REWRITTEN,
+};
+
+/* A server in the scope that responds. */
+struct setting_member {
+	uint32_t node_id;
+	char run_id[ID_BYTES];
+	bool is_master, has_file;
+	enum member_progress progress;
+	struct setting_value old;
+};
+
+enum setting_phase {
+	SETTING_READS,   /* for the dialog */
+	SETTING_REREADS, /* after the confirmation */
+	SETTING_SETS,
+	SETTING_VERIFIES,
+	SETTING_REWRITES,
+};
+
+struct setting_plan {
+	const struct data_setting *setting;
+	enum setting_scope scope; /* never the default */
+	enum setting_phase phase;
+	size_t at; /* the member, or in the order of the commands, that this phase has reached */
+	char absent[SENTENCE_BYTES / 4]; /* servers in the scope that do not respond, or "" */
+	char rewrite_error[SENTENCE_BYTES / 2]; /* the first, or "" */
+	size_t absent_count, rewrite_errors, count;
+	struct setting_member members[];
+};
+
+/* --- set_setting.c --- */
+/* Returns why the requested value must not be set now, or NULL. It writes into `why`. */
+const char *setting_obstacle(const struct action *a, const struct model *m, int64_t now_ms,
+			     char why[static SENTENCE_BYTES]);
+bool setting_member_falls(const struct action *a, const struct setting_member *member);
+/* Lists the scopes that Tab steps through, and returns their number. */
+size_t setting_scopes(const struct action *a, const struct model *m, enum setting_scope out[3]);
+enum sheet_state setting_awaits(const struct action *a);
+
+/* --- setting_dialog.c --- */
+void setting_describe(struct action *a, const struct model *m, int64_t now_ms);
+void setting_summarize(const struct action *a, const struct model *m, int64_t now_ms,
+		       struct sheet_summary *out);
+/* Replaces the dialog's lines with each member's result. */
+void setting_describe_result(struct action *a, const struct model *m);
+/* Appends the old values of the members that got a command: "32mb at A, B; 8mb at C". */
+void setting_append_old_values(const struct action *a, const struct model *m, char *out,
+			       size_t size);
+
+/* --- setting_run.c: the functions of struct action_kind --- */
+bool setting_command_at(const struct action *a, const struct model *m, size_t index,
+			struct action_command *out);
+bool setting_next_query(struct action *a, const struct model *m, int64_t now_ms,
+			struct action_query *out);
+void setting_query_replied(struct action *a, const struct model *m, const struct query_reply *r,
+			   int64_t now_ms);
+bool setting_next_command(struct action *a, const struct model *m, int64_t now_ms,
+			  struct action_command *out);
+void setting_command_replied(struct action *a, const struct model *m, size_t index,
+			     enum answer answer, const char *text, int64_t now_ms);
+
+#endif
