@@ -36,9 +36,11 @@ static const struct data_setting settings[] = {
      .usage = memory_usage},
     {.name = "maxclients",
      .help = "how many connections a server accepts",
-     .form = "a number of connections, at least 1",
+     .form = "a number of connections, from 1 to 1000000",
      .type = TYPE_COUNT,
      .min = 1,
+     /* A server stalls while it counts down to its limit of open files (adjustOpenFilesLimit). */
+     .max = 1000000,
      .effect_of_fall = "new connections are refused sooner",
      .usage = client_usage},
     {.name = "repl-backlog-size",
@@ -63,6 +65,7 @@ static const struct data_setting settings[] = {
      .help = "the replica with the lowest number is promoted first; 0 means never",
      .form = "a number; the default is 100, and 0 means never",
      .type = TYPE_COUNT,
+     .max = INT32_MAX,
      .is_per_server = true,
      .barring_value = 0},
     {.name = "cluster-replica-no-failover",
@@ -127,15 +130,15 @@ static bool parse_size(struct span word, int64_t min, int64_t *out)
 	return false;
 }
 
-static bool parse_count(struct span word, int64_t min, int64_t *out)
+static bool parse_count(struct span word, int64_t min, int64_t max, int64_t *out)
 {
-	return number_parse(word.at, word.len, min, INT32_MAX, out);
+	return number_parse(word.at, word.len, min, max, out);
 }
 
 static bool parse_seconds(struct span word, int64_t min, int64_t *out)
 {
 	word.len -= word.len > 0 && word.at[word.len - 1] == 's';
-	return parse_count(word, min, out);
+	return parse_count(word, min, INT32_MAX, out);
 }
 
 static bool parse_yes_no(struct span word, int64_t *out)
@@ -160,7 +163,7 @@ static bool parse_words(const struct data_setting *s, const char **text, int64_t
 	case TYPE_SIZE:
 		return parse_size(next_word(text), s->min, parts);
 	case TYPE_COUNT:
-		return parse_count(next_word(text), s->min, parts);
+		return parse_count(next_word(text), s->min, s->max, parts);
 	case TYPE_SECONDS:
 		return parse_seconds(next_word(text), s->min, parts);
 	case TYPE_BUFFER_LIMIT:

@@ -14,7 +14,7 @@ struct data_setting {
 	const char *help;
 	const char *form; /* what to type: "a size, such as 2gb" */
 	enum setting_type type;
-	int64_t min;
+	int64_t min, max; /* max is for TYPE_COUNT */
 	bool zero_is_unlimited;
 	/* It decides whether one server may be promoted. The others limit a group's members alike. */
 	bool is_per_server;
