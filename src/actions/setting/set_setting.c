@@ -196,6 +196,7 @@ static void set_command(struct action *a, const struct data_setting *s)
 
 	if (a->on.setting.has_value)
 		setting_value_argument(s, &a->on.setting.value, value);
+	memset(a->argv, 0, sizeof(a->argv)); /* the check before sending compares all bytes */
 	action_set_argv(a, 4, (const char *const[]){"CONFIG", "SET", s->name, value});
 }
 
