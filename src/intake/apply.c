@@ -56,7 +56,7 @@ void apply_hello(struct model *m, const struct observation *obs, struct node *n)
 	if (note_rival(m, n, obs->u.hello))
 		return;
 	if (d != NULL && (d->kind == KIND_REPLICATION || d->kind == KIND_UNKNOWN || sentinels_sought(m, n)))
-		route_apply_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello->run_id);
+		route_apply_hello(m, node_obtain(m, d->id, &obs->u.hello->sentinel, true), obs->u.hello);
 }
 
 void apply_ckquorum(struct model *m, const struct observation *obs, struct node *n)

@@ -196,7 +196,9 @@ void apply_sentinel_masters(struct model *m, const struct observation *obs, stru
 	n->claimed_ms = n->masters_at_ms = m->now_ms;
 	n->masters_listed = (int64_t)obs->u.list->count;
 	drop_unlisted_views(m, d, n->id);
-	if (is_first || is_in_dispute(m, d))
+	/* A common server may have joined two deployments that each had a node for this Sentinel. */
+	bool may_have_twin = m->rules >= RULES_1_7 && node_by_key(m, "sentinel:", n->sentinel_id) != n;
+	if (is_first || may_have_twin || is_in_dispute(m, d))
 		sentinel_match_id(m, n);
 }
 
@@ -232,24 +234,6 @@ void group_expire(struct model *m, struct group *g)
 	}
 }
 
-static struct member_view *member_obtain(struct member_view **list, size_t *count, size_t *cap,
-					 uint32_t node_id)
-{
-	size_t at = member_view_place(*list, *count, node_id);
-	if (at < *count && (*list)[at].node_id == node_id)
-		return &(*list)[at];
-	if (*count == *cap) {
-		*cap += 1 + *cap / 8; /* short lists get no spare room: there are thousands of them */
-		*list = mem_realloc(*list, *cap * sizeof(**list));
-	}
-	struct member_view *v = &(*list)[at];
-	memmove(v + 1, v, (*count - at) * sizeof(*v));
-	(*count)++;
-	memset(v, 0, sizeof(*v));
-	v->node_id = node_id;
-	return v;
-}
-
 /* Which of two entries for one node tells how it is: one that is well, since a name that leads nowhere
  * does not make the server down; else the later. */
 static bool tells_more(const struct member_view *a, const struct member_view *b)
@@ -264,7 +248,7 @@ static struct member_view *member_note(const struct model *m, struct member_view
 				       size_t *count, size_t *cap, uint32_t node_id,
 				       uint32_t sentinel_id, const struct sentinel_instance *f)
 {
-	struct member_view *v = member_obtain(list, count, cap, node_id);
+	struct member_view *v = member_view_obtain(list, count, cap, node_id);
 	struct member_view said = { .node_id = node_id, .sentinel_id = sentinel_id,
 				    .at_ms = m->now_ms, .facts = listed_facts_of(f) };
 #define X(kind, member, name) bound_number(&said.facts.member);
@@ -421,8 +405,8 @@ void apply_sentinel_sentinels(struct model *m, const struct observation *obs, st
 			continue;
 		struct sentinel_view *own = group_view(g, n->id);
 		if (own != NULL) {
-			struct member_view *v = member_obtain(&own->peers, &own->peer_count,
-							      &own->peer_cap, peer->id);
+			struct member_view *v = member_view_obtain(&own->peers, &own->peer_count,
+								   &own->peer_cap, peer->id);
 			/* Its vote is known from its peers only. */
 			if (v->facts.voted_leader_epoch != f->voted_leader_epoch)
 				deployment_get(m, g->deployment_id)->judge = true;

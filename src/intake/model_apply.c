@@ -15,6 +15,7 @@
 #include "model/node_settings.h"
 #include "model/poll/poll_lag.h"
 #include "model/route.h"
+#include "model/sentinel/sides.h"
 #include "model/sentinel/unlisted.h"
 #include "model/replication/link_age.h"
 #include "model/warm.h"
@@ -231,6 +232,16 @@ static void dispatch(struct model *m, const struct observation *obs, struct node
 	m->heard_id = 0;
 }
 
+/* A healthy Sentinel's list changes nothing, so only news or a list with a lost peer is worth a search. */
+static bool may_show_return(const struct model *m, const struct observation *obs)
+{
+	bool is_list = obs->question == ASK_SENTINEL_SENTINELS || obs->question == ASK_SENTINEL_REPLICAS;
+	for (size_t i = 0; is_list && obs->answer == ANSWER_OK && i < obs->u.list->count; i++)
+		if (obs->u.list->items[i].flags & SFLAG_S_DOWN)
+			return true;
+	return m->changed & (TOPIC_TOPOLOGY | TOPIC_HEALTH);
+}
+
 static unsigned apply_observation(struct model *m, const struct observation *obs)
 {
 	m->changed = 0;
@@ -285,6 +296,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	if (m->changed & TOPIC_HEALTH)
 		regroup_all(m);
 	if ((m->changed & TOPIC_TOPOLOGY) && deployments_merge_promoted(m))
+		regroup_all(m);
+	if (may_show_return(m, obs) && deployments_merge_returned(m))
 		regroup_all(m);
 	if ((m->changed & TOPIC_HEALTH) && (n = node_get(m, obs->node_id)) != NULL &&
 	    deployment_get(m, n->deployment_id)->member_count <= CLAIMS_KEPT_NODES) /* else at the next tick */

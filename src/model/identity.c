@@ -315,11 +315,32 @@ static bool may_be_copy(const struct model *m, const struct node *n, const struc
 	return sentinels_monitor_different_servers(m, n, other);
 }
 
-/* Returns the Sentinel with that id, or NULL. Its deployment and that of n become one. */
-static struct node *join_by_id(struct model *m, const struct node *n, const char *id)
+struct node *sentinel_by_id(const struct model *m, uint32_t deployment_id, const char *id)
 {
-	struct node *same = id[0] != '\0' ? node_by_key(m, "sentinel:", id) : NULL;
-	if (same != NULL && m->rules >= RULES_1_6)
+	if (id[0] == '\0')
+		return NULL;
+	struct node *indexed = node_by_key(m, "sentinel:", id);
+	if (m->rules < RULES_1_7 || (indexed != NULL && indexed->deployment_id == deployment_id))
+		return indexed;
+	FOR_EACH_NODE(n, m, deployment_id)
+		if (strcmp(n->sentinel_id, id) == 0)
+			return node_get(m, n->id);
+	return NULL;
+}
+
+/* Deployments from one image have the same ids. The index keeps that of the first. */
+static void index_id(struct model *m, struct node *n)
+{
+	const struct node *indexed = node_by_key(m, "sentinel:", n->sentinel_id);
+	if (m->rules < RULES_1_7 || indexed == NULL || indexed->deployment_id == n->deployment_id)
+		node_add_key(m, n, "sentinel:", n->sentinel_id);
+}
+
+/* Returns the Sentinel with that id in the deployment of n, or NULL. In 1.6, an id joined two deployments. */
+static struct node *find_namesake(struct model *m, const struct node *n, const char *id)
+{
+	struct node *same = sentinel_by_id(m, n->deployment_id, id);
+	if (same != NULL && m->rules == RULES_1_6)
 		deployment_merge(m, same->deployment_id, n->deployment_id);
 	return same;
 }
@@ -333,14 +354,14 @@ static struct node *obtain_listed(struct model *m, uint32_t deployment_id,
 	if (n->sentinel_id[0] == '\0')
 		snprintf(n->sentinel_id, sizeof(n->sentinel_id), "%s", f->run_id);
 	if (strcmp(n->sentinel_id, f->run_id) == 0)
-		node_add_key(m, n, "sentinel:", f->run_id);
+		index_id(m, n);
 	return n;
 }
 
 /* Without an address its id is all that there is of it. */
 static struct node *obtain_unplaced(struct model *m, uint32_t deployment_id, const struct sentinel_instance *f)
 {
-	struct node *n = f->run_id[0] != '\0' ? node_by_key(m, "sentinel:", f->run_id) : NULL;
+	struct node *n = sentinel_by_id(m, deployment_id, f->run_id);
 	if (n == NULL || n->deployment_id != deployment_id)
 		n = node_obtain_unplaced(m, deployment_id, 0, f);
 	if (n == NULL)
@@ -348,14 +369,14 @@ static struct node *obtain_unplaced(struct model *m, uint32_t deployment_id, con
 	n->claimed_ms = m->now_ms;
 	if (n->sentinel_id[0] == '\0' && f->run_id[0] != '\0') {
 		snprintf(n->sentinel_id, sizeof(n->sentinel_id), "%s", f->run_id);
-		node_add_key(m, n, "sentinel:", f->run_id);
+		index_id(m, n);
 	}
 	return n;
 }
 
 struct node *sentinel_obtain(struct model *m, const struct node *lister, const struct sentinel_instance *f)
 {
-	struct node *same = join_by_id(m, lister, f->run_id);
+	struct node *same = find_namesake(m, lister, f->run_id);
 	uint32_t deployment_id = lister->deployment_id;
 	if (!endpoint_is_set(&f->addr))
 		return obtain_unplaced(m, deployment_id, f);
@@ -402,7 +423,7 @@ void sentinel_match_id(struct model *m, struct node *n)
 
 void apply_myid(struct model *m, const struct observation *obs, struct node *n)
 {
-	struct node *same = join_by_id(m, n, obs->u.myid);
+	struct node *same = find_namesake(m, n, obs->u.myid);
 	if (same == n && strcmp(n->sentinel_id, obs->u.myid) == 0)
 		return;
 	if (n->sentinel_id[0] != '\0' && strcmp(n->sentinel_id, obs->u.myid) != 0)
@@ -413,7 +434,7 @@ void apply_myid(struct model *m, const struct observation *obs, struct node *n)
 		return;
 	if (same != NULL && same != n)
 		n = route_merge_nodes(m, same, n);
-	node_add_key(m, n, "sentinel:", obs->u.myid);
+	index_id(m, n);
 }
 
 /* --- an address that leads to another member ------------------------------------------------------- */

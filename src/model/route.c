@@ -587,10 +587,14 @@ void way_lost(struct model *m, struct node *n)
 }
 
 /* Merges only after connecting to n has failed: n could be a cloned Sentinel with the same id. */
-void route_apply_hello(struct model *m, struct node *n, const char *sentinel_id)
+void route_apply_hello(struct model *m, struct node *n, const struct sentinel_hello *hello)
 {
-	struct node *same = node_by_key(m, "sentinel:", sentinel_id);
+	if (!is_unreachable(n))
+		return;
+	const struct node *master = node_by_addr(m, &hello->master);
+	struct node *same =
+	    sentinel_by_id(m, (master != NULL ? master : n)->deployment_id, hello->run_id);
 
-	if (is_unreachable(n) && same != NULL && same != n && is_unmatched_target(same))
+	if (same != NULL && same != n && is_unmatched_target(same))
 		merge_target(m, n, same);
 }

@@ -48,10 +48,10 @@ void route_forget_identity(struct model *m, struct node *member);
  */
 void route_apply_own_address(struct model *m, const struct observation *obs, struct node *n);
 /*
- * Handles a hello message in which the Sentinel sentinel_id announces n's address. If n is
- * unreachable and a target has that id, the two nodes are merged. n may be NULL.
+ * Handles a hello message in which a Sentinel announces n's address. If n is unreachable, and a
+ * target with that id knows the same master, the two nodes are merged. n may be NULL.
  */
-void route_apply_hello(struct model *m, struct node *n, const char *sentinel_id);
+void route_apply_hello(struct model *m, struct node *n, const struct sentinel_hello *hello);
 
 /* True for a node that is no target, and has never replied. n may be NULL. */
 bool route_is_only_address(const struct node *n);

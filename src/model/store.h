@@ -51,7 +51,7 @@ struct model *store_new(size_t event_capacity, const struct store_listener *list
 void store_free(struct model *m);
 
 /* Entries of a recording name nodes by id, so a replay must add, merge and remove nodes as the recording release did. */
-enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_CURRENT = RULES_1_6 };
+enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_1_7, RULES_CURRENT = RULES_1_7 };
 
 struct model {
 	const struct store_listener *listener;
@@ -174,6 +174,8 @@ void group_free(struct model *m, struct group *g);
 void group_member_add(struct model *m, struct group *g, struct node *n);
 /* Where a node is in a list by node id, or would be. */
 size_t member_view_place(const struct member_view *list, size_t count, uint32_t node_id);
+/* Returns the node's entry in the list, and inserts an empty one if necessary. */
+struct member_view *member_view_obtain(struct member_view **list, size_t *count, size_t *cap, uint32_t node_id);
 struct member_view *member_view_find(struct member_view *list, size_t count, uint32_t node_id); /* or NULL */
 /* Masters of a plain set that have become a set of their own. */
 void deployment_look_for_loners(struct model *m, struct deployment *d);
@@ -280,6 +282,8 @@ void node_join_twin(struct model *m, struct node *n);
 void group_claim_master(struct model *m, const struct group *g);
 /* The node that the view names. */
 struct node *group_master_by(struct model *m, const struct group *g, const struct sentinel_view *v);
+/* Returns the deployment's Sentinel with that id, or NULL. Before 1.7, it could be in any deployment. */
+struct node *sentinel_by_id(const struct model *m, uint32_t deployment_id, const char *id);
 /* The Sentinel of that run id, under whatever address it is known, else the one at that address. */
 struct node *sentinel_obtain(struct model *m, const struct node *lister, const struct sentinel_instance *f);
 /* Names the Sentinel of v by its target if it has moved, and its peers cannot learn the new address. */

@@ -69,6 +69,8 @@ static bool is_current_member(const struct model *m, const struct deployment *d,
 	const struct node *n =
 	    old_member->id[0] ? node_by_key(m, old_member->kind, old_member->id) : NULL;
 
+	if (n && n->is_sentinel)
+		n = sentinel_by_id(m, d->id, old_member->id);
 	if (!n && endpoint_is_set(&old_member->addr))
 		n = model_find_node(m, d->id, &old_member->addr);
 	return n && n->deployment_id == d->id;

@@ -156,6 +156,25 @@ size_t member_view_place(const struct member_view *list, size_t count, uint32_t 
 	return low;
 }
 
+struct member_view *member_view_obtain(struct member_view **list, size_t *count, size_t *cap,
+				       uint32_t node_id)
+{
+	size_t at = member_view_place(*list, *count, node_id);
+	if (at < *count && (*list)[at].node_id == node_id)
+		return &(*list)[at];
+	if (*count == *cap) {
+		*cap +=
+		    1 + *cap / 8; /* short lists get no spare room: there are thousands of them */
+		*list = mem_realloc(*list, *cap * sizeof(**list));
+	}
+	struct member_view *v = &(*list)[at];
+	memmove(v + 1, v, (*count - at) * sizeof(*v));
+	(*count)++;
+	memset(v, 0, sizeof(*v));
+	v->node_id = node_id;
+	return v;
+}
+
 struct member_view *member_view_find(struct member_view *list, size_t count, uint32_t node_id)
 {
 	size_t at = member_view_place(list, count, node_id);

@@ -138,6 +138,110 @@ bool node_is_returned_master(const struct model *m, const struct group *g, const
 	return false;
 }
 
+/* Returns v's entry of a Sentinel that is down and has that id, or NULL. */
+static const struct member_view *lost_entry(const struct sentinel_view *v, const char *id)
+{
+	for (size_t i = 0; id[0] && i < v->peer_count; i++)
+		if ((v->peers[i].facts.flags & SFLAG_S_DOWN) &&
+		    strcmp(v->peers[i].facts.run_id, id) == 0)
+			return &v->peers[i];
+	return NULL;
+}
+
+/* False if the Sentinel or its master already ran while the lister still reached the original. */
+static bool may_have_moved(const struct node *sentinel, const struct node *master,
+			   const struct node *lister, const struct member_view *entry)
+{
+	int64_t lost_ms = entry->at_ms - entry->facts.last_ok_ping_reply_ms;
+
+	/* A lister that never reached the original counts from its own start. */
+	if (node_may_have_started_since(lister, lost_ms - SENTINEL_PING_MS))
+		return true;
+	return node_may_have_started_since(sentinel, lost_ms) &&
+	       node_may_have_started_since(master, lost_ms);
+}
+
+/* True if a Sentinel of `other` has the id of one that runs in d, as in two clones of one image. */
+static bool has_running_copy(const struct model *m, const struct deployment *d,
+			     const struct deployment *other)
+{
+	FOR_EACH_NODE(n, m, other->id) {
+		const struct node *original = sentinel_by_id(m, d->id, n->sentinel_id);
+
+		if (original && !n->said_down && (!original->said_down || node_replies(original)))
+			return true;
+	}
+	return false;
+}
+
+/* True if g has lost a master and a Sentinel, and those of the view v can be the same two. */
+static bool has_returned_to(const struct model *m, const struct group *g, const struct group *own,
+			    const struct sentinel_view *v)
+{
+	const struct node *sentinel = model_node(m, v->sentinel_id),
+			  *master = group_named(m, own, v);
+	const struct node *ours = model_node(m, g->master_id);
+	bool misses_master =
+	    misses_old_master(m, g) || (ours && ours->said_down && !node_replies(ours));
+	bool has_all_peers = v->facts.num_other_sentinels == 0 || v->peers_at_ms != 0;
+
+	if (!master || !misses_master || !has_all_peers)
+		return false;
+	FOR_EACH_ANSWERING_VIEW(peer, m, g) {
+		const struct member_view *entry = lost_entry(peer, sentinel->sentinel_id);
+
+		if (entry &&
+		    may_have_moved(sentinel, master, model_node(m, peer->sentinel_id), entry))
+			return true;
+	}
+	return false;
+}
+
+/* Returns a Sentinel of `other` that has left d together with a master, or NULL. */
+static const struct node *returned_sentinel(const struct model *m, struct deployment *d,
+					    const struct deployment *other)
+{
+	for (size_t i = 0; i < other->group_count; i++) {
+		const struct group *own = other->groups[i], *g = group_find(d, own->name);
+
+		if (!g)
+			continue;
+		FOR_EACH_ANSWERING_VIEW(v, m, own)
+			if (has_returned_to(m, g, own, v))
+				return model_node(m, v->sentinel_id);
+	}
+	return NULL;
+}
+
+static bool join_if_returned(struct model *m, struct deployment *d, const struct deployment *other)
+{
+	if (other == d || other->kind != KIND_SENTINEL || other->profile != d->profile)
+		return false;
+	const struct node *sentinel = returned_sentinel(m, d, other);
+
+	if (!sentinel || has_running_copy(m, d, other))
+		return false;
+	m->scope = d->profile;
+	deployment_merge(m, d->id, other->id);
+	sentinel_match_id(m, node_get(m, sentinel->id));
+	return true;
+}
+
+bool deployments_merge_returned(struct model *m)
+{
+	if (m->rules < RULES_1_7)
+		return false;
+	FOR_EACH_DEPLOYMENT(d, m) {
+		/* A configured deployment has a profile of its own. */
+		if (d->kind != KIND_SENTINEL || d->named)
+			continue;
+		FOR_EACH_DEPLOYMENT(other, m)
+			if (join_if_returned(m, deployment_get(m, d->id), other))
+				return true;
+	}
+	return false;
+}
+
 /* --- separate sides --------------------------------------------------------------------------- */
 
 bool side_is_separate(const struct model *m, const struct group *g, const struct sentinel_view *v)

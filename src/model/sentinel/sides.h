@@ -1,8 +1,8 @@
 /*
- * Sentinels that name the same master are one side of their group. A shared Sentinel id joins two
- * sides in one deployment, but an id can be copied with a configuration file. This module decides
- * whether their data nodes belong together too. Those of a separate side are in no group, so they
- * are never promoted, demoted or compared with the group's master.
+ * Sentinels that name the same master are one side of their group. Only a common server,
+ * present or lost, joins two sides in one deployment, because a Sentinel id can be copied with a
+ * configuration file. This module also decides whether their data nodes belong together. Those of a
+ * separate side are in no group, so they are never promoted, demoted or compared with its master.
  */
 #ifndef SENTINEL_SIDES_H
 #define SENTINEL_SIDES_H
@@ -16,6 +16,11 @@ bool side_has_left_address(const struct model *m, const struct group *g,
 			   const struct sentinel_view *v, const struct endpoint *addr);
 /* True if n is the group's old master, which moved to a new host with its Sentinel. */
 bool node_is_returned_master(const struct model *m, const struct group *g, const struct node *n);
+/*
+ * Merges two deployments if one has lost a master and a Sentinel, and the other can be these two at
+ * new addresses. Returns true if it merged any.
+ */
+bool deployments_merge_returned(struct model *m);
 /* True if nothing relates the data nodes of v's side to the group's master. */
 bool side_is_separate(const struct model *m, const struct group *g, const struct sentinel_view *v);
 /* True if a separate side has the data node or Sentinel n, and no other side does. */

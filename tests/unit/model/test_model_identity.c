@@ -127,6 +127,9 @@ static void an_announced_sentinel_is_the_target(void **state)
 	snprintf(text, sizeof(text), "%040d", 77);
 	o.u.myid = text;
 	apply(&w, &o);
+	assert_int_equal(model_deployment_count(w.m), 2); /* an id alone can be a copy */
+	struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER);
+	listed(&w, ASK_SENTINEL_MASTERS, seed, NULL, &master, 1);
 	assert_int_equal(id_at(&w, 26077), find_at(&w, "seed", 26379)->id);
 	assert_int_equal(node_count(&w), 7);
 	lists_peer(&w, 26001, 77, 26077, 500);

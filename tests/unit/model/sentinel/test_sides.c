@@ -23,7 +23,8 @@ struct sentinel {
 struct scene {
 	struct sentinel sentinels[SENTINELS_MAX];
 	void (*check)(struct world *w);
-	bool has_sections, is_old_recording;
+	bool has_sections;
+	enum model_rules old_rules; /* of a recording; 0: none */
 };
 
 enum turn { REPLY_IDENTITY, REPLY_MASTERS, REPLY_REPLICAS, REPLY_PEERS, REPLY_COUNT };
@@ -160,8 +161,8 @@ static void play(const struct scene *scene, unsigned order, unsigned first, bool
 	struct world w = world_new();
 	enum turn next[2] = {REPLY_IDENTITY, REPLY_IDENTITY};
 
-	if (scene->is_old_recording)
-		w.m->rules = RULES_1_5;
+	if (scene->old_rules != 0)
+		w.m->rules = scene->old_rules;
 	add_target(&w, scene, first);
 	add_target(&w, scene, !first);
 	for (int i = 0; i < 2 * REPLY_COUNT; i++, order >>= 1) {
@@ -311,11 +312,27 @@ static void check_decision(struct world *w)
 	assert_has(printed_plan(w), "-p 26004 PUBLISH");
 }
 
-static void a_sentinel_that_ran_beside_its_original_needs_a_decision(void **state)
+static void check_apart(struct world *w)
+{
+	assert_int_equal(model_deployment_count(w->m), 2);
+	assert_int_equal(node_count(w), 8);
+}
+
+static void a_sentinel_that_ran_beside_its_original_is_a_copy(void **state)
+{
+	struct scene scene = returned_pod(check_apart);
+
+	(void)state;
+	scene.sentinels[1].uptime_s = 900;
+	in_every_order(&scene);
+}
+
+static void a_loss_of_unknown_age_needs_a_decision(void **state)
 {
 	struct scene scene = returned_pod(check_decision);
 
 	(void)state;
+	scene.sentinels[0].uptime_s = scene.sentinels[2].uptime_s = LOST_MS / 1000;
 	scene.sentinels[1].uptime_s = 900;
 	in_every_order(&scene);
 }
@@ -347,7 +364,7 @@ static void check_copied_id(struct world *w)
 	assert_int_equal(master_port(w, g), 21001 + ours);
 }
 
-static void a_copied_id_warrants_no_demotion(void **state)
+static void a_copied_id_in_a_recording_warrants_no_demotion(void **state)
 {
 	static const int ids[][2] = {{1, 2}, {2, 1}, {1, 12}, {2, 12}, {11, 2}};
 
@@ -355,6 +372,7 @@ static void a_copied_id_warrants_no_demotion(void **state)
 	for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++) {
 		struct scene scene = two_deployments(ids[i][0], ids[i][1], check_copied_id);
 
+		scene.old_rules = RULES_1_6;
 		in_every_order(&scene);
 	}
 }
@@ -412,10 +430,32 @@ static void configured_deployments_stay_apart(void **state)
 	in_every_order(&scene);
 }
 
-static void check_apart(struct world *w)
+static void cloned_environments_stay_apart(void **state)
+{
+	static const int ids[][2] = {{1, 2}, {2, 1}, {1, 12}, {2, 12}, {11, 2}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(ids) / sizeof(ids[0]); i++) {
+		struct scene scene = two_deployments(ids[i][0], ids[i][1], check_noted);
+
+		in_every_order(&scene);
+	}
+}
+
+static void check_two_deployments(struct world *w)
 {
 	assert_int_equal(model_deployment_count(w->m), 2);
-	assert_int_equal(node_count(w), 8);
+}
+
+static void a_clone_is_not_the_lost_host_of_its_original(void **state)
+{
+	struct scene scene = returned_pod(check_two_deployments);
+
+	(void)state;
+	scene.sentinels[1].peers[0] = (struct entry){26005, 2, false};
+	scene.sentinels[3] = (struct sentinel){
+	    .port = 26005, .id = 2, .master = 21004, .uptime_s = 30, .peers = {{26004, 1, false}}};
+	in_every_order(&scene);
 }
 
 static void old_recordings_keep_their_nodes(void **state)
@@ -423,7 +463,7 @@ static void old_recordings_keep_their_nodes(void **state)
 	struct scene scene = returned_pod(check_apart);
 
 	(void)state;
-	scene.is_old_recording = true;
+	scene.old_rules = RULES_1_5;
 	play(&scene, (1U << REPLY_COUNT) - 1, 0, false);
 }
 
@@ -431,11 +471,14 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_returned_master_is_backed_up_and_demoted),
-	    cmocka_unit_test(a_sentinel_that_ran_beside_its_original_needs_a_decision),
+	    cmocka_unit_test(a_sentinel_that_ran_beside_its_original_is_a_copy),
+	    cmocka_unit_test(a_loss_of_unknown_age_needs_a_decision),
+	    cmocka_unit_test(cloned_environments_stay_apart),
+	    cmocka_unit_test(a_clone_is_not_the_lost_host_of_its_original),
 	    cmocka_unit_test(its_demotion_loses_only_its_new_writes),
 	    cmocka_unit_test(a_quick_move_is_no_copy),
 	    cmocka_unit_test(equal_epochs_need_a_decision),
-	    cmocka_unit_test(a_copied_id_warrants_no_demotion),
+	    cmocka_unit_test(a_copied_id_in_a_recording_warrants_no_demotion),
 	    cmocka_unit_test(a_shared_replica_joins_deployments),
 	    cmocka_unit_test(a_shared_name_is_only_noted),
 	    cmocka_unit_test(configured_deployments_stay_apart),
