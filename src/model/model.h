@@ -269,7 +269,7 @@ struct node {
 	uint32_t group_id;       /* 0: none (Sentinels, unassigned) */
 	uint32_t upstream_id;    /* replica: the node it follows, 0 unknown */
 	uint32_t successor_id;   /* a plain set's master that went on with this one's data; 0 none is known */
-	uint32_t replaced_by;    /* the standalone server that was promoted before this one's first reply; 0: none */
+	uint32_t replaced_by;    /* the server that was promoted in its place before this one's first reply; 0: none */
 	int64_t replaced_ms;     /* when that was noted */
 	uint32_t history_peer_id; /* model/replication/shared_history.h; 0: none was found */
 	uint32_t leads_to;       /* another member, whose server answers at this address; 0: as it should be */
@@ -950,5 +950,7 @@ const char *deployment_kind_name(enum deployment_kind k); /* sentinel cluster re
 /* True for a former master that never followed the one that took over (*master): it takes writes of its own, or will when
  * it is back. Only of plain sets: elsewhere somebody demotes it. In lineage.c. */
 bool left_behind_by(const struct model *m, const struct node *n, const struct node **master);
+/* True if n last reported the master role, or did so in the previous session and has not replied since. */
+bool node_was_master(const struct node *n);
 
 #endif

@@ -26,7 +26,7 @@ const struct group *retention_group(const struct model *m, const struct node *n)
 /* A cluster node whose slots were moved away still reports that role, but has no keys. */
 static bool was_serving(const struct node *n)
 {
-	return server_last_role(n) == ROLE_MASTER && !(n->member && n->info.keys == 0);
+	return node_was_master(n) && !(n->member && n->info.keys == 0);
 }
 
 /* A returning cluster node demotes itself. Under Sentinels, only redoubt's polls would show it. */
@@ -73,8 +73,10 @@ static bool awaits_demotion(const struct model *m, const struct node *n)
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
-	if (!master || !group_replica_view(g, n->id) || server_last_role(n) != ROLE_MASTER)
+	if (!master || !group_replica_view(g, n->id) || !node_was_master(n))
 		return false;
+	if (n->replaced_by != 0)
+		return true;
 	return deployment_saw_since(model_deployment(m, n->deployment_id), master->role_ms) >
 	       n->role_ms;
 }

@@ -7,6 +7,7 @@
 #include "analysis/membership/voters.h"
 #include "analysis/replication/obsolete.h"
 #include "base/number.h"
+#include "model/majority.h"
 #include "model/store.h"
 #include "model/server_timing.h"
 #include "model/phase.h"
@@ -321,10 +322,26 @@ static int64_t count_sentinels(const struct model *m, const struct deployment *d
 	return count;
 }
 
+static int64_t failures_tolerated(int64_t sentinels, int64_t quorum)
+{
+	return sentinels - (int64_t)sentinel_votes_needed((size_t)sentinels, quorum);
+}
+
+/* Three Sentinels tolerate as many failures as four, unless a quorum needs all three. */
+static bool tolerates_fewer_failures(const struct deployment *d, int64_t count)
+{
+	int64_t quorum = FACT_UNKNOWN;
+
+	for (size_t i = 0; i < d->group_count; i++)
+		if (d->groups[i]->view_count > 0)
+			quorum = max_i64(quorum, group_best_view(d->groups[i])->facts.quorum);
+	return failures_tolerated(count, quorum) < failures_tolerated(d->sentinels_wanted, quorum);
+}
+
 void find_missing_sentinels(const struct model *m, const struct deployment *d,
 			    struct problems *list)
 {
-	if (d->sentinels_wanted == 0 || count_sentinels(m, d) >= d->sentinels_wanted)
+	if (d->sentinels_wanted == 0 || !tolerates_fewer_failures(d, count_sentinels(m, d)))
 		return;
 	struct problem *p = problem_add(list, PROBLEM_SENTINELS_MISSING, NULL, 0);
 

@@ -22,7 +22,7 @@ bool redundancy_awaits(const struct model *m, const struct node *n);
 /* Reports replicas that are no longer members. An unhealthy member has its own problem. */
 void find_missing_replicas(const struct model *m, const struct group *g, int64_t now_ms,
 			   struct problems *list);
-/* Reports Sentinels that were removed and not replaced, until an operator accepts that. */
+/* Reports removed Sentinels if the rest tolerates fewer failures, until an operator accepts that. */
 void find_missing_sentinels(const struct model *m, const struct deployment *d,
 			    struct problems *list);
 

@@ -23,7 +23,18 @@ struct promotion {
 	int64_t claimed_ms; /* when the old master last responded or was listed */
 };
 
+/* An old master that the Sentinels listed in order to demote it. They forget it at SENTINEL RESET. */
+struct old_master {
+	struct endpoint addr;
+	char group[NAME_BYTES];
+	uint32_t profile;
+	int64_t stream; /* of the group's master */
+	struct member_view entry;
+};
+
 struct imported_copies {
+	struct old_master *old_masters; /* until the group's master has replied */
+	size_t old_master_count, old_master_cap;
 	struct promotion *promotions; /* until both servers are known */
 	size_t promotion_count, promotion_cap;
 	struct string_map *places; /* by profile and address: the index in records, plus 1 */
@@ -75,6 +86,27 @@ static void add_promotion(struct imported_copies *all, const struct node *old,
 	    (node_answers(old) ? old->info_at_ms : old->claimed_ms) + shift_ms};
 }
 
+static void add_old_master(struct imported_copies *all, const struct model *old,
+			   const struct node *n, uint32_t profile, int64_t shift_ms)
+{
+	const struct group *g = model_group(old, n->group_id);
+	const struct node *master = g ? model_node(old, g->master_id) : NULL;
+	const struct member_view *entry = master ? group_replica_view(g, n->id) : NULL;
+
+	if (!entry || master == n || !node_was_master(n) || answer_of(n) == ANSWER_GONE ||
+	    !endpoint_is_set(&n->addr))
+		return;
+	struct old_master *to =
+	    MEM_APPEND(all->old_masters, all->old_master_count, all->old_master_cap);
+
+	*to = (struct old_master){.addr = n->addr,
+				  .profile = profile,
+				  .stream = master->copy.held.lineage[0].stream,
+				  .entry = *entry};
+	to->entry.at_ms += shift_ms;
+	text_format(to->group, sizeof(to->group), "%s", g->name);
+}
+
 bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, int64_t gap_ms)
 {
 	uint32_t *deployment_map = import_map_deployments(m, old);
@@ -91,6 +123,8 @@ bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, i
 			add_record(m->imported_copies, n, d->profile, shift_ms, gap_ms);
 		if (d && left_behind_by(old, n, &promoted) && !route_is_only_address(n))
 			add_promotion(m->imported_copies, n, promoted, d->profile, shift_ms);
+		if (d && gap_ms < OLD_MASTER_MS)
+			add_old_master(m->imported_copies, old, n, d->profile, shift_ms);
 	}
 	free(deployment_map);
 	return true;
@@ -167,6 +201,42 @@ static bool restore_promotion(struct model *m, const struct promotion *p)
 	return true;
 }
 
+/* Returns true if n is the master of the old master's group, so that nothing is left to wait for. */
+static bool restore_old_master(struct model *m, const struct old_master *o, const struct node *n)
+{
+	struct group *g = group_get(m, n->group_id);
+	const struct node *known = node_by_addr(m, &o->addr);
+
+	if (!g || g->view_count == 0 || strcmp(g->name, o->group) != 0 ||
+	    !node_is_master_of(m, n, g) || !data_set_reach(&n->copy.held, o->stream))
+		return false;
+	/* A snapshot reports only what its targets lead to. */
+	if (!m->adopted)
+		return false;
+	if (known && (known == n || known->info.role == ROLE_REPLICA ||
+		      (known->monitored_ms != 0 && known->group_id != g->id)))
+		return true;
+	struct node *old = node_obtain(m, n->deployment_id, &o->addr, false);
+
+	if (!old)
+		return true;
+	old->replaced_by = n->id;
+	old->replaced_ms = m->now_ms;
+	g = group_get(m, n->group_id); /* a target's deployment may have been merged */
+	if (g && !group_replica_view(g, old->id)) {
+		struct member_view *entry =
+		    member_view_obtain(&g->replicas, &g->replica_count, &g->replica_cap, old->id);
+
+		*entry = o->entry;
+		entry->node_id = old->id;
+		entry->sentinel_id = group_best_view(g)->sentinel_id;
+	}
+	deployment_regroup(m, deployment_get(m, n->deployment_id));
+	m->changed |= TOPIC_TOPOLOGY | TOPIC_HEALTH;
+	m->log_imports++;
+	return true;
+}
+
 void import_copies_observe(struct model *m, const struct observation *obs)
 {
 	struct imported_copies *all = m->imported_copies;
@@ -180,6 +250,10 @@ void import_copies_observe(struct model *m, const struct observation *obs)
 		if (all->promotions[i].profile == m->scope &&
 		    restore_promotion(m, &all->promotions[i]))
 			all->promotions[i] = all->promotions[--all->promotion_count];
+	for (size_t i = all->old_master_count; obs->question == ASK_INFO && i-- > 0;)
+		if (all->old_masters[i].profile == m->scope &&
+		    restore_old_master(m, &all->old_masters[i], n))
+			all->old_masters[i] = all->old_masters[--all->old_master_count];
 	/* A sibling's first reply and the failure of this connection come in either order. */
 	if (obs->question == ASK_INFO && n->role_ms == m->now_ms)
 		place_siblings(m, n);
@@ -198,6 +272,7 @@ void import_copies_free(struct model *m)
 		string_map_free(m->imported_copies->places);
 		free(m->imported_copies->records);
 		free(m->imported_copies->promotions);
+		free(m->imported_copies->old_masters);
 	}
 	free(m->imported_copies);
 	m->imported_copies = NULL;

@@ -102,6 +102,11 @@ static bool has_inferred_successor(const struct model *m, const struct node *n,
 	return *master && *master != n && node_says_master(*master);
 }
 
+bool node_was_master(const struct node *n)
+{
+	return n->info_at_ms != 0 ? n->info.role == ROLE_MASTER : n->replaced_by != 0;
+}
+
 bool left_behind_by(const struct model *m, const struct node *n, const struct node **master)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);

@@ -95,7 +95,7 @@ static bool may_be_listed(const struct group *g, const struct node *n)
 bool group_is_outsider(const struct model *m, const struct group *g, const struct node *n)
 {
 	return g != NULL && g->view_count > 0 && !n->is_target && node_says_master(n) &&
-	       !node_is_master_of(m, n, g) && !may_be_listed(g, n) &&
+	       !node_is_master_of(m, n, g) && !may_be_listed(g, n) && (m->rules < RULES_1_7 || n->replaced_by == 0) &&
 	       model_node(m, g->comeback.left_id) != n && n->info.uptime_s != FACT_UNKNOWN &&
 	       n->info_at_ms - (n->info.uptime_s + 1) * 1000 > n->claimed_ms;
 }
@@ -122,6 +122,16 @@ static bool exceeds_own_traffic(const struct model *m, const struct group *g, co
 	       (n->info.rdb_changes_since_last_save != 0 || n->copy.snapshot.at_ms > s->since_ms) &&
 	       copy_record_exceeds_idle((s->bytes - expired * EXPIRY_BYTES_MAX) / (may_be_hellos ? (int64_t)g->view_count : 1),
 					model_now_ms(m) - s->since_ms + (may_be_hellos ? SENTINEL_DOWN_AFTER_MS : 0));
+}
+
+/* A poll dates a change only as later than the previous poll, which may have preceded the promotion. */
+static bool change_follows_fork(const struct node *n, const struct node *master, const struct stray_master *s)
+{
+	const struct data_set *old = &n->copy.held, *kept = &master->copy.held;
+	const struct stream_position *fork = data_set_reach(kept, old->changed_after.stream);
+	if (fork == NULL || s->bytes == FACT_UNKNOWN || old->changed_after.offset >= fork->offset)
+		return true;
+	return s->is_far_ahead || old->keys - old->expiring > kept->keys;
 }
 
 bool stray_master_of(const struct model *m, const struct group *g, struct stray_master *out)
@@ -157,7 +167,8 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 		out->is_far_ahead = exceeds_own_traffic(m, g, n, out);
 		/* Offsets are weaker evidence than the change counter, so they count only for the time before the first poll. */
 		if (out->bytes == FACT_UNKNOWN || out->bytes > REPL_PING_BYTES || n->info.backlog_active == 0)
-			out->is_written = n->copy.changed_ms > since || (out->since_ms < n->role_ms && out->is_far_ahead);
+			out->is_written = (n->copy.changed_ms > since && change_follows_fork(n, master, out)) ||
+					  (out->since_ms < n->role_ms && out->is_far_ahead);
 		out->refuses = n->info.good_replicas == 0 && out->bytes <= 0;
 		return true;
 	}

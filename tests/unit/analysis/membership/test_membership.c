@@ -10,6 +10,7 @@
 #include "analysis/replication/redundancy.h"
 #include "io/recording/keyframe.h"
 #include "model/history/history_import.h"
+#include "model/history/import_copies.h"
 #include "model/retired_targets.h"
 #include "model/store.h"
 
@@ -232,6 +233,24 @@ static void missing_sentinel_is_logged(void **state)
 	assert_int_equal(events_of(&s->w, EVENT_PROBLEM_OVER), 1);
 }
 
+static void fewer_sentinels_warn_only_if_they_tolerate_fewer_failures(void **state)
+{
+	struct site *s = *state;
+
+	world_end(&s->w);
+	s->w = world_new();
+	target(&s->w, 26001);
+	s->sentinels[3].runs = s->sentinels[3].is_listed = true;
+	run_for(s, LONG_S);
+	s->sentinels[2].runs = false;
+	reset_and_run(s, LONG_S);
+	assert_false(is_member(&s->w, 26003));
+	assert_string_equal(alerts_of(&s->w), "");
+	s->quorum = 3;
+	run_for(s, SETTLE_S);
+	assert_has(alerts_of(&s->w), "sentinels-missing");
+}
+
 static void sentinels_count_replicas_that_reject_redoubt(void **state)
 {
 	struct site *s = *state;
@@ -413,6 +432,37 @@ static void next_session_misses_the_sentinel_but_does_not_start_it(void **state)
 	assert_int_equal(recovery_plan_of(s->w.m, d, s->w.now)->steps[0].form, STEP_CHECK_TARGET);
 }
 
+static void next_sessions_still_watch_an_unlisted_old_master(void **state)
+{
+	struct site *s = *state;
+
+	s->nodes[0].runs = false;
+	run_for(s, 2);
+	s->master = s->nodes[1].source = s->nodes[2].source = 1;
+	s->epoch++;
+	reset_and_run(s, LONG_S);
+	for (int session = 0; session < 2; session++) {
+		struct model *old = s->w.m;
+
+		s->w.m = model_new(1000);
+		target(&s->w, 26001);
+		assert_true(import_copies(s->w.m, old, 0, 1000));
+		assert_true(history_import(s->w.m, old, s->w.now, WALL + s->w.now - T0, s->w.now,
+					   WALL + s->w.now - T0));
+		model_free(old);
+		run_for(s, LONG_S);
+		assert_int_equal(master_port(&s->w, group_of(&s->w, 21001)), 21002);
+	}
+	s->nodes[0].runs = true;
+	run_for(s, LONG_S);
+	assert_has(alerts_of(&s->w), "master");
+	s->nodes[0].source = 1;
+	reset_and_run(s, 2);
+	s->nodes[0].runs = false;
+	reset_and_run(s, SETTLE_S);
+	assert_false(is_member(&s->w, 21001));
+}
+
 static void history_of_1_5_follows_the_live_target(void **state)
 {
 	struct site *s = *state;
@@ -588,6 +638,8 @@ int main(void)
 	    SITE_TEST(replaced_target_leaves_and_can_return),
 	    SITE_TEST(removed_servers_are_missed_until_accepted),
 	    SITE_TEST(missing_sentinel_is_logged),
+	    SITE_TEST(fewer_sentinels_warn_only_if_they_tolerate_fewer_failures),
+	    SITE_TEST(next_sessions_still_watch_an_unlisted_old_master),
 	    SITE_TEST(sentinels_count_replicas_that_reject_redoubt),
 	    SITE_TEST(minority_decides_only_with_its_own_quorum),
 	    SITE_TEST(nobody_leaves_without_a_master),
