@@ -238,7 +238,7 @@ static int64_t observer_time(const struct node *observer, int64_t their_ms)
 }
 
 static void take_line(struct model *m, struct node *n, struct node *observer,
-		      const struct cluster_node_line *line)
+		      const struct cluster_nodes_facts *f, const struct cluster_node_line *line)
 {
 	struct deployment *d = deployment_get(m, n->deployment_id);
 	if (n->member == NULL)
@@ -269,7 +269,7 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 		cm->ping_ms = observer_time(observer, line->ping_sent_ms);
 	}
 	address_observe_line(m, n, observer, line);
-	slots_claim(m, n, line);
+	slots_claim(m, n, f, line);
 	note_claim(m, cm, observer, line,
 		   listed_before && (cm->config_epoch != epoch_before ||
 				     (!had_slots && cm->slot_count > 0)));
@@ -337,6 +337,14 @@ static void note_dead_id(struct model *m, struct cluster *c, const struct cluste
 
 #define ELECTED_WITHIN_MS 5000
 
+static bool lists_running_replica(const struct cluster_nodes_facts *f, const char *master_id)
+{
+	for (size_t i = 0; i < f->count; i++)
+		if (!(f->lines[i].flags & (CFLAG_FAIL | CFLAG_NOADDR)) && strcmp(f->lines[i].master_id, master_id) == 0)
+			return true;
+	return false;
+}
+
 /* Redis does not watch a node without an address (cluster_legacy.c:clusterCron), so no replica is elected for it. A node that
  * is alone knows nothing of it. */
 static void note_lost_owner(struct model *m, struct cluster *c, const struct cluster_nodes_facts *f)
@@ -350,7 +358,8 @@ static void note_lost_owner(struct model *m, struct cluster *c, const struct clu
 			continue;
 		failed_ms = c->owner_failed_ms == 0 && line->flags & CFLAG_FAIL ? m->now_ms : c->owner_failed_ms;
 		/* A failed one is replaced within seconds, unless its replicas are barred or have restarted. A suspected one never is. */
-		if (line->flags & CFLAG_FAIL && m->now_ms - (c->down ? c->down_since_ms : failed_ms) <= ELECTED_WITHIN_MS)
+		if (line->flags & CFLAG_FAIL && lists_running_replica(f, line->id) &&
+		    m->now_ms - (c->down ? c->down_since_ms : failed_ms) <= ELECTED_WITHIN_MS)
 			continue;
 		for (size_t k = 0; k < line->slot_count && slots < SLOT_COUNT; k++)
 			slots += line->slots[k].last - line->slots[k].first + 1;
@@ -439,7 +448,7 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		/* A node that the others forgot still lists itself. */
 		if (member != n || (is_last_running(m, f) && !n->was_reset))
 			member->claimed_ms = m->now_ms;
-		take_line(m, member, n, line);
+		take_line(m, member, n, f, line);
 		failure_reports_expire(m, member->member, n, f->count);
 		failure_reports_evaluate(m, d, member);
 		if (!line->link_connected && !(line->flags & (CFLAG_PFAIL | CFLAG_FAIL)))

@@ -51,6 +51,20 @@ static const struct node *voter_of(const struct model *m, const struct group *g)
 	return n && n->member && n->member->slot_count > 0 ? n : NULL;
 }
 
+/* An owner without an address is no node of the model, but it still counts toward the majority. */
+static size_t count_voters(const struct model *m, const struct deployment *d, size_t known)
+{
+	const struct cluster *c = d->cluster;
+	int64_t count = (int64_t)known;
+
+	if (!c || (c->lost_owner_slots == 0 && c->owner_failed_ms == 0))
+		return known;
+	FOR_EACH_NODE(n, m, d->id)
+		if (node_answers(n) && n->cluster_info_at_ms != 0 && n->cluster_info.size > count)
+			count = n->cluster_info.size;
+	return (size_t)count;
+}
+
 void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
 		      struct cluster_votes *out)
 {
@@ -64,6 +78,7 @@ void cluster_votes_of(const struct model *m, const struct deployment *d, const s
 		    peer_report_is_up(m, n) &&
 		    !(replica && (flags_as_down(replica, n) || has_forgotten(m, n, replica)));
 	}
+	out->voting = count_voters(m, d, out->voting);
 	out->needed = majority_of(out->voting);
 }
 

@@ -9,6 +9,7 @@
 #include "analysis/cluster/open_slots.h"
 #include "model/server_config.h"
 #include "model/server_kind.h"
+#include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
 #include "model/cluster/migrations.h"
 #include "analysis/state/transition.h"
@@ -84,14 +85,14 @@ static void find_master_problems(const struct model *m, const struct deployment 
 				 struct problems *list)
 {
 	const struct node *first = NULL;
-	int64_t nameless = 0, voting = 0, replicas = 0;
+	int64_t nameless = 0, replicas = 0;
+	struct cluster_votes votes;
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 
 		if (!node_has_slots(n))
 			continue;
-		voting++;
 		replicas += (int64_t)d->groups[i]->member_count - 1;
 		if (!n->member->hostname[0] && server_config_of(n, CONFIG_ENDPOINTS, NULL) == 1 &&
 		    nameless++ == 0)
@@ -99,8 +100,9 @@ static void find_master_problems(const struct model *m, const struct deployment 
 	}
 	if (first)
 		problem_add(list, PROBLEM_REDIRECTS_NOWHERE, first, 0)->count = nameless;
-	if (voting < 3 && replicas > 0 && !deployment_failover_owner(m, d))
-		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = voting;
+	cluster_votes_of(m, d, NULL, &votes);
+	if (votes.voting < 3 && replicas > 0 && !deployment_failover_owner(m, d))
+		problem_add(list, PROBLEM_NO_ELECTION, NULL, 0)->count = (int64_t)votes.voting;
 }
 
 /*

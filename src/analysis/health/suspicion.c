@@ -225,13 +225,19 @@ static bool may_have_resync_loop(const struct model *m, const struct deployment 
 	return false;
 }
 
+/* A failed owner without an address is reported once its replica has had the time for an election. */
+static bool may_have_lost_owner(const struct deployment *d)
+{
+	return d->cluster && d->cluster->owner_failed_ms != 0 && d->cluster->lost_owner_slots == 0;
+}
+
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	const struct node *n;
 	struct verdict v;
 
 	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms) ||
-	    may_have_resync_loop(m, d))
+	    may_have_resync_loop(m, d) || may_have_lost_owner(d))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))

@@ -12,10 +12,11 @@
 struct node *member_by_id(const struct model *m, const char *id);
 bool slots_are_same(const struct cluster_member *cm, const struct cluster_node_line *line);
 /*
- * Stores the slots that one CLUSTER NODES line assigns to n. Ignores the line if the stored report
- * is more authoritative: it has a higher config epoch, or came from n itself.
+ * Stores the slots that one line of the CLUSTER NODES reply f assigns to n. Ignores the line if the
+ * stored report has a higher config epoch or came from n itself, or if the sender knows no owner.
  */
-void slots_claim(struct model *m, struct node *n, const struct cluster_node_line *line);
+void slots_claim(struct model *m, struct node *n, const struct cluster_nodes_facts *f,
+		 const struct cluster_node_line *line);
 /* True if the CLUSTER NODES reply f agrees with the stored slot map on the owner of every slot. */
 bool slot_map_confirms(const struct model *m, const struct cluster *c,
 		       const struct cluster_nodes_facts *f);

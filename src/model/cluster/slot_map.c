@@ -65,7 +65,30 @@ static bool lists_former_slots(const struct model *m, const struct node *n,
 	return owner && owner->member && owner->member->config_epoch > line->config_epoch;
 }
 
-void slots_claim(struct model *m, struct node *n, const struct cluster_node_line *line)
+static bool has_owner_for(const struct cluster_nodes_facts *f, unsigned slot)
+{
+	for (size_t i = 0; i < f->count; i++)
+		for (size_t k = 0; k < f->lines[i].slot_count; k++)
+			if (f->lines[i].slots[k].first <= slot && slot <= f->lines[i].slots[k].last)
+				return true;
+	return false;
+}
+
+/*
+ * True if the reply f has no owner for the slots of n. Gossip carries no slots, so a node that joins
+ * after the failure of n never learns them (cluster_legacy.c:clusterProcessGossipSection).
+ */
+static bool lacks_slots_of(const struct model *m, const struct node *n,
+			   const struct cluster_nodes_facts *f,
+			   const struct cluster_node_line *line)
+{
+	return m->rules >= RULES_1_7 && line->slot_count == 0 && node_has_slots(n) &&
+	       line->config_epoch == n->member->config_epoch && !(line->flags & CFLAG_SLAVE) &&
+	       !has_owner_for(f, n->member->slots[0].first);
+}
+
+void slots_claim(struct model *m, struct node *n, const struct cluster_nodes_facts *f,
+		 const struct cluster_node_line *line)
 {
 	struct cluster_member *cm = n->member;
 	bool self = line->flags & CFLAG_MYSELF;
@@ -73,6 +96,8 @@ void slots_claim(struct model *m, struct node *n, const struct cluster_node_line
 
 	if (!self && (line->config_epoch < cm->config_epoch ||
 		      (line->config_epoch == cm->config_epoch && has_own_report)))
+		return;
+	if (!self && lacks_slots_of(m, n, f, line))
 		return;
 	cm->self_claimed = self;
 	if (self)

@@ -1,4 +1,5 @@
 /* Faults of a cluster in which each node runs, and says cluster_state:ok. */
+#include "analysis/failover/manual_failover.h"
 #include "tests/unit/helpers/told.h"
 
 #define SHARDS_A_AND_B                                                                             \
@@ -74,6 +75,52 @@ static void master_without_nodes_conf_needs_forced_failover(void **state)
 	world_end(&w);
 }
 
+static void failed_owner_without_an_address_is_reported_and_counted(void **state)
+{
+	struct world w = world_new();
+	struct cluster_votes votes;
+	struct observation o;
+
+	(void)state;
+	link_state(&w, target(&w, 7001), LINK_UP, NULL);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	o = observe(&w, ASK_CLUSTER_INFO, id_at(&w, 7001));
+	o.u.cluster_info = &(struct cluster_info_facts){.state_ok = true,
+							.slots_assigned = SLOT_COUNT,
+							.slots_fail = 5461,
+							.known_nodes = 6,
+							.size = 3};
+	apply(&w, &o);
+	cluster_nodes(&w, 7001,
+		      SHARDS_A_AND_B LOST_C(",fail") CID6 " :0@0 slave,fail,noaddr " CID3
+							  " 0 0 3 disconnected\n");
+	assert_has(line_of(&w).text, "lost its nodes.conf");
+	cluster_votes_of(w.m, only_deployment(&w), NULL, &votes);
+	assert_int_equal(votes.voting, 3);
+	world_end(&w);
+}
+
+static void new_node_does_not_take_the_slots_of_a_dead_master(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	link_state(&w, target(&w, 7004), LINK_UP, NULL);
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, CUT_OFF);
+	cluster_nodes(&w, 7004,
+		      LINE_MASTER(CID1, 7001, "", ",fail?", 0, " 0-16383")
+			  LINE_SLAVE(CID4, 7004, "myself,", "", CID1, 1)
+			      LINE_MASTER(CID2, 7002, "", "", 2, ""));
+	link_refused(&w, 7001);
+	link_up(&w, 7002);
+	cluster_nodes(&w, 7002,
+		      LINE_MASTER(CID1, 7001, "", ",fail?", 0, "")
+			  LINE_SLAVE(CID4, 7004, "", "", CID1, 1)
+			      LINE_MASTER(CID2, 7002, "myself,", "", 2, ""));
+	assert_int_equal(node_slot_count(node_at(&w, 7001)), SLOT_COUNT);
+	world_end(&w);
+}
+
 static void data_loss_does_not_hide_slots_without_an_owner(void **state)
 {
 	struct world w = cluster_world();
@@ -141,6 +188,8 @@ int main(void)
 	    cmocka_unit_test(shard_with_only_nofailover_replica_is_reported),
 	    cmocka_unit_test(shard_with_one_promotable_replica_is_healthy),
 	    cmocka_unit_test(master_without_nodes_conf_needs_forced_failover),
+	    cmocka_unit_test(failed_owner_without_an_address_is_reported_and_counted),
+	    cmocka_unit_test(new_node_does_not_take_the_slots_of_a_dead_master),
 	    cmocka_unit_test(data_loss_does_not_hide_slots_without_an_owner),
 	    cmocka_unit_test(a_node_that_refuses_its_clients_is_not_called_writable),
 	    cmocka_unit_test(change_to_wrong_announced_port_is_reported),
