@@ -402,27 +402,39 @@ static bool parse_payload(struct sentinel_message *out, struct span body)
 	return parse_instance(out, body);
 }
 
-/* Where a password begins in a +set message, or NULL. Up to Redis 6.0 it is published in clear.
- * The first "auth-pass" behind a port is the option (a name may be that word too, and so may the
- * password); without a port before it, the first one at all: better too much hidden than too
+/* If `rest` starts with an option that has a secret, returns where that begins; else NULL. The secret is a
+ * password, which is published up to Redis 6.0, or the new name of a command. */
+static const char *secret_of_option(struct span rest)
+{
+	bool is_rename = has_prefix(&rest, "rename-command ");
+	struct span word;
+
+	if (!is_rename && !has_prefix(&rest, "auth-pass "))
+		return NULL;
+	first_word(&rest, &word);
+	if (is_rename)
+		first_word(&rest, &word);
+	return rest.at;
+}
+
+/* Where a secret begins in a +set message, or NULL.
+ * The first such word behind a port is the option (a name may be that word too, and so may the
+ * secret); without a port before it, the first one at all: better too much hidden than too
  * little. */
 static const char *find_secret(const struct span *payload)
 {
-	static const char option[] = "auth-pass ";
 	struct span scan = *payload, word;
 	const char *any = NULL;
 	bool port = false;
 
 	while (scan.len) {
-		struct span rest = scan;
+		const char *secret = secret_of_option(scan);
 
 		if (!first_word(&scan, &word))
 			continue; /* two spaces */
-		if (has_prefix(&rest, option)) {
-			if (port)
-				return rest.at + sizeof(option) - 1;
-			any = any ? any : rest.at + sizeof(option) - 1;
-		}
+		if (secret && port)
+			return secret;
+		any = any ? any : secret;
 		port = is_port(&word);
 	}
 	return any;

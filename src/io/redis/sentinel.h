@@ -13,7 +13,7 @@ bool sentinel_instance_parse(struct sentinel_instance *out, const struct reply *
 void sentinel_message_parse(struct sentinel_message *out, const char *channel, size_t channel_len,
 			    const char *payload, size_t payload_len);
 /* The payload of a +set as it may be kept: without the auth-pass that a Sentinel up to Redis 6.0
- * publishes in clear, and without what sentinel_message_parse does not read. Returns its length; out
+ * publishes in clear, without the new name of a renamed command, and without what sentinel_message_parse does not read. Returns its length; out
  * holds SENTINEL_SET_BYTES. */
 #define SENTINEL_SET_BYTES 4128
 size_t sentinel_set_mask(char *out, const char *payload, size_t len);

@@ -347,7 +347,9 @@ static void passwords_are_hidden(void **state)
 	check_message("+set", "master m 1.2.3.4 6379 down-after-milliseconds 4000",
 		      "master|m|1.2.3.4:6379|m|1.2.3.4:6379|down-after-milliseconds 4000");
 	check_message("+set", "master m 1.2.3.4 6379 rename-command CONFIG GONFIG",
-		      "master|m|1.2.3.4:6379|m|1.2.3.4:6379|rename-command CONFIG GONFIG");
+		      "master|m|1.2.3.4:6379|m|1.2.3.4:6379|rename-command CONFIG ******");
+	check_message("+set", "master m h 6379 RENAME-COMMAND config a b",
+		      "master|m|h:6379|m|h:6379|RENAME-COMMAND config ******");
 	check_message("+set", "master m h 6379 auth-pass s3cret",
 		      "master|m|h:6379|m|h:6379|auth-pass ******");
 	check_message("+set", "master m h 6379 AUTH-PASS s3 cret 7 auth-pass x",
