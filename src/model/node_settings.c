@@ -72,6 +72,7 @@ static const char *const names[] = {
     "loglevel",
     "dir",
     "dbfilename",
+    "tls-cluster",
 };
 #define NAME_COUNT (sizeof(names) / sizeof(names[0]))
 _Static_assert(NAME_COUNT <= SETTINGS_MAX, "a node has room for each setting");

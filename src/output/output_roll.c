@@ -149,8 +149,9 @@ static void add_next(json_t *o, const struct roll_plan *p, const char *restart_c
 	set(o, "reasons", output_stop_reasons(p->model, &next->verdict));
 	set(o, "cost", cost_json(p));
 	set(o, "way_back",
-	    rollback == ROLLBACK_NOT_APPLICABLE ? json_null()
-						: json_boolean(rollback != ROLLBACK_CLOSED));
+	    rollback == ROLLBACK_NOT_APPLICABLE || rollback == ROLLBACK_UNKNOWN
+		? json_null()
+		: json_boolean(rollback != ROLLBACK_CLOSED));
 }
 
 static json_t *host_json(const struct roll_plan *p, const struct roll_step *s)

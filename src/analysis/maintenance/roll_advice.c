@@ -134,7 +134,7 @@ static enum reason_section section_of(const struct stop_reason *r)
 		return SECTION_NONE;
 	return r->answer == STOP_YES || r->kind == STOP_OLD_ROLE || r->kind == STOP_OWN_SETTINGS ||
 		       r->kind == STOP_NOTHING_SAVED || r->kind == STOP_VERSION_JUMP ||
-		       r->kind == STOP_CANNOT_COPY
+		       r->kind == STOP_CANNOT_COPY || r->kind == STOP_PROTECTED_BUS
 		   ? SECTION_PREPARATION
 		   : SECTION_RISKS;
 }

@@ -34,6 +34,8 @@ enum stop_answer { STOP_YES, STOP_LESS_SAFE, STOP_UNKNOWN, STOP_NO }; /* by incr
 	X(STOP_CANNOT_COPY, "cannot-copy") /* could not sync after its restart */                  \
 	X(STOP_MIXED_CLUSTER, "redis-and-valkey")                                                  \
 	X(STOP_VERSION_JUMP, "version-jump")                                                       \
+	X(STOP_PROTECTED_BUS, "protected-bus")                                                     \
+	X(STOP_UNKNOWN_FORMAT, "unknown-format")                                                   \
 	X(STOP_STRANDS, "strands-replica")                                                         \
 	X(STOP_OWN_FILES, "own-files")                                                             \
 	X(STOP_ENDS_ROLLBACK, "no-way-back")                                                       \

@@ -19,6 +19,10 @@ static enum stop_kind kind_of(enum upgrade_finding_kind kind)
 		return STOP_CANNOT_COPY;
 	case UPGRADE_STRANDS_REPLICA:
 		return STOP_STRANDS;
+	case UPGRADE_PROTECTS_BUS:
+		return STOP_PROTECTED_BUS;
+	case UPGRADE_FORMAT_UNKNOWN:
+		return STOP_UNKNOWN_FORMAT;
 	case UPGRADE_SKIPS_7_0:
 		return STOP_VERSION_JUMP;
 	case UPGRADE_CANNOT_READ_FILES:

@@ -1,6 +1,9 @@
 #include "analysis/maintenance/upgrade_path.h"
 
+#include <string.h>
+
 #include "base/text.h"
+#include "model/node_settings.h"
 #include "model/replication/rdb_version.h"
 #include "analysis/state/server_state.h"
 
@@ -54,6 +57,32 @@ static void check_cluster_bus(struct findings *f, const struct node *other)
 		add_finding(f, UPGRADE_CLUSTER_CLASH, other);
 	if (!version_at_least(&v, 7, 0) && version_at_least(&f->to, 7, 2))
 		add_finding(f, UPGRADE_SKIPS_7_0, other);
+}
+
+/* Earlier releases that have cluster-bus-port-protected-mode leave it off by default. */
+static bool protects_bus(const struct version *v)
+{
+	return v->product == PRODUCT_REDIS && version_at_least(v, 8, 12);
+}
+
+static void check_bus_protection(struct findings *f, const struct node *n)
+{
+	const struct version own = version_of(n);
+	char text[SETTING_VALUE_BYTES];
+	const char *tls = settings_value(n, "tls-cluster", text);
+
+	if (n->info.mode == MODE_CLUSTER && protects_bus(&f->to) && !protects_bus(&own) &&
+	    !(tls && strcmp(tls, "yes") == 0))
+		add_finding(f, UPGRADE_PROTECTS_BUS, n);
+}
+
+/* Warns if the new version may be unable to load the data of n, although no table says so. */
+static void check_unknown_format(struct findings *f, const struct node *n)
+{
+	const struct version v = version_of(n);
+
+	if (rdb_version_can_load(&f->to, &v) && rdb_format_may_be_newer(&f->to, &v))
+		add_finding(f, UPGRADE_FORMAT_UNKNOWN, n);
 }
 
 /* --- rollback --------------------------------------------------------------------------------- */
@@ -114,6 +143,8 @@ void rollback_of(const struct model *m, uint32_t deployment_id, const struct ver
 	if (out->to.major == 0)
 		return;
 	out->state = rdb_version_can_load(&out->to, &to) ? ROLLBACK_ALWAYS : ROLLBACK_OPEN;
+	if (out->state == ROLLBACK_ALWAYS && rdb_format_may_be_newer(&out->to, &to))
+		out->state = ROLLBACK_UNKNOWN;
 	for (size_t i = 0; out->state == ROLLBACK_OPEN && i < d->group_count; i++) {
 		const struct node *last = NULL;
 		size_t count = old_copies(m, d->groups[i], &to, &last);
@@ -146,9 +177,14 @@ static void check_sync_compatibility(struct findings *f, const struct node *n)
 		add_finding(f, UPGRADE_CANNOT_SYNC, n);
 		return;
 	}
-	add_finding(
-	    f, rdb_version_can_load(&own, &f->to) ? UPGRADE_SYNCS_BOTH_WAYS : UPGRADE_SYNCS_ONE_WAY,
-	    n);
+	if (rdb_format_may_be_newer(&f->to, &own))
+		add_finding(f, UPGRADE_FORMAT_UNKNOWN, n);
+	else if (!rdb_version_can_load(&own, &f->to))
+		add_finding(f, UPGRADE_SYNCS_ONE_WAY, n);
+	else if (rdb_format_may_be_newer(&own, &f->to))
+		add_finding(f, UPGRADE_MAY_SYNC_ONE_WAY, n);
+	else
+		add_finding(f, UPGRADE_SYNCS_BOTH_WAYS, n);
 	if (!rdb_can_read_files(&f->to, &own))
 		add_finding(f, UPGRADE_CANNOT_READ_FILES, n);
 	if (n->info.mode == MODE_CLUSTER &&
@@ -181,16 +217,26 @@ void upgrade_path_of(const struct model *m, uint32_t deployment_id, const struct
 		if (!runs_other_version(n, &f.to))
 			continue;
 		check_cluster_bus(&f, n);
+		check_bus_protection(&f, n);
 		if (!rdb_version_can_load(&f.to, &own) && master_runs_version(m, n, &f.to))
 			add_finding(&f, UPGRADE_CANNOT_READ_FILES, n);
 		else
 			check_sync_compatibility(&f, n);
 	}
 	if (f.by_kind[UPGRADE_SYNCS_ONE_WAY].other_id != 0 ||
+	    f.by_kind[UPGRADE_MAY_SYNC_ONE_WAY].other_id != 0 ||
+	    f.by_kind[UPGRADE_FORMAT_UNKNOWN].other_id != 0 ||
 	    f.by_kind[UPGRADE_CANNOT_SYNC].other_id != 0 ||
 	    f.by_kind[UPGRADE_CLUSTER_CLASH].other_id != 0)
 		f.by_kind[UPGRADE_SYNCS_BOTH_WAYS].other_id = 0;
 	copy_findings(&f, out);
+}
+
+static bool goes_forward(const struct node *n, const struct version *to)
+{
+	const struct version own = version_of(n);
+
+	return to->product == own.product && version_at_least(to, own.major, own.minor);
 }
 
 static void check_group(struct findings *f, const struct model *m, const struct node *n)
@@ -205,6 +251,8 @@ static void check_group(struct findings *f, const struct model *m, const struct 
 			continue;
 		if (other == master && !rdb_version_can_load(&f->to, &v))
 			add_finding(f, UPGRADE_CANNOT_SYNC, other);
+		if (other == master && runs_other_version(n, &f->to) && !goes_forward(n, &f->to))
+			check_unknown_format(f, other);
 		if (n == master && !rdb_version_can_load(&v, &f->to))
 			add_finding(f, UPGRADE_STRANDS_REPLICA, other);
 	}
@@ -227,8 +275,10 @@ void upgrade_step_of(const struct model *m, const struct node *n, const struct v
 	     runs_other_version(n, &f.to) && (other = model_next_member(m, n->deployment_id, &at));)
 		if (other != n && runs_other_version(other, &f.to))
 			check_cluster_bus(&f, other);
+	check_bus_protection(&f, n);
 	if (!rdb_can_read_files(&f.to, &own))
 		add_finding(&f, UPGRADE_CANNOT_READ_FILES, n);
+	check_unknown_format(&f, n);
 	if (ends_rollback(m, n, &f.to))
 		add_finding(&f, UPGRADE_ENDS_ROLLBACK, n);
 	copy_findings(&f, out);
@@ -241,7 +291,8 @@ static const enum health healths[UPGRADE_FINDING_KINDS] = {
     [UPGRADE_STRANDS_REPLICA] = HEALTH_WARNING,   [UPGRADE_SKIPS_7_0] = HEALTH_WARNING,
     [UPGRADE_CANNOT_READ_FILES] = HEALTH_WARNING, [UPGRADE_ENDS_ROLLBACK] = HEALTH_WARNING,
     [UPGRADE_SYNCS_ONE_WAY] = HEALTH_OK,          [UPGRADE_SYNCS_BOTH_WAYS] = HEALTH_OK,
-    [UPGRADE_NO_RESHARDING] = HEALTH_OK,
+    [UPGRADE_NO_RESHARDING] = HEALTH_OK,          [UPGRADE_MAY_SYNC_ONE_WAY] = HEALTH_OK,
+    [UPGRADE_PROTECTS_BUS] = HEALTH_WARNING,      [UPGRADE_FORMAT_UNKNOWN] = HEALTH_WARNING,
 };
 
 enum health upgrade_finding_health(enum upgrade_finding_kind kind)
@@ -268,6 +319,21 @@ const char *upgrade_finding_text(const struct upgrade_finding *f,
 	case UPGRADE_CANNOT_SYNC:
 		FORMAT_OUT("%s cannot load the data of %s: its full resync would never end", to,
 			   other);
+		break;
+	case UPGRADE_PROTECTS_BUS:
+		FORMAT_OUT(
+		    "%s may not start without tls-cluster: add \"cluster-bus-port-protected-mode "
+		    "no\" along with the upgrade",
+		    to);
+		break;
+	case UPGRADE_FORMAT_UNKNOWN:
+		FORMAT_OUT("%s may be unable to load the data of %s, whose RDB format redoubt does "
+			   "not know: try it on a copy first",
+			   to, other);
+		break;
+	case UPGRADE_MAY_SYNC_ONE_WAY:
+		FORMAT_OUT("%s can copy %s, but perhaps not the other way round: replicas go first",
+			   to, other);
 		break;
 	case UPGRADE_STRANDS_REPLICA:
 		FORMAT_OUT("a replica on %s cannot load the data of %s: upgrade the replicas first",
@@ -312,6 +378,8 @@ const char *rollback_text(const struct model *m, const struct rollback *w,
 		out[0] = '\0';
 	else if (w->state == ROLLBACK_ALWAYS)
 		FORMAT_OUT("to %s also afterwards, unless newer kinds of data are written", to);
+	else if (w->state == ROLLBACK_UNKNOWN)
+		FORMAT_OUT("unknown: %s may be unable to load the new RDB format", to);
 	else if (w->state == ROLLBACK_CLOSED)
 		FORMAT_OUT("none to %s: a master has no copy on that version left", to);
 	else if (last)

@@ -12,16 +12,19 @@ enum upgrade_finding_kind {
 	UPGRADE_CLUSTER_CLASH, /* Redis 8+ and Valkey 8+ would share a cluster */
 	UPGRADE_CANNOT_SYNC,   /* the new version cannot load the data of its master */
 	/* Warnings: */
+	UPGRADE_PROTECTS_BUS,      /* the new version does not start with a bus without TLS */
 	UPGRADE_STRANDS_REPLICA,   /* a replica could not load the upgraded master's data */
 	UPGRADE_SKIPS_7_0,         /* a cluster from before 7.0 goes to 7.2 or later */
 	UPGRADE_CANNOT_READ_FILES, /* the new version cannot load the server's own data files */
+	UPGRADE_FORMAT_UNKNOWN,    /* it goes back from a release whose RDB format is unknown */
 	/* The restart upgrades a group's last copy on the old version, which ends rollback. */
 	UPGRADE_ENDS_ROLLBACK,
 	/* Notes, which only upgrade_path_of reports: */
 	/* The new version can replicate from the old one, but not vice versa. */
 	UPGRADE_SYNCS_ONE_WAY,
-	UPGRADE_SYNCS_BOTH_WAYS, /* each version can replicate from the other */
-	UPGRADE_NO_RESHARDING,   /* slots can move only to the same or a newer version */
+	UPGRADE_MAY_SYNC_ONE_WAY, /* the same, unless the new, unknown RDB format is the old one */
+	UPGRADE_SYNCS_BOTH_WAYS,  /* each version can replicate from the other */
+	UPGRADE_NO_RESHARDING,    /* slots can move only to the same or a newer version */
 	UPGRADE_FINDING_KINDS
 };
 
@@ -63,6 +66,7 @@ enum rollback_state {
 	ROLLBACK_OPEN,
 	/* Rollback is impossible: some group has no in-sync member on the old version. */
 	ROLLBACK_CLOSED,
+	ROLLBACK_UNKNOWN, /* redoubt does not know the new version's RDB format */
 };
 
 struct rollback {

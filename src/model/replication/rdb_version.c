@@ -12,8 +12,9 @@ static const struct {
 	int rdb;
 	bool valkey;
 } releases[] = {
-    {9, 2, 81, true},  {9, 0, 80, true},  {7, 2, 11, true},  {8, 8, 14, false}, {8, 6, 13, false},
-    {7, 4, 12, false}, {7, 2, 11, false}, {7, 0, 10, false}, {5, 0, 9, false},  {4, 0, 8, false},
+    {9, 2, 81, true},  {9, 0, 80, true},  {7, 2, 11, true},  {8, 10, 15, false},
+    {8, 8, 14, false}, {8, 6, 13, false}, {7, 4, 12, false}, {7, 2, 11, false},
+    {7, 0, 10, false}, {5, 0, 9, false},  {4, 0, 8, false},
 };
 
 /*
@@ -70,6 +71,26 @@ bool rdb_version_can_load(const struct version *replica, const struct version *m
 bool rdb_can_read_files(const struct version *reader, const struct version *writer)
 {
 	return can_read(reader, writer, false);
+}
+
+/* True for a release after the table's newest. A bare major number of the table is not. */
+static bool is_beyond_table(const struct version *v)
+{
+	size_t i = 0;
+
+	while (releases[i].valkey != (v->product == PRODUCT_VALKEY))
+		i++;
+	return version_at_least(v, releases[i].major, releases[i].minor + 1);
+}
+
+bool rdb_format_may_be_newer(const struct version *reader, const struct version *writer)
+{
+	const struct version reads = release_of(reader);
+
+	if (reader->major == 0 || !is_beyond_table(writer))
+		return false;
+	return reader->product != writer->product ||
+	       !version_at_least(&reads, writer->major, writer->minor);
 }
 
 bool rdb_can_load(const struct node *replica, const struct node *master)

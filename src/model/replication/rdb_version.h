@@ -23,6 +23,11 @@ bool rdb_version_can_load(const struct version *replica, const struct version *m
  * back to an older format.
  */
 bool rdb_can_read_files(const struct version *reader, const struct version *writer);
+/*
+ * True if redoubt does not know the writer's RDB format, and the reader is an earlier release or
+ * another product. The functions above then assume the newest format that they know.
+ */
+bool rdb_format_may_be_newer(const struct version *reader, const struct version *writer);
 /* The buffer size for a product name and version, such as "Valkey 9.1.2". */
 #define SERVER_TEXT_BYTES 36
 const char *server_version_text(const struct node *n, char out[SERVER_TEXT_BYTES]);

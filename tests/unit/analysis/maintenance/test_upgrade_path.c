@@ -55,6 +55,9 @@ static const char *finding_names(const struct world *w, int port, const char *wa
 	    [UPGRADE_ENDS_ROLLBACK] = "ends-way-back",
 	    [UPGRADE_SYNCS_ONE_WAY] = "copies-one-way",
 	    [UPGRADE_SYNCS_BOTH_WAYS] = "copies-both-ways",
+	    [UPGRADE_PROTECTS_BUS] = "protects-bus",
+	    [UPGRADE_FORMAT_UNKNOWN] = "unknown-format",
+	    [UPGRADE_MAY_SYNC_ONE_WAY] = "may-copy-one-way",
 	    [UPGRADE_NO_RESHARDING] = "no-resharding",
 	};
 	static char names[200];
@@ -131,6 +134,49 @@ static void group_upgrade_reports_sync_and_rollback_limits(void **state)
 	assert_string_equal(finding_names(&w, 0, "9.1"), "cannot-copy");
 	set_version(&w, 21003, "7.0.15", 21001);
 	assert_string_equal(finding_names(&w, 21003, NULL), "cannot-copy");
+	world_end(&w);
+}
+
+static void set_group_version(struct world *w, const char *version)
+{
+	for (int port = 21001; port <= 21003; port++)
+		set_version(w, port, version, port == 21001 ? 0 : 21001);
+}
+
+static void only_going_back_from_an_unknown_release_warns(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	set_group_version(&w, "8.10.1");
+	assert_string_equal(finding_names(&w, 21002, "8.8"), "cannot-copy cannot-read-files");
+	assert_string_equal(finding_names(&w, 0, "8.14"), "may-copy-one-way");
+	assert_string_equal(finding_names(&w, 21001, "8.14"), "");
+	assert_has(rollback_advice(&w, "8.14"), "unknown");
+	set_group_version(&w, "8.14.1");
+	assert_string_equal(finding_names(&w, 21002, "8.10"), "unknown-format");
+	assert_string_equal(finding_names(&w, 21001, "8.12"), "unknown-format");
+	assert_string_equal(finding_names(&w, 0, "8.12"), "unknown-format");
+	assert_string_equal(finding_names(&w, 21002, NULL), "");
+	assert_string_equal(finding_names(&w, 21002, "8.14.0"), "");
+	assert_string_equal(finding_names(&w, 21002, "8.16"), "");
+	set_group_version(&w, "valkey 9.3.0");
+	assert_string_equal(finding_names(&w, 21002, "9.2"), "unknown-format");
+	world_end(&w);
+}
+
+static void cluster_without_tls_is_warned_of_the_protected_bus(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	assert_string_equal(finding_names(&w, 7004, "8.10"), "");
+	assert_string_equal(finding_names(&w, 7004, "8.12"), "protects-bus");
+	assert_has(finding_names(&w, 0, "8.12"), "protects-bus");
+	apply_array_reply(&w, 7004, ASK_SETTINGS, "tls-cluster,yes");
+	assert_string_equal(finding_names(&w, 7004, "8.12"), "");
+	set_version(&w, 7005, "8.12.0", 7002);
+	assert_string_equal(finding_names(&w, 7005, "8.14"), "");
 	world_end(&w);
 }
 
@@ -414,6 +460,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(version_strings_are_parsed_and_resolved),
 	    cmocka_unit_test(group_upgrade_reports_sync_and_rollback_limits),
+	    cmocka_unit_test(only_going_back_from_an_unknown_release_warns),
+	    cmocka_unit_test(cluster_without_tls_is_warned_of_the_protected_bus),
 	    cmocka_unit_test(cluster_upgrade_reports_incompatible_versions),
 	    cmocka_unit_test(replica_with_incompatible_rdb_is_reported_stuck),
 	    cmocka_unit_test(skipped_commands_are_reported_until_full_resync),
