@@ -41,6 +41,7 @@
 	X(COUNT, sync_partial_err, "sync_partial_err")                                             \
 	X(COUNT, cluster_connections, "cluster_connections")                                       \
 	X(COUNT, expired_keys, "expired_keys")                                                     \
+	X(COUNT, expired_fields, "expired_fields") /* of hashes; Valkey 9 */                       \
 	X(COUNT, peak_memory_bytes, "used_memory_peak")                                            \
 	X(COUNT, host_memory_bytes, "total_system_memory")                                         \
 	X(COUNT, functions, "number_of_functions") /* 7.0+ */                                      \

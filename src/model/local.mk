@@ -76,6 +76,7 @@ libmodel_a_SOURCES += \
 	src/model/cluster/slots.c src/model/cluster/slots.h
 
 libmodel_a_SOURCES += \
+	src/model/copies/change_counter.c src/model/copies/change_counter.h \
 	src/model/copies/copy_record.c src/model/copies/copy_record.h \
 	src/model/copies/data_set.c src/model/copies/data_set.h \
 	src/model/endpoint/client_endpoint.c src/model/endpoint/client_endpoint.h \

@@ -58,6 +58,12 @@ bool version_parse(const char *text, struct version *out)
 	return true;
 }
 
+bool version_parse_release(const char *text, struct version *out)
+{
+	*out = (struct version){0};
+	return parse_numbers(text, out) != NULL;
+}
+
 struct version version_of(const struct node *n)
 {
 	struct version v = {.product = n->info.valkey ? PRODUCT_VALKEY : PRODUCT_REDIS};

@@ -18,6 +18,8 @@ struct version {
 
 /* Parses a version such as "8.0.6", "9.1", "8", "valkey 9.1", "Redis-8.0" or "v7.2". */
 bool version_parse(const char *text, struct version *out);
+/* Parses the numbers of a version in INFO, which may have a suffix such as "-rc1". */
+bool version_parse_release(const char *text, struct version *out);
 /* Returns the version that the server last reported; unknown if it only emulates Redis. */
 struct version version_of(const struct node *n);
 /*

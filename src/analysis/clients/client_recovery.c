@@ -10,6 +10,7 @@
 #include "model/acl_users.h"
 #include "model/clients/clients.h"
 #include "model/connect_probe.h"
+#include "model/copies/change_counter.h"
 #include "model/store.h"
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
@@ -133,12 +134,13 @@ static int64_t recent_clients(const struct comeback *c)
 }
 
 /* Detects writes from rdb_changes_since_last_save, which each save resets. */
-static void record_writes(struct group *g, int64_t changes, int64_t now_ms)
+static void record_writes(struct group *g, const struct node *master)
 {
 	struct comeback *c = &g->comeback;
+	int64_t changes = master->info.rdb_changes_since_last_save, now_ms = master->info_at_ms;
 	int64_t probe_writes = probe_of(g) ? (now_ms - c->counted_ms) / PROBE_EVERY_MS + 2 : 0;
 	bool is_new_second = now_ms / 1000 != c->written_ms / 1000; /* count one poll per second */
-	bool wrote = c->changes >= 0 &&
+	bool wrote = c->changes >= 0 && !change_counter_may_be_expiry(master, c->counted_ms) &&
 		     (changes >= c->changes ? changes - c->changes : changes) > probe_writes;
 
 	if (c->written_ms != c->counted_ms && now_ms - c->written_ms > STEADY_GAP_MS)
@@ -214,7 +216,7 @@ static void sample_master(const struct model *m, struct group *g, const struct n
 		return;
 	record_redoubts(m, g, master);
 	record_clients(c, count_clients(m, g, master));
-	record_writes(g, master->info.rdb_changes_since_last_save, master->info_at_ms);
+	record_writes(g, master);
 	record_established(c, master->info_at_ms);
 	/* If the outage began before the first poll, the current client count is the baseline. */
 	if (c->counted_ms == 0 && c->is_out)

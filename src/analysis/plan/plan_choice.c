@@ -12,6 +12,7 @@
 #include "analysis/replication/obsolete.h"
 #include "analysis/replication/self_replication.h"
 #include "model/contact.h"
+#include "model/copies/change_counter.h"
 #include "model/replication/second_master.h"
 #include "model/sentinel/reconcile.h"
 #include "model/switchover/unfinished_switchover.h"
@@ -284,7 +285,7 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 		       standing_of(m, n) != STANDING_OPAQUE && may_have_restarted_alone(master);
 	/* The master has only loaded an older snapshot of this replica's history. */
 	if (theirs.held.is_live && copy_fork(&master->copy.held, &theirs.held) &&
-	    may_have_restarted_alone(master) && master->info.rdb_changes_since_last_save == 0 &&
+	    may_have_restarted_alone(master) && change_counter_is_clean(&master->info) &&
 	    master->info.rdb_saves == 0 && loss_of(c, n, master) == OVERWRITE_BETTER)
 		return true;
 	if (prefer(m, n, master) <= 0)

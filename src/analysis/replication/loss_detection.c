@@ -9,6 +9,7 @@
 #include "analysis/replication/loss_settled.h"
 #include "analysis/replication/stranger.h"
 #include "base/text.h"
+#include "model/copies/change_counter.h"
 #include "model/copies/copy_record.h"
 #include "model/failover/failovers_store.h"
 #include "model/hooks.h"
@@ -522,6 +523,9 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 			   (f->volatile_keys > 0 || master->copy.held.written_ms == 0) &&
 			   f->rdb_changes_since_last_save > 0 &&
 			   master->copy.changed_ms <= snapshot->at_ms;
+	bool may_be_expiry = f->rdb_changes_since_last_save > 0 &&
+			     f->rdb_changes_since_last_save <= change_counter_expiry(f) &&
+			     change_counter_may_be_expiry(master, snapshot->at_ms);
 
 	l->master_id = master->id;
 	text_format(l->run_id, sizeof(l->run_id), "%s", f->run_id);
@@ -531,9 +535,10 @@ static void store_baseline(struct loss *l, const struct node *master, int64_t no
 				  l->keys - f->keys > loss_expired_or_evicted(f) - l->gone))
 		l->shrunk_ms = now_ms;
 	l->served = master->copy.held;
-	l->unsaved = f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1 && !is_inflated
-			 ? f->rdb_changes_since_last_save
-			 : FACT_UNKNOWN;
+	l->unsaved =
+	    f->aof_enabled != 1 && f->rdb_bgsave_in_progress != 1 && !is_inflated && !may_be_expiry
+		? f->rdb_changes_since_last_save
+		: FACT_UNKNOWN;
 	l->saved_keys = snapshot->kind != DATA_UNKNOWN && copy_covers_exactly(snapshot, snapshot)
 			    ? snapshot->keys
 			    : FACT_UNKNOWN;

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "model/copies/change_counter.h"
 #include "model/node_settings.h"
 #include "model/store.h"
 #include "model/server_timing.h"
@@ -113,7 +114,7 @@ static bool has_saved(const struct model *m, const struct info_facts *f)
 
 static bool is_unchanged_since_start(const struct model *m, const struct info_facts *f)
 {
-	return f->rdb_changes_since_last_save == 0 && !has_saved(m, f);
+	return change_counter_is_clean(f) && !has_saved(m, f);
 }
 
 /* An AOF has no replication id. Its size shows whether it is the same file. */
@@ -233,7 +234,7 @@ bool copy_record_exceeds_idle(int64_t bytes, int64_t span_ms)
 	return bytes > IDLE_BYTES_PER_MS * (span_ms + SENTINEL_HELLO_MS);
 }
 
-/* Only a master's counter leaves out expiry and eviction: a replica gets them as commands. */
+/* Only a master's counter can be told from expiry and eviction: a replica gets them as commands. */
 static bool counts_only_clients(const struct info_facts *before, const struct info_facts *f)
 {
 	return before->rdb_changes_since_last_save >= 0 && f->rdb_changes_since_last_save >= 0 &&
@@ -241,12 +242,32 @@ static bool counts_only_clients(const struct info_facts *before, const struct in
 	       (f->role == ROLE_MASTER || strcmp(f->replid, before->replid) == 0);
 }
 
+/* True if clients have created keys. Where expiry counts as a change, it can hide that. */
+static bool has_new_keys(const struct info_facts *before, const struct info_facts *f)
+{
+	bool has_counted_expiry = change_counter_expiry_between(before, f) > 0 &&
+				  counts_only_clients(before, f) &&
+				  f->expired_keys > before->expired_keys;
+
+	return f->keys >
+	       before->keys - (has_counted_expiry ? f->expired_keys - before->expired_keys : 0);
+}
+
+/* A count below that of the expired keys shows expiry on access, which may hide a write. */
+static bool may_have_client_changes(const struct info_facts *before, const struct info_facts *f)
+{
+	int64_t changes = f->rdb_changes_since_last_save - before->rdb_changes_since_last_save;
+
+	return changes > 0 &&
+	       (changes != change_counter_expiry_between(before, f) || has_new_keys(before, f));
+}
+
 static bool was_written(const struct info_facts *before, const struct info_facts *f,
 			int64_t span_ms)
 {
 	int64_t growth = offset_of(f) - offset_of(before);
 
-	if (f->rdb_changes_since_last_save > before->rdb_changes_since_last_save)
+	if (may_have_client_changes(before, f))
 		return true;
 	if (growth == 0 && !lacks_backlog(f) && !lacks_backlog(before) &&
 	    before->backlog_active != 0)
@@ -303,7 +324,8 @@ static void note_changes(const struct model *m, const struct node *n, const stru
 		changes = 0;
 	else if (!has_new_save(before, f) || before->rdb_bgsave_in_progress == 1)
 		changes -= before->rdb_changes_since_last_save;
-	if (changes <= 0 && f->keys <= before->keys)
+	changes -= change_counter_expiry_between(before, f);
+	if (changes <= 0 && !has_new_keys(before, f))
 		return;
 	r->held.changed_after = r->held.lineage[0];
 	r->changed_ms = m->now_ms;
@@ -367,7 +389,7 @@ static struct data_set first_snapshot(const struct model *m, const struct data_s
 				: f->master_link_down_s == -1 && f->replicated_bytes <= 0;
 	struct data_set set = at_most(held);
 
-	if (never_synced && f->rdb_changes_since_last_save == 0)
+	if (never_synced && change_counter_is_clean(f))
 		set = *held;
 	else if (never_synced && f->keys_loaded == 0 && !has_saved(m, f))
 		set = (struct data_set){.kind = DATA_EMPTY};

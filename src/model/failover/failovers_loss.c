@@ -4,6 +4,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/copies/change_counter.h"
 #include "model/failover/failovers_store.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
@@ -89,6 +90,7 @@ static void detect_old_master_writes(struct failover_record *f, const struct nod
 	/* The changes may date from before the promotion. They count as lost only if the old
 	 * master's stream went past the promotion's offset. */
 	if (!has_restarted && f->old_changes != FACT_UNKNOWN && changes > f->old_changes &&
+	    !change_counter_may_be_expiry(old, f->old_changes_ms) &&
 	    (bytes == FACT_UNKNOWN ? f->old_changes_ms != 0 : bytes > REPL_PING_BYTES))
 		f->old_wrote = true;
 	if (bytes == FACT_UNKNOWN && promoted &&

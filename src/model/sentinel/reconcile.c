@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "model/copies/change_counter.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
 #include "model/sentinel/unlisted.h"
@@ -105,7 +106,7 @@ const struct node *reconcile_sole_writer(const struct model *m, const struct gro
 	const struct node *monitored = model_node(m, g->master_id);
 
 	if (g->view_count > 0 && is_live(monitored, ROLE_MASTER) &&
-	    monitored->info.rdb_changes_since_last_save == 0 && monitored->info.rdb_saves <= 0)
+	    change_counter_is_clean(&monitored->info) && monitored->info.rdb_saves <= 0)
 		return promoted_before_restart(m, g);
 	return reconcile_promoted(m, g);
 }
