@@ -186,7 +186,9 @@ static bool write_passwords(const struct guard *guard)
 static void read_last_words(const struct guard *guard, const struct demo_node *node, char *out,
 			    size_t size)
 {
-	char path[64], tail[400], *line;
+	char path[64], tail[2048], *line;
+	const char *directive;
+	size_t used = 0;
 	ssize_t len;
 	int fd;
 
@@ -206,14 +208,21 @@ static void read_last_words(const struct guard *guard, const struct demo_node *n
 	tail[len] = '\0';
 	line = strrchr(tail, '\n');
 	line = line ? line + 1 : tail;
-	text_clean(out, size, line, strlen(line));
+	/* An error in the configuration quotes its line first. The value may be a password. */
+	directive = strstr(tail, ">>> '");
+	if (directive) {
+		directive += strlen(">>> '");
+		used = text_clean(out, size / 4, directive, strcspn(directive, " '\n"));
+		used += (size_t)snprintf(out + used, size - used, ": ");
+	}
+	text_clean(out + used, size - used, line, strlen(line));
 }
 
 /* --- processes ------------------------------------------------------------------------------ */
 
 static void node_ended(struct guard *guard, struct demo_node *node, int status)
 {
-	char words[200];
+	char words[400];
 	struct buf reason = BUF_INIT;
 
 	if (WIFSIGNALED(status))

@@ -24,6 +24,7 @@
 #define PORT_STEP          10
 #define PORT_TRIES         500
 #define CONF_NAME          "server.conf"
+#define BUS_PROTECTION     "cluster-bus-port-protected-mode"
 
 struct node_pattern {
 	enum demo_kind kind;
@@ -161,32 +162,49 @@ static void small_environment(char *out[KEPT_COUNT + 2])
 	out[count] = NULL;
 }
 
-static int ask_version(const char *server_path)
+/* Runs the server with arguments that make it exit, and returns what it printed. */
+static const char *run_server(char *const *argv, char *text, size_t size)
 {
-	char text[256];
 	char *env[KEPT_COUNT + 2];
 	int fds[2];
 	pid_t pid;
 
+	text[0] = '\0';
 	if (pipe2(fds, O_CLOEXEC) < 0)
-		return 0;
+		return text;
 	pid = fork();
 	if (pid == 0) {
 		dup2(fds[1], STDOUT_FILENO);
+		dup2(fds[1], STDERR_FILENO);
 		small_environment(env);
-		execle(server_path, server_path, "--version", (char *)NULL, env);
+		execve(argv[0], argv, env);
 		_exit(127);
 	}
 	close(fds[1]);
-	if (pid < 0) {
-		close(fds[0]);
-		return 0;
+	if (pid > 0) {
+		read_bounded(fds[0], text, size);
+		kill(pid, SIGKILL);
+		waitpid(pid, NULL, 0);
 	}
-	read_bounded(fds[0], text, sizeof text);
 	close(fds[0]);
-	kill(pid, SIGKILL);
-	waitpid(pid, NULL, 0);
-	return parse_version(text);
+	return text;
+}
+
+static int ask_version(char *server_path)
+{
+	char text[256], option[] = "--version";
+
+	return parse_version(run_server((char *[]){ server_path, option, NULL }, text, sizeof text));
+}
+
+/* Patch releases have gained this option too, so a version number does not tell. A server without a
+ * port exits right after it has accepted its configuration. */
+static bool has_bus_protection(char *server_path)
+{
+	char text[8192], port[] = "--port", none[] = "0", option[] = "--" BUS_PROTECTION, no[] = "no";
+
+	run_server((char *[]){ server_path, port, none, option, no, NULL }, text, sizeof text);
+	return strstr(text, "not listen anywhere") != NULL;
 }
 
 static bool plan_server(struct demo_plan *plan, struct buf *err)
@@ -312,6 +330,7 @@ bool demo_plan_make(struct demo_plan *plan, enum demo_kind kind, struct buf *err
 	memset(plan, 0, sizeof *plan);
 	if (!plan_server(plan, err))
 		return false;
+	plan->has_bus_protection = (kind & DEMO_CLUSTER) && has_bus_protection(plan->server_path);
 	if ((kind & DEMO_SENTINEL) && !plan_group(plan, DEMO_SENTINEL, err))
 		return false;
 	if ((kind & DEMO_CLUSTER) && !plan_group(plan, DEMO_CLUSTER, err))
@@ -377,6 +396,9 @@ static void conf_data(struct buf *conf, const struct demo_plan *plan, const stru
 		buf_addstr(conf, "cluster-enabled yes\n"
 				 "cluster-config-file nodes.conf\n"
 				 "cluster-node-timeout 5000\n");
+	/* The bus listens only on loopback, like the clients' port. */
+	if (demo_role_is_cluster(node->role) && plan->has_bus_protection)
+		buf_addstr(conf, BUS_PROTECTION " no\n");
 }
 
 /* Sentinels learn of replicas and of each other by asking and listening for seconds; these are the
@@ -479,7 +501,7 @@ _Noreturn static void exec_server(const struct demo_plan *plan, const struct dem
 	char *argv[] = { name, conf, NULL, NULL, port, NULL };
 	char *env[KEPT_COUNT + 2];
 	sigset_t none;
-	int null_fd;
+	int null_fd, log_fd;
 
 	setpgid(0, 0);
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -490,7 +512,9 @@ _Noreturn static void exec_server(const struct demo_plan *plan, const struct dem
 	sigprocmask(SIG_SETMASK, &none, NULL);
 	signal(SIGPIPE, SIG_DFL);
 	null_fd = open("/dev/null", O_RDWR | O_CLOEXEC);
-	if (null_fd < 0 || dup2(null_fd, 0) < 0 || dup2(null_fd, 1) < 0 || dup2(null_fd, 2) < 0)
+	/* A server reports an error in its configuration on standard error, before it opens its log. */
+	log_fd = openat(dir_fd, "server.log", O_WRONLY | O_CREAT | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0600);
+	if (null_fd < 0 || log_fd < 0 || dup2(null_fd, 0) < 0 || dup2(log_fd, 1) < 0 || dup2(log_fd, 2) < 0)
 		_exit(1);
 	if (fchdir(dir_fd) < 0)
 		_exit(1);

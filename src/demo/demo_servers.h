@@ -41,6 +41,7 @@ struct demo_plan {
 	size_t node_count;
 	char server_path[256];
 	int server_version; /* major * 100 + minor; 0 when it could not be read */
+	bool has_bus_protection; /* the server knows cluster-bus-port-protected-mode */
 	char data_password[40], sentinel_password[40];
 };
 

@@ -3,11 +3,15 @@ import contextlib
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
 
 from connection import Connection, ServerError
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "lab"))
+from bus_protection import bus_settings  # noqa: E402
 
 DIES_WITH_PARENT = ["setpriv", "--pdeathsig", "KILL"] if shutil.which("setpriv") else []
 
@@ -63,7 +67,7 @@ class Sandbox(contextlib.ExitStack):
         """Start a server and return its port."""
         port, directory = self.reserve_port(), self.directory / name
         directory.mkdir(exist_ok=True)
-        lines = ["bind 127.0.0.1", f"port {port}", f"dir {directory}", *settings]
+        lines = ["bind 127.0.0.1", f"port {port}", f"dir {directory}", *settings, *bus_settings(program, settings)]
         (directory / "conf").write_text("\n".join(lines) + "\n")
         self.start([program, str(directory / "conf"), *options], f"{name}.log")
         require(f"the server '{name}' starts", lambda: self.connect(port), interval=0.02)

@@ -3,6 +3,7 @@ import subprocess
 from pathlib import Path
 
 import credentials
+from bus_protection import bus_settings
 from credentials import PASSWORD
 from network import SERVER_HOSTS, on
 from resp import Client
@@ -52,7 +53,9 @@ unixsocket socket
 logfile server.log
 {credentials.server_settings(spec.passwords, server_type)}
 user admin on >{PASSWORD} ~* &* +@all
-{settings}""")
+{settings}
+{"".join(bus_settings(spec.server, settings))}
+""")
         mode = ["--sentinel"] if server_type == "sentinel" else []
         self._command = on(host, spec.server, self.file.resolve(), *mode)
         self._start()

@@ -232,4 +232,22 @@ says_why() {
 wait_check 60 "and says why" says_why
 screen_stop
 
+# This server claims the option for the cluster bus. Then it gets an unknown option, which it reports itself.
+mkdir "$WORK/newer"
+cat >"$WORK/newer/redis-server" <<END
+#!/bin/sh
+case \$* in
+*--cluster-bus-port-protected-mode*) exec "$REDIS_SERVER" --port 0 ;;
+*.conf*) sed -i 's/^cluster-bus-port-protected-mode no/waived-by-the-demo secret/' "\$1" ;;
+esac
+exec "$REDIS_SERVER" "\$@"
+END
+chmod +x "$WORK/newer/redis-server"
+screen_start 200x30 env PATH="$WORK/newer:$PATH" "$REDOUBT" --demo=cluster
+shows_own_error() {
+	screen_history | grep 'ended: waived-by-the-demo: '
+}
+wait_check 60 "the demo probes for an option, and shows a server's own error" shows_own_error
+screen_stop
+
 finish

@@ -10,6 +10,9 @@ import traceback
 
 import redis
 
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "lab"))
+from bus_protection import bus_settings  # noqa: E402
+
 HOSTS = ("127.0.0.1", "127.0.0.2", "127.0.0.3")
 PORTS = [int(port) for port in os.environ["FREE_PORTS"].split()]
 # Servers die with their thread, and even root's servers obey the permissions of files.
@@ -100,6 +103,7 @@ class Deployment:
             if self.kind == "cluster":
                 role = ["cluster-enabled yes", f"cluster-announce-ip {node.host}", "cluster-node-timeout 5000",
                         "cluster-migration-barrier 9"]
+                role += bus_settings(os.environ["REDIS_SERVER"], role)
             node.lines += role if self.extra else []
             node.configure(self.layout, self.extra or role)
             assert node.start(), (node.directory / "log").read_text()

@@ -7,8 +7,12 @@ import re
 import socket
 import ssl
 import subprocess
+import sys
 import threading
 import time
+
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "lab"))
+from bus_protection import bus_settings  # noqa: E402
 
 PORTS = [int(port) for port in os.environ["FREE_PORTS"].split()]
 USED_PORTS = multiprocessing.get_context("fork").Value("i", 0)
@@ -53,7 +57,8 @@ class Server:
             # On a busy machine the slow log would fill, and the menu could turn to the server that seems slow.
             lines = ['save ""', "repl-diskless-sync-delay 0", "slowlog-log-slower-than -1",
                      f"replica-announce-ip {host}", *lines]
-        lines = [f"bind {host}", f"port {self.port}", "protected-mode no", "logfile log", *lines]
+        lines = [f"bind {host}", f"port {self.port}", "protected-mode no", "logfile log", *lines,
+                 *bus_settings(os.environ["REDIS_SERVER"], lines)]
         (self.directory / "conf").write_text("\n".join(lines) + "\n")
         self.start()
 

@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "lab"))
+from bus_protection import bus_settings  # noqa: E402
 from link import Link  # noqa: E402
 
 BASTION = "10.53.0.1"
@@ -77,6 +78,7 @@ class Server:
         self.directory = directory_of(host, port)
         self.directory.mkdir(exist_ok=True)
         self.socket = f"/run/{self.directory.name}"
+        settings = "\n".join([*bus_settings(program, settings), settings])
         (self.directory / "conf").write_text(
             f"port {port}\nprotected-mode no\nunixsocket {self.socket}\nlogfile {self.directory}/log\n{settings}\n")
         self.start()

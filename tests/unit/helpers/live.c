@@ -249,6 +249,18 @@ static void make_folder(struct live_server *s)
 		fail("mkdtemp");
 }
 
+#define BUS_PROTECTION "--cluster-bus-port-protected-mode"
+
+/* A server without a port exits right after it has accepted its configuration. */
+static bool has_bus_protection(void)
+{
+	char command[160];
+
+	snprintf(command, sizeof(command), "%s --port 0 " BUS_PROTECTION " no 2>&1 | grep -q 'not listen anywhere'",
+		 server());
+	return system(command) == 0;
+}
+
 static void run_server(struct live_server *s, const char *const *args)
 {
 	char port[8], tls_port[8];
@@ -261,6 +273,10 @@ static void run_server(struct live_server *s, const char *const *args)
 	if (s->with_tls) {
 		argv[count++] = "--tls-port";
 		argv[count++] = tls_port;
+	}
+	if (args && *args && strcmp(*args, "--cluster-enabled") == 0 && has_bus_protection()) {
+		argv[count++] = BUS_PROTECTION;
+		argv[count++] = "no";
 	}
 	for (; args && *args && count < ARGS_MAX - 1; args++)
 		argv[count++] = *args;
