@@ -216,6 +216,7 @@ static void dispatch(struct model *m, const struct observation *obs, struct node
 		[ASK_SENTINEL_CKQUORUM] = apply_ckquorum,
 		[ASK_SENTINEL_WATCHERS] = apply_watchers,
 		[ASK_CLIENTS] = apply_clients,
+		[ASK_COMMAND_INFO] = apply_command_info,
 		[ASK_REWRITES] = apply_rewrites,
 		[ASK_SENTINEL_HELLO] = apply_hello,
 		[ASK_CLUSTER_INFO] = apply_cluster_info,

@@ -40,6 +40,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_change.c \
 	src/io/poll/watch_clients.c \
 	src/io/poll/watch_cluster_nodes.c \
+	src/io/poll/watch_commands.c \
 	src/io/poll/watch_connect_probe.c \
 	src/io/poll/watch_culprits.c \
 	src/io/poll/watch_groups.c \

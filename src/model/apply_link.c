@@ -302,7 +302,7 @@ static bool is_refusal(const struct node *n, const struct observation *obs)
 	/* Only asked in case: a watcher's smallest ACL does not have it. What PING is refused for is its use. */
 	if (obs->question == ASK_SENTINEL_WATCHERS || obs->question == ASK_CONFIG || obs->question == ASK_PING ||
 	    obs->question == ASK_CLIENTS || obs->question == ASK_STARTERS || obs->question == ASK_MIGRATIONS ||
-	    obs->question == ASK_APPLICATIONS || obs->question == ASK_FUNCTION ||
+	    obs->question == ASK_APPLICATIONS || obs->question == ASK_FUNCTION || obs->question == ASK_COMMAND_INFO ||
 	    obs->question == ASK_CULPRITS || obs->question == ASK_ACL_LOG || obs->question == ASK_REWRITES ||
 	    obs->question == ASK_COMMANDS || obs->question == ASK_SLOW_LOG || obs->question == ASK_LARGE_REPLIES ||
 	    obs->question == ASK_SETTINGS || obs->question == ASK_USERS || obs->question == ASK_UNWRITTEN ||

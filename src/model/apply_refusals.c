@@ -103,6 +103,17 @@ static void update_pause(struct node *n, const struct info_facts *f, int64_t now
 			    now_ms); /* the same clients still wait; no list has to confirm that */
 }
 
+static bool shows_pause(const struct node *n, const struct clients_facts *f)
+{
+	for (size_t i = 0; i < f->unlisted_count; i++) {
+		const struct span name = {f->unlisted[i], strlen(f->unlisted[i])};
+
+		if (command_traits_of(n, name).proves_pause)
+			return true;
+	}
+	return f->postponed > 0;
+}
+
 /* The more clients a server has, the later the next CLIENT LIST is requested. */
 void apply_clients(struct model *m, const struct observation *obs, struct node *n)
 {
@@ -111,7 +122,7 @@ void apply_clients(struct model *m, const struct observation *obs, struct node *
 	int64_t clients = n->info.connected_clients;
 	d->clients_ms = m->now_ms + (clients > CLIENT_LIST_MS / 2 ? 2 * clients : CLIENT_LIST_MS);
 	d->moved = false;
-	if (f->postponed > 0) {
+	if (shows_pause(n, f)) {
 		mark_paused(d, m->now_ms);
 		return;
 	}

@@ -173,10 +173,16 @@ struct role_facts {
 	char state[16]; /* replica's link: connect, connecting, sync, connected */
 };
 
+#define COMMAND_NAME_BYTES    32
+#define UNLISTED_COMMANDS_MAX 16
+
 /* CLIENT LIST. */
 struct clients_facts {
 	int64_t blocked;   /* clients that wait for something */
 	int64_t postponed; /* of these, with a command that never waits by itself: the server is paused */
+	/* The commands of blocked clients that are not in redoubt's lists. */
+	char unlisted[UNLISTED_COMMANDS_MAX][COMMAND_NAME_BYTES];
+	size_t unlisted_count;
 };
 
 /* A line of CLIENT LIST whose last command fails over: whoever started that, while it is still there. */
@@ -272,7 +278,6 @@ struct certificate_facts {
 };
 
 /* INFO commandstats: a command's calls and their time since the server's start. Never its arguments. */
-#define COMMAND_NAME_BYTES 32
 #define COMMAND_STATS_MAX  64
 #define COMMAND_FIGURE_MAX (INT64_C(1) << 52)
 struct command_stat {

@@ -56,6 +56,7 @@ libmodel_a_SOURCES += \
 	src/model/clients/client_errors.c src/model/clients/client_errors.h \
 	src/model/clients/client_list.c src/model/clients/client_list.h \
 	src/model/clients/clients.c src/model/clients/clients.h \
+	src/model/clients/command_traits.c src/model/clients/command_traits.h \
 	src/model/clients/error_sources.c
 
 libmodel_a_SOURCES += \

@@ -9,6 +9,7 @@
 
 struct reply; /* io/redis/reply.h: the model never looks inside */
 struct applications_facts; /* model/clients/clients.h */
+struct command_traits;     /* model/clients/command_traits.h */
 struct endpoint_facts;     /* model/endpoint/endpoint_facts.h */
 struct settings_facts;     /* model/node_settings.h */
 
@@ -77,7 +78,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_CLUSTER_SHARDS, "cluster shards") \
 	X(ASK_BACKUP_PAUSE, "backup pause") \
 	X(ASK_DETACHED, "detached")                     /* since format 9 */ \
-	X(ASK_HOST_NAME, "host name")                   /* since format 10 */
+	X(ASK_HOST_NAME, "host name")                   /* since format 10 */ \
+	X(ASK_COMMAND_INFO, "command info")             /* arg: a command; model/clients/command_traits.h */
 
 enum question {
 #define X(id, name) id,
@@ -215,6 +217,7 @@ struct observation {
 		const struct endpoint_facts *endpoint;
 		const char *addrs;            /* numeric, with a space between two */
 		const struct clients_facts *clients;
+		const struct command_traits *command_traits;
 		const struct starters_facts *starters;
 		const struct migrations_facts *migrations;
 		int64_t slot_keys;

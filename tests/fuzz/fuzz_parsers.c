@@ -227,7 +227,7 @@ static void check_census(const char *text, size_t size, bool is_list)
 
 	operator_lock_check(&(struct operator_lock){ .token = 1 }, false, text, size, rival);
 	FUZZ_ASSERT(strpbrk(rival, "\033\n") == NULL);
-	FUZZ_ASSERT(client_list_parse(&c, text, size) || c.newest_id == 0);
+	FUZZ_ASSERT(client_list_parse(&c, NULL, text, size) || c.newest_id == 0);
 	FUZZ_ASSERT(is_list || c.newest_id == 0);
 	FUZZ_ASSERT(c.count <= CLIENT_LIST_ENTRIES_MAX && (c.left_out == 0 || c.count > 0));
 	for (size_t i = 0; i < c.count; i++) {
@@ -273,7 +273,7 @@ static void check_summary(const char *text, size_t size)
 
 	applications_parse(&facts, text, size);
 	check_applications(&facts);
-	client_list_parse_all(&c, text, size);
+	client_list_parse_all(&c, NULL, text, size);
 	applications_summarize(&lines, &c);
 	FUZZ_ASSERT(applications_parse(&facts, buf_str(&lines), lines.len));
 	FUZZ_ASSERT(facts.total == (int64_t)(c.count + c.left_out));
@@ -305,7 +305,7 @@ void fuzz_clients(const uint8_t *data, size_t size)
 			    strcmp(all.items[i].name, kept.items[i].name) == 0 &&
 			    all.items[i].idle_s == kept.items[i].idle_s);
 	buf_reset(&lines);
-	culprits_extract_clients(&lines, text, size);
+	culprits_extract_clients(&lines, NULL, text, size);
 	check_picked(&lines);
 	free(text);
 }

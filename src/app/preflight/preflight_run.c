@@ -156,7 +156,7 @@ static void read_clients(struct peer *p, const struct reply *reply)
 	}
 	if (p != run->master || run->probe_state == PROBE_READY)
 		return;
-	client_list_parse(&list, reply->str, reply->len);
+	client_list_parse(&list, n, reply->str, reply->len);
 	for (size_t i = 0; i < list.count; i++)
 		p->server->is_paused |= list.clients[i].wait == CLIENT_BLOCKED_BY_PAUSE;
 	client_list_done(&list);

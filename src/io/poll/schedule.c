@@ -28,6 +28,7 @@ const struct poll polls[] = {
 	{ ASK_CLUSTER_SHARDS, POLL_IN_DOUBT, 5, false, "the offsets of nodes that redoubt cannot query" },
 	{ ASK_PING, POLL_IN_DOUBT, 1, false, "refused like a write where a save failed" },
 	{ ASK_CLIENTS, POLL_IN_DOUBT, 1, false, "clients wait: for data, or because writes are paused?" },
+	{ ASK_COMMAND_INFO, POLL_IN_DOUBT, 1, false, "a client uses a command that redoubt does not know: does it write, or block? Once" },
 	{ ASK_CULPRITS, POLL_IN_DOUBT, 5, false, "a client writes to a replica, or does not read: which one?" },
 	{ ASK_APPLICATIONS, POLL_IN_DOUBT, 10, false, "somebody looks at the clients, a MONITOR was started, or connections pile up" },
 	{ ASK_FUNCTION, POLL_IN_DOUBT, 1, false, "BUSY names FUNCTION KILL: which function is it? Once" },

@@ -481,7 +481,7 @@ static bool entry_settled(const struct entry *e)
 	    link_has_pending(e->link, ASK_CULPRITS) || link_has_pending(e->link, ASK_ACL_LOG) ||
 	    link_has_pending(e->link, ASK_REWRITES) || link_has_pending(e->link, ASK_USERS) ||
 	    watch_compared_is_pending(e) ||
-	    link_has_pending(e->link, ASK_SLOT_STATS) ||
+	    link_has_pending(e->link, ASK_SLOT_STATS) || link_has_pending(e->link, ASK_COMMAND_INFO) ||
 	    link_has_pending(e->link, ASK_LINK_AGE) || link_has_pending(e->link, ASK_CLUSTER_SHARDS) ||
 	    link_has_pending(e->link, ASK_SLOT_KEYS) || link_has_pending(e->link, ASK_COMMANDS) ||
 	    link_has_pending(e->link, ASK_SLOW_LOG) || link_has_pending(e->link, ASK_LARGE_REPLIES) ||

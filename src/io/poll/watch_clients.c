@@ -38,12 +38,15 @@ static void complete_with_reply(struct pending_client_list **slot, const struct 
 	free(p);
 }
 
-static void handle_client_list(struct pending_client_list **slot, const struct reply *reply)
+static void handle_client_list(struct watch *w, struct pending_client_list **slot,
+			       const struct reply *reply)
 {
+	const struct node *n = model_node(w->config.model, (*slot)->node_id);
 	struct client_list_reply clients = {0};
 	char why[160] = "its reply is not a client list";
 
-	if (reply->type == REPLY_STRING && client_list_parse(&clients, reply->str, reply->len)) {
+	watch_ask_about_commands(watch_find_up(w, (*slot)->node_id), reply);
+	if (reply->type == REPLY_STRING && client_list_parse(&clients, n, reply->str, reply->len)) {
 		complete_request(slot, &clients, NULL);
 	} else {
 		if (reply->type == REPLY_ERROR)
@@ -65,7 +68,7 @@ bool watch_take_clients(struct watch *w, uint32_t token, const struct reply *rep
 	if (reply && (*slot)->on_reply)
 		complete_with_reply(slot, reply);
 	else if (reply)
-		handle_client_list(slot, reply);
+		handle_client_list(w, slot, reply);
 	else
 		complete_request(
 		    slot, NULL, failure == ANSWER_TIMEOUT ? "no reply in time" : "connection lost");
@@ -139,9 +142,11 @@ bool watch_read_clients(const struct watch *w, uint32_t node_id, const struct re
 			struct client_list_reply *out)
 {
 	const struct entry *e = watch_find_entry(w, node_id);
+	const struct node *n = model_node(w->config.model, node_id);
 
 	*out = (struct client_list_reply){0};
-	if (!reply->str || (!client_list_parse_all(out, reply->str, reply->len) && reply->len > 0))
+	if (!reply->str ||
+	    (!client_list_parse_all(out, n, reply->str, reply->len) && reply->len > 0))
 		return false;
 	if (e && e->link)
 		link_mark_own(e->link, out);

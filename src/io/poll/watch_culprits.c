@@ -107,7 +107,8 @@ const struct reply *watch_pick_culprits(struct entry *e, enum question q, const 
 	if (q == ASK_ACL_LOG)
 		pick_acl_log(e, reply);
 	else if (reply->str)
-		culprits_extract_clients(&w->picked, reply->str, reply->len);
+		culprits_extract_clients(&w->picked, model_node(w->config.model, e->id), reply->str,
+					 reply->len);
 	*out =
 	    (struct reply){.type = REPLY_STRING, .str = buf_str(&w->picked), .len = w->picked.len};
 	return out;

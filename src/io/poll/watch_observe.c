@@ -201,6 +201,8 @@ static void ask_further(struct entry *e, const struct observation *obs)
 		watch_note_users(e, is_barred(obs));
 	if (q == ASK_INFO || q == ASK_CLUSTER_NODES)
 		watch_count_open_slot(e);
+	if (q == ASK_COMMAND_INFO && obs->answer <= ANSWER_MALFORMED)
+		watch_note_command_info(e, is_barred(obs) || obs->answer == ANSWER_MALFORMED);
 	if (q == ASK_SLOT_KEYS)
 		watch_note_slot_keys(e, is_barred(obs));
 	if (q == ASK_INFO)
@@ -248,6 +250,8 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		obs.rtt_us = recv_us - sent_us > INT32_MAX ? INT32_MAX : (int32_t)(recv_us - sent_us);
 		if (q == ASK_CLUSTER_NODES && watch_knows_nodes(e, reply, &obs))
 			return;
+		if (q == ASK_CLIENTS || q == ASK_CULPRITS || q == ASK_APPLICATIONS)
+			watch_ask_about_commands(e, reply);
 		if (q == ASK_STARTERS)
 			reply = watch_pick_starters(w, reply, &picked);
 		if (q == ASK_CULPRITS || q == ASK_ACL_LOG)
@@ -370,7 +374,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->done = 0;
 	e->nodes_applied_ms = 0; /* another process may answer now */
 	e->have_cluster_info = false;
-	e->config_refused_ms = 0;
+	e->config_refused_ms = e->command_info_ms = 0;
 	e->slot_keys_ms = e->stats_ms = e->migrations_ms = 0;
 	e->address = ADDRESS_OPEN;
 	memset(e->config_ms, 0, sizeof(e->config_ms));

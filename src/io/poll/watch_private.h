@@ -79,6 +79,7 @@ struct entry { /* a node that is watched */
 	int64_t knock_ms;        /* the next one is not made before this time */
 	tls_session *knock_session; /* the TLS session of the last test connection; owned, or NULL */
 	bool knock_cannot_resume; /* test connections use full handshakes until the command link reconnects */
+	int64_t command_info_ms; /* after a refusal of COMMAND INFO: when it may be sent again */
 	int64_t users_ms;        /* watch_users.c asked last; after a refusal a later time; 0: never */
 	int64_t compared_round;  /* watch_settings.c; 0: none yet on this connection */
 	bool was_compared;       /* on any connection */
@@ -316,6 +317,10 @@ const struct reply *watch_pick_applications(struct entry *e, const struct reply 
 void watch_ask_starters(struct watch *w);
 /* watch_link_age.c; call after each INFO. */
 void watch_ask_link_ages(struct watch *w, uint32_t node_id);
+
+/* watch_commands.c: call with a reply to CLIENT LIST; e may be NULL. */
+void watch_ask_about_commands(struct entry *e, const struct reply *list);
+void watch_note_command_info(struct entry *e, bool is_barred);
 /* Of a reply to that the few lines that matter, in *out; or the reply itself. */
 const struct reply *watch_pick_starters(struct watch *w, const struct reply *reply, struct reply *out);
 /* After that command: a failover. Its link says for a while who sent it, to other redoubts. */

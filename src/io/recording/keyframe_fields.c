@@ -206,6 +206,7 @@ const struct state_record *const state_records[] = {
 	&state_record_load_past, &state_record_load_point, &state_record_past_stop,
 	&state_record_open_slot, &state_record_slot_range, &state_record_logged_problem, &state_record_problem_log, &state_record_contact, &state_record_gap,
 	&state_record_client_name, &state_record_monitors, &state_record_unread_answers, &state_record_client_growth,
+	&state_record_command_traits, &state_record_described_command,
 	&state_record_leak, &state_record_script, &state_record_setting, &state_record_role_commands, &state_record_node_settings, &state_record_compared, &state_record_bus_wait,
 	&state_record_node_labels,
 	&state_record_cluster_info, &state_record_role, &state_record_ckquorum, &state_record_instance, &state_record_info,

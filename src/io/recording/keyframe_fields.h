@@ -92,6 +92,7 @@ extern const struct state_record state_record_sync, state_record_phase, state_re
     state_record_clients, state_record_application, state_record_connection,
     state_record_load_past, state_record_load_point, state_record_past_stop,
     state_record_client_name, state_record_monitors, state_record_unread_answers, state_record_client_growth,
+    state_record_command_traits, state_record_described_command,
     state_record_leak, state_record_script, state_record_setting, state_record_role_commands, state_record_node_settings, state_record_node_labels,
     state_record_capture, state_record_group_writes, state_record_comeback, state_record_open_slot,
     state_record_slot_range, state_record_cluster_info, state_record_role, state_record_ckquorum,

@@ -89,6 +89,18 @@ static const struct state_field fields_script[] = {
 };
 RECORD_OF(script, script, NULL);
 
+static const struct state_field fields_command_traits[] = {
+    BOOL(command_traits, writes),
+    BOOL(command_traits, proves_pause),
+};
+RECORD_OF(command_traits, command_traits, NULL);
+
+static const struct state_field fields_described_command[] = {
+    TEXT(described_command, name),
+    RECORD(described_command, traits, command_traits),
+};
+RECORD_OF(described_command, described_command, NULL);
+
 #define GROWTH(interval)                                                                           \
 	{                                                                                          \
 		.name = "growth " #interval, .members = "growth", .type = STATE_RECORD,            \
@@ -117,5 +129,6 @@ static const struct state_field fields_clients[] = {
     TIME(clients, doubled_ms),
     FIGURE(clients, script_calls),
     TIME(clients, scripts_grew_ms),
+    ARRAY(clients, described, described_count, described_command),
 };
 RECORD_OF(clients, clients, NULL);

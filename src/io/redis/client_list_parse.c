@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "model/clients/command_traits.h"
 
 /* The fields of a line, in the order of `names`. */
 enum field {
@@ -59,47 +60,6 @@ static void split(struct span line, struct span fields[FIELDS])
 
 /* --- commands --------------------------------------------------------------------------------- */
 
-bool command_may_block(const char *name, size_t len)
-{
-	/* In Valkey 8.0, CLUSTER SETSLOT blocks until the replicas have applied the change. */
-	static const char *const blocking[] = {
-	    "blpop",    "brpop",   "brpoplpush", "blmove",          "blmpop", "bzpopmin",
-	    "bzpopmax", "bzmpop",  "xread",      "xreadgroup",      "wait",   "waitaof",
-	    "flushall", "flushdb", "shutdown",   "cluster|setslot",
-	};
-
-	return IS_ONE_OF(((struct span){name, len}), blocking) || memchr(name, '.', len) != NULL;
-}
-
-/* The commands that COMMAND flags as writes in Redis 6.2 to 8 and Valkey 8 and 9. Scripts and
- * transactions are not here: they may only read. */
-static const char write_commands[] =
-    " append bitfield bitop blmove blmpop blpop brpop brpoplpush bzmpop bzpopmax "
-    "bzpopmin copy decr decrby del delifeq expire expireat flushall flushdb geoadd "
-    "georadius georadiusbymember geosearchstore getdel getex getset hdel hexpire "
-    "hexpireat hgetdel hgetex hincrby hincrbyfloat hmset hpersist hpexpire hpexpireat "
-    "hset hsetex hsetnx incr incrby incrbyfloat linsert lmove lmpop lpop lpush lpushx "
-    "lrem lset ltrim migrate move mset msetex msetnx persist pexpire pexpireat pfadd "
-    "pfdebug pfmerge psetex rename renamenx restore restore-asking rpop rpoplpush rpush "
-    "rpushx sadd sdiffstore set setbit setex setnx setrange sinterstore smove sort spop "
-    "srem sunionstore swapdb unlink vadd vrem vsetattr xack xackdel xadd xautoclaim "
-    "xclaim xdel xdelex xgroup xreadgroup xsetid xtrim zadd zdiffstore zincrby "
-    "zinterstore zmpop zpopmax zpopmin zrangestore zrem zremrangebylex zremrangebyrank "
-    "zremrangebyscore zunionstore ";
-
-bool command_is_write(const char *name, size_t len)
-{
-	struct span command = {name, len}, first = span_cut(&command, '|');
-	char word[24];
-
-	if (first.len == 0 || first.len + 2 >= sizeof(word))
-		return false;
-	word[0] = word[first.len + 1] = ' ';
-	memcpy(word + 1, first.at, first.len);
-	word[first.len + 2] = '\0';
-	return strstr(write_commands, word) != NULL;
-}
-
 static bool is_handshake_command(struct span command)
 {
 	static const char *const handshake[] = {"NULL", "auth", "hello", "client",  "select",
@@ -117,20 +77,22 @@ static int64_t number_of(struct span p)
 	return number_parse(p.at, p.len, 0, INT64_MAX, &value) ? value : FACT_UNKNOWN;
 }
 
-static enum client_wait wait_of(struct span flags, struct span command)
+static enum client_wait wait_of(struct span flags, struct command_traits command)
 {
 	if (!memchr(flags.at, 'b', flags.len))
 		return CLIENT_NOT_BLOCKED;
-	return command_may_block(command.at, command.len) ? CLIENT_BLOCKED_BY_COMMAND
-							  : CLIENT_BLOCKED_BY_PAUSE;
+	return command.proves_pause ? CLIENT_BLOCKED_BY_PAUSE : CLIENT_BLOCKED_BY_COMMAND;
 }
 
-static void parse_client(struct client_entry *c, const struct span f[FIELDS], int64_t id)
+static void parse_client(struct client_entry *c, const struct node *server,
+			 const struct span f[FIELDS], int64_t id)
 {
+	const struct command_traits command = command_traits_of(server, f[FIELD_CMD]);
+
 	*c = (struct client_entry){
 	    .id = id,
-	    .wait = wait_of(f[FIELD_FLAGS], f[FIELD_CMD]),
-	    .writes = command_is_write(f[FIELD_CMD].at, f[FIELD_CMD].len),
+	    .wait = wait_of(f[FIELD_FLAGS], command),
+	    .writes = command.writes,
 	    .is_in_handshake = is_handshake_command(f[FIELD_CMD]),
 	    .age_s = number_of(f[FIELD_AGE]),
 	    .idle_s = number_of(f[FIELD_IDLE]),
@@ -182,8 +144,8 @@ static enum client_kind kind_of(const struct span f[FIELDS])
 	return is_redoubt(f) ? CLIENT_REDOUBT : CLIENT_APPLICATION;
 }
 
-static void add_client(struct client_list_reply *out, size_t *cap, const struct span f[FIELDS],
-		       int64_t id, bool lists_all)
+static void add_client(struct client_list_reply *out, size_t *cap, const struct node *server,
+		       const struct span f[FIELDS], int64_t id, bool lists_all)
 {
 	enum client_kind kind = kind_of(f);
 
@@ -199,7 +161,7 @@ static void add_client(struct client_list_reply *out, size_t *cap, const struct 
 		return;
 	}
 	out->clients = mem_grow(out->clients, cap, out->count + 1, sizeof(*out->clients));
-	parse_client(&out->clients[out->count], f, id);
+	parse_client(&out->clients[out->count], server, f, id);
 	out->clients[out->count++].kind = kind;
 }
 
@@ -210,7 +172,8 @@ int client_compare_ids(const void *a, const void *b)
 	return (x->id > y->id) - (x->id < y->id);
 }
 
-static bool parse(struct client_list_reply *out, const char *text, size_t len, bool lists_all)
+static bool parse(struct client_list_reply *out, const struct node *server, const char *text,
+		  size_t len, bool lists_all)
 {
 	struct span rest = {text, len}, fields[FIELDS];
 	size_t cap = 0;
@@ -225,20 +188,22 @@ static bool parse(struct client_list_reply *out, const char *text, size_t len, b
 		if (id == FACT_UNKNOWN || fields[FIELD_FLAGS].len == 0)
 			continue;
 		any = true;
-		add_client(out, &cap, fields, id, lists_all);
+		add_client(out, &cap, server, fields, id, lists_all);
 	}
 	mem_sort(out->clients, out->count, sizeof(*out->clients), client_compare_ids);
 	return any;
 }
 
-bool client_list_parse(struct client_list_reply *out, const char *text, size_t len)
+bool client_list_parse(struct client_list_reply *out, const struct node *server, const char *text,
+		       size_t len)
 {
-	return parse(out, text, len, false);
+	return parse(out, server, text, len, false);
 }
 
-bool client_list_parse_all(struct client_list_reply *out, const char *text, size_t len)
+bool client_list_parse_all(struct client_list_reply *out, const struct node *server,
+			   const char *text, size_t len)
 {
-	return parse(out, text, len, true);
+	return parse(out, server, text, len, true);
 }
 
 void client_list_done(struct client_list_reply *c)

@@ -5,18 +5,17 @@
 #include "base/span.h"
 #include "model/clients/client_list.h"
 
-/* Parses the reply to CLIENT LIST. Returns false if the text is not a client list. Free *out with
- * client_list_done in either case. */
-bool client_list_parse(struct client_list_reply *out, const char *text, size_t len);
+struct node;
+
+/* Parses a server's reply to CLIENT LIST; `server` may be NULL. Returns false if the text is not a
+ * client list. Free *out with client_list_done in either case. */
+bool client_list_parse(struct client_list_reply *out, const struct node *server, const char *text,
+		       size_t len);
 /* Parses the reply to CLIENT LIST, including the connections of Sentinels, replicas and redoubt
  * processes. client_list_parse only counts those. */
-bool client_list_parse_all(struct client_list_reply *out, const char *text, size_t len);
+bool client_list_parse_all(struct client_list_reply *out, const struct node *server,
+			   const char *text, size_t len);
 void client_list_done(struct client_list_reply *c);
-/* True for a blocking command, such as BLPOP, which may wait even if the server is not paused.
- * Module commands are assumed to be blocking. */
-bool command_may_block(const char *name, size_t len);
-/* True for a command that changes data. */
-bool command_is_write(const char *name, size_t len);
 /* Returns the value of a field, such as "addr=", on a line of CLIENT LIST. Missing: {NULL, 0}. */
 struct span client_field(struct span line, const char *name);
 /* Copies the sanitised value, or "". */

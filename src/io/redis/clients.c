@@ -8,6 +8,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
+#include "model/clients/command_traits.h"
 
 #define OPERATOR_PREFIX "redoubt-"
 #define OPERATOR_SUFFIX "-failover"
@@ -40,6 +41,15 @@ int64_t client_field_number(struct span line, const char *name, int64_t max, int
 	return text.at && number_parse(text.at, text.len, 0, max, &value) ? value : missing;
 }
 
+static void add_unlisted(struct clients_facts *out, struct span command)
+{
+	for (size_t i = 0; i < out->unlisted_count; i++)
+		if (span_is(command, out->unlisted[i]))
+			return;
+	if (out->unlisted_count < UNLISTED_COMMANDS_MAX && command_is_unlisted(command))
+		memcpy(out->unlisted[out->unlisted_count++], command.at, command.len);
+}
+
 bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 {
 	bool any = false;
@@ -53,7 +63,8 @@ bool clients_parse(struct clients_facts *out, const char *text, size_t len)
 		any = any || flags.at;
 		if (flags.at && command.at && memchr(flags.at, 'b', flags.len)) {
 			out->blocked++;
-			out->postponed += !command_may_block(command.at, command.len);
+			out->postponed += command_traits_of(NULL, command).proves_pause;
+			add_unlisted(out, command);
 		}
 	}
 	return any;

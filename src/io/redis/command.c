@@ -41,6 +41,7 @@ static const struct {
 	[ASK_PING] = { { "PING" }, false },
 	[ASK_KNOCK] = { { "QUIT" }, false },
 	[ASK_CLIENTS] = { { "CLIENT", "LIST" }, false },
+	[ASK_COMMAND_INFO] = { { "COMMAND", "INFO" }, true },
 	[ASK_CULPRITS] = { { "CLIENT", "LIST" }, false },
 	[ASK_APPLICATIONS] = { { "CLIENT", "LIST" }, false },
 	[ASK_FUNCTION] = { { "FUNCTION", "STATS" }, false },

@@ -6,6 +6,7 @@
 #include "base/span.h"
 #include "base/text.h"
 #include "io/redis/client_list_parse.h"
+#include "model/clients/command_traits.h"
 #include "model/acl_users.h"
 
 /* Clients idle for longer, and older ACL LOG entries, did not cause the current errors. */
@@ -84,13 +85,13 @@ static void add_lines(struct buf *out, const struct suspect suspects[static FAUL
 
 /* A write command outranks a script or transaction, which might only read. Among equals, the most
  * recently active client wins. */
-static int64_t weight_as_writer(struct span line, struct span command)
+static int64_t weight_as_writer(const struct node *server, struct span line, struct span command)
 {
 	int64_t idle_s = number_of(field(line, "idle="));
 
 	if (idle_s < 0 || idle_s >= RECENT_S)
 		return 0;
-	if (command_is_write(command.at, command.len))
+	if (command_traits_of(server, command).writes)
 		return RECENT_S + RECENT_S - idle_s;
 	return span_is(command, "exec") || span_is(command, "eval") ||
 		       span_is(command, "evalsha") || span_is(command, "fcall")
@@ -125,7 +126,8 @@ static bool is_replication(struct span flags)
 	       !memchr(flags.at, 'O', flags.len);
 }
 
-void culprits_extract_clients(struct buf *out, const char *text, size_t len)
+void culprits_extract_clients(struct buf *out, const struct node *server, const char *text,
+			      size_t len)
 {
 	struct suspect suspects[FAULT_COUNT] = {0};
 	struct span rest = {text, len};
@@ -138,7 +140,7 @@ void culprits_extract_clients(struct buf *out, const char *text, size_t len)
 
 		if (is_replication(field(line, "flags=")))
 			continue;
-		candidate.weight = weight_as_writer(line, candidate.command);
+		candidate.weight = weight_as_writer(server, line, candidate.command);
 		keep_worst(&suspects[FAULT_WRITES_TO_REPLICA], candidate);
 		candidate.weight = weight_as_publisher(line, candidate.command);
 		keep_worst(&suspects[FAULT_PUBLISHES], candidate);

@@ -8,9 +8,12 @@
 #include "model/facts.h"
 #include "io/redis/reply.h"
 
-/* Finds misbehaving clients in the text of CLIENT LIST. Appends at most one line for each kind of
- * fault, with the fields fault=, addr=, name=, user= and cmd=. */
-void culprits_extract_clients(struct buf *out, const char *text, size_t len);
+struct node;
+
+/* Finds misbehaving clients in the CLIENT LIST of a server, which may be NULL. Appends at most one
+ * line for each kind of fault, with the fields fault=, addr=, name=, user= and cmd=. */
+void culprits_extract_clients(struct buf *out, const struct node *server, const char *text,
+			      size_t len);
 /* Finds rejected clients in ACL LOG. Appends at most one line for each kind of fault, such as
  * "fault=login addr=10.0.0.7:5000 name=billing user=app cmd=set". */
 void culprits_extract_acl_log(struct buf *out, const struct reply *log, const char *known_users);

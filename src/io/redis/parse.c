@@ -20,6 +20,7 @@
 #include "io/redis/settings.h"
 #include "io/redis/slot_stats.h"
 #include "io/redis/slow_log.h"
+#include "model/clients/command_traits.h"
 
 /* An instance takes 1.5 kB: 30 MB at most. A Sentinel of 500 masters is a large one. */
 #define INSTANCES_MAX 20000
@@ -40,6 +41,7 @@ struct parser {
 	struct sentinel_message message;
 	struct sentinel_hello hello;
 	struct clients_facts clients;
+	struct command_traits command_traits;
 	struct starters_facts starters;
 	struct culprits_facts culprits;
 	struct applications_facts *applications; /* owned; NULL until the first list */
@@ -370,6 +372,32 @@ static void parse_clients(struct parser *p, const struct reply *r, struct observ
 		malformed(p, obs, "expected CLIENT LIST text, got a string without any client");
 }
 
+static bool has_command_flag(const struct reply *command, const char *flag)
+{
+	const struct reply *flags = command->element_count > 2 ? command->elements[2] : NULL;
+
+	for (size_t i = 0; flags && i < flags->element_count; i++)
+		if (reply_is(flags->elements[i], flag))
+			return true;
+	return false;
+}
+
+/* [[name, arity, flags, ...]], or [nil] for an unknown command. A module need not declare that its command blocks. */
+static void parse_command_info(struct parser *p, const struct reply *r, struct observation *obs)
+{
+	obs->u.command_traits = &p->command_traits;
+	if (r->type != REPLY_ARRAY || r->element_count != 1) {
+		malformed(p, obs, "expected the description of one command, got %s", type_name(r));
+		return;
+	}
+	const struct reply *command = r->elements[0];
+	bool may_block = has_command_flag(command, "blocking") || has_command_flag(command, "module") ||
+			 (obs->arg && strchr(obs->arg, '.'));
+
+	p->command_traits.writes = has_command_flag(command, "write");
+	p->command_traits.proves_pause = p->command_traits.writes && !may_block;
+}
+
 /* What starters_pick left of it, which may be nothing. */
 static void parse_starters(struct parser *p, const struct reply *r, struct observation *obs)
 {
@@ -540,6 +568,7 @@ static parse_function *const parsers[ASK_COUNT] = {
 	[ASK_PING] = parse_pong,
 	[ASK_KNOCK] = parse_pong,
 	[ASK_CLIENTS] = parse_clients,
+	[ASK_COMMAND_INFO] = parse_command_info,
 	[ASK_STARTERS] = parse_starters,
 	[ASK_LINK_AGE] = parse_link_age,
 	[ASK_CULPRITS] = parse_culprits,

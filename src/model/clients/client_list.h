@@ -35,7 +35,7 @@ enum client_kind {
 enum client_wait {
 	CLIENT_NOT_BLOCKED,
 	CLIENT_BLOCKED_BY_PAUSE,  /* blocked in a non-blocking command: the server is paused */
-	CLIENT_BLOCKED_BY_COMMAND /* in a blocking command (BLPOP, WAIT), paused or not */
+	CLIENT_BLOCKED_BY_COMMAND /* in a blocking or unknown command, paused or not */
 };
 
 struct client_entry {

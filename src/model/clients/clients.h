@@ -6,6 +6,7 @@
 #define CLIENTS_CLIENTS_H
 
 #include "model/clients/client_list.h"
+#include "model/clients/command_traits.h"
 #include "model/model.h"
 
 #define APPLICATIONS_MAX 64  /* the most applications stored; further ones are only counted */
@@ -18,6 +19,8 @@
 /* Above this many, CLIENT LIST takes milliseconds, and yields to pauses and failovers. */
 #define CLIENTS_COSTLY    1000
 #define CLIENT_FIGURE_MAX (INT64_C(1) << 50)
+
+#define DESCRIBED_COMMANDS_MAX 32
 
 struct application {
 	enum client_kind kind;
@@ -151,6 +154,8 @@ struct clients {
 	 */
 	char doubled[48];
 	int64_t doubled_ms;
+	struct described_command described[DESCRIBED_COMMANDS_MAX];
+	size_t described_count;
 };
 
 enum clients_state {

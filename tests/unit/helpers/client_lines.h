@@ -42,7 +42,7 @@ static inline void apply_client_list(struct world *w, int port, const char *arg,
 	struct client_list_reply parsed;
 	struct buf summary = BUF_INIT;
 
-	client_list_parse_all(&parsed, buf_str(list), list->len);
+	client_list_parse_all(&parsed, NULL, buf_str(list), list->len);
 	applications_summarize(&summary, &parsed);
 	apply_text_reply(w, port, ASK_APPLICATIONS, arg, REPLY_STRING, buf_str(&summary));
 	client_list_done(&parsed);

@@ -195,7 +195,7 @@ static inline void expect_client_list(struct run *r, int port, const char *list)
 	struct client_list_reply c;
 
 	assert_int_equal(action_wants_clients(r->a, r->w.m, r->w.now), id_at(&r->w, port));
-	assert_true(client_list_parse(&c, list, strlen(list)));
+	assert_true(client_list_parse(&c, NULL, list, strlen(list)));
 	action_sees_clients(r->a, id_at(&r->w, port), &c, r->w.now);
 	client_list_done(&c);
 }

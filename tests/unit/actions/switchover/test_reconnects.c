@@ -46,7 +46,7 @@ static void feed(struct reconnects *r, record_fn *record, int64_t at_ms, struct 
 {
 	struct client_list_reply c;
 
-	client_list_parse(&c, buf_str(&l->text), l->text.len);
+	client_list_parse(&c, NULL, buf_str(&l->text), l->text.len);
 	record(r, &c, at_ms);
 	client_list_done(&c);
 }

@@ -552,7 +552,7 @@ static void old_master_lists(struct fixture *s, const char *clients)
 	struct culprits_facts facts;
 	struct buf lines = BUF_INIT;
 
-	culprits_extract_clients(&lines, clients, strlen(clients));
+	culprits_extract_clients(&lines, NULL, clients, strlen(clients));
 	culprits_parse(&facts, buf_str(&lines), lines.len);
 	o.u.culprits = &facts;
 	apply(&s->w, &o);

@@ -256,7 +256,7 @@ static struct action *open_with_client(const struct world *w, const char *fields
 	assert_true(a->kind->inquire(a, w->m, w->now, &query));
 	assert_int_equal(query.node_id, id_at(w, 21001));
 	add_clients(&list, 7, 1, "", fields);
-	client_list_parse_all(&clients, list.data, list.len);
+	client_list_parse_all(&clients, NULL, list.data, list.len);
 	a->kind->informed(a, w->m, &(struct query_reply){.clients = &clients}, w->now);
 	client_list_done(&clients);
 	buf_free(&list);

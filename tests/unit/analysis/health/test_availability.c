@@ -473,6 +473,50 @@ static void client_list_reveals_pause(void **state)
 	world_end(&w);
 }
 
+/* Applies a reply to COMMAND INFO with up to two flags. Without flags, the command is unknown. */
+static void describe(struct world *w, const char *name, const char *flag, const char *other)
+{
+	struct parser *parser = parser_new();
+	struct reply words[2] = {{.type = REPLY_STATUS, .str = flag, .len = strlen(flag)},
+				 {.type = REPLY_STATUS, .str = other, .len = strlen(other)}};
+	struct reply nil = {.type = REPLY_NIL};
+	struct reply flags = {.type = REPLY_ARRAY,
+			      .elements = (struct reply *[]){words, words + 1},
+			      .element_count = 2};
+	struct reply command = {.type = REPLY_ARRAY,
+				.elements = (struct reply *[]){&nil, &nil, &flags},
+				.element_count = 3};
+	struct reply reply = {.type = REPLY_ARRAY,
+			      .elements = (struct reply *[]){flag[0] ? &command : &nil},
+			      .element_count = 1};
+	struct observation o = observe(w, ASK_COMMAND_INFO, id_at(w, 21001));
+
+	o.arg = name;
+	parse_reply(parser, &reply, &o);
+	apply(w, &o);
+	parser_free(parser);
+}
+
+static void unlisted_command_proves_a_pause_only_by_the_servers_word(void **state)
+{
+	struct world w = standalone_world();
+	(void)state;
+	apply_master_info(&w, BLOCKED(4, 10));
+	describe(&w, "blmovem", "write", "blocking");
+	describe(&w, "nobodyknows", "", "");
+	describe(&w, "modulewrite", "write", "module");
+	refuse_request(&w, 21001, ASK_COMMAND_INFO, ERROR_NOPERM, "NOPERM no");
+	client_list(&w, CLIENT("b", "blmovem") CLIENT("b", "nobodyknows") CLIENT("b", "modulewrite")
+			    CLIENT("b", "newwrite"));
+	assert_served(&w);
+	assert_false(needs_client_list(&w));
+	describe(&w, "newwrite", "write", "fast");
+	assert_true(needs_client_list(&w));
+	client_list(&w, CLIENT("b", "blmovem") CLIENT("b", "newwrite"));
+	assert_int_not_equal(node_at(&w, 21001)->denials.paused_ms, 0);
+	world_end(&w);
+}
+
 /* Blocked workers are normal. CLIENT LIST is sent once, and again only when writes stop. */
 static void blocking_commands_are_not_a_pause(void **state)
 {
@@ -705,6 +749,7 @@ int main(void)
 	    cmocka_unit_test(failed_slots_are_critical_despite_state_ok),
 	    cmocka_unit_test(client_list_reveals_pause),
 	    cmocka_unit_test(blocking_commands_are_not_a_pause),
+	    cmocka_unit_test(unlisted_command_proves_a_pause_only_by_the_servers_word),
 	    cmocka_unit_test(busy_server_at_first_poll_is_critical),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

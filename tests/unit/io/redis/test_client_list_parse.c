@@ -70,7 +70,7 @@ static void check_file(const char *file, const char *library)
 
 	if (captured_read(reader, bytes.data, bytes.len, 0, &reply) != 1)
 		fail_msg("%s is no reply", file);
-	assert_true(reply && client_list_parse(&c, reply->str, reply->len));
+	assert_true(reply && client_list_parse(&c, NULL, reply->str, reply->len));
 	check_paused_clients(&c, library);
 	client_list_done(&c);
 	reader_free(reader);
@@ -98,7 +98,7 @@ static struct client_entry parse_line(const char *line)
 	struct client_list_reply c;
 	struct client_entry first;
 
-	assert_true(client_list_parse(&c, line, strlen(line)));
+	assert_true(client_list_parse(&c, NULL, line, strlen(line)));
 	assert_int_equal(c.count, 1);
 	first = c.clients[0];
 	client_list_done(&c);
@@ -155,12 +155,12 @@ static void sentinels_replicas_and_redoubt_are_counted_but_not_listed(void **sta
 	struct client_list_reply c;
 
 	(void)state;
-	assert_true(client_list_parse(&c, text, strlen(text)));
+	assert_true(client_list_parse(&c, NULL, text, strlen(text)));
 	assert_true(c.count == 1 && c.clients[0].id == 7);
 	assert_true(c.redoubts == 2 && c.sentinels == 1 && c.replicas == 2 && c.newest_id == 9);
 	client_list_done(&c);
-	assert_false(client_list_parse(&c, "what is this", 12));
-	assert_false(client_list_parse(&c, "", 0));
+	assert_false(client_list_parse(&c, NULL, "what is this", 12));
+	assert_false(client_list_parse(&c, NULL, "", 0));
 }
 
 static void clients_beyond_limit_are_only_counted(void **state)
@@ -171,7 +171,7 @@ static void clients_beyond_limit_are_only_counted(void **state)
 	(void)state;
 	for (int i = 1; i <= CLIENT_LIST_ENTRIES_MAX + 7; i++)
 		buf_addf(&all, "id=%d addr=10.0.0.1:%d flags=N cmd=get\n", i, i);
-	assert_true(client_list_parse(&c, all.data, all.len));
+	assert_true(client_list_parse(&c, NULL, all.data, all.len));
 	assert_int_equal(c.count, CLIENT_LIST_ENTRIES_MAX);
 	assert_int_equal(c.left_out, 7);
 	assert_int_equal(c.newest_id, CLIENT_LIST_ENTRIES_MAX + 7);

@@ -60,7 +60,7 @@ static void lists_clients(struct world *w, int port, const char *text)
 {
 	struct buf lines = BUF_INIT;
 
-	culprits_extract_clients(&lines, text, strlen(text));
+	culprits_extract_clients(&lines, NULL, text, strlen(text));
 	apply_reply(w, port, ASK_CULPRITS, &lines);
 }
 

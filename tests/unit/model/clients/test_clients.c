@@ -360,7 +360,7 @@ static void reply_client_list(struct action *a, const struct world *w, const cha
 	struct buf list = BUF_INIT;
 
 	add_clients(&list, 7, 1, name, more);
-	client_list_parse_all(&clients, buf_str(&list), list.len);
+	client_list_parse_all(&clients, NULL, buf_str(&list), list.len);
 	reply_to_query(a, w, "CLIENT", (struct query_reply){.clients = &clients});
 	client_list_done(&clients);
 	buf_free(&list);
