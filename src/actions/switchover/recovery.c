@@ -303,6 +303,7 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 
 	r->now_ms = now_ms;
 	r->command_count = 0;
+	r->awaits_load = false;
 	r->result.left[0] = '\0';
 	r->result.is_complete = r->result.is_refused = false;
 	r->result.verification = VERIFY_PASSED;
@@ -350,7 +351,7 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	 */
 	if (r->purpose == RECOVERY_GUARD && recovery_sentinel_is_busy(r))
 		r->contact_ms = now_ms;
-	if (r->command_count > 0)
+	if (r->command_count > 0 || (r->awaits_load && !r->is_impatient))
 		return false;
 	return now_ms - r->contact_ms >
 	       (roles_are_right ? timeouts[r->purpose].settings_ms : timeouts[r->purpose].roles_ms);

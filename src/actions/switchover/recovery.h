@@ -148,6 +148,7 @@ struct recovery {
 	/* True if the old master may have accepted writes after its pause, because it was restarted
 	 * or made master again. */
 	bool old_was_writable;
+	bool awaits_load;     /* a member can be pointed at the new master once it has loaded */
 	bool must_disconnect; /* disconnect the old master's clients once it is a replica */
 	bool is_cancelled;    /* the old master confirmed that its queued demotion is cancelled */
 	bool is_released;     /* CLIENT UNPAUSE was sent, after any queued demotion was cancelled */

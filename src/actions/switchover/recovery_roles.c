@@ -113,6 +113,8 @@ static bool attach_or_skip(struct recovery *r, size_t node, size_t master)
 {
 	struct consent_answer answer = repoint(r, node, master);
 
+	r->awaits_load |=
+	    answer.verdict == CONSENT_AWAITS_REPLY && r->nodes[node].info.loading == 1;
 	if (!consent_is_refusal(answer))
 		return recovery_mark_incomplete(r, "%s does not replicate from the new master",
 						RECOVERY_ADDR(r, node));

@@ -138,7 +138,7 @@ def broken_replica():
 
 
 def loading_replica():
-    """It loads for longer than the preflight (60 s) and the switchover's own steps (20 s) wait."""
+    """It loads for longer than the preflight (60 s), the switchover's steps (20 s) and its final check (3 s) wait."""
     with Deployment("standalone") as d, concurrent.futures.ThreadPoolExecutor() as pool:
         old, new, loader = d.nodes
         old.client.mset({key: os.urandom(1100) for key in range(2000)})
@@ -149,7 +149,7 @@ def loading_replica():
         assert loader.start()
         running = pool.submit(switch_over, d)
         wait_for("the promotion", lambda: running.done() or new.is_master(), 100)
-        time.sleep(23)
+        time.sleep(26)
         loader.call("CONFIG", "SET", "key-load-delay", 0)
         result = expect(running.result(), 0)
         assert "is loading its data" in result.stdout and "REPLICAOF" not in result.lines[-1]["detail"], result.stdout
