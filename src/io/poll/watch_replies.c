@@ -19,6 +19,17 @@ static bool request_list(struct entry *e, enum question q, const char *master)
 	return false;
 }
 
+static bool request(struct entry *e, enum question q)
+{
+	return link_has_pending(e->link, q) || watch_ask(e, q, NULL);
+}
+
+static bool request_cluster_nodes(struct entry *e)
+{
+	e->nodes_applied_ms = 0; /* otherwise an unchanged reply is dropped */
+	return request(e, ASK_CLUSTER_NODES);
+}
+
 bool watch_request_reply(struct watch *w, uint32_t node_id, enum question q, const char *master)
 {
 	struct entry *e = watch_find_up(w, node_id);
@@ -27,13 +38,13 @@ bool watch_request_reply(struct watch *w, uint32_t node_id, enum question q, con
 		return false;
 	switch (q) {
 	case ASK_INFO:
-		return watch_ask_once(e, q);
+		return request(e, q);
 	case ASK_CLUSTER_INFO:
-		return watch_entry_mode(e) == MODE_CLUSTER && watch_ask_once(e, q);
+		return watch_entry_mode(e) == MODE_CLUSTER && request(e, q);
 	case ASK_CLUSTER_NODES:
-		return watch_ask_list(w, node_id);
+		return request_cluster_nodes(e);
 	case ASK_SENTINEL_MASTERS:
-		return watch_entry_mode(e) == MODE_SENTINEL && watch_ask_once(e, q);
+		return watch_entry_mode(e) == MODE_SENTINEL && request(e, q);
 	case ASK_SENTINEL_REPLICAS:
 	case ASK_SENTINEL_SENTINELS:
 	case ASK_SENTINEL_CKQUORUM:

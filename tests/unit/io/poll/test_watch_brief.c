@@ -182,6 +182,18 @@ static void missing_replicas_show_in_the_next_poll(void **state)
 	assert_refusal_shows("CONFIG SET min-replicas-to-write 2", "-NOREPLICAS");
 }
 
+/* --dump waits only for the replies that it is promised. */
+static void a_request_counts_on_a_poll_that_is_under_way(void **state)
+{
+	(void)state;
+	start();
+	struct entry *e = watch_find_up(t.watch, node_of(&t.master)->id);
+
+	watch_ask_once(e, ASK_INFO);
+	assert_true(watch_request_reply(t.watch, e->id, ASK_INFO, ""));
+	assert_int_equal(link_pending_count(e->link, ASK_INFO), 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -189,6 +201,7 @@ int main(void)
 	    cmocka_unit_test_teardown(a_changed_role_shows_in_the_next_poll, tear_down),
 	    cmocka_unit_test_teardown(a_memory_limit_shows_in_the_next_poll, tear_down),
 	    cmocka_unit_test_teardown(missing_replicas_show_in_the_next_poll, tear_down),
+	    cmocka_unit_test_teardown(a_request_counts_on_a_poll_that_is_under_way, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
