@@ -145,6 +145,7 @@ wait_check 60 "the quorum again: over" dissent_is_over
 # --- too few Sentinels -----------------------------------------------------------------------------
 
 expect_fact "it can fail over again" "$CAN_FAIL_OVER"
+sentinels_may_tilt "$S2" "$S3"
 pause_node "$S2"
 pause_node "$S3"
 expect_fact "too few Sentinels: none comes by itself" 'alert("no-failover")'

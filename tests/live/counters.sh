@@ -21,6 +21,7 @@ if [ -n "$(info_field "$REPLICA" replication master_total_sync_attempts)" ]; the
 	wait_check 120 "link-unstable is found" breaks_link
 fi
 
+sentinels_may_tilt "$SENTINEL"
 pause_node "$SENTINEL"
 cli "$MASTER" debug sleep 2.5 >/dev/null
 resume_node "$SENTINEL"

@@ -217,6 +217,7 @@ check "and leaves out the others" wait_lacks "$A +replica" 30
 screen_keys Escape
 screen_keys w
 wait_check 30 "w writes a report of that moment" is_report_of_well 'redoubt-*.md'
+wait_screen 'report written' 30 # this notice would replace the next one
 type_line "at 2001-01-01 00:00"
 check "or says that there is none" wait_screen 'does not go back that far' 30
 screen_stop

@@ -360,6 +360,7 @@ start_sentinel() {
 	launch_node "$port" --sentinel
 	wait_for 30 "Sentinel on port $port answers" sentinel_answers "$port" ||
 		bail "Sentinel on port $port starts" "$(tail -n 5 "$WORK/$port/node.log" 2>&1)"
+	sentinels_never_tilt "$port"
 }
 
 # sentinels_hurry PORT...: they ask servers and tell of themselves more often, from 7.0 on.
@@ -371,7 +372,14 @@ sentinels_hurry() {
 # sentinels_never_tilt PORT...: otherwise a stall of 2 s stops them for 30 s. From 7.0 on.
 sentinels_never_tilt() {
 	local port
+	server_has 700 || return 0
 	for port; do scli "$port" sentinel debug tilt-trigger 600000 >/dev/null 2>&1; done
+}
+
+# sentinels_may_tilt PORT...: restores the default, which start_sentinel has changed.
+sentinels_may_tilt() {
+	local port
+	for port; do scli "$port" sentinel debug tilt-trigger 2000 >/dev/null 2>&1; done
 }
 
 # sentinels_reconnect_to PORT...: before 7.0, Sentinels use changed credentials only for new connections.

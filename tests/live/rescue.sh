@@ -96,7 +96,6 @@ start_set() {
 	wait_for 60 "all have the data" all_have_keys "${SET[@]}" || bail "a set starts"
 	for port in "${SENTINELS[@]}"; do
 		start_sentinel "$port" "${SET[0]}" 2 60000
-		sentinels_never_tilt "$port"
 		scli "$port" sentinel set mymaster failover-timeout 180000 >/dev/null # the default; a stall must not abort it
 	done
 	for port in "${SENTINELS[@]}"; do

@@ -125,7 +125,6 @@ start_node "$B" "replicaof 127.0.0.1 $A" "replica-priority 0"
 start_node "$D" "replicaof 127.0.0.1 $A" "replica-priority 0"
 for port in "${S[@]}"; do
 	start_sentinel "$port" "$A" 2 30000
-	sentinels_never_tilt "$port"
 done
 for port in "${S[@]}"; do
 	wait_for 60 "Sentinel $port sees all" sentinel_is_settled "$port" 2 2 || bail "Sentinel $port sees all"
