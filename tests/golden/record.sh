@@ -681,7 +681,8 @@ start_at() {
 	local mode=()
 	[ "$2" != 26379 ] || mode=(--sentinel)
 	rm -rf "${WORK:?}/$1-$2" && mkdir "$WORK/$1-$2"
-	printf '%s\n' "port $2" "bind ${IPS[$1]}" "bind-source-addr ${IPS[$1]}" "protected-mode no" "${@:3}" >"$WORK/$1-$2/node.conf"
+	printf '%s\n' "port $2" "bind ${IPS[$1]}" "bind-source-addr ${IPS[$1]}" "protected-mode no" "${@:3}" \
+		"$(bus_conf "${@:3}")" >"$WORK/$1-$2/node.conf"
 	launch_node "$1-$2" "${mode[@]}"
 	wait_for 30 "${IPS[$1]} answers" host_says PONG "$1" "$2" ping || bail "a server starts"
 }

@@ -329,6 +329,19 @@ common_conf() {
 	END
 }
 
+# bus_conf LINE...: prints what a cluster node without TLS needs besides these lines, if the server has that option.
+bus_conf() {
+	local option=cluster-bus-port-protected-mode
+	[[ $* == *"cluster-enabled yes"* ]] || return 0
+	# A server without a port exits right after it has accepted its configuration.
+	[[ $("$REDIS_SERVER" --port 0 --$option no </dev/null 2>&1) != *"not listen anywhere"* ]] || echo "$option no"
+}
+
+# last_words DIRECTORY: the end of a server's log and output. An error in the configuration is only in the output.
+last_words() {
+	tail -q -n 5 "$1/node.log" "$1/out" 2>/dev/null
+}
+
 # start_node PORT [LINE...]: a data node with PASSWORD; the lines are added to its configuration.
 start_node() {
 	local port=$1
@@ -338,10 +351,11 @@ start_node() {
 		common_conf "$port"
 		printf '%s\n' "requirepass $PASSWORD" "masterauth $PASSWORD" 'save ""' \
 			"repl-diskless-sync-delay 0" "$@"
+		bus_conf "$@"
 	} >"$WORK/$port/node.conf"
 	launch_node "$port"
 	wait_for 30 "server on port $port answers" node_answers "$port" ||
-		bail "server on port $port starts" "$(tail -n 5 "$WORK/$port/node.log" 2>&1)"
+		bail "server on port $port starts" "$(last_words "$WORK/$port")"
 }
 
 # start_sentinel PORT MASTER_PORT QUORUM DOWN_AFTER_MS [MASTER_HOST]
@@ -359,7 +373,7 @@ start_sentinel() {
 	} >"$WORK/$port/node.conf"
 	launch_node "$port" --sentinel
 	wait_for 30 "Sentinel on port $port answers" sentinel_answers "$port" ||
-		bail "Sentinel on port $port starts" "$(tail -n 5 "$WORK/$port/node.log" 2>&1)"
+		bail "Sentinel on port $port starts" "$(last_words "$WORK/$port")"
 	sentinels_never_tilt "$port"
 }
 

@@ -117,10 +117,11 @@ for port in "${CLUSTER[@]}"; do
 		printf '%s\n' "requirepass $PASSWORD" "masterauth $PASSWORD" 'save ""' "cluster-enabled yes" \
 			"cluster-node-timeout 5000" "cluster-announce-hostname localhost" \
 			"cluster-preferred-endpoint-type hostname" ${TLS[@]+"${TLS[@]}"}
+		bus_conf "cluster-enabled yes"
 	} >"$WORK/$port/node.conf"
 	launch_node "$port"
 	wait_for 60 "server on port $port answers" ask "$port" ping ||
-		bail "server on port $port starts" "$(tail -n 5 "$WORK/$port/node.log" 2>&1)"
+		bail "server on port $port starts" "$(last_words "$WORK/$port")"
 done
 masters=("127.0.0.1:${CLUSTER[0]}" "127.0.0.1:${CLUSTER[1]}" "127.0.0.1:${CLUSTER[2]}")
 ask "${CLUSTER[0]}" --cluster create "${masters[@]/127.0.0.1/localhost}" --cluster-yes >create.log 2>&1

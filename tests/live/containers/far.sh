@@ -40,7 +40,7 @@ far_node() {
 	far ip address add "$2/32" dev lo 2>/dev/null
 	mkdir -p "$WORK/$name"
 	printf '%s\n' "bind $2" "$(source_conf "$2")" "port 6379" "dir ." "logfile node.log" "requirepass $PASSWORD" \
-		"masterauth $PASSWORD" 'save ""' "repl-diskless-sync-delay 0" "${@:3}" >"$WORK/$name/node.conf"
+		"masterauth $PASSWORD" 'save ""' "repl-diskless-sync-delay 0" "${@:3}" "$(bus_conf "${@:3}")" >"$WORK/$name/node.conf"
 	far_start "$name"
 }
 
@@ -64,7 +64,7 @@ far_start() {
 	NODE_PID[$name]=$!
 	disown
 	wait_for 30 "$name answers" far_answers "$name" ||
-		bail "$name starts" "$(tail -n 5 "$WORK/$name/node.log" 2>&1)"
+		bail "$name starts" "$(last_words "$WORK/$name")"
 }
 
 # far_cli NAME COMMAND...
