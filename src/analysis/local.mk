@@ -214,6 +214,8 @@ libanalysis_a_SOURCES += \
 	src/analysis/reach/partial_view.c src/analysis/reach/partial_view.h
 
 libanalysis_a_SOURCES += \
+	src/analysis/remedy/lead_tables.h \
+	src/analysis/remedy/leads.c src/analysis/remedy/leads.h \
 	src/analysis/remedy/remedy.c src/analysis/remedy/remedy.h \
 	src/analysis/remedy/remedy_table.h
 

@@ -228,7 +228,7 @@ static void open_dialog(struct ui *ui, struct answer_dialog *a)
 	fill(ui, a);
 }
 
-bool ui_answer_step(struct ui *ui, const struct plan_step *step)
+void ui_answer_step(struct ui *ui, const struct plan_step *step)
 {
 	struct answer_dialog *a = mem_alloc(sizeof(*a));
 	struct plan_text text = {.answer_count = 0};
@@ -246,14 +246,7 @@ bool ui_answer_step(struct ui *ui, const struct plan_step *step)
 	describe_part(ui, a, step, &text);
 	for (size_t i = 0; i < text.answer_count; i++)
 		a->offers[text.answers[i].answer] = true;
-	bool is_on_host =
-	    text.answer_count > 0 || step->kind == PLAN_STOP || step->form == STEP_REBUILD;
-
-	if (is_on_host)
-		open_dialog(ui, a);
-	else
-		ui_answer_free(a);
-	return is_on_host;
+	open_dialog(ui, a);
 }
 
 void ui_answer_backup(struct ui *ui, const struct action_context *on)

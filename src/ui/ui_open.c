@@ -4,6 +4,7 @@
 
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
+#include "views/doctor/doctor.h"
 
 void ui_push_location(struct ui *ui)
 {
@@ -115,7 +116,9 @@ void ui_open_wished(struct ui *ui, unsigned effect)
 
 	if (effect & EFFECT_OPEN_NODE)
 		open_selected_node(ui);
-	if (effect & EFFECT_OPEN_STEP)
+	if ((effect & EFFECT_OPEN_STEP) && doctor_view_finding(ui_focused_view(ui)))
+		ui_open_finding(ui, doctor_view_finding(ui_focused_view(ui)));
+	else if (effect & EFFECT_OPEN_STEP)
 		ui_open_step(ui, problems_view_step(ui_focused_view(ui)));
 	if (effect & EFFECT_ZOOM) {
 		ui->zoomed = true;

@@ -297,9 +297,9 @@ void ui_drain_close(struct ui *ui);
 /* --- ui_answer.c: the operator's answers for the recovery plan --- */
 
 bool ui_answer_open(struct ui *ui, const char *argument, struct buf *err);
-/* Opens the dialog for the step's question. Returns false if it has none. */
+/* Opens the dialog for a step on a host, and for its question. */
 struct plan_step;
-bool ui_answer_step(struct ui *ui, const struct plan_step *step);
+void ui_answer_step(struct ui *ui, const struct plan_step *step);
 /* Asks the operator to copy the file that the action of a backup step has saved. */
 void ui_answer_backup(struct ui *ui, const struct action_context *on);
 void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates *out);

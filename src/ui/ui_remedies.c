@@ -155,8 +155,10 @@ static void open_action(struct ui *ui, const struct remedy_choice *choice, const
 {
 	const struct remedy *r = remedy_row(choice->id);
 	const struct action_kind *kind = action_kind_named(r->action);
-	struct action_context on = {
-	    .deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id};
+	struct action_context on = {.deployment_id = n->deployment_id,
+				    .group_id = n->group_id,
+				    .node_id = n->id,
+				    .setting.name = r->setting};
 
 	if (r->needs_aim)
 		on.aim = action_target_of_problem(ui->app->model, &choice->about);

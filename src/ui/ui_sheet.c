@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "ui/ui_private.h"
+#include "ui/ui_remedies.h"
 #include "ui/ui_step.h"
 #include "actions/failover/failover.h"
 
@@ -93,6 +94,10 @@ void ui_open_sheet(struct ui *ui, const struct action_kind *kind, const struct a
 	const struct deployment *d = model_deployment(ui->app->model, on->deployment_id);
 	if (ui_refuses_past(ui))
 		return;
+	if (kind == &action_to_copy) {
+		ui_open_commands(ui, on);
+		return;
+	}
 	prompt_clear(&ui->typed);
 	struct action_context attended = *on;
 	attended.is_attended = true;
@@ -147,7 +152,8 @@ static void close_sheet(struct ui *ui)
 
 bool ui_has_dialog(const struct ui *ui)
 {
-	return ui->sheet != NULL || ui->menu != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL;
+	return ui->sheet != NULL || ui->menu != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL ||
+	       ui->remedies != NULL;
 }
 
 void ui_leave_sheet(struct ui *ui)
@@ -156,6 +162,7 @@ void ui_leave_sheet(struct ui *ui)
 		close_sheet(ui);
 	ui_answer_free(ui->answer);
 	ui->answer = NULL;
+	ui_remedies_close(ui);
 	ui_drain_close(ui);
 	ui_give_back_close(ui);
 }

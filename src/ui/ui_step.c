@@ -5,10 +5,14 @@
 #include "actions/action/dry_run.h"
 #include "actions/action/nodes.h"
 #include "analysis/maintenance/roll.h"
+#include "analysis/remedy/leads.h"
 #include "app/demo/app_demo.h"
+#include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "output/step_line.h"
 #include "ui/ui_private.h"
+#include "ui/ui_remedies.h"
+#include "views/doctor/doctor.h"
 
 static void open_dialog(struct ui *ui, const struct advice_query *q)
 {
@@ -29,6 +33,34 @@ static void open_dialog(struct ui *ui, const struct advice_query *q)
 	buf_free(&err);
 }
 
+static void describe_step(const struct ui *ui, const struct plan_step *step, struct plan_text *out)
+{
+	const struct short_names names = {ui->app->model, step->about.deployment_id};
+	const struct format_ctx format = {.m = ui->app->model,
+					  .now_ms = app_now_ms(ui->app),
+					  .names = &names,
+					  .without_ages = true};
+
+	plan_outline(&format, step, out);
+}
+
+/* If its servers have just left, a step or a finding has no remedy any more. */
+static void open_leads(struct ui *ui, const char *what, const char *why, const struct leads *leads)
+{
+	if (!ui_remedies_open(ui, what, why, leads->items, leads->count))
+		ui_open_anything(ui, CMD_ENTER);
+}
+
+static void open_remedies(struct ui *ui, const struct plan_step *step)
+{
+	struct leads leads = {.count = 0};
+	struct plan_text text;
+
+	describe_step(ui, step, &text);
+	leads_of_step(ui->app->model, step, app_now_ms(ui->app), &leads);
+	open_leads(ui, text.text, text.reason, &leads);
+}
+
 void ui_open_step(struct ui *ui, const struct plan_step *step)
 {
 	struct advice_query q = {.m = ui->app->model,
@@ -38,17 +70,96 @@ void ui_open_step(struct ui *ui, const struct plan_step *step)
 
 	if (ui_refuses_past(ui))
 		return;
-	q.action = plan_action(q.m, step, q.now_ms);
-	if (!q.action && q.step && step->is_ready)
-		q.action = plan_action_at(q.m, step, 0); /* its dialog names the obstacle */
-	if (q.action)
+	enum step_lead lead = step_lead_of(q.m, step, q.now_ms, &q.action);
+
+	if (lead == LEAD_TO_ACTION)
 		open_dialog(ui, &q);
-	else if (app_demo_start_step(ui->app, step) || ui_answer_step(ui, step))
+	else if (app_demo_start_step(ui->app, step))
 		return;
-	else if (step->is_ready)
-		ui_open_anything(ui, CMD_ENTER);
+	else if (lead == LEAD_TO_HOST)
+		ui_answer_step(ui, step);
+	else if (lead == LEAD_TO_REMEDIES)
+		open_remedies(ui, step);
 	else
-		app_notice(ui->app, HEALTH_UNKNOWN, "not yet: an earlier step must come first");
+		app_notice(ui->app, HEALTH_UNKNOWN, "not yet: step %zu must come first",
+			   step->waits_for[0] + 1);
+}
+
+void ui_open_finding(struct ui *ui, const struct finding *f)
+{
+	struct leads leads = {.count = 0};
+	char what[FINDING_ADVICE_BYTES], why[SENTENCE_BYTES];
+
+	text_clean(what, sizeof(what), f->advice, strlen(f->advice)); /* joins numbered steps */
+	text_format(why, sizeof(why), "%s: %s", f->subject, f->text);
+	leads_of_finding(ui->app->model, ui->deployment_id, f, &leads);
+	open_leads(ui, what, why, &leads);
+}
+
+/* --- :to-copy --------------------------------------------------------------------------------- */
+
+/* Returns the selected step, else the first one that has remedies; or NULL. */
+static const struct plan_step *step_to_copy(struct ui *ui, const struct deployment *d)
+{
+	const struct model *m = ui->app->model;
+	const struct recovery_plan *plan = recovery_plan_of(m, d, app_now_ms(ui->app));
+	const struct plan_step *selected = problems_view_step(ui_focused_view(ui));
+
+	if (selected)
+		return selected->is_ready ? selected : NULL;
+	for (size_t i = 0; i < plan->step_count; i++) {
+		struct leads leads = {.count = 0};
+
+		leads_of_step(m, &plan->steps[i], app_now_ms(ui->app), &leads);
+		if (plan->steps[i].is_ready && leads.count > 0)
+			return &plan->steps[i];
+	}
+	return NULL;
+}
+
+/* Adds the remedies of what is selected, or of what is wrong, and writes what they are for. */
+static void add_current_leads(struct ui *ui, const struct action_context *on,
+			      const struct problem *about, struct plan_text *text,
+			      struct leads *out)
+{
+	const struct model *m = ui->app->model;
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+	const struct finding *f = doctor_view_finding(ui_focused_view(ui));
+	const struct plan_step *step = d ? step_to_copy(ui, d) : NULL;
+
+	leads_of_aim(m, about, &on->aim, out);
+	leads_of_problem(m, about, app_now_ms(ui->app), out);
+	if (out->count > 0)
+		return;
+	if (f) {
+		text_format(text->reason, sizeof(text->reason), "%s: %s", f->subject, f->text);
+		leads_of_finding(m, on->deployment_id, f, out);
+	} else if (step) {
+		leads_of_step(m, step, app_now_ms(ui->app), out);
+		describe_step(ui, step, text);
+	}
+}
+
+void ui_open_commands(struct ui *ui, const struct action_context *on)
+{
+	static const enum remedy_id always[] = {REMEDY_FINISH_MIGRATION, REMEDY_RESUME_MIGRATION,
+						REMEDY_SLOWLOG,          REMEDY_CLIENT_LIST,
+						REMEDY_MEMKEYS,          REMEDY_CLUSTER_CHECK};
+	const struct problem about = {.kind = on->aim.cause,
+				      .deployment_id = on->deployment_id,
+				      .group_id = on->group_id,
+				      .node_id = on->node_id};
+	struct leads leads = {.count = 0};
+	struct plan_text text = {.answer_count = 0};
+
+	if (ui_refuses_past(ui))
+		return;
+	add_current_leads(ui, on, &about, &text, &leads);
+	for (size_t i = 0; i < sizeof(always) / sizeof(always[0]); i++)
+		leads_add(ui->app->model, &(struct remedy_choice){.id = always[i], .about = about},
+			  &leads);
+	if (!ui_remedies_open(ui, text.text, text.reason, leads.items, leads.count))
+		app_notice(ui->app, HEALTH_UNKNOWN, "no commands: no data node is known yet");
 }
 
 bool ui_open_rescue(struct ui *ui, uint32_t group_id)

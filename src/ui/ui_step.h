@@ -1,16 +1,21 @@
-/* Enter on a step of the recovery plan opens its dialog or its question, or says how to do it. */
+/* Opens what a step of the recovery plan or a finding leads to (analysis/remedy/leads.h). */
 #ifndef UI_UI_STEP_H
 #define UI_UI_STEP_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
+struct action_context;
 struct buf;
+struct finding;
 struct plan_step;
 struct sheet;
 struct ui;
 
 void ui_open_step(struct ui *ui, const struct plan_step *step);
+void ui_open_finding(struct ui *ui, const struct finding *f);
+/* :to-copy lists the remedies of the selection or of the next step, and some general commands. */
+void ui_open_commands(struct ui *ui, const struct action_context *on);
 /* Opens the urgent promotion that the Sentinels would get wrong. False if the group has none. */
 bool ui_open_rescue(struct ui *ui, uint32_t group_id);
 /* Writes the step's commands, or else its text, for a shell. */

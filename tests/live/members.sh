@@ -170,7 +170,7 @@ cli "$b" cluster setslot "$slot" stable >/dev/null
 check "it is not closed over a key that was moved" wait_for 120 "that sheet" \
 	node_dialog_has "$c" close-slot "$BLOCKED.*lose keys"
 hides_moved_keys "$b" || check "the sheet says where they are" wait_screen "\b1 [a-z ]+ $b"
-check "the dialog refers to the runbook" wait_dialog "stalled migration.*runbook"
+check "the dialog names the way to finish it" wait_dialog "finish the migration.*:to-copy"
 leave_sheet
 cli "$b" cluster setslot "$slot" importing "$(id_of "$c")" >/dev/null
 for port in "$b" "$c"; do cli "$port" cluster setslot "$slot" node "$(id_of "$b")" >/dev/null; done

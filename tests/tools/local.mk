@@ -22,3 +22,8 @@ tests_tools_keyboard_SOURCES = tests/tools/keyboard.c $(redoubt_SOURCES)
 nodist_tests_tools_keyboard_SOURCES = $(nodist_redoubt_SOURCES)
 tests_tools_keyboard_LDADD = $(redoubt_LDADD)
 tests_tools_keyboard_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=app_run -Wl,--wrap=config_load
+check_PROGRAMS += tests/tools/remedies
+tests_tools_remedies_SOURCES = tests/tools/remedies.c $(redoubt_SOURCES)
+nodist_tests_tools_remedies_SOURCES = $(nodist_redoubt_SOURCES)
+tests_tools_remedies_LDADD = $(redoubt_LDADD)
+tests_tools_remedies_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=app_run

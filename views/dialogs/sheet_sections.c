@@ -250,6 +250,14 @@ static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet
 		put_text(c, 2, line->kind == SHEET_ADDRESS ? STYLE_DIM : role, line->text);
 		return;
 	}
+	if (line->look == LOOK_SELECTED)
+		pane_text(c->p, c->y, 0, 1, STYLE_STRONG, ">");
+	if (line->look != LOOK_FACT) {
+		role = line->look == LOOK_PLAIN ? STYLE_DIALOG : STYLE_STRONG;
+		put_row(c, line->look == LOOK_SELECTED ? STYLE_SELECTED : STYLE_DIALOG, line->label,
+			role, line->text);
+		return;
+	}
 	if (!line->before && (section == SECTION_FACTS || line->health != HEALTH_OK))
 		put_symbol(c, 0, line->health);
 	put_row(c, role, line->label,

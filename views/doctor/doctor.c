@@ -1,5 +1,7 @@
 /* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
  * are the explanation and advice for the selected row. */
+#include "views/doctor/doctor.h"
+
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,6 +21,7 @@
 #define LABEL           8
 #define SUBJECT_MAX     24
 #define GAP             2
+#define ITEM_COLUMN     1 /* of a table of differences */
 #define ADVICE_ROWS     2 /* below a table of differences */
 
 struct doctor {
@@ -238,20 +241,46 @@ static int draw_line(const struct pane *p, int y, const char *label, enum style_
 	return y + text_wrap_draw(p, y, LABEL + 1, p->width - LABEL - 1, p->height - y, role, text);
 }
 
-/* Narrows the widest column until all fit. */
+/* Narrows the widest column until all fit. A name cannot wrap, so it counts half. */
 static void fit_widths(int widths[static DIFFERENCE_COLUMNS], int room)
 {
 	for (;;) {
-		int sum = GAP * (DIFFERENCE_COLUMNS - 1), *widest = widths;
+		int sum = GAP * (DIFFERENCE_COLUMNS - 1), *widest = widths, most = 0;
 
-		for (int *w = widths; w < widths + DIFFERENCE_COLUMNS; w++) {
-			sum += *w;
-			widest = *w >= *widest ? w : widest;
+		for (int column = 0; column < DIFFERENCE_COLUMNS; column++) {
+			int weight = column == ITEM_COLUMN ? widths[column] / 2 : widths[column];
+
+			sum += widths[column];
+			if (weight >= most) {
+				most = weight;
+				widest = &widths[column];
+			}
 		}
 		if (sum <= room || *widest <= 1)
 			return;
 		--*widest;
 	}
+}
+
+/* Values wrap, because their ends may differ. Returns the rows that it took. */
+static int draw_difference(const struct pane *p, int y, int room, const struct view_context *c,
+			   const struct differences *all, size_t line, const int *widths)
+{
+	enum style_role role = line == 0 ? STYLE_DIM : STYLE_TEXT;
+	char cell[ENDPOINT_TEXT_BYTES];
+	int rows = 1;
+
+	for (int column = 0, x = 0; column < DIFFERENCE_COLUMNS; x += widths[column++] + GAP) {
+		const char *text = differences_cell(c->model, all, line, (size_t)column, cell);
+
+		if (column == 0)
+			addr_draw(p, y, x, widths[column], role, text);
+		else
+			rows = (int)clamp(
+			    text_wrap_draw(p, y, x, widths[column], room - y, role, text), rows,
+			    room);
+	}
+	return rows;
 }
 
 static int draw_differences(const struct pane *p, const struct view_context *c)
@@ -260,21 +289,18 @@ static int draw_differences(const struct pane *p, const struct view_context *c)
 	int widths[DIFFERENCE_COLUMNS], y = 0, room = p->height - ADVICE_ROWS - 1;
 	char text[ENDPOINT_TEXT_BYTES];
 	struct differences all;
+	size_t line = 0;
 
 	if (!d)
 		return 0;
 	differences_of(c->model, d, &all);
 	differences_widths(c->model, &all, widths);
 	fit_widths(widths, p->width);
-	for (; y <= (int)all.count && y < room; y++)
-		for (int column = 0, x = 0; column < DIFFERENCE_COLUMNS;
-		     x += widths[column++] + GAP)
-			(column == 0 ? addr_draw : pane_text)(
-			    p, y, x, widths[column], y == 0 ? STYLE_DIM : STYLE_TEXT,
-			    differences_cell(c->model, &all, (size_t)y, (size_t)column, text));
-	if (all.count + all.more >= (size_t)y) {
+	for (; line <= all.count && y < room; line++)
+		y += draw_difference(p, y, room, c, &all, line, widths);
+	if (all.count + all.more >= line) {
 		text_format(text, sizeof(text), "and %zu more: see redoubt --once",
-			    all.count + all.more + 1 - (size_t)y);
+			    all.count + all.more + 1 - line);
 		pane_text(p, y, 0, p->width, STYLE_DIM, text);
 	}
 	return y + 1;
@@ -394,6 +420,11 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 
 /* --- the view -------------------------------------------------------------------------------- */
 
+const struct finding *doctor_view_finding(const struct view *v)
+{
+	return v->ops == &doctor_view ? finding_at(doctor_of(v), v->list.selected) : NULL;
+}
+
 static unsigned doctor_act(struct view *v, const struct view_context *c, enum command cmd)
 {
 	const struct finding *f = finding_at(doctor_of(v), v->list.selected);
@@ -401,7 +432,7 @@ static unsigned doctor_act(struct view *v, const struct view_context *c, enum co
 	(void)c;
 	switch (cmd) {
 	case CMD_ENTER:
-		return f && f->node_id != 0 ? EFFECT_OPEN_NODE : EFFECT_NONE;
+		return f ? EFFECT_OPEN_STEP : EFFECT_NONE;
 	case CMD_BACK:
 		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
 	default:
@@ -437,6 +468,7 @@ const struct view_ops doctor_view = {
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct doctor),
     .uses_filter = true,
+    .first_hints = {CMD_ENTER},
     .takes = doctor_commands,
     .init = doctor_init,
     .done = doctor_done,

@@ -85,6 +85,8 @@ static const char *hint_label(enum command command, const struct view_context *c
 		return nodes_view_enter(v);
 	if (command == CMD_ENTER && v->ops == &problems_view)
 		return problems_view_enter(v, c);
+	if (command == CMD_ENTER && v->ops == &doctor_view)
+		return "how to";
 	if (command == CMD_BY)
 		return v->ops->by_hint;
 	if (command == CMD_ZOOM && c->zoomed)

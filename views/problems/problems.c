@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "analysis/health/health_checks.h"
+#include "analysis/remedy/leads.h"
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -18,7 +19,7 @@
 /* Describing a step of hundreds of servers is too slow to repeat for each key. */
 struct step_details {
 	struct plan_text text;
-	bool has_dialog;
+	enum step_lead lead;
 };
 
 /* The rows are the steps, then the heading of the symptoms if they fold, then the problems. */
@@ -92,9 +93,10 @@ static void describe_steps(struct problems_view *s, const struct view_context *c
 	for (size_t i = 0; i < s->step_count; i++) {
 		const struct plan_step *step = &s->steps[i];
 		struct step_details *d = &s->details[i];
+		const char *action;
 
 		incident_describe(c, step, &d->text);
-		d->has_dialog = plan_action(c->model, step, c->now_ms) != NULL;
+		d->lead = step_lead_of(c->model, step, c->now_ms, &action);
 	}
 }
 
@@ -331,11 +333,11 @@ const char *problems_view_enter(const struct view *v, const struct view_context 
 		return "details";
 	const struct step_details *d = &problems_of(v)->details[v->list.selected];
 
-	if (d->has_dialog)
+	if (d->lead == LEAD_TO_ACTION)
 		return c->read_only ? "view this step" : "do this step";
 	if (c->is_demo && !c->read_only && step->kind == PLAN_START && step->is_ready)
 		return "start (demo)";
-	return d->text.answer_count > 0 || step->kind == PLAN_STOP ? "how to" : "details";
+	return "how to";
 }
 
 static unsigned problems_act(struct view *v, const struct view_context *c, enum command cmd)

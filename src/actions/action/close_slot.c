@@ -1,6 +1,6 @@
 /*
  * close-slot: sends CLUSTER SETSLOT STABLE for a slot that an interrupted reshard left half-open.
- * The dialog refuses a slot whose keys must be moved first, and refers to the runbook.
+ * The dialog refuses a slot whose keys must be moved first, and refers to :to-copy.
  *
  * If the slot is only migrating, no other master may have keys of it: clients would recreate them
  * at the owner. Any master can have such keys, because a replica that replaced the target does not
@@ -24,7 +24,7 @@
 #include "model/cluster/slots.h"
 #include "actions/failover/failover.h"
 
-#define PROCEDURE     "\"A stalled migration\" in the runbook"
+#define FINISH_IT     "close this dialog, and type :to-copy for the command"
 #define HALF_OPEN_MAX 64
 #define DATABASES_MAX 256
 #define PENDING_MAX   16
@@ -175,8 +175,10 @@ static bool may_close(struct action *a, const struct model *m, const struct half
 	if (!owner)
 		return action_block(a, "slot %u has no owner: press ! for the plan", h->slot->slot);
 	if ((owner == h->node) == h->slot->importing)
-		return action_block(a, "slot %u has another owner by now: see " PROCEDURE,
-				    h->slot->slot);
+		return action_block(
+		    a,
+		    "slot %u has another owner by now: see \"A stalled migration\" in the runbook",
+		    h->slot->slot);
 	if (!cluster_node_responds(h->node))
 		return action_block(a, "it does not answer");
 	if (now_ms - h->slot->since_ms < SETTLE_MS)
@@ -196,9 +198,12 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return action_block(a, "select a node of a cluster first");
 	cluster_set_subject(a, n);
 	if (!find_half_open(m, n, &h))
-		return action_block(a, "%s. If a reshard was interrupted, see " PROCEDURE,
-				    n->member->open_count > 0 ? "its open slots are being moved"
-							      : "none of its slots is half-open");
+		return action_block(
+		    a, "%s",
+		    n->member->open_count > 0
+			? "both masters have the slot open, so its keys must move. If the "
+			  "reshard was interrupted, " FINISH_IT
+			: "none of its slots is half-open");
 	snprintf(slot, sizeof(slot), "%u", h.slot->slot);
 	const char *const argv[] = {"CLUSTER", "SETSLOT", slot, "STABLE"};
 	cluster_set_subject(a, h.node);
@@ -317,7 +322,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		       half_open_text(&h, text, sizeof(text)), half_open_impact(&h));
 	if (describe_keys(a, m))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "to do",
-			       "finish the migration: see " PROCEDURE);
+			       "finish the migration: " FINISH_IT);
 	failover_brief_permission(a, m, now_ms);
 }
 

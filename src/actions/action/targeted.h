@@ -38,8 +38,7 @@ bool suggest_quote_arg(const char *bytes, size_t len, char *out, size_t size);
 /* Adds to the dialog an ACL SETUSER command that the operator can copy to deny `command` to `user`.
  * user is "" if unknown. */
 void suggest_acl_deny(struct sheet *s, const char *user, const char *command);
-/* Adds to the dialog the commands, if any, that the operator can copy to fix the problem
- * `cause`. */
+/* Refers to :to-copy if the problem `cause` has commands. */
 void suggest_remedies(struct sheet *s, enum problem_kind cause);
 
 #endif

@@ -133,6 +133,17 @@ static void format_advice(const struct doctor_ctx *e, struct finding *f)
 		replace_in_advice(f, NODE_PLACEHOLDER, endpoint_format(&n->addr, addr));
 }
 
+static void name_replica(struct finding *f, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!n)
+		return;
+	f->group_id = n->group_id;
+	f->node_id = n->id;
+	text_append(f->advice, sizeof(f->advice), ", first to %s", endpoint_format(&n->addr, addr));
+}
+
 static bool run_rule(const struct doctor_ctx *e, const struct doctor_rule *rule, struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES];
@@ -146,6 +157,8 @@ static bool run_rule(const struct doctor_ctx *e, const struct doctor_rule *rule,
 		add_match(f, e->d->name, text, 0, 0);
 	if (f->subject[0])
 		format_advice(e, f);
+	if (f->subject[0] && rule->first_replica)
+		name_replica(f, rule->first_replica(e));
 	return f->subject[0];
 }
 

@@ -46,6 +46,8 @@ struct doctor_rule {
 	bool (*of_group)(const struct doctor_ctx *e, const struct group *g, char *text);
 	bool (*of_node)(const struct doctor_ctx *e, const struct node *n, char *text);
 	bool (*of_all)(const struct doctor_ctx *e, char *text);
+	/* For of_all: returns the replica that the advice would switch over to first, or NULL. */
+	const struct node *(*first_replica)(const struct doctor_ctx *e);
 	bool
 	    has_differences; /* the finding is shown with the table of analysis/drift/differences.h */
 };

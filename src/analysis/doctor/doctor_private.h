@@ -52,6 +52,8 @@ struct location_count {
 
 void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
 			 struct location_count *out);
+/* Returns the replica whose promotion best relieves the top location; NULL if none would. */
+const struct node *doctor_spreading_replica(const struct doctor_ctx *e, node_location_fn *place);
 /* True if the group has replicas, and all are in the same host or zone as their master. */
 bool doctor_replicas_share_location(const struct doctor_ctx *e, const struct group *g,
 				    node_location_fn *place);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "analysis/failover/ranking.h"
 #include "base/mem.h"
 #include "model/inventory/node_labels.h"
 
@@ -58,4 +59,41 @@ void doctor_top_location(const struct doctor_ctx *e, node_location_fn *place,
 		out->place = places[i];
 	}
 	free(places);
+}
+
+static size_t masters_in(const struct doctor_ctx *e, node_location_fn *place, const char *location)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < e->d->group_count; i++) {
+		const struct node *n = model_node(e->m, e->d->groups[i]->master_id);
+
+		count += node_has_slots(n) && is_same(place(e, n), location);
+	}
+	return count;
+}
+
+const struct node *doctor_spreading_replica(const struct doctor_ctx *e, node_location_fn *place)
+{
+	const struct node *best = NULL;
+	struct location_count top;
+	size_t fewest;
+
+	doctor_top_location(e, place, &top);
+	fewest = top.most;
+	FOR_EACH_NODE(n, e->m, e->d->id) {
+		const struct node *master = model_node(e->m, n->upstream_id);
+
+		if (!node_has_slots(master) || !is_same(place(e, master), top.place) ||
+		    !node_answers(n) || n->info.master_link_up != 1 || ranking_is_barred(n) ||
+		    !place(e, n))
+			continue;
+		size_t after = masters_in(e, place, place(e, n)) + 1;
+
+		if (after < fewest) {
+			fewest = after;
+			best = n;
+		}
+	}
+	return best;
 }

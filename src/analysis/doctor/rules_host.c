@@ -37,6 +37,11 @@ static bool masters_together(const struct doctor_ctx *e, char *text)
 	return c.masters > 1 && c.masters - c.most < majority_of(c.masters);
 }
 
+static const struct node *spreading_replica(const struct doctor_ctx *e)
+{
+	return doctor_spreading_replica(e, host_place);
+}
+
 static const struct doctor_rule rules[] = {
     {.id = "one-host",
      .severity = FINDING_WARNING,
@@ -63,7 +68,8 @@ static const struct doctor_rule rules[] = {
 	    "down.",
      .advice = "switch over to replicas on other hosts",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
-     .of_all = masters_together},
+     .of_all = masters_together,
+     .first_replica = spreading_replica},
 };
 
 const struct rule_file host_rules = {

@@ -89,6 +89,11 @@ static bool lacks_zone(const struct doctor_ctx *e, const struct node *n, char *t
 	return has_zones(e) && !zone_place(e, n);
 }
 
+static const struct node *spreading_replica(const struct doctor_ctx *e)
+{
+	return doctor_spreading_replica(e, zone_place);
+}
+
 static const struct doctor_rule rules[] = {
     {.id = "sentinels-one-zone",
      .severity = FINDING_WARNING,
@@ -106,7 +111,8 @@ static const struct doctor_rule rules[] = {
 	 "down.",
      .advice = "switch over to replicas in other zones",
      .source = "cluster_legacy.c:clusterSendFailoverAuthIfNeeded",
-     .of_all = masters_together},
+     .of_all = masters_together,
+     .first_replica = spreading_replica},
     {.id = "replicas-one-zone",
      .severity = FINDING_WARNING,
      .topic = FINDING_ROLES,

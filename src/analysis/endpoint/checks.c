@@ -99,13 +99,16 @@ void find_stuck_clients(const struct model *m, const struct group *g, const stru
 	int64_t followed_ms = run && g ? group_endpoints_followed_ms(m, g, g->master_id) : 0;
 	int64_t grace_ms =
 	    model_late_after(m) > LAST_ERRORS_MS ? model_late_after(m) : LAST_ERRORS_MS;
-	size_t at = 0;
+	size_t at = 0, cursor = 0;
 
 	while (at < list->count && (list->items[at].kind != PROBLEM_WRITES_TO_REPLICA ||
 				    list->items[at].node_id != n->id))
 		at++;
 	if (at == list->count || followed_ms == 0)
 		return;
+	/* The endpoint may have moved before redoubt started, so the advice names it. */
+	group_next_endpoint(m, g, &cursor);
+	list->items[at].of = (int64_t)cursor - 1;
 	if (run->last_ms <= followed_ms + grace_ms && has_moved(m, g, NULL))
 		list->items[at] = list->items[--list->count];
 	else if (run->first_ms <=

@@ -49,7 +49,7 @@ static void login_fault(const struct detail *d)
 {
 	struct replication_fault fault;
 
-	if (replication_fault_of(d->m, d->n, d->now_ms, &fault) && fault.is_login)
+	if (replication_fault_of(d->m, d->n, d->now_ms, &fault) && fault.cause == LINK_FAULT_LOGIN)
 		WRITE(d, "likely cannot log in");
 }
 

@@ -28,13 +28,12 @@
 #define REPAIR                                                                                     \
 	"[{can repair}type :repair to clean up the switchover|repair the switchover in a session " \
 	"that may change servers]"
-#define UNOWNED_SLOTS "see \"Slots without an owner\" in the runbook"
-#define FINISH_MIGRATION                                                                           \
-	"finish the migration[{in full} (see \"A stalled migration\" in the runbook)]"
-#define STALLED      "[check the log, disk and network of {stalled}]"
-#define NAME_REPLICA "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
-#define LINK_CAUSES  "[{in full} for the cause: output buffer limit, timeout or network]"
-#define MORE_MEMORY  "raise maxmemory or UNLINK keys"
+#define UNOWNED_SLOTS    "see \"Slots without an owner\" in the runbook"
+#define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the command)]"
+#define STALLED          "[check the log, disk and network of {stalled}]"
+#define NAME_REPLICA     "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
+#define LINK_CAUSES      "[{in full} for the cause: output buffer limit, timeout or network]"
+#define MORE_MEMORY      "raise maxmemory or UNLINK keys"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
 	"less, or use SPUBLISH]"

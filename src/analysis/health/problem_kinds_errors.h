@@ -30,7 +30,9 @@ NODE_WARNING(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIE
 	     .words = "refused {count} writes in {time}: [{client}|a client] treats it as the "
 		      "master[; {todo}]",
 	     .brief = "refuses a client's writes",
-	     .todo = "send [{client}|the client] to [{other}|the master]")
+	     .todo = "[{can disconnect-stuck}if [{client}|the client] uses {endpoint}, type "
+		     ":disconnect-stuck[{in full}; else send it to [{other}|the master]]|send "
+		     "[{client}|the client] to [{other}|the master]]")
 NODE_WARNING(
     REDIRECTS, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
     .words = "redirected {count} commands in {time}: [{client}|a client] treats it as the master, "

@@ -449,6 +449,13 @@ bool plan_step_waits(const struct model *m, const struct plan_step *step)
 	return writes.why == DENIED_PAUSE && writes.ends_by_itself;
 }
 
+bool plan_form_is_on_host(enum plan_form form)
+{
+	const struct form_row *row = form_row(form);
+
+	return row->answers[0] != ANSWER_NONE || row->kind == PLAN_STOP || form == STEP_REBUILD;
+}
+
 const char *plan_action_at(const struct model *m, const struct plan_step *step, size_t index)
 {
 	enum plan_form form = plan_step_at(step, 0).form;

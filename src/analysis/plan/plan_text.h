@@ -30,6 +30,8 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 void plan_outline(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out);
 /* True if the step's text only tells the operator to wait. */
 bool plan_step_waits(const struct model *m, const struct plan_step *step);
+/* True if the form has instructions for a host, or a question that only the operator can answer. */
+bool plan_form_is_on_host(enum plan_form form);
 /* Returns the target that all servers of the step have, or NULL. */
 const struct node *plan_target(const struct model *m, const struct plan_step *step);
 /*

@@ -49,8 +49,10 @@ struct remedy {
 	const char *title;
 	const char *name, *words;   /* of a command: a unique word, and more words that find it */
 	const char *action, *value; /* the action's name or the `:` line, and a value to propose */
+	const char *setting;        /* of a data node, for the action `set` */
 	const char *command, *risk;
 	const char *prompt; /* the command first asks for this secret */
+	bool is_fallback;   /* is listed only if nothing else applies */
 	bool needs_name;    /* the command needs remedy_choice.name */
 	bool needs_aim;     /* the action needs the client or key that the problem blames */
 };

@@ -4,7 +4,7 @@
  * placeholders of commands.
  *
  * No command may delete keys, skip a confirmation of redis-cli, or have a password as an argument.
- * tests/live/remedies.py runs every row that has a `name`.
+ * tests/live/remedies.sh runs every row that has a `name`.
  */
 
 #define ACTION(id, where, name, text, ...)                                                         \
@@ -52,6 +52,16 @@ ACTION(SET_FAILOVER_TIMEOUT, AT_MASTER, "set-failover-timeout", "set failover-ti
        UNDER_SENTINEL, .value = "60000")
 ACTION(SET_PARALLEL_SYNCS, AT_MASTER, "set-parallel-syncs", "set parallel-syncs to 1",
        UNDER_SENTINEL, .value = "1")
+#define SET(id, where, name, ...)                                                                  \
+	ACTION(id, where, "set", "change " name, .setting = (name), __VA_ARGS__)
+SET(SET_MAXMEMORY, AT_DATA_NODE, "maxmemory", .risk = NULL)
+SET(SET_MAXCLIENTS, AT_DATA_NODE, "maxclients", .risk = NULL)
+SET(SET_BACKLOG, AT_MASTER, "repl-backlog-size", .risk = NULL)
+SET(SET_REPL_TIMEOUT, AT_MASTER, "repl-timeout", .risk = NULL)
+SET(SET_REPLICA_BUFFER, AT_MASTER, "client-output-buffer-limit", .risk = NULL)
+SET(SET_PRIORITY, AT_DATA_NODE, "replica-priority", UNDER_SENTINEL)
+SET(SET_NO_FAILOVER, AT_DATA_NODE, "cluster-replica-no-failover", IN_CLUSTER)
+#undef SET
 TYPED(ENTER_PASSWORD, "password", "enter the password", .risk = NULL)
 TYPED(GIVE_BACK, "give-back", "give back or save the kept writes", .risk = NULL)
 TYPED(ACKNOWLEDGE, "ack ", "acknowledge the alert", .risk = NULL)
@@ -268,7 +278,7 @@ CHECK(START_MASTERS, AT_CLUSTER, "start every master that is down, with its old 
       .command = NULL)
 CHECK(NEW_SERVER, AT_MASTER, "start the new server on another host than this one", .command = NULL)
 CHECK(MOVE_SERVER, AT_SERVER, "move servers until each host or zone has a master and a replica",
-      .command = NULL)
+      .is_fallback = true)
 CHECK(NEW_CLUSTER, AT_SERVER,
       "check that it is the right server; then :meet it from the cluster, or create a new cluster",
       .command = NULL)

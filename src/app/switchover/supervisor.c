@@ -243,8 +243,9 @@ static void note_failed_logins(struct supervisor *s)
 	for (size_t i = 0; i < s->journal.node_count; i++) {
 		const struct node *n = model_node(m, s->journal.nodes[i].node_id);
 
-		s->recovery->login_fails[i] =
-		    n && replication_fault_of(m, n, model_now_ms(m), &fault) && fault.is_login;
+		s->recovery->login_fails[i] = n &&
+					      replication_fault_of(m, n, model_now_ms(m), &fault) &&
+					      fault.cause == LINK_FAULT_LOGIN;
 	}
 }
 

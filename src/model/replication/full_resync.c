@@ -142,7 +142,7 @@ static void explain_link(const struct node *n, const struct node *master, int64_
 	/* The master counts refused logins, but does not tell whose they are. */
 	text_format(out->text, sizeof(out->text), "likely cannot log in to its master");
 	out->advice = "set masterauth to its master's password";
-	out->is_login = true;
+	out->cause = LINK_FAULT_LOGIN;
 }
 
 /*
@@ -188,14 +188,18 @@ static void explain_failures(const struct node *n, const struct node *master,
 		server_config_of(master, CONFIG_BUFFER_HARD, &is_limit_known);
 	if (may_lack_a_type(n, master)) {
 		cause = "its master may have keys that need a newer version: upgrade it";
+		out->cause = LINK_FAULT_VERSION;
 	} else if (n->sync.has_overflowed && is_limit_known) {
 		cause = "the writes exceed the master's output buffer";
+		out->cause = LINK_FAULT_BUFFER;
 		out->advice = "raise the master's client-output-buffer-limit for replicas";
 	} else if (n->sync.has_timed_out) {
 		cause = "the transfer stalled";
+		out->cause = LINK_FAULT_TIMEOUT;
 		out->advice = "check the network and the disks, or raise repl-timeout";
 	} else if (master && status_failed(master->info.rdb_last_bgsave_status)) {
 		cause = "its master cannot save the snapshot";
+		out->cause = LINK_FAULT_MASTER_DISK;
 		out->advice = "free the master's disk, or set repl-diskless-sync yes";
 	} else {
 		out->advice = "read its log and its master's: output buffer limit, timeout or disk";
@@ -223,6 +227,7 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	if (full_resync_incompatible_master(m, n) != NULL) {
 		full_resync_format_incompatible(n, master, out->text);
 		out->advice = "run its master's version there";
+		out->cause = LINK_FAULT_VERSION;
 		return true;
 	}
 	if (full_resync_failures(n) > 0) {

@@ -29,12 +29,21 @@ bool full_resync_repeats(const struct node *n);
 bool full_resync_awaits_count(const struct model *m, const struct node *n);
 
 #define REPLICATION_FAULT_BYTES WITH_ADDRESSES(1, 160)
+enum link_fault {
+	LINK_FAULT_UNKNOWN,
+	LINK_FAULT_LOGIN, /* the master seems to refuse its password */
+	LINK_FAULT_VERSION,
+	LINK_FAULT_BUFFER,
+	LINK_FAULT_TIMEOUT,
+	LINK_FAULT_MASTER_DISK,
+	LINK_FAULT_COUNT
+};
 /* The reason why a replica is not replicating. */
 struct replication_fault {
 	int64_t since_ms; /* when replication stopped; 0: unknown */
 	char text[REPLICATION_FAULT_BYTES];
 	const char *advice; /* what the operator should do, or "" */
-	bool is_login;      /* the master seems to refuse its password */
+	enum link_fault cause;
 };
 /* Writes a message that replica n cannot load the RDB format of its master. */
 void full_resync_format_incompatible(const struct node *n, const struct node *master, char *text);

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "actions/action/dry_run.h"
+#include "analysis/plan/plan_text.h"
+#include "analysis/remedy/leads.h"
 #include "contradictions.h"
 #include "output_rules.h"
 #include "analysis/status_line/headline.h"
@@ -106,7 +108,37 @@ static void read_only_advises_no_action(const struct moment *m)
 		contradict(m, "verdict", v.text, "session", "read-only");
 }
 
+/* A row of lead_tables.h is not enough: one of its remedies must apply to the real servers. */
+static void steps_and_findings_lead_on(const struct moment *m)
+{
+	static struct findings findings;
+	const struct deployment *d = model_deployment(m->model, m->deployment_id);
+	const struct recovery_plan *plan = recovery_plan_of(m->model, d, m->now_ms);
+	struct plan_text text;
+	struct leads leads;
+	const char *action;
+
+	for (size_t i = 0; i < plan->step_count; i++) {
+		leads.count = 0;
+		leads_of_step(m->model, &plan->steps[i], m->now_ms, &leads);
+		if (leads.count > 0 ||
+		    step_lead_of(m->model, &plan->steps[i], m->now_ms, &action) != LEAD_TO_REMEDIES)
+			continue;
+		plan_outline(&(struct format_ctx){.m = m->model, .now_ms = m->now_ms},
+			     &plan->steps[i], &text);
+		contradict(m, "plan", text.text, "remedies", "none");
+	}
+	doctor_examine(m->model, d, m->now_ms, NULL, &findings);
+	for (size_t i = 0; i < findings.count; i++) {
+		leads.count = 0;
+		leads_of_finding(m->model, d->id, &findings.items[i], &leads);
+		if (leads.count == 0)
+			contradict(m, "doctor", findings.items[i].rule->id, "remedies", "none");
+	}
+}
+
 const struct output_rule rules_of_advice[] = {
+    {"every step and finding leads on", steps_and_findings_lead_on},
     {"advice names only actions whose dialogs accept", named_actions_are_accepted},
     {"a read-only session is offered no action", read_only_advises_no_action},
     {NULL, NULL},

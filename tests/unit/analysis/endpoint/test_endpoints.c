@@ -245,6 +245,20 @@ static void errors_after_endpoint_moves_indicate_stuck_clients(void **state)
 	world_end(&w);
 }
 
+static void step_names_the_cure_if_the_endpoint_moved_before_the_start(void **state)
+{
+	struct world w = sentinel_world();
+	int total = 0;
+
+	(void)state;
+	promote(&w);
+	leads_to(&w, 21002);
+	for (int i = 0; i < 4; i++)
+		refuses_writes(&w, &total, 20);
+	assert_has(line_of(&w).todo, "if the client uses db:6379, type :disconnect-stuck");
+	world_end(&w);
+}
+
 /* Opens the dialog while the old master has one client with the given CLIENT LIST fields. */
 static struct action *open_with_client(const struct world *w, const char *fields)
 {
@@ -367,6 +381,8 @@ int main(void)
 	    cmocka_unit_test_setup(a_mistyped_master_is_reported, reset),
 	    cmocka_unit_test_setup(endpoint_delay_is_measured_across_key_frame, reset),
 	    cmocka_unit_test_setup(errors_after_endpoint_moves_indicate_stuck_clients, reset),
+	    cmocka_unit_test_setup(step_names_the_cure_if_the_endpoint_moved_before_the_start,
+				   reset),
 	    cmocka_unit_test_setup(only_stuck_clients_are_disconnected, reset),
 	    cmocka_unit_test_setup(invalid_endpoint_is_rejected_without_echoing_it, reset),
 	};

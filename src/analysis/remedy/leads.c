@@ -1,0 +1,230 @@
+#include "analysis/remedy/leads.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#include "analysis/drift/differences.h"
+#include "analysis/plan/plan_text.h"
+#include "analysis/sentinel/promotion_acl.h"
+#include "base/text.h"
+#include "model/clients/client_errors.h"
+#include "model/node_settings.h"
+#include "model/replication/full_resync.h"
+
+#define ROW_MAX          6 /* remedies in a row, and the REMEDY_NONE after them */
+#define USER_BYTES_EXACT 40
+
+#include "analysis/remedy/lead_tables.h"
+
+#define COUNT(table) (sizeof(table) / sizeof((table)[0]))
+
+static const enum remedy_id no_remedies[] = {REMEDY_NONE};
+
+const enum remedy_id *problem_remedies(enum problem_kind kind)
+{
+	return of_problem[kind];
+}
+
+const enum remedy_id *form_remedies(enum plan_form form)
+{
+	return form < COUNT(of_form) ? of_form[form] : no_remedies;
+}
+
+const enum remedy_id *rule_remedies(const char *rule_id)
+{
+	for (size_t i = 0; i < COUNT(of_rule); i++)
+		if (strcmp(of_rule[i].id, rule_id) == 0)
+			return of_rule[i].remedies;
+	return no_remedies;
+}
+
+/* --- lists ------------------------------------------------------------------------------------ */
+
+void leads_add(const struct model *m, const struct remedy_choice *choice, struct leads *out)
+{
+	struct remedy_servers servers;
+
+	for (size_t i = 0; i < out->count; i++)
+		if (out->items[i].id == choice->id && strcmp(out->items[i].name, choice->name) == 0)
+			return;
+	if (out->count < LEADS_MAX && remedy_servers_of(m, choice, &servers))
+		out->items[out->count++] = *choice;
+}
+
+static void add_row(const struct model *m, const enum remedy_id *row, const struct problem *about,
+		    struct leads *out)
+{
+	for (; *row != REMEDY_NONE; row++)
+		if (out->count == 0 || !remedy_row(*row)->is_fallback)
+			leads_add(m, &(struct remedy_choice){.id = *row, .about = *about}, out);
+}
+
+static void add_named(const struct model *m, enum remedy_id id, const struct problem *about,
+		      const char *name, const char *value, struct leads *out)
+{
+	struct remedy_choice choice = {.id = id, .about = *about};
+
+	text_format(choice.name, sizeof(choice.name), "%s", name);
+	text_format(choice.value, sizeof(choice.value), "%s", value);
+	leads_add(m, &choice, out);
+}
+
+/* --- ACL rules -------------------------------------------------------------------------------- */
+
+bool acl_rule_of(char sign, const char *command, char out[static ACL_RULE_BYTES])
+{
+	text_format(out, ACL_RULE_BYTES, "%c%s", sign, command);
+	for (char *at = out + 1; *at; at++) {
+		*at = *at == ' ' ? '|' : (char)tolower((unsigned char)*at);
+		if (!strchr("abcdefghijklmnopqrstuvwxyz0123456789_-.:@/|", *at))
+			return false;
+	}
+	return command[0] != '\0';
+}
+
+bool acl_user_is_exact(const char *user)
+{
+	return user[0] && strlen(user) < USER_BYTES_EXACT && !strchr(user, '\\');
+}
+
+/* Returns "" unless all connections of that client have the same user. */
+static const char *user_of(const struct node *n, const struct action_target *aim)
+{
+	const struct clients *c = node_clients(n);
+	const char *user = aim->user;
+
+	for (size_t i = 0; c && !aim->user[0] && i < c->application_count; i++) {
+		const struct application *a = &c->applications[i];
+
+		if (!client_kind_may_be_closed(a->kind) || strcmp(a->name, aim->name) != 0 ||
+		    strcmp(a->host, aim->host) != 0)
+			continue;
+		if (user[0] && strcmp(user, a->user) != 0)
+			return "";
+		user = a->user;
+	}
+	return user;
+}
+
+void leads_of_aim(const struct model *m, const struct problem *about,
+		  const struct action_target *aim, struct leads *out)
+{
+	const struct node *n = model_node(m, about->node_id);
+	const char *user = n ? user_of(n, aim) : "";
+	char rule[ACL_RULE_BYTES];
+
+	if (acl_user_is_exact(user) &&
+	    acl_rule_of('-', aim->kind == ACTION_TARGET_MONITORS ? "MONITOR" : aim->command, rule))
+		add_named(m, REMEDY_ACL_DENY, about, user, rule, out);
+}
+
+static void add_permission(const struct model *m, const struct problem *p, const struct node *n,
+			   struct leads *out)
+{
+	const struct culprit *sentinel = culprit_of(n, FAULT_NO_HELLO);
+	const char *user = "", *command = promotion_denied_command(n, &user);
+	char rule[ACL_RULE_BYTES];
+
+	if (p->kind == PROBLEM_CHANNEL_FORBIDDEN && sentinel && acl_user_is_exact(sentinel->user))
+		add_named(m, REMEDY_ACL_ALLOW, p, sentinel->user, "&__sentinel__:hello", out);
+	if (p->kind == PROBLEM_PROMOTION_DENIED && command && acl_user_is_exact(user) &&
+	    acl_rule_of('+', command, rule))
+		add_named(m, REMEDY_ACL_ALLOW, p, user, rule, out);
+}
+
+/* --- problems, steps and findings ------------------------------------------------------------- */
+
+void leads_of_problem(const struct model *m, const struct problem *p, int64_t now_ms,
+		      struct leads *out)
+{
+	const struct node *n = model_node(m, p->node_id);
+	bool is_about_link = p->kind == PROBLEM_CUT_OFF || p->kind == PROBLEM_RESYNC_FAILS;
+	bool is_unfinished = problem_advice(m, p) != problem_row(p->kind);
+	struct replication_fault fault;
+
+	if (n)
+		add_permission(m, p, n, out);
+	if (n && is_about_link && replication_fault_of(m, n, now_ms, &fault) &&
+	    of_link_fault[fault.cause][0] != REMEDY_NONE)
+		add_row(m, of_link_fault[fault.cause], p, out);
+	else
+		add_row(m, of_problem[is_unfinished ? PROBLEM_SWITCHOVER_UNFINISHED : p->kind], p,
+			out);
+}
+
+void leads_of_step(const struct model *m, const struct plan_step *step, int64_t now_ms,
+		   struct leads *out)
+{
+	struct problem about = step->about;
+
+	if (step->form == STEP_FIX || step->form == STEP_FIX_FIRST) {
+		leads_of_problem(m, &about, now_ms, out);
+		return;
+	}
+	if (about.other_id == 0)
+		about.other_id = step->servers[0].target_id;
+	add_row(m, form_remedies(step->form), &about, out);
+}
+
+static enum remedy_id remedy_for_setting(const char *name)
+{
+	for (enum remedy_id id = REMEDY_NONE; id < REMEDY_COUNT; id++)
+		if (remedy_row(id)->setting && strcmp(remedy_row(id)->setting, name) == 0)
+			return id;
+	return REMEDY_CONFIG_GET;
+}
+
+/* Only the operator knows which side has the right value. */
+static void add_differences(const struct model *m, const struct problem *about, struct leads *out)
+{
+	const struct group *g = model_group(m, about->group_id);
+	struct differences d = {.count = 0};
+
+	if (g)
+		differences_of_group(m, g, &d);
+	for (size_t i = 0; i < d.count && out->count + 1 < LEADS_MAX; i++) {
+		enum remedy_id id = remedy_for_setting(d.rows[i].item);
+		char value[SETTING_VALUE_BYTES];
+
+		if (id != REMEDY_CONFIG_GET ||
+		    settings_value(model_node(m, d.rows[i].master_id), d.rows[i].item, value))
+			add_named(m, id, about, d.rows[i].item, "", out);
+	}
+}
+
+void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
+		      struct leads *out)
+{
+	const struct problem about = {
+	    .deployment_id = deployment_id, .group_id = f->group_id, .node_id = f->node_id};
+
+	if (f->rule->has_differences)
+		add_differences(m, &about, out);
+	add_row(m, rule_remedies(f->rule->id), &about, out);
+}
+
+/* A running server is backed up by its action, and not by copying its old file. */
+static bool is_done_on_host(const struct model *m, const struct plan_step *step)
+{
+	bool has_server = step->kind == PLAN_FIX;
+
+	for (size_t i = 0; i < step->server_count && !has_server; i++) {
+		const struct plan_step one = plan_step_at(step, i);
+
+		has_server = !plan_action_at(m, &one, 0);
+	}
+	return has_server && plan_form_is_on_host(step->form);
+}
+
+enum step_lead step_lead_of(const struct model *m, const struct plan_step *step, int64_t now_ms,
+			    const char **action)
+{
+	*action = plan_action(m, step, now_ms);
+	if (!*action && step->kind != PLAN_FIX && step->is_ready)
+		*action = plan_action_at(m, step, 0);
+	if (*action)
+		return LEAD_TO_ACTION;
+	if (is_done_on_host(m, step))
+		return LEAD_TO_HOST;
+	return step->is_ready ? LEAD_TO_REMEDIES : LEAD_TO_EARLIER;
+}

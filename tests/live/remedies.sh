@@ -1,0 +1,148 @@
+#!/bin/bash
+# Every redis-cli command of src/analysis/remedy/remedy_table.h runs on real servers, as y would copy it.
+#
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+LISTER=$(dirname "$REDOUBT")/tests/tools/remedies
+[ -x "$LISTER" ] || skip_all "tests/tools/remedies is not built"
+TERMINAL=(env)
+LOGIN=(--pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE")
+
+line_of() {
+	sed -n "s/^$1\t//p" "$WORK/lines"
+}
+
+# list PORT TARGET NAME: writes the commands about that server, and succeeds if NAME applies.
+list() {
+	SERVER=$1 timeout 60 "$LISTER" "${LOGIN[@]}" --dump 80x24 "127.0.0.1:$2" >"$WORK/lines" && [ "$(line_of "$3")" ]
+}
+
+# runs NAME [INPUT...]: its line succeeds with those answers to its prompts, has no password, and prints no error.
+runs() {
+	local line status
+	line=$(line_of "$1")
+	echo "$1" >>"$WORK/ran"
+	printf '%s\n' "${@:2}" | timeout 120 "${TERMINAL[@]}" bash -c "$line" >"$WORK/output" 2>&1
+	status=$?
+	[ "$line" ] && [ "$status" = 0 ] && [[ $line != *"$PASSWORD"* ]] &&
+		! grep -Eq '\bERR\b|NOAUTH|WRONGPASS|MOVED|Invalid arg' "$WORK/output" && return
+	{ echo "$line"; tail -n 5 "$WORK/output"; } | sed 's/^/# /'
+	return 1
+}
+
+fails() {
+	! runs "$@" >/dev/null
+}
+
+# run_others: runs each command that applies and has not run yet.
+run_others() {
+	local name names
+	mapfile -t names < <(awk -F '\t' '$2 != "" { print $1 }' "$WORK/lines")
+	for name in "${names[@]}"; do
+		grep -qxF -- "$name" "$WORK/ran" || check "$name" runs "$name" "$PASSWORD"
+	done
+}
+
+setting() {
+	cli "$1" config get "$2" | tail -n 1
+}
+
+# --- under Sentinel ---------------------------------------------------------------------------------
+
+free_ports 10
+MASTER=${PORTS[0]} REPLICA=${PORTS[1]} SENTINEL=${PORTS[2]} EMPTY=${PORTS[3]} NODES=("${PORTS[@]:4}")
+start_node "$MASTER"
+start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER"
+cli "$MASTER" rpush large a b c >/dev/null
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+start_sentinel "$SENTINEL" "$MASTER" 1 60000
+wait_for 60 "the Sentinel lists the replica" sentinel_has_read_replicas "$SENTINEL"
+wait_for 60 "the commands are listed" list "$REPLICA" "$SENTINEL" kill-clients
+check memkeys runs memkeys
+check "it finds the key" grep -q "large" "$WORK/output"
+check "on the replica" grep -q -- "-p $REPLICA " <(line_of memkeys)
+cli "$REPLICA" config set masterauth outdated >/dev/null
+check "an empty password is not sent" fails masterauth ""
+equal "so the setting stays" outdated "$(setting "$REPLICA" masterauth)"
+check masterauth runs masterauth "$PASSWORD"
+check "the typed password is in the file" grep -Eq "^(master|primary)auth \"?$PASSWORD" "$WORK/$REPLICA/node.conf"
+run_others
+equal "a value reaches the whole group unchanged" '$E $E' \
+	"$(setting "$MASTER" notify-keyspace-events) $(setting "$REPLICA" notify-keyspace-events)"
+check "and so does a name" grep -qxF "it's;\$app" <(cli "$MASTER" acl users)
+
+LOGIN=(--pass "$PASSWORD")
+wait_for 60 "the commands are listed for a password that the shell cannot read" list "$REPLICA" "$MASTER" masterauth
+check "one call asks for the password" runs slowlog "$PASSWORD"
+check "several calls ask once" runs masterauth "$PASSWORD" "$PASSWORD"
+LOGIN=(--pass-file "$PASS_FILE")
+for port in "$SENTINEL" "$REPLICA" "$MASTER"; do kill_node "$port"; done
+
+# --- in a cluster -----------------------------------------------------------------------------------
+
+id_of() {
+	cli "$1" cluster myid
+}
+
+cluster_is_consistent() {
+	REDISCLI_AUTH=$PASSWORD timeout 30 "$REDIS_CLI" --cluster check "127.0.0.1:$A"
+}
+
+# interrupt FROM TO: moves most keys of the slot, and leaves a stale copy of another. `--cluster fix` would lose keys here.
+interrupt() {
+	cli "$2" cluster setslot "$SLOT" importing "$(id_of "$1")" >/dev/null
+	cli "$1" cluster setslot "$SLOT" migrating "$(id_of "$2")" >/dev/null
+	cli "$1" migrate 127.0.0.1 "$2" "" 0 10000 auth "$PASSWORD" keys '{b}'{1..30} >/dev/null
+	cli "$1" migrate 127.0.0.1 "$2" '{b}count' 0 10000 copy auth "$PASSWORD" >/dev/null
+	cli "$1" incr '{b}count' >/dev/null
+}
+
+state_at() {
+	echo "$(cli "$1" cluster countkeysinslot "$SLOT") $(cli "$1" get '{b}count') $(cli "$1" exists "${ODD_KEYS[@]}")"
+}
+
+CLUSTER_NODE_TIMEOUT=15000 start_cluster "${NODES[@]}"
+A=${NODES[0]} B=${NODES[1]} SLOT=$(cli "$A" cluster keyslot b)
+ODD_KEYS=('{b} two  blanks ' $'{b}line\nbreak' $'{b}\xff\\' "{b}\"'\$(exit)*")
+for key in '{b}'{1..30} '{b}count' "${ODD_KEYS[@]}"; do cli "$A" set "$key" 0 >/dev/null; done
+
+interrupt "$A" "$B"
+wait_for 60 "the open slot is found" list "$A" "$A" finish-migration
+cli "$A" acl setuser default -migrate >/dev/null
+check "the migration is not ended while keys are left" fails finish-migration
+cli "$A" acl setuser default +migrate >/dev/null
+check finish-migration runs finish-migration
+equal "the target has all keys, with the newer value" "35 1 4" "$(state_at "$B")"
+wait_check 60 "and the slot is closed" cluster_is_consistent
+
+interrupt "$B" "$A"
+cli "$A" cluster setslot "$SLOT" stable >/dev/null
+wait_for 60 "the half-open slot is found" list "$B" "$A" resume-migration
+check resume-migration runs resume-migration
+equal "no key of a half-open slot is lost" "35 2 4" "$(state_at "$A")"
+wait_check 60 "and that slot is closed too" cluster_is_consistent
+
+start_node "$EMPTY" "cluster-enabled yes" "cluster-config-file nodes.conf"
+for port in "${NODES[@]}"; do cli "$EMPTY" cluster meet 127.0.0.1 "$port" >/dev/null; done
+for port in "${NODES[@]}" "$EMPTY"; do wait_for 60 "node $port knows the empty master" cluster_is_settled "$port" 7; done
+wait_for 60 "the empty master is found" list "$EMPTY" "$A" del-node
+check del-node runs del-node
+equal "it has left" 6 "$(cli "$A" cluster nodes | grep -c .)"
+
+wait_for 60 "the commands for a cluster are listed" list "${NODES[5]}" "$A" reshard
+check "memkeys in a cluster" runs memkeys
+# Its prompts need a terminal, which delivers one line at a time.
+TERMINAL=(python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)')
+check reshard runs reshard 120 "$(id_of "$B")" "$(id_of "$A")" "done" yes
+TERMINAL=(env)
+wait_for 60 "the nodes agree on the slots" cluster_is_consistent
+check rebalance runs rebalance
+check "it has moved them back" grep -Eq "Moving 1[12][0-9] slots" "$WORK/output"
+wait_for 60 "the nodes agree again" cluster_is_consistent
+run_others
+equal "a setting reaches all nodes" "no" "$(for port in "${NODES[@]}"; do setting "$port" cluster-require-full-coverage; done | uniq)"
+equal "every command of the table has run" "$(cut -f 1 "$WORK/lines" | sort | xargs)" "$(sort -u "$WORK/ran" | xargs)"
+finish
