@@ -1,5 +1,5 @@
 #!/bin/bash
-# Six short days, whose verdicts and promises on data loss must agree with the ledger.
+# Six short days, whose verdicts and promises on data loss must agree with the ledger, and which must show no false OK.
 #
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -23,7 +23,7 @@ day blocked-master 'kind standalone' 'remedy f' 'aftermath 1' 'after 8 reading-s
 
 # A verdict is due only after ten steady seconds, so a loaded machine can judge it.
 TMPDIR=$WORK python3 -B "$SRC/tests/routines/days.py" "$WORK"/*.day --redoubt "$REDOUBT" --server "$REDIS_SERVER" \
-	--replay "$(dirname "$REDOUBT")/tests/routines/replay" --output "$WORK/days" --classes loss promise --late 5 >"$WORK/results"
+	--replay "$(dirname "$REDOUBT")/tests/routines/replay" --output "$WORK/days" --classes calm loss promise --late 5 >"$WORK/results"
 status=$?
 adopt_results "$WORK/results"
 [ "$FAILED" -gt 0 ] || equal "the days run to their end" 0 "$status"

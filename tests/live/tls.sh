@@ -112,7 +112,8 @@ wait_check 60 "tls = data: it is reached without TLS once it is there" told -lin
 signal_child TERM "$LATE_PID"
 
 # Whoever shows a wrong certificate gets nothing in clear, however often it is tried.
-openssl s_server -accept "127.0.0.1:$BAD" -cert other.crt -key other.key -quiet >bad.out 2>bad.err </dev/null &
+# At the end of its input, it would close each connection unread.
+openssl s_server -accept "127.0.0.1:$BAD" -cert other.crt -key other.key -quiet >bad.out 2>bad.err <&"$SILENCE" &
 OTHER_PIDS+=($!)
 section "$BAD"
 refusals() {
@@ -130,5 +131,10 @@ wait_check 60 "it is tried again and again" more_attempts
 signal_child TERM "$EVENTS_PID"
 wait_check 30 "and ends when told to" is_gone "$EVENTS_PID"
 equal "nothing was sent in clear" 0 "$(grep -ci 'wrong version\|http request\|unsupported protocol' bad.err)"
+send_control() {
+	echo control-text | openssl s_client -connect "127.0.0.1:$BAD" >/dev/null 2>&1
+	grep -q control-text bad.out
+}
+wait_check 30 "that server records what a trusting client sends" send_control
 check "no password arrived" eval '! grep -q "$PASSWORD\|$SENTINEL_PASSWORD" bad.out bad.err'
 finish
