@@ -80,6 +80,12 @@ include tests/routines/local.mk
 include bench/local.mk
 include tools/gendocs/local.mk
 
+# Runs the live test ONE_TEST, with only the programs that live tests use. `make check` would first link every unit test.
+.PHONY: check-one
+check-one:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="$(ONE_TEST)" check_LIBRARIES= check_PROGRAMS="`printf '%s\n' $(check_PROGRAMS) | \
+		$(AWK) '/^tests\/(tools\/|sim\/|routines\/replay)/ { printf "%s ", $$0 }'`"
+
 # --- style -------------------------------------------------------------------------------------
 .PHONY: style
 style:
