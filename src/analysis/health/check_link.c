@@ -67,7 +67,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		    add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms),
 		    reconnects);
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
-		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, report.since_ms);
+		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, node_noticed_down_since(m, n));
 	else { /* redoubt never reached n, and no peer reports it down */
 		struct problem *p = problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);
 

@@ -1,5 +1,6 @@
 #include "analysis/health/down_since.h"
 
+#include "analysis/failover/latest_failover.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/health/prior_failover.h"
 #include "analysis/state/transition.h"
@@ -23,6 +24,18 @@ bool node_failed_unwatched(const struct node *n)
 	return node_is_unresponsive(n) && (node_lost_since(n) == 0 || n->link.lost_with_all);
 }
 
+/* Returns when n fell silent as a master, if no peer has reached it since; else 0. */
+static int64_t silent_before_failover(const struct model *m, const struct node *n,
+				      const struct peer_report *report)
+{
+	if (!node_failed_unwatched(n) || report->state != PEER_REPORT_DOWN ||
+	    report->served_ms != 0)
+		return 0;
+	const struct failover_record *f = failover_latest(m, model_group(m, n->group_id));
+
+	return f && model_node_resolve(m, f->old_master_id) == n->id ? f->old_silent_ms : 0;
+}
+
 static int64_t down_since(const struct model *m, const struct node *n, bool counts_down_after)
 {
 	struct peer_report report;
@@ -31,6 +44,7 @@ static int64_t down_since(const struct model *m, const struct node *n, bool coun
 	if (lost_ms != 0 && !n->link.lost_with_all)
 		return lost_ms;
 	peer_report_of(m, n, &report);
+	keep_earliest(&report.since_ms, silent_before_failover(m, n, &report));
 	/* A peer that lost it while it still served others had a fault of its own. */
 	if (node_failed_unwatched(n) && report.since_ms != 0 && report.served_ms != 0 &&
 	    report.served_ms > report.since_ms + SAME_FAILURE_MS)

@@ -92,6 +92,7 @@ static const struct state_field fields_failover_record[] = {
 	BOOL(failover_record, old_was_replica),
 	BOOL(failover_record, old_heard),
 	BOOL(failover_record, old_unreachable),
+	TIME(failover_record, old_silent_ms),
 	FACT(failover_record, old_changes),
 	TIME(failover_record, old_changes_ms),
 	BOOL(failover_record, old_wrote),

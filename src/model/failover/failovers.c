@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/server_timing.h"
 #include "model/failover/failovers_store.h"
 #include "model/contact.h"
 
@@ -477,6 +478,20 @@ void failover_init(const struct model *m, struct failover_record *f, const struc
 	text_format(f->name, sizeof(f->name), "%s", g->name);
 }
 
+/* The switch replaces the Sentinels' entries of the old master, and with them this time. */
+static void take_silence(struct failover_record *f, const struct group *g, const struct node *old)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		if (!(v->facts.flags & SFLAG_S_DOWN) || v->facts.last_ok_ping_reply_ms <= SENTINEL_PING_MS ||
+		    !endpoint_equal(&v->facts.addr, &old->addr))
+			continue;
+		int64_t silent_ms = v->at_ms - v->facts.last_ok_ping_reply_ms + SENTINEL_PING_MS;
+		if (f->old_silent_ms == 0 || silent_ms > f->old_silent_ms)
+			f->old_silent_ms = silent_ms;
+	}
+}
+
 struct failover_record *failover_open(struct model *m, const struct group *g, uint32_t old_master_id,
 				      enum failover_cause cause)
 {
@@ -497,6 +512,7 @@ struct failover_record *failover_open(struct model *m, const struct group *g, ui
 	if (old != NULL) {
 		failover_fate_begin(m, f, old);
 		take_loss(m, f, old);
+		take_silence(f, g, old);
 	}
 	/* Of a full ring the oldest went, which may have been a live one. */
 	if (m->failovers_live < m->failover_count)

@@ -186,6 +186,7 @@ struct failover_record {
 	bool old_was_replica;     /* it had the replica role when the Sentinels flagged it */
 	bool old_heard;           /* it answered redoubt promptly when the failover began */
 	bool old_unreachable;     /* redoubt could not connect to it */
+	int64_t old_silent_ms;    /* since when it had answered none of the Sentinels that flagged it; 0: unknown */
 	int64_t old_changes;      /* its rdb_changes_since_last_save, last known; FACT_UNKNOWN */
 	int64_t old_changes_ms;   /* when it told that; 0: before the promotion */
 	bool old_wrote;           /* clients changed keys there beside the new master: stray_bytes is more than the

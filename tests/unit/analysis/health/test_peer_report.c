@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "analysis/failover/readiness.h"
+#include "analysis/health/down_since.h"
 #include "analysis/health/peer_report.h"
 #include "tests/unit/helpers/observe.h"
 #include "analysis/state/server_state.h"
@@ -115,6 +116,34 @@ static void master_reported_down_by_sentinel_is_critical(void **state)
 	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
 	assert_string_equal(node_verdict(&w, 21001).text,
 			    "down at least 1 m 10 s: its peers get no reply");
+	world_end(&w);
+}
+
+/* The switch gives the old master a new entry, whose timers start at zero. */
+static void old_master_keeps_its_downtime_after_the_switch(void **state)
+{
+	struct world w = one_sentinel();
+	struct sentinel_instance item =
+	    instance("mymaster", 21001, SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_O_DOWN);
+	struct sentinel_instance old = instance("old", 21001, SFLAG_SLAVE | SFLAG_S_DOWN);
+	(void)state;
+	item.s_down_time_ms = 40000;
+	item.last_ping_reply_ms = item.last_ok_ping_reply_ms = 46000;
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &item, 1);
+	message(&w, 26001, "+try-failover", "master mymaster 127.0.0.1 21001");
+	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	w.now += 9000;
+	masters(&w, 26001, 21002, 1, 0);
+	old.run_id[0] = '\0';
+	old.s_down_time_ms = 4000;
+	old.last_ping_reply_ms = old.last_ok_ping_reply_ms = 9000;
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &old, 1);
+	assert_has(node_verdict(&w, 21001).text, "down at least 54 s");
+	/* It has returned meanwhile, and failed again. */
+	w.now += 60000;
+	text_format(old.run_id, sizeof(old.run_id), "%040d", 21001);
+	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26001), "mymaster", &old, 1);
+	assert_true(node_down_since(w.m, node_at(&w, 21001)) > w.now - 70000);
 	world_end(&w);
 }
 
@@ -311,6 +340,7 @@ int main(void)
 	    cmocka_unit_test(relayed_info_tells_a_resync_from_a_broken_link),
 	    cmocka_unit_test(nodes_reported_up_by_sentinel_are_healthy),
 	    cmocka_unit_test(master_reported_down_by_sentinel_is_critical),
+	    cmocka_unit_test(old_master_keeps_its_downtime_after_the_switch),
 	    cmocka_unit_test(unreachable_node_warns_if_others_are_reachable),
 	    cmocka_unit_test(nodes_reported_up_by_cluster_peer_are_healthy),
 	    cmocka_unit_test(master_reported_failed_by_cluster_peer_is_critical),
