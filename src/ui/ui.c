@@ -332,11 +332,13 @@ static void update_doctor_summary(struct ui *ui, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->live_model, c->deployment_id);
 	const struct view *shown = ui->views[ui->current];
-	bool list_changes = shown != NULL && shown->ops == &doctor_view && shown->stale;
+	bool is_listed = shown != NULL && shown->ops == &doctor_view;
 	if (d == NULL || c->discovering)
 		ui->doctor = (struct doctor_summary){ 0 };
-	else if (list_changes || doctor_summary_is_due(&ui->doctor, d, c->live_now_ms))
+	else if ((is_listed && shown->stale) || doctor_summary_is_due(&ui->doctor, d, c->live_now_ms))
 		doctor_summary_update(&ui->doctor, c->live_model, d, c->live_now_ms, c->muted_findings);
+	if (is_listed)
+		ui->doctor.steady_warnings = ui->doctor.warnings;
 }
 
 static void draw_screen(struct ui *ui)

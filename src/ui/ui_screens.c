@@ -95,7 +95,7 @@ size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active
 		out[count++] = (struct tab){ ui_screens[i].key, ui_screens[i].name,
 					     ui_screens[i].short_name,
 					     i == shown ? 0 : tab_spare(ui_screens[i].command, applies), !applies,
-					     is_doctor ? ui->doctor.warnings : 0, is_doctor && ui->doctor.has_critical };
+					     is_doctor ? ui->doctor.steady_warnings : 0, is_doctor && ui->doctor.has_critical };
 	}
 	return count;
 }

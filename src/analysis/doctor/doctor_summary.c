@@ -82,10 +82,21 @@ static void update_histories(struct doctor_summary *s, const struct findings *al
 	}
 }
 
+/* A figure that hovers around a rule's threshold must not make the tab flicker. */
+static void update_steady_warnings(struct doctor_summary *s, bool had_critical)
+{
+	if (s->warnings < s->steady_warnings && s->has_critical == had_critical &&
+	    s->at_ms - s->steady_ms < LASTING_MS)
+		return;
+	s->steady_warnings = s->warnings;
+	s->steady_ms = s->at_ms;
+}
+
 void doctor_summary_update(struct doctor_summary *s, const struct model *m,
 			   const struct deployment *d, int64_t now_ms, const char *muted)
 {
 	struct findings *all = mem_alloc(sizeof(*all));
+	bool had_critical = s->has_critical;
 
 	if (!is_continuous(s, d, now_ms))
 		*s = (struct doctor_summary){.deployment_id = d->id, .first_ms = now_ms};
@@ -103,5 +114,6 @@ void doctor_summary_update(struct doctor_summary *s, const struct model *m,
 		if (!s->risk.rule && is_news(s, m, d, f))
 			s->risk = *f;
 	}
+	update_steady_warnings(s, had_critical);
 	free(all);
 }

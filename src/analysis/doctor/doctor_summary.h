@@ -12,6 +12,8 @@ struct doctor_summary {
 	uint32_t deployment_id;
 	int64_t first_ms, at_ms; /* the first and the latest examination */
 	size_t warnings;         /* including critical findings */
+	size_t steady_warnings;  /* the same, but it falls only once the lower number has lasted */
+	int64_t steady_ms;       /* when that many were last found */
 	bool has_critical;
 	struct finding risk; /* the worst one that is news; its rule is NULL if none is */
 	struct rule_history {

@@ -64,12 +64,32 @@ static void test_new_risk_is_news_for_a_while(void **state)
 	world_end(&w);
 }
 
+static void test_count_does_not_flicker(void **state)
+{
+	struct world w = listed_world();
+	struct doctor_summary s = {0};
+
+	(void)state;
+	for (int i = 0; i < 10; i++) {
+		master_info_with(&w, i % 2 == 0
+					 ? "connected_clients:365\r\nmaxclients:400\r\n" REPLICAS
+					 : "connected_clients:355\r\nmaxclients:400\r\n" REPLICAS);
+		watch(&w, &s, 4, NULL);
+		assert_int_equal(s.warnings, 2 - i % 2);
+		assert_int_equal(s.steady_warnings, 2);
+	}
+	watch(&w, &s, 15, NULL);
+	assert_int_equal(s.steady_warnings, 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_rules_fit_the_summary),
 	    cmocka_unit_test(test_present_precedes_setup),
 	    cmocka_unit_test(test_new_risk_is_news_for_a_while),
+	    cmocka_unit_test(test_count_does_not_flicker),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
