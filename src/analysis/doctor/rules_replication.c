@@ -60,7 +60,10 @@ static bool resync_loops(const struct doctor_ctx *e, const struct node *n, char 
 
 	if (cannot_load(e, n, text))
 		return false;
-	if (failures == 1)
+	if (failures > 0 && full_resync_repeats(n))
+		text_format(text, FINDING_TEXT_BYTES, "it needed %" PRId64 " full resyncs in a row",
+			    n->sync.tries);
+	else if (failures == 1)
 		text_format(text, FINDING_TEXT_BYTES, "its last full resync has failed");
 	else
 		text_format(text, FINDING_TEXT_BYTES,
@@ -213,9 +216,9 @@ static const struct doctor_rule rules[] = {
     {.id = "resync-loop",
      .severity = FINDING_CRITICAL,
      .topic = FINDING_PRESENT,
-     .what = "a replica copies the whole data set again and again, and never gets it",
-     .why =
-	 "The replica is no help after a crash, and each try costs its master memory and network.",
+     .what = "a replica copies the whole data set again and again",
+     .why = "The replica is no help while it copies, and each try costs its master memory and "
+	    "network.",
      .advice = "read both logs. If the master's names output buffer limits: CONFIG SET "
 	       "client-output-buffer-limit \"replica <bytes> 0 0\" there, less than its host has "
 	       "free, until "

@@ -192,6 +192,32 @@ static void resync_loop_logs_one_stuck_event(void **state)
 	world_end(&w);
 }
 
+/* Each resync ends with the replica online, and the next large write disconnects it again. */
+static void resyncs_that_complete_are_not_called_failed(void **state)
+{
+	struct world w = sentinel_world();
+	(void)state;
+	report_master(&w, 21001, 100, 7, ALL_ONLINE);
+	for (int s = 0; s < 24; s++) {
+		bool is_linked = s % 6 != 0;
+
+		w.now += 1000;
+		report_master(&w, 21001, 101 + s, 8 + s / 6,
+			      is_linked ? ALL_ONLINE
+					: REPLICA(0, 21002, "send_bulk")
+					      REPLICA(1, 21003, "online"));
+		report_replica(&w, 21002,
+			       is_linked
+				   ? INFO_LINKED
+				   : "master_link_status:down\r\nmaster_sync_in_progress:1\r\n");
+		assert_lacks(replica_verdict(&w, 21002).text, "failed");
+	}
+	assert_has(replica_verdict(&w, 21002).text, "needed 4 full resyncs in a row");
+	assert_finding(&w, "resync-loop", "it needed 4 full resyncs in a row");
+	assert_int_equal(events_of(&w, EVENT_REPLICA_STUCK), 1);
+	world_end(&w);
+}
+
 /* INFO has no resync count per replica. Neither replica may be reported as merely disconnected. */
 static void resync_loops_of_two_replicas_are_both_reported(void **state)
 {
@@ -289,6 +315,7 @@ int main(void)
 	    cmocka_unit_test(resync_after_restart_between_polls_is_logged),
 	    cmocka_unit_test(refused_attempts_are_not_logged_as_resyncs),
 	    cmocka_unit_test(resync_loop_logs_one_stuck_event),
+	    cmocka_unit_test(resyncs_that_complete_are_not_called_failed),
 	    cmocka_unit_test(resync_loops_of_two_replicas_are_both_reported),
 	    cmocka_unit_test(resync_is_attributed_to_demoted_master),
 	};
