@@ -70,6 +70,7 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 	row->unwritable_is_limit = failover_unwritable_is_limit(r);
 	fill_running(row, r);
 	text_format(row->deployment, sizeof(row->deployment), "%s", d ? d->name : "?");
+	assigned_names_apply(&(struct short_names){c->model, r->deployment_id}, row->deployment, sizeof(row->deployment));
 	/* Without Sentinels it is called as its old master, which stands beside it. */
 	row->named = r->kind == KIND_SENTINEL;
 	text_format(row->name, sizeof(row->name), "%s", row->named ? r->name : row->deployment);

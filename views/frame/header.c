@@ -304,8 +304,7 @@ static void parts_fit(struct part *parts, size_t count, int columns)
 
 /* "prod-cache  mymaster  deployment 1 of 3" */
 struct title {
-	const char *name;
-	char what[NAME_BYTES + 2], place[64];
+	char name[NAME_BYTES], what[NAME_BYTES + 2], place[64];
 };
 
 static void title_make(const struct view_context *c, const struct deployment *d, int width,
@@ -313,7 +312,9 @@ static void title_make(const struct view_context *c, const struct deployment *d,
 {
 	const char *what = "";
 
-	*t = (struct title){.name = d ? d->name : "nothing to show yet"};
+	*t = (struct title){0};
+	text_format(t->name, sizeof(t->name), "%s", d ? d->name : "nothing to show yet");
+	view_use_configured_names(c, t->name, sizeof(t->name));
 	if (c->deployment_count > 1)
 		snprintf(t->place, sizeof(t->place), "  %s%zu of %zu",
 			 width < PLACE_LEAST ? "" : "deployment ", c->deployment_index + 1,

@@ -209,6 +209,7 @@ static void load_plan(struct roll *r, const struct view_context *c, const struct
 	roll_goal_text(p->goal, goal);
 	text_format(r->title, sizeof(r->title), "Rolling restart%s%s: %s", goal[0] ? " " : "", goal,
 		    p->deployment->name);
+	assigned_names_apply(&options.names, r->title, sizeof(r->title));
 	text_format(r->progress, sizeof(r->progress), " %zu of %zu done, since %s ", p->done,
 		    p->step_count, roll_since_text(p->goal, c->shown_wall_ms, since));
 	r->holds_masters = p->goal->holds_masters;

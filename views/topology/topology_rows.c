@@ -285,7 +285,7 @@ static void say_reported(struct topo_row *row, const struct view_context *c, con
 }
 
 /* That it will cost a full resync is worth more than why it is behind, or does not answer:
- * "down 4 s, full resync when it reconnects: Connection refused". */
+ * "down 4 s, full resync when it reconnects: Connection refused". A link that is down comes first. */
 static void fill_trouble(struct topo_row *row, const struct view_context *c, const struct node *n,
 			 const struct problems *list)
 {
@@ -302,6 +302,11 @@ static void fill_trouble(struct topo_row *row, const struct view_context *c, con
 	    !row->state[0])
 		row->refused = n->refused;
 	row->is_resyncing = lead->kind == PROBLEM_RESYNC_RUNS;
+	if (resync && lead->kind == PROBLEM_CUT_OFF) {
+		say_problem(row, c, lead, "{sync}");
+		say_problem(row, c, resync, NULL);
+		return;
+	}
 	if (resync)
 		row->resync = *resync;
 	if (resync && row->silent && brief)

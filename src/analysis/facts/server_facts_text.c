@@ -42,6 +42,22 @@ static void write_undated(const struct server_fact *f, char *out)
 	      words[f->kind].noun, plural(f->count));
 }
 
+/* The caller names only the servers of the fact's own deployment. */
+static const char *history_peer_name(const struct format_ctx *s, const struct node *n,
+				     char out[static PROBLEM_NAME_BYTES])
+{
+	const struct node *peer = master_with_shared_history(s->m, n);
+
+	if (peer && peer->deployment_id != n->deployment_id &&
+	    node_by_short_name(s->m, node_short_name(s->m, peer), false) == peer) {
+		endpoint_format(&peer->addr, out);
+		assigned_names_apply(&(struct short_names){s->m, peer->deployment_id}, out,
+				     PROBLEM_NAME_BYTES);
+		return out;
+	}
+	return problem_node_name(s, peer, out);
+}
+
 char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 		       char out[static SENTENCE_BYTES])
 {
@@ -63,8 +79,7 @@ char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 		WRITE("runs slow %s calls of up to %s ms", f->command,
 		      units_exact(units_calm(f->ms), time));
 	else if (f->kind == SERVER_FACT_SHARED_HISTORY)
-		WRITE("shares its history with master %s",
-		      problem_node_name(s, master_with_shared_history(s->m, f->node), name));
+		WRITE("shares its history with master %s", history_peer_name(s, f->node, name));
 	else if (f->kind == SERVER_FACT_ERRORS)
 		write_rate("refuses", "request", f->count, out);
 	else if (f->kind == SERVER_FACT_EVICTIONS)

@@ -42,8 +42,9 @@ static const char *sentence_for(const struct headline_ctx *t, const struct probl
 	    [PROBLEM_SILENT] = "[is {silence}|does not answer][ ({duration})]",
 	    [PROBLEM_LATE] = "[is {silence}|does not answer][ ({duration})]",
 	    [PROBLEM_RESYNC_RUNS] = "is in a full resync[: {silence}|: {progress}]",
-	    [PROBLEM_RESYNC_RISK] = "risks a full resync [in {left}|if the link drops]",
-	    [PROBLEM_RESYNC_AHEAD] = "needs a full resync [in {left}|when it reconnects]",
+	    [PROBLEM_RESYNC_RISK] = "lags and risks a full resync [in {left}|if the link drops]",
+	    [PROBLEM_RESYNC_AHEAD] =
+		"needs a full resync [unless it reconnects in {left}|when it reconnects]",
 	    [PROBLEM_UNACKNOWLEDGED] = "has acknowledged nothing for {count} s",
 	    [PROBLEM_BEHIND] = "is {bytes} behind",
 	    [PROBLEM_PAUSE_BEGINS] = "is {refusal}",

@@ -71,6 +71,43 @@ static void test_shared_history(void **state)
 	world_end(&w);
 }
 
+static uint32_t named_master(struct world *w, const char *host, const char *name,
+			     const char *replid)
+{
+	target_host(w, host, 6379);
+	uint32_t id = find_at(w, host, 6379)->id;
+
+	link_state(w, id, LINK_UP, NULL);
+	infof(w, id,
+	      INFO_HEAD "role:master\r\nmaster_replid:%s\r\nmaster_replid2:" CID1 "\r\n"
+			"second_repl_offset:101\r\n",
+	      "standalone", (int)id, replid);
+	apply_local_facts(w, ASK_HOST_NAME, id, (union local_facts){.host_name = name});
+	return id;
+}
+
+/* A copy in another deployment keeps its address only if both masters have one short name. */
+static void test_shared_history_names_the_copy(void **state)
+{
+	static const char *const cases[][2] = {{"copy.staging", "with master copy"},
+					       {"redis-1.staging", "with master 10.0.0.2:6379"}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = world_new();
+		uint32_t id = named_master(&w, "10.0.0.1", "redis-1.prod", CID2);
+		const struct format_ctx format = {.m = w.m, .now_ms = w.now};
+		struct server_facts facts;
+		char text[SENTENCE_BYTES];
+
+		named_master(&w, "10.0.0.2", cases[i][0], CID3);
+		server_facts_of(w.m, model_node(w.m, id), w.now, &facts);
+		assert_int_equal(facts.count, 1);
+		assert_has(server_fact_text(&format, facts.items, text), cases[i][1]);
+		world_end(&w);
+	}
+}
+
 static void test_sentinel_lists_master_as_replica(void **state)
 {
 	struct sentinel_instance items[] = {good(21002), good(21003), good(21001)};
@@ -117,6 +154,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_half_open_link),
 	    cmocka_unit_test(test_shared_history),
+	    cmocka_unit_test(test_shared_history_names_the_copy),
 	    cmocka_unit_test(test_sentinel_lists_master_as_replica),
 	    cmocka_unit_test(test_reconnections_stay_a_problem),
 	};

@@ -447,6 +447,40 @@ static void test_what_gives_way(void **state)
 	model_free(w.m);
 }
 
+static void test_a_resync_risk_names_the_lag(void **state)
+{
+	struct world w = shown_set();
+	struct view_context c = context(&w);
+	char *text = draw_chrome(&c, 12, 80);
+
+	(void)state;
+	assert_has(text, "10.0.0.4 lags and risks a full resync");
+	free(text);
+	world_end(&w);
+}
+
+static void test_title_has_the_host_name(void **state)
+{
+	struct world w = world_new();
+	struct view_context c;
+	char *text;
+
+	(void)state;
+	target_host(&w, "10.0.0.1", 6379);
+	link_state(&w, id_of(&w, "10.0.0.1", 6379), LINK_UP, NULL);
+	shown_master(&w, id_of(&w, "10.0.0.1", 6379), "standalone", 1, 5000000, "");
+	c = context(&w);
+	text = draw_chrome(&c, 12, 80);
+	assert_has(text, "redoubt  10.0.0.1:6379  replication");
+	free(text);
+	apply_local_facts(&w, ASK_HOST_NAME, id_of(&w, "10.0.0.1", 6379),
+			  (union local_facts){.host_name = "redis-1"});
+	text = draw_chrome(&c, 12, 80);
+	assert_has(text, "redoubt  redis-1  replication");
+	free(text);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -462,6 +496,8 @@ int main(void)
 	    cmocka_unit_test(test_recording),
 	    cmocka_unit_test(test_nothing_shifts),
 	    cmocka_unit_test(test_what_gives_way),
+	    cmocka_unit_test(test_a_resync_risk_names_the_lag),
+	    cmocka_unit_test(test_title_has_the_host_name),
 	};
 
 	setlocale(LC_ALL, "C.UTF-8");

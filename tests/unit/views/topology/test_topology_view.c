@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/worlds.h"
+#include "views/topology/topology.h"
 
 static void test_down_master_has_word_and_role(void **state)
 {
@@ -352,6 +353,56 @@ static void test_a_folded_row_shows_the_largest_lag(void **state)
 	}
 }
 
+static void test_a_folded_row_shows_a_fact(void **state)
+{
+	struct world w = twelve_masters();
+	char *text;
+
+	(void)state;
+	w.now += 1000;
+	info_master(&w, 21000, 100, "maxclients:400\r\nconnected_clients:383\r\n");
+	info_master(&w, 21001, 100, "slave0:ip=127.0.0.1,port=22001,state=online,offset=100,lag=0\r\n");
+	link_up(&w, 22001);
+	info_replica_as(&w, id_at(&w, 22001), "standalone", 22001, HOST, 21001, 100,
+			INFO_LINKED "rejected_connections:7\r\n");
+	text = draw_fresh(&topology_view, &w, "", 18, 120);
+	assert_has(line_with(text, "set-00"), "has 383 of 400 connections");
+	assert_has(line_with(text, "set-01"), "22001: refused 7 connections since its start");
+	assert_lacks(line_with(text, "set-02"), "connections");
+	free(text);
+	for (int width = 40; width <= 100; width++) { /* a cut figure would be a wrong one */
+		text = draw_fresh(&topology_view, &w, "", 18, width);
+		assert_true(!strstr(text, "has 3") || strstr(text, "has 383 of 400 connections"));
+		free(text);
+	}
+	world_end(&w);
+}
+
+static void test_a_broken_link_precedes_its_resync(void **state)
+{
+	struct world w = shown_set();
+	const struct node *n = find_at(&w, "10.0.0.3", 6379);
+	struct arena texts = {0};
+	struct view_context c;
+	char *text;
+
+	(void)state;
+	for (int i = 0; i < 5; i++) {
+		w.now += 1000;
+		shown_master(&w, id_of(&w, "10.0.0.1", 6379), "standalone", 1, 5960000 + i * 80000, "");
+		shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379, 5878800,
+			      LINK_BROKEN);
+	}
+	text = draw_fresh(&topology_view, &w, "", 22, 80);
+	assert_has(line_with(text, "10.0.0.3"), "replica  can't reach its master for 12 s");
+	free(text);
+	c = context(&w);
+	assert_has(topology_node_row(&c, &texts, n->id, n->group_id).state,
+		   "for 12 s, full resync unless it reconnects in");
+	arena_clear(&texts);
+	world_end(&w);
+}
+
 static void test_a_folded_row_never_cuts_a_problem_to_one_word(void **state)
 {
 	struct world w = shown_cluster("master", " 5461-10922", true);
@@ -408,6 +459,8 @@ int main(void)
 	    cmocka_unit_test(test_failed_master_is_in_sight_wherever_the_cursor_is),
 	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
 	    cmocka_unit_test(test_a_folded_row_shows_the_largest_lag),
+	    cmocka_unit_test(test_a_folded_row_shows_a_fact),
+	    cmocka_unit_test(test_a_broken_link_precedes_its_resync),
 	    cmocka_unit_test(test_a_folded_row_never_cuts_a_problem_to_one_word),
 	    cmocka_unit_test(test_a_master_without_a_replica_says_so),
 	};
