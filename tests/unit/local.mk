@@ -129,6 +129,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/maintenance/test_host \
 	tests/unit/analysis/maintenance/test_nearby \
 	tests/unit/app/maintenance/test_one_verdict \
+	tests/unit/app/net/test_password_request \
 	tests/unit/analysis/maintenance/test_roll \
 	tests/unit/analysis/maintenance/test_stop_check \
 	tests/unit/analysis/maintenance/test_switchover_targets \
