@@ -70,7 +70,7 @@ equal "so the setting stays" outdated "$(setting "$REPLICA" masterauth)"
 check masterauth runs masterauth "$PASSWORD"
 check "the typed password is in the file" grep -Eq "^(master|primary)auth \"?$PASSWORD" "$WORK/$REPLICA/node.conf"
 run_others
-equal "a value reaches the whole group unchanged" '$E $E' \
+equal "a value reaches the whole group unchanged" "\$E \$E" \
 	"$(setting "$MASTER" notify-keyspace-events) $(setting "$REPLICA" notify-keyspace-events)"
 check "and so does a name" grep -qxF "it's;\$app" <(cli "$MASTER" acl users)
 
@@ -104,7 +104,7 @@ state_at() {
 	echo "$(cli "$1" cluster countkeysinslot "$SLOT") $(cli "$1" get '{b}count') $(cli "$1" exists "${ODD_KEYS[@]}")"
 }
 
-CLUSTER_NODE_TIMEOUT=15000 start_cluster "${NODES[@]}"
+CLUSTER_NODE_TIMEOUT=5000 start_cluster "${NODES[@]}"
 A=${NODES[0]} B=${NODES[1]} SLOT=$(cli "$A" cluster keyslot b)
 ODD_KEYS=('{b} two  blanks ' $'{b}line\nbreak' $'{b}\xff\\' "{b}\"'\$(exit)*")
 for key in '{b}'{1..30} '{b}count' "${ODD_KEYS[@]}"; do cli "$A" set "$key" 0 >/dev/null; done
@@ -132,8 +132,9 @@ wait_for 60 "the empty master is found" list "$EMPTY" "$A" del-node
 check del-node runs del-node
 equal "it has left" 6 "$(cli "$A" cluster nodes | grep -c .)"
 
-wait_for 60 "the commands for a cluster are listed" list "${NODES[5]}" "$A" reshard
+wait_for 60 "the commands for a cluster are listed" list "$A" "$A" reshard
 check "memkeys in a cluster" runs memkeys
+check "it finds the keys of that shard" grep -qF "{b}" "$WORK/output"
 # Its prompts need a terminal, which delivers one line at a time.
 TERMINAL=(python3 -c 'import pty, sys; sys.exit(pty.spawn(sys.argv[1:]) != 0)')
 check reshard runs reshard 120 "$(id_of "$B")" "$(id_of "$A")" "done" yes

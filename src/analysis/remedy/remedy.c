@@ -40,7 +40,7 @@ static bool is_data_node(const struct node *n)
 
 static bool is_linked_replica(const struct node *n)
 {
-	return is_data_node(n) && node_answers(n) && n->info.master_link_up == 1;
+	return n && node_answers(n) && n->info.master_link_up == 1;
 }
 
 /* Prefers one that responds. */
@@ -67,7 +67,7 @@ static const struct node *replica_for(const struct model *m, const struct group 
 	return is_linked_replica(n) ? n : NULL;
 }
 
-/* The redis-cli of 7.0 sends no READONLY, so a cluster's replica redirects its scan. */
+/* The scan of redis-cli 7.0 fails at a replica in a cluster. */
 static const struct node *scanned_node(const struct model *m, const struct group *g,
 				       const struct node *n)
 {

@@ -124,31 +124,31 @@ static void add_directory(struct writer *w)
 		add_missing(w, "its data directory");
 }
 
-/* Returns the value of a placeholder that is one word, or NULL. */
-static const char *word_of(const struct writer *w, const char *name)
+/* A backslash shows that the name has bytes that were escaped. */
+static void add_group_name(struct writer *w)
 {
-	if (strcmp(name, "name") == 0)
-		return w->choice->name;
-	if (strcmp(name, "value") == 0)
-		return w->choice->value;
-	if (strcmp(name, "id") == 0)
-		return w->n->cluster_id;
-	if (strcmp(name, "other id") == 0)
-		return w->servers.target->cluster_id;
-	if (strcmp(name, "other host") == 0)
-		return w->servers.target->addr.host;
-	/* A backslash shows that the name has bytes that were escaped. */
-	if (strcmp(name, "group") == 0 && w->servers.group && !strchr(w->servers.group->name, '\\'))
-		return w->servers.group->name;
-	return NULL;
+	const struct group *g = w->servers.group;
+
+	if (g && !strchr(g->name, '\\'))
+		shell_add_word(w->out, "", g->name);
+	else
+		add_missing(w, "master's name");
 }
 
 static void add_placeholder(struct writer *w, const char *name)
 {
-	const char *word = word_of(w, name);
-
-	if (word)
-		shell_add_word(w->out, "", word);
+	if (strcmp(name, "name") == 0)
+		shell_add_word(w->out, "", w->choice->name);
+	else if (strcmp(name, "value") == 0)
+		shell_add_word(w->out, "", w->choice->value);
+	else if (strcmp(name, "id") == 0)
+		shell_add_word(w->out, "", w->n->cluster_id);
+	else if (strcmp(name, "other id") == 0)
+		shell_add_word(w->out, "", w->servers.target->cluster_id);
+	else if (strcmp(name, "other host") == 0)
+		shell_add_word(w->out, "", w->servers.target->addr.host);
+	else if (strcmp(name, "group") == 0)
+		add_group_name(w);
 	else if (strcmp(name, "cli") == 0)
 		add_call(w, w->n, false);
 	else if (strcmp(name, "other cli") == 0)

@@ -1,0 +1,142 @@
+/* Every problem with advice, every form of step and every rule of the doctor leads somewhere. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "actions/action/action.h"
+#include "actions/setting/data_setting.h"
+#include "analysis/plan/plan_private.h"
+#include "analysis/plan/plan_text.h"
+#include "analysis/remedy/leads.h"
+#include "tests/unit/helpers/findings.h"
+#include "tests/unit/helpers/places.h"
+
+static const char *const form_names[] = {
+#define FORM(id, ...) #id,
+#include "analysis/plan/plan_forms.h"
+#undef FORM
+};
+
+static void every_problem_with_advice_has_a_remedy(void **state)
+{
+	(void)state;
+	for (enum problem_kind kind = PROBLEM_NONE + 1; kind < PROBLEM_COUNT; kind++)
+		if (problem_row(kind)->todo && problem_remedies(kind)[0] == REMEDY_NONE)
+			fail_msg("lead_tables.h lacks the problem %s (%s)", problem_row(kind)->name,
+				 problem_row(kind)->todo);
+}
+
+static void every_step_has_an_action_a_host_or_a_remedy(void **state)
+{
+	(void)state;
+	for (enum plan_form form = 0; form < sizeof(form_names) / sizeof(form_names[0]); form++) {
+		const struct form_row *row = form_row(form);
+		bool has_dialog = row->action || plan_form_is_on_host(form);
+
+		if (row->is_hold || form == STEP_FIX || form == STEP_FIX_FIRST)
+			continue;
+		if (row->action)
+			assert_non_null(action_kind_named(row->action));
+		if (has_dialog == (form_remedies(form)[0] != REMEDY_NONE))
+			fail_msg("%s needs either a dialog or a row in lead_tables.h",
+				 form_names[form]);
+	}
+}
+
+static void every_finding_has_a_remedy(void **state)
+{
+	const struct doctor_rule *rule;
+	const char *subject;
+
+	(void)state;
+	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
+		if (rule_remedies(rule->id)[0] == REMEDY_NONE)
+			fail_msg("lead_tables.h lacks the rule %s", rule->id);
+}
+
+static void every_remedy_is_complete(void **state)
+{
+	(void)state;
+	for (enum remedy_id id = REMEDY_NONE + 1; id < REMEDY_COUNT; id++) {
+		const struct remedy *r = remedy_row(id);
+
+		assert_non_null(r->title);
+		if (r->kind == REMEDY_IS_ACTION)
+			assert_non_null(action_kind_named(r->action));
+		if (r->setting)
+			assert_non_null(data_setting_named(r->setting));
+		if (r->kind != REMEDY_IS_COMMAND)
+			continue;
+		assert_int_equal(remedy_named(r->name), id);
+		assert_non_null(r->risk);
+		assert_null(strpbrk(r->command, "<\n"));
+	}
+}
+
+static void no_command_deletes_keys_or_skips_a_confirmation(void **state)
+{
+	static const char *const forbidden[] = {" DEL ",         "UNLINK", "FLUSH", " RESET",
+						"--cluster fix", "-yes",   " -a ",  "--pass"};
+
+	(void)state;
+	for (enum remedy_id id = REMEDY_NONE + 1; id < REMEDY_COUNT; id++)
+		for (size_t i = 0; i < sizeof(forbidden) / sizeof(forbidden[0]); i++)
+			if (remedy_row(id)->command &&
+			    strstr(remedy_row(id)->command, forbidden[i]))
+				fail_msg("%s has %s", remedy_row(id)->title, forbidden[i]);
+}
+
+static void acl_rules_have_only_valid_names(void **state)
+{
+	char rule[ACL_RULE_BYTES];
+
+	(void)state;
+	assert_true(acl_rule_of('-', "CLIENT LIST", rule));
+	assert_string_equal(rule, "-client|list");
+	assert_false(acl_rule_of('-', "KEYS;x", rule));
+	assert_false(acl_rule_of('+', "", rule));
+}
+
+static void piled_masters_lead_to_the_replica_on_the_emptiest_host(void **state)
+{
+	static const char *const hosts[6] = {A, B, B, B, A, C};
+	struct world w = cluster_at(NODE(CID1, A, 7001, "myself,", "master", "-", " 0-5460")
+					NODE(CID2, B, 7002, "", "master", "-", " 5461-10922")
+					    NODE(CID3, B, 7003, "", "master", "-", " 10923-16383")
+						NODE(CID4, B, 7004, "", "slave", CID1, "")
+						    NODE(CID5, A, 7005, "", "slave", CID2, "")
+							NODE(CID6, C, 7006, "", "slave", CID3, ""),
+				    hosts);
+	const struct finding *f = find_finding(&w, "masters-together");
+	struct leads leads = {.count = 0};
+
+	(void)state;
+	assert_non_null(f);
+	assert_has(f->advice, "first to " C ":7006");
+	leads_of_finding(w.m, only_deployment(&w)->id, f, &leads);
+	assert_int_equal(leads.count, 1);
+	assert_int_equal(leads.items[0].id, REMEDY_SPREAD_MASTERS);
+	assert_int_equal(leads.items[0].about.node_id, id_in(&w, C, 7006));
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(every_problem_with_advice_has_a_remedy),
+	    cmocka_unit_test(every_step_has_an_action_a_host_or_a_remedy),
+	    cmocka_unit_test(every_finding_has_a_remedy),
+	    cmocka_unit_test(every_remedy_is_complete),
+	    cmocka_unit_test(no_command_deletes_keys_or_skips_a_confirmation),
+	    cmocka_unit_test(piled_masters_lead_to_the_replica_on_the_emptiest_host),
+	    cmocka_unit_test(acl_rules_have_only_valid_names),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
