@@ -264,11 +264,11 @@ static int draw_head(const struct pane *p, int y, const struct node_view *s, int
 		x = pane_text(p, y, x, -1, role_style(f->role), role) + 2;
 		x = pane_text(p, y, x, -1, f->own_stale ? STYLE_STALE : STYLE_TEXT, s->summary) + 2;
 		if (one_line)
-			pane_text(p, y, x, -1, health_style(f->health), f->state);
+			pane_text(p, y, x, -1, f->state_style, f->state);
 	}
 	if (one_line)
 		return 2;
-	lines = text_wrap_draw(p, y + 1, 2, width - 2, WRAPPED_MAX, health_style(f->health), f->state);
+	lines = text_wrap_draw(p, y + 1, 2, width - 2, WRAPPED_MAX, f->state_style, f->state);
 	return 2 + lines;
 }
 

@@ -274,6 +274,7 @@ static void fill_state(struct node_facts *f, const struct view_context *c, const
 	struct topo_row row = topology_node_row(c, &texts, n->id, n->group_id);
 
 	f->health = row.health;
+	f->state_style = topology_state_style(&row);
 	f->role = row.role;
 	text_format(f->role_text, sizeof(f->role_text), "%s", row.role_text);
 	f->own_stale = row.stale || (n->info_at_ms != 0 && !node_is_connected(n));

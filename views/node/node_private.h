@@ -24,6 +24,7 @@ struct node_facts {
 	char address[ENDPOINT_TEXT_BYTES];
 	char state[WITH_ADDRESSES(4, 260)]; /* in words */
 	enum health health;
+	enum style_role state_style;
 	enum role role;
 	char role_text[16];
 	bool own_stale; /* what it says of itself is old */

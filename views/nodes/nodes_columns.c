@@ -371,6 +371,7 @@ void node_row_judge(struct node_row *row, const struct view_context *c)
 	row->role_text = words_of.role_text;
 	row->stale = words_of.stale;
 	row->odd_role = words_of.odd_role;
+	row->has_fact = topology_state_style(&words_of) == STYLE_TEXT;
 	row->lag = words_of.lag;
 	row->state = view_copy_with_names(c, row->texts, words_of.state);
 	memcpy(row->version, words_of.version, sizeof(row->version));
@@ -446,7 +447,7 @@ enum style_role node_cell_style(const struct node_row *row, enum node_column col
 	case COLUMN_ROLE:
 		return row->odd_role ? STYLE_CRITICAL : role_style(row->role);
 	case COLUMN_STATE:
-		return health_style(row->health);
+		return row->has_fact ? STYLE_TEXT : health_style(row->health);
 	case COLUMN_ADDRESS:
 		return row->stale && row->health < HEALTH_WARNING ? STYLE_STALE : STYLE_STRONG;
 	default:

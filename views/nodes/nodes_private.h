@@ -17,7 +17,7 @@ struct node_row {
 	bool filled;          /* all of the below; else address and group only */
 	bool is_fold;         /* of a group of nodes: nodes_folds.c; its name is the address */
 	size_t badness, in_trouble; /* the order of these, and how many of its nodes need attention */
-	bool stale, odd_role;
+	bool stale, odd_role, has_fact;
 	struct lag_cells lag;
 	enum health health;
 	enum role role;

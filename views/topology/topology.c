@@ -48,7 +48,7 @@ static int loose_compare(const void *left, const void *right)
 /* Sentinels, then what nobody has put anywhere yet. */
 static void loose_add(struct topology *t, const struct view_context *c, bool sentinels)
 {
-	size_t total = 0, up = 0, well = 0, old_masters = 0, foreign = 0, heading = 0;
+	size_t total = 0, up = 0, well = 0, old_masters = 0, foreign = 0, with_role = 0, heading = 0;
 	bool can_fold = sentinels && t->form >= FORM_TIGHT, is_folded = can_fold && t->open_id != ID_SENTINELS;
 
 	FOR_EACH_NODE(n, c->model, c->deployment_id) {
@@ -68,6 +68,7 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 		well += node_is_connected(n) || node_is_up_but_out_of_reach(c->model, n);
 		old_masters += node_was_lost_as_master(c->model, n);
 		foreign += node_may_be_foreign(c->model, n);
+		with_role += node_replies(n) && node_role(c->model, n) != ROLE_UNKNOWN;
 		if (is_folded && node_is_connected(n) && node_lead(c->model, n, c->now_ms).health == HEALTH_OK)
 			continue;
 		topology_row_add_node(t, c->model, n, 0, 0, true, 0);
@@ -85,6 +86,8 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 		t->rows[heading].state = arena_format(&t->view.texts, "%zu of %zu up", up, total);
 	else if (foreign == total)
 		t->rows[heading].state = "may belong to another deployment";
+	else if (with_role == total)
+		t->rows[heading].state = "in no known replication group";
 	else /* it has not said, and nobody else has: mostly since it cannot be asked */
 		t->rows[heading].state = old_masters == total ? "shard not known" : "role and master not known";
 }

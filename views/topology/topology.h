@@ -135,6 +135,8 @@ uint32_t topology_index_find(const struct index_entry *index, size_t count, uint
 
 /* topology_rows.c: what a row says; each is filled once between two rebuilds. */
 void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c);
+/* A fact has no verdict, so a state that contains one has no colour. */
+enum style_role topology_state_style(const struct topo_row *row);
 /* Returns a node's filled row for another screen. Its state does not say whether the node is the candidate. */
 struct topo_row topology_node_row(const struct view_context *c, struct arena *texts, uint32_t node_id, uint32_t group_id);
 /* Returns a row for a table without tree lines, and widens t's columns. Its role names the server that it

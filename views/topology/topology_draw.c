@@ -116,6 +116,11 @@ static int draw_tree(const struct pane *p, int y, int x, const struct topo_row *
 	return x + 2;
 }
 
+enum style_role topology_state_style(const struct topo_row *row)
+{
+	return row->fact && row->health == HEALTH_OK ? STYLE_TEXT : health_style(row->health);
+}
+
 /* What is worse comes first in it: where there is no room for all, the rest goes. */
 static int draw_state(const struct pane *p, int y, int x, int room, enum style_role style,
 		       const struct topo_row *row)
@@ -226,7 +231,7 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	end = draw_cells(p, y, l->state + essential, row, l);
 	int least = row->health == HEALTH_OK ? width_before_marks(row) : STATE_LEAST;
 
-	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks, least), style, row);
+	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks, least), topology_state_style(row), row);
 	master_marks_draw(p, y, x + 2, &row->marks, marks_room);
 }
 
@@ -543,7 +548,7 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 		    row->role_text, endpoint_is_set(&n->dial) ? "  reached at " : "",
 		    endpoint_is_set(&n->dial) ? endpoint_format(&n->dial, dial) : "");
 	y = detail_line(p, y, "node", STYLE_STRONG, text);
-	y = detail_line(p, y, "state", health_style(row->health), row->state);
+	y = detail_line(p, y, "state", topology_state_style(row), row->state);
 	y = detail_sentinels(p, y, c, n);
 	detail_values(n, text, sizeof(text));
 	y = detail_line(p, y, "values", row->stale ? STYLE_STALE : STYLE_TEXT, text);

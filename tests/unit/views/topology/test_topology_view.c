@@ -378,6 +378,25 @@ static void test_a_folded_row_shows_a_fact(void **state)
 	world_end(&w);
 }
 
+static void test_a_fact_has_no_colour(void **state)
+{
+	struct world w = twelve_masters();
+	struct arena texts = {0};
+
+	(void)state;
+	w.now += 1000;
+	info_master(&w, 21000, 100, "maxclients:400\r\nconnected_clients:383\r\n");
+	const struct view_context c = {.model = w.m, .now_ms = w.now};
+	const struct node *full = node_at(&w, 21000), *idle = node_at(&w, 21002);
+	struct topo_row row = topology_node_row(&c, &texts, full->id, full->group_id);
+
+	assert_int_equal(topology_state_style(&row), STYLE_TEXT);
+	row = topology_node_row(&c, &texts, idle->id, idle->group_id);
+	assert_int_equal(topology_state_style(&row), health_style(HEALTH_OK));
+	arena_clear(&texts);
+	world_end(&w);
+}
+
 static void test_a_broken_link_precedes_its_resync(void **state)
 {
 	struct world w = shown_set();
@@ -460,6 +479,7 @@ int main(void)
 	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
 	    cmocka_unit_test(test_a_folded_row_shows_the_largest_lag),
 	    cmocka_unit_test(test_a_folded_row_shows_a_fact),
+	    cmocka_unit_test(test_a_fact_has_no_colour),
 	    cmocka_unit_test(test_a_broken_link_precedes_its_resync),
 	    cmocka_unit_test(test_a_folded_row_never_cuts_a_problem_to_one_word),
 	    cmocka_unit_test(test_a_master_without_a_replica_says_so),
