@@ -23,8 +23,8 @@ bool node_was_lost_as_master(const struct model *m, const struct node *n)
 		return false;
 	if (!g)
 		return node_is_former_master(n);
-	if (n->info_at_ms != 0)
-		return server_last_role(n) == ROLE_MASTER;
+	if (n->info_at_ms != 0 || (g->view_count > 0 && n->replaced_by != 0))
+		return node_was_master(n);
 	const struct failover_record *f = failover_latest(m, g);
 	bool is_absent = n->said_down || (g->view_count == 0 && !n->member && n->lag_at_ms == 0);
 

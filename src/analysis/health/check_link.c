@@ -33,6 +33,14 @@ static bool is_stopped_old_master(const struct model *m, const struct node *n)
 	       n->lag_at_ms == 0 && node_presence(n) == PRESENCE_REFUSED && node_is_down(m, n);
 }
 
+/* The previous session reached this old master, and no Sentinel can report on it any more. */
+static bool is_remembered_old_master(const struct model *m, const struct node *n,
+				     const struct peer_report *report)
+{
+	return model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL &&
+	       n->replaced_by != 0 && report->state == PEER_REPORT_NONE;
+}
+
 static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 		      struct problems *list)
 {
@@ -66,7 +74,8 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		    m,
 		    add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms),
 		    reconnects);
-	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)))
+	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)) ||
+		 is_remembered_old_master(m, n, &report))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, node_noticed_down_since(m, n));
 	else { /* redoubt never reached n, and no peer reports it down */
 		struct problem *p = problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);

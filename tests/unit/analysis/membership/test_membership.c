@@ -452,6 +452,7 @@ static void next_sessions_still_watch_an_unlisted_old_master(void **state)
 		model_free(old);
 		run_for(s, LONG_S);
 		assert_int_equal(master_port(&s->w, group_of(&s->w, 21001)), 21002);
+		assert_has(line_of(&s->w).todo, "start 21001");
 	}
 	s->nodes[0].runs = true;
 	run_for(s, LONG_S);
