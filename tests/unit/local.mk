@@ -49,6 +49,7 @@ UNIT_TESTS += \
 	tests/unit/config/test_history_limits \
 	tests/unit/analysis/copies/test_copies \
 	tests/unit/analysis/copies/test_loss_verdict \
+	tests/unit/model/copies/test_change_counter \
 	tests/unit/model/copies/test_copy_record \
 	tests/unit/analysis/copies/test_enumerated \
 	tests/unit/analysis/copies/test_outage_rules \
