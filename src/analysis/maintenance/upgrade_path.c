@@ -302,6 +302,28 @@ enum health upgrade_finding_health(enum upgrade_finding_kind kind)
 
 #define FORMAT_OUT(...) text_format(out, UPGRADE_TEXT_BYTES, __VA_ARGS__)
 
+static void format_note(enum upgrade_finding_kind kind, const char *to, const char *other,
+			char out[static UPGRADE_TEXT_BYTES])
+{
+	switch (kind) {
+	case UPGRADE_MAY_SYNC_ONE_WAY:
+		FORMAT_OUT("%s can copy %s, but perhaps not the other way round: replicas go first",
+			   to, other);
+		break;
+	case UPGRADE_SYNCS_ONE_WAY:
+		FORMAT_OUT("%s can copy %s, but not the other way round: replicas go first", to,
+			   other);
+		break;
+	case UPGRADE_SYNCS_BOTH_WAYS:
+		FORMAT_OUT("%s and %s can copy each other", to, other);
+		break;
+	default:
+		FORMAT_OUT("no resharding until all run %s: keys cannot move to an older version",
+			   to);
+		break;
+	}
+}
+
 const char *upgrade_finding_text(const struct upgrade_finding *f,
 				 char out[static UPGRADE_TEXT_BYTES])
 {
@@ -331,10 +353,6 @@ const char *upgrade_finding_text(const struct upgrade_finding *f,
 			   "not know: try it on a copy first",
 			   to, other);
 		break;
-	case UPGRADE_MAY_SYNC_ONE_WAY:
-		FORMAT_OUT("%s can copy %s, but perhaps not the other way round: replicas go first",
-			   to, other);
-		break;
 	case UPGRADE_STRANDS_REPLICA:
 		FORMAT_OUT("a replica on %s cannot load the data of %s: upgrade the replicas first",
 			   other, to);
@@ -351,18 +369,8 @@ const char *upgrade_finding_text(const struct upgrade_finding *f,
 		FORMAT_OUT("it is the last copy on %s: after this step there is no rollback",
 			   other);
 		break;
-	case UPGRADE_SYNCS_ONE_WAY:
-		FORMAT_OUT("%s can copy %s, but not the other way round: replicas go first", to,
-			   other);
-		break;
-	case UPGRADE_SYNCS_BOTH_WAYS:
-		FORMAT_OUT("%s and %s can copy each other", to, other);
-		break;
-	case UPGRADE_NO_RESHARDING:
-	case UPGRADE_FINDING_KINDS:
-		FORMAT_OUT("no resharding until all run %s: keys cannot move to an older version",
-			   to);
-		break;
+	default:
+		format_note(f->kind, to, other, out);
 	}
 	return out;
 }

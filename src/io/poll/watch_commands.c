@@ -32,7 +32,7 @@ void watch_ask_about_commands(struct entry *e, const struct reply *list)
 		struct span name = client_field(span_cut(&rest, '\n'), "cmd=");
 		char arg[COMMAND_NAME_BYTES];
 
-		if (contains(asked, count, name) || !command_needs_description(n, name))
+		if (!name.at || contains(asked, count, name) || !command_needs_description(n, name))
 			continue;
 		asked[count++] = name;
 		text_format(arg, sizeof(arg), "%.*s", (int)name.len, name.at);

@@ -108,7 +108,8 @@ bool command_needs_description(const struct node *n, struct span name)
 
 void apply_command_info(struct model *m, const struct observation *obs, struct node *n)
 {
-	const struct span name = {obs->arg, obs->arg ? strlen(obs->arg) : 0};
+	const char *arg = obs->arg ? obs->arg : "";
+	const struct span name = {arg, strlen(arg)};
 
 	(void)m;
 	if (!command_needs_description(n, name) || command_traits_room(n) == 0)
@@ -116,7 +117,7 @@ void apply_command_info(struct model *m, const struct observation *obs, struct n
 	struct clients *c = clients_obtain(n);
 	struct described_command *described = &c->described[c->described_count++];
 
-	text_format(described->name, sizeof(described->name), "%s", obs->arg);
+	text_format(described->name, sizeof(described->name), "%s", arg);
 	described->traits = *obs->u.command_traits;
 	/* The last CLIENT LIST was judged without this reply, so the next one is due. */
 	if (described->traits.proves_pause)
