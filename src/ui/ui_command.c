@@ -256,6 +256,8 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 static void program_command(struct ui *ui, enum command cmd)
 {
 	size_t screen = ui_screen_of(cmd);
+	if (screen == SCREEN_LOAD && ui->current == SCREEN_LOAD)
+		ui_load_leave_replica(ui);
 	if (screen < SCREEN_COUNT)
 		ui_go_to(ui, screen);
 	else if (!ui_history_command(ui, cmd) && !ui_replay_command(ui, cmd) && program_commands[cmd] != NULL)

@@ -15,8 +15,23 @@ static const struct group *shown_group(const struct ui *ui)
 uint32_t ui_load_node(const struct ui *ui)
 {
 	const struct group *g = shown_group(ui);
+	const struct node *replica = model_node(ui_model(ui), ui->load.replica_id);
 
+	if (g && load_shows_replica(ui_model(ui), replica) && replica->group_id == g->id)
+		return replica->id;
 	return g ? model_node_resolve(ui_model(ui), g->master_id) : 0;
+}
+
+/* A slow master in the status line comes first, because that line sends the operator here. */
+static const struct node *replica_to_show(const struct model *m, const struct selection *selected,
+					  const struct problem *lead)
+{
+	bool lags = lead->kind == PROBLEM_BEHIND || lead->kind == PROBLEM_STALE ||
+		    lead->kind == PROBLEM_RESYNC_RISK;
+	const struct node *n =
+	    model_node(m, selected->group_id == 0 && lags ? lead->node_id : selected->node_id);
+
+	return !load_explains(lead->kind) && load_shows_replica(m, n) ? n : NULL;
 }
 
 void ui_load_open(struct ui *ui)
@@ -35,6 +50,20 @@ void ui_load_open(struct ui *ui)
 		selected_id = ui->status.headline.note_group_id;
 	list_forget(&pane_of(ui, LOAD_MASTERS)->list);
 	ui->load = (struct ui_load){.group_id = selected_id, .focus = LOAD_MASTERS};
+
+	const struct node *replica = replica_to_show(c.model, &s, &v.lead);
+
+	if (replica)
+		ui->load = (struct ui_load){.group_id = replica->group_id,
+					    .replica_id = replica->id,
+					    .is_chosen = true,
+					    .focus = LOAD_CAUSES};
+}
+
+void ui_load_leave_replica(struct ui *ui)
+{
+	ui->load.replica_id = 0;
+	ui_all_stale(ui);
 }
 
 void ui_load_select_master(struct ui *ui, const struct judged *judged)

@@ -61,6 +61,7 @@ leave_sheet
 check "line 2 is well again" wait_lacks "\(MONITOR\), which"
 
 address=$(cli "$M" client list | sed -n 's/.* addr=\([^ ]*\) .* flags=S .*/\1/p')
+screen_keys g
 check "a replica is not disconnected" wait_for 30 "that sheet" line_says "disconnect $address" 'never disconnected'
 leave_sheet
 

@@ -1,6 +1,7 @@
 /* Lays out the Load screen. A tiny screen shows only the focused pane. Otherwise the masters and
  * causes span the top. The other panes follow in two columns or, on a narrow screen, stacked as far
  * as they fit. */
+#include "analysis/state/server_state.h"
 #include "base/number.h"
 #include "views/load/load_private.h"
 
@@ -18,10 +19,19 @@ struct layout {
 	int y, height, width;
 };
 
+bool load_shows_replica(const struct model *m, const struct node *n)
+{
+	const struct group *g = n ? model_group(m, n->group_id) : NULL;
+
+	return g && !node_is_master_of(m, n, g) && server_last_role(n) == ROLE_REPLICA;
+}
+
 bool load_pane_applies(enum load_pane pane, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 
+	if (load_shows_replica(c->model, model_node(c->model, c->node_id)))
+		return pane == LOAD_CAUSES || pane == LOAD_CLIENTS;
 	return pane != LOAD_MASTERS || (d && d->group_count > 1);
 }
 
@@ -145,6 +155,8 @@ size_t load_layout(struct view *const views[static LOAD_PANES], const struct vie
 	place_head(&layout, focus, reserved);
 	if (rows_left(&layout) < PANE_MIN_ROWS)
 		out[layout.count - 1].height += rows_left(&layout);
+	else if (!load_pane_applies(LOAD_THREAD, c))
+		place_wide(&layout, LOAD_CLIENTS, rows_left(&layout));
 	else if (is_wide)
 		place_columns(&layout);
 	else

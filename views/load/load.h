@@ -28,5 +28,7 @@ size_t load_layout(struct view *const views[static LOAD_PANES], const struct vie
 		   enum load_pane focus, int height, int width, struct rect out[static LOAD_PANES]);
 /* True if the Load screen helps to diagnose this kind of problem. */
 bool load_explains(enum problem_kind kind);
+/* True if n, which may be NULL, is a replica. Only its state and its clients are shown then. */
+bool load_shows_replica(const struct model *m, const struct node *n);
 
 #endif

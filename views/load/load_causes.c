@@ -399,6 +399,49 @@ static void add_stalls(const struct subject *s)
 	}
 }
 
+/* --- a replica ------------------------------------------------------------------------------- */
+
+static void add_replica_state(const struct subject *s)
+{
+	struct verdict v;
+	char text[PROBLEM_TEXT_BYTES];
+
+	health_node(s->c->model, s->n, s->c->now_ms, &v);
+	if (v.lead.kind == PROBLEM_NONE)
+		text_format(text, sizeof(text), "no problem");
+	else
+		problem_format(&s->format, &v.lead, SCOPE_ROW, NULL, text, sizeof(text));
+	make_heading(load_line_add(s->lines, NULL,
+				   v.health == HEALTH_OK ? STYLE_TEXT : health_style(v.health),
+				   "replica %s: %s", s->name, text),
+		     v.health, RANK_LEAD);
+}
+
+static void add_replica_lines(const struct subject *s)
+{
+	const struct group *g = model_group(s->c->model, s->n->group_id);
+	const struct node *master = model_node(s->c->model, g->master_id);
+	const struct info_facts *f = &s->n->info;
+	char rate[UNITS_BYTES], speed[UNITS_BYTES], name[PROBLEM_NAME_BYTES],
+	    key[KEYMAP_HINT_BYTES];
+	bool is_explained[SERVER_FACT_KINDS] = {false};
+
+	add_replica_state(s);
+	if (node_answers(s->n) && f->input_kbps >= 0)
+		load_line_add(s->lines, NULL, STYLE_TEXT,
+			      "it runs %s commands/s, and receives %s from its master and clients",
+			      units_count(units_calm(f->ops_per_sec), rate),
+			      units_speed(f->input_kbps * 1024, speed))
+		    ->rank = RANK_OTHER;
+	add_facts_of(s, s->n, is_explained);
+	if (master)
+		load_line_add(s->lines, NULL, STYLE_STRONG,
+			      "only masters are measured in detail: press %s for its master %s",
+			      keymap_hint(s->c->keys, CMD_SCREEN_LOAD, key),
+			      problem_node_name(&s->format, master, name))
+		    ->rank = RANK_TODO;
+}
+
 /* --- the view -------------------------------------------------------------------------------- */
 
 /* The network or the disk delays each answer, so the master must not be called fast. */
@@ -477,6 +520,11 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 		return;
 	}
 	problem_node_name(&s.format, s.n, s.name);
+	if (load_shows_replica(c->model, s.n)) {
+		write_title(pane, &s);
+		add_replica_lines(&s);
+		return;
+	}
 	slow_causes_of(c->model, s.n, c->now_ms, &s.causes);
 	if (s.causes.count > 0)
 		pane->selection.aim = action_target_of_problem(c->model, &s.causes.items[0]);
