@@ -117,8 +117,8 @@ static void piled_masters_lead_to_the_replica_on_the_emptiest_host(void **state)
 	struct leads leads = {.count = 0};
 
 	(void)state;
-	assert_non_null(f);
-	assert_has(f->advice, "first to " C ":7006");
+	assert_finding(&w, "masters-together", "2 of 3 masters run on " B);
+	assert_has(f ? f->advice : "", "first to " C ":7006");
 	leads_of_finding(w.m, only_deployment(&w)->id, f, &leads);
 	assert_int_equal(leads.count, 1);
 	assert_int_equal(leads.items[0].id, REMEDY_SPREAD_MASTERS);
