@@ -26,6 +26,14 @@ libactions_a_SOURCES = \
 	src/actions/action/query.h \
 	src/actions/action/replica_wait.c \
 	src/actions/action/replicate.c \
+	src/actions/membership/accept_replicas.c src/actions/membership/accept_replicas.h \
+	src/actions/membership/newcomer.c src/actions/membership/newcomer.h \
+	src/actions/membership/newcomer_check.c \
+	src/actions/membership/newcomer_dialog.c \
+	src/actions/membership/newcomer_inspect.c \
+	src/actions/membership/newcomer_private.h \
+	src/actions/membership/newcomer_steps.c \
+	src/actions/membership/newcomer_verify.c \
 	src/actions/action/repoint.c \
 	src/actions/action/repoint_dialog.c src/actions/action/repoint_step.c \
 	src/actions/action/repoint_private.h \

@@ -17,6 +17,7 @@ libapp_a_SOURCES += \
 	src/app/alert/ack_store.c src/app/alert/ack_store.h \
 	src/app/alert/alert_env.c src/app/alert/alert_env.h \
 	src/app/alert/alert_runner.c src/app/alert/alert_runner.h \
+	src/app/membership/newcomer_link.c src/app/membership/newcomer_link.h \
 	src/app/alert/wanted_replicas.c src/app/alert/wanted_replicas.h \
 	src/app/alert/app_alerts.c src/app/alert/app_alerts.h
 

@@ -12,6 +12,7 @@ libui_a_SOURCES = \
 	src/ui/ui_clients.c \
 	src/ui/ui_command.c \
 	src/ui/ui_answer.c \
+	src/ui/ui_members.c src/ui/ui_members.h \
 	src/ui/ui_drain.c \
 	src/ui/ui_give_back.c \
 	src/ui/ui_help.c src/ui/ui_help.h \

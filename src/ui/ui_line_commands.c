@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
+#include "ui/ui_members.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "ui/ui_roll.h"
@@ -383,6 +384,12 @@ static const struct line_command line_commands[] = {
 	{ "report", "[FILE]", "the same as :write", KEYS_ALWAYS, run_write, NULL },
 	{ "switchover", "", "the same as :failover", KEYS_LIVE, run_switchover, NULL },
 	{ "picture", "FILE", "save a screenshot (SVG)", KEYS_ALWAYS, run_picture, NULL },
+	{ "replicate", "[ADDRESS]", "add a replica, optionally never-promoted",
+	  KEYS_ALWAYS, ui_replicate, ui_replicate_complete },
+	{ "meet", "[ADDRESS]", "add a node to the cluster, or rejoin one", KEYS_ALWAYS, ui_meet, NULL },
+	{ "add-replica", "[ADDRESS]", "the same as :replicate ADDRESS", KEYS_LIVE, ui_add_replica, ui_replicate_complete },
+	{ "add-node", "[ADDRESS]", "the same as :meet ADDRESS", KEYS_LIVE, ui_add_node, NULL },
+	{ "accept-replicas", "[MASTER]", "expect fewer replicas, after you retire one", KEYS_LIVE, ui_accept_replicas, NULL },
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
 
@@ -406,12 +413,14 @@ static const struct demo_command {
 };
 #define DEMO_COMMANDS (sizeof(demo_commands) / sizeof(demo_commands[0]))
 
-/* Actions that have no key of their own. NULL behind the last one. */
+static const struct line_command *command_named(const char *name);
+
+/* Actions that have no key and no row of their own. NULL behind the last one. */
 static const struct action_kind *action_at(size_t index)
 {
 	const struct action_kind *kind;
 	for (size_t i = 0; (kind = ui_action_at(i)) != NULL; i++)
-		if (key_binding_named(kind->name, strlen(kind->name)) == NULL && kind != &action_disconnect && index-- == 0)
+		if (key_binding_named(kind->name, strlen(kind->name)) == NULL && command_named(kind->name) == NULL && index-- == 0)
 			return kind;
 	return NULL;
 }

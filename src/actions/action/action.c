@@ -7,6 +7,7 @@
 
 #include "actions/action/support.h"
 #include "actions/consent/action_consent.h"
+#include "actions/membership/newcomer.h"
 #include "actions/setting/set_setting.h"
 #include "base/mem.h"
 #include "base/number.h"
@@ -43,6 +44,8 @@ const struct action_kind *const action_kinds[] = {
     &action_look_at_key,
     &action_hot_keys,
     &action_to_copy,
+    &action_add_replica,
+    &action_add_node,
 };
 const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
 
@@ -253,7 +256,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason,
 			       result.progress);
 	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->kind != &action_set_setting &&
-	    a->blocked[0] == '\0')
+	    !a->kind->adds_member && a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
 	if (a->kind->changes && a->blocked[0] == '\0')
@@ -345,6 +348,11 @@ static void reopen(struct action *a, const struct model *m, const struct failove
 	switchover_free(a->switchover);
 	*a = fresh;
 	write_sheet(a, m, now_ms);
+}
+
+void action_reopen(struct action *a, const struct model *m, int64_t now_ms)
+{
+	reopen(a, m, NULL, now_ms);
 }
 
 bool action_set_value(struct action *a, const struct model *m, const char *typed, int64_t now_ms)

@@ -53,6 +53,11 @@ struct action_context {       /* what it acts on, fixed when the sheet opens */
 		uint32_t problem, value;           /* PLAN_FIX: its kind, and the advised setting or 0 */
 	} step;
 	struct setting_request setting; /* of :set for data nodes */
+	struct {
+		struct endpoint addr;   /* unset: the dialog asks for it */
+		bool may_log_in;        /* the operator has agreed to send it the password */
+		bool is_never_promoted;
+	} newcomer;              /* membership/newcomer.h */
 	bool is_attended;        /* an operator reads the dialog; false for scripts and drains */
 	enum failover_mode_id mode; /* the requested mode */
 	bool lists_all_modes;    /* the usual modes have been in doubt */
@@ -129,6 +134,7 @@ struct action_kind {
 	bool needs_confirm;   /* changes something: the name must be typed */
 	bool changes;         /* refused in read-only */
 	bool changes_roles;   /* without this, consent/action_consent.h lets it change none */
+	bool adds_member;     /* its commands go to on.newcomer, which is no node of the model */
 	enum undoable undoable; /* what a Kubernetes operator could revert */
 	enum action_urgency urgency;
 	bool live;            /* its sheet is kept up to date while it waits for the name */
@@ -325,6 +331,8 @@ bool action_choose(struct action *a, const struct model *m, size_t index, int64_
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
 /* Rebuilds the dialog for the kind's next scope. False: there is no choice. */
 bool action_choose_scope(struct action *a, const struct model *m, int64_t now_ms);
+/* For the kinds: rebuilds the dialog after a change of a->on. */
+void action_reopen(struct action *a, const struct model *m, int64_t now_ms);
 /* Builds the dialog's summary from the current model. */
 void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 /* True if a change of master is done, but clients cannot write. Writes why, and the next step. */
@@ -416,6 +424,8 @@ bool action_main_command(const struct action *a, uint32_t node_id, struct action
 bool action_command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 bool action_set_main_command(struct action *a, const struct model *m, size_t index);
 void action_describe_commands(struct action *a, const struct model *m);
+/* Replaces the arguments with invalid ones, which the server rejects only after its ACL check. False: there is no such form. */
+bool action_make_harmless(struct action_command *c);
 /* For kind->ask: these two test the permission for one command, which is overwritten, and for each. */
 int action_check_command(const struct model *m, struct action_command *c, uint32_t *node_id,
 			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);

@@ -61,11 +61,8 @@ void action_describe_commands(struct action *a, const struct model *m)
 	sheet_mark_commands(&a->sheet, first, SHEET_COMMAND);
 }
 
-/*
- * Replaces the arguments with invalid ones, which the server rejects only after its ACL check
- * (server.c:processCommand); a Sentinel ignores an invalid hello. Returns false for a command that is optional, or has no such form.
- */
-static bool make_harmless(struct action_command *c)
+/* See server.c:processCommand. A Sentinel ignores an invalid hello. Optional commands have no form. */
+bool action_make_harmless(struct action_command *c)
 {
 	static const struct {
 		const char *word;
@@ -93,7 +90,7 @@ int action_check_command(const struct model *m, struct action_command *c, uint32
 {
 	const struct node *n = model_node(m, c->node_id);
 
-	if (!n || !node_version_from(n, 6, 0) || !make_harmless(c))
+	if (!n || !node_version_from(n, 6, 0) || !action_make_harmless(c))
 		return 0;
 	*node_id = c->node_id;
 	memcpy(argv, c->argv, ACTION_ASK_ARGV * sizeof(argv[0]));

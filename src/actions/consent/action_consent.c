@@ -16,6 +16,8 @@ static uint32_t replaced_id(const struct action *a)
 {
 	bool attaches = a->kind == &action_demote || a->kind == &action_replicate;
 
+	if (a->kind->adds_member)
+		return 0;
 	return attaches ? a->target_ids[0] : a->old_master_id;
 }
 
@@ -38,6 +40,16 @@ static void add_receivers(struct action *a, const struct model *m)
 		consent_add(a->consent, m, command.node_id);
 }
 
+/* INFO has only two replication ids, and a newcomer's copy may be several failovers old. */
+static void recall_history(struct action *a, const struct model *m)
+{
+	size_t master = consent_find(a->consent, m, a->old_master_id);
+
+	if (master != CONSENT_NONE)
+		data_set_inherit(&a->consent->servers[master].latest.data,
+				 &model_node(m, a->old_master_id)->copy.held);
+}
+
 void action_consent_begin(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
@@ -52,6 +64,8 @@ void action_consent_begin(struct action *a, const struct model *m, int64_t now_m
 	consent_add(a->consent, m, a->old_master_id);
 	consent_add(a->consent, m, candidate_id);
 	add_receivers(a, m);
+	if (a->kind->adds_member)
+		recall_history(a, m);
 	FOR_EACH_MEMBER(n, m, g)
 		consent_add(a->consent, m, n->id);
 	for (size_t i = 0; g && i < g->view_count; i++)
@@ -133,6 +147,7 @@ static const struct guarded_command {
     {"CLUSTER FAILOVER*", CHANGE_PROMOTE, NAMES_RECEIVER},
     {"CLUSTER REPLICATE *", CHANGE_STEP_DOWN, NAMES_SHARD},
     {"PUBLISH " HELLO_CHANNEL " *,*", CHANGE_ANNOUNCE, NAMES_CANDIDATE},
+    {"CLUSTER MEET *", CHANGE_NO_ROLE, NAMES_NONE},
     {"SENTINEL FAILOVER *", CHANGE_NO_ROLE, NAMES_NONE},
     {"SENTINEL RESET *", CHANGE_NO_ROLE, NAMES_NONE},
     {"CLIENT PAUSE *", CHANGE_NO_ROLE, NAMES_NONE},
@@ -155,12 +170,11 @@ static const struct guarded_command *guard_of(const struct action_command *comma
 static uint32_t addressed_id(const struct action *a, const struct model *m,
 			     const struct action_command *command)
 {
-	const struct node *receiver = model_node(m, command->node_id), *n = NULL;
+	const struct node *n = NULL;
 	struct endpoint addr;
 	int64_t port;
 
-	if (receiver &&
-	    number_parse(command->argv[2], strlen(command->argv[2]), 1, UINT16_MAX, &port) &&
+	if (number_parse(command->argv[2], strlen(command->argv[2]), 1, UINT16_MAX, &port) &&
 	    endpoint_set(&addr, command->argv[1], strlen(command->argv[1]), (uint16_t)port))
 		n = model_find_node(m, a->on.deployment_id, &addr);
 	return n ? n->id : UINT32_MAX;

@@ -98,10 +98,21 @@ static bool is_given_up(const struct consent *c, size_t server)
 	return consent_is_unchanged(c, server);
 }
 
+/* Two masters with one replication id are clones, whose offsets prove nothing. */
+static bool is_empty_or_older(const struct server_report *copy, const struct server_report *master)
+{
+	if (copy->role == ROLE_MASTER && stream_of(copy) == stream_of(master))
+		return copy->is_empty;
+	return has_all_of(master, copy);
+}
+
+/* Nobody can give up the data of a newcomer. */
 static bool may_overwrite(const struct consent *c, size_t server, size_t master)
 {
 	const struct server_report *copy = &c->servers[server].latest;
 
+	if (c->servers[server].node_id == NEWCOMER_ID)
+		return is_empty_or_older(copy, &c->servers[master].latest);
 	if (is_given_up(c, server))
 		return true;
 	/* A master can have accepted writes since its report. */

@@ -13,6 +13,8 @@
 
 #define CONSENT_SERVERS_MAX 64
 #define CONSENT_NONE        SIZE_MAX
+/* The node id of a server that is being added, and that the model does not have. */
+#define NEWCOMER_ID (UINT32_MAX - 1)
 
 struct server_report {
 	char run_id[ID_BYTES]; /* "": unknown */

@@ -15,10 +15,20 @@ struct consent *consent_new(void)
 	return c;
 }
 
+static size_t find_newcomer(const struct consent *c)
+{
+	for (size_t i = 0; i < c->count; i++)
+		if (c->servers[i].node_id == NEWCOMER_ID)
+			return i;
+	return CONSENT_NONE;
+}
+
 size_t consent_find(const struct consent *c, const struct model *m, uint32_t node_id)
 {
 	uint32_t id = model_node_resolve(m, node_id);
 
+	if (node_id == NEWCOMER_ID)
+		return find_newcomer(c);
 	for (size_t i = 0; id != 0 && i < c->count; i++)
 		if (model_node_resolve(m, c->servers[i].node_id) == id)
 			return i;
@@ -164,6 +174,8 @@ void consent_observe(struct consent *c, const struct model *m, uint32_t group_id
 		struct consent_server *s = &c->servers[i];
 		const struct node *n = node_of(s, m, g);
 
+		if (s->node_id == NEWCOMER_ID)
+			continue;
 		s->is_current = false;
 		if (!n)
 			continue;
@@ -226,4 +238,22 @@ void consent_add_newcomers(struct consent *c, const struct model *m, const struc
 		append(c, m, n);
 	for (size_t i = 0; g && i < g->view_count; i++)
 		append(c, m, model_node(m, g->views[i].sentinel_id));
+}
+
+/* --- a server outside the model --------------------------------------------------------------- */
+
+void consent_report_newcomer(struct consent *c, const struct endpoint *addr,
+			     const struct server_report *report)
+{
+	if (find_newcomer(c) == CONSENT_NONE && c->count < CONSENT_SERVERS_MAX)
+		c->servers[c->count++] = (struct consent_server){
+		    .node_id = NEWCOMER_ID, .addr = *addr, .confirmed = *report};
+	if (find_newcomer(c) != CONSENT_NONE)
+		consent_update(c, find_newcomer(c), report);
+}
+
+void consent_lose_newcomer(struct consent *c)
+{
+	if (find_newcomer(c) != CONSENT_NONE)
+		c->servers[find_newcomer(c)].is_current = false;
 }

@@ -19,6 +19,11 @@ void consent_add_old_master(struct consent *c, const struct model *m, uint32_t n
 void consent_add_newcomers(struct consent *c, const struct model *m, const struct group *g);
 /* Takes each server's latest report from the model. */
 void consent_observe(struct consent *c, const struct model *m, uint32_t group_id);
+/* Stores a report of the server NEWCOMER_ID from its open connection. The first one lists it. */
+void consent_report_newcomer(struct consent *c, const struct endpoint *addr,
+			     const struct server_report *report);
+/* Call when that connection has ended. */
+void consent_lose_newcomer(struct consent *c);
 /* Returns the index of a node, or CONSENT_NONE. */
 size_t consent_find(const struct consent *c, const struct model *m, uint32_t node_id);
 

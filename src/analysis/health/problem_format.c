@@ -163,6 +163,8 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 	plain.with_todo = false;
 	if (is(word, "in full"))
 		return s->briefly ? PLACEHOLDER_MISSING : PLACEHOLDER_WRITTEN;
+	if (is(word, "on screen"))
+		return s->names ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;
 	/* {can ACTION} is the same, but missing unless that action's dialog would accept. */
 	if (strncmp(word, "can ", 4) == 0)
 		return advice_is_accepted(s->m, word + 4, p, s->now_ms) ? PLACEHOLDER_WRITTEN

@@ -806,9 +806,11 @@ PROBLEM(REPLICAS_MISSING, .name = "replicas-missing", .is_logged = true, .alert 
 	.health = HEALTH_WARNING,
 	.words = "master {node} has {count} healthy {replica|replicas} instead of {of}",
 	.brief = "{node} has {count} of {of} replicas")
-PROBLEM(SENTINELS_MISSING, .name = "sentinels-missing", .is_logged = true, .alert = ALERT_SENTINEL,
-	.health = HEALTH_WARNING, .words = "only {count} {Sentinel is|Sentinels are} left of {of}",
-	.todo = "add a Sentinel[{in full}, or run redoubt --accept-replicas if that is intended]")
+PROBLEM(
+    SENTINELS_MISSING, .name = "sentinels-missing", .is_logged = true, .alert = ALERT_SENTINEL,
+    .health = HEALTH_WARNING, .words = "only {count} {Sentinel is|Sentinels are} left of {of}",
+    .todo =
+	"add a Sentinel[{in full}, or accept fewer (--accept-replicas MASTER) if that is intended]")
 NODE_WARNING(
     NODE_UNJOINED, .name = "alone", .words = "is empty, and belongs to no cluster",
     .todo = "add it with redis-cli --cluster add-node[{in full}, or remove it from the targets]")

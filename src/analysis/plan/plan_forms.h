@@ -13,6 +13,7 @@
 #define IF_GONE     "Can it be brought back?"
 #define IF_OFF      "Is it really off?"
 #define SEE_LOG     "check {its log|their logs}; "
+#define ACCEPT      "[{on screen}type :accept-replicas|run redoubt --accept-replicas {group}]"
 #define SAVE_IN_LOG " (log: \"final RDB snapshot\", then \"DB saved\")"
 
 /* --- restoring writes --- */
@@ -234,8 +235,8 @@ FORM(STEP_START_AS_REPLICA, PLAN_START, .text = "start {said} as {a replica|repl
      .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
      .reason = SEE_LOG
-     "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, run redoubt "
-     "--accept-replicas",
+     "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, "
+     "[{on screen}answer gone (Enter, Tab)|run redoubt --accept-replicas {group}|answer gone]",
      .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
      .reason = "the {server does|servers do} not respond", .question = IF_GONE,
@@ -266,7 +267,7 @@ FORM(STEP_FIND, PLAN_RECONNECT, .text = "check address, power and network of {sa
 FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",
      .text = "if unintended, make {said} a replica[ of {other}] again",
      .brief = "if {said} left by mistake, reattach it",
-     .reason = "it has left the group; if that is intended, run redoubt --accept-replicas")
+     .reason = "it has left the group; if that is intended, " ACCEPT)
 FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, .action = "replicate",
      .text = "make {said} {a replica|replicas}[ of {other}]",
      .reason = "that master lacks a replica, and no other master needs this node")
@@ -294,9 +295,10 @@ FORM(
 FORM(STEP_UNMONITOR, PLAN_FORGET, .action = "unmonitor",
      .text = "remove {group} from its Sentinels",
      .reason = "{said} is a replica; clients must use the name of its master[ {other}]")
-FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA,
-     .text = "add a replica to {said}[{in full}, or run redoubt --accept-replicas]",
-     .reason = "{it has|they have} too few, unless that is intended")
+FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, .text = "add a replica to {said}, or " ACCEPT,
+     .brief = "add a replica to {said}",
+     .reason = "{it has|they have} too few, unless that is intended"
+	       "[{on screen}. :replicate ADDRESS attaches a new server]")
 FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
 FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup to {said}",
@@ -338,4 +340,5 @@ FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
 #undef IF_GONE
 #undef IF_OFF
 #undef SEE_LOG
+#undef ACCEPT
 #undef SAVE_IN_LOG

@@ -262,10 +262,12 @@ void plan_replica_count(struct chain c)
 	struct spare_replica spare;
 	bool has_spare = shard_lacks_replica(m, c.g) && spare_replica_find(m, c.g, &spare);
 	const struct node *n, *detached = NULL;
+	bool has_retired = false;
 
 	for (size_t cursor = 0; (n = copies_next(m, c.g, &cursor));) {
 		enum standing standing = standing_of(m, n);
 
+		has_retired |= answer_of(n) == ANSWER_GONE && !membership_is_unlisted(m, n);
 		is_short |= answer_of(n) == ANSWER_GONE && obsolete_of(m, n) == OBSOLETE_NO;
 		/* No step starts a replica that the cluster has forgotten. */
 		if (n->member && membership_is_ending(m, n) &&
@@ -293,5 +295,8 @@ void plan_replica_count(struct chain c)
 		add_resync(&c, STEP_REATTACH, detached);
 		return;
 	}
+	/* While a replica is left, the retired one is removed first; the operator may want no other. */
+	if (has_retired && !has_spare && redundancy_healthy(m, c.g) > 0)
+		c.phase = PLAN_CLEANUP;
 	plan_new_replica(&c);
 }

@@ -63,6 +63,8 @@ SET(SET_PRIORITY, AT_DATA_NODE, "replica-priority", UNDER_SENTINEL)
 SET(SET_NO_FAILOVER, AT_DATA_NODE, "cluster-replica-no-failover", IN_CLUSTER)
 #undef SET
 TYPED(ENTER_PASSWORD, "password", "enter the password", .risk = NULL)
+TYPED(ADD_REPLICA, "add-replica", "attach a new server that is running", .risk = NULL)
+TYPED(ACCEPT_REPLICAS, "accept-replicas", "accept the present number of members", .risk = NULL)
 TYPED(GIVE_BACK, "give-back", "give back or save the kept writes", .risk = NULL)
 TYPED(ACKNOWLEDGE, "ack ", "acknowledge the alert", .risk = NULL)
 TYPED(SEE_LOAD, "screen load", "see the commands and clients on the Load screen", .risk = NULL)

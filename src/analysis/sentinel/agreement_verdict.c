@@ -167,7 +167,8 @@ static void collect_stale_entries(const struct model *m, const struct member_vie
 		const struct node *n = model_node(m, list[i].node_id);
 		int64_t since_ms = n != NULL ? unreachable_since(n, &list[i]) : 0;
 		if (since_ms == 0 ||
-		    (now_ms - since_ms < STALE_ENTRY_AFTER_MS && obsolete_of(m, n) == OBSOLETE_NO))
+		    (now_ms - since_ms < STALE_ENTRY_AFTER_MS && answer_of(n) != ANSWER_GONE &&
+		     obsolete_of(m, n) == OBSOLETE_NO))
 			continue;
 		struct stale_entry *entry = stale_entry_obtain(all, n->id);
 		if (entry == NULL)

@@ -48,7 +48,8 @@ struct stale_entry {
 /*
  * Stores at most max stale entries, and returns their number. An entry is stale if a Sentinel lists
  * a node that neither this Sentinel nor redoubt can reach. One of the two must have seen the node
- * down for at least STALE_ENTRY_AFTER_MS, unless it is obsolete (analysis/replication/obsolete.h).
+ * down for at least STALE_ENTRY_AFTER_MS, unless it is obsolete (analysis/replication/obsolete.h)
+ * or the operator has answered gone.
  */
 size_t agreement_stale_entries(const struct model *m, const struct group *g, int64_t now_ms,
 			       struct stale_entry *out, size_t max);

@@ -23,6 +23,9 @@
 #include "app/action/app_demotion.h"
 #include "app/action/detached_demotions.h"
 #include "actions/failover/failover.h"
+#include "actions/membership/accept_replicas.h"
+#include "app/alert/wanted_replicas.h"
+#include "app/membership/newcomer_link.h"
 #include "actions/setting/set_setting.h"
 
 #define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */
@@ -166,6 +169,8 @@ void app_action_ask(struct app *app, struct action *a)
 	const char *argv[ACTION_ASK_ARGV];
 	struct action_facts facts;
 	int argc = action_ask(a, app->model, words, clock_mono_ms());
+	if (a->kind->adds_member)
+		newcomer_link_follow(app, app_action_slot(app, a->id));
 	for (int i = 0; i < argc; i++)
 		argv[i] = words[i];
 	if (argc == 0 || watch_send(app->watch, a->may.node_id, argc, argv, a->id, permission_answered, app))
@@ -254,6 +259,7 @@ static void ask_clients(struct app *app, struct app_action *slot)
 static void free_slot(struct app_action *slot)
 {
 	supervisor_free(slot->supervisor);
+	newcomer_link_free(slot->newcomer);
 	placeholder_replicas_free(slot->placeholders);
 	queued_demotion_free(slot->order);
 	demotion_file_free(slot->demotion.file);
@@ -419,7 +425,9 @@ static void send_command(struct app *app, const struct action_command *command, 
 	const char *argv[ACTION_ARGV_MAX];
 	for (int i = 0; i < command->argc; i++)
 		argv[i] = command->argv[i];
-	if (!watch_send(app->watch, command->node_id, command->argc, argv, tag, action_done, app))
+	if (command->node_id == NEWCOMER_ID
+		? !newcomer_link_send(action_of_tag(app, tag)->newcomer, command, tag, action_done)
+		: !watch_send(app->watch, command->node_id, command->argc, argv, tag, action_done, app))
 		take_reply(app, tag, ANSWER_LOST, ERROR_OTHER, "no connection to it");
 }
 
@@ -620,6 +628,7 @@ void app_actions_follow(struct app *app)
 		send_due(app, slot);
 		send_commands(app, slot);
 		ask_clients(app, slot);
+		newcomer_link_follow(app, slot);
 		keep_order(app, slot);
 		keep_guard(slot);
 		if (app->run != NULL)
@@ -654,6 +663,10 @@ void app_action_send(struct app *app, struct action *a)
 	}
 	if (!action_recheck(a, app->model, clock_mono_ms()))
 		return;
+	if (a->kind == &action_accept_replicas) {
+		wanted_replicas_confirm(app, a);
+		return;
+	}
 	action_sent(a, clock_mono_ms());
 	if (a->kind->urgency != URGENCY_NONE)
 		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);

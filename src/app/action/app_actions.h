@@ -22,6 +22,7 @@ struct app_action {
 	struct supervisor *supervisor; /* of a failover or a repair that was sent; else NULL */
 	struct queued_demotion *order; /* NULL: none is wanted */
 	struct placeholder_replicas *placeholders; /* NULL: none are wanted */
+	struct newcomer_link *newcomer; /* NULL: none is wanted */
 	uint32_t clients_of; /* whose clients were asked for; 0: there is no question */
 	struct action_query inquiry; /* the last one */
 	bool has_sought_rival, seeks_rival; /* preflight_find_rival: it has run, and its reply is pending */

@@ -110,3 +110,13 @@ bool wanted_replicas_accept(struct app *app, const char *name, const char *targe
 			ok &= accept_group(app, found->groups[i], out);
 	return found && ok;
 }
+
+void wanted_replicas_confirm(struct app *app, struct action *a)
+{
+	struct buf result = BUF_INIT;
+	bool is_accepted = accept_group(app, model_group(app->model, a->on.group_id), &result);
+
+	a->sheet.line_count = 0;
+	action_end(a, is_accepted ? ACTION_VERIFIED : ACTION_FAILED, "%s", buf_str(&result));
+	buf_free(&result);
+}

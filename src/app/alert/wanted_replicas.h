@@ -6,6 +6,7 @@
 
 #include "base/buf.h"
 
+struct action;
 struct app;
 
 /* Applies the configuration to new groups. */
@@ -14,5 +15,7 @@ void wanted_replicas_configure(struct app *app);
  * member of the deployment, or "". Writes the result or the reason for a refusal into `out`;
  * nothing if the name is unknown. */
 bool wanted_replicas_accept(struct app *app, const char *name, const char *target, struct buf *out);
+/* The same for the confirmed dialog of :accept-replicas, which gets the result. */
+void wanted_replicas_confirm(struct app *app, struct action *a);
 
 #endif

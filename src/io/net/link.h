@@ -141,6 +141,7 @@ bool link_is_open(const struct link *l);
 /* What the last report of trouble was about. */
 enum link_cause link_cause(const struct link *l);
 const char *link_user(const struct link *l); /* as whom it is logged in; "default" */
+size_t link_login(const struct link *l);     /* that the server needed; else CREDENTIALS_NO_LOGIN */
 int64_t link_up_us(const struct link *l);    /* since when it is up */
 /* Gives the kind CLIENT_REDOUBT to those of that server's clients that are links of this process. */
 void link_mark_own(const struct link *to_server, struct client_list_reply *clients);

@@ -118,6 +118,11 @@ const char *link_user(const struct link *l)
 	return l->config.credentials ? credentials_user(l->config.credentials, l->login) : "default";
 }
 
+size_t link_login(const struct link *l)
+{
+	return l->asked_nothing ? CREDENTIALS_NO_LOGIN : l->login;
+}
+
 bool link_is_open(const struct link *l)
 {
 	return l->asked_nothing && !link_is_tls(l) && !endpoint_is_unix(&l->config.addr);

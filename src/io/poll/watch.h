@@ -114,6 +114,8 @@ bool watch_request_reply(struct watch *w, uint32_t node_id, enum question q, con
 /* How a node is reached, in words: address, plain or TLS, as which user. No secrets. False: it has no
  * link. */
 bool watch_describe(const struct watch *w, uint32_t node_id, char *out, size_t size);
+/* As link_login, for the node's connection; CREDENTIALS_NO_LOGIN if that is not up. */
+size_t watch_login(const struct watch *w, uint32_t node_id);
 /* --once: true when every known node was asked everything that the snapshot needs and has answered
  * or failed, and nothing new turned up. */
 bool watch_settled(const struct watch *w);

@@ -58,3 +58,10 @@ void watch_recheck_rejection(struct entry *e)
 		link_retry_now(e->link);
 	e->was_missed = is_missed;
 }
+
+size_t watch_login(const struct watch *w, uint32_t node_id)
+{
+	const struct entry *e = watch_find_up(w, node_id);
+
+	return e ? link_login(e->link) : CREDENTIALS_NO_LOGIN;
+}

@@ -391,6 +391,21 @@ const char *credentials_user(const struct credentials *c, size_t login)
 	return pair && pair->user ? pair->user : "default";
 }
 
+bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len)
+{
+	const struct pair *pair = pair_at(c, login);
+
+	return pair && pair->password && text_is(bytes, len, pair->password);
+}
+
+void credentials_append_masterauth(const struct credentials *c, size_t login, struct buf *out)
+{
+	const struct pair *pair = pair_at(c, login);
+
+	if (pair && pair->password)
+		RESP_ADD_COMMAND(out, "CONFIG", "SET", "masterauth", pair->password);
+}
+
 /* --- in what servers say ------------------------------------------------------------------------ */
 
 /* What INFO, SENTINEL, CLUSTER and their messages are made of, word by word. One of them is no secret,

@@ -1,6 +1,6 @@
 /* The only place where passwords live. Two pairs: one for data nodes, one for Sentinels; one
- * per target that came with a URI; and one per master whose set has its own. Passwords leave it in one way only: as the bytes of an AUTH
- * command in a link's output buffer. They are wiped when freed. */
+ * per target that came with a URI; and one per master whose set has its own. Passwords leave it in one way only: as the bytes of a
+ * command (AUTH, or a new replica's masterauth) in a link's output buffer. They are wiped when freed. */
 #ifndef REDIS_CREDENTIALS_H
 #define REDIS_CREDENTIALS_H
 
@@ -72,6 +72,11 @@ bool credentials_candidate(const struct credentials *c, const struct endpoint *n
 
 /* The user of a login; "default" where none is named or nothing is sent. */
 const char *credentials_user(const struct credentials *c, size_t login);
+
+/* True if the bytes are the password of that login. */
+bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len);
+/* Appends CONFIG SET masterauth with the password of that login, if it has one. The caller wipes out after writing. */
+void credentials_append_masterauth(const struct credentials *c, size_t login, struct buf *out);
 
 /* True when the text holds one of the passwords, as it is or as text_clean shows it; those of fewer than 3
  * bytes as a whole word. */

@@ -3,7 +3,10 @@
 #include <fnmatch.h>
 
 #include "actions/failover/mode_table.h"
+#include "actions/membership/newcomer.h"
 #include "base/text.h"
+#include "io/redis/credentials.h"
+#include "io/redis/reply.h"
 
 enum { KEYS = 100, ROUND_MS = 20, IDLE_ROUNDS = 8, IDLE_ROUND_S = 2, UNRELATED_SERVER = 5 };
 
@@ -70,6 +73,51 @@ static void poll_all(struct staged *s)
 	outage_poll(&s->o);
 }
 
+static void format_info(const struct info_facts *f, char out[static SENTENCE_BYTES])
+{
+	text_format(out, SENTENCE_BYTES,
+		    "redis_version:%s\r\nrun_id:%s\r\nconfig_file:conf\r\nloading:0\r\nrole:%s\r\n"
+		    "connected_slaves:%lld\r\nmaster_replid:%s\r\nmaster_replid2:%s\r\n"
+		    "master_repl_offset:%lld\r\nsecond_repl_offset:%lld\r\n"
+		    "repl_backlog_active:%lld\r\n",
+		    f->version, f->run_id, f->role == ROLE_MASTER ? "master" : "slave",
+		    (long long)f->connected_slaves, f->replid, f->replid2,
+		    (long long)f->master_repl_offset, (long long)f->second_repl_offset,
+		    (long long)f->backlog_active);
+	if (f->role == ROLE_REPLICA)
+		text_append(out, SENTENCE_BYTES,
+			    "master_host:%s\r\nmaster_port:%u\r\nmaster_link_status:%s\r\n"
+			    "slave_repl_offset:%lld\r\n",
+			    f->master.host, f->master.port, f->master_link_up == 1 ? "up" : "down",
+			    (long long)f->slave_repl_offset);
+	text_append(out, SENTENCE_BYTES, "# Keyspace\r\n");
+	if (f->keys > 0)
+		text_append(out, SENTENCE_BYTES, "db0:keys=%lld,expires=0,avg_ttl=0\r\n",
+			    (long long)f->keys);
+}
+
+/* The newcomer is server OTHER. Its restart would end the action; here only its replies reveal one. */
+static void inspect_newcomer(struct staged *s)
+{
+	static const struct newcomer_access access = {.master_login = CREDENTIALS_NO_LOGIN};
+	char text[SENTENCE_BYTES];
+	struct reply channel = {.type = REPLY_STRING,
+				.str = SENTINEL_HELLO_CHANNEL,
+				.len = strlen(SENTINEL_HELLO_CHANNEL)};
+	struct reply none = {.type = REPLY_INTEGER}, *pair[] = {&channel, &none};
+	const struct reply listeners = {.type = REPLY_ARRAY, .elements = pair, .element_count = 2};
+
+	if (!newcomer_needs_connection(s->a))
+		return;
+	poll_all(s);
+	format_info(&outage_node(&s->o, OTHER)->info, text);
+	newcomer_begin_round(s->a, &access, s->o.w.now);
+	newcomer_handle_reply(s->a, s->o.w.m, QUERY_PEERS, &listeners, s->o.w.now);
+	newcomer_handle_reply(
+	    s->a, s->o.w.m, QUERY_INFO,
+	    &(struct reply){.type = REPLY_STRING, .str = text, .len = strlen(text)}, s->o.w.now);
+}
+
 /* Each round without a command polls more, and lets more time pass. */
 static void pass_round(struct staged *s, int idle_rounds)
 {
@@ -78,6 +126,7 @@ static void pass_round(struct staged *s, int idle_rounds)
 	if (idle_rounds > 0 || s->unreported >= 0)
 		poll_all(s);
 	poll_roles(s);
+	inspect_newcomer(s);
 }
 
 /* --- faults ----------------------------------------------------------------------------------- */
@@ -289,20 +338,23 @@ void staged_start(struct staged *s, enum deployment_kind kind, bool is_watched)
 void staged_open(struct staged *s, const struct action_kind *kind, enum failover_mode_id mode)
 {
 	const struct node *n = outage_node(&s->o, NEW);
-	const struct action_context on = {.deployment_id = n->deployment_id,
-					  .group_id = n->group_id,
-					  .node_id = n->id,
-					  .is_attended = true,
-					  .mode = mode,
-					  .lists_all_modes = true};
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id,
+	    .group_id = n->group_id,
+	    .node_id = n->id,
+	    .newcomer = {.addr = at_host(HOST, OUTAGE_PORT + OTHER), .is_never_promoted = true},
+	    .is_attended = true,
+	    .mode = mode,
+	    .lists_all_modes = true};
 
 	s->a = action_open(kind, &on, s->o.w.m, NULL, s->o.w.now);
+	inspect_newcomer(s);
 	if (s->a->sheet.state != SHEET_CONFIRM)
 		fail_msg("%s", s->a->sheet.outcome);
 	if (mode != FAILOVER_ANY)
 		assert_int_equal(s->a->mode->id, mode);
 	s->promised = writes_of(s, NEW);
-	if (s->a->loses_writes || kind != &action_failover)
+	if (s->a->loses_writes || (kind != &action_failover && !kind->adds_member))
 		s->given_up = writes_of(s, OLD) & ~writes_of(s, NEW);
 }
 
@@ -312,7 +364,7 @@ bool staged_confirm(struct staged *s)
 
 	if (strike(s))
 		pass_round(s, 1);
-	if (!action_recheck(a, s->o.w.m, s->o.w.now))
+	if (a->sheet.state != SHEET_CONFIRM || !action_recheck(a, s->o.w.m, s->o.w.now))
 		return false;
 	action_sent(a, s->o.w.now);
 	if (a->switchover) {
@@ -349,10 +401,10 @@ static bool exchange(struct staged *s)
 	note_progress(s);
 	for (size_t i = 0; i < count; i++) {
 		const struct action_command *c = &sent[i].command;
+		int index =
+		    c->node_id == NEWCOMER_ID ? OTHER : outage_index(model_node(m, c->node_id));
 
-		errors[i] = c->lists_clients
-				? "NOPERM"
-				: execute(s, outage_index(model_node(m, c->node_id)), c);
+		errors[i] = c->lists_clients ? "NOPERM" : execute(s, index, c);
 	}
 	s->o.w.now += 2;
 	for (size_t i = 0; i < count; i++) {

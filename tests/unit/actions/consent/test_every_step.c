@@ -1,8 +1,9 @@
 /*
- * Lets each fault strike each member after each command of every mode, of :repoint, :demote and the
- * recovery. staged_action.c judges the commands and the result.
+ * Lets each fault strike each member after each command of every mode, of :repoint, :demote,
+ * :replicate and the recovery. staged_action.c judges the commands and the result.
  */
 #include "actions/failover/mode_table.h"
+#include "actions/membership/newcomer.h"
 #include "tests/unit/actions/consent/staged_action.h"
 
 enum { REPORTS_MAX = 5 };
@@ -85,6 +86,26 @@ static void second_master(struct staged *t)
 	outage_run(&t->o, 2);
 }
 
+/* A real master without replicas sends no pings. */
+static void older_copy(struct staged *t)
+{
+	t->o.sends_no_pings = true;
+	for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
+		t->o.servers[i].setup.forgotten = 1U << OTHER;
+	outage_replicaof(&t->o, OTHER, AS_MASTER);
+	outage_write(&t->o, OLD, 10);
+	outage_run(&t->o, 3);
+}
+
+static void empty_server(struct staged *t)
+{
+	older_copy(t);
+	outage_fail(&t->o, OTHER, IS_STOPPED);
+	outage_wipe(&t->o, OTHER);
+	outage_start(&t->o, OTHER, AS_MASTER);
+	outage_run(&t->o, 3);
+}
+
 static const struct procedure procedures[] = {
     {"Sentinel", KIND_SENTINEL, &action_failover, FAILOVER_GRACEFUL, NULL, NULL},
     {"Sentinel", KIND_SENTINEL, &action_failover, FAILOVER_COORDINATED, valkey_9, NULL},
@@ -107,6 +128,9 @@ static const struct procedure procedures[] = {
     {":repoint, promoted", KIND_SENTINEL, &action_repoint, FAILOVER_ANY, manual_promotion, NULL},
     {":repoint, forgotten", KIND_SENTINEL, &action_repoint, FAILOVER_ANY, reset_sentinels, NULL},
     {":demote", KIND_SENTINEL, &action_demote, FAILOVER_ANY, second_master, NULL},
+    {":replicate, older", KIND_SENTINEL, &action_add_replica, FAILOVER_ANY, older_copy, NULL},
+    {":replicate, older", KIND_REPLICATION, &action_add_replica, FAILOVER_ANY, older_copy, NULL},
+    {":replicate, empty", KIND_REPLICATION, &action_add_replica, FAILOVER_ANY, empty_server, NULL},
 };
 
 /* --- one run ---------------------------------------------------------------------------------- */

@@ -1,0 +1,161 @@
+/* Decides whether a newcomer can be added without harm. What is unknown counts as an obstacle. */
+#include "actions/membership/newcomer_private.h"
+
+#include <string.h>
+
+#include "actions/consent/action_consent.h"
+#include "analysis/cluster/node_listing.h"
+#include "analysis/drift/resync_check.h"
+#include "base/units.h"
+
+#define BLOCK(fmt, ...) action_block(a, "%s " fmt, a->subject, __VA_ARGS__)
+#define BLOCK_FOR(text) BLOCK("%s", text)
+
+bool newcomer_follows_master(const struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct node *master = model_node(m, a->old_master_id);
+	const struct info_facts *f = &p->server.info;
+
+	return f->role == ROLE_REPLICA && master &&
+	       (endpoint_equal(&f->master, &p->master) || node_is_at(m, master, &f->master));
+}
+
+const struct node *newcomer_cluster_member(const struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+	const struct node *n = d && p->peers.id[0] ? cluster_member_of_id(m, d, p->peers.id) : NULL;
+
+	return n && n->member ? n : NULL;
+}
+
+static bool check_kind(struct action *a, const struct node *master)
+{
+	const struct newcomer *p = a->plan;
+	const struct info_facts *f = &p->server.info;
+
+	if (p->errors[QUERY_INFO][0])
+		return BLOCK("cannot be inspected: %s", p->errors[QUERY_INFO]);
+	if (f->mode == MODE_SENTINEL)
+		return BLOCK_FOR("is a Sentinel, not a data node");
+	if (p->is_cluster != (f->mode == MODE_CLUSTER))
+		return BLOCK("has cluster-enabled %s: change that in its file, and restart it",
+			     p->is_cluster ? "no" : "yes");
+	if (f->run_id[0] != '\0' && strcmp(f->run_id, master->run_id) == 0)
+		return BLOCK_FOR("is the master itself");
+	if (f->loading == 1)
+		return BLOCK_FOR("is loading its data: try again when it has finished");
+	if (f->run_id[0] == '\0' || f->keys < 0 || f->connected_slaves < 0 ||
+	    (f->role != ROLE_MASTER && f->role != ROLE_REPLICA))
+		return BLOCK_FOR("cannot be inspected: its INFO lacks the run id, role or keys");
+	return !p->errors[QUERY_PEERS][0] ||
+	       BLOCK("may belong to %s: %s", p->is_cluster ? "another cluster" : "other Sentinels",
+		     p->errors[QUERY_PEERS]);
+}
+
+static bool check_replication(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct info_facts *f = &p->server.info;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	endpoint_format(&f->master, addr);
+	if (newcomer_follows_master(a, m) && f->master_link_up == 1)
+		return BLOCK("already replicates from %s", addr);
+	if (f->is_active_replica ||
+	    (f->role == ROLE_REPLICA && !info_is_parked(f) && !newcomer_follows_master(a, m)))
+		return BLOCK("is a replica of another master, %s", addr);
+	return (f->connected_slaves == 0 && !p->peers.has_replicas) ||
+	       BLOCK_FOR("has replicas of its own, which would lose their data");
+}
+
+/* The group's own Sentinels listen at a server that they still list. */
+static bool check_sentinels(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	int64_t own = 0;
+
+	FOR_EACH_MEMBER(n, m, g)
+		if (strcmp(n->run_id, p->server.info.run_id) == 0 && group_replica_view(g, n->id))
+			own = (int64_t)group_sentinels_known(m, g);
+	return p->sentinels <= own ||
+	       BLOCK_FOR("is monitored by other Sentinels, which would undo this or fail over");
+}
+
+static bool check_peers(struct action *a, const struct model *m, const struct node *master)
+{
+	const struct newcomer *p = a->plan;
+	const struct node *member = newcomer_cluster_member(a, m);
+
+	if (p->peers.count > 0 && p->peers.members == 0)
+		return BLOCK_FOR("belongs to another cluster");
+	if (p->peers.has_slots)
+		return BLOCK_FOR("has slots: only a node without slots can be added");
+	if (!newcomer_attaches(a) && a->stage == ACTION_NONE && p->peers.knows_master && member &&
+	    node_listing_of(m, master, member) == LISTED_REACHED)
+		return BLOCK("is a member already; :replicate %s makes it a replica", a->subject);
+	return true;
+}
+
+/* A cluster accepts no master with keys as a replica, whatever their history. */
+static bool check_data(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct info_facts *f = &p->server.info;
+	struct consent_answer answer =
+	    action_may_change(a, m, CHANGE_FOLLOW, NEWCOMER_ID, a->old_master_id);
+	char keys[UNITS_BYTES], obstacle[CONSENT_TEXT_BYTES];
+
+	if (answer.verdict == CONSENT_GIVEN &&
+	    !(p->is_cluster && f->role == ROLE_MASTER && f->keys > 0))
+		return true;
+	if (answer.verdict != CONSENT_GIVEN && answer.verdict != CONSENT_OWN_WRITES)
+		return action_block(a, "%s", consent_text(a->consent, answer, obstacle));
+	return BLOCK("has %s %s%s, and %s. Back that data up, then restart the server without its "
+		     "data files",
+		     units_count(f->keys > 0 ? f->keys : f->functions, keys),
+		     f->keys > 0 ? "key" : "function",
+		     (f->keys > 0 ? f->keys : f->functions) == 1 ? "" : "s",
+		     p->is_cluster ? "only an empty node can be added"
+				   : "its replication history does not prove an older copy");
+}
+
+static bool check_commands(struct action *a)
+{
+	const struct newcomer *p = a->plan;
+	const char *no_config = p->errors[QUERY_MAY_CONFIGURE];
+
+	if (newcomer_has_step(p, JOIN_MEET) && p->errors[QUERY_MAY_MEET][0])
+		return BLOCK("cannot join: %s", p->errors[QUERY_MAY_MEET]);
+	if (newcomer_has_step(p, JOIN_ATTACH) && p->errors[QUERY_MAY_ATTACH][0])
+		return BLOCK("cannot be attached: %s", p->errors[QUERY_MAY_ATTACH]);
+	if (newcomer_has_step(p, JOIN_MASTERAUTH) && no_config[0])
+		return BLOCK(
+		    "needs another masterauth, but %s. Correct it in its file, and restart it",
+		    no_config);
+	if (newcomer_has_step(p, JOIN_NEVER_PROMOTE) && no_config[0])
+		return BLOCK(
+		    "could be promoted, because %s. Put \"%s %s\" in its file, restart it, "
+		    "and add it in the ordinary mode",
+		    no_config, newcomer_promotion_setting(p), p->is_cluster ? "yes" : "0");
+	return true;
+}
+
+bool newcomer_is_fit(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct node *master = model_node(m, a->old_master_id);
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	if (!master)
+		return action_block(a, "the master has left");
+	if (!check_kind(a, master) || !check_replication(a, m) ||
+	    !(p->is_cluster ? check_peers(a, m, master) : check_sentinels(a, m)) ||
+	    !check_data(a, m))
+		return false;
+	if (newcomer_attaches(a) && resync_check(&p->server, master, OBSTACLE_NONE, remedy))
+		return BLOCK("could not load the master's data: %s", remedy);
+	return check_commands(a);
+}

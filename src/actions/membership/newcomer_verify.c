@@ -1,0 +1,206 @@
+/* Waits until a newcomer replicates, or until the cluster knows it, and words the result. */
+#include "actions/membership/newcomer_private.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/cluster/node_listing.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/majority.h"
+
+/* For a handshake, or for the start of a resync. A replica tries once a second. */
+#define CONNECT_MS 15000
+/* Cluster nodes are polled for CLUSTER NODES in turn. */
+#define GOSSIP_NODE_MS 1500
+#define RESYNCS_MAX    3
+
+/* --- the configuration file ------------------------------------------------------------------- */
+
+/* Returns NULL if the file has all changes. */
+static const char *file_obstacle(const struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+
+	if (!newcomer_has_step(p, JOIN_REWRITE) || p->done >> JOIN_REWRITE & 1)
+		return NULL;
+	if (p->rewrite_error[0])
+		return p->rewrite_error;
+	return action_rewrite_policy(a, m) == REWRITE_NEVER ? "its file was not rewritten"
+							    : "it has no configuration file";
+}
+
+static void append_missing_lines(const struct action *a, char out[static SENTENCE_BYTES])
+{
+	const struct newcomer *p = a->plan;
+	const char *joint = "";
+
+	text_append(out, SENTENCE_BYTES, ". Before it restarts, configure ");
+	if (!p->is_cluster) {
+		text_append(out, SENTENCE_BYTES, "\"replicaof %s %u\"", p->master.host,
+			    p->master.port);
+		joint = ", ";
+	}
+	if (a->on.newcomer.is_never_promoted) {
+		text_append(out, SENTENCE_BYTES, "%s\"%s %s\"", joint,
+			    newcomer_promotion_setting(p), p->is_cluster ? "yes" : "0");
+		joint = ", ";
+	}
+	if (newcomer_has_step(p, JOIN_MASTERAUTH))
+		text_append(out, SENTENCE_BYTES, "%s%s masterauth", joint,
+			    p->login == LOGIN_NEEDS_NONE ? "no" : "its");
+}
+
+static void succeed(struct action *a, const struct model *m, const char *result)
+{
+	const char *obstacle = file_obstacle(a, m);
+	char note[SENTENCE_BYTES] = "";
+
+	if (obstacle) {
+		text_format(note, sizeof(note), "%s", obstacle);
+		append_missing_lines(a, note);
+	}
+	action_end(a,
+		   obstacle && action_rewrite_policy(a, m) == REWRITE_REQUIRE ? ACTION_FAILED
+									      : ACTION_VERIFIED,
+		   "%s%s%s", result, obstacle ? "; but " : "", note);
+}
+
+/* --- a replica -------------------------------------------------------------------------------- */
+
+/* The replication id proves that the address has led it to this master. */
+static bool is_linked(const struct action *a, const struct model *m, const struct node *master)
+{
+	const struct info_facts *f = &((const struct newcomer *)a->plan)->server.info;
+
+	return newcomer_follows_master(a, m) && f->master_link_up == 1 && f->loading != 1 &&
+	       strcmp(f->replid, master->info.replid) == 0;
+}
+
+static bool is_syncing(const struct newcomer *p, const struct node *master)
+{
+	for (size_t i = 0; i < master->info.replica_count; i++)
+		if (strcmp(master->info.replicas[i].state, "online") != 0)
+			return true;
+	return p->server.info.sync_in_progress == 1 || p->server.info.loading == 1;
+}
+
+static void report_link(struct action *a, const struct model *m, const struct node *master)
+{
+	const struct newcomer *p = a->plan;
+	const struct info_facts *f = &p->server.info;
+	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES], result[SENTENCE_BYTES];
+	bool is_never_promoted = p->is_cluster
+				     ? p->is_never_promoted || a->on.newcomer.is_never_promoted
+				     : f->priority == 0;
+
+	text_format(result, sizeof(result), "%s replicates from %s, has %s key%s%s", a->subject,
+		    endpoint_format(&master->addr, addr), units_count(f->keys, keys),
+		    f->keys == 1 ? "" : "s", is_never_promoted ? ", and is never promoted" : "");
+	if (model_group(m, a->on.group_id)->view_count > 0)
+		text_append(result, sizeof(result), ". The Sentinels find it within 10 s");
+	succeed(a, m, result);
+}
+
+static void report_no_link(struct action *a, const struct node *master, bool has_resynced)
+{
+	const struct newcomer *p = a->plan;
+	char addr[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES];
+
+	text_format(why, sizeof(why), "%s has no link to %s: check its log, %s", a->subject,
+		    endpoint_format(&master->addr, addr),
+		    has_resynced ? "its disk and its memory, because its resyncs fail"
+		    : p->login == LOGIN_MISSING || p->login == LOGIN_UNKNOWN || p->has_masteruser
+			? "its masteruser and masterauth, tls-replication, and the network"
+			: "tls-replication, and the network");
+	text_append(why, sizeof(why), ". It keeps trying");
+	newcomer_abort(a, ACTION_FAILED, why);
+}
+
+static void follow_replica(struct action *a, const struct model *m, const struct node *master,
+			   int64_t now_ms)
+{
+	struct newcomer *p = a->plan;
+	bool is_current = now_ms - p->server.info_at_ms < CONNECT_MS;
+	int64_t resyncs = master->info.sync_full - p->full_resyncs;
+
+	if (is_current && is_linked(a, m, master)) {
+		report_link(a, m, master);
+	} else if (is_current && is_syncing(p, master) && resyncs <= RESYNCS_MAX) {
+		p->advanced_ms = now_ms;
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "full resync");
+	} else if (now_ms - p->advanced_ms <= CONNECT_MS) {
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for its link");
+	} else if (!is_current) {
+		newcomer_abort(a, ACTION_UNKNOWN, "the new server no longer answers");
+	} else {
+		report_no_link(a, master, resyncs > 0);
+	}
+}
+
+/* --- a cluster node --------------------------------------------------------------------------- */
+
+static size_t count_informed(const struct action *a, const struct model *m, size_t *others)
+{
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+	const struct node *member = newcomer_cluster_member(a, m);
+	enum node_listing *listings = member ? node_listing_by_all(m, d, member) : NULL;
+	size_t informed = 0;
+
+	FOR_EACH_NODE(n, m, d->id) {
+		if (n == member || !cluster_node_responds(n))
+			continue;
+		(*others)++;
+		informed += listings && node_listing_at(d, listings, n->id) == LISTED_REACHED;
+	}
+	free(listings);
+	return informed;
+}
+
+static void report_no_handshake(struct action *a)
+{
+	newcomer_abort(
+	    a, ACTION_FAILED,
+	    "the new node and the cluster do not reach each other: check the cluster bus "
+	    "ports in both directions, and tls-cluster");
+}
+
+static void follow_node(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct newcomer *p = a->plan;
+	size_t others = 0, informed = count_informed(a, m, &others);
+	char result[SENTENCE_BYTES];
+
+	text_format(
+	    result, sizeof(result),
+	    "%s has joined as a master without slots. :replicate ADDRESS attaches a replica; "
+	    "for a new shard, then type :rebalance",
+	    a->subject);
+	if (is_majority(informed, others) && is_majority(p->peers.members, others))
+		succeed(a, m, result);
+	else if (now_ms - p->advanced_ms > CONNECT_MS + GOSSIP_NODE_MS * (int64_t)others)
+		report_no_handshake(a);
+	else
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%zu of %zu nodes know it",
+			    informed, others);
+}
+
+void newcomer_follow(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct newcomer *p = a->plan;
+	const struct node *master = model_node(m, a->old_master_id);
+	bool is_overdue = now_ms - max_i64(a->sent_ms, a->replied_ms) > CONNECT_MS;
+
+	if (!node_is_master_of(m, master, model_group(m, a->on.group_id)))
+		newcomer_abort(a, p->done != 0 ? ACTION_UNKNOWN : ACTION_FAILED,
+			       "the master has changed");
+	else if (p->step == JOIN_VERIFY && newcomer_attaches(a))
+		follow_replica(a, m, master, now_ms);
+	else if (p->step == JOIN_VERIFY)
+		follow_node(a, m, now_ms);
+	else if (is_overdue && p->step == JOIN_MEET && !p->peers.knows_master)
+		report_no_handshake(a);
+	else if (is_overdue)
+		newcomer_abort(a, ACTION_UNKNOWN, "the new server no longer answers");
+}
