@@ -5,7 +5,7 @@
 need_redoubt
 server_has 602 || skip_all "some actions need Redis 6.2"
 
-free_ports 111
+free_ports 115
 export WORK REDOUBT REDIS_SERVER
 FREE_PORTS=${PORTS[*]} python3 -B "$SRC/tests/live/guards/table.py" >"$WORK/results" 2>&1 || fail "the table runs to its end"
 adopt_results "$WORK/results"

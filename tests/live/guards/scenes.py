@@ -289,6 +289,18 @@ def rejoined_node(scene):
     replica.wait("CLUSTER INFO", "cluster_state:ok")
 
 
+def new_server(scene):
+    scene.add_group()
+    scene.watch()
+    scene.add("new")
+
+
+def new_node(scene):
+    add_cluster(scene)
+    scene.watch()
+    scene.add("new", "cluster-enabled yes")
+
+
 def replaced_node(scene):
     master, _, spare = dead_node(scene)
     spare.call(f"CLUSTER REPLICATE {master.call('CLUSTER MYID')}")

@@ -46,6 +46,10 @@ TABLE = [
     (scenes.reset_node, [
         Row("meet", "CLUSTER MEET", [*USUAL, PLAN], "{replica}")]),
     (scenes.rejoined_node, [Row("replicate", "CLUSTER REPLICATE", [*USUAL, PLAN], "{master}")]),
+    (scenes.new_server, [Row("add-replica", "REPLICAOF", [Keys(":replicate ADDRESS", ":replicate {new}<Enter>"), MENU],
+                             value="{new}")]),
+    (scenes.new_node, [Row("add-node", "CLUSTER MEET", [Keys(":meet ADDRESS", ":meet {new}<Enter>"), MENU], "{master}",
+                           value="{new}")]),
     (scenes.replaced_node, [Row("forget", "CLUSTER FORGET", [PLAN, *USUAL], "{replica}", never_ends=True)]),
     (scenes.lost_writes, [
         Row("give-back", "SET order", [*USUAL, PLAN, Option("--give-back {master}", asks_dashboard=True)])]),
@@ -97,7 +101,7 @@ TABLE = [
 
 # Actions and `:` commands that change no server, or only open the dialog of a row.
 HARMLESS = set("""ckquorum ping look-at-key to-copy roll set ack password note answer at speed node slot screen
-    deployment filter sort by columns interval theme write report picture switchover info""".split())
+    deployment filter sort by columns interval theme write report picture switchover info accept-replicas""".split())
 
 
 def check_completeness(commands):

@@ -121,7 +121,7 @@ class Keys:
             if view["dialog"] == (row.dialog or row.action):
                 scene.found_at = index
                 if view["state"] == "value":
-                    operator.press(f"{row.value}<Enter>")
+                    operator.press(scene.expand(f"{row.value}<Enter>"))
                 return wait_for("the dialog", lambda: operator.press("")["state"] not in ("querying", "running"))
         return False
 
