@@ -116,6 +116,9 @@ _redoubt() {
 		mapfile -t COMPREPLY < <(compgen -W 'try require never' -- "$cur")
 		return 0
 		;;
+	--failover-manager | --failover-manager=)
+		return 0
+		;;
 	--switchover | --switchover=)
 		return 0
 		;;
@@ -216,6 +219,6 @@ _redoubt() {
 		_redoubt_deployments "$cur"
 		return 0
 	fi
-	mapfile -t COMPREPLY < <(compgen -W '-c --config --deployment --list-deployments --print-config -i --interval --low-bandwidth --timeout --host -p --port -s --socket -u --uri -n --db -a --pass --user --pass-file --askpass --no-auth-warning --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --nodes-file --endpoint --proxy --read-only --rewrite-config --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --accept-replicas --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --explain --until --server-logs --log-command --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
+	mapfile -t COMPREPLY < <(compgen -W '-c --config --deployment --list-deployments --print-config -i --interval --low-bandwidth --timeout --host -p --port -s --socket -u --uri -n --db -a --pass --user --pass-file --askpass --no-auth-warning --sentinel-user --sentinel-pass-file --tls --cacert --cacertdir --cert --key --sni --insecure --map --nodes-file --endpoint --proxy --read-only --rewrite-config --failover-manager --probe --once --events --switchover --to --repair --drain --roll --ok-to-stop --wait-ready --since --within --accept-replicas --lost-writes --give-back --dry-run --save --yes --may-lose-writes --anyway --serve --format --log --record --record-max --no-history --no-keep-writes --explain --until --server-logs --log-command --replay --at --speed --dump --keys --color --theme --ascii --no-color --mouse --demo -h --help -V --version --man --completion' -- "$cur")
 }
 complete -F _redoubt redoubt

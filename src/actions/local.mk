@@ -11,6 +11,7 @@ libactions_a_SOURCES = \
 	src/actions/action/close_slot.c \
 	src/actions/action/cluster_common.c src/actions/action/cluster_common.h \
 	src/actions/action/config_files.c src/actions/action/config_files.h \
+	src/actions/action/manager_warning.c src/actions/action/manager_warning.h \
 	src/actions/action/demote.c \
 	src/actions/action/disconnect.c \
 	src/actions/action/dry_run.c src/actions/action/dry_run.h \

@@ -188,6 +188,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_chain.c \
 	src/analysis/plan/plan_choice.c \
 	src/analysis/plan/plan_forms.h \
+	src/analysis/plan/plan_manager.c \
 	src/analysis/plan/plan_master.c \
 	src/analysis/plan/plan_members.c \
 	src/analysis/plan/plan_order.c \

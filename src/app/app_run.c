@@ -344,7 +344,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->model = model_new(subscribe ? EVENT_RING_DEFAULT : EVENT_RING_ONE_LOOK);
 	model_set_interval(app->model, o->interval_ms);
 	model_set_alerts(app->model, &o->config.alerts);
-	network_add_zones(network, app->model);
+	network_configure_model(network, app->model, o->mode == RUN_SCREEN);
 	bool only_watches = o->mode == RUN_SCREEN || o->mode == RUN_EVENTS || o->mode == RUN_SERVE;
 	const struct watch_config config = { .loop = app->loop,
 					     .operator_name = app->operator_name,
@@ -354,6 +354,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 					     .interval_ms = o->interval_ms,
 					     .timeout_ms = o->timeout_ms,
 					     .subscribe = subscribe,
+					     .finds_virtual_ips = o->mode == RUN_SCREEN,
 					     .low_bandwidth = o->low_bandwidth,
 					     .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
 					     .sink = app_sink,

@@ -12,6 +12,7 @@
 #include "base/textfile.h"
 #include "config/connection_string.h"
 #include "base/number.h"
+#include "model/failover/manager.h"
 
 enum setting_type { SETTING_TEXT, SETTING_PATH, SETTING_LABEL, SETTING_COMMAND, SETTING_SECRET, SETTING_FLAG, SETTING_SPECIAL };
 
@@ -248,11 +249,27 @@ static bool set_rewrite_config(struct settings *s, const char *value, struct buf
 	for (enum rewrite_policy policy = REWRITE_TRY; policy <= REWRITE_NEVER; policy++) {
 		if (strcasecmp(rewrite_words[policy], value) == 0) {
 			s->rewrite_config = policy;
+			s->has_rewrite_config = true;
 			return true;
 		}
 	}
 	buf_addstr(err, "must be try, require or never");
 	return false;
+}
+
+static bool set_failover_manager(struct settings *s, const char *value, struct buf *err)
+{
+	static const char *const negations[] = { "none", "sentinel" };
+	bool is_name = !settings_parse_flag(value, &(bool){ false });
+	for (size_t i = 0; i < sizeof(negations) / sizeof(negations[0]); i++)
+		is_name &= strcasecmp(value, negations[i]) != 0;
+	if (!is_name || value[strspn(value, " \t")] == '\0')
+		buf_addstr(err, "must name another tool that manages failovers, such as Pacemaker; omit it if there is none");
+	else if (strlen(value) >= MANAGER_NAME_BYTES)
+		buf_addf(err, "must be at most %d bytes long", MANAGER_NAME_BYTES - 1);
+	else
+		mem_replace(&s->failover_manager, value);
+	return err->len == 0;
 }
 
 #define AT(member) offsetof(struct settings, member)
@@ -311,6 +328,8 @@ static const struct setting_info infos[] = {
 	{ "read-only", SETTING_FLAG, AT(read_only), NULL, "yes: disable actions" },
 	{ "rewrite-config", SETTING_SPECIAL, 0, set_rewrite_config,
 	  "try, require or never: whether CONFIG REWRITE saves new roles" },
+	{ "failover-manager", SETTING_SPECIAL, 0, set_failover_manager,
+	  "name of the tool that manages failovers, such as Pacemaker or keepalived" },
 	{ "compare-acls", SETTING_FLAG, AT(compare_acls), NULL,
 	  "yes: compare ACL rules also when logged in as another user than default" },
 	{ "theme", SETTING_TEXT, AT(theme), NULL, "a theme for this deployment" },
@@ -477,6 +496,7 @@ void settings_done(struct settings *s)
 	address_map_done(&s->map);
 	zones_done(&s->zones);
 	free(s->replicas);
+	free(s->failover_manager);
 	inventory_done(&s->nodes);
 	target_done(&s->proxy);
 	memset(s, 0, sizeof(*s));
@@ -598,7 +618,9 @@ void settings_print(const struct settings *s, struct buf *out)
 		print_of_master("master-pass-env", m->master, m->pass_env, out);
 		print_of_master("master-password", m->master, m->password != NULL ? "******" : NULL, out);
 	}
-	if (s->rewrite_config != REWRITE_TRY)
+	if (s->failover_manager != NULL)
+		settings_print_text("failover-manager", s->failover_manager, out);
+	if (s->rewrite_config != REWRITE_TRY || (s->has_rewrite_config && s->failover_manager != NULL))
 		buf_addf(out, "rewrite-config = %s\n", rewrite_words[s->rewrite_config]);
 	if (s->tls != TLS_USE_NONE)
 		for (size_t i = 0; i < sizeof(tls_words) / sizeof(tls_words[0]); i++)

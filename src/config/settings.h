@@ -59,6 +59,8 @@ struct settings {
 	bool read_only;
 	bool compare_acls;
 	enum rewrite_policy rewrite_config;
+	bool has_rewrite_config; /* otherwise the default depends on the failover manager */
+	char *failover_manager;
 	char *theme, *label;
 	char *restart_command;   /* shown by a rolling restart, never run */
 	char *log_command;

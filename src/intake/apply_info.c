@@ -19,6 +19,7 @@
 #include "model/phase.h"
 #include "model/alias.h"
 #include "model/route.h"
+#include "model/failover/manager.h"
 
 /* Keeps the node's own copy; the replicas array is reused. */
 static void copy_info(struct node *n, const struct info_facts *f)
@@ -144,7 +145,7 @@ static void apply_own_master(struct model *m, struct node *n, const struct info_
 	const struct deployment *d = deployment_get(m, n->deployment_id);
 	if (d == NULL || f->role != ROLE_REPLICA || !endpoint_is_set(&f->master))
 		return;
-	if (d->kind == KIND_CLUSTER || alias_is_taken(m, n, f))
+	if (d->kind == KIND_CLUSTER || alias_is_taken(m, n, f) || info_awaits_manager(m, f))
 		return;
 	struct node *up = node_by_addr(m, &f->master);
 	if (up == NULL || d->kind == KIND_REPLICATION)
@@ -376,6 +377,7 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 		node_note_succession(m, n);
 		shared_history_observe(m, n);
 	}
+	manager_observe(m, n);
 	if (node_refusal(n, ASK_ROLE) != NULL)
 		take_role(n, &n->info, m->now_ms);
 	n->link.rtt_us = obs->rtt_us;

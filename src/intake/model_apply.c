@@ -25,6 +25,7 @@
 #include "analysis/reach/cause.h"
 #include "model/alias.h"
 #include "analysis/reach/access.h"
+#include "model/endpoint/virtual_ip.h"
 
 #define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
 #define SWEEP_EVERY_MS 1000
@@ -270,6 +271,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 	} else if (obs->question == ASK_RESOLVED) {
 		if (obs->answer == ANSWER_OK && obs->arg == NULL)
 			apply_resolved(m, obs, n);
+		else if (obs->answer == ANSWER_OK && strcmp(obs->arg, VIRTUAL_IP_ARG) == 0)
+			virtual_ip_apply(m, n);
 		else if (obs->answer == ANSWER_OK)
 			route_apply_own_address(m, obs, n);
 	} else if (obs->question == ASK_CERTIFICATE) {

@@ -11,6 +11,7 @@
 #include "model/series.h"
 #include "model/change.h"
 #include "model/alias.h"
+#include "model/route.h"
 
 /* Other servers may have lost a node that gave redoubt no reply for this long. */
 #define STALL_MS 1500
@@ -186,6 +187,21 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 	cluster_state_received(m, d);
 }
 
+/* True if a greeting does not show that n is back. Between two long commands a server greets, and falls silent
+ * again: that is one stop. A virtual IP may have moved to another server. */
+static bool needs_reply(const struct model *m, const struct node *n)
+{
+	if (n->link.state == LINK_SILENT && n->info_at_ms != 0)
+		return true;
+	return n->link.lost_ms != 0 && route_may_lead_elsewhere(m, n);
+}
+
+static bool is_from_other_server(const struct model *m, const struct observation *obs, const struct node *n)
+{
+	return route_may_lead_elsewhere(m, n) && obs->question == ASK_INFO && obs->answer == ANSWER_OK &&
+	       way_leads_elsewhere(m, n, obs->u.info);
+}
+
 void apply_link(struct model *m, const struct observation *obs, struct node *n)
 {
 	m->changed |= TOPIC_HEALTH;
@@ -194,8 +210,7 @@ void apply_link(struct model *m, const struct observation *obs, struct node *n)
 		if (link_update(m, &n->event_link, obs) && n->is_sentinel)
 			change_note(m, n);
 		permissions_event(m, n, missing, ASK_MESSAGE, n->event_link.reason);
-	} else if (n->link.state == LINK_SILENT && obs->u.link->state == LINK_UP && n->info_at_ms != 0) {
-		/* Between two long commands a server greets, and falls silent again: that is one stop. */
+	} else if (obs->u.link->state == LINK_UP && needs_reply(m, n)) {
 		n->link.woke = true;
 		n->link.open = obs->u.link->open;
 	} else {
@@ -430,7 +445,7 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 		load_observe_reply(m, obs, n);
 	if (obs->answer == ANSWER_TIMEOUT || obs->answer == ANSWER_LOST)
 		return; /* the link reports its own trouble */
-	if (n->link.woke && n->link.state == LINK_SILENT)
+	if (n->link.woke && needs_reply(m, n) && !is_from_other_server(m, obs, n))
 		end_stop(m, n);
 	note_round_trip(&n->link, obs);
 	if (obs->rtt_us > STALL_MS * 1000)

@@ -240,6 +240,9 @@ void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
 		keep->listed_ms = drop->listed_ms;
 	if (keep->complete_ms == 0)
 		keep->complete_ms = drop->complete_ms;
+	keep->has_pacemaker |= drop->has_pacemaker;
+	if (!endpoint_is_set(&keep->virtual_ip))
+		keep->virtual_ip = drop->virtual_ip;
 	merge_names(keep, drop);
 	if (keep->roll == NULL) {
 		keep->roll = drop->roll;

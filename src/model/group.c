@@ -12,6 +12,7 @@
 #include "model/sentinel/unlisted.h"
 #include "model/change.h"
 #include "model/phase.h"
+#include "model/failover/manager.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16
@@ -380,6 +381,9 @@ static bool stands_alone(const struct model *m, const struct deployment *d, cons
 	if (!node_says_master(n) || n->info.replica_count > 0 || master == n || is_followed(m, d, n) ||
 	    (n->id == g->led_by && info_loads_files(&n->info)) || m->listener->was_replaced_by(m, n, &successor))
 		return false;
+	/* A failover manager allows one master. */
+	if (deployment_manager(m, d) != NULL)
+		return false;
 	if (m->now_ms - n->role_ms >= ALONE_AFTER_MS)
 		return true;
 	/* replication.c:failoverCommand: the master steps down before the replica is told to lead. */
@@ -487,7 +491,8 @@ static struct node *ring_head(const struct model *m, const struct deployment *d,
  * who led goes on. */
 static void place_without_root(struct model *m, struct deployment *d, struct node *n, uint32_t old_group_id)
 {
-	struct group *g = group_by_id(m, d, old_group_id);
+	const struct node *peer = old_group_id == 0 ? manager_placed_peer(m, n) : NULL;
+	struct group *g = group_by_id(m, d, peer != NULL ? peer->group_id : old_group_id);
 	struct node *lead = g == NULL ? n : g->member_count == 0 ? node_get(m, g->master_id) : NULL;
 	/* The master has joined another group, and takes its silent members along. */
 	if (lead != NULL && lead->group_id != 0 && node_is_unresponsive(n))
@@ -525,7 +530,7 @@ static void regroup_replication(struct model *m, struct deployment *d, const uin
 	for (enum lead_rank rank = LEADS_OTHERS; rank < LEAD_RANKS; rank++) {
 		for (size_t i = 0; i < d->member_count; i++) {
 			struct node *n = member_at(m, d, i);
-			if (n->group_id != 0 || n->is_sentinel || n->upstream_id != 0 ||
+			if (n->group_id != 0 || n->is_sentinel || n->upstream_id != 0 || node_awaits_manager(m, n) ||
 			    is_outdated_root(m, d, n, old_groups[i]) ||
 			    lead_rank(m, d, n, old_groups[i], old_groups) != rank)
 				continue;

@@ -34,6 +34,7 @@ libmodel_a_SOURCES = \
 	src/model/series.c src/model/series.h \
 	src/model/server_config.c src/model/server_config.h \
 	src/model/server_kind.c src/model/server_kind.h \
+	src/model/failover/manager.c src/model/failover/manager.h \
 	src/model/host_names.c src/model/host_names.h \
 	src/model/short_names.c src/model/short_names.h \
 	src/model/store.h \
@@ -81,6 +82,7 @@ libmodel_a_SOURCES += \
 	src/model/copies/copy_record.c src/model/copies/copy_record.h \
 	src/model/copies/data_set.c src/model/copies/data_set.h \
 	src/model/endpoint/client_endpoint.c src/model/endpoint/client_endpoint.h \
+	src/model/endpoint/virtual_ip.c src/model/endpoint/virtual_ip.h \
 	src/model/endpoint/endpoint_facts.h
 
 libmodel_a_SOURCES += \

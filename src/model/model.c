@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "model/rewrite_policy.h"
 #include "model/store.h"
+#include "model/failover/manager.h"
 
 #define LATE_AFTER_MS 2000
 /* A member counts as gone when the others were listed again this much later without it. */
@@ -39,13 +40,15 @@ void model_add_zone(struct model *m, const struct zone *zone)
 	*MEM_APPEND(m->zones, m->zone_count, m->zone_cap) = *zone;
 }
 
+#define POLICY_UNSET UINT8_MAX
+
 void model_set_rewrite_policy(struct model *m, uint32_t profile, enum rewrite_policy policy)
 {
 	size_t count = m->rewrite_policy_count;
 
 	m->rewrite_policies = mem_grow(m->rewrite_policies, &m->rewrite_policy_count, profile + 1, 1);
 	while (count < m->rewrite_policy_count)
-		m->rewrite_policies[count++] = REWRITE_TRY;
+		m->rewrite_policies[count++] = POLICY_UNSET;
 	m->rewrite_policies[profile] = (uint8_t)policy;
 }
 
@@ -53,7 +56,9 @@ enum rewrite_policy model_rewrite_policy(const struct model *m, uint32_t deploym
 {
 	const struct deployment *d = model_deployment(m, deployment_id);
 
-	return d && d->profile < m->rewrite_policy_count ? m->rewrite_policies[d->profile] : REWRITE_TRY;
+	if (d && d->profile < m->rewrite_policy_count && m->rewrite_policies[d->profile] != POLICY_UNSET)
+		return m->rewrite_policies[d->profile];
+	return deployment_manager(m, d) ? REWRITE_NEVER : REWRITE_TRY;
 }
 
 const struct zone *model_zones(const struct model *m, size_t *count)
@@ -83,6 +88,7 @@ void store_free(struct model *m)
 	}
 	lost_addrs_free(m);
 	free(m->zones);
+	free(m->managers);
 	free(m->rewrite_policies);
 	for (size_t i = 0; i < m->node_count; i++) {
 		if (m->nodes[i] != NULL)

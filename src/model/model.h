@@ -766,6 +766,8 @@ struct deployment {
 	struct contact contact;
 	struct gap gaps[GAPS_MAX];    /* newest first */
 	size_t gap_count;
+	bool has_pacemaker;           /* its placeholder was seen: model/failover/manager.h */
+	struct endpoint virtual_ip;   /* model/endpoint/virtual_ip.h; unset: no target seems to be one */
 	bool past_told;               /* what happened before is in the log */
 	struct problem_log problem_log; /* of the whole, and of nodes without a master */
 	struct group **groups;        /* owned, by name */
@@ -782,6 +784,13 @@ struct deployment {
 	uint32_t seed_ids[2];         /* model_seed's; looked for once after each change */
 	uint64_t seeds_change;
 	bool found_answers;           /* a member that nobody named answers; found with the seeds */
+};
+
+/* The setting failover-manager: model/failover/manager.h. */
+#define MANAGER_NAME_BYTES 33
+struct named_manager {
+	uint32_t profile;
+	char name[MANAGER_NAME_BYTES];
 };
 
 /* An operator knows of a trouble: analysis/alert/ack.h. */

@@ -13,7 +13,10 @@ enum rewrite_policy {
 };
 
 void model_set_rewrite_policy(struct model *m, uint32_t profile, enum rewrite_policy policy);
-/* Recordings do not store the policy, so a replay has REWRITE_TRY. */
+/*
+ * The default is REWRITE_NEVER under a failover manager, which may misread a rewritten file, and
+ * otherwise REWRITE_TRY. Recordings do not store the setting, so a replay has the default.
+ */
 enum rewrite_policy model_rewrite_policy(const struct model *m, uint32_t deployment_id);
 
 #endif

@@ -546,6 +546,20 @@ struct node *route_follow_name(struct model *m, const struct node *sentinel, str
 
 /* --- losing a route --------------------------------------------------------------------------- */
 
+/* merge_target, which is for members that are unreachable at that address, records the run id. */
+void route_use_announced(struct model *m, struct node *n)
+{
+	if (!endpoint_is_set(&n->dial) || listed_run_id(n)[0] != '\0')
+		return;
+	n->dial = (struct endpoint){0};
+	m->changed |= TOPIC_NODES;
+}
+
+bool route_may_lead_elsewhere(const struct model *m, const struct node *n)
+{
+	return m->rules >= RULES_1_7 && endpoint_is_set(&n->dial) && n->run_id[0] != '\0';
+}
+
 bool way_leads_elsewhere(const struct model *m, const struct node *n, const struct info_facts *f)
 {
 	if (!endpoint_is_set(&n->dial) || n->run_id[0] == '\0' || has_run_id(n, f->run_id))
@@ -578,7 +592,10 @@ void way_lost(struct model *m, struct node *n)
 	n->dial = (struct endpoint){0};
 	n->is_target = false;
 	n->link.state = LINK_LOST;
-	n->link.since_ms = n->link.lost_ms = m->now_ms;
+	n->link.woke = false;
+	n->link.since_ms = m->now_ms;
+	if (n->link.lost_ms == 0 || m->rules < RULES_1_7)
+		n->link.lost_ms = m->now_ms;
 	n->link.cause = LINK_CAUSE_OTHER;
 	text_format(n->link.reason, sizeof(n->link.reason), "%s leads to another server now", text);
 	model_node_event(m, EVENT_LINK_LOST, n, n->link.reason);

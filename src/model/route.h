@@ -26,6 +26,10 @@ bool route_needs_own_address(const struct model *m, const struct node *n);
 
 /* --- called by the reply handlers in src/model --- */
 
+/* Stops reaching n through its target, if n has also replied at its announced address. */
+void route_use_announced(struct model *m, struct node *n);
+/* True if a new connection to n may lead to another server, so that only its INFO shows that n is back. */
+bool route_may_lead_elsewhere(const struct model *m, const struct node *n);
 /*
  * Records an error for `sentinel` if it sees a different running server at n's address than the
  * other Sentinels do. The Sentinels are then in two networks that use the same addresses.

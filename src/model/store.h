@@ -78,6 +78,8 @@ struct model {
 	struct alerts alerts;
 	struct zone *zones;           /* owned */
 	size_t zone_count, zone_cap;
+	struct named_manager *managers; /* owned */
+	size_t manager_count, manager_cap;
 	uint8_t *rewrite_policies; /* by profile; owned */
 	size_t rewrite_policy_count;
 	bool has_labels;              /* a node has had a label: model/inventory/node_labels.h */

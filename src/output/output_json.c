@@ -34,6 +34,7 @@
 #include "output/output_plan.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/failover/readiness_votes.h"
+#include "model/failover/manager.h"
 
 #define RANGES_MAX (SLOT_COUNT / 2) /* every second slot */
 
@@ -460,6 +461,7 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	json_object_set_new(o, "kind", d->kind == KIND_UNKNOWN ? json_null()
 							       : value_string(deployment_kind_name(d->kind)));
 	json_object_set_new(o, "provider", value_text(deployment_provider(m, d)));
+	json_object_set_new(o, "failover_manager", value_text(deployment_manager(m, d)));
 	json_object_set_new(o, "health", value_string(health_name(v.health)));
 	json_object_set_new(o, "summary", value_text(v.text));
 	json_object_set_new(o, "headline", headline_json(m, d, &v, now_ms));

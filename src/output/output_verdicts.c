@@ -259,7 +259,7 @@ json_t *readiness_json(const struct model *m, const struct group *g, int64_t now
 	static const char *const outlooks[] = {
 		[FAILOVER_UNKNOWN] = "unknown", [FAILOVER_UNCERTAIN] = "uncertain", [FAILOVER_READY] = "ready",
 		[FAILOVER_RUNNING] = "running", [FAILOVER_DELAYED] = "delayed", [FAILOVER_IMPOSSIBLE] = "impossible",
-		[FAILOVER_MANUAL] = "manual", [FAILOVER_EXTERNAL] = "external",
+		[FAILOVER_MANUAL] = "manual", [FAILOVER_MANAGED] = "external", [FAILOVER_EXTERNAL] = "external",
 	};
 	struct failover_state s;
 	const struct readiness *r = &s.readiness;

@@ -11,6 +11,7 @@
 #include "model/server_kind.h"
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/state/group_state.h"
+#include "model/failover/manager.h"
 
 #define DISSENTS_MAX 8
 
@@ -135,7 +136,8 @@ static void add_group(struct snapshot *s, const struct group *g)
 
 void snapshot_readiness(struct snapshot *s)
 {
-	if (s->d->kind == KIND_REPLICATION && !deployment_failover_owner(s->m, s->d))
+	if (s->d->kind == KIND_REPLICATION && !deployment_failover_owner(s->m, s->d) &&
+	    !deployment_manager(s->m, s->d))
 		return;
 	if (s->d->kind == KIND_CLUSTER)
 		add_cluster_agreement(s);

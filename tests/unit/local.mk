@@ -72,6 +72,7 @@ UNIT_TESTS += \
 	tests/unit/actions/failover/test_failover_dialog \
 	tests/unit/actions/failover/test_failover_forms \
 	tests/unit/actions/failover/test_failover_modes \
+	tests/unit/actions/failover/test_manager \
 	tests/unit/actions/failover/test_failover_summary \
 	tests/unit/model/failover/test_failovers \
 	tests/unit/actions/failover/test_failovers_cluster \
@@ -97,6 +98,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/health/test_problems \
 	tests/unit/analysis/health/test_quiet_faults \
 	tests/unit/analysis/health/test_restart_advice \
+	tests/unit/analysis/plan/test_managers \
 	tests/unit/analysis/plan/test_plan_rules \
 	tests/unit/analysis/plan/test_plan_states \
 	tests/unit/analysis/plan/test_scenarios \

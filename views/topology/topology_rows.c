@@ -19,6 +19,7 @@
 #include "views/topology/topology.h"
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/reach/access.h"
+#include "model/failover/manager.h"
 
 #define STALE_SENTINEL_MS 15000
 #define BRIEF_COLUMNS     24
@@ -108,6 +109,8 @@ static void fill_group(struct topology *t, struct topo_row *row, const struct vi
 		say(row, HEALTH_OK, "%zu slots", row->owner != NONE ? t->owned[row->owner].slots : 0);
 	else if (deployment_failover_owner(c->model, d))
 		say(row, HEALTH_OK, "failovers are up to %s", deployment_failover_owner(c->model, d));
+	else if (deployment_manager(c->model, d))
+		say(row, HEALTH_OK, "failovers are up to %s", deployment_manager(c->model, d));
 	else
 		say(row, HEALTH_OK, access_hides_votes(c->model, d) ? "Sentinels watch it" : "no automatic failover");
 	const struct node *other = server_find_untested(c->model, g, NULL);

@@ -16,6 +16,7 @@
 #include "actions/preflight/preflight.h"
 #include "actions/plan/step_commands.h"
 #include "actions/failover/failover.h"
+#include "actions/action/manager_warning.h"
 
 const struct action_kind *const action_kinds[] = {
     &action_failover,
@@ -258,6 +259,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->kind != &action_set_setting &&
 	    !a->kind->adds_member && a->blocked[0] == '\0')
 		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
+	if (a->kind->changes_roles && a->blocked[0] == '\0')
+		manager_warning_add(&a->sheet, m, model_group(m, a->on.group_id));
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
 	if (a->kind->changes && a->blocked[0] == '\0')
 		support_warning_add(&a->sheet, m, &a->on);

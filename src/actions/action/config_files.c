@@ -5,6 +5,7 @@
 #include "actions/action/action.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
+#include "model/failover/manager.h"
 
 enum rewrite_policy action_rewrite_policy(const struct action *a, const struct model *m)
 {
@@ -70,6 +71,7 @@ void config_files_describe(struct sheet *s, const struct model *m, uint32_t grou
 	add_once(s, HEALTH_OK, "config files",
 		 rewrites                ? "will be rewritten on every member (CONFIG REWRITE)"
 		 : kind == KIND_SENTINEL ? "not rewritten by redoubt; Sentinel still rewrites some"
+		 : group_manager(m, g)   ? "not rewritten: the failover manager sets the roles"
 					 : "not rewritten: correct replicaof in them afterwards");
 	if (rewrites || kind == KIND_SENTINEL)
 		warn_of_modules(m, g, modules);
@@ -97,7 +99,7 @@ void restart_notes_of(const struct model *m, const struct action *a, const struc
 		return;
 	if (has_rewritten || kind_of(m, g) == KIND_SENTINEL)
 		warn_of_modules(m, g, out->module);
-	if (kind_of(m, g) != KIND_REPLICATION)
+	if (kind_of(m, g) != KIND_REPLICATION || group_manager(m, g))
 		return;
 	if (old && old->group_id != g->id)
 		add_if_absent(old, names, sizeof(names));

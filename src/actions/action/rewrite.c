@@ -8,6 +8,7 @@
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/maintenance/node_settings_compare.h"
 #include "analysis/state/server_state.h"
+#include "model/failover/manager.h"
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
@@ -26,7 +27,10 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!n)
 		return false;
 	if (action_rewrite_policy(a, m) == REWRITE_NEVER)
-		return action_block(a, "rewrite-config is never: another tool owns its file");
+		return action_block(a, "rewrite-config is never%s: another tool owns its file",
+				    deployment_manager(m, model_deployment(m, n->deployment_id))
+					? ", the default under a failover manager"
+					: "");
 	return node_answers(n) || action_block(a, "it does not answer");
 }
 

@@ -10,12 +10,13 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/sentinel/tilt.h"
+#include "model/failover/manager.h"
 
 #define ADVISE(s, health, ...) summary_set(s, SUMMARY_ADVICE, HEALTH_##health, __VA_ARGS__)
 
 static bool is_automatic(const struct failover_state *f)
 {
-	return f->outlook != FAILOVER_MANUAL && !f->blocker;
+	return f->outlook != FAILOVER_MANUAL && f->outlook != FAILOVER_MANAGED && !f->blocker;
 }
 
 static const char *blocker_text(const struct failover_state *f)
@@ -180,6 +181,33 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 		ADVISE(s, OK, "READY: the master is up; switch over when it suits you");
 }
 
+/* False if there is more to say: the servers fail over by themselves, or this mode is a mistake. */
+static bool defers_to_manager(const struct failover_situation *t)
+{
+	if (!group_manager(t->m, t->g))
+		return false;
+	if (!t->master_serves)
+		return !is_automatic(&t->automatic);
+	return !t->is_blocked && t->candidate &&
+	       (t->is_graceful || t->is_rescue || node_says_replica(t->master));
+}
+
+static void advise_under_manager(const struct failover_situation *t, struct sheet_summary *s)
+{
+	const char *manager = group_manager(t->m, t->g);
+
+	if (t->is_rescue)
+		ADVISE(s, CRITICAL,
+		       "CHECK FIRST: %s manages failovers, but the master restarted empty, and a "
+		       "replica still has the data",
+		       manager);
+	else if (t->master_serves && !node_says_replica(t->master))
+		ADVISE(s, WARNING, "CHECK FIRST: %s manages failovers here", manager);
+	else
+		ADVISE(s, WARNING, "CHECK FIRST: %s may be about to promote another server",
+		       manager);
+}
+
 void failover_advise(const struct failover_situation *t, struct sheet_summary *s)
 {
 	struct verdict verdict;
@@ -196,6 +224,8 @@ void failover_advise(const struct failover_situation *t, struct sheet_summary *s
 	else if (t->is_overtaken && (h.topic == HEADLINE_CHANGE || t->is_replaced ||
 				     t->master_serves || !t->automatic.blocker))
 		advise_wait(t, s);
+	else if (defers_to_manager(t))
+		advise_under_manager(t, s);
 	else if (t->master_loads && h.promotes && !t->is_blocked && !t->candidate_is_empty)
 		ADVISE(s, CRITICAL, "ACT NOW: the master is loading, and a replica has the data");
 	else if (t->master_loads)

@@ -12,6 +12,8 @@
 #include "analysis/health/availability.h"
 #include "model/clients/clients.h"
 #include "analysis/state/group_state.h"
+#include "model/failover/manager.h"
+#include "actions/action/manager_warning.h"
 
 #define SENTINELS_LISTED 9
 
@@ -181,7 +183,7 @@ static void brief_sick_master(struct action *a, const struct model *m, const str
 	bool is_locked_out = writes.why == DENIED_FULL && !node_answers(old);
 	bool may_answer_later = master_runs_script(old) || node_hangs(old) || is_locked_out;
 	/* Its connected clients would write there until the Sentinels demote it, 8 to 20 s later. */
-	a->effect.demotes_later = a->on.is_attended && a->mode == &mode_sentinel_immediate &&
+	a->effect.demotes_later = a->on.is_attended && a->mode == &mode_sentinel_immediate && !group_manager(m, g) &&
 				  may_answer_later && (a->blocked[0] == '\0' || a->is_only_refused);
 	if (a->effect.demotes_later)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "keep redoubt running: it demotes that server if it answers");
@@ -206,7 +208,10 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d->kind == KIND_SENTINEL)
 		brief_no_safe_form(a, m, g);
 	brief_sick_master(a, m, g);
+	a->effect.demotes_later |= failover_mode_has(a->mode, MODE_DEMOTES_LATER) && !group_manager(m, g);
 	endpoint_warn_of_delay(&a->sheet, m, g);
+	if (a->on.is_attended && a->blocked[0] == '\0')
+		manager_risk_add(&a->sheet, m, g);
 	failover_brief_load(a, m, g, now_ms);
 	failover_brief_permission(a, m, now_ms);
 	failover_brief_successor(a, m, g);

@@ -60,9 +60,10 @@ bool failover_can_demote(const struct model *m, const struct node *master)
 
 bool failover_owes_demotion(const struct action *a)
 {
-	if (failover_mode_has(a->mode, MODE_DEMOTES_LATER))
-		return a->new_master_id != 0 || a->stage == ACTION_UNKNOWN;
-	return a->effect.demotes_later && a->new_master_id != 0;
+	bool may_have_promoted =
+	    failover_mode_has(a->mode, MODE_DEMOTES_LATER) && a->stage == ACTION_UNKNOWN;
+
+	return a->effect.demotes_later && (a->new_master_id != 0 || may_have_promoted);
 }
 
 /* --- preparing a mode ------------------------------------------------------------------------- */

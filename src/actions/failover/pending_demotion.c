@@ -5,6 +5,7 @@
 #include "analysis/failover/master_contact.h"
 #include "analysis/state/server_state.h"
 #include "base/text.h"
+#include "model/failover/manager.h"
 
 /* Fewer keys come and go in ordinary use, as the lists of a queue do. */
 #define LOST_KEYS_MIN 10
@@ -126,6 +127,8 @@ enum demotion_verdict pending_demotion_judge(struct pending_demotion *p, struct 
 		text_format(p->why, sizeof(p->why), "the new master has left");
 		return DEMOTION_IS_UNSAFE;
 	}
+	if (deployment_manager(m, model_deployment(m, old->deployment_id)))
+		return unsafe(p, old, "has a failover manager");
 	note_servers(p, old, master);
 	if (failover->new_master_id == 0 && server_is_replica(master) && server_acts_as_master(old))
 		return DEMOTION_IS_NEEDLESS;

@@ -19,10 +19,10 @@ static void describe_takeover(struct action *a, const struct node *old)
 		risk = "it accepts writes again if it starts as a master";
 	else if (node_rejects_us(old))
 		risk = "it runs, and connected clients can write: stop it first";
-	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
-		       "cannot be demoted now; %s. Keep redoubt running: it demotes that server "
-		       "when it answers",
-		       risk);
+	sheet_line_add(
+	    &a->sheet, HEALTH_CRITICAL, "old master", "cannot be demoted now; %s. %s", risk,
+	    a->effect.demotes_later ? "Keep redoubt running: it demotes that server when it answers"
+				    : "redoubt leaves its demotion to the failover manager");
 }
 
 void direct_switchover_describe(struct action *a, const struct model *m)
@@ -145,7 +145,7 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 	if (d->sentinels_needed == 0)
 		text_append(text, sizeof(text),
 			    ". Point DNS, proxy, virtual IP or applications at the new master");
-	if (a->mode == &mode_direct_takeover)
+	if (a->effect.demotes_later)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master",
 			       "redoubt demotes %s when it answers; keep clients away until then",
 			       address_of(m, d->run.old_id, addr));

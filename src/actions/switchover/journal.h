@@ -78,6 +78,7 @@ struct journal {
 	size_t setting_count;
 	struct journal_progress progress;
 	enum rewrite_policy rewrite; /* not stored in the journal file: a repair decides anew */
+	bool has_manager;            /* nor is this: a failover manager sets the role at a start */
 };
 
 /* Initializes the journal with the group's servers: the old master, the replica to promote

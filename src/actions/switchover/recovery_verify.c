@@ -167,7 +167,7 @@ static void report_files(struct recovery *r, uint64_t nodes, enum verification l
 	const struct endpoint *to = &r->journal->nodes[master].addr;
 	char names[SENTENCE_BYTES / 2] = "", fix[SENTENCE_BYTES] = "";
 
-	if (nodes == 0)
+	if (nodes == 0 || (r->journal->has_manager && r->journal->rewrite == REWRITE_NEVER))
 		return;
 	/* A fixed replicaof would be wrong after the Sentinels' next failover. */
 	if (r->journal->kind == KIND_SENTINEL &&

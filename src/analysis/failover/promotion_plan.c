@@ -13,6 +13,7 @@
 #include "analysis/replication/self_replication.h"
 #include "analysis/state/server_state.h"
 #include "model/plan/answer.h"
+#include "model/failover/manager.h"
 
 /* The master counts as alive if a replica received data from it within this many seconds. */
 #define RECENT_IO_S 2
@@ -247,7 +248,7 @@ static bool is_in_replication_loop(const struct model *m, const struct node *n)
 	for (int step = 0; step < CHAIN_MAX; step++) {
 		if (!upstream || !server_is_replica(upstream))
 			return false;
-		if (info_is_parked(&upstream->info))
+		if (info_is_parked(&upstream->info) || node_awaits_manager(m, upstream))
 			return upstream == n;
 		upstream = model_find_node(m, n->deployment_id, &upstream->info.master);
 		if (upstream == n)

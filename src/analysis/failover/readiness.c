@@ -21,6 +21,7 @@
 #include "analysis/reach/access.h"
 #include "model/clients/clients.h"
 #include "analysis/replication/redundancy.h"
+#include "model/failover/manager.h"
 
 const char *ready_name(enum ready r)
 {
@@ -65,6 +66,8 @@ const char *ready_words(const struct readiness *r)
 		return "NO automatic failover";
 	if (!r->by_hand || !works)
 		return words[r->verdict];
+	if (r->is_managed)
+		return "external failover";
 	/* A plain set never has one. */
 	return r->verdict == READY_YES ? "no automatic failover" : "NO automatic failover";
 }
@@ -458,6 +461,7 @@ static void judge_plain(struct readiness_ctx *w)
 	promotion_plan_of(w->m, w->g, 0, w->now_ms, &t);
 	w->f.candidate_id = t.candidate_id;
 	w->r->by_hand = w->r->is_plain = true;
+	w->r->is_managed = deployment_manager(w->m, w->d) != NULL;
 	if (t.method == PROMOTION_IMPOSSIBLE && w->r->verdict != READY_NO)
 		READINESS_REASON(w, t.why, PROBLEM_NO_TAKEOVER);
 }

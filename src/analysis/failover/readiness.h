@@ -15,6 +15,7 @@ struct readiness_reason {
 struct readiness {
 	enum ready verdict;          /* the worst reason's */
 	bool by_hand;                /* an operator's failover works, none comes by itself */
+	bool is_managed;             /* such a set has a failover manager */
 	bool is_plain;               /* a set that never has one by itself */
 	bool running;                /* one is: no further one now, and that is no bad news */
 	size_t reason_count;

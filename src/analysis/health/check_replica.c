@@ -24,6 +24,7 @@
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/group_state.h"
 #include "model/sentinel/sides.h"
+#include "model/failover/manager.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -31,6 +32,8 @@
 #define FENCED_MS 5000
 /* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
 #define PING_OVERDUE_S 12
+/* An estimate of how long Pacemaker takes from a demotion to naming the new master. */
+#define MANAGER_HOLDS_MS 30000
 
 /* Skips a running resync, which find_replica_problems reports. */
 void find_resync_risk(const struct model *m, const struct node *n, int64_t now_ms,
@@ -201,6 +204,11 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 
 	if (find_self_replication(m, n, now_ms, list))
 		return;
+	if (node_awaits_manager(m, n)) {
+		problem_expect(m, problem_add(list, PROBLEM_AWAITS_MANAGER, n, n->repointed_ms),
+			       n->repointed_ms != 0 && now_ms - n->repointed_ms < MANAGER_HOLDS_MS);
+		return;
+	}
 	find_capture(m, n, now_ms, list);
 	if (newer) { /* this explains any other replication problem */
 		problem_add(list, PROBLEM_CANNOT_LOAD, n, 0)->other_id = newer->id;
@@ -328,7 +336,8 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (server_last_role(n) == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n) && !reply_predates_promotion(g, n))
 		find_demoted_master(m, g, n, now_ms, list);
-	if (now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS &&
+	if ((now_ms - deployment_saw_since(d, n->role_ms) >= ORPHANED_GRACE_MS ||
+	     node_awaits_manager(m, n)) &&
 	    group_has_only_replicas(m, g))
 		problem_add(list, PROBLEM_ORPHANED, n, 0);
 }

@@ -10,6 +10,7 @@
 #include "analysis/state/transition.h"
 #include "model/failover/group_failover.h"
 #include "model/probe/probe.h"
+#include "model/failover/manager.h"
 
 static void demotion_status(const struct detail *d)
 {
@@ -52,6 +53,14 @@ static void accepted_before(const struct detail *d)
 static void master_name(const struct detail *d)
 {
 	problem_node_name(d->s, model_node(d->m, d->g->master_id), d->out);
+}
+
+static void manager_name(const struct detail *d)
+{
+	const char *name = deployment_manager(d->m, d->d);
+
+	if (name)
+		WRITE(d, "%s", name);
 }
 
 static void second_or_old(const struct detail *d)
@@ -143,6 +152,7 @@ const struct placeholder group_placeholders[] = {
     {"back", has_returned, NODE | GROUP},
     {"paused", backup_pause, NODE},
     {"master", master_name, GROUP},
+    {"manager", manager_name, 0},
     {"second or old", second_or_old, GROUP},
     {"phase", failover_phase, GROUP},
     {"rival", rival_address, GROUP},

@@ -5,6 +5,7 @@
 #include "model/change.h"
 #include "model/contact.h"
 #include "model/server_timing.h"
+#include "model/failover/manager.h"
 
 /* Sentinels ping once a second; an older valid reply does not prove that a node is up. */
 #define PING_FRESH_MS 3000
@@ -176,6 +177,19 @@ static void judge_hidden(const struct model *m, const struct deployment *d, cons
 	mark_down(report, deployment_saw_since(d, n->hidden_lost_ms));
 }
 
+/* A replica that Pacemaker has taken from its master no longer reports on that master. */
+static bool has_lost_replica_to_manager(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (!node_connect_fails(n) || !node_is_master_of(m, n, g) || !group_manager(m, g))
+		return false;
+	FOR_EACH_MEMBER(replica, m, g)
+		if (node_awaits_manager(m, replica) && replica->repointed_ms > n->link.lost_ms)
+			return true;
+	return false;
+}
+
 void peer_report_of(const struct model *m, const struct node *n, struct peer_report *out)
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
@@ -188,6 +202,8 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 		mark_up(out);
 	if (out->state == PEER_REPORT_UP && refusal_may_be_outdated(m, n))
 		out->state = PEER_REPORT_NONE;
+	if (out->state == PEER_REPORT_NONE && has_lost_replica_to_manager(m, n))
+		mark_down(out, 0);
 	/* A replica reports its link to a host without power as up until repl-timeout. */
 	if (d->kind == KIND_REPLICATION && answer_is_off(n) && !out->is_replicating)
 		mark_down(out, 0);

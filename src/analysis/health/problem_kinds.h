@@ -149,7 +149,7 @@ PROBLEM(
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
-	.line = "all nodes are replicas, and refuse writes")
+	.line = "all nodes are replicas[ until {manager} promotes one|, and refuse writes]")
 NODE_CRITICAL(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
 	      .words = "replicates from itself and refuses writes[; {todo}]",
 	      .line = "{node} should be master, but replicates from itself",
@@ -245,10 +245,13 @@ NODE_WARNING(
 NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
     .words = "is {second or old} master{for}: loses [{bytes} of|its] writes",
-    .line = "{node}{back} [{accepted} writes that its demotion discards|accepts writes that "
-	    "WILL BE LOST[, {bytes} already]]: {other} is master[ ({demotion})]",
+    .line =
+	"[{node} and {other} are both master, and one loses its writes when {manager} demotes it|"
+	"{node}[{back}] [{accepted} writes that its demotion discards|accepts writes that "
+	"WILL BE LOST[, {bytes} already]]: {other} is master[ ({demotion})]]",
     .brief =
-	"[{node} {accepted} writes that {other} lacks|writes to second master {node} WILL BE LOST]")
+	"[{node} and {other} are both master under {manager}|{node} {accepted} writes that {other} "
+	"lacks|writes to second master {node} WILL BE LOST]")
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
 	       .words = "is {second or old} master{for}: redoubt copies its writes",
@@ -635,6 +638,9 @@ NODE_WARNING(HALF_OPEN, .name = "link-half-open", .is_logged = true,
 	     .words = "gets no data{for}: its master has dropped the link[; {todo}]",
 	     .brief = "was dropped by its master",
 	     .todo = "`CLIENT KILL TYPE master` on {node}[{in full}, so that it reconnects]")
+NODE_WARNING(AWAITS_MANAGER, .name = "awaits-manager",
+	     .words = "waits for {manager} to name its master",
+	     .todo = "check why {manager} names no master for {node}")
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
 	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}")
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",

@@ -5,12 +5,15 @@
 #include "model/node_settings.h"
 #include "model/replication/link_age.h"
 #include "model/server_config.h"
+#include "model/failover/manager.h"
 
 const char *restart_rewrite_obstacle(const struct model *m, const struct node *n)
 {
-	return model_rewrite_policy(m, n->deployment_id) == REWRITE_NEVER
-		   ? "rewrite-config is never"
-		   : server_role_persistence_error(n);
+	if (model_rewrite_policy(m, n->deployment_id) != REWRITE_NEVER)
+		return server_role_persistence_error(n);
+	return deployment_manager(m, model_deployment(m, n->deployment_id))
+		   ? "redoubt leaves its file to the failover manager"
+		   : "rewrite-config is never";
 }
 
 /* The counters have no order: a rewrite may have preceded the last change. */

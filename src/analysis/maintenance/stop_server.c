@@ -9,6 +9,7 @@
 #include "analysis/maintenance/restart_cost.h"
 #include "analysis/maintenance/upgrade_path.h"
 #include "analysis/state/server_state.h"
+#include "model/failover/manager.h"
 
 static enum stop_kind kind_of(enum upgrade_finding_kind kind)
 {
@@ -70,9 +71,12 @@ static void check_settings(struct stop_ctx *s, const struct node *n)
 static void warn_of_role(struct stop_ctx *s, const struct node *n, struct stop_reason r,
 			 const char *why)
 {
-	char addr[ENDPOINT_TEXT_BYTES], line[WITH_ADDRESSES(1, 20)] = "no replicaof";
+	const char *manager = deployment_manager(s->m, model_deployment(s->m, n->deployment_id));
+	char addr[ENDPOINT_TEXT_BYTES], line[WITH_ADDRESSES(1, 60)] = "no replicaof";
 
-	if (server_last_role(n) == ROLE_REPLICA)
+	if (manager)
+		text_format(line, sizeof(line), "%s in charge of its role", manager);
+	else if (server_last_role(n) == ROLE_REPLICA)
 		text_format(line, sizeof(line), "\"replicaof %s %u\"", n->info.master.host,
 			    n->info.master.port);
 	r.kind = STOP_OLD_ROLE;

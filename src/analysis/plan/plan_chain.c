@@ -34,8 +34,8 @@ static void link_step(const struct chain *c, struct draft *step, const struct no
 	c->p->provided |= step->provides;
 }
 
-struct draft *chain_add(const struct chain *c, enum plan_form form, const struct node *n,
-			const struct node *target)
+struct draft *chain_add_unchecked(const struct chain *c, enum plan_form form, const struct node *n,
+				  const struct node *target)
 {
 	struct planner *p = c->p;
 	struct draft *draft = arena_alloc(&p->arena, sizeof(*draft));
@@ -55,6 +55,17 @@ struct draft *chain_add(const struct chain *c, enum plan_form form, const struct
 		return draft;
 	p->drafts = mem_grow(p->drafts, &p->cap, p->count + 1, sizeof(struct draft *));
 	return p->drafts[p->count++] = draft;
+}
+
+struct draft *chain_add(const struct chain *c, enum plan_form form, const struct node *n,
+			const struct node *target)
+{
+	struct draft *check = manager_check_before(c, form, n);
+	struct chain checked = *c;
+
+	if (check)
+		chain_wait(&checked, check);
+	return chain_add_unchecked(&checked, form, n, target);
 }
 
 void chain_wait(struct chain *c, struct draft *step)

@@ -43,12 +43,22 @@ FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
      .reason = "they may have writes that [{other}|the master] lacks. Keep a silent server's "
 	       "network blocked meanwhile",
      .question = "Are the backups done?", .answers = {ANSWER_SAVED})
+#define MANAGER_REASON                                                                             \
+	.reason = "it may be about to act, or undo your change. Continue only if it is stuck or "  \
+		  "suspended"
+FORM(STEP_MANAGER_PROMOTES, PLAN_FIX, .text = "check {manager} before you promote {said}",
+     MANAGER_REASON)
+FORM(STEP_MANAGER_CHOOSES, PLAN_FIX, .text = "check whether {manager} wants {said} as master",
+     .reason = "it may be changing the master. The next steps assume that it does not")
 FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM,
      .text = "decide whether to interrupt the service for the data on {said}",
      .brief = "decide whether to recover the data of {said} (!)",
      .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
 	       "data can return",
      .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
+FORM(STEP_MANAGER_STOPS, PLAN_FIX, .text = "check {manager} before you stop {said}", MANAGER_REASON)
+FORM(STEP_MANAGER_STARTS, PLAN_FIX, .text = "check {manager} before you start {said}",
+     .reason = "it may start {said} by itself, or choose its role")
 FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on {other}]",
      .brief = "stop {said}[, to recover {other}]",
      .reason =
@@ -227,6 +237,8 @@ FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
 FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
      .reason = SEE_LOG "an automatic failover needs most Sentinels", .question = IF_GONE,
      .answers = {ANSWER_GONE})
+FORM(STEP_MANAGER_REPOINTS, PLAN_FIX, .text = "check {manager} before you reconfigure {said}",
+     MANAGER_REASON)
 FORM(STEP_REPLICATE, PLAN_REPLICATE, .action = "repoint", .is_typed = true,
      .text = "make {said} {a replica|replicas}[ of {other}][, but {before resync}]",
      .reason = "{it does|they do} not replicate from the master")
@@ -337,6 +349,7 @@ FORM(HOLD_PROMOTE, PLAN_PROMOTE, .is_hold = true, .text = "do not promote {said}
 FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
      .reason = "the Sentinels would demote [{other}|the new master]")
 
+#undef MANAGER_REASON
 #undef IF_GONE
 #undef IF_OFF
 #undef SEE_LOG

@@ -13,6 +13,7 @@
 #include "analysis/failover/readiness.h"
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/failover/latest_failover.h"
+#include "model/failover/manager.h"
 
 /* A replica whose link broke before the master failed has retried after this time. */
 #define RETRIED_MS (3 * REPL_CRON_MS)
@@ -401,6 +402,9 @@ static void plan_rescue(struct chain *c, const struct node *master, const struct
 
 	if (needs_backup(c, master, holder) && cannot_resync(c, holder, master))
 		add_backup(c, master, holder);
+	/* The check of a manager takes longer than the resync that erases this copy. */
+	if (group_manager(c->p->m, c->g) && needs_backup(c, holder, master))
+		add_backup(c, holder, master);
 	step = chain_then(c, is_direct ? STEP_RESCUE_DIRECTLY : STEP_RESCUE, holder, NULL);
 	state_loss(c, step, master, holder);
 	planner_claim(c->p, master);

@@ -138,7 +138,8 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	if (server_was_unlinked(n) && standing_of(c.p->m, master) == STANDING_RUNNING &&
 	    !mirrors_old_master(&c, n) && !is_past_saving(&c, n, master))
 		back_up_first(&c, n);
-	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n))
+	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n) &&
+	    !is_in_progress(&c, PROBLEM_AWAITS_MANAGER, n))
 		add_resync(&c, STEP_REPLICATE, n);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n) && mirrors_old_master(&c, n))
 		await_phase(&c, STEP_AWAIT_SYNC, n, NULL);

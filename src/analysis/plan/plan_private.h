@@ -62,7 +62,8 @@ struct draft {
 	const struct wait *waits;
 	unsigned needs, provides; /* enum gate */
 	const struct node *isolated;
-	bool is_first;  /* nothing in its own chain must come before it */
+	bool is_first; /* nothing in its own chain must come before it */
+	bool checks_manager;
 	bool is_urgent; /* by its own phase, whatever waits for it */
 	/* For plan_order.c: its place when added, the longest path to it, and its step. */
 	size_t order, depth, step;
@@ -98,6 +99,9 @@ struct chain {
 };
 
 /* --- plan_chain.c --- */
+/* Like chain_add, but without a check of the failover manager. */
+struct draft *chain_add_unchecked(const struct chain *c, enum plan_form form, const struct node *n,
+				  const struct node *target);
 /* Adds a step that later ones need not wait for, or a hold. */
 struct draft *chain_add(const struct chain *c, enum plan_form form, const struct node *n,
 			const struct node *target);
@@ -119,6 +123,11 @@ const struct problem *chain_problem(const struct chain *c, enum problem_kind kin
 				    const struct node *n);
 /* Marks n as handled. Returns false if it was already. */
 bool planner_claim(struct planner *p, const struct node *n);
+
+/* --- plan_manager.c --- */
+/* Returns the check of the failover manager that must precede that step, or NULL. A group has one. */
+struct draft *manager_check_before(const struct chain *c, enum plan_form form,
+				   const struct node *n);
 
 /* --- plan_waits.c: like chain_add, but for a wait, or for the check that replaces it --- */
 struct draft *await_failover(const struct chain *c, const struct failover_state *s);

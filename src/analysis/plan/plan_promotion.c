@@ -150,7 +150,7 @@ static bool fails_over_by_itself(const struct chain *c, const struct node *n,
 		return !readiness_reason(&s->readiness, PROBLEM_PROMOTION_REFUSED);
 	if (s->outlook == FAILOVER_EXTERNAL)
 		return true;
-	if (s->outlook == FAILOVER_MANUAL || s->blocker || n == master || node_says_master(n))
+	if (s->readiness.is_plain || s->blocker || n == master || node_says_master(n))
 		return false;
 	/* Time alone justifies no promotion: its peers must report the master down. */
 	return !s->is_overdue || !master->said_down || has_just_returned(c, n);
@@ -277,7 +277,7 @@ static const struct node *restartable_master(const struct chain *c, const struct
 /* True if the master may only be stalled, and there is time to find out before an election. */
 static bool may_recover_first(const struct chain *c, const struct failover_state *s)
 {
-	return chain_is_ready(c) && s->outlook != FAILOVER_MANUAL &&
+	return chain_is_ready(c) && !s->readiness.is_plain &&
 	       s->due_ms - c->p->now_ms > SENTINEL_ELECTION_MS &&
 	       master_is_stalled(c->p->m, chain_master(c));
 }

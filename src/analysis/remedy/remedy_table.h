@@ -295,6 +295,7 @@ CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the ser
 CHECK(OWN_SETTINGS, AT_REDOUBT, "change redoubt's targets, options or configuration file",
       .command = NULL)
 CHECK(PROVIDER, AT_SERVER, "look up this server in the provider's console", .command = NULL)
+CHECK(MANAGER, AT_SERVER, "read the status and the log of the failover manager", .command = NULL)
 CHECK(WATCH, AT_SERVER, "wait; if nothing advances, read the server's log", .command = NULL)
 
 #undef ACTION

@@ -79,7 +79,7 @@ static enum failover_outlook outlook_of(const struct readiness *r,
 	if (r->running)
 		return FAILOVER_RUNNING;
 	if (r->is_plain)
-		return FAILOVER_MANUAL;
+		return r->is_managed ? FAILOVER_MANAGED : FAILOVER_MANUAL;
 	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL))
 		return FAILOVER_EXTERNAL;
 	if (r->verdict == READY_YES)
@@ -192,6 +192,11 @@ static void expect_replacement(const struct model *m, const struct group *g, int
 	const struct node *master = model_node(m, g->master_id);
 	int64_t due_ms = group_failover_due_ms(m, g);
 
+	/* redoubt knows neither a manager's timeouts nor its choice. */
+	if (s->outlook == FAILOVER_MANAGED) {
+		s->successor = NULL;
+		return;
+	}
 	if (s->outlook == FAILOVER_DELAYED)
 		due_ms = max_i64(due_ms, now_ms + s->blocker->problem.needed);
 	if (s->outlook != FAILOVER_EXTERNAL && now_ms - due_ms < SENTINEL_ELECTION_MS)

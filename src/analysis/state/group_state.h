@@ -124,7 +124,8 @@ enum failover_outlook {
 	FAILOVER_RUNNING,
 	FAILOVER_DELAYED,    /* the last one failed, and the Sentinels wait before they retry */
 	FAILOVER_IMPOSSIBLE, /* also if one runs, but is stuck or has used the last replica */
-	FAILOVER_MANUAL,     /* standalone replication never has one */
+	FAILOVER_MANUAL,     /* standalone replication has none by itself */
+	FAILOVER_MANAGED,    /* ... but its failover manager may perform one */
 	FAILOVER_EXTERNAL,   /* another system, such as a managed service, decides */
 };
 

@@ -57,6 +57,8 @@ static bool report_down(struct headline_ctx *t)
 		if (failover->awaits_restart)
 			return headline_choose(t, LINE_MAY_RESTART);
 		break;
+	case FAILOVER_MANAGED:
+		return headline_choose(t, LINE_MANAGER_ACTS);
 	case FAILOVER_EXTERNAL:
 		break;
 	}

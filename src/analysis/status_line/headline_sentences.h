@@ -93,6 +93,7 @@ NO_MASTER(MAY_FAIL_OVER, .brief = IS_DOWN, .more = "[; {said}]",
 	  .note_brief = "a failover may come" WITHIN)
 NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
 	  .note = "if it stays down, promote " NEXT, .note_brief = "fail over if it lasts")
+NO_MASTER(MANAGER_ACTS, .text = IS_DOWN, .note = "its failover is up to {manager}")
 NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, SENTINELS_REPLACE)
 NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, REPLICA_REPLACES)
 MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON, .note_brief = "failover" SOON)

@@ -10,6 +10,7 @@
 #include "actions/action/support.h"
 #include "actions/endpoint/dialog.h"
 #include "analysis/endpoint/describe.h"
+#include "actions/action/manager_warning.h"
 
 static const struct {
 	const char *label;
@@ -178,6 +179,9 @@ static void describe_planned(const struct app *app, const struct drain_switchove
 	if (switchover->text[0] != '\0')
 		sheet_line_add(s, HEALTH_WARNING, "waits", "%s", switchover->text);
 	config_files_describe(s, app->model, switchover->group_id, app->drain->declines_rewrite);
+	manager_warning_add(s, app->model, model_group(app->model, switchover->group_id));
+	if (app->ui)
+		manager_risk_add(s, app->model, model_group(app->model, switchover->group_id));
 	endpoint_warn_of_delay(s, app->model, model_group(app->model, switchover->group_id));
 }
 

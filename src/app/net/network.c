@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "io/redis/credentials.h"
+#include "model/failover/manager.h"
 
 /* --- passwords --------------------------------------------------------------------------------- */
 
@@ -331,12 +332,17 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 	return ok;
 }
 
-void network_add_zones(const struct network *n, struct model *m)
+void network_configure_model(const struct network *n, struct model *m, bool is_dashboard)
 {
 	for (size_t i = 0; i < n->count; i++) {
-		const struct zones *zones = &n->settings[i]->zones;
+		const struct settings *s = n->settings[i];
+		const struct zones *zones = &s->zones;
 
-		model_set_rewrite_policy(m, (uint32_t)i, n->settings[i]->rewrite_config);
+		if (s->failover_manager != NULL)
+			model_name_manager(m, (uint32_t)i, s->failover_manager);
+		/* What a script does must not depend on whether it happens to recognise a manager. */
+		if (s->has_rewrite_config || (!is_dashboard && s->failover_manager == NULL))
+			model_set_rewrite_policy(m, (uint32_t)i, s->rewrite_config);
 		for (size_t k = 0; k < zones->count; k++) {
 			struct zone zone = zones->items[k];
 

@@ -31,8 +31,8 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 		   struct buf *err);
 struct tls_options network_tls_options(const struct settings *s);
 struct tls_context *network_tls(const struct net_profile *p); /* NULL without TLS */
-/* The zones that the settings name. */
-void network_add_zones(const struct network *n, struct model *m);
+/* Gives the model each deployment's zones, failover manager and rewrite policy. */
+void network_configure_model(const struct network *n, struct model *m, bool is_dashboard);
 void network_free(struct network *n);
 
 #endif

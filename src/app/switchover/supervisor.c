@@ -17,6 +17,7 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/steps.h"
 #include "analysis/state/server_state.h"
+#include "model/failover/manager.h"
 
 #define FRESH_MS 2500 /* maximum age of each server's last reply when the action starts */
 /* Contact is lost if no server replies for this long, at 50 polls per second. */
@@ -129,7 +130,11 @@ static void find_broken_replicas(struct supervisor *s)
 /* Adds what the verification needs beyond the stored part of the journal. */
 static void set_expectations(struct supervisor *s)
 {
-	s->journal.rewrite = action_rewrite_policy(s->action, s->app->model);
+	const struct model *m = s->app->model;
+
+	s->journal.rewrite = action_rewrite_policy(s->action, m);
+	s->journal.has_manager =
+	    deployment_manager(m, model_deployment(m, s->action->on.deployment_id)) != NULL;
 	for (size_t i = 0; i < s->broken_count; i++) {
 		size_t node = journal_find_node(&s->journal, s->broken_ids[i]);
 

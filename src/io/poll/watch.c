@@ -258,11 +258,22 @@ static struct entry *add_entry(struct watch *w, uint32_t node_id)
 	return e;
 }
 
-/* A link that works is kept when its node gets another name, unless it leads to another server; one that does not
- * dials anew. */
+static bool uses_virtual_ip(const struct entry *e, const struct link *l)
+{
+	const struct model *m = e->watch->config.model;
+	const struct node *n = model_node(m, e->id);
+	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
+
+	return d && endpoint_equal(link_addr(l), &d->virtual_ip);
+}
+
+/* A link that works is kept when its node gets another name, unless it leads to another server, or soon may; one that
+ * does not dials anew. */
 static void follow_address(struct entry *e, struct link **l, const struct endpoint *addr, enum link_state known)
 {
-	if (!*l || (link_is_up(*l) && known == LINK_UP) || endpoint_equal(link_addr(*l), addr))
+	if (!*l || endpoint_equal(link_addr(*l), addr))
+		return;
+	if (link_is_up(*l) && known == LINK_UP && !uses_virtual_ip(e, *l))
 		return;
 	if (l == &e->link)
 		close_command_link(e);

@@ -37,6 +37,7 @@ struct watch_config {
 	int64_t interval_ms;
 	int64_t timeout_ms;
 	bool subscribe;                        /* false for --once: no pub/sub links */
+	bool finds_virtual_ips;                /* model/endpoint/virtual_ip.h */
 	bool low_bandwidth;                    /* long answers from few at a time, also in small clusters */
 	size_t brief_from;                     /* from so many nodes on, healthy ones get a brief INFO; 0: never */
 	const char *operator_name;             /* to whom other redoubts put down a failover; NULL: nobody */

@@ -1,6 +1,6 @@
 /* Finds a data node's address in its own network, when redoubt reaches the node through a forwarded
  * port and no Sentinel lists it. Uses the local address of the replication link (laddr, Redis
- * 6.2+), unless replica-announce-ip and -port override it. */
+ * 6.2+), unless replica-announce-ip and -port override it. Local addresses also reveal a virtual IP. */
 #include "io/poll/watch_private.h"
 
 #include <stdio.h>
@@ -10,15 +10,16 @@
 #include "base/number.h"
 #include "model/route.h"
 #include "io/redis/parse.h"
+#include "model/endpoint/virtual_ip.h"
 
-static void report_address(struct entry *e, const struct endpoint *addr)
+static void report(struct entry *e, const char *arg, const struct endpoint *addr)
 {
 	char text[ENDPOINT_TEXT_BYTES];
 	const struct reply reply = {
 	    .type = REPLY_STRING, .str = endpoint_format(addr, text), .len = strlen(text)};
 	struct observation obs = {.question = ASK_RESOLVED,
 				  .node_id = e->id,
-				  .arg = ROUTE_OWN_ADDRESS,
+				  .arg = arg,
 				  .recv_ms = clock_mono_ms(),
 				  .wall_ms = clock_wall_ms(),
 				  .rtt_us = -1,
@@ -56,7 +57,7 @@ static void on_client_list(uint32_t node_id, enum answer answer, enum server_err
 	if (answer != ANSWER_OK || !parse_laddr(text, &addr))
 		return;
 	addr.port = e->own_port ? e->own_port : addr.port;
-	report_address(e, &addr);
+	report(e, ROUTE_OWN_ADDRESS, &addr);
 }
 
 static void request_client_list(struct entry *e, const char *type)
@@ -96,7 +97,7 @@ static void on_announce_config(uint32_t node_id, enum answer answer, enum server
 		return;
 	}
 	e->address = ADDRESS_TOLD;
-	report_address(e, &addr);
+	report(e, ROUTE_OWN_ADDRESS, &addr);
 }
 
 static void request_announce_config(struct entry *e)
@@ -147,4 +148,55 @@ bool watch_address_is_due(const struct entry *e)
 
 	return e->address == ADDRESS_WAITS || (e->address == ADDRESS_OPEN && n &&
 					       route_needs_own_address(e->watch->config.model, n));
+}
+
+/* --- a virtual IP: see model/endpoint/virtual_ip.h -------------------------------------------- */
+
+static void on_own_client(uint32_t node_id, enum answer answer, enum server_error error,
+			  const char *text, void *owner)
+{
+	struct entry *e = watch_find_entry(owner, node_id);
+	const struct node *n = e ? model_node(e->watch->config.model, node_id) : NULL;
+	struct endpoint addr;
+
+	(void)error;
+	if (n && answer == ANSWER_OK && parse_laddr(text, &addr) && node_is_dialled_at(n, &addr))
+		report(e, VIRTUAL_IP_ARG, &addr);
+}
+
+/* The documented operator may run CLIENT ID and CLIENT LIST, but not CLIENT INFO. */
+static void on_own_id(uint32_t node_id, enum answer answer, enum server_error error,
+		      const char *text, void *owner)
+{
+	const char *const argv[] = {"CLIENT", "LIST", "ID", text};
+	int64_t id;
+
+	(void)error;
+	if (answer == ANSWER_OK && number_parse(text, strlen(text), 0, INT64_MAX, &id))
+		watch_send(owner, node_id, 4, argv, node_id, on_own_client, owner);
+}
+
+static void on_replica_clients(uint32_t node_id, enum answer answer, enum server_error error,
+			       const char *text, void *owner)
+{
+	const char *const argv[] = {"CLIENT", "ID"};
+	struct watch *w = owner;
+	const struct node *n = model_node(w->config.model, node_id);
+	struct endpoint addr;
+
+	(void)error;
+	if (n && answer == ANSWER_OK && parse_laddr(text, &addr) && !node_is_dialled_at(n, &addr))
+		watch_send(w, node_id, 2, argv, node_id, on_own_id, w);
+}
+
+void watch_check_virtual_ip(struct entry *e)
+{
+	const char *const argv[] = {"CLIENT", "LIST", "TYPE", "replica"};
+	struct watch *w = e->watch;
+	const struct node *n = model_node(w->config.model, e->id);
+
+	if (w->config.finds_virtual_ips && !e->has_checked_virtual_ip && n &&
+	    virtual_ip_is_possible(w->config.model, n))
+		e->has_checked_virtual_ip =
+		    watch_send(w, e->id, 4, argv, e->id, on_replica_clients, w);
 }

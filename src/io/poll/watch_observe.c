@@ -377,6 +377,7 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->config_refused_ms = e->command_info_ms = 0;
 	e->slot_keys_ms = e->stats_ms = e->migrations_ms = 0;
 	e->address = ADDRESS_OPEN;
+	e->has_checked_virtual_ip = false;
 	memset(e->config_ms, 0, sizeof(e->config_ms));
 	watch_ask_once(e, ASK_INFO);
 	watch_ask_behind(e);

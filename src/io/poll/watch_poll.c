@@ -340,6 +340,7 @@ void watch_ask_in_doubt(struct entry *e)
 	watch_look_for_password(e);
 	watch_knock(e);
 	watch_ask_address(e);
+	watch_check_virtual_ip(e);
 	watch_look_twice(e);
 }
 

@@ -92,6 +92,7 @@ struct entry { /* a node that is watched */
 	bool is_named;           /* its link, after the operator */
 	enum { LOOK_NONE, LOOK_WAITS, LOOK_DONE } second_look; /* INFO once more, for --once */
 	int64_t second_look_ms;  /* not before that */
+	bool has_checked_virtual_ip;
 	enum { ADDRESS_OPEN, ADDRESS_WAITS, ADDRESS_TOLD } address; /* its own, of a target that nobody lists */
 	uint16_t own_port;
 };
@@ -248,6 +249,7 @@ void watch_note_version(struct entry *e); /* after each full INFO */
 /* watch_address.c: which address a target has in its own network */
 
 void watch_ask_address(struct entry *e); /* after each INFO */
+void watch_check_virtual_ip(struct entry *e); /* after each INFO */
 bool watch_address_is_due(const struct entry *e); /* for --once */
 
 /* --- watch_settings.c --- */

@@ -57,6 +57,12 @@ static const struct state_field fields_zone[] = {
 };
 RECORD_OF(zone, zone, NULL);
 
+static const struct state_field fields_named_manager[] = {
+	INT(named_manager, profile, 0, UINT32_MAX),
+	TEXT(named_manager, name),
+};
+RECORD_OF(named_manager, named_manager, NULL);
+
 static const struct state_field fields_acked_fault[] = {
 	TEXT(acked_fault, name),
 	NODE(acked_fault, node_id),
@@ -107,6 +113,7 @@ static const struct state_field fields_model[] = {
 	INT(model, wall_ms, -STATE_LIMIT, STATE_LIMIT),
 	RECORD(model, alerts, alerts),
 	LIST(model, zones, zone_count, zone_cap, zone),
+	LIST(model, managers, manager_count, manager_cap, named_manager),
 	NOT_SAVED("rewrite_policies", "a setting of this process"),
 	NOT_SAVED("rewrite_policy_count", "a setting of this process"),
 	BOOL(model, has_labels),
@@ -211,7 +218,7 @@ const struct state_record *const state_records[] = {
 	&state_record_node_labels,
 	&state_record_cluster_info, &state_record_role, &state_record_ckquorum, &state_record_instance, &state_record_info,
 	&state_record_info_replica, &state_record_endpoint, &state_record_failover_record, &state_record_failover_replica,
-	&state_record_failover_observer, &state_record_failover_starter, &state_record_starter, &state_record_alerts, &state_record_zone, &state_record_ack, &state_event_changes, &state_record_event,
+	&state_record_failover_observer, &state_record_failover_starter, &state_record_starter, &state_record_alerts, &state_record_zone, &state_record_named_manager, &state_record_ack, &state_event_changes, &state_record_event,
 	&state_record_roll_goal, &state_record_roll_mark, &state_record_former_member,
 	&state_record_event_source,
 };

@@ -98,7 +98,7 @@ extern const struct state_record state_record_sync, state_record_phase, state_re
     state_record_slot_range, state_record_cluster_info, state_record_role, state_record_ckquorum,
     state_record_instance, state_record_info, state_record_info_replica, state_record_endpoint,
     state_record_failover_record, state_record_failover_replica, state_record_failover_observer,
-    state_record_failover_starter, state_record_starter, state_record_alerts, state_record_zone, state_record_ack, state_record_event,
+    state_record_failover_starter, state_record_starter, state_record_alerts, state_record_zone, state_record_named_manager, state_record_ack, state_record_event,
     state_record_event_source;
 extern const struct state_record state_record_node_answer, state_record_retired_target;
 extern const struct state_record state_record_bus_ping, state_record_bus_report, state_record_logged_cause;

@@ -57,6 +57,7 @@ static const struct state_field fields_failover_record[] = {
 	INT(failover_record, origin, 0, FAILOVER_INFERRED_AFTER),
 	INT(failover_record, logged_fate, 0, FATE_COUNT - 1),
 	TEXT(failover_record, operator_name),
+	TEXT(failover_record, manager),
 	RECORD(failover_record, starter, failover_starter),
 	WIDE(failover_record, epoch),
 	NODE(failover_record, leader_id),

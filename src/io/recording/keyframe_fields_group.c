@@ -462,6 +462,8 @@ static const struct state_field fields_deployment[] = {
 	SHORT_LIST(deployment, logged_causes, logged_cause_count, logged_cause, LOGGED_CAUSES_MAX),
 	RECORD(deployment, contact, contact),
 	ARRAY(deployment, gaps, gap_count, gap),
+	BOOL(deployment, has_pacemaker),
+	RECORD(deployment, virtual_ip, endpoint),
 	BOOL(deployment, past_told),
 	RECORD(deployment, problem_log, problem_log),
 	POINTERS(deployment, groups, group_count, group_cap, group),

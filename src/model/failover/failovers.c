@@ -9,6 +9,7 @@
 #include "model/server_timing.h"
 #include "model/failover/failovers_store.h"
 #include "model/contact.h"
+#include "model/failover/manager.h"
 
 /* How far back the words of an outage are looked for. */
 #define LOOK_BACK_EVENTS 2048
@@ -441,7 +442,11 @@ static void take_demotion(struct model *m, struct failover_record *f)
 static void take_loss(struct model *m, struct failover_record *f, const struct node *old)
 {
 	int64_t since = f->step_ms[STEP_SDOWN] != 0 ? f->step_ms[STEP_SDOWN] : m->now_ms;
-	if (f->old_was_replica) {
+	if (f->cause == CAUSE_CRASH && node_awaits_manager(m, old) && node_answers(old)) {
+		take_restart(m, f, old);
+		return;
+	}
+	if (f->old_was_replica || (node_awaits_manager(m, old) && f->cause != CAUSE_CRASH)) {
 		take_demotion(m, f);
 		return;
 	}
@@ -500,6 +505,8 @@ struct failover_record *failover_open(struct model *m, const struct group *g, ui
 	failover_init(m, f, g);
 	f->id = ++m->last_failover_id;
 	f->cause = cause;
+	if (f->kind == KIND_REPLICATION && group_manager(m, g) != NULL)
+		text_format(f->manager, sizeof(f->manager), "%s", group_manager(m, g));
 	if (old != NULL) {
 		f->old_master_id = old->id;
 		f->old_offset = old->info_at_ms != 0 ? old->info.master_repl_offset : FACT_UNKNOWN;

@@ -158,6 +158,7 @@ struct failover_record {
 	int64_t gap_ms;           /* the start of the gap (contact.h) that hid its promotion or end; 0: none */
 	enum old_fate logged_fate; /* FATE_NONE: the old_ members decide */
 	char operator_name[FAILOVER_OPERATOR_BYTES]; /* of CAUSE_REDOUBT; "" unknown */
+	char manager[MANAGER_NAME_BYTES]; /* the deployment's failover manager; "": none was known */
 	struct failover_starter starter; /* not of CAUSE_REDOUBT */
 	int64_t epoch;            /* of the election; FACT_UNKNOWN */
 	uint32_t leader_id;       /* Sentinel node; 0 unknown */

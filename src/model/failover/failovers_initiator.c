@@ -257,6 +257,8 @@ void failover_starter_text(const struct failover_record *f, char *out, size_t si
 			    (long long)s->others, s->others == 1 ? "" : "s");
 	else if (s->state == STARTER_FOUND)
 		text_format(out, size, "%s by %s", verb, name);
+	else if (f->manager[0] != '\0' && f->cause != CAUSE_REDOUBT)
+		text_format(out, size, "probably %s by %s", verb, f->manager);
 	else if (s->state == STARTER_GONE && f->kind == KIND_REPLICATION)
 		text_format(out, size, "%s by a client that is gone; the log of %s may name it",
 			    verb, f->new_master);

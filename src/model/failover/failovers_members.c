@@ -10,6 +10,7 @@
 #include "model/cluster/bus_reports.h"
 #include "model/server_timing.h"
 #include "model/change.h"
+#include "model/failover/manager.h"
 
 /* A shard whose master failed and that nobody takes over from. */
 #define NO_PROMOTION_MS 600000
@@ -102,6 +103,9 @@ static struct failover_record *obtain(struct model *m, struct group *g, struct n
 	/* A switchover closes the connections of the old master. */
 	bool has_failed = old->said_down || (node_says_master(old) && old->info.loading == 1) ||
 			  (is_lost(old) && node_presence(old) != PRESENCE_CLOSED);
+	/* Pacemaker restarts a failed master before it promotes, and its placeholder can stall a demoted one. */
+	if (node_awaits_manager(m, old))
+		has_failed = g->writes.since_ms != 0 && node_may_have_started_since(old, g->writes.since_ms);
 	/* A master that redoubt never saw as one comes from an outdated list. */
 	bool was_master = node_says_master(old) || old->repointed_ms != 0 || m->now_ms - old->joined_ms >= m->late_after_ms;
 	/* A master that is cut off does not learn that the others have flagged it. */

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "model/store.h"
+#include "model/failover/manager.h"
 
 /* Time for replication ids to reveal that the new master is a former replica at another address. */
 #define CONFIRM_MS 2000
@@ -17,6 +18,8 @@ static bool becomes_foreign_replica(const struct model *m, const struct node *n,
 	const struct node *upstream;
 
 	if (n->info.role != ROLE_MASTER || n->info.keys <= 0 || !d || d->kind != KIND_REPLICATION)
+		return false;
+	if (info_awaits_manager(m, f))
 		return false;
 	/* A replaced master is due to be demoted, perhaps with a name that only the servers resolve. */
 	if (!node_is_master_of(m, n, model_group(m, n->group_id)) &&

@@ -251,6 +251,27 @@ static void modes_and_secrets(void **state)
 }
 
 /* What --print-config says can be read again and says the same. */
+static void failover_manager(void **state)
+{
+	static const char *const wrong[] = { "none", "No", "yes", "Sentinel", "\" \"" };
+	struct buf out = BUF_INIT;
+	struct config c;
+	char text[100];
+	(void)state;
+	parses(&c, "[deployment a]\ntargets = h\nfailover-manager = Pacemaker\nrewrite-config = try\n");
+	settings_print(&c.deployments[0], &out);
+	assert_non_null(strstr(out.data, "failover-manager = Pacemaker\nrewrite-config = try\n"));
+	config_done(&c);
+	for (size_t i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++) {
+		snprintf(text, sizeof(text), "[deployment a]\ntargets = h\nfailover-manager = %s\n", wrong[i]);
+		buf_reset(&out);
+		assert_false(config_parse(&c, text, strlen(text), "f", &out));
+		assert_non_null(strstr(out.data, "failover-manager"));
+		config_done(&c);
+	}
+	buf_free(&out);
+}
+
 static void printed_is_readable(void **state)
 {
 	static const char text[] = "[deployment a]\ntargets = redis://u:p@h:1,[::1]:2,unix:///s\n"
@@ -587,7 +608,7 @@ int main(void)
 		cmocka_unit_test(long_line),	     cmocka_unit_test(modes_and_secrets),
 		cmocka_unit_test(printed_is_readable), cmocka_unit_test(maps),
 		cmocka_unit_test(whole_is_readable), cmocka_unit_test(could_be_written),
-		cmocka_unit_test(targets),
+		cmocka_unit_test(targets), cmocka_unit_test(failover_manager),
 		cmocka_unit_test(a_service_records_for_days),
 		cmocka_unit_test(low_bandwidth_asks_less_often),
 	};

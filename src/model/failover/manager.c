@@ -1,0 +1,102 @@
+#include "model/failover/manager.h"
+
+#include <string.h>
+
+#include "base/mem.h"
+#include "base/text.h"
+#include "model/sentinel/unlisted.h"
+#include "model/server_kind.h"
+#include "model/store.h"
+
+/* See redis_demote in the resource agent ocf:heartbeat:redis. */
+#define PACEMAKER_PLACEHOLDER "no-such-master"
+
+void model_name_manager(struct model *m, uint32_t profile, const char *name)
+{
+	struct named_manager *entry = MEM_APPEND(m->managers, m->manager_count, m->manager_cap);
+
+	entry->profile = profile;
+	text_clean(entry->name, sizeof(entry->name), name, strlen(name));
+}
+
+static const char *named_or_recognised(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < m->manager_count; i++)
+		if (m->managers[i].profile == d->profile)
+			return m->managers[i].name;
+	return d->has_pacemaker ? "Pacemaker" : NULL;
+}
+
+const char *deployment_manager(const struct model *m, const struct deployment *d)
+{
+	const char *name = d ? named_or_recognised(m, d) : NULL;
+
+	return name && !deployment_provider(m, d) ? name : NULL;
+}
+
+const char *group_manager(const struct model *m, const struct group *g)
+{
+	return g ? deployment_manager(m, model_deployment(m, g->deployment_id)) : NULL;
+}
+
+/* --- Pacemaker's placeholder ------------------------------------------------------------------ */
+
+bool info_awaits_manager(const struct model *m, const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA && f->master_link_up != 1 && m->rules >= RULES_1_7 &&
+	       strcmp(f->master.host, PACEMAKER_PLACEHOLDER) == 0;
+}
+
+bool node_awaits_manager(const struct model *m, const struct node *n)
+{
+	return n && n->info_at_ms != 0 && info_awaits_manager(m, &n->info);
+}
+
+static bool has_replid(const struct node *n, const char *replid)
+{
+	return replid_is_set(replid) &&
+	       (strcmp(n->info.replid, replid) == 0 || strcmp(n->info.replid2, replid) == 0);
+}
+
+/* A held server has no link, so only its history shows where it belongs. */
+static bool are_peers(const struct model *m, const struct node *a, const struct node *b)
+{
+	return a != b && (node_awaits_manager(m, a) || node_awaits_manager(m, b)) &&
+	       (has_replid(a, b->info.replid) || has_replid(a, b->info.replid2));
+}
+
+static void join_peers(struct model *m, const struct node *n)
+{
+	const struct node *other;
+
+	for (size_t cursor = 0; (other = model_next_node(m, &cursor));) {
+		const struct deployment *own = deployment_get(m, n->deployment_id);
+		const struct deployment *d = deployment_get(m, other->deployment_id);
+
+		if (d && d != own && d->kind == KIND_REPLICATION && d->profile == own->profile &&
+		    are_peers(m, n, other))
+			deployment_merge(m, own->id, d->id);
+	}
+}
+
+void manager_observe(struct model *m, const struct node *n)
+{
+	struct deployment *d = deployment_get(m, n->deployment_id);
+
+	if (!d || d->kind != KIND_REPLICATION)
+		return;
+	if (node_awaits_manager(m, n) && !d->has_pacemaker) {
+		d->has_pacemaker = true;
+		m->changed |= TOPIC_HEALTH;
+	}
+	if (m->changed & TOPIC_TOPOLOGY)
+		join_peers(m, n);
+}
+
+const struct node *manager_placed_peer(const struct model *m, const struct node *n)
+{
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other->group_id != 0 && are_peers(m, n, other))
+			return other;
+	return NULL;
+}

@@ -1,0 +1,31 @@
+/*
+ * Decides who manages a deployment's failovers besides redoubt and the servers: a failover manager,
+ * such as Pacemaker or keepalived. The operator names it, or redoubt recognises Pacemaker.
+ *
+ * A manager runs beside ordinary servers, so all checks apply. A provider (server_kind.h) differs:
+ * its servers follow rules that redoubt does not know.
+ */
+#ifndef FAILOVER_MANAGER_H
+#define FAILOVER_MANAGER_H
+
+#include "model/model.h"
+
+/* Applies the setting failover-manager to the deployments of a profile. Key frames store it. */
+void model_name_manager(struct model *m, uint32_t profile, const char *name);
+/* Return the manager's name, or NULL if none is known. d and g may be NULL. */
+const char *deployment_manager(const struct model *m, const struct deployment *d);
+const char *group_manager(const struct model *m, const struct group *g);
+
+/*
+ * True if INFO f is from a replica that Pacemaker holds without a master. Its resource agent then
+ * names a placeholder, which is no server.
+ */
+bool info_awaits_manager(const struct model *m, const struct info_facts *f);
+/* The same by the last INFO of n, which may be NULL. */
+bool node_awaits_manager(const struct model *m, const struct node *n);
+/* Call with the new INFO of n. Recognises Pacemaker, and keeps the servers that it holds together. */
+void manager_observe(struct model *m, const struct node *n);
+/* Returns another server with n's replication history that has a group, or NULL. */
+const struct node *manager_placed_peer(const struct model *m, const struct node *n);
+
+#endif
