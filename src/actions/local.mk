@@ -16,6 +16,7 @@ libactions_a_SOURCES = \
 	src/actions/action/disconnect.c \
 	src/actions/action/dry_run.c src/actions/action/dry_run.h \
 	src/actions/action/flushconfig.c \
+	src/actions/action/fitting.c src/actions/action/fitting.h \
 	src/actions/action/fix.c \
 	src/actions/action/unmonitor.c \
 	src/actions/action/forget.c \

@@ -25,6 +25,9 @@ libui_a_SOURCES = \
 	src/ui/ui_menu.c src/ui/ui_menu.h \
 	src/ui/ui_mouse.c src/ui/ui_mouse.h \
 	src/ui/ui_open.c \
+	src/ui/ui_offer.c src/ui/ui_offer.h \
+	src/ui/ui_set.c src/ui/ui_set.h \
+	src/ui/ui_words.c src/ui/ui_words.h \
 	src/ui/ui_password.c src/ui/ui_password.h \
 	src/ui/ui_private.h \
 	src/ui/ui_replay.c src/ui/ui_replay.h \

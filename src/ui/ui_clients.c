@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
 static const struct action_kind *action_for(const struct model *m, uint32_t deployment_id,
@@ -36,12 +37,26 @@ const struct action_kind *ui_advised_action(const struct ui *ui, uint32_t deploy
 	return problem_row(earlier->lead.kind)->alert == ALERT_DATA_LOSS ? &action_demote : kind;
 }
 
+/* True if the operator has selected a server, or opened its screen, and `other` is not that one. */
+static bool has_selected_another(struct ui *ui, const struct action_context *on,
+				 const struct action_context *other)
+{
+	struct selection s;
+
+	if (!ui_selection_get(ui, &s) && ui->current != SCREEN_NODE &&
+	    (ui->current != SCREEN_LOAD || ui->load.replica_id == 0))
+		return false;
+	return on->node_id != 0 ? on->node_id != other->node_id
+				: on->group_id != 0 && on->group_id != other->group_id;
+}
+
 struct action_context ui_aim_within(struct ui *ui, const struct action_kind *kind)
 {
 	struct action_context on = ui_action_context(ui), advised;
 
 	if (action_target_is_empty(&on.aim) && kind->is_aimed &&
 	    ui_advised_action(ui, on.deployment_id, &advised) &&
+	    !has_selected_another(ui, &on, &advised) &&
 	    action_applies(kind, &advised, ui->app->model, app_now_ms(ui->app)))
 		return advised;
 	return on;
@@ -64,18 +79,24 @@ static struct action_target parse_target(const char *typed)
 bool ui_disconnect(struct ui *ui, const char *argument, struct buf *err)
 {
 	struct action_context on = ui_aim_within(ui, &action_disconnect);
+	const struct group *g = model_group(ui->app->model, on.group_id);
 
 	if (strlen(argument) >= CLIENT_NAME_BYTES) {
 		buf_addstr(err, "that name is too long: select the client on the Load screen");
 		return false;
 	}
-	if (argument[0]) {
+	if (argument[0])
 		on.aim = parse_target(argument);
-		/* Target the master's clients whichever row is selected, except on a node's own
-		 * screen. */
-		if (ui->current != SCREEN_NODE && on.group_id != 0)
-			on.node_id = 0;
+	/* A name means the master's client, except on a server's own screens. */
+	if (argument[0] && ui->current != SCREEN_NODE && ui->current != SCREEN_LOAD && g) {
+		const struct action_context master = {.node_id = g->master_id, .group_id = g->id};
+
+		if (has_selected_another(ui, &on, &master)) {
+			ui_offer(ui, &action_disconnect, &on, "");
+			return true;
+		}
+		on.node_id = 0;
 	}
-	ui_open_sheet(ui, &action_disconnect, &on, false);
+	ui_open_or_offer(ui, &action_disconnect, &on, "");
 	return true;
 }

@@ -10,6 +10,7 @@
 #include "app/maintenance/drain.h"
 #include "app/net/ambiguity.h"
 #include "model/short_names.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
 /* --- opening and leaving ---------------------------------------------------------------------- */
@@ -71,8 +72,8 @@ bool ui_drain_open(struct ui *ui, const char *host, struct buf *err)
 	host = full_host(ui, host);
 	if (!reuses_last_drain(ui->app, host)) {
 		if (host[0] == '\0' && !n) {
-			buf_addstr(err, "which host? Select a node, or type :drain HOST");
-			return false;
+			ui_offer_arguments(ui, "drain");
+			return true;
 		}
 		host = host[0] ? host : node_host(n);
 		if (name_is_ambiguous(ui->app->network, ui->app->model, host, why) ||

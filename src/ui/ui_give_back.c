@@ -9,6 +9,7 @@
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/write_list.h"
 #include "app/lost_writes/write_store.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
 #define COMMAND_NOTICE_MS 60000 /* time to copy a shell command */
@@ -47,6 +48,23 @@ static const struct write_set *find_set(struct ui *ui, const char *name)
 	return s ? write_store_of_group(store, s->divergence.group_id) : NULL;
 }
 
+/* True if s is not of the selected group, and another group has a set too. */
+static bool is_one_of_several(struct ui *ui, const struct write_set *s)
+{
+	const struct write_store *store = ui->app->write_store;
+
+	if (s->divergence.group_id == ui_action_context(ui).group_id)
+		return false;
+	for (size_t i = 0; i < write_store_count(store); i++) {
+		const struct write_set *other = write_store_at(store, i);
+
+		if (other->divergence.group_id != s->divergence.group_id &&
+		    (write_set_is_undecided(other) || write_set_is_kept_by_peer(other)))
+			return true;
+	}
+	return false;
+}
+
 static void show_service_command(struct app *app, const struct write_set *s)
 {
 	app_notice(app, HEALTH_WARNING, "for the service, run: %s", s->service_command);
@@ -63,6 +81,10 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 	if (!s) {
 		buf_addf(err, "no writes%s%s are kept", name[0] ? " of " : "", name);
 		return false;
+	}
+	if (!name[0] && is_one_of_several(ui, s)) {
+		ui_offer_arguments(ui, "give-back");
+		return true;
 	}
 	if (name[0] && s->divergence.deployment_id != ui->deployment_id &&
 	    write_list_is_ambiguous(ui->app, s, name, "")) {

@@ -11,9 +11,12 @@
 #include "model/short_names.h"
 #include "ui/ui_members.h"
 #include "ui/ui_menu.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 #include "ui/ui_roll.h"
+#include "ui/ui_set.h"
 #include "ui/ui_theme.h"
+#include "ui/ui_words.h"
 
 struct line_command {
 	const char *name, *argument, *help;
@@ -308,13 +311,6 @@ static bool run_picture(struct ui *ui, const char *argument, struct buf *err)
 	return true;
 }
 
-static void complete_set(struct ui *ui, const char *typed, struct line_candidates *out)
-{
-	(void)ui;
-	for (size_t i = 0; ui_action_setting_at(i) != NULL; i++)
-		line_candidates_add(out, ui_action_setting_at(i), typed, strlen(typed));
-}
-
 static bool run_probe(struct ui *ui, const char *argument, struct buf *err)
 {
 	bool was_on = app_probes(ui->app, ui->deployment_id), on = strcmp(argument, "on") == 0;
@@ -361,7 +357,7 @@ static const struct line_command line_commands[] = {
 	  KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
 	{ "ack", "TIME", "acknowledge alerts: 30m, 2h or off", KEYS_LIVE, ui_ack, NULL },
 	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, run_probe, complete_probe },
-	{ "set", "NAME N", "change a Sentinel setting (SENTINEL SET)", KEYS_ALWAYS, ui_action_set, complete_set },
+	{ "set", "NAME [VALUE]", "change a setting (CONFIG SET, SENTINEL SET)", KEYS_ALWAYS, ui_set, ui_set_complete },
 	{ "disconnect", "[CLIENT]", "close a client's connections (CLIENT KILL)", KEYS_LIVE, ui_disconnect, NULL },
 	{ "password", "", "enter a password that a server needs", KEYS_LIVE, ui_password_command, NULL },
 	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
@@ -393,12 +389,16 @@ static const struct line_command line_commands[] = {
 };
 #define LINE_COMMANDS (sizeof(line_commands) / sizeof(line_commands[0]))
 
-static bool run_demo(struct ui *ui, const char *operation, const char *name, struct buf *err)
+static bool run_demo(struct ui *ui, const char *command, const char *operation, const char *name, struct buf *err)
 {
 	struct action_context on = ui_action_context(ui);
 	const struct node *n = node_by_name_or_address(ui->app->model, on.deployment_id, name, 0);
 	if (name[0] != '\0')
 		on = (struct action_context){ .node_id = n != NULL ? n->id : 0 };
+	if (name[0] == '\0' && app_demo_port(ui->app, &on) == 0) {
+		ui_offer_arguments(ui, command);
+		return true;
+	}
 	buf_addstr(err, "select or name a server of the demo");
 	return ui_refuses_past(ui) || app_demo_run(ui->app, app_demo_port(ui->app, &on), operation);
 }
@@ -483,6 +483,15 @@ static bool is_name(const char *word, const char *const *names, size_t count)
 	return false;
 }
 
+/* The word "add" has a hint of its own. */
+static bool is_own_word(const char *word, const char *const *names, size_t count)
+{
+	for (size_t i = 0; i < count; i++)
+		if (strncasecmp(names[i], word, strlen(word)) == 0)
+			return true;
+	return strcmp(word, "add") == 0;
+}
+
 /* ":i" and ":in" abbreviated other commands before there was :info. */
 static bool yields_prefix(const char *name, const char *typed)
 {
@@ -550,7 +559,7 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 		return c->run(ui, argument, err);
 	for (size_t i = 0; i < DEMO_COMMANDS; i++)
 		if (strcmp(name, demo_commands[i].name) == 0)
-			return run_demo(ui, demo_commands[i].operation, argument, err);
+			return run_demo(ui, name, demo_commands[i].operation, argument, err);
 	/* Typed, it is for the selection, whatever line 2 says. */
 	if (b != NULL && b->command == CMD_FAILOVER && argument[0] == '\0')
 		return ui_action_run(ui, action_failover.name);
@@ -575,8 +584,11 @@ void ui_line_run(struct ui *ui, const char *text)
 	split(text, word, sizeof(word), argument, sizeof(argument));
 	if (word[0] == '\0')
 		return;
-	const char *name = name_in_full(word, names, all_names(ui, names), &err);
-	if (name == NULL)
+	size_t count = all_names(ui, names);
+	const char *name = name_in_full(word, names, count, &err);
+	if (name == NULL && !is_own_word(word, names, count) && ui_words_open(ui, text + strspn(text, " :")))
+		buf_reset(&err);
+	else if (name == NULL)
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	else if (!run(ui, name, argument, &err))
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s: %s", name, buf_str(&err));
@@ -617,6 +629,7 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 	}
 	for (size_t i = 0; i < count; i++)
 		line_candidates_search(out, names[i], &details[i], typed);
+	ui_words_search(typed, out);
 }
 
 /* The command with an argument that this word names or abbreviates; or NULL. */
@@ -636,7 +649,13 @@ void ui_line_complete(void *user, const char *text, struct line_candidates *out)
 	struct ui *ui = user;
 	const char *word = text + strspn(text, " :");
 	size_t len = strcspn(word, " ");
+	struct line_command demo = { .use = KEYS_LIVE, .complete = complete_node };
 	const struct line_command *c = word[len] != '\0' ? command_typed(ui, word, len) : NULL;
+	for (size_t i = 0; ui->app->demo != NULL && word[len] != '\0' && i < DEMO_COMMANDS; i++)
+		if (text_is(word, len, demo_commands[i].name)) {
+			demo.name = demo_commands[i].name;
+			c = &demo;
+		}
 	if (c == NULL) {
 		out->start = (size_t)(word - text);
 		list_commands(ui, word, out);

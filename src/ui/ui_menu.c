@@ -4,15 +4,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actions/setting/set_setting.h"
 #include "model/inventory/node_labels.h"
 #include "app/lost_writes/write_store.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "app/demo/app_demo.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
+#include "ui/ui_set.h"
 
-#define SET_PREFIX "set-"
 /* No actions, but sheets of their own. */
 #define DRAIN	   "drain"
 #define GIVE_BACK  "give-back"
@@ -26,6 +26,7 @@ struct action_menu {
 	bool lists_advised; /* the search has not removed that entry */
 	bool is_searching;
 	struct prompt search;
+	struct offer *offer; /* owned; if set, the entries are the servers that one command fits */
 	uint16_t demo_port; /* of the selected server; 0: it is not one of the demo's */
 };
 
@@ -158,6 +159,10 @@ static void keep_matches(struct action_menu *am)
 /* Made anew for each frame: what is in the way comes and goes while it is looked at. */
 static void fill(struct ui *ui, struct action_menu *am)
 {
+	if (am->offer != NULL) {
+		offer_fill(ui, am->offer, am->search.text, &am->menu);
+		return;
+	}
 	bool on_advised = am->lists_advised && am->menu.selected == 0;
 	const struct action_kind *selected =
 		am->menu.count > 0 ? am->kinds[am->menu.selected] : NULL;
@@ -231,8 +236,18 @@ void ui_menu_open(struct ui *ui)
 	ui->menu = am;
 }
 
+void ui_menu_open_offer(struct ui *ui, struct offer *offer)
+{
+	ui_menu_close(ui);
+	ui->menu = mem_alloc(sizeof(*ui->menu));
+	ui->menu->offer = offer;
+	fill(ui, ui->menu);
+}
+
 void ui_menu_close(struct ui *ui)
 {
+	if (ui->menu != NULL)
+		offer_free(ui->menu->offer);
 	free(ui->menu);
 	ui->menu = NULL;
 }
@@ -287,6 +302,18 @@ static void open_selected(struct ui *ui)
 		open_other(ui, name, &on);
 }
 
+static void accept_offer(struct ui *ui)
+{
+	struct offer *offer = ui->menu->offer;
+	size_t index = ui->menu->menu.selected;
+	if (ui->menu->menu.count == 0)
+		return;
+	ui->menu->offer = NULL;
+	ui_menu_close(ui);
+	offer_accept(ui, offer, index);
+	offer_free(offer);
+}
+
 /* A match in a label is better than one in a command or a description. */
 static size_t best_match(const struct action_menu *am)
 {
@@ -317,7 +344,7 @@ void ui_menu_key(struct ui *ui, uint32_t key)
 {
 	struct menu *menu = &ui->menu->menu;
 	if (key == KEYC_ENTER) {
-		open_selected(ui);
+		(ui->menu->offer != NULL ? accept_offer : open_selected)(ui);
 		return;
 	}
 	if (ui->menu->is_searching && search_key(ui, ui->menu, key))
@@ -338,28 +365,12 @@ void ui_menu_key(struct ui *ui, uint32_t key)
 
 /* --- typed ------------------------------------------------------------------------------------- */
 
-static bool is_setting(const struct action_kind *kind)
-{
-	return strncmp(kind->name, SET_PREFIX, strlen(SET_PREFIX)) == 0;
-}
-
-static const struct action_kind *nth(size_t index, bool setting)
-{
-	for (size_t i = 0; i < action_kind_count; i++)
-		if (is_setting(action_kinds[i]) == setting && index-- == 0)
-			return action_kinds[i];
-	return NULL;
-}
-
 const struct action_kind *ui_action_at(size_t index)
 {
-	return nth(index, false);
-}
-
-const char *ui_action_setting_at(size_t index)
-{
-	const struct action_kind *kind = nth(index, true);
-	return kind != NULL ? kind->name + strlen(SET_PREFIX) : NULL;
+	for (size_t i = 0; i < action_kind_count; i++)
+		if (!text_starts_with(action_kinds[i]->name, SENTINEL_SET_PREFIX) && index-- == 0)
+			return action_kinds[i];
+	return NULL;
 }
 
 bool ui_action_run(struct ui *ui, const char *name)
@@ -370,36 +381,5 @@ bool ui_action_run(struct ui *ui, const char *name)
 		ui_open_action(ui, action_kinds[i]);
 		return true;
 	}
-	return false;
-}
-
-bool ui_action_set(struct ui *ui, const char *argument, struct buf *err)
-{
-	size_t len = strcspn(argument, " ");
-	const char *value = argument + len + strspn(argument + len, " ");
-	for (size_t i = 0; i < action_kind_count; i++) {
-		const char *name = action_kinds[i]->name + strlen(SET_PREFIX);
-		if (!is_setting(action_kinds[i]) || strlen(name) != len || memcmp(name, argument, len) != 0)
-			continue;
-		ui_open_action(ui, action_kinds[i]);
-		/* What is wrong with it the sheet says, and asks again. */
-		if (value[0] != '\0' && ui->sheet != NULL &&
-		    action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app)))
-			app_action_ask(ui->app, ui->sheet);
-		return true;
-	}
-	for (size_t i = 0; data_setting_at(i) != NULL; i++) {
-		if (!text_is(argument, len, data_setting_at(i)->name))
-			continue;
-		struct action_context on = ui_action_context(ui);
-		on.setting.name = data_setting_at(i)->name;
-		ui_open_sheet(ui, &action_set_setting, &on, false);
-		if (value[0] != '\0' && ui->sheet != NULL)
-			action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app));
-		return true;
-	}
-	buf_addf(err, "%.*s is no setting:", (int)len, argument);
-	for (size_t i = 0; ui_action_setting_at(i) != NULL; i++)
-		buf_addf(err, "%s %s", i > 0 ? "," : "", ui_action_setting_at(i));
 	return false;
 }

@@ -7,13 +7,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "base/buf.h"
 #include "tui/pane.h"
 
 struct action_kind;
+struct offer;
 struct ui;
 
 void ui_menu_open(struct ui *ui);
+void ui_menu_open_offer(struct ui *ui, struct offer *offer); /* see ui_offer.h; takes ownership */
 void ui_menu_close(struct ui *ui);
 bool ui_menu_is_open(const struct ui *ui);
 void ui_menu_key(struct ui *ui, uint32_t key); /* while it is open */
@@ -22,10 +23,6 @@ void ui_menu_draw(struct ui *ui, const struct pane *whole);
 
 /* Actions that are typed by their name alone: NULL behind the last one. */
 const struct action_kind *ui_action_at(size_t index);
-/* "quorum 3": a setting of the Sentinels and its value. False with the reason in err. */
-bool ui_action_set(struct ui *ui, const char *argument, struct buf *err);
-/* What may stand behind `:set`; NULL behind the last one. */
-const char *ui_action_setting_at(size_t index);
 /* False: no action has this name. */
 bool ui_action_run(struct ui *ui, const char *name);
 

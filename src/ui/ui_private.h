@@ -236,8 +236,6 @@ void ui_check_quorum(struct ui *ui);
 void ui_aim_note(struct ui *ui);
 /* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */
 const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id, enum headline_key key);
-/* Returns the selection if it has a second master, else a set of the same deployment that has one. */
-struct action_context ui_aim_at_second_master(struct ui *ui);
 /* Adds a line to a copy of the open sheet, if that is a failover of another set than the operator has selected. */
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet);
 
@@ -247,6 +245,8 @@ void ui_leave_sheet(struct ui *ui); /* an action goes on without it; none is ope
 /* The command is another one: a name that was typed before is not meant for it. */
 void ui_sheet_changed(struct ui *ui, const struct action *a);
 struct selection ui_selected(struct ui *ui);
+/* False if the cursor only rests where a list of servers has put it. */
+bool ui_is_selected_by_hand(struct ui *ui);
 /* What an action would act on now. */
 struct action_context ui_action_context(struct ui *ui);
 /* True: the history is shown, and it says so. Its ids mean other servers now, and nothing is done to them. */

@@ -6,6 +6,7 @@
 #include "app/switchover/journal_scan.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 #include "ui/ui_remedies.h"
 #include "ui/ui_step.h"
@@ -109,7 +110,7 @@ void ui_open_sheet(struct ui *ui, const struct action_kind *kind, const struct a
 }
 
 /* Where the first row is a replica nobody has selected it by opening the screen: the servers choose. */
-static bool is_selected_by_hand(struct ui *ui)
+bool ui_is_selected_by_hand(struct ui *ui)
 {
 	const struct view *v = ui_focused_view(ui);
 	struct selection s;
@@ -122,9 +123,9 @@ static bool is_selected_by_hand(struct ui *ui)
 
 static void open_on(struct ui *ui, const struct action_kind *kind, struct action_context on)
 {
-	if (kind == &action_failover && on.group_id != 0 && !is_selected_by_hand(ui))
+	if (kind == &action_failover && on.group_id != 0 && !ui_is_selected_by_hand(ui))
 		on.node_id = 0;
-	ui_open_sheet(ui, kind, &on, true);
+	ui_open_or_offer(ui, kind, &on, "");
 }
 
 void ui_open_action(struct ui *ui, const struct action_kind *kind)
@@ -133,7 +134,7 @@ void ui_open_action(struct ui *ui, const struct action_kind *kind)
 	if (kind == &action_failover || kind == &action_ckquorum)
 		open_on(ui, kind, ui_selection_context(ui));
 	else
-		open_on(ui, kind, kind == &action_demote ? ui_aim_at_second_master(ui) : ui_aim_within(ui, kind));
+		open_on(ui, kind, ui_aim_within(ui, kind));
 }
 
 void ui_open_failover(struct ui *ui)

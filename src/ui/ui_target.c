@@ -8,6 +8,7 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/state/group_state.h"
 #include "analysis/status_line/headline.h"
+#include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
 #define ADVICE_GRACE_MS 5000
@@ -258,22 +259,7 @@ void ui_check_quorum(struct ui *ui)
 {
 	struct action_context on = ui_aim(ui, HEADLINE_NO_KEY);
 
-	ui_open_sheet(ui, &action_ckquorum, &on, true);
-}
-
-struct action_context ui_aim_at_second_master(struct ui *ui)
-{
-	const struct model *m = ui->app->model;
-	struct action_context on = ui_action_context(ui);
-	const struct deployment *d = model_deployment(m, on.deployment_id);
-
-	if (action_applies(&action_demote, &on, m, app_now_ms(ui->app)))
-		return on;
-	for (size_t i = 0; d && i < d->group_count; i++)
-		if (needs_action(m, d->groups[i], HEADLINE_ACTIONS))
-			return (struct action_context){.deployment_id = d->id,
-						       .group_id = d->groups[i]->id};
-	return on;
+	ui_open_or_offer(ui, &action_ckquorum, &on, "");
 }
 
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet)

@@ -1,6 +1,6 @@
 #!/bin/bash
 # :set for data nodes on real servers: each setting, and a bad value, a missing permission, an unwritable file, a dead
-# member and a renamed CONFIG.
+# member and a renamed CONFIG. Also the offer of servers for a selection that does not fit.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -74,6 +74,18 @@ for row in 'maxclients 300|300' "repl-backlog-size 4mb|$((4 * MB))" 'repl-timeou
 	check "a replica has it" grep -qx "${row#*|}" <<<"$(values "${row%% *}" "$R1")"
 	leave_sheet
 done
+
+type_line 'set replica-priority 0'
+check "without a selection, the servers are offered" wait_screen 'Choose a server for :set replica-priority'
+screen_keys / && screen_keys -l "$R2" && screen_keys Enter
+check "the chosen one is confirmed" confirm "$R2"
+check "and changed" action_ends set verified '0 on 1 of 1'
+equal "the others are not" "100 100 0" "$(values replica-priority "$M" "$R1" "$R2")"
+leave_sheet
+
+type_line 'set appendfsync always'
+check "any other setting gets a command" wait_dialog 'redis-cli .*CONFIG SET appendfsync always'
+leave_sheet
 
 # --- errors ----------------------------------------------------------------------------------------
 

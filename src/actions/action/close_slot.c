@@ -195,7 +195,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->by_commands = true;
 	a->sheet.confirm_what = "the node that has it open";
 	if (!n)
-		return action_block(a, "select a node of a cluster first");
+		return action_block(a, "it needs a node of a cluster");
 	cluster_set_subject(a, n);
 	if (!find_half_open(m, n, &h))
 		return action_block(

@@ -161,7 +161,12 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->by_commands = true;
 	a->sheet.confirm_what = "the node to forget";
 	if (!gone && id[0] == '\0')
-		return action_block(a, "select a node of a cluster first");
+		return action_block(
+		    a, "%s",
+		    d && d->kind == KIND_SENTINEL
+			? "only a cluster forgets nodes: under Sentinel, type :reset"
+		    : d && d->kind != KIND_CLUSTER ? "only a cluster forgets nodes"
+						   : "select a node of a cluster first");
 	const char *const argv[] = {"CLUSTER", "FORGET", gone ? gone->cluster_id : id};
 	if (gone)
 		cluster_set_subject(a, gone);

@@ -141,6 +141,13 @@ COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, "resume-migration",
 COMMAND(CONFIG_SET, AT_GROUP, "config-set", "change the setting", .needs_name = true,
 	.command = "{cli} CONFIG SET {name} {value}{rewrite}",
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
+COMMAND(CONFIG_SET_CLUSTER, AT_CLUSTER, "config-set-cluster", "change it in the whole cluster",
+	.needs_name = true,
+	.command = "{cluster cli} --cluster call {address} CONFIG SET {name} {value}{rewrite all}",
+	.risk = "redoubt has not checked this value, and an error does not stop the other nodes")
+COMMAND(SENTINEL_SET, AT_SENTINELS, "sentinel-set", "change the Sentinels' setting",
+	.needs_name = true, .command = "{cli} SENTINEL SET {group} {name} {value}",
+	.risk = "redoubt has not checked this value, and it takes effect immediately")
 COMMAND(CONFIG_SET_SECRET, AT_GROUP, "config-set-secret", "change the setting", .needs_name = true,
 	.prompt = "New value", .command = "{secret} | {cli} -x CONFIG SET {name}",
 	.risk = "a wrong value locks out clients or replicas. Change the configuration file too")

@@ -79,6 +79,7 @@ TABLE = [
     (scenes.monitored_replica, [Row("repoint", "PUBLISH __sentinel__", [*USUAL, PLAN], never_ends=True)]),
     (scenes.standalone, [
         Row("bgsave", "BGSAVE", USUAL, "{master}"),
+        Row("set", "CONFIG SET maxmemory 1gb", [Keys(":set", ":set maxmemory<Enter>")], value="1gb"),
         Row("rewrite", "CONFIG REWRITE", [*USUAL, Keys("w in :roll", ":roll<Enter>", "w")], "{master}"),
         Row("failover", SWITCHES, [*FAILOVER, Keys("its alias", ":switchover<Enter>"),
                                    Option("--switchover {master}")]),
@@ -100,7 +101,7 @@ TABLE = [
 ]
 
 # Actions and `:` commands that change no server, or only open the dialog of a row.
-HARMLESS = set("""ckquorum ping look-at-key to-copy roll set ack password note answer at speed node slot screen
+HARMLESS = set("""ckquorum ping look-at-key to-copy roll ack password note answer at speed node slot screen
     deployment filter sort by columns interval theme write report picture switchover info accept-replicas""".split())
 
 

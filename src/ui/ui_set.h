@@ -1,0 +1,16 @@
+/* `:set NAME [VALUE]`: opens the dialog of a setting, or shows the command for any other setting. */
+#ifndef UI_UI_SET_H
+#define UI_UI_SET_H
+
+#include "base/buf.h"
+#include "ui/ui_line.h"
+
+#define SENTINEL_SET_PREFIX "set-" /* of the actions that change a Sentinel's setting */
+
+struct ui;
+
+/* False with the reason in err. */
+bool ui_set(struct ui *ui, const char *argument, struct buf *err);
+void ui_set_complete(struct ui *ui, const char *typed, struct line_candidates *out);
+
+#endif
