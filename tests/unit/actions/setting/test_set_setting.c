@@ -1,5 +1,5 @@
 /* `:set` for data nodes: values, refusals, warnings, the order of its commands, and errors. */
-#include "actions.h"
+#include "tests/unit/helpers/actions.h"
 
 #include "actions/setting/set_setting.h"
 #include "base/text.h"
