@@ -1,5 +1,5 @@
 /* Which selections an action fits. */
-#include "actions.h"
+#include "tests/unit/helpers/actions.h"
 
 #include "actions/action/fitting.h"
 #include "actions/setting/set_setting.h"
