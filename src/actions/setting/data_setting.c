@@ -39,7 +39,7 @@ static const struct data_setting settings[] = {
      .form = "a number of connections, from 1 to 1000000",
      .type = TYPE_COUNT,
      .min = 1,
-     /* A server stalls while it counts down to its limit of open files (adjustOpenFilesLimit). */
+     /* Our limit: a server stalls while it counts down to its open files (adjustOpenFilesLimit). */
      .max = 1000000,
      .effect_of_fall = "new connections are refused sooner",
      .usage = client_usage},
@@ -48,6 +48,7 @@ static const struct data_setting settings[] = {
      .form = "a size with a unit, such as 64mb, at least 16kb",
      .type = TYPE_SIZE,
      .min = 16 * KB, /* server.h: CONFIG_REPL_BACKLOG_MIN_SIZE */
+     .is_backlog = true,
      .effect_of_fall = "a replica that reconnects needs a full resync sooner"},
     {.name = "repl-timeout",
      .help = "how long a replication link may be silent before it is closed",

@@ -16,6 +16,7 @@ struct data_setting {
 	enum setting_type type;
 	int64_t min, max; /* max is for TYPE_COUNT */
 	bool zero_is_unlimited;
+	bool is_backlog; /* it fills up, and counts toward maxmemory */
 	/* It decides whether one server may be promoted. The others limit a group's members alike. */
 	bool is_per_server;
 	int64_t barring_value; /* is_per_server: the value that prevents a promotion */

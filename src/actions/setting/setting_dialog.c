@@ -6,9 +6,11 @@
 
 #include "actions/failover/failover.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/health/availability.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/state/server_state.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/short_names.h"
 
@@ -216,6 +218,41 @@ static void warn_of_use(struct action *a, const struct model *m)
 	}
 }
 
+static int64_t free_bytes(const struct info_facts *f)
+{
+	return max_i64(f->maxmemory_bytes - maxmemory_counted_bytes(f), 0);
+}
+
+/* Returns a member whose maxmemory has no room for the larger backlog, or NULL. */
+static const struct node *lacks_room_for_backlog(const struct action *a, const struct model *m)
+{
+	const struct setting_plan *p = a->plan;
+	int64_t wanted = a->on.setting.value.parts[0];
+
+	for (size_t i = 0; p->setting->is_backlog && i < p->count; i++) {
+		const struct node *n = model_node(m, p->members[i].node_id);
+
+		if (n && wanted > p->members[i].old.parts[0] && n->info.maxmemory_bytes > 0 &&
+		    n->info.used_memory_bytes != FACT_UNKNOWN &&
+		    wanted - max_i64(n->info.backlog_histlen_bytes, 0) > free_bytes(&n->info))
+			return n;
+	}
+	return NULL;
+}
+
+static void warn_of_backlog(struct action *a, const struct model *m)
+{
+	const struct setting_plan *p = a->plan;
+	const struct node *n = lacks_room_for_backlog(a, m);
+	char amount[SETTING_TEXT_MAX];
+
+	if (n)
+		WARN(a, "maxmemory",
+		     "the backlog counts toward it, and %s has only %s free: raise maxmemory first",
+		     NAME_OF(m, n->id),
+		     setting_amount_text(p->setting, free_bytes(&n->info), amount));
+}
+
 static void warn_of_timeout(struct action *a, const struct model *m)
 {
 	const struct setting_plan *p = a->plan;
@@ -289,6 +326,7 @@ void setting_describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	warn_of_memory(a, m);
 	warn_of_use(a, m);
+	warn_of_backlog(a, m);
 	warn_of_timeout(a, m);
 	warn_of_candidates(a, m);
 	describe_files(a, m);
@@ -318,6 +356,19 @@ static void add_choices(const struct action *a, const struct model *m, struct sh
 			    node_short_name(m, model_node(m, a->on.node_id)));
 }
 
+static void summarize_backlog(const struct action *a, const struct model *m,
+			      struct sheet_summary *out)
+{
+	const struct node *n = lacks_room_for_backlog(a, m);
+
+	if (n && maxmemory_evicts_nothing(&n->info))
+		summary_set(out, SUMMARY_CLIENTS, HEALTH_CRITICAL,
+			    "a master refuses writes once the backlog has filled its memory");
+	else if (n)
+		summary_set(out, SUMMARY_LOSS, HEALTH_CRITICAL,
+			    "a master evicts keys as the backlog fills");
+}
+
 void setting_summarize(const struct action *a, const struct model *m, int64_t now_ms,
 		       struct sheet_summary *out)
 {
@@ -338,4 +389,5 @@ void setting_summarize(const struct action *a, const struct model *m, int64_t no
 	summary_set(out, SUMMARY_LOSS, HEALTH_OK, "none");
 	summary_set(out, SUMMARY_CLIENTS, falls ? HEALTH_WARNING : HEALTH_OK, "%s",
 		    falls ? p->setting->effect_of_fall : "no interruption");
+	summarize_backlog(a, m, out);
 }

@@ -228,6 +228,11 @@ static void test_warnings(void **state)
 	assert_true(open_set(&s, MASTER, "maxmemory", "2gb"));
 	assert_true(has_line(s.a, "memory", "has only 1.0gb"));
 
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "16mb"));
+	assert_false(has_line(s.a, "maxmemory", ""));
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "24mb"));
+	assert_true(has_line(s.a, "maxmemory", "has only 22.0mb free"));
+
 	assert_true(open_set(&s, REPLICA, "replica-priority", "0"));
 	assert_int_equal(s.a->target_count, 1);
 	assert_false(has_line(s.a, "no candidate", ""));
