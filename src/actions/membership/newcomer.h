@@ -34,6 +34,7 @@ enum newcomer_query {
 	QUERY_MASTERUSER,
 	QUERY_MASTERAUTH,
 	QUERY_PROMOTION,
+	QUERY_READ_ONLY,
 	QUERY_DATABASES,
 	QUERY_PEERS, /* cluster nodes, or Sentinels */
 	QUERY_INFO,

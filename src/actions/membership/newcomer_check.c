@@ -54,6 +54,23 @@ static bool check_kind(struct action *a, const struct node *master)
 		     p->errors[QUERY_PEERS]);
 }
 
+/* Another target of the same section may well be the new server, so only other sections count. */
+static bool check_deployment(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct deployment *own = model_deployment(m, a->on.deployment_id);
+
+	FOR_EACH_MODEL_NODE(n, m) {
+		const struct deployment *d = model_deployment(m, n->deployment_id);
+
+		if (d && d->named && d->profile != own->profile &&
+		    strcmp(n->run_id, p->server.info.run_id) == 0)
+			return BLOCK("belongs to the deployment %s in redoubt's configuration",
+				     d->name);
+	}
+	return true;
+}
+
 static bool check_replication(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
@@ -99,17 +116,27 @@ static bool check_peers(struct action *a, const struct model *m, const struct no
 	return true;
 }
 
-/* A cluster accepts no master with keys as a replica, whatever their history. */
+/* Returns why the newcomer's keys must stay even if its history is older than the master's, or NULL. */
+static const char *reason_to_keep_keys(const struct newcomer *p)
+{
+	if (p->server.info.keys == 0)
+		return NULL;
+	if (p->is_cluster && p->server.info.role == ROLE_MASTER)
+		return "only an empty node can be added";
+	/* Writes to a replica do not advance its offset. */
+	return p->is_writable_as_replica ? "with replica-read-only no, some may be its own" : NULL;
+}
+
 static bool check_data(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
 	const struct info_facts *f = &p->server.info;
 	struct consent_answer answer =
 	    action_may_change(a, m, CHANGE_FOLLOW, NEWCOMER_ID, a->old_master_id);
+	const char *reason = reason_to_keep_keys(p);
 	char keys[UNITS_BYTES], obstacle[CONSENT_TEXT_BYTES];
 
-	if (answer.verdict == CONSENT_GIVEN &&
-	    !(p->is_cluster && f->role == ROLE_MASTER && f->keys > 0))
+	if (answer.verdict == CONSENT_GIVEN && !reason)
 		return true;
 	if (answer.verdict != CONSENT_GIVEN && answer.verdict != CONSENT_OWN_WRITES)
 		return action_block(a, "%s", consent_text(a->consent, answer, obstacle));
@@ -118,8 +145,7 @@ static bool check_data(struct action *a, const struct model *m)
 		     units_count(f->keys > 0 ? f->keys : f->functions, keys),
 		     f->keys > 0 ? "key" : "function",
 		     (f->keys > 0 ? f->keys : f->functions) == 1 ? "" : "s",
-		     p->is_cluster ? "only an empty node can be added"
-				   : "its replication history does not prove an older copy");
+		     reason ? reason : "its replication history does not prove an older copy");
 }
 
 static bool check_commands(struct action *a)
@@ -151,7 +177,7 @@ bool newcomer_is_fit(struct action *a, const struct model *m)
 
 	if (!master)
 		return action_block(a, "the master has left");
-	if (!check_kind(a, master) || !check_replication(a, m) ||
+	if (!check_kind(a, master) || !check_deployment(a, m) || !check_replication(a, m) ||
 	    !(p->is_cluster ? check_peers(a, m, master) : check_sentinels(a, m)) ||
 	    !check_data(a, m))
 		return false;

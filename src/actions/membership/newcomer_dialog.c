@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "actions/action/targeted.h"
+#include "analysis/health/availability.h"
 #include "analysis/replication/redundancy.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -86,6 +87,35 @@ static void describe_login(struct action *a)
 		WARN("no password", "unlike the master, it lets anybody read the data");
 }
 
+static void describe_clients(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct info_facts *f = &p->server.info;
+	int64_t others = f->connected_clients - 1;
+
+	/* redoubt and the Sentinels have connections to a server that they monitor. */
+	FOR_EACH_MODEL_NODE(n, m)
+		if (strcmp(n->run_id, f->run_id) == 0)
+			return;
+	if (!p->is_cluster && f->connected_clients > 1)
+		WARN("in use?", "%lld other client%s connected to it, and could no longer write",
+		     (long long)others, others == 1 ? " is" : "s are");
+}
+
+static void describe_memory(struct action *a, const struct node *master)
+{
+	const struct info_facts *f = &((const struct newcomer *)a->plan)->server.info;
+	int64_t needed = maxmemory_counted_bytes(&master->info);
+	char limit[UNITS_BYTES];
+
+	if (newcomer_attaches(a) && f->maxmemory_bytes > 0 && f->maxmemory_bytes < needed &&
+	    f->maxmemory_bytes != master->info.maxmemory_bytes)
+		WARN("maxmemory",
+		     "only %s, less than the master uses: if promoted, it evicts keys or refuses "
+		     "writes",
+		     units_bytes(f->maxmemory_bytes, limit));
+}
+
 static void describe_file(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
@@ -141,6 +171,8 @@ void newcomer_describe(struct action *a, const struct model *m, int64_t now_ms)
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "inspecting the server");
 	if (!master || !is_inspected(a))
 		return;
+	describe_clients(a, m);
+	describe_memory(a, master);
 	describe_login(a);
 	if (newcomer_attaches(a) && (p->is_never_promoted || a->on.newcomer.is_never_promoted))
 		NOTE("promotion", "never: %s %s %s", newcomer_promotion_setting(p),
@@ -164,15 +196,15 @@ static void summarize_effects(const struct action *a, const struct node *master,
 	if (f->keys > 0)
 		summary_set(
 		    out, SUMMARY_LOSS, HEALTH_WARNING,
-		    "none: its data (%s keys) is an older copy, which the master's replaces",
-		    units_count(f->keys, keys));
+		    "none: its data (%s key%s) is an older copy, which the master's replaces",
+		    units_count(f->keys, keys), f->keys == 1 ? "" : "s");
 	else
 		summary_set(out, SUMMARY_LOSS, HEALTH_OK, "none: it is empty");
 	if (newcomer_attaches(a))
 		summary_set(out, SUMMARY_CLIENTS, HEALTH_OK,
-			    "no interruption; the master %s to copy %s keys (%s in memory)",
+			    "no interruption; the master %s to copy %s key%s (%s in memory)",
 			    f->keys > 0 ? "may fork" : "forks",
-			    units_count(master->info.keys, keys),
+			    units_count(master->info.keys, keys), master->info.keys == 1 ? "" : "s",
 			    units_bytes(master->info.used_memory_bytes, size));
 	else
 		summary_set(out, SUMMARY_CLIENTS, HEALTH_OK, "no interruption");

@@ -46,6 +46,7 @@ void newcomer_query_command(const struct action *a, enum newcomer_query query,
 	const char *settings[] = {[QUERY_MASTERUSER] = "masteruser",
 				  [QUERY_MASTERAUTH] = "masterauth",
 				  [QUERY_PROMOTION] = newcomer_promotion_setting(p),
+				  [QUERY_READ_ONLY] = "replica-read-only",
 				  [QUERY_DATABASES] = "databases"};
 
 	if (query <= QUERY_MAY_ATTACH) {
@@ -122,6 +123,8 @@ static void read_setting(struct action *a, const struct model *m, enum newcomer_
 		p->login = judge_login(p, model_node(m, a->old_master_id), value);
 	else if (query == QUERY_PROMOTION)
 		p->is_never_promoted = reply_is(value, p->is_cluster ? "yes" : "0");
+	else if (query == QUERY_READ_ONLY)
+		p->is_writable_as_replica = reply_is(value, "no");
 	else
 		number_parse(value->str, value->len, 1, INT32_MAX,
 			     &p->server.config[CONFIG_DATABASES]);

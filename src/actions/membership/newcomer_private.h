@@ -43,7 +43,7 @@ struct newcomer {
 	char errors[QUERY_COUNT][NEWCOMER_ERROR_BYTES]; /* why a query failed, or "" */
 	int64_t sentinels;
 	struct newcomer_peers peers;
-	bool has_masteruser, is_never_promoted;
+	bool has_masteruser, is_never_promoted, is_writable_as_replica;
 	enum replication_login login;
 
 	unsigned steps, done; /* a bit for each enum join_step */
@@ -85,6 +85,7 @@ bool newcomer_next(struct action *a, const struct model *m, int64_t now_ms,
 		   struct action_command *out);
 void newcomer_command_replied(struct action *a, const struct model *m, size_t index,
 			      enum answer answer, const char *text, int64_t now_ms);
+bool newcomer_stop(struct action *a, int64_t now_ms);
 /* Ends the action, and lists what it has changed. */
 void newcomer_abort(struct action *a, enum action_stage stage, const char *why);
 

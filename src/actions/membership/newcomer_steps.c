@@ -150,11 +150,20 @@ bool newcomer_next(struct action *a, const struct model *m, int64_t now_ms,
 	return newcomer_step_command(p, step, out);
 }
 
+/* Without the remaining commands, a restart could turn the replica into a master or a candidate. */
+bool newcomer_stop(struct action *a, int64_t now_ms)
+{
+	const struct newcomer *p = a->plan;
+
+	(void)now_ms;
+	return a->command_count > 0 && p->step != JOIN_VERIFY;
+}
+
 void newcomer_command_replied(struct action *a, const struct model *m, size_t index,
 			      enum answer answer, const char *text, int64_t now_ms)
 {
 	struct newcomer *p = a->plan;
-	struct action_command c;
+	struct action_command c = {0};
 	char words[SENTENCE_BYTES], why[SENTENCE_BYTES];
 
 	(void)m, (void)index;

@@ -114,6 +114,9 @@ static void report_no_link(struct action *a, const struct node *master, bool has
 		    : p->login == LOGIN_MISSING || p->login == LOGIN_UNKNOWN || p->has_masteruser
 			? "its masteruser and masterauth, tls-replication, and the network"
 			: "tls-replication, and the network");
+	if (!has_resynced && !endpoint_is_numeric(&p->master))
+		text_append(why, sizeof(why), ". Its host must resolve the name %s",
+			    p->master.host);
 	text_append(why, sizeof(why), ". It keeps trying");
 	newcomer_abort(a, ACTION_FAILED, why);
 }

@@ -768,7 +768,7 @@ static void say_left(const struct app *app, const struct action *a)
 	bool unknown = a->stage == ACTION_UNKNOWN;
 	fprintf(stderr, "redoubt: %s %s: %s%s", a->kind->name, a->subject, unknown ? "outcome unknown: " : "",
 		a->outcome);
-	if (unknown && a->sent < a->target_count)
+	if (unknown && !a->by_commands && a->sent < a->target_count)
 		fprintf(stderr, "; not sent to %zu of %zu", a->target_count - a->sent, a->target_count);
 	fputc('\n', stderr);
 }

@@ -143,16 +143,44 @@ def unfit_servers_are_refused(site):
 
 
 def only_an_older_copy_is_replaced(site):
-    master, older, diverged = site.add_group("older", "diverged")
+    master, older, diverged, writable = site.add_group("older", "diverged", "writable")
     site.watch(master)
-    for server in older, diverged:
+    writable.call("CONFIG SET replica-read-only no")
+    writable.call("SET own 1")
+    for server in older, diverged, writable:
         server.call("REPLICAOF NO ONE")
     diverged.call("SET own 1")
     master.call("SET later 1")
     site.wait_for_poll(master)
     site.refuses(diverged, "does not prove an older copy")
+    site.refuses(writable, "replica-read-only no")
     site.attach(older)
     assert older.call("GET later") == "1"
+
+
+def servers_in_use_are_noticed(site):
+    master, billing = site.add_group()[0], site.add("billing")
+    master.call("SETRANGE page 3000000 x")
+    site.watch(master, "[deployment billing]", f"targets = {billing.addr}", "pass-env = DATA")
+    site.press(f":node {master.addr}<Enter>")
+    assert "belongs to the deployment billing" in site.open(f"replicate localhost:{billing.port}")
+    queue = site.add("new", "maxmemory 2mb")
+    assert "are connected" not in site.open(f"replicate {queue.addr}") and "maxmemory only" in site.text()
+    for _ in range(2):
+        queue.add_client("worker", f"AUTH {PASSWORD}")
+    wait_for("the dialog counts them", lambda: site.press("") and "2 other clients are connected" in site.text())
+
+
+def quitting_completes_the_commands(site):
+    master = site.add_group()[0]
+    site.watch(master)
+    new = site.add("new")
+    site.open(f"replicate {new.addr} never-promoted")
+    site.press(site.view["prompted"] + "<Enter>")
+    wait_for("the first command", lambda: site.press("") and PASSWORD in new.call("CONFIG GET masterauth"))
+    site.dashboard.stdin.close()
+    site.dashboard.wait(90)
+    assert f"replicaof {master.words}" in new.saved() and "replica-priority 0" in new.saved()
 
 
 def configuration_fails(site):
@@ -253,7 +281,8 @@ def run(case):
 
 CASES = [case for case in (sentinels_gain_and_lose_a_replica, cluster_gains_a_replica_and_a_shard,
                            password_is_sent_only_after_the_question, unfit_servers_are_refused,
-                           only_an_older_copy_is_replaced, configuration_fails, documented_permissions_suffice)
+                           only_an_older_copy_is_replaced, configuration_fails, documented_permissions_suffice,
+                           servers_in_use_are_noticed, quitting_completes_the_commands)
          if re.search(os.environ.get("ONLY", ""), case.__name__)]
 with concurrent.futures.ThreadPoolExecutor(len(CASES)) as pool:
     print(*pool.map(run, CASES), sep="\n")
