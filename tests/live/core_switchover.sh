@@ -43,6 +43,8 @@ if server_has 700; then
 	cli "$old" acl setuser default +@all >/dev/null
 fi
 
+# A ping between the promotion and the demotion would force a full resync, whatever redoubt does.
+cli "$old" config set repl-ping-replica-period 3600 >/dev/null
 count count
 unhurried "$WORK/steps" switch_over --yes
 equal "the switchover is verified" "0 verified 0" "$? $(outcome)"
