@@ -491,8 +491,10 @@ static struct node *ring_head(const struct model *m, const struct deployment *d,
  * who led goes on. */
 static void place_without_root(struct model *m, struct deployment *d, struct node *n, uint32_t old_group_id)
 {
-	const struct node *peer = old_group_id == 0 ? manager_placed_peer(m, n) : NULL;
-	struct group *g = group_by_id(m, d, peer != NULL ? peer->group_id : old_group_id);
+	struct group *g = group_by_id(m, d, old_group_id);
+	const struct node *peer = g == NULL || g->member_count == 0 ? manager_placed_peer(m, n) : NULL;
+	if (peer != NULL)
+		g = group_by_id(m, d, peer->group_id);
 	struct node *lead = g == NULL ? n : g->member_count == 0 ? node_get(m, g->master_id) : NULL;
 	/* The master has joined another group, and takes its silent members along. */
 	if (lead != NULL && lead->group_id != 0 && node_is_unresponsive(n))

@@ -16,6 +16,7 @@
 #include "analysis/replication/data_loss.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/group_state.h"
+#include "model/failover/manager.h"
 
 static json_t *reason_ids(unsigned passed_over)
 {
@@ -265,6 +266,8 @@ json_t *readiness_json(const struct model *m, const struct group *g, int64_t now
 	const struct readiness *r = &s.readiness;
 	group_failover_outlook(m, g, now_ms, &s);
 	readiness_add_manual_choice(m, g, now_ms, &s.readiness);
+	if (s.outlook == FAILOVER_MANAGED && deployment_named_manager(m, model_deployment(m, g->deployment_id)) == NULL)
+		s.outlook = FAILOVER_MANUAL;
 	json_t *o = json_object(), *reasons = json_array();
 	json_object_set_new(o, "verdict", value_string(ready_name(r->verdict)));
 	json_object_set_new(o, "automatic", value_string(outlooks[s.outlook]));

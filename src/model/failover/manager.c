@@ -19,12 +19,19 @@ void model_name_manager(struct model *m, uint32_t profile, const char *name)
 	text_clean(entry->name, sizeof(entry->name), name, strlen(name));
 }
 
-static const char *named_or_recognised(const struct model *m, const struct deployment *d)
+const char *deployment_named_manager(const struct model *m, const struct deployment *d)
 {
 	for (size_t i = 0; i < m->manager_count; i++)
 		if (m->managers[i].profile == d->profile)
 			return m->managers[i].name;
-	return d->has_pacemaker ? "Pacemaker" : NULL;
+	return NULL;
+}
+
+static const char *named_or_recognised(const struct model *m, const struct deployment *d)
+{
+	const char *name = deployment_named_manager(m, d);
+
+	return !name && d->has_pacemaker ? "Pacemaker" : name;
 }
 
 const char *deployment_manager(const struct model *m, const struct deployment *d)

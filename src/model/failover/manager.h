@@ -12,6 +12,8 @@
 
 /* Applies the setting failover-manager to the deployments of a profile. Key frames store it. */
 void model_name_manager(struct model *m, uint32_t profile, const char *name);
+/* Returns the value of that setting, or NULL. Only this may change what a script relies on. */
+const char *deployment_named_manager(const struct model *m, const struct deployment *d);
 /* Return the manager's name, or NULL if none is known. d and g may be NULL. */
 const char *deployment_manager(const struct model *m, const struct deployment *d);
 const char *group_manager(const struct model *m, const struct group *g);

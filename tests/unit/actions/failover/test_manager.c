@@ -9,6 +9,7 @@
 #include "model/failover/manager.h"
 #include "model/route.h"
 #include "model/store.h"
+#include "output/output_verdicts.h"
 #include "tests/unit/helpers/plan_steps.h"
 
 static struct world managed(struct world w)
@@ -92,6 +93,50 @@ static void only_a_common_history_joins_held_servers(void **state)
 	assert_ptr_equal(group_of(&w, OLD), group_of(&w, NEW));
 	assert_int_equal(model_deployment_count(w.m), 2);
 	world_end(&w);
+}
+
+/* The first server to reply has become a group before the others join its deployment. */
+static void held_servers_are_one_group_in_any_order(void **state)
+{
+	(void)state;
+	for (int order = 0; order < 12; order++) {
+		struct world w = world_new();
+		bool has_master = order >= 6;
+
+		for (int port = OLD; port <= OTHER; port++) {
+			target(&w, port);
+			link_up(&w, port);
+		}
+		for (int i = 0; i < 3; i++) {
+			int port = OLD + (order + i * (1 + order / 3 % 2)) % 3;
+
+			if (has_master && port == OLD)
+				info_master(&w, port, 5000, "");
+			else
+				hold(&w, port);
+			tick(&w, 10);
+		}
+		assert_int_equal(only_deployment(&w)->group_count, 1);
+		assert_true(!has_master || group_of(&w, OLD)->master_id == id_at(&w, OLD));
+		assert_int_equal(model_failover_count(w.m), 0);
+		world_end(&w);
+	}
+}
+
+static void json_changes_only_with_the_setting(void **state)
+{
+	(void)state;
+	for (int is_named = 0; is_named <= 1; is_named++) {
+		struct world w = is_named ? managed(standalone_world()) : standalone_world();
+
+		hold(&w, OTHER);
+		json_t *readiness = readiness_json(w.m, group_of(&w, OLD), w.now);
+
+		assert_string_equal(json_string_value(json_object_get(readiness, "automatic")),
+				    is_named ? "external" : "manual");
+		json_decref(readiness);
+		world_end(&w);
+	}
 }
 
 /* --- a named manager --- */
@@ -223,6 +268,8 @@ int main(void)
 	    cmocka_unit_test(placeholder_is_no_server_and_reveals_pacemaker),
 	    cmocka_unit_test(older_recordings_keep_the_placeholder_as_a_node),
 	    cmocka_unit_test(only_a_common_history_joins_held_servers),
+	    cmocka_unit_test(held_servers_are_one_group_in_any_order),
+	    cmocka_unit_test(json_changes_only_with_the_setting),
 	    cmocka_unit_test(promotion_waits_for_a_check_of_the_manager),
 	    cmocka_unit_test(dialog_allows_a_failover_with_check_first),
 	    cmocka_unit_test(files_are_rewritten_only_on_request),
