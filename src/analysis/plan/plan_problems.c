@@ -64,6 +64,8 @@ static bool supersedes(const struct planner *p, const struct draft *step,
 	/* The replica takes the slots with its keys, which any other repair would erase. */
 	if (step->server.form == STEP_PROMOTE_ORPHAN && about->kind == PROBLEM_SLOTS_UNCOVERED)
 		return true;
+	if (step->about.kind == PROBLEM_OWNER_REPLACED && about->kind == PROBLEM_SLOTS_UNCOVERED)
+		return step->about.count >= about->count;
 	if (row->is_hold || step->about.kind != PROBLEM_NONE ||
 	    (!has_node && step->server.group_id != about->group_id))
 		return false;

@@ -1,5 +1,6 @@
 /* Faults of a cluster in which each node runs, and says cluster_state:ok. */
 #include "analysis/failover/manual_failover.h"
+#include "tests/unit/helpers/plan_steps.h"
 #include "tests/unit/helpers/told.h"
 
 #define SHARDS_A_AND_B                                                                             \
@@ -97,6 +98,8 @@ static void failed_owner_without_an_address_is_reported_and_counted(void **state
 	assert_has(line_of(&w).text, "lost its nodes.conf");
 	cluster_votes_of(w.m, only_deployment(&w), NULL, &votes);
 	assert_int_equal(votes.voting, 3);
+	assert_has(printed_plan(&w), "restore the old nodes.conf");
+	assert_null(strstr(printed_plan(&w), "owner back"));
 	world_end(&w);
 }
 
