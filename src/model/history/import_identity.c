@@ -13,12 +13,15 @@
 #include "model/store.h"
 
 #define COMPARED_MEMBERS_MAX 64 /* per deployment */
+#define UPTIME_ERROR_MS      2000
 
 struct member {
 	uint32_t deployment_id; /* id in the current session */
 	const char *kind;       /* key prefix of `id`: "sentinel:" or "cluster:" */
 	char id[ID_BYTES];      /* Sentinel id or cluster node id; "": unknown */
 	struct endpoint addr;   /* announced address; unset if only the target address is known */
+	char run_id[ID_BYTES];
+	int64_t seen_wall_ms; /* when that process last replied; 0: never */
 };
 
 struct import_members {
@@ -31,7 +34,8 @@ static const char *persistent_id(const struct node *n)
 	return n->is_sentinel ? n->sentinel_id : n->cluster_id;
 }
 
-static void add_member(struct import_members *a, const struct node *n, uint32_t deployment_id)
+static void add_member(struct import_members *a, const struct model *old, const struct node *n,
+		       uint32_t deployment_id)
 {
 	struct member *to;
 
@@ -41,6 +45,8 @@ static void add_member(struct import_members *a, const struct node *n, uint32_t 
 	text_format(to->id, sizeof(to->id), "%s", persistent_id(n));
 	if (!n->is_target || endpoint_is_set(&n->dial))
 		to->addr = n->addr;
+	text_format(to->run_id, sizeof(to->run_id), "%s", n->run_id);
+	to->seen_wall_ms = n->info_at_ms != 0 ? model_wall_ms(old, n->info_at_ms) : 0;
 }
 
 struct import_members *import_members_extract(const struct model *old,
@@ -52,7 +58,7 @@ struct import_members *import_members_extract(const struct model *old,
 		for (size_t i = 0;
 		     deployment_map[d->id] != 0 && i < d->member_count && i < COMPARED_MEMBERS_MAX;
 		     i++)
-			add_member(a, member_at(old, d, i), deployment_map[d->id]);
+			add_member(a, old, member_at(old, d, i), deployment_map[d->id]);
 	return a;
 }
 
@@ -63,14 +69,42 @@ void import_members_free(struct import_members *a)
 	free(a);
 }
 
-static bool is_current_member(const struct model *m, const struct deployment *d,
-			      const struct member *old_member)
+static const struct node *find_by_id(const struct model *m, const struct deployment *d,
+				     const struct member *old_member)
 {
 	const struct node *n =
 	    old_member->id[0] ? node_by_key(m, old_member->kind, old_member->id) : NULL;
 
-	if (n && n->is_sentinel)
-		n = sentinel_by_id(m, d->id, old_member->id);
+	return n && n->is_sentinel ? sentinel_by_id(m, d->id, old_member->id) : n;
+}
+
+/* True if n is another process that already ran while the old member replied. */
+static bool ran_beside(const struct model *m, const struct node *n, const struct member *old_member)
+{
+	return node_started_ms(n) != 0 && strcmp(n->run_id, old_member->run_id) != 0 &&
+	       model_wall_ms(m, node_started_ms(n)) + UPTIME_ERROR_MS < old_member->seen_wall_ms;
+}
+
+/* Environments from one image share their Sentinels' ids. So do servers that have all moved, but
+ * those have restarted since. */
+static bool has_copied_ids(const struct import_members *a, const struct model *m,
+			   const struct deployment *d)
+{
+	for (size_t i = 0; i < a->count; i++) {
+		const struct member *old = &a->items[i];
+		const struct node *n = old->deployment_id == d->id ? find_by_id(m, d, old) : NULL;
+
+		if (n && n->is_sentinel && ran_beside(m, n, old))
+			return true;
+	}
+	return false;
+}
+
+static bool is_current_member(const struct model *m, const struct deployment *d,
+			      const struct member *old_member, bool trusts_id)
+{
+	const struct node *n = trusts_id ? find_by_id(m, d, old_member) : NULL;
+
 	if (!n && endpoint_is_set(&old_member->addr))
 		n = model_find_node(m, d->id, &old_member->addr);
 	return n && n->deployment_id == d->id;
@@ -87,14 +121,14 @@ static bool has_persistent_ids(const struct model *m, const struct deployment *d
 bool import_members_are_unrelated(const struct import_members *a, const struct model *m,
 				  const struct deployment *d)
 {
-	bool had_ids = false;
+	bool had_ids = false, trusts_ids = !has_copied_ids(a, m, d);
 
 	for (size_t i = 0; i < a->count; i++) {
 		const struct member *old_member = &a->items[i];
 
 		if (old_member->deployment_id != d->id)
 			continue;
-		if (is_current_member(m, d, old_member))
+		if (is_current_member(m, d, old_member, trusts_ids))
 			return false;
 		had_ids = had_ids || old_member->id[0];
 	}

@@ -175,6 +175,39 @@ static void history_of_unrelated_deployment_is_dropped(void **state)
 	world_end(&w);
 }
 
+/* All addresses differ, and the Sentinels' ids do not: the servers have moved, or are clones. */
+static void sentinel_ids_identify_history_unless_they_are_copies(void **state)
+{
+	(void)state;
+	for (int is_clone = 0; is_clone <= 1; is_clone++) {
+		struct world old = previous_session(),
+			     w = {.m = model_new(1000), .now = old.now + GAP_MS};
+		struct sentinel_instance peer = instance("a", 27002, SFLAG_SENTINEL);
+		uint32_t id = target(&w, 26001);
+		struct observation myid = observe(&old, ASK_SENTINEL_MYID, id_at(&old, 26001));
+
+		myid.u.myid = CID1;
+		apply(&old, &myid);
+		assert_true(history_import(w.m, old.m, old.now, WALL + old.now - T0, w.now,
+					   WALL + w.now - T0));
+		link_up(&w, 26001);
+		infof(&w, id, INFO_HEAD "uptime_in_seconds:%d\r\n", "sentinel", 27001,
+		      GAP_MS / 1000 + (is_clone ? 600 : -600));
+		myid = observe(&w, ASK_SENTINEL_MYID, id);
+		myid.u.myid = CID1;
+		apply(&w, &myid);
+		masters(&w, 26001, 22001, 0, 0);
+		replicas(&w, 26001, 22002, 0, 22003, 0);
+		snprintf(peer.run_id, ID_BYTES, "%040d", 26002);
+		listed(&w, ASK_SENTINEL_SENTINELS, id, "mymaster", &peer, 1);
+		for (int i = 0; i < 5; i++)
+			tick(&w, 1000);
+		assert_int_equal(events_of(&w, EVENT_SWITCH_MASTER), !is_clone);
+		world_end(&old);
+		world_end(&w);
+	}
+}
+
 /* Node ids follow the order of discovery, so the previous session's ids are invalid. */
 static void failover_observers_get_current_node_ids(void **state)
 {
@@ -421,6 +454,7 @@ int main(void)
 	    cmocka_unit_test(second_import_replaces_first),
 	    cmocka_unit_test(no_gap_is_logged_if_imported_session_still_runs),
 	    cmocka_unit_test(history_of_unrelated_deployment_is_dropped),
+	    cmocka_unit_test(sentinel_ids_identify_history_unless_they_are_copies),
 	    cmocka_unit_test(failover_observers_get_current_node_ids),
 	    cmocka_unit_test(failover_spanning_two_sessions_is_merged),
 	    cmocka_unit_test(failovers_an_hour_apart_are_not_merged),
