@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/host_name.h"
 #include "base/mem.h"
@@ -11,6 +12,17 @@
 const char *node_host_name(const struct node *n)
 {
 	return n->host_name && strcmp(n->named_address, n->addr.host) == 0 ? n->host_name : NULL;
+}
+
+bool node_was_renamed_from(const struct node *n, const struct endpoint *address)
+{
+	size_t len = strlen(n->addr.host);
+
+	if (!n->host_name || address->port != n->addr.port ||
+	    strcmp(n->named_address, address->host) != 0)
+		return false;
+	return strncasecmp(n->host_name, n->addr.host, len) == 0 &&
+	       (n->host_name[len] == '\0' || n->host_name[len] == '.');
 }
 
 void apply_host_name(struct model *m, const union local_facts *f, struct node *n)

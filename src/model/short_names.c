@@ -426,6 +426,15 @@ const char *node_short_host(const struct model *m, const struct node *n)
 	return name && !node_label(n, NODE_HOST) ? name : node_host(n);
 }
 
+static const char *find_renamed(const struct model *m, uint32_t deployment_id, const char *address)
+{
+	struct endpoint addr;
+	const struct node *n =
+	    endpoint_parse(&addr, address, 0) ? model_find_node(m, deployment_id, &addr) : NULL;
+
+	return n && node_was_renamed_from(n, &addr) ? node_short_name(m, n) : NULL;
+}
+
 const char *short_name_at(const struct short_names *names, const char *address)
 {
 	const struct model *m = names->model;
@@ -435,7 +444,9 @@ const char *short_name_at(const struct short_names *names, const char *address)
 
 	if (configured)
 		return configured;
-	return s ? s->name : find_host(m, deployment_id, address);
+	const char *name = s ? s->name : find_host(m, deployment_id, address);
+
+	return name ? name : find_renamed(m, deployment_id, address);
 }
 
 const char *host_name_to_address(const struct model *m, uint32_t deployment_id, const char *typed,

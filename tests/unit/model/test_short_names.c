@@ -218,6 +218,32 @@ static void host_names_replace_addresses(void **state)
 	world_end(&w);
 }
 
+/* Pacemaker gives the replicas the name of a promoted server, which older texts have by address. */
+static void address_keeps_its_name_when_replicas_use_the_name(void **state)
+{
+	(void)state;
+	for (int is_own = 0; is_own <= 1; is_own++) {
+		struct world w = world_new();
+		uint32_t master = target_host(&w, "10.0.0.1", 6379),
+			 replica = target_host(&w, "10.0.0.2", 6379);
+		char text[SENTENCE_BYTES] = "10.0.0.1:6379 became master";
+
+		link_state(&w, master, LINK_UP, NULL);
+		info_master_as(&w, master, "standalone", 1, 10, "");
+		name_host(&w, "10.0.0.1", is_own ? "db1.example.com" : "vip.example.com");
+		link_state(&w, replica, LINK_UP, NULL);
+		info_replica_as(&w, replica, "standalone", 2, "db1", 6379, 10, INFO_LINKED);
+		link_state(&w, id_of(&w, "db1", 6379), LINK_UP, NULL);
+		info_master_as(&w, id_of(&w, "db1", 6379), "standalone", 1, 10, "");
+		assert_string_equal(model_node(w.m, master)->addr.host, "db1");
+		short_names_apply(&(struct short_names){w.m, only_deployment(&w)->id}, text,
+				  sizeof(text));
+		assert_string_equal(text,
+				    is_own ? "db1 became master" : "10.0.0.1:6379 became master");
+		world_end(&w);
+	}
+}
+
 static void given_names_win_over_host_names(void **state)
 {
 	const struct host_set h = {{"db1.eu.example.com", "10.0.0.2", "10.0.0.3"}};
@@ -246,6 +272,7 @@ int main(void)
 	    cmocka_unit_test(names_stay_while_members_come_and_go),
 	    cmocka_unit_test(names_that_spell_the_address_are_useless),
 	    cmocka_unit_test(host_names_replace_addresses),
+	    cmocka_unit_test(address_keeps_its_name_when_replicas_use_the_name),
 	    cmocka_unit_test(given_names_win_over_host_names),
 	};
 
