@@ -74,6 +74,8 @@ equal "a value reaches the whole group unchanged" "\$E \$E" \
 	"$(setting "$MASTER" notify-keyspace-events) $(setting "$REPLICA" notify-keyspace-events)"
 check "and so does a name" grep -qxF "it's;\$app" <(cli "$MASTER" acl users)
 
+check "a Sentinel's option is set" grep -q "reboot-down-after-period .* 7000" "$WORK/$SENTINEL"/*.conf
+
 LOGIN=(--pass "$PASSWORD")
 wait_for 60 "the commands are listed for a password that the shell cannot read" list "$REPLICA" "$MASTER" masterauth
 check "one call asks for the password" runs slowlog "$PASSWORD"
@@ -120,8 +122,14 @@ wait_check 60 "and the slot is closed" cluster_is_consistent
 
 interrupt "$B" "$A"
 cli "$A" cluster setslot "$SLOT" stable >/dev/null
+# MIGRATE gets the password through a line that redis-cli splits.
+ODD_PASSWORD="it's \"\$(exit)\" \\"
+(umask 077 && printf '%s\n' "$ODD_PASSWORD" >"$WORK/odd-password")
+for port in "${NODES[@]}"; do cli "$port" acl setuser default ">$ODD_PASSWORD" >/dev/null; done
+LOGIN=(--pass-file "$WORK/odd-password")
 wait_for 60 "the half-open slot is found" list "$B" "$A" resume-migration
-check resume-migration runs resume-migration
+check "resume-migration, with quotes in the password" runs resume-migration
+LOGIN=(--pass-file "$PASS_FILE")
 equal "no key of a half-open slot is lost" "35 2 4" "$(state_at "$A")"
 wait_check 60 "and that slot is closed too" cluster_is_consistent
 
@@ -145,5 +153,6 @@ check "it has moved them back" grep -Eq "Moving 1[12][0-9] slots" "$WORK/output"
 wait_for 60 "the nodes agree again" cluster_is_consistent
 run_others
 equal "a setting reaches all nodes" "no" "$(for port in "${NODES[@]}"; do setting "$port" cluster-require-full-coverage; done | uniq)"
+equal "and so does any value" "\$K" "$(for port in "${NODES[@]}"; do setting "$port" notify-keyspace-events; done | uniq)"
 equal "every command of the table has run" "$(cut -f 1 "$WORK/lines" | sort | xargs)" "$(sort -u "$WORK/ran" | xargs)"
 finish

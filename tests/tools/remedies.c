@@ -19,6 +19,8 @@ __typeof__(app_run) real_app_run __asm__("__real_app_run"), listing_app_run
 static const struct remedy_choice with_arguments[] = {
     {REMEDY_CONFIG_GET, .name = "hz"},
     {REMEDY_CONFIG_SET, .name = "notify-keyspace-events", .value = "E$"},
+    {REMEDY_CONFIG_SET_CLUSTER, .name = "notify-keyspace-events", .value = "K$"},
+    {REMEDY_SENTINEL_SET, .name = "master-reboot-down-after-period", .value = "7000"},
     {REMEDY_CONFIG_SET_SECRET, .name = "masterauth"},
     {REMEDY_ACL_DENY, .name = "it's;$app", .value = "-keys"},
     {REMEDY_ACL_ALLOW, .name = "it's;$app", .value = "&__sentinel__:hello"},

@@ -117,10 +117,10 @@ COMMAND(DEL_NODE, AT_EMPTY_MASTER, "del-node", "remove the master without slots 
  * while it has keys; the target would take the slot, and the source would then delete them.
  */
 #define FINISH                                                                                     \
-	"{cli} --no-raw CLUSTER GETKEYSINSLOT {slot} 1000000 | grep '\"' | while read -r n key; "  \
-	"do printf '%s ' MIGRATE {other host} {other port} \"$key\" 0 60000 REPLACE{auth}; echo; " \
-	"done | {cli} | sort | uniq -c && {cli} CLUSTER SETSLOT {slot} NODE {other id} && "        \
-	"{other cli} CLUSTER SETSLOT {slot} NODE {other id}"
+	"{cli} --no-raw CLUSTER GETKEYSINSLOT {slot} 1000000 | grep '\"' | ({prepare auth}while "  \
+	"read -r n key; do printf '%s ' MIGRATE {other host} {other port} \"$key\" 0 60000 "       \
+	"REPLACE{auth}; echo; done) | {cli} | sort | uniq -c && {cli} CLUSTER SETSLOT {slot} "     \
+	"NODE {other id} && {other cli} CLUSTER SETSLOT {slot} NODE {other id}"
 #define FINISH_RISK                                                                                \
 	"first make sure that the resharding tool has stopped. A large key stalls both masters. "  \
 	"It fails without loss while keys of the slot are left, as in another database"

@@ -5,7 +5,8 @@
  *   {cluster cli}        the same without a server, for --cluster and its {address}
  *   {rewrite}            CONFIG REWRITE on the server, where that is safe; {rewrite all} in a cluster
  *   {secret}             prints what the operator has typed at the remedy's prompt
- *   {auth}               the login of MIGRATE, for a line that redis-cli reads from a pipe
+ *   {auth}               the login of MIGRATE, for a line that redis-cli reads from a pipe;
+ *                        {prepare auth} must precede it
  *   {id}, {other id}, {other host}, {other port}, {slot}, {group}, {dir}, {name}, {value}
  *
  * A line with several calls is a subshell that gets the password once, because --askpass would ask
@@ -99,16 +100,22 @@ static void add_cluster_rewrite(struct writer *w)
 	buf_addstr(w->out, " CONFIG REWRITE");
 }
 
-/* The shell's own printf gets the password, so it is in no process's arguments. */
-static void add_auth(struct writer *w)
+/*
+ * The shell's own printf gets the password, so it is in no process's arguments. redis-cli splits
+ * the line again, so its quotes and backslashes must be escaped first.
+ */
+static void add_auth(struct writer *w, bool is_preparation)
 {
 	struct cli_call call;
+	bool has_password = cli_call_of(w->app, w->app->model, w->servers.target, &call) &&
+			    call.password != CLI_NO_PASSWORD;
 
-	if (cli_call_of(w->app, w->app->model, w->servers.target, &call) &&
-	    call.password != CLI_NO_PASSWORD) {
+	if (has_password && is_preparation) {
+		buf_addstr(w->out, "a=$(printf %s \"$REDISCLI_AUTH\" | sed 's/[\"\\]/\\\\&/g'); ");
+	} else if (has_password) {
 		if (call.user)
 			shell_add_word(w->out, " AUTH2 ", call.user);
-		buf_addf(w->out, "%s \"'$REDISCLI_AUTH'\"", call.user ? "" : " AUTH");
+		buf_addf(w->out, "%s \"\\\"$a\\\"\"", call.user ? "" : " AUTH");
 	}
 	cli_call_free(&call);
 }
@@ -164,7 +171,9 @@ static void add_placeholder(struct writer *w, const char *name)
 	else if (strcmp(name, "secret") == 0)
 		buf_addstr(w->out, "printf %s \"$p\"");
 	else if (strcmp(name, "auth") == 0)
-		add_auth(w);
+		add_auth(w, false);
+	else if (strcmp(name, "prepare auth") == 0)
+		add_auth(w, true);
 	else if (strcmp(name, "other port") == 0)
 		buf_addf(w->out, "%u", w->servers.target->addr.port);
 	else if (strcmp(name, "slot") == 0)
