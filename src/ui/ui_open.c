@@ -89,6 +89,8 @@ void ui_open_anything(struct ui *ui, enum command cmd)
 	const struct node *n = model_node(ui_model(ui), s.node_id);
 
 	(void)cmd;
+	if (!n && !g && !ui->past && ui_focused_view(ui)->ops == &problems_view && ui_open_fact(ui))
+		return;
 	/* On a replica's own screen, Enter opens its master. */
 	if ((!n || ui->current == SCREEN_NODE) && g)
 		n = model_node(ui_model(ui), g->master_id);
@@ -118,8 +120,10 @@ void ui_open_wished(struct ui *ui, unsigned effect)
 		open_selected_node(ui);
 	if ((effect & EFFECT_OPEN_STEP) && doctor_view_finding(ui_focused_view(ui)))
 		ui_open_finding(ui, doctor_view_finding(ui_focused_view(ui)));
-	else if (effect & EFFECT_OPEN_STEP)
+	else if ((effect & EFFECT_OPEN_STEP) && problems_view_step(ui_focused_view(ui)))
 		ui_open_step(ui, problems_view_step(ui_focused_view(ui)));
+	else if ((effect & EFFECT_OPEN_STEP) && !ui_open_fact(ui))
+		notify_nothing_to_open(ui);
 	if (effect & EFFECT_ZOOM) {
 		ui->zoomed = true;
 		ui_all_stale(ui);

@@ -57,6 +57,8 @@ static void add_servers(const struct model *m, const struct remedy *r,
 		add_line(s, HEALTH_OK, "  on host",
 			 text.len > 0 ? buf_str(&text) : "this one, where redoubt runs",
 			 LOOK_PLAIN);
+	else if (r->needs_newcomer)
+		add_line(s, HEALTH_OK, "  master", buf_str(&text), LOOK_PLAIN);
 	else if (text.len > 0)
 		add_line(s, HEALTH_OK, servers->count > 1 ? "  servers" : "  server",
 			 buf_str(&text), LOOK_PLAIN);
@@ -94,6 +96,11 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 		add_line(&d->sheet, HEALTH_OK, "", "this no longer applies", LOOK_PLAIN);
 		return;
 	}
+	if (r->needs_newcomer)
+		add_line(&d->sheet, HEALTH_OK, "  copy",
+			 node_short_name(ui->app->model,
+					 model_node(ui->app->model, choice->about.other_id)),
+			 LOOK_PLAIN);
 	add_servers(ui->app->model, r, &servers, &d->sheet);
 	if (r->command)
 		add_command(ui, d, r);
@@ -162,6 +169,8 @@ static void open_action(struct ui *ui, const struct remedy_choice *choice, const
 
 	if (r->needs_aim)
 		on.aim = action_target_of_problem(ui->app->model, &choice->about);
+	if (r->needs_newcomer)
+		on.newcomer.addr = *node_dial(model_node(ui->app->model, choice->about.other_id));
 	ui->passed_over_id = 0;
 	ui_open_sheet(ui, kind, &on, false);
 	if (r->value && ui->sheet &&

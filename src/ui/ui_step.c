@@ -13,6 +13,7 @@
 #include "ui/ui_private.h"
 #include "ui/ui_remedies.h"
 #include "views/doctor/doctor.h"
+#include "views/load/load.h"
 
 static void open_dialog(struct ui *ui, const struct advice_query *q)
 {
@@ -96,6 +97,46 @@ void ui_open_finding(struct ui *ui, const struct finding *f)
 	open_leads(ui, what, why, &leads);
 }
 
+/* The Load screen has its own master; elsewhere, the status line's fact is meant. */
+static bool find_fact(struct ui *ui, struct server_fact *out)
+{
+	const struct model *m = ui->app->model;
+	const struct deployment *d = model_deployment(m, ui->deployment_id);
+
+	if (ui->past || !d)
+		return false;
+	if (ui->current == SCREEN_LOAD)
+		return load_fact(m, model_node(m, ui_load_node(ui)), app_now_ms(ui->app), out);
+	return server_fact_leading(m, d, app_now_ms(ui->app), out);
+}
+
+static void describe_fact(const struct ui *ui, const struct server_fact *f,
+			  char out[static SENTENCE_BYTES])
+{
+	const struct short_names names = {ui->app->model, f->node->deployment_id};
+	const struct format_ctx format = {
+	    .m = ui->app->model, .now_ms = app_now_ms(ui->app), .names = &names};
+	char explanation[SENTENCE_BYTES];
+
+	server_fact_sentence(&format, f, out);
+	text_append(out, SENTENCE_BYTES, "; %s", server_fact_explanation(f, explanation));
+}
+
+bool ui_open_fact(struct ui *ui)
+{
+	struct leads leads = {.count = 0};
+	struct server_fact fact;
+	char why[SENTENCE_BYTES];
+
+	if (ui_refuses_past(ui))
+		return true;
+	if (!find_fact(ui, &fact))
+		return false;
+	describe_fact(ui, &fact, why);
+	leads_of_fact(ui->app->model, &fact, &leads);
+	return ui_remedies_open(ui, "", why, leads.items, leads.count);
+}
+
 /* --- :to-copy --------------------------------------------------------------------------------- */
 
 /* Returns the selected step, else the first one that has remedies; or NULL. */
@@ -126,6 +167,7 @@ static void add_current_leads(struct ui *ui, const struct action_context *on,
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 	const struct finding *f = doctor_view_finding(ui_focused_view(ui));
 	const struct plan_step *step = d ? step_to_copy(ui, d) : NULL;
+	struct server_fact fact;
 
 	leads_of_aim(m, about, &on->aim, out);
 	leads_of_problem(m, about, app_now_ms(ui->app), out);
@@ -137,6 +179,9 @@ static void add_current_leads(struct ui *ui, const struct action_context *on,
 	} else if (step) {
 		leads_of_step(m, step, app_now_ms(ui->app), out);
 		describe_step(ui, step, text);
+	} else if (find_fact(ui, &fact)) {
+		leads_of_fact(m, &fact, out);
+		describe_fact(ui, &fact, text->reason);
 	}
 }
 

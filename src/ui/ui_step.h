@@ -14,6 +14,8 @@ struct ui;
 
 void ui_open_step(struct ui *ui, const struct plan_step *step);
 void ui_open_finding(struct ui *ui, const struct finding *f);
+/* Opens the remedies of the fact that the focused pane is about. False if there is none. */
+bool ui_open_fact(struct ui *ui);
 /* :to-copy lists the remedies of the selection or of the next step, and some general commands. */
 void ui_open_commands(struct ui *ui, const struct action_context *on);
 /* Opens the urgent promotion that the Sentinels would get wrong. False if the group has none. */

@@ -232,6 +232,8 @@ static const struct golden_case golden_cases[] = {
 	{ "refused-permission-120-mono", "refused", NULL, 0, 4000, 120, 36, MONO, "]", 0 },
 	{ "refused-node-120", "refused", NULL, 0, 4000, 120, 36, COLOUR, "]7<Enter>", 0 },
 	{ "refused-well-80", "refused", NULL, 0, 4000, 80, 24, COLOUR, "]]", 0 },
+	{ "fact-load-80", "refused", NULL, 0, 4000, 80, 24, COLOUR, "]]L", 0 },
+	{ "fact-remedies-80", "refused", NULL, 0, 4000, 80, 16, COLOUR, "]]L<Enter>", 0 },
 
 	/* --- what somebody reads who was woken two minutes ago: the eight drills ------------------------ */
 	{ "drill-killed-80", "sentinel-crash", "+odown", 1, 50, 80, 24, COLOUR, "", 0 },

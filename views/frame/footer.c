@@ -4,6 +4,7 @@
 #include "model/server_kind.h"
 #include "views/frame/header_private.h"
 #include "views/frame/timeline.h"
+#include "views/load/load.h"
 
 /* From left to right. The rank says who is left out last: 0 is never. */
 static const struct {
@@ -85,7 +86,7 @@ static const char *hint_label(enum command command, const struct view_context *c
 		return nodes_view_enter(v);
 	if (command == CMD_ENTER && v->ops == &problems_view)
 		return problems_view_enter(v, c);
-	if (command == CMD_ENTER && v->ops == &doctor_view)
+	if (command == CMD_ENTER && (v->ops == &doctor_view || load_view_leads_on(v)))
 		return "how to";
 	if (command == CMD_BY)
 		return v->ops->by_hint;

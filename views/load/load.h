@@ -6,6 +6,8 @@
 
 /* The panes of the Load screen, in the order in which Tab visits them. The table of screens must
  * list them in the same order. */
+struct server_fact;
+
 enum load_pane {
 	LOAD_MASTERS,
 	LOAD_CAUSES,
@@ -28,6 +30,11 @@ size_t load_layout(struct view *const views[static LOAD_PANES], const struct vie
 		   enum load_pane focus, int height, int width, struct rect out[static LOAD_PANES]);
 /* True if the Load screen helps to diagnose this kind of problem. */
 bool load_explains(enum problem_kind kind);
+/* Finds the first fact that the screen lists for n, which may be NULL. */
+bool load_fact(const struct model *m, const struct node *n, int64_t now_ms,
+	       struct server_fact *out);
+/* True if v is the top pane, and Enter opens the remedies of its fact. */
+bool load_view_leads_on(const struct view *v);
 /* True if n, which may be NULL, is a replica. Only its state and its clients are shown then. */
 bool load_shows_replica(const struct model *m, const struct node *n);
 

@@ -19,6 +19,7 @@ struct causes_pane {
 	enum load_pane evidence;
 	char title[2 * PROBLEM_NAME_BYTES];
 	int top;
+	bool leads_on; /* Enter opens the remedies of a fact */
 };
 
 /* The master being described, and the context for formatting its lines. */
@@ -28,6 +29,7 @@ struct subject {
 	struct format_ctx format;
 	struct slow_causes causes;
 	struct load_lines *lines;
+	bool *leads_on;
 	char name[PROBLEM_NAME_BYTES];
 };
 
@@ -323,6 +325,11 @@ static void add_facts_of(const struct subject *s, const struct node *n,
 	}
 }
 
+static bool is_listed_with(const struct node *n, const struct node *master)
+{
+	return n != master && (n->group_id == master->group_id || n->group_id == 0);
+}
+
 /* Lists the facts of the master, of its replicas, and of the Sentinels. */
 static void add_facts(const struct subject *s)
 {
@@ -330,8 +337,38 @@ static void add_facts(const struct subject *s)
 
 	add_facts_of(s, s->n, is_explained);
 	FOR_EACH_NODE(n, s->c->model, s->n->deployment_id)
-		if (n != s->n && (n->group_id == s->n->group_id || n->group_id == 0))
+		if (is_listed_with(n, s->n))
 			add_facts_of(s, n, is_explained);
+}
+
+bool load_fact(const struct model *m, const struct node *n, int64_t now_ms, struct server_fact *out)
+{
+	struct server_facts facts;
+
+	if (!n)
+		return false;
+	server_facts_of(m, n, now_ms, &facts);
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (facts.count == 0 && !load_shows_replica(m, n) && is_listed_with(other, n))
+			server_facts_of(m, other, now_ms, &facts);
+	if (facts.count > 0)
+		*out = facts.items[0];
+	return facts.count > 0;
+}
+
+/* Returns true if Enter leads on from a fact. A cause has its own advice. */
+static bool add_fact_hint(const struct subject *s)
+{
+	struct server_fact fact;
+	char key[KEYMAP_HINT_BYTES];
+
+	if (s->c->past || s->causes.is_slow || s->causes.count > 0 ||
+	    !load_fact(s->c->model, s->n, s->c->now_ms, &fact))
+		return false;
+	load_line_add(s->lines, NULL, STYLE_TEXT, "press %s for what you can do",
+		      keymap_hint(s->c->keys, CMD_ENTER, key))
+	    ->rank = RANK_OTHER;
+	return true;
 }
 
 /* --- past stalls ----------------------------------------------------------------------------- */
@@ -434,6 +471,7 @@ static void add_replica_lines(const struct subject *s)
 			      units_speed(f->input_kbps * 1024, speed))
 		    ->rank = RANK_OTHER;
 	add_facts_of(s, s->n, is_explained);
+	*s->leads_on = add_fact_hint(s);
 	if (master)
 		load_line_add(s->lines, NULL, STYLE_STRONG,
 			      "only masters are measured in detail: press %s for its master %s",
@@ -465,6 +503,7 @@ static void add_lines(const struct subject *s)
 		add_not_slow(s);
 	if (!s->causes.is_slow)
 		add_facts(s);
+	*s->leads_on = add_fact_hint(s);
 	add_waits(s);
 	add_stall_period(s);
 	add_longest_stall(s);
@@ -510,10 +549,12 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 	struct subject s = {.c = c,
 			    .n = model_node(c->model, c->node_id),
 			    .format = load_format_ctx(c, &names),
-			    .lines = &pane->lines};
+			    .lines = &pane->lines,
+			    .leads_on = &pane->leads_on};
 
 	pane->lines.count = 0;
 	pane->title[0] = '\0';
+	pane->leads_on = false;
 	pane->selection = load_selection(c);
 	if (!s.n) {
 		load_line_add(s.lines, NULL, STYLE_DIM, "no master is known");
@@ -573,6 +614,8 @@ static unsigned causes_act(struct view *v, const struct view_context *c, enum co
 					   [CMD_BOTTOM] = all};
 	int *top = &pane_of(v)->top;
 
+	if (cmd == CMD_ENTER && pane_of(v)->leads_on)
+		return EFFECT_OPEN_STEP;
 	if (cmd == CMD_ENTER)
 		return c->zoomed ? EFFECT_NONE : EFFECT_ZOOM;
 	if (cmd < CMD_UP || cmd > CMD_BOTTOM)
@@ -613,6 +656,11 @@ const struct view_ops load_causes_view = {
     .wanted_height = causes_height,
     .selection = causes_selection,
 };
+
+bool load_view_leads_on(const struct view *v)
+{
+	return v->ops == &load_causes_view && pane_of(v)->leads_on;
+}
 
 bool load_is_script(enum problem_kind kind)
 {

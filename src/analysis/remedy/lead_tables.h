@@ -1,6 +1,7 @@
 /*
  * The remedies (remedy_table.h) of each problem with advice, each form of step without a dialog of
- * its own, and each rule of the doctor; the most useful first. Only leads.c includes this file.
+ * its own, each rule of the doctor, and each fact; the most useful first. Only leads.c includes
+ * this file.
  * tests/unit/analysis/remedy/test_leads.c names a missing row.
  */
 
@@ -190,6 +191,21 @@ static const enum remedy_id of_link_fault[LINK_FAULT_COUNT][ROW_MAX] = {
     [LINK_FAULT_TIMEOUT] = {REMEDY_LINK, REMEDY_DISK_LOAD, REMEDY_SET_REPL_TIMEOUT},
     [LINK_FAULT_MASTER_DISK] = {REMEDY_MASTER_DISK, REMEDY_DISKLESS_SYNC},
     [LINK_FAULT_VERSION] = {REMEDY_VERSIONS},
+};
+
+static const enum remedy_id of_fact[SERVER_FACT_KINDS][ROW_MAX] = {
+    [SERVER_FACT_CONNECTIONS] = {REMEDY_DISCONNECT_NAMED, REMEDY_APPLICATION, REMEDY_SET_MAXCLIENTS,
+				 REMEDY_CLIENT_LIST},
+    [SERVER_FACT_REFUSED] = {REMEDY_DISCONNECT_NAMED, REMEDY_APPLICATION, REMEDY_SET_MAXCLIENTS,
+			     REMEDY_CLIENT_LIST},
+    [SERVER_FACT_FULL_RESYNCS] = {REMEDY_LOG, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_BACKLOG},
+    [SERVER_FACT_RECONNECTS] = {REMEDY_LOG, REMEDY_LINK, REMEDY_SET_REPLICA_BUFFER,
+				REMEDY_SET_REPL_TIMEOUT},
+    [SERVER_FACT_SLOW_CALLS] = {REMEDY_SLOWLOG, REMEDY_APPLICATION},
+    [SERVER_FACT_SHARED_HISTORY] = {REMEDY_ATTACH_COPY, REMEDY_CLIENT_LIST},
+    [SERVER_FACT_ERRORS] = {REMEDY_SENTINEL_CLIENTS},
+    [SERVER_FACT_EVICTIONS] = {REMEDY_SET_MAXMEMORY, REMEDY_MEMKEYS, REMEDY_KEYSPACE},
+    [SERVER_FACT_NEVER_PROMOTED] = {REMEDY_SET_PRIORITY, REMEDY_SET_NO_FAILOVER},
 };
 
 static const enum remedy_id of_form[][ROW_MAX] = {

@@ -6,6 +6,7 @@
 #include "analysis/drift/differences.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/sentinel/promotion_acl.h"
+#include "analysis/state/group_state.h"
 #include "base/text.h"
 #include "model/clients/client_errors.h"
 #include "model/node_settings.h"
@@ -28,6 +29,11 @@ const enum remedy_id *problem_remedies(enum problem_kind kind)
 const enum remedy_id *form_remedies(enum plan_form form)
 {
 	return form < COUNT(of_form) ? of_form[form] : no_remedies;
+}
+
+const enum remedy_id *fact_remedies(enum server_fact_kind kind)
+{
+	return of_fact[kind];
 }
 
 const enum remedy_id *rule_remedies(const char *rule_id)
@@ -201,6 +207,32 @@ void leads_of_finding(const struct model *m, uint32_t deployment_id, const struc
 	if (f->rule->has_differences)
 		add_differences(m, &about, out);
 	add_row(m, rule_remedies(f->rule->id), &about, out);
+}
+
+static bool is_alone(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return !g || (g->member_count <= 1 && g->view_count == 0);
+}
+
+/* Of two masters with one history, the copy is the one without replicas and Sentinels. */
+void leads_of_fact(const struct model *m, const struct server_fact *f, struct leads *out)
+{
+	const struct node *n = f->node;
+	const struct node *copy =
+	    f->kind == SERVER_FACT_SHARED_HISTORY ? master_with_shared_history(m, n) : NULL;
+
+	if (copy && is_alone(m, n) && !is_alone(m, copy)) {
+		n = copy;
+		copy = f->node;
+	}
+	const struct problem about = {.deployment_id = n->deployment_id,
+				      .group_id = n->group_id,
+				      .node_id = n->id,
+				      .other_id = copy && is_alone(m, copy) ? copy->id : 0};
+
+	add_row(m, fact_remedies(f->kind), &about, out);
 }
 
 /* A running server is backed up by its action, and not by copying its old file. */

@@ -1,12 +1,13 @@
 /*
- * Decides what Enter on a step of the plan or on a finding of the doctor leads to. lead_tables.h has
- * the remedies of each problem, form of step and rule.
+ * Decides what Enter on a step of the plan, a finding of the doctor or a fact leads to.
+ * lead_tables.h has the remedies of each problem, form of step, rule and fact.
  */
 #ifndef REMEDY_LEADS_H
 #define REMEDY_LEADS_H
 
 #include "analysis/action/action_target.h"
 #include "analysis/doctor/doctor.h"
+#include "analysis/facts/server_facts.h"
 #include "analysis/plan/plan.h"
 #include "analysis/remedy/remedy.h"
 
@@ -37,6 +38,7 @@ void leads_of_step(const struct model *m, const struct plan_step *step, int64_t 
 		   struct leads *out);
 void leads_of_finding(const struct model *m, uint32_t deployment_id, const struct finding *f,
 		      struct leads *out);
+void leads_of_fact(const struct model *m, const struct server_fact *f, struct leads *out);
 /* Adds the denial of the command that `aim` blames, if its user is known. */
 void leads_of_aim(const struct model *m, const struct problem *about,
 		  const struct action_target *aim, struct leads *out);
@@ -50,6 +52,7 @@ bool acl_user_is_exact(const char *user);
 /* The rows of lead_tables.h, which end with REMEDY_NONE. */
 const enum remedy_id *problem_remedies(enum problem_kind kind);
 const enum remedy_id *form_remedies(enum plan_form form);
+const enum remedy_id *fact_remedies(enum server_fact_kind kind);
 const enum remedy_id *rule_remedies(const char *rule_id);
 
 #endif

@@ -234,6 +234,7 @@ bool remedy_servers_of(const struct model *m, const struct remedy_choice *choice
 	*out = (struct remedy_servers){.count = 0};
 	if (!d || (r->only_in != KIND_UNKNOWN && r->only_in != d->kind) ||
 	    (r->needs_name && !choice->name[0]) ||
+	    (r->needs_newcomer && !model_node(m, choice->about.other_id)) ||
 	    (r->needs_aim && !has_aim(m, &choice->about, choice->id)))
 		return false;
 	out->group = group_for(m, d, &choice->about);

@@ -51,10 +51,11 @@ struct remedy {
 	const char *action, *value; /* the action's name or the `:` line, and a value to propose */
 	const char *setting;        /* of a data node, for the action `set` */
 	const char *command, *risk;
-	const char *prompt; /* the command first asks for this secret */
-	bool is_fallback;   /* is listed only if nothing else applies */
-	bool needs_name;    /* the command needs remedy_choice.name */
-	bool needs_aim;     /* the action needs the client or key that the problem blames */
+	const char *prompt;  /* the command first asks for this secret */
+	bool is_fallback;    /* is listed only if nothing else applies */
+	bool needs_name;     /* the command needs remedy_choice.name */
+	bool needs_newcomer; /* the action attaches the problem's other server */
+	bool needs_aim;      /* the action needs the client or key that the problem blames */
 };
 
 #define REMEDY_WORD_BYTES 256

@@ -36,6 +36,8 @@ ACTION(SAVE, AT_DATA_NODE, "bgsave", "save again, once the cause is fixed", .ris
 ACTION(REPAIR, AT_MASTER, "repair", "finish or roll back the switchover", .risk = NULL)
 ACTION(STOP_SCRIPT, AT_DATA_NODE, "stop-script", "stop the script", .risk = NULL)
 ACTION(REPLICATE, AT_EMPTY_MASTER, "replicate", "make it a replica", .risk = NULL)
+ACTION(ATTACH_COPY, AT_MASTER, "add-replica", "if it is a former replica, attach the copy again",
+       .needs_newcomer = true)
 ACTION(DISCONNECT, AT_DATA_NODE, "disconnect", "close that client's connections", .needs_aim = true)
 ACTION(DISCONNECT_STUCK, AT_DATA_NODE, "disconnect-stuck",
        "disconnect the stuck clients, so that they reconnect through their proxy", .risk = NULL)
@@ -66,6 +68,8 @@ TYPED(ENTER_PASSWORD, "password", "enter the password", .risk = NULL)
 TYPED(ADD_REPLICA, "add-replica", "attach a new server that is running", .risk = NULL)
 TYPED(ACCEPT_REPLICAS, "accept-replicas", "accept the present number of members", .risk = NULL)
 TYPED(GIVE_BACK, "give-back", "give back or save the kept writes", .risk = NULL)
+TYPED(DISCONNECT_NAMED, "disconnect ",
+      "close a client's connections, by its name on the Load screen", .risk = NULL)
 TYPED(ACKNOWLEDGE, "ack ", "acknowledge the alert", .risk = NULL)
 TYPED(SEE_LOAD, "screen load", "see the commands and clients on the Load screen", .risk = NULL)
 TYPED(SEE_QUORUM, "screen quorum", "compare the members on the Quorum screen", .risk = NULL)
@@ -295,6 +299,8 @@ CHECK(NEW_SENTINEL, AT_SENTINELS,
       "copy one's settings, without its myid, to a new Sentinel on another host", .command = NULL)
 CHECK(APPLICATION, AT_DATA_NODE,
       "change, stop or restart the client of this server, on its own host", .command = NULL)
+CHECK(SENTINEL_CLIENTS, AT_SERVER,
+      "check the password and master name that clients send to this Sentinel", .command = NULL)
 CHECK(PROXY, AT_MASTER, "check that the proxy, virtual IP or DNS name leads to this master",
       .command = NULL)
 CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the servers",

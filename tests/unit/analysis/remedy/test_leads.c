@@ -16,6 +16,7 @@
 #include "analysis/remedy/leads.h"
 #include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/places.h"
+#include "tests/unit/helpers/slow_stage.h"
 
 static const char *const form_names[] = {
 #define FORM(id, ...) #id,
@@ -58,6 +59,40 @@ static void every_finding_has_a_remedy(void **state)
 	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
 		if (rule_remedies(rule->id)[0] == REMEDY_NONE)
 			fail_msg("lead_tables.h lacks the rule %s", rule->id);
+}
+
+static void every_fact_has_a_remedy(void **state)
+{
+	(void)state;
+	for (enum server_fact_kind kind = 0; kind < SERVER_FACT_KINDS; kind++)
+		assert_int_not_equal(fact_remedies(kind)[0], REMEDY_NONE);
+}
+
+/* Whichever of the two masters the fact is about, the one with Sentinels stays master. */
+static void a_shared_history_leads_to_attaching_the_lone_master(void **state)
+{
+	static const int ports[] = {MASTER, 21009};
+	struct world w = listed_world();
+
+	(void)state;
+	target(&w, ports[1]);
+	link_up(&w, ports[1]);
+	for (size_t i = 0; i < 2; i++)
+		infof(&w, id_at(&w, ports[i]),
+		      INFO_HEAD "role:master\r\nmaster_replid:%s\r\nmaster_replid2:" CID3 "\r\n"
+				"second_repl_offset:101\r\n",
+		      "standalone", ports[i], i == 0 ? CID1 : CID2);
+	for (size_t i = 0; i < 2; i++) {
+		const struct server_fact fact = {.kind = SERVER_FACT_SHARED_HISTORY,
+						 .node = node_at(&w, ports[i])};
+		struct leads leads = {.count = 0};
+
+		leads_of_fact(w.m, &fact, &leads);
+		assert_int_equal(leads.items[0].id, REMEDY_ATTACH_COPY);
+		assert_int_equal(leads.items[0].about.node_id, id_at(&w, ports[0]));
+		assert_int_equal(leads.items[0].about.other_id, id_at(&w, ports[1]));
+	}
+	world_end(&w);
 }
 
 static void every_remedy_is_complete(void **state)
@@ -132,6 +167,8 @@ int main(void)
 	    cmocka_unit_test(every_problem_with_advice_has_a_remedy),
 	    cmocka_unit_test(every_step_has_an_action_a_host_or_a_remedy),
 	    cmocka_unit_test(every_finding_has_a_remedy),
+	    cmocka_unit_test(every_fact_has_a_remedy),
+	    cmocka_unit_test(a_shared_history_leads_to_attaching_the_lone_master),
 	    cmocka_unit_test(every_remedy_is_complete),
 	    cmocka_unit_test(no_command_deletes_keys_or_skips_a_confirmation),
 	    cmocka_unit_test(piled_masters_lead_to_the_replica_on_the_emptiest_host),
