@@ -576,6 +576,19 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 	return false;
 }
 
+static void list_commands(const struct ui *ui, const char *typed, struct line_candidates *out);
+
+/* The only command that the list shows for the word is a better guess than a similar spelling. */
+static void suggest_listed(const struct ui *ui, const char *word, struct buf *err)
+{
+	struct line_candidates listed = { .count = 0 };
+	list_commands(ui, word, &listed);
+	if (listed.count != 1)
+		return;
+	buf_reset(err);
+	buf_addf(err, "unknown command %s: %s?", word, listed.words[0]);
+}
+
 void ui_line_run(struct ui *ui, const char *text)
 {
 	const char *names[NAMES_MAX];
@@ -586,6 +599,8 @@ void ui_line_run(struct ui *ui, const char *text)
 		return;
 	size_t count = all_names(ui, names);
 	const char *name = name_in_full(word, names, count, &err);
+	if (name == NULL)
+		suggest_listed(ui, word, &err);
 	if (name == NULL && !is_own_word(word, names, count) && ui_words_open(ui, text + strspn(text, " :")))
 		buf_reset(&err);
 	else if (name == NULL)

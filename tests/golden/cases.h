@@ -315,6 +315,7 @@ static const struct golden_case golden_cases[] = {
 	{ "lost-majority-80", "pages/lost-majority", NULL, 0, 8000, 80, 16, COLOUR, "", 0 },
 	{ "lost-majority-off-80", "pages/lost-majority", "+answer", 1, 1500, 80, 16, COLOUR, "", 0 },
 	{ "out-of-memory-remedies-80", "pages/out-of-memory", NULL, 0, 8000, 80, 24, COLOUR, "!<Enter>", 0 },
+	{ "word-of-a-command-80", "after", NULL, 0, 4000, 80, 12, COLOUR, ":restart<Enter>", 0 },
 	{ "to-copy-80", "after", NULL, 0, 4000, 80, 24, COLOUR, ":to-copy<Enter>j", 0 },
 	{ "out-of-memory-problems-80", "pages/out-of-memory", NULL, 0, 8000, 80, 16, COLOUR, "!", 0 },
 	{ "out-of-memory-events-80", "pages/out-of-memory", NULL, 0, 8000, 80, 12, COLOUR, "5", 0 },
