@@ -62,6 +62,15 @@ static bool gives_up_rest(const struct recovery *r)
 	return false;
 }
 
+/* True if the stream is that of a second master, whose own writes a repair's dialog has given up. */
+static bool is_given_up_stream(const struct journal *j, int64_t stream)
+{
+	for (size_t i = 0; stream != 0 && i < j->node_count; i++)
+		if (j->nodes[i].master_stream == stream)
+			return true;
+	return false;
+}
+
 static void update_server(struct recovery *r, size_t node)
 {
 	const struct journal *j = r->journal;
@@ -80,6 +89,8 @@ static void update_server(struct recovery *r, size_t node)
 	/* No client has written to a candidate that no Sentinel has announced. */
 	if ((j->progress.repointed & NODE_BIT(node)) && report.role == ROLE_REPLICA &&
 	    recovery_has_expected_epoch(r, OLD))
+		s->confirmed.data = s->latest.data;
+	if (report.role == ROLE_REPLICA && is_given_up_stream(j, data_stream_of(f->replid)))
 		s->confirmed.data = s->latest.data;
 }
 

@@ -167,6 +167,24 @@ static void direct_stops_if_no_sentinel_adopts_the_hello(void **state)
 	staged_end(&s);
 }
 
+/* The other replica has received the promoted one's heartbeats by then. */
+static void repair_restores_the_old_master_after_an_ignored_hello(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_SENTINEL, true);
+	run_with_ignored_hello(&action_failover, FAILOVER_DIRECT);
+	outage_run(&s.o, 3);
+	assert_int_equal(s.o.servers[OTHER].upstream, NEW);
+	action_free(s.a);
+	s.stage = ACTION_NONE;
+	staged_open(&s, &action_repair, FAILOVER_ANY);
+	assert_true(repair_journal(s.a, s.o.w.m, &s.journal));
+	staged_run_recovery(&s, RECOVERY_REPAIR);
+	assert_string_equal(s.violation, "");
+	has_all_writes(OLD, AS_MASTER);
+	staged_end(&s);
+}
+
 static void repoint_stops_if_no_sentinel_adopts_the_hello(void **state)
 {
 	(void)state;
@@ -192,6 +210,7 @@ int main(void)
 	    cmocka_unit_test(a_bystander_is_skipped_and_named),
 	    cmocka_unit_test(a_restarted_bystander_with_our_data_is_repointed),
 	    cmocka_unit_test(direct_stops_if_no_sentinel_adopts_the_hello),
+	    cmocka_unit_test(repair_restores_the_old_master_after_an_ignored_hello),
 	    cmocka_unit_test(repoint_stops_if_no_sentinel_adopts_the_hello),
 	};
 
