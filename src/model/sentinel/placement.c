@@ -14,8 +14,9 @@
 static uint32_t promoted_early(const struct model *m, const struct group *g)
 {
 	const struct failover *f = &g->failover;
-	/* +failover-end comes before the leader's own +switch-master. */
-	bool just_ended = f->phase == PHASE_ENDED && m->now_ms - f->ended_ms < SWITCH_WITHIN_MS;
+	/* +failover-end comes before the leader's own +switch-master. Without a leader, none follows. */
+	bool just_ended = f->phase == PHASE_ENDED && f->leader_id != 0 &&
+			  m->now_ms - f->ended_ms < SWITCH_WITHIN_MS;
 	if (f->role_master_ms == 0 || f->phase < PHASE_SELECTED ||
 	    (f->phase > PHASE_RECONF && !just_ended))
 		return 0;

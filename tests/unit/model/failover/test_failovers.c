@@ -644,6 +644,26 @@ static void direct_promotion_is_known_without_the_sentinels(void **state)
 	world_end(&w);
 }
 
+static void master_stays_if_a_direct_promotion_is_rolled_back(void **state)
+{
+	struct world w = sentinel_world();
+	(void)state;
+	act(&w, 21002, ACTION_SENT, "mymaster");
+	act(&w, 21002, ACTION_ACCEPTED, "mymaster");
+	promoted(&w, 2);
+	for (int second = 0; second < 20; second++) {
+		tick(&w, 1000);
+		if (second < 8)
+			info_replica(&w, 21001, 21001, 5000);
+		else
+			info_master(&w, 21001, 5000, "");
+		masters(&w, 26001, 21001, 0, 0);
+		info_replica(&w, 21003, second % 2 ? 21001 : 21002, 5000);
+		assert_int_equal(only_deployment(&w)->groups[0]->master_id, id_at(&w, 21001));
+	}
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -651,6 +671,7 @@ int main(void)
 		cmocka_unit_test(a_replica_did_not_crash),
 		cmocka_unit_test(crash_members),
 		cmocka_unit_test(by_hand),
+		cmocka_unit_test(master_stays_if_a_direct_promotion_is_rolled_back),
 		cmocka_unit_test(by_redoubt),
 		cmocka_unit_test(moved_by_redoubt),
 		cmocka_unit_test(refused),
