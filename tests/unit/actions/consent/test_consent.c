@@ -453,6 +453,25 @@ static void a_master_stays_confirmed_when_it_creates_its_backlog(void **state)
 	expect(CHANGE_FOLLOW, OLD, NEW, CONSENT_OTHER_MASTER, OLD);
 }
 
+static void a_newcomer_must_be_empty_or_older(void **state)
+{
+	(void)state;
+	promoted();
+	consent.servers[OTHER].node_id = NEWCOMER_ID;
+	holds(OTHER, ROLE_REPLICA, PROMOTED, PAUSED_AT + 50);
+	allowed(CHANGE_FOLLOW, OTHER, NEW);
+
+	holds(OTHER, ROLE_MASTER, ORIGINAL, PAUSED_AT - 50);
+	consent.servers[OTHER].confirmed = *latest(OTHER);
+	allowed(CHANGE_FOLLOW, OTHER, NEW);
+
+	holds(OTHER, ROLE_MASTER, PROMOTED, PAUSED_AT + 50); /* a clone of the master */
+	consent.servers[OTHER].confirmed = *latest(OTHER);
+	expect(CHANGE_FOLLOW, OTHER, NEW, CONSENT_OWN_WRITES, OTHER);
+	latest(OTHER)->is_empty = true;
+	allowed(CHANGE_FOLLOW, OTHER, NEW);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -477,6 +496,7 @@ int main(void)
 	    cmocka_unit_test(a_rollback_needs_every_write),
 	    cmocka_unit_test(sentinels_must_not_overwrite_a_restarted_old_master),
 	    cmocka_unit_test(a_master_stays_confirmed_when_it_creates_its_backlog),
+	    cmocka_unit_test(a_newcomer_must_be_empty_or_older),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
