@@ -91,7 +91,7 @@ static void describe_clients(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
 	const struct info_facts *f = &p->server.info;
-	int64_t others = f->connected_clients - 1;
+	int64_t others = fact_add(f->connected_clients, -1);
 
 	/* redoubt and the Sentinels have connections to a server that they monitor. */
 	FOR_EACH_MODEL_NODE(n, m)

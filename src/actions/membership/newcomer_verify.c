@@ -126,7 +126,7 @@ static void follow_replica(struct action *a, const struct model *m, const struct
 {
 	struct newcomer *p = a->plan;
 	bool is_current = now_ms - p->server.info_at_ms < CONNECT_MS;
-	int64_t resyncs = master->info.sync_full - p->full_resyncs;
+	int64_t resyncs = max_i64(master->info.sync_full, 0) - max_i64(p->full_resyncs, 0);
 
 	if (is_current && is_linked(a, m, master)) {
 		report_link(a, m, master);

@@ -245,21 +245,23 @@ static bool counts_only_clients(const struct info_facts *before, const struct in
 /* True if clients have created keys. Where expiry counts as a change, it can hide that. */
 static bool has_new_keys(const struct info_facts *before, const struct info_facts *f)
 {
-	bool has_counted_expiry = change_counter_expiry_between(before, f) > 0 &&
-				  counts_only_clients(before, f) &&
-				  f->expired_keys > before->expired_keys;
+	bool has_counted_expiry =
+	    change_counter_expiry_between(before, f) > 0 && counts_only_clients(before, f) &&
+	    before->expired_keys != FACT_UNKNOWN && f->expired_keys > before->expired_keys;
+	int64_t expired = has_counted_expiry ? f->expired_keys - before->expired_keys : 0;
 
-	return f->keys >
-	       before->keys - (has_counted_expiry ? f->expired_keys - before->expired_keys : 0);
+	return f->keys > fact_add(before->keys, -expired);
 }
 
 /* A count below that of the expired keys shows expiry on access, which may hide a write. */
 static bool may_have_client_changes(const struct info_facts *before, const struct info_facts *f)
 {
-	int64_t changes = f->rdb_changes_since_last_save - before->rdb_changes_since_last_save;
+	int64_t earlier = before->rdb_changes_since_last_save, now = f->rdb_changes_since_last_save;
 
-	return changes > 0 &&
-	       (changes != change_counter_expiry_between(before, f) || has_new_keys(before, f));
+	if (now <= earlier)
+		return false;
+	return earlier == FACT_UNKNOWN ||
+	       now - earlier != change_counter_expiry_between(before, f) || has_new_keys(before, f);
 }
 
 static bool was_written(const struct info_facts *before, const struct info_facts *f,
