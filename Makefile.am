@@ -109,6 +109,7 @@ nobase_dist_doc_DATA = LICENSE NEWS README.md \
 	docs/connecting.md docs/dashboard.svg docs/deployments.md docs/doctor.md docs/failover.md docs/failover.svg docs/glossary.md \
 	docs/install.md docs/json.md docs/kubernetes.md docs/lost-writes.md docs/maintenance.md docs/managers.md docs/options.md \
 	docs/recording.md docs/redoubt.schema.json docs/runbook.md docs/screens.md docs/scripting.md docs/security.md \
+	docs/limits.md docs/recovery.md \
 	docs/bastion.md docs/dialog.svg docs/endpoints.md docs/lag.svg docs/partition.svg docs/plan.svg docs/servers.md docs/slots.svg \
 	docs/slow.md docs/themes.md docs/troubleshooting.md docs/tutorial.md docs/dev/benchmarks.md \
 	docs/dev/contributing.md docs/dev/formats.md docs/dev/heuristics.md docs/dev/packaging.md \
