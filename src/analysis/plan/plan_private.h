@@ -139,6 +139,11 @@ struct draft *await_demotion(const struct chain *c, const struct node *n);
 /* Waits for a load, a resync or a shutdown of n. */
 struct draft *await_phase(const struct chain *c, enum plan_form form, const struct node *n,
 			  const struct node *target);
+/*
+ * If the Sentinels know only the former process of n, returns by when they will have polled the new
+ * one; else 0. Their old INFO can expire before that, and they then refuse to promote n.
+ */
+int64_t sentinel_poll_due_ms(const struct chain *c, const struct node *n);
 /* Returns when n last became usable after a start or a stall; 0: unknown. */
 int64_t last_return_ms(const struct model *m, const struct node *n);
 

@@ -228,11 +228,17 @@ static enum plan_form sentinel_form(struct chain *c, const struct node *n,
 	if (why &&
 	    (why->problem.kind == PROBLEM_NO_CANDIDATE || why->problem.kind == PROBLEM_DISK_BARS))
 		c->needs |= GATE_CANDIDATE;
-	if (!chain_is_ready(c) || (a_sentinel_can_act(c) && sentinels_would_keep(c)))
+	if (!chain_is_ready(c))
+		return STEP_PROMOTE;
+
+	bool awaits_poll = sentinel_poll_due_ms(c, n) != 0;
+
+	if (!awaits_poll && a_sentinel_can_act(c) && sentinels_would_keep(c))
 		return STEP_PROMOTE;
 	c->provides = GATE_VOTE;
-	return has_just_returned(c, n) && !may_elect_worse(c) ? STEP_AWAIT_PEERS
-							      : STEP_PROMOTE_DIRECTLY;
+	return (awaits_poll || has_just_returned(c, n)) && !may_elect_worse(c)
+		   ? STEP_AWAIT_PEERS
+		   : STEP_PROMOTE_DIRECTLY;
 }
 
 static enum plan_form standalone_form(struct chain *c, const struct node *n)

@@ -1,6 +1,7 @@
 /* Gives each wait its end, from the servers' own timers. A check replaces a wait that is overdue. */
 #include "analysis/plan/plan_private.h"
 
+#include <string.h>
 #include <sys/param.h>
 
 #include "analysis/sentinel/tilt.h"
@@ -40,6 +41,19 @@ int64_t last_return_ms(const struct model *m, const struct node *n)
 	return n->link.resumed_ms != 0 ? MAX(loaded_ms, n->link.resumed_ms) : loaded_ms;
 }
 
+int64_t sentinel_poll_due_ms(const struct chain *c, const struct node *n)
+{
+	const struct member_view *v = group_replica_answering(c->p->m, c->g, n->id);
+
+	if (!v || v->facts.info_refresh_ms <= 0 || v->facts.run_id[0] == '\0' ||
+	    strcmp(v->facts.run_id, n->run_id) == 0)
+		return 0;
+
+	int64_t due_ms = v->at_ms - v->facts.info_refresh_ms + SENTINEL_INFO_SEEN_MS;
+
+	return c->p->now_ms < due_ms ? due_ms : 0;
+}
+
 struct draft *await_peers(const struct chain *c, const struct node *n)
 {
 	struct draft *step = chain_add(c, STEP_AWAIT_PEERS, n, NULL);
@@ -47,7 +61,8 @@ struct draft *await_peers(const struct chain *c, const struct node *n)
 
 	FOR_EACH_NODE(peer, c->p->m, c->p->d->id)
 		returned_ms = MAX(returned_ms, peer->link.resumed_ms);
-	step->server.until_ms = returned_ms + PEERS_CONNECT_MS;
+	step->server.until_ms =
+	    MAX(returned_ms + PEERS_CONNECT_MS, n ? sentinel_poll_due_ms(c, n) : 0);
 	return step;
 }
 

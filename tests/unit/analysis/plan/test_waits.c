@@ -274,6 +274,62 @@ static void a_promotion_does_not_race_the_sentinels(void **state)
 	}
 }
 
+#define RESTARTED_RUN 31002
+
+/* 21002 has restarted. The only Sentinel left has an INFO of that age, from the process `run`. */
+static void poll_restarted_replica(struct world *w, int run, int age_s)
+{
+	struct sentinel_instance listing[] = {
+	    instance("a", 21002, SFLAG_SLAVE),
+	    instance("b", 21003, SFLAG_SLAVE | SFLAG_S_DOWN | SFLAG_DISCONNECTED)};
+
+	tick(w, 1000);
+	info_replica_as(w, id_at(w, 21002), "standalone", RESTARTED_RUN, HOST, 21001, 5000,
+			UNLINKED);
+	text_format(listing[0].run_id, ID_BYTES, "%040d", run);
+	listing[0].info_refresh_ms = (int64_t)age_s * 1000;
+	info_sentinel(w, id_at(w, 26001), 26001);
+	masters(w, 26001, 21001, 0, SFLAG_S_DOWN | SFLAG_DISCONNECTED);
+	listed(w, ASK_SENTINEL_REPLICAS, id_at(w, 26001), "mymaster", listing, 2);
+}
+
+/* Runs until the Sentinel's INFO of the former process has that age. */
+static struct world awaited_replica(int age_s)
+{
+	struct world w = crashed_master(HOST);
+
+	link_refused(&w, 21003);
+	link_refused(&w, 26002);
+	link_refused(&w, 26003);
+	for (int age = 1; age <= age_s; age++) {
+		poll_restarted_replica(&w, 21002, age);
+		assert_int_equal(first_form(&w), STEP_AWAIT_PEERS);
+		assert_true(plan_in(&w)->steps[0].servers[0].until_ms > w.now);
+	}
+	return w;
+}
+
+/* The old INFO expires after 5 s, so a promotion that is offered before then is refused after it. */
+static void a_restarted_replica_is_promoted_once_the_sentinel_has_polled_it(void **state)
+{
+	struct world w = awaited_replica(10);
+
+	(void)state;
+	poll_restarted_replica(&w, RESTARTED_RUN, 1);
+	assert_int_equal(first_form(&w), STEP_PROMOTE);
+	world_end(&w);
+}
+
+static void the_wait_for_the_sentinels_poll_ends(void **state)
+{
+	struct world w = awaited_replica(14);
+
+	(void)state;
+	poll_restarted_replica(&w, 21002, 15);
+	assert_int_equal(first_form(&w), STEP_PROMOTE_DIRECTLY);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -286,6 +342,8 @@ int main(void)
 	    cmocka_unit_test(the_answer_off_outranks_a_replica_link),
 	    cmocka_unit_test(every_form_names_its_subject_within_one_row),
 	    cmocka_unit_test(a_promotion_does_not_race_the_sentinels),
+	    cmocka_unit_test(a_restarted_replica_is_promoted_once_the_sentinel_has_polled_it),
+	    cmocka_unit_test(the_wait_for_the_sentinels_poll_ends),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
