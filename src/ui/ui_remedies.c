@@ -65,6 +65,18 @@ static void add_servers(const struct model *m, const struct remedy *r,
 	buf_free(&text);
 }
 
+static void add_client(const struct model *m, const struct action_target *client,
+		       const struct node *server, struct sheet *s)
+{
+	char text[SENTENCE_BYTES];
+
+	if (client->name[0])
+		add_line(s, HEALTH_OK, "  client", client->name, LOOK_PLAIN);
+	text_format(text, sizeof(text), "that of the client; the Load screen lists those of %s",
+		    node_short_name(m, server));
+	add_line(s, HEALTH_OK, "  on host", client->host[0] ? client->host : text, LOOK_PLAIN);
+}
+
 static void add_command(const struct ui *ui, struct remedy_dialog *d, const struct remedy *r)
 {
 	bool is_complete = remedy_line(ui->app, &d->choices[d->selected], &d->shown);
@@ -101,7 +113,10 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 			 node_short_name(ui->app->model,
 					 model_node(ui->app->model, choice->about.other_id)),
 			 LOOK_PLAIN);
-	add_servers(ui->app->model, r, &servers, &d->sheet);
+	if (r->is_at_client)
+		add_client(ui->app->model, &choice->client, servers.nodes[0], &d->sheet);
+	else
+		add_servers(ui->app->model, r, &servers, &d->sheet);
 	if (r->command)
 		add_command(ui, d, r);
 }

@@ -263,6 +263,7 @@ static void add_not_slow(const struct subject *s)
 {
 	char rate[UNITS_BYTES], late[UNITS_BYTES], busy[24] = "";
 	struct load_point now;
+	struct server_facts facts;
 
 	if (!load_history_current(s->n, &now)) {
 		make_heading(
@@ -272,13 +273,16 @@ static void add_not_slow(const struct subject *s)
 	}
 	if (load_point_busy(&now) >= 0)
 		text_format(busy, sizeof(busy), "%d %% busy, ", load_point_busy(&now));
-	make_heading(
-	    load_line_add(s->lines, NULL, STYLE_TEXT,
-			  "%s is not slow: %s%s commands/s, answers %s%s", s->name, busy,
-			  units_count(units_calm(s->n->info.ops_per_sec), rate),
-			  now.late_ms < WAIT_MIN_MS ? "on time" : "late by up to ",
-			  now.late_ms < WAIT_MIN_MS ? "" : load_format_latency(now.late_ms, late)),
-	    HEALTH_OK, s->causes.count > 0 ? RANK_IMPACT : RANK_LEAD);
+	server_facts_of(s->c->model, s->n, s->c->now_ms, &facts);
+	const char *word =
+	    server_facts_include(&facts, SERVER_FACT_SLOW_CALLS) ? "overloaded" : "slow";
+
+	make_heading(load_line_add(
+			 s->lines, NULL, STYLE_TEXT, "%s is not %s: %s%s commands/s, answers %s%s",
+			 s->name, word, busy, units_count(units_calm(s->n->info.ops_per_sec), rate),
+			 now.late_ms < WAIT_MIN_MS ? "on time" : "late by up to ",
+			 now.late_ms < WAIT_MIN_MS ? "" : load_format_latency(now.late_ms, late)),
+		     HEALTH_OK, s->causes.count > 0 ? RANK_IMPACT : RANK_LEAD);
 	s->lines->items[s->lines->count - 1].has_glyph = s->causes.count == 0;
 }
 

@@ -1,6 +1,7 @@
 #include "analysis/facts/server_facts.h"
 
 #include "analysis/failover/ranking.h"
+#include "analysis/maintenance/host.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/server_state.h"
 #include "model/clients/client_errors.h"
@@ -95,12 +96,26 @@ static void find_errors(const struct search *s)
 
 /* --- load ------------------------------------------------------------------------------------- */
 
+static int64_t larger_replica_limit(const struct search *s)
+{
+	const struct group *g = model_group(s->m, s->n->group_id);
+
+	if (!g)
+		return 0;
+	FOR_EACH_MEMBER(r, s->m, g)
+		if (r->upstream_id == s->n->id &&
+		    r->info.maxmemory_bytes > s->n->info.maxmemory_bytes)
+			return r->info.maxmemory_bytes;
+	return 0;
+}
+
 static void find_evictions(const struct search *s)
 {
 	const struct counter_growth *g = &s->n->pressure.evicted;
 
 	if (counter_is_growing(g, s->now_ms))
-		add(s, SERVER_FACT_EVICTIONS, SERVER_FACT_CURRENT, g->per_minute);
+		add(s, SERVER_FACT_EVICTIONS, SERVER_FACT_CURRENT, g->per_minute)->replica_limit =
+		    larger_replica_limit(s);
 	else
 		add_undated(s, SERVER_FACT_EVICTIONS, s->n->info.evicted_keys);
 }
@@ -114,6 +129,7 @@ static void find_slow_calls(const struct search *s)
 	struct server_fact *f = add(s, SERVER_FACT_SLOW_CALLS, SERVER_FACT_CURRENT, calls.count);
 
 	f->command = calls.command;
+	f->client = calls.client;
 	f->ms = calls.longest_ms;
 }
 
@@ -162,6 +178,37 @@ static void find_never_promoted(const struct search *s, const struct group *g)
 		add(s, SERVER_FACT_NEVER_PROMOTED, SERVER_FACT_STANDING, 0);
 }
 
+/* --- placement -------------------------------------------------------------------------------- */
+
+static bool has_sentinel_on_host(const struct model *m, const struct node *n)
+{
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (other->is_sentinel && nodes_share_host(n, other))
+			return true;
+	return false;
+}
+
+/*
+ * A server that no Sentinel lists is invisible. If all data nodes run beside Sentinels, this host
+ * is the likely place for one; it may also have only a third vote.
+ */
+static void find_no_data_node(const struct search *s)
+{
+	size_t data_nodes = 0;
+
+	if (!is_newly_watched(s->n, s->now_ms) || model_node_count(s->m) > LOAD_MANY_NODES)
+		return;
+	FOR_EACH_NODE(n, s->m, s->n->deployment_id) {
+		if (n->is_sentinel)
+			continue;
+		if (nodes_share_host(n, s->n) || !has_sentinel_on_host(s->m, n))
+			return;
+		data_nodes++;
+	}
+	if (data_nodes > 1)
+		add(s, SERVER_FACT_NO_DATA_NODE, SERVER_FACT_STANDING, 0);
+}
+
 /* --- all facts -------------------------------------------------------------------------------- */
 
 void server_facts_of(const struct model *m, const struct node *n, int64_t now_ms,
@@ -176,6 +223,7 @@ void server_facts_of(const struct model *m, const struct node *n, int64_t now_ms
 	find_refusals(&s);
 	if (n->is_sentinel) {
 		find_errors(&s);
+		find_no_data_node(&s);
 		return;
 	}
 	find_evictions(&s);
@@ -195,6 +243,8 @@ bool server_facts_include(const struct server_facts *facts, enum server_fact_kin
 
 static bool is_news(const struct server_fact *f, int64_t now_ms)
 {
+	if (f->kind == SERVER_FACT_NO_DATA_NODE)
+		return false; /* too common for the status line */
 	return f->time != SERVER_FACT_STANDING || is_newly_watched(f->node, now_ms) ||
 	       now_ms - f->node->role_ms < NEWS_MS;
 }

@@ -19,6 +19,7 @@ enum server_fact_kind {
 	SERVER_FACT_ERRORS,         /* a Sentinel refuses requests */
 	SERVER_FACT_EVICTIONS,
 	SERVER_FACT_NEVER_PROMOTED,
+	SERVER_FACT_NO_DATA_NODE, /* on a Sentinel's host, unlike on the others' */
 	SERVER_FACT_KINDS
 };
 
@@ -35,7 +36,9 @@ struct server_fact {
 	const struct node *node;
 	int64_t count; /* connections, keys, calls, resyncs or requests; a rate is per minute */
 	int64_t ms;    /* the age of the last refusal, the period of a count, or the longest call */
-	const char *command; /* of slow calls; points into the model */
+	const char *command;            /* of slow calls; points into the model */
+	const struct slow_call *client; /* a call of the client that made most of them, or NULL */
+	int64_t replica_limit;          /* of evictions: a replica's larger maxmemory, or 0 */
 };
 
 struct server_facts {

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/clients/client_errors.h"
+#include "model/load/slow_calls.h"
 
 #define WRITE(...) text_format(out, SENTENCE_BYTES, __VA_ARGS__)
 
@@ -84,6 +85,8 @@ char *server_fact_text(const struct format_ctx *s, const struct server_fact *f,
 		write_rate("refuses", "request", f->count, out);
 	else if (f->kind == SERVER_FACT_EVICTIONS)
 		write_rate("evicts", "key", f->count, out);
+	else if (f->kind == SERVER_FACT_NO_DATA_NODE)
+		WRITE("has no listed data node on its host");
 	else
 		WRITE("never promoted");
 	return out;
@@ -108,13 +111,14 @@ char *server_fact_explanation(const struct server_fact *f, char out[static SENTE
 		"its log has the causes; check client-output-buffer-limit and repl-backlog-size",
 	    [SERVER_FACT_RECONNECTS] = "its log has the causes; check the network and repl-timeout",
 	    [SERVER_FACT_SLOW_CALLS] = "all clients wait during each call; see the slow log",
+	    [SERVER_FACT_NO_DATA_NODE] = "if one runs there, redoubt needs its address as a target",
 	    [SERVER_FACT_SHARED_HISTORY] =
 		"one is a restored copy or a former replica; neither gets the other's writes",
 	    [SERVER_FACT_ERRORS] =
 		"health checks, or clients with a wrong password or master name, get errors",
 	};
 	const struct info_facts *info = &f->node->info;
-	char limit[UNITS_BYTES];
+	char limit[UNITS_BYTES], other[UNITS_BYTES], client[SLOW_ADDR_BYTES];
 
 	if (f->kind == SERVER_FACT_REFUSED)
 		WRITE("the cause is %smaxclients, which is %s",
@@ -122,6 +126,13 @@ char *server_fact_explanation(const struct server_fact *f, char out[static SENTE
 		      units_exact(info->maxclients, limit));
 	else if (f->kind == SERVER_FACT_EVICTIONS && info->maxmemory_bytes == 0)
 		WRITE("it has no maxmemory any more");
+	else if (f->kind == SERVER_FACT_EVICTIONS && f->replica_limit > 0)
+		WRITE("maxmemory is %s, but %s on its replica; its policy is %s",
+		      units_bytes(info->maxmemory_bytes, limit),
+		      units_bytes(f->replica_limit, other), info->maxmemory_policy);
+	else if (f->kind == SERVER_FACT_SLOW_CALLS && f->client)
+		WRITE("%s sends them, and all clients wait during each call",
+		      slow_call_client(f->client, client));
 	else if (f->kind == SERVER_FACT_EVICTIONS)
 		WRITE("maxmemory is %s, and its policy is %s",
 		      units_bytes(info->maxmemory_bytes, limit), info->maxmemory_policy);

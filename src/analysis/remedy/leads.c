@@ -9,6 +9,7 @@
 #include "analysis/state/group_state.h"
 #include "base/text.h"
 #include "model/clients/client_errors.h"
+#include "model/load/slow_calls.h"
 #include "model/node_settings.h"
 #include "model/replication/full_resync.h"
 
@@ -57,12 +58,25 @@ void leads_add(const struct model *m, const struct remedy_choice *choice, struct
 		out->items[out->count++] = *choice;
 }
 
+static void add_row_with_client(const struct model *m, const enum remedy_id *row,
+				const struct problem *about, const struct action_target *client,
+				struct leads *out)
+{
+	struct remedy_choice choice = {.about = *about, .client = *client};
+
+	for (; *row != REMEDY_NONE; row++) {
+		choice.id = *row;
+		if (out->count == 0 || !remedy_row(*row)->is_fallback)
+			leads_add(m, &choice, out);
+	}
+}
+
 static void add_row(const struct model *m, const enum remedy_id *row, const struct problem *about,
 		    struct leads *out)
 {
-	for (; *row != REMEDY_NONE; row++)
-		if (out->count == 0 || !remedy_row(*row)->is_fallback)
-			leads_add(m, &(struct remedy_choice){.id = *row, .about = *about}, out);
+	const struct action_target client = action_target_of_problem(m, about);
+
+	add_row_with_client(m, row, about, &client, out);
 }
 
 static void add_named(const struct model *m, enum remedy_id id, const struct problem *about,
@@ -216,6 +230,27 @@ static bool is_alone(const struct model *m, const struct node *n)
 	return !g || (g->member_count <= 1 && g->view_count == 0);
 }
 
+/* Returns the client that has most of the server's connections, if they were listed. */
+static struct action_target largest_client(const struct node *n)
+{
+	const struct clients *c = node_clients(n);
+
+	for (size_t i = 0; c && i < c->application_count; i++)
+		if (c->applications[i].count * 2 > c->total)
+			return action_target_of_application(&c->applications[i]);
+	return (struct action_target){.kind = ACTION_TARGET_NONE};
+}
+
+static struct action_target client_of_fact(const struct server_fact *f)
+{
+	if (f->kind == SERVER_FACT_CONNECTIONS)
+		return largest_client(f->node);
+	if (f->client)
+		return action_target_of_slow_call(0, false, f->command, f->client->client,
+						  f->client->addr);
+	return (struct action_target){.kind = ACTION_TARGET_NONE};
+}
+
 /* Of two masters with one history, the copy is the one without replicas and Sentinels. */
 void leads_of_fact(const struct model *m, const struct server_fact *f, struct leads *out)
 {
@@ -231,8 +266,9 @@ void leads_of_fact(const struct model *m, const struct server_fact *f, struct le
 				      .group_id = n->group_id,
 				      .node_id = n->id,
 				      .other_id = copy && is_alone(m, copy) ? copy->id : 0};
+	const struct action_target client = client_of_fact(f);
 
-	add_row(m, fact_remedies(f->kind), &about, out);
+	add_row_with_client(m, fact_remedies(f->kind), &about, &client, out);
 }
 
 /* A running server is backed up by its action, and not by copying its old file. */

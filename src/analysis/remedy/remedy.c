@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "analysis/action/action_target.h"
 #include "analysis/failover/ranking.h"
 #include "model/cluster/slots.h"
 

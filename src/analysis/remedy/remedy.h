@@ -6,6 +6,7 @@
 #ifndef REMEDY_REMEDY_H
 #define REMEDY_REMEDY_H
 
+#include "analysis/action/action_target.h"
 #include "analysis/health/problem.h"
 
 enum remedy_id {
@@ -56,6 +57,7 @@ struct remedy {
 	bool needs_name;     /* the command needs remedy_choice.name */
 	bool needs_newcomer; /* the action attaches the problem's other server */
 	bool needs_aim;      /* the action needs the client or key that the problem blames */
+	bool is_at_client;   /* the work is on the host of one of the server's clients */
 };
 
 #define REMEDY_WORD_BYTES 256
@@ -65,6 +67,7 @@ struct remedy_choice {
 	enum remedy_id id;
 	struct problem about;                                   /* only the ids are required */
 	char name[REMEDY_WORD_BYTES], value[REMEDY_WORD_BYTES]; /* for {name} and {value} */
+	struct action_target client; /* for is_at_client; without a host, it is unknown */
 };
 
 #define REMEDY_SERVERS_MAX 16

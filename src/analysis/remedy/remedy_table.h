@@ -297,10 +297,12 @@ CHECK(NEW_CLUSTER, AT_SERVER,
       .command = NULL)
 CHECK(NEW_SENTINEL, AT_SENTINELS,
       "copy one's settings, without its myid, to a new Sentinel on another host", .command = NULL)
-CHECK(APPLICATION, AT_DATA_NODE,
-      "change, stop or restart the client of this server, on its own host", .command = NULL)
+CHECK(APPLICATION, AT_DATA_NODE, "correct, stop or restart the client", .is_at_client = true)
 CHECK(SENTINEL_CLIENTS, AT_SERVER,
       "check the password and master name that clients send to this Sentinel", .command = NULL)
+CHECK(UNLISTED_SERVER, AT_SERVER,
+      "if a data node runs there, start redoubt with its address as a further target",
+      .command = NULL)
 CHECK(PROXY, AT_MASTER, "check that the proxy, virtual IP or DNS name leads to this master",
       .command = NULL)
 CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the servers",

@@ -246,6 +246,7 @@ bool slow_calls_find_repeated(const struct load *l, int64_t now_ms, struct repea
 {
 	const struct load_log *log = slow_calls_of(l, ASK_SLOW_LOG);
 	struct repeated_calls calls;
+	struct slow_call_source source;
 
 	*out = (struct repeated_calls){0};
 	if (log->refused != ERROR_NONE || now_ms - log->at_ms > ROUTINE_POLL_MS)
@@ -254,7 +255,11 @@ bool slow_calls_find_repeated(const struct load *l, int64_t now_ms, struct repea
 		if (is_repeated(l, log->calls[i].command, &calls) &&
 		    calls.count * calls.longest_ms > out->count * out->longest_ms)
 			*out = calls;
-	return out->count > 0;
+	if (out->count == 0)
+		return false;
+	slow_calls_find_source(log, out->command, log->at_ms - REPEATS_WINDOW_MS, &source);
+	out->client = source.client;
+	return true;
 }
 
 /* The log is read more often after a slow call, to see whether it recurs. */

@@ -72,6 +72,7 @@ bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_ca
 struct repeated_calls {
 	const char *command; /* points into the log */
 	int64_t count, longest_ms;
+	const struct slow_call *client; /* as in struct slow_call_source */
 };
 /* Returns false if there are none, or if the stored log is out of date. l may be NULL. */
 bool slow_calls_find_repeated(const struct load *l, int64_t now_ms, struct repeated_calls *out);

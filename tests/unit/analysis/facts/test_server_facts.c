@@ -2,6 +2,8 @@
 #include "config.h"
 
 #include "analysis/facts/server_facts.h"
+#include "analysis/remedy/leads.h"
+#include "tests/unit/helpers/places.h"
 #include "tests/unit/helpers/slow_stage.h"
 
 #define FIVE_MINUTES_S 300
@@ -200,6 +202,76 @@ static void test_repeated_slow_calls(void **state)
 	assert_string_equal(fact_after_calls("redoubt", 4), "");
 }
 
+static void test_slow_calls_lead_to_their_client(void **state)
+{
+	const struct second call = {
+	    .command = "keys", .client = "recommend", .key = "user:", .logged_ms = 70};
+	struct stage s = stage_new();
+	struct server_fact fact;
+	struct leads leads = {.count = 0};
+	char text[SENTENCE_BYTES];
+
+	(void)state;
+	for (int i = 4; i > 0; i--)
+		log_call(&s, &call, 2 * i);
+	read_slow_log(&s);
+	assert_true(server_fact_leading(s.w.m, only_deployment(&s.w), s.w.now, &fact));
+	assert_has(server_fact_explanation(&fact, text), "recommend sends them");
+	leads_of_fact(s.w.m, &fact, &leads);
+	assert_int_equal(leads.items[0].id, REMEDY_APPLICATION);
+	assert_string_equal(leads.items[0].client.name, "recommend");
+	assert_string_not_equal(leads.items[0].client.host, "");
+	world_end(&s.w);
+}
+
+static void test_evictions_name_a_larger_limit_of_a_replica(void **state)
+{
+	struct world w = first_poll_with("evicted_keys", 100);
+	struct server_fact fact;
+	char text[SENTENCE_BYTES];
+
+	(void)state;
+	for (int replica_mb = 8; replica_mb <= 32; replica_mb += 24) {
+		char limit[256];
+
+		text_format(limit, sizeof(limit), INFO_LINKED "maxmemory:%d000000\r\n", replica_mb);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, "127.0.0.1", MASTER,
+				5000, limit);
+		for (int i = 1; i <= 3; i++)
+			master_counts(&w, "maxmemory:8000000\r\nevicted_keys",
+				      replica_mb * 100 + i);
+		assert_true(server_fact_leading(w.m, only_deployment(&w), w.now, &fact));
+		assert_has(server_fact_explanation(&fact, text),
+			   replica_mb == 8 ? "8.0 MB, and" : "8.0 MB, but 32 MB on its replica");
+	}
+	world_end(&w);
+}
+
+/* The status line never has this fact. */
+static bool third_sentinel_lacks_data_node(const struct places *p, int64_t watched_ms)
+{
+	struct world w = sentinel_group_at(p);
+	struct server_facts facts;
+	struct server_fact leading;
+
+	server_facts_of(w.m, model_node(w.m, id_in(&w, C, 26003)), w.now + watched_ms, &facts);
+	assert_false(server_fact_leading(w.m, only_deployment(&w), w.now, &leading));
+	world_end(&w);
+	return server_facts_include(&facts, SERVER_FACT_NO_DATA_NODE);
+}
+
+static void test_sentinel_without_a_data_node(void **state)
+{
+	const struct places two_hosts = {{A, B, C}, A, {B, B}}, three = {{A, B, C}, A, {B, C}};
+	const struct places apart = {{A, B, C}, "10.0.1.1", {"10.0.1.2", "10.0.1.3"}};
+
+	(void)state;
+	assert_true(third_sentinel_lacks_data_node(&two_hosts, 0));
+	assert_false(third_sentinel_lacks_data_node(&two_hosts, FIVE_MINUTES_S * 1000L));
+	assert_false(third_sentinel_lacks_data_node(&three, 0));
+	assert_false(third_sentinel_lacks_data_node(&apart, 0));
+}
+
 static void test_slow_calls_end(void **state)
 {
 	const struct second call = {
@@ -243,6 +315,9 @@ int main(void)
 	    cmocka_unit_test(test_sentinel_refuses_requests),
 	    cmocka_unit_test(test_replica_that_is_never_promoted),
 	    cmocka_unit_test(test_repeated_slow_calls),
+	    cmocka_unit_test(test_slow_calls_lead_to_their_client),
+	    cmocka_unit_test(test_evictions_name_a_larger_limit_of_a_replica),
+	    cmocka_unit_test(test_sentinel_without_a_data_node),
 	    cmocka_unit_test(test_slow_calls_end),
 	    cmocka_unit_test(test_load_does_not_call_it_fine),
 	};
