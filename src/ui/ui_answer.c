@@ -101,14 +101,6 @@ static bool describe_part(const struct ui *ui, const struct answer_dialog *a,
 	return count > 0;
 }
 
-static void add_once(struct sheet *s, enum health health, const char *label, const char *text)
-{
-	for (size_t i = 0; i < s->line_count; i++)
-		if (strcmp(s->lines[i].text, text) == 0)
-			return;
-	sheet_line_add(s, health, label, "%s", text);
-}
-
 /* Follows the current plan, because the price of an answer can change while the dialog is open. */
 static void add_consequences(const struct ui *ui, struct answer_dialog *a,
 			     enum operator_answer answer)
@@ -123,12 +115,12 @@ static void add_consequences(const struct ui *ui, struct answer_dialog *a,
 			continue;
 		for (size_t k = 0; k < text.answer_count; k++)
 			if (text.answers[k].answer == answer)
-				add_once(&a->sheet, HEALTH_WARNING, "",
-					 text.answers[k].consequence);
+				sheet_line_add_once(&a->sheet, HEALTH_WARNING, "",
+						    text.answers[k].consequence);
 	}
 }
 
-/* Later steps would ask the same about the other servers of a lost host. */
+/* Later steps would ask the same about the other servers of a lost or retired host. */
 static void add_host_hint(const struct model *m, struct answer_dialog *a)
 {
 	const struct node *n, *first = model_node(m, a->ids[0]);
@@ -137,7 +129,7 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 	for (size_t cursor = 0; first && (n = model_next_member(m, a->deployment_id, &cursor));) {
 		if (!nodes_share_host(first, n) || ids_contain(a->ids, a->count, n->id))
 			continue;
-		if (!answer_is_possible(n, ANSWER_GONE) || node_presence(n) == PRESENCE_REFUSED)
+		if (!answer_is_possible(n, ANSWER_GONE))
 			return;
 		others += answer_of(n) != ANSWER_GONE;
 	}
@@ -160,7 +152,7 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 			continue;
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "step", "%s: %s", text.text, text.reason);
 		if (text.loss[0])
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "data loss", "%s", text.loss);
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "can lose", "%s", text.loss);
 		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
 			const struct plan_step one = plan_step_at(&plan->steps[i], k);
 
@@ -176,7 +168,7 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 static void fill(const struct ui *ui, struct answer_dialog *a)
 {
 	static const char *const titles[] = {"Answer for the recovery plan", "Do this on the host",
-					     "Give up"};
+					     "Continue without it"};
 	struct sheet *s = &a->sheet;
 
 	text_format(s->title, sizeof(s->title), "%s", titles[a->page]);
@@ -205,7 +197,7 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 		add_host_hint(ui->app->model, a);
 	if (can_give_up(a))
 		sheet_line_add(s, HEALTH_UNKNOWN, "Tab", "%s",
-			       a->page == PAGE_STEP ? "give up instead" : "back to the step");
+			       a->page == PAGE_STEP ? "continue without it" : "back to the step");
 	s->own_words = !s->confirm[0];
 	s->state = s->confirm[0] ? SHEET_CONFIRM : SHEET_DONE;
 }

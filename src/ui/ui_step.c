@@ -256,6 +256,26 @@ static void describe_start(const struct ui *ui, const struct plan_step *step, co
 	buf_free(&text);
 }
 
+/* A replica of a working master needs none of its files, and moving them loses nothing. */
+static void describe_failed_start(const struct plan_step *step, const struct node *n,
+				  struct sheet *s)
+{
+	bool rejoins = step->form == STEP_START || step->form == STEP_START_AS_REPLICA;
+
+	if (n->is_sentinel)
+		return;
+	if (rejoins)
+		sheet_line_add_once(
+		    s, HEALTH_UNKNOWN, "if it fails",
+		    "read its log. If its RDB file or AOF directory is damaged, move "
+		    "that elsewhere and start again: it then copies the master's data");
+	else
+		sheet_line_add_once(
+		    s, HEALTH_UNKNOWN, "if it fails",
+		    "read its log. Copy a damaged AOF before redis-check-aof --fix, "
+		    "which cuts off later writes. Never start it without its files");
+}
+
 void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, struct sheet *s)
 {
 	const struct node *n = model_node(ui->app->model, step->about.node_id);
@@ -278,6 +298,8 @@ void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, st
 			 n->info_at_ms != 0 && n->info.aof_enabled == 0
 			     ? ""
 			     : ", and any AOF in that directory");
+	if (step->is_ready && step->kind == PLAN_START)
+		describe_failed_start(step, n, s);
 	if (step->is_ready && step->form == STEP_BACK_UP_ISOLATED)
 		ADD_LINE("then",
 			 "if it runs, BGSAVE there, wait for the end, and copy the new file too");

@@ -321,6 +321,7 @@ static const struct golden_case golden_cases[] = {
 	{ "out-of-memory-events-80", "pages/out-of-memory", NULL, 0, 8000, 80, 12, COLOUR, "5", 0 },
 	{ "out-of-memory-dialog-80", "pages/out-of-memory", NULL, 0, 8000, 80, 24, COLOUR, "", SHEET },
 	{ "dead-replica-80", "pages/dead-replica", NULL, 0, 5000, 80, 24, COLOUR, "!", 0 },
+	{ "dead-replica-start-80", "pages/dead-replica", NULL, 0, 5000, 80, 24, COLOUR, "!<Enter>", 0 },
 	{ "resync-loop-80", "pages/resync-loop", NULL, 0, 30000, 80, 24, COLOUR, "", 0 },
 	{ "dead-sentinel-quorum-80", "pages/dead-sentinel", NULL, 0, 28000, 80, 24, COLOUR, "6", 0 },
 	{ "reattached-80", "pages/reattached", "+slave", 1, 1000, 80, 24, COLOUR, "", 0 },

@@ -235,8 +235,9 @@ FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
 	       "resume it if needed, and copy its data",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
-     .reason = SEE_LOG "an automatic failover needs most Sentinels", .question = IF_GONE,
-     .answers = {ANSWER_GONE})
+     .reason = SEE_LOG "an automatic failover needs most Sentinels"
+		       "[{on screen}; if removed on purpose, answer gone (Enter, Tab)]",
+     .question = IF_GONE, .answers = {ANSWER_GONE})
 FORM(STEP_MANAGER_REPOINTS, PLAN_FIX, .text = "check {manager} before you reconfigure {said}",
      MANAGER_REASON)
 FORM(STEP_REPLICATE, PLAN_REPLICATE, .action = "repoint", .is_typed = true,

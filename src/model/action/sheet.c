@@ -28,6 +28,14 @@ void sheet_line_add(struct sheet *s, enum health health, const char *label, cons
 	va_end(ap);
 }
 
+void sheet_line_add_once(struct sheet *s, enum health health, const char *label, const char *text)
+{
+	for (size_t i = 0; i < s->line_count; i++)
+		if (strcmp(s->lines[i].text, text) == 0)
+			return;
+	sheet_line_add(s, health, label, "%s", text);
+}
+
 void sheet_detail_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
 {
 	struct sheet_line *line = new_line(s, SHEET_DETAIL, health, label);

@@ -69,6 +69,8 @@ struct sheet {
 
 void sheet_line_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
+/* Adds nothing if the dialog already has that text. */
+void sheet_line_add_once(struct sheet *s, enum health health, const char *label, const char *text);
 void sheet_detail_add(struct sheet *s, enum health health, const char *label, const char *fmt, ...)
     __attribute__((format(printf, 4, 5)));
 /* Turns the lines from index `first` on into commands of that kind. Warnings among them remain facts. */
