@@ -361,7 +361,7 @@ static const struct line_command line_commands[] = {
 	{ "disconnect", "[CLIENT]", "close a client's connections (CLIENT KILL)", KEYS_LIVE, ui_disconnect, NULL },
 	{ "password", "", "enter a password that a server needs", KEYS_LIVE, ui_password_command, NULL },
 	{ "note", "TEXT", "add a note to the event log", KEYS_LIVE, run_note, NULL },
-	{ "answer", "NAME ANSWER", "servers or hosts are off, gone, saved; or none",
+	{ "answer", "NAME ANSWER", "a server is off, saved or gone (retire, remove)",
 	  KEYS_LIVE, ui_answer_open, ui_answer_complete },
 	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
@@ -599,6 +599,11 @@ void ui_line_run(struct ui *ui, const char *text)
 		return;
 	size_t count = all_names(ui, names);
 	const char *name = name_in_full(word, names, count, &err);
+	if (name == NULL && ui_set_has_dialog(word)) {
+		name = "set";
+		text_format(argument, sizeof(argument), "%s", text + strspn(text, " :"));
+		buf_reset(&err);
+	}
 	if (name == NULL)
 		suggest_listed(ui, word, &err);
 	if (name == NULL && !is_own_word(word, names, count) && ui_words_open(ui, text + strspn(text, " :")))
@@ -644,6 +649,7 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 	}
 	for (size_t i = 0; i < count; i++)
 		line_candidates_search(out, names[i], &details[i], typed);
+	ui_set_search(typed, out);
 	ui_words_search(typed, out);
 }
 

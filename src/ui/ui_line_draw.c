@@ -4,11 +4,12 @@
 #include "base/text.h"
 #include "views/parts.h"
 
-#define LIST_WIDTH    80
-#define USAGE_COLUMNS 20
-#define KEY_COLUMNS   9
-#define HELP_FROM     46 /* a narrower row has no description */
-#define KEY_FROM      60 /* a narrower row has no key */
+#define LIST_WIDTH  80
+#define HELP_COLUMN 23
+#define OPTIONS     "[OPTIONS]" /* replaces an argument that does not fit */
+#define KEY_COLUMNS 9
+#define HELP_FROM   46 /* a narrower row has no description */
+#define KEY_FROM    60 /* a narrower row has no key */
 
 static void draw_row(const struct pane *row, const char *word, const struct line_detail *d,
 		     bool is_selected)
@@ -18,13 +19,13 @@ static void draw_row(const struct pane *row, const char *word, const struct line
 
 	pane_text(row, 0, 0, 1, STYLE_DIALOG, is_selected ? ">" : " ");
 	x = pane_text(row, 0, 2, -1, STYLE_STRONG, word) + 1;
-	if (d->argument && x < USAGE_COLUMNS)
-		pane_text(row, 0, x, USAGE_COLUMNS + 2 - x, STYLE_DIM,
-			  x + text_width(d->argument) > USAGE_COLUMNS + 2 ? "[OPTIONS]"
-									  : d->argument);
+	if (d->argument && x + text_width(d->argument) < HELP_COLUMN)
+		pane_text(row, 0, x, -1, STYLE_DIM, d->argument);
+	else if (d->argument && x + text_width(OPTIONS) < HELP_COLUMN)
+		pane_text(row, 0, x, -1, STYLE_DIM, OPTIONS);
+	x = x < HELP_COLUMN ? HELP_COLUMN : x;
 	if (has_help)
-		pane_text(row, 0, USAGE_COLUMNS + 3, row->width - USAGE_COLUMNS - 4 - key,
-			  STYLE_DIALOG, d->help);
+		pane_text(row, 0, x, row->width - x - 1 - key, STYLE_DIALOG, d->help);
 	if (key > 0)
 		pane_text_right(row, 0, row->width - key - 2, key, STYLE_KEY, d->key);
 	if (is_selected)

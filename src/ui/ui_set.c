@@ -8,7 +8,8 @@
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
-#define NAMES_MAX 16
+#define NAMES_MAX   16
+#define TYPED_LEAST 4 /* fewer letters would find settings for the prefixes of commands */
 
 /* Lists the settings that have a dialog, and returns their number. */
 static size_t list_names(const char *out[static NAMES_MAX])
@@ -31,6 +32,20 @@ void ui_set_complete(struct ui *ui, const char *typed, struct line_candidates *o
 	(void)ui;
 	for (size_t i = 0; i < count; i++)
 		line_candidates_add(out, names[i], typed, strlen(typed));
+}
+
+void ui_set_search(const char *typed, struct line_candidates *out)
+{
+	const char *names[NAMES_MAX];
+	size_t count = strlen(typed) >= TYPED_LEAST ? list_names(names) : 0;
+	const struct line_detail detail = {.help = "change this setting"};
+	char line[LINE_WORD_BYTES];
+
+	for (size_t i = 0; i < count; i++) {
+		text_format(line, sizeof(line), "set %s", names[i]);
+		if (text_contains(names[i], typed))
+			line_candidates_search(out, line, &detail, "");
+	}
 }
 
 /* --- any other setting ------------------------------------------------------------------------ */
@@ -118,6 +133,11 @@ static const struct action_kind *sentinel_setting(const char *name)
 	text_format(action, sizeof(action), SENTINEL_SET_PREFIX "%s",
 		    strcmp(name, "down-after-milliseconds") == 0 ? "down-after" : name);
 	return action_kind_named(action);
+}
+
+bool ui_set_has_dialog(const char *name)
+{
+	return sentinel_setting(name) || data_setting_named(name);
 }
 
 bool ui_set(struct ui *ui, const char *argument, struct buf *err)

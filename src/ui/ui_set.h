@@ -12,5 +12,8 @@ struct ui;
 /* False with the reason in err. */
 bool ui_set(struct ui *ui, const char *argument, struct buf *err);
 void ui_set_complete(struct ui *ui, const char *typed, struct line_candidates *out);
+/* Adds "set NAME" for each setting with a dialog whose name contains `typed`. */
+void ui_set_search(const char *typed, struct line_candidates *out);
+bool ui_set_has_dialog(const char *name);
 
 #endif
