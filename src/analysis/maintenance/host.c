@@ -154,6 +154,8 @@ const char *name_lookup_failure(const struct model *m, const char *typed)
 		if (strcmp(node_short_name(m, n), typed) == 0 ||
 		    strcmp(node_short_host(m, n), typed) == 0)
 			return " is ambiguous: give the full address";
+	if (isalpha((unsigned char)typed[0]))
+		return " is in none of the deployments under that name: try its IP address";
 	return " is in none of the deployments";
 }
 
