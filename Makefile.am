@@ -124,7 +124,7 @@ nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/
 nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail contrib/kubernetes/forward \
 	contrib/kubernetes/pre-stop contrib/kubernetes/roll-hook scripts/demo-break
 EXTRA_DIST += completions contrib docs/dashboard.rec docs/failover.rec docs/partition.rec docs/plan.rec docs/slots.rec docs/options.md.in docs/redoubt.1.in
-TESTS += tests/build.sh tests/install.sh tests/sources.sh
+TESTS += tests/build.sh tests/install.sh tests/progress.sh tests/sources.sh
 
 # Each shell looks for a name and in a folder of its own; `make install zshcompdir=...` for another.
 bashcompdir = $(datadir)/bash-completion/completions
