@@ -384,7 +384,7 @@ static const struct golden_case golden_cases[] = {
 	{ "calm-switched-80", "../routines/recordings/sentinel-colleague", "+switch-master", 1, 30000, 80, 24, COLOUR, "", 0 },
 	{ "calm-switchover-160", "../routines/recordings/cluster-switchover", NULL, 0, 30000, 160, 45, COLOUR, "", 0 },
 	{ "crash-problems-83", "sentinel-crash", "+failover-end", 1, 1500, 83, 24, MONO, "!", 0 },
-	{ "calm-removed-80", "../routines/recordings/cluster-scale-in", NULL, 0, 33000, 80, 24, COLOUR, "", 0 },
+	{ "calm-removed-80", "../routines/recordings/cluster-scale-in", "+link-lost", 1, 800, 80, 24, COLOUR, "", 0 },
 	{ "calm-lag-ended-60", "../routines/recordings/sentinel-late-lag", NULL, 0, 40000, 60, 24, COLOUR, "", 0 },
 };
 
