@@ -45,6 +45,7 @@ class SentinelPair(Pair):
         self.sentinel = sandbox.connect(self.target_port)
         # A Sentinel demotes the old master after four publish periods. The test does so itself, sooner.
         self.sentinel.call("SENTINEL", "DEBUG", "info-period", 300, "publish-period", 15000)
+        self.sentinel.call("SENTINEL", "DEBUG", "tilt-trigger", 600000)  # or a stall of 2 s stops it for 30 s
         require("the Sentinel knows the replica", lambda: any(
             as_fields(replica)["master-link-status"] == "ok"
             for replica in self.sentinel.call("SENTINEL", "REPLICAS", self.name)))

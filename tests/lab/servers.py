@@ -56,7 +56,8 @@ user admin on >{PASSWORD} ~* &* +@all
 {settings}
 {"".join(bus_settings(spec.server, settings))}
 """)
-        mode = ["--sentinel"] if server_type == "sentinel" else []
+        self._is_sentinel = server_type == "sentinel"
+        mode = ["--sentinel"] if self._is_sentinel else []
         self._command = on(host, spec.server, self.file.resolve(), *mode)
         self._start()
         rules = credentials.operator_rules(spec.acl_document, spec.acl, server_type)
@@ -65,6 +66,8 @@ user admin on >{PASSWORD} ~* &* +@all
     def _start(self):
         self.process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL)
         require(f"{self.address} starts", lambda: self.call("PING"), interval=0.05)
+        if self._is_sentinel:  # or a stall of 2 s, as at the start of the writers, stops it for 30 s
+            self.call("SENTINEL", "DEBUG", "tilt-trigger", 600000)
 
     def restart(self):
         """Start again from the configuration file, without data."""

@@ -39,9 +39,6 @@ class Trial:
         self.redoubt = (runs_as or self.fault.runs_as)(spec, self.deployment)
         require("the deployment is ready", lambda: topology.is_ready(self.deployment), interval=0.5)
         self.writers = writers.start(spec, self.deployment, [self.group], interval=self.write_interval)
-        # On a busy machine, the start of the writers can stall a Sentinel for 2 s.
-        require("no Sentinel is in TILT", lambda: all(
-            sentinel.info("sentinel")["sentinel_tilt"] == "0" for sentinel in self.deployment.sentinels), interval=1)
         self.require_health()
         self.settings = settings.snapshot(self.deployment)
         self.history = History(self.deployment, self.group, self.old_master)

@@ -59,6 +59,7 @@ demo_starts() {
 	# Somebody may be running a demo of their own.
 	export REDOUBT_DEMO=$FOLDER
 	wait_equal 60 "--demo=$1 runs $2 servers" "$2" running
+	demo_never_tilts
 	wait_check 60 "--demo=$1: all processes found" note_pids $(($2 + 2))
 }
 

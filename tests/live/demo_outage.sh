@@ -8,12 +8,8 @@
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
-demo_cli() {
-	REDOUBT_DEMO=$(echo "$XDG_RUNTIME_DIR"/redoubt-demo-*) "$SRC/scripts/demo-break" cli "$@"
-}
-
 orders_on() {
-	demo_cli "$1" eval "return #redis.call('keys', 'order:*')" 0
+	"$SRC/scripts/demo-break" cli "$1" eval "return #redis.call('keys', 'order:*')" 0
 }
 
 # Does the selected step, unless it is to wait. Succeeds once the deployment is healthy.
@@ -29,11 +25,15 @@ follow_plan() {
 		screen_keys '!'
 	fi
 	sleep 1
+	demo_never_tilts # a step may have started a Sentinel
 	screen_has '3/3 sentinels.* 4/4 nodes' && screen_lacks 'Plan  '
 }
 
 screen_start 80x24 "$REDOUBT" --demo=sentinel
 check "the demo is healthy" wait_screen "$STATE_OK.*is master" 90
+REDOUBT_DEMO=$(echo "$XDG_RUNTIME_DIR"/redoubt-demo-*)
+export REDOUBT_DEMO
+demo_never_tilts
 master=$(screen_text | sed -En '2s/.* ([0-9]+) is master.*/\1/p')
 screen_keys a G k k k
 check "the menu offers the outage" wait_screen '> Demo: stage outage' 30

@@ -98,10 +98,8 @@ start_at() {
 	[ "$1" != sentinel ] || options=(--sentinel)
 	ip address add "$2/32" dev lo 2>/dev/null
 	mkdir -p "$WORK/$1"
-	printf '%s\n' "bind $2" "$(source_conf "$2")" "${@:3}" >"$WORK/$1/redis.conf"
-	(cd "$WORK/$1" && exec setpriv --pdeathsig KILL redis-server redis.conf "${options[@]}" </dev/null >>out 2>&1) &
-	NODE_PID[$1]=$!
-	disown
+	printf '%s\n' "bind $2" "$(source_conf "$2")" "${@:3}" >"$WORK/$1/node.conf"
+	launch_node "$1" "${options[@]}"
 }
 DATA=("requirepass $PASSWORD" "masterauth $PASSWORD")
 

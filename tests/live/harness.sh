@@ -52,4 +52,24 @@ check "it fails for present text" eval '! screen_lacks ^present'
 screen_keys Enter
 wait_for 30 "the program ends" screen_ended
 check "and once the program has ended" eval '! screen_lacks absent'
+
+# tilt_after_stall PORT: sets TILT to its flag after a stall that exceeds the default limit.
+tilt_after_stall() {
+	pause_node "$1"
+	sleep 2.5
+	resume_node "$1"
+	sleep 0.5 # its timer runs first
+	TILT=$(scli "$1" info sentinel | sed -n 's/\r//; s/^sentinel_tilt://p')
+}
+if [ -n "$REDIS_SERVER" ] && server_has 700; then
+	free_ports 2
+	start_sentinel "${PORTS[0]}" "${PORTS[1]}" 1 60000
+	kill_node "${PORTS[0]}"
+	restart_node "${PORTS[0]}" --sentinel
+	tilt_after_stall "${PORTS[0]}"
+	equal "a restarted Sentinel stays out of TILT" 0 "$TILT"
+	sentinels_may_tilt "${PORTS[0]}"
+	tilt_after_stall "${PORTS[0]}"
+	equal "unless the test wants TILT" 1 "$TILT"
+fi
 finish

@@ -62,6 +62,8 @@ TMUX_SOCKET=redoubt-live-$$.0
 . "$SRC/tests/live/lib/labels.sh"
 # shellcheck source=lib/once.sh
 . "$SRC/tests/live/lib/once.sh"
+# shellcheck source=lib/tilt.sh
+. "$SRC/tests/live/lib/tilt.sh"
 
 # --- waiting -------------------------------------------------------------------------------------
 
@@ -303,19 +305,26 @@ free_ports() {
 	done
 }
 
-# Runs a server in the background that dies with this shell, and notes its pid. Never from within
-# $( ): the parent that it dies with would be the subshell.
+# launch_node NAME [OPTION...]: runs a server in the background that dies with this shell, and notes its pid. Never from
+# within $( ): the parent that it dies with would be the subshell. NODE_NETWORK names another network namespace.
+# With --sentinel, it waits for the Sentinel and keeps it out of TILT.
 launch_node() {
-	local port=$1 prefix=()
+	local port=$1 prefix=() is_sentinel=
 	shift
+	[ -z "${NODE_NETWORK:-}" ] || prefix=(nsenter "--net=$NODE_NETWORK")
 	if setpriv --pdeathsig KILL true 2>/dev/null; then
-		prefix=(setpriv --pdeathsig KILL)
+		prefix+=(setpriv --pdeathsig KILL)
+	fi
+	if [ "${1:-}" = --sentinel ]; then
+		is_sentinel=1
+		set -- --unixsocket "$TILT_SOCKET" "$@"
 	fi
 	# A server that was killed comes back with what it or a Sentinel wrote to its file.
 	(cd "$WORK/$port" && exec ${prefix[@]+"${prefix[@]}"} "$REDIS_SERVER" ./node.conf "$@" \
 		</dev/null >>out 2>&1) &
 	NODE_PID[$port]=$!
 	disown
+	[ -z "$is_sentinel" ] || sentinel_never_tilts "$port"
 }
 
 common_conf() {
@@ -374,26 +383,12 @@ start_sentinel() {
 	launch_node "$port" --sentinel
 	wait_for 30 "Sentinel on port $port answers" sentinel_answers "$port" ||
 		bail "Sentinel on port $port starts" "$(last_words "$WORK/$port")"
-	sentinels_never_tilt "$port"
 }
 
 # sentinels_hurry PORT...: they ask servers and tell of themselves more often, from 7.0 on.
 sentinels_hurry() {
 	local port
 	for port; do scli "$port" sentinel debug info-period 500 publish-period 200 >/dev/null 2>&1; done
-}
-
-# sentinels_never_tilt PORT...: otherwise a stall of 2 s stops them for 30 s. From 7.0 on.
-sentinels_never_tilt() {
-	local port
-	server_has 700 || return 0
-	for port; do scli "$port" sentinel debug tilt-trigger 600000 >/dev/null 2>&1; done
-}
-
-# sentinels_may_tilt PORT...: restores the default, which start_sentinel has changed.
-sentinels_may_tilt() {
-	local port
-	for port; do scli "$port" sentinel debug tilt-trigger 2000 >/dev/null 2>&1; done
 }
 
 # sentinels_reconnect_to PORT...: before 7.0, Sentinels use changed credentials only for new connections.

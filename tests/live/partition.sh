@@ -247,6 +247,7 @@ has_no_sdown() {
 for port in "$S1" "$S2" "$S3"; do wait_for 60 "Sentinel $port finds all replicas up" has_no_sdown "$port"; done
 
 # sentinel.c:sentinelCheckTiltCondition: 2 s without a turn of its timer, and it does not act for 30 s.
+sentinels_may_tilt "$S2"
 pause_node "$S2"
 PAUSED=$(now_ms)
 wait_check 60 "a stopped Sentinel: no reply, in the JSON" says "$HERE:$S2" '^(unreachable|down) .*no reply' "$TARGET"

@@ -32,6 +32,7 @@ start_demo() {
 	OTHER_PIDS+=("$PID")
 	wait_for 120 "the demo is ready" find_folder || bail "the demo starts" "$(tail -n 5 "$WORK/$name.err")"
 	export REDOUBT_DEMO=$FOLDER
+	demo_never_tilts
 }
 
 # end_demo SIGNAL: its status in STATUS.

@@ -30,7 +30,7 @@ wait_equal 60 "without Sentinels, there are three servers" "ok $THREE" says "$SH
 ADDRESS["name"]=redis-master
 for i in 1 2 3; do
 	far_sentinel "s$i" "172.18.0.1$i" name mymaster "sentinel resolve-hostnames yes"
-	far_cli "s$i" sentinel debug info-period 500 publish-period 200 tilt-trigger 600000 >/dev/null
+	far_cli "s$i" sentinel debug info-period 500 publish-period 200 >/dev/null
 	publish $((26378 + i)) "s$i"
 done
 for i in 1 2 3; do

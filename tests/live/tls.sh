@@ -41,7 +41,8 @@ has_spoken() {
 }
 wait_for 30 "the server is ready, or has no TLS" has_spoken
 grep -q "tls" master.log && grep -qi "bad directive\|unknown" master.log && skip_all "this server has no TLS"
-cat >sentinel.conf <<EOF
+mkdir "$SENTINEL" "$LATE"
+cat >"$SENTINEL/node.conf" <<EOF
 port $SENTINEL
 requirepass $SENTINEL_PASSWORD
 sentinel monitor mymaster 127.0.0.1 $MASTER 1
@@ -51,8 +52,7 @@ tls-ca-cert-file $WORK/ca.crt
 tls-cert-file $WORK/server.crt
 tls-key-file $WORK/server.key
 EOF
-"$REDIS_SERVER" sentinel.conf --sentinel >sentinel.log 2>&1 &
-OTHER_PIDS+=($!)
+launch_node "$SENTINEL" --sentinel
 
 # once ARGUMENT...: a snapshot in $WORK/out, its health and the first node's error.
 once() {
@@ -105,9 +105,8 @@ LATE_PID=$!
 OTHER_PIDS+=("$LATE_PID")
 told() { jq -e -n --arg event "$1" --arg addr "127.0.0.1:$LATE" 'first(inputs | select(.event == $event and .addr == $addr))' events; }
 wait_check 60 "tls = data: a Sentinel is not there yet" told +link-lost
-printf '%s\n' "port $LATE" "requirepass $SENTINEL_PASSWORD" >late.conf
-"$REDIS_SERVER" late.conf --sentinel >late.log 2>&1 &
-OTHER_PIDS+=($!)
+printf '%s\n' "port $LATE" "requirepass $SENTINEL_PASSWORD" >"$LATE/node.conf"
+launch_node "$LATE" --sentinel
 wait_check 60 "tls = data: it is reached without TLS once it is there" told -link-lost
 signal_child TERM "$LATE_PID"
 

@@ -58,11 +58,7 @@ far_sentinel() {
 
 far_start() {
 	local name=$1
-	shift
-	(cd "$WORK/$name" && exec nsenter --net="/proc/$FAR_PID/ns/net" setpriv --pdeathsig KILL "$REDIS_SERVER" ./node.conf "$@" \
-		</dev/null >>out 2>&1) &
-	NODE_PID[$name]=$!
-	disown
+	NODE_NETWORK=/proc/$FAR_PID/ns/net launch_node "$@"
 	wait_for 30 "$name answers" far_answers "$name" ||
 		bail "$name starts" "$(last_words "$WORK/$name")"
 }

@@ -68,7 +68,12 @@ class Server:
             self.process = subprocess.Popen([*PREFIX, os.environ["REDIS_SERVER"], *self.arguments],
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log)
         wait_for(f"{self.addr} starts", lambda: self.process.poll() is not None or self.client.info("server"))
-        return self.process.poll() is None
+        if self.process.poll() is not None:
+            return False
+        # After a stall of 2 s it would be in TILT, and redoubt would rightly refuse to switch over.
+        if "--sentinel" in self.arguments:
+            self.call("SENTINEL", "DEBUG", "tilt-trigger", 600000)
+        return True
 
     def stop(self):
         if self.process:
@@ -118,8 +123,7 @@ class Deployment:
                 sentinel.file.write_text(sentinel.file.read_text() + "sentinel rename-command mymaster CONFIG ECHO\n")
             sentinel.arguments.append("--sentinel")
             assert sentinel.start()
-            # After a stall of 2 s they would be in TILT, and redoubt would rightly refuse to switch over.
-            sentinel.call("SENTINEL", "DEBUG", "info-period", 1000, "publish-period", 500, "tilt-trigger", 600000)
+            sentinel.call("SENTINEL", "DEBUG", "info-period", 1000, "publish-period", 500)
         self.settle()
         return self
 

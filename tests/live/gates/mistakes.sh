@@ -51,6 +51,7 @@ under_sentinels() {
 	expect "the master while a replica loads" 2 "$(at "$a") (loads|copies)" --ok-to-stop "$(at "$m")"
 	ready "$a"
 
+	sentinels_may_tilt "${S[1]}"
 	pause_node "${S[1]}"
 	expect "the next Sentinel while one hangs" 2 "1 of 3 Sentinels left" --ok-to-stop "$(at "${S[2]}")"
 	resume_node "${S[1]}"

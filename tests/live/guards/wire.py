@@ -66,6 +66,8 @@ class Server:
         self.process = subprocess.Popen([*DIES_WITH_THREAD, os.environ["REDIS_SERVER"], "./conf", *self.arguments],
                                         cwd=self.directory)
         self.wait("PING", "PONG")
+        if "--sentinel" in self.arguments:  # or a stall of 2 s stops it for 30 s; from Redis 7.0 on
+            self.call("SENTINEL DEBUG tilt-trigger 600000")
 
     def stop(self):
         self.process.kill()

@@ -329,9 +329,22 @@ void live_start(struct live_server *s, const char *const *args)
 	start(s, args, NULL);
 }
 
+/* Otherwise a stall of 2 s stops the Sentinel for 30 s. Before Redis 7.0 the reply is an error. */
+static void never_tilt(const struct live_server *s, const char *config)
+{
+	const char *line = strstr(config, "requirepass ");
+	char password[64] = "none", commands[160], reply[64];
+
+	if (line)
+		sscanf(line, "requirepass %63s", password);
+	snprintf(commands, sizeof(commands), "AUTH %s\r\nSENTINEL DEBUG tilt-trigger 600000\r\n", password);
+	live_command(s->port, commands, reply, sizeof(reply));
+}
+
 void live_start_sentinel(struct live_server *s, const char *config)
 {
 	start(s, NULL, config);
+	never_tilt(s, config);
 }
 
 void live_end(struct live_server *s, int signal_number)

@@ -22,7 +22,7 @@ uint16_t live_free_port(void);
 /* Arguments: option and value strings after the port, ended by NULL. Returns when it answers; on
  * another port where the chosen one was taken all the same. */
 void live_start(struct live_server *s, const char *const *args);
-/* As a Sentinel, with a configuration file of this text; the port is added. */
+/* As a Sentinel, with a configuration file of this text; the port is added. It never enters TILT. */
 void live_start_sentinel(struct live_server *s, const char *config);
 void live_end(struct live_server *s, int signal_number); /* keeps its files for the next start */
 void live_stop(struct live_server *s);   /* kills, reaps, removes the folder */
