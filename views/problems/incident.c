@@ -1,6 +1,7 @@
 #include "views/problems/incident_private.h"
 
 #include <ctype.h>
+#include <string.h>
 
 #include "analysis/copies/copy_text.h"
 #include "analysis/reach/cause_text.h"
@@ -45,15 +46,13 @@ void incident_describe(const struct view_context *c, const struct plan_step *ste
 	plan_describe(&format, step, out);
 }
 
-/* Returns the cause whose duration the impact has, or NULL. */
-static const struct root_cause *add_impact(const struct collector *k, const struct verdict *status)
+static void set_impact(const struct collector *k, struct headline h)
 {
 	char summary[STATUS_ROW_BYTES];
-	struct headline h;
 
-	headline_of_impact(k->c->model, k->d, status, k->c->now_ms, true, &h);
 	headline_join(&h, false, summary, sizeof(summary));
 	k->out->health = h.health;
+	k->out->state = arena_copy(k->texts, h.state);
 	k->out->impact = arena_format(k->texts, "%s  %s", h.state, summary);
 	if (h.quotes_lead && h.effect[0] && h.warning_at == 0 && !h.adds_no_failover && !h.note[0])
 		k->out->effect = arena_format(k->texts, "%s  %s", h.state, h.effect);
@@ -62,6 +61,26 @@ static const struct root_cause *add_impact(const struct collector *k, const stru
 	h.note[0] = '\0';
 	headline_join(&h, false, summary, sizeof(summary));
 	k->out->brief_impact = arena_format(k->texts, "%s  %s", h.state, summary);
+}
+
+void incident_follow_status(const struct view_context *c, struct arena *texts, struct incident *in)
+{
+	const struct shown_status *shown = c->status;
+
+	/* The status line stays live while the panes are frozen. */
+	if (!shown || c->frozen || c->discovering || shown->deployment_id != c->deployment_id ||
+	    strcmp(shown->headline.state, in->state) == 0)
+		return;
+	set_impact(&(struct collector){.c = c, .texts = texts, .out = in}, shown->headline);
+}
+
+/* Returns the cause whose duration the impact has, or NULL. */
+static const struct root_cause *add_impact(const struct collector *k, const struct verdict *status)
+{
+	struct headline h;
+
+	headline_of_impact(k->c->model, k->d, status, k->c->now_ms, true, &h);
+	set_impact(k, h);
 	return h.dates_cause ? root_cause_of_problem(k->c->model, &status->lead) : NULL;
 }
 

@@ -28,6 +28,7 @@ enum copy_column { COPY_SERVER, COPY_STATE, COPY_HELD, COPY_RESTARTED, COPY_NOTE
 /* The texts are in the arena that incident_of was given. */
 struct incident {
 	enum health health;
+	const char *state; /* the status word of the impact */
 	bool is_pane; /* on the dashboard, where the status line has the impact and the cause */
 	const char
 	    *effect; /* the impact without the leading problem; NULL if it says more than that */
@@ -40,6 +41,8 @@ struct incident {
 
 void incident_of(const struct view_context *c, const struct verdict *status, struct arena *texts,
 		 struct incident *out);
+/* Takes the impact from the status line if that has another status word, as while it is held. */
+void incident_follow_status(const struct view_context *c, struct arena *texts, struct incident *in);
 void incident_draw(struct page *p, const struct incident *incident);
 /* Describes a step or a hold with the short names of the screen. */
 void incident_describe(const struct view_context *c, const struct plan_step *step,

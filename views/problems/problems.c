@@ -290,6 +290,7 @@ static void problems_draw(struct view *v, const struct view_context *c, const st
 
 	if (!s->incident.impact || !model_deployment(c->model, c->deployment_id))
 		return;
+	incident_follow_status(c, &v->texts, &s->incident);
 	struct page page = {.width = in.width, .density = fitting_density(s, c, &in)};
 	int skipped = follow_selection(s, c, page, in.height);
 
