@@ -105,6 +105,7 @@ static void expire_all(struct model *m)
 			if (d->judge)
 				group_judge_agreement(m, d->groups[k]);
 		}
+		availability_update_cluster(m, d);
 		if (d->judge && d->kind == KIND_CLUSTER)
 			cluster_judge_agreement(m, d);
 		d->judge = false;

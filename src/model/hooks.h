@@ -15,6 +15,8 @@
 void availability_update_node(struct model *m, uint32_t node_id);
 /* Updates whether the group's master accepts writes, and logs changes. Called at each tick. */
 void availability_update_group(struct model *m, struct group *g);
+/* Remembers since when a cluster is down. */
+void availability_update_cluster(struct model *m, struct deployment *d);
 
 /* --- data loss (loss_detection.c) --- */
 /*

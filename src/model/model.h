@@ -689,6 +689,7 @@ struct cluster {
 	struct slot_heat *heat;       /* owned; NULL: nobody asked lately */
 	bool down;                    /* for clients: see model/cluster/cluster_state.h */
 	int64_t down_since_ms;
+	int64_t outage_ms;            /* cluster_down_since at the last tick; 0: it is not down */
 	int64_t uncreated_ms;         /* when it last had no slots, keys or peers; 0: never */
 	bool state_due;               /* whether it is down must be judged anew, at the next tick */
 	/* What the last whole CLUSTER NODES came to, for answers that are like it: nodes_digest.h */

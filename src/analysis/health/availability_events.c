@@ -168,6 +168,12 @@ void availability_update_group(struct model *m, struct group *g)
 		log_refusal_end(m, g);
 }
 
+void availability_update_cluster(struct model *m, struct deployment *d)
+{
+	if (d->cluster)
+		d->cluster->outage_ms = d->cluster->down ? cluster_down_since(m, d) : 0;
+}
+
 void availability_update_node(struct model *m, uint32_t node_id)
 {
 	const struct node *n = model_node(m, node_id);

@@ -72,6 +72,17 @@ int64_t shard_node_timeout_ms(const struct model *m, const struct group *g)
 	return 0;
 }
 
+static bool has_promoted_in_outage(const struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; d->cluster->down && i < d->group_count; i++) {
+		const struct failover_record *f = failover_latest(m, d->groups[i]);
+
+		if (f && failover_replaced_ms(f) >= d->cluster->down_since_ms)
+			return true;
+	}
+	return false;
+}
+
 /* Dates the outage from the first master's failure, not from the later cluster_state:fail. */
 int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 {
@@ -80,6 +91,9 @@ int64_t cluster_down_since(const struct model *m, const struct deployment *d)
 	bool seen = first_ms != 0;
 
 	keep_earliest(&first_ms, f ? f->step_ms[STEP_LOST] : 0);
+	/* A promoted replica no longer reports when it lost its master. */
+	if (has_promoted_in_outage(m, d))
+		keep_earliest(&first_ms, d->cluster->outage_ms);
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = model_node(m, d->groups[i]->master_id);
 		int64_t refused_ms = d->groups[i]->writes.since_ms;

@@ -12,6 +12,7 @@
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/state/transition.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/cluster/slots.h"
 #include "analysis/endpoint/checks.h"
@@ -205,6 +206,19 @@ static int64_t outage_since_ms(const struct model *m, const struct group *g)
 	if (writes.since_ms != 0 || !master)
 		return writes.since_ms;
 	return node_down_since(m, master);
+}
+
+/* Returns the start of the outage that the promotion f is ending. Another master may have begun it. */
+static int64_t mended_since_ms(const struct scope *s, const struct failover_record *f)
+{
+	const struct node *old = model_node(s->m, f->old_master_id);
+	int64_t since_ms = f->step_ms[STEP_LOST];
+
+	if (old && !node_answers(old))
+		keep_earliest(&since_ms, node_down_since(s->m, old));
+	if (s->d->cluster->down)
+		keep_earliest(&since_ms, cluster_down_since(s->m, s->d));
+	return since_ms;
 }
 
 /* Records that writes fail. If the masters give a reason themselves, that one is kept. */
@@ -440,7 +454,7 @@ static void set_impact(const struct scope *s, struct writes_state *w)
 		w->impact = is_own_switchover(w->change) ? IMPACT_MAY_WAIT : IMPACT_MAY_FAIL;
 		break;
 	case BASIS_GOSSIP:
-		set_outage(w, DENIED_CLUSTER, "the cluster is down", w->change->step_ms[STEP_LOST]);
+		set_outage(w, DENIED_CLUSTER, "the cluster is down", mended_since_ms(s, w->change));
 		break;
 	case BASIS_CLUSTER_DOWN:
 		set_outage(w, DENIED_CLUSTER, "the cluster is down", s->lead->since_ms);

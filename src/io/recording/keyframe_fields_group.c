@@ -417,6 +417,7 @@ static const struct state_field fields_cluster[] = {
 	OPTIONAL(cluster, heat, slot_heat),
 	BOOL(cluster, down),
 	TIME(cluster, down_since_ms),
+	TIME(cluster, outage_ms),
 	TIME(cluster, uncreated_ms),
 	BOOL(cluster, state_due),
 	NOT_SAVED("said said_ms said_by said_members", "a replay reads each answer whole"),
