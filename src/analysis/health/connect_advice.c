@@ -1,6 +1,7 @@
 #include "analysis/health/connect_advice.h"
 
 #include "analysis/health/health.h"
+#include "base/loopback.h"
 
 static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_WANTS_TLS] = "add --tls --cacert FILE, and for mutual TLS --cert FILE --key FILE",
@@ -29,6 +30,16 @@ static const char *login_advice(enum role role, bool is_missing)
 	return is_missing ? "use --pass-file" : "check the password (--pass-file, --user)";
 }
 
+static bool has_reached_a_server(const struct model *m)
+{
+	const struct node *n;
+
+	for (size_t cursor = 0; (n = model_next_node(m, &cursor));)
+		if (n->link.last_reply_ms != 0 || n->info_at_ms != 0)
+			return true;
+	return false;
+}
+
 const char *connect_advice(const struct model *m, const struct node *n)
 {
 	const struct node_link *link = &n->link;
@@ -40,7 +51,15 @@ const char *connect_advice(const struct model *m, const struct node *n)
 	if (!n->is_target || link->cause == LINK_CAUSE_PROXY || link->error != ERROR_OTHER ||
 	    endpoint_is_unix(&n->addr) || model_deployment(m, n->deployment_id)->complete_ms != 0)
 		return "";
-	return link->cause == LINK_CAUSE_REFUSED || link->state == LINK_PROTOCOL
+	bool is_refused = link->cause == LINK_CAUSE_REFUSED;
+
+	/* Any running member would lead redoubt to the others. */
+	if (link->state != LINK_PROTOCOL && !endpoint_is_loopback(&n->addr) &&
+	    !has_reached_a_server(m))
+		return is_refused ? "check its port, or start redoubt with another member's address"
+				  : "start redoubt with another member's address, or with --proxy "
+				    "behind a bastion";
+	return is_refused || link->state == LINK_PROTOCOL
 		   ? "check the server and its port: HOST:PORT, or -h HOST -p PORT"
 		   : "check the address, and --proxy if it is behind a bastion";
 }

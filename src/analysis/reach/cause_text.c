@@ -1,5 +1,7 @@
 #include "analysis/reach/cause_text.h"
 
+#include <string.h>
+
 #include "base/text.h"
 #include "base/units.h"
 #include "model/inventory/node_labels.h"
@@ -12,6 +14,12 @@
 static bool is_singular(const struct cause_side *side)
 {
 	return side->count == 1 || (side->zone_count == 1 && !side->is_servers);
+}
+
+static bool is_same_side(const struct cause_side *a, const struct cause_side *b)
+{
+	return a->count > 1 && a->count == b->count &&
+	       memcmp(a->node_ids, b->node_ids, sizeof(a->node_ids)) == 0;
 }
 
 static bool may_be(const struct root_cause *c, enum root_kind kind)
@@ -82,6 +90,7 @@ static void describe_split(const struct root_cause *c, const char *others, struc
 
 static void describe_ports(const struct root_cause *c, const char *others, struct cause_text *t)
 {
+	const char *bus = c->is_bus ? "bus " : "";
 	char ports[40];
 
 	if (c->ports[0] == c->ports[1])
@@ -89,8 +98,10 @@ static void describe_ports(const struct root_cause *c, const char *others, struc
 	else
 		text_format(ports, sizeof(ports), "ports %u %s %u", c->ports[0],
 			    c->has_more_ports ? "to" : "and", c->ports[1]);
-	PUT(t->brief, "%s cannot reach %s%s on %s", others, c->is_bus ? "bus " : "", ports,
-	    t->subject);
+	if (is_same_side(&c->subject, &c->others))
+		PUT(t->brief, "%s cannot reach each other on %s%s", t->subject, bus, ports);
+	else
+		PUT(t->brief, "%s cannot reach %s%s on %s", others, bus, ports, t->subject);
 	PUT(t->todo, "open %s in the firewall of %s; if open, check TLS and the announced address",
 	    ports, t->subject);
 }

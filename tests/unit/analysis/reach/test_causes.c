@@ -1,6 +1,8 @@
 /* Tests the causes of network faults. tests/live/reach injects the same faults into real servers. */
 #include "tests/unit/helpers/three_hosts.h"
 
+#include "analysis/health/connect_advice.h"
+
 static void silent_host_is_down_or_cut_off(void **state)
 {
 	struct net n = net_new();
@@ -446,9 +448,62 @@ static void paused_replica_is_no_blocked_port(void **state)
 	world_end(&n.w);
 }
 
+static void port_blocked_both_ways_names_the_hosts_once(void **state)
+{
+	struct net n = net_new();
+
+	(void)state;
+	n.lost_ms[1][2][1] = n.lost_ms[2][1][1] = n.w.now;
+	expect(&n, ROOT_PORT_BLOCKED, B " and " C " cannot reach each other on ports 26002 and");
+	world_end(&n.w);
+}
+
+static void impact_has_the_word_of_a_held_status_line(void **state)
+{
+	struct net n = net_new();
+	struct shown_status held = {.headline = {.health = HEALTH_CRITICAL, .state = "NO MASTER"}};
+	struct view *v = view_new(&problems_view);
+
+	(void)state;
+	lose_host(&n, 2);
+	run(&n, 12);
+	struct view_context c = context(&n.w);
+
+	held.deployment_id = c.deployment_id;
+	c.status = &held;
+	c.zoomed = true;
+	char *text = draw_view(v, &c, 40, 200, false);
+
+	assert_has(text, "Impact  NO MASTER");
+	free(text);
+	view_free(v);
+	world_end(&n.w);
+}
+
+static void only_target_that_is_dead_suggests_another_member(void **state)
+{
+	struct world w = world_new();
+	uint32_t id = target_host(&w, A, 26379);
+	struct link_facts facts = {.state = LINK_FAILED, .cause = LINK_CAUSE_OTHER};
+	struct observation o = observe(&w, ASK_LINK, id);
+
+	(void)state;
+	o.u.link = &facts;
+	o.error = ERROR_OTHER;
+	o.text = "no connection within 2 s";
+	apply(&w, &o);
+	assert_has(connect_advice(w.m, model_node(w.m, id)), "another member's address");
+	info_sentinel(&w, target_host(&w, B, 26379), 26379);
+	assert_lacks(connect_advice(w.m, model_node(w.m, id)), "another member's address");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(port_blocked_both_ways_names_the_hosts_once),
+	    cmocka_unit_test(impact_has_the_word_of_a_held_status_line),
+	    cmocka_unit_test(only_target_that_is_dead_suggests_another_member),
 	    cmocka_unit_test(new_master_does_not_inherit_the_old_ones_silence),
 	    cmocka_unit_test(silent_host_is_down_or_cut_off),
 	    cmocka_unit_test(dead_master_host_is_critical_before_down_after),
