@@ -11,6 +11,10 @@
 #include "model/clients/clients.h"
 #include "model/connect_probe.h"
 #include "model/copies/change_counter.h"
+#include "model/endpoint/client_endpoint.h"
+#include "model/endpoint/virtual_ip.h"
+#include "model/failover/manager.h"
+#include "model/server_kind.h"
 #include "model/store.h"
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
@@ -217,6 +221,10 @@ static void sample_master(const struct model *m, struct group *g, const struct n
 	record_redoubts(m, g, master);
 	record_clients(c, count_clients(m, g, master));
 	record_writes(g, master);
+	/* A write proves a client, although the count of other redoubts may be outdated. */
+	if (c->redoubts > 0 && c->before > 0 && c->clients == 0 && !c->is_out &&
+	    c->written_ms == master->info_at_ms)
+		c->clients = 1;
 	record_established(c, master->info_at_ms);
 	/* If the outage began before the first poll, the current client count is the baseline. */
 	if (c->counted_ms == 0 && c->is_out)
@@ -282,6 +290,13 @@ static enum client_recovery_state state_of(const struct comeback *c, int64_t now
 	return c->is_held ? CLIENT_RECOVERY_IN_DOUBT : CLIENT_RECOVERY_DONE;
 }
 
+/* True if a client may have taken the place of another redoubt, which leaves the total unchanged. */
+static bool may_miscount_redoubts(const struct comeback *c, int64_t now_ms)
+{
+	return c->redoubts > 0 && !c->is_out && state_of(c, now_ms) == CLIENT_RECOVERY_PENDING &&
+	       (some_are_missing(c) || c->listed_ms <= c->ended_ms);
+}
+
 bool client_recovery_needs_list(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -292,12 +307,33 @@ bool client_recovery_needs_list(const struct model *m, const struct node *n)
 
 	if (!c || !node_is_master_of(m, n, g) || c->clients + c->redoubts == 0 ||
 	    n->info.connected_clients > LISTED_MAX ||
-	    n->info.connected_clients == c->listed_total ||
+	    (n->info.connected_clients == c->listed_total &&
+	     !may_miscount_redoubts(c, m->now_ms)) ||
 	    m->now_ms - n->link.since_ms < LIST_AFTER_MS ||
 	    (n->clients && n->clients->refused != ERROR_NONE))
 		return false;
 	return age_ms >=
 	       (state_of(c, m->now_ms) == CLIENT_RECOVERY_PENDING ? LIST_AFTER_MS : LIST_EVERY_MS);
+}
+
+bool client_recovery_needs_redirect(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct comeback *c = &g->comeback;
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	const struct node *master = model_node(m, g->master_id), *old = model_node(m, c->left_id);
+	size_t cursor = 0;
+
+	if (d->kind != KIND_REPLICATION || !had_outage(c, now_ms) || c->is_out || c->has_failed)
+		return false;
+	if (!old || !master || !node_is_unresponsive(old) || !node_answers(master) ||
+	    !node_says_master(master) || c->counted_ms != master->info_at_ms)
+		return false;
+	/* These move the clients' address, or have their own check. */
+	if (group_manager(m, g) || deployment_provider(m, d) || group_virtual_ip(m, g) ||
+	    group_next_endpoint(m, g, &cursor))
+		return false;
+	return c->written_ms <= c->ended_ms &&
+	       (c->before == COMEBACK_UNCOUNTED || c->awaits_write || some_are_missing(c));
 }
 
 static bool gave_clients_errors(const struct node *n)
@@ -331,6 +367,8 @@ static bool lost_a_used_server(const struct model *m, const struct group *g, int
 
 	bool are_back = !some_are_missing(c) && c->written_ms > c->ended_ms;
 
+	if (client_recovery_needs_redirect(m, g, now_ms))
+		return true;
 	if (had_outage(c, now_ms) && is_lost(model_node(m, c->left_id)) && !are_back)
 		return true;
 	FOR_EACH_MEMBER(n, m, g)

@@ -41,6 +41,11 @@ void client_recovery_of(const struct model *m, const struct deployment *d, const
 			int64_t now_ms, struct client_recovery *out);
 /* True for about 15 minutes after an outage that affected clients. */
 bool client_recovery_had_outage(const struct group *g, int64_t now_ms);
+/*
+ * True if g's standalone master has replaced one that is down, and no client has written to it yet.
+ * False once the problem clients-missing reports that.
+ */
+bool client_recovery_needs_redirect(const struct model *m, const struct group *g, int64_t now_ms);
 /* True while clients write steadily to the group's master, and have done so after since_ms. */
 bool client_recovery_has_writes(const struct group *g, int64_t since_ms, int64_t now_ms);
 /*

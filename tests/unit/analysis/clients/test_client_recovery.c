@@ -1,5 +1,6 @@
 /* The status line must not show OK while clients may still be reconnecting after an outage. */
 #include "tests/unit/helpers/config_said.h"
+#include "analysis/clients/client_recovery.h"
 #include "model/connect_probe.h"
 #include "io/redis/culprits.h"
 #include "tests/unit/helpers/client_lines.h"
@@ -616,9 +617,47 @@ static void another_redoubt_is_no_client(void **state)
 	world_end(&s.w);
 }
 
+/* Another redoubt is the only connection when it is listed, and then leaves as a client returns. */
+static struct fixture client_replaces_redoubt(void)
+{
+	struct fixture s = with_clients(1);
+	struct buf list = BUF_INIT;
+
+	s.run = 1;
+	s.clients_write = false;
+	run_seconds(&s, 4);
+	add_clients(&list, 3, 2, "redoubt", "");
+	apply_client_list(&s.w, 21001, NULL, &list);
+	run_seconds(&s, 4);
+	return s;
+}
+
+static void writes_prove_that_a_client_is_back(void **state)
+{
+	struct fixture s = client_replaces_redoubt();
+
+	(void)state;
+	s.clients_write = true;
+	run_seconds(&s, 20);
+	assert_lacks(line_of(&s.w).note, "0 of 1");
+	assert_state(&s, "OK");
+	world_end(&s.w);
+}
+
+static void other_redoubts_are_counted_again_while_clients_are_missing(void **state)
+{
+	struct fixture s = client_replaces_redoubt();
+
+	(void)state;
+	assert_true(client_recovery_needs_list(s.w.m, node_at(&s.w, 21001)));
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(writes_prove_that_a_client_is_back),
+	    cmocka_unit_test(other_redoubts_are_counted_again_while_clients_are_missing),
 	    cmocka_unit_test(another_redoubt_is_no_client),
 	    cmocka_unit_test(recovering_state_lasts_for_client_backoff),
 	    cmocka_unit_test(outage_without_clients_skips_recovering_state),
