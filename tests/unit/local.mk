@@ -68,6 +68,7 @@ UNIT_TESTS += \
 	tests/unit/actions/failover/test_election \
 	tests/unit/actions/failover/test_failover \
 	tests/unit/actions/failover/test_failover_action_cluster \
+	tests/unit/actions/failover/test_failover_outage \
 	tests/unit/actions/failover/test_failover_action_sentinel \
 	tests/unit/actions/failover/test_failover_coordinated \
 	tests/unit/actions/failover/test_failover_dialog \

@@ -24,23 +24,39 @@ static void add_progress(const struct action *a, struct sheet_summary *s)
 	summary_add_step(s, "Verify the result", is_verified);
 }
 
+/* Writes the next step against g's outage. A cluster that is down depends on all of its shards. */
+static void next_step(const struct model *m, const struct group *g, enum denial why, int64_t now_ms,
+		      char out[SENTENCE_BYTES])
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+	struct verdict verdict;
+	struct headline h;
+
+	if (why == DENIED_CLUSTER) {
+		health_deployment(m, d, now_ms, &verdict);
+		headline_of(m, d, &verdict, now_ms, false, &h);
+	} else {
+		health_group(m, g, now_ms, &verdict);
+		headline_of_alert(m, d, &verdict, now_ms, &h);
+	}
+	text_format(out, SENTENCE_BYTES, "%s", h.todo);
+}
+
 bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms,
 			  char out[SENTENCE_BYTES])
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	struct availability writes;
-	struct verdict verdict;
-	struct headline h;
+	char todo[SENTENCE_BYTES];
 
 	if (!g || a->stage != ACTION_VERIFIED || a->kind->urgency == URGENCY_NONE)
 		return false;
 	writes = group_writes_state(m, g, now_ms).service;
 	if (writes.state != AVAILABILITY_REFUSED)
 		return false;
-	health_group(m, g, now_ms, &verdict);
-	headline_of_alert(m, model_deployment(m, g->deployment_id), &verdict, now_ms, &h);
+	next_step(m, g, writes.why, now_ms, todo);
 	text_format(out, SENTENCE_BYTES, "writes still fail: %s%s%s", writes.reason,
-		    h.todo[0] ? ". Next, " : "", h.todo);
+		    todo[0] ? ". Next, " : "", todo);
 	return true;
 }
 

@@ -193,7 +193,7 @@ static void add_skipped(const struct result *r)
 	}
 }
 
-/* Adds the recovery plan's next step for this group. */
+/* Adds the recovery plan's next step for this group, or for the whole deployment. */
 static void add_next_step(const struct result *r)
 {
 	const struct deployment *d = model_deployment(r->m, r->g->deployment_id);
@@ -205,7 +205,10 @@ static void add_next_step(const struct result *r)
 	for (size_t i = 0; i < plan->step_count; i++) {
 		const struct plan_step *step = &plan->steps[i];
 
-		if (!step->is_ready || step->about.group_id != r->g->id || step->about.is_access)
+		bool is_elsewhere = step->about.group_id != 0 && step->about.group_id != r->g->id;
+
+		if (!step->is_ready || is_elsewhere || step->about.is_access ||
+		    step->form == STEP_REDIRECT)
 			continue;
 		plan_outline(&format, step, &text);
 		summary_add_todo(r->s, text.text);
@@ -216,11 +219,14 @@ static void add_next_step(const struct result *r)
 static void add_todos(const struct result *r)
 {
 	bool is_standalone = model_deployment(r->m, r->g->deployment_id)->kind == KIND_REPLICATION;
+	char outage[SENTENCE_BYTES];
 
 	if (is_standalone && failover_is_another(r->m, r->a, r->master))
 		summary_add_todo(r->s,
 				 "point DNS, proxy, virtual IP or applications at the new master");
-	add_next_step(r);
+	/* While writes fail, the row of the impact has the step that ends the outage. */
+	if (!action_leaves_outage(r->a, r->m, r->now_ms, outage))
+		add_next_step(r);
 	if (r->a->checked.files[0])
 		summary_add_result(r->s, HEALTH_WARNING, "config files", "%s", r->a->checked.files);
 }

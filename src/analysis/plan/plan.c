@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "analysis/clients/client_recovery.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/restart_advice.h"
 #include "analysis/reach/own_link.h"
@@ -177,6 +178,18 @@ static void check_forwards(struct planner *p)
 		chain_add(&c, STEP_CHECK_FORWARDS, NULL, NULL);
 }
 
+/* No server tells a standalone group's clients about their new master. */
+static void redirect_clients(struct planner *p)
+{
+	for (size_t i = 0; !contact_is_lost(p->d) && i < p->d->group_count; i++) {
+		const struct chain c = {.p = p, .g = p->d->groups[i], .phase = PLAN_WRITES};
+
+		if (client_recovery_needs_redirect(p->m, c.g, p->now_ms))
+			chain_add(&c, STEP_REDIRECT, chain_master(&c),
+				  model_node(p->m, c.g->comeback.left_id));
+	}
+}
+
 static void add_steps(struct planner *p)
 {
 	if (p->problems.count > 0) {
@@ -184,7 +197,9 @@ static void add_steps(struct planner *p)
 			return;
 		check_forwards(p);
 		plan_servers(p);
+		await_cluster(p);
 	}
+	redirect_clients(p);
 	if (contact_is_lost(p->d) && (p->d->contact.back_ms != 0 || !is_real_outage(p)))
 		keep_first_contacts(p);
 	plan_problems(p);
@@ -266,7 +281,8 @@ static int relevance(const struct plan_step *step, const struct problem *p)
 
 	if (step->about.kind == p->kind && has_node && step->about.group_id == p->group_id)
 		return 4;
-	if (has_group && step->kind != PLAN_FIX && step->phase <= PLAN_WRITES)
+	if (has_group && (step->kind != PLAN_FIX || step->form == STEP_REDIRECT) &&
+	    step->phase <= PLAN_WRITES)
 		return 3;
 	if (has_node && p->node_id != 0)
 		return 2;

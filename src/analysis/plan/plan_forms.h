@@ -201,6 +201,10 @@ FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS, .action = "assign-slots",
 FORM(STEP_REBUILD, PLAN_RESTORE,
      .text = "start a new master from a backup, at the address of {said}",
      .brief = "restore {said} from a backup", .reason = "all servers of the group are gone")
+FORM(STEP_REDIRECT, PLAN_FIX, .text = "point DNS, proxy, virtual IP or applications at {said}",
+     .brief = "point the applications at {said}",
+     .reason = "it has had no write since it replaced [{other}|the old master], and standalone "
+	       "replication redirects no client")
 FORM(STEP_CHECK_ELECTION, PLAN_FIX,
      .text = "check why the failover of {said} is stuck[{in full}: see the logs of its peers]",
      .reason = "it is overdue, or cannot finish. If clients cannot write there, fail over "
@@ -212,6 +216,9 @@ FORM(STEP_CHECK_STALLED, PLAN_FIX,
      .reason = "{its|their} load or resync has stopped advancing")
 FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, .text = "wait [up to {left} ]for the failover of {said}",
      .reason = "the servers replace {said} by themselves")
+FORM(STEP_AWAIT_CLUSTER, PLAN_WAIT, .text = "wait [up to {left} ]for the cluster to serve clients",
+     .brief = "wait [up to {left} ]for {said} to serve clients",
+     .reason = "each slot has a master again, but masters that were in a minority wait up to 5 s")
 FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait [{left} ]for the Sentinels to leave TILT mode",
      .reason = "Sentinels do not act for 30 s after a stall")
 FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait [up to {left} ]for the servers to reconnect",
@@ -230,9 +237,10 @@ FORM(STEP_COPY_FILES, PLAN_BACKUP, .text = "back up the data files of {said}",
      .reason = "a resync erases any writes that [{other}|the master] lacks",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
-     .text = "back up {said} before {it reconnects|they reconnect}",
+     .text = "back up {said} before {it reconnects|they reconnect}, if {it|they} can return",
+     .brief = "back up {said}, if {it|they} can return",
      .reason = "[{other}|the master] may lack its last writes. With its network blocked, boot or "
-	       "resume it if needed, and copy its data",
+	       "resume it if needed, and copy its data. If it is lost for good, answer gone",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
 FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
      .reason = SEE_LOG "an automatic failover needs most Sentinels"

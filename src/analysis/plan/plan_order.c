@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/reach/cause.h"
 
 /* More steps than this that differ only in their target or problem's server are folded too. */
 #define SEPARATE_MOST 3
@@ -13,6 +14,16 @@
 static const struct form_row *row_of(const struct draft *draft)
 {
 	return form_row(draft->server.form);
+}
+
+/* True if the guard only backs up a server on a lost host, whose group has a master again. */
+static bool guards_lost_host(const struct model *m, const struct draft *guard)
+{
+	const struct node *master = model_node(m, guard->server.target_id);
+	const struct root_cause *cause = root_cause_of_node(m, guard->isolated);
+
+	return guard->server.form == STEP_BACK_UP_ISOLATED && master && node_answers(master) &&
+	       node_says_master(master) && cause && cause->kind <= ROOT_HOST_DOWN;
 }
 
 /* A host returns with all of its servers. An urgent step waits only for what can be done now. */
@@ -24,6 +35,8 @@ static bool ends_isolation(const struct model *m, const struct draft *step,
 					       row_of(guard)->kind == PLAN_STOP ||
 					       row_of(guard)->kind == PLAN_CONFIRM);
 
+	if (step->opens_sentinel_port && guards_lost_host(m, guard))
+		return false;
 	if (step->server.form == STEP_REPAIR_NETWORK && is_possible)
 		return true;
 	return (is_possible || !step->is_urgent) && n && nodes_share_host(n, guard->isolated) &&
@@ -99,6 +112,12 @@ static void visit_phase(const struct planner *p, enum plan_phase phase)
 			visit(p, p->drafts[i], phase);
 }
 
+/* A lost host may not be back for days, but the automatic failover can be restored now. */
+static bool restores_failover(const struct draft *draft)
+{
+	return draft->opens_sentinel_port && draft->phase == PLAN_REDUNDANCY;
+}
+
 static enum plan_form folded_form(const struct draft *draft)
 {
 	return row_of(draft)->kind == PLAN_BACKUP ? STEP_BACK_UP_ALL : draft->server.form;
@@ -107,10 +126,13 @@ static enum plan_form folded_form(const struct draft *draft)
 /* Returns 0 for drafts that may be folded into one step. */
 static int by_step(const struct draft *a, const struct draft *b)
 {
-	const int keys[] = {
-	    COMPARE(row_of(a)->is_hold, row_of(b)->is_hold), COMPARE(a->phase, b->phase),
-	    COMPARE(a->depth, b->depth), COMPARE(folded_form(a), folded_form(b)),
-	    problem_outranks(&b->about, &a->about) - problem_outranks(&a->about, &b->about)};
+	const int keys[] = {COMPARE(row_of(a)->is_hold, row_of(b)->is_hold),
+			    COMPARE(a->phase, b->phase),
+			    COMPARE(a->depth, b->depth),
+			    COMPARE(restores_failover(b), restores_failover(a)),
+			    COMPARE(folded_form(a), folded_form(b)),
+			    problem_outranks(&b->about, &a->about) -
+				problem_outranks(&a->about, &b->about)};
 
 	for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++)
 		if (keys[i] != 0)

@@ -64,7 +64,8 @@ struct draft {
 	const struct node *isolated;
 	bool is_first; /* nothing in its own chain must come before it */
 	bool checks_manager;
-	bool is_urgent; /* by its own phase, whatever waits for it */
+	bool opens_sentinel_port; /* a repair of the network that reconnects no data node */
+	bool is_urgent;           /* by its own phase, whatever waits for it */
 	/* For plan_order.c: its place when added, the longest path to it, and its step. */
 	size_t order, depth, step;
 	bool is_visited;
@@ -131,6 +132,8 @@ struct draft *manager_check_before(const struct chain *c, enum plan_form form,
 
 /* --- plan_waits.c: like chain_add, but for a wait, or for the check that replaces it --- */
 struct draft *await_failover(const struct chain *c, const struct failover_state *s);
+/* Waits for a cluster that is down only because its last promotion is recent. */
+void await_cluster(struct planner *p);
 /* Waits for the end of TILT mode. */
 struct draft *await_sentinels(const struct chain *c);
 /* Waits until the peers have reconnected to n, or with n NULL, to each other. */

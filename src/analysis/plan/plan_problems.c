@@ -121,6 +121,18 @@ bool has_moved_member(const struct chain *c)
 	       chain_problem(c, PROBLEM_UPSTREAM_MOVED, NULL);
 }
 
+/* True if the cause, which may be NULL, is a blocked port that only Sentinels use. */
+static bool blocks_only_sentinels(const struct planner *p, const struct root_cause *cause)
+{
+	if (!cause || cause->kind != ROOT_PORT_BLOCKED || p->d->kind != KIND_SENTINEL)
+		return false;
+	FOR_EACH_NODE(n, p->m, p->d->id)
+		if (!n->is_sentinel && n->addr.port >= cause->ports[0] &&
+		    n->addr.port <= cause->ports[1])
+			return false;
+	return !cause->is_only_replication;
+}
+
 static void plan_fix(struct planner *p, const struct problem *about, bool is_first)
 {
 	const struct format_ctx s = {.m = p->m, .now_ms = p->now_ms, .briefly = true};
@@ -131,6 +143,10 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 
 	if (!todo || (cause && problem_is_symptom(about) && !cause->is_only_replication &&
 		      about->kind != PROBLEM_OUT_OF_REACH && about->kind != PROBLEM_BUS_CLOSED))
+		return;
+	/* The cause's own step names the port. */
+	if (about->kind == PROBLEM_SENTINELS_APART &&
+	    blocks_only_sentinels(p, root_cause_in_network(p->m, p->d)))
 		return;
 	problem_expand_template(&s, about, todo, text, sizeof(text));
 	c = chain_for(p, about);
@@ -354,6 +370,11 @@ static void plan_cause(struct planner *p, const struct root_cause *cause,
 	    chain_add(&c, STEP_REPAIR_NETWORK, model_node(p->m, cause->subject.node_ids[0]), NULL);
 	step->about.kind = PROBLEM_NETWORK;
 	step->about.what = cause->kind;
+	/* A port that is blocked both ways has the same hosts on both sides. */
+	step->about.other_id = cause->others.node_ids[0];
+	if (step->about.other_id == step->about.node_id)
+		step->about.other_id = cause->others.node_ids[1];
+	step->opens_sentinel_port = blocks_only_sentinels(p, cause);
 }
 
 void plan_problems(struct planner *p)

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "analysis/failover/latest_failover.h"
 #include "analysis/sentinel/tilt.h"
 #include "analysis/state/transition.h"
 
@@ -19,6 +20,21 @@ struct draft *await_failover(const struct chain *c, const struct failover_state 
 	step = chain_add(c, STEP_AWAIT_FAILOVER, chain_master(c), NULL);
 	step->server.until_ms = s->overdue_ms;
 	return step;
+}
+
+void await_cluster(struct planner *p)
+{
+	const struct chain c = {.p = p, .phase = PLAN_WRITES};
+	int64_t until_ms = cluster_resumes_ms(p->m, p->d, p->now_ms);
+
+	if (until_ms == 0)
+		return;
+	const struct failover_record *f = deployment_last_failover(p->m, p->d);
+	const struct group *g = f ? model_group(p->m, f->group_id) : NULL;
+
+	if (g)
+		chain_add(&c, STEP_AWAIT_CLUSTER, model_node(p->m, g->master_id), NULL)
+		    ->server.until_ms = until_ms;
 }
 
 struct draft *await_sentinels(const struct chain *c)

@@ -82,7 +82,8 @@ static void add_link(const struct model *m, const struct problem *p, const struc
 {
 	const struct node *other = n ? model_node(m, n->upstream_id) : NULL;
 
-	if (!other)
+	/* A fault of the network names both of its sides. */
+	if (!other || (p->kind == PROBLEM_NETWORK && p->other_id != 0))
 		other = model_node(m, p->other_id);
 	if (!other && out->group)
 		other = ranking_candidate(m, out->group, RANK_FOR_SWITCHOVER);

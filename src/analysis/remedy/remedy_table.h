@@ -305,6 +305,9 @@ CHECK(UNLISTED_SERVER, AT_SERVER,
       .command = NULL)
 CHECK(PROXY, AT_MASTER, "check that the proxy, virtual IP or DNS name leads to this master",
       .command = NULL)
+CHECK(CLIENT_ADDRESS, AT_MASTER,
+      "change the applications' address, or their DNS name, proxy or virtual IP, to this master",
+      .command = NULL)
 CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the servers",
       .command = NULL)
 CHECK(OWN_SETTINGS, AT_REDOUBT, "change redoubt's targets, options or configuration file",

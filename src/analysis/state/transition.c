@@ -1,6 +1,7 @@
 #include "analysis/state/transition.h"
 
 #include "analysis/health/down_since.h"
+#include "base/number.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/latest_failover.h"
 #include "model/switchover/unfinished_switchover.h"
@@ -9,6 +10,8 @@
 #define RESTARTS_WITHIN_MS 10000
 /* The winner broadcasts its new role at once. */
 #define GOSSIP_MS 1500
+/* A master that was in a minority refuses clients for this long (CLUSTER_MAX_REJOIN_DELAY). */
+#define REJOIN_DELAY_MS 5000
 /* Covers the checks before a command, and the drift of the Sentinels' timers. */
 #define COMMAND_MARGIN_MS 3000
 
@@ -154,6 +157,26 @@ const struct failover_record *promotion_in_gossip(const struct model *m, const s
 	if (!f || f->step_ms[STEP_ODOWN] == 0)
 		return NULL;
 	return is_within(failover_replaced_ms(f), GOSSIP_MS, now_ms) ? f : NULL;
+}
+
+int64_t cluster_resumes_ms(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	const int64_t span_ms = GOSSIP_MS + REJOIN_DELAY_MS + GOSSIP_MS;
+	int64_t promoted_ms = 0;
+
+	if (!d->cluster || !d->cluster->down || d->cluster->assigned < SLOT_COUNT)
+		return 0;
+	for (size_t i = 0; i < d->cluster->owner_count; i++) {
+		const struct node *n = model_node(m, d->cluster->owners[i]);
+
+		if (!n || !node_answers(n) || !node_says_master(n) || n->said_down)
+			return 0;
+		const struct failover_record *f = failover_latest(m, model_group(m, n->group_id));
+
+		if (f && failover_replaced_ms(f) >= d->cluster->down_since_ms)
+			promoted_ms = max_i64(promoted_ms, failover_replaced_ms(f));
+	}
+	return is_within(promoted_ms, span_ms, now_ms) ? promoted_ms + span_ms : 0;
 }
 
 /* Returns the down-after time of the Sentinel that completes the quorum; 0 without a quorum. */

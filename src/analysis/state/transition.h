@@ -30,6 +30,11 @@ const struct failover_record *switchover_in_progress(const struct model *m, cons
 const struct failover_record *promotion_in_gossip(const struct model *m, const struct deployment *d,
 						  int64_t now_ms);
 /*
+ * Returns by when a cluster that is down will serve clients, now that a promotion has given each
+ * slot a running master. 0: it needs more than that, or is overdue.
+ */
+int64_t cluster_resumes_ms(const struct model *m, const struct deployment *d, int64_t now_ms);
+/*
  * Returns when the servers will begin to replace g's unresponsive master. For standalone
  * replication, that is when a restart should have ended. 0: unknown.
  */
