@@ -53,12 +53,12 @@ static void add_servers(const struct model *m, const struct remedy *r,
 	if (servers->target)
 		buf_addf(&text, " moves slot %u to %s", servers->slot,
 			 node_short_name(m, servers->target));
-	if (r->kind == REMEDY_IS_CHECK)
+	if (r->needs_newcomer || r->is_on_route)
+		add_line(s, HEALTH_OK, "  master", buf_str(&text), LOOK_PLAIN);
+	else if (r->kind == REMEDY_IS_CHECK)
 		add_line(s, HEALTH_OK, "  on host",
 			 text.len > 0 ? buf_str(&text) : "this one, where redoubt runs",
 			 LOOK_PLAIN);
-	else if (r->needs_newcomer)
-		add_line(s, HEALTH_OK, "  master", buf_str(&text), LOOK_PLAIN);
 	else if (text.len > 0)
 		add_line(s, HEALTH_OK, servers->count > 1 ? "  servers" : "  server",
 			 buf_str(&text), LOOK_PLAIN);

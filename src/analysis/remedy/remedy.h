@@ -58,6 +58,7 @@ struct remedy {
 	bool needs_newcomer; /* the action attaches the problem's other server */
 	bool needs_aim;      /* the action needs the client or key that the problem blames */
 	bool is_at_client;   /* the work is on the host of one of the server's clients */
+	bool is_on_route;    /* the work is on the clients' route to the server */
 };
 
 #define REMEDY_WORD_BYTES 256

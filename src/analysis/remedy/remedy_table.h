@@ -304,10 +304,10 @@ CHECK(UNLISTED_SERVER, AT_SERVER,
       "if a data node runs there, start redoubt with its address as a further target",
       .command = NULL)
 CHECK(PROXY, AT_MASTER, "check that the proxy, virtual IP or DNS name leads to this master",
-      .command = NULL)
+      .is_on_route = true)
 CHECK(CLIENT_ADDRESS, AT_MASTER,
       "change the applications' address, or their DNS name, proxy or virtual IP, to this master",
-      .command = NULL)
+      .is_on_route = true)
 CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the servers",
       .command = NULL)
 CHECK(OWN_SETTINGS, AT_REDOUBT, "change redoubt's targets, options or configuration file",
