@@ -23,6 +23,7 @@ UNIT_TESTS += \
 	tests/unit/actions/action/test_repoint \
 	tests/unit/actions/action/test_dry_run \
 	tests/unit/actions/action/test_fitting \
+	tests/unit/actions/membership/test_newcomer_check \
 	tests/unit/actions/setting/test_set_setting \
 	tests/unit/app/alert/test_on_alert \
 	tests/unit/analysis/alert/test_saved_acks \

@@ -88,6 +88,15 @@ static void no_host_or_password_is_dropped_silently(void **state)
 	expect("--deployment one h:1", "takes no targets", NULL);
 }
 
+/* Every local user can read the arguments in the process list. */
+static void proxy_password_is_wiped_from_the_arguments(void **state)
+{
+	(void)state;
+	expect("h --proxy socks5://u:Sekr3t@p:1080", "proxy = socks5://u:******@p:1080\n", NULL);
+	expect("h --proxy=socks5://u:Sekr3t@p:1080", "proxy = socks5://u:******@p:1080\n", NULL);
+	expect("h --proxy socks5://u:Sekr3t@p:99999", "--proxy: ", "proxy = ");
+}
+
 static void cluster_flag_gets_a_hint(void **state)
 {
 	(void)state;
@@ -173,6 +182,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(options_of_redis_cli_name_a_target),
 	    cmocka_unit_test(no_host_or_password_is_dropped_silently),
+	    cmocka_unit_test(proxy_password_is_wiped_from_the_arguments),
 	    cmocka_unit_test(cluster_flag_gets_a_hint),
 	    cmocka_unit_test(deployments_are_selected_by_name),
 	    cmocka_unit_test(options_override_the_file),

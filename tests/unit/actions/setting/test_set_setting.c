@@ -205,6 +205,20 @@ static void test_current_use(void **state)
 	end(&s);
 }
 
+/* maxmemory 0 is no limit, so every other value is a fall. */
+static void test_first_limit(void **state)
+{
+	struct servers s = group_with("0");
+
+	(void)state;
+	for (int port = MASTER; port <= OTHER_REPLICA; port++)
+		report_memory(&s.w, port, 20 * MB, 0);
+	assert_false(open_set(&s, MASTER, "maxmemory", "19mb"));
+	assert_has(s.a->sheet.outcome, "uses 20.0mb");
+	assert_true(open_set(&s, MASTER, "maxmemory", "20mb"));
+	end(&s);
+}
+
 static void test_unfinished_switchover(void **state)
 {
 	struct servers s = group_with("100");
@@ -320,6 +334,7 @@ int main(void)
 	    cmocka_unit_test(test_current_use),    cmocka_unit_test(test_unfinished_switchover),
 	    cmocka_unit_test(test_warnings),       cmocka_unit_test(test_errors),
 	    cmocka_unit_test(test_rewrite_policy), cmocka_unit_test(test_scopes),
+	    cmocka_unit_test(test_first_limit),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

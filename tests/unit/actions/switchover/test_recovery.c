@@ -50,7 +50,7 @@ struct trial {
 	enum step last;
 	unsigned seed;
 	uint64_t random;
-	bool refuses_promotion, has_fence, queues_demotion;
+	bool refuses_promotion, delays_demotion, has_fence, queues_demotion;
 	unsigned lost_percent, refused_percent;
 	/* Bit masks of settings that cannot be read, or that someone else changed. */
 	uint32_t unreadable, foreign;
@@ -374,6 +374,8 @@ static const char *execute(struct trial *t, int i, const struct action_command *
 	if (is_command(c, "REPLICAOF", NULL)) {
 		if (t->refuses_promotion && i == CANDIDATE)
 			return "ERR unknown command";
+		if (t->delays_demotion && i == OLD)
+			return "BUSY running a script";
 		execute_replicaof(t, i, c);
 	} else if (is_command(c, "CONFIG", "SET") || is_command(c, "SENTINEL", "SET")) {
 		if (!set_value(w, i, key_named(c->argv[c->argc - 2]),
@@ -739,6 +741,60 @@ static void rollback_waits_for_a_late_command(struct trial *t)
 	t->each_round = deliver_late_failover;
 }
 
+static void require_fence(const struct trial *t)
+{
+	require(t, !t->has_fence || t->w.at[OLD].memory[SETTING_FENCE] == 2,
+		"the fence was lowered before the roles were right");
+}
+
+static void allow_demotion_after_12_s(struct trial *t)
+{
+	if (t->delays_demotion)
+		require_fence(t);
+	t->delays_demotion = t->w.now_ms < 13000;
+}
+
+/* The demotion would discard every write that the old master accepts meanwhile. */
+static void fence_stays_until_the_old_master_is_demoted(struct trial *t)
+{
+	t->w.has_order = false;
+	t->delays_demotion = t->expects_promotion = true;
+	t->each_round = allow_demotion_after_12_s;
+}
+
+static void reconnect_leader_after_12_s(struct trial *t)
+{
+	if (t->w.at[LEADER].is_silent) {
+		require_fence(t);
+		require(t, t->w.at[CANDIDATE].memory[SETTING_PRIORITY] == 100,
+			"the priority was not restored at once");
+	}
+	t->w.at[LEADER].is_silent = t->w.now_ms < 13000;
+}
+
+static void fence_stays_while_a_silent_leader_may_fail_over(struct trial *t)
+{
+	t->purpose = RECOVERY_RESUME;
+	t->w.failover = IDLE;
+	t->w.at[LEADER].is_silent = true;
+	t->each_round = reconnect_leader_after_12_s;
+}
+
+static void reconnect_candidate_after_12_s(struct trial *t)
+{
+	require(t, !is_master(&t->w, OLD), "the old master was promoted again");
+	t->w.at[CANDIDATE].is_silent = t->w.at[OLD].cannot_log_in = t->w.now_ms < 13000;
+}
+
+/* The old master cannot reach the candidate either, so nothing shows whether that is master. */
+static void silent_candidate_is_awaited_instead_of_a_rollback(struct trial *t)
+{
+	t->purpose = random_below(t, 2) ? RECOVERY_RESUME : RECOVERY_GUARD;
+	t->w.at[CANDIDATE].is_silent = t->w.at[OLD].cannot_log_in = true;
+	t->expects_promotion = true;
+	t->each_round = reconnect_candidate_after_12_s;
+}
+
 /* --- changes before a late repair ------------------------------------------------------------- */
 
 static void make_master(struct servers *w, int master)
@@ -906,6 +962,12 @@ int main(void)
 	    TEST(contested_epoch_is_no_success, SENTINELS, STEP_DOWN, STEPS - 1),
 	    TEST(refused_promotion_is_rolled_back, STANDALONE, REQUEST_FAILOVER, REQUEST_FAILOVER),
 	    TEST(rollback_waits_for_a_late_command, SENTINELS, REQUEST_FAILOVER, REQUEST_FAILOVER),
+	    TEST(fence_stays_until_the_old_master_is_demoted, SENTINELS, RESTORE_PRIORITY,
+		 SHORTEN_TIMEOUT),
+	    TEST(fence_stays_while_a_silent_leader_may_fail_over, SENTINELS, REQUEST_FAILOVER,
+		 REQUEST_FAILOVER),
+	    TEST(silent_candidate_is_awaited_instead_of_a_rollback, STANDALONE, PROMOTION,
+		 PROMOTION),
 	    TEST_EVERY_STEP(repair_after_later_failovers_adds_no_master, ALL_KINDS),
 	    TEST_EVERY_STEP(repair_adds_no_master_beside_an_unknown_one, ALL_KINDS),
 	    TEST_EVERY_STEP(repair_with_replaced_sentinels_adds_no_master, SENTINELS),

@@ -461,6 +461,19 @@ static void only_necessary_priorities_are_changed(void **state)
 	finish(&r);
 }
 
+/* Priority 0 bars a replica from promotion, so it is not the lowest priority. */
+static void never_promoted_replica_is_no_rival(void **state)
+{
+	struct run r = begin_with(21003, 100, 0);
+
+	(void)state;
+	assert_true(has_line(r.a, "promoted", "127.0.0.1:21003: selected by you"));
+	sent(r.a, &r.w);
+	frozen(&r); /* starts with the pause, without a change of priority */
+	promoted_at(&r, 21003);
+	finish(&r);
+}
+
 /* The Sentinels list the last master with the default priority for up to 10 s. */
 static void second_switchover_can_start_immediately(void **state)
 {
@@ -565,6 +578,7 @@ int main(void)
 	    cmocka_unit_test(file_with_temporary_priority_is_left_to_the_recovery),
 	    cmocka_unit_test(operator_declines_the_rewrite),
 	    cmocka_unit_test(only_necessary_priorities_are_changed),
+	    cmocka_unit_test(never_promoted_replica_is_no_rival),
 	    cmocka_unit_test(second_switchover_can_start_immediately),
 	    cmocka_unit_test(ineligible_replica_blocks_the_switchover),
 	    cmocka_unit_test(priority_is_restored_if_sentinel_never_reads_it),

@@ -24,6 +24,30 @@ static void unconfirmed_promotion_is_left_to_the_recovery(void **state)
 	finish(&r);
 }
 
+/* The master acknowledges writes until the pause, so only a later reply has its final offset. */
+static void offset_from_before_the_pause_is_not_final(void **state)
+{
+	(void)state;
+	for (int is_simultaneous = 0; is_simultaneous <= 1; is_simultaneous++) {
+		struct run r = begin(standalone_world(), OLD);
+
+		role_at(&r, OLD, ROLE_MASTER, 0, 5000);
+		command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
+		if (is_simultaneous) /* with the reply to the pause */
+			role_at(&r, OLD, ROLE_MASTER, 0, 5000);
+		r.w.now += 50;
+		role_at(&r, NEW, ROLE_REPLICA, OLD, 5000);
+		no_command(&r);
+		role_at(&r, OLD, ROLE_MASTER, 0, 5100);
+		role_at(&r, NEW, ROLE_REPLICA, OLD, 5099);
+		no_command(&r);
+		role_at(&r, NEW, ROLE_REPLICA, OLD, 5100);
+		expect_demotion(&r, ANSWER_OK, "OK 4 1");
+		command_is(&r, NEW, "REPLICAOF NO ONE", ANSWER_OK, "OK");
+		finish(&r);
+	}
+}
+
 static void rollback_is_retried_until_confirmed(void **state)
 {
 	struct run r = begin_with_pause();
@@ -427,6 +451,7 @@ int main(void)
 	    cmocka_unit_test(expired_pause_aborts_the_switchover),
 	    cmocka_unit_test(dialog_names_the_missing_permissions),
 	    cmocka_unit_test(unconfirmed_promotion_is_left_to_the_recovery),
+	    cmocka_unit_test(offset_from_before_the_pause_is_not_final),
 	    cmocka_unit_test(rollback_is_retried_until_confirmed),
 	    cmocka_unit_test(foreign_promotion_stops_the_switchover),
 	    cmocka_unit_test(switchover_rolls_back_if_candidate_disappears),

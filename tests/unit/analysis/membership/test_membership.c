@@ -207,6 +207,31 @@ static void replaced_target_leaves_and_can_return(void **state)
 	assert_null(retired_target_of(s->w.m, id));
 }
 
+/* redoubt cannot reach the address that the server announces. */
+static void forwarded_target_is_retried_where_the_operator_named_it(void **state)
+{
+	struct site *s = *state;
+	const struct endpoint forwarded = at_host("gateway", 3);
+
+	world_end(&s->w);
+	s->w = world_new();
+	target(&s->w, 26001);
+	poll_sentinel(s, 0);
+	uint32_t id = target_host(&s->w, forwarded.host, forwarded.port);
+
+	link_state(&s->w, id, LINK_UP, NULL);
+	info_replica_as(&s->w, id, "standalone", 21003, HOST, 21001, 50, INFO_LINKED);
+	run_for(s, 2);
+	id = find_at(&s->w, forwarded.host, forwarded.port)->id;
+	assert_int_equal(model_node(s->w.m, id)->addr.port, 21003);
+
+	s->nodes[2].runs = false;
+	reset_and_run(s, SETTLE_S);
+	assert_false(is_member(&s->w, 21003));
+	assert_non_null(retired_target_of(s->w.m, id));
+	assert_true(endpoint_equal(&retired_target_of(s->w.m, id)->addr, &forwarded));
+}
+
 static void removed_servers_are_missed_until_accepted(void **state)
 {
 	struct site *s = *state;
@@ -523,6 +548,44 @@ static void cluster_target_leaves_when_all_have_forgotten_it(void **state)
 	world_end(&w);
 }
 
+#define KEYS "# Keyspace\r\ndb0:keys=500,expires=0,avg_ttl=0\r\n# Replication\r\n"
+
+static void run_without_7006(struct world *w, int seconds)
+{
+	while (seconds-- > 0) {
+		tick(w, 1000);
+		all_report_nodes(w, NULL);
+	}
+}
+
+/* The replica 7006 dies. Its master either keeps the keys, or restarts without them. */
+static void forgotten_cluster_node_stays_only_with_the_best_copy(void **state)
+{
+	(void)state;
+	for (int is_wiped = 0; is_wiped <= 1; is_wiped++) {
+		struct world w = cluster_world();
+
+		info_master_as(&w, id_at(&w, 7003), "cluster", 7003, 100, KEYS);
+		info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7003, 100,
+				INFO_LINKED KEYS);
+		link_refused(&w, 7006);
+		tick(&w, 1000);
+		if (is_wiped)
+			infof(&w, id_at(&w, 7003),
+			      INFO_HEAD "# Replication\r\nrole:master\r\nmaster_replid:2%039d\r\n"
+					"master_repl_offset:0\r\n# Keyspace\r\n",
+			      "cluster", 8003, 0);
+		run_without_7006(&w, LONG_S);
+		assert_int_equal(is_member(&w, 7006), is_wiped);
+		if (is_wiped)
+			apply_local_facts(&w, ASK_ANSWER, id_at(&w, 7006),
+					  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
+		run_without_7006(&w, 2);
+		assert_false(is_member(&w, 7006));
+		world_end(&w);
+	}
+}
+
 static void reset_target_leaves_its_shard_while_it_runs(void **state)
 {
 	struct world w = cluster_world();
@@ -637,6 +700,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    SITE_TEST(replaced_target_leaves_and_can_return),
+	    SITE_TEST(forwarded_target_is_retried_where_the_operator_named_it),
 	    SITE_TEST(removed_servers_are_missed_until_accepted),
 	    SITE_TEST(missing_sentinel_is_logged),
 	    SITE_TEST(fewer_sentinels_warn_only_if_they_tolerate_fewer_failures),
@@ -655,6 +719,7 @@ int main(void)
 	    SITE_TEST(history_of_1_5_follows_the_live_target),
 	    SITE_TEST(standalone_replica_is_missed_unless_replaced),
 	    cmocka_unit_test(cluster_target_leaves_when_all_have_forgotten_it),
+	    cmocka_unit_test(forgotten_cluster_node_stays_only_with_the_best_copy),
 	    cmocka_unit_test(reset_target_leaves_its_shard_while_it_runs),
 	    cmocka_unit_test(last_master_takes_the_slots_of_forgotten_ones),
 	    cmocka_unit_test(last_running_node_stays),

@@ -144,6 +144,32 @@ static void environment_has_alert_but_no_secrets(void **state)
 	buf_free(&err);
 }
 
+static void passwords_of_every_deployment_are_hidden(void **state)
+{
+	static const char text[] = "[deployment a]\ntargets = a\npass-env = FIRST\n"
+				   "[deployment b]\ntargets = b\nsentinel-pass-env = SECOND\n"
+				   "[deployment c]\ntargets = c\npass-env = THIRD\n"
+				   "master-pass-env = m=OF_M\nmaster-pass-env = n=OF_N\n";
+	static const char *const secrets[] = {"FIRST", "SECOND", "THIRD", "OF_M", "OF_N", "OF_CLI"};
+	char of_cli[] = "OF_CLI";
+	struct options o = {.cli.pass_env = of_cli};
+	struct buf err = BUF_INIT;
+	char **env;
+
+	(void)state;
+	assert_true(config_parse(&o.config, text, strlen(text), "f", &err));
+	for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++)
+		setenv(secrets[i], "secret", 1);
+	setenv("THIRD_PARTY", "kept", 1);
+	env = alert_env_new(NULL, 0, &o);
+	for (size_t i = 0; i < sizeof(secrets) / sizeof(secrets[0]); i++)
+		assert_null(value_of(env, secrets[i]));
+	assert_string_equal(value_of(env, "THIRD_PARTY"), "kept");
+	alert_env_free(env);
+	config_done(&o.config);
+	buf_free(&err);
+}
+
 /* --- the command itself -------------------------------------------------------------------------- */
 
 static void on_ended(void *owner, uint32_t number, const char *failure)
@@ -179,6 +205,7 @@ int main(void)
 	    cmocka_unit_test(shell_syntax_in_command_is_rejected),
 	    cmocka_unit_test(on_alert_is_parsed_from_config_file),
 	    cmocka_unit_test(environment_has_alert_but_no_secrets),
+	    cmocka_unit_test(passwords_of_every_deployment_are_hidden),
 	    cmocka_unit_test(closed_output_causes_no_busy_loop),
 	};
 
