@@ -23,12 +23,14 @@ static bool cannot_log_in(const struct doctor_ctx *e, const struct node *n, char
 
 static bool sentinels_cannot_log_in(const struct doctor_ctx *e, const struct node *n, char *text)
 {
+	if (e->d->kind != KIND_SENTINEL || !n->said_down || !doctor_is_data_node(n) ||
+	    !node_refuses_logins(n))
+		return false;
 	text_format(
 	    text, FINDING_TEXT_BYTES,
 	    "Sentinels report it down, but it answers, and refuses logins: their auth-pass is "
 	    "missing or wrong");
-	return e->d->kind == KIND_SENTINEL && n->said_down && doctor_is_data_node(n) &&
-	       node_refuses_logins(n);
+	return true;
 }
 
 /* A reply to CONFIG GET without a login shows that anonymous clients have admin rights. */
@@ -40,30 +42,36 @@ static bool lacks_password(const struct doctor_ctx *e, const struct node *n, cha
 	bool is_ineffective = bind_known && bound == 0 && !node_version_from(n, 7, 0);
 
 	(void)e;
+	if (!doctor_is_data_node(n) || !n->link.open || !is_known || bound == 1 ||
+	    (!is_off && !is_ineffective))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "no password, and protected mode %s: anyone who reaches it can do everything",
 		    is_off ? "is off" : "does not count before 7.0 where bind is set");
-	return doctor_is_data_node(n) && n->link.open && is_known && bound != 1 &&
-	       (is_off || is_ineffective);
+	return true;
 }
 
 static bool sentinel_lacks_password(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
+	if (!n->is_sentinel || !node_is_connected(n) || !n->link.open ||
+	    endpoint_is_loopback(&n->addr))
+		return false;
 	text_format(
 	    text, FINDING_TEXT_BYTES,
 	    "neither a password nor TLS: anyone who reaches it can fail over and change it");
-	return n->is_sentinel && node_is_connected(n) && n->link.open &&
-	       !endpoint_is_loopback(&n->addr);
+	return true;
 }
 
 static bool settings_hidden(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
+	if (!doctor_is_data_node(n) || n->config_refused == ERROR_NONE)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES, "its settings could not be read: %s",
 		    n->config_refused == ERROR_NOPERM ? "the user lacks +config|get"
 						      : "it has no command CONFIG");
-	return doctor_is_data_node(n) && n->config_refused != ERROR_NONE;
+	return true;
 }
 
 static const struct doctor_rule rules[] = {

@@ -27,12 +27,14 @@ static bool is_queue(const struct node *n)
 static bool evicts_queue(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
+	if (!doctor_is_data_node(n) || n->info.maxmemory_bytes <= 0 ||
+	    strncmp(n->info.maxmemory_policy, "allkeys-", 8) != 0 || !is_queue(n))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "clients wait for entries of a queue here, and %s deletes any key when memory "
 		    "is full",
 		    n->info.maxmemory_policy);
-	return doctor_is_data_node(n) && n->info.maxmemory_bytes > 0 &&
-	       strncmp(n->info.maxmemory_policy, "allkeys-", 8) == 0 && is_queue(n);
+	return true;
 }
 
 static bool cache_never_evicts(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -84,10 +86,11 @@ static bool uses_huge_pages(const struct doctor_ctx *e, const struct node *n, ch
 	bool is_known;
 
 	(void)e;
+	if (!doctor_is_data_node(n) || server_config_of(n, CONFIG_NO_HUGE_PAGES, &is_known) != 0 ||
+	    !is_known || !copies_huge_pages(n))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES, "disable-thp is no: it uses transparent huge pages");
-	return doctor_is_data_node(n) &&
-	       server_config_of(n, CONFIG_NO_HUGE_PAGES, &is_known) == 0 && is_known &&
-	       copies_huge_pages(n);
+	return true;
 }
 
 static const struct doctor_rule rules[] = {

@@ -23,10 +23,12 @@ static bool memory_short(const struct doctor_ctx *e, const struct node *n, char 
 	int percent = doctor_is_data_node(n) ? maxmemory_warning_percent(n) : 0;
 
 	(void)e;
+	/* A replica ignores maxmemory; the rule successor-worse reports usage above 100 %. */
+	if (percent <= 0 || (server_last_role(n) == ROLE_REPLICA && percent > 100))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES, "%d %% of maxmemory is used, and nothing is evicted",
 		    percent);
-	/* A replica ignores maxmemory; the rule successor-worse reports usage above 100 %. */
-	return percent > 0 && (server_last_role(n) != ROLE_REPLICA || percent <= 100);
+	return true;
 }
 
 static bool memory_unlimited(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -60,23 +62,27 @@ static bool hit_rate_low(const struct doctor_ctx *e, const struct node *n, char 
 static bool rejected_connections(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
+	if (!doctor_is_data_node(n) || n->info.rejected_connections <= 0)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%" PRId64 " connections were refused since it started: %smaxclients %" PRId64,
 		    n->info.rejected_connections,
 		    clients_refused_by_protected_mode(n) ? "by protected mode, or " : "",
 		    n->info.maxclients);
-	return doctor_is_data_node(n) && n->info.rejected_connections > 0;
+	return true;
 }
 
 static bool near_maxclients(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
+	if (!doctor_is_data_node(n) || n->info.maxclients <= 0 ||
+	    (double)n->info.connected_clients * 100 <= (double)n->info.maxclients * CLIENTS_MOST)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%" PRId64 " of %" PRId64 " clients, %" PRId64 " of them blocked",
 		    n->info.connected_clients, n->info.maxclients,
 		    n->info.blocked_clients > 0 ? n->info.blocked_clients : 0);
-	return doctor_is_data_node(n) && n->info.maxclients > 0 &&
-	       (double)n->info.connected_clients * 100 > (double)n->info.maxclients * CLIENTS_MOST;
+	return true;
 }
 
 static bool failed(const char *status)
@@ -90,9 +96,11 @@ static bool cannot_save(const struct doctor_ctx *e, const struct node *n, char *
 	     aof = failed(n->info.aof_last_write_status);
 
 	(void)e;
+	if (!doctor_is_data_node(n) || (!rdb && !aof))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES, "the last %s failed",
 		    rdb ? "save (RDB)" : "write to its append-only file");
-	return doctor_is_data_node(n) && (rdb || aof);
+	return true;
 }
 
 /*

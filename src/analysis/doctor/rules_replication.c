@@ -34,9 +34,11 @@ static bool lag_high(const struct doctor_ctx *e, const struct node *n, char *tex
 			    units_bytes(lag.bytes, bytes));
 		return true;
 	}
+	if (!lag.link_up || lag.seconds <= LAG_S)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "its master has heard nothing of it for %" PRId64 " s", lag.seconds);
-	return lag.link_up && lag.seconds > LAG_S;
+	return true;
 }
 
 static bool cannot_load(const struct doctor_ctx *e, const struct node *n, char *text)
@@ -58,9 +60,9 @@ static bool resync_loops(const struct doctor_ctx *e, const struct node *n, char 
 {
 	int64_t failures = n->is_sentinel ? 0 : full_resync_failures(n);
 
-	if (cannot_load(e, n, text))
+	if (failures <= 0 || cannot_load(e, n, text))
 		return false;
-	if (failures > 0 && full_resync_repeats(n))
+	if (full_resync_repeats(n))
 		text_format(text, FINDING_TEXT_BYTES, "it needed %" PRId64 " full resyncs in a row",
 			    n->sync.tries);
 	else if (failures == 1)
@@ -68,7 +70,7 @@ static bool resync_loops(const struct doctor_ctx *e, const struct node *n, char 
 	else
 		text_format(text, FINDING_TEXT_BYTES,
 			    "%" PRId64 " full resyncs in a row have failed", failures);
-	return failures > 0;
+	return true;
 }
 
 static bool backlog_short(const struct doctor_ctx *e, const struct group *g, char *text)
@@ -103,10 +105,12 @@ static bool min_replicas_unset(const struct doctor_ctx *e, const struct group *g
 static bool is_writable(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	(void)e;
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_REPLICA ||
+	    n->info.read_only != 0)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "this replica accepts writes: replica-read-only is no");
-	return doctor_is_data_node(n) && server_last_role(n) == ROLE_REPLICA &&
-	       n->info.read_only == 0;
+	return true;
 }
 
 /* INFO has good_replicas only if min-replicas-to-write is set. */

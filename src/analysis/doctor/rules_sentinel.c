@@ -229,10 +229,12 @@ static bool lacks_config(const struct doctor_ctx *e, const struct node *n, char 
 {
 	const struct group *g = model_group(e->m, n->group_id);
 
+	if (!doctor_is_data_node(n) || !g || g->view_count == 0 ||
+	    n->config_refused != ERROR_UNKNOWN_COMMAND)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "it has no command CONFIG, which Sentinels send to promote it");
-	return doctor_is_data_node(n) && g && g->view_count > 0 &&
-	       n->config_refused == ERROR_UNKNOWN_COMMAND;
+	return true;
 }
 
 static const struct doctor_rule rules[] = {

@@ -66,12 +66,14 @@ static bool evicts_by_itself(const struct doctor_ctx *e, const struct node *n, c
 {
 	char limit[UNITS_BYTES];
 
+	if (!group_if_promotable(e, n) || n->info.maxmemory_bytes <= 0 ||
+	    strcmp(n->info.maxmemory_policy, "noeviction") == 0 ||
+	    server_config_of(n, CONFIG_IGNORES_MAXMEMORY, NULL) != 0)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "replica-ignore-maxmemory is no: above %s it evicts keys that its master has",
 		    units_bytes(n->info.maxmemory_bytes, limit));
-	return group_if_promotable(e, n) && n->info.maxmemory_bytes > 0 &&
-	       strcmp(n->info.maxmemory_policy, "noeviction") != 0 &&
-	       server_config_of(n, CONFIG_IGNORES_MAXMEMORY, NULL) == 0;
+	return true;
 }
 
 /* --- roles after a restart -------------------------------------------------------------------- */

@@ -85,8 +85,10 @@ static bool has_zones(const struct doctor_ctx *e)
 
 static bool lacks_zone(const struct doctor_ctx *e, const struct node *n, char *text)
 {
+	if (!has_zones(e) || zone_place(e, n))
+		return false;
 	text_format(text, FINDING_TEXT_BYTES, "none of the zones has this address");
-	return has_zones(e) && !zone_place(e, n);
+	return true;
 }
 
 static const struct node *spreading_replica(const struct doctor_ctx *e)
