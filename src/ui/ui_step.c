@@ -256,7 +256,10 @@ static void describe_start(const struct ui *ui, const struct plan_step *step, co
 	buf_free(&text);
 }
 
-/* A replica of a working master needs none of its files, and moving them loses nothing. */
+/*
+ * A replica of a working master needs none of its files, and moving them loses nothing. Any other
+ * server may start as the master, and pass on whatever a repair has left.
+ */
 static void describe_failed_start(const struct plan_step *step, const struct node *n,
 				  struct sheet *s)
 {
@@ -272,8 +275,9 @@ static void describe_failed_start(const struct plan_step *step, const struct nod
 	else
 		sheet_line_add_once(
 		    s, HEALTH_UNKNOWN, "if it fails",
-		    "read its log. Copy a damaged AOF before redis-check-aof --fix, "
-		    "which cuts off later writes. Never start it without its files");
+		    "read its log. If its files are damaged and another server has the data, "
+		    "continue without it: replicas would copy a repaired or empty server. "
+		    "Else copy its AOF before redis-check-aof --fix, which cuts off later writes");
 }
 
 void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, struct sheet *s)

@@ -243,6 +243,7 @@ static const struct golden_case golden_cases[] = {
 	{ "drill-alone-120", "drills", "+sdown", 4, 3000, 120, 36, COLOUR, "", 0 },
 	{ "drill-alone-200", "drills", "+sdown", 4, 3000, 200, 60, COLOUR, "", 0 },
 	{ "drill-shard-80", "shard", "+cluster-down", 1, 4000, 80, 24, COLOUR, "", 0 },
+	{ "master-start-80", "shard", "+cluster-down", 1, 4000, 80, 24, COLOUR, "!<Enter>", 0 },
 	{ "drill-shard-120", "shard", "+cluster-down", 1, 4000, 120, 36, COLOUR, "", 0 },
 	{ "drill-shard-200", "shard", "+cluster-down", 1, 4000, 200, 60, COLOUR, "", 0 },
 	{ "drill-memory-80", "drills", "+writes-refused", 1, 2500, 80, 24, COLOUR, "", 0 },
