@@ -455,6 +455,7 @@ struct comeback {
 	char run_id[ID_BYTES];
 	int64_t counted_ms;          /* the time of that INFO; 0: there was none */
 	int64_t last_count;          /* its clients; COMEBACK_UNCOUNTED: the master is new */
+	int64_t first_count;         /* its clients when it was new, such as a replica's readers */
 	int64_t clients, earlier_clients; /* connections that stayed for two looks: now, and one look before */
 	int64_t established, established_ms; /* clients without the latest arrivals; when that was last all of them */
 	int64_t redoubts;            /* connections of other redoubt processes, by CLIENT LIST */

@@ -127,6 +127,8 @@ static void record_clients(struct comeback *c, int64_t count)
 	bool is_first = c->last_count == COMEBACK_UNCOUNTED;
 	int64_t steady = is_first ? count : min_i64(count, c->last_count);
 
+	if (is_first)
+		c->first_count = count;
 	c->earlier_clients = is_first ? steady : c->clients;
 	c->clients = steady;
 	c->last_count = count;
@@ -320,11 +322,13 @@ bool client_recovery_needs_redirect(const struct model *m, const struct group *g
 {
 	const struct comeback *c = &g->comeback;
 	const struct deployment *d = model_deployment(m, g->deployment_id);
-	const struct node *master = model_node(m, g->master_id), *old = model_node(m, c->left_id);
+	const struct node *master, *old;
 	size_t cursor = 0;
 
 	if (d->kind != KIND_REPLICATION || !had_outage(c, now_ms) || c->is_out || c->has_failed)
 		return false;
+	master = model_node(m, g->master_id);
+	old = model_node(m, c->left_id);
 	if (!old || !master || !node_is_unresponsive(old) || !node_answers(master) ||
 	    !node_says_master(master) || c->counted_ms != master->info_at_ms)
 		return false;
@@ -332,8 +336,12 @@ bool client_recovery_needs_redirect(const struct model *m, const struct group *g
 	if (group_manager(m, g) || deployment_provider(m, d) || group_virtual_ip(m, g) ||
 	    group_next_endpoint(m, g, &cursor))
 		return false;
-	return c->written_ms <= c->ended_ms &&
-	       (c->before == COMEBACK_UNCOUNTED || c->awaits_write || some_are_missing(c));
+	if (c->written_ms > c->ended_ms)
+		return false;
+	/* The old master's clients are unknown, and may only read: any arrival counts. */
+	if (c->before == COMEBACK_UNCOUNTED)
+		return c->clients <= c->first_count;
+	return c->awaits_write || some_are_missing(c);
 }
 
 static bool gave_clients_errors(const struct node *n)

@@ -42,7 +42,7 @@ void client_recovery_of(const struct model *m, const struct deployment *d, const
 /* True for about 15 minutes after an outage that affected clients. */
 bool client_recovery_had_outage(const struct group *g, int64_t now_ms);
 /*
- * True if g's standalone master has replaced one that is down, and no client has written to it yet.
+ * True if g's standalone master has replaced one that is down, and the clients have not followed.
  * False once the problem clients-missing reports that.
  */
 bool client_recovery_needs_redirect(const struct model *m, const struct group *g, int64_t now_ms);

@@ -653,9 +653,35 @@ static void other_redoubts_are_counted_again_while_clients_are_missing(void **st
 	world_end(&s.w);
 }
 
+/* redoubt starts after the master 21001 has died. 21002 has readers before its promotion. */
+static void readers_end_the_redirect_after_a_late_start(void **state)
+{
+	struct fixture s = {.w = world_new(), .master = 21002, .run = 21002, .extra_info = ""};
+	const struct group *g;
+
+	(void)state;
+	target(&s.w, 21002);
+	link_up(&s.w, 21002);
+	for (int second = 0; second < 5; second++) {
+		info_replica_as(&s.w, id_at(&s.w, 21002), "standalone", 21002, HOST, 21001, 5000,
+				"master_link_status:down\r\nmaster_sync_in_progress:0\r\n"
+				"master_link_down_since_seconds:30\r\n");
+		link_refused(&s.w, 21001);
+		tick(&s.w, 1000);
+	}
+	run_seconds(&s, 5);
+	g = model_group(s.w.m, node_at(&s.w, 21002)->group_id);
+	assert_true(client_recovery_needs_redirect(s.w.m, g, s.w.now));
+	s.clients += 3;
+	run_seconds(&s, 3);
+	assert_false(client_recovery_needs_redirect(s.w.m, g, s.w.now));
+	world_end(&s.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(readers_end_the_redirect_after_a_late_start),
 	    cmocka_unit_test(writes_prove_that_a_client_is_back),
 	    cmocka_unit_test(other_redoubts_are_counted_again_while_clients_are_missing),
 	    cmocka_unit_test(another_redoubt_is_no_client),
