@@ -469,6 +469,7 @@ struct comeback {
 	int64_t began_ms, ended_ms;  /* 0: there was no outage */
 	int64_t before;              /* clients; COMEBACK_UNCOUNTED: the outage began before redoubt came */
 	int64_t looks_before;        /* writing_looks when the outage began */
+	int64_t write_polls;         /* INFOs with new writes since it ended; only the first few are counted */
 	bool had_password, had_events;
 	bool lacks_user;             /* the new master lacks a user of the old one */
 	int64_t lacked_database;     /* the old master had keys in this one, which the new one lacks; 0: none */

@@ -155,6 +155,7 @@ static void record_writes(struct group *g, const struct node *master)
 	if (!wrote)
 		return;
 	c->written_ms = now_ms;
+	c->write_polls = min_i64(c->write_polls + is_new_second, STEADY_POLLS);
 	c->writing_looks = min_i64(c->writing_looks + is_new_second, SUSTAINED_POLLS);
 	c->writers = c->writing_looks < QUIET_POLLS ? 0 : recent_clients(c);
 }
@@ -318,6 +319,19 @@ bool client_recovery_needs_list(const struct model *m, const struct node *n)
 	       (state_of(c, m->now_ms) == CLIENT_RECOVERY_PENDING ? LIST_AFTER_MS : LIST_EVERY_MS);
 }
 
+/* A single write without a new connection may be the operator's test. */
+static bool clients_have_followed(const struct comeback *c)
+{
+	bool has_arrivals = c->clients > c->first_count;
+
+	if (c->write_polls >= STEADY_POLLS || (c->write_polls > 0 && has_arrivals))
+		return true;
+	/* The old master's clients are unknown, and may only read. */
+	if (c->before == COMEBACK_UNCOUNTED)
+		return has_arrivals;
+	return !c->awaits_write && !some_are_missing(c);
+}
+
 bool client_recovery_needs_redirect(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct comeback *c = &g->comeback;
@@ -336,12 +350,7 @@ bool client_recovery_needs_redirect(const struct model *m, const struct group *g
 	if (group_manager(m, g) || deployment_provider(m, d) || group_virtual_ip(m, g) ||
 	    group_next_endpoint(m, g, &cursor))
 		return false;
-	if (c->written_ms > c->ended_ms)
-		return false;
-	/* The old master's clients are unknown, and may only read: any arrival counts. */
-	if (c->before == COMEBACK_UNCOUNTED)
-		return c->clients <= c->first_count;
-	return c->awaits_write || some_are_missing(c);
+	return !clients_have_followed(c);
 }
 
 static bool gave_clients_errors(const struct node *n)
@@ -492,6 +501,7 @@ static void record_outage(struct group *g, int64_t now_ms)
 		c->looks_before = polls;
 	c->awaits_write = c->before > 0 && c->looks_before >= STEADY_POLLS;
 	c->has_failed = false;
+	c->write_polls = 0;
 	c->ended_ms = now_ms;
 }
 

@@ -151,6 +151,7 @@ static const struct state_field fields_comeback[] = {
 	TIME(comeback, counted_ms),
 	INT(comeback, last_count, COMEBACK_UNCOUNTED, COMEBACK_CLIENTS_MAX),
 	INT(comeback, first_count, 0, COMEBACK_CLIENTS_MAX),
+	INT(comeback, write_polls, 0, COMEBACK_CLIENTS_MAX),
 	INT(comeback, clients, 0, COMEBACK_CLIENTS_MAX),
 	INT(comeback, earlier_clients, 0, COMEBACK_CLIENTS_MAX),
 	INT(comeback, established, 0, COMEBACK_CLIENTS_MAX),

@@ -654,12 +654,10 @@ static void other_redoubts_are_counted_again_while_clients_are_missing(void **st
 }
 
 /* redoubt starts after the master 21001 has died. 21002 has readers before its promotion. */
-static void readers_end_the_redirect_after_a_late_start(void **state)
+static struct fixture promoted_after_a_late_start(void)
 {
 	struct fixture s = {.w = world_new(), .master = 21002, .run = 21002, .extra_info = ""};
-	const struct group *g;
 
-	(void)state;
 	target(&s.w, 21002);
 	link_up(&s.w, 21002);
 	for (int second = 0; second < 5; second++) {
@@ -670,17 +668,49 @@ static void readers_end_the_redirect_after_a_late_start(void **state)
 		tick(&s.w, 1000);
 	}
 	run_seconds(&s, 5);
-	g = model_group(s.w.m, node_at(&s.w, 21002)->group_id);
-	assert_true(client_recovery_needs_redirect(s.w.m, g, s.w.now));
+	return s;
+}
+
+static bool needs_redirect(const struct fixture *s)
+{
+	const struct group *g = model_group(s->w.m, node_at(&s->w, s->master)->group_id);
+
+	return client_recovery_needs_redirect(s->w.m, g, s->w.now);
+}
+
+static void readers_end_the_redirect_after_a_late_start(void **state)
+{
+	struct fixture s = promoted_after_a_late_start();
+
+	(void)state;
+	assert_true(needs_redirect(&s));
 	s.clients += 3;
 	run_seconds(&s, 3);
-	assert_false(client_recovery_needs_redirect(s.w.m, g, s.w.now));
+	assert_false(needs_redirect(&s));
+	world_end(&s.w);
+}
+
+static void one_test_write_does_not_end_the_redirect(void **state)
+{
+	struct fixture s = promoted_after_a_late_start();
+
+	(void)state;
+	s.changes++;
+	run_seconds(&s, 10);
+	assert_true(needs_redirect(&s));
+	/* These clients connect for each request. */
+	s.clients_write = true;
+	run_seconds(&s, 3);
+	s.clients_write = false;
+	run_seconds(&s, 10);
+	assert_false(needs_redirect(&s));
 	world_end(&s.w);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(one_test_write_does_not_end_the_redirect),
 	    cmocka_unit_test(readers_end_the_redirect_after_a_late_start),
 	    cmocka_unit_test(writes_prove_that_a_client_is_back),
 	    cmocka_unit_test(other_redoubts_are_counted_again_while_clients_are_missing),
