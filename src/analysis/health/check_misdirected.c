@@ -4,6 +4,7 @@
  */
 #include "analysis/health/health_checks.h"
 
+#include "analysis/health/liveness.h"
 #include "model/clients/client_errors.h"
 #include "analysis/clients/client_recovery.h"
 #include "model/replication/second_master.h"
@@ -12,6 +13,13 @@
 #define DEMOTED_MS 35000
 /* A split into two masters that lasts this long is assumed to be intentional. */
 #define SPLIT_MS 900000
+
+uint32_t master_for_clients(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return master && master != n && !node_is_confirmed_down(m, master) ? master->id : 0;
+}
 
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			    int64_t now_ms, struct problems *list)
@@ -23,7 +31,7 @@ void find_writes_at_replica(const struct model *m, const struct group *g, const 
 		return;
 	p = problem_add(list, PROBLEM_REPLICA_WRITTEN, n, 0);
 	p->what = FAULT_WRITES_TO_REPLICA;
-	p->other_id = model_node_resolve(m, g->master_id);
+	p->other_id = master_for_clients(m, g, n);
 }
 
 bool may_keep_publishers(const struct model *m, const struct node *n, int64_t now_ms)

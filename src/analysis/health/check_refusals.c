@@ -216,7 +216,6 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 	    [FAULT_UNKNOWN_GROUP] = PROBLEM_GROUP_UNKNOWN,
 	    [FAULT_COMMAND_FAILS] = PROBLEM_COMMANDS_FAIL,
 	};
-	uint32_t master_id = g ? model_node_resolve(m, g->master_id) : 0;
 
 	for (size_t i = 0; i < n->error_run_count; i++) {
 		const struct error_run *r = &n->error_runs[i];
@@ -233,6 +232,6 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);
 		p->what = (uint8_t)r->fault;
 		p->count = r->count;
-		p->other_id = master_id != n->id ? master_id : 0;
+		p->other_id = master_for_clients(m, g, n);
 	}
 }

@@ -35,6 +35,8 @@ void find_node_repeats(const struct node *n, int64_t now_ms, struct problems *li
  */
 void find_messages_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			      int64_t now_ms, struct problems *list);
+/* Returns the master to which n's clients should be sent; 0 if that is n itself, or is down. */
+uint32_t master_for_clients(const struct model *m, const struct group *g, const struct node *n);
 /* Checks for a client that writes to a writable replica. */
 void find_writes_at_replica(const struct model *m, const struct group *g, const struct node *n,
 			    int64_t now_ms, struct problems *list);

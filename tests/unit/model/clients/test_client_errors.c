@@ -120,6 +120,26 @@ static void writes_to_replica_are_reported_with_client(void **state)
 	world_end(&w);
 }
 
+static void client_is_not_sent_to_a_dead_master(void **state)
+{
+	struct world w = with_errors(21002, "READONLY", 10);
+	struct problems list = {0};
+	size_t found = 0;
+
+	(void)state;
+	deny_request(&w, 21002, ASK_CULPRITS);
+	link_refused(&w, 21001);
+	problems_of_node(w.m, node_at(&w, 21002), w.now, &list);
+	for (size_t i = 0; i < list.count; i++)
+		if (list.items[i].kind == PROBLEM_WRITES_TO_REPLICA) {
+			assert_int_equal(list.items[i].other_id, 0);
+			found++;
+		}
+	assert_int_equal(found, 1);
+	problems_free(&list);
+	world_end(&w);
+}
+
 static void promotion_clears_readonly_problem(void **state)
 {
 	struct world w = with_errors(21002, "READONLY", 10);
@@ -521,6 +541,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(writes_to_replica_are_reported_with_client),
+	    cmocka_unit_test(client_is_not_sent_to_a_dead_master),
 	    cmocka_unit_test(promotion_clears_readonly_problem),
 	    cmocka_unit_test(writes_to_writable_replica_are_reported),
 	    cmocka_unit_test(single_error_burst_is_not_reported),
