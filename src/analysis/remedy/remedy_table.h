@@ -256,6 +256,8 @@ CHECK(CPU, AT_SERVER, "check for other processes and a CPU limit",
       .command = "cat /proc/pressure/cpu && redis-cli --intrinsic-latency 10")
 CHECK(MEMORY, AT_SERVER, "check the host's memory and swap, and the service's memory limit",
       .command = "free -m")
+CHECK(CONNECTIONS, AT_SERVER, "if redoubt cannot connect either, find the clients' hosts",
+      .command = "ss -tn state established sport = :{port}")
 CHECK(CLOCK, AT_SERVER, "start a time service, here and on the other hosts", .command = NULL)
 CHECK(FIREWALL, AT_SERVER, "check its firewall, and the server's bind and port", .command = NULL)
 CHECK(LINK, AT_LINK, "check the firewalls, rate limits and network between them", .command = NULL)

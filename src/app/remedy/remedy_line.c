@@ -7,7 +7,7 @@
  *   {secret}             prints what the operator has typed at the remedy's prompt
  *   {auth}               the login of MIGRATE, for a line that redis-cli reads from a pipe;
  *                        {prepare auth} must precede it
- *   {id}, {other id}, {other host}, {other port}, {slot}, {group}, {dir}, {name}, {value}
+ *   {id}, {port}, {other id}, {other host}, {other port}, {slot}, {group}, {dir}, {name}, {value}
  *
  * A line with several calls is a subshell that gets the password once, because --askpass would ask
  * for each call, and would read from a pipe.
@@ -174,6 +174,8 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_auth(w, false);
 	else if (strcmp(name, "prepare auth") == 0)
 		add_auth(w, true);
+	else if (strcmp(name, "port") == 0)
+		buf_addf(w->out, "%u", w->n->addr.port);
 	else if (strcmp(name, "other port") == 0)
 		buf_addf(w->out, "%u", w->servers.target->addr.port);
 	else if (strcmp(name, "slot") == 0)
