@@ -80,8 +80,9 @@ done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/analysis/status_line/*.[ch] "$src
 
 # --- links -----------------------------------------------------------------------------------------
 
-# anchors FILE: what its headings can be reached by.
+# anchors FILE: those of its headings, and those that keep links to former headings working.
 anchors() {
+	grep -oE '<a id="[a-z-]+">' "$1" | cut -d '"' -f 2
 	grep '^#' "$1" | sed 's/^#* //' | tr '[:upper:]' '[:lower:]' | tr -cd 'a-z0-9 _\n-' | tr ' ' '-'
 }
 
