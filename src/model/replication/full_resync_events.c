@@ -223,6 +223,12 @@ static bool seems_undisturbed(const struct model *m, const struct node *n)
 	       m->now_ms - n->sync.told_ms > BOTH_POLLED_MS;
 }
 
+/* True if n does not respond, and the replicas that its master lists are others. */
+static bool is_absent(const struct model *m, const struct node *n, size_t listed)
+{
+	return listed > 0 && n->lag_at_ms != m->now_ms && node_connect_fails(n) && !n->is_hidden;
+}
+
 /*
  * Attributes the master's counted resyncs to replicas. `listed` is the number of replicas in the
  * master's INFO, which may include one that the model does not know yet.
@@ -232,7 +238,7 @@ static void attribute_pending(struct model *m, struct node *master, size_t liste
 	struct sync_state *s = &master->sync;
 	struct node *replica = NULL;
 	if (listed <= 1 && count_candidates(m, master, EVIDENCE_NONE, &replica) == 1 &&
-	    !seems_undisturbed(m, replica)) {
+	    !seems_undisturbed(m, replica) && !is_absent(m, replica, listed)) {
 		record_resync(m, master, replica, s->due);
 		s->due = 0;
 	}
