@@ -237,6 +237,12 @@ static int64_t observer_time(const struct node *observer, int64_t their_ms)
 	return observer->info_at_ms - (observer->info.server_time_us / 1000 - their_ms);
 }
 
+/* A node that joined after a member's failure has never heard from it, and cannot date the failure. */
+static bool lacks_failure_times(const struct cluster_member *cm, const struct cluster_node_line *line)
+{
+	return line->flags & CFLAG_FAIL && line->pong_recv_ms == 0 && cm->pong_ms != 0;
+}
+
 static void take_line(struct model *m, struct node *n, struct node *observer,
 		      const struct cluster_nodes_facts *f, const struct cluster_node_line *line)
 {
@@ -264,7 +270,7 @@ static void take_line(struct model *m, struct node *n, struct node *observer,
 	cm->claimed_by = observer->id;
 	cm->at_ms = m->now_ms;
 	member_take_hostname(m, n, line);
-	if (n != observer) {
+	if (n != observer && !lacks_failure_times(cm, line)) {
 		cm->pong_ms = observer_time(observer, line->pong_recv_ms);
 		cm->ping_ms = observer_time(observer, line->ping_sent_ms);
 	}

@@ -138,7 +138,8 @@ void address_observe_line(const struct model *m, struct node *n, const struct no
 {
 	struct cluster_member *cm = n->member;
 	/* A node dates every pong to its own start (cluster.c:clusterLoadConfig). */
-	bool was_heard = cm->pong_ms != 0 && cm->pong_ms > node_started_ms(observer) + SLACK_MS;
+	bool was_heard = line->pong_recv_ms != 0 && cm->pong_ms != 0 &&
+			 cm->pong_ms > node_started_ms(observer) + SLACK_MS;
 	bool is_unanswered = line->flags & (CFLAG_PFAIL | CFLAG_FAIL | CFLAG_NOADDR) ||
 			     (cm->ping_ms != 0 && m->now_ms - cm->ping_ms > SLACK_MS);
 

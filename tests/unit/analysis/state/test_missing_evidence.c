@@ -245,6 +245,45 @@ static void restart_of_a_cluster_replaces_no_replica(void **state)
 	world_end(&w);
 }
 
+static void newcomer_does_not_erase_the_last_pong(void **state)
+{
+	struct world w = shard_after_meet("uptime_in_seconds:900\r\n");
+	char text[600];
+
+	(void)state;
+	text_format(text, sizeof(text),
+		    "%s%s" CID3 " " HOST ":7003@17003 slave,fail " CID1 " %lld 0 1 disconnected\n",
+		    LINE_MASTER(CID1, 7001, "", "", 1, " 0-16383"),
+		    LINE_SLAVE(CID2, 7002, "myself,", "", CID1, 1), WALL - 5000);
+	cluster_nodes(&w, 7002, text);
+	assert_int_equal(obsolete_of(w.m, node_at(&w, 7003)), OBSOLETE_REPLACED);
+	world_end(&w);
+}
+
+/* The master counts the resync of 7002 before the cluster lists that node as its replica. */
+static void dead_replica_gets_no_resync_of_a_newcomer(void **state)
+{
+	struct world w = world_new();
+	const struct event *e = NULL;
+
+	(void)state;
+	link_state(&w, target(&w, 7001), LINK_UP, NULL);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "sync_full:1\r\n");
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-16383")
+			  LINE_SLAVE(CID3, 7003, "", ",fail", CID1, 1));
+	link_refused(&w, 7003);
+	for (int second = 0; second < 5; second++) {
+		tick(&w, 1000);
+		info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100,
+			       "sync_full:2\r\nslave0:ip=" HOST
+			       ",port=7002,state=online,offset=100,lag=0\r\n");
+	}
+	assert_int_equal(count_events(&w, EVENT_RESYNC, &e), 1);
+	assert_string_not_equal(e->addr, HOST ":7003");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -256,6 +295,8 @@ int main(void)
 	    cmocka_unit_test(late_start_knows_only_a_lower_bound),
 	    cmocka_unit_test(refusal_has_a_length_only_if_its_start_was_watched),
 	    cmocka_unit_test(restart_of_a_cluster_replaces_no_replica),
+	    cmocka_unit_test(newcomer_does_not_erase_the_last_pong),
+	    cmocka_unit_test(dead_replica_gets_no_resync_of_a_newcomer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
