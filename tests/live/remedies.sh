@@ -8,6 +8,7 @@
 need_redoubt
 LISTER=$(dirname "$REDOUBT")/tests/tools/remedies
 [ -x "$LISTER" ] || skip_all "tests/tools/remedies is not built"
+server_has 700 || skip_all "some of the commands need Redis 7.0"
 TERMINAL=(env)
 LOGIN=(--pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE")
 

@@ -10,7 +10,9 @@ NEVER_TILT_MS=600000
 set_tilt_trigger() (
 	cd "$WORK/$1" || exit
 	password=$(sed -n 's/"//g; s/^requirepass //p' node.conf | tail -n 1)
-	reply=$(REDISCLI_AUTH=$password timeout 10 "$REDIS_CLI" -s "$TILT_SOCKET" sentinel debug tilt-trigger "$2")
+	# redis-cli 6.2 stops if it may not log in with an empty password.
+	unset REDISCLI_AUTH
+	reply=$(env ${password:+"REDISCLI_AUTH=$password"} timeout 10 "$REDIS_CLI" -s "$TILT_SOCKET" sentinel debug tilt-trigger "$2")
 	[[ $reply == OK || $reply == *[Uu]nknown*subcommand* ]]
 )
 
