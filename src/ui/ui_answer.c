@@ -6,6 +6,7 @@
 
 #include "analysis/maintenance/host.h"
 #include "analysis/plan/plan_text.h"
+#include "analysis/state/server_state.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"
@@ -120,6 +121,15 @@ static void add_consequences(const struct ui *ui, struct answer_dialog *a,
 	}
 }
 
+/* True if n can be started, and its group has no running master that would replace its data. */
+static bool may_be_needed(const struct model *m, const struct node *n)
+{
+	const struct group *g = n->is_sentinel ? NULL : model_group(m, n->group_id);
+
+	return g && node_presence(n) == PRESENCE_REFUSED &&
+	       !server_acts_as_master(model_node(m, g->master_id));
+}
+
 /* Later steps would ask the same about the other servers of a lost or retired host. */
 static void add_host_hint(const struct model *m, struct answer_dialog *a)
 {
@@ -129,7 +139,7 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 	for (size_t cursor = 0; first && (n = model_next_member(m, a->deployment_id, &cursor));) {
 		if (!nodes_share_host(first, n) || ids_contain(a->ids, a->count, n->id))
 			continue;
-		if (!answer_is_possible(n, ANSWER_GONE))
+		if (!answer_is_possible(n, ANSWER_GONE) || may_be_needed(m, n))
 			return;
 		others += answer_of(n) != ANSWER_GONE;
 	}
