@@ -599,9 +599,10 @@ void ui_line_run(struct ui *ui, const char *text)
 		return;
 	size_t count = all_names(ui, names);
 	const char *name = name_in_full(word, names, count, &err);
-	if (name == NULL && ui_set_has_dialog(word)) {
+	const char *setting = name == NULL ? ui_set_name_in_full(word) : NULL;
+	if (setting != NULL) {
 		name = "set";
-		text_format(argument, sizeof(argument), "%s", text + strspn(text, " :"));
+		text_format(argument, sizeof(argument), "%s%s", setting, text + strspn(text, " :") + strlen(word));
 		buf_reset(&err);
 	}
 	if (name == NULL)

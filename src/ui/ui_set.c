@@ -135,9 +135,18 @@ static const struct action_kind *sentinel_setting(const char *name)
 	return action_kind_named(action);
 }
 
-bool ui_set_has_dialog(const char *name)
+/* Longer names are not abbreviated: they begin with words of redis-cli, such as "client". */
+const char *ui_set_name_in_full(const char *word)
 {
-	return sentinel_setting(name) || data_setting_named(name);
+	const char *names[NAMES_MAX];
+	size_t count = strlen(word) >= TYPED_LEAST ? list_names(names) : 0;
+
+	if (sentinel_setting(word) || data_setting_named(word))
+		return word;
+	for (size_t i = 0; i < count; i++)
+		if (!strchr(names[i], '-') && text_starts_with(names[i], word))
+			return names[i];
+	return NULL;
 }
 
 bool ui_set(struct ui *ui, const char *argument, struct buf *err)

@@ -14,6 +14,7 @@ bool ui_set(struct ui *ui, const char *argument, struct buf *err);
 void ui_set_complete(struct ui *ui, const char *typed, struct line_candidates *out);
 /* Adds "set NAME" for each setting with a dialog whose name contains `typed`. */
 void ui_set_search(const char *typed, struct line_candidates *out);
-bool ui_set_has_dialog(const char *name);
+/* Returns the setting with a dialog that `word` names or abbreviates, or NULL. */
+const char *ui_set_name_in_full(const char *word);
 
 #endif

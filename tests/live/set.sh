@@ -55,6 +55,10 @@ type_line 'maxmemory'
 check "a setting's name opens its dialog" wait_dialog "$R2 32mb"
 leave_sheet
 
+type_line 'maxm 100kb'
+check "so does its abbreviation, with the value" wait_dialog 'cannot fall below'
+leave_sheet
+
 type_line 'set maxmemory 40'
 check "a size needs a unit" wait_dialog 'Not a valid value.*with a unit'
 check "each member's value is shown" wait_dialog "$R2 32mb"
