@@ -21,6 +21,10 @@
  */
 #define SENTINEL_DEMOTION_MS (2 * SENTINEL_INFO_MS + PEERS_CONNECT_MS)
 
+/* --- script.c --- */
+
+#define SCRIPT_BUSY_MS 5000 /* the default lua-time-limit (busy-reply-threshold) */
+
 /* --- replication.c and cluster.c --- */
 
 #define REPL_TIMEOUT_MS           60000 /* the default repl-timeout */

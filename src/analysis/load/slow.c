@@ -2,8 +2,11 @@
 
 #include <string.h>
 
+#include "base/number.h"
 #include "model/load/commandstats.h"
+#include "model/node_settings.h"
 #include "model/poll/poll_lag.h"
+#include "model/server_timing.h"
 
 #define SPANS_MIN       3
 #define VAGUE_SPANS_MIN 4 /* for causes that no server counter confirms */
@@ -216,17 +219,30 @@ static bool stalled_recently(const struct load *l, int64_t now_ms)
 	return l->stall.command[0] && now_ms - l->stall.from_ms - l->stall.ms < SUSPECT_MS;
 }
 
-const char *slow_suspect(const struct node *n, int64_t now_ms)
+/* After lua-time-limit, a server that runs a script replies BUSY. A limit of 0 disables that. */
+static bool script_explains_silence(const struct model *m, const struct node *n, int64_t now_ms)
 {
-	if (n->load && stalled_recently(n->load, now_ms))
+	char text[SETTING_VALUE_BYTES];
+	int64_t limit_ms = SCRIPT_BUSY_MS;
+
+	if (settings_value(n, "lua-time-limit", text))
+		number_parse(text, strlen(text), 0, INT64_MAX, &limit_ms);
+	return limit_ms == 0 || node_late_ms(m, n, now_ms) <= limit_ms;
+}
+
+const char *slow_suspect(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	if (!n->load)
+		return NULL;
+	if (stalled_recently(n->load, now_ms))
 		return n->load->stall.command;
-	return n->load && n->load->had_scripts ? "a script" : NULL;
+	return n->load->had_scripts && script_explains_silence(m, n, now_ms) ? "a script" : NULL;
 }
 
 static bool find_ongoing_stall(const struct model *m, const struct node *n, int64_t now_ms,
 			       struct problem *out)
 {
-	if (node_late_ms(m, n, now_ms) == 0 || !slow_suspect(n, now_ms))
+	if (node_late_ms(m, n, now_ms) == 0 || !slow_suspect(m, n, now_ms))
 		return false;
 	*out = problem_of(
 	    n, stalled_recently(n->load, now_ms) ? PROBLEM_SLOW_AGAIN : PROBLEM_SLOW_SCRIPT,

@@ -38,7 +38,7 @@ void slow_problem_for_rule(const struct node *n, const struct slow_rule *rule, s
  * Returns the likely reason why a master does not respond: a command or "a script". NULL if
  * unknown.
  */
-const char *slow_suspect(const struct node *n, int64_t now_ms);
+const char *slow_suspect(const struct model *m, const struct node *n, int64_t now_ms);
 /*
  * Finds the client and the key that cause n's slowness of the given kind, from the slow log or the
  * log of large replies.

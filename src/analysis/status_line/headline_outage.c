@@ -90,7 +90,7 @@ static bool report_stall(struct headline_ctx *t, const struct node *n)
 {
 	/* A master that recovers between stalls still replies to the Sentinels' pings. */
 	bool recovers = n->load && n->load->timeouts > 1;
-	const char *suspect = slow_suspect(n, t->now_ms);
+	const char *suspect = slow_suspect(t->m, n, t->now_ms);
 	struct problem slow;
 
 	PUT(t->detail, "%s", suspect ? suspect : "");

@@ -7,6 +7,7 @@
 #include "output/output_load.h"
 #include "output/output_metrics.h"
 #include "io/recording/keyframe.h"
+#include "tests/unit/helpers/config_said.h"
 
 static const struct second report = {.late = 200,
 				     .cpu = 600,
@@ -231,6 +232,34 @@ static void stall_after_scripts_is_attributed_to_a_script(void **state)
 	world_end(&s.w);
 }
 
+static void script_is_no_suspect_once_it_would_have_caused_busy(void **state)
+{
+	static const struct {
+		const char *settings;
+		bool is_suspect;
+	} cases[] = {{NULL, false},
+		     {"lua-time-limit,5000", false},
+		     {"lua-time-limit,60000", true},
+		     {"lua-time-limit,0", true}};
+	const struct second scripts = {
+	    .cpu = 50, .command = "evalsha", .calls = 100, .command_ms = 30};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct stage s = stage_new();
+
+		run(&s, &scripts, 61);
+		apply_array_reply(&s.w, MASTER, ASK_COMPARED_SETTINGS, cases[i].settings);
+		advance_without_reply(&s, 2100);
+		link_state(&s.w, id_at(&s.w, MASTER), LINK_SILENT, "no reply within 2 s");
+		advance_without_reply(&s, 3000);
+		assert_non_null(strstr(line_of(&s).text, "a script"));
+		advance_without_reply(&s, 5000);
+		assert_int_equal(strstr(line_of(&s).text, "a script") != NULL, cases[i].is_suspect);
+		world_end(&s.w);
+	}
+}
+
 /* --- the list of causes ----------------------------------------------------------------------- */
 
 static const char *cause_text(const struct stage *s, const struct problem *p)
@@ -389,6 +418,7 @@ int main(void)
 	    cmocka_unit_test(confirmed_stall_shows_slow_state_immediately),
 	    cmocka_unit_test(stall_is_not_attributed_to_ordinary_commands),
 	    cmocka_unit_test(stall_after_scripts_is_attributed_to_a_script),
+	    cmocka_unit_test(script_is_no_suspect_once_it_would_have_caused_busy),
 	    cmocka_unit_test(causes_are_sorted_by_share_of_time),
 	    cmocka_unit_test(new_slowness_cause_replaces_old_cause),
 	    cmocka_unit_test(command_table_and_history_show_slow_command),
