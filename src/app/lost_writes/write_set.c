@@ -81,24 +81,38 @@ static bool totals_show_client_write(const struct write_set *s, const struct gro
 		stray.is_far_ahead);
 }
 
+static bool buffer_has_client_write(struct write_set *s)
+{
+	struct buffered_write w;
+
+	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
+		if (!s->old_deletes_by_itself ||
+		    !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
+			return true;
+	return false;
+}
+
 /* Only the old master's counters can show that a DEL or an unread write is a client's. */
 static bool finds_client_write(struct write_set *s, const struct node *old)
 {
 	/* NULL once the Sentinels have removed or renamed the master. */
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
 	int64_t stream = data_stream_of(s->divergence.replid);
-	const struct data_set *held = old ? &old->copy.held : NULL;
-	struct buffered_write w;
 
-	if (!held || (held->changed_after.stream == stream &&
-		      held->changed_after.offset >= s->divergence.offset - 1))
+	/* It has left the deployment, so no counter can clear the bytes that were not read. */
+	if (!old)
+		return buffer_has_client_write(s) || old_stream_skipped(s->stream) > 0 ||
+		       old_stream_unread(s->stream) > 0;
+	const struct data_set *held = &old->copy.held;
+
+	if (held->changed_after.stream == stream &&
+	    held->changed_after.offset >= s->divergence.offset - 1)
 		return true;
 	if (held->last_write.stream == stream && held->last_write.offset >= s->divergence.offset &&
 	    totals_show_client_write(s, g, old))
 		return true;
-	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
-		if (!deletes_by_itself(old) || !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
-			return true;
+	if (buffer_has_client_write(s))
+		return true;
 	/* A resync or a crash reset the counter before a poll could read it. */
 	return s->counted_offset > 0 && s->stream->reached > s->counted_offset &&
 	       s->stream->reached >= s->divergence.offset &&
@@ -108,6 +122,8 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 
 static void note_client_writes(struct write_set *s, const struct node *old)
 {
+	if (old)
+		s->old_deletes_by_itself = deletes_by_itself(old);
 	if (old && strcmp(old->info.replid, s->divergence.replid) == 0) {
 		s->counted_offset = old->info.master_repl_offset;
 		s->was_busy = old->copy.busy_polls > 0;

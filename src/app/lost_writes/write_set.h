@@ -46,6 +46,8 @@ struct write_set {
 	bool was_busy;          /* clients were writing at that poll */
 	size_t deletions;       /* how many of the first writes may be expiry or eviction */
 	size_t probe_writes;    /* how many of the first writes are those of a write probe */
+	/* At its last poll, the old master had keys that expire, or had evicted some. */
+	bool old_deletes_by_itself;
 	/* Notices a give-back by another redoubt; NULL before the first sign of one. */
 	struct given_check *given_check;
 	size_t own_transactions; /* that this process has sent to give the writes back */
