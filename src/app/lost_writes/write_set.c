@@ -99,7 +99,7 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
 	int64_t stream = data_stream_of(s->divergence.replid);
 
-	/* It has left the deployment, so no counter can clear the bytes that were not read. */
+	/* An old master that has left is not polled, so unread bytes may be client writes. */
 	if (!old)
 		return buffer_has_client_write(s) || old_stream_skipped(s->stream) > 0 ||
 		       old_stream_unread(s->stream) > 0;
