@@ -158,6 +158,7 @@ UNIT_TESTS += \
 	tests/unit/io/logs/test_server_logs \
 	tests/unit/io/net/test_http_server \
 	tests/unit/io/net/test_link_greeting \
+	tests/unit/io/net/test_link_own \
 	tests/unit/io/net/test_resolver \
 	tests/unit/io/net/test_socks \
 	tests/unit/io/net/test_tls \

@@ -143,7 +143,8 @@ enum link_cause link_cause(const struct link *l);
 const char *link_user(const struct link *l); /* as whom it is logged in; "default" */
 size_t link_login(const struct link *l);     /* that the server needed; else CREDENTIALS_NO_LOGIN */
 int64_t link_up_us(const struct link *l);    /* since when it is up */
-/* Gives the kind CLIENT_REDOUBT to those of that server's clients that are links of this process. */
+/* Gives the kind CLIENT_REDOUBT to that server's clients that are unnamed links of this process.
+ * Links through a proxy are not found, because the server sees the proxy's address. */
 void link_mark_own(const struct link *to_server, struct client_list_reply *clients);
 uint64_t link_request_count(const struct link *l);
 uint64_t link_bytes_out(const struct link *l);

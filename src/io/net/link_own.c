@@ -42,7 +42,8 @@ bool link_retries_login(const struct credentials *c)
 	return false;
 }
 
-/* The connections are unnamed, so addresses are compared. */
+/* Finds an unnamed link by its address; the parser knows the named ones. Behind a forwarded port,
+ * the server sees another address, and an application can have this one. */
 static void mark_own_client(struct client_list_reply *clients, const struct link *l)
 {
 	struct sockaddr_storage local;
@@ -58,7 +59,7 @@ static void mark_own_client(struct client_list_reply *clients, const struct link
 	for (size_t i = 0; port != 0 && i < clients->count; i++) {
 		struct client_entry *c = &clients->clients[i];
 
-		if (c->port == port && strcmp(c->host, host) == 0)
+		if (c->name[0] == '\0' && c->port == port && strcmp(c->host, host) == 0)
 			c->kind = CLIENT_REDOUBT;
 	}
 }
@@ -66,6 +67,7 @@ static void mark_own_client(struct client_list_reply *clients, const struct link
 void link_mark_own(const struct link *to_server, struct client_list_reply *clients)
 {
 	for (const struct link *l = all_links; l; l = l->own_next)
-		if (l->stream.fd >= 0 && endpoint_equal(&l->config.addr, &to_server->config.addr))
+		if (l->stream.fd >= 0 && !link_has_proxy(l) &&
+		    endpoint_equal(&l->config.addr, &to_server->config.addr))
 			mark_own_client(clients, l);
 }

@@ -114,6 +114,7 @@ void dial_as(struct owner *o, const struct dialling *how)
 		.try_both_credentials = how->both,
 		.timeout_ms = PATIENT_MS,
 		.subscribe = how->subscribe,
+		.proxy = how->proxy,
 		.tls = o->tls,
 		.callbacks = { on_state, on_reply, on_message },
 		.owner = o,

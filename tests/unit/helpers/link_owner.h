@@ -52,6 +52,7 @@ struct dialling {
 	uint16_t port;
 	bool subscribe;
 	bool both;         /* tries the Sentinels' credentials, too */
+	const struct socks_proxy *proxy; /* NULL: none */
 };
 
 /* Forgets the states of an earlier link, which is the caller's to free. */
