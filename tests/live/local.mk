@@ -3,7 +3,7 @@
 LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word probe kubernetes_plugin drain actions \
 	screen applications compatibility faults kept reconcile partition containers kept_prefetch alerts reshard history \
 	days switchover_operator give_back_differential members drill comeback config_files deployments coordinated \
-	migration late kept_limits doctor record plan_actions add_members doctor_rules demo plain scripts switchover agreement nearby \
+	kept_after_removal migration late kept_limits doctor record plan_actions add_members doctor_rules demo plain scripts switchover agreement nearby \
 	promotion stream_budget takeover lifecycle failovers cluster sentinel surges stream_quiet kept_known kept_only_clients give_back_proof \
 	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman one_verdict \
 	switchover_outdated sentinels core_cluster successor roll data starter evidence give_back endpoint proxy reach copies \

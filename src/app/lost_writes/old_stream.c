@@ -371,6 +371,15 @@ int64_t old_stream_unread(const struct old_stream *s)
 	return bytes > REPL_PING_BYTES ? bytes : 0;
 }
 
+bool old_stream_missed_after(const struct old_stream *s, int64_t offset)
+{
+	int64_t last_gap_end = s->gap_count > 0 ? s->gaps[s->gap_count - 1].end : 0;
+	int64_t last_skipped = max_i64(s->first, last_gap_end) - 1;
+
+	return (old_stream_skipped(s) > 0 && last_skipped > offset) ||
+	       (old_stream_unread(s) > 0 && s->reached > offset);
+}
+
 struct old_stream *old_stream_new(struct app *app, uint32_t node_id, const char *replid)
 {
 	struct old_stream *s = mem_alloc(sizeof(*s));

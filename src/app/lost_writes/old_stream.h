@@ -104,5 +104,7 @@ int64_t old_stream_skipped(const struct old_stream *s);
 /* Returns the number of bytes that the master has written after the last complete write that was
  * read. Bytes from before the masters diverged do not count. */
 int64_t old_stream_unread(const struct old_stream *s);
+/* True if any of those skipped or unread bytes lies after `offset`. */
+bool old_stream_missed_after(const struct old_stream *s, int64_t offset);
 
 #endif

@@ -65,6 +65,14 @@ static bool deletes_by_itself(const struct node *old)
 	       old->info.evicted_keys > 0;
 }
 
+/* True if a poll has shown a change that may be a client's, and may be after the divergence. */
+static bool may_be_written_since(const struct divergence *d, const struct node *old)
+{
+	const struct stream_position *last = &old->copy.held.last_write;
+
+	return last->stream == data_stream_of(d->replid) && last->offset >= d->offset;
+}
+
 /* For changes that no poll dates as before or after the divergence. */
 static bool totals_show_client_write(const struct write_set *s, const struct group *g,
 				     const struct node *old)
@@ -81,13 +89,18 @@ static bool totals_show_client_write(const struct write_set *s, const struct gro
 		stray.is_far_ahead);
 }
 
+/* Expiry and eviction delete one key per command. */
+static bool may_be_expiry(const struct buffered_write *w)
+{
+	return w->argc == 2 && (arg_is(w->argv, "DEL") || arg_is(w->argv, "UNLINK"));
+}
+
 static bool buffer_has_client_write(struct write_set *s)
 {
 	struct buffered_write w;
 
 	for (; s->buffer && write_buffer_at(s->buffer, s->deletions, &w); s->deletions++)
-		if (!s->old_deletes_by_itself ||
-		    !(arg_is(w.argv, "DEL") || arg_is(w.argv, "UNLINK")))
+		if (!s->old_deletes_by_itself || !may_be_expiry(&w))
 			return true;
 	return false;
 }
@@ -99,17 +112,16 @@ static bool finds_client_write(struct write_set *s, const struct node *old)
 	const struct group *g = model_group(s->app->model, s->divergence.group_id);
 	int64_t stream = data_stream_of(s->divergence.replid);
 
-	/* An old master that has left is not polled, so unread bytes may be client writes. */
+	/* An old master that has left is not polled, so missed bytes may be client writes. */
 	if (!old)
-		return buffer_has_client_write(s) || old_stream_skipped(s->stream) > 0 ||
-		       old_stream_unread(s->stream) > 0;
+		return buffer_has_client_write(s) ||
+		       old_stream_missed_after(s->stream, s->idle_offset);
 	const struct data_set *held = &old->copy.held;
 
 	if (held->changed_after.stream == stream &&
 	    held->changed_after.offset >= s->divergence.offset - 1)
 		return true;
-	if (held->last_write.stream == stream && held->last_write.offset >= s->divergence.offset &&
-	    totals_show_client_write(s, g, old))
+	if (may_be_written_since(&s->divergence, old) && totals_show_client_write(s, g, old))
 		return true;
 	if (buffer_has_client_write(s))
 		return true;
@@ -126,6 +138,7 @@ static void note_client_writes(struct write_set *s, const struct node *old)
 		s->old_deletes_by_itself = deletes_by_itself(old);
 	if (old && strcmp(old->info.replid, s->divergence.replid) == 0) {
 		s->counted_offset = old->info.master_repl_offset;
+		s->idle_offset = may_be_written_since(&s->divergence, old) ? 0 : s->counted_offset;
 		s->was_busy = old->copy.busy_polls > 0;
 	}
 	s->has_client_writes = s->has_client_writes || (s->stream && finds_client_write(s, old));

@@ -43,6 +43,7 @@ struct write_set {
 	int64_t keeper_seen_ms;
 	bool has_client_writes; /* the stream has more than heartbeats, expiry and eviction */
 	int64_t counted_offset; /* of the old master's last poll in that stream */
+	int64_t idle_offset;    /* the same, if polls rule out writes since diverging; else 0 */
 	bool was_busy;          /* clients were writing at that poll */
 	size_t deletions;       /* how many of the first writes may be expiry or eviction */
 	size_t probe_writes;    /* how many of the first writes are those of a write probe */
