@@ -123,6 +123,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/problem.c src/analysis/health/problem.h \
 	src/analysis/health/problem_details.c \
 	src/analysis/health/problem_format.c src/analysis/health/problem_format.h \
+	src/analysis/health/problem_classes.h \
 	src/analysis/health/problem_kinds.h \
 	src/analysis/health/problem_kinds_clients.h \
 	src/analysis/health/problem_kinds_endpoints.h \

@@ -25,7 +25,7 @@ static bool reports_sick_master(const struct model *m, const struct verdict *v)
 	if (p->is_master_unresponsive || p->kind == PROBLEM_CLUSTER_DOWN ||
 	    p->kind == PROBLEM_NETWORK)
 		return true;
-	if (g && (p->node_id == g->master_id || row->event == EVENT_SDOWN))
+	if (g && (p->node_id == g->master_id || row->category == CATEGORY_REPORTED_DOWN))
 		return true;
 	return g && v->health == HEALTH_CRITICAL;
 }

@@ -282,7 +282,7 @@ void alert_draw(const struct pane *p, const struct view_context *shown, const st
 		judge(c, d, &verdict);
 		word(c, d, &verdict, &h);
 		say_members(c, &h);
-		if (h.health == HEALTH_UNKNOWN && problem_row(verdict.lead.kind)->event == EVENT_NO_CONTACT)
+		if (h.health == HEALTH_UNKNOWN && problem_row(verdict.lead.kind)->category == CATEGORY_NO_CONTACT)
 			h.health = HEALTH_WARNING; /* only for the colour: grey is overlooked */
 	}
 	pane_fill(p, h.health == HEALTH_OK ? STYLE_TEXT : alert_style(h.health));

@@ -170,7 +170,7 @@ static void check_voters(const struct failover_situation *t, struct sheet_summar
 				  "Sentinels %zu/%zu", up, known);
 	} else if (t->d->kind == KIND_CLUSTER) {
 		health_cluster(t->m, t->d, t->now_ms, &cluster);
-		if (problem_row(cluster.lead.kind)->event == EVENT_CLUSTER_DOWN)
+		if (problem_row(cluster.lead.kind)->category == CATEGORY_CLUSTER_DOWN)
 			summary_add_check(s, HEALTH_CRITICAL, "cluster down");
 		cluster_votes_of(t->m, t->d, t->candidate, &votes);
 		summary_add_check(s, vote_health(votes.up, votes.voting, votes.needed),

@@ -59,7 +59,7 @@ bool active_alert_hides(const struct active_alert *t, const struct alert_subject
 	/* A lost-writes alert neither masks other alerts nor is masked by them. */
 	if (t->kind == ALERT_LOST_WRITES || kind == ALERT_LOST_WRITES)
 		return false;
-	return t->has_symptoms && t->health >= health && kind > ALERT_OUTAGE;
+	return t->can_mask && t->health >= health && kind > ALERT_OUTAGE;
 }
 
 /* --- text ------------------------------------------------------------------------------------- */
@@ -126,7 +126,7 @@ static bool is_overshadowed(const struct model *m, const struct problem *p,
 		return h->unprotected || h->topic == HEADLINE_CHANGE;
 	if (h->topic == HEADLINE_CHANGE && fault_of(m, p).node_id != 0)
 		return true;
-	return (h->unprotected || h->topic == HEADLINE_CHANGE) && !fault_has_symptoms(p) &&
+	return (h->unprotected || h->topic == HEADLINE_CHANGE) && !fault_can_mask(p) &&
 	       problem_row(p->kind)->of_node;
 }
 
@@ -141,7 +141,7 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 	if (is_overshadowed(m, &v->lead, &out->headline))
 		describe_alone(m, &v->lead, now_ms, &out->headline);
 	out->fault = fault_of(m, &v->lead);
-	out->has_symptoms = fault_has_symptoms(&v->lead);
+	out->can_mask = fault_can_mask(&v->lead);
 	out->is_silent = !fault_needs_operator(m, &v->lead);
 	out->problem = v->lead.kind;
 	out->health = out->headline.health;

@@ -25,7 +25,7 @@ struct active_alert {
 	enum event_kind event;
 	enum problem_kind problem;
 	struct fault fault; /* distinguishes alerts of the same subject and kind */
-	bool has_symptoms;  /* see fault_has_symptoms */
+	bool can_mask;      /* see fault_can_mask */
 	bool is_silent;     /* no operator is needed, so this is no real alert */
 	struct headline headline;
 };
@@ -53,7 +53,7 @@ void active_alerts_each(const struct model *m, const struct deployment *d, int64
 			void (*visit)(void *owner, const struct active_alert *t), void *owner);
 bool active_alert_is_real(const struct active_alert *t);
 /* True if the current alert t may be masking an earlier alert, which is described by `of`, `kind`
- * and `health`. Symptoms of another fault are not reported, so a masked alert must not be
+ * and `health`. The results of another fault are not reported, so a masked alert must not be
  * treated as resolved. */
 bool active_alert_hides(const struct active_alert *t, const struct alert_subject *of,
 			enum alert_kind kind, enum health health);

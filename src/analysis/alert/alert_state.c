@@ -154,7 +154,7 @@ static bool may_mask(const struct active_alert *t, const struct alert *a)
 		return false;
 	if (t->kind == ALERT_UNKNOWN || t->kind <= ALERT_NO_MASTER)
 		return true;
-	return t->has_symptoms && t->fault.node_id == a->fault.node_id;
+	return t->can_mask && t->fault.node_id == a->fault.node_id;
 }
 
 /* Marks the alerts that t may mask, so that they do not count as resolved. */

@@ -6,51 +6,33 @@
 #include "analysis/reach/cause.h"
 #include "analysis/replication/redundancy.h"
 
-/* The problems of a family are stages or symptoms of one fault. */
-enum family { NO_FAMILY, SLOW, ENDPOINT, DOWN, REPLICATION, MASTER, FAMILY_COUNT };
+static const char *const family_names[FAMILY_COUNT] = {[FAMILY_NONE] = "",
+						       [FAMILY_SLOW] = "slow",
+						       [FAMILY_ENDPOINT] = "endpoint",
+						       [FAMILY_DOWN] = "down",
+						       [FAMILY_REPLICATION] = "replication",
+						       [FAMILY_MASTER] = "master"};
 
-static const char *const family_names[] = {"", "slow", "endpoint", "down", "replication", "master"};
-
-static enum family family_of(const struct problem *p)
+static enum problem_family family_of(const struct problem *p)
 {
-	enum alert_kind alert = problem_row(p->kind)->alert;
+	const struct problem_row *row = problem_row(p->kind);
+	bool is_critical = p->health == HEALTH_CRITICAL;
 
-	switch (p->kind) {
-	case PROBLEM_DOWN:
-	case PROBLEM_SILENT:
-	case PROBLEM_LOST:
-	case PROBLEM_UNREACHABLE:
-	case PROBLEM_DOWN_UNCHECKED:
-	case PROBLEM_CALLED_DOWN:
-	case PROBLEM_NO_INFO_AGAIN:
-	case PROBLEM_NO_EVENTS:
-		return p->health == HEALTH_CRITICAL || p->is_master_unresponsive ? MASTER : DOWN;
-	case PROBLEM_LOADING:
-		return p->health == HEALTH_CRITICAL ? MASTER : REPLICATION;
-	case PROBLEM_LINK_DOWN:
-	case PROBLEM_CUT_OFF:
-	case PROBLEM_READS_REFUSED:
-	case PROBLEM_RESYNC_RUNS:
-	case PROBLEM_RESYNC_FAILS:
-	case PROBLEM_RESYNC_AHEAD:
-	case PROBLEM_RESYNC_RISK:
-	case PROBLEM_BEHIND:
-	case PROBLEM_UNACKNOWLEDGED:
-	case PROBLEM_STALE:
-		return REPLICATION;
-	case PROBLEM_LATE:
-	case PROBLEM_NOT_MASTER:
-	case PROBLEM_REFUSES_ALL:
-	case PROBLEM_MASTER_DEPOSED:
-	case PROBLEM_MASTER_DISPUTED:
-	case PROBLEM_FAILOVER_RUNS:
-	case PROBLEM_FAILOVER_ENDS:
-		return MASTER;
+	if (row->family == FAMILY_DOWN && (is_critical || p->is_master_unresponsive))
+		return FAMILY_MASTER;
+	if (p->kind == PROBLEM_LOADING && is_critical)
+		return FAMILY_MASTER;
+	if (row->family != FAMILY_NONE)
+		return row->family;
+	switch (row->alert) {
+	case ALERT_NO_MASTER:
+		return FAMILY_MASTER;
+	case ALERT_SLOW:
+		return FAMILY_SLOW;
+	case ALERT_ENDPOINT:
+		return FAMILY_ENDPOINT;
 	default:
-		return alert == ALERT_NO_MASTER  ? MASTER
-		       : alert == ALERT_SLOW     ? SLOW
-		       : alert == ALERT_ENDPOINT ? ENDPOINT
-						 : NO_FAMILY;
+		return FAMILY_NONE;
 	}
 }
 
@@ -63,10 +45,10 @@ static bool is_of_replica_or_sentinel(const struct model *m, const struct proble
 
 struct fault fault_of(const struct model *m, const struct problem *p)
 {
-	enum family family = family_of(p);
+	enum problem_family family = family_of(p);
 
-	return (struct fault){family != NO_FAMILY ? family_names[family]
-						  : problem_row(p->kind)->name,
+	return (struct fault){family != FAMILY_NONE ? family_names[family]
+						    : problem_row(p->kind)->name,
 			      is_of_replica_or_sentinel(m, p) ? p->node_id : 0};
 }
 
@@ -75,26 +57,28 @@ bool fault_equal(struct fault a, struct fault b)
 	return a.node_id == b.node_id && strcmp(a.name, b.name) == 0;
 }
 
-static bool is_symptom(const struct problem *p)
+static bool is_maskable(const struct problem *p)
 {
-	return family_of(p) >= DOWN || p->kind == PROBLEM_PROBE_FAILS ||
-	       p->kind == PROBLEM_DISAGREEMENT || p->kind == PROBLEM_CKQUORUM_FAILS ||
-	       p->kind == PROBLEM_NODE_DOUBTED || p->kind == PROBLEM_NETWORK;
+	enum problem_family family = family_of(p);
+
+	return family == FAMILY_DOWN || family == FAMILY_REPLICATION || family == FAMILY_MASTER ||
+	       problem_row(p->kind)->is_maskable;
 }
 
-bool fault_has_symptoms(const struct problem *p)
+bool fault_can_mask(const struct problem *p)
 {
 	const struct problem_row *row = problem_row(p->kind);
 
-	if (row->event == EVENT_DATA_LOST)
+	if (row->category == CATEGORY_DATA_LOST)
 		return false;
-	return is_symptom(p) || p->health == HEALTH_CRITICAL || row->ready != READY_YES ||
+	return is_maskable(p) || p->health == HEALTH_CRITICAL || row->ready != READY_YES ||
 	       p->kind == PROBLEM_STRANDED;
 }
 
 static bool stops_replication(const struct problem *p)
 {
-	return family_of(p) == MASTER || problem_row(p->kind)->event == EVENT_CLUSTER_DOWN;
+	return family_of(p) == FAMILY_MASTER ||
+	       problem_row(p->kind)->category == CATEGORY_CLUSTER_DOWN;
 }
 
 /* Dead or hung processes are displayed as one cause, but each needs its own repair. */
@@ -105,7 +89,7 @@ static bool shares_root_cause(const struct model *m, const struct problem *cause
 
 	if (!root || root != root_cause_of_problem(m, cause))
 		return false;
-	return family_of(p) != DOWN ||
+	return family_of(p) != FAMILY_DOWN ||
 	       (root->kind != ROOT_PROCESS_DOWN && root->kind != ROOT_PROCESS_HUNG);
 }
 
@@ -116,9 +100,10 @@ bool fault_explains(const struct model *m, const struct problem *cause, const st
 	if (fault_equal(of_cause, own) || p->kind == PROBLEM_NO_HEALTHY_REPLICA ||
 	    (p->kind == PROBLEM_REPLICAS_MISSING && cause->kind == PROBLEM_UNREPLICATED))
 		return true;
-	if (!is_symptom(p) || !fault_has_symptoms(cause))
+	if (!is_maskable(p) || !fault_can_mask(cause))
 		return false;
-	if (of_cause.node_id == own.node_id || (family_of(p) != DOWN && stops_replication(cause)) ||
+	if (of_cause.node_id == own.node_id ||
+	    (family_of(p) != FAMILY_DOWN && stops_replication(cause)) ||
 	    (p->kind == PROBLEM_DISAGREEMENT && problem_row(cause->kind)->alert == ALERT_DATA_LOSS))
 		return true;
 	return fault_needs_operator(m, cause) && shares_root_cause(m, cause, p);
@@ -177,7 +162,7 @@ bool fault_needs_operator(const struct model *m, const struct problem *p)
 
 static const char *find_name(const char *word, size_t len)
 {
-	for (enum family f = 0; f < FAMILY_COUNT; f++)
+	for (enum problem_family f = 0; f < FAMILY_COUNT; f++)
 		if (is_name(family_names[f], word, len))
 			return family_names[f];
 	for (enum problem_kind k = PROBLEM_NONE + 1; k < PROBLEM_COUNT; k++)

@@ -12,8 +12,8 @@ struct fault {
 
 struct fault fault_of(const struct model *m, const struct problem *p);
 bool fault_equal(struct fault a, struct fault b);
-/* True if other problems can be symptoms of p, or cannot be checked while p lasts. */
-bool fault_has_symptoms(const struct problem *p);
+/* True if other problems can result from p, or cannot be checked while p lasts. */
+bool fault_can_mask(const struct problem *p);
 /* True if p needs no alert besides that of `cause`, which outranks it. */
 bool fault_explains(const struct model *m, const struct problem *cause, const struct problem *p);
 /* False if p is muted, or may be ordinary operation. It is still displayed. */

@@ -11,17 +11,13 @@
 #define HEALTH_PROBLEM_H
 
 #include "model/alert/alert_kinds.h"
+#include "analysis/health/problem_classes.h"
 #include "analysis/state/server_state.h"
 
 /* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
 
-/*
- * Whether the Load screen lists a problem as a cause of slowness, and whether a failover would
- * help. A cause such as a slow command survives a failover; a cause such as a slow disk ends with
- * it.
- */
-enum load_cause { LOAD_NO_CAUSE, LOAD_SURVIVES_FAILOVER, LOAD_ENDS_WITH_FAILOVER };
+#define REMEDY_LIST_MAX 6 /* the remedies in a list, and the REMEDY_NONE after them */
 
 enum problem_kind {
 	PROBLEM_NONE,
@@ -46,6 +42,13 @@ struct problem_row {
 	enum health health;    /* the kind's highest severity; a check may report a lower one */
 	enum ready ready;
 	enum event_kind event; /* the event that logs the problem's start; EVENT_UNKNOWN: none */
+	enum problem_category category;
+	enum problem_family family;
+	enum cause_relation relation;
+	enum evidence_kind evidence;
+	bool has_past_evidence; /* the evidence is the reply from the problem's start */
+	/* Another fault can mask its alert. The families DOWN, REPLICATION and MASTER imply this. */
+	bool is_maskable;
 	bool is_logged; /* the start and the end are logged as the events +problem and -problem */
 	bool of_node;   /* the problem is about one server, whose name is written before the text */
 	/*
@@ -64,6 +67,8 @@ struct problem_row {
 	const char *todo;        /* a simple fix; changes of the topology are left to plan.h */
 	const char *action;      /* the action that carries out `todo` (advice_check.h) */
 	const char *action_does; /* for ADVICE_MENU, what its entry does */
+	/* What Enter on `todo` offers, the most useful first: values of enum remedy_id (remedy.h). */
+	uint8_t remedies[REMEDY_LIST_MAX];
 	enum load_cause load;
 	/* Texts for the Load screen: `cause` is a short label, `detail` adds the measurements. */
 	const char *cause, *detail;

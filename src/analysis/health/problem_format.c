@@ -80,7 +80,7 @@ static bool may_be_older(const struct model *m, const struct problem *p)
 	const struct deployment *d = m ? model_deployment(m, p->deployment_id) : NULL;
 	const struct problem_row *row = problem_row(p->kind);
 
-	if (!d || deployment_saw_since(d, p->since_ms) != 0 || row->event == EVENT_NO_CONTACT)
+	if (!d || deployment_saw_since(d, p->since_ms) != 0 || row->category == CATEGORY_NO_CONTACT)
 		return false;
 	if (p->kind == PROBLEM_CLUSTER_DOWN || p->kind == PROBLEM_HOT_SHARD ||
 	    row->alert == ALERT_SLOW)

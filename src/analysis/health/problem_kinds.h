@@ -1,6 +1,7 @@
 /*
  * Lists every kind of problem, including all that may prevent a failover: its severity, its alert,
- * its texts and its advice. Among equally severe problems, the one listed first has priority.
+ * its texts, its advice, its classes (problem_classes.h) and its remedies. Among equally severe
+ * problems, the one listed first has priority.
  *
  * PROBLEM(id, members of struct problem_row). problem_format.c lists the placeholders in braces.
  * problem.h and problem.c include this file, each with its own definition of PROBLEM.
@@ -12,8 +13,9 @@
  */
 #define NODE_PROBLEM(id, ...) PROBLEM(id, .of_node = true, __VA_ARGS__)
 #define CLUSTER_OUTAGE(id, ...)                                                                    \
-	PROBLEM(id, .event = EVENT_CLUSTER_DOWN, .state = "CLUSTER DOWN",                          \
-		.alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL, __VA_ARGS__)
+	PROBLEM(id, .event = EVENT_CLUSTER_DOWN, .category = CATEGORY_CLUSTER_DOWN,                \
+		.state = "CLUSTER DOWN", .alert = ALERT_CLUSTER_DOWN, .health = HEALTH_CRITICAL,   \
+		__VA_ARGS__)
 #define REFUSAL(id, ...)                                                                           \
 	NODE_PROBLEM(id, .event = EVENT_WRITES_REFUSED, .alert = ALERT_NO_WRITES,                  \
 		     .health = HEALTH_CRITICAL, __VA_ARGS__)
@@ -41,9 +43,9 @@
 /* --- redoubt itself seems to be cut off: model/contact.h --- */
 
 #define CONTACT_PROBLEM(id, ...)                                                                   \
-	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT, .state = "NO CONTACT",        \
-		.alert = ALERT_UNKNOWN, .health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN,          \
-		__VA_ARGS__)
+	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT,                               \
+		.category = CATEGORY_NO_CONTACT, .state = "NO CONTACT", .alert = ALERT_UNKNOWN,    \
+		.health = HEALTH_UNKNOWN, .ready = READY_UNKNOWN, __VA_ARGS__)
 CONTACT_PROBLEM(
     NO_CONTACT,
     .words =
@@ -52,14 +54,16 @@ CONTACT_PROBLEM(
 	    "answers{for}, so their "
 	    "state is unknown",
     .brief = "redoubt's network or all servers are down{for}",
-    .todo = "check the network here, then the servers from another host")
+    .todo = "check the network here, then the servers from another host",
+    .remedies = {REMEDY_OWN_NETWORK, REMEDY_PROCESS})
 CONTACT_PROBLEM(
     NO_CONTACT_WITH_HOST,
     .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
     .line = "redoubt's network or the servers' host is down: none of {count} servers answers{for}, "
 	    "so their state is unknown",
     .brief = "redoubt's network or the servers' host is down{for}",
-    .todo = "check the servers' host, and the network of this one")
+    .todo = "check the servers' host, and the network of this one",
+    .remedies = {REMEDY_PROCESS, REMEDY_OWN_NETWORK})
 CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
 		.line = "redoubt is reconnecting to the servers")
 #undef CONTACT_PROBLEM
@@ -74,13 +78,13 @@ NODE_DATA_LOSS(
     .line =
 	"{node} was master with {count} keys, and replicates from {other}{for}, which was never in "
 	"this replication group",
-    .brief = "{node} syncs from foreign {other}")
+    .brief = "{node} syncs from foreign {other}", .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
     CAPTURE_SYNCS, .name = "follows-stranger", .event = EVENT_CAPTURED,
     .words = "was master with {count} keys, and replicates from the foreign master {other}{for}",
     .line = "{node} was master, and replicates from the foreign master {other}{for}, which may "
 	    "lack its {count} keys",
-    .brief = "{node} syncs from foreign {other}")
+    .brief = "{node} syncs from foreign {other}", .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
     CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
     .words = "was master, and tries to replicate from the foreign master {other}{for}: it loses "
@@ -95,21 +99,25 @@ NODE_DATA_LOSS(
     .line =
 	"{node} accepted {count} writes as master, and replicates from {other} now, which is empty",
     .brief = "{node} syncs from empty {other}")
-PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}")
+PROBLEM(DATA_AT_STAKE, .name = "data-at-stake", .event = EVENT_DATA_LOST,
+	.category = CATEGORY_DATA_LOST, .state = "DATA LOSS", .alert = ALERT_DATA_LOSS,
+	.health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}", .evidence = EVIDENCE_ROLES)
 PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LOST,
-	.state = "DATA LOSS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
-	.words = "{loss}", .line = "{lost}; old master {other} still has them",
-	.brief = "only {other} has the keys")
+	.category = CATEGORY_DATA_LOST, .state = "DATA LOSS", .alert = ALERT_DATA_LOSS,
+	.health = HEALTH_CRITICAL, .words = "{loss}",
+	.line = "{lost}; old master {other} still has them", .brief = "only {other} has the keys",
+	.evidence = EVIDENCE_ROLES)
 CLUSTER_OUTAGE(
     CLUSTER_UNCREATED, .name = "cluster-down",
     .words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
     .line = "all keys are refused: this node is empty, and has joined no cluster",
     .todo = "run redis-cli --cluster create with all nodes[{in full}, or --cluster add-node if "
-	    "the cluster exists]")
+	    "the cluster exists]",
+    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_NEW_CLUSTER, REMEDY_OWN_SETTINGS})
 CLUSTER_OUTAGE(CLUSTER_FORMS, .name = "cluster-down", .words = "cluster down: it is being created",
 	       .line = "the cluster is being created")
-CLUSTER_OUTAGE(CLUSTER_DOWN, .name = "cluster-down", .words = "cluster down{age}{cause}")
+CLUSTER_OUTAGE(CLUSTER_DOWN, .name = "cluster-down", .words = "cluster down{age}{cause}",
+	       .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_CLUSTER_STATE)
 CLUSTER_OUTAGE(
     NODES_MOVED, .name = "nodes-moved", .is_logged = true,
     .words = "cluster down{age}: masters have new addresses that the others do not know",
@@ -125,7 +133,8 @@ CLUSTER_OUTAGE(PARTS_OVERLAP, .name = "cluster-down",
 	       .brief = "{node} and {other} claim the same slots",
 	       .todo =
 		   "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
-		   "MEET could erase the newer copy]")
+		   "MEET could erase the newer copy]",
+	       .remedies = {REMEDY_BOTH_LOGS, REMEDY_STOP})
 CRITICAL(REPLICA_MONITORED, .name = "replica-watched", .is_logged = true, .state = "NO WRITES",
 	 .ready = READY_NO,
 	 .words = "Sentinel {node} sends clients to {master}, a replica in {other set}",
@@ -134,7 +143,8 @@ NODE_CRITICAL(
     MASTER_LISTED_TWICE, .name = "listed-twice", .is_logged = true, .ready = READY_NO,
     .words = "is listed twice[ ({entries})], so the Sentinels make it replicate from itself",
     .brief = "is listed as its own replica",
-    .todo = "[end the failover that {other} leads|reset all Sentinels at once]", .action = "fix")
+    .todo = "[end the failover that {other} leads|reset all Sentinels at once]", .action = "fix",
+    .remedies = {REMEDY_RESET, REMEDY_SENTINEL_LOGS})
 PROBLEM(
     OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
     .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
@@ -145,15 +155,18 @@ PROBLEM(
 	"the master of {count} slots was reset or lost its nodes.conf, and no automatic failover "
 	"comes[; {other} has {of} keys]",
     .brief = "the master of {count} slots has a new node id",
-    .todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]")
+    .todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]",
+    .remedies = {REMEDY_START_MASTERS, REMEDY_CLUSTER_CHECK})
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
-	.line = "all nodes are replicas[ until {manager} promotes one|, and refuse writes]")
+	.line = "all nodes are replicas[ until {manager} promotes one|, and refuse writes]",
+	.evidence = EVIDENCE_ROLES)
 NODE_CRITICAL(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state = "NO WRITES",
 	      .words = "replicates from itself and refuses writes[; {todo}]",
 	      .line = "{node} should be master, but replicates from itself",
-	      .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair")
+	      .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
+	      .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
 NODE_CRITICAL(MASTER_OF_ITSELF_STALE, .name = "not-master", .state = "NO WRITES",
 	      .words = "replicates from itself, and lacks the data of its replicas",
 	      .brief = "{node} replicates from itself")
@@ -162,7 +175,8 @@ NODE_CRITICAL(
     .words = "refuses our password, and the Sentinels report it down[: {replacement}]",
     .line = "{node} refuses our password, and the Sentinels report it down[: {replacement}]",
     .brief = "{node} refuses our password",
-    .todo = "check the password that redoubt and the Sentinels have")
+    .todo = "check the password that redoubt and the Sentinels have",
+    .remedies = {REMEDY_ENTER_PASSWORD, REMEDY_AUTH_PASS})
 PROBLEM(MASTER_UNMONITORED, .name = "master-unmonitored", .is_repairable = true, .is_logged = true,
 	.state = "WRONG MASTER", .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.ready = READY_NO,
@@ -186,54 +200,64 @@ REFUSAL(BLOCKED, .name = "blocked", .state = "NO SERVICE",
 	.words = "serves no client{age}: {refusal}[: {todo}]",
 	.line = "{node} serves no client{for}: {refusal}", .brief = "{node} serves no client{for}",
 	.todo = "`SCRIPT KILL` or FUNCTION KILL[{in full}; if UNKILLABLE, stop its service]",
-	.action = "stop-script")
+	.action = "stop-script", .remedies = {REMEDY_STOP_SCRIPT, REMEDY_STOP})
 REFUSAL(LOADING, .name = "loading", .state = "NO SERVICE", .words = "loading[ {progress}]",
 	.line = "{node} is loading its data[: {progress}]",
-	.brief = "{node} is loading[: {progress}]", .todo = STALLED)
+	.brief = "{node} is loading[: {progress}]", .todo = STALLED, .family = FAMILY_REPLICATION,
+	.evidence = EVIDENCE_LOADING, .remedies = {REMEDY_LOG, REMEDY_DISK_LOAD, REMEDY_LINK})
 REFUSAL(OUT_OF_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} is out of memory{for}",
-	.todo = MORE_MEMORY)
+	.todo = MORE_MEMORY, .evidence = EVIDENCE_MEMORY,
+	.remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
 REFUSAL(BUS_FILLS_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
 	.words = "refuses writes{age}: cluster bus buffers fill its memory[: {todo}]",
 	.line = "{node} refuses writes{for}: cluster bus buffers fill its memory",
-	.brief = "bus buffers fill {node}{for}", .todo = LIMIT_BUS)
+	.brief = "bus buffers fill {node}{for}", .todo = LIMIT_BUS,
+	.remedies = {REMEDY_CLUSTER_LINKS, REMEDY_BUS_LIMIT})
 REFUSAL(CANNOT_SAVE, .name = "cannot-save", .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} cannot save to disk",
-	.todo = "{cure}")
+	.todo = "{cure}", .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
 REFUSAL(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true, .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}",
 	.brief = "{node} has too few replicas{for}",
-	.todo = "repair its replicas[{in full}, or lower min-replicas-to-write]")
+	.todo = "repair its replicas[{in full}, or lower min-replicas-to-write]",
+	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_REPLICAS,
+	.remedies = {REMEDY_LINK, REMEDY_PEER_LOGS})
 REFUSAL(PAUSED, .name = "paused", .is_repairable = true, .state = "PAUSED",
 	.words = "{what waits} paused{age}: {cure}", .line = "{node} pauses writes{for}: {refusal}",
-	.brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix")
-REFUSAL(FULL, .name = "full", .state = "FULL",
-	.words = "refuses new clients{age}: {refusal}[: {todo}]",
-	.line = "{node} refuses new clients{for}: {refusal}",
-	.brief = "{node} has reached maxclients", .todo = "raise maxclients or close connections")
+	.brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix",
+	.evidence = EVIDENCE_CONNECTIONS, .remedies = {REMEDY_CLIENT_LIST, REMEDY_LOG})
+REFUSAL(
+    FULL, .name = "full", .state = "FULL", .words = "refuses new clients{age}: {refusal}[: {todo}]",
+    .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node} has reached maxclients",
+    .todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
+    .remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST, REMEDY_CONNECTIONS})
 NODE_CRITICAL(
     CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true, .state = "EXPIRED",
     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
     .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
     .brief = "certificate of {node} expired",
     .todo = "renew its certificate[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
-	    "--insecure; if it is a Sentinel, restart it]")
+	    "--insecure; if it is a Sentinel, restart it]",
+    .remedies = {REMEDY_CERTIFICATE})
 NODE_CRITICAL(
     AUTHORITY_EXPIRED, .name = "authority-expired", .is_logged = true, .state = "EXPIRED",
     .words = "accepts no new clients: its CA certificate expired[ {left} ago][; {todo}]",
     .line = "{node} accepts no new clients: its CA certificate expired[ {left} ago]",
     .brief = "CA of {node} expired",
     .todo =
-	"renew the CA certificate[{in full} for servers and clients, and restart redoubt with it]")
+	"renew the CA certificate[{in full} for servers and clients, and restart redoubt with it]",
+    .remedies = {REMEDY_CERTIFICATE, REMEDY_OWN_SETTINGS})
 NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 	      .affects_clients = true,
 	      .words = "is up, but its replica does not reach it at the port that it announces, "
 		       "where clients are sent too[; {todo}]",
 	      .brief = "announces a wrong port",
-	      .todo = "check cluster-announce-port[{in full} there, and the firewall]")
+	      .todo = "check cluster-announce-port[{in full} there, and the firewall]",
+	      .remedies = {REMEDY_ANNOUNCE, REMEDY_FIREWALL})
 NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
     .words =
@@ -241,7 +265,7 @@ NODE_WARNING(
     .brief = "announces its old address",
     .todo = "[{in full}connect to {real host}, and run `CONFIG SET cluster-announce-ip "
 	    "{real host}`|set cluster-announce-ip to {real host}]",
-    .action = "fix")
+    .action = "fix", .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
 NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
     .words = "is {second or old} master{for}: loses [{bytes} of|its] writes",
@@ -251,39 +275,47 @@ NODE_DATA_LOSS(
 	"WILL BE LOST[, {bytes} already]]: {other} is master[ ({demotion})]]",
     .brief =
 	"[{node} and {other} are both master under {manager}|{node} {accepted} writes that {other} "
-	"lacks|writes to second master {node} WILL BE LOST]")
+	"lacks|writes to second master {node} WILL BE LOST]",
+    .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(SECOND_MASTER_KEPT, .name = "second-master-kept", .is_repairable = true,
 	       .state = "TWO MASTERS",
 	       .words = "is {second or old} master{for}: redoubt copies its writes",
 	       .line = "{node}{back} accepts writes, which redoubt copies[ ({bytes})]: {other} is "
 		       "master[ ({demotion})]",
-	       .brief = "{node} is a second master; redoubt copies its writes")
+	       .brief = "{node} is a second master; redoubt copies its writes",
+	       .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
     SECOND_MASTER_IDLE, .name = "second-master", .is_repairable = true, .state = "TWO MASTERS",
     .words = "is {second or old} master{for}: no client write seen",
     .line =
 	"{node} is a second master, where writes would be lost: {other} is master[ ({demotion})]",
-    .brief = "{node} is a second master")
+    .brief = "{node} is a second master", .relation = RELATION_CONSEQUENCE,
+    .evidence = EVIDENCE_ROLES)
 PROBLEM(SPLIT_BRAIN, .name = "split-brain", .is_repairable = true, .event = EVENT_DISAGREEMENT,
 	.state = "SPLIT BRAIN", .alert = ALERT_SPLIT_BRAIN, .health = HEALTH_CRITICAL,
 	.words = "split brain: {agreement}",
 	.line =
 	    "[" NAME_REPLICA
 	    "|two masters{for}: {node}, but {count} of {of} Sentinels report {other}|{agreement}]",
-	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|the Sentinels disagree]")
-PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}")
-PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST, .state = "DATA LOSS",
-	.alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
+	.brief = "[" NAME_REPLICA "|two masters: {node} and {other}|the Sentinels disagree]",
+	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
+PROBLEM(DATA_LOST, .name = "data-lost", .event = EVENT_DATA_LOST, .category = CATEGORY_DATA_LOST,
+	.state = "DATA LOSS", .alert = ALERT_DATA_LOSS, .health = HEALTH_CRITICAL,
+	.words = "{loss}", .line = "{lost}", .evidence = EVIDENCE_DATA, .has_past_evidence = true)
+PROBLEM(DUMP_UNREAD, .name = "dump-unread", .event = EVENT_DATA_LOST,
+	.category = CATEGORY_DATA_LOST, .state = "DATA LOSS", .alert = ALERT_DATA_LOSS,
+	.health = HEALTH_CRITICAL, .words = "{loss}", .line = "{lost}",
 	.brief = "{node} did not load dump.rdb",
-	.todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
+	.todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]",
+	.remedies = {REMEDY_DATA_FILES})
 NODE_DATA_LOSS(
     DUMP_LEFT, .name = "dump-unread", .is_logged = true, .state = "DATA LOSS",
     .words = "started empty with appendonly yes, and did not load its dump.rdb ({bytes})[; {todo}]",
     .line = "{node} started empty {time} ago with appendonly yes, and did not load its dump.rdb "
 	    "({bytes})",
     .brief = "{node} did not load dump.rdb",
-    .todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]")
+    .todo = "back up dump.rdb NOW[{in full}, before {node} saves or is stopped]",
+    .remedies = {REMEDY_DATA_FILES})
 NODE_DATA_LOSS(
     OLD_MASTER_LOCKED, .name = "old-master-locked", .is_logged = true,
     .words = "was replaced, but refuses our password: it may still accept writes",
@@ -293,39 +325,49 @@ NODE_DATA_LOSS(
 PROBLEM(MASTER_DOWN, .name = "master-down", .event = EVENT_ODOWN, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL,
 	.words = "the master is down{for}, {count} of {of} Sentinels agree",
-	.brief = "the master is down")
+	.brief = "the master is down", .relation = RELATION_CONSEQUENCE,
+	.evidence = EVIDENCE_PEER_FLAGS)
 PROBLEM(MASTER_CALLED_DOWN, .name = "master-called-down", .is_repairable = true,
-	.event = EVENT_SDOWN, .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
-	.words = "{count} of {of} Sentinels report the master down{for}")
+	.event = EVENT_SDOWN, .category = CATEGORY_REPORTED_DOWN, .alert = ALERT_NO_MASTER,
+	.health = HEALTH_CRITICAL, .words = "{count} of {of} Sentinels report the master down{for}",
+	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_PEER_FLAGS)
 PROBLEM(MASTER_STUCK, .name = "master-stuck", .is_repairable = true, .alert = ALERT_NO_MASTER,
 	.health = HEALTH_CRITICAL,
 	.words = "the master is down{for}, and no automatic failover: {why}",
-	.brief = "the master is down")
+	.brief = "the master is down", .relation = RELATION_CONSEQUENCE,
+	.evidence = EVIDENCE_PEER_FLAGS)
 CRITICAL(
     MEMBERS_HIDDEN, .name = "redis-with-valkey", .is_logged = true,
     .words =
 	"clients are redirected to no address: Redis 8 and {version} share this cluster[; {todo}]",
     .brief = "Redis 8 and Valkey share this cluster",
-    .todo = "name a Redis node as a target too: Valkey does not report its address")
+    .todo = "name a Redis node as a target too: Valkey does not report its address",
+    .remedies = {REMEDY_OWN_SETTINGS})
 CRITICAL(SLOTS_LOST, .name = "slots-lost",
-	 .words = "keys of {count} slots are refused{owner}; the others are served")
-CRITICAL(SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
-	 .words =
-	     "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
+	 .words = "keys of {count} slots are refused{owner}; the others are served",
+	 .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_PEER_FLAGS)
+CRITICAL(
+    SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
+    .words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
 	     "{count} {slot|slots}[; {todo}]",
-	 .brief = "{node} refuses its clients",
-	 .todo = "if unintended, assign the {slot|slots} again[{in full}: " UNOWNED_SLOTS "]")
+    .brief = "{node} refuses its clients",
+    .todo = "if unintended, assign the {slot|slots} again[{in full}: " UNOWNED_SLOTS "]",
+    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_START_MASTERS, REMEDY_CLUSTER_CHECK})
 CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
 	 .words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
 		  "cluster_state:fail: {its|their} "
 		  "clients are refused",
-	 .brief = "{node}[ and {others} more] {refuses its|refuse their} clients")
+	 .brief = "{node}[ and {others} more] {refuses its|refuse their} clients",
+	 .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_CLUSTER_STATE)
 CRITICAL(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true,
 	 .words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	 .todo = "bring the {slot's|slots'} owner back[{in full}; or " UNOWNED_SLOTS "]")
+	 .todo = "bring the {slot's|slots'} owner back[{in full}; or " UNOWNED_SLOTS "]",
+	 .evidence = EVIDENCE_CLUSTER_STATE,
+	 .remedies = {REMEDY_START_MASTERS, REMEDY_CLUSTER_CHECK})
 #include "analysis/health/problem_kinds_endpoints.h"
 CRITICAL(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE,
-	 .words = "clients cannot write: {probe}", .brief = "clients cannot write")
+	 .words = "clients cannot write: {probe}", .brief = "clients cannot write",
+	 .is_maskable = true)
 #define COOL_SHARD                                                                                 \
 	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
 	"keys[{in "                                                                                \
@@ -344,7 +386,8 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 		      "[ ({duration})]",
 	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
 	     .cause = "[the hot slot {needed}|a hot shard]",
-	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
+	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %",
+	     .remedies = {REMEDY_HOT_KEYS, REMEDY_SEE_LOAD, REMEDY_APPLICATION, REMEDY_RESHARD})
 #include "analysis/health/problem_kinds_slow.h"
 #include "analysis/health/problem_kinds_errors.h"
 
@@ -355,12 +398,14 @@ NODE_PROBLEM(SLOW_SHARD, .name = "slow-shard", .event = EVENT_SLOW, .state = "SL
 PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = true,
 	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",
 	.line = "a switchover was not finished[ (started {duration} ago)]",
-	.brief = "a switchover was not finished", .todo = REPAIR, .action = "repair")
+	.brief = "a switchover was not finished", .todo = REPAIR, .action = "repair",
+	.remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
 NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
 	     .is_repairable = true, .ready = READY_DOUBTFUL,
 	     .words = "replicates from itself, so its data is stale",
 	     .line = "{node} replicates from itself, so its data is stale",
-	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair")
+	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
+	     .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
 
 /* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
@@ -369,7 +414,8 @@ CRITICAL(
     .means = {"data can be lost"},
     .words =
 	"[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
-    .todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]")
+    .todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]",
+    .remedies = {REMEDY_RESET, REMEDY_SENTINEL_LOGS})
 CRITICAL(REPLICA_WATCHED, .name = "replica-watched", .is_repairable = true, .is_logged = true,
 	 .ready = READY_NO, .means = {"no writes"},
 	 .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}]",
@@ -379,7 +425,8 @@ CRITICAL(SENTINEL_PASSWORD, .name = "password-refused", .is_logged = true, .read
 		   "no automatic failover"},
 	 .words = "[{means}: ]{other} refuses [Sentinel {one}'s|the Sentinels'] password[, so "
 		  "{undiscoverable}][. {todo}]",
-	 .todo = "SENTINEL SET {group} auth-pass")
+	 .todo = "SENTINEL SET {group} auth-pass",
+	 .remedies = {REMEDY_AUTH_PASS, REMEDY_SENTINEL_FILES})
 NODE_WARNING(LISTED_TWICE, .name = "listed-twice", .is_logged = true, .ready = READY_DOUBTFUL,
 	     .words =
 		 "[is listed twice by the Sentinels ({entries}): promoted, it would replicate from "
@@ -392,14 +439,16 @@ PROBLEM(
     .words = "[{means}: ]{count} Sentinels have the same id and ignore each other[. {todo}]",
     .todo =
 	"[{in full}Stop the Sentinels, delete 'sentinel myid' from their files, start them|give "
-	"each Sentinel its own myid]")
+	"each Sentinel its own myid]",
+    .evidence = EVIDENCE_SENTINELS, .remedies = {REMEDY_SENTINEL_FILES})
 PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
 		 "{Sentinel|Sentinels}[. {todo}]",
 	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels[{in full}, or see why "
 		"they do not find each other]]",
-	.action = "set-quorum")
+	.action = "set-quorum", .evidence = EVIDENCE_CKQUORUM,
+	.remedies = {REMEDY_NEW_SENTINEL, REMEDY_SENTINEL_LINKS, REMEDY_SET_QUORUM})
 PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
 	.health = HEALTH_WARNING, .ready = READY_NO,
 	.means = {"no automatic failover", "a vote is missing"},
@@ -408,31 +457,38 @@ PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL
 	    "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
 	.todo = "[Point the Sentinels at {other}|Check the Sentinels' tls-replication, the "
 		"master's address and the network "
-		"between them]")
+		"between them]",
+	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_SENTINELS,
+	.remedies = {REMEDY_SENTINEL_LINKS, REMEDY_SENTINEL_LOGS})
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
 		 "other[. {todo}]",
 	.todo = "[{in full}ACL SETUSER [{their user}|it] &__sentinel__:hello at each data "
-		"node|allow Sentinels &__sentinel__:hello]")
+		"node|allow Sentinels &__sentinel__:hello]",
+	.remedies = {REMEDY_ACL_LOG})
 NODE_WARNING(
     PROMOTION_DENIED, .name = "promotion-denied", .is_logged = true, .ready = READY_NO,
     .words = "cannot be promoted: the Sentinels' user[ {denied user}] lacks [{denied command}|a "
 	     "permission][; {todo}]",
     .line = "{node} denies [{denied command}|a command] to the Sentinels' user[ {denied user}]",
     .brief = "denies [{denied command}|a command] to the Sentinels",
-    .todo = "[`ACL SETUSER {denied user} +{denied command}`|correct the ACL] at each data node")
+    .todo = "[`ACL SETUSER {denied user} +{denied command}`|correct the ACL] at each data node",
+    .remedies = {REMEDY_ACL_LOG})
 PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
 		 "{todo}]",
 	.todo = "[{in full}If the Sentinels use the denied user: ACL SETUSER it "
 		"&__sentinel__:hello at each data "
-		"node|check the ACL for &__sentinel__:hello]")
+		"node|check the ACL for &__sentinel__:hello]",
+	.remedies = {REMEDY_ACL_LOG})
 PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
-	.todo = "Check sentinel-pass and the ports between the Sentinels")
+	.todo = "Check sentinel-pass and the ports between the Sentinels",
+	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_SENTINELS,
+	.remedies = {REMEDY_SENTINEL_LINKS, REMEDY_SENTINEL_LOGS})
 PROBLEM(
     TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repairable = true,
     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
@@ -440,20 +496,24 @@ PROBLEM(
     .line = "Sentinel {node} has failover-timeout {count} ms: failovers may abort",
     .brief = "failover-timeout is {count} ms",
     .todo = "[{can set-failover-timeout}type :set|SENTINEL SET {group}] failover-timeout {needed}",
-    .action = "set-failover-timeout")
+    .action = "set-failover-timeout",
+    .remedies = {REMEDY_SET_FAILOVER_TIMEOUT, REMEDY_SENTINEL_FILES})
 PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALTH_WARNING,
 	.means = {"a vote is missing", "votes are missing"},
 	.words = "[{means}: ][{several} Sentinels do not watch {group}, {node} first|Sentinel "
 		 "{node} does not watch {group}]"
 		 "[. {todo}]",
-	.todo = "SENTINEL MONITOR [{group}|the master] there")
+	.todo = "SENTINEL MONITOR [{group}|the master] there", .remedies = {REMEDY_CONFIG_FILE})
 PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
-	.todo = "`CONFIG SET replica-priority 100` at {node}", .action = "fix")
+	.todo = "`CONFIG SET replica-priority 100` at {node}", .action = "fix",
+	.evidence = EVIDENCE_REPLICAS, .remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
 CRITICAL(MASTER_DEPOSED, .name = "master-deposed", .event = EVENT_SDOWN,
+	 .category = CATEGORY_REPORTED_DOWN,
 	 .words = "{count} of {of} Sentinels report the master down{for}, but redoubt reaches it: "
-		  "they will replace it")
+		  "they will replace it",
+	 .family = FAMILY_MASTER, .relation = RELATION_CONSEQUENCE)
 
 /* --- the data, and the cluster as its nodes see it --- */
 
@@ -461,58 +521,71 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
 	.brief = "{count} failovers in {time}, and no crash",
-	.todo = "raise {patience}[{in full}: the masters stall or are cut off for longer]")
+	.todo = "raise {patience}[{in full}: the masters stall or are cut off for longer]",
+	.remedies = {REMEDY_SET_DOWN_AFTER, REMEDY_NODE_TIMEOUT, REMEDY_SEE_LOAD, REMEDY_LOG})
 PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "commands stalled {node} {count} times in {time} for longer than down-after, "
 		 "which starts a failover[; {todo}]",
 	.brief = "{count} stalls above down-after in {time}",
-	.todo = "raise down-after[{in full}, or stop the slow commands (SLOWLOG GET)]")
+	.todo = "raise down-after[{in full}, or stop the slow commands (SLOWLOG GET)]",
+	.remedies = {REMEDY_SLOWLOG, REMEDY_SET_DOWN_AFTER})
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
 	.words = "{count} failovers in {time}[; {todo}]",
-	.todo = "see why each master was lost (screen 9)")
+	.todo = "see why each master was lost (screen 9)",
+	.remedies = {REMEDY_SEE_FAILOVERS, REMEDY_PEER_LOGS, REMEDY_LOG})
 NODE_WARNING(SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
 	     .words = "is {second or old} master{for}: refuses writes",
 	     .line = "{node} is a second master, and [is {paused}|refuses writes]: {other} is "
 		     "master[ ({demotion})]",
-	     .brief = "second master {node} [is {paused}|refuses writes]")
+	     .brief = "second master {node} [is {paused}|refuses writes]",
+	     .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_ROLES)
 PROBLEM(FAILOVER_RUNS, .name = "failover-runs", .health = HEALTH_WARNING, .ready = READY_NO,
-	.words = "failover running[: {phase}]", .brief = "failover running")
+	.words = "failover running[: {phase}]", .brief = "failover running",
+	.family = FAMILY_MASTER, .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_PEER_VIEWS)
 PROBLEM(NETWORK, .name = "network", .event = EVENT_CAUSE, .health = HEALTH_WARNING,
-	.words = "[{network}|some servers cannot reach each other]")
+	.words = "[{network}|some servers cannot reach each other]", .is_maskable = true,
+	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS)
 PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .event = EVENT_SDOWN,
-	.health = HEALTH_WARNING,
+	.category = CATEGORY_REPORTED_DOWN, .health = HEALTH_WARNING,
 	.words =
 	    "{count} of {of} Sentinels report the master down{for}, but {witness} reaches it[; "
-	    "{undiscoverable}]")
+	    "{undiscoverable}]",
+	.family = FAMILY_MASTER, .relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_VIEWS)
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
-	.words = "{loss}")
+	.words = "{loss}", .evidence = EVIDENCE_DATA, .has_past_evidence = true)
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{lost}[: {todo}]",
 	.todo = "check whether data is lost[{in full}, and whether the replica was meant to "
-		"replicate from it]")
+		"replicate from it]",
+	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
 CRITICAL(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true,
 	 .words = "clients are redirected to no address: {version} and {other version} share this "
 		  "cluster[; {todo}]",
 	 .brief = "Redis 8 and Valkey share this cluster",
 	 .todo =
 	     "run {other version} at {node}[{in full}; Valkey may need client-ipv4 taken out of "
-	     "its nodes.conf to start]")
+	     "its nodes.conf to start]",
+	 .remedies = {REMEDY_VERSIONS})
 CRITICAL(
     REDIRECTS_NOWHERE, .name = "redirects-nowhere", .is_logged = true,
     .words = "clients are redirected to \"?\": {node}[ and {others} more] {prefers|prefer} host "
 	     "names, and {has|have} none[; {todo}]",
     .todo =
 	"set cluster-announce-hostname[{in full}, or cluster-preferred-endpoint-type ip; restart "
-	"clients that still fail]")
+	"clients that still fail]",
+    .remedies = {REMEDY_CONFIG_FILE, REMEDY_ENDPOINTS_BY_IP})
 PROBLEM(SLOT_HALF_OPEN, .name = "slot-half-open", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{half-open slot}[; to close it: {todo}]", .brief = "slot {count} is half-open",
 	.todo = "[{can close-slot}type :close-slot to end the migration|" FINISH_MIGRATION "]",
-	.action = "close-slot")
+	.action = "close-slot", .evidence = EVIDENCE_CLUSTER_NODES,
+	.remedies = {REMEDY_RESUME_MIGRATION, REMEDY_CLUSTER_CHECK})
 PROBLEM(MIGRATION_STALLED, .name = "migration-stalled", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of slot {count} from {node}[ to {other}] has stalled: multi-key "
 		 "commands can get TRYAGAIN[; {todo}]",
-	.brief = "the migration of slot {count} has stalled", .todo = FINISH_MIGRATION)
+	.brief = "the migration of slot {count} has stalled", .todo = FINISH_MIGRATION,
+	.evidence = EVIDENCE_CLUSTER_NODES,
+	.remedies = {REMEDY_FINISH_MIGRATION, REMEDY_CLUSTER_CHECK})
 /* Atomic migrations. `needed` is the index in cluster.migrations. */
 PROBLEM(MIGRATION_FAILING, .name = "migration-failing", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "the migration of {count} slots[ from {node}][ to {other}] failed [{of} times|and "
@@ -523,205 +596,266 @@ PROBLEM(MIGRATION_STUCK, .name = "migration-stuck", .is_logged = true, .health =
 	.brief = "a slot migration is stuck")
 NODE_WARNING(NODE_MOVED, .name = "nodes-moved", .ready = READY_DOUBTFUL,
 	     .words = "runs at {new host}, but {other} does not know that address",
-	     .brief = "has a new address")
+	     .brief = "has a new address", .evidence = EVIDENCE_CLUSTER_NODES)
 NODE_WARNING(UPSTREAM_MOVED, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
-	     .ready = READY_DOUBTFUL, .words = "still connects to its master's old address")
-PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}")
+	     .category = CATEGORY_CANNOT_SYNC, .ready = READY_DOUBTFUL,
+	     .words = "still connects to its master's old address", .evidence = EVIDENCE_LINK)
+PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words = "{doubt}",
+	.is_maskable = true, .relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS)
 
 /* --- a single node: its own state, and redoubt's connection to it --- */
 
 NODE_WARNING(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
 	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
-	     .brief = "restarted {count} times", .todo = "{what keeps it up}")
+	     .brief = "restarted {count} times", .todo = "{what keeps it up}",
+	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_LOG, REMEDY_MEMORY, REMEDY_DISK})
 NODE_WARNING(HIDDEN, .name = "hidden", .is_logged = true,
 	     .words = "[not reachable at this address, which {several} replicas "
 		      "announce|replicates, but is not reachable at "
 		      "this address][: {todo}]",
 	     .brief = "is not reachable at its address",
-	     .todo = "set replica-announce-ip and -port")
+	     .todo = "set replica-announce-ip and -port", .evidence = EVIDENCE_PEER_FLAGS,
+	     .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
 NODE_WARNING(STRANDED, .name = "stranded", .is_logged = true,
 	     .words = "still replicates from {other}, which is down, and no Sentinel lists it",
-	     .brief = "missed the failover")
+	     .brief = "missed the failover", .evidence = EVIDENCE_LINK)
 NODE_PROBLEM(DOWN, .name = "down", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "[{silence}{age}|down{age}[{former}]: [{reason}]]",
-	     .brief = "[{silence}|down]{age}")
+	     .brief = "[{silence}|down]{age}", .family = FAMILY_DOWN, .relation = RELATION_SYMPTOM,
+	     .evidence = EVIDENCE_PEER_FLAGS)
 NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "[{silence}|no reply]{waited}",
-	     .brief = "[{silence}|no reply]{waited}")
+	     .brief = "[{silence}|no reply]{waited}", .family = FAMILY_DOWN,
+	     .relation = RELATION_SYMPTOM)
 NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "{down or lost} {time}: {reason}",
-	     .brief = "{down or lost}{age}")
+	     .brief = "{down or lost}{age}", .family = FAMILY_DOWN, .relation = RELATION_SYMPTOM)
 NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "not reachable{age}: {reason}",
-	     .brief = "not reachable{age}")
+	     .brief = "not reachable{age}", .family = FAMILY_DOWN, .relation = RELATION_SYMPTOM)
 NODE_PROBLEM(DOWN_UNCHECKED, .name = "down-unchecked", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "down{age}, not checked from here yet",
-	     .brief = "down")
+	     .brief = "down", .family = FAMILY_DOWN, .evidence = EVIDENCE_PEER_FLAGS)
 NODE_WARNING(PROTECTED_MODE, .name = "protected-mode",
 	     .words = "is in protected mode: other hosts get DENIED", .brief = "in protected mode",
 	     .line = "{node} is in protected mode and rejects other hosts",
-	     .todo = "on the host of {node}: set a password, or configure protected-mode no")
+	     .todo = "on the host of {node}: set a password, or configure protected-mode no",
+	     .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(PASSWORD_WRONG, .name = "password-wrong", .words = "refuses our password",
-	     .line = "{node} refuses our password", .todo = "{options}")
+	     .line = "{node} refuses our password", .todo = "{options}",
+	     .remedies = {REMEDY_ENTER_PASSWORD, REMEDY_OWN_SETTINGS})
 NODE_WARNING(PASSWORD_MISSING, .name = "password-missing", .words = "needs a password",
-	     .line = "{node} needs a password", .todo = "{options}")
+	     .line = "{node} needs a password", .todo = "{options}",
+	     .remedies = {REMEDY_ENTER_PASSWORD, REMEDY_OWN_SETTINGS})
 NODE_WARNING(LOGIN_FAILS, .name = "login-fails", .words = "{reason}")
 NODE_WARNING(NOT_REDIS, .name = "not-redis", .words = "not a Redis server: {reason}",
-	     .brief = "not a Redis server", .todo = "{options}")
+	     .brief = "not a Redis server", .todo = "{options}", .remedies = {REMEDY_OWN_SETTINGS})
 NODE_WARNING(TLS_FAILS, .name = "tls-fails", .words = "{reason}",
-	     .todo = "{options}[{in full}. {next options}]")
+	     .todo = "{options}[{in full}. {next options}]", .remedies = {REMEDY_OWN_SETTINGS})
 NODE_WARNING(LINK_DOWN, .name = "link-down",
 	     .words = "[is {reported}|can't reach its master{age}], {reporters} report",
-	     .brief = "[is {reported}|can't reach its master]")
+	     .brief = "[is {reported}|can't reach its master]", .family = FAMILY_REPLICATION,
+	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_LINK)
 NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
 	     .words = "not reachable from here: {reason}[; {way}]",
 	     .brief = "not reachable from here",
-	     .todo = "[{options}|{way}][{in full}. {next options}]")
+	     .todo = "[{options}|{way}][{in full}. {next options}]", .relation = RELATION_SYMPTOM,
+	     .remedies = {REMEDY_OWN_SETTINGS, REMEDY_OWN_NETWORK, REMEDY_FIREWALL})
 NODE_WARNING(WRONG_WAY, .name = "wrong-way", .words = "this address leads to {other}[: {todo}]",
-	     .todo = "check --map, NAT or proxy")
+	     .todo = "check --map, NAT or proxy", .remedies = {REMEDY_OWN_SETTINGS})
 NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = "{link}")
 NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
-NODE_WARNING(NO_INFO_AGAIN, .name = "no-info-again", .words = "connected again, no INFO yet")
+NODE_WARNING(NO_INFO_AGAIN, .name = "no-info-again", .words = "connected again, no INFO yet",
+	     .family = FAMILY_DOWN)
 NODE_WARNING(LATE, .name = "late", .affects_clients = true, .words = "no reply for {time}",
-	     .brief = "no reply")
+	     .brief = "no reply", .family = FAMILY_MASTER)
 NODE_WARNING(ALONE, .name = "alone", .is_logged = true, .affects_clients = true,
 	     .words = "is alone in a new cluster of its own: its nodes.conf is lost",
 	     .brief = "has lost its nodes.conf")
 NODE_CRITICAL(REFUSES_ALL, .name = "refuses-all",
 	      .words = "reports cluster_state:fail: its clients are refused",
-	      .brief = "refuses its clients")
+	      .brief = "refuses its clients", .family = FAMILY_MASTER,
+	      .relation = RELATION_CONSEQUENCE)
 NODE_CRITICAL(FOLLOWS_ITS_REPLICA, .name = "not-master", .is_repairable = true,
 	      .state = "NO WRITES",
 	      .words = "should be master, and replicates from its own replica {other}",
 	      .line = "{node} should be master, and replicates from its own replica {other}",
-	      .brief = "{node} replicates from its own replica")
+	      .brief = "{node} replicates from its own replica", .evidence = EVIDENCE_ROLES)
 NODE_CRITICAL(NOT_MASTER, .name = "not-master", .is_repairable = true,
-	      .words = "is a replica, should be master")
+	      .words = "is a replica, should be master", .family = FAMILY_MASTER,
+	      .evidence = EVIDENCE_ROLES)
 NODE_WARNING(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
-    .todo = "[{in full}check the disk and log of {node}|check the disk of {node}]")
+    .todo = "[{in full}check the disk and log of {node}|check the disk of {node}]",
+    .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
 NODE_CRITICAL(CALLED_DOWN, .name = "called-down", .is_repairable = true,
-	      .words = "is reported down{for}, but redoubt reaches it", .brief = "is reported down")
+	      .words = "is reported down{for}, but redoubt reaches it", .brief = "is reported down",
+	      .family = FAMILY_DOWN, .relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS)
 NODE_WARNING(PERMISSION_LACKS, .name = "permission-lacks", .event = EVENT_REFUSED,
 	     .words = "{denied}", .line = "{kind of} {node}: {denied}")
 NODE_WARNING(IN_TILT, .name = "tilt", .event = EVENT_TILT, .words = "TILT: does not act",
-	     .brief = "is in TILT mode")
+	     .brief = "is in TILT mode", .evidence = EVIDENCE_TILT)
 NODE_WARNING(WATCHES_NOBODY, .name = "watches-nobody", .words = "watches no master[. {todo}]",
-	     .todo = "SENTINEL MONITOR a master, or stop it")
+	     .todo = "SENTINEL MONITOR a master, or stop it", .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(NO_EVENTS, .name = "no-events", .words = "sends no events: {event reason}",
-	     .brief = "sends no events")
+	     .brief = "sends no events", .family = FAMILY_DOWN)
 NODE_WARNING(READS_REFUSED, .name = "reads-refused", .words = "refuses reads: {refusal}",
-	     .brief = "refuses reads")
+	     .brief = "refuses reads", .family = FAMILY_REPLICATION)
 NODE_WARNING(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVENT_REPLICA_STUCK,
-	     .ready = READY_DOUBTFUL,
+	     .category = CATEGORY_CANNOT_SYNC, .ready = READY_DOUBTFUL,
 	     .words = "{version} cannot load the data of {other version}[; {todo}]",
-	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}")
+	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}",
+	     .remedies = {REMEDY_VERSIONS})
 NODE_WARNING(
     MODULE_MISSING, .name = "module-missing", .is_logged = true, .ready = READY_DOUBTFUL,
     .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
     .brief = "lacks the module[ {module}]",
-    .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]")
+    .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]",
+    .remedies = {REMEDY_VERSIONS})
 NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
 	     .todo = "[{sync advice}|check its disk, its log and its master's]",
-	     .event = EVENT_REPLICA_STUCK, .words = "{sync}",
-	     .brief = "[{resync repeats}|full resync fails]")
+	     .event = EVENT_REPLICA_STUCK, .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
+	     .brief = "[{resync repeats}|full resync fails]", .family = FAMILY_REPLICATION,
+	     .evidence = EVIDENCE_RESYNCS,
+	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
+			  REMEDY_DISK})
 NODE_WARNING(SHARED_HISTORY, .name = "shared-history", .is_logged = true,
 	     .words = "is a second master: it shares its history with {other}, and their writes "
 		      "do not reach each other[; {todo}]",
 	     .line = "{node} and {other} are both masters, and share a history",
 	     .brief = "{node} and {other} are both masters",
 	     .todo = "find out which one clients should use[{in full}; back up the other before "
-		     "you make it a replica]")
+		     "you make it a replica]",
+	     .evidence = EVIDENCE_ROLES,
+	     .remedies = {REMEDY_CLIENT_LIST, REMEDY_SAVE, REMEDY_APPLICATION})
 NODE_WARNING(HALF_OPEN, .name = "link-half-open", .is_logged = true,
 	     .words = "gets no data{for}: its master has dropped the link[; {todo}]",
 	     .brief = "was dropped by its master",
-	     .todo = "`CLIENT KILL TYPE master` on {node}[{in full}, so that it reconnects]")
+	     .todo = "`CLIENT KILL TYPE master` on {node}[{in full}, so that it reconnects]",
+	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_RECONNECT_REPLICA, REMEDY_LINK})
 NODE_WARNING(AWAITS_MANAGER, .name = "awaits-manager",
 	     .words = "waits for {manager} to name its master",
-	     .todo = "check why {manager} names no master for {node}")
-NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK, .words = "{sync}[: {todo}]",
-	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}")
+	     .todo = "check why {manager} names no master for {node}", .remedies = {REMEDY_MANAGER})
+NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
+	     .category = CATEGORY_CANNOT_SYNC, .words = "{sync}[: {todo}]",
+	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}",
+	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
+	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LOG, REMEDY_LINK})
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
-	     .words = "full resync[: {silence}| {progress}| running]", .todo = STALLED)
+	     .words = "full resync[: {silence}| {progress}| running]", .todo = STALLED,
+	     .family = FAMILY_REPLICATION, .evidence = EVIDENCE_RESYNCS,
+	     .remedies = {REMEDY_LOG, REMEDY_DISK_LOAD, REMEDY_LINK})
 NODE_WARNING(
     DATABASES_FEW, .name = "databases-few", .is_logged = true,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
     .brief = "has too few databases",
     .todo = "raise databases in its file, [and {before resync}|then restart {node} without its "
-	    "data files]")
+	    "data files]",
+    .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true,
 	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "
 		      "can differ[; {todo}]",
 	     .brief = "skips commands of its master",
-	     .todo = "run {other version} at {node}, [and {before resync}|without its data files]")
+	     .todo = "run {other version} at {node}, [and {before resync}|without its data files]",
+	     .remedies = {REMEDY_VERSIONS})
 NODE_WARNING(
     FAILED_COMMANDS, .name = "failed-commands", .is_logged = true,
     .words = "skipped {count} {command|commands} of its master: its data can differ[; {todo}]",
     .brief = "skipped commands of its master",
     .todo = "fix the error in its log, [and {before resync}|then restart {node} without its data "
-	    "files]")
+	    "files]",
+    .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
 NODE_WARNING(DISK_FAILS, .name = "disk-fails",
 	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
-	     .brief = "failed its last save", .todo = "check its log and disk space")
+	     .brief = "failed its last save", .todo = "check its log and disk space",
+	     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
 NODE_WARNING(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
 	     .brief = "has a certificate that we refuse",
-	     .todo = "redoubt --once shows why[{in full}; if that works, restart this redoubt]")
+	     .todo = "redoubt --once shows why[{in full}; if that works, restart this redoubt]",
+	     .remedies = {REMEDY_CERTIFICATE})
 NODE_WARNING(
     REPLICA_DISK, .name = "replica-disk", .ready = READY_DOUBTFUL,
     .words =
 	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
-    .brief = "cannot write to its disk", .todo = "check its log and disk space")
+    .brief = "cannot write to its disk", .todo = "check its log and disk space",
+    .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
 NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 	     .words = "failed to save {count} times in {time}[; {todo}]",
 	     .brief = "failed to save {count} times",
-	     .todo = "check its disk[{in full}, and that the host has memory for a fork]")
+	     .todo = "check its disk[{in full}, and that the host has memory for a fork]",
+	     .evidence = EVIDENCE_PERSISTENCE,
+	     .remedies = {REMEDY_DISK, REMEDY_MEMORY, REMEDY_SAVE})
 NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
-	     .brief = "lost its replicas {count} times", .todo = "read its log" LINK_CAUSES)
+	     .brief = "lost its replicas {count} times", .todo = "read its log" LINK_CAUSES,
+	     .evidence = EVIDENCE_RESYNCS,
+	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
+			  REMEDY_LINK})
 NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
-	     .todo = "[find out what kills {other}|read its log" LINK_CAUSES "]")
+	     .todo = "[find out what kills {other}|read its log" LINK_CAUSES "]",
+	     .evidence = EVIDENCE_RESYNCS,
+	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
+			  REMEDY_LINK})
 NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
-	     .brief = "reconnected {count} times", .todo = "read its master's log" LINK_CAUSES)
+	     .brief = "reconnected {count} times", .todo = "read its master's log" LINK_CAUSES,
+	     .evidence = EVIDENCE_LINK,
+	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
+			  REMEDY_LINK})
 NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .ready = READY_DOUBTFUL,
 	     .words = "{missing keys}[; {todo}]", .brief = "lacks keys of its master",
-	     .todo = "{cure of that}")
+	     .todo = "{cure of that}", .evidence = EVIDENCE_DATA,
+	     .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
 PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.words = "if {other} fails, {node} {is|may be} promoted, but {its flaw}[; {todo}]",
-	.brief = "next master {node} would {harm}", .todo = "[{in full}at {node}: ]{its cure}")
+	.brief = "next master {node} would {harm}", .todo = "[{in full}at {node}: ]{its cure}",
+	.remedies = {REMEDY_CONFIG_FILE, REMEDY_SET_MAXMEMORY, REMEDY_SET_PRIORITY,
+		     REMEDY_SET_NO_FAILOVER})
 NODE_WARNING(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
-	     .todo = "check its log, its disk space and the owner of its directory")
+	     .todo = "check its log, its disk space and the owner of its directory",
+	     .remedies = {REMEDY_DISK})
 #include "analysis/health/problem_kinds_clients.h"
 NODE_WARNING(BUS_BUFFERS, .name = "bus-buffers", .is_logged = true,
 	     .words = "holds {bytes} in cluster bus buffers, which take memory from keys[; {todo}]",
-	     .brief = "holds {bytes} in bus buffers", .todo = LIMIT_BUS)
+	     .brief = "holds {bytes} in bus buffers", .todo = LIMIT_BUS,
+	     .remedies = {REMEDY_CLUSTER_LINKS, REMEDY_BUS_LIMIT})
 NODE_WARNING(MEMORY_SHORT, .name = "memory-short", .is_logged = true,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
-	     .brief = "uses {count} % of maxmemory", .todo = MORE_MEMORY)
-NODE_WARNING(PAUSE_BEGINS, .name = "pause-begins", .words = "writes {refusal}")
-NODE_WARNING(NEARLY_FULL, .name = "nearly-full", .words = "{refusal}")
-NODE_CRITICAL(BEHIND, .name = "behind", .words = "lag {bytes}")
+	     .brief = "uses {count} % of maxmemory", .todo = MORE_MEMORY,
+	     .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
+NODE_WARNING(PAUSE_BEGINS, .name = "pause-begins", .words = "writes {refusal}",
+	     .evidence = EVIDENCE_CONNECTIONS)
+NODE_WARNING(NEARLY_FULL, .name = "nearly-full", .words = "{refusal}",
+	     .evidence = EVIDENCE_CONNECTIONS)
+NODE_CRITICAL(BEHIND, .name = "behind", .words = "lag {bytes}", .family = FAMILY_REPLICATION,
+	      .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(RESYNC_AHEAD, .name = "resync-ahead",
 	     .words = "full resync [unless it reconnects in {left}|when it reconnects]",
-	     .brief = "full resync [risk in {left}|due]")
+	     .brief = "full resync [risk in {left}|due]", .family = FAMILY_REPLICATION,
+	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
 	     .words = "full resync [risk in {left}|if the link drops]",
-	     .brief = "full resync risk[ in {left}]")
+	     .brief = "full resync risk[ in {left}]", .family = FAMILY_REPLICATION,
+	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(STALE, .name = "stale", .is_logged = true,
 	     .words = "lags by [{bound} ]{left}: its reads are stale, and promoting it would lose "
 		      "those writes[; {todo}]",
 	     .brief = "lags by [{bound} ]{left}",
-	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]")
-NODE_WARNING(UNACKNOWLEDGED, .name = "unacknowledged", .words = "no acknowledgement for {count} s")
+	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]",
+	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
+	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LINK, REMEDY_CPU, REMEDY_SLOWLOG})
+NODE_WARNING(UNACKNOWLEDGED, .name = "unacknowledged", .words = "no acknowledgement for {count} s",
+	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
+	     .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(HOT_SHARD, .name = "hot-shard",
 	     .words = "is a hot shard{for}: {count} % busy versus {of} % on the others"
 		      "[, most of it for slot {needed}][, likely by {likely by}][; {todo}]",
@@ -730,42 +864,49 @@ NODE_WARNING(HOT_SHARD, .name = "hot-shard",
 	     .brief = "{node} is[ {count} % busy with slot {needed}| a hot shard, {count} % busy]",
 	     .todo = COOL_SHARD, .load = LOAD_SURVIVES_FAILOVER,
 	     .cause = "[the hot slot {needed}|a hot shard]",
-	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %")
+	     .detail = "hot shard: {node} is {count} % busy, the other masters {of} %",
+	     .remedies = {REMEDY_HOT_KEYS, REMEDY_SEE_LOAD, REMEDY_APPLICATION, REMEDY_RESHARD})
 #undef COOL_SHARD
-NODE_WARNING(MEMORY_ABOVE, .name = "memory-above", .words = "uses more than {count} % of maxmemory")
+NODE_WARNING(MEMORY_ABOVE, .name = "memory-above", .words = "uses more than {count} % of maxmemory",
+	     .evidence = EVIDENCE_MEMORY)
 
 /* --- lesser problems of a replication group or of the whole deployment --- */
 
 PROBLEM(BUS_CLOSED, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} gets no reply on the cluster bus port {count}[ of {bus peer}][; {todo}]",
 	.brief = "no reply on cluster bus port {count}",
-	.todo = "[{bus versions}|open bus port {count}[{in full} between the nodes]]")
+	.todo = "[{bus versions}|open bus port {count}[{in full} between the nodes]]",
+	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS, .remedies = {REMEDY_BUS})
 PROBLEM(
     BUS_HANDSHAKE, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
     .words =
 	"{node} cannot join[ {bus peer}]: no handshake on the cluster bus port {count}[; {todo}]",
     .brief = "no handshake on cluster bus port {count}",
-    .todo = "open bus port {count}[{in full} between the nodes, then repeat CLUSTER MEET]")
+    .todo = "open bus port {count}[{in full} between the nodes, then repeat CLUSTER MEET]",
+    .evidence = EVIDENCE_CLUSTER_NODES, .remedies = {REMEDY_BUS})
 PROBLEM(
     BUS_UNUSED, .name = "not-joined", .is_logged = true, .health = HEALTH_WARNING,
     .words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
     .todo =
-	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]")
+	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]",
+    .remedies = {REMEDY_BUS})
 NODE_WARNING(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
 	     .words = "down{age}: a stale entry, as a new server has joined since",
-	     .brief = "is a stale entry")
+	     .brief = "is a stale entry", .evidence = EVIDENCE_CLUSTER_NODES)
 NODE_WARNING(
     ENTRY_PHANTOM, .name = "stale-entry", .is_logged = true,
     .words = "never answered: a stale entry, such as a backup tool or a NAT address",
     .line = "the Sentinels list [{one}|a replica without a port], which never answered, such as a "
 	    "backup tool or a NAT address",
-    .brief = "[{one} is|the Sentinels list] a stale entry")
+    .brief = "[{one} is|the Sentinels list] a stale entry", .evidence = EVIDENCE_CLUSTER_NODES)
 PROBLEM(UNREPLICATED, .name = "no-replica", .is_logged = true, .alert = ALERT_NO_FAILOVER,
-	.health = HEALTH_WARNING, .words = "no automatic failover: master {node} has no replica")
+	.health = HEALTH_WARNING, .words = "no automatic failover: master {node} has no replica",
+	.evidence = EVIDENCE_REPLICAS)
 PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
-	.words = "no replica is healthy")
+	.words = "no replica is healthy", .evidence = EVIDENCE_REPLICAS)
 PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready = READY_NO,
-	.words = "failover running[: {phase}]", .brief = "failover running")
+	.words = "failover running[: {phase}]", .brief = "failover running",
+	.family = FAMILY_MASTER, .relation = RELATION_CONSEQUENCE)
 PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.words = "its master is watched as {other set} as well, and its replicas are shown there")
 PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
@@ -774,7 +915,8 @@ PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_W
 		 "replace it by their own rules[; {todo}]",
 	.brief = "other Sentinels watch {node} as {rival name}",
 	.todo = "see which Sentinels the clients use[{in full}, and retire the other name ({rival "
-		"name} is at {rival})]")
+		"name} is at {rival})]",
+	.remedies = {REMEDY_SENTINEL_FILES})
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address",
 	.brief = "{node} has lost its replica")
@@ -783,48 +925,57 @@ PROBLEM(
     .health = HEALTH_WARNING,
     .words =
 	"no automatic failover: only {count} {master has|masters have} slots and a vote[; {todo}]",
-    .todo = "spread the slots over 3 masters or more")
+    .todo = "spread the slots over 3 masters or more",
+    .remedies = {REMEDY_NEW_SERVER, REMEDY_REBALANCE})
 PROBLEM(REPLICAS_BARRED, .name = "no-candidate", .is_logged = true, .alert = ALERT_NO_FAILOVER,
 	.health = HEALTH_WARNING,
 	.words = "no automatic failover: {its only replica has|all its replicas have} "
 		 "cluster-replica-no-failover[; {todo}]",
 	.brief = "no automatic failover",
-	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}", .action = "fix")
+	.todo = "`CONFIG SET cluster-replica-no-failover no` at {node}", .action = "fix",
+	.evidence = EVIDENCE_REPLICAS, .remedies = {REMEDY_SET_NO_FAILOVER, REMEDY_CONFIG_FILE})
 PROBLEM(LOOKUPS_BLOCK, .name = "sentinels-tilt", .ready = READY_NO,
 	.words = "DNS lookups[ of {dns name}] likely stall the Sentinels")
 PROBLEM(NO_SENTINEL, .name = "no-sentinel", .health = HEALTH_WARNING, .ready = READY_NO,
-	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down")
+	.words = "no Sentinel is up", .line = "{of} of {of} Sentinels are down",
+	.relation = RELATION_SYMPTOM)
 PROBLEM(
     SENTINELS_TILT, .name = "sentinels-tilt", .ready = READY_DOUBTFUL,
     .words = "{count} {Sentinel|Sentinels} in TILT after a hang or a jump of the clock: cannot act",
     .line = "{count} of {of} Sentinels pause for 30 s after a hang or a jump of the clock")
 PROBLEM(SENTINELS_UNKNOWN, .name = "sentinels-unknown", .ready = READY_UNKNOWN,
-	.words = "redoubt is rejected by {count} of {of} Sentinels")
+	.words = "redoubt is rejected by {count} of {of} Sentinels", .evidence = EVIDENCE_SENTINELS)
 PROBLEM(SENTINELS_FEW, .name = "sentinels-few", .ready = READY_DOUBTFUL,
 	.words = "{count} of {of} Sentinels up, {needed} needed",
-	.line = "[{down} of {of} Sentinels {are down}|a Sentinel's quorum is {needed} of {of}]")
+	.line = "[{down} of {of} Sentinels {are down}|a Sentinel's quorum is {needed} of {of}]",
+	.evidence = EVIDENCE_CKQUORUM)
 PROBLEM(CKQUORUM_FAILS, .name = "ckquorum-fails", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.means = {"no automatic failover"},
-	.words = "[{means}: ]CKQUORUM of {node}[ and {others} more]: {ckquorum}")
+	.words = "[{means}: ]CKQUORUM of {node}[ and {others} more]: {ckquorum}",
+	.is_maskable = true, .relation = RELATION_SYMPTOM, .evidence = EVIDENCE_CKQUORUM)
 PROBLEM(DISAGREEMENT, .name = "disagreement", .event = EVENT_DISAGREEMENT, .health = HEALTH_WARNING,
-	.ready = READY_DOUBTFUL, .words = "{agreement}")
+	.ready = READY_DOUBTFUL, .words = "{agreement}", .is_maskable = true,
+	.evidence = EVIDENCE_PEER_VIEWS)
 PROBLEM(REPLICAS_MISSING, .name = "replicas-missing", .is_logged = true, .alert = ALERT_REPLICA,
 	.health = HEALTH_WARNING,
 	.words = "master {node} has {count} healthy {replica|replicas} instead of {of}",
-	.brief = "{node} has {count} of {of} replicas")
+	.brief = "{node} has {count} of {of} replicas", .evidence = EVIDENCE_REPLICAS)
 PROBLEM(
     SENTINELS_MISSING, .name = "sentinels-missing", .is_logged = true, .alert = ALERT_SENTINEL,
     .health = HEALTH_WARNING, .words = "only {count} {Sentinel is|Sentinels are} left of {of}",
     .todo =
-	"add a Sentinel[{in full}, or accept fewer (--accept-replicas MASTER) if that is intended]")
+	"add a Sentinel[{in full}, or accept fewer (--accept-replicas MASTER) if that is intended]",
+    .evidence = EVIDENCE_CKQUORUM, .remedies = {REMEDY_NEW_SENTINEL, REMEDY_ACCEPT_REPLICAS})
 NODE_WARNING(
     NODE_UNJOINED, .name = "alone", .words = "is empty, and belongs to no cluster",
-    .todo = "add it with redis-cli --cluster add-node[{in full}, or remove it from the targets]")
+    .todo = "add it with redis-cli --cluster add-node[{in full}, or remove it from the targets]",
+    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_NEW_CLUSTER, REMEDY_OWN_SETTINGS})
 PROBLEM(NOT_ALL_WATCHED, .name = "not-all-watched", .health = HEALTH_WARNING,
 	.words = "more than {count} nodes listed: the rest is not watched")
 PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT, .alert = ALERT_LOST_WRITES,
 	.health = HEALTH_WARNING, .words = "{kept writes}", .todo = "{kept advice}",
-	.action = ADVICE_GIVE_BACK)
+	.action = ADVICE_GIVE_BACK, .evidence = EVIDENCE_ROLES,
+	.remedies = {REMEDY_GIVE_BACK, REMEDY_BOTH_LOGS})
 PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
 	.words = "{count} of {of} members report that all is well; {out of reach} can't be reached "
 		 "from here: use --map, or name ports that lead there as targets")
@@ -836,7 +987,7 @@ PROBLEM(SENTINELS_STUCK, .name = "sentinels-stuck", .ready = READY_DOUBTFUL,
 PROBLEM(REPLICAS_LATE, .name = "replicas-late", .ready = READY_NO,
 	.words = "the replicas have been without a master for too long")
 PROBLEM(MASTER_LOADS, .name = "master-loads", .ready = READY_DOUBTFUL,
-	.words = "a master that loads its data is not replaced")
+	.words = "a master that loads its data is not replaced", .evidence = EVIDENCE_LOADING)
 PROBLEM(MASTER_SCRIPTED, .name = "master-blocked", .ready = READY_DOUBTFUL,
 	.words = "a cluster does not replace a master that a script blocks")
 PROBLEM(PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
@@ -846,25 +997,31 @@ PROBLEM(PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
 PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBTFUL,
 	.words = "{node} refused the Sentinels' commands in the last failover: one is renamed, or "
 		 "forbidden to their user",
-	.todo = "see `ACL LOG` at {node}")
+	.todo = "see `ACL LOG` at {node}", .remedies = {REMEDY_ACL_LOG})
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.words = "{node} cannot be promoted while it loads its data[: {progress}]")
 PROBLEM(REPLICA_PROTECTED, .name = "replica-protected", .ready = READY_NO,
 	.words = "replica {node} is in protected mode",
-	.todo = "on the host of {node}: set a password, or CONFIG SET protected-mode no")
+	.todo = "on the host of {node}: set a password, or CONFIG SET protected-mode no",
+	.remedies = {REMEDY_CONFIG_FILE})
 PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
-	.words = "the replicas refuse the password", .todo = "check the password of the replicas")
+	.words = "the replicas refuse the password", .todo = "check the password of the replicas",
+	.remedies = {REMEDY_ENTER_PASSWORD, REMEDY_PEER_LOGS, REMEDY_OWN_SETTINGS})
 PROBLEM(REPLICA_UNLISTED, .name = "replica-unlisted", .ready = READY_NO,
 	.words = "the Sentinels do not list the replica {node}")
 PROBLEM(LISTS_EMPTY, .name = "lists-empty", .ready = READY_NO,
 	.words = "the Sentinels know no replica and no peer, as after SENTINEL RESET",
 	.todo = "find the replicas[{in full}: name them and all Sentinels as targets before you "
-		"start {master}]")
-PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up")
-PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica")
+		"start {master}]",
+	.remedies = {REMEDY_OWN_SETTINGS, REMEDY_SENTINEL_LOGS})
+PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up",
+	.evidence = EVIDENCE_REPLICAS)
+PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica",
+	.evidence = EVIDENCE_REPLICAS)
 PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
 	.words = "{node} cannot be promoted: {said}",
-	.todo = "[`CONFIG SET replica-priority 100` at {barred}]", .action = "fix")
+	.todo = "[`CONFIG SET replica-priority 100` at {barred}]", .action = "fix",
+	.remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,

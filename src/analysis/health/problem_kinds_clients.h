@@ -20,9 +20,12 @@
 	    .load = LOAD_SURVIVES_FAILOVER, .cause = "{script}", __VA_ARGS__)
 
 SCRIPT(SCRIPT_RUNS, PRESS_A("stop the script on {node}"),
-       .todo = "`{kill}`[{in full}; if UNKILLABLE, stop its service]")
-SCRIPT(SCRIPT_UNKILLABLE, .todo = "stop {node} if its script is endless[{in full}: the script has "
-				  "written, so it cannot be killed]")
+       .todo = "`{kill}`[{in full}; if UNKILLABLE, stop its service]",
+       .remedies = {REMEDY_STOP_SCRIPT, REMEDY_STOP})
+SCRIPT(SCRIPT_UNKILLABLE,
+       .todo = "stop {node} if its script is endless[{in full}: the script has "
+	       "written, so it cannot be killed]",
+       .remedies = {REMEDY_STOP})
 SCRIPT(SCRIPT_OVERTAKEN, .todo = NULL)
 SCRIPT(SCRIPT_REPLACED, .todo = NULL)
 
@@ -39,7 +42,8 @@ NODE_WARNING(
     .load = LOAD_SURVIVES_FAILOVER, .cause = "unread replies",
     .detail =
 	"unread replies: {node} keeps {unread} for [{client}|clients], {count} % of its memory",
-    PRESS_A("disconnect {its name}"))
+    PRESS_A("disconnect {its name}"),
+    .remedies = {REMEDY_DISCONNECT, REMEDY_CLIENT_LIST, REMEDY_CLIENT_BUFFERS})
 NODE_WARNING(LEAK, .name = "connection-leak", .is_logged = true,
 	     .words = "has {count} connections of {application}[, {more connections}], mostly "
 		      "unused: likely a leak[; {todo}]",
@@ -47,7 +51,9 @@ NODE_WARNING(LEAK, .name = "connection-leak", .is_logged = true,
 		     "mostly unused: likely a leak",
 	     .brief = "{its name} likely leaks connections ({count})",
 	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
-	     .load = LOAD_SURVIVES_FAILOVER, .cause = "the connections of {its name}")
+	     .load = LOAD_SURVIVES_FAILOVER, .cause = "the connections of {its name}",
+	     .evidence = EVIDENCE_CONNECTIONS,
+	     .remedies = {REMEDY_DISCONNECT, REMEDY_APPLICATION, REMEDY_IDLE_TIMEOUT})
 NODE_WARNING(MONITORED, .name = "monitored", .is_logged = true,
 	     .words =
 		 "copies every command to [{several} clients[ ({application})]|{application}|a "
@@ -57,7 +63,7 @@ NODE_WARNING(MONITORED, .name = "monitored", .is_logged = true,
 	     .brief = "[{several} clients|{its name}|a client] {runs|run} MONITOR on {node}",
 	     .todo = "end {the MONITOR|each MONITOR}[{in full}: flags=O in CLIENT LIST]",
 	     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "MONITOR[ by {its name}]",
-	     PRESS_A("end MONITOR on {node}"))
+	     PRESS_A("end MONITOR on {node}"), .remedies = {REMEDY_CLIENT_LIST, REMEDY_APPLICATION})
 
 #endif
 #undef PRESS_A

@@ -10,45 +10,52 @@
 #define REPOINT "point the endpoint at [{other}|this deployment]"
 ENDPOINT_PROBLEM(ENDPOINT_OLD_MASTER, ": writes there can be lost", .name = "endpoint-old-master",
 		 .state = "WRONG MASTER", .health = HEALTH_CRITICAL, .brief = "endpoint {leads}",
-		 .todo = REPOINT)
+		 .todo = REPOINT, .remedies = {REMEDY_PROXY})
 ENDPOINT_PROBLEM(ENDPOINT_FOREIGN, "", .name = "endpoint-foreign", .state = "WRONG MASTER",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to a foreign server",
-		 .todo = REPOINT)
+		 .todo = REPOINT, .remedies = {REMEDY_PROXY})
 ENDPOINT_PROBLEM(ENDPOINT_READ_ONLY, "", .name = "endpoint-read-only", .state = "NO WRITES",
-		 .health = HEALTH_CRITICAL, .brief = "endpoint {leads}", .todo = REPOINT)
+		 .health = HEALTH_CRITICAL, .brief = "endpoint {leads}", .todo = REPOINT,
+		 .remedies = {REMEDY_PROXY})
 ENDPOINT_PROBLEM(
     ENDPOINT_UNREACHABLE, "", .name = "endpoint-unreachable", .state = "NO SERVICE",
     .health = HEALTH_CRITICAL, .brief = "endpoint leads to no server{for}",
-    .todo = "[check that the endpoint leads to {other}|check the backends of {endpoint}]")
+    .todo = "[check that the endpoint leads to {other}|check the backends of {endpoint}]",
+    .remedies = {REMEDY_PROXY})
 ENDPOINT_PROBLEM(ENDPOINT_SEVERAL, "; some writes miss the master", .name = "endpoint-several",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to several servers",
-		 .todo = REPOINT " only")
+		 .todo = REPOINT " only", .remedies = {REMEDY_PROXY})
 ENDPOINT_PROBLEM(ENDPOINT_INTERMITTENT, "", .name = "endpoint-intermittent",
 		 .health = HEALTH_WARNING, .brief = "endpoint fails for some connections",
-		 .todo = "check the backends of {endpoint}")
+		 .todo = "check the backends of {endpoint}", .remedies = {REMEDY_PROXY})
 ENDPOINT_PROBLEM(ENDPOINT_UNCHECKED, "", .name = "endpoint-unchecked", .health = HEALTH_WARNING,
 		 .brief = "endpoint cannot be checked",
-		 .todo = "check redoubt's settings for {endpoint}")
+		 .todo = "check redoubt's settings for {endpoint}",
+		 .remedies = {REMEDY_OWN_SETTINGS})
 #undef ENDPOINT_PROBLEM
 #undef REPOINT
 PROBLEM(TARGET_SEVERAL, .name = "target-several", .event = EVENT_ENDPOINT_WRONG,
 	.alert = ALERT_ENDPOINT, .affects_clients = true, .health = HEALTH_WARNING,
 	.words = "target {endpoint} {leads}[; {todo}]", .line = "target {endpoint} {leads}",
 	.brief = "target leads to several servers",
-	.todo = "use a server's own address[{in full}; applications must not write to this one]")
+	.todo = "use a server's own address[{in full}; applications must not write to this one]",
+	.remedies = {REMEDY_OWN_SETTINGS})
 NODE_WARNING(
     PROXY_TARGET, .name = "proxy-target", .is_logged = true, .affects_clients = true,
     .words = "has no INFO: likely a proxy such as twemproxy or Envoy[; {todo}]",
     .brief = "is likely a proxy",
     .todo =
-	"name a server behind the proxy[{in full} as the target, and the proxy with --endpoint]")
+	"name a server behind the proxy[{in full} as the target, and the proxy with --endpoint]",
+    .remedies = {REMEDY_OWN_SETTINGS})
 NODE_WARNING(CLIENTS_STUCK, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} writes in {time}: clients likely stayed there after the "
 		      "endpoint moved[; {todo}]",
 	     .brief = "likely has stuck clients",
 	     .todo = "disconnect the stuck clients[{in full} (:disconnect-stuck)]",
-	     .action = ADVICE_MENU, .action_does = "disconnect the stuck clients")
+	     .action = ADVICE_MENU, .action_does = "disconnect the stuck clients",
+	     .remedies = {REMEDY_DISCONNECT_STUCK, REMEDY_KILL_CLIENTS, REMEDY_CLIENT_LIST,
+			  REMEDY_APPLICATION})
 
 #define LOOPBACK_PROBLEM(id, ...)                                                                  \
 	PROBLEM(id, .name = "announces-loopback", .is_logged = true, .health = HEALTH_WARNING,     \
@@ -59,15 +66,18 @@ LOOPBACK_PROBLEM(
 	     "address[; {todo}]",
     .brief = "Sentinels send clients to loopback",
     .todo = "monitor the master's real address[{in full} (sentinel monitor), and use that in "
-	    "replicaof]")
+	    "replicaof]",
+    .remedies = {REMEDY_SENTINEL_FILES})
 LOOPBACK_PROBLEM(LOOPBACK_CLUSTER, .affects_clients = true,
 		 .words = "clients on other hosts cannot connect: the cluster announces {node} "
 			  "with a loopback address[; {todo}]",
 		 .brief = "clients are redirected to loopback",
-		 .todo = "set cluster-announce-ip[{in full} on each node]")
+		 .todo = "set cluster-announce-ip[{in full} on each node]",
+		 .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
 LOOPBACK_PROBLEM(LOOPBACK_REPLICA, .ready = READY_DOUBTFUL,
 		 .words = "the Sentinels announce replica {node} with a loopback address, which "
 			  "other hosts cannot use after a failover[; {todo}]",
 		 .brief = "a replica has a loopback address",
-		 .todo = "set replica-announce-ip[{in full} at {node}]")
+		 .todo = "set replica-announce-ip[{in full} at {node}]",
+		 .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
 #undef LOOPBACK_PROBLEM

@@ -38,7 +38,8 @@ SLOW(COMMAND, "command", "{command}" BY " takes {count} % of its time",
      "{command}[ by {name}] blocks {node}[ up to {wait}]",
      STOP_THEM "[{in full}; in its code use {instead}]", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "{command}" BY,
-     .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
+     .detail = "{command}" BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]",
+     .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
 SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      OF_KEY BY " blocks {node} {count} % of the time", OF_KEY " blocks {node}",
      "[stop client {name}[{in full} ({addr}), or split that key]|split that key[{in "
@@ -46,40 +47,47 @@ SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      "client at {addr}]]"
      "[{in full}; {instead} instead of {command}]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = OF_KEY BY,
-     .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]")
+     .detail = OF_KEY BY_WHOLE ": {count} % of the time[, up to {call} a call][, {rhythm}]",
+     .remedies = {REMEDY_LOOK_AT_KEY, REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_BIGKEYS})
 SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync exceeds 2 s",
      "the disk of {node} cannot keep up, an fsync exceeds 2 s", "the disk of {node} cannot keep up",
      "check its disk[{in full}, and what else writes to it]", .load = LOAD_ENDS_WITH_FAILOVER,
      .cause = "its disk",
-     .detail = "slow disk: an fsync of {node} exceeds 2 s[, and stalls it for up to {wait}]")
+     .detail = "slow disk: an fsync of {node} exceeds 2 s[, and stalls it for up to {wait}]",
+     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK_LOAD, REMEDY_NO_FSYNC_IN_SAVES})
 SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
      "{node} waits for its disk {count} % of the time", "{node} waits for its disk",
      "check its disk[{in full}, and appendfsync]", .load = LOAD_ENDS_WITH_FAILOVER,
-     .cause = "its disk", .detail = "slow disk: {node} waits for it {count} % of the time")
+     .cause = "its disk", .detail = "slow disk: {node} waits for it {count} % of the time",
+     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK_LOAD, REMEDY_FSYNC_EVERYSEC})
 SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
      "forks for saves[ {or rewrites}] stall {node}[, {rhythm}]",
      "forks stall {node}[ up to {wait}]",
      "save[ {and rewrite}] less often[{in full}, or save on a replica]",
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its saves[ {or rewrites}]",
      .detail =
-	 "saving: forks stall {node} {count} % of the time[, for up to {wait} each][, {rhythm}]")
+	 "saving: forks stall {node} {count} % of the time[, for up to {wait} each][, {rhythm}]",
+     .remedies = {REMEDY_CONFIG_FILE, REMEDY_NO_SAVES})
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
      "raise maxmemory[{in full}; to shrink it, go in small steps]", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "eviction",
-     .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy")
+     .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy",
+     .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_SET_MAXMEMORY, REMEDY_MEMKEYS})
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
      "{rate} keys/s expire on {node}",
      "spread expiry times[{in full} in the application, this wave ends by itself]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = "expiry",
-     .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy")
+     .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy",
+     .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
 SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {count} % busy",
      "{rate} new connections/s" LIKELY " keep {node} {count} % busy",
      "{node} gets {rate} [{costly} ]connections/s",
      "use a pool[{in full} of connections][ in client {likely by}| in the clients]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = "new connections",
      .detail = "new connections: {rate} per second keep {node} {count} % busy[; each is {costly}, "
-	       "likely a TLS handshake]")
+	       "likely a TLS handshake]",
+     .evidence = EVIDENCE_CONNECTIONS, .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
 SLOW(
     REPLIES, "replies", "it sends {speed}[, up to {reply} a reply]" TO_WHOM,
     "{node} sends {speed}[, up to {reply} a reply]" TO_WHOM ", and is {count} % busy",
@@ -89,30 +97,35 @@ SLOW(
     "less[{in full}: smaller values, or from replicas]]",
     .load = LOAD_SURVIVES_FAILOVER, .cause = "big replies[ to {sender}]",
     .detail =
-	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]")
+	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]",
+    .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
      "wait while [{taker}|a replica of {node}] syncs", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "a full resync", .needs_patience = true,
      .detail =
-	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
+	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy",
+     .remedies = {REMEDY_WATCH})
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
      "{swapped} of the memory of {node} are likely swapped out", "{node} likely swaps {swapped}",
      "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "swap",
-     .detail = "likely swap: {node} has {swapped} outside RAM; busy {count} %, on a CPU {of} %")
+     .detail = "likely swap: {node} has {swapped} outside RAM; busy {count} %, on a CPU {of} %",
+     .remedies = {REMEDY_MEMORY, REMEDY_SWITCH_OVER})
 SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} is busy {count} % of the time, but on a CPU for only {of} %",
      "{node} gets too little CPU time", "check its host[{in full}: other processes, a CPU limit]",
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "a host short of CPU",
-     .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %")
+     .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %",
+     .remedies = {REMEDY_CPU, REMEDY_SWITCH_OVER})
 SLOW(BUSY, "busy", "busy {count} % of the time, with long stalls",
      "{node} is busy {count} % of the time, with long stalls",
      "{node} is busy[ and up to {wait} late]", "check SLOWLOG GET[{in full} there]",
      .load = LOAD_SURVIVES_FAILOVER, .cause = "its work",
      .detail =
-	 "{node} is busy {count} % of the time, with long stalls; no single command explains it")
+	 "{node} is busy {count} % of the time, with long stalls; no single command explains it",
+     .remedies = {REMEDY_SLOWLOG, REMEDY_SEE_LOAD})
 SLOW(
     LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
     "{rate} [{mostly}|commands]/s overload {node}",
@@ -121,12 +134,14 @@ SLOW(
     .load = LOAD_SURVIVES_FAILOVER, .cause = "too many commands",
     .detail =
 	"too many commands[, mostly {mostly}]: {rate} per second [queue at {node}, which gets "
-	"{cpu given}|keep {node} {count} % busy]")
+	"{cpu given}|keep {node} {count} % busy]",
+    .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION, REMEDY_IO_THREADS})
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
      "check its host[{in full}, the network to it, and SLOWLOG GET]",
      .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its host or the network",
-     .detail = "{node} answers[ up to {wait}] late, and has little to do")
+     .detail = "{node} answers[ up to {wait}] late, and has little to do",
+     .remedies = {REMEDY_CPU, REMEDY_SLOWLOG, REMEDY_OWN_NETWORK})
 
 /* A master that is stalled now. `suspect` is the likely cause, by its earlier activity. */
 #define STILL(id, row_name, suspect, ...)                                                          \
@@ -136,9 +151,11 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
 	    .words = "stalled{for}, likely " suspect "[; {todo}]",                                 \
 	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), __VA_ARGS__)
 
-STILL(AGAIN, "again", "{command}[ by {name}]", .todo = STOP_THEM)
+STILL(AGAIN, "again", "{command}[ by {name}]", .todo = STOP_THEM,
+      .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
 STILL(SCRIPT, "script", "a script",
-      .todo = "stop its script once it answers BUSY[{in full}, by default after 5 s]")
+      .todo = "stop its script once it answers BUSY[{in full}, by default after 5 s]",
+      .remedies = {REMEDY_STOP_SCRIPT, REMEDY_LOG})
 
 NODE_WARNING(
     SLOW_NETWORK, .name = "slow-network", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,
@@ -149,7 +166,8 @@ NODE_WARNING(
 	    "{count} % busy",
     .brief = "the network to {node}[ {or disk}] takes {way}",
     .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
-    .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]")
+    .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]",
+    .remedies = {REMEDY_OWN_NETWORK, REMEDY_CPU})
 
 /* Replies probably wait for fsync. problem.needed is the longest delay, in ms. */
 NODE_WARNING(
@@ -158,7 +176,8 @@ NODE_WARNING(
     .line = "[for {duration}: ]{node} likely waits for its disk, up to {way} at a time",
     .brief = "{node} likely waits for its disk, up to {way}",
     .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
-    .todo = "check its disk[{in full}, or set appendfsync everysec, which risks 1 s of writes]")
+    .todo = "check its disk[{in full}, or set appendfsync everysec, which risks 1 s of writes]",
+    .remedies = {REMEDY_DISK_LOAD, REMEDY_FSYNC_EVERYSEC})
 
 #undef STILL
 #undef SLOW

@@ -40,7 +40,7 @@ static int64_t next_increment_ms(const struct node *n, int64_t count)
 	return gap_s < 1 || gap_s > FREQUENT_GAP_S ? RETRY_MS : FEW_POLLS_MS;
 }
 
-/* Each symptom below returns for how long after its discovery n is worth polling; 0: it is absent. */
+/* Each indication below returns for how long after its discovery n is worth polling; 0: it is absent. */
 
 static int64_t refused_clients(const struct node *n)
 {
@@ -191,7 +191,7 @@ static int64_t cluster_node(const struct model *m, const struct node *n)
 		   : 0;
 }
 
-static bool has_symptom(const struct model *m, const struct node *n)
+static bool has_indication(const struct model *m, const struct node *n)
 {
 	const int64_t spans_ms[] = {refused_clients(n), failed_commands(n), lag(m, n),
 				    resyncs(n),         connection_leak(n), hot_shard(m, n),
@@ -240,7 +240,7 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	    may_have_resync_loop(m, d) || may_have_lost_owner(d))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
-		if (node_answers(n) && has_symptom(m, n) && looks_healthy(m, n, now_ms))
+		if (node_answers(n) && has_indication(m, n) && looks_healthy(m, n, now_ms))
 			break;
 	/* A replica that some nodes do not know is reported once gossip has had its time. */
 	if (!n && (d->kind != KIND_CLUSTER ||

@@ -1,16 +1,16 @@
 /*
- * Finds symptoms of problems that take several polls to prove. A snapshot keeps polling while there
- * is a symptom, so that it reaches the same verdict as the interactive screen.
+ * Finds indications of problems that take several polls to prove. A snapshot keeps polling while there
+ * is an indication, so that it reaches the same verdict as the interactive screen.
  */
 #ifndef HEALTH_SUSPICION_H
 #define HEALTH_SUSPICION_H
 
 #include "model/model.h"
 
-/* The longest time that a snapshot keeps polling because of a symptom. */
+/* The longest time that a snapshot keeps polling because of an indication. */
 #define SUSPICION_MAX_MS 12000
 
-/* True if one INFO of n, ahead of the schedule, can clear a symptom. */
+/* True if one INFO of n, ahead of the schedule, can clear an indication. */
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
 /*
  * True if further polls may reveal a problem in a part of d that looks healthy. Always false for a

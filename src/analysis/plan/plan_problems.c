@@ -24,7 +24,7 @@ bool problem_needs_provider(const struct problem *p)
 	const struct problem_row *row = problem_row(p->kind);
 
 	return row->is_repairable || row->alert == ALERT_NO_MASTER ||
-	       row->event == EVENT_CLUSTER_DOWN || row->event == EVENT_REPLICA_STUCK ||
+	       row->category == CATEGORY_CLUSTER_DOWN || row->category == CATEGORY_CANNOT_SYNC ||
 	       p->kind == PROBLEM_SLOTS_UNCOVERED || p->kind == PROBLEM_SLOT_HALF_OPEN ||
 	       p->kind == PROBLEM_KEYS_MISSING;
 }
@@ -33,7 +33,7 @@ static bool repairs_link(const struct problem *p)
 {
 	return p->kind == PROBLEM_NETWORK || p->kind == PROBLEM_REPLICA_OF_ITSELF ||
 	       p->kind == PROBLEM_MASTER_OF_ITSELF ||
-	       problem_row(p->kind)->event == EVENT_REPLICA_STUCK;
+	       problem_row(p->kind)->category == CATEGORY_CANNOT_SYNC;
 }
 
 /* Starts a chain. A repaired link begins a resync, so the repair waits for backups and rescues. */

@@ -197,52 +197,12 @@ const struct root_cause *root_cause_in_network(const struct model *m, const stru
 	return NULL;
 }
 
-enum relation { UNRELATED, SYMPTOM, OF_REPLICATION, CONSEQUENCE };
-
-static const enum relation relations[PROBLEM_COUNT] = {
-    [PROBLEM_NETWORK] = SYMPTOM,
-    [PROBLEM_DOWN] = SYMPTOM,
-    [PROBLEM_SILENT] = SYMPTOM,
-    [PROBLEM_LOST] = SYMPTOM,
-    [PROBLEM_UNREACHABLE] = SYMPTOM,
-    [PROBLEM_OUT_OF_REACH] = SYMPTOM,
-    [PROBLEM_CALLED_DOWN] = SYMPTOM,
-    [PROBLEM_MASTER_DISPUTED] = SYMPTOM,
-    [PROBLEM_NODE_DOUBTED] = SYMPTOM,
-    [PROBLEM_BUS_CLOSED] = SYMPTOM,
-    [PROBLEM_SENTINELS_APART] = SYMPTOM,
-    [PROBLEM_SENTINELS_CUT_OFF] = SYMPTOM,
-    [PROBLEM_CKQUORUM_FAILS] = SYMPTOM,
-    [PROBLEM_NO_SENTINEL] = SYMPTOM,
-    [PROBLEM_CUT_OFF] = OF_REPLICATION,
-    [PROBLEM_LINK_DOWN] = OF_REPLICATION,
-    [PROBLEM_STALE] = OF_REPLICATION,
-    [PROBLEM_BEHIND] = OF_REPLICATION,
-    [PROBLEM_UNACKNOWLEDGED] = OF_REPLICATION,
-    [PROBLEM_RESYNC_AHEAD] = OF_REPLICATION,
-    [PROBLEM_RESYNC_RISK] = OF_REPLICATION,
-    [PROBLEM_CLUSTER_DOWN] = CONSEQUENCE,
-    [PROBLEM_SLOTS_LOST] = CONSEQUENCE,
-    [PROBLEM_NODES_REFUSE] = CONSEQUENCE,
-    [PROBLEM_REFUSES_ALL] = CONSEQUENCE,
-    [PROBLEM_REPLICAS_FEW] = CONSEQUENCE,
-    [PROBLEM_MASTER_DOWN] = CONSEQUENCE,
-    [PROBLEM_MASTER_CALLED_DOWN] = CONSEQUENCE,
-    [PROBLEM_MASTER_STUCK] = CONSEQUENCE,
-    [PROBLEM_MASTER_DEPOSED] = CONSEQUENCE,
-    [PROBLEM_SECOND_MASTER] = CONSEQUENCE,
-    [PROBLEM_SECOND_MASTER_IDLE] = CONSEQUENCE,
-    [PROBLEM_SECOND_MASTER_KEPT] = CONSEQUENCE,
-    [PROBLEM_SECOND_MASTER_REFUSES] = CONSEQUENCE,
-    [PROBLEM_SPLIT_BRAIN] = CONSEQUENCE,
-    [PROBLEM_FAILOVER_RUNS] = CONSEQUENCE,
-    [PROBLEM_FAILOVER_ENDS] = CONSEQUENCE,
-};
-
 bool problem_is_symptom(const struct problem *p)
 {
+	enum cause_relation relation = problem_row(p->kind)->relation;
+
 	return p->health < HEALTH_CRITICAL &&
-	       (relations[p->kind] == SYMPTOM || relations[p->kind] == OF_REPLICATION);
+	       (relation == RELATION_SYMPTOM || relation == RELATION_REPLICA_SYMPTOM);
 }
 
 /* A replica's lag or broken link has a cause only if that affects one of the two ends. */
@@ -298,13 +258,13 @@ static bool can_explain(const struct model *m, const struct root_cause *c, const
 const struct root_cause *root_cause_of_problem(const struct model *m, const struct problem *p)
 {
 	const struct deployment *d = model_deployment(m, p->deployment_id);
-	const struct root_causes *all =
-	    root_causes_of(m, relations[p->kind] != UNRELATED ? d : NULL);
+	enum cause_relation relation = problem_row(p->kind)->relation;
+	const struct root_causes *all = root_causes_of(m, relation != RELATION_NONE ? d : NULL);
 	const struct node *n = model_node(m, p->node_id);
 
 	if (all->count == 0 || all->host_count < 2 || p->is_progress)
 		return NULL;
-	if (n && relations[p->kind] == OF_REPLICATION)
+	if (n && relation == RELATION_REPLICA_SYMPTOM)
 		return cause_of_replica(m, n);
 	if (n && !node_is_connected(n))
 		return root_cause_of_node(m, n);

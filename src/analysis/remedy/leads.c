@@ -13,31 +13,25 @@
 #include "model/node_settings.h"
 #include "model/replication/full_resync.h"
 
-#define ROW_MAX          6 /* remedies in a row, and the REMEDY_NONE after them */
 #define USER_BYTES_EXACT 40
 
 #include "analysis/remedy/lead_tables.h"
 
 #define COUNT(table) (sizeof(table) / sizeof((table)[0]))
 
-static const enum remedy_id no_remedies[] = {REMEDY_NONE};
+static const uint8_t no_remedies[] = {REMEDY_NONE};
 
-const enum remedy_id *problem_remedies(enum problem_kind kind)
-{
-	return of_problem[kind];
-}
-
-const enum remedy_id *form_remedies(enum plan_form form)
+const uint8_t *form_remedies(enum plan_form form)
 {
 	return form < COUNT(of_form) ? of_form[form] : no_remedies;
 }
 
-const enum remedy_id *fact_remedies(enum server_fact_kind kind)
+const uint8_t *fact_remedies(enum server_fact_kind kind)
 {
 	return of_fact[kind];
 }
 
-const enum remedy_id *rule_remedies(const char *rule_id)
+const uint8_t *rule_remedies(const char *rule_id)
 {
 	for (size_t i = 0; i < COUNT(of_rule); i++)
 		if (strcmp(of_rule[i].id, rule_id) == 0)
@@ -58,7 +52,7 @@ void leads_add(const struct model *m, const struct remedy_choice *choice, struct
 		out->items[out->count++] = *choice;
 }
 
-static void add_row_with_client(const struct model *m, const enum remedy_id *row,
+static void add_row_with_client(const struct model *m, const uint8_t *row,
 				const struct problem *about, const struct action_target *client,
 				struct leads *out)
 {
@@ -71,7 +65,7 @@ static void add_row_with_client(const struct model *m, const enum remedy_id *row
 	}
 }
 
-static void add_row(const struct model *m, const enum remedy_id *row, const struct problem *about,
+static void add_row(const struct model *m, const uint8_t *row, const struct problem *about,
 		    struct leads *out)
 {
 	const struct action_target client = action_target_of_problem(m, about);
@@ -159,7 +153,6 @@ void leads_of_problem(const struct model *m, const struct problem *p, int64_t no
 {
 	const struct node *n = model_node(m, p->node_id);
 	bool is_about_link = p->kind == PROBLEM_CUT_OFF || p->kind == PROBLEM_RESYNC_FAILS;
-	bool is_unfinished = problem_advice(m, p) != problem_row(p->kind);
 	struct replication_fault fault;
 
 	if (n)
@@ -168,8 +161,7 @@ void leads_of_problem(const struct model *m, const struct problem *p, int64_t no
 	    of_link_fault[fault.cause][0] != REMEDY_NONE)
 		add_row(m, of_link_fault[fault.cause], p, out);
 	else
-		add_row(m, of_problem[is_unfinished ? PROBLEM_SWITCHOVER_UNFINISHED : p->kind], p,
-			out);
+		add_row(m, problem_advice(m, p)->remedies, p, out);
 }
 
 void leads_of_step(const struct model *m, const struct plan_step *step, int64_t now_ms,

@@ -1,6 +1,6 @@
 /*
  * Decides what Enter on a step of the plan, a finding of the doctor or a fact leads to.
- * lead_tables.h has the remedies of each problem, form of step, rule and fact.
+ * A problem's row has its remedies; lead_tables.h has those of each form of step, rule and fact.
  */
 #ifndef REMEDY_LEADS_H
 #define REMEDY_LEADS_H
@@ -49,10 +49,9 @@ bool acl_rule_of(char sign, const char *command, char out[static ACL_RULE_BYTES]
 /* False for a name that may have been escaped or cut, because ACL SETUSER creates unknown users. */
 bool acl_user_is_exact(const char *user);
 
-/* The rows of lead_tables.h, which end with REMEDY_NONE. */
-const enum remedy_id *problem_remedies(enum problem_kind kind);
-const enum remedy_id *form_remedies(enum plan_form form);
-const enum remedy_id *fact_remedies(enum server_fact_kind kind);
-const enum remedy_id *rule_remedies(const char *rule_id);
+/* The rows of lead_tables.h: values of enum remedy_id, which end with REMEDY_NONE. */
+const uint8_t *form_remedies(enum plan_form form);
+const uint8_t *fact_remedies(enum server_fact_kind kind);
+const uint8_t *rule_remedies(const char *rule_id);
 
 #endif

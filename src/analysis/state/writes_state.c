@@ -375,7 +375,7 @@ static bool is_unwitnessed(const struct scope *s)
 static enum impact_basis find_basis(const struct scope *s, struct writes_state *w)
 {
 	/* Without contact to any server, the evidence for the situations below is outdated. */
-	if (problem_row(s->lead->kind)->event == EVENT_NO_CONTACT)
+	if (problem_row(s->lead->kind)->category == CATEGORY_NO_CONTACT)
 		return BASIS_REPLIES;
 	if (is_unwitnessed(s))
 		return BASIS_UNWITNESSED;

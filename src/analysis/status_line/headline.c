@@ -155,7 +155,7 @@ static bool report_news(struct headline_ctx *t)
  */
 static void choose_statement(struct headline_ctx *t)
 {
-	if (problem_row(t->verdict->lead.kind)->event == EVENT_NO_CONTACT) {
+	if (problem_row(t->verdict->lead.kind)->category == CATEGORY_NO_CONTACT) {
 		report_problem(t);
 		return;
 	}
@@ -219,7 +219,7 @@ static const struct group *group_to_report(const struct headline_ctx *t)
 /* False if the plan is empty, or will be outdated before the operator has read it. */
 static bool needs_plan(const struct headline_ctx *t, const struct verdict *v)
 {
-	bool has_lost_contact = problem_row(v->lead.kind)->event == EVENT_NO_CONTACT;
+	bool has_lost_contact = problem_row(v->lead.kind)->category == CATEGORY_NO_CONTACT;
 
 	if (has_lost_contact && t->is_for_screen && t->now_ms - v->lead.since_ms < BLIP_MS)
 		return false;

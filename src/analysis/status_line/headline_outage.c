@@ -221,7 +221,7 @@ static bool states_failover(const struct headline_ctx *t)
 		return true;
 	if (lead->is_master_unresponsive || is_master_loading)
 		return true;
-	return row->event == EVENT_CLUSTER_DOWN || lead->kind == PROBLEM_OWNER_REPLACED;
+	return row->category == CATEGORY_CLUSTER_DOWN || lead->kind == PROBLEM_OWNER_REPLACED;
 }
 
 void headline_find_unprotected(struct headline_ctx *t)

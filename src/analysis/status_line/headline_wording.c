@@ -71,7 +71,7 @@ static const char *shortest_for(enum problem_kind kind)
 	    [PROBLEM_SECOND_MASTER_KEPT] = "{node} is a second master",
 	};
 
-	if (problem_row(kind)->event == EVENT_DATA_LOST && !problem_row(kind)->brief)
+	if (problem_row(kind)->category == CATEGORY_DATA_LOST && !problem_row(kind)->brief)
 		return "[{master} lost data|data was lost][ {duration} ago]";
 	return templates[kind];
 }

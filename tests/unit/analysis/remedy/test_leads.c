@@ -28,8 +28,8 @@ static void every_problem_with_advice_has_a_remedy(void **state)
 {
 	(void)state;
 	for (enum problem_kind kind = PROBLEM_NONE + 1; kind < PROBLEM_COUNT; kind++)
-		if (problem_row(kind)->todo && problem_remedies(kind)[0] == REMEDY_NONE)
-			fail_msg("lead_tables.h lacks the problem %s (%s)", problem_row(kind)->name,
+		if (problem_row(kind)->todo && problem_row(kind)->remedies[0] == REMEDY_NONE)
+			fail_msg("the problem %s has no remedies (%s)", problem_row(kind)->name,
 				 problem_row(kind)->todo);
 }
 
