@@ -73,6 +73,7 @@ static const char *const names[] = {
     "dir",
     "dbfilename",
     "tls-cluster",
+    "cluster-databases",
 };
 #define NAME_COUNT (sizeof(names) / sizeof(names[0]))
 _Static_assert(NAME_COUNT <= SETTINGS_MAX, "a node has room for each setting");
@@ -103,11 +104,22 @@ static const char *const compared[] = {
     "cluster-preferred-endpoint-type",
     "dir",
     "dbfilename",
+    "cluster-databases",
 };
 
 bool setting_is_path(const char *name)
 {
 	return strcmp(name, "dir") == 0 || strcmp(name, "dbfilename") == 0;
+}
+
+/* In a cluster, Redis 8 reports `databases` as 1, and other servers report the configured value. */
+bool setting_has_effect(const struct node *n, const char *name)
+{
+	bool limits_databases = strcmp(name, server_config_name(CONFIG_DATABASES)) == 0 ||
+				strcmp(name, server_config_name(CONFIG_CLUSTER_DATABASES)) == 0;
+
+	return !limits_databases ||
+	       strcmp(name, server_config_name(server_databases_setting(n))) == 0;
 }
 
 const char *compared_setting_name(size_t index)

@@ -66,6 +66,8 @@ const char *settings_name(size_t index);
 const char *compared_setting_name(size_t index);
 /* Paths are read for the recovery plan, and may differ between members. */
 bool setting_is_path(const char *name);
+/* False if n ignores the setting in its mode, so that its value is not worth comparing. */
+bool setting_has_effect(const struct node *n, const char *name);
 
 /* Returns what n's current process has reported; an empty record if there is nothing. */
 const struct node_settings *node_settings_of(const struct node *n);

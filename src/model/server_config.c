@@ -112,6 +112,21 @@ bool server_started_with_empty_aof(const struct node *n)
 	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_AOF_MAX_UPTIME_S;
 }
 
+enum server_config server_databases_setting(const struct node *n)
+{
+	return n->info.mode == MODE_CLUSTER ? CONFIG_CLUSTER_DATABASES : CONFIG_DATABASES;
+}
+
+static bool has_databases_setting(const struct node *n)
+{
+	return n->info.mode != MODE_CLUSTER || (n->info.valkey && node_version_from(n, 9, 0));
+}
+
+int64_t server_databases(const struct node *n)
+{
+	return has_databases_setting(n) ? n->config[server_databases_setting(n)] : 1;
+}
+
 /* These settings decide what a switchover means for clients. */
 static bool is_compared(const struct node *n, enum server_config c)
 {
@@ -120,8 +135,8 @@ static bool is_compared(const struct node *n, enum server_config c)
 	/* INFO reports replica-read-only only after the master is demoted. */
 	if (c == CONFIG_READ_ONLY)
 		return f->role == ROLE_MASTER && f->mode != MODE_CLUSTER && f->connected_slaves > 0;
-	if (c == CONFIG_DATABASES)
-		return f->role == ROLE_REPLICA && f->mode != MODE_CLUSTER;
+	if (c == server_databases_setting(n))
+		return f->role == ROLE_REPLICA && has_databases_setting(n);
 	return c == CONFIG_NOTIFIES && (f->role == ROLE_REPLICA || f->connected_slaves > 0 ||
 					f->patterns > 0 || f->channels > 0);
 }
@@ -205,8 +220,19 @@ bool server_lacks_password(const struct model *m, const struct node *n)
 
 bool server_lacks_database(const struct node *n, const struct node *master)
 {
-	return master && n->config[CONFIG_DATABASES] != FACT_UNKNOWN &&
-	       master->info.last_database >= n->config[CONFIG_DATABASES];
+	return master && server_databases(n) != FACT_UNKNOWN &&
+	       master->info.last_database >= server_databases(n);
+}
+
+bool server_has_fixed_backlog(const struct node *n)
+{
+	return n->info.version[0] != '\0' && !node_version_from(n, 7, 0);
+}
+
+int64_t server_replica_hard_limit(const struct node *n, int64_t configured, int64_t backlog)
+{
+	return configured > 0 && configured < backlog && !server_has_fixed_backlog(n) ? backlog
+										      : configured;
 }
 
 bool server_lacks_notifications(const struct node *n, const struct node *master)

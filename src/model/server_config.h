@@ -44,6 +44,7 @@
 	X(CONFIG_UNREAD_DUMP, "dir", "", 0) /* size of dump.rdb; see io/poll/watch_rdb_file.c */   \
 	/* settings that health checks need; they are requested last */                            \
 	X(CONFIG_DATABASES, "databases", "", 16)                                                   \
+	X(CONFIG_CLUSTER_DATABASES, "cluster-databases", "", 1)       /* Valkey 9.0 */             \
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \
 	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */    \
@@ -84,8 +85,22 @@ bool server_has_password(const struct node *n);
  * requires a password. For a master, a password was required before the last outage.
  */
 bool server_lacks_password(const struct model *m, const struct node *n);
+/* Returns the setting that limits n's databases. A cluster node ignores `databases`. */
+enum server_config server_databases_setting(const struct node *n);
+/* Returns how many databases n has, or FACT_UNKNOWN. */
+int64_t server_databases(const struct node *n);
 /* True if the master has keys in a database number that n does not have. master may be NULL. */
 bool server_lacks_database(const struct node *n, const struct node *master);
+/*
+ * True if n allocates its whole backlog at once, and empties it at any change of size: before 7.0
+ * (replication.c:resizeReplicationBacklog).
+ */
+bool server_has_fixed_backlog(const struct node *n);
+/*
+ * Returns the hard output buffer limit that n applies to its replicas with these two settings; 0: none.
+ * From 7.0 on, it is never below the backlog's size (networking.c:checkClientOutputBufferLimits).
+ */
+int64_t server_replica_hard_limit(const struct node *n, int64_t configured, int64_t backlog);
 /* True if the master sends keyspace notifications and n does not. master may be NULL. */
 bool server_lacks_notifications(const struct node *n, const struct node *master);
 /* True if n has subscribers other than the Sentinels of its group. */

@@ -148,8 +148,7 @@ static double buffer_lasts_s(const struct node *master)
 		wait_s = server_config_of(master, CONFIG_BUFFER_SOFT_S, NULL);
 	double hard_s, soft_s = (double)soft / rate + (double)wait_s;
 
-	if (hard > 0 && hard < master->info.backlog_size_bytes)
-		hard = master->info.backlog_size_bytes;
+	hard = server_replica_hard_limit(master, hard, master->info.backlog_size_bytes);
 	hard_s = (double)hard / rate;
 	if (hard > 0 && soft > 0)
 		return hard_s < soft_s ? hard_s : soft_s;

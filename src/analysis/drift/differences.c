@@ -132,7 +132,8 @@ static void compare_settings(const struct comparison *c)
 	if (!a || !b || strcmp(a, b) == 0)
 		return;
 	for (size_t i = 0; (name = compared_setting_name(i)); i++)
-		if (!setting_is_path(name) && settings_value(c->master, name, at_master) &&
+		if (!setting_is_path(name) && setting_has_effect(c->replica, name) &&
+		    settings_value(c->master, name, at_master) &&
 		    settings_value(c->replica, name, at_replica))
 			compare_word_lists(c, name, at_master, at_replica);
 }

@@ -16,5 +16,9 @@ enum resync_obstacle { OBSTACLE_NONE, OBSTACLE_MODULE, OBSTACLE_VERSION, OBSTACL
 enum resync_obstacle resync_check(const struct node *replica, const struct node *master,
 				  enum resync_obstacle except,
 				  char remedy[static RESYNC_REMEDY_BYTES]);
+/* The same for data that arrives in any way. The remedy names no resync: "load the module search". */
+enum resync_obstacle resync_load_obstacle(const struct node *replica, const struct node *master,
+					  enum resync_obstacle except,
+					  char remedy[static RESYNC_REMEDY_BYTES]);
 
 #endif

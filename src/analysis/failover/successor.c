@@ -243,11 +243,13 @@ static void check_databases(const struct node *master, const struct node *n, str
 {
 	char remedy[RESYNC_REMEDY_BYTES];
 
-	if (server_lacks_database(n, master) &&
-	    report(out, SUCCESSOR_WORSE,
-		   resync_check(n, master, OBSTACLE_DATABASES, remedy)
-		       ? remedy
-		       : "raise databases in its file, and restart it without its data files",
+	if (!server_lacks_database(n, master))
+		return;
+	if (!resync_check(n, master, OBSTACLE_DATABASES, remedy))
+		text_format(remedy, sizeof(remedy),
+			    "raise %s in its file, and restart it without its data files",
+			    server_config_name(server_databases_setting(n)));
+	if (report(out, SUCCESSOR_WORSE, remedy,
 		   "lacks database %lld, in which the master has keys",
 		   (long long)master->info.last_database))
 		out->harm = "lack a database";

@@ -136,7 +136,7 @@ static void find_missing_database(const struct model *m, const struct node *n,
 	if (!up || !server_lacks_database(n, up))
 		return;
 	p = problem_add(list, PROBLEM_DATABASES_FEW, n, 0);
-	p->count = server_config_of(n, CONFIG_DATABASES, NULL);
+	p->count = server_databases(n);
 	p->of = up->info.last_database;
 }
 

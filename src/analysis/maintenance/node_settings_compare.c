@@ -45,12 +45,6 @@ static void add_users_missing(struct setting_changes *out, enum setting_change_k
 			add_change(out, kind, name, "", "");
 }
 
-/* A cluster ignores `databases`: Redis 8 reports 1, older versions the configured value. */
-static bool has_effect(const struct node *n, const char *name)
-{
-	return n->info.mode != MODE_CLUSTER || strcmp(name, "databases") != 0;
-}
-
 void settings_compare(const char *stored, const struct node *n, struct setting_changes *out)
 {
 	char before[SETTING_VALUE_BYTES], now[SETTING_VALUE_BYTES], users[USERS_BYTES];
@@ -64,7 +58,7 @@ void settings_compare(const char *stored, const struct node *n, struct setting_c
 	add_users_missing(out, SETTING_USER_LOST, users, n->settings->users);
 	for (size_t i = 0; (name = settings_name(i)); i++)
 		if (settings_next_value(&values, before) && settings_value(n, name, now) &&
-		    has_effect(n, name) && strcmp(before, now) != 0)
+		    setting_has_effect(n, name) && strcmp(before, now) != 0)
 			add_change(out, SETTING_CHANGED, name, before, now);
 	add_users_missing(out, SETTING_USER_NEW, n->settings->users, users);
 }
@@ -104,7 +98,7 @@ static void add_if_only_here(struct setting_changes *out, const struct model *m,
 	char own[SETTING_VALUE_BYTES], value[SETTING_VALUE_BYTES];
 	const struct node *peer, *other = NULL;
 
-	if (!has_effect(n, name) || !settings_value(n, name, own))
+	if (!setting_has_effect(n, name) || !settings_value(n, name, own))
 		return;
 	for (size_t at = 0; (peer = next_peer(m, n, &at));) {
 		if (!settings_value(peer, name, value))

@@ -44,14 +44,16 @@ static void log_stuck(struct model *m, struct node *n, const char *reason)
 	m->changed |= TOPIC_HEALTH;
 }
 
-/* Follows networking.c:checkClientOutputBufferLimits, which raises the hard limit to the backlog. */
+/* Follows networking.c:checkClientOutputBufferLimits. */
 static bool exceeds_output_buffer(const struct node *master, int64_t bytes, int64_t span_ms)
 {
-	int64_t hard = server_config_of(master, CONFIG_BUFFER_HARD, NULL);
+	int64_t hard =
+	    server_replica_hard_limit(master, server_config_of(master, CONFIG_BUFFER_HARD, NULL),
+				      master->info.backlog_size_bytes);
 	int64_t soft = server_config_of(master, CONFIG_BUFFER_SOFT, NULL);
 
 	bytes += bytes / 8; /* the buffer's overhead, and the writes since the last poll */
-	return (hard > 0 && bytes >= MAX(hard, master->info.backlog_size_bytes)) ||
+	return (hard > 0 && bytes >= hard) ||
 	       (soft > 0 && bytes >= soft &&
 		span_ms / 1000 >= server_config_of(master, CONFIG_BUFFER_SOFT_S, NULL));
 }

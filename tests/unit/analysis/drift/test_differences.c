@@ -86,6 +86,23 @@ static void read_of_all_settings_updates_differences_and_checks(void **state)
 	assert_table_and_free(w, "databases: 16 | 4;");
 }
 
+#define VALKEY_9_NODE "server_name:valkey\r\nvalkey_version:9.0.0\r\n" INFO_LINKED
+
+static void a_cluster_has_its_own_databases_setting(void **state)
+{
+	struct world w = cluster_world();
+	struct verdict v;
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, VALKEY_9_NODE "db2:keys=1\r\n");
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, VALKEY_9_NODE);
+	apply_array_reply(&w, 7001, ASK_COMPARED_SETTINGS, "databases,16,cluster-databases,4");
+	apply_array_reply(&w, 7004, ASK_COMPARED_SETTINGS, "databases,8,cluster-databases,1");
+	health_node(w.m, node_at(&w, 7004), w.now, &v);
+	assert_has(v.text, "its master uses number 2");
+	assert_table_and_free(w, "cluster-databases: 4 | 1;");
+}
+
 static void setting_polled_on_one_member_is_no_difference(void **state)
 {
 	struct world w = pair("", "");
@@ -189,6 +206,7 @@ int main(void)
 	    cmocka_unit_test(module_differences_are_listed),
 	    cmocka_unit_test(setting_differences_are_listed),
 	    cmocka_unit_test(read_of_all_settings_updates_differences_and_checks),
+	    cmocka_unit_test(a_cluster_has_its_own_databases_setting),
 	    cmocka_unit_test(setting_polled_on_one_member_is_no_difference),
 	    cmocka_unit_test(acl_differences_are_listed_without_passwords),
 	    cmocka_unit_test(a_resync_is_advised_only_if_the_replica_can_load_it),
