@@ -160,6 +160,8 @@ libactions_a_SOURCES += \
 	src/actions/setting/data_setting.c src/actions/setting/data_setting.h \
 	src/actions/setting/set_setting.c src/actions/setting/set_setting.h \
 	src/actions/setting/set_setting_private.h \
+	src/actions/setting/setting_buffers.c \
 	src/actions/setting/setting_dialog.c \
+	src/actions/setting/setting_memory.c \
 	src/actions/setting/setting_request.h \
 	src/actions/setting/setting_run.c

@@ -137,9 +137,9 @@ static bool is_changing_master(const struct model *m, const struct node *n, int6
 	if (g && group_has_unfinished_switchover(m, g))
 		text_format(why, SENTENCE_BYTES,
 			    "a switchover of %s is unfinished: type :repair first", g->name);
-	else if (g && group_failover_running(m, g, now_ms))
-		text_format(why, SENTENCE_BYTES, "a failover of %s is running: wait for its end",
-			    g->name);
+	else if (g && group_failover_running(m, g, now_ms) && !group_failover_awaits_replicas(m, g))
+		text_format(why, SENTENCE_BYTES,
+			    "a failover of %s is running: wait for the new master", g->name);
 	else
 		return false;
 	return true;
@@ -162,7 +162,7 @@ static bool falls_below_use(const struct data_setting *s, const struct model *m,
 	else
 		text_format(why, SENTENCE_BYTES, "%s uses %s, so %s cannot fall below that",
 			    NAME_OF(m, n->id), setting_amount_text(s, used, amount), s->name);
-	return used == FACT_UNKNOWN || used > wanted;
+	return used == FACT_UNKNOWN || (used > wanted && !setting_may_fall_below_use(s, n));
 }
 
 const char *setting_obstacle(const struct action *a, const struct model *m, int64_t now_ms,
@@ -181,8 +181,10 @@ const char *setting_obstacle(const struct action *a, const struct model *m, int6
 				    NAME_OF(m, p->members[i].node_id));
 			return why;
 		}
-		if (is_changing_master(m, n, now_ms, why) ||
-		    (r->has_value && falls_below_use(p->setting, m, n, r->value.parts[0], why)))
+		if (is_changing_master(m, n, now_ms, why))
+			return why;
+		if (r->has_value && (falls_below_use(p->setting, m, n, r->value.parts[0], why) ||
+				     setting_leaves_no_room(a, m, &p->members[i], why)))
 			return why;
 	}
 	return NULL;

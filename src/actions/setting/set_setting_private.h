@@ -5,7 +5,10 @@
 #include "actions/action/sentinels.h"
 #include "actions/setting/set_setting.h"
 
-#define NAME_OF(m, id) node_names(m, &(id), 1, (char[NODE_NAMES_BYTES]){0}, NODE_NAMES_BYTES)
+#define NAME_OF(m, id)       node_names(m, &(id), 1, (char[NODE_NAMES_BYTES]){0}, NODE_NAMES_BYTES)
+#define AMOUNT_OF(p, amount) setting_amount_text((p)->setting, amount, (char[SETTING_TEXT_MAX]){0})
+#define NOTE(a, label, ...)  sheet_line_add(&(a)->sheet, HEALTH_OK, label, __VA_ARGS__)
+#define WARN(a, label, ...)  sheet_line_add(&(a)->sheet, HEALTH_WARNING, label, __VA_ARGS__)
 
 enum member_progress {
 	MEMBER_UNREAD,
@@ -51,6 +54,24 @@ bool setting_member_falls(const struct action *a, const struct setting_member *m
 /* Lists the scopes that Tab steps through, and returns their number. */
 size_t setting_scopes(const struct action *a, const struct model *m, enum setting_scope out[3]);
 enum sheet_state setting_awaits(const struct action *a);
+
+/* --- setting_memory.c --- */
+/* True for the maxmemory of a cache, which evicts the excess. */
+bool setting_may_fall_below_use(const struct data_setting *s, const struct node *n);
+/* True if the value would make the member lose or refuse all keys. It then writes into `why`. */
+bool setting_leaves_no_room(const struct action *a, const struct model *m,
+			    const struct setting_member *member, char why[static SENTENCE_BYTES]);
+void setting_warn_of_backlog_growth(struct action *a, const struct model *m);
+void setting_summarize_memory(const struct action *a, const struct model *m,
+			      struct sheet_summary *out);
+
+/* --- setting_buffers.c --- */
+/* Like setting_member_falls, but false if the server goes on to apply the same limits. */
+bool setting_member_falls_in_effect(const struct action *a, const struct model *m,
+				    const struct setting_member *member);
+void setting_describe_buffers(struct action *a, const struct model *m);
+void setting_summarize_buffers(const struct action *a, const struct model *m,
+			       struct sheet_summary *out);
 
 /* --- setting_dialog.c --- */
 void setting_describe(struct action *a, const struct model *m, int64_t now_ms);

@@ -6,19 +6,16 @@
 
 #include "actions/failover/failover.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/health/availability.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/state/server_state.h"
 #include "base/mem.h"
-#include "base/number.h"
 #include "base/text.h"
 #include "model/short_names.h"
 
 #define OWN_LINES_MAX    9 /* more members than this share a line if their values are equal */
 #define MEMBER_LINES_MAX 12
 
-#define WARN(a, label, ...) sheet_line_add(&(a)->sheet, HEALTH_WARNING, label, __VA_ARGS__)
-#define TEXT_OF(p, value)   setting_value_text((p)->setting, value, (char[SETTING_TEXT_MAX]){0})
+#define TEXT_OF(p, value) setting_value_text((p)->setting, value, (char[SETTING_TEXT_MAX]){0})
 
 /* --- members ---------------------------------------------------------------------------------- */
 
@@ -167,6 +164,25 @@ static void list_members(struct action *a, const struct model *m, member_writer 
 		     p->absent_count == 1 ? "it is" : "they are");
 }
 
+/* Lists what can keep a server from starting with its rewritten file. */
+static void describe_restart(struct action *a, const struct model *m)
+{
+	const struct setting_plan *p = a->plan;
+	char module[SENTENCE_BYTES];
+	bool has_module = false;
+
+	for (size_t i = 0; i < p->count; i++) {
+		const struct node *n = model_node(m, p->members[i].node_id);
+		const char *caveat = n ? restart_user_caveat(n) : NULL;
+
+		has_module = has_module || (n && restart_module_warning(n, module));
+		if (caveat)
+			sheet_line_add_once(&a->sheet, HEALTH_OK, "restart", caveat);
+	}
+	if (has_module)
+		WARN(a, "restart", "%s", module);
+}
+
 void setting_describe_result(struct action *a, const struct model *m)
 {
 	const struct setting_plan *p = a->plan;
@@ -175,6 +191,12 @@ void setting_describe_result(struct action *a, const struct model *m)
 	list_members(a, m, write_result);
 	if (p->rewrite_errors > 0)
 		WARN(a, "config files", "correct the cause, then repeat :set or type :rewrite");
+	for (size_t i = 0; i < p->count; i++) {
+		if (p->members[i].progress == MEMBER_REWRITTEN) {
+			describe_restart(a, m);
+			break;
+		}
+	}
 }
 
 /* --- warnings --------------------------------------------------------------------------------- */
@@ -208,7 +230,7 @@ static void warn_of_use(struct action *a, const struct model *m)
 	for (size_t i = 0; p->setting->usage && wanted != 0 && i < p->count; i++) {
 		const struct node *n = model_node(m, p->members[i].node_id);
 
-		if (!n)
+		if (!n || setting_may_fall_below_use(p->setting, n))
 			continue;
 		p->setting->usage(&n->info, &used, &limit);
 		if (used >= wanted) {
@@ -216,41 +238,6 @@ static void warn_of_use(struct action *a, const struct model *m)
 			return;
 		}
 	}
-}
-
-static int64_t free_bytes(const struct info_facts *f)
-{
-	return max_i64(f->maxmemory_bytes - maxmemory_counted_bytes(f), 0);
-}
-
-/* Returns a member whose maxmemory has no room for the larger backlog, or NULL. */
-static const struct node *lacks_room_for_backlog(const struct action *a, const struct model *m)
-{
-	const struct setting_plan *p = a->plan;
-	int64_t wanted = a->on.setting.value.parts[0];
-
-	for (size_t i = 0; p->setting->is_backlog && i < p->count; i++) {
-		const struct node *n = model_node(m, p->members[i].node_id);
-
-		if (n && wanted > p->members[i].old.parts[0] && n->info.maxmemory_bytes > 0 &&
-		    n->info.used_memory_bytes != FACT_UNKNOWN &&
-		    wanted - max_i64(n->info.backlog_histlen_bytes, 0) > free_bytes(&n->info))
-			return n;
-	}
-	return NULL;
-}
-
-static void warn_of_backlog(struct action *a, const struct model *m)
-{
-	const struct setting_plan *p = a->plan;
-	const struct node *n = lacks_room_for_backlog(a, m);
-	char amount[SETTING_TEXT_MAX];
-
-	if (n)
-		WARN(a, "maxmemory",
-		     "the backlog counts toward it, and %s has only %s free: raise maxmemory first",
-		     NAME_OF(m, n->id),
-		     setting_amount_text(p->setting, free_bytes(&n->info), amount));
 }
 
 static void warn_of_timeout(struct action *a, const struct model *m)
@@ -285,32 +272,27 @@ static void describe_files(struct action *a, const struct model *m)
 {
 	const struct setting_plan *p = a->plan;
 	bool rewrites = action_rewrite_policy(a, m) != REWRITE_NEVER;
-	char module[SENTENCE_BYTES] = "", warning[SENTENCE_BYTES];
 	size_t files = 0;
 
-	for (size_t i = 0; i < p->count; i++) {
-		const struct node *n = model_node(m, p->members[i].node_id);
-
+	for (size_t i = 0; i < p->count; i++)
 		files += p->members[i].has_file;
-		if (n && p->members[i].has_file && restart_module_warning(n, warning))
-			text_format(module, sizeof(module), "%s", warning);
-	}
 	if (files > 0 && model_rewrite_policy(m, a->on.deployment_id) != REWRITE_NEVER)
 		a->sheet.files_key = a->declines_rewrite ? "rewrite files" : "do not rewrite";
-	if (!rewrites)
+	if (!rewrites) {
 		WARN(a, "config files",
 		     "not rewritten: put \"%s %s\" there, or a restart undoes this", a->argv[2],
 		     a->argv[3]);
-	else if (files < p->count)
+		return;
+	}
+	if (files > 0)
+		NOTE(a, "config files",
+		     "will be rewritten (CONFIG REWRITE); at a restart, the command line or an "
+		     "included file can override the value");
+	if (files < p->count)
 		WARN(a, "config files",
 		     "%zu of %zu servers run without a file: a restart undoes this there",
 		     p->count - files, p->count);
-	else
-		sheet_line_add(
-		    &a->sheet, HEALTH_OK, "config files",
-		    "will be rewritten (CONFIG REWRITE), so the value outlasts a restart");
-	if (rewrites && module[0])
-		WARN(a, "restart", "%s", module);
+	describe_restart(a, m);
 }
 
 void setting_describe(struct action *a, const struct model *m, int64_t now_ms)
@@ -326,7 +308,8 @@ void setting_describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	warn_of_memory(a, m);
 	warn_of_use(a, m);
-	warn_of_backlog(a, m);
+	setting_warn_of_backlog_growth(a, m);
+	setting_describe_buffers(a, m);
 	warn_of_timeout(a, m);
 	warn_of_candidates(a, m);
 	describe_files(a, m);
@@ -356,19 +339,6 @@ static void add_choices(const struct action *a, const struct model *m, struct sh
 			    node_short_name(m, model_node(m, a->on.node_id)));
 }
 
-static void summarize_backlog(const struct action *a, const struct model *m,
-			      struct sheet_summary *out)
-{
-	const struct node *n = lacks_room_for_backlog(a, m);
-
-	if (n && maxmemory_evicts_nothing(&n->info))
-		summary_set(out, SUMMARY_CLIENTS, HEALTH_CRITICAL,
-			    "a master refuses writes once the backlog has filled its memory");
-	else if (n)
-		summary_set(out, SUMMARY_LOSS, HEALTH_CRITICAL,
-			    "a master evicts keys as the backlog fills");
-}
-
 void setting_summarize(const struct action *a, const struct model *m, int64_t now_ms,
 		       struct sheet_summary *out)
 {
@@ -385,9 +355,11 @@ void setting_summarize(const struct action *a, const struct model *m, int64_t no
 	if (a->sheet.state != SHEET_CONFIRM)
 		return;
 	for (size_t i = 0; i < p->count; i++)
-		falls |= p->setting->effect_of_fall && setting_member_falls(a, &p->members[i]);
+		falls |= p->setting->effect_of_fall &&
+			 setting_member_falls_in_effect(a, m, &p->members[i]);
 	summary_set(out, SUMMARY_LOSS, HEALTH_OK, "none");
 	summary_set(out, SUMMARY_CLIENTS, falls ? HEALTH_WARNING : HEALTH_OK, "%s",
 		    falls ? p->setting->effect_of_fall : "no interruption");
-	summarize_backlog(a, m, out);
+	setting_summarize_buffers(a, m, out);
+	setting_summarize_memory(a, m, out);
 }

@@ -93,6 +93,11 @@ bool maxmemory_evicts_nothing(const struct info_facts *f)
 	       (evicts_volatile_only(f) && f->volatile_keys == 0);
 }
 
+bool maxmemory_evicts_any_key(const struct info_facts *f)
+{
+	return strncmp(f->maxmemory_policy, "allkeys-", 8) == 0;
+}
+
 static bool out_of_memory(const struct node *n, struct availability *s)
 {
 	const struct info_facts *f = &n->info;

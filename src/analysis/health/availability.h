@@ -90,6 +90,8 @@ int64_t maxmemory_counted_bytes(const struct info_facts *f);
  * True if the server has no key that it may evict, so that it refuses every write above maxmemory.
  */
 bool maxmemory_evicts_nothing(const struct info_facts *f);
+/* True under an allkeys policy, as in a cache. */
+bool maxmemory_evicts_any_key(const struct info_facts *f);
 /*
  * True if n refuses all clients, or all new ones, and has never returned INFO. The error replies
  * prove that n is running, so its state is not "unknown".

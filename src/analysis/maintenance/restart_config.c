@@ -69,3 +69,12 @@ bool restart_module_warning(const struct node *n, char out[static SENTENCE_BYTES
 	    endpoint_format(&n->addr, addr), module.name);
 	return true;
 }
+
+/* No command shows where a user was defined. 7.0 refuses a duplicate (acl.c:ACLAppendUserForLoading). */
+const char *restart_user_caveat(const struct node *n)
+{
+	if (n->info.has_config_file == 0 || !node_version_from(n, 7, 0))
+		return NULL;
+	return "if an included file or the command line defines a user, remove its duplicate from "
+	       "the rewritten file, or the server will not start";
+}

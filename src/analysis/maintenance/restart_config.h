@@ -26,5 +26,7 @@ enum restart_role restart_role_of(const struct model *m, const struct node *n, c
 const char *restart_rewrite_obstacle(const struct model *m, const struct node *n);
 /* Writes what to check if n has a file and a module that is not built in; else returns false. */
 bool restart_module_warning(const struct node *n, char out[static SENTENCE_BYTES]);
+/* Returns how a rewritten file may keep n from starting, as a static clause; or NULL. */
+const char *restart_user_caveat(const struct node *n);
 
 #endif

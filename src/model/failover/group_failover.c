@@ -75,6 +75,14 @@ bool group_failover_running(const struct model *m, const struct group *g, int64_
 		strcmp(master->info.failover_state, "failover-in-progress") == 0);
 }
 
+bool group_failover_awaits_replicas(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	return g->failover.phase == PHASE_RECONF && master && node_answers(master) &&
+	       node_says_master(master) && group_promotes(m, g, master);
+}
+
 const char *group_failover_phase(const struct group *g, int64_t now_ms)
 {
 	static const char *const phases[] = {

@@ -6,6 +6,11 @@
 
 /* True while a responding server runs a failover that it can still complete. */
 bool group_failover_running(const struct model *m, const struct group *g, int64_t now_ms);
+/*
+ * True if the Sentinels' failover has promoted the group's master, which serves, and only waits for the
+ * other replicas. That can last until failover-timeout (sentinel.c:sentinelFailoverDetectEnd).
+ */
+bool group_failover_awaits_replicas(const struct model *m, const struct group *g);
 /* True if n aborted a transaction during the last failover, and is still a replica. */
 bool group_promotion_was_aborted(const struct group *g, const struct node *n, int64_t now_ms);
 /* True if the chosen replica was loading or busy, and missed its promotion. Another Sentinel can

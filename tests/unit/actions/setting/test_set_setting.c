@@ -1,12 +1,20 @@
 /* `:set` for data nodes: values, refusals, warnings, the order of its commands, and errors. */
 #include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/config_said.h"
 
 #include "actions/setting/set_setting.h"
 #include "base/text.h"
 #include "io/redis/settings.h"
+#include "model/failover/group_failover.h"
 #include "model/switchover/unfinished_switchover.h"
 
 #define MB (INT64_C(1) << 20)
+
+#define POLICY(name) "maxmemory_policy:" name "\r\n"
+#define BACKLOG(size, filled)                                                                      \
+	"repl_backlog_active:1\r\nrepl_backlog_size:" #size "\r\nrepl_backlog_histlen:" #filled    \
+	"\r\n"
+#define REDIS_6 "redis_version:6.2.14\r\n"
 
 enum { MASTER = 21001, REPLICA, OTHER_REPLICA };
 
@@ -20,16 +28,30 @@ struct servers {
 	char sent[200]; /* "SET 2 REWRITE 1 ..." */
 };
 
-static void report_memory(struct world *w, int port, int64_t used, int64_t limit)
+/* `more` has further lines of INFO, which override the others. */
+static void report_info(struct world *w, int port, int64_t used, int64_t limit, const char *more)
 {
 	infof(w, id_at(w, port),
 	      INFO_HEAD "config_file:/etc/redis.conf\r\n# Clients\r\nconnected_clients:50\r\n"
 			"maxclients:200\r\n# Memory\r\nused_memory:%lld\r\nmaxmemory:%lld\r\n"
-			"total_system_memory:1073741824\r\n# Replication\r\n%s",
+			"total_system_memory:1073741824\r\n# Replication\r\n%s%s",
 	      "standalone", port, (long long)used, (long long)limit,
-	      port == MASTER ? "role:master\r\n" LISTED(0, 21002, 5000) LISTED(1, 21003, 5000)
+	      port == MASTER ? "role:master\r\nconnected_slaves:2\r\n" LISTED(0, 21002, 5000)
+				   LISTED(1, 21003, 5000)
 			     : "role:slave\r\nmaster_host:" HOST
-			       "\r\nmaster_port:21001\r\n" INFO_LINKED "slave_priority:100\r\n");
+			       "\r\nmaster_port:21001\r\n" INFO_LINKED "slave_priority:100\r\n",
+	      more);
+}
+
+static void report_memory(struct world *w, int port, int64_t used, int64_t limit)
+{
+	report_info(w, port, used, limit, "");
+}
+
+static void report_all(struct world *w, int64_t used, int64_t limit, const char *more)
+{
+	for (int port = MASTER; port <= OTHER_REPLICA; port++)
+		report_info(w, port, used, limit, more);
 }
 
 static struct servers group_with(const char *value)
@@ -121,6 +143,15 @@ static void end(struct servers *s)
 	world_end(&s->w);
 }
 
+static const char *summary_row(const struct servers *s, enum summary_row row)
+{
+	static struct sheet_summary summary;
+
+	summary = (struct sheet_summary){0};
+	s->a->kind->summarize(s->a, s->w.m, s->w.now, &summary);
+	return summary.rows[row].text;
+}
+
 static void test_values(void **state)
 {
 	static const struct {
@@ -191,7 +222,7 @@ static void test_current_use(void **state)
 	assert_false(open_set(&s, MASTER, "maxmemory", "16mb"));
 	assert_has(s.a->sheet.outcome, "21003 uses 20.0mb");
 	assert_false(open_set(&s, MASTER, "maxclients", "40"));
-	assert_has(s.a->sheet.outcome, "uses 50");
+	assert_has(s.a->sheet.outcome, "uses 52");
 
 	assert_true(open_set(&s, MASTER, "maxmemory", "24mb"));
 	assert_true(has_line(s.a, "master", "32mb FALLS to 24mb"));
@@ -216,6 +247,180 @@ static void test_first_limit(void **state)
 	assert_false(open_set(&s, MASTER, "maxmemory", "19mb"));
 	assert_has(s.a->sheet.outcome, "uses 20.0mb");
 	assert_true(open_set(&s, MASTER, "maxmemory", "20mb"));
+	end(&s);
+}
+
+static void test_only_a_cache_shrinks(void **state)
+{
+	struct servers s = group_with("33554432");
+
+	(void)state;
+	report_all(&s.w, 32 * MB, 32 * MB, POLICY("allkeys-lru") BACKLOG(1048576, 1048576));
+	assert_true(open_set(&s, MASTER, "maxmemory", "24mb"));
+	assert_has(summary_row(&s, SUMMARY_LOSS), "21001 evicts keys: up to 8.0mb of the 32.0mb");
+	assert_false(has_line(s.a, "too low", ""));
+	assert_true(open_set(&s, MASTER, "maxmemory", "33mb"));
+	assert_string_equal(summary_row(&s, SUMMARY_LOSS), "none");
+	assert_false(open_set(&s, MASTER, "maxmemory", "24kb"));
+	assert_has(s.a->sheet.outcome, "no room for keys");
+	assert_false(open_set(&s, MASTER, "maxclients", "40"));
+
+	assert_true(open_set(&s, REPLICA, "maxmemory", "24mb"));
+	assert_true(action_choose_scope(s.a, s.w.m, s.w.now));
+	answer_all(&s);
+	assert_has(summary_row(&s, SUMMARY_LOSS), "if it is promoted, 127.0.0.1:21002 evicts");
+
+	report_info(&s.w, REPLICA, 32 * MB, 32 * MB, POLICY("volatile-lru"));
+	assert_false(open_set(&s, MASTER, "maxmemory", "24mb"));
+	assert_has(s.a->sheet.outcome, "21002 uses 32.0mb");
+	end(&s);
+}
+
+static void test_backlog_counts_toward_maxmemory(void **state)
+{
+	struct servers s = group_with("268435456");
+
+	(void)state;
+	report_all(&s.w, 22 * MB, 256 * MB, POLICY("allkeys-lru") BACKLOG(134217728, 0));
+	assert_false(open_set(&s, MASTER, "maxmemory", "100mb"));
+	assert_has(s.a->sheet.outcome, "its backlog of 128.0mb counts toward maxmemory");
+	assert_false(open_set(&s, MASTER, "repl-backlog-size", "1gb"));
+	assert_has(s.a->sheet.outcome, "its maxmemory of 256.0mb");
+	assert_true(open_set(&s, MASTER, "maxmemory", "140mb"));
+	assert_true(has_line(s.a, "backlog", "can grow by 128.0mb"));
+	assert_has(summary_row(&s, SUMMARY_LOSS), "for the backlog: up to 10.0mb");
+	assert_true(open_set(&s, MASTER, "maxmemory", "160mb"));
+	assert_false(has_line(s.a, "backlog", ""));
+	assert_string_equal(summary_row(&s, SUMMARY_LOSS), "none");
+
+	report_all(&s.w, 22 * MB, 256 * MB, POLICY("noeviction") BACKLOG(134217728, 0));
+	assert_true(open_set(&s, MASTER, "maxmemory", "140mb"));
+	assert_has(summary_row(&s, SUMMARY_CLIENTS), "refuses writes");
+
+	/* Redis 6.2 has allocated all of it already. */
+	report_all(&s.w, 150 * MB, 256 * MB, REDIS_6 BACKLOG(134217728, 0));
+	assert_true(open_set(&s, MASTER, "maxmemory", "160mb"));
+	assert_false(has_line(s.a, "backlog", ""));
+	end(&s);
+}
+
+static void test_value_on_the_line_is_refused_too(void **state)
+{
+	struct servers s = group_with("0");
+	const struct node *n = node_at(&s.w, MASTER);
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id,
+	    .group_id = n->group_id,
+	    .setting = {.name = "maxmemory", .has_value = true, .value = {{100 * MB}}}};
+
+	(void)state;
+	report_all(&s.w, 22 * MB, 0, POLICY("allkeys-lru") BACKLOG(134217728, 0));
+	s.a = action_open(&action_set_setting, &on, s.w.m, NULL, s.w.now);
+	answer_all(&s);
+	assert_int_equal(s.a->sheet.state, SHEET_BLOCKED);
+	assert_has(s.a->sheet.outcome, "no room for keys");
+	end(&s);
+}
+
+static void test_too_small_a_rise_is_no_harm(void **state)
+{
+	struct servers s = group_with("33554432");
+
+	(void)state;
+	report_all(&s.w, 22 * MB, 32 * MB, POLICY("allkeys-lru") BACKLOG(134217728, 0));
+	assert_true(open_set(&s, MASTER, "maxmemory", "100mb"));
+	assert_true(has_line(s.a, "backlog", "counts toward maxmemory"));
+	assert_string_equal(summary_row(&s, SUMMARY_LOSS), "none");
+	end(&s);
+}
+
+static void test_old_server_empties_its_backlog(void **state)
+{
+	struct servers s = group_with("1048576");
+
+	(void)state;
+	report_all(&s.w, 10 * MB, 0, BACKLOG(1048576, 500) "connected_slaves:1\r\n");
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "64mb"));
+	assert_false(has_line(s.a, "backlog", ""));
+	report_all(&s.w, 10 * MB, 0, REDIS_6 BACKLOG(1048576, 500));
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "64mb"));
+	assert_true(has_line(s.a, "backlog", "connected replicas are not affected"));
+	assert_string_equal(summary_row(&s, SUMMARY_CLIENTS), "no interruption");
+	report_info(&s.w, MASTER, 10 * MB, 0,
+		    REDIS_6 BACKLOG(1048576, 500) "connected_slaves:1\r\n");
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "64mb"));
+	assert_has(summary_row(&s, SUMMARY_CLIENTS), "will need a full resync");
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "1mb"));
+	assert_false(has_line(s.a, "backlog", ""));
+	end(&s);
+}
+
+static void test_backlog_raises_the_buffer_limit(void **state)
+{
+	struct servers s = group_with("slave 67108864 0 0");
+
+	(void)state;
+	report_all(&s.w, 10 * MB, 0, BACKLOG(134217728, 500));
+	assert_true(open_set(&s, MASTER, "client-output-buffer-limit", "32mb 0 0"));
+	assert_true(has_line(s.a, "hard limit", "uses 128.0mb instead"));
+	assert_string_equal(summary_row(&s, SUMMARY_CLIENTS), "no interruption");
+	assert_true(open_set(&s, MASTER, "client-output-buffer-limit", "0 0 0"));
+	assert_false(has_line(s.a, "hard limit", ""));
+	report_all(&s.w, 10 * MB, 0, REDIS_6 BACKLOG(134217728, 500));
+	assert_true(open_set(&s, MASTER, "client-output-buffer-limit", "32mb 0 0"));
+	assert_false(has_line(s.a, "hard limit", ""));
+	assert_has(summary_row(&s, SUMMARY_CLIENTS), "dropped sooner");
+	end(&s);
+
+	s = group_with("1048576");
+	apply_config_reply(&s.w, MASTER, "client-output-buffer-limit", "slave 8388608 0 0");
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "16mb"));
+	assert_true(has_line(s.a, "replicas", "from 8.0mb to 16.0mb"));
+	report_all(&s.w, 10 * MB, 0, REDIS_6);
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "16mb"));
+	assert_true(has_line(s.a, "replicas", "missed more than 8.0mb"));
+	end(&s);
+}
+
+static void test_rewrite_promises_no_restart(void **state)
+{
+	struct servers s = group_with("33554432");
+
+	(void)state;
+	assert_true(open_set(&s, MASTER, "maxmemory", "40mb"));
+	assert_true(
+	    has_line(s.a, "config files", "the command line or an included file can override"));
+	assert_true(has_line(s.a, "restart", "defines a user"));
+	run(&s, "40mb");
+	assert_true(has_line(s.a, "restart", "defines a user"));
+	model_set_rewrite_policy(s.w.m, 0, REWRITE_NEVER);
+	assert_true(open_set(&s, MASTER, "maxmemory", "48mb"));
+	assert_false(has_line(s.a, "restart", ""));
+	end(&s);
+}
+
+#define OLD_MASTER "mymaster 127.0.0.1 21001"
+#define PROMOTED   "slave 127.0.0.1:21002 127.0.0.1 21002 @ " OLD_MASTER
+
+static void test_failover_blocks_until_its_master_serves(void **state)
+{
+	struct servers s = group_with("60");
+
+	(void)state;
+	link_lost(&s.w, MASTER);
+	message(&s.w, 26001, "+try-failover", "master " OLD_MASTER);
+	message(&s.w, 26001, "+selected-slave", PROMOTED);
+	assert_false(open_set(&s, REPLICA, "repl-timeout", "90"));
+	assert_has(s.a->sheet.outcome, "a failover of mymaster is running");
+	message(&s.w, 26001, "+promoted-slave", PROMOTED);
+	assert_false(open_set(&s, REPLICA, "repl-timeout", "90"));
+	tick(&s.w, 100);
+	info_master(&s.w, REPLICA, 5000, "");
+	masters(&s.w, 26002, REPLICA, 1, 0);
+	assert_true(group_failover_running(s.w.m, group_of(&s.w, REPLICA), s.w.now));
+	assert_true(open_set(&s, REPLICA, "repl-timeout", "90"));
+	apply_unfinished_switchover(s.w.m, (struct node *)node_at(&s.w, REPLICA), 1000);
+	assert_false(open_set(&s, REPLICA, "repl-timeout", "90"));
 	end(&s);
 }
 
@@ -330,11 +535,23 @@ static void test_scopes(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(test_values),         cmocka_unit_test(test_order),
-	    cmocka_unit_test(test_current_use),    cmocka_unit_test(test_unfinished_switchover),
-	    cmocka_unit_test(test_warnings),       cmocka_unit_test(test_errors),
-	    cmocka_unit_test(test_rewrite_policy), cmocka_unit_test(test_scopes),
+	    cmocka_unit_test(test_values),
+	    cmocka_unit_test(test_order),
+	    cmocka_unit_test(test_current_use),
+	    cmocka_unit_test(test_unfinished_switchover),
+	    cmocka_unit_test(test_warnings),
+	    cmocka_unit_test(test_errors),
+	    cmocka_unit_test(test_rewrite_policy),
+	    cmocka_unit_test(test_scopes),
 	    cmocka_unit_test(test_first_limit),
+	    cmocka_unit_test(test_only_a_cache_shrinks),
+	    cmocka_unit_test(test_backlog_counts_toward_maxmemory),
+	    cmocka_unit_test(test_value_on_the_line_is_refused_too),
+	    cmocka_unit_test(test_too_small_a_rise_is_no_harm),
+	    cmocka_unit_test(test_old_server_empties_its_backlog),
+	    cmocka_unit_test(test_backlog_raises_the_buffer_limit),
+	    cmocka_unit_test(test_rewrite_promises_no_restart),
+	    cmocka_unit_test(test_failover_blocks_until_its_master_serves),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
