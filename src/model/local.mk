@@ -69,6 +69,7 @@ libmodel_a_SOURCES += \
 	src/model/cluster/cluster_state.c src/model/cluster/cluster_state.h \
 	src/model/cluster/event_sources.c \
 	src/model/cluster/failure_reports.c \
+	src/model/cluster/functions.c src/model/cluster/functions.h \
 	src/model/cluster/migrations.c src/model/cluster/migrations.h \
 	src/model/cluster/nodes_digest.c src/model/cluster/nodes_digest.h \
 	src/model/cluster/reset.c src/model/cluster/reset.h \

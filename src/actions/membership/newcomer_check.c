@@ -7,6 +7,8 @@
 #include "analysis/cluster/node_listing.h"
 #include "analysis/drift/resync_check.h"
 #include "base/units.h"
+#include "model/cluster/functions.h"
+#include "model/short_names.h"
 
 #define BLOCK(fmt, ...) action_block(a, "%s " fmt, a->subject, __VA_ARGS__)
 #define BLOCK_FOR(text) BLOCK("%s", text)
@@ -28,6 +30,28 @@ const struct node *newcomer_cluster_member(const struct action *a, const struct 
 	const struct node *n = d && p->peers.id[0] ? cluster_member_of_id(m, d, p->peers.id) : NULL;
 
 	return n && n->member ? n : NULL;
+}
+
+bool newcomer_gets_data_of(const struct action *a, const struct model *m, const struct node *n)
+{
+	if (newcomer_attaches(a) && n->id == a->old_master_id)
+		return true;
+	bool starts_shard =
+	    !newcomer_attaches(a) || !node_has_slots(model_node(m, a->old_master_id));
+
+	return starts_shard && node_has_slots(n) && n->info_at_ms != 0;
+}
+
+bool newcomer_lacks_functions(const struct action *a, const struct model *m,
+			      char out[static SENTENCE_BYTES])
+{
+	const struct newcomer *p = a->plan;
+	const struct node *source = functions_source(m, a->on.deployment_id);
+
+	if (newcomer_attaches(a) || !functions_are_missing(&p->server, source))
+		return false;
+	functions_missing_text(m, "it", &p->server, source, out);
+	return true;
 }
 
 static bool check_kind(struct action *a, const struct node *master)
@@ -148,6 +172,19 @@ static bool check_data(struct action *a, const struct model *m)
 		     reason ? reason : "its replication history does not prove an older copy");
 }
 
+static bool check_loading(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	char remedy[RESYNC_REMEDY_BYTES];
+
+	FOR_EACH_NODE(n, m, a->on.deployment_id)
+		if (newcomer_gets_data_of(a, m, n) &&
+		    resync_load_obstacle(&p->server, n, OBSTACLE_NONE, remedy))
+			return BLOCK("could not load the data of %s: %s, and restart it",
+				     node_short_name(m, n), remedy);
+	return true;
+}
+
 static bool check_commands(struct action *a)
 {
 	const struct newcomer *p = a->plan;
@@ -173,15 +210,10 @@ bool newcomer_is_fit(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
 	const struct node *master = model_node(m, a->old_master_id);
-	char remedy[RESYNC_REMEDY_BYTES];
 
 	if (!master)
 		return action_block(a, "the master has left");
-	if (!check_kind(a, master) || !check_deployment(a, m) || !check_replication(a, m) ||
-	    !(p->is_cluster ? check_peers(a, m, master) : check_sentinels(a, m)) ||
-	    !check_data(a, m))
-		return false;
-	if (newcomer_attaches(a) && resync_check(&p->server, master, OBSTACLE_NONE, remedy))
-		return BLOCK("could not load the master's data: %s", remedy);
-	return check_commands(a);
+	return check_kind(a, master) && check_deployment(a, m) && check_replication(a, m) &&
+	       (p->is_cluster ? check_peers(a, m, master) : check_sentinels(a, m)) &&
+	       check_data(a, m) && check_loading(a, m) && check_commands(a);
 }

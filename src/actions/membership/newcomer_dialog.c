@@ -5,8 +5,11 @@
 #include <strings.h>
 
 #include "actions/action/targeted.h"
+#include "analysis/clients/client_recovery.h"
 #include "analysis/health/availability.h"
+#include "analysis/maintenance/restart_config.h"
 #include "analysis/replication/redundancy.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "io/redis/credentials.h"
@@ -87,19 +90,55 @@ static void describe_login(struct action *a)
 		WARN("no password", "unlike the master, it lets anybody read the data");
 }
 
+/*
+ * Counts the clients that may write: not the inspection, the Sentinels' two connections each, or any
+ * monitoring by redoubt. A cluster node without slots accepts no writes anyway.
+ */
+static int64_t count_applications(const struct newcomer *p, const struct model *m)
+{
+	const struct info_facts *f = &p->server.info;
+	int64_t count = max_i64(f->connected_clients, 0) - 1 - 2 * p->sentinels;
+
+	FOR_EACH_MODEL_NODE(n, m)
+		if (strcmp(n->run_id, f->run_id) == 0)
+			count -= client_recovery_redoubt_connections(m, n);
+	return p->is_cluster ? 0 : count;
+}
+
 static void describe_clients(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
-	const struct info_facts *f = &p->server.info;
-	int64_t others = fact_add(f->connected_clients, -1);
+	int64_t others = count_applications(p, m);
 
-	/* redoubt and the Sentinels have connections to a server that they monitor. */
-	FOR_EACH_MODEL_NODE(n, m)
-		if (strcmp(n->run_id, f->run_id) == 0)
-			return;
-	if (!p->is_cluster && f->connected_clients > 1)
+	if (others > 0)
 		WARN("in use?", "%lld other client%s connected to it, and could no longer write",
 		     (long long)others, others == 1 ? " is" : "s are");
+}
+
+/* newcomer_is_fit refuses a server that is known to have too few. */
+static void describe_databases(struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	enum server_config setting = server_databases_setting(&p->server);
+	int64_t last = 0;
+
+	FOR_EACH_NODE(n, m, a->on.deployment_id)
+		if (newcomer_gets_data_of(a, m, n))
+			last = max_i64(last, n->info.last_database);
+	if (server_databases(&p->server) == FACT_UNKNOWN &&
+	    last >= server_config_of(&p->server, setting, NULL))
+		WARN("databases",
+		     "it does not report %s, which must be above %lld to load the data",
+		     server_config_name(setting), (long long)last);
+}
+
+static void describe_functions(struct action *a, const struct model *m)
+{
+	char text[SENTENCE_BYTES];
+
+	if (newcomer_lacks_functions(a, m, text))
+		WARN("functions", "%s. Once it has joined, :copy-functions shows the command",
+		     text);
 }
 
 static void describe_memory(struct action *a, const struct node *master)
@@ -129,10 +168,13 @@ static void describe_file(struct action *a, const struct model *m)
 	}
 	if (may_rewrite)
 		a->sheet.files_key = a->declines_rewrite ? "rewrite its file" : "do not rewrite";
-	if (may_rewrite && !a->declines_rewrite)
-		NOTE("config file", "the new server's will be rewritten (CONFIG REWRITE)");
-	else
+	if (!may_rewrite || a->declines_rewrite) {
 		WARN("config file", "not rewritten: the result lists what to add to it");
+		return;
+	}
+	NOTE("config file", "the new server's will be rewritten (CONFIG REWRITE)");
+	if (restart_user_caveat(&p->server))
+		NOTE("restart", "%s", restart_user_caveat(&p->server));
 }
 
 static void describe_commands(struct action *a, const struct model *m)
@@ -172,6 +214,8 @@ void newcomer_describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (!master || !is_inspected(a))
 		return;
 	describe_clients(a, m);
+	describe_databases(a, m);
+	describe_functions(a, m);
 	describe_memory(a, master);
 	describe_login(a);
 	if (newcomer_attaches(a) && (p->is_never_promoted || a->on.newcomer.is_never_promoted))
@@ -187,10 +231,12 @@ void newcomer_describe(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- the summary ------------------------------------------------------------------------------ */
 
-static void summarize_effects(const struct action *a, const struct node *master,
-			      struct sheet_summary *out)
+static void summarize_effects(const struct action *a, const struct model *m,
+			      const struct node *master, struct sheet_summary *out)
 {
-	const struct info_facts *f = &((const struct newcomer *)a->plan)->server.info;
+	const struct newcomer *p = a->plan;
+	const struct info_facts *f = &p->server.info;
+	bool is_in_use = count_applications(p, m) > 0;
 	char keys[UNITS_BYTES], size[UNITS_BYTES];
 
 	if (f->keys > 0)
@@ -201,8 +247,9 @@ static void summarize_effects(const struct action *a, const struct node *master,
 	else
 		summary_set(out, SUMMARY_LOSS, HEALTH_OK, "none: it is empty");
 	if (newcomer_attaches(a))
-		summary_set(out, SUMMARY_CLIENTS, HEALTH_OK,
-			    "no interruption; the master %s to copy %s key%s (%s in memory)",
+		summary_set(out, SUMMARY_CLIENTS, is_in_use ? HEALTH_WARNING : HEALTH_OK,
+			    "%s; the master %s to copy %s key%s (%s in memory)",
+			    is_in_use ? "it becomes read-only" : "no interruption",
 			    f->keys > 0 ? "may fork" : "forks",
 			    units_count(master->info.keys, keys), master->info.keys == 1 ? "" : "s",
 			    units_bytes(master->info.used_memory_bytes, size));
@@ -266,7 +313,7 @@ void newcomer_summarize(const struct action *a, const struct model *m, int64_t n
 			    "answers there learns the password",
 			    a->subject);
 	if (a->sheet.state == SHEET_CONFIRM)
-		summarize_effects(a, master, out);
+		summarize_effects(a, m, master, out);
 	if (newcomer_attaches(a) && has_address(a) && !a->refusal)
 		summarize_choices(a, m, out);
 }

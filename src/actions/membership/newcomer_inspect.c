@@ -36,6 +36,12 @@ unsigned newcomer_begin_round(struct action *a, const struct newcomer_access *ac
 	       ~(newcomer_attaches(a) ? 0 : 1U << QUERY_MAY_ATTACH);
 }
 
+/* It is requested before the newcomer's INFO has shown its mode. */
+static enum server_config databases_setting(const struct newcomer *p)
+{
+	return p->is_cluster ? CONFIG_CLUSTER_DATABASES : CONFIG_DATABASES;
+}
+
 void newcomer_query_command(const struct action *a, enum newcomer_query query,
 			    struct action_command *out)
 {
@@ -47,7 +53,7 @@ void newcomer_query_command(const struct action *a, enum newcomer_query query,
 				  [QUERY_MASTERAUTH] = "masterauth",
 				  [QUERY_PROMOTION] = newcomer_promotion_setting(p),
 				  [QUERY_READ_ONLY] = "replica-read-only",
-				  [QUERY_DATABASES] = "databases"};
+				  [QUERY_DATABASES] = server_config_name(databases_setting(p))};
 
 	if (query <= QUERY_MAY_ATTACH) {
 		newcomer_step_command(p, tested[query], out);
@@ -127,7 +133,7 @@ static void read_setting(struct action *a, const struct model *m, enum newcomer_
 		p->is_writable_as_replica = reply_is(value, "no");
 	else
 		number_parse(value->str, value->len, 1, INT32_MAX,
-			     &p->server.config[CONFIG_DATABASES]);
+			     &p->server.config[databases_setting(p)]);
 }
 
 static void read_peer(struct newcomer *p, const struct model *m, const struct deployment *d,
@@ -135,15 +141,16 @@ static void read_peer(struct newcomer *p, const struct model *m, const struct de
 {
 	/* A node in a handshake has a temporary id. */
 	bool is_handshake = line->flags & CFLAG_HANDSHAKE;
+	bool is_reached = !is_handshake && line->link_connected;
+	const struct node *member = cluster_member_of_id(m, d, line->id);
 
 	p->peers.count++;
 	p->peers.members += is_handshake ? model_find_node(m, d->id, &line->addr) ||
 					       endpoint_equal(&line->addr, &p->master)
-					 : cluster_member_of_id(m, d, line->id) &&
-					       !cluster_member_of_id(m, d, line->id)->was_reset;
+					 : member && !member->was_reset;
 	p->peers.has_replicas |= strcmp(line->master_id, p->peers.id) == 0;
-	p->peers.knows_master |=
-	    !is_handshake && line->link_connected && strcmp(line->id, p->master_id) == 0;
+	p->peers.reached_voters += is_reached && member && newcomer_is_voter(d, member);
+	p->peers.knows_master |= is_reached && strcmp(line->id, p->master_id) == 0;
 }
 
 static bool read_cluster_nodes(struct action *a, const struct model *m, const struct reply *reply)
@@ -209,7 +216,8 @@ static void update_consent(struct action *a, const struct model *m)
 	struct server_report report = consent_report_of(&p->server.info);
 
 	report.connected_ms = p->access.connected_ms;
-	report.is_empty &= p->server.info.functions <= 0;
+	/* A full resync replaces functions, but a master keeps them. */
+	report.is_empty &= p->server.info.functions <= 0 || !newcomer_attaches(a);
 	report.names_member |= newcomer_follows_master(a, m);
 	consent_observe(a->consent, m, a->on.group_id);
 	consent_report_newcomer(a->consent, &p->server.addr, &report);

@@ -27,6 +27,7 @@ enum replication_login {
 struct newcomer_peers {
 	char id[ID_BYTES];
 	size_t count, members; /* the other nodes, and those of them that belong to this cluster */
+	size_t reached_voters; /* the voting masters that it is connected to */
 	bool has_slots, has_replicas, knows_master;
 };
 
@@ -49,6 +50,7 @@ struct newcomer {
 	unsigned steps, done; /* a bit for each enum join_step */
 	enum join_step step;  /* the last one that was sent */
 	int64_t advanced_ms;  /* the last reply to a command, or sign of a resync */
+	int64_t listed_ms;    /* when the model first had it as a cluster node; 0: not yet */
 	int64_t full_resyncs; /* the master's count before the first command */
 	char rewrite_error[NEWCOMER_ERROR_BYTES];
 };
@@ -69,6 +71,11 @@ static inline bool newcomer_has_step(const struct newcomer *p, enum join_step st
 bool newcomer_follows_master(const struct action *a, const struct model *m);
 /* Returns the newcomer's node if the model has it in this cluster, or NULL. */
 const struct node *newcomer_cluster_member(const struct action *a, const struct model *m);
+/* True if the newcomer will get the data of n: as its replica, or when n's slots move. */
+bool newcomer_gets_data_of(const struct action *a, const struct model *m, const struct node *n);
+/* For a new master, writes which functions it lacks. False if it lacks none. */
+bool newcomer_lacks_functions(const struct action *a, const struct model *m,
+			      char out[static SENTENCE_BYTES]);
 /* Judges the last round. False: a->blocked has the reason why the server cannot be added. */
 bool newcomer_is_fit(struct action *a, const struct model *m);
 
@@ -91,6 +98,8 @@ void newcomer_abort(struct action *a, enum action_stage stage, const char *why);
 
 /* --- newcomer_verify.c --- */
 
+/* True for a master with slots. While no slot is assigned, every master counts. */
+bool newcomer_is_voter(const struct deployment *d, const struct node *n);
 void newcomer_follow(struct action *a, const struct model *m, int64_t now_ms);
 
 /* --- newcomer_dialog.c --- */

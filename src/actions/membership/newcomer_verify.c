@@ -1,7 +1,6 @@
-/* Waits until a newcomer replicates, or until the cluster knows it, and words the result. */
+/* Waits until a newcomer replicates and its cluster lists it, and words the result. */
 #include "actions/membership/newcomer_private.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "analysis/cluster/node_listing.h"
@@ -67,6 +66,84 @@ static void succeed(struct action *a, const struct model *m, const char *result)
 		   "%s%s%s", result, obstacle ? "; but " : "", note);
 }
 
+/* --- membership in a cluster ------------------------------------------------------------------ */
+
+#define CHECK_BUS "check the cluster bus ports in both directions, and tls-cluster"
+
+struct voters {
+	size_t count, informed;
+	size_t unknown; /* they have not been polled since the newcomer was first listed */
+};
+
+bool newcomer_is_voter(const struct deployment *d, const struct node *n)
+{
+	return node_has_slots(n) ||
+	       (d->cluster && d->cluster->assigned == 0 && node_is_former_master(n));
+}
+
+static struct voters count_voters(const struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+	const struct node *member = newcomer_cluster_member(a, m);
+	struct voters v = {0};
+
+	FOR_EACH_NODE(n, m, d->id) {
+		if (n == member || !newcomer_is_voter(d, n))
+			continue;
+		v.count++;
+		/* The model records only deviations, so an older reply looks like agreement. */
+		if (!cluster_node_responds(n) || n->member->self_ms < p->listed_ms)
+			v.unknown++;
+		else if (member && node_listing_of(m, n, member) == LISTED_REACHED)
+			v.informed++;
+	}
+	return v;
+}
+
+static void report_no_handshake(struct action *a)
+{
+	newcomer_abort(a, ACTION_FAILED,
+		       "the new node and the cluster do not reach each other: " CHECK_BUS);
+}
+
+static void report_no_majority(struct action *a, const struct voters *v)
+{
+	const struct newcomer *p = a->plan;
+	bool is_listed = is_majority(v->informed, v->count);
+	bool is_unknown = !is_listed && is_majority(v->informed + v->unknown, v->count);
+	char why[SENTENCE_BYTES];
+
+	text_format(why, sizeof(why),
+		    is_listed ? "%s reaches %zu of %zu masters"
+			      : "%s is listed by %zu of %zu masters",
+		    a->subject, is_listed ? p->peers.reached_voters : v->informed, v->count);
+	if (is_unknown)
+		text_append(why, sizeof(why), ", and %zu did not answer redoubt", v->unknown);
+	else
+		text_append(why, sizeof(why), ", so %s: " CHECK_BUS,
+			    newcomer_attaches(a) ? "the cluster cannot promote it"
+						 : "it has not joined the cluster");
+	newcomer_abort(a, is_unknown ? ACTION_UNKNOWN : ACTION_FAILED, why);
+}
+
+/* True if most masters list the newcomer, and it reaches them. Ends the action if that is overdue. */
+static bool follow_membership(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct newcomer *p = a->plan;
+	const struct deployment *d = model_deployment(m, a->on.deployment_id);
+	const struct voters v = count_voters(a, m);
+
+	if (is_majority(v.informed, v.count) && is_majority(p->peers.reached_voters, v.count))
+		return true;
+	if (now_ms - p->advanced_ms > CONNECT_MS + GOSSIP_NODE_MS * (int64_t)d->member_count)
+		report_no_majority(a, &v);
+	else
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
+			    "%zu of %zu masters list it", v.informed, v.count);
+	return false;
+}
+
 /* --- a replica -------------------------------------------------------------------------------- */
 
 /* The replication id proves that the address has led it to this master. */
@@ -129,7 +206,8 @@ static void follow_replica(struct action *a, const struct model *m, const struct
 	int64_t resyncs = max_i64(master->info.sync_full, 0) - max_i64(p->full_resyncs, 0);
 
 	if (is_current && is_linked(a, m, master)) {
-		report_link(a, m, master);
+		if (!p->is_cluster || follow_membership(a, m, now_ms))
+			report_link(a, m, master);
 	} else if (is_current && is_syncing(p, master) && resyncs <= RESYNCS_MAX) {
 		p->advanced_ms = now_ms;
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "full resync");
@@ -142,59 +220,31 @@ static void follow_replica(struct action *a, const struct model *m, const struct
 	}
 }
 
-/* --- a cluster node --------------------------------------------------------------------------- */
-
-static size_t count_informed(const struct action *a, const struct model *m, size_t *others)
-{
-	const struct deployment *d = model_deployment(m, a->on.deployment_id);
-	const struct node *member = newcomer_cluster_member(a, m);
-	enum node_listing *listings = member ? node_listing_by_all(m, d, member) : NULL;
-	size_t informed = 0;
-
-	FOR_EACH_NODE(n, m, d->id) {
-		if (n == member || !cluster_node_responds(n))
-			continue;
-		(*others)++;
-		informed += listings && node_listing_at(d, listings, n->id) == LISTED_REACHED;
-	}
-	free(listings);
-	return informed;
-}
-
-static void report_no_handshake(struct action *a)
-{
-	newcomer_abort(
-	    a, ACTION_FAILED,
-	    "the new node and the cluster do not reach each other: check the cluster bus "
-	    "ports in both directions, and tls-cluster");
-}
+/* --- a new master ----------------------------------------------------------------------------- */
 
 static void follow_node(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct newcomer *p = a->plan;
-	size_t others = 0, informed = count_informed(a, m, &others);
-	char result[SENTENCE_BYTES];
+	char result[SENTENCE_BYTES], functions[SENTENCE_BYTES];
 
-	text_format(
-	    result, sizeof(result),
-	    "%s has joined as a master without slots. :replicate ADDRESS attaches a replica; "
-	    "for a new shard, then type :rebalance",
-	    a->subject);
-	if (is_majority(informed, others) && is_majority(p->peers.members, others))
-		succeed(a, m, result);
-	else if (now_ms - p->advanced_ms > CONNECT_MS + GOSSIP_NODE_MS * (int64_t)others)
-		report_no_handshake(a);
-	else
-		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%zu of %zu nodes know it",
-			    informed, others);
+	if (!follow_membership(a, m, now_ms))
+		return;
+	text_format(result, sizeof(result), "%s has joined as a master without slots. ",
+		    a->subject);
+	if (newcomer_lacks_functions(a, m, functions))
+		text_append(result, sizeof(result), "First type :copy-functions: %s. ", functions);
+	text_append(result, sizeof(result),
+		    ":replicate ADDRESS attaches a replica; for a new shard, then type :rebalance");
+	succeed(a, m, result);
 }
 
 void newcomer_follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct newcomer *p = a->plan;
+	struct newcomer *p = a->plan;
 	const struct node *master = model_node(m, a->old_master_id);
 	bool is_overdue = now_ms - max_i64(a->sent_ms, a->replied_ms) > CONNECT_MS;
 
+	if (p->listed_ms == 0 && newcomer_cluster_member(a, m))
+		p->listed_ms = model_now_ms(m);
 	if (!node_is_master_of(m, master, model_group(m, a->on.group_id)))
 		newcomer_abort(a, p->done != 0 ? ACTION_UNKNOWN : ACTION_FAILED,
 			       "the master has changed");
