@@ -217,6 +217,8 @@ libanalysis_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/analysis/remedy/lead_tables.h \
+	src/analysis/remedy/cli_name.c src/analysis/remedy/cli_name.h \
+	src/analysis/remedy/setting_names.c src/analysis/remedy/setting_names.h \
 	src/analysis/remedy/leads.c src/analysis/remedy/leads.h \
 	src/analysis/remedy/remedy.c src/analysis/remedy/remedy.h \
 	src/analysis/remedy/remedy_table.h

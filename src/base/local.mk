@@ -25,6 +25,7 @@ libbase_a_SOURCES = \
 	src/base/process_capture.c src/base/process_capture.h \
 	src/base/span.h \
 	src/base/state_dir.c src/base/state_dir.h \
+	src/base/shell.c src/base/shell.h \
 	src/base/short_hosts.c src/base/short_hosts.h \
 	src/base/string_map.c src/base/string_map.h \
 	src/base/text.c src/base/text.h \

@@ -2,14 +2,12 @@
 
 #include <string.h>
 
-#define SHELL_SAFE "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+.,:/"
-
 static step_client_writer *write_client;
 static void *client_owner;
 
 struct line {
 	const struct model *m;
-	struct buf *text;
+	struct buf *text, login;
 	bool is_options, is_incomplete;
 };
 
@@ -17,19 +15,6 @@ void step_line_set_client(step_client_writer *writer, void *owner)
 {
 	write_client = writer;
 	client_owner = owner;
-}
-
-void shell_add_word(struct buf *out, const char *before, const char *word)
-{
-	const char *quote = word[0] && !word[strspn(word, SHELL_SAFE)] ? "" : "'";
-
-	buf_addf(out, "%s%s", before, quote);
-	for (; *word; word++)
-		if (*word == '\'')
-			buf_addstr(out, "'\"'\"'");
-		else
-			buf_addch(out, *word);
-	buf_addstr(out, quote);
 }
 
 static void add_command(void *owner, const struct step_command *c)
@@ -40,8 +25,8 @@ static void add_command(void *owner, const struct step_command *c)
 		buf_reset(l->text);
 	} else {
 		buf_addstr(l->text, l->text->len > 0 ? " && " : "");
-		l->is_incomplete |=
-		    !write_client || !write_client(client_owner, l->m, c->server, l->text);
+		l->is_incomplete |= !write_client || !write_client(client_owner, l->m, c->server,
+								   &l->login, l->text);
 	}
 	for (size_t i = 0; i < c->argc; i++)
 		shell_add_word(l->text, l->text->len > 0 ? " " : "", c->argv[i]);
@@ -71,6 +56,9 @@ void step_line(const struct model *m, const struct plan_step *step, struct buf *
 		step_commands_each(m, step, add_command, &l);
 	if (l.is_incomplete)
 		buf_reset(out);
+	else if (l.login.len > 0)
+		shell_enclose(out, buf_str(&l.login));
+	buf_free(&l.login);
 	if (step->kind == PLAN_FIX && out->len == 0)
 		add_fix(m, &step->about, out);
 }

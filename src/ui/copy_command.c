@@ -7,11 +7,9 @@
 #include "base/mem.h"
 #include "base/process.h"
 #include "base/text.h"
+#include "ui/copy_command.h"
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
-
-#define LINE_BYTES 4096
-#define COPY_BYTES 65536 /* the capacity of a pipe */
 
 /*
  * By default, tmux ignores OSC 52 from its panes. From version 3.2, it sends the sequence itself
@@ -71,18 +69,21 @@ static void report(struct ui *ui, bool was_sent, const char *summary)
 /* Without a newline or control character, a paste runs nothing by itself. */
 bool ui_copy_line(struct ui *ui, const char *line)
 {
-	char text[LINE_BYTES];
+	char *text = mem_alloc(COPY_BYTES);
 
-	text_clean(text, sizeof(text), line, strlen(line));
-	return send_text(ui, text);
+	text_clean(text, COPY_BYTES, line, strlen(line));
+	bool was_sent = send_text(ui, text);
+
+	free(text);
+	return was_sent;
 }
 
 static void copy_line(struct ui *ui, const struct buf *selected)
 {
-	char text[LINE_BYTES];
+	char summary[SENTENCE_BYTES];
 
-	text_clean(text, sizeof(text), buf_str(selected), selected->len);
-	report(ui, send_text(ui, text), text);
+	text_clean(summary, sizeof(summary), buf_str(selected), selected->len);
+	report(ui, ui_copy_line(ui, buf_str(selected)), summary);
 }
 
 /* Each line becomes a comment, because a shell may run pasted lines immediately. */
@@ -128,7 +129,7 @@ void ui_copy(struct ui *ui, enum command cmd)
 	if (selected.len == 0)
 		app_notice(ui->app, HEALTH_UNKNOWN,
 			   "nothing to copy: select a server, an event or a problem");
-	else if (step && selected.len >= LINE_BYTES) /* half a command must never reach a shell */
+	else if (step && selected.len >= COPY_BYTES) /* half a command must never reach a shell */
 		app_notice(ui->app, HEALTH_UNKNOWN,
 			   "too many commands to copy; --once --format json lists them");
 	else if (!step && strchr(buf_str(&selected), '\n'))

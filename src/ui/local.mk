@@ -3,7 +3,7 @@
 libui_a_SOURCES = \
 	src/ui/ack_command.c \
 	src/ui/attention.c src/ui/attention.h \
-	src/ui/copy_command.c \
+	src/ui/copy_command.c src/ui/copy_command.h \
 	src/ui/crash.c src/ui/crash.h \
 	src/ui/key_priority.c src/ui/key_priority.h \
 	src/ui/report_command.c \

@@ -21,6 +21,7 @@ struct offer {
 	size_t command_count;
 	char why[SENTENCE_BYTES];
 	struct action_fits fits;
+	size_t fit_cap; /* while the fits of commands are added */
 	/* The menu's entries. */
 	size_t indexes[MENU_ENTRIES_MAX];
 	char labels[MENU_ENTRIES_MAX][PLACE_BYTES];
@@ -87,7 +88,8 @@ void ui_open_or_offer(struct ui *ui, const struct action_kind *kind,
 
 static bool is_for_whole_cluster(const struct remedy *r)
 {
-	return r->at == AT_CLUSTER || r->at == AT_MIGRATION || r->at == AT_HALF_OPEN;
+	return r->at == AT_CLUSTER || r->at == AT_ALL_NODES || r->at == AT_MIGRATION ||
+	       r->at == AT_HALF_OPEN;
 }
 
 /* Points the commands at the selection. False: none applies, or one would have to pick a group. */
@@ -103,6 +105,7 @@ static bool aim_commands(const struct model *m, struct offer *offer,
 		c->about = (struct problem){.deployment_id = on->deployment_id,
 					    .group_id = on->group_id,
 					    .node_id = on->node_id};
+		c->scope = on->node_id != 0 ? REMEDY_SCOPE_SERVER : REMEDY_SCOPE_PLACE;
 		if (!remedy_servers_of(m, c, &servers))
 			continue;
 		if (lacks_group && !is_for_whole_cluster(remedy_row(c->id)))
@@ -112,27 +115,62 @@ static bool aim_commands(const struct model *m, struct offer *offer,
 	return fits;
 }
 
-/* Lists single servers only for commands that fit no group as a whole. */
+static bool has_scope(const struct offer *offer)
+{
+	for (size_t i = 0; i < offer->command_count; i++)
+		if (remedy_has_scope(remedy_row(offer->commands[i].id)))
+			return true;
+	return false;
+}
+
+static void add_if_it_fits(const struct model *m, struct offer *offer, struct action_context on)
+{
+	if (aim_commands(m, offer, &on))
+		*MEM_APPEND(offer->fits.items, offer->fits.count, offer->fit_cap) = on;
+}
+
+static void add_group_fits(const struct model *m, struct offer *offer, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->group_count; i++)
+		add_if_it_fits(
+		    m, offer,
+		    (struct action_context){.deployment_id = d->id, .group_id = d->groups[i]->id});
+}
+
+/* A Sentinel is listed for each master that it watches. */
+static void add_server_fits(const struct model *m, struct offer *offer, const struct deployment *d)
+{
+	FOR_EACH_NODE(n, m, d->id) {
+		struct action_context on = {
+		    .deployment_id = d->id, .group_id = n->group_id, .node_id = n->id};
+		bool is_per_group = n->is_sentinel && d->group_count > 1 && has_scope(offer);
+
+		if (!is_per_group)
+			add_if_it_fits(m, offer, on);
+		for (size_t i = 0; is_per_group && i < d->group_count; i++) {
+			on.group_id = d->groups[i]->id;
+			add_if_it_fits(m, offer, on);
+		}
+	}
+}
+
+/* A change lists the narrowest choices first. Other commands list servers only if no group fits. */
 static void find_command_fits(const struct model *m, struct offer *offer,
 			      const struct deployment *d)
 {
-	struct action_fits *fits = &offer->fits;
-	struct action_context on = {.deployment_id = d->id};
+	if (has_scope(offer))
+		add_server_fits(m, offer, d);
+	add_group_fits(m, offer, d);
+	if (offer->fits.count == 0)
+		add_server_fits(m, offer, d);
+}
 
-	fits->items = mem_alloc((d->group_count + model_node_count(m) + 1) * sizeof(on));
-	for (size_t i = 0; i < d->group_count; i++) {
-		on.group_id = d->groups[i]->id;
-		if (aim_commands(m, offer, &on))
-			fits->items[fits->count++] = on;
-	}
-	if (fits->count > 0)
-		return;
-	FOR_EACH_NODE(n, m, d->id) {
-		on.group_id = n->group_id;
-		on.node_id = n->id;
-		if (aim_commands(m, offer, &on))
-			fits->items[fits->count++] = on;
-	}
+/* With one master, the context has its group even if the operator has selected nothing. */
+static bool has_selection(struct ui *ui)
+{
+	struct selection s = ui_selected(ui);
+
+	return s.group_id != 0 || s.node_id != 0 || ui_selection_get(ui, &s);
 }
 
 static bool show_commands(struct ui *ui, struct offer *offer, const struct action_context *on)
@@ -154,7 +192,7 @@ bool ui_show_or_offer(struct ui *ui, const char *why, const struct remedy_choice
 	offer->command_count = count < REMEDIES_SHOWN_MAX ? count : REMEDIES_SHOWN_MAX;
 	memcpy(offer->commands, choices, offer->command_count * sizeof(*choices));
 	text_format(offer->why, sizeof(offer->why), "%s", why);
-	bool is_shown = show_commands(ui, offer, &on);
+	bool is_shown = (has_selection(ui) || !has_scope(offer)) && show_commands(ui, offer, &on);
 
 	if (!is_shown && d)
 		find_command_fits(ui->app->model, offer, d);
@@ -233,13 +271,26 @@ static void add_entry(const struct ui *ui, struct offer *offer, size_t index, co
 	else
 		*e = (struct menu_entry){.help = remedy_row(offer->commands[0].id)->title};
 	e->label = offer->labels[menu->count];
-	text_format(e->command, sizeof(e->command), "%s", role);
+	bool is_for_sentinels = !offer->kind && on->node_id == 0 &&
+				remedy_row(offer->commands[0].id)->at == AT_SENTINELS;
+
+	text_format(e->command, sizeof(e->command), "%s",
+		    is_for_sentinels ? "all its Sentinels" : role);
 	if (on->aim.name[0] != '\0' || on->aim.host[0] != '\0')
 		text_append(e->command, sizeof(e->command), ", client %s",
 			    on->aim.name[0] != '\0' ? on->aim.name : on->aim.host);
 	short_names_apply(&names, e->target, sizeof(e->target));
 	short_names_apply(&names, e->blocked, sizeof(e->blocked));
 	offer->indexes[menu->count++] = index;
+}
+
+static const char *subject_of(const struct offer *offer)
+{
+	const struct remedy_choice *command = &offer->commands[0];
+
+	if (offer->kind)
+		return offer->kind->name;
+	return command->name[0] != '\0' ? command->name : remedy_row(command->id)->name;
 }
 
 void offer_fill(struct ui *ui, struct offer *offer, const char *search, struct menu *menu)
@@ -259,8 +310,7 @@ void offer_fill(struct ui *ui, struct offer *offer, const char *search, struct m
 		add_entry(ui, offer, i, role, menu);
 	}
 	text_format(menu->title, sizeof(menu->title), "Choose a server for %s%s",
-		    offer->kind ? ":" : "",
-		    offer->kind ? offer->kind->name : remedy_row(offer->commands[0].id)->name);
+		    offer->kind ? ":" : "", subject_of(offer));
 	if (offer->fits.items[0].setting.name)
 		text_append(menu->title, sizeof(menu->title), " %s",
 			    offer->fits.items[0].setting.name);

@@ -3,17 +3,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/remedy/cli_name.h"
+#include "analysis/remedy/setting_names.h"
 #include "app/remedy/remedy_line.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
+#include "ui/copy_command.h"
 #include "ui/ui_private.h"
 
 struct remedy_dialog {
 	struct sheet sheet;
 	char what[SENTENCE_BYTES], why[SENTENCE_BYTES];
-	char keys[96];
+	char keys[128];
 	struct remedy_choice choices[REMEDIES_SHOWN_MAX];
 	size_t count, selected;
 	struct buf shown; /* the command as it was last drawn, if it may be copied */
@@ -41,6 +44,10 @@ static void add_servers(const struct model *m, const struct remedy *r,
 	for (size_t i = 0; i < servers->count; i++) {
 		const struct node *n = servers->nodes[i];
 
+		if (text.len > SENTENCE_BYTES / 2) {
+			buf_addf(&text, ", and %zu more", servers->count - i);
+			break;
+		}
 		buf_addstr(&text, i > 0 ? ", " : "");
 		if (r->kind != REMEDY_IS_CHECK)
 			buf_addstr(&text, node_short_name(m, n));
@@ -65,6 +72,22 @@ static void add_servers(const struct model *m, const struct remedy *r,
 	buf_free(&text);
 }
 
+static void add_omitted(const struct remedy_choice *choice, const struct remedy_servers *servers,
+			struct sheet *s)
+{
+	char text[SENTENCE_BYTES];
+
+	if (remedy_row(choice->id)->sets_name && setting_is_per_server(choice->name))
+		text_format(text, sizeof(text), "unchanged: each server needs its own value");
+	else if (servers->omitted == 1)
+		text_format(text, sizeof(text), "1 server keeps its value, and will differ");
+	else
+		text_format(text, sizeof(text), "%zu servers keep their value, and will differ",
+			    servers->omitted);
+	if (servers->omitted > 0)
+		add_line(s, HEALTH_OK, "  others", text, LOOK_PLAIN);
+}
+
 static void add_client(const struct model *m, const struct action_target *client,
 		       const struct node *server, struct sheet *s)
 {
@@ -80,20 +103,24 @@ static void add_client(const struct model *m, const struct action_target *client
 static void add_command(const struct ui *ui, struct remedy_dialog *d, const struct remedy *r)
 {
 	bool is_complete = remedy_line(ui->app, &d->choices[d->selected], &d->shown);
-	bool fits = d->shown.len < SENTENCE_BYTES;
+	bool can_copy = d->shown.len < COPY_BYTES;
+	char text[SENTENCE_BYTES];
 
-	if (d->shown.len > 0 && fits)
+	/* Half a command must never reach a shell. */
+	if (d->shown.len >= SENTENCE_BYTES)
+		add_line(&d->sheet, can_copy ? HEALTH_OK : HEALTH_WARNING, "  run",
+			 can_copy ? "the command is too long to show, but you can copy it"
+				  : "no command: it is too long for this many servers",
+			 can_copy ? LOOK_PLAIN : LOOK_FACT);
+	else if (d->shown.len > 0)
 		add_line(&d->sheet, HEALTH_OK, "  run", buf_str(&d->shown), LOOK_COMMAND);
-	if (!fits) /* half a command must never reach a shell */
-		add_line(&d->sheet, HEALTH_WARNING, "  no command",
-			 "it is too long for this many servers", LOOK_FACT);
-	else if (!is_complete && r->kind == REMEDY_IS_COMMAND)
-		add_line(&d->sheet, HEALTH_WARNING, "  incomplete",
-			 "redoubt does not know how redis-cli would reach the servers from here",
-			 LOOK_FACT);
+	text_format(text, sizeof(text),
+		    "redoubt does not know how %s would reach the servers from here", cli_name());
+	if (!is_complete && r->kind == REMEDY_IS_COMMAND)
+		add_line(&d->sheet, HEALTH_WARNING, "  incomplete", text, LOOK_FACT);
 	if (r->risk)
 		add_line(&d->sheet, HEALTH_OK, "  risk", r->risk, LOOK_PLAIN);
-	if (!is_complete || !fits)
+	if (!is_complete || !can_copy)
 		buf_reset(&d->shown);
 }
 
@@ -117,8 +144,22 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 		add_client(ui->app->model, &choice->client, servers.nodes[0], &d->sheet);
 	else
 		add_servers(ui->app->model, r, &servers, &d->sheet);
+	add_omitted(choice, &servers, &d->sheet);
 	if (r->command)
 		add_command(ui, d, r);
+}
+
+/* Names what Tab leads to, so that the operator knows it before pressing the key. */
+static void describe_tab(const struct model *m, struct remedy_dialog *d)
+{
+	struct remedy_choice next = d->choices[d->selected];
+	struct remedy_servers servers;
+
+	if (!remedy_next_scope(m, &d->choices[d->selected], &next.scope) ||
+	    !remedy_servers_of(m, &next, &servers))
+		return;
+	text_append(d->keys, sizeof(d->keys), "%sTab: %zu server%s", d->keys[0] ? "   " : "",
+		    servers.count, servers.count == 1 ? "" : "s");
 }
 
 static void describe_keys(const struct ui *ui, struct remedy_dialog *d)
@@ -133,6 +174,7 @@ static void describe_keys(const struct ui *ui, struct remedy_dialog *d)
 	else if (d->shown.len > 0)
 		text_append(d->keys, sizeof(d->keys), "%s%s copies the command", gap,
 			    keymap_hint(&ui->app->options->config.keys, CMD_COPY, key));
+	describe_tab(ui->app->model, d);
 	d->sheet.keys = d->keys[0] ? d->keys : NULL;
 }
 
@@ -278,6 +320,16 @@ static void choose(struct ui *ui, size_t index)
 	fill(ui, d);
 }
 
+static void change_scope(struct ui *ui, struct remedy_dialog *d)
+{
+	enum remedy_scope scope;
+
+	if (!remedy_next_scope(ui->app->model, &d->choices[d->selected], &scope))
+		return;
+	d->choices[d->selected].scope = scope;
+	choose(ui, d->selected);
+}
+
 static void copy(struct ui *ui, struct remedy_dialog *d)
 {
 	if (d->shown.len == 0)
@@ -300,6 +352,8 @@ void ui_remedies_key(struct ui *ui, uint32_t key)
 		choose(ui, key - '1');
 	else if (d->count > 1 && (cmd == CMD_UP || cmd == CMD_DOWN))
 		choose(ui, cmd == CMD_UP ? d->selected - 1 : d->selected + 1);
+	else if (key == KEYC_TAB)
+		change_scope(ui, d);
 	else if (key == KEYC_ENTER)
 		open_choice(ui, d->choices[d->selected]);
 	else if (cmd == CMD_COPY)

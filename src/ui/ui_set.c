@@ -4,6 +4,7 @@
 
 #include "actions/setting/set_setting.h"
 #include "analysis/remedy/remedy.h"
+#include "analysis/remedy/setting_names.h"
 #include "base/text.h"
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
@@ -50,37 +51,13 @@ void ui_set_search(const char *typed, struct line_candidates *out)
 
 /* --- any other setting ------------------------------------------------------------------------ */
 
-static bool is_listed(const char *name, const char *const *names)
-{
-	while (*names && strcmp(*names, name) != 0)
-		names++;
-	return *names != NULL;
-}
-
-/* The other options of sentinel.c:sentinelSetCommand, which CONFIG SET does not know. */
-static bool is_sentinel_option(const char *name)
-{
-	return is_listed(name, (const char *const[]){"auth-user", "notification-script",
-						     "client-reconfig-script",
-						     "master-reboot-down-after-period",
-						     "primary-reboot-down-after-period", NULL});
-}
-
-/* Also covers the settings of modules, such as "tls-key-file-pass" or "ldap.bind-passwd". */
-static bool is_secret(const char *name)
-{
-	return text_contains(name, "pass") || text_contains(name, "secret") ||
-	       text_contains(name, "token") || strcmp(name, "masterauth") == 0 ||
-	       strcmp(name, "primaryauth") == 0;
-}
-
 static enum remedy_id command_for(const char *name, const char *value)
 {
 	if (strcmp(name, "auth-pass") == 0)
 		return REMEDY_AUTH_PASS;
-	if (is_secret(name))
+	if (setting_is_secret(name))
 		return REMEDY_CONFIG_SET_SECRET;
-	if (is_sentinel_option(name))
+	if (setting_is_sentinel_option(name))
 		return REMEDY_SENTINEL_SET;
 	return value[0] != '\0' ? REMEDY_CONFIG_SET : REMEDY_CONFIG_GET;
 }
@@ -102,6 +79,10 @@ static bool show_command(struct ui *ui, const char *name, const char *value, str
 	const char *meant = line_suggest(name, names, list_names(names));
 	char why[SENTENCE_BYTES];
 
+	if (strlen(name) >= sizeof(choice.name) || strlen(value) >= sizeof(choice.value)) {
+		buf_addf(err, "a name or a value may have at most %d bytes", REMEDY_WORD_BYTES - 1);
+		return false;
+	}
 	if (choice.id == REMEDY_SENTINEL_SET && value[0] == '\0') {
 		buf_addf(err, "%s needs a value", name);
 		return false;
@@ -115,10 +96,7 @@ static bool show_command(struct ui *ui, const char *name, const char *value, str
 		text_append(why, sizeof(why), "; did you mean :set %s?", meant);
 	else if (choice.id == REMEDY_CONFIG_GET)
 		text_append(why, sizeof(why), "; add a value to get the command that does");
-	struct remedy_choice choices[] = {choice, choice};
-
-	choices[1].id = REMEDY_CONFIG_SET_CLUSTER;
-	if (ui_show_or_offer(ui, why, choices, choice.id == REMEDY_CONFIG_SET ? 2 : 1))
+	if (ui_show_or_offer(ui, why, &choice, 1))
 		return true;
 	buf_addf(err, "no server that responds has %s", name);
 	return false;
@@ -140,8 +118,10 @@ const char *ui_set_name_in_full(const char *word)
 {
 	const char *names[NAMES_MAX];
 	size_t count = strlen(word) >= TYPED_LEAST ? list_names(names) : 0;
+	char name[PROMPT_BYTES];
 
-	if (sentinel_setting(word) || data_setting_named(word))
+	setting_name_resolve(word, name, sizeof(name));
+	if (sentinel_setting(name) || data_setting_named(name))
 		return word;
 	for (size_t i = 0; i < count; i++)
 		if (!strchr(names[i], '-') && text_starts_with(names[i], word))
@@ -153,11 +133,10 @@ bool ui_set(struct ui *ui, const char *argument, struct buf *err)
 {
 	size_t len = strcspn(argument, " =");
 	const char *value = argument + len + strspn(argument + len, " =");
-	char name[PROMPT_BYTES];
+	char typed[PROMPT_BYTES], name[PROMPT_BYTES];
 
-	text_format(name, sizeof(name), "%.*s", (int)len, argument);
-	for (char *c = name; *c != '\0'; c++)
-		*c = (char)(*c >= 'A' && *c <= 'Z' ? *c - 'A' + 'a' : *c);
+	text_format(typed, sizeof(typed), "%.*s", (int)len, argument);
+	setting_name_resolve(typed, name, sizeof(name));
 	const struct action_kind *kind = sentinel_setting(name);
 	const struct data_setting *s = data_setting_named(name);
 

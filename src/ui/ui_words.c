@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "analysis/remedy/cli_name.h"
 #include "analysis/remedy/remedy.h"
 #include "base/mem.h"
 #include "base/text.h"
@@ -41,9 +42,12 @@ static bool matches(const struct remedy *r, const char *typed)
 
 void ui_words_search(const char *typed, struct line_candidates *out)
 {
+	static char client[16]; /* the candidates keep the pointer */
+
+	text_format(client, sizeof(client), "(%s)", cli_name());
 	for (enum remedy_id id = 1; id < REMEDY_COUNT; id++) {
 		const struct remedy *r = remedy_row(id);
-		const struct line_detail detail = {.argument = "(redis-cli)", .help = r->title};
+		const struct line_detail detail = {.argument = client, .help = r->title};
 
 		if (matches(r, typed))
 			line_candidates_search(out, r->name, &detail, "");

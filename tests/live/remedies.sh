@@ -77,10 +77,57 @@ check "and so does a name" grep -qxF "it's;\$app" <(cli "$MASTER" acl users)
 
 check "a Sentinel's option is set" grep -q "reboot-down-after-period .* 7000" "$WORK/$SENTINEL"/*.conf
 
+# --- errors in a line for several servers ---
+
+lists_setting() {
+	SETTING=$1 VALUE=$2 wait_for 60 "the line for $1 is listed" list "$REPLICA" "$MASTER" config-set
+}
+
+# Permissions would not stop root.
+mv "$WORK/$REPLICA" "$WORK/moved"
+lists_setting hz 21
+check "a file that cannot be rewritten fails the line" fails config-set
+mv "$WORK/moved" "$WORK/$REPLICA"
+check "its server is named" grep -q ":$REPLICA file: ERR" "$WORK/output"
+equal "all servers have the value" "21 21" "$(setting "$MASTER" hz) $(setting "$REPLICA" hz)"
+check "and so has the other file" grep -qx "hz 21" "$WORK/$MASTER/node.conf"
+lists_setting hz 22
+cli "$MASTER" acl setuser default '-config|set' >/dev/null
+check "a refused change fails the line" fails config-set
+cli "$MASTER" acl setuser default +@all >/dev/null
+equal "before any file is rewritten" "22 0" "$(setting "$REPLICA" hz) $(grep -cx "hz 22" "$WORK/$REPLICA/node.conf")"
+
+# --- the sources of a password ---
+
+# logs_in [INPUT]: a line that redoubt wrote with $LOGIN works in another directory.
+logs_in() {
+	wait_for 60 "the commands are listed" list "$REPLICA" "$MASTER" slowlog && (cd / && runs slowlog "$@")
+}
+
+SPACED=" it's \$paced "
+for port in "$MASTER" "$REPLICA"; do cli "$port" acl setuser default ">$SPACED" >/dev/null; done
+pushd "$WORK" >/dev/null || bail "the work directory exists"
+LOGIN=(--pass-file saved)
+for encoding in UTF-8 UTF-16LE UTF-16BE; do
+	(umask 077 && printf '\xef\xbb\xbf%s\r\nnote\r\n' "$SPACED" | iconv -f UTF-8 -t $encoding >saved)
+	check "a relative path to a file from Windows, in $encoding" logs_in
+done
+LOGIN=(--pass-file /dev/stdin)
+SERVER=$REPLICA "$LISTER" "${LOGIN[@]}" --dump 80x24 "127.0.0.1:$MASTER" <saved >"$WORK/lines"
+check "a descriptor of redoubt's becomes a prompt" runs slowlog "$SPACED"
+popd >/dev/null || bail "the previous directory exists"
+
+LOGIN=()
+REDISCLI_AUTH=$SPACED VALKEYCLI_AUTH=outdated check "REDISCLI_AUTH, beside another VALKEYCLI_AUTH" logs_in
+check "a shell without that variable prompts" runs slowlog "$SPACED"
+VALKEYCLI_AUTH=$SPACED check "VALKEYCLI_AUTH" logs_in
 LOGIN=(--pass "$PASSWORD")
-wait_for 60 "the commands are listed for a password that the shell cannot read" list "$REPLICA" "$MASTER" masterauth
-check "one call asks for the password" runs slowlog "$PASSWORD"
+check "a password that the shell cannot read is prompted for" logs_in "$PASSWORD"
 check "several calls ask once" runs masterauth "$PASSWORD" "$PASSWORD"
+LOGIN=()
+cli "$MASTER" config set requirepass "" >/dev/null
+REDISCLI_AUTH=$PASSWORD wait_for 60 "the commands are listed for a server without a password" list "$MASTER" "$MASTER" slowlog
+REDISCLI_AUTH=$PASSWORD check "that server gets none" runs slowlog
 LOGIN=(--pass-file "$PASS_FILE")
 for port in "$SENTINEL" "$REPLICA" "$MASTER"; do kill_node "$port"; done
 
@@ -154,6 +201,8 @@ check "it has moved them back" grep -Eq "Moving 1[12][0-9] slots" "$WORK/output"
 wait_for 60 "the nodes agree again" cluster_is_consistent
 run_others
 equal "a setting reaches all nodes" "no" "$(for port in "${NODES[@]}"; do setting "$port" cluster-require-full-coverage; done | uniq)"
-equal "and so does any value" "\$K" "$(for port in "${NODES[@]}"; do setting "$port" notify-keyspace-events; done | uniq)"
+WIDEST=1 SETTING=list-max-listpack-size VALUE=-3 wait_for 60 "a line for all nodes is listed" list "$A" "$A" config-set
+check "it accepts a negative value" runs config-set
+equal "which reaches all nodes" -3 "$(for port in "${NODES[@]}"; do setting "$port" list-max-listpack-size; done | uniq)"
 equal "every command of the table has run" "$(cut -f 1 "$WORK/lines" | sort | xargs)" "$(sort -u "$WORK/ran" | xargs)"
 finish

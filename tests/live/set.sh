@@ -92,8 +92,23 @@ equal "the others are not" "100 100 0" "$(values replica-priority "$M" "$R1" "$R
 leave_sheet
 
 type_line 'set appendfsync always'
-check "any other setting gets a command" wait_dialog 'redis-cli .*CONFIG SET appendfsync always'
+check "any other setting gets a command, for the selected group" wait_dialog "servers .*$M run .*-cli .*CONFIG SET appendfsync always"
 leave_sheet
+type_line 'set slave-announce-ip 192.0.2.1'
+check "but a server's own setting offers the servers" wait_screen 'Choose a server for replica-announce-ip'
+screen_keys / && screen_keys -l "$R2" && screen_keys Enter
+check "and is for the chosen one" wait_dialog "server $R2 others unchanged.*-p $R2 CONFIG SET replica-announce-ip.*command Esc"
+leave_sheet
+select_node "$R1"
+type_line 'set appendfsync always'
+check "a selected server is the only one" wait_dialog "server $R1 others 2 servers keep their value.*Tab: 3 servers"
+screen_keys Tab
+check "until Tab widens the command" wait_dialog "servers .*$M run .*Tab: 1 server"
+leave_sheet
+type_line 'set slave-priority 0'
+check "an alias opens the setting's dialog" wait_screen "$(prompt_for "$R1")"
+leave_sheet
+screen_keys Escape Home
 
 # --- errors ----------------------------------------------------------------------------------------
 

@@ -1,7 +1,8 @@
 /*
  * redoubt, except that --dump prints the commands of remedy_table.h instead of a screen: a name, a
  * tab, and the line that y would copy, which is empty if the command does not apply.
- * $SERVER is the port of the server that the commands are about.
+ * $SERVER is the port of the server that the commands are about. $SETTING and $VALUE replace the
+ * arguments of config-set, and widen it to the whole cluster if $WIDEST is set.
  */
 #include "config.h"
 
@@ -10,6 +11,7 @@
 
 #include "app/remedy/remedy_line.h"
 #include "base/number.h"
+#include "base/text.h"
 #include "ui/ui_private.h"
 
 /* The linker's --wrap redirects the program's call. */
@@ -19,15 +21,28 @@ __typeof__(app_run) real_app_run __asm__("__real_app_run"), listing_app_run
 static const struct remedy_choice with_arguments[] = {
     {REMEDY_CONFIG_GET, .name = "hz"},
     {REMEDY_CONFIG_SET, .name = "notify-keyspace-events", .value = "E$"},
-    {REMEDY_CONFIG_SET_CLUSTER, .name = "notify-keyspace-events", .value = "K$"},
     {REMEDY_SENTINEL_SET, .name = "master-reboot-down-after-period", .value = "7000"},
     {REMEDY_CONFIG_SET_SECRET, .name = "masterauth"},
     {REMEDY_ACL_DENY, .name = "it's;$app", .value = "-keys"},
     {REMEDY_ACL_ALLOW, .name = "it's;$app", .value = "&__sentinel__:hello"},
 };
 
+static struct remedy_choice config_set(const char *name, const char *value)
+{
+	struct remedy_choice choice = {.id = REMEDY_CONFIG_SET};
+
+	choice.scope = getenv("WIDEST") ? REMEDY_SCOPE_CLUSTER : REMEDY_SCOPE_PLACE;
+	text_format(choice.name, sizeof(choice.name), "%s", name);
+	text_format(choice.value, sizeof(choice.value), "%s", value);
+	return choice;
+}
+
 static struct remedy_choice choice_for(enum remedy_id id)
 {
+	const char *name = getenv("SETTING"), *value = getenv("VALUE");
+
+	if (id == REMEDY_CONFIG_SET && name && value)
+		return config_set(name, value);
 	for (size_t i = 0; i < sizeof(with_arguments) / sizeof(with_arguments[0]); i++)
 		if (with_arguments[i].id == id)
 			return with_arguments[i];

@@ -189,6 +189,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/reach/test_causes \
 	tests/unit/analysis/reach/test_partial_view \
 	tests/unit/analysis/remedy/test_leads \
+	tests/unit/analysis/remedy/test_scopes \
 	tests/unit/analysis/replication/test_data_loss \
 	tests/unit/analysis/replication/test_loss_rules \
 	tests/unit/analysis/replication/test_loss_evidence \

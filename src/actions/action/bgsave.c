@@ -7,6 +7,7 @@
 
 #include "actions/action/nodes.h"
 #include "analysis/copies/copies.h"
+#include "analysis/remedy/cli_name.h"
 #include "base/units.h"
 #include "base/text.h"
 #include "actions/failover/failover.h"
@@ -204,7 +205,7 @@ static void describe_result(struct action *a, const struct node *n)
 		a->sheet.keys = "Enter continues";
 		return;
 	}
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "instead", "redis-cli --rdb FILE needs no disk there, with repl-diskless-sync");
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "instead", "%s --rdb FILE needs no disk there, with repl-diskless-sync", cli_name());
 	if (failure_stops_writes(n))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "writes", "fail with MISCONF until a save succeeds, or "
 			       "stop-writes-on-bgsave-error is set to no");

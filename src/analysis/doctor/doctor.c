@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "analysis/remedy/cli_name.h"
 #include "base/text.h"
 #include "model/rewrite_policy.h"
 #include "model/server_kind.h"
@@ -109,13 +110,18 @@ static const struct node *node_for_advice(const struct doctor_ctx *e, uint32_t n
 
 static void replace_in_advice(struct finding *f, const char *phrase, const char *replacement)
 {
-	char *at = strstr(f->advice, phrase), rest[FINDING_ADVICE_BYTES];
+	char rest[FINDING_ADVICE_BYTES];
 
-	if (!at)
-		return;
-	text_format(rest, sizeof(rest), "%s", at + strlen(phrase));
-	*at = '\0';
-	text_append(f->advice, sizeof(f->advice), "%s%s", replacement, rest);
+	for (size_t done = 0; done < strlen(f->advice);) {
+		char *at = strstr(f->advice + done, phrase);
+
+		if (!at)
+			return;
+		text_format(rest, sizeof(rest), "%s", at + strlen(phrase));
+		*at = '\0';
+		done = strlen(f->advice) + strlen(replacement);
+		text_append(f->advice, sizeof(f->advice), "%s%s", replacement, rest);
+	}
 }
 
 static void format_advice(const struct doctor_ctx *e, struct finding *f)
@@ -129,6 +135,7 @@ static void format_advice(const struct doctor_ctx *e, struct finding *f)
 		    is_managed && rule->managed_advice ? rule->managed_advice : rule->advice);
 	if (is_managed)
 		replace_in_advice(f, "CONFIG REWRITE", "update the managed file");
+	replace_in_advice(f, "redis-cli", cli_name());
 	if (n)
 		replace_in_advice(f, NODE_PLACEHOLDER, endpoint_format(&n->addr, addr));
 }

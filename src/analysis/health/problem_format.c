@@ -13,6 +13,7 @@
 #include "analysis/load/slow.h"
 #include "analysis/load/stalls.h"
 #include "analysis/failover/latest_failover.h"
+#include "analysis/remedy/cli_name.h"
 
 struct expansion {
 	const struct format_ctx *s;
@@ -171,6 +172,8 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 									: PLACEHOLDER_MISSING;
 	if (is(word, "said"))
 		text_format(out, size, "%s", s->said ? s->said : "");
+	else if (is(word, "cli"))
+		text_format(out, size, "%s", cli_name());
 	else if (is(word, "who"))
 		text_format(out, size, "%s", s->who ? s->who : "");
 	else if (is(word, "means"))

@@ -111,7 +111,7 @@ CLUSTER_OUTAGE(
     CLUSTER_UNCREATED, .name = "cluster-down",
     .words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
     .line = "all keys are refused: this node is empty, and has joined no cluster",
-    .todo = "run redis-cli --cluster create with all nodes[{in full}, or --cluster add-node if "
+    .todo = "run {cli} --cluster create with all nodes[{in full}, or --cluster add-node if "
 	    "the cluster exists]",
     .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_NEW_CLUSTER, REMEDY_OWN_SETTINGS})
 CLUSTER_OUTAGE(CLUSTER_FORMS, .name = "cluster-down", .words = "cluster down: it is being created",
@@ -240,7 +240,7 @@ NODE_CRITICAL(
     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
     .line = "{node} accepts no new clients: its certificate expired[ {left} ago]",
     .brief = "certificate of {node} expired",
-    .todo = "renew its certificate[{in full}, then CONFIG SET tls-cert-file PATH with redis-cli "
+    .todo = "renew its certificate[{in full}, then CONFIG SET tls-cert-file PATH with {cli} "
 	    "--insecure; if it is a Sentinel, restart it]",
     .remedies = {REMEDY_CERTIFICATE})
 NODE_CRITICAL(
@@ -968,7 +968,7 @@ PROBLEM(
     .evidence = EVIDENCE_CKQUORUM, .remedies = {REMEDY_NEW_SENTINEL, REMEDY_ACCEPT_REPLICAS})
 NODE_WARNING(
     NODE_UNJOINED, .name = "alone", .words = "is empty, and belongs to no cluster",
-    .todo = "add it with redis-cli --cluster add-node[{in full}, or remove it from the targets]",
+    .todo = "add it with {cli} --cluster add-node[{in full}, or remove it from the targets]",
     .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_NEW_CLUSTER, REMEDY_OWN_SETTINGS})
 PROBLEM(NOT_ALL_WATCHED, .name = "not-all-watched", .health = HEALTH_WARNING,
 	.words = "more than {count} nodes listed: the rest is not watched")

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/failover/ranking.h"
+#include "analysis/remedy/setting_names.h"
 #include "model/cluster/slots.h"
 
 static const struct remedy rows[REMEDY_COUNT] = {
@@ -102,6 +103,16 @@ static void add_group(const struct model *m, struct remedy_servers *out)
 		add(out, master);
 }
 
+static void add_all_nodes(const struct model *m, uint32_t deployment_id, struct remedy_servers *out)
+{
+	FOR_EACH_NODE(n, m, deployment_id)
+		if (n->member && node_answers(n) && !node_says_master(n))
+			add(out, n);
+	FOR_EACH_NODE(n, m, deployment_id)
+		if (n->member && node_answers(n) && node_says_master(n))
+			add(out, n);
+}
+
 static void add_sentinels(const struct model *m, uint32_t deployment_id, struct remedy_servers *out)
 {
 	if (out->group)
@@ -195,6 +206,9 @@ static void add_servers(const struct model *m, const struct problem *p, enum rem
 	case AT_SENTINELS:
 		add_sentinels(m, p->deployment_id, out);
 		break;
+	case AT_ALL_NODES:
+		add_all_nodes(m, p->deployment_id, out);
+		break;
 	case AT_CLUSTER:
 		data = data && node_answers(data) ? data : any;
 		add(out, data && data->member ? data : NULL);
@@ -208,6 +222,93 @@ static void add_servers(const struct model *m, const struct problem *p, enum rem
 		break;
 	}
 }
+
+/* --- scopes ----------------------------------------------------------------------------------- */
+
+bool remedy_has_scope(const struct remedy *r)
+{
+	return r->kind == REMEDY_IS_COMMAND && !r->only_reads &&
+	       (r->at == AT_GROUP || r->at == AT_SENTINELS || r->at == AT_ALL_NODES);
+}
+
+static bool watches(const struct model *m, const struct group *g, const struct node *n)
+{
+	if (g)
+		FOR_EACH_ANSWERING_VIEW(v, m, g)
+			if (v->sentinel_id == n->id)
+				return true;
+	return false;
+}
+
+static size_t count_of_widest_scope(const struct model *m, const struct remedy *r,
+				    const struct deployment *d, const struct group *g)
+{
+	size_t count = 0;
+
+	if (r->at == AT_SENTINELS)
+		return g ? g->view_count : 0;
+	if (d->kind != KIND_CLUSTER)
+		return g ? g->member_count : 0;
+	FOR_EACH_NODE(n, m, d->id)
+		count += n->member != NULL;
+	return count;
+}
+
+static void add_scope(const struct model *m, const struct deployment *d,
+		      const struct remedy_choice *choice, struct remedy_servers *out)
+{
+	const struct remedy *r = remedy_row(choice->id);
+	const struct node *n = model_node(m, choice->about.node_id);
+	size_t widest = count_of_widest_scope(m, r, d, out->group);
+
+	if (choice->scope == REMEDY_SCOPE_SERVER) {
+		if (n && node_answers(n) &&
+		    (r->at == AT_SENTINELS ? watches(m, out->group, n) : is_data_node(n)))
+			add(out, n);
+	} else if (r->sets_name && setting_is_per_server(choice->name)) {
+		return;
+	} else if (choice->scope == REMEDY_SCOPE_PLACE) {
+		add_servers(m, &choice->about, r->at, out);
+	} else if (choice->scope == REMEDY_SCOPE_GROUP && r->at == AT_ALL_NODES) {
+		add_servers(m, &choice->about, AT_GROUP, out);
+	} else if (choice->scope == REMEDY_SCOPE_CLUSTER && r->at == AT_GROUP) {
+		add_servers(m, &choice->about, AT_ALL_NODES, out);
+	}
+	out->omitted = widest > out->count ? widest - out->count : 0;
+}
+
+static size_t count_in_scope(const struct model *m, struct remedy_choice choice,
+			     enum remedy_scope scope)
+{
+	struct remedy_servers servers;
+
+	choice.scope = scope;
+	return remedy_servers_of(m, &choice, &servers) ? servers.count : 0;
+}
+
+bool remedy_next_scope(const struct model *m, const struct remedy_choice *choice,
+		       enum remedy_scope *out)
+{
+	static const enum remedy_scope by_width[] = {REMEDY_SCOPE_SERVER, REMEDY_SCOPE_GROUP,
+						     REMEDY_SCOPE_PLACE, REMEDY_SCOPE_CLUSTER};
+	const size_t scope_count = sizeof(by_width) / sizeof(by_width[0]);
+	size_t present = count_in_scope(m, *choice, choice->scope), at = 0;
+
+	if (!remedy_has_scope(remedy_row(choice->id)))
+		return false;
+	while (by_width[at] != choice->scope)
+		at++;
+	for (size_t i = 1; i < scope_count; i++) {
+		*out = by_width[(at + i) % scope_count];
+		size_t count = count_in_scope(m, *choice, *out);
+
+		if (count > 0 && count != present)
+			return true;
+	}
+	return false;
+}
+
+/* --- whether a remedy applies ----------------------------------------------------------------- */
 
 static const struct group *group_for(const struct model *m, const struct deployment *d,
 				     const struct problem *p)
@@ -238,6 +339,9 @@ bool remedy_servers_of(const struct model *m, const struct remedy_choice *choice
 	    (r->needs_aim && !has_aim(m, &choice->about, choice->id)))
 		return false;
 	out->group = group_for(m, d, &choice->about);
-	add_servers(m, &choice->about, r->at, out);
+	if (remedy_has_scope(r))
+		add_scope(m, d, choice, out);
+	else
+		add_servers(m, &choice->about, r->at, out);
 	return out->count > 0 || r->at == AT_REDOUBT;
 }

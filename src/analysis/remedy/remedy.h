@@ -36,10 +36,19 @@ enum remedy_place {
 	AT_LINK,          /* that server, and its master or the problem's other server */
 	AT_GROUP,         /* each data node of the group that responds, the master last */
 	AT_SENTINELS,     /* each Sentinel of the group that responds */
+	AT_ALL_NODES,     /* each node of a cluster that responds, the masters last */
 	AT_CLUSTER,       /* a cluster node that responds */
 	AT_EMPTY_MASTER,  /* that server, if it is a cluster's master without slots */
 	AT_MIGRATION,     /* the source of a slot that both sides have open */
 	AT_HALF_OPEN,     /* the source of a slot that only one side has open */
+};
+
+/* How far a command reaches whose place has several servers. Only the operator changes that. */
+enum remedy_scope {
+	REMEDY_SCOPE_PLACE,   /* all servers of its place */
+	REMEDY_SCOPE_SERVER,  /* only the problem's server */
+	REMEDY_SCOPE_GROUP,   /* the group, where the place is the whole cluster */
+	REMEDY_SCOPE_CLUSTER, /* the whole cluster, where the place is a group */
 };
 
 /* A row of remedy_table.h. A text that it lacks is NULL. */
@@ -55,6 +64,9 @@ struct remedy {
 	const char *prompt;  /* the command first asks for this secret */
 	bool is_fallback;    /* is listed only if nothing else applies */
 	bool needs_name;     /* the command needs remedy_choice.name */
+	bool sets_name;      /* the command changes the setting with that name */
+	bool rewrites;       /* CONFIG REWRITE follows, on the servers where that is safe */
+	bool only_reads;     /* matters only if the place has several servers */
 	bool needs_newcomer; /* the action attaches the problem's other server */
 	bool needs_aim;      /* the action needs the client or key that the problem blames */
 	bool is_at_client;   /* the work is on the host of one of the server's clients */
@@ -66,16 +78,18 @@ struct remedy {
 /* A remedy for one problem or server. */
 struct remedy_choice {
 	enum remedy_id id;
+	enum remedy_scope scope;
 	struct problem about;                                   /* only the ids are required */
 	char name[REMEDY_WORD_BYTES], value[REMEDY_WORD_BYTES]; /* for {name} and {value} */
 	struct action_target client; /* for is_at_client; without a host, it is unknown */
 };
 
-#define REMEDY_SERVERS_MAX 16
+#define REMEDY_SERVERS_MAX 1024
 
 struct remedy_servers {
 	const struct node *nodes[REMEDY_SERVERS_MAX];
 	size_t count;
+	size_t omitted; /* with a scope: the servers of the widest one that are not listed */
 	const struct group *group; /* may be NULL */
 	const struct node *target; /* of a migration */
 	uint16_t slot;
@@ -84,6 +98,11 @@ struct remedy_servers {
 const struct remedy *remedy_row(enum remedy_id id);
 /* Returns the command with that name, or REMEDY_NONE. */
 enum remedy_id remedy_named(const char *name);
+/* True for a command that changes several servers, unless its scope is narrowed. */
+bool remedy_has_scope(const struct remedy *r);
+/* Finds the next wider scope that applies, or else the narrowest. False: there is no other one. */
+bool remedy_next_scope(const struct model *m, const struct remedy_choice *choice,
+		       enum remedy_scope *out);
 /* Chooses the servers. Returns false if the remedy does not apply now. */
 bool remedy_servers_of(const struct model *m, const struct remedy_choice *choice,
 		       struct remedy_servers *out);

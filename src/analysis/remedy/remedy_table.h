@@ -19,8 +19,8 @@
 #define CHECK(id, where, text, ...)                                                                \
 	REMEDY(id, .kind = REMEDY_IS_CHECK, .at = (where), .title = (text), __VA_ARGS__)
 #define SETTING(id, where, setting, value, text, danger)                                           \
-	COMMAND(id, where, setting, text,                                                          \
-		.command = "{cli} CONFIG SET " setting " " value "{rewrite}", .risk = (danger))
+	COMMAND(id, where, setting, text, .command = "{cli} CONFIG SET " setting " " value,        \
+		.rewrites = true, .risk = (danger))
 
 #define READS          "none: it only reads"
 #define SCANS          "it scans all keys, which costs that server some CPU time. It changes nothing"
@@ -96,7 +96,7 @@ COMMAND(COMMANDSTATS, AT_DATA_NODE, "commandstats", "list the calls and failures
 COMMAND(KEYSPACE, AT_DATA_NODE, "keyspace", "show the keys, their lifetimes and the evictions",
 	.command = "{cli} INFO stats && {cli} INFO keyspace", .risk = READS)
 COMMAND(CONFIG_GET, AT_GROUP, "config-get", "show the setting", .needs_name = true,
-	.command = "{cli} CONFIG GET {name}", .risk = READS)
+	.only_reads = true, .command = "{cli} CONFIG GET {name}", .risk = READS)
 COMMAND(CLUSTER_CHECK, AT_CLUSTER, "check", "check the slots, and that all nodes agree",
 	.words = "cluster fix", .command = "{cluster cli} --cluster check {address}",
 	.risk = READS ". Do not follow it with --cluster fix, which can delete keys")
@@ -143,22 +143,19 @@ COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, "resume-migration",
 /* --- commands that change a server --- */
 
 COMMAND(CONFIG_SET, AT_GROUP, "config-set", "change the setting", .needs_name = true,
-	.command = "{cli} CONFIG SET {name} {value}{rewrite}",
+	.sets_name = true, .command = "{cli} CONFIG SET {name} {value}", .rewrites = true,
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
-COMMAND(CONFIG_SET_CLUSTER, AT_CLUSTER, "config-set-cluster", "change it in the whole cluster",
-	.needs_name = true,
-	.command = "{cluster cli} --cluster call {address} CONFIG SET {name} {value}{rewrite all}",
-	.risk = "redoubt has not checked this value, and an error does not stop the other nodes")
 COMMAND(SENTINEL_SET, AT_SENTINELS, "sentinel-set", "change the Sentinels' setting",
-	.needs_name = true, .command = "{cli} SENTINEL SET {group} {name} {value}",
+	.needs_name = true, .sets_name = true,
+	.command = "{cli} SENTINEL SET {group} {name} {value}",
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
 COMMAND(CONFIG_SET_SECRET, AT_GROUP, "config-set-secret", "change the setting", .needs_name = true,
-	.prompt = "New value", .command = "{secret} | {cli} -x CONFIG SET {name}",
+	.sets_name = true, .prompt = "New value",
+	.command = "{secret} | {cli} -x CONFIG SET {name}",
 	.risk = "a wrong value locks out clients or replicas. Change the configuration file too")
 COMMAND(MASTERAUTH, AT_DATA_NODE, "masterauth", "give it the password of its master",
-	.prompt = "Password of the master",
-	.command = "{secret} | {cli} -x CONFIG SET masterauth{rewrite}",
-	.risk = "the replica then syncs, and its master's data replaces its own")
+	.prompt = "Password of the master", .command = "{secret} | {cli} -x CONFIG SET masterauth",
+	.rewrites = true, .risk = "the replica then syncs, and its master's data replaces its own")
 COMMAND(REQUIREPASS, AT_DATA_NODE, "requirepass", "set its password", .prompt = "New password",
 	.command = "{secret} | {cli} -x CONFIG SET requirepass",
 	.risk = "clients, replicas and Sentinels without that password are locked out. Add it to "
@@ -219,24 +216,18 @@ SETTING(SLOWLOG_ON, AT_GROUP, "slowlog-log-slower-than", "10000", "log commands 
 	"the slow log then holds keys and values")
 SETTING(LATENCY_MONITOR, AT_GROUP, "latency-monitor-threshold", "100", "record stalls above 100 ms",
 	"none that clients notice")
-#define CLUSTER_SETTING(id, setting, value, text, danger)                                          \
-	COMMAND(id, AT_CLUSTER, setting, text,                                                     \
-		.command = "{cluster cli} --cluster call {address} CONFIG SET " setting " " value  \
-			   "{rewrite all}",                                                        \
-		.risk = (danger))
-CLUSTER_SETTING(MIGRATION_BARRIER, "cluster-migration-barrier", "1",
-		"let spare replicas move to a master without one, on all nodes",
-		"replicas then change their master by themselves, with a full resync")
-CLUSTER_SETTING(REPLICA_MIGRATION, "cluster-allow-replica-migration", "yes",
-		"allow replicas to move, on all nodes",
-		"replicas then change their master by themselves, with a full resync")
-CLUSTER_SETTING(PARTIAL_COVERAGE, "cluster-require-full-coverage", "no",
-		"serve the other slots while a shard is down, on all nodes",
-		"applications then see only a part of their keys")
-CLUSTER_SETTING(ENDPOINTS_BY_IP, "cluster-preferred-endpoint-type", "ip",
-		"redirect clients to IP addresses, on all nodes",
-		"clients that verify host names in certificates then fail")
-#undef CLUSTER_SETTING
+SETTING(MIGRATION_BARRIER, AT_ALL_NODES, "cluster-migration-barrier", "1",
+	"let spare replicas move to a master without one",
+	"replicas then change their master by themselves, with a full resync")
+SETTING(REPLICA_MIGRATION, AT_ALL_NODES, "cluster-allow-replica-migration", "yes",
+	"allow replicas to move",
+	"replicas then change their master by themselves, with a full resync")
+SETTING(PARTIAL_COVERAGE, AT_ALL_NODES, "cluster-require-full-coverage", "no",
+	"serve the other slots while a shard is down",
+	"applications then see only a part of their keys")
+SETTING(ENDPOINTS_BY_IP, AT_ALL_NODES, "cluster-preferred-endpoint-type", "ip",
+	"redirect clients to IP addresses",
+	"clients that verify host names in certificates then fail")
 
 /* --- checks and work on a host --- */
 
@@ -253,7 +244,7 @@ CHECK(MASTER_DISK, AT_MASTER, "check the free space of the master's data directo
       .command = "df -h {dir} && ls -la {dir}")
 CHECK(DISK_LOAD, AT_SERVER, "see what else keeps its disk busy", .command = "cat /proc/pressure/io")
 CHECK(CPU, AT_SERVER, "check for other processes and a CPU limit",
-      .command = "cat /proc/pressure/cpu && redis-cli --intrinsic-latency 10")
+      .command = "cat /proc/pressure/cpu && {own client} --intrinsic-latency 10")
 CHECK(MEMORY, AT_SERVER, "check the host's memory and swap, and the service's memory limit",
       .command = "free -m")
 CHECK(CONNECTIONS, AT_SERVER, "if redoubt cannot connect either, find the clients' hosts",

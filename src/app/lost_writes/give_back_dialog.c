@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "actions/action/support.h"
+#include "analysis/remedy/cli_name.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -178,14 +179,17 @@ static void add_modes(const struct give_back *g, struct sheet *out)
 						      [GIVE_DISCARD] = "throw away"};
 	static const char *const commands[GIVE_MODES] = {
 	    [GIVE_TO_MASTER] = "the writes that can go back, each key in one transaction",
-	    [GIVE_TO_FILE] =
-		"a file for redis-cli --pipe, and a second one with what is left to you",
 	    [GIVE_DISCARD] = "nothing: ALL THESE WRITES ARE LOST then"};
 
 	memcpy(out->summary.modes, names, sizeof(names));
 	out->summary.mode_count = GIVE_MODES;
 	out->summary.mode = names[g->mode];
-	text_format(out->command, sizeof(out->command), "%s", commands[g->mode]);
+	if (g->mode == GIVE_TO_FILE)
+		text_format(out->command, sizeof(out->command),
+			    "a file for %s --pipe, and a second one with what is left to you",
+			    cli_name());
+	else
+		text_format(out->command, sizeof(out->command), "%s", commands[g->mode]);
 }
 
 static void add_dismissal(const struct write_set *s, struct sheet *out)
@@ -224,11 +228,13 @@ static void set_state(const struct give_back *g, struct sheet *out)
 
 static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
 {
-	static const char *const actions[GIVE_MODES] = {
-	    [GIVE_TO_MASTER] = "apply the kept writes to the new master",
-	    [GIVE_TO_FILE] = "write files for redis-cli --pipe",
-	    [GIVE_DISCARD] = "discard the kept writes"};
+	char to_file[64];
+	const char *const actions[GIVE_MODES] = {[GIVE_TO_MASTER] =
+						     "apply the kept writes to the new master",
+						 [GIVE_TO_FILE] = to_file,
+						 [GIVE_DISCARD] = "discard the kept writes"};
 
+	text_format(to_file, sizeof(to_file), "write files for %s --pipe", cli_name());
 	summary_set(s, SUMMARY_ACTION, HEALTH_OK, "%s",
 		    g->is_lost ? "remove this warning from the status line" : actions[g->mode]);
 	if (g->is_lost)

@@ -1,78 +1,43 @@
 #include "app/net/cli_call.h"
 
-#include <limits.h>
+#include <string.h>
 
+#include "analysis/remedy/cli_name.h"
 #include "app/app.h"
-#include "base/process.h"
-#include "output/step_line.h"
+#include "base/shell.h"
+#include "base/text.h"
 
-static void add_option(struct buf *out, const char *option, const char *value)
-{
-	if (value)
-		shell_add_word(out, option, value);
-}
+/* --- what redoubt's own connection uses ------------------------------------------------------- */
 
-/* Lets the shell read the password where redoubt did, if that is possible. */
-static enum cli_password find_password(const struct app *app, const struct settings *s,
-				       bool is_sentinel, struct buf *out)
-{
-	const char *file = is_sentinel ? s->sentinel_pass_file : s->pass_file;
-	const char *variable = is_sentinel ? s->sentinel_pass_env : s->pass_env;
-
-	if (file || variable) {
-		shell_add_word(
-		    out, file ? "REDISCLI_AUTH=\"$(head -n 1 " : "REDISCLI_AUTH=\"$(printenv ",
-		    file ? file : variable);
-		buf_addstr(out, ")\"");
-		return CLI_PASSWORD_ASSIGNED;
-	}
-	if (s->name[0] || settings_have_password(s) || s->pass_command ||
-	    s->sentinel_pass_command || app->options->askpass || app->demo)
-		return CLI_PASSWORD_PROMPTED;
-	if (!is_sentinel)
-		return CLI_PASSWORD_INHERITED;
-	buf_addstr(out, "REDISCLI_AUTH=\"$REDOUBT_SENTINEL_AUTH\"");
-	return CLI_PASSWORD_ASSIGNED;
-}
-
-/* Either client works with either server, so the one that is installed here comes first. */
-static const char *client_for(const struct node *n)
-{
-	static const char *const names[] = {"redis-cli", "valkey-cli"};
-	const char *own = names[n->info.valkey], *other = names[!n->info.valkey];
-	char path[PATH_MAX];
-
-	return !process_find(&own, 1, path, sizeof(path)) &&
-		       process_find(&other, 1, path, sizeof(path))
-		   ? other
-		   : own;
-}
-
-static void find_login(const struct app *app, const struct credentials *c, const struct node *n,
-		       struct cli_call *out)
+/* Prefers the login that the server has accepted, which after a rotation need not be the first. */
+static size_t login_at(const struct app *app, const struct credentials *c, const struct node *n)
 {
 	const struct group *g = model_group(app->model, n->group_id);
-	const char *master = g ? credentials_own_master(c, g->name) : NULL, *password;
+	const char *master = g ? credentials_own_master(c, g->name) : NULL;
 	enum credential_kind kind = n->is_sentinel ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
+	size_t accepted = app->watch ? watch_login(app->watch, n->id) : CREDENTIALS_NO_LOGIN;
 
-	if (n->link.open ||
-	    !credentials_candidate(c, &n->addr, master, kind, 0, &out->user, &password))
-		out->password = CLI_NO_PASSWORD;
-	else if (master || !credentials_are_configured(c, kind))
-		out->password = CLI_PASSWORD_PROMPTED;
-	else
-		out->password = find_password(app, app_settings(app, n->deployment_id),
-					      n->is_sentinel, &out->assignment);
+	if (accepted != CREDENTIALS_NO_LOGIN || n->link.open)
+		return accepted;
+	return credentials_login(c, &n->addr, master, kind, false, 0);
 }
 
-static void add_tls(const struct settings *s, const struct endpoint *at, struct buf *out)
+static void find_login(const struct app *app, uint32_t profile, const struct node *n,
+		       struct cli_call *out)
 {
-	buf_addstr(out, s->insecure ? " --tls --insecure" : " --tls");
-	add_option(out, " --cacert ", s->cacert);
-	add_option(out, " --cacertdir ", s->cacertdir);
-	add_option(out, " --cert ", s->cert);
-	add_option(out, " --key ", s->key);
-	add_option(out, " --sni ", s->sni || endpoint_is_numeric(at) ? s->sni : at->host);
+	const struct credentials *c = app->network->profiles[profile].credentials;
+	size_t login = login_at(app, c, n);
+
+	if (login == CREDENTIALS_NO_LOGIN) {
+		out->hides_password = app->network->had_cli_password;
+		return;
+	}
+	text_format(out->variable, sizeof(out->variable), "pw");
+	if (login > 0)
+		text_append(out->variable, sizeof(out->variable), "%zu", login);
+	out->reader = network_password_reader(app->network, profile, login);
+	if (strcmp(credentials_user(c, login), "default") != 0)
+		out->user = credentials_user(c, login);
 }
 
 bool cli_call_of(const struct app *app, const struct model *m, const struct node *n,
@@ -91,43 +56,108 @@ bool cli_call_of(const struct app *app, const struct model *m, const struct node
 	if (!endpoint_is_set(&n->dial))
 		address_map_apply(&s->map, &out->at);
 	out->is_mapped = s->map.count > 0 || model_is_seen_from_outside(m, n->deployment_id);
-	out->client = client_for(n);
-	find_login(app, p->credentials, n, out);
+	out->client = cli_name_for(n->info.valkey);
+	find_login(app, profile, n, out);
 	if (out->at.port != 0 && (n->is_sentinel ? p->tls_sentinel : p->tls_data))
-		add_tls(s, &out->at, &out->tls);
+		out->tls = s;
 	return true;
 }
 
-void cli_call_write(const struct cli_call *call, unsigned parts, struct buf *out)
-{
-	enum cli_password password = parts & CLI_WITH_PASSWORD ? call->password : CLI_NO_PASSWORD;
+/* --- writing ---------------------------------------------------------------------------------- */
 
-	if (password == CLI_PASSWORD_ASSIGNED)
-		buf_addf(out, "%s ", buf_str(&call->assignment));
-	buf_addf(out, "%s -e%s", call->client,
-		 password == CLI_PASSWORD_PROMPTED ? " --askpass" : "");
+#define LOOP_HOST "\"${s%:*}\""
+#define LOOP_PORT "\"${s##*:}\""
+
+static void add_option(struct buf *out, const char *option, const char *value)
+{
+	if (value)
+		shell_add_word(out, option, value);
+}
+
+static void add_host(const struct cli_call *call, enum cli_address address, const char *option,
+		     struct buf *out)
+{
+	if (address == CLI_LOOP_ADDRESS)
+		buf_addf(out, "%s%s", option, call->at.port != 0 ? LOOP_HOST : "\"$s\"");
+	else
+		shell_add_word(out, option, call->at.host);
+}
+
+static void add_tls(const struct cli_call *call, enum cli_address address, struct buf *out)
+{
+	const struct settings *s = call->tls;
+
+	buf_addstr(out, s->insecure ? " --tls --insecure" : " --tls");
+	add_option(out, " --cacert ", s->cacert);
+	add_option(out, " --cacertdir ", s->cacertdir);
+	add_option(out, " --cert ", s->cert);
+	add_option(out, " --key ", s->key);
+	add_option(out, " --sni ", s->sni);
+	if (!s->sni && !endpoint_is_numeric(&call->at))
+		add_host(call, address, " --sni ", out);
+}
+
+/*
+ * Each call decides both variables: valkey-cli 9 prefers VALKEYCLI_AUTH, older ones read only
+ * REDISCLI_AUTH, and redis-cli may be a link to valkey-cli.
+ */
+void cli_call_write(const struct cli_call *call, enum cli_address address, struct buf *out)
+{
+	if (call->variable[0])
+		buf_addf(out, "REDISCLI_AUTH=$%s VALKEYCLI_AUTH=$%s ", call->variable,
+			 call->variable);
+	else if (call->hides_password)
+		buf_addstr(out, "env -u REDISCLI_AUTH -u VALKEYCLI_AUTH ");
+	buf_addf(out, "%s -e", call->client);
 	add_option(out, " --user ", call->user);
-	buf_addstr(out, buf_str(&call->tls));
-	if (!(parts & CLI_WITH_ADDRESS))
+	if (call->tls)
+		add_tls(call, address, out);
+	if (address == CLI_NO_ADDRESS)
 		return;
-	add_option(out, call->at.port != 0 ? " -h " : " -s ", call->at.host);
-	if (call->at.port != 0)
+	add_host(call, address, call->at.port != 0 ? " -h " : " -s ", out);
+	if (call->at.port != 0 && address == CLI_LOOP_ADDRESS)
+		buf_addf(out, " -p %s", LOOP_PORT);
+	else if (call->at.port != 0)
 		buf_addf(out, " -p %u", call->at.port);
 }
 
-void cli_call_free(struct cli_call *call)
+void cli_call_write_loop_item(const struct cli_call *call, struct buf *out)
 {
-	buf_free(&call->assignment);
-	buf_free(&call->tls);
+	shell_add_word(out, " ", call->at.host);
+	if (call->at.port != 0)
+		buf_addf(out, ":%u", call->at.port);
 }
 
-bool app_write_cli_call(void *owner, const struct model *m, const struct node *n, struct buf *out)
+void cli_add_prompt(struct buf *out, const char *prompt, const char *variable)
+{
+	shell_add_word(out, "printf %s ", prompt);
+	buf_addf(out, "; IFS= read -rs %s; echo; ", variable);
+}
+
+/* The shell that gets the line may lack the variable or the file, and then prompts too. */
+void cli_call_add_login(const struct cli_call *call, struct buf *login)
+{
+	char addr[ENDPOINT_TEXT_BYTES], text[WITH_ADDRESSES(1, 32)];
+
+	text_format(text, sizeof(text), "read -rs %s;", call->variable);
+	if (!call->variable[0] || strstr(buf_str(login), text))
+		return;
+	if (call->reader)
+		buf_addf(login, "%s=$(%s); [ -n \"$%s\" ] || { ", call->variable, call->reader,
+			 call->variable);
+	text_format(text, sizeof(text), "Password for %s: ", endpoint_format(&call->at, addr));
+	cli_add_prompt(login, text, call->variable);
+	buf_addstr(login, call->reader ? "}; " : "");
+}
+
+bool app_write_cli_call(void *owner, const struct model *m, const struct node *n, struct buf *login,
+			struct buf *out)
 {
 	struct cli_call call;
-	bool is_known = cli_call_of(owner, m, n, &call);
 
-	if (is_known)
-		cli_call_write(&call, CLI_WITH_PASSWORD | CLI_WITH_ADDRESS, out);
-	cli_call_free(&call);
-	return is_known;
+	if (!cli_call_of(owner, m, n, &call))
+		return false;
+	cli_call_add_login(&call, login);
+	cli_call_write(&call, CLI_OWN_ADDRESS, out);
+	return true;
 }

@@ -1,4 +1,7 @@
-/* Describes a redis-cli call with the options of redoubt's own connection, and without its secrets. */
+/*
+ * Describes a redis-cli call with the options of redoubt's own connection, and without its secrets.
+ * A call takes its password from a shell variable, which the line's login fills beforehand.
+ */
 #ifndef NET_CLI_CALL_H
 #define NET_CLI_CALL_H
 
@@ -7,33 +10,31 @@
 
 struct app;
 
-enum cli_password {
-	CLI_NO_PASSWORD,
-	CLI_PASSWORD_INHERITED, /* the shell has REDISCLI_AUTH */
-	CLI_PASSWORD_ASSIGNED,  /* `assignment` reads it where redoubt did */
-	CLI_PASSWORD_PROMPTED,
-};
-
 struct cli_call {
-	enum cli_password password;
-	struct buf assignment;
-	const char *client; /* "redis-cli" or "valkey-cli" */
-	const char *user;   /* NULL: the default user */
-	struct buf tls;     /* options, each after a blank */
+	char variable[32];   /* the shell variable with the password; "": the server needs none */
+	const char *reader;  /* a shell command that prints that password; NULL: none can */
+	bool hides_password; /* the shell may export a password that is not for this server */
+	const char *client;  /* "redis-cli" or "valkey-cli" */
+	const char *user;    /* NULL: the default user */
+	const struct settings *tls; /* NULL: no TLS */
 	struct endpoint at;
 	bool is_mapped; /* the addresses that servers announce may not be valid on this host */
 };
 
-enum cli_call_part {
-	CLI_WITH_PASSWORD = 1, /* the assignment, or --askpass */
-	CLI_WITH_ADDRESS = 2,
+enum cli_address {
+	CLI_NO_ADDRESS, /* for --cluster */
+	CLI_OWN_ADDRESS,
+	CLI_LOOP_ADDRESS, /* $s has it, as cli_call_write_loop_item wrote it */
 };
 
-/* Returns false if no address is sure to lead redis-cli to n. Free `out` in either case. */
+/* Returns false if no address is sure to lead redis-cli to n. */
 bool cli_call_of(const struct app *app, const struct model *m, const struct node *n,
 		 struct cli_call *out);
-/* `parts` has bits of enum cli_call_part. */
-void cli_call_write(const struct cli_call *call, unsigned parts, struct buf *out);
-void cli_call_free(struct cli_call *call);
+void cli_call_write(const struct cli_call *call, enum cli_address address, struct buf *out);
+void cli_call_write_loop_item(const struct cli_call *call, struct buf *out);
+/* Appends the commands that fill the call's variable, unless `login` has them already. */
+void cli_call_add_login(const struct cli_call *call, struct buf *login);
+/* Appends the commands that read a variable from the terminal, without echo. */
+void cli_add_prompt(struct buf *out, const char *prompt, const char *variable);
 
 #endif

@@ -1,11 +1,15 @@
 #include "app/net/network.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "analysis/health/connect_advice.h"
+#include "analysis/remedy/cli_name.h"
 #include "app/net/password_source.h"
 #include "base/mem.h"
+#include "base/process.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "io/redis/credentials.h"
 #include "model/failover/manager.h"
@@ -43,7 +47,7 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 {
 	struct password_origin origin = s->origin;
 	struct buf why = BUF_INIT;
-	char *password = origin.file != NULL ? password_from_file(origin.file, &why) : mem_strdup(UNREAD_PASSWORD);
+	char *password = origin.file != NULL ? password_from_file(origin.file, &origin.reader, &why) : mem_strdup(UNREAD_PASSWORD);
 	if (password == NULL)
 		buf_addf(err, "%spass-file: %s", s->prefix, buf_str(&why));
 	else if (origin.file != NULL && strpbrk(password, " \t\"'") != NULL)
@@ -56,10 +60,19 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 	return password;
 }
 
+static void note_variable(struct network *n, const struct source *s, const char *variable)
+{
+	struct password_origin origin = s->origin;
+	origin.profile = n->count - 1;
+	shell_add_word(&origin.reader, "printenv ", variable);
+	*MEM_APPEND(n->origins, n->origin_count, n->origin_cap) = origin;
+}
+
 /* NULL when there is none, or with the reason in err. */
 static char *find_password(struct network *n, const struct options *o, const struct source *s, struct buf *err)
 {
-	const char *value = from_environment(s->variable != NULL ? s->variable : s->fallback_variable);
+	const char *variable = s->variable != NULL ? s->variable : s->fallback_variable;
+	const char *value = from_environment(variable);
 	char name[128];
 	if (s->ask)
 		return ask(n, o, s, err);
@@ -67,10 +80,12 @@ static char *find_password(struct network *n, const struct options *o, const str
 		return mem_strdup(s->password);
 	if (s->origin.file != NULL || s->origin.command != NULL)
 		return read_origin(n, s, err);
-	if (value == NULL && s->variable != NULL) {
+	if (value != NULL) {
+		note_variable(n, s, variable);
+	} else if (s->variable != NULL) {
 		text_clean(name, sizeof(name), s->variable, strlen(s->variable));
 		buf_addf(err, "%spass-env: the environment has no %s", s->prefix, name);
-	} else if (value == NULL && s->user != NULL) {
+	} else if (s->user != NULL) {
 		if (o->mode == RUN_SCREEN && !o->print_config && s->origin.master == NULL)
 			return ask(n, o, s, err);
 		buf_addf(err, "%suser: needs a password as well (%spass-file)", s->prefix, s->prefix);
@@ -171,6 +186,15 @@ static bool add_credentials(struct network *n, const struct options *o, const st
 		return false;
 	add_uri_passwords(n->profiles[n->count - 1].credentials, s);
 	return true;
+}
+
+const char *network_password_reader(const struct network *n, size_t profile, size_t login)
+{
+	const struct credentials *c = n->profiles[profile].credentials;
+	for (const struct password_origin *o = n->origins; o < n->origins + n->origin_count; o++)
+		if (o->profile == profile && o->reader.len > 0 && credentials_is_configured_as(c, login, o->kind, o->master))
+			return buf_str(&o->reader);
+	return NULL;
 }
 
 /* --- TLS --------------------------------------------------------------------------------------- */
@@ -309,6 +333,12 @@ static bool all_have_passwords(const struct network *n)
 	return true;
 }
 
+static bool is_installed(const char *program)
+{
+	char path[PATH_MAX];
+	return process_find(&program, 1, path, sizeof(path));
+}
+
 bool network_build(struct network *n, const struct options *o, const struct demo *demo,
 		   struct buf *err)
 {
@@ -324,6 +354,8 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 		ok = add_profile(n, o, &o->cli, err);
 	if (ok && demo != NULL)
 		add_demo(n, demo);
+	n->had_cli_password = getenv("REDISCLI_AUTH") != NULL || getenv("VALKEYCLI_AUTH") != NULL;
+	cli_name_set_installed(is_installed("redis-cli"), is_installed("valkey-cli"));
 	forget_variables(o);
 	for (size_t i = 0; ok && i < n->origin_count; i++)
 		if (n->origins[i].command != NULL)
@@ -359,6 +391,8 @@ void network_free(struct network *n)
 		tls_context_free(network_tls(p));
 		credentials_free(p->credentials);
 	}
+	for (size_t i = 0; i < n->origin_count; i++)
+		buf_free(&n->origins[i].reader);
 	free(n->origins);
 	free(n->profiles);
 	free(n->settings);

@@ -7,12 +7,14 @@
 #include "io/net/tls.h"
 #include "io/poll/watch.h"
 
-/* A password that can be read again: from a file or a command. The strings are borrowed from the options. */
+/* A password from a file, a command or a variable; redoubt can read the first two again. The strings are borrowed from the options. */
 struct password_origin {
 	size_t profile;
 	enum credential_kind kind;
 	const char *master; /* NULL: for all nodes of that kind */
 	const char *file, *command;
+	/* A shell command that prints it. Empty for a pipe, and for a command, whose arguments may hold a token. */
+	struct buf reader;
 };
 
 struct network {
@@ -22,6 +24,7 @@ struct network {
 	struct password_origin *origins;
 	size_t origin_count, origin_cap;
 	bool lacks_secret; /* a service has started without one: see secret_reload.h */
+	bool had_cli_password; /* the environment had a password that redis-cli or valkey-cli would send */
 };
 
 /* Reads password files, environment and certificates; asks on the terminal for --askpass. Profile 0
@@ -29,6 +32,8 @@ struct network {
  * in order. demo: NULL, or whose passwords are used. False with one line in err. */
 bool network_build(struct network *n, const struct options *o, const struct demo *demo,
 		   struct buf *err);
+/* Returns a shell command that prints the password of that login (io/redis/credentials.h), or NULL. */
+const char *network_password_reader(const struct network *n, size_t profile, size_t login);
 struct tls_options network_tls_options(const struct settings *s);
 struct tls_context *network_tls(const struct net_profile *p); /* NULL without TLS */
 /* Gives the model each deployment's zones, failover manager and rewrite policy. */

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -13,6 +14,7 @@
 #include "base/mem.h"
 #include "base/process.h"
 #include "base/process_capture.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "base/textfile.h"
 
@@ -80,12 +82,44 @@ static char *first_line_of_file(const char *bytes, size_t len, struct buf *err)
 	return password;
 }
 
-char *password_from_file(const char *path, struct buf *err)
+/* A pipe, or a name for one of this process's descriptors, means nothing to another process. */
+static bool others_can_read(const char *path, const struct stat *st)
+{
+	return S_ISREG(st->st_mode) && !text_starts_with(path, "/dev/fd/") &&
+	       !text_starts_with(path, "/proc/self/") && strcmp(path, "/dev/stdin") != 0;
+}
+
+/* Repeats the work of first_line_of_file, for a shell in any directory. */
+static void write_reader(const char *path, const char *bytes, size_t len, struct buf *out)
+{
+	char directory[PATH_MAX] = "";
+	struct buf filters = BUF_INIT;
+	size_t bom_len;
+	const char *utf16 = textfile_utf16_name(bytes, len, &bom_len);
+
+	if (path[0] != '/' && getcwd(directory, sizeof(directory)) == NULL)
+		return;
+	if (bom_len > 0)
+		buf_addf(&filters, " | tail -c +%zu", bom_len + 1);
+	if (utf16 != NULL)
+		buf_addf(&filters, " | iconv -f %s -t UTF-8", utf16);
+	if (memchr(bytes, '\r', len) != NULL)
+		buf_addstr(&filters, " | tr '\\r' '\\n'");
+	buf_addstr(out, filters.len > 0 ? "cat " : "head -n 1 ");
+	if (directory[0] != '\0')
+		shell_add_word(out, "", directory);
+	shell_add_word(out, directory[0] != '\0' ? "/" : "", path);
+	if (filters.len > 0)
+		buf_addf(out, "%s | head -n 1", buf_str(&filters));
+	buf_free(&filters);
+}
+
+char *password_from_file(const char *path, struct buf *reader, struct buf *err)
 {
 	char line[2 * PASSWORD_MAX + 6]; /* the longest in UTF-16, its mark, CR and LF */
 	char name[1024];                 /* for messages: they go to a terminal */
 	struct buf why = BUF_INIT;
-	struct stat st;
+	struct stat st = {0};
 	text_clean(name, sizeof(name), path, strlen(path));
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY);
 	if (fd < 0) {
@@ -93,7 +127,7 @@ char *password_from_file(const char *path, struct buf *err)
 		return NULL;
 	}
 	char *password = NULL;
-	ssize_t len;
+	ssize_t len = 0;
 	/* The permissions of a pipe, as from <(command), are irrelevant. */
 	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && !file_is_private(path, &st))
 		buf_addstr(&why, "is readable by others: chmod 600");
@@ -102,6 +136,8 @@ char *password_from_file(const char *path, struct buf *err)
 	else
 		password = first_line_of_file(line, (size_t)len, &why);
 	close(fd);
+	if (password != NULL && reader != NULL && others_can_read(path, &st))
+		write_reader(path, line, (size_t)len, reader);
 	mem_wipe(line, sizeof(line));
 	if (password == NULL)
 		buf_addf(err, "%s: %s", name, buf_str(&why));

@@ -76,7 +76,7 @@ static void read_all(void *data)
 		if (r->command)
 			r->password = password_from_command(r->command, false, &why);
 		else if (!is_stream(r->file))
-			r->password = password_from_file(r->file, &why);
+			r->password = password_from_file(r->file, NULL, &why);
 		keep_first_error(job, &why);
 	}
 	buf_free(&why);
@@ -162,7 +162,7 @@ static void start(struct secret_reload *r)
 	for (size_t i = 0; i < n->origin_count; i++) {
 		const struct password_origin *o = &n->origins[i];
 
-		if (o->profile != r->profile)
+		if (o->profile != r->profile || (!o->file && !o->command))
 			continue;
 		*MEM_APPEND(job->readings, job->count, job->cap) =
 		    (struct reading){o, mem_strdup(o->file), mem_strdup(o->command), NULL};

@@ -3,26 +3,28 @@
  *
  *   {cli}, {other cli}   redis-cli for the server, and for the target of a migration
  *   {cluster cli}        the same without a server, for --cluster and its {address}
- *   {rewrite}            CONFIG REWRITE on the server, where that is safe; {rewrite all} in a cluster
+ *   {own client}         the name of the client on the server's own host
  *   {secret}             prints what the operator has typed at the remedy's prompt
  *   {auth}               the login of MIGRATE, for a line that redis-cli reads from a pipe;
  *                        {prepare auth} must precede it
  *   {id}, {port}, {other id}, {other host}, {other port}, {slot}, {group}, {dir}, {name}, {value}
  *
- * A line with several calls is a subshell that gets the password once, because --askpass would ask
- * for each call, and would read from a pipe.
+ * A line is a subshell if it has variables. It gets each password once, before its first call,
+ * because --askpass would ask for each call, and would read from a pipe. Several servers are a loop,
+ * which prints each address before the reply.
  */
 #include "app/remedy/remedy_line.h"
 
 #include <string.h>
 
 #include "analysis/maintenance/restart_config.h"
+#include "analysis/remedy/cli_name.h"
 #include "app/app.h"
 #include "app/net/cli_call.h"
+#include "base/shell.h"
 #include "base/text.h"
 #include "model/node_settings.h"
 #include "model/rewrite_policy.h"
-#include "output/step_line.h"
 
 struct writer {
 	const struct app *app;
@@ -30,9 +32,8 @@ struct writer {
 	struct remedy_servers servers;
 	const struct node *n; /* the server whose command is being written */
 	struct buf *out;
-	bool is_script, is_incomplete;
-	size_t call_count;
-	struct cli_call login; /* the first call that needs a password */
+	struct buf prologue; /* gets the passwords */
+	bool is_in_loop, is_incomplete;
 };
 
 static void add_missing(struct writer *w, const char *what)
@@ -46,22 +47,17 @@ static void add_call(struct writer *w, const struct node *n, bool is_for_cluster
 {
 	struct cli_call call;
 
-	w->call_count++;
 	if (!cli_call_of(w->app, w->app->model, n, &call) ||
 	    (is_for_cluster && (call.is_mapped || call.at.port == 0))) {
-		buf_addstr(w->out, "redis-cli ");
+		buf_addf(w->out, "%s ", cli_name_for(n->info.valkey));
 		add_missing(w, "connection");
-		cli_call_free(&call);
 		return;
 	}
-	cli_call_write(&call,
-		       (w->is_script ? 0U : CLI_WITH_PASSWORD) |
-			   (is_for_cluster ? 0U : CLI_WITH_ADDRESS),
-		       w->out);
-	if (w->login.password == CLI_NO_PASSWORD && call.password != CLI_NO_PASSWORD)
-		w->login = call;
+	cli_call_add_login(&call, &w->prologue);
+	if (is_for_cluster)
+		cli_call_write(&call, CLI_NO_ADDRESS, w->out);
 	else
-		cli_call_free(&call);
+		cli_call_write(&call, w->is_in_loop ? CLI_LOOP_ADDRESS : CLI_OWN_ADDRESS, w->out);
 }
 
 /* redis-cli splits this argument at its last colon, and knows no brackets. */
@@ -79,27 +75,6 @@ static bool may_rewrite(const struct model *m, const struct node *n)
 	       n->info.has_config_file == 1 && !restart_module_warning(n, warning);
 }
 
-static void add_rewrite(struct writer *w)
-{
-	if (!may_rewrite(w->app->model, w->n))
-		return;
-	buf_addstr(w->out, " && ");
-	add_call(w, w->n, false);
-	buf_addstr(w->out, " CONFIG REWRITE");
-}
-
-static void add_cluster_rewrite(struct writer *w)
-{
-	FOR_EACH_NODE(n, w->app->model, w->n->deployment_id)
-		if (node_answers(n) && !may_rewrite(w->app->model, n))
-			return;
-	buf_addstr(w->out, " && ");
-	add_call(w, w->n, true);
-	buf_addstr(w->out, " --cluster call ");
-	add_address(w);
-	buf_addstr(w->out, " CONFIG REWRITE");
-}
-
 /*
  * The shell's own printf gets the password, so it is in no process's arguments. redis-cli splits
  * the line again, so its quotes and backslashes must be escaped first.
@@ -107,17 +82,18 @@ static void add_cluster_rewrite(struct writer *w)
 static void add_auth(struct writer *w, bool is_preparation)
 {
 	struct cli_call call;
-	bool has_password = cli_call_of(w->app, w->app->model, w->servers.target, &call) &&
-			    call.password != CLI_NO_PASSWORD;
 
-	if (has_password && is_preparation) {
-		buf_addstr(w->out, "a=$(printf %s \"$REDISCLI_AUTH\" | sed 's/[\"\\]/\\\\&/g'); ");
-	} else if (has_password) {
-		if (call.user)
-			shell_add_word(w->out, " AUTH2 ", call.user);
-		buf_addf(w->out, "%s \"\\\"$a\\\"\"", call.user ? "" : " AUTH");
+	if (!cli_call_of(w->app, w->app->model, w->servers.target, &call) || !call.variable[0])
+		return;
+	cli_call_add_login(&call, &w->prologue);
+	if (is_preparation) {
+		buf_addf(w->out, "a=$(printf %%s \"$%s\" | sed 's/[\"\\]/\\\\&/g'); ",
+			 call.variable);
+		return;
 	}
-	cli_call_free(&call);
+	if (call.user)
+		shell_add_word(w->out, " AUTH2 ", call.user);
+	buf_addf(w->out, "%s \"\\\"$a\\\"\"", call.user ? "" : " AUTH");
 }
 
 static void add_directory(struct writer *w)
@@ -164,10 +140,8 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_call(w, w->n, true);
 	else if (strcmp(name, "address") == 0)
 		add_address(w);
-	else if (strcmp(name, "rewrite") == 0)
-		add_rewrite(w);
-	else if (strcmp(name, "rewrite all") == 0)
-		add_cluster_rewrite(w);
+	else if (strcmp(name, "own client") == 0)
+		buf_addstr(w->out, w->n->info.valkey ? "valkey-cli" : "redis-cli");
 	else if (strcmp(name, "secret") == 0)
 		buf_addstr(w->out, "printf %s \"$p\"");
 	else if (strcmp(name, "auth") == 0)
@@ -203,61 +177,94 @@ static void expand(struct writer *w, const char *template)
 	}
 }
 
-/* A check's command runs on one host. */
-static void write_commands(struct writer *w, const struct remedy *r)
-{
-	size_t count = r->kind == REMEDY_IS_CHECK ? 1 : w->servers.count;
+/* --- one server, or several ------------------------------------------------------------------- */
 
-	buf_reset(w->out);
-	w->call_count = 0;
-	for (size_t i = 0; i < count; i++) {
-		buf_addstr(w->out, i > 0 ? " && " : "");
+#define REWRITE "{cli} CONFIG REWRITE"
+
+static void write_for_one(struct writer *w, const struct remedy *r)
+{
+	w->n = w->servers.nodes[0];
+	expand(w, r->command);
+	if (r->rewrites && may_rewrite(w->app->model, w->n))
+		expand(w, " && " REWRITE);
+}
+
+struct loop {
+	const char *command;
+	const char *label;    /* is printed after each address */
+	const char *on_error; /* a shell command */
+	bool (*includes)(const struct model *m, const struct node *n); /* NULL: every server */
+};
+
+static void end_loop(const struct loop *l, const struct buf *body, struct buf *line)
+{
+	if (body->len > 0)
+		buf_addf(line, "; do printf '%%s%s: ' \"$s\"; %s || %s; done; ", l->label,
+			 buf_str(body), l->on_error);
+}
+
+/* Successive servers share a loop while their calls differ only in the address. */
+static void write_loop(struct writer *w, const struct loop *l)
+{
+	struct buf *line = w->out, body = BUF_INIT, next = BUF_INIT;
+	struct cli_call call;
+
+	w->out = &next;
+	for (size_t i = 0; i < w->servers.count; i++) {
 		w->n = w->servers.nodes[i];
-		expand(w, r->command);
+		if (l->includes && !l->includes(w->app->model, w->n))
+			continue;
+		buf_reset(&next);
+		expand(w, l->command);
+		if (strcmp(buf_str(&next), buf_str(&body)) != 0) {
+			end_loop(l, &body, line);
+			buf_addstr(line, "for s in");
+			buf_reset(&body);
+			buf_addstr(&body, buf_str(&next));
+		}
+		cli_call_of(w->app, w->app->model, w->n, &call);
+		cli_call_write_loop_item(&call, line);
 	}
+	end_loop(l, &body, line);
+	w->out = line;
+	buf_free(&body);
+	buf_free(&next);
 }
 
-static void add_prompt(struct buf *out, const char *prompt, const char *variable)
+/* A refused change stops the line. A file that cannot be rewritten does not keep the others back. */
+static void write_for_several(struct writer *w, const struct remedy *r)
 {
-	buf_addf(out, "printf '%s: ' && read -rs %s && echo && ", prompt, variable);
-}
+	static const char stop[] =
+	    "{ echo 'FAILED: the remaining servers are unchanged'; exit 1; }";
 
-/* Puts the prompts before the commands, in a subshell that keeps the secrets to itself. */
-static void wrap_script(const struct writer *w, const struct remedy *r)
-{
-	struct buf line = BUF_INIT;
-
-	if (w->login.password == CLI_PASSWORD_ASSIGNED)
-		buf_addf(&line, "export %s && ", buf_str(&w->login.assignment));
-	if (w->login.password == CLI_PASSWORD_PROMPTED) {
-		add_prompt(&line, "Password to log in", "REDISCLI_AUTH");
-		buf_addstr(&line, "export REDISCLI_AUTH && ");
-	}
-	if (r->prompt) {
-		add_prompt(&line, r->prompt, "p");
-		buf_addstr(&line, "test -n \"$p\" && ");
-	}
-	if (line.len > 0) {
-		buf_addstr(&line, buf_str(w->out));
-		buf_reset(w->out);
-		buf_addf(w->out, "(%s)", buf_str(&line));
-	}
-	buf_free(&line);
+	w->is_in_loop = true;
+	buf_addstr(w->out, "e=0; ");
+	write_loop(w, &(struct loop){r->command, "", r->only_reads ? "e=1" : stop, NULL});
+	if (r->rewrites)
+		write_loop(w, &(struct loop){REWRITE, " file", "e=1", may_rewrite});
+	buf_addstr(w->out, "exit $e");
 }
 
 bool remedy_line(const struct app *app, const struct remedy_choice *choice, struct buf *out)
 {
 	const struct remedy *r = remedy_row(choice->id);
 	struct writer w = {.app = app, .choice = choice, .out = out};
+	char prompt[64];
 
 	if (!r->command || !remedy_servers_of(app->model, choice, &w.servers))
 		return false;
-	write_commands(&w, r);
-	w.is_script = w.call_count > 1 || r->prompt;
-	if (w.is_script) {
-		write_commands(&w, r);
-		wrap_script(&w, r);
+	/* A check's command runs on one host. */
+	if (w.servers.count == 1 || r->kind == REMEDY_IS_CHECK)
+		write_for_one(&w, r);
+	else
+		write_for_several(&w, r);
+	if (r->prompt) {
+		text_format(prompt, sizeof(prompt), "%s: ", r->prompt);
+		cli_add_prompt(&w.prologue, prompt, "p");
+		buf_addstr(&w.prologue, "[ -n \"$p\" ] || exit 1; ");
 	}
-	cli_call_free(&w.login);
+	if (w.prologue.len > 0 || w.is_in_loop)
+		shell_enclose(out, buf_str(&w.prologue));
+	buf_free(&w.prologue);
 	return !w.is_incomplete;
 }

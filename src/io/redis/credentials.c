@@ -391,6 +391,14 @@ const char *credentials_user(const struct credentials *c, size_t login)
 	return pair && pair->user ? pair->user : "default";
 }
 
+bool credentials_is_configured_as(const struct credentials *c, size_t login, enum credential_kind kind, const char *master)
+{
+	const struct master_pair *m = find_master(c, master);
+	const struct pair *pair = pair_at(c, login), *configured = m ? &m->pair : &c->kinds[kind];
+
+	return pair && pair->password && text_equal(pair->password, configured->password);
+}
+
 bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len)
 {
 	const struct pair *pair = pair_at(c, login);

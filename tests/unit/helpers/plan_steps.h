@@ -8,10 +8,11 @@
 #include "output/step_line.h"
 
 static inline bool write_port(void *owner, const struct model *m, const struct node *n,
-			      struct buf *out)
+			      struct buf *login, struct buf *out)
 {
 	(void)owner;
 	(void)m;
+	(void)login;
 	buf_addf(out, "-p %u", n->addr.port);
 	return true;
 }

@@ -4,6 +4,7 @@
  */
 #include "config.h"
 
+#include "analysis/remedy/cli_name.h"
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/config_said.h"
 #include "tests/unit/helpers/findings.h"
@@ -419,6 +420,10 @@ static void master_with_nearly_all_slots_is_reported(void **state)
 	assert_finding(&w, "slots-on-one", "127.0.0.1:7001 has all slots");
 	assert_has(find_finding(&w, "master-empty")->advice,
 		   "rebalance 127.0.0.1:7002 --cluster-use-empty-masters");
+	cli_name_set_installed(false, true);
+	assert_has(find_finding(&w, "master-empty")->advice, "valkey-cli --cluster rebalance");
+	assert_has(find_finding(&w, "master-empty")->advice, "valkey-cli --cluster del-node");
+	cli_name_set_installed(false, false);
 	world_end(&w);
 	w = cluster_of(LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-15999")
 			   LINE_MASTER(CID2, 7002, "", "", 2, " 16000-16383"),

@@ -1,0 +1,27 @@
+#include "base/shell.h"
+
+#include <string.h>
+
+#define SHELL_SAFE "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+.,:/"
+
+void shell_add_word(struct buf *out, const char *before, const char *word)
+{
+	const char *quote = word[0] && !word[strspn(word, SHELL_SAFE)] ? "" : "'";
+
+	buf_addf(out, "%s%s", before, quote);
+	for (; *word; word++)
+		if (*word == '\'')
+			buf_addstr(out, "'\"'\"'");
+		else
+			buf_addch(out, *word);
+	buf_addstr(out, quote);
+}
+
+void shell_enclose(struct buf *line, const char *prologue)
+{
+	struct buf enclosed = BUF_INIT;
+
+	buf_addf(&enclosed, "(%s%s)", prologue, buf_str(line));
+	buf_free(line);
+	*line = enclosed;
+}

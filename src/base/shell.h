@@ -1,0 +1,12 @@
+/* Writes parts of a command line for bash or zsh. */
+#ifndef BASE_SHELL_H
+#define BASE_SHELL_H
+
+#include "base/buf.h"
+
+/* Appends `before` and the word, in quotes if a shell would interpret it. */
+void shell_add_word(struct buf *out, const char *before, const char *word);
+/* Puts the line into a subshell, after `prologue`, so that its variables end with it. */
+void shell_enclose(struct buf *line, const char *prologue);
+
+#endif
