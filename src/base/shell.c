@@ -1,6 +1,8 @@
 #include "base/shell.h"
 
+#include <limits.h>
 #include <string.h>
+#include <unistd.h>
 
 #define SHELL_SAFE "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+.,:/"
 
@@ -15,6 +17,18 @@ void shell_add_word(struct buf *out, const char *before, const char *word)
 		else
 			buf_addch(out, *word);
 	buf_addstr(out, quote);
+}
+
+/* Keeps symbolic links, because a rotation of secrets replaces their targets. */
+void shell_add_path(struct buf *out, const char *before, const char *path)
+{
+	char directory[PATH_MAX];
+
+	if (path[0] != '/' && getcwd(directory, sizeof(directory))) {
+		shell_add_word(out, before, directory);
+		before = "/";
+	}
+	shell_add_word(out, before, path);
 }
 
 void shell_enclose(struct buf *line, const char *prologue)

@@ -2,6 +2,7 @@
 
 #include "actions/failover/failover.h"
 #include "actions/switchover/sentinel_switchover.h"
+#include "analysis/remedy/cli_name.h"
 #include "base/text.h"
 #include "analysis/failover/ranking.h"
 #include "model/sentinel/reconcile.h"
@@ -109,7 +110,7 @@ static bool prepare_command(struct action *a, const struct model *m, const struc
 		return action_block(a, "no Sentinel can act: all are down, in TILT or disagree. Start one, or press ! for the plan");
 	a->target_ids[a->target_count++] = sentinel->id;
 	if (group_name_was_cleaned(g))
-		return action_block(a, "its name contains bytes that cannot be sent: use redis-cli");
+		return action_block(a, "its name contains bytes that cannot be sent: use %s", cli_name());
 	if (g->replica_count == 0)
 		return action_block(a, "the Sentinels list no replica that could be promoted: start or add one");
 	return true;

@@ -74,6 +74,12 @@ static void add_option(struct buf *out, const char *option, const char *value)
 		shell_add_word(out, option, value);
 }
 
+static void add_file(struct buf *out, const char *option, const char *path)
+{
+	if (path)
+		shell_add_path(out, option, path);
+}
+
 static void add_host(const struct cli_call *call, enum cli_address address, const char *option,
 		     struct buf *out)
 {
@@ -88,10 +94,10 @@ static void add_tls(const struct cli_call *call, enum cli_address address, struc
 	const struct settings *s = call->tls;
 
 	buf_addstr(out, s->insecure ? " --tls --insecure" : " --tls");
-	add_option(out, " --cacert ", s->cacert);
-	add_option(out, " --cacertdir ", s->cacertdir);
-	add_option(out, " --cert ", s->cert);
-	add_option(out, " --key ", s->key);
+	add_file(out, " --cacert ", s->cacert);
+	add_file(out, " --cacertdir ", s->cacertdir);
+	add_file(out, " --cert ", s->cert);
+	add_file(out, " --key ", s->key);
 	add_option(out, " --sni ", s->sni);
 	if (!s->sni && !endpoint_is_numeric(&call->at))
 		add_host(call, address, " --sni ", out);

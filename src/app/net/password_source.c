@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -92,23 +91,17 @@ static bool others_can_read(const char *path, const struct stat *st)
 /* Repeats the work of first_line_of_file, for a shell in any directory. */
 static void write_reader(const char *path, const char *bytes, size_t len, struct buf *out)
 {
-	char directory[PATH_MAX] = "";
 	struct buf filters = BUF_INIT;
 	size_t bom_len;
 	const char *utf16 = textfile_utf16_name(bytes, len, &bom_len);
 
-	if (path[0] != '/' && getcwd(directory, sizeof(directory)) == NULL)
-		return;
 	if (bom_len > 0)
 		buf_addf(&filters, " | tail -c +%zu", bom_len + 1);
 	if (utf16 != NULL)
 		buf_addf(&filters, " | iconv -f %s -t UTF-8", utf16);
 	if (memchr(bytes, '\r', len) != NULL)
 		buf_addstr(&filters, " | tr '\\r' '\\n'");
-	buf_addstr(out, filters.len > 0 ? "cat " : "head -n 1 ");
-	if (directory[0] != '\0')
-		shell_add_word(out, "", directory);
-	shell_add_word(out, directory[0] != '\0' ? "/" : "", path);
+	shell_add_path(out, filters.len > 0 ? "cat " : "head -n 1 ", path);
 	if (filters.len > 0)
 		buf_addf(out, "%s | head -n 1", buf_str(&filters));
 	buf_free(&filters);
