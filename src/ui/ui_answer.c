@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "analysis/health/restart_advice.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/state/server_state.h"
@@ -121,6 +122,18 @@ static void add_consequences(const struct ui *ui, struct answer_dialog *a,
 	}
 }
 
+static void add_returning_masters(const struct model *m, struct answer_dialog *a)
+{
+	char warning[SENTENCE_BYTES];
+
+	for (size_t i = 0; i < a->count; i++) {
+		const struct node *n = model_node(m, a->ids[i]);
+
+		if (n && restart_retirement_warning(m, n, warning))
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "if it starts", "%s", warning);
+	}
+}
+
 /* True if n can be started, and its group has no running master that would replace its data. */
 static bool may_be_needed(const struct model *m, const struct node *n)
 {
@@ -197,6 +210,8 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 			       answer_meaning(answer));
 		add_consequences(ui, a, answer);
 	}
+	if (accepts(a, ANSWER_GONE))
+		add_returning_masters(ui->app->model, a);
 	if (accepts(a, ANSWER_OFF) || accepts(a, ANSWER_GONE))
 		sheet_line_add(s, HEALTH_WARNING, "check first",
 			       "a server that is only cut off may still serve clients");

@@ -10,6 +10,8 @@
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "analysis/failover/latest_failover.h"
+#include "analysis/health/restart_advice.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/sentinel/reset_check.h"
 #include "model/server_timing.h"
@@ -189,13 +191,23 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- what is said before ----------------------------------------------------------------------- */
 
+static const char *entry_role(const struct model *m, const struct node *n, bool is_sentinel)
+{
+	char warning[SENTENCE_BYTES];
+	if (is_sentinel)
+		return "a Sentinel";
+	if (node_was_lost_as_master(m, n))
+		return "an old master";
+	return restart_retirement_warning(m, n, warning) ? "a server" : "a replica";
+}
+
 static void brief_forgotten(struct action *a, const struct model *m, const struct group *g,
 			    int64_t now_ms)
 {
 	const struct plan *plan = a->plan;
 	struct stale_entry ghosts[GHOSTS_MAX];
 	size_t count = agreement_stale_entries(m, g, now_ms, ghosts, GHOSTS_MAX);
-	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], age[UNITS_BYTES], warning[SENTENCE_BYTES];
 	if (plan->roll.lost_count == 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "forgotten",
 			       "none permanently: all listed ones answer and are found again");
@@ -205,9 +217,11 @@ static void brief_forgotten(struct action *a, const struct model *m, const struc
 			sheet_line_add(&a->sheet, HEALTH_WARNING, "forgotten",
 				       "%s, %s that has been down for %s, listed by %zu of %zu",
 				       endpoint_format(&n->addr, addr),
-				       ghosts[i].is_sentinel ? "a Sentinel" : "a replica",
+				       entry_role(m, n, ghosts[i].is_sentinel),
 				       units_age(now_ms - ghosts[i].since_ms, age), ghosts[i].listed_count,
 				       a->target_count);
+		if (n != NULL && restart_retirement_warning(m, n, warning))
+			sheet_line_add(&a->sheet, HEALTH_WARNING, "if it starts", "%s", warning);
 	}
 }
 
@@ -474,7 +488,7 @@ static bool ghost_prepare(struct action *a, const struct model *m, int64_t now_m
 static void ghost_brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->on.node_id);
-	char addr[ENDPOINT_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], warning[SENTENCE_BYTES];
 	if (n == NULL || n->deployment_id != a->on.deployment_id)
 		return;
 	endpoint_format(&n->addr, addr);
@@ -485,11 +499,11 @@ static void ghost_brief(struct action *a, const struct model *m, int64_t now_ms)
 		sheet_line_add(&a->sheet, HEALTH_OK, "why",
 			       "the Sentinels keep trying %s, and would make any server that answers there a "
 			       "replica", addr);
-	sheet_line_add(&a->sheet, HEALTH_OK, "is it safe",
-		       "yes, and there is no other way. Two Sentinels always know everything, and if it comes "
-		       "back, they find it again: %s",
-		       n->is_sentinel ? "by its own hello"
-				      : "as soon as the master lists it");
+	if (!restart_retirement_warning(m, n, warning))
+		sheet_line_add(&a->sheet, HEALTH_OK, "is it safe",
+			       "yes, and there is no other way. Two Sentinels always know everything, and if it "
+			       "comes back, they find it again: %s",
+			       n->is_sentinel ? "by its own hello" : "as soon as the master lists it");
 	brief(a, m, now_ms);
 }
 

@@ -2,6 +2,8 @@
 
 #include "base/text.h"
 #include "model/failover/failovers.h"
+#include "analysis/copies/copies.h"
+#include "analysis/failover/latest_failover.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/state/server_state.h"
 
@@ -45,4 +47,30 @@ char *restart_replicaof_text(const struct node *master, char out[static RESTART_
 		    "command line",
 		    e->host, e->port, e->host, e->port);
 	return out;
+}
+
+/* Sentinels list a replaced master as a replica, but have no offset for it. */
+static bool is_known_replica(const struct model *m, const struct node *n)
+{
+	return n->lag_at_ms != 0 || copy_of(m, n).held.last_write.stream != 0;
+}
+
+bool restart_retirement_warning(const struct model *m, const struct node *n,
+				char out[static SENTENCE_BYTES])
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool was_master = node_was_master(n) || node_was_lost_as_master(m, n) ||
+			  node_is_master_of(m, n, model_group(m, n->group_id));
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel ||
+	    server_last_role(n) == ROLE_REPLICA || (!was_master && is_known_replica(m, n)))
+		return false;
+	text_format(out, SENTENCE_BYTES,
+		    "%s %s return as a master, which %s. Disable its service, or add replicaof to "
+		    "its configuration",
+		    endpoint_format(&n->addr, addr), was_master ? "would" : "may",
+		    d->kind == KIND_SENTINEL ? "no Sentinel demotes after a reset"
+					     : "nothing demotes");
+	return true;
 }

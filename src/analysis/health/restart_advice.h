@@ -20,5 +20,11 @@ const struct node *restart_needs_replicaof(const struct model *m, const struct n
  * configuration file, or --replicaof 127.0.0.1 6380 on its command line".
  */
 char *restart_replicaof_text(const struct node *master, char out[static RESTART_REPLICAOF_BYTES]);
+/*
+ * For dialogs that retire n: writes that it would return as a master. Returns false if it was a
+ * replica, a Sentinel or a cluster node.
+ */
+bool restart_retirement_warning(const struct model *m, const struct node *n,
+				char out[static SENTENCE_BYTES]);
 
 #endif

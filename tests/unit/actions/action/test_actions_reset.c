@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/actions.h"
+#include "tests/unit/helpers/outage.h"
 #include "analysis/sentinel/agreement_verdict.h"
 
 static void sheet(void **state)
@@ -325,7 +326,8 @@ static void ghost_cleared(void **state)
 	assert_false(action_applies(&action_clear_ghost, &well, w.m, w.now));
 	struct action *a = open_on(&w, &action_clear_ghost, 26009);
 	assert_true(action_applies(&action_clear_ghost, &a->on, w.m, w.now));
-	assert_true(has_line(a, "forgotten", "127.0.0.1:21009, a replica that has been down"));
+	assert_true(has_line(a, "forgotten", "127.0.0.1:21009, a server that has been down"));
+	assert_true(has_line(a, "if it starts", "127.0.0.1:21009 may return as a master"));
 	assert_true(has_line(a, "forgotten", "127.0.0.1:26009, a Sentinel that has been down"));
 	assert_true(has_line(a, "is it safe", "they find it again"));
 	assert_string_equal(a->sheet.command, "SENTINEL RESET mymaster");
@@ -345,6 +347,29 @@ static void ghost_cleared(void **state)
 	world_end(&w);
 }
 
+/* Only the Sentinels' entry makes them demote an old master that returns. */
+static void old_master_would_return_as_master(void **state)
+{
+	static struct outage o;
+	(void)state;
+	for (int victim = 0; victim <= 1; victim++) {
+		outage_init(&o, KIND_SENTINEL, 3, PERSISTS_SNAPSHOTS);
+		o.fails_over = true;
+		outage_watch(&o);
+		outage_write(&o, 0, 100);
+		outage_run(&o, 20);
+		outage_fail(&o, victim, IS_STOPPED);
+		outage_run(&o, 30 + STALE_ENTRY_AFTER_MS / 1000);
+		struct action *a = open_on(&o.w, &action_clear_ghost, OUTAGE_PORT + victim);
+		bool was_master = victim == 0;
+		assert_true(has_line(a, "forgotten", was_master ? "7001, an old master" : "7002, a replica"));
+		assert_int_equal(has_line(a, "if it starts", "return as a master"), was_master);
+		assert_int_equal(has_line(a, "is it safe", "they find it again"), !was_master);
+		action_free(a);
+		world_end(&o.w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -353,6 +378,7 @@ int main(void)
 		cmocka_unit_test(only_sentinels),  cmocka_unit_test(goes_in_turn),
 		cmocka_unit_test(stops),	   cmocka_unit_test(changed_meanwhile),
 		cmocka_unit_test(ghost_cleared),   cmocka_unit_test(others_are_asked_again),
+		cmocka_unit_test(old_master_would_return_as_master),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
