@@ -54,6 +54,7 @@ libactions_a_SOURCES += \
 	src/actions/consent/consent_model.c src/actions/consent/consent_model.h \
 	src/actions/consent/consent_report.c \
 	src/actions/consent/consent_text.c \
+	src/actions/consent/shown.c src/actions/consent/shown.h \
 	src/actions/consent/withdrawal.c src/actions/consent/withdrawal.h \
 	src/actions/copies/action_loss.c src/actions/copies/action_loss.h \
 	src/actions/endpoint/dialog.c src/actions/endpoint/dialog.h
@@ -86,6 +87,7 @@ libactions_a_SOURCES += \
 
 libactions_a_SOURCES += \
 	src/actions/failover/pending_demotion.c src/actions/failover/pending_demotion.h \
+	src/actions/failover/rejoin_login.c src/actions/failover/rejoin_login.h \
 	src/actions/inventory/operator_warning.c src/actions/inventory/operator_warning.h
 
 libactions_a_SOURCES += \

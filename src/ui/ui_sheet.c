@@ -79,7 +79,8 @@ static void name_deployment(struct ui *ui, const struct deployment *d)
 	struct sheet *sheet = &ui->sheet->sheet;
 	if (model_deployment_count(ui->app->model) < 2 || strcmp(d->name, ui->sheet->subject) == 0)
 		return;
-	text_append(sheet->title, sizeof(sheet->title), "  in %s", d->name);
+	text_format(sheet->title, sizeof(sheet->title), "%s  %s  in %s", ui->sheet->words.label,
+		    ui->sheet->subject, d->name);
 }
 
 bool ui_refuses_past(struct ui *ui)
@@ -307,6 +308,8 @@ void ui_sheet_key(struct ui *ui, uint32_t key)
 		prompt_clear(&ui->typed);
 		return;
 	}
+	if (shown_holds_enter(ui->sheet, clock_mono_ms()))
+		return;
 	if (ui->typed.unseen && !ui->headless) {
 		snprintf(sheet->outcome, sizeof(sheet->outcome),
 			 "not sent: Enter arrived together with the name (pasted?); press Enter again");

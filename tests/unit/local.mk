@@ -18,6 +18,8 @@ UNIT_TESTS += \
 	tests/unit/actions/consent/test_consent \
 	tests/unit/actions/consent/test_pending_demotion \
 	tests/unit/actions/consent/test_refusals \
+	tests/unit/actions/consent/test_shown \
+	tests/unit/actions/failover/test_rejoin_login \
 	tests/unit/app/action/test_app_actions \
 	tests/unit/actions/action/test_demote \
 	tests/unit/actions/action/test_repoint \

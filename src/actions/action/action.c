@@ -168,31 +168,36 @@ bool action_bound_is(const struct model *m, const struct action_bound *b, const 
 	return n->id == model_node_resolve(m, b->id) && node_is_at(m, n, &b->addr);
 }
 
-/* Before sending nothing at all may have changed, not even by a restart. */
-static bool bound_holds(const struct action_bound *b, const struct model *m)
+/* Only a dialog that is followed (consent/shown.h) can show a restarted member, and be confirmed for it. */
+enum comparison { AS_OPENED, AS_FOLLOWED };
+
+static bool bound_holds(const struct action *a, const struct action_bound *b, const struct model *m,
+			enum comparison how)
 {
 	const struct node *n = model_node(m, b->id);
 	if (n == NULL)
 		return b->id == 0;
-	return !text_conflicts(b->run_id, n->run_id) &&
-	       !text_conflicts(b->cluster_id, n->cluster_id) && node_is_at(m, n, &b->addr);
+	if (text_conflicts(b->run_id, n->run_id) && (how == AS_OPENED || shown_has_left(a, m, n->id)))
+		return false;
+	return !text_conflicts(b->cluster_id, n->cluster_id) && node_is_at(m, n, &b->addr);
 }
 
-static const struct action_bound *broken_bound(const struct action *a, const struct model *m)
+static const struct action_bound *broken_bound(const struct action *a, const struct model *m,
+					       enum comparison how)
 {
-	if (!bound_holds(&a->old_master, m))
+	if (!bound_holds(a, &a->old_master, m, how))
 		return &a->old_master;
-	if (!bound_holds(&a->candidate, m))
+	if (!bound_holds(a, &a->candidate, m, how))
 		return &a->candidate;
 	for (size_t i = 0; i < a->target_count; i++)
-		if (!bound_holds(&a->targets[i], m))
+		if (!bound_holds(a, &a->targets[i], m, how))
 			return &a->targets[i];
 	return NULL;
 }
 
 bool action_server_was_replaced(const struct action *a, const struct model *m)
 {
-	return broken_bound(a, m) != NULL;
+	return broken_bound(a, m, AS_OPENED) != NULL;
 }
 
 bool action_conflicts(const struct action *running, const struct action_context *on)
@@ -251,6 +256,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct preflight_result result;
 	a->kind->brief(a, m, now_ms);
+	shown_describe_departures(a);
 	action_loss_of(a, m, &a->loss);
 	preflight_check_model(a, m, &result);
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
@@ -299,6 +305,7 @@ static void write_sheet(struct action *a, const struct model *m, int64_t now_ms)
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->blocked);
 	else if (!a->kind->needs_confirm)
 		a->sheet.confirm[0] = '\0';
+	shown_compare(a, m, now_ms);
 }
 
 uint32_t action_new_id(void)
@@ -345,6 +352,7 @@ static void reopen(struct action *a, const struct model *m, const struct failove
 	    .declines_rewrite = a->declines_rewrite,
 	    .has_value = a->has_value,
 	    .value = a->value,
+	    .shown = {.changed_ms = a->shown.changed_ms},
 	    .sheet = {.opened_ms = a->sheet.opened_ms, .shows_details = a->sheet.shows_details}};
 	free(a->plan);
 	free(a->consent);
@@ -443,9 +451,18 @@ static void stop_lines(struct action *a, const struct model *m, int64_t now_ms)
 	sheet_lines_before(&a->sheet, "as it was when it was blocked:");
 }
 
+/* A direct switchover lists a command for each replica and Sentinel, and these come and go. */
+static void take_commands(struct action *a, struct action *again)
+{
+	struct switchover *outdated = a->switchover;
+	a->switchover = again->switchover;
+	again->switchover = outdated;
+}
+
 /* Only what the operator read on the sheet may be sent: same command, same node, same master, same
  * epoch, and behind each of them the same process. */
-bool action_still_holds(struct action *a, const struct model *m, const char *prefix, int64_t now_ms)
+static bool still_holds(struct action *a, const struct model *m, const char *prefix,
+			enum comparison how, int64_t now_ms)
 {
 	struct action *again = mem_alloc(sizeof(*again));
 	again->kind = a->kind;
@@ -461,7 +478,7 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 	else if (a->old_master_id != 0 && model_node_resolve(m, a->on.node_id) == a->old_master_id)
 		again->on.node_id = 0; /* who was master then is not chosen now */
 	bool ready = a->kind->prepare(again, m, now_ms);
-	const struct action_bound *broken = broken_bound(a, m);
+	const struct action_bound *broken = broken_bound(a, m, how);
 	const char *changed = NULL;
 	char words[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 	describe_targets(again, m);
@@ -492,12 +509,19 @@ bool action_still_holds(struct action *a, const struct model *m, const char *pre
 		memcpy(a->offered, again->offered, sizeof(a->offered));
 		a->offered_count = again->offered_count;
 		a->on.lists_all_modes = again->on.lists_all_modes;
+		if (how == AS_FOLLOWED && switchover_is_direct(a))
+			take_commands(a, again);
 	}
 	if (again->stall_allowance_ms > a->stall_allowance_ms)
 		a->stall_allowance_ms = again->stall_allowance_ms;
 	memcpy(a->worse, again->worse, sizeof(a->worse));
 	action_free(again);
 	return ready && changed == NULL;
+}
+
+bool action_still_holds(struct action *a, const struct model *m, const char *prefix, int64_t now_ms)
+{
+	return still_holds(a, m, prefix, AS_OPENED, now_ms);
 }
 
 void action_refuse(struct action *a, const struct model *m, const char *why, int64_t now_ms)
@@ -526,14 +550,47 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms)
 	return false;
 }
 
-/* A failover of somebody else ends the dialog for good, even if it is aborted. */
+/* --- while the dialog is open ------------------------------------------------------------------ */
+
+/* A failover of somebody else ends the failover dialog for good, even if it is aborted. */
 static bool obstacle_may_end(const struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	return a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE &&
-	       g != NULL && a->may.state != MAY_NO &&
-	       model_node_resolve(m, g->master_id) == a->old_master_id &&
-	       !group_failover_running(m, g, now_ms);
+	if (!shown_is_followed(a) || g == NULL || a->may.state == MAY_NO)
+		return false;
+	return a->kind != &action_failover || (model_node_resolve(m, g->master_id) == a->old_master_id &&
+					       !group_failover_running(m, g, now_ms));
+}
+
+static bool dialog_holds(struct action *a, const struct model *m, int64_t now_ms)
+{
+	return still_holds(a, m, "", shown_is_followed(a) ? AS_FOLLOWED : AS_OPENED, now_ms);
+}
+
+/* A failover keeps its candidate, unless that can no longer be promoted without harm. */
+static void reopen_with_candidate(struct action *a, const struct model *m, int64_t now_ms)
+{
+	uint32_t selected_id = a->on.node_id;
+	if (a->kind == &action_failover && a->candidate_id != 0) {
+		a->on.node_id = a->candidate_id;
+		reopen(a, m, NULL, now_ms);
+		a->on.node_id = selected_id;
+		if (a->sheet.state == SHEET_CONFIRM && !action_overwrites(a))
+			return;
+	}
+	reopen(a, m, NULL, now_ms);
+}
+
+/* A new process may have other data, settings and permissions, so the dialog starts anew. */
+static void follow_restart(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct action_bound *broken = broken_bound(a, m, AS_OPENED);
+	const struct endpoint *restarted = broken != NULL ? &broken->addr : shown_replaced_master(a);
+	if (restarted == NULL)
+		return;
+	const struct endpoint addr = *restarted;
+	reopen_with_candidate(a, m, now_ms);
+	shown_report_restart(a, &addr, now_ms);
 }
 
 /* Unblocks the dialog, with the same mode and candidate, once all that it has shown holds again. */
@@ -542,12 +599,16 @@ static void try_to_resume(struct action *a, const struct model *m, int64_t now_m
 	struct sheet *blocked = mem_alloc(sizeof(*blocked));
 	*blocked = a->sheet;
 	a->may_resume = obstacle_may_end(a, m, now_ms);
-	if (a->may_resume && action_still_holds(a, m, "", now_ms)) {
+	if (!a->may_resume || !dialog_holds(a, m, now_ms)) {
+		a->sheet = *blocked;
+	} else if (a->kind->awaits != NULL) { /* it must query its server again */
+		follow_restart(a, m, now_ms);
+		if (a->may_resume)
+			reopen(a, m, NULL, now_ms);
+	} else {
 		a->sheet.state = SHEET_CONFIRM;
 		a->sheet.outcome[0] = '\0';
 		a->may_resume = false;
-	} else {
-		a->sheet = *blocked;
 	}
 	free(blocked);
 }
@@ -555,26 +616,31 @@ static void try_to_resume(struct action *a, const struct model *m, int64_t now_m
 /* True if the dialog has been blocked since it opened during a stall, which is now over. */
 static bool has_outlasted_stall(const struct action *a, const struct model *m, int64_t now_ms)
 {
-	return a->opened_in_stall && a->blocked[0] != '\0' && !failover_awaits_master(a, m) &&
-	       obstacle_may_end(a, m, now_ms);
+	return a->kind == &action_failover && a->opened_in_stall && a->blocked[0] != '\0' &&
+	       !failover_awaits_master(a, m) && obstacle_may_end(a, m, now_ms);
 }
 
 void action_watch(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (a->sheet.is_check)
 		a->kind->brief(a, m, now_ms);
+	if (shown_is_followed(a))
+		shown_renew_consent(a, m, now_ms);
 	if (has_outlasted_stall(a, m, now_ms))
 		reopen(a, m, NULL, now_ms);
 	if (a->may_resume)
 		try_to_resume(a, m, now_ms);
 	if (!a->kind->live || a->sheet.state != SHEET_CONFIRM)
 		return;
-	if (!action_still_holds(a, m, "", now_ms)) {
+	if (!dialog_holds(a, m, now_ms)) {
 		a->may_resume = obstacle_may_end(a, m, now_ms);
 		return;
 	}
+	if (shown_is_followed(a))
+		follow_restart(a, m, now_ms);
 	a->sheet.line_count = 0;
 	brief(a, m, now_ms);
+	shown_compare(a, m, now_ms);
 }
 
 bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_ms)

@@ -12,8 +12,10 @@
 
 #include "actions/action/config_files.h"
 #include "actions/action/query.h"
+#include "actions/consent/shown.h"
 #include "actions/consent/withdrawal.h"
 #include "actions/copies/action_loss.h"
+#include "actions/failover/rejoin_login.h"
 #include "actions/inventory/operator_warning.h"
 #include "actions/setting/setting_request.h"
 #include "model/permission.h"
@@ -234,6 +236,7 @@ struct action {
 	int64_t epoch;
 	uint64_t fingerprint;           /* of whatever else the sheet says that must not change */
 	struct consent *consent;        /* owned; NULL unless kind->changes_roles */
+	struct shown shown;
 	struct withdrawal withdrawal;
 	void *plan;                     /* the kind's own; owned, one block */
 	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
@@ -244,6 +247,7 @@ struct action {
 	struct action_effect effect;
 	struct action_loss loss;        /* as the dialog last showed it */
 	struct action_may may;
+	struct rejoin_login login;
 	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
 	enum busy_cost offered_cost, accepted_cost;
 	bool failed_preflight;          /* it was confirmed, but nothing was sent */
@@ -323,7 +327,7 @@ bool action_recheck(struct action *a, const struct model *m, int64_t now_ms);
 /* The same for what it does not know of: another action, or read-only. */
 void action_refuse(struct action *a, const struct model *m, const char *why, int64_t now_ms);
 /* Call when the model changed or time passed, as long as the sheet waits: it is kept up to date, and is
- * blocked at once when what it was opened on does not hold any more. */
+ * blocked at once when what it was opened on does not hold any more. See also consent/shown.h. */
 void action_watch(struct action *a, const struct model *m, int64_t now_ms);
 /* Rebuilds the dialog with a->offered[index], while nothing was sent. False: that mode cannot be chosen. */
 bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms);

@@ -42,6 +42,15 @@ static void next_step(const struct model *m, const struct group *g, enum denial 
 	text_format(out, SENTENCE_BYTES, "%s", h.todo);
 }
 
+/* A skipped server keeps an action from being verified, although the master has changed. */
+static bool has_changed_roles(const struct action *a)
+{
+	if (a->stage == ACTION_VERIFIED)
+		return a->kind->urgency != URGENCY_NONE;
+	return action_is_over(a) && a->consent && !withdrawal_has_begun(a) &&
+	       (a->new_master_id != 0 || a->consent->new_master != CONSENT_NONE);
+}
+
 bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms,
 			  char out[SENTENCE_BYTES])
 {
@@ -49,7 +58,7 @@ bool action_leaves_outage(const struct action *a, const struct model *m, int64_t
 	struct availability writes;
 	char todo[SENTENCE_BYTES];
 
-	if (!g || a->stage != ACTION_VERIFIED || a->kind->urgency == URGENCY_NONE)
+	if (!g || !has_changed_roles(a))
 		return false;
 	writes = group_writes_state(m, g, now_ms).service;
 	if (writes.state != AVAILABILITY_REFUSED)

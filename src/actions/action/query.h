@@ -14,7 +14,14 @@
 struct settings_facts;
 
 /* Selects the parser for the reply. */
-enum query_parser { READS_VALUE, READS_CLIENTS, READS_SLOW_KEY, READS_HOT_KEYS, READS_SETTING };
+enum query_parser {
+	READS_VALUE,
+	READS_CLIENTS,
+	READS_SLOW_KEY,
+	READS_HOT_KEYS,
+	READS_SETTING,
+	READS_IS_SET, /* for secrets: `number` is 0 if the setting is empty, else 1 */
+};
 
 struct action_query {
 	uint32_t node_id;

@@ -13,9 +13,9 @@
 
 /*
  * Finds a shard without a replica, and a spare node for it, based on the selection. Returns false
- * with the reason in *why.
+ * with the reason in *why. The node that an open dialog shows, or NULL, stays while it can be spared.
  */
-static bool choose(const struct model *m, const struct action_context *on,
+static bool choose(const struct model *m, const struct action_context *on, const struct node *shown,
 		   const struct group **shard, struct spare_replica *spare, const char **why)
 {
 	const struct node *n = cluster_selected_member(m, on);
@@ -38,7 +38,8 @@ static bool choose(const struct model *m, const struct action_context *on,
 	if (*shard) {
 		*why =
 		    "no other shard has a replica to spare, and no empty node is there: start one";
-		return spare_replica_check(m, *shard, n, spare) ||
+		return (shown && spare_replica_check(m, *shard, shown, spare)) ||
+		       spare_replica_check(m, *shard, n, spare) ||
 		       spare_replica_find(m, *shard, spare);
 	}
 	*shard = largest_shard_without_replica(m, model_deployment(m, on->deployment_id));
@@ -54,7 +55,7 @@ static bool applies(const struct model *m, const struct action_context *on, int6
 	const char *why;
 
 	(void)now_ms;
-	return choose(m, on, &shard, &spare, &why) ||
+	return choose(m, on, NULL, &shard, &spare, &why) ||
 	       (shard && cluster_selected_member(m, on)->group_id == shard->id);
 }
 
@@ -63,7 +64,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	const struct group *shard;
 	struct spare_replica spare;
 	const char *why;
-	bool is_possible = choose(m, &a->on, &shard, &spare, &why);
+	bool is_possible = choose(m, &a->on, model_node(m, a->target_ids[0]), &shard, &spare, &why);
 	const struct node *master = shard ? model_node(m, shard->master_id) : NULL;
 
 	(void)now_ms;
@@ -115,7 +116,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	const char *why;
 	char addr[ENDPOINT_TEXT_BYTES], keys[UNITS_BYTES], size[UNITS_BYTES];
 
-	if (!choose(m, &a->on, &shard, &s, &why))
+	if (!choose(m, &a->on, model_node(m, a->target_ids[0]), &shard, &s, &why))
 		return;
 	const struct node *master = model_node(m, shard->master_id);
 	endpoint_format(&master->addr, addr);
@@ -147,6 +148,7 @@ const struct action_kind action_replicate = {
     .changes = true,
     .changes_roles = true,
     .urgency = URGENCY_PLANNED,
+    .live = true,
     .applies = applies,
     .prepare = prepare,
     .ask = action_check_commands,

@@ -78,6 +78,15 @@ static bool has_moved(const struct consent_server *s)
 	       s->latest.upstream != s->confirmed.upstream;
 }
 
+enum consent_verdict consent_departure(const struct consent *c, size_t server)
+{
+	const struct consent_server *s = &c->servers[server];
+
+	if (s->confirmed.role == ROLE_REPLICA && s->latest.role == ROLE_MASTER)
+		return CONSENT_OTHER_MASTER;
+	return has_moved(s) ? CONSENT_MOVED : CONSENT_GIVEN;
+}
+
 /* --- data ------------------------------------------------------------------------------------- */
 
 /* True if `master` has every write of `copy`. A master has all of its stream, whenever it was polled. */

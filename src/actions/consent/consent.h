@@ -3,8 +3,8 @@
  *
  * An address proves nothing: its server can restart with old data, be promoted by somebody else, or
  * give way to another application's. A consent therefore lists processes and their data, as the
- * dialog showed them and as they last reported them. Actions fill it from the model
- * (consent_model.h), and the recovery from its own polls.
+ * dialog showed them at the confirmation (shown.h) and as they last reported them. Actions fill it
+ * from the model (consent_model.h), and the recovery from its own polls.
  */
 #ifndef CONSENT_CONSENT_H
 #define CONSENT_CONSENT_H
@@ -89,6 +89,8 @@ bool consent_is_same_process(const struct consent *c, size_t server);
 bool consent_is_unchanged(const struct consent *c, size_t server);
 /* True if the server has a part of the history that the old master had at the confirmation. */
 bool consent_has_old_history(const struct consent *c, size_t server);
+/* Returns CONSENT_MOVED or CONSENT_OTHER_MASTER if the server has left the group, else CONSENT_GIVEN. */
+enum consent_verdict consent_departure(const struct consent *c, size_t server);
 
 /* --- consent_report.c --- */
 

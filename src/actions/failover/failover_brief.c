@@ -218,6 +218,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d->kind == KIND_CLUSTER)
 		failover_brief_cluster(a, m, g, now_ms);
 	failover_brief_whom(a, m, g, d->kind, now_ms);
+	rejoin_login_describe(a, m);
 	if (!rescue)
 		brief_master(a, m, g, now_ms);
 	if (d->kind == KIND_CLUSTER)

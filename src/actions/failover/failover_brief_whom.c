@@ -317,8 +317,9 @@ static void say_versions(struct action *a, const struct model *m, const struct g
 static bool may_still_be_chosen(const struct model *m, const struct forecast *f, uint32_t id)
 {
 	const struct forecast_replica *r = forecast_find(f, id);
+	const struct node *n = model_node(m, id);
 	return r != NULL && r->passed_over == 0 && r->priority == f->replicas[0].priority &&
-	       server_is_linked(model_node(m, id)) && !replica_is_cut_off(m, model_node(m, id));
+	       (server_is_linked(n) || node_is_hidden(n)) && !replica_is_cut_off(m, n);
 }
 
 /* Of equal replicas the summary names the one that the dashboard marks as the candidate. */
@@ -327,8 +328,9 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 {
 	struct forecast crash;
 	uint32_t shown_id = a->effect.candidate_id;
+	bool master_runs = a->effect.master_is_reported || failover_can_demote(m, model_node(m, a->old_master_id));
 	if (a->candidate_id == 0 && shown_id != 0 && model_node(m, shown_id) != candidate &&
-	    failover_can_demote(m, model_node(m, a->old_master_id)) && may_still_be_chosen(m, f, shown_id)) {
+	    master_runs && may_still_be_chosen(m, f, shown_id)) {
 		a->effect.is_tie = true;
 		return;
 	}

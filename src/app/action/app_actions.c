@@ -503,14 +503,13 @@ static void follow_roles(struct app *app)
 		watch_follow_roles(app->watch, of, count);
 }
 
-/* A typed confirmation is cleared if the replica that the dialog has shown can no longer be chosen. */
+/* A typed confirmation is cleared if it was meant for other commands, processes or losses. */
 static void watch_dialog(struct app *app, struct action *a)
 {
-	uint32_t id = a->id, shown_id = a->effect.candidate_id;
+	uint32_t id = a->id;
+	int64_t changed_ms = a->shown.changed_ms;
 	action_watch(a, app->model, clock_mono_ms());
-	bool has_other_candidate = a->sheet.state == SHEET_CONFIRM && switchover_is_sentinel(a) && shown_id != 0 &&
-				   a->effect.candidate_id != 0 && a->effect.candidate_id != shown_id;
-	if ((a->id != id || has_other_candidate) && app->ui != NULL)
+	if ((a->id != id || a->shown.changed_ms != changed_ms) && app->ui != NULL)
 		app->screen->sheet_changed(app->ui, a);
 	if (a->id != id || (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))
 		app_action_ask(app, a);

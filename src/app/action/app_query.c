@@ -34,11 +34,16 @@ static void parse_value(struct query_reply *out, const struct reply *value)
 	}
 }
 
+static bool is_one_setting(const struct reply *r)
+{
+	return r->type == REPLY_ARRAY && r->element_count == 2 &&
+	       r->elements[0]->type == REPLY_STRING && r->elements[1]->type == REPLY_STRING;
+}
+
 static void parse_setting(struct settings_facts *out, const struct reply *r)
 {
 	settings_clear(out);
-	if (r->type == REPLY_ARRAY && r->element_count == 2 &&
-	    r->elements[0]->type == REPLY_STRING && r->elements[1]->type == REPLY_STRING)
+	if (is_one_setting(r))
 		settings_parse_value(out, r->elements[0], r->elements[1]);
 }
 
@@ -57,6 +62,8 @@ static void handle_reply(struct app *app, struct app_action *slot, const struct 
 		hot_keys_parse(&hot_keys, reply);
 	} else if (q->parser == READS_SETTING) {
 		parse_setting(&settings, reply);
+	} else if (q->parser == READS_IS_SET) {
+		answer.number = is_one_setting(reply) ? reply->elements[1]->len > 0 : FACT_UNKNOWN;
 	} else if (q->parser != READS_CLIENTS) {
 		parse_value(&answer, q->parser == READS_VALUE
 					 ? reply
