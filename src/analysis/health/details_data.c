@@ -73,6 +73,11 @@ static void before_resync(const struct detail *d)
 	WRITE(d, "%s", remedy);
 }
 
+static void databases_setting(const struct detail *d)
+{
+	WRITE(d, "%s", server_config_name(server_databases_setting(d->n)));
+}
+
 static void candidate_flaw(const struct detail *d)
 {
 	struct successor s;
@@ -200,6 +205,7 @@ const struct placeholder data_placeholders[] = {
     {"sync", sync_fault, NODE},
     {"sync advice", sync_advice, NODE},
     {"before resync", before_resync, NODE},
+    {"databases setting", databases_setting, NODE},
     {"login fault", login_fault, NODE},
     {"resync repeats", resync_repeats, NODE},
     {"its flaw", candidate_flaw, NODE | GROUP},

@@ -751,8 +751,8 @@ NODE_WARNING(
     DATABASES_FEW, .name = "databases-few", .is_logged = true,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
     .brief = "has too few databases",
-    .todo = "raise databases in its file, [and {before resync}|then restart {node} without its "
-	    "data files]",
+    .todo = "raise {databases setting} in its file, [and {before resync}|then restart {node} "
+	    "without its data files]",
     .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(SKIPS_COMMANDS, .name = "skips-commands", .is_logged = true,
 	     .words = "{version} skipped {count} {command|commands} of {other version}: its data "

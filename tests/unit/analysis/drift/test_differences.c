@@ -100,6 +100,7 @@ static void a_cluster_has_its_own_databases_setting(void **state)
 	apply_array_reply(&w, 7004, ASK_COMPARED_SETTINGS, "databases,8,cluster-databases,1");
 	health_node(w.m, node_at(&w, 7004), w.now, &v);
 	assert_has(v.text, "its master uses number 2");
+	assert_has(v.text, "raise cluster-databases in its file");
 	assert_table_and_free(w, "cluster-databases: 4 | 1;");
 }
 
