@@ -8,6 +8,7 @@
 #include "app/remedy/remedy_line.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/cluster/functions.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "ui/copy_command.h"
@@ -124,6 +125,28 @@ static void add_command(const struct ui *ui, struct remedy_dialog *d, const stru
 		buf_reset(&d->shown);
 }
 
+static struct remedy_choice copy_of_functions(const struct remedy_choice *choice)
+{
+	return (struct remedy_choice){.id = REMEDY_COPY_FUNCTIONS, .about = choice->about};
+}
+
+static void warn_of_functions(const struct model *m, const struct remedy_choice *choice,
+			      struct sheet *s)
+{
+	const struct remedy_choice copy = copy_of_functions(choice);
+	struct remedy_servers servers;
+	char text[SENTENCE_BYTES];
+
+	if (!remedy_servers_of(m, &copy, &servers))
+		return;
+	functions_missing_text(m, node_short_name(m, servers.nodes[0]), servers.nodes[0],
+			       servers.source, text);
+	if (choice->id != copy.id)
+		text_append(text, sizeof(text), ": copy them first (:%s)",
+			    remedy_row(copy.id)->name);
+	add_line(s, HEALTH_WARNING, "  functions", text, LOOK_FACT);
+}
+
 /* Follows the model, so that a command disappears when it no longer applies. */
 static void add_details(const struct ui *ui, struct remedy_dialog *d)
 {
@@ -145,6 +168,8 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 	else
 		add_servers(ui->app->model, r, &servers, &d->sheet);
 	add_omitted(choice, &servers, &d->sheet);
+	if (r->moves_slots || servers.source)
+		warn_of_functions(ui->app->model, choice, &d->sheet);
 	if (r->command)
 		add_command(ui, d, r);
 }
@@ -261,6 +286,30 @@ static void open_choice(struct ui *ui, struct remedy_choice choice)
 		open_typed(ui, r->action);
 }
 
+static void list_choice(const struct model *m, struct remedy_dialog *d, struct remedy_choice choice)
+{
+	struct remedy_servers servers;
+
+	if (d->count < REMEDIES_SHOWN_MAX && remedy_servers_of(m, &choice, &servers))
+		d->choices[d->count++] = choice;
+}
+
+/* The copy of missing functions precedes the first command that moves slots. */
+static void list_choices(const struct model *m, struct remedy_dialog *d,
+			 const struct remedy_choice *choices, size_t count)
+{
+	bool has_copy = false;
+
+	for (size_t i = 0; i < count; i++) {
+		bool moves_slots = remedy_row(choices[i].id)->moves_slots;
+
+		if (moves_slots && !has_copy)
+			list_choice(m, d, copy_of_functions(&choices[i]));
+		list_choice(m, d, choices[i]);
+		has_copy |= moves_slots || choices[i].id == REMEDY_COPY_FUNCTIONS;
+	}
+}
+
 bool ui_remedies_open(struct ui *ui, const char *what, const char *why,
 		      const struct remedy_choice *choices, size_t count)
 {
@@ -268,11 +317,8 @@ bool ui_remedies_open(struct ui *ui, const char *what, const char *why,
 		return true;
 
 	struct remedy_dialog *d = mem_alloc(sizeof(*d));
-	struct remedy_servers servers;
 
-	for (size_t i = 0; i < count && d->count < REMEDIES_SHOWN_MAX; i++)
-		if (remedy_servers_of(ui->app->model, &choices[i], &servers))
-			d->choices[d->count++] = choices[i];
+	list_choices(ui->app->model, d, choices, count);
 	if (d->count == 0) {
 		free(d);
 		return false;

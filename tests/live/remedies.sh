@@ -184,6 +184,14 @@ wait_check 60 "and that slot is closed too" cluster_is_consistent
 start_node "$EMPTY" "cluster-enabled yes" "cluster-config-file nodes.conf"
 for port in "${NODES[@]}"; do cli "$EMPTY" cluster meet 127.0.0.1 "$port" >/dev/null; done
 for port in "${NODES[@]}" "$EMPTY"; do wait_for 60 "node $port knows the empty master" cluster_is_settled "$port" 7; done
+LIBRARY=$'#!lua name=stock\n-- \xff\r\nredis.register_function("count", function() return 7 end)\n'
+for port in "${NODES[@]:0:3}"; do cli "$port" function load "$LIBRARY" >/dev/null; done
+cli "$EMPTY" function load $'#!lua name=own\nredis.register_function("own", function() return 1 end)' >/dev/null
+cli "$A" function load $'#!lua name=own\nredis.register_function("own", function() return 2 end)' >/dev/null
+wait_for 60 "the empty master lacks a function" list "$A" "$A" copy-functions
+check copy-functions runs copy-functions
+equal "it has both libraries of the source" "7 2" "$(cli "$EMPTY" fcall count 0) $(cli "$EMPTY" fcall own 0)"
+equal "and no other master has changed" 1 "$(info_field "$B" memory number_of_functions)"
 wait_for 60 "the empty master is found" list "$EMPTY" "$A" del-node
 check del-node runs del-node
 equal "it has left" 6 "$(cli "$A" cluster nodes | grep -c .)"

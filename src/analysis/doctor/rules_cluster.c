@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "analysis/cluster/dissent.h"
+#include "model/cluster/functions.h"
 #include "model/cluster/slots.h"
 #include "model/replication/rdb_version.h"
 #include "model/cluster/cluster_state.h"
@@ -100,11 +101,16 @@ static bool has_no_slots(const struct doctor_ctx *e, const struct group *g, char
 {
 	const struct node *n = e->d->cluster ? doctor_master_of(e, g) : NULL;
 
+	if (!n || !n->member || n->member->slot_count > 0 || n->member->open_count > 0 ||
+	    n->info.keys > 0 || n->cluster_info.migrations_running > 0 ||
+	    e->d->cluster->assigned != SLOT_COUNT || slot_count_of(e->d, n->id) > 0)
+		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "this master has no slots: it serves no key, and has no vote");
-	return n && n->member && n->member->slot_count == 0 && n->member->open_count == 0 &&
-	       n->info.keys <= 0 && n->cluster_info.migrations_running <= 0 &&
-	       e->d->cluster->assigned == SLOT_COUNT && slot_count_of(e->d, n->id) == 0;
+	if (functions_are_missing(n, functions_source(e->m, e->d->id)))
+		text_append(text, FINDING_TEXT_BYTES,
+			    "; copy the other masters' functions before it gets slots");
+	return true;
 }
 
 static bool slots_uneven(const struct doctor_ctx *e, char *text)

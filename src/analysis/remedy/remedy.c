@@ -4,6 +4,7 @@
 
 #include "analysis/failover/ranking.h"
 #include "analysis/remedy/setting_names.h"
+#include "model/cluster/functions.h"
 #include "model/cluster/slots.h"
 
 static const struct remedy rows[REMEDY_COUNT] = {
@@ -168,6 +169,25 @@ static void add_migration(const struct model *m, const struct problem *p, bool i
 			return;
 }
 
+/* The copy replaces libraries, so a master that already serves some is left alone. */
+static bool needs_functions(const struct node *n, const struct node *source)
+{
+	return is_responding_master(n) && functions_are_missing(n, source) &&
+	       (!node_has_slots(n) || n->info.functions == 0);
+}
+
+static void add_master_without_functions(const struct model *m, const struct problem *p,
+					 struct remedy_servers *out)
+{
+	const struct node *found = model_node(m, p->node_id);
+
+	out->source = functions_source(m, p->deployment_id);
+	FOR_EACH_NODE(n, m, p->deployment_id)
+		if (!needs_functions(found, out->source))
+			found = n;
+	add(out, needs_functions(found, out->source) ? found : NULL);
+}
+
 static void add_servers(const struct model *m, const struct problem *p, enum remedy_place at,
 			struct remedy_servers *out)
 {
@@ -215,6 +235,9 @@ static void add_servers(const struct model *m, const struct problem *p, enum rem
 		break;
 	case AT_EMPTY_MASTER:
 		add(out, is_responding_master(n) && !node_has_slots(n) ? n : NULL);
+		break;
+	case AT_NO_FUNCTIONS:
+		add_master_without_functions(m, p, out);
 		break;
 	case AT_MIGRATION:
 	case AT_HALF_OPEN:

@@ -39,6 +39,7 @@ enum remedy_place {
 	AT_ALL_NODES,     /* each node of a cluster that responds, the masters last */
 	AT_CLUSTER,       /* a cluster node that responds */
 	AT_EMPTY_MASTER,  /* that server, if it is a cluster's master without slots */
+	AT_NO_FUNCTIONS,  /* a cluster's master that lacks functions; that server, if it is one */
 	AT_MIGRATION,     /* the source of a slot that both sides have open */
 	AT_HALF_OPEN,     /* the source of a slot that only one side has open */
 };
@@ -67,6 +68,7 @@ struct remedy {
 	bool sets_name;      /* the command changes the setting with that name */
 	bool rewrites;       /* CONFIG REWRITE follows, on the servers where that is safe */
 	bool only_reads;     /* matters only if the place has several servers */
+	bool moves_slots;    /* masters that lack functions must get those first */
 	bool needs_newcomer; /* the action attaches the problem's other server */
 	bool needs_aim;      /* the action needs the client or key that the problem blames */
 	bool is_at_client;   /* the work is on the host of one of the server's clients */
@@ -92,6 +94,7 @@ struct remedy_servers {
 	size_t omitted; /* with a scope: the servers of the widest one that are not listed */
 	const struct group *group; /* may be NULL */
 	const struct node *target; /* of a migration */
+	const struct node *source; /* of functions */
 	uint16_t slot;
 };
 

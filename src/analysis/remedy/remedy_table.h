@@ -105,13 +105,21 @@ COMMAND(CLUSTER_LINKS, AT_CLUSTER, "links", "show the buffer of each link of the
 
 /* --- commands that change a cluster --- */
 
+/* --raw with an empty delimiter prints the binary payload unchanged. */
+COMMAND(
+    COPY_FUNCTIONS, AT_NO_FUNCTIONS, "copy-functions",
+    "copy the functions to a master that lacks them", .words = "fcall libraries",
+    .command =
+	"{source cli} --raw -D '' FUNCTION DUMP | {cli} -X dump FUNCTION RESTORE dump REPLACE",
+    .risk =
+	"it replaces that master's libraries of the same names. The client must be 7.0 or later")
 COMMAND(REBALANCE, AT_CLUSTER, "rebalance", "spread the slots evenly, also over empty masters",
-	.words = "add shard slots scale",
+	.words = "add shard slots scale", .moves_slots = true,
 	.command = "{cluster cli} --cluster rebalance {address} --cluster-use-empty-masters",
 	.risk = "it starts immediately, and every empty master gets slots: attach replicas first. "
 		"Do not interrupt it; " MOVES_KEYS)
 COMMAND(RESHARD, AT_CLUSTER, "reshard", "move slots between masters", .words = "migrate slots",
-	.command = "{cluster cli} --cluster reshard {address}",
+	.moves_slots = true, .command = "{cluster cli} --cluster reshard {address}",
 	.risk = "it asks for the slots and a confirmation. Do not interrupt it; " MOVES_KEYS)
 COMMAND(DEL_NODE, AT_EMPTY_MASTER, "del-node", "remove the master without slots from the cluster",
 	.words = "remove node", .command = "{cluster cli} --cluster del-node {address} {id}",

@@ -2,7 +2,8 @@
  * The placeholders of remedy_table.h:
  *
  *   {cli}, {other cli}   redis-cli for the server, and for the target of a migration
- *   {cluster cli}        the same without a server, for --cluster and its {address}
+ *   {source cli}         the same for the master whose functions are copied
+ *   {cluster cli}        redis-cli without a server, for --cluster and its {address}
  *   {own client}         the name of the client on the server's own host
  *   {secret}             prints what the operator has typed at the remedy's prompt
  *   {auth}               the login of MIGRATE, for a line that redis-cli reads from a pipe;
@@ -136,6 +137,8 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_call(w, w->n, false);
 	else if (strcmp(name, "other cli") == 0)
 		add_call(w, w->servers.target, false);
+	else if (strcmp(name, "source cli") == 0)
+		add_call(w, w->servers.source, false);
 	else if (strcmp(name, "cluster cli") == 0)
 		add_call(w, w->n, true);
 	else if (strcmp(name, "address") == 0)

@@ -424,6 +424,9 @@ static void master_with_nearly_all_slots_is_reported(void **state)
 	assert_has(find_finding(&w, "master-empty")->advice, "valkey-cli --cluster rebalance");
 	assert_has(find_finding(&w, "master-empty")->advice, "valkey-cli --cluster del-node");
 	cli_name_set_installed(false, false);
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "number_of_functions:1\r\n");
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "number_of_functions:0\r\n");
+	assert_finding(&w, "master-empty", "functions before it gets slots");
 	world_end(&w);
 	w = cluster_of(LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-15999")
 			   LINE_MASTER(CID2, 7002, "", "", 2, " 16000-16383"),
