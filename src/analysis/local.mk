@@ -257,6 +257,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/state/group_state.h \
 	src/analysis/state/data_state.c \
 	src/analysis/state/deployment_state.c \
+	src/analysis/state/expectation.c src/analysis/state/expectation.h \
 	src/analysis/state/failover_state.c \
 	src/analysis/state/master_state.c \
 	src/analysis/state/state_private.h \

@@ -53,9 +53,9 @@ static bool block_until_replaced(struct action *a, const struct model *m, const 
 	struct failover_state s;
 
 	group_failover_outlook(m, model_group(m, n->group_id), now_ms, &s);
-	if (s.overdue_ms > now_ms)
+	if (expectation_holds(s.expected, now_ms))
 		text_format(advice, sizeof(advice), "Wait up to %s for the new master",
-			    units_age(s.overdue_ms - now_ms + 999, time));
+			    units_age(expectation_limit_ms(s.expected, now_ms), time));
 	return action_block(a,
 			    "the Sentinels are about to replace it: if it served clients "
 			    "again now, their writes would be lost. %s",

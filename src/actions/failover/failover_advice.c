@@ -50,8 +50,9 @@ static void advise_wait(const struct failover_situation *t, struct sheet_summary
 	const struct failover_state *f = &t->automatic;
 	char time[UNITS_BYTES], limit[UNITS_BYTES + 16] = "";
 
-	if (f->overdue_ms != 0)
-		text_format(limit, sizeof(limit), " within %s", time_until(t, f->overdue_ms, time));
+	if (expectation_holds(f->expected, t->now_ms))
+		text_format(limit, sizeof(limit), " within %s",
+			    time_until(t, f->expected.deadline_ms, time));
 	if (f->is_overdue)
 		ADVISE(
 		    s, WARNING,

@@ -18,23 +18,23 @@ struct draft *await_failover(const struct chain *c, const struct failover_state 
 	if (s->is_overdue || (s->outlook == FAILOVER_IMPOSSIBLE && chain_is_ready(c)))
 		return chain_add(c, STEP_CHECK_ELECTION, chain_master(c), NULL);
 	step = chain_add(c, STEP_AWAIT_FAILOVER, chain_master(c), NULL);
-	step->server.until_ms = s->overdue_ms;
+	step->server.until_ms = s->expected.deadline_ms;
 	return step;
 }
 
 void await_cluster(struct planner *p)
 {
 	const struct chain c = {.p = p, .phase = PLAN_WRITES};
-	int64_t until_ms = cluster_resumes_ms(p->m, p->d, p->now_ms);
+	const struct expectation expected = expect_cluster_up(p->m, p->d);
 
-	if (until_ms == 0)
+	if (!expectation_holds(expected, p->now_ms))
 		return;
 	const struct failover_record *f = deployment_last_failover(p->m, p->d);
 	const struct group *g = f ? model_group(p->m, f->group_id) : NULL;
 
 	if (g)
 		chain_add(&c, STEP_AWAIT_CLUSTER, model_node(p->m, g->master_id), NULL)
-		    ->server.until_ms = until_ms;
+		    ->server.until_ms = expected.deadline_ms;
 }
 
 struct draft *await_sentinels(const struct chain *c)

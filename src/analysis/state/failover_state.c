@@ -12,8 +12,6 @@
 #include "model/clients/clients.h"
 #include "analysis/health/down_since.h"
 
-/* Covers an election, a retry of it in a cluster, and the promotion. */
-#define COMPLETES_WITHIN_MS 20000
 /* An estimate: redoubt cannot read the timeouts of another system. */
 #define EXTERNAL_WITHIN_MS 120000
 #define GROUPS_CHECKED_MAX 8 /* bounds the cost of a search in a mass failure */
@@ -145,30 +143,25 @@ static int64_t failed_by_ms(const struct model *m, const struct node *master)
 	return master->info_at_ms != 0 ? master->info_at_ms : master->joined_ms;
 }
 
-/* Returns the time after which it is no longer reasonable to wait for the failover. */
-static int64_t deadline_ms(const struct model *m, const struct group *g,
-			   const struct failover_state *s, int64_t now_ms)
+/* Returns who replaces the failed master, and by when. due_ms is when that should begin, or 0. */
+static struct expectation expect_new_master(const struct model *m, const struct group *g,
+					    enum failover_outlook outlook, int64_t due_ms)
 {
 	const struct node *master = model_node(m, g->master_id);
-	const struct sentinel_view *view = group_best_view(g);
-
-	if (s->outlook == FAILOVER_EXTERNAL)
-		return failed_by_ms(m, master) + EXTERNAL_WITHIN_MS;
-	if (s->outlook == FAILOVER_DELAYED)
-		return s->due_ms + COMPLETES_WITHIN_MS;
-
 	int64_t start_ms = failed_by_ms(m, master) + group_failover_wait_ms(m, g);
 
+	if (outlook == FAILOVER_EXTERNAL)
+		return expectation_after(ACTOR_MANAGER, failed_by_ms(m, master),
+					 EXTERNAL_WITHIN_MS);
 	if (master->said_down)
 		start_ms = max_i64(start_ms, master->said_down_ms);
-	if (s->outlook != FAILOVER_RUNNING)
-		return start_ms + COMPLETES_WITHIN_MS;
-
-	/* A slow leader goes on until failover-timeout, and must not get a competitor before. */
-	start_ms = max_i64(start_ms, g->failover.started_ms);
-	if (view && now_ms - start_ms >= COMPLETES_WITHIN_MS)
-		return start_ms + max_i64(view->facts.failover_timeout_ms, COMPLETES_WITHIN_MS);
-	return start_ms + COMPLETES_WITHIN_MS;
+	if (outlook == FAILOVER_DELAYED)
+		start_ms = due_ms;
+	if (outlook == FAILOVER_RUNNING && g->failover.phase_ms != 0)
+		start_ms = due_ms = g->failover.phase_ms;
+	return (struct expectation){.actor = group_failover_actor(m, g),
+				    .deadline_ms = start_ms + FAILOVER_STEP_MS,
+				    .estimate_ms = due_ms};
 }
 
 /* Takes the successor from the running failover, which needs no further countdown. */
@@ -211,10 +204,8 @@ static void expect_replacement(const struct model *m, const struct group *g, int
 	}
 	if (s->outlook == FAILOVER_RUNNING)
 		follow_running(m, g, now_ms, s);
-	if (master) {
-		s->overdue_ms = deadline_ms(m, g, s, now_ms);
-		s->is_overdue = now_ms >= s->overdue_ms;
-	}
+	if (master)
+		s->expected = expect_new_master(m, g, s->outlook, due_ms);
 }
 
 /* True if g's master is lost, or runs but is likely to be replaced by its peers all the same. */
@@ -245,6 +236,9 @@ void group_failover_outlook(const struct model *m, const struct group *g, int64_
 	out->successor = model_node(m, r->next_id);
 	if (has_failed)
 		expect_replacement(m, g, now_ms, out);
+	else
+		out->expected = expect_change_end(m, g, now_ms);
+	out->is_overdue = expectation_is_overdue(out->expected, now_ms);
 }
 
 void group_failover_state(const struct model *m, const struct group *g, int64_t now_ms,
@@ -338,7 +332,8 @@ struct dead_masters deployment_dead_masters(const struct model *m, const struct 
 		if (!node_is_confirmed_down(m, master) || node_is_former_master(master))
 			continue;
 		group_failover_outlook(m, d->groups[i], now_ms, &s);
-		if (s.outlook == FAILOVER_IMPOSSIBLE || s.outlook == FAILOVER_MANUAL)
+		if (s.outlook == FAILOVER_IMPOSSIBLE || s.outlook == FAILOVER_MANUAL ||
+		    s.is_overdue)
 			dead.stuck++;
 		else if (s.outlook != FAILOVER_READY && s.outlook != FAILOVER_RUNNING)
 			dead.doubtful++;

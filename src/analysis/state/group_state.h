@@ -11,6 +11,7 @@
 #include "analysis/failover/readiness.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/health.h"
+#include "analysis/state/expectation.h"
 #include "model/failover/failovers.h"
 
 /* --- who is master, and is there a second one? (master_state.c) --- */
@@ -35,8 +36,10 @@ struct second_master {
 	enum second_master_kind kind;
 	const struct node *node; /* NULL for SECOND_NONE */
 	bool awaits_demotion;    /* it does no harm, and the servers are about to demote it */
-	int64_t since_ms;        /* 0: unknown */
-	int64_t bytes;           /* of its stream that the master lacks, or FACT_UNKNOWN */
+	struct expectation
+	    demotion;     /* by the Sentinels or the cluster, unless there is an obstacle */
+	int64_t since_ms; /* 0: unknown */
+	int64_t bytes;    /* of its stream that the master lacks, or FACT_UNKNOWN */
 };
 
 struct master_state {
@@ -139,8 +142,7 @@ struct failover_state {
 	const struct node *successor; /* NULL: not certain */
 	/* When a failed master is due to be replaced; it may have just passed. 0: unknown or late. */
 	int64_t due_ms;
-	/* When waiting for that stops being reasonable; 0: no automatic failover is expected. */
-	int64_t overdue_ms;
+	struct expectation expected; /* of that replacement, or of a change of master that runs */
 	bool is_overdue;
 	bool is_electing; /* FAILOVER_RUNNING is on time, and has not chosen a replica yet */
 	/*
@@ -213,7 +215,7 @@ struct unprotected deployment_unprotected(const struct model *m, const struct de
 
 /* Counts masters that are down, by the outlook of their automatic failover. */
 struct dead_masters {
-	size_t stuck;    /* there is none, or it is impossible */
+	size_t stuck;    /* there is none, or it is impossible or overdue */
 	size_t doubtful; /* it is unknown, may fail, or has failed before */
 };
 

@@ -105,6 +105,18 @@ static int64_t demotable_since_ms(const struct model *m, const struct group *g,
 }
 
 /* True while the Sentinels or the cluster can be expected to make the old master n a replica. */
+static struct expectation expect_demotion(const struct model *m, const struct group *g,
+					  const struct second_master *s)
+{
+	enum actor actor = group_failover_actor(m, g);
+	int64_t since_ms = demotable_since_ms(m, g, s->node);
+
+	if (since_ms == 0)
+		since_ms = s->since_ms != 0 ? s->since_ms : s->node->role_ms;
+	return expectation_if(actor != ACTOR_SERVER,
+			      expectation_after(actor, since_ms, SENTINEL_DEMOTION_MS));
+}
+
 static bool is_demotion_due(const struct model *m, const struct group *g, const struct node *n)
 {
 	const struct member_view *entry = group_replica_answering(m, g, n->id);
@@ -230,6 +242,7 @@ struct second_master second_master_of(const struct model *m, const struct group 
 	struct second_master s = {.node = n, .since_ms = stray.since_ms, .bytes = stray.bytes};
 
 	s.kind = use_by_clients(m, g, n, &stray);
+	s.demotion = expect_demotion(m, g, &s);
 	if (s.kind == SECOND_IDLE) {
 		/* Without writes, the two roles are the only evidence, so they must be current. */
 		if (are_roles_outdated(n, model_node(m, g->master_id)))

@@ -1,5 +1,7 @@
 #include "analysis/state/transition.h"
 
+#include <string.h>
+
 #include "analysis/health/down_since.h"
 #include "base/number.h"
 #include "model/failover/group_failover.h"
@@ -20,31 +22,66 @@ static bool is_within(int64_t since_ms, int64_t span_ms, int64_t now_ms)
 	return since_ms != 0 && now_ms - since_ms < span_ms;
 }
 
-static bool has_returned(const struct model *m, const struct node *n, int64_t within_ms)
+static struct expectation after_return(const struct node *n, enum actor actor, int64_t span_ms)
 {
-	return node_is_connected(n) && is_within(n->returned_ms, within_ms, model_now_ms(m));
+	return node_is_connected(n) ? expectation_after(actor, n->returned_ms, span_ms)
+				    : NO_EXPECTATION;
 }
 
-/* True if n has just appeared, advanced in its sync, been given a master, or come back. */
-static bool has_taken_step(const struct model *m, const struct node *n)
+static bool has_returned(const struct model *m, const struct node *n, int64_t within_ms)
 {
-	int64_t now_ms = model_now_ms(m);
+	return expectation_holds(after_return(n, ACTOR_SERVER, within_ms), model_now_ms(m));
+}
 
-	return is_within(n->joined_ms, PEERS_NOTICE_MS, now_ms) ||
-	       is_within(n->phase.advanced_ms, PEERS_NOTICE_MS, now_ms) ||
-	       is_within(n->repointed_ms, PEERS_CONNECT_MS, now_ms) ||
-	       has_returned(m, n, PEERS_CONNECT_MS);
+enum actor group_failover_actor(const struct model *m, const struct group *g)
+{
+	enum deployment_kind kind = model_deployment(m, g->deployment_id)->kind;
+
+	if (kind == KIND_CLUSTER)
+		return ACTOR_CLUSTER;
+	return kind == KIND_SENTINEL ? ACTOR_SENTINELS : ACTOR_SERVER;
+}
+
+/* --- one server ------------------------------------------------------------------------------- */
+
+struct expectation expect_phase_end(const struct model *m, const struct node *n)
+{
+	struct phase_progress progress = node_phase_progress(m, n);
+	int64_t now_ms = model_now_ms(m);
+	struct expectation e = {.actor = ACTOR_SERVER,
+				.is_for_progress = node_phase(m, n) != SERVER_SHUTTING_DOWN,
+				.deadline_ms =
+				    now_ms + (progress.stalled_ms != 0 ? 0 : PEERS_NOTICE_MS)};
+
+	/* A server that only replies LOADING shows no progress. */
+	if (n->link.error == ERROR_LOADING)
+		return expectation_after(ACTOR_SERVER, max_i64(n->link.lost_ms, n->joined_ms),
+					 REPL_TIMEOUT_MS);
+	if (progress.left_ms != FACT_UNKNOWN)
+		e.estimate_ms = now_ms + progress.left_ms / 1000 * 1000;
+	return e;
+}
+
+/* Its time starts when it appears, advances in its sync, is given a master, or comes back. */
+struct expectation expect_join(const struct model *m, const struct node *n)
+{
+	if (!n || n->has_served)
+		return NO_EXPECTATION;
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	bool saw_it_join = deployment_saw_since(d, n->joined_ms) != 0;
+	bool has_failed = n->link.lost_ms != 0 || n->said_down || n->sync.tries > 1;
+	struct expectation e = expectation_after(
+	    ACTOR_SERVER, max_i64(n->joined_ms, n->phase.advanced_ms), PEERS_NOTICE_MS);
+
+	e = expectation_later(e,
+			      expectation_after(ACTOR_SERVER, n->repointed_ms, PEERS_CONNECT_MS));
+	e = expectation_later(e, after_return(n, ACTOR_SERVER, PEERS_CONNECT_MS));
+	return expectation_if(saw_it_join && !has_failed, e);
 }
 
 bool server_is_joining(const struct model *m, const struct node *n)
 {
-	if (!n || n->has_served)
-		return false;
-	const struct deployment *d = model_deployment(m, n->deployment_id);
-	bool saw_it_join = deployment_saw_since(d, n->joined_ms) != 0;
-	bool has_failed = n->link.lost_ms != 0 || n->said_down || n->sync.tries > 1;
-
-	return saw_it_join && !has_failed && has_taken_step(m, n);
+	return expectation_holds(expect_join(m, n), model_now_ms(m));
 }
 
 int64_t server_returned_ms(const struct node *n)
@@ -64,19 +101,29 @@ bool server_is_rejoining(const struct model *m, const struct node *n)
 }
 
 /* A master with slots keeps its flag for twice the node timeout (clearNodeFailureIfNeeded). */
-bool server_awaits_peers(const struct model *m, const struct node *n)
+struct expectation expect_flags_cleared(const struct node *n)
 {
 	int64_t flagged_ms = PEERS_NOTICE_MS;
 
 	if (node_has_slots(n))
 		flagged_ms += 2 * server_config_of(n, CONFIG_NODE_TIMEOUT, NULL);
-	return has_returned(m, n, flagged_ms);
+	return after_return(n, ACTOR_PEERS, flagged_ms);
+}
+
+bool server_awaits_peers(const struct model *m, const struct node *n)
+{
+	return expectation_holds(expect_flags_cleared(n), model_now_ms(m));
+}
+
+struct expectation expect_start(const struct model *m, const struct node *n)
+{
+	return expectation_later(after_return(n, ACTOR_SERVER, PEERS_CONNECT_MS),
+				 expectation_if(n && !n->is_sentinel, expect_join(m, n)));
 }
 
 bool server_is_starting(const struct model *m, const struct node *n)
 {
-	return has_returned(m, n, PEERS_CONNECT_MS) ||
-	       (n && !n->is_sentinel && server_is_joining(m, n));
+	return expectation_holds(expect_start(m, n), model_now_ms(m));
 }
 
 bool server_returns_to_cluster(const struct model *m, const struct node *n)
@@ -85,47 +132,127 @@ bool server_returns_to_cluster(const struct model *m, const struct node *n)
 	       (n->said_down || has_returned(m, n, PEERS_CONNECT_MS));
 }
 
-/* True while the Sentinels or the cluster can be expected to point n to the group's new master. */
-static bool awaits_repointing(const struct model *m, const struct node *n, int64_t now_ms)
+/* Expects the Sentinels or the cluster to point n to the group's new master. */
+static struct expectation expect_repointing(const struct model *m, const struct node *n,
+					    int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	if (!master || !node_says_master(master) || n->upstream_id == master->id)
-		return false;
+		return NO_EXPECTATION;
 	bool is_standalone = !n->member && g->view_count == 0;
 
 	if (is_standalone)
-		return false;
-	if (group_failover_running(m, g, now_ms))
-		return true;
-	/* The master has just changed, for example by its promotion. */
-	if (is_within(master->changed_ms, PEERS_CONNECT_MS, now_ms))
-		return true;
-	/* After its return or a load, the Sentinels repoint it as late as they demote a second master. */
-	bool is_listed_by_sentinel = group_replica_answering(m, g, n->id) != NULL;
-	int64_t returned_or_loaded_ms = node_free_since(m, n, n->returned_ms);
+		return NO_EXPECTATION;
+	enum actor actor = group_failover_actor(m, g);
+	/* The master may just have changed, for example by its promotion. */
+	struct expectation e =
+	    expectation_later(expect_failover_end(m, g, now_ms),
+			      expectation_after(actor, master->changed_ms, PEERS_CONNECT_MS));
 
-	return is_listed_by_sentinel &&
-	       is_within(returned_or_loaded_ms, SENTINEL_DEMOTION_MS, now_ms);
+	if (!group_replica_answering(m, g, n->id))
+		return e;
+	/* After its return or a load, the Sentinels repoint it as late as they demote a second master. */
+	return expectation_later(e, expectation_after(actor, node_free_since(m, n, n->returned_ms),
+						      SENTINEL_DEMOTION_MS));
 }
 
-bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
+struct expectation expect_link(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
 	if (node_is_busy(m, n))
-		return n->sync.tries <= 1;
+		return expectation_if(n->sync.tries <= 1, expect_phase_end(m, n));
 	if (!node_is_connected(n) || !server_was_unlinked(n))
-		return false;
-	if (awaits_repointing(m, n, now_ms))
-		return true;
-	if (!node_is_connected(master))
-		return false;
-	int64_t master_ready_ms = node_free_since(m, master, master->changed_ms);
+		return NO_EXPECTATION;
+	struct expectation repointing = expect_repointing(m, n, now_ms);
 
-	return is_within(n->changed_ms, PEERS_CONNECT_MS, now_ms) ||
-	       is_within(master_ready_ms, PEERS_CONNECT_MS, now_ms);
+	if (!node_is_connected(master))
+		return repointing;
+	if (node_is_busy(m, master)) {
+		struct expectation load = expect_phase_end(m, master);
+
+		load.actor = ACTOR_PEERS;
+		return load;
+	}
+	int64_t ready_ms = max_i64(n->changed_ms, node_free_since(m, master, master->changed_ms));
+
+	return expectation_later(repointing,
+				 expectation_after(ACTOR_SERVER, ready_ms, PEERS_CONNECT_MS));
+}
+
+bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	return expectation_holds(expect_link(m, n, now_ms), now_ms);
+}
+
+/* --- a change of master ----------------------------------------------------------------------- */
+
+bool server_hands_over(const struct node *n)
+{
+	return node_says_replica(n) && strcmp(n->info.failover_state, "failover-in-progress") == 0;
+}
+
+/* FAILOVER has no timeout for this step, which takes one connection (replication.c:syncWithMaster). */
+struct expectation expect_handover(const struct model *m, const struct node *n)
+{
+	const struct deployment *d = model_deployment(m, n->deployment_id);
+	/* A step of milliseconds that is found at the start has lasted too long. */
+	int64_t span_ms = deployment_saw_since(d, n->role_ms) != 0 ? PEERS_CONNECT_MS : 0;
+
+	return expectation_if(server_hands_over(n),
+			      expectation_after(ACTOR_SERVER, n->role_ms, span_ms));
+}
+
+/* Returns when the running failover last advanced. Its last phase reconfigures each replica. */
+static int64_t failover_advanced_ms(const struct model *m, const struct group *g)
+{
+	int64_t advanced_ms = max_i64(g->failover.started_ms, g->failover.phase_ms);
+
+	if (g->failover.phase != PHASE_RECONF)
+		return advanced_ms;
+	FOR_EACH_MEMBER(n, m, g)
+		advanced_ms = max_i64(advanced_ms, n->repointed_ms);
+	return group_free_since(m, g, advanced_ms);
+}
+
+struct expectation expect_failover_end(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	if (!group_failover_running(m, g, now_ms))
+		return NO_EXPECTATION;
+	if (master && server_hands_over(master))
+		return expect_handover(m, master);
+	/* FAILOVER pauses the master while it waits for its replica. */
+	int64_t advanced_ms = group_failover_actor(m, g) == ACTOR_SERVER && master
+				  ? master->denials.paused_ms
+				  : failover_advanced_ms(m, g);
+
+	return expectation_after(group_failover_actor(m, g), advanced_ms, FAILOVER_STEP_MS);
+}
+
+/* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */
+static struct expectation expect_next_step(const struct model *m, const struct group *g,
+					   const struct failover_record *f)
+{
+	return expectation_after(group_failover_actor(m, g), failover_end_ms(f),
+				 SENTINEL_INFO_MS + PEERS_CONNECT_MS);
+}
+
+struct expectation expect_switchover_end(const struct model *m, const struct group *g,
+					 int64_t now_ms)
+{
+	const struct failover_record *f = switchover_in_progress(m, g, now_ms);
+
+	return f ? expect_next_step(m, g, f) : NO_EXPECTATION;
+}
+
+struct expectation expect_change_end(const struct model *m, const struct group *g, int64_t now_ms)
+{
+	return expectation_later(expect_failover_end(m, g, now_ms),
+				 expect_switchover_end(m, g, now_ms));
 }
 
 const struct failover_record *switchover_in_progress(const struct model *m, const struct group *g,
@@ -138,8 +265,7 @@ const struct failover_record *switchover_in_progress(const struct model *m, cons
 	/* It was interrupted, and needs a repair. */
 	if (group_has_unfinished_switchover(m, g))
 		return NULL;
-	/* A step of redoubt's own switchover may wait for the Sentinels' next INFO. */
-	if (!is_within(failover_end_ms(f), SENTINEL_INFO_MS + PEERS_CONNECT_MS, now_ms))
+	if (!expectation_holds(expect_next_step(m, g, f), now_ms))
 		return NULL;
 	const struct node *next = model_node(m, f->new_master_id);
 	bool is_done =
@@ -159,24 +285,24 @@ const struct failover_record *promotion_in_gossip(const struct model *m, const s
 	return is_within(failover_replaced_ms(f), GOSSIP_MS, now_ms) ? f : NULL;
 }
 
-int64_t cluster_resumes_ms(const struct model *m, const struct deployment *d, int64_t now_ms)
+struct expectation expect_cluster_up(const struct model *m, const struct deployment *d)
 {
 	const int64_t span_ms = GOSSIP_MS + REJOIN_DELAY_MS + GOSSIP_MS;
 	int64_t promoted_ms = 0;
 
 	if (!d->cluster || !d->cluster->down || d->cluster->assigned < SLOT_COUNT)
-		return 0;
+		return NO_EXPECTATION;
 	for (size_t i = 0; i < d->cluster->owner_count; i++) {
 		const struct node *n = model_node(m, d->cluster->owners[i]);
 
 		if (!n || !node_answers(n) || !node_says_master(n) || n->said_down)
-			return 0;
+			return NO_EXPECTATION;
 		const struct failover_record *f = failover_latest(m, model_group(m, n->group_id));
 
 		if (f && failover_replaced_ms(f) >= d->cluster->down_since_ms)
 			promoted_ms = max_i64(promoted_ms, failover_replaced_ms(f));
 	}
-	return is_within(promoted_ms, span_ms, now_ms) ? promoted_ms + span_ms : 0;
+	return expectation_after(ACTOR_CLUSTER, promoted_ms, span_ms);
 }
 
 /* Returns the down-after time of the Sentinel that completes the quorum; 0 without a quorum. */

@@ -137,7 +137,7 @@ static void failover_is_due_and_then_overdue(void **state)
 	link_lost(&w, 21001);
 	assert_int_equal(failover_at(&w, 21001)->due_ms, w.now + 5000);
 	assert_false(failover_at(&w, 21001)->is_overdue);
-	w.now = failover_at(&w, 21001)->overdue_ms;
+	w.now = failover_at(&w, 21001)->expected.deadline_ms;
 	assert_int_equal(failover_at(&w, 21001)->due_ms, 0);
 	assert_true(failover_at(&w, 21001)->is_overdue);
 	world_end(&w);
