@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/maintenance/restart_config.h"
 #include "analysis/remedy/cli_name.h"
 #include "analysis/remedy/setting_names.h"
 #include "app/remedy/remedy_line.h"
@@ -89,6 +90,19 @@ static void add_omitted(const struct remedy_choice *choice, const struct remedy_
 		add_line(s, HEALTH_OK, "  others", text, LOOK_PLAIN);
 }
 
+static void add_rewrite_caveats(const struct model *m, const struct remedy *r,
+				const struct remedy_servers *servers, struct sheet *s)
+{
+	for (size_t i = 0; i < servers->count; i++) {
+		const char *caveat = restart_user_caveat(servers->nodes[i]);
+
+		if (caveat && remedy_line_rewrites(m, r, servers->nodes[i])) {
+			add_line(s, HEALTH_OK, "  restart", caveat, LOOK_PLAIN);
+			return;
+		}
+	}
+}
+
 static void add_client(const struct model *m, const struct action_target *client,
 		       const struct node *server, struct sheet *s)
 {
@@ -172,6 +186,7 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 		warn_of_functions(ui->app->model, choice, &d->sheet);
 	if (r->command)
 		add_command(ui, d, r);
+	add_rewrite_caveats(ui->app->model, r, &servers, &d->sheet);
 }
 
 /* Names what Tab leads to, so that the operator knows it before pressing the key. */

@@ -102,6 +102,7 @@ leave_sheet
 select_node "$R1"
 type_line 'set appendfsync always'
 check "a selected server is the only one" wait_dialog "server $R1 others 2 servers keep their value.*Tab: 3 servers"
+check "its rewrite has the warning about included users" wait_dialog "CONFIG REWRITE.* restart if an included file"
 screen_keys Tab
 check "until Tab widens the command" wait_dialog "servers .*$M run .*Tab: 1 server"
 leave_sheet

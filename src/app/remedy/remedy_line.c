@@ -184,11 +184,16 @@ static void expand(struct writer *w, const char *template)
 
 #define REWRITE "{cli} CONFIG REWRITE"
 
+bool remedy_line_rewrites(const struct model *m, const struct remedy *r, const struct node *n)
+{
+	return r->rewrites && may_rewrite(m, n);
+}
+
 static void write_for_one(struct writer *w, const struct remedy *r)
 {
 	w->n = w->servers.nodes[0];
 	expand(w, r->command);
-	if (r->rewrites && may_rewrite(w->app->model, w->n))
+	if (remedy_line_rewrites(w->app->model, r, w->n))
 		expand(w, " && " REWRITE);
 }
 

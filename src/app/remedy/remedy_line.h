@@ -12,5 +12,7 @@ struct app;
  * if the line must not be copied, because it has a <placeholder> for what redoubt does not know.
  */
 bool remedy_line(const struct app *app, const struct remedy_choice *choice, struct buf *out);
+/* True if the remedy's line also rewrites n's configuration file. */
+bool remedy_line_rewrites(const struct model *m, const struct remedy *r, const struct node *n);
 
 #endif
