@@ -336,6 +336,7 @@ static const struct golden_case golden_cases[] = {
 	{ "ipv6-lag-80", "hosts/ipv6", NULL, 0, 10000, 80, 24, COLOUR, "", 0 },
 	{ "ipv6-ended-80", "hosts/ipv6", "+failover-end", 1, 5000, 80, 24, COLOUR, "", 0 },
 	{ "ipv6-quorum-80", "hosts/ipv6", "+failover-end", 1, 5000, 80, 24, COLOUR, "6", 0 },
+	{ "gone-old-master-80", "sentinel-crash", "+failover-end", 1, 1500, 80, 24, COLOUR, "!<Enter><Tab>", 0 },
 	{ "named-host-gone-80", "hosts/named", NULL, 0, 25000, 80, 16, COLOUR, "!<Enter><Tab>", 0 },
 	{ "ipv4-host-needed-80", "hosts/ipv4", "+node-fail", 1, 100, 80, 16, COLOUR, "!j<Enter><Tab>", 0 },
 	{ "ipv4-down-80", "hosts/ipv4", "+node-fail", 1, 100, 80, 24, COLOUR, "", 0 },

@@ -109,7 +109,21 @@ wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
 screen_redoubt 80x24 "127.0.0.1:$MASTER"
 wait_screen '2/2 nodes' 60
 server_has 602 || finish
+cli "$MASTER" config set masterauth "" >/dev/null
 screen_keys f
+wait_screen "$PERMITTED"
+check "the dialog warns of the missing password" wait_screen "$MASTER has no (master|primary)auth"
+cli "$MASTER" config set masterauth "$PASSWORD" >/dev/null
+check "until it is set" wait_for 30 "the warning's end" screen_lacks "has no (master|primary)auth"
+sheet_listens
+screen_keys -l "$MASTER"
+wait_screen "> $MASTER"
+kill_node "$REPLICA"
+restart_node "$REPLICA"
+check "a restarted candidate needs a new confirmation" wait_screen "$REPLICA has restarted" 60
+check "with an empty prompt" screen_lacks "> $MASTER"
+wait_for 60 "the replica is linked" cluster_is_linked "$REPLICA"
+sleep 1 # Enter is ignored for so long
 wait_screen "$PERMITTED"
 confirm "$MASTER"
 check "the result names the master" wait_screen "master +$REPLICA" 60
