@@ -36,6 +36,7 @@ enum newcomer_query {
 	QUERY_PROMOTION,
 	QUERY_READ_ONLY,
 	QUERY_DATABASES,
+	QUERY_CLIENTS,
 	QUERY_PEERS, /* cluster nodes, or Sentinels */
 	QUERY_INFO,
 	QUERY_COUNT

@@ -5,7 +5,6 @@
 #include <strings.h>
 
 #include "actions/action/targeted.h"
-#include "analysis/clients/client_recovery.h"
 #include "analysis/health/availability.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/replication/redundancy.h"
@@ -91,18 +90,19 @@ static void describe_login(struct action *a)
 }
 
 /*
- * Counts the clients that may write: not the inspection, the Sentinels' two connections each, or any
- * monitoring by redoubt. A cluster node without slots accepts no writes anyway.
+ * Counts the clients that may write: not the inspection, redoubt's polls, or the Sentinels' two
+ * connections each. Only CLIENT LIST shows other redoubts. A node without slots accepts no writes.
  */
 static int64_t count_applications(const struct newcomer *p, const struct model *m)
 {
 	const struct info_facts *f = &p->server.info;
 	int64_t count = max_i64(f->connected_clients, 0) - 1 - 2 * p->sentinels;
 
+	if (p->is_cluster)
+		return 0;
 	FOR_EACH_MODEL_NODE(n, m)
-		if (strcmp(n->run_id, f->run_id) == 0)
-			count -= client_recovery_redoubt_connections(m, n);
-	return p->is_cluster ? 0 : count;
+		count -= node_is_connected(n) && strcmp(n->run_id, f->run_id) == 0;
+	return p->applications != FACT_UNKNOWN ? min_i64(count, p->applications) : count;
 }
 
 static void describe_clients(struct action *a, const struct model *m)

@@ -8,6 +8,7 @@
 #include "analysis/cluster/node_listing.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "io/redis/client_list_parse.h"
 #include "io/redis/cluster.h"
 #include "io/redis/credentials.h"
 #include "io/redis/info.h"
@@ -15,11 +16,22 @@
 #include "io/redis/reply.h"
 
 #define ALL_QUERIES ((1U << QUERY_COUNT) - 1)
+/* Monitoring distorts only a small count of clients, for which CLIENT LIST is cheap. */
+#define LISTED_MAX 32
 
 bool newcomer_needs_connection(const struct action *a)
 {
 	return a->kind->adds_member && endpoint_is_set(&a->on.newcomer.addr) &&
 	       a->sheet.state != SHEET_BLOCKED && !action_is_over(a);
+}
+
+static bool needs_client_list(const struct action *a)
+{
+	const struct newcomer *p = a->plan;
+	int64_t clients = p->server.info.connected_clients;
+
+	return a->stage == ACTION_NONE && !p->is_cluster && !p->errors[QUERY_CLIENTS][0] &&
+	       clients > 1 && clients <= LISTED_MAX;
 }
 
 /* Settings and permissions are read once, because the server logs each denial. */
@@ -30,9 +42,12 @@ unsigned newcomer_begin_round(struct action *a, const struct newcomer_access *ac
 
 	p->access = *access;
 	p->round_ms = now_ms;
+	if (needs_client_list(a))
+		return 1U << QUERY_CLIENTS | 1U << QUERY_PEERS | 1U << QUERY_INFO;
+	p->applications = FACT_UNKNOWN;
 	if (p->asked_ms != 0)
 		return 1U << QUERY_PEERS | 1U << QUERY_INFO;
-	return ALL_QUERIES & ~(p->is_cluster ? 0 : 1U << QUERY_MAY_MEET) &
+	return ALL_QUERIES & ~(1U << QUERY_CLIENTS) & ~(p->is_cluster ? 0 : 1U << QUERY_MAY_MEET) &
 	       ~(newcomer_attaches(a) ? 0 : 1U << QUERY_MAY_ATTACH);
 }
 
@@ -60,6 +75,8 @@ void newcomer_query_command(const struct action *a, enum newcomer_query query,
 		action_make_harmless(out);
 	} else if (query <= QUERY_DATABASES) {
 		ACTION_COMMAND(out, NEWCOMER_ID, "CONFIG", "GET", settings[query]);
+	} else if (query == QUERY_CLIENTS) {
+		ACTION_COMMAND(out, NEWCOMER_ID, "CLIENT", "LIST");
 	} else if (query == QUERY_INFO) {
 		ACTION_COMMAND(out, NEWCOMER_ID, "INFO");
 	} else if (p->is_cluster) {
@@ -185,6 +202,17 @@ static bool read_sentinels(struct newcomer *p, const struct reply *reply)
 	return p->sentinels >= 0;
 }
 
+static bool read_clients(struct newcomer *p, const struct reply *reply)
+{
+	struct client_list_reply list = {0};
+	bool is_valid =
+	    reply_is_text(reply) && client_list_parse(&list, NULL, reply->str, reply->len);
+
+	p->applications = is_valid ? (int64_t)(list.count + list.left_out) : FACT_UNKNOWN;
+	client_list_done(&list);
+	return is_valid;
+}
+
 static bool read_info(struct newcomer *p, const struct reply *reply)
 {
 	struct info_facts *info = &p->server.info;
@@ -201,6 +229,8 @@ static bool read_value(struct action *a, const struct model *m, enum newcomer_qu
 
 	if (query == QUERY_INFO)
 		return read_info(p, reply);
+	if (query == QUERY_CLIENTS)
+		return read_clients(p, reply);
 	if (query == QUERY_PEERS)
 		return p->is_cluster ? read_cluster_nodes(a, m, reply) : read_sentinels(p, reply);
 	if (query > QUERY_MAY_ATTACH)

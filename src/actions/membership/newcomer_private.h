@@ -43,6 +43,7 @@ struct newcomer {
 	int64_t round_ms, asked_ms; /* the start of the current round, and of the last whole one */
 	char errors[QUERY_COUNT][NEWCOMER_ERROR_BYTES]; /* why a query failed, or "" */
 	int64_t sentinels;
+	int64_t applications; /* by CLIENT LIST, or FACT_UNKNOWN */
 	struct newcomer_peers peers;
 	bool has_masteruser, is_never_promoted, is_writable_as_replica;
 	enum replication_login login;

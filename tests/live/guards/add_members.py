@@ -45,9 +45,9 @@ class Site(scenes.Scene, Operator):
         self.servers.append(LockedServer(host, [*lines, *login, *self.common, f"requirepass {PASSWORD}"]))
         return self.servers[-1]
 
-    def watch(self, target, *lines):
+    def watch(self, target, *lines, also=""):
         path = pathlib.Path(self.home, "conf")
-        path.write_text("\n".join(["[deployment shop]", f"targets = {target.addr}", "pass-env = DATA",
+        path.write_text("\n".join(["[deployment shop]", f"targets = {target.addr} {also}", "pass-env = DATA",
                                    "sentinel-pass-env = WATCH", *lines]))
         self.options = ["-c", str(path), "--timeout", "20"]
         self.start()
@@ -171,6 +171,18 @@ def servers_in_use_are_noticed(site):
     wait_for("the dialog counts them", lambda: site.press("") and "2 other clients are connected" in site.text())
 
 
+def clients_of_a_target_are_noticed(site):
+    master, queue = site.add_group()[0], site.add("new")
+    site.watch(master, also=queue.addr)
+    queue.clients.append(queue.send("CLIENT SETNAME redoubt"))
+    site.press(f":node {master.addr}<Enter>")
+    site.open(f"replicate {queue.addr}")
+    wait_for("monitoring is no use", lambda: site.press("") and "in use?" not in site.text())
+    assert site.view["state"] == "confirm"
+    queue.add_client("worker", f"AUTH {PASSWORD}")
+    wait_for("the dialog counts it", lambda: site.press("") and "1 other client is connected" in site.text())
+
+
 def quitting_completes_the_commands(site):
     master = site.add_group()[0]
     site.watch(master)
@@ -287,7 +299,7 @@ def run(case):
 CASES = [case for case in (sentinels_gain_and_lose_a_replica, cluster_gains_a_replica_and_a_shard,
                            password_is_sent_only_after_the_question, unfit_servers_are_refused,
                            only_an_older_copy_is_replaced, configuration_fails, documented_permissions_suffice,
-                           servers_in_use_are_noticed, quitting_completes_the_commands)
+                           servers_in_use_are_noticed, clients_of_a_target_are_noticed, quitting_completes_the_commands)
          if re.search(os.environ.get("ONLY", ""), case.__name__)]
 with concurrent.futures.ThreadPoolExecutor(len(CASES)) as pool:
     print(*pool.map(run, CASES), sep="\n")
