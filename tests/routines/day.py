@@ -9,6 +9,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from day_client import VALUE_BYTES, Client
+from day_ending import Ending
 from day_events import EVENTS, INTERRUPTIONS
 from day_operator import Operator
 from day_sickness import mount_small_disk
@@ -34,6 +35,7 @@ class Day(Deployment):
                          + 'save ""\n' * (day["persistence"] == "none"))
         self.pool = ThreadPoolExecutor(64)
         self.remedy = None  # what happened to a sick master
+        self.ending = None  # what happened when a master was killed at the end
 
     def members(self):
         return [server for server in self.servers if not self.truth.get(server, "member")]
@@ -251,4 +253,6 @@ class Day(Deployment):
         self.is_over.set()
         for task in self.background:
             task.result()
+        if self.day["ending"] == "kill-master":
+            self.ending = Ending(self).play()
         self.truth.stop()

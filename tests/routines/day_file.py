@@ -19,7 +19,8 @@ SETTINGS: dict[str, list] = {
     "access": ["full"] * 7 + ["peers"] * 2 + ["no-info"],
 }
 REMEDIES = ["none", "f", "command"]
-DEFAULTS = {"seed": 0, "server": "any", "check-every": 20, "aftermath": 45, "remedy": "none",
+ENDINGS = ["none", "kill-master"]
+DEFAULTS = {"seed": 0, "server": "any", "check-every": 20, "aftermath": 45, "remedy": "none", "ending": "none",
             **{name: values[0] for name, values in SETTINGS.items()}}
 
 Line = namedtuple("Line", "start delay name seconds role group", defaults=(None, 0))
@@ -116,6 +117,8 @@ def check_setting(name, value):
         expect(value, SETTINGS[name])
     elif name == "remedy":
         expect(value, REMEDIES)
+    elif name == "ending":
+        expect(value, ENDINGS)
 
 
 def read_event(words, settings):

@@ -5,6 +5,7 @@ import subprocess
 from collections import namedtuple
 from concurrent.futures import ThreadPoolExecutor
 
+import day_ending
 import remedy_rules
 from day_file import read_day
 
@@ -35,14 +36,23 @@ def print_remedies(files):
                   f"{remedy_rules.describe(outcome)}{comparison}")
 
 
+def print_endings(files):
+    for file in files:
+        if facts := day_ending.read_ending(file):
+            print(f"# {file.stem}: {day_ending.describe(facts)}")
+
+
 def judge(options, file):
     if not file.with_suffix(".truth").exists():
         return Result(file.stem, error="it did not run to its end")
     late = max(map(float, re.findall(r"sampler late (.*)", file.with_suffix(".truth").read_text())))
     if late > options.late:
         return Result(file.stem, overload=f"overloaded, a sample was {late} s late")
-    if (remedy := read_day(file.read_text("utf-8-sig"))[0]["remedy"]) != "none":
-        return judge_remedy(options, file, remedy)
+    settings, ending = read_day(file.read_text("utf-8-sig"))[0], day_ending.read_ending(file)
+    if settings["remedy"] != "none":
+        return judge_remedy(options, file, settings["remedy"])
+    if settings["ending"] != "none" and not ending:
+        return Result(file.stem, error="it ended without a master that redoubt knew")
     output = subprocess.run([options.replay, "--dir", file.parent, f"{file.stem}."], stdout=subprocess.PIPE,
                             encoding="utf-8", errors="replace").stdout
     file.with_suffix(".violations").write_text(output)
@@ -50,6 +60,8 @@ def judge(options, file):
     if not lengths or len(lengths) != len(list(file.parent.glob(f"{file.stem}.*.rec"))):
         return Result(file.stem, error="the replay failed")
     found = [Violation(file.stem, float(at), float(seconds), *rest) for at, seconds, *rest in VIOLATION.findall(output)]
+    if ending:
+        found += [Violation(file.stem, 0, 0, rule, "promise", "") for rule in day_ending.violations(ending)]
     return Result(file.stem, sum(map(int, lengths)), [one for one in found if one.kind in options.classes])
 
 
@@ -93,6 +105,7 @@ def summarize(options, files):
         for event in re.findall(r"step skip (.*)", truth.read_text()):
             print(f"# {truth.stem} skipped {event}")
     print_remedies(files)
+    print_endings(files)
     judged = [result for result in results if not result.error and not result.overload]
     print_tables(options.classes, judged)
     print(f"# {len(results) - len(judged)} days were not judged")

@@ -37,6 +37,8 @@ class Recording:
         site.play(lines)
         if site.remedy:
             self.file.with_suffix(".remedy").write_text(json.dumps(site.remedy))
+        if site.ending:
+            self.file.with_suffix(".ending").write_text(json.dumps(site.ending))
         for recording in Path().glob("*.rec"):
             shutil.copyfile(recording, self.file.with_suffix(f".{recording}"))
         self.file.with_suffix(".dialogs").write_text(
@@ -71,7 +73,7 @@ def record(options, days):
         raise ValueError("running a day needs root and network namespaces")
     os.makedirs(options.output, exist_ok=True)
     for name, text in days.items():
-        for suffix in ("*.rec", "truth", "dialogs", "remedy", "violations"):
+        for suffix in ("*.rec", "truth", "dialogs", "remedy", "ending", "violations"):
             for stale in Path(options.output).glob(f"{name}.{suffix}"):
                 stale.unlink()
         Path(options.output, f"{name}.day").write_text(text)
