@@ -225,6 +225,27 @@ static bool is_unreachable_for_a_peer(const struct model *m, const struct node *
 	return false;
 }
 
+/*
+ * True if n answers the PING of a Sentinel only with errors. That Sentinel repeats its refused
+ * commands at every tick, and INFO does not tell them from those of a client.
+ */
+static bool refuses_a_sentinel(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	for (size_t i = 0; g && i < g->view_count; i++) {
+		const struct sentinel_view *v = &g->views[i];
+		const struct member_view *entry =
+		    member_view_find(v->replicas, v->replica_count, n->id);
+		bool is_down_by_errors = entry && (entry->facts.flags & SFLAG_S_DOWN) != 0 &&
+					 entry->facts.last_ping_reply_ms <= SENTINEL_REPLIES_MS;
+
+		if (group_view_answers(m, v) && (group_view_is_refused(v) || is_down_by_errors))
+			return true;
+	}
+	return false;
+}
+
 /* A replica without masterauth tries again without a pause, dozens of times a second. */
 static bool has_retrying_replica(const struct model *m, const struct node *n,
 				 const struct info_facts *f)
@@ -479,6 +500,8 @@ static int64_t non_client_errors(const struct model *m, const struct node *n,
 	if (fault == FAULT_OUTPUT_LIMIT)
 		return new_links(f, &n->info) + count_disconnected_members(m, n) +
 		       growth(n->info.connected_slaves, f->connected_slaves);
+	if (fault == FAULT_NO_PASSWORD && refuses_a_sentinel(m, n))
+		return growth(f->errors_noauth, n->info.errors_noauth);
 	if (fault == FAULT_NO_PASSWORD)
 		count = has_retrying_replica(m, n, f) ? retry_errors(f, &n->info)
 						      : new_links(f, &n->info);

@@ -415,6 +415,25 @@ static void replica_login_errors_are_not_client_errors(void **state)
 	world_end(&w);
 }
 
+/* A Sentinel with an old password repeats INFO and PUBLISH ten times a second. */
+static void sentinel_login_errors_are_not_client_errors(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER);
+	char lines[80];
+
+	(void)state;
+	for (int second = 0; second < 6; second++) {
+		tick(&w, 1000);
+		master.last_ok_ping_reply_ms = 2000 + 1000 * second;
+		listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26002), NULL, &master, 1);
+		snprintf(lines, sizeof(lines), "errorstat_NOAUTH:count=%d\r\n", 25 * second);
+		master_info_with(&w, lines);
+	}
+	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);
+	world_end(&w);
+}
+
 static void tilt_is_logged_from_info_alone(void **state)
 {
 	struct world w = listed_world();
@@ -462,6 +481,7 @@ int main(void)
 	    cmocka_unit_test(single_wrongpass_does_not_hide_noauth_errors),
 	    cmocka_unit_test(prior_link_failures_are_inferred_from_counters),
 	    cmocka_unit_test(replica_login_errors_are_not_client_errors),
+	    cmocka_unit_test(sentinel_login_errors_are_not_client_errors),
 	    cmocka_unit_test(tilt_is_logged_from_info_alone),
 	    cmocka_unit_test(unloaded_dump_is_reported_at_first_poll),
 	    cmocka_unit_test(raised_replica_priority_applies_immediately),
