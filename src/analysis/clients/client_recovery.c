@@ -353,8 +353,12 @@ bool client_recovery_needs_redirect(const struct model *m, const struct group *g
 		return false;
 	master = model_node(m, g->master_id);
 	old = model_node(m, c->left_id);
-	if (!old || !master || !node_is_unresponsive(old) || !node_answers(master) ||
-	    !node_says_master(master) || c->counted_ms != master->info_at_ms)
+	if (!old || !master || !node_answers(master) || !node_says_master(master) ||
+	    c->counted_ms != master->info_at_ms)
+		return false;
+	/* The old master's return redirects no client. A switchover has its own dialog for that. */
+	if (!node_is_unresponsive(old) && node_started_ms(old) <= master->role_ms &&
+	    old->link.resumed_ms <= master->role_ms)
 		return false;
 	/* These move the clients' address, or have their own check. */
 	if (group_manager(m, g) || deployment_provider(m, d) || group_virtual_ip(m, g) ||

@@ -690,6 +690,19 @@ static void readers_end_the_redirect_after_a_late_start(void **state)
 	world_end(&s.w);
 }
 
+static void return_of_the_old_master_does_not_end_the_redirect(void **state)
+{
+	struct fixture s = promoted_after_a_late_start();
+
+	(void)state;
+	link_up(&s.w, 21001);
+	info_replica_as(&s.w, id_at(&s.w, 21001), "standalone", 21001, HOST, 21002, 5000,
+			INFO_LINKED "uptime_in_seconds:1\r\n");
+	run_seconds(&s, 3);
+	assert_true(needs_redirect(&s));
+	world_end(&s.w);
+}
+
 static void one_test_write_does_not_end_the_redirect(void **state)
 {
 	struct fixture s = promoted_after_a_late_start();
@@ -711,6 +724,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(one_test_write_does_not_end_the_redirect),
+	    cmocka_unit_test(return_of_the_old_master_does_not_end_the_redirect),
 	    cmocka_unit_test(readers_end_the_redirect_after_a_late_start),
 	    cmocka_unit_test(writes_prove_that_a_client_is_back),
 	    cmocka_unit_test(other_redoubts_are_counted_again_while_clients_are_missing),
