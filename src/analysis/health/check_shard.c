@@ -3,6 +3,7 @@
 
 #include "model/server_kind.h"
 #include "analysis/cluster/open_slots.h"
+#include "analysis/failover/ranking.h"
 
 static void find_barred_replicas(const struct model *m, const struct group *g,
 				 const struct node *master, struct problems *list)
@@ -17,8 +18,11 @@ static void find_barred_replicas(const struct model *m, const struct group *g,
 			return;
 		first = count++ == 0 ? n : first;
 	}
-	if (first && node_answers(master))
-		problem_add(list, PROBLEM_REPLICAS_BARRED, first, 0)->count = count;
+	if (!first || !node_answers(master))
+		return;
+	const struct node *best = ranking_candidate(m, g, RANK_FOR_SWITCHOVER);
+
+	problem_add(list, PROBLEM_REPLICAS_BARRED, best ? best : first, 0)->count = count;
 }
 
 static void find_stalled_migration(const struct node *master, struct problems *list)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "model/clients/client_errors.h"
+#include "analysis/failover/ranking.h"
 #include "analysis/reach/access.h"
 #include "analysis/health/availability.h"
 #include "analysis/health/down_since.h"
@@ -470,23 +471,22 @@ static int64_t priority_of(const struct group *g, const struct node *n)
 		   : n->info.priority;
 }
 
-/* Reports that all replicas have priority 0. The advice names the replica with the most data. */
+/* Reports that all replicas have priority 0. The advice names the best candidate. */
 static void find_no_candidate(const struct model *m, const struct group *g, struct problems *list)
 {
-	const struct node *freshest = NULL;
+	const struct node *first = NULL;
 	size_t replicas = 0;
 	FOR_EACH_MEMBER(n, m, g) {
 		if (n->id == model_node_resolve(m, g->master_id))
 			continue;
 		if (priority_of(g, n) != 0)
 			return;
-		replicas++;
-		if (freshest == NULL || (node_answers(n) && n->info.slave_repl_offset >
-								freshest->info.slave_repl_offset))
-			freshest = n;
+		first = replicas++ == 0 ? n : first;
 	}
-	if (replicas > 0)
-		problem_add(list, PROBLEM_NO_CANDIDATE, freshest, 0)->count = (int64_t)replicas;
+	if (replicas == 0)
+		return;
+	const struct node *best = ranking_candidate(m, g, ranking_purpose_of(m, g));
+	problem_add(list, PROBLEM_NO_CANDIDATE, best ? best : first, 0)->count = (int64_t)replicas;
 }
 
 static void find_unreplicated(const struct model *m, const struct group *g, struct problems *list)
