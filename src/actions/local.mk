@@ -6,6 +6,9 @@ libactions_a_SOURCES = \
 	src/actions/action/action_run.c \
 	src/actions/action/action_summary.c \
 	src/actions/action/assign_slots.c \
+	src/actions/action/cover_slots.c \
+	src/actions/action/unowned_keys.c \
+	src/actions/action/unowned_keys.h \
 	src/actions/action/bgsave.c \
 	src/actions/action/ckquorum.c \
 	src/actions/action/close_slot.c \

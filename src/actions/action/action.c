@@ -52,8 +52,8 @@ const size_t action_kind_count = sizeof(action_kinds) / sizeof(action_kinds[0]);
 
 const struct action_kind *action_kind_named(const char *name)
 {
-	static const struct action_kind *const of_plan[] = {&action_assign_slots, &action_unmonitor,
-							    &action_fix, &action_set_setting};
+	static const struct action_kind *const of_plan[] = {&action_assign_slots, &action_cover_slots,
+							    &action_unmonitor, &action_fix, &action_set_setting};
 	for (size_t i = 0; i < action_kind_count; i++)
 		if (strcmp(action_kinds[i]->name, name) == 0)
 			return action_kinds[i];

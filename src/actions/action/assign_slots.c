@@ -7,7 +7,6 @@
 #include "actions/action/nodes.h"
 #include "actions/failover/failover.h"
 #include "analysis/cluster/node_listing.h"
-#include "base/text.h"
 #include "model/cluster/slots.h"
 
 #include <string.h>
@@ -16,29 +15,18 @@
 
 struct assignment {
 	char lost_id[ID_BYTES];
-	bool has_ranges; /* the heir knows ADDSLOTSRANGE */
 	size_t slots_after, range_count, member_count;
-	struct slot_range ranges[SLOT_COUNT]; /* one for each command */
+	struct slot_range ranges[SLOT_COUNT];
 	uint32_t members[];
 };
-
-static void add_ranges(struct assignment *p, struct slot_range all)
-{
-	unsigned most = p->has_ranges ? SLOT_COUNT : ACTION_ARGV_MAX - 2;
-
-	for (unsigned at = all.first; at <= all.last && p->range_count < SLOT_COUNT; at += most)
-		p->ranges[p->range_count++] = (struct slot_range){
-		    (uint16_t)at, at + most > all.last ? all.last : (uint16_t)(at + most - 1)};
-	p->slots_after += all.last - all.first + 1U;
-}
 
 /* BUMPEPOCH comes first, because its permission cannot be tested, and it is harmless alone. */
 static bool command_at(const struct action *a, const struct model *m, size_t index,
 		       struct action_command *out)
 {
 	const struct assignment *p = a->plan;
+	const struct node *heir = model_node(m, a->candidate_id);
 
-	(void)m;
 	if (a->on.step.target_id == 0)
 		return index == 0 &&
 		       ACTION_COMMAND(out, a->candidate_id, "CLUSTER", "FAILOVER", "FORCE");
@@ -46,16 +34,11 @@ static bool command_at(const struct action *a, const struct model *m, size_t ind
 		return ACTION_COMMAND(out, a->candidate_id, "CLUSTER", "BUMPEPOCH");
 	if (index < p->member_count)
 		return ACTION_COMMAND(out, p->members[index], "CLUSTER", "FORGET", p->lost_id);
-	if (index - p->member_count >= p->range_count)
-		return false;
-	const struct slot_range *r = &p->ranges[index - p->member_count];
-
-	ACTION_COMMAND(out, a->candidate_id, "CLUSTER",
-		       p->has_ranges ? "ADDSLOTSRANGE" : "ADDSLOTS");
-	for (unsigned slot = r->first; slot < (p->has_ranges ? r->first + 1U : r->last); slot++)
-		text_format(out->argv[out->argc++], NAME_BYTES, "%u", slot);
-	text_format(out->argv[out->argc++], NAME_BYTES, "%u", r->last);
-	return true;
+	index -= p->member_count;
+	for (size_t i = 0; heir && i < p->range_count; i++)
+		if (cluster_add_slots_command(heir, p->ranges[i], &index, out))
+			return true;
+	return false;
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
@@ -75,10 +58,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	a->candidate_id = heir->id;
 	cluster_set_subject(a, heir);
 	memcpy(p->lost_id, n->cluster_id, sizeof(p->lost_id));
-	p->has_ranges = node_version_from(heir, 7, 0);
 	p->slots_after = heir == n ? 1 : slot_count_of(d, heir->id);
-	for (size_t i = 0; heir != n && i < n->member->slot_count; i++)
-		add_ranges(p, n->member->slots[i]);
+	for (size_t i = 0; heir != n && i < n->member->slot_count && i < SLOT_COUNT; i++) {
+		p->ranges[p->range_count++] = n->member->slots[i];
+		p->slots_after += n->member->slots[i].last - n->member->slots[i].first + 1U;
+	}
 	for (size_t cursor = 0; heir != n && (other = model_next_member(m, d->id, &cursor));) {
 		if (!cluster_node_responds(other))
 			continue;

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "actions/action/nodes.h"
+#include "base/text.h"
 
 #define INVALID_ARG "redoubt-asks-permission"
 
@@ -39,4 +40,30 @@ int cluster_permission_check(const struct node *n, const char *subcommand, size_
 	while (words-- > 0 && argc < ACTION_ASK_ARGV)
 		snprintf(argv[argc++], NAME_BYTES, INVALID_ARG);
 	return argc;
+}
+
+static void add_slot(struct action_command *c, unsigned slot)
+{
+	text_format(c->argv[c->argc++], NAME_BYTES, "%u", slot);
+}
+
+bool cluster_add_slots_command(const struct node *n, struct slot_range slots, size_t *index,
+			       struct action_command *out)
+{
+	bool has_ranges = node_version_from(n, 7, 0);
+	unsigned most = has_ranges ? SLOT_COUNT : ACTION_ARGV_MAX - 2;
+	size_t count = (slots.last - slots.first) / most + 1;
+
+	if (*index >= count) {
+		*index -= count;
+		return false;
+	}
+	unsigned first = slots.first + (unsigned)*index * most;
+	unsigned last = first + most > slots.last ? slots.last : first + most - 1;
+
+	ACTION_COMMAND(out, n->id, "CLUSTER", has_ranges ? "ADDSLOTSRANGE" : "ADDSLOTS");
+	for (unsigned slot = first; slot < (has_ranges ? first + 1 : last); slot++)
+		add_slot(out, slot);
+	add_slot(out, last);
+	return true;
 }

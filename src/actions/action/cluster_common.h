@@ -15,5 +15,11 @@ void cluster_set_subject(struct action *a, const struct node *n);
  * (before Redis 6). */
 int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
 			     char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+/*
+ * Writes command number *index of those that give the slots to n. If there are fewer, subtracts their
+ * number from *index, and returns false.
+ */
+bool cluster_add_slots_command(const struct node *n, struct slot_range slots, size_t *index,
+			       struct action_command *out);
 
 #endif

@@ -188,9 +188,92 @@ static void refused_select_keeps_the_slot_open(void **state)
 	world_end(&w);
 }
 
+/* --- slots without an owner ------------------------------------------------------------------- */
+
+#define UNOWNED_SLOT 7003
+
+/* No node has the slots 7000 to 7039. Each master has keys. */
+static struct world with_unowned_slots(const char *version)
+{
+	struct world w = cluster_world();
+
+	for (int port = 7001; port <= 7003; port++)
+		infof(&w, id_at(&w, port),
+		      "redis_version:%s\r\nredis_mode:cluster\r\nrun_id:%040d\r\nrole:master\r\n"
+		      "# Keyspace\r\ndb0:keys=5,expires=0\r\n",
+		      version, port);
+	cluster_nodes(&w, 7002, LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-6999 7040-10922"));
+	return w;
+}
+
+/*
+ * Opens the step, and answers its queries. The masters from port `first` to `last` have one key in an
+ * unowned slot. Each has its other keys in its first slot.
+ */
+static struct action *count_keys(struct world *w, int first, int last)
+{
+	const struct action_context on = {.deployment_id = only_deployment(w)->id};
+	struct action *a = action_open(&action_cover_slots, &on, w->m, NULL, w->now);
+	struct action_query q;
+
+	assert_int_equal(a->sheet.state, SHEET_ASKS);
+	while (a->kind->inquire(a, w->m, w->now, &q)) {
+		const struct node *n = model_node(w->m, q.node_id);
+		struct query_reply r = {.answer = ANSWER_OK, .why = "", .number = 5};
+		bool is_holder = n->addr.port >= first && n->addr.port <= last;
+		long slot = q.argv[2] ? strtol(q.argv[2], NULL, 10) : -1;
+
+		if (slot == n->member->slots[0].first)
+			r.number = 5 - is_holder;
+		else if (slot >= 0)
+			r.number =
+			    slot == UNOWNED_SLOT && is_holder && !hides_keys_of_other_slots(n);
+		a->kind->informed(a, w->m, &r, w->now);
+	}
+	return a;
+}
+
+static void unowned_slots_go_to_the_master_with_their_keys(void **state)
+{
+	static const char *const versions[] = {"7.0.15", "8.8.0", "6.2.14"};
+
+	(void)state;
+	for (size_t i = 0; i < 3; i++) {
+		struct world w = with_unowned_slots(versions[i]);
+		struct action *a = count_keys(&w, 7002, 7002);
+
+		assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+		assert_int_equal(a->target_ids[0], id_at(&w, 7002));
+		assert_string_equal(a->sheet.command,
+				    i < 2 ? "CLUSTER ADDSLOTSRANGE 7000 7039"
+					  : "CLUSTER ADDSLOTS 7000 7001 7002 7003 7004 7005");
+		assert_true(action_recheck(a, w.m, w.now));
+		action_free(a);
+		world_end(&w);
+	}
+}
+
+static void unowned_slots_need_exactly_one_master_with_keys(void **state)
+{
+	struct world w = with_unowned_slots("7.0.15");
+	struct action *a = count_keys(&w, 7001, 7002);
+
+	(void)state;
+	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+	assert_has(a->sheet.outcome, "several servers have keys");
+	action_free(a);
+	a = count_keys(&w, 0, 0);
+	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
+	assert_has(a->sheet.outcome, "no running server has keys");
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(unowned_slots_go_to_the_master_with_their_keys),
+	    cmocka_unit_test(unowned_slots_need_exactly_one_master_with_keys),
 	    cmocka_unit_test(keys_are_counted_in_every_database),
 	    cmocka_unit_test(refused_select_keeps_the_slot_open),
 	    cmocka_unit_test(half_open_slot_is_closed_after_counting_keys),
