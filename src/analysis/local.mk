@@ -188,6 +188,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_backup.c \
 	src/analysis/plan/plan_chain.c \
 	src/analysis/plan/plan_choice.c \
+	src/analysis/plan/plan_follow_ups.c \
 	src/analysis/plan/plan_forms.h \
 	src/analysis/plan/plan_manager.c \
 	src/analysis/plan/plan_master.c \
@@ -196,11 +197,14 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_private.h \
 	src/analysis/plan/plan_problems.c \
 	src/analysis/plan/plan_promotion.c \
+	src/analysis/plan/plan_reasons.c \
 	src/analysis/plan/plan_split.c \
 	src/analysis/plan/plan_strangers.c \
 	src/analysis/plan/plan_text.c \
 	src/analysis/plan/plan_text.h \
-	src/analysis/plan/plan_waits.c
+	src/analysis/plan/plan_waits.c \
+	src/analysis/plan/precondition.c \
+	src/analysis/plan/precondition.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/reach/cause.c src/analysis/reach/cause.h \

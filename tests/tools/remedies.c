@@ -23,6 +23,7 @@ static const struct remedy_choice with_arguments[] = {
     {REMEDY_CONFIG_SET, .name = "notify-keyspace-events", .value = "E$"},
     {REMEDY_SENTINEL_SET, .name = "master-reboot-down-after-period", .value = "7000"},
     {REMEDY_CONFIG_SET_SECRET, .name = "masterauth"},
+    {REMEDY_LOWER_MIN_REPLICAS, .name = "min-replicas-to-write", .value = "0"},
     {REMEDY_ACL_DENY, .name = "it's;$app", .value = "-keys"},
     {REMEDY_ACL_ALLOW, .name = "it's;$app", .value = "&__sentinel__:hello"},
 };

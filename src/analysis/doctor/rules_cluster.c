@@ -280,7 +280,8 @@ static const struct doctor_rule rules[] = {
      .topic = FINDING_ROLES,
      .what = "a master without a replica",
      .why = "When it dies its keys are gone, and by default the whole cluster refuses all keys.",
-     .advice = "redis-cli --cluster add-node <new> <node> --cluster-slave --cluster-master-id <id>",
+     .advice =
+	 "move a spare replica there (:replicate), or attach a new server (:replicate ADDRESS)",
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/scaling/",
      .of_group = lacks_replica},
     {.id = "slots-on-one",

@@ -26,8 +26,7 @@ static const enum problem_kind kinds[] = {
 #define BUS_BUFFERS_MIN_BYTES       (4 << 20)
 #define BUS_BUFFERS_UNLIMITED_BYTES (256 << 20) /* without maxmemory */
 
-/* The send buffers of the cluster bus count towards maxmemory, and have no limit by default. */
-static bool has_large_bus_buffers(const struct info_facts *f)
+bool has_large_bus_buffers(const struct info_facts *f)
 {
 	return f->bus_buffers_bytes >= BUS_BUFFERS_MIN_BYTES &&
 	       f->bus_buffers_bytes >=

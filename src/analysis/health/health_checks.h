@@ -49,6 +49,8 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
  */
 void find_refusals(const struct model *m, const struct group *g, const struct node *n,
 		   int64_t now_ms, struct problems *list);
+/* The send buffers of the cluster bus count towards maxmemory, and have no limit by default. */
+bool has_large_bus_buffers(const struct info_facts *f);
 /* Reports a missing module once replication suffers. Until then it is a finding of the doctor. */
 void find_missing_module(const struct model *m, const struct node *n, struct problems *list);
 /* Returns a lower bound of the replica's reconnections if they came about every gap_s or more often, until

@@ -12,12 +12,14 @@
 
 #include "model/alert/alert_kinds.h"
 #include "analysis/health/problem_classes.h"
+#include "analysis/plan/precondition.h"
 #include "analysis/state/server_state.h"
 
 /* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
 
-#define REMEDY_LIST_MAX 6 /* the remedies in a list, and the REMEDY_NONE after them */
+#define PROBLEM_CAUSES_MAX 2
+#define REMEDY_LIST_MAX    6 /* the remedies in a list, and the REMEDY_NONE after them */
 
 enum problem_kind {
 	PROBLEM_NONE,
@@ -67,6 +69,9 @@ struct problem_row {
 	const char *todo;        /* a simple fix; changes of the topology are left to plan.h */
 	const char *action;      /* the action that carries out `todo` (advice_check.h) */
 	const char *action_does; /* for ADVICE_MENU, what its entry does */
+	enum precondition when;  /* of `todo` */
+	/* `todo` is no step while one of these, at the same server or its master, has a step. */
+	enum problem_kind causes[PROBLEM_CAUSES_MAX];
 	/* What Enter on `todo` offers, the most useful first: values of enum remedy_id (remedy.h). */
 	uint8_t remedies[REMEDY_LIST_MAX];
 	enum load_cause load;

@@ -150,6 +150,14 @@ static enum placeholder_result number_placeholder(const struct format_ctx *s,
 	return PLACEHOLDER_UNKNOWN;
 }
 
+static const char *todo_of(const struct model *m, const struct problem *p)
+{
+	const struct problem_row *row = problem_advice(m, p);
+	const struct node *n = m ? model_node(m, p->node_id) : NULL;
+
+	return !p->is_progress && precondition_holds(m, row->when, n) ? row->todo : NULL;
+}
+
 /*
  * Expands the placeholders that depend on format_ctx. {in full} is empty; in brief texts it is
  * missing, which drops the enclosing alternative.
@@ -179,10 +187,8 @@ static enum placeholder_result context_placeholder(const struct format_ctx *s,
 	else if (is(word, "means"))
 		text_format(out, size, "%s", s->with_means ? row->means[p->what] : "");
 	else if (is(word, "todo"))
-		problem_expand_template(
-		    &plain, p,
-		    s->with_todo && !p->is_progress ? problem_advice(s->m, p)->todo : NULL, out,
-		    size);
+		problem_expand_template(&plain, p, s->with_todo ? todo_of(s->m, p) : NULL, out,
+					size);
 	else
 		return PLACEHOLDER_UNKNOWN;
 	return out[0] ? PLACEHOLDER_WRITTEN : PLACEHOLDER_MISSING;

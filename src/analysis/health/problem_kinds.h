@@ -36,6 +36,11 @@
 #define NAME_REPLICA     "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
 #define LINK_CAUSES      "[{in full} for the cause: output buffer limit, timeout or network]"
 #define MORE_MEMORY      "raise maxmemory or UNLINK keys"
+#define MEMORY_CAUSES                                                                              \
+	.when = WHEN_KEYS_FILL_MEMORY, .causes = {PROBLEM_BUFFERS, PROBLEM_BUS_BUFFERS}
+#define COVER_SLOTS                                                                                \
+	"give the {slot|slots} to the master that has {its|their} keys[{in full}; " UNOWNED_SLOTS  \
+	"]"
 #define LIMIT_BUS                                                                                  \
 	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
 	"less, or use SPUBLISH]"
@@ -156,7 +161,7 @@ PROBLEM(
 	"comes[; {other} has {of} keys]",
     .brief = "the master of {count} slots has a new node id",
     .todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]",
-    .remedies = {REMEDY_START_MASTERS, REMEDY_CLUSTER_CHECK})
+    .remedies = {REMEDY_CLUSTER_CHECK})
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -208,7 +213,7 @@ REFUSAL(LOADING, .name = "loading", .state = "NO SERVICE", .words = "loading[ {p
 REFUSAL(OUT_OF_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} is out of memory{for}",
-	.todo = MORE_MEMORY, .evidence = EVIDENCE_MEMORY,
+	.todo = MORE_MEMORY, MEMORY_CAUSES, .evidence = EVIDENCE_MEMORY,
 	.remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
 REFUSAL(BUS_FILLS_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
 	.words = "refuses writes{age}: cluster bus buffers fill its memory[: {todo}]",
@@ -222,19 +227,20 @@ REFUSAL(CANNOT_SAVE, .name = "cannot-save", .state = "NO WRITES",
 REFUSAL(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true, .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}",
-	.brief = "{node} has too few replicas{for}",
-	.todo = "repair its replicas[{in full}, or lower min-replicas-to-write]",
+	.brief = "{node} has too few replicas{for}", .todo = "bring a replica in sync, or add one",
 	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_REPLICAS,
-	.remedies = {REMEDY_LINK, REMEDY_PEER_LOGS})
+	.remedies = {REMEDY_PEER_LOGS, REMEDY_ADD_REPLICA})
 REFUSAL(PAUSED, .name = "paused", .is_repairable = true, .state = "PAUSED",
 	.words = "{what waits} paused{age}: {cure}", .line = "{node} pauses writes{for}: {refusal}",
 	.brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix",
 	.evidence = EVIDENCE_CONNECTIONS, .remedies = {REMEDY_CLIENT_LIST, REMEDY_LOG})
-REFUSAL(
-    FULL, .name = "full", .state = "FULL", .words = "refuses new clients{age}: {refusal}[: {todo}]",
-    .line = "{node} refuses new clients{for}: {refusal}", .brief = "{node} has reached maxclients",
-    .todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
-    .remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST, REMEDY_CONNECTIONS})
+REFUSAL(FULL, .name = "full", .state = "FULL",
+	.words = "refuses new clients{age}: {refusal}[: {todo}]",
+	.line = "{node} refuses new clients{for}: {refusal}",
+	.brief = "{node} has reached maxclients", .causes = {PROBLEM_LEAK},
+	.todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
+	.remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST,
+		     REMEDY_CONNECTIONS})
 NODE_CRITICAL(
     CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true, .state = "EXPIRED",
     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
@@ -257,7 +263,7 @@ NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 		       "where clients are sent too[; {todo}]",
 	      .brief = "announces a wrong port",
 	      .todo = "check cluster-announce-port[{in full} there, and the firewall]",
-	      .remedies = {REMEDY_ANNOUNCE, REMEDY_FIREWALL})
+	      .remedies = {REMEDY_ANNOUNCE})
 NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
     .words =
@@ -350,9 +356,8 @@ CRITICAL(
     SLOTS_DROPPED, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
     .words = "{node} reports cluster_state:fail, and refuses its clients: it knows no owner of "
 	     "{count} {slot|slots}[; {todo}]",
-    .brief = "{node} refuses its clients",
-    .todo = "if unintended, assign the {slot|slots} again[{in full}: " UNOWNED_SLOTS "]",
-    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_START_MASTERS, REMEDY_CLUSTER_CHECK})
+    .brief = "{node} refuses its clients", .todo = "if unintended, " COVER_SLOTS,
+    .action = "cover-slots", .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_CLUSTER_CHECK})
 CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clients = true,
 	 .words = "{count} of {of} nodes ({node}[ and {others} more]) {reports|report} "
 		  "cluster_state:fail: {its|their} "
@@ -361,9 +366,8 @@ CRITICAL(NODES_REFUSE, .name = "nodes-refuse", .is_logged = true, .affects_clien
 	 .relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_CLUSTER_STATE)
 CRITICAL(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true,
 	 .words = "{count} of 16384 slots {has|have} no owner: their keys are refused",
-	 .todo = "bring the {slot's|slots'} owner back[{in full}; or " UNOWNED_SLOTS "]",
-	 .evidence = EVIDENCE_CLUSTER_STATE,
-	 .remedies = {REMEDY_START_MASTERS, REMEDY_CLUSTER_CHECK})
+	 .todo = COVER_SLOTS, .action = "cover-slots", .evidence = EVIDENCE_CLUSTER_STATE,
+	 .remedies = {REMEDY_CLUSTER_CHECK})
 #include "analysis/health/problem_kinds_endpoints.h"
 CRITICAL(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE,
 	 .words = "clients cannot write: {probe}", .brief = "clients cannot write",
@@ -608,7 +612,7 @@ PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words =
 NODE_WARNING(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
 	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
 	     .brief = "restarted {count} times", .todo = "{what keeps it up}",
-	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_LOG, REMEDY_MEMORY, REMEDY_DISK})
+	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_LOG})
 NODE_WARNING(HIDDEN, .name = "hidden", .is_logged = true,
 	     .words = "[not reachable at this address, which {several} replicas "
 		      "announce|replicates, but is not reachable at "
@@ -660,7 +664,7 @@ NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
 	     .words = "not reachable from here: {reason}[; {way}]",
 	     .brief = "not reachable from here",
 	     .todo = "[{options}|{way}][{in full}. {next options}]", .relation = RELATION_SYMPTOM,
-	     .remedies = {REMEDY_OWN_SETTINGS, REMEDY_OWN_NETWORK, REMEDY_FIREWALL})
+	     .remedies = {REMEDY_OWN_SETTINGS, REMEDY_OWN_NETWORK})
 NODE_WARNING(WRONG_WAY, .name = "wrong-way", .words = "this address leads to {other}[: {todo}]",
 	     .todo = "check --map, NAT or proxy", .remedies = {REMEDY_OWN_SETTINGS})
 NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = "{link}")
@@ -715,12 +719,10 @@ NODE_WARNING(
     .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]",
     .remedies = {REMEDY_VERSIONS})
 NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
-	     .todo = "[{sync advice}|check its disk, its log and its master's]",
-	     .event = EVENT_REPLICA_STUCK, .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
+	     .todo = "[{sync advice}|read its log and its master's]", .event = EVENT_REPLICA_STUCK,
+	     .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
 	     .brief = "[{resync repeats}|full resync fails]", .family = FAMILY_REPLICATION,
-	     .evidence = EVIDENCE_RESYNCS,
-	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
-			  REMEDY_DISK})
+	     .evidence = EVIDENCE_RESYNCS, .remedies = {REMEDY_BOTH_LOGS})
 NODE_WARNING(SHARED_HISTORY, .name = "shared-history", .is_logged = true,
 	     .words = "is a second master: it shares its history with {other}, and their writes "
 		      "do not reach each other[; {todo}]",
@@ -740,7 +742,8 @@ NODE_WARNING(AWAITS_MANAGER, .name = "awaits-manager",
 	     .todo = "check why {manager} names no master for {node}", .remedies = {REMEDY_MANAGER})
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
 	     .category = CATEGORY_CANNOT_SYNC, .words = "{sync}[: {todo}]",
-	     .brief = "[{login fault}|can't reach its master]", .todo = "{sync advice}",
+	     .brief = "[{login fault}|can't reach its master]",
+	     .causes = {PROBLEM_FULL, PROBLEM_CANNOT_SAVE}, .todo = "{sync advice}",
 	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
 	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LOG, REMEDY_LINK})
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
@@ -791,23 +794,17 @@ NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
 NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
 	     .words = "lost its replicas {count} times in {time}[; {todo}]",
 	     .brief = "lost its replicas {count} times", .todo = "read its log" LINK_CAUSES,
-	     .evidence = EVIDENCE_RESYNCS,
-	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
-			  REMEDY_LINK})
+	     .evidence = EVIDENCE_RESYNCS, .remedies = {REMEDY_BOTH_LOGS})
 NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
 		      "was just restarted][; {todo}]",
 	     .brief = "lost its replicas {count} times",
 	     .todo = "[find out what kills {other}|read its log" LINK_CAUSES "]",
-	     .evidence = EVIDENCE_RESYNCS,
-	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
-			  REMEDY_LINK})
+	     .evidence = EVIDENCE_RESYNCS, .remedies = {REMEDY_BOTH_LOGS})
 NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
 	     .brief = "reconnected {count} times", .todo = "read its master's log" LINK_CAUSES,
-	     .evidence = EVIDENCE_LINK,
-	     .remedies = {REMEDY_BOTH_LOGS, REMEDY_SET_REPLICA_BUFFER, REMEDY_SET_REPL_TIMEOUT,
-			  REMEDY_LINK})
+	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_BOTH_LOGS})
 NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .ready = READY_DOUBTFUL,
 	     .words = "{missing keys}[; {todo}]", .brief = "lacks keys of its master",
 	     .todo = "{cure of that}", .evidence = EVIDENCE_DATA,
@@ -830,7 +827,7 @@ NODE_WARNING(BUS_BUFFERS, .name = "bus-buffers", .is_logged = true,
 	     .remedies = {REMEDY_CLUSTER_LINKS, REMEDY_BUS_LIMIT})
 NODE_WARNING(MEMORY_SHORT, .name = "memory-short", .is_logged = true,
 	     .words = "{count} % of maxmemory used: writes are refused when it is full",
-	     .brief = "uses {count} % of maxmemory", .todo = MORE_MEMORY,
+	     .brief = "uses {count} % of maxmemory", .todo = MORE_MEMORY, MEMORY_CAUSES,
 	     .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_MEMKEYS, REMEDY_SET_MAXMEMORY})
 NODE_WARNING(PAUSE_BEGINS, .name = "pause-begins", .words = "writes {refusal}",
 	     .evidence = EVIDENCE_CONNECTIONS)
@@ -848,11 +845,9 @@ NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
 	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(STALE, .name = "stale", .is_logged = true,
 	     .words = "lags by [{bound} ]{left}: its reads are stale, and promoting it would lose "
-		      "those writes[; {todo}]",
-	     .brief = "lags by [{bound} ]{left}",
-	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]",
-	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
-	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LINK, REMEDY_CPU, REMEDY_SLOWLOG})
+		      "those writes",
+	     .brief = "lags by [{bound} ]{left}", .family = FAMILY_REPLICATION,
+	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_LINK)
 NODE_WARNING(UNACKNOWLEDGED, .name = "unacknowledged", .words = "no acknowledgement for {count} s",
 	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
 	     .evidence = EVIDENCE_OFFSETS)
@@ -1071,4 +1066,6 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 #undef FINISH_MIGRATION
 #undef LINK_CAUSES
 #undef MORE_MEMORY
+#undef MEMORY_CAUSES
+#undef COVER_SLOTS
 #undef LIMIT_BUS

@@ -28,7 +28,7 @@ NODE_WARNING(
 	     "work[; {todo}]",
     .brief = "accepts no new connections",
     .todo = "check its firewall[{in full}, bind, port and limit of open files]",
-    .remedies = {REMEDY_FIREWALL, REMEDY_LOG})
+    .remedies = {REMEDY_LOG})
 NODE_WARNING(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} writes in {time}: [{client}|a client] treats it as the "
@@ -138,8 +138,8 @@ NODE_WARNING(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED
 NODE_WARNING(
     REJECTS_CLIENTS, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .affects_clients = true,
     .words = "refused {count} {connection|connections} in {time}: maxclients was reached[; {todo}]",
-    .brief = "refuses connections", .todo = "raise maxclients or close connections",
-    .evidence = EVIDENCE_CONNECTIONS,
+    .brief = "refuses connections", .causes = {PROBLEM_LEAK},
+    .todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
     .remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST})
 #define CLOSES(id, what, limit)                                                                    \
 	NODE_PROBLEM(id, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS,                   \

@@ -70,8 +70,8 @@ SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
      .remedies = {REMEDY_CONFIG_FILE, REMEDY_NO_SAVES})
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
-     "raise maxmemory[{in full}; to shrink it, go in small steps]", .load = LOAD_SURVIVES_FAILOVER,
-     .cause = "eviction",
+     "raise maxmemory[{in full}; to shrink it, go in small steps]", MEMORY_CAUSES,
+     .load = LOAD_SURVIVES_FAILOVER, .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy",
      .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_SET_MAXMEMORY, REMEDY_MEMKEYS})
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
@@ -105,8 +105,7 @@ SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "wait while [{taker}|a replica of {node}] syncs", .load = LOAD_SURVIVES_FAILOVER,
      .cause = "a full resync", .needs_patience = true,
      .detail =
-	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy",
-     .remedies = {REMEDY_WATCH})
+	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
      "{swapped} of the memory of {node} are likely swapped out", "{node} likely swaps {swapped}",
      "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
@@ -135,7 +134,7 @@ SLOW(
     .detail =
 	"too many commands[, mostly {mostly}]: {rate} per second [queue at {node}, which gets "
 	"{cpu given}|keep {node} {count} % busy]",
-    .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION, REMEDY_IO_THREADS})
+    .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
      "{node} answers[ up to {wait}] late",
      "check its host[{in full}, the network to it, and SLOWLOG GET]",
@@ -166,8 +165,8 @@ NODE_WARNING(
 	    "{count} % busy",
     .brief = "the network to {node}[ {or disk}] takes {way}",
     .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
-    .todo = "check [{both}|the network][{in full}, any proxy, and that its host has a free CPU]",
-    .remedies = {REMEDY_OWN_NETWORK, REMEDY_CPU})
+    .todo = "check [{both}|the network][{in full}, and that its host has a free CPU]",
+    .remedies = {REMEDY_OWN_NETWORK})
 
 /* Replies probably wait for fsync. problem.needed is the longest delay, in ms. */
 NODE_WARNING(

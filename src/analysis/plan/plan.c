@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
-#include "analysis/clients/client_recovery.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/restart_advice.h"
 #include "analysis/reach/own_link.h"
@@ -25,7 +24,8 @@
 const struct form_row *form_row(enum plan_form form)
 {
 	static const struct form_row rows[] = {
-#define FORM(id, ...) [id] = {.kind = __VA_ARGS__},
+#define FORM(id, of_kind, precondition, ...)                                                       \
+	[id] = {.kind = (of_kind), .when = (precondition), __VA_ARGS__},
 #include "analysis/plan/plan_forms.h"
 #undef FORM
 	};
@@ -178,18 +178,6 @@ static void check_forwards(struct planner *p)
 		chain_add(&c, STEP_CHECK_FORWARDS, NULL, NULL);
 }
 
-/* No server tells a standalone group's clients about their new master. */
-static void redirect_clients(struct planner *p)
-{
-	for (size_t i = 0; !contact_is_lost(p->d) && i < p->d->group_count; i++) {
-		const struct chain c = {.p = p, .g = p->d->groups[i], .phase = PLAN_WRITES};
-
-		if (client_recovery_needs_redirect(p->m, c.g, p->now_ms))
-			chain_add(&c, STEP_REDIRECT, chain_master(&c),
-				  model_node(p->m, c.g->comeback.left_id));
-	}
-}
-
 static void add_steps(struct planner *p)
 {
 	if (p->problems.count > 0) {
@@ -199,10 +187,11 @@ static void add_steps(struct planner *p)
 		plan_servers(p);
 		await_cluster(p);
 	}
-	redirect_clients(p);
 	if (contact_is_lost(p->d) && (p->d->contact.back_ms != 0 || !is_real_outage(p)))
 		keep_first_contacts(p);
 	plan_problems(p);
+	plan_follow_ups(p);
+	plan_require_reasons(p);
 }
 
 static struct recovery_plan *derive(const struct model *m, const struct deployment *d,

@@ -89,6 +89,11 @@ bool plan_step_for(const struct recovery_plan *plan, const struct problem *p,
 		   struct plan_step *out);
 /* Returns the step as it applies to one of its servers. */
 struct plan_step plan_step_at(const struct plan_step *step, size_t index);
+/*
+ * If g's master has refused writes, has a lower min-replicas-to-write than its replicas now, and
+ * enough of them are in sync, returns their value; else 0.
+ */
+int64_t min_replicas_to_restore(const struct model *m, const struct group *g);
 const char *plan_kind_name(enum plan_kind kind);
 const char *plan_phase_name(enum plan_phase phase);
 

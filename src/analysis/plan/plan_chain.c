@@ -28,6 +28,8 @@ static void link_step(const struct chain *c, struct draft *step, const struct no
 	step->isolated = step->server.form == STEP_BACK_UP_ISOLATED ? n : c->isolated;
 	step->needs = c->needs | row->needs | (row->kind == PLAN_RECONNECT ? GATE_HOST : 0);
 	step->provides = c->provides | row->provides | (step->isolated ? GATE_HOST : 0);
+	if (row->kind == PLAN_START || row->kind == PLAN_RECONNECT)
+		step->provides |= GATE_MEMBERS;
 	if (!(c->needs & GATE_VIEW) && c->phase <= PLAN_WRITES && node_may_be_apart(c->p->m, n))
 		step->provides |= GATE_VIEW;
 	c->p->needed |= step->needs;

@@ -1,6 +1,7 @@
 /*
- * Lists the forms of steps: FORM(id, members of struct form_row). Among steps of one phase that are
- * ready, the form listed first comes first.
+ * Lists the forms of steps: FORM(id, kind, precondition, other members of struct form_row). Among steps
+ * of one phase that are ready, the form listed first comes first. plan_reasons.c enforces the
+ * precondition (precondition.h).
  *
  * The texts are templates (problem_format.h): {said} names the step's servers, and {other} their
  * common target. {left} is the rest of a wait.
@@ -10,357 +11,390 @@
  * reason has a `line`, which the status line shows instead of `text`.
  */
 
-#define IF_GONE     "Can it be brought back?"
-#define IF_OFF      "Is it really off?"
+#define CAN_RETURN  "Can it be brought back?"
+#define REALLY_OFF  "Is it really off?"
 #define SEE_LOG     "check {its log|their logs}; "
 #define ACCEPT      "[{on screen}type :accept-replicas|run redoubt --accept-replicas {group}]"
 #define SAVE_IN_LOG " (log: \"final RDB snapshot\", then \"DB saved\")"
 
 /* --- restoring writes --- */
 
-FORM(STEP_RESCUE, PLAN_PROMOTE, .action = "failover",
+FORM(STEP_RESCUE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said} NOW: {it has|they have} the data",
      .reason = "the master lost its data, and the next resync erases this copy",
      .provides = GATE_RESYNC)
-FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
+FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said} NOW: {it has|they have} the data",
      .reason = "the master lost its data, and the Sentinels may choose another replica",
      .provides = GATE_RESYNC)
-FORM(STEP_CHECK_FORWARDS, PLAN_FIX,
+FORM(STEP_CHECK_FORWARDS, PLAN_FIX, WHEN_REPORTED,
      .text = "check redoubt's port forwarding: all ports closed together",
      .reason = "if only the tunnel has ended, the servers still run and need no further step")
-FORM(STEP_BACK_UP, PLAN_BACKUP, .action = "bgsave", .text = "back up {said} NOW",
+FORM(STEP_BACK_UP, PLAN_BACKUP, WHEN_MEMBER, .action = "bgsave", .text = "back up {said} NOW",
      .line = "back up {said} NOW: {it has|they have} data that the master may lack",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED},
      .provides = GATE_RESYNC | GATE_TWIN)
-FORM(STEP_BACK_UP_LAST, PLAN_BACKUP, .action = "bgsave",
+FORM(STEP_BACK_UP_LAST, PLAN_BACKUP, WHEN_MEMBER, .action = "bgsave",
      .text = "stop writes to {said}, and back {it|them} up NOW", .brief = "back up {said} NOW",
      .reason = "{it has|they have} data that [{other}|the master] may lack",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED},
      .provides = GATE_RESYNC | GATE_TWIN)
-FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, .text = "back up {said}",
+FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, WHEN_MEMBER, .text = "back up {said}",
      .reason = "they may have writes that [{other}|the master] lacks. Keep a silent server's "
 	       "network blocked meanwhile",
      .question = "Are the backups done?", .answers = {ANSWER_SAVED})
 #define MANAGER_REASON                                                                             \
 	.reason = "it may be about to act, or undo your change. Continue only if it is stuck or "  \
 		  "suspended"
-FORM(STEP_MANAGER_PROMOTES, PLAN_FIX, .text = "check {manager} before you promote {said}",
-     MANAGER_REASON)
-FORM(STEP_MANAGER_CHOOSES, PLAN_FIX, .text = "check whether {manager} wants {said} as master",
+FORM(STEP_MANAGER_PROMOTES, PLAN_FIX, WHEN_REPORTED,
+     .text = "check {manager} before you promote {said}", MANAGER_REASON)
+FORM(STEP_MANAGER_CHOOSES, PLAN_FIX, WHEN_REPORTED,
+     .text = "check whether {manager} wants {said} as master",
      .reason = "it may be changing the master. The next steps assume that it does not")
-FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM,
+FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM, WHEN_MEMBER,
      .text = "decide whether to interrupt the service for the data on {said}",
      .brief = "decide whether to recover the data of {said} (!)",
      .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
 	       "data can return",
      .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
-FORM(STEP_MANAGER_STOPS, PLAN_FIX, .text = "check {manager} before you stop {said}", MANAGER_REASON)
-FORM(STEP_MANAGER_STARTS, PLAN_FIX, .text = "check {manager} before you start {said}",
+FORM(STEP_MANAGER_STOPS, PLAN_FIX, WHEN_REPORTED, .text = "check {manager} before you stop {said}",
+     MANAGER_REASON)
+FORM(STEP_MANAGER_STARTS, PLAN_FIX, WHEN_REPORTED,
+     .text = "check {manager} before you start {said}",
      .reason = "it may start {said} by itself, or choose its role")
-FORM(STEP_STOP_MASTER, PLAN_STOP, .text = "stop {said}[, to recover the data on {other}]",
+FORM(STEP_STOP_MASTER, PLAN_STOP, WHEN_NOT_STOPPED,
+     .text = "stop {said}[, to recover the data on {other}]",
      .brief = "stop {said}[, to recover {other}]",
      .reason =
 	 "a running master would erase that copy when it returns. Writes stop until it is promoted",
      .provides = GATE_RESYNC)
-FORM(STEP_SAVE_AND_STOP, PLAN_STOP,
+FORM(STEP_SAVE_AND_STOP, PLAN_STOP, WHEN_NOT_STOPPED,
      .text = "save and stop {said}[, to recover the data on {other}]",
      .brief = "save and stop {said}[, to recover {other}]",
      .reason = "{it has|they have} newer writes. Disable automatic restarts, run SHUTDOWN SAVE, "
 	       "and copy the RDB file",
      .provides = GATE_RESYNC)
-FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, .action = "failover",
+FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said}: {it has|they have} the data",
      .reason = "the master refuses all clients until it has loaded its files",
      .provides = GATE_RESYNC)
-FORM(STEP_REPLACE_BLOCKED, PLAN_PROMOTE, .action = "failover",
+FORM(STEP_REPLACE_BLOCKED, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said}[{in full}: a script blocks {other}]",
      .reason = "the script has written, so it cannot be killed. A promotion discards its writes")
-FORM(STEP_STOP_LOADING, PLAN_STOP, .text = "stop {said} now[, to promote {other}]",
+FORM(STEP_STOP_LOADING, PLAN_STOP, WHEN_NOT_STOPPED,
+     .text = "stop {said} now[, to promote {other}]",
      .line = "stop {said} now: [{other}|a replica] may have newer data",
      .brief = "stop {said} now: {its|their} data may be old",
      .reason = "its snapshot may lack the last writes, and [{other}|the replicas] would copy it. "
 	       "Let it load only if it saved at shutdown" SAVE_IN_LOG,
      .provides = GATE_RESYNC)
 FORM(
-    STEP_STOP_RIVAL, PLAN_STOP, .text = "stop {said}[ until {other} is back]",
+    STEP_STOP_RIVAL, PLAN_STOP, WHEN_NOT_STOPPED, .text = "stop {said}[ until {other} is back]",
     .reason = "an automatic failover would promote {its|their} older data, and erase the best copy")
-FORM(STEP_FENCE, PLAN_STOP, .text = "make sure that {said} is stopped",
-     .reason = "if that master returns, its replicas copy its worse data", .question = IF_OFF,
+FORM(STEP_FENCE, PLAN_STOP, WHEN_NOT_STOPPED, .text = "make sure that {said} is stopped",
+     .reason = "if that master returns, its replicas copy its worse data", .question = REALLY_OFF,
      .answers = {ANSWER_OFF, ANSWER_GONE})
-FORM(STEP_START_BEST, PLAN_START, .text = "start {said}",
-     .reason = SEE_LOG "{its|their} files may have the best copy", .question = IF_GONE,
+FORM(STEP_START_BEST, PLAN_START, WHEN_DOWN, .text = "start {said}",
+     .reason = SEE_LOG "{its|their} files may have the best copy", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
-FORM(STEP_START_TO_COMPARE, PLAN_START,
+FORM(STEP_START_TO_COMPARE, PLAN_START, WHEN_DOWN,
      .text = "start {said} as {a replica|replicas}[ of {other}], not as the master",
      .brief = "start {said} as {a replica|replicas}[ of {other}]",
      .reason =
 	 "{its|their} files may have the best copy; no server resyncs while none is the master",
-     .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_RECONNECT_BEST, PLAN_RECONNECT, .text = "reconnect {said}, which may have the best data",
-     .brief = "reconnect {said}", .reason = "check power, then network", .question = IF_OFF,
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_RECONNECT_BEST, PLAN_RECONNECT, WHEN_SILENT,
+     .text = "reconnect {said}, which may have the best data", .brief = "reconnect {said}",
+     .reason = "check power, then network", .question = REALLY_OFF,
      .answers = {ANSWER_OFF, ANSWER_GONE})
-FORM(STEP_RESUME_BEST, PLAN_RECONNECT, .text = "unblock {said}, which may have the best data",
-     .brief = "unblock {said}", .reason = "the process is suspended, swapping or in a long command",
-     .question = IF_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
-FORM(STEP_POWER_BEST, PLAN_RECONNECT, .text = "power on the {host|hosts} of {said}",
-     .reason = "{its|their} files may have the best copy", .question = IF_GONE,
+FORM(STEP_RESUME_BEST, PLAN_RECONNECT, WHEN_SILENT,
+     .text = "unblock {said}, which may have the best data", .brief = "unblock {said}",
+     .reason = "the process is suspended, swapping or in a long command", .question = REALLY_OFF,
+     .answers = {ANSWER_OFF, ANSWER_GONE})
+FORM(STEP_POWER_BEST, PLAN_RECONNECT, WHEN_DOWN, .text = "power on the {host|hosts} of {said}",
+     .reason = "{its|their} files may have the best copy", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
-FORM(STEP_START_MASTER, PLAN_START, .text = "start {said}",
-     .reason = SEE_LOG "no other server has more data than {its|their} files", .question = IF_GONE,
-     .answers = {ANSWER_GONE})
-FORM(STEP_CONFIRM, PLAN_RECONNECT,
+FORM(STEP_START_MASTER, PLAN_START, WHEN_DOWN, .text = "start {said}",
+     .reason = SEE_LOG "no other server has more data than {its|their} files",
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_CONFIRM, PLAN_RECONNECT, WHEN_SILENT,
      .text = "check from an application's host whether {said} still {works|work}",
      .brief = "check whether {said} {is|are} off",
      .reason =
 	 "if {it still runs|they still run}, repair the network for all at once: a promotion here "
 	 "would create a second master",
-     .question = IF_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
-FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, .text = "unblock {said}, or stop it before you promote",
-     .reason = "a master that hangs can resume at any time, beside the new one", .question = IF_OFF,
-     .answers = {ANSWER_OFF})
-FORM(STEP_PROMOTE, PLAN_PROMOTE, .action = "failover", .text = "promote {said}[, or start {other}]",
+     .question = REALLY_OFF, .answers = {ANSWER_OFF, ANSWER_GONE})
+FORM(STEP_RESUME_MASTER, PLAN_RECONNECT, WHEN_SILENT,
+     .text = "unblock {said}, or stop it before you promote",
+     .reason = "a master that hangs can resume at any time, beside the new one",
+     .question = REALLY_OFF, .answers = {ANSWER_OFF})
+FORM(STEP_PROMOTE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
+     .text = "promote {said}[, or start {other}]",
      .reason = "no better copy is available, and the servers would not promote it")
-FORM(STEP_TAKEOVER, PLAN_PROMOTE, .action = "failover", .text = "promote {said} with TAKEOVER",
-     .brief = "promote {said}",
+FORM(STEP_TAKEOVER, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
+     .text = "promote {said} with TAKEOVER", .brief = "promote {said}",
      .reason = "no better copy is available, and too few masters can vote")
-FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, .action = "repoint",
+FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said}[{in full} without the Sentinels]",
      .reason = "no better copy is available, and the Sentinels would not promote it")
-FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, .action = "assign-slots", .text = "promote {said}",
+FORM(STEP_PROMOTE_ORPHAN, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "assign-slots",
+     .text = "promote {said}",
      .reason = "its master lost its node id, and a resync would erase the keys",
      .provides = GATE_RESYNC)
-FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, .action = "repoint", .is_typed = true,
+FORM(STEP_PROMOTE_UNLISTED, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint", .is_typed = true,
      .text = "promote {said}",
      .reason = "no better copy is available, and the Sentinels have forgotten it")
-FORM(STEP_DETACH, PLAN_PROMOTE, .action = "repoint",
+FORM(STEP_DETACH, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "if unwanted, make {said} a master again[{in full}; it may be an intruder: change the "
 	     "password]",
      .brief = "if {said} should be master, detach it",
      .reason = "it was the master, and replicates from a server outside its group"
 	       "[. If {other} is its intended master, restore that link instead]")
 FORM(
-    STEP_REPOINT, PLAN_REPOINT, .action = "repoint", .is_typed = true,
+    STEP_REPOINT, PLAN_REPOINT, WHEN_REPORTED, .action = "repoint", .is_typed = true,
     .text = "point the Sentinels at {said}",
     .reason = "they send clients [to the former address of {other}|elsewhere, and would demote it]")
-FORM(STEP_SEPARATE, PLAN_FIX, .text = "give Sentinel {said} its own id, then restart redoubt",
+FORM(STEP_SEPARATE, PLAN_FIX, WHEN_REPORTED,
+     .text = "give Sentinel {said} its own id, then restart redoubt",
      .brief = "give Sentinel {said} its own id",
      .reason =
 	 "only a copied id links [{other}|its master] to this group, so demote neither master. "
 	 "Delete 'sentinel myid' from the stopped Sentinel's file")
-FORM(STEP_CHOOSE_MASTER, PLAN_CONFIRM,
+FORM(STEP_CHOOSE_MASTER, PLAN_CONFIRM, WHEN_REPORTED,
      .text = "decide whether {said} should replicate from [{other}|the master]",
      .brief = "decide whether to demote {said}",
      .reason =
 	 "{it|they} may have the data to keep, or serve another deployment. Before you agree, "
 	 "stop {its|their} writes and back {it|them} up",
      .question = "May it be overwritten?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
-FORM(STEP_UNITE, PLAN_REPOINT, .action = "repoint", .text = "point all Sentinels at {said}",
+FORM(STEP_UNITE, PLAN_REPOINT, WHEN_MASTER, .action = "repoint",
+     .text = "point all Sentinels at {said}",
      .reason = "they then make [{other}|the other master] a replica, which erases its data")
-FORM(STEP_DEMOTE, PLAN_REPLICATE, .action = "demote",
+FORM(STEP_DEMOTE, PLAN_REPLICATE, WHEN_MASTER, .action = "demote",
      .text = "make {said} {a replica|replicas}[{in full} of {other}]",
      .reason = "writes to a second master never reach [{other}|the master]; send its clients there")
-FORM(STEP_STOP_SECOND, PLAN_STOP, .text = "stop the old {master|masters} {said}",
+FORM(STEP_STOP_SECOND, PLAN_STOP, WHEN_NOT_STOPPED, .text = "stop the old {master|masters} {said}",
      .reason = "it was replaced[ by {other}], cannot be demoted, and may still accept writes")
-FORM(STEP_MEET, PLAN_MEET, .action = "meet", .provides = GATE_JOINED,
+FORM(STEP_MEET, PLAN_MEET, WHEN_NOT_STOPPED, .action = "meet", .provides = GATE_JOINED,
      .text = "rejoin {said} with CLUSTER MEET",
      .reason = "the other nodes do not know {its|their} address or id")
-FORM(STEP_JOIN, PLAN_MEET, .action = "meet", .text = "join {said} to the cluster[ of {other}]",
+FORM(STEP_JOIN, PLAN_MEET, WHEN_NOT_STOPPED, .action = "meet",
+     .text = "join {said} to the cluster[ of {other}]",
      .reason = "it is empty, and a master there has lost its replica")
 FORM(
-    STEP_CLEAR, PLAN_FIX,
+    STEP_CLEAR, PLAN_FIX, WHEN_NOT_STOPPED,
     .text = "if {said} lost nodes.conf, copy {its|their} data files, then run FLUSHALL and CLUSTER "
 	    "RESET there",
     .brief = "if {said} lost nodes.conf, back up and reset {it|them}",
     .reason =
 	"[{other}|another master] serves those slots, and only an empty node can join as a replica")
-FORM(STEP_RESOLVE, PLAN_RECONNECT, .text = "repair the DNS {name|names} of {said}",
+FORM(STEP_RESOLVE, PLAN_RECONNECT, WHEN_REPORTED, .text = "repair the DNS {name|names} of {said}",
      .reason = "open connections still work, but new ones fail")
-FORM(STEP_RESTORE_NAME, PLAN_RECONNECT,
+FORM(STEP_RESTORE_NAME, PLAN_RECONNECT, WHEN_REPORTED,
      .text = "end the DNS stalls: add {dns name} to each Sentinel's /etc/hosts",
      .brief = "DNS stalls the Sentinels: add the dead host to /etc/hosts",
      .reason =
 	 "lookups of that name seem to block, which keeps the Sentinels in TILT mode. Use its "
 	 "last address[, {last ip}], until the server is back. They can fail over 30 s later")
-FORM(STEP_FIX_FIRST, PLAN_FIX, .text = NULL)
-FORM(STEP_UNLOCK, PLAN_FIX, .text = "restore access to {said}[{in full}: {options}]",
+FORM(STEP_FIX_FIRST, PLAN_FIX, WHEN_REPORTED, .text = NULL)
+FORM(STEP_UNLOCK, PLAN_FIX, WHEN_SILENT, .text = "restore access to {said}[{in full}: {options}]",
      .line = "[let redoubt query {said}: {options}|give redoubt a route to {said}, and permission "
 	     "for INFO]",
      .brief = "give redoubt access to {said}",
      .reason = "it may have the best data, but redoubt cannot query it",
      .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
-FORM(STEP_CHECK_FAILOVER, PLAN_FIX, .text = "check whether a replica replaces {said}",
+FORM(STEP_CHECK_FAILOVER, PLAN_FIX, WHEN_SILENT, .text = "check whether a replica replaces {said}",
      .reason = "redoubt reaches no replica; look on their hosts, or use --proxy or --map")
-FORM(STEP_ASK_PROVIDER, PLAN_FIX, .text = "check the {who} console",
+FORM(STEP_ASK_PROVIDER, PLAN_FIX, WHEN_REPORTED, .text = "check the {who} console",
      .reason = "the provider operates these servers")
-FORM(STEP_REPAIR_NETWORK, PLAN_RECONNECT, .text = NULL)
-FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS, .action = "assign-slots",
+FORM(STEP_REPAIR_NETWORK, PLAN_RECONNECT, WHEN_REPORTED, .text = NULL)
+FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS, WHEN_DOWN, .action = "assign-slots",
      .text = "assign the slots of {said} to [{other}|another master]",
      .reason = "the whole shard is gone")
-FORM(STEP_REBUILD, PLAN_RESTORE,
+FORM(STEP_REBUILD, PLAN_RESTORE, WHEN_DOWN,
      .text = "start a new master from a backup, at the address of {said}",
      .brief = "restore {said} from a backup", .reason = "all servers of the group are gone")
-FORM(STEP_REDIRECT, PLAN_FIX, .text = "point DNS, proxy, virtual IP or applications at {said}",
-     .brief = "point the applications at {said}",
+FORM(STEP_REDIRECT, PLAN_FIX, WHEN_MASTER, .text = "point the applications at {said}",
      .reason = "it has had no write since it replaced [{other}|the old master], and standalone "
 	       "replication redirects no client")
-FORM(STEP_CHECK_ELECTION, PLAN_FIX,
+FORM(STEP_CHECK_ELECTION, PLAN_FIX, WHEN_REPORTED,
      .text = "check why the failover of {said} is stuck[{in full}: see the logs of its peers]",
      .reason = "it is overdue, or cannot finish. If clients cannot write there, fail over "
 	       "manually")
-FORM(STEP_CHECK_TILT, PLAN_FIX, .text = "check the Sentinels' DNS, CPU and disk: TILT recurs",
+FORM(STEP_CHECK_TILT, PLAN_FIX, WHEN_REPORTED,
+     .text = "find out what stalls the Sentinels: TILT recurs",
      .reason = "each stall or jump of the clock suspends failovers for another 30 s")
-FORM(STEP_CHECK_STALLED, PLAN_FIX,
+FORM(STEP_CHECK_STALLED, PLAN_FIX, WHEN_NOT_STOPPED,
      .text = "check the log, disk and network of {said}[{in full}, or stop it and promote {other}]",
      .reason = "{its|their} load or resync has stopped advancing")
-FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, .text = "wait [up to {left} ]for the failover of {said}",
+FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, WHEN_REPORTED,
+     .text = "wait [up to {left} ]for the failover of {said}",
      .reason = "the servers replace {said} by themselves")
-FORM(STEP_AWAIT_CLUSTER, PLAN_WAIT, .text = "wait [up to {left} ]for the cluster to serve clients",
+FORM(STEP_AWAIT_CLUSTER, PLAN_WAIT, WHEN_REPORTED,
+     .text = "wait [up to {left} ]for the cluster to serve clients",
      .brief = "wait [up to {left} ]for {said} to serve clients",
      .reason = "each slot has a master again, but masters that were in a minority wait up to 5 s")
-FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, .text = "wait [{left} ]for the Sentinels to leave TILT mode",
+FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, WHEN_REPORTED,
+     .text = "wait [{left} ]for the Sentinels to leave TILT mode",
      .reason = "Sentinels do not act for 30 s after a stall")
-FORM(STEP_AWAIT_PEERS, PLAN_WAIT, .text = "wait [up to {left} ]for the servers to reconnect",
+FORM(STEP_AWAIT_PEERS, PLAN_WAIT, WHEN_REPORTED,
+     .text = "wait [up to {left} ]for the servers to reconnect",
      .reason = "their reports are out of date", .provides = GATE_SETTLED)
-FORM(STEP_AWAIT_REPORTS, PLAN_WAIT,
+FORM(STEP_AWAIT_REPORTS, PLAN_WAIT, WHEN_REPORTED,
      .text = "wait[ up to {left}]: redoubt's own network may be failing",
      .reason = "servers on several hosts have timed out, but none of their peers has lost them")
-FORM(STEP_AWAIT_LOAD, PLAN_WAIT,
+FORM(STEP_AWAIT_LOAD, PLAN_WAIT, WHEN_NOT_STOPPED,
      .text = "wait [about {left} ]for {said} to load[{in full}, or stop it and promote {other}]",
      .reason = "a server that loads refuses all clients")
+FORM(STEP_LOWER_MIN_REPLICAS, PLAN_FIX, WHEN_GUARD_STOPS_ONLY_MASTER, .is_last = true,
+     .text = "if writes cannot wait, lower min-replicas-to-write on {said}, and risk losing them",
+     .brief = "lower min-replicas-to-write on {said} (!)",
+     .reason = "it then accepts writes that too few replicas have, also if it is cut off and "
+	       "replaced. A failover loses those writes")
 
 /* --- restoring redundancy --- */
 
-FORM(STEP_COPY_FILES, PLAN_BACKUP, .text = "back up the data files of {said}",
+FORM(STEP_COPY_FILES, PLAN_BACKUP, WHEN_MEMBER, .text = "back up the data files of {said}",
      .line = "back up the data files of {said}: the master may lack writes",
      .reason = "a resync erases any writes that [{other}|the master] lacks",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
-FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP,
+FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP, WHEN_MEMBER,
      .text = "back up {said} before {it reconnects|they reconnect}, if {it|they} can return",
      .brief = "back up {said}, if {it|they} can return",
      .reason = "[{other}|the master] may lack its last writes. With its network blocked, boot or "
 	       "resume it if needed, and copy its data. If it is lost for good, answer gone",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
-FORM(STEP_START_SENTINEL, PLAN_START, .text = "start {Sentinel|Sentinels} {said}",
+FORM(STEP_START_SENTINEL, PLAN_START, WHEN_DOWN, .text = "start {Sentinel|Sentinels} {said}",
      .reason = SEE_LOG "an automatic failover needs most Sentinels"
 		       "[{on screen}; if removed on purpose, answer gone (Enter, Tab)]",
-     .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_MANAGER_REPOINTS, PLAN_FIX, .text = "check {manager} before you reconfigure {said}",
-     MANAGER_REASON)
-FORM(STEP_REPLICATE, PLAN_REPLICATE, .action = "repoint", .is_typed = true,
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_MANAGER_REPOINTS, PLAN_FIX, WHEN_REPORTED,
+     .text = "check {manager} before you reconfigure {said}", MANAGER_REASON)
+FORM(STEP_REPLICATE, PLAN_REPLICATE, WHEN_NOT_STOPPED, .action = "repoint", .is_typed = true,
      .text = "make {said} {a replica|replicas}[ of {other}][, but {before resync}]",
      .reason = "{it does|they do} not replicate from the master")
-FORM(STEP_START_AS_REPLICA, PLAN_START, .text = "start {said} as {a replica|replicas}[ of {other}]",
+FORM(STEP_START_AS_REPLICA, PLAN_START, WHEN_DOWN,
+     .text = "start {said} as {a replica|replicas}[ of {other}]",
      .reason = SEE_LOG "{its|their} configuration may name no master, or a former one",
-     .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_START, PLAN_START, .text = "start {said}[, but {before resync}]",
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_START, PLAN_START, WHEN_DOWN, .text = "start {said}[, but {before resync}]",
      .reason = SEE_LOG
      "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, "
      "[{on screen}answer gone (Enter, Tab)|run redoubt --accept-replicas {group}|answer gone]",
-     .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_RECONNECT, PLAN_RECONNECT, .text = "check power and network of {said}",
-     .reason = "the {server does|servers do} not respond", .question = IF_GONE,
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_RECONNECT, PLAN_RECONNECT, WHEN_SILENT, .text = "check power and network of {said}",
+     .reason = "the {server does|servers do} not respond", .question = CAN_RETURN,
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
-FORM(STEP_CHECK_HIDDEN, PLAN_RECONNECT, .text = "check the process and host of {said}",
-     .reason = "from here, a crash, a hang and a lost host look the same", .question = IF_GONE,
+FORM(STEP_CHECK_HIDDEN, PLAN_RECONNECT, WHEN_SILENT, .text = "check the process and host of {said}",
+     .reason = "from here, a crash, a hang and a lost host look the same", .question = CAN_RETURN,
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
-FORM(STEP_RESUME, PLAN_RECONNECT,
+FORM(STEP_RESUME, PLAN_RECONNECT, WHEN_SILENT,
      .text = "check why {said} {hangs|hang}[{in full}: clients may hang on {it|them}]",
      .reason = "the process is suspended, swapping or in a long command, or its port is blocked",
-     .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_FIX, PLAN_FIX, .text = NULL)
-FORM(STEP_START_UNKNOWN, PLAN_START,
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_FIX, PLAN_FIX, WHEN_REPORTED, .text = NULL)
+FORM(STEP_START_UNKNOWN, PLAN_START, WHEN_DOWN,
      .text = "check the address of {said}; if all is down, start replicas before masters",
      .brief = "check the address of {said}, or start the servers",
-     .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_START_STRANGER, PLAN_START,
+     .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
+     .answers = {ANSWER_GONE})
+FORM(STEP_START_STRANGER, PLAN_START, WHEN_DOWN,
      .text = "start {said}, or check {its address|their addresses}", .brief = "start {said}",
-     .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_CHECK_TARGET, PLAN_FIX,
+     .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
+     .answers = {ANSWER_GONE})
+FORM(STEP_CHECK_TARGET, PLAN_FIX, WHEN_SILENT,
      .text = "if {said} {was|were} retired, remove {it|them} from redoubt's targets; else check "
 	     "{its address|their addresses} and start {it|them}",
      .brief = "check whether {said} {was|were} retired",
      .reason = "redoubt has never reached {it|them}, and no server lists {it|them}",
-     .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_FIND, PLAN_RECONNECT, .text = "check address, power and network of {said}",
-     .reason = "redoubt has never reached {it|them}", .question = IF_GONE, .answers = {ANSWER_GONE})
-FORM(STEP_REATTACH, PLAN_REPLICATE, .action = "repoint",
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
+FORM(STEP_FIND, PLAN_RECONNECT, WHEN_SILENT, .text = "check address, power and network of {said}",
+     .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
+     .answers = {ANSWER_GONE})
+FORM(STEP_REATTACH, PLAN_REPLICATE, WHEN_MASTER, .action = "repoint",
      .text = "if unintended, make {said} a replica[ of {other}] again",
      .brief = "if {said} left by mistake, reattach it",
      .reason = "it has left the group; if that is intended, " ACCEPT)
-FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, .action = "replicate",
+FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, WHEN_NOT_STOPPED, .action = "replicate",
      .text = "make {said} {a replica|replicas}[ of {other}]",
      .reason = "that master lacks a replica, and no other master needs this node")
-FORM(STEP_AWAIT_EXIT, PLAN_WAIT, .text = "wait [up to {left} ]for {said} to shut down",
+FORM(STEP_RESTORE_MIN_REPLICAS, PLAN_FIX, WHEN_MASTER,
+     .text = "raise min-replicas-to-write on {said} again",
+     .reason = "it was lowered after refused writes, and enough replicas are in sync now")
+FORM(STEP_AWAIT_EXIT, PLAN_WAIT, WHEN_NOT_STOPPED,
+     .text = "wait [up to {left} ]for {said} to shut down",
      .reason = "a server does not answer during its last save")
-FORM(STEP_AWAIT_DEMOTION, PLAN_WAIT, .text = "wait [up to {left} ]for the demotion of {said}",
+FORM(STEP_AWAIT_DEMOTION, PLAN_WAIT, WHEN_MASTER,
+     .text = "wait [up to {left} ]for the demotion of {said}",
      .reason = "the servers make a returned master a replica by themselves")
-FORM(STEP_AWAIT_SYNC, PLAN_WAIT, .text = "wait [about {left} ]for {said} to sync",
+FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .text = "wait [about {left} ]for {said} to sync",
      .reason = "the group is redundant again afterwards")
 
 /* --- cleaning up --- */
 
-FORM(STEP_FORGET, PLAN_FORGET, .action = "forget", .text = "make the cluster forget {said}",
+FORM(STEP_FORGET, PLAN_FORGET, WHEN_LISTED, .action = "forget",
+     .text = "make the cluster forget {said}",
      .reason = "cluster nodes list a dead member for ever")
-FORM(STEP_FORGET_ID, PLAN_FORGET, .action = "forget",
+FORM(STEP_FORGET_ID, PLAN_FORGET, WHEN_REPORTED, .action = "forget",
      .text = "forget the old node id[ of the replica of {node}]",
      .reason = "another node has its address now")
-FORM(STEP_RESET, PLAN_FORGET, .action = "reset", .is_typed = true,
+FORM(STEP_RESET, PLAN_FORGET, WHEN_LISTED, .action = "reset", .is_typed = true,
      .text = "remove {said} from the Sentinels", .brief = "remove the entry of {said}",
      .reason = "Sentinels list a dead member for ever")
 FORM(
-    STEP_RESET_DUPLICATE, PLAN_FORGET, .action = "reset", .is_typed = true,
+    STEP_RESET_DUPLICATE, PLAN_FORGET, WHEN_REPORTED, .action = "reset", .is_typed = true,
     .text = "remove the second entry of {said}[{in full} (SENTINEL RESET, one Sentinel at a time)]",
     .reason = "Sentinels keep a former address of {said} for ever")
-FORM(STEP_UNMONITOR, PLAN_FORGET, .action = "unmonitor",
+FORM(STEP_UNMONITOR, PLAN_FORGET, WHEN_REPORTED, .action = "unmonitor",
      .text = "remove {group} from its Sentinels",
      .reason = "{said} is a replica; clients must use the name of its master[ {other}]")
-FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, .text = "add a replica to {said}, or " ACCEPT,
-     .brief = "add a replica to {said}",
+FORM(STEP_ADD_REPLICA, PLAN_ADD_REPLICA, WHEN_NO_SPARE_REPLICA,
+     .text = "add a replica to {said}, or " ACCEPT, .brief = "add a replica to {said}",
      .reason = "{it has|they have} too few, unless that is intended"
 	       "[{on screen}. :replicate ADDRESS attaches a new server]")
-FORM(STEP_ADD_SENTINEL, PLAN_FIX, .text = "replace {Sentinel|Sentinels} {said}",
+FORM(STEP_ADD_SENTINEL, PLAN_FIX, WHEN_REPORTED, .text = "replace {Sentinel|Sentinels} {said}",
      .reason = "with fewer than three, the loss of one prevents an automatic failover")
-FORM(STEP_RESTORE, PLAN_RESTORE, .text = "restore a backup to {said}",
+FORM(STEP_RESTORE, PLAN_RESTORE, WHEN_REPORTED, .text = "restore a backup to {said}",
      .reason = "{said} lost keys that no running replica has")
-FORM(STEP_CHECK_WRITES, PLAN_RESTORE, .text = "check which writes {said} lacks, then type :ack",
+FORM(STEP_CHECK_WRITES, PLAN_RESTORE, WHEN_REPORTED,
+     .text = "check which writes {said} lacks, then type :ack",
      .reason = "redoubt cannot know whether clients saw the replies, or have retried: a repeated "
 	       "write may apply twice. An older backup would undo later writes")
-FORM(STEP_REMOVE_TARGET, PLAN_FIX, .text = "remove {said} from redoubt's targets",
+FORM(STEP_REMOVE_TARGET, PLAN_FIX, WHEN_SILENT, .text = "remove {said} from redoubt's targets",
      .reason = "redoubt keeps reporting a target that is down")
 
 /* --- what must not be done yet --- */
 
-FORM(HOLD_START, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
+FORM(HOLD_START, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
-FORM(HOLD_CRASHED, PLAN_START, .is_hold = true,
+FORM(HOLD_CRASHED, PLAN_START, WHEN_MEMBER, .is_hold = true,
      .text = "do not start {said} yet, unless {it|they} saved at shutdown",
      .line = "starting {said} now would lose unsaved writes", .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data without that save" SAVE_IN_LOG)
-FORM(HOLD_REBOOT, PLAN_START, .is_hold = true,
+FORM(HOLD_REBOOT, PLAN_START, WHEN_MEMBER, .is_hold = true,
      .text = "do not start {said} yet; if {it|one} restarted, stop it before reconnecting",
      .brief = "do not start {said} yet",
      .reason = "replicas would copy {its|their} old or empty data")
-FORM(HOLD_STALE, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
+FORM(HOLD_STALE, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start {said} yet",
      .reason = "the Sentinels could elect {it|them} with older data")
-FORM(HOLD_REJOIN, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
+FORM(HOLD_REJOIN, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start {said} yet",
      .reason = "a resync would overwrite data that the master may lack")
-FORM(HOLD_UNKNOWN, PLAN_START, .is_hold = true,
+FORM(HOLD_UNKNOWN, PLAN_START, WHEN_MEMBER, .is_hold = true,
      .text = "do not start {said} yet if {it|one} is a master",
      .reason = "its replicas must run first, because they may have better data")
-FORM(HOLD_RECONNECT, PLAN_RECONNECT, .is_hold = true, .text = "do not reconnect {said} yet",
-     .reason = "a resync may overwrite the better copy")
-FORM(HOLD_RESTART, PLAN_STOP, .is_hold = true, .text = "do not restart {said}",
+FORM(HOLD_RECONNECT, PLAN_RECONNECT, WHEN_MEMBER, .is_hold = true,
+     .text = "do not reconnect {said} yet", .reason = "a resync may overwrite the better copy")
+FORM(HOLD_RESTART, PLAN_STOP, WHEN_MEMBER, .is_hold = true, .text = "do not restart {said}",
      .reason = "{its|their} files may lack data that is in memory")
-FORM(HOLD_PROMOTE, PLAN_PROMOTE, .is_hold = true, .text = "do not promote {said} yet",
-     .reason = "[{other}|another server] may have more data")
-FORM(HOLD_UNDO, PLAN_START, .is_hold = true, .text = "do not start {said} yet",
+FORM(HOLD_PROMOTE, PLAN_PROMOTE, WHEN_REPORTED, .is_hold = true,
+     .text = "do not promote {said} yet", .reason = "[{other}|another server] may have more data")
+FORM(HOLD_UNDO, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start {said} yet",
      .reason = "the Sentinels would demote [{other}|the new master]")
 
 #undef MANAGER_REASON
-#undef IF_GONE
-#undef IF_OFF
+#undef CAN_RETURN
+#undef REALLY_OFF
 #undef SEE_LOG
 #undef ACCEPT
 #undef SAVE_IN_LOG

@@ -200,6 +200,10 @@ static void plan_removal(struct chain c, const struct node *n)
 			chain_add(&c, STEP_FORGET, n, NULL);
 	} else if (c.g && reset_can_remove(c.p->m, c.g, n, c.p->now_ms)) {
 		chain_add(&c, STEP_RESET, n, NULL);
+	} else if (c.g && reset_entry_is_stale(c.p->m, c.g, n, c.p->now_ms)) {
+		/* A reset would forget the members that are down, so it follows their return. */
+		c.needs |= GATE_MEMBERS;
+		chain_add(&c, STEP_RESET, n, NULL);
 	}
 }
 
@@ -219,9 +223,8 @@ void plan_rejoin(struct chain c, const struct node *n)
 	if (!planner_claim(c.p, n) || (node_presence(n) == PRESENCE_UNASKED &&
 				       endpoint_is_set(&n->addr) && standing == STANDING_SILENT))
 		return;
-	if (standing == STANDING_GONE ||
-	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n) ||
-	      membership_is_ending(c.p->m, n)) &&
+	if (standing == STANDING_GONE || membership_is_ending(c.p->m, n) ||
+	    ((obsolete_of(c.p->m, n) != OBSOLETE_NO || redundancy_is_surplus(c.p->m, n)) &&
 	     (n->copy.held.at_ms == 0 || !needs_backup(&c, n, master))))
 		plan_removal(c, n);
 	else if (standing == STANDING_HUNG && node_is_busy(c.p->m, n))

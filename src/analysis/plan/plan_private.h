@@ -5,6 +5,7 @@
 #include "base/arena.h"
 #include "analysis/copies/overwrite.h"
 #include "analysis/plan/plan_text.h"
+#include "analysis/plan/precondition.h"
 #include "analysis/state/group_state.h"
 
 /* A running server may close its connections, so a closed one proves nothing for this time. */
@@ -12,9 +13,11 @@
 
 struct form_row {
 	enum plan_kind kind;
+	enum precondition when;
 	const char *action; /* the action that can carry it out */
 	bool is_typed;      /* the text names the action's : command */
 	bool is_hold;
+	bool is_last;             /* a last resort: it is listed after all other steps */
 	unsigned needs, provides; /* enum gate */
 	const char *text, *brief, *line, *reason, *question;
 	enum operator_answer answers[PLAN_ANSWERS_MAX];
@@ -46,6 +49,8 @@ enum gate {
 	GATE_HOST = 1 << 6,    /* the host of the provider's `isolated` server may return */
 	GATE_TWIN = 1 << 7, /* the group's running servers are backed up, and may cover this copy */
 	GATE_JOINED = 1 << 8, /* the cluster's nodes know each other */
+	GATE_MEMBERS =
+	    1 << 9, /* the members are back; a step that needs this cannot be done without */
 };
 
 /* A list of drafts. Lists share their tails, so a chain can be copied. */
@@ -66,6 +71,9 @@ struct draft {
 	bool checks_manager;
 	bool opens_sentinel_port; /* a repair of the network that reconnects no data node */
 	bool is_urgent;           /* by its own phase, whatever waits for it */
+	/* For plan_reasons.c: whether it lacks a reason, and the earlier draft that it repeats. */
+	bool is_dropped;
+	struct draft *twin;
 	/* For plan_order.c: its place when added, the longest path to it, and its step. */
 	size_t order, depth, step;
 	bool is_visited;
@@ -149,6 +157,13 @@ struct draft *await_phase(const struct chain *c, enum plan_form form, const stru
 int64_t sentinel_poll_due_ms(const struct chain *c, const struct node *n);
 /* Returns when n last became usable after a start or a stall; 0: unknown. */
 int64_t last_return_ms(const struct model *m, const struct node *n);
+
+/* --- plan_reasons.c --- */
+/* Removes the drafts that have no reason in the present state. Call it when all are added. */
+void plan_require_reasons(struct planner *p);
+
+/* --- plan_follow_ups.c --- */
+void plan_follow_ups(struct planner *p);
 
 /* --- plan_order.c --- */
 /* Sorts the drafts by what they wait for, and folds equal ones. The caller frees the result. */
@@ -241,6 +256,8 @@ void fetch_strangers(const struct chain *c);
 void plan_problems(struct planner *p);
 /* True if an outdated address keeps the members of the chain's shard apart. */
 bool has_moved_member(const struct chain *c);
+/* True if the fix lets a replica connect to its master again. */
+bool problem_repairs_link(const struct problem *p);
 /* True if the fix needs access to the hosts, or changes the topology. */
 bool problem_needs_provider(const struct problem *p);
 

@@ -1,8 +1,6 @@
 /* Turns the remaining problems, the obstacles to a failover and the network's faults into steps. */
 #include "analysis/plan/plan_private.h"
 
-#include <string.h>
-
 #include "analysis/failover/readiness.h"
 #include "analysis/health/health.h"
 #include "analysis/maintenance/spare_replicas.h"
@@ -29,7 +27,7 @@ bool problem_needs_provider(const struct problem *p)
 	       p->kind == PROBLEM_KEYS_MISSING;
 }
 
-static bool repairs_link(const struct problem *p)
+bool problem_repairs_link(const struct problem *p)
 {
 	return p->kind == PROBLEM_NETWORK || p->kind == PROBLEM_REPLICA_OF_ITSELF ||
 	       p->kind == PROBLEM_MASTER_OF_ITSELF ||
@@ -45,63 +43,13 @@ static struct chain chain_for(struct planner *p, const struct problem *about)
 
 	if (about->health == HEALTH_CRITICAL || row->affects_clients)
 		c.phase = row->alert == ALERT_DATA_LOSS ? PLAN_PROTECT : PLAN_WRITES;
-	c.needs = repairs_link(about) ? GATE_RESYNC : 0;
+	c.needs = problem_repairs_link(about) ? GATE_RESYNC : 0;
 	if (about->kind == PROBLEM_NO_CANDIDATE || about->kind == PROBLEM_DISK_BARS)
 		c.provides = GATE_CANDIDATE;
 	/* The Sentinels undo any repair while they have the second entry. */
 	if (about->kind == PROBLEM_MASTER_LISTED_TWICE)
 		c.provides = GATE_RESYNC;
 	return c;
-}
-
-/* True if the step makes the problem's own fix needless or harmful. */
-static bool supersedes(const struct planner *p, const struct draft *step,
-		       const struct problem *about)
-{
-	const struct form_row *row = form_row(step->server.form);
-	bool has_node = step->server.node_id == about->node_id;
-
-	/* The replica takes the slots with its keys, which any other repair would erase. */
-	if (step->server.form == STEP_PROMOTE_ORPHAN && about->kind == PROBLEM_SLOTS_UNCOVERED)
-		return true;
-	if (step->about.kind == PROBLEM_OWNER_REPLACED && about->kind == PROBLEM_SLOTS_UNCOVERED)
-		return step->about.count >= about->count;
-	if (row->is_hold || step->about.kind != PROBLEM_NONE ||
-	    (!has_node && step->server.group_id != about->group_id))
-		return false;
-	/* A last backup pauses writes until the server is stopped or demoted. */
-	if (about->kind == PROBLEM_PAUSED)
-		return step->is_urgent &&
-		       (has_node || answer_of(model_node(p->m, about->node_id)) == ANSWER_SAVED);
-	if (about->kind == PROBLEM_SCRIPT_UNKILLABLE)
-		return step->server.form == STEP_REPLACE_BLOCKED;
-	if (about->kind == PROBLEM_LOADING || about->kind == PROBLEM_RESYNC_RUNS)
-		return has_node && step->server.form == STEP_CHECK_STALLED;
-	if (about->kind == PROBLEM_OUT_OF_REACH)
-		return has_node && step->server.form == STEP_RESOLVE;
-	/* Priority 0 is usually deliberate, and another replica is on its way. */
-	if (about->kind == PROBLEM_NOT_PROMOTABLE)
-		return !has_node && (row->kind == PLAN_START || row->kind == PLAN_RECONNECT);
-	return has_node && step->server.form == STEP_REPLICATE && repairs_link(about);
-}
-
-static bool is_planned(const struct planner *p, const struct problem *about)
-{
-	const struct problem_row *row = problem_advice(p->m, about);
-
-	for (size_t i = 0; i < p->count; i++) {
-		const struct draft *draft = p->drafts[i];
-		bool has_node = draft->server.node_id == about->node_id;
-
-		if (supersedes(p, draft, about))
-			return true;
-		if (draft->about.kind != PROBLEM_NONE && draft->about.group_id == about->group_id &&
-		    (has_node || row == problem_row(PROBLEM_SWITCHOVER_UNFINISHED)) &&
-		    draft->server.form != STEP_REPAIR_NETWORK &&
-		    strcmp(problem_advice(p->m, &draft->about)->todo, row->todo) == 0)
-			return true;
-	}
-	return false;
 }
 
 /* True if the problem is a standalone server out of reach, with neither a step nor an answer yet. */
@@ -133,8 +81,33 @@ static bool blocks_only_sentinels(const struct planner *p, const struct root_cau
 	return !cause->is_only_replication;
 }
 
-static void plan_fix(struct planner *p, const struct problem *about, bool is_first)
+/* Returns the server that a step promotes in that group, or 0. */
+static uint32_t promoted_in(const struct planner *p, uint32_t group_id)
 {
+	for (size_t i = 0; i < p->count; i++) {
+		const struct plan_server *server = &p->drafts[i]->server;
+		const struct form_row *row = form_row(server->form);
+
+		if (row->kind == PLAN_PROMOTE && !row->is_hold && server->group_id == group_id)
+			return server->node_id;
+	}
+	return 0;
+}
+
+/* The fix that makes a replica promotable applies to the one that the plan promotes. */
+static struct problem for_planned_candidate(const struct planner *p, const struct problem *found)
+{
+	struct problem about = *found;
+	bool bars = about.kind == PROBLEM_NO_CANDIDATE || about.kind == PROBLEM_NOT_PROMOTABLE;
+
+	if (bars && promoted_in(p, about.group_id) != 0)
+		about.node_id = promoted_in(p, about.group_id);
+	return about;
+}
+
+static void plan_fix(struct planner *p, const struct problem *found, bool is_first)
+{
+	const struct problem fixed = for_planned_candidate(p, found), *about = &fixed;
 	const struct format_ctx s = {.m = p->m, .now_ms = p->now_ms, .briefly = true};
 	const char *todo = problem_advice(p->m, about)->todo;
 	const struct root_cause *cause = todo ? root_cause_of_problem(p->m, about) : NULL;
@@ -156,8 +129,7 @@ static void plan_fix(struct planner *p, const struct problem *about, bool is_fir
 		chain_add(&c, STEP_FIND, chain_master(&c), NULL)->phase = PLAN_WRITES;
 		chain_add(&c, HOLD_REBOOT, chain_master(&c), NULL);
 	}
-	if (!text[0] || is_planned(p, about) ||
-	    (about->kind == PROBLEM_SENTINELS_CUT_OFF && about->other_id) ||
+	if (!text[0] || (about->kind == PROBLEM_SENTINELS_CUT_OFF && about->other_id) ||
 	    (about->kind == PROBLEM_NEXT_IS_WORSE &&
 	     node_is_busy(p->m, model_node(p->m, about->node_id))) ||
 	    (about->kind == PROBLEM_CUT_OFF && has_moved_member(&c)))
@@ -277,6 +249,20 @@ static void plan_restore(struct chain *c, const struct node *master)
 	chain_add(c, is_partial ? STEP_CHECK_WRITES : STEP_RESTORE, master, NULL);
 }
 
+/* True if a step of the chain's group doubts its master, or replaces it. */
+static bool replaces_master(const struct chain *c)
+{
+	for (size_t i = 0; c->g && i < c->p->count; i++) {
+		const struct plan_server *server = &c->p->drafts[i]->server;
+		enum plan_kind kind = form_row(server->form)->kind;
+
+		if (server->group_id == c->g->id && !form_row(server->form)->is_hold &&
+		    (kind == PLAN_PROMOTE || kind == PLAN_CONFIRM || kind == PLAN_REPOINT))
+			return true;
+	}
+	return false;
+}
+
 static void plan_problem(struct planner *p, const struct problem *about, bool is_first)
 {
 	const struct node *n = model_node(p->m, about->node_id);
@@ -314,6 +300,8 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		plan_restore(&c, n);
 	else if (!about->is_progress && (is_first || !about->is_access))
 		plan_fix(p, about, is_first && !about->is_access);
+	if (about->kind == PROBLEM_REPLICAS_FEW && !about->is_progress && !replaces_master(&c))
+		chain_add(&c, STEP_LOWER_MIN_REPLICAS, n, NULL);
 }
 
 /* --- obstacles and causes --------------------------------------------------------------------- */

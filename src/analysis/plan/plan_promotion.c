@@ -369,6 +369,9 @@ void plan_promotion(struct chain *c)
 	if (form_row(form)->kind == PLAN_PROMOTE && may_recover_first(c, &s) &&
 	    planner_claim(c->p, chain_master(c)))
 		chain_then(c, STEP_RESUME, chain_master(c), NULL);
+	/* The later steps must name the master that the servers will choose. */
+	if (form == STEP_AWAIT_FAILOVER && s.successor && node_says_replica(n))
+		c->future = s.successor;
 	if (form == STEP_AWAIT_FAILOVER)
 		chain_wait(c, await_failover(c, &s));
 	else if (form == STEP_AWAIT_SENTINELS)

@@ -48,7 +48,9 @@ void leads_add(const struct model *m, const struct remedy_choice *choice, struct
 	for (size_t i = 0; i < out->count; i++)
 		if (out->items[i].id == choice->id && strcmp(out->items[i].name, choice->name) == 0)
 			return;
-	if (out->count < LEADS_MAX && remedy_servers_of(m, choice, &servers))
+	if (out->count < LEADS_MAX && remedy_servers_of(m, choice, &servers) &&
+	    precondition_holds(m, remedy_row(choice->id)->when,
+			       servers.count > 0 ? servers.nodes[0] : NULL))
 		out->items[out->count++] = *choice;
 }
 
@@ -60,8 +62,7 @@ static void add_row_with_client(const struct model *m, const uint8_t *row,
 
 	for (; *row != REMEDY_NONE; row++) {
 		choice.id = *row;
-		if (out->count == 0 || !remedy_row(*row)->is_fallback)
-			leads_add(m, &choice, out);
+		leads_add(m, &choice, out);
 	}
 }
 
@@ -81,6 +82,22 @@ static void add_named(const struct model *m, enum remedy_id id, const struct pro
 	text_format(choice.name, sizeof(choice.name), "%s", name);
 	text_format(choice.value, sizeof(choice.value), "%s", value);
 	leads_add(m, &choice, out);
+}
+
+/* Without a remedy that has a reason, the operator gets the fact and the place of the log. */
+static void add_log_if_empty(const struct model *m, const struct problem *about, struct leads *out)
+{
+	if (out->count == 0)
+		leads_add(m, &(struct remedy_choice){.id = REMEDY_LOG, .about = *about}, out);
+}
+
+static void add_min_replicas(const struct model *m, enum remedy_id id, const struct problem *about,
+			     int64_t count, struct leads *out)
+{
+	char value[24];
+
+	text_format(value, sizeof(value), "%lld", (long long)(count > 0 ? count : 0));
+	add_named(m, id, about, "min-replicas-to-write", value, out);
 }
 
 /* --- ACL rules -------------------------------------------------------------------------------- */
@@ -168,14 +185,20 @@ void leads_of_step(const struct model *m, const struct plan_step *step, int64_t 
 		   struct leads *out)
 {
 	struct problem about = step->about;
+	const struct node *n = model_node(m, about.node_id);
+	const struct group *g = model_group(m, about.group_id);
 
-	if (step->form == STEP_FIX || step->form == STEP_FIX_FIRST) {
-		leads_of_problem(m, &about, now_ms, out);
-		return;
-	}
 	if (about.other_id == 0)
 		about.other_id = step->servers[0].target_id;
-	add_row(m, form_remedies(step->form), &about, out);
+	if (step->form == STEP_FIX || step->form == STEP_FIX_FIRST)
+		leads_of_problem(m, &about, now_ms, out);
+	else if (step->form == STEP_LOWER_MIN_REPLICAS && n)
+		add_min_replicas(m, REMEDY_LOWER_MIN_REPLICAS, &about, n->info.good_replicas, out);
+	else if (step->form == STEP_RESTORE_MIN_REPLICAS && g && min_replicas_to_restore(m, g) > 0)
+		add_min_replicas(m, REMEDY_CONFIG_SET, &about, min_replicas_to_restore(m, g), out);
+	else
+		add_row(m, form_remedies(step->form), &about, out);
+	add_log_if_empty(m, &about, out);
 }
 
 static enum remedy_id remedy_for_setting(const char *name)
@@ -213,6 +236,7 @@ void leads_of_finding(const struct model *m, uint32_t deployment_id, const struc
 	if (f->rule->has_differences)
 		add_differences(m, &about, out);
 	add_row(m, rule_remedies(f->rule->id), &about, out);
+	add_log_if_empty(m, &about, out);
 }
 
 static bool is_alone(const struct model *m, const struct node *n)
@@ -261,6 +285,7 @@ void leads_of_fact(const struct model *m, const struct server_fact *f, struct le
 	const struct action_target client = client_of_fact(f);
 
 	add_row_with_client(m, fact_remedies(f->kind), &about, &client, out);
+	add_log_if_empty(m, &about, out);
 }
 
 /* A running server is backed up by its action, and not by copying its old file. */

@@ -56,6 +56,7 @@ enum remedy_scope {
 struct remedy {
 	enum remedy_kind kind;
 	enum remedy_place at;
+	enum precondition when;
 	enum deployment_kind only_in; /* KIND_UNKNOWN: in any */
 	const char *title;
 	const char *name, *words;   /* of a command: a unique word, and more words that find it */
@@ -63,7 +64,6 @@ struct remedy {
 	const char *setting;        /* of a data node, for the action `set` */
 	const char *command, *risk;
 	const char *prompt;  /* the command first asks for this secret */
-	bool is_fallback;    /* is listed only if nothing else applies */
 	bool needs_name;     /* the command needs remedy_choice.name */
 	bool sets_name;      /* the command changes the setting with that name */
 	bool rewrites;       /* CONFIG REWRITE follows, on the servers where that is safe */

@@ -1,26 +1,29 @@
 /*
  * Lists everything that a step or a finding can lead to, and with that every command that redoubt
  * shows for a shell: REMEDY(id, members of struct remedy). app/remedy/remedy_line.c lists the
- * placeholders of commands.
+ * placeholders of commands. leads_add offers a remedy only while its precondition holds for its
+ * first server (plan/precondition.h); an operator can still ask for a command by its name.
  *
  * No command may delete keys, skip a confirmation of redis-cli, or have a password as an argument.
  * tests/live/remedies.sh runs every row that has a `name`.
  */
 
-#define ACTION(id, where, name, text, ...)                                                         \
-	REMEDY(id, .kind = REMEDY_IS_ACTION, .at = (where), .action = (name), .title = (text),     \
-	       __VA_ARGS__)
-#define TYPED(id, line, text, ...)                                                                 \
-	REMEDY(id, .kind = REMEDY_IS_TYPED, .at = AT_REDOUBT, .action = (line), .title = (text),   \
-	       __VA_ARGS__)
-#define COMMAND(id, where, word, text, ...)                                                        \
-	REMEDY(id, .kind = REMEDY_IS_COMMAND, .at = (where), .name = (word), .title = (text),      \
-	       __VA_ARGS__)
-#define CHECK(id, where, text, ...)                                                                \
-	REMEDY(id, .kind = REMEDY_IS_CHECK, .at = (where), .title = (text), __VA_ARGS__)
-#define SETTING(id, where, setting, value, text, danger)                                           \
-	COMMAND(id, where, setting, text, .command = "{cli} CONFIG SET " setting " " value,        \
-		.rewrites = true, .risk = (danger))
+#define ACTION(id, where, precondition, name, text, ...)                                           \
+	REMEDY(id, .kind = REMEDY_IS_ACTION, .at = (where), .when = (precondition),                \
+	       .action = (name), .title = (text), __VA_ARGS__)
+#define TYPED(id, precondition, line, text, ...)                                                   \
+	REMEDY(id, .kind = REMEDY_IS_TYPED, .at = AT_REDOUBT, .when = (precondition),              \
+	       .action = (line), .title = (text), __VA_ARGS__)
+#define COMMAND(id, where, precondition, word, text, ...)                                          \
+	REMEDY(id, .kind = REMEDY_IS_COMMAND, .at = (where), .when = (precondition),               \
+	       .name = (word), .title = (text), __VA_ARGS__)
+#define CHECK(id, where, precondition, text, ...)                                                  \
+	REMEDY(id, .kind = REMEDY_IS_CHECK, .at = (where), .when = (precondition),                 \
+	       .title = (text), __VA_ARGS__)
+#define SETTING(id, where, precondition, setting, value, text, danger)                             \
+	COMMAND(id, where, precondition, setting, text,                                            \
+		.command = "{cli} CONFIG SET " setting " " value, .rewrites = true,                \
+		.risk = (danger))
 
 #define READS          "none: it only reads"
 #define SCANS          "it scans all keys, which costs that server some CPU time. It changes nothing"
@@ -30,99 +33,124 @@
 
 /* --- dialogs of redoubt --- */
 
-ACTION(SWITCH_OVER, AT_REPLICA, "failover", "switch over to a replica", .risk = NULL)
-ACTION(SPREAD_MASTERS, AT_NAMED_REPLICA, "failover", "switch over to that replica", .risk = NULL)
-ACTION(SAVE, AT_DATA_NODE, "bgsave", "save again, once the cause is fixed", .risk = NULL)
-ACTION(REPAIR, AT_MASTER, "repair", "finish or roll back the switchover", .risk = NULL)
-ACTION(STOP_SCRIPT, AT_DATA_NODE, "stop-script", "stop the script", .risk = NULL)
-ACTION(REPLICATE, AT_EMPTY_MASTER, "replicate", "make it a replica", .risk = NULL)
-ACTION(ATTACH_COPY, AT_MASTER, "add-replica", "if it is a former replica, attach the copy again",
-       .needs_newcomer = true)
-ACTION(DISCONNECT, AT_DATA_NODE, "disconnect", "close that client's connections", .needs_aim = true)
-ACTION(DISCONNECT_STUCK, AT_DATA_NODE, "disconnect-stuck",
+ACTION(SWITCH_OVER, AT_REPLICA, WHEN_NOT_MASTER, "failover", "switch over to a replica",
+       .risk = NULL)
+ACTION(SPREAD_MASTERS, AT_NAMED_REPLICA, WHEN_NOT_MASTER, "failover", "switch over to that replica",
+       .risk = NULL)
+ACTION(SAVE, AT_DATA_NODE, WHEN_NOT_STOPPED, "bgsave", "save again, once the cause is fixed",
+       .risk = NULL)
+ACTION(REPAIR, AT_MASTER, WHEN_REPORTED, "repair", "finish or roll back the switchover",
+       .risk = NULL)
+ACTION(STOP_SCRIPT, AT_DATA_NODE, WHEN_NOT_STOPPED, "stop-script", "stop the script", .risk = NULL)
+ACTION(REPLICATE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "replicate", "make it a replica", .risk = NULL)
+ACTION(MOVE_SPARE, AT_MASTER, WHEN_SPARE_REPLICA, "replicate",
+       "move a spare replica to this master", IN_CLUSTER)
+ACTION(ATTACH_COPY, AT_MASTER, WHEN_MASTER, "add-replica",
+       "if it is a former replica, attach the copy again", .needs_newcomer = true)
+ACTION(DISCONNECT, AT_DATA_NODE, WHEN_NOT_STOPPED, "disconnect", "close that client's connections",
+       .needs_aim = true)
+ACTION(DISCONNECT_STUCK, AT_DATA_NODE, WHEN_ENDPOINT, "disconnect-stuck",
        "disconnect the stuck clients, so that they reconnect through their proxy", .risk = NULL)
-ACTION(LOOK_AT_KEY, AT_DATA_NODE, "look-at-key", "see the key's type and size", .needs_aim = true)
-ACTION(HOT_KEYS, AT_DATA_NODE, "hot-keys", "find the hot keys", .risk = NULL)
-ACTION(CLOSE_SLOT, AT_SERVER, "close-slot", "close the slot, if no key has moved", IN_CLUSTER)
-ACTION(RESET, AT_MASTER, "reset", "make the Sentinels forget stale entries", UNDER_SENTINEL)
-ACTION(SET_QUORUM, AT_MASTER, "set-quorum", "change the quorum", UNDER_SENTINEL)
-ACTION(SET_DOWN_AFTER, AT_MASTER, "set-down-after", "change down-after-milliseconds",
+ACTION(LOOK_AT_KEY, AT_DATA_NODE, WHEN_NOT_STOPPED, "look-at-key", "see the key's type and size",
+       .needs_aim = true)
+ACTION(HOT_KEYS, AT_DATA_NODE, WHEN_NOT_STOPPED, "hot-keys", "find the hot keys", .risk = NULL)
+ACTION(CLOSE_SLOT, AT_SERVER, WHEN_NOT_STOPPED, "close-slot", "close the slot, if no key has moved",
+       IN_CLUSTER)
+ACTION(RESET, AT_MASTER, WHEN_REPORTED, "reset", "make the Sentinels forget stale entries",
        UNDER_SENTINEL)
-ACTION(RESET_DOWN_AFTER, AT_MASTER, "set-down-after", "set down-after-milliseconds to 5000",
-       UNDER_SENTINEL, .value = "5000")
-ACTION(SET_FAILOVER_TIMEOUT, AT_MASTER, "set-failover-timeout", "set failover-timeout to 60000",
-       UNDER_SENTINEL, .value = "60000")
-ACTION(SET_PARALLEL_SYNCS, AT_MASTER, "set-parallel-syncs", "set parallel-syncs to 1",
-       UNDER_SENTINEL, .value = "1")
-#define SET(id, where, name, ...)                                                                  \
-	ACTION(id, where, "set", "change " name, .setting = (name), __VA_ARGS__)
-SET(SET_MAXMEMORY, AT_DATA_NODE, "maxmemory", .risk = NULL)
-SET(SET_MAXCLIENTS, AT_DATA_NODE, "maxclients", .risk = NULL)
-SET(SET_BACKLOG, AT_MASTER, "repl-backlog-size", .risk = NULL)
-SET(SET_REPL_TIMEOUT, AT_MASTER, "repl-timeout", .risk = NULL)
-SET(SET_REPLICA_BUFFER, AT_MASTER, "client-output-buffer-limit", .risk = NULL)
-SET(SET_PRIORITY, AT_DATA_NODE, "replica-priority", UNDER_SENTINEL)
-SET(SET_NO_FAILOVER, AT_DATA_NODE, "cluster-replica-no-failover", IN_CLUSTER)
+ACTION(SET_QUORUM, AT_MASTER, WHEN_REPORTED, "set-quorum", "change the quorum", UNDER_SENTINEL)
+ACTION(SET_DOWN_AFTER, AT_MASTER, WHEN_REPORTED, "set-down-after", "change down-after-milliseconds",
+       UNDER_SENTINEL)
+ACTION(RESET_DOWN_AFTER, AT_MASTER, WHEN_REPORTED, "set-down-after",
+       "set down-after-milliseconds to 5000", UNDER_SENTINEL, .value = "5000")
+ACTION(SET_FAILOVER_TIMEOUT, AT_MASTER, WHEN_REPORTED, "set-failover-timeout",
+       "set failover-timeout to 60000", UNDER_SENTINEL, .value = "60000")
+ACTION(SET_PARALLEL_SYNCS, AT_MASTER, WHEN_REPORTED, "set-parallel-syncs",
+       "set parallel-syncs to 1", UNDER_SENTINEL, .value = "1")
+#define SET(id, where, precondition, name, ...)                                                    \
+	ACTION(id, where, precondition, "set", "change " name, .setting = (name), __VA_ARGS__)
+SET(SET_MAXMEMORY, AT_DATA_NODE, WHEN_KEYS_FILL_MEMORY, "maxmemory", .risk = NULL)
+SET(SET_MAXCLIENTS, AT_DATA_NODE, WHEN_NOT_STOPPED, "maxclients", .risk = NULL)
+SET(SET_BACKLOG, AT_MASTER, WHEN_NOT_STOPPED, "repl-backlog-size", .risk = NULL)
+SET(SET_REPL_TIMEOUT, AT_MASTER, WHEN_NOT_STOPPED, "repl-timeout", .risk = NULL)
+SET(SET_REPLICA_BUFFER, AT_MASTER, WHEN_NOT_STOPPED, "client-output-buffer-limit", .risk = NULL)
+SET(SET_PRIORITY, AT_DATA_NODE, WHEN_NOT_STOPPED, "replica-priority", UNDER_SENTINEL)
+SET(SET_NO_FAILOVER, AT_DATA_NODE, WHEN_NOT_STOPPED, "cluster-replica-no-failover", IN_CLUSTER)
 #undef SET
-TYPED(ENTER_PASSWORD, "password", "enter the password", .risk = NULL)
-TYPED(ADD_REPLICA, "add-replica", "attach a new server that is running", .risk = NULL)
-TYPED(ACCEPT_REPLICAS, "accept-replicas", "accept the present number of members", .risk = NULL)
-TYPED(GIVE_BACK, "give-back", "give back or save the kept writes", .risk = NULL)
-TYPED(DISCONNECT_NAMED, "disconnect ",
+TYPED(ENTER_PASSWORD, WHEN_REPORTED, "password", "enter the password", .risk = NULL)
+TYPED(ADD_REPLICA, WHEN_REPORTED, "add-replica", "attach a new server that is running",
+      .risk = NULL)
+TYPED(ACCEPT_REPLICAS, WHEN_REPORTED, "accept-replicas", "accept the present number of members",
+      .risk = NULL)
+TYPED(GIVE_BACK, WHEN_REPORTED, "give-back", "give back or save the kept writes", .risk = NULL)
+TYPED(DISCONNECT_NAMED, WHEN_REPORTED, "disconnect ",
       "close a client's connections, by its name on the Load screen", .risk = NULL)
-TYPED(ACKNOWLEDGE, "ack ", "acknowledge the alert", .risk = NULL)
-TYPED(SEE_LOAD, "screen load", "see the commands and clients on the Load screen", .risk = NULL)
-TYPED(SEE_QUORUM, "screen quorum", "compare the members on the Quorum screen", .risk = NULL)
-TYPED(SEE_FAILOVERS, "screen failovers", "see each failover and its cause", .risk = NULL)
-TYPED(ROLL, "roll", "restart or upgrade the servers, replicas first", .risk = NULL)
+TYPED(ACKNOWLEDGE, WHEN_REPORTED, "ack ", "acknowledge the alert", .risk = NULL)
+TYPED(SEE_LOAD, WHEN_REPORTED, "screen load", "see the commands and clients on the Load screen",
+      .risk = NULL)
+TYPED(SEE_QUORUM, WHEN_REPORTED, "screen quorum", "compare the members on the Quorum screen",
+      .risk = NULL)
+TYPED(SEE_FAILOVERS, WHEN_REPORTED, "screen failovers", "see each failover and its cause",
+      .risk = NULL)
+TYPED(ROLL, WHEN_REPORTED, "roll", "restart or upgrade the servers, replicas first", .risk = NULL)
 
 /* --- commands that only read --- */
 
-COMMAND(MEMKEYS, AT_SCANNED, "memkeys", "find the keys that use the most memory",
-	.words = "memory usage largest keys", .command = "{cli} --memkeys -i 0.01",
+COMMAND(MEMKEYS, AT_SCANNED, WHEN_KEYS_FILL_MEMORY, "memkeys",
+	"find the keys that use the most memory", .words = "memory usage largest keys",
+	.command = "{cli} --memkeys -i 0.01",
 	.risk = SCANS ". Delete a key (UNLINK, on the master) only if it can be rebuilt")
-COMMAND(BIGKEYS, AT_SCANNED, "bigkeys", "find the keys with the most elements",
+COMMAND(BIGKEYS, AT_SCANNED, WHEN_NOT_STOPPED, "bigkeys", "find the keys with the most elements",
 	.words = "big large keys scan", .command = "{cli} --bigkeys -i 0.01", .risk = SCANS)
-COMMAND(SLOWLOG, AT_DATA_NODE, "slowlog", "list the last slow commands, with their clients",
-	.command = "{cli} SLOWLOG GET 10", .risk = READS ", but it prints keys and values")
-COMMAND(CLIENT_LIST, AT_DATA_NODE, "client-list", "list the clients, with their hosts and names",
-	.words = "connections", .command = "{cli} CLIENT LIST",
+COMMAND(SLOWLOG, AT_DATA_NODE, WHEN_NOT_STOPPED, "slowlog",
+	"list the last slow commands, with their clients", .command = "{cli} SLOWLOG GET 10",
+	.risk = READS ", but it prints keys and values")
+COMMAND(CLIENT_LIST, AT_DATA_NODE, WHEN_NOT_STOPPED, "client-list",
+	"list the clients, with their hosts and names", .words = "connections",
+	.command = "{cli} CLIENT LIST",
 	.risk = "with many thousands of clients, it stalls the server briefly")
-COMMAND(ACL_LOG, AT_DATA_NODE, "acl-log",
+COMMAND(ACL_LOG, AT_DATA_NODE, WHEN_NOT_STOPPED, "acl-log",
 	"list the refused logins and commands, with their clients", .command = "{cli} ACL LOG 10",
 	.risk = READS)
-COMMAND(COMMANDSTATS, AT_DATA_NODE, "commandstats", "list the calls and failures of each command",
-	.command = "{cli} INFO commandstats", .risk = READS)
-COMMAND(KEYSPACE, AT_DATA_NODE, "keyspace", "show the keys, their lifetimes and the evictions",
+COMMAND(COMMANDSTATS, AT_DATA_NODE, WHEN_NOT_STOPPED, "commandstats",
+	"list the calls and failures of each command", .command = "{cli} INFO commandstats",
+	.risk = READS)
+COMMAND(KEYSPACE, AT_DATA_NODE, WHEN_NOT_STOPPED, "keyspace",
+	"show the keys, their lifetimes and the evictions",
 	.command = "{cli} INFO stats && {cli} INFO keyspace", .risk = READS)
-COMMAND(CONFIG_GET, AT_GROUP, "config-get", "show the setting", .needs_name = true,
-	.only_reads = true, .command = "{cli} CONFIG GET {name}", .risk = READS)
-COMMAND(CLUSTER_CHECK, AT_CLUSTER, "check", "check the slots, and that all nodes agree",
-	.words = "cluster fix", .command = "{cluster cli} --cluster check {address}",
+COMMAND(CONFIG_GET, AT_GROUP, WHEN_NOT_STOPPED, "config-get", "show the setting",
+	.needs_name = true, .only_reads = true, .command = "{cli} CONFIG GET {name}", .risk = READS)
+COMMAND(CLUSTER_CHECK, AT_CLUSTER, WHEN_NOT_STOPPED, "check",
+	"check the slots, and that all nodes agree", .words = "cluster fix",
+	.command = "{cluster cli} --cluster check {address}",
 	.risk = READS ". Do not follow it with --cluster fix, which can delete keys")
-COMMAND(CLUSTER_LINKS, AT_CLUSTER, "links", "show the buffer of each link of the cluster bus",
-	.command = "{cli} CLUSTER LINKS", .risk = READS)
+COMMAND(CLUSTER_LINKS, AT_CLUSTER, WHEN_NOT_STOPPED, "links",
+	"show the buffer of each link of the cluster bus", .command = "{cli} CLUSTER LINKS",
+	.risk = READS)
 
 /* --- commands that change a cluster --- */
 
 /* --raw with an empty delimiter prints the binary payload unchanged. */
 COMMAND(
-    COPY_FUNCTIONS, AT_NO_FUNCTIONS, "copy-functions",
+    COPY_FUNCTIONS, AT_NO_FUNCTIONS, WHEN_NOT_STOPPED, "copy-functions",
     "copy the functions to a master that lacks them", .words = "fcall libraries",
     .command =
 	"{source cli} --raw -D '' FUNCTION DUMP | {cli} -X dump FUNCTION RESTORE dump REPLACE",
     .risk =
 	"it replaces that master's libraries of the same names. The client must be 7.0 or later")
-COMMAND(REBALANCE, AT_CLUSTER, "rebalance", "spread the slots evenly, also over empty masters",
-	.words = "add shard slots scale", .moves_slots = true,
+COMMAND(REBALANCE, AT_CLUSTER, WHEN_NOT_STOPPED, "rebalance",
+	"spread the slots evenly, also over empty masters", .words = "add shard slots scale",
+	.moves_slots = true,
 	.command = "{cluster cli} --cluster rebalance {address} --cluster-use-empty-masters",
 	.risk = "it starts immediately, and every empty master gets slots: attach replicas first. "
 		"Do not interrupt it; " MOVES_KEYS)
-COMMAND(RESHARD, AT_CLUSTER, "reshard", "move slots between masters", .words = "migrate slots",
-	.moves_slots = true, .command = "{cluster cli} --cluster reshard {address}",
+COMMAND(RESHARD, AT_CLUSTER, WHEN_NOT_STOPPED, "reshard", "move slots between masters",
+	.words = "migrate slots", .moves_slots = true,
+	.command = "{cluster cli} --cluster reshard {address}",
 	.risk = "it asks for the slots and a confirmation. Do not interrupt it; " MOVES_KEYS)
-COMMAND(DEL_NODE, AT_EMPTY_MASTER, "del-node", "remove the master without slots from the cluster",
-	.words = "remove node", .command = "{cluster cli} --cluster del-node {address} {id}",
+COMMAND(DEL_NODE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "del-node",
+	"remove the master without slots from the cluster", .words = "remove node",
+	.command = "{cluster cli} --cluster del-node {address} {id}",
 	.risk = "it starts immediately, and gives that master's replicas to other masters")
 /*
  * `--cluster fix` can delete keys here. The source gets SETSLOT NODE first, because it refuses that
@@ -136,10 +164,10 @@ COMMAND(DEL_NODE, AT_EMPTY_MASTER, "del-node", "remove the master without slots 
 #define FINISH_RISK                                                                                \
 	"first make sure that the resharding tool has stopped. A large key stalls both masters. "  \
 	"It fails without loss while keys of the slot are left, as in another database"
-COMMAND(FINISH_MIGRATION, AT_MIGRATION, "finish-migration",
+COMMAND(FINISH_MIGRATION, AT_MIGRATION, WHEN_NOT_STOPPED, "finish-migration",
 	"move the slot's remaining keys, and end the migration", .words = "stalled open slot fix",
 	.command = FINISH, .risk = FINISH_RISK)
-COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, "resume-migration",
+COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, WHEN_NOT_STOPPED, "resume-migration",
 	"reopen the slot, move its remaining keys, and end the migration",
 	.words = "half-open slot fix",
 	.command = "{other cli} CLUSTER SETSLOT {slot} IMPORTING {id} && {cli} CLUSTER SETSLOT "
@@ -150,172 +178,180 @@ COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, "resume-migration",
 
 /* --- commands that change a server --- */
 
-COMMAND(CONFIG_SET, AT_GROUP, "config-set", "change the setting", .needs_name = true,
-	.sets_name = true, .command = "{cli} CONFIG SET {name} {value}", .rewrites = true,
+COMMAND(CONFIG_SET, AT_GROUP, WHEN_NOT_STOPPED, "config-set", "change the setting",
+	.needs_name = true, .sets_name = true, .command = "{cli} CONFIG SET {name} {value}",
+	.rewrites = true,
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
-COMMAND(SENTINEL_SET, AT_SENTINELS, "sentinel-set", "change the Sentinels' setting",
-	.needs_name = true, .sets_name = true,
+COMMAND(SENTINEL_SET, AT_SENTINELS, WHEN_NOT_STOPPED, "sentinel-set",
+	"change the Sentinels' setting", .needs_name = true, .sets_name = true,
 	.command = "{cli} SENTINEL SET {group} {name} {value}",
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
-COMMAND(CONFIG_SET_SECRET, AT_GROUP, "config-set-secret", "change the setting", .needs_name = true,
-	.sets_name = true, .prompt = "New value",
+COMMAND(CONFIG_SET_SECRET, AT_GROUP, WHEN_NOT_STOPPED, "config-set-secret", "change the setting",
+	.needs_name = true, .sets_name = true, .prompt = "New value",
 	.command = "{secret} | {cli} -x CONFIG SET {name}",
 	.risk = "a wrong value locks out clients or replicas. Change the configuration file too")
-COMMAND(MASTERAUTH, AT_DATA_NODE, "masterauth", "give it the password of its master",
-	.prompt = "Password of the master", .command = "{secret} | {cli} -x CONFIG SET masterauth",
-	.rewrites = true, .risk = "the replica then syncs, and its master's data replaces its own")
-COMMAND(REQUIREPASS, AT_DATA_NODE, "requirepass", "set its password", .prompt = "New password",
-	.command = "{secret} | {cli} -x CONFIG SET requirepass",
+COMMAND(MASTERAUTH, AT_DATA_NODE, WHEN_NOT_STOPPED, "masterauth",
+	"give it the password of its master", .prompt = "Password of the master",
+	.command = "{secret} | {cli} -x CONFIG SET masterauth", .rewrites = true,
+	.risk = "the replica then syncs, and its master's data replaces its own")
+COMMAND(REQUIREPASS, AT_DATA_NODE, WHEN_NOT_STOPPED, "requirepass", "set its password",
+	.prompt = "New password", .command = "{secret} | {cli} -x CONFIG SET requirepass",
 	.risk = "clients, replicas and Sentinels without that password are locked out. Add it to "
 		"the configuration file too")
-COMMAND(AUTH_PASS, AT_SENTINELS, "auth-pass", "give the Sentinels the password of the data nodes",
-	.prompt = "Password of the data nodes",
+COMMAND(AUTH_PASS, AT_SENTINELS, WHEN_NOT_STOPPED, "auth-pass",
+	"give the Sentinels the password of the data nodes", .prompt = "Password of the data nodes",
 	.command = "{secret} | {cli} -x SENTINEL SET {group} auth-pass",
 	.risk = "with a wrong password, they take the master for down")
-COMMAND(ACL_DENY, AT_DATA_NODE, "acl-deny", "deny the command to that client's user",
-	.needs_name = true, .command = "{cli} ACL SETUSER {name} {value}",
-	.risk = "it affects EVERY client of that user immediately, on this server only")
-COMMAND(ACL_ALLOW, AT_GROUP, "acl-allow", "grant the missing permission", .needs_name = true,
+COMMAND(ACL_DENY, AT_DATA_NODE, WHEN_NOT_STOPPED, "acl-deny",
+	"deny the command to that client's user", .needs_name = true,
 	.command = "{cli} ACL SETUSER {name} {value}",
+	.risk = "it affects EVERY client of that user immediately, on this server only")
+COMMAND(ACL_ALLOW, AT_GROUP, WHEN_NOT_STOPPED, "acl-allow", "grant the missing permission",
+	.needs_name = true, .command = "{cli} ACL SETUSER {name} {value}",
 	.risk = "a restart undoes it, unless you also run ACL SAVE or CONFIG REWRITE")
-COMMAND(RECONNECT_REPLICA, AT_DATA_NODE, "reconnect-replica", "make the replica reconnect",
-	.command = "{cli} CLIENT KILL TYPE master",
+COMMAND(RECONNECT_REPLICA, AT_DATA_NODE, WHEN_NOT_STOPPED, "reconnect-replica",
+	"make the replica reconnect", .command = "{cli} CLIENT KILL TYPE master",
 	.risk = "it needs a full resync if the master's backlog no longer reaches back")
-COMMAND(KILL_CLIENTS, AT_NAMED_REPLICA, "kill-clients",
+COMMAND(KILL_CLIENTS, AT_NAMED_REPLICA, WHEN_ENDPOINT, "kill-clients",
 	"disconnect the replica's clients, so that those behind a proxy reach the master",
 	.words = "stuck connections", .command = "{cli} CLIENT KILL TYPE normal",
 	.risk = "clients that read there on purpose must reconnect too. First check that the proxy "
 		"leads to the master")
-COMMAND(MEMORY_PURGE, AT_DATA_NODE, "purge", "return unused memory to the host",
+COMMAND(MEMORY_PURGE, AT_DATA_NODE, WHEN_NOT_STOPPED, "purge", "return unused memory to the host",
 	.words = "fragmentation", .command = "{cli} MEMORY PURGE",
 	.risk = "it stalls the server briefly")
-COMMAND(NODE_TIMEOUT, AT_CLUSTER, "cluster-node-timeout", "show the node timeout of each node",
+COMMAND(NODE_TIMEOUT, AT_CLUSTER, WHEN_NOT_STOPPED, "cluster-node-timeout",
+	"show the node timeout of each node",
 	.command = "{cluster cli} --cluster call {address} CONFIG GET cluster-node-timeout",
 	.risk = READS ". Type :set cluster-node-timeout VALUE for the command that changes it")
-SETTING(NO_SAVES, AT_DATA_NODE, "save", "''", "end its saves; let a replica save",
+SETTING(NO_SAVES, AT_DATA_NODE, WHEN_NOT_STOPPED, "save", "''", "end its saves; let a replica save",
 	"if the master restarts without an append-only file, it has old data or none")
-SETTING(NO_FSYNC_IN_SAVES, AT_DATA_NODE, "no-appendfsync-on-rewrite", "yes",
+SETTING(NO_FSYNC_IN_SAVES, AT_DATA_NODE, WHEN_NOT_STOPPED, "no-appendfsync-on-rewrite", "yes",
 	"skip fsync while a save keeps the disk busy",
 	"a crash of the host during a save can lose 30 s of writes")
-SETTING(FSYNC_EVERYSEC, AT_DATA_NODE, "appendfsync", "everysec", "sync the disk once a second",
-	"a crash of the host can then lose the writes of 2 s")
-SETTING(APPENDONLY, AT_GROUP, "appendonly", "yes", "keep an append-only file",
+SETTING(FSYNC_EVERYSEC, AT_DATA_NODE, WHEN_NOT_STOPPED, "appendfsync", "everysec",
+	"sync the disk once a second", "a crash of the host can then lose the writes of 2 s")
+SETTING(APPENDONLY, AT_GROUP, WHEN_NOT_STOPPED, "appendonly", "yes", "keep an append-only file",
 	"each server forks, and needs the disk space for its data")
-SETTING(DISKLESS_SYNC, AT_MASTER, "repl-diskless-sync", "yes", "resync without the master's disk",
+SETTING(DISKLESS_SYNC, AT_MASTER, WHEN_NOT_STOPPED, "repl-diskless-sync", "yes",
+	"resync without the master's disk",
 	"replicas that arrive during a transfer wait for the next one")
-SETTING(CLIENT_BUFFERS, AT_DATA_NODE, "client-output-buffer-limit", "'normal 256mb 64mb 60'",
-	"limit the unread replies of each client",
+SETTING(CLIENT_BUFFERS, AT_DATA_NODE, WHEN_NOT_STOPPED, "client-output-buffer-limit",
+	"'normal 256mb 64mb 60'", "limit the unread replies of each client",
 	"it closes each client with 256 MB of unread replies, or with 64 MB for a minute")
-SETTING(IDLE_TIMEOUT, AT_DATA_NODE, "timeout", "300",
+SETTING(IDLE_TIMEOUT, AT_DATA_NODE, WHEN_NOT_STOPPED, "timeout", "300",
 	"close connections that are idle for 5 minutes",
 	"it also closes the idle connections of pools")
-SETTING(BUS_LIMIT, AT_CLUSTER, "cluster-link-sendbuf-limit", "256mb",
+SETTING(BUS_LIMIT, AT_CLUSTER, WHEN_NOT_STOPPED, "cluster-link-sendbuf-limit", "256mb",
 	"limit each buffer of the cluster bus",
 	"a link above the limit is closed, and its Pub/Sub messages are lost")
-SETTING(READ_ONLY, AT_DATA_NODE, "replica-read-only", "yes", "make the replica refuse writes",
-	"clients that write there get READONLY errors")
-SETTING(MIN_REPLICAS, AT_GROUP, "min-replicas-to-write", "1", "require one replica for writes",
-	"the master refuses writes while no replica is connected")
-SETTING(NO_EVICTION, AT_GROUP, "maxmemory-policy", "noeviction", "stop evicting keys",
-	"a full server then refuses writes: raise maxmemory first")
-SETTING(IGNORE_MAXMEMORY, AT_DATA_NODE, "replica-ignore-maxmemory", "yes",
+SETTING(READ_ONLY, AT_DATA_NODE, WHEN_NOT_STOPPED, "replica-read-only", "yes",
+	"make the replica refuse writes", "clients that write there get READONLY errors")
+SETTING(MIN_REPLICAS, AT_GROUP, WHEN_UNGUARDED, "min-replicas-to-write", "1",
+	"require one replica for writes", "the master refuses writes while no replica is connected")
+COMMAND(LOWER_MIN_REPLICAS, AT_MASTER, WHEN_GUARD_STOPS_ONLY_MASTER, "lower-min-replicas",
+	"accept writes with the replicas that are in sync now", .needs_name = true,
+	.command = "{cli} CONFIG SET {name} {value}",
+	.risk =
+	    "a failover loses the writes that no replica has, and a master that is cut off keeps "
+	    "accepting them. It lasts until you raise it again, or the server restarts")
+SETTING(NO_EVICTION, AT_GROUP, WHEN_NOT_STOPPED, "maxmemory-policy", "noeviction",
+	"stop evicting keys", "a full server then refuses writes: raise maxmemory first")
+SETTING(IGNORE_MAXMEMORY, AT_DATA_NODE, WHEN_NOT_STOPPED, "replica-ignore-maxmemory", "yes",
 	"stop the replica's own evictions", "its host needs room for all of its master's data")
-SETTING(SLOWLOG_ON, AT_GROUP, "slowlog-log-slower-than", "10000", "log commands above 10 ms",
-	"the slow log then holds keys and values")
-SETTING(LATENCY_MONITOR, AT_GROUP, "latency-monitor-threshold", "100", "record stalls above 100 ms",
-	"none that clients notice")
-SETTING(MIGRATION_BARRIER, AT_ALL_NODES, "cluster-migration-barrier", "1",
+SETTING(SLOWLOG_ON, AT_GROUP, WHEN_NOT_STOPPED, "slowlog-log-slower-than", "10000",
+	"log commands above 10 ms", "the slow log then holds keys and values")
+SETTING(LATENCY_MONITOR, AT_GROUP, WHEN_NOT_STOPPED, "latency-monitor-threshold", "100",
+	"record stalls above 100 ms", "none that clients notice")
+SETTING(MIGRATION_BARRIER, AT_ALL_NODES, WHEN_NOT_STOPPED, "cluster-migration-barrier", "1",
 	"let spare replicas move to a master without one",
 	"replicas then change their master by themselves, with a full resync")
-SETTING(REPLICA_MIGRATION, AT_ALL_NODES, "cluster-allow-replica-migration", "yes",
+SETTING(REPLICA_MIGRATION, AT_ALL_NODES, WHEN_NOT_STOPPED, "cluster-allow-replica-migration", "yes",
 	"allow replicas to move",
 	"replicas then change their master by themselves, with a full resync")
-SETTING(PARTIAL_COVERAGE, AT_ALL_NODES, "cluster-require-full-coverage", "no",
+SETTING(PARTIAL_COVERAGE, AT_ALL_NODES, WHEN_NOT_STOPPED, "cluster-require-full-coverage", "no",
 	"serve the other slots while a shard is down",
 	"applications then see only a part of their keys")
-SETTING(ENDPOINTS_BY_IP, AT_ALL_NODES, "cluster-preferred-endpoint-type", "ip",
+SETTING(ENDPOINTS_BY_IP, AT_ALL_NODES, WHEN_NOT_STOPPED, "cluster-preferred-endpoint-type", "ip",
 	"redirect clients to IP addresses",
 	"clients that verify host names in certificates then fail")
 
 /* --- checks and work on a host --- */
 
-CHECK(LOG, AT_SERVER, "read the end of the server's log", .command = NULL)
-CHECK(BOTH_LOGS, AT_LINK, "read the end of both servers' logs", .command = NULL)
-CHECK(SENTINEL_LOGS, AT_SENTINELS, "read the Sentinels' logs; check their CPU, disk, DNS and clock",
+CHECK(LOG, AT_SERVER, WHEN_REPORTED, "read the end of the server's log", .command = NULL)
+CHECK(BOTH_LOGS, AT_LINK, WHEN_REPORTED, "read the end of both servers' logs", .command = NULL)
+CHECK(SENTINEL_LOGS, AT_SENTINELS, WHEN_REPORTED, "read the Sentinels' logs", .command = NULL)
+CHECK(PEER_LOGS, AT_GROUP, WHEN_REPORTED, "read the logs of the group's other servers",
       .command = NULL)
-CHECK(PEER_LOGS, AT_GROUP, "read the logs of the group's other servers", .command = NULL)
-CHECK(PROCESS, AT_SERVER, "check that the host and the server's process run, and read its log",
-      .command = NULL)
-CHECK(DISK, AT_SERVER, "check the free space and the owner of its data directory, and its log",
+CHECK(PROCESS, AT_SERVER, WHEN_SILENT,
+      "check that the host and the server's process run, and read its log", .command = NULL)
+CHECK(DISK, AT_SERVER, WHEN_REPORTED,
+      "check the free space and the owner of its data directory, and its log",
       .command = "df -h {dir} && ls -la {dir}")
-CHECK(MASTER_DISK, AT_MASTER, "check the free space of the master's data directory",
+CHECK(MASTER_DISK, AT_MASTER, WHEN_REPORTED, "check the free space of the master's data directory",
       .command = "df -h {dir} && ls -la {dir}")
-CHECK(DISK_LOAD, AT_SERVER, "see what else keeps its disk busy", .command = "cat /proc/pressure/io")
-CHECK(CPU, AT_SERVER, "check for other processes and a CPU limit",
+CHECK(DISK_LOAD, AT_SERVER, WHEN_REPORTED, "see what else keeps its disk busy",
+      .command = "cat /proc/pressure/io")
+CHECK(CPU, AT_SERVER, WHEN_REPORTED, "check for other processes and a CPU limit",
       .command = "cat /proc/pressure/cpu && {own client} --intrinsic-latency 10")
-CHECK(MEMORY, AT_SERVER, "check the host's memory and swap, and the service's memory limit",
-      .command = "free -m")
-CHECK(CONNECTIONS, AT_SERVER, "if redoubt cannot connect either, find the clients' hosts",
+CHECK(MEMORY, AT_SERVER, WHEN_REPORTED,
+      "check the host's memory and swap, and the service's memory limit", .command = "free -m")
+CHECK(CONNECTIONS, AT_SERVER, WHEN_NOT_STOPPED,
+      "if redoubt cannot connect either, find the clients' hosts",
       .command = "ss -tn state established sport = :{port}")
-CHECK(CLOCK, AT_SERVER, "start a time service, here and on the other hosts", .command = NULL)
-CHECK(FIREWALL, AT_SERVER, "check its firewall, and the server's bind and port", .command = NULL)
-CHECK(LINK, AT_LINK, "check the firewalls, rate limits and network between them", .command = NULL)
-CHECK(SENTINEL_LINKS, AT_SENTINELS,
+CHECK(CLOCK, AT_SERVER, WHEN_REPORTED, "start a time service, here and on the other hosts",
+      .command = NULL)
+CHECK(LINK, AT_LINK, WHEN_REPORTED, "check the firewalls, rate limits and network between them",
+      .command = NULL)
+CHECK(SENTINEL_LINKS, AT_SENTINELS, WHEN_REPORTED,
       "check their firewalls, and that they reach each other and the master", .command = NULL)
-CHECK(BUS, AT_LINK, "check the firewall for the cluster bus port (by default the port + 10000)",
+CHECK(BUS, AT_LINK, WHEN_REPORTED,
+      "check the firewall for the cluster bus port (by default the port + 10000)", .command = NULL)
+CHECK(CONFIG_FILE, AT_SERVER, WHEN_REPORTED, "make that change in the server's configuration file",
       .command = NULL)
-CHECK(CONFIG_FILE, AT_SERVER, "make that change in the server's configuration file",
-      .command = NULL)
-CHECK(SENTINEL_FILES, AT_SENTINELS, "make that change in each Sentinel's configuration file",
-      .command = NULL)
-CHECK(SENTINEL_HOSTS, AT_SENTINELS, "add that name and its last address to /etc/hosts",
-      .command = NULL)
-CHECK(IO_THREADS, AT_SERVER,
-      "if CPUs are free and the network takes most time, raise io-threads in its file and restart",
-      .command = NULL)
-CHECK(ANNOUNCE, AT_SERVER, "compare the address that the server announces with that of its host",
-      .command = NULL)
-CHECK(VERSIONS, AT_SERVER, "install the version or module that it needs, and restart the server",
-      .command = NULL)
-CHECK(CERTIFICATE, AT_SERVER, "replace its certificate files, and reload or restart the server",
-      .command = NULL)
-CHECK(DATA_FILES, AT_SERVER, "copy its data files to a safe place before anything else",
-      .command = "ls -la {dir}")
-CHECK(RESTORE, AT_SERVER,
+CHECK(SENTINEL_FILES, AT_SENTINELS, WHEN_REPORTED,
+      "make that change in each Sentinel's configuration file", .command = NULL)
+CHECK(SENTINEL_HOSTS, AT_SENTINELS, WHEN_REPORTED,
+      "add that name and its last address to /etc/hosts", .command = NULL)
+CHECK(ANNOUNCE, AT_SERVER, WHEN_REPORTED,
+      "compare the address that the server announces with that of its host", .command = NULL)
+CHECK(VERSIONS, AT_SERVER, WHEN_REPORTED,
+      "install the version or module that it needs, and restart the server", .command = NULL)
+CHECK(CERTIFICATE, AT_SERVER, WHEN_REPORTED,
+      "replace its certificate files, and reload or restart the server", .command = NULL)
+CHECK(DATA_FILES, AT_SERVER, WHEN_REPORTED,
+      "copy its data files to a safe place before anything else", .command = "ls -la {dir}")
+CHECK(RESTORE, AT_SERVER, WHEN_REPORTED,
       "load the backup into a separate server, and copy the missing keys from there",
       .command = NULL)
-CHECK(APPLICATION_WRITES, AT_MASTER, "compare the applications' own records with this master",
-      .command = NULL)
-CHECK(STOP, AT_SERVER, "if you decide so, stop its service, so that no supervisor restarts it",
-      .command = NULL)
-CHECK(START_MASTERS, AT_CLUSTER, "start every master that is down, with its old nodes.conf",
-      .command = NULL)
-CHECK(NEW_SERVER, AT_MASTER, "start the new server on another host than this one", .command = NULL)
-CHECK(MOVE_SERVER, AT_SERVER, "move servers until each host or zone has a master and a replica",
-      .is_fallback = true)
-CHECK(NEW_CLUSTER, AT_SERVER,
+CHECK(APPLICATION_WRITES, AT_MASTER, WHEN_REPORTED,
+      "compare the applications' own records with this master", .command = NULL)
+CHECK(STOP, AT_SERVER, WHEN_NOT_STOPPED,
+      "if you decide so, stop its service, so that no supervisor restarts it", .command = NULL)
+CHECK(NEW_SERVER, AT_MASTER, WHEN_NO_SPARE_REPLICA,
+      "start the new server on another host than this one", .command = NULL)
+CHECK(NEW_CLUSTER, AT_SERVER, WHEN_REPORTED,
       "check that it is the right server; then :meet it from the cluster, or create a new cluster",
       .command = NULL)
-CHECK(NEW_SENTINEL, AT_SENTINELS,
+CHECK(NEW_SENTINEL, AT_SENTINELS, WHEN_REPORTED,
       "copy one's settings, without its myid, to a new Sentinel on another host", .command = NULL)
-CHECK(APPLICATION, AT_DATA_NODE, "correct, stop or restart the client", .is_at_client = true)
-CHECK(SENTINEL_CLIENTS, AT_SERVER,
-      "check the password and master name that clients send to this Sentinel", .command = NULL)
-CHECK(UNLISTED_SERVER, AT_SERVER,
+CHECK(APPLICATION, AT_DATA_NODE, WHEN_REPORTED, "correct, stop or restart the client",
+      .is_at_client = true)
+CHECK(UNLISTED_SERVER, AT_SERVER, WHEN_REPORTED,
       "if a data node runs there, start redoubt with its address as a further target",
       .command = NULL)
-CHECK(PROXY, AT_MASTER, "check that the proxy, virtual IP or DNS name leads to this master",
-      .is_on_route = true)
-CHECK(CLIENT_ADDRESS, AT_MASTER,
-      "change the applications' address, or their DNS name, proxy or virtual IP, to this master",
-      .is_on_route = true)
-CHECK(OWN_NETWORK, AT_REDOUBT, "check the network, DNS and any tunnel to the servers",
+CHECK(PROXY, AT_MASTER, WHEN_REPORTED,
+      "check that the proxy, virtual IP or DNS name leads to this master", .is_on_route = true)
+CHECK(CLIENT_ADDRESS, AT_MASTER, WHEN_REPORTED,
+      "make the address that the applications use lead to this master", .is_on_route = true)
+CHECK(OWN_NETWORK, AT_REDOUBT, WHEN_REPORTED,
+      "check the network, DNS and any tunnel to the servers", .command = NULL)
+CHECK(OWN_SETTINGS, AT_REDOUBT, WHEN_REPORTED,
+      "change redoubt's targets, options or configuration file", .command = NULL)
+CHECK(PROVIDER, AT_SERVER, WHEN_REPORTED, "look up this server in the provider's console",
       .command = NULL)
-CHECK(OWN_SETTINGS, AT_REDOUBT, "change redoubt's targets, options or configuration file",
+CHECK(MANAGER, AT_SERVER, WHEN_REPORTED, "read the status and the log of the failover manager",
       .command = NULL)
-CHECK(PROVIDER, AT_SERVER, "look up this server in the provider's console", .command = NULL)
-CHECK(MANAGER, AT_SERVER, "read the status and the log of the failover manager", .command = NULL)
-CHECK(WATCH, AT_SERVER, "wait; if nothing advances, read the server's log", .command = NULL)
 
 #undef ACTION
 #undef TYPED

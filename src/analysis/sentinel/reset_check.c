@@ -56,6 +56,14 @@ bool reset_can_remove(const struct model *m, const struct group *g, const struct
 	       !group_failover_running(m, g, now_ms);
 }
 
+bool reset_entry_is_stale(const struct model *m, const struct group *g, const struct node *n,
+			  int64_t now_ms)
+{
+	struct stale_entry stale[STALE_MAX];
+
+	return is_among(stale, agreement_stale_entries(m, g, now_ms, stale, STALE_MAX), n->id);
+}
+
 bool reset_entry_is_listed(const struct sentinel_view *v, const struct node *n)
 {
 	return member_view_find(v->replicas, v->replica_count, n->id) ||

@@ -1,4 +1,4 @@
-/* Every problem with advice, every form of step and every rule of the doctor leads somewhere. */
+/* Tests the tables of steps and remedies, and what Enter leads to. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -24,48 +24,41 @@ static const char *const form_names[] = {
 #undef FORM
 };
 
-static void every_problem_with_advice_has_a_remedy(void **state)
-{
-	(void)state;
-	for (enum problem_kind kind = PROBLEM_NONE + 1; kind < PROBLEM_COUNT; kind++)
-		if (problem_row(kind)->todo && problem_row(kind)->remedies[0] == REMEDY_NONE)
-			fail_msg("the problem %s has no remedies (%s)", problem_row(kind)->name,
-				 problem_row(kind)->todo);
-}
-
-static void every_step_has_an_action_a_host_or_a_remedy(void **state)
+static void no_step_has_both_a_dialog_and_remedies(void **state)
 {
 	(void)state;
 	for (enum plan_form form = 0; form < sizeof(form_names) / sizeof(form_names[0]); form++) {
 		const struct form_row *row = form_row(form);
-		bool has_dialog = row->action || plan_form_is_on_host(form);
 
-		if (row->is_hold || form == STEP_FIX || form == STEP_FIX_FIRST)
-			continue;
 		if (row->action)
 			assert_non_null(action_kind_named(row->action));
-		if (has_dialog == (form_remedies(form)[0] != REMEDY_NONE))
-			fail_msg("%s needs either a dialog or a row in lead_tables.h",
+		if ((row->action || plan_form_is_on_host(form)) &&
+		    form_remedies(form)[0] != REMEDY_NONE)
+			fail_msg("%s has a dialog, so its row in lead_tables.h is unused",
 				 form_names[form]);
 	}
 }
 
-static void every_finding_has_a_remedy(void **state)
+static void every_start_needs_a_server_that_is_down(void **state)
 {
-	const struct doctor_rule *rule;
-	const char *subject;
-
 	(void)state;
-	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)); i++)
-		if (rule_remedies(rule->id)[0] == REMEDY_NONE)
-			fail_msg("lead_tables.h lacks the rule %s", rule->id);
+	for (enum plan_form form = 0; form < sizeof(form_names) / sizeof(form_names[0]); form++)
+		if (form_row(form)->kind == PLAN_START && !form_row(form)->is_hold)
+			assert_int_equal(form_row(form)->when, WHEN_DOWN);
 }
 
-static void every_fact_has_a_remedy(void **state)
+static void a_fact_without_a_remedy_leads_to_the_log(void **state)
 {
+	struct world w = listed_world();
+	const struct server_fact fact = {.kind = SERVER_FACT_ERRORS, .node = node_at(&w, 26002)};
+	struct leads leads = {.count = 0};
+
 	(void)state;
-	for (enum server_fact_kind kind = 0; kind < SERVER_FACT_KINDS; kind++)
-		assert_int_not_equal(fact_remedies(kind)[0], REMEDY_NONE);
+	leads_of_fact(w.m, &fact, &leads);
+	assert_int_equal(leads.count, 1);
+	assert_int_equal(leads.items[0].id, REMEDY_LOG);
+	assert_int_equal(leads.items[0].about.node_id, id_at(&w, 26002));
+	world_end(&w);
 }
 
 /* Whichever of the two masters the fact is about, the one with Sentinels stays master. */
@@ -164,10 +157,9 @@ static void piled_masters_lead_to_the_replica_on_the_emptiest_host(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(every_problem_with_advice_has_a_remedy),
-	    cmocka_unit_test(every_step_has_an_action_a_host_or_a_remedy),
-	    cmocka_unit_test(every_finding_has_a_remedy),
-	    cmocka_unit_test(every_fact_has_a_remedy),
+	    cmocka_unit_test(no_step_has_both_a_dialog_and_remedies),
+	    cmocka_unit_test(every_start_needs_a_server_that_is_down),
+	    cmocka_unit_test(a_fact_without_a_remedy_leads_to_the_log),
 	    cmocka_unit_test(a_shared_history_leads_to_attaching_the_lone_master),
 	    cmocka_unit_test(every_remedy_is_complete),
 	    cmocka_unit_test(no_command_deletes_keys_or_skips_a_confirmation),

@@ -499,7 +499,7 @@ static void deleted_slot_advises_assigning_it(void **state)
 	o.u.cluster_info = &facts;
 	apply(&w, &o);
 	assert_critical(&w, "CRITICAL", "refuses its clients: it knows no owner of 1 slot",
-			"if unintended, assign the slot again");
+			"if unintended, give the slot to the master");
 	world_end(&w);
 }
 

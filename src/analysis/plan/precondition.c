@@ -1,0 +1,127 @@
+#include "analysis/plan/precondition.h"
+
+#include "analysis/copies/copies.h"
+#include "analysis/health/availability.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/health/liveness.h"
+#include "analysis/maintenance/spare_replicas.h"
+#include "analysis/membership/membership.h"
+#include "analysis/reach/partial_view.h"
+#include "analysis/state/group_state.h"
+#include "model/endpoint/client_endpoint.h"
+#include "model/endpoint/virtual_ip.h"
+#include "model/failover/group_failover.h"
+#include "model/replication/shared_history.h"
+#include "model/sentinel/sides.h"
+#include "model/switchover/unfinished_switchover.h"
+
+/* The replicas of a new master connect by themselves within this time. */
+#define RELINK_MS 5000
+
+/* CLUSTER RESET has emptied a node, so nothing is left to wait for once it is forgotten. */
+static bool is_removed(const struct model *m, const struct node *n)
+{
+	return membership_is_ending(m, n) ||
+	       (n->was_reset && node_is_unresponsive(n) && membership_is_unlisted(m, n));
+}
+
+static bool has_endpoint(const struct model *m, const struct group *g)
+{
+	return g && (group_next_endpoint(m, g, &(size_t){0}) || group_virtual_ip(m, g));
+}
+
+static bool has_spare_replica(const struct model *m, const struct group *g)
+{
+	struct spare_replica spare;
+
+	return g && shard_lacks_replica(m, g) && spare_replica_find(m, g, &spare);
+}
+
+/* INFO counts good replicas only if min-replicas-to-write is set. */
+static bool is_unguarded(const struct model *m, const struct group *g)
+{
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return master && master->info.good_replicas == FACT_UNKNOWN &&
+	       master->info.replica_count > 0;
+}
+
+/* True if another server is, may be, or is about to become a master of g's data. */
+static bool second_master_is_in_sight(const struct model *m, const struct group *g,
+				      const struct node *master)
+{
+	const struct deployment *d = model_deployment(m, g->deployment_id);
+
+	FOR_EACH_COPY(n, m, g)
+		if (n != master && server_last_role(n) == ROLE_MASTER &&
+		    node_presence(n) != PRESENCE_REFUSED && answer_of(n) != ANSWER_GONE)
+			return true;
+	if (group_second_master(m, g).node || shared_history_peer(m, master))
+		return true;
+	if (group_has_sides(m, g) || group_with_same_name(m, g))
+		return true;
+	return view_is_partial(m, d, g) || master->said_down || group_sdown_count(m, g) > 0 ||
+	       group_failover_running(m, g, model_now_ms(m));
+}
+
+static bool has_just_become_master(const struct model *m, const struct node *n)
+{
+	int64_t promoted_ms = node_said_since(n, n->role_ms);
+
+	return (promoted_ms != 0 && model_now_ms(m) - promoted_ms < RELINK_MS) ||
+	       (n->info.uptime_s >= 0 && n->info.uptime_s < RELINK_MS / 1000);
+}
+
+/* A switchover raises the setting on purpose. */
+static bool guard_stops_only_master(const struct model *m, const struct group *g,
+				    const struct node *n)
+{
+	struct availability writes;
+
+	if (!node_is_master_of(m, n, g) || group_has_unfinished_switchover(m, g) ||
+	    has_just_become_master(m, n))
+		return false;
+	availability_of_writes_undated(m, g, &writes);
+	return writes.state == AVAILABILITY_REFUSED && writes.why == DENIED_REPLICAS &&
+	       !second_master_is_in_sight(m, g, n);
+}
+
+bool precondition_holds(const struct model *m, enum precondition when, const struct node *n)
+{
+	if (!n)
+		return true;
+	const struct group *g = model_group(m, n->group_id);
+
+	switch (when) {
+	case WHEN_REPORTED:
+		break;
+	case WHEN_MEMBER:
+		return !is_removed(m, n);
+	case WHEN_DOWN:
+		return !node_is_running(m, n) && !is_removed(m, n);
+	case WHEN_SILENT:
+		return !node_answers(n);
+	case WHEN_NOT_STOPPED:
+		return node_presence(n) != PRESENCE_REFUSED || node_is_running(m, n);
+	case WHEN_MASTER:
+		return node_says_master(n);
+	case WHEN_NOT_MASTER:
+		return !node_says_master(n);
+	case WHEN_LISTED:
+		return !membership_is_unlisted(m, n);
+	case WHEN_ENDPOINT:
+		return has_endpoint(m, g);
+	case WHEN_KEYS_FILL_MEMORY:
+		return n->info.maxmemory_bytes <= 0 ||
+		       (node_buffers_percent(n) == 0 && !has_large_bus_buffers(&n->info));
+	case WHEN_SPARE_REPLICA:
+		return has_spare_replica(m, g);
+	case WHEN_NO_SPARE_REPLICA:
+		return !has_spare_replica(m, g);
+	case WHEN_UNGUARDED:
+		return is_unguarded(m, g);
+	case WHEN_GUARD_STOPS_ONLY_MASTER:
+		return guard_stops_only_master(m, g, n);
+	}
+	return true;
+}
