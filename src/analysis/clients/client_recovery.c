@@ -213,16 +213,6 @@ static void record_redoubts(const struct model *m, struct group *g, const struct
 	c->writers = min_i64(c->writers, clients);
 }
 
-int64_t client_recovery_redoubt_connections(const struct model *m, const struct node *n)
-{
-	const struct group *g = model_group(m, n->group_id);
-	const struct probe *probe = g ? probe_of(g) : NULL;
-
-	return (n->link.state == LINK_UP) + (n->event_link.state == LINK_UP) +
-	       (probe && model_node_resolve(m, probe->node_id) == n->id) +
-	       (g ? g->comeback.redoubts : 0);
-}
-
 static void sample_master(const struct model *m, struct group *g, const struct node *master)
 {
 	struct comeback *c = &g->comeback;

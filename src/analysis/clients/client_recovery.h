@@ -54,8 +54,6 @@ bool client_recovery_has_writes(const struct group *g, int64_t since_ms, int64_t
  */
 void client_recovery_update(struct model *m, struct group *g, bool refuses);
 
-/* Counts the connections with which this and other redoubts monitor n. */
-int64_t client_recovery_redoubt_connections(const struct model *m, const struct node *n);
 /* True if CLIENT LIST should show which of the few connections of n belong to other redoubts. */
 bool client_recovery_needs_list(const struct model *m, const struct node *n);
 

@@ -8,10 +8,10 @@
 #include "base/number.h"
 #include "base/string_map.h"
 #include "base/text.h"
-#include "analysis/clients/client_recovery.h"
 #include "analysis/failover/readiness_votes.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host_private.h"
+#include "model/probe/probe.h"
 #include "model/short_names.h"
 #include "analysis/state/server_state.h"
 
@@ -273,7 +273,8 @@ size_t host_count_ready_nodes(const struct model *m, const struct host *h, char 
 static int64_t clients_of(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
-	int64_t others = client_recovery_redoubt_connections(m, n);
+	const struct probe *probe = g ? probe_of(g) : NULL;
+	int64_t others = 1 + (n->event_link.state == LINK_UP) + (g ? g->comeback.redoubts : 0);
 	if (!node_answers(n) || n->info.connected_clients == FACT_UNKNOWN)
 		return FACT_UNKNOWN;
 	if (g && g->view_count > 0) {
@@ -282,6 +283,7 @@ static int64_t clients_of(const struct model *m, const struct node *n, int64_t n
 		others += 2 * (int64_t)(votes.usable + votes.tilted);
 	}
 	others += server_last_role(n) == ROLE_REPLICA && server_was_linked(n);
+	others += probe && model_node_resolve(m, probe->node_id) == n->id;
 	return n->info.connected_clients > others ? n->info.connected_clients - others : 0;
 }
 
