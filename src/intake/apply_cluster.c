@@ -11,6 +11,7 @@
 #include "model/cluster/cluster_store.h"
 #include "model/cluster/bus_reports.h"
 #include "model/address.h"
+#include "model/cluster/masterless.h"
 #include "model/cluster/reset.h"
 #include "model/change.h"
 #include "model/route.h"
@@ -476,6 +477,8 @@ void apply_cluster_nodes(struct model *m, const struct observation *obs, struct 
 		list_replicas_again(m, d);
 	failure_reports_record_missing(m, d, n, f);
 	note_lost_owner(m, d->cluster, f);
+	if (masterless_correct_role(m, n, &n->info))
+		m->changed |= TOPIC_TOPOLOGY | TOPIC_HEALTH;
 	if (slot_map_update(m, d, n, f, obs->sent_ms)) {
 		d->regroup = true;
 		cluster_judge_state(m, d);

@@ -7,11 +7,13 @@
 #include "base/text.h"
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
+#include "model/cluster/masterless.h"
 #include "model/cluster/reset.h"
 #include "model/copies/copy_record.h"
 #include "model/replication/catch_up.h"
 #include "model/replication/lag_meter.h"
 #include "model/replication/shared_history.h"
+#include "model/replication/stale_replica.h"
 #include "model/connect_probe.h"
 #include "model/store.h"
 #include "model/series.h"
@@ -148,7 +150,9 @@ static void apply_own_master(struct model *m, struct node *n, const struct info_
 	if (d->kind == KIND_CLUSTER || alias_is_taken(m, n, f) || info_awaits_manager(m, f))
 		return;
 	struct node *up = node_by_addr(m, &f->master);
-	if (up == NULL || d->kind == KIND_REPLICATION)
+	if (up == NULL && node_is_stale_replica(n))
+		n->claimed_ms = m->now_ms; /* that address is no member */
+	else if (up == NULL || d->kind == KIND_REPLICATION)
 		up = node_obtain(m, d->id, &f->master, false);
 	if (up != NULL && up->deployment_id == n->deployment_id)
 		n->claimed_ms = m->now_ms;
@@ -335,7 +339,9 @@ void apply_info(struct model *m, const struct observation *obs, struct node *n)
 	bool first = n->info_at_ms == 0;
 	apply_mode(m, n, f);
 	correct_loading_role(m, n, &facts);
+	masterless_correct_role(m, n, &facts);
 	if (!n->is_sentinel) {
+		stale_replica_observe(m, n, f);
 		capture_note(m, n, f);
 		node_note_replacement(m, n, f->role);
 		apply_own_role(m, n, f, first);

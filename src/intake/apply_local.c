@@ -2,6 +2,7 @@
 #include "base/text.h"
 #include "model/host_names.h"
 #include "model/inventory/apply_labels.h"
+#include "model/plan/relation.h"
 #include "model/store.h"
 #include "model/switchover/unfinished_switchover.h"
 #include "analysis/replication/redundancy.h"
@@ -55,6 +56,9 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 		return true;
 	case ASK_ANSWER:
 		answer_apply(m, n, f);
+		return true;
+	case ASK_RELATION:
+		relation_apply(m, n, f);
 		return true;
 	case ASK_REPLICAS:
 		redundancy_set(m, n, f);

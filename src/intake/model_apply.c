@@ -26,6 +26,8 @@
 #include "model/alias.h"
 #include "analysis/reach/access.h"
 #include "model/endpoint/virtual_ip.h"
+#include "model/plan/relation.h"
+#include "model/replication/stale_replica.h"
 
 #define NEWLY_LATE_MS 500 /* longer than from one tick to the next */
 #define SWEEP_EVERY_MS 1000
@@ -199,6 +201,8 @@ unsigned model_tick(struct model *m, int64_t now_ms, int64_t wall_ms)
 		if (m->failovers_live > 0)
 			failovers_expire(m);
 	}
+	stale_replicas_update(m);
+	relations_update(m);
 	regroup_all(m);
 	client_endpoints_update(m);
 	return end_change(m, NULL);
@@ -295,6 +299,8 @@ static unsigned apply_observation(struct model *m, const struct observation *obs
 		/* Of who answers in its place only INFO is looked at: whether that is over. */
 		if (obs->answer == ANSWER_OK && (n->leads_to == 0 || obs->question == ASK_INFO))
 			dispatch(m, obs, n);
+		else if (obs->question == ASK_INFO && obs->answer == ANSWER_REFUSED && m->rules >= RULES_1_8)
+			node_join_twin(m, n);
 	}
 	regroup_all(m);
 	alias_observe(m, node_get(m, obs->node_id));

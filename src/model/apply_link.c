@@ -158,7 +158,7 @@ static void command_link_update(struct model *m, const struct observation *obs, 
 		n->returned_ms = m->now_ms;
 	if (turned || before == PRESENCE_UNASKED)
 		change_note(m, n);
-	if (n->link.state == LINK_FAILED && n->run_id[0] == '\0')
+	if (n->link.state == LINK_FAILED || (m->rules >= RULES_1_8 && n->link.state > LINK_LOST))
 		node_join_twin(m, n);
 	n = node_get(m, n->id);
 	struct deployment *d = deployment_get(m, n->deployment_id);
@@ -451,6 +451,7 @@ void apply_answer(struct model *m, const struct observation *obs, struct node *n
 	if (obs->rtt_us > STALL_MS * 1000)
 		n->link.resumed_ms = m->now_ms;
 	n->link.last_reply_ms = m->now_ms;
+	n->has_reported_watchers |= obs->question == ASK_SENTINEL_WATCHERS;
 	denials_answer(n, obs);
 	if (obs->question == ASK_CONFIG)
 		config_answer(m, obs, n);

@@ -224,17 +224,8 @@ static void merge_names(struct deployment *keep, const struct deployment *drop)
 	memcpy(keep->name, drop->name, sizeof(keep->name));
 }
 
-void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
+void deployment_absorb(struct model *m, struct deployment *keep, struct deployment *drop)
 {
-	struct deployment *a = deployment_get(m, a_id), *b = deployment_get(m, b_id);
-	if (a == NULL || b == NULL || a == b)
-		return;
-	/* The one that knows more keeps its groups. */
-	struct deployment *keep = kind_rank(b->kind) > kind_rank(a->kind) ||
-					  (b->kind == a->kind && b->id < a->id) ?
-				      b :
-				      a;
-	struct deployment *drop = keep == a ? b : a;
 	take_members(m, keep, drop);
 	if (drop->listed_ms > keep->listed_ms)
 		keep->listed_ms = drop->listed_ms;
@@ -255,6 +246,18 @@ void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
 	drop->gone = true;
 	keep->regroup = true;
 	m->changed |= TOPIC_NODES | TOPIC_TOPOLOGY;
+}
+
+void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id)
+{
+	struct deployment *a = deployment_get(m, a_id), *b = deployment_get(m, b_id);
+	if (a == NULL || b == NULL || a == b)
+		return;
+	/* The one that knows more keeps its groups. */
+	if (kind_rank(b->kind) > kind_rank(a->kind) || (b->kind == a->kind && b->id < a->id))
+		deployment_absorb(m, b, a);
+	else
+		deployment_absorb(m, a, b);
 }
 
 /* --- targets --------------------------------------------------------------------------------- */

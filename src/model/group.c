@@ -13,6 +13,7 @@
 #include "model/change.h"
 #include "model/phase.h"
 #include "model/failover/manager.h"
+#include "model/replication/stale_replica.h"
 
 /* Longer chains of replicas than this are cycles. */
 #define CHAIN_MAX 16
@@ -533,7 +534,7 @@ static void regroup_replication(struct model *m, struct deployment *d, const uin
 		for (size_t i = 0; i < d->member_count; i++) {
 			struct node *n = member_at(m, d, i);
 			if (n->group_id != 0 || n->is_sentinel || n->upstream_id != 0 || node_awaits_manager(m, n) ||
-			    is_outdated_root(m, d, n, old_groups[i]) ||
+			    node_is_stale_replica(n) || is_outdated_root(m, d, n, old_groups[i]) ||
 			    lead_rank(m, d, n, old_groups[i], old_groups) != rank)
 				continue;
 			struct group *g = rank == LEADS_NO_MORE ? successors_group(m, d, n) : NULL;
@@ -552,6 +553,7 @@ static void regroup_replication(struct model *m, struct deployment *d, const uin
 			}
 			group_for_master(m, d, n, old_groups[i]);
 		}
+		stale_replicas_place(m, d);
 		adopt_followers(m, d);
 	}
 	for (size_t i = 0; i < d->member_count; i++) {
@@ -617,6 +619,7 @@ void deployment_regroup(struct model *m, struct deployment *d)
 			empty_unmonitored_groups(d);
 		groups_place_listed(m, d);
 		groups_place_unlisted(m, d, old_groups);
+		stale_replicas_place(m, d);
 		adopt_followers(m, d);
 	} else if (d->kind == KIND_CLUSTER)
 		regroup_cluster(m, d, old_groups);

@@ -155,12 +155,14 @@ bool members_are_clones(const struct model *m, const struct node *known, const s
 	       m->now_ms - known->link.last_reply_ms < MAY_COME_BACK_MS;
 }
 
-/* --- host names of servers that are down ------------------------------------------------------------- */
+/* --- host names of servers without INFO -------------------------------------------------------------- */
 
-/* Who answers is known by its run id. */
-static bool is_silent(const struct node *n)
+/* A server that answers INFO is known by its run id. One that refuses it, as during a script, is not. */
+static bool is_unidentified(const struct model *m, const struct node *n)
 {
-	return n != NULL && n->link.state != LINK_UP && n->run_id[0] == '\0' && endpoint_is_set(&n->addr);
+	if (n == NULL || n->run_id[0] != '\0' || !endpoint_is_set(&n->addr))
+		return false;
+	return n->link.state != LINK_UP || (m->rules >= RULES_1_8 && node_refusal(n, ASK_INFO) != NULL);
 }
 
 /* A name of several servers is none of theirs: of each family only one address counts. */
@@ -186,7 +188,7 @@ void apply_resolved(struct model *m, const struct observation *obs, struct node 
 		node_add_key(m, n, "", endpoint_format(&ep, text));
 	}
 	text_format(n->host_addrs, sizeof(n->host_addrs), "%s", obs->u.addrs);
-	if (!is_silent(n))
+	if (!is_unidentified(m, n))
 		return;
 	for (const char *at = obs->u.addrs; *at != '\0'; at += *at == ' ') {
 		size_t len = strcspn(at, " ");
@@ -202,7 +204,7 @@ static struct node *twin_by_name(const struct model *m, const struct node *n)
 	for (const struct node_key *key = n->keys; key != NULL; key = key->next) {
 		const char *at = strstr(key->text, "/" RESOLVED);
 		struct node *twin = at != NULL ? node_by_key(m, "", at + 1 + strlen(RESOLVED)) : NULL;
-		if (twin != n && is_silent(twin))
+		if (twin != n && is_unidentified(m, twin))
 			return twin;
 	}
 	return NULL;
@@ -211,10 +213,10 @@ static struct node *twin_by_name(const struct model *m, const struct node *n)
 void node_join_twin(struct model *m, struct node *n)
 {
 	char text[ENDPOINT_TEXT_BYTES];
-	if (!is_silent(n))
+	if (!is_unidentified(m, n))
 		return;
 	struct node *twin = node_by_key(m, RESOLVED, endpoint_format(&n->addr, text));
-	if (twin == n || !is_silent(twin))
+	if (twin == n || !is_unidentified(m, twin))
 		twin = twin_by_name(m, n);
 	if (twin != NULL && twin != n && (twin->deployment_id == n->deployment_id || twin->is_target || n->is_target))
 		node_merge(m, n, twin);

@@ -70,6 +70,7 @@ libmodel_a_SOURCES += \
 	src/model/cluster/event_sources.c \
 	src/model/cluster/failure_reports.c \
 	src/model/cluster/functions.c src/model/cluster/functions.h \
+	src/model/cluster/masterless.c src/model/cluster/masterless.h \
 	src/model/cluster/migrations.c src/model/cluster/migrations.h \
 	src/model/cluster/nodes_digest.c src/model/cluster/nodes_digest.h \
 	src/model/cluster/reset.c src/model/cluster/reset.h \
@@ -150,6 +151,7 @@ libmodel_a_SOURCES += \
 
 libmodel_a_SOURCES += \
 	src/model/plan/answer.c src/model/plan/answer.h \
+	src/model/plan/relation.c src/model/plan/relation.h \
 	src/model/poll/poll_lag.c src/model/poll/poll_lag.h
 
 libmodel_a_SOURCES += \
@@ -166,6 +168,7 @@ libmodel_a_SOURCES += \
 	src/model/replication/lag_meter.c src/model/replication/lag_meter.h \
 	src/model/replication/lineage.c \
 	src/model/replication/shared_history.c src/model/replication/shared_history.h \
+	src/model/replication/stale_replica.c src/model/replication/stale_replica.h \
 	src/model/replication/link_age.c src/model/replication/link_age.h \
 	src/model/replication/rdb_version.c src/model/replication/rdb_version.h \
 	src/model/replication/second_master.c src/model/replication/second_master.h

@@ -77,6 +77,11 @@ union local_facts {
 		int64_t kind;
 		const char *by;
 	} answer;
+	/* ASK_RELATION: whether the node and another are one deployment; see model/plan/relation.h. */
+	struct {
+		int64_t kind, other_id;
+		const char *by;
+	} relation;
 	/* ASK_HOST_NAME: the name of the node's numeric address (host_names.h); "": it has none. */
 	const char *host_name;
 };

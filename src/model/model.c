@@ -109,6 +109,7 @@ void store_free(struct model *m)
 	free(m->deployments);
 	free(m->acks);
 	free(m->retired);
+	free(m->relations);
 	free(m->endpoints);
 	event_log_free(m->events);
 	free(m);

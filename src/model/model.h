@@ -261,6 +261,12 @@ struct link_age {
 	int64_t since_ms;        /* 0: unknown */
 };
 
+/* A replica that only its replication id places in a group: model/replication/stale_replica.h. */
+struct stale_replica {
+	uint32_t master_id;      /* 0: it is no such replica */
+	bool may_have_own_data;  /* it is writable, was parked, or has had more keys than that master */
+};
+
 enum restart_cause { RESTART_UNKNOWN, RESTART_LOADING, RESTART_DISK };
 
 struct node {
@@ -281,6 +287,9 @@ struct node {
 	bool is_stranger;        /* it joined its plain set only because a master was told to follow it */
 	bool is_hidden;          /* redoubt's access never let it query the node: analysis/reach/access.h */
 	bool was_reset;          /* taken out of its cluster: that it lists itself makes it no member */
+	bool joined_by_answer;   /* only the answer "same" put it into its deployment: model/plan/relation.h */
+	bool has_reported_watchers; /* it has answered or refused the request for `watchers` */
+	struct stale_replica stale;
 	/* Scans over all nodes read these, so they share the first cache lines. */
 	int64_t info_at_ms;
 	int64_t role_fast_at_ms;

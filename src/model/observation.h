@@ -79,7 +79,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_BACKUP_PAUSE, "backup pause") \
 	X(ASK_DETACHED, "detached")                     /* since format 9 */ \
 	X(ASK_HOST_NAME, "host name")                   /* since format 10 */ \
-	X(ASK_COMMAND_INFO, "command info")             /* arg: a command; model/clients/command_traits.h */
+	X(ASK_COMMAND_INFO, "command info")             /* arg: a command; model/clients/command_traits.h */ \
+	X(ASK_RELATION, "relation")                     /* a local fact, since format 11 */
 
 enum question {
 #define X(id, name) id,

@@ -51,7 +51,7 @@ struct model *store_new(size_t event_capacity, const struct store_listener *list
 void store_free(struct model *m);
 
 /* Entries of a recording name nodes by id, so a replay must add, merge and remove nodes as the recording release did. */
-enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_1_7, RULES_CURRENT = RULES_1_7 };
+enum model_rules { RULES_1_4, RULES_1_5, RULES_1_6, RULES_1_7, RULES_1_8, RULES_CURRENT = RULES_1_8 };
 
 struct model {
 	const struct store_listener *listener;
@@ -91,6 +91,8 @@ struct model {
 	enum model_rules rules;
 	struct retired_target *retired; /* model/retired_targets.h; owned */
 	size_t retired_count, retired_cap;
+	struct relation *relations;   /* model/plan/relation.h; owned */
+	size_t relation_count, relation_cap;
 	int64_t late_after_ms;
 	int64_t poll_lag_ms;          /* poll_lag.h */
 	int64_t swept_ms;             /* last look for members that nobody lists */
@@ -145,6 +147,8 @@ struct node *node_merge(struct model *m, struct node *a, struct node *b);
 void node_part(struct model *m, struct node *n);
 void node_remove(struct model *m, struct node *n);
 void deployment_merge(struct model *m, uint32_t a_id, uint32_t b_id);
+/* The same, if the caller chooses which one keeps its groups. That one must not be of a lesser kind. */
+void deployment_absorb(struct model *m, struct deployment *keep, struct deployment *drop);
 /* --- deployments (deployment.c) --- */
 struct deployment *deployment_new(struct model *m);
 void deployment_release(struct model *m, struct deployment *d); /* its groups and its cluster */
@@ -278,7 +282,7 @@ void members_exchange(struct model *m, struct node *n, struct node *other);
 bool members_are_clones(const struct model *m, const struct node *known, const struct node *n);
 /* What its host name stands for here. */
 void apply_resolved(struct model *m, const struct observation *obs, struct node *n);
-/* It cannot be reached: the same server may be listed by its name as well, or by its address. */
+/* It does not say who it is: the same server may be listed by its name as well, or by its address. */
 void node_join_twin(struct model *m, struct node *n);
 /* After a Sentinel's word on a group: its master is there, with an address or without. */
 void group_claim_master(struct model *m, const struct group *g);

@@ -11,6 +11,8 @@
 #include "model/server_kind.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
+#include "analysis/copies/copies.h"
+#include "model/cluster/masterless.h"
 #include "model/cluster/migrations.h"
 #include "analysis/state/transition.h"
 #include "model/address.h"
@@ -160,6 +162,19 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 
+/* A replica that cannot name its master's address is in no group, so only the copies compare. */
+static const struct node *better_heir(const struct model *m, const struct node *a,
+				      const struct node *b)
+{
+	const struct group *g = model_group(m, b->group_id);
+
+	if (g && a->group_id != 0)
+		return ranking_better(m, g, RANK_FOR_RECOVERY, a, b);
+	const struct copy ours = copy_of(m, a), theirs = copy_of(m, b);
+
+	return copy_rank(m, &ours, &theirs) >= 0 ? a : b;
+}
+
 /*
  * Finds slots whose master was replaced by a new node. Names the replica with the best copy,
  * because other replicas may have synced from the new, empty node.
@@ -177,11 +192,8 @@ static void find_replaced_owner(const struct model *m, const struct deployment *
 	if (n && node_answers(n) && n->member && n->member->self_ms >= n->link.since_ms)
 		return;
 	for (size_t at = 0; (n = model_next_member(m, d->id, &at));)
-		if (n->member && node_says_replica(n) &&
-		    strcmp(n->member->master_id, d->cluster->lost_owner) == 0 &&
-		    model_group(m, n->group_id))
-			best = ranking_better(m, model_group(m, n->group_id), RANK_FOR_RECOVERY,
-					      best, n);
+		if (node_replicates_lost_owner(m, n) && node_says_replica(n))
+			best = best ? better_heir(m, best, n) : n;
 	p = problem_add(list, PROBLEM_OWNER_REPLACED, NULL, 0);
 	p->count = d->cluster->lost_owner_slots;
 	p->other_id = best ? best->id : 0;

@@ -25,6 +25,7 @@
 #include "analysis/state/group_state.h"
 #include "model/sentinel/sides.h"
 #include "model/failover/manager.h"
+#include "model/plan/relation.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -369,6 +370,7 @@ void find_shared_history(const struct model *m, const struct node *n, struct pro
 	if (!peer || peer->deployment_id != n->deployment_id || n->repointed_ms != 0 ||
 	    peer->repointed_ms != 0)
 		return;
-	if (model_deployment(m, n->deployment_id)->named && is_second_of(m, n, peer))
+	if (deployment_is_declared(m, model_deployment(m, n->deployment_id)) &&
+	    is_second_of(m, n, peer))
 		problem_add(list, PROBLEM_SHARED_HISTORY, n, 0)->other_id = peer->id;
 }

@@ -9,6 +9,7 @@
 #include "app/history/history_files.h"
 #include "model/history/history_import.h"
 #include "model/history/import_copies.h"
+#include "model/plan/relation.h"
 #include "app/history/history_store.h"
 #include "io/recording/recording_writer.h"
 #include "app/recording/replay.h"
@@ -48,6 +49,7 @@ static bool import_model(struct app *app, struct model *old, int64_t old_now_ms,
 
 	if (!import_copies(app->model, old, clock_mono_ms() - gap_ms - old_now_ms, gap_ms))
 		return false;
+	relations_import(app->model, old);
 	if (!app->history)
 		return true;
 	if (!history_import(app->model, old, old_now_ms, old_wall_ms, clock_mono_ms(),

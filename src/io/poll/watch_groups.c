@@ -171,7 +171,7 @@ struct entry *watch_sentinel_in_turn(const struct watch *w, const struct group *
 
 static void ask_first(struct watch *w, struct entry *e, struct first_words *f, const struct group *g)
 {
-	for (unsigned q = 0; q < ASK_COUNT; q++) {
+	for (unsigned q = 0; q < QUESTION_BITS; q++) {
 		uint64_t bit = QUESTION_BIT(q);
 
 		if (!(watch_group_questions & bit) || (f->asked & bit))

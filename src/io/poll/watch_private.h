@@ -17,7 +17,8 @@ struct nodes_digest {
 };
 
 #define QUESTION_BIT(q) (UINT64_C(1) << (q))
-_Static_assert(ASK_COUNT <= 64, "an entry has a bit for each question");
+#define QUESTION_BITS   ASK_RELATION /* from this one on, they are local facts */
+_Static_assert(QUESTION_BITS <= 64, "an entry has a bit for each question that is sent");
 
 struct request_budget { /* watch_budget.c */
 	double spare;      /* requests, as of at_ms and the link's request number `count` */

@@ -1,6 +1,7 @@
 /* What is in a key frame: every member of every struct of the model, with how it is written or why it
  * is not. The names are the format: a member that is renamed is another one. */
 #include "model/endpoint/client_endpoint.h"
+#include "model/plan/relation.h"
 #include "model/retired_targets.h"
 #include "model/failover/failovers.h"
 #include "io/recording/keyframe_fields.h"
@@ -92,6 +93,20 @@ static const struct state_field fields_retired_target[] = {
 };
 RECORD_OF(retired_target, retired_target, NULL);
 
+static const struct state_field fields_relation_side[] = {
+	RECORD(relation_side, master, endpoint),
+	RECORD(relation_side, target, endpoint),
+};
+RECORD_OF(relation_side, relation_side, NULL);
+
+static const struct state_field fields_relation[] = {
+	INT(relation, kind, 0, ANSWER_SEPARATE),
+	INT(relation, profile, 0, UINT32_MAX),
+	RECORD(relation, one, relation_side),
+	RECORD(relation, other, relation_side),
+};
+RECORD_OF(relation, relation, NULL);
+
 static const struct state_field fields_model[] = {
 	/* First: ids are checked against them. */
 	BYTES("node ids", "node_count node_cap", node_ids),
@@ -124,6 +139,7 @@ static const struct state_field fields_model[] = {
 	{ MEMBER(model, leave_after_ms), .type = STATE_INT, .high = STATE_LIMIT, .fallback = 30000 },
 	INT_AS("keeps_nodes_in_gaps", model, rules, RULES_1_4, RULES_CURRENT),
 	LIST(model, retired, retired_count, retired_cap, retired_target),
+	LIST(model, relations, relation_count, relation_cap, relation),
 	TIME(model, swept_ms),
 	NOT_SAVED("imported_copies", "the nodes' records are"),
 	NOT_SAVED("adopted", "its events and failovers are"),
@@ -209,6 +225,7 @@ const struct state_record *const state_records[] = {
 	&state_record_client_endpoint, &state_record_endpoint_spec, &state_record_destination,
 	&state_record_error_run, &state_record_culprit, &state_record_capture, &state_record_group_writes,
 	&state_record_comeback, &state_record_node_answer, &state_record_retired_target,
+	&state_record_stale_replica, &state_record_relation, &state_record_relation_side,
 	&state_record_clients, &state_record_application, &state_record_connection,
 	&state_record_load_past, &state_record_load_point, &state_record_past_stop,
 	&state_record_open_slot, &state_record_slot_range, &state_record_logged_problem, &state_record_problem_log, &state_record_contact, &state_record_gap,

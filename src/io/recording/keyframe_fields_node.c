@@ -428,6 +428,12 @@ static const struct state_field fields_capture[] = {
 };
 RECORD_OF(capture, capture, NULL);
 
+static const struct state_field fields_stale_replica[] = {
+	NODE(stale_replica, master_id),
+	BOOL(stale_replica, may_have_own_data),
+};
+RECORD_OF(stale_replica, stale_replica, NULL);
+
 static const struct state_field fields_node_answer[] = {
 	INT(node_answer, kind, 0, ANSWER_RECOVER),
 	INT(node_answer, wall_ms, 0, STATE_LIMIT),
@@ -592,6 +598,9 @@ static const struct state_field fields_node[] = {
 	BOOL(node, has_served),
 	TIME(node, rejoined_ms),
 	BOOL(node, is_stranger),
+	BOOL(node, joined_by_answer),
+	BOOL(node, has_reported_watchers),
+	RECORD(node, stale, stale_replica),
 	NOT_SAVED("gone", "gone ones are freed before anybody saves"),
 	BYTES("keys", "keys", keys),
 	RECORD(node, addr, endpoint),

@@ -48,6 +48,8 @@ static const struct {
     [ASK_DROP_TARGET] = FIELDS({LOCAL_END, 0, 0}),
     [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_RECOVER), TEXT(answer.by)),
     [ASK_HOST_NAME] = FIELDS(TEXT(host_name)),
+    [ASK_RELATION] = FIELDS(NUMBER(relation.kind, ANSWER_SEPARATE),
+			    NUMBER(relation.other_id, UINT32_MAX), TEXT(relation.by)),
 };
 
 const struct local_field *local_fields(enum question q)

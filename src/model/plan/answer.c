@@ -17,6 +17,8 @@ static const struct {
     [ANSWER_SAVED] = {"saved", "its data is backed up"},
     [ANSWER_DISCARD] = {"discard", "give up its data, and let it resync"},
     [ANSWER_RECOVER] = {"recover", "it can return; interrupt the service for its data"},
+    [ANSWER_SAME] = {"same", "the two are one deployment"},
+    [ANSWER_SEPARATE] = {"separate", "the two are separate deployments"},
 };
 
 enum operator_answer answer_of(const struct node *n)
@@ -39,6 +41,11 @@ bool answer_allows_resync(const struct node *n)
 	return answer_of(n) == ANSWER_SAVED || answer_of(n) == ANSWER_DISCARD ||
 	       ((answer_of(n) == ANSWER_OFF || answer_of(n) == ANSWER_RECOVER) &&
 		n->copy.backup_ms != 0);
+}
+
+bool answer_is_relation(enum operator_answer answer)
+{
+	return answer == ANSWER_SAME || answer == ANSWER_SEPARATE;
 }
 
 const char *answer_name(enum operator_answer answer)

@@ -19,6 +19,9 @@ enum operator_answer {
 	ANSWER_SAVED,   /* its data was backed up: it may be overwritten, but can still be chosen */
 	ANSWER_DISCARD, /* its data is given up; the server itself rejoins as a replica */
 	ANSWER_RECOVER, /* its copy can return, and is worth an interruption of the service */
+	/* These are about two deployments (relation.h), so no node has them. */
+	ANSWER_SAME,
+	ANSWER_SEPARATE,
 };
 
 /* An answer, and the state of the server that it refers to. */
@@ -35,6 +38,8 @@ enum operator_answer answer_of(const struct node *n);
 bool answer_is_off(const struct node *n);
 /* True for saved, for off or recover after saved, and for discard. */
 bool answer_allows_resync(const struct node *n);
+/* True for same and for separate. */
+bool answer_is_relation(enum operator_answer answer);
 /* Returns the word that :answer takes. */
 const char *answer_name(enum operator_answer answer);
 const char *answer_meaning(enum operator_answer answer);

@@ -19,7 +19,7 @@ static bool continues(const struct info_facts *a, const struct info_facts *b)
 	       (strcmp(a->replid2, b->replid) == 0 || strcmp(a->replid2, b->replid2) == 0);
 }
 
-static bool share_history(const struct node *a, const struct node *b)
+bool masters_share_history(const struct node *a, const struct node *b)
 {
 	return a != b && may_share(a) && may_share(b) &&
 	       (continues(&a->info, &b->info) || continues(&b->info, &a->info));
@@ -41,7 +41,7 @@ void shared_history_observe(struct model *m, struct node *n)
 	for (size_t i = 0; i < m->node_count; i++) {
 		struct node *other = m->nodes[i];
 
-		if (!other || other->gone || !share_history(n, other))
+		if (!other || other->gone || !masters_share_history(n, other))
 			continue;
 		offer_peer(m, n, other);
 		offer_peer(m, other, n);
@@ -52,5 +52,5 @@ const struct node *shared_history_peer(const struct model *m, const struct node 
 {
 	const struct node *peer = model_node(m, n->history_peer_id);
 
-	return peer && node_answers(peer) && share_history(n, peer) ? peer : NULL;
+	return peer && node_answers(peer) && masters_share_history(n, peer) ? peer : NULL;
 }

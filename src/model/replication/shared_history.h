@@ -7,6 +7,8 @@
 
 #include "model/model.h"
 
+/* True if one of the two masters has the current or previous id of the other as its previous id. */
+bool masters_share_history(const struct node *a, const struct node *b);
 /* Call after n's role or replication ids have changed. */
 void shared_history_observe(struct model *m, struct node *n);
 /* Returns a responding master that shares the history of master n; or NULL. */

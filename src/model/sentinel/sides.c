@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "model/plan/relation.h"
 #include "model/server_timing.h"
 #include "model/store.h"
 
@@ -399,7 +400,8 @@ const struct group *group_with_same_name(const struct model *m, const struct gro
 	for (size_t i = 0; i < m->deployment_count; i++) {
 		struct deployment *d = m->deployments[i];
 
-		if (d != own && is_discovered(d) && group_find(d, g->name))
+		if (d != own && is_discovered(d) && group_find(d, g->name) &&
+		    relation_between(m, own, d) != ANSWER_SEPARATE)
 			return group_find(d, g->name);
 	}
 	return NULL;

@@ -4,6 +4,7 @@
 
 #include "analysis/failover/forecast.h"
 #include "analysis/sentinel/agreement_verdict.h"
+#include "model/store.h"
 #include "tests/unit/helpers/observe.h"
 #include "analysis/plan/plan.h"
 #include "analysis/replication/obsolete.h"
@@ -280,6 +281,36 @@ static void dead_node_is_merged_only_if_name_resolves_unambiguously(void **state
 	}
 }
 
+static void refuse_info(struct world *w, uint32_t id)
+{
+	struct observation o = observe(w, ASK_INFO, id);
+
+	link_state(w, id, LINK_UP, NULL);
+	o.answer = ANSWER_REFUSED;
+	o.error = ERROR_BUSY;
+	o.text = "BUSY Redis is busy running a script";
+	apply(w, &o);
+}
+
+static void blocked_master_is_one_server_by_name_and_address(void **state)
+{
+	(void)state;
+	for (enum model_rules rules = RULES_1_7; rules <= RULES_CURRENT; rules++) {
+		struct world w = world_new();
+		uint32_t named = target_host(&w, "db1", 21001);
+
+		w.m->rules = rules;
+		resolved(&w, named, HOST);
+		refuse_info(&w, named);
+		link_state(&w, target(&w, 21002), LINK_UP, NULL);
+		info_replica(&w, 21002, 21001, 10);
+		refuse_info(&w, id_at(&w, 21001));
+		assert_int_equal(model_deployment_count(w.m), rules == RULES_1_7 ? 2 : 1);
+		assert_int_equal(node_count(&w), rules == RULES_1_7 ? 3 : 2);
+		world_end(&w);
+	}
+}
+
 static void replica_is_repointed_when_its_masters_name_moves(void **state)
 {
 	struct world w = world_new();
@@ -431,6 +462,7 @@ int main(void)
 	    cmocka_unit_test(cluster_replica_gets_its_masters_new_address),
 	    cmocka_unit_test(json_commands_avoid_a_dead_announced_address),
 	    cmocka_unit_test(sentinels_get_the_masters_new_address),
+	    cmocka_unit_test(blocked_master_is_one_server_by_name_and_address),
 	    cmocka_unit_test(replica_is_repointed_when_its_masters_name_moves),
 	    cmocka_unit_test(former_address_of_a_running_replica_is_stale),
 	    cmocka_unit_test(master_known_by_name_and_address_is_one_node),

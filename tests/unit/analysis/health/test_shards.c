@@ -103,6 +103,28 @@ static void failed_owner_without_an_address_is_reported_and_counted(void **state
 	world_end(&w);
 }
 
+/* It replicates from nobody, so its INFO says role:master. */
+static void restarted_replica_of_master_without_address_is_promoted(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	link_state(&w, target(&w, 7006), LINK_UP, NULL);
+	infof(&w, id_at(&w, 7006),
+	      INFO_HEAD "role:master\r\n# Keyspace\r\ndb0:keys=40,expires=0\r\n", "cluster", 7006);
+	cluster_nodes(&w, 7006,
+		      LINE_MASTER(CID1, 7001, "", "", 1, " 0-10922") LOST_C("")
+			  LINE_SLAVE(CID6, 7006, "myself,", "", CID3, 3));
+	assert_true(node_says_replica(node_at(&w, 7006)));
+	assert_has(line_of(&w).todo, "promote 7006");
+	cluster_nodes(&w, 7006,
+		      LINE_MASTER(CID1, 7001, "", "", 1, " 0-10922")
+			  LINE_MASTER(CID6, 7006, "myself,", "", 4, " 10923-16383"));
+	info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, "");
+	assert_true(node_says_master(node_at(&w, 7006)));
+	world_end(&w);
+}
+
 static void new_node_does_not_take_the_slots_of_a_dead_master(void **state)
 {
 	struct world w = world_new();
@@ -192,6 +214,7 @@ int main(void)
 	    cmocka_unit_test(shard_with_one_promotable_replica_is_healthy),
 	    cmocka_unit_test(master_without_nodes_conf_needs_forced_failover),
 	    cmocka_unit_test(failed_owner_without_an_address_is_reported_and_counted),
+	    cmocka_unit_test(restarted_replica_of_master_without_address_is_promoted),
 	    cmocka_unit_test(new_node_does_not_take_the_slots_of_a_dead_master),
 	    cmocka_unit_test(data_loss_does_not_hide_slots_without_an_owner),
 	    cmocka_unit_test(a_node_that_refuses_its_clients_is_not_called_writable),
