@@ -546,12 +546,30 @@ static bool is_due_by_time(const struct ui *ui, int64_t now_ms)
 	return now_ms - ui->frame_ms >= every_ms - 100;
 }
 
+/* Of equally bad deployments, the first target's is shown. */
+void ui_open_on_worst(struct ui *ui)
+{
+	const struct model *m = ui->app->model;
+	enum health worst = HEALTH_OK;
+	struct verdict v;
+	if (!ui->opens_on_worst)
+		return;
+	ui->opens_on_worst = false;
+	FOR_EACH_DEPLOYMENT(d, m) {
+		health_deployment(m, d, app_now_ms(ui->app), &v);
+		if (v.health > worst)
+			ui_show_deployment(ui, d->id);
+		worst = health_worse(worst, v.health);
+	}
+}
+
 /* Discovery ends once: a server that joins later does not bring it back. */
 static void end_discovery(struct ui *ui, int64_t now_ms)
 {
 	if (ui->discovery_ends_ms == 0 || (now_ms < ui->discovery_ends_ms && discovery_is_running(ui->app->model)))
 		return;
 	ui->discovery_ends_ms = ui->attention_ms = 0;
+	ui_open_on_worst(ui);
 	ui_all_stale(ui);
 	ui->dirty = true;
 }

@@ -320,6 +320,7 @@ static void take_key(struct ui *ui, uint32_t key)
 {
 	struct mouse mouse;
 	ui->key_dirty = true;
+	ui->opens_on_worst = false;
 	if (ui_password_key(ui, key))
 		return;
 	if (key_is_mouse(key, &mouse)) {

@@ -186,6 +186,7 @@ struct ui *ui_open(struct app *app, struct buf *err)
 	}
 	if (!ui->headless && app->replay == NULL)
 		ui->discovery_ends_ms = clock_mono_ms() + DISCOVERY_LIMIT_MS;
+	ui->opens_on_worst = app->replay == NULL && o->keys == NULL;
 	app->ui = ui;
 	if (app->demo != NULL && !ui->headless)
 		show_demo_hint(app);
@@ -243,6 +244,7 @@ bool ui_dump(struct ui *ui, struct buf *out, struct buf *err)
 		buf_addstr(err, "--keys: unknown key name");
 		return false;
 	}
+	ui_open_on_worst(ui);
 	/* Twice: heights settle when the panes have their rows. */
 	headless_frame(ui);
 	headless_frame(ui);

@@ -9,6 +9,7 @@
 #include "model/inventory/node_labels.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
+#include "ui/ui_step.h"
 
 #define NEVER_PROMOTED "never-promoted"
 
@@ -79,6 +80,11 @@ bool ui_add_replica(struct ui *ui, const char *argument, struct buf *err)
 	text_format(address, sizeof(address), "%.*s", (int)len, argument);
 	if (len > 0 && !read_address(ui, address, &on.newcomer.addr, err))
 		return false;
+	const struct node *member =
+	    model_find_node(ui->app->model, on.deployment_id, &on.newcomer.addr);
+
+	if (member && !on.newcomer.is_never_promoted && ui_open_attachment(ui, member->id))
+		return true;
 	choose_master(ui, &on);
 	ui_open_sheet(ui, &action_add_replica, &on, false);
 	return true;
@@ -118,6 +124,8 @@ bool ui_replicate(struct ui *ui, const char *argument, struct buf *err)
 {
 	if (argument[0] == '\0' && fits_any_member(ui, &action_replicate))
 		return ui_action_run(ui, action_replicate.name);
+	if (argument[0] == '\0' && ui_open_attachment(ui, 0))
+		return true;
 	return ui_add_replica(ui, argument, err);
 }
 

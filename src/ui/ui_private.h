@@ -124,6 +124,7 @@ struct ui {
 	ev_signal on_winch, on_cont, on_tstp;
 	bool headless;
 	int64_t discovery_ends_ms; /* at the latest; 0: it has ended */
+	bool opens_on_worst;      /* the first deployment to show is not chosen yet, and no key has come */
 	struct ui_replay *replay; /* NULL live */
 	struct history_replay *past; /* what is shown instead of the present; NULL: the present */
 	struct past_search *past_search; /* for a file of the history; NULL: none runs */
@@ -252,6 +253,8 @@ struct action_context ui_action_context(struct ui *ui);
 /* True: the history is shown, and it says so. Its ids mean other servers now, and nothing is done to them. */
 bool ui_refuses_past(struct ui *ui);
 void ui_open_action(struct ui *ui, const struct action_kind *kind);
+/* Shows the deployment with the worst health, if opens_on_worst is still set. */
+void ui_open_on_worst(struct ui *ui);
 /* The key of a failover, which follows line 2. */
 void ui_open_failover(struct ui *ui);
 /* at_once: what asks for no confirmation is sent with it. */

@@ -4,11 +4,16 @@
 
 #include "actions/action/dry_run.h"
 #include "actions/action/nodes.h"
+#include "analysis/failover/ranking.h"
 #include "analysis/maintenance/roll.h"
 #include "analysis/remedy/leads.h"
+#include "analysis/replication/data_loss.h"
+#include "analysis/state/server_state.h"
 #include "app/demo/app_demo.h"
 #include "base/text.h"
+#include "model/cluster/masterless.h"
 #include "model/inventory/node_labels.h"
+#include "model/replication/stale_replica.h"
 #include "output/step_line.h"
 #include "ui/ui_private.h"
 #include "ui/ui_remedies.h"
@@ -207,7 +212,7 @@ void ui_open_commands(struct ui *ui, const struct action_context *on)
 		app_notice(ui->app, HEALTH_UNKNOWN, "no commands: no data node is known yet");
 }
 
-bool ui_open_rescue(struct ui *ui, uint32_t group_id)
+static bool open_direct_rescue(struct ui *ui, uint32_t group_id)
 {
 	const struct deployment *d = model_deployment(ui->app->model, ui->deployment_id);
 	struct plan_step step;
@@ -221,6 +226,103 @@ bool ui_open_rescue(struct ui *ui, uint32_t group_id)
 	const struct action_context on = step_context(&step);
 
 	ui_open_sheet(ui, &action_repoint, &on, false);
+	return true;
+}
+
+/* Finds the first step of that form for the node, or with node_id 0 for any. */
+static bool find_step(struct ui *ui, enum plan_form form, uint32_t node_id, struct plan_step *out)
+{
+	const struct model *m = ui->app->model;
+	const struct recovery_plan *plan =
+	    recovery_plan_of(m, model_deployment(m, ui->deployment_id), app_now_ms(ui->app));
+
+	for (size_t i = 0; i < plan->step_count; i++)
+		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
+			*out = plan_step_at(&plan->steps[i], k);
+			if (out->form == form && (node_id == 0 || out->about.node_id == node_id))
+				return true;
+		}
+	return false;
+}
+
+/*
+ * Returns the selected stale replica, or without a selected replica the best one if no other is
+ * connected. If the master is down or has lost its data, an ordinary failover promotes it instead.
+ */
+static const struct node *stale_candidate(const struct model *m, const struct group *g,
+					  const struct node *selected, int64_t now_ms)
+{
+	const struct node *master = g ? model_node(m, g->master_id) : NULL, *best = NULL;
+	struct data_loss loss;
+
+	if (!master || !server_acts_as_master(master) || data_loss_is_imminent(m, g, now_ms, &loss))
+		return NULL;
+	if (selected && selected != master)
+		return node_is_stale_replica(selected) ? selected : NULL;
+	FOR_EACH_MEMBER(n, m, g)
+		if (master->info.replica_count == 0 && node_is_stale_replica(n) && node_answers(n))
+			best = ranking_better(m, g, RANK_FOR_RECOVERY, best, n);
+	return best;
+}
+
+static bool open_stale_promotion(struct ui *ui, uint32_t group_id, const struct node *selected)
+{
+	const struct model *m = ui->app->model;
+	const struct node *n = stale_candidate(
+	    m, model_group(m, group_id),
+	    selected && selected->group_id == group_id ? selected : NULL, app_now_ms(ui->app));
+
+	if (!n)
+		return false;
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id,
+	    .group_id = group_id,
+	    .node_id = n->id,
+	    .step = {.intent = INTENT_DETACH, .kind = PLAN_PROMOTE, .node_id = n->id}};
+
+	ui_open_sheet(ui, &action_repoint, &on, false);
+	return true;
+}
+
+static bool open_orphan_promotion(struct ui *ui, const struct node *selected)
+{
+	struct plan_step step;
+
+	if (selected && !node_replicates_lost_owner(ui->app->model, selected))
+		return false;
+	if (!find_step(ui, STEP_PROMOTE_ORPHAN, 0, &step))
+		return false;
+	ui_open_step(ui, &step);
+	return true;
+}
+
+bool ui_open_rescue(struct ui *ui, uint32_t group_id)
+{
+	if (open_direct_rescue(ui, group_id))
+		return true;
+	if (ui->past)
+		return false;
+	const struct node *selected =
+	    ui_is_selected_by_hand(ui)
+		? model_node(ui->app->model, ui_selection_context(ui).node_id)
+		: NULL;
+
+	return open_stale_promotion(ui, group_id, selected) || open_orphan_promotion(ui, selected);
+}
+
+bool ui_open_attachment(struct ui *ui, uint32_t node_id)
+{
+	struct plan_step step, backup;
+
+	if (!find_step(ui, STEP_REPLICATE, node_id, &step) ||
+	    !plan_attaches_stale_replica(ui->app->model, &step))
+		return false;
+	if (step.is_ready || !find_step(ui, STEP_BACK_UP, step.about.node_id, &backup)) {
+		ui_open_step(ui, &step);
+		return true;
+	}
+	ui_open_step(ui, &backup);
+	app_notice(ui->app, HEALTH_WARNING, "back it up first: it may have data of its own");
 	return true;
 }
 

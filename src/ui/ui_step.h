@@ -18,8 +18,17 @@ void ui_open_finding(struct ui *ui, const struct finding *f);
 bool ui_open_fact(struct ui *ui);
 /* :to-copy lists the remedies of the selection or of the next step, and some general commands. */
 void ui_open_commands(struct ui *ui, const struct action_context *on);
-/* Opens the urgent promotion that the Sentinels would get wrong. False if the group has none. */
+/*
+ * Opens a promotion that no failover of the group would carry out: an urgent one that the Sentinels
+ * would get wrong, of a stale replica beside its running master, or of a cluster replica whose master
+ * has no address. False if `f` means none of these.
+ */
 bool ui_open_rescue(struct ui *ui, uint32_t group_id);
+/*
+ * Opens the next step for a stale replica, or with node_id 0 for any: its backup, or else its
+ * attachment. False if the plan has none.
+ */
+bool ui_open_attachment(struct ui *ui, uint32_t node_id);
 /* Writes the step's commands, or else its text, for a shell. */
 void ui_copy_step(struct ui *ui, const struct plan_step *step, struct buf *out);
 /* Adds to a dialog how to carry out the step on the host of its first server. */

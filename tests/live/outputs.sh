@@ -51,6 +51,37 @@ check "frozen, then ]: and no others" eval '! grep -Ew "$A|$A1" "$WORK/frame"'
 check "--dump: the sheet says that nothing is sent" frame_of f 'dump sends nothing'
 check "--dump is not called read-only" eval '! grep -qi read-only "$WORK/frame"'
 
+# --- the first deployment, and a replica without an upstream -----------------------------------------
+
+# B1 has the replication id of B. Without B as a target, its master seems to be down.
+free_ports 1
+DEAD=${PORTS[0]}
+cli "$B1" replicaof 127.0.0.1 "$DEAD" >/dev/null
+first_shown() {
+	redoubt --timeout 30 --dump 110x34 "$@" "127.0.0.1:$A" "127.0.0.1:$B1" | sed -n '1s/.*deployment \([0-9]\) of.*/\1/p'
+}
+equal "the worst deployment is shown first" 2 "$(first_shown)"
+equal "but not with --keys" 1 "$(first_shown --keys 1)"
+if command -v tmux >/dev/null; then
+	screen_redoubt 110x34 --timeout 60 "127.0.0.1:$A" "127.0.0.1:$B1"
+	check "the dashboard opens on the worst deployment" wait_screen 'deployment 2 of 2' 60
+	screen_redoubt 110x34 --timeout 60 "127.0.0.1:$B" "127.0.0.1:$B1"
+	check "the replica is in its master's group" wait_screen "type :replicate to make $B1" 60
+	screen_keys f
+	check "f offers to promote it all the same" wait_screen "$B stays master too" 60
+	leave_sheet
+	type_line replicate
+	wait_screen "$DIALOG_ASKS" 60
+	sheet_listens
+	answer "$(prompted_name)"
+	check ":replicate attaches it" wait_for 60 "its link" linked "$B1"
+	screen_stop
+fi
+cli "$B1" replicaof 127.0.0.1 "$B" >/dev/null
+wait_for 60 "replica is linked" linked "$B1" || bail "replica $B1 synchronises"
+
+# --- keys in one read --------------------------------------------------------------------------------
+
 if command -v tmux >/dev/null; then
 	screen_redoubt 110x34 --timeout 60 "127.0.0.1:$A" "127.0.0.1:$B"
 	wait_screen "$(node_row "$A1" replica)" 60

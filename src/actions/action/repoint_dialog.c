@@ -4,7 +4,9 @@
 #include "actions/action/sentinels.h"
 #include "analysis/drift/resync_check.h"
 #include "analysis/replication/obsolete.h"
+#include "analysis/state/server_state.h"
 #include "actions/failover/failover.h"
+#include "model/replication/stale_replica.h"
 
 #define ADDRESS(n) endpoint_format(&(n)->addr, (char[ENDPOINT_TEXT_BYTES]){0})
 
@@ -42,6 +44,12 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	sheet_line_add(s, HEALTH_WARNING, "master", "%s %s", ADDRESS(master),
 		       p->kind == MISMATCH_FORGOTTEN ? "is promoted" : "stays master");
+	if (a->on.step.intent == INTENT_DETACH && node_is_stale_replica(master) &&
+	    model_node(m, g->master_id))
+		sheet_line_add(s, HEALTH_CRITICAL, "split brain",
+			       "%s stays master too, and may have newer data. To attach this "
+			       "replica instead, type :replicate",
+			       ADDRESS(model_node(m, g->master_id)));
 	if (master->sync.skipped > 0)
 		sheet_line_add(s, HEALTH_CRITICAL, "data",
 			       "it skipped commands of its master, and may lack keys");

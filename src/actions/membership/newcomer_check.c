@@ -7,6 +7,7 @@
 #include "analysis/cluster/node_listing.h"
 #include "analysis/drift/resync_check.h"
 #include "base/units.h"
+#include "model/replication/stale_replica.h"
 #include "model/cluster/functions.h"
 #include "model/short_names.h"
 
@@ -95,6 +96,15 @@ static bool check_deployment(struct action *a, const struct model *m)
 	return true;
 }
 
+/* True if it has lost another upstream, and has this master's data. */
+static bool is_stale_replica(const struct action *a, const struct model *m)
+{
+	const struct newcomer *p = a->plan;
+
+	return !newcomer_follows_master(a, m) &&
+	       info_is_unlinked_copy_of(&p->server.info, &model_node(m, a->old_master_id)->info);
+}
+
 static bool check_replication(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
@@ -104,8 +114,8 @@ static bool check_replication(struct action *a, const struct model *m)
 	endpoint_format(&f->master, addr);
 	if (newcomer_follows_master(a, m) && f->master_link_up == 1)
 		return BLOCK("already replicates from %s", addr);
-	if (f->is_active_replica ||
-	    (f->role == ROLE_REPLICA && !info_is_parked(f) && !newcomer_follows_master(a, m)))
+	if (f->is_active_replica || (f->role == ROLE_REPLICA && !info_is_parked(f) &&
+				     !newcomer_follows_master(a, m) && !is_stale_replica(a, m)))
 		return BLOCK("is a replica of another master, %s", addr);
 	return (f->connected_slaves == 0 && !p->peers.has_replicas) ||
 	       BLOCK_FOR("has replicas of its own, which would lose their data");
@@ -141,12 +151,22 @@ static bool check_peers(struct action *a, const struct model *m, const struct no
 }
 
 /* Returns why the newcomer's keys must stay even if its history is older than the master's, or NULL. */
-static const char *reason_to_keep_keys(const struct newcomer *p)
+static const char *reason_to_keep_keys(const struct action *a, const struct model *m)
 {
+	const struct newcomer *p = a->plan;
+	const struct node *member = model_find_node(m, a->on.deployment_id, &p->server.addr);
+
 	if (p->server.info.keys == 0)
 		return NULL;
 	if (p->is_cluster && p->server.info.role == ROLE_MASTER)
 		return "only an empty node can be added";
+	if (is_stale_replica(a, m) && answer_allows_resync(member))
+		return NULL;
+	if (is_stale_replica(a, m) &&
+	    info_has_more_keys(&p->server.info, &model_node(m, a->old_master_id)->info))
+		return "the master has fewer, so it may be a restored copy";
+	if (member && member->stale.may_have_own_data && !p->is_writable_as_replica)
+		return "it may be a parked copy";
 	/* Writes to a replica do not advance its offset. */
 	return p->is_writable_as_replica ? "with replica-read-only no, some may be its own" : NULL;
 }
@@ -157,7 +177,7 @@ static bool check_data(struct action *a, const struct model *m)
 	const struct info_facts *f = &p->server.info;
 	struct consent_answer answer =
 	    action_may_change(a, m, CHANGE_FOLLOW, NEWCOMER_ID, a->old_master_id);
-	const char *reason = reason_to_keep_keys(p);
+	const char *reason = reason_to_keep_keys(a, m);
 	char keys[UNITS_BYTES], obstacle[CONSENT_TEXT_BYTES];
 
 	if (answer.verdict == CONSENT_GIVEN && !reason)

@@ -210,6 +210,9 @@ static bool is_captured(const struct chain *c, const struct node *n)
 
 bool needs_backup(const struct chain *c, const struct node *n, const struct node *master)
 {
+	/* Neither its own writes nor the purpose of a copy show in a replica's offset. */
+	if (master && n != master && n->stale.may_have_own_data && !answer_allows_resync(n))
+		return true;
 	/* At the old addresses, this resync would have been part of an ordinary restart. */
 	if (master && n->member && node_says_replica(n) && has_moved_member(c) &&
 	    prefer(c->p->m, n, master) <= 0)

@@ -13,6 +13,7 @@
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
 #include "model/inventory/node_labels.h"
+#include "model/replication/stale_replica.h"
 #include "model/server_kind.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -181,6 +182,12 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 
 	if (answer == ANSWER_OFF) {
 		describe_off(s, step, out);
+		return;
+	}
+	if (answer_is_relation(answer)) {
+		PUT(out, "if %s: %s", answer_name(answer),
+		    answer == ANSWER_SAME ? "redoubt plans for both together; no server changes yet"
+					  : "each keeps its master, and gets its own plan");
 		return;
 	}
 	if (answer == ANSWER_RECOVER) {
@@ -377,6 +384,11 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		    NAME(s, n->id));
 		return;
 	}
+	if (step->form == STEP_BACK_UP && step->server_count == 1 && n &&
+	    n->stale.may_have_own_data)
+		PUT(out->reason,
+		    "it is writable, was parked, or has more keys than the master, so it "
+		    "may be a copy that somebody needs");
 	if (step->kind != PLAN_BACKUP || !n || !other || !g ||
 	    (node_says_master(other) && !data_loss_justifies_rescue(s->m, g, n)))
 		return;
@@ -389,6 +401,12 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
 }
 
+bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step)
+{
+	return step->form == STEP_REPLICATE &&
+	       node_is_stale_replica(model_node(m, step->about.node_id));
+}
+
 /* These actions have no key, and need no selection. */
 static void name_command(const struct format_ctx *s, const struct plan_step *step,
 			 struct plan_text *out)
@@ -397,7 +415,9 @@ static void name_command(const struct format_ctx *s, const struct plan_step *ste
 	    form_row(step->form)->is_typed ? plan_action(s->m, step, s->now_ms) : NULL;
 	char text[SENTENCE_BYTES];
 
-	if (!action || !advice_is_accepted(s->m, action, &step->about, s->now_ms))
+	if (action && plan_attaches_stale_replica(s->m, step))
+		action = "replicate";
+	else if (!action || !advice_is_accepted(s->m, action, &step->about, s->now_ms))
 		return;
 	PUT(text, "%s", out->text);
 	PUT(out->text, "type :%s to %s", action, text);

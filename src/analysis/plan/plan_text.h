@@ -32,6 +32,8 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 bool plan_step_waits(const struct model *m, const struct plan_step *step);
 /* True if the form has instructions for a host, or a question that only the operator can answer. */
 bool plan_form_is_on_host(enum plan_form form);
+/* True if the step attaches a stale replica (stale_replica.h), so that :replicate opens it. */
+bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step);
 /* Returns the target that all servers of the step have, or NULL. */
 const struct node *plan_target(const struct model *m, const struct plan_step *step);
 /*

@@ -1,7 +1,8 @@
 /* Builds a headline: chooses its statement, adds the cause and the advice, and has it worded. */
 #include "analysis/status_line/headline_private.h"
 
-#define BLIP_MS 8000 /* shorter packet loss gets no advice */
+#define BLIP_MS      8000 /* shorter packet loss gets no advice */
+#define NEW_MASTER_S 3600
 
 bool headline_choose(struct headline_ctx *t, enum headline_sentence_id id)
 {
@@ -24,6 +25,20 @@ const struct failover_state *headline_failover(struct headline_ctx *t, const str
 }
 
 /* --- the statement ---------------------------------------------------------------------------- */
+
+/* Sentinels also accept a new server at which an operator points them, while the data is elsewhere. */
+static bool report_empty_master(struct headline_ctx *t)
+{
+	const struct node *master = model_node(t->m, t->g->master_id);
+
+	if (!t->has_panes || t->d->kind != KIND_SENTINEL || t->g->member_count > 1 || !master)
+		return false;
+	if (master->info.keys != 0 || master->info.uptime_s < 0 ||
+	    master->info.uptime_s >= NEW_MASTER_S)
+		return false;
+	t->about.since_ms = node_started_ms(master);
+	return headline_choose(t, LINE_MASTER_EMPTY);
+}
 
 /* Names the only master, and its successor if an automatic failover is certain. */
 static bool report_healthy_master(struct headline_ctx *t)
@@ -67,7 +82,9 @@ static bool report_healthy(struct headline_ctx *t)
 		PUT(t->detail, "%s", remark);
 		return headline_choose(t, LINE_ALL_WELL);
 	}
-	return groups == 1 ? report_healthy_master(t) : report_healthy_masters(t);
+	if (groups > 1)
+		return report_healthy_masters(t);
+	return report_empty_master(t) || report_healthy_master(t);
 }
 
 /* Reports the leading problem in its own words. This always applies. */

@@ -17,8 +17,8 @@ static struct reply text_reply(const char *text)
 
 static const struct newcomer_access no_login = {.master_login = CREDENTIALS_NO_LOGIN};
 
-/* Inspects an empty master, at which that many Sentinels listen. Its run id is its port. */
-static struct action *inspect(struct world *w, int port, int sentinels, int clients)
+/* Inspects a server with that INFO, at which that many Sentinels listen. */
+static struct action *inspect_server(struct world *w, int port, int sentinels, const char *text)
 {
 	const struct node *master = node_at(w, MASTER);
 	const struct action_context on = {.deployment_id = master->deployment_id,
@@ -30,6 +30,17 @@ static struct action *inspect(struct world *w, int port, int sentinels, int clie
 	struct reply count = {.type = REPLY_INTEGER, .integer = sentinels};
 	struct reply *pair[] = {&channel, &count};
 	const struct reply listeners = {.type = REPLY_ARRAY, .elements = pair, .element_count = 2};
+	const struct reply info = text_reply(text);
+
+	newcomer_begin_round(a, &no_login, w->now);
+	newcomer_handle_reply(a, w->m, QUERY_PEERS, &listeners, w->now);
+	newcomer_handle_reply(a, w->m, QUERY_INFO, &info, w->now);
+	return a;
+}
+
+/* Inspects an empty master. Its run id is its port. */
+static struct action *inspect(struct world *w, int port, int sentinels, int clients)
+{
 	char text[SENTENCE_BYTES];
 
 	text_format(text, sizeof(text),
@@ -37,12 +48,7 @@ static struct action *inspect(struct world *w, int port, int sentinels, int clie
 		    "connected_clients:%d\r\n# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"
 		    "master_replid:2%039d\r\nmaster_repl_offset:0\r\n# Keyspace\r\n",
 		    "standalone", port, clients, 0);
-	const struct reply info = text_reply(text);
-
-	newcomer_begin_round(a, &no_login, w->now);
-	newcomer_handle_reply(a, w->m, QUERY_PEERS, &listeners, w->now);
-	newcomer_handle_reply(a, w->m, QUERY_INFO, &info, w->now);
-	return a;
+	return inspect_server(w, port, sentinels, text);
 }
 
 static void accepted(struct world *w, int port, int sentinels)
@@ -81,6 +87,39 @@ static void listed_server_may_have_only_the_groups_sentinels(void **state)
 	(void)state;
 	accepted(&w, LISTED_REPLICA, 3);
 	refused(&w, LISTED_REPLICA, 4);
+	world_end(&w);
+}
+
+/* Inspects a replica of a dead server, which has that replication id and that many keys. */
+static void assert_stale_replica_gets(struct world *w, int id, int keys, const char *obstacle)
+{
+	char text[SENTENCE_BYTES];
+
+	text_format(text, sizeof(text),
+		    INFO_HEAD
+		    "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21008\r\n"
+		    "master_link_status:down\r\nconnected_slaves:0\r\nmaster_replid:%040d\r\n"
+		    "master_repl_offset:10\r\n# Keyspace\r\ndb0:keys=%d,expires=0\r\n",
+		    "standalone", STRANGER, id, keys);
+	struct action *a = inspect_server(w, STRANGER, 0, text);
+
+	assert_has(a->blocked, obstacle);
+	assert_int_equal(a->sheet.state, obstacle[0] ? SHEET_BLOCKED : SHEET_CONFIRM);
+	action_free(a);
+}
+
+static void stale_replica_of_this_master_is_no_stranger(void **state)
+{
+	struct world w = known_world();
+
+	(void)state;
+	infof(&w, id_at(&w, MASTER),
+	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\nmaster_repl_offset:5000\r\n"
+			"# Keyspace\r\ndb0:keys=100,expires=0\r\n",
+	      "standalone", MASTER, 1);
+	assert_stale_replica_gets(&w, 1, 80, "");
+	assert_stale_replica_gets(&w, 1, 101, "may be a restored copy");
+	assert_stale_replica_gets(&w, 2, 80, "is a replica of another master");
 	world_end(&w);
 }
 
@@ -291,6 +330,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(unlisted_server_must_have_no_sentinel),
 	    cmocka_unit_test(listed_server_may_have_only_the_groups_sentinels),
+	    cmocka_unit_test(stale_replica_of_this_master_is_no_stranger),
 	    cmocka_unit_test(only_applications_count_as_clients),
 	    cmocka_unit_test(node_needs_the_databases_that_it_will_get),
 	    cmocka_unit_test(only_a_new_master_needs_the_functions),
