@@ -77,6 +77,15 @@ static void plan_second_master(struct chain c, const struct node *n, const struc
 		add_resync(&c, STEP_DEMOTE, n);
 }
 
+/* True if a switchover has left n at the old master, and the new one needs it to accept writes. */
+static bool is_missed_by_master(const struct chain *c, const struct node *n)
+{
+	const struct failover_record *f = failover_latest(c->p->m, c->g);
+
+	return f && n->upstream_id == model_node_resolve(c->p->m, f->old_master_id) &&
+	       chain_problem(c, PROBLEM_REPLICAS_FEW, NULL);
+}
+
 /* True if n's chain of masters does not lead to `master`, and no failover is about to change that. */
 static bool is_astray(const struct chain *c, const struct node *n, const struct node *master)
 {
@@ -91,6 +100,8 @@ static bool is_astray(const struct chain *c, const struct node *n, const struct 
 	/* Under Sentinels that is a switchover's leftover, for :repair, which gives up no writes. */
 	if (chain_problem(c, PROBLEM_REPLICA_OF_ITSELF, n))
 		return c->g->view_count == 0 || loss_of(c, n, c->future) >= OVERWRITE_MAYBE;
+	if (is_missed_by_master(c, n))
+		return true;
 	if (server_was_linked(n))
 		return upstream && node_says_master(upstream) && c->g->view_count > 0 &&
 		       n->also_listed_in == 0 && upstream->group_id == c->g->id;
