@@ -110,6 +110,7 @@ const struct action_kind action_assign_slots = {
     .changes_roles = true,
     .urgency = URGENCY_EMERGENCY,
     .undoable = UNDOABLE_ROLES,
+    .live = true,
     .prepare = prepare,
     .command_at = command_at,
     .ask = action_check_commands,

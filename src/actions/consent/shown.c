@@ -8,6 +8,9 @@
 #include "base/mem.h"
 #include "base/text.h"
 
+/* The dialog's own permission checks can qualify its "none", before anybody has read that. */
+#define OPENING_MS 500
+
 bool shown_is_followed(const struct action *a)
 {
 	return a->consent && a->on.is_attended && a->stage == ACTION_NONE;
@@ -107,7 +110,7 @@ static void compare_candidate(struct action *a, const struct model *m, int64_t n
 
 	if (!n)
 		return;
-	if (shown->is_noted && n != model_node(m, shown->candidate_id))
+	if (shown->candidate_id != 0 && n != model_node(m, shown->candidate_id))
 		report(a, "the candidate has changed", now_ms);
 	else if (text_conflicts(shown->candidate_run_id, n->run_id))
 		shown_report_restart(a, &n->addr, now_ms);
@@ -125,7 +128,8 @@ static void compare_loss(struct action *a, const struct model *m, int64_t now_ms
 	action_summarize(a, m, now_ms, summary);
 	enum health loss = summary->rows[SUMMARY_LOSS].health;
 
-	if (shown->is_noted && (loss > shown->loss || (overwrites && !shown->overwrites)))
+	if (now_ms - shown->since_ms >= OPENING_MS &&
+	    (loss > shown->loss || (overwrites && !shown->overwrites)))
 		report(a, "more data can be lost now", now_ms);
 	shown->loss = loss;
 	shown->overwrites = overwrites;
@@ -136,9 +140,10 @@ void shown_compare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (!shown_is_followed(a) || a->sheet.state != SHEET_CONFIRM)
 		return;
+	if (a->shown.since_ms == 0)
+		a->shown.since_ms = now_ms;
 	compare_loss(a, m, now_ms);
 	compare_candidate(a, m, now_ms);
-	a->shown.is_noted = true;
 	/* The dialog may have been blocked, or have queried a server, since the change. */
 	if (a->sheet.outcome[0] == '\0')
 		prompt_with_change(a);

@@ -14,7 +14,7 @@
 struct action;
 
 struct shown {
-	bool is_noted;         /* the dialog has requested the confirmation */
+	int64_t since_ms;      /* when the dialog first requested the confirmation; 0: not yet */
 	uint32_t candidate_id; /* also if a Sentinel chooses it; 0: none */
 	char candidate_run_id[ID_BYTES];
 	enum health loss;   /* of the summary's data loss */

@@ -188,9 +188,8 @@ static void repoint_attaches_a_restarted_replica_too(void **state)
 	staged_end(&s);
 }
 
-static void a_new_loss_needs_a_new_confirmation_but_its_growth_does_not(void **state)
+static void open_demotion_without_loss(void)
 {
-	(void)state;
 	staged_start(&s, KIND_REPLICATION, true);
 	s.o.sends_no_pings = true;
 	outage_fail(&s.o, OLD, IS_HUNG);
@@ -199,6 +198,26 @@ static void a_new_loss_needs_a_new_confirmation_but_its_growth_does_not(void **s
 	outage_reconnect(&s.o, OLD);
 	outage_run(&s.o, 3);
 	staged_open(&s, &action_demote, FAILOVER_ANY);
+}
+
+static void a_loss_that_appears_with_the_dialog_is_no_change(void **state)
+{
+	(void)state;
+	open_demotion_without_loss();
+	outage_write(&s.o, OLD, 10);
+	s.o.w.now += 100;
+	outage_poll(&s.o);
+	action_watch(s.a, s.o.w.m, s.o.w.now);
+	assert_true(action_overwrites(s.a));
+	watch(2);
+	assert_unchanged();
+	staged_end(&s);
+}
+
+static void a_new_loss_needs_a_new_confirmation_but_its_growth_does_not(void **state)
+{
+	(void)state;
+	open_demotion_without_loss();
 	watch(2);
 	assert_unchanged();
 	outage_write(&s.o, OLD, 10);
@@ -261,6 +280,8 @@ static void a_replica_that_restarts_afterwards_is_left_to_the_plan(void **state)
 		refuse_writes(NEW);
 		assert_true(action_leaves_outage(s.a, s.o.w.m, s.o.w.now, outage));
 		assert_has(outage, "writes still fail: too few replicas");
+		assert_has(printed_plan(&s.o.w), "make 127.0.0.1:7003 a replica of 127.0.0.1:7002");
+		assert_int_equal(plan_in(&s.o.w)->steps[0].form, STEP_REPLICATE);
 		staged_end(&s);
 	}
 }
@@ -276,6 +297,7 @@ int main(void)
 	    cmocka_unit_test(the_candidate_that_a_sentinel_would_choose_counts_too),
 	    cmocka_unit_test(repoint_attaches_a_restarted_replica_too),
 	    cmocka_unit_test(a_new_loss_needs_a_new_confirmation_but_its_growth_does_not),
+	    cmocka_unit_test(a_loss_that_appears_with_the_dialog_is_no_change),
 	    cmocka_unit_test(writes_change_no_confirmation),
 	    cmocka_unit_test(a_replica_that_restarts_afterwards_is_left_to_the_plan),
 	};
