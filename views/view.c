@@ -60,15 +60,29 @@ bool view_matches(struct view *v, const char *text)
 	return filter_matches(v->filter, &v->filter_state, text, "");
 }
 
+bool view_matches_servers(struct view *v, const struct view_context *c, uint32_t deployment_id, const char *text)
+{
+	struct buf whole = BUF_INIT;
+
+	if (!v->filter[0])
+		return true;
+	buf_addstr(&whole, text);
+	short_names_add_synonyms(&(struct short_names){c->model, deployment_id}, text, &whole);
+	bool matches = view_matches(v, buf_str(&whole));
+
+	buf_free(&whole);
+	return matches;
+}
+
 bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id, const char *text)
 {
 	const struct node *n = model_node(c->model, node_id);
 	char whole[3 * SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
 	if (!n)
-		return view_matches(v, text);
+		return view_matches_servers(v, c, c->deployment_id, text);
 	text_format(whole, sizeof(whole), "%s %s %s", text, endpoint_format(&n->addr, addr), node_host(n));
-	return view_matches(v, whole);
+	return view_matches_servers(v, c, n->deployment_id, whole);
 }
 
 void view_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)

@@ -166,6 +166,8 @@ void view_set_filter(struct view *v, const char *filter);
 void view_rebuild(struct view *v, const struct view_context *c);
 /* True when text passes the view's filter. A rebuild must test every row. */
 bool view_matches(struct view *v, const char *text);
+/* The same, but a server or host that the text mentions is found by its name and by its address. */
+bool view_matches_servers(struct view *v, const struct view_context *c, uint32_t deployment_id, const char *text);
 /* The same for a node's row: it is found by its address and its host too. */
 bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id, const char *text);
 /* Draws it; what the filter looks for is marked. */
@@ -202,7 +204,6 @@ struct tab {
 	char key;
 	const char *name, *short_name;
 	int spare; /* the highest is left out, if that leaves room for the names of the others; 0: never */
-	bool dimmed; /* the screen does not apply to this deployment */
 	size_t warnings; /* on that screen; the tab shows their number */
 	bool has_critical;
 };

@@ -1,5 +1,6 @@
 #include "model/short_names.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -44,6 +45,9 @@ struct name_table {
 	size_t named_count;
 	struct string_map *by_address; /* index into servers, plus 1 */
 	struct string_map *by_host;    /* index into hosts, plus 1 */
+	const char **synonyms;         /* the forms of one server or host, separated by blanks */
+	size_t synonym_count, synonym_cap;
+	struct string_map *by_form; /* index into synonyms, plus 1 */
 	struct arena texts;
 };
 
@@ -318,6 +322,41 @@ static void resolve_conflicts(struct name_table *t, const struct model *m, uint3
 	string_map_free(uses);
 }
 
+/* Entries of `forms` may be NULL. A form that is already known keeps its meaning. */
+static void add_synonyms(struct name_table *t, const char *const *forms, size_t count)
+{
+	const char *line = "";
+
+	for (size_t i = 0; i < count; i++) {
+		if (!forms[i])
+			continue;
+		size_t *place = string_map_put(&t->by_form, forms[i]);
+
+		*place = *place != 0 ? *place : t->synonym_count + 1;
+		line = arena_format(&t->texts, "%s %s", line, forms[i]);
+	}
+	*MEM_APPEND(t->synonyms, t->synonym_count, t->synonym_cap) = line;
+}
+
+/* The servers come first, because a server on the usual port has the name of its host. */
+static void list_synonyms(struct name_table *t)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	for (const struct server *s = t->servers; s < t->servers + t->count; s++)
+		add_synonyms(t,
+			     (const char *[]){
+				 s->label ? s->label : s->name, endpoint_format(s->addr, addr),
+				 s->host_name
+				     ? arena_format(&t->texts, "%s:%u", s->host_name, s->addr->port)
+				     : NULL},
+			     3);
+	for (const struct server *s = t->servers; s < t->servers + t->count; s++)
+		if (endpoint_is_set(s->addr))
+			add_synonyms(
+			    t, (const char *[]){t->hosts[s->host], s->addr->host, s->host_name}, 3);
+}
+
 /* --- the cache -------------------------------------------------------------------------------- */
 
 static uint64_t members_digest(const struct model *m, const struct deployment *d)
@@ -342,7 +381,9 @@ static void table_free(struct name_table *t)
 		return;
 	string_map_free(t->by_address);
 	string_map_free(t->by_host);
+	string_map_free(t->by_form);
 	arena_clear(&t->texts);
+	free(t->synonyms);
 	free(t->hosts);
 	free(t->named);
 	free(t->servers);
@@ -362,6 +403,7 @@ static struct name_table *table_of(const struct model *m, struct deployment *d)
 		list_servers(d->names, m, d);
 		name_servers(d->names);
 		resolve_conflicts(d->names, m, d->id);
+		list_synonyms(d->names);
 	}
 	d->names->change = m->change;
 	return d->names;
@@ -472,6 +514,25 @@ const char *host_name_to_address(const struct model *m, uint32_t deployment_id, 
 	return typed;
 }
 
+const struct node *node_by_host_name(const struct model *m, const char *typed)
+{
+	const struct node *found = NULL;
+	char text[ENDPOINT_TEXT_BYTES];
+
+	FOR_EACH_DEPLOYMENT(d, m) {
+		if (host_name_to_address(m, d->id, typed, text) == typed)
+			continue;
+		FOR_EACH_NODE(n, m, d->id) {
+			if (strcmp(n->addr.host, text) != 0)
+				continue;
+			if (found && strcmp(found->addr.host, text) != 0)
+				return NULL;
+			found = n;
+		}
+	}
+	return found;
+}
+
 void short_names_of(const struct model *m, const struct deployment *d, struct short_names *out)
 {
 	*out = (struct short_names){m, d->id};
@@ -509,6 +570,43 @@ void assigned_names_apply(const struct short_names *s, char *text, size_t size)
 
 	if (s->model)
 		addresses_replace(look_up_assigned, &names, text, size);
+}
+
+static bool is_in_name(char c)
+{
+	return isalnum((unsigned char)c) || (c != '\0' && strchr(".:-_[]%*/", c));
+}
+
+/* Tries the word without the punctuation after it, and then as the value in "field:value". */
+static size_t find_form(const struct name_table *t, const char *at, size_t len)
+{
+	char word[ENDPOINT_TEXT_BYTES];
+
+	while (len > 0 && strchr(".:", at[len - 1]))
+		len--;
+	text_format(word, sizeof(word), "%.*s", (int)len, at);
+	size_t place = string_map_get(t->by_form, word);
+	const char *colon = strchr(word, ':');
+
+	return place == 0 && colon ? string_map_get(t->by_form, colon + 1) : place;
+}
+
+void short_names_add_synonyms(const struct short_names *s, const char *text, struct buf *out)
+{
+	struct deployment *d = deployment_get(s->model, s->deployment_id);
+	const struct name_table *t = d ? table_of(s->model, d) : NULL;
+
+	while (t && *text) {
+		size_t len = 0;
+
+		while (is_in_name(text[len]))
+			len++;
+		size_t place = len > 0 ? find_form(t, text, len) : 0;
+
+		if (place > 0)
+			buf_addf(out, "\n%s", t->synonyms[place - 1]);
+		text += len > 0 ? len : 1;
+	}
 }
 
 const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host)

@@ -14,6 +14,7 @@
 #ifndef MODEL_SHORT_NAMES_H
 #define MODEL_SHORT_NAMES_H
 
+#include "base/buf.h"
 #include "model/model.h"
 
 #define FORMER_MEMBERS_MAX 256
@@ -26,6 +27,10 @@ bool node_has_short_name(const struct model *m, const struct node *n, const char
 /* Finds the server with that short name, or one on the host with that short name, in any
  * deployment. NULL: there is none, or the name is ambiguous. */
 const struct node *node_by_short_name(const struct model *m, const char *typed, bool of_host);
+
+/* Finds a server at the address that has this whole or short host name, in any deployment. NULL:
+ * there is none, or several addresses have the name. */
+const struct node *node_by_host_name(const struct model *m, const char *typed);
 
 /* Translates "NAME" or "NAME:PORT", where NAME is the whole or short host name of a numeric address.
  * Returns `typed` for any other text, and otherwise `out`. */
@@ -45,6 +50,9 @@ const char *short_name_at(const struct short_names *names, const char *address);
 void short_names_apply(const struct short_names *s, char *text, size_t size);
 /* Replaces only the addresses of servers that have a configured name or a host name. */
 void assigned_names_apply(const struct short_names *s, char *text, size_t size);
+
+/* Appends a line with the names and the address of each server or host that `text` mentions. */
+void short_names_add_synonyms(const struct short_names *s, const char *text, struct buf *out);
 
 /* For the store: reserves the name of a member that leaves. */
 void short_names_retain(struct deployment *d, const struct node *n);

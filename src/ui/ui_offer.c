@@ -293,6 +293,20 @@ static const char *subject_of(const struct offer *offer)
 	return command->name[0] != '\0' ? command->name : remedy_row(command->id)->name;
 }
 
+/* A server is found by its address too. */
+static bool is_found(const struct model *m, const struct action_context *on, const char *name,
+		     const char *role, const char *search)
+{
+	struct buf text = BUF_INIT;
+
+	buf_addf(&text, "%s\n%s", name, role);
+	short_names_add_synonyms(&(struct short_names){m, on->deployment_id}, name, &text);
+	bool found = text_contains(buf_str(&text), search);
+
+	buf_free(&text);
+	return found;
+}
+
 void offer_fill(struct ui *ui, struct offer *offer, const char *search, struct menu *menu)
 {
 	size_t selected = menu->count > 0 ? offer->indexes[menu->selected] : 0, matches = 0;
@@ -301,7 +315,7 @@ void offer_fill(struct ui *ui, struct offer *offer, const char *search, struct m
 	menu->count = menu->selected = 0;
 	for (size_t i = 0; i < offer->fits.count; i++) {
 		if (!describe(ui->app->model, &offer->fits.items[i], name, role) ||
-		    (!text_contains(name, search) && !text_contains(role, search)) ||
+		    !is_found(ui->app->model, &offer->fits.items[i], name, role, search) ||
 		    matches++ >= MENU_ENTRIES_MAX)
 			continue;
 		if (i == selected)

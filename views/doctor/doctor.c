@@ -76,13 +76,13 @@ static void domain_text(const struct fault_domain *d, char *out, size_t size)
 	text_format(out, size, "if lost: %s (%s)", fault_domain_impact(d), d->counts.text);
 }
 
-static bool matches(struct view *v, const struct finding *f)
+static bool matches(struct view *v, const struct view_context *c, const struct finding *f)
 {
 	char text[FINDING_TEXT_BYTES + FINDING_SUBJECT_BYTES + 400];
 
 	text_format(text, sizeof(text), "%s %s %s %s %s", finding_severity_name(f->rule->severity),
 		    f->rule->id, f->subject, f->rule->what, f->text);
-	return view_matches(v, text);
+	return view_matches_servers(v, c, c->deployment_id, text);
 }
 
 static bool domain_matches(struct view *v, const struct view_context *c,
@@ -131,7 +131,7 @@ static void doctor_rebuild(struct view *v, const struct view_context *c)
 		view_use_names(c, f->subject, sizeof(f->subject));
 		view_use_names(c, f->text, sizeof(f->text));
 		view_use_configured_names(c, f->advice, sizeof(f->advice));
-		if (!matches(v, f))
+		if (!matches(v, c, f))
 			continue;
 		d->shown[d->count++] = i;
 		list_add(&v->list, (uintptr_t)d->findings->items[i].rule);

@@ -85,6 +85,15 @@ static void add_descriptions(struct buf *out, const struct view_context *c, cons
 	add_field(out, c, text);
 }
 
+static void add_synonyms(struct buf *text, const struct view_context *c)
+{
+	struct buf synonyms = BUF_INIT;
+
+	short_names_add_synonyms(&(struct short_names){c->model, c->deployment_id}, buf_str(text), &synonyms);
+	buf_addstr(text, buf_str(&synonyms));
+	buf_free(&synonyms);
+}
+
 /* Newlines keep a phrase within one field. Separate words skip the sources that the row does not
  * name: a host's Sentinel reports on all other hosts. */
 static bool event_passes(struct events *ev, const struct view_context *c, const struct event *e)
@@ -101,6 +110,8 @@ static bool event_passes(struct events *ev, const struct view_context *c, const 
 	add_descriptions(&text, c, e);
 	for (size_t i = 0; i < e->source_count; i++)
 		buf_addf(&sources, "%s\n", e->sources[i].addr);
+	add_synonyms(&text, c);
+	add_synonyms(&sources, c);
 	passes = filter_matches(ev->filter, &ev->view.filter_state, buf_str(&text), buf_str(&sources));
 	buf_free(&text);
 	buf_free(&sources);

@@ -89,14 +89,14 @@ static void row_fill(struct failover_row *row, const struct failover_record *r,
 	short_names_apply(&names, row->outcome, sizeof(row->outcome));
 }
 
-static bool row_matches(struct view *v, const struct failover_row *row)
+static bool row_matches(struct view *v, const struct view_context *c, const struct failover_row *row)
 {
 	char text[SENTENCE_BYTES];
 
 	text_format(text, sizeof(text), "%s %s %s %s %s %s %s %s", row->deployment, row->name,
 		    row->old_master, row->new_master, row->leader, row->cause_words,
 		    row->operator_name, row->outcome);
-	return view_matches(v, text);
+	return view_matches_servers(v, c, row->deployment_id, text);
 }
 
 /* Names for the `:` line. */
@@ -145,7 +145,7 @@ static void rows_fill(struct failovers *f, const struct view_context *c)
 			f->rows = mem_grow(f->rows, &f->cap, f->count + 1, sizeof(*f->rows));
 			row_fill(&f->rows[f->count], r, c);
 			f->total++;
-			f->count += row_matches(&f->view, &f->rows[f->count]);
+			f->count += row_matches(&f->view, c, &f->rows[f->count]);
 		}
 	if (f->sort != BY_TIME || f->reversed)
 		port_sort(f->rows, f->count, sizeof(*f->rows), row_compare, f);

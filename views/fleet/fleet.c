@@ -244,22 +244,22 @@ static void events_find(struct fleet *f, const struct view_context *c)
 	}
 }
 
-static bool row_matches(struct view *v, const struct fleet_row *row)
+static bool row_matches(struct view *v, const struct view_context *c, const struct fleet_row *row)
 {
 	char text[SENTENCE_BYTES];
 
 	text_format(text, sizeof(text), "%s %s %s %s %s %s", row->name, row->badge,
 		    row->read_only ? "read-only" : "", deployment_kind_name(row->kind),
 		    health_name(row->health), row->verdict);
-	return view_matches(v, text);
+	return view_matches_servers(v, c, row->id, text);
 }
 
-static void rows_filter(struct fleet *f)
+static void rows_filter(struct fleet *f, const struct view_context *c)
 {
 	size_t kept = 0;
 
 	for (size_t i = 0; i < f->count; i++) {
-		if (!row_matches(&f->view, &f->rows[i]))
+		if (!row_matches(&f->view, c, &f->rows[i]))
 			continue;
 		if (kept != i)
 			f->rows[kept] = f->rows[i];
@@ -297,7 +297,7 @@ static void fleet_rebuild(struct view *v, const struct view_context *c)
 		port_sort(f->rows, f->count, sizeof(*f->rows), row_compare, f);
 	}
 	if (v->filter[0])
-		rows_filter(f);
+		rows_filter(f, c);
 	rows_list(f);
 	v->stale = false;
 }

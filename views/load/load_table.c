@@ -59,14 +59,15 @@ const struct load_row *load_table_selected(const struct load_table *t)
 	return t->view.list.selected < t->count ? &t->rows[t->view.list.selected] : NULL;
 }
 
-static bool matches_filter(struct load_table *t, const struct load_row *row)
+static bool matches_filter(struct load_table *t, const struct view_context *c,
+			   const struct load_row *row)
 {
 	char text[LOAD_COLUMNS_MAX * LOAD_CELL_BYTES] = "";
 
 	for (size_t i = 1; t->view.filter[0] && i < t->kind->count; i++)
 		text_format(text + strlen(text), sizeof(text) - strlen(text), "%s ",
 			    row->cells[i].text);
-	return view_matches(&t->view, text);
+	return view_matches_servers(&t->view, c, c->deployment_id, text);
 }
 
 struct sort_key {
@@ -88,14 +89,14 @@ static int by_column(const void *a, const void *b)
 	return (x->row->order > y->row->order) - (x->row->order < y->row->order);
 }
 
-static void filter_and_sort(struct load_table *t)
+static void filter_and_sort(struct load_table *t, const struct view_context *c)
 {
 	struct sort_key *keys = mem_alloc((t->count + 1) * sizeof(*keys));
 	struct load_row *rows = mem_alloc((t->count + 1) * sizeof(*rows));
 	size_t count = 0;
 
 	for (size_t i = 0; i < t->count; i++)
-		if (matches_filter(t, &t->rows[i]))
+		if (matches_filter(t, c, &t->rows[i]))
 			keys[count++] = (struct sort_key){&t->rows[i], t};
 	qsort(keys, count, sizeof(*keys), by_column);
 	for (size_t i = 0; i < count; i++)
@@ -125,7 +126,7 @@ void load_table_rebuild(struct view *v, const struct view_context *c)
 	if (t->is_stale && t->count > 0)
 		text_format(t->extra, sizeof(t->extra), "from before it stopped answering");
 	t->node_id = c->node_id;
-	filter_and_sort(t);
+	filter_and_sort(t, c);
 	list_begin(&v->list);
 	for (size_t i = 0; i < t->count; i++)
 		list_add(&v->list, t->rows[i].id);

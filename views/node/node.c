@@ -103,7 +103,7 @@ static void node_rebuild(struct view *v, const struct view_context *c)
 	s->brief = is_brief(c);
 	node_facts_build(&s->facts, c, n, s->brief && !v->filter[0]);
 	if (v->filter[0])
-		node_facts_filter(&s->facts, v);
+		node_facts_filter(&s->facts, v, c);
 	fill_summary(s, n);
 	fill_current(s, c, n);
 	s->axis = (struct time_axis){0};

@@ -31,6 +31,7 @@ static struct node_fact *item_add(struct node_facts *f)
 
 struct sieve {
 	struct view *view;
+	const struct view_context *context;
 	struct node_fact title;      /* of the section */
 	const char *label;           /* of the lines that have none of their own */
 	bool is_titled, is_labelled; /* so is what was left */
@@ -41,7 +42,7 @@ static bool sieve_passes(const struct sieve *s, const struct node_fact *item)
 	char line[sizeof(s->title.text) + sizeof(item->text) + 80];
 
 	text_format(line, sizeof(line), "%s %s %s", s->title.text, s->label, item->text);
-	return view_matches(s->view, line);
+	return view_matches_servers(s->view, s->context, s->context->deployment_id, line);
 }
 
 static void sieve_take(struct sieve *s, struct node_facts *f, struct node_fact item)
@@ -64,9 +65,9 @@ static void sieve_take(struct sieve *s, struct node_facts *f, struct node_fact i
 	s->is_titled = s->is_labelled = true;
 }
 
-void node_facts_filter(struct node_facts *f, struct view *v)
+void node_facts_filter(struct node_facts *f, struct view *v, const struct view_context *c)
 {
-	struct sieve s = {.view = v, .label = ""};
+	struct sieve s = {.view = v, .context = c, .label = ""};
 	size_t all = f->count;
 
 	f->count = 0;

@@ -37,7 +37,7 @@ void node_facts_build(struct node_facts *f, const struct view_context *c, const 
 		      bool brief);
 void node_facts_done(struct node_facts *f);
 /* Leaves the lines that pass the view's filter, below the titles of their sections. */
-void node_facts_filter(struct node_facts *f, struct view *v);
+void node_facts_filter(struct node_facts *f, struct view *v, const struct view_context *c);
 /* Leaves what a few lines have room for, the worst first (node_summary.c). */
 void node_facts_shorten(struct node_facts *f);
 

@@ -140,7 +140,8 @@ static const char *title_of(struct replies *r, const struct view_context *c, con
 }
 
 /* Headings count too, so that "/memory" finds that section, and "/6380 flags" a field of that entry. */
-static bool passes_filter(struct replies *r, const struct reply_row *row, struct buf *text)
+static bool passes_filter(struct replies *r, const struct view_context *c,
+			  const struct reply_row *row, struct buf *text)
 {
 	bool is_evidence = text_equal(r->view.filter, r->evidence);
 
@@ -153,10 +154,10 @@ static bool passes_filter(struct replies *r, const struct reply_row *row, struct
 				 row->cells[i].text);
 	if (row->heading && row->kind != REPLY_VERBATIM && !is_evidence)
 		buf_addstr(text, row->heading->name);
-	return view_matches(&r->view, buf_str(text));
+	return view_matches_servers(&r->view, c, c->deployment_id, buf_str(text));
 }
 
-static void apply_filter(struct replies *r)
+static void apply_filter(struct replies *r, const struct view_context *c)
 {
 	struct buf text = BUF_INIT;
 
@@ -164,7 +165,7 @@ static void apply_filter(struct replies *r)
 		if (!r->view.filter[0] || row->kind < REPLY_HEADING)
 			row->is_shown = true;
 		else if (row->kind != REPLY_HEADING)
-			row->is_shown = passes_filter(r, row, &text);
+			row->is_shown = passes_filter(r, c, row, &text);
 		if (row->is_shown && row->heading)
 			row->heading->is_shown = true;
 	}
@@ -183,7 +184,7 @@ static void replies_rebuild(struct view *v, const struct view_context *c)
 	r->title = title_of(r, c, n);
 	find_tabs(r);
 	replies_build_table(r, c);
-	apply_filter(r);
+	apply_filter(r, c);
 	replies_layout(r);
 }
 

@@ -66,7 +66,9 @@ static void found_add(struct slots *s, struct owner *o)
 static void find_address(struct slots *s, const struct view_context *c, const char *text)
 {
 	struct endpoint address;
-	bool is_address = parse_address(text, &address);
+	char numeric[ENDPOINT_TEXT_BYTES];
+	bool is_address = parse_address(
+	    host_name_to_address(c->model, c->deployment_id, text, numeric), &address);
 
 	FOR_EACH_NODE(n, c->model, c->deployment_id) {
 		bool matches = (is_address && has_address(n, &address)) ||

@@ -129,7 +129,8 @@ bool host_of(const struct model *m, const struct node *n, struct host *out)
 	return out->count > 0;
 }
 
-/* Matches a host label or an announced host first, else a node's name, dialled host or short host. */
+/* Matches a host label or an announced host first, else a node's name, dialled host, short host or
+ * looked-up host name. */
 static const struct node *find_node_by_host_name(const struct model *m, const char *typed)
 {
 	struct host wanted = {.count = 0};
@@ -145,7 +146,9 @@ static const struct node *find_node_by_host_name(const struct model *m, const ch
 		    is_known_name(&wanted, n->dial.host, strlen(n->dial.host)))
 			fallback = n;
 	}
-	return fallback ? fallback : node_by_short_name(m, typed, true);
+	if (!fallback)
+		fallback = node_by_short_name(m, typed, true);
+	return fallback ? fallback : node_by_host_name(m, typed);
 }
 
 const char *name_lookup_failure(const struct model *m, const char *typed)

@@ -4,7 +4,10 @@
 #include <string.h>
 
 #include "actions/failover/mode_table.h"
+#include "analysis/maintenance/host.h"
+#include "app/cli/run_find.h"
 #include "app/net/ambiguity.h"
+#include "app/net/name_lookups.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "analysis/maintenance/restart_config.h"
@@ -224,6 +227,21 @@ static void wait_for_settings(const struct app *app)
 		ev_run(app->loop, EVRUN_ONCE);
 }
 
+/* Host names are looked up only for a name that means nothing without them. */
+static void look_up_unknown_names(struct run *r)
+{
+	struct app *app = r->app;
+	const char *to = app->options->to;
+	struct host h;
+	bool is_host = host_by_name(app->model, r->name, &h);
+
+	host_free(&h);
+	if (app->options->mode == RUN_DRAIN ? !is_host : !run_find_knows(app->model, r->name))
+		name_lookups_await(app, r->name);
+	if (to && !run_find_knows(app->model, to))
+		name_lookups_await(app, to);
+}
+
 static int poll_and_execute(struct run *r, int (*execute)(struct run *r))
 {
 	const struct options *o = r->app->options;
@@ -235,6 +253,7 @@ static int poll_and_execute(struct run *r, int (*execute)(struct run *r))
 		return run_end(r, EXIT_UNCONFIRMED, 0,
 			       "there is no terminal for the prompt: needs --yes");
 	app_settle(r->app);
+	look_up_unknown_names(r);
 	wait_for_settings(r->app);
 	if (r->app->quitting)
 		return run_stopped(r);

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "config/target.h"
 #include "model/inventory/node_labels.h"
+#include "model/short_names.h"
 
 #define LISTED_MAX 20 /* names listed in an error message */
 
@@ -13,6 +14,7 @@ struct search {
 	const struct group *group;
 	const struct node *node; /* the node that matched; NULL: the group's name matched */
 	size_t count;
+	bool shares_host; /* the name is that of a host with several matches */
 };
 
 static void add_group(const struct model *m, const struct group *g, struct buf *out)
@@ -63,19 +65,55 @@ static void search_names(const struct model *m, const char *name, struct search 
 	}
 }
 
-static void search_addresses(const struct model *m, const char *name, struct search *s)
+/* Returns the address if `typed` is only the looked-up name of a host, without a port; else NULL. */
+static const char *bare_host(const struct model *m, uint32_t deployment_id, const char *typed,
+			     char out[static ENDPOINT_TEXT_BYTES])
 {
-	FOR_EACH_DEPLOYMENT(d, m) {
-		const struct node *n = node_by_name_or_address(m, d->id, name, DEFAULT_PORT);
-		const struct group *g = n ? model_group(m, n->group_id) : NULL;
+	struct endpoint addr;
 
-		/* The lookup may return a node of another deployment on the same network. */
-		if (!g || n->deployment_id != d->id)
+	if (strchr(typed, ':') || node_by_name_or_address(m, deployment_id, typed, 0) ||
+	    (endpoint_parse(&addr, typed, DEFAULT_PORT) &&
+	     model_find_node(m, deployment_id, &addr)))
+		return NULL;
+	return host_name_to_address(m, deployment_id, typed, out) == out ? out : NULL;
+}
+
+/* Adds the members of groups that `typed` may mean; only those of `within`, unless that is NULL. */
+static void search_servers(const struct model *m, uint32_t deployment_id,
+			   const struct group *within, const char *typed, struct search *s)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+	const char *host = bare_host(m, deployment_id, typed, text);
+	const struct node *named = node_by_name_or_address(m, deployment_id, typed, DEFAULT_PORT);
+
+	FOR_EACH_NODE(n, m, deployment_id) {
+		const struct group *g = model_group(m, n->group_id);
+
+		if (!g || (within && g != within) ||
+		    (host ? strcmp(n->addr.host, host) != 0 : n != named))
 			continue;
 		s->group = g;
 		s->node = n;
 		s->count++;
+		s->shares_host |= host && s->count > 1;
 	}
+}
+
+static void search_all(const struct model *m, const char *name, struct search *s)
+{
+	search_names(m, name, s);
+	if (s->count > 0)
+		return;
+	FOR_EACH_DEPLOYMENT(d, m)
+		search_servers(m, d->id, NULL, name, s);
+}
+
+bool run_find_knows(const struct model *m, const char *name)
+{
+	struct search s = {0};
+
+	search_all(m, name, &s);
+	return s.count > 0;
 }
 
 static void list_replicas(const struct model *m, const struct group *g, struct buf *message)
@@ -97,17 +135,22 @@ static void list_replicas(const struct model *m, const struct group *g, struct b
 static bool find_replica(const struct model *m, const struct group *g, const char *to,
 			 struct run_found *out, struct buf *message)
 {
-	const struct node *n = node_by_name_or_address(m, g->deployment_id, to, DEFAULT_PORT);
+	struct search s = {0};
 	char clean[ENDPOINT_TEXT_BYTES];
 
 	text_clean(clean, sizeof(clean), to, strlen(to));
-	if (!n || n->group_id != g->id) {
-		buf_addf(message, "--to %s: no replica of %s; there are: ", clean, g->name);
+	search_servers(m, g->deployment_id, g, to, &s);
+	if (s.count != 1) {
+		buf_addf(message,
+			 s.count == 0
+			     ? "--to %s: no replica of %s; there are: "
+			     : "--to %s is ambiguous: add the port; the replicas of %s are: ",
+			 clean, g->name);
 		list_replicas(m, g, message);
 		return false;
 	}
-	out->on.node_id = n->id;
-	out->already = node_is_master_of(m, n, g);
+	out->on.node_id = s.node->id;
+	out->already = node_is_master_of(m, s.node, g);
 	if (out->already)
 		buf_addf(message, "%s is already master", clean);
 	return true;
@@ -132,9 +175,12 @@ static bool search_group(const struct model *m, const char *name, struct search 
 	char clean[ENDPOINT_TEXT_BYTES];
 
 	text_clean(clean, sizeof(clean), name, strlen(name));
-	search_names(m, name, s);
-	if (s->count == 0)
-		search_addresses(m, name, s);
+	search_all(m, name, s);
+	if (s->shares_host) {
+		buf_addf(message, "%s is ambiguous: add the port; the masters are: ", clean);
+		add_groups(m, NULL, message);
+		return false;
+	}
 	if (s->count != 1) {
 		buf_addf(message,
 			 s->count == 0 ? "there is no master %s; there are: "
@@ -156,7 +202,7 @@ static bool search_group(const struct model *m, const char *name, struct search 
 bool run_find_group(const struct model *m, const char *name, struct action_context *on,
 		    struct buf *message)
 {
-	struct search s = {NULL, NULL, 0};
+	struct search s = {0};
 
 	return search_group(m, name, &s, on, message);
 }
@@ -175,7 +221,7 @@ static bool master_confirms_role(const struct model *m, const struct group *g, s
 bool run_find(const struct model *m, const char *name, const char *to, struct run_found *out,
 	      struct buf *message)
 {
-	struct search s = {NULL, NULL, 0};
+	struct search s = {0};
 	char clean[ENDPOINT_TEXT_BYTES];
 
 	*out = (struct run_found){.already = false};

@@ -3,6 +3,8 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "app/maintenance/gate_nodes.h"
+#include "app/net/name_lookups.h"
 #include "base/clock.h"
 #include "analysis/maintenance/staleness.h"
 #include "io/poll/schedule.h"
@@ -131,6 +133,15 @@ void gate_poll(struct app *app)
 	do
 		gate_poll_again(app);
 	while (!app->quitting && clock_mono_ms() < until_ms && request_missing_replies(app));
+}
+
+void gate_find_nodes(struct app *app, const char *names, struct gate_nodes *nodes)
+{
+	gate_nodes_find(app->model, names, nodes);
+	if (nodes->missing[0] == '\0')
+		return;
+	name_lookups_await(app, nodes->missing);
+	gate_nodes_find(app->model, names, nodes);
 }
 
 const char *gate_unreachable_reason(const struct model *m, bool *refused)

@@ -16,6 +16,9 @@ int run_wait_ready(struct app *app);
 /* Does the initial polling, in place of app_settle: discovers all nodes and reads their settings.
  * Then polls for some more seconds while replies are missing that could prove a node ready. */
 void gate_poll(struct app *app);
+/* As gate_nodes_find, but looks up the hosts' names once if a name is unknown. */
+struct gate_nodes;
+void gate_find_nodes(struct app *app, const char *names, struct gate_nodes *nodes);
 /* Waits for one interval, polls every node, and returns when the nodes that are up have replied. */
 void gate_poll_again(struct app *app);
 /* Requests CLUSTER NODES now, ahead of the schedule, from the nodes that do not yet list n as

@@ -29,9 +29,10 @@ static void check_nodes(struct app *app, const struct version *to, struct gate_n
 	const struct model *m = app->model;
 	char why[SENTENCE_BYTES];
 	bool refused;
+
+	gate_find_nodes(app, app->options->ok_to_stop, nodes);
 	const char *unreached = gate_unreachable_reason(m, &refused);
 
-	gate_nodes_find(m, app->options->ok_to_stop, nodes);
 	if (unreached)
 		set_unknown(v, "no node could be queried: ", unreached);
 	else if (name_is_ambiguous(app->network, m, app->options->ok_to_stop, why))

@@ -53,7 +53,7 @@ static void check_nodes(struct ready_wait *w)
 	const struct model *m = w->app->model;
 	const struct rejoin before = w->worst;
 
-	gate_nodes_find(m, w->app->options->wait_ready, &w->nodes);
+	gate_find_nodes(w->app, w->app->options->wait_ready, &w->nodes);
 	w->unreached = gate_unreachable_reason(m, &w->refused);
 	w->node = NULL;
 	w->worst = (struct rejoin){.state = REJOIN_READY};

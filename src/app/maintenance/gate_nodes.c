@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/host_names.h"
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/host.h"
 #include "model/short_names.h"
@@ -99,6 +100,9 @@ static bool add_name(const struct model *m, const char *name, struct gate_nodes 
 		return true;
 	const struct node *n = node_by_short_name(m, name, false);
 
+	/* A host name means all servers at its address, so here it is ambiguous. */
+	if (n && !has_port && node_host_name(n) && !node_label(n, NODE_NAME))
+		n = NULL;
 	if (n)
 		add(nodes, n);
 	nodes->has_host |= !n && !has_port && name[strspn(name, "0123456789")];

@@ -19,6 +19,8 @@
 #define JOBS_MAX      4
 #define SCAN_EVERY_MS 1000
 #define RETRY_MS      30000 /* after a failure of the resolver */
+#define STALL_MS      6000  /* without a result; a resolver tries its next server after 5 s */
+#define AWAIT_MAX_MS  30000
 
 struct address {
 	char text[NUMERIC_HOST_BYTES];
@@ -45,7 +47,7 @@ struct name_lookups {
 	size_t *queue;              /* the indexes of the addresses that the last scan found due */
 	size_t queued, started, queue_cap;
 	struct lookup *running[JOBS_MAX];
-	int64_t scan_due_ms;
+	int64_t scan_due_ms, result_ms; /* the time of the last result */
 	ev_prepare scan;
 };
 
@@ -78,6 +80,7 @@ static void on_result(void *data)
 	free(a->name);
 	a->name = host_name_is_useful(k->name, a->text) ? mem_strdup(k->name) : NULL;
 	a->is_running = false;
+	l->result_ms = clock_mono_ms();
 	if (!k->is_final && a->due_ms == INT64_MAX)
 		a->due_ms = clock_mono_ms() + RETRY_MS;
 	l->running[k->slot] = NULL;
@@ -197,14 +200,8 @@ static void on_scan(struct ev_loop *loop, ev_prepare *prepare, int events)
 
 /* --- life ------------------------------------------------------------------------------------- */
 
-struct name_lookups *name_lookups_new(struct app *app)
+static struct name_lookups *create(struct app *app)
 {
-	const struct options *o = app->options;
-	bool has_screen = o->mode == RUN_SCREEN || o->mode == RUN_DUMP;
-	bool is_recorded = o->mode == RUN_SERVE || (o->mode == RUN_EVENTS && o->record_file);
-
-	if (!o->reverse_dns || !(has_screen || is_recorded))
-		return NULL;
 	struct name_lookups *l = mem_alloc(sizeof(*l));
 
 	l->app = app;
@@ -212,6 +209,40 @@ struct name_lookups *name_lookups_new(struct app *app)
 	ev_set_priority(&l->scan, EV_MAXPRI); /* before the frame is drawn */
 	l->scan.data = l;
 	return l;
+}
+
+struct name_lookups *name_lookups_new(struct app *app)
+{
+	const struct options *o = app->options;
+	bool has_screen = o->mode == RUN_SCREEN || o->mode == RUN_DUMP;
+	bool is_recorded = o->mode == RUN_SERVE || (o->mode == RUN_EVENTS && o->record_file);
+
+	return o->reverse_dns && (has_screen || is_recorded) ? create(app) : NULL;
+}
+
+static bool may_be_host_name(const char *typed)
+{
+	struct endpoint addr;
+
+	return typed[strspn(typed, "0123456789")] != '\0' && endpoint_parse(&addr, typed, 1) &&
+	       !endpoint_is_numeric(&addr);
+}
+
+/* Waits for all names, because a short name depends on the others. */
+void name_lookups_await(struct app *app, const char *typed)
+{
+	if (app->name_lookups || app->replay || !app->options->reverse_dns ||
+	    !may_be_host_name(typed))
+		return;
+	struct name_lookups *l = app->name_lookups = create(app);
+	int64_t until_ms = clock_mono_ms() + AWAIT_MAX_MS;
+
+	l->result_ms = clock_mono_ms();
+	on_scan(app->loop, &l->scan, 0);
+	while (!app->quitting && !is_idle(l) && clock_mono_ms() < until_ms &&
+	       clock_mono_ms() - l->result_ms < STALL_MS)
+		ev_run(app->loop, EVRUN_ONCE);
+	on_scan(app->loop, &l->scan, 0);
 }
 
 void name_lookups_tick(struct name_lookups *l)

@@ -13,6 +13,9 @@ struct name_lookups;
 
 /* Returns NULL if the setting is off, or if no screen can show the names, now or in a replay. */
 struct name_lookups *name_lookups_new(struct app *app);
+/* For a command-line mode that does not know a name that the operator typed: starts the lookups,
+ * and runs the event loop until they are done or stall. Does nothing if they already run. */
+void name_lookups_await(struct app *app, const char *typed);
 /* All accept NULL. */
 void name_lookups_tick(struct name_lookups *l);
 void name_lookups_nodes_changed(struct name_lookups *l);

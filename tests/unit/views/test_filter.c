@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "base/text.h"
+#include "tests/unit/helpers/named_hosts.h"
 #include "tests/unit/helpers/worlds.h"
 
 static void phrases_precede_words(void **state)
@@ -68,6 +69,39 @@ static void views_find_words(void **state)
 	world_end(&w);
 }
 
+/* Rows show names, raw replies have addresses, and either form must find both. */
+static void views_find_names_and_addresses(void **state)
+{
+	static const struct view_ops *const views[] = {&topology_view, &map_view,   &nodes_view,
+						       &doctor_view,   &fleet_view, &events_view};
+	static const char *const forms[] = {"db-a", "10.0.0.1", "10.0.0.1:6379", "db-a.example"};
+	const struct host_set hosts = {{"10.0.0.1", "10.0.0.2", "10.0.0.3"}};
+	struct world w = world_on_hosts(&hosts);
+
+	(void)state;
+	for (int i = 0; i < 3; i++) {
+		char name[32];
+
+		text_format(name, sizeof(name), "db-%c.example", 'a' + i);
+		apply_local_facts(&w, ASK_HOST_NAME, id_of(&w, hosts.names[i], 6379),
+				  (union local_facts){.host_name = name});
+	}
+	link_state(&w, id_of(&w, hosts.names[0], 6379), LINK_LOST, "Connection refused");
+	struct view_context c = context(&w);
+
+	for (size_t i = 0; i < sizeof(views) / sizeof(views[0]); i++)
+		for (size_t k = 0; k < sizeof(forms) / sizeof(forms[0]); k++) {
+			struct view *v = view_new(views[i]);
+
+			view_set_filter(v, forms[k]);
+			view_rebuild(v, &c);
+			if (v->list.count == 0)
+				fail_msg("%s finds nothing for %s", views[i]->name, forms[k]);
+			view_free(v);
+		}
+	world_end(&w);
+}
+
 static void selection_survives_polls(void **state)
 {
 	struct world w = shown_set();
@@ -112,6 +146,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(phrases_precede_words),
 	    cmocka_unit_test(views_find_words),
+	    cmocka_unit_test(views_find_names_and_addresses),
 	    cmocka_unit_test(selection_survives_polls),
 	    cmocka_unit_test(new_event_with_the_phrase_replaces_words),
 	};

@@ -15,6 +15,7 @@
 #include "tests/unit/helpers/candidates.h"
 #include "config/options.h"
 #include "tests/unit/helpers/observe.h"
+#include "tests/unit/helpers/worlds.h"
 #include "app/maintenance/gate_nodes.h"
 #include "app/recording/replay.h"
 
@@ -308,6 +309,42 @@ static void options_accept_short_names_and_ages(void **state)
 	world_end(&w);
 }
 
+/* The master and one replica share 10.0.0.1, and another replica is alone on 10.0.0.2. */
+static void host_name_is_refused_only_if_ambiguous(void **state)
+{
+	struct world w = world_new();
+	struct gate_nodes nodes = {.count = 0};
+	struct run_found found;
+	struct buf err = BUF_INIT;
+
+	(void)state;
+	target_host(&w, "10.0.0.1", 6379);
+	link_state(&w, id_of(&w, "10.0.0.1", 6379), LINK_UP, NULL);
+	shown_master(&w, id_of(&w, "10.0.0.1", 6379), "standalone", 1, 500,
+		     "slave0:ip=10.0.0.1,port=6380,state=online,offset=500,lag=0\r\n"
+		     "slave1:ip=10.0.0.2,port=6380,state=online,offset=500,lag=0\r\n");
+	assert_false(run_find_knows(w.m, "db2"));
+	FOR_EACH_MODEL_NODE(n, w.m)
+		apply_local_facts(&w, ASK_HOST_NAME, n->id,
+				  (union local_facts){.host_name = n->addr.host[7] == '1'
+								       ? "db1.test"
+								       : "db2.test"});
+	assert_true(run_find(w.m, "db1:6379", "db2", &found, &err));
+	assert_int_equal(found.on.node_id, id_of(&w, "10.0.0.2", 6380));
+	assert_true(run_find(w.m, "10.0.0.1", "db1.test:6380", &found, &err));
+	assert_int_equal(found.on.node_id, id_of(&w, "10.0.0.1", 6380));
+	assert_refused(&w, "db1", NULL,
+		       "db1 is ambiguous: add the port; the masters are: 10.0.0.1:6379");
+	assert_refused(&w, "db1:6379", "db1",
+		       "--to db1 is ambiguous: add the port; the replicas of 10.0.0.1:6379 are: "
+		       "10.0.0.1:6380, 10.0.0.2:6380");
+	gate_nodes_find(w.m, "db1", &nodes);
+	assert_true(nodes.count == 2 && nodes.has_host);
+	gate_nodes_free(&nodes);
+	buf_free(&err);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -319,6 +356,7 @@ int main(void)
 	    cmocka_unit_test(group_is_found_by_name_or_master_address),
 	    cmocka_unit_test(shard_is_found_by_master_address),
 	    cmocka_unit_test(ambiguous_master_name_is_refused),
+	    cmocka_unit_test(host_name_is_refused_only_if_ambiguous),
 	    cmocka_unit_test(progress_lines_are_formatted_as_text_and_json),
 	    cmocka_unit_test(dead_target_does_not_make_lookup_ambiguous),
 	};
