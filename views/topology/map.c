@@ -10,9 +10,11 @@
 #include "analysis/reach/edges.h"
 #include "analysis/reach/hosts.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 
-#define UNFOLDED_HOSTS_MAX   9
+#define UNFOLDED_HOSTS_MAX   9 /* on any screen */
+#define FOLDED_PLACES_MAX    12
 #define UNFOLDED_SERVERS_MAX 64
 #define PROBLEM_HOSTS_MAX    4 /* more are folded by zone too */
 #define FOLDED_LINES_MAX     4
@@ -84,7 +86,7 @@ static void add_host(struct builder *b, size_t index, size_t at)
 		return;
 	}
 	if (place->host_count == 2)
-		place->name = at + 1 == MAP_PLACES_MAX        ? "more"
+		place->name = at + 1 == FOLDED_PLACES_MAX     ? "more"
 			      : host->zone                    ? place->note
 			      : b->of_host[index].has_problem ? "affected"
 							      : "others";
@@ -101,18 +103,37 @@ static void add_hosts(struct builder *b, bool with_problem, bool by_zone)
 		if (b->of_host[i].has_problem != with_problem)
 			continue;
 		if (!(by_zone && previous && reach_same_zone(previous, &b->hosts.items[i])) &&
-		    b->map->place_count < MAP_PLACES_MAX)
+		    b->map->place_count < FOLDED_PLACES_MAX)
 			b->map->place_count++;
 		add_host(b, i, b->map->place_count - 1);
 		previous = &b->hosts.items[i];
 	}
 }
 
+/* True if a box for each host fits above the matrix. Health does not count, so the map never jumps. */
+static bool hosts_fit(const struct builder *b)
+{
+	int count = (int)b->hosts.count, width = MAP_BOX_WIDTH_MIN, lines = 1;
+
+	if (count > MAP_PLACES_MAX)
+		return false;
+	for (const struct reach_host *h = b->hosts.items; h < b->hosts.items + count; h++) {
+		int title = text_width(node_short_host(b->c->model, h->first)) +
+			    (h->zone ? text_width("zone ") + text_width(h->zone) : 0);
+
+		width = max_int(width, title + 6);
+		lines = max_int(lines, (int)h->server_count);
+	}
+	int per_band = max_int(1, b->map->width / width), bands = (count + per_band - 1) / per_band;
+
+	return bands * (lines + 2) + count + 2 <= b->map->height;
+}
+
 static void add_places(struct builder *b)
 {
 	size_t problem_hosts = mark_problem_hosts(b);
 
-	if (b->hosts.count > UNFOLDED_HOSTS_MAX) {
+	if (b->hosts.count > UNFOLDED_HOSTS_MAX && !hosts_fit(b)) {
 		add_hosts(b, true, problem_hosts > PROBLEM_HOSTS_MAX);
 		add_hosts(b, false, true);
 		return;

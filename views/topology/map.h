@@ -1,6 +1,6 @@
 /*
  * The map on the Topology screen: a box for each place, and a matrix of who reaches whom. A place is
- * a host. In a large deployment it is a zone, and only hosts with a problem stand apart.
+ * a host. If the hosts do not fit the screen, it is a zone, and only hosts with a problem stand apart.
  */
 #ifndef VIEWS_TOPOLOGY_MAP_H
 #define VIEWS_TOPOLOGY_MAP_H
@@ -8,7 +8,8 @@
 #include "views/parts.h"
 #include "views/topology/topology.h"
 
-#define MAP_PLACES_MAX 12
+#define MAP_PLACES_MAX    40
+#define MAP_BOX_WIDTH_MIN 26
 
 struct map_line {
 	uint32_t node_id, group_id; /* 0 in a summary of the servers that are not listed */
@@ -36,6 +37,7 @@ struct map {
 	struct view view; /* its list has an entry for each line */
 	struct map_place places[MAP_PLACES_MAX];
 	size_t place_count;
+	int height, width; /* the room in the last frame */
 	struct map_line *lines;
 	size_t line_count, line_cap;
 	struct topology table; /* the columns of the lines' rows */

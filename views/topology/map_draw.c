@@ -5,7 +5,6 @@
 #include "base/text.h"
 #include "base/units.h"
 
-#define BOX_WIDTH_MIN   26
 #define BOX_HEIGHT_MIN  3
 #define STATE_WIDTH_MIN 24
 #define CELL_WIDTH      9
@@ -66,7 +65,7 @@ static void draw_box(const struct map *map, const struct view_context *c, size_t
 
 static size_t boxes_per_band(const struct map *map, int width)
 {
-	int needed = BOX_WIDTH_MIN;
+	int needed = MAP_BOX_WIDTH_MIN;
 
 	for (size_t i = 0; i < map->place_count; i++)
 		needed = max_int(needed, text_width(map->places[i].name) +
@@ -189,8 +188,14 @@ static struct pane draw_frame(const struct view *v, const struct view_context *c
 
 void map_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
-	const struct map *map = (const struct map *)(const void *)v;
+	struct map *map = (struct map *)(void *)v;
 	struct pane in = draw_frame(v, c, p, focused), part;
+
+	if (map->height != in.height || map->width != in.width) {
+		map->height = in.height;
+		map->width = in.width;
+		view_rebuild(v, c);
+	}
 	int matrix_height = (int)map->place_count + 2, y;
 
 	if (map->place_count == 0) {

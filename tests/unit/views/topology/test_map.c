@@ -67,6 +67,20 @@ static void hosts_fold_into_zones_unless_few_have_a_problem(void **state)
 	}
 }
 
+static void hosts_unfold_where_there_is_room(void **state)
+{
+	struct world w = zoned_cluster(0);
+	char *text = draw_fresh(&map_view, &w, "", 55, 200);
+
+	(void)state;
+	assert_has(text, "10.0.0.0  zone z0");
+	assert_has(text, "10.0.2.5  zone z2");
+	assert_has(text, "from \\ to");
+	assert_lacks(text, "6 hosts");
+	free(text);
+	world_end(&w);
+}
+
 static struct world replaced_master(void)
 {
 	struct world w = shown_set();
@@ -155,6 +169,7 @@ static void nine_nodes_are_sorted_and_fit_six_rows(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(hosts_unfold_where_there_is_room),
 	    cmocka_unit_test(hosts_fold_into_zones_unless_few_have_a_problem),
 	    cmocka_unit_test(screens_agree_on_a_replaced_master),
 	    cmocka_unit_test(a_failover_of_an_earlier_day_has_its_date),
