@@ -36,12 +36,23 @@ static void lower_name(const char *name, char *out, size_t size)
 	out[len] = '\0';
 }
 
+static bool is_former_name(const char *word, enum command screen)
+{
+	static const struct {
+		const char *name;
+		enum command screen;
+	} former[] = { { "lag", CMD_SCREEN_3 }, { "log", CMD_SCREEN_5 }, { "failover", CMD_SCREEN_9 }, { "history", CMD_SCREEN_9 } };
+	for (size_t i = 0; i < sizeof(former) / sizeof(former[0]); i++)
+		if (former[i].screen == screen && strcasecmp(word, former[i].name) == 0)
+			return true;
+	return false;
+}
+
 static bool names_screen(const char *word, const struct ui_screen *s)
 {
 	const char key[] = { s->key, '\0' };
 	return strcasecmp(word, key) == 0 || strcasecmp(word, s->name) == 0 || strcasecmp(word, s->short_name) == 0 ||
-	       strcasecmp(word, key_binding_of(s->command)->name) == 0 ||
-	       (s->command == CMD_SCREEN_9 && strcasecmp(word, "history") == 0); /* its tab in 1.1 */
+	       strcasecmp(word, key_binding_of(s->command)->name) == 0 || is_former_name(word, s->command);
 }
 
 static bool run_screen(struct ui *ui, const char *argument, struct buf *err)
@@ -297,11 +308,25 @@ static bool run_write(struct ui *ui, const char *argument, struct buf *err)
 	return true;
 }
 
-static bool run_switchover(struct ui *ui, const char *argument, struct buf *err)
+/* Without a name it is for the selection, whatever the status line says. */
+static bool run_failover(struct ui *ui, const char *argument, struct buf *err)
 {
-	if (argument[0] != '\0')
-		buf_addstr(err, "takes no argument");
-	return argument[0] == '\0' && ui_action_run(ui, action_failover.name);
+	if (argument[0] == '\0')
+		return ui_action_run(ui, action_failover.name);
+	if (ui_refuses_past(ui))
+		return true;
+	const struct node *n = node_named(ui, argument, err);
+	const struct group *g = n != NULL ? model_group(ui_model(ui), n->group_id) : NULL;
+	if (n != NULL && (g == NULL || node_is_master_of(ui_model(ui), n, g)))
+		buf_addf(err, "%s is %s", argument, g == NULL ? "not a replica" : "already master");
+	if (err->len > 0)
+		return false;
+	if (n->deployment_id != ui->deployment_id)
+		ui_show_deployment(ui, n->deployment_id);
+	ui->passed_over_id = 0;
+	ui_open_sheet(ui, &action_failover,
+		      &(struct action_context){ .deployment_id = n->deployment_id, .group_id = g->id, .node_id = n->id }, false);
+	return true;
 }
 
 static bool run_picture(struct ui *ui, const char *argument, struct buf *err)
@@ -378,7 +403,7 @@ static const struct line_command line_commands[] = {
 	{ "theme", "NAME", "change the colour theme", KEYS_ALWAYS, ui_theme_set, complete_theme },
 	{ "write", "FILE", "write an incident report", KEYS_ALWAYS, run_write, NULL },
 	{ "report", "[FILE]", "the same as :write", KEYS_ALWAYS, run_write, NULL },
-	{ "switchover", "", "the same as :failover", KEYS_LIVE, run_switchover, NULL },
+	{ "switchover", "[REPLICA]", "the same as :failover", KEYS_LIVE, run_failover, complete_node },
 	{ "picture", "FILE", "save a screenshot (SVG)", KEYS_ALWAYS, run_picture, NULL },
 	{ "replicate", "[ADDRESS]", "add a replica, optionally never-promoted",
 	  KEYS_ALWAYS, ui_replicate, ui_replicate_complete },
@@ -498,12 +523,29 @@ static bool yields_prefix(const char *name, const char *typed)
 	return strcmp(name, "info") == 0 && (strcmp(typed, "i") == 0 || strcmp(typed, "in") == 0);
 }
 
+/* Operators' words for commands. They are no names, so they take no abbreviation away. */
+static const struct synonym {
+	const char *word, *name;
+} synonyms[] = { { "promote", "failover" }, { "backup", "bgsave" }, { "status", "problems" } };
+#define SYNONYMS      (sizeof(synonyms) / sizeof(synonyms[0]))
+#define SYNONYM_LEAST 3 /* letters that find one in the list */
+
+static const char *synonym_of(const char *word)
+{
+	for (size_t i = 0; i < SYNONYMS; i++)
+		if (strcasecmp(synonyms[i].word, word) == 0)
+			return synonyms[i].name;
+	return NULL;
+}
+
 static const char *name_in_full(const char *word, const char *const *names, size_t count, struct buf *err)
 {
 	struct line_candidates begin = { .count = 0 };
 	const struct key_binding *b = key_binding_named(word, strlen(word));
 	if (is_name(word, names, count) || command_named(word) != NULL || b != NULL)
 		return word;
+	if (synonym_of(word) != NULL)
+		return synonym_of(word);
 	for (size_t i = 0; i < count; i++)
 		if (!yields_prefix(names[i], word))
 			line_candidates_add(&begin, names[i], word, strlen(word));
@@ -560,9 +602,8 @@ static bool run(struct ui *ui, const char *name, const char *argument, struct bu
 	for (size_t i = 0; i < DEMO_COMMANDS; i++)
 		if (strcmp(name, demo_commands[i].name) == 0)
 			return run_demo(ui, name, demo_commands[i].operation, argument, err);
-	/* Typed, it is for the selection, whatever line 2 says. */
-	if (b != NULL && b->command == CMD_FAILOVER && argument[0] == '\0')
-		return ui_action_run(ui, action_failover.name);
+	if (b != NULL && b->command == CMD_FAILOVER)
+		return run_failover(ui, argument, err);
 	if (b != NULL && argument[0] == '\0') {
 		ui_command(ui, b->command);
 		return true;
@@ -647,6 +688,11 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 		details[i] = detail_of(ui, names[i]);
 		if (!yields_prefix(names[i], typed))
 			line_candidates_add_command(out, names[i], &details[i], typed);
+	}
+	for (size_t i = 0; strlen(typed) >= SYNONYM_LEAST && i < SYNONYMS; i++) {
+		struct line_detail detail = detail_of(ui, synonyms[i].name);
+		if (strncasecmp(synonyms[i].word, typed, strlen(typed)) == 0)
+			line_candidates_search(out, synonyms[i].name, &detail, "");
 	}
 	for (size_t i = 0; i < count; i++)
 		line_candidates_search(out, names[i], &details[i], typed);

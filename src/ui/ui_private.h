@@ -91,6 +91,7 @@ struct ui {
 	struct action_menu *menu; /* NULL: closed */
 	struct action *sheet;     /* open, or NULL; owned by the app */
 	uint32_t passed_over_id;  /* the group that was selected when line 2 led sheet or menu to another one; 0: none */
+	uint32_t dead_selection_id; /* if passed_over_id is the sheet's own group: its server that was selected, but is down */
 	struct sheet *drain;      /* that of a host that is emptied; NULL: closed */
 	struct answer_dialog *answer; /* NULL: closed */
 	struct remedy_dialog *remedies; /* NULL: closed */
@@ -237,7 +238,7 @@ void ui_check_quorum(struct ui *ui);
 void ui_aim_note(struct ui *ui);
 /* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */
 const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id, enum headline_key key);
-/* Adds a line to a copy of the open sheet, if that is a failover of another set than the operator has selected. */
+/* Adds a line to a copy of the open sheet, if that is a failover of another set or to another server than the operator has selected. */
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet);
 
 /* --- ui_sheet.c --- */

@@ -7,20 +7,20 @@
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },
 	{ '2', CMD_SCREEN_2, "Topology", "Topo", &topology_view, true },
-	{ '3', CMD_SCREEN_3, "Replication", "Lag", &replication_view, false },
+	{ '3', CMD_SCREEN_3, "Replication", "Repl", &replication_view, false },
 	{ '4', CMD_SCREEN_4, "Slots", "Slots", &slots_view, true },
-	{ '5', CMD_SCREEN_5, "Events", "Log", &events_view, true },
+	{ '5', CMD_SCREEN_5, "Events", "Events", &events_view, true },
 	{ '6', CMD_SCREEN_6, "Quorum", "Quorum", &agreement_view, false },
 	{ '7', CMD_SCREEN_7, "Nodes", "Nodes", &nodes_view, false },
 	{ '8', CMD_SCREEN_8, "Doctor", "Doctor", &doctor_view, false },
-	{ '9', CMD_SCREEN_9, "Failovers", "Failover", &failovers_view, false },
+	{ '9', CMD_SCREEN_9, "Failovers", "Failovers", &failovers_view, false },
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Lag", "Lag", &lag_view, true }, /* SCREEN_LAG */
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
 	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
-	{ '\0', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
+	{ '!', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
 	{ '\0', CMD_NONE, "Replies", "Replies", &replies_view, false }, /* SCREEN_REPLIES */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
 	{ '\0', CMD_NONE, "Masters", "", &load_masters_view, false },
@@ -72,30 +72,36 @@ static bool tab_applies(const struct ui *ui, size_t screen)
 	return ops == NULL || ops->applies == NULL || ops->applies(d != NULL ? d->kind : KIND_UNKNOWN);
 }
 
-/* A screen that does not apply loses its tab first. Topology, lag, slots and events keep theirs. */
-static int tab_spare(enum command cmd, bool applies)
+/* Where there is no room, the highest value loses its tab first. Dashboard, Topology, Slots and Problems keep theirs. */
+static int tab_spare(enum command cmd)
 {
-	static const int spare[CMD_COUNT] = { [CMD_SCREEN_6] = 1, [CMD_SCREEN_0] = 2, [CMD_SCREEN_9] = 3,
-					      [CMD_SCREEN_7] = 4, [CMD_SCREEN_LOAD] = 5, [CMD_SCREEN_8] = 6 };
-	return applies ? spare[cmd] : cmd == CMD_SCREEN_0 ? 8 : 7;
+	static const int spare[CMD_COUNT] = { [CMD_SCREEN_5] = 1, [CMD_SCREEN_3] = 2, [CMD_SCREEN_6] = 3, [CMD_SCREEN_0] = 4,
+					      [CMD_SCREEN_8] = 5, [CMD_SCREEN_LOAD] = 6, [CMD_SCREEN_7] = 7, [CMD_SCREEN_9] = 8 };
+	return spare[cmd];
+}
+
+/* A node's details belong to the tab that opened them, but the replies are a screen without a tab. */
+static size_t active_screen(const struct ui *ui)
+{
+	size_t shown = ui->current == SCREEN_REPLIES ? ui->current : ui_screen_below(ui);
+	return shown == SCREEN_MAP ? SCREEN_TREE : shown;
 }
 
 size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active)
 {
-	size_t count = 0, shown = ui_screen_below(ui);
-	shown = shown == SCREEN_MAP ? SCREEN_TREE : shown;
+	size_t count = 0, shown = active_screen(ui);
 	*active = SCREEN_COUNT;
 	for (size_t i = 0; i < SCREEN_COUNT; i++) {
-		if (ui_screens[i].key == '\0')
+		const struct ui_screen *s = &ui_screens[i];
+		bool is_doctor = s->ops == &doctor_view;
+		if (s->key == '\0' || (i != shown && !tab_applies(ui, i)))
 			continue;
 		if (i == shown)
 			*active = count;
-		bool applies = tab_applies(ui, i);
-		bool is_doctor = ui_screens[i].ops == &doctor_view;
-		out[count++] = (struct tab){ ui_screens[i].key, ui_screens[i].name,
-					     ui_screens[i].short_name,
-					     i == shown ? 0 : tab_spare(ui_screens[i].command, applies), !applies,
-					     is_doctor ? ui->doctor.steady_warnings : 0, is_doctor && ui->doctor.has_critical };
+		out[count++] = (struct tab){ .key = s->key, .name = s->name, .short_name = s->short_name,
+					     .spare = i == shown ? 0 : tab_spare(s->command),
+					     .warnings = is_doctor ? ui->doctor.steady_warnings : 0,
+					     .has_critical = is_doctor && ui->doctor.has_critical };
 	}
 	return count;
 }
@@ -121,12 +127,23 @@ size_t ui_dashboard_panes(struct ui *ui, const struct view_context *c, int heigh
 	return count;
 }
 
+/* The highlighted row of the focused list. While another kind of pane has the focus, it is the last selection, or
+ * else the topology's cursor. Rows reorder, so this is read for each frame. */
+static struct selection dashboard_highlight(const struct ui *ui)
+{
+	const struct view *v = ui->views[ui->focus];
+	struct selection s = { 0 };
+	if (v->ops == &topology_view || v->ops == &slots_view)
+		v->ops->selection(v, &s);
+	if (s.node_id == 0 && s.group_id == 0 && !ui_selection_get(ui, &s))
+		topology_view.selection(ui->views[SCREEN_TREE], &s);
+	return s;
+}
+
 uint32_t ui_dashboard_node(const struct ui *ui, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	struct selection s;
-	if (!ui_selection_get(ui, &s) && ui->judged.deployment_id == c->deployment_id)
-		s.node_id = ui->judged.verdict.lead.node_id;
+	struct selection s = dashboard_highlight(ui);
 	const struct group *g = model_group(c->model, s.group_id);
 	if (g == NULL && d != NULL && d->group_count > 0)
 		g = d->groups[0];

@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/health/liveness.h"
 #include "app/action/app_query.h"
 #include "app/switchover/journal_scan.h"
 #include "base/clock.h"
@@ -122,10 +123,23 @@ bool ui_is_selected_by_hand(struct ui *ui)
 	return ui_selection_get(ui, &s);
 }
 
+/* A master is no candidate anyway. */
+static bool is_dead_candidate(const struct model *m, const struct action_context *on)
+{
+	const struct node *n = model_node(m, on->node_id);
+	const struct group *g = model_group(m, on->group_id);
+	return n != NULL && g != NULL && !node_is_master_of(m, n, g) && node_is_down(m, n);
+}
+
 static void open_on(struct ui *ui, const struct action_kind *kind, struct action_context on)
 {
 	if (kind == &action_failover && on.group_id != 0 && !ui_is_selected_by_hand(ui))
 		on.node_id = 0;
+	if (kind == &action_failover && is_dead_candidate(ui->app->model, &on)) {
+		ui->passed_over_id = on.group_id;
+		ui->dead_selection_id = on.node_id;
+		on.node_id = 0;
+	}
 	ui_open_or_offer(ui, kind, &on, "");
 }
 

@@ -8,6 +8,7 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/state/group_state.h"
 #include "analysis/status_line/headline.h"
+#include "model/short_names.h"
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
@@ -262,6 +263,17 @@ void ui_check_quorum(struct ui *ui)
 	ui_open_or_offer(ui, &action_ckquorum, &on, "");
 }
 
+/* Results are the dialog's first rows, and there are none before the action has started. */
+static void tell_of_dead_selection(const struct ui *ui, struct sheet_summary *s)
+{
+	const struct node *dead = model_node(ui->app->model, ui->dead_selection_id);
+
+	if (dead && s->candidate[0])
+		summary_add_result(s, HEALTH_WARNING, "selection",
+				   "%s is down, so the best candidate was preselected",
+				   node_short_name(ui->app->model, dead));
+}
+
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
 {
 	const struct group *selected = model_group(ui->app->model, ui->passed_over_id);
@@ -271,6 +283,10 @@ void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
 	if (!selected || !g || ui->sheet->kind != &action_failover ||
 	    ui->sheet->stage != ACTION_NONE || sheet->line_count == SHEET_LINES_MAX)
 		return;
+	if (selected == g) {
+		tell_of_dead_selection(ui, &sheet->summary);
+		return;
+	}
 	memmove(first + 1, first, sheet->line_count++ * sizeof(*first));
 	*first = (struct sheet_line){.health = HEALTH_WARNING, .label = "status"};
 	text_format(first->text, sizeof(first->text),

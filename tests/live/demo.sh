@@ -130,9 +130,9 @@ wait_equal 60 "the paused node is paused" paused node_state "$replica"
 check "demo-break resume" "$BREAK" resume "$replica"
 wait_equal 60 "the resumed node runs" running node_state "$replica"
 
-# menu_runs LABEL KEY...: opens the menu, moves from its last entry to that one, and runs it.
+# menu_runs LABEL: opens the menu, searches for that entry, and runs it.
 menu_runs() {
-	screen_keys a G "${@:2}"
+	screen_keys a / "Demo: $1"
 	wait_screen "> Demo: $1 .*:$replica" 60 && screen_keys Enter
 }
 other_nodes() {
@@ -143,14 +143,14 @@ screen_keys 3
 wait_screen '^│● [0-9]+ .* up ' 60
 lagging=$(screen_text | sed -En 's/^│● ([0-9]+) .* up .*/\1/p' | tail -n 1)
 type_line "node $lagging"
-replica=$lagging check "the menu offers a lag" menu_runs lag k k k
+replica=$lagging check "the menu offers a lag" menu_runs lag
 screen_keys 3
 check "the replica's bar grows" wait_screen "^│. $lagging .*■■" 60
 others=$(other_nodes)
 type_line "node 127.0.0.1:$replica"
-for step in 'hang paused k' 'resume running k' 'kill down k k' 'restart running'; do
+for step in 'hang paused' 'resume running' 'kill down' 'restart running'; do
 	read -ra words <<<"$step"
-	check "the menu offers ${words[0]}" menu_runs "${words[0]}" "${words[@]:2}"
+	check "the menu offers ${words[0]}" menu_runs "${words[0]}"
 	wait_equal 60 "the selected server is then ${words[1]}" "${words[1]}" node_state "$replica"
 done
 for step in 'hang paused' 'resume running' "kill down $replica" 'restart running'; do

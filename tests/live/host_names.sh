@@ -97,8 +97,29 @@ type_line "drain db-1"
 check "a dialog has the name and the address" wait_screen 'db-1:7001 is 10\.9\.0\.1:7001'
 check "also of a host" screen_has 'db-1 is 10\.9\.0\.1'
 leave_sheet
+
+type_line "promote db-9:7002"
+check ":promote opens the dialog for that replica" wait_screen '(→|->) db-9:7002'
+leave_sheet
+kill_node 7003
+wait_screen '10\.9\.0\.3:7003 .*down'
+type_line "node 10.9.0.3:7003"
+screen_keys f
+check "f on a dead server says that another one is preselected" wait_screen '7003 is down, so the best candidate'
+check "and is no dead end" screen_lacks 'FIX FIRST'
+leave_sheet
+restart_node 7003
+wait_for 60 "replica 3 is in sync again" cluster_is_linked 7003
 screen_keys q
 wait_check 30 "a lookup that hangs does not delay the exit" screen_ended
+
+# Each of these waits for the lookup that hangs, so they run together.
+redoubt --ok-to-stop db-9 --format json "$TARGET" >"$WORK/gate" &
+gate=$!
+redoubt --switchover db-1:7001 --to db-1 --yes "$TARGET" >"$WORK/switchover" 2>&1 &
+wait "$gate" $!
+check "a gate accepts the screen's host name" grep -F '"10.9.0.2:7002"' "$WORK/gate"
+check "and so does a switchover" grep -F 'db-1 is already master' "$WORK/switchover"
 
 : >"$WORK/hosts"
 check "a replay has the recorded names" grep -E 'db-1:7001 +master' <("$REDOUBT" --replay "$WORK/names.rec" --at -1s --dump 100x30)

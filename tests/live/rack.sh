@@ -9,7 +9,7 @@ need_redoubt
 
 # The words of the screen that this test waits for.
 ALL_NODES='1000/1000 nodes' RACK='200 of 1000' RACK_ROW='ALL 200 DOWN' WRITABLE='(Clients can write|Servers accept writes)'
-SYMPTOMS='[+] [0-9]+ symptoms'
+PROBLEM_ROW='^│(✖|◐) '
 
 # watch_headline SECONDS: each one that is seen meanwhile, once; between two looks a key switches the screen.
 watch_headline() {
@@ -76,7 +76,7 @@ fail_rack() {
 	screen_keys Enter
 	wait_equal 60 "$size: each node is in the log" 200 named_with +link-lost
 	screen_keys '!'
-	check "$size: the whole plan is above the folded symptoms" wait_screen "$SYMPTOMS"
+	check "$size: the whole plan is above the problems" wait_screen "$PROBLEM_ROW"
 	screen_keys 1
 	sim_do back rack 1
 	wait_check 60 "$size: all are back" screen_has "$ALL_NODES"
@@ -95,7 +95,7 @@ start_after_the_loss() {
 	wait_check 60 "late start: there is a step" status_has "$WRITABLE.*$RACK.*to do: "
 	check "late start: the footer counts the problems" screen_has '! [0-9]+ problems'
 	screen_keys '!'
-	check "late start: the whole plan is above the folded symptoms" wait_screen "$SYMPTOMS"
+	check "late start: the whole plan is above the problems" wait_screen "$PROBLEM_ROW"
 	screen_stop
 }
 

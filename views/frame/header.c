@@ -401,21 +401,21 @@ static void line_top(const struct pane *p, const struct view_context *c, const s
 
 enum tab_form { TAB_NAMES, TAB_SHORT, TAB_DENSE, TAB_KEYS };
 
-/* Writes the number of warnings as "!2"; draw_tab_warnings replaces the mark by the symbol. */
+/* Writes the number of warnings as "(!2)"; draw_tab_warnings replaces the mark by the symbol. */
 static void tab_warnings(const struct tab *tab, char out[static UNITS_BYTES])
 {
 	out[0] = '\0';
 	if (tab->warnings > 0)
-		snprintf(out, UNITS_BYTES, "!%zu", tab->warnings);
+		snprintf(out, UNITS_BYTES, "(!%zu)", tab->warnings);
 }
 
 static void draw_tab_warnings(const struct pane *p, const struct tab *tab, const char *text, bool is_active)
 {
 	enum health health = tab->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING;
-	const char *mark = strchr(text, '!');
+	const char *mark = strchr(text, '(');
 
 	if (mark)
-		pane_glyph(p, 0, (int)(mark - text), is_active ? STYLE_TAB_ACTIVE : health_style(health),
+		pane_glyph(p, 0, (int)(mark - text) + 1, is_active ? STYLE_TAB_ACTIVE : health_style(health),
 			   health_glyph(health));
 }
 
@@ -491,7 +491,7 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 
 	pane_fill(&line, STYLE_TAB);
 	for (size_t i = 0; i < tab_count; i++) {
-		enum style_role role = i == active ? STYLE_TAB_ACTIVE : tabs[i].dimmed ? STYLE_DIM : STYLE_TAB;
+		enum style_role role = i == active ? STYLE_TAB_ACTIVE : STYLE_TAB;
 		/* The active tab always has its name. */
 		enum tab_form form = layout.form == TAB_KEYS && i == active ? TAB_SHORT : layout.form;
 		char text[48];
@@ -505,7 +505,7 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 		if (x + width > p->width)
 			break;
 		pane_text(&line, 0, x, width, role, text + skip);
-		if (role == STYLE_TAB) /* distinguishes it from a dimmed tab without colour, too */
+		if (role == STYLE_TAB)
 			pane_restyle(&line, 0, x + 1 - skip, 1, STYLE_KEY);
 		tab = pane_sub(&line, 0, x, 1, width);
 		draw_tab_warnings(&tab, &tabs[i], text + skip, i == active);

@@ -188,7 +188,11 @@ static void add_ready(struct node_facts *f, const struct view_context *c, const 
 		return;
 	group_failover_outlook(c->model, g, c->now_ms, &failover);
 	readiness_add_manual_choice(c->model, g, c->now_ms, &failover.readiness);
-	facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s", r->text);
+	/* The dashboard already names the candidate. */
+	bool is_plain = c->dashboard && !c->zoomed && failover.outlook == FAILOVER_READY && r->verdict == READY_YES;
+
+	facts_add(f, "ready", failover.outlook == FAILOVER_READY ? STYLE_TEXT : STYLE_WARNING, "%s",
+		  is_plain ? ready_words(r) : r->text);
 }
 
 static void add_peer_views(struct node_facts *f, const struct deployment *d, const struct node *n)

@@ -12,7 +12,6 @@
 #include "base/text.h"
 #include "views/problems/incident_private.h"
 
-#define FOLD_ID      1
 #define STEP_INDENT  (LABEL_COLUMNS + 3)
 #define PHASE_COLUMN 110 /* where the names of phases end on a wide screen */
 
@@ -22,7 +21,7 @@ struct step_details {
 	enum step_lead lead;
 };
 
-/* The rows are the steps, then the heading of the symptoms if they fold, then the problems. */
+/* The rows are the steps, then the problems. */
 struct problems_view {
 	struct view view;
 	struct verdict status;
@@ -32,9 +31,7 @@ struct problems_view {
 	struct step_details *details;
 	size_t step_count;
 	struct problems found;
-	bool can_fold, is_unfolded;
-	bool is_crowded; /* the symptoms would not fit below the last row drawn */
-	size_t top;      /* the first visible row */
+	size_t top; /* the first visible row */
 };
 
 static struct problems_view *problems_of(const struct view *v)
@@ -44,7 +41,7 @@ static struct problems_view *problems_of(const struct view *v)
 
 static const struct problem *problem_at(const struct problems_view *s, size_t row)
 {
-	size_t first = s->step_count + s->can_fold;
+	size_t first = s->step_count;
 
 	return row >= first && row < s->view.list.count ? &s->found.items[row - first] : NULL;
 }
@@ -63,7 +60,6 @@ static void problems_done(struct view *v)
 	s->steps = NULL;
 	s->servers = NULL;
 	s->step_count = 0;
-	s->can_fold = false;
 	s->incident.impact = NULL;
 }
 
@@ -82,7 +78,6 @@ static void add_steps(struct problems_view *s, const struct recovery_plan *plan)
 		s->steps[s->step_count].servers = s->servers + servers;
 		for (size_t i = 0; i < step->server_count; i++)
 			s->servers[servers++] = step->servers[i];
-		s->can_fold |= step->kind != PLAN_FIX;
 		list_add(&s->view.list, hash_add(problem_id(&step->about), step->form));
 	}
 }
@@ -108,10 +103,7 @@ static void add_problems(struct problems_view *s, const struct view_context *c,
 	problem_add_copy(found, &s->status.lead);
 	find_all_problems(c->model, d, c->now_ms, found);
 	problems_rank(found);
-	s->can_fold &= found->count > 1;
-	if (s->can_fold)
-		list_add(&s->view.list, FOLD_ID);
-	for (size_t i = 0; i < found->count && (s->is_unfolded || !s->can_fold); i++)
+	for (size_t i = 0; i < found->count; i++)
 		list_add(&s->view.list, problem_id(&found->items[i]));
 }
 
@@ -234,10 +226,6 @@ static void draw_row(struct page *p, const struct problems_view *s, const struct
 			pane_glyph(p->pane, p->y, 0, health_style(problem->health),
 				   health_glyph(problem->health));
 		page_text(p, 2, health_style(problem->health), text);
-	} else {
-		text_format(text, sizeof(text), "%c %zu symptoms", s->is_unfolded ? '-' : '+',
-			    s->found.count);
-		page_text(p, 0, STYLE_TEXT, text);
 	}
 	if (row + 1 == s->step_count)
 		page_gap(p);
@@ -308,7 +296,6 @@ static void problems_draw(struct view *v, const struct view_context *c, const st
 			pane_restyle(&in, y, 0, in.width, STYLE_SELECTED);
 	}
 	v->list.page = (int)(row - s->top);
-	s->is_crowded = page.y + (int)s->found.count > in.height;
 	if (s->top > 0 || skipped > 0)
 		pane_glyph(&in, 0, in.width - 1, STYLE_DIM, GLYPH_MORE_UP);
 	if (row < v->list.count || page.y > in.height)
@@ -328,8 +315,6 @@ const char *problems_view_enter(const struct view *v, const struct view_context 
 {
 	const struct plan_step *step = problems_view_step(v);
 
-	if (v->list.selected_id == FOLD_ID)
-		return problems_of(v)->is_unfolded ? "fold" : "unfold";
 	if (!step)
 		return "details";
 	const struct step_details *d = &problems_of(v)->details[v->list.selected];
@@ -343,16 +328,10 @@ const char *problems_view_enter(const struct view *v, const struct view_context 
 
 static unsigned problems_act(struct view *v, const struct view_context *c, enum command cmd)
 {
-	struct problems_view *s = problems_of(v);
-
+	(void)c;
 	if (cmd == CMD_ENTER && problems_view_step(v))
 		return EFFECT_OPEN_STEP;
-	if (cmd != CMD_ENTER || v->list.selected_id != FOLD_ID)
-		return view_list_act(v, cmd);
-	s->is_unfolded = !s->is_unfolded;
-	s->top = s->is_unfolded && s->is_crowded ? s->step_count : 0;
-	problems_rebuild(v, c);
-	return EFFECT_REDRAW;
+	return view_list_act(v, cmd);
 }
 
 static const struct problem *selected_problem(const struct view *v)

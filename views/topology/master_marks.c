@@ -80,10 +80,16 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 static const char *label_of(const struct master_marks *marks, enum master_mark mark,
 			    enum length length)
 {
+	/* Another master may be failing over just now, so these must not deny that. */
+	static const char *const if_it_fails[] = {[LENGTH_FULL] =
+						      "no failover if it fails: no quorum",
+						  [LENGTH_MEDIUM] = "no failover if it fails",
+						  [LENGTH_BRIEF] = "at risk"};
+
+	if (mark == MARK_NO_FAILOVER && marks->lacks_votes_if_it_fails)
+		return if_it_fails[length];
 	if (length == LENGTH_BRIEF)
 		return labels[mark].text;
-	if (mark == MARK_NO_FAILOVER && marks->lacks_votes_if_it_fails && length == LENGTH_FULL)
-		return "no failover if it fails: no quorum";
 	if (mark == MARK_SAME_NAME)
 		return "name used twice: one deployment?";
 	if (mark == MARK_NO_FAILOVER && marks->no_failover)

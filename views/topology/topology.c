@@ -459,7 +459,10 @@ static unsigned topology_act(struct view *v, const struct view_context *c, enum 
 		/* On the dashboard the table has no spare rows: Enter opens the screen of the node. */
 		if (c->dashboard && !c->zoomed && v->list.selected < t->count && t->rows[v->list.selected].node_id)
 			return EFFECT_NONE;
-		if (t->details || low || t->count == 0)
+		if (t->details || low || v->list.selected >= t->count)
+			return EFFECT_NONE;
+		/* A heading has no details of its own: that of a group opens its master. */
+		if (t->rows[v->list.selected].kind == ROW_GROUP || t->rows[v->list.selected].kind == ROW_HEADING)
 			return EFFECT_NONE;
 		t->details = true;
 		return EFFECT_REDRAW;

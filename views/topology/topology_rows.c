@@ -48,11 +48,15 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 	/* Of who does not answer now it would be no word of now. */
 	const struct ckquorum_facts *asked = group_ckquorum_answering(m, g);
 
-	if (best && best->facts.quorum != FACT_UNKNOWN)
-		say(row, HEALTH_OK, "quorum %lld of %zu", (long long)best->facts.quorum,
-		    group_sentinels_known(m, g));
-	else
+	size_t known = group_sentinels_known(m, g);
+
+	if (!best || best->facts.quorum == FACT_UNKNOWN)
 		say(row, HEALTH_OK, "quorum ?");
+	else if (best->facts.quorum > (int64_t)known)
+		say(row, HEALTH_OK, "quorum %lld, but only %zu Sentinel%s", (long long)best->facts.quorum, known,
+		    known == 1 ? "" : "s");
+	else
+		say(row, HEALTH_OK, "quorum %lld of %zu", (long long)best->facts.quorum, known);
 	row->more_is_bad = asked && !asked->ok;
 	row->more = arena_format(row->texts, "ckquorum %s",
 		 !asked ? "?" : asked->ok ? "ok" : "NOT OK");
@@ -91,6 +95,10 @@ static void find_chance(struct topology *t, const struct view_context *c, const 
 		t->chance.style = health_style(health_worse(readiness_health(r), HEALTH_WARNING));
 		t->chance.tells_next = false;
 	}
+	if (!t->chance.lost && !r->running && (r->verdict == READY_NO || t->failover.outlook == FAILOVER_IMPOSSIBLE))
+		t->chance.verdict = "NO automatic failover if it fails";
+	/* The candidate is marked in its own row. The heading names it only for the harm that it would do. */
+	t->chance.tells_next &= t->chance.harm[0] != '\0';
 }
 
 static void fill_group(struct topology *t, struct topo_row *row, const struct view_context *c)

@@ -47,6 +47,20 @@ static bool have_same_subject(const struct event *a, const struct event *b)
 		 a->group_id == b->group_id && a->kind != EVENT_TILT));
 }
 
+static bool replaces_subject(const struct event *later, const struct event *e)
+{
+	return later->kind == EVENT_SWITCH_MASTER && later->node_id == e->node_id;
+}
+
+static bool was_replaced(const struct model *m, const struct event *e)
+{
+	for (const struct event *later = e;
+	     (later = event_log_from(model_events(m), later->seq + 1));)
+		if (replaces_subject(later, e))
+			return true;
+	return false;
+}
+
 bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 {
 	if (e->severity < SEVERITY_WARNING || e->kind == EVENT_WRITES_LOST)
@@ -60,6 +74,9 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 		       server_last_role(n) != ROLE_REPLICA ||
 		       n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
 		       (server_was_linked(n) && n->info_at_ms >= e->mono_ms);
+	/* After a failover, -odown only means that the Sentinels have stopped voting. */
+	if (e->kind == EVENT_ODOWN && was_replaced(m, e))
+		ending = EVENT_SDOWN_OVER;
 	if (ending == EVENT_UNKNOWN)
 		return now_ms - e->mono_ms > (reports_change(e) ? AFTERMATH_MS : MOMENT_MS);
 	/* The Sentinels send no -sdown or -odown for a master that they have replaced. */
@@ -67,8 +84,8 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 		return true;
 	for (const struct event *later = e;
 	     open > 0 && (later = event_log_from(model_events(m), later->seq + 1));) {
-		if (later->kind == EVENT_SWITCH_MASTER && later->node_id == e->node_id &&
-		    (e->kind == EVENT_ODOWN || (e->kind == EVENT_SDOWN && peer_report_is_up(m, n))))
+		if (replaces_subject(later, e) &&
+		    (e->kind == EVENT_ODOWN || e->kind == EVENT_SDOWN) && peer_report_is_up(m, n))
 			return true;
 		if (later->kind == ending ||
 		    (later->kind == EVENT_PROBLEM && e->kind == EVENT_PROBLEM))
@@ -81,6 +98,9 @@ enum severity event_shown_severity(const struct model *m, const struct event *e,
 {
 	const struct node *n = model_node(m, e->node_id);
 
+	/* Once the master is replaced, only a server is down. */
+	if (e->kind == EVENT_ODOWN && was_replaced(m, e) && !event_is_over(m, e, now_ms))
+		return SEVERITY_WARNING;
 	if (e->kind != EVENT_DISAGREEMENT || !n)
 		return e->severity;
 	const struct problem lead = node_lead(m, n, now_ms);

@@ -19,10 +19,6 @@ static const struct operation {
 	unsigned states;  /* server states in which the menu offers the operation */
 	const char *label, *effect, *help;
 } operations[] = {
-    {"outage", MASTER, "Demo: stage outage", "SIGKILL to the group of",
-     "turns off the master's AOF, then crashes most of its group; press ! for the plan"},
-    {"lag", REPLICA, "Demo: lag replica", "CLIENT PAUSE at",
-     "pauses the replica repeatedly under heavy writes; watch screen 3"},
     {"kill", RUNNING | HUNG, "Demo: kill server", "SIGKILL to",
      "simulates a crash; a master is failed over after about 5 s"},
     {"pause", RUNNING, "Demo: hang server", "SIGSTOP to",
@@ -30,6 +26,10 @@ static const struct operation {
     {"resume", HUNG, "Demo: resume server", "SIGCONT to", "the hung server continues"},
     {"restart", RUNNING | HUNG | DOWN, "Demo: restart server", "restart",
      "kills the server if it is running, and starts it again"},
+    {"lag", REPLICA, "Demo: lag replica", "CLIENT PAUSE at",
+     "pauses the replica repeatedly under heavy writes; watch screen 3"},
+    {"outage", MASTER, "Demo: stage outage", "SIGKILL to the group of",
+     "turns off the master's AOF, then crashes most of its group; press ! for the plan"},
 };
 #define OPERATIONS (sizeof(operations) / sizeof(operations[0]))
 

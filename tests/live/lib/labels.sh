@@ -6,7 +6,7 @@ STATE_NO_MASTER='^ (. )?NO MASTER '
 STATE_OUTAGE='^ (. )?(NO MASTER|NO ANSWER) '
 STATE_FAILOVER='^ (. )?(FAILOVER|SWITCHOVER) '
 STATE_RECOVERED='^ (. )?RECOVER(ED|ING) '
-CAN_FAIL_OVER='if the master fails|candidate: |failover ok'
+CAN_FAIL_OVER='failover ok'
 
 PAST='PAST +[0-9:]+' # in the header, while the history is shown
 LIVE_LINE='^ live: ' # the status line while the history is shown

@@ -256,14 +256,14 @@ static void test_head_of_the_tree(void **state)
 
 	(void)state;
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
-	assert_has(line_with(text, "mymaster"),
-		   "quorum 2 of 3  ckquorum ok  10.0.0.3 is promoted if the master fails");
+	assert_has(line_with(text, "mymaster"), "quorum 2 of 3  ckquorum ok  failover ok");
+	assert_lacks(line_with(text, "mymaster"), "10.0.0.3");
 	assert_has(line_with(text, "─● 10.0.0.3"), "up, candidate");
 	assert_lacks(line_with(text, "─◐ 10.0.0.4"), "candidate");
 	free(text);
 	/* As narrow as on the dashboard of 80 columns. */
 	text = draw_fresh(&topology_view, &w, "", 12, 44);
-	assert_has(line_with(text, "mymaster"), "candidate: 10.0.0.3");
+	assert_has(line_with(text, "mymaster"), "failover ok");
 	free(text);
 	/* With less memory than its data needs it would be no master for its clients. */
 	infof(&w, id_of(&w, "10.0.0.3", 6379),

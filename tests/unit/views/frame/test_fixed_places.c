@@ -159,8 +159,8 @@ static void a_narrow_row_keeps_the_new_master(void **state)
 	master_marks_draw(&whole, 2, 80 - 48, &marks, 48);
 	screen_frame_end(s);
 	screen_dump(s, &dump, false);
-	assert_has(buf_str(&dump), "no failover  new master");
-	assert_has(buf_str(&dump), "no failover: no quorum  new master");
+	assert_has(buf_str(&dump), "at risk  new master");
+	assert_has(buf_str(&dump), "no failover if it fails  new master");
 	assert_has(buf_str(&dump), "no failover if it fails: no quorum  new master");
 	buf_free(&dump);
 	screen_close(s);
