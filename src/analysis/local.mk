@@ -74,6 +74,8 @@ libanalysis_a_SOURCES += \
 	src/analysis/facts/server_facts_text.c
 
 libanalysis_a_SOURCES += \
+	src/analysis/failover/acl_rights.c src/analysis/failover/acl_rights.h \
+	src/analysis/failover/cluster_votes.c src/analysis/failover/cluster_votes.h \
 	src/analysis/failover/distance.c src/analysis/failover/distance.h \
 	src/analysis/failover/forecast.c src/analysis/failover/forecast.h \
 	src/analysis/failover/forecast_cost.c \
@@ -86,8 +88,12 @@ libanalysis_a_SOURCES += \
 	src/analysis/failover/promotion_plan.c src/analysis/failover/promotion_plan.h \
 	src/analysis/failover/ranking.c src/analysis/failover/ranking.h \
 	src/analysis/failover/readiness.c src/analysis/failover/readiness.h \
+	src/analysis/failover/readiness_candidate.c \
+	src/analysis/failover/readiness_data.c \
+	src/analysis/failover/readiness_list.c \
 	src/analysis/failover/readiness_private.h \
 	src/analysis/failover/readiness_votes.c src/analysis/failover/readiness_votes.h \
+	src/analysis/failover/readiness_writes.c \
 	src/analysis/failover/successor.c src/analysis/failover/successor.h
 
 libanalysis_a_SOURCES += \

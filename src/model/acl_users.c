@@ -58,9 +58,8 @@ bool acl_users_need_poll(const struct model *m, const struct node *n)
 	return users_of(master)[0] && strcmp(users_of(master), "default") != 0;
 }
 
-/* Finds an application that is logged in as `user`. Login failures of Sentinels, replicas and
- * redoubt are reported elsewhere. */
-static const struct application *client_of(const struct node *master, const char *user)
+/* Login failures of Sentinels, replicas and redoubt are reported elsewhere. */
+const struct application *acl_user_client(const struct node *master, const char *user)
 {
 	const struct clients *c = node_clients(master);
 
@@ -83,7 +82,7 @@ bool acl_users_find_missing(const struct node *master, const struct node *replic
 	while (!out->client && acl_users_next(&list, user.name)) {
 		if (acl_users_contain(own, user.name))
 			continue;
-		user.client = client_of(master, user.name);
+		user.client = acl_user_client(master, user.name);
 		if (user.client || !out->name[0])
 			*out = user;
 	}

@@ -17,6 +17,9 @@ bool acl_users_contain(const char *list, const char *user);
  */
 bool acl_users_need_poll(const struct model *m, const struct node *n);
 
+/* Returns an application that is logged in as `user`, or NULL. */
+const struct application *acl_user_client(const struct node *master, const char *user);
+
 struct missing_user {
 	char name[SETTING_VALUE_BYTES];
 	/*

@@ -87,6 +87,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/failover/test_forecast_cost \
 	tests/unit/analysis/failover/test_promotion \
 	tests/unit/analysis/failover/test_promotion_plan \
+	tests/unit/analysis/failover/test_proof \
 	tests/unit/analysis/failover/test_ranking \
 	tests/unit/analysis/failover/test_readiness \
 	tests/unit/actions/failover/test_rescue \

@@ -268,10 +268,18 @@ static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet
 static void put_check(struct cursor *c, const struct sheet *s, bool is_spaced)
 {
 	for (size_t i = 0; i < s->line_count && s->lines[i].kind == SHEET_FACT; i++) {
-		put_symbol(c, 0, s->lines[i].health);
-		put_text(c, 2, i == 0 ? health_style(s->lines[i].health) : STYLE_DIALOG,
-			 s->lines[i].text);
-		c->y += i == 0 && is_spaced;
+		const struct sheet_line *line = &s->lines[i];
+
+		put_symbol(c, 0, line->health);
+		if (line->label[0])
+			put_row(c, STYLE_STRONG, line->label + (line->label[0] == ' '),
+				STYLE_DIALOG, line->text);
+		else
+			put_text(c, 2, i == 0 ? health_style(line->health) : STYLE_DIALOG,
+				 line->text);
+		/* A blank row follows the verdict, and the conditions. */
+		c->y += is_spaced && i + 1 < s->line_count &&
+			(i == 0 || (line->label[0] && !line[1].label[0]));
 	}
 }
 

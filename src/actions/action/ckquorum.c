@@ -1,5 +1,5 @@
-/* Checks whether an automatic failover would get enough votes: a verdict, then a row per voter.
- * Sentinels get CKQUORUM. A cluster has no such command, so its verdict comes from the model. */
+/* Checks whether an automatic failover would get enough votes: a verdict, the conditions of
+ * a failover, and a row per voter. Sentinels get CKQUORUM. A cluster has no such command, so its verdict comes from the model. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -35,6 +35,14 @@ static const struct deployment *cluster_of(const struct model *m, const struct a
 	return d && d->kind == KIND_CLUSTER ? d : NULL;
 }
 
+/* Standalone replication has no voters, so only the other conditions are shown. */
+static const struct group *standalone_of(const struct model *m, const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+
+	return d && d->kind == KIND_REPLICATION ? model_group(m, on->group_id) : NULL;
+}
+
 static bool is_blind(const struct model *m, const struct action_context *on)
 {
 	const struct deployment *d = model_deployment(m, on->deployment_id);
@@ -45,12 +53,17 @@ static bool is_blind(const struct model *m, const struct action_context *on)
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
-	return cluster_of(m, on) || is_blind(m, on) || sentinels_watch(m, on, now_ms);
+	return cluster_of(m, on) || standalone_of(m, on) || is_blind(m, on) ||
+	       sentinels_watch(m, on, now_ms);
 }
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	(void)now_ms;
+	if (standalone_of(m, &a->on)) {
+		text_format(a->subject, sizeof(a->subject), "%s", standalone_of(m, &a->on)->name);
+		return true;
+	}
 	if (cluster_of(m, &a->on) || is_blind(m, &a->on)) {
 		text_format(a->subject, sizeof(a->subject),
 			    cluster_of(m, &a->on) ? "cluster" : "Sentinels");
@@ -138,6 +151,25 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 	else
 		add_verdict(s, m, g, v.usable < v.known ? HEALTH_WARNING : HEALTH_OK, count,
 			    now_ms);
+}
+
+/* g may be NULL. */
+static void add_proof(struct sheet *s, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	struct proof_line lines[PROOF_LINES_MAX];
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
+
+	if (!g)
+		return;
+	group_failover_outlook(m, g, now_ms, &failover);
+	size_t count = readiness_list(r, lines);
+
+	if (s->line_count < 2) /* else the verdict has said that there is no failover */
+		sheet_line_add(s, readiness_health(r), "", "%s: %s.", g->name, ready_words(r));
+	for (size_t i = 0; i < count; i++)
+		sheet_line_add(s, ready_health(lines[i].state),
+			       lines[i].name[0] ? lines[i].name : " ", "%s", lines[i].text);
 }
 
 /* A Sentinel flags a new peer as disconnected while it connects. Only s_down has a time. */
@@ -247,12 +279,17 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	a->sheet.is_check = a->subject[0] && applies(m, &a->on, now_ms);
 	if (!a->sheet.is_check)
 		return;
+	if (standalone_of(m, &a->on)) {
+		add_proof(&a->sheet, m, g, now_ms);
+		return;
+	}
 	if (is_blind(m, &a->on) || (!cluster && a->target_count == 0))
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "", "The quorum cannot be checked.");
 	else if (cluster)
 		add_cluster_verdict(a, m, cluster, now_ms);
 	else
 		add_sentinel_verdict(a, m, g, now_ms);
+	add_proof(&a->sheet, m, cluster ? checked_shard(m, cluster, a->on.group_id) : g, now_ms);
 	add_voters(a, m, g, now_ms);
 }
 

@@ -33,7 +33,9 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 	/* The summary names the candidate, and in an outage its advice has this verdict. */
 	const char *text = r->lead < r->reason_count ? r->text : ready_words(r);
 	bool is_outage = master != NULL && !failover_node_serves(m, master);
-	if (is_outage || (r->is_plain && switchover_is_direct(a)))
+	/* In a switchover the old master stays, and the dialog has its own lines on the candidate's settings. */
+	bool is_about_crash = r->is_certain && r->verdict != READY_YES;
+	if (is_outage || is_about_crash || (r->is_plain && switchover_is_direct(a)))
 		sheet_detail_add(&a->sheet, health_worse(ready_health(r->verdict), HEALTH_WARNING), "ready", "%s", text);
 	else
 		sheet_line_add(&a->sheet, ready_health(r->verdict), "ready", "%s", text);
@@ -46,7 +48,7 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 		else
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
-	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && a->mode != &mode_sentinel_coordinated && !switchover_is_direct(a))
+	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && !is_about_crash && a->mode != &mode_sentinel_coordinated && !switchover_is_direct(a))
 		sheet_line_add(&a->sheet, HEALTH_OK, "manual",
 			       "works without a quorum: the Sentinel that gets the command leads it");
 }

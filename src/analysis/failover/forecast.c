@@ -88,6 +88,10 @@ char *forecast_reasons(const struct forecast_replica *r, char out[FORECAST_REASO
 		add_words(out, "never in sync with its master");
 	if (r->passed_over & PASS_SUB_REPLICA)
 		add_words(out, "replicates from a replica");
+	if (r->passed_over & PASS_FORGOTTEN)
+		add_words(out, "it and the voting masters do not know each other");
+	if (r->passed_over & PASS_NO_BUS)
+		add_words(out, "it and the voting masters do not reach each other");
 	if (r->passed_over & PASS_NOFAILOVER)
 		add_words(out, "cluster-replica-no-failover is set");
 	if (r->passed_over & PASS_UNREACHABLE)
@@ -103,7 +107,7 @@ char *forecast_main_reason(const struct forecast_replica *r, char out[FORECAST_R
 	/* In the order in which they are said. */
 	static const unsigned order[] = { PASS_UNRESOLVED, PASS_DOWN, PASS_DISCONNECTED, PASS_NO_PING, PASS_PRIORITY_0,
 					  PASS_OLD_INFO, PASS_LINK_DOWN, PASS_NEVER_LINKED, PASS_SUB_REPLICA,
-					  PASS_NOFAILOVER, PASS_UNREACHABLE, PASS_OFFLINE };
+					  PASS_FORGOTTEN, PASS_NO_BUS, PASS_NOFAILOVER, PASS_UNREACHABLE, PASS_OFFLINE };
 	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++)
 		if (r->passed_over & order[i]) {
 			first.passed_over = order[i];

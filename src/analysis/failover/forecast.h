@@ -6,7 +6,7 @@
 #include "model/model.h"
 
 #define FORECAST_REPLICAS_MAX  64  /* with more of them nobody is named */
-#define FORECAST_REASONS_BYTES 470
+#define FORECAST_REASONS_BYTES 580
 #define FORECAST_SECOND_MASTER "it runs as a second master, and its data has diverged"
 
 /* X(id, JSON reason): why Sentinel passes a replica over; sentinel.c:sentinelSelectSlave, in its
@@ -23,7 +23,9 @@
 	X(PASS_OFFLINE, "offline")             /* plain: not linked to the master */               \
 	X(PASS_NEVER_LINKED, "never-linked")   /* cluster: since its start, so its data has no age */ \
 	X(PASS_SUB_REPLICA, "replica-of-replica") /* its own master has no slots, or cannot hand over */ \
-	X(PASS_UNRESOLVED, "unresolved")       /* the Sentinel has no address for its name */
+	X(PASS_UNRESOLVED, "unresolved")       /* the Sentinel has no address for its name */      \
+	X(PASS_FORGOTTEN, "unknown-to-voters") /* cluster: cluster_votes.h */                      \
+	X(PASS_NO_BUS, "cut-off-from-voters")
 
 enum pass_reason_index {
 #define X(id, name) id##_INDEX,
@@ -38,7 +40,7 @@ enum pass_reason {
 };
 
 /* Of a cluster's replica: an operator's command goes past these. */
-#define PASS_BY_HAND ((unsigned)PASS_NOFAILOVER | PASS_LINK_DOWN | PASS_NEVER_LINKED)
+#define PASS_BY_HAND ((unsigned)PASS_NOFAILOVER | PASS_LINK_DOWN | PASS_NEVER_LINKED | PASS_NO_BUS)
 
 enum resync { RESYNC_UNKNOWN, RESYNC_PARTIAL, RESYNC_FULL };
 

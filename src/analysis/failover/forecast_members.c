@@ -54,6 +54,14 @@ bool node_is_sub_replica(const struct model *m, const struct group *g, const str
 	       server_last_role(upstream) == ROLE_REPLICA;
 }
 
+static void check_votes(const struct model *m, const struct node *n, struct forecast_replica *r)
+{
+	enum vote_obstacle obstacle = cluster_vote_obstacle(m, n);
+
+	if (obstacle != VOTES_AVAILABLE)
+		r->passed_over |= obstacle == VOTES_STRANGERS ? PASS_FORGOTTEN : PASS_NO_BUS;
+}
+
 /* Applies the cluster's election rules. A manual failover ignores the data age and
  * cluster-replica-no-failover. */
 static void check_electable(const struct model *m, const struct group *g, const struct node *n,
@@ -71,6 +79,8 @@ static void check_electable(const struct model *m, const struct group *g, const 
 		check_data_age(n, failed, r);
 	else if (access_is_unsynced(m, n))
 		r->passed_over |= PASS_NEVER_LINKED;
+	if (which == FORECAST_CRASH && !(r->passed_over & (PASS_DOWN | PASS_UNREACHABLE)))
+		check_votes(m, n, r);
 }
 
 static void evaluate_replica(const struct model *m, const struct node *n, bool is_cluster,

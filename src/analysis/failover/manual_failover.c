@@ -4,9 +4,7 @@
 
 #include "analysis/copies/copies.h"
 #include "analysis/failover/ranking.h"
-#include "analysis/cluster/node_listing.h"
 #include "analysis/health/peer_report.h"
-#include "model/majority.h"
 #include "analysis/state/server_state.h"
 #include "analysis/failover/master_contact.h"
 
@@ -19,68 +17,7 @@ const char *cluster_failover_option(enum failover_mode_id mode)
 	return mode == FAILOVER_FORCE ? "FORCE" : "";
 }
 
-/* --- votes --------------------------------------------------------------------------------- */
-
-/* True if node `by` flags n as down, so that its vote request would not reach n. */
-static bool flags_as_down(const struct node *by, const struct node *n)
-{
-	for (size_t i = 0; i < n->member->claim_count; i++)
-		if (n->member->claims[i].by == by->id && n->member->claims[i].how == CLAIM_DOWN)
-			return true;
-	return false;
-}
-
-/* A master that has forgotten the failed one denies its replica the vote (clusterSendFailoverAuthIfNeeded). */
-static bool has_forgotten(const struct model *m, const struct node *voter,
-			  const struct node *replica)
-{
-	const struct node *master = model_node(m, replica->upstream_id);
-
-	if (!node_has_slots(master) || master == voter)
-		return false;
-	/* CLUSTER INFO shows it before the voter's CLUSTER NODES has been polled. */
-	return node_listing_of(m, voter, master) == LISTED_MISSING ||
-	       (master->said_down && voter->cluster_info_at_ms != 0 &&
-		voter->cluster_info.known_nodes < replica->cluster_info.known_nodes &&
-		voter->cluster_info.slots_assigned < replica->cluster_info.slots_assigned);
-}
-
-static const struct node *voter_of(const struct model *m, const struct group *g)
-{
-	const struct node *n = model_node(m, g->master_id);
-	return n && n->member && n->member->slot_count > 0 ? n : NULL;
-}
-
-/* An owner without an address is no node of the model, but it still counts toward the majority. */
-static size_t count_voters(const struct model *m, const struct deployment *d, size_t known)
-{
-	const struct cluster *c = d->cluster;
-	int64_t count = (int64_t)known;
-
-	if (!c || (c->lost_owner_slots == 0 && c->owner_failed_ms == 0))
-		return known;
-	FOR_EACH_NODE(n, m, d->id)
-		if (node_answers(n) && n->cluster_info_at_ms != 0 && n->cluster_info.size > count)
-			count = n->cluster_info.size;
-	return (size_t)count;
-}
-
-void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
-		      struct cluster_votes *out)
-{
-	*out = (struct cluster_votes){.voting = 0};
-	for (size_t i = 0; i < d->group_count; i++) {
-		const struct node *n = voter_of(m, d->groups[i]);
-		if (!n)
-			continue;
-		out->voting++;
-		out->up +=
-		    peer_report_is_up(m, n) &&
-		    !(replica && (flags_as_down(replica, n) || has_forgotten(m, n, replica)));
-	}
-	out->voting = count_voters(m, d, out->voting);
-	out->needed = majority_of(out->voting);
-}
+/* --- modes --------------------------------------------------------------------------------- */
 
 /* True if the master responds to neither redoubt, another node nor its replica. Its connections
  * stay open, so a graceful failover request would just wait. */
@@ -157,7 +94,7 @@ bool manual_failover_replica_is_empty(const struct model *m, const struct group 
 
 static const struct node *replica_of_down_master(const struct model *m, const struct group *g)
 {
-	const struct node *master = voter_of(m, g);
+	const struct node *master = cluster_voter_of(m, g);
 	if (!master || peer_report_is_up(m, master))
 		return NULL;
 	FOR_EACH_MEMBER(n, m, g)
@@ -183,7 +120,7 @@ size_t manual_failover_count_shards(const struct model *m, const struct deployme
 /* True if the master is flagged as failed, and a replica can be promoted only manually. */
 static bool needs_manual_failover(const struct model *m, const struct group *g, int64_t now_ms)
 {
-	const struct node *master = voter_of(m, g);
+	const struct node *master = cluster_voter_of(m, g);
 	struct forecast f;
 	if (!master || !(master->member->flags & CFLAG_FAIL) || !replica_of_down_master(m, g))
 		return false;

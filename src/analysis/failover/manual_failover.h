@@ -3,6 +3,7 @@
 #ifndef FAILOVER_MANUAL_FAILOVER_H
 #define FAILOVER_MANUAL_FAILOVER_H
 
+#include "analysis/failover/cluster_votes.h"
 #include "analysis/failover/forecast.h"
 #include "analysis/failover/mode_id.h"
 
@@ -15,15 +16,6 @@
  * Returns the command's option for that mode: "FORCE", "TAKEOVER" or "". */
 const char *cluster_failover_option(enum failover_mode_id mode);
 
-/* The votes for a cluster failover. `voting` is the number of masters with slots, `up` is how many
- * of them a vote request can reach, and `needed` is the size of a majority. */
-struct cluster_votes {
-	size_t voting, up, needed;
-};
-/* Counts the masters that can vote for the promotion of `replica`. If `replica` is NULL, every
- * master with slots that is known to be up counts as reachable. */
-void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
-		      struct cluster_votes *out);
 /* Returns the safest mode of CLUSTER FAILOVER that can promote this replica now. */
 enum failover_mode_id cluster_failover_mode_for(const struct model *m, const struct group *g,
 						const struct node *replica);

@@ -107,6 +107,7 @@ static bool refuse_linked(const struct replica_reports *w, const struct node *ma
 	int64_t silence_s = server_config_silence_s(master);
 
 	out->is_silent = w->silent_s > RECENT_IO_S;
+	out->lacks_insight = !out->is_silent;
 	if (!out->is_silent)
 		return refuse(
 		    out,
@@ -141,7 +142,8 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 {
 	struct replica_reports w;
 
-	if (node_replies(master))
+	out->lacks_insight = node_replies(master);
+	if (out->lacks_insight)
 		return refuse(out, "the master is there, but does not answer redoubt: %s",
 			      master->link.reason[0] ? master->link.reason : "no INFO from it");
 	out->unsure = master->link.lost_ms == 0;
@@ -178,6 +180,7 @@ static const struct node *choose_candidate(const struct model *m, const struct g
 	}
 	forecast_group(m, g, FORECAST_MANUAL, now_ms, &f, NULL);
 	chosen = model_node(m, f.candidate_id);
+	out->lacks_insight = !chosen && f.eligible > 0;
 	if (!chosen)
 		refuse(out, "%s",
 		       f.count == 0     ? "there is no replica that could be promoted"
@@ -225,6 +228,8 @@ static bool can_switch_over(const struct model *m, const struct node *master, co
 		    master->info.version);
 	if (master->info.replica_count == 0)
 		return refuse(out, "the master has no connected replica");
+	/* It may announce another address. */
+	out->lacks_insight = n && !is_listed(m, master, n) && server_is_linked(n);
 	if (n && !is_listed(m, master, n))
 		return refuse(out, "this replica is not connected to the master");
 	return true;
@@ -325,6 +330,7 @@ static void plan(const struct model *m, const struct group *g, uint32_t chosen_i
 
 	*out = (struct promotion_plan){.loss_bytes = FACT_UNKNOWN};
 	if (has_sentinels(m, g)) {
+		out->lacks_insight = true;
 		refuse(out,
 		       "Sentinels watch this master and would undo it: fail over through them");
 		return;

@@ -30,6 +30,8 @@ struct promotion_plan {
 	int64_t hangs_ms;
 	bool is_silent; /* the replicas' links are up, but receive no data */
 	bool unsure; /* the promotion is impossible only for now, until the next replies arrive */
+	/* Only redoubt's view is the obstacle: after a crash, a replica may well be promoted. */
+	bool lacks_insight;
 	char why[WITH_ADDRESSES(2, 200)];
 };
 

@@ -1,4 +1,7 @@
-/* Can this master fail over now? One verdict, with every reason against it. */
+/*
+ * Can this master fail over now? The answer is a proof: each condition is unknown until there is
+ * evidence for it or a reason against it, and the verdict is "yes" only if all are met.
+ */
 #ifndef FAILOVER_READINESS_H
 #define FAILOVER_READINESS_H
 
@@ -10,7 +13,13 @@
 struct readiness_reason {
 	struct problem problem;
 	enum ready verdict;
+	enum condition_id condition; /* that it counts against */
 	char text[WITH_ADDRESSES(4, 180)];
+};
+struct condition {
+	bool applies;     /* to this kind of deployment */
+	enum ready state; /* READY_YES: met. READY_DOUBTFUL and READY_NO: unmet. */
+	char evidence[WITH_ADDRESSES(1, 120)]; /* if it is met */
 };
 struct readiness {
 	enum ready verdict;          /* the worst reason's */
@@ -18,12 +27,14 @@ struct readiness {
 	bool is_managed;             /* such a set has a failover manager */
 	bool is_plain;               /* a set that never has one by itself */
 	bool running;                /* one is: no further one now, and that is no bad news */
+	bool is_certain;             /* one comes, even if the new master would refuse writes */
 	size_t reason_count;
 	size_t lead;                 /* the reason that `text` has; reason_count: none */
 	bool has_next;               /* the rules choose a replica, or one of several that are equal */
 	uint32_t next_id;            /* that replica; 0: none for certain */
 	char text[SENTENCE_BYTES]; /* one line: "failover ok: 3 of 3 Sentinels, 2 needed, 10.0.0.2:6379 next" */
-	/* This stays the last member: only `reason_count` entries are initialised. */
+	/* These stay the last members: they are not cleared, and only `reason_count` reasons are initialised. */
+	struct condition conditions[CONDITION_COUNT];
 	struct readiness_reason reasons[READINESS_REASONS_MAX];
 };
 
@@ -45,5 +56,18 @@ bool readiness_lead_is(const struct readiness *r, enum problem_kind kind);
 const struct readiness_reason *readiness_blocker(const struct readiness *r);
 /* Sentinels keep retrying even without a candidate, so a running failover may be stuck too. */
 bool readiness_is_stuck(const struct model *m, const struct group *g, const struct readiness *r);
+
+/* --- the proof as a list (readiness_list.c) --- */
+
+#define PROOF_LINES_MAX (CONDITION_COUNT + READINESS_REASONS_MAX)
+struct proof_line {
+	const char *name; /* of the condition; "" for a further reason, or one outside the conditions */
+	enum ready state;
+	enum problem_kind kind; /* of a reason; else PROBLEM_NONE */
+	const char *text;       /* borrowed from the readiness */
+};
+/* Lists each condition with its evidence or its reasons, and then the other reasons. Returns the count. */
+size_t readiness_list(const struct readiness *r, struct proof_line out[static PROOF_LINES_MAX]);
+const char *condition_name(enum condition_id id);
 
 #endif

@@ -12,8 +12,11 @@ struct readiness_ctx {
 	const struct group *g;
 	int64_t now_ms;
 	struct readiness *r;
+	enum condition_id condition;       /* the one that is being checked */
+	enum ready worst[CONDITION_COUNT]; /* of the reasons against each */
+	char voters[80];                   /* for the summary: "3 of 3 Sentinels up, 2 needed" */
 	/* The forecast of which replica is promoted after a crash. In standalone replication it is
-	 * the forecast for a manual failover. */
+	 * the forecast for a manual failover. This stays the last member. */
 	struct forecast f;
 };
 
@@ -26,13 +29,37 @@ void readiness_add_reason(struct readiness_ctx *w, struct problem p, const char 
 #define READINESS_REASON(w, said, ...)                                                             \
 	readiness_add_reason(w, (struct problem){.kind = __VA_ARGS__}, said)
 
-/* --- readiness_votes.c --- */
-void readiness_check_votes(struct readiness_ctx *w, const struct votes *v);
+/* Adds a reason in its own words. They follow the address of n, which may be NULL. */
+void readiness_object(struct readiness_ctx *w, enum ready verdict, const struct node *n,
+		      const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+/* Adds the problems that hinder a failover, or else all of them, and frees the list. */
+void readiness_take_problems(struct readiness_ctx *w, struct problems *list, bool all);
+/* States the evidence for the current condition, which is met unless there is a reason against it. */
+void readiness_prove(struct readiness_ctx *w, const char *fmt, ...)
+    __attribute__((format(printf, 2, 3)));
+
+/* --- readiness_votes.c: the voters reach each other --- */
+void prove_sentinel_voters(struct readiness_ctx *w);
+void prove_cluster_voters(struct readiness_ctx *w);
 /* Checks whether a running or recent failover would block or delay the next one, and adds the
  * reasons to w->r. */
 void readiness_check_last_failover(struct readiness_ctx *w);
-/* Checks whether a majority of the cluster's masters can vote for a failover. Writes a text like
- * "2 of 2 other masters up" to `text`. */
-void readiness_check_cluster(struct readiness_ctx *w, char *text, size_t size);
+
+/* --- readiness_candidate.c: the voters know and reach a replica, and would promote it --- */
+void prove_sentinel_candidate(struct readiness_ctx *w);
+void prove_cluster_candidate(struct readiness_ctx *w);
+void prove_standalone_candidate(struct readiness_ctx *w);
+/* Iterates over the replicas that may be promoted. *cursor starts at 0. Returns NULL at the end. */
+const struct node *readiness_next_candidate(const struct readiness_ctx *w, size_t *cursor);
+/* Writes the candidate's address, or "each candidate" if there are several. Returns out. */
+const char *readiness_candidate_name(const struct readiness_ctx *w,
+				     char out[static ENDPOINT_TEXT_BYTES]);
+bool readiness_master_is_gone(const struct readiness_ctx *w);
+
+/* --- readiness_data.c: the candidate has this master's current data --- */
+void prove_data(struct readiness_ctx *w);
+
+/* --- readiness_writes.c: once promoted, it accepts the clients' writes --- */
+void prove_writes(struct readiness_ctx *w);
 
 #endif

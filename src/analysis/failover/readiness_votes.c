@@ -13,7 +13,11 @@
 #include "model/store.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/health/prior_failover.h"
+#include "analysis/health/health_checks.h"
+#include "analysis/sentinel/agreement_verdict.h"
+#include "model/clients/clients.h"
 #include "model/majority.h"
+#include "model/sentinel/agreement.h"
 #include "model/sentinel/sides.h"
 
 /* Older CKQUORUM replies are ignored. With N Sentinels, each is queried every 5 * N polls, so the
@@ -160,7 +164,7 @@ static void add_vote_problem(struct readiness_ctx *w, const struct votes *v, enu
 	readiness_add_reason(w, p, NULL);
 }
 
-void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
+static void check_votes(struct readiness_ctx *w, const struct votes *v)
 {
 	/* sentinel.c:sentinelFailoverWaitStart: SENTINEL FAILOVER asks for no votes. */
 	bool vetoed = v->ckquorum_bad > 0 && v->ckquorum_ok == 0;
@@ -188,6 +192,89 @@ void readiness_check_votes(struct readiness_ctx *w, const struct votes *v)
 		add_vote_problem(w, v, PROBLEM_SENTINELS_TILT, v->tilted);
 	if (v->bad != NULL)
 		add_vote_problem(w, v, PROBLEM_CKQUORUM_FAILS, v->ckquorum_bad);
+}
+
+/* A peer that monitors no master at this address still answers PING, but gives no vote. */
+static bool grants_vote(const struct readiness_ctx *w, const struct sentinel_view *asker,
+			const struct member_view *entry)
+{
+	const struct node *n = model_node(w->m, entry->node_id);
+
+	if (!n || (entry->facts.flags & SFLAG_S_DOWN && n->returned_ms <= entry->at_ms))
+		return false;
+	if (is_unpolled(n))
+		return !node_is_down(w->m, n);
+	const struct sentinel_view *own = group_view_of(w->m, w->g, n->id);
+
+	return own && (model_same_node(w->m, w->d->id, &own->facts.addr, &asker->facts.addr) ||
+		       agreement_is_switching(w->m, w->g, w->now_ms));
+}
+
+/*
+ * Returns the most votes that one Sentinel can collect from the peers that it knows and reaches, if
+ * they elect it (sentinel.c:sentinelGetLeader); else 0. A peer that is not listed yet counts.
+ */
+static size_t count_leader_votes(const struct readiness_ctx *w)
+{
+	size_t most = 0;
+
+	FOR_EACH_ANSWERING_VIEW(v, w->m, w->g) {
+		size_t known =
+		    (size_t)max_i64(v->facts.num_other_sentinels, (int64_t)v->peer_count) + 1;
+		size_t votes = known;
+
+		for (size_t i = 0; i < v->peer_count; i++)
+			votes -= !grants_vote(w, v, &v->peers[i]);
+		if (votes >= sentinel_votes_needed(known, v->facts.quorum) && votes > most)
+			most = votes;
+	}
+	return most;
+}
+
+static void check_agreement(struct readiness_ctx *w, const struct votes *votes)
+{
+	struct problems rivals = {0};
+	struct agreement a;
+
+	find_duplicate_monitoring(w->m, w->g, w->now_ms, &rivals);
+	readiness_take_problems(w, &rivals, true);
+	agreement_of(w->m, w->g, w->now_ms, &a);
+	if (a.known && !a.agree && !a.passing)
+		READINESS_REASON(w, NULL, PROBLEM_DISAGREEMENT, .node_id = a.sentinel_id);
+	if (!sentinels_stuck(w->m, w->g, w->now_ms))
+		return;
+	if (w->r->verdict < READY_DOUBTFUL)
+		READINESS_REASON(w, NULL, PROBLEM_SENTINELS_STUCK);
+	w->r->by_hand |= votes->usable > 0;
+}
+
+/* The voters take this master for alive, so only an operator can replace it. */
+static void object_undetected(struct readiness_ctx *w, enum problem_kind kind)
+{
+	w->r->by_hand |= w->r->verdict != READY_NO;
+	READINESS_REASON(w, NULL, kind);
+}
+
+void prove_sentinel_voters(struct readiness_ctx *w)
+{
+	size_t reached = count_leader_votes(w);
+	struct votes v;
+
+	readiness_count_votes(w->m, w->g, NULL, 0, w->now_ms, &v);
+	check_votes(w, &v);
+	check_agreement(w, &v);
+	/* LOADING is a valid reply to PING (sentinel.c:sentinelPingReplyCallback). */
+	if (server_is_loading(model_node(w->m, w->g->master_id)))
+		object_undetected(w, PROBLEM_MASTER_LOADS);
+	text_format(w->voters, sizeof(w->voters), "%zu of %zu Sentinels up, %zu needed", v.usable,
+		    v.known, v.needed);
+	if (reached > 0)
+		readiness_prove(w, "%zu of %zu Sentinels reach each other; %zu %s needed",
+				reached < v.usable ? reached : v.usable, v.known, v.needed,
+				v.needed == 1 ? "is" : "are");
+	else if (w->worst[CONDITION_VOTERS] == READY_YES && group_best_answering(w->m, w->g))
+		readiness_object(w, READY_DOUBTFUL, NULL,
+				 "no Sentinel reaches enough others that monitor this master");
 }
 
 /* After a successful failover, Sentinels can start the next one without a delay
@@ -300,25 +387,63 @@ void readiness_check_last_failover(struct readiness_ctx *w)
 		check_retry_delays(w);
 }
 
+/*
+ * The replica's data ages until enough masters have noticed the failure, and it stands for election
+ * only while that data is recent (cluster_legacy.c:clusterHandleSlaveFailover).
+ */
+static void check_node_timeouts(struct readiness_ctx *w, const struct node *replica, size_t needed)
+{
+	const struct forecast_replica *r = &w->f.replicas[0];
+	size_t in_time = 0;
+
+	if (replica->config[CONFIG_NODE_TIMEOUT] == FACT_UNKNOWN || r->link_down_allowed_ms <= 0)
+		return;
+	for (size_t i = 0; i < w->d->group_count && in_time < needed; i++) {
+		const struct node *voter = model_node(w->m, w->d->groups[i]->master_id);
+
+		in_time += w->d->groups[i] != w->g && node_has_slots(voter) &&
+			   voter->config[CONFIG_NODE_TIMEOUT] <= r->link_down_allowed_ms;
+	}
+	if (in_time < needed)
+		readiness_object(w, READY_DOUBTFUL, replica,
+				 "may be too stale when the voters notice a failure: their "
+				 "cluster-node-timeout is much longer than its own");
+}
+
 /* A failover needs votes from a majority of the masters with slots. The failed master counts toward
  * the total but cannot vote (cluster_legacy.c:clusterHandleSlaveFailover). TAKEOVER needs no
  * votes. */
-void readiness_check_cluster(struct readiness_ctx *w, char *text, size_t size)
+void prove_cluster_voters(struct readiness_ctx *w)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
+	const struct node *replica =
+	    w->f.count > 0 ? model_node(w->m, w->f.replicas[0].node_id) : NULL;
 	bool is_up = node_has_slots(master) && peer_report_is_up(w->m, master);
 	struct cluster_votes v;
-	cluster_votes_of(
-	    w->m, w->d,
-	    is_up || w->f.count == 0 ? NULL : model_node(w->m, w->f.replicas[0].node_id), &v);
-	text_format(text, size, "%zu of %zu other masters up", v.up - is_up,
-		    v.voting > 0 ? v.voting - 1 : 0);
+
+	cluster_votes_of(w->m, w->d, is_up ? NULL : replica, &v);
+	size_t others = v.voting > 0 ? v.voting - 1 : 0, up = v.up - is_up;
+
+	text_format(w->voters, sizeof(w->voters), "%zu of %zu other masters up", up, others);
 	if (!node_has_slots(master)) {
 		READINESS_REASON(w, NULL, PROBLEM_NO_SLOTS);
-	} else if (v.up - is_up < v.needed) {
+	} else if (up < v.needed) {
 		w->r->by_hand = v.up >= v.needed;
 		READINESS_REASON(w, NULL, w->r->by_hand ? PROBLEM_VOTE_NEEDED : PROBLEM_VOTES_FEW,
 				 .count = v.up - w->r->by_hand, .of = v.voting, .needed = v.needed,
 				 .what = !is_up && w->f.count > 0);
+	} else if (is_up &&
+		   (up = cluster_count_witnesses(w->m, w->d, master, v.needed)) < v.needed) {
+		readiness_object(w, READY_DOUBTFUL, NULL,
+				 "only %zu of %zu other masters know this master and reach each "
+				 "other, %zu needed",
+				 up, others, v.needed);
+	} else if (is_up && replica) {
+		check_node_timeouts(w, replica, v.needed);
 	}
+	/* It still answers on the cluster bus (networking.c:processEventsWhileBlocked). */
+	if (node_is_connected(master) && !master->said_down && node_script(master))
+		object_undetected(w, PROBLEM_MASTER_SCRIPTED);
+	readiness_prove(w, "%zu of %zu other masters reach each other; %zu are needed", up, others,
+			v.needed);
 }

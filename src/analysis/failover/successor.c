@@ -7,9 +7,10 @@
 #include "base/units.h"
 #include "analysis/drift/modules.h"
 #include "analysis/drift/resync_check.h"
+#include "analysis/failover/acl_rights.h"
 #include "analysis/failover/distance.h"
 #include "analysis/health/availability.h"
-#include "model/acl_users.h"
+#include "analysis/sentinel/promotion_acl.h"
 #include "model/replication/full_resync.h"
 #include "model/rewrite_policy.h"
 #include "model/cluster/migrations.h"
@@ -216,6 +217,15 @@ static void check_users(const struct node *master, const struct node *n, struct 
 		out->harm = "refuse logins";
 }
 
+static void check_rights(const struct node *master, const struct node *n, struct successor *out)
+{
+	struct lost_right lost;
+
+	if (acl_find_lost_write(master, n, &lost))
+		report(out, SUCCESSOR_WORSE, "give that user the master's rules with ACL SETUSER",
+		       "would refuse writes: its user %s may not %s", lost.user, lost.what);
+}
+
 /* A server without a password replies to AUTH with an error, which client libraries treat as
  * fatal. */
 static void check_password(const struct model *m, const struct group *g, const struct node *n,
@@ -321,12 +331,40 @@ static bool is_about_to_rejoin(const struct model *m, const struct node *n)
 	return node_is_connected(n) && (server_is_loading(n) || server_is_rejoining(m, n));
 }
 
+bool successor_may_be_fenced(const struct node *master, const struct node *replica)
+{
+	return replica->info.good_replicas != FACT_UNKNOWN &&
+	       master->info.good_replicas == FACT_UNKNOWN;
+}
+
+/*
+ * True if n can be expected to follow a new master after a crash. Whatever keeps it from a running
+ * master may also keep it from the next, and Sentinels must be able to reconfigure it
+ * (sentinel.c:sentinelFailoverReconfNextSlave).
+ */
+static bool would_follow(const struct model *m, const struct group *g, const struct node *n)
+{
+	const struct node *master = model_node(m, g->master_id);
+
+	if (is_about_to_rejoin(m, n))
+		return true;
+	if (!server_is_replica(n) || promotion_is_denied(n))
+		return false;
+	if (g->view_count > 0 && n->said_down && !server_awaits_peers(m, n))
+		return false;
+	return server_is_linked(n) || !server_acts_as_master(master) ||
+	       server_is_linking(m, n, model_now_ms(m));
+}
+
 /* Counts the replicas that the new master would have. */
 static int64_t replicas_left(const struct model *m, const struct group *g,
 			     const struct node *replica, bool with_master)
 {
+	const struct node *master = model_node(m, g->master_id);
 	int64_t count = 0;
 
+	if (master && acl_denies_replicas(master, replica))
+		return 0;
 	FOR_EACH_MEMBER(n, m, g) {
 		if (n == replica)
 			continue;
@@ -335,7 +373,7 @@ static int64_t replicas_left(const struct model *m, const struct group *g,
 		else if (with_master)
 			count += server_is_replica(n) && server_is_linked(n);
 		else
-			count += server_is_replica(n) || is_about_to_rejoin(m, n);
+			count += would_follow(m, g, n);
 	}
 	return count;
 }
@@ -351,7 +389,7 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 
 	if (n->info.good_replicas == FACT_UNKNOWN)
 		return;
-	left = replicas_left(m, g, n, with_master);
+	left = out->replicas_left = replicas_left(m, g, n, with_master);
 	if (left == 0)
 		text_format(count, sizeof(count), "no replica is left");
 	else
@@ -514,19 +552,25 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 	const struct info_facts *master_info = info_of_master(m, g);
 
 	*out = (struct successor){.state = SUCCESSOR_FINE, .harm = ""};
-	if (!is_replica(m, g, replica) || is_not_ready(m, replica, out))
+	if (!is_replica(m, g, replica))
+		return;
+	out->lacks_data = is_not_ready(m, replica, out);
+	if (out->lacks_data)
 		return;
 	check_disk(replica, out);
 	check_memory(m, g, replica, master_info, out);
 	if (master_info) {
 		const struct node *master = model_node(m, g->master_id);
+		bool was_worse = out->state == SUCCESSOR_WORSE;
 
 		check_modules(master, replica, out);
 		check_databases(master, replica, out);
 		check_keys(m, master, replica, out);
+		out->lacks_data = !was_worse && out->state == SUCCESSOR_WORSE;
 		check_clients(master_info, &replica->info, out);
 		check_password(m, g, replica, out);
 		check_users(master, replica, out);
+		check_rights(master, replica, out);
 		check_notifications(master, replica, out);
 	}
 	check_replicas(m, g, replica, with_master, out);

@@ -32,6 +32,8 @@ struct successor {
 	 * master. */
 	bool rejects_replicas;
 	bool refuses_writes; /* as master; that is only a drawback if the present one does too */
+	bool lacks_data; /* its worst problem is the data that it has, not what it would accept */
+	int64_t replicas_left; /* that would follow it; counted only with min-replicas-to-write */
 };
 
 #define SUCCESSOR_TEXT_BYTES WITH_ADDRESSES(4, 300)
@@ -43,6 +45,8 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 /* True if the replica, which may be NULL, would serve the clients that its master refuses. */
 bool successor_ends_refusal(const struct model *m, const struct group *g,
 			    const struct node *replica);
+/* True if only the replica has min-replicas-to-write. A switchover sets it on the old master. */
+bool successor_may_be_fenced(const struct node *master, const struct node *replica);
 /* True if the replica is in sync but has fewer keys than its master; *out then has the details.
  * This happens if the replica evicts keys under its own maxmemory, or clients wrote to it. */
 bool successor_lacks_keys(const struct model *m, const struct group *g, const struct node *replica,

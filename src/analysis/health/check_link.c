@@ -11,6 +11,7 @@
 #include "analysis/replication/obsolete.h"
 #include "analysis/state/transition.h"
 #include "model/alias.h"
+#include "model/replication/full_resync.h"
 
 /* A running server closes its connections at a promotion, and redoubt reconnects at once. */
 #define RECONNECTS_WITHIN_MS 1000
@@ -187,6 +188,10 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 {
 	if (node_rejects_us(n))
 		find_rejection(m, n, is_master, now_ms, list);
+	else if (!is_master && full_resync_retries_silently(m, n))
+		problem_add(
+		    list, full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_RESYNC_RUNS,
+		    n, 0);
 	else if (!is_master && node_phase(m, n) == SERVER_FLUSHING)
 		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0), true);
 	else if (node_phase(m, n) == SERVER_LOADING)

@@ -82,15 +82,6 @@ static bool has_worse_replica(const struct model *m, const struct group *g)
 }
 
 /*
- * True if the replica has min-replicas-to-write and its master has not. A switchover sets it on the
- * old master as a fence.
- */
-static bool has_own_min_replicas(const struct node *master, const struct node *n)
-{
-	return n->info.good_replicas != FACT_UNKNOWN && master->info.good_replicas == FACT_UNKNOWN;
-}
-
-/*
  * Reports a leftover min-replicas-to-write on any eligible replica, not only on the current
  * candidate: the offsets at the time of the crash decide which one is promoted.
  */
@@ -103,7 +94,7 @@ static void find_leftover_fence(const struct model *m, const struct group *g,
 		const struct node *n = model_node(m, f->replicas[i].node_id);
 		struct problem *p;
 
-		if (!n || f->replicas[i].passed_over != 0 || !has_own_min_replicas(master, n) ||
+		if (!n || f->replicas[i].passed_over != 0 || !successor_may_be_fenced(master, n) ||
 		    !would_be_worse(m, g, n))
 			continue;
 		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
@@ -133,7 +124,8 @@ void find_unfit_candidate(const struct model *m, const struct group *g, int64_t 
 	while ((n = successor_next_drawback(m, g, &f, &cursor, &s))) {
 		struct problem *p;
 
-		if (s.state != SUCCESSOR_WORSE || (is_switching && has_own_min_replicas(master, n)))
+		if (s.state != SUCCESSOR_WORSE ||
+		    (is_switching && successor_may_be_fenced(master, n)))
 			continue;
 		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
 		p->other_id = g->master_id;

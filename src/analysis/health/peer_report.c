@@ -4,6 +4,7 @@
 #include "analysis/reach/edges.h"
 #include "model/change.h"
 #include "model/contact.h"
+#include "model/replication/full_resync.h"
 #include "model/server_timing.h"
 #include "model/failover/manager.h"
 
@@ -19,7 +20,8 @@ static bool is_current(const struct node *n, int64_t report_ms)
 
 	if (report_ms == 0)
 		return false;
-	if (link->lost_ms == 0)
+	/* A refused login does not contradict the peers' last report. */
+	if (link->lost_ms == 0 || node_rejects_login(n))
 		return true;
 	if (link->last_reply_ms != 0)
 		return report_ms > link->lost_ms + REPORT_AFTER_MS;
@@ -132,6 +134,10 @@ static void read_edge(void *owner, const struct reach_edge *e)
 	/* A replica's link also breaks for other reasons. A newer reply to a peer overrides it. */
 	if (e->source == REACH_UPSTREAM && (report->answers_sentinel || has_newer_pong(e)))
 		return;
+	/* A new password also locks out the replica. The cluster bus needs none. */
+	if (e->source == REACH_UPSTREAM && e->is_flagged && e->to->member &&
+	    node_rejects_login(e->to))
+		return;
 	bool sentinel_lost_it =
 	    e->entry && e->state == REACH_LOST && (e->is_flagged || e->to->is_hidden);
 
@@ -210,6 +216,8 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
 	/* Sentinel events and cluster failure reports are newer than the polled lists. */
 	if (n->said_down && !(n->is_hidden && access_hides_votes(m, d)))
 		mark_down(out, deployment_saw_since(d, n->said_down_ms));
+	if (full_resync_retries_silently(m, n))
+		out->state = PEER_REPORT_UP;
 	if (n->is_hidden)
 		judge_hidden(m, d, n, out);
 	if (access_is_unsynced(m, n))

@@ -17,6 +17,15 @@
 
 /* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
+/* What must be true for a failover (analysis/failover/readiness.h). */
+enum condition_id {
+	CONDITION_NONE,
+	CONDITION_VOTERS,
+	CONDITION_CANDIDATE,
+	CONDITION_DATA,
+	CONDITION_WRITES,
+	CONDITION_COUNT
+};
 
 #define PROBLEM_CAUSES_MAX 2
 #define REMEDY_LIST_MAX    6 /* the remedies in a list, and the REMEDY_NONE after them */
@@ -43,6 +52,8 @@ struct problem_row {
 	enum alert_kind alert; /* the alert that the problem raises at its highest severity */
 	enum health health;    /* the kind's highest severity; a check may report a lower one */
 	enum ready ready;
+	/* The condition of a failover that it counts against; by default, the one being checked. */
+	enum condition_id condition;
 	enum event_kind event; /* the event that logs the problem's start; EVENT_UNKNOWN: none */
 	enum problem_category category;
 	enum problem_family family;

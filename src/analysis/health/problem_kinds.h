@@ -404,8 +404,8 @@ PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = tru
 	.line = "a switchover was not finished[ (started {duration} ago)]",
 	.brief = "a switchover was not finished", .todo = REPAIR, .action = "repair",
 	.remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
-NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = true,
-	     .is_repairable = true, .ready = READY_DOUBTFUL,
+NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .condition = CONDITION_DATA,
+	     .is_logged = true, .is_repairable = true, .ready = READY_DOUBTFUL,
 	     .words = "replicates from itself, so its data is stale",
 	     .line = "{node} replicates from itself, so its data is stale",
 	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
@@ -414,8 +414,8 @@ NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .is_logged = t
 /* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
 CRITICAL(
-    SHARED_REPLICA, .name = "replica-in-two-sets", .is_logged = true, .ready = READY_NO,
-    .means = {"data can be lost"},
+    SHARED_REPLICA, .name = "replica-in-two-sets", .condition = CONDITION_DATA, .is_logged = true,
+    .ready = READY_NO, .means = {"data can be lost"},
     .words =
 	"[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
     .todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]",
@@ -508,8 +508,8 @@ PROBLEM(NOT_WATCHING, .name = "not-watching", .is_logged = true, .health = HEALT
 		 "{node} does not watch {group}]"
 		 "[. {todo}]",
 	.todo = "SENTINEL MONITOR [{group}|the master] there", .remedies = {REMEDY_CONFIG_FILE})
-PROBLEM(NO_CANDIDATE, .name = "no-candidate", .is_logged = true, .health = HEALTH_WARNING,
-	.ready = READY_NO, .means = {"no automatic failover"},
+PROBLEM(NO_CANDIDATE, .name = "no-candidate", .condition = CONDITION_CANDIDATE, .is_logged = true,
+	.health = HEALTH_WARNING, .ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]{its only replica has|all replicas have} replica-priority 0[. {todo}]",
 	.todo = "`CONFIG SET replica-priority 100` at {node}", .action = "fix",
 	.evidence = EVIDENCE_REPLICAS, .remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
@@ -713,7 +713,8 @@ NODE_WARNING(CANNOT_LOAD, .name = "cannot-load", .is_logged = true, .event = EVE
 	     .brief = "cannot load its master's data", .todo = "run {other version} at {node}",
 	     .remedies = {REMEDY_VERSIONS})
 NODE_WARNING(
-    MODULE_MISSING, .name = "module-missing", .is_logged = true, .ready = READY_DOUBTFUL,
+    MODULE_MISSING, .name = "module-missing", .condition = CONDITION_DATA, .is_logged = true,
+    .ready = READY_DOUBTFUL,
     .words = "lacks its master's module[ {module}], and cannot replicate its data[; {todo}]",
     .brief = "lacks the module[ {module}]",
     .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]",
@@ -751,7 +752,7 @@ NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
 	     .family = FAMILY_REPLICATION, .evidence = EVIDENCE_RESYNCS,
 	     .remedies = {REMEDY_LOG, REMEDY_DISK_LOAD, REMEDY_LINK})
 NODE_WARNING(
-    DATABASES_FEW, .name = "databases-few", .is_logged = true,
+    DATABASES_FEW, .name = "databases-few", .condition = CONDITION_DATA, .is_logged = true,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
     .brief = "has too few databases",
     .todo = "raise {databases setting} in its file, [and {before resync}|then restart {node} "
@@ -780,7 +781,7 @@ NODE_WARNING(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = tr
 	     .todo = "redoubt --once shows why[{in full}; if that works, restart this redoubt]",
 	     .remedies = {REMEDY_CERTIFICATE})
 NODE_WARNING(
-    REPLICA_DISK, .name = "replica-disk", .ready = READY_DOUBTFUL,
+    REPLICA_DISK, .name = "replica-disk", .condition = CONDITION_WRITES, .ready = READY_DOUBTFUL,
     .words =
 	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
     .brief = "cannot write to its disk", .todo = "check its log and disk space",
@@ -805,10 +806,10 @@ NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
 	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
 	     .brief = "reconnected {count} times", .todo = "read its master's log" LINK_CAUSES,
 	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_BOTH_LOGS})
-NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .is_logged = true, .ready = READY_DOUBTFUL,
-	     .words = "{missing keys}[; {todo}]", .brief = "lacks keys of its master",
-	     .todo = "{cure of that}", .evidence = EVIDENCE_DATA,
-	     .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
+NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .condition = CONDITION_DATA, .is_logged = true,
+	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
+	     .brief = "lacks keys of its master", .todo = "{cure of that}",
+	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
 PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.words = "if {other} fails, {node} {is|may be} promoted, but {its flaw}[; {todo}]",
@@ -894,11 +895,12 @@ NODE_WARNING(
     .line = "the Sentinels list [{one}|a replica without a port], which never answered, such as a "
 	    "backup tool or a NAT address",
     .brief = "[{one} is|the Sentinels list] a stale entry", .evidence = EVIDENCE_CLUSTER_NODES)
-PROBLEM(UNREPLICATED, .name = "no-replica", .is_logged = true, .alert = ALERT_NO_FAILOVER,
-	.health = HEALTH_WARNING, .words = "no automatic failover: master {node} has no replica",
+PROBLEM(UNREPLICATED, .name = "no-replica", .condition = CONDITION_CANDIDATE, .is_logged = true,
+	.alert = ALERT_NO_FAILOVER, .health = HEALTH_WARNING,
+	.words = "no automatic failover: master {node} has no replica",
 	.evidence = EVIDENCE_REPLICAS)
 PROBLEM(NO_HEALTHY_REPLICA, .name = "no-healthy-replica", .health = HEALTH_WARNING,
-	.words = "no replica is healthy", .evidence = EVIDENCE_REPLICAS)
+	.words = "[{other} {said}|no replica is healthy]", .evidence = EVIDENCE_REPLICAS)
 PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready = READY_NO,
 	.words = "failover running[: {phase}]", .brief = "failover running",
 	.family = FAMILY_MASTER, .relation = RELATION_CONSEQUENCE)
@@ -1021,14 +1023,13 @@ PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
 	.words = "{node}[ needs {form}]: {said}")
 PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,
 	.words = "failovers are up to {said}")
-PROBLEM(CHOICE_UNKNOWN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
+/* Any other reason against a condition. The proof gives its words and its severity. */
+PROBLEM(UNPROVEN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
 PROBLEM(CONFIG_RENAMED, .name = "config-renamed",
 	.words = "{node} has no command CONFIG, so the Sentinels can promote it only if they know "
 		 "its new name")
-PROBLEM(CHOICES_DIFFER, .name = "choices-differ", .ready = READY_DOUBTFUL, .words = "{said}")
 PROBLEM(WORSE_COPY_NEXT, .name = "worse-copy-next", .ready = READY_DOUBTFUL,
 	.words = "{node} would be promoted, but {other} has newer data")
-PROBLEM(NO_TAKEOVER, .name = "no-takeover", .ready = READY_NO, .words = "{said}")
 PROBLEM(NO_SLOTS, .name = "no-slots", .ready = READY_NO,
 	.words = "its master has no slots, so no replica is promoted")
 PROBLEM(VOTE_NEEDED, .name = "vote-needed", .ready = READY_DOUBTFUL,

@@ -5,12 +5,13 @@
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
 #include "analysis/cluster/dissent.h"
+#include "analysis/failover/forecast.h"
 #include "analysis/health/health.h"
 #include "analysis/health/health_checks.h"
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
 #include "model/replication/full_resync.h"
-#include "model/replication/lag_meter.h"
+#include "analysis/replication/lag.h"
 #include "analysis/sentinel/agreement_verdict.h"
 #include "analysis/reach/cause.h"
 #include "model/change.h"
@@ -204,6 +205,19 @@ static bool has_indication(const struct model *m, const struct node *n)
 	return age_ms < SUSPICION_MAX_MS && client_errors_are_undecided(m, n);
 }
 
+/* Whatever else is wrong, the readiness depends on whether the candidate's lag is above the warning. */
+static bool lag_is_undecided(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	struct forecast f;
+
+	if (!g || n->info_at_ms - n->joined_ms >= lag(m, n) ||
+	    replica_lag_ms(m, n) >= LAG_WARNING_MS || n->lag_now_s >= LAG_WARNING_MS / 1000)
+		return false;
+	forecast_group(m, g, FORECAST_CRASH, model_now_ms(m), &f, NULL);
+	return f.eligible > 0 && f.replicas[0].node_id == n->id;
+}
+
 static bool looks_healthy(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -240,7 +254,8 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	    may_have_resync_loop(m, d) || may_have_lost_owner(d))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
-		if (node_answers(n) && has_indication(m, n) && looks_healthy(m, n, now_ms))
+		if (node_answers(n) && (lag_is_undecided(m, n) ||
+					(has_indication(m, n) && looks_healthy(m, n, now_ms))))
 			break;
 	/* A replica that some nodes do not know is reported once gossip has had its time. */
 	if (!n && (d->kind != KIND_CLUSTER ||

@@ -2,6 +2,7 @@
 #include "analysis/plan/plan_private.h"
 
 #include "analysis/replication/self_replication.h"
+#include "analysis/cluster/node_listing.h"
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/master_contact.h"
 #include "analysis/failover/readiness.h"
@@ -360,6 +361,9 @@ void plan_promotion(struct chain *c)
 	/* A promotion does not end these stalls, and clients need the Sentinels to find the master. */
 	if (unresolved && !may_elect_worse(c))
 		chain_then(c, STEP_RESTORE_NAME, unresolved, NULL);
+	/* Masters ignore a node that they do not know, even after a TAKEOVER. */
+	if (cluster_vote_obstacle(m, n) == VOTES_STRANGERS)
+		chain_then(c, STEP_MEET, n, cluster_meet_seed(m, c->p->d, n));
 	if (chain_is_ready(c) && fails_over_by_itself(c, n, &s) && !is_flagged_late(c))
 		form = s.is_overdue && has_just_returned(c, n) ? STEP_AWAIT_PEERS
 							       : STEP_AWAIT_FAILOVER;

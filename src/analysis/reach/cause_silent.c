@@ -13,6 +13,7 @@
 #include "model/store.h"
 #include "model/change.h"
 #include "model/phase.h"
+#include "model/replication/full_resync.h"
 
 /* A fault shows at all its servers within this time. */
 #define SAME_FAULT_MS 5000
@@ -129,7 +130,8 @@ static enum root_kind classify(const struct silence *w, size_t i)
 	const struct server *server = &w->servers[i];
 	const struct node *n = member_at(w->s->m, w->s->d, i);
 
-	if (node_is_busy(w->s->m, n)) /* a flush or a last save explains its silence */
+	/* A flush, a last save or a failing resync explains its silence. */
+	if (node_is_busy(w->s->m, n) || full_resync_retries_silently(w->s->m, n))
 		return ROOT_NONE;
 	/* For a hidden server, timeouts count only if its peers lost a host or a majority. */
 	if (n->is_hidden &&

@@ -289,6 +289,17 @@ void reach_newest_edges_to(const struct model *m, const struct node *n, reach_vi
 		visit_newest_listing(&v, n->member);
 }
 
+/*
+ * A replica blocks while it opens or loads its first snapshot (replication.c:syncWithMaster). A
+ * report from before redoubt's first reply may be about such a stall.
+ */
+static bool may_block_in_first_sync(const struct node *n, const struct reach_edge *e)
+{
+	return server_was_unlinked(n) && n->info.master_link_down_s < 0 &&
+	       (n->lag_at_ms > e->since_ms || n->sync.told_ms > e->since_ms ||
+		(n->info.keys == 0 && e->at_ms < n->role_ms + PERIOD_MS));
+}
+
 static bool excuses(const struct node *n, const struct reach_edge *e)
 {
 	int64_t resumed_ms = n->link.resumed_ms;
@@ -309,6 +320,8 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 	if (e->source == REACH_SENTINEL && n == e->to && node_says_replica(n) &&
 	    n->info.blocked_clients > 0)
 		return true;
+	if (e->source == REACH_SENTINEL && n == e->to && may_block_in_first_sync(n, e))
+		return true;
 	if (n->is_hidden && node_rejects_us(n) && e->at_ms < n->link.since_ms + PEERS_NOTICE_MS)
 		return true;
 	/* Protected mode, maxclients and TLS errors close the other servers' connections too. */
@@ -325,6 +338,25 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 bool reach_edge_is_excused(const struct reach_edge *edge)
 {
 	return excuses(edge->from, edge) || excuses(edge->to, edge) || edge->is_misdirected;
+}
+
+static void note_unexcused_loss(void *owner, const struct reach_edge *e)
+{
+	bool *is_lost = owner;
+
+	*is_lost = e->state == REACH_LOST && !reach_edge_is_excused(e);
+}
+
+bool reach_bus_is_lost(const struct model *m, const struct node *from, const struct node *to)
+{
+	const struct cluster *c = model_deployment(m, to->deployment_id)->cluster;
+	bool is_lost = false;
+	const struct visitor v = {m, to, note_unexcused_loss, &is_lost, true};
+
+	for (size_t i = 0; c && to->member && i < c->report_count; i++)
+		if (c->reports[i].by == from->id && bus_report_ping(&c->reports[i], to->id))
+			visit_bus_report(&v, &c->reports[i]);
+	return is_lost;
 }
 
 enum reach_own reach_own_state(const struct model *m, const struct node *n)

@@ -47,6 +47,8 @@ void reach_newest_edges_to(const struct model *m, const struct node *n, reach_vi
 			   void *owner);
 /* True if a recent stall, restart or move of either end explains why the edge is not OK. */
 bool reach_edge_is_excused(const struct reach_edge *edge);
+/* True if cluster node `from` gets no reply from `to` on the bus, and nothing excuses that. */
+bool reach_bus_is_lost(const struct model *m, const struct node *from, const struct node *to);
 
 /* The state of redoubt's own connection. */
 enum reach_own {

@@ -10,6 +10,8 @@
 #include "analysis/reach/access.h"
 #include "model/server_timing.h"
 
+/* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
+#define PING_OVERDUE_S 12
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */
 #define TREND_WINDOW_MS 10000
 /* Fewer, or closer together, say nothing. */
@@ -330,4 +332,37 @@ int64_t lag_records_of(const struct model *m, const struct node *replica)
 		if (node_is_at(m, replica, &master->info.replicas[i].addr))
 			return master->info.replicas[i].lag_records;
 	return FACT_UNKNOWN;
+}
+
+/* Between distant polls the delay is interpolated, so the replica must also have missed a mark. */
+int64_t replica_lag_ms(const struct model *m, const struct node *n)
+{
+	struct lag lag;
+
+	if (!n->in_step.behind)
+		return 0;
+	lag_without_trend(m, n, &lag);
+	return lag.current && lag.delay_ms > 0 ? lag.delay_ms : 0;
+}
+
+static int64_t count_linked_replicas(const struct model *m, const struct node *master)
+{
+	int64_t count = 0;
+
+	FOR_EACH_MEMBER(n, m, model_group(m, master->group_id))
+		count += server_is_replica(n) && server_was_linked(n) &&
+			 model_node(m, n->upstream_id) == master;
+	return count;
+}
+
+/* Behind NAT the master lists n under another address, so its count must agree. */
+bool replica_has_half_open_link(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (n->info.master_last_io_s < PING_OVERDUE_S || !server_is_replica(n) ||
+	    !server_was_linked(n) || !master || !node_answers(master))
+		return false;
+	return n->lag_at_ms != master->info_at_ms && master->info.connected_slaves >= 0 &&
+	       master->info.connected_slaves < count_linked_replicas(m, master);
 }

@@ -51,5 +51,9 @@ void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms
 int64_t lag_bytes_of(const struct model *m, const struct node *replica);
 /* The lag that a Dragonfly or Kvrocks master reports now, in records; FACT_UNKNOWN for other servers. */
 int64_t lag_records_of(const struct model *m, const struct node *replica);
+/* The delay for which there is proof, as the warning uses it; else 0. */
+int64_t replica_lag_ms(const struct model *m, const struct node *n);
+/* True if the master has closed n's link, and n has not noticed, as when a firewall forgets the connection. */
+bool replica_has_half_open_link(const struct model *m, const struct node *n);
 
 #endif

@@ -1,8 +1,6 @@
 #include "analysis/sentinel/promotion_acl.h"
 
-#include <string.h>
-
-#include "model/acl_users.h"
+#include "analysis/failover/acl_rights.h"
 #include "model/clients/client_errors.h"
 #include "model/failover/group_failover.h"
 
@@ -16,39 +14,15 @@ static const struct {
     {"exec", "@all @slow @transaction exec"},
 };
 
-/* Advances to the rules of the next user (io/redis/acl_rules.h). */
-static bool next_user(const char **rules, char name[static SETTING_VALUE_BYTES])
-{
-	while (*rules && acl_users_next(rules, name))
-		if (strcmp(name, "user") == 0)
-			return acl_users_next(rules, name);
-	return false;
-}
-
-/* The last matching rule applies. A selector is assumed to allow the command. */
-static bool allows(const char *rules, const char *matching)
-{
-	char word[SETTING_VALUE_BYTES];
-	bool is_allowed = false;
-
-	while (acl_users_next(&rules, word) && strcmp(word, "user") != 0) {
-		if (word[0] == '(')
-			return true;
-		if ((word[0] == '+' || word[0] == '-') && acl_users_contain(matching, word + 1))
-			is_allowed = word[0] == '+';
-	}
-	return is_allowed;
-}
-
 static const char *first_denied(const char *rules)
 {
 	/* Without MULTI, the commands run one by one, and SLAVEOF suffices. */
-	size_t count = allows(rules, "@all @fast @transaction multi")
+	size_t count = acl_allows(rules, "@all @fast @transaction multi")
 			   ? sizeof(commands) / sizeof(commands[0])
 			   : 1;
 
 	for (size_t i = 0; i < count; i++)
-		if (!allows(rules, commands[i].rules))
+		if (!acl_allows(rules, commands[i].rules))
 			return commands[i].name;
 	return NULL;
 }
@@ -56,13 +30,8 @@ static const char *first_denied(const char *rules)
 static const char *rules_of_sentinels(const struct node *n)
 {
 	const struct culprit *sentinel = culprit_of(n, FAULT_IS_SENTINEL);
-	const char *rules = sentinel ? node_settings_of(n)->acl_rules : NULL;
-	char name[SETTING_VALUE_BYTES];
 
-	while (sentinel && next_user(&rules, name))
-		if (strcmp(name, sentinel->user) == 0)
-			return rules;
-	return NULL;
+	return sentinel ? acl_rules_of(n, sentinel->user) : NULL;
 }
 
 const char *promotion_denied_command(const struct node *n, const char **user)
@@ -83,11 +52,16 @@ static bool is_sentinel_replica(const struct model *m, const struct node *n)
 	return g && g->view_count > 0 && node_says_replica(n);
 }
 
-void find_denied_promotion(const struct model *m, const struct node *n, struct problems *list)
+bool promotion_is_denied(const struct node *n)
 {
 	const char *rules = rules_of_sentinels(n);
 
-	if (rules && first_denied(rules) && is_sentinel_replica(m, n))
+	return rules && first_denied(rules);
+}
+
+void find_denied_promotion(const struct model *m, const struct node *n, struct problems *list)
+{
+	if (promotion_is_denied(n) && is_sentinel_replica(m, n))
 		problem_add(list, PROBLEM_PROMOTION_DENIED, n, 0);
 }
 
@@ -99,9 +73,9 @@ bool promotion_acl_needs_clients(const struct model *m, const struct node *n)
 	if (!is_sentinel_replica(m, n) || client_list_is_long(n))
 		return false;
 	rules = node_settings_of(n)->acl_rules;
-	while (next_user(&rules, name))
-		if (first_denied(rules) && allows(rules, "@all @slow @dangerous info") &&
-		    allows(rules, "@all @pubsub @fast publish"))
+	while (acl_next_user(&rules, name))
+		if (first_denied(rules) && acl_allows(rules, "@all @slow @dangerous info") &&
+		    acl_allows(rules, "@all @pubsub @fast publish"))
 			return true;
 	return false;
 }

@@ -7,7 +7,8 @@
 /* Returns a command that n denies to the Sentinels, and sets *user; NULL if none is known. Without
  * the rules, the answer comes from ACL LOG, and may be outdated. */
 const char *promotion_denied_command(const struct node *n, const char **user);
-/* Uses only the current rules. */
+/* These use only the current rules. The same transaction points n to a new master. */
+bool promotion_is_denied(const struct node *n);
 void find_denied_promotion(const struct model *m, const struct node *n, struct problems *list);
 /* True if CLIENT LIST must show the Sentinels' user, because a likely one lacks a command. */
 bool promotion_acl_needs_clients(const struct model *m, const struct node *n);

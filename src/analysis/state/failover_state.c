@@ -68,7 +68,7 @@ static const struct readiness_reason *find_blocker(const struct model *m, const 
 }
 
 static enum failover_outlook outlook_of(const struct readiness *r,
-					const struct readiness_reason *blocker)
+					const struct readiness_reason *blocker, bool has_failed)
 {
 	if (blocker && blocker->problem.kind == PROBLEM_LAST_FAILED)
 		return FAILOVER_DELAYED;
@@ -80,7 +80,7 @@ static enum failover_outlook outlook_of(const struct readiness *r,
 		return r->is_managed ? FAILOVER_MANAGED : FAILOVER_MANUAL;
 	if (readiness_reason(r, PROBLEM_FAILOVER_EXTERNAL))
 		return FAILOVER_EXTERNAL;
-	if (r->verdict == READY_YES)
+	if (r->verdict == READY_YES || (has_failed && r->is_certain))
 		return FAILOVER_READY;
 	return r->verdict == READY_UNKNOWN ? FAILOVER_UNKNOWN : FAILOVER_UNCERTAIN;
 }
@@ -230,7 +230,7 @@ void group_failover_outlook(const struct model *m, const struct group *g, int64_
 	memset(out, 0, offsetof(struct failover_state, readiness));
 	readiness_of(m, g, now_ms, &out->readiness);
 	out->blocker = find_blocker(m, g, r, has_failed);
-	out->outlook = outlook_of(r, out->blocker);
+	out->outlook = outlook_of(r, out->blocker, has_failed);
 	if (out->outlook == FAILOVER_IMPOSSIBLE)
 		return;
 	out->successor = model_node(m, r->next_id);

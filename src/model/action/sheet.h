@@ -58,7 +58,7 @@ struct sheet {
 	char outcome[SENTENCE_BYTES]; /* the verdict in one sentence; "" until there is one */
 	const char *keys;         /* static; what else can be pressed once nothing is asked; NULL: nothing */
 	const char *files_key;    /* static; what Ctrl-F does to the rewrite of files; NULL: nothing */
-	bool is_check;            /* the first line is a verdict, which replaces the outcome; no labels */
+	bool is_check;            /* the first line is a verdict, which replaces the outcome */
 	bool is_cancelled;        /* by the operator, before any role changed */
 	bool own_words;           /* the outcome needs none before it */
 	bool lists_commands;      /* `command` is one of a sequence, and is never shown alone */

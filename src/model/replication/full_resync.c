@@ -9,6 +9,7 @@
 #include "model/store.h"
 #include "model/replication/rdb_version.h"
 #include "model/phase.h"
+#include "model/server_timing.h"
 
 /* This many consecutive failed full resyncs are reported as a loop. */
 #define RESYNC_LOOP_FAILURES 3
@@ -83,13 +84,27 @@ bool full_resync_is_running(const struct model *m, const struct node *n)
 	return is_resyncing(m, n) && full_resync_incompatible_master(m, n) == NULL;
 }
 
+/* True if n, which has never had any data to flush or load, fell silent around its latest attempt. */
+static bool blocks_while_empty(const struct node *n)
+{
+	int64_t resumed_ms = n->link.resumed_ms;
+
+	return n->info.master_link_down_s == -1 && n->info.keys == 0 && n->info.loading != 1 &&
+	       (node_hangs(n) || (resumed_ms > node_started_ms(n) + PEERS_CONNECT_MS &&
+				  resumed_ms > n->sync.began_ms - ADVICE_MS));
+}
+
 int64_t full_resync_failures(const struct node *n)
 {
 	const struct sync_state *s = &n->sync;
+	bool is_explained = s->has_overflowed || s->has_timed_out || blocks_while_empty(n);
 
-	return s->tries > (s->has_overflowed || s->has_timed_out ? 1 : RESYNC_LOOP_FAILURES)
-		   ? s->tries - 1
-		   : 0;
+	return s->tries > (is_explained ? 1 : RESYNC_LOOP_FAILURES) ? s->tries - 1 : 0;
+}
+
+bool full_resync_retries_silently(const struct model *m, const struct node *n)
+{
+	return n->sync.tries > 1 && node_hangs(n) && m->now_ms - n->sync.began_ms < LINK_STABLE_MS;
 }
 
 bool full_resync_repeats(const struct node *n)

@@ -285,7 +285,8 @@ static void ckquorum_of_one(void **state)
 	a = open_on(&w, &action_ckquorum, 7001);
 	assert_int_equal(a->sheet.state, SHEET_DONE);
 	assert_has(a->sheet.lines[0].text, "Quorum reached: ");
-	assert_int_equal(a->sheet.line_count, 1 + 3);
+	assert_int_equal(a->sheet.line_count, 2 + 4 + 3); /* verdicts, conditions, voters */
+	assert_true(has_line(a, "voters", "other masters"));
 	link_lost(&w, 7002);
 	link_lost(&w, 7003);
 	action_watch(a, w.m, w.now);
@@ -414,9 +415,12 @@ static void outdated_ckquorum_is_no_success(void **state)
 	action_replied(a, w.m, 0, ANSWER_OK, "OK 3 usable Sentinels.", w.now);
 	assert_int_equal(a->stage, ACTION_FAILED);
 	assert_has(a->sheet.lines[0].text, "No quorum: 1 of 3 Sentinels can vote");
-	assert_int_equal(a->sheet.line_count, 1 + 3);
+	assert_int_equal(a->sheet.line_count, 2 + 4 + 3);
+	assert_true(has_line(a, "voters", "1 of 3 Sentinels up, 2 needed"));
+	/* Only the other conditions may be met. */
 	for (size_t i = 0; i < a->sheet.line_count; i++)
-		assert_int_not_equal(a->sheet.lines[i].health, HEALTH_OK);
+		if (!a->sheet.lines[i].label[0] || strcmp(a->sheet.lines[i].label, "voters") == 0)
+			assert_int_not_equal(a->sheet.lines[i].health, HEALTH_OK);
 	action_free(a);
 	world_end(&w);
 }

@@ -41,7 +41,8 @@ static void shard_loses_its_master(struct world *w)
 	link_lost(w, 7001);
 	cluster_nodes(w, 7002,
 		      LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5461-10922")
-			  LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460"));
+			  LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460")
+			      LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
 	w->now += 2000;
 }
 

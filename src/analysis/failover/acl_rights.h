@@ -1,0 +1,27 @@
+/* Evaluates a server's ACL rules, in the form of io/redis/acl_rules.h. Rules are not replicated. */
+#ifndef FAILOVER_ACL_RIGHTS_H
+#define FAILOVER_ACL_RIGHTS_H
+
+#include "model/acl_users.h"
+
+/* Advances *rules, which may be NULL, to those of the next user. Returns false at the end. */
+bool acl_next_user(const char **rules, char name[static SETTING_VALUE_BYTES]);
+/* Returns the rules of that user at n; NULL if the user or the rules are unknown. */
+const char *acl_rules_of(const struct node *n, const char *user);
+/* `matching` lists a command's name and categories. A selector is assumed to allow the command. */
+bool acl_allows(const char *rules, const char *matching);
+
+struct lost_right {
+	char user[SETTING_VALUE_BYTES];
+	const char *what; /* follows "may not": "log in" */
+};
+/*
+ * Finds what a client that writes to `master` may not do at `replica`. Only the default user and
+ * those with a known application count.
+ */
+bool acl_find_lost_write(const struct node *master, const struct node *replica,
+			 struct lost_right *out);
+/* True if `master` lets a user replicate, and `replica` does not. */
+bool acl_denies_replicas(const struct node *master, const struct node *replica);
+
+#endif

@@ -1,0 +1,178 @@
+/*
+ * A replica sends its request to each master that it knows. A master ignores a node that it does not
+ * know, and sends its vote on its own connection, so the bus must work in both directions
+ * (cluster_legacy.c: clusterProcessPacket, clusterSendFailoverAuthIfNeeded). A node's last
+ * CLUSTER NODES counts until a newer one contradicts it.
+ */
+#include "analysis/failover/cluster_votes.h"
+
+#include "analysis/cluster/node_listing.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/reach/edges.h"
+#include "analysis/state/transition.h"
+#include "model/cluster/bus_reports.h"
+#include "model/majority.h"
+
+static const struct fail_claim *claim_by(const struct node *by, const struct node *n)
+{
+	for (size_t i = 0; n->member && i < n->member->claim_count; i++)
+		if (n->member->claims[i].by == by->id)
+			return &n->member->claims[i];
+	return NULL;
+}
+
+static bool flags_as_down(const struct node *by, const struct node *n)
+{
+	const struct fail_claim *c = claim_by(by, n);
+
+	return c && c->how == CLAIM_DOWN;
+}
+
+/* True if `by` has no entry for n, or one without an address. */
+static bool lacks_entry(const struct node *by, const struct node *n)
+{
+	const struct fail_claim *c = claim_by(by, n);
+
+	return c && c->how != CLAIM_DOWN;
+}
+
+/* A master that has forgotten the failed one denies its replica the vote. */
+static bool has_forgotten(const struct model *m, const struct node *voter,
+			  const struct node *replica)
+{
+	const struct node *master = model_node(m, replica->upstream_id);
+
+	if (!node_has_slots(master) || master == voter)
+		return false;
+	/* CLUSTER INFO shows it before the voter's CLUSTER NODES has been polled. */
+	return node_listing_of(m, voter, master) == LISTED_MISSING ||
+	       (master->said_down && voter->cluster_info_at_ms != 0 &&
+		voter->cluster_info.known_nodes < replica->cluster_info.known_nodes &&
+		voter->cluster_info.slots_assigned < replica->cluster_info.slots_assigned);
+}
+
+static bool is_cut_off(const struct model *m, const struct node *voter, const struct node *replica)
+{
+	return reach_bus_is_lost(m, voter, replica) || reach_bus_is_lost(m, replica, voter);
+}
+
+const struct node *cluster_voter_of(const struct model *m, const struct group *g)
+{
+	const struct node *n = model_node(m, g->master_id);
+
+	return n && n->member && n->member->slot_count > 0 ? n : NULL;
+}
+
+/* An owner without an address is no node of the model, but it still counts toward the majority. */
+static size_t count_voters(const struct model *m, const struct deployment *d, size_t known)
+{
+	const struct cluster *c = d->cluster;
+	int64_t count = (int64_t)known;
+
+	if (!c || (c->lost_owner_slots == 0 && c->owner_failed_ms == 0))
+		return known;
+	FOR_EACH_NODE(n, m, d->id)
+		if (node_answers(n) && n->cluster_info_at_ms != 0 && n->cluster_info.size > count)
+			count = n->cluster_info.size;
+	return (size_t)count;
+}
+
+/* True if n waits for a reply on the bus, or a peer waits for n. It spares a scan of all voters. */
+static bool has_late_ping(const struct cluster *c, const struct node *n)
+{
+	for (size_t i = 0; c && i < c->report_count; i++)
+		if (c->reports[i].by == n->id ? c->reports[i].ping_count > 0
+					      : bus_report_ping(&c->reports[i], n->id) != NULL)
+			return true;
+	return false;
+}
+
+void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
+		      struct cluster_votes *out)
+{
+	bool may_be_cut_off = replica && has_late_ping(d->cluster, replica);
+
+	*out = (struct cluster_votes){.voting = 0};
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = cluster_voter_of(m, d->groups[i]);
+
+		if (!n)
+			continue;
+		out->voting++;
+		out->up +=
+		    peer_report_is_up(m, n) &&
+		    !(replica && (flags_as_down(replica, n) || has_forgotten(m, n, replica))) &&
+		    !(may_be_cut_off && is_cut_off(m, n, replica));
+	}
+	out->voting = count_voters(m, d, out->voting);
+	out->needed = majority_of(out->voting);
+}
+
+static bool may_lack_votes(const struct deployment *d, const struct node *replica)
+{
+	return replica->member->claim_count > 0 || has_late_ping(d->cluster, replica) ||
+	       (replica->cluster_info_at_ms != 0 &&
+		replica->cluster_info.known_nodes < (int64_t)d->member_count);
+}
+
+enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct node *replica)
+{
+	const struct deployment *d = model_deployment(m, replica->deployment_id);
+	size_t running = 0, acquainted = 0, reached = 0;
+	struct cluster_votes votes;
+
+	/* Gossip introduces a new node within seconds. */
+	if (!d || !replica->member || !may_lack_votes(d, replica) ||
+	    (deployment_saw_since(d, replica->joined_ms) != 0 &&
+	     model_now_ms(m) - replica->joined_ms < PEERS_CONNECT_MS))
+		return VOTES_AVAILABLE;
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = cluster_voter_of(m, d->groups[i]);
+
+		if (!n || d->groups[i]->id == replica->group_id || !peer_report_is_up(m, n))
+			continue;
+		running++;
+		if (lacks_entry(n, replica) || lacks_entry(replica, n))
+			continue;
+		acquainted++;
+		reached += !is_cut_off(m, n, replica);
+	}
+	cluster_votes_of(m, d, NULL, &votes);
+	if (running < votes.needed || reached >= votes.needed)
+		return VOTES_AVAILABLE;
+	return acquainted < votes.needed ? VOTES_STRANGERS : VOTES_UNREACHED;
+}
+
+/* Counts the other voters that do not know or reach this one. */
+static size_t count_doubters(const struct model *m, const struct node *voter,
+			     const struct node *master)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < voter->member->claim_count; i++) {
+		const struct node *by = model_node(m, voter->member->claims[i].by);
+
+		count += by != master && node_has_slots(by) && peer_report_is_up(m, by);
+	}
+	return server_awaits_peers(m, voter) ? 0 : count;
+}
+
+size_t cluster_count_witnesses(const struct model *m, const struct deployment *d,
+			       const struct node *master, size_t needed)
+{
+	size_t running = 0, witnesses = 0;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = cluster_voter_of(m, d->groups[i]);
+
+		running += n && n != master && peer_report_is_up(m, n);
+	}
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = cluster_voter_of(m, d->groups[i]);
+
+		witnesses += n && n != master && peer_report_is_up(m, n) &&
+			     !lacks_entry(n, master) &&
+			     running >= needed + count_doubters(m, n, master);
+	}
+	return witnesses;
+}

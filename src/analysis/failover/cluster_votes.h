@@ -1,0 +1,34 @@
+/* Counts the masters that can vote in a cluster's election. */
+#ifndef FAILOVER_CLUSTER_VOTES_H
+#define FAILOVER_CLUSTER_VOTES_H
+
+#include "model/model.h"
+
+struct cluster_votes {
+	size_t voting; /* masters with slots */
+	size_t up;     /* of those, the ones that can exchange messages with the replica */
+	size_t needed; /* a majority */
+};
+
+/* Returns g's master if it has slots, and thus a vote; else NULL. */
+const struct node *cluster_voter_of(const struct model *m, const struct group *g);
+/* Counts the masters that can vote for the promotion of `replica`. If `replica` is NULL, every
+ * master with slots that is known to be up counts as reachable. */
+void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
+		      struct cluster_votes *out);
+
+/* Why a replica would lose an election for which enough masters run. */
+enum vote_obstacle {
+	VOTES_AVAILABLE,
+	VOTES_UNREACHED, /* too few exchange messages with it on the cluster bus */
+	VOTES_STRANGERS, /* too few know it, or it knows too few; CLUSTER MEET ends that */
+};
+enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct node *replica);
+/*
+ * Counts the other masters that would report a failure of `master`, and whose reports reach a
+ * majority of `needed` (cluster_legacy.c:markNodeAsFailingIfNeeded).
+ */
+size_t cluster_count_witnesses(const struct model *m, const struct deployment *d,
+			       const struct node *master, size_t needed);
+
+#endif

@@ -1,0 +1,122 @@
+/*
+ * Proves that the candidate would accept the clients' writes once it is promoted. Clients must reach
+ * it and log in, and server.c:processCommand must pass the write: ACL, cluster state, maxmemory,
+ * disk errors and min-replicas-to-write. successor.h judges the replica's settings.
+ */
+#include "analysis/failover/readiness_private.h"
+
+#include "analysis/failover/successor.h"
+#include "analysis/health/peer_report.h"
+#include "analysis/state/transition.h"
+#include "base/text.h"
+#include "model/cluster/cluster_state.h"
+#include "model/sentinel/agreement.h"
+
+/* redoubt is a client too. What the whole group denies it says nothing about one server. */
+static bool check_access(struct readiness_ctx *w, const struct node *n)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+
+	if (!master || master->info_at_ms == 0 || node_rejects_us(master))
+		return true;
+	if (node_rejects_us(n))
+		readiness_object(w, READY_DOUBTFUL, n,
+				 "may refuse clients: unlike its master, it rejects redoubt's %s",
+				 node_rejects_login(n) ? "login" : "connection");
+	else if (node_hangs(n) && !n->is_hidden)
+		readiness_object(w, READY_DOUBTFUL, n, "does not answer redoubt");
+	/* Sentinels use the address that clients get, but cluster nodes use only the bus port. */
+	else if (n->member && !n->is_hidden && node_is_out_of_reach(n) &&
+		 node_presence(n) == PRESENCE_REFUSED && !node_is_up_but_out_of_reach(w->m, n))
+		readiness_object(w, READY_DOUBTFUL, n,
+				 "refuses connections at the address that it announces");
+	else
+		return true;
+	return false;
+}
+
+/* A promotion does not repair the node's own view of the other shards (clusterUpdateState). */
+static void check_cluster_state(struct readiness_ctx *w, const struct node *n)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+
+	if (n->member && master && node_answers(master) && master->cluster_info.state_ok &&
+	    !master->said_down && node_refuses_clients(n) && !server_is_starting(w->m, n) &&
+	    n->cluster_info.slots_assigned < master->cluster_info.slots_assigned)
+		readiness_object(w, READY_DOUBTFUL, n,
+				 "would refuse every write: it knows no owner for some slots");
+}
+
+/* A switchover sets min-replicas-to-write on the old master for a moment. */
+static void check_settings(struct readiness_ctx *w, const struct node *n, const struct successor *s)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+	enum condition_id condition = s->lacks_data ? CONDITION_DATA : CONDITION_WRITES;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if ((s->state != SUCCESSOR_WORSE && !s->refuses_writes) || !master ||
+	    w->worst[condition] > READY_UNKNOWN ||
+	    (successor_may_be_fenced(master, n) && agreement_is_switching(w->m, w->g, w->now_ms)))
+		return;
+	w->condition = condition;
+	if (w->r->is_plain || readiness_master_is_gone(w))
+		readiness_object(w, READY_DOUBTFUL, NULL, "once promoted, %s %s",
+				 endpoint_format(&n->addr, addr), s->text);
+	else
+		READINESS_REASON(w, NULL, PROBLEM_NEXT_IS_WORSE, .node_id = n->id,
+				 .other_id = master->id,
+				 .count = w->f.candidate_id ? 1 : (int64_t)w->f.eligible);
+	w->condition = CONDITION_WRITES;
+}
+
+/* The old master may return some day. That is worth knowing, but no reason against a failover. */
+static void check_versions(struct readiness_ctx *w)
+{
+	struct forecast_stranded s;
+
+	forecast_strands(w->m, w->g, &w->f, w->f.candidate_id, false, &s);
+	enum ready ready = s.promoted ? READY_DOUBTFUL : READY_YES;
+
+	if (!s.promoted)
+		forecast_strands(w->m, w->g, &w->f, w->f.candidate_id, true, &s);
+	if (s.promoted)
+		READINESS_REASON(w, NULL, PROBLEM_CANNOT_FOLLOW, .ready = ready,
+				 .node_id = s.first->id, .other_id = s.promoted->id,
+				 .count = (int64_t)s.count);
+}
+
+static void state_evidence(struct readiness_ctx *w, const struct node *n, const struct successor *s)
+{
+	bool is_known;
+	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known);
+	const char *plural = s->replicas_left == 1 ? "" : "s";
+
+	if (n->info_at_ms == 0)
+		readiness_prove(w, "it has the default settings (assumed)");
+	else if (n->info.good_replicas == FACT_UNKNOWN)
+		readiness_prove(w, "its memory and disk allow writes, and it needs no replica");
+	else if (is_known)
+		readiness_prove(w, "it would have %lld replica%s; min-replicas-to-write is %lld",
+				(long long)s->replicas_left, plural, (long long)wanted);
+	else
+		readiness_prove(w,
+				"it would have %lld replica%s, enough for min-replicas-to-write "
+				"(assumed)",
+				(long long)s->replicas_left, plural);
+}
+
+void prove_writes(struct readiness_ctx *w)
+{
+	const struct node *n;
+	struct successor s;
+
+	for (size_t at = 0; !w->r->running && (n = readiness_next_candidate(w, &at));) {
+		if (!check_access(w, n))
+			continue;
+		check_cluster_state(w, n);
+		successor_of(w->m, w->g, n, false, &s);
+		check_settings(w, n, &s);
+		state_evidence(w, n, &s);
+	}
+	check_versions(w);
+}

@@ -1,0 +1,322 @@
+/* The conditions of a failover: each is met only with evidence, and the verdict needs them all. */
+#include "tests/unit/helpers/candidates.h"
+
+#include "analysis/failover/readiness.h"
+#include "tests/unit/helpers/config_said.h"
+
+#define NEVER_LINKED "master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n"
+#define GUARDED      INFO_LINKED "min_slaves_good_slaves:0\r\n"
+#define ADMIN        "user default on nopass ~* &* +@all "
+
+static struct readiness look(const struct world *w, int port)
+{
+	struct readiness r;
+
+	readiness_of(w->m, group_of(w, port), w->now, &r);
+	return r;
+}
+
+/* Checks the first line of a condition. */
+static void assert_condition(const struct world *w, int port, enum condition_id id,
+			     enum ready state, const char *words)
+{
+	struct readiness r = look(w, port);
+	struct proof_line lines[PROOF_LINES_MAX];
+	size_t count = readiness_list(&r, lines), i = 0;
+
+	while (i < count && strcmp(lines[i].name, condition_name(id)) != 0)
+		i++;
+	assert_true(i < count);
+	assert_has(lines[i].text, words);
+	assert_string_equal(ready_name(lines[i].state), ready_name(state));
+	assert_true(r.verdict >= state);
+}
+
+static void replica(struct world *w, int port, const char *fields)
+{
+	info_replica_as(w, id_at(w, port), "standalone", port, HOST, 21001, 5000, fields);
+}
+
+static void reject_login(struct world *w, int port)
+{
+	struct link_facts f = {.state = LINK_AUTH_ERROR};
+	struct observation o = observe(w, ASK_LINK, id_at(w, port));
+
+	o.error = ERROR_WRONGPASS;
+	o.u.link = &f;
+	apply(w, &o);
+}
+
+static void acl(struct world *w, int port, const char *rules)
+{
+	struct observation o = observe(w, ASK_ACL_RULES, id_at(w, port));
+
+	o.u.acl_rules = rules;
+	apply(w, &o);
+}
+
+static void all_conditions_are_met(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	assert_int_equal(look(&w, 21001).verdict, READY_YES);
+	assert_condition(&w, 21001, CONDITION_VOTERS, READY_YES,
+			 "3 of 3 Sentinels reach each other");
+	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES, "21002 is known and reached");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_YES, "21002 is in sync");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "it needs no replica");
+	world_end(&w);
+}
+
+static void unread_facts_are_assumed(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	assert_int_equal(look(&w, 21001).verdict, READY_YES);
+	assert_false(look(&w, 21001).conditions[CONDITION_VOTERS].applies);
+	assert_condition(&w, 21001, CONDITION_DATA, READY_YES, "assumed");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "assumed");
+	world_end(&w);
+}
+
+/* --- voters ----------------------------------------------------------------------------------- */
+
+/* Each Sentinel answers redoubt, and none has answered CKQUORUM yet. */
+static void sentinels_must_reach_each_other(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++) {
+		struct sentinel_instance lost[2];
+
+		assert_int_equal(look(&w, 21001).conditions[CONDITION_VOTERS].state, READY_YES);
+		for (int i = 0; i < 2; i++)
+			lost[i] = instance("peer", 26001 + (port - 26000 + i) % 3,
+					   SFLAG_SENTINEL | SFLAG_S_DOWN);
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", lost, 2);
+	}
+	assert_condition(&w, 21001, CONDITION_VOTERS, READY_DOUBTFUL, "no Sentinel reaches enough");
+	world_end(&w);
+}
+
+static void voter_that_rejects_the_login_counts(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, LISTED(0, 7004, 100));
+	reject_login(&w, 7003);
+	assert_condition(&w, 7001, CONDITION_VOTERS, READY_YES, "2 of 2 other masters");
+	world_end(&w);
+}
+
+#define SLOTS_1 " 0-5460"
+#define SLOTS_2 " 5461-10922"
+#define SLOTS_3 " 10923-16383"
+/* The list of 7002, without the first shard. */
+#define LIST_OF_7002                                                                               \
+	LINE_MASTER(CID2, 7002, "myself,", "", 2, SLOTS_2)                                         \
+	LINE_MASTER(CID3, 7003, "", "", 3, SLOTS_3)                                                \
+	LINE_SLAVE(CID5, 7005, "", "", CID2, 2) LINE_SLAVE(CID6, 7006, "", "", CID3, 3)
+
+static void voters_must_know_the_master(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7002, LIST_OF_7002 LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
+	assert_condition(&w, 7001, CONDITION_VOTERS, READY_DOUBTFUL, "only 1 of 2 other masters");
+	world_end(&w);
+}
+
+static void voters_must_notice_in_time(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	apply_config_reply(&w, 7004, "cluster-node-timeout", "2000");
+	apply_config_reply(&w, 7002, "cluster-node-timeout", "15000");
+	assert_int_equal(look(&w, 7001).verdict, READY_YES);
+	apply_config_reply(&w, 7002, "cluster-node-timeout", "60000");
+	assert_condition(&w, 7001, CONDITION_VOTERS, READY_DOUBTFUL, "cluster-node-timeout");
+	world_end(&w);
+}
+
+/* --- candidate -------------------------------------------------------------------------------- */
+
+static void voters_must_know_the_candidate(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	cluster_nodes(&w, 7002, LIST_OF_7002 LINE_MASTER(CID1, 7001, "", "", 1, SLOTS_1));
+	assert_condition(&w, 7001, CONDITION_CANDIDATE, READY_NO, "do not know each other");
+	assert_condition(&w, 7001, CONDITION_DATA, READY_UNKNOWN, "without a candidate");
+	assert_int_equal(look(&w, 7003).verdict, READY_YES);
+	world_end(&w);
+}
+
+static void voters_must_reach_the_candidate(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	tick(&w, 30000);
+	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "");
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, INFO_LINKED);
+	cluster_nodes(&w, 7002,
+		      LIST_OF_7002 CID1 " 127.0.0.1:7001@17001 master - 0 90000 1 connected" SLOTS_1
+					"\n" CID4 " 127.0.0.1:7004@7777 slave " CID1
+					" 70000 69000 1 disconnected\n");
+	assert_condition(&w, 7001, CONDITION_CANDIDATE, READY_DOUBTFUL, "do not reach each other");
+	world_end(&w);
+}
+
+/* --- data ------------------------------------------------------------------------------------- */
+
+static void no_replica_has_synced(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	tick(&w, 30000);
+	info_master(&w, 21001, 5000, "");
+	replica(&w, 21002, NEVER_LINKED);
+	replica(&w, 21003, NEVER_LINKED);
+	assert_condition(&w, 21001, CONDITION_DATA, READY_NO, "21002 has not synced");
+	world_end(&w);
+}
+
+static void silent_link_is_a_lag(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance barred = good(21003);
+
+	(void)state;
+	barred.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, good(21002), barred);
+	/* An idle master sends nothing for 10 s, but still gets acknowledgements. */
+	replica(&w, 21002, INFO_LINKED "master_last_io_seconds_ago:9\r\n");
+	assert_int_equal(look(&w, 21001).verdict, READY_YES);
+	info_master(&w, 21001, 9000,
+		    "slave0:ip=" HOST ",port=21002,state=online,offset=5000,lag=28\r\n");
+	replica(&w, 21002, INFO_LINKED "master_last_io_seconds_ago:28\r\n");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "21002 has a lag of 28 s");
+	world_end(&w);
+}
+
+/* --- writes ----------------------------------------------------------------------------------- */
+
+static void follower_must_be_linked(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica(&w, 21002, GUARDED);
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "(assumed)");
+	apply_config_reply(&w, 21002, "min-replicas-to-write", "1");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES,
+			 "it would have 1 replica; min-replicas-to-write is 1");
+	tick(&w, 30000);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 4000, NEVER_LINKED);
+	tick(&w, 30000);
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_DOUBTFUL, "no replica is left");
+	world_end(&w);
+}
+
+static void standalone_candidate_must_accept_writes(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	link_up(&w, 21002);
+	replica(&w, 21002, GUARDED);
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_DOUBTFUL, "no replica is left");
+	assert_has(look(&w, 21001).text, "failover may fail: ");
+	world_end(&w);
+}
+
+static void candidate_must_accept_the_login(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, LISTED(0, 7004, 100));
+	reject_login(&w, 7004);
+	assert_condition(&w, 7001, CONDITION_WRITES, READY_DOUBTFUL, "rejects redoubt's login");
+	world_end(&w);
+}
+
+static void candidate_must_keep_the_rights(void **state)
+{
+	static const struct {
+		const char *rules, *lost;
+	} cases[] = {
+	    {ADMIN "-@write ", "may not run SET"},
+	    {ADMIN "-@hash ", "may not run HSET"},
+	    {"user default on nopass ~app:* &* +@all ", "may not write the same keys"},
+	    {"user default off nopass ~* &* +@all ", "may not log in"},
+	    {"user default on password-1 ~* &* +@all ", "without a password"},
+	    {ADMIN "-flushall ", NULL},
+	    {ADMIN "user unused on nopass -@all ", NULL},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = listed_world();
+
+		acl(&w, 21001, ADMIN "user unused on nopass ~* +@write ");
+		acl(&w, 21002, cases[i].rules);
+		assert_condition(&w, 21001, CONDITION_WRITES,
+				 cases[i].lost ? READY_DOUBTFUL : READY_YES,
+				 cases[i].lost ? cases[i].lost : "allow writes");
+		world_end(&w);
+	}
+}
+
+static void candidate_must_let_replicas_in(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	acl(&w, 21001, ADMIN);
+	acl(&w, 21002, ADMIN "-psync -sync ");
+	assert_int_equal(look(&w, 21001).verdict, READY_YES);
+	replica(&w, 21002, GUARDED);
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_DOUBTFUL, "no replica is left");
+	world_end(&w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(all_conditions_are_met),
+	    cmocka_unit_test(unread_facts_are_assumed),
+	    cmocka_unit_test(sentinels_must_reach_each_other),
+	    cmocka_unit_test(voter_that_rejects_the_login_counts),
+	    cmocka_unit_test(voters_must_know_the_master),
+	    cmocka_unit_test(voters_must_notice_in_time),
+	    cmocka_unit_test(voters_must_know_the_candidate),
+	    cmocka_unit_test(voters_must_reach_the_candidate),
+	    cmocka_unit_test(no_replica_has_synced),
+	    cmocka_unit_test(silent_link_is_a_lag),
+	    cmocka_unit_test(follower_must_be_linked),
+	    cmocka_unit_test(standalone_candidate_must_accept_writes),
+	    cmocka_unit_test(candidate_must_accept_the_login),
+	    cmocka_unit_test(candidate_must_keep_the_rights),
+	    cmocka_unit_test(candidate_must_let_replicas_in),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
