@@ -165,12 +165,19 @@ static void find_command_fits(const struct model *m, struct offer *offer,
 		add_server_fits(m, offer, d);
 }
 
-/* With one master, the context has its group even if the operator has selected nothing. */
-static bool has_selection(struct ui *ui)
+/*
+ * A cursor can rest on a group, a filter or another screen can put it there, and with one master
+ * the context always has the group. None of that is a wish to change all of its servers.
+ */
+static bool is_chosen(struct ui *ui, const struct action_context *on)
 {
-	struct selection s = ui_selected(ui);
+	struct selection s;
 
-	return s.group_id != 0 || s.node_id != 0 || ui_selection_get(ui, &s);
+	if (!ui_is_selected_by_hand(ui))
+		return false;
+	if (on->node_id != 0)
+		return true;
+	return ui_selection_get(ui, &s) && s.node_id == 0 && s.group_id == on->group_id;
 }
 
 static bool show_commands(struct ui *ui, struct offer *offer, const struct action_context *on)
@@ -192,7 +199,7 @@ bool ui_show_or_offer(struct ui *ui, const char *why, const struct remedy_choice
 	offer->command_count = count < REMEDIES_SHOWN_MAX ? count : REMEDIES_SHOWN_MAX;
 	memcpy(offer->commands, choices, offer->command_count * sizeof(*choices));
 	text_format(offer->why, sizeof(offer->why), "%s", why);
-	bool is_shown = (has_selection(ui) || !has_scope(offer)) && show_commands(ui, offer, &on);
+	bool is_shown = (!has_scope(offer) || is_chosen(ui, &on)) && show_commands(ui, offer, &on);
 
 	if (!is_shown && d)
 		find_command_fits(ui->app->model, offer, d);

@@ -68,6 +68,8 @@ static void add_servers(const struct model *m, const struct remedy *r,
 		add_line(s, HEALTH_OK, "  on host",
 			 text.len > 0 ? buf_str(&text) : "this one, where redoubt runs",
 			 LOOK_PLAIN);
+	else if (r->at == AT_CLUSTER && r->changes)
+		add_line(s, HEALTH_OK, "  through", buf_str(&text), LOOK_PLAIN);
 	else if (text.len > 0)
 		add_line(s, HEALTH_OK, servers->count > 1 ? "  servers" : "  server",
 			 buf_str(&text), LOOK_PLAIN);
@@ -181,6 +183,8 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 		add_client(ui->app->model, &choice->client, servers.nodes[0], &d->sheet);
 	else
 		add_servers(ui->app->model, r, &servers, &d->sheet);
+	if (r->changes)
+		add_line(&d->sheet, HEALTH_OK, "  changes", r->changes, LOOK_PLAIN);
 	add_omitted(choice, &servers, &d->sheet);
 	if (r->moves_slots || servers.source)
 		warn_of_functions(ui->app->model, choice, &d->sheet);

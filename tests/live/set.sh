@@ -92,6 +92,15 @@ equal "the others are not" "100 100 0" "$(values replica-priority "$M" "$R1" "$R
 leave_sheet
 
 type_line 'set appendfsync always'
+check "a cursor that only rests on the group does not widen a command" wait_screen 'Choose a server for appendfsync'
+leave_sheet
+screen_keys / && screen_keys -l "$R2" && screen_keys Enter
+type_line 'set appendfsync everysec'
+check "nor does a filter for one server" wait_screen 'Choose a server for appendfsync'
+leave_sheet
+screen_keys Escape
+screen_keys End Home
+type_line 'set appendfsync always'
 check "any other setting gets a command, for the selected group" wait_dialog "servers .*$M run .*-cli .*CONFIG SET appendfsync always"
 leave_sheet
 type_line 'set slave-announce-ip 192.0.2.1'
@@ -106,6 +115,11 @@ check "its rewrite has the warning about included users" wait_dialog "CONFIG REW
 screen_keys Tab
 check "until Tab widens the command" wait_dialog "servers .*$M run .*Tab: 1 server"
 leave_sheet
+screen_keys 9
+type_line 'set appendfsync no'
+check "a screen about groups does not widen it" wait_screen "Choose a server for appendfsync|server +$R1 "
+leave_sheet
+screen_keys 1
 type_line 'set slave-priority 0'
 check "an alias opens the setting's dialog" wait_screen "$(prompt_for "$R1")"
 leave_sheet
@@ -166,5 +180,8 @@ wait_node "$NODE" master && select_node "$NODE"
 check "cluster-replica-no-failover is set" sets 'cluster-replica-no-failover yes' "$NODE"
 check "and verified" action_ends set verified 'yes on 1 of 1 server; it was no'
 equal "the node has it" yes "$(values cluster-replica-no-failover "$NODE")"
+leave_sheet
+type_line reshard
+check "a command for the cluster names what it changes" wait_dialog "through .*$NODE changes the masters that you name"
 
 finish

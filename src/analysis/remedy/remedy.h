@@ -63,6 +63,7 @@ struct remedy {
 	const char *action, *value; /* the action's name or the `:` line, and a value to propose */
 	const char *setting;        /* of a data node, for the action `set` */
 	const char *command, *risk;
+	const char *changes; /* what it changes, if that is not just the listed servers */
 	const char *prompt;  /* the command first asks for this secret */
 	bool needs_name;     /* the command needs remedy_choice.name */
 	bool sets_name;      /* the command changes the setting with that name */

@@ -140,16 +140,17 @@ COMMAND(
 	"it replaces that master's libraries of the same names. The client must be 7.0 or later")
 COMMAND(REBALANCE, AT_CLUSTER, WHEN_NOT_STOPPED, "rebalance",
 	"spread the slots evenly, also over empty masters", .words = "add shard slots scale",
-	.moves_slots = true,
+	.moves_slots = true, .changes = "every master that has too many or too few slots",
 	.command = "{cluster cli} --cluster rebalance {address} --cluster-use-empty-masters",
 	.risk = "it starts immediately, and every empty master gets slots: attach replicas first. "
 		"Do not interrupt it; " MOVES_KEYS)
 COMMAND(RESHARD, AT_CLUSTER, WHEN_NOT_STOPPED, "reshard", "move slots between masters",
-	.words = "migrate slots", .moves_slots = true,
+	.words = "migrate slots", .moves_slots = true, .changes = "the masters that you name",
 	.command = "{cluster cli} --cluster reshard {address}",
 	.risk = "it asks for the slots and a confirmation. Do not interrupt it; " MOVES_KEYS)
 COMMAND(DEL_NODE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "del-node",
 	"remove the master without slots from the cluster", .words = "remove node",
+	.changes = "all nodes: that master is reset, and the others forget it",
 	.command = "{cluster cli} --cluster del-node {address} {id}",
 	.risk = "it starts immediately, and gives that master's replicas to other masters")
 /*
