@@ -112,6 +112,9 @@ for encoding in UTF-8 UTF-16LE UTF-16BE; do
 	(umask 077 && printf '\xef\xbb\xbf%s\r\nnote\r\n' "$SPACED" | iconv -f UTF-8 -t $encoding >saved)
 	check "a relative path to a file from Windows, in $encoding" logs_in
 done
+echo "not on the servers yet" >saved
+check "a file that is ahead of the servers becomes a prompt" runs slowlog "$SPACED"
+printf '%s\n' "$SPACED" >saved
 LOGIN=(--pass-file /dev/stdin)
 SERVER=$REPLICA "$LISTER" "${LOGIN[@]}" --dump 80x24 "127.0.0.1:$MASTER" <saved >"$WORK/lines"
 check "a descriptor of redoubt's becomes a prompt" runs slowlog "$SPACED"
@@ -124,6 +127,8 @@ VALKEYCLI_AUTH=$SPACED check "VALKEYCLI_AUTH" logs_in
 LOGIN=(--pass "$PASSWORD")
 check "a password that the shell cannot read is prompted for" logs_in "$PASSWORD"
 check "several calls ask once" runs masterauth "$PASSWORD" "$PASSWORD"
+SERVER=$REPLICA "$LISTER" --dump 80x24 "redis://:$PASSWORD@127.0.0.1:$MASTER" >"$WORK/lines"
+check "and so do a URI's target and the other members" runs config-get "$PASSWORD"
 LOGIN=()
 cli "$MASTER" config set requirepass "" >/dev/null
 REDISCLI_AUTH=$PASSWORD wait_for 60 "the commands are listed for a server without a password" list "$MASTER" "$MASTER" slowlog

@@ -32,9 +32,12 @@ static void find_login(const struct app *app, uint32_t profile, const struct nod
 		out->hides_password = app->network->had_cli_password;
 		return;
 	}
+	/* Logins with the same password share a variable, so that the line asks only once. */
+	size_t number = credentials_first_with_password(c, login);
+
 	text_format(out->variable, sizeof(out->variable), "pw");
-	if (login > 0)
-		text_append(out->variable, sizeof(out->variable), "%zu", login);
+	if (number > 0)
+		text_append(out->variable, sizeof(out->variable), "%zu", number);
 	out->reader = network_password_reader(app->network, profile, login);
 	if (strcmp(credentials_user(c, login), "default") != 0)
 		out->user = credentials_user(c, login);
@@ -140,7 +143,17 @@ void cli_add_prompt(struct buf *out, const char *prompt, const char *variable)
 	buf_addf(out, "; IFS= read -rs %s; echo; ", variable);
 }
 
-/* The shell that gets the line may lack the variable or the file, and then prompts too. */
+/*
+ * The shell that gets the line may lack the variable or the file, or find another password there:
+ * a rotation can replace the file while redoubt stays connected. Then the line prompts too.
+ */
+static void add_reader(const struct cli_call *call, struct buf *login)
+{
+	buf_addf(login, "%s=$(%s); [[ -n $%s && $(", call->variable, call->reader, call->variable);
+	cli_call_write(call, CLI_OWN_ADDRESS, login);
+	buf_addstr(login, " PING 2>&1) != *WRONGPASS* ]] || { ");
+}
+
 void cli_call_add_login(const struct cli_call *call, struct buf *login)
 {
 	char addr[ENDPOINT_TEXT_BYTES], text[WITH_ADDRESSES(1, 32)];
@@ -149,8 +162,7 @@ void cli_call_add_login(const struct cli_call *call, struct buf *login)
 	if (!call->variable[0] || strstr(buf_str(login), text))
 		return;
 	if (call->reader)
-		buf_addf(login, "%s=$(%s); [ -n \"$%s\" ] || { ", call->variable, call->reader,
-			 call->variable);
+		add_reader(call, login);
 	text_format(text, sizeof(text), "Password for %s: ", endpoint_format(&call->at, addr));
 	cli_add_prompt(login, text, call->variable);
 	buf_addstr(login, call->reader ? "}; " : "");

@@ -399,6 +399,16 @@ bool credentials_is_configured_as(const struct credentials *c, size_t login, enu
 	return pair && pair->password && text_equal(pair->password, configured->password);
 }
 
+size_t credentials_first_with_password(const struct credentials *c, size_t login)
+{
+	const struct pair *pair = pair_at(c, login);
+
+	for (size_t i = 0; pair && i < login; i++)
+		if (text_equal(pair_at(c, i)->password, pair->password))
+			return i;
+	return login;
+}
+
 bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len)
 {
 	const struct pair *pair = pair_at(c, login);

@@ -76,6 +76,9 @@ const char *credentials_user(const struct credentials *c, size_t login);
 /* True if that login has the password that is configured now for a master, or with NULL for a kind. */
 bool credentials_is_configured_as(const struct credentials *c, size_t login, enum credential_kind kind, const char *master);
 
+/* Returns the first login that has the same password as this one. */
+size_t credentials_first_with_password(const struct credentials *c, size_t login);
+
 /* True if the bytes are the password of that login. */
 bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len);
 /* Appends CONFIG SET masterauth with the password of that login, if it has one. The caller wipes out after writing. */
