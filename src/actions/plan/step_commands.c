@@ -6,6 +6,7 @@
 #include "analysis/copies/copies.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
+#include "model/replication/stale_replica.h"
 
 static enum step_intent intent_of(const struct plan_step *step)
 {
@@ -60,6 +61,10 @@ bool step_is_due(const struct model *m, const struct action_context *on, int64_t
 	const struct deployment *d = model_deployment(m, on->deployment_id);
 	const struct recovery_plan *plan = d ? recovery_plan_of(m, d, now_ms) : NULL;
 
+	/* The plan never advises this promotion, but the operator may want it. */
+	if (on->step.intent == INTENT_DETACH &&
+	    node_is_stale_replica(model_node(m, on->step.node_id)))
+		return true;
 	for (size_t i = 0; plan && i < plan->step_count; i++)
 		for (size_t k = 0; plan->steps[i].is_ready && k < plan->steps[i].server_count;
 		     k++) {

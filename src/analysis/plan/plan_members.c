@@ -17,6 +17,7 @@
 #include "model/failover/group_failover.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/second_master.h"
+#include "model/replication/stale_replica.h"
 #include "model/server_timing.h"
 #include "model/switchover/unfinished_switchover.h"
 
@@ -97,6 +98,8 @@ static bool is_astray(const struct chain *c, const struct node *n, const struct 
 	/* Pointing the Sentinels at a new master moves the replicas too. */
 	if (master != chain_master(c) && !sentinels_are_gone(c))
 		return false;
+	if (node_is_stale_replica(n))
+		return true;
 	/* Under Sentinels that is a switchover's leftover, for :repair, which gives up no writes. */
 	if (chain_problem(c, PROBLEM_REPLICA_OF_ITSELF, n))
 		return c->g->view_count == 0 || loss_of(c, n, c->future) >= OVERWRITE_MAYBE;
@@ -146,8 +149,9 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	}
 	if (!node_says_replica(n) || (!chain_is_ready(&c) && !node_says_master(master)))
 		return;
-	if (server_was_unlinked(n) && standing_of(c.p->m, master) == STANDING_RUNNING &&
-	    !mirrors_old_master(&c, n) && !is_past_saving(&c, n, master))
+	if ((server_was_unlinked(n) || node_is_stale_replica(n)) &&
+	    standing_of(c.p->m, master) == STANDING_RUNNING && !mirrors_old_master(&c, n) &&
+	    !is_past_saving(&c, n, master))
 		back_up_first(&c, n);
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n) &&
 	    !is_in_progress(&c, PROBLEM_AWAITS_MANAGER, n))

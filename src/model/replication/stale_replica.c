@@ -35,6 +35,16 @@ bool info_has_more_keys(const struct info_facts *f, const struct info_facts *mas
 	return count_lasting_keys(f) > count_lasting_keys(master);
 }
 
+bool node_has_closed_upstream(const struct node *n)
+{
+	const struct endpoint *upstream = &n->info.master;
+
+	if (upstream->port == n->addr.port)
+		return false;
+	return upstream->port < FIRST_UNPRIVILEGED_PORT ||
+	       (endpoint_is_loopback(upstream) && !endpoint_is_loopback(&n->addr));
+}
+
 bool node_is_stale_replica(const struct node *n)
 {
 	return n && n->stale.master_id != 0;
@@ -76,17 +86,6 @@ static bool is_claimed_by_sentinels(const struct model *m, const struct node *n)
 
 	return n->watchers > 0 || node_is_watched_master(m, n) ||
 	       (g && group_replica_view(g, n->id)) || node_may_be_foreign(m, n);
-}
-
-/* redoubt parks a server at port 0. Operators use a port at which no server listens. */
-static bool was_parked(const struct node *n)
-{
-	const struct endpoint *upstream = &n->info.master;
-
-	if (upstream->port == n->addr.port)
-		return false;
-	return upstream->port < FIRST_UNPRIVILEGED_PORT ||
-	       (endpoint_is_loopback(upstream) && !endpoint_is_loopback(&n->addr));
 }
 
 /* --- its master ------------------------------------------------------------------------------- */
@@ -190,7 +189,7 @@ static void review(struct model *m, struct node *n)
 	}
 	n->stale.master_id = master->id;
 	if (!n->stale.may_have_own_data &&
-	    (n->info.read_only == 0 || was_parked(n) ||
+	    (n->info.read_only == 0 || node_has_closed_upstream(n) ||
 	     (node_answers(master) && info_has_more_keys(&n->info, &master->info)))) {
 		n->stale.may_have_own_data = true;
 		m->changed |= TOPIC_HEALTH;

@@ -13,6 +13,8 @@
 bool info_is_unlinked_copy_of(const struct info_facts *f, const struct info_facts *master);
 /* True if the replica f has more keys without a TTL than `master`. Only a master expires keys. */
 bool info_has_more_keys(const struct info_facts *f, const struct info_facts *master);
+/* True if the replica n seems parked: at port 0, as by redoubt, or at a port that no server uses. */
+bool node_has_closed_upstream(const struct node *n);
 /* n may be NULL. */
 bool node_is_stale_replica(const struct node *n);
 
