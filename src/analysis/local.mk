@@ -196,6 +196,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_choice.c \
 	src/analysis/plan/plan_follow_ups.c \
 	src/analysis/plan/plan_forms.h \
+	src/analysis/plan/plan_lookalike.c \
 	src/analysis/plan/plan_manager.c \
 	src/analysis/plan/plan_master.c \
 	src/analysis/plan/plan_members.c \
@@ -249,6 +250,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/replication/lag_forecast.c src/analysis/replication/lag_forecast.h \
 	src/analysis/replication/redundancy.c src/analysis/replication/redundancy.h \
 	src/analysis/replication/obsolete.c src/analysis/replication/obsolete.h \
+	src/analysis/membership/lookalike.c src/analysis/membership/lookalike.h \
 	src/analysis/membership/membership.c src/analysis/membership/membership.h \
 	src/analysis/membership/retention.c src/analysis/membership/retention.h \
 	src/analysis/membership/voters.c src/analysis/membership/voters.h \

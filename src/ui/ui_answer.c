@@ -1,5 +1,5 @@
-/* The dialog of a step on a host, and of an answer about servers (model/plan/answer.h). Typing the
- * answer confirms it. Nothing is sent to a server. */
+/* The dialog of a step on a host, and of an answer about servers (model/plan/answer.h) or two
+ * deployments (model/plan/relation.h). Typing the answer confirms it. Nothing is sent to a server. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -12,6 +12,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "model/plan/relation.h"
 #include "model/short_names.h"
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
@@ -23,11 +24,13 @@
 struct answer_dialog {
 	struct sheet sheet;
 	uint32_t deployment_id;
-	bool offers[ANSWER_RECOVER + 1];
+	bool offers[ANSWER_SEPARATE + 1];
 	enum { PAGE_ANSWER, PAGE_STEP, PAGE_GIVE_UP } page; /* Tab switches between the last two */
 	enum plan_kind kind;                                /* of the step */
 	uint32_t *ids;                                      /* the servers; owned */
 	size_t count, cap;
+	bool is_relation;  /* the answer is about the deployment of the first server, and another */
+	uint32_t other_id; /* the master of that one; 0: the answer is withdrawn */
 };
 
 static void add_server(struct answer_dialog *a, uint32_t id)
@@ -188,6 +191,24 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "step", "no longer in the plan");
 }
 
+static void add_relation(const struct model *m, struct answer_dialog *a)
+{
+	const struct node *ours = model_node(m, a->ids[0]), *theirs = model_node(m, a->other_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!ours || !theirs) {
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "about",
+			       "whether this deployment and another are one");
+		return;
+	}
+	sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "this master", "%s",
+		       endpoint_format(&ours->addr, addr));
+	sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "other master", "%s",
+		       endpoint_format(&theirs->addr, addr));
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "check first",
+		       "they are one deployment if the same applications use both");
+}
+
 static void fill(const struct ui *ui, struct answer_dialog *a)
 {
 	static const char *const titles[] = {"Answer for the recovery plan", "Do this on the host",
@@ -199,9 +220,11 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 	s->confirm[0] = '\0';
 	if (a->page == PAGE_STEP)
 		add_instructions(ui, a);
+	else if (a->is_relation)
+		add_relation(ui->app->model, a);
 	else
 		add_names(ui->app->model, a);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_RECOVER; answer++) {
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_SEPARATE; answer++) {
 		if (!accepts(a, answer))
 			continue;
 		text_append(s->confirm, sizeof(s->confirm), "%s%s", s->confirm[0] ? " or " : "",
@@ -260,6 +283,12 @@ void ui_answer_step(struct ui *ui, const struct plan_step *step)
 		if (step->kind == PLAN_FIX || !plan_action_at(ui->app->model, &one, 0))
 			add_server(a, one.about.node_id);
 	}
+	if (step->form == STEP_CONFIRM_SAME) {
+		a->page = PAGE_ANSWER;
+		a->is_relation = true;
+		a->other_id = step->servers[0].target_id;
+		a->count = 1;
+	}
 	describe_part(ui, a, step, &text);
 	for (size_t i = 0; i < text.answer_count; i++)
 		a->offers[text.answers[i].answer] = true;
@@ -280,7 +309,7 @@ void ui_answer_backup(struct ui *ui, const struct action_context *on)
 
 static bool parse_answer(const char *word, enum operator_answer *out)
 {
-	for (*out = ANSWER_NONE; *out <= ANSWER_RECOVER; ++*out)
+	for (*out = ANSWER_NONE; *out <= ANSWER_SEPARATE; ++*out)
 		if (strcasecmp(word, answer_name(*out)) == 0)
 			return true;
 	return false;
@@ -332,19 +361,69 @@ static bool add_named(const struct model *m, struct answer_dialog *a, const char
 	return is_found && (!running || is_server);
 }
 
-/* Overwrites `line`. */
-static bool parse_line(const struct model *m, struct answer_dialog *a, char *line, struct buf *err)
+/* Finds the plan's question about the master of that name, or with "" the first one. */
+static bool add_question(const struct ui *ui, struct answer_dialog *a, const char *name,
+			 struct buf *err)
 {
+	const struct model *m = ui->app->model;
+	const struct recovery_plan *plan =
+	    recovery_plan_of(m, model_deployment(m, a->deployment_id), app_now_ms(ui->app));
+
+	for (size_t i = 0; i < plan->step_count; i++) {
+		const struct plan_server *s = plan->steps[i].servers;
+
+		if (s->form != STEP_CONFIRM_SAME)
+			continue;
+		const struct node *ours = model_node(m, s->node_id);
+		const struct node *theirs = model_node(m, s->target_id);
+
+		if (!ours || !theirs ||
+		    (name[0] && !is_named(m, ours, name) && !is_named(m, theirs, name)))
+			continue;
+		add_server(a, ours->id);
+		a->is_relation = true;
+		a->other_id = theirs->id;
+		return true;
+	}
+	buf_addf(err, "the plan is in no doubt about %s", name[0] ? name : "another deployment");
+	return false;
+}
+
+/* Unless a named server has an answer of its own, `none` means those about the deployment. */
+static void add_withdrawal(const struct model *m, struct answer_dialog *a)
+{
+	const struct deployment *d = model_deployment(m, a->deployment_id);
+
+	for (size_t i = 0; i < a->count; i++)
+		if (answer_of(model_node(m, a->ids[i])) != ANSWER_NONE)
+			return;
+	if (!deployment_has_relation(m, d))
+		return;
+	a->is_relation = true;
+	a->count = 0;
+	FOR_EACH_NODE(n, m, d->id)
+		if (a->count == 0 && !n->joined_by_answer)
+			add_server(a, n->id);
+}
+
+/* Overwrites `line`. */
+static bool parse_line(const struct ui *ui, struct answer_dialog *a, char *line, struct buf *err)
+{
+	const struct model *m = ui->app->model;
 	char *last = strrchr(line, ' '), *rest;
 	enum operator_answer answer;
 
-	if (last && parse_answer(last + 1, &answer)) {
-		*last = '\0';
+	if (parse_answer(last ? last + 1 : line, &answer)) {
+		*(last ? last : line) = '\0';
 		a->offers[answer] = true;
+		if (answer_is_relation(answer))
+			return add_question(ui, a, line, err);
 		for (char *name = strtok_r(line, SEPARATORS, &rest); name;
 		     name = strtok_r(NULL, SEPARATORS, &rest))
 			if (!add_named(m, a, name, answer, err))
 				return false;
+		if (answer == ANSWER_NONE)
+			add_withdrawal(m, a);
 	}
 	if (a->count == 0)
 		buf_addstr(err, USAGE);
@@ -361,7 +440,7 @@ bool ui_answer_open(struct ui *ui, const char *argument, struct buf *err)
 	bool is_valid;
 
 	a->deployment_id = ui->deployment_id;
-	is_valid = parse_line(ui->app->model, a, line, err);
+	is_valid = parse_line(ui, a, line, err);
 	free(line);
 	if (is_valid)
 		open_dialog(ui, a);
@@ -376,8 +455,9 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 	const struct model *m = ui->app->model;
 
 	out->start += (size_t)(word - typed);
-	for (enum operator_answer answer = ANSWER_NONE; space && answer <= ANSWER_RECOVER; answer++)
-		line_candidates_add(out, answer_name(answer), word, strlen(word));
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_SEPARATE; answer++)
+		if (space || (word[0] && answer_is_relation(answer)))
+			line_candidates_add(out, answer_name(answer), word, strlen(word));
 	FOR_EACH_NODE(n, m, ui->deployment_id)
 		line_candidates_add(out, node_short_name(m, n), word, strlen(word));
 }
@@ -408,6 +488,26 @@ static void give(struct ui *ui, enum operator_answer answer, struct buf *err)
 	ui_leave_sheet(ui);
 }
 
+/* A merge can end the deployment that is shown. */
+static void give_relation(struct ui *ui, enum operator_answer answer, struct buf *err)
+{
+	const struct model *m = ui->app->model;
+	uint32_t id = ui->answer->ids[0], other_id = ui->answer->other_id;
+	const union local_facts facts = {.relation = {answer, other_id, ui->app->operator_name}};
+
+	if (!model_node(m, id) || (answer != ANSWER_NONE && !model_node(m, other_id))) {
+		buf_addstr(err, "a server has left");
+		return;
+	}
+	app_observe_local(ui->app, ASK_RELATION, id, facts);
+	if (ui->app->watch)
+		watch_nodes_changed(ui->app->watch);
+	app_notice(ui->app, HEALTH_OK, "recorded: %s", answer_meaning(answer));
+	ui_leave_sheet(ui);
+	if (model_node(m, id))
+		ui_show_deployment(ui, model_node(m, id)->deployment_id);
+}
+
 static void confirm(struct ui *ui)
 {
 	struct buf err = BUF_INIT;
@@ -417,10 +517,12 @@ static void confirm(struct ui *ui)
 		buf_addstr(&err, "the answer and Enter arrived together (pasted?)");
 	else if (strchr(ui->typed.text, ' '))
 		ui_answer_open(ui, ui->typed.text, &err);
-	else if (parse_answer(ui->typed.text, &answer) && accepts(ui->answer, answer))
-		give(ui, answer, &err);
-	else
+	else if (!parse_answer(ui->typed.text, &answer) || !accepts(ui->answer, answer))
 		buf_addstr(&err, "the answer does not match");
+	else if (ui->answer->is_relation)
+		give_relation(ui, answer, &err);
+	else
+		give(ui, answer, &err);
 	if (err.len > 0) {
 		text_format(ui->answer->sheet.outcome, sizeof(ui->answer->sheet.outcome),
 			    "Not recorded: %s", buf_str(&err));

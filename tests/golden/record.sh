@@ -631,6 +631,34 @@ discarded() {
 	outage discarded discard
 }
 
+# The sample of format 11: a lost replica returns at another port, as a master with a Sentinel of its own.
+# The operator answers that the two deployments are one.
+stray() {
+	local stray sentinel
+	small_set
+	free_ports 2
+	stray=${PORTS[0]} sentinel=${PORTS[1]}
+	kill_node "$A"
+	start_node "$stray"
+	start_sentinel "$sentinel" "$stray" 2 5000
+	screen_redoubt 120x36 --record "$WORK/stray.rec" "127.0.0.1:${S[0]}" "127.0.0.1:$sentinel"
+	wait_screen 'are one deployment' 60 || bail "the plan asks"
+	let_pass 2
+	type_line 'answer same'
+	wait_screen 'Answer for the recovery plan' || bail "the dialog opens"
+	let_pass 2
+	screen_keys same
+	let_pass 1
+	screen_keys Enter
+	wait_screen 'SPLIT BRAIN' || bail "they are one deployment"
+	let_pass 3
+	screen_keys q
+	wait_for 30 "redoubt ends" screen_ended
+	install -m 644 "$WORK/stray.rec" "$OUT/stray.rec"
+	pass "stray: $(stat -c %s "$OUT/stray.rec") bytes"
+	kill_all_nodes
+}
+
 # The sample of format 9: a Sentinel that is a target is removed, and returns.
 retired() {
 	local port
@@ -773,7 +801,7 @@ fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired | stray)
 		"${name//-/_}"
 		;;
 	hosts/kubernetes | hosts/named | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;

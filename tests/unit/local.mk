@@ -209,6 +209,8 @@ UNIT_TESTS += \
 	tests/unit/analysis/sentinel/test_faults \
 	tests/unit/model/sentinel/test_reconcile \
 	tests/unit/model/sentinel/test_sides \
+	tests/unit/model/replication/test_stale_replica \
+	tests/unit/analysis/membership/test_lookalike \
 	tests/unit/analysis/state/test_group_state \
 	tests/unit/analysis/state/test_outdated_replies \
 	tests/unit/analysis/state/test_overlapping_faults \

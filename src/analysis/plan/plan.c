@@ -192,6 +192,7 @@ static void add_steps(struct planner *p)
 	plan_problems(p);
 	plan_follow_ups(p);
 	plan_require_reasons(p);
+	plan_lookalikes(p);
 }
 
 static struct recovery_plan *derive(const struct model *m, const struct deployment *d,
@@ -268,6 +269,8 @@ static int relevance(const struct plan_step *step, const struct problem *p)
 	bool has_node = step->about.node_id == p->node_id;
 	bool has_group = p->group_id != 0 && step->about.group_id == p->group_id;
 
+	if (step->form == STEP_CONFIRM_SAME)
+		return 0; /* it solves no problem, and must not change an alert */
 	if (step->about.kind == p->kind && has_node && step->about.group_id == p->group_id)
 		return 4;
 	if (has_group && (step->kind != PLAN_FIX || step->form == STEP_REDIRECT) &&

@@ -58,8 +58,6 @@ FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM, WHEN_MEMBER,
      .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
 	       "data can return",
      .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
-FORM(STEP_MANAGER_STOPS, PLAN_FIX, WHEN_REPORTED, .text = "check {manager} before you stop {said}",
-     MANAGER_REASON)
 FORM(STEP_MANAGER_STARTS, PLAN_FIX, WHEN_REPORTED,
      .text = "check {manager} before you start {said}",
      .reason = "it may start {said} by itself, or choose its role")
@@ -255,6 +253,12 @@ FORM(STEP_LOWER_MIN_REPLICAS, PLAN_FIX, WHEN_GUARD_STOPS_ONLY_MASTER, .is_last =
 
 /* --- restoring redundancy --- */
 
+FORM(STEP_CONFIRM_SAME, PLAN_CONFIRM, WHEN_MASTER,
+     .text = "decide whether the masters {said} and {other} are one deployment",
+     .brief = "decide about another master, {other} (!)",
+     .reason = "they share a name or a history, and one may be a lost member of the other's group. "
+	       "Until you answer, no step builds up the smaller side",
+     .question = "Are they one deployment?", .answers = {ANSWER_SAME, ANSWER_SEPARATE})
 FORM(STEP_COPY_FILES, PLAN_BACKUP, WHEN_MEMBER, .text = "back up the data files of {said}",
      .line = "back up the data files of {said}: the master may lack writes",
      .reason = "a resync erases any writes that [{other}|the master] lacks",
@@ -269,8 +273,8 @@ FORM(STEP_START_SENTINEL, PLAN_START, WHEN_DOWN, .text = "start {Sentinel|Sentin
      .reason = SEE_LOG "an automatic failover needs most Sentinels"
 		       "[{on screen}; if removed on purpose, answer gone (Enter, Tab)]",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
-FORM(STEP_MANAGER_REPOINTS, PLAN_FIX, WHEN_REPORTED,
-     .text = "check {manager} before you reconfigure {said}", MANAGER_REASON)
+FORM(STEP_MANAGER_CHANGES, PLAN_FIX, WHEN_REPORTED,
+     .text = "check {manager} before you change {said}", MANAGER_REASON)
 FORM(STEP_REPLICATE, PLAN_REPLICATE, WHEN_NOT_STOPPED, .action = "repoint", .is_typed = true,
      .text = "make {said} {a replica|replicas}[ of {other}][, but {before resync}]",
      .reason = "{it does|they do} not replicate from the master")

@@ -15,10 +15,8 @@ static bool find_check(enum plan_form form, enum plan_form *check)
 		*check = STEP_MANAGER_PROMOTES;
 	else if (kind == PLAN_START)
 		*check = STEP_MANAGER_STARTS;
-	else if (kind == PLAN_STOP)
-		*check = STEP_MANAGER_STOPS;
-	else if (kind == PLAN_REPLICATE || kind == PLAN_REPOINT)
-		*check = STEP_MANAGER_REPOINTS;
+	else if (kind == PLAN_STOP || kind == PLAN_REPLICATE || kind == PLAN_REPOINT)
+		*check = STEP_MANAGER_CHANGES;
 	else
 		return false;
 	return !form_row(form)->is_hold;

@@ -245,6 +245,10 @@ void plan_new_replica(struct chain *c);
 /* Adds the steps for each further master that Sentinels name, unless it simply needs a demotion. */
 void plan_split_brain(struct chain c);
 
+/* --- plan_lookalike.c --- */
+/* Asks whether another deployment is part of this one, and withholds steps until then. Call it last. */
+void plan_lookalikes(struct planner *p);
+
 /* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */
 bool plan_stranger(struct planner *p, const struct node *n);

@@ -182,9 +182,9 @@ static void add(struct model *m, const struct node *n, const struct node *other,
 		return;
 	*MEM_APPEND(m->relations, m->relation_count, m->relation_cap) =
 	    (struct relation){kind, ours->profile, side_of(m, n), side_of(m, other)};
-	text_format(detail, sizeof(detail), "%s (%s deployment with %s), by %s", answer_name(kind),
-		    kind == ANSWER_SAME ? "in one" : "not in one",
-		    endpoint_format(&other->addr, addr), f->relation.by);
+	text_format(detail, sizeof(detail), "%s %s (%s), by %s",
+		    kind == ANSWER_SAME ? "one deployment with" : "separate from",
+		    endpoint_format(&other->addr, addr), answer_name(kind), f->relation.by);
 	model_node_event(m, EVENT_ANSWER, n, detail);
 	if (kind == ANSWER_SAME)
 		unite(m, ours->id, theirs->id);
