@@ -4,6 +4,8 @@
 
 #include "tui/screen_private.h"
 
+#define BRAILLE_ROWS_MIN 2
+
 static enum graph_style style_for(const struct screen *s, enum graph_style style)
 {
 	if (screen_is_ascii(s))
@@ -11,6 +13,13 @@ static enum graph_style style_for(const struct screen *s, enum graph_style style
 	if (style == GRAPH_AUTO)
 		return screen_has_few_glyphs(s) ? GRAPH_ASCII : GRAPH_BRAILLE;
 	return style;
+}
+
+enum graph_style graph_style_for_rows(const struct screen *s, enum graph_style style, int rows)
+{
+	enum graph_style resolved = style_for(s, style);
+
+	return style == GRAPH_AUTO && resolved == GRAPH_BRAILLE && rows < BRAILLE_ROWS_MIN ? GRAPH_BLOCK : resolved;
 }
 
 size_t graph_values_per_column(const struct screen *s, enum graph_style style)
@@ -146,6 +155,7 @@ void pane_graph_part(const struct pane *p, enum graph_style style, enum style_ro
 			uint32_t code = character_at(&g, style, x, rows - 1 - first - y);
 			enum style_role filled = reaches(&g, x, per_column, warning) ? STYLE_WARNING : role;
 
-			screen_put(p->screen, p->y + y, p->x + x, code == ' ' ? STYLE_TEXT : filled, code, 1);
+			if (code != ' ')
+				screen_put(p->screen, p->y + y, p->x + x, filled, code, 1);
 		}
 }

@@ -1,9 +1,11 @@
 #include "views/lag_cells.h"
 
 #include "base/text.h"
+#include "views/meter.h"
 
 #define TREND_MIN_BYTES_S 100
 #define BACKLOG_WARNING   0.75 /* share of the backlog */
+#define RULER_COLUMNS     27   /* from which the scale has a label for each third */
 #define VISIBLE_S         0.1  /* a shorter delay leaves the bar empty */
 
 /* Each third of a bar ends at one of these delays. */
@@ -11,7 +13,7 @@
 static const struct {
 	double seconds;
 	const char *label;
-} ticks[TICKS] = {{1, "1s"}, {10, "10s"}, {60, "1m"}};
+} ticks[TICKS] = {{1, " 1 s"}, {10, " 10 s"}, {60, " 1 min"}};
 
 struct lag_cells lag_cells_of(const struct view_context *c, const struct node *replica,
 			      const struct lag *lag)
@@ -129,18 +131,6 @@ static double scale_position(double seconds)
 	return 1;
 }
 
-static void draw_track(const struct pane *cell, double share, enum style_role style,
-		       const char *mark)
-{
-	for (int x = 0; x < cell->width; x++) {
-		if (share * cell->width > (x == 0 ? 0 : x + 0.5))
-			pane_text(cell, 0, x, 1, style, mark);
-		else
-			pane_glyph(cell, 0, x, STYLE_BAR_BACK, GLYPH_MARK);
-	}
-}
-
-/* Squares leave a gap between rows, so that adjacent bars do not merge. */
 void lag_draw_bar(const struct pane *cell, const struct lag_cells *l)
 {
 	bool is_ascii = screen_is_ascii(cell->screen),
@@ -155,19 +145,24 @@ void lag_draw_bar(const struct pane *cell, const struct lag_cells *l)
 		pane_textf(cell, 0, 0, -1, STYLE_TEXT, "%s read",
 			   units_bytes(l->sync_read_bytes, text));
 	else if (l->syncing)
-		draw_track(cell, l->sync_percent / 100.0, STYLE_BAR, is_ascii ? ">" : "▸");
+		meter_draw_marks(cell, l->sync_percent / 100.0, STYLE_BAR, is_ascii ? ">" : "▸");
 	else if (l->basis == LAG_BEST)
 		pane_text(cell, 0, 0, -1, number_style(l), cell->width < 9 ? "best" : "most data");
 	else if (l->bytes == 0 || (l->bytes != FACT_UNKNOWN && l->delay_ms != FACT_UNKNOWN))
-		draw_track(cell, scale_position((double)l->delay_ms / 1000),
-			   l->stale ? STYLE_STALE : style, is_ascii ? "#" : "■");
+		meter_draw(cell, scale_position((double)l->delay_ms / 1000),
+			   l->stale ? STYLE_STALE : style);
 	if (outruns)
 		pane_text(cell, 0, cell->width - 1, 1, STYLE_ALERT_WARNING, "!");
 }
 
 void lag_draw_scale(const struct pane *cell)
 {
-	for (int i = 0; i < TICKS; i += cell->width < LAG_BAR_COLUMNS ? 2 : 1)
-		pane_text_right(cell, 0, 0, ((i + 1) * cell->width + 1) / TICKS, STYLE_DIM,
-				ticks[i].label);
+	for (int x = 2; x < cell->width; x++)
+		pane_glyph(cell, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
+	pane_text(cell, 0, 0, -1, STYLE_DIM, "0");
+	for (int i = cell->width < RULER_COLUMNS ? TICKS - 1 : 0; i < TICKS; i++) {
+		int end = ((i + 1) * cell->width + 1) / TICKS;
+
+		pane_text(cell, 0, end - text_width(ticks[i].label), -1, STYLE_DIM, ticks[i].label);
+	}
 }

@@ -6,7 +6,7 @@
 #include "analysis/replication/lag.h"
 #include "views/view.h"
 
-#define LAG_BAR_COLUMNS 12 /* the narrowest bar whose scale has all labels */
+#define LAG_BAR_COLUMNS 12 /* the narrowest bar with a scale */
 
 struct lag_cells {
 	int64_t bytes, delay_ms; /* each may be FACT_UNKNOWN */
@@ -36,7 +36,7 @@ void lag_draw_delay(const struct pane *cell, const struct lag_cells *l);
 void lag_draw_bytes(const struct pane *cell, const struct lag_cells *l);
 /* Draws the delay on a fixed scale, or the progress of a resync. */
 void lag_draw_bar(const struct pane *cell, const struct lag_cells *l);
-/* Labels the scale of the bars below the cell. */
+/* Draws a ruler for the bars below the cell. */
 void lag_draw_scale(const struct pane *cell);
 
 #endif

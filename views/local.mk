@@ -6,8 +6,10 @@ libviews_a_SOURCES = \
 	views/keymap.c views/keymap.h \
 	views/keytable.c \
 	views/lag_cells.c views/lag_cells.h \
+	views/meter.c views/meter.h \
 	views/outlook.c views/outlook.h \
 	views/parts.h \
+	views/totals.c views/totals.h \
 	views/view.c views/view.h
 
 libviews_a_SOURCES += \
@@ -22,7 +24,10 @@ libviews_a_SOURCES += \
 
 libviews_a_SOURCES += \
 	views/dashboard/dashboard.c \
-	views/dashboard/last_failover.c
+	views/dashboard/last_failover.c \
+	views/dashboard/trends.c \
+	views/dashboard/trends_axis.c views/dashboard/trends_axis.h \
+	views/dashboard/vitals.c views/dashboard/vitals.h
 
 libviews_a_SOURCES += \
 	views/dialogs/menu.c \

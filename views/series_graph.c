@@ -54,14 +54,13 @@ char *series_value_text(enum series_unit unit, double value, char out[UNITS_BYTE
 /* The end of the scale: 1, 2 or 5 of a power of ten, so that it stays the same while values move. */
 static double scale_of(enum series_unit unit, double most)
 {
-	double step = unit == UNIT_MS                               ? 0.1
-		      : unit == UNIT_NUMBER || unit == UNIT_SECONDS ? 1
-								    : 1000;
+	bool is_size = unit == UNIT_BYTES || unit == UNIT_BYTES_A_SECOND;
+	double step = unit == UNIT_MS ? 0.1 : is_size ? 1024 : 1;
 
 	if (unit == UNIT_PERCENT)
 		return 100;
-	while (step < 1e18 && most > step * 5)
-		step *= 10;
+	for (int digits = 1; step < 1e18 && most > step * 5; digits++)
+		step *= is_size && digits % 3 == 0 ? 10.24 : 10; /* 1 MB follows 100 kB */
 	return most <= step ? step : most <= 2 * step ? 2 * step : 5 * step;
 }
 

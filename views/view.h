@@ -180,7 +180,7 @@ bool view_select(struct view *v, const struct view_context *c, const struct sele
 unsigned view_list_act(struct view *v, enum command cmd);
 
 extern const struct view_ops agreement_view, doctor_view, map_view, topology_view, replication_view, slots_view, events_view,
-	fleet_view, nodes_view, node_view, lag_view, last_failover_view, failovers_view, problems_view;
+	fleet_view, nodes_view, node_view, trends_view, last_failover_view, failovers_view, problems_view;
 /* What Enter does to the selected group of nodes: "open" or "close"; NULL: none is selected. */
 const char *nodes_view_enter(const struct view *v);
 /* The same for the topology. */

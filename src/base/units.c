@@ -4,15 +4,24 @@
 #include <stdio.h>
 #include <string.h>
 
-/* value in the largest unit that leaves one digit or more before the point. Rounded before the
- * unit is chosen, or 999,960 would be "1000 kB". */
-static char *units_scaled(double value, const char *sign, const char *gap, const char *const *units,
-			  const char *tail, char *out)
+struct scale {
+	double factor;
+	const char *gap, *units[7];
+};
+
+/* Sizes count as in Redis, whose "32mb" is 32 * 1024 * 1024 bytes. */
+static const struct scale byte_scale = { 1024, " ", { "B", "kB", "MB", "GB", "TB", "PB", "EB" } };
+static const struct scale count_scale = { 1000, "", { "", "k", "M", "G", "T", "P", "E" } };
+
+/* value in the smallest unit that leaves at most three digits before the point. Rounded before the
+ * unit is chosen, or 999,960 would be "1000k". */
+static char *units_scaled(double value, const char *sign, const struct scale *scale, const char *tail, char *out)
 {
+	const char *gap = scale->gap, *const *units = scale->units;
 	int unit = 0;
 
 	while (value >= 999.5 && unit < 6) {
-		value /= 1000;
+		value /= scale->factor;
 		unit++;
 	}
 	if (unit > 0 && value < 9.95)
@@ -21,9 +30,6 @@ static char *units_scaled(double value, const char *sign, const char *gap, const
 		snprintf(out, UNITS_BYTES, "%s%.0f%s%s%s", sign, value, gap, units[unit], tail);
 	return out;
 }
-
-static const char *const byte_units[] = { "B", "kB", "MB", "GB", "TB", "PB", "EB" };
-static const char *const count_units[] = { "", "k", "M", "G", "T", "P", "E" };
 
 static char *units_unknown(char *out)
 {
@@ -35,14 +41,14 @@ char *units_bytes(int64_t bytes, char *out)
 {
 	if (bytes == UNITS_UNKNOWN)
 		return units_unknown(out);
-	return units_scaled(fabs((double)bytes), bytes < 0 ? "-" : "", " ", byte_units, "", out);
+	return units_scaled(fabs((double)bytes), bytes < 0 ? "-" : "", &byte_scale, "", out);
 }
 
 static char *signed_rate(const char *sign, double bytes_per_second, char *out)
 {
 	if (!isfinite(bytes_per_second) || fabs(bytes_per_second) > 1e21)
 		return units_unknown(out);
-	return units_scaled(fabs(bytes_per_second), sign, " ", byte_units, "/s", out);
+	return units_scaled(fabs(bytes_per_second), sign, &byte_scale, "/s", out);
 }
 
 char *units_rate(double bytes_per_second, char *out)
@@ -61,7 +67,7 @@ char *units_count(int64_t count, char *out)
 {
 	if (count == UNITS_UNKNOWN)
 		return units_unknown(out);
-	return units_scaled(fabs((double)count), count < 0 ? "-" : "", "", count_units, "", out);
+	return units_scaled(fabs((double)count), count < 0 ? "-" : "", &count_scale, "", out);
 }
 
 static char *units_long(int64_t seconds, char *out)

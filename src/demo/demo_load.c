@@ -19,6 +19,10 @@
 #define VALUE_BYTES 1500
 #define KEY_NUMBERS 2000
 #define KEPT_KEYS   10000
+#define READ_FACTOR 10   /* reads for each write */
+#define HOT_FACTOR  4    /* the last shard of a cluster gets this many times the reads */
+#define READ_KEYS   50   /* these are written in turn, and read */
+#define MISS_EVERY  14
 #define TAG_COUNT   8
 #define TAG_BYTES   8
 /* A pause also holds the Sentinels' commands, so it must end before down-after. */
@@ -109,6 +113,23 @@ static void append_write(struct load *load, const struct demo_node *node, redisC
 			   30 + next_random(load) % 90);
 }
 
+static const char *first_tag(const struct load *load, const struct demo_node *node)
+{
+	return load->tags[node->shard < 0 ? 0 : node->shard][0];
+}
+
+/* Reads cost little: they reach no replica and no AOF. Returns the number of commands. */
+static unsigned append_reads(struct load *load, const struct demo_node *node, redisContext *link, unsigned writes)
+{
+	unsigned count = writes * READ_FACTOR * (node->shard == DEMO_SHARDS - 1 ? HOT_FACTOR : 1) / (node->shard < 0 ? 1 : 2);
+
+	redisAppendCommand(link, "SET page:{%s}:%u cached EX 60", first_tag(load, node), load->tick % READ_KEYS);
+	for (unsigned i = 0; i < count; i++)
+		redisAppendCommand(link, "GET %s:{%s}:%u", next_random(load) % MISS_EVERY == 0 ? "absent" : "page",
+				   first_tag(load, node), next_random(load) % READ_KEYS);
+	return count + 1;
+}
+
 static void write_batch(struct load *load, const struct demo_node *node, struct target *target)
 {
 	unsigned phase = load->tick % WAVE_TICKS;
@@ -118,6 +139,8 @@ static void write_batch(struct load *load, const struct demo_node *node, struct 
 
 	for (unsigned i = 0; i < count; i++)
 		append_write(load, node, target->link);
+	if (!load->is_heavy)
+		count += append_reads(load, node, target->link, count);
 	for (unsigned i = 0; i < count; i++) {
 		void *reply = NULL;
 
@@ -237,7 +260,7 @@ _Noreturn void demo_outage_prepare(const struct demo_plan *plan, const struct de
 			continue;
 		redisSetTimeout(t->link, (struct timeval){ .tv_sec = DEMO_OUTAGE_DELAY_S });
 		freeReplyObject(redisCommand(t->link, "EVAL %s 1 order:{%s}: %d", fill,
-					     load.tags[node->shard < 0 ? 0 : node->shard][0], KEPT_KEYS));
+					     first_tag(&load, node), KEPT_KEYS));
 		freeReplyObject(redisCommand(t->link, "CONFIG SET appendonly no"));
 		freeReplyObject(redisCommand(t->link, "CONFIG REWRITE"));
 		go_away(t, true);

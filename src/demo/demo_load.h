@@ -1,4 +1,4 @@
-/* The demo's write load: a few keys of varying size every 50 ms to whichever nodes are masters.
+/* The demo's load: a few writes of varying size and more reads every 50 ms, to whichever nodes are masters.
  * Keys expire, so memory stays bounded. */
 #ifndef DEMO_DEMO_LOAD_H
 #define DEMO_DEMO_LOAD_H

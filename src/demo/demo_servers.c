@@ -382,7 +382,7 @@ static void conf_data(struct buf *conf, const struct demo_plan *plan, const stru
 		 "appendonly yes\n"
 		 "appendfsync everysec\n"
 		 "auto-aof-rewrite-min-size 4mb\n"
-		 "maxmemory 64mb\n"
+		 "maxmemory 32mb\n"
 		 "maxmemory-policy allkeys-lru\n"
 		 "repl-backlog-size 4mb\n"
 		 "repl-diskless-sync yes\n"

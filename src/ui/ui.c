@@ -14,6 +14,7 @@
 #include "io/recording/recorder.h"
 #include "io/recording/keyframe.h"
 #include "analysis/status_line/discovery.h"
+#include "views/dashboard/vitals.h"
 #include "views/replies/replies.h"
 #include "views/roll/roll.h"
 
@@ -155,7 +156,7 @@ static bool is_of_another(const struct ui *ui, const struct view *v, const struc
 {
 	size_t i = view_index(ui, v);
 	return ui->built_for[i].deployment_id != c->deployment_id ||
-	       ((i == SCREEN_NODE || i == SCREEN_LAG || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
+	       ((i == SCREEN_NODE || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
 }
 
 void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_context *c)
@@ -253,6 +254,8 @@ static void draw_dashboard(struct ui *ui, const struct view_context *frame, cons
 		struct pane p = pane_sub(body, rects[i].y, rects[i].x, rects[i].height, rects[i].width);
 		draw_view(ui, ui->views[rects[i].view], c, &p, rects[i].view == ui->focus);
 	}
+	if (count > 0)
+		vitals_draw(body, c, &rects[0]);
 }
 
 static void draw_body(struct ui *ui, const struct view_context *c, const struct pane *body)

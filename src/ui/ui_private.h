@@ -25,8 +25,7 @@ enum {
 	SCREEN_DASHBOARD = 0,
 	SCREEN_TREE,
 	SCREEN_NODE = 10,
-	SCREEN_LAG = 12, /* only a pane of the dashboard */
-	SCREEN_ROLL,
+	SCREEN_ROLL = 13,
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_PROBLEMS,
 	SCREEN_REPLIES,

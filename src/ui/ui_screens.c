@@ -17,7 +17,7 @@ const struct ui_screen ui_screens[] = {
 	{ '0', CMD_SCREEN_0, "Fleet", "Fleet", &fleet_view, false },
 	{ '\0', CMD_NONE, "Node", "Node", &node_view, true }, /* SCREEN_NODE: of the node in the context */
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
-	{ '\0', CMD_NONE, "Lag", "Lag", &lag_view, true }, /* SCREEN_LAG */
+	{ '\0', CMD_NONE, "Trends", "Trends", &trends_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
 	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
 	{ '!', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */

@@ -271,7 +271,7 @@ lost_setting() {
 	wait_screen "$M is master" && type_line roll && wait_screen "may be in no file"
 	check "$MISTAKE: the plan has stored them" wait_for 30 "the settings" grep -rqs 12884901888 "$WORK/.local"
 	restart "$A" "$USUAL"
-	check "$MISTAKE: after, the setting" wait_screen "another maxmemory: 13 GB before, no limit now"
+	check "$MISTAKE: after, the setting" wait_screen "another maxmemory: 12 GB before, no limit now"
 	! server_has 600 || check "$MISTAKE: after, the user" wait_screen "without the user app"
 	check "$MISTAKE: no password is stored" is_nowhere "$PASSWORD|$SENTINEL_PASSWORD" "$WORK/.local" "$WORK/$MISTAKE.rec"
 	screen_stop

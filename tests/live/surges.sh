@@ -70,7 +70,7 @@ write_keys() {
 cli "$M" config set maxmemory 3mb >/dev/null
 evicts() {
 	write_keys
-	detail +evictions '[1-9].*/s.*maxmemory.*3\.1 MB'
+	detail +evictions '[1-9].*/s.*maxmemory.*3\.0 MB'
 }
 check "evictions are told of with their rate" wait_for 60 "the event" evicts
 check "and that they are over" wait_for 120 "the event" detail -evictions '[0-9]k '

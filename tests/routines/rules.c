@@ -332,6 +332,7 @@ STATE(may_end_unknown, s->is_day || (s->had_loss ? s->lost_ms <= ROLLBACK_MS : !
 /* The dialog of f */
 NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged || s->may_fail)
 
+#define FIGURES        "([0-9][^@#]*)?$" /* the end of a row, after its lag: traffic and memory */
 #define ANYWHERE       (IN_STATUS | IN_PANES)
 #define ROLE           "@ (old master|master|replica|sentinel)[!?]? "
 #define NAMES_MASTER   "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
@@ -438,8 +439,8 @@ const struct rule rules[] = {
      "no (automatic|further) failover|no replica is ready|@ [^@]*(cannot fail over|no failover)|; "
      "no failover",
      .is_true = cannot_fail_over},
-    {"wrong delay", IN_PANES, "@ [^@]*# $", .is_true = has_that_lag,
-     .unless = "(for|down|lost|reachable|within|times in|risk in|\\+[0-9]) [~>]?# $"},
+    {"wrong delay", IN_PANES, "@ [^@]*# " FIGURES, .is_true = has_that_lag,
+     .unless = "(for|down|lost|reachable|within|times in|risk in|\\+[0-9]) [~>]?# " FIGURES},
     {"no quorum", ANYWHERE | IN_DIALOG, "ckquorum ok|quorum reached", .is_true = has_quorum},
     {"there is a quorum", IN_DIALOG, "no quorum:", .is_true = may_lack_quorum},
     {"the master does not serve", IN_DIALOG, "the master is up", .is_true = is_writable},
@@ -450,9 +451,8 @@ const struct rule rules[] = {
     {"no replica is down", IN_DIALOG, "replica down", .is_true = any_stale},
     {"done, but writes fail", IN_DIALOG, " done[:.] ", .is_true = some_succeed,
      .unless = "writes (still )?fail|refuses"},
-    {"wrong lag", ANYWHERE,
-     "@ lags[a-z@ ]* >?#|@ is (about )?>?# behind|@ replica [^@]*# [0-9.]+ [km]?b( |$)",
-     .is_true = has_that_lag, .unless = "for # [0-9]"},
+    {"wrong lag", ANYWHERE, "@ lags[a-z@ ]* >?#|@ is (about )?>?# behind", .is_true = has_that_lag,
+     .unless = "for # [0-9]"},
 
     {"blames a correct client", ANYWHERE | IN_ORDER,
      "slot map|cluster mode|(fix|restart|reconfigure) (the )?(client|application)",

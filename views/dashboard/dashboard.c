@@ -5,18 +5,20 @@
  *   wide, large deployment     the topology on the left, the other panes stacked on the right
  *   otherwise                  stacked: topology, slots, details, events
  *
- * The details appear from 100x30 on: the lag over time, and beside it the plan in an incident, else
- * the selected node. Heights depend on the number of servers, never on their state or on events. */
+ * The details appear from 100x30 on: the graphs, and beside them the plan in an incident, else the
+ * selected node. The vital signs stand above all panes.
+ * Heights depend on the number of servers, never on their state or on events. */
 #include <string.h>
 
 #include "base/number.h"
+#include "views/dashboard/vitals.h"
 #include "views/topology/topology.h"
 
 #define PANE_MIN        4 /* rows: the frame and two lines */
 #define TOPOLOGY_FIRST 7 /* rows for a master and three replicas, before any other pane */
 #define DETAILS_COLUMNS 100
 #define DETAILS_ROWS    23 /* of the dashboard, from which the details appear */
-#define DETAILS_MIN     6
+#define DETAILS_MIN     7
 #define DETAILS_TALL    18 /* rows from which narrow details are stacked */
 #define WIDE_COLUMNS    150 /* from which the last failover stands beside the log */
 #define EVENTS_FIRST    6 /* rows for the four events of a failover */
@@ -28,7 +30,7 @@
 #define ABSENT          SIZE_MAX
 
 /* From top to bottom. The parts from STACKED on share the rows of others. */
-enum part { TOPOLOGY, SLOTS, NODE, EVENTS, STACKED, FAILOVER = STACKED, LAG, PLAN, PARTS };
+enum part { TOPOLOGY, SLOTS, NODE, EVENTS, STACKED, FAILOVER = STACKED, TRENDS, PLAN, PARTS };
 
 struct plan {
 	struct view *const *views;
@@ -46,7 +48,7 @@ static bool has(const struct plan *plan, enum part part)
 static void find_views(struct plan *plan, size_t view_count, enum deployment_kind kind)
 {
 	static const struct view_ops *const ops[PARTS] = {&topology_view, &slots_view, &node_view,
-							  &events_view, &last_failover_view, &lag_view, &problems_view};
+							  &events_view, &last_failover_view, &trends_view, &problems_view};
 
 	for (enum part part = 0; part < PARTS; part++) {
 		plan->view[part] = ABSENT;
@@ -99,10 +101,10 @@ static void share_rows(const struct plan *plan, struct rect area, int tight, int
 	    {NODE, DETAILS_MIN},
 	    {SLOTS, clamp(slots, 0, PANE_MIN + 1)},
 	    {EVENTS, area.height / 6},
-	    {NODE, area.height / 4},
+	    {NODE, area.height / 3 + 1},
 	    {TOPOLOGY, topology},
 	    {SLOTS, clamp(slots, 0, area.height / 3)},
-	    {EVENTS, area.height / (has(plan, TOPOLOGY) ? 4 : 3)},
+	    {EVENTS, area.height / 4},
 	    {NODE, area.height},
 	    {EVENTS, area.height},
 	    {TOPOLOGY, area.height},
@@ -130,14 +132,14 @@ static void place_details(struct plan *plan, struct rect area)
 {
 	bool is_wide = area.width >= WIDE_COLUMNS;
 
-	if (!is_wide && area.height >= DETAILS_TALL && has(plan, LAG)) {
-		int rows = area.height * 2 / 5;
+	if (!is_wide && area.height >= DETAILS_TALL && has(plan, TRENDS)) {
+		int rows = area.height / 2;
 
-		place(plan, LAG, (struct rect){area.y, area.x, rows, area.width, 0}, area.width);
+		place(plan, TRENDS, (struct rect){area.y, area.x, rows, area.width, 0}, area.width);
 		area.y += rows;
 		area.height -= rows;
 	}
-	area = place(plan, LAG, area, is_wide ? area.width * 2 / 5 : area.width / 3);
+	area = place(plan, TRENDS, area, is_wide ? area.width / 2 : area.width * 2 / 5);
 	if (!is_wide && !has(plan, PLAN) && area.width >= 2 * FAILOVER_MIN)
 		area = place(plan, FAILOVER, area, failover_width(area.width));
 	if (has(plan, PLAN))
@@ -184,7 +186,7 @@ size_t dashboard_layout(struct view *const *views, size_t view_count, const stru
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct plan plan = {.views = views, .c = c, .out = out, .max = max};
-	struct rect area = {0, 0, height, width, 0};
+	struct rect area = {vitals_rows(height), 0, height - vitals_rows(height), width, 0};
 	/* Counts members, not rows: an incident adds rows, and must not rearrange the screen. */
 	bool large = d && d->member_count + d->group_count > (size_t)height / 2;
 
@@ -196,7 +198,7 @@ size_t dashboard_layout(struct view *const *views, size_t view_count, const stru
 	if (width >= SIDE_COLUMNS && height >= PANE_MIN && height < LOW_ROWS)
 		place_side_by_side(&plan, area);
 	else if (width >= SPLIT_COLUMNS && height >= LOW_ROWS && large)
-		place_stacked(&plan, place(&plan, TOPOLOGY, area, width / 2));
+		place_stacked(&plan, place(&plan, TOPOLOGY, area, width * 11 / 20));
 	else
 		place_stacked(&plan, area);
 	return plan.count;

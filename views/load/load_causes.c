@@ -6,6 +6,7 @@
 #include "analysis/load/slow_clients.h"
 #include "analysis/load/stalls.h"
 #include "views/load/load_private.h"
+#include "views/totals.h"
 
 #define WAIT_MIN_MS 20
 
@@ -533,6 +534,14 @@ static enum load_pane evidence_for(const struct slow_causes *causes,
 	return kind == PROBLEM_NONE ? LOAD_CAUSES : LOAD_THREAD;
 }
 
+/* Such a master need not be slow, but its clients explain the traffic. */
+static bool has_most_traffic(const struct view_context *c, const struct node *n)
+{
+	const struct totals totals = totals_now(c);
+
+	return totals_stands_out(&totals, n->info.ops_per_sec);
+}
+
 static void write_title(struct causes_pane *pane, const struct subject *s)
 {
 	const struct deployment *d = model_deployment(s->c->model, s->n->deployment_id);
@@ -576,6 +585,8 @@ static void causes_rebuild(struct view *v, const struct view_context *c)
 	pane->evidence = s.causes.count > 0 || node_answers(s.n)
 			     ? evidence_for(&s.causes, &pane->selection.aim)
 			     : LOAD_THREAD;
+	if (pane->evidence == LOAD_CAUSES && has_most_traffic(c, s.n))
+		pane->evidence = LOAD_CLIENTS;
 	write_title(pane, &s);
 	add_lines(&s);
 }

@@ -4,6 +4,7 @@
 
 #include "analysis/load/stalls.h"
 #include "views/load/load_private.h"
+#include "views/totals.h"
 
 #define BUSY_STEP 10 /* percent; sorting by steps keeps the row order stable */
 
@@ -110,6 +111,11 @@ static int worst_first(const void *a, const void *b)
 	if (order == 0)
 		order =
 		    (int)y->cells[BUSY].value / BUSY_STEP - (int)x->cells[BUSY].value / BUSY_STEP;
+	if (order == 0)
+		order = (int)y->stands_out - (int)x->stands_out;
+	if (order == 0 && x->stands_out)
+		order = (y->cells[RATE].value > x->cells[RATE].value) -
+			(y->cells[RATE].value < x->cells[RATE].value);
 	return order != 0 ? order : (x->item > y->item) - (x->item < y->item);
 }
 
@@ -124,6 +130,11 @@ static void fill(struct load_table *t, const struct view_context *c, const struc
 		return;
 	for (size_t i = 0; i < d->group_count; i++)
 		add_master(t, c, &format, d, i);
+	const struct totals totals = totals_now(c);
+
+	for (size_t i = 0; i < t->count; i++)
+		t->rows[i].stands_out =
+		    totals_stands_out(&totals, (int64_t)t->rows[i].cells[RATE].value);
 	qsort(t->rows, t->count, sizeof(*t->rows), worst_first);
 	for (size_t i = 0; i < t->count; i++)
 		t->rows[i].order = i;

@@ -81,6 +81,7 @@ struct load_row {
 	size_t item; /* index into the pane's own data */
 	size_t order;
 	enum health health;
+	bool stands_out; /* a master with far more traffic than the others */
 	struct selection selection;
 	struct load_cell cells[LOAD_COLUMNS_MAX];
 };

@@ -28,11 +28,11 @@
 	  "connected clients, without replicas")                                                   \
 	X(COLUMN_BLOCKED, "blocked", "blocked", INFO(9, 18, blocked_clients, ROUNDED, put_count),  \
 	  "clients in a blocking command")                                                         \
-	X(COLUMN_MEMORY, "memory", "memory", INFO(8, 4, used_memory_bytes, ROUNDED, put_bytes),    \
+	X(COLUMN_MEMORY, "memory", "memory", INFO(8, 4, used_memory_bytes, 0, put_bytes),          \
 	  "used memory")                                                                           \
 	X(COLUMN_SHARE, "memory-share", "mem%", NUMERIC(6, 7, share_value, put_percent),           \
 	  "used memory as a share of maxmemory")                                                   \
-	X(COLUMN_MAXMEMORY, "maxmemory", "maxmem", INFO(8, 19, maxmemory_bytes, ROUNDED, put_limit), \
+	X(COLUMN_MAXMEMORY, "maxmemory", "maxmem", INFO(8, 19, maxmemory_bytes, 0, put_limit),     \
 	  "memory limit; none: there is no limit")                                                 \
 	X(COLUMN_EVICTED, "evicted", "evicted", INFO(9, 21, evicted_keys, ROUNDED, put_count),     \
 	  "keys evicted since the server started")                                                 \
@@ -46,11 +46,11 @@
 	  "keys in all databases")                                                                 \
 	X(COLUMN_SLOTS, "slots", "slots", NUMERIC(7, 17, slots_value, put_number),                 \
 	  "cluster: slots that it owns")                                                           \
-	X(COLUMN_DELAY, "delay", "delay", NUMERIC(7, 6, delay_value, put_delay),                   \
+	X(COLUMN_DELAY, "delay", "lag time", NUMERIC(9, 6, delay_value, put_delay),                \
 	  "replica: age of the oldest write that it lacks")                                        \
 	X(COLUMN_DELAY_BAR, "delay-bar", "", NUMERIC(13, 6, delay_value, put_delay),               \
-	  "replica: the delay as a bar")                                                           \
-	X(COLUMN_LAG, "lag", "lag", NUMERIC(8, 8, lag_value, put_lag),                             \
+	  "replica: the lag time as a bar")                                                         \
+	X(COLUMN_LAG, "lag", "lag size", NUMERIC(9, 8, lag_value, put_lag),                        \
 	  "replica: replication lag in bytes")                                          \
 	X(COLUMN_OFFSET, "offset", "offset", INFO(17, 24, master_repl_offset, 0, put_number),      \
 	  "replication offset")                                                                    \

@@ -214,7 +214,7 @@ static void draw_graphs(const struct replication *r, const struct view_context *
 	}
 	for (int x = 0; x < p->width; x++)
 		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
-	pane_text(p, 0, 1, -1, STYLE_DIM, " delay over time ");
+	pane_text(p, 0, 1, -1, STYLE_DIM, " lag over time ");
 	lag_graphs_draw(&below, c, ids, count);
 }
 

@@ -188,7 +188,7 @@ static bool draw_line(void *owner, size_t number, const struct pane *p)
 static const struct table_column all_columns[REPL_COLUMNS] = {
     [REPL_GLYPH] = {.title = "", .min_width = 1, .paint = paint_glyph},
     [REPL_NAME] = {.title = "replica", .text = addr_draw},
-    [REPL_DELAY] = {.title = "delay", .min_width = 6, .right = true, .paint = paint_delay},
+    [REPL_DELAY] = {.title = "lag", .min_width = 6, .right = true, .paint = paint_delay},
     [REPL_BYTES] = {.title = "bytes ", .min_width = 7, .rank = 2, .right = true, .paint = paint_bytes},
     [REPL_WORDS] = {.title = "link",
 		    .min_width = WORDS_LEAST,

@@ -84,7 +84,7 @@ static void draw_load(const struct owner *o, const struct pane *p, int x)
 	x += 2 + text_width(text);
 	text_format(text, sizeof(text), "%s keys", units_count(units_calm(o->keys), value));
 	x = slots_append_text(p, x, STYLE_TEXT, text);
-	slots_append_text(p, x, STYLE_TEXT, units_bytes(units_calm(o->memory_bytes), value));
+	slots_append_text(p, x, STYLE_TEXT, units_bytes(o->memory_bytes, value));
 }
 
 void slots_cursor_draw(const struct slots *s, const struct pane *p)

@@ -104,7 +104,7 @@ static void put_number(const struct owner *o, size_t column, struct table_cell *
 	else if (column == COL_OPS)
 		units_count(units_calm(o->ops), out->text);
 	else if (column == COL_MEMORY)
-		units_bytes(units_calm(o->memory_bytes), out->text);
+		units_bytes(o->memory_bytes, out->text);
 	else if (column == COL_NET && o->net_bytes != FACT_UNKNOWN)
 		snprintf(out->text + strlen(units_bytes(units_calm(o->net_bytes), out->text)), 4,
 			 "/s");

@@ -9,7 +9,9 @@
 #include "base/units.h"
 #include "analysis/health/problem_format.h"
 #include "model/server_kind.h"
+#include "views/meter.h"
 #include "views/topology/topology.h"
+#include "views/totals.h"
 #include "analysis/reach/access.h"
 #include "analysis/state/server_state.h"
 
@@ -28,31 +30,43 @@ static void uptime_text(int64_t seconds, char *out)
 }
 
 /* In the order of the screen. */
-enum column { COL_STATE, COL_DELAY, COL_LAG, COL_BAR, COL_OPS, COL_MEMORY, COL_CLIENTS, COL_VERSION,
-	      COL_UPTIME, COLUMNS };
-static const char *const titles[COLUMNS] = {"state", "delay", "bytes ", "", "ops/s", "memory",
-					    "clients", "version", "uptime"};
+enum column { COL_STATE, COL_BYTES, COL_DELAY, COL_BAR, COL_OPS, COL_TRAFFIC, COL_MEMORY, COL_METER, COL_CLIENTS,
+	      COL_VERSION, COL_UPTIME, COLUMNS };
+static const char *const titles[COLUMNS] = {
+    [COL_STATE] = "state",     [COL_DELAY] = "lag",       [COL_OPS] = "ops/s",    [COL_MEMORY] = "memory",
+    [COL_CLIENTS] = "clients", [COL_VERSION] = "version", [COL_UPTIME] = "uptime"};
+
+#define BYTES_WIDTH 8
 
 /* Columns appear and grow in this order, until the width is used up. A width includes the gap on the left. */
 static const struct {
 	enum column column;
 	int width;
-} growth[] = {{COL_STATE, 14},   {COL_DELAY, 7},   {COL_BAR, 7},    {COL_STATE, 16},  {COL_BAR, 13},
-	      {COL_STATE, 28},   {COL_LAG, 8},     {COL_STATE, 30}, {COL_OPS, 7},     {COL_MEMORY, 8},
-	      {COL_BAR, 19},     {COL_VERSION, 9}, {COL_STATE, 38}, {COL_CLIENTS, 9},
-	      {COL_UPTIME, 8},   {COL_STATE, 42},  {COL_BAR, 28},   {COL_BAR, 37},    {COL_BAR, 49}};
+} growth[] = {{COL_STATE, 14},   {COL_DELAY, 7},    {COL_BAR, 7},     {COL_STATE, 22},  {COL_OPS, 6},
+	      {COL_MEMORY, 7},   {COL_TRAFFIC, 6},  {COL_METER, 6},   {COL_CLIENTS, 8},
+	      {COL_STATE, 28},   {COL_BAR, 10},     {COL_OPS, 7},     {COL_TRAFFIC, 9}, {COL_MEMORY, 8},
+	      {COL_STATE, 30},   {COL_METER, 11},   {COL_BYTES, BYTES_WIDTH},           {COL_VERSION, 9},
+	      {COL_STATE, 38},   {COL_BAR, 13},     {COL_UPTIME, 8},  {COL_STATE, 42},  {COL_TRAFFIC, 17},
+	      {COL_BAR, 19},     {COL_METER, 21},   {COL_TRAFFIC, 25}};
 
-/* Numbers are calmed as in the table of nodes. A Sentinel has only a version and an uptime. */
-static void cell_text(const struct topo_row *row, enum column column, char out[static UNITS_BYTES])
+/* The server that has a row's figures: a folded group has its master's. May be NULL. */
+static const struct node *measured_node(const struct view_context *c, const struct topo_row *row)
 {
-	out[0] = '\0';
+	return model_node(c->model, row->is_folded ? row->members[0].node_id : row->node_id);
+}
+
+/* Counts are calmed as in the table of nodes. */
+static void cell_text(const struct topo_row *row, enum column column, double memory_percent, char out[static UNITS_BYTES])
+{
 	if (column == COL_VERSION)
 		text_format(out, UNITS_BYTES, "%s", row->version[0] ? row->version : "?");
 	else if (column == COL_UPTIME)
 		uptime_text(row->uptime_s, out);
-	else if (column == COL_MEMORY && row->role != ROLE_SENTINEL)
-		units_bytes(units_calm(row->memory_bytes), out);
-	else if (row->role != ROLE_SENTINEL)
+	else if (column == COL_MEMORY && memory_percent >= 0)
+		text_format(out, UNITS_BYTES, "%.0f %%", memory_percent);
+	else if (column == COL_MEMORY)
+		units_bytes(row->memory_bytes, out);
+	else
 		units_count(units_calm(column == COL_OPS ? row->ops : row->clients), out);
 }
 
@@ -68,6 +82,7 @@ struct layout {
 	int indent, name, role, state;
 	int master, replicas; /* in a folded row */
 	int x[COLUMNS], width[COLUMNS]; /* width 0: hidden */
+	struct totals totals;           /* what a row's traffic is compared with */
 };
 
 static struct layout layout_for(const struct topology *t, const struct view_context *c, int width)
@@ -162,19 +177,56 @@ static int essential_width(const struct topo_row *row)
 	return text_width(text);
 }
 
-static void draw_cell(const struct pane *cell, const struct topo_row *row, enum column column)
+static void draw_traffic(const struct pane *cell, const struct topo_row *row, const struct layout *l)
 {
+	const struct node *n = measured_node(l->context, row);
+	float values[SPARKLINE_MAX];
+
+	if (!n)
+		return;
+	totals_read_node(l->context, n, SERIES_OPS, values, cell->width);
+	sparkline_draw(cell, values, l->totals.traffic_scale);
+}
+
+static bool is_hot(const struct topo_row *row, const struct layout *l)
+{
+	return row->role == ROLE_MASTER && totals_stands_out(&l->totals, row->ops);
+}
+
+/* A hot master often has a fact, such as slow calls, which must not hide the traffic behind it. */
+static int keep_traffic(const struct topo_row *row, int fact_end, const struct layout *l)
+{
+	return row->fact && is_hot(row, l) ? min_int(fact_end, l->x[COL_OPS]) : fact_end;
+}
+
+static enum style_role figure_style(const struct topo_row *row, enum column column, const struct layout *l)
+{
+	if (row->stale)
+		return STYLE_STALE;
+	if (column == COL_OPS && is_hot(row, l))
+		return STYLE_STRONG;
+	return column >= COL_VERSION ? STYLE_DIM : STYLE_TEXT;
+}
+
+static void draw_cell(const struct pane *cell, const struct topo_row *row, enum column column, const struct layout *l)
+{
+	double memory_percent = totals_memory_percent(measured_node(l->context, row));
 	char text[UNITS_BYTES];
 
 	if (column == COL_DELAY && !row->lag.in_records) {
 		lag_draw_delay(cell, &row->lag);
-	} else if (column <= COL_LAG) {
+	} else if (column <= COL_DELAY) {
 		lag_draw_bytes(cell, &row->lag);
 	} else if (column == COL_BAR) {
 		lag_draw_bar(cell, &row->lag);
+	} else if (column == COL_TRAFFIC) {
+		draw_traffic(cell, row, l);
+	} else if (column == COL_METER) {
+		if (memory_percent >= 0)
+			meter_draw(cell, memory_percent / 100, row->stale ? STYLE_STALE : STYLE_BAR);
 	} else {
-		cell_text(row, column, text);
-		pane_text_right(cell, 0, 0, cell->width, row->stale ? STYLE_STALE : STYLE_TEXT, text);
+		cell_text(row, column, memory_percent, text);
+		pane_text_right(cell, 0, 0, cell->width, figure_style(row, column, l), text);
 	}
 }
 
@@ -188,10 +240,20 @@ static int draw_cells(const struct pane *p, int y, int from, const struct topo_r
 
 		if (l->width[i] == 0 || !has_cell(row, i) || (i == COL_BAR && row->silent && l->x[COL_DELAY] < from))
 			continue;
-		draw_cell(&cell, row, i);
+		draw_cell(&cell, row, i, l);
 		end = l->x[i];
 	}
 	return end;
+}
+
+/* Without a column of their own, the bytes that a replica lacks use the room that its state leaves. */
+static void draw_spare_bytes(const struct pane *p, int y, int from, const struct topo_row *row, const struct layout *l)
+{
+	const struct pane cell = pane_sub(p, y, l->x[COL_DELAY] - BYTES_WIDTH + 1, 1, BYTES_WIDTH - 1);
+
+	if (l->width[COL_BYTES] == 0 && l->width[COL_DELAY] > 0 && row->lag.bytes > 0 &&
+	    from <= l->x[COL_DELAY] - BYTES_WIDTH)
+		lag_draw_bytes(&cell, &row->lag);
 }
 
 static int draw_letter(const struct pane *p, int y, int x, const struct topo_row *row)
@@ -228,11 +290,12 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	int marks = master_marks_width(&row->marks, marks_room);
 	int essential = marks > 0 ? text_width(row->state) + marks : essential_width(row);
 
-	end = draw_cells(p, y, l->state + essential, row, l);
+	end = draw_cells(p, y, marks > 0 ? l->state + essential : keep_traffic(row, l->state + essential, l), row, l);
 	int least = row->health == HEALTH_OK ? width_before_marks(row) : STATE_LEAST;
 
 	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks, least), topology_state_style(row), row);
 	master_marks_draw(p, y, x + 2, &row->marks, marks_room);
+	draw_spare_bytes(p, y, x + marks, row, l);
 }
 
 /* A problem that is cut after its first word, or before a unit, can mean anything. */
@@ -291,7 +354,7 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 {
 	const struct layout l = layout_for(t, c, t->width);
 	const char *problem = folded_problem(row);
-	int room = problem[0] ? t->width - l.replicas - text_width(problem) - 2 : l.x[COL_DELAY] - l.replicas;
+	int room = problem[0] ? t->width - l.replicas - text_width(problem) - 2 : l.x[COL_BYTES] - l.replicas;
 	int marks = master_marks_width(&row->marks, t->width - l.replicas - folded_essential(row));
 	size_t count = 0;
 
@@ -332,7 +395,7 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	int marks = master_marks_width(&row->marks, marks_room);
 	int cells_from = marks > 0 ? l->replicas + marks + folded_essential(row) : 0;
 	bool has_cells = !problem[0] && cells_from <= l->x[COL_DELAY];
-	int fact_end = folded_fact_end(row, l->replicas + marks, p->width);
+	int fact_end = keep_traffic(row, folded_fact_end(row, l->replicas + marks, p->width), l);
 	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, fact_end, row, l) : p->width);
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 
@@ -455,8 +518,6 @@ static void draw_title(const struct pane *p, int from, int x, const char *title)
 
 static void draw_titles(const struct pane *p, int from, const struct layout *l)
 {
-	struct pane scale = pane_sub(p, 0, l->x[COL_BAR] + 1, 1, l->width[COL_BAR] - 1);
-
 	if (l->topology->form == FORM_FOLDED) {
 		draw_title(p, from, 2, l->topology->owned ? "shard" : "name");
 		draw_title(p, from, l->master, "master");
@@ -467,19 +528,16 @@ static void draw_titles(const struct pane *p, int from, const struct layout *l)
 		draw_title(p, from, l->state, titles[COL_STATE]);
 	}
 	for (size_t i = COL_DELAY; i < COLUMNS; i++)
-		if (l->width[i] > 0)
+		if (l->width[i] > 0 && titles[i])
 			draw_title(p, from, l->x[i] + l->width[i] - text_width(titles[i]), titles[i]);
-	if (l->x[COL_BAR] < from)
-		return;
-	pane_fill(&scale, STYLE_DIM);
-	lag_draw_scale(&scale);
 }
 
 void topology_draw_flat_row(const struct topology *t, const struct view_context *c, const struct pane *p,
 			    const struct topo_row *row)
 {
-	const struct layout l = layout_for(t, c, p->width);
+	struct layout l = layout_for(t, c, p->width);
 
+	l.totals = totals_now(c);
 	draw_row(p, 0, c->model, row, &l);
 }
 
@@ -526,7 +584,7 @@ static void detail_values(const struct node *n, char *out, size_t size)
 	text_format(out, size, "version %s  up %s", n->info.version[0] ? server_release(n) : "?", up);
 	if (!n->is_sentinel)
 		text_append(out, size, "  %s clients  %s ops/s  memory %s of %s", units_count(units_calm(n->info.connected_clients), clients),
-			    units_count(units_calm(n->info.ops_per_sec), ops), units_bytes(units_calm(n->info.used_memory_bytes), used),
+			    units_count(units_calm(n->info.ops_per_sec), ops), units_bytes(n->info.used_memory_bytes, used),
 			    n->info.maxmemory_bytes == 0 ? "unlimited" : units_bytes(n->info.maxmemory_bytes, most));
 }
 
@@ -626,6 +684,7 @@ void topology_draw(struct view *v, const struct view_context *c, const struct pa
 	if (details.height > 0)
 		draw_details(&details, c, selected);
 	l = layout_for(t, c, in.width);
+	l.totals = totals_now(c);
 	head = titled ? pane_sub(&in, 0, 0, 1, in.width) : pane_sub(p, 0, 1, in.y > p->y, in.width);
 	draw_titles(&head, titled ? 0 : 1 + text_width(v->ops->title) + (v->filter[0] ? 3 + text_width(v->filter) : 0), &l);
 	pane_hot(&head, HOT_TITLE, (uintptr_t)&v->list);

@@ -201,7 +201,7 @@ static void heartbeats_are_no_lost_writes(void **state)
 				: "Partial resynchronization not accepted: Requested offset for "
 				  "second ID was 1500, but I can reply up to 1000");
 		expect(has_writes
-			   ? "db1:1 had about 900 kB of writes or heartbeats that db2:1 lacked"
+			   ? "db1:1 had about 879 kB of writes or heartbeats that db2:1 lacked"
 			   : "500 B of writes or heartbeats",
 		       "killed");
 		expect("not known why db1:1 was reported down", "wo masters");

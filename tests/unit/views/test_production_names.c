@@ -34,7 +34,7 @@ static void check_rows(const struct world *w, int width)
 
 	for (size_t cursor = 0; (n = model_next_node(w->m, &cursor));) {
 		row_of(nodes, w->m, n);
-		bars += strstr(row_of(dashboard, w->m, n), "········") != NULL;
+		bars += strstr(row_of(dashboard, w->m, n), "0 s ······") != NULL;
 		if (node_says_replica(n))
 			assert_has(row_of(replication, w->m, n), "········");
 	}

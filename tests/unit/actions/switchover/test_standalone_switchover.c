@@ -149,7 +149,7 @@ static void lagging_replica_aborts_the_switchover(void **state)
 	r.w.now += 10100;
 	no_command(&r);
 	assert_int_equal(r.a->stage, ACTION_FAILED);
-	assert_has(r.a->outcome, "nothing was changed: 127.0.0.1:21002 lags by 9.0 MB");
+	assert_has(r.a->outcome, "nothing was changed: 127.0.0.1:21002 lags by 8.6 MB");
 	finish(&r);
 }
 

@@ -230,7 +230,7 @@ static void demoting_the_better_master_is_announced_and_reported(void **state)
 		   "has newer data. To keep it, run :bgsave");
 	a = open_on(&o.w, &action_demote, OUTAGE_PORT);
 	action_end(a, ACTION_VERIFIED, "it is a replica");
-	assert_has(a->outcome, "LOST at the resync: 9.");
+	assert_has(a->outcome, "LOST at the resync: 8.8 kB");
 	action_free(a);
 }
 

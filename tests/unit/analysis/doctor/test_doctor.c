@@ -185,7 +185,7 @@ static void info_fields_trigger_their_rules(void **state)
 	} rows[] = {
 	    {"save-fails", "rdb_last_bgsave_status:err\r\n", "last save (RDB) failed"},
 	    {"save-fails", "aof_last_write_status:err\r\n", "append-only file failed"},
-	    {"memory-unlimited", "used_memory:2000000\r\nmaxmemory:0\r\n", "2.0 MB used"},
+	    {"memory-unlimited", "used_memory:2000000\r\nmaxmemory:0\r\n", "1.9 MB used"},
 	    {"memory-short", "used_memory:950\r\nmaxmemory:1000\r\nmaxmemory_policy:noeviction\r\n",
 	     "95 % of maxmemory"},
 	    {"clients-refused", "rejected_connections:7\r\nmaxclients:100\r\n", "7 connections"},
@@ -235,7 +235,7 @@ static void high_replica_lag_is_reported(void **state)
 	assert_no_finding(&w, "lag-high");
 	info_master(&w, 21001, 20005000, LISTED(0, 21002, 20005000) LISTED(1, 21003, 5000));
 	info_replica(&w, 21003, 21001, 5000);
-	assert_finding(&w, "lag-high", "lags its master by 20 MB");
+	assert_finding(&w, "lag-high", "lags its master by 19 MB");
 	assert_string_equal(find_finding(&w, "lag-high")->subject, "127.0.0.1:21003");
 	world_end(&w);
 }

@@ -60,9 +60,9 @@ static void unfit_candidate_is_reported(void **state)
 	assert_no_finding(&w, "successor-worse");
 	assert_no_finding(&w, "maxmemory-smaller");
 	apply_replica_info(&w, MEMORY(34000000, 50000000, "noeviction"));
-	assert_finding(&w, "maxmemory-smaller", "its maxmemory is 50 MB, its master's 60 MB");
+	assert_finding(&w, "maxmemory-smaller", "its maxmemory is 48 MB, its master's 57 MB");
 	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction"));
-	assert_finding(&w, "successor-worse", "would refuse every write: its maxmemory is 20 MB");
+	assert_finding(&w, "successor-worse", "would refuse every write: its maxmemory is 19 MB");
 	assert_no_finding(&w, "maxmemory-smaller");
 	assert_no_finding(&w, "memory-short");
 	apply_replica_info(&w, MEMORY(34000000, 20000000, "noeviction") "slave_priority:0\r\n");
@@ -75,7 +75,7 @@ static void unfit_candidate_is_reported(void **state)
 	apply_replica_info(&w, MEMORY(1000000, 60000000, "allkeys-lru"));
 	assert_no_finding(&w, "replica-evicts");
 	apply_config_reply(&w, 21002, "replica-ignore-maxmemory", "no");
-	assert_finding(&w, "replica-evicts", "above 60 MB");
+	assert_finding(&w, "replica-evicts", "above 57 MB");
 	world_end(&w);
 }
 

@@ -314,7 +314,7 @@ static void wrong_eviction_policy_and_fragmentation_are_reported(void **state)
 	    {"fragmentation",
 	     "mem_fragmentation_ratio:13.4\r\nmem_fragmentation_bytes:12000000\r\n",
 	     "mem_fragmentation_ratio:1.9\r\nmem_fragmentation_bytes:250000000\r\n",
-	     "1.9 times the memory of its data: 250 MB more"},
+	     "1.9 times the memory of its data: 238 MB more"},
 	};
 
 	(void)state;

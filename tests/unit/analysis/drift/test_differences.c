@@ -65,7 +65,7 @@ static void setting_differences_are_listed(void **state)
 			  "save,,timeout,0,databases,16,requirepass,one");
 	apply_array_reply(&w, 21002, ASK_COMPARED_SETTINGS, "save,60 1");
 	apply_array_reply(&w, 21002, ASK_COMPARED_SETTINGS, "timeout,0,requirepass,two");
-	assert_table_and_free(w, "maxmemory: no limit | 2.0 MB;save: none | 60 1;");
+	assert_table_and_free(w, "maxmemory: no limit | 1.9 MB;save: none | 60 1;");
 	assert_table_and_free(pair("maxclients:10\r\n", "maxclients:20\r\nslave_priority:0\r\n"),
 			      "");
 }

@@ -242,7 +242,7 @@ static void test_evictions_name_a_larger_limit_of_a_replica(void **state)
 				      replica_mb * 100 + i);
 		assert_true(server_fact_leading(w.m, only_deployment(&w), w.now, &fact));
 		assert_has(server_fact_explanation(&fact, text),
-			   replica_mb == 8 ? "8.0 MB, and" : "8.0 MB, but 32 MB on its replica");
+			   replica_mb == 8 ? "7.6 MB, and" : "7.6 MB, but 31 MB on its replica");
 	}
 	world_end(&w);
 }

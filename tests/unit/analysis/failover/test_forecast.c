@@ -210,7 +210,7 @@ static void priority_then_offset_then_run_id(void **state)
 	snprintf(b.run_id, sizeof(b.run_id), "BBBB");
 	assert_int_equal(chosen(a, b, "lowest priority: 50"), 21003);
 	b.priority = 100;
-	assert_int_equal(chosen(a, b, "5.0 kB more than the next"), 21002);
+	assert_int_equal(chosen(a, b, "4.9 kB more than the next"), 21002);
 	b.repl_offset = 9001;
 	assert_int_equal(chosen(a, b, "most data"), 21003);
 	b.repl_offset = 9000;

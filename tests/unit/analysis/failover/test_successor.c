@@ -135,7 +135,7 @@ static void data_above_maxmemory_is_reported(void **state)
 	assert_successor_for(
 	    MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
 	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_WORSE,
-	    "would refuse every write: its maxmemory is 20 MB (noeviction), the data 34 MB");
+	    "would refuse every write: its maxmemory is 19 MB (noeviction), the data 32 MB");
 	/* Memory that the server does not count for maxmemory does not matter:
 	 * evict.c:getMaxmemoryState. */
 	assert_successor_for(MEMORY_INFO(34000000, 0, 0, "noeviction") DATA,
@@ -148,7 +148,7 @@ static void data_above_maxmemory_is_reported(void **state)
 	assert_successor_for(
 	    MEMORY_INFO(34000000, 0, 60000000, "allkeys-lru") DATA,
 	    MEMORY_INFO(34000000, 0, 20000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-	    "would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
+	    "would evict 13 MB, some 12k of 30k keys: its maxmemory is 19 MB, the data 32 "
 	    "MB");
 }
 
@@ -157,18 +157,18 @@ static void volatile_policy_evicts_only_keys_with_ttl(void **state)
 	(void)state;
 	assert_successor_for(
 	    DATA, MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") DATA, SUCCESSOR_WORSE,
-	    "would refuse every write: its maxmemory is 20 MB (volatile-lru, no key expires), "
-	    "the data 34 MB");
+	    "would refuse every write: its maxmemory is 19 MB (volatile-lru, no key expires), "
+	    "the data 32 MB");
 	assert_successor_for(
 	    KEYS(30000, 20000),
 	    MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 20000), SUCCESSOR_WORSE,
-	    "would evict 14 MB, some 12k of 30k keys: its maxmemory is 20 MB, the data 34 "
+	    "would evict 13 MB, some 12k of 30k keys: its maxmemory is 19 MB, the data 32 "
 	    "MB");
 	assert_successor_for(
 	    KEYS(30000, 3000), MEMORY_INFO(34000000, 0, 20000000, "volatile-lru") KEYS(30000, 3000),
 	    SUCCESSOR_WORSE,
 	    "would evict all 3.0k keys that expire, and refuse every write: its maxmemory "
-	    "is 20 MB, the data 34 MB");
+	    "is 19 MB, the data 32 MB");
 }
 
 /* A smaller maxmemory is no reason to refuse a switchover while the data fits. */
@@ -178,12 +178,12 @@ static void nearly_full_replica_is_only_a_drawback(void **state)
 	assert_successor_for(
 	    MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
 	    MEMORY_INFO(34000000, 0, 36000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
-	    "has room for 2.0 MB more until it refuses writes: its maxmemory is 36 MB, the old "
-	    "master's 60 MB");
+	    "has room for 1.9 MB more until it refuses writes: its maxmemory is 34 MB, the old "
+	    "master's 57 MB");
 	assert_successor_for(
 	    MEMORY_INFO(34000000, 0, 0, "noeviction") DATA,
 	    MEMORY_INFO(34000000, 0, 36000000, "allkeys-lru") DATA, SUCCESSOR_HAS_DRAWBACK,
-	    "has room for 2.0 MB more until it evicts keys: its maxmemory is 36 MB, the "
+	    "has room for 1.9 MB more until it evicts keys: its maxmemory is 34 MB, the "
 	    "old master has no limit");
 	assert_successor_for(MEMORY_INFO(34000000, 0, 60000000, "noeviction") DATA,
 			     MEMORY_INFO(34000000, 0, 50000000, "noeviction") DATA, SUCCESSOR_FINE,
@@ -203,8 +203,8 @@ static void full_cache_tolerates_small_memory_difference(void **state)
 	assert_successor_for(
 	    MEMORY_INFO(60000000, 0, 60000000, "allkeys-lru") DATA,
 	    MEMORY_INFO(60000000, 0, 50000000, "allkeys-lru") DATA, SUCCESSOR_WORSE,
-	    "would evict 10 MB, some 5.0k of 30k keys: its maxmemory is 50 MB, the data "
-	    "60 MB");
+	    "would evict 9.5 MB, some 5.0k of 30k keys: its maxmemory is 48 MB, the data "
+	    "57 MB");
 }
 
 /* A replica that refuses writes is no worse than a master that does so already. */
@@ -214,8 +214,8 @@ static void refusing_writes_like_master_is_only_a_drawback(void **state)
 	assert_successor_for(
 	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA,
 	    MEMORY_INFO(34000000, 0, 20000000, "noeviction") DATA, SUCCESSOR_HAS_DRAWBACK,
-	    "would refuse every write, as the master does now: its maxmemory is 20 MB "
-	    "(noeviction), the data 34 MB");
+	    "would refuse every write, as the master does now: its maxmemory is 19 MB "
+	    "(noeviction), the data 32 MB");
 }
 
 /* --- keys ------------------------------------------------------------------------------------- */
@@ -401,8 +401,8 @@ static void text_has_address_problem_and_remedy(void **state)
 	char text[SUCCESSOR_TEXT_BYTES];
 	(void)state;
 	assert_string_equal(successor_text(node_at(&w, 21002), &s, text, sizeof(text)),
-			    "127.0.0.1:21002 would refuse every write: its maxmemory is 20 MB "
-			    "(noeviction), the data 34 MB. Raise its maxmemory first");
+			    "127.0.0.1:21002 would refuse every write: its maxmemory is 19 MB "
+			    "(noeviction), the data 32 MB. Raise its maxmemory first");
 	/* An unreachable replica is not evaluated. */
 	link_lost(&w, 21002);
 	assert_successor(&w, SUCCESSOR_FINE, "");

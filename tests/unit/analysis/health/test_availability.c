@@ -114,12 +114,12 @@ static void full_memory_refuses_writes(void **state)
 	apply_master_info(
 	    &w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));
 	assert_refused(&w, DENIED_MEMORY,
-		       "refuses writes 0 s: out of memory (maxmemory 1.0 MB, noeviction)");
+		       "refuses writes 0 s: out of memory (maxmemory 977 kB, noeviction)");
 	assert_true(writes(&w).refused_per_s > 6.9 && writes(&w).refused_per_s < 7.1);
 	assert_int_equal(writes(&w).since_ms, w.now);
 	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED, &e), 1);
 	assert_has(e->detail,
-		   "out of memory (maxmemory 1.0 MB, noeviction); 7 commands refused per second");
+		   "out of memory (maxmemory 977 kB, noeviction); 7 commands refused per second");
 	assert_int_equal(e->severity, SEVERITY_CRITICAL);
 	apply_master_info(
 	    &w, FULL(1000001, 0, "noeviction", "# Errorstats\r\nerrorstat_OOM:count=7\r\n"));

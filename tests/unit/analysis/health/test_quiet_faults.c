@@ -24,7 +24,7 @@ static void failed_aof_rewrite_is_reported(void **state)
 	master_info_with(
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
 	assert_warning(&w,
-		       "master 21001 cannot rewrite its append-only file, which grows: 5.0 MB now",
+		       "master 21001 cannot rewrite its append-only file, which grows: 4.8 MB now",
 		       "21001: check its log, its disk space and the owner of its directory");
 	world_end(&w);
 }
@@ -150,7 +150,7 @@ static void large_client_buffers_are_reported(void **state)
 			     "mem_clients_normal:54000000\r\n");
 	assert_warning(
 	    &w,
-	    "master 21001 spends 90 % of its memory (54 MB) on replies that clients do not read",
+	    "master 21001 spends 90 % of its memory (51 MB) on replies that clients do not read",
 	    "21001: close the client with the highest omem");
 	master_info_with(
 	    &w, "maxmemory:256000000\r\nconnected_clients:4000\r\nmem_clients_normal:90000000\r\n");
@@ -356,7 +356,7 @@ static void unloaded_dump_is_reported_at_first_poll(void **state)
 	apply_config_reply(&w, 21001, "dir", "0");
 	assert_healthy(&w);
 	apply_config_reply(&w, 21001, "dir", "54000");
-	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (54 kB)", "back up dump.rdb");
+	assert_critical(&w, "DATA LOSS", "did not load its dump.rdb (53 kB)", "back up dump.rdb");
 	snprintf(lines, sizeof(lines), started, 1);
 	master_info_with(&w, lines);
 	assert_healthy(&w);

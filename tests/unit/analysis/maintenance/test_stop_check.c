@@ -70,7 +70,7 @@ static void linked_replica_is_ready_only_after_catching_up(void **state)
 		replica_at(&w, 2, 100 + round, INFO_LINKED);
 	}
 	assert_waits(&w, id, REJOIN_WAITS, WAIT_OFFSET);
-	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catching up, lag 4.9 kB");
+	assert_stop(&w, id_at(&w, 6379), STOP_NO, "127.0.0.1:6380 catching up, lag 4.8 kB");
 	/* Under write load, a replica always lags slightly behind the master's latest offset. */
 	tick(&w, 1000);
 	master_at(&w, 6000);

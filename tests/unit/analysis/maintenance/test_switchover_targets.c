@@ -12,7 +12,7 @@
 #define SMALL                                                                                      \
 	"used_memory:34000000\r\nmaxmemory:20000000\r\nmaxmemory_policy:noeviction\r\n"            \
 	"# Keyspace\r\ndb0:keys=30000,expires=0,avg_ttl=0\r\n"
-#define WHY "127.0.0.1:21002 would refuse every write: its maxmemory is 20 MB"
+#define WHY "127.0.0.1:21002 would refuse every write: its maxmemory is 19 MB"
 
 /* Gives a replica too little memory: as a master it would refuse every write. */
 static void report_low_maxmemory(struct world *w, const char *host, int port, const char *mode,
@@ -241,12 +241,12 @@ static void drain_skips_undersized_replica(void **state)
 	switchover = plan_switchover_off(&w, B);
 	assert_int_equal(switchover.to_id, id_in(&w, C, 21003));
 	assert_string_equal(switchover.why, C
-			    ":21003 has room for 1.0 MB more until it refuses writes: its "
-			    "maxmemory is 35 MB, the old master has no limit. Raise its maxmemory");
+			    ":21003 has room for 977 kB more until it refuses writes: its "
+			    "maxmemory is 33 MB, the old master has no limit. Raise its maxmemory");
 	report_low_maxmemory(&w, C, 21003, "standalone", B, 21001);
 	switchover = plan_switchover_off(&w, B);
 	assert_int_equal(switchover.to_id, 0);
-	assert_has(switchover.why, A ":21002 would refuse every write: its maxmemory is 20 MB");
+	assert_has(switchover.why, A ":21002 would refuse every write: its maxmemory is 19 MB");
 	assert_true(switchover.worse);
 	/* The first replica is down. The reason names the second replica's problem, which can be
 	 * fixed. */

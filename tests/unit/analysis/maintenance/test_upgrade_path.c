@@ -336,14 +336,14 @@ static void restart_cost_depends_on_persistence_and_backlog(void **state)
 	(void)state;
 	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "aof_enabled:0\r\nmaster_repl_offset:5000\r\n");
 	assert_has(restart_of(&w, 21001, false), "|it may save nothing");
-	assert_has(restart_of(&w, 21002, false), "at worst a full resync of 6.0 GB");
+	assert_has(restart_of(&w, 21002, false), "at worst a full resync of 5.6 GB");
 	apply_config_reply(&w, 21001, "save", "");
 	assert_has(restart_of(&w, 21001, false), "5.0k keys and 2 functions, and comes back empty "
 						 "or with an old file, which its replicas copy");
 	assert_has(restart_of(&w, 21001, true), "it saves nothing|.");
 	reply_info(&w, 21002, 0, "7.0.15", 21001, "aof_enabled:1\r\n");
 	assert_string_equal(restart_of(&w, 21002, false),
-			    "a full resync of 6.0 GB, about 1 m 6 s: it has an append-only file|.");
+			    "a full resync of 5.6 GB, about 1 m 6 s: it has an append-only file|.");
 	apply_config_reply(&w, 21003, "save", "3600 1");
 	w.now += 1000;
 	reply_info(&w, 21001, 0, "7.0.15", 0, DATA "master_repl_offset:15000\r\n");
@@ -377,7 +377,7 @@ static void settings_lost_in_restart_are_reported(void **state)
 	settings_unique_to_node(w.m, n, &c);
 	assert_int_equal(c.count, 2);
 	assert_has(setting_change_text(&c.items[1], text),
-		   "own maxmemory (12 GB, elsewhere no limit)");
+		   "own maxmemory (11 GB, elsewhere no limit)");
 
 	reply_info(&w, 21002, 1, "8.0.6", 21001, "config_file:\r\n");
 	settings_compare(line, n, &c);
@@ -388,7 +388,7 @@ static void settings_lost_in_restart_are_reported(void **state)
 	assert_string_equal(setting_change_text(&c.items[0], text),
 			    "came back without the user a,pp");
 	assert_string_equal(setting_change_text(&c.items[1], text),
-			    "came back with another maxmemory: 12 GB before, no limit now");
+			    "came back with another maxmemory: 11 GB before, no limit now");
 	assert_has(settings_limit_text(n, text), "no configuration file");
 
 	reply_settings(&w, 21002, NULL, NULL);

@@ -58,7 +58,7 @@ static void full_memory_advises_raising_maxmemory(void **state)
 	    "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n",
 	    "standalone", 1);
 	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
-	assert_has(rendered(&w, true), "out of memory (maxmemory 1.0 MB, noeviction) | writes fail "
+	assert_has(rendered(&w, true), "out of memory (maxmemory 977 kB, noeviction) | writes fail "
 				       "| 21001: raise maxmemory or UNLINK keys, or press f");
 	world_end(&w);
 }

@@ -120,7 +120,7 @@ static void text_snapshot_warns_of_lost_writes(void **state)
 	w.now += 9000;
 	buf_reset(&out);
 	output_snapshot_text(w.m, w.now, WALL, NULL, 0, &out);
-	assert_has(out.data, "192 kB of writes are permanently lost on 127.0.0.1:21001");
+	assert_has(out.data, "188 kB of writes are permanently lost on 127.0.0.1:21001");
 	buf_free(&out);
 	world_end(&w);
 }
@@ -202,7 +202,7 @@ static void report_estimates_loss_if_writes_were_not_stored(void **state)
 	tick(&w, 400000);
 	report_new_master(&w);
 	write_report(&w, &out);
-	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, up to 4.0 kB of writes to "
+	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, up to 3.9 kB of writes to "
 			     "127.0.0.1:21001 were lost in the failover of ");
 	assert_has(out.data, "in that time were LOST");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 50);

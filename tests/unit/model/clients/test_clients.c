@@ -139,7 +139,7 @@ static void unread_replies_are_reported_only_if_they_persist_and_use_memory(void
 	report_memory(&w, 2, 4300, 300);
 	assert_healthy(&w);
 	report_memory(&w, 3, 4300, 300);
-	assert_has(line_of(&w).text, "6 % of its memory (300 MB) on replies that clients do not");
+	assert_has(line_of(&w).text, "6 % of its memory (286 MB) on replies that clients do not");
 	report_memory(&w, 1, 4000, 0);
 	assert_healthy(&w);
 	world_end(&w);

@@ -60,7 +60,7 @@ static void eviction_surge_is_logged_once(void **state)
 	assert_int_equal(events_of(&w, EVENT_EVICTIONS), 0);
 	run_polls(&w, &n, 30, &(struct numbers){.evicted = 1200});
 	assert_logged_once(&w, EVENT_EVICTIONS,
-			   "evicts 1.2k keys/s, usually 20: maxmemory 100 MB is full");
+			   "evicts 1.2k keys/s, usually 20: maxmemory 95 MB is full");
 	/* Intermittent evictions belong to the same surge. */
 	for (int i = 0; i < 5; i++) {
 		run_polls(&w, &n, 10, &(struct numbers){0});

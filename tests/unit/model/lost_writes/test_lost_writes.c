@@ -197,7 +197,7 @@ static void headline_reports_permanently_lost_writes(void **state)
 	assert_has(status_line(&w, &h), "WRITES LOST | 21002 is master since ");
 	assert_has(
 	    h.text,
-	    "192 kB of writes are permanently lost on the old one: its backlog was too small");
+	    "188 kB of writes are permanently lost on the old one: its backlog was too small");
 	assert_has(h.todo, "dismiss");
 	assert_int_equal(latest(&w, EVENT_WRITES_LOST)->severity, SEVERITY_CRITICAL);
 	f.state = LOST_WRITES_PARTLY_GONE;

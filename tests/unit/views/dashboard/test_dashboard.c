@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "tests/unit/helpers/worlds.h"
+#include "views/dashboard/vitals.h"
 
 static bool overlap(const struct rect *a, const struct rect *b)
 {
@@ -36,7 +37,7 @@ static void check_layout(const struct view_context *c, struct view *const *views
 		for (size_t k = 0; k < i; k++)
 			assert_false(overlap(r, &rects[k]));
 	}
-	assert_int_equal(area, height * width); /* no holes */
+	assert_int_equal(area, (height - vitals_rows(height)) * width); /* no holes */
 }
 
 static void test_layout(void **state)
@@ -117,7 +118,7 @@ static const struct rect *rect_of(const struct rect *rects, size_t n, size_t vie
 	return NULL;
 }
 
-enum { TOPOLOGY, REPLICATION, SLOTS, EVENTS, NODE, FAILOVER, LAG, PLAN, VIEWS };
+enum { TOPOLOGY, REPLICATION, SLOTS, EVENTS, NODE, FAILOVER, TRENDS, PLAN, VIEWS };
 
 struct desk {
 	struct view *views[VIEWS];
@@ -131,7 +132,7 @@ static struct desk desk_for(const struct world *w)
 	struct desk d = {.views = {view_new(&topology_view), view_new(&replication_view),
 				   view_new(&slots_view), view_new(&events_view),
 				   view_new(&node_view), view_new(&last_failover_view),
-				   view_new(&lag_view), view_new(&problems_view)},
+				   view_new(&trends_view), view_new(&problems_view)},
 			 .c = context(w)};
 
 	for (size_t i = 0; i < VIEWS; i++)
@@ -156,7 +157,7 @@ static int wants(const struct desk *d, size_t view, int width)
 	return d->views[view]->ops->wanted_height(d->views[view], &d->c, width);
 }
 
-/* Topology and slots have what they want; the lag and the selected node have the rest. */
+/* Topology and slots have what they want; the graphs and the selected node have the rest. */
 static void test_large_screen(void **state)
 {
 	struct world w = shown_cluster("master", " 5461-10922", true);
@@ -171,12 +172,12 @@ static void test_large_screen(void **state)
 	node = rect_of(d.rects, d.count, NODE);
 	events = rect_of(d.rects, d.count, EVENTS);
 	assert_int_equal(tree->width, 200);
-	assert_int_equal(slots->y, tree->height);
+	assert_int_equal(slots->y, tree->y + tree->height);
 	assert_int_equal(tree->height, wants(&d, TOPOLOGY, 200));
 	assert_int_equal(slots->height, wants(&d, SLOTS, 200));
-	assert_int_equal(rect_of(d.rects, d.count, LAG)->width + node->width, 200);
+	assert_int_equal(rect_of(d.rects, d.count, TRENDS)->width + node->width, 200);
 	assert_true(node->height >= 9);
-	assert_int_equal(events->height, 56 / 4);
+	assert_in_range(events->height, 55 / 5, 55 / 4);
 	assert_int_equal(events->width, 200);
 	desk_done(&d, &w);
 }
@@ -192,7 +193,7 @@ static void test_after_a_failover(void **state)
 	for (size_t i = 0; i < sizeof(screens) / sizeof(screens[0]); i++) {
 		desk_lay(&d, screens[i][0], screens[i][1]);
 		assert_false(shown(d.rects, d.count, FAILOVER));
-		assert_true(shown(d.rects, d.count, LAG) && shown(d.rects, d.count, NODE));
+		assert_true(shown(d.rects, d.count, TRENDS) && shown(d.rects, d.count, NODE));
 		/* An empty box of events takes no half of the screen. */
 		assert_true(rect_of(d.rects, d.count, EVENTS)->height * 5 <= screens[i][0] * 2);
 	}

@@ -135,7 +135,7 @@ static void test_table_shows_all(void **state)
 	assert_has(line_of(frame, 2), "● 21001 master");
 	assert_has(line_of(frame, 3), "replica");
 	assert_has(line_of(frame, 3), "4.5k");
-	assert_has(line_of(frame, 3), "3.0 MB");
+	assert_has(line_of(frame, 3), "2.9 MB");
 	assert_has(line_of(frame, 4), "?");
 	assert_has(line_of(frame, 5), "sentinel");
 	free(frame);
@@ -146,7 +146,7 @@ static void test_table_shows_all(void **state)
 	assert_has(line_of(frame, 3), "75%"); /* of reads */
 	assert_has(line_of(frame, 3), "4%");  /* of maxmemory */
 	assert_has(line_of(frame, 3), "2.0 kB");
-	assert_has(line_of(frame, 4), "5.0 kB"); /* lag */
+	assert_has(line_of(frame, 4), "4.9 kB"); /* lag */
 	/* What a Sentinel cannot have is no question mark: its clients are. */
 	assert_lacks(line_of(frame, 5), " 0%");
 	free(frame);
@@ -422,7 +422,7 @@ static void test_node_says_everything(void **state)
 		"Node  127.0.0.1:21002", "replica", "Redis 7.0.15", "Link from here", "Seen by others",
 		"26001: slave", "link to master ok, priority 100", "its master",
 		"online, offset 9000", "Replication", "replica of", "21001", "headroom", "Memory",
-		"67 MB, 4 % used", "Clients", "12 of 10000", "Keys", "1056", "75 %", "Persistence",
+		"64 MB, 4 % used", "Clients", "12 of 10000", "Keys", "1056", "75 %", "Persistence",
 		"last RDB", "write ok", "Identity", "1 d 2 h", "mymaster", "reported by other members",
 		"ops/s", "now 4.5k", "clients", "memory", "network in", "network out", "hit rate", "lag",
 		"latency", "+1m", "now", "0.3 ms", "5.0k", "100 %",

@@ -11,9 +11,9 @@ static void test_replication_words(void **state)
 	(void)state;
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
 	assert_has(line_with(text, "10.0.0.3"), " ···················· ");
-	assert_has(line_with(text, "10.0.0.4"), "7.3 s 584 kB↑ ■■■■■■■■■■■········· ");
-	assert_has(line_with(text, "delay"), "1s   10s     1m");
-	assert_has(line_with(text, "10.0.0.4"), "584 kB");
+	assert_has(line_with(text, "10.0.0.4"), "7.3 s 570 kB↑ ■■■■■■■■■■■········· ");
+	assert_has(line_with(text, " lag  bytes"), "0 ──────────── 1 min");
+	assert_has(line_with(text, "10.0.0.4"), "570 kB");
 	assert_has(text, "full resync risk in");
 	free(text);
 	text = draw_fresh(&replication_view, &w, "", 60, 200);
@@ -21,7 +21,7 @@ static void test_replication_words(void **state)
 	assert_has(line_with(text, "10.0.0.4"), "56 %");
 	assert_has(line_with(text, "10.0.0.4"), "full resync risk in");
 	assert_has(line_with(text, "10.0.0.2"), " up ");
-	assert_has(line_with(text, "mymaster"), "writes 80 kB/s");
+	assert_has(line_with(text, "mymaster"), "writes 78 kB/s");
 	free(text);
 	shown_replica(&w, id_of(&w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379, 0,
 		     "master_link_status:down\r\nmaster_link_down_since_seconds:3\r\nmaster_sync_"
@@ -31,7 +31,7 @@ static void test_replication_words(void **state)
 	assert_has(line_with(text, "10.0.0.3"), "full resync 40 %");
 	free(text);
 	text = draw_fresh(&topology_view, &w, "", 22, 80);
-	assert_has(line_with(text, "◐ 10.0.0.3"), "▸▸▸▸▸·······");
+	assert_has(line_with(text, "◐ 10.0.0.3"), "40 % ▸▸····");
 	free(text);
 	kill_master(&w);
 	text = draw_fresh(&replication_view, &w, "", 22, 80);
@@ -131,7 +131,7 @@ static void test_delay_is_a_warning_whatever_the_backlog(void **state)
 		char *text = draw_fresh(lists[i], &w, "", 22, lists[i] == &nodes_view ? 120 : 80);
 
 		assert_has(line_with(text, "◐ 10.0.0.4"), "lags by 23 s");
-		assert_has(line_with(text, "◐ 10.0.0.4"), "■■■■■■■■■···");
+		assert_has(line_with(text, "◐ 10.0.0.4"), lists[i] == &topology_view ? " ■■■■■· " : "■■■■■■■■■···");
 		free(text);
 	}
 	model_free(w.m);

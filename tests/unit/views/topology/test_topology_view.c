@@ -346,7 +346,7 @@ static void test_a_folded_row_shows_the_largest_lag(void **state)
 				info_replica(&w, 22000 + i, 21000, offset - 15000 * (i == slow));
 			}
 		}
-		text = draw_fresh(&topology_view, &w, "", 18, 120);
+		text = draw_fresh(&topology_view, &w, "", 18, 160);
 		assert_has(line_with(text, "set-00"), "1.5 s");
 		free(text);
 		world_end(&w);

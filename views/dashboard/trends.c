@@ -1,0 +1,339 @@
+/*
+ * The dashboard's graph pane: the deployment's totals on one time axis, with the present at the
+ * right edge. The frame has the times and the marks.
+ */
+#include <math.h>
+#include <string.h>
+
+#include "analysis/replication/lag.h"
+#include "analysis/state/group_state.h"
+#include "base/mem.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "views/dashboard/trends_axis.h"
+#include "views/lag_cells.h"
+#include "views/parts.h"
+#include "views/series_graph.h"
+#include "views/totals.h"
+
+#define CELLS         (SERIES_CELLS - 1) /* the complete ones */
+#define RECENT_CELLS  3                  /* a late reply can still change them */
+#define REREAD_MS     20                 /* for each server, until all cells are read again */
+#define LABEL_COLUMNS 15                 /* "memory  <0.1 s " */
+#define NEAR_SHARE    0.8
+#define SPACED_ROWS   16 /* from which a blank row separates the graphs */
+
+enum graph { OPS, REPLY, LAG, MEMORY, CLIENTS, GRAPHS };
+
+static const struct {
+	const char *label;
+	enum total_line line;
+	enum series_unit unit;
+	double least_top; /* so that noise stays flat */
+	bool shows_peaks; /* a column has its highest value, not the average */
+} graphs[GRAPHS] = {
+    [OPS] = {"ops/s", TOTAL_OPS, UNIT_NUMBER, 20, false},
+    [REPLY] = {"reply", TOTAL_REPLY, UNIT_MS, 50, true},
+    [LAG] = {"lag", TOTAL_LAG, UNIT_SECONDS, 2, true},
+    [MEMORY] = {"memory", TOTAL_MEMORY, UNIT_BYTES, 1, false},
+    [CLIENTS] = {"clients", TOTAL_CLIENTS, UNIT_NUMBER, 20, false},
+};
+
+struct trends {
+	struct view view;
+	struct total_cell cells[CELLS]; /* oldest first */
+	/* What the cells were read from. */
+	const struct model *model;
+	uint32_t deployment_id;
+	int64_t last_cell, read_all_ms;
+	struct totals totals; /* its nodes are valid only during the rebuild */
+	bool has_limit;       /* memory is a share of maxmemory */
+	char figures[GRAPHS][UNITS_BYTES];
+	struct outages outages;
+};
+
+static struct trends *trends_of(struct view *v)
+{
+	return (struct trends *)(void *)v;
+}
+
+/* --- rebuild --------------------------------------------------------------------------------- */
+
+/* Old cells rarely change, and reading those of 1,000 servers in each frame would be too slow. */
+static void read_cells(struct trends *t, const struct view_context *c, const struct deployment *d)
+{
+	int64_t passed = totals_last_cell(c) - t->last_cell, age_ms = c->now_ms - t->read_all_ms;
+
+	if (t->model == c->model && t->deployment_id == d->id && passed >= 0 &&
+	    passed < CELLS - RECENT_CELLS && age_ms >= 0 &&
+	    age_ms < (int64_t)d->member_count * REREAD_MS) {
+		int count = (int)passed + RECENT_CELLS;
+
+		memmove(t->cells, t->cells + passed, (size_t)(CELLS - passed) * sizeof(*t->cells));
+		totals_read(c, t->cells + CELLS - count, count);
+	} else {
+		totals_read(c, t->cells, CELLS);
+		t->read_all_ms = c->now_ms;
+	}
+	t->model = c->model;
+	t->deployment_id = d->id;
+	t->last_cell = totals_last_cell(c);
+}
+
+static const char *worst_lag_text(const struct view_context *c, const struct deployment *d,
+				  char out[static UNITS_BYTES])
+{
+	const struct node *worst = NULL;
+	bool has_replica = false;
+	struct lag lag;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		has_replica |= d->groups[i]->member_count > 1;
+		FOR_EACH_MEMBER(n, c->model, d->groups[i])
+			if (n->lag_meter.known && node_says_replica(n) &&
+			    n->info.master_link_up == 1 &&
+			    (!worst || n->lag_meter.delay_ms > worst->lag_meter.delay_ms))
+				worst = n;
+	}
+	if (!worst)
+		return has_replica ? "?" : "-";
+	lag_shown(c->model, worst, c->now_ms, &lag);
+	const struct lag_cells cells = lag_cells_of(c, worst, &lag);
+
+	return cells.stale || lag.delay_ms == FACT_UNKNOWN ? "?" : lag_delay_text(&cells, out);
+}
+
+static const char *reply_text(const struct node *slowest, char out[static UNITS_BYTES])
+{
+	if (!slowest)
+		return "?";
+	if (slowest->link.rtt_us < 1000)
+		return "<1 ms";
+	if (slowest->link.rtt_us >= 1000000)
+		return units_duration(slowest->link.rtt_us / 1000, out);
+	text_format(out, UNITS_BYTES, "%d ms", (int)units_calm(slowest->link.rtt_us / 1000));
+	return out;
+}
+
+static bool is_sum(const struct trends *t, enum graph graph)
+{
+	return graph == OPS || graph == CLIENTS || (graph == MEMORY && !t->has_limit);
+}
+
+static void set_figure(struct trends *t, enum graph graph, const char *text)
+{
+	text_format(t->figures[graph], UNITS_BYTES, "%s%s",
+		    is_sum(t, graph) ? totals_bound(&t->totals) : "", text);
+}
+
+static bool has_limit(const struct trends *t)
+{
+	if (t->totals.reporting > 0)
+		return t->totals.fullest != NULL;
+	for (int i = 0; i < CELLS; i++)
+		if (!isnan(t->cells[i].values[TOTAL_SHARE]))
+			return true;
+	return false;
+}
+
+/* The log has an outage only once the servers agree on it. The status line reports it earlier. */
+static void add_current_outage(struct trends *t, const struct view_context *c,
+			       const struct deployment *d)
+{
+	struct outages *list = &t->outages;
+
+	if (!c->judged || c->judged->deployment_id != d->id ||
+	    c->judged->verdict.health != HEALTH_CRITICAL ||
+	    (list->count > 0 && list->items[list->count - 1].is_ongoing))
+		return;
+	const struct deployment_state all = deployment_state_of(c->model, d);
+	const struct writes_state writes =
+	    deployment_writes_state(c->model, d, &all, &c->judged->verdict, c->now_ms);
+
+	if (writes.impact == IMPACT_FAIL && writes.service.since_ms != 0)
+		*MEM_APPEND(list->items, list->count, list->cap) = (struct outage){
+		    .from_ms = writes.service.since_ms, .to_ms = c->now_ms, .is_ongoing = true};
+}
+
+static void trends_rebuild(struct view *v, const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	struct trends *t = trends_of(v);
+	char text[UNITS_BYTES];
+
+	if (!d) {
+		t->deployment_id = 0;
+		return;
+	}
+	read_cells(t, c, d);
+	t->totals = totals_now(c);
+	t->has_limit = has_limit(t);
+	set_figure(t, OPS, units_count(units_calm(t->totals.ops), text));
+	set_figure(t, REPLY, reply_text(t->totals.slowest, text));
+	set_figure(t, LAG, worst_lag_text(c, d, text));
+	set_figure(
+	    t, MEMORY,
+	    t->totals.fullest
+		? series_value_text(UNIT_PERCENT, totals_memory_percent(t->totals.fullest), text)
+		: units_bytes(t->totals.memory_bytes, text));
+	set_figure(t, CLIENTS, units_count(t->totals.clients, text));
+	outages_free(&t->outages);
+	outages_of(c->model, d, c->now_ms - (int64_t)SERIES_CELLS * SERIES_STEP_MS, c->now_ms,
+		   &t->outages);
+	add_current_outage(t, c, d);
+}
+
+static void trends_done(struct view *v)
+{
+	outages_free(&trends_of(v)->outages);
+}
+
+/* --- draw ------------------------------------------------------------------------------------ */
+
+struct plot {
+	float values[TRENDS_COLUMNS_MAX];
+	bool is_partial[TRENDS_COLUMNS_MAX]; /* the sum lacks a master */
+	double least, peak, first, last;     /* of the cells; negative: there is none */
+};
+
+static void plot_column(const struct trends *t, enum graph graph, const struct trends_axis *axis,
+			int x, struct plot *out)
+{
+	enum total_line line = graph == MEMORY && t->has_limit ? TOTAL_SHARE : graphs[graph].line;
+	int64_t first = trends_axis_cell(axis, x) - (t->last_cell - CELLS + 1);
+	double sum = 0, most = 0;
+	int known = 0;
+
+	out->is_partial[x] = false;
+	for (int64_t i = first < 0 ? 0 : first; i < first + axis->cells && i < CELLS; i++) {
+		double value = (double)t->cells[i].values[line];
+
+		if (isnan(value))
+			continue;
+		known++;
+		sum += value;
+		out->first = out->least < 0 ? value : out->first;
+		out->last = value;
+		most = larger(most, value);
+		if (out->least < 0 || value < out->least)
+			out->least = value;
+		out->is_partial[x] |= is_sum(t, graph) && t->cells[i].reporting < t->totals.masters;
+	}
+	if (known > 0)
+		out->peak = larger(out->peak, most);
+	out->values[x] = known == 0 ? NAN : (float)(graphs[graph].shows_peaks ? most : sum / known);
+}
+
+/* A steady figure stays at half height, so only a share of maxmemory can look full. */
+static double top_of(enum graph graph, enum series_unit unit, const struct plot *plot)
+{
+	if (unit == UNIT_PERCENT)
+		return 100;
+	return totals_round_scale(
+	    larger(larger(plot->peak, 2 * plot->least), graphs[graph].least_top));
+}
+
+static void draw_plot(const struct pane *p, const struct view_context *c, enum graph graph,
+		      const struct plot *plot, double top)
+{
+	enum graph_style style = graph_style_for_rows(p->screen, c->graph, p->height);
+	double headroom =
+	    style == GRAPH_BLOCK && p->height == 1 ? 8.0 / 7 : 1; /* or graphs merge */
+	float warning = graph == LAG ? (float)LAG_WARNING_MS / 1000 : 0;
+
+	for (int x = 0; x < p->width; x++) {
+		const struct pane column = pane_sub(p, 0, x, p->height, 1);
+		const float values[] = {plot->values[x], plot->values[x]};
+		enum style_role role = graph == MEMORY ? STYLE_BAR : STYLE_SPARK;
+
+		pane_graph_part(&column, style, plot->is_partial[x] ? STYLE_DIM : role, values, 2,
+				(float)(top * headroom), warning, p->height, 0);
+	}
+}
+
+/* Below the current figure: the peak, or where a level that is near its peak has risen from. */
+static void draw_range(const struct pane *p, enum graph graph, enum series_unit unit,
+		       const struct plot *plot)
+{
+	bool is_level = graph == MEMORY || graph == CLIENTS;
+	bool is_high = is_level && plot->last >= NEAR_SHARE * plot->peak;
+	char text[UNITS_BYTES];
+
+	if (plot->peak < graphs[graph].least_top / 2 ||
+	    (is_high && plot->first >= NEAR_SHARE * plot->peak))
+		return;
+	pane_text(p, 1, 1, -1, STYLE_DIM, is_high ? "from" : "peak");
+	pane_text_right(p, 1, 6, LABEL_COLUMNS - 7, STYLE_DIM,
+			series_value_text(unit, is_high ? plot->first : plot->peak, text));
+}
+
+static void draw_graph(const struct trends *t, const struct view_context *c, const struct pane *p,
+		       enum graph graph, const struct trends_axis *axis)
+{
+	const struct pane area = pane_sub(p, 0, LABEL_COLUMNS, p->height, axis->columns);
+	enum series_unit unit = graph == MEMORY && t->has_limit ? UNIT_PERCENT : graphs[graph].unit;
+	struct plot plot = {.least = -1, .peak = -1};
+
+	for (int x = 0; x < axis->columns; x++)
+		plot_column(t, graph, axis, x, &plot);
+	pane_text(p, 0, 0, -1, STYLE_TEXT, graphs[graph].label);
+	pane_text_right(p, 0, 7, LABEL_COLUMNS - 8, STYLE_STRONG, t->figures[graph]);
+	if (p->height > 1)
+		draw_range(p, graph, unit, &plot);
+	draw_plot(&area, c, graph, &plot, top_of(graph, unit, &plot));
+}
+
+/* Each graph gets one row, as far as there are rows. Of the others, traffic gets the most. */
+static void share_rows(int height, int rows[static GRAPHS])
+{
+	static const enum graph turns[] = {OPS, OPS, CLIENTS, MEMORY, OPS, LAG, REPLY};
+
+	for (enum graph graph = 0; graph < GRAPHS; graph++)
+		rows[graph] = (int)graph < height;
+	for (int i = 0; i < height - GRAPHS; i++)
+		rows[turns[(size_t)i % (sizeof(turns) / sizeof(turns[0]))]]++;
+}
+
+/* Returns the number of cells from the first value on. */
+static int watched_cells(const struct trends *t)
+{
+	int first = 0;
+
+	while (first < CELLS && t->cells[first].reporting == 0)
+		first++;
+	return CELLS - first;
+}
+
+static void trends_draw(struct view *v, const struct view_context *c, const struct pane *p,
+			bool focused)
+{
+	const struct trends *t = trends_of(v);
+	const struct pane in = view_frame(v, p, "", focused);
+	int columns = min_int(in.width - LABEL_COLUMNS, TRENDS_COLUMNS_MAX);
+	int gap = in.height >= SPACED_ROWS, rows[GRAPHS], y = 0;
+
+	if (t->deployment_id == 0 || columns < 1 || in.y == p->y)
+		return;
+	const struct trends_axis axis = trends_axis_for(t->last_cell, watched_cells(t), columns);
+	const struct pane marked = pane_sub(p, 0, 1 + LABEL_COLUMNS, p->height, columns);
+
+	trends_axis_draw(&marked, c, &axis, &t->outages);
+	share_rows(in.height - gap * (GRAPHS - 1), rows);
+	for (enum graph graph = 0; graph < GRAPHS && rows[graph] > 0; graph++) {
+		const struct pane band = pane_sub(&in, y, 0, rows[graph], in.width);
+
+		draw_graph(t, c, &band, graph, &axis);
+		y += rows[graph] + gap;
+	}
+}
+
+const struct view_ops trends_view = {
+    .name = "trends",
+    .title = "Trends",
+    .topics = TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
+    .state_size = sizeof(struct trends),
+    .done = trends_done,
+    .rebuild = trends_rebuild,
+    .draw = trends_draw,
+    .act = view_zoom_on_enter,
+};

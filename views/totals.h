@@ -1,0 +1,62 @@
+/*
+ * The figures of a whole deployment, now and over time. They come from the masters, because a
+ * replica repeats its master's keys and writes. They judge nothing.
+ */
+#ifndef VIEWS_TOTALS_H
+#define VIEWS_TOTALS_H
+
+#include "model/series.h"
+#include "views/view.h"
+
+/* A figure is FACT_UNKNOWN, or NULL, if no master reports it. */
+struct totals {
+	size_t masters, reporting; /* with fewer that report, the sums are lower bounds */
+	int64_t ops, clients, keys, memory_bytes;
+	double hit_percent;         /* negative: no master has served a read lately */
+	const struct node *fullest; /* of the masters that have a maxmemory */
+	const struct node *busiest, *slowest;
+	double traffic_scale; /* the top of all servers' sparklines, so that they can be compared */
+};
+
+struct totals totals_now(const struct view_context *c);
+/* Returns the sign before a sum: ">" if it lacks a master, else "". */
+const char *totals_bound(const struct totals *t);
+/* Returns n's used memory in percent of its maxmemory; negative: it has none. n may be NULL. */
+double totals_memory_percent(const struct node *n);
+/* True if a master with this traffic has several times the average of the other masters. */
+bool totals_stands_out(const struct totals *t, int64_t ops);
+
+enum total_line {
+	TOTAL_OPS,
+	TOTAL_REPLY, /* of the slowest master */
+	TOTAL_LAG,   /* of the replica that is furthest behind */
+	TOTAL_SHARE, /* of the fullest master, in percent of today's maxmemory */
+	TOTAL_MEMORY,
+	TOTAL_CLIENTS,
+	TOTAL_LINES
+};
+
+struct total_cell {
+	float values[TOTAL_LINES]; /* NAN: unknown */
+	uint32_t reporting;        /* masters */
+};
+
+/* The number of the newest complete cell. Cell n covers the SERIES_STEP_MS before n times that. */
+int64_t totals_last_cell(const struct view_context *c);
+/*
+ * Fills the last `count` complete cells, oldest first; at most SERIES_CELLS - 1. Each cell is made
+ * of the servers that were masters at its time.
+ */
+void totals_read(const struct view_context *c, struct total_cell *cells, int count);
+/* The same cells of one server. */
+void totals_read_node(const struct view_context *c, const struct node *n, enum series_id id,
+		      float *values, int count);
+/* Rounds up to one of a few values in each power of ten, so that a scale rarely changes. */
+double totals_round_scale(double most);
+
+static inline double larger(double a, double b)
+{
+	return a > b ? a : b;
+}
+
+#endif
