@@ -263,8 +263,7 @@ static const struct doctor_rule rules[] = {
      .topic = FINDING_PRESENT,
      .what = "slots without an owner",
      .why = "By default the whole cluster refuses all keys then.",
-     .advice = "start masters that are down first, or their keys can be lost; then see "
-	       "\"Slots without an owner\" in the runbook",
+     .advice = "follow the plan, or see \"Slots without an owner\" in the runbook",
      .source = "cluster_legacy.c:clusterUpdateState",
      .of_all = slots_uncovered},
     {.id = "versions-far-apart",
