@@ -191,29 +191,43 @@ static void old_id_is_forgotten_after_its_replacement_has_joined(void **state)
 	world_end(&w);
 }
 
-/* The reset empties the replica, but its snapshot has the keys of a former shard. */
+#define SAVES "aof_enabled:0\r\nuptime_in_seconds:900\r\nrdb_saves:1\r\nrdb_last_save_time:5\r\n"
+
+/* Its master also has a warning, so that the planner looks at the shard. */
+static void shard_has_keys(struct world *w)
+{
+	infof(w, id_at(w, 7003),
+	      INFO_HEAD "role:master\r\nmaster_replid:" CID3 "\r\nmaster_repl_offset:900\r\n"
+			"repl_backlog_active:1\r\nused_memory:95\r\nmaxmemory:100\r\n"
+			"maxmemory_policy:noeviction\r\n" SAVES "db0:keys=50,expires=0\r\n",
+	      "cluster", 7003);
+}
+
+/* The reset empties the replica, but its snapshot has keys, and redoubt sees the stop first. */
 static void removed_node_gets_no_backup(void **state)
 {
 	struct world w = cluster_world();
 	uint32_t id = id_at(&w, 7006);
 
 	(void)state;
+	shard_has_keys(&w);
 	infof(&w, id,
-	      INFO_HEAD
-	      "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:7003\r\n" INFO_LINKED
-	      "master_replid:" CID3 "\r\nslave_repl_offset:900\r\ncluster_connections:10\r\n"
-	      "aof_enabled:0\r\nrdb_changes_since_last_save:0\r\ndb0:keys=50,expires=0\r\n",
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:7003\r\n" INFO_LINKED
+			"master_replid:" CID3 "\r\nslave_repl_offset:900\r\n"
+			"cluster_connections:10\r\nrdb_changes_since_last_save:0\r\n" SAVES
+			"db0:keys=50,expires=0\r\n",
 	      "cluster", 7006);
-	tick(&w, 1000);
+	tick(&w, 20000);
+	all_report_nodes(&w, "");
 	infof(&w, id,
-	      INFO_HEAD
-	      "role:master\r\nmaster_replid:" CID6 "\r\nmaster_replid2:" CID3
-	      "\r\nsecond_repl_offset:901\r\nmaster_repl_offset:950\r\n"
-	      "cluster_connections:0\r\naof_enabled:0\r\nrdb_changes_since_last_save:50\r\n",
+	      INFO_HEAD "role:master\r\nmaster_replid:" CID6 "\r\nmaster_replid2:" CID3
+			"\r\nsecond_repl_offset:901\r\nmaster_repl_offset:950\r\n"
+			"cluster_connections:0\r\nrdb_changes_since_last_save:50\r\n" SAVES,
 	      "cluster", 7006);
 	link_refused(&w, 7006);
-	for (int second = 0; second < 6; second++) {
-		tick(&w, 1000);
+	for (int poll = 0; poll < 30; poll++) {
+		tick(&w, 200);
+		shard_has_keys(&w);
 		all_report_nodes(&w, NULL);
 		assert_lacks(printed_plan(&w), "back up");
 		assert_lacks(printed_plan(&w), "start 127.0.0.1:7006");
