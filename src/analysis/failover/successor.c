@@ -404,7 +404,7 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 				      : "our user may not read its min-replicas-to-write",
 			    count);
 	if (is_known ? left < wanted : left == 0)
-		report_refused_writes(m, g, out, "lower min-replicas-to-write, or start replicas",
+		report_refused_writes(m, g, out, "start or add replicas",
 				      why);
 	else if (!is_known)
 		report_unknown_setting(n, out, "its min-replicas-to-write is being read", why);
