@@ -89,6 +89,18 @@ static void answers_cell(const struct node *n, const struct view_context *c, str
 			 units_age(c->now_ms > heard_ms ? c->now_ms - heard_ms : 0, age));
 }
 
+static void vote_cell(const struct model *m, const struct group *g, const struct sentinel_view *v, struct agree_cell *out)
+{
+	struct agreement_cell cell;
+	char leader[ENDPOINT_TEXT_BYTES];
+	int64_t epoch;
+
+	agreement_cell(m, g, v, AGREE_VOTE, &cell);
+	if (cell.known && agreement_vote(m, g, v, leader, &epoch) && leader[0])
+		text_format(cell.text, sizeof(cell.text), "%s in epoch %lld", leader, (long long)epoch);
+	cell_take(out, &cell, false);
+}
+
 /* The Sentinels take turns to be asked, so their replies differ in age. */
 static void ckquorum_cell(const struct sentinel_view *v, bool lacks_votes, int64_t now_ms, struct agree_cell *out)
 {
@@ -134,6 +146,9 @@ static void sentinel_cell(const struct agree_view *t, const struct view_context 
 		break;
 	case SENTINEL_CKQUORUM:
 		ckquorum_cell(v, group_lacks_votes(c->model, g), c->now_ms, out);
+		break;
+	case AGREE_VOTE:
+		vote_cell(c->model, g, v, out);
 		break;
 	default:
 		agreement_cell(c->model, g, v, (enum agreement_field)field, &cell);
@@ -409,7 +424,9 @@ static void draw_cell(const struct pane *p, int y, int x, int width, const struc
 	if (!cell->dissents || cell->since_ms == 0)
 		return;
 	units_age(c->now_ms > cell->since_ms ? c->now_ms - cell->since_ms : 0, age);
-	if (x + 1 + text_width(age) <= end)
+	if (x + text_width(" for ") + text_width(age) <= end)
+		pane_textf(p, y, x, -1, STYLE_DIM, " for %s", age);
+	else if (x + 1 + text_width(age) <= end)
 		pane_text(p, y, x + 1, -1, STYLE_DIM, age);
 }
 

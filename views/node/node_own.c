@@ -148,7 +148,7 @@ static void add_memory(struct node_facts *f, const struct view_context *c, const
 	else
 		facts_add(f, "maxmemory", facts_own_role(f), "%s",
 			  i->maxmemory_bytes == 0 ? "none" : "?");
-	facts_add(f, "evicted", facts_own_role(f), "%s keys", units_exact(i->evicted_keys, a));
+	facts_add(f, "evicted", facts_own_role(f), "%s key%s", units_exact(i->evicted_keys, a), i->evicted_keys == 1 ? "" : "s");
 }
 
 static const char *count_text(const struct node_facts *f, int64_t value, char out[UNITS_BYTES])

@@ -148,8 +148,8 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (n == NULL || n->deployment_id != a->on.deployment_id || n->info_at_ms == 0)
 		return;
 	const struct info_facts *f = &n->info;
-	sheet_line_add(&a->sheet, HEALTH_OK, "to be saved", "%s keys, %s in memory, %s changes since the last save",
-		       units_count(f->keys, keys), units_bytes(f->used_memory_bytes, used),
+	sheet_line_add(&a->sheet, HEALTH_OK, "to be saved", "%s key%s, %s in memory, %s changes since the last save",
+		       units_count(f->keys, keys), f->keys == 1 ? "" : "s", units_bytes(f->used_memory_bytes, used),
 		       units_count(f->rdb_changes_since_last_save, changes));
 	bool failed = f->rdb_last_bgsave_status[0] != '\0' && strcmp(f->rdb_last_bgsave_status, "ok") != 0;
 	sheet_line_add(&a->sheet, failed ? HEALTH_CRITICAL : HEALTH_OK, "last save", "status %s%s",

@@ -90,8 +90,8 @@ static void describe_data(struct action *a, const struct node *n, const struct n
 
 	endpoint_format(&master->addr, addr);
 	sheet_line_add(&a->sheet, HEALTH_OK, "after it", "it is a replica of %s", addr);
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "keys",
-		       "its %s keys are replaced by the %s of %s", units_count(n->info.keys, own),
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "keys", "its %s %s replaced by the %s of %s",
+		       units_count(n->info.keys, own), n->info.keys == 1 ? "key is" : "keys are",
 		       units_count(master->info.keys, master_keys), addr);
 	if (!rdb_can_load(n, master))
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "versions",

@@ -128,8 +128,8 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		describe_donor(a, &s);
 	}
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "full resync",
-		       "it drops its data and copies %s keys (%s in memory) from %s",
-		       units_count(master->info.keys, keys),
+		       "it drops its data and copies %s key%s (%s in memory) from %s",
+		       units_count(master->info.keys, keys), master->info.keys == 1 ? "" : "s",
 		       units_bytes(master->info.used_memory_bytes, size), addr);
 	if (s.same_host)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "same host",

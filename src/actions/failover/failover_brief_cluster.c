@@ -16,7 +16,8 @@ static void keys_text(const struct model *m, const struct group *g, const struct
 {
 	int64_t master_keys = manual_failover_master_keys(m, g);
 	char text[UNITS_BYTES];
-	text_append(out, size, "the candidate has %s keys", failover_exact(n->info.keys, text));
+	text_append(out, size, "the candidate has %s key%s", failover_exact(n->info.keys, text),
+		    n->info.keys == 1 ? "" : "s");
 	/* Omit the master's key count if it is lower, because it may only be out of date. */
 	if (master_keys != FACT_UNKNOWN && master_keys < n->info.keys)
 		return;
@@ -88,8 +89,9 @@ static void add_data_line(struct action *a, const struct model *m, const struct 
 	const struct node *other = ranking_candidate(m, g, RANK_FOR_RECOVERY);
 	if (other && other != n && !manual_failover_replica_is_empty(m, g, other))
 		sheet_line_add(
-		    &a->sheet, HEALTH_CRITICAL, "EMPTY", "%s has %s keys: select that one instead",
-		    endpoint_format(&other->addr, addr), failover_exact(other->info.keys, keys));
+		    &a->sheet, HEALTH_CRITICAL, "EMPTY", "%s has %s key%s: select that one instead",
+		    endpoint_format(&other->addr, addr), failover_exact(other->info.keys, keys),
+		    other->info.keys == 1 ? "" : "s");
 	else
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "EMPTY",
 			       "ALL KEYS of this shard will be gone: start its master if you can");

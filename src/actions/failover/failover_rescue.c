@@ -36,9 +36,9 @@ void failover_brief_rescue(struct action *a, const struct model *m, const struct
 	if (!data_loss_node_has_keys(m, g, replica))
 		replica = model_node(m, loss->holder_id);
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "be quick",
-		       "%s still has %lld keys, its master %lld: it copies that within seconds",
+		       "%s still has %lld key%s, its master %lld: it copies that within seconds",
 		       endpoint_format(&replica->addr, addr), (long long)replica->info.keys,
-		       (long long)loss->now);
+		       replica->info.keys == 1 ? "" : "s", (long long)loss->now);
 	if (master)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost", "writes to %s in the last %s",
 				 endpoint_format(&master->addr, addr),
