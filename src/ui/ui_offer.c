@@ -166,13 +166,16 @@ static void find_command_fits(const struct model *m, struct offer *offer,
 }
 
 /*
- * A cursor can rest on a group, a filter or another screen can put it there, and with one master
- * the context always has the group. None of that is a wish to change all of its servers.
+ * A group is selected if the topology highlights its row. A filter or another screen can also put a
+ * cursor there, and with one master the context always has the group; that selects nothing.
  */
 static bool is_chosen(struct ui *ui, const struct action_context *on)
 {
+	const struct view *v = ui_focused_view(ui);
 	struct selection s;
 
+	if (v->ops == &topology_view && v->filter[0] == '\0')
+		return ui_selected(ui).group_id != 0 || on->node_id != 0;
 	if (!ui_is_selected_by_hand(ui))
 		return false;
 	if (on->node_id != 0)

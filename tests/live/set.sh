@@ -92,11 +92,11 @@ equal "the others are not" "100 100 0" "$(values replica-priority "$M" "$R1" "$R
 leave_sheet
 
 type_line 'set appendfsync always'
-check "a cursor that only rests on the group does not widen a command" wait_screen 'Choose a server for appendfsync'
+check "the highlighted group is selected from the start" wait_dialog "servers .*$M run .*CONFIG SET appendfsync always"
 leave_sheet
 screen_keys / && screen_keys -l "$R2" && screen_keys Enter
 type_line 'set appendfsync everysec'
-check "nor does a filter for one server" wait_screen 'Choose a server for appendfsync'
+check "a filter for one server does not widen a command" wait_screen 'Choose a server for appendfsync'
 leave_sheet
 screen_keys Escape
 screen_keys End Home
