@@ -9,6 +9,8 @@
 #include "analysis/state/group_state.h"
 
 #define LINES_MAX 20000 /* of servers that list without end */
+#define PROOFS_MAX 8    /* of more shards, only the selected one shows its conditions */
+#define LABEL_COLUMNS 11
 
 static size_t store(struct agree_view *t, const char *text, size_t len)
 {
@@ -102,6 +104,22 @@ void agree_text_add(struct agree_view *t, enum agree_about about, uint32_t group
 	buf_free(&whole);
 }
 
+void agree_labelled_add(struct agree_view *t, enum agree_about about, const struct group *g, enum health health,
+			const char *label, const char *text)
+{
+	size_t first = t->count;
+	char line[2 * SENTENCE_BYTES];
+
+	/* The text wraps in its own column, and the label is put before its first line. */
+	agree_text_add(t, about, g->id, g->master_id, health == HEALTH_OK ? STYLE_TEXT : health_style(health),
+		       (int)health_glyph(health), 2 + LABEL_COLUMNS, "%s", text);
+	if (t->count == first)
+		return;
+	text_format(line, sizeof(line), "%-*s%s", LABEL_COLUMNS, label, buf_str(&t->texts) + t->lines[first].text);
+	t->lines[first].text = store(t, line, strlen(line));
+	t->lines[first].indent = 2;
+}
+
 /* --- a master ------------------------------------------------------------------------------ */
 
 static uint32_t open_group(const struct agree_view *t)
@@ -110,6 +128,11 @@ static uint32_t open_group(const struct agree_view *t)
 		if (t->groups[i] == t->opened)
 			return t->opened;
 	return t->all_closed && t->group_count > 1 ? 0 : t->group_count ? t->groups[0] : 0;
+}
+
+bool agree_shows_proof(const struct agree_view *t, uint32_t group_id)
+{
+	return t->table.kind == KIND_CLUSTER && (t->group_count <= PROOFS_MAX || group_id == open_group(t));
 }
 
 void agree_fill_heading(struct agree_view *t, const struct view_context *c, struct agree_line *line)
@@ -141,7 +164,7 @@ void agree_fill_heading(struct agree_view *t, const struct view_context *c, stru
 		    a.split_brain && !agree_awaits_demotion(c, g, &a) ? "SPLIT BRAIN: " : "",
 		    a.split_brain ? a.text
 		    : open	       ? verdict.text[0] ? verdict.text : "ok"
-				  : r->text);
+		    : agree_shows_proof(t, g->id) ? readiness_heading(r) : r->text);
 	view_use_names(c, text, sizeof(text));
 	line->text = store(t, text, strlen(text));
 }
@@ -219,7 +242,7 @@ void agree_make_lines(struct agree_view *t, const struct view_context *c)
 	} else if (d && d->kind == KIND_CLUSTER) {
 		agree_cluster_add(t, c, d);
 		agree_table_add(t, c, d, NULL);
-		agree_shards_add(t, d);
+		agree_shards_add(t, c, d);
 	} else {
 		for (size_t i = 0; d && i < t->group_count; i++) {
 			const struct group *g = model_group(c->model, t->groups[i]);

@@ -79,6 +79,11 @@ struct agree_line *agree_line_add(struct agree_view *t, enum agree_kind kind, en
 void agree_text_add(struct agree_view *t, enum agree_about about, uint32_t group_id, uint32_t node_id,
 		    enum style_role style, int glyph, int indent, const char *fmt, ...)
     __attribute__((format(printf, 8, 9)));
+/* Adds a line with the mark of a health, a label, and a text in its own column. */
+void agree_labelled_add(struct agree_view *t, enum agree_about about, const struct group *g, enum health health,
+			const char *label, const char *text);
+/* True if that shard's conditions are listed below its heading. */
+bool agree_shows_proof(const struct agree_view *t, uint32_t group_id);
 
 /* agreement_verdicts.c: the parts of one master's text. */
 /* True if the second master is idle, and the Sentinels are about to demote it. */
@@ -89,7 +94,7 @@ void agree_ghosts_add(struct agree_view *t, const struct view_context *c, const 
 void agree_cluster_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
 /* agreement_cluster_nodes.c */
 void agree_doubts_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
-void agree_shards_add(struct agree_view *t, const struct deployment *d);
+void agree_shards_add(struct agree_view *t, const struct view_context *c, const struct deployment *d);
 
 /* agreement_word.c: everything that one Sentinel says of one master. */
 void agree_word_add(struct agree_view *t, const struct view_context *c, const struct group *g,

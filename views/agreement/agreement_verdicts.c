@@ -83,13 +83,20 @@ static void split_add(struct agree_view *t, const struct view_context *c, const 
 
 /* --- can it fail over, and to whom --------------------------------------------------------- */
 
-/* A line in the colour and with the mark of a health. */
-static void judged_add(struct agree_view *t, const struct group *g, enum health h, int indent, const char *text)
+/* has_split: that the Sentinels disagree is said above already. */
+static void proof_add(struct agree_view *t, const struct group *g, const struct readiness *r, bool has_split)
 {
-	agree_text_add(t, ABOUT_READINESS, g->id, g->master_id, health_style(h), (int)health_glyph(h), indent, "%s", text);
+	struct proof_line lines[PROOF_LINES_MAX];
+	size_t count = readiness_list(r, lines);
+
+	for (const struct proof_line *line = lines; line < lines + count; line++) {
+		enum health h = ready_health(line->state);
+
+		agree_labelled_add(t, ABOUT_READINESS, g, h, line->name,
+				   has_split && line->kind == PROBLEM_DISAGREEMENT ? "there are two masters" : line->text);
+	}
 }
 
-/* has_split: that the Sentinels disagree is said above already. */
 static void readiness_add(struct agree_view *t, const struct view_context *c, const struct group *g,
 			  bool has_split)
 {
@@ -97,12 +104,9 @@ static void readiness_add(struct agree_view *t, const struct view_context *c, co
 	const struct readiness *r = &failover.readiness;
 
 	group_failover_outlook(c->model, g, c->now_ms, &failover);
-	readiness_add_manual_choice(c->model, g, c->now_ms, &failover.readiness);
-	judged_add(t, g, readiness_health(r), 0,
-		   has_split && readiness_lead_is(r, PROBLEM_DISAGREEMENT) ? ready_words(r) : r->text);
-	for (size_t i = 0; i < r->reason_count; i++)
-		if (i != r->lead && !(has_split && r->reasons[i].problem.kind == PROBLEM_DISAGREEMENT))
-			judged_add(t, g, ready_health(r->reasons[i].verdict), 2, r->reasons[i].text);
+	agree_text_add(t, ABOUT_READINESS, g->id, g->master_id, health_style(readiness_health(r)),
+		       (int)health_glyph(readiness_health(r)), 0, "%s", readiness_heading(r));
+	proof_add(t, g, r, has_split);
 }
 
 static void at_risk(const struct forecast *f, char *out, size_t size)
@@ -480,10 +484,18 @@ void agree_cluster_add(struct agree_view *t, const struct view_context *c, const
 	agree_doubts_add(t, c, d);
 }
 
-void agree_shards_add(struct agree_view *t, const struct deployment *d)
+void agree_shards_add(struct agree_view *t, const struct view_context *c, const struct deployment *d)
 {
+	struct failover_state failover;
+
 	agree_text_add(t, ABOUT_SHARDS, 0, 0, STYLE_TITLE, -1, 0, "Can each shard fail over?");
-	for (size_t i = 0; i < d->group_count; i++)
-		agree_line_add(t, AGREE_LINE_HEADING, ABOUT_SHARDS, d->groups[i]->id,
-			       d->groups[i]->master_id);
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+
+		agree_line_add(t, AGREE_LINE_HEADING, ABOUT_SHARDS, g->id, g->master_id);
+		if (!agree_shows_proof(t, g->id))
+			continue;
+		group_failover_outlook(c->model, g, c->now_ms, &failover);
+		proof_add(t, g, &failover.readiness, false);
+	}
 }

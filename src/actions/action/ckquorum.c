@@ -166,7 +166,8 @@ static void add_proof(struct sheet *s, const struct model *m, const struct group
 	size_t count = readiness_list(r, lines);
 
 	if (s->line_count < 2) /* else the verdict has said that there is no failover */
-		sheet_line_add(s, readiness_health(r), "", "%s: %s.", g->name, ready_words(r));
+		sheet_line_add(s, readiness_health(r), "", "%s: %s.", g->name,
+			       readiness_heading(r));
 	for (size_t i = 0; i < count; i++)
 		sheet_line_add(s, ready_health(lines[i].state),
 			       lines[i].name[0] ? lines[i].name : " ", "%s", lines[i].text);

@@ -43,7 +43,8 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 		const struct readiness_reason *why = &r->reasons[i];
 		if (i == r->lead)
 			continue;
-		if (is_outage && !hinders_manual_failover(why->problem.kind))
+		bool is_minor = why->problem.kind == PROBLEM_UNPROVEN && why->condition >= CONDITION_DATA;
+		if (is_minor || (is_outage && !hinders_manual_failover(why->problem.kind)))
 			sheet_detail_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 		else
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);

@@ -72,7 +72,8 @@ static bool loses_keys(const char *before, const char *after)
 	char word[SETTING_VALUE_BYTES];
 
 	while (!has_rule(after, "~*") && next_rule(&before, word))
-		if ((word[0] == '~' || strncmp(word, "%W", 2) == 0) && !has_rule(after, word))
+		if ((word[0] == '~' || (word[0] == '%' && word[1] == 'W')) &&
+		    !has_rule(after, word))
 			return true;
 	return false;
 }

@@ -68,6 +68,8 @@ struct proof_line {
 };
 /* Lists each condition with its evidence or its reasons, and then the other reasons. Returns the count. */
 size_t readiness_list(const struct readiness *r, struct proof_line out[static PROOF_LINES_MAX]);
+/* The verdict above that list, with the phase of a running failover. */
+const char *readiness_heading(const struct readiness *r);
 const char *condition_name(enum condition_id id);
 
 #endif

@@ -12,6 +12,11 @@ const char *condition_name(enum condition_id id)
 	return names[id];
 }
 
+const char *readiness_heading(const struct readiness *r)
+{
+	return r->running ? r->text : ready_words(r);
+}
+
 /* Appends the reasons of one condition, the worst first. Returns the new count. */
 static size_t add_reasons(const struct readiness *r, enum condition_id id, struct proof_line *out,
 			  size_t count)
@@ -20,7 +25,8 @@ static size_t add_reasons(const struct readiness *r, enum condition_id id, struc
 		for (size_t i = 0; i < r->reason_count; i++) {
 			const struct readiness_reason *why = &r->reasons[i];
 
-			if (why->condition == id && why->verdict == (enum ready)state)
+			if (why->condition == id && why->verdict == (enum ready)state &&
+			    why->problem.kind != PROBLEM_FAILOVER_RUNS)
 				out[count++] = (struct proof_line){"", why->verdict,
 								   why->problem.kind, why->text};
 		}

@@ -10,6 +10,7 @@
 #include "analysis/state/transition.h"
 #include "base/text.h"
 #include "model/cluster/cluster_state.h"
+#include "model/node_settings.h"
 #include "model/sentinel/agreement.h"
 
 /* redoubt is a client too. What the whole group denies it says nothing about one server. */
@@ -90,19 +91,19 @@ static void state_evidence(struct readiness_ctx *w, const struct node *n, const 
 	bool is_known;
 	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known);
 	const char *plural = s->replicas_left == 1 ? "" : "s";
+	const char *acl = node_settings_of(n)->acl_rules ? "" : " (ACL assumed)";
 
 	if (n->info_at_ms == 0)
 		readiness_prove(w, "it has the default settings (assumed)");
 	else if (n->info.good_replicas == FACT_UNKNOWN)
-		readiness_prove(w, "its memory and disk allow writes, and it needs no replica");
+		readiness_prove(w, "its memory, disk and settings allow writes%s", acl);
 	else if (is_known)
-		readiness_prove(w, "it would have %lld replica%s; min-replicas-to-write is %lld",
-				(long long)s->replicas_left, plural, (long long)wanted);
+		readiness_prove(w, "it would have %lld replica%s; min-replicas-to-write is %lld%s",
+				(long long)s->replicas_left, plural, (long long)wanted, acl);
 	else
-		readiness_prove(w,
-				"it would have %lld replica%s, enough for min-replicas-to-write "
-				"(assumed)",
-				(long long)s->replicas_left, plural);
+		readiness_prove(
+		    w, "it would have %lld replica%s, enough for min-replicas-to-write (assumed)",
+		    (long long)s->replicas_left, plural);
 }
 
 void prove_writes(struct readiness_ctx *w)

@@ -65,7 +65,7 @@ static void all_conditions_are_met(void **state)
 			 "3 of 3 Sentinels reach each other");
 	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES, "21002 is known and reached");
 	assert_condition(&w, 21001, CONDITION_DATA, READY_YES, "21002 is in sync");
-	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "it needs no replica");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "allow writes (ACL assumed)");
 	world_end(&w);
 }
 

@@ -52,7 +52,9 @@ static void test_all_agree(void **state)
 
 	(void)state;
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
-	assert_has(text, "failover ok: 3 of 3 Sentinels up, 2 needed, candidate 10.0.0.3");
+	assert_has(text, "failover ok");
+	assert_has(text, "voters     3 of 3 Sentinels reach each other; 2 are needed");
+	assert_has(text, "candidate  10.0.0.3 is known");
 	assert_has(text, "next: 10.0.0.3, lowest priority: 50");
 	assert_has(text, "all 3 Sentinels agree");
 	assert_has(line_with(text, "master  "), "10.0.0.1");
@@ -238,7 +240,8 @@ static void test_silent_ones_are_old(void **state)
 	w.now += 12000;
 	model_tick(w.m, w.now, WALL);
 	text = draw_fresh(&agreement_view, &w, "", 24, 80);
-	assert_has(text, "NO automatic failover: 1 of 3 Sentinels");
+	assert_has(text, "NO automatic failover");
+	assert_has(text, "voters     1 of 3 Sentinels up, 2 needed");
 	assert_has(text, "10.0.0.9:26380 is silent, its last answer is");
 	assert_has(text, "1 of 3 Sentinels up");
 	free(text);
@@ -298,7 +301,7 @@ static void test_a_sentinels_whole_word(void **state)
 
 	(void)state;
 	free(draw_view(v, &c, 24, 80, false));
-	keys(v, &c, CMD_DOWN, 6); /* into the table, whose columns are Sentinels here */
+	keys(v, &c, CMD_DOWN, 10); /* into the table, whose columns are Sentinels here */
 	keys(v, &c, CMD_RIGHT, 1);
 	v->ops->selection(v, &s);
 	assert_int_equal(s.node_id, id_of(&w, "10.0.0.9", 26380));
