@@ -127,7 +127,7 @@ for size in 80x24 200x60; do
 	check "$size: no slots without a cluster" screen_lacks '┌ Slots'
 done
 
-check "200x60: lag in seconds" wait_screen "│.*\b$R2 .* <?[0-9.]+ s +[0-9.]+ k?B" 30
+check "200x60: lag in seconds" wait_screen "│.*\b$R2 .* [0-9.]+ k?B[^ ]* +<?[0-9.]+ s" 30
 
 # --- the crash of the master, at 200x60 ----------------------------------------------------------------
 

@@ -254,6 +254,7 @@ UNIT_TESTS += \
 	tests/unit/ui/test_ui_line \
 	tests/unit/views/agreement/test_agreement_view \
 	tests/unit/views/dashboard/test_dashboard \
+	tests/unit/views/dashboard/test_trends \
 	tests/unit/views/events/test_events_noise \
 	tests/unit/views/events/test_events_view \
 	tests/unit/views/failovers/test_failovers_view \
