@@ -18,11 +18,25 @@ void meter_draw(const struct pane *cell, double share, enum style_role style)
 	meter_draw_marks(cell, share, style, screen_is_ascii(cell->screen) ? "#" : "■");
 }
 
+/* An ASCII graph has only three levels in a row. */
+static void draw_ascii(const struct pane *cell, const float *values, double top)
+{
+	double wide[SPARKLINE_MAX];
+
+	for (int i = 0; i < cell->width; i++)
+		wide[i] = (double)values[i];
+	pane_spark(cell, 0, 0, cell->width, wide, cell->width, top);
+}
+
 /* The highest block is left out, so that the sparklines of adjacent rows do not merge. */
 void sparkline_draw(const struct pane *cell, const float *values, double top)
 {
 	double most = (double)graph_max(values, (size_t)cell->width);
 
-	pane_graph_part(cell, GRAPH_BLOCK, STYLE_SPARK, values, (size_t)cell->width,
-			(float)((most > top ? most : top) * 8 / 7), 0, 1, 0);
+	top = most > top ? most : top;
+	if (screen_is_ascii(cell->screen))
+		draw_ascii(cell, values, top);
+	else
+		pane_graph_part(cell, GRAPH_BLOCK, STYLE_SPARK, values, (size_t)cell->width,
+				(float)(top * 8 / 7), 0, 1, 0);
 }

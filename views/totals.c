@@ -9,7 +9,6 @@
 #define READS_RECENT_MS   10000
 #define STANDS_OUT_FACTOR 3
 #define STANDS_OUT_OPS    100 /* less may be only the traffic of Sentinels and monitoring */
-#define TRAFFIC_SCALE_MIN 20
 
 /* --- now ------------------------------------------------------------------------------------- */
 

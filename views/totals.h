@@ -8,6 +8,8 @@
 #include "model/series.h"
 #include "views/view.h"
 
+#define TRAFFIC_SCALE_MIN 50 /* ops/s: the traffic of Sentinels and monitoring stays flat */
+
 /* A figure is FACT_UNKNOWN, or NULL, if no master reports it. */
 struct totals {
 	size_t masters, reporting; /* with fewer that report, the sums are lower bounds */

@@ -122,7 +122,7 @@ for size in 80x24 200x60; do
 	check "$size: both replicas" eval 'wait_screen "$(row "$R1" replica)" 30 && wait_screen "$(row "$R2" replica)" 30'
 	check "$size: the Sentinels answer" wait_screen 'Sentinels +3 of 3' 30
 	check "$size: it can fail over" wait_screen "$CAN_FAIL_OVER" 30
-	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' '··········' '┌ Events '
+	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' ' s ······' '┌ Events '
 	check "$size: lag in bytes" wait_screen "\b$R2 .*[0-9.]+ k?B" 30
 	check "$size: no slots without a cluster" screen_lacks '┌ Slots'
 done

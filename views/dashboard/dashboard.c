@@ -18,7 +18,7 @@
 #define TOPOLOGY_FIRST 7 /* rows for a master and three replicas, before any other pane */
 #define DETAILS_COLUMNS 100
 #define DETAILS_ROWS    23 /* of the dashboard, from which the details appear */
-#define DETAILS_MIN     7
+#define DETAILS_MIN     6 /* rows for four graphs */
 #define DETAILS_TALL    18 /* rows from which narrow details are stacked */
 #define WIDE_COLUMNS    150 /* from which the last failover stands beside the log */
 #define EVENTS_FIRST    6 /* rows for the four events of a failover */
@@ -96,9 +96,10 @@ static void share_rows(const struct plan *plan, struct rect area, int tight, int
 	    {TOPOLOGY, clamp(topology, PANE_MIN, TOPOLOGY_FIRST)},
 	    {EVENTS, PANE_MIN},
 	    {SLOTS, PANE_MIN},
+	    {NODE, DETAILS_MIN},
 	    {EVENTS, EVENTS_FIRST},
 	    {TOPOLOGY, clamp(tight, 0, area.height / 2)},
-	    {NODE, DETAILS_MIN},
+	    {NODE, DETAILS_MIN + 1},
 	    {SLOTS, clamp(slots, 0, PANE_MIN + 1)},
 	    {EVENTS, area.height / 6},
 	    {NODE, area.height / 3 + 1},

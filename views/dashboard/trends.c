@@ -32,7 +32,7 @@ static const struct {
 	double least_top; /* so that noise stays flat */
 	bool shows_peaks; /* a column has its highest value, not the average */
 } graphs[GRAPHS] = {
-    [OPS] = {"ops/s", TOTAL_OPS, UNIT_NUMBER, 20, false},
+    [OPS] = {"ops/s", TOTAL_OPS, UNIT_NUMBER, TRAFFIC_SCALE_MIN, false},
     [REPLY] = {"reply", TOTAL_REPLY, UNIT_MS, 50, true},
     [LAG] = {"lag", TOTAL_LAG, UNIT_SECONDS, 2, true},
     [MEMORY] = {"memory", TOTAL_MEMORY, UNIT_BYTES, 1, false},

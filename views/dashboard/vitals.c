@@ -79,8 +79,9 @@ static void put_traffic(struct row *r)
 		values[i] = cells[i].values[TOTAL_OPS];
 	r->x++;
 	const struct pane cell = take(r, count);
+	double peak = (double)graph_max(values, (size_t)count);
 
-	sparkline_draw(&cell, values, totals_round_scale((double)graph_max(values, (size_t)count)));
+	sparkline_draw(&cell, values, totals_round_scale(larger(peak, TRAFFIC_SCALE_MIN)));
 }
 
 static void put_memory(struct row *r)

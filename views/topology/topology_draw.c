@@ -251,7 +251,7 @@ static void draw_spare_bytes(const struct pane *p, int y, int from, const struct
 {
 	const struct pane cell = pane_sub(p, y, l->x[COL_DELAY] - BYTES_WIDTH + 1, 1, BYTES_WIDTH - 1);
 
-	if (l->width[COL_BYTES] == 0 && l->width[COL_DELAY] > 0 && row->lag.bytes > 0 &&
+	if (l->width[COL_BYTES] == 0 && l->width[COL_DELAY] > 0 && row->lag.bytes != FACT_UNKNOWN &&
 	    from <= l->x[COL_DELAY] - BYTES_WIDTH)
 		lag_draw_bytes(&cell, &row->lag);
 }

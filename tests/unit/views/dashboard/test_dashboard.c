@@ -220,6 +220,20 @@ static void test_after_a_failover(void **state)
 	desk_done(&d, &w);
 }
 
+/* Also above the timeline of a replay, and beside many servers. */
+static void test_four_graphs_from_100x30(void **state)
+{
+	struct world w = many_shards(30, "");
+	struct desk d = desk_for(&w);
+
+	(void)state;
+	for (int height = 23; height < 60; height++) {
+		desk_lay(&d, height, 100);
+		assert_true(rect_of(d.rects, d.count, TRENDS)->height >= 6);
+	}
+	desk_done(&d, &w);
+}
+
 static void test_wide_and_low(void **state)
 {
 	struct world w = shown_set();
@@ -314,6 +328,7 @@ int main(void)
 	    cmocka_unit_test(test_layout_of_large_tree),
 	    cmocka_unit_test(test_large_screen),
 	    cmocka_unit_test(test_after_a_failover),
+	    cmocka_unit_test(test_four_graphs_from_100x30),
 	    cmocka_unit_test(test_wide_and_low),
 	    cmocka_unit_test(test_tall_and_narrow),
 	    cmocka_unit_test(test_trouble_moves_no_pane),
