@@ -159,6 +159,8 @@ static void read_peer(struct newcomer *p, const struct model *m, const struct de
 	/* A node in a handshake has a temporary id. */
 	bool is_handshake = line->flags & CFLAG_HANDSHAKE;
 	bool is_reached = !is_handshake && line->link_connected;
+	/* A link counts as connected from the first attempt, even if a firewall drops it. */
+	bool has_answered = is_reached && line->ping_sent_ms == 0 && line->pong_recv_ms != 0;
 	const struct node *member = cluster_member_of_id(m, d, line->id);
 
 	p->peers.count++;
@@ -166,7 +168,7 @@ static void read_peer(struct newcomer *p, const struct model *m, const struct de
 					       endpoint_equal(&line->addr, &p->master)
 					 : member && !member->was_reset;
 	p->peers.has_replicas |= strcmp(line->master_id, p->peers.id) == 0;
-	p->peers.reached_voters += is_reached && member && newcomer_is_voter(d, member);
+	p->peers.reached_voters += has_answered && member && newcomer_is_voter(d, member);
 	p->peers.knows_master |= is_reached && strcmp(line->id, p->master_id) == 0;
 }
 

@@ -254,7 +254,16 @@ static void only_a_new_master_needs_the_functions(void **state)
 	world_end(&w);
 }
 
-static void answer_as_replica(struct world *w, struct action *a)
+#define PEER(id, port, times) id " " HOST ":" #port "@1" #port " master - " times " 1 connected\n"
+#define ANSWERED              "0 1700000000000"
+
+/* `times` are the ping-sent and pong-recv of the masters of the other shards. */
+#define PEERS(times)                                                                               \
+	PEER(CID1, 7001, ANSWERED)                                                                 \
+	PEER(CID2, 7002, times)                                                                    \
+	PEER(CID3, 7003, times) LINE_SLAVE(NEW_ID, 7009, "myself,", "", CID1, 1)
+
+static void answer_with_peers(struct world *w, struct action *a, const char *peers)
 {
 	char info[SENTENCE_BYTES];
 
@@ -262,10 +271,14 @@ static void answer_as_replica(struct world *w, struct action *a)
 		    "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:7001\r\n" INFO_LINKED
 		    "master_replid:%s\r\n",
 		    node_at(w, 7001)->info.replid);
-	answer_round(w, a, MASTERS("", "", "") LINE_SLAVE(NEW_ID, 7009, "myself,", "", CID1, 1),
-		     info);
+	answer_round(w, a, peers, info);
 	tick(w, 10);
 	a->kind->follow(a, w->m, w->now);
+}
+
+static void answer_as_replica(struct world *w, struct action *a)
+{
+	answer_with_peers(w, a, PEERS(ANSWERED));
 }
 
 /* Returns the action once the new replica's link is up. */
@@ -325,6 +338,28 @@ static void replica_is_done_when_most_masters_list_it(void **state)
 	world_end(&w);
 }
 
+/* Both sides learn of each other by gossip, and list a link that a firewall drops as connected. */
+static void masters_must_have_answered_the_newcomer(void **state)
+{
+	struct world w = cluster_world();
+	struct action *a = attach(&w);
+
+	(void)state;
+	for (size_t i = 0; i < 3; i++) {
+		cluster_nodes(&w, 7001, MASTERS("myself,", "", "") REPLICAS NEW_REPLICA);
+		cluster_nodes(&w, 7002, MASTERS("", "myself,", "") REPLICAS NEW_REPLICA);
+		cluster_nodes(&w, 7003, MASTERS("", "", "myself,") REPLICAS NEW_REPLICA);
+		answer_with_peers(&w, a, PEERS("1700000000000 0"));
+	}
+	assert_false(action_is_over(a));
+	w.now += 30000;
+	answer_with_peers(&w, a, PEERS("1700000000000 0"));
+	assert_int_equal(a->stage, ACTION_FAILED);
+	assert_has(a->outcome, "reaches 1 of 3 masters");
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -336,6 +371,7 @@ int main(void)
 	    cmocka_unit_test(only_a_new_master_needs_the_functions),
 	    cmocka_unit_test(replica_that_no_master_lists_has_failed),
 	    cmocka_unit_test(replica_is_done_when_most_masters_list_it),
+	    cmocka_unit_test(masters_must_have_answered_the_newcomer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
