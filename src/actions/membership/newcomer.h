@@ -23,6 +23,8 @@ const struct group *newcomer_neediest_shard(const struct model *m, const struct 
 					    const struct endpoint *addr);
 /* Parses an address that the operator typed. Returns NULL, or what is wrong with it. */
 const char *newcomer_parse_address(const char *typed, struct endpoint *out);
+/* Returns the newcomer's node if the model has it in this cluster, or NULL. */
+const struct node *newcomer_cluster_member(const struct action *a, const struct model *m);
 
 /* --- for the connection --- */
 

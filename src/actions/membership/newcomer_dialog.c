@@ -137,8 +137,7 @@ static void describe_functions(struct action *a, const struct model *m)
 	char text[SENTENCE_BYTES];
 
 	if (newcomer_lacks_functions(a, m, text))
-		WARN("functions", "%s. Once it has joined, :copy-functions shows the command",
-		     text);
+		WARN("functions", "%s. The result shows the command that copies them", text);
 }
 
 static void describe_memory(struct action *a, const struct node *master)

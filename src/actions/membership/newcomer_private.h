@@ -70,8 +70,6 @@ static inline bool newcomer_has_step(const struct newcomer *p, enum join_step st
 
 /* True if the newcomer names the action's master as its own. */
 bool newcomer_follows_master(const struct action *a, const struct model *m);
-/* Returns the newcomer's node if the model has it in this cluster, or NULL. */
-const struct node *newcomer_cluster_member(const struct action *a, const struct model *m);
 /* True if the newcomer will get the data of n: as its replica, or when n's slots move. */
 bool newcomer_gets_data_of(const struct action *a, const struct model *m, const struct node *n);
 /* For a new master, writes which functions it lacks. False if it lacks none. */

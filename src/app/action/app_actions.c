@@ -25,7 +25,9 @@
 #include "actions/failover/failover.h"
 #include "actions/membership/accept_replicas.h"
 #include "app/alert/wanted_replicas.h"
+#include "actions/membership/newcomer.h"
 #include "app/membership/newcomer_link.h"
+#include "app/remedy/remedy_line.h"
 #include "actions/setting/set_setting.h"
 
 #define SENTINEL_ALLOWANCE_MS 20000 /* a blocked name lookup, with the resolver's retries */
@@ -522,6 +524,25 @@ static const char *keys_of(const struct app *app, const struct app_action *slot)
 	return failover_keys(slot->action, app->model, clock_mono_ms());
 }
 
+/* Adds the command that copies functions to the result for a new master, once that has been polled. */
+static void show_copy_of_functions(const struct app *app, struct action *a)
+{
+	if (a->kind != &action_add_node || a->stage != ACTION_VERIFIED)
+		return;
+	const struct node *n = newcomer_cluster_member(a, app->model);
+	const struct remedy_choice copy = { .id = REMEDY_COPY_FUNCTIONS,
+					    .about = { .deployment_id = a->on.deployment_id, .node_id = n ? n->id : 0 } };
+	struct remedy_servers servers;
+	struct buf line = BUF_INIT;
+	size_t at = a->sheet.line_count;
+	if (remedy_servers_of(app->model, &copy, &servers) && servers.nodes[0] == n && remedy_line(app, &copy, &line) &&
+	    line.len < SENTENCE_BYTES)
+		sheet_line_add_once(&a->sheet, HEALTH_OK, "functions", buf_str(&line));
+	if (a->sheet.line_count > at)
+		a->sheet.lines[at].look = LOOK_COMMAND;
+	buf_free(&line);
+}
+
 /* What a sheet says is kept up to date, before it is sent and after it. */
 static bool sheet_follows(struct app *app, struct app_action *slot)
 {
@@ -533,6 +554,7 @@ static bool sheet_follows(struct app *app, struct app_action *slot)
 	if (action_follow(a, app->model, clock_mono_ms()))
 		report_change(app, slot, stage);
 	supervisor_describe(slot->supervisor);
+	show_copy_of_functions(app, a);
 	if (slot->supervisor != NULL || a->kind == &action_failover)
 		a->sheet.keys = keys_of(app, slot);
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;

@@ -268,6 +268,8 @@ def cluster_gains_a_replica_and_a_shard(site):
     assert replica.call("DBSIZE") == ":1" and "no-failover yes" in replica.saved()
     assert "FCALL would fail" in site.open(f"meet {head.addr}")
     site.confirm("has joined.*:copy-functions")
+    site.wait_for_poll(head)
+    assert re.search(rf"FUNCTION DUMP.*-p {head.port} .*FUNCTION RESTORE", site.text())
     assert head.call("CLUSTER MYID") in master.call("CLUSTER NODES")
     site.wait_for_poll(head)
     assert "a member already" in site.open(f"meet {head.addr}")
