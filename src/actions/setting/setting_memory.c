@@ -155,13 +155,14 @@ static void summarize_eviction(const struct setting_plan *p, const struct memory
 			       const char *server, struct sheet_summary *out)
 {
 	int64_t evicted = min_i64(excess_of(o), o->used);
-	bool is_severe = o->is_enforced && (is_due_to_backlog(o) || evicted > o->used / 2);
+	bool is_cache = maxmemory_evicts_any_key(&o->n->info);
+	bool is_severe = o->is_enforced && (!is_cache || evicted > o->used / 2);
 
 	summary_set(out, SUMMARY_LOSS, is_severe ? HEALTH_CRITICAL : HEALTH_WARNING,
 		    "%s evicts keys%s: up to %s of the %s that it uses", server,
 		    is_due_to_backlog(o) ? " to make room for the backlog" : "",
 		    AMOUNT_OF(p, evicted), AMOUNT_OF(p, o->used));
-	if (!maxmemory_evicts_any_key(&o->n->info))
+	if (!is_cache)
 		summary_set(out, SUMMARY_CLIENTS, HEALTH_WARNING,
 			    "%s refuses writes once no key with an expiry is left", server);
 	else if (o->is_enforced)

@@ -152,6 +152,14 @@ static const char *summary_row(const struct servers *s, enum summary_row row)
 	return summary.rows[row].text;
 }
 
+static enum health loss_health(const struct servers *s)
+{
+	static struct sheet_summary summary;
+
+	action_summarize(s->a, s->w.m, s->w.now, &summary);
+	return summary.rows[SUMMARY_LOSS].health;
+}
+
 static void test_values(void **state)
 {
 	static const struct {
@@ -296,6 +304,13 @@ static void test_backlog_counts_toward_maxmemory(void **state)
 	report_all(&s.w, 22 * MB, 256 * MB, POLICY("noeviction") BACKLOG(134217728, 0));
 	assert_true(open_set(&s, MASTER, "maxmemory", "140mb"));
 	assert_has(summary_row(&s, SUMMARY_CLIENTS), "refuses writes");
+
+	/* A full cache evicts keys all the time, so only the amount is alarming. */
+	report_all(&s.w, 256 * MB, 256 * MB, POLICY("allkeys-lru") BACKLOG(1048576, 1048576));
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "8mb"));
+	assert_int_equal(loss_health(&s), HEALTH_WARNING);
+	assert_true(open_set(&s, MASTER, "repl-backlog-size", "200mb"));
+	assert_int_equal(loss_health(&s), HEALTH_CRITICAL);
 
 	/* Redis 6.2 has allocated all of it already. */
 	report_all(&s.w, 150 * MB, 256 * MB, REDIS_6 BACKLOG(134217728, 0));
