@@ -23,6 +23,15 @@ static void describe_member(struct sheet *s, const struct node *n, const struct 
 			       ADDRESS(n));
 }
 
+/* Returns NULL if the master has all data of the server to be attached. */
+static const char *loss_of_attachment(const struct action *a, const struct model *m)
+{
+	struct action_loss loss;
+
+	action_loss_of(a, m, &loss);
+	return loss.level == OVERWRITE_NONE ? NULL : a->kind->data_loss;
+}
+
 void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
@@ -33,7 +42,7 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->on.step.intent == INTENT_ATTACH)
 		a->words = (struct action_wording){
 		    "Attach a replica", "make this server a replica of the master",
-		    "clients can only read there", a->kind->data_loss};
+		    "clients can only read there", loss_of_attachment(a, m)};
 	else if (a->on.step.intent && p->kind == MISMATCH_FORGOTTEN)
 		a->words = (struct action_wording){"Promote", "make this server the master",
 						   p->sentinel_count > 0

@@ -8,9 +8,6 @@
 #include "base/mem.h"
 #include "base/text.h"
 
-/* The dialog's own permission checks can qualify its "none", before anybody has read that. */
-#define OPENING_MS 500
-
 bool shown_is_followed(const struct action *a)
 {
 	return a->consent && a->on.is_attended && a->stage == ACTION_NONE;
@@ -118,32 +115,40 @@ static void compare_candidate(struct action *a, const struct model *m, int64_t n
 	memcpy(shown->candidate_run_id, n->run_id, sizeof(shown->candidate_run_id));
 }
 
-/* Only the kind of loss counts, because its amount changes with every write. */
-static void compare_loss(struct action *a, const struct model *m, int64_t now_ms)
+/* A "none" is still no loss if the dialog's own permission checks have added a condition to it. */
+static enum health stated_loss(const struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct sheet_summary *summary = mem_alloc(sizeof(*summary));
-	bool overwrites = action_overwrites(a) && !a->loss.is_saved;
-	struct shown *shown = &a->shown;
+	bool is_conditional = a->effect.loss_condition && !a->loses_writes && !action_overwrites(a);
 
 	action_summarize(a, m, now_ms, summary);
 	enum health loss = summary->rows[SUMMARY_LOSS].health;
 
-	if (now_ms - shown->since_ms >= OPENING_MS &&
-	    (loss > shown->loss || (overwrites && !shown->overwrites)))
+	free(summary);
+	return is_conditional && loss == HEALTH_WARNING ? HEALTH_OK : loss;
+}
+
+/* Only the kind of loss counts, because its amount changes with every write. */
+static void compare_loss(struct action *a, const struct model *m, int64_t now_ms)
+{
+	enum health loss = stated_loss(a, m, now_ms);
+	bool overwrites = action_overwrites(a) && !a->loss.is_saved;
+	struct shown *shown = &a->shown;
+
+	if (shown->since_ms != 0 && (loss > shown->loss || (overwrites && !shown->overwrites)))
 		report(a, "more data can be lost now", now_ms);
 	shown->loss = loss;
 	shown->overwrites = overwrites;
-	free(summary);
 }
 
 void shown_compare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	if (!shown_is_followed(a) || a->sheet.state != SHEET_CONFIRM)
 		return;
-	if (a->shown.since_ms == 0)
-		a->shown.since_ms = now_ms;
 	compare_loss(a, m, now_ms);
 	compare_candidate(a, m, now_ms);
+	if (a->shown.since_ms == 0)
+		a->shown.since_ms = now_ms;
 	/* The dialog may have been blocked, or have queried a server, since the change. */
 	if (a->sheet.outcome[0] == '\0')
 		prompt_with_change(a);

@@ -125,14 +125,15 @@ static void add_overwritten_copy(const struct result *r)
 
 /* --- what is left to do ----------------------------------------------------------------------- */
 
-/* A chain of replicas counts too. */
+/* A chain of replicas counts too, unless it exists because the action has skipped n. */
 static bool replicates(const struct result *r, const struct node *n)
 {
 	struct server_state state = server_state_of(r->m, n);
+	bool is_chained = server_is_linked(model_node(r->m, n->upstream_id)) &&
+			  !consent_is_refusal(action_skipped(r->a, r->m, n->id));
 
 	return state.role == ROLE_REPLICA && state.phase == SERVER_SERVING &&
-	       (n->upstream_id == r->master->id ||
-		server_is_linked(model_node(r->m, n->upstream_id)));
+	       (n->upstream_id == r->master->id || is_chained);
 }
 
 static void add_unlinked(const struct result *r, const struct node *n)

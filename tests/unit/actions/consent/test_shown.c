@@ -200,7 +200,7 @@ static void open_demotion_without_loss(void)
 	staged_open(&s, &action_demote, FAILOVER_ANY);
 }
 
-static void a_loss_that_appears_with_the_dialog_is_no_change(void **state)
+static void a_loss_counts_even_just_after_the_opening(void **state)
 {
 	(void)state;
 	open_demotion_without_loss();
@@ -209,7 +209,19 @@ static void a_loss_that_appears_with_the_dialog_is_no_change(void **state)
 	outage_poll(&s.o);
 	action_watch(s.a, s.o.w.m, s.o.w.now);
 	assert_true(action_overwrites(s.a));
+	assert_asks_again("more data can be lost now");
+	staged_end(&s);
+}
+
+/* Over a slow link, the permission checks of the fence end long after the opening. */
+static void a_condition_on_no_loss_is_no_change(void **state)
+{
+	(void)state;
+	staged_start(&s, KIND_REPLICATION, true);
+	staged_open(&s, &action_failover, FAILOVER_GRACEFUL);
 	watch(2);
+	s.a->effect.loss_condition = "as long as redoubt stays connected";
+	shown_compare(s.a, s.o.w.m, s.o.w.now);
 	assert_unchanged();
 	staged_end(&s);
 }
@@ -259,6 +271,35 @@ static void refuse_writes(int index)
 	apply(&s.o.w, &seen);
 }
 
+static bool has_result(const char *label)
+{
+	static struct sheet_summary summary;
+
+	action_summarize(s.a, s.o.w.m, s.o.w.now, &summary);
+	for (size_t i = 0; i < summary.result_count; i++)
+		if (strcmp(summary.results[i].label, label) == 0)
+			return true;
+	return false;
+}
+
+static void assert_attaches_without_loss(int index)
+{
+	const struct node *n = outage_node(&s.o, index);
+	const struct action_context on = {.deployment_id = n->deployment_id,
+					  .group_id = n->group_id,
+					  .node_id = n->id,
+					  .step = {.intent = INTENT_ATTACH,
+						   .node_id = n->id,
+						   .target_id = outage_node(&s.o, NEW)->id}};
+	struct action *a = action_open(&action_repoint, &on, s.o.w.m, NULL, s.o.w.now);
+	static struct sheet_summary summary;
+
+	action_summarize(a, s.o.w.m, s.o.w.now, &summary);
+	assert_string_equal(a->blocked, "");
+	assert_string_equal(summary.rows[SUMMARY_LOSS].text, "none");
+	action_free(a);
+}
+
 static void a_replica_that_restarts_afterwards_is_left_to_the_plan(void **state)
 {
 	char outage[SENTENCE_BYTES];
@@ -282,6 +323,8 @@ static void a_replica_that_restarts_afterwards_is_left_to_the_plan(void **state)
 		assert_has(outage, "writes still fail: too few replicas");
 		assert_has(printed_plan(&s.o.w), "make 127.0.0.1:7003 a replica of 127.0.0.1:7002");
 		assert_int_equal(plan_in(&s.o.w)->steps[0].form, STEP_REPLICATE);
+		assert_true(has_result("skipped"));
+		assert_attaches_without_loss(OTHER);
 		staged_end(&s);
 	}
 }
@@ -297,7 +340,8 @@ int main(void)
 	    cmocka_unit_test(the_candidate_that_a_sentinel_would_choose_counts_too),
 	    cmocka_unit_test(repoint_attaches_a_restarted_replica_too),
 	    cmocka_unit_test(a_new_loss_needs_a_new_confirmation_but_its_growth_does_not),
-	    cmocka_unit_test(a_loss_that_appears_with_the_dialog_is_no_change),
+	    cmocka_unit_test(a_loss_counts_even_just_after_the_opening),
+	    cmocka_unit_test(a_condition_on_no_loss_is_no_change),
 	    cmocka_unit_test(writes_change_no_confirmation),
 	    cmocka_unit_test(a_replica_that_restarts_afterwards_is_left_to_the_plan),
 	};
