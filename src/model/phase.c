@@ -159,16 +159,24 @@ struct phase_progress node_phase_progress(const struct model *m, const struct no
 
 	if (phase == SERVER_LOADING) {
 		measure_load(&n->info, &p);
+		if (node_hangs(n))
+			idle_ms = m->now_ms - n->phase.advanced_ms;
 	} else if (phase == SERVER_RECEIVING) {
 		measure_transfer(m, n, &p);
 		if (n->info.sync_read_bytes <= 0)
 			patience_ms = REPL_TIMEOUT_MS;
+	} else if (phase == SERVER_FLUSHING) {
+		idle_ms = m->now_ms - n->info_at_ms;
+		patience_ms = node_data_time_ms(n);
 	} else if (phase == SERVER_SHUTTING_DOWN) {
 		idle_ms = m->now_ms - n->info_at_ms;
 		patience_ms = node_shutdown_time_ms(n);
 	}
-	if (idle_ms > patience_ms)
-		p = (struct phase_progress){p.percent, FACT_UNKNOWN, idle_ms};
+	p.patience_left_ms = patience_ms - idle_ms;
+	if (idle_ms >= patience_ms) {
+		p.left_ms = FACT_UNKNOWN;
+		p.stalled_ms = idle_ms;
+	}
 	return p;
 }
 
@@ -236,6 +244,17 @@ static int64_t keys_saved_for(const struct model *m, const struct node *n)
 		   0);
 }
 
+/* Returns for how long the snapshot that n waits for has run without saving a key; or 0. */
+static int64_t fruitless_save_ms(const struct model *m, const struct node *n)
+{
+	const struct node *master = responding_master(m, n);
+
+	if (!master || !n->sync.listed_busy || master->info.rdb_bgsave_in_progress != 1 ||
+	    master->info.save_keys_processed != 0)
+		return 0;
+	return MIN(MAX(master->info.save_s, 0), ESTIMATE_MAX_S) * 1000;
+}
+
 void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
 {
 	const struct info_facts *before = &n->info;
@@ -253,10 +272,14 @@ void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
 			*r = (struct phase_record){.ended_ms = m->now_ms};
 		return;
 	}
-	if (r->advanced_ms == 0 || f->sync_read_bytes != before->sync_read_bytes ||
-	    f->loading != before->loading || f->loading_percent > before->loading_percent ||
-	    f->keys != before->keys || keys_saved_for(m, n) != r->keys_saved)
+	/* The master dates a snapshot that was stuck at its first key before redoubt came. */
+	if (r->advanced_ms == 0) {
+		r->advanced_ms = MAX(m->now_ms - fruitless_save_ms(m, n), 1);
+	} else if (f->sync_read_bytes != before->sync_read_bytes || f->loading != before->loading ||
+		   f->loading_percent > before->loading_percent || f->keys != before->keys ||
+		   keys_saved_for(m, n) != r->keys_saved) {
 		r->advanced_ms = m->now_ms;
+	}
 	r->keys_saved = keys_saved_for(m, n);
 	if (before->sync_read_bytes <= 0 || f->sync_read_bytes < before->sync_read_bytes) {
 		r->first_bytes = MAX(f->sync_read_bytes, 0);

@@ -27,8 +27,9 @@ enum server_phase {
 };
 
 struct phase_progress {
-	int percent;        /* negative: unknown */
-	int64_t left_ms;    /* FACT_UNKNOWN */
+	int percent;              /* negative: unknown */
+	int64_t left_ms;          /* FACT_UNKNOWN */
+	int64_t patience_left_ms; /* until it is overdue, unless it advances */
 	int64_t stalled_ms; /* how long an overdue phase has not advanced; 0: it is not overdue */
 };
 

@@ -80,6 +80,19 @@ static json_t *summary_json(const struct format_ctx *s, const struct plan_step *
 			 "reason", value_string(text->reason));
 }
 
+static json_t *wait_json(const struct format_ctx *s, const struct plan_step *step)
+{
+	struct expectation e = plan_step_expectation(s->m, step, s->now_ms);
+	struct time_left left = expectation_time_left(e, s->now_ms);
+	int64_t limit_ms = expectation_limit_ms(e, s->now_ms);
+
+	if (e.actor == ACTOR_NONE)
+		return json_null();
+	return json_pack("{s:s, s:o, s:o}", "actor", actor_name(e.actor), "estimate_ms",
+			 left.is_estimate ? json_integer(left.ms) : json_null(), "overdue_in_ms",
+			 limit_ms != 0 ? json_integer(limit_ms) : json_null());
+}
+
 static json_t *step_json(const struct format_ctx *s, const struct plan_step *step, size_t number)
 {
 	const char *action = plan_action(s->m, step, s->now_ms);
@@ -92,6 +105,7 @@ static json_t *step_json(const struct format_ctx *s, const struct plan_step *ste
 	json_object_set_new(o, "phase", value_string(plan_phase_name(step->phase)));
 	json_object_set_new(o, "ready", json_boolean(step->is_ready));
 	json_object_set_new(o, "waits_for", waits);
+	json_object_set_new(o, "wait", wait_json(s, step));
 	json_object_set_new(o, "target", value_node(s->m, step->servers[0].target_id));
 	json_object_set_new(o, "loss",
 			    text.loss[0]

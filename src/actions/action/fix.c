@@ -5,6 +5,7 @@
 #include "actions/failover/failover.h"
 #include "actions/plan/step_commands.h"
 #include "analysis/health/availability.h"
+#include "analysis/state/transition.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
 #include "model/phase.h"
@@ -41,6 +42,17 @@ static void end_pause(struct fix *f, const struct model *m, const struct group *
 	if (writes.command_to_abort)
 		ADD(f, g->master_id, writes.command_to_abort, "ABORT");
 	if (writes.needs_unpause)
+		ADD(f, g->master_id, "CLIENT", "UNPAUSE");
+}
+
+static void abort_handover(struct fix *f, const struct model *m, const struct group *g)
+{
+	f->words = (struct action_wording){
+	    "Abort the failover", "make the server a master again", NULL,
+	    "writes to a second master, if the target has been promoted: check its role first"};
+	ADD(f, g->master_id, "FAILOVER", "ABORT");
+	/* Valkey's Sentinels send CLIENT PAUSE with their FAILOVER. */
+	if (group_failover_actor(m, g) == ACTOR_SENTINELS)
 		ADD(f, g->master_id, "CLIENT", "UNPAUSE");
 }
 
@@ -105,6 +117,9 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 			    "send clients to the node's present address");
 	else if (kind == PROBLEM_PAUSED && node_is_master_of(m, n, g))
 		end_pause(f, m, g);
+	else if (kind == PROBLEM_HANDOVER_STUCK && node_is_master_of(m, n, g) &&
+		 handover_can_be_aborted(m, n))
+		abort_handover(f, m, g);
 	else if (kind == PROBLEM_MASTER_LISTED_TWICE && g)
 		remove_second_entry(a, m, g);
 	return action_set_main_command(a, m, 0) || action_block(a, "no command fixes this now");

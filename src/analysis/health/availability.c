@@ -207,7 +207,7 @@ static void advise_timed_pause(const struct node *n, struct availability *s)
 		return;
 	if (left_ms <= 0)
 		left_ms = CLUSTER_FAILOVER_PAUSE_MS - age_ms;
-	s->ends_by_itself = true;
+	s->ends_within_ms = left_ms > 0 ? left_ms : 1;
 	text_format(s->advice, sizeof(s->advice), "wait up to %s for the pause to end",
 		    units_age(fact_add(left_ms, 999), time));
 }

@@ -57,8 +57,8 @@ struct availability {
 	/* To end the pause: the command that takes ABORT, or NULL; then CLIENT UNPAUSE. */
 	const char *command_to_abort;
 	bool needs_unpause;
-	bool ends_by_itself; /* the server's own timer ends the pause soon */
-	bool reads_too;      /* the client pause blocks reads as well as writes */
+	int64_t ends_within_ms; /* the server's own timer ends the pause; 0: it does not */
+	bool reads_too;         /* the client pause blocks reads as well as writes */
 };
 
 /* Returns the error code that clients get for `why`, such as "OOM"; "" if there is none. */

@@ -54,7 +54,8 @@ static void find_refusing_nodes(const struct model *m, const struct deployment *
 	p->count = (int64_t)counts.refusing;
 	p->of = (int64_t)counts.nodes;
 	p->health = counts.owners_refusing > 0 ? HEALTH_CRITICAL : HEALTH_WARNING;
-	problem_expect(m, p, counts.owners_refusing == 0 && server_is_starting(m, counts.witness));
+	problem_expect(
+	    m, p, expectation_if(counts.owners_refusing == 0, expect_start(m, counts.witness)));
 }
 
 /*
@@ -218,8 +219,8 @@ static void find_dissent(const struct model *m, const struct deployment *d, int6
 
 			p->other_id = found[i].about->id;
 			problem_expect(m, p,
-				       server_awaits_peers(m, found[i].about) ||
-					   server_is_starting(m, found[i].by));
+				       expectation_later(expect_flags_cleared(found[i].about),
+							 expect_start(m, found[i].by)));
 			return;
 		}
 }
@@ -317,5 +318,5 @@ void find_cluster_refusal(const struct model *m, const struct node *n, bool is_m
 	struct problem *p = problem_add(list, is_alone ? PROBLEM_ALONE : PROBLEM_REFUSES_ALL, n, 0);
 
 	p->health = has_keys && !is_alone ? HEALTH_CRITICAL : HEALTH_WARNING;
-	problem_expect(m, p, !is_alone && !has_keys && server_is_starting(m, n));
+	problem_expect(m, p, expectation_if(!is_alone && !has_keys, expect_start(m, n)));
 }

@@ -74,7 +74,8 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		problem_expect(
 		    m,
 		    add_loss(list, PROBLEM_LOST, n, is_master, n->link.lost_with_all ? 0 : lost_ms),
-		    reconnects);
+		    expectation_if(reconnects, expectation_after(ACTOR_SERVER, n->link.since_ms,
+								 RECONNECTS_WITHIN_MS)));
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)) ||
 		 is_remembered_old_master(m, n, &report))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, node_noticed_down_since(m, n));
@@ -94,10 +95,15 @@ void find_reported_link(const struct model *m, const struct node *n, struct prob
 	peer_report_of(m, n, &r);
 	if (r.state != PEER_REPORT_UP || !r.link_down || (!n->is_hidden && n->link.lost_ms == 0))
 		return;
-	bool has_new_role = r.role_ms != 0 && model_now_ms(m) - r.role_ms < SENTINEL_DEMOTION_MS;
+	struct problem *p = problem_add(list, PROBLEM_LINK_DOWN, n, r.link_since_ms);
+	/* The peers report a load or a transfer, but not whether it advances. */
+	struct expectation sync = expectation_after(
+	    ACTOR_SERVER, r.link_since_ms != 0 ? r.link_since_ms : n->joined_ms, REPL_TIMEOUT_MS);
 
-	problem_add(list, PROBLEM_LINK_DOWN, n, r.link_since_ms)->is_progress =
-	    has_new_role || server_state_of(m, n).phase != SERVER_CONNECTING;
+	p->expected = expectation_later(
+	    expectation_after(ACTOR_PEERS, r.role_ms, SENTINEL_DEMOTION_MS),
+	    expectation_if(server_state_of(m, n).phase != SERVER_CONNECTING, sync));
+	p->is_progress = expectation_holds(p->expected, model_now_ms(m));
 }
 
 /*
@@ -183,6 +189,17 @@ static void find_rejection(const struct model *m, const struct node *n, bool is_
 	}
 }
 
+/* A server that is reported down has just moved, and redoubt connects to its new address. */
+static struct expectation expect_first_reply(const struct model *m, const struct node *n)
+{
+	int64_t since_ms = n->link.since_ms != 0 ? n->link.since_ms : n->joined_ms;
+
+	if (n->refusal_count > 0)
+		return NO_EXPECTATION;
+	return n->said_down ? expectation_after(ACTOR_SERVER, since_ms, PEERS_NOTICE_MS)
+			    : expect_join(m, n);
+}
+
 void find_link_problems(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
 			struct problems *list)
 {
@@ -193,19 +210,21 @@ void find_link_problems(const struct model *m, const struct node *n, bool is_mas
 		    list, full_resync_failures(n) > 0 ? PROBLEM_RESYNC_FAILS : PROBLEM_RESYNC_RUNS,
 		    n, 0);
 	else if (!is_master && node_phase(m, n) == SERVER_FLUSHING)
-		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0), true);
+		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0),
+			       expect_phase_end(m, n));
 	else if (node_phase(m, n) == SERVER_LOADING)
 		return; /* find_refusals reports the load */
 	else if (!is_master && node_hangs(n) && node_is_busy(m, n))
-		problem_expect(
-		    m, add_loss(list, PROBLEM_SILENT, n, false, node_unresponsive_since(n)), true);
+		problem_expect(m,
+			       add_loss(list, PROBLEM_SILENT, n, false, node_unresponsive_since(n)),
+			       expect_phase_end(m, n));
 	else if (node_is_unresponsive(n))
 		find_lost(m, n, is_master, now_ms, list);
 	else if (n->said_down && (is_master || n->link.lost_ms == 0)) /* else it has just moved */
 		add_loss(list, PROBLEM_DOWN_UNCHECKED, n, is_master, node_down_since(m, n));
 	else
 		problem_expect(m, problem_add(list, PROBLEM_NOT_ASKED, n, 0),
-			       (server_is_joining(m, n) || n->said_down) && n->refusal_count == 0);
+			       expect_first_reply(m, n));
 }
 
 bool find_lost_contact(const struct model *m, uint32_t deployment_id, struct problems *list)

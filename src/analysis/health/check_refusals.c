@@ -57,13 +57,13 @@ static void find_replica_refusals(const struct model *m, const struct node *n,
 		    node_refuses_all_clients(n) ? HEALTH_CRITICAL : HEALTH_WARNING;
 	else if (s.why == DENIED_STALE)
 		problem_expect(m, problem_add(list, PROBLEM_READS_REFUSED, n, 0),
-			       server_is_joining(m, n));
+			       expect_join(m, n));
 	if (s.why != DENIED_LOADING && node_phase(m, n) != SERVER_LOADING)
 		return;
 	struct problem *p = problem_add(list, PROBLEM_LOADING, n, 0);
 
 	p->health = HEALTH_WARNING;
-	problem_expect(m, p, node_is_busy(m, n));
+	problem_expect(m, p, expectation_if(node_is_busy(m, n), expect_phase_end(m, n)));
 }
 
 static void find_missing_clients(const struct group *g, const struct node *n, struct problems *list)
@@ -106,11 +106,12 @@ static void find_master_refusals(const struct model *m, const struct group *g, c
 		availability_of_writes(m, g, &s);
 	/* A switchover pauses the old master, and fences it with min-replicas-to-write. */
 	if (s.state == AVAILABILITY_REFUSED && kinds[s.why] != PROBLEM_NONE)
-		problem_expect(m, add_refusal(m, n, s.why, s.since_ms, now_ms, list),
-			       s.why == DENIED_REPLICAS && switchover_in_progress(m, g, now_ms));
+		problem_expect(
+		    m, add_refusal(m, n, s.why, s.since_ms, now_ms, list),
+		    expectation_if(s.why == DENIED_REPLICAS, expect_switchover_end(m, g, now_ms)));
 	else if (s.state == AVAILABILITY_DEGRADED && s.why == DENIED_PAUSE)
 		problem_expect(m, problem_add(list, PROBLEM_PAUSE_BEGINS, n, 0),
-			       switchover_in_progress(m, g, now_ms));
+			       expect_switchover_end(m, g, now_ms));
 	else if (s.state == AVAILABILITY_DEGRADED)
 		problem_add(list, PROBLEM_NEARLY_FULL, n, 0);
 	if (node_accepts_no_connections(n))
@@ -208,9 +209,9 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 	    [FAULT_NO_PASSWORD] = PROBLEM_NO_LOGINS,
 	    [FAULT_FORBIDDEN] = PROBLEM_COMMANDS_FORBIDDEN,
 	    [FAULT_TURNED_AWAY] = PROBLEM_REJECTS_CLIENTS,
-	    [FAULT_OUTPUT_LIMIT] = PROBLEM_OUTPUT_LIMIT,
-	    [FAULT_QUERY_LIMIT] = PROBLEM_QUERY_LIMIT,
-	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLIENTS_EVICTED,
+	    [FAULT_OUTPUT_LIMIT] = PROBLEM_CLOSES_CLIENTS,
+	    [FAULT_QUERY_LIMIT] = PROBLEM_CLOSES_CLIENTS,
+	    [FAULT_MEMORY_LIMIT] = PROBLEM_CLOSES_CLIENTS,
 	    [FAULT_UNKNOWN_SCRIPT] = PROBLEM_SCRIPTS_UNKNOWN,
 	    [FAULT_UNKNOWN_GROUP] = PROBLEM_GROUP_UNKNOWN,
 	    [FAULT_COMMAND_FAILS] = PROBLEM_COMMANDS_FAIL,
@@ -223,9 +224,10 @@ void find_client_errors(const struct model *m, const struct group *g, const stru
 
 		if (!r->said || kind == PROBLEM_NONE || ended_with_promotion(n, r))
 			continue;
-		/* The clients are right to write there, and must not be sent to a foreign master. */
+		/* The clients are right to write there, and must not be sent to another master. */
 		if (kind == PROBLEM_WRITES_TO_REPLICA &&
-		    stranger_effect_on(m, n, model_now_ms(m)) == STRANGER_UNREACHED)
+		    (server_hands_over(n) ||
+		     stranger_effect_on(m, n, model_now_ms(m)) == STRANGER_UNREACHED))
 			continue;
 		p = problem_add(list, refine_by_cause(m, g, n, kind), n,
 				r->begin_ms < r->last_ms - 1000 ? r->begin_ms : r->last_ms - 1000);

@@ -52,7 +52,7 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 	struct problem *p = problem_add(list, lag_forecast_problem(&o).kind, n, 0);
 
 	p->needed = o.in_ms;
-	problem_expect(m, p, server_is_linking(m, n, now_ms));
+	problem_expect(m, p, expect_link(m, n, now_ms));
 }
 
 /* Between distant polls the delay is interpolated, so the replica must also have missed a mark. */
@@ -207,7 +207,7 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 		return;
 	if (node_awaits_manager(m, n)) {
 		problem_expect(m, problem_add(list, PROBLEM_AWAITS_MANAGER, n, n->repointed_ms),
-			       n->repointed_ms != 0 && now_ms - n->repointed_ms < MANAGER_HOLDS_MS);
+			       expectation_after(ACTOR_MANAGER, n->repointed_ms, MANAGER_HOLDS_MS));
 		return;
 	}
 	find_capture(m, n, now_ms, list);
@@ -226,10 +226,10 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 		problem_add(list, PROBLEM_RESYNC_FAILS, n, 0);
 	else if (replication_fault_of(m, n, now_ms, &fault))
 		problem_expect(m, problem_add(list, PROBLEM_CUT_OFF, n, fault.since_ms),
-			       server_is_linking(m, n, now_ms));
+			       expect_link(m, n, now_ms));
 	else if (full_resync_is_running(m, n))
 		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0),
-			       n->sync.tries <= 1 && node_phase_progress(m, n).stalled_ms == 0);
+			       expectation_if(n->sync.tries <= 1, expect_phase_end(m, n)));
 	else if (has_half_open_link(m, n))
 		problem_add(list, PROBLEM_HALF_OPEN, n,
 			    n->info_at_ms - min_i64(n->info.master_last_io_s, INT32_MAX) * 1000);
@@ -298,7 +298,7 @@ static void find_second_master(const struct model *m, const struct group *g, con
 	/* Nothing overwrites such a master by itself. The critical problem is the split brain. */
 	if (node_is_returned_master(m, g, n) && has_split_brain(m, g))
 		p->health = HEALTH_WARNING;
-	problem_expect(m, p, s.awaits_demotion);
+	problem_expect(m, p, expectation_if(s.awaits_demotion, s.demotion));
 }
 
 /*
@@ -319,7 +319,7 @@ static void find_demoted_master(const struct model *m, const struct group *g, co
 		problem_add(list, PROBLEM_FOLLOWS_ITS_REPLICA, n, 0)->other_id = up->id;
 	else
 		problem_expect(m, problem_add(list, PROBLEM_NOT_MASTER, n, 0),
-			       switchover_in_progress(m, g, now_ms));
+			       expect_switchover_end(m, g, now_ms));
 }
 
 void find_wrong_role(const struct model *m, const struct group *g, const struct node *n,
@@ -334,6 +334,14 @@ void find_wrong_role(const struct model *m, const struct group *g, const struct 
 	if (server_last_role(n) == ROLE_UNKNOWN || n->info.is_active_replica ||
 	    cluster_node_is_alone(d, n) || sentinels_monitor_replica_of(m, g))
 		return;
+	if (expectation_is_overdue(expect_handover(m, n), now_ms) &&
+	    handover_can_be_aborted(m, n)) {
+		const struct node *target = handover_target(m, n);
+
+		problem_add(list, PROBLEM_HANDOVER_STUCK, n, deployment_saw_since(d, n->role_ms))
+		    ->other_id = target ? target->id : 0;
+		return;
+	}
 	if (server_last_role(n) == ROLE_REPLICA && d->kind == KIND_SENTINEL &&
 	    !node_replicates_from_itself(m, n) && !reply_predates_promotion(g, n))
 		find_demoted_master(m, g, n, now_ms, list);

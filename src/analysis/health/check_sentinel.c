@@ -108,7 +108,7 @@ void find_sentinel_problems(const struct model *m, const struct group *g, int64_
 		problem_expect(m,
 			       problem_add(list, PROBLEM_DISAGREEMENT, model_node(m, a.sentinel_id),
 					   a.since_ms),
-			       server_is_starting(m, model_node(m, a.sentinel_id)));
+			       expect_start(m, model_node(m, a.sentinel_id)));
 }
 
 /*

@@ -130,7 +130,7 @@ void find_unfit_candidate(const struct model *m, const struct group *g, int64_t 
 		p = problem_add(list, PROBLEM_NEXT_IS_WORSE, n, 0);
 		p->other_id = g->master_id;
 		p->count = f.candidate_id ? 1 : (int64_t)f.eligible;
-		problem_expect(m, p, server_is_linking(m, n, now_ms));
+		problem_expect(m, p, expect_link(m, n, now_ms));
 		return;
 	}
 	if (!is_switching)

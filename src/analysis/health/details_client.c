@@ -111,11 +111,41 @@ static void denied_user(const struct detail *d)
 		WRITE(d, "%s", user);
 }
 
+static const struct {
+	const char *subject, *setting;
+} size_limits[FAULT_COUNT] = {
+    [FAULT_OUTPUT_LIMIT] = {"answers", "client-output-buffer-limit"},
+    [FAULT_QUERY_LIMIT] = {"commands", "client-query-buffer-limit"},
+    [FAULT_MEMORY_LIMIT] = {"buffers", "maxmemory-clients"},
+};
+
+static void oversized(const struct detail *d)
+{
+	const char *subject = size_limits[d->p->what].subject;
+
+	WRITE(d, "%s", subject ? subject : "buffers");
+}
+
+static void size_limit(const struct detail *d)
+{
+	const char *setting = size_limits[d->p->what].setting;
+
+	WRITE(d, "%s", setting ? setting : "a limit");
+}
+
 const struct placeholder client_placeholders[] = {
-    {"refusal", refusal_reason, NODE},        {"cure", refusal_advice, NODE},
-    {"what waits", paused_commands, NODE},    {"client", client, NODE},
-    {"client address", client_address, NODE}, {"its command", client_command, NODE},
-    {"monitor", client_monitors, NODE},       {"their user", sentinels_user, NODE},
-    {"login user", login_user, NODE},         {"denied command", denied_command, NODE},
-    {"denied user", denied_user, NODE},       {NULL, NULL, 0},
+    {"oversized", oversized, 0},
+    {"size limit", size_limit, 0},
+    {"refusal", refusal_reason, NODE},
+    {"cure", refusal_advice, NODE},
+    {"what waits", paused_commands, NODE},
+    {"client", client, NODE},
+    {"client address", client_address, NODE},
+    {"its command", client_command, NODE},
+    {"monitor", client_monitors, NODE},
+    {"their user", sentinels_user, NODE},
+    {"login user", login_user, NODE},
+    {"denied command", denied_command, NODE},
+    {"denied user", denied_user, NODE},
+    {NULL, NULL, 0},
 };

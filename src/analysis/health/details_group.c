@@ -8,6 +8,7 @@
 #include "analysis/sentinel/faults.h"
 #include "analysis/state/group_state.h"
 #include "analysis/state/transition.h"
+#include "base/units.h"
 #include "model/failover/group_failover.h"
 #include "model/probe/probe.h"
 #include "model/failover/manager.h"
@@ -15,15 +16,19 @@
 static void demotion_status(const struct detail *d)
 {
 	const char *why = sentinel_demotion_obstacle(d->m, d->g, d->n, d->p->since_ms, d->now_ms);
+	char time[UNITS_BYTES];
 
 	if (d->d->kind != KIND_SENTINEL)
 		return;
-	if (why)
-		WRITE(d, "%s", why);
-	else if (d->p->kind == PROBLEM_SECOND_MASTER_REFUSES)
-		WRITE(d, "the Sentinels demote the other within 20 s");
+	int64_t left_ms =
+	    expectation_limit_ms(second_master_of(d->m, d->g, d->n).demotion, d->now_ms);
+
+	if (why || left_ms == 0)
+		WRITE(d, "%s", why ? why : "the Sentinels have not demoted it");
 	else
-		WRITE(d, "the Sentinels demote it within 20 s");
+		WRITE(d, "the Sentinels demote %s within %s",
+		      d->p->kind == PROBLEM_SECOND_MASTER_REFUSES ? "the other" : "it",
+		      units_age(d->s->without_ages ? SENTINEL_DEMOTION_MS : left_ms, time));
 }
 
 /* Writes "paused" while a backup has paused the server's writes. */
@@ -146,7 +151,49 @@ static void why_no_failover(const struct detail *d)
 	WRITE(d, "%s", s.blocker ? s.blocker->text : "the Sentinels do not agree");
 }
 
+/* --- the problem's expectation --- */
+
+static void write_time_left(const struct detail *d, const char *estimate, const char *deadline)
+{
+	struct time_left left = expectation_time_left(d->p->expected, d->now_ms);
+	char time[UNITS_BYTES];
+
+	if (left.ms != 0 && !d->s->without_ages)
+		WRITE(d, "%s %s", left.is_estimate ? estimate : deadline, units_age(left.ms, time));
+}
+
+static void how_long(const struct detail *d)
+{
+	write_time_left(d, "about", "up to");
+}
+
+static void when(const struct detail *d)
+{
+	write_time_left(d, "in about", "within");
+}
+
+static void time_limit(const struct detail *d)
+{
+	int64_t left_ms = expectation_limit_ms(d->p->expected, d->now_ms);
+	char time[UNITS_BYTES];
+
+	if (left_ms != 0 && !d->s->without_ages)
+		WRITE(d, "%s", units_age(left_ms, time));
+}
+
+static void actor(const struct detail *d)
+{
+	if (d->p->expected.actor == ACTOR_SERVER && d->n)
+		WRITE(d, "%s", NAME(d, d->n));
+	else
+		WRITE(d, "%s", actor_subject(d->p->expected.actor));
+}
+
 const struct placeholder group_placeholders[] = {
+    {"how long", how_long, 0},
+    {"when", when, 0},
+    {"time limit", time_limit, 0},
+    {"actor", actor, 0},
     {"accepted", accepted_before, NODE},
     {"demotion", demotion_status, NODE | GROUP},
     {"back", has_returned, NODE | GROUP},

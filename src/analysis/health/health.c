@@ -100,7 +100,7 @@ static void find_sentinel_troubles(const struct model *m, const struct node *n, 
 	if (n->masters_at_ms != 0 && n->masters_listed == 0)
 		problem_add(list, PROBLEM_WATCHES_NOBODY, n, 0);
 	if (n->event_link.lost_ms != 0)
-		problem_expect(m, problem_add(list, PROBLEM_NO_EVENTS, n, n->event_link.lost_ms), server_is_starting(m, n));
+		problem_expect(m, problem_add(list, PROBLEM_NO_EVENTS, n, n->event_link.lost_ms), expect_start(m, n));
 }
 
 /* A server that is cut off reports all others as down, which says nothing about them. */
@@ -120,7 +120,7 @@ static void find_claims(const struct model *m, const struct node *n, bool is_mas
 	if (n->said_down && !server_is_loading(n) && (is_master || !(is_outdated || is_blamed_by_minority(m, n)))) {
 		struct problem *p = problem_add(list, PROBLEM_CALLED_DOWN, n, node_down_since(m, n));
 		p->health = is_master ? HEALTH_CRITICAL : HEALTH_WARNING;
-		problem_expect(m, p, (!is_master || n->member != NULL) && server_awaits_peers(m, n));
+		problem_expect(m, p, expectation_if(!is_master || n->member != NULL, expect_flags_cleared(n)));
 	}
 	if (n->refused != ASK_NONE && n->refused_error != ERROR_LOADING)
 		problem_add(list, PROBLEM_PERMISSION_LACKS, n, 0);
@@ -155,7 +155,7 @@ static void find_own_word(const struct model *m, const struct group *g, const st
 {
 	/* What it said before it fell silent is no word on now: a script may block it. */
 	if (n->info_at_ms < n->link.since_ms)
-		problem_expect(m, problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0), server_is_starting(m, n));
+		problem_expect(m, problem_add(list, PROBLEM_NO_INFO_AGAIN, n, 0), expect_start(m, n));
 	/* It owes us a reply, and its clients theirs, for up to --timeout before the link counts as lost. */
 	if (is_master && (node_late_ms(m, n, now_ms) > 0 || reply_predates_promotion(g, n)) &&
 	    !contact_is_silent(m, model_deployment(m, n->deployment_id), now_ms))
@@ -218,7 +218,7 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 		find_claims(m, n, false, list);
 		find_client_errors(m, NULL, n, list);
 	} else if (n->info_at_ms == 0) {
-		problem_expect(m, problem_add(list, PROBLEM_NO_INFO, n, 0), server_is_joining(m, n) && n->refusal_count == 0);
+		problem_expect(m, problem_add(list, PROBLEM_NO_INFO, n, 0), expectation_if(n->refusal_count == 0, expect_join(m, n)));
 		find_claims(m, n, is_master && (d->cluster == NULL || slot_count_of(d, n->id) > 0), list);
 	} else {
 		find_own_word(m, g, n, is_master, now_ms, list);
@@ -270,14 +270,14 @@ void health_node(const struct model *m, const struct node *n, int64_t now_ms, st
 static void find_members(const struct model *m, const struct group *g, int64_t now_ms, struct problems *list)
 {
 	size_t online = 0, replicas = 0;
-	bool is_progress = false;
+	struct expectation expected = NO_EXPECTATION;
 	FOR_EACH_MEMBER(n, m, g) {
 		struct problems of_node = { 0 };
 		enum health worst = HEALTH_OK;
 		problems_of_node(m, n, now_ms, &of_node);
 		for (size_t k = 0; k < of_node.count; k++) {
 			worst = health_worse(worst, of_node.items[k].is_access ? HEALTH_OK : of_node.items[k].health);
-			is_progress |= of_node.items[k].is_progress;
+			expected = expectation_later(expected, of_node.items[k].expected);
 			if (of_node.items[k].health != HEALTH_OK)
 				problem_add_copy(list, &of_node.items[k]);
 		}
@@ -287,7 +287,7 @@ static void find_members(const struct model *m, const struct group *g, int64_t n
 		online += !is_master && worst <= HEALTH_UNKNOWN; /* one that was not polled yet may be well */
 	}
 	if (replicas > 0 && online == 0)
-		problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0)->is_progress = is_progress;
+		problem_expect(m, problem_add(list, PROBLEM_NO_HEALTHY_REPLICA, NULL, 0), expected);
 }
 
 static void find_unfinished_switchover(const struct model *m, const struct group *g, int64_t now_ms,
@@ -323,7 +323,8 @@ void find_group_problems(const struct model *m, const struct group *g, int64_t n
 		const struct failover_record *f = failover_latest(m, g);
 		/* Once there is a new master, what is left of it is worth less than what else is wrong. */
 		bool ends = f != NULL && f->step_ms[STEP_SWITCHED] != 0;
-		problem_expect(m, problem_add(list, ends ? PROBLEM_FAILOVER_ENDS : PROBLEM_FAILOVER_RUNS, NULL, g->failover.started_ms), ends);
+		problem_expect(m, problem_add(list, ends ? PROBLEM_FAILOVER_ENDS : PROBLEM_FAILOVER_RUNS, NULL, g->failover.started_ms),
+			       expectation_if(ends, expect_change_end(m, g, now_ms)));
 	}
 	if (kept != NULL)
 		problem_add(list, PROBLEM_WRITES_KEPT, NULL, kept->facts.since_ms);

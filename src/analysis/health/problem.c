@@ -68,9 +68,10 @@ struct problem *problem_add_pair(struct problems *list, enum problem_kind kind,
 	return p;
 }
 
-void problem_expect(const struct model *m, struct problem *p, bool is_expected)
+void problem_expect(const struct model *m, struct problem *p, struct expectation expected)
 {
-	if (!is_expected)
+	p->expected = expected;
+	if (!expectation_holds(expected, model_now_ms(m)))
 		return;
 	p->is_progress = true;
 	p->health = !problem_is_demotion(p) && server_is_joining(m, model_node(m, p->node_id))

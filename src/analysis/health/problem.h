@@ -13,6 +13,7 @@
 #include "model/alert/alert_kinds.h"
 #include "analysis/health/problem_classes.h"
 #include "analysis/plan/precondition.h"
+#include "analysis/state/expectation.h"
 #include "analysis/state/server_state.h"
 
 /* Whether an automatic failover can still work with this problem. */
@@ -71,7 +72,6 @@ struct problem_row {
 	bool affects_clients;
 	/* An unfinished switchover can cause the problem; the advice is then to run :repair. */
 	bool is_repairable;
-	bool needs_patience; /* `todo` is to wait, so the status line shows it as a note */
 	const char *words;
 	const char *line;  /* the problem's text for the status line, including the server's name */
 	const char *brief; /* a short form of the text, for narrow screens */
@@ -112,7 +112,8 @@ struct problem {
 	 * 0: none.
 	 */
 	uint32_t deployment_id, group_id, node_id, other_id;
-	int64_t since_ms; /* when the problem began; 0: unknown */
+	int64_t since_ms;            /* when the problem began; 0: unknown */
+	struct expectation expected; /* who ends it, and by when */
 	/*
 	 * Values of the placeholders {count}, {of} and {needed}, as in "{count} of {of} Sentinels
 	 * up, {needed} needed"; FACT_UNKNOWN: no value.
@@ -148,10 +149,10 @@ struct problem *problem_add(struct problems *list, enum problem_kind kind, const
 struct problem *problem_add_pair(struct problems *list, enum problem_kind kind,
 				 const struct node *n, uint32_t other_id);
 /*
- * If is_expected, the servers are about to end p by themselves: it is a warning without advice, and
- * ranks below the others. On a member that is still joining, it is harmless.
+ * While `expected` holds, the servers are about to end p by themselves: it is a warning without
+ * advice, and ranks below the others. On a member that is still joining, it is harmless.
  */
-void problem_expect(const struct model *m, struct problem *p, bool is_expected);
+void problem_expect(const struct model *m, struct problem *p, struct expectation expected);
 /* True for a second master that no client writes to, and that the servers will demote. */
 bool problem_is_demotion(const struct problem *p);
 /* Appends a copy of p. */

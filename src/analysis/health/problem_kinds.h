@@ -162,6 +162,14 @@ PROBLEM(
     .brief = "the master of {count} slots has a new node id",
     .todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]",
     .remedies = {REMEDY_CLUSTER_CHECK})
+NODE_PROBLEM(HANDOVER_STUCK, .name = "failover-stuck", .is_logged = true, .state = "NO MASTER",
+	     .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
+	     .words = "has stepped down in a FAILOVER[ to {other}] that is stuck[; {todo}]",
+	     .line = "{node} has stepped down in a FAILOVER[ to {other}] that is stuck",
+	     .brief = "the FAILOVER of {node} is stuck",
+	     .todo = "[{in full}if [{other}|the target] is still a replica, run `FAILOVER ABORT` "
+		     "on {node}|run `FAILOVER ABORT` if its target is a replica]",
+	     .action = "fix", .evidence = EVIDENCE_LINK, .remedies = {REMEDY_BOTH_LOGS})
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",

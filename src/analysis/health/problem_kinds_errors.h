@@ -141,22 +141,13 @@ NODE_WARNING(
     .brief = "refuses connections", .causes = {PROBLEM_LEAK},
     .todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
     .remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST})
-#define CLOSES(id, what, limit)                                                                    \
-	NODE_PROBLEM(id, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS,                   \
-		     .affects_clients = true, .health = HEALTH_WARNING,                            \
-		     .words = "closed {count} {connection|connections} in {time}: their " what     \
-			      " passed " limit "[; {todo}]",                                       \
-		     .brief = "closes clients with large " what,                                   \
-		     .todo = "see its log[{in full} for who they are, or raise that limit]",       \
-		     .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
-CLOSES(OUTPUT_LIMIT, "answers", "client-output-buffer-limit")
-CLOSES(QUERY_LIMIT, "commands", "client-query-buffer-limit")
-CLOSES(CLIENTS_EVICTED, "buffers", "maxmemory-clients")
-#undef CLOSES
-/*
- * The master has had no write since an outage. {count} of {of} clients have reconnected. {other} is
- * the old master, if there was a failover.
- */
+NODE_WARNING(CLOSES_CLIENTS, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS,
+	     .affects_clients = true,
+	     .words = "closed {count} {connection|connections} in {time}: their {oversized} passed "
+		      "{size limit}[; {todo}]",
+	     .brief = "closes clients with large {oversized}",
+	     .todo = "see its log[{in full} for who they are, or raise that limit]",
+	     .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
 NODE_WARNING(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .affects_clients = true,
 	     .words = "has had no write in the {time} since [it replaced {other}|its "
 		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",

@@ -101,9 +101,8 @@ SLOW(
     .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
 SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
      "{node} sends all its data to [{taker}|a replica]",
-     "{node} sends all its data to [{taker}|a replica]",
-     "wait while [{taker}|a replica of {node}] syncs", .load = LOAD_SURVIVES_FAILOVER,
-     .cause = "a full resync", .needs_patience = true,
+     "{node} sends all its data to [{taker}|a replica]", NULL, .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "a full resync",
      .detail =
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",

@@ -165,7 +165,8 @@ static bool await_reports(struct planner *p)
 	/* A rescue has only seconds. */
 	if (until_ms == 0 || p->has_kind[PROBLEM_DATA_AT_STAKE])
 		return false;
-	chain_add(&c, STEP_AWAIT_REPORTS, NULL, NULL)->server.until_ms = until_ms;
+	chain_await(&c, STEP_AWAIT_REPORTS, NULL, NULL,
+		    expectation_after(ACTOR_PEERS, until_ms, 0));
 	return true;
 }
 
@@ -190,6 +191,7 @@ static void add_steps(struct planner *p)
 	if (contact_is_lost(p->d) && (p->d->contact.back_ms != 0 || !is_real_outage(p)))
 		keep_first_contacts(p);
 	plan_problems(p);
+	check_overdue_failovers(p);
 	plan_follow_ups(p);
 	plan_require_reasons(p);
 	plan_lookalikes(p);

@@ -52,10 +52,10 @@ struct plan_server {
 	uint32_t target_id; /* the master that it joins, or the server that the reason names */
 	/* The step can replace the copy on lost_id with that on kept_id. */
 	uint32_t lost_id, kept_id;
-	uint32_t fallback_id;   /* the best copy without this server */
-	int64_t until_ms;       /* when a wait ends; 0: it lasts while the server makes progress */
-	bool has_own_data;      /* giving it up may lose data */
-	bool lost_may_be_ahead; /* lost_id may have gone on replicating beyond a partition */
+	uint32_t fallback_id;        /* the best copy without this server */
+	struct expectation expected; /* of a wait; one that is not ready yet may lack a deadline */
+	bool has_own_data;           /* giving it up may lose data */
+	bool lost_may_be_ahead;      /* lost_id may have gone on replicating beyond a partition */
 };
 
 #define PLAN_WAITS_MAX 8
@@ -87,6 +87,9 @@ const struct recovery_plan *recovery_plan_of(const struct model *m, const struct
 /* Finds the next step that helps against p. Returns false if there is none. */
 bool plan_step_for(const struct recovery_plan *plan, const struct problem *p,
 		   struct plan_step *out);
+/* Returns what a step waits for at its slowest server. It has no actor unless the step is a wait. */
+struct expectation plan_step_expectation(const struct model *m, const struct plan_step *step,
+					 int64_t now_ms);
 /* Returns the step as it applies to one of its servers. */
 struct plan_step plan_step_at(const struct plan_step *step, size_t index);
 /*

@@ -4,7 +4,7 @@
  * precondition (precondition.h).
  *
  * The texts are templates (problem_format.h): {said} names the step's servers, and {other} their
- * common target. {left} is the rest of a wait.
+ * common target. A wait has its expectation's {actor}, {how long} and {time limit}.
  *
  * The status line shows `text` or `brief` alone, and the plan shows `reason` below either one. So
  * each names its subject, and the shorter one fits 58 columns. A step that would puzzle without its
@@ -16,6 +16,9 @@
 #define SEE_LOG     "check {its log|their logs}; "
 #define ACCEPT      "[{on screen}type :accept-replicas|run redoubt --accept-replicas {group}]"
 #define SAVE_IN_LOG " (log: \"final RDB snapshot\", then \"DB saved\")"
+#define WAIT_UNTIL(verb)                                                                           \
+	"[wait {how long} for {said} to " verb "|wait for {said} to " verb                         \
+	"[{in full} (check after {time limit} without progress)]]"
 
 /* --- restoring writes --- */
 
@@ -225,25 +228,25 @@ FORM(STEP_CHECK_TILT, PLAN_FIX, WHEN_REPORTED,
      .reason = "each stall or jump of the clock suspends failovers for another 30 s")
 FORM(STEP_CHECK_STALLED, PLAN_FIX, WHEN_NOT_STOPPED,
      .text = "check the log, disk and network of {said}[{in full}, or stop it and promote {other}]",
-     .reason = "{its|their} load or resync has stopped advancing")
-FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, WHEN_REPORTED,
-     .text = "wait [up to {left} ]for the failover of {said}",
-     .reason = "the servers replace {said} by themselves")
-FORM(STEP_AWAIT_CLUSTER, PLAN_WAIT, WHEN_REPORTED,
-     .text = "wait [up to {left} ]for the cluster to serve clients",
-     .brief = "wait [up to {left} ]for {said} to serve clients",
+     .reason = "{its|their} load, resync or shutdown shows no progress")
+FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
+     .text = "wait [{how long} ]for the failover of {said}",
+     .reason = "{actor} should complete it[ in {time limit} at most]")
+FORM(STEP_AWAIT_CLUSTER, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
+     .text = "wait [{how long} ]for the cluster to serve clients",
+     .brief = "wait [{how long} ]for {said} to serve clients",
      .reason = "each slot has a master again, but masters that were in a minority wait up to 5 s")
-FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, WHEN_REPORTED,
-     .text = "wait [{left} ]for the Sentinels to leave TILT mode",
+FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_TILT,
+     .text = "wait [{how long} ]for the Sentinels to leave TILT mode",
      .reason = "Sentinels do not act for 30 s after a stall")
-FORM(STEP_AWAIT_PEERS, PLAN_WAIT, WHEN_REPORTED,
-     .text = "wait [up to {left} ]for the servers to reconnect",
+FORM(STEP_AWAIT_PEERS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
+     .text = "wait [{how long} ]for the servers to reconnect",
      .reason = "their reports are out of date", .provides = GATE_SETTLED)
-FORM(STEP_AWAIT_REPORTS, PLAN_WAIT, WHEN_REPORTED,
-     .text = "wait[ up to {left}]: redoubt's own network may be failing",
+FORM(STEP_AWAIT_REPORTS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_FORWARDS,
+     .text = "wait[ {how long}]: redoubt's own network may be failing",
      .reason = "servers on several hosts have timed out, but none of their peers has lost them")
-FORM(STEP_AWAIT_LOAD, PLAN_WAIT, WHEN_NOT_STOPPED,
-     .text = "wait [about {left} ]for {said} to load[{in full}, or stop it and promote {other}]",
+FORM(STEP_AWAIT_LOAD, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED,
+     .text = WAIT_UNTIL("load") "[{in full}, or stop it and promote {other}]",
      .reason = "a server that loads refuses all clients")
 FORM(STEP_LOWER_MIN_REPLICAS, PLAN_FIX, WHEN_GUARD_STOPS_ONLY_MASTER, .is_last = true,
      .text = "if writes cannot wait, lower min-replicas-to-write on {said}, and risk losing them",
@@ -326,14 +329,14 @@ FORM(STEP_MOVE_REPLICA, PLAN_REPLICATE, WHEN_NOT_STOPPED, .action = "replicate",
 FORM(STEP_RESTORE_MIN_REPLICAS, PLAN_FIX, WHEN_MASTER,
      .text = "raise min-replicas-to-write on {said} again",
      .reason = "it was lowered after refused writes, and enough replicas are in sync now")
-FORM(STEP_AWAIT_EXIT, PLAN_WAIT, WHEN_NOT_STOPPED,
-     .text = "wait [up to {left} ]for {said} to shut down",
+FORM(STEP_AWAIT_EXIT, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED,
+     .text = "wait [{how long} ]for {said} to shut down",
      .reason = "a server does not answer during its last save")
-FORM(STEP_AWAIT_DEMOTION, PLAN_WAIT, WHEN_MASTER,
-     .text = "wait [up to {left} ]for the demotion of {said}",
-     .reason = "the servers make a returned master a replica by themselves")
-FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .text = "wait [about {left} ]for {said} to sync",
-     .reason = "the group is redundant again afterwards")
+FORM(STEP_AWAIT_DEMOTION, PLAN_WAIT, WHEN_MASTER, .overdue = STEP_CHECK_ELECTION,
+     .text = "wait [{how long} ]for the demotion of {said}",
+     .reason = "{actor} should make a returned master a replica")
+FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED,
+     .text = WAIT_UNTIL("sync"), .reason = "the group is redundant again afterwards")
 
 /* --- cleaning up --- */
 

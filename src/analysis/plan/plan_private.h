@@ -18,6 +18,7 @@ struct form_row {
 	bool is_typed;      /* the text names the action's : command */
 	bool is_hold;
 	bool is_last;             /* a last resort: it is listed after all other steps */
+	enum plan_form overdue;   /* the check that replaces a wait after its deadline */
 	unsigned needs, provides; /* enum gate */
 	const char *text, *brief, *line, *reason, *question;
 	enum operator_answer answers[PLAN_ANSWERS_MAX];
@@ -139,13 +140,19 @@ struct draft *manager_check_before(const struct chain *c, enum plan_form form,
 				   const struct node *n);
 
 /* --- plan_waits.c: like chain_add, but for a wait, or for the check that replaces it --- */
+struct draft *chain_await(const struct chain *c, enum plan_form form, const struct node *n,
+			  const struct node *target, struct expectation expected);
 struct draft *await_failover(const struct chain *c, const struct failover_state *s);
+/* Adds a check for each running failover that is overdue, and that no other step explains. */
+void check_overdue_failovers(struct planner *p);
 /* Waits for a cluster that is down only because its last promotion is recent. */
 void await_cluster(struct planner *p);
 /* Waits for the end of TILT mode. */
 struct draft *await_sentinels(const struct chain *c);
-/* Waits until the peers have reconnected to n, or with n NULL, to each other. */
+/* Waits until the peers have reconnected to n. */
 struct draft *await_peers(const struct chain *c, const struct node *n);
+/* Waits while servers return from a partition. Returns false if there is no reason to. */
+bool await_healing(const struct chain *c);
 struct draft *await_demotion(const struct chain *c, const struct node *n);
 /* Waits for a load, a resync or a shutdown of n. */
 struct draft *await_phase(const struct chain *c, enum plan_form form, const struct node *n,

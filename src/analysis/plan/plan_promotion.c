@@ -74,10 +74,8 @@ void plan_partial_view(struct chain *c, const struct node *candidate)
 		return;
 	c->phase = PLAN_WRITES;
 	c->needs |= GATE_VIEW;
-	if (root_causes_of(p->m, p->d)->is_healing) {
-		await_peers(&now, NULL);
+	if (await_healing(&now))
 		return;
-	}
 	FOR_EACH_NODE(n, p->m, p->d->id)
 		if ((n->is_sentinel || n->group_id == c->g->id) && node_may_be_apart(p->m, n) &&
 		    planner_claim(p, n))
@@ -342,10 +340,9 @@ static void add_direct_promotion(struct chain *c, const struct failover_state *s
 		add_promotion(c, STEP_PROMOTE_DIRECTLY);
 		return;
 	}
-	struct draft *step = chain_add(c, STEP_AWAIT_FAILOVER, chain_master(c), NULL);
-
-	step->server.until_ms = undone_ms + SENTINEL_ELECTION_MS;
-	chain_wait(c, step);
+	chain_wait(
+	    c, chain_await(c, STEP_AWAIT_FAILOVER, chain_master(c), NULL,
+			   expectation_after(ACTOR_SENTINELS, undone_ms, SENTINEL_ELECTION_MS)));
 }
 
 void plan_promotion(struct chain *c)

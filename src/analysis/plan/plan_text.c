@@ -1,14 +1,12 @@
 #include "analysis/plan/plan_private.h"
 
 #include <string.h>
-#include <sys/param.h>
 
 #include "base/text.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/advice_check.h"
-#include "analysis/health/availability.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
@@ -229,7 +227,7 @@ static void name_fix_subject(const struct format_ctx *s, const struct plan_step 
 
 	out[0] = '\0';
 	/* This advice names its own subject, which is not the problem's server. */
-	if (s->names && (step->about.kind == PROBLEM_WRITES_KEPT || advice->needs_patience))
+	if (s->names && step->about.kind == PROBLEM_WRITES_KEPT)
 		return;
 	/* A repair applies to the whole group. */
 	if (s->names && advice->action && strcmp(advice->action, "repair") == 0)
@@ -307,19 +305,6 @@ static void describe_network(const struct format_ctx *s, const struct plan_step 
 		}
 }
 
-/* Returns how long a wait lasts for its slowest server, in whole seconds; 0: unknown. */
-static int64_t time_left_ms(const struct plan_step *step, int64_t now_ms)
-{
-	int64_t left_ms = 1000;
-
-	for (size_t i = 0; i < step->server_count; i++) {
-		if (step->servers[i].until_ms == 0)
-			return 0;
-		left_ms = MAX(left_ms, step->servers[i].until_ms - now_ms);
-	}
-	return (left_ms + 500) / 1000 * 1000;
-}
-
 static void describe_form(const struct format_ctx *s, const struct plan_step *step,
 			  struct plan_text *out)
 {
@@ -331,7 +316,7 @@ static void describe_form(const struct format_ctx *s, const struct plan_step *st
 
 	values.count = (int64_t)step->server_count;
 	values.other_id = target ? target->id : 0;
-	values.needed = s->without_ages ? 0 : time_left_ms(step, s->now_ms);
+	values.expected = plan_step_expectation(s->m, step, s->now_ms);
 	format.said = servers;
 	if (step->form == STEP_ASK_PROVIDER)
 		format.who =
@@ -460,13 +445,7 @@ void plan_describe(const struct format_ctx *s, const struct plan_step *step, str
 
 bool plan_step_waits(const struct model *m, const struct plan_step *step)
 {
-	const struct group *g = model_group(m, step->about.group_id);
-	struct availability writes;
-
-	if (!g || problem_advice(m, &step->about) != problem_row(PROBLEM_PAUSED))
-		return step->kind == PLAN_WAIT || problem_row(step->about.kind)->needs_patience;
-	availability_of_writes_undated(m, g, &writes);
-	return writes.why == DENIED_PAUSE && writes.ends_by_itself;
+	return plan_step_expectation(m, step, model_now_ms(m)).actor != ACTOR_NONE;
 }
 
 bool plan_form_is_on_host(enum plan_form form)

@@ -93,6 +93,8 @@ const struct root_cause *root_cause_of_node(const struct model *m, const struct 
 const struct root_cause *root_cause_of_problem(const struct model *m, const struct problem *p);
 /* True if p only says that somebody does not reach somebody, so that its cause can replace it. */
 bool problem_is_symptom(const struct problem *p);
+/* Returns when a partition or a lost host will count as over, if it is not seen again; or 0. */
+int64_t lost_hosts_forgotten_ms(const struct deployment *d);
 /* True if neither n nor its host answers redoubt, so that n may be working behind a partition. */
 bool node_may_be_apart(const struct model *m, const struct node *n);
 

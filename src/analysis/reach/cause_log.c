@@ -12,8 +12,9 @@
 #include "model/store.h"
 
 /* Connections recover one by one, and a failover resets the Sentinels' evidence. */
-#define END_AFTER_MS  10000
-#define SAME_FAULT_MS 3000
+#define END_AFTER_MS    10000
+#define SAME_FAULT_MS   3000
+#define UPDATE_EVERY_MS 1000
 
 bool cause_is_logged(const struct cause_search *s, const struct root_cause *c)
 {
@@ -121,4 +122,14 @@ void cause_log_update(struct model *m, struct deployment *d)
 		d->cause_ended_ms = e->last_ms;
 	}
 	d->logged_cause_count = kept;
+}
+
+int64_t lost_hosts_forgotten_ms(const struct deployment *d)
+{
+	int64_t last_ms = 0;
+
+	for (size_t i = 0; i < d->logged_cause_count; i++)
+		if (d->logged_causes[i].kind <= ROOT_HOST_DOWN)
+			last_ms = max_i64(last_ms, d->logged_causes[i].last_ms);
+	return last_ms != 0 ? last_ms + END_AFTER_MS + UPDATE_EVERY_MS : 0;
 }

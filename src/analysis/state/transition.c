@@ -50,8 +50,7 @@ struct expectation expect_phase_end(const struct model *m, const struct node *n)
 	int64_t now_ms = model_now_ms(m);
 	struct expectation e = {.actor = ACTOR_SERVER,
 				.is_for_progress = node_phase(m, n) != SERVER_SHUTTING_DOWN,
-				.deadline_ms =
-				    now_ms + (progress.stalled_ms != 0 ? 0 : PEERS_NOTICE_MS)};
+				.deadline_ms = now_ms + progress.patience_left_ms};
 
 	/* A server that only replies LOADING shows no progress. */
 	if (n->link.error == ERROR_LOADING)
@@ -158,7 +157,8 @@ static struct expectation expect_repointing(const struct model *m, const struct 
 						      SENTINEL_DEMOTION_MS));
 }
 
-struct expectation expect_link(const struct model *m, const struct node *n, int64_t now_ms)
+static struct expectation expect_connection(const struct model *m, const struct node *n,
+					    int64_t now_ms)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
@@ -182,6 +182,13 @@ struct expectation expect_link(const struct model *m, const struct node *n, int6
 				 expectation_after(ACTOR_SERVER, ready_ms, PEERS_CONNECT_MS));
 }
 
+struct expectation expect_link(const struct model *m, const struct node *n, int64_t now_ms)
+{
+	const struct expectation e = expect_connection(m, n, now_ms);
+
+	return expectation_if(expectation_holds(e, now_ms), e);
+}
+
 bool server_is_linking(const struct model *m, const struct node *n, int64_t now_ms)
 {
 	return expectation_holds(expect_link(m, n, now_ms), now_ms);
@@ -203,6 +210,25 @@ struct expectation expect_handover(const struct model *m, const struct node *n)
 
 	return expectation_if(server_hands_over(n),
 			      expectation_after(ACTOR_SERVER, n->role_ms, span_ms));
+}
+
+const struct node *handover_target(const struct model *m, const struct node *n)
+{
+	return model_find_node(m, n->deployment_id, &n->info.master);
+}
+
+bool handover_can_be_aborted(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *target = handover_target(m, n);
+
+	if (!g || !server_hands_over(n) || n->said_down ||
+	    (target && server_last_role(target) == ROLE_MASTER))
+		return false;
+	FOR_EACH_MEMBER(other, m, g)
+		if (server_last_role(other) == ROLE_MASTER)
+			return false;
+	return true;
 }
 
 /* Returns when the running failover last advanced. Its last phase reconfigures each replica. */
@@ -251,6 +277,11 @@ struct expectation expect_switchover_end(const struct model *m, const struct gro
 
 struct expectation expect_change_end(const struct model *m, const struct group *g, int64_t now_ms)
 {
+	const struct node *master = model_node(m, g->master_id);
+
+	/* No other step of a switchover follows while writes fail. */
+	if (master && server_hands_over(master))
+		return expect_handover(m, master);
 	return expectation_later(expect_failover_end(m, g, now_ms),
 				 expect_switchover_end(m, g, now_ms));
 }
@@ -302,7 +333,10 @@ struct expectation expect_cluster_up(const struct model *m, const struct deploym
 		if (f && failover_replaced_ms(f) >= d->cluster->down_since_ms)
 			promoted_ms = max_i64(promoted_ms, failover_replaced_ms(f));
 	}
-	return expectation_after(ACTOR_CLUSTER, promoted_ms, span_ms);
+	struct expectation e = expectation_after(ACTOR_CLUSTER, promoted_ms, span_ms);
+
+	e.estimate_ms = promoted_ms + REJOIN_DELAY_MS;
+	return e;
 }
 
 /* Returns the down-after time of the Sentinel that completes the quorum; 0 without a quorum. */

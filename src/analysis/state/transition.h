@@ -1,6 +1,6 @@
 /*
  * Recognises the steps that servers take by themselves after a change. A step's timer starts when
- * the server's last long phase has ended (model/phase.h). An expect_* function also returns an
+ * the server's last long phase has ended (model/phase.h). An expect_* function may return an
  * expectation that is overdue.
  */
 #ifndef STATE_TRANSITION_H
@@ -41,6 +41,10 @@ bool server_is_linking(const struct model *m, const struct node *n, int64_t now_
 /* True if FAILOVER has made n a replica, and its target has not accepted the master role yet. */
 bool server_hands_over(const struct node *n);
 struct expectation expect_handover(const struct model *m, const struct node *n);
+/* Returns NULL if no known server has that address. */
+const struct node *handover_target(const struct model *m, const struct node *n);
+/* FAILOVER ABORT restores the master role, so no other server may have it, or be about to get it. */
+bool handover_can_be_aborted(const struct model *m, const struct node *n);
 /* For a failover that a server runs. Each of its phases starts the time again. */
 struct expectation expect_failover_end(const struct model *m, const struct group *g,
 				       int64_t now_ms);

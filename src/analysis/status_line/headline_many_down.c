@@ -251,6 +251,16 @@ static bool recovers_by_itself(const struct headline_ctx *t)
 	return plan->step_count > 0 && plan->steps[0].form == STEP_AWAIT_FAILOVER;
 }
 
+/* The plan knows which shard takes longest. */
+static bool report_election(struct headline_ctx *t)
+{
+	const struct recovery_plan *plan = recovery_plan_of(t->m, t->d, t->now_ms);
+
+	if (plan->step_count > 0)
+		t->about.expected = plan_step_expectation(t->m, &plan->steps[0], t->now_ms);
+	return headline_choose(t, LINE_CLUSTER_MENDS);
+}
+
 bool headline_promotion_spreads(struct headline_ctx *t)
 {
 	struct down_servers down;
@@ -265,7 +275,7 @@ bool headline_promotion_spreads(struct headline_ctx *t)
 		return false;
 	t->h->since_ms = t->writes.service.since_ms;
 	t->is_electing = t->is_for_screen;
-	return headline_choose(t, LINE_CLUSTER_MENDS);
+	return report_election(t);
 }
 
 bool headline_cluster_down(struct headline_ctx *t)
@@ -278,7 +288,7 @@ bool headline_cluster_down(struct headline_ctx *t)
 	}
 	if (recovers_by_itself(t)) {
 		t->is_electing = t->is_for_screen && !t->omits_cause;
-		return headline_choose(t, LINE_CLUSTER_MENDS);
+		return report_election(t);
 	}
 	int64_t slots = slots_without_master(t);
 	const struct node *owner = only_failed_owner(t, slots);

@@ -137,8 +137,11 @@ bool headline_change_running(struct headline_ctx *t)
 	t->about.group_id = f->group_id;
 	t->about.node_id = f->new_master_id;
 	t->about.other_id = f->old_master_id;
+	t->about.expected = expect_change_end(t->m, t->g, t->now_ms);
 	if (t->writes.basis == BASIS_PREPARATION)
 		headline_choose(t, LINE_PREPARING);
+	else if (expectation_is_overdue(t->about.expected, t->now_ms))
+		headline_choose(t, LINE_CHANGE_OVERDUE);
 	else
 		headline_choose(t, f->new_master_id != 0 ? LINE_CHANGING : LINE_CHOOSING);
 	t->line.state = status_word_of_change(f);

@@ -2,7 +2,6 @@
 #include "analysis/status_line/headline_private.h"
 
 #include "analysis/load/slow.h"
-#include "base/number.h"
 
 void headline_describe_blocker(const struct headline_ctx *t, const struct readiness_reason *why,
 			       char out[static SENTENCE_BYTES])
@@ -21,12 +20,7 @@ void headline_describe_blocker(const struct headline_ctx *t, const struct readin
 
 void headline_set_countdown(struct headline_ctx *t, const struct group *g)
 {
-	int64_t due_ms = headline_failover(t, g)->due_ms;
-
-	if (due_ms == 0)
-		t->about.needed = FACT_UNKNOWN;
-	else /* rounded up, and never "0 s" */
-		t->about.needed = max_i64(due_ms - t->now_ms + 999, 1000);
+	t->about.expected = headline_failover(t, g)->expected;
 }
 
 /* Reports a master that is down, with what becomes of its automatic failover. */
@@ -37,6 +31,8 @@ static bool report_down(struct headline_ctx *t)
 
 	headline_set_countdown(t, t->g);
 	t->about.other_id = failover->successor ? failover->successor->id : 0;
+	if (failover->is_overdue)
+		return headline_choose(t, LINE_OVERDUE);
 	switch (failover->outlook) {
 	case FAILOVER_READY:
 		return headline_choose(t, has_sentinels ? LINE_SENTINELS_ACT : LINE_REPLICA_ACTS);
@@ -54,6 +50,7 @@ static bool report_down(struct headline_ctx *t)
 		PUT(t->detail, "%s", SHORTEN(t, failover->readiness.text));
 		return headline_choose(t, LINE_MAY_FAIL_OVER);
 	case FAILOVER_MANUAL:
+		t->about.expected = expectation_after(ACTOR_SERVER, failover->due_ms, 0);
 		if (failover->awaits_restart)
 			return headline_choose(t, LINE_MAY_RESTART);
 		break;

@@ -59,8 +59,10 @@ HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 		.brief = "{master} is master (was " OLD ")", .shortest = "{master} is master now")
 
 CHANGE(PREPARING, .text = "redoubt prepares to replace " OLD, .note = "writes will pause briefly")
-CHANGE(CHOOSING, .text = "a replica is replacing " OLD)
-CHANGE(CHANGING, .text = "[{node}|a replica] is replacing " OLD)
+CHANGE(CHOOSING, .text = "a replica is replacing " OLD, .adds_wait = true)
+CHANGE(CHANGING, .text = "[{node}|a replica] is replacing " OLD, .adds_wait = true)
+LINE(CHANGE_OVERDUE, .min_health = HEALTH_WARNING,
+     .text = "the replacement of " OLD "[ by {node}] is overdue")
 CHANGED(CHANGED, "at {said}")
 CHANGED(CHANGED_AFTER, "after {said}")
 HEALTHY(CHANGED_BEFORE, .names_old_master = true, .state = "RECOVERED",
@@ -79,28 +81,31 @@ HEALTHY(RESYNCED_BEFORE, .text = "{node} had a full resync {time} ago (inferred)
 #define IS_DOWN            "{master} is [{silence}|{hung}|down]"
 #define ARE_DOWN           "[{count} of {of}|all {count}] masters are down[, on host {said}]"
 #define MASTERS(id, ...)   NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN, __VA_ARGS__)
-#define SOON               "[ in about {left}| shortly]"
-#define WITHIN             "[ within {left}| shortly]"
+#define SOON               "[ {when}| shortly]"
 #define SENTINELS_REPLACE  .note = "the Sentinels replace it" SOON, .note_brief = "failover" SOON
-#define REPLICA_REPLACES   .note = NEXT " replaces it" WITHIN, .note_brief = "failover" WITHIN
+#define REPLICA_REPLACES   .note = NEXT " replaces it" SOON, .note_brief = "failover" SOON
 
 OUTAGE(REPLACING, "FAILOVER", .topic = HEADLINE_CHANGE, .text = IS_DOWN,
-       .note = "the Sentinels are promoting " NEXT, .note_brief = "failover running")
+       .note = "the Sentinels are promoting " NEXT, .adds_wait = true,
+       .note_brief = "failover running")
 NO_MASTER(STUCK, .text = IS_DOWN "; no automatic failover: {said}",
 	  .brief = "no automatic failover: {said}", .shortest = IS_DOWN "; no failover")
 NO_MASTER(SHARD_STUCK, .text = IS_DOWN "; no automatic failover: {said}",
 	  .brief = IS_DOWN "; no failover: {said}", .shortest = IS_DOWN "; no failover")
+NO_MASTER(OVERDUE, .text = IS_DOWN ", and its automatic failover is overdue",
+	  .brief = IS_DOWN "; failover overdue")
 NO_MASTER(DOWN, .brief = IS_DOWN, .more = "[; {said}]")
 NO_MASTER(MAY_FAIL_OVER, .brief = IS_DOWN, .more = "[; {said}]",
-	  .note_brief = "a failover may come" WITHIN)
+	  .note_brief = "a failover may come" SOON)
 NO_MASTER(MAY_RESTART, .needs_patience = true, .text = IS_DOWN,
-	  .note = "if it stays down, promote " NEXT, .note_brief = "fail over if it lasts")
+	  .note = "if it stays down, promote " NEXT "[ in {time limit}]",
+	  .note_brief = "fail over if it lasts")
 NO_MASTER(MANAGER_ACTS, .text = IS_DOWN, .note = "its failover is up to {manager}")
 NO_MASTER(SENTINELS_ACT, .text = IS_DOWN, SENTINELS_REPLACE)
 NO_MASTER(REPLICA_ACTS, .text = IS_DOWN, REPLICA_REPLACES)
 MASTERS(SENTINELS_ACT_ALL, .note = "the Sentinels replace them" SOON, .note_brief = "failover" SOON)
-MASTERS(REPLICAS_ACT, .note = "their replicas replace them" WITHIN, .note_brief = "failover" WITHIN)
-MASTERS(ALL_MAY_FAIL_OVER, .note_brief = "a failover may come" WITHIN)
+MASTERS(REPLICAS_ACT, .note = "their replicas replace them" SOON, .note_brief = "failover" SOON)
+MASTERS(ALL_MAY_FAIL_OVER, .note_brief = "a failover may come" SOON)
 #define BLOCKED(id, why, briefly)                                                                  \
 	NO_MASTER(id, .counts_masters = true, .brief = ARE_DOWN why,                               \
 		  .shortest = "[{count} of {of}|all {count}] masters are down" briefly)
@@ -136,7 +141,7 @@ NO_ANSWER(HELD_UP, .brief = FROM, .more = ", likely because of {said}")
 CLUSTER(CLUSTER_DOWN, .text = REFUSED "[: " SLOTS "]", .brief = "[" SLOTS "|" REFUSED "]")
 CLUSTER(OWNER_FAILED, .text = REFUSED ": " SLOTS, .brief = "master {node} {said}")
 CLUSTER(CLUSTER_MENDS, .text = REFUSED, .note = "the cluster is electing a new master",
-	.note_brief = "an election is due")
+	.adds_wait = true, .note_brief = "an election is due")
 CLUSTER(CLUSTER_GONE, .counts_servers = true,
 	.text = REFUSED ": no answer from {count} of {of} servers{said}",
 	.brief = "{count} of {of} servers do not answer")

@@ -399,6 +399,31 @@ static const struct node *node_to_note(const struct headline_ctx *t)
 	return waits_in_outage && server_is_loading(t->all.busy) ? t->all.busy : NULL;
 }
 
+/* Ends the note with how long to wait, unless the output shows the plan's step as well. */
+static void add_wait(const struct headline_ctx *t, const struct problem *p, const char *template)
+{
+	struct headline *h = t->h;
+	const char *wait = EXPAND(t, p, template);
+
+	if (!wait[0] || (!t->is_for_screen && h->todo[0]))
+		return;
+	if (!h->note_brief[0])
+		PUT(h->note_brief, "%s", h->note);
+	ADD(h->note, "%s%s", h->note[0] ? "; " : "", wait);
+}
+
+/* Adds whom the leading problem waits for. A load or a transfer shows its own progress instead. */
+static void add_wait_for_progress(const struct headline_ctx *t)
+{
+	const struct problem *lead = &t->verdict->lead;
+	/* The statement or the note already names a server that reconnects. */
+	bool is_named = lead->expected.actor == ACTOR_SERVER || lead->expected.actor == ACTOR_PEERS;
+
+	if (!lead->is_progress || lead->expected.is_for_progress)
+		return;
+	add_wait(t, lead, is_named ? "[wait {how long}]" : "[wait {how long} for {actor}]");
+}
+
 /* Writes what happens next without the operator. The status line shows it unless it has an order. */
 static void write_note(struct headline_ctx *t)
 {
@@ -414,10 +439,13 @@ static void write_note(struct headline_ctx *t)
 					      .node_id = t->noted_node->id};
 
 		headline_expand(t, &about, headline_activity(t, t->noted_node), h->note);
+		add_wait_for_progress(t);
 		return;
 	}
 	headline_expand(t, &t->about, t->line.note, h->note);
 	headline_expand(t, &t->about, t->line.note_brief, h->note_brief);
+	if (t->line.adds_wait)
+		add_wait(t, &t->about, "[wait {how long}]");
 }
 
 /* Gives the statement's own advice where the plan has none. */
@@ -475,8 +503,10 @@ static void fill_second_row(struct headline_ctx *t)
 		return;
 	if (t->line.is_progress) {
 		PUT(h->note, "no action is needed");
+		add_wait_for_progress(t);
 	} else if (t->verdict->lead.is_progress && h->topic != HEADLINE_CHANGE) {
 		PUT(h->note, "no action is needed yet");
+		add_wait_for_progress(t);
 	} else if (states_second_master(t)) {
 		/* Says whether the Sentinels demote it. */
 		/* When the Sentinels demote it, or why they do not; empty without Sentinels. */

@@ -34,7 +34,7 @@ PROMISE = re.compile(r"\bWait\b|\breplaces? (?:it|them)\b|is electing|"
                      r"^(?:FAILOVER|SWITCHOVER) .*(promoting|is replacing|prepares to)|(?<!reply )within \d+ s|can start in|"
                      r"for another \d+ s|\d+ s left")
 TIME = r"(?:(\d+) m )?(\d+) s"
-NAMED_TIME = re.compile(rf"(?:within|in about|start in|another|[Ww]ait) {TIME}|{TIME} left")
+NAMED_TIME = re.compile(rf"(?:within|in about|start in|another|[Ww]ait|[Ww]ait about) {TIME}|{TIME} left")
 LOADED = re.compile(r"\bload.*?(\d+) %")
 PATIENCE_S = 25  # with a promise that names no time; five times the demo's down-after
 WATCH_S = (5, 22)  # after an advice: at least, and while not all is well

@@ -137,7 +137,25 @@ static void steps_and_findings_lead_on(const struct moment *m)
 	}
 }
 
+static void waits_have_an_actor_and_a_deadline(const struct moment *m)
+{
+	const struct deployment *d = model_deployment(m->model, m->deployment_id);
+	const struct recovery_plan *plan = recovery_plan_of(m->model, d, m->now_ms);
+	struct plan_text text;
+
+	for (const struct plan_step *s = plan->steps; s < plan->steps + plan->step_count; s++) {
+		struct expectation e = plan_step_expectation(m->model, s, plan->at_ms);
+
+		if (s->kind != PLAN_WAIT ||
+		    (s->is_ready ? expectation_holds(e, plan->at_ms) : e.actor != ACTOR_NONE))
+			continue;
+		plan_outline(&(struct format_ctx){.m = m->model, .now_ms = m->now_ms}, s, &text);
+		contradict(m, "plan", text.text, "expectation", "none, or overdue");
+	}
+}
+
 const struct output_rule rules_of_advice[] = {
+    {"every wait has an actor and a deadline", waits_have_an_actor_and_a_deadline},
     {"every step and finding leads on", steps_and_findings_lead_on},
     {"advice names only actions whose dialogs accept", named_actions_are_accepted},
     {"a read-only session is offered no action", read_only_advises_no_action},

@@ -1,4 +1,6 @@
 /* Tests that each wait of the plan says how long it lasts, and gives way to a step. */
+#include <stdlib.h>
+
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_private.h"
 #include "analysis/sentinel/tilt.h"
@@ -55,8 +57,8 @@ static void a_failover_that_never_starts_becomes_a_check(void **state)
 
 	(void)state;
 	poll_sentinels(&w, -1);
-	assert_has(printed_plan(&w), "1. wait up to ");
-	int64_t until_ms = plan_in(&w)->steps[0].servers[0].until_ms;
+	assert_has(printed_plan(&w), "1. wait about ");
+	int64_t until_ms = plan_in(&w)->steps[0].servers[0].expected.deadline_ms;
 
 	while (w.now < until_ms) {
 		assert_int_equal(first_form(&w), STEP_AWAIT_FAILOVER);
@@ -67,13 +69,121 @@ static void a_failover_that_never_starts_becomes_a_check(void **state)
 	world_end(&w);
 }
 
+static void the_status_line_and_the_plan_state_the_same_time(void **state)
+{
+	struct world w = crashed_master(HOST);
+	int seconds_at_one = 0;
+
+	(void)state;
+	for (poll_sentinels(&w, -1); first_form(&w) == STEP_AWAIT_FAILOVER;
+	     poll_sentinels(&w, -1)) {
+		const char *plan = printed_plan(&w);
+		char expected[SENTENCE_BYTES];
+		const char *time = strstr(plan, "1. wait ") + strlen("1. wait ");
+		bool is_estimate = strncmp(time, "about", strlen("about")) == 0;
+		long seconds = strtol(time + strlen("about "), NULL, 10);
+
+		text_format(expected, sizeof(expected), "the Sentinels replace it %s %ld s",
+			    is_estimate ? "in about" : "within", seconds);
+		assert_string_equal(line_of(&w).note, expected);
+		seconds_at_one += is_estimate && seconds == 1;
+		tick(&w, 1000);
+	}
+	assert_in_range(seconds_at_one, 1, 4);
+	assert_has(line_of(&w).text, "its automatic failover is overdue");
+	assert_string_equal(line_of(&w).note, "");
+	world_end(&w);
+}
+
+/* The first Sentinel leads a failover that is in that state. */
+static void poll_leader(struct world *w, const char *failover_state)
+{
+	struct sentinel_instance master =
+	    instance("mymaster", 21001,
+		     SFLAG_MASTER | SFLAG_S_DOWN | SFLAG_O_DOWN | SFLAG_FAILOVER_IN_PROGRESS);
+
+	tick(w, 1000);
+	poll_replicas(w, HOST, UNLINKED);
+	text_format(master.failover_state, sizeof(master.failover_state), "%s", failover_state);
+	listed(w, ASK_SENTINEL_MASTERS, id_at(w, 26001), NULL, &master, 1);
+	for (int port = 26001; port <= 26003; port++) {
+		if (port != 26001)
+			masters(w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
+		replicas(w, port, 21002, 0, 21003, 0);
+	}
+}
+
+static void only_a_new_phase_extends_the_wait_for_a_running_failover(void **state)
+{
+	struct world w = crashed_master(HOST);
+
+	(void)state;
+	for (int second = 0; second < 15; second++)
+		poll_leader(&w, "select_slave");
+	for (int second = 0; second < 20; second++) {
+		poll_leader(&w, "wait_promotion");
+		assert_int_equal(first_form(&w), STEP_AWAIT_FAILOVER);
+	}
+	poll_leader(&w, "wait_promotion");
+	assert_int_equal(first_form(&w), STEP_CHECK_ELECTION);
+	assert_has(line_of(&w).text, "overdue");
+	world_end(&w);
+}
+
+/* FAILOVER has made 21001 a replica of 21002, which it does not reach. */
+static void poll_handover(struct world *w)
+{
+	tick(w, 1000);
+	info_replica_as(w, id_at(w, 21001), "standalone", 21001, HOST, 21002, 5000,
+			UNLINKED "master_failover_state:failover-in-progress\r\n");
+}
+
+static struct world standalone_pair(void)
+{
+	struct world w = world_new();
+
+	for (int port = 21001; port <= 21002; port++) {
+		target(&w, port);
+		link_up(&w, port);
+	}
+	for (int second = 0; second < 10; second++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+		info_replica(&w, 21002, 21001, 5000);
+	}
+	return w;
+}
+
+static void a_stuck_failover_command_is_aborted(void **state)
+{
+	struct world w = standalone_pair();
+
+	(void)state;
+	for (int second = 0; second < 5; second++) {
+		poll_handover(&w);
+		info_replica(&w, 21002, 21001, 5000);
+		assert_lacks(printed_plan(&w), "ABORT");
+	}
+	assert_has(printed_plan(&w), "wait up to 1 s for the failover of 127.0.0.1:21001");
+	poll_handover(&w);
+	info_replica(&w, 21002, 21001, 5000);
+	assert_has(printed_plan(&w), "if 127.0.0.1:21002 is still a replica, run FAILOVER ABORT");
+	assert_lacks(printed_plan(&w), "wait");
+	assert_int_equal(line_of(&w).health, HEALTH_CRITICAL);
+	/* With a promoted target, an abort would create a second master. */
+	poll_handover(&w);
+	info_master(&w, 21002, 5000, "");
+	assert_lacks(printed_plan(&w), "ABORT");
+	world_end(&w);
+}
+
 static void recurring_tilt_becomes_a_check(void **state)
 {
 	struct world w = crashed_master(HOST);
 
 	(void)state;
 	poll_sentinels(&w, 12);
-	assert_has(printed_plan(&w), "1. wait 18 s for the Sentinels");
+	assert_has(printed_plan(&w), "1. wait about 18 s for the Sentinels");
 	for (int second = 0; second < 18; second++) {
 		tick(&w, 1000);
 		poll_sentinels(&w, 0);
@@ -110,7 +220,7 @@ static void blocked_lookups_are_named_until_the_stalls_end(void **state)
 		tick(&w, 1000);
 		poll_sentinels(&w, second);
 	}
-	assert_has(printed_plan(&w), "1. wait 10 s for the Sentinels");
+	assert_has(printed_plan(&w), "1. wait about 10 s for the Sentinels");
 	world_end(&w);
 }
 
@@ -208,8 +318,10 @@ static void every_form_names_its_subject_within_one_row(void **state)
 	struct world w = crashed_master("redis-master");
 	const struct short_names names = {w.m, only_deployment(&w)->id};
 	const struct format_ctx format = {.m = w.m, .now_ms = w.now, .names = &names};
-	const struct plan_server server = {
-	    .node_id = id_at(&w, 21001), .target_id = id_at(&w, 21002), .until_ms = w.now + 25000};
+	const struct plan_server server = {.node_id = id_at(&w, 21001),
+					   .target_id = id_at(&w, 21002),
+					   .expected =
+					       expectation_after(ACTOR_SERVER, w.now, 25000)};
 	struct plan_step step = {
 	    .about = {.node_id = server.node_id, .group_id = group_of(&w, 21001)->id},
 	    .servers = &server,
@@ -221,6 +333,9 @@ static void every_form_names_its_subject_within_one_row(void **state)
 	for (step.form = STEP_RESCUE; step.form <= HOLD_UNDO; step.form++) {
 		if (!form_row(step.form)->text || step.form == STEP_ASK_PROVIDER)
 			continue;
+		/* The time of a wait needs the deployment. */
+		step.about.deployment_id =
+		    form_row(step.form)->kind == PLAN_WAIT ? names.deployment_id : 0;
 		plan_outline(&format, &step, &text);
 		bool has_subject = strstr(text.brief, "21001") || strstr(text.brief, "Sentinel") ||
 				   strstr(text.brief, "redoubt's") || step.form == STEP_AWAIT_PEERS;
@@ -304,7 +419,7 @@ static struct world awaited_replica(int age_s)
 	for (int age = 1; age <= age_s; age++) {
 		poll_restarted_replica(&w, 21002, age);
 		assert_int_equal(first_form(&w), STEP_AWAIT_PEERS);
-		assert_true(plan_in(&w)->steps[0].servers[0].until_ms > w.now);
+		assert_true(plan_in(&w)->steps[0].servers[0].expected.deadline_ms > w.now);
 	}
 	return w;
 }
@@ -334,6 +449,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(a_failover_that_never_starts_becomes_a_check),
+	    cmocka_unit_test(the_status_line_and_the_plan_state_the_same_time),
+	    cmocka_unit_test(only_a_new_phase_extends_the_wait_for_a_running_failover),
+	    cmocka_unit_test(a_stuck_failover_command_is_aborted),
 	    cmocka_unit_test(recurring_tilt_becomes_a_check),
 	    cmocka_unit_test(the_step_against_blocked_lookups_fits_with_a_long_name),
 	    cmocka_unit_test(blocked_lookups_are_named_until_the_stalls_end),

@@ -53,9 +53,11 @@ static void running_failover_names_promoted_replica(void **state)
 
 	(void)state;
 	kill_master(&w);
-	assert_headline(&w, "FAILOVER | 10.0.0.1 is down; the Sentinels are promoting 10.0.0.2 | "
-			    "writes fail (6 s) | wait up to 19 s for the failover of 10.0.0.1; do "
-			    "not start 10.0.0.1 yet");
+	assert_headline(
+	    &w,
+	    "FAILOVER | 10.0.0.1 is down; the Sentinels are promoting 10.0.0.2; wait about 1 s | "
+	    "writes fail (6 s) | wait about 1 s for the failover of 10.0.0.1; do "
+	    "not start 10.0.0.1 yet");
 	model_free(w.m);
 }
 
@@ -184,10 +186,10 @@ static void returning_old_master_is_reported_as_second_master(void **state)
 	assert_has(rendered(&w, true), "21001 is back, and rejoins as a replica");
 	comes_back(&w, "min_slaves_good_slaves:0\r\n");
 	assert_has(rendered(&w, true), "FAILOVER | 21002 replaced 21001 as master at ");
-	assert_has(
-	    rendered(&w, true),
-	    "; 21001 is back, and "
-	    "rejoins as a replica | clients can write | wait up to 30 s for the demotion of 21001");
+	assert_has(rendered(&w, true),
+		   "; 21001 is back, and "
+		   "rejoins as a replica; wait up to 25 s for the Sentinels | clients can write | "
+		   "wait up to 25 s for the demotion of 21001");
 	/* The Sentinels cannot reach the old master, but redoubt and some clients can. */
 	w.now += 60000;
 	comes_back(&w, "");

@@ -52,9 +52,10 @@ static void failed_shard_announces_promotion(void **state)
 
 	(void)state;
 	shard_loses_its_master(&w);
-	assert_headline(&w, "NO MASTER | 7001 is down; 7004 replaces it shortly | some writes fail "
-			    "(2 s) | wait up to 18 s for the failover of 7001; starting 7001 now "
-			    "would lose unsaved writes");
+	assert_headline(&w,
+			"NO MASTER | 7001 is down; 7004 replaces it within 18 s | some writes fail "
+			"(2 s) | wait up to 18 s for the failover of 7001; starting 7001 now "
+			"would lose unsaved writes");
 	/* Without the replica there is no failover. */
 	link_lost(&w, 7004);
 	assert_has(rendered(&w, true),
@@ -113,7 +114,8 @@ static void standalone_outage_offers_manual_promotion(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			INFO_UNLINKED);
 	assert_headline(
-	    &w, "NO MASTER | 21001 is down; if it stays down, promote 21002 | writes fail "
+	    &w, "NO MASTER | 21001 is down; if it stays down, promote 21002 in 5 s | "
+		"writes fail "
 		"(5 s) | press f to promote 21002; starting 21001 now would lose unsaved writes");
 	world_end(&w);
 }
@@ -158,7 +160,7 @@ static void failed_failover_shows_time_until_retry(void **state)
 	    "NO MASTER | 21001 is down; no automatic failover: the last one failed, the next can "
 	    "start in 15 s | writes fail (5 s) | press f to promote 21002; do not start 21001 yet");
 	tick(&w, 15000);
-	assert_has(rendered(&w, true), "the Sentinels replace it shortly");
+	assert_has(rendered(&w, true), "the Sentinels replace it within 5 s");
 	world_end(&w);
 }
 
@@ -175,9 +177,10 @@ static void tilt_on_all_sentinels_blocks_failover(void **state)
 	}
 	w.now += 3000;
 	assert_headline(
-	    &w, "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels "
-		"pause for 30 s after a hang or a jump of the clock | writes fail (3 "
-		"s) | wait 27 s for the Sentinels to leave TILT mode; do not start 21001 yet");
+	    &w,
+	    "NO MASTER | 21001 is down; no automatic failover: 3 of 3 Sentinels "
+	    "pause for 30 s after a hang or a jump of the clock | writes fail (3 "
+	    "s) | wait about 27 s for the Sentinels to leave TILT mode; do not start 21001 yet");
 	world_end(&w);
 }
 
@@ -261,7 +264,7 @@ static void age_is_of_the_first_failure_and_countdown_of_the_last(void **state)
 	link_lost(&w, 7001);
 	tick(&w, 1000);
 	assert_has(rendered(&w, true), "NO MASTER | 2 of 5 masters are down; their replicas "
-				       "replace them within 23 s | some writes fail (5 s)");
+				       "replace them in about 23 s | some writes fail (5 s)");
 	world_end(&w);
 }
 
