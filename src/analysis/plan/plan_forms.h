@@ -258,7 +258,7 @@ FORM(STEP_LOWER_MIN_REPLICAS, PLAN_FIX, WHEN_GUARD_STOPS_ONLY_MASTER, .is_last =
 
 FORM(STEP_CONFIRM_SAME, PLAN_CONFIRM, WHEN_MASTER,
      .text = "decide whether the masters {said} and {other} are one deployment",
-     .brief = "decide about another master, {other} (!)",
+     .brief = "are {said} and {other} one deployment?",
      .reason = "they share a name or a history, and one may be a lost member of the other's group. "
 	       "Until you answer, no step builds up the smaller side",
      .question = "Are they one deployment?", .answers = {ANSWER_SAME, ANSWER_SEPARATE})
