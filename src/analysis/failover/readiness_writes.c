@@ -13,12 +13,21 @@
 #include "model/node_settings.h"
 #include "model/sentinel/agreement.h"
 
-/* redoubt is a client too. What the whole group denies it says nothing about one server. */
+/*
+ * True if n's refusal shows only that redoubt's own user has limited access. If the master has given
+ * its ACL rules, redoubt uses a login that the whole group should accept.
+ */
+static bool is_limited_access(const struct node *n, const struct node *master)
+{
+	if (!master || master->info_at_ms == 0 || node_rejects_us(master))
+		return true;
+	return n->is_hidden && (n->member || !node_settings_of(master)->acl_rules);
+}
+
+/* redoubt is a client too. Returns false if n treats it worse than the master does. */
 static bool check_access(struct readiness_ctx *w, const struct node *n)
 {
-	const struct node *master = model_node(w->m, w->g->master_id);
-
-	if (!master || master->info_at_ms == 0 || node_rejects_us(master))
+	if (is_limited_access(n, model_node(w->m, w->g->master_id)))
 		return true;
 	if (node_rejects_us(n))
 		readiness_object(w, READY_DOUBTFUL, n,
@@ -27,8 +36,8 @@ static bool check_access(struct readiness_ctx *w, const struct node *n)
 	else if (node_hangs(n) && !n->is_hidden)
 		readiness_object(w, READY_DOUBTFUL, n, "does not answer redoubt");
 	/* Sentinels use the address that clients get, but cluster nodes use only the bus port. */
-	else if (n->member && !n->is_hidden && node_is_out_of_reach(n) &&
-		 node_presence(n) == PRESENCE_REFUSED && !node_is_up_but_out_of_reach(w->m, n))
+	else if (n->member && node_is_out_of_reach(n) && node_presence(n) == PRESENCE_REFUSED &&
+		 !node_is_up_but_out_of_reach(w->m, n))
 		readiness_object(w, READY_DOUBTFUL, n,
 				 "refuses connections at the address that it announces");
 	else
@@ -93,9 +102,7 @@ static void state_evidence(struct readiness_ctx *w, const struct node *n, const 
 	const char *plural = s->replicas_left == 1 ? "" : "s";
 	const char *acl = node_settings_of(n)->acl_rules ? "" : " (ACL assumed)";
 
-	if (n->info_at_ms == 0)
-		readiness_prove(w, "it has the default settings (assumed)");
-	else if (n->info.good_replicas == FACT_UNKNOWN)
+	if (n->info.good_replicas == FACT_UNKNOWN)
 		readiness_prove(w, "its memory, disk and settings allow writes%s", acl);
 	else if (is_known)
 		readiness_prove(w, "it would have %lld replica%s; min-replicas-to-write is %lld%s",
@@ -106,6 +113,15 @@ static void state_evidence(struct readiness_ctx *w, const struct node *n, const 
 		    (long long)s->replicas_left, plural);
 }
 
+/* At the start, the other replicas may be unknown until the master has listed them. */
+static bool awaits_master(const struct readiness_ctx *w)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+
+	return master && master->info_at_ms == 0 && master->link.lost_ms == 0 &&
+	       master->refusal_count == 0 && !master->said_down;
+}
+
 void prove_writes(struct readiness_ctx *w)
 {
 	const struct node *n;
@@ -114,6 +130,10 @@ void prove_writes(struct readiness_ctx *w)
 	for (size_t at = 0; !w->r->running && (n = readiness_next_candidate(w, &at));) {
 		if (!check_access(w, n))
 			continue;
+		if (n->info_at_ms == 0 || awaits_master(w)) {
+			readiness_prove(w, "it has the default settings (assumed)");
+			continue;
+		}
 		check_cluster_state(w, n);
 		successor_of(w->m, w->g, n, false, &s);
 		check_settings(w, n, &s);

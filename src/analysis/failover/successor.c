@@ -11,6 +11,7 @@
 #include "analysis/failover/distance.h"
 #include "analysis/health/availability.h"
 #include "analysis/sentinel/promotion_acl.h"
+#include "model/replication/catch_up.h"
 #include "model/replication/full_resync.h"
 #include "model/rewrite_policy.h"
 #include "model/cluster/migrations.h"
@@ -348,6 +349,10 @@ static bool would_follow(const struct model *m, const struct group *g, const str
 
 	if (is_about_to_rejoin(m, n))
 		return true;
+	/* Until redoubt can query it, its peers' reports count. */
+	if (n->info_at_ms == 0)
+		return !n->said_down && (n->link.lost_ms == 0 ||
+					 (master && catch_up_is_listed_online(m, n, master)));
 	if (!server_is_replica(n) || promotion_is_denied(n))
 		return false;
 	if (g->view_count > 0 && n->said_down && !server_awaits_peers(m, n))
@@ -404,8 +409,7 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 				      : "our user may not read its min-replicas-to-write",
 			    count);
 	if (is_known ? left < wanted : left == 0)
-		report_refused_writes(m, g, out, "start or add replicas",
-				      why);
+		report_refused_writes(m, g, out, "start or add replicas", why);
 	else if (!is_known)
 		report_unknown_setting(n, out, "its min-replicas-to-write is being read", why);
 	else if (with_master && wanted > 1) /* the other replicas connect a moment later */

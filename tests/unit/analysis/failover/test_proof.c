@@ -247,6 +247,20 @@ static void standalone_candidate_must_accept_writes(void **state)
 	world_end(&w);
 }
 
+static void follower_counts_before_its_first_reply(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	link_up(&w, 21002);
+	replica(&w, 21002, GUARDED);
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "it would have 1 replica");
+	world_end(&w);
+}
+
 static void candidate_must_accept_the_login(void **state)
 {
 	struct world w = cluster_world();
@@ -313,6 +327,7 @@ int main(void)
 	    cmocka_unit_test(silent_link_is_a_lag),
 	    cmocka_unit_test(follower_must_be_linked),
 	    cmocka_unit_test(standalone_candidate_must_accept_writes),
+	    cmocka_unit_test(follower_counts_before_its_first_reply),
 	    cmocka_unit_test(candidate_must_accept_the_login),
 	    cmocka_unit_test(candidate_must_keep_the_rights),
 	    cmocka_unit_test(candidate_must_let_replicas_in),
