@@ -17,17 +17,22 @@
  * True if n's refusal shows only that redoubt's own user has limited access. If the master has given
  * its ACL rules, redoubt uses a login that the whole group should accept.
  */
-static bool is_limited_access(const struct node *n, const struct node *master)
+static bool is_limited_access(const struct readiness_ctx *w, const struct node *n)
 {
+	const struct node *master = model_node(w->m, w->g->master_id);
+
 	if (!master || master->info_at_ms == 0 || node_rejects_us(master))
 		return true;
-	return n->is_hidden && (n->member || !node_settings_of(master)->acl_rules);
+	for (size_t i = 0; n->is_hidden && n->member && i < w->d->group_count; i++)
+		if (node_is_hidden(model_node(w->m, w->d->groups[i]->master_id)))
+			return true;
+	return n->is_hidden && !node_settings_of(master)->acl_rules;
 }
 
 /* redoubt is a client too. Returns false if n treats it worse than the master does. */
 static bool check_access(struct readiness_ctx *w, const struct node *n)
 {
-	if (is_limited_access(n, model_node(w->m, w->g->master_id)))
+	if (is_limited_access(w, n))
 		return true;
 	if (node_rejects_us(n))
 		readiness_object(w, READY_DOUBTFUL, n,

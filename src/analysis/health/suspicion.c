@@ -5,6 +5,7 @@
 #include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
 #include "analysis/cluster/dissent.h"
+#include "analysis/cluster/node_listing.h"
 #include "analysis/failover/forecast.h"
 #include "analysis/health/health.h"
 #include "analysis/health/health_checks.h"
@@ -245,13 +246,39 @@ static bool may_have_lost_owner(const struct deployment *d)
 	return d->cluster && d->cluster->owner_failed_ms != 0 && d->cluster->lost_owner_slots == 0;
 }
 
+static bool reports_missing_member(const struct model *m, const struct deployment *d,
+				   const struct node *by)
+{
+	FOR_EACH_NODE(n, m, d->id)
+		if (n != by && node_listing_of(m, by, n) == LISTED_MISSING)
+			return true;
+	return false;
+}
+
+/* A voter's first list may predate a member that it has forgotten. Only its next one names that. */
+static bool may_have_forgotten_member(const struct model *m, const struct deployment *d,
+				      int64_t now_ms)
+{
+	if (!d->cluster || now_ms - d->complete_ms >= SUSPICION_MAX_MS)
+		return false;
+	FOR_EACH_NODE(n, m, d->id)
+		if (node_has_slots(n) && node_answers(n) && n->cluster_info_at_ms != 0 &&
+		    n->cluster_info.known_nodes > 1 &&
+		    n->cluster_info.known_nodes < (int64_t)d->member_count &&
+		    n->member->self_ms - d->complete_ms < RETRY_MS &&
+		    !reports_missing_member(m, d, n))
+			return true;
+	return false;
+}
+
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
 	const struct node *n;
 	struct verdict v;
 
 	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms) ||
-	    may_have_resync_loop(m, d) || may_have_lost_owner(d))
+	    may_have_resync_loop(m, d) || may_have_lost_owner(d) ||
+	    may_have_forgotten_member(m, d, now_ms))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (node_answers(n) && (lag_is_undecided(m, n) ||

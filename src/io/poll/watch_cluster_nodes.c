@@ -137,12 +137,16 @@ static bool repeats_last_parsed(const struct entry *e, const struct node *n,
 				const struct reply *reply, int64_t now_ms)
 {
 	const struct model *m = e->watch->config.model;
+	bool has_clock = n->info.server_time_us > 0;
 
-	return nodes_digest_reusable(m, n, now_ms) == e->nodes.all ||
-	       (nodes_digest_stable(m, n, now_ms) == e->nodes.all &&
-		is_large_and_stable(e->watch, now_ms) && n->info.server_time_us > 0 &&
-		watch_pings_are_recent(reply->str, reply->len,
-				       n->info.server_time_us / 1000 + now_ms - n->info_at_ms));
+	if (nodes_digest_reusable(m, n, now_ms) != e->nodes.all &&
+	    !(has_clock && nodes_digest_stable(m, n, now_ms) == e->nodes.all &&
+	      is_large_and_stable(e->watch, now_ms)))
+		return false;
+	/* A node lists a peer as connected while it tries to connect, so only its ping shows a loss. */
+	return !has_clock ||
+	       watch_pings_are_recent(reply->str, reply->len,
+				      n->info.server_time_us / 1000 + now_ms - n->info_at_ms);
 }
 
 bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observation *obs)
