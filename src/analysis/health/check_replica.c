@@ -31,8 +31,6 @@
 #define ORPHANED_GRACE_MS 2000
 /* A switchover may fence its old master by making it a replica of itself, for this long at most. */
 #define FENCED_MS 5000
-/* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
-#define PING_OVERDUE_S 12
 /* An estimate of how long Pacemaker takes from a demotion to naming the new master. */
 #define MANAGER_HOLDS_MS 30000
 
@@ -55,17 +53,14 @@ void find_resync_risk(const struct model *m, const struct node *n, int64_t now_m
 	problem_expect(m, p, expect_link(m, n, now_ms));
 }
 
-/* Between distant polls the delay is interpolated, so the replica must also have missed a mark. */
 static void find_lag(const struct model *m, const struct node *n, struct problems *list)
 {
 	struct problem *p;
 	struct lag lag;
 
-	if (!n->in_step.behind)
+	if (replica_lag_ms(m, n) < LAG_WARNING_MS)
 		return;
 	lag_without_trend(m, n, &lag);
-	if (!lag.current || lag.delay_ms < LAG_WARNING_MS)
-		return;
 	p = problem_add(list, PROBLEM_STALE, n, 0);
 	p->needed = lag.delay_ms;
 	p->count = lag.bound;
@@ -172,31 +167,6 @@ static bool find_self_replication(const struct model *m, const struct node *n, i
 	return true;
 }
 
-static int64_t count_linked_replicas(const struct model *m, const struct node *master)
-{
-	int64_t count = 0;
-
-	FOR_EACH_MEMBER(n, m, model_group(m, master->group_id))
-		count += server_is_replica(n) && server_was_linked(n) &&
-			 model_node(m, n->upstream_id) == master;
-	return count;
-}
-
-/*
- * True if the master has closed n's link, and n has not noticed, as when a firewall forgets the
- * connection. Behind NAT the master lists n under another address, so its count must agree.
- */
-static bool has_half_open_link(const struct model *m, const struct node *n)
-{
-	const struct node *master = model_node(m, n->upstream_id);
-
-	if (n->info.master_last_io_s < PING_OVERDUE_S || !server_is_replica(n) ||
-	    !server_was_linked(n) || !master || !node_answers(master))
-		return false;
-	return n->lag_at_ms != master->info_at_ms && master->info.connected_slaves >= 0 &&
-	       master->info.connected_slaves < count_linked_replicas(m, master);
-}
-
 void find_replica_problems(const struct model *m, const struct node *n, int64_t now_ms,
 			   struct problems *list)
 {
@@ -230,7 +200,7 @@ void find_replica_problems(const struct model *m, const struct node *n, int64_t 
 	else if (full_resync_is_running(m, n))
 		problem_expect(m, problem_add(list, PROBLEM_RESYNC_RUNS, n, 0),
 			       expectation_if(n->sync.tries <= 1, expect_phase_end(m, n)));
-	else if (has_half_open_link(m, n))
+	else if (replica_has_half_open_link(m, n))
 		problem_add(list, PROBLEM_HALF_OPEN, n,
 			    n->info_at_ms - min_i64(n->info.master_last_io_s, INT32_MAX) * 1000);
 }
