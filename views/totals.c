@@ -162,6 +162,7 @@ struct reading {
 	const struct view_context *c;
 	struct total_cell *cells;
 	int count;
+	bool is_traffic_only;
 	struct promotion {
 		uint32_t old_id, new_id;
 		int cell;            /* the first one of the new master */
@@ -199,6 +200,8 @@ static void add_series(const struct reading *r, const struct node *n, enum total
 	    [TOTAL_MEMORY] = {SERIES_MEMORY, true}, [TOTAL_CLIENTS] = {SERIES_CLIENTS, true}};
 	float values[SERIES_CELLS];
 
+	if (r->is_traffic_only && line != TOTAL_OPS)
+		return;
 	totals_read_node(r->c, n, lines[line].id, values, r->count);
 	for (int i = from; i < end; i++) {
 		float *total = &r->cells[i].values[line], value = values[i] * (float)factor;
@@ -242,10 +245,12 @@ static void add_masters(const struct reading *r, const struct node *master)
 		add_term(r, master, 0, end);
 }
 
-void totals_read(const struct view_context *c, struct total_cell *cells, int count)
+static void read_cells(const struct view_context *c, struct total_cell *cells, int count,
+		       bool is_traffic_only)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
-	struct reading r = {.c = c, .cells = cells, .count = count};
+	struct reading r = {
+	    .c = c, .cells = cells, .count = count, .is_traffic_only = is_traffic_only};
 
 	for (int i = 0; i < count; i++) {
 		cells[i].reporting = 0;
@@ -261,4 +266,18 @@ void totals_read(const struct view_context *c, struct total_cell *cells, int cou
 		FOR_EACH_MEMBER(n, c->model, d->groups[i])
 			add_series(&r, n, TOTAL_LAG, 1, 0, count);
 	}
+}
+
+void totals_read(const struct view_context *c, struct total_cell *cells, int count)
+{
+	read_cells(c, cells, count, false);
+}
+
+void totals_read_traffic(const struct view_context *c, float *values, int count)
+{
+	struct total_cell cells[SERIES_CELLS];
+
+	read_cells(c, cells, count, true);
+	for (int i = 0; i < count; i++)
+		values[i] = cells[i].values[TOTAL_OPS];
 }

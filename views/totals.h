@@ -50,6 +50,8 @@ int64_t totals_last_cell(const struct view_context *c);
  * of the servers that were masters at its time.
  */
 void totals_read(const struct view_context *c, struct total_cell *cells, int count);
+/* Only their TOTAL_OPS, which is cheap enough for each frame. */
+void totals_read_traffic(const struct view_context *c, float *values, int count);
 /* The same cells of one server. */
 void totals_read_node(const struct view_context *c, const struct node *n, enum series_id id,
 		      float *values, int count);

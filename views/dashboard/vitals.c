@@ -68,15 +68,12 @@ static void put_count(struct row *r, int64_t count, const char *one, const char 
 static void put_traffic(struct row *r)
 {
 	int count = r->p->width < 60 ? 0 : r->is_wide ? min_int(r->p->width / 10, 20) : 8;
-	struct total_cell cells[SPARKLINE_MAX];
 	float values[SPARKLINE_MAX];
 
 	put_count(r, units_calm(r->totals.ops), "ops/s", "ops/s");
 	if (count == 0)
 		return;
-	totals_read(r->c, cells, count);
-	for (int i = 0; i < count; i++)
-		values[i] = cells[i].values[TOTAL_OPS];
+	totals_read_traffic(r->c, values, count);
 	r->x++;
 	const struct pane cell = take(r, count);
 	double peak = (double)graph_max(values, (size_t)count);
