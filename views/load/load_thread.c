@@ -73,8 +73,7 @@ static void add_memory(struct load_lines *facts, const struct info_facts *f)
 	char used[UNITS_BYTES], max[UNITS_BYTES];
 
 	load_line_add(facts, "memory", STYLE_TEXT, "%s%s%s",
-		      units_bytes(f->used_memory_bytes, used),
-		      f->maxmemory_bytes > 0 ? " of " : "",
+		      units_bytes(f->used_memory_bytes, used), f->maxmemory_bytes > 0 ? " of " : "",
 		      f->maxmemory_bytes > 0 ? units_bytes(f->maxmemory_bytes, max) : "");
 }
 
