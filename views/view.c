@@ -55,11 +55,6 @@ void view_rebuild(struct view *v, const struct view_context *c)
 		v->ops->rebuild(v, c);
 }
 
-bool view_matches(struct view *v, const char *text)
-{
-	return filter_matches(v->filter, &v->filter_state, text, "");
-}
-
 bool view_matches_servers(struct view *v, const struct view_context *c, uint32_t deployment_id, const char *text)
 {
 	struct buf whole = BUF_INIT;
@@ -68,7 +63,7 @@ bool view_matches_servers(struct view *v, const struct view_context *c, uint32_t
 		return true;
 	buf_addstr(&whole, text);
 	short_names_add_synonyms(&(struct short_names){c->model, deployment_id}, text, &whole);
-	bool matches = view_matches(v, buf_str(&whole));
+	bool matches = filter_matches(v->filter, &v->filter_state, buf_str(&whole), "");
 
 	buf_free(&whole);
 	return matches;

@@ -164,9 +164,8 @@ void view_free(struct view *v);
 void view_set_filter(struct view *v, const char *filter);
 /* Rebuilds the rows; twice if the filter changes between phrase and words. */
 void view_rebuild(struct view *v, const struct view_context *c);
-/* True when text passes the view's filter. A rebuild must test every row. */
-bool view_matches(struct view *v, const char *text);
-/* The same, but a server or host that the text mentions is found by its name and by its address. */
+/* True when text passes the view's filter. A server or host that it mentions is found by its name and by its
+ * address. A rebuild must test every row. */
 bool view_matches_servers(struct view *v, const struct view_context *c, uint32_t deployment_id, const char *text);
 /* The same for a node's row: it is found by its address and its host too. */
 bool view_matches_node(struct view *v, const struct view_context *c, uint32_t node_id, const char *text);

@@ -89,6 +89,12 @@ equal "two events, from the one to the other" "2 127.0.0.1:$a -> 127.0.0.1:$b" \
 check "with how many there were" grep -Eq 'slots-moved.*; 1200 ' "$EVENTS"
 equal "no critical event" 0 "$(jq -s '[.[] | select(.severity == "critical")] | length' "$EVENTS")"
 
+# Nothing was selected, so the highlight is on the first row, which now belongs to the new owner of slot 0.
+screen_keys 1
+check "the rows have reordered" wait_screen "^│A.* $b " 60
+check "the Node pane follows the highlight" wait_screen "Node  127.0.0.1:$b" 60
+screen_keys 4
+
 # --- a shard that gives up its last slots ------------------------------------------------------------
 
 reshard "$a" "$b" "$(slots_of "$a")"

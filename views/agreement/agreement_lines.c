@@ -192,9 +192,10 @@ static bool line_matches(struct agree_view *t, const struct view_context *c, str
 		agree_fill_heading(t, c, line);
 	if (line->kind == AGREE_LINE_CELLS) {
 		agree_table_text(t, c, line, text, sizeof(text));
-		return view_matches(&t->view, text);
+		return view_matches_servers(&t->view, c, c->deployment_id, text);
 	}
-	return line->text != SIZE_MAX && view_matches(&t->view, buf_str(&t->texts) + line->text);
+	return line->text != SIZE_MAX &&
+	       view_matches_servers(&t->view, c, c->deployment_id, buf_str(&t->texts) + line->text);
 }
 
 /* Keeps what matches, with the head of its master and the titles of its table. */

@@ -82,7 +82,8 @@ static void draw_load(const struct owner *o, const struct pane *p, int x)
 	if (slots_append_text(p, x, STYLE_TEXT, text) == x)
 		return;
 	x += 2 + text_width(text);
-	text_format(text, sizeof(text), "%s keys", units_count(units_calm(o->keys), value));
+	text_format(text, sizeof(text), "%s key%s", units_count(units_calm(o->keys), value),
+		    o->keys == 1 ? "" : "s");
 	x = slots_append_text(p, x, STYLE_TEXT, text);
 	slots_append_text(p, x, STYLE_TEXT, units_bytes(o->memory_bytes, value));
 }

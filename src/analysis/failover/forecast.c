@@ -390,7 +390,8 @@ static void say_choice(struct forecast *out)
 	if (out->eligible == 1)
 		text_format(out->text, sizeof(out->text), "the only one that can be promoted");
 	else if (first->priority != second->priority)
-		text_format(out->text, sizeof(out->text), "lowest priority: %lld", (long long)first->priority);
+		text_format(out->text, sizeof(out->text), "best priority: %lld, the lowest number",
+			    (long long)first->priority);
 	else if (first->offset != second->offset && second->offset == FACT_UNKNOWN)
 		text_format(out->text, sizeof(out->text), "most data");
 	else if (first->offset != second->offset)

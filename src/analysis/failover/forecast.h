@@ -71,7 +71,7 @@ struct forecast {
 	bool tie;                    /* eligible ones, but the rules do not decide: text says between whom */
 	int64_t loss_bytes, loss_ms; /* at risk with the candidate; FACT_UNKNOWN */
 	size_t eligible, count, more;
-	char text[WITH_ADDRESSES(4, 200)]; /* why this one: "lowest priority 50", "highest offset, 1.2 MB ahead" */
+	char text[WITH_ADDRESSES(4, 200)]; /* why this one: "most data", "highest offset, 1.2 MB ahead" */
 	/* In the order of choice. This stays the last member: only `count` entries are initialised. */
 	struct forecast_replica replicas[FORECAST_REPLICAS_MAX];
 };

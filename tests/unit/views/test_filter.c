@@ -73,7 +73,8 @@ static void views_find_words(void **state)
 static void views_find_names_and_addresses(void **state)
 {
 	static const struct view_ops *const views[] = {&topology_view, &map_view,   &nodes_view,
-						       &doctor_view,   &fleet_view, &events_view};
+						       &doctor_view,   &fleet_view, &events_view,
+						       &agreement_view};
 	static const char *const forms[] = {"db-a", "10.0.0.1", "10.0.0.1:6379", "db-a.example"};
 	const struct host_set hosts = {{"10.0.0.1", "10.0.0.2", "10.0.0.3"}};
 	struct world w = world_on_hosts(&hosts);

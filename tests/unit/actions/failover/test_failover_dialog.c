@@ -44,7 +44,7 @@ static void says_whom(void **state)
 		lists(&w, port, 50, 100, 300);
 	struct action *a = open_at_once(&w, 21001);
 	assert_true(has_line(a, "ready", "failover ok"));
-	assert_true(has_line(a, "promoted", "127.0.0.1:21002: lowest priority: 50 (as Sentinel 127.0.0.1:2600"));
+	assert_true(has_line(a, "promoted", "127.0.0.1:21002: best priority: 50, the lowest number (as Sentinel 127.0.0.1:2600"));
 	assert_true(has_line(a, "others", "2 of 2 other Sentinels would choose the same replica"));
 	assert_true(has_line(a, "after it", "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"));
 	assert_true(has_line(a, "at risk", "up to "));
@@ -487,7 +487,7 @@ static void a_second_master_is_no_good_choice(void **state)
 		lists(&w, port, 50, 100, 300);
 	info_master(&w, 21002, 9000, "");
 	struct action *a = open_on(&w, &action_failover, 21001);
-	assert_has(line_of(a, "promoted", "127.0.0.1:21002: lowest priority: 50"),
+	assert_has(line_of(a, "promoted", "127.0.0.1:21002: best priority: 50, the lowest number"),
 		   "it runs as a second master, and its data has diverged");
 	for (size_t i = 0; i < a->sheet.line_count; i++)
 		if (strcmp(a->sheet.lines[i].label, "promoted") == 0)

@@ -55,7 +55,7 @@ static void test_all_agree(void **state)
 	assert_has(text, "failover ok");
 	assert_has(text, "voters     3 of 3 Sentinels reach each other; 2 are needed");
 	assert_has(text, "candidate  10.0.0.3 is known");
-	assert_has(text, "next: 10.0.0.3, lowest priority: 50");
+	assert_has(text, "next: 10.0.0.3, best priority: 50, the lowest number");
 	assert_has(text, "all 3 Sentinels agree");
 	assert_has(line_with(text, "master  "), "10.0.0.1");
 	assert_lacks(text, "≠");
@@ -252,6 +252,21 @@ static void test_silent_ones_are_old(void **state)
 	model_free(w.m);
 }
 
+static void test_quorum_above_the_sentinels(void **state)
+{
+	struct world w = agreeing_world();
+
+	(void)state;
+	for (int sentinel = 0; sentinel < 3; sentinel++)
+		says_otherwise(&w, sentinel, "10.0.0.1", 4);
+	char *text = draw_fresh(&topology_view, &w, "", 20, 120);
+
+	assert_has(line_with(text, "mymaster"), "quorum 4, but only 3 Sentinels");
+	assert_has(line_with(text, "mymaster"), "NO automatic failover if it fails");
+	free(text);
+	world_end(&w);
+}
+
 static void test_head_of_the_tree(void **state)
 {
 	struct world w = agreeing_world();
@@ -440,6 +455,7 @@ int main(void)
 	    cmocka_unit_test(test_a_setting_is_no_split),
 	    cmocka_unit_test(test_silent_ones_are_old),
 	    cmocka_unit_test(test_head_of_the_tree),
+	    cmocka_unit_test(test_quorum_above_the_sentinels),
 	    cmocka_unit_test(test_a_sentinels_whole_word),
 	    cmocka_unit_test(test_news_come_first),
 	    cmocka_unit_test(test_filter),
