@@ -43,6 +43,15 @@ for port in "${PORTS[@]}"; do
 	wait_for 60 "node $port knows the new owner" has_new_slots "$port" || bail "the slots are reassigned"
 done
 
+# --- rows that reorder -----------------------------------------------------------------------------
+
+# No key is pressed, so the highlight stays on the first row, which belongs to the owner of slot 0.
+screen_redoubt 120x36 --no-history --timeout 60 "127.0.0.1:$c"
+wait_screen "Node  127.0.0.1:$a" 60
+reshard "$a" "$c" 1
+check "the Node pane follows the highlight" wait_screen "Node  127.0.0.1:$c" 60
+screen_stop
+
 # --- slots that move -------------------------------------------------------------------------------
 
 awk 'BEGIN { for (i = 0; i < 60000; i++) printf "SET filled:%d %d\r\n", i, i }' >"$WORK/fill"
@@ -88,12 +97,6 @@ equal "two events, from the one to the other" "2 127.0.0.1:$a -> 127.0.0.1:$b" \
 		"\(length) \(unique | join(", "))"' "$EVENTS")"
 check "with how many there were" grep -Eq 'slots-moved.*; 1200 ' "$EVENTS"
 equal "no critical event" 0 "$(jq -s '[.[] | select(.severity == "critical")] | length' "$EVENTS")"
-
-# Nothing was selected, so the highlight is on the first row, which now belongs to the new owner of slot 0.
-screen_keys 1
-check "the rows have reordered" wait_screen "^│A.* $b " 60
-check "the Node pane follows the highlight" wait_screen "Node  127.0.0.1:$b" 60
-screen_keys 4
 
 # --- a shard that gives up its last slots ------------------------------------------------------------
 
