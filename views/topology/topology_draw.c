@@ -435,33 +435,28 @@ static int draw_heading_state(const struct pane *p, int y, int x, int room, cons
 	return x + 2;
 }
 
-#define READY_FORMS 3
+#define READY_FORMS 2
 #define READY_BYTES WITH_ADDRESSES(3, 128)
 
-/* Writes from "6380 is promoted if the master fails" to "failover ok"; a form that there is not stays empty. Returns the one
+/* Writes "6380 would refuse writes if the master fails", or leaves that form empty, and then the verdict. Returns the form
  * that must fit before other facts are shown. */
 static int ready_forms(const struct model *m, const struct topo_row *row, char forms[][READY_BYTES])
 {
 	const struct topo_chance *c = &row->chance;
-	const struct node *next = c->tells_next ? model_node(m, c->candidate_id) : NULL;
-	char addr[ENDPOINT_TEXT_BYTES], does[40] = "is promoted";
-	bool harms = c->tells_next && c->harm[0];
+	const struct node *next = model_node(m, c->candidate_id);
+	const char *verb = c->certain ? "would" : "might";
+	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (harms)
-		snprintf(does, sizeof(does), "%s %s", c->certain ? "would" : "might", c->harm);
-	else if (c->lost)
-		snprintf(does, sizeof(does), "is the candidate");
-	if (c->verdict)
-		text_format(forms[2], READY_BYTES, "%s%s", harms ? "next " : "", harms ? does : c->verdict);
+	if (!c->tells_next) {
+		text_format(forms[1], READY_BYTES, "%s", c->verdict ? c->verdict : "");
+		return 1;
+	}
+	text_format(forms[1], READY_BYTES, "next %s %s", verb, c->harm);
 	if (!next || server_acts_as_master(next) || (next->is_hidden && !next->member && !access_is_replica(m, next)))
-		return 2;
-	endpoint_format(&next->addr, addr);
-	text_format(forms[0], READY_BYTES, "%s %s%s", addr, does, c->lost ? "" : " if the master fails");
-	if (harms)
-		return 0;
-	text_format(forms[1], READY_BYTES, "candidate: %s", addr);
-	/* The candidate of a shard stands in the tree as well; how many slots it is about, nowhere else. */
-	return row->owner == NONE ? 1 : 2;
+		return 1;
+	text_format(forms[0], READY_BYTES, "%s %s %s%s", endpoint_format(&next->addr, addr), verb, c->harm,
+		    c->lost ? "" : " if the master fails");
+	return 0;
 }
 
 /* Whether it can fail over comes first: without it no other word of the head matters. */
