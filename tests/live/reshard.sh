@@ -45,11 +45,12 @@ done
 
 # --- rows that reorder -----------------------------------------------------------------------------
 
-# No key is pressed, so the highlight stays on the first row, which belongs to the owner of slot 0.
+# No key is pressed, so the highlight stays on its shard when another one gets slot 0 and the first row.
 screen_redoubt 120x36 --no-history --timeout 60 "127.0.0.1:$c"
 wait_screen "Node  127.0.0.1:$a" 60
 reshard "$a" "$c" 1
-check "the Node pane follows the highlight" wait_screen "Node  127.0.0.1:$c" 60
+wait_screen "^│A . $c " 60
+check "the Node pane follows the highlight" screen_has "Node  127.0.0.1:$a"
 screen_stop
 
 # --- slots that move -------------------------------------------------------------------------------
