@@ -1,6 +1,8 @@
 /* Tests that each wait of the plan says how long it lasts, and gives way to a step. */
 #include <stdlib.h>
 
+#include "actions/action/action.h"
+#include "actions/consent/action_consent.h"
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_private.h"
 #include "analysis/sentinel/tilt.h"
@@ -174,6 +176,20 @@ static void a_stuck_failover_command_is_aborted(void **state)
 	poll_handover(&w);
 	info_master(&w, 21002, 5000, "");
 	assert_lacks(printed_plan(&w), "ABORT");
+	world_end(&w);
+}
+
+static void a_fix_may_abort_a_failover_but_not_start_one(void **state)
+{
+	static const struct action fix = {.kind = &action_fix};
+	struct world w = standalone_pair();
+	struct action_command command;
+
+	(void)state;
+	ACTION_COMMAND(&command, id_at(&w, 21001), "FAILOVER", "ABORT");
+	assert_int_equal(action_may_send(&fix, w.m, &command).verdict, CONSENT_GIVEN);
+	ACTION_COMMAND(&command, id_at(&w, 21001), "FAILOVER", "TO", HOST, "21002");
+	assert_int_not_equal(action_may_send(&fix, w.m, &command).verdict, CONSENT_GIVEN);
 	world_end(&w);
 }
 
@@ -452,6 +468,7 @@ int main(void)
 	    cmocka_unit_test(the_status_line_and_the_plan_state_the_same_time),
 	    cmocka_unit_test(only_a_new_phase_extends_the_wait_for_a_running_failover),
 	    cmocka_unit_test(a_stuck_failover_command_is_aborted),
+	    cmocka_unit_test(a_fix_may_abort_a_failover_but_not_start_one),
 	    cmocka_unit_test(recurring_tilt_becomes_a_check),
 	    cmocka_unit_test(the_step_against_blocked_lookups_fits_with_a_long_name),
 	    cmocka_unit_test(blocked_lookups_are_named_until_the_stalls_end),
