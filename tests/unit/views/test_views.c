@@ -69,18 +69,19 @@ static void test_every_view_and_command(void **state)
 static void test_filter(void **state)
 {
 	struct world w = shown_set();
+	const struct view_context c = { .model = w.m, .deployment_id = only_deployment(&w)->id };
 	struct view *v = view_new(&topology_view);
 	char *text;
 
 	(void)state;
 	view_set_filter(v, "ABC");
-	assert_true(view_matches(v, "xxabcxx"));
-	assert_false(view_matches(v, "xaybzc"));
+	assert_true(view_matches_servers(v, &c, c.deployment_id, "xxabcxx"));
+	assert_false(view_matches_servers(v, &c, c.deployment_id, "xaybzc"));
 	view_set_filter(v, "!abc");
-	assert_false(view_matches(v, "xxABCxx"));
-	assert_true(view_matches(v, "x"));
+	assert_false(view_matches_servers(v, &c, c.deployment_id, "xxABCxx"));
+	assert_true(view_matches_servers(v, &c, c.deployment_id, "x"));
 	view_set_filter(v, "!");
-	assert_true(view_matches(v, "x"));
+	assert_true(view_matches_servers(v, &c, c.deployment_id, "x"));
 	view_free(v);
 
 	kill_master(&w);
