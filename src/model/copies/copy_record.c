@@ -4,6 +4,7 @@
 
 #include "model/copies/change_counter.h"
 #include "model/node_settings.h"
+#include "model/replication/stale_replica.h"
 #include "model/store.h"
 #include "model/server_timing.h"
 
@@ -491,6 +492,12 @@ static void learn_from_master(struct data_set *set, const struct data_set *maste
 		set->last_write = write->offset < set->lineage[0].offset ? *write : set->lineage[0];
 }
 
+/* A stale replica's link can read "up" although its upstream is dead. */
+static bool receives_writes(const struct node *n, const struct info_facts *f)
+{
+	return f->role == ROLE_REPLICA && f->master_link_up == 1 && !node_is_stale_replica(n);
+}
+
 static void update_own(const struct model *m, const struct node *n, const struct info_facts *f,
 		       struct copy_record *r)
 {
@@ -545,7 +552,8 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	if (!continues || f->aof_size_bytes != r->aof_bytes)
 		r->aof_offset = offset_of(f);
 	r->aof_bytes = f->aof_size_bytes > 0 ? f->aof_size_bytes : 0;
-	r->is_linked = f->role == ROLE_REPLICA && f->master_link_up == 1;
+	r->is_linked =
+	    receives_writes(n, f);
 	r->never_saves = n->config[CONFIG_SAVES] == 0;
 	r->saves_at_stop &= is_same_run;
 	if (r->held.depth > 0 &&

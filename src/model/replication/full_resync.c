@@ -8,6 +8,7 @@
 #include "base/units.h"
 #include "model/store.h"
 #include "model/replication/rdb_version.h"
+#include "model/replication/stale_replica.h"
 #include "model/phase.h"
 #include "model/server_timing.h"
 
@@ -247,6 +248,13 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	}
 	if (full_resync_failures(n) > 0) {
 		explain_failures(n, master, out);
+		return true;
+	}
+	/* The link to a lost host reads "up" until repl-timeout. */
+	if (f->master_link_up == 1 && node_is_stale_replica(n)) {
+		out->since_ms = n->info_at_ms - MIN(f->master_last_io_s, INT32_MAX) * 1000;
+		text_format(out->text, sizeof(out->text), "gets no data from its master for %s",
+			    units_age(now_ms - out->since_ms, age));
 		return true;
 	}
 	if (f->master_link_up != 0 || f->loading == 1 || full_resync_is_running(m, n))

@@ -91,6 +91,20 @@ static void it_joins_if_its_upstream_is_an_old_address_or_itself(void **state)
 	}
 }
 
+static void it_is_a_problem_while_its_dead_link_still_reads_up(void **state)
+{
+	struct world w = world_with_master();
+	const struct replica r = {.link =
+				      "master_link_status:up\r\nmaster_last_io_seconds_ago:20\r\n"};
+
+	(void)state;
+	add_replica(&w, r);
+	replica_reports(&w, r);
+	assert_is_attached_next(&w);
+	assert_false(node_at(&w, REPLICA)->copy.is_linked);
+	world_end(&w);
+}
+
 static void a_dead_target_in_the_chain_is_a_member_too(void **state)
 {
 	struct world w = world_with_master();
@@ -214,6 +228,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(it_joins_if_its_upstream_is_an_old_address_or_itself),
+	    cmocka_unit_test(it_is_a_problem_while_its_dead_link_still_reads_up),
 	    cmocka_unit_test(a_dead_target_in_the_chain_is_a_member_too),
 	    cmocka_unit_test(it_joins_a_group_under_sentinels),
 	    cmocka_unit_test(a_copy_that_may_be_wanted_is_backed_up_first),
