@@ -165,9 +165,11 @@ static const char *reason_to_keep_keys(const struct action *a, const struct mode
 	if (is_stale_replica(a, m) &&
 	    info_has_more_keys(&p->server.info, &model_node(m, a->old_master_id)->info))
 		return "the master has fewer, so it may be a restored copy";
-	/* Outside the plan, nobody could confirm the backup of a server that redoubt has parked. */
-	if (is_stale_replica(a, m) && node_has_closed_upstream(&p->server) &&
-	    (node_is_stale_replica(member) || !info_is_parked(&p->server.info)))
+	/* A listed member at port 0 is a switchover's leftover, and the plan asks for no backup. */
+	bool is_leftover = member && member->group_id == a->on.group_id &&
+			   !node_is_stale_replica(member) && info_is_parked(&p->server.info);
+
+	if (is_stale_replica(a, m) && node_has_closed_upstream(&p->server) && !is_leftover)
 		return "it may be a parked copy";
 	/* Writes to a replica do not advance its offset. */
 	return p->is_writable_as_replica ? "with replica-read-only no, some may be its own" : NULL;

@@ -90,17 +90,18 @@ static void listed_server_may_have_only_the_groups_sentinels(void **state)
 	world_end(&w);
 }
 
-/* Inspects a replica of a dead server, which has that replication id and that many keys. */
-static void assert_stale_replica_gets(struct world *w, int id, int keys, const char *obstacle)
+/* Inspects a replica of a dead port, which has that replication id and that many keys. */
+static void assert_stale_replica_gets(struct world *w, int port, int id, int keys,
+				      const char *obstacle)
 {
 	char text[SENTENCE_BYTES];
 
 	text_format(text, sizeof(text),
 		    INFO_HEAD
-		    "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:21008\r\n"
+		    "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:%d\r\n"
 		    "master_link_status:down\r\nconnected_slaves:0\r\nmaster_replid:%040d\r\n"
 		    "master_repl_offset:10\r\n# Keyspace\r\ndb0:keys=%d,expires=0\r\n",
-		    "standalone", STRANGER, id, keys);
+		    "standalone", STRANGER, port, id, keys);
 	struct action *a = inspect_server(w, STRANGER, 0, text);
 
 	assert_has(a->blocked, obstacle);
@@ -117,9 +118,10 @@ static void stale_replica_of_this_master_is_no_stranger(void **state)
 	      INFO_HEAD "role:master\r\nmaster_replid:%040d\r\nmaster_repl_offset:5000\r\n"
 			"# Keyspace\r\ndb0:keys=100,expires=0\r\n",
 	      "standalone", MASTER, 1);
-	assert_stale_replica_gets(&w, 1, 80, "");
-	assert_stale_replica_gets(&w, 1, 101, "may be a restored copy");
-	assert_stale_replica_gets(&w, 2, 80, "is a replica of another master");
+	assert_stale_replica_gets(&w, 21008, 1, 80, "");
+	assert_stale_replica_gets(&w, 0, 1, 80, "may be a parked copy");
+	assert_stale_replica_gets(&w, 21008, 1, 101, "may be a restored copy");
+	assert_stale_replica_gets(&w, 21008, 2, 80, "is a replica of another master");
 	world_end(&w);
 }
 
