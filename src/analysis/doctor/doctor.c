@@ -129,10 +129,13 @@ static void format_advice(const struct doctor_ctx *e, struct finding *f)
 	const struct doctor_rule *rule = f->rule;
 	const struct node *n = node_for_advice(e, f->node_id);
 	bool is_managed = model_rewrite_policy(e->m, e->d->id) == REWRITE_NEVER;
+	const char *advice =
+	    is_managed && rule->managed_advice ? rule->managed_advice : rule->advice;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	text_format(f->advice, sizeof(f->advice), "%s",
-		    is_managed && rule->managed_advice ? rule->managed_advice : rule->advice);
+	if (!precondition_holds(e->m, rule->when, model_node(e->m, f->node_id)))
+		advice = rule->other_advice;
+	text_format(f->advice, sizeof(f->advice), "%s", advice);
 	if (is_managed)
 		replace_in_advice(f, "CONFIG REWRITE", "update the managed file");
 	replace_in_advice(f, "redis-cli", cli_name());

@@ -9,6 +9,7 @@
 #ifndef DOCTOR_DOCTOR_H
 #define DOCTOR_DOCTOR_H
 
+#include "analysis/plan/precondition.h"
 #include "model/model.h"
 
 enum finding_severity { FINDING_INFO, FINDING_WARNING, FINDING_CRITICAL };
@@ -39,6 +40,9 @@ struct doctor_rule {
 	const char *advice;
 	/* For rewrite-config = never. If NULL, only the advice's CONFIG REWRITE is replaced. */
 	const char *managed_advice;
+	/* If `when` does not hold for the first affected node, other_advice is given instead. */
+	enum precondition when;
+	const char *other_advice;
 	/* The basis of the rule: a documentation page, or a function in the server's source. */
 	const char *source;
 	/* The rule's check. Exactly one of of_group, of_node and of_all is set. The check returns

@@ -159,7 +159,8 @@ static void find_replaced_replica(const struct model *m, const struct deployment
 	const struct node *master = model_node(m, d->cluster->dead_id_master);
 	const struct group *g = master ? model_group(m, master->group_id) : NULL;
 
-	if (g && g->member_count == 1 && cluster_dead_id(m, d) && !deployment_failover_owner(m, d))
+	if (g && g->member_count == 1 && cluster_dead_id(m, d)[0] &&
+	    !deployment_failover_owner(m, d))
 		problem_add(list, PROBLEM_REPLICA_REPLACED, master, 0);
 }
 

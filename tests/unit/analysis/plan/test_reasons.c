@@ -4,6 +4,7 @@
 #include "analysis/remedy/leads.h"
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/config_said.h"
+#include "tests/unit/helpers/findings.h"
 #include "tests/unit/helpers/members.h"
 #include "tests/unit/helpers/plan_steps.h"
 
@@ -103,6 +104,14 @@ static void lowered_min_replicas_is_raised_again(void **state)
 
 #define FULL "used_memory:" MB(101) "\r\nmaxmemory:" MB(100) "\r\nmaxmemory_policy:noeviction\r\n"
 
+static bool doctor_raises_maxmemory(const struct world *w)
+{
+	const struct finding *f = find_finding(w, "memory-short");
+
+	assert_non_null(f);
+	return f && strstr(f->advice, "SET maxmemory") != NULL;
+}
+
 static void maxmemory_is_not_raised_for_unread_replies(void **state)
 {
 	struct world w = listed_world();
@@ -111,6 +120,7 @@ static void maxmemory_is_not_raised_for_unread_replies(void **state)
 	info_master(&w, MASTER, 5000, REPLICAS FULL);
 	assert_has(printed_plan(&w), "raise maxmemory");
 	assert_true(offers(&w, &plan_in(&w)->steps[0], REMEDY_SET_MAXMEMORY));
+	assert_true(doctor_raises_maxmemory(&w));
 	for (int second = 0; second < 3; second++) {
 		tick(&w, 1000);
 		info_master(&w, MASTER, 5000,
@@ -118,6 +128,7 @@ static void maxmemory_is_not_raised_for_unread_replies(void **state)
 			    "connected_clients:9\r\nmem_clients_normal:" MB(90) "\r\n");
 	}
 	assert_lacks(printed_plan(&w), "raise maxmemory");
+	assert_false(doctor_raises_maxmemory(&w));
 	assert_int_equal(plan_in(&w)->steps[0].about.kind, PROBLEM_BUFFERS);
 	assert_int_equal(plan_in(&w)->steps[0].phase, PLAN_WRITES);
 	world_end(&w);
@@ -191,6 +202,28 @@ static void old_id_is_forgotten_after_its_replacement_has_joined(void **state)
 	world_end(&w);
 }
 
+static void forgotten_id_is_not_forgotten_again(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 7006), "cluster", 17006, HOST, 7002, 100, INFO_LINKED);
+	cluster_nodes(&w, 7006,
+		      NEW_ID " 127.0.0.1:7006@17006 myself,slave " CID2 " 0 0 2 connected\n");
+	tick(&w, 1000);
+	cluster_nodes(&w, 7001, THREE_MASTERS LINE_SLAVE(NEW_ID, 7006, "", "", CID2, 2) OLD_ENTRY);
+	assert_has(printed_plan(&w), "forget the old node id");
+	tick(&w, 1000);
+	FOR_EACH_NODE(n, w.m, only_deployment(&w)->id)
+		if (n->member)
+			n->member->self_ms =
+			    w.now; /* each has since reported, without the old id */
+	cluster_nodes(&w, 7001, THREE_MASTERS LINE_SLAVE(NEW_ID, 7006, "", "", CID2, 2));
+	assert_lacks(printed_plan(&w), "forget the old node id");
+	assert_has(printed_plan(&w), "a replica of 127.0.0.1:7003");
+	world_end(&w);
+}
+
 #define SAVES "aof_enabled:0\r\nuptime_in_seconds:900\r\nrdb_saves:1\r\nrdb_last_save_time:5\r\n"
 
 /* Its master also has a warning, so that the planner looks at the shard. */
@@ -246,6 +279,7 @@ int main(void)
 	    cmocka_unit_test(no_remedy_assumes_a_proxy),
 	    cmocka_unit_test(spare_replica_is_moved),
 	    cmocka_unit_test(old_id_is_forgotten_after_its_replacement_has_joined),
+	    cmocka_unit_test(forgotten_id_is_not_forgotten_again),
 	    cmocka_unit_test(removed_node_gets_no_backup),
 	};
 
