@@ -271,8 +271,9 @@ static int relevance(const struct plan_step *step, const struct problem *p)
 	bool has_node = step->about.node_id == p->node_id;
 	bool has_group = p->group_id != 0 && step->about.group_id == p->group_id;
 
+	/* That question solves no problem. It only stands in for the steps that wait for it. */
 	if (step->form == STEP_CONFIRM_SAME)
-		return 0; /* it solves no problem, and must not change an alert */
+		return step->servers->withholds_steps;
 	if (step->about.kind == p->kind && has_node && step->about.group_id == p->group_id)
 		return 4;
 	if (has_group && (step->kind != PLAN_FIX || step->form == STEP_REDIRECT) &&

@@ -56,6 +56,7 @@ struct plan_server {
 	struct expectation expected; /* of a wait; one that is not ready yet may lack a deadline */
 	bool has_own_data;           /* giving it up may lose data */
 	bool lost_may_be_ahead;      /* lost_id may have gone on replicating beyond a partition */
+	bool withholds_steps;        /* the plan leaves out steps until this question is answered */
 };
 
 #define PLAN_WAITS_MAX 8

@@ -112,6 +112,7 @@ void plan_lookalikes(struct planner *p)
 		bool has_withheld = !other.is_larger && withhold_steps(p, c.g);
 
 		if ((has_withheld || other.lacks_member) && !is_asked(p, other.master))
-			chain_add(&c, STEP_CONFIRM_SAME, chain_master(&c), other.master);
+			chain_add(&c, STEP_CONFIRM_SAME, chain_master(&c), other.master)
+			    ->server.withholds_steps = has_withheld;
 	}
 }

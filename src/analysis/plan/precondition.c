@@ -5,12 +5,14 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/spare_replicas.h"
+#include "analysis/membership/lookalike.h"
 #include "analysis/membership/membership.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/state/group_state.h"
 #include "model/endpoint/client_endpoint.h"
 #include "model/endpoint/virtual_ip.h"
 #include "model/failover/group_failover.h"
+#include "model/plan/relation.h"
 #include "model/replication/shared_history.h"
 #include "model/sentinel/sides.h"
 #include "model/switchover/unfinished_switchover.h"
@@ -46,6 +48,30 @@ static bool is_unguarded(const struct model *m, const struct group *g)
 	       master->info.replica_count > 0;
 }
 
+/* Other environments use the same name. A master without any replica may be a stray one, though. */
+static bool namesake_may_be_second(const struct model *m, const struct group *g)
+{
+	const struct group *other = group_with_same_name(m, g);
+
+	return other && (g->member_count == 1 || lookalike_of(m, g).master ||
+			 !server_acts_as_master(model_node(m, other->master_id)));
+}
+
+/* A copy of the same data is a second master, unless the operator has said otherwise. */
+static bool copy_may_be_second(const struct model *m, const struct node *master)
+{
+	const struct deployment *own = model_deployment(m, master->deployment_id);
+
+	FOR_EACH_MODEL_NODE(n, m) {
+		const struct deployment *d = model_deployment(m, n->deployment_id);
+
+		if (node_answers(n) && masters_share_history(master, n) &&
+		    (d == own || relation_between(m, own, d) != ANSWER_SEPARATE))
+			return true;
+	}
+	return false;
+}
+
 /* True if another server is, may be, or is about to become a master of g's data. */
 static bool second_master_is_in_sight(const struct model *m, const struct group *g,
 				      const struct node *master)
@@ -56,9 +82,9 @@ static bool second_master_is_in_sight(const struct model *m, const struct group 
 		if (n != master && server_last_role(n) == ROLE_MASTER &&
 		    node_presence(n) != PRESENCE_REFUSED && answer_of(n) != ANSWER_GONE)
 			return true;
-	if (group_second_master(m, g).node || shared_history_peer(m, master))
+	if (group_second_master(m, g).node || copy_may_be_second(m, master))
 		return true;
-	if (group_has_sides(m, g) || group_with_same_name(m, g))
+	if (group_has_sides(m, g) || namesake_may_be_second(m, g))
 		return true;
 	return view_is_partial(m, d, g) || master->said_down || group_sdown_count(m, g) > 0 ||
 	       group_failover_running(m, g, model_now_ms(m));

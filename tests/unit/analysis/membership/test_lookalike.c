@@ -172,6 +172,59 @@ static void the_question_changes_no_verdict_or_alert(void **state)
 	world_end(&w);
 }
 
+static void the_smaller_sides_alert_names_the_question_that_its_step_waits_for(void **state)
+{
+	struct world w = world_with_stray();
+	const struct verdict v = verdict_at(&w, STRAY);
+	struct headline asked, answered;
+
+	(void)state;
+	headline_of_alert(w.m, deployment_at(&w, STRAY), &v, w.now, &asked);
+	answer(&w, ANSWER_SEPARATE);
+	headline_of_alert(w.m, deployment_at(&w, STRAY), &v, w.now, &answered);
+	assert_has(asked.todo, "are one deployment");
+	assert_lacks(answered.todo, "are one deployment");
+	assert_string_equal(asked.state, answered.state);
+	world_end(&w);
+}
+
+static void only_a_possible_member_keeps_min_replicas_up(void **state)
+{
+	static const int uptimes_s[] = {2, 900};
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		struct world w = sentinel_world();
+
+		lose_replica(&w);
+		add_stray(&w, uptimes_s[i], 10);
+		info_master(&w, MASTER, 5000,
+			    LISTED(0, 21002, 5000) "min_slaves_good_slaves:0\r\n");
+		assert_int_equal(has_step(&w, MASTER, STEP_LOWER_MIN_REPLICAS), i == 1);
+		assert_int_equal(has_step(&w, MASTER, STEP_CONFIRM_SAME), i == 0);
+		world_end(&w);
+	}
+}
+
+static void a_separate_copy_does_not_keep_min_replicas_up(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	link_state(&w, target(&w, STRAY), LINK_UP, NULL);
+	lone_master_reports(&w, STRAY, 900, MASTER, 10);
+	link_state(&w, target(&w, MASTER), LINK_UP, NULL);
+	infof(&w, id_at(&w, MASTER),
+	      INFO_HEAD "role:master\r\nconnected_slaves:0\r\nmin_slaves_good_slaves:0\r\n"
+			"master_replid:%040d\r\n",
+	      "standalone", MASTER, MASTER);
+	tick(&w, 6000);
+	assert_false(has_step(&w, MASTER, STEP_LOWER_MIN_REPLICAS));
+	answer(&w, ANSWER_SEPARATE);
+	assert_true(has_step(&w, MASTER, STEP_LOWER_MIN_REPLICAS));
+	world_end(&w);
+}
+
 static void separate_ends_the_question_until_it_is_withdrawn(void **state)
 {
 	struct world w = world_with_stray();
@@ -251,6 +304,9 @@ int main(void)
 	    cmocka_unit_test(a_master_that_ran_beside_the_lost_member_is_another_server),
 	    cmocka_unit_test(a_dead_master_is_replaced_without_an_answer),
 	    cmocka_unit_test(the_question_changes_no_verdict_or_alert),
+	    cmocka_unit_test(the_smaller_sides_alert_names_the_question_that_its_step_waits_for),
+	    cmocka_unit_test(only_a_possible_member_keeps_min_replicas_up),
+	    cmocka_unit_test(a_separate_copy_does_not_keep_min_replicas_up),
 	    cmocka_unit_test(separate_ends_the_question_until_it_is_withdrawn),
 	    cmocka_unit_test(same_merges_them_until_it_is_withdrawn),
 	    cmocka_unit_test(the_next_session_has_the_answer),
