@@ -552,8 +552,7 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	if (!continues || f->aof_size_bytes != r->aof_bytes)
 		r->aof_offset = offset_of(f);
 	r->aof_bytes = f->aof_size_bytes > 0 ? f->aof_size_bytes : 0;
-	r->is_linked =
-	    receives_writes(n, f);
+	r->is_linked = receives_writes(n, f);
 	r->never_saves = n->config[CONFIG_SAVES] == 0;
 	r->saves_at_stop &= is_same_run;
 	if (r->held.depth > 0 &&
