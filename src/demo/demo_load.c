@@ -23,6 +23,8 @@
 #define HOT_FACTOR  4    /* the last shard of a cluster gets this many times the reads */
 #define READ_KEYS   50   /* these are written in turn, and read */
 #define MISS_EVERY  14
+#define FILL_TICKS  400  /* the memory fills to nearly half in the first 20 s */
+#define FILL_BYTES  28000
 #define TAG_COUNT   8
 #define TAG_BYTES   8
 /* A pause also holds the Sentinels' commands, so it must end before down-after. */
@@ -106,7 +108,7 @@ static void append_write(struct load *load, const struct demo_node *node, redisC
 		bytes = VALUE_BYTES;
 	if (node->shard >= 0)
 		snprintf(key, sizeof key, "demo:{%s}:%u",
-			 load->tags[node->shard][next_random(load) % TAG_COUNT], number);
+			 load->tags[node->shard][load->is_heavy ? 0 : next_random(load) % TAG_COUNT], number);
 	else
 		snprintf(key, sizeof key, "demo:%u", number);
 	redisAppendCommand(link, "SET %s %b EX %u", key, load->value, bytes,
@@ -130,6 +132,15 @@ static unsigned append_reads(struct load *load, const struct demo_node *node, re
 	return count + 1;
 }
 
+/* SETRANGE makes a large value from a short command, which keeps the AOF and the backlog small. */
+static unsigned append_fill(struct load *load, const struct demo_node *node, redisContext *link)
+{
+	if (load->tick >= FILL_TICKS)
+		return 0;
+	redisAppendCommand(link, "SETRANGE image:{%s}:%u %d x", first_tag(load, node), load->tick, FILL_BYTES);
+	return 1;
+}
+
 static void write_batch(struct load *load, const struct demo_node *node, struct target *target)
 {
 	unsigned phase = load->tick % WAVE_TICKS;
@@ -139,8 +150,10 @@ static void write_batch(struct load *load, const struct demo_node *node, struct 
 
 	for (unsigned i = 0; i < count; i++)
 		append_write(load, node, target->link);
-	if (!load->is_heavy)
+	if (!load->is_heavy) {
 		count += append_reads(load, node, target->link, count);
+		count += append_fill(load, node, target->link);
+	}
 	for (unsigned i = 0; i < count; i++) {
 		void *reply = NULL;
 

@@ -105,6 +105,7 @@ lags_under_ok() {
 	screen_has 'replica +up .*■' && status_has "$STATE_OK"
 }
 wait_check 60 "a spare replica lags a little, under OK" lags_under_ok
+wait_check 60 "the memory meter fills" screen_has 'memory [■·]+ [2-6][0-9] %'
 
 check "demo-break status lists the nodes" grep -q "$master .*running" <("$BREAK" status)
 check "demo-break kill" "$BREAK" kill "$master"
