@@ -290,6 +290,21 @@ static void master_without_persistence_is_reported(void **state)
 	world_end(&w);
 }
 
+static void a_rule_states_its_threshold_as_its_finding_does(void **state)
+{
+	struct world w = listed_world();
+	const struct doctor_rule *rule;
+	const char *subject;
+
+	(void)state;
+	apply_master_info(&w, 5000, "mem_fragmentation_ratio:1.9\r\nmem_fragmentation_bytes:100000000\r\n");
+	assert_finding(&w, "fragmentation", "95 MB more");
+	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)) != NULL; i++)
+		if (strcmp(rule->id, "fragmentation") == 0)
+			assert_non_null(strstr(rule->what, "95 MB more"));
+	world_end(&w);
+}
+
 static void wrong_eviction_policy_and_fragmentation_are_reported(void **state)
 {
 	static const struct {
@@ -447,6 +462,7 @@ int main(void)
 	    cmocka_unit_test(writable_replica_is_reported),
 	    cmocka_unit_test(too_high_min_replicas_is_reported),
 	    cmocka_unit_test(master_without_persistence_is_reported),
+	    cmocka_unit_test(a_rule_states_its_threshold_as_its_finding_does),
 	    cmocka_unit_test(wrong_eviction_policy_and_fragmentation_are_reported),
 	    cmocka_unit_test(enabled_huge_pages_are_reported),
 	    cmocka_unit_test(zero_parallel_syncs_is_reported),
