@@ -366,9 +366,8 @@ static void handle_recount(struct action *a, const struct model *m, struct key_c
 			   "nothing was changed: the keys at %s are not known: %s", addr, text);
 	else if (entry->keys > 0)
 		action_end(a, ACTION_FAILED,
-			   "nothing was changed: %s key%s of this slot %s at %s, and would be lost",
-			   units_count(entry->keys, keys), entry->keys == 1 ? "" : "s",
-			   entry->keys == 1 ? "is" : "are", addr);
+			   "nothing was changed: %s keys of this slot are at %s, and would be lost",
+			   units_count(entry->keys, keys), addr);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,

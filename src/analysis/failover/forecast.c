@@ -383,6 +383,20 @@ static bool is_refreshed(const struct forecast_replica *r, int64_t at_ms, int64_
 	       r->info_age_ms + (now_ms - at_ms) > INFO_HURRY_MS + INFO_HURRY_SLACK_MS;
 }
 
+#define BY_PRIORITY "lowest priority: "
+
+const char *forecast_screen_text(const struct forecast *f, char out[static FORECAST_TEXT_BYTES])
+{
+	if (!text_starts_with(f->text, BY_PRIORITY))
+		return f->text;
+	const char *number = f->text + strlen(BY_PRIORITY);
+	int digits = (int)strcspn(number, ";");
+
+	text_format(out, FORECAST_TEXT_BYTES, "best priority: %.*s, the lowest number%s", digits, number,
+		    number + digits);
+	return out;
+}
+
 static void say_choice(struct forecast *out)
 {
 	const struct forecast_replica *first = &out->replicas[0], *second = &out->replicas[1];
@@ -390,8 +404,7 @@ static void say_choice(struct forecast *out)
 	if (out->eligible == 1)
 		text_format(out->text, sizeof(out->text), "the only one that can be promoted");
 	else if (first->priority != second->priority)
-		text_format(out->text, sizeof(out->text), "best priority: %lld, the lowest number",
-			    (long long)first->priority);
+		text_format(out->text, sizeof(out->text), BY_PRIORITY "%lld", (long long)first->priority);
 	else if (first->offset != second->offset && second->offset == FACT_UNKNOWN)
 		text_format(out->text, sizeof(out->text), "most data");
 	else if (first->offset != second->offset)

@@ -61,6 +61,8 @@ struct forecast_replica {
 	bool cannot_load;            /* the candidate's data, in a full one */
 };
 
+#define FORECAST_TEXT_BYTES WITH_ADDRESSES(4, 200)
+
 struct forecast {
 	bool known;                  /* there was data to judge by, and all of it was judged */
 	uint32_t by;                 /* Sentinel whose data it is; 0: redoubt's (cluster, plain) */
@@ -71,13 +73,15 @@ struct forecast {
 	bool tie;                    /* eligible ones, but the rules do not decide: text says between whom */
 	int64_t loss_bytes, loss_ms; /* at risk with the candidate; FACT_UNKNOWN */
 	size_t eligible, count, more;
-	char text[WITH_ADDRESSES(4, 200)]; /* why this one: "most data", "highest offset, 1.2 MB ahead" */
+	char text[FORECAST_TEXT_BYTES]; /* why this one: "most data", "highest offset, 1.2 MB ahead" */
 	/* In the order of choice. This stays the last member: only `count` entries are initialised. */
 	struct forecast_replica replicas[FORECAST_REPLICAS_MAX];
 };
 
 /* Makes an empty forecast, in which nothing is known. */
 void forecast_clear(struct forecast *out);
+/* Returns f->text for people, to whom "lowest priority" suggests the worst replica. Scripts get f->text. */
+const char *forecast_screen_text(const struct forecast *f, char out[static FORECAST_TEXT_BYTES]);
 
 /* A manual failover acts on the data of one Sentinel as it is: offsets may be 10 s old. A crash is
  * judged after every replica was asked again. */
