@@ -3,7 +3,7 @@
 #include <math.h>
 
 #include "base/number.h"
-#include "base/units.h"
+#include "base/text.h"
 #include "model/failover/failovers.h"
 
 #define READS_RECENT_MS   10000
@@ -33,6 +33,14 @@ double totals_memory_percent(const struct node *n)
 	if (!n || n->info.maxmemory_bytes <= 0 || n->info.used_memory_bytes < 0)
 		return -1;
 	return units_percent((double)n->info.used_memory_bytes, (double)n->info.maxmemory_bytes);
+}
+
+const char *totals_percent_text(double percent, char out[static UNITS_BYTES])
+{
+	if (percent > 999)
+		return ">999 %";
+	text_format(out, UNITS_BYTES, "%.0f %%", percent);
+	return out;
 }
 
 static void add_master(struct totals *t, const struct node *n)

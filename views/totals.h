@@ -5,10 +5,12 @@
 #ifndef VIEWS_TOTALS_H
 #define VIEWS_TOTALS_H
 
+#include "base/units.h"
 #include "model/series.h"
 #include "views/view.h"
 
 #define TRAFFIC_SCALE_MIN 50 /* ops/s: the traffic of Sentinels and monitoring stays flat */
+#define MEMORY_NOTABLE    50 /* percent of maxmemory, from which a figure is kept in sight */
 
 /* A figure is FACT_UNKNOWN, or NULL, if no master reports it. */
 struct totals {
@@ -25,6 +27,8 @@ struct totals totals_now(const struct view_context *c);
 const char *totals_bound(const struct totals *t);
 /* Returns n's used memory in percent of its maxmemory; negative: it has none. n may be NULL. */
 double totals_memory_percent(const struct node *n);
+/* Formats such a share, also far above a limit that was lowered. */
+const char *totals_percent_text(double percent, char out[static UNITS_BYTES]);
 /* True if a master with this traffic has several times the average of the other masters. */
 bool totals_stands_out(const struct totals *t, int64_t ops);
 

@@ -171,11 +171,10 @@ static void trends_rebuild(struct view *v, const struct view_context *c)
 	set_figure(t, OPS, units_count(units_calm(t->totals.ops), text));
 	set_figure(t, REPLY, reply_text(t->totals.slowest, text));
 	set_figure(t, LAG, worst_lag_text(c, d, text));
-	set_figure(
-	    t, MEMORY,
-	    t->totals.fullest
-		? series_value_text(UNIT_PERCENT, totals_memory_percent(t->totals.fullest), text)
-		: units_bytes(t->totals.memory_bytes, text));
+	set_figure(t, MEMORY,
+		   t->totals.fullest
+		       ? totals_percent_text(totals_memory_percent(t->totals.fullest), text)
+		       : units_bytes(t->totals.memory_bytes, text));
 	set_figure(t, CLIENTS, units_count(t->totals.clients, text));
 	outages_free(&t->outages);
 	outages_of(c->model, d, c->now_ms - (int64_t)SERIES_CELLS * SERIES_STEP_MS, c->now_ms,

@@ -100,7 +100,8 @@ static void put_memory(struct row *r)
 	const struct pane cell = take(r, meter);
 
 	meter_draw(&cell, percent / 100, STYLE_BAR);
-	r->x = pane_textf(r->p, 0, r->x + (meter > 0), -1, STYLE_STRONG, "%2.0f %%", percent);
+	r->x = pane_textf(r->p, 0, r->x + (meter > 0), -1, STYLE_STRONG, "%4s",
+			  totals_percent_text(percent, text));
 	if (r->is_wide)
 		r->x = pane_textf(r->p, 0, r->x, -1, STYLE_DIM, " of %s",
 				  units_bytes(n->info.maxmemory_bytes, text));
@@ -116,40 +117,54 @@ static void put_hit_rate(struct row *r)
 		put_figure(r, "", text, "hits");
 }
 
-static void put_remark(struct row *r, const char *label, const struct node *n)
+static const char *master_name(const struct model *m, const struct node *n)
 {
-	const struct group *g = model_group(r->c->model, n->group_id);
-	const char *name = g && g->view_count > 0 ? g->name : node_short_name(r->c->model, n);
+	const struct group *g = model_group(m, n->group_id);
 
-	if (!has_room(r, r->gap + 1 + text_width(label) + text_width(name)))
-		return;
-	r->x += r->gap;
-	put(r, STYLE_DIM, label);
-	r->x++;
-	put(r, STYLE_TEXT, name);
+	return g && g->view_count > 0 ? g->name : node_short_name(m, n);
+}
+
+/* Names a master in the row, or else on the frame. */
+static void put_remark(struct row *r, struct row *frame, const char *label, const struct node *n)
+{
+	const char *name = master_name(r->c->model, n);
+	int columns = text_width(label) + 1 + text_width(name);
+
+	if (has_room(r, r->gap + columns)) {
+		r->x += r->gap;
+		put(r, STYLE_DIM, label);
+		r->x++;
+		put(r, STYLE_TEXT, name);
+	} else if (has_room(frame, columns + 2)) {
+		frame->x = pane_textf(frame->p, 0, frame->x, -1, STYLE_DIM, " %s ", label);
+		frame->x = pane_textf(frame->p, 0, frame->x, -1, STYLE_TEXT, "%s ", name);
+	}
 }
 
 /* Among many masters, the row of the one that a figure is about may be out of sight. */
-static void put_remarks(struct row *r)
+static void put_remarks(struct row *r, const struct pane *spare)
 {
 	const struct totals *t = &r->totals;
+	struct row frame = {.p = spare};
 
 	if (t->busiest && totals_stands_out(t, t->busiest->info.ops_per_sec))
-		put_remark(r, "busiest", t->busiest);
-	if (t->masters > 1 && totals_memory_percent(t->fullest) >= 50)
-		put_remark(r, "fullest", t->fullest);
+		put_remark(r, &frame, "busiest", t->busiest);
+	if (t->masters > 1 && totals_memory_percent(t->fullest) >= MEMORY_NOTABLE)
+		put_remark(r, &frame, "fullest", t->fullest);
 }
 
 void vitals_draw(const struct pane *body, const struct view_context *c, const struct rect *first)
 {
 	bool has_own_row = vitals_rows(body->height) > 0;
-	const struct pane p = has_own_row
-				  ? pane_sub(body, 0, 0, 1, body->width)
-				  : pane_sub(body, first->height - 1, 1, 1, first->width - 2);
+	const struct pane frame =
+	    pane_sub(body, first->y + first->height - 1, first->x + 1, 1,
+		     view_is_framed(first->height, first->width) ? first->width - 2 : 0);
+	const struct pane p = has_own_row ? pane_sub(body, 0, 0, 1, body->width) : frame;
+	const struct pane spare = has_own_row ? frame : pane_sub(body, 0, 0, 1, 0);
 	struct row r = {
 	    .p = &p, .c = c, .totals = totals_now(c), .is_wide = p.width >= WIDE_COLUMNS};
 
-	if (r.totals.masters == 0 || (!has_own_row && !view_is_framed(first->height, first->width)))
+	if (r.totals.masters == 0 || p.width == 0)
 		return;
 	r.gap = r.is_wide ? 3 : 2;
 	pane_fill(&p, STYLE_TEXT);
@@ -158,5 +173,5 @@ void vitals_draw(const struct pane *body, const struct view_context *c, const st
 	put_count(&r, r.totals.clients, "client ", "clients");
 	put_count(&r, r.totals.keys, "key ", "keys");
 	put_hit_rate(&r);
-	put_remarks(&r);
+	put_remarks(&r, &spare);
 }

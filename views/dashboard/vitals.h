@@ -8,7 +8,7 @@
 int vitals_rows(int height);
 /*
  * Draws them after the panes: in the first row of `body`, or on a low screen over the lower frame
- * of the first pane.
+ * of the first pane. That frame also takes the names of masters for which the row has no room.
  */
 void vitals_draw(const struct pane *body, const struct view_context *c, const struct rect *first);
 

@@ -63,7 +63,7 @@ static void cell_text(const struct topo_row *row, enum column column, double mem
 	else if (column == COL_UPTIME)
 		uptime_text(row->uptime_s, out);
 	else if (column == COL_MEMORY && memory_percent >= 0)
-		text_format(out, UNITS_BYTES, "%.0f %%", memory_percent);
+		text_format(out, UNITS_BYTES, "%s", totals_percent_text(memory_percent, (char[UNITS_BYTES]){0}));
 	else if (column == COL_MEMORY)
 		units_bytes(row->memory_bytes, out);
 	else
@@ -193,10 +193,12 @@ static bool is_hot(const struct topo_row *row, const struct layout *l)
 	return row->role == ROLE_MASTER && totals_stands_out(&l->totals, row->ops);
 }
 
-/* A hot master often has a fact, such as slow calls, which must not hide the traffic behind it. */
+/* A hot master often has a fact, such as slow calls, and a full cache always has evictions. These must not hide its figures. */
 static int keep_traffic(const struct topo_row *row, int fact_end, const struct layout *l)
 {
-	return row->fact && is_hot(row, l) ? min_int(fact_end, l->x[COL_OPS]) : fact_end;
+	bool is_full = row->is_folded && totals_memory_percent(measured_node(l->context, row)) >= MEMORY_NOTABLE;
+
+	return row->fact && (is_full || is_hot(row, l)) ? min_int(fact_end, l->x[COL_OPS]) : fact_end;
 }
 
 static enum style_role figure_style(const struct topo_row *row, enum column column, const struct layout *l)

@@ -378,6 +378,24 @@ static void test_a_folded_row_shows_a_fact(void **state)
 	world_end(&w);
 }
 
+static void test_evictions_do_not_hide_the_figures_of_a_full_cache(void **state)
+{
+	struct world w = twelve_masters();
+
+	(void)state;
+	w.now += 1000;
+	info_master(&w, 21000, 100,
+		    "used_memory:970\r\nmaxmemory:1000\r\nmaxmemory_policy:allkeys-lru\r\n"
+		    "evicted_keys:8300\r\ninstantaneous_ops_per_sec:77\r\n");
+	char *text = draw_fresh(&topology_view, &w, "", 18, 100);
+
+	assert_has(line_with(text, "set-00"), "evicted 8.3k keys");
+	assert_has(line_with(text, "set-00"), " 77 ");
+	assert_has(line_with(text, "set-00"), "97 %");
+	free(text);
+	world_end(&w);
+}
+
 static void test_a_fact_has_no_colour(void **state)
 {
 	struct world w = twelve_masters();
@@ -479,6 +497,7 @@ int main(void)
 	    cmocka_unit_test(test_enter_opens_and_closes_a_folded_row),
 	    cmocka_unit_test(test_a_folded_row_shows_the_largest_lag),
 	    cmocka_unit_test(test_a_folded_row_shows_a_fact),
+	    cmocka_unit_test(test_evictions_do_not_hide_the_figures_of_a_full_cache),
 	    cmocka_unit_test(test_a_fact_has_no_colour),
 	    cmocka_unit_test(test_a_broken_link_precedes_its_resync),
 	    cmocka_unit_test(test_a_folded_row_never_cuts_a_problem_to_one_word),
