@@ -231,7 +231,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/remedy/cli_name.c src/analysis/remedy/cli_name.h \
 	src/analysis/remedy/setting_names.c src/analysis/remedy/setting_names.h \
 	src/analysis/remedy/leads.c src/analysis/remedy/leads.h \
-	src/analysis/remedy/remedy.c src/analysis/remedy/remedy.h \
+	src/analysis/remedy/remedy.c src/analysis/remedy/remedy.h src/analysis/remedy/remedy_id.h \
 	src/analysis/remedy/remedy_table.h
 
 libanalysis_a_SOURCES += \

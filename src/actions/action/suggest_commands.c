@@ -51,7 +51,7 @@ void suggest_acl_deny(struct sheet *s, const char *user, const char *command)
 /* Returns the first command or check with a command among the remedies of `cause`, or NULL. */
 static const struct remedy *command_for(enum problem_kind cause)
 {
-	for (const uint8_t *id = problem_row(cause)->remedies; *id != REMEDY_NONE; id++)
+	for (const enum remedy_id *id = problem_row(cause)->remedies; *id != REMEDY_NONE; id++)
 		if (remedy_row(*id)->command)
 			return remedy_row(*id);
 	return NULL;

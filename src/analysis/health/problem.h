@@ -13,6 +13,7 @@
 #include "model/alert/alert_kinds.h"
 #include "analysis/health/problem_classes.h"
 #include "analysis/plan/precondition.h"
+#include "analysis/remedy/remedy_id.h"
 #include "analysis/state/expectation.h"
 #include "analysis/state/server_state.h"
 
@@ -83,8 +84,8 @@ struct problem_row {
 	enum precondition when;  /* of `todo` */
 	/* `todo` is no step while one of these, at the same server or its master, has a step. */
 	enum problem_kind causes[PROBLEM_CAUSES_MAX];
-	/* What Enter on `todo` offers, the most useful first: values of enum remedy_id (remedy.h). */
-	uint8_t remedies[REMEDY_LIST_MAX];
+	/* What Enter on `todo` offers, the most useful first. */
+	enum remedy_id remedies[REMEDY_LIST_MAX];
 	enum load_cause load;
 	/* Texts for the Load screen: `cause` is a short label, `detail` adds the measurements. */
 	const char *cause, *detail;

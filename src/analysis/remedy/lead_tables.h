@@ -6,7 +6,7 @@
  */
 
 /* These replace the remedies of a replica's problem if the cause is known. */
-static const uint8_t of_link_fault[LINK_FAULT_COUNT][REMEDY_LIST_MAX] = {
+static const enum remedy_id of_link_fault[LINK_FAULT_COUNT][REMEDY_LIST_MAX] = {
     [LINK_FAULT_LOGIN] = {REMEDY_MASTERAUTH, REMEDY_LOG},
     [LINK_FAULT_BUFFER] = {REMEDY_SET_REPLICA_BUFFER},
     [LINK_FAULT_TIMEOUT] = {REMEDY_LINK, REMEDY_DISK_LOAD, REMEDY_SET_REPL_TIMEOUT},
@@ -14,7 +14,7 @@ static const uint8_t of_link_fault[LINK_FAULT_COUNT][REMEDY_LIST_MAX] = {
     [LINK_FAULT_VERSION] = {REMEDY_VERSIONS},
 };
 
-static const uint8_t of_fact[SERVER_FACT_KINDS][REMEDY_LIST_MAX] = {
+static const enum remedy_id of_fact[SERVER_FACT_KINDS][REMEDY_LIST_MAX] = {
     [SERVER_FACT_CONNECTIONS] = {REMEDY_DISCONNECT_NAMED, REMEDY_APPLICATION, REMEDY_SET_MAXCLIENTS,
 				 REMEDY_CLIENT_LIST},
     [SERVER_FACT_REFUSED] = {REMEDY_DISCONNECT_NAMED, REMEDY_APPLICATION, REMEDY_SET_MAXCLIENTS,
@@ -28,7 +28,7 @@ static const uint8_t of_fact[SERVER_FACT_KINDS][REMEDY_LIST_MAX] = {
     [SERVER_FACT_NO_DATA_NODE] = {REMEDY_UNLISTED_SERVER, REMEDY_ADD_REPLICA},
 };
 
-static const uint8_t of_form[][REMEDY_LIST_MAX] = {
+static const enum remedy_id of_form[][REMEDY_LIST_MAX] = {
     [STEP_CHECK_FORWARDS] = {REMEDY_OWN_NETWORK},
     [STEP_SEPARATE] = {REMEDY_CONFIG_FILE},
     [STEP_CLEAR] = {REMEDY_DATA_FILES},
@@ -56,7 +56,7 @@ static const uint8_t of_form[][REMEDY_LIST_MAX] = {
 
 static const struct {
 	const char *id;
-	uint8_t remedies[REMEDY_LIST_MAX];
+	enum remedy_id remedies[REMEDY_LIST_MAX];
 } of_rule[] = {
     {"masterauth", {REMEDY_MASTERAUTH, REMEDY_CONFIG_FILE}},
     {"auth-pass", {REMEDY_AUTH_PASS, REMEDY_SENTINEL_FILES}},

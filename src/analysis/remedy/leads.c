@@ -19,19 +19,19 @@
 
 #define COUNT(table) (sizeof(table) / sizeof((table)[0]))
 
-static const uint8_t no_remedies[] = {REMEDY_NONE};
+static const enum remedy_id no_remedies[] = {REMEDY_NONE};
 
-const uint8_t *form_remedies(enum plan_form form)
+const enum remedy_id *form_remedies(enum plan_form form)
 {
 	return form < COUNT(of_form) ? of_form[form] : no_remedies;
 }
 
-const uint8_t *fact_remedies(enum server_fact_kind kind)
+const enum remedy_id *fact_remedies(enum server_fact_kind kind)
 {
 	return of_fact[kind];
 }
 
-const uint8_t *rule_remedies(const char *rule_id)
+const enum remedy_id *rule_remedies(const char *rule_id)
 {
 	for (size_t i = 0; i < COUNT(of_rule); i++)
 		if (strcmp(of_rule[i].id, rule_id) == 0)
@@ -54,7 +54,7 @@ void leads_add(const struct model *m, const struct remedy_choice *choice, struct
 		out->items[out->count++] = *choice;
 }
 
-static void add_row_with_client(const struct model *m, const uint8_t *row,
+static void add_row_with_client(const struct model *m, const enum remedy_id *row,
 				const struct problem *about, const struct action_target *client,
 				struct leads *out)
 {
@@ -66,7 +66,7 @@ static void add_row_with_client(const struct model *m, const uint8_t *row,
 	}
 }
 
-static void add_row(const struct model *m, const uint8_t *row, const struct problem *about,
+static void add_row(const struct model *m, const enum remedy_id *row, const struct problem *about,
 		    struct leads *out)
 {
 	const struct action_target client = action_target_of_problem(m, about);

@@ -8,14 +8,7 @@
 
 #include "analysis/action/action_target.h"
 #include "analysis/health/problem.h"
-
-enum remedy_id {
-	REMEDY_NONE,
-#define REMEDY(id, ...) REMEDY_##id,
-#include "analysis/remedy/remedy_table.h"
-#undef REMEDY
-	REMEDY_COUNT
-};
+#include "analysis/remedy/remedy_id.h"
 
 enum remedy_kind {
 	REMEDY_IS_ACTION,  /* opens an action on the chosen server */
