@@ -133,16 +133,23 @@ static bool may_replicate(const char *rules)
 	       acl_allows(rules, "@all @admin @slow @dangerous replconf");
 }
 
+static bool loses_replication(const char *before, const char *after)
+{
+	return after && may_replicate(before) && !may_replicate(after);
+}
+
 bool acl_denies_replicas(const struct node *master, const struct node *replica)
 {
-	const char *before = node_settings_of(master)->acl_rules;
+	const char *before = acl_rules_of(master, "default");
 	char user[SETTING_VALUE_BYTES];
 
-	while (rules_differ(master, replica) && acl_next_user(&before, user)) {
-		const char *after = acl_rules_of(replica, user);
-
-		if (after && may_replicate(before) && !may_replicate(after))
+	if (!rules_differ(master, replica))
+		return false;
+	/* redoubt does not read masteruser, so it assumes the default wherever that can work. */
+	if (before && may_replicate(before))
+		return loses_replication(before, acl_rules_of(replica, "default"));
+	for (before = node_settings_of(master)->acl_rules; acl_next_user(&before, user);)
+		if (loses_replication(before, acl_rules_of(replica, user)))
 			return true;
-	}
 	return false;
 }

@@ -21,7 +21,7 @@ struct lost_right {
  */
 bool acl_find_lost_write(const struct node *master, const struct node *replica,
 			 struct lost_right *out);
-/* True if `master` lets a user replicate, and `replica` does not. */
+/* True if `master` lets the replicas' user replicate, and `replica` does not. */
 bool acl_denies_replicas(const struct node *master, const struct node *replica);
 
 #endif

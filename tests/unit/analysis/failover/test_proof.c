@@ -312,6 +312,21 @@ static void candidate_must_let_replicas_in(void **state)
 	world_end(&w);
 }
 
+static void only_the_replicas_login_must_be_let_in(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica(&w, 21002, GUARDED);
+	acl(&w, 21001, ADMIN "user backup on +@all ");
+	acl(&w, 21002, ADMIN "user backup off +@all ");
+	assert_int_equal(look(&w, 21001).verdict, READY_YES);
+	acl(&w, 21001, "user default off -@all user copy on -@all +psync +replconf ");
+	acl(&w, 21002, "user default off -@all user copy on -@all +replconf ");
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_DOUBTFUL, "no replica is left");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -331,6 +346,7 @@ int main(void)
 	    cmocka_unit_test(candidate_must_accept_the_login),
 	    cmocka_unit_test(candidate_must_keep_the_rights),
 	    cmocka_unit_test(candidate_must_let_replicas_in),
+	    cmocka_unit_test(only_the_replicas_login_must_be_let_in),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
