@@ -78,6 +78,7 @@
 	X(COUNT, above_maxmemory_ms, "current_eviction_exceeded_time") /* 7.0+ */                  \
 	X(SIGNED, master_last_io_s, "master_last_io_seconds_ago")                                  \
 	X(COUNT, sync_in_progress, "master_sync_in_progress")                                      \
+	X(COUNT, sync_last_io_s, "master_sync_last_io_seconds_ago")                                \
 	X(COUNT, sync_read_bytes, "master_sync_read_bytes")                                        \
 	X(COUNT, sync_total_bytes, "master_sync_total_bytes") /* diskless: unknown or 0 */         \
 	X(SIGNED, master_link_down_s, "master_link_down_since_seconds") /* -1: never linked */     \

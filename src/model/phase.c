@@ -150,6 +150,22 @@ static void measure_load(const struct info_facts *f, struct phase_progress *p)
 		p->left_ms = f->loading_eta_s * 1000;
 }
 
+/*
+ * Returns for how long the servers say that n's resync has not advanced, so that one poll shows a
+ * stall; or 0. Before the first byte, only a snapshot without a saved key has such an age.
+ */
+static int64_t reported_idle_s(const struct model *m, const struct node *n)
+{
+	const struct node *master = responding_master(m, n);
+
+	if (n->info.sync_read_bytes > 0)
+		return MAX(n->info.sync_last_io_s, 0);
+	if (!master || !n->sync.listed_busy || master->info.rdb_bgsave_in_progress != 1 ||
+	    master->info.save_keys_processed != 0)
+		return 0;
+	return MAX(master->info.save_s, 0);
+}
+
 struct phase_progress node_phase_progress(const struct model *m, const struct node *n)
 {
 	struct phase_progress p = {.percent = -1, .left_ms = FACT_UNKNOWN};
@@ -163,6 +179,7 @@ struct phase_progress node_phase_progress(const struct model *m, const struct no
 			idle_ms = m->now_ms - n->phase.advanced_ms;
 	} else if (phase == SERVER_RECEIVING) {
 		measure_transfer(m, n, &p);
+		idle_ms = MAX(idle_ms, MIN(reported_idle_s(m, n), ESTIMATE_MAX_S) * 1000);
 		if (n->info.sync_read_bytes <= 0)
 			patience_ms = REPL_TIMEOUT_MS;
 	} else if (phase == SERVER_FLUSHING) {
@@ -244,17 +261,6 @@ static int64_t keys_saved_for(const struct model *m, const struct node *n)
 		   0);
 }
 
-/* Returns for how long the snapshot that n waits for has run without saving a key; or 0. */
-static int64_t fruitless_save_ms(const struct model *m, const struct node *n)
-{
-	const struct node *master = responding_master(m, n);
-
-	if (!master || !n->sync.listed_busy || master->info.rdb_bgsave_in_progress != 1 ||
-	    master->info.save_keys_processed != 0)
-		return 0;
-	return MIN(MAX(master->info.save_s, 0), ESTIMATE_MAX_S) * 1000;
-}
-
 void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
 {
 	const struct info_facts *before = &n->info;
@@ -272,14 +278,10 @@ void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
 			*r = (struct phase_record){.ended_ms = m->now_ms};
 		return;
 	}
-	/* The master dates a snapshot that was stuck at its first key before redoubt came. */
-	if (r->advanced_ms == 0) {
-		r->advanced_ms = MAX(m->now_ms - fruitless_save_ms(m, n), 1);
-	} else if (f->sync_read_bytes != before->sync_read_bytes || f->loading != before->loading ||
-		   f->loading_percent > before->loading_percent || f->keys != before->keys ||
-		   keys_saved_for(m, n) != r->keys_saved) {
+	if (r->advanced_ms == 0 || f->sync_read_bytes != before->sync_read_bytes ||
+	    f->loading != before->loading || f->loading_percent > before->loading_percent ||
+	    f->keys != before->keys || keys_saved_for(m, n) != r->keys_saved)
 		r->advanced_ms = m->now_ms;
-	}
 	r->keys_saved = keys_saved_for(m, n);
 	if (before->sync_read_bytes <= 0 || f->sync_read_bytes < before->sync_read_bytes) {
 		r->first_bytes = MAX(f->sync_read_bytes, 0);

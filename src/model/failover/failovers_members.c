@@ -152,6 +152,15 @@ static bool is_of_another_shard(const struct model *m, const struct deployment *
 	return d->kind == KIND_CLUSTER && (up->group_id != g->id || node_has_rejoined(m, up));
 }
 
+/* n had stepped down, and is a master again before its target was one: FAILOVER ABORT does that. */
+static void take_return(struct model *m, const struct node *n)
+{
+	struct failover_record *f = live_of(m, n->deployment_id, n->id, true);
+	if (f != NULL && f->kind == KIND_REPLICATION && f->step_ms[STEP_ROLE_MASTER] == 0 &&
+	    node_says_replica(node_get(m, f->new_master_id)))
+		failover_finish(m, f, STEP_ABORTED, ABORT_CAME_BACK);
+}
+
 /* A node says another role of itself than before. */
 void failover_members_cue(struct model *m, struct node *n)
 {
@@ -176,6 +185,8 @@ void failover_members_cue(struct model *m, struct node *n)
 		take_step_down(m, f, m->last_as_master_ms);
 		return;
 	}
+	if (n->info.role == ROLE_MASTER)
+		take_return(m, n);
 	if (n->info.role != ROLE_MASTER || master == NULL || master == n)
 		return;
 	struct failover_record *f = live_of(m, d->id, master->id, true);

@@ -179,6 +179,23 @@ static void a_stuck_failover_command_is_aborted(void **state)
 	world_end(&w);
 }
 
+static void an_aborted_failover_command_is_over_at_once(void **state)
+{
+	struct world w = standalone_pair();
+
+	(void)state;
+	poll_handover(&w);
+	info_replica(&w, 21002, 21001, 5000);
+	assert_has(line_of(&w).text, "is replacing");
+	tick(&w, 1000);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	info_replica(&w, 21002, 21001, 5000);
+	assert_lacks(line_of(&w).text, "is replacing");
+	assert_int_equal(line_of(&w).health, HEALTH_OK);
+	assert_int_equal(model_failover_at(w.m, 0)->abort_cause, ABORT_CAME_BACK);
+	world_end(&w);
+}
+
 static void a_fix_may_abort_a_failover_but_not_start_one(void **state)
 {
 	static const struct action fix = {.kind = &action_fix};
@@ -280,6 +297,61 @@ static void a_load_is_awaited_only_while_it_advances(void **state)
 	assert_int_equal(first_form(&w), STEP_CHECK_STALLED);
 	assert_lacks(printed_plan(&w), "wait about");
 	world_end(&w);
+}
+
+struct transfer_seen {
+	int saved_keys, read_bytes, silent_s;
+};
+
+/* Polls once, as --once does. The master has been writing its snapshot for 90 s. */
+static struct world first_sight_of(struct transfer_seen r)
+{
+	struct world w = world_new();
+	char lines[512];
+
+	for (int port = 21001; port <= 21002; port++) {
+		target(&w, port);
+		link_up(&w, port);
+	}
+	tick(&w, 100000);
+	text_format(lines, sizeof(lines),
+		    "slave0:ip=" HOST ",port=21002,state=wait_bgsave,offset=0,lag=0\r\n"
+		    "rdb_bgsave_in_progress:1\r\nrdb_current_bgsave_time_sec:90\r\n"
+		    "current_save_keys_processed:%d\r\ncurrent_save_keys_total:5000\r\n",
+		    r.saved_keys);
+	info_master(&w, 21001, 5000, lines);
+	text_format(lines, sizeof(lines),
+		    UNLINKED "master_sync_in_progress:1\r\nmaster_sync_read_bytes:%d\r\n"
+			     "master_sync_last_io_seconds_ago:%d\r\n",
+		    r.read_bytes, r.silent_s);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000, lines);
+	return w;
+}
+
+static void the_servers_date_a_stall_that_began_before_the_first_poll(void **state)
+{
+	static const struct {
+		struct transfer_seen resync;
+		bool is_stalled;
+	} cases[] = {
+	    {{1025, 9000, 0}, false}, /* it advances */
+	    {{1025, 9000, 30}, true}, /* the transfer has stopped */
+	    {{1025, 0, 0}, false},    /* the master saves to its disk */
+	    {{0, 0, 0}, true},        /* that save is stuck at its first key */
+	    {{0, 9000, 0}, false},    /* a large first key is on its way */
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = first_sight_of(cases[i].resync);
+
+		if (cases[i].is_stalled)
+			assert_lacks(printed_plan(&w), "wait ");
+		else
+			assert_has(printed_plan(&w), "wait ");
+		assert_int_equal(first_form(&w) == STEP_CHECK_STALLED, cases[i].is_stalled);
+		world_end(&w);
+	}
 }
 
 static void a_stall_is_checked_before_a_promotion(void **state)
@@ -468,11 +540,13 @@ int main(void)
 	    cmocka_unit_test(the_status_line_and_the_plan_state_the_same_time),
 	    cmocka_unit_test(only_a_new_phase_extends_the_wait_for_a_running_failover),
 	    cmocka_unit_test(a_stuck_failover_command_is_aborted),
+	    cmocka_unit_test(an_aborted_failover_command_is_over_at_once),
 	    cmocka_unit_test(a_fix_may_abort_a_failover_but_not_start_one),
 	    cmocka_unit_test(recurring_tilt_becomes_a_check),
 	    cmocka_unit_test(the_step_against_blocked_lookups_fits_with_a_long_name),
 	    cmocka_unit_test(blocked_lookups_are_named_until_the_stalls_end),
 	    cmocka_unit_test(a_load_is_awaited_only_while_it_advances),
+	    cmocka_unit_test(the_servers_date_a_stall_that_began_before_the_first_poll),
 	    cmocka_unit_test(a_stall_is_checked_before_a_promotion),
 	    cmocka_unit_test(the_answer_off_outranks_a_replica_link),
 	    cmocka_unit_test(every_form_names_its_subject_within_one_row),
