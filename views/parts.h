@@ -35,8 +35,6 @@ void view_use_names(const struct view_context *c, char *text, size_t size);
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text);
 /* For details and confirmations, where a server without a configured name or a host name keeps its address. */
 void view_use_configured_names(const struct view_context *c, char *text, size_t size);
-/* Corrects "1 keys", which the sentences that scripts also get must keep. The functions above include it. */
-void view_use_singular(char *text);
 /* Raises *width to that of the indented text. */
 void widen_to(int *width, const char *text, int indent);
 

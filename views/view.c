@@ -1,6 +1,5 @@
 #include "views/view.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -349,26 +348,14 @@ int addr_draw(const struct pane *p, int y, int x, int columns, enum style_role r
 	return pane_text(p, y, x, columns, role, text);
 }
 
-void view_use_singular(char *text)
-{
-	for (char *at = text; (at = strstr(at, "1 keys")) != NULL; at++) {
-		char *s = at + strlen("1 key");
-
-		if ((at == text || at[-1] == ' ') && !isalpha((unsigned char)s[1]))
-			memmove(s, s + 1, strlen(s));
-	}
-}
-
 void view_use_names(const struct view_context *c, char *text, size_t size)
 {
 	short_names_apply(&(struct short_names){c->model, c->deployment_id}, text, size);
-	view_use_singular(text);
 }
 
 void view_use_configured_names(const struct view_context *c, char *text, size_t size)
 {
 	assigned_names_apply(&(struct short_names){c->model, c->deployment_id}, text, size);
-	view_use_singular(text);
 }
 
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text)

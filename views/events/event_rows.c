@@ -98,7 +98,6 @@ static void format_description(const struct drawing *d, const struct event *e, b
 	    !(subject_only && event_describe_subject(d->context->model, e, description)))
 		event_describe(d->context->model, e, description);
 	short_names_apply(&d->names, description, sizeof(description));
-	view_use_singular(description);
 	if (d->shows_master_name && e->servers <= 1 && e->group_id != 0 && e->subject[0] &&
 	    strcmp(e->subject, e->addr) != 0)
 		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, description);

@@ -383,17 +383,12 @@ static bool is_refreshed(const struct forecast_replica *r, int64_t at_ms, int64_
 	       r->info_age_ms + (now_ms - at_ms) > INFO_HURRY_MS + INFO_HURRY_SLACK_MS;
 }
 
-#define BY_PRIORITY "lowest priority: "
-
 const char *forecast_screen_text(const struct forecast *f, char out[static FORECAST_TEXT_BYTES])
 {
-	if (!text_starts_with(f->text, BY_PRIORITY))
+	if (f->candidate_id == 0 || f->priority_bytes == 0)
 		return f->text;
-	const char *number = f->text + strlen(BY_PRIORITY);
-	int digits = (int)strcspn(number, ";");
-
-	text_format(out, FORECAST_TEXT_BYTES, "best priority: %.*s, the lowest number%s", digits, number,
-		    number + digits);
+	text_format(out, FORECAST_TEXT_BYTES, "best priority: %lld, the lowest number%s",
+		    (long long)f->replicas[0].priority, f->text + f->priority_bytes);
 	return out;
 }
 
@@ -404,7 +399,7 @@ static void say_choice(struct forecast *out)
 	if (out->eligible == 1)
 		text_format(out->text, sizeof(out->text), "the only one that can be promoted");
 	else if (first->priority != second->priority)
-		text_format(out->text, sizeof(out->text), BY_PRIORITY "%lld", (long long)first->priority);
+		text_format(out->text, sizeof(out->text), "lowest priority: %lld", (long long)first->priority);
 	else if (first->offset != second->offset && second->offset == FACT_UNKNOWN)
 		text_format(out->text, sizeof(out->text), "most data");
 	else if (first->offset != second->offset)
@@ -413,6 +408,8 @@ static void say_choice(struct forecast *out)
 	else
 		text_format(out->text, sizeof(out->text),
 			    "a tie, Sentinel takes the lowest run id");
+	if (out->eligible > 1 && first->priority != second->priority)
+		out->priority_bytes = strlen(out->text);
 }
 
 static void add_name(const struct model *m, uint32_t node_id, const char *before, char *out, size_t size)

@@ -74,6 +74,7 @@ struct forecast {
 	int64_t loss_bytes, loss_ms; /* at risk with the candidate; FACT_UNKNOWN */
 	size_t eligible, count, more;
 	char text[FORECAST_TEXT_BYTES]; /* why this one: "most data", "highest offset, 1.2 MB ahead" */
+	size_t priority_bytes; /* of the first clause of text, if the priority decides; else 0 */
 	/* In the order of choice. This stays the last member: only `count` entries are initialised. */
 	struct forecast_replica replicas[FORECAST_REPLICAS_MAX];
 };

@@ -7,7 +7,6 @@
 
 #include "views/dashboard/vitals.h"
 #include "views/load/load.h"
-#include "views/parts.h"
 #include "views/totals.h"
 
 #define MB (1 << 20)
@@ -81,15 +80,6 @@ static void a_narrow_screen_names_the_busiest_and_the_fullest(void **state)
 	assert_has(text, " >999 %");
 	free(text);
 	model_free(w.m);
-}
-
-static void the_screen_counts_one_key_in_the_singular(void **state)
-{
-	char text[] = "1 keys, 21 keys, 1 keyspace, 0 of 1 keys";
-
-	(void)state;
-	view_use_singular(text);
-	assert_string_equal(text, "1 key, 21 keys, 1 keyspace, 0 of 1 key");
 }
 
 static void a_silent_master_is_not_zero(void **state)
@@ -201,7 +191,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(vitals_sum_the_masters_and_show_the_fullest),
 	    cmocka_unit_test(a_narrow_screen_names_the_busiest_and_the_fullest),
-	    cmocka_unit_test(the_screen_counts_one_key_in_the_singular),
 	    cmocka_unit_test(a_silent_master_is_not_zero),
 	    cmocka_unit_test(history_follows_the_master_through_a_failover),
 	    cmocka_unit_test(unwatched_time_is_a_gap),
