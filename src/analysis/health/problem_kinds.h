@@ -854,9 +854,11 @@ NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
 	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(STALE, .name = "stale", .is_logged = true,
 	     .words = "lags by [{bound} ]{left}: its reads are stale, and promoting it would lose "
-		      "those writes",
-	     .brief = "lags by [{bound} ]{left}", .family = FAMILY_REPLICATION,
-	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_LINK)
+		      "those writes[; {todo}]",
+	     .brief = "lags by [{bound} ]{left}",
+	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]",
+	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
+	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LINK, REMEDY_CPU, REMEDY_SLOWLOG})
 NODE_WARNING(UNACKNOWLEDGED, .name = "unacknowledged", .words = "no acknowledgement for {count} s",
 	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
 	     .evidence = EVIDENCE_OFFSETS)
