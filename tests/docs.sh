@@ -36,8 +36,9 @@ keys_in() {
 # Each option in docs/options.md, each key of the configuration in docs/config.md, each key in the tables of
 # docs/screens.md or docs/recording.md, each command of the `:` line on some page.
 names=$("$build/redoubt-docs" names) || fail "redoubt-docs names"
-# The demo's commands have a table of their own, which the help and the man page omit.
+# The demo's commands and the synonyms have tables of their own, which the help and the man page omit.
 names+=$'\n'$(sed -n '/ demo_commands\[\] = {$/,/^};/s/^[[:space:]]*{ *"\([a-z-]*\)".*/command \1/p' "$src/src/ui/ui_line_commands.c")
+names+=$'\n'$(grep ' synonyms\[\] = ' "$src/src/ui/ui_line_commands.c" | grep -o '{ "[a-z-]*"' | sed 's/{ "\(.*\)"/command \1/')
 while read -r kind name; do
 	case $kind in
 	bound) continue ;;

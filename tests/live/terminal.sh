@@ -201,7 +201,7 @@ shows_nodes() {
 	press '\f' 'Nodes  1 node  shows columns'
 }
 check "mouse: no list of nodes before" not_sent 'Nodes  1 node'
-press '\e[<0;50;4M'
+press '\e[<0;44;4M'
 check "mouse: a click on a tab shows it" shows_nodes
 check "Ctrl-Z: the terminal is left and taken again" eval \
 	'echo "keys "$'"'\x1a'"' >&7; wait_for 30 "the title once more" eval "[ \$(count_sent \"\$PUSH\") -eq 2 ]"'

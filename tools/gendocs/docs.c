@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "analysis/remedy/remedy.h"
 #include "config/configfile.h"
 #include "model/events/event.h"
 #include "tui/keys.h"
@@ -274,6 +275,9 @@ static void all_names(struct buf *out)
 	key_names(out);
 	for (size_t i = 0; ui_line_command_at(i, &t); i++)
 		buf_addf(out, "command %s\n", t.name);
+	for (enum remedy_id id = REMEDY_NONE; id < REMEDY_COUNT; id++)
+		if (remedy_row(id)->name && !remedy_row(id)->needs_name)
+			buf_addf(out, "bound %s\n", remedy_row(id)->name);
 	for (size_t i = 0; option_at(i, &o); i++)
 		buf_addf(out, "option --%s\n", o.name);
 	for (size_t i = 0; config_key_at(i, &k); i++)

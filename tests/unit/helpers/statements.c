@@ -304,6 +304,15 @@ static json_t *write_outputs(struct playback *p)
 	return json;
 }
 
+/* The statements are collected by the deployment's name, so those of namesakes would be mixed. */
+static bool has_namesake(const struct model *m, const struct deployment *d)
+{
+	FOR_EACH_DEPLOYMENT(other, m)
+		if (other != d && strcmp(other->name, d->name) == 0)
+			return true;
+	return false;
+}
+
 static void check_deployments(struct playback *p, void (*check)(const struct moment *))
 {
 	json_t *json = write_outputs(p);
@@ -313,7 +322,11 @@ static void check_deployments(struct playback *p, void (*check)(const struct mom
 
 	alert_state_update(p->alert_state, p->replay.m, p->now_ms);
 	while ((d = model_next_deployment(p->replay.m, &cursor))) {
-		collect_statements(p, d, json_array_get(list, i++));
+		const json_t *deployment = json_array_get(list, i++);
+
+		if (has_namesake(p->replay.m, d))
+			continue;
+		collect_statements(p, d, deployment);
 		check(&p->moment);
 	}
 	json_decref(json);

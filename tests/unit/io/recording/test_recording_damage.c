@@ -169,9 +169,9 @@ static void what_is_no_recording(void **state)
 	recording_put_head(&head);
 	put_file(path_of("head"), head.data, head.len);
 	refused(path_of("head"), "cut short before");
-	head.data[16] = 11;
+	head.data[16] = 99;
 	put_file(path_of("later"), head.data, head.len);
-	refused(path_of("later"), "format 11");
+	refused(path_of("later"), "format 99");
 	buf_free(&head);
 }
 
