@@ -281,8 +281,9 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	    may_have_forgotten_member(m, d, now_ms))
 		return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
-		if (node_answers(n) && (lag_is_undecided(m, n) ||
-					(has_indication(m, n) && looks_healthy(m, n, now_ms))))
+		if (full_resync_seems_to_fail(m, n) ||
+		    (node_answers(n) && (lag_is_undecided(m, n) ||
+					 (has_indication(m, n) && looks_healthy(m, n, now_ms)))))
 			break;
 	/* A replica that some nodes do not know is reported once gossip has had its time. */
 	if (!n && (d->kind != KIND_CLUSTER ||

@@ -18,6 +18,10 @@
 #define ADVICE_MS        5000
 #define ROUNDING_MS      2000
 #define STILL_REFUSED_MS 15000
+/* A replica without a link retries once a second. */
+#define NEXT_ATTEMPT_MS 1500
+/* The time to connect, and the default repl-diskless-sync-delay. */
+#define FIRST_SNAPSHOT_S 7
 
 /* replication.c:syncWithMaster enters REPL_STATE_TRANSFER before the master has agreed: only a size
  * or data prove that it did. */
@@ -85,12 +89,18 @@ bool full_resync_is_running(const struct model *m, const struct node *n)
 	return is_resyncing(m, n) && full_resync_incompatible_master(m, n) == NULL;
 }
 
-/* True if n, which has never had any data to flush or load, fell silent around its latest attempt. */
+/* True if n has never had any data to flush or load. */
+static bool has_no_data_yet(const struct node *n)
+{
+	return n->info.master_link_down_s == -1 && n->info.keys == 0 && n->info.loading != 1;
+}
+
+/* True if n has no data yet, and fell silent around its latest attempt. */
 static bool blocks_while_empty(const struct node *n)
 {
 	int64_t resumed_ms = n->link.resumed_ms;
 
-	return n->info.master_link_down_s == -1 && n->info.keys == 0 && n->info.loading != 1 &&
+	return has_no_data_yet(n) &&
 	       (node_hangs(n) || (resumed_ms > node_started_ms(n) + PEERS_CONNECT_MS &&
 				  resumed_ms > n->sync.began_ms - ADVICE_MS));
 }
@@ -101,6 +111,29 @@ int64_t full_resync_failures(const struct node *n)
 	bool is_explained = s->has_overflowed || s->has_timed_out || blocks_while_empty(n);
 
 	return s->tries > (is_explained ? 1 : RESYNC_LOOP_FAILURES) ? s->tries - 1 : 0;
+}
+
+bool full_resync_seems_to_fail(const struct model *m, const struct node *n)
+{
+	const struct node *master = model_node(m, n->upstream_id);
+
+	if (!master || !node_answers(master) || n->info_at_ms == 0 || !has_no_data_yet(n) ||
+	    n->info.sync_read_bytes > 0 || full_resync_failures(n) > 0)
+		return false;
+	if (blocks_while_empty(n))
+		return true;
+	bool is_listed = n->lag_at_ms == master->info_at_ms;
+
+	/* A master lists a replica as online once it has sent the whole snapshot. */
+	if (is_listed && !n->sync.listed_busy)
+		return true;
+	if (!node_answers(n) || master->info.sync_full <= MAX(master->info.connected_slaves, 0))
+		return false;
+	/* The surplus of resyncs may be n's, if n has had the time for an earlier attempt. */
+	if (is_listed)
+		return n->info.uptime_s > fact_add(MAX(master->info.save_s, 0), FIRST_SNAPSHOT_S);
+	/* Its master has dropped it, or it may be between two attempts. */
+	return n->sync.tries > 0 || n->info_at_ms - n->role_ms < NEXT_ATTEMPT_MS;
 }
 
 bool full_resync_retries_silently(const struct model *m, const struct node *n)

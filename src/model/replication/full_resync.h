@@ -23,6 +23,11 @@ const struct node *full_resync_incompatible_master(const struct model *m, const 
  * Returns the number of consecutive failed full resyncs of replica n. Returns 0 until the failures repeat, unless their cause is known.
  */
 int64_t full_resync_failures(const struct node *n);
+/*
+ * True if replica n is still empty, and may have lost an earlier snapshot. Only
+ * its next attempt can prove a failure.
+ */
+bool full_resync_seems_to_fail(const struct model *m, const struct node *n);
 /* True if n does not answer, but keeps asking its master for new resyncs: each attempt blocks it. */
 bool full_resync_retries_silently(const struct model *m, const struct node *n);
 /* True if those resyncs completed, and the link broke again within LINK_STABLE_MS each time. */

@@ -91,6 +91,69 @@ static void snapshot_waits_for_the_cause_of_a_resync_loop(void **state)
 	}
 }
 
+#define SENT        "slave0:ip=" HOST ",port=21002,state=online,offset=0,lag=0\r\n"
+#define STILL_EMPTY "uptime_in_seconds:200\r\nmaster_sync_in_progress:0\r\n# Keyspace\r\n"
+
+static void poll_empty_replica(struct world *w, int full_resyncs, const char *listed)
+{
+	char lines[300];
+
+	text_format(lines, sizeof(lines),
+		    "uptime_in_seconds:300\r\nsync_full:%d\r\nconnected_slaves:%d\r\n%s",
+		    full_resyncs, listed[0] != '\0', listed);
+	info_master(w, 21001, 5000, lines);
+	unlinked(w, 21002, -1, STILL_EMPTY);
+}
+
+static void snapshot_waits_for_a_replica_that_takes_no_snapshot(void **state)
+{
+	static const struct {
+		int full_resyncs;
+		const char *listed;
+		bool waits_at_first, waits_later;
+	} cases[] = {
+	    {9, SENT, true, true},      /* it has not read what its master has sent */
+	    {9, "", true, false},       /* it may be between two attempts */
+	    {0, "", false, false},      /* its master has never served a resync */
+	    {1, WAITING, false, false}, /* its master prepares its first snapshot */
+	    {9, WAITING, true, true},   /* it has had the time for earlier attempts */
+	    {9, WAITING "rdb_current_bgsave_time_sec:195\r\n", false, false}, /* it has not */
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = world_new();
+
+		link_state(&w, target(&w, 21001), LINK_UP, NULL);
+		link_state(&w, target(&w, 21002), LINK_UP, NULL);
+		for (int poll = 0; poll < 4; poll++) {
+			tick(&w, 1000);
+			poll_empty_replica(&w, cases[i].full_resyncs, cases[i].listed);
+			if (poll == 1)
+				assert_int_equal(suspicion_remains(w.m, only_deployment(&w), w.now),
+						 cases[i].waits_at_first);
+		}
+		assert_int_equal(suspicion_remains(w.m, only_deployment(&w), w.now),
+				 cases[i].waits_later);
+		world_end(&w);
+	}
+}
+
+static void snapshot_waits_for_a_replica_that_its_master_has_dropped(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	link_state(&w, target(&w, 21001), LINK_UP, NULL);
+	link_state(&w, target(&w, 21002), LINK_UP, NULL);
+	for (int poll = 0; poll < 6; poll++) {
+		tick(&w, 1000);
+		poll_empty_replica(&w, 9, poll < 3 ? WAITING : "");
+	}
+	assert_true(suspicion_remains(w.m, only_deployment(&w), w.now));
+	world_end(&w);
+}
+
 static void replicas_that_joined_and_left_are_no_lost_links(void **state)
 {
 	struct world w = listed_world();
@@ -289,6 +352,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(resync_counts_only_its_own_measured_snapshot),
 	    cmocka_unit_test(snapshot_waits_for_the_cause_of_a_resync_loop),
+	    cmocka_unit_test(snapshot_waits_for_a_replica_that_takes_no_snapshot),
+	    cmocka_unit_test(snapshot_waits_for_a_replica_that_its_master_has_dropped),
 	    cmocka_unit_test(replicas_that_joined_and_left_are_no_lost_links),
 	    cmocka_unit_test(master_that_became_a_replica_was_not_cut_off),
 	    cmocka_unit_test(master_that_returns_too_late_was_not_cut_off),
