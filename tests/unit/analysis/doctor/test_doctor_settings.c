@@ -286,7 +286,8 @@ static void master_without_persistence_is_reported(void **state)
 	apply_config_reply(&w, 21001, "save", "");
 	assert_finding(&w, "nothing-saved", "12 keys, and nothing is saved");
 	apply_master_info(&w, 5000, "aof_enabled:0\r\n" KEYS("1", "0"));
-	assert_finding(&w, "nothing-saved", "1 keys, and nothing is saved"); /* as scripts know it */
+	assert_finding(&w, "nothing-saved",
+		       "1 keys, and nothing is saved"); /* as scripts know it */
 	apply_master_info(&w, 5000, "aof_enabled:1\r\n" KEYS("12", "0"));
 	assert_no_finding(&w, "nothing-saved");
 	world_end(&w);
@@ -299,7 +300,8 @@ static void a_rule_states_its_threshold_as_its_finding_does(void **state)
 	const char *subject;
 
 	(void)state;
-	apply_master_info(&w, 5000, "mem_fragmentation_ratio:1.9\r\nmem_fragmentation_bytes:100000000\r\n");
+	apply_master_info(&w, 5000,
+			  "mem_fragmentation_ratio:1.9\r\nmem_fragmentation_bytes:100000000\r\n");
 	assert_finding(&w, "fragmentation", "95 MB more");
 	for (size_t i = 0; (rule = doctor_rule_at(i, &subject)) != NULL; i++)
 		if (strcmp(rule->id, "fragmentation") == 0)
