@@ -33,6 +33,8 @@
 #define CLUSTER_MANUAL_MS         5000  /* CLUSTER_MF_TIMEOUT */
 #define CLUSTER_ELECTION_RETRY_MS 4000  /* the least auth_retry_time */
 #define CLUSTER_ELECTION_DELAY_MS 1000  /* clusterHandleSlaveFailover, for the best replica */
+/* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
+#define PING_OVERDUE_S 12
 /* Replicas and cluster nodes try to connect once a second; this allows for several attempts. */
 #define PEERS_CONNECT_MS 5000
 /* By then, a replica has connected, and its master has begun a full resync. */

@@ -90,7 +90,7 @@ struct ui {
 	struct action_menu *menu; /* NULL: closed */
 	struct action *sheet;     /* open, or NULL; owned by the app */
 	uint32_t passed_over_id;  /* the group that was selected when line 2 led sheet or menu to another one; 0: none */
-	uint32_t dead_selection_id; /* if passed_over_id is the sheet's own group: its server that was selected, but is down */
+	uint32_t dead_selection_id; /* the selected server that is down, if passed_over_id is the dialog's own group */
 	struct sheet *drain;      /* that of a host that is emptied; NULL: closed */
 	struct answer_dialog *answer; /* NULL: closed */
 	struct remedy_dialog *remedies; /* NULL: closed */

@@ -112,7 +112,7 @@ static void add_holder(struct unowned_keys *k, size_t range, const struct node *
 	k->holders[range].count++;
 }
 
-/* One key settles a range. */
+/* Skips the rest of a range once one of its slots has a key. */
 static void apply_unowned_count(struct unowned_keys *k, const struct node *n, int64_t keys)
 {
 	size_t range = range_from(k->ranges, k->range_count, k->cursor);

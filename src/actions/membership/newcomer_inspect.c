@@ -51,7 +51,7 @@ unsigned newcomer_begin_round(struct action *a, const struct newcomer_access *ac
 	       ~(newcomer_attaches(a) ? 0 : 1U << QUERY_MAY_ATTACH);
 }
 
-/* It is requested before the newcomer's INFO has shown its mode. */
+/* Goes by the deployment's kind, because the newcomer's INFO has not shown its mode yet. */
 static enum server_config databases_setting(const struct newcomer *p)
 {
 	return p->is_cluster ? CONFIG_CLUSTER_DATABASES : CONFIG_DATABASES;

@@ -228,7 +228,7 @@ static bool can_switch_over(const struct model *m, const struct node *master, co
 		    master->info.version);
 	if (master->info.replica_count == 0)
 		return refuse(out, "the master has no connected replica");
-	/* It may announce another address. */
+	/* A linked replica that its master does not list may announce another address. */
 	out->lacks_insight = n && !is_listed(m, master, n) && server_is_linked(n);
 	if (n && !is_listed(m, master, n))
 		return refuse(out, "this replica is not connected to the master");

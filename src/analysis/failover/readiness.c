@@ -265,7 +265,10 @@ static void sum_up(const struct readiness_ctx *w)
 	char addr[ENDPOINT_TEXT_BYTES];
 	r->next_id = w->f.candidate_id;
 	r->has_next = w->f.candidate_id != 0 || w->f.tie;
-	r->lead = r->running ? 0 : r->verdict == READY_YES ? r->reason_count : find_lead(r, CONDITION_WRITES);
+	if (r->running)
+		r->lead = 0;
+	else
+		r->lead = r->verdict == READY_YES ? r->reason_count : find_lead(r, CONDITION_WRITES);
 	if (!r->running) /* else the first reason is worded as the verdict */
 		ADD(r, "%s: ", ready_words(r));
 	if (r->lead < r->reason_count) {
@@ -298,7 +301,7 @@ static void begin(struct readiness_ctx *w, const struct model *m, const struct g
 	}
 }
 
-/* What must be true, in the order of evaluation: the others need the candidate. */
+/* The conditions in the order of evaluation. The candidate comes first, because the others need it. */
 struct requirement {
 	enum condition_id id;
 	void (*prove)(struct readiness_ctx *w);
@@ -326,7 +329,9 @@ static const struct requirement standalone_proof[] = {
 
 static const struct requirement *proof_of(enum deployment_kind kind)
 {
-	return kind == KIND_SENTINEL ? sentinel_proof : kind == KIND_CLUSTER ? cluster_proof : standalone_proof;
+	if (kind == KIND_SENTINEL)
+		return sentinel_proof;
+	return kind == KIND_CLUSTER ? cluster_proof : standalone_proof;
 }
 
 /* A reason overrules the evidence. A condition with neither stays unknown, and so does the verdict. */

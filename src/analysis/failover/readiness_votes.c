@@ -441,7 +441,7 @@ void prove_cluster_voters(struct readiness_ctx *w)
 	} else if (is_up && replica) {
 		check_node_timeouts(w, replica, v.needed);
 	}
-	/* It still answers on the cluster bus (networking.c:processEventsWhileBlocked). */
+	/* A master in a script still answers on the bus (networking.c:processEventsWhileBlocked). */
 	if (node_is_connected(master) && !master->said_down && node_script(master))
 		object_undetected(w, PROBLEM_MASTER_SCRIPTED);
 	readiness_prove(w, "%zu of %zu other masters reach each other; %zu are needed", up, others,

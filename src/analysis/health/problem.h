@@ -19,7 +19,7 @@
 
 /* Whether an automatic failover can still work with this problem. */
 enum ready { READY_YES, READY_UNKNOWN, READY_DOUBTFUL, READY_NO };
-/* What must be true for a failover (analysis/failover/readiness.h). */
+/* The conditions of a failover (analysis/failover/readiness.h). */
 enum condition_id {
 	CONDITION_NONE,
 	CONDITION_VOTERS,
@@ -84,7 +84,7 @@ struct problem_row {
 	enum precondition when;  /* of `todo` */
 	/* `todo` is no step while one of these, at the same server or its master, has a step. */
 	enum problem_kind causes[PROBLEM_CAUSES_MAX];
-	/* What Enter on `todo` offers, the most useful first. */
+	/* The remedies that Enter on `todo` offers, the most useful first. */
 	enum remedy_id remedies[REMEDY_LIST_MAX];
 	enum load_cause load;
 	/* Texts for the Load screen: `cause` is a short label, `detail` adds the measurements. */

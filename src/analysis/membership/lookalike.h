@@ -14,7 +14,7 @@ struct lookalike {
 	bool is_larger;            /* this group has more running servers and Sentinels */
 };
 
-/* Of several lookalikes, returns the one with the most running servers. g may be NULL. */
+/* Returns the lookalike with the most running servers. g may be NULL. */
 struct lookalike lookalike_of(const struct model *m, const struct group *g);
 
 #endif

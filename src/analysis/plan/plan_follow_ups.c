@@ -61,7 +61,9 @@ static int64_t min_replicas_of(const struct node *n)
 	bool is_known;
 	int64_t value = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known);
 
-	return n->info.good_replicas == FACT_UNKNOWN ? 0 : is_known ? value : FACT_UNKNOWN;
+	if (n->info.good_replicas == FACT_UNKNOWN)
+		return 0;
+	return is_known ? value : FACT_UNKNOWN;
 }
 
 int64_t min_replicas_to_restore(const struct model *m, const struct group *g)

@@ -9,6 +9,7 @@
 #include "analysis/membership/membership.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/state/group_state.h"
+#include "model/server_timing.h"
 #include "model/endpoint/client_endpoint.h"
 #include "model/endpoint/virtual_ip.h"
 #include "model/failover/group_failover.h"
@@ -16,9 +17,6 @@
 #include "model/replication/shared_history.h"
 #include "model/sentinel/sides.h"
 #include "model/switchover/unfinished_switchover.h"
-
-/* The replicas of a new master connect by themselves within this time. */
-#define RELINK_MS 5000
 
 /* CLUSTER RESET has emptied a node, so nothing is left to wait for once it is forgotten. */
 static bool is_removed(const struct model *m, const struct node *n)
@@ -94,8 +92,8 @@ static bool has_just_become_master(const struct model *m, const struct node *n)
 {
 	int64_t promoted_ms = node_said_since(n, n->role_ms);
 
-	return (promoted_ms != 0 && model_now_ms(m) - promoted_ms < RELINK_MS) ||
-	       (n->info.uptime_s >= 0 && n->info.uptime_s < RELINK_MS / 1000);
+	return (promoted_ms != 0 && model_now_ms(m) - promoted_ms < PEERS_CONNECT_MS) ||
+	       (n->info.uptime_s >= 0 && n->info.uptime_s < PEERS_CONNECT_MS / 1000);
 }
 
 /* A switchover raises the setting on purpose. */

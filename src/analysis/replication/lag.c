@@ -10,8 +10,6 @@
 #include "analysis/reach/access.h"
 #include "model/server_timing.h"
 
-/* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
-#define PING_OVERDUE_S 12
 /* Trends look back this far: long enough to be calm, short enough to follow an incident. */
 #define TREND_WINDOW_MS 10000
 /* Fewer, or closer together, say nothing. */

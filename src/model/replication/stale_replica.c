@@ -6,11 +6,10 @@
 #include "model/route.h"
 #include "model/sentinel/sides.h"
 #include "model/sentinel/unlisted.h"
+#include "model/server_timing.h"
 #include "model/store.h"
 
 #define FIRST_UNPRIVILEGED_PORT 1024
-/* An idle master pings its replicas every 10 s by default (repl-ping-replica-period). */
-#define PING_OVERDUE_S 12
 /* After the operator has said that the upstream is off, a link with no data for so long is dead. */
 #define QUIET_S 2
 
