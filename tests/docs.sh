@@ -157,7 +157,7 @@ done < <(cat README.md docs/*.md docs/dev/*.md | grep -oE '=[^ `]* tests/[a-z_/]
 # Each name of the code, as `model_apply` or `UI_KEYS`, that the pages on how it works have is there too.
 find src tui views tools tests/unit tests/live Makefile.am -type f \( -name '*.[ch]' -o -name '*.sh' -o -name '*.py' -o \
 	-name '*.mk' -o -name '*.am' \) -exec cat {} + | tr -cs 'A-Za-z0-9_' '\n' | sort -u >"$work/words"
-for file in docs/architecture.md docs/dev/contributing.md; do
+for file in docs/dev/architecture.md docs/dev/contributing.md; do
 	while read -r name; do
 		grep -Fqx -e "$name" "$work/words" || fail "$file: nothing is called $name"
 	done < <(grep -oE '`[A-Za-z0-9]+_[A-Za-z0-9_]+`' "$file" | tr -d '`' | sort -u)

@@ -41,7 +41,7 @@ faults() {
 			needs "$page" "$(dirname "$page")/$link"
 		done
 		# These are about the source.
-		case $page in docs/architecture.md | docs/dev/*) continue ;; esac
+		case $page in docs/dev/*) continue ;; esac
 		for path in $(examples "$page"); do
 			needs "$page" "$path"
 		done
