@@ -5,32 +5,47 @@ libactions_a_SOURCES = \
 	src/actions/action/action_commands.c \
 	src/actions/action/action_run.c \
 	src/actions/action/action_summary.c \
-	src/actions/action/assign_slots.c \
-	src/actions/action/cover_slots.c \
-	src/actions/action/unowned_keys.c \
-	src/actions/action/unowned_keys.h \
-	src/actions/action/bgsave.c \
-	src/actions/action/ckquorum.c \
-	src/actions/action/close_slot.c \
-	src/actions/action/cluster_common.c src/actions/action/cluster_common.h \
 	src/actions/action/config_files.c src/actions/action/config_files.h \
-	src/actions/action/manager_warning.c src/actions/action/manager_warning.h \
-	src/actions/action/demote.c \
-	src/actions/action/disconnect.c \
 	src/actions/action/dry_run.c src/actions/action/dry_run.h \
-	src/actions/action/flushconfig.c \
 	src/actions/action/fitting.c src/actions/action/fitting.h \
-	src/actions/action/fix.c \
-	src/actions/action/unmonitor.c \
-	src/actions/action/forget.c \
-	src/actions/action/hot_keys.c \
-	src/actions/action/inspect_key.c \
-	src/actions/action/meet.c \
-	src/actions/action/nodes.c src/actions/action/nodes.h \
-	src/actions/action/ping.c \
+	src/actions/action/manager_warning.c src/actions/action/manager_warning.h \
 	src/actions/action/query.h \
-	src/actions/action/replica_wait.c \
-	src/actions/action/replicate.c \
+	src/actions/action/support.c src/actions/action/support.h
+
+libactions_a_SOURCES += \
+	src/actions/commands/assign_slots.c \
+	src/actions/commands/bgsave.c \
+	src/actions/commands/ckquorum.c \
+	src/actions/commands/close_slot.c \
+	src/actions/commands/cluster_common.c src/actions/commands/cluster_common.h \
+	src/actions/commands/cover_slots.c \
+	src/actions/commands/demote.c \
+	src/actions/commands/disconnect.c \
+	src/actions/commands/fix.c \
+	src/actions/commands/flushconfig.c \
+	src/actions/commands/forget.c \
+	src/actions/commands/hot_keys.c \
+	src/actions/commands/inspect_key.c \
+	src/actions/commands/meet.c \
+	src/actions/commands/nodes.c src/actions/commands/nodes.h \
+	src/actions/commands/ping.c \
+	src/actions/commands/replica_wait.c \
+	src/actions/commands/replicate.c \
+	src/actions/commands/repoint.c \
+	src/actions/commands/repoint_dialog.c src/actions/commands/repoint_step.c \
+	src/actions/commands/repoint_private.h \
+	src/actions/commands/reset.c \
+	src/actions/commands/rewrite.c \
+	src/actions/commands/sentinels.c src/actions/commands/sentinels.h \
+	src/actions/commands/set.c \
+	src/actions/commands/stop_script.c \
+	src/actions/commands/suggest_commands.c \
+	src/actions/commands/targeted.c src/actions/commands/targeted.h \
+	src/actions/commands/unmonitor.c \
+	src/actions/commands/unowned_keys.c \
+	src/actions/commands/unowned_keys.h
+
+libactions_a_SOURCES += \
 	src/actions/membership/accept_replicas.c src/actions/membership/accept_replicas.h \
 	src/actions/membership/newcomer.c src/actions/membership/newcomer.h \
 	src/actions/membership/newcomer_check.c \
@@ -38,18 +53,7 @@ libactions_a_SOURCES = \
 	src/actions/membership/newcomer_inspect.c \
 	src/actions/membership/newcomer_private.h \
 	src/actions/membership/newcomer_steps.c \
-	src/actions/membership/newcomer_verify.c \
-	src/actions/action/repoint.c \
-	src/actions/action/repoint_dialog.c src/actions/action/repoint_step.c \
-	src/actions/action/repoint_private.h \
-	src/actions/action/reset.c \
-	src/actions/action/rewrite.c \
-	src/actions/action/sentinels.c src/actions/action/sentinels.h \
-	src/actions/action/set.c \
-	src/actions/action/stop_script.c \
-	src/actions/action/suggest_commands.c \
-	src/actions/action/support.c src/actions/action/support.h \
-	src/actions/action/targeted.c src/actions/action/targeted.h
+	src/actions/membership/newcomer_verify.c
 
 libactions_a_SOURCES += \
 	src/actions/consent/action_consent.c src/actions/consent/action_consent.h \

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "actions/action/dry_run.h"
-#include "actions/action/nodes.h"
+#include "actions/commands/nodes.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/maintenance/roll.h"
 #include "analysis/remedy/leads.h"

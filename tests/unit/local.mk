@@ -9,20 +9,20 @@ UNIT_TESTS = \
 	tests/unit/io/net/test_link
 UNIT_TESTS += \
 	tests/unit/actions/action/test_action \
-	tests/unit/actions/action/test_actions_forget \
-	tests/unit/actions/action/test_actions_members \
-	tests/unit/actions/action/test_actions_node \
-	tests/unit/actions/action/test_actions_reset \
-	tests/unit/actions/action/test_actions_set \
-	tests/unit/actions/action/test_actions_slots \
+	tests/unit/actions/commands/test_actions_forget \
+	tests/unit/actions/commands/test_actions_members \
+	tests/unit/actions/commands/test_actions_node \
+	tests/unit/actions/commands/test_actions_reset \
+	tests/unit/actions/commands/test_actions_set \
+	tests/unit/actions/commands/test_actions_slots \
 	tests/unit/actions/consent/test_consent \
 	tests/unit/actions/consent/test_pending_demotion \
 	tests/unit/actions/consent/test_refusals \
 	tests/unit/actions/consent/test_shown \
 	tests/unit/actions/failover/test_rejoin_login \
 	tests/unit/app/action/test_app_actions \
-	tests/unit/actions/action/test_demote \
-	tests/unit/actions/action/test_repoint \
+	tests/unit/actions/commands/test_demote \
+	tests/unit/actions/commands/test_repoint \
 	tests/unit/actions/action/test_dry_run \
 	tests/unit/actions/action/test_fitting \
 	tests/unit/actions/membership/test_newcomer_check \

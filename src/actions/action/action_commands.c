@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "actions/action/sentinels.h"
+#include "actions/commands/sentinels.h"
 #include "base/text.h"
 
 #define COMMANDS_SHOWN 48

@@ -3,7 +3,7 @@
 
 #include "actions/switchover/cluster_switchover.h"
 #include "actions/failover/failover.h"
-#include "actions/action/sentinels.h"
+#include "actions/commands/sentinels.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "model/phase.h"
 #include "analysis/state/server_state.h"

@@ -3,7 +3,7 @@
 #include "actions/failover/failover.h"
 #include "actions/switchover/standalone_switchover.h"
 #include "base/text.h"
-#include "actions/action/nodes.h"
+#include "actions/commands/nodes.h"
 
 static void plan_promotion(const struct action *a, const struct model *m, const struct group *g, int64_t now_ms,
 			   struct promotion_plan *out)

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "actions/action/nodes.h"
+#include "actions/commands/nodes.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/state/server_state.h"
 #include "base/loopback.h"

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "actions/action/targeted.h"
+#include "actions/commands/targeted.h"
 #include "analysis/health/availability.h"
 #include "analysis/maintenance/restart_config.h"
 #include "analysis/replication/redundancy.h"

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "actions/action/targeted.h"
+#include "actions/commands/targeted.h"
 #include "actions/consent/consent_model.h"
 #include "analysis/cluster/node_listing.h"
 #include "base/number.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "actions/action/nodes.h"
+#include "actions/commands/nodes.h"
 #include "analysis/copies/copies.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"

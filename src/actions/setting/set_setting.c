@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actions/action/nodes.h"
+#include "actions/commands/nodes.h"
 #include "base/hash.h"
 #include "base/text.h"
 #include "model/failover/group_failover.h"

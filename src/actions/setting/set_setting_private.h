@@ -2,7 +2,7 @@
 #ifndef SETTING_SET_SETTING_PRIVATE_H
 #define SETTING_SET_SETTING_PRIVATE_H
 
-#include "actions/action/sentinels.h"
+#include "actions/commands/sentinels.h"
 #include "actions/setting/set_setting.h"
 
 #define NAME_OF(m, id)       node_names(m, &(id), 1, (char[NODE_NAMES_BYTES]){0}, NODE_NAMES_BYTES)

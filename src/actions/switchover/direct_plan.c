@@ -1,5 +1,5 @@
 /* Decides whether a direct switchover can work, and lists its commands. */
-#include "actions/action/nodes.h"
+#include "actions/commands/nodes.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/direct_switchover_private.h"
 #include "analysis/failover/ranking.h"

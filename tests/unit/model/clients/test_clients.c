@@ -1,7 +1,7 @@
 /* A server's clients by application, the problems that they cause, and the actions on them. */
 #include "tests/unit/helpers/told.h"
 
-#include "actions/action/targeted.h"
+#include "actions/commands/targeted.h"
 #include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/client_lines.h"
 #include "analysis/clients/client_checks.h"

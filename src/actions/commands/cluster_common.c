@@ -1,0 +1,69 @@
+#include "actions/commands/cluster_common.h"
+
+#include <stdio.h>
+
+#include "actions/commands/nodes.h"
+#include "base/text.h"
+
+#define INVALID_ARG "redoubt-asks-permission"
+
+const struct node *cluster_selected_member(const struct model *m, const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+	const struct node *n = action_node(m, on);
+
+	return d && d->kind == KIND_CLUSTER && n && n->member ? n : NULL;
+}
+
+void cluster_set_subject(struct action *a, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	endpoint_format(&n->addr, addr);
+	snprintf(a->subject, sizeof(a->subject), "%s", addr);
+	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", addr);
+}
+
+/*
+ * The server checks the ACL before the arguments (server.c:processCommand), so invalid arguments
+ * test the permission harmlessly.
+ */
+int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
+			     char argv[ACTION_ASK_ARGV][NAME_BYTES])
+{
+	int argc = 0;
+
+	if (!n || !node_version_from(n, 6, 0))
+		return 0;
+	snprintf(argv[argc++], NAME_BYTES, "CLUSTER");
+	snprintf(argv[argc++], NAME_BYTES, "%s", subcommand);
+	while (words-- > 0 && argc < ACTION_ASK_ARGV)
+		snprintf(argv[argc++], NAME_BYTES, INVALID_ARG);
+	return argc;
+}
+
+static void add_slot(struct action_command *c, unsigned slot)
+{
+	text_format(c->argv[c->argc++], NAME_BYTES, "%u", slot);
+}
+
+bool cluster_add_slots_command(const struct node *n, struct slot_range slots, size_t *index,
+			       struct action_command *out)
+{
+	bool has_ranges = node_version_from(n, 7, 0);
+	unsigned most = has_ranges ? SLOT_COUNT : ACTION_ARGV_MAX - 2;
+	size_t count = (slots.last - slots.first) / most + 1;
+
+	if (*index >= count) {
+		*index -= count;
+		return false;
+	}
+	unsigned first = slots.first + (unsigned)*index * most;
+	unsigned last = first + most > slots.last ? slots.last : first + most - 1;
+
+	ACTION_COMMAND(out, n->id, "CLUSTER", has_ranges ? "ADDSLOTSRANGE" : "ADDSLOTS");
+	for (unsigned slot = first; slot < (has_ranges ? first + 1 : last); slot++)
+		add_slot(out, slot);
+	add_slot(out, last);
+	return true;
+}

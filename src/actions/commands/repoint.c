@@ -1,0 +1,429 @@
+/*
+ * repoint: points Sentinels and replicas at the real master (analysis/sentinel/repoint_plan.h). A
+ * step starts only when a poll has confirmed the previous one. No step changes a setting, so an
+ * interruption leaves nothing to restore, and a new :repoint continues from the servers' state.
+ */
+#include "actions/commands/repoint_private.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "actions/commands/sentinels.h"
+#include "actions/consent/action_consent.h"
+#include "base/hash.h"
+#include "base/mem.h"
+#include "base/text.h"
+#include "analysis/health/problem_format.h"
+#include "actions/commands/nodes.h"
+#include "model/phase.h"
+
+#define STEP_MS 20000
+
+/* --- before anything is sent ------------------------------------------------------------------ */
+
+/*
+ * Returns the selected group if it needs repointing, else the first group of the deployment that
+ * does.
+ */
+static const struct group *find_mismatched_group(const struct model *m,
+						 const struct action_context *on)
+{
+	const struct deployment *d = model_deployment(m, on->deployment_id);
+	const struct group *g = model_group(m, on->group_id);
+
+	if (on->step.intent || reconcile_group(m, g).kind != MISMATCH_NONE)
+		return g;
+	for (size_t i = 0; d && i < d->group_count; i++)
+		if (reconcile_group(m, d->groups[i]).kind != MISMATCH_NONE)
+			return d->groups[i];
+	return NULL;
+}
+
+static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
+{
+	const struct group *g = find_mismatched_group(m, on);
+
+	(void)now_ms;
+	return g && !reconcile_sentinels_promote(m, g);
+}
+
+static uint64_t fingerprint_of(const struct repoint_plan *p)
+{
+	uint64_t hash = (uint64_t)p->master_id << 8 | p->kind;
+
+	for (size_t i = 0; i < REPOINT_SERVERS_MAX; i++)
+		hash = hash_add(hash, (uint64_t)p->sentinels[i] << 32 | p->replicas[i]);
+	return hash;
+}
+
+static bool write_hello(const struct repoint *r, const struct model *m, const struct group *g,
+			uint32_t sentinel_id, char out[static NAME_BYTES])
+{
+	if (r->is_alone)
+		return repoint_lone_hello(m, g, &r->plan, sentinel_id, out);
+	return repoint_hello(m, g, &r->plan, sentinel_id, out);
+}
+
+static void complete_plan(struct repoint *r, const struct model *m, const struct group *g)
+{
+	struct repoint_plan *p = &r->plan;
+	char hello[NAME_BYTES];
+
+	for (size_t i = 0; i < p->replica_count; i++)
+		r->demotes |= p->replicas[i] == p->monitored_id &&
+			      node_says_master(model_node(m, p->monitored_id));
+	r->demotes |= p->kind == MISMATCH_DEMOTED;
+	r->is_alone = p->sentinel_count > 0 && !repoint_hello(m, g, p, p->sentinels[0], hello);
+	for (size_t i = 0; i < p->sentinel_count; i++)
+		r->is_alone &= group_view_of(m, g, p->sentinels[i])->peer_count == 0;
+	for (size_t i = 0; p->obstacle == REPOINT_POSSIBLE && i < p->sentinel_count; i++)
+		if (!write_hello(r, m, g, p->sentinels[i], hello)) {
+			p->obstacle = REPOINT_NO_HELLO;
+			p->obstacle_id = p->sentinels[i];
+		}
+}
+
+static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
+{
+	const struct group *g = find_mismatched_group(m, &a->on);
+	struct repoint *r = mem_alloc(sizeof(*r));
+	const struct repoint_plan *p = &r->plan;
+
+	a->plan = r;
+	a->by_commands = a->sheet.lists_commands = true;
+	a->declines_rewrite |= a->on.step.intent == INTENT_DETACH;
+	repoint_plan_for(m, g, &a->on, &r->plan);
+	complete_plan(r, m, g);
+	if (g) {
+		a->on.group_id = g->id;
+		text_format(a->subject, sizeof(a->subject), "%s", g->name);
+		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	}
+	if (p->obstacle == REPOINT_ADDRESS &&
+	    !action_check_address(a, m, model_node(m, p->master_id), model_node(m, p->obstacle_id)))
+		return false;
+	if (p->obstacle != REPOINT_POSSIBLE) {
+		problem_expand_template(
+		    &(struct format_ctx){.m = m, .now_ms = now_ms},
+		    &(struct problem){.node_id = p->obstacle_id, .other_id = p->master_id},
+		    repoint_obstacle_text(p->obstacle), a->blocked, sizeof(a->blocked));
+		return false;
+	}
+	a->old_master_id = p->monitored_id;
+	a->candidate_id = p->master_id;
+	a->epoch = p->epoch;
+	a->fingerprint = fingerprint_of(p);
+	return action_set_main_command(a, m, 0) || action_block(a, "no server needs a change");
+}
+
+/* --- commands --------------------------------------------------------------------------------- */
+
+#define COMMAND(...) ACTION_COMMAND(out, __VA_ARGS__)
+
+/* Writes command number `index` of a step. Returns false if the step has no more. */
+static bool repoint_command(const struct action *a, const struct model *m, enum repoint_step step,
+			    size_t index, struct action_command *out)
+{
+	const struct repoint *r = a->plan;
+	const struct repoint_plan *p = &r->plan;
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *master = model_node(m, p->master_id);
+	char arg[NAME_BYTES];
+
+	if (!g || !master)
+		return false;
+	switch (step) {
+	case REPOINT_PROBE:
+		if (r->is_alone && index == p->sentinel_count)
+			return COMMAND(p->sentinels[0], "SENTINEL", "RESET", HELLO_PROBE);
+		return index < p->sentinel_count &&
+		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, HELLO_PROBE);
+	case REPOINT_PROMOTE:
+		return index == 0 && p->kind == MISMATCH_FORGOTTEN &&
+		       COMMAND(master->id, "REPLICAOF", "NO", "ONE");
+	case REPOINT_ANNOUNCE:
+		return index < p->sentinel_count &&
+		       write_hello(r, m, g, p->sentinels[index], arg) &&
+		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, arg);
+	case REPOINT_ATTACH:
+		text_format(arg, sizeof(arg), "%u", master->addr.port);
+		return index < p->replica_count &&
+		       COMMAND(p->replicas[index], "REPLICAOF", master->addr.host, arg);
+	case REPOINT_DISCONNECT:
+		return index < 2 && r->demotes &&
+		       COMMAND(p->monitored_id, "CLIENT", "KILL", "TYPE",
+			       index ? "pubsub" : "normal");
+	case REPOINT_RESET:
+		return index < p->sentinel_count && r->is_alone &&
+		       COMMAND(p->sentinels[index], "SENTINEL", "RESET", g->name);
+	case REPOINT_PERSIST:
+		index += a->on.step.intent == INTENT_ATTACH; /* the master has not changed */
+		return index <= p->replica_count && action_rewrite_policy(a, m) != REWRITE_NEVER &&
+		       COMMAND(index ? p->replicas[index - 1] : master->id, "CONFIG", "REWRITE");
+	default:
+		return false;
+	}
+}
+
+static bool command_at(const struct action *a, const struct model *m, size_t index,
+		       struct action_command *out)
+{
+	for (enum repoint_step step = REPOINT_PROMOTE; step < REPOINT_DONE; step++)
+		for (size_t i = 0; repoint_command(a, m, step, i, out); i++)
+			if (index-- == 0)
+				return true;
+	return false;
+}
+
+/* --- what the polls must confirm -------------------------------------------------------------- */
+
+static bool is_polled_since(const struct node *n, int64_t since_ms)
+{
+	return n && node_answers(n) && n->info_at_ms > since_ms;
+}
+
+/* Returns the id of a Sentinel that has not confirmed the step, or 0. */
+static uint32_t awaited_sentinel(const struct repoint *r, const struct model *m,
+				 const struct group *g)
+{
+	for (size_t i = 0; i < r->plan.sentinel_count; i++) {
+		const struct sentinel_view *v = group_view_of(m, g, r->plan.sentinels[i]);
+
+		if (!v || (r->step == REPOINT_PROBE
+			       ? v->at_ms <= r->step_ms
+			       : repoint_hello_effect(m, g, v->sentinel_id, r->plan.master_id,
+						      r->step_ms, r->step_ms) != HELLO_ADOPTED))
+			return r->plan.sentinels[i];
+	}
+	return 0;
+}
+
+static bool hello_is_ignored(const struct repoint *r, const struct model *m, const struct group *g,
+			     int64_t now_ms)
+{
+	enum hello_effect best = HELLO_UNCONFIRMED;
+
+	for (size_t i = 0; i < r->plan.sentinel_count; i++) {
+		enum hello_effect effect = repoint_hello_effect(
+		    m, g, r->plan.sentinels[i], r->plan.master_id, r->step_ms, now_ms);
+
+		best = effect > best ? effect : best;
+	}
+	return best == HELLO_IGNORED;
+}
+
+/*
+ * Returns the id of a replica that has not confirmed the step, or 0. A started full resync counts
+ * as confirmation.
+ */
+static uint32_t awaited_replica(const struct action *a, const struct model *m)
+{
+	const struct repoint *r = a->plan;
+
+	for (size_t i = 0; i < r->plan.replica_count; i++) {
+		const struct node *n = model_node(m, r->plan.replicas[i]);
+
+		if (consent_is_refusal(action_skipped(a, m, r->plan.replicas[i])))
+			continue;
+		if (!is_polled_since(n, r->step_ms) ||
+		    (r->step == REPOINT_PERSIST &&
+		     (n->upstream_id != r->plan.master_id ||
+		      (!server_was_linked(n) && n->info.sync_in_progress != 1))))
+			return r->plan.replicas[i];
+	}
+	return 0;
+}
+
+static uint32_t awaited_server(const struct action *a, const struct model *m, const struct group *g)
+{
+	const struct repoint *r = a->plan;
+	const struct node *master = model_node(m, r->plan.master_id);
+	uint32_t id;
+
+	if (r->step == REPOINT_ATTACH || r->step == REPOINT_DISCONNECT ||
+	    (r->step != REPOINT_PROBE && r->step != REPOINT_PERSIST && r->sent == 0))
+		return 0;
+	if (!is_polled_since(master, r->step_ms) ||
+	    (r->step != REPOINT_PROBE && !node_says_master(master)))
+		return r->plan.master_id;
+	if (r->step == REPOINT_PROMOTE)
+		return 0;
+	id = awaited_sentinel(r, m, g);
+	return id != 0 || r->step == REPOINT_ANNOUNCE ? id : awaited_replica(a, m);
+}
+
+/* True if the Sentinels can still be re-pointed without overriding another master. */
+static bool is_uncontested(const struct repoint *r, const struct model *m, const struct group *g)
+{
+	FOR_EACH_MEMBER(n, m, g)
+		if (n->id != r->plan.master_id && node_says_master(n) &&
+		    !(r->demotes && n->id == r->plan.monitored_id))
+			return false;
+	return !reconcile_sentinels_promote(m, g);
+}
+
+static bool plan_still_holds(const struct action *a, const struct model *m, const struct group *g)
+{
+	const struct repoint *r = a->plan;
+	struct repoint_plan now;
+
+	if (r->step != REPOINT_PROBE)
+		return r->step != REPOINT_PROMOTE || r->sent == 0 || r->plan.sentinel_count == 0 ||
+		       is_uncontested(r, m, g);
+	repoint_plan_for(m, g, &a->on, &now);
+	return now.obstacle == REPOINT_POSSIBLE && now.epoch == a->epoch &&
+	       fingerprint_of(&now) == a->fingerprint;
+}
+
+/* --- the steps -------------------------------------------------------------------------------- */
+
+static void end_failed(struct action *a, const char *subject, const char *why)
+{
+	const struct repoint *r = a->plan;
+
+	action_end(a, ACTION_FAILED, "%s: %s %s%s%s",
+		   r->is_changing ? "not finished" : "nothing was changed", subject, why,
+		   r->error[0] ? "; " : "", r->error);
+}
+
+static void finish(struct action *a, const struct model *m)
+{
+	const struct repoint *r = a->plan;
+	const struct repoint_plan *p = &r->plan;
+	bool is_partial = r->rewrite_failed && action_rewrite_policy(a, m) == REWRITE_REQUIRE;
+	char addr[ENDPOINT_TEXT_BYTES], others[80] = "";
+	size_t replicas = 0;
+
+	for (size_t i = 0; i < p->replica_count; i++)
+		replicas += !consent_is_refusal(action_skipped(a, m, p->replicas[i]));
+	is_partial |= replicas < p->replica_count;
+	if (p->sentinel_count + p->replica_count > 0)
+		text_format(others, sizeof(others), "; re-pointed %zu Sentinel%s and %zu replica%s",
+			    p->sentinel_count, p->sentinel_count == 1 ? "" : "s", replicas,
+			    replicas == 1 ? "" : "s");
+	else if (a->on.step.intent == INTENT_PROMOTE_ONLY && a->old_master_id != a->candidate_id)
+		text_format(others, sizeof(others),
+			    ", but writes still fail until the Sentinels name it: type :repoint");
+	action_end(a, is_partial ? ACTION_FAILED : ACTION_VERIFIED, "%s is master%s%s%s",
+		   endpoint_format(&a->candidate.addr, addr), others, r->error[0] ? "; but " : "",
+		   r->error);
+}
+
+/* Starts the next step if the current one is confirmed. Returns true if it did. */
+static bool advance(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
+{
+	struct repoint *r = a->plan;
+	uint32_t awaited = awaited_server(a, m, g);
+	char name[NODE_NAMES_BYTES];
+
+	if (r->answered < r->sent)
+		return false;
+	if (r->step == REPOINT_ANNOUNCE && hello_is_ignored(r, m, g, now_ms)) {
+		end_failed(a, HELLO_IGNORED_TEXT ",",
+			   "so redoubt changes no further role: follow the recovery plan");
+		return false;
+	}
+	if (awaited != 0) {
+		if (now_ms - node_free_since(m, model_node(m, awaited), r->step_ms) >
+		    STEP_MS + model_late_after(m))
+			end_failed(a, node_names(m, &awaited, 1, name, sizeof(name)),
+				   "did not report the expected state in time");
+		return false;
+	}
+	if (!plan_still_holds(a, m, g)) {
+		end_failed(a, "the servers", "have changed since the confirmation");
+		return false;
+	}
+	r->sent = r->answered = 0;
+	r->step_ms = now_ms;
+	if (++r->step == REPOINT_DONE)
+		finish(a, m);
+	return r->step != REPOINT_DONE;
+}
+
+static bool next(struct action *a, const struct model *m, int64_t now_ms,
+		 struct action_command *out)
+{
+	struct repoint *r = a->plan;
+	const struct node *master = model_node(m, r->plan.master_id);
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	/* A standalone group can end with its master. */
+	if (master && !model_group(m, a->on.group_id))
+		a->on.group_id = master->group_id;
+	const struct group *g = model_group(m, a->on.group_id);
+
+	if (r->step_ms == 0)
+		r->step_ms = now_ms;
+	if (!g || !master) {
+		end_failed(a, endpoint_format(&a->candidate.addr, addr), "has left");
+		return false;
+	}
+	while (!repoint_command(a, m, r->step, r->sent, out))
+		if (!advance(a, m, g, now_ms))
+			return false;
+	if (action_may_send(a, m, out).verdict == CONSENT_AWAITS_REPLY &&
+	    now_ms - r->step_ms < CONSENT_REPLY_MS)
+		return false;
+	r->is_changing |= r->step != REPOINT_PROBE;
+	r->sent++;
+	a->command_count++;
+	return true;
+}
+
+/* A command without a reply may have been executed; the next poll shows it. */
+static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
+		    const char *text, int64_t now_ms)
+{
+	struct repoint *r = a->plan;
+	struct action_command c = {0};
+	char name[NODE_NAMES_BYTES], words[SENTENCE_BYTES], why[SENTENCE_BYTES];
+
+	r->answered++;
+	r->step_ms = now_ms;
+	if (answer == ANSWER_OK || strstr(text, "without a config file"))
+		return;
+	repoint_command(a, m, r->step, index - (a->command_count - r->sent), &c);
+	r->rewrite_failed |= r->step == REPOINT_PERSIST;
+	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
+			  text);
+	if (!r->error[0])
+		text_format(r->error, sizeof(r->error), "%s %s failed at %s: %s", c.argv[0],
+			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)),
+			    a->refused == ERROR_NOPERM ? why : text);
+	if (r->step == REPOINT_PROBE || (r->step == REPOINT_PROMOTE && answer == ANSWER_REFUSED))
+		action_end(a, ACTION_FAILED, "nothing was changed: %s", r->error);
+}
+
+/* Once a server has changed, redoubt sends the remaining commands before it quits. */
+static bool stop(struct action *a, int64_t now_ms)
+{
+	const struct repoint *r = a->plan;
+
+	(void)now_ms;
+	if (!r->is_changing)
+		end_failed(a, "redoubt", "was stopped");
+	return r->is_changing;
+}
+
+const struct action_kind action_repoint = {
+    .name = "repoint",
+    .label = "Re-point at the master",
+    .help = "point Sentinels and replicas at the real master",
+    .data_loss = "writes that the new master has not received",
+    .impact = "the Sentinels send clients to the new master",
+    .needs_confirm = true,
+    .changes = true,
+    .changes_roles = true,
+    .urgency = URGENCY_EMERGENCY,
+    .undoable = UNDOABLE_ROLES,
+    .live = true,
+    .applies = applies,
+    .prepare = prepare,
+    .command_at = command_at,
+    .ask = action_check_commands,
+    .brief = repoint_describe,
+    .next = next,
+    .command_replied = replied,
+    .stop = stop,
+};
