@@ -143,58 +143,125 @@ static void add_remote_set(struct app *app, const struct peer_writes_report *r)
 	write_store_add(app->write_store, s);
 }
 
-/* Adopts an operator's decision from another redoubt process, unless that process stored fewer
- * writes or left more writes unresolved. */
-static void adopt_decision(struct write_set *s, const struct peer_writes_report *r)
-{
-	const struct kept_facts *f = &s->facts;
-	bool has_more =
-	    f->state != LOST_WRITES_ELSEWHERE && r->facts.bytes + r->facts.bytes / 64 < f->bytes;
+/* What this process has of the lost writes. With the kind of report, it decides the reaction. */
+enum holding {
+	HOLDS_STREAM,    /* it is still reading the old master's writes */
+	HOLDS_WRITES,    /* it stores them, and no operator has decided */
+	HOLDS_REMAINDER, /* it stores them, and has run a give-back that left some */
+	KNOWS_DECISION,  /* it stores none, and an operator has decided on some or all */
+	KNOWS_READER,    /* it has only seen that another redoubt reads the old master */
+	KNOWS_STATUS,    /* it shows a peer's report, or that the writes are gone */
+	KNOWS_NO_KEEPER, /* it stores none, and no peer has reported any */
+};
 
-	if (s->busy || (s->buffer && f->state == LOST_WRITES_GROWING) ||
-	    !lost_writes_are_undecided(f) || has_more ||
-	    (is_decided(f) && r->facts.left >= f->left))
-		return;
-	/* Only the process that ran a give-back knows which writes remain, so keep the local
-	 * copy. */
-	if (s->buffer && r->facts.left > 0 && is_decided(f))
-		return;
-	if (!s->buffer || r->facts.left > 0) {
-		write_buffer_free(s->buffer);
-		s->buffer = NULL;
-		adopt_report(s, r);
-		return;
-	}
-	s->facts.writes = r->facts.writes;
-	write_set_change_state(s, r->facts.state, r->facts.left, "");
+enum reaction {
+	IGNORE_REPORT,
+	MIRROR_REPORT, /* wipe any stored writes, and show the peer's status from now on */
+	CLOSE_SET,     /* wipe the stored writes, and record the decision as this process's own */
+};
+
+static enum holding holding_of(const struct write_set *s)
+{
+	enum lost_writes_state state = s->facts.state;
+
+	if (is_decided(&s->facts))
+		return s->buffer ? HOLDS_REMAINDER : KNOWS_DECISION;
+	if (s->buffer)
+		return state == LOST_WRITES_GROWING ? HOLDS_STREAM : HOLDS_WRITES;
+	if (state == LOST_WRITES_ELSEWHERE)
+		return KNOWS_READER;
+	return s->socket_name[0] || state == LOST_WRITES_GONE ? KNOWS_STATUS : KNOWS_NO_KEEPER;
 }
 
-/* Adopts the report if it comes from the same process as before, or from one that stores more
- * bytes. */
-static void adopt_if_best_source(struct write_set *s, const struct peer_writes_report *r)
+static bool is_mirrored_peer(const struct write_set *s, const char *socket_name)
 {
-	if (strcmp(s->socket_name, r->socket_name) == 0 ||
-	    (s->facts.state == LOST_WRITES_ELSEWHERE ? has_writes(&r->facts)
-						     : r->facts.bytes > s->facts.bytes))
-		adopt_report(s, r);
+	return strcmp(s->socket_name, socket_name) == 0;
+}
+
+/* Two readers stop at slightly different offsets, so a difference of 1/64 does not count. The bytes
+ * of LOST_WRITES_ELSEWHERE include heartbeats, and cannot be compared. */
+static bool peer_missed_writes(const struct kept_facts *own, const struct kept_facts *peer)
+{
+	return own->state != LOST_WRITES_ELSEWHERE && peer->bytes + peer->bytes / 64 < own->bytes;
+}
+
+/* The peer reports that an operator has given back, saved or dismissed the writes. */
+static enum reaction react_to_decision(const struct write_set *s, const struct kept_facts *peer)
+{
+	if (s->busy || !lost_writes_are_undecided(&s->facts) || peer_missed_writes(&s->facts, peer))
+		return IGNORE_REPORT;
+	switch (holding_of(s)) {
+	case HOLDS_STREAM:
+		return IGNORE_REPORT;
+	case HOLDS_WRITES:
+		/* Only the process that ran a give-back knows which writes remain. */
+		return peer->left > 0 ? MIRROR_REPORT : CLOSE_SET;
+	case HOLDS_REMAINDER:
+		return peer->left > 0 ? IGNORE_REPORT : CLOSE_SET;
+	case KNOWS_DECISION:
+		return peer->left < s->facts.left ? MIRROR_REPORT : IGNORE_REPORT;
+	case KNOWS_READER:
+	case KNOWS_STATUS:
+	case KNOWS_NO_KEEPER:
+		break;
+	}
+	return MIRROR_REPORT;
+}
+
+/* The peer reports writes on which nobody has decided. The peer with the most bytes is mirrored. */
+static enum reaction react_to_status(const struct write_set *s, const struct peer_writes_report *r)
+{
+	bool is_update = is_mirrored_peer(s, r->socket_name);
+	bool has_more = r->facts.bytes > s->facts.bytes;
+
+	switch (holding_of(s)) {
+	case KNOWS_READER:
+		return is_update || has_writes(&r->facts) ? MIRROR_REPORT : IGNORE_REPORT;
+	case KNOWS_STATUS:
+		return is_update || has_more ? MIRROR_REPORT : IGNORE_REPORT;
+	case KNOWS_NO_KEEPER:
+		/* While the old master accepts writes, this process can still read them itself. */
+		return has_more && r->facts.state != LOST_WRITES_GROWING ? MIRROR_REPORT
+									 : IGNORE_REPORT;
+	case HOLDS_STREAM:
+	case HOLDS_WRITES:
+	case HOLDS_REMAINDER:
+	case KNOWS_DECISION:
+		break;
+	}
+	return IGNORE_REPORT;
+}
+
+static void note_round(struct write_set *s, const struct peer_writes_report *r)
+{
+	if (is_mirrored_peer(s, r->socket_name))
+		s->peer_round = r->round;
+	else if (has_writes(&r->facts))
+		s->other_peer_round = r->round;
 }
 
 void peer_writes_handle_report(struct app *app, const struct peer_writes_report *r)
 {
 	struct write_set *s = write_store_by_divergence(app->write_store, r->facts.divergence_id);
 
-	if (!s)
+	if (!s) {
 		add_remote_set(app, r);
-	else if (strcmp(s->socket_name, r->socket_name) == 0)
-		s->peer_round = r->round;
-	else if (has_writes(&r->facts))
-		s->other_peer_round = r->round;
-	if (s && is_decided(&r->facts))
-		adopt_decision(s, r);
-	else if (s && !s->buffer && !is_decided(&s->facts) &&
-		 (r->facts.state != LOST_WRITES_GROWING || s->facts.state == LOST_WRITES_GONE ||
-		  s->facts.state == LOST_WRITES_ELSEWHERE || s->socket_name[0]))
-		adopt_if_best_source(s, r);
+		return;
+	}
+	note_round(s, r);
+	switch (is_decided(&r->facts) ? react_to_decision(s, &r->facts) : react_to_status(s, r)) {
+	case IGNORE_REPORT:
+		break;
+	case MIRROR_REPORT:
+		write_buffer_free(s->buffer);
+		s->buffer = NULL;
+		adopt_report(s, r);
+		break;
+	case CLOSE_SET:
+		s->facts.writes = r->facts.writes;
+		write_set_change_state(s, r->facts.state, 0, "");
+		break;
+	}
 }
 
 void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32_t round)
@@ -202,7 +269,7 @@ void peer_writes_handle_timeout(struct app *app, const char *socket_name, uint32
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		struct write_set *s = write_store_at(app->write_store, i);
 
-		if (strcmp(s->socket_name, socket_name) == 0)
+		if (is_mirrored_peer(s, socket_name))
 			s->peer_round = round;
 	}
 }
@@ -212,8 +279,7 @@ void peer_writes_end_round(struct app *app, uint32_t round)
 	for (size_t i = 0; i < write_store_count(app->write_store); i++) {
 		struct write_set *s = write_store_at(app->write_store, i);
 
-		if (s->buffer || s->socket_name[0] == '\0' || s->peer_round == round ||
-		    !has_writes(&s->facts))
+		if (!write_set_is_kept_by_peer(s) || s->peer_round == round)
 			continue;
 		if (s->other_peer_round == round) {
 			/* Another process has the writes too. Reset the size, so that its next
