@@ -104,6 +104,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/health/test_problems \
 	tests/unit/analysis/health/test_quiet_faults \
 	tests/unit/analysis/health/test_restart_advice \
+	tests/unit/analysis/plan/test_kept_backups \
 	tests/unit/analysis/plan/test_managers \
 	tests/unit/analysis/plan/test_plan_rules \
 	tests/unit/analysis/plan/test_plan_states \

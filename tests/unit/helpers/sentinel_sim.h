@@ -11,7 +11,8 @@ enum { SIM_NODES = 4, SIM_SENTINELS = 3, SIM_PORT = 21001, SIM_SENTINEL_PORT = 2
 
 struct sim_node {
 	bool is_down, was_replica;
-	int upstream; /* an index; NOBODY for a master */
+	bool is_blocked; /* it cannot log in to its master */
+	int upstream;    /* an index; NOBODY for a master */
 	int run, history, previous_history;
 	int offset, promoted_at, keys, priority, changes;
 	int64_t started_ms;
@@ -33,7 +34,8 @@ struct sim {
 
 static inline bool sim_is_linked(const struct sim *s, const struct sim_node *n)
 {
-	return !n->is_down && n->upstream != NOBODY && !s->nodes[n->upstream].is_down;
+	return !n->is_down && !n->is_blocked && n->upstream != NOBODY &&
+	       !s->nodes[n->upstream].is_down;
 }
 
 static inline bool sim_connect(struct sim *s, int port, bool is_down)

@@ -5,6 +5,8 @@
 #include "actions/action/dry_run.h"
 #include "config.h"
 
+#include "actions/plan/step_commands.h"
+#include "tests/unit/helpers/plan_steps.h"
 #include "tests/unit/helpers/sentinel_sim.h"
 #include "tests/unit/helpers/told.h"
 
@@ -232,9 +234,68 @@ static void invariants_hold_under_faults(void **state)
 	assert_true(verified > TRIALS / 10 && resumed > TRIALS / 10 && refused > TRIALS / 10);
 }
 
+/* Node 0 has restarted empty while its replicas could not reach it. The plan's step promotes node
+ * 1, and demotes node 0. */
+static struct action *open_rescue(struct sim *s)
+{
+	struct action_context on;
+
+	*s = sim_new(3);
+	s->nodes[0].is_down = true;
+	sim_run(s, 2);
+	s->nodes[0].keys = s->nodes[0].offset = 0;
+	s->nodes[0].history = 0;
+	s->nodes[1].is_blocked = s->nodes[2].is_blocked = true;
+	sim_start(s, 0);
+	sim_run(s, 4);
+	if (plan_in(&s->w)->steps[0].kind != PLAN_PROMOTE)
+		fail_msg("%s", printed_plan(&s->w));
+	on = step_context(&plan_in(&s->w)->steps[0]);
+	return action_open(&action_repoint, &on, s->w.m, NULL, s->w.now);
+}
+
+/* Returns true if the Sentinels are told of the new master. */
+static bool rescue_is_announced(bool has_third_master)
+{
+	struct sim s;
+	struct action *a = open_rescue(&s);
+	struct action_command c;
+	bool is_announced = false;
+
+	sent(a, &s.w);
+	for (int seconds = 0; seconds < 30 && !is_announced && !action_is_over(a); seconds++) {
+		sim_run(&s, 1);
+		while (!is_announced && action_next(a, s.w.m, s.w.now, &c)) {
+			if (strcmp(c.argv[1], "NO") == 0) {
+				sim_promote(&s, 1);
+				if (has_third_master)
+					sim_promote(&s, 2);
+			}
+			is_announced = strstr(c.argv[2], "mymaster") != NULL;
+			action_replied(a, s.w.m, a->command_count - 1, ANSWER_OK, "OK", s.w.now);
+		}
+	}
+	if (!is_announced)
+		assert_has(a->outcome,
+			   "not finished: the servers have changed since the confirmation");
+	action_free(a);
+	world_end(&s.w);
+	return is_announced;
+}
+
+static void only_the_master_to_demote_may_coexist_with_the_new_one(void **state)
+{
+	(void)state;
+	assert_true(rescue_is_announced(false));
+	assert_false(rescue_is_announced(true));
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(invariants_hold_under_faults)};
+	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(invariants_hold_under_faults),
+	    cmocka_unit_test(only_the_master_to_demote_may_coexist_with_the_new_one),
+	};
 
 	advice_set_checker(dry_run_advice, NULL);
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -116,6 +116,54 @@ static void expiry_conditions_use_field_times_of_new_master(void **state)
 	       "HPEXPIREAT h " FAR " FIELDS 2 a b|HDEL h a|HPEXPIREAT h 5000 XX FIELDS 1 b");
 }
 
+/* Valkey replicates all named fields, also those that did not meet the condition. */
+static void field_gets_an_expiry_only_if_it_meets_the_condition(void **state)
+{
+	static const struct {
+		const char *condition;
+		int64_t base_ms;
+		bool is_met;
+	} examples[] = {
+	    {"NX", FIELD_NO_EXPIRY, true},
+	    {"NX", 4000, false},
+	    {"XX", FIELD_NO_EXPIRY, false},
+	    {"XX", 9000, true},
+	    {"GT", 4999, true},
+	    {"GT", 5000, false},
+	    {"GT", FIELD_NO_EXPIRY, false},
+	    {"LT", 5001, true},
+	    {"LT", 5000, false},
+	    {"LT", FIELD_NO_EXPIRY, true},
+	    {"LT", FIELD_ABSENT, false},
+	};
+	struct rewrite_target target = current;
+	char lines[100];
+
+	(void)state;
+	target.has_expiring_fields = true;
+	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
+		snprintf(lines, sizeof(lines), "HPEXPIREAT h 5000 %s FIELDS 2 a b|HDEL h a",
+			 examples[i].condition);
+		expect(lines, &target, examples[i].base_ms,
+		       examples[i].is_met ? "HPEXPIREAT h " FAR " FIELDS 2 a b|HDEL h a|"
+					    "HPEXPIREAT h 5000 XX FIELDS 1 b"
+					  : "HDEL h a");
+	}
+}
+
+/* The old master replicated the command, so its only field met the condition there. */
+static void single_field_always_gets_its_expiry(void **state)
+{
+	struct rewrite_target target = current;
+
+	(void)state;
+	target.has_expiring_fields = true;
+	expect("HPEXPIREAT h 5000 GT FIELDS 1 a|HSET h b 1", &target, 9000,
+	       "HPEXPIREAT h " FAR " FIELDS 1 a|HSET h b 1|HPEXPIREAT h 5000 XX FIELDS 1 a");
+	expect("HPEXPIREAT h 5000 XX FIELDS 1 a|HSET h b 1", &target, FIELD_NO_EXPIRY,
+	       "HPEXPIREAT h " FAR " FIELDS 1 a|HSET h b 1|HPEXPIREAT h 5000 XX FIELDS 1 a");
+}
+
 static void older_servers_get_only_supported_options(void **state)
 {
 	struct rewrite_target target = {.has_pxat = true, .now_ms = 100, .latest_ms = 1000};
@@ -213,6 +261,8 @@ int main(void)
 	    cmocka_unit_test(key_expiry_is_set_after_last_write),
 	    cmocka_unit_test(field_expiry_is_set_after_last_write),
 	    cmocka_unit_test(expiry_conditions_use_field_times_of_new_master),
+	    cmocka_unit_test(field_gets_an_expiry_only_if_it_meets_the_condition),
+	    cmocka_unit_test(single_field_always_gets_its_expiry),
 	    cmocka_unit_test(older_servers_get_only_supported_options),
 	    cmocka_unit_test(earliest_field_expiry_is_parsed_from_dump),
 	    cmocka_unit_test(export_wraps_each_multi_write_group_in_transaction),

@@ -75,6 +75,30 @@ static void dialog_lists_every_command(void **state)
 	world_end(&w);
 }
 
+static void pause_lasts_half_of_down_after_within_limits(void **state)
+{
+	static const int64_t examples[][2] = {{1000, 600},  {1400, 700},   {5800, 2900},
+					      {6200, 3000}, {30000, 3000}, {FACT_UNKNOWN, 3000}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
+		struct sentinel_instance master = instance("mymaster", MASTER, SFLAG_MASTER);
+		struct world w = listed_world();
+		struct action *a;
+		char pause[64];
+
+		master.down_after_ms = examples[i][0];
+		for (int port = 26001; port <= 26003; port++)
+			listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, port), NULL, &master, 1);
+		a = open_on(&w, &action_failover, MASTER);
+		snprintf(pause, sizeof(pause), "CLIENT PAUSE %d WRITE", (int)examples[i][1]);
+		if (!has_line(a, "commands", pause))
+			fail_msg("no %s", pause);
+		action_free(a);
+		world_end(&w);
+	}
+}
+
 static void lagging_replica_aborts_the_switchover(void **state)
 {
 	struct run r = begin();
@@ -561,6 +585,7 @@ int main(void)
 	    cmocka_unit_test(switchover_sends_its_commands_in_order),
 	    cmocka_unit_test(failover_back_to_old_master_fails_the_switchover),
 	    cmocka_unit_test(dialog_lists_every_command),
+	    cmocka_unit_test(pause_lasts_half_of_down_after_within_limits),
 	    cmocka_unit_test(lagging_replica_aborts_the_switchover),
 	    cmocka_unit_test(refused_command_aborts_the_switchover),
 	    cmocka_unit_test(foreign_failover_during_the_pause_is_completed),
