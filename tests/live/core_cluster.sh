@@ -5,7 +5,10 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=lib/transcript.sh
+. "$SRC/tests/live/lib/transcript.sh"
 need_redoubt
+command -v tmux >/dev/null || skip_all "no tmux here"
 
 # replica_of PORT: the port of that master's replica.
 replica_of() {
@@ -24,6 +27,13 @@ switch_over() {
 	redoubt --switchover "127.0.0.1:${NODES[0]}" --yes --format json "127.0.0.1:${NODES[2]}" >"$WORK/steps"
 }
 
+# The polls decide in which order the steps are seen, whether the later ones precede the end, and whether a wait is measured.
+steps() {
+	steps_text "$WORK/steps" | sed -E '/^step: (last reply|announced|all agree|ended)$/d
+		s/; (no write had to wait|writes (waited|were paused for) [^;]*)//' |
+		awk '/^step: / { fflush(); print | "sort"; next } { close("sort"); print }'
+}
+
 free_ports 6
 NODES=("${PORTS[@]}")
 CLUSTER_NODE_TIMEOUT=4000 start_cluster "${NODES[@]}"
@@ -32,8 +42,17 @@ expect_fact "all is well" '.kind == "cluster" and .health == "ok" and (.nodes | 
 wait_same 30 "slots and owners are those of CLUSTER NODES" servers_slots our_slots
 
 heir=$(replica_of "${NODES[0]}")
+name_role MASTER "${NODES[0]}"
+name_role REPLICA "$heir"
+name_role TARGET "${NODES[2]}"
+# Valkey 9 redirects blocked clients by itself.
+dialog=cluster-dialog
+! server_has 900 || [ -z "$(info_field "$heir" server valkey_version)" ] || dialog=cluster-dialog-valkey9
+await_transcript "$dialog" prompt_text "$REDOUBT" --pass-file "$PASS_FILE" --no-history \
+	--switchover "127.0.0.1:${NODES[0]}" "127.0.0.1:${NODES[2]}"
 unhurried "$WORK/steps" switch_over
 equal "a switchover is verified" "0 verified" "$? $(jq -r 'select(.event == "end").outcome' "$WORK/steps")"
+expect_transcript cluster-steps steps
 equal "the roles are exchanged" "master slave" \
 	"$(info_field "$heir" replication role) $(info_field "${NODES[0]}" replication role)"
 

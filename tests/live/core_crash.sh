@@ -5,6 +5,8 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=lib/transcript.sh
+. "$SRC/tests/live/lib/transcript.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 
@@ -24,10 +26,18 @@ failover_events() {
 	awk -v wanted=" $FAILOVER " 'index(wanted, " " $3 " ") && !seen[$3]++ { print $3 }' "$1" | paste -sd' '
 }
 
-# check_quorum OUTCOME REPLY: presses the key, and waits for the outcome in the log and the Sentinel's reply on the screen.
+# The dialog also quotes redoubt's periodic CKQUORUM, once that has failed too.
+quorum_dialog() {
+	framed_text | grep -v 'CKQUORUM of'
+}
+
+# check_quorum OUTCOME: presses the key, and waits for the outcome in the log and on the screen.
 check_quorum() {
 	screen_keys c
-	logged "ckquorum $1" && wait_screen "$2" && leave_sheet
+	check "ckquorum ends as $1" logged "ckquorum $1"
+	wait_screen "$CLOSE_HINT"
+	await_transcript "ckquorum-$1" quorum_dialog
+	leave_sheet
 }
 
 start_node "$OLD"
@@ -47,13 +57,18 @@ equal "--once finds the master and its replicas" "0 127.0.0.1:$OLD up up" \
 	"$(once 'master | [.addr, .replicas[].link] | join(" ")' "$TARGET")"
 expect_fact "the replica with the lowest priority is next" "master.forecast.candidate == ($NEW | address)"
 wait_check 30 "the status line names the master" status_has "$OLD"
-check "ckquorum succeeds" check_quorum verified '3 usable'
+name_role MASTER "$OLD"
+name_role CANDIDATE "$NEW"
+name_role REPLICA "$OTHER"
+name_role SENTINEL "${S[@]}"
+check_quorum verified
 
 kill_node "${S[1]}"
 kill_node "${S[2]}"
 expect_fact "two dead Sentinels prevent a failover" 'alert("no-failover") and master.readiness.verdict == "doubtful" and .health == "warning" and .writes.ok'
 wait_for 60 "the last Sentinel notices" eval "scli ${S[0]} sentinel ckquorum mymaster | grep -q 'NOQUORUM 1 usable'"
-check "ckquorum fails" check_quorum failed NOQUORUM
+name_role DEAD-SENTINEL "${S[@]:1}"
+check_quorum failed
 
 kill_node "$OLD"
 expect_fact "a dead master is critical" '.health == "critical" and alert("no-master") and .writes.ok == false'

@@ -5,7 +5,10 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=lib/transcript.sh
+. "$SRC/tests/live/lib/transcript.sh"
 need_redoubt
+command -v tmux >/dev/null || skip_all "no tmux here"
 server_has 602 || skip_all "lost writes are kept from Redis 6.2 on"
 # shellcheck source=switchover/set.sh
 . "$SRC/tests/live/switchover/set.sh"
@@ -16,8 +19,14 @@ kept() {
 
 # Prints "key reason" for each listed key, and the exit status.
 give_back() {
-	redoubt --give-back mymaster --format json "$@" |
+	redoubt --give-back mymaster --format json "$@" | tee "$WORK/steps" |
 		jq -rs 'map(if .event == "key" then "\(.key) \(.reason // .action)" else .status // empty end) | join(", ")'
+}
+
+# Servers differ in the case in which they replicate a SET with an expiry.
+dialog() {
+	prompt_text "$REDOUBT" --give-back mymaster >"$WORK/dialog"
+	sed 's/set order/SET order/' "$WORK/dialog"
 }
 
 values() {
@@ -37,11 +46,17 @@ wait_equal 60 "until its demotion" complete kept state
 expect_fact "they raise an alert" 'alert("lost-writes")'
 
 cli "$new" set session newer >/dev/null
+name_role OLD-MASTER "$old"
+name_role NEW-MASTER "$new"
+await_transcript give-back-dialog dialog
 equal "a dry run lists each key" "session changed, stock give-back, order give-back, 8" "$(give_back --dry-run)"
+expect_transcript give-back-dry-run steps_text "$WORK/steps"
 equal "and writes nothing" "100,,newer" "$(values)"
 equal "the changed key is left" "session changed, 8" "$(give_back --yes)"
+expect_transcript give-back-steps steps_text "$WORK/steps"
 equal "the others are given back" "99,paid,newer" "$(values)"
 check "with their expiry" [ "$(cli "$new" ttl order)" -gt 0 ]
 give_back --yes >/dev/null
+expect_transcript give-back-refusal steps_text "$WORK/steps"
 equal "and only once" "99,paid,newer" "$(values)"
 finish

@@ -5,7 +5,10 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=lib/transcript.sh
+. "$SRC/tests/live/lib/transcript.sh"
 need_redoubt
+command -v tmux >/dev/null || skip_all "no tmux here"
 server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
 build_tool judge
 # shellcheck source=switchover/set.sh
@@ -17,6 +20,11 @@ switch_over() {
 
 outcome() {
 	jq -r 'select(.event == "end") | "\(.outcome) \(.status)"' "$WORK/steps"
+}
+
+# The wait is that of the writers if they have reconnected in time, and otherwise the length of the pause.
+steps() {
+	steps_text "$WORK/steps" | sed -E 's/writes were paused for/writes waited/; s/; [0-9]+ clients? ha(s|ve) not reconnected.*//'
 }
 
 settings() {
@@ -31,6 +39,16 @@ settings() {
 start_set
 choose
 old=$(master_port) syncs=$(full_syncs) before=$(settings)
+
+name_role REPLICA "${DATA[@]}"
+name_role MASTER "$old"
+name_role CHOSEN "$CHOSEN"
+name_role SENTINEL "${S[@]}"
+# The fence needs Redis 6.2.7.
+variant=
+[[ $(info_field "$old" server redis_version) != 6.2.[0-6] ]] || variant=-unfenced
+await_transcript "sentinel-dialog$variant" prompt_text "$REDOUBT" --pass-file "$PASS_FILE" --no-history \
+	--sentinel-pass-file "$SENTINEL_PASS_FILE" --switchover mymaster --to "127.0.0.1:$CHOSEN" "127.0.0.1:${S[0]}"
 
 switch_over --no-history
 equal "without --yes nothing is sent" "unconfirmed 4 $old" "$(outcome) $(master_port)"
@@ -48,6 +66,7 @@ cli "$old" config set repl-ping-replica-period 3600 >/dev/null
 count count
 unhurried "$WORK/steps" switch_over --yes
 equal "the switchover is verified" "0 verified 0" "$? $(outcome)"
+expect_transcript "sentinel-steps$variant" steps
 count_over
 check "four writers lost no acknowledged write" nothing_lost
 for port in "${S[@]}"; do equal "a Sentinel names the chosen replica" "127.0.0.1:$CHOSEN" "$(sentinel_master "$port")"; done

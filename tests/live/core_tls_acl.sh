@@ -5,7 +5,10 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+# shellcheck source=lib/transcript.sh
+. "$SRC/tests/live/lib/transcript.sh"
 need_redoubt
+command -v tmux >/dev/null || skip_all "no tmux here"
 command -v openssl >/dev/null || skip_all "no openssl command"
 server_has 700 || skip_all "the documented ACLs need Redis 7.0 or later"
 cd "$WORK" || exit 1
@@ -67,9 +70,15 @@ equal "a wrong password is reported" "3 auth-error" \
 	"$(USER_PASSWORD=wrong-$PASSWORD as redoubt --once) $(query '.nodes[0].status' <out)"
 equal "but not repeated" 0 "$(grep -cF "$PASSWORD" out)"
 
+name_role MASTER "$MASTER"
+name_role REPLICA "$REPLICA"
 switch_over redoubt
 equal "the watching user may not switch over" "5 master slave" "$exit_status $(role "$MASTER") $(role "$REPLICA")"
+expect_transcript standalone-refusal steps_text out
+await_transcript standalone-dialog prompt_text env "REDISCLI_AUTH=user-$PASSWORD" "$REDOUBT" --user redoubt-operator --no-history \
+	--tls --cacert ca.crt --cert node.crt --key node.key --switchover "127.0.0.1:$MASTER" "127.0.0.1:$MASTER"
 unhurried out switch_over redoubt-operator
 equal "the operator may" "0 slave master" "$exit_status $(role "$MASTER") $(role "$REPLICA")"
+expect_transcript standalone-steps steps_text out
 [ "$FAILED" = 0 ] || sed 's/^/# /' out
 finish
