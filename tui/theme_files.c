@@ -101,7 +101,8 @@ static void say_unread(const char *path, int error, struct buf *err)
 	char clean[512];
 
 	text_clean(clean, sizeof(clean), path, strlen(path));
-	buf_addf(err, "%s: %s", clean, file_reason(error));
+	buf_addf(err, "%s: ", clean);
+	file_add_reason(err, error, THEME_FILE_BYTES);
 }
 
 /* No-break spaces are what some editors and web pages put between words. */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/mem.h"
+#include "base/units.h"
 
 /* Up to max_bytes and one more, which says that there are too many. Returns errno. */
 static int read_all(int fd, size_t max_bytes, struct buf *out)
@@ -98,7 +99,12 @@ char *file_expand_home(const char *path)
 	return out.data;
 }
 
-const char *file_reason(int error)
+void file_add_reason(struct buf *out, int error, size_t max_bytes)
 {
-	return error == EINVAL ? "not a file" : error == EFBIG ? "too large" : strerror(error);
+	char limit[UNITS_BYTES];
+
+	if (error == EFBIG)
+		buf_addf(out, "too large; the limit is %s", units_bytes((int64_t)max_bytes, limit));
+	else
+		buf_addstr(out, error == EINVAL ? "not a file" : strerror(error));
 }

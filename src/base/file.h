@@ -24,7 +24,7 @@ bool file_is_trusted(const struct stat *st);
 /* Returns a copy of the path, with $HOME in place of a leading "~/" or a lone "~". */
 char *file_expand_home(const char *path);
 
-/* errno of file_read in words. */
-const char *file_reason(int error);
+/* Appends the errno of a file_read with that limit, in words. */
+void file_add_reason(struct buf *out, int error, size_t max_bytes);
 
 #endif

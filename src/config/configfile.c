@@ -654,7 +654,8 @@ bool config_load(struct config *c, const char *path, bool missing_is_fine, struc
 		bool fine = config_parse(c, "", 0, name, err);
 		if (error == ENOENT && missing_is_fine)
 			return fine;
-		buf_addf(err, "%s: %s", name, file_reason(error));
+		buf_addf(err, "%s: ", name);
+		file_add_reason(err, error, CONFIG_FILE_BYTES_MAX);
 		return false;
 	}
 	bool ok = config_parse(c, buf_str(&text), text.len, name, err);

@@ -141,7 +141,7 @@ static void read_file(void *data)
 	inventory_done(&r->parsed);
 	r->has_changed = false;
 	if (!file_read(r->path, INVENTORY_FILE_BYTES, &now, NULL))
-		buf_addstr(&r->error, file_reason(errno));
+		file_add_reason(&r->error, errno, INVENTORY_FILE_BYTES);
 	else if (now.len != r->contents.len ||
 		 memcmp(buf_str(&now), buf_str(&r->contents), now.len) != 0)
 		r->has_changed = inventory_parse(&r->parsed, buf_str(&now), now.len, &r->error);

@@ -497,7 +497,9 @@ static void files_are_read(void **state)
 	assert_non_null(strstr(out.data, "Pid:"));
 	buf_free(&out);
 	reads("/proc/self/status", 10, EFBIG, 0);
-	assert_string_equal(file_reason(EINVAL), "not a file");
+	file_add_reason(&out, EINVAL, 10);
+	assert_string_equal(buf_str(&out), "not a file");
+	buf_free(&out);
 }
 
 static void *blocked_signals(void *arg)

@@ -239,6 +239,10 @@ static void modes_and_secrets(void **state)
 	settings_print(&c.deployments[0], &out);
 	assert_string_equal(out.data, "targets = h:6379\npassword = ******\n");
 	config_done(&c);
+	assert_int_equal(ftruncate(fd, CONFIG_FILE_BYTES_MAX + 1), 0);
+	assert_false(config_load(&c, path, false, &err));
+	assert_non_null(strstr(buf_str(&err), ": too large; the limit is 1.0 MB"));
+	config_done(&c);
 	close(fd);
 	unlink(path);
 	assert_false(config_load(&c, path, false, &err));
