@@ -105,7 +105,7 @@ dist_man1_MANS = docs/redoubt.1
 dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.
 nobase_dist_doc_DATA = LICENSE NEWS README.md \
-	docs/README.md docs/acl.md docs/actions.md docs/alerts.md docs/config.md \
+	docs/README.md docs/acl.md docs/actions.md docs/alerts.md docs/annotated.svg docs/architecture.md docs/config.md \
 	docs/connecting.md docs/dashboard.svg docs/deployments.md docs/doctor.md docs/failover.md docs/failover.svg docs/glossary.md \
 	docs/install.md docs/json.md docs/kubernetes.md docs/lost-writes.md docs/maintenance.md docs/managers.md docs/options.md \
 	docs/recording.md docs/redoubt.schema.json docs/runbook.md docs/screens.md docs/scripting.md docs/security.md \

@@ -101,9 +101,10 @@ for file in README.md docs/*.md docs/dev/*.md; do
 		fi
 	done < <(cd "$src" && grep -o '](\([^)]*\))' "$file" | sed 's/^](//; s/)$//')
 done
-# The index lists every page.
+# The index lists every page, except itself and the one that only keeps a released link working.
 for file in docs/*.md docs/dev/*.md; do
-	[ "$file" = docs/README.md ] || grep -Fq "](${file#docs/})" docs/README.md || fail "docs/README.md does not list $file"
+	case $file in docs/README.md | docs/architecture.md) continue ;; esac
+	grep -Fq "](${file#docs/})" docs/README.md || fail "docs/README.md does not list $file"
 done
 # Links that earlier releases print still work, and so do those in the current sources.
 while IFS='#' read -r page anchor; do
@@ -124,7 +125,7 @@ for text in 'Clients can write' 'NO MASTER' 'replace it in about' +promoted-slav
 	grep -Fq -e "$text" docs/failover.svg || fail "the animation never shows $text"
 done
 first_frame=$(sed '/^<\/g>$/q' docs/dashboard.svg)
-for text in Topology ■ Slots +node-fail +role-changed; do
+for text in ops/s Topology ■ Slots Trends +node-fail +role-changed; do
 	grep -Fq -e "$text" <<<"$first_frame" || fail "the README's first frame lacks $text"
 done
 ! grep -Fq 'still down' docs/dashboard.svg || fail "the README reports slots as down after their failover"
