@@ -46,8 +46,8 @@ struct screen_ops {
 	void (*frame)(struct ui *ui, unsigned pending); /* once a turn of the loop */
 	void (*tick)(struct ui *ui);
 	void (*look_for_keys)(struct ui *ui); /* between two replies */
-	void (*leave_sheet)(struct ui *ui);
-	void (*sheet_changed)(struct ui *ui, const struct action *a); /* its command is another one */
+	void (*close_dialog)(struct ui *ui);
+	void (*action_changed)(struct ui *ui, const struct action *a); /* its command is another one */
 };
 
 /* Beside the TOPIC_ bits: something to draw that the model does not know, such as a notice or a sheet. */

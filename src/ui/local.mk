@@ -9,10 +9,12 @@ libui_a_SOURCES = \
 	src/ui/report_command.c \
 	src/ui/screenshot_command.c \
 	src/ui/ui.c src/ui/ui.h \
+	src/ui/ui_action.c \
 	src/ui/ui_clients.c \
 	src/ui/ui_command.c \
 	src/ui/ui_answer.c \
 	src/ui/ui_members.c src/ui/ui_members.h \
+	src/ui/ui_dialog.c src/ui/ui_dialog.h \
 	src/ui/ui_drain.c \
 	src/ui/ui_give_back.c \
 	src/ui/ui_help.c src/ui/ui_help.h \
@@ -36,7 +38,6 @@ libui_a_SOURCES = \
 	src/ui/ui_roll.c src/ui/ui_roll.h \
 	src/ui/ui_screens.c \
 	src/ui/ui_selection.c \
-	src/ui/ui_sheet.c \
 	src/ui/ui_step.c src/ui/ui_step.h \
 	src/ui/ui_target.c \
 	src/ui/ui_theme.c src/ui/ui_theme.h

@@ -7,7 +7,6 @@
 #include "app/demo/app_demo.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
-#include "ui/ui_remedies.h"
 #include "ui/ui_theme.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -168,8 +167,7 @@ void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_co
 void ui_refresh_view(struct ui *ui, struct view *v, const struct view_context *c)
 {
 	/* What an operator looks at while deciding stands still. */
-	bool deciding = ui->sheet != NULL && (ui->sheet->sheet.state == SHEET_CONFIRM ||
-					      ui->sheet->sheet.state == SHEET_VALUE);
+	bool deciding = ui->dialog.action != NULL && dialog_has_prompt(&ui->dialog);
 	bool still = deciding && v->list.count > 0;
 	/* Rows of another deployment under this one's name would lead an action astray. */
 	if (is_of_another(ui, v, c) || (v->stale && !still))
@@ -212,6 +210,11 @@ void ui_unfreeze(struct ui *ui)
 	ui->frozen_model = NULL;
 	ui->frozen = false;
 	ui_all_stale(ui);
+}
+
+bool ui_has_dialog(const struct ui *ui)
+{
+	return ui->dialog.kind != NULL || ui->menu != NULL;
 }
 
 /* --- drawing ----------------------------------------------------------------------------------- */
@@ -314,19 +317,6 @@ static void draw_footer(struct ui *ui, const struct view_context *c, const struc
 		footer_draw(p, c, v);
 }
 
-static void draw_sheet(struct ui *ui, const struct view_context *c, const struct pane *whole)
-{
-	struct sheet shown = ui->sheet->sheet;
-	action_summarize(ui->sheet, ui->app->model, app_now_ms(ui->app), &shown.summary);
-	ui_aim_tell(ui, &shown);
-	const char *name = app_section_name(ui->app, ui->sheet->on.deployment_id);
-	text_format(shown.title, sizeof(shown.title), "%s%s%s", name, name[0] != '\0' ? ": " : "", ui->sheet->sheet.title);
-	struct view_context of_action = *c;
-	of_action.deployment_id = ui->sheet->on.deployment_id;
-	ui->sheet->sheet.scroll_max = sheet_draw(whole, &of_action, &shown, &ui->typed);
-	ui->typed.unseen = false;
-}
-
 #define NOTICE_ABOVE_KEYS 6 /* rows of the body */
 #define MENU_BELOW_HEADER 20 /* rows of the screen; on a lower one the menu may cover the header */
 
@@ -377,16 +367,8 @@ static void draw_screen(struct ui *ui)
 		notice_draw(body.height >= NOTICE_ABOVE_KEYS ? &body : &foot, &c);
 	if (body.height < NOTICE_ABOVE_KEYS && c.notice[0] != '\0') /* covered keys take no click */
 		pane_hot(&foot, HOT_NONE, 0);
-	if (ui->sheet != NULL)
-		draw_sheet(ui, &c, &whole);
-	if (ui->drain != NULL)
-		ui_drain_draw(ui, &c, &whole);
-	if (ui->answer != NULL)
-		ui_answer_draw(ui, &c, &whole);
-	if (ui->remedies != NULL)
-		ui_remedies_draw(ui, &c, &whole);
-	if (ui->give_back != NULL)
-		ui_give_back_draw(ui, &c, &whole);
+	if (ui->dialog.kind != NULL)
+		ui_dialog_draw(ui, &c, &whole);
 	if (ui_menu_is_open(ui))
 		ui_menu_draw(ui, whole.height >= MENU_BELOW_HEADER ? &below_header : &whole);
 	if (ui->lining)

@@ -8,7 +8,6 @@
 #include "analysis/maintenance/host.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/state/server_state.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -22,7 +21,7 @@
 #define NAMES_SHOWN 12
 
 struct answer_dialog {
-	struct sheet sheet;
+	struct sheet *content; /* NULL until the dialog is open */
 	uint32_t deployment_id;
 	bool offers[ANSWER_SEPARATE + 1];
 	enum { PAGE_ANSWER, PAGE_STEP, PAGE_GIVE_UP } page; /* Tab switches between the last two */
@@ -33,6 +32,8 @@ struct answer_dialog {
 	uint32_t other_id; /* the master of that one; 0: the answer is withdrawn */
 };
 
+static const struct dialog_kind answer_dialog;
+
 static void add_server(struct answer_dialog *a, uint32_t id)
 {
 	if (ids_contain(a->ids, a->count, id))
@@ -40,10 +41,9 @@ static void add_server(struct answer_dialog *a, uint32_t id)
 	*MEM_APPEND(a->ids, a->count, a->cap) = id;
 }
 
-void ui_answer_free(struct answer_dialog *a)
+static void answer_free(struct answer_dialog *a)
 {
-	if (a)
-		free(a->ids);
+	free(a->ids);
 	free(a);
 }
 
@@ -75,7 +75,7 @@ static void add_names(const struct model *m, struct answer_dialog *a)
 				 node_short_name(m, model_node(m, a->ids[i])));
 	if (a->count > NAMES_SHOWN)
 		buf_addf(&names, " and %zu more", a->count - NAMES_SHOWN);
-	sheet_line_add(&a->sheet, HEALTH_UNKNOWN, a->count == 1 ? "server" : "servers", "%s",
+	sheet_line_add(a->content, HEALTH_UNKNOWN, a->count == 1 ? "server" : "servers", "%s",
 		       buf_str(&names));
 	buf_free(&names);
 }
@@ -120,7 +120,7 @@ static void add_consequences(const struct ui *ui, struct answer_dialog *a,
 			continue;
 		for (size_t k = 0; k < text.answer_count; k++)
 			if (text.answers[k].answer == answer)
-				sheet_line_add_once(&a->sheet, HEALTH_WARNING, "",
+				sheet_line_add_once(a->content, HEALTH_WARNING, "",
 						    text.answers[k].consequence);
 	}
 }
@@ -133,7 +133,7 @@ static void add_returning_masters(const struct model *m, struct answer_dialog *a
 		const struct node *n = model_node(m, a->ids[i]);
 
 		if (n && restart_retirement_warning(m, n, warning))
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "if it starts", "%s", warning);
+			sheet_line_add(a->content, HEALTH_WARNING, "if it starts", "%s", warning);
 	}
 }
 
@@ -160,8 +160,8 @@ static void add_host_hint(const struct model *m, struct answer_dialog *a)
 		others += answer_of(n) != ANSWER_GONE;
 	}
 	if (others > 0)
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "whole host", "type %s before the answer",
-			       node_short_host(m, first));
+		sheet_line_add(a->content, HEALTH_UNKNOWN, "whole host",
+			       "type %s before the answer", node_short_host(m, first));
 }
 
 /* Follows the current plan, so that the instructions disappear with their step. */
@@ -176,19 +176,20 @@ static void add_instructions(const struct ui *ui, struct answer_dialog *a)
 	for (size_t i = 0; plan && i < plan->step_count; i++) {
 		if (plan->steps[i].kind != a->kind || !describe_part(ui, a, &plan->steps[i], &text))
 			continue;
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "step", "%s: %s", text.text, text.reason);
+		sheet_line_add(a->content, HEALTH_UNKNOWN, "step", "%s: %s", text.text,
+			       text.reason);
 		if (text.loss[0])
-			sheet_line_add(&a->sheet, HEALTH_WARNING, "can lose", "%s", text.loss);
+			sheet_line_add(a->content, HEALTH_WARNING, "can lose", "%s", text.loss);
 		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
 			const struct plan_step one = plan_step_at(&plan->steps[i], k);
 
 			if (ids_contain(a->ids, a->count, one.about.node_id) &&
 			    shown++ < NAMES_SHOWN)
-				ui_describe_host_step(ui, &one, &a->sheet);
+				ui_describe_host_step(ui, &one, a->content);
 		}
 	}
 	if (shown == 0)
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "step", "no longer in the plan");
+		sheet_line_add(a->content, HEALTH_UNKNOWN, "step", "no longer in the plan");
 }
 
 static void add_relation(const struct model *m, struct answer_dialog *a)
@@ -197,23 +198,23 @@ static void add_relation(const struct model *m, struct answer_dialog *a)
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (!ours || !theirs) {
-		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "about",
+		sheet_line_add(a->content, HEALTH_UNKNOWN, "about",
 			       "whether this deployment and another are one");
 		return;
 	}
-	sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "this master", "%s",
+	sheet_line_add(a->content, HEALTH_UNKNOWN, "this master", "%s",
 		       endpoint_format(&ours->addr, addr));
-	sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "other master", "%s",
+	sheet_line_add(a->content, HEALTH_UNKNOWN, "other master", "%s",
 		       endpoint_format(&theirs->addr, addr));
-	sheet_line_add(&a->sheet, HEALTH_WARNING, "check first",
+	sheet_line_add(a->content, HEALTH_WARNING, "check first",
 		       "they are one deployment if the same applications use both");
 }
 
-static void fill(const struct ui *ui, struct answer_dialog *a)
+static void describe(const struct ui *ui, struct answer_dialog *a)
 {
 	static const char *const titles[] = {"Answer for the recovery plan", "Do this on the host",
 					     "Continue without it"};
-	struct sheet *s = &a->sheet;
+	struct sheet *s = a->content;
 
 	text_format(s->title, sizeof(s->title), "%s", titles[a->page]);
 	s->line_count = 0;
@@ -250,22 +251,19 @@ static void fill(const struct ui *ui, struct answer_dialog *a)
 	s->state = s->confirm[0] ? SHEET_CONFIRM : SHEET_DONE;
 }
 
-void ui_answer_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
+static void fill(struct ui *ui, struct view_context *c)
 {
-	fill(ui, ui->answer);
-	ui->answer->sheet.scroll_max = sheet_draw(whole, c, &ui->answer->sheet, &ui->typed);
-	ui->typed.unseen = false;
+	(void)c;
+	describe(ui, ui->dialog.state);
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */
 
 static void open_dialog(struct ui *ui, struct answer_dialog *a)
 {
-	ui_leave_sheet(ui);
-	prompt_clear(&ui->typed);
-	ui->answer = a;
-	a->sheet.opened_ms = clock_mono_ms();
-	fill(ui, a);
+	ui_dialog_open(ui, &answer_dialog)->state = a;
+	a->content = &ui->dialog.shown;
+	describe(ui, a);
 }
 
 void ui_answer_step(struct ui *ui, const struct plan_step *step)
@@ -445,7 +443,7 @@ bool ui_answer_open(struct ui *ui, const char *argument, struct buf *err)
 	if (is_valid)
 		open_dialog(ui, a);
 	else
-		ui_answer_free(a);
+		answer_free(a);
 	return is_valid;
 }
 
@@ -467,7 +465,7 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 static void give(struct ui *ui, enum operator_answer answer, struct buf *err)
 {
 	const union local_facts facts = {.answer = {answer, ui->app->operator_name}};
-	const struct answer_dialog *a = ui->answer;
+	const struct answer_dialog *a = ui->dialog.state;
 
 	for (size_t i = 0; i < a->count; i++) {
 		const struct node *n = model_node(ui->app->model, a->ids[i]);
@@ -485,14 +483,15 @@ static void give(struct ui *ui, enum operator_answer answer, struct buf *err)
 	for (size_t i = 0; i < a->count; i++)
 		app_observe_local(ui->app, ASK_ANSWER, a->ids[i], facts);
 	app_notice(ui->app, HEALTH_OK, "recorded: %s", answer_meaning(answer));
-	ui_leave_sheet(ui);
+	ui_dialog_close(ui);
 }
 
 /* A merge can end the deployment that is shown. */
 static void give_relation(struct ui *ui, enum operator_answer answer, struct buf *err)
 {
 	const struct model *m = ui->app->model;
-	uint32_t id = ui->answer->ids[0], other_id = ui->answer->other_id;
+	const struct answer_dialog *a = ui->dialog.state;
+	uint32_t id = a->ids[0], other_id = a->other_id;
 	const union local_facts facts = {.relation = {answer, other_id, ui->app->operator_name}};
 
 	if (!model_node(m, id) || (answer != ANSWER_NONE && !model_node(m, other_id))) {
@@ -503,54 +502,62 @@ static void give_relation(struct ui *ui, enum operator_answer answer, struct buf
 	if (ui->app->watch)
 		watch_nodes_changed(ui->app->watch);
 	app_notice(ui->app, HEALTH_OK, "recorded: %s", answer_meaning(answer));
-	ui_leave_sheet(ui);
+	ui_dialog_close(ui);
 	if (model_node(m, id))
 		ui_show_deployment(ui, model_node(m, id)->deployment_id);
 }
 
-static void confirm(struct ui *ui)
+static void confirm(struct ui *ui, const char *typed)
 {
+	const struct answer_dialog *a = ui->dialog.state;
 	struct buf err = BUF_INIT;
 	enum operator_answer answer;
 
-	if (ui->typed.unseen && !ui->headless)
-		buf_addstr(&err, "the answer and Enter arrived together (pasted?)");
-	else if (strchr(ui->typed.text, ' '))
-		ui_answer_open(ui, ui->typed.text, &err);
-	else if (!parse_answer(ui->typed.text, &answer) || !accepts(ui->answer, answer))
+	if (strchr(typed, ' '))
+		ui_answer_open(ui, typed, &err);
+	else if (!parse_answer(typed, &answer) || !accepts(a, answer))
 		buf_addstr(&err, "the answer does not match");
-	else if (ui->answer->is_relation)
+	else if (a->is_relation)
 		give_relation(ui, answer, &err);
 	else
 		give(ui, answer, &err);
-	if (err.len > 0) {
-		text_format(ui->answer->sheet.outcome, sizeof(ui->answer->sheet.outcome),
-			    "Not recorded: %s", buf_str(&err));
-		prompt_clear(&ui->typed);
-	}
+	if (err.len > 0)
+		dialog_reject(&ui->dialog, "Not recorded: %s", buf_str(&err));
 	buf_free(&err);
 }
 
-static void turn_page(struct ui *ui, struct answer_dialog *a)
+static bool turn_page(struct ui *ui, uint32_t key)
 {
+	struct answer_dialog *a = ui->dialog.state;
+
+	if (key != KEYC_TAB || !can_give_up(a))
+		return false;
 	a->page = a->page == PAGE_STEP ? PAGE_GIVE_UP : PAGE_STEP;
-	a->sheet.outcome[0] = '\0';
-	prompt_clear(&ui->typed);
-	fill(ui, a);
+	a->content->outcome[0] = '\0';
+	prompt_clear(&ui->dialog.typed);
+	describe(ui, a);
+	return true;
 }
 
-void ui_answer_key(struct ui *ui, uint32_t key)
+static bool handle_key(struct ui *ui, uint32_t key)
 {
-	struct sheet *s = &ui->answer->sheet;
-
-	if (key == KEYC_ESC || (key == KEYC_ENTER && s->state == SHEET_DONE))
-		ui_leave_sheet(ui);
-	else if (key == KEYC_TAB && can_give_up(ui->answer))
-		turn_page(ui, ui->answer);
-	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
-		return;
-	else if (key == KEYC_ENTER)
-		confirm(ui);
-	else
-		prompt_key(&ui->typed, key);
+	if (key != KEYC_ENTER || ui->dialog.shown.state != SHEET_DONE)
+		return false;
+	ui_dialog_close(ui);
+	return true;
 }
+
+static void close_dialog(struct ui *ui)
+{
+	answer_free(ui->dialog.state);
+}
+
+static const struct dialog_kind answer_dialog = {
+    .fill = fill,
+    .page_key = turn_page,
+    .key = handle_key,
+    .confirm = confirm,
+    .close = close_dialog,
+    .pasted = "Not recorded: the answer and Enter arrived together (pasted?)",
+    .clears_pasted = true,
+};

@@ -5,7 +5,6 @@
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"
-#include "ui/ui_remedies.h"
 #include "ui/ui_roll.h"
 #include "ui/ui_theme.h"
 
@@ -327,24 +326,8 @@ static void take_key(struct ui *ui, uint32_t key)
 		ui_mouse(ui, &mouse);
 		return;
 	}
-	if (ui->sheet != NULL) {
-		ui_sheet_key(ui, key);
-		return;
-	}
-	if (ui->answer != NULL) {
-		ui_answer_key(ui, key);
-		return;
-	}
-	if (ui->remedies != NULL) {
-		ui_remedies_key(ui, key);
-		return;
-	}
-	if (ui->drain != NULL) {
-		ui_drain_key(ui, key);
-		return;
-	}
-	if (ui->give_back != NULL) {
-		ui_give_back_key(ui, key);
+	if (ui->dialog.kind != NULL) {
+		ui_dialog_key(ui, key);
 		return;
 	}
 	if (ui_menu_is_open(ui)) {

@@ -1,11 +1,7 @@
 /* Controls the drain dialog. src/app/maintenance/drain.c runs the drain, and drain_dialog.c writes
  * the text. Closing the dialog does not stop the drain. */
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/clock.h"
-#include "base/mem.h"
-#include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "app/maintenance/drain.h"
 #include "app/net/ambiguity.h"
@@ -13,22 +9,11 @@
 #include "ui/ui_offer.h"
 #include "ui/ui_private.h"
 
-/* --- opening and leaving ---------------------------------------------------------------------- */
+/* --- opening ---------------------------------------------------------------------------------- */
 
 static void open_dialog(struct ui *ui)
 {
-	ui_leave_sheet(ui);
-	prompt_clear(&ui->typed);
-	ui->drain = mem_alloc(sizeof(*ui->drain));
-	ui->drain->opened_ms = clock_mono_ms();
-	drain_fill_dialog(ui->app, ui->drain);
-}
-
-void ui_drain_close(struct ui *ui)
-{
-	free(ui->drain);
-	ui->drain = NULL;
-	ui_all_stale(ui);
+	drain_fill_dialog(ui->app, &ui_dialog_open(ui, &drain_dialog)->shown);
 }
 
 /* True if the last drain should be shown again: it has started and no host is given, or it is for
@@ -109,60 +94,56 @@ void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates 
 				    typed, strlen(typed));
 }
 
-void ui_drain_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
+/* --- the open dialog -------------------------------------------------------------------------- */
+
+static void fill(struct ui *ui, struct view_context *c)
 {
-	drain_fill_dialog(ui->app, ui->drain);
-	sheet_shorten_confirmation(ui->drain, c->model, c->deployment_id);
-	ui->drain->scroll_max = sheet_draw(whole, c, ui->drain, &ui->typed);
-	ui->typed.unseen = false;
+	drain_fill_dialog(ui->app, &ui->dialog.shown);
+	sheet_shorten_confirmation(&ui->dialog.shown, c->model, c->deployment_id);
 }
 
-/* --- keys ------------------------------------------------------------------------------------- */
-
-static void confirm(struct ui *ui)
+static void confirm(struct ui *ui, const char *typed)
 {
-	struct sheet *s = ui->drain;
-	if (ui->typed.unseen && !ui->headless)
-		text_format(
-		    s->outcome, sizeof(s->outcome),
-		    "Not sent: Enter arrived together with the name (pasted?); press Enter again");
-	else if (!sheet_accepts(s, ui->typed.text)) {
-		text_format(s->outcome, sizeof(s->outcome), "Not sent: the name does not match");
-		prompt_clear(&ui->typed);
-	} else {
-		s->scroll = 0;
-		drain_start(ui->app);
+	if (!sheet_accepts(&ui->dialog.shown, typed)) {
+		dialog_reject(&ui->dialog, "Not sent: the name does not match");
+		return;
 	}
+	ui->dialog.shown.scroll = 0;
+	drain_start(ui->app);
 }
 
-static void handle_key(struct ui *ui, uint32_t key)
+static void open_return(struct ui *ui)
 {
 	struct buf err = BUF_INIT;
-	const struct drain *d = ui->app->drain;
-	if (key == 's')
-		drain_stop(ui->app);
-	else if (key == 'h' && ui->drain->keys && d->state != DRAIN_MOVING)
-		ui_drain_home(ui, d->host, &err);
-	else if (key == KEYC_ENTER || key == 'q')
-		ui_drain_close(ui);
-	if (err.len > 0)
+
+	if (!ui_drain_home(ui, ui->app->drain->host, &err))
 		app_notice(ui->app, HEALTH_UNKNOWN, "%s", buf_str(&err));
 	buf_free(&err);
 }
 
-void ui_drain_key(struct ui *ui, uint32_t key)
+static bool handle_key(struct ui *ui, uint32_t key)
 {
-	struct sheet *s = ui->drain;
-	if (key == KEYC_ESC)
-		ui_drain_close(ui);
-	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
-		return;
-	else if (s->state != SHEET_CONFIRM)
-		handle_key(ui, key);
-	else if (key == KEYC_ENTER)
-		confirm(ui);
-	else if (key == (KEYC_CTRL | 'f'))
-		ui->app->drain->declines_rewrite = !ui->app->drain->declines_rewrite;
+	const struct sheet *s = &ui->dialog.shown;
+	struct drain *d = ui->app->drain;
+
+	if (s->state == SHEET_CONFIRM && key != (KEYC_CTRL | 'f'))
+		return false;
+	if (s->state == SHEET_CONFIRM)
+		d->declines_rewrite = !d->declines_rewrite;
+	else if (key == 's')
+		drain_stop(ui->app);
+	else if (key == 'h' && s->keys && d->state != DRAIN_MOVING)
+		open_return(ui);
+	else if (key == KEYC_ENTER || key == 'q')
+		ui_dialog_close(ui);
 	else
-		prompt_key(&ui->typed, key);
+		return false;
+	return true;
 }
+
+const struct dialog_kind drain_dialog = {
+    .fill = fill,
+    .key = handle_key,
+    .confirm = confirm,
+    .pasted = "Not sent: " DIALOG_PASTED_NAME,
+};

@@ -1,10 +1,8 @@
 /* Controls the give-back dialog. src/app/lost_writes/give_back.c does the work, and
  * give_back_dialog.c writes the text. Closing the dialog does not stop a give-back. */
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/clock.h"
-#include "base/mem.h"
 #include "base/text.h"
 #include "app/lost_writes/give_back.h"
 #include "app/lost_writes/write_list.h"
@@ -14,17 +12,7 @@
 
 #define COMMAND_NOTICE_MS 60000 /* time to copy a shell command */
 
-/* --- opening and leaving --------------------------------------------------------------------- */
-
-void ui_give_back_close(struct ui *ui)
-{
-	if (!ui->give_back)
-		return;
-	free(ui->give_back);
-	ui->give_back = NULL;
-	give_back_close(ui->app);
-	ui_all_stale(ui);
-}
+/* --- opening --------------------------------------------------------------------------------- */
 
 static bool match_any(const struct write_set *s, const void *what)
 {
@@ -91,7 +79,7 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 		buf_addf(err, "%s could be in more than one deployment: select it first", name);
 		return false;
 	}
-	ui_leave_sheet(ui);
+	ui_dialog_close(ui);
 	if (s->service_command[0]) {
 		show_service_command(ui->app, s);
 		return true;
@@ -100,10 +88,7 @@ bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err)
 		buf_addstr(err, why);
 		return false;
 	}
-	prompt_clear(&ui->typed);
-	ui->give_back = mem_alloc(sizeof(*ui->give_back));
-	ui->give_back->opened_ms = clock_mono_ms();
-	give_back_fill_dialog(ui->app, ui->give_back);
+	give_back_fill_dialog(ui->app, &ui_dialog_open(ui, &give_back_dialog)->shown);
 	return true;
 }
 
@@ -119,40 +104,35 @@ void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candida
 	}
 }
 
+/* --- the open dialog ------------------------------------------------------------------------- */
+
 /* A give-back that --give-back started is freed when that command ends. Closes the dialog in that
  * case, and returns true. */
 static bool close_if_ended(struct ui *ui)
 {
 	if (ui->app->give_back)
 		return false;
-	ui_give_back_close(ui);
+	ui_dialog_close(ui);
 	return true;
 }
 
-void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
+static void fill(struct ui *ui, struct view_context *c)
 {
+	struct sheet *s = &ui->dialog.shown;
+
 	if (close_if_ended(ui))
 		return;
-	give_back_fill_dialog(ui->app, ui->give_back);
-	give_back_add_keys(ui->app->give_back, ui->give_back);
-	sheet_shorten_confirmation(ui->give_back, c->model, c->deployment_id);
-	ui->give_back->scroll_max = sheet_draw(whole, c, ui->give_back, &ui->typed);
-	ui->typed.unseen = false;
+	give_back_fill_dialog(ui->app, s);
+	give_back_add_keys(ui->app->give_back, s);
+	sheet_shorten_confirmation(s, c->model, c->deployment_id);
 }
 
-/* --- keys ------------------------------------------------------------------------------------ */
-
-static void confirm(struct ui *ui)
+static void confirm(struct ui *ui, const char *typed)
 {
-	struct sheet *s = ui->give_back;
+	struct sheet *s = &ui->dialog.shown;
 
-	if (ui->typed.unseen && !ui->headless) {
-		text_format(
-		    s->outcome, sizeof(s->outcome),
-		    "Not sent: Enter arrived together with the name (pasted?); press Enter again");
-	} else if (!sheet_accepts(s, ui->typed.text)) {
-		text_format(s->outcome, sizeof(s->outcome), "Not sent: the name does not match");
-		prompt_clear(&ui->typed);
+	if (!sheet_accepts(s, typed)) {
+		dialog_reject(&ui->dialog, "Not sent: the name does not match");
 	} else if (!give_back_start(ui->app)) {
 		text_format(s->outcome, sizeof(s->outcome), "Not sent: %s",
 			    buf_str(&ui->app->give_back->outcome));
@@ -167,39 +147,48 @@ static void choose_next_mode(struct ui *ui)
 	const struct give_back *g = ui->app->give_back;
 
 	give_back_choose(ui->app, (enum give_mode)((g->mode + 1) % GIVE_MODES));
-	prompt_clear(&ui->typed); /* the confirmation was for another mode */
+	prompt_clear(&ui->dialog.typed); /* the confirmation was for another mode */
 }
 
-static void handle_key(struct ui *ui, uint32_t key)
+static bool turn_page(struct ui *ui, uint32_t key)
 {
-	const struct give_back *g = ui->app->give_back;
+	if (close_if_ended(ui))
+		return true;
+	if ((key != KEYC_LEFT && key != KEYC_RIGHT) || ui->dialog.typed.len > 0)
+		return false;
+	give_back_turn_page(ui->app, key == KEYC_RIGHT ? 1 : -1);
+	return true;
+}
 
-	if (key == 's')
+static bool handle_key(struct ui *ui, uint32_t key)
+{
+	bool asks = ui->dialog.shown.state == SHEET_CONFIRM;
+
+	if (asks && key != KEYC_TAB)
+		return false;
+	if (asks)
+		choose_next_mode(ui);
+	else if (key == 's')
 		give_back_stop(ui->app);
-	else if (key == 'c' && g->stage == GIVE_STOPPED)
+	else if (key == 'c' && ui->app->give_back->stage == GIVE_STOPPED)
 		give_back_start(ui->app);
 	else if (key == KEYC_ENTER || key == 'q')
-		ui_give_back_close(ui);
-}
-
-void ui_give_back_key(struct ui *ui, uint32_t key)
-{
-	struct sheet *s = ui->give_back;
-
-	if (close_if_ended(ui))
-		return;
-	if (key == KEYC_ESC)
-		ui_give_back_close(ui);
-	else if ((key == KEYC_LEFT || key == KEYC_RIGHT) && ui->typed.text[0] == '\0')
-		give_back_turn_page(ui->app, key == KEYC_RIGHT ? 1 : -1);
-	else if (ui_sheet_scroll(s, key) || ui_sheet_is_deaf(ui, s))
-		return;
-	else if (s->state != SHEET_CONFIRM)
-		handle_key(ui, key);
-	else if (key == KEYC_TAB)
-		choose_next_mode(ui);
-	else if (key == KEYC_ENTER)
-		confirm(ui);
+		ui_dialog_close(ui);
 	else
-		prompt_key(&ui->typed, key);
+		return false;
+	return true;
 }
+
+static void close_dialog(struct ui *ui)
+{
+	give_back_close(ui->app);
+}
+
+const struct dialog_kind give_back_dialog = {
+    .fill = fill,
+    .page_key = turn_page,
+    .key = handle_key,
+    .confirm = confirm,
+    .close = close_dialog,
+    .pasted = "Not sent: " DIALOG_PASTED_NAME,
+};

@@ -9,7 +9,6 @@
 #include "ui/key_priority.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
-#include "ui/ui_remedies.h"
 #include "app/hangup.h"
 #include "app/suspend.h"
 #include "ui/ui_theme.h"
@@ -203,7 +202,8 @@ void ui_close(struct ui *ui)
 		stop_watchers(ui);
 		crash_restores_terminal(false);
 	}
-	ui_give_back_close(ui);
+	if (ui->dialog.action == NULL) /* the app reports and frees an open action itself */
+		ui_dialog_close(ui);
 	screen_close(ui->screen);
 	ui_past_close(ui);
 	ui_replay_close(ui);
@@ -211,11 +211,8 @@ void ui_close(struct ui *ui)
 	ui_theme_close(ui);
 	attention_done(&ui->attention);
 	ui_replies_free(ui);
-	ui_remedies_close(ui);
 	ui_screens_close(ui);
 	line_done(&ui->line);
-	free(ui->drain);
-	ui_answer_free(ui->answer);
 	model_free(ui->frozen_model);
 	free(ui);
 }
@@ -224,7 +221,8 @@ void ui_close(struct ui *ui)
 static void await_replies(struct ui *ui)
 {
 	int64_t deadline_ms = clock_mono_ms() + ui->app->options->timeout_ms;
-	while (ui->sheet != NULL && ui->sheet->stage == ACTION_SENT && clock_mono_ms() < deadline_ms)
+	while (ui->dialog.action != NULL && ui->dialog.action->stage == ACTION_SENT &&
+	       clock_mono_ms() < deadline_ms)
 		ev_run(ui->app->loop, EVRUN_ONCE);
 }
 
@@ -266,6 +264,7 @@ bool ui_dump_failover_dialog(struct ui *ui, struct buf *out, struct buf *err)
 {
 	struct selection selected;
 	struct action_context on;
+	struct action *a;
 	bool ok;
 
 	/* There is a selection only after the first frame. */
@@ -276,10 +275,11 @@ bool ui_dump_failover_dialog(struct ui *ui, struct buf *out, struct buf *err)
 	on = (struct action_context){.deployment_id = selected.deployment_id,
 				     .group_id = selected.group_id,
 				     .node_id = selected.node_id};
-	ui->sheet = action_open(&action_failover, &on, ui->app->model, NULL, app_now_ms(ui->app));
+	a = action_open(&action_failover, &on, ui->app->model, NULL, app_now_ms(ui->app));
+	ui_show_action(ui, a);
 	ok = ui_dump(ui, out, err);
-	action_free(ui->sheet);
-	ui->sheet = NULL;
+	ui_dialog_close(ui);
+	action_free(a);
 	return ok;
 }
 
@@ -289,5 +289,5 @@ const struct screen_ops ui_screen_ops = { .open = ui_open,
 					  .frame = ui_frame,
 					  .tick = ui_tick,
 					  .look_for_keys = put_keys_first,
-					  .leave_sheet = ui_leave_sheet,
-					  .sheet_changed = ui_sheet_changed };
+					  .close_dialog = ui_dialog_close,
+					  .action_changed = ui_action_changed };

@@ -324,7 +324,7 @@ static bool run_failover(struct ui *ui, const char *argument, struct buf *err)
 	if (n->deployment_id != ui->deployment_id)
 		ui_show_deployment(ui, n->deployment_id);
 	ui->passed_over_id = 0;
-	ui_open_sheet(ui, &action_failover,
+	ui_open_dialog(ui, &action_failover,
 		      &(struct action_context){ .deployment_id = n->deployment_id, .group_id = g->id, .node_id = n->id }, false);
 	return true;
 }

@@ -85,8 +85,9 @@ void ui_load_select_master(struct ui *ui, const struct judged *judged)
 		load->is_chosen = true;
 	}
 	/* Do not switch masters while a menu or dialog refers to the shown master. */
-	if (!load->is_chosen && !ui->menu && !ui->sheet && !ui->frozen && !ui->past && judged &&
-	    judged->deployment_id == c.deployment_id && load_explains(judged->verdict.lead.kind))
+	if (!load->is_chosen && !ui->menu && !ui->dialog.action && !ui->frozen && !ui->past &&
+	    judged && judged->deployment_id == c.deployment_id &&
+	    load_explains(judged->verdict.lead.kind))
 		load->group_id = judged->verdict.lead.group_id;
 	list_select_id(&masters->list, load->group_id);
 	load->marked_id = masters->list.selected_id;

@@ -86,7 +86,7 @@ bool ui_add_replica(struct ui *ui, const char *argument, struct buf *err)
 	if (member && !on.newcomer.is_never_promoted && ui_open_attachment(ui, member->id))
 		return true;
 	choose_master(ui, &on);
-	ui_open_sheet(ui, &action_add_replica, &on, false);
+	ui_open_dialog(ui, &action_add_replica, &on, false);
 	return true;
 }
 
@@ -114,9 +114,9 @@ bool ui_add_node(struct ui *ui, const char *argument, struct buf *err)
 					    .node_id = n ? n->id : 0};
 
 	if (n && action_applies(&action_meet, &lost, m, app_now_ms(ui->app)))
-		ui_open_sheet(ui, &action_meet, &lost, false);
+		ui_open_dialog(ui, &action_meet, &lost, false);
 	else
-		ui_open_sheet(ui, &action_add_node, &on, false);
+		ui_open_dialog(ui, &action_add_node, &on, false);
 	return true;
 }
 
@@ -170,6 +170,6 @@ bool ui_accept_replicas(struct ui *ui, const char *argument, struct buf *err)
 	}
 	on.group_id = g->id;
 	on.node_id = 0;
-	ui_open_sheet(ui, &action_accept_replicas, &on, false);
+	ui_open_dialog(ui, &action_accept_replicas, &on, false);
 	return true;
 }

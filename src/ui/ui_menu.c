@@ -297,7 +297,7 @@ static void open_selected(struct ui *ui)
 		return;
 	ui_menu_close(ui);
 	if (kind != NULL)
-		ui_open_sheet(ui, kind, &on, false);
+		ui_open_dialog(ui, kind, &on, false);
 	else if (!app_demo_run(ui->app, demo_port, name))
 		open_other(ui, name, &on);
 }

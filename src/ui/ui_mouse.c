@@ -112,7 +112,7 @@ static void wheel_as_key(struct ui *ui, const struct mouse *mouse)
 void ui_mouse(struct ui *ui, const struct mouse *mouse)
 {
 	struct hot at = screen_hot_at(ui->screen, mouse->y, mouse->x);
-	if (ui->sheet != NULL || ui->drain != NULL || ui->give_back != NULL || ui->answer != NULL || ui->remedies != NULL || ui->prompting || ui->lining)
+	if (ui->dialog.kind != NULL || ui->prompting || ui->lining)
 		return;
 	if (mouse->kind == MOUSE_CLICK && at.kind == HOT_KEY)
 		ui_key(ui, (uint32_t)at.id);

@@ -33,10 +33,10 @@ struct offer {
 static void open_dialog(struct ui *ui, const struct action_kind *kind,
 			const struct action_context *on, const char *value, bool at_once)
 {
-	ui_open_sheet(ui, kind, on, at_once);
-	if (value[0] != '\0' && ui->sheet &&
-	    action_set_value(ui->sheet, ui->app->model, value, app_now_ms(ui->app)))
-		app_action_ask(ui->app, ui->sheet);
+	ui_open_dialog(ui, kind, on, at_once);
+	if (value[0] != '\0' && ui->dialog.action &&
+	    action_set_value(ui->dialog.action, ui->app->model, value, app_now_ms(ui->app)))
+		app_action_ask(ui->app, ui->dialog.action);
 }
 
 /* The dialog must not send the operator to look for another selection. */
@@ -70,8 +70,8 @@ void ui_offer(struct ui *ui, const struct action_kind *kind, const struct action
 		return;
 	}
 	open_dialog(ui, kind, on, value, false);
-	if (ui->sheet && offer->fits.has_tried_servers)
-		explain_no_fit(ui->sheet, &offer->fits);
+	if (ui->dialog.action && offer->fits.has_tried_servers)
+		explain_no_fit(ui->dialog.action, &offer->fits);
 	offer_free(offer);
 }
 

@@ -11,6 +11,7 @@
 #include "tui/screen.h"
 #include "ui/attention.h"
 #include "ui/ui.h"
+#include "ui/ui_dialog.h"
 #include "ui/ui_help.h"
 #include "ui/ui_line.h"
 #include "ui/ui_load.h"
@@ -88,14 +89,9 @@ struct ui {
 	bool lining;              /* the `:` line is open */
 	struct line line;
 	struct action_menu *menu; /* NULL: closed */
-	struct action *sheet;     /* open, or NULL; owned by the app */
-	uint32_t passed_over_id;  /* the group that was selected when line 2 led sheet or menu to another one; 0: none */
+	struct dialog dialog;
+	uint32_t passed_over_id;  /* the group that was selected when line 2 led dialog or menu to another one; 0: none */
 	uint32_t dead_selection_id; /* the selected server that is down, if passed_over_id is the dialog's own group */
-	struct sheet *drain;      /* that of a host that is emptied; NULL: closed */
-	struct answer_dialog *answer; /* NULL: closed */
-	struct remedy_dialog *remedies; /* NULL: closed */
-	struct sheet *give_back;  /* that of kept writes; NULL: closed */
-	struct prompt typed;
 	struct password_dialog password;
 	bool frozen;
 	int64_t frozen_at_ms;
@@ -161,6 +157,7 @@ void ui_refresh_view(struct ui *ui, struct view *v, const struct view_context *c
 void ui_drop_rows_of_another(struct ui *ui, struct view *v, const struct view_context *c);
 void ui_freeze(struct ui *ui);
 void ui_unfreeze(struct ui *ui);
+bool ui_has_dialog(const struct ui *ui); /* or the menu of actions */
 
 void ui_draw(struct ui *ui); /* within a frame */
 void ui_send_frame(struct ui *ui);
@@ -211,7 +208,7 @@ void ui_go_back(struct ui *ui);
 size_t ui_screen_below(const struct ui *ui);
 
 /* --- ui_command.c --- */
-/* One key, wherever it goes: sheet, prompt, help, view or program. */
+/* One key, wherever it goes: dialog, prompt, help, view or program. */
 void ui_key(struct ui *ui, uint32_t key);
 /* The focused view's, or the program's. */
 void ui_command(struct ui *ui, enum command cmd);
@@ -237,14 +234,12 @@ void ui_check_quorum(struct ui *ui);
 void ui_aim_note(struct ui *ui);
 /* Returns the verdict for which line 2 named that key a moment ago, or NULL. A reader acts on it after the line has changed. */
 const struct verdict *ui_aim_lately(const struct ui *ui, uint32_t deployment_id, enum headline_key key);
-/* Adds a line to a copy of the open sheet, if that is a failover of another set or to another server than the operator has selected. */
+/* Adds a line to a copy of the open dialog, if that is a failover of another set or to another server than the operator has selected. */
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet);
 
-/* --- ui_sheet.c --- */
-bool ui_has_dialog(const struct ui *ui); /* or the menu of actions */
-void ui_leave_sheet(struct ui *ui); /* an action goes on without it; none is open: nothing */
+/* --- ui_action.c --- */
 /* The command is another one: a name that was typed before is not meant for it. */
-void ui_sheet_changed(struct ui *ui, const struct action *a);
+void ui_action_changed(struct ui *ui, const struct action *a);
 struct selection ui_selected(struct ui *ui);
 /* False if the cursor only rests where a list of servers has put it. */
 bool ui_is_selected_by_hand(struct ui *ui);
@@ -258,12 +253,10 @@ void ui_open_on_worst(struct ui *ui);
 /* The key of a failover, which follows line 2. */
 void ui_open_failover(struct ui *ui);
 /* at_once: what asks for no confirmation is sent with it. */
-void ui_open_sheet(struct ui *ui, const struct action_kind *kind, const struct action_context *on,
-		   bool at_once);
-void ui_sheet_key(struct ui *ui, uint32_t key);
-/* For other sheets: keys on their way when it opened are not for it; and those that scroll its lines. */
-bool ui_sheet_is_deaf(const struct ui *ui, const struct sheet *sheet);
-bool ui_sheet_scroll(struct sheet *sheet, uint32_t key);
+void ui_open_dialog(struct ui *ui, const struct action_kind *kind, const struct action_context *on,
+		    bool at_once);
+/* Shows an action that is already open. */
+void ui_show_action(struct ui *ui, struct action *a);
 
 /* --- report_command.c --- */
 /* The incident report of the deployment shown. path: a file or a folder; NULL: a name of its own in
@@ -293,9 +286,7 @@ void ui_ack_key(struct ui *ui, enum command cmd);
 bool ui_drain_open(struct ui *ui, const char *host, struct buf *err);
 bool ui_drain_home(struct ui *ui, const char *host, struct buf *err);
 void ui_drain_complete(struct ui *ui, const char *typed, struct line_candidates *out);
-void ui_drain_draw(struct ui *ui, const struct view_context *c, const struct pane *whole);
-void ui_drain_key(struct ui *ui, uint32_t key);
-void ui_drain_close(struct ui *ui);
+extern const struct dialog_kind drain_dialog;
 
 /* --- ui_answer.c: the operator's answers for the recovery plan --- */
 
@@ -306,17 +297,12 @@ void ui_answer_step(struct ui *ui, const struct plan_step *step);
 /* Asks the operator to copy the file that the action of a backup step has saved. */
 void ui_answer_backup(struct ui *ui, const struct action_context *on);
 void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates *out);
-void ui_answer_draw(struct ui *ui, const struct view_context *c, const struct pane *whole);
-void ui_answer_key(struct ui *ui, uint32_t key);
-void ui_answer_free(struct answer_dialog *a); /* accepts NULL */
 
 /* --- ui_give_back.c: writes of an old master go to the new one --- */
 /* name: of the set; "": of the selected one, else the first that there is. False with the reason in err. */
 bool ui_give_back_open(struct ui *ui, const char *name, struct buf *err);
 void ui_give_back_complete(struct ui *ui, const char *typed, struct line_candidates *out);
-void ui_give_back_draw(struct ui *ui, const struct view_context *c, const struct pane *whole);
-void ui_give_back_key(struct ui *ui, uint32_t key);
-void ui_give_back_close(struct ui *ui);
+extern const struct dialog_kind give_back_dialog;
 
 /* --- ui_line_commands.c --- */
 void ui_line_run(struct ui *ui, const char *text);

@@ -16,13 +16,15 @@
 #include "ui/ui_private.h"
 
 struct remedy_dialog {
-	struct sheet sheet;
+	struct sheet *content;
 	char what[SENTENCE_BYTES], why[SENTENCE_BYTES];
 	char keys[128];
 	struct remedy_choice choices[REMEDIES_SHOWN_MAX];
 	size_t count, selected;
 	struct buf shown; /* the command as it was last drawn, if it may be copied */
 };
+
+static const struct dialog_kind remedy_dialog;
 
 static bool opens_something(const struct remedy *r)
 {
@@ -125,18 +127,18 @@ static void add_command(const struct ui *ui, struct remedy_dialog *d, const stru
 
 	/* Half a command must never reach a shell. */
 	if (d->shown.len >= SENTENCE_BYTES)
-		add_line(&d->sheet, can_copy ? HEALTH_OK : HEALTH_WARNING, "  run",
+		add_line(d->content, can_copy ? HEALTH_OK : HEALTH_WARNING, "  run",
 			 can_copy ? "the command is too long to show, but you can copy it"
 				  : "no command: it is too long for this many servers",
 			 can_copy ? LOOK_PLAIN : LOOK_FACT);
 	else if (d->shown.len > 0)
-		add_line(&d->sheet, HEALTH_OK, "  run", buf_str(&d->shown), LOOK_COMMAND);
+		add_line(d->content, HEALTH_OK, "  run", buf_str(&d->shown), LOOK_COMMAND);
 	text_format(text, sizeof(text),
 		    "redoubt does not know how %s would reach the servers from here", cli_name());
 	if (!is_complete && r->kind == REMEDY_IS_COMMAND)
-		add_line(&d->sheet, HEALTH_WARNING, "  incomplete", text, LOOK_FACT);
+		add_line(d->content, HEALTH_WARNING, "  incomplete", text, LOOK_FACT);
 	if (r->risk)
-		add_line(&d->sheet, HEALTH_OK, "  risk", r->risk, LOOK_PLAIN);
+		add_line(d->content, HEALTH_OK, "  risk", r->risk, LOOK_PLAIN);
 	if (!is_complete || !can_copy)
 		buf_reset(&d->shown);
 }
@@ -171,26 +173,26 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 	struct remedy_servers servers;
 
 	if (!remedy_servers_of(ui->app->model, choice, &servers)) {
-		add_line(&d->sheet, HEALTH_OK, "", "this no longer applies", LOOK_PLAIN);
+		add_line(d->content, HEALTH_OK, "", "this no longer applies", LOOK_PLAIN);
 		return;
 	}
 	if (r->needs_newcomer)
-		add_line(&d->sheet, HEALTH_OK, "  copy",
+		add_line(d->content, HEALTH_OK, "  copy",
 			 node_short_name(ui->app->model,
 					 model_node(ui->app->model, choice->about.other_id)),
 			 LOOK_PLAIN);
 	if (r->is_at_client)
-		add_client(ui->app->model, &choice->client, servers.nodes[0], &d->sheet);
+		add_client(ui->app->model, &choice->client, servers.nodes[0], d->content);
 	else
-		add_servers(ui->app->model, r, &servers, &d->sheet);
+		add_servers(ui->app->model, r, &servers, d->content);
 	if (r->changes)
-		add_line(&d->sheet, HEALTH_OK, "  changes", r->changes, LOOK_PLAIN);
-	add_omitted(choice, &servers, &d->sheet);
+		add_line(d->content, HEALTH_OK, "  changes", r->changes, LOOK_PLAIN);
+	add_omitted(choice, &servers, d->content);
 	if (r->moves_slots || servers.source)
-		warn_of_functions(ui->app->model, choice, &d->sheet);
+		warn_of_functions(ui->app->model, choice, d->content);
 	if (r->command)
 		add_command(ui, d, r);
-	add_rewrite_caveats(ui->app->model, r, &servers, &d->sheet);
+	add_rewrite_caveats(ui->app->model, r, &servers, d->content);
 }
 
 /* Names what Tab leads to, so that the operator knows it before pressing the key. */
@@ -219,16 +221,16 @@ static void describe_keys(const struct ui *ui, struct remedy_dialog *d)
 		text_append(d->keys, sizeof(d->keys), "%s%s copies the command", gap,
 			    keymap_hint(&ui->app->options->config.keys, CMD_COPY, key));
 	describe_tab(ui->app->model, d);
-	d->sheet.keys = d->keys[0] ? d->keys : NULL;
+	d->content->keys = d->keys[0] ? d->keys : NULL;
 }
 
-static void fill(const struct ui *ui, struct remedy_dialog *d)
+static void describe(const struct ui *ui, struct remedy_dialog *d)
 {
 	static const char *const kinds[] = {[REMEDY_IS_ACTION] = "dialog",
 					    [REMEDY_IS_TYPED] = "open",
 					    [REMEDY_IS_COMMAND] = "command",
 					    [REMEDY_IS_CHECK] = "on a host"};
-	struct sheet *s = &d->sheet;
+	struct sheet *s = d->content;
 	char label[sizeof(s->lines[0].label)];
 
 	s->line_count = 0;
@@ -251,10 +253,10 @@ static void fill(const struct ui *ui, struct remedy_dialog *d)
 	describe_keys(ui, d);
 }
 
-void ui_remedies_draw(struct ui *ui, const struct view_context *c, const struct pane *whole)
+static void fill(struct ui *ui, struct view_context *c)
 {
-	fill(ui, ui->remedies);
-	ui->remedies->sheet.scroll_max = sheet_draw(whole, c, &ui->remedies->sheet, NULL);
+	(void)c;
+	describe(ui, ui->dialog.state);
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */
@@ -273,10 +275,10 @@ static void open_action(struct ui *ui, const struct remedy_choice *choice, const
 	if (r->needs_newcomer)
 		on.newcomer.addr = *node_dial(model_node(ui->app->model, choice->about.other_id));
 	ui->passed_over_id = 0;
-	ui_open_sheet(ui, kind, &on, false);
-	if (r->value && ui->sheet &&
-	    action_set_value(ui->sheet, ui->app->model, r->value, app_now_ms(ui->app)))
-		app_action_ask(ui->app, ui->sheet);
+	ui_open_dialog(ui, kind, &on, false);
+	if (r->value && ui->dialog.action &&
+	    action_set_value(ui->dialog.action, ui->app->model, r->value, app_now_ms(ui->app)))
+		app_action_ask(ui->app, ui->dialog.action);
 }
 
 static void open_typed(struct ui *ui, const char *line)
@@ -298,7 +300,7 @@ static void open_choice(struct ui *ui, struct remedy_choice choice)
 
 	if (!opens_something(r) || !remedy_servers_of(ui->app->model, &choice, &servers))
 		return;
-	ui_leave_sheet(ui);
+	ui_dialog_close(ui);
 	if (r->kind == REMEDY_IS_ACTION)
 		open_action(ui, &choice, servers.nodes[0]);
 	else
@@ -342,47 +344,45 @@ bool ui_remedies_open(struct ui *ui, const char *what, const char *why,
 		free(d);
 		return false;
 	}
-	ui_leave_sheet(ui);
-	ui->remedies = d;
-	text_format(d->sheet.title, sizeof(d->sheet.title), "What to do");
+	ui_dialog_open(ui, &remedy_dialog)->state = d;
+	d->content = &ui->dialog.shown;
+	text_format(d->content->title, sizeof(d->content->title), "What to do");
 	text_format(d->what, sizeof(d->what), "%s", what);
 	text_format(d->why, sizeof(d->why), "%s", why);
-	d->sheet.state = SHEET_DONE;
-	d->sheet.own_words = true;
-	fill(ui, d);
+	d->content->state = SHEET_DONE;
+	d->content->own_words = true;
+	describe(ui, d);
 	if (d->count == 1 && remedy_row(d->choices[0].id)->kind == REMEDY_IS_ACTION)
 		open_choice(ui, d->choices[0]);
 	return true;
 }
 
-void ui_remedies_close(struct ui *ui)
+static void close_dialog(struct ui *ui)
 {
-	if (!ui->remedies)
-		return;
-	buf_free(&ui->remedies->shown);
-	free(ui->remedies);
-	ui->remedies = NULL;
-	ui_all_stale(ui);
+	struct remedy_dialog *d = ui->dialog.state;
+
+	buf_free(&d->shown);
+	free(d);
 }
 
 /* --- keys ------------------------------------------------------------------------------------- */
 
 static void report(struct remedy_dialog *d, enum sheet_state state, const char *text)
 {
-	d->sheet.state = state;
-	text_format(d->sheet.outcome, sizeof(d->sheet.outcome), "%s", text);
+	d->content->state = state;
+	text_format(d->content->outcome, sizeof(d->content->outcome), "%s", text);
 }
 
 static void choose(struct ui *ui, size_t index)
 {
-	struct remedy_dialog *d = ui->remedies;
+	struct remedy_dialog *d = ui->dialog.state;
 
 	if (index >= d->count)
 		return;
 	d->selected = index;
-	d->sheet.scroll = 0;
+	d->content->scroll = 0;
 	report(d, SHEET_DONE, "");
-	fill(ui, d);
+	describe(ui, d);
 }
 
 static void change_scope(struct ui *ui, struct remedy_dialog *d)
@@ -406,13 +406,13 @@ static void copy(struct ui *ui, struct remedy_dialog *d)
 		       "this terminal has no clipboard (OSC 52): type the command as one line");
 }
 
-void ui_remedies_key(struct ui *ui, uint32_t key)
+static bool handle_key(struct ui *ui, uint32_t key)
 {
-	struct remedy_dialog *d = ui->remedies;
+	struct remedy_dialog *d = ui->dialog.state;
 	enum command cmd = keymap_command(&ui->app->options->config.keys, key, ui->replay != NULL);
 
-	if (key == KEYC_ESC || cmd == CMD_QUIT)
-		ui_remedies_close(ui);
+	if (cmd == CMD_QUIT)
+		ui_dialog_close(ui);
 	else if (key >= '1' && key <= '9')
 		choose(ui, key - '1');
 	else if (d->count > 1 && (cmd == CMD_UP || cmd == CMD_DOWN))
@@ -423,6 +423,13 @@ void ui_remedies_key(struct ui *ui, uint32_t key)
 		open_choice(ui, d->choices[d->selected]);
 	else if (cmd == CMD_COPY)
 		copy(ui, d);
-	else if (key != (KEYC_CTRL | 'o'))
-		ui_sheet_scroll(&d->sheet, key);
+	else
+		return key == (KEYC_CTRL | 'o'); /* this dialog has no details to show */
+	return true;
 }
+
+static const struct dialog_kind remedy_dialog = {
+    .fill = fill,
+    .key = handle_key,
+    .close = close_dialog,
+};

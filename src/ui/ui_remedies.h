@@ -6,10 +6,7 @@
 
 #define REMEDIES_SHOWN_MAX 9
 
-struct pane;
-struct remedy_dialog;
 struct ui;
-struct view_context;
 
 /*
  * Lists those of the choices that apply now, below `what` and `why`, which may be "". A single action
@@ -17,8 +14,5 @@ struct view_context;
  */
 bool ui_remedies_open(struct ui *ui, const char *what, const char *why,
 		      const struct remedy_choice *choices, size_t count);
-void ui_remedies_draw(struct ui *ui, const struct view_context *c, const struct pane *whole);
-void ui_remedies_key(struct ui *ui, uint32_t key);
-void ui_remedies_close(struct ui *ui);
 
 #endif

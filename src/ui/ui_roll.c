@@ -189,12 +189,14 @@ static struct action_context context_of(const struct node *n)
 /* Opens the switchover dialog, unless the switchover would lose writes. */
 static void open_switchover(struct ui *ui, const struct action_context *on)
 {
-	ui_open_sheet(ui, &action_failover, on, false);
-	if (!ui->sheet || ui->sheet->stage != ACTION_NONE || !ui->sheet->loses_writes)
+	ui_open_dialog(ui, &action_failover, on, false);
+	const struct action *a = ui->dialog.action;
+
+	if (!a || a->stage != ACTION_NONE || !a->loses_writes)
 		return;
 	app_notice(ui->app, HEALTH_WARNING, "no switchover is possible without data loss%s%s",
-		   ui->sheet->instead[0] ? ": " : "", ui->sheet->instead);
-	ui_leave_sheet(ui);
+		   a->instead[0] ? ": " : "", a->instead);
+	ui_dialog_close(ui);
 }
 
 /* Recomputes the plan, because the drawn frame may be a second old. */
@@ -217,7 +219,7 @@ static void take_next_step(struct ui *ui, const struct deployment *d)
 	else if (action == ROLL_SWITCHOVER)
 		open_switchover(ui, &on);
 	else if (action == ROLL_REWRITE_CONFIG)
-		ui_open_sheet(ui, &action_rewrite, &on, false);
+		ui_open_dialog(ui, &action_rewrite, &on, false);
 	else
 		app_notice(ui->app, HEALTH_UNKNOWN,
 			   "redoubt restarts nothing: type the command yourself");
@@ -268,7 +270,7 @@ static void write_settings(struct ui *ui)
 		return;
 	}
 	on = context_of(n);
-	ui_open_sheet(ui, &action_rewrite, &on, false);
+	ui_open_dialog(ui, &action_rewrite, &on, false);
 }
 
 static void notify_plan_stays(struct ui *ui, const struct deployment *d)

@@ -29,7 +29,7 @@ static void open_dialog(struct ui *ui, const struct advice_query *q)
 
 	ui->passed_over_id = 0;
 	if (kind)
-		ui_open_sheet(ui, kind, &on, false);
+		ui_open_dialog(ui, kind, &on, false);
 	else if (strcmp(q->action, ADVICE_GIVE_BACK) == 0)
 		ui_give_back_open(ui, "", &err);
 	else if (strcmp(q->action, ADVICE_DRAIN) == 0 && n)
@@ -225,7 +225,7 @@ static bool open_direct_rescue(struct ui *ui, uint32_t group_id)
 		return false;
 	const struct action_context on = step_context(&step);
 
-	ui_open_sheet(ui, &action_repoint, &on, false);
+	ui_open_dialog(ui, &action_repoint, &on, false);
 	return true;
 }
 
@@ -280,7 +280,7 @@ static bool open_stale_promotion(struct ui *ui, uint32_t group_id, const struct 
 	    .node_id = n->id,
 	    .step = {.intent = INTENT_DETACH, .kind = PLAN_PROMOTE, .node_id = n->id}};
 
-	ui_open_sheet(ui, &action_repoint, &on, false);
+	ui_open_dialog(ui, &action_repoint, &on, false);
 	return true;
 }
 

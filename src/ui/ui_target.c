@@ -277,11 +277,11 @@ static void tell_of_dead_selection(const struct ui *ui, struct sheet_summary *s)
 void ui_aim_tell(const struct ui *ui, struct sheet *sheet)
 {
 	const struct group *selected = model_group(ui->app->model, ui->passed_over_id);
-	const struct group *g = model_group(ui->app->model, ui->sheet->on.group_id);
+	const struct group *g = model_group(ui->app->model, ui->dialog.action->on.group_id);
 	struct sheet_line *first = &sheet->lines[0];
 
-	if (!selected || !g || ui->sheet->kind != &action_failover ||
-	    ui->sheet->stage != ACTION_NONE || sheet->line_count == SHEET_LINES_MAX)
+	if (!selected || !g || ui->dialog.action->kind != &action_failover ||
+	    ui->dialog.action->stage != ACTION_NONE || sheet->line_count == SHEET_LINES_MAX)
 		return;
 	if (selected == g) {
 		tell_of_dead_selection(ui, &sheet->summary);

@@ -106,7 +106,7 @@ static void open_sheet(struct drawing *d, const struct golden_case *c)
 			       app_now_ms(app));
 	if (c->sheet == SHEET_AT_ONCE)
 		action_choose(d->sheet, app->model, 1, app_now_ms(app));
-	app->ui->sheet = d->sheet;
+	ui_show_action(app->ui, d->sheet);
 }
 
 static bool draw(struct drawing *d, const struct golden_case *c, struct buf *err)

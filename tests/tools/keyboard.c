@@ -66,26 +66,33 @@ static json_t *describe_servers(const struct model *m)
 	return servers;
 }
 
+/* Returns "" unless a dialog is open that sends commands. */
+static const char *dialog_name(const struct dialog *d)
+{
+	if (d->action)
+		return d->action->kind->name;
+	if (d->kind == &drain_dialog)
+		return "drain";
+	return d->kind == &give_back_dialog ? "give-back" : "";
+}
+
 static void print_state(struct ui *ui)
 {
 	static const char *const states[] = {
 	    [SHEET_VALUE] = "value",  [SHEET_CONFIRM] = "confirm", [SHEET_BLOCKED] = "blocked",
 	    [SHEET_SENT] = "running", [SHEET_DONE] = "over",       [SHEET_FAILED] = "over",
 	    [SHEET_UNKNOWN] = "over", [SHEET_ASKS] = "querying"};
-	const struct sheet *s = ui->drain ? ui->drain : ui->give_back;
-	const char *name = ui->drain ? "drain" : "give-back";
+	const char *name = dialog_name(&ui->dialog);
+	const struct sheet *s = name[0] ? dialog_content(&ui->dialog) : NULL;
+	const struct action *a = ui->dialog.action;
 	struct buf screen = BUF_INIT;
 
-	if (ui->sheet) {
-		s = &ui->sheet->sheet;
-		name = ui->sheet->kind->name;
-	}
 	screen_dump(ui->screen, &screen, false);
-	print_json(json_pack("{ss ss ss ss ss sb so}", "dialog", s ? name : "", "state",
+	print_json(json_pack("{ss ss ss ss ss sb so}", "dialog", name, "state",
 			     s ? states[s->state] : "", "confirm", s ? s->confirm : "", "prompted",
 			     s ? sheet_confirmation(s) : "", "screen", buf_str(&screen),
-			     "checks_acl", ui->sheet && ui->sheet->may.state == MAY_ASKED,
-			     "servers", describe_servers(ui->app->model)));
+			     "checks_acl", a && a->may.state == MAY_ASKED, "servers",
+			     describe_servers(ui->app->model)));
 	buf_free(&screen);
 }
 

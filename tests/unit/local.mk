@@ -252,6 +252,7 @@ UNIT_TESTS += \
 	tests/unit/tui/test_theme_colours \
 	tests/unit/ui/test_attention \
 	tests/unit/ui/test_key_priority \
+	tests/unit/ui/test_ui_dialog \
 	tests/unit/ui/test_ui_line \
 	tests/unit/views/agreement/test_agreement_view \
 	tests/unit/views/dashboard/test_dashboard \

@@ -158,7 +158,7 @@ static void permission_answered(uint32_t action_id, enum answer answer, enum ser
 	if (!action_fall_back(slot->action, app->model, clock_mono_ms()))
 		action_brief_again(slot->action, app->model, clock_mono_ms());
 	else if (app->ui != NULL)
-		app->screen->sheet_changed(app->ui, slot->action);
+		app->screen->action_changed(app->ui, slot->action);
 	if (!slot->action->may.is_deferred)
 		app_action_ask(app, slot->action); /* the next question */
 	app_redraw(app);
@@ -512,7 +512,7 @@ static void watch_dialog(struct app *app, struct action *a)
 	int64_t changed_ms = a->shown.changed_ms;
 	action_watch(a, app->model, clock_mono_ms());
 	if ((a->id != id || a->shown.changed_ms != changed_ms) && app->ui != NULL)
-		app->screen->sheet_changed(app->ui, a);
+		app->screen->action_changed(app->ui, a);
 	if (a->id != id || (a->may.is_deferred && node_is_connected(model_node(app->model, a->old_master_id))))
 		app_action_ask(app, a);
 }
@@ -774,7 +774,7 @@ bool app_actions_hold(struct app *app)
 	app->leave_asked_ms = now_ms;
 	/* A sheet may stand over the line for notices. */
 	if (app->ui != NULL)
-		app->screen->leave_sheet(app->ui);
+		app->screen->close_dialog(app->ui);
 	app_notice(app, HEALTH_WARNING, "%s", warning);
 	return true;
 }
