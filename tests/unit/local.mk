@@ -3,6 +3,7 @@ if HAVE_CMOCKA
 # The longest start first, so that no core is idle at the end.
 UNIT_TESTS = \
 	tests/unit/io/poll/test_watch \
+	tests/unit/analysis/alert/test_alerts \
 	tests/unit/actions/consent/test_every_step \
 	tests/unit/io/net/test_tail \
 	tests/unit/model/probe/test_probe \
@@ -280,7 +281,7 @@ UNIT_TESTS += \
 # These try every output at every moment, every byte of a file, thousands of nodes or hours of polls, so only "make check" runs them.
 EXHAUSTIVE_TESTS = tests/unit/output/test_outputs_agree \
 	tests/unit/io/recording/test_keyframe tests/unit/io/recording/test_recording_damage \
-	tests/unit/model/test_large tests/unit/analysis/alert/test_alerts
+	tests/unit/model/test_large
 check_PROGRAMS += $(UNIT_TESTS) $(EXHAUSTIVE_TESTS)
 TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
 check_LIBRARIES = libunit.a
