@@ -1,6 +1,6 @@
 /*
  * Defines one rule for each cause of a slow master. A rule tests the measurements of one interval
- * (struct load_span). The rules match the table in docs/dev/heuristics.md.
+ * (struct load_span). docs/dev/heuristics.md explains the measurements.
  */
 #ifndef LOAD_SLOW_RULES_H
 #define LOAD_SLOW_RULES_H
