@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/wrap.h"
 #include "analysis/health/peer_report.h"
 #include "views/parts.h"
 
@@ -386,61 +387,25 @@ int sentence_draw(const struct pane *p, int y, int x, int columns, enum style_ro
 	return pane_text(p, y, x, columns, role, shorter);
 }
 
-/* A long address breaks before its port or a label, not within one. */
-static size_t long_word_break(const char *text, size_t fit)
-{
-	for (size_t at = fit; at > fit * 3 / 4; at--)
-		if (text[at] == ':' || text[at] == '.')
-			return at;
-	return fit;
-}
-
-/* True for the blank in "5.4 s". */
-static bool is_before_seconds(const char *blank)
-{
-	return blank[-1] >= '0' && blank[-1] <= '9' && blank[1] == 's' && strchr(" ,.;:)", blank[2]);
-}
-
 int text_wrap_draw(const struct pane *p, int y, int x, int columns, int max_lines,
 		   enum style_role role, const char *text)
 {
+	struct buf line = BUF_INIT;
 	int lines = 0;
-	char line[512];
 
-	if (columns < 1)
-		return 0;
-	while (*text && lines < max_lines) {
-		size_t fit = text_fit(text, columns), cut, next;
+	for (; *text && columns > 0 && lines < max_lines; lines++) {
+		const char *rest = text;
+		struct span row = wrap_next(&text, columns, WRAP_SPLIT);
 
-		if (fit == 0) /* a wide character in one column: pane_text shows what it can */
-			break;
-		if (lines == max_lines - 1) { /* the last one says that it is cut */
-			if (p)
-				sentence_draw(p, y + lines, x, columns, role, text);
-			return max_lines;
+		if (p && lines == max_lines - 1) { /* the last one says that it is cut */
+			sentence_draw(p, y + lines, x, columns, role, rest);
+		} else if (p) {
+			buf_reset(&line);
+			buf_add(&line, row.at, row.len);
+			pane_text(p, y + lines, x, columns, role, buf_str(&line));
 		}
-		if (fit >= sizeof(line)) {
-			fit = sizeof(line) - 1;
-			while (fit > 1 && ((unsigned char)text[fit] & 0xc0) == 0x80)
-				fit--;
-		}
-		cut = next = fit;
-		if (text[fit]) {
-			while (cut > 0 && (text[cut] != ' ' || is_before_seconds(text + cut)))
-				cut--;
-			if (cut == 0)
-				cut = long_word_break(text, fit);
-			next = cut;
-		}
-		memcpy(line, text, cut);
-		line[cut] = '\0';
-		if (p)
-			pane_text(p, y + lines, x, columns, role, line);
-		lines++;
-		text += next;
-		while (*text == ' ')
-			text++;
 	}
+	buf_free(&line);
 	return lines;
 }
 

@@ -33,4 +33,5 @@ libbase_a_SOURCES = \
 	src/base/thread.c src/base/thread.h \
 	src/base/units.c src/base/units.h \
 	src/base/user_group.c src/base/user_group.h \
+	src/base/wrap.c src/base/wrap.h \
 	src/base/writer.c src/base/writer.h

@@ -4,6 +4,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "base/wrap.h"
 #include "output/output_values.h"
 #include "output/report_private.h"
 
@@ -97,15 +98,11 @@ size_t report_wrap(struct buf *out, const char *label, int indent, const char *t
 {
 	size_t lines = 0;
 
-	for (; *text; text += strspn(text, " "), lines++) {
+	for (; *text; lines++) {
 		int margin = indent + (lines > 0 && indent > 0 ? 2 : 0);
-		size_t len = text_fit(text, columns > margin ? columns - margin : 1);
+		struct span row = wrap_next(&text, columns - margin, WRAP_OVERFLOW);
 
-		while (len > 0 && text[len] && text[len] != ' ')
-			len--;
-		len = len > 0 ? len : strcspn(text, " ");
-		buf_addf(out, "%-*s%.*s\n", margin, lines == 0 ? label : "", (int)len, text);
-		text += len;
+		buf_addf(out, "%-*s%.*s\n", margin, lines == 0 ? label : "", (int)row.len, row.at);
 	}
 	return lines;
 }

@@ -35,6 +35,7 @@ UNIT_TESTS += \
 	tests/unit/base/test_file_replace \
 	tests/unit/base/test_long_texts \
 	tests/unit/base/test_process \
+	tests/unit/base/test_wrap \
 	tests/unit/base/test_writer \
 	tests/unit/app/cli/test_run \
 	tests/unit/model/clients/test_client_errors \

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/wrap.h"
 #include "analysis/failover/readiness.h"
 #include "views/agreement/agreement_private.h"
 #include "analysis/state/group_state.h"
@@ -78,25 +79,15 @@ void agree_text_add(struct agree_view *t, enum agree_about about, uint32_t group
 		columns = 8;
 	do {
 		struct agree_line *line;
-		size_t fit = text_fit(text, columns), cut;
+		struct span row = wrap_next(&text, columns, WRAP_SPLIT);
 
 		if (t->count >= LINES_MAX)
 			break;
-		if (fit == 0 && *text)
-			fit = strlen(text);
-		cut = fit;
-		while (text[fit] && cut > 0 && text[cut] != ' ')
-			cut--;
-		if (cut == 0)
-			cut = fit; /* one long word */
 		line = agree_line_add(t, AGREE_LINE_TEXT, about, group_id, node_id);
 		line->style = style;
 		line->glyph = glyph;
 		line->indent = indent;
-		line->text = store(t, text, cut);
-		text += cut;
-		while (*text == ' ')
-			text++;
+		line->text = store(t, row.at, row.len);
 		if (glyph >= 0) /* what follows stands below the first word */
 			indent += 2;
 		glyph = -1;

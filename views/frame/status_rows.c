@@ -1,9 +1,9 @@
 #include "views/frame/status_rows.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #include "base/text.h"
+#include "base/wrap.h"
 #include "model/clients/clients.h"
 
 #define GAP        "  "
@@ -174,26 +174,12 @@ static bool place(struct status_rows *r, const char *statement, size_t len, cons
 	return text_width(r->text[1]) <= r->columns[1];
 }
 
-/* True if a row may end after `len` bytes of the text. A number stays with its unit. */
-static bool can_break(const char *text, size_t len, enum break_at where)
-{
-	if (text[len] == '\0')
-		return true;
-	if (text[len] != ' ')
-		return false;
-	if (where == AT_CLAUSE)
-		return strchr(":;.,", text[len - 1]) != NULL;
-	return !isdigit((unsigned char)text[len - 1]);
-}
-
 /* Breaks the statement at the last possible place within `columns`. */
 static bool wrap(struct status_rows *r, const char *statement, int columns, enum break_at where,
 		 const char *step)
 {
-	size_t len = text_fit(statement, columns);
+	size_t len = (where == AT_CLAUSE ? wrap_clauses : wrap_words)(statement, columns);
 
-	while (len > 0 && !can_break(statement, len, where))
-		len--;
 	return len > 0 && place(r, statement, len, step);
 }
 

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/wrap.h"
 #include "views/help/legend.h"
 #include "views/parts.h"
 
@@ -53,7 +54,7 @@ static void line_add(struct help_page *h, const struct help_entry *e, const char
 		    (struct help_line){e, (uint16_t)(from - e->text), (uint16_t)length, first};
 }
 
-/* Cuts the text at blanks. A key that is wider than its column has a line to itself. */
+/* A key that is wider than its column has a line to itself. */
 static void entry_wrap(struct help_page *h, const struct help_entry *e)
 {
 	int room = h->width - e->text_at - 1;
@@ -62,15 +63,10 @@ static void entry_wrap(struct help_page *h, const struct help_entry *e)
 	if (e->kind == ENTRY_ITEM && 1 + text_width(e->key) >= e->text_at)
 		line_add(h, e, text, 0);
 	do {
-		size_t fit = text_fit(text, room > TEXT_MIN_WIDTH ? room : TEXT_MIN_WIDTH),
-		       cut = fit;
+		struct span row =
+		    wrap_next(&text, room > TEXT_MIN_WIDTH ? room : TEXT_MIN_WIDTH, WRAP_SPLIT);
 
-		while (text[fit] && cut > 0 && text[cut] != ' ')
-			cut--;
-		cut = cut > 0 ? cut : fit;
-		line_add(h, e, text, cut);
-		text += cut;
-		text += strspn(text, " ");
+		line_add(h, e, row.at, row.len);
 	} while (*text);
 }
 

@@ -39,45 +39,26 @@ static int text_column(const struct load_lines *lines, const struct load_line *l
 	return INDENT + widest;
 }
 
-/* Returns the bytes of the first row: up to a clause's end where one is near, and never between a
- * number and its unit. */
-static size_t row_bytes(const char *text, int columns)
+/* Drops items from the end of a list until it fits into `rows`. */
+static void shorten_list(char *list, int columns, int rows)
 {
-	size_t fit = text_fit(text, columns), word = 0;
-
-	if (!text[fit])
-		return fit;
-	for (size_t at = fit; at > 0; at--) {
-		if (text[at] != ' ' || (text[at - 1] >= '0' && text[at - 1] <= '9'))
-			continue;
-		if (strchr(",;:", text[at - 1]) && at * 3 >= fit * 2)
-			return at;
-		word = word > 0 ? word : at;
-	}
-	return word > 0 ? word : fit;
+	while (text_wrap_draw(NULL, 0, 0, columns, rows + 1, STYLE_TEXT, list) > rows &&
+	       strrchr(list, ','))
+		*strrchr(list, ',') = '\0';
 }
 
 /* Returns the rows that were used; with p NULL they are only counted. */
 static int wrap(const struct pane *p, int y, int x, int columns, int max,
 		const struct load_line *line)
 {
-	const char *text = line->text;
-	char part[LOAD_LINE_BYTES];
-	int rows = 1;
+	char text[LOAD_LINE_BYTES];
 
-	for (size_t bytes; rows < max && (bytes = row_bytes(text, columns)) > 0 && text[bytes];
-	     rows++) {
-		text_format(part, sizeof(part), "%.*s", (int)bytes, text);
-		if (p)
-			pane_text(p, y + rows - 1, x, columns, line->role, part);
-		text += bytes + strspn(text + bytes, " ");
-	}
-	text_format(part, sizeof(part), "%s", text);
-	while (line->is_list && text_width(part) > columns && strrchr(part, ','))
-		*strrchr(part, ',') = '\0';
-	if (p && part[0])
-		sentence_draw(p, y + rows - 1, x, columns, line->role, part);
-	return rows;
+	text_format(text, sizeof(text), "%s", line->text);
+	if (line->is_list)
+		shorten_list(text, columns, max);
+	int rows = text_wrap_draw(p, y, x, columns, max, line->role, text);
+
+	return rows > 0 ? rows : 1;
 }
 
 static int rows_of(const struct load_lines *lines, const struct load_line *line, int width)

@@ -3,6 +3,7 @@
 #include "base/hash.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/wrap.h"
 #include "views/replies/replies_private.h"
 
 #define MARGIN     2 /* for the marks */
@@ -46,29 +47,22 @@ static int put(struct layout *l, int x, enum style_role style, const char *text)
 	return x + text_width(text);
 }
 
-/* Returns the bytes for this line. A word is split only if no line has room for it. */
-static size_t line_break(const struct layout *l, int x, const char *text)
+/* True if the text has a word, or an item of a list, that fits after column x. */
+static bool can_start_at(const struct layout *l, int x, const char *text)
 {
-	size_t fit = x < l->width ? text_fit(text, l->width - x) : 0;
-	const char *second = text;
-
-	if (!text[fit])
-		return fit;
-	for (size_t at = fit; at > 0; at--)
-		if (text[at - 1] == ' ' || text[at - 1] == ',')
-			return at;
-	if (x > INDENT)
-		return 0;
-	text_next(&second);
-	return fit > 0 ? fit : (size_t)(second - text);
+	return wrap_words(text, l->width - x) > 0 ||
+	       memchr(text, ',', text_fit(text, l->width - x));
 }
 
 static int put_wrapped(struct layout *l, int x, enum style_role style, const char *text)
 {
-	for (size_t len = line_break(l, x, text); text[len]; len = line_break(l, x, text)) {
-		put(l, x, style, arena_format(&l->r->pieces, "%.*s", (int)len, text));
+	while (text[text_fit(text, l->width - x)]) {
+		if (x <= INDENT || can_start_at(l, x, text)) {
+			struct span row = wrap_next(&text, l->width - x, WRAP_SPLIT);
+
+			put(l, x, style, arena_format(&l->r->pieces, "%.*s", (int)row.len, row.at));
+		}
 		add_line(l);
-		text += len;
 		x = INDENT;
 	}
 	return put(l, x, style, text);

@@ -220,6 +220,20 @@ static void wrong_text_is_refused(void **state)
 	assert_typing_confirms(c);
 }
 
+static void enter_is_held_after_a_change(void **state)
+{
+	const struct dialog_case *c = *state;
+
+	shown_report_restart(app.actions[0].action,
+			     &model_node(world.m, id_in(&world, A, 21002))->addr, world.now);
+	world.now += SHOWN_CHANGE_HOLD_MS - 1;
+	type(c->confirmation);
+	draw();
+	press_enter();
+	world.now++;
+	assert_typing_confirms(c);
+}
+
 #define TEST(test, kind)                                                                           \
 	{                                                                                          \
 #kind "_" #test, test, open_dialog, close_dialog, &(kind)                          \
@@ -234,6 +248,7 @@ int main(void)
 	    IN_EACH_KIND(paste_is_explained),
 	    IN_EACH_KIND(typeahead_is_dropped),
 	    IN_EACH_KIND(wrong_text_is_refused),
+	    TEST(enter_is_held_after_a_change, action),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
