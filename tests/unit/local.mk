@@ -228,6 +228,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/status_line/test_headline_steps \
 	tests/unit/actions/switchover/test_cluster_switchover \
 	tests/unit/app/switchover/test_journal_file \
+	tests/unit/app/switchover/test_switchover_run \
 	tests/unit/actions/preflight/test_operator_lock \
 	tests/unit/actions/preflight/test_preflight \
 	tests/unit/actions/switchover/test_loss_proof \
@@ -295,11 +296,16 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/outage.c \
 	tests/unit/helpers/outage_cases.c \
 	tests/unit/helpers/outage_commands.c \
+	tests/unit/helpers/outage_failovers.c \
 	tests/unit/helpers/outage_follower.c \
 	tests/unit/helpers/outage_polls.c \
+	tests/unit/helpers/outage_processes.c \
+	tests/unit/helpers/outage_replies.c \
 	tests/unit/helpers/outage_report.c \
+	tests/unit/helpers/outage_rig.c \
 	tests/unit/helpers/outage_script.c \
 	tests/unit/helpers/outage_voters.c \
+	tests/unit/helpers/outage_wire.c \
 	tests/unit/helpers/four_answers.c tests/unit/helpers/four_answers.h \
 	tests/unit/helpers/recorded.c \
 	tests/unit/helpers/rules_of_advice.c \
@@ -312,7 +318,7 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/statement_rows.c \
 	tests/unit/helpers/statement_words.c \
 	tests/unit/helpers/statements.c
-LDADD = libunit.a $(redoubt_LDADD) $(CMOCKA_LIBS) -lm
+LDADD = libunit.a $(redoubt_LDADD) $(CMOCKA_LIBS) -lm -ldl
 # Counts calls between the model's files.
 tests_unit_model_test_large_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=endpoint_format -Wl,--wrap=deployment_get \
 	-Wl,--wrap=model_next_member -Wl,--wrap=member_at -Wl,--wrap=endpoint_equal \

@@ -221,20 +221,23 @@ static void serve(struct process *p, const char *job, size_t len)
 int guard_main(void)
 {
 	static const int ignored[] = {SIGHUP, SIGINT, SIGTERM, SIGPIPE, SIGXFSZ};
-	static struct process p;
+	struct process *p;
+	int no_fd = -1;
 	size_t len;
 	char *job;
 
 	for (size_t i = 0; i < sizeof(ignored) / sizeof(ignored[0]); i++)
 		signal(ignored[i], SIG_IGN);
-	p.lock_fd = p.demotion_fd = -1;
 	port_name_process(GUARD_NAME);
-	if (!channel_receive(STDIN_FILENO, &len, sizeof(len), GUARD_SILENCE_MS, &p.demotion_fd) ||
+	if (!channel_receive(STDIN_FILENO, &len, sizeof(len), GUARD_SILENCE_MS, &no_fd) ||
 	    len > JOB_MAX)
 		return EXIT_FAILURE;
 	job = mem_alloc(len + 1);
-	if (channel_receive(STDIN_FILENO, job, len, GUARD_SILENCE_MS, &p.demotion_fd))
-		serve(&p, job, len);
+	p = mem_alloc(sizeof(*p));
+	p->lock_fd = p->demotion_fd = -1;
+	if (channel_receive(STDIN_FILENO, job, len, GUARD_SILENCE_MS, &no_fd))
+		serve(p, job, len);
+	free(p);
 	mem_wipe_free(job, len);
 	return EXIT_SUCCESS;
 }

@@ -23,6 +23,15 @@ bool outage_is_sentinel(const struct outage *o, int index)
 	return o->kind == KIND_SENTINEL && index >= OUTAGE_MEMBERS;
 }
 
+int outage_good_replicas(const struct outage *o, int index)
+{
+	int count = o->servers[index].reader_count;
+
+	for (int i = 0; i < o->count; i++)
+		count += o->servers[i].is_linked && o->servers[i].upstream == index;
+	return count;
+}
+
 bool outage_accepts_writes(const struct outage *o, int index)
 {
 	const struct outage_server *s = &o->servers[index];
@@ -33,6 +42,7 @@ bool outage_accepts_writes(const struct outage *o, int index)
 		return false;
 	return (s->state == IS_RUNNING || s->state == IS_CUT_OFF) && s->upstream == AS_MASTER &&
 	       o->w.now >= s->pause_ends_ms && !outage_is_loading(o, index) &&
+	       outage_good_replicas(o, index) >= s->min_replicas &&
 	       !(s->has_failed_save && s->persistence == PERSISTS_SNAPSHOTS);
 }
 
@@ -103,6 +113,17 @@ static void full_resync(struct outage *o, struct outage_server *s, struct outage
 	create_backlog(s);
 }
 
+static bool awaits_full_resync(const struct outage *o, struct outage_server *s)
+{
+	if (!s->is_linked || can_continue(s, &o->servers[s->upstream]))
+		s->sync_ends_ms = 0;
+	else if (s->sync_ends_ms == 0)
+		s->sync_ends_ms = o->w.now + o->sync_ms;
+	if (o->w.now >= s->sync_ends_ms)
+		s->sync_ends_ms = 0;
+	return s->sync_ends_ms != 0;
+}
+
 /* A replica without a link accepts no new replicas, but keeps those that it has. */
 static void replicate(struct outage *o, struct outage_server *s)
 {
@@ -113,6 +134,8 @@ static void replicate(struct outage *o, struct outage_server *s)
 	    !s->is_blocked && !master->setup.old_ip[0] && outage_is_serving(o, s->upstream) &&
 	    (master->upstream == AS_MASTER || master->is_linked ||
 	     (s->linked_run == master->run && s->memory.replid == master->memory.replid));
+	if (awaits_full_resync(o, s))
+		s->is_linked = false;
 	if (s->is_linked && s->linked_run != master->run)
 		master->partial_syncs += can_continue(s, master);
 	s->linked_run = s->is_linked ? master->run : 0;
@@ -323,6 +346,8 @@ void outage_replicaof(struct outage *o, int index, int upstream)
 
 	if (s->upstream == upstream)
 		return;
+	s->is_parked = false;
+	s->sync_ends_ms = 0;
 	if (upstream == AS_MASTER)
 		shift_id(s, ++o->last_id);
 	/* Redis 6.2 disconnects its replicas now; later versions only when the id changes. */
@@ -347,9 +372,8 @@ static void run_timers(struct outage *o, int index)
 		end_save(o, s);
 }
 
-static void pass_second(struct outage *o)
+static void run_cron(struct outage *o)
 {
-	o->w.now += 1000;
 	for (int i = 0; i < OUTAGE_SERVERS; i++)
 		run_timers(o, i);
 	outage_run_voters(o);
@@ -357,16 +381,34 @@ static void pass_second(struct outage *o)
 		struct outage_server *s = &o->servers[i];
 
 		if (outage_is_serving(o, i) && s->upstream == AS_MASTER && s->has_backlog &&
-		    !o->sends_no_pings)
+		    !o->sends_no_pings && o->w.now >= s->pause_ends_ms)
 			s->memory.offset +=
 			    o->kind == KIND_SENTINEL ? HELLO_BYTES : REPL_PING_BYTES;
 	}
+}
+
+static void run_clients(struct outage *o)
+{
 	replicate_all(o);
 	for (int i = 0; i < o->count; i++)
 		if (outage_accepts_writes(o, i) &&
 		    (o->servers[i].setup.has_own_clients ||
 		     (o->has_clients && i == o->master && outage_is_serving(o, i))))
 			write_as_client(o, i);
+}
+
+static void pass_second(struct outage *o)
+{
+	o->w.now += 1000;
+	run_cron(o);
+	run_clients(o);
+}
+
+void outage_tick(struct outage *o)
+{
+	if (o->w.now % 1000 == 0)
+		run_cron(o);
+	run_clients(o);
 }
 
 void outage_pass(struct outage *o, int seconds)

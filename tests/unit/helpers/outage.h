@@ -6,7 +6,7 @@
  * outage.c has the behaviour of servers and hosts, outage_voters.c that of the voters,
  * outage_commands.c and outage_polls.c their commands and replies, outage_script.c the language of
  * tests/scenarios, and outage_cases.c the enumerated states. Changes take effect, and reach the
- * model, in outage_run.
+ * model, in outage_run. outage_rig.h runs the whole program against these servers instead.
  */
 #ifndef TESTS_OUTAGE_H
 #define TESTS_OUTAGE_H
@@ -17,6 +17,7 @@
 /* Servers 0 to 2 are the members. The voters follow: three Sentinels, or two other masters. */
 enum { OUTAGE_MEMBERS = 3, OUTAGE_SERVERS = 6, OUTAGE_PORT = 7001, OUTAGE_DOWN_AFTER_MS = 5000 };
 enum { OUTAGE_WRITE_BYTES = 3000, OUTAGE_BATCHES = 64, OUTAGE_SHARDS = 3 };
+enum { OUTAGE_TICK_MS = 100, OUTAGE_READERS = 6 };
 enum { AS_MASTER = -1, AS_CONFIGURED = -2 };
 
 /* A stopped server refuses connections. One that is off has stopped too, but its host is silent. */
@@ -73,7 +74,12 @@ struct outage_server {
 	int64_t restart_ms, loaded_ms, noticed_ms, save_ends_ms, pause_ends_ms;
 	struct contents saving;
 	bool has_failed_save;
-	uint64_t open_batch; /* the batch that its clients wrote last */
+	uint64_t open_batch;  /* the batch that its clients wrote last */
+	bool is_parked;       /* it replicates from port 0; `upstream` is its own index */
+	int64_t sync_ends_ms; /* of the full resync that it waits for, or 0 */
+	int min_replicas;     /* min-replicas-to-write */
+	int reader_count;     /* connections of redoubt that it lists as replicas */
+	char readers[OUTAGE_READERS][64];
 };
 
 struct outage {
@@ -87,6 +93,7 @@ struct outage {
 	bool has_clients; /* they write to `master` every second */
 	int down_after_ms;
 	int notice_s; /* until the voters reach a server that has been reconnected */
+	int sync_ms;  /* the duration of a full resync */
 	int count;
 	struct outage_server servers[OUTAGE_SERVERS];
 	int master, epoch; /* by the voters; standalone: the server that was promoted last */
@@ -109,6 +116,18 @@ void outage_run(struct outage *o, int seconds);
 /* The same without polls. */
 void outage_pass(struct outage *o, int seconds);
 void outage_poll(struct outage *o);
+/* For a caller that sets the time itself: call at each multiple of OUTAGE_TICK_MS. Clients write. */
+void outage_tick(struct outage *o);
+
+/* These three give what the server would reply. */
+void outage_info(const struct outage *o, int index, struct buf *text);
+void outage_cluster_nodes(const struct outage *o, int index, struct buf *text);
+struct cluster_info_facts outage_cluster_info(const struct outage *o);
+/* Returns a Sentinel's entry for server `index`. `flags` has the kind of entry. */
+struct sentinel_instance outage_listing(const struct outage *o, const struct outage_setup *sentinel,
+					int index, uint32_t flags);
+/* True if the voter `index` knows the other server. */
+bool outage_lists(const struct outage *o, int index, int other);
 
 /* Writes a batch that changes the number of keys; linked replicas receive it. */
 void outage_write(struct outage *o, int index, int key_change);
@@ -133,6 +152,9 @@ void outage_replicaof(struct outage *o, int index, int upstream);
 void outage_promote(struct outage *o, int index);
 /* Executes a command; argv ends with NULL. Returns its error, or NULL. An unknown one fails the test. */
 const char *outage_command(struct outage *o, int index, const char *const *argv);
+/* The same, but an unknown command returns outage_unknown_command. */
+const char *outage_try_command(struct outage *o, int index, const char *const *argv);
+extern const char outage_unknown_command[];
 void outage_answer(struct outage *o, int index, enum operator_answer answer);
 
 /* Returns the replica that the voters would promote, apart from the bits of `excluded`; or -1. */
@@ -140,6 +162,7 @@ int outage_select_replica(const struct outage *o, unsigned excluded);
 /* The voters promote a replica. Sentinels demote a running master only some seconds later. */
 void outage_elect(struct outage *o, int index);
 void outage_run_voters(struct outage *o);
+void outage_exchange_hellos(struct outage *o);
 
 /* Returns what is in the server's memory, or in its files if it has stopped. */
 struct contents outage_contents(const struct outage *o, int index);
@@ -152,6 +175,7 @@ bool outage_is_loading(const struct outage *o, int index);
 /* True if the server is running, reachable and not loading. */
 bool outage_is_serving(const struct outage *o, int index);
 bool outage_accepts_writes(const struct outage *o, int index);
+int outage_good_replicas(const struct outage *o, int index);
 bool outage_is_sentinel(const struct outage *o, int index);
 /* Returns the server that `from` reaches at this address, or -1. */
 int outage_resolve(const struct outage *o, int from, const char *host, const char *port);

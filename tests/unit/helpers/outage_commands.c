@@ -16,6 +16,8 @@ enum {
 #define NO_SERVER "(no server is at that address)"
 #define NO_MASTER "ERR No such master with that name"
 
+const char outage_unknown_command[] = "ERR unknown command";
+
 struct call {
 	struct outage *o;
 	struct outage_server *s;
@@ -54,15 +56,18 @@ int outage_resolve(const struct outage *o, int from, const char *host, const cha
 static const char *replicaof(const struct call *c)
 {
 	bool promotes = strcmp(c->argv[1], "NO") == 0;
-	int upstream =
-	    promotes ? AS_MASTER : outage_resolve(c->o, c->index, c->argv[1], c->argv[2]);
+	bool parks = strcmp(c->argv[2], "0") == 0;
+	int upstream = promotes ? AS_MASTER
+		       : parks  ? c->index
+				: outage_resolve(c->o, c->index, c->argv[1], c->argv[2]);
 	int configured = c->s->configured_upstream;
 
 	if (!promotes && upstream < 0)
 		return NO_SERVER;
 	outage_replicaof(c->o, c->index, upstream);
 	c->s->configured_upstream = configured;
-	if (c->o->kind == KIND_REPLICATION && (promotes || c->index == c->o->master))
+	c->s->is_parked = parks;
+	if (c->o->kind == KIND_REPLICATION && !parks && (promotes || c->index == c->o->master))
 		c->o->master = promotes ? c->index : upstream;
 	return NULL;
 }
@@ -81,9 +86,19 @@ static const char *set_priority(const struct call *c)
 	return NULL;
 }
 
+static const char *set_min_replicas(const struct call *c)
+{
+	c->s->min_replicas = number(c->argv[3]);
+	return NULL;
+}
+
 static const char *client_pause(const struct call *c)
 {
-	c->s->pause_ends_ms = c->argv[2] ? c->o->w.now + number(c->argv[2]) : 0;
+	int64_t ends_ms = c->argv[2] ? c->o->w.now + number(c->argv[2]) : 0;
+
+	/* networking.c:pauseClients never shortens a pause. */
+	if (ends_ms == 0 || ends_ms > c->s->pause_ends_ms)
+		c->s->pause_ends_ms = ends_ms;
 	return NULL;
 }
 
@@ -266,6 +281,7 @@ static const struct {
     {"REPLICAOF * *", ON_PLAIN, replicaof},
     {"CONFIG REWRITE", ON_DATA | WHILE_LOADING, config_rewrite},
     {"CONFIG SET replica-priority *", ON_DATA | WHILE_LOADING, set_priority},
+    {"CONFIG SET min-replicas-to-write *", ON_DATA | WHILE_LOADING, set_min_replicas},
     {"CLIENT KILL TYPE normal*", ON_DATA | WHILE_LOADING, NULL},
     {"CLIENT KILL TYPE pubsub", ON_DATA | WHILE_LOADING, NULL},
     {"CLIENT PAUSE * WRITE", ON_DATA | WHILE_LOADING, client_pause},
@@ -291,7 +307,7 @@ static const struct {
     {"PUBLISH __sentinel__:hello ?*,?*,?*,?*,mymaster,?*,?*,?*", ON_SENTINEL, hello},
 };
 
-const char *outage_command(struct outage *o, int index, const char *const *argv)
+const char *outage_try_command(struct outage *o, int index, const char *const *argv)
 {
 	const struct call call = {o, &o->servers[index], index, argv};
 	unsigned mode = outage_is_sentinel(o, index) ? ON_SENTINEL
@@ -310,6 +326,15 @@ const char *outage_command(struct outage *o, int index, const char *const *argv)
 			return "LOADING Redis is loading the dataset in memory";
 		return commands[i].run ? commands[i].run(&call) : NULL;
 	}
-	fail_msg("%s does not know the command %s", outage_name(o, index), line);
-	return NULL;
+	return outage_unknown_command;
+}
+
+const char *outage_command(struct outage *o, int index, const char *const *argv)
+{
+	const char *error = outage_try_command(o, index, argv);
+
+	if (error == outage_unknown_command)
+		fail_msg("%s does not know the command %s %s", outage_name(o, index), argv[0],
+			 argv[1] ? argv[1] : "");
+	return error;
 }

@@ -65,7 +65,7 @@ static void poll_setting(struct outage *o, enum server_config setting, const cha
 		    (struct reply){.type = REPLY_ARRAY, .elements = pair, .element_count = 2});
 }
 
-static bool lists(const struct outage *o, int index, int other)
+bool outage_lists(const struct outage *o, int index, int other)
 {
 	return o->servers[other].state != IS_ABSENT &&
 	       !(o->servers[index].setup.forgotten & 1U << other);
@@ -101,28 +101,15 @@ static struct outage_server visible_state(const struct outage *o, int index)
 	return s;
 }
 
-static void add_replication(const struct outage *o, int index, struct buf *text)
+/* Returns their number. */
+static int add_replicas(const struct outage *o, int index, struct buf *text)
 {
-	const struct outage_server visible = visible_state(o, index), *s = &visible;
-	bool is_up = s->is_linked || s->has_dead_link;
-	int idle_s = s->has_dead_link ? seconds_since(o, s->linked_ms) : 0, count = 0;
+	const struct outage_server *s = &o->servers[index];
+	int count = 0;
 
-	buf_addf(text, "# Replication\r\nrole:%s\r\n",
-		 s->upstream == AS_MASTER ? "master" : "slave");
-	if (s->upstream != AS_MASTER)
-		buf_addf(text,
-			 "master_host:%s\r\nmaster_port:%d\r\nmaster_link_status:%s\r\n"
-			 "master_last_io_seconds_ago:%d\r\nmaster_sync_in_progress:0\r\n"
-			 "slave_repl_offset:%d\r\nslave_priority:%d\r\nslave_read_only:1\r\n",
-			 listed_ip(&o->servers[s->upstream]), OUTAGE_PORT + s->upstream,
-			 is_up ? "up" : "down", is_up ? idle_s : -1,
-			 s->can_continue ? s->memory.offset : 1, s->setup.priority);
-	if (s->upstream != AS_MASTER && !is_up)
-		buf_addf(text, "master_link_down_since_seconds:%d\r\n",
-			 s->linked_ms != 0 ? (int)(unix_time(o->w.now) - unix_time(s->linked_ms))
-					   : -1);
 	for (int i = 0; i < o->count; i++)
-		if ((o->servers[i].is_linked || o->servers[i].awaits_rdb) &&
+		if ((o->servers[i].is_linked || o->servers[i].awaits_rdb ||
+		     o->servers[i].sync_ends_ms != 0) &&
 		    o->servers[i].upstream == index)
 			buf_addf(text, "slave%d:ip=%s,port=%d,state=%s,offset=%d,lag=0\r\n",
 				 count++, o->servers[i].setup.ip, OUTAGE_PORT + i,
@@ -133,6 +120,36 @@ static void add_replication(const struct outage *o, int index, struct buf *text)
 			 "slave%d:ip=redoubt_tail_d0002_anna_bastion,port=%d,state=online,offset=0,"
 			 "lag=0\r\n",
 			 count++, READER_PORT);
+	for (int i = 0; i < s->reader_count; i++)
+		buf_addf(text, "slave%d:ip=%s,port=%d,state=online,offset=0,lag=0\r\n", count++,
+			 s->readers[i], READER_PORT);
+	if (s->min_replicas > 0)
+		buf_addf(text, "min_slaves_good_slaves:%d\r\n", outage_good_replicas(o, index));
+	return count;
+}
+
+static void add_replication(const struct outage *o, int index, struct buf *text)
+{
+	const struct outage_server visible = visible_state(o, index), *s = &visible;
+	bool is_up = s->is_linked || s->has_dead_link;
+	int idle_s = s->has_dead_link ? seconds_since(o, s->linked_ms) : 0, count;
+
+	buf_addf(text, "# Replication\r\nrole:%s\r\n",
+		 s->upstream == AS_MASTER ? "master" : "slave");
+	if (s->upstream != AS_MASTER)
+		buf_addf(text,
+			 "master_host:%s\r\nmaster_port:%d\r\nmaster_link_status:%s\r\n"
+			 "master_last_io_seconds_ago:%d\r\nmaster_sync_in_progress:0\r\n"
+			 "slave_repl_offset:%d\r\nslave_priority:%d\r\nslave_read_only:1\r\n",
+			 listed_ip(&o->servers[s->upstream]),
+			 s->is_parked ? 0 : OUTAGE_PORT + s->upstream, is_up ? "up" : "down",
+			 is_up ? idle_s : -1, s->can_continue ? s->memory.offset : 1,
+			 s->setup.priority);
+	if (s->upstream != AS_MASTER && !is_up)
+		buf_addf(text, "master_link_down_since_seconds:%d\r\n",
+			 s->linked_ms != 0 ? (int)(unix_time(o->w.now) - unix_time(s->linked_ms))
+					   : -1);
+	count = add_replicas(o, index, text);
 	buf_addf(text,
 		 "connected_slaves:%d\r\nmaster_failover_state:no-failover\r\n"
 		 "master_replid:%040d\r\nmaster_replid2:%040d\r\nmaster_repl_offset:%d\r\n"
@@ -149,13 +166,12 @@ static const char *valkey_version(const struct outage *o)
 	return o->is_valkey_9 ? "server_name:valkey\r\nvalkey_version:9.1.0\r\n" : "";
 }
 
-static void poll_info(struct outage *o, int index)
+void outage_info(const struct outage *o, int index, struct buf *text)
 {
 	const struct outage_server visible = visible_state(o, index), *s = &visible;
-	struct buf text = BUF_INIT;
 
 	buf_addf(
-	    &text,
+	    text,
 	    "# Server\r\nredis_version:%s\r\nredis_mode:%s\r\nrun_id:%040d\r\n"
 	    "uptime_in_seconds:%d\r\nconfig_file:/etc/redis.conf\r\nloading:%d\r\n"
 	    "rdb_changes_since_last_save:%d\r\nrdb_bgsave_in_progress:%d\r\n"
@@ -168,32 +184,40 @@ static void poll_info(struct outage *o, int index)
 	    seconds_since(o, s->started_ms), outage_is_loading(o, index), s->changes,
 	    s->save_ends_ms != 0, s->has_failed_save ? "err" : "ok",
 	    (WALL + s->saved_ms - T0) / 1000, s->persistence == PERSISTS_AOF);
-	buf_addstr(&text, valkey_version(o));
+	buf_addstr(text, valkey_version(o));
 	if (s->setup.is_cache)
-		buf_addstr(&text, "maxmemory:100000000\r\nmaxmemory_policy:allkeys-lru\r\n");
-	buf_addf(&text, "server_time_usec:%lld000\r\n", (long long)(WALL + o->w.now - T0));
+		buf_addstr(text, "maxmemory:100000000\r\nmaxmemory_policy:allkeys-lru\r\n");
+	buf_addf(text, "server_time_usec:%lld000\r\n", (long long)(WALL + o->w.now - T0));
 	if (s->persistence == PERSISTS_AOF)
-		buf_addf(&text, "aof_base_size:%d\r\naof_current_size:%d\r\n", s->aof_base_bytes,
+		buf_addf(text, "aof_base_size:%d\r\naof_current_size:%d\r\n", s->aof_base_bytes,
 			 OUTAGE_WRITE_BYTES * __builtin_popcountll(s->memory.writes));
 	if (outage_is_loading(o, index))
-		buf_addf(&text, "loading_loaded_perc:%d.00\r\nloading_eta_seconds:%d\r\n",
+		buf_addf(text, "loading_loaded_perc:%d.00\r\nloading_eta_seconds:%d\r\n",
 			 100 * seconds_since(o, s->started_ms) / s->setup.load_s,
 			 -seconds_since(o, s->loaded_ms));
 	if (!o->is_redis_6)
-		buf_addf(&text,
+		buf_addf(text,
 			 "rdb_saves:%d\r\nrdb_last_load_keys_loaded:%d\r\n"
 			 "total_net_repl_input_bytes:%d\r\n",
 			 s->saves, s->keys_loaded, s->replicated_bytes);
-	buf_addf(&text, "sync_full:%d\r\nsync_partial_ok:%d\r\n", s->full_syncs, s->partial_syncs);
+	buf_addf(text, "sync_full:%d\r\nsync_partial_ok:%d\r\n", s->full_syncs, s->partial_syncs);
 	if (s->refused_syncs > 0)
-		buf_addf(&text, "sync_partial_err:%d\r\n", s->refused_syncs);
-	add_replication(o, index, &text);
-	buf_addstr(&text, "# Keyspace\r\n");
+		buf_addf(text, "sync_partial_err:%d\r\n", s->refused_syncs);
+	add_replication(o, index, text);
+	buf_addstr(text, "# Keyspace\r\n");
 	if (s->memory.keys > 0)
-		buf_addf(&text, "db0:keys=%d,expires=0,avg_ttl=0\r\n", s->memory.keys);
+		buf_addf(text, "db0:keys=%d,expires=0,avg_ttl=0\r\n", s->memory.keys);
+}
+
+static void poll_info(struct outage *o, int index)
+{
+	struct buf text = BUF_INIT;
+
+	outage_info(o, index, &text);
 	info_text(&o->w, polled_id(o), buf_str(&text));
 	buf_free(&text);
-	poll_setting(o, CONFIG_SAVES, s->persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
+	poll_setting(o, CONFIG_SAVES,
+		     o->servers[index].persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
 }
 
 static const char *master_name(const struct outage_setup *sentinel)
@@ -201,8 +225,8 @@ static const char *master_name(const struct outage_setup *sentinel)
 	return sentinel->has_other_name ? "other" : "mymaster";
 }
 
-static struct sentinel_instance
-listing_of(const struct outage *o, const struct outage_setup *sentinel, int index, uint32_t flags)
+struct sentinel_instance outage_listing(const struct outage *o, const struct outage_setup *sentinel,
+					int index, uint32_t flags)
 {
 	const struct outage_server *s = &o->servers[index];
 	struct sentinel_instance item = instance(master_name(sentinel), OUTAGE_PORT + index, flags);
@@ -254,21 +278,21 @@ static void poll_sentinel(struct outage *o, int index)
 		listed(&o->w, ASK_SENTINEL_MASTERS, id, NULL, NULL, 0);
 		return;
 	}
-	items[0] = listing_of(o, own, own->monitored, SFLAG_MASTER);
+	items[0] = outage_listing(o, own, own->monitored, SFLAG_MASTER);
 	listed(&o->w, ASK_SENTINEL_MASTERS, id, NULL, items, 1);
 	for (int i = 0; i < o->count; i++)
-		if (i != own->monitored && lists(o, index, i))
-			items[count++] = listing_of(o, own, i, SFLAG_SLAVE);
+		if (i != own->monitored && outage_lists(o, index, i))
+			items[count++] = outage_listing(o, own, i, SFLAG_SLAVE);
 	for (int i = 0; i < o->count; i++)
 		if (own->duplicates & 1U << i) {
-			items[count] = listing_of(o, own, i, SFLAG_SLAVE);
+			items[count] = outage_listing(o, own, i, SFLAG_SLAVE);
 			items[count++].addr = at_host(o->servers[i].setup.alias, OUTAGE_PORT + i);
 		}
 	listed(&o->w, ASK_SENTINEL_REPLICAS, id, master_name(own), items, count);
 	count = 0;
 	for (int i = OUTAGE_MEMBERS; i < OUTAGE_SERVERS; i++)
-		if (i != index && lists(o, index, i))
-			items[count++] = listing_of(o, own, i, SFLAG_SENTINEL);
+		if (i != index && outage_lists(o, index, i))
+			items[count++] = outage_listing(o, own, i, SFLAG_SENTINEL);
 	listed(&o->w, ASK_SENTINEL_SENTINELS, id, master_name(own), items, count);
 }
 
@@ -294,20 +318,33 @@ static void add_cluster_line(const struct outage *o, int index, bool is_myself, 
 		 index == o->owners[1] ? " 10923-16383" : "");
 }
 
-static void poll_cluster(struct outage *o, int index)
+void outage_cluster_nodes(const struct outage *o, int index, struct buf *text)
+{
+	for (int i = 0; i < OUTAGE_SERVERS; i++)
+		if (outage_lists(o, index, i))
+			add_cluster_line(o, i, i == index, text);
+}
+
+struct cluster_info_facts outage_cluster_info(const struct outage *o)
 {
 	struct cluster_info_facts facts = {.state_ok = true, .current_epoch = o->epoch};
-	struct observation info = observe(&o->w, ASK_CLUSTER_INFO, polled_id(o));
-	struct buf text = BUF_INIT;
 
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		bool has_slots = i == o->master || i == o->owners[0] || i == o->owners[1];
 
-		if (lists(o, index, i))
-			add_cluster_line(o, i, i == index, &text);
 		facts.size += has_slots;
 		facts.state_ok &= !has_slots || !outage_is_flagged(o, i);
 	}
+	return facts;
+}
+
+static void poll_cluster(struct outage *o, int index)
+{
+	struct cluster_info_facts facts = outage_cluster_info(o);
+	struct observation info = observe(&o->w, ASK_CLUSTER_INFO, polled_id(o));
+	struct buf text = BUF_INIT;
+
+	outage_cluster_nodes(o, index, &text);
 	apply_reply(o, ASK_CLUSTER_NODES, NULL, bulk(buf_str(&text)));
 	info.u.cluster_info = &facts;
 	apply(&o->w, &info);

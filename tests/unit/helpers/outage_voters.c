@@ -118,7 +118,7 @@ void outage_elect(struct outage *o, int index)
 }
 
 /* sentinel.c:sentinelProcessHelloMessage. The highest epoch among the running Sentinels wins. */
-static void exchange_hellos(struct outage *o)
+void outage_exchange_hellos(struct outage *o)
 {
 	const struct outage_setup *newest = NULL;
 
@@ -196,7 +196,7 @@ static void demote_duplicate(struct outage *o)
 void outage_run_voters(struct outage *o)
 {
 	if (o->kind == KIND_SENTINEL)
-		exchange_hellos(o);
+		outage_exchange_hellos(o);
 	if (o->fails_over && outage_is_flagged(o, o->master) && outage_has_majority(o) &&
 	    o->w.now >= o->retry_ms)
 		fail_over(o);
