@@ -6,6 +6,7 @@ libviews_a_SOURCES = \
 	views/keymap.c views/keymap.h \
 	views/keytable.c \
 	views/lag_cells.c views/lag_cells.h \
+	views/labelled_lines.c views/labelled_lines.h \
 	views/meter.c views/meter.h \
 	views/outlook.c views/outlook.h \
 	views/parts.h \

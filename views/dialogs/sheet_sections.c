@@ -3,115 +3,92 @@
 #include <limits.h>
 
 #include "base/text.h"
+#include "views/labelled_lines.h"
 #include "views/parts.h"
 
-#define LABEL_COLUMNS 13
-#define TEXT_COLUMN   (LABEL_COLUMNS + 3)
-#define KEYS_END      76 /* in a wide dialog, keys stay near their choices */
-#define NARROW        40 /* with fewer columns, a label is part of its text */
+#define TEXT_COLUMN 16
+#define KEYS_END    76 /* in a wide dialog, keys stay near their choices */
+#define NARROW      40 /* with fewer columns, a label is part of its text */
 
-struct cursor {
-	const struct pane *p;
-	int y;
-};
-
-static int text_column(const struct cursor *c)
-{
-	return c->p->width >= NARROW ? TEXT_COLUMN : 2;
-}
-
-static void put_text(struct cursor *c, int x, enum style_role role, const char *text)
-{
-	int rows = text_wrap_draw(c->p->height > 0 ? c->p : NULL, c->y, x, c->p->width - x, INT_MAX,
-				  role, text);
-
-	c->y += rows > 0 ? rows : 1;
-}
-
-static void put_label(const struct cursor *c, enum style_role role, const char *label)
-{
-	if (c->p->width >= NARROW)
-		pane_text(c->p, c->y, 2, LABEL_COLUMNS, role, label);
-}
-
-static void put_row(struct cursor *c, enum style_role label_role, const char *label,
+static void put_row(struct labelled_lines *c, enum style_role label_role, const char *label,
 		    enum style_role role, const char *text)
 {
 	char joined[SENTENCE_BYTES + 32];
 
-	put_label(c, label_role, label);
-	if (c->p->width < NARROW && label[0]) {
+	c->label_role = label_role;
+	if (c->width < NARROW && label[0]) {
 		text_format(joined, sizeof(joined), "%s: %s", label, text);
 		text = joined;
 	}
-	put_text(c, text_column(c), role, text);
+	labelled_line(c, label, role, text);
 }
 
-static void put_symbol(const struct cursor *c, int x, enum health health)
+static void put_symbol(const struct labelled_lines *c, int x, enum health health)
 {
-	pane_glyph(c->p, c->y, x, health_style(health), health_glyph(health));
+	pane_glyph(c->pane, c->y, x, health_style(health), health_glyph(health));
 }
 
 /* Returns the column for an item of that width: x, or the start of the next row. */
-static int flow(struct cursor *c, int x, int width)
+static int flow(struct labelled_lines *c, int x, int width)
 {
-	if (x == text_column(c) || x + width <= c->p->width)
+	if (x == c->text_x || x + width <= c->width)
 		return x;
 	c->y++;
-	return text_column(c);
+	return c->text_x;
 }
 
-static void put_heading(struct cursor *c, const char *text)
+static void put_heading(struct labelled_lines *c, const char *text)
 {
-	for (int x = 0; x < c->p->width; x++)
-		pane_glyph(c->p, c->y, x, STYLE_BORDER, GLYPH_TREE_DASH);
-	pane_textf(c->p, c->y++, 1, -1, STYLE_TITLE, " %s ", text);
+	for (int x = 0; x < c->width; x++)
+		pane_glyph(c->pane, c->y, x, STYLE_BORDER, GLYPH_TREE_DASH);
+	pane_textf(c->pane, c->y++, 1, -1, STYLE_TITLE, " %s ", text);
 }
 
 /* --- the summary --- */
 
-static void put_route(struct cursor *c, const struct sheet_summary *s)
+static void put_route(struct labelled_lines *c, const struct sheet_summary *s)
 {
-	const char *arrow = screen_is_ascii(c->p->screen) ? "->" : "→";
+	const char *arrow = screen_is_ascii(c->pane->screen) ? "->" : "→";
 	int x = 0, gap = text_width(arrow) + 1;
 
 	if (s->from[0]) {
 		if (s->from_is_down)
 			put_symbol(c, 0, HEALTH_CRITICAL);
-		put_text(c, 2, s->from_is_down ? STYLE_CRITICAL : STYLE_STRONG, s->from);
-		if (s->to[0] && text_width(s->from) + 3 + gap + text_width(s->to) <= c->p->width) {
+		labelled_text(c, 2, s->from_is_down ? STYLE_CRITICAL : STYLE_STRONG, s->from);
+		if (s->to[0] && text_width(s->from) + 3 + gap + text_width(s->to) <= c->width) {
 			x = text_width(s->from) + 3;
 			c->y--;
 		}
 	}
 	if (!s->to[0])
 		return;
-	pane_text(c->p, c->y, x, -1, STYLE_DIALOG_BORDER, arrow);
-	put_text(c, x + gap, STYLE_STRONG, s->to);
+	pane_text(c->pane, c->y, x, -1, STYLE_DIALOG_BORDER, arrow);
+	labelled_text(c, x + gap, STYLE_STRONG, s->to);
 }
 
-static void put_checks(struct cursor *c, const struct sheet_summary *s)
+static void put_checks(struct labelled_lines *c, const struct sheet_summary *s)
 {
-	int x = text_column(c);
+	int x = c->text_x;
 
 	if (s->check_count == 0)
 		return;
-	put_label(c, STYLE_STRONG, "checks");
+	c->label_role = STYLE_STRONG;
+	labelled_label(c, "checks");
 	for (size_t i = 0; i < s->check_count; i++) {
 		int width = 2 + text_width(s->checks[i].text);
 
 		x = flow(c, x, width);
 		put_symbol(c, x, s->checks[i].health);
-		pane_text(c->p, c->y, x + 2, -1, STYLE_DIALOG, s->checks[i].text);
+		pane_text(c->pane, c->y, x + 2, -1, STYLE_DIALOG, s->checks[i].text);
 		x += width + 3;
 	}
 	c->y++;
 }
 
-static void put_checklist(struct cursor *c, const struct sheet *sheet)
+static void put_checklist(struct labelled_lines *c, const struct sheet *sheet)
 {
 	const struct sheet_summary *s = &sheet->summary;
-	bool ascii = screen_is_ascii(c->p->screen);
+	bool ascii = screen_is_ascii(c->pane->screen);
 	size_t current = s->step_count;
 
 	while (current > 0 && !s->steps[current - 1].is_done)
@@ -122,21 +99,21 @@ static void put_checklist(struct cursor *c, const struct sheet *sheet)
 				       : s->steps[i].is_done ? STYLE_DIALOG
 							     : STYLE_DIM;
 
-		pane_text(c->p, c->y, 2, -1, role, i < current ? "[-]" : "[ ]");
+		pane_text(c->pane, c->y, 2, -1, role, i < current ? "[-]" : "[ ]");
 		if (s->steps[i].is_done)
-			pane_text(c->p, c->y, 3, 1, STYLE_OK, ascii ? "x" : "✓");
+			pane_text(c->pane, c->y, 3, 1, STYLE_OK, ascii ? "x" : "✓");
 		else if (is_running)
-			pane_glyph(c->p, c->y, 3, role, GLYPH_ARROW);
+			pane_glyph(c->pane, c->y, 3, role, GLYPH_ARROW);
 		else if (i == current)
 			put_symbol(c, 3,
 				   sheet->state == SHEET_FAILED && !sheet->is_cancelled
 				       ? HEALTH_CRITICAL
 				       : HEALTH_UNKNOWN);
-		put_text(c, 6, role, s->steps[i].text);
+		labelled_text(c, 6, role, s->steps[i].text);
 	}
 }
 
-static void put_results(struct cursor *c, const struct sheet_summary *s)
+static void put_results(struct labelled_lines *c, const struct sheet_summary *s)
 {
 	for (size_t i = 0; i < s->result_count; i++) {
 		const struct summary_result *row = &s->results[i];
@@ -148,7 +125,7 @@ static void put_results(struct cursor *c, const struct sheet_summary *s)
 	}
 }
 
-static void put_summary(struct cursor *c, const struct sheet *sheet)
+static void put_summary(struct labelled_lines *c, const struct sheet *sheet)
 {
 	static const char *const labels[SUMMARY_ROWS] = {
 	    [SUMMARY_ADVICE] = "advice",  [SUMMARY_ACTION] = "action", [SUMMARY_LOSS] = "data loss",
@@ -174,12 +151,12 @@ static void put_summary(struct cursor *c, const struct sheet *sheet)
 
 /* --- choices --- */
 
-static void put_key(const struct cursor *c, int used, const char *key)
+static void put_key(const struct labelled_lines *c, int used, const char *key)
 {
-	int x = (c->p->width < KEYS_END ? c->p->width : KEYS_END) - text_width(key);
+	int x = (c->width < KEYS_END ? c->width : KEYS_END) - text_width(key);
 
 	if (x > used)
-		pane_text(c->p, c->y, x, -1, STYLE_KEY, key);
+		pane_text(c->pane, c->y, x, -1, STYLE_KEY, key);
 }
 
 static const char *mode_label(const struct sheet_summary *s)
@@ -187,17 +164,18 @@ static const char *mode_label(const struct sheet_summary *s)
 	return s->mode_label ? s->mode_label : "mode";
 }
 
-static void put_modes(struct cursor *c, const struct sheet_summary *s)
+static void put_modes(struct labelled_lines *c, const struct sheet_summary *s)
 {
-	int x = text_column(c);
+	int x = c->text_x;
 
-	put_label(c, STYLE_STRONG, mode_label(s));
+	c->label_role = STYLE_STRONG;
+	labelled_label(c, mode_label(s));
 	for (size_t i = 0; i < s->mode_count; i++) {
 		bool is_current = s->mode && strcmp(s->modes[i], s->mode) == 0;
 		int width = text_width(s->modes[i]) + 2;
 
 		x = flow(c, x, width);
-		pane_textf(c->p, c->y, x, -1, is_current ? STYLE_SELECTED : STYLE_DIALOG,
+		pane_textf(c->pane, c->y, x, -1, is_current ? STYLE_SELECTED : STYLE_DIALOG,
 			   is_current ? "[%s]" : " %s ", s->modes[i]);
 		x += width + 1;
 	}
@@ -205,14 +183,14 @@ static void put_modes(struct cursor *c, const struct sheet_summary *s)
 	c->y++;
 }
 
-static void put_choices(struct cursor *c, const struct sheet *s)
+static void put_choices(struct labelled_lines *c, const struct sheet *s)
 {
 	const struct sheet_summary *summary = &s->summary;
 
 	if ((s->state != SHEET_CONFIRM && s->state != SHEET_VALUE && s->state != SHEET_BLOCKED) ||
 	    summary->facts == SHOW_NO_FACTS)
 		return;
-	if (summary->candidate[0] && c->p->width >= NARROW && !s->shows_details) {
+	if (summary->candidate[0] && c->width >= NARROW && !s->shows_details) {
 		if (summary->can_choose)
 			put_key(c, TEXT_COLUMN + text_width(summary->candidate), "Up/Down");
 		put_row(c, STYLE_STRONG,
@@ -242,16 +220,17 @@ static enum sheet_section section_of(const struct sheet *s, const struct sheet_l
 		   : SECTION_DETAILS;
 }
 
-static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet_section section)
+static void put_line(struct labelled_lines *c, const struct sheet_line *line,
+		     enum sheet_section section)
 {
 	enum style_role role = line->before ? STYLE_DIM : STYLE_DIALOG;
 
 	if (line->kind == SHEET_COMMAND || line->kind == SHEET_ADDRESS) {
-		put_text(c, 2, line->kind == SHEET_ADDRESS ? STYLE_DIM : role, line->text);
+		labelled_text(c, 2, line->kind == SHEET_ADDRESS ? STYLE_DIM : role, line->text);
 		return;
 	}
 	if (line->look == LOOK_SELECTED)
-		pane_text(c->p, c->y, 0, 1, STYLE_STRONG, ">");
+		pane_text(c->pane, c->y, 0, 1, STYLE_STRONG, ">");
 	if (line->look != LOOK_FACT) {
 		role = line->look == LOOK_PLAIN ? STYLE_DIALOG : STYLE_STRONG;
 		put_row(c, line->look == LOOK_SELECTED ? STYLE_SELECTED : STYLE_DIALOG, line->label,
@@ -265,7 +244,7 @@ static void put_line(struct cursor *c, const struct sheet_line *line, enum sheet
 		line->text);
 }
 
-static void put_check(struct cursor *c, const struct sheet *s, bool is_spaced)
+static void put_check(struct labelled_lines *c, const struct sheet *s, bool is_spaced)
 {
 	for (size_t i = 0; i < s->line_count && s->lines[i].kind == SHEET_FACT; i++) {
 		const struct sheet_line *line = &s->lines[i];
@@ -275,15 +254,15 @@ static void put_check(struct cursor *c, const struct sheet *s, bool is_spaced)
 			put_row(c, STYLE_STRONG, line->label + (line->label[0] == ' '),
 				STYLE_DIALOG, line->text);
 		else
-			put_text(c, 2, i == 0 ? health_style(line->health) : STYLE_DIALOG,
-				 line->text);
+			labelled_text(c, 2, i == 0 ? health_style(line->health) : STYLE_DIALOG,
+				      line->text);
 		/* A blank row follows the verdict, and the conditions. */
 		c->y += is_spaced && i + 1 < s->line_count &&
 			(i == 0 || (line->label[0] && !line[1].label[0]));
 	}
 }
 
-static void put_facts(struct cursor *c, const struct sheet *s, bool worst_first)
+static void put_facts(struct labelled_lines *c, const struct sheet *s, bool worst_first)
 {
 	for (int first = 1; first >= 0; first--)
 		for (size_t i = 0; i < s->line_count; i++)
@@ -302,20 +281,20 @@ static size_t recipient_length(const struct sheet_line *line)
 }
 
 /* Returns the column in which all commands start. A very long recipient does not count. */
-static int command_column(const struct cursor *c, const struct sheet *s)
+static int command_column(const struct labelled_lines *c, const struct sheet *s)
 {
 	int widest = 0;
 
 	for (size_t i = 0; i < s->line_count; i++) {
 		int width = (int)recipient_length(&s->lines[i]);
 
-		if (width > widest && width <= c->p->width / 4)
+		if (width > widest && width <= c->width / 4)
 			widest = width;
 	}
 	return widest + 4;
 }
 
-static void put_command(struct cursor *c, const struct sheet_line *line, int column)
+static void put_command(struct labelled_lines *c, const struct sheet_line *line, int column)
 {
 	size_t len = recipient_length(line);
 	enum style_role role = line->before ? STYLE_DIM : STYLE_DIALOG;
@@ -326,12 +305,12 @@ static void put_command(struct cursor *c, const struct sheet_line *line, int col
 		return;
 	}
 	text_format(recipient, sizeof(recipient), "%.*s", (int)len, line->text);
-	pane_text(c->p, c->y, 2, -1, role, recipient);
-	put_text(c, column, role, line->text + len + 2);
+	pane_text(c->pane, c->y, 2, -1, role, recipient);
+	labelled_text(c, column, role, line->text + len + 2);
 }
 
 /* Draws a section's lines. The heading, which may be NULL, is omitted if there are none. */
-static void put_lines(struct cursor *c, const struct sheet *s, enum sheet_section section,
+static void put_lines(struct labelled_lines *c, const struct sheet *s, enum sheet_section section,
 		      const char *heading)
 {
 	for (size_t i = 0; i < s->line_count; i++) {
@@ -347,7 +326,7 @@ static void put_lines(struct cursor *c, const struct sheet *s, enum sheet_sectio
 	}
 }
 
-static void put_commands(struct cursor *c, const struct sheet *s)
+static void put_commands(struct labelled_lines *c, const struct sheet *s)
 {
 	if (s->lists_commands || !s->command[0]) {
 		put_lines(c, s, SECTION_COMMANDS, "Commands");
@@ -362,7 +341,12 @@ static void put_commands(struct cursor *c, const struct sheet *s)
 
 int sheet_sections_draw(const struct pane *p, int y, const struct sheet *s, unsigned sections)
 {
-	struct cursor c = {p, y};
+	struct labelled_lines c = {.pane = p,
+				   .y = y,
+				   .width = p->width,
+				   .label_x = 2,
+				   .text_x = p->width >= NARROW ? TEXT_COLUMN : 2,
+				   .max_rows = INT_MAX};
 
 	if (sections & SECTION_ROUTE)
 		put_route(&c, &s->summary);

@@ -1,5 +1,6 @@
 /* The Doctor screen: findings by severity, then the impact of losing each zone and host. Below them
  * are the explanation and advice for the selected row. */
+#include "views/labelled_lines.h"
 #include "views/doctor/doctor.h"
 
 #include <ctype.h>
@@ -18,7 +19,7 @@
 
 #define DETAIL_MIN_ROWS 9 /* with less room, only the list is shown */
 #define LIST_MIN_ROWS   2
-#define LABEL           8
+#define TEXT_X          9
 #define SUBJECT_MAX     24
 #define GAP             2
 #define ITEM_COLUMN     1 /* of a table of differences */
@@ -232,15 +233,6 @@ static int draw_list(struct doctor *d, const struct pane *p, bool focused)
 	return table.width[COL_TEXT];
 }
 
-static int draw_line(const struct pane *p, int y, const char *label, enum style_role role,
-		     const char *text)
-{
-	if (y >= p->height)
-		return y;
-	pane_text(p, y, 0, LABEL, STYLE_DIM, label);
-	return y + text_wrap_draw(p, y, LABEL + 1, p->width - LABEL - 1, p->height - y, role, text);
-}
-
 /* Narrows the widest column until all fit. A name cannot wrap, so it counts half. */
 static void fit_widths(int widths[static DIFFERENCE_COLUMNS], int room)
 {
@@ -307,44 +299,45 @@ static int draw_differences(const struct pane *p, const struct view_context *c)
 }
 
 /* Draws the advice. In a list of steps, only the numbers are bold. */
-static int draw_advice(const struct pane *p, int y, const char *advice)
+static void draw_advice(struct labelled_lines *lines, const char *advice)
 {
 	char step[FINDING_ADVICE_BYTES];
 
-	if (!strchr(advice, '\n'))
-		return draw_line(p, y, "to do", STYLE_STRONG, advice);
-	pane_text(p, y, 0, LABEL, STYLE_DIM, "to do");
-	for (const char *at = advice; *at && y < p->height; at += *at == '\n') {
+	if (!strchr(advice, '\n')) {
+		labelled_detail(lines, "to do", STYLE_STRONG, advice);
+		return;
+	}
+	labelled_label(lines, "to do");
+	for (const char *at = advice; *at; at += *at == '\n') {
 		int len = (int)strcspn(at, "\n"), number = isdigit((unsigned char)*at) ? 3 : 0;
-		int x = LABEL + 1 + number;
 
 		text_format(step, sizeof(step), "%.*s", number, at);
-		pane_text(p, y, LABEL + 1, -1, STYLE_STRONG, step);
+		pane_text(lines->pane, lines->y, TEXT_X, -1, STYLE_STRONG, step);
 		text_format(step, sizeof(step), "%.*s", len - number, at + number);
-		y += text_wrap_draw(p, y, x, p->width - x, p->height - y, STYLE_TEXT, step);
+		if (step[0])
+			labelled_text(lines, TEXT_X + number, STYLE_TEXT, step);
 		at += len;
 	}
-	return y;
 }
 
 /* The advice precedes the explanation, because the operator needs it most. */
 static void draw_details(const struct pane *p, const struct view_context *c,
 			 const struct finding *f)
 {
-	int y = 0;
+	struct labelled_lines lines = labelled_lines_in(p, 0, TEXT_X);
 
 	if (f->rule->has_differences)
-		y = draw_differences(p, c);
+		lines.y = draw_differences(p, c);
 	else if (!strchr(f->advice, '\n') || p->height >= DETAIL_MIN_ROWS) /* steps need the room */
-		y = draw_line(p, 0, "what", STYLE_STRONG, f->rule->what);
-	y = draw_advice(p, y, f->advice);
-	y = draw_line(p, y, "why", STYLE_TEXT, f->rule->why);
-	y = draw_line(p, y, "see", STYLE_DIM, f->rule->source);
-	draw_line(p, y, "id", STYLE_DIM, f->rule->id);
+		labelled_detail(&lines, "what", STYLE_STRONG, f->rule->what);
+	draw_advice(&lines, f->advice);
+	labelled_detail(&lines, "why", STYLE_TEXT, f->rule->why);
+	labelled_detail(&lines, "see", STYLE_DIM, f->rule->source);
+	labelled_detail(&lines, "id", STYLE_DIM, f->rule->id);
 }
 
 /* A reboot affects the nodes of all deployments on the host. */
-static void draw_reboot(const struct pane *p, int y, const struct view_context *c,
+static void draw_reboot(struct labelled_lines *lines, const struct view_context *c,
 			const struct fault_domain *d)
 {
 	const struct node *n = model_node(c->model, d->node_id);
@@ -356,12 +349,12 @@ static void draw_reboot(const struct pane *p, int y, const struct view_context *
 	host_of(c->model, n, &h);
 	host_check_reboot(c->model, &h, c->now_ms, &v);
 	host_free(&h);
-	y = draw_line(p, y, "reboot?", STYLE_STRONG, v.answer);
+	labelled_detail(lines, "reboot?", STYLE_STRONG, v.answer);
 	if (v.stop.count == 0)
 		return;
 	view_use_names(c, v.stop.reasons[0].text, sizeof(v.stop.reasons[0].text));
-	draw_line(p, y, v.stop.answer == STOP_YES ? "check" : "because", STYLE_TEXT,
-		  v.stop.reasons[0].text);
+	labelled_detail(lines, v.stop.answer == STOP_YES ? "check" : "because", STYLE_TEXT,
+			v.stop.reasons[0].text);
 }
 
 static void draw_domain(const struct pane *p, const struct view_context *c,
@@ -369,16 +362,17 @@ static void draw_domain(const struct pane *p, const struct view_context *c,
 {
 	const char *text;
 	const struct node *n = d->is_zone ? NULL : model_node(c->model, d->node_id);
-	int y =
-	    draw_line(p, 0, d->is_zone ? "zone" : "host", STYLE_STRONG, n ? node_host(n) : d->name);
+	struct labelled_lines lines = labelled_lines_in(p, 0, TEXT_X);
 
-	y = draw_line(p, y, "there", STYLE_TEXT, d->counts.text);
+	labelled_detail(&lines, d->is_zone ? "zone" : "host", STYLE_STRONG,
+			n ? node_host(n) : d->name);
+	labelled_detail(&lines, "there", STYLE_TEXT, d->counts.text);
 	if (!fault_domain_impact_at(d, 0))
-		y = draw_line(p, y, "if lost", STYLE_STRONG, fault_domain_impact(d));
+		labelled_detail(&lines, "if lost", STYLE_STRONG, fault_domain_impact(d));
 	for (size_t i = 0; (text = fault_domain_impact_at(d, i)); i++)
-		y = draw_line(p, y, i == 0 ? "if lost" : "", STYLE_STRONG, text);
+		labelled_detail(&lines, i == 0 ? "if lost" : "", STYLE_STRONG, text);
 	if (!d->is_zone)
-		draw_reboot(p, y, c, d);
+		draw_reboot(&lines, c, d);
 }
 
 static void doctor_draw(struct view *v, const struct view_context *c, const struct pane *p,
@@ -409,8 +403,10 @@ static void doctor_draw(struct view *v, const struct view_context *c, const stru
 	/* A table or a list of steps needs all rows. */
 	if (selected && text_width(selected->text) > room && !selected->rule->has_differences &&
 	    !strchr(selected->advice, '\n')) {
-		rows = draw_line(&details, 0, "finding", style_of(selected), selected->text);
-		details = pane_sub(&details, rows, 0, details.height - rows, details.width);
+		struct labelled_lines lines = labelled_lines_in(&details, 0, TEXT_X);
+
+		labelled_detail(&lines, "finding", style_of(selected), selected->text);
+		details = pane_sub(&details, lines.y, 0, details.height - lines.y, details.width);
 	}
 	if (selected)
 		draw_details(&details, c, selected);

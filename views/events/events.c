@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "views/labelled_lines.h"
 #include "views/events/event_rows.h"
 #include "views/events/unseen_events.h"
 #include "analysis/events/digest.h"
@@ -249,7 +250,7 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 {
 	char text[EVENT_DESCRIPTION_BYTES], stamp[CLOCK_ISO_BYTES];
 	struct buf sources = BUF_INIT;
-	int y = 1;
+	struct labelled_lines lines = labelled_lines_in(p, 1, DETAILS_TEXT_X);
 
 	for (int x = 0; x < p->width; x++)
 		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
@@ -257,20 +258,20 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 		return;
 	event_describe(c->model, e, text);
 	view_use_names(c, text, sizeof(text));
-	y = detail_line(p, y, "what", severity_style(e->severity), text);
+	labelled_detail(&lines, "what", severity_style(e->severity), text);
 	text_format(text, sizeof(text), "%s  %s: %s", e->name, severity_name(e->severity),
 		    event_kind_info(e->kind)->help);
-	y = detail_line(p, y, "event", STYLE_TEXT, text);
-	y = detail_line(p, y, "time", STYLE_TEXT, clock_format_iso(e->wall_ms, stamp));
+	labelled_detail(&lines, "event", STYLE_TEXT, text);
+	labelled_detail(&lines, "time", STYLE_TEXT, clock_format_iso(e->wall_ms, stamp));
 	text_format(text, sizeof(text), "%s%s%s", e->subject,
 		    e->addr[0] && e->subject[0] ? " " : "",
 		    strcmp(e->addr, e->subject) == 0 ? "" : e->addr);
-	y = detail_line(p, y, "about", STYLE_TEXT, text);
-	y = detail_line(p, y, "detail", STYLE_TEXT, e->detail);
+	labelled_detail(&lines, "about", STYLE_TEXT, text);
+	labelled_detail(&lines, "detail", STYLE_TEXT, e->detail);
 	if (e->evidence)
-		y = detail_line(p, y, "server log", STYLE_TEXT, e->evidence);
+		labelled_detail(&lines, "server log", STYLE_TEXT, e->evidence);
 	if (e->servers > 1)
-		y = detail_line(p, y, "and others", STYLE_TEXT, e->others);
+		labelled_detail(&lines, "and others", STYLE_TEXT, e->others);
 	event_seen_by(e, c, false, text, sizeof(text));
 	buf_addstr(&sources, text);
 	for (size_t i = 0; i < e->source_count && e->source_total > 1; i++)
@@ -278,7 +279,7 @@ static void draw_details(const struct pane *p, const struct event *e, const stru
 			 (long long)(e->sources[i].mono_ms - e->mono_ms));
 	if (e->source_count == 1 && strcmp(text, e->sources[0].addr) != 0)
 		buf_addf(&sources, ": %s", e->sources[0].addr);
-	detail_line(p, y, "seen by", STYLE_TEXT, buf_str(&sources));
+	labelled_detail(&lines, "seen by", STYLE_TEXT, buf_str(&sources));
 	buf_free(&sources);
 }
 

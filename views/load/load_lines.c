@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "views/labelled_lines.h"
 #include "views/load/load_private.h"
 
 #define INDENT        2 /* room for the health symbol */
@@ -47,23 +48,12 @@ static void shorten_list(char *list, int columns, int rows)
 		*strrchr(list, ',') = '\0';
 }
 
-/* Returns the rows that were used; with p NULL they are only counted. */
-static int wrap(const struct pane *p, int y, int x, int columns, int max,
-		const struct load_line *line)
-{
-	char text[LOAD_LINE_BYTES];
-
-	text_format(text, sizeof(text), "%s", line->text);
-	if (line->is_list)
-		shorten_list(text, columns, max);
-	int rows = text_wrap_draw(p, y, x, columns, max, line->role, text);
-
-	return rows > 0 ? rows : 1;
-}
-
 static int rows_of(const struct load_lines *lines, const struct load_line *line, int width)
 {
-	return wrap(NULL, 0, 0, width - text_column(lines, line), WRAP_MAX_ROWS, line);
+	struct labelled_lines count = {.width = width, .max_rows = WRAP_MAX_ROWS};
+
+	labelled_text(&count, text_column(lines, line), line->role, line->text);
+	return count.y;
 }
 
 int load_lines_height(const struct load_lines *lines, int width)
@@ -87,15 +77,19 @@ static void draw_values(const struct load_line *line, const struct pane *p, int 
 static void draw_line(const struct load_lines *lines, const struct load_line *line,
 		      const struct pane *p, int y, int rows)
 {
-	int x = text_column(lines, line);
+	struct labelled_lines out = labelled_lines_in(p, y, text_column(lines, line));
+	char text[LOAD_LINE_BYTES];
 
+	out.label_x = INDENT;
+	out.max_rows = rows;
+	text_format(text, sizeof(text), "%s", line->text);
+	if (line->is_list)
+		shorten_list(text, p->width - out.text_x, rows);
 	if (line->has_glyph)
 		pane_glyph(p, y, 0, health_style(line->health), health_glyph(line->health));
-	if (line->label)
-		pane_text(p, y, INDENT, -1, STYLE_DIM, line->label);
-	wrap(p, y, x, p->width - x, rows, line);
+	labelled_line(&out, line->label, line->role, text);
 	if (line->value_count > 0)
-		draw_values(line, p, y, x);
+		draw_values(line, p, y, out.text_x);
 }
 
 void load_lines_draw(const struct load_lines *lines, const struct pane *p, int top)

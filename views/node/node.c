@@ -10,6 +10,7 @@
 #include "model/server_kind.h"
 #include "analysis/replication/lag.h"
 #include "tui/graph.h"
+#include "views/labelled_lines.h"
 #include "views/node/node_private.h"
 #include "views/series_graph.h"
 
@@ -213,39 +214,42 @@ static int draw_graphs(const struct pane *p, int y, int width, int room, const s
 
 /* --- facts --------------------------------------------------------------------------------- */
 
+/* Draws a text that is cut rather than wrapped. */
+static void draw_row(struct labelled_lines *lines, int x, int columns, enum style_role role,
+		     const char *text)
+{
+	if (lines->pane)
+		pane_text(lines->pane, lines->y, x, columns, role, text);
+	lines->y++;
+}
+
 /* From line y on; returns the lines used. p NULL: only counted. */
 static int draw_facts(const struct pane *p, int y, int width, const struct node_facts *f)
 {
-	int label = width < 34 ? 2 : LABEL_WIDTH, at = y;
+	bool is_narrow = width < 34; /* a label has a row to itself */
+	struct labelled_lines lines = { .pane = p, .y = y, .width = width, .label_x = 1,
+					.text_x = is_narrow ? 2 : LABEL_WIDTH,
+					.label_role = STYLE_DIM, .max_rows = WRAPPED_MAX };
 
 	for (size_t i = 0; i < f->count; i++) {
 		const struct node_fact *item = &f->items[i];
-		int used;
 
 		if (!item->label) {
-			at += i > 0; /* a blank line between sections */
-			if (p)
-				pane_text(p, at, 0, width, item->role, item->text);
-			at++;
+			lines.y += i > 0; /* a blank line between sections */
+			draw_row(&lines, 0, width, item->role, item->text);
 			continue;
 		}
-		if (width < 34 && item->label[0] && p)
-			pane_text(p, at, 1, width - 1, STYLE_DIM, item->label);
-		else if (p)
-			pane_text(p, at, 1, label - 2, STYLE_DIM, item->label);
-		at += width < 34 && item->label[0];
+		if (is_narrow && item->label[0])
+			draw_row(&lines, 1, width - 1, STYLE_DIM, item->label);
 		if (item->is_id) {
-			bool whole = width - label >= ID_LEAST;
-
-			if (p)
-				pane_text(p, at, label, whole ? -1 : ID_SHORT, item->role, item->text);
-			at++;
-			continue;
+			labelled_label(&lines, item->label);
+			draw_row(&lines, lines.text_x, width - lines.text_x >= ID_LEAST ? -1 : ID_SHORT,
+				 item->role, item->text);
+		} else {
+			labelled_line(&lines, item->label, item->role, item->text);
 		}
-		used = text_wrap_draw(p, at, label, width - label, WRAPPED_MAX, item->role, item->text);
-		at += used > 0 ? used : 1;
 	}
-	return at - y;
+	return lines.y - y;
 }
 
 /* How it is, over all of the width; returns the lines used, with a blank one. `named`: the frame says

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "analysis/maintenance/roll.h"
 #include "tui/table.h"
+#include "views/labelled_lines.h"
 #include "views/parts.h"
 
 #define LABEL          10
@@ -320,45 +321,46 @@ static void draw_rows(struct roll *r, const struct pane *p, bool focused)
 	table_draw(&table, &r->view.list, p, focused);
 }
 
-/* Draws nothing where p is NULL. Returns the rows that it takes. */
-static int draw_line(const struct pane *p, int y, int width, int most, const struct sheet_line *l,
-		     bool is_first)
+static void draw_line(struct labelled_lines *lines, const struct sheet_line *l, bool is_first)
 {
 	enum style_role role = l->health != HEALTH_OK ? health_style(l->health)
 			       : is_first             ? STYLE_STRONG
 						      : STYLE_TEXT;
-	int x = l->label[0] ? LABEL : 2;
 
-	if (p && l->label[0])
-		pane_text(p, y, 0, LABEL - 1, STYLE_DIM, l->label);
-	else if (p)
-		pane_glyph(p, y, 0, role, health_glyph(l->health));
-	return text_wrap_draw(p, y, x, width - x, most, role, l->text);
+	if (l->label[0]) {
+		labelled_line(lines, l->label, role, l->text);
+		return;
+	}
+	if (lines->pane)
+		pane_glyph(lines->pane, lines->y, 0, role, health_glyph(l->health));
+	labelled_text(lines, 2, role, l->text);
 }
 
 static int advice_height(const struct sheet *advice, int width)
 {
-	int height = 0;
+	struct labelled_lines lines = {
+	    .width = width, .text_x = LABEL, .max_rows = SHEET_LINES_MAX};
 
 	for (size_t i = 0; i < advice->line_count; i++)
-		height += draw_line(NULL, 0, width, SHEET_LINES_MAX, &advice->lines[i], false);
-	return height;
+		draw_line(&lines, &advice->lines[i], false);
+	return lines.y;
 }
 
 /* Reserves a row for each remaining line, so that a long line cannot hide a warning. */
 static void draw_advice(const struct sheet *advice, const struct pane *p)
 {
-	int y = 0;
+	struct labelled_lines lines = labelled_lines_in(p, 0, LABEL);
 
-	for (size_t i = 0; i < advice->line_count && y < p->height; i++) {
-		int left = (int)(advice->line_count - i), most = p->height - y - left + 1;
+	for (size_t i = 0; i < advice->line_count && lines.y < p->height; i++) {
+		int left = (int)(advice->line_count - i), most = p->height - lines.y - left + 1;
 
-		if (left > 1 && y == p->height - 1 && y > 0) {
-			pane_textf(p, y, 0, -1, STYLE_DIM, "%d more lines: see redoubt --roll",
-				   left);
+		if (left > 1 && lines.y == p->height - 1 && lines.y > 0) {
+			pane_textf(p, lines.y, 0, -1, STYLE_DIM,
+				   "%d more lines: see redoubt --roll", left);
 			return;
 		}
-		y += draw_line(p, y, p->width, most > 1 ? most : 1, &advice->lines[i], i == 0);
+		lines.max_rows = most > 1 ? most : 1;
+		draw_line(&lines, &advice->lines[i], i == 0);
 	}
 }
 
