@@ -52,14 +52,14 @@ groups:
           description: "`journalctl -u redoubt` shows the cause. After the repair, run `systemctl reload redoubt`."
       - alert: RedisSlotsUncovered
         expr: >-
-          redoubt_cluster_slots_uncovered > 0
+          redoubt_cluster_slots_down > 0
           unless on (deployment) (
-            redoubt_muted{problem=~"slots-uncovered|cluster-down"}
+            redoubt_muted{problem=~"slots-(uncovered|lost)|cluster-down|master"}
             unless on (deployment) redoubt_problem{severity="critical"})
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} slots of {{ $labels.deployment }} have no owner"
+          summary: "{{ $value }} slots of {{ $labels.deployment }} have no owner, or their master is down"
       - alert: RedisNoFailoverPossible
         expr: >-
           redoubt_failover_possible == 0 unless redoubt_replicas_wanted == 0

@@ -9,7 +9,7 @@ tests:
       - {series: 'redis_up{deployment="d",instance="r"}', values: '1x40 0x20'}
       - {series: 'redis_up{instance="exporter"}', values: '0x60'}
       - {series: 'redoubt_master_writable{deployment="d",master="m"}', values: '1x40 0x20'}
-      - {series: 'redoubt_cluster_slots_uncovered{deployment="c"}', values: '0x40 5461x20'}
+      - {series: 'redoubt_cluster_slots_down{deployment="c"}', values: '0x40 5461x20'}
       - {series: 'redoubt_failover_possible{deployment="d",master="m"}', values: '1x40 0x20'}
       - {series: 'redoubt_sentinels_known{deployment="d",master="m"}', values: '3x60'}
       - {series: 'redoubt_sentinels_reachable{deployment="d",master="m"}', values: '3x40 1x20'}
@@ -48,7 +48,7 @@ tests:
         alertname: RedisSlotsUncovered
         exp_alerts:
           - exp_labels: {severity: critical, deployment: c}
-            exp_annotations: {summary: "5461 slots of c have no owner"}
+            exp_annotations: {summary: "5461 slots of c have no owner, or their master is down"}
       - eval_time: 29m
         alertname: RedisNoFailoverPossible
         exp_alerts:
@@ -100,7 +100,7 @@ tests:
     input_series:
       - {series: 'redoubt_master_writable{deployment="d"}', values: '0x20'}
       - {series: 'redis_up{deployment="d"}', values: '0x20'}
-      - {series: 'redoubt_cluster_slots_uncovered{deployment="d"}', values: '5x20'}
+      - {series: 'redoubt_cluster_slots_down{deployment="d"}', values: '5x20'}
       - {series: 'redoubt_failover_possible{deployment="d"}', values: '0x20'}
       - {series: 'redoubt_sentinels_reachable{deployment="d"}', values: '1x20'}
       - {series: 'redoubt_sentinels_known{deployment="d"}', values: '3x20'}

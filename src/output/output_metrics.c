@@ -22,6 +22,7 @@
 #include "analysis/sentinel/agreement_verdict.h"
 #include "output/output_causes.h"
 #include "analysis/replication/redundancy.h"
+#include "model/cluster/slots.h"
 #include "model/contact.h"
 #include "analysis/state/group_state.h"
 
@@ -314,6 +315,40 @@ static void write_uncovered_slots(struct metrics *w)
 	}
 }
 
+/* Counts the slots that have no owner, or whose master is down. FACT_UNKNOWN if there is no such
+ * slot, but some master's state is unknown. */
+static int64_t count_down_slots(const struct metrics *w, const struct deployment *d)
+{
+	size_t count = SLOT_COUNT - d->cluster->assigned;
+	bool is_complete = true;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+		const struct availability s = group_writes_state(w->m, g, w->now_ms).service;
+
+		if (s.state == AVAILABILITY_UNKNOWN)
+			is_complete = false;
+		else if (s.why == DENIED_DOWN)
+			count += slot_count_of(d, g->master_id);
+	}
+	return count > 0 || is_complete ? (int64_t)count : FACT_UNKNOWN;
+}
+
+static void write_down_slots(struct metrics *w)
+{
+	metric_begin(w, "redoubt_cluster_slots_down", "gauge",
+		     "Slots of a cluster that have no owner, or whose master is down");
+	FOR_EACH_DEPLOYMENT(d, w->m) {
+		int64_t count =
+		    d->cluster && d->cluster->mapped ? count_down_slots(w, d) : FACT_UNKNOWN;
+
+		if (count == FACT_UNKNOWN)
+			continue;
+		metric_of_deployment(w, d);
+		metric_value(w, count);
+	}
+}
+
 /* Sentinels whose names do not resolve have only their ids to tell them apart. */
 static void put_subject(struct metrics *w, const struct alert_subject *s)
 {
@@ -445,6 +480,7 @@ void output_metrics(const struct model *m, int64_t now_ms, const char *muted, st
 	write_masters(&w);
 	output_metrics_endpoints(&w);
 	write_uncovered_slots(&w);
+	write_down_slots(&w);
 	write_alerts(&w);
 	metric_begin(&w, "redoubt_muted", "gauge", "1 for each problem that `mute` names");
 	fault_each_muted(m, write_muted_name, &w);

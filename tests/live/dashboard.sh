@@ -9,7 +9,6 @@
 # shellcheck source=prometheus/http.sh
 . "$(dirname "$0")/prometheus/http.sh"
 need_redoubt
-DASHBOARD=$SRC/contrib/grafana/redoubt.json
 
 # --- the file ----------------------------------------------------------------------------------------
 
@@ -26,6 +25,9 @@ holds "none overlaps another one" '[$panels[].gridPos] as $at | all(range($at | 
 holds "none needs a plugin" '[$panels[].type] - ["row", "stat", "table", "timeseries", "state-timeline", "bargauge"] == []'
 holds "all ask the data source that is chosen at the import" \
 	'["${" + .__inputs[].name + "}"] == ([.. | .datasource? | objects | .uid] | unique)'
+# Without a mapping, Grafana gives an empty tile the colour of its lowest threshold.
+holds "no tile is green without data" 'all($panels[] | select(.type == "stat");
+	any(.fieldConfig.defaults.mappings[]?.options; .match == "null" and .result.color == "purple"))'
 
 # --- its queries -------------------------------------------------------------------------------------
 
@@ -57,13 +59,9 @@ disown
 sed -E 's/for: .*/for: 0s/; s/\[10m\]/[5s]/g' "$RULES" >"$WORK/at-once.yml" # nobody waits 15 minutes here
 start_prometheus "${PORTS[13]}" "$HTTP" "$WORK/at-once.yml"
 
-# result QUERY: the values that are numbers, with what Grafana would put in for its variables.
+# result QUERY: the values that are numbers.
 result() {
-	local query=$1
-	query=${query//\$__rate_interval/5s}
-	query=${query//\$deployment/.*}
-	query=${query//\$master/.*}
-	prometheus_says "$query" | jq -r '.data.result[].value[1] | select(. != "NaN")'
+	grafana_query "$1" | jq -r '.data.result[].value[1] | select(. != "NaN")'
 }
 has_data() {
 	[ -n "$(result "$1")" ]

@@ -15,6 +15,8 @@ http_get() {
 }
 
 RULES=$SRC/contrib/prometheus/redoubt.rules.yml
+# shellcheck disable=SC2034
+DASHBOARD=$SRC/contrib/grafana/redoubt.json
 
 # start_prometheus PORT SCRAPED_PORT [RULES]: once a second; with the rules of contrib.
 start_prometheus() {
@@ -35,4 +37,11 @@ start_prometheus() {
 # shellcheck disable=SC2016
 prometheus_says() {
 	http_get "$PROMETHEUS" "/api/v1/query?query=$(jq -rn --arg query "$1" '$query | @uri')"
+}
+
+# grafana_query QUERY: the same for a query of the dashboard, with values for Grafana's variables.
+grafana_query() {
+	local query=${1//\$__rate_interval/5s}
+	query=${query//\$deployment/.*}
+	prometheus_says "${query//\$master/.*}"
 }

@@ -166,6 +166,29 @@ static void cluster_exports_slot_and_finding_metrics(void **state)
 	world_end(&w);
 }
 
+static void slots_of_a_dead_master_are_down_but_not_uncovered(void **state)
+{
+	struct world w = cluster_world();
+	char *text = metrics(&w);
+
+	(void)state;
+	assert_has(text, "redoubt_cluster_slots_down{deployment=\"cluster 127.0.0.1:7001\"} 0\n");
+	free(text);
+	link_lost(&w, 7002);
+	w.now += 20000;
+	cluster_nodes(&w, 7001,
+		      LINE_MASTER(CID1, 7001, "myself,", "", 1, " 0-5460")
+			  LINE_MASTER(CID2, 7002, "", ",fail", 2, " 5461-10922")
+			      LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"));
+	text = metrics(&w);
+	assert_has(text,
+		   "redoubt_cluster_slots_down{deployment=\"cluster 127.0.0.1:7001\"} 5462\n");
+	assert_has(text,
+		   "redoubt_cluster_slots_uncovered{deployment=\"cluster 127.0.0.1:7001\"} 0\n");
+	free(text);
+	world_end(&w);
+}
+
 static void json_text_matches_jansson_output(void **state)
 {
 	json_t *all = json_loads(
@@ -198,6 +221,7 @@ int main(void)
 	    cmocka_unit_test(failover_metrics_ignore_attempt_of_unelected_sentinel),
 	    cmocka_unit_test(unresolvable_nodes_produce_no_duplicate_series),
 	    cmocka_unit_test(cluster_exports_slot_and_finding_metrics),
+	    cmocka_unit_test(slots_of_a_dead_master_are_down_but_not_uncovered),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
