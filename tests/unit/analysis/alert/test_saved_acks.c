@@ -71,6 +71,24 @@ static void acks_survive_format_and_parse(void **state)
 	}
 }
 
+static void file_of_release_1_7_is_read(void **state)
+{
+	static const char text[] = "redoubt acknowledgements 1\n"
+				   "2027-01-04T17:25:24.400Z\t2027-01-04T18:25:24.400Z\twarning\t"
+				   "replica\t127.0.0.1:13101\t127.0.0.1:13101\tanna\n";
+	size_t count;
+
+	(void)state;
+	assert_true(saved_acks_parse(text, acks, &count));
+	assert_int_equal(count, 1);
+	assert_int_equal(acks[0].noted_wall_ms, INT64_C(1799083524400));
+	assert_int_equal(acks[0].until_wall_ms - acks[0].noted_wall_ms, 3600000);
+	assert_int_equal(acks[0].health, HEALTH_WARNING);
+	assert_int_equal(acks[0].kind, ALERT_REPLICA);
+	assert_string_equal(acks[0].subject, "127.0.0.1:13101");
+	assert_string_equal(acks[0].by, "anna");
+}
+
 /* Any file that the parser accepts must format back to the same text. */
 static void corrupted_file_is_rejected_or_round_trips(void **state)
 {
@@ -193,6 +211,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(acks_survive_format_and_parse),
+	    cmocka_unit_test(file_of_release_1_7_is_read),
 	    cmocka_unit_test(corrupted_file_is_rejected_or_round_trips),
 	    cmocka_unit_test(malformed_lines_are_rejected),
 	    cmocka_unit_test(saved_ack_applies_only_to_same_incident),
