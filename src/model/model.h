@@ -680,6 +680,13 @@ struct bus_wait {
 
 struct slot_shares;
 
+struct cluster_votes {
+	size_t voting;   /* masters with slots */
+	size_t up;       /* of those, the ones that can exchange messages with the replica */
+	size_t disputed; /* running ones that a peer flags or does not know */
+	size_t needed;   /* a majority */
+};
+
 struct cluster {
 	uint16_t owner[SLOT_COUNT];   /* index into owners, 0xffff uncovered */
 	uint32_t *owners;             /* node ids; owned */
@@ -689,6 +696,8 @@ struct cluster {
 	uint32_t *spares;             /* a cache of analysis/maintenance/spare_replicas.c; owned */
 	size_t spare_count, spare_cap;
 	uint64_t spares_change;
+	struct cluster_votes votes;   /* a cache of analysis/failover/cluster_votes.c */
+	uint64_t votes_change;
 	int64_t nodes_at_ms;          /* last CLUSTER NODES applied */
 	bool mapped;                  /* the slot map was filled once */
 	int64_t given_ms;             /* a move was told by another than the new owner */

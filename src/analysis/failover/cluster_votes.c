@@ -12,6 +12,7 @@
 #include "analysis/state/transition.h"
 #include "model/cluster/bus_reports.h"
 #include "model/majority.h"
+#include "model/store.h"
 
 static const struct fail_claim *claim_by(const struct node *by, const struct node *n)
 {
@@ -99,13 +100,30 @@ void cluster_votes_of(const struct model *m, const struct deployment *d, const s
 		if (!n)
 			continue;
 		out->voting++;
+		if (!peer_report_is_up(m, n))
+			continue;
+		out->disputed += n->member->claim_count > 0;
 		out->up +=
-		    peer_report_is_up(m, n) &&
 		    !(replica && (flags_as_down(replica, n) || has_forgotten(m, n, replica))) &&
 		    !(may_be_cut_off && is_cut_off(m, n, replica));
 	}
 	out->voting = count_voters(m, d, out->voting);
 	out->needed = majority_of(out->voting);
+}
+
+struct cluster_votes cluster_votes_shared(const struct model *m, const struct deployment *d)
+{
+	struct cluster *c = d->cluster;
+	struct cluster_votes votes;
+
+	if (c && c->votes_change == m->change + 1)
+		return c->votes;
+	cluster_votes_of(m, d, NULL, &votes);
+	if (c) {
+		c->votes = votes;
+		c->votes_change = m->change + 1;
+	}
+	return votes;
 }
 
 static bool may_lack_votes(const struct deployment *d, const struct node *replica)
@@ -154,25 +172,23 @@ static size_t count_doubters(const struct model *m, const struct node *voter,
 
 		count += by != master && node_has_slots(by) && peer_report_is_up(m, by);
 	}
-	return server_awaits_peers(m, voter) ? 0 : count;
+	return count > 0 && server_awaits_peers(m, voter) ? 0 : count;
 }
 
 size_t cluster_count_witnesses(const struct model *m, const struct deployment *d,
-			       const struct node *master, size_t needed)
+			       const struct node *master)
 {
-	size_t running = 0, witnesses = 0;
+	const struct cluster_votes votes = cluster_votes_shared(m, d);
+	size_t running = votes.up - 1, witnesses = 0;
 
-	for (size_t i = 0; i < d->group_count; i++) {
-		const struct node *n = cluster_voter_of(m, d->groups[i]);
-
-		running += n && n != master && peer_report_is_up(m, n);
-	}
+	if (votes.disputed == 0)
+		return running >= votes.needed ? running : 0;
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = cluster_voter_of(m, d->groups[i]);
 
 		witnesses += n && n != master && peer_report_is_up(m, n) &&
 			     !lacks_entry(n, master) &&
-			     running >= needed + count_doubters(m, n, master);
+			     running >= votes.needed + count_doubters(m, n, master);
 	}
 	return witnesses;
 }

@@ -4,18 +4,14 @@
 
 #include "model/model.h"
 
-struct cluster_votes {
-	size_t voting; /* masters with slots */
-	size_t up;     /* of those, the ones that can exchange messages with the replica */
-	size_t needed; /* a majority */
-};
-
 /* Returns g's master if it has slots, and thus a vote; else NULL. */
 const struct node *cluster_voter_of(const struct model *m, const struct group *g);
 /* Counts the masters that can vote for the promotion of `replica`. If `replica` is NULL, every
  * master with slots that is known to be up counts as reachable. */
 void cluster_votes_of(const struct model *m, const struct deployment *d, const struct node *replica,
 		      struct cluster_votes *out);
+/* The same without a replica. All shards share one count, until the model changes. */
+struct cluster_votes cluster_votes_shared(const struct model *m, const struct deployment *d);
 
 /* Why a replica would lose an election for which enough masters run. */
 enum vote_obstacle {
@@ -25,10 +21,10 @@ enum vote_obstacle {
 };
 enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct node *replica);
 /*
- * Counts the other masters that would report a failure of `master`, and whose reports reach a
- * majority of `needed` (cluster_legacy.c:markNodeAsFailingIfNeeded).
+ * Counts the other masters that would report a failure of the running voter `master`, and whose reports reach a
+ * majority (cluster_legacy.c:markNodeAsFailingIfNeeded).
  */
 size_t cluster_count_witnesses(const struct model *m, const struct deployment *d,
-			       const struct node *master, size_t needed);
+			       const struct node *master);
 
 #endif

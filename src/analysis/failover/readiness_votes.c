@@ -419,9 +419,10 @@ void prove_cluster_voters(struct readiness_ctx *w)
 	const struct node *replica =
 	    w->f.count > 0 ? model_node(w->m, w->f.replicas[0].node_id) : NULL;
 	bool is_up = node_has_slots(master) && peer_report_is_up(w->m, master);
-	struct cluster_votes v;
+	struct cluster_votes v = cluster_votes_shared(w->m, w->d);
 
-	cluster_votes_of(w->m, w->d, is_up ? NULL : replica, &v);
+	if (!is_up && replica)
+		cluster_votes_of(w->m, w->d, replica, &v);
 	size_t others = v.voting > 0 ? v.voting - 1 : 0, up = v.up - is_up;
 
 	text_format(w->voters, sizeof(w->voters), "%zu of %zu other masters up", up, others);
@@ -432,8 +433,7 @@ void prove_cluster_voters(struct readiness_ctx *w)
 		READINESS_REASON(w, NULL, w->r->by_hand ? PROBLEM_VOTE_NEEDED : PROBLEM_VOTES_FEW,
 				 .count = v.up - w->r->by_hand, .of = v.voting, .needed = v.needed,
 				 .what = !is_up && w->f.count > 0);
-	} else if (is_up &&
-		   (up = cluster_count_witnesses(w->m, w->d, master, v.needed)) < v.needed) {
+	} else if (is_up && (up = cluster_count_witnesses(w->m, w->d, master)) < v.needed) {
 		readiness_object(w, READY_DOUBTFUL, NULL,
 				 "only %zu of %zu other masters know this master and reach each "
 				 "other, %zu needed",

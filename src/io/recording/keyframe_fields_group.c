@@ -409,7 +409,7 @@ RECORD_OF(logged_cause, logged_cause, NULL);
 static const struct state_field fields_cluster[] = {
 	NODES(cluster, owners, owner_count, owner_cap),
 	BYTES("owner", "owner", slot_owners),
-	NOT_SAVED("assigned spares spare_count spare_cap spares_change shares", "counted from owner"),
+	NOT_SAVED("assigned spares spare_count spare_cap spares_change votes votes_change shares", "counted from owner"),
 	TIME(cluster, nodes_at_ms),
 	BOOL(cluster, mapped),
 	TIME(cluster, given_ms),

@@ -1,6 +1,7 @@
 /* Can it fail over now? Each reason against it, what it weighs, and the one line. */
 #include "tests/unit/helpers/candidates.h"
 
+#include "analysis/failover/cluster_votes.h"
 #include "analysis/failover/readiness.h"
 
 static struct readiness look(const struct world *w)
@@ -498,9 +499,33 @@ static void permissions_of_all(void **state)
 	world_end(&w);
 }
 
+static void assert_shared_votes(const struct world *w, size_t up)
+{
+	const struct cluster_votes shared = cluster_votes_shared(w->m, only_deployment(w));
+	struct cluster_votes counted;
+	cluster_votes_of(w->m, only_deployment(w), NULL, &counted);
+	assert_memory_equal(&shared, &counted, sizeof(counted));
+	assert_int_equal(shared.up, up);
+}
+
+static void shared_votes_follow_each_observation(void **state)
+{
+	struct world w = cluster_world();
+	(void)state;
+	assert_shared_votes(&w, 3);
+	link_state(&w, id_at(&w, 7002), LINK_LOST, "connection closed by the server");
+	link_state(&w, id_at(&w, 7003), LINK_LOST, "connection closed by the server");
+	link_state(&w, id_at(&w, 7002), LINK_FAILED, "connection refused");
+	assert_shared_votes(&w, 1);
+	link_up(&w, 7002);
+	assert_shared_votes(&w, 2);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(shared_votes_follow_each_observation),
 		cmocka_unit_test(ready),	       cmocka_unit_test(too_few_sentinels),
 		cmocka_unit_test(ghosts_count),	       cmocka_unit_test(high_quorum),
 		cmocka_unit_test(tilted),	       cmocka_unit_test(ckquorum_of_each),
