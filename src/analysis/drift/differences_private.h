@@ -8,6 +8,7 @@ struct comparison {
 	const struct node *master, *replica;
 	/* Defaults and ACL categories change from one minor release to the next. */
 	bool same_release;
+	char *(*format_size)(int64_t bytes, char *out);
 	struct differences *out;
 };
 
