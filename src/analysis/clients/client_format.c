@@ -27,20 +27,27 @@ static void application(const struct node *n, const struct problem *p, char out[
 		client_text(client->name, client->user, client->host, out, VALUE_BYTES);
 }
 
-/* Writes the client's name, else its host. */
+/* Writes the client's name, else "the client at 10.0.0.7": a host alone reads like a server. */
 static void short_name(const struct node *n, const struct problem *p, char out[static VALUE_BYTES])
 {
 	const struct culprit *c =
 	    p->kind == PROBLEM_BUFFERS ? culprit_of(n, FAULT_READS_NOT) : NULL;
 	const struct client_name *client =
 	    p->kind == PROBLEM_BUFFERS ? NULL : client_of_problem(n, p);
+	const char *name = "";
+	char host[VALUE_BYTES] = "";
 
-	if (c && c->name[0])
-		text_format(out, VALUE_BYTES, "%s", c->name);
-	else if (c)
-		client_address_split(c->addr, strlen(c->addr), out);
-	else if (client)
-		text_format(out, VALUE_BYTES, "%s", client->name[0] ? client->name : client->host);
+	if (c) {
+		name = c->name;
+		client_address_split(c->addr, strlen(c->addr), host);
+	} else if (client) {
+		name = client->name;
+		text_format(host, sizeof(host), "%s", client->host);
+	}
+	if (name[0])
+		text_format(out, VALUE_BYTES, "%s", name);
+	else if (host[0])
+		text_format(out, VALUE_BYTES, "the client at %s", host);
 }
 
 static void growth(const struct node *n, const struct problem *p, char out[static VALUE_BYTES])

@@ -219,6 +219,19 @@ static void leak_is_reported_until_connections_close(void **state)
 	world_end(&w);
 }
 
+/* A host alone would read like advice to restart a server. */
+static void leak_without_a_name_is_called_a_client(void **state)
+{
+	struct world w = listed_world();
+	int clients = 40;
+
+	(void)state;
+	grow_clients(&w, &clients, 10, 0, 1, "");
+	grow_clients(&w, &clients, 20, 50, 1, "idle=9 name=");
+	assert_has(line_of(&w).todo, "restart the client at 10.0.0.7");
+	world_end(&w);
+}
+
 static void leak_warning_clears_when_pool_stops_growing(void **state)
 {
 	struct world w = listed_world();
@@ -493,6 +506,7 @@ int main(void)
 	    cmocka_unit_test(unread_replies_are_reported_only_if_they_persist_and_use_memory),
 	    cmocka_unit_test(slower_leak_is_reported_later),
 	    cmocka_unit_test(leak_is_reported_until_connections_close),
+	    cmocka_unit_test(leak_without_a_name_is_called_a_client),
 	    cmocka_unit_test(leak_warning_clears_when_pool_stops_growing),
 	    cmocka_unit_test(long_client_list_is_polled_rarely),
 	    cmocka_unit_test(clients_doubled_event_names_application),
