@@ -101,6 +101,9 @@ void agree_word_add(struct agree_view *t, const struct view_context *c, const st
 		    uint32_t sentinel_id);
 
 /* agreement_table.c */
+/* Fills a Sentinel's cell as the screen shows it. */
+void agree_sentinel_cell(const struct model *m, const struct group *g, const struct sentinel_view *v,
+			 enum agreement_field field, struct agreement_cell *out);
 void agree_table_add(struct agree_view *t, const struct view_context *c, const struct deployment *d,
 		     const struct group *g);
 void agree_table_draw(const struct agree_view *t, const struct view_context *c, const struct pane *p,

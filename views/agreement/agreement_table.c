@@ -89,16 +89,20 @@ static void answers_cell(const struct node *n, const struct view_context *c, str
 			 units_age(c->now_ms > heard_ms ? c->now_ms - heard_ms : 0, age));
 }
 
-static void vote_cell(const struct model *m, const struct group *g, const struct sentinel_view *v, struct agree_cell *out)
+/* Different votes prove no disagreement. Only a peer that asked for a vote lists it, and only for 5 s
+ * (sentinel.c:sentinelAskMasterStateToOtherSentinels), and the peers' lists differ in age. */
+void agree_sentinel_cell(const struct model *m, const struct group *g, const struct sentinel_view *v,
+			 enum agreement_field field, struct agreement_cell *out)
 {
-	struct agreement_cell cell;
 	char leader[ENDPOINT_TEXT_BYTES];
 	int64_t epoch;
 
-	agreement_cell(m, g, v, AGREE_VOTE, &cell);
-	if (cell.known && agreement_vote(m, g, v, leader, &epoch) && leader[0])
-		text_format(cell.text, sizeof(cell.text), "%s in epoch %lld", leader, (long long)epoch);
-	cell_take(out, &cell, false);
+	agreement_cell(m, g, v, field, out);
+	if (field != AGREE_VOTE)
+		return;
+	out->dissents = false;
+	if (out->known && agreement_vote(m, g, v, leader, &epoch) && leader[0])
+		text_format(out->text, sizeof(out->text), "%s in epoch %lld", leader, (long long)epoch);
 }
 
 /* The Sentinels take turns to be asked, so their replies differ in age. */
@@ -147,11 +151,8 @@ static void sentinel_cell(const struct agree_view *t, const struct view_context 
 	case SENTINEL_CKQUORUM:
 		ckquorum_cell(v, group_lacks_votes(c->model, g), c->now_ms, out);
 		break;
-	case AGREE_VOTE:
-		vote_cell(c->model, g, v, out);
-		break;
 	default:
-		agreement_cell(c->model, g, v, (enum agreement_field)field, &cell);
+		agree_sentinel_cell(c->model, g, v, (enum agreement_field)field, &cell);
 		cell_take(out, &cell, field == AGREE_MASTER || field == AGREE_EPOCH);
 	}
 }

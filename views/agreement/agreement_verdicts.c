@@ -246,7 +246,7 @@ static size_t dissents_add(struct agree_view *t, const struct view_context *c, c
 		struct agreement_cell cell;
 		char most[ENDPOINT_TEXT_BYTES];
 
-		agreement_cell(c->model, g, v, f, &cell);
+		agree_sentinel_cell(c->model, g, v, f, &cell);
 		if (!cell.dissents)
 			continue;
 		agreement_most_say(c->model, g, f, most, sizeof(most));

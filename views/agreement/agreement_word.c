@@ -62,7 +62,7 @@ static void fields_add(struct agree_view *t, const struct view_context *c, const
 
 		if (t->width >= HELP_WIDTH)
 			snprintf(help, sizeof(help), "  (%s)", agreement_help(f));
-		agreement_cell(c->model, g, v, f, &cell);
+		agree_sentinel_cell(c->model, g, v, f, &cell);
 		if (cell.dissents)
 			say(t, cell.grave ? STYLE_CRITICAL : STYLE_WARNING, GLYPH_DIFFERS,
 			    agreement_title(f), "%s  %s%s%s", cell.text,

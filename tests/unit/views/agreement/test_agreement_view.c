@@ -228,6 +228,34 @@ static void test_a_setting_is_no_split(void **state)
 	model_free(w.m);
 }
 
+/* After a failover, a list that was polled during the election still has a vote. */
+static void test_a_vote_is_no_disagreement(void **state)
+{
+	struct world w = agreeing_world();
+	char *text;
+
+	(void)state;
+	for (int s = 0; s < 3; s++) {
+		struct sentinel_instance peers[2];
+
+		for (int p = 0; p < 2; p++) {
+			peers[p] = shown_instance("peer", "10.0.0.9", 26379 + (s + p + 1) % 3, SFLAG_SENTINEL);
+			peers[p].voted_leader_epoch = 3;
+			snprintf(peers[p].voted_leader, sizeof(peers[p].voted_leader), "%s",
+				 peers[p].addr.port == 26381 ? "?" : "abcdef12");
+		}
+		listed(&w, ASK_SENTINEL_SENTINELS, id_of(&w, "10.0.0.9", 26379 + s), "mymaster", peers, 2);
+	}
+	says_otherwise(&w, 2, "10.0.0.1", 2);
+	text = draw_fresh(&agreement_view, &w, "", 40, 120);
+	assert_has(text, "abcdef12 in epoch 3");
+	assert_has(text, "nobody");
+	assert_lacks(text, "≠nobody");
+	assert_lacks(text, "vote nobody");
+	free(text);
+	model_free(w.m);
+}
+
 static void test_silent_ones_are_old(void **state)
 {
 	struct world w = agreeing_world();
@@ -453,6 +481,7 @@ int main(void)
 	    cmocka_unit_test(test_running_is_one_verdict),
 	    cmocka_unit_test(test_sentinels_differ),
 	    cmocka_unit_test(test_a_setting_is_no_split),
+	    cmocka_unit_test(test_a_vote_is_no_disagreement),
 	    cmocka_unit_test(test_silent_ones_are_old),
 	    cmocka_unit_test(test_head_of_the_tree),
 	    cmocka_unit_test(test_quorum_above_the_sentinels),
