@@ -249,9 +249,9 @@ static void note_overwrite(struct log_replay *r, struct logged_node *n, struct l
 		break;
 	case RESYNC_FEWER_KEYS:
 		log_fact(r, IF_MAYBE_LOSS, n, d->keys,
-			 "a full resync from %s left %s with %lld keys; it had loaded %lld before",
+			 "a full resync from %s left %s with %lld key%s; it had loaded %lld before",
 			 master_name(master), n->name, (long long)d->keys->number,
-			 (long long)d->keys_before->number);
+			 d->keys->number == 1 ? "" : "s", (long long)d->keys_before->number);
 		break;
 	case RESYNC_LOWER_OFFSET:
 		log_fact(r, IF_MAYBE_LOSS, n, d->full,

@@ -41,9 +41,9 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 	units_duration(now_ms - a->sent_ms, took);
 	if (attached_is_linked(a, m)) {
 		action_end(a, ACTION_VERIFIED,
-			   "%s replicates from %s after %s, and has its %s keys",
+			   "%s replicates from %s after %s, and has its %s key%s",
 			   endpoint_format(&n->addr, addr), endpoint_format(&master->addr, to),
-			   took, units_count(n->info.keys, keys));
+			   took, units_count(n->info.keys, keys), n->info.keys == 1 ? "" : "s");
 		return;
 	}
 	/* A full resync has no time limit while it advances. */

@@ -145,8 +145,9 @@ static bool saves_nothing(const struct doctor_ctx *e, const struct group *g, cha
 	if (!n || n->info.keys <= 0 || !doctor_master_has_replicas(g, n) || !never_saves(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
-		    "%s keys, and nothing is saved: a restart loses them, on its replicas too",
-		    units_count((double)n->info.keys, keys));
+		    "%s key%s, and nothing is saved: a restart loses %s, on its replicas too",
+		    units_count((double)n->info.keys, keys), n->info.keys == 1 ? "" : "s",
+		    n->info.keys == 1 ? "it" : "them");
 	return true;
 }
 

@@ -114,6 +114,12 @@ static enum placeholder_result age_placeholder(const struct format_ctx *s, const
 	return PLACEHOLDER_WRITTEN;
 }
 
+static char *keys_text(int64_t count, char *out)
+{
+	text_format(out, UNITS_BYTES, "%lld key%s", (long long)count, count == 1 ? "" : "s");
+	return out;
+}
+
 /* {time} is "0 s" if the start is unknown. */
 static enum placeholder_result number_placeholder(const struct format_ctx *s,
 						  const struct problem *p, const char *word,
@@ -125,15 +131,12 @@ static enum placeholder_result number_placeholder(const struct format_ctx *s,
 		const char *word;
 		int64_t value, least; /* a value below `least` is omitted */
 		char *(*unit)(int64_t, char *);
-	} numbers[] = {{"count", p->count, 0, NULL},
-		       {"several", known, 2, NULL},
-		       {"others", known - 1, 1, NULL},
-		       {"of", p->of, 0, NULL},
-		       {"down", fact_add(p->of, -known), 1, NULL},
-		       {"needed", p->needed, 0, NULL},
-		       {"bytes", p->count, 1, units_bytes},
-		       {"left", p->needed, 1, units_age},
-		       {"time", time_ms, 0, units_age}};
+	} numbers[] = {
+	    {"count", p->count, 0, NULL},      {"several", known, 2, NULL},
+	    {"others", known - 1, 1, NULL},    {"of", p->of, 0, NULL},
+	    {"of keys", p->of, 0, keys_text},  {"down", fact_add(p->of, -known), 1, NULL},
+	    {"needed", p->needed, 0, NULL},    {"bytes", p->count, 1, units_bytes},
+	    {"left", p->needed, 1, units_age}, {"time", time_ms, 0, units_age}};
 	char text[UNITS_BYTES];
 
 	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++) {

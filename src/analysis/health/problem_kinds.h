@@ -79,16 +79,18 @@ NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 
 NODE_DATA_LOSS(
     CAPTURED, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "DATA LOSS",
-    .words = "was master with {count} keys, and replicates from the foreign master {other}{for}",
-    .line =
-	"{node} was master with {count} keys, and replicates from {other}{for}, which was never in "
-	"this replication group",
+    .words =
+	"was master with {count} {key|keys}, and replicates from the foreign master {other}{for}",
+    .line = "{node} was master with {count} {key|keys}, and replicates from {other}{for}, which "
+	    "was never in "
+	    "this replication group",
     .brief = "{node} syncs from foreign {other}", .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
     CAPTURE_SYNCS, .name = "follows-stranger", .event = EVENT_CAPTURED,
-    .words = "was master with {count} keys, and replicates from the foreign master {other}{for}",
+    .words =
+	"was master with {count} {key|keys}, and replicates from the foreign master {other}{for}",
     .line = "{node} was master, and replicates from the foreign master {other}{for}, which may "
-	    "lack its {count} keys",
+	    "lack its {count} {key|keys}",
     .brief = "{node} syncs from foreign {other}", .evidence = EVIDENCE_ROLES)
 NODE_DATA_LOSS(
     CAPTURE_WAITS, .name = "follows-stranger", .event = EVENT_CAPTURED, .state = "NO WRITES",
@@ -96,7 +98,7 @@ NODE_DATA_LOSS(
 	     "its keys once "
 	     "that works",
     .line = "{node} was master, and tries to replicate from the foreign master {other}{for}: its "
-	    "{count} keys are lost once that works",
+	    "{count} {key is|keys are} lost once that works",
     .brief = "{node} syncs from foreign {other}")
 NODE_DATA_LOSS(
     CAPTURED_BEFORE, .name = "follows-stranger", .is_logged = true, .state = "DATA LOSS",
@@ -155,10 +157,10 @@ PROBLEM(
     .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
     .words =
 	"keys of {count} slots are refused: their master was reset or lost its nodes.conf, and no "
-	"automatic failover comes[; {other} has {of} keys]",
+	"automatic failover comes[; {other} has {of keys}]",
     .line =
 	"the master of {count} slots was reset or lost its nodes.conf, and no automatic failover "
-	"comes[; {other} has {of} keys]",
+	"comes[; {other} has {of keys}]",
     .brief = "the master of {count} slots has a new node id",
     .todo = "restore the old nodes.conf[{in full}; or " UNOWNED_SLOTS "]",
     .remedies = {REMEDY_CLUSTER_CHECK})

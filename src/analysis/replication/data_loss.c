@@ -103,7 +103,8 @@ static void append_total(const struct loss *l, char *out, size_t size)
 	if (b.keys + b.bytes + l->record.more_keys + l->record.more_bytes == 0)
 		return;
 	if (a.keys + b.keys > 0)
-		text_append(out, size, ", %lld keys", (long long)a.keys + b.keys);
+		text_append(out, size, ", %lld key%s", (long long)a.keys + b.keys,
+			    a.keys + b.keys == 1 ? "" : "s");
 	if (a.bytes + b.bytes > 0)
 		text_append(out, size, "%s %s", a.keys + b.keys > 0 ? " and" : ",",
 			    units_bytes(a.bytes + b.bytes, text));
@@ -198,8 +199,9 @@ static void write_text(const struct model *m, const struct group *g, const char 
 		    out->in_dump ? ": with appendonly yes, dump.rdb was not loaded" : "");
 	text_append(out->text, sizeof(out->text), "; ");
 	if (holder)
-		text_append(out->text, sizeof(out->text), "%s still has %lld keys",
-			    endpoint_format(&holder->addr, addr), (long long)holder->info.keys);
+		text_append(out->text, sizeof(out->text), "%s still has %lld key%s",
+			    endpoint_format(&holder->addr, addr), (long long)holder->info.keys,
+			    holder->info.keys == 1 ? "" : "s");
 	else
 		text_append(out->text, sizeof(out->text),
 			    out->in_dump ? "back up its dump.rdb NOW, before the next save"

@@ -112,7 +112,7 @@ void capture_note(struct model *m, struct node *n, const struct info_facts *f)
 		foreign->is_stranger = true;
 	m->changed |= TOPIC_HEALTH;
 	text_format(detail, sizeof(detail),
-		    "was master with %lld keys, and now replicates from the foreign master %s",
-		    (long long)c->keys, endpoint_format(&f->master, addr));
+		    "was master with %lld key%s, and now replicates from the foreign master %s",
+		    (long long)c->keys, c->keys == 1 ? "" : "s", endpoint_format(&f->master, addr));
 	model_node_event(m, EVENT_CAPTURED, n, detail);
 }

@@ -349,8 +349,8 @@ static void track_emptied_replica(struct model *m, struct node *n, const struct 
 		return;
 	s->emptied = n->info.keys;
 	text_format(text, sizeof(text),
-		    "a full resync failed and emptied this replica: %lld keys before, 0 now",
-		    (long long)s->emptied);
+		    "a full resync failed and emptied this replica: %lld key%s before, 0 now",
+		    (long long)s->emptied, s->emptied == 1 ? "" : "s");
 	model_event_of(m, n,
 		       (struct event_args){.kind = EVENT_DATA_LOST,
 					   .use_severity = true,

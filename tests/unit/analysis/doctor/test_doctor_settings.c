@@ -286,8 +286,7 @@ static void master_without_persistence_is_reported(void **state)
 	apply_config_reply(&w, 21001, "save", "");
 	assert_finding(&w, "nothing-saved", "12 keys, and nothing is saved");
 	apply_master_info(&w, 5000, "aof_enabled:0\r\n" KEYS("1", "0"));
-	assert_finding(&w, "nothing-saved",
-		       "1 keys, and nothing is saved"); /* as scripts know it */
+	assert_finding(&w, "nothing-saved", "1 key, and nothing is saved: a restart loses it,");
 	apply_master_info(&w, 5000, "aof_enabled:1\r\n" KEYS("12", "0"));
 	assert_no_finding(&w, "nothing-saved");
 	world_end(&w);
