@@ -40,6 +40,7 @@ struct shown_status {
 	uint32_t deployment_id;
 	int64_t at_ms, held_ms; /* when it was built; since when it stands in for newer ones, or 0 */
 	struct headline headline;
+	uint32_t candidate_id; /* the replica that it visibly names as the candidate; or 0 */
 };
 
 /* A command of the `:` line that takes an argument or has no key. */

@@ -207,8 +207,8 @@ static enum command command_of(const struct headline *h)
 	return h->note_screen != HEADLINE_NO_SCREEN ? screens[h->note_screen] : steps[h->key];
 }
 
-/* `below` may have no height. */
-static void draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
+/* `below` may have no height. Returns true if the second row has a text. */
+static bool draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
 			  const struct headline *h)
 {
 	enum command command = command_of(h);
@@ -235,6 +235,7 @@ static void draw_headline(const struct pane *line, const struct pane *below, con
 		x -= rows.padding;
 	pane_text(line, 0, x, -1, role, rows.text[0]);
 	pane_text(below, 0, x + text_width(rows.text[1]) <= below->width ? x : 1, -1, role, rows.text[1]);
+	return below->height > 0 && rows.text[1][0];
 }
 
 /* While the replies after a change are arriving, the previous status stays: model/change.h. */
@@ -299,5 +300,8 @@ void alert_draw(const struct pane *p, const struct view_context *shown, const st
 
 		line = pane_sub(&line, 0, used, 1, line.width - used);
 	}
-	draw_headline(&line, &below, c, &h);
+	bool shows_note = draw_headline(&line, &below, c, &h);
+
+	if (c->status)
+		c->status->candidate_id = shows_note ? h.candidate_id : 0;
 }

@@ -73,7 +73,7 @@ struct topo_row {
 	enum question refused; /* its state begins with that one's name: "info: BUSY Redis is ..." */
 	const char *state;
 	const char *fact;   /* of a healthy server, or of a member of a folded group; NULL: none */
-	int fact_end;       /* the columns of `state` up to the end of that fact */
+	int before_fact;    /* the columns of `state` without its facts */
 	const char *more;   /* headings: a second fact, where there is room */
 	bool more_is_bad;
 	char version[24];

@@ -144,6 +144,9 @@ static int draw_state(const struct pane *p, int y, int x, int room, enum style_r
 	char text[SENTENCE_BYTES];
 	size_t clause;
 
+	/* A fact covers no figure. In a narrow row, it takes the place of "up". */
+	if (row->fact && room >= STATE_LEAST && row->before_fact + (int)strlen(", ") + text_width(row->fact) > room)
+		return sentence_draw(p, y, x, room, style, row->fact);
 	/* Cut at its colon "info: BUSY Redis is ..." would say nothing. */
 	if (row->refused != ASK_NONE && text_width(state) > room)
 		state += strlen(question_name(row->refused)) + 2;
@@ -169,7 +172,7 @@ static int essential_width(const struct topo_row *row)
 	char text[SENTENCE_BYTES];
 
 	if (row->health < HEALTH_WARNING || row->lag.syncing)
-		return row->fact_end;
+		return 0;
 	if (row->odd_role || row->lag.bytes == FACT_UNKNOWN || row->refused != ASK_NONE ||
 	    (row->silent && row->resync.kind == PROBLEM_NONE))
 		return text_width(row->state);
@@ -191,14 +194,6 @@ static void draw_traffic(const struct pane *cell, const struct topo_row *row, co
 static bool is_hot(const struct topo_row *row, const struct layout *l)
 {
 	return row->role == ROLE_MASTER && totals_stands_out(&l->totals, row->ops);
-}
-
-/* A hot master often has a fact, such as slow calls, and a full cache always has evictions. These must not hide its figures. */
-static int keep_traffic(const struct topo_row *row, int fact_end, const struct layout *l)
-{
-	bool is_full = row->is_folded && totals_memory_percent(measured_node(l->context, row)) >= MEMORY_NOTABLE;
-
-	return row->fact && (is_full || is_hot(row, l)) ? min_int(fact_end, l->x[COL_OPS]) : fact_end;
 }
 
 static enum style_role figure_style(const struct topo_row *row, enum column column, const struct layout *l)
@@ -290,9 +285,9 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	draw_letter(p, y, 0, row);
 	int marks_room = p->width - l->state - width_before_marks(row);
 	int marks = master_marks_width(&row->marks, marks_room);
-	int essential = marks > 0 ? text_width(row->state) + marks : essential_width(row);
+	int state_width = row->fact ? row->before_fact : text_width(row->state);
 
-	end = draw_cells(p, y, marks > 0 ? l->state + essential : keep_traffic(row, l->state + essential, l), row, l);
+	end = draw_cells(p, y, l->state + (marks > 0 ? state_width + marks : essential_width(row)), row, l);
 	int least = row->health == HEALTH_OK ? width_before_marks(row) : STATE_LEAST;
 
 	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks, least), topology_state_style(row), row);
@@ -376,8 +371,9 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 	return count;
 }
 
-/* Returns the column at which the fact of a healthy folded row would end; 0: it is not shown. */
-static int folded_fact_end(const struct topo_row *row, int x, int width)
+/* Returns the column at which the fact of a healthy folded row ends; 0: it is not shown. The row has no
+ * column for a state, so a fact may take that of the lag, but none of the master's figures. */
+static int folded_fact_end(const struct topo_row *row, int x, const struct layout *l)
 {
 	if (!row->fact || row->health != HEALTH_OK)
 		return 0;
@@ -385,8 +381,9 @@ static int folded_fact_end(const struct topo_row *row, int x, int width)
 		x += (int)strlen("no replica") + 2;
 	for (size_t i = 1; i < row->member_count && i < FOLD_MEMBERS && row->members[i].name; i++)
 		x += 2 + text_width(row->members[i].name) + 2;
-	x += text_width(row->fact);
-	return x < width ? x : 0;
+	if (x + min_int(text_width(row->fact), STATE_LEAST) > l->x[COL_OPS])
+		return 0;
+	return min_int(x + text_width(row->fact), l->x[COL_OPS]);
 }
 
 static void draw_folded(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
@@ -397,7 +394,7 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	int marks = master_marks_width(&row->marks, marks_room);
 	int cells_from = marks > 0 ? l->replicas + marks + folded_essential(row) : 0;
 	bool has_cells = !problem[0] && cells_from <= l->x[COL_DELAY];
-	int fact_end = keep_traffic(row, folded_fact_end(row, l->replicas + marks, p->width), l);
+	int fact_end = folded_fact_end(row, l->replicas + marks, l);
 	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, fact_end, row, l) : p->width);
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 

@@ -394,12 +394,19 @@ static void say_facts(struct topo_row *row, const struct view_context *c, const 
 
 	server_facts_of(c->model, n, c->now_ms, &facts);
 	for (size_t i = 0; i < facts.count; i++) {
-		say(row, HEALTH_OK, "%s", server_fact_text(&format, &facts.items[i], text));
-		if (i > 0)
-			continue;
-		row->fact = view_copy_with_names(c, row->texts, text);
-		row->fact_end = text_width(view_copy_with_names(c, row->texts, row->state));
+		server_fact_text(&format, &facts.items[i], text);
+		if (i == 0) {
+			row->fact = view_copy_with_names(c, row->texts, text);
+			row->before_fact = text_width(view_copy_with_names(c, row->texts, row->state));
+		}
+		say(row, HEALTH_OK, "%s", text);
 	}
+}
+
+/* The dashboard names the candidate once. Under a frozen screen, the status line is about another moment. */
+static bool status_names_candidate(const struct view_context *c, const struct node *n)
+{
+	return c->dashboard && !c->frozen && c->status && c->status->candidate_id == n->id;
 }
 
 static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
@@ -428,7 +435,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	row->health = node_row_health(c->model, n, row->health);
 	if (!row->state[0])
 		say(row, HEALTH_OK, "%s", node_status_name(node_status(n)));
-	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms)) {
+	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms) &&
+	    !status_names_candidate(c, n)) {
 		find_chance(t, c, g);
 		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
 	}

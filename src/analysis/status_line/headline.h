@@ -41,6 +41,7 @@ struct headline {
 	char note[SENTENCE_BYTES];       /* what the servers do next, or a fact; or "" */
 	char note_brief[SENTENCE_BYTES]; /* replaces a long note or wait; or "" */
 	enum headline_screen note_screen;
+	uint32_t candidate_id;                /* the replica that the note names as such; or 0 */
 	uint32_t note_group_id;               /* the group that this screen should show; 0: any */
 	bool quotes_lead, quotes_lost_writes; /* `text` has the sentence of that problem */
 	bool adds_no_failover; /* `text` or `note` adds that no failover would come */

@@ -38,6 +38,7 @@ struct line {
 	bool counts_servers, counts_masters; /* the text has a count, and names no group */
 	bool counts_exits;                   /* the text counts all servers that have exited */
 	bool is_progress;                    /* the text is what a server is doing by itself */
+	bool notes_candidate;                /* the note names about.other_id as the candidate */
 	bool adds_wait;                      /* the note ends with how long to wait for `about` */
 	bool needs_patience;                 /* the plan may change soon, so give no order */
 };

@@ -31,7 +31,8 @@ HEALTHY(PROGRESS, .is_progress = true, .text = "{said}")
 HEALTHY(MASTER_WELL, .text = "{master} is master")
 HEALTHY(MASTER_EMPTY, .text = "master {master} is empty, and was started {time} ago",
 	.brief = "master {master} is empty")
-HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted")
+HEALTHY(MASTER_GUARDED, .text = "{master} is master", .note = "if it fails, " NEXT " is promoted",
+	.notes_candidate = true)
 HEALTHY(MASTERS_WELL, .text = "all {count} {master is|masters are} up")
 HEALTHY(MASTER_REPORTED, .text = "{master} is master, and its peers report no fault",
 	.brief = "master {master} is reported up")

@@ -444,6 +444,8 @@ static void write_note(struct headline_ctx *t)
 	}
 	headline_expand(t, &t->about, t->line.note, h->note);
 	headline_expand(t, &t->about, t->line.note_brief, h->note_brief);
+	if (t->line.notes_candidate)
+		h->candidate_id = t->about.other_id;
 	if (t->line.adds_wait)
 		add_wait(t, &t->about, "[wait {how long}]");
 }
@@ -497,8 +499,10 @@ static void fill_second_row(struct headline_ctx *t)
 {
 	struct headline *h = t->h;
 
-	if (has_room_for_remark(t) && headline_remark(t))
+	if (has_room_for_remark(t) && headline_remark(t)) {
+		h->candidate_id = 0;
 		return;
+	}
 	if (h->todo[0] || h->note[0])
 		return;
 	if (t->line.is_progress) {
