@@ -7,6 +7,7 @@
 #include "model/failover/failovers.h"
 
 #define READS_RECENT_MS   10000
+#define WARM_CELLS_MAX    20 /* more would not stay in the processor's cache */
 #define STANDS_OUT_FACTOR 3
 #define STANDS_OUT_OPS    100 /* less may be only the traffic of Sentinels and monitoring */
 
@@ -103,7 +104,6 @@ struct totals totals_now(const struct view_context *c)
 			   .keys = FACT_UNKNOWN,
 			   .memory_bytes = FACT_UNKNOWN,
 			   .traffic_scale = traffic_scale(c->model, d)};
-	double reads = 0, hits = 0;
 
 	for (size_t i = 0; d && i < d->group_count; i++) {
 		const struct node *n = model_node(c->model, d->groups[i]->master_id);
@@ -111,16 +111,28 @@ struct totals totals_now(const struct view_context *c)
 		if (!counts_as_master(n))
 			continue;
 		t.masters++;
-		if (!is_reporting(c, n))
+		if (is_reporting(c, n))
+			add_master(&t, n);
+	}
+	return t;
+}
+
+double totals_hit_percent(const struct view_context *c)
+{
+	const struct deployment *d = model_deployment(c->model, c->deployment_id);
+	double reads = 0, hits = 0;
+
+	for (size_t i = 0; d && i < d->group_count; i++) {
+		const struct node *n = model_node(c->model, d->groups[i]->master_id);
+
+		if (!counts_as_master(n) || !is_reporting(c, n))
 			continue;
 		double rate = read_rate(c, n);
 
-		add_master(&t, n);
 		reads += rate;
 		hits += rate * n->hit_rate;
 	}
-	t.hit_percent = reads > 0 ? units_percent(hits, reads) : -1;
-	return t;
+	return reads > 0 ? units_percent(hits, reads) : -1;
 }
 
 const char *totals_bound(const struct totals *t)
@@ -253,6 +265,15 @@ static void add_masters(const struct reading *r, const struct node *master)
 		add_term(r, master, 0, end);
 }
 
+/* In a pass of their own, the cache misses of many servers overlap. */
+static void warm_series(const struct reading *r, const struct deployment *d)
+{
+	for (size_t i = 0; d && i < d->group_count; i++)
+		FOR_EACH_MEMBER(n, r->c->model, d->groups[i])
+			if (!r->is_traffic_only || n->id == d->groups[i]->master_id)
+				series_warm(n->series, (size_t)min_int(r->count, WARM_CELLS_MAX));
+}
+
 static void read_cells(const struct view_context *c, struct total_cell *cells, int count,
 		       bool is_traffic_only)
 {
@@ -266,11 +287,14 @@ static void read_cells(const struct view_context *c, struct total_cell *cells, i
 			cells[i].values[line] = NAN;
 	}
 	find_promotions(&r);
+	warm_series(&r, d);
 	for (size_t i = 0; d && i < d->group_count; i++) {
 		const struct node *master = model_node(c->model, d->groups[i]->master_id);
 
 		if (counts_as_master(master))
 			add_masters(&r, master);
+		if (is_traffic_only)
+			continue;
 		FOR_EACH_MEMBER(n, c->model, d->groups[i])
 			add_series(&r, n, TOTAL_LAG, 1, 0, count);
 	}

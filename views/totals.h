@@ -10,19 +10,19 @@
 #include "views/view.h"
 
 #define TRAFFIC_SCALE_MIN 50 /* ops/s: the traffic of Sentinels and monitoring stays flat */
-#define MEMORY_NOTABLE    50 /* percent of maxmemory, from which a figure is kept in sight */
 
 /* A figure is FACT_UNKNOWN, or NULL, if no master reports it. */
 struct totals {
 	size_t masters, reporting; /* with fewer that report, the sums are lower bounds */
 	int64_t ops, clients, keys, memory_bytes;
-	double hit_percent;         /* negative: no master has served a read lately */
 	const struct node *fullest; /* of the masters that have a maxmemory */
 	const struct node *busiest, *slowest;
 	double traffic_scale; /* the top of all servers' sparklines, so that they can be compared */
 };
 
 struct totals totals_now(const struct view_context *c);
+/* Returns the masters' hit rate, weighted by their reads; negative: none has served a read lately. */
+double totals_hit_percent(const struct view_context *c);
 /* Returns the sign before a sum: ">" if it lacks a master, else "". */
 const char *totals_bound(const struct totals *t);
 /* Returns n's used memory in percent of its maxmemory; negative: it has none. n may be NULL. */

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/cpu_cache.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "model/model.h"
 
 static int64_t cell_of(int64_t now_ms)
@@ -42,7 +44,7 @@ static uint16_t pack(float value)
 	return (uint16_t)(cell < CELL_MAX ? cell : CELL_MAX);
 }
 
-static float unpack(uint16_t cell)
+static inline float unpack(uint16_t cell)
 {
 	float value;
 	if (cell == CELL_GAP || cell == 0)
@@ -284,6 +286,36 @@ int series_age(const struct series *s, int64_t now_ms, int least)
 	return least;
 }
 
+void series_warm(const struct series *s, size_t count)
+{
+	if (s == NULL)
+		return;
+	size_t end = place_of(s->newest), from = end > count ? end - count : 0;
+	cpu_cache_warm(&s->known[from * SERIES_COUNT / 8], (end - from) * SERIES_COUNT / 8 + 1);
+	if (s->cells != NULL)
+		cpu_cache_warm(&s->cells[from * s->width], (end - from) * s->width * sizeof(*s->cells));
+}
+
+/* Copies `count` cells, from the one with the number `first` on. */
+static void copy_cells(const struct series *s, enum series_id id, int64_t first, float *out, size_t count)
+{
+	int64_t end = first + (int64_t)count;
+	for (size_t i = 0; i < count; i++)
+		out[i] = NAN;
+	if (s == NULL || s->newest < 1 || s->newest < first)
+		return;
+	if (s->newest < end)
+		out[s->newest - first] = s->now[id];
+	if (s->column[id] == 0 && s->constant[id] == 0) /* no complete cell has ever had a value */
+		return;
+	int64_t from = max_i64(max_i64(first, 1), s->newest - SERIES_CELLS + 1), to = min_i64(end, s->newest);
+	size_t place = place_of(from);
+	for (int64_t cell = from; cell < to; cell++) {
+		out[cell - first] = unpack(get_cell(s, id, place));
+		place = place + 1 < SERIES_CELLS ? place + 1 : 0;
+	}
+}
+
 void series_read(const struct series *s, enum series_id id, int64_t now_ms, int64_t hold_ms,
 		 size_t step, float *out, size_t count)
 {
@@ -291,6 +323,11 @@ void series_read(const struct series *s, enum series_id id, int64_t now_ms, int6
 	int64_t hold_cells = hold_ms > 0 ? (hold_ms + SERIES_STEP_MS - 1) / SERIES_STEP_MS : 0;
 	int64_t cell = (last / width - (int64_t)count + 1) * width;
 	struct held held = { NAN, 0 };
+	/* The dashboard reads thousands of series, and mostly needs neither an average nor a held value. */
+	if (width == 1 && hold_cells == 0) {
+		copy_cells(s, id, cell, out, count);
+		return;
+	}
 	/* What may still hold where the first value begins. */
 	for (int64_t c = cell - hold_cells; hold_cells <= SERIES_CELLS && c < cell; c++)
 		held_value(s, id, c, hold_cells, &held);

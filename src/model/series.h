@@ -72,6 +72,8 @@ void series_cut(struct series *s, int64_t until_ms);
  * two polls is no gap. */
 void series_read(const struct series *s, enum series_id id, int64_t now_ms, int64_t hold_ms,
 		 size_t step, float *out, size_t count);
+/* Starts to load the newest `count` cells of all lines (base/cpu_cache.h). s may be NULL. */
+void series_warm(const struct series *s, size_t count);
 /* Returns the number of cells from the oldest value of any kind up to now, but at least `least`. */
 int series_age(const struct series *s, int64_t now_ms, int least);
 const char *series_name(enum series_id id);

@@ -59,7 +59,7 @@ static struct trends *trends_of(struct view *v)
 
 /* --- rebuild --------------------------------------------------------------------------------- */
 
-/* Old cells rarely change, and reading those of 1,000 servers in each frame would be too slow. */
+/* Complete cells rarely change, and reading those of 1,000 servers in each frame is too slow. */
 static void read_cells(struct trends *t, const struct view_context *c, const struct deployment *d)
 {
 	int64_t passed = totals_last_cell(c) - t->last_cell, age_ms = c->now_ms - t->read_all_ms;
@@ -67,6 +67,8 @@ static void read_cells(struct trends *t, const struct view_context *c, const str
 	if (t->model == c->model && t->deployment_id == d->id && passed >= 0 &&
 	    passed < CELLS - RECENT_CELLS && age_ms >= 0 &&
 	    age_ms < (int64_t)d->member_count * REREAD_MS) {
+		if (passed == 0)
+			return;
 		int count = (int)passed + RECENT_CELLS;
 
 		memmove(t->cells, t->cells + passed, (size_t)(CELLS - passed) * sizeof(*t->cells));

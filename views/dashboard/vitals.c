@@ -7,9 +7,10 @@
 #include "views/parts.h"
 #include "views/totals.h"
 
-#define OWN_ROW_FROM  14 /* rows of the dashboard */
-#define COUNT_COLUMNS 4  /* "1.4k": a figure that changes moves nothing beside it */
-#define WIDE_COLUMNS  110
+#define OWN_ROW_FROM   14 /* rows of the dashboard */
+#define COUNT_COLUMNS  4  /* "1.4k": a figure that changes moves nothing beside it */
+#define WIDE_COLUMNS   110
+#define MEMORY_NOTABLE 50 /* percent of maxmemory, from which the fullest master is named */
 
 struct row {
 	const struct pane *p;
@@ -109,11 +110,12 @@ static void put_memory(struct row *r)
 
 static void put_hit_rate(struct row *r)
 {
+	double percent = totals_hit_percent(r->c);
 	char text[UNITS_BYTES] = "?";
 
-	if (r->totals.hit_percent >= 0)
-		text_format(text, sizeof(text), "%.0f %%", r->totals.hit_percent);
-	if (r->totals.hit_percent >= 0 || r->totals.reporting == 0)
+	if (percent >= 0)
+		text_format(text, sizeof(text), "%.0f %%", percent);
+	if (percent >= 0 || r->totals.reporting == 0)
 		put_figure(r, "", text, "hits");
 }
 

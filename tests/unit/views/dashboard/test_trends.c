@@ -174,6 +174,69 @@ static void unwatched_time_is_a_gap(void **state)
 	model_free(w.m);
 }
 
+static void large_cluster_says(struct world *w, int shards, int second)
+{
+	for (int i = 0; i < shards; i++) {
+		char more[80];
+
+		snprintf(more, sizeof(more),
+			 "instantaneous_ops_per_sec:%d\r\nconnected_clients:%d\r\n",
+			 10 + second * 37 % 90, 5 + second % 7);
+		info_master_as(w, id_of(w, "127.0.0.1", 20000 + i), "cluster", 20000 + i, 100,
+			       more);
+	}
+}
+
+static void assert_same_as_fresh(struct view *kept, struct world *w)
+{
+	const struct view_context c = context(w);
+
+	kept->stale = true;
+	char *cached = draw_view(kept, &c, 30, 120, false);
+	char *fresh = draw_fresh(&trends_view, w, "", 30, 120);
+
+	assert_string_equal(cached, fresh);
+	free(cached);
+	free(fresh);
+}
+
+/* With 300 servers, the pane reads all cells only every 6 s. */
+static void kept_cells_equal_fresh_ones(void **state)
+{
+	static const int jumps_ms[] = {-300, -1000, -9000, 2500, 400, -20000, 700000};
+	struct world w = many_shards(300, "");
+	struct view *kept = view_new(&trends_view);
+
+	(void)state;
+	for (int second = 0; second < 30; second++, w.now += 1000) {
+		large_cluster_says(&w, 300, second);
+		assert_same_as_fresh(kept, &w);
+	}
+	for (size_t i = 0; i < sizeof(jumps_ms) / sizeof(jumps_ms[0]); i++) {
+		w.now += jumps_ms[i];
+		assert_same_as_fresh(kept, &w);
+	}
+	view_free(kept);
+	model_free(w.m);
+}
+
+static void a_fact_covers_no_figure(void **state)
+{
+	struct world w = shown_set();
+	const uint32_t id = id_of(&w, "10.0.0.1", 6379);
+
+	(void)state;
+	shown_master(&w, id, "standalone", 1, 5880000, "rejected_connections:1234567\r\n");
+	for (int width = 80; width <= 200; width += 10) {
+		char *text = draw_fresh(&topology_view, &w, "", 20, width);
+
+		assert_has(line_with(text, " master "), "refused 1.2M connections");
+		assert_has(line_with(text, " master "), " 1.2k");
+		free(text);
+	}
+	model_free(w.m);
+}
+
 static void load_lists_a_hot_master_first(void **state)
 {
 	struct world w = hot_cluster();
@@ -194,6 +257,8 @@ int main(void)
 	    cmocka_unit_test(a_silent_master_is_not_zero),
 	    cmocka_unit_test(history_follows_the_master_through_a_failover),
 	    cmocka_unit_test(unwatched_time_is_a_gap),
+	    cmocka_unit_test(kept_cells_equal_fresh_ones),
+	    cmocka_unit_test(a_fact_covers_no_figure),
 	    cmocka_unit_test(load_lists_a_hot_master_first),
 	};
 
