@@ -15,8 +15,6 @@ enum style_role health_tint(enum health h);
 /* The colour of a role's name; the word itself is always drawn as well. */
 enum style_role role_style(enum role r);
 enum style_role severity_style(enum severity s);
-/* Draws a label and its wrapped text, unless that is empty. Returns the next row. */
-int detail_line(const struct pane *p, int y, const char *label, enum style_role role, const char *text);
 unsigned view_zoom_on_enter(struct view *v, const struct view_context *c, enum command cmd);
 
 /* Blanks the pane and frames it, with the title, `extra` and the filter on the frame. Where there

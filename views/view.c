@@ -478,15 +478,6 @@ void owned_text(const struct owned *o, size_t max, char *out, size_t size)
 		snprintf(out + len, size - len, " +%zu more", o->range_total - count);
 }
 
-int detail_line(const struct pane *p, int y, const char *label, enum style_role role,
-		       const char *text)
-{
-	if (!text[0] || y >= p->height)
-		return y;
-	pane_text(p, y, 0, 11, STYLE_DIM, label);
-	return y + text_wrap_draw(p, y, 12, p->width - 12, p->height - y, role, text);
-}
-
 unsigned view_zoom_on_enter(struct view *v, const struct view_context *c, enum command cmd)
 {
 	(void)v;

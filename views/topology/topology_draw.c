@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "analysis/health/problem_format.h"
 #include "model/server_kind.h"
+#include "views/labelled_lines.h"
 #include "views/meter.h"
 #include "views/topology/topology.h"
 #include "views/totals.h"
@@ -544,7 +545,7 @@ void topology_draw_flat_titles(const struct topology *t, const struct view_conte
 
 /* --- details ------------------------------------------------------------------------------- */
 
-static int detail_sentinels(const struct pane *p, int y, const struct view_context *c,
+static void detail_sentinels(struct labelled_lines *lines, const struct view_context *c,
 			    const struct node *n)
 {
 	const struct group *g = model_group(c->model, n->group_id);
@@ -563,7 +564,7 @@ static int detail_sentinels(const struct pane *p, int y, const struct view_conte
 			    said->facts.flags & SFLAG_DISCONNECTED ? " disconnected," : "",
 			    said->facts.master_link_ok == 1 ? "up" : "down",
 			    (long long)said->facts.priority);
-	return detail_line(p, y, "Sentinels", STYLE_TEXT, text);
+	labelled_detail(lines, "Sentinels", STYLE_TEXT, text);
 }
 
 static void detail_values(const struct node *n, char *out, size_t size)
@@ -587,31 +588,31 @@ static void draw_details(const struct pane *p, const struct view_context *c,
 {
 	const struct node *n = model_node(c->model, row->node_id);
 	char addr[ENDPOINT_TEXT_BYTES], dial[ENDPOINT_TEXT_BYTES], text[SENTENCE_BYTES], age[UNITS_BYTES];
-	int y = 1;
+	struct labelled_lines lines = labelled_lines_in(p, 1, DETAILS_TEXT_X);
 
 	for (int x = 0; x < p->width; x++)
 		pane_glyph(p, 0, x, STYLE_BORDER, GLYPH_TREE_DASH);
 	if (!n) {
 		text_format(text, sizeof(text), "%s  %s", row->state, row->more);
-		detail_line(p, y, row->name, STYLE_TEXT, text);
+		labelled_detail(&lines, row->name, STYLE_TEXT, text);
 		return;
 	}
 	text_format(text, sizeof(text), "%s  %s%s%s", endpoint_format(&n->addr, addr),
 		    row->role_text, endpoint_is_set(&n->dial) ? "  reached at " : "",
 		    endpoint_is_set(&n->dial) ? endpoint_format(&n->dial, dial) : "");
-	y = detail_line(p, y, "node", STYLE_STRONG, text);
-	y = detail_line(p, y, "state", topology_state_style(row), row->state);
-	y = detail_sentinels(p, y, c, n);
+	labelled_detail(&lines, "node", STYLE_STRONG, text);
+	labelled_detail(&lines, "state", topology_state_style(row), row->state);
+	detail_sentinels(&lines, c, n);
 	detail_values(n, text, sizeof(text));
-	y = detail_line(p, y, "values", row->stale ? STYLE_STALE : STYLE_TEXT, text);
+	labelled_detail(&lines, "values", row->stale ? STYLE_STALE : STYLE_TEXT, text);
 	units_age(c->now_ms - n->info_at_ms, age);
 	text_format(text, sizeof(text), "%s%s%s%s%s", n->info_at_ms ? "last answer " : "never answered",
 		    n->info_at_ms ? age : "", n->info_at_ms ? " ago" : "", row->silent ? ": " : "",
 		    row->silent ? n->link.reason : "");
-	y = detail_line(p, y, "heard", STYLE_TEXT, text);
+	labelled_detail(&lines, "heard", STYLE_TEXT, text);
 	snprintf(text, sizeof(text), "%s%s%s", n->cluster_id[0] ? n->cluster_id : n->run_id,
 		 n->sentinel_id[0] ? "  Sentinel id " : "", n->sentinel_id);
-	detail_line(p, y, "id", STYLE_DIM, text);
+	labelled_detail(&lines, "id", STYLE_DIM, text);
 }
 
 /* --- the pane ------------------------------------------------------------------------------ */
