@@ -1,10 +1,16 @@
 # Decides which command an action sends next, and verifies the result. Pure.
 
 libactions_a_SOURCES = \
+	src/actions/action/acl_probe.c src/actions/action/acl_probe.h \
 	src/actions/action/action.c src/actions/action/action.h \
 	src/actions/action/action_commands.c \
+	src/actions/action/action_permission.c \
+	src/actions/action/action_private.h \
+	src/actions/action/action_recheck.c \
+	src/actions/action/action_reply.c src/actions/action/action_reply.h \
 	src/actions/action/action_run.c \
 	src/actions/action/action_summary.c \
+	src/actions/action/action_watch.c \
 	src/actions/action/config_files.c src/actions/action/config_files.h \
 	src/actions/action/dry_run.c src/actions/action/dry_run.h \
 	src/actions/action/fitting.c src/actions/action/fitting.h \
@@ -13,6 +19,7 @@ libactions_a_SOURCES = \
 	src/actions/action/support.c src/actions/action/support.h
 
 libactions_a_SOURCES += \
+	src/actions/commands/action_kinds.c src/actions/commands/action_kinds.h \
 	src/actions/commands/assign_slots.c \
 	src/actions/commands/bgsave.c \
 	src/actions/commands/ckquorum.c \
@@ -68,6 +75,7 @@ libactions_a_SOURCES += \
 
 libactions_a_SOURCES += \
 	src/actions/failover/failover.c src/actions/failover/failover.h \
+	src/actions/failover/failover_action.h \
 	src/actions/failover/failover_advice.c \
 	src/actions/failover/failover_ask.c \
 	src/actions/failover/failover_brief.c \

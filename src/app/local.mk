@@ -7,7 +7,14 @@ libapp_a_SOURCES = \
 	src/app/suspend.c src/app/suspend.h
 
 libapp_a_SOURCES += \
+	src/app/action/app_action_dialog.c \
+	src/app/action/app_action_log.c \
+	src/app/action/app_action_safeguards.c \
+	src/app/action/app_action_send.c \
 	src/app/action/app_actions.c src/app/action/app_actions.h \
+	src/app/action/app_actions_private.h \
+	src/app/action/app_actions_quit.c \
+	src/app/action/app_backup_pause.c \
 	src/app/action/app_advice.c src/app/action/app_advice.h \
 	src/app/action/app_demotion.c src/app/action/app_demotion.h \
 	src/app/action/app_query.c src/app/action/app_query.h \

@@ -191,7 +191,7 @@ static void next_mode(struct ui *ui, struct action *a)
 	if (failover_next_mode(a, m, clock_mono_ms(), &on))
 		ui_open_dialog(ui, &action_failover, &on, false);
 	else if (action_choose_scope(a, m, clock_mono_ms()) ||
-		 (a->offered_count >= 2 && action_choose(a, m, failover_next_tab(a), clock_mono_ms())))
+		 (a->failover.offered_count >= 2 && failover_select_mode(a, m, failover_next_tab(a), clock_mono_ms())))
 		ask_again(ui, a);
 }
 

@@ -195,7 +195,7 @@ static void open_switchover(struct ui *ui, const struct action_context *on)
 	if (!a || a->stage != ACTION_NONE || !a->loses_writes)
 		return;
 	app_notice(ui->app, HEALTH_WARNING, "no switchover is possible without data loss%s%s",
-		   a->instead[0] ? ": " : "", a->instead);
+		   a->failover.instead[0] ? ": " : "", a->failover.instead);
 	ui_dialog_close(ui);
 }
 

@@ -4,6 +4,7 @@
  *   golden [--update] [--show] [NAME...]     cases whose names begin with one of the NAMEs; all
  *
  * Each case is drawn in a process of its own: curses has one screen a process. */
+#include "actions/failover/failover.h"
 #include "config.h"
 
 #include <dirent.h>
@@ -105,7 +106,7 @@ static void open_sheet(struct drawing *d, const struct golden_case *c)
 			       c->sheet == SHEET_REFUSED ? "read-only: no action can be triggered" : NULL,
 			       app_now_ms(app));
 	if (c->sheet == SHEET_AT_ONCE)
-		action_choose(d->sheet, app->model, 1, app_now_ms(app));
+		failover_select_mode(d->sheet, app->model, 1, app_now_ms(app));
 	ui_show_action(app->ui, d->sheet);
 }
 

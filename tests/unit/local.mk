@@ -26,6 +26,7 @@ UNIT_TESTS += \
 	tests/unit/actions/commands/test_repoint \
 	tests/unit/actions/action/test_dry_run \
 	tests/unit/actions/action/test_fitting \
+	tests/unit/actions/action/test_replies_and_probes \
 	tests/unit/actions/membership/test_newcomer_check \
 	tests/unit/actions/setting/test_set_setting \
 	tests/unit/app/alert/test_on_alert \

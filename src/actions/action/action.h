@@ -10,12 +10,14 @@
 #ifndef ACTION_ACTION_H
 #define ACTION_ACTION_H
 
+#include "actions/action/action_reply.h"
 #include "actions/action/config_files.h"
 #include "actions/action/query.h"
+#include "actions/commands/action_kinds.h"
 #include "actions/consent/shown.h"
 #include "actions/consent/withdrawal.h"
 #include "actions/copies/action_loss.h"
-#include "actions/failover/rejoin_login.h"
+#include "actions/failover/failover_action.h"
 #include "actions/inventory/operator_warning.h"
 #include "actions/setting/setting_request.h"
 #include "model/permission.h"
@@ -75,7 +77,6 @@ struct action_bound {
 };
 
 struct action;
-struct failover_mode;
 struct journal;
 
 /* One of several different ones, to whichever node. */
@@ -105,16 +106,6 @@ struct action_param {
 	const char *name;     /* "quorum" */
 	const char *unit;     /* "Sentinels", "ms" */
 	int64_t min, max;
-};
-
-/* The expected effect of a failover, as the dialog last showed it. */
-struct action_effect {
-	uint32_t candidate_id;      /* the new master, also if a Sentinel chooses it; 0: none */
-	bool is_tie;                /* the Sentinel may choose another replica */
-	bool master_is_reported;    /* it runs, but only its peers say so */
-	bool demotes_later;         /* redoubt demotes the old master when it answers */
-	int64_t pause_ms;           /* of writes; 0: unknown */
-	const char *loss_condition; /* static; limits the promise that no write is lost; or NULL */
 };
 
 /* How the preflight (actions/preflight/preflight.h) treats an action. */
@@ -157,13 +148,11 @@ struct action_kind {
 	bool (*command_at)(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 	/* After prepare: corrects the menu's entry where one command does not describe the action. May be NULL. */
 	void (*preview)(const struct action *a, struct menu_entry *out);
-	/* The command that asks whether our user may, and does nothing: words in argv, their count; 0: there
-	 * is nothing to ask, or no more after so many questions. It goes to the first target, or to *node_id.
-	 * NULL: it shows when it is sent. */
-	int (*ask)(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-		   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-	/* The answer to a question of ask that was about something else, while a->may.command has its words. */
-	bool (*heard)(struct action *a, enum answer answer, const char *text, int64_t now_ms);
+	/* Writes the next permission probe (acl_probe.h), or a short query for `heard`; false: there is no more. NULL: a
+	 * missing permission shows only when the command is sent. */
+	bool (*ask)(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+	/* Gets each reply to `ask`, whose command is in a->may.command. True: the reply does not decide the permission. */
+	bool (*heard)(struct action *a, const struct action_reply *reply, int64_t now_ms);
 	/* What is said before anything is sent. */
 	void (*brief)(struct action *a, const struct model *m, int64_t now_ms);
 	/* Fills the dialog's summary. NULL: it consists of help, data_loss and impact. */
@@ -176,16 +165,14 @@ struct action_kind {
 	enum sheet_state (*awaits)(const struct action *a);
 	/* Replaces action_set_value for a value that is no `param`. May be NULL. */
 	bool (*take_value)(struct action *a, const struct model *m, const char *typed, int64_t now_ms);
-	/* A reply, or its absence; text is never empty. NULL: one OK is followed, or all are counted. */
-	void (*replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
-			const char *text, int64_t now_ms);
+	/* A reply, or its absence. NULL: one OK is followed, or all are counted. */
+	void (*replied)(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);
 	/* After OK: looks whether it has come true. Writes stage and outcome when decided. */
 	void (*follow)(struct action *a, const struct model *m, int64_t now_ms);
 	/* Of an action that goes by_commands: the next one that is due, counted in command_count; and the
 	 * answer to that of an index. */
 	bool (*next)(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
-	void (*command_replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
-				const char *text, int64_t now_ms);
+	void (*command_replied)(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);
 	/* Of one that goes by_commands: as action_stop. */
 	bool (*stop)(struct action *a, int64_t now_ms);
 	/* Its next inquiry, also before anything is sent; false: none is due. And the answer, or its absence. */
@@ -204,18 +191,12 @@ struct action {
 	const struct action_kind *kind;
 	struct action_context on;
 	enum action_stage stage;
-	/* A failover's entry in failover/mode_table.h, or NULL. If it is set before prepare, it overrides on.mode. */
-	const struct failover_mode *mode;
 	/* set by prepare */
-	const struct failover_mode *offered[SUMMARY_MODES_MAX]; /* the dialog's tabs; may be none */
-	size_t offered_count;
-	int64_t stall_allowance_ms;     /* extends each wait for a master that has stalled recently; else 0 */
 	uint32_t target_ids[ACTION_TARGETS_MAX]; /* nodes that the command goes to */
 	size_t target_count;
 	char whom[WITH_ADDRESSES(1, 96)]; /* them in words; "" made of target_ids */
 	size_t due, sent;               /* how many of them may be sent to by now, and were */
 	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
-	bool loses_writes;              /* it does not wait for the replica: what was not replicated is gone */
 	bool needs_dialog;              /* its commands are unsafe on their own, and are not offered for copying */
 	bool has_paused;                /* a backup has paused writes at its target, and has not ended */
 	bool declines_rewrite;          /* the operator wants no CONFIG REWRITE this time */
@@ -239,30 +220,26 @@ struct action {
 	struct shown shown;
 	struct withdrawal withdrawal;
 	void *plan;                     /* the kind's own; owned, one block */
+	struct failover_action failover;
+	const struct failover_mode *mode;
+	bool loses_writes;
+	struct failover_effect effect;
 	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_wording {
 		const char *label, *help, *impact, *data_loss;
 	} words;                        /* those of its kind, unless `brief` has replaced them */
-	struct action_effect effect;
 	struct action_loss loss;        /* as the dialog last showed it */
 	struct action_may may;
-	struct rejoin_login login;
 	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
 	enum busy_cost offered_cost, accepted_cost;
 	bool failed_preflight;          /* it was confirmed, but nothing was sent */
 	bool has_rival;                 /* the preflight has found another operator */
-	bool opened_in_stall;
 	bool may_resume;                /* what has blocked the open dialog may end */
 	bool suspended;                 /* its own steps wait, or were abandoned: src/app/switchover/supervisor.h */
-	bool lacks_permission;          /* for the usual mode, so it has taken the fallback */
-	char instead[SENTENCE_BYTES]; /* why the requested mode was replaced */
-	char worse[SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
-	bool anyway;                    /* the operator wants it all the same */
 	const char *refusal;            /* why nothing that changes something is sent; NULL */
 	bool is_only_refused;           /* nothing but `refusal` blocks it */
 	int64_t held_until_ms;          /* nothing is sent before, though it was confirmed; the sheet says why */
-	int64_t linked_ms, node_timeout_ms; /* failover of a cluster: by the candidate's own word; 0: not known */
 	/* while followed */
 	int64_t sent_ms, deadline_ms;
 	int64_t replied_ms;             /* by a reply of the server, not by its lack; 0: none */
@@ -276,31 +253,16 @@ struct action {
 	struct restart_notes restart;
 	enum server_error refused;      /* class of the first error reply, and what it said */
 	char refused_words[160];
-	int64_t risk_bytes;             /* failover: not replicated, by the last look before it was sent */
-	bool unconsented;               /* failover: the cluster did it by itself, without the old master */
 	uint32_t new_master_id;
-	int64_t promoted_ms;            /* role:master by its own word */
-	int64_t agreed_ms;              /* everybody who answers named it */
 	struct action_step steps[ACTION_STEPS_MAX];
 	size_t step_count;
 	struct sheet sheet;
 };
 
-extern const struct action_kind action_failover, action_ckquorum, action_reset, action_set_quorum,
-	action_set_down_after, action_set_failover_timeout, action_set_parallel_syncs,
-	action_flushconfig, action_bgsave, action_ping, action_clear_ghost,
-	action_rewrite, action_demote, action_repoint, action_forget, action_replicate,
-	action_meet, action_repair, action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
-	action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy, action_assign_slots, action_unmonitor,
-	action_cover_slots, action_fix;
-/* Also finds the actions that only the recovery plan opens. NULL: there is none. */
-const struct action_kind *action_kind_named(const char *name);
 /* Returns the action that fits the context's aim best; NULL: none does. */
 const struct action_kind *action_for_aim(const struct model *m, const struct action_context *on);
 /* Builds the journal of a repair that has no journal file. False: there is nothing to repair. */
 bool repair_journal(const struct action *a, const struct model *m, struct journal *j);
-extern const struct action_kind *const action_kinds[];
-extern const size_t action_kind_count;
 
 /* refusal: why nothing that changes something may be sent at all; NULL: it may. */
 struct action *action_open(const struct action_kind *kind, const struct action_context *on,
@@ -329,31 +291,28 @@ void action_refuse(struct action *a, const struct model *m, const char *why, int
 /* Call when the model changed or time passed, as long as the sheet waits: it is kept up to date, and is
  * blocked at once when what it was opened on does not hold any more. See also consent/shown.h. */
 void action_watch(struct action *a, const struct model *m, int64_t now_ms);
-/* Rebuilds the dialog with a->offered[index], while nothing was sent. False: that mode cannot be chosen. */
-bool action_choose(struct action *a, const struct model *m, size_t index, int64_t now_ms);
 /* Selects the next or previous candidate, and rebuilds the dialog in its safest mode. False: there is no choice. */
 bool action_choose_candidate(struct action *a, const struct model *m, bool backwards, int64_t now_ms);
 /* Rebuilds the dialog for the kind's next scope. False: there is no choice. */
 bool action_choose_scope(struct action *a, const struct model *m, int64_t now_ms);
 /* For the kinds: rebuilds the dialog after a change of a->on. */
 void action_reopen(struct action *a, const struct model *m, int64_t now_ms);
+/* The same for a failover, in a mode that overrides on.mode. */
+void action_reopen_in_mode(struct action *a, const struct model *m, const struct failover_mode *mode, int64_t now_ms);
+/* For the kinds: false once a change has blocked the open dialog, which then offers no other mode or candidate. */
+bool action_accepts_choice(struct action *a, const struct model *m, int64_t now_ms);
 /* Builds the dialog's summary from the current model. */
 void action_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *out);
 /* True if a change of master is done, but clients cannot write. Writes why, and the next step. */
 bool action_leaves_outage(const struct action *a, const struct model *m, int64_t now_ms, char out[SENTENCE_BYTES]);
-/* The operator wants it although `worse` speaks against it: the sheet is made anew. */
-void action_insist(struct action *a, const struct model *m, int64_t now_ms);
 /* What asks, once the sheet is open, whether our user may: count of words, to may.node_id; 0: nothing. */
 int action_ask(struct action *a, const struct model *m, char argv[ACTION_ASK_ARGV][NAME_BYTES],
 	       int64_t now_ms);
 /* The answer, or its absence. Blocks the sheet when the permission is missing. True: what is to be
  * remembered is in out, for an observation with the node may.node_id. The lines are written anew by
  * action_brief_again, once the model knows it. */
-bool action_asked(struct action *a, enum answer answer, enum server_error error, const char *text,
+bool action_asked(struct action *a, enum answer answer, const char *text,
 		  int64_t now_ms, struct action_facts *out);
-/* Switches to the mode's fallback if the user may not send one of its commands; `instead` says why. A name that
- * is typed already was meant for another command. False: there is no need. */
-bool action_fall_back(struct action *a, const struct model *m, int64_t now_ms);
 /* While nothing was sent: the lines alone, a sheet that is blocked stays so. */
 void action_brief_again(struct action *a, const struct model *m, int64_t now_ms);
 bool action_confirmed(const struct action *a, const char *typed);
@@ -365,8 +324,8 @@ bool action_is_held(const struct action *a);
 /* The reply of target number `index`, or its absence. */
 void action_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms);
-/* The same where that reply is an error of which the class is known. */
-void action_refused(struct action *a, const struct model *m, size_t index, enum server_error error,
+/* The same for an error from the server: the first one is kept for the log. */
+void action_refused(struct action *a, const struct model *m, size_t index,
 		    const char *text, int64_t now_ms);
 /* The answer to a command that lists_clients. */
 void action_listed(struct action *a, size_t index, const struct client_list_reply *list);
@@ -428,17 +387,9 @@ bool action_main_command(const struct action *a, uint32_t node_id, struct action
 bool action_command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 bool action_set_main_command(struct action *a, const struct model *m, size_t index);
 void action_describe_commands(struct action *a, const struct model *m);
-/* Replaces the arguments with invalid ones, which the server rejects only after its ACL check. False: there is no such form. */
-bool action_make_harmless(struct action_command *c);
-/* For kind->ask: these two test the permission for one command, which is overwritten, and for each. */
-int action_check_command(const struct model *m, struct action_command *c, uint32_t *node_id,
-			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-int action_check_commands(const struct action *a, const struct model *m, size_t checks_sent, uint32_t *node_id,
-			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /* For kind->next and kind->command_replied: one command at a time, until the first error. */
 bool action_next_command(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
-void action_command_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-			    const char *text, int64_t now_ms);
+void action_command_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);
 
 /* A command as one line of text, words with spaces quoted. */
 char *action_words(int argc, const char (*argv)[NAME_BYTES], char *out, size_t size);

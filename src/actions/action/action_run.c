@@ -125,67 +125,89 @@ bool action_is_over(const struct action *a)
 	return a->stage > ACTION_ACCEPTED;
 }
 
-static void single_reply(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+bool action_conflicts(const struct action *running, const struct action_context *on)
 {
-	if (answer == ANSWER_OK || answer == ANSWER_REFUSED)
+	if (!running->kind->changes || running->kind->yields || running->awaits_replicas ||
+	    (running->stage != ACTION_SENT && running->stage != ACTION_ACCEPTED))
+		return false;
+	if (on->group_id != 0 && running->on.group_id == on->group_id)
+		return true;
+	if (on->setting.scope == SETTING_SCOPE_CLUSTER ||
+	    running->on.setting.scope == SETTING_SCOPE_CLUSTER)
+		return on->deployment_id == running->on.deployment_id;
+	return on->node_id != 0 &&
+	       (on->node_id == running->old_master_id || on->node_id == running->candidate_id ||
+		on->node_id == running->on.node_id);
+}
+
+static void single_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
+{
+	if (reply->answer == ANSWER_OK || reply->answer == ANSWER_REFUSED)
 		a->replied_ms = now_ms;
-	if (answer == ANSWER_REFUSED) {
-		action_end(a, ACTION_REFUSED, "refused: %s", text);
-	} else if (answer == ANSWER_OK) {
-		action_accepted(a, text);
+	if (reply->answer == ANSWER_REFUSED) {
+		action_end(a, ACTION_REFUSED, "refused: %s", reply->text);
+	} else if (reply->answer == ANSWER_OK) {
+		action_accepted(a, reply->text);
 	} else {
 		/* The command may have run anyway, so keep polling for its result. */
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-			 "no reply (%s): it may still happen, waiting for the result", text);
+			 "no reply (%s): it may still happen, waiting for the result", reply->text);
 	}
+}
+
+static void deliver(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
+{
+	if (action_is_over(a) || a->suspended)
+		return;
+	if (withdrawal_has_begun(a)) {
+		withdrawal_replied(a, index, reply->answer == ANSWER_OK);
+		return;
+	}
+	if (a->by_commands) {
+		if (a->switchover)
+			a->switchover->ops->replied(a, m, index, reply, now_ms);
+		else
+			a->kind->command_replied(a, m, index, reply, now_ms);
+		return;
+	}
+	a->answered++;
+	a->agreed += reply->answer == ANSWER_OK;
+	if (reply->answer == ANSWER_OK && index < a->target_count)
+		a->reply_ms[index] = now_ms;
+	if (a->kind->replied != NULL)
+		a->kind->replied(a, m, index, reply, now_ms);
+	else
+		single_reply(a, reply, now_ms);
 }
 
 void action_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
 		    const char *text, int64_t now_ms)
 {
-	if (action_is_over(a) || a->suspended)
-		return;
-	if (text == NULL || text[0] == '\0')
-		text = answer == ANSWER_TIMEOUT ? "no reply in time" : "the connection was lost";
-	if (withdrawal_has_begun(a)) {
-		withdrawal_replied(a, index, answer == ANSWER_OK);
-		return;
-	}
-	if (a->by_commands) {
-		if (a->switchover)
-			a->switchover->ops->replied(a, m, index, answer, text, now_ms);
-		else
-			a->kind->command_replied(a, m, index, answer, text, now_ms);
-		return;
-	}
-	a->answered++;
-	a->agreed += answer == ANSWER_OK;
-	if (answer == ANSWER_OK && index < a->target_count)
-		a->reply_ms[index] = now_ms;
-	if (a->kind->replied != NULL) {
-		a->kind->replied(a, m, index, answer, text, now_ms);
-		return;
-	}
-	single_reply(a, answer, text, now_ms);
+	const struct action_reply reply = action_reply_of(answer, text);
+
+	deliver(a, m, index, &reply, now_ms);
 }
 
-void action_refused(struct action *a, const struct model *m, size_t index, enum server_error error,
-		    const char *text, int64_t now_ms)
+void action_refused(struct action *a, const struct model *m, size_t index, const char *text,
+		    int64_t now_ms)
 {
+	struct action_reply reply = action_reply_of(ANSWER_REFUSED, text);
 	char lacks[200];
+
 	if (a->refused == ERROR_NONE) {
-		a->refused = error;
+		a->refused = reply.error;
 		text_format(a->refused_words, sizeof(a->refused_words), "%s", text);
 	}
 	/*
 	 * Derive the missing permission from the dialog's command. An action with several commands
 	 * gets the server's original error instead.
 	 */
-	if (!a->by_commands && error == ERROR_NOPERM) {
+	if (!a->by_commands && reply.error == ERROR_NOPERM) {
 		permission_format(lacks, sizeof(lacks), a->sheet.command, text);
-		text = lacks;
+		reply.text = lacks;
 	}
-	action_replied(a, m, index, ANSWER_REFUSED, text, now_ms);
+	deliver(a, m, index, &reply, now_ms);
 }
 
 void action_listed(struct action *a, size_t index, const struct client_list_reply *list)

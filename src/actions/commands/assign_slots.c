@@ -2,6 +2,7 @@
  * assign-slots: gives the slots of a lost master a new owner, as a step of the recovery plan. A
  * replica of that master takes them with its keys; without one, another master takes them empty.
  */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/cluster_common.h"
 
 #include "actions/commands/nodes.h"
@@ -113,7 +114,7 @@ const struct action_kind action_assign_slots = {
     .live = true,
     .prepare = prepare,
     .command_at = command_at,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = describe,
     .next = action_next_command,
     .command_replied = action_command_replied,

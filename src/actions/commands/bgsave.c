@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "actions/commands/nodes.h"
 #include "analysis/copies/copies.h"
 #include "analysis/remedy/cli_name.h"
@@ -71,12 +72,12 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms, struct
 	return command_at(a, m, pauses ? 0 : 1, out);
 }
 
-static void command_replied(struct action *a, const struct model *m, size_t index, enum answer answer, const char *text,
+static void command_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply,
 			    int64_t now_ms)
 {
 	const struct plan *plan = a->plan;
-	if (index == 0 || index == plan->save_index || answer != ANSWER_OK)
-		action_command_replied(a, m, index > 0, answer, text, now_ms);
+	if (index == 0 || index == plan->save_index || reply->answer != ANSWER_OK)
+		action_command_replied(a, m, index > 0, reply, now_ms);
 	else
 		a->answered++;
 }
@@ -261,7 +262,7 @@ const struct action_kind action_bgsave = {
 	.applies = applies,
 	.prepare = prepare,
 	.command_at = command_at,
-	.ask = action_check_commands,
+	.ask = acl_probe_listed_commands,
 	.next = next,
 	.command_replied = command_replied,
 	.brief = brief,

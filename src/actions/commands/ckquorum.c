@@ -294,15 +294,14 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	add_voters(a, m, g, now_ms);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	const struct sheet_line *verdict = &a->sheet.lines[0];
 	struct replies *r = a->plan ? a->plan : (a->plan = mem_alloc(sizeof(*r)));
 
-	(void)answer;
 	if (index < a->target_count) /* the first sentence has the result */
-		text_clean(r->texts[index], REPLY_BYTES, text, strcspn(text, "."));
+		text_clean(r->texts[index], REPLY_BYTES, reply->text, strcspn(reply->text, "."));
 	brief(a, m, now_ms);
 	if (!a->sheet.is_check)
 		action_end(a, ACTION_FAILED, "no Sentinel watches this master");

@@ -11,6 +11,7 @@
  * opens, and again before the change. COUNTKEYSINSLOT sees only the selected database, so a
  * cluster with several (Valkey 9) is counted in each.
  */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/cluster_common.h"
 
 #include <stdio.h>
@@ -215,56 +216,51 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 /* --- counting keys when the dialog opens ------------------------------------------------------ */
 
-static int write_command(const struct plan *p, size_t index, char (*argv)[NAME_BYTES])
+static bool write_command(const struct plan *p, size_t index, struct action_command *out)
 {
-	if (p->commands[index].is_select) {
-		snprintf(argv[0], NAME_BYTES, "SELECT");
-		snprintf(argv[1], NAME_BYTES, "%d", p->commands[index].database);
-		return 2;
-	}
-	snprintf(argv[0], NAME_BYTES, "CLUSTER");
-	snprintf(argv[1], NAME_BYTES, "COUNTKEYSINSLOT");
-	snprintf(argv[2], NAME_BYTES, "%u", p->slot);
-	return 3;
+	const struct key_count *entry = &p->commands[index];
+	char number[UNITS_BYTES];
+
+	snprintf(number, sizeof(number), "%d", entry->is_select ? entry->database : (int)p->slot);
+	if (entry->is_select)
+		return ACTION_COMMAND(out, entry->id, "SELECT", number);
+	return ACTION_COMMAND(out, entry->id, "CLUSTER", "COUNTKEYSINSLOT", number);
 }
 
-static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
-		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool build_check(const struct action *a, const struct model *m, size_t checks_sent,
+			struct action_command *out)
 {
 	struct plan *p = a->plan;
-	int argc = p && checks_sent == 0 ? cluster_permission_check(model_node(m, a->target_ids[0]),
-								    "SETSLOT", 2, argv)
-					 : 0;
 
-	if (!p || argc > 0) {
-		if (p)
-			p->permission_checks = 1;
-		return argc;
+	if (!p)
+		return false;
+	if (checks_sent == 0 && acl_probe_is_needed(m, a->target_ids[0])) {
+		p->permission_checks = 1;
+		return acl_probe_command(ACL_PROBE_CLUSTER_SETSLOT, a->target_ids[0], out);
 	}
-	if (checks_sent - p->permission_checks >= p->count)
-		return 0;
-	*node_id = p->commands[checks_sent - p->permission_checks].id;
-	return write_command(p, checks_sent - p->permission_checks, argv);
+	size_t index = checks_sent - p->permission_checks;
+
+	return index < p->count && write_command(p, index, out);
 }
 
-static bool parse_count(struct key_count *entry, enum answer answer, const char *text)
+static bool parse_count(struct key_count *entry, const struct action_reply *reply)
 {
 	if (!entry->is_select)
-		return answer == ANSWER_OK &&
-		       number_parse(text, strlen(text), 0, INT32_MAX, &entry->keys);
+		return reply->answer == ANSWER_OK &&
+		       number_parse(reply->text, strlen(reply->text), 0, INT32_MAX, &entry->keys);
 	entry->keys = 0;
 	/* A user without SELECT cannot have left database 0. */
-	return answer == ANSWER_OK || (answer == ANSWER_REFUSED && entry->database == 0);
+	return reply->answer == ANSWER_OK ||
+	       (reply->answer == ANSWER_REFUSED && entry->database == 0);
 }
 
-static bool handle_check_reply(struct action *a, enum answer answer, const char *text,
-			       int64_t now_ms)
+static bool handle_check_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
 {
 	struct plan *p = a->plan;
 	size_t index = a->may.questions - 1 - (p ? p->permission_checks : 0);
 
 	(void)now_ms;
-	if (!p || index >= p->count || !parse_count(&p->commands[index], answer, text))
+	if (!p || index >= p->count || !parse_count(&p->commands[index], reply))
 		return false;
 	if (p->commands[index].keys > 0 && a->sheet.state == SHEET_CONFIRM) {
 		a->sheet.state = SHEET_BLOCKED;
@@ -339,8 +335,7 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 		/* A count follows its SELECT immediately, so that both use the same connection. */
 		if (p->commands[p->sent].is_select && p->sent - p->replies >= PENDING_MAX)
 			return false;
-		*out = (struct action_command){.node_id = p->commands[p->sent].id};
-		out->argc = write_command(p, p->sent, out->argv);
+		write_command(p, p->sent, out);
 		p->commands[p->sent++].keys = FACT_UNKNOWN;
 	} else if (p->replies == p->count && !p->closing) {
 		*out = (struct action_command){.node_id = a->target_ids[0], .argc = a->argc};
@@ -354,37 +349,38 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 }
 
 static void handle_recount(struct action *a, const struct model *m, struct key_count *entry,
-			   enum answer answer, const char *text)
+			   const struct action_reply *reply)
 {
 	const struct node *n = model_node(m, entry->id);
 	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)", keys[UNITS_BYTES];
 
 	if (n)
 		endpoint_format(&n->addr, addr);
-	if (!parse_count(entry, answer, text))
+	if (!parse_count(entry, reply))
 		action_end(a, ACTION_FAILED,
-			   "nothing was changed: the keys at %s are not known: %s", addr, text);
+			   "nothing was changed: the keys at %s are not known: %s", addr,
+			   reply->text);
 	else if (entry->keys > 0)
 		action_end(a, ACTION_FAILED,
 			   "nothing was changed: %s keys of this slot are at %s, and would be lost",
 			   units_count(entry->keys, keys), addr);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct plan *p = a->plan;
 
 	if (index < p->count) {
 		p->replies++;
-		handle_recount(a, m, &p->commands[index], answer, text);
+		handle_recount(a, m, &p->commands[index], reply);
 		return;
 	}
 	a->replied_ms = now_ms;
-	if (answer == ANSWER_REFUSED)
-		action_end(a, ACTION_REFUSED, "refused: %s", text);
+	if (reply->answer == ANSWER_REFUSED)
+		action_end(a, ACTION_REFUSED, "refused: %s", reply->text);
 	else
-		action_go_on(a, ACTION_ACCEPTED, "%s, reading its list of slots", text);
+		action_go_on(a, ACTION_ACCEPTED, "%s, reading its list of slots", reply->text);
 }
 
 static void check_progress(struct action *a, const struct model *m, int64_t now_ms)

@@ -5,8 +5,6 @@
 #include "actions/commands/nodes.h"
 #include "base/text.h"
 
-#define INVALID_ARG "redoubt-asks-permission"
-
 const struct node *cluster_selected_member(const struct model *m, const struct action_context *on)
 {
 	const struct deployment *d = model_deployment(m, on->deployment_id);
@@ -22,24 +20,6 @@ void cluster_set_subject(struct action *a, const struct node *n)
 	endpoint_format(&n->addr, addr);
 	snprintf(a->subject, sizeof(a->subject), "%s", addr);
 	snprintf(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", addr);
-}
-
-/*
- * The server checks the ACL before the arguments (server.c:processCommand), so invalid arguments
- * test the permission harmlessly.
- */
-int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
-			     char argv[ACTION_ASK_ARGV][NAME_BYTES])
-{
-	int argc = 0;
-
-	if (!n || !node_version_from(n, 6, 0))
-		return 0;
-	snprintf(argv[argc++], NAME_BYTES, "CLUSTER");
-	snprintf(argv[argc++], NAME_BYTES, "%s", subcommand);
-	while (words-- > 0 && argc < ACTION_ASK_ARGV)
-		snprintf(argv[argc++], NAME_BYTES, INVALID_ARG);
-	return argc;
 }
 
 static void add_slot(struct action_command *c, unsigned slot)

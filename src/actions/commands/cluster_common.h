@@ -10,11 +10,6 @@ const struct node *cluster_selected_member(const struct model *m, const struct a
 /* Sets the action's subject to the node's address. The operator must type that address to confirm
  * the action. */
 void cluster_set_subject(struct action *a, const struct node *n);
-/* Builds a command that tests whether redoubt's user may run a CLUSTER subcommand. The command has
- * `words` invalid arguments, so it changes nothing. Returns argc, or 0 if the server has no ACLs
- * (before Redis 6). */
-int cluster_permission_check(const struct node *n, const char *subcommand, size_t words,
-			     char argv[ACTION_ASK_ARGV][NAME_BYTES]);
 /*
  * Writes command number *index of those that give the slots to n. If there are fewer, subtracts their
  * number from *index, and returns false.

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "actions/commands/nodes.h"
 #include "actions/consent/action_consent.h"
 #include "base/text.h"
@@ -46,7 +47,6 @@ struct demotion {
 	} commands[DEMOTE_COMMANDS_MAX];
 };
 
-#define INVALID_ARG         "redoubt-asks-permission"
 #define CLIENT_LIST_WAIT_MS 300 /* short, because writes are lost during the wait */
 
 static const struct node *demote_find_second_master(const struct model *m,
@@ -313,32 +313,23 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return can_demote(a, m, n, master);
 }
 
-/* Tests permissions harmlessly: REPLICAOF gets an invalid port, and CLIENT KILL an invalid type. */
-static int build_check(const struct action *a, const struct model *m, size_t checks_sent,
-		       uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool build_check(const struct action *a, const struct model *m, size_t checks_sent,
+			struct action_command *out)
 {
-	static const char *const checks[][3] = {{"REPLICAOF", INVALID_ARG, INVALID_ARG},
-						{"CLIENT", "KILL", "TYPE"}};
-	const struct node *n = model_node(m, a->target_ids[0]);
+	static const enum acl_probe probes[] = {ACL_PROBE_REPLICAOF, ACL_PROBE_CLIENT_KILL};
 
-	(void)node_id;
-	if (checks_sent > 1 || !n || !node_version_from(n, 6, 0))
-		return 0;
-	for (int i = 0; i < 3; i++)
-		snprintf(argv[i], NAME_BYTES, "%s", checks[checks_sent][i]);
-	snprintf(argv[3], NAME_BYTES, "%s", INVALID_ARG);
-	return checks_sent == 0 ? 3 : 4;
+	return checks_sent < sizeof(probes) / sizeof(probes[0]) &&
+	       acl_probe_is_needed(m, a->target_ids[0]) &&
+	       acl_probe_command(probes[checks_sent], a->target_ids[0], out);
 }
 
 /* If CLIENT KILL is denied, falls back to REPLICAOF alone. Clients then get READONLY errors. */
-static bool handle_check_reply(struct action *a, enum answer answer, const char *text,
-			       int64_t now_ms)
+static bool handle_check_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
 {
 	struct demotion *d = a->plan;
 
 	(void)now_ms;
-	if (answer != ANSWER_REFUSED || strncmp(text, "NOPERM", 6) != 0 ||
-	    strncmp(a->may.command, "CLIENT KILL", 11) != 0)
+	if (reply->error != ERROR_NOPERM || strncmp(a->may.command, "CLIENT KILL", 11) != 0)
 		return false;
 	d->down.how = STEP_DOWN_BARE;
 	return true;
@@ -435,14 +426,14 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 
 /* --- replies and result ----------------------------------------------------------------------- */
 
-static void handle_step_down_reply(struct action *a, size_t part, enum answer answer,
-				   const char *text, int64_t now_ms)
+static void handle_step_down_reply(struct action *a, size_t part, const struct action_reply *reply,
+				   int64_t now_ms)
 {
 	struct demotion *d = a->plan;
 
 	if (d->step != DEMOTE_STEP_DOWN) /* an earlier reply has already ended the step */
 		return;
-	switch (step_down_replied(&d->down, part, answer, text)) {
+	switch (step_down_replied(&d->down, part, reply)) {
 	case STEP_DOWN_DONE:
 		client_impact_disconnected(a, now_ms);
 		enter(d, d->by_sentinels ? DEMOTE_REWRITE : DEMOTE_VERIFY);
@@ -456,15 +447,15 @@ static void handle_step_down_reply(struct action *a, size_t part, enum answer an
 		d->sent = false;
 		break;
 	case STEP_DOWN_REFUSED:
-		action_end(a, ACTION_REFUSED, "refused: %s", text);
+		action_end(a, ACTION_REFUSED, "refused: %s", reply->text);
 		break;
 	case STEP_DOWN_PENDING:
 		break;
 	}
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct demotion *d = a->plan;
 
@@ -472,7 +463,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	if (index >= a->command_count)
 		return;
 	if (d->commands[index].step == DEMOTE_STEP_DOWN) {
-		handle_step_down_reply(a, d->commands[index].part, answer, text, now_ms);
+		handle_step_down_reply(a, d->commands[index].part, reply, now_ms);
 		return;
 	}
 	enter(d, DEMOTE_VERIFY); /* the verification reports a failed rewrite */

@@ -549,7 +549,8 @@ static void handle_query_failure(struct action *a, const struct query_reply *r, 
 	if (targeted_should_retry(
 		r, d->step_ms + (d->step == DISCONNECT_WATCHES ? DISCONNECT_WATCH_MS : 0), now_ms))
 		return;
-	targeted_format_error(d->step == DISCONNECT_CHECKS_SERVER ? "INFO" : "CLIENT LIST", r, why);
+	targeted_format_error(d->step == DISCONNECT_CHECKS_SERVER ? "INFO" : "CLIENT LIST",
+			      r->error, r->why, why);
 	if (d->step == DISCONNECT_FINDS) {
 		targeted_block(a, "its clients are not known: %s", why);
 		d->step = DISCONNECT_WAITS;
@@ -594,27 +595,25 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 }
 
 /* After a lost connection another process may answer, so nothing more is sent. */
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct disconnect *d = a->plan;
 	char why[TARGETED_ERROR_BYTES], clients_text[DISCONNECT_CLIENTS_BYTES];
 
 	(void)m;
 	(void)index;
-	if (answer == ANSWER_REFUSED) {
+	if (reply->answer == ANSWER_REFUSED) {
 		action_end(a, ACTION_REFUSED, "refused: %s",
-			   targeted_format_error(
-			       "CLIENT KILL",
-			       &(struct query_reply){.error = a->refused, .why = text}, why));
+			   targeted_format_error("CLIENT KILL", reply->error, reply->text, why));
 		return;
 	}
-	if (answer != ANSWER_OK) {
+	if (reply->answer != ANSWER_OK) {
 		action_end(a, ACTION_UNKNOWN, "%zu of %zu were closed, more may be: %s", d->closed,
-			   d->count, text);
+			   d->count, reply->text);
 		return;
 	}
-	d->closed += strcmp(text, "0") != 0;
+	d->closed += strcmp(reply->text, "0") != 0;
 	if (++d->answered < d->count)
 		return;
 	enter(d, DISCONNECT_WATCHES, now_ms);

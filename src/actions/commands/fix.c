@@ -1,4 +1,5 @@
 /* fix: carries out a step of the plan that needs only a setting, the end of a pause, or a reset. */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/nodes.h"
 
 #include "actions/commands/sentinels.h"
@@ -148,18 +149,19 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	action_describe_commands(a, m);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct fix *f = a->plan;
+	struct action_reply accepted = action_reply_of(ANSWER_OK, reply->text);
 
-	if (index == f->count && answer != ANSWER_OK &&
+	if (index == f->count && reply->answer != ANSWER_OK &&
 	    action_rewrite_policy(a, m) != REWRITE_REQUIRE) {
 		text_format(f->rewrite_error, sizeof(f->rewrite_error),
-			    ", but only until a restart: %s", text);
-		answer = ANSWER_OK;
+			    ", but only until a restart: %s", reply->text);
+		reply = &accepted;
 	}
-	action_command_replied(a, m, index, answer, text, now_ms);
+	action_command_replied(a, m, index, reply, now_ms);
 }
 
 static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
@@ -185,7 +187,7 @@ const struct action_kind action_fix = {
     .undoable = UNDOABLE_SETTINGS,
     .prepare = prepare,
     .command_at = command_at,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = describe,
     .next = action_next_command,
     .command_replied = replied,

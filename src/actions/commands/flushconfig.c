@@ -40,13 +40,12 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 		       "restores a configuration file that was lost or changed manually, with all masters");
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
 	size_t sure = 0;
 	char words[sizeof(a->outcome)];
 	(void)now_ms;
-	if (!sentinels_replied(a, m, index, answer, text))
+	if (!sentinels_replied(a, m, index, reply))
 		return;
 	for (size_t i = 0; i < a->target_count; i++)
 		sure += a->reply_ms[i] != 0 && tells_failure(model_node(m, a->target_ids[i]));

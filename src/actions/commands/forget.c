@@ -7,6 +7,7 @@
  * A new server at a dead node's address has a new id, and the old id stays listed. The model has no
  * node for such a stale id; `gone` is NULL then.
  */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/cluster_common.h"
 
 #include <stdio.h>
@@ -291,8 +292,8 @@ static struct recipient *recipient_of(struct plan *p, size_t command)
 	return NULL;
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct plan *p = a->plan;
 	struct recipient *t = recipient_of(p, index);
@@ -300,7 +301,7 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	(void)m;
 	if (!t || t->replied)
 		return;
-	if (answer != ANSWER_OK && answer != ANSWER_REFUSED) {
+	if (reply->answer != ANSWER_OK && reply->answer != ANSWER_REFUSED) {
 		t->retry_ms = now_ms + RETRY_MS;
 		p->retries_due++;
 		return;
@@ -308,10 +309,10 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	t->replied = true;
 	p->replied++;
 	/* "Unknown node" counts as success: since 7.2, CLUSTER FORGET also spreads by gossip. */
-	t->refused = answer == ANSWER_REFUSED && strncmp(text, "ERR Unknown node", 16) != 0;
+	t->refused = reply->answer == ANSWER_REFUSED && reply->detail != DETAIL_UNKNOWN_NODE;
 	a->replied_ms = now_ms;
 	if (t->refused && p->refusal[0] == '\0')
-		snprintf(p->refusal, sizeof(p->refusal), "%s", text);
+		snprintf(p->refusal, sizeof(p->refusal), "%s", reply->text);
 	if (!t->refused && a->stage == ACTION_SENT)
 		action_go_on(a, ACTION_ACCEPTED, "accepted, reading the lists of all nodes");
 }
@@ -409,7 +410,7 @@ const struct action_kind action_forget = {
     .applies = applies,
     .prepare = prepare,
     .command_at = command_at,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = describe,
     .follow = check_progress,
     .next = next,

@@ -191,7 +191,8 @@ static void handle_query_failure(struct action *a, const struct query_reply *r)
 	struct plan *p = a->plan;
 	char why[TARGETED_ERROR_BYTES];
 
-	targeted_format_error(p->step == RESETTING ? "HOTKEYS RESET" : "HOTKEYS GET", r, why);
+	targeted_format_error(p->step == RESETTING ? "HOTKEYS RESET" : "HOTKEYS GET", r->error,
+			      r->why, why);
 	if (p->step == CHECKING) {
 		targeted_block(a, "%s", why);
 		p->step = CONFIRMING;
@@ -240,8 +241,8 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 	return p->step == STARTING && a->command_count == 0 && targeted_send(a, out);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	char why[TARGETED_ERROR_BYTES];
 
@@ -249,15 +250,13 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 	(void)index;
 	a->replied_ms = now_ms;
 	enter(a->plan, STARTED, now_ms);
-	if (answer == ANSWER_OK)
+	if (reply->answer == ANSWER_OK)
 		action_go_on(a, ACTION_ACCEPTED, "measuring for 10 s");
-	else if (answer == ANSWER_REFUSED)
+	else if (reply->answer == ANSWER_REFUSED)
 		action_end(a, ACTION_REFUSED, "refused: %s",
-			   targeted_format_error(
-			       "HOTKEYS START",
-			       &(struct query_reply){.error = a->refused, .why = text}, why));
+			   targeted_format_error("HOTKEYS START", reply->error, reply->text, why));
 	else
-		action_end(a, ACTION_UNKNOWN, "%s: a session may run for 10 s", text);
+		action_end(a, ACTION_UNKNOWN, "%s: a session may run for 10 s", reply->text);
 }
 
 const struct action_kind action_hot_keys = {

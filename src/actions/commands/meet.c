@@ -4,6 +4,7 @@
  * the seed, gets the command. The others learn the node or its new address by gossip
  * (cluster.c:clusterProcessGossipSection).
  */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/cluster_common.h"
 
 #include <stdio.h>
@@ -274,7 +275,7 @@ const struct action_kind action_meet = {
     .urgency = URGENCY_PLANNED,
     .applies = applies,
     .prepare = prepare,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = describe,
     .follow = check_progress,
 };

@@ -62,19 +62,18 @@ static void conclude(struct action *a)
 		   round_trip_text(us[count - 1], most));
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
 	char rtt[UNITS_BYTES];
 	(void)m, (void)now_ms;
-	if (answer == ANSWER_REFUSED) {
+	if (reply->answer == ANSWER_REFUSED) {
 		/* LOADING and MASTERDOWN are answers as well, but not that it serves. */
 		action_end(a, ACTION_REFUSED, "answers within %s, but refuses: %s",
-			   round_trip_text(a->rtt_us[index], rtt), text);
+			   round_trip_text(a->rtt_us[index], rtt), reply->text);
 		return;
 	}
-	if (answer != ANSWER_OK) {
-		action_end(a, ACTION_FAILED, "round trip %zu of %zu: %s", index + 1, a->target_count, text);
+	if (reply->answer != ANSWER_OK) {
+		action_end(a, ACTION_FAILED, "round trip %zu of %zu: %s", index + 1, a->target_count, reply->text);
 		return;
 	}
 	if (a->agreed == a->target_count)

@@ -2,6 +2,7 @@
  * replicate: CLUSTER REPLICATE. A master without a replica gets one: an idle node, or a replica of
  * a shard that has several.
  */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/cluster_common.h"
 
 #include "actions/commands/nodes.h"
@@ -151,7 +152,7 @@ const struct action_kind action_replicate = {
     .live = true,
     .applies = applies,
     .prepare = prepare,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = describe,
     .follow = attached_follow,
 };

@@ -3,6 +3,7 @@
  * step starts only when a poll has confirmed the previous one. No step changes a setting, so an
  * interruption leaves nothing to restore, and a new :repoint continues from the servers' state.
  */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/repoint_private.h"
 
 #include <stdio.h>
@@ -135,9 +136,9 @@ static bool repoint_command(const struct action *a, const struct model *m, enum 
 	switch (step) {
 	case REPOINT_PROBE:
 		if (r->is_alone && index == p->sentinel_count)
-			return COMMAND(p->sentinels[0], "SENTINEL", "RESET", HELLO_PROBE);
+			return acl_probe_command(ACL_PROBE_SENTINEL_RESET, p->sentinels[0], out);
 		return index < p->sentinel_count &&
-		       COMMAND(p->sentinels[index], "PUBLISH", HELLO_CHANNEL, HELLO_PROBE);
+		       acl_probe_command(ACL_PROBE_HELLO, p->sentinels[index], out);
 	case REPOINT_PROMOTE:
 		return index == 0 && p->kind == MISMATCH_FORGOTTEN &&
 		       COMMAND(master->id, "REPLICAOF", "NO", "ONE");
@@ -372,8 +373,8 @@ static bool next(struct action *a, const struct model *m, int64_t now_ms,
 }
 
 /* A command without a reply may have been executed; the next poll shows it. */
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct repoint *r = a->plan;
 	struct action_command c = {0};
@@ -381,17 +382,18 @@ static void replied(struct action *a, const struct model *m, size_t index, enum 
 
 	r->answered++;
 	r->step_ms = now_ms;
-	if (answer == ANSWER_OK || strstr(text, "without a config file"))
+	if (reply->answer == ANSWER_OK || reply->detail == DETAIL_NO_CONFIG_FILE)
 		return;
 	repoint_command(a, m, r->step, index - (a->command_count - r->sent), &c);
 	r->rewrite_failed |= r->step == REPOINT_PERSIST;
 	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
-			  text);
+			  reply->text);
 	if (!r->error[0])
 		text_format(r->error, sizeof(r->error), "%s %s failed at %s: %s", c.argv[0],
 			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)),
-			    a->refused == ERROR_NOPERM ? why : text);
-	if (r->step == REPOINT_PROBE || (r->step == REPOINT_PROMOTE && answer == ANSWER_REFUSED))
+			    reply->error == ERROR_NOPERM ? why : reply->text);
+	if (r->step == REPOINT_PROBE ||
+	    (r->step == REPOINT_PROMOTE && reply->answer == ANSWER_REFUSED))
 		action_end(a, ACTION_FAILED, "nothing was changed: %s", r->error);
 }
 
@@ -421,7 +423,7 @@ const struct action_kind action_repoint = {
     .applies = applies,
     .prepare = prepare,
     .command_at = command_at,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = repoint_describe,
     .next = next,
     .command_replied = replied,

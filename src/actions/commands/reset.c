@@ -309,24 +309,23 @@ static void say_turns(struct action *a, const struct model *m, const char *why, 
 	}
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], words[SENTENCE_BYTES];
 	if (index + 1 != a->due)
 		return;
 	target_name(a, m, index, addr);
 	progress(a, m, index, index + 1, words);
-	if (answer == ANSWER_REFUSED)
+	if (reply->answer == ANSWER_REFUSED)
 		action_end(a, index == 0 ? ACTION_REFUSED : ACTION_FAILED, "%s refused: %s; %s", addr,
-			   text, index == 0 ? "none was reset" : words);
-	else if (answer != ANSWER_OK)
-		action_end(a, ACTION_UNKNOWN, "%s: %s, but it may have been reset; %s", addr, text,
+			   reply->text, index == 0 ? "none was reset" : words);
+	else if (reply->answer != ANSWER_OK)
+		action_end(a, ACTION_UNKNOWN, "%s: %s, but it may have been reset; %s", addr, reply->text,
 			   words);
-	else if (strcmp(text, "1") != 0)
+	else if (strcmp(reply->text, "1") != 0)
 		/* sentinel.c:sentinelResetMastersByPattern counts what it has reset. */
 		action_end(a, ACTION_FAILED, "%s reset %s masters instead of one; %s", addr,
-			   text, words);
+			   reply->text, words);
 	else
 		action_go_on(a, ACTION_ACCEPTED, "%s is reset (%zu of %zu)", addr, index + 1,
 			     a->target_count);

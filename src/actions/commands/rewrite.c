@@ -80,16 +80,16 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 }
 
 /* OK needs no verification: the server replies only after it has replaced the file (config.c). */
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	(void)m, (void)index, (void)now_ms;
-	if (answer == ANSWER_OK)
+	if (reply->answer == ANSWER_OK)
 		action_end(a, ACTION_VERIFIED, "its configuration file was written");
-	else if (answer == ANSWER_REFUSED)
-		action_end(a, ACTION_REFUSED, "refused: %s", text);
+	else if (reply->answer == ANSWER_REFUSED)
+		action_end(a, ACTION_REFUSED, "refused: %s", reply->text);
 	else
-		action_end(a, ACTION_UNKNOWN, "no reply (%s)", text);
+		action_end(a, ACTION_UNKNOWN, "no reply (%s)", reply->text);
 }
 
 const struct action_kind action_rewrite = {

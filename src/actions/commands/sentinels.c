@@ -221,21 +221,20 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 	}
 }
 
-bool sentinels_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		       const char *text)
+bool sentinels_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply)
 {
 	const struct node *n = index < a->target_count ? model_node(m, a->target_ids[index]) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)";
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
-	sheet_line_add(&a->sheet, answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",
-		       addr, text);
+	sheet_line_add(&a->sheet, reply->answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",
+		       addr, reply->text);
 	/* The first that would not is what the outcome tells. */
-	if (answer != ANSWER_OK && a->answered - a->agreed == 1)
-		text_format(a->outcome, sizeof(a->outcome), "%s: %s", addr, text);
+	if (reply->answer != ANSWER_OK && a->answered - a->agreed == 1)
+		text_format(a->outcome, sizeof(a->outcome), "%s: %s", addr, reply->text);
 	if (a->answered < a->target_count)
 		return false;
-	if (a->agreed == 0 && answer == ANSWER_REFUSED) {
+	if (a->agreed == 0 && reply->answer == ANSWER_REFUSED) {
 		char words[sizeof(a->outcome)];
 		memcpy(words, a->outcome, sizeof(words));
 		action_end(a, ACTION_REFUSED, "refused by all: %s", words);

@@ -39,7 +39,6 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 			    const char *what);
 /* Replies of several that were asked at once. True when all are there; the ones that refused are on
  * the sheet. Ends the action when nobody took the command. */
-bool sentinels_replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		       const char *text);
+bool sentinels_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply);
 
 #endif

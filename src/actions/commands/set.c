@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "actions/commands/sentinels.h"
 #include "actions/failover/failover.h"
 #include "base/text.h"
@@ -134,10 +135,9 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 }
 
 /* Entering the value prepares the action anew, which would discard an earlier result. */
-static int check_permission(const struct action *a, const struct model *m, size_t checks_sent, uint32_t *node_id,
-			    char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool check_permission(const struct action *a, const struct model *m, size_t checks_sent, struct action_command *out)
 {
-	return a->has_value ? action_check_commands(a, m, checks_sent, node_id, argv) : 0;
+	return a->has_value && acl_probe_listed_commands(a, m, checks_sent, out);
 }
 
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
@@ -169,11 +169,10 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	sheet_line_add(&a->sheet, HEALTH_OK, "undo", "set it back to the value above");
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
 	(void)now_ms;
-	if (sentinels_replied(a, m, index, answer, text))
+	if (sentinels_replied(a, m, index, reply))
 		action_go_on(a, ACTION_ACCEPTED, "%zu of %zu answered OK, reading it back", a->agreed,
 			     a->target_count);
 }

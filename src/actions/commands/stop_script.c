@@ -153,24 +153,24 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	describe_alternatives(a, m);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	(void)index;
 	a->replied_ms = now_ms;
-	if (answer != ANSWER_REFUSED) {
-		action_go_on(a, answer == ANSWER_OK ? ACTION_ACCEPTED : ACTION_SENT,
-			     "%s, waiting until it serves clients again", text);
-	} else if (strncmp(text, "NOTBUSY", strlen("NOTBUSY")) == 0) {
+	if (reply->answer != ANSWER_REFUSED) {
+		action_go_on(a, reply->answer == ANSWER_OK ? ACTION_ACCEPTED : ACTION_SENT,
+			     "%s, waiting until it serves clients again", reply->text);
+	} else if (reply->detail == DETAIL_NO_SCRIPT_RUNS) {
 		action_end(a, ACTION_VERIFIED, "nothing was stopped: it had ended by itself");
-	} else if (strncmp(text, "UNKILLABLE", strlen("UNKILLABLE")) == 0) {
+	} else if (reply->detail == DETAIL_SCRIPT_HAS_WRITTEN) {
 		action_end(
 		    a, ACTION_REFUSED,
 		    "it cannot be stopped (UNKILLABLE): it has written, or came from a master");
 		a->sheet.line_count = 0;
 		describe_alternatives(a, m);
 	} else {
-		action_end(a, ACTION_REFUSED, "refused: %s", text);
+		action_end(a, ACTION_REFUSED, "refused: %s", reply->text);
 	}
 }
 

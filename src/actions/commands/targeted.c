@@ -48,13 +48,13 @@ bool targeted_should_retry(const struct query_reply *r, int64_t since_ms, int64_
 	return r->answer == ANSWER_LOST && now_ms - since_ms < TARGETED_RETRY_MS;
 }
 
-char *targeted_format_error(const char *command, const struct query_reply *r,
+char *targeted_format_error(const char *command, enum server_error error, const char *text,
 			    char out[static TARGETED_ERROR_BYTES])
 {
-	if (r->error == ERROR_NOPERM)
-		permission_format(out, TARGETED_ERROR_BYTES, command, r->why);
+	if (error == ERROR_NOPERM)
+		permission_format(out, TARGETED_ERROR_BYTES, command, text);
 	else
-		text_format(out, TARGETED_ERROR_BYTES, "%s", r->why);
+		text_format(out, TARGETED_ERROR_BYTES, "%s", text);
 	return out;
 }
 

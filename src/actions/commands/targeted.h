@@ -19,7 +19,7 @@ bool targeted_should_retry(const struct query_reply *r, int64_t since_ms, int64_
 /* Size of the buffer for targeted_format_error. */
 #define TARGETED_ERROR_BYTES WITH_ADDRESSES(1, 180)
 /* Formats why a command failed: the missing ACL permission, or else the error text. Returns out. */
-char *targeted_format_error(const char *command, const struct query_reply *r,
+char *targeted_format_error(const char *command, enum server_error error, const char *text,
 			    char out[static TARGETED_ERROR_BYTES]);
 /*
  * Shows `text` in the action's dialog in place of the confirmation prompt, until targeted_resume.

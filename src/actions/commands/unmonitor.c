@@ -1,4 +1,5 @@
 /* unmonitor: SENTINEL REMOVE for a name whose "master" is a replica in another monitored group. */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/sentinels.h"
 
 #include "analysis/sentinel/faults.h"
@@ -25,11 +26,11 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 			       "must use %s and its Sentinels", real->name);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	(void)now_ms;
-	if (sentinels_replied(a, m, index, answer, text))
+	if (sentinels_replied(a, m, index, reply))
 		action_end(a, a->agreed == a->target_count ? ACTION_VERIFIED : ACTION_FAILED,
 			   "removed by %zu of %zu Sentinels", a->agreed, a->target_count);
 }
@@ -42,7 +43,7 @@ const struct action_kind action_unmonitor = {
     .needs_confirm = true,
     .changes = true,
     .prepare = prepare,
-    .ask = action_check_commands,
+    .ask = acl_probe_listed_commands,
     .brief = describe,
     .replied = replied,
 };

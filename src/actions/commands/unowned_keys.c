@@ -152,7 +152,7 @@ void unowned_keys_apply(struct unowned_keys *k, const struct model *m, const str
 		FAIL(k, "a node left the cluster while the keys were counted");
 	else if (r->answer != ANSWER_OK || r->number < 0)
 		FAIL(k, "the keys of %s cannot be counted: %s", node_short_name(m, n),
-		     targeted_format_error("CLUSTER COUNTKEYSINSLOT", r, why));
+		     targeted_format_error("CLUSTER COUNTKEYSINSLOT", r->error, r->why, why));
 	else if (hides_keys_of_other_slots(n))
 		apply_own_count(k, m, n, r->number);
 	else

@@ -108,7 +108,7 @@ bool withdrawal_next(struct action *a, int64_t now_ms, struct action_command *ou
 
 	if (next_parking(a, out, &is_waiting))
 		return true;
-	if (is_waiting && now_ms - w->since_ms <= REPLY_MS + a->stall_allowance_ms)
+	if (is_waiting && now_ms - w->since_ms <= REPLY_MS + a->failover.stall_allowance_ms)
 		return false;
 	bool is_complete = !is_waiting && !w->has_failed;
 

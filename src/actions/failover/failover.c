@@ -94,12 +94,11 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	return action_block(a, "a failover is already running%s%s", text[0] != '\0' ? ": " : "", text);
 }
 
-static int ask(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-	       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool ask(const struct action *a, const struct model *m, size_t questions, struct action_command *out)
 {
 	if (a->mode == NULL || model_deployment(m, a->on.deployment_id) == NULL)
-		return 0;
-	return a->mode->check_permission(a, m, questions, node_id, argv);
+		return false;
+	return a->mode->check_permission(a, m, questions, out);
 }
 
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
@@ -107,11 +106,11 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	a->mode->follow(a, m, now_ms);
 }
 
-static bool heard(struct action *a, enum answer answer, const char *text, int64_t now_ms)
+static bool heard(struct action *a, const struct action_reply *reply, int64_t now_ms)
 {
 	const struct switchover_ops *ops = a->switchover != NULL ? a->switchover->ops : NULL;
-	return (ops != NULL && ops->probe_replied != NULL && ops->probe_replied(a, answer, text)) ||
-	       failover_election_on_reply(a, answer, text, now_ms);
+	return (ops != NULL && ops->probe_replied != NULL && ops->probe_replied(a, reply)) ||
+	       failover_election_on_reply(a, reply, now_ms);
 }
 
 /* The Sentinel would answer NOGOODSLAVE. */
@@ -151,6 +150,13 @@ int64_t failover_waited_ms(const struct action *a)
 		return a->switchover->ops->waited_ms(a);
 	int64_t paused_ms = a->kind == &action_failover ? failover_coordinated_paused_ms(a) : 0;
 	return paused_ms > 0 ? paused_ms : FACT_UNKNOWN;
+}
+
+bool action_goes_beside(const struct action_kind *kind, const struct action *running)
+{
+	return kind == &action_demote && running->kind == &action_failover &&
+	       running->new_master_id != 0 &&
+	       (!running->by_commands || failover_mode_has(running->mode, MODE_DEMOTES_LATER));
 }
 
 const struct action_kind action_failover = {

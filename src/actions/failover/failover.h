@@ -38,7 +38,7 @@ const char *failover_exact(int64_t value, char *out);
 bool failover_prepare_mode(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 void failover_offer_mode(struct action *a, const struct failover_mode *mode);
 bool failover_offers(const struct action *a, enum failover_mode_id id);
-/* Returns the index in a->offered of the mode that Tab selects. At least one must be offered. */
+/* Returns the index in a->failover.offered of the mode that Tab selects. At least one must be offered. */
 size_t failover_next_tab(const struct action *a);
 /* True if a replica may have been promoted, and the dialog has promised to demote the old master later. */
 bool failover_owes_demotion(const struct action *a);
@@ -56,7 +56,7 @@ bool failover_can_demote(const struct model *m, const struct node *master);
 bool failover_writes_fail(const struct action *a, const struct model *m);
 
 /* --- failover_sentinel.c, failover_cluster.c, failover_plain.c --- */
-/* These three list the usual modes in a->offered, and return the entry to prepare: a->mode if that can be kept, else
+/* These three list the usual modes in a->failover.offered, and return the entry to prepare: a->mode if that can be kept, else
  * the wanted mode or its replacement. NULL: no mode can work, and the action is blocked. */
 const struct failover_mode *failover_choose_sentinel(struct action *a, const struct model *m, const struct group *g,
 						     enum failover_mode_id wanted);
@@ -102,12 +102,16 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 void failover_brief_successor(struct action *a, const struct model *m, const struct group *g);
 
 /* --- failover_ask.c: whether our user may, asked when the sheet opens --- */
-int failover_ask_sentinel(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-int failover_ask_cluster(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-int failover_ask_standalone(const struct action *a, const struct model *m, size_t questions, uint32_t *node_id,
-			  char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool failover_ask_sentinel(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+bool failover_ask_cluster(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+bool failover_ask_standalone(const struct action *a, const struct model *m, size_t questions, struct action_command *out);
+/* Switches to the mode's fallback if the user may not send one of its commands; `instead` says why. A name that
+ * is typed already was meant for another command. False: there is no need. */
+bool failover_fall_back(struct action *a, const struct model *m, int64_t now_ms);
+/* True if the user lacks a permission that the mode's fallback does not need. */
+bool failover_may_fall_back(const struct action *a);
+/* True if a standalone master has refused FAILOVER, and now a command of the fallback. Either permission would do. */
+bool failover_lacks_both_ways(const struct action *a);
 void failover_brief_permission(struct action *a, const struct model *m, int64_t now_ms);
 void failover_brief_load(struct action *a, const struct model *m, const struct group *g, int64_t now_ms);
 
@@ -121,11 +125,17 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms, struct sheet_summary *s);
 bool failover_next_candidate(const struct action *a, const struct model *m, bool backwards, uint32_t *node_id);
 
+/* --- failover_choice.c: these rebuild the dialog, while nothing was sent --- */
+/* Selects a->failover.offered[index]. False: that mode cannot be chosen. */
+bool failover_select_mode(struct action *a, const struct model *m, size_t index, int64_t now_ms);
+/* The operator wants the failover although `worse` speaks against it. */
+void failover_insist(struct action *a, const struct model *m, int64_t now_ms);
+
 /* --- failover_election.c: a cluster's replica that was in an election a moment ago --- */
 /* Returns how many questions there are; an answer may add some. */
 size_t failover_election_questions(const struct action *a, const struct model *m);
-int failover_election_ask(size_t question, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
-bool failover_election_on_reply(struct action *a, enum answer answer, const char *text, int64_t now_ms);
+bool failover_election_ask(const struct action *a, size_t question, struct action_command *out);
+bool failover_election_on_reply(struct action *a, const struct action_reply *reply, int64_t now_ms);
 /* With a line of the sheet. */
 void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms);
 

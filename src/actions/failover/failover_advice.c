@@ -144,14 +144,15 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 	else if (t->is_rescue)
 		ADVISE(s, CRITICAL,
 		       "ACT NOW: the master restarted empty; a replica still has the data");
-	else if (t->is_graceful && a->stall_allowance_ms > 0 && !t->candidate_lags)
+	else if (t->is_graceful && a->failover.stall_allowance_ms > 0 && !t->candidate_lags)
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: the master stalls; the switchover waits for its replies");
 	else if (a->mode->id == FAILOVER_IMMEDIATE && !has_graceful &&
 		 failover_offers(a, FAILOVER_FORCE))
 		ADVISE(
 		    s, WARNING, "NOT ADVISED: FORCE demotes the master first, and loses less (%s)",
-		    a->offered[failover_next_tab(a)]->id == FAILOVER_FORCE ? "Tab" : "repeat Tab");
+		    a->failover.offered[failover_next_tab(a)]->id == FAILOVER_FORCE ? "Tab"
+										    : "repeat Tab");
 	else if (h->promotes && h->health == HEALTH_CRITICAL)
 		ADVISE(s, CRITICAL, "ACT NOW: %s", h->text);
 	else if (node_says_replica(t->master))

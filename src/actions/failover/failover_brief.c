@@ -159,12 +159,12 @@ static void brief_no_safe_form(struct action *a, const struct model *m, const st
 {
 	const struct node *master = model_node(m, g->master_id);
 	char why[SENTENCE_BYTES];
-	if (!a->lacks_permission && sentinel_switchover_possible(a, m, g, why, sizeof(why)))
+	if (!a->failover.lacks_permission && sentinel_switchover_possible(a, m, g, why, sizeof(why)))
 		return;
-	if (a->instead[0] == '\0' || switchover_is_standalone(a) || !failover_node_serves(m, master))
+	if (a->failover.instead[0] == '\0' || switchover_is_standalone(a) || !failover_node_serves(m, master))
 		return;
-	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "graceful mode", "%s", a->instead);
-	if (a->lacks_permission)
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "graceful mode", "%s", a->failover.instead);
+	if (a->failover.lacks_permission)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "", "it needs %s on each data node, and to choose "
 				"the replica %s",
 			       SWITCHOVER_PERMISSIONS, SWITCHOVER_CHOICE_PERMISSIONS);
@@ -200,7 +200,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d == NULL || d->id != a->on.deployment_id || failover_is_elsewhere(m, g, (char[SENTENCE_BYTES]){ 0 }))
 		return;
 	const struct node *old = model_node(m, a->old_master_id);
-	a->effect = (struct action_effect){ .candidate_id = a->effect.candidate_id,
+	a->effect = (struct failover_effect){ .candidate_id = a->effect.candidate_id,
 					    .master_is_reported = !failover_node_is_up(old) && failover_node_serves(m, old) };
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);

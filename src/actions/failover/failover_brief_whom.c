@@ -185,10 +185,10 @@ static void say_risk(struct action *a, const struct model *m, const struct group
 static void say_no_consent(struct action *a)
 {
 	char bytes[UNITS_BYTES];
-	if (a->risk_bytes != FACT_UNKNOWN)
+	if (a->failover.risk_bytes != FACT_UNKNOWN)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
 			       "the master does not answer, so writes cannot be paused: up to %s that were not "
-			       "replicated are lost", units_bytes(a->risk_bytes, bytes));
+			       "replicated are lost", units_bytes(a->failover.risk_bytes, bytes));
 	else
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "at risk",
 			       "the master does not answer, so writes cannot be paused: those not replicated "
@@ -349,7 +349,7 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 static void say_writes_until_demotion(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const char *obstacle = sentinel_demotion_obstacle(m, g, model_node(m, g->master_id), 0, now_ms);
-	bool has_graceful = failover_offers(a, FAILOVER_GRACEFUL) && a->instead[0] == '\0' && a->worse[0] == '\0';
+	bool has_graceful = failover_offers(a, FAILOVER_GRACEFUL) && a->failover.instead[0] == '\0' && a->failover.worse[0] == '\0';
 	if (obstacle != NULL)
 		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "after it",
 				 "ALL WRITES TO THE OLD MASTER CAN BE LOST until you demote it: %s", obstacle);
@@ -390,7 +390,7 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 	bool writes = writes_go_on(a, m);
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
-	a->risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);
+	a->failover.risk_bytes = loss_with(&f, candidate != NULL ? candidate->id : 0);
 	if (switchover_is_direct(a))
 		direct_switchover_describe(a, m);
 	else if (switchover_is_standalone(a))

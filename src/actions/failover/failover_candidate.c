@@ -181,9 +181,9 @@ static void refuse_if_fixed(struct action *a, const struct node *master)
 	const char *reason = node_label(master, NODE_FIXED_MASTER);
 
 	if (reason)
-		text_append(a->worse, sizeof(a->worse),
+		text_append(a->failover.worse, sizeof(a->failover.worse),
 			    "%s%s; to override, run --switchover or --drain with --anyway",
-			    a->worse[0] ? "; " : "", reason);
+			    a->failover.worse[0] ? "; " : "", reason);
 }
 
 bool failover_successor_fits(struct action *a, const struct model *m, const struct group *g)
@@ -196,22 +196,23 @@ bool failover_successor_fits(struct action *a, const struct model *m, const stru
 	if ((!master_responds(m, g) && !failover_awaits_master(a, m)) ||
 	    failover_is_rescue(m, g, &loss))
 		return true;
-	a->worse[0] = '\0';
+	a->failover.worse[0] = '\0';
 	find_successors(a, m, g, &candidates);
 	for (size_t i = 0; i < candidates.count; i++) {
 		evaluate(m, g, candidates.nodes[i], &s);
 		if (s.state == SUCCESSOR_WORSE &&
-		    (a->worse[0] == '\0' || (s.rejects_replicas && !rejects_replicas)))
-			successor_text(candidates.nodes[i], &s, a->worse, sizeof(a->worse));
+		    (a->failover.worse[0] == '\0' || (s.rejects_replicas && !rejects_replicas)))
+			successor_text(candidates.nodes[i], &s, a->failover.worse,
+				       sizeof(a->failover.worse));
 		rejects_replicas = rejects_replicas || s.rejects_replicas;
 	}
-	if (a->worse[0] == '\0')
-		successor_leaves_writable(m, g, a->worse, sizeof(a->worse));
+	if (a->failover.worse[0] == '\0')
+		successor_leaves_writable(m, g, a->failover.worse, sizeof(a->failover.worse));
 	refuse_if_fixed(a, model_node(m, g->master_id));
 	/* An operator may override the refusal, unless the new master would reject its replicas.
 	 * The switchover would then leave clients without any master. */
-	return a->worse[0] == '\0' || (a->anyway && !rejects_replicas) || !is_planned(a) ||
-	       action_block(a, "%s", a->worse);
+	return a->failover.worse[0] == '\0' || (a->failover.anyway && !rejects_replicas) ||
+	       !is_planned(a) || action_block(a, "%s", a->failover.worse);
 }
 
 /* --- dialog lines ----------------------------------------------------------------------------- */

@@ -1,4 +1,4 @@
-/* Lists the candidates that the arrow keys of the failover dialog step through. */
+/* The operator's choices in the failover dialog: the candidate, the mode, and to go on despite a warning. */
 #include "actions/failover/failover.h"
 
 /* Only a graceful switchover can make a Sentinel promote a given replica. If a missing permission
@@ -6,7 +6,7 @@
 static bool sentinel_accepts_choice(const struct action *a, uint32_t selected)
 {
 	return !failover_mode_has(a->mode, MODE_SENTINEL_CHOOSES) ||
-	       (a->lacks_permission && selected != 0);
+	       (a->failover.lacks_permission && selected != 0);
 }
 
 static uint32_t selected_replica(const struct action *a, const struct model *m)
@@ -46,4 +46,21 @@ bool failover_next_candidate(const struct action *a, const struct model *m, bool
 		return false;
 	*node_id = ids[(at + (backwards ? count - 1 : 1)) % count];
 	return true;
+}
+
+bool failover_select_mode(struct action *a, const struct model *m, size_t index, int64_t now_ms)
+{
+	bool open = action_accepts_choice(a, m, now_ms);
+	if (a->stage != ACTION_NONE || index >= a->failover.offered_count ||
+	    a->failover.offered[index]->id == a->mode->id || !open)
+		return false;
+	a->on.mode = a->failover.offered[index]->id;
+	action_reopen(a, m, now_ms);
+	return true;
+}
+
+void failover_insist(struct action *a, const struct model *m, int64_t now_ms)
+{
+	a->failover.anyway = true;
+	action_reopen(a, m, now_ms); /* a fallback mode is chosen again, with its warning */
 }

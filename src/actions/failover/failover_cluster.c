@@ -89,7 +89,7 @@ const struct failover_mode *failover_choose_cluster(struct action *a, const stru
 	/* An open dialog keeps its mode, even if another one would fit by now. */
 	if (failover_mode_fits(a->mode, KIND_CLUSTER))
 		return a->mode;
-	return a->offered_count == 2 && a->offered[1]->id == wanted ? a->offered[1] : a->offered[0];
+	return a->failover.offered_count == 2 && a->failover.offered[1]->id == wanted ? a->failover.offered[1] : a->failover.offered[0];
 }
 
 static void name_command(struct action *a, const char *addr)

@@ -99,9 +99,9 @@ void failover_end_at_deadline(struct action *a, const struct model *m, const str
 	else
 		ask_members(&w, a, m, g);
 	units_duration(now_ms - a->sent_ms, took);
-	if (a->promoted_ms != 0 && needed && failover_node_is_up(old) && server_last_role(old) == ROLE_MASTER)
+	if (a->failover.promoted_ms != 0 && needed && failover_node_is_up(old) && server_last_role(old) == ROLE_MASTER)
 		action_end(a, ACTION_UNKNOWN, "promoted, " FAILOVER_STILL_WRITES);
-	else if (a->promoted_ms != 0)
+	else if (a->failover.promoted_ms != 0)
 		action_end(a, ACTION_UNKNOWN, "promoted, but after %s not all agree", took);
 	else if (answered && fresh && server_last_role(old) == ROLE_MASTER && w.name_old == w.asked &&
 		 (w.asked > 0 || !needed))

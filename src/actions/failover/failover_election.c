@@ -31,9 +31,6 @@
 #define REPLY_VALUE_MAX       INT32_MAX
 #define FIRST_LINK_MS         2000
 
-static const char *const link_age[] = {"CLIENT", "LIST", "TYPE", "master"};
-static const char *const node_timeout[] = {"CONFIG", "GET", "cluster-node-timeout"};
-
 static bool is_valkey_from(const struct node *n, int64_t major, int64_t minor)
 {
 	return n->info.valkey && node_version_from(n, major, minor);
@@ -73,23 +70,18 @@ static bool may_have_to_wait(const struct action *a, const struct model *m, cons
 	return n && a->mode->id != FAILOVER_TAKEOVER && election_cooldown_ms(m, n, 1) > 0;
 }
 
-static int copy_argv(char argv[ACTION_ASK_ARGV][NAME_BYTES], const char *const *args, int argc)
-{
-	for (int i = 0; i < argc; i++)
-		snprintf(argv[i], NAME_BYTES, "%s", args[i]);
-	return argc;
-}
-
 size_t failover_election_questions(const struct action *a, const struct model *m)
 {
 	if (!may_have_to_wait(a, m, model_node(m, a->candidate_id)))
 		return 0;
-	return a->linked_ms != 0 ? 2 : 1;
+	return a->failover.linked_ms != 0 ? 2 : 1;
 }
 
-int failover_election_ask(size_t question, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+bool failover_election_ask(const struct action *a, size_t question, struct action_command *out)
 {
-	return question == 0 ? copy_argv(argv, link_age, 4) : copy_argv(argv, node_timeout, 3);
+	if (question == 0)
+		return ACTION_COMMAND(out, a->target_ids[0], "CLIENT", "LIST", "TYPE", "master");
+	return ACTION_COMMAND(out, a->target_ids[0], "CONFIG", "GET", "cluster-node-timeout");
 }
 
 /* Parses the number that follows `prefix` in `text`. Returns false if there is none. */
@@ -103,20 +95,19 @@ static bool parse_number_after(const char *text, const char *prefix, int64_t *ou
 	return number_parse(at, strcspn(at, " "), 0, REPLY_VALUE_MAX, out);
 }
 
-bool failover_election_on_reply(struct action *a, enum answer answer, const char *text,
-				int64_t now_ms)
+bool failover_election_on_reply(struct action *a, const struct action_reply *reply, int64_t now_ms)
 {
 	bool is_link = strncmp(a->may.command, "CLIENT LIST", strlen("CLIENT LIST")) == 0;
 	int64_t value;
 
 	if (!is_link && strncmp(a->may.command, "CONFIG GET", strlen("CONFIG GET")) != 0)
 		return false;
-	if (answer != ANSWER_OK)
+	if (reply->answer != ANSWER_OK)
 		return true;
-	if (is_link && parse_number_after(text, " age=", &value))
-		a->linked_ms = now_ms - value * 1000;
-	else if (!is_link && parse_number_after(text, "cluster-node-timeout ", &value))
-		a->node_timeout_ms = value;
+	if (is_link && parse_number_after(reply->text, " age=", &value))
+		a->failover.linked_ms = now_ms - value * 1000;
+	else if (!is_link && parse_number_after(reply->text, "cluster-node-timeout ", &value))
+		a->failover.node_timeout_ms = value;
 	return true;
 }
 
@@ -173,15 +164,15 @@ static int64_t electable_ms(const struct model *m, const struct node *n, int64_t
 void failover_hold_back(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->candidate_id);
-	int64_t timeout_ms = a->node_timeout_ms;
+	int64_t timeout_ms = a->failover.node_timeout_ms;
 	char addr[ENDPOINT_TEXT_BYTES], wait[UNITS_BYTES];
 
 	a->held_until_ms = 0;
-	if (!may_have_to_wait(a, m, n) || a->linked_ms == 0)
+	if (!may_have_to_wait(a, m, n) || a->failover.linked_ms == 0)
 		return;
 	if (timeout_ms == 0)
 		timeout_ms = server_config_of(n, CONFIG_NODE_TIMEOUT, NULL);
-	a->held_until_ms = electable_ms(m, n, a->linked_ms, timeout_ms);
+	a->held_until_ms = electable_ms(m, n, a->failover.linked_ms, timeout_ms);
 	if (a->held_until_ms > now_ms)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits",
 			       "%s, then the command is sent: %s may have been elected a moment "

@@ -212,7 +212,7 @@ void failover_follow(struct action *a, const struct model *m, int64_t now_ms)
 		failover_follow_sentinel(a, m, g, now_ms);
 	else
 		failover_follow_cluster(a, m, d, g, now_ms);
-	int64_t since_ms = a->promoted_ms != 0 ? node_free_since(m, model_node(m, a->old_master_id), a->sent_ms) : a->sent_ms;
+	int64_t since_ms = a->failover.promoted_ms != 0 ? node_free_since(m, model_node(m, a->old_master_id), a->sent_ms) : a->sent_ms;
 	if (action_is_over(a) || now_ms - since_ms < a->deadline_ms ||
 	    (d->kind == KIND_CLUSTER && !cluster_switchover_is_done(a)))
 		return;

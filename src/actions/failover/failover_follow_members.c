@@ -14,7 +14,7 @@ static void say_master(struct action *a, const struct node *n, const char *words
 	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES];
 	sheet_line_add(&a->sheet, HEALTH_OK, "new master", "%s is master, %s after the "
 		       "command%s", endpoint_format(&n->addr, addr),
-		       units_duration(a->promoted_ms - a->sent_ms, took), words);
+		       units_duration(a->failover.promoted_ms - a->sent_ms, took), words);
 }
 
 static void say_old(struct action *a, const struct node *old, bool follows)
@@ -81,7 +81,7 @@ static bool did_without(const struct action *a, const struct failover_record *f,
 {
 	if (failover_forces_cluster(a))
 		return false;
-	if (f != NULL && f->step_ms[STEP_ODOWN] != 0 && f->step_ms[STEP_ODOWN] <= a->promoted_ms)
+	if (f != NULL && f->step_ms[STEP_ODOWN] != 0 && f->step_ms[STEP_ODOWN] <= a->failover.promoted_ms)
 		return true;
 	return old != NULL && old->member != NULL && old->member->flags & CFLAG_FAIL &&
 	       old->link.last_reply_ms <= a->sent_ms;
@@ -90,10 +90,10 @@ static bool did_without(const struct action *a, const struct failover_record *f,
 static void say_unconsented(struct action *a)
 {
 	char text[UNITS_BYTES], bytes[40] = "size unknown";
-	if (!a->unconsented)
+	if (!a->failover.unconsented)
 		return;
-	if (a->risk_bytes != FACT_UNKNOWN)
-		snprintf(bytes, sizeof(bytes), "up to %s", units_bytes(a->risk_bytes, text));
+	if (a->failover.risk_bytes != FACT_UNKNOWN)
+		snprintf(bytes, sizeof(bytes), "up to %s", units_bytes(a->failover.risk_bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "consent",
 		       "missing: the old master was down and did not pause writes, and the cluster failed over "
 		       "by itself. Writes that were not replicated are LOST: %s", bytes);
@@ -122,14 +122,14 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 		failover_say_steps(a, f);
 		return;
 	}
-	if (a->promoted_ms == 0)
-		a->promoted_ms = now_ms;
+	if (a->failover.promoted_ms == 0)
+		a->failover.promoted_ms = now_ms;
 	a->new_master_id = n->id;
 	const struct node *old = failover_old_master(a, m, d->id), *seconds = seconder(a, m, d, n);
 	size_t slots = slot_count_of(d, n->id);
 	int64_t epoch = n->member != NULL ? n->member->config_epoch : 0;
 	reached = nodes_at_epoch(m, d->id, epoch, &asked);
-	a->unconsented = a->unconsented || did_without(a, f, old);
+	a->failover.unconsented = a->failover.unconsented || did_without(a, f, old);
 	say_unconsented(a);
 	say_master(a, n, "");
 	say_cluster(a, seconds, slots, reached, asked, epoch);
@@ -144,8 +144,8 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	if (n->member == NULL || epoch <= a->epoch || slots == 0 || reached < asked || seconds == NULL ||
 	    !cluster_switchover_is_done(a))
 		return;
-	if (a->agreed_ms == 0)
-		a->agreed_ms = now_ms;
+	if (a->failover.agreed_ms == 0)
+		a->failover.agreed_ms = now_ms;
 	if (!client_impact_is_over(a, now_ms))
 		return;
 	if (client_impact_format(a, m, felt, sizeof(felt)))
@@ -154,9 +154,9 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 		data_loss_verdict(m, g, felt);
 		text_append(waited, sizeof(waited), "; %s", felt);
 	}
-	action_end(a, a->unconsented ? ACTION_FAILED : ACTION_VERIFIED,
+	action_end(a, a->failover.unconsented ? ACTION_FAILED : ACTION_VERIFIED,
 		   "%s%s is master of %zu slots after %s; %zu of %zu nodes agree after %s%s",
-		   a->unconsented ? "not by the switchover but by the cluster itself: " : "", addr, slots,
-		   units_duration(a->promoted_ms - a->sent_ms, first), reached, asked,
-		   units_duration(a->agreed_ms - a->sent_ms, all), waited);
+		   a->failover.unconsented ? "not by the switchover but by the cluster itself: " : "", addr, slots,
+		   units_duration(a->failover.promoted_ms - a->sent_ms, first), reached, asked,
+		   units_duration(a->failover.agreed_ms - a->sent_ms, all), waited);
 }

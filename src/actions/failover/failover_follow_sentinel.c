@@ -79,7 +79,7 @@ static void look(const struct action *a, const struct model *m, const struct gro
 static void format_demotion(const struct action *a, const struct model *m, const struct group *g,
 			    const struct progress *p, int64_t now_ms, char out[SENTENCE_BYTES])
 {
-	const char *obstacle = sentinel_demotion_obstacle(m, g, p->old, a->promoted_ms, now_ms);
+	const char *obstacle = sentinel_demotion_obstacle(m, g, p->old, a->failover.promoted_ms, now_ms);
 	bool is_demoting = a->loses_writes || (a->effect.demotes_later && failover_node_is_up(p->old));
 	if (obstacle != NULL)
 		text_format(out, SENTENCE_BYTES, "%s, because %s: press Esc, then ! for the plan",
@@ -101,7 +101,7 @@ static void say_writes(struct action *a, const struct model *m, const struct gro
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
 		       "%s %s writes that WILL BE LOST: for %s%s. %s", endpoint_format(&p->old->addr, addr),
 		       failover_node_is_up(p->old) ? "still accepts" : "may still accept",
-		       units_age(now_ms - a->promoted_ms, age), bytes, demotion);
+		       units_age(now_ms - a->failover.promoted_ms, age), bytes, demotion);
 }
 
 static void say_old(struct action *a, const struct progress *p)
@@ -116,7 +116,7 @@ static void say_old(struct action *a, const struct progress *p)
 	else if (f != NULL && f->demoted_ms != 0)
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master",
 			       "%s was demoted %s after the promotion. Writes to it that were LOST: %s",
-			       addr, units_duration(f->demoted_ms - a->promoted_ms, took),
+			       addr, units_duration(f->demoted_ms - a->failover.promoted_ms, took),
 			       units_bytes(f->stray_bytes, bytes));
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s is a replica", addr);
@@ -129,7 +129,7 @@ static void say_master(struct action *a, const struct progress *p)
 		sheet_line_add(&a->sheet, HEALTH_OK, "new master",
 			       "%s is master, %s after the command",
 			       endpoint_format(&p->master->addr, addr),
-			       units_duration(a->promoted_ms - a->sent_ms, took));
+			       units_duration(a->failover.promoted_ms - a->sent_ms, took));
 }
 
 static void say_sentinels(struct action *a, const struct model *m, const struct group *g,
@@ -172,7 +172,7 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 static const struct node *undone_master(const struct action *a, const struct model *m, const struct group *g,
 					const struct progress *p)
 {
-	int64_t promoted_ms = a->promoted_ms;
+	int64_t promoted_ms = a->failover.promoted_ms;
 	/* A switchover is followed here only after its last step, when the promotion may be history. */
 	const struct node *was = model_node(m, promoted_ms == 0 && switchover_is_sentinel(a) ?
 						   switchover_promoted_id(a, &promoted_ms) : a->new_master_id);
@@ -225,8 +225,8 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	text_append(old, sizeof(old), "; %s", proof);
 	action_end(a, p->writes ? ACTION_UNKNOWN : ACTION_VERIFIED,
 		   "%s is master after %s, %zu of %zu reachable Sentinels agree after %s%s%s%s",
-		   endpoint_format(&p->master->addr, addr), units_duration(a->promoted_ms - a->sent_ms, first),
-		   p->naming, p->asked, units_duration(a->agreed_ms - a->sent_ms, all), known, old,
+		   endpoint_format(&p->master->addr, addr), units_duration(a->failover.promoted_ms - a->sent_ms, first),
+		   p->naming, p->asked, units_duration(a->failover.agreed_ms - a->sent_ms, all), known, old,
 		   p->writes ? "; " FAILOVER_STILL_WRITES : "");
 }
 
@@ -242,7 +242,7 @@ static void say_waiting(struct action *a, const struct group *g, const struct pr
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome),
 		    "%s is master. %zu of %zu Sentinels agree%s",
 		    endpoint_format(&p->master->addr, addr), p->naming, p->asked,
-		    a->agreed_ms != 0 && (p->writes || p->undecided) ? ", waiting until the old master is demoted" : "");
+		    a->failover.agreed_ms != 0 && (p->writes || p->undecided) ? ", waiting until the old master is demoted" : "");
 }
 
 static bool is_aborted(const struct progress *p)
@@ -271,9 +271,9 @@ static void end_aborted(struct action *a, const struct progress *p, int64_t now_
 static void note_promotion(struct action *a, const struct progress *p, int64_t now_ms)
 {
 	int64_t said = p->record != NULL ? p->record->step_ms[STEP_ROLE_MASTER] : 0;
-	if (!p->promoted || a->promoted_ms != 0)
+	if (!p->promoted || a->failover.promoted_ms != 0)
 		return;
-	a->promoted_ms = said > a->sent_ms ? said : now_ms;
+	a->failover.promoted_ms = said > a->sent_ms ? said : now_ms;
 	a->new_master_id = p->master->id;
 }
 
@@ -281,7 +281,7 @@ static void note_promotion(struct action *a, const struct progress *p, int64_t n
 static void shorten(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *asked = model_node(m, a->target_ids[0]);
-	if (a->promoted_ms == 0 && asked != NULL && asked->link.lost_ms != 0 &&
+	if (a->failover.promoted_ms == 0 && asked != NULL && asked->link.lost_ms != 0 &&
 	    now_ms - asked->link.lost_ms > FAILOVER_GRACE_MS &&
 	    now_ms - a->sent_ms >= (a->deadline_ms + FAILOVER_GRACE_MS) / 2)
 		a->deadline_ms = now_ms - a->sent_ms;
@@ -309,8 +309,8 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 	look(a, m, g, now_ms, &p);
 	note_promotion(a, &p, now_ms);
 	bool agreed = p.promoted && p.asked > 0 && p.naming == p.asked;
-	if (agreed && a->agreed_ms == 0)
-		a->agreed_ms = now_ms;
+	if (agreed && a->failover.agreed_ms == 0)
+		a->failover.agreed_ms = now_ms;
 	say_all(a, m, g, &p, now_ms);
 	say_waiting(a, g, &p, now_ms);
 	shorten(a, m, now_ms);
@@ -329,7 +329,7 @@ void failover_follow_sentinel(struct action *a, const struct model *m, const str
 		return;
 	/* It is over when its leader says so; and the old master must take no writes any more. */
 	bool runs = p.record != NULL && !p.record->over;
-	if (now_ms - node_free_since(m, p.loads ? NULL : p.old, a->agreed_ms) < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
+	if (now_ms - node_free_since(m, p.loads ? NULL : p.old, a->failover.agreed_ms) < DEMOTION_MAX_MS && (runs || p.writes || p.undecided))
 		return;
 	end_verified(a, m, g, &p);
 }

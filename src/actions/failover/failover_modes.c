@@ -14,26 +14,26 @@
 
 void failover_offer_mode(struct action *a, const struct failover_mode *mode)
 {
-	a->offered[a->offered_count++] = mode;
+	a->failover.offered[a->failover.offered_count++] = mode;
 }
 
 static size_t index_of(const struct action *a, enum failover_mode_id id)
 {
 	size_t i = 0;
 
-	while (i < a->offered_count && a->offered[i]->id != id)
+	while (i < a->failover.offered_count && a->failover.offered[i]->id != id)
 		i++;
 	return i;
 }
 
 bool failover_offers(const struct action *a, enum failover_mode_id id)
 {
-	return index_of(a, id) < a->offered_count;
+	return index_of(a, id) < a->failover.offered_count;
 }
 
 size_t failover_next_tab(const struct action *a)
 {
-	return (index_of(a, a->mode->id) + 1) % a->offered_count;
+	return (index_of(a, a->mode->id) + 1) % a->failover.offered_count;
 }
 
 /* Dry runs reach this from the checks, so group_writes_state would recurse. */
@@ -160,7 +160,7 @@ static void offer_direct_modes(struct action *a, const struct model *m, const st
 			continue;
 		if (mode != wanted && (is_redundant || !direct_works(a, m, g, mode, now_ms)))
 			continue;
-		if (a->offered_count == 0)
+		if (a->failover.offered_count == 0)
 			failover_offer_mode(a, usual->mode);
 		failover_offer_mode(a, mode);
 	}
@@ -171,14 +171,14 @@ static void put_direct_modes_second(struct action *a)
 {
 	size_t next = 1;
 
-	for (size_t i = 1; i < a->offered_count; i++) {
-		const struct failover_mode *mode = a->offered[i];
+	for (size_t i = 1; i < a->failover.offered_count; i++) {
+		const struct failover_mode *mode = a->failover.offered[i];
 
 		if (!failover_mode_has(mode, MODE_IS_DIRECT) || mode->id > FAILOVER_IMMEDIATE)
 			continue;
 		for (size_t k = i; k > next; k--)
-			a->offered[k] = a->offered[k - 1];
-		a->offered[next++] = mode;
+			a->failover.offered[k] = a->failover.offered[k - 1];
+		a->failover.offered[next++] = mode;
 	}
 }
 
@@ -227,7 +227,7 @@ static void consider_direct_modes(struct action *a, const struct model *m, const
 	struct action *usual = new_trial(a, a->mode);
 	bool wants_direct = failover_mode_has(wanted, MODE_IS_DIRECT);
 
-	usual->anyway = a->anyway;
+	usual->failover.anyway = a->failover.anyway;
 	usual->target_ids[0] = a->target_ids[0]; /* an open dialog keeps its Sentinel */
 	bool is_ready = prepare(usual, m, g, now_ms);
 
@@ -236,8 +236,8 @@ static void consider_direct_modes(struct action *a, const struct model *m, const
 		a->on.lists_all_modes = true;
 	if (a->on.lists_all_modes)
 		offer_direct_modes(a, m, g, usual, wanted, now_ms);
-	if (a->on.lists_all_modes && a->offered[0] == &mode_sentinel_graceful &&
-	    !can_prepare(a, m, g, a->offered[0], now_ms))
+	if (a->on.lists_all_modes && a->failover.offered[0] == &mode_sentinel_graceful &&
+	    !can_prepare(a, m, g, a->failover.offered[0], now_ms))
 		put_direct_modes_second(a);
 	if (wants_direct)
 		a->mode = wanted;
@@ -259,7 +259,7 @@ bool failover_prepare_mode(struct action *a, const struct model *m, const struct
 	if (a->on.is_attended && kind != KIND_CLUSTER)
 		consider_direct_modes(a, m, g, failover_mode_find(kind, wanted), now_ms);
 	if (a->on.is_attended && master_may_stall(m, model_node(m, a->old_master_id)))
-		a->stall_allowance_ms = STALL_ALLOWANCE_MS;
+		a->failover.stall_allowance_ms = STALL_ALLOWANCE_MS;
 	return a->mode && prepare(a, m, g, now_ms);
 }
 
@@ -285,7 +285,7 @@ bool failover_graceful_works(const struct action *a, const struct model *m, int6
 	struct action_context on = a->on;
 
 	on.mode = FAILOVER_GRACEFUL;
-	return !a->lacks_permission && !(on.failed_modes >> on.mode & 1) &&
+	return !a->failover.lacks_permission && !(on.failed_modes >> on.mode & 1) &&
 	       try_mode(a, m, &on, now_ms) != NULL;
 }
 
@@ -332,11 +332,12 @@ const char *failover_keys(const struct action *a, const struct model *m, int64_t
 	if (mode)
 		return mode->key;
 	if (a->stage != ACTION_NONE || !a->blocked[0] || a->is_only_refused ||
-	    a->offered_count < 2 || a->opened_in_stall)
+	    a->failover.offered_count < 2 || a->failover.opened_in_stall)
 		return NULL;
 	on = a->on;
 	mode = find_safest(a, m, now_ms, &on);
 	if (!mode)
 		return NULL;
-	return a->offered[failover_next_tab(a)]->id == mode->id ? mode->key : mode->distant_key;
+	return a->failover.offered[failover_next_tab(a)]->id == mode->id ? mode->key
+									 : mode->distant_key;
 }

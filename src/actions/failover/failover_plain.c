@@ -47,7 +47,7 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 		if (failover_node_is_up(n) && !action_check_address(a, m, model_node(m, t.candidate_id), n))
 			return false;
 	if (a->mode == &mode_standalone_no_pause)
-		text_format(a->instead, sizeof(a->instead),
+		text_format(a->failover.instead, sizeof(a->failover.instead),
 			    "not possible: Redis %s can go on with a pause for ever, 6.2.6 or later can not",
 			    master->info.version);
 	standalone_switchover_plan(a, m, g, &t);

@@ -144,7 +144,7 @@ bool failover_prepare_sentinel_immediate(struct action *a, const struct model *m
 	(void)now_ms;
 	a->fingerprint = is_rescue; /* a rescue has a dialog of its own */
 	if (!is_rescue && acting_sentinel(a, m, g) != NULL)
-		sentinel_switchover_possible(a, m, g, a->instead, sizeof(a->instead));
+		sentinel_switchover_possible(a, m, g, a->failover.instead, sizeof(a->failover.instead));
 	if (!prepare_command(a, m, g))
 		return false;
 	a->loses_writes = is_rescue;

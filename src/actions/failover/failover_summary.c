@@ -42,12 +42,12 @@ static void set_unreplicated_loss(const struct failover_situation *t, struct she
 	char bytes[UNITS_BYTES], amount[64] = "";
 
 	/* A cluster's dialog has a line of its own about the candidate's data. */
-	if (t->d->kind != KIND_CLUSTER && t->a->risk_bytes == FACT_UNKNOWN)
+	if (t->d->kind != KIND_CLUSTER && t->a->failover.risk_bytes == FACT_UNKNOWN)
 		text_format(amount, sizeof(amount), " (size unknown)");
 	else if (t->d->kind != KIND_CLUSTER)
 		text_format(amount, sizeof(amount), " (%s%s at the last poll)",
-			    t->a->risk_bytes > 0 ? "up to " : "",
-			    units_bytes(t->a->risk_bytes, bytes));
+			    t->a->failover.risk_bytes > 0 ? "up to " : "",
+			    units_bytes(t->a->failover.risk_bytes, bytes));
 	summary_set(
 	    s, SUMMARY_LOSS, HEALTH_WARNING,
 	    "unreplicated writes%s, and any that the old master accepts before it is demoted",
@@ -124,7 +124,7 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 			   : t->d->kind == KIND_SENTINEL ? "; clients reconnect"
 							 : "";
 
-	if (t->is_graceful && t->master_serves && a->stall_allowance_ms > 0)
+	if (t->is_graceful && t->master_serves && a->failover.stall_allowance_ms > 0)
 		text_format(writes, sizeof(writes),
 			    "writes pause, for seconds if the master stalls");
 	else if (t->is_graceful && t->master_serves && root_cause_in_network(t->m, t->d))
@@ -299,8 +299,9 @@ static void assess(struct failover_situation *t)
 	t->is_blocked = a->sheet.state == SHEET_BLOCKED && !a->is_only_refused;
 	t->candidate_is_empty =
 	    t->candidate && manual_failover_replica_is_empty(t->m, t->g, t->candidate);
-	t->candidate_lags = t->master && a->risk_bytes > LAG_BYTES &&
-			    (double)a->risk_bytes > LAG_SECONDS * t->master->repl_rate_bytes_s;
+	t->candidate_lags =
+	    t->master && a->failover.risk_bytes > LAG_BYTES &&
+	    (double)a->failover.risk_bytes > LAG_SECONDS * t->master->repl_rate_bytes_s;
 }
 
 static const char *master_note(const struct failover_situation *t)
@@ -335,7 +336,7 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 				     (a->replied_ms != 0 && a->stage != ACTION_REFUSED));
 		summary_add_step(s, "Promote the replica", new_master != NULL);
 		summary_add_step(s, "Announce the new master",
-				 a->agreed_ms != 0 || a->stage == ACTION_VERIFIED);
+				 a->failover.agreed_ms != 0 || a->stage == ACTION_VERIFIED);
 		if ((failover_node_serves(t->m, old) && !(old->is_hidden && old->member)) ||
 		    (new_master && server_is_replica(old)))
 			summary_add_step(
@@ -354,12 +355,12 @@ static void describe_progress(const struct failover_situation *t, struct sheet_s
 /* The tabs are shown even in a blocked dialog. */
 static void list_modes(const struct action *a, struct sheet_summary *s)
 {
-	if (a->offered_count < 2)
+	if (a->failover.offered_count < 2)
 		return;
 	s->mode = a->mode->name;
-	s->mode_count = a->offered_count;
-	for (size_t i = 0; i < a->offered_count; i++)
-		s->modes[i] = a->offered[i]->name;
+	s->mode_count = a->failover.offered_count;
+	for (size_t i = 0; i < a->failover.offered_count; i++)
+		s->modes[i] = a->failover.offered[i]->name;
 }
 
 void failover_summarize(const struct action *a, const struct model *m, int64_t now_ms,

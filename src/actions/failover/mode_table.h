@@ -1,4 +1,4 @@
-/* The modes of :failover: one entry for each mode and kind of deployment. An action's `mode` points
+/* The modes of :failover: one entry for each mode and kind of deployment. `failover.mode` points
  * to its entry, and is NULL if the action is no failover, or was blocked before a mode was chosen.
  * failover_modes.c chooses the entry. */
 #ifndef FAILOVER_MODE_TABLE_H
@@ -27,8 +27,8 @@ struct failover_mode {
 	bool (*prepare)(struct action *a, const struct model *m, const struct group *g,
 			int64_t now_ms);
 	/* These two implement `ask` and `follow` of struct action_kind. */
-	int (*check_permission)(const struct action *a, const struct model *m, size_t checks_sent,
-				uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+	bool (*check_permission)(const struct action *a, const struct model *m, size_t checks_sent,
+				 struct action_command *out);
 	void (*follow)(struct action *a, const struct model *m, int64_t now_ms);
 };
 

@@ -36,7 +36,7 @@ static const struct node *guarded_successor(const struct action *a, const struct
 static bool is_missing(const struct action *a, const struct model *m)
 {
 	const struct node *successor = guarded_successor(a, m);
-	const struct rejoin_login *l = &a->login;
+	const struct rejoin_login *l = &a->failover.login;
 
 	if (!successor || successor->id != l->successor_id ||
 	    l->values[MASTER_PASSWORD] != LOGIN_IS_EMPTY)
@@ -50,7 +50,7 @@ static bool is_missing(const struct action *a, const struct model *m)
 static enum login_setting next_setting(const struct action *a, const struct model *m,
 				       int64_t now_ms)
 {
-	const struct rejoin_login *l = &a->login;
+	const struct rejoin_login *l = &a->failover.login;
 
 	if (l->values[MASTER_PASSWORD] == LOGIN_UNREAD)
 		return MASTER_PASSWORD;
@@ -69,7 +69,7 @@ bool rejoin_login_inquire(struct action *a, const struct model *m, int64_t now_m
 			  struct action_query *out)
 {
 	const struct node *successor = guarded_successor(a, m);
-	struct rejoin_login *l = &a->login;
+	struct rejoin_login *l = &a->failover.login;
 
 	if (!a->on.is_attended || a->sheet.state != SHEET_CONFIRM || !successor)
 		return false;
@@ -93,7 +93,7 @@ bool rejoin_login_inquire(struct action *a, const struct model *m, int64_t now_m
 void rejoin_login_informed(struct action *a, const struct model *m, const struct query_reply *r,
 			   int64_t now_ms)
 {
-	enum login_value *value = &a->login.values[a->login.asked];
+	enum login_value *value = &a->failover.login.values[a->failover.login.asked];
 
 	if (r->answer != ANSWER_OK || r->number == FACT_UNKNOWN)
 		*value = LOGIN_UNREADABLE;
@@ -110,7 +110,7 @@ void rejoin_login_describe(struct action *a, const struct model *m)
 		return;
 	const struct node *master = model_node(m, a->old_master_id);
 	/* Beside a user for replication, the default user may need no password. */
-	bool has_user = a->login.values[SUCCESSOR_USER] == LOGIN_IS_SET;
+	bool has_user = a->failover.login.values[SUCCESSOR_USER] == LOGIN_IS_SET;
 
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "old master",
 		       "%s has no %s, so it %s log in to %s as a replica: set %s first",

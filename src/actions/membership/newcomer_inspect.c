@@ -1,4 +1,5 @@
 /* Queries a newcomer, and reads its replies. */
+#include "actions/action/acl_probe.h"
 #include "actions/membership/newcomer_private.h"
 
 #include <string.h>
@@ -72,7 +73,7 @@ void newcomer_query_command(const struct action *a, enum newcomer_query query,
 
 	if (query <= QUERY_MAY_ATTACH) {
 		newcomer_step_command(p, tested[query], out);
-		action_make_harmless(out);
+		acl_probe_replace(out);
 	} else if (query <= QUERY_DATABASES) {
 		ACTION_COMMAND(out, NEWCOMER_ID, "CONFIG", "GET", settings[query]);
 	} else if (query == QUERY_CLIENTS) {

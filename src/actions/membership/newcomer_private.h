@@ -90,7 +90,7 @@ bool newcomer_command_at(const struct action *a, const struct model *m, size_t i
 bool newcomer_next(struct action *a, const struct model *m, int64_t now_ms,
 		   struct action_command *out);
 void newcomer_command_replied(struct action *a, const struct model *m, size_t index,
-			      enum answer answer, const char *text, int64_t now_ms);
+			      const struct action_reply *reply, int64_t now_ms);
 bool newcomer_stop(struct action *a, int64_t now_ms);
 /* Ends the action, and lists what it has changed. */
 void newcomer_abort(struct action *a, enum action_stage stage, const char *why);

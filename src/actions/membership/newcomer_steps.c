@@ -160,7 +160,7 @@ bool newcomer_stop(struct action *a, int64_t now_ms)
 }
 
 void newcomer_command_replied(struct action *a, const struct model *m, size_t index,
-			      enum answer answer, const char *text, int64_t now_ms)
+			      const struct action_reply *reply, int64_t now_ms)
 {
 	struct newcomer *p = a->plan;
 	struct action_command c = {0};
@@ -171,22 +171,22 @@ void newcomer_command_replied(struct action *a, const struct model *m, size_t in
 	a->replied_ms = p->advanced_ms = now_ms;
 	newcomer_step_command(p, p->step, &c);
 	action_words(c.argc, c.argv, words, sizeof(words));
-	if (answer == ANSWER_OK) {
+	if (reply->answer == ANSWER_OK) {
 		p->done |= 1U << p->step;
 		action_go_on(a, ACTION_ACCEPTED, "%s accepted %s", a->subject, words);
 		return;
 	}
-	if (a->refused == ERROR_NOPERM)
-		permission_format(why, sizeof(why), words, text);
+	if (reply->error == ERROR_NOPERM)
+		permission_format(why, sizeof(why), words, reply->text);
 	else
 		text_format(why, sizeof(why), "%s",
-			    a->refused == ERROR_UNKNOWN_COMMAND ? "it is renamed or disabled"
-								: text);
+			    reply->error == ERROR_UNKNOWN_COMMAND ? "it is renamed or disabled"
+								  : reply->text);
 	if (p->step == JOIN_REWRITE) {
 		text_format(p->rewrite_error, sizeof(p->rewrite_error), "CONFIG REWRITE failed: %s",
 			    why);
 		return;
 	}
 	text_append(words, sizeof(words), " failed: %s", why);
-	newcomer_abort(a, answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN, words);
+	newcomer_abort(a, reply->answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN, words);
 }

@@ -162,7 +162,7 @@ static void check_logins(const struct check *c)
 		/* Any Sentinel that redoubt polls can become the leader. */
 		bool is_needed = n->is_sentinel ? node_is_connected(n) ||
 						      !is_majority(sentinels - refusing, sentinels)
-						: !c->a->anyway;
+						: !c->a->failover.anyway;
 
 		if (is_essential || (is_needed && s->refuses_login))
 			report(c, PREFLIGHT_REFUSE,

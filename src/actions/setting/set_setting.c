@@ -1,4 +1,5 @@
 /* Chooses the servers of `:set`, and decides whether the value may be set. */
+#include "actions/action/acl_probe.h"
 #include "actions/setting/set_setting_private.h"
 
 #include <stdlib.h>
@@ -307,20 +308,15 @@ static bool next_server(const struct action *a, const struct model *m, bool back
 }
 
 /* Checks every member first, so that a missing permission does not stop the change halfway. */
-static int check_permission(const struct action *a, const struct model *m, size_t checks_sent,
-			    uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool check_permission(const struct action *a, const struct model *m, size_t checks_sent,
+			     struct action_command *out)
 {
 	const struct setting_plan *p = a->plan;
-	struct action_command c;
 
-	for (size_t i = 0; p && i < p->count; i++) {
-		action_main_command(a, p->members[i].node_id, &c);
-		int argc = action_check_command(m, &c, node_id, argv);
-
-		if (argc > 0 && checks_sent-- == 0)
-			return argc;
-	}
-	return 0;
+	for (size_t i = 0; p && a->argc > 0 && i < p->count; i++)
+		if (acl_probe_is_needed(m, p->members[i].node_id) && checks_sent-- == 0)
+			return acl_probe_command(ACL_PROBE_CONFIG_SET, p->members[i].node_id, out);
+	return false;
 }
 
 /* The rest takes only a few round trips, and would otherwise leave the members unequal. */

@@ -93,6 +93,6 @@ void setting_query_replied(struct action *a, const struct model *m, const struct
 bool setting_next_command(struct action *a, const struct model *m, int64_t now_ms,
 			  struct action_command *out);
 void setting_command_replied(struct action *a, const struct model *m, size_t index,
-			     enum answer answer, const char *text, int64_t now_ms);
+			     const struct action_reply *reply, int64_t now_ms);
 
 #endif

@@ -226,24 +226,25 @@ bool setting_next_command(struct action *a, const struct model *m, int64_t now_m
 }
 
 static void set_replied(struct action *a, const struct model *m, struct setting_member *member,
-			enum answer answer, const char *text)
+			const struct action_reply *reply)
 {
 	struct setting_plan *p = a->plan;
 	char why[SENTENCE_BYTES];
 
-	if (answer != ANSWER_REFUSED)
+	if (reply->answer != ANSWER_REFUSED)
 		member->progress = MEMBER_SENT;
-	if (answer == ANSWER_OK) {
+	if (reply->answer == ANSWER_OK) {
 		p->phase = SETTING_VERIFIES;
 		return;
 	}
 	text_format(why, sizeof(why), "CONFIG SET failed at %s: %s%s", NAME_OF(m, member->node_id),
-		    a->refused == ERROR_NOPERM ? "the user lacks +config|set: " : "", text);
-	stop_at_error(a, m, answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN, why);
+		    reply->error == ERROR_NOPERM ? "the user lacks +config|set: " : "",
+		    reply->text);
+	stop_at_error(a, m, reply->answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN, why);
 }
 
 void setting_command_replied(struct action *a, const struct model *m, size_t index,
-			     enum answer answer, const char *text, int64_t now_ms)
+			     const struct action_reply *reply, int64_t now_ms)
 {
 	struct setting_plan *p = a->plan;
 	struct setting_member *member =
@@ -252,12 +253,12 @@ void setting_command_replied(struct action *a, const struct model *m, size_t ind
 	a->answered++;
 	a->replied_ms = now_ms;
 	if (index < p->count)
-		set_replied(a, m, member, answer, text);
-	else if (member && answer == ANSWER_OK)
+		set_replied(a, m, member, reply);
+	else if (member && reply->answer == ANSWER_OK)
 		member->progress = MEMBER_REWRITTEN;
 	else if (member && p->rewrite_errors++ == 0)
 		text_format(p->rewrite_error, sizeof(p->rewrite_error), "%s: %s%s",
 			    NAME_OF(m, member->node_id),
-			    a->refused == ERROR_NOPERM ? "the user lacks +config|rewrite: " : "",
-			    text);
+			    reply->error == ERROR_NOPERM ? "the user lacks +config|rewrite: " : "",
+			    reply->text);
 }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -102,36 +103,33 @@ static const struct node *eligible_master(const struct action *a, const struct m
 
 /* --- permissions ------------------------------------------------------------------------------ */
 
-int cluster_switchover_permission_check(const struct action *a, const struct model *m,
-					size_t checks_sent, const char *word, uint32_t *node_id,
-					char argv[ACTION_ASK_ARGV][NAME_BYTES])
+bool cluster_switchover_permission_check(const struct action *a, const struct model *m,
+					 size_t checks_sent, struct action_command *out)
 {
-	static const char *const subcommands[] = {"LIST", "KILL", "PAUSE"};
+	static const enum acl_probe probes[] = {ACL_PROBE_CLIENT_LIST, ACL_PROBE_CLIENT_KILL,
+						ACL_PROBE_CLIENT_PAUSE};
 	const char *why;
 	const struct node *master = eligible_master(a, m, &why);
 
 	if (!master || a->switchover->cluster->missing_permission[0] != '\0' ||
 	    checks_sent >= (cluster_switchover_redirects(master) ? 2 : 3))
-		return 0;
-	*node_id = master->id;
-	snprintf(argv[0], NAME_BYTES, "CLIENT");
-	snprintf(argv[1], NAME_BYTES, "%s", subcommands[checks_sent]);
-	snprintf(argv[2], NAME_BYTES, "%s", word);
-	return 3;
+		return false;
+	return acl_probe_command(probes[checks_sent], master->id, out);
 }
 
-static bool cluster_switchover_permission_replied(struct action *a, enum answer answer,
-						  const char *text)
+static bool cluster_switchover_permission_replied(struct action *a,
+						  const struct action_reply *reply)
 {
 	bool is_client_check = a->may.node_id == a->old_master_id &&
 			       strncmp(a->may.command, "CLIENT ", strlen("CLIENT ")) == 0;
 
 	if (!is_client_check)
 		return false;
-	if (answer != ANSWER_REFUSED)
+	if (reply->answer != ANSWER_REFUSED)
 		return true;
-	if (strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command"))
-		permission_name(a->may.command, text, a->switchover->cluster->missing_permission);
+	if (action_reply_denies_command(reply))
+		permission_name(a->may.command, reply->text,
+				a->switchover->cluster->missing_permission);
 	else
 		a->switchover->cluster->permitted++;
 	return true;
@@ -559,38 +557,38 @@ static void cluster_switchover_listed(struct action *a, size_t index,
 	}
 }
 
-static void handle_failover_reply(struct action *a, enum answer answer, const char *text,
+static void handle_failover_reply(struct action *a, const struct action_reply *reply,
 				  int64_t now_ms)
 {
 	struct cluster_switchover *v = a->switchover->cluster;
 	char lacks[200];
 
-	if (answer == ANSWER_REFUSED) {
-		if (a->refused == ERROR_NOPERM)
-			permission_format(lacks, sizeof(lacks), a->sheet.command, text);
+	if (reply->answer == ANSWER_REFUSED) {
+		if (reply->error == ERROR_NOPERM)
+			permission_format(lacks, sizeof(lacks), a->sheet.command, reply->text);
 		v->refused = true;
 		switchover_abort(a, now_ms, "refused: %s",
-				 a->refused == ERROR_NOPERM ? lacks : text);
+				 reply->error == ERROR_NOPERM ? lacks : reply->text);
 		return;
 	}
 	enter(a, SHARD_DEMOTION, now_ms);
-	if (answer == ANSWER_OK) {
+	if (reply->answer == ANSWER_OK) {
 		a->replied_ms = now_ms;
-		action_accepted(a, text);
+		action_accepted(a, reply->text);
 	}
 }
 
 static void cluster_switchover_replied(struct action *a, const struct model *m, size_t index,
-				       enum answer answer, const char *text, int64_t now_ms)
+				       const struct action_reply *reply, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->switchover->cluster;
 
 	(void)m;
-	if (rollback_replied(a, index, answer, now_ms))
+	if (rollback_replied(a, index, reply->answer, now_ms))
 		return;
 	if (is_reply_to_step(a, index, SHARD_FAILOVER)) {
 		v->unanswered--;
-		handle_failover_reply(a, answer, text, now_ms);
+		handle_failover_reply(a, reply, now_ms);
 		return;
 	}
 	/* The CLIENT commands are optional, so their errors do not fail the action. */
@@ -600,9 +598,9 @@ static void cluster_switchover_replied(struct action *a, const struct model *m, 
 	v->unanswered--;
 	if (v->run.step != SHARD_LIST || index == v->first)
 		return;
-	steps_pause_replied(&v->run, true, answer, now_ms);
+	steps_pause_replied(&v->run, true, reply->answer, now_ms);
 	/* Without a pause a disconnected client would block again at once. */
-	if (answer != ANSWER_OK)
+	if (reply->answer != ANSWER_OK)
 		v->blocked.count = v->lists_again = 0;
 }
 

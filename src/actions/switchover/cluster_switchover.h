@@ -38,12 +38,10 @@ void cluster_switchover_plan(struct action *a);
 
 /*
  * Builds the next command that tests whether redoubt's user may send the switchover's CLIENT
- * commands to the master. `word` is an argument that no server accepts, so the test changes
- * nothing. Implements the callback `ask` of struct action_kind.
+ * commands to the master. Implements the callback `ask` of struct action_kind.
  */
-int cluster_switchover_permission_check(const struct action *a, const struct model *m,
-					size_t checks_sent, const char *word, uint32_t *node_id,
-					char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool cluster_switchover_permission_check(const struct action *a, const struct model *m,
+					 size_t checks_sent, struct action_command *out);
 /* Decides whether redoubt pauses and disconnects clients around CLUSTER FAILOVER. If so, lists the
  * CLIENT commands in the dialog. Otherwise the dialog describes what clients will see. */
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g);

@@ -111,7 +111,7 @@ static const char *find_unconfirmed(const struct action *a, const struct model *
 	if (!g || !server_acts_as_master(n))
 		return "it does not answer as master";
 	/* ROLE can report the promotion first, but the proof needs the replication ids of INFO. */
-	if (n->info_at_ms <= a->promoted_ms)
+	if (n->info_at_ms <= a->failover.promoted_ms)
 		return "it has not answered INFO";
 	if (count_informed_sentinels(m, g, n) < d->sentinels_needed ||
 	    awaits_sentinel_poll(d, m, g))
@@ -130,7 +130,7 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *n = model_node(m, a->new_master_id);
 	char text[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	a->agreed_ms = d->run.done_ms[DIRECT_RELEASE] = now_ms;
+	a->failover.agreed_ms = d->run.done_ms[DIRECT_RELEASE] = now_ms;
 	/* The copies are compared only after the old master's next polls. */
 	if (a->loses_writes && node_presence(model_node(m, d->run.old_id)) != PRESENCE_REFUSED)
 		text_format(text, sizeof(text),

@@ -1,4 +1,5 @@
 /* Decides whether a direct switchover can work, and lists its commands. */
+#include "actions/action/acl_probe.h"
 #include "actions/commands/nodes.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/direct_switchover_private.h"
@@ -127,7 +128,7 @@ static bool add_sentinel(struct action *a, const struct model *m, const struct g
 		return false;
 	if (!(is_alone ? repoint_lone_hello : repoint_hello)(m, g, &plan, sentinel->id, hello))
 		return action_block(a, "no hello message can be formed for %s", ADDRESS(sentinel));
-	ACTION_COMMAND(add(d, DIRECT_PROBE), sentinel->id, "PUBLISH", HELLO_CHANNEL, HELLO_PROBE);
+	acl_probe_command(ACL_PROBE_HELLO, sentinel->id, add(d, DIRECT_PROBE));
 	ACTION_COMMAND(add(d, DIRECT_ANNOUNCE), sentinel->id, "PUBLISH", HELLO_CHANNEL, hello);
 	if (is_alone)
 		ACTION_COMMAND(add(d, DIRECT_RELEASE), sentinel->id, "SENTINEL", "RESET", g->name);
@@ -211,14 +212,11 @@ bool direct_switchover_command_at(const struct action *a, size_t index, struct a
 }
 
 /* After the confirmation, DIRECT_PROBE tests all Sentinels at once. */
-int direct_switchover_permission_check(const struct action *a, const struct model *m,
-				       size_t checks_sent, uint32_t *node_id,
-				       char argv[ACTION_ASK_ARGV][NAME_BYTES])
+bool direct_switchover_permission_check(const struct action *a, const struct model *m,
+					size_t checks_sent, struct action_command *out)
 {
-	int argc = action_check_commands(a, m, checks_sent, node_id, argv);
-
-	return argc > 0 && a->stage != ACTION_NONE && model_node(m, *node_id)->is_sentinel ? 0
-											   : argc;
+	return acl_probe_listed_commands(a, m, checks_sent, out) &&
+	       (a->stage == ACTION_NONE || !model_node(m, out->node_id)->is_sentinel);
 }
 
 /* --- the plan --------------------------------------------------------------------------------- */

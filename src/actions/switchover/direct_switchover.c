@@ -55,7 +55,7 @@ static void complete_step(struct direct_switchover *d, int64_t now_ms)
 
 static bool is_overdue(const struct action *a, int64_t limit_ms, int64_t now_ms)
 {
-	return now_ms - a->switchover->steps->since_ms > limit_ms + a->stall_allowance_ms;
+	return now_ms - a->switchover->steps->since_ms > limit_ms + a->failover.stall_allowance_ms;
 }
 
 /* Call only if the candidate has certainly not been promoted, or has replied that it is unfit. */
@@ -128,7 +128,7 @@ static void await_promotion(struct action *a, const struct model *m, struct tall
 	struct direct_switchover *d = a->switchover->direct;
 
 	if (t.ok > 0) {
-		a->promoted_ms = a->replied_ms = now_ms;
+		a->failover.promoted_ms = a->replied_ms = now_ms;
 		a->new_master_id = d->run.new_id;
 		action_adopt_master(a, m, d->run.new_id);
 		action_accepted(a, "OK");
@@ -375,25 +375,26 @@ static void handle_refusal(struct direct_switchover *d, struct direct_command *c
 			    address_of(m, c->command.node_id, addr), text);
 }
 
-static void replied(struct action *a, const struct model *m, size_t index, enum answer answer,
-		    const char *text, int64_t now_ms)
+static void replied(struct action *a, const struct model *m, size_t index,
+		    const struct action_reply *reply, int64_t now_ms)
 {
 	struct direct_switchover *d = a->switchover->direct;
 	struct direct_command *c = &d->commands[d->run.commands[index].part];
 
 	c->replied_ms = now_ms;
 	if (c->step == DIRECT_PAUSE)
-		steps_pause_replied(&d->run, true, answer, now_ms);
-	if (c->step == DIRECT_DEMOTE && answer == ANSWER_OK) {
+		steps_pause_replied(&d->run, true, reply->answer, now_ms);
+	if (c->step == DIRECT_DEMOTE && reply->answer == ANSWER_OK) {
 		steps_record_read_only(&d->run, now_ms);
 		action_note_demotion(a, m, d->run.old_id, now_ms);
 	}
-	if (c->step == DIRECT_RELEASE && answer == ANSWER_OK && c->command.node_id == d->run.old_id)
+	if (c->step == DIRECT_RELEASE && reply->answer == ANSWER_OK &&
+	    c->command.node_id == d->run.old_id)
 		d->run.released_ms = now_ms;
-	if (answer == ANSWER_OK) {
+	if (reply->answer == ANSWER_OK) {
 		c->state = DIRECT_OK;
-	} else if (answer == ANSWER_REFUSED) {
-		handle_refusal(d, c, m, text);
+	} else if (reply->answer == ANSWER_REFUSED) {
+		handle_refusal(d, c, m, reply->text);
 	} else {
 		c->state = DIRECT_DUE;
 		c->retry_ms = now_ms + STEPS_RETRY_MS;

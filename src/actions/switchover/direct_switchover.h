@@ -21,9 +21,8 @@ bool direct_switchover_plan(struct action *a, const struct model *m, const struc
 /* Lists the commands that change a server. Returns false past the last one. */
 bool direct_switchover_command_at(const struct action *a, size_t index, struct action_command *out);
 /* Implements the callback `ask` of struct action_kind. */
-int direct_switchover_permission_check(const struct action *a, const struct model *m,
-				       size_t checks_sent, uint32_t *node_id,
-				       char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool direct_switchover_permission_check(const struct action *a, const struct model *m,
+					size_t checks_sent, struct action_command *out);
 /* Adds warnings and commands to the dialog. */
 void direct_switchover_describe(struct action *a, const struct model *m);
 /* Shows the progress, and ends the action once the servers confirm the new master. */

@@ -363,27 +363,28 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
  * True if this CONFIG REWRITE error is harmless: a missing or unwritable file cannot hold a
  * temporary value.
  */
-static bool accept_rewrite_error(struct recovery *r, size_t node, const char *text)
+static bool accept_rewrite_error(struct recovery *r, size_t node, const struct action_reply *reply)
 {
-	if (text_starts_with(text, "NOPERM") || strstr(text, "unknown "))
+	if (action_reply_denies_command(reply))
 		return false;
-	if (!strstr(text, "without a config file"))
+	if (reply->detail != DETAIL_NO_CONFIG_FILE)
 		recovery_add_remark(r, "%s cannot write its configuration file: %s",
-				    RECOVERY_ADDR(r, node), text);
+				    RECOVERY_ADDR(r, node), reply->text);
 	return true;
 }
 
 void recovery_replied(struct recovery *r, size_t index, enum answer answer, const char *text)
 {
 	const struct recovery_command *c = &r->commands[index];
+	const struct action_reply reply = action_reply_of(answer, text);
 
 	if (c->target == RECOVERY_OPTIONAL || (answer != ANSWER_OK && answer != ANSWER_REFUSED) ||
-	    text_starts_with(text, "BUSY") || text_starts_with(text, "LOADING"))
+	    action_reply_is_busy(&reply))
 		return;
 	if (c->target == RECOVERY_ROLE_FILE) {
-		recovery_role_file_replied(r, c->node, text);
+		recovery_role_file_replied(r, c->node, &reply);
 	} else if (c->target == RECOVERY_FILE &&
-		   (answer == ANSWER_OK || accept_rewrite_error(r, c->node, text))) {
+		   (answer == ANSWER_OK || accept_rewrite_error(r, c->node, &reply))) {
 		r->stale_files &= ~NODE_BIT(c->node);
 		r->fresh_files |= NODE_BIT(c->node);
 	} else if (answer == ANSWER_REFUSED) {

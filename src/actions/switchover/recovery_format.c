@@ -165,7 +165,7 @@ enum action_stage recovery_conclude(const struct recovery *r, const struct actio
 {
 	if (r->purpose != RECOVERY_VERIFY)
 		stage = merge_results(r, a, stage, line, size);
-	return add_verification(r, stage, a->anyway, line, size);
+	return add_verification(r, stage, a->failover.anyway, line, size);
 }
 
 void recovery_describe(const struct journal *j, struct sheet *sheet)

@@ -2,6 +2,7 @@
 #ifndef SWITCHOVER_RECOVERY_PRIVATE_H
 #define SWITCHOVER_RECOVERY_PRIVATE_H
 
+#include "actions/action/action_reply.h"
 #include "actions/switchover/recovery.h"
 
 #define NODE_BIT(node) (UINT64_C(1) << (node))
@@ -72,7 +73,7 @@ bool recovery_sentinel_is_busy(const struct recovery *r);
 /* Checks links and files once r->result.master is settled. Returns true when the result is final. */
 bool recovery_verify(struct recovery *r);
 /* Handles a node's reply to the CONFIG REWRITE that saves its role. `error` is "" for OK. */
-void recovery_role_file_replied(struct recovery *r, size_t node, const char *error);
+void recovery_role_file_replied(struct recovery *r, size_t node, const struct action_reply *reply);
 
 /* --- recovery_settings.c --- */
 /* Adds the commands that restore settings and configuration files. Returns true if all of them are

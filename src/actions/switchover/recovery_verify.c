@@ -149,15 +149,14 @@ static bool sentinel_has_rewritten(const struct recovery *r, size_t node)
 	return node != JOURNAL_OLD_MASTER;
 }
 
-void recovery_role_file_replied(struct recovery *r, size_t node, const char *error)
+void recovery_role_file_replied(struct recovery *r, size_t node, const struct action_reply *reply)
 {
-	bool is_denied = strstr(error, "NOPERM") || strstr(error, "unknown ");
-
 	r->role_files |= NODE_BIT(node);
-	if (error[0] == '\0' || (is_denied && sentinel_has_rewritten(r, node)))
+	if (reply->answer == ANSWER_OK ||
+	    (action_reply_denies_command(reply) && sentinel_has_rewritten(r, node)))
 		return;
 	r->failed_files |= NODE_BIT(node);
-	text_format(r->file_error, sizeof(r->file_error), "CONFIG REWRITE: %s", error);
+	text_format(r->file_error, sizeof(r->file_error), "CONFIG REWRITE: %s", reply->text);
 }
 
 static void report_files(struct recovery *r, uint64_t nodes, enum verification level,

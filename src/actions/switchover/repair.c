@@ -4,6 +4,7 @@
  * journal. Without a journal, as on another host, only the roles can be repaired, because the
  * original settings are unknown.
  */
+#include "actions/action/acl_probe.h"
 #include "actions/action/action.h"
 #include "actions/failover/failover.h"
 #include "base/text.h"
@@ -48,18 +49,15 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 }
 
 /* With a journal, a missing permission must not stop the steps that release paused clients. */
-static int check_permission(const struct action *a, const struct model *m, size_t checks_sent,
-			    uint32_t *node_id, char argv[ACTION_ASK_ARGV][NAME_BYTES])
+static bool check_permission(const struct action *a, const struct model *m, size_t checks_sent,
+			     struct action_command *out)
 {
 	const struct group *g = model_group(m, a->on.group_id);
 	const struct node *n =
 	    g && !group_has_unfinished_switchover(m, g) ? replica_of_itself(m, g) : NULL;
-	struct action_command c;
 
-	if (!n || a->target_count == 0 || checks_sent > 0)
-		return 0;
-	ACTION_COMMAND(&c, n->id, "REPLICAOF");
-	return action_check_command(m, &c, node_id, argv);
+	return n && a->target_count > 0 && checks_sent == 0 && acl_probe_is_needed(m, n->id) &&
+	       acl_probe_command(ACL_PROBE_REPLICAOF, n->id, out);
 }
 
 static void describe(struct action *a, const struct model *m, int64_t now_ms)

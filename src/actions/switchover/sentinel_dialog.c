@@ -74,7 +74,8 @@ const char *sentinel_switchover_start_text(const struct action *a, const struct 
 		return "within 10 s; writes continue until then";
 	if (target->count > 0 || (target->id == 0 && failover_preferred_replica(a, m, g)))
 		return "within 10 s, when the Sentinel knows the candidate";
-	return a->stall_allowance_ms > 0 ? "with the master's next replies" : "immediately";
+	return a->failover.stall_allowance_ms > 0 ? "with the master's next replies"
+						  : "immediately";
 }
 
 void sentinel_switchover_describe(struct action *a, const struct model *m)
@@ -239,7 +240,8 @@ void sentinel_switchover_describe_progress(struct action *a, const struct model 
 			       address_of(m, s->timeout.sentinel_id, addr));
 	/* A master that is out of memory queues no transaction, and its clients already get errors. */
 	if (s->requested_ms != 0 && !a->switchover->demotion.was_sent &&
-	    !text_starts_with(a->switchover->demotion.why, "OOM"))
+	    action_reply_of(ANSWER_REFUSED, a->switchover->demotion.why).detail !=
+		DETAIL_OUT_OF_MEMORY)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "clients",
 		    "got the error READONLY while they waited: on each data node redoubt "

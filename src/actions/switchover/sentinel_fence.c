@@ -16,6 +16,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "actions/switchover/sentinel_switchover_private.h"
@@ -29,11 +30,19 @@
  * The first two commands are invalid, and only test permissions. The last one reads the settings,
  * and is repeated after the confirmation.
  */
-static const char *const probes[FENCE_PROBES][ACTION_ASK_ARGV + 1] = {
-    {"CONFIG", "SET", "redoubt-asks-permission", "1"},
-    {"REPLCONF", "redoubt-asks-permission"},
-    {"CONFIG", "GET", "min-replicas-*"},
-};
+static bool probe_command(const struct action *a, struct action_command *out)
+{
+	switch (a->switchover->fence.probes) {
+	case 0:
+		return acl_probe_command(ACL_PROBE_CONFIG_SET, a->old_master_id, out);
+	case 1:
+		return acl_probe_command(ACL_PROBE_REPLCONF, a->old_master_id, out);
+	case FENCE_PROBES - 1:
+		return ACTION_COMMAND(out, a->old_master_id, "CONFIG", "GET", "min-replicas-*");
+	default:
+		return false;
+	}
+}
 
 /* Scripts ignore min-replicas-to-write before 6.2.7 (scripting.c:luaRedisGenericCommand). */
 static bool fences_scripts(const struct node *n)
@@ -45,30 +54,21 @@ static bool fences_scripts(const struct node *n)
 	       (patch && number_parse(patch + 1, strlen(patch + 1), 7, INT64_MAX, &number));
 }
 
-int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t *node_id,
-			 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+bool sentinel_fence_probe(const struct action *a, const struct model *m, struct action_command *out)
 {
 	const struct node *old = model_node(m, a->old_master_id);
-	int argc = 0;
 
-	if (a->switchover->fence.probes >= FENCE_PROBES || a->switchover->fence.why[0] != '\0' ||
-	    !old || !fences_scripts(old) || old->config_refused != ERROR_NONE)
-		return 0;
-	*node_id = old->id;
-	for (; probes[a->switchover->fence.probes][argc]; argc++)
-		snprintf(argv[argc], NAME_BYTES, "%s", probes[a->switchover->fence.probes][argc]);
-	return argc;
+	return a->switchover->fence.why[0] == '\0' && old && fences_scripts(old) &&
+	       old->config_refused == ERROR_NONE && probe_command(a, out);
 }
 
-static bool is_probe(const struct action *a)
+/* True if c is the command that the reply belongs to. Replicas get a probe of CONFIG SET too. */
+static bool was_sent(const struct action *a, const struct action_command *c)
 {
-	char command[sizeof(a->may.command)] = "";
+	char words[sizeof(a->may.command)];
 
-	if (a->switchover->fence.probes >= FENCE_PROBES)
-		return false;
-	for (const char *const *word = probes[a->switchover->fence.probes]; *word; word++)
-		text_append(command, sizeof(command), "%s%s", command[0] ? " " : "", *word);
-	return strcmp(command, a->may.command) == 0;
+	return c->node_id == a->may.node_id &&
+	       strcmp(action_words(c->argc, c->argv, words, sizeof(words)), a->may.command) == 0;
 }
 
 /* Parses one setting from a CONFIG GET reply, given as space-separated names and values. */
@@ -91,20 +91,21 @@ static void parse_settings(struct switchover_fence *f, const char *text)
 		text_format(f->why, sizeof(f->why), "the master has " MAX_LAG_SETTING " 0");
 }
 
-bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const char *text)
+bool sentinel_fence_probe_replied(struct action *a, const struct action_reply *reply)
 {
 	struct switchover_fence *f = &a->switchover->fence;
+	struct action_command probe;
 
-	if (!is_probe(a))
+	if (!probe_command(a, &probe) || !was_sent(a, &probe))
 		return false;
 	f->probes++;
-	if (f->probes == FENCE_PROBES && answer == ANSWER_OK)
-		parse_settings(f, text);
-	else if (strncmp(text, "NOPERM", strlen("NOPERM")) == 0)
+	if (f->probes == FENCE_PROBES && reply->answer == ANSWER_OK)
+		parse_settings(f, reply->text);
+	else if (reply->error == ERROR_NOPERM)
 		text_format(f->why, sizeof(f->why), "your user needs " FENCE_PERMISSIONS);
-	else if (f->probes == FENCE_PROBES || answer != ANSWER_REFUSED ||
-		 strstr(text, "unknown command"))
-		text_format(f->why, sizeof(f->why), "%s: %s", probes[f->probes - 1][0], text);
+	else if (f->probes == FENCE_PROBES || reply->answer != ANSWER_REFUSED ||
+		 reply->error == ERROR_UNKNOWN_COMMAND)
+		text_format(f->why, sizeof(f->why), "%s: %s", probe.argv[0], reply->text);
 	return true;
 }
 
@@ -221,19 +222,20 @@ bool sentinel_fence_next(struct action *a, struct action_command *out)
 	return steps_record_command(a, SWITCH_FENCE, s->fence);
 }
 
-void sentinel_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
-			    const char *text, int64_t now_ms)
+void sentinel_fence_replied(struct action *a, enum fence_state sent_in,
+			    const struct action_reply *reply, int64_t now_ms)
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 
 	if (s->fence != sent_in)
 		return;
 	if (sent_in == FENCE_LOWERING) {
-		s->fence = answer == ANSWER_OK ? FENCE_LOWERED : FENCE_LOWERING;
+		s->fence = reply->answer == ANSWER_OK ? FENCE_LOWERED : FENCE_LOWERING;
 		return;
 	}
 	s->fence = FENCE_RAISED;
-	if (answer != ANSWER_OK && s->run.step == SWITCH_ARM)
+	if (reply->answer != ANSWER_OK && s->run.step == SWITCH_ARM)
 		switchover_abort(a, now_ms,
-				 "nothing was changed: the master could not be fenced: %s", text);
+				 "nothing was changed: the master could not be fenced: %s",
+				 reply->text);
 }

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "base/hash.h"
 #include "base/text.h"
 #include "actions/failover/failover.h"
@@ -368,38 +369,30 @@ bool sentinel_priority_next(struct priority_plan *t, int64_t now_ms, struct acti
 }
 
 static void handle_restore_reply(struct priority_plan *t, struct priority_change *c,
-				 enum answer answer, const char *text, int64_t now_ms)
+				 const struct action_reply *reply, int64_t now_ms)
 {
 	c->since_ms = now_ms;
-	c->state = answer == ANSWER_OK ? PRIORITY_RESTORED : PRIORITY_CHANGED;
+	c->state = reply->answer == ANSWER_OK ? PRIORITY_RESTORED : PRIORITY_CHANGED;
 	c->retry_ms = now_ms + RETRY_MS;
-	if (answer == ANSWER_REFUSED)
-		text_format(t->refusal, sizeof(t->refusal), "%s", text);
-}
-
-/*
- * True if the error proves that the command did not run. After other errors, the value may have
- * changed.
- */
-static bool was_not_run(const char *text)
-{
-	return strncmp(text, "NOPERM", strlen("NOPERM")) == 0 || strstr(text, "unknown command");
+	if (reply->answer == ANSWER_REFUSED)
+		text_format(t->refusal, sizeof(t->refusal), "%s", reply->text);
 }
 
 bool sentinel_priority_replied(struct priority_plan *t, enum sentinel_stage stage, size_t change,
-			       enum answer answer, const char *text, int64_t now_ms)
+			       const struct action_reply *reply, int64_t now_ms)
 {
 	struct priority_change *c = &t->changes[change];
 
 	if (stage != SWITCH_CHOOSE) {
-		handle_restore_reply(t, c, answer, text, now_ms);
+		handle_restore_reply(t, c, reply, now_ms);
 		return true;
 	}
 	if (c->state != PRIORITY_CHANGING) /* the priority is already being restored */
 		return true;
 	c->since_ms = now_ms;
-	c->state = answer == ANSWER_REFUSED && was_not_run(text) ? PRIORITY_DONE : PRIORITY_CHANGED;
-	return answer == ANSWER_OK;
+	/* After any other error, the value may have changed. */
+	c->state = action_reply_denies_command(reply) ? PRIORITY_DONE : PRIORITY_CHANGED;
+	return reply->answer == ANSWER_OK;
 }
 
 bool sentinel_priority_is_set(const struct priority_plan *t)
@@ -424,19 +417,13 @@ bool sentinel_priority_is_restored(const struct priority_plan *t)
 	return true;
 }
 
-int sentinel_switchover_permission_check(const struct action *a, size_t index, uint32_t *node_id,
-					 char argv[ACTION_ASK_ARGV][NAME_BYTES])
+bool sentinel_switchover_permission_check(const struct action *a, size_t index,
+					  struct action_command *out)
 {
-	static const char *const probe[] = {"CONFIG", "SET", "redoubt-asks-permission", "0"};
-	const int argc = sizeof(probe) / sizeof(probe[0]);
-	const struct sentinel_switchover *s = a->switchover->sentinel;
+	const struct priority_plan *t = &a->switchover->sentinel->target;
 
-	if (index >= s->target.count)
-		return 0;
-	*node_id = s->target.changes[index].node_id;
-	for (int i = 0; i < argc; i++)
-		snprintf(argv[i], NAME_BYTES, "%s", probe[i]);
-	return argc;
+	return index < t->count &&
+	       acl_probe_command(ACL_PROBE_CONFIG_SET, t->changes[index].node_id, out);
 }
 
 void sentinel_priority_format_unrestored(const struct priority_plan *t, const struct model *m,

@@ -223,7 +223,7 @@ static void wait_until_armed(struct action *a, const struct model *m, const stru
 				 "nothing was changed: the pause of writes ended too early");
 	else if (is_armed(a))
 		start_failover(a, m, g, now_ms);
-	else if (now_ms - s->run.since_ms > ARM_MS + a->stall_allowance_ms)
+	else if (now_ms - s->run.since_ms > ARM_MS + a->failover.stall_allowance_ms)
 		switchover_abort(a, now_ms,
 				 "nothing was changed: the master did not answer in time");
 }
@@ -243,7 +243,7 @@ static void wait_for_drain(struct action *a, const struct model *m, const struct
 		record_synced_replicas(s, m, g);
 		steps_require_all_writes(a);
 		arm(a, m, g, now_ms);
-	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS + a->stall_allowance_ms &&
+	} else if (now_ms - s->run.paused_ms > STEPS_DRAIN_MS + a->failover.stall_allowance_ms &&
 		   !abort_if_group_changed(a, m, g, now_ms))
 		switchover_abort(a, now_ms, "nothing was changed: %s",
 				 s->run.offset != FACT_UNKNOWN

@@ -28,7 +28,8 @@ static void handle_obstacle(struct action *a, const struct model *m, struct cons
 {
 	const struct steps *r = a->switchover->steps;
 	bool is_about_old = action_obstacle_is(a, m, answer, r->old_id);
-	int64_t limit_ms = is_about_old ? OLD_MASTER_MS + a->stall_allowance_ms : CONSENT_REPLY_MS;
+	int64_t limit_ms =
+	    is_about_old ? OLD_MASTER_MS + a->failover.stall_allowance_ms : CONSENT_REPLY_MS;
 
 	if (!consent_is_refusal(answer) && now_ms - r->since_ms <= limit_ms)
 		return;
@@ -74,10 +75,10 @@ bool sentinel_step_down_next(struct action *a, const struct model *m, int64_t no
 
 /* A missing reply causes a retry, which is safe because REPLICAOF is idempotent. */
 void sentinel_step_down_replied(struct action *a, const struct model *m, size_t part,
-				enum answer answer, const char *text, int64_t now_ms)
+				const struct action_reply *reply, int64_t now_ms)
 {
 	struct steps *r = a->switchover->steps;
-	enum step_down_result result = step_down_replied(&r->down, part, answer, text);
+	enum step_down_result result = step_down_replied(&r->down, part, reply);
 
 	if (r->step != SWITCH_STEP_DOWN || result == STEP_DOWN_PENDING)
 		return;

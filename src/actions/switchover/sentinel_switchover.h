@@ -77,17 +77,17 @@ void sentinel_switchover_describe_selected(struct action *a, const struct model 
 					   const struct group *g);
 /*
  * Builds a harmless CONFIG SET that tests whether redoubt's user may change a replica's priority.
- * `index` is the index of the planned change. Returns argc, or 0 if there is no further change.
+ * `index` is the index of the planned change. Returns false if there is no further change.
  */
-int sentinel_switchover_permission_check(const struct action *a, size_t index, uint32_t *node_id,
-					 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+bool sentinel_switchover_permission_check(const struct action *a, size_t index,
+					  struct action_command *out);
 /* Builds the next command that tests whether the old master can be fenced with
- * min-replicas-to-write. Returns argc, or 0 if no test is left. */
-int sentinel_fence_probe(const struct action *a, const struct model *m, uint32_t *node_id,
-			 char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+ * min-replicas-to-write. Returns false if no test is left. */
+bool sentinel_fence_probe(const struct action *a, const struct model *m,
+			  struct action_command *out);
 /* Handles the reply to a command from sentinel_fence_probe, which tests whether the old master can
  * be fenced. Returns false if the reply belongs to another command. */
-bool sentinel_fence_probe_replied(struct action *a, enum answer answer, const char *text);
+bool sentinel_fence_probe_replied(struct action *a, const struct action_reply *reply);
 /* Returns the replica that priorities will make the Sentinel choose; NULL if it chooses freely, or
  * if the action is no graceful Sentinel switchover. */
 const struct node *sentinel_switchover_steered(const struct action *a, const struct model *m,
@@ -96,7 +96,7 @@ const struct node *sentinel_switchover_steered(const struct action *a, const str
 void sentinel_switchover_journal(struct action *a, const struct model *m, const struct group *g,
 				 int64_t now_ms, struct journal *j);
 void sentinel_switchover_replied(struct action *a, const struct model *m, size_t index,
-				 enum answer answer, const char *text, int64_t now_ms);
+				 const struct action_reply *reply, int64_t now_ms);
 void sentinel_switchover_progress(const struct action *a, struct journal *j);
 uint32_t sentinel_leader_node_to_list(struct action *a, const struct model *m,
 				      const struct group *g);

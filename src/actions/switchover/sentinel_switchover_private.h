@@ -186,8 +186,8 @@ bool sentinel_fence_still_fits(const struct action *a, const struct model *m);
 /* Writes the CONFIG SET that raises or restores min-replicas-to-write at the old master. Returns
  * false if none is due. */
 bool sentinel_fence_next(struct action *a, struct action_command *out);
-void sentinel_fence_replied(struct action *a, enum fence_state sent_in, enum answer answer,
-			    const char *text, int64_t now_ms);
+void sentinel_fence_replied(struct action *a, enum fence_state sent_in,
+			    const struct action_reply *reply, int64_t now_ms);
 
 /* --- sentinel_leader.c --- */
 /* True if no client depends on the Sentinel that runs the failover to find the master. */
@@ -220,7 +220,7 @@ void sentinel_switchover_check_demotion(struct action *a, int64_t now_ms);
 bool sentinel_step_down_next(struct action *a, const struct model *m, int64_t now_ms,
 			     struct action_command *out);
 void sentinel_step_down_replied(struct action *a, const struct model *m, size_t part,
-				enum answer answer, const char *text, int64_t now_ms);
+				const struct action_reply *reply, int64_t now_ms);
 bool sentinel_rejoin_next(struct action *a, const struct model *m, int64_t now_ms,
 			  struct action_command *out);
 void sentinel_rejoin_replied(struct action *a, const struct model *m, enum answer answer,
@@ -263,7 +263,7 @@ void sentinel_timeout_command(const struct action *a, int64_t timeout_ms,
 /* Writes the command that shortens or restores the Sentinel's failover-timeout. Returns false if
  * none is due. */
 bool sentinel_timeout_next(struct action *a, int64_t now_ms, struct action_command *out);
-void sentinel_timeout_replied(struct timeout_change *r, enum answer answer, const char *text,
+void sentinel_timeout_replied(struct timeout_change *r, const struct action_reply *reply,
 			      int64_t now_ms);
 /* Formats a warning like "; 127.0.0.1:26379 may still have failover-timeout 1, it was
  * 180000". Writes "" if the timeout is restored. */
@@ -306,7 +306,7 @@ bool sentinel_priority_next(struct priority_plan *t, int64_t now_ms, struct acti
 /* Handles the reply to a command that changed or restored a replica-priority. Returns false if
  * setting a temporary priority failed. */
 bool sentinel_priority_replied(struct priority_plan *t, enum sentinel_stage stage, size_t change,
-			       enum answer answer, const char *text, int64_t now_ms);
+			       const struct action_reply *reply, int64_t now_ms);
 bool sentinel_priority_is_set(const struct priority_plan *t);
 void sentinel_priority_restore(struct priority_plan *t, int64_t now_ms);
 bool sentinel_priority_is_restored(const struct priority_plan *t);

@@ -86,14 +86,14 @@ bool sentinel_timeout_next(struct action *a, int64_t now_ms, struct action_comma
  * Only a missing permission proves that the value is unchanged: a Sentinel that cannot write its
  * file sets it, and answers with an error. The final check reads the value back.
  */
-void sentinel_timeout_replied(struct timeout_change *r, enum answer answer, const char *text,
+void sentinel_timeout_replied(struct timeout_change *r, const struct action_reply *reply,
 			      int64_t now_ms)
 {
-	bool is_denied = answer == ANSWER_REFUSED && strncmp(text, "NOPERM", strlen("NOPERM")) == 0;
+	bool is_denied = reply->error == ERROR_NOPERM;
 
 	r->pending = false;
 	r->refused |= is_denied;
-	if (is_denied || (r->is_restoring && !steps_reply_is_missing(answer)))
+	if (is_denied || (r->is_restoring && !steps_reply_is_missing(reply->answer)))
 		r->changed = false;
 	if (r->is_restoring)
 		r->retry_ms = now_ms + RETRY_MS;

@@ -107,7 +107,7 @@ static void wait_for_current_role(struct action *a, const struct model *m,
 
 bool sentinel_timing_is_useful(const struct action *a, const struct model *m)
 {
-	return a->stall_allowance_ms == 0 && !failover_writes_fail(a, m);
+	return a->failover.stall_allowance_ms == 0 && !failover_writes_fail(a, m);
 }
 
 void sentinel_timing_wait(struct action *a, const struct model *m, const struct group *g,
@@ -122,7 +122,7 @@ void sentinel_timing_wait(struct action *a, const struct model *m, const struct 
 		wait_for_current_role(a, m, outdated, now_ms);
 		return;
 	}
-	if (waited_ms < CONNECT_MS + a->stall_allowance_ms &&
+	if (waited_ms < CONNECT_MS + a->failover.stall_allowance_ms &&
 	    (a->switchover->demotion.state == SAFEGUARD_CONNECTING ||
 	     (s->fence != FENCE_NONE && a->switchover->demotion.state == SAFEGUARD_READY &&
 	      a->switchover->fence.placeholders == SAFEGUARD_CONNECTING)))

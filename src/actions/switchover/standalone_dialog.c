@@ -62,12 +62,12 @@ static void describe_loss(struct action *a, const struct standalone_switchover *
 
 static void describe_fallback(struct action *a, const struct standalone_switchover *t)
 {
-	if (a->instead[0] && t->method == METHOD_HANDOVER)
+	if (a->failover.instead[0] && t->method == METHOD_HANDOVER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "short pause",
-			       "%s. FAILOVER instead: writes wait longer", a->instead);
-	else if (a->instead[0])
+			       "%s. FAILOVER instead: writes wait longer", a->failover.instead);
+	else if (a->failover.instead[0])
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "FAILOVER",
-			       "%s. Writes are paused instead", a->instead);
+			       "%s. Writes are paused instead", a->failover.instead);
 }
 
 /* Describes the effect of a graceful switchover on clients. */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actions/action/acl_probe.h"
 #include "base/mem.h"
 #include "actions/failover/failover.h"
 #include "actions/switchover/standalone_switchover_private.h"
@@ -161,35 +162,34 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
  * Tests the method's commands at the old master and the candidate. Permissions at the other
  * replicas are optional.
  */
-int standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
-					   const char *word, uint32_t *node_id,
-					   char argv[ACTION_ASK_ARGV][NAME_BYTES])
+bool standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
+					    struct action_command *out)
 {
 	static const struct {
-		bool at_candidate;
-		const char *args[3];
-	} checks[STANDALONE_METHODS][5] = {
-	    [METHOD_HANDOVER] = {{false, {"FAILOVER"}}},
-	    [METHOD_PAUSE] = {{false, {"CLIENT", "PAUSE"}},
-			      {false, {"REPLICAOF"}},
-			      {true, {"REPLICAOF"}},
-			      {false, {"CLIENT", "KILL", "TYPE"}}},
-	    [METHOD_DEAD] = {{true, {"REPLICAOF"}}},
-	    [METHOD_ORPHANED] = {{true, {"REPLICAOF"}}},
-	    [METHOD_EMPTIED] = {{true, {"REPLICAOF"}}},
+		size_t count;
+		struct {
+			enum acl_probe probe;
+			bool at_candidate;
+		} checks[4];
+	} methods[STANDALONE_METHODS] = {
+	    [METHOD_HANDOVER] = {1, {{ACL_PROBE_FAILOVER, false}}},
+	    [METHOD_PAUSE] = {4,
+			      {{ACL_PROBE_CLIENT_PAUSE, false},
+			       {ACL_PROBE_REPLICAOF, false},
+			       {ACL_PROBE_REPLICAOF, true},
+			       {ACL_PROBE_CLIENT_KILL, false}}},
+	    [METHOD_DEAD] = {1, {{ACL_PROBE_REPLICAOF, true}}},
+	    [METHOD_ORPHANED] = {1, {{ACL_PROBE_REPLICAOF, true}}},
+	    [METHOD_EMPTIED] = {1, {{ACL_PROBE_REPLICAOF, true}}},
 	};
 	const struct standalone_switchover *t = a->switchover->standalone;
-	const char *const *args = checks_sent < 5 ? checks[t->method][checks_sent].args : NULL;
-	int argc = 0;
 
-	if (!args || !args[0] || (args[2] && t->run.down.how == STEP_DOWN_BARE))
-		return 0;
-	*node_id = checks[t->method][checks_sent].at_candidate ? t->run.new_id : t->run.old_id;
-	for (; argc < 3 && args[argc]; argc++)
-		snprintf(argv[argc], NAME_BYTES, "%s", args[argc]);
-	snprintf(argv[argc++], NAME_BYTES, "%s", word);
-	/* REPLICAOF needs a second argument; an invalid port makes it fail harmlessly. */
-	if (strcmp(args[0], "REPLICAOF") == 0)
-		snprintf(argv[argc++], NAME_BYTES, "%s", word);
-	return argc;
+	if (checks_sent >= methods[t->method].count)
+		return false;
+	enum acl_probe probe = methods[t->method].checks[checks_sent].probe;
+	bool at_candidate = methods[t->method].checks[checks_sent].at_candidate;
+
+	if (probe == ACL_PROBE_CLIENT_KILL && t->run.down.how == STEP_DOWN_BARE)
+		return false;
+	return acl_probe_command(probe, at_candidate ? t->run.new_id : t->run.old_id, out);
 }

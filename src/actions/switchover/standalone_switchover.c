@@ -85,7 +85,7 @@ static void wait_for_drain(struct action *a, const struct model *m, int64_t now_
 	if (steps_has_all_writes(&t->run, model_node(m, t->run.new_id))) {
 		steps_require_all_writes(a);
 		standalone_step_done(t, now_ms);
-	} else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS + a->stall_allowance_ms) {
+	} else if (now_ms - t->run.since_ms > STEPS_DRAIN_MS + a->failover.stall_allowance_ms) {
 		switchover_abort(
 		    a, now_ms, "nothing was changed: the replica did not have every write in time");
 	}
@@ -157,7 +157,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 	    uses_failover ? FAILOVER_PLAIN_TIMEOUT_MS + FAILOVER_GRACE_MS : PROMOTION_MS;
 
 	if (n && n->role_fast_at_ms > requested_ms && n->role_fast.role == ROLE_MASTER) {
-		a->promoted_ms = now_ms;
+		a->failover.promoted_ms = now_ms;
 		a->new_master_id = n->id;
 		action_adopt_master(a, m, n->id);
 		if (uses_failover)
@@ -183,7 +183,7 @@ static void wait_for_master(struct action *a, const struct model *m, int64_t now
 		 * The candidate confirmed REPLICAOF NO ONE before it went silent: a rollback would
 		 * create two masters.
 		 */
-		a->promoted_ms = a->replied_ms;
+		a->failover.promoted_ms = a->replied_ms;
 		a->new_master_id = t->run.new_id;
 		standalone_step_done(t, now_ms);
 	} else if (now_ms - t->run.since_ms > limit_ms && t->method == METHOD_PAUSE) {
@@ -358,7 +358,7 @@ static bool step_has_consent(struct action *a, const struct model *m,
 
 	if (step == STANDALONE_DEMOTE)
 		return has_consent(a, action_may_change(a, m, CHANGE_FOLLOW, r->old_id, r->new_id),
-				   STEPS_DRAIN_MS + a->stall_allowance_ms, now_ms);
+				   STEPS_DRAIN_MS + a->failover.stall_allowance_ms, now_ms);
 	if (step == STANDALONE_PROMOTE)
 		return has_consent(a, action_may_change(a, m, CHANGE_PROMOTE, r->new_id, r->new_id),
 				   PROMOTION_MS, now_ms);
@@ -459,19 +459,20 @@ static void start_client_impact(struct action *a, const struct model *m, int64_t
 	client_impact_promoted(a, t->run.new_id, true);
 }
 
-static void handle_pause_reply(struct action *a, const struct model *m, enum answer answer,
-			       const char *text, int64_t now_ms)
+static void handle_pause_reply(struct action *a, const struct model *m,
+			       const struct action_reply *reply, int64_t now_ms)
 {
 	struct standalone_switchover *t = a->switchover->standalone;
 
-	steps_pause_replied(&t->run, t->run.step == STANDALONE_PAUSE, answer, now_ms);
+	steps_pause_replied(&t->run, t->run.step == STANDALONE_PAUSE, reply->answer, now_ms);
 	if (t->run.step != STANDALONE_PAUSE)
 		return;
 	if (t->run.pause_unconfirmed) {
 		switchover_abort(a, now_ms, "the master did not answer CLIENT PAUSE");
-	} else if (answer != ANSWER_OK) {
+	} else if (reply->answer != ANSWER_OK) {
 		action_end(a, ACTION_FAILED,
-			   "nothing was changed: the master does not pause writes: %s", text);
+			   "nothing was changed: the master does not pause writes: %s",
+			   reply->text);
 	} else {
 		start_client_impact(a, m, t->run.renewed_ms);
 		standalone_step_done(t, now_ms);
@@ -482,23 +483,23 @@ static void handle_pause_reply(struct action *a, const struct model *m, enum ans
  * Handles the reply to FAILOVER or REPLICAOF NO ONE. Only an error aborts: without a reply, the
  * command may still run.
  */
-static void handle_promotion_reply(struct action *a, enum answer answer, const char *text,
+static void handle_promotion_reply(struct action *a, const struct action_reply *reply,
 				   int64_t now_ms)
 {
 	struct standalone_switchover *t = a->switchover->standalone;
 
-	if (answer == ANSWER_REFUSED) {
-		switchover_abort(a, now_ms, "nothing was changed: refused: %s", text);
+	if (reply->answer == ANSWER_REFUSED) {
+		switchover_abort(a, now_ms, "nothing was changed: refused: %s", reply->text);
 		return;
 	}
-	if (answer == ANSWER_OK)
+	if (reply->answer == ANSWER_OK)
 		a->replied_ms = now_ms;
-	t->promotion_unconfirmed = steps_reply_is_missing(answer);
+	t->promotion_unconfirmed = steps_reply_is_missing(reply->answer);
 	if (t->run.step == STANDALONE_AWAIT_MASTER) {
 		steps_resend_at(&t->run, now_ms + STEPS_RETRY_MS);
 		return;
 	}
-	action_accepted(a, text);
+	action_accepted(a, reply->text);
 	standalone_step_done(t, now_ms);
 }
 
@@ -518,20 +519,14 @@ static void rolled_back(struct action *a, int64_t now_ms)
 			       : "");
 }
 
-/* True for the errors of a server that is loading its data or running a script. */
-static bool is_busy(const char *text)
-{
-	return strncmp(text, "LOADING ", 8) == 0 || strncmp(text, "BUSY ", 5) == 0;
-}
-
-static void handle_step_down_reply(struct action *a, size_t part, enum answer answer,
-				   const char *text, int64_t now_ms)
+static void handle_step_down_reply(struct action *a, size_t part, const struct action_reply *reply,
+				   int64_t now_ms)
 {
 	struct standalone_switchover *t = a->switchover->standalone;
 
 	if (t->run.step != STANDALONE_DEMOTE) /* an earlier reply has already ended the step */
 		return;
-	switch (step_down_replied(&t->run.down, part, answer, text)) {
+	switch (step_down_replied(&t->run.down, part, reply)) {
 	case STEP_DOWN_DONE:
 		steps_record_read_only(&t->run, now_ms);
 		t->run.maybe_demoted = true;
@@ -542,8 +537,9 @@ static void handle_step_down_reply(struct action *a, size_t part, enum answer an
 		t->run.sent = false;
 		break;
 	case STEP_DOWN_REFUSED:
-		switchover_abort(
-		    a, now_ms, "nothing was changed: the old master does not step down: %s", text);
+		switchover_abort(a, now_ms,
+				 "nothing was changed: the old master does not step down: %s",
+				 reply->text);
 		break;
 	case STEP_DOWN_UNCONFIRMED:
 		t->run.maybe_demoted = true;
@@ -556,47 +552,46 @@ static void handle_step_down_reply(struct action *a, size_t part, enum answer an
 	}
 }
 
-static void handle_repoint_reply(struct standalone_switchover *t, size_t index, enum answer answer,
-				 const char *text, int64_t now_ms)
+static void handle_repoint_reply(struct standalone_switchover *t, size_t index,
+				 const struct action_reply *reply, int64_t now_ms)
 {
 	struct standalone_replica *o = &t->others[index];
 
-	o->unconfirmed =
-	    steps_reply_is_missing(answer) || (answer == ANSWER_REFUSED && is_busy(text));
+	o->unconfirmed = steps_reply_is_missing(reply->answer) || action_reply_is_busy(reply);
 	o->retry_ms = now_ms + STEPS_RETRY_MS;
-	o->refused = answer == ANSWER_REFUSED && !o->unconfirmed;
+	o->refused = reply->answer == ANSWER_REFUSED && !o->unconfirmed;
 	if (o->refused)
-		snprintf(o->why, sizeof(o->why), "%s", text);
+		snprintf(o->why, sizeof(o->why), "%s", reply->text);
 }
 
 static void standalone_switchover_replied(struct action *a, const struct model *m, size_t index,
-					  enum answer answer, const char *text, int64_t now_ms)
+					  const struct action_reply *reply, int64_t now_ms)
 {
 	struct standalone_switchover *t = a->switchover->standalone;
 
-	if (index >= a->command_count || rollback_replied(a, index, answer, now_ms))
+	if (index >= a->command_count || rollback_replied(a, index, reply->answer, now_ms))
 		return;
 	switch (t->run.commands[index].step) {
 	case STANDALONE_PAUSE:
-		handle_pause_reply(a, m, answer, text, now_ms);
+		handle_pause_reply(a, m, reply, now_ms);
 		break;
 	case STANDALONE_DEMOTE:
-		handle_step_down_reply(a, t->run.commands[index].part, answer, text, now_ms);
+		handle_step_down_reply(a, t->run.commands[index].part, reply, now_ms);
 		break;
 	case STANDALONE_FAILOVER:
-		if (answer == ANSWER_OK)
+		if (reply->answer == ANSWER_OK)
 			start_client_impact(a, m, t->run.done_ms[STANDALONE_CATCH_UP]);
-		handle_promotion_reply(a, answer, text, now_ms);
+		handle_promotion_reply(a, reply, now_ms);
 		break;
 	case STANDALONE_PROMOTE:
-		handle_promotion_reply(a, answer, text, now_ms);
+		handle_promotion_reply(a, reply, now_ms);
 		break;
 	case STANDALONE_UNPAUSE:
 		t->run.released_ms = now_ms;
 		standalone_step_done(t, now_ms);
 		break;
 	case STANDALONE_REPOINT:
-		handle_repoint_reply(t, t->run.commands[index].part, answer, text, now_ms);
+		handle_repoint_reply(t, t->run.commands[index].part, reply, now_ms);
 		break;
 	default:
 		break;

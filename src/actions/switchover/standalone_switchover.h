@@ -33,10 +33,9 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 void standalone_switchover_describe(struct action *a, const struct model *m, int64_t now_ms);
 /* Adds the main steps, completed or not, to the summary. */
 void standalone_switchover_checklist(const struct action *a, struct sheet_summary *out);
-/* Builds the next command that tests a permission. Returns argc, or 0 if no test is left. */
-int standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
-					   const char *word, uint32_t *node_id,
-					   char argv[ACTION_ASK_ARGV][NAME_BYTES]);
+/* Builds the next command that tests a permission. Returns false if no test is left. */
+bool standalone_switchover_permission_check(const struct action *a, size_t checks_sent,
+					    struct action_command *out);
 /* Shows the completed steps in the dialog, and ends the action after the last one. */
 void standalone_switchover_follow(struct action *a, const struct model *m, int64_t now_ms);
 /* Returns how long client writes waited during the switchover, or FACT_UNKNOWN. */

@@ -39,10 +39,10 @@ void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index
  * answers with the replies of all commands. Without one REPLICAOF itself answers OK, and EXEC is an
  * error.
  */
-static bool is_done(size_t index, enum answer answer, const char *text)
+static bool is_done(size_t index, const struct action_reply *reply)
 {
-	return answer == ANSWER_OK && (index == STEP_DOWN_EXEC || index == REPLICAOF) &&
-	       strncmp(text, "OK", 2) == 0;
+	return reply->answer == ANSWER_OK && (index == STEP_DOWN_EXEC || index == REPLICAOF) &&
+	       strncmp(reply->text, "OK", 2) == 0;
 }
 
 /*
@@ -82,25 +82,25 @@ size_t step_down_next(struct step_down *d, uint32_t node_id, const struct endpoi
 	return d->next++;
 }
 
-enum step_down_result step_down_replied(struct step_down *d, size_t index, enum answer answer,
-					const char *text)
+enum step_down_result step_down_replied(struct step_down *d, size_t index,
+					const struct action_reply *reply)
 {
 	bool is_last = index == methods[d->how].last;
 
-	if (is_done(index, answer, text))
+	if (is_done(index, reply))
 		return STEP_DOWN_DONE;
 	if (index == REPLICAOF) {
-		d->queued = answer == ANSWER_OK;
-		d->is_full = answer == ANSWER_REFUSED && strncmp(text, "OOM", 3) == 0;
+		d->queued = reply->answer == ANSWER_OK;
+		d->is_full = reply->detail == DETAIL_OUT_OF_MEMORY;
 	}
-	if (answer != ANSWER_OK && answer != ANSWER_REFUSED)
+	if (reply->answer != ANSWER_OK && reply->answer != ANSWER_REFUSED)
 		return is_last ? STEP_DOWN_UNCONFIRMED : STEP_DOWN_PENDING;
 	/*
 	 * Our user may send MULTI, but not EXEC: every later command on that connection would be
 	 * queued for ever.
 	 */
 	if (is_last && d->how == STEP_DOWN_TRANSACTION &&
-	    (d->is_full || (d->queued && strncmp(text, "NOPERM", 6) == 0))) {
+	    (d->is_full || (d->queued && reply->error == ERROR_NOPERM))) {
 		d->how = STEP_DOWN_SEPARATE;
 		return STEP_DOWN_RETRY;
 	}

@@ -58,8 +58,8 @@ void step_down_command(uint32_t node_id, const struct endpoint *to, size_t index
  */
 size_t step_down_next(struct step_down *d, uint32_t node_id, const struct endpoint *to,
 		      struct action_command *out);
-enum step_down_result step_down_replied(struct step_down *d, size_t index, enum answer answer,
-					const char *text);
+enum step_down_result step_down_replied(struct step_down *d, size_t index,
+					const struct action_reply *reply);
 /* Formats "MULTI; REPLICAOF ...; EXEC" for the dialog. */
 void step_down_text(const struct step_down *d, const struct endpoint *to, char *out, size_t size);
 

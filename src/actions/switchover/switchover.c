@@ -50,7 +50,7 @@ bool switchover_is_direct(const struct action *a)
 void switchover_allow_stalls(struct action *a)
 {
 	if (a->switchover)
-		a->switchover->steps->limit_ms += 2 * a->stall_allowance_ms;
+		a->switchover->steps->limit_ms += 2 * a->failover.stall_allowance_ms;
 }
 
 bool switchover_is_preparing(const struct action *a)

@@ -56,8 +56,8 @@ struct switchover_ops {
 	/* Writes the next command to *out. Returns false if none is due. */
 	bool (*next)(struct action *a, const struct model *m, int64_t now_ms,
 		     struct action_command *out);
-	void (*replied)(struct action *a, const struct model *m, size_t index, enum answer answer,
-			const char *text, int64_t now_ms);
+	void (*replied)(struct action *a, const struct model *m, size_t index,
+			const struct action_reply *reply, int64_t now_ms);
 	/* Aborts if that is still possible. Returns true while commands remain to be sent. */
 	bool (*stop)(struct action *a, int64_t now_ms);
 	/* True while `stop` would leave all roles unchanged. */
@@ -74,7 +74,7 @@ struct switchover_ops {
 	/* The remaining operations may be NULL. */
 
 	/* Handles the reply to a test of an optional permission. False: it was another test. */
-	bool (*probe_replied)(struct action *a, enum answer answer, const char *text);
+	bool (*probe_replied)(struct action *a, const struct action_reply *reply);
 	/* Adds the settings that may change to a new journal. */
 	void (*journal)(struct action *a, const struct model *m, const struct group *g,
 			int64_t now_ms, struct journal *j);

@@ -13,7 +13,6 @@
 #include "model/sentinel/reconcile.h"
 
 #define HELLO_CHANNEL "__sentinel__:hello"
-#define HELLO_PROBE   "redoubt-asks-permission" /* a Sentinel ignores a malformed hello */
 
 #define REPOINT_SERVERS_MAX 16 /* limit for Sentinels, and separately for replicas */
 

@@ -1,4 +1,5 @@
 /* --switchover: replaces one master with one of its replicas. */
+#include "actions/failover/failover.h"
 #include "app/cli/run_commands.h"
 
 #include "base/clock.h"
@@ -64,7 +65,7 @@ static bool promotes_requested_replica(const struct run *r, const struct action 
  * mode of standalone replication loses none. */
 static bool needs_consent(const struct run *r, const struct action *a)
 {
-	return (a->loses_writes || (a->instead[0] && !switchover_is_standalone(a))) &&
+	return (a->loses_writes || (a->failover.instead[0] && !switchover_is_standalone(a))) &&
 	       r->app->options->yes && !r->app->options->may_lose_writes;
 }
 
@@ -79,19 +80,19 @@ static int end_blocked(struct run *r, struct action *a)
 /* Returns 0 if the switchover may start, else the exit status. */
 static int prepare(struct run *r, struct action *a)
 {
-	char text[sizeof(a->sheet.command) + sizeof(a->instead) + 100];
+	char text[sizeof(a->sheet.command) + sizeof(a->failover.instead) + 100];
 
 	wait_for_permission(r, a);
 	if (r->app->quitting)
 		return run_stopped(r);
-	if (a->worse[0] && !a->anyway)
-		return run_end(r, EXIT_WORSE, 0, a->worse);
+	if (a->failover.worse[0] && !a->failover.anyway)
+		return run_end(r, EXIT_WORSE, 0, a->failover.worse);
 	if (a->sheet.state != SHEET_CONFIRM)
 		return end_blocked(r, a);
 	if (!promotes_requested_replica(r, a)) {
 		text_format(text, sizeof(text),
-			    "the replica cannot be chosen here: %s%sleave --to out", a->instead,
-			    a->instead[0] ? "; " : "");
+			    "the replica cannot be chosen here: %s%sleave --to out",
+			    a->failover.instead, a->failover.instead[0] ? "; " : "");
 		return run_end(r, EXIT_REFUSED, 0, text);
 	}
 	if (action_overwrites(a)) {
@@ -106,7 +107,7 @@ static int prepare(struct run *r, struct action *a)
 	}
 	if (needs_consent(r, a)) {
 		text_format(text, sizeof(text), "%s%s can lose writes, and needs --may-lose-writes",
-			    a->loses_writes ? a->sheet.command : a->instead,
+			    a->loses_writes ? a->sheet.command : a->failover.instead,
 			    a->loses_writes ? "" : "; the other mode");
 		return run_end(r, EXIT_REFUSED, 0, text);
 	}
@@ -188,7 +189,7 @@ static int execute_switchover(struct run *r)
 	if (!a)
 		return run_end(r, EXIT_REFUSED, 0, r->app->notice);
 	if (o->anyway) {
-		action_insist(a, r->app->model, clock_mono_ms());
+		failover_insist(a, r->app->model, clock_mono_ms());
 		app_action_ask(r->app, a);
 	}
 	status = prepare(r, a);

@@ -77,13 +77,14 @@ static void send_failover(struct app *app, const struct drain *d,
 	char why[SENTENCE_BYTES];
 	if (a->may.state == MAY_ASKED) /* the ACL check is still running */
 		return;
-	switchover->worse = a->worse[0] != '\0';
+	switchover->worse = a->failover.worse[0] != '\0';
 	a->declines_rewrite = d->declines_rewrite;
 	if (a->sheet.state != SHEET_CONFIRM)
 		fail_switchover(app, switchover, a->sheet.outcome);
 	else if (!drain_is_safe(app, switchover, a))
 		fail_switchover(app, switchover,
-				a->instead[0] ? a->instead : "it would lose writes");
+				a->failover.instead[0] ? a->failover.instead
+						       : "it would lose writes");
 	else if (!drain_target_is_valid(app, d, switchover, a, why, sizeof(why)))
 		fail_switchover(app, switchover, why);
 	else

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actions/failover/failover.h"
 #include "actions/failover/mode_table.h"
 #include "app/preflight/preflight_run.h"
 #include "app/app.h"
@@ -41,10 +42,10 @@ bool drain_choose_graceful(const struct app *app, struct action *a)
 	bool overrides = app->options->anyway;
 
 	if (overrides)
-		action_insist(a, app->model, clock_mono_ms());
-	for (size_t i = 0; i < a->offered_count; i++)
-		if (a->offered[i]->id == FAILOVER_GRACEFUL)
-			return action_choose(a, app->model, i, clock_mono_ms()) || overrides;
+		failover_insist(a, app->model, clock_mono_ms());
+	for (size_t i = 0; i < a->failover.offered_count; i++)
+		if (a->failover.offered[i]->id == FAILOVER_GRACEFUL)
+			return failover_select_mode(a, app->model, i, clock_mono_ms()) || overrides;
 	return overrides;
 }
 
@@ -99,7 +100,7 @@ static void dry_run_switchover(const struct app *app, const struct drain *d,
 	const char *refusal = app_action_refusal(app, &action_failover, &on, reason);
 	struct action *a = action_open(&action_failover, &on, app->model, refusal, clock_mono_ms());
 	drain_choose_graceful(app, a);
-	switchover->worse = a->worse[0] && !a->anyway;
+	switchover->worse = a->failover.worse[0] && !a->failover.anyway;
 	if (refusal)
 		block_switchover(switchover, refusal);
 	else if (a->sheet.state == SHEET_BLOCKED)

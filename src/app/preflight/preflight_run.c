@@ -397,13 +397,13 @@ static void connect_to(struct preflight_run *run, struct peer *p)
 		p->server->login_error = p->error;
 	}
 	bool is_master = n->id == run->action->old_master_id;
-	bool is_awaited =
-	    is_master && run->urgency == URGENCY_PLANNED && run->action->stall_allowance_ms > 0;
+	bool is_awaited = is_master && run->urgency == URGENCY_PLANNED &&
+			  run->action->failover.stall_allowance_ms > 0;
 
 	if (!node_is_connected(n) && n->link.state != LINK_LOST && !is_awaited)
 		return;
 	if (is_awaited)
-		config.timeout_ms += run->action->stall_allowance_ms;
+		config.timeout_ms += run->action->failover.stall_allowance_ms;
 	(n->is_sentinel ? link_route_sentinel : link_route_data_node)(
 	    app->model, n, app->network->profiles, app->network->count, &config);
 	p->link = link_new(&config);

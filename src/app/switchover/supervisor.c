@@ -344,7 +344,7 @@ static void start_recovery(struct supervisor *s, enum recovery_purpose purpose)
 	    .loop = s->app->loop,
 	    .recovery = s->recovery,
 	    .routes = s->routes,
-	    .timeout_ms = s->app->options->timeout_ms + s->action->stall_allowance_ms,
+	    .timeout_ms = s->app->options->timeout_ms + s->action->failover.stall_allowance_ms,
 	    .decided = on_decided,
 	    .owner = s,
 	});
@@ -468,7 +468,7 @@ static void start_guard(struct supervisor *s)
 	    .journal = &s->journal,
 	    .routes = s->routes,
 	    .tls = network_tls_options(settings),
-	    .timeout_ms = app->options->timeout_ms + s->action->stall_allowance_ms,
+	    .timeout_ms = app->options->timeout_ms + s->action->failover.stall_allowance_ms,
 	    .stored_path = is_repair(s) ? s->stored_path : NULL,
 	    .log_path = app->options->log_file,
 	    .operator_name = app->operator_name,

@@ -4,6 +4,7 @@
 #define TESTS_ACTIONS_H
 
 #include "actions/action/action.h"
+#include "actions/failover/failover.h"
 #include "actions/failover/mode_table.h"
 #include "observe.h"
 
@@ -58,10 +59,10 @@ static inline struct action *open_form(const struct world *w, int port, const ch
 {
 	struct action *a = open_on(w, &action_failover, port);
 	size_t i = 0;
-	while (i < a->offered_count && strcmp(a->offered[i]->name, form) != 0)
+	while (i < a->failover.offered_count && strcmp(a->failover.offered[i]->name, form) != 0)
 		i++;
-	assert_true(i < a->offered_count);
-	assert_true(action_choose(a, w->m, i, w->now));
+	assert_true(i < a->failover.offered_count);
+	assert_true(failover_select_mode(a, w->m, i, w->now));
 	return a;
 }
 

@@ -1,4 +1,5 @@
 /* The failover dialog agrees with the status line, and its decision fits below it at 80x24. */
+#include "actions/failover/failover.h"
 #include "config.h"
 
 #include <string.h>
@@ -86,7 +87,7 @@ static void dialogs_agree(const struct moment *m)
 			check_advice(&d);
 			check_facts(&d);
 			check_fit(&d);
-		} while (action_choose(a, m->model, ++mode, m->now_ms));
+		} while (failover_select_mode(a, m->model, ++mode, m->now_ms));
 		action_free(a);
 	}
 }

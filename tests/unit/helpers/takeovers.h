@@ -110,7 +110,7 @@ static inline void expect_permission_check(struct run *r, const char *expected, 
 	int argc = action_ask(r->a, r->w.m, argv, r->w.now);
 
 	assert_has(action_words(argc, argv, request, sizeof(request)), expected);
-	action_asked(r->a, answer, error_classify(text, strlen(text)), text, r->w.now, &facts);
+	action_asked(r->a, answer, text, r->w.now, &facts);
 }
 
 /* The old master makes itself a replica and closes its clients' connections, in one transaction. */
@@ -171,7 +171,7 @@ static inline struct run begin_with_failover(struct world w, int port)
 
 	r.a = open_on(&r.w, &action_failover, port);
 	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, NO_PAUSE);
-	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_true(failover_fall_back(r.a, r.w.m, r.w.now));
 	sent(r.a, &r.w);
 	return r;
 }

@@ -114,8 +114,9 @@ static inline void check_dialog(struct screen *screen, const struct model *m, st
 static inline void check_action(const struct model *m, const struct action *a)
 {
 	const struct sheet *s = &a->sheet;
-	const char *const texts[] = {s->title,   s->command, s->target,  s->confirm, s->outcome,
-				     a->subject, a->blocked, a->instead, a->worse,   a->outcome};
+	const char *const texts[] = {s->title,          s->command, s->target,  s->confirm,
+				     s->outcome,        a->subject, a->blocked, a->failover.instead,
+				     a->failover.worse, a->outcome};
 
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
 		check_text(m, a->kind->name, texts[i]);

@@ -197,8 +197,8 @@ static void check_kind(struct playback *p, const struct action_kind *kind,
 {
 	struct action *a = action_open(kind, on, p->m, NULL, p->now_ms);
 
-	if (a->offered_count > 1)
-		action_choose(a, p->m, p->turn % a->offered_count, p->now_ms);
+	if (a->failover.offered_count > 1)
+		failover_select_mode(a, p->m, p->turn % a->failover.offered_count, p->now_ms);
 	if (a->switchover)
 		a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	check_action(p->m, a);

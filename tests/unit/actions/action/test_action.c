@@ -82,8 +82,8 @@ static struct action *open_with_failover(struct world *w, int port)
 	char argv[ACTION_ASK_ARGV][NAME_BYTES];
 	struct action_facts facts;
 	assert_true(action_ask(a, w->m, argv, w->now) > 0);
-	action_asked(a, ANSWER_REFUSED, ERROR_NOPERM, "NOPERM client|pause", w->now, &facts);
-	assert_true(action_fall_back(a, w->m, w->now));
+	action_asked(a, ANSWER_REFUSED, "NOPERM client|pause", w->now, &facts);
+	assert_true(failover_fall_back(a, w->m, w->now));
 	return a;
 }
 

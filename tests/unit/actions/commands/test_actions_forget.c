@@ -224,7 +224,7 @@ static void forget_is_blocked_if_one_node_denies_permission(void **state)
 		assert_int_equal(action_ask(a, w.m, argv, w.now), 3);
 		/* Servers read a full node id from this argument, so it must have that length. */
 		assert_int_equal(strlen(argv[2]), ID_BYTES - 1);
-		action_asked(a, ANSWER_REFUSED, i == 4 ? ERROR_NOPERM : ERROR_OTHER,
+		action_asked(a, ANSWER_REFUSED,
 			     i == 4 ? "NOPERM no permissions" : "ERR Unknown node", w.now, &facts);
 	}
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);

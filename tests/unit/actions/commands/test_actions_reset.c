@@ -216,7 +216,7 @@ static void stops(void **state)
 		w.now += 1000;
 		switch (i) {
 		case 0:
-			action_refused(a, w.m, 0, ERROR_NOPERM,
+			action_refused(a, w.m, 0,
 				       "NOPERM this user has no permissions to run the 'sentinel|reset' command",
 				       w.now);
 			stage = ACTION_REFUSED;

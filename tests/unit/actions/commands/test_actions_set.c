@@ -187,7 +187,7 @@ static void refused(void **state)
 	(void)state;
 	sent(a, &w);
 	for (size_t i = 0; i < 3; i++)
-		action_refused(a, w.m, i, ERROR_NOPERM,
+		action_refused(a, w.m, i,
 			       "NOPERM this user has no permissions to run the 'sentinel|set' command", w.now);
 	assert_int_equal(a->stage, ACTION_REFUSED);
 	assert_has(a->outcome, "refused by all: 127.0.0.1:26001: the user lacks +sentinel|set: NOPERM");

@@ -29,12 +29,11 @@ static void reply_key_counts(struct world *w, struct action *a, const char *keys
 	struct action_facts facts;
 
 	assert_int_equal(action_ask(a, w->m, argv, w->now), 4);
-	action_asked(a, ANSWER_REFUSED, ERROR_OTHER, "ERR Invalid or out of range slot", w->now,
-		     &facts);
+	action_asked(a, ANSWER_REFUSED, "ERR Invalid or out of range slot", w->now, &facts);
 	for (int i = 0; i < 2; i++) {
 		assert_int_equal(action_ask(a, w->m, argv, w->now), 3);
 		assert_string_equal(argv[1], "COUNTKEYSINSLOT");
-		action_asked(a, ANSWER_OK, ERROR_NONE, i == 0 ? keys : "0", w->now, &facts);
+		action_asked(a, ANSWER_OK, i == 0 ? keys : "0", w->now, &facts);
 		action_brief_again(a, w->m, w->now);
 	}
 	assert_int_equal(action_ask(a, w->m, argv, w->now), 0);
@@ -119,11 +118,10 @@ static void importing_slot_counts_keys_only_at_the_importer(void **state)
 	assert_string_equal(a->sheet.command, "CLUSTER SETSLOT 6000 STABLE");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:7001");
 	action_ask(a, w.m, argv, w.now);
-	action_asked(a, ANSWER_REFUSED, ERROR_OTHER, "ERR Invalid or out of range slot", w.now,
-		     &facts);
+	action_asked(a, ANSWER_REFUSED, "ERR Invalid or out of range slot", w.now, &facts);
 	assert_int_equal(action_ask(a, w.m, argv, w.now), 3);
 	assert_int_equal(a->may.node_id, id_at(&w, 7001));
-	action_asked(a, ANSWER_OK, ERROR_NONE, "0", w.now, &facts);
+	action_asked(a, ANSWER_OK, "0", w.now, &facts);
 	assert_int_equal(action_ask(a, w.m, argv, w.now), 0);
 	action_free(a);
 	/*
@@ -150,13 +148,13 @@ static void keys_are_counted_in_every_database(void **state)
 	info_master_as(&w, id_at(&w, 7002), "cluster", 7002, 100, "db2:keys=20,expires=0\r\n");
 	a = open_on(&w, &action_close_slot, 7001);
 	action_ask(a, w.m, argv, w.now);
-	action_asked(a, ANSWER_REFUSED, ERROR_OTHER, "ERR Invalid slot", w.now, &facts);
+	action_asked(a, ANSWER_REFUSED, "ERR Invalid slot", w.now, &facts);
 	while (action_ask(a, w.m, argv, w.now) > 0) {
 		bool is_select = strcmp(argv[0], "SELECT") == 0;
 
 		if (is_select)
 			memcpy(selected, argv[1], sizeof(selected));
-		action_asked(a, ANSWER_OK, ERROR_NONE,
+		action_asked(a, ANSWER_OK,
 			     is_select            ? "OK"
 			     : selected[0] == '2' ? "20"
 						  : "0",

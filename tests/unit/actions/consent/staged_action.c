@@ -369,7 +369,7 @@ bool staged_confirm(struct staged *s)
 	action_sent(a, s->o.w.now);
 	if (a->switchover) {
 		a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
-		a->stall_allowance_ms = 1; /* skips the wait for the Sentinel's poll */
+		a->failover.stall_allowance_ms = 1; /* skips the wait for the Sentinel's poll */
 	}
 	s->has_journal = switchover_journal(a, s->o.w.m, s->o.w.now, &s->journal);
 	return true;

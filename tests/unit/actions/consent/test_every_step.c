@@ -2,6 +2,7 @@
  * Lets each fault strike each member after each command of every mode, of :repoint, :demote,
  * :replicate and the recovery. staged_action.c judges the commands and the result.
  */
+#include "actions/failover/failover.h"
 #include "actions/failover/mode_table.h"
 #include "actions/membership/newcomer.h"
 #include "tests/unit/actions/consent/staged_action.h"
@@ -143,8 +144,8 @@ static void fall_back(const char *permission)
 	snprintf(error, sizeof(error),
 		 "NOPERM this user has no permissions to run the '%s' command", permission);
 	assert_true(action_ask(s.a, s.o.w.m, argv, s.o.w.now) > 0);
-	action_asked(s.a, ANSWER_REFUSED, ERROR_NOPERM, error, s.o.w.now, &facts);
-	assert_true(action_fall_back(s.a, s.o.w.m, s.o.w.now));
+	action_asked(s.a, ANSWER_REFUSED, error, s.o.w.now, &facts);
+	assert_true(failover_fall_back(s.a, s.o.w.m, s.o.w.now));
 }
 
 struct run {

@@ -18,8 +18,7 @@ static void expect_request(const struct world *w, struct action *a, const char *
 
 	assert_true(action_ask(a, w->m, argv, w->now) > 0);
 	assert_int_equal(strncmp(a->may.command, command, strlen(command)), 0);
-	action_asked(a, answer, answer == ANSWER_OK ? ERROR_NONE : ERROR_OTHER, text, w->now,
-		     &facts);
+	action_asked(a, answer, text, w->now, &facts);
 	action_brief_again(a, w->m, w->now);
 }
 

@@ -194,15 +194,15 @@ static void cluster_forced(void **state)
 	struct action *a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER");
 	assert_false(a->loses_writes);
-	assert_true(action_choose(a, w.m, 1, w.now));
+	assert_true(failover_select_mode(a, w.m, 1, w.now));
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER FORCE");
 	assert_true(a->loses_writes);
 	action_free(a);
 	lists_as_failed(&w);
 	a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER FORCE");
-	assert_int_equal(a->offered_count, 1);
-	assert_false(action_choose(a, w.m, 1, w.now));
+	assert_int_equal(a->failover.offered_count, 1);
+	assert_false(failover_select_mode(a, w.m, 1, w.now));
 	assert_false(action_confirmed(a, "127.0.0.1:7004"));
 	assert_true(action_confirmed(a, "FORCE 127.0.0.1:7004"));
 	assert_true(has_line(a, "FORCE", "what it has not replicated is lost"));
@@ -211,13 +211,13 @@ static void cluster_forced(void **state)
 					LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460"));
 	link_up(&w, 7001);
 	assert_true(action_recheck(a, w.m, w.now));
-	assert_int_equal(a->offered_count, 2);
+	assert_int_equal(a->failover.offered_count, 2);
 	assert_string_equal(a->mode->name, "FORCE");
 	action_free(a);
 	/* and the other way round */
 	a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER");
-	assert_false(action_choose(a, w.m, 2, w.now));
+	assert_false(failover_select_mode(a, w.m, 2, w.now));
 	loses_its_master(&w, 7004);
 	not_sent(a, &w, "only FORCE can do it");
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 100, INFO_LINKED);
@@ -273,7 +273,7 @@ static void cluster_takes_over(void **state)
 	not_sent(a, &w, "only TAKEOVER can do it");
 	a = open_on(&w, &action_failover, 7001);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER TAKEOVER");
-	assert_int_equal(a->offered_count, 1);
+	assert_int_equal(a->failover.offered_count, 1);
 	assert_false(action_confirmed(a, "FORCE 127.0.0.1:7004"));
 	assert_true(action_confirmed(a, "TAKEOVER 127.0.0.1:7004"));
 	assert_true(has_line(a, "TAKEOVER", "127.0.0.1:7004 takes the slots without a vote"));

@@ -420,7 +420,7 @@ static void graceful_mode_needs_a_reachable_replica(void **state)
 	link_up(&w, 21001);
 	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
 	struct action *a = open_on(&w, &action_failover, 21001);
-	assert_has(a->instead, "can query no replica");
+	assert_has(a->failover.instead, "can query no replica");
 	action_free(a);
 	world_end(&w);
 }

@@ -116,7 +116,7 @@ static void remembers_the_permission(void **state)
 	uint32_t refused = a->target_ids[0];
 	action_sent(a, w.now);
 	report(&w, a);
-	action_refused(a, w.m, 0, ERROR_NOPERM, "NOPERM this user has no permissions to run the 'sentinel|failover' "
+	action_refused(a, w.m, 0, "NOPERM this user has no permissions to run the 'sentinel|failover' "
 		       "command", w.now);
 	assert_has(a->sheet.outcome, "refused: the user lacks +sentinel|failover: NOPERM this user");
 	report(&w, a);
@@ -160,15 +160,15 @@ static void coordinated_is_a_choice(void **state)
 		valkey_sentinels(&w, cases[i].version);
 		struct action *a = open_on(&w, &action_failover, 21001);
 		assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster");
-		assert_int_equal(a->offered_count, cases[i].forms);
-		assert_int_equal(action_choose(a, w.m, 2, w.now), cases[i].forms > 2);
+		assert_int_equal(a->failover.offered_count, cases[i].forms);
+		assert_int_equal(failover_select_mode(a, w.m, 2, w.now), cases[i].forms > 2);
 		if (cases[i].forms > 2) {
 			assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster COORDINATED");
 			assert_string_equal(a->mode->name, "COORDINATED");
 			assert_true(has_line(a, "at risk", "nothing: the master pauses writes"));
 			assert_false(has_line(a, "after it", ""));
 			assert_true(action_recheck(a, w.m, w.now));
-			assert_true(action_choose(a, w.m, 1, w.now));
+			assert_true(failover_select_mode(a, w.m, 1, w.now));
 			assert_true(has_line(a, "after it", "CAN BE LOST"));
 		}
 		action_free(a);
@@ -176,7 +176,7 @@ static void coordinated_is_a_choice(void **state)
 	}
 	struct world w = sentinel_world();
 	struct action *a = open_on(&w, &action_failover, 21001);
-	assert_int_equal(a->offered_count, 2);
+	assert_int_equal(a->failover.offered_count, 2);
 	action_free(a);
 	world_end(&w);
 }
@@ -204,10 +204,10 @@ static void at_once_costs_full_resyncs(void **state)
 	struct action *a = open_at_once(&w, 21001);
 	assert_true(has_line(a, "resync", "need a full resync, unless nothing is written for 1 to 3 s"));
 	assert_false(has_line(a, "replica", "partial resync"));
-	assert_true(action_choose(a, w.m, 2, w.now));
+	assert_true(failover_select_mode(a, w.m, 2, w.now));
 	assert_true(has_line(a, "resync", "1 other replica needs only a partial resync"));
 	assert_true(has_line(a, "replica", "partial resync"));
-	assert_true(action_choose(a, w.m, 1, w.now));
+	assert_true(failover_select_mode(a, w.m, 1, w.now));
 	w.now += 100;
 	link_lost(&w, 21001);
 	action_watch(a, w.m, w.now);
@@ -364,7 +364,7 @@ static void is_blocked_at_once(void **state)
 			assert_false(has_line(a, "ready", "failover ok"));
 		/* neither by its name nor in another form */
 		assert_false(action_confirmed(a, "mymaster"));
-		assert_false(action_choose(a, w.m, 1, w.now));
+		assert_false(failover_select_mode(a, w.m, 1, w.now));
 		action_free(a);
 		world_end(&w);
 	}
@@ -651,7 +651,7 @@ static void answered(struct world *w, struct action *a, enum answer answer, cons
 	struct observation o = observe(w, ASK_ACTION, a->may.node_id);
 	o.error = text != NULL ? error_classify(text, strlen(text)) : ERROR_OTHER;
 	o.text = text;
-	if (action_asked(a, answer, o.error, text, w->now, &facts)) {
+	if (action_asked(a, answer, text, w->now, &facts)) {
 		facts.operator_name = "alice";
 		o.u.action = &facts;
 		apply(w, &o);

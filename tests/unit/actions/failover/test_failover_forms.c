@@ -40,7 +40,7 @@ static void graceful_mode_is_default(void **state)
 	assert_false(has_line(a, "after it", ""));
 	assert_true(has_line(a, "writes", "none is lost"));
 	/* Immediate mode warns about data loss. */
-	assert_true(action_choose(a, w.m, 1, w.now));
+	assert_true(failover_select_mode(a, w.m, 1, w.now));
 	assert_string_equal(mode_of(a), "immediate");
 	assert_false(a->by_commands);
 	assert_int_equal(health_of(a, "WRITES OF THE NEXT 8 TO 20 s CAN BE LOST"), HEALTH_CRITICAL);
@@ -60,7 +60,7 @@ static void unreachable_master_allows_only_immediate_mode(void **state)
 	link_lost(&w, MASTER);
 	a = open_on(&w, &action_failover, MASTER);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_int_equal(a->offered_count, 0);
+	assert_int_equal(a->failover.offered_count, 0);
 	assert_false(a->by_commands);
 	assert_false(has_line(a, "graceful mode", ""));
 	/* When the master returns, immediate mode stays selected, and graceful mode is offered
@@ -71,7 +71,7 @@ static void unreachable_master_allows_only_immediate_mode(void **state)
 	action_watch(a, w.m, w.now);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
 	assert_string_equal(mode_of(a), "immediate");
-	assert_true(action_choose(a, w.m, 0, w.now));
+	assert_true(failover_select_mode(a, w.m, 0, w.now));
 	assert_string_equal(mode_of(a), "graceful");
 	action_free(a);
 	world_end(&w);
@@ -103,7 +103,7 @@ static void master_before_6_2_has_no_graceful_mode(void **state)
 	      "# Replication\r\nrole:master\r\nmaster_repl_offset:5000\r\n",
 	      MASTER);
 	a = open_on(&w, &action_failover, MASTER);
-	assert_int_equal(a->offered_count, 0);
+	assert_int_equal(a->failover.offered_count, 0);
 	assert_true(has_line(a, "graceful mode", "from Redis 6.2 on, the master runs 6.0.16"));
 	assert_true(has_line(a, "after it", "CAN BE LOST"));
 	action_free(a);
@@ -125,8 +125,8 @@ static void expect_permission_check(struct action *a, const struct world *w, con
 	assert_string_equal(argv[0], first);
 	if (refused)
 		snprintf(text, sizeof(text), NOPERM, refused);
-	action_asked(a, ANSWER_REFUSED, refused ? ERROR_NOPERM : ERROR_OTHER, text, w->now, &facts);
-	if (!action_fall_back(a, w->m, w->now))
+	action_asked(a, ANSWER_REFUSED, text, w->now, &facts);
+	if (!failover_fall_back(a, w->m, w->now))
 		action_brief_again(a, w->m, w->now);
 }
 
@@ -145,7 +145,7 @@ static void missing_permission_falls_back_to_immediate_mode(void **state)
 			expect_permission_check(a, &w, "REPLICAOF", missing[i]);
 		assert_string_equal(mode_of(a), "immediate");
 		assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-		assert_has(a->instead, missing[i]);
+		assert_has(a->failover.instead, missing[i]);
 		assert_int_equal(health_of(a, "not possible: the user lacks +"), HEALTH_CRITICAL);
 		assert_true(has_line(a, "",
 				     "it needs +client|pause +client|unpause +client|kill "

@@ -153,7 +153,7 @@ static void cut_off_replicas_need_force_which_is_not_preselected(void **state)
 	(void)state;
 	assert_has(r.a->sheet.outcome, "is cut off from the master");
 	assert_string_equal(keys(&r), "Tab: FORCE");
-	assert_true(action_choose(r.a, r.w.m, 1, r.w.now));
+	assert_true(failover_select_mode(r.a, r.w.m, 1, r.w.now));
 	assert_false(action_confirmed(r.a, HOST ":21001"));
 	assert_true(action_confirmed(r.a, "FORCE " HOST ":21001"));
 	sent(r.a, &r.w);
@@ -211,7 +211,7 @@ static void refused_login_is_no_stall(void **state)
 	link_up(&w, OLD);
 	struct run r = open_dialog(with_info(w, IN_SYNC), OLD, FAILOVER_ANY);
 
-	assert_int_equal(r.a->stall_allowance_ms, 0);
+	assert_int_equal(r.a->failover.stall_allowance_ms, 0);
 	finish(&r);
 }
 

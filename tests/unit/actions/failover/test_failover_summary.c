@@ -35,7 +35,7 @@ static void data_loss_row_depends_on_mode(void **state)
 	assert_string_equal(s->from, "127.0.0.1:21001 (master)");
 	assert_has(s->to, "expected new master");
 	assert_string_equal(s->rows[SUMMARY_LOSS].text, "none");
-	assert_true(action_choose(a, w.m, 1, w.now));
+	assert_true(failover_select_mode(a, w.m, 1, w.now));
 	s = summary_of(a, &w);
 	assert_has(s->rows[SUMMARY_ADVICE].text, "NOT ADVISED");
 	assert_int_equal(s->rows[SUMMARY_LOSS].health, HEALTH_CRITICAL);

@@ -75,7 +75,7 @@ static void rescue_with_sentinels_uses_sentinel_failover(void **state)
 	a = open_on(&w, &action_failover, OLD);
 	assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster");
 	assert_false(a->by_commands);
-	assert_int_equal(a->offered_count, 0);
+	assert_int_equal(a->failover.offered_count, 0);
 	action_free(a);
 	world_end(&w);
 }

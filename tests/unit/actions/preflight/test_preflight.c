@@ -76,7 +76,7 @@ static void foreign_pause_does_not_delay_an_immediate_failover(void **state)
 	(void)state;
 	server_at(MASTER)->is_paused = true;
 	expect_verdict(PREFLIGHT_WAIT, "paused writes at 127.0.0.1:21001");
-	assert_true(action_choose(r.a, r.w.m, 1, r.w.now));
+	assert_true(failover_select_mode(r.a, r.w.m, 1, r.w.now));
 	expect_verdict(PREFLIGHT_CLEAR, "");
 	assert_int_equal(preflight_urgency(r.a, r.w.m), URGENCY_IMMEDIATE);
 	link_refused(&r.w, MASTER);
@@ -234,13 +234,13 @@ static void only_a_bystanders_refused_login_can_be_overridden(void **state)
 		    port == BYSTANDER ? PREFLIGHT_CLEAR : PREFLIGHT_REFUSE;
 
 		count = preflight_servers(r.a, r.w.m, servers);
-		r.a->anyway = false;
+		r.a->failover.anyway = false;
 		server_at(port)->login_error = "timed out";
 		expect_verdict(if_essential, "");
 		server_at(port)->login_error = "WRONGPASS";
 		server_at(port)->refuses_login = true;
 		expect_verdict(PREFLIGHT_REFUSE, "WRONGPASS");
-		r.a->anyway = true;
+		r.a->failover.anyway = true;
 		expect_verdict(if_essential, "");
 	}
 }

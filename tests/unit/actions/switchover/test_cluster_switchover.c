@@ -42,8 +42,7 @@ static void reply_to(struct run *r, size_t index, enum answer answer, const char
 {
 	r->w.now += 5;
 	if (answer == ANSWER_REFUSED)
-		action_refused(r->a, r->w.m, index, error_classify(text, strlen(text)), text,
-			       r->w.now);
+		action_refused(r->a, r->w.m, index, text, r->w.now);
 	else
 		action_replied(r->a, r->w.m, index, answer, text, r->w.now);
 }

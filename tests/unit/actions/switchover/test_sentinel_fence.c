@@ -27,13 +27,11 @@ static void answer_probes(struct run *r, const char *settings, const char *denie
 
 	while (action_ask(r->a, r->w.m, argv, r->w.now) > 0)
 		if (denied && strcmp(argv[0], denied) == 0)
-			action_asked(r->a, ANSWER_REFUSED, ERROR_NOPERM, "NOPERM no", r->w.now,
-				     &facts);
+			action_asked(r->a, ANSWER_REFUSED, "NOPERM no", r->w.now, &facts);
 		else if (strcmp(argv[1], "GET") == 0)
-			action_asked(r->a, ANSWER_OK, ERROR_NONE, settings, r->w.now, &facts);
+			action_asked(r->a, ANSWER_OK, settings, r->w.now, &facts);
 		else
-			action_asked(r->a, ANSWER_REFUSED, ERROR_OTHER, "ERR syntax", r->w.now,
-				     &facts);
+			action_asked(r->a, ANSWER_REFUSED, "ERR syntax", r->w.now, &facts);
 	action_brief_again(r->a, r->w.m, r->w.now);
 }
 
@@ -64,10 +62,10 @@ static void a_changed_dialog_gets_no_earlier_reply(void **state)
 	uint32_t id = r.a->id;
 
 	(void)state;
-	action_insist(r.a, r.w.m, r.w.now);
+	failover_insist(r.a, r.w.m, r.w.now);
 	assert_true(r.a->id > id);
 	id = r.a->id;
-	assert_true(action_choose(r.a, r.w.m, 1, r.w.now));
+	assert_true(failover_select_mode(r.a, r.w.m, 1, r.w.now));
 	assert_true(r.a->id > id);
 	action_free(r.a);
 	world_end(&r.w);
@@ -210,7 +208,7 @@ static void a_promised_fence_is_not_dropped(void **state)
 	sent(r.a, &r.w);
 	r.a->suspended = true;
 	assert_int_equal(action_ask(r.a, r.w.m, argv, r.w.now), 3);
-	action_asked(r.a, ANSWER_TIMEOUT, ERROR_NONE, NULL, r.w.now, &facts);
+	action_asked(r.a, ANSWER_TIMEOUT, NULL, r.w.now, &facts);
 	r.a->suspended = false;
 	write_journal(&r);
 	no_command(&r);

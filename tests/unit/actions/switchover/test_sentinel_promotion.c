@@ -121,7 +121,7 @@ static void second_master_is_not_mistaken_for_promoted_replica(void **state)
 
 	(void)state;
 	info_master(&r.w, 21002, 9000, "");
-	action_insist(r.a, r.w.m, r.w.now); /* the new dialog shows the second master */
+	failover_insist(r.a, r.w.m, r.w.now); /* the new dialog shows the second master */
 	r.a->switchover->demotion.state = SAFEGUARD_IMPOSSIBLE;
 	sent(r.a, &r.w);
 	command_is(&r, MASTER, "CLIENT PAUSE 2500 WRITE", ANSWER_OK, "OK");

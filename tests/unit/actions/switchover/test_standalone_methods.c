@@ -20,13 +20,13 @@ static void denied_client_kill_and_failover_fall_back_to_replicaof(void **state)
 	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
 	expect_permission_check(&r, "CLIENT KILL TYPE", ANSWER_REFUSED,
 				"NOPERM no permissions 'client|kill'");
-	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_true(failover_fall_back(r.a, r.w.m, r.w.now));
 	assert_string_equal(r.a->sheet.command, "FAILOVER TO 127.0.0.1 21002 TIMEOUT 10000");
 	assert_true(has_line(r.a, "short pause", "lacks +client|kill at 127.0.0.1:21001"));
 	expect_permission_check(&r, "FAILOVER", ANSWER_REFUSED, "NOPERM no permissions 'failover'");
-	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_true(failover_fall_back(r.a, r.w.m, r.w.now));
 	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, NOT_A_NUMBER);
-	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_false(failover_fall_back(r.a, r.w.m, r.w.now));
 	sent(r.a, &r.w);
 	command_is(&r, OLD, "CLIENT PAUSE 3000 WRITE", ANSWER_OK, "OK");
 	r.w.now += 50;

@@ -327,7 +327,7 @@ static void dialog_names_the_missing_permissions(void **state)
 	(void)state;
 	r.a = open_on(&r.w, &action_failover, OLD);
 	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, no_pause);
-	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_true(failover_fall_back(r.a, r.w.m, r.w.now));
 	expect_permission_check(&r, "FAILOVER", ANSWER_REFUSED,
 				"NOPERM User ops has no permissions to run the 'failover' command");
 	o = observe(&r.w, ASK_ACTION, r.a->may.node_id);
@@ -337,11 +337,11 @@ static void dialog_names_the_missing_permissions(void **state)
 	o.text = r.a->may.words;
 	o.u.action = &facts;
 	apply(&r.w, &o);
-	assert_true(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_true(failover_fall_back(r.a, r.w.m, r.w.now));
 	readiness_of(r.w.m, group_of(&r.w, OLD), r.w.now, &ready);
 	assert_int_equal(ready.verdict, READY_YES);
 	expect_permission_check(&r, "CLIENT PAUSE", ANSWER_REFUSED, no_pause);
-	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_false(failover_fall_back(r.a, r.w.m, r.w.now));
 	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
 	assert_has(
 	    r.a->sheet.outcome,

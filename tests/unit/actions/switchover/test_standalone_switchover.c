@@ -90,7 +90,7 @@ static struct run run_until_promotion(void)
 	expect_permission_check(&r, "REPLICAOF", ANSWER_REFUSED, NOT_A_NUMBER);
 	expect_permission_check(&r, "CLIENT KILL TYPE", ANSWER_REFUSED,
 				"ERR Unknown client type 'x'");
-	assert_false(action_fall_back(r.a, r.w.m, r.w.now));
+	assert_false(failover_fall_back(r.a, r.w.m, r.w.now));
 	assert_true(has_line(r.a, "commands", "127.0.0.1:21001  CLIENT PAUSE 3000 WRITE"));
 	assert_true(has_line(r.a, "",
 			     "127.0.0.1:21001  MULTI; REPLICAOF 127.0.0.1 21002; CLIENT KILL TYPE "

@@ -1,5 +1,6 @@
 /* Checks the statements about data in every enumerated state against the real contents. */
 #include "actions/action/action.h"
+#include "actions/failover/failover.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/maintenance/host.h"
 #include "analysis/plan/plan.h"
@@ -93,8 +94,8 @@ static void check_dialogs(const struct outage *o, const struct outage_case *c)
 					       o->w.m, NULL, o->w.now);
 
 		check_dialog(o, c, a);
-		for (size_t form = 1; form < a->offered_count; form++)
-			if (action_choose(a, o->w.m, form, o->w.now))
+		for (size_t form = 1; form < a->failover.offered_count; form++)
+			if (failover_select_mode(a, o->w.m, form, o->w.now))
 				check_dialog(o, c, a);
 		action_free(a);
 	}

@@ -42,7 +42,7 @@ static void assert_allowed(const struct action *a)
 {
 	if (a->sheet.state != SHEET_CONFIRM)
 		fail_msg("%s", a->sheet.outcome);
-	assert_string_equal(a->worse, "");
+	assert_string_equal(a->failover.worse, "");
 }
 
 /* --- Sentinels ------------------------------------------------------------------------------------ */
@@ -77,16 +77,16 @@ static void selected_undersized_replica_is_refused(void **state)
 	make_undersized(&w, 21002);
 	blocked(&w, &action_failover, 21002, WHY);
 	a = open_on(&w, &action_failover, 21002);
-	assert_has(a->worse, WHY);
+	assert_has(a->failover.worse, WHY);
 	assert_true(has_line(a, "new master", WHY));
-	action_insist(a, w.m, w.now);
-	assert_has(a->worse, WHY);
+	failover_insist(a, w.m, w.now);
+	assert_has(a->failover.worse, WHY);
 	sent(a, &w);
 	action_free(a);
 	/* An immediate failover is allowed, but the dialog warns of the harm. */
 	a = open_at_once(&w, 21002);
 	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
-	assert_has(a->worse, WHY);
+	assert_has(a->failover.worse, WHY);
 	assert_true(has_line(a, "maybe master", WHY));
 	action_free(a);
 	world_end(&w);
@@ -105,7 +105,7 @@ static void replica_with_aof_error_cannot_be_forced(void **state)
 	      "aof_last_write_status:err\r\n",
 	      "standalone", 21002, INFO_LINKED);
 	a = open_on(&w, &action_failover, 21002);
-	action_insist(a, w.m, w.now);
+	failover_insist(a, w.m, w.now);
 	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
 	assert_has(a->sheet.outcome, "would refuse every write, and every replica");
 	action_free(a);

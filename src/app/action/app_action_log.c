@@ -1,0 +1,91 @@
+/* Reports the stages of actions, and an operator's notes, to the model and the log. */
+#include "actions/setting/set_setting.h"
+#include "app/action/app_actions_private.h"
+#include "app/app.h"
+#include "app/cli/run.h"
+#include "app/switchover/supervisor.h"
+#include "base/clock.h"
+
+void app_action_observe(struct app *app, uint32_t node_id, struct action_facts *facts,
+			enum server_error error, const char *text)
+{
+	const struct observation obs = {.question = ASK_ACTION,
+					.node_id = node_id,
+					.recv_ms = clock_mono_ms(),
+					.wall_ms = clock_wall_ms(),
+					.rtt_us = -1,
+					.error = error,
+					.text = text,
+					.u.action = facts};
+	facts->operator_name = app->operator_name;
+	app_observe(app, &obs);
+	app_redraw(app);
+}
+
+void app_note(struct app *app, uint32_t node_id, const char *subject, const char *text)
+{
+	app_observe_local(app, ASK_NOTE, node_id,
+			  (union local_facts){.note = {subject, text, app->operator_name}});
+}
+
+void app_ack(struct app *app, uint32_t node_id, int64_t seconds)
+{
+	app_observe_local(app, ASK_ACK, node_id,
+			  (union local_facts){.ack = {seconds, app->operator_name}});
+}
+
+void app_tell_action(struct app *app, uint32_t node_id, struct action_facts *facts)
+{
+	app_action_observe(app, node_id, facts, ERROR_NONE, NULL);
+}
+
+void app_tell_alert(struct app *app, const char *why)
+{
+	app_observe_local(app, ASK_ON_ALERT, 0,
+			  (union local_facts){.on_alert = {why != NULL, why != NULL ? why : ""}});
+}
+
+/* The screen is gone. Who ran redoubt in a script or a terminal multiplexer learns the outcome by the exit status. */
+static void say_finished(struct app *app, const struct action *a)
+{
+	if (a->stage != ACTION_VERIFIED)
+		app->exit_status = run_status_of(a->stage, a->new_master_id != 0);
+	buf_addf(&app->last_outcomes, "redoubt: %s %s: %s%s\n", a->kind->name, a->subject,
+		 a->stage == ACTION_UNKNOWN && a->new_master_id == 0 ? "outcome unknown: " : "",
+		 a->outcome);
+}
+
+void app_action_report(struct app *app, const struct action *a)
+{
+	char command[SENTENCE_BYTES];
+	struct action_facts facts;
+	int64_t waited_ms = action_waited_ms(a);
+	if (waited_ms != FACT_UNKNOWN)
+		app_observe_local(app, ASK_WRITE_PAUSE, action_target_now(a),
+				  (union local_facts){.write_pause = {a->subject, waited_ms}});
+	action_facts_fill(a, &facts);
+	facts.command = action_command_text(a, command, sizeof(command));
+	if (a->sheet.is_cancelled && a->stage == ACTION_FAILED)
+		facts.outcome = ACTION_CANCELLED;
+	bool refused = a->stage == ACTION_REFUSED;
+	if (a->kind == &action_set_setting && action_is_over(a))
+		watch_reread_settings(app->watch, a->on.deployment_id);
+	if (app->is_finishing && a->kind->changes && action_is_over(a))
+		say_finished(app, a);
+	app_action_observe(app, action_target_now(a), &facts, refused ? a->refused : ERROR_NONE,
+			   refused ? a->refused_words : NULL);
+}
+
+void app_action_report_change(struct app *app, struct app_action *slot, enum action_stage before)
+{
+	supervisor_check_end(slot->supervisor, before);
+	if (slot->action->stage != before)
+		app_action_report(app, slot->action);
+}
+
+void app_action_changed(struct app *app, struct action *a, enum action_stage before)
+{
+	if (a->stage != before)
+		app_action_report(app, a);
+	app_redraw(app);
+}
