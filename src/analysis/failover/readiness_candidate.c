@@ -6,10 +6,12 @@
 
 #include "analysis/failover/manual_failover.h"
 #include "analysis/failover/promotion_plan.h"
+#include "analysis/failover/ranking.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
 #include "analysis/sentinel/faults.h"
 #include "analysis/health/availability.h"
+#include "analysis/state/transition.h"
 #include "base/text.h"
 #include "model/clients/clients.h"
 #include "model/failover/manager.h"
@@ -241,6 +243,9 @@ static void check_promotion(struct readiness_ctx *w)
 	/* LOADING is a valid reply to PING, so it is chosen although it refuses REPLICAOF. */
 	if (server_is_loading(n))
 		READINESS_REASON(w, NULL, PROBLEM_NEXT_LOADS, .node_id = n->id);
+	if (server_hands_over(n) && !w->r->running)
+		readiness_object(w, READY_DOUBTFUL, n,
+				 "refuses a promotion until its FAILOVER ends");
 	if (lacks_config_unlike_master(n, model_node(w->m, w->g->master_id)))
 		readiness_object(w, READY_DOUBTFUL, n,
 				 "refuses CONFIG, unlike its master, and the Sentinels need it for "
@@ -284,25 +289,49 @@ void prove_cluster_candidate(struct readiness_ctx *w)
 
 /* --- standalone replication ------------------------------------------------------------------- */
 
+/*
+ * A switchover needs a replica that is linked to the master, but a promotion after a crash does not.
+ * Returns true if a running replica lacks only that link. The condition of the data then judges it.
+ */
+static bool select_unlinked_candidate(struct readiness_ctx *w)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+	const struct node *n = ranking_candidate(w->m, w->g, RANK_FOR_RECOVERY);
+
+	if (!n || !master || !node_replies(master) || server_last_role(master) == ROLE_REPLICA)
+		return false;
+	forecast_group(w->m, w->g, FORECAST_MANUAL, w->now_ms, &w->f, NULL);
+	bool lists_none = node_answers(master) && master->info.replica_count == 0;
+
+	if (!w->f.known || (w->f.eligible > 0 && !lists_none))
+		return false;
+	w->f.candidate_id = n->id;
+	return true;
+}
+
 void prove_standalone_candidate(struct readiness_ctx *w)
 {
 	char name[ENDPOINT_TEXT_BYTES];
 	struct promotion_plan plan;
 
 	check_addresses(w);
-	/* Where the master itself is to lead again, no replica need be fit for it. */
-	if (!group_has_only_replicas(w->m, w->g))
-		select_candidate(w, FORECAST_MANUAL);
 	promotion_plan_of(w->m, w->g, 0, w->now_ms, &plan);
-	w->f.candidate_id = plan.candidate_id;
+	bool is_unlinked = plan.method == PROMOTION_IMPOSSIBLE && select_unlinked_candidate(w);
+
+	/* Where the master itself is to lead again, no replica need be fit for it. */
+	if (!is_unlinked && !group_has_only_replicas(w->m, w->g))
+		select_candidate(w, FORECAST_MANUAL);
+	if (!is_unlinked)
+		w->f.candidate_id = plan.candidate_id;
 	w->r->by_hand = w->r->is_plain = true;
 	w->r->is_managed = deployment_manager(w->m, w->d) != NULL;
-	if (plan.method == PROMOTION_IMPOSSIBLE) {
+	if (plan.method == PROMOTION_IMPOSSIBLE && (!is_unlinked || plan.lacks_insight)) {
 		if (w->r->verdict != READY_NO)
 			readiness_object(w, plan.lacks_insight ? READY_UNKNOWN : READY_NO, NULL,
 					 "%s", plan.why);
 		return;
 	}
 	check_own_problems(w);
-	readiness_prove(w, "%s can be promoted manually", readiness_candidate_name(w, name));
+	readiness_prove(w, "%s can be promoted manually%s", readiness_candidate_name(w, name),
+			is_unlinked ? ", once the master is down" : "");
 }

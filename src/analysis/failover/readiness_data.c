@@ -18,6 +18,7 @@
 #include "base/units.h"
 #include "model/change.h"
 #include "model/replication/full_resync.h"
+#include "model/replication/stale_replica.h"
 
 #define CHAIN_MAX 16
 
@@ -59,7 +60,7 @@ static struct currency of_linked(const struct model *m, const struct node *n)
 {
 	int64_t silent_ms = min_i64(max_i64(n->info.master_last_io_s, 0), INT32_MAX) * 1000;
 
-	if (!replica_has_half_open_link(m, n))
+	if (!replica_has_half_open_link(m, n) && !node_is_stale_replica(n))
 		silent_ms = min_i64(silent_ms, unacknowledged_ms(m, n));
 	return behind_by(max_i64(silent_ms, replica_lag_ms(m, n)), SYNC_CURRENT);
 }
@@ -71,6 +72,10 @@ static int64_t missed_ms(const struct readiness_ctx *w, int64_t broken_ms)
 
 	if (!master)
 		return 0;
+	/* A master that rejects redoubt still runs, and its other clients may write. */
+	if (node_replies(master) && !node_answers(master) && !master->said_down &&
+	    master->link.error != ERROR_LOADING)
+		return w->now_ms - broken_ms;
 	if (master->info_at_ms == 0)
 		return readiness_master_is_gone(w) ? 0 : w->now_ms - broken_ms;
 	if (server_last_role(master) != ROLE_MASTER || server_was_loading(master))

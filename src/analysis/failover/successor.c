@@ -326,10 +326,11 @@ static void check_keys(const struct model *m, const struct node *source, const s
 
 /* --- min-replicas-to-write -------------------------------------------------------------------- */
 
-/* True for a server that has just returned or still loads. Its peers then make it a replica. */
+/* True for a replica that still loads, or a server that has returned and will be made a replica. */
 static bool is_about_to_rejoin(const struct model *m, const struct node *n)
 {
-	return node_is_connected(n) && (server_is_loading(n) || server_is_rejoining(m, n));
+	return node_is_connected(n) &&
+	       ((server_is_loading(n) && server_is_replica(n)) || server_is_rejoining(m, n));
 }
 
 bool successor_may_be_fenced(const struct node *master, const struct node *replica)

@@ -139,6 +139,17 @@ static bool is_past_saving(const struct chain *c, const struct node *n, const st
 	       server_is_linking(c->p->m, n, c->p->now_ms);
 }
 
+/* During its FAILOVER, a server refuses a plain REPLICAOF. Its problem has the fix. */
+static void add_repointing(const struct chain *c, const struct node *n)
+{
+	const struct problem *stuck = chain_problem(c, PROBLEM_CUT_OFF, n);
+
+	if (stuck && server_hands_over(n))
+		chain_add(c, STEP_FIX, n, NULL)->about = *stuck;
+	else
+		add_resync(c, STEP_REPLICATE, n);
+}
+
 static void plan_running(struct chain c, const struct node *n, const struct node *master)
 {
 	if (group_has_unfinished_switchover(c.p->m, c.g))
@@ -155,7 +166,7 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 		back_up_first(&c, n);
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n) &&
 	    !is_in_progress(&c, PROBLEM_AWAITS_MANAGER, n))
-		add_resync(&c, STEP_REPLICATE, n);
+		add_repointing(&c, n);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n) && mirrors_old_master(&c, n))
 		await_phase(&c, STEP_AWAIT_SYNC, n, NULL);
 	else if (chain_problem(&c, PROBLEM_RESYNC_RUNS, n))

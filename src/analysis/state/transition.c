@@ -95,6 +95,11 @@ int64_t server_returned_ms(const struct node *n)
 
 bool server_is_rejoining(const struct model *m, const struct node *n)
 {
+	const struct group *g = model_group(m, n->group_id);
+
+	/* In standalone replication, nobody demotes a master. */
+	if (server_last_role(n) == ROLE_MASTER && g && group_failover_actor(m, g) == ACTOR_SERVER)
+		return false;
 	return is_within(server_returned_ms(n), SENTINEL_DEMOTION_MS + PEERS_CONNECT_MS,
 			 model_now_ms(m));
 }
@@ -166,6 +171,9 @@ static struct expectation expect_connection(const struct model *m, const struct 
 		return expectation_if(n->sync.tries <= 1, expect_phase_end(m, n));
 	if (!node_is_connected(n) || !server_was_unlinked(n))
 		return NO_EXPECTATION;
+	/* Nobody can repoint it: it refuses REPLICAOF (replication.c:replicaofCommand). */
+	if (server_hands_over(n))
+		return expect_handover(m, n);
 	struct expectation repointing = expect_repointing(m, n, now_ms);
 
 	if (!node_is_connected(master))

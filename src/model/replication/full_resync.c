@@ -263,6 +263,16 @@ static void explain_failures(const struct node *n, const struct node *master,
 			    "full resync failed %lld times in a row; %s", count, cause);
 }
 
+/* True if n has stepped down in a FAILOVER, and a server other than its target is master now. */
+static bool hands_over_in_vain(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	return strcmp(n->info.failover_state, "failover-in-progress") == 0 && master &&
+	       node_says_master(master) && master != model_node(m, n->upstream_id);
+}
+
 bool replication_fault_of(const struct model *m, const struct node *n, int64_t now_ms,
 			  struct replication_fault *out)
 {
@@ -292,6 +302,13 @@ bool replication_fault_of(const struct model *m, const struct node *n, int64_t n
 	}
 	if (f->master_link_up != 0 || f->loading == 1 || full_resync_is_running(m, n))
 		return false;
+	if (hands_over_in_vain(m, n)) {
+		text_format(out->text, sizeof(out->text),
+			    "has not finished its FAILOVER, and refuses REPLICAOF");
+		/* FAILOVER ABORT alone would create a second master. */
+		out->advice = "run FAILOVER ABORT and REPLICAOF <new master> in one MULTI";
+		return true;
+	}
 	if (master_responds && master->info.loading == 1) {
 		text_format(out->text, sizeof(out->text),
 			    "waits for its master, which loads its data");

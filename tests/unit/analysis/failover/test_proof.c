@@ -2,6 +2,7 @@
 #include "tests/unit/helpers/candidates.h"
 
 #include "analysis/failover/readiness.h"
+#include "model/store.h"
 #include "tests/unit/helpers/config_said.h"
 
 #define NEVER_LINKED "master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n"
@@ -327,6 +328,101 @@ static void only_the_replicas_login_must_be_let_in(void **state)
 	world_end(&w);
 }
 
+/* --- standalone replication ------------------------------------------------------------------- */
+
+static struct world standalone_world(const char *candidate_fields)
+{
+	struct world w = world_new();
+
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	link_up(&w, 21002);
+	replica(&w, 21002, candidate_fields);
+	tick(&w, 30000);
+	return w;
+}
+
+static void nobody_demotes_a_standalone_second_master(void **state)
+{
+	struct world w = standalone_world(GUARDED);
+
+	(void)state;
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000) LISTED(1, 21003, 5000));
+	link_up(&w, 21003);
+	replica(&w, 21003, INFO_LINKED "slave_priority:200\r\n");
+	deployment_get(w.m, node_at(&w, 21001)->deployment_id)->named = true;
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_YES, "it would have 1 replica");
+	link_refused(&w, 21003);
+	tick(&w, 1000);
+	link_up(&w, 21003);
+	infof(&w, id_at(&w, 21003),
+	      INFO_HEAD
+	      "uptime_in_seconds:1\r\nrole:master\r\nmaster_replid:%040d\r\n"
+	      "master_replid2:%s\r\nsecond_repl_offset:4000\r\nmaster_repl_offset:4000\r\n",
+	      "standalone", 21033, 9, node_at(&w, 21001)->info.replid);
+	info_master(&w, 21001, 5000, LISTED(0, 21002, 5000));
+	tick(&w, 100);
+	assert_ptr_equal(group_of(&w, 21003), group_of(&w, 21001));
+	assert_condition(&w, 21001, CONDITION_WRITES, READY_DOUBTFUL, "no replica is left");
+	world_end(&w);
+}
+
+#define UNLINKED_FOR(s) "master_link_status:down\r\nmaster_link_down_since_seconds:" #s "\r\n"
+
+static void the_data_decides_about_a_standalone_replica_without_a_link(void **state)
+{
+	static const struct {
+		const char *link, *words;
+		enum ready verdict;
+	} cases[] = {{UNLINKED_FOR(2), "in sync", READY_YES},
+		     {UNLINKED_FOR(20), "has a lag of 20 s", READY_DOUBTFUL},
+		     {NEVER_LINKED, "has not synced", READY_NO}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct world w = standalone_world(INFO_LINKED);
+
+		for (int poll = 0; poll < 2; poll++) {
+			tick(&w, 10000);
+			info_master(&w, 21001, 5000, "");
+			replica(&w, 21002, cases[i].link);
+		}
+		assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_YES,
+				 "once the master is down");
+		assert_condition(&w, 21001, CONDITION_DATA, cases[i].verdict, cases[i].words);
+		assert_int_equal(look(&w, 21001).verdict, cases[i].verdict);
+		world_end(&w);
+	}
+}
+
+static void a_master_that_rejects_the_login_still_gets_writes(void **state)
+{
+	struct world worlds[] = {standalone_world(INFO_LINKED), listed_world()};
+
+	(void)state;
+	for (size_t i = 0; i < 2; i++) {
+		reject_login(&worlds[i], 21001);
+		tick(&worlds[i], 20000);
+		replica(&worlds[i], 21002, UNLINKED_FOR(20));
+		assert_condition(&worlds[i], 21001, CONDITION_DATA, READY_DOUBTFUL, "lag of 20 s");
+		assert_int_equal(look(&worlds[i], 21001).verdict, READY_DOUBTFUL);
+		world_end(&worlds[i]);
+	}
+}
+
+static void candidate_must_have_ended_its_own_failover(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	replica(&w, 21002, UNLINKED_FOR(1) "master_failover_state:failover-in-progress\r\n");
+	info_replica_as(&w, id_at(&w, 21003), "standalone", 21003, HOST, 21001, 4000,
+			UNLINKED_FOR(1));
+	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_DOUBTFUL, "until its FAILOVER ends");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -347,6 +443,10 @@ int main(void)
 	    cmocka_unit_test(candidate_must_keep_the_rights),
 	    cmocka_unit_test(candidate_must_let_replicas_in),
 	    cmocka_unit_test(only_the_replicas_login_must_be_let_in),
+	    cmocka_unit_test(nobody_demotes_a_standalone_second_master),
+	    cmocka_unit_test(the_data_decides_about_a_standalone_replica_without_a_link),
+	    cmocka_unit_test(a_master_that_rejects_the_login_still_gets_writes),
+	    cmocka_unit_test(candidate_must_have_ended_its_own_failover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

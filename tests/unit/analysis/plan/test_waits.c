@@ -6,6 +6,7 @@
 #include "analysis/health/liveness.h"
 #include "analysis/plan/plan_private.h"
 #include "analysis/sentinel/tilt.h"
+#include "analysis/state/transition.h"
 #include "base/text.h"
 #include "tests/unit/helpers/outage.h"
 #include "tests/unit/helpers/plan_steps.h"
@@ -533,6 +534,33 @@ static void the_wait_for_the_sentinels_poll_ends(void **state)
 	world_end(&w);
 }
 
+static void nobody_repoints_an_old_master_that_is_stuck_in_failover(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	for (int second = 0; second < 8; second++) {
+		tick(&w, 1000);
+		info_replica_as(&w, id_at(&w, 21001), "standalone", 21001, HOST, 21009, 5000,
+				UNLINKED "master_failover_state:failover-in-progress\r\n");
+		link_refused(&w, 21009);
+		if (second < 6)
+			continue;
+		info_master(&w, 21002, 5000, LISTED(0, 21003, 5000));
+		info_replica(&w, 21003, 21002, 5000);
+		for (int port = 26001; port <= 26003; port++) {
+			masters(&w, port, 21002, 1, 0);
+			replicas(&w, port, 21001, 0, 21003, 0);
+		}
+	}
+	assert_ptr_equal(model_node(w.m, group_of(&w, 21001)->master_id), node_at(&w, 21002));
+	assert_false(server_is_linking(w.m, node_at(&w, 21001), w.now));
+	assert_has(printed_plan(&w), "run FAILOVER ABORT and REPLICAOF");
+	assert_lacks(printed_plan(&w), "make 127.0.0.1:21001 a replica");
+	assert_lacks(line_of(&w).text, "wait");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -553,6 +581,7 @@ int main(void)
 	    cmocka_unit_test(a_promotion_does_not_race_the_sentinels),
 	    cmocka_unit_test(a_restarted_replica_is_promoted_once_the_sentinel_has_polled_it),
 	    cmocka_unit_test(the_wait_for_the_sentinels_poll_ends),
+	    cmocka_unit_test(nobody_repoints_an_old_master_that_is_stuck_in_failover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
