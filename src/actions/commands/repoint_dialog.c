@@ -2,6 +2,8 @@
 #include "actions/commands/repoint_private.h"
 
 #include "actions/commands/sentinels.h"
+#include "analysis/copies/copy_text.h"
+#include "analysis/copies/overwrite.h"
 #include "analysis/drift/resync_check.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/state/server_state.h"
@@ -21,6 +23,24 @@ static void describe_member(struct sheet *s, const struct node *n, const struct 
 		sheet_line_add(s, HEALTH_WARNING, "unknown",
 			       "%s does not answer: if it runs, it may have newer writes",
 			       ADDRESS(n));
+}
+
+/* The promotion overwrites nothing, but clients that move to the stale replica see only its data. */
+static void describe_split(struct sheet *s, const struct model *m, const struct node *stale,
+			   const struct node *master)
+{
+	const struct copy kept = copy_of(m, stale), left = copy_of(m, master);
+	enum overwrite_loss loss = overwrite_loss_of(&kept, &left);
+	char amount[COPY_TEXT_BYTES];
+
+	sheet_line_add(s, HEALTH_CRITICAL, "split brain",
+		       "%s stays master too. To attach this replica instead, type :replicate",
+		       ADDRESS(master));
+	sheet_line_add(s, HEALTH_CRITICAL, "can lose", "%s, which only %s has, if clients move",
+		       loss == OVERWRITE_BETTER
+			   ? copy_loss_text(&left.survives, &kept.survives, amount)
+			   : "any newer writes",
+		       ADDRESS(master));
 }
 
 /* Returns NULL if the master has all data of the server to be attached. */
@@ -55,10 +75,7 @@ void repoint_describe(struct action *a, const struct model *m, int64_t now_ms)
 		       p->kind == MISMATCH_FORGOTTEN ? "is promoted" : "stays master");
 	if (a->on.step.intent == INTENT_DETACH && node_is_stale_replica(master) &&
 	    model_node(m, g->master_id))
-		sheet_line_add(s, HEALTH_CRITICAL, "split brain",
-			       "%s stays master too, and may have newer data. To attach this "
-			       "replica instead, type :replicate",
-			       ADDRESS(model_node(m, g->master_id)));
+		describe_split(s, m, master, model_node(m, g->master_id));
 	if (master->sync.skipped > 0)
 		sheet_line_add(s, HEALTH_CRITICAL, "data",
 			       "it skipped commands of its master, and may lack keys");

@@ -19,11 +19,12 @@ static bool stays_master(const struct model *m, const struct group *g, const str
 	       node_says_master(n) && !node_is_master_of(m, n, g);
 }
 
-static bool has_stream_of(const struct node *n, const struct node *master)
+static bool has_stream_of(const struct model *m, const struct node *n, const struct node *master)
 {
 	return n == master ||
 	       (master && node_answers(master) && node_answers(n) && n->copy.is_linked &&
-		strcmp(n->info.replid, master->info.replid) == 0);
+		strcmp(n->info.replid, master->info.replid) == 0 &&
+		(n->upstream_id == master->id || copy_chain_is_linked(m, n)));
 }
 
 /*
@@ -68,11 +69,11 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 	struct data_loss emptied;
 	bool is_failover = a->kind == &action_failover;
 	bool is_rescue = is_failover && master && node_says_master(master) &&
-			 failover_is_rescue(m, g, &emptied) && !has_stream_of(candidate, master);
+			 failover_is_rescue(m, g, &emptied) && !has_stream_of(m, candidate, master);
 	/* A mode without loss waits until the candidate has all writes of a stalled master. */
 	bool will_sync = is_failover && !failover_mode_has(a->mode, MODE_SKIPS_SYNC) &&
 			 failover_awaits_master(a, m) && server_is_linked(candidate);
-	bool keeps_master = will_sync || (is_failover && has_stream_of(candidate, master));
+	bool keeps_master = will_sync || (is_failover && has_stream_of(m, candidate, master));
 	struct overwrite o = {.kept = copy_of(m, keeps_master ? master : candidate)};
 
 	FOR_EACH_MEMBER(n, m, g) {
@@ -80,7 +81,7 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 		    (n == master || (n->upstream_id == master->id && server_is_linked(n))))
 			continue;
 		if ((is_failover && (n->is_hidden || candidate->is_hidden)) ||
-		    stays_master(m, g, n) || (is_rescue && has_stream_of(n, master)) ||
+		    stays_master(m, g, n) || (is_rescue && has_stream_of(m, n, master)) ||
 		    obsolete_of(m, n) != OBSOLETE_NO)
 			continue;
 		if (!is_failover || a->loses_writes || !is_ordinary_resync(m, n, &o.kept)) {

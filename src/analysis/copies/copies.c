@@ -18,6 +18,7 @@
 #define TOGETHER_MS 5000
 /* A server dates a broken link in whole seconds, by a clock that can be one tick old. */
 #define LINK_DATE_MS 1100
+#define CHAIN_MAX    16
 
 static enum copy_state state_of(const struct model *m, const struct node *n)
 {
@@ -33,13 +34,23 @@ static enum copy_state state_of(const struct model *m, const struct node *n)
 									  : COPY_SILENT;
 }
 
+bool copy_chain_is_linked(const struct model *m, const struct node *n)
+{
+	for (int hop = 0; hop < CHAIN_MAX && server_is_replica(n); hop++) {
+		if (!n->copy.is_linked)
+			return false;
+		n = model_node(m, n->upstream_id);
+	}
+	return true;
+}
+
 /* True for a running replica that keeps up with a running master. */
 static bool is_in_sync(const struct model *m, const struct node *n)
 {
 	const struct node *master = model_node(m, n->upstream_id);
 
 	return n->copy.is_linked && !n->in_step.behind && master && node_answers(master) &&
-	       strcmp(master->info.replid, n->info.replid) == 0;
+	       strcmp(master->info.replid, n->info.replid) == 0 && copy_chain_is_linked(m, master);
 }
 
 /*

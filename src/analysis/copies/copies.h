@@ -72,6 +72,8 @@ bool copy_needs_choice(const struct data_set *a, const struct data_set *b);
 int copy_prefer(const struct data_set *a, const struct data_set *b);
 /* The same for two servers. It follows the operator's choice: a discarded copy comes last. */
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b);
+/* False if n, or a running replica that it replicates through, receives no writes. */
+bool copy_chain_is_linked(const struct model *m, const struct node *n);
 /* Returns a's position in the latest stream that b has too, or NULL. */
 const struct stream_position *copy_fork(const struct data_set *a, const struct data_set *b);
 

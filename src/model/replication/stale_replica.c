@@ -10,7 +10,7 @@
 #include "model/store.h"
 
 #define FIRST_UNPRIVILEGED_PORT 1024
-/* After the operator has said that the upstream is off, a link with no data for so long is dead. */
+/* If the upstream is known to have no data to send, a link that is silent for so long is dead. */
 #define QUIET_S 2
 
 static bool has_id_of(const struct info_facts *f, const struct info_facts *master)
@@ -59,24 +59,52 @@ static struct node *upstream_of(const struct model *m, const struct node *n)
 	return upstream && upstream != n ? node_get(m, upstream->id) : NULL;
 }
 
-/* The link to a lost host stays up until repl-timeout, but the pings end. */
-static bool has_lost_link(const struct info_facts *f, const struct node *upstream)
+/* True if `source` has a replica that may be n under another address, or may relay data to n. */
+static bool may_feed(const struct model *m, const struct node *source, const struct node *n)
 {
-	if (f->master_link_up != 1)
-		return f->master_link_up == 0 && f->sync_in_progress != 1;
-	return upstream &&
-	       f->master_last_io_s > (answer_is_off(upstream) ? QUIET_S : PING_OVERDUE_S);
+	const struct info_facts *f = &source->info;
+
+	for (size_t i = 0; i < f->replica_count; i++) {
+		const struct node *listed =
+		    model_find_node(m, source->deployment_id, &f->replicas[i].addr);
+
+		if (!listed || listed == n || !node_answers(listed))
+			return true;
+	}
+	return f->connected_slaves != (int64_t)f->replica_count;
+}
+
+/* True if a master has n's replication id, and the lists of replicas leave no way from it to n. */
+static bool is_outside_stream(const struct model *m, const struct node *n)
+{
+	bool has_master = false;
+
+	FOR_EACH_MODEL_NODE(other, m) {
+		if (other == n || strcmp(other->info.replid, n->info.replid) != 0 ||
+		    !node_answers(other))
+			continue;
+		if (may_feed(m, other, n))
+			return false;
+		has_master |= other->info.role == ROLE_MASTER;
+	}
+	return has_master;
 }
 
 static bool has_no_source(const struct model *m, const struct node *n)
 {
+	const struct info_facts *f = &n->info;
 	const struct node *upstream = upstream_of(m, n);
+	bool is_unlinked = f->master_link_up == 0 && f->sync_in_progress != 1;
 
-	if (!has_lost_link(&n->info, upstream))
+	if (!upstream)
+		return is_unlinked && (info_is_parked(f) || node_is_at(m, n, &f->master));
+	if (!node_is_unresponsive(upstream))
 		return false;
-	if (upstream)
-		return node_is_unresponsive(upstream);
-	return info_is_parked(&n->info) || node_is_at(m, n, &n->info.master);
+	if (f->master_link_up != 1 || f->master_last_io_s <= QUIET_S)
+		return is_unlinked;
+	/* The link to a lost host stays up until repl-timeout, but the pings end. */
+	return f->master_last_io_s > PING_OVERDUE_S || answer_is_off(upstream) ||
+	       is_outside_stream(m, n);
 }
 
 static bool is_claimed_by_sentinels(const struct model *m, const struct node *n)

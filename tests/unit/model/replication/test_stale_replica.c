@@ -1,8 +1,11 @@
 /* A replica without an upstream joins the master whose current replication id it has. */
 #include "config.h"
 
+#include "analysis/copies/copy_text.h"
+#include "analysis/failover/readiness.h"
 #include "model/replication/stale_replica.h"
 #include "model/store.h"
+#include "tests/unit/helpers/actions.h"
 #include "tests/unit/helpers/told.h"
 
 #define MASTER  21001
@@ -224,6 +227,85 @@ static void it_stays_when_the_master_dies_and_ends_with_a_link(void **state)
 	world_end(&w);
 }
 
+#define SILENT_LINK "master_link_status:up\r\nmaster_last_io_seconds_ago:3\r\n"
+
+static void master_lists(struct world *w, int count, const char *listed)
+{
+	infof(w, id_at(w, MASTER),
+	      INFO_HEAD
+	      "role:master\r\nconnected_slaves:%d\r\n%smaster_repl_offset:900\r\n" IDS KEYSPACE,
+	      "standalone", MASTER, count, listed, 1, 0, 100, 0);
+}
+
+static void it_joins_early_if_no_listed_replica_can_feed_it(void **state)
+{
+	struct world w = world_with_master();
+
+	(void)state;
+	/* A replica that redoubt cannot query may be its upstream, under another address. */
+	master_lists(&w, 1, LISTED(0, 21002, 900));
+	add_replica(&w, (struct replica){.link = SILENT_LINK});
+	assert_int_equal(model_deployment_count(w.m), 2);
+	link_up(&w, 21002);
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, MASTER, 900,
+			INFO_LINKED "connected_slaves:0\r\n");
+	tick(&w, 100);
+	assert_is_attached_next(&w);
+	world_end(&w);
+}
+
+static void its_silent_link_is_a_lag_of_the_candidate(void **state)
+{
+	struct world w = world_with_master();
+	struct readiness r;
+
+	(void)state;
+	add_replica(&w, (struct replica){
+			    .link = "master_link_status:up\r\nmaster_last_io_seconds_ago:20\r\n"});
+	readiness_of(w.m, group_of(&w, MASTER), w.now, &r);
+	assert_has(r.text, "failover may fail: 127.0.0.1:21005 has a lag of 20 s");
+	world_end(&w);
+}
+
+static void its_own_replica_is_as_stale(void **state)
+{
+	struct world w = world_with_master();
+	char text[COPY_TEXT_BYTES];
+
+	(void)state;
+	add_replica(&w, (struct replica){0});
+	link_state(&w, target(&w, 21006), LINK_UP, NULL);
+	infof(&w, id_at(&w, 21006),
+	      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:%d\r\n" INFO_LINKED
+			"slave_repl_offset:500\r\nmaster_repl_offset:500\r\n" IDS KEYSPACE,
+	      "standalone", 21006, REPLICA, 1, 0, 80, 0);
+	const struct copy master = copy_of(w.m, node_at(&w, MASTER));
+	const struct copy copy = copy_of(w.m, node_at(&w, 21006));
+
+	assert_string_equal(copy_held_text(&copy, &master.survives, text), "80 keys, older");
+	assert_true(copy_prefer(&copy.survives, &master.survives) < 0);
+	world_end(&w);
+}
+
+static void its_promotion_names_the_writes_that_it_lacks(void **state)
+{
+	struct world w = world_with_master();
+
+	(void)state;
+	add_replica(&w, (struct replica){0});
+	const struct node *n = node_at(&w, REPLICA);
+	const struct action_context on = {
+	    .deployment_id = n->deployment_id,
+	    .group_id = n->group_id,
+	    .node_id = n->id,
+	    .step = {.intent = INTENT_DETACH, .kind = PLAN_PROMOTE, .node_id = n->id}};
+	struct action *a = action_open(&action_repoint, &on, w.m, NULL, w.now);
+
+	assert_true(has_line(a, "can lose", "400 B of writes, which only 127.0.0.1:21001 has"));
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -237,6 +319,10 @@ int main(void)
 	    cmocka_unit_test(a_section_of_its_own_keeps_it_apart),
 	    cmocka_unit_test(an_old_recording_keeps_two_deployments),
 	    cmocka_unit_test(it_stays_when_the_master_dies_and_ends_with_a_link),
+	    cmocka_unit_test(it_joins_early_if_no_listed_replica_can_feed_it),
+	    cmocka_unit_test(its_silent_link_is_a_lag_of_the_candidate),
+	    cmocka_unit_test(its_own_replica_is_as_stale),
+	    cmocka_unit_test(its_promotion_names_the_writes_that_it_lacks),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
