@@ -138,13 +138,23 @@ static void measure_transfer(const struct model *m, const struct node *n, struct
 		measure_snapshot(m, n, p);
 }
 
-static void measure_load(const struct info_facts *f, struct phase_progress *p)
+bool node_load_is_unproven(const struct node *n)
 {
+	return n->info.loading == 1 && n->phase.advanced_ms <= n->phase.first_ms;
+}
+
+static void measure_load(const struct node *n, struct phase_progress *p)
+{
+	const struct info_facts *f = &n->info;
+
 	/* Without a size, the server divides by its master's memory, which is several times larger. */
 	if (f->loading_total_bytes == 0)
 		return;
 	if (f->loading_percent >= 0)
 		p->percent = (int)(units_percent(f->loading_percent, 100) + .5);
+	/* The estimate comes from the average rate, so a stalled load has one too. */
+	if (node_load_is_unproven(n))
+		return;
 	/* The server reports 1 s until it has an estimate, and years until it has read something. */
 	if (p->percent != 0 && f->loading_eta_s > 1 && f->loading_eta_s < ESTIMATE_MAX_S)
 		p->left_ms = f->loading_eta_s * 1000;
@@ -174,7 +184,7 @@ struct phase_progress node_phase_progress(const struct model *m, const struct no
 	int64_t patience_ms = STALL_LEAST_MS;
 
 	if (phase == SERVER_LOADING) {
-		measure_load(&n->info, &p);
+		measure_load(n, &p);
 		if (node_hangs(n))
 			idle_ms = m->now_ms - n->phase.advanced_ms;
 	} else if (phase == SERVER_RECEIVING) {
@@ -278,12 +288,15 @@ void phase_observe(struct model *m, struct node *n, const struct info_facts *f)
 			*r = (struct phase_record){.ended_ms = m->now_ms};
 		return;
 	}
-	if (r->advanced_ms == 0 || f->sync_read_bytes != before->sync_read_bytes ||
+	bool is_first = r->advanced_ms == 0;
+
+	if (is_first || f->sync_read_bytes != before->sync_read_bytes ||
 	    f->loading != before->loading || f->loading_percent > before->loading_percent ||
 	    f->keys != before->keys || keys_saved_for(m, n) != r->keys_saved)
 		r->advanced_ms = m->now_ms;
 	r->keys_saved = keys_saved_for(m, n);
-	if (before->sync_read_bytes <= 0 || f->sync_read_bytes < before->sync_read_bytes) {
+	if (is_first || (f->loading != 1 && (before->sync_read_bytes <= 0 ||
+					     f->sync_read_bytes < before->sync_read_bytes))) {
 		r->first_bytes = MAX(f->sync_read_bytes, 0);
 		r->first_ms = m->now_ms;
 	}

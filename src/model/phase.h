@@ -40,6 +40,8 @@ struct phase_progress node_phase_progress(const struct model *m, const struct no
 #define PHASE_TEXT_BYTES 64
 char *node_phase_text(const struct model *m, const struct node *n,
 		      char out[static PHASE_TEXT_BYTES]);
+/* True while n loads, and redoubt has not seen it advance. */
+bool node_load_is_unproven(const struct node *n);
 /* True if a load, or the flush before it, explains why n does not reply. n may be NULL. */
 bool node_loads_silently(const struct model *m, const struct node *n);
 /* True while n loads, receives, flushes or shuts down, and is not overdue. n may be NULL. */

@@ -17,6 +17,7 @@
 #include "analysis/reach/cause.h"
 #include "model/change.h"
 #include "model/address.h"
+#include "model/phase.h"
 
 #define RATE_MS        800  /* two polls */
 #define RETRY_MS       1500 /* covers a client that retries once a second */
@@ -161,8 +162,17 @@ static int64_t hot_shard(const struct model *m, const struct node *n)
 	return is_measured ? SUSPICION_MAX_MS : FEW_POLLS_MS;
 }
 
+/* The server's estimate of a load is stated only once a second reply has shown progress. */
+static bool awaits_load_progress(const struct node *n, int64_t now_ms)
+{
+	return node_answers(n) && node_load_is_unproven(n) && n->info.loading_eta_s > 1 &&
+	       now_ms - n->phase.first_ms < RATE_MS;
+}
+
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms)
 {
+	if (awaits_load_progress(n, now_ms))
+		return now_ms - n->info_at_ms >= SAMPLE_MS;
 	/* A replica that replied once, and before its master, only seems to lag. */
 	if (server_last_role(n) == ROLE_REPLICA)
 		return n->info_at_ms == n->role_ms && seems_to_lag(m, n);
@@ -280,6 +290,9 @@ bool suspicion_remains(const struct model *m, const struct deployment *d, int64_
 	    may_have_resync_loop(m, d) || may_have_lost_owner(d) ||
 	    may_have_forgotten_member(m, d, now_ms))
 		return true;
+	FOR_EACH_NODE(loading, m, d->id)
+		if (awaits_load_progress(loading, now_ms))
+			return true;
 	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
 		if (full_resync_seems_to_fail(m, n) ||
 		    (node_answers(n) && (lag_is_undecided(m, n) ||

@@ -13,8 +13,8 @@
 /* True if one INFO of n, ahead of the schedule, can clear an indication. */
 bool suspicion_needs_poll(const struct model *m, const struct node *n, int64_t now_ms);
 /*
- * True if further polls may reveal a problem in a part of d that looks healthy. Always false for a
- * critical deployment, whose report must not wait.
+ * True if further polls may reveal a problem in a part of d that looks healthy. The report of a
+ * critical deployment waits only a moment, for replies that can change its advice.
  */
 bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms);
 

@@ -386,6 +386,7 @@ static void syncing_or_loading_replica_is_not_ready(void **state)
 		     KEYS(0, 0));
 	assert_successor(&w, SUCCESSOR_WORSE, "still copies its master's data");
 	assert_has(evaluate(&w, true).remedy, "check its log if it stalls");
+	w.now += 1000;
 	replica_info(&w, 21002, "master_link_status:down\r\nmaster_sync_in_progress:0\r\n",
 		     "loading:1\r\nloading_loaded_perc:40.00\r\nloading_eta_seconds:30\r\n");
 	assert_successor(&w, SUCCESSOR_WORSE, "still loads its data: 40 %, 30 s left");

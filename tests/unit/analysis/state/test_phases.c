@@ -1,6 +1,7 @@
 /* Tests the phases that take minutes on a large server, and what the status line makes of them. */
 #include "tests/unit/helpers/told.h"
 
+#include "analysis/health/suspicion.h"
 #include "analysis/maintenance/rejoin.h"
 #include "analysis/state/server_state.h"
 #include "model/maintenance/roll_goal.h"
@@ -297,6 +298,29 @@ static void outage_is_partial_until_the_last_master_is_down(void **state)
 	world_end(&w);
 }
 
+/* The server's estimate comes from its average rate, and outlasts a stall. */
+static void a_load_has_an_estimate_only_after_progress_was_seen(void **state)
+{
+	(void)state;
+	for (int gained = 0; gained <= 1; gained++) {
+		struct world w = world_new();
+
+		link_state(&w, target(&w, 21001), LINK_UP, NULL);
+		loads(&w, 21001, 40, 30);
+		assert_lacks(printed_plan(&w), "30 s");
+		assert_true(suspicion_remains(w.m, only_deployment(&w), w.now));
+		tick(&w, 200);
+		assert_true(suspicion_needs_poll(w.m, node_at(&w, 21001), w.now));
+		loads(&w, 21001, 40 + gained, 30);
+		assert_int_equal(suspicion_remains(w.m, only_deployment(&w), w.now), !gained);
+		tick(&w, 700);
+		assert_false(suspicion_remains(w.m, only_deployment(&w), w.now));
+		assert_int_equal(strstr(printed_plan(&w), "wait about 30 s") != NULL, gained);
+		assert_int_equal(strstr(line_of(&w).text, "30 s left") != NULL, gained);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -313,6 +337,7 @@ int main(void)
 	    cmocka_unit_test(late_start_finds_earlier_attempts),
 	    cmocka_unit_test(older_refusal_neither_hides_nor_dates_a_crash),
 	    cmocka_unit_test(outage_is_partial_until_the_last_master_is_down),
+	    cmocka_unit_test(a_load_has_an_estimate_only_after_progress_was_seen),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -100,8 +100,10 @@ static void loading_candidate_blocks_failover(void **state)
 	struct world w = one_candidate();
 
 	(void)state;
-	replica_info_with(&w, "loading:1\r\nloading_eta_seconds:30\r\n");
-	assert_warning(&w, "21002 is loading: 30 s left; no automatic failover",
+	replica_info_with(&w, "loading:1\r\nloading_loaded_perc:1\r\n");
+	w.now += 100;
+	replica_info_with(&w, "loading:1\r\nloading_loaded_perc:2\r\nloading_eta_seconds:30\r\n");
+	assert_warning(&w, "21002 is loading: 2 %, 30 s left; no automatic failover",
 		       "wait about 30 s for 21002 to load");
 	world_end(&w);
 }
@@ -112,12 +114,13 @@ static void loading_master_gets_advice_to_wait_or_stop(void **state)
 	struct verdict v;
 
 	(void)state;
+	master_info_with(&w, "loading:1\r\nloading_loaded_perc:1\r\n");
 	tick(&w, 100);
-	master_info_with(&w, "loading:1\r\nloading_eta_seconds:50\r\n");
+	master_info_with(&w, "loading:1\r\nloading_loaded_perc:2\r\nloading_eta_seconds:50\r\n");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 5000,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:20\r\n");
 	assert_critical(&w, "NO SERVICE",
-			"21001 is loading its data: 50 s left, which triggers no failover",
+			"21001 is loading its data: 2 %, 50 s left, which triggers no failover",
 			"wait about 50 s for 21001 to load, or stop it and promote 21002");
 	assert_has(line_of(&w).brief, "21001 is loading");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
