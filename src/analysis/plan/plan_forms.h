@@ -251,8 +251,8 @@ FORM(STEP_AWAIT_LOAD, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED
 FORM(STEP_LOWER_MIN_REPLICAS, PLAN_FIX, WHEN_GUARD_STOPS_ONLY_MASTER, .is_last = true,
      .text = "if writes cannot wait, lower min-replicas-to-write on {said}, and risk losing them",
      .brief = "lower min-replicas-to-write on {said} (!)",
-     .reason = "it then accepts writes that too few replicas have, also if it is cut off and "
-	       "replaced. A failover loses those writes")
+     .reason = "a failover loses the writes that no replica has. Check the missing replicas first: "
+	       "one may be a master that redoubt cannot see")
 
 /* --- restoring redundancy --- */
 

@@ -250,12 +250,13 @@ SETTING(READ_ONLY, AT_DATA_NODE, WHEN_NOT_STOPPED, "replica-read-only", "yes",
 	"make the replica refuse writes", "clients that write there get READONLY errors")
 SETTING(MIN_REPLICAS, AT_GROUP, WHEN_UNGUARDED, "min-replicas-to-write", "1",
 	"require one replica for writes", "the master refuses writes while no replica is connected")
-COMMAND(LOWER_MIN_REPLICAS, AT_MASTER, WHEN_GUARD_STOPS_ONLY_MASTER, "lower-min-replicas",
-	"accept writes with the replicas that are in sync now", .needs_name = true,
-	.command = "{cli} CONFIG SET {name} {value}",
-	.risk =
-	    "a failover loses the writes that no replica has, and a master that is cut off keeps "
-	    "accepting them. It lasts until you raise it again, or the server restarts")
+COMMAND(
+    LOWER_MIN_REPLICAS, AT_MASTER, WHEN_GUARD_STOPS_ONLY_MASTER, "lower-min-replicas",
+    "accept writes with the replicas that are in sync now", .needs_name = true,
+    .command = "{cli} CONFIG SET {name} {value}",
+    .risk =
+	"a failover loses the writes that no replica has, and a missing replica may be a master "
+	"that redoubt cannot see. It lasts until you raise it again, or the server restarts")
 SETTING(NO_EVICTION, AT_GROUP, WHEN_NOT_STOPPED, "maxmemory-policy", "noeviction",
 	"stop evicting keys", "a full server then refuses writes: raise maxmemory first")
 SETTING(IGNORE_MAXMEMORY, AT_DATA_NODE, WHEN_NOT_STOPPED, "replica-ignore-maxmemory", "yes",
