@@ -11,6 +11,7 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/maintenance/fault_domains.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/membership/lookalike.h"
 #include "analysis/state/server_state.h"
 
 /* Access rules come first, because failed logins cause many of the other findings. */
@@ -135,6 +136,9 @@ static void format_advice(const struct doctor_ctx *e, struct finding *f)
 
 	if (!precondition_holds(e->m, rule->when, model_node(e->m, f->node_id)))
 		advice = rule->other_advice;
+	if (rule->builds_up && lookalike_withholds(e->m, e->d, model_group(e->m, f->group_id)))
+		advice = "first decide whether this master belongs to another deployment, as the "
+			 "recovery plan (!) asks";
 	text_format(f->advice, sizeof(f->advice), "%s", advice);
 	if (is_managed)
 		replace_in_advice(f, "CONFIG REWRITE", "update the managed file");

@@ -43,6 +43,7 @@ struct doctor_rule {
 	/* If `when` does not hold for the first affected node, other_advice is given instead. */
 	enum precondition when;
 	const char *other_advice;
+	bool builds_up; /* the advice adds a replica or a Sentinel, or lowers the quorum */
 	/* The basis of the rule: a documentation page, or a function in the server's source. */
 	const char *source;
 	/* The rule's check. Exactly one of of_group, of_node and of_all is set. The check returns

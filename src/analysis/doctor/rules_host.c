@@ -50,6 +50,7 @@ static const struct doctor_rule rules[] = {
 	 "If that host fails, all nodes fail together. A replica there protects only against the "
 	 "crash of a process.",
      .advice = "spread the nodes over three hosts or more, each replica apart from its master",
+     .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/replication/",
      .of_all = one_machine},
     {.id = "replicas-with-master",

@@ -267,6 +267,7 @@ static const struct doctor_rule rules[] = {
      .what = "min-replicas-to-write leaves no replica to spare",
      .why = "When one of them restarts, the master refuses writes.",
      .advice = "add a replica",
+     .builds_up = true,
      .source = "replication.c:checkGoodReplicasStatus",
      .of_group = min_replicas_too_high},
     {.id = "min-replicas-unset",

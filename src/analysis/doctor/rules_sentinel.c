@@ -247,6 +247,7 @@ static const struct doctor_rule rules[] = {
 	       "if there are no more: SENTINEL SET <name> quorum <majority> on each, or \"Set "
 	       "quorum\" in "
 	       "the menu a",
+     .builds_up = true,
      .source = "sentinel.c:sentinelCheckObjectivelyDown",
      .of_group = quorum_out_of_reach},
     {.id = "no-candidate",
@@ -254,6 +255,7 @@ static const struct doctor_rule rules[] = {
      .what = "the master has no replica, or none that can be promoted",
      .why = "When it dies, no server is promoted.",
      .advice = "add a replica, or see Quorum (6) for what is wrong with those that are there",
+     .builds_up = true,
      .source = "sentinel.c:sentinelSelectSlave",
      .of_group = has_no_candidate},
     {.id = "config-renamed",
@@ -271,6 +273,7 @@ static const struct doctor_rule rules[] = {
      .what = "fewer than three Sentinels",
      .why = "A failover needs the votes of most of them: with two Sentinels, both must be up.",
      .advice = "run three, each on a host of its own",
+     .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
      .of_group = too_few_sentinels},
     {.id = "sentinels-with-master",
@@ -342,6 +345,7 @@ static const struct doctor_rule rules[] = {
      .why = "With a lower quorum, a few Sentinels with a bad network can report a healthy master "
 	    "down. With a higher one, a failover needs more Sentinels than its election does.",
      .advice = "SENTINEL SET <name> quorum <majority> on each Sentinel",
+     .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
      .of_group = quorum_no_majority},
     {.id = "sentinels-even",
@@ -349,6 +353,7 @@ static const struct doctor_rule rules[] = {
      .what = "an even number of Sentinels",
      .why = "An even number tolerates no more failures than one Sentinel fewer.",
      .advice = "add one or remove one",
+     .builds_up = true,
      .source = "https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/",
      .of_group = even_sentinel_count},
     {.id = "parallel-syncs-all",

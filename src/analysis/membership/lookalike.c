@@ -89,3 +89,25 @@ struct lookalike lookalike_of(const struct model *m, const struct group *g)
 				  .lacks_member = lacks_member_like(m, g, running_master(m, found)),
 				  .is_larger = count_running(m, g) > count_running(m, found)};
 }
+
+static bool may_be_stray(const struct model *m, const struct group *g)
+{
+	const struct lookalike other = lookalike_of(m, g);
+
+	return other.master && !other.is_larger;
+}
+
+bool lookalike_withholds(const struct model *m, const struct deployment *d, const struct group *g)
+{
+	bool has_stray = false;
+
+	if (g)
+		return may_be_stray(m, g);
+	for (size_t i = 0; d && i < d->group_count; i++) {
+		/* That group may need the Sentinels to replace its master. */
+		if (!running_master(m, d->groups[i]))
+			return false;
+		has_stray = has_stray || may_be_stray(m, d->groups[i]);
+	}
+	return has_stray;
+}

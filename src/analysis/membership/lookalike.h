@@ -16,5 +16,10 @@ struct lookalike {
 
 /* Returns the lookalike with the most running servers. g may be NULL. */
 struct lookalike lookalike_of(const struct model *m, const struct group *g);
+/*
+ * True while advice that would build up g must wait for the answer: g is not the larger side.
+ * If g is NULL, the advice concerns all of d, as its Sentinels do.
+ */
+bool lookalike_withholds(const struct model *m, const struct deployment *d, const struct group *g);
 
 #endif

@@ -39,18 +39,6 @@ static bool builds_up(const struct draft *step)
 	}
 }
 
-/* The Sentinels serve all groups, and one of those may need them to replace its master. */
-static bool all_masters_run(const struct planner *p)
-{
-	for (size_t i = 0; i < p->d->group_count; i++) {
-		const struct node *master = model_node(p->m, p->d->groups[i]->master_id);
-
-		if (!master || !node_says_master(master))
-			return false;
-	}
-	return true;
-}
-
 static bool is_listed(const struct wait *list, const struct draft *step)
 {
 	for (; list; list = list->next)
@@ -70,7 +58,7 @@ static bool waits_for_any(const struct draft *step, const struct wait *list)
 /* Removes the steps that build up g, and those that follow them. Returns true if there were any. */
 static bool withhold_steps(struct planner *p, const struct group *g)
 {
-	bool includes_sentinels = all_masters_run(p);
+	bool includes_sentinels = lookalike_withholds(p->m, p->d, NULL);
 	struct chain withheld = {.p = p};
 	size_t kept = 0;
 
@@ -109,7 +97,7 @@ void plan_lookalikes(struct planner *p)
 
 		if (!other.master)
 			continue;
-		bool has_withheld = !other.is_larger && withhold_steps(p, c.g);
+		bool has_withheld = lookalike_withholds(p->m, p->d, c.g) && withhold_steps(p, c.g);
 
 		if ((has_withheld || other.lacks_member) && !is_asked(p, other.master))
 			chain_add(&c, STEP_CONFIRM_SAME, chain_master(&c), other.master)

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "analysis/drift/differences.h"
+#include "analysis/membership/lookalike.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/sentinel/promotion_acl.h"
 #include "analysis/state/group_state.h"
@@ -41,6 +42,13 @@ const enum remedy_id *rule_remedies(const char *rule_id)
 
 /* --- lists ------------------------------------------------------------------------------------ */
 
+static bool is_withheld(const struct model *m, const struct remedy_choice *choice)
+{
+	return remedy_row(choice->id)->builds_up &&
+	       lookalike_withholds(m, model_deployment(m, choice->about.deployment_id),
+				   model_group(m, choice->about.group_id));
+}
+
 void leads_add(const struct model *m, const struct remedy_choice *choice, struct leads *out)
 {
 	struct remedy_servers servers;
@@ -49,6 +57,7 @@ void leads_add(const struct model *m, const struct remedy_choice *choice, struct
 		if (out->items[i].id == choice->id && strcmp(out->items[i].name, choice->name) == 0)
 			return;
 	if (out->count < LEADS_MAX && remedy_servers_of(m, choice, &servers) &&
+	    !is_withheld(m, choice) &&
 	    precondition_holds(m, remedy_row(choice->id)->when,
 			       servers.count > 0 ? servers.nodes[0] : NULL))
 		out->items[out->count++] = *choice;

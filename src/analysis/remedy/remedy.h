@@ -63,6 +63,7 @@ struct remedy {
 	bool rewrites;       /* CONFIG REWRITE follows, on the servers where that is safe */
 	bool only_reads;     /* matters only if the place has several servers */
 	bool moves_slots;    /* masters that lack functions must get those first */
+	bool builds_up;      /* it adds a replica or a Sentinel, or changes the quorum */
 	bool needs_newcomer; /* the action attaches the problem's other server */
 	bool needs_aim;      /* the action needs the client or key that the problem blames */
 	bool is_at_client;   /* the work is on the host of one of the server's clients */

@@ -58,7 +58,8 @@ ACTION(CLOSE_SLOT, AT_SERVER, WHEN_NOT_STOPPED, "close-slot", "close the slot, i
        IN_CLUSTER)
 ACTION(RESET, AT_MASTER, WHEN_REPORTED, "reset", "make the Sentinels forget stale entries",
        UNDER_SENTINEL)
-ACTION(SET_QUORUM, AT_MASTER, WHEN_REPORTED, "set-quorum", "change the quorum", UNDER_SENTINEL)
+ACTION(SET_QUORUM, AT_MASTER, WHEN_REPORTED, "set-quorum", "change the quorum", UNDER_SENTINEL,
+       .builds_up = true)
 ACTION(SET_DOWN_AFTER, AT_MASTER, WHEN_REPORTED, "set-down-after", "change down-after-milliseconds",
        UNDER_SENTINEL)
 ACTION(RESET_DOWN_AFTER, AT_MASTER, WHEN_REPORTED, "set-down-after",
@@ -79,7 +80,7 @@ SET(SET_NO_FAILOVER, AT_DATA_NODE, WHEN_NOT_STOPPED, "cluster-replica-no-failove
 #undef SET
 TYPED(ENTER_PASSWORD, WHEN_REPORTED, "password", "enter the password", .risk = NULL)
 TYPED(ADD_REPLICA, WHEN_REPORTED, "add-replica", "attach a new server that is running",
-      .risk = NULL)
+      .builds_up = true)
 TYPED(ACCEPT_REPLICAS, WHEN_REPORTED, "accept-replicas", "accept the present number of members",
       .risk = NULL)
 TYPED(GIVE_BACK, WHEN_REPORTED, "give-back", "give back or save the kept writes", .risk = NULL)
@@ -331,12 +332,12 @@ CHECK(APPLICATION_WRITES, AT_MASTER, WHEN_REPORTED,
 CHECK(STOP, AT_SERVER, WHEN_NOT_STOPPED,
       "if you decide so, stop its service, so that no supervisor restarts it", .command = NULL)
 CHECK(NEW_SERVER, AT_MASTER, WHEN_NO_SPARE_REPLICA,
-      "start the new server on another host than this one", .command = NULL)
+      "start the new server on another host than this one", .builds_up = true)
 CHECK(NEW_CLUSTER, AT_SERVER, WHEN_REPORTED,
       "check that it is the right server; then :meet it from the cluster, or create a new cluster",
       .command = NULL)
 CHECK(NEW_SENTINEL, AT_SENTINELS, WHEN_REPORTED,
-      "copy one's settings, without its myid, to a new Sentinel on another host", .command = NULL)
+      "copy one's settings, without its myid, to a new Sentinel on another host", .builds_up = true)
 CHECK(APPLICATION, AT_DATA_NODE, WHEN_REPORTED, "correct, stop or restart the client",
       .is_at_client = true)
 CHECK(UNLISTED_SERVER, AT_SERVER, WHEN_REPORTED,

@@ -1,6 +1,7 @@
 /* When the plan asks whether two deployments are one, what waits for that, and what the answers do. */
 #include "config.h"
 
+#include "analysis/remedy/leads.h"
 #include "model/plan/relation.h"
 #include "model/sentinel/sides.h"
 #include "model/store.h"
@@ -295,6 +296,43 @@ static void the_status_line_says_that_a_new_master_is_empty(void **state)
 	world_end(&w);
 }
 
+/* Counts the doctor's advice and remedies that would add a member, or change the quorum. */
+static size_t count_building_advice(const struct world *w, int port)
+{
+	static struct findings found;
+	static struct leads leads;
+	size_t count = 0;
+
+	doctor_examine(w->m, deployment_at(w, port), w->now, NULL, &found);
+	for (size_t i = 0; i < found.count; i++) {
+		const char *advice = found.items[i].advice;
+
+		count += strstr(advice, "add a replica") || strstr(advice, "run three") ||
+			 strstr(advice, "missing Sentinels") || strstr(advice, "spread the nodes");
+		leads.count = 0;
+		leads_of_finding(w->m, deployment_at(w, port)->id, &found.items[i], &leads);
+		for (size_t k = 0; k < leads.count; k++) {
+			enum remedy_id id = leads.items[k].id;
+
+			count += id == REMEDY_NEW_SERVER || id == REMEDY_NEW_SENTINEL ||
+				 id == REMEDY_ADD_REPLICA || id == REMEDY_SET_QUORUM;
+		}
+	}
+	return count;
+}
+
+static void the_doctor_waits_for_the_answer_too(void **state)
+{
+	struct world w = world_with_stray();
+
+	(void)state;
+	assert_int_equal(count_building_advice(&w, STRAY), 0);
+	assert_true(count_building_advice(&w, MASTER) > 0);
+	answer(&w, ANSWER_SEPARATE);
+	assert_true(count_building_advice(&w, STRAY) > 0);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -311,6 +349,7 @@ int main(void)
 	    cmocka_unit_test(same_merges_them_until_it_is_withdrawn),
 	    cmocka_unit_test(the_next_session_has_the_answer),
 	    cmocka_unit_test(the_status_line_says_that_a_new_master_is_empty),
+	    cmocka_unit_test(the_doctor_waits_for_the_answer_too),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
