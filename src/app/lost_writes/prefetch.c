@@ -373,10 +373,11 @@ static void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms)
 	const struct node *master = model_node(model_of(w), w->stream->node_id);
 	double lasts_ms = backlog_ms(master);
 	double every_ms = surge_backlog_ms(master) / POLLS_PER_BACKLOG;
+	bool is_short = lasts_ms > 0 && lasts_ms < (double)(SHORT_BACKLOG_POLLS * interval_ms);
 
 	if (w->seen_ms != now_ms || w->refuses_role) {
 		prefetch_stop_polls(w);
-	} else if (lasts_ms > 0 && lasts_ms < (double)(SHORT_BACKLOG_POLLS * interval_ms)) {
+	} else if (is_short) {
 		w->poll_until_ms = now_ms + POLL_HOLD_MS;
 		start_polls(w, (every_ms > POLL_MIN_MS ? every_ms : POLL_MIN_MS) / 1000.);
 	} else if (now_ms >= w->poll_until_ms) {
@@ -384,7 +385,10 @@ static void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms)
 	}
 	w->progress.ack_ms =
 	    2 * (interval_ms > REPL_CRON_MS ? interval_ms : REPL_CRON_MS) + REPL_CRON_MS / 2;
-	w->progress.patience_ms = patience_ms(master, surge_backlog_ms(master));
+	/* The patience is held like the polls. A broken link causes an extra INFO, whose rate may
+	 * be measured between two bursts of writes. */
+	if (is_short || !ev_is_active(&w->poll))
+		w->progress.patience_ms = patience_ms(master, surge_backlog_ms(master));
 	old_stream_stand_by(w->stream, ev_is_active(&w->poll));
 }
 
