@@ -216,14 +216,16 @@ void write_set_change_state(struct write_set *s, enum lost_writes_state state, i
 	s->buffer = NULL;
 }
 
-static void finish_reading(struct write_set *s, int64_t now_ms)
+static void finish_reading(struct write_set *s, const struct node *old, int64_t now_ms)
 {
 	const char *why = s->stream->why;
 
+	if (old && !node_answers(old))
+		old_stream_close(s->stream, "it does not answer");
 	count_loss(s, true);
 	/* An old master that left the deployment while it answered may still accept writes. */
 	if (s->facts.writes > 0 && s->facts.lost_bytes == 0 && !s->stream->is_final &&
-	    s->away_ms == now_ms && !model_node(s->app->model, s->divergence.old_id)) {
+	    s->away_ms == now_ms && !old) {
 		s->facts.lost_bytes = FACT_UNKNOWN;
 		write_set_change_state(s, LOST_WRITES_PARTLY_GONE, 0,
 				       "it left the deployment while it was a master");
@@ -248,6 +250,7 @@ static bool is_still_master(const struct write_set *s, const struct node *old)
 
 static void withdraw(struct write_set *s)
 {
+	old_stream_close(s->stream, "it has lost no writes after all");
 	s->facts.writes = s->facts.bytes = s->facts.lost_bytes = 0;
 	s->facts.lost_at_least = false;
 	s->socket_name[0] = s->service_command[0] = '\0';
@@ -380,7 +383,7 @@ static void continue_reading(struct write_set *s, int64_t now_ms)
 		if (s->away_ms < s->stream->read_ms || s->away_ms == 0)
 			s->away_ms = now_ms;
 		if (now_ms - s->away_ms >= read_timeout_ms(s, old))
-			finish_reading(s, now_ms);
+			finish_reading(s, old, now_ms);
 	}
 }
 
