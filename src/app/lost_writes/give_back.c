@@ -100,6 +100,20 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	app_redraw(g->app);
 }
 
+void give_settle_rest(struct give_back *g, enum lost_writes_state state)
+{
+	struct write_set *s = give_set(g);
+
+	if (g->plan) {
+		const size_t *writes = g->plan->totals.writes;
+
+		plan_summarize(g->plan);
+		if (writes[PLAN_GIVEN] > 0)
+			s->facts.writes = (int64_t)(writes[PLAN_GIVE] + writes[PLAN_LEAVE]);
+	}
+	write_set_change_state(s, state, 0, "");
+}
+
 /* --- waiting for the conflict tracker --------------------------------------------------------- */
 
 /* Returns why the conflict tracker cannot catch up with the new master, or NULL to keep waiting. */
@@ -410,7 +424,7 @@ bool give_back_start(struct app *app)
 	if (g->remote) {
 		give_remote_send(g, "start", give_mode_name(g->mode));
 	} else if (g->mode == GIVE_DISCARD) {
-		write_set_change_state(s, LOST_WRITES_DISMISSED, 0, "");
+		give_settle_rest(g, LOST_WRITES_DISMISSED);
 		/* This process now reports the dismissal to the other redoubt processes. */
 		s->socket_name[0] = '\0';
 		give_end(g, GIVE_DONE,

@@ -130,8 +130,8 @@ void give_back_add_keys(const struct give_back *g, struct sheet *out)
 static void add_plan(const struct give_back *g, struct sheet *out)
 {
 	const struct plan_totals *t = &g->plan->totals;
-	size_t writes = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
-	size_t keys = t->keys[PLAN_GIVE] + t->keys[PLAN_SAME];
+	size_t writes = g->planned > 0 ? t->writes[PLAN_GIVE] + t->writes[PLAN_SAME] : 0;
+	size_t keys = g->planned > 0 ? t->keys[PLAN_GIVE] + t->keys[PLAN_SAME] : 0;
 	char to[ENDPOINT_TEXT_BYTES];
 
 	if (g->stage != GIVE_DONE)

@@ -195,7 +195,7 @@ static void on_saved(void *data)
 		add_path(&text,
 			 safe->len > 0 ? "; the rest, for review, to " : "Saved for review to ",
 			 review);
-	write_set_change_state(give_set(g), LOST_WRITES_SAVED, 0, "");
+	give_settle_rest(g, LOST_WRITES_SAVED);
 	give_end(g, GIVE_DONE, "%s", text.len > 0 ? text.data : "There was nothing to save");
 	buf_free(&text);
 }
