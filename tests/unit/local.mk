@@ -128,6 +128,11 @@ UNIT_TESTS += \
 	tests/unit/model/load/test_slow_calls \
 	tests/unit/analysis/load/test_slow_hints \
 	tests/unit/app/lost_writes/test_divergence \
+	tests/unit/app/lost_writes/test_control_socket \
+	tests/unit/app/lost_writes/test_peers \
+	tests/unit/app/lost_writes/test_give_back \
+	tests/unit/app/lost_writes/test_early_reading \
+	tests/unit/app/lost_writes/test_keeping \
 	tests/unit/actions/lost_writes/test_key_changes \
 	tests/unit/actions/lost_writes/test_key_rules \
 	tests/unit/model/lost_writes/test_lost_writes \
@@ -293,18 +298,21 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/contradictions.c \
 	tests/unit/helpers/link_owner.c \
 	tests/unit/helpers/live.c \
+	tests/unit/helpers/lost_writes_run.c \
 	tests/unit/helpers/moment.c \
 	tests/unit/helpers/outage.c \
 	tests/unit/helpers/outage_cases.c \
 	tests/unit/helpers/outage_commands.c \
 	tests/unit/helpers/outage_failovers.c \
 	tests/unit/helpers/outage_follower.c \
+	tests/unit/helpers/outage_keys.c \
 	tests/unit/helpers/outage_polls.c \
 	tests/unit/helpers/outage_processes.c \
 	tests/unit/helpers/outage_replies.c \
 	tests/unit/helpers/outage_report.c \
 	tests/unit/helpers/outage_rig.c \
 	tests/unit/helpers/outage_script.c \
+	tests/unit/helpers/outage_stream.c \
 	tests/unit/helpers/outage_voters.c \
 	tests/unit/helpers/outage_wire.c \
 	tests/unit/helpers/four_answers.c tests/unit/helpers/four_answers.h \
