@@ -176,13 +176,10 @@ static void apply_listed_replica(struct model *m, struct node *master,
 		route_follow_listing(m, n, &r->addr);
 	bool online = strcmp(r->state, "online") == 0;
 	sync_listed(n, online, at_ms);
-	int64_t bytes = FACT_UNKNOWN, offset = r->offset, lag_s = r->lag_s;
+	int64_t offset = r->offset, lag_s = r->lag_s;
 	bound_number(&offset);
 	bound_number(&lag_s);
-	if (online && f->master_repl_offset != FACT_UNKNOWN && offset != FACT_UNKNOWN)
-		/* Its ACK may be newer than the master's own counter was: never below 0. */
-		bytes = f->master_repl_offset > offset ? f->master_repl_offset - offset : 0;
-	n->lag_now_bytes = bytes;
+	n->lag_now_bytes = online ? lag_meter_listed_bytes(f->master_repl_offset, offset) : FACT_UNKNOWN;
 	n->lag_now_s = online ? lag_s : FACT_UNKNOWN;
 	n->lag_at_ms = at_ms;
 }

@@ -44,12 +44,12 @@ static struct currency behind_by(int64_t ms, enum sync otherwise)
 	return (struct currency){ms >= LAG_WARNING_MS ? SYNC_BEHIND : otherwise, ms};
 }
 
-/* Returns for how long the master has had no acknowledgement from n, which lacks some writes. */
+/* Returns for how long the master has had no acknowledgement from n, which may lack writes. */
 static int64_t unacknowledged_ms(const struct model *m, const struct node *n)
 {
 	const struct node *upstream = model_node(m, n->upstream_id);
 
-	if (!upstream || !node_answers(upstream) || n->lag_now_bytes <= 0 || n->lag_now_s <= 0)
+	if (!upstream || !node_answers(upstream) || n->lag_now_bytes == 0 || n->lag_now_s <= 0)
 		return 0;
 	/* A master that has dropped the link no longer lists it. */
 	return n->lag_at_ms == upstream->info_at_ms ? min_i64(n->lag_now_s, INT32_MAX) * 1000 : 0;

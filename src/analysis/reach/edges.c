@@ -11,6 +11,7 @@
 #include "model/alias.h"
 #include "analysis/state/server_state.h"
 #include "model/phase.h"
+#include "model/replication/lag_meter.h"
 #include "analysis/health/peer_report.h"
 
 /* Sentinels ping, and replicas acknowledge, once a second. */
@@ -217,19 +218,19 @@ static void visit_master(const struct visitor *v, const struct node *master)
 	const struct node *n = v->to;
 	struct reach_edge e = edge_from(v, master, REACH_ACK, master->info_at_ms);
 	int64_t silent_ms = max_i64(n->lag_now_s, 0) * 1000;
-	/* The end of a transfer resets the lag, but the offset stays 0 until the first ACK. */
-	bool awaits_ack =
-	    n->lag_now_bytes == master->info.master_repl_offset && silent_ms <= OVERDUE_MS;
+	bool is_online = lag_meter_was_online(n);
+	/* An empty stream does not show whether the replica has acknowledged it. */
+	bool awaits_ack = n->lag_now_bytes == FACT_UNKNOWN || master->info.master_repl_offset == 0;
 
 	e.port = master->addr.port;
 	if (n->lag_at_ms != master->info_at_ms) {
 		e.state = REACH_BROKEN;
-	} else if (node_hangs(n) && (n->lag_now_bytes == FACT_UNKNOWN || awaits_ack)) {
+	} else if (node_hangs(n) && awaits_ack && silent_ms <= OVERDUE_MS) {
 		e.state = REACH_WAITING; /* a replica acknowledges nothing during its resync */
 	} else if (silent_ms <= OVERDUE_MS) {
-		e.since_ms = n->lag_now_bytes != FACT_UNKNOWN ? e.at_ms - silent_ms - PERIOD_MS : 0;
+		e.since_ms = is_online ? e.at_ms - silent_ms - PERIOD_MS : 0;
 	} else {
-		e.state = n->lag_now_bytes != FACT_UNKNOWN ? REACH_LOST : REACH_BROKEN;
+		e.state = is_online ? REACH_LOST : REACH_BROKEN;
 		e.since_ms = e.at_ms - silent_ms + PERIOD_MS;
 	}
 	v->visit(v->owner, &e);

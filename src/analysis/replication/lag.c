@@ -158,7 +158,7 @@ static void read_acknowledged(const struct model *m, const struct node *replica,
 	    replica->info.master_link_up != FACT_UNKNOWN) {
 		out->link_known = true;
 		out->link_up = server_was_linked(replica);
-	} else if (out->bytes != FACT_UNKNOWN) {
+	} else if (lag_meter_was_online(replica)) {
 		out->link_known = out->link_up = true;
 	}
 	sync_of(m, replica, out);
@@ -166,7 +166,7 @@ static void read_acknowledged(const struct model *m, const struct node *replica,
 	    model_node(m, replica->info.is_active_replica ? replica->listed_by : replica->upstream_id);
 	/* What another master listed, before this one was followed, is of then. */
 	out->current = upstream != NULL && node_answers(upstream) &&
-		       (out->bytes == FACT_UNKNOWN || upstream->info_at_ms == replica->lag_at_ms);
+		       (!lag_meter_was_online(replica) || upstream->info_at_ms == replica->lag_at_ms);
 	/* Both from one INFO, or the difference would be of two different moments or masters. */
 	if (upstream != NULL && out->bytes != FACT_UNKNOWN &&
 	    upstream->info_at_ms == replica->lag_at_ms &&

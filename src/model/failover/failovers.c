@@ -10,6 +10,7 @@
 #include "model/failover/failovers_store.h"
 #include "model/contact.h"
 #include "model/failover/manager.h"
+#include "model/replication/lag_meter.h"
 
 /* How far back the words of an outage are looked for. */
 #define LOOK_BACK_EVENTS 2048
@@ -358,7 +359,7 @@ static void snapshot_replica(const struct model *m, struct failover_record *f, c
 	if (old != NULL && old->link.lost_ms != 0 && old->info_at_ms != 0)
 		r->link_up = n->lag_at_ms == 0 ? -1 :
 						 n->lag_at_ms == old->info_at_ms &&
-						     n->lag_now_bytes != FACT_UNKNOWN;
+						     lag_meter_was_online(n);
 }
 
 static void snapshot_group(const struct model *m, struct failover_record *f, const struct group *g)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "model/replication/lag_meter.h"
 #include "model/store.h"
 
 /* The longest normal transit time of a write, even between continents. */
@@ -26,7 +27,7 @@ bool catch_up_is_listed_online(const struct model *m, const struct node *n,
 			       const struct node *master)
 {
 	if (n->lag_at_ms != 0 && n->lag_at_ms == master->info_at_ms)
-		return n->lag_now_bytes != FACT_UNKNOWN;
+		return lag_meter_was_online(n);
 	return lists_unknown_replica(m, master);
 }
 

@@ -118,6 +118,22 @@ static void record(struct node *n, const struct node *master, int64_t bytes, int
 		series_add(n, SERIES_DELAY, (double)s->delay_ms / 1000, now_ms);
 }
 
+int64_t lag_meter_listed_bytes(int64_t master_offset, int64_t listed_offset)
+{
+	if (master_offset == FACT_UNKNOWN || listed_offset == FACT_UNKNOWN)
+		return FACT_UNKNOWN;
+	if (listed_offset >= master_offset)
+		return 0;
+	/* Each new connection is listed with offset 0, whatever data the replica has. */
+	return listed_offset == 0 ? FACT_UNKNOWN : master_offset - listed_offset;
+}
+
+bool lag_meter_was_online(const struct node *n)
+{
+	return n->lag_at_ms != 0 &&
+	       (n->lag_now_bytes != FACT_UNKNOWN || n->lag_now_s != FACT_UNKNOWN);
+}
+
 static int64_t unacknowledged_bytes(const struct node *n, const struct node *master)
 {
 	return n->lag_at_ms == master->info_at_ms ? n->lag_now_bytes : FACT_UNKNOWN;
@@ -167,9 +183,6 @@ static void estimate(struct node *n, const struct node *master, int64_t now_ms)
 
 		if (own >= 0 && (bytes == FACT_UNKNOWN || own < bytes))
 			bytes = own;
-	} else if (bytes > 0 && bytes == master->info.master_repl_offset) {
-		/* After a full resync, the master lists offset 0 until the first acknowledgement. */
-		bytes = FACT_UNKNOWN;
 	}
 	n->lag_meter.sampled_ms = 0;
 	n->lag_meter.known = false;

@@ -21,6 +21,11 @@ enum delay_bound {
 	DELAY_ABOUT,    /* the same, extrapolated from the write rate */
 };
 
+/* The bytes that a replica has not acknowledged, from the two offsets in its master's INFO.
+ * FACT_UNKNOWN after any resync, until the replica's first acknowledgement. */
+int64_t lag_meter_listed_bytes(int64_t master_offset, int64_t listed_offset);
+/* True if n's latest listing had state=online, with or without an acknowledgement. */
+bool lag_meter_was_online(const struct node *n);
 /* Call after an INFO of n was stored. Updates the lag of n and of its replicas. */
 void lag_meter_update(struct model *m, struct node *n);
 /* Qualifies s->delay_ms. The meter must have a mark. */

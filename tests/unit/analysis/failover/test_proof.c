@@ -210,6 +210,10 @@ static void silent_link_is_a_lag(void **state)
 		    "slave0:ip=" HOST ",port=21002,state=online,offset=5000,lag=28\r\n");
 	replica(&w, 21002, INFO_LINKED "master_last_io_seconds_ago:28\r\n");
 	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "21002 has a lag of 28 s");
+	/* The same if the link fell silent before the first acknowledgement. */
+	info_master(&w, 21001, 9000,
+		    "slave0:ip=" HOST ",port=21002,state=online,offset=0,lag=28\r\n");
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "21002 has a lag of 28 s");
 	world_end(&w);
 }
 

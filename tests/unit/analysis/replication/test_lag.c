@@ -209,6 +209,40 @@ static void not_online(void **state)
 	world_end(&w);
 }
 
+/* After any resync, the master lists offset 0 until the first acknowledgement. */
+static void reconnected_replica_lags_by_its_own_offset(void **state)
+{
+	struct world w = plain_world();
+	(void)state;
+	w.now += 1000;
+	master_says(&w, 5000300, 0);
+	struct lag lag = look(&w);
+	assert_int_equal(lag.bytes, 300);
+	assert_int_equal(lag.offset, 5000000);
+	assert_false(lag.off_backlog);
+	assert_int_equal(lag_bytes_since(w.m, node_at(&w, 21002), w.now), 300);
+	world_end(&w);
+}
+
+static void reconnected_replica_without_an_offset_has_unknown_lag(void **state)
+{
+	struct world w = world_new();
+	(void)state;
+	target(&w, 21001);
+	link_up(&w, 21001);
+	master_says(&w, 5000000, 0);
+	struct lag lag = look(&w);
+	assert_int_equal(lag.bytes, FACT_UNKNOWN);
+	assert_int_equal(lag_bytes_of(w.m, node_at(&w, 21002)), FACT_UNKNOWN);
+	assert_true(lag.link_known && lag.link_up);
+	assert_false(lag.off_backlog);
+	/* An empty stream leaves nothing to acknowledge. */
+	w.now += 1000;
+	master_says(&w, 0, 0);
+	assert_int_equal(look(&w).bytes, 0);
+	world_end(&w);
+}
+
 /* The link is down, the backlog goes on: bytes out of it mean a full synchronisation. */
 static void off_backlog(void **state)
 {
@@ -279,6 +313,8 @@ int main(void)
 		cmocka_unit_test(unlisted),	     cmocka_unit_test(not_online),
 		cmocka_unit_test(off_backlog),	     cmocka_unit_test(old_master_returns),
 		cmocka_unit_test(history),
+		cmocka_unit_test(reconnected_replica_lags_by_its_own_offset),
+		cmocka_unit_test(reconnected_replica_without_an_offset_has_unknown_lag),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
