@@ -10,12 +10,14 @@ UNIT_TESTS = \
 	tests/unit/io/net/test_link
 UNIT_TESTS += \
 	tests/unit/actions/action/test_action \
+	tests/unit/actions/commands/test_actions_aimed \
 	tests/unit/actions/commands/test_actions_forget \
 	tests/unit/actions/commands/test_actions_members \
 	tests/unit/actions/commands/test_actions_node \
 	tests/unit/actions/commands/test_actions_reset \
 	tests/unit/actions/commands/test_actions_set \
 	tests/unit/actions/commands/test_actions_slots \
+	tests/unit/actions/commands/test_actions_steps \
 	tests/unit/actions/consent/test_consent \
 	tests/unit/actions/consent/test_pending_demotion \
 	tests/unit/actions/consent/test_refusals \
