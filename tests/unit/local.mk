@@ -12,6 +12,7 @@ UNIT_TESTS += \
 	tests/unit/actions/action/test_action \
 	tests/unit/actions/commands/test_actions_aimed \
 	tests/unit/actions/commands/test_actions_forget \
+	tests/unit/actions/commands/test_actions_keys \
 	tests/unit/actions/commands/test_actions_members \
 	tests/unit/actions/commands/test_actions_node \
 	tests/unit/actions/commands/test_actions_reset \
@@ -296,6 +297,7 @@ check_PROGRAMS += $(UNIT_TESTS) $(EXHAUSTIVE_TESTS)
 TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
 check_LIBRARIES = libunit.a
 libunit_a_SOURCES = \
+	tests/unit/actions/commands/aimed.h \
 	tests/unit/actions/consent/staged_action.c tests/unit/actions/consent/staged_action.h \
 	tests/unit/helpers/contradictions.c \
 	tests/unit/helpers/link_owner.c \

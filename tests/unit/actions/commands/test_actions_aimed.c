@@ -1,70 +1,6 @@
-/* stop-script, hot-keys and look-at-key: their refusals, each kind of reply, and their time limits. */
-#include "tests/unit/helpers/actions.h"
+/* stop-script and disconnect: their refusals, each kind of reply, and their time limits. */
+#include "tests/unit/actions/commands/aimed.h"
 #include "tests/unit/helpers/client_lines.h"
-
-#include "actions/commands/targeted.h"
-#include "base/text.h"
-
-#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
-
-static struct action *open_aimed(const struct world *w, const struct action_kind *kind, int port,
-				 struct action_target aim)
-{
-	const struct action_context on = {.deployment_id = only_deployment(w)->id,
-					  .group_id = node_at(w, port)->group_id,
-					  .node_id = id_at(w, port),
-					  .aim = aim};
-
-	return action_open(kind, &on, w->m, NULL, w->now);
-}
-
-static bool applies(const struct world *w, const struct action *a)
-{
-	return action_applies(a->kind, &a->on, w->m, w->now);
-}
-
-static void follow_after(struct world *w, struct action *a, int64_t ms)
-{
-	w->now += ms;
-	action_follow(a, w->m, w->now);
-}
-
-/* Returns "PORT COMMAND" of the query that is due, or "". */
-static const char *due_query(const struct world *w, struct action *a)
-{
-	static char text[SENTENCE_BYTES];
-	struct action_query q;
-
-	if (!a->kind->inquire(a, w->m, w->now, &q))
-		return "";
-	text_format(text, sizeof(text), "%u", model_node(w->m, q.node_id)->addr.port);
-	for (size_t i = 0; i < QUERY_ARGS_MAX && q.argv[i]; i++)
-		text_append(text, sizeof(text), " %s", q.argv[i]);
-	if (q.key)
-		text_append(text, sizeof(text), " %.*s", (int)q.key_len, q.key);
-	return text;
-}
-
-static void answer(const struct world *w, struct action *a, const char *query, struct query_reply r)
-{
-	assert_string_equal(due_query(w, a), query);
-	a->kind->informed(a, w->m, &r, w->now);
-}
-
-static struct query_reply bytes(const char *text)
-{
-	return (struct query_reply){.bytes = text, .len = strlen(text)};
-}
-
-static const struct query_reply denied = {
-    .answer = ANSWER_REFUSED, .error = ERROR_NOPERM, .why = "NOPERM no"};
-static const struct query_reply lost = {.answer = ANSWER_LOST, .why = "closed"};
-
-static void assert_result(struct action *a, enum action_stage stage, const char *outcome)
-{
-	assert_string_equal(a->outcome, outcome);
-	assert_int_equal(a->stage, stage);
-}
 
 /* --- stop-script --- */
 
@@ -205,331 +141,226 @@ static void test_script_names_only_a_single_sender(void **state)
 	}
 }
 
-/* --- hot-keys --- */
+/* --- disconnect --- */
 
-#define HOTKEYS_GET "21001 HOTKEYS GET"
+#define LIST "21001 CLIENT LIST"
+#define PEER(its_kind, ip, number, its_name, ...)                                                  \
+	{                                                                                          \
+		.kind = its_kind, .host = ip, .id = number, .port = number, .name = its_name,      \
+		__VA_ARGS__                                                                        \
+	}
+#define CLIENT(...) PEER(CLIENT_APPLICATION, "10.0.0.7", __VA_ARGS__)
 
-static const struct hot_keys_facts no_session = {0};
-static const struct hot_keys_facts running = {
-    .has_session = true, .is_active = true, .started_wall_ms = 7, .duration_ms = 3000};
-static const struct hot_keys_facts finished = {.has_session = true,
-					       .started_wall_ms = 7,
-					       .duration_ms = 10000,
-					       .all_us = 200,
-					       .all_bytes = 100,
-					       .items = {{"cart:1", 150, 10, FACT_UNKNOWN}},
-					       .count = 1};
+static struct client_entry clients[] = {
+    CLIENT(1, "web", .user = "app", .command = "get"),
+    CLIENT(2, "web", .user = "admin", .command = "keys"),
+    PEER(CLIENT_APPLICATION, "10.0.0.8", 3, "web", .unread_bytes = CLIENT_UNREAD_BYTES),
+    CLIENT(4, "", .command = "info", .unread_bytes = CLIENT_UNREAD_BYTES - 1),
+    PEER(CLIENT_MONITOR, "10.0.0.7", 5, "web", .command = "monitor"),
+    PEER(CLIENT_MONITOR, "10.0.0.8", 6, "debug", .command = "monitor"),
+};
 
-static struct query_reply keys(const struct hot_keys_facts *facts)
+static struct query_reply list_of_clients(struct client_entry *entries, size_t count,
+					  size_t left_out)
 {
-	return (struct query_reply){.hot_keys = facts};
+	static struct client_list_reply list;
+
+	list = (struct client_list_reply){.clients = entries, .count = count, .left_out = left_out};
+	return (struct query_reply){.clients = &list};
 }
 
-static struct action *open_hot_keys(struct world *w, const char *version)
+static struct action *open_disconnect(struct world *w, struct action_target aim)
 {
 	*w = known_world();
-	infof(w, id_at(w, 21001),
-	      "# Server\r\n%s\r\nredis_mode:standalone\r\nrun_id:%040d\r\nrole:master\r\n", version,
-	      21001);
-	return open_on(w, &action_hot_keys, 21001);
+	return open_aimed(
+	    w, aim.kind == ACTION_TARGET_MONITORS ? &action_end_monitor : &action_disconnect, 21001,
+	    aim);
 }
 
-static struct action *start_session(struct world *w, enum answer reply, const char *text)
+/* Returns the ids of the connections that the dialog lists, or why it is blocked. */
+static const char *listed_ids(const struct action *a)
 {
-	struct action *a = open_hot_keys(w, "redis_version:8.6.0");
+	static char ids[SENTENCE_BYTES];
+
+	ids[0] = '\0';
+	for (size_t i = 0; i < a->sheet.line_count; i++)
+		if (text_starts_with(a->sheet.lines[i].label, "id "))
+			text_append(ids, sizeof(ids), "%s", a->sheet.lines[i].label + 3);
+	return a->sheet.state == SHEET_CONFIRM ? ids : a->sheet.outcome;
+}
+
+#define APPLICATION .kind = ACTION_TARGET_APPLICATION
+#define CONNECTION  .kind = ACTION_TARGET_CONNECTION, .host = "10.0.0.7"
+#define GONE        "that client is not connected now"
+
+static void test_which_clients_match(void **state)
+{
+	static const struct {
+		struct action_target aim;
+		size_t left_out;
+		const char *ids;
+	} cases[] = {
+	    {{APPLICATION, .name = "web"}, 0, "123"},
+	    {{APPLICATION, .name = "web", .host = "10.0.0.7"}, 0, "12"},
+	    {{APPLICATION, .name = "web", .user = "admin"}, 0, "2"},
+	    {{APPLICATION, .name = ""},
+	     0,
+	     "they may be other redoubts: select a single connection"},
+	    {{APPLICATION, .name = "we"}, 0, GONE},
+	    {{APPLICATION, .name = "we"},
+	     1,
+	     "it is not among the first 10,000 clients, and redoubt reads no more"},
+	    {{CONNECTION, .port = 4}, 0, "4"},
+	    {{CONNECTION, .port = 3}, 0, GONE},
+	    {{CONNECTION, .port = 1, .name = "we"}, 0, "1"},
+	    {{CONNECTION, .port = 1, .name = "other"}, 0, GONE},
+	    {{CONNECTION, .port = 1, .client_id = 1}, 0, "1"},
+	    {{CONNECTION, .port = 1, .client_id = 9}, 0, GONE},
+	    {{CONNECTION, .port = 9, .name = "web", .command = "KEYS"}, 0, "2"},
+	    {{CONNECTION, .port = 9, .command = "INFO"}, 0, GONE},
+	    {{.kind = ACTION_TARGET_MONITORS}, 0, "56"},
+	    {{.kind = ACTION_TARGET_MONITORS, .name = "web", .host = "10.0.0.7"}, 0, "5"},
+	    {{.kind = ACTION_TARGET_MONITORS, .name = "web", .host = "10.0.0.8"},
+	     0,
+	     "no MONITOR runs there"},
+	    {{.kind = ACTION_TARGET_SLOW_READERS}, 0, "3"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT(cases); i++) {
+		struct world w;
+		struct action *a = open_disconnect(&w, cases[i].aim);
+
+		assert_true(applies(&w, a));
+		assert_int_equal(action_applies(&action_disconnect, &a->on, w.m, w.now),
+				 a->kind == &action_disconnect);
+		assert_int_equal(action_applies(&action_end_monitor, &a->on, w.m, w.now),
+				 a->kind == &action_end_monitor);
+		answer(&w, a, LIST, list_of_clients(clients, COUNT(clients), cases[i].left_out));
+		assert_string_equal(listed_ids(a), cases[i].ids);
+		assert_string_equal(due_query(&w, a), "");
+		action_free(a);
+		world_end(&w);
+	}
+}
+
+/* Confirms the disconnection of the first two clients. */
+static struct action *confirm_disconnect(struct world *w)
+{
+	struct action *a = open_disconnect(
+	    w, (struct action_target){APPLICATION, .name = "web", .host = "10.0.0.7"});
+
+	answer(w, a, LIST, list_of_clients(clients, 2, 0));
+	sent(a, w);
+	return a;
+}
+
+static struct action *close_both(struct world *w, enum answer reply, const char *first,
+				 const char *second)
+{
+	struct action *a = confirm_disconnect(w);
 	struct action_command c;
 
-	answer(w, a, HOTKEYS_GET, keys(&no_session));
-	assert_string_equal(due_query(w, a), "");
-	sent(a, w);
+	answer(w, a, LIST, list_of_clients(clients, 2, 0));
 	assert_false(action_next(a, w->m, w->now, &c));
-	answer(w, a, HOTKEYS_GET, keys(&no_session));
-	assert_string_equal(due_query(w, a), "");
-	assert_true(action_next(a, w->m, w->now, &c));
-	assert_string_equal(c.argv[1], "START");
-	assert_false(action_next(a, w->m, w->now, &c));
-	action_replied(a, w->m, 0, reply, text, w->now);
-	return a;
-}
-
-static struct action *measure(struct world *w)
-{
-	struct action *a = start_session(w, ANSWER_OK, "OK");
-
-	answer(w, a, HOTKEYS_GET, keys(&running));
-	w->now += 9999;
-	assert_string_equal(due_query(w, a), "");
-	w->now++;
-	return a;
-}
-
-#define VALKEY(version) "redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:" version
-
-static void test_hot_keys_first_reply(void **state)
-{
-	static const struct hot_keys_facts counted = {
-	    .items = {{"cart:1", FACT_UNKNOWN, FACT_UNKNOWN, 40}}, .count = 1};
-	static const struct {
-		const char *version;
-		const struct hot_keys_facts *facts; /* NULL: it sends no query */
-		enum sheet_state state;
-		const char *outcome, *label, *line;
-	} cases[] = {
-	    {"redis_version:8.4.0", NULL, SHEET_BLOCKED, "this is Redis 8.4.0", "to copy",
-	     "redis-cli"},
-	    {VALKEY("9.1.0"), NULL, SHEET_BLOCKED, "this is Valkey 9.1.0", "to copy", "valkey-cli"},
-	    {"redis_version:8.6.0", &no_session, SHEET_CONFIRM, "", "then", "for 10 s"},
-	    {"redis_version:8.6.0", &finished, SHEET_BLOCKED, "is over and took 10 s", "to copy",
-	     "HOTKEYS RESET"},
-	    {"redis_version:8.6.0", &running, SHEET_BLOCKED, "has run for 3 s", NULL, NULL},
-	    {VALKEY("9.2.0"), &no_session, SHEET_BLOCKED, "no hot key", "to copy", "hotkeys-top-k"},
-	    {VALKEY("9.2.0"), &counted, SHEET_DONE, "accesses per second", "40/s", "cart:1"},
-	};
-
-	(void)state;
-	for (size_t i = 0; i < COUNT(cases); i++) {
-		struct world w;
-		struct action *a = open_hot_keys(&w, cases[i].version);
-
-		assert_int_equal(applies(&w, a), cases[i].facts != NULL);
-		if (cases[i].facts)
-			answer(&w, a, HOTKEYS_GET, keys(cases[i].facts));
-		assert_string_equal(due_query(&w, a), "");
-		assert_has(a->sheet.outcome, cases[i].outcome);
-		assert_int_equal(a->sheet.state, cases[i].state);
-		assert_true(cases[i].label ? has_line(a, cases[i].label, cases[i].line)
-					   : a->sheet.line_count == 0);
-		action_free(a);
-		world_end(&w);
+	answer(w, a, "21001 INFO server",
+	       bytes("\nrun_id:0000000000000000000000000000000000021001\r"));
+	for (int id = 1; id <= 2; id++) {
+		assert_true(action_next(a, w->m, w->now, &c));
+		assert_int_equal(c.argv[3][0], '0' + id);
 	}
+	assert_false(action_next(a, w->m, w->now, &c));
+	assert_string_equal(due_query(w, a), "");
+	action_replied(a, w->m, 0, ANSWER_OK, first, w->now);
+	assert_int_equal(a->stage, ACTION_SENT);
+	action_replied(a, w->m, 1, reply, second, w->now);
+	return a;
 }
 
-static void test_hot_keys_retries_a_lost_query(void **state)
+static void test_failed_check_closes_nothing(void **state)
 {
 	struct world w;
-	struct action *a = open_hot_keys(&w, "redis_version:8.6.0");
+	struct action *a = confirm_disconnect(&w);
 
 	(void)state;
-	w.now += TARGETED_RETRY_MS - 1;
-	answer(&w, a, HOTKEYS_GET, lost);
-	assert_int_equal(a->sheet.state, SHEET_ASKS);
-	w.now++;
-	answer(&w, a, HOTKEYS_GET, lost);
-	assert_int_equal(a->sheet.state, SHEET_BLOCKED);
-	assert_string_equal(due_query(&w, a), "");
+	answer(&w, a, LIST, lost);
+	answer(&w, a, LIST, list_of_clients(clients, 2, 0));
+	answer(&w, a, "21001 INFO server", denied);
+	assert_result(
+	    a, ACTION_FAILED,
+	    "nothing was closed, since the check failed: the user lacks +info: NOPERM no");
+	action_free(a);
+	world_end(&w);
+
+	a = open_disconnect(&w, (struct action_target){APPLICATION, .name = "web"});
+	answer(&w, a, LIST, denied);
+	assert_string_equal(listed_ids(a),
+			    "its clients are not known: the user lacks +client|list: NOPERM no");
 	action_free(a);
 	world_end(&w);
 }
 
-static void test_hot_keys_start_replies(void **state)
+static void test_kill_replies(void **state)
 {
 	static const struct {
+		const char *first;
 		enum answer answer;
-		const char *text;
+		const char *second;
 		enum action_stage stage;
 		const char *outcome;
 	} cases[] = {
-	    {ANSWER_OK, "OK", ACTION_ACCEPTED, "measuring for 10 s"},
-	    {ANSWER_REFUSED, "NOPERM no", ACTION_REFUSED,
-	     "refused: the user lacks +hotkeys|start: NOPERM no"},
-	    {ANSWER_REFUSED, "ERR no", ACTION_REFUSED, "refused: ERR no"},
-	    {ANSWER_LOST, "closed", ACTION_UNKNOWN, "closed: a session may run for 10 s"},
+	    {"1", ANSWER_OK, "1", ACTION_ACCEPTED, "closed 2 connections of 2 clients;"},
+	    {"0", ANSWER_OK, "1", ACTION_ACCEPTED, "closed 1 connection of"},
+	    {"0", ANSWER_OK, "0", ACTION_FAILED, "that client has just left"},
+	    {"1", ANSWER_LOST, NULL, ACTION_UNKNOWN, "1 of 2 were closed, more may be"},
+	    {"1", ANSWER_REFUSED, "NOPERM no", ACTION_REFUSED, "the user lacks +client|kill"},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct world w;
-		struct action *a = start_session(&w, cases[i].answer, cases[i].text);
+		struct action *a = close_both(&w, cases[i].answer, cases[i].first, cases[i].second);
 
-		assert_result(a, cases[i].stage, cases[i].outcome);
-		assert_string_equal(due_query(&w, a), action_is_over(a) ? "" : HOTKEYS_GET);
+		assert_has(a->outcome, cases[i].outcome);
+		assert_int_equal(a->stage, cases[i].stage);
 		action_free(a);
 		world_end(&w);
 	}
 }
 
-static void test_hot_keys_results(void **state)
-{
-	static const struct hot_keys_facts foreign = {.has_session = true, .started_wall_ms = 8};
-	static const struct hot_keys_facts idle = {.has_session = true, .started_wall_ms = 7};
-	const struct query_reply ok = {0};
-	const struct {
-		struct query_reply result;
-		const struct query_reply *reset; /* NULL: it resets nothing */
-		enum action_stage stage;
-		const char *outcome;
-	} cases[] = {
-	    {keys(&finished), &ok, ACTION_VERIFIED,
-	     "the hottest key took 75 % of the time in commands"},
-	    {keys(&idle), &ok, ACTION_VERIFIED, "no key was used"},
-	    {keys(&idle), &lost, ACTION_VERIFIED,
-	     "no key was used; the result stays in the server: closed"},
-	    {keys(&foreign), NULL, ACTION_FAILED,
-	     "somebody else has reset the session, or started another one"},
-	    {keys(&no_session), NULL, ACTION_FAILED,
-	     "somebody else has reset the session, or started another one"},
-	    {denied, NULL, ACTION_FAILED,
-	     "its result was not read: the user lacks +hotkeys|get: NOPERM no"},
-	};
-
-	(void)state;
-	for (size_t i = 0; i < COUNT(cases); i++) {
-		struct world w;
-		struct action *a = measure(&w);
-
-		answer(&w, a, HOTKEYS_GET, cases[i].result);
-		if (cases[i].reset)
-			answer(&w, a, "21001 HOTKEYS RESET", *cases[i].reset);
-		assert_result(a, cases[i].stage, cases[i].outcome);
-		assert_int_equal(has_line(a, "75 % of time", "cart:1  (10 % of bytes)"), i == 0);
-		action_free(a);
-		world_end(&w);
-	}
-}
-
-static void test_hot_keys_session_that_does_not_end(void **state)
-{
-	struct world w;
-	struct action *a = measure(&w);
-
-	(void)state;
-	w.now += TARGETED_RETRY_MS;
-	answer(&w, a, HOTKEYS_GET, keys(&running));
-	assert_false(action_is_over(a));
-	assert_string_equal(due_query(&w, a), "");
-	w.now += 300;
-	answer(&w, a, HOTKEYS_GET, keys(&running));
-	assert_result(a, ACTION_UNKNOWN, "the session does not end: HOTKEYS STOP ends it");
-	action_free(a);
-	world_end(&w);
-}
-
-/* --- look-at-key --- */
-
-#define FETCH "21001 SLOWLOG GET 128"
-
-static struct action *look_at_key(struct world *w, int port)
-{
-	struct action *a =
-	    open_aimed(w, &action_look_at_key, port, (struct action_target){.has_key = true});
-
-	assert_true(applies(w, a));
-	assert_string_equal(due_query(w, a), "");
-	sent(a, w);
-	return a;
-}
-
-static void test_key_is_sought_in_each_database(void **state)
+static void test_whether_the_client_is_back(void **state)
 {
 	static const struct {
-		const char *type, *length_query, *outcome;
+		struct client_entry client;
+		size_t left_out;
+		enum action_stage stage;
 	} cases[] = {
-	    {"hash", "21002 HLEN k", "a hash of 12 fields, about 500 B in memory"},
-	    {"string", "21002 STRLEN k", "a string of 12 bytes, about 500 B in memory"},
-	    {"ReJSON-RL", NULL, "a ReJSON-RL, about 500 B in memory"},
-	    {"none", NULL, "the replica has no such key now"},
+	    {CLIENT(7, "web", .user = "app", .age_s = 11), 0, ACTION_FAILED},
+	    {CLIENT(7, "web", .user = "admin"), 1, ACTION_FAILED},
+	    {CLIENT(7, "web", .user = "app", .age_s = 12), 0, ACTION_VERIFIED},
+	    {CLIENT(2, "web", .user = "app"), 0, ACTION_VERIFIED},
+	    {CLIENT(7, "web", .user = "other"), 0, ACTION_VERIFIED},
+	    {PEER(CLIENT_MONITOR, "10.0.0.7", 7, "web", .user = "app"), 0, ACTION_VERIFIED},
+	    {PEER(CLIENT_APPLICATION, "10.0.0.8", 7, "web", .user = "app"), 0, ACTION_VERIFIED},
+	    {CLIENT(7, "other", .user = "app"), 0, ACTION_VERIFIED},
+	    {CLIENT(7, "other", .user = "app"), 1, ACTION_UNKNOWN},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < COUNT(cases); i++) {
-		struct world w = known_world();
-		struct action *a = look_at_key(&w, 21001);
+		struct client_entry client = cases[i].client;
+		struct world w;
+		struct action *a = close_both(&w, ANSWER_OK, "1", "1");
 
-		answer(&w, a, FETCH, lost);
-		answer(&w, a, FETCH, bytes("k"));
-		answer(&w, a, "21002 INFO keyspace",
-		       bytes("# Keyspace\ndb0:keys=1\ndbx\ndb12:keys=1\n"));
-		answer(&w, a, "21002 SELECT 0", denied);
-		answer(&w, a, "21002 TYPE k", bytes("none"));
-		answer(&w, a, "21002 SELECT 12", bytes("OK"));
-		answer(&w, a, "21002 TYPE k", bytes(cases[i].type));
-		if (cases[i].length_query)
-			answer(&w, a, cases[i].length_query, (struct query_reply){.number = 12});
-		if (!action_is_over(a)) {
-			answer(&w, a, "21002 MEMORY USAGE k", (struct query_reply){.number = 500});
-			assert_true(has_line(a, "database", "12, the first"));
-		}
-		assert_result(a, ACTION_VERIFIED, cases[i].outcome);
+		w.now += 9999;
+		assert_string_equal(due_query(&w, a), "");
+		w.now++;
+		answer(&w, a, LIST, list_of_clients(&client, 1, cases[i].left_out));
+		if (a->stage != cases[i].stage)
+			fail_msg("case %zu: %s", i, a->outcome);
 		action_free(a);
 		world_end(&w);
 	}
-}
-
-static void test_key_queries_that_fail(void **state)
-{
-	const struct query_reply error = {
-	    .answer = ANSWER_REFUSED, .error = ERROR_OTHER, .why = "ERR k"};
-	const struct {
-		const char *keyspace, *query;
-		struct query_reply reply;
-		const char *outcome;
-	} cases[] = {
-	    {"\ndb3:", "21002 SELECT 3", denied, "the user lacks +select"},
-	    {"\ndb0:", "21002 SELECT 0", lost, "SELECT got no answer"},
-	    {"", "21002 TYPE k", denied, "the user lacks +type, or may not read that key (%R~*)"},
-	    {"", "21002 TYPE k", error, "TYPE was refused"},
-	};
-
-	(void)state;
-	for (size_t i = 0; i < COUNT(cases); i++) {
-		struct world w = known_world();
-		struct action *a = look_at_key(&w, 21001);
-
-		answer(&w, a, FETCH, bytes("k"));
-		answer(&w, a, "21002 INFO keyspace", bytes(cases[i].keyspace));
-		answer(&w, a, cases[i].query, cases[i].reply);
-		assert_result(a, ACTION_FAILED, cases[i].outcome);
-		assert_true(has_line(a, "to copy", "MEMORY USAGE"));
-		action_free(a);
-		world_end(&w);
-	}
-}
-
-static void test_key_that_cannot_be_read(void **state)
-{
-	static const char name[130] = "k";
-	const struct {
-		bool has_replica;
-		struct query_reply reply;
-		const char *outcome;
-	} cases[] = {
-	    {true, {.bytes = name, .len = 128}, ""},
-	    {true,
-	     {.bytes = name, .len = 129},
-	     "the slow log has only the first 128 bytes of its name"},
-	    {true, {0}, "the slow log no longer has that entry: select a newer one"},
-	    {true, denied, "the user lacks +slowlog|get"},
-	    {false, bytes("k"), "no replica is up, and redoubt reads no key at a master"},
-	};
-
-	(void)state;
-	for (size_t i = 0; i < COUNT(cases); i++) {
-		struct world w = known_world();
-
-		for (int port = 21002; !cases[i].has_replica && port <= 21003; port++)
-			link_lost(&w, port);
-		struct action *a = look_at_key(&w, 21001);
-
-		answer(&w, a, FETCH, cases[i].reply);
-		assert_result(a, cases[i].outcome[0] ? ACTION_FAILED : ACTION_SENT,
-			      cases[i].outcome);
-		assert_int_equal(has_line(a, "to copy", "TYPE"), !cases[i].has_replica);
-		action_free(a);
-		world_end(&w);
-	}
-}
-
-static void test_key_in_a_cluster_needs_readonly(void **state)
-{
-	struct world w = cluster_world();
-	struct action *a = look_at_key(&w, 7002);
-
-	(void)state;
-	answer(&w, a, "7002 SLOWLOG GET 128", bytes("k"));
-	answer(&w, a, "7005 READONLY", bytes("OK"));
-	assert_string_equal(due_query(&w, a), "7005 INFO keyspace");
-	action_free(a);
-	world_end(&w);
 }
 
 static void test_action_for_each_aim(void **state)
@@ -565,15 +396,10 @@ int main(void)
 	    cmocka_unit_test(test_script_replies),
 	    cmocka_unit_test(test_script_time_limits),
 	    cmocka_unit_test(test_script_names_only_a_single_sender),
-	    cmocka_unit_test(test_hot_keys_first_reply),
-	    cmocka_unit_test(test_hot_keys_retries_a_lost_query),
-	    cmocka_unit_test(test_hot_keys_start_replies),
-	    cmocka_unit_test(test_hot_keys_results),
-	    cmocka_unit_test(test_hot_keys_session_that_does_not_end),
-	    cmocka_unit_test(test_key_is_sought_in_each_database),
-	    cmocka_unit_test(test_key_queries_that_fail),
-	    cmocka_unit_test(test_key_that_cannot_be_read),
-	    cmocka_unit_test(test_key_in_a_cluster_needs_readonly),
+	    cmocka_unit_test(test_which_clients_match),
+	    cmocka_unit_test(test_failed_check_closes_nothing),
+	    cmocka_unit_test(test_kill_replies),
+	    cmocka_unit_test(test_whether_the_client_is_back),
 	    cmocka_unit_test(test_action_for_each_aim),
 	};
 
