@@ -103,8 +103,8 @@ measure_lost_zone() {
 	collect zone.before "$TOOLS/pty" 200x60 wait '1000/1000 nodes' 20 idle 5 keys "$presses" 70 -- "$REDOUBT" --no-history "${TARGETS[0]}"
 	echo fail rack 1 >"$WORK/sim.in"
 	collect zone.lost "$TOOLS/pty" 200x60 idle 25 keys "$presses" 70 -- "$REDOUBT" --no-history "${TARGETS[0]}"
-	# The problems are the last rows, so the whole plan is above them.
-	collect zone.plan "$TOOLS/pty" 80x24 idle 25 type '!' idle 1 shows '^│(✖|◐) ' keys "$presses" 70 -- \
+	# The problems are the last rows, so the whole plan is above them. pty reads the frame and a problem's symbol as "##".
+	collect zone.plan "$TOOLS/pty" 80x24 idle 25 type '!' idle 1 shows '^## [a-z]' keys "$presses" 70 -- \
 		"$REDOUBT" --no-history "${TARGETS[0]}"
 	stop_others
 	row 18 "key to first byte, 95th percentile, 200 of 1,000 nodes lost" us zone.lost.key_p95_us "all up" zone.before.key_p95_us
