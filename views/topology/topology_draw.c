@@ -137,6 +137,25 @@ enum style_role topology_state_style(const struct topo_row *row)
 	return row->fact && row->health == HEALTH_OK ? STYLE_TEXT : health_style(row->health);
 }
 
+/* A problem that is cut after its first word, or before a unit, can mean anything. */
+static bool fits_legibly(const char *problem, int columns)
+{
+	char shorter[SENTENCE_BYTES];
+
+	text_shorten(problem, columns, "~", shorter, sizeof(shorter));
+	const char *cut = strchr(shorter, '~');
+
+	return columns >= 8 && (!cut || (cut > shorter && strchr(shorter, ' ') && !isdigit((unsigned char)cut[-1])));
+}
+
+/* Shortens a fact, but not between a number and its unit. */
+static int draw_fact(const struct pane *p, int y, int x, int room, enum style_role style, const char *fact)
+{
+	while (room > STATE_LEAST && !fits_legibly(fact, room))
+		room--;
+	return sentence_draw(p, y, x, room, style, fact);
+}
+
 /* What is worse comes first in it: where there is no room for all, the rest goes. */
 static int draw_state(const struct pane *p, int y, int x, int room, enum style_role style,
 		       const struct topo_row *row)
@@ -147,7 +166,7 @@ static int draw_state(const struct pane *p, int y, int x, int room, enum style_r
 
 	/* A fact covers no figure. In a narrow row, it takes the place of "up". */
 	if (row->fact && room >= STATE_LEAST && row->before_fact + (int)strlen(", ") + text_width(row->fact) > room)
-		return sentence_draw(p, y, x, room, style, row->fact);
+		return draw_fact(p, y, x, room, style, row->fact);
 	/* Cut at its colon "info: BUSY Redis is ..." would say nothing. */
 	if (row->refused != ASK_NONE && text_width(state) > room)
 		state += strlen(question_name(row->refused)) + 2;
@@ -296,17 +315,6 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	draw_spare_bytes(p, y, x + marks, row, l);
 }
 
-/* A problem that is cut after its first word, or before a unit, can mean anything. */
-static bool fits_legibly(const char *problem, int columns)
-{
-	char shorter[SENTENCE_BYTES];
-
-	text_shorten(problem, columns, "~", shorter, sizeof(shorter));
-	const char *cut = strchr(shorter, '~');
-
-	return columns >= 8 && (!cut || (cut > shorter && strchr(shorter, ' ') && !isdigit((unsigned char)cut[-1])));
-}
-
 /* Lists the replicas that fit, each with its problem, and counts the others. Returns the next free column. */
 static int draw_replicas(const struct pane *p, int x, const struct topo_row *row)
 {
@@ -373,18 +381,21 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 }
 
 /* Returns the column at which the fact of a healthy folded row ends; 0: it is not shown. The row has no
- * column for a state, so a fact may take that of the lag, but none of the master's figures. */
-static int folded_fact_end(const struct topo_row *row, int x, const struct layout *l)
+ * column for a state, so a fact takes the place of figures, except those of a hot or full master. */
+static int folded_fact_end(const struct topo_row *row, int x, int width, const struct layout *l)
 {
+	bool is_full = totals_memory_percent(measured_node(l->context, row)) >= MEMORY_NOTABLE;
+
 	if (!row->fact || row->health != HEALTH_OK)
 		return 0;
 	if (row->member_count == 1)
 		x += (int)strlen("no replica") + 2;
 	for (size_t i = 1; i < row->member_count && i < FOLD_MEMBERS && row->members[i].name; i++)
 		x += 2 + text_width(row->members[i].name) + 2;
-	if (x + min_int(text_width(row->fact), STATE_LEAST) > l->x[COL_OPS])
+	x += text_width(row->fact);
+	if (x >= width)
 		return 0;
-	return min_int(x + text_width(row->fact), l->x[COL_OPS]);
+	return is_full || is_hot(row, l) ? min_int(x, l->x[COL_OPS]) : x;
 }
 
 static void draw_folded(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
@@ -395,7 +406,7 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	int marks = master_marks_width(&row->marks, marks_room);
 	int cells_from = marks > 0 ? l->replicas + marks + folded_essential(row) : 0;
 	bool has_cells = !problem[0] && cells_from <= l->x[COL_DELAY];
-	int fact_end = folded_fact_end(row, l->replicas + marks, l);
+	int fact_end = folded_fact_end(row, l->replicas + marks, p->width, l);
 	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, fact_end, row, l) : p->width);
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 
