@@ -362,8 +362,9 @@ static void handle_recount(struct action *a, const struct model *m, struct key_c
 			   reply->text);
 	else if (entry->keys > 0)
 		action_end(a, ACTION_FAILED,
-			   "nothing was changed: %s keys of this slot are at %s, and would be lost",
-			   units_count(entry->keys, keys), addr);
+			   "nothing was changed: %s key%s of this slot %s at %s, and would be lost",
+			   units_count(entry->keys, keys), entry->keys == 1 ? "" : "s",
+			   entry->keys == 1 ? "is" : "are", addr);
 }
 
 static void replied(struct action *a, const struct model *m, size_t index,
