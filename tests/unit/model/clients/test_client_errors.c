@@ -389,7 +389,7 @@ static void monitor_client_with_unread_replies_is_named(void **state)
 		      CLIENT("10.0.0.2:21002", "", "0", "S", "99000000", "replconf")
 			  CLIENT("10.0.0.7:5000", "", "700", "O", "54000000", "monitor"));
 	assert_has(line_of(&w).text, "that a client at 10.0.0.7 does not read: it runs MONITOR");
-	assert_has(line_of(&w).brief, "unread by 10.0.0.7 (MONITOR)");
+	assert_has(line_of(&w).brief, "unread by the client at 10.0.0.7 (MONITOR)");
 	assert_string_equal(line_of(&w).todo, "21001: CLIENT KILL ADDR 10.0.0.7:5000");
 	world_end(&w);
 }
