@@ -178,6 +178,7 @@ bool access_hides_votes(const struct model *m, const struct deployment *d)
 		if ((n->is_sentinel || n->member) && node_is_connected(n) && !server_was_loading(n))
 			return false;
 		has_hidden |= (n->is_sentinel || n->member) && n->is_hidden;
+		has_hidden |= n->member && node_rejects_login(n);
 		unseen += node_has_slots(n) && n->info_at_ms == 0 && !n->said_down &&
 			  node_presence(n) == PRESENCE_UNREACHABLE;
 	}

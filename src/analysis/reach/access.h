@@ -12,7 +12,10 @@ void access_update(struct model *m, const struct deployment *d);
 bool access_wants_relay(const struct model *m, const struct group *g);
 /* Returns the relayed facts of n; NULL if they are outdated, or n answers or is down. */
 const struct relayed_facts *access_relayed(const struct model *m, const struct node *n);
-/* True if voters are hidden, or most masters were never reached, and none is left to report. */
+/*
+ * True if no voter is left to report, because voters are hidden, cluster nodes reject the login, or
+ * most masters were never reached.
+ */
 bool access_hides_votes(const struct model *m, const struct deployment *d);
 /* Without INFO, a PING on each new connection shows whether the server loads; so may its peers. */
 bool access_is_loading(const struct model *m, const struct node *n);

@@ -117,6 +117,17 @@ static void voter_that_rejects_the_login_counts(void **state)
 	world_end(&w);
 }
 
+static void nothing_is_known_if_all_nodes_reject_the_login(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int port = 7001; port <= 7006; port++)
+		reject_login(&w, port);
+	assert_string_equal(ready_name(look(&w, 7001).verdict), "unknown");
+	world_end(&w);
+}
+
 #define SLOTS_1 " 0-5460"
 #define SLOTS_2 " 5461-10922"
 #define SLOTS_3 " 10923-16383"
@@ -434,6 +445,7 @@ int main(void)
 	    cmocka_unit_test(unread_facts_are_assumed),
 	    cmocka_unit_test(sentinels_must_reach_each_other),
 	    cmocka_unit_test(voter_that_rejects_the_login_counts),
+	    cmocka_unit_test(nothing_is_known_if_all_nodes_reject_the_login),
 	    cmocka_unit_test(voters_must_know_the_master),
 	    cmocka_unit_test(voters_must_notice_in_time),
 	    cmocka_unit_test(voters_must_know_the_candidate),
