@@ -10,7 +10,7 @@
 
 #define INVALID "redoubt-asks-permission"
 /* As long as a node id: some versions read past the end of a shorter one. */
-#define INVALID_ID INVALID "-with-invalid-arg"
+#define INVALID_ID (INVALID "-with-invalid-arg")
 
 /* The comments give the reply to a user who has the permission. */
 static const struct {

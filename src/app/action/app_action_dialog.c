@@ -183,6 +183,7 @@ bool app_action_update_dialog(struct app *app, struct app_action *slot)
 	show_copy_of_functions(app, a);
 	if (slot->supervisor != NULL || a->kind == &action_failover)
 		a->sheet.keys = keys_of(app, slot);
+	/* NOLINTNEXTLINE: a difference in the padding only costs a redraw */
 	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
 	free(before);
 	return changed;
