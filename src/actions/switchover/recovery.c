@@ -315,6 +315,8 @@ bool recovery_decide(struct recovery *r, int64_t now_ms)
 	if (r->purpose == RECOVERY_VERIFY) {
 		r->result.master = 0;
 		r->result.is_complete = true;
+		r->result.has_master_restarted |= has_restarted(r, r->result.master);
+		r->result.loss.kind = PROOF_UNKNOWN;
 		return recovery_verify(r);
 	}
 	if (now_ms - r->started_ms > LIMIT_MS && now_ms - r->resyncing_ms > LIMIT_MS)

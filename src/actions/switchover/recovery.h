@@ -71,10 +71,11 @@ enum verification {
 };
 
 struct recovery_result {
-	bool is_complete;    /* the roles are consistent, and every setting is as before */
-	bool is_refused;     /* only a new confirmation can make the roles consistent */
-	bool is_handed_over; /* the recovery has ended for that reason */
-	bool has_repaired;   /* a role or a setting had to be corrected */
+	bool is_complete;          /* the roles are consistent, and every setting is as before */
+	bool is_refused;           /* only a new confirmation can make the roles consistent */
+	bool is_handed_over;       /* the recovery has ended for that reason */
+	bool has_master_restarted; /* during a RECOVERY_VERIFY */
+	bool has_repaired;         /* a role or a setting had to be corrected */
 	size_t master; /* index of the current master in journal.nodes; JOURNAL_NONE: unknown */
 	struct loss_proof loss; /* whether writes were lost; PROOF_UNKNOWN if no master is known */
 	/* Full resyncs served by the master since the switchover began, or FACT_UNKNOWN. */
@@ -126,6 +127,7 @@ struct recovery {
 	/* Time since which all roles and settings have been correct; 0: they are not. */
 	int64_t settled_ms;
 	uint32_t changed; /* bit mask of the journal's settings that recovery itself changed */
+	char changed_run_ids[JOURNAL_NODES_MAX][ID_BYTES]; /* by node: the process that got those */
 	/* Bit mask of the journal's settings that were restored with the reply OK. */
 	uint32_t confirmed;
 	uint32_t warned;        /* bit mask of the settings in result.temporary */

@@ -160,11 +160,23 @@ enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t s
 	return add_verification(r, format_roles(r, out, size), false, out, size);
 }
 
+/* What the action has proved about the data holds only for the previous process. */
+static enum action_stage format_restart(const struct recovery *r, char *out, size_t size)
+{
+	char loss[PROOF_TEXT_BYTES];
+
+	text_format(out, size, "%s was master, but has restarted during the verification; %s",
+		    RECOVERY_ADDR(r, r->result.master), loss_proof_text(r->result.loss, loss));
+	return ACTION_UNKNOWN;
+}
+
 enum action_stage recovery_conclude(const struct recovery *r, const struct action *a,
 				    enum action_stage stage, char *line, size_t size)
 {
 	if (r->purpose != RECOVERY_VERIFY)
 		stage = merge_results(r, a, stage, line, size);
+	else if (r->result.has_master_restarted)
+		stage = format_restart(r, line, size);
 	return add_verification(r, stage, a->failover.anyway, line, size);
 }
 

@@ -6,6 +6,7 @@
  * user may not read the value.
  */
 #include <stdio.h>
+#include <string.h>
 
 #include "actions/switchover/recovery_private.h"
 #include "base/text.h"
@@ -33,6 +34,7 @@ void recovery_set(struct recovery *r, size_t setting, int64_t value)
 	}
 	r->confirmed &= ~(UINT32_C(1) << setting);
 	r->changed |= UINT32_C(1) << setting;
+	memcpy(r->changed_run_ids[s->node], r->nodes[s->node].info.run_id, ID_BYTES);
 }
 
 static int64_t value_of(const struct recovery *r, size_t setting)
@@ -49,6 +51,13 @@ static int64_t value_of(const struct recovery *r, size_t setting)
 	return r->values[setting];
 }
 
+/* A new process has loaded its file, and so has shown any temporary value in it. */
+static bool has_clean_file(const struct recovery *r, size_t node)
+{
+	return recovery_identify(r, node).verdict == CONSENT_STRANGER &&
+	       strcmp(r->changed_run_ids[node], r->nodes[node].info.run_id) != 0;
+}
+
 /*
  * True if the configuration file may hold the temporary value. Sentinels send CONFIG REWRITE
  * whenever they change a node's role or master.
@@ -57,9 +66,7 @@ static bool file_may_have_value(const struct recovery *r, size_t setting)
 {
 	const struct journal *j = r->journal;
 
-	/* A new process has loaded the file, and so has shown any temporary value in it. */
-	if (recovery_identify(r, j->settings[setting].node).verdict == CONSENT_STRANGER &&
-	    !(r->changed >> setting & 1))
+	if (has_clean_file(r, j->settings[setting].node))
 		return false;
 	return j->settings[setting].key != SETTING_TIMEOUT &&
 	       !(j->progress.restored >> setting & 1) &&
@@ -122,6 +129,8 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 static bool rewrite_files(struct recovery *r, uint64_t unready)
 {
 	for (size_t i = 0; i < r->journal->node_count; i++) {
+		if (has_clean_file(r, i))
+			r->stale_files &= ~NODE_BIT(i);
 		if (!(r->stale_files & NODE_BIT(i)))
 			continue;
 		if (!(unready & NODE_BIT(i)) && r->nodes[i].reach == REACH_ANSWERED)

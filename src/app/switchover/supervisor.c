@@ -231,7 +231,7 @@ static void keep_findings(struct supervisor *s)
 	const struct recovery_result *result = &s->recovery->result;
 	struct action *a = s->action;
 
-	if (s->recovery->purpose != RECOVERY_VERIFY) {
+	if (s->recovery->purpose != RECOVERY_VERIFY || result->has_master_restarted) {
 		a->checked.has_loss = true;
 		a->checked.loss = result->loss;
 	}
