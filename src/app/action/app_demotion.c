@@ -58,14 +58,23 @@ static void demote(struct app *app, struct app_action *slot, const struct node *
 	app_action_close(app, a);
 }
 
-/* The stream of a demoted master cannot be requested, so its writes must be read first. */
-static bool awaits_lost_writes(const struct app *app, struct app_action *slot,
-			       const struct node *old)
+/* The verdict must rest on a reply of the new master that is as recent as the old master's. */
+static bool awaits_new_master(struct app *app, struct app_action *slot, const struct node *old)
 {
+	const struct node *master = pending_demotion_master(slot->action, app->model);
+
 	if (slot->demotion.answered_ms == 0) {
 		slot->demotion.answered_ms = clock_mono_ms();
 		slot->demotion.offset = old->info.master_repl_offset;
+		watch_poll_node(app->watch, master->id);
 	}
+	return master->info_at_ms < slot->demotion.answered_ms;
+}
+
+/* The stream of a demoted master cannot be requested, so its writes must be read first. */
+static bool awaits_lost_writes(const struct app *app, const struct app_action *slot,
+			       const struct node *old)
+{
 	return app->write_store && clock_mono_ms() - slot->demotion.answered_ms < READ_MS &&
 	       !write_store_has_read(app->write_store, old->info.replid, slot->demotion.offset);
 }
@@ -106,7 +115,7 @@ static void follow_old_master(struct app *app, struct app_action *slot)
 	else if (verdict == DEMOTION_IS_NEEDLESS || slot->demotion.attempts == ATTEMPTS_MAX)
 		slot->demotion.is_over = true;
 	else if (verdict == DEMOTION_IS_DUE && clock_mono_ms() >= slot->demotion.retry_ms &&
-		 !awaits_lost_writes(app, slot, old))
+		 !awaits_new_master(app, slot, old) && !awaits_lost_writes(app, slot, old))
 		demote(app, slot, old);
 }
 
