@@ -237,6 +237,13 @@ UNIT_TESTS += \
 	tests/unit/analysis/status_line/test_headline_steps \
 	tests/unit/actions/switchover/test_cluster_switchover \
 	tests/unit/app/switchover/test_journal_file \
+	tests/unit/app/action/test_dashboard_run \
+	tests/unit/app/maintenance/test_drain_run \
+	tests/unit/app/maintenance/test_gates_run \
+	tests/unit/app/preflight/test_preflight_run \
+	tests/unit/app/test_sessions \
+	tests/unit/app/switchover/test_guard \
+	tests/unit/app/switchover/test_switchover_faults \
 	tests/unit/app/switchover/test_switchover_run \
 	tests/unit/actions/preflight/test_operator_lock \
 	tests/unit/actions/preflight/test_preflight \
@@ -298,7 +305,7 @@ TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
 check_LIBRARIES = libunit.a
 libunit_a_SOURCES = \
 	tests/unit/actions/commands/aimed.h \
-	tests/unit/actions/consent/staged_action.c tests/unit/actions/consent/staged_action.h \
+	tests/unit/actions/consent/judged_action.c tests/unit/actions/consent/judged_action.h \
 	tests/unit/helpers/contradictions.c \
 	tests/unit/helpers/link_owner.c \
 	tests/unit/helpers/live.c \
@@ -306,6 +313,7 @@ libunit_a_SOURCES = \
 	tests/unit/helpers/moment.c \
 	tests/unit/helpers/outage.c \
 	tests/unit/helpers/outage_cases.c \
+	tests/unit/helpers/outage_children.c \
 	tests/unit/helpers/outage_commands.c \
 	tests/unit/helpers/outage_failovers.c \
 	tests/unit/helpers/outage_follower.c \

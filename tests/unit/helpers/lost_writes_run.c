@@ -128,12 +128,8 @@ bool has_state(const struct rig_process *p, enum lost_writes_state state)
 
 void scenario(enum deployment_kind kind, const char *heading)
 {
-	static const char *const names[] = {[KIND_SENTINEL] = "Sentinel",
-					    [KIND_CLUSTER] = "cluster",
-					    [KIND_REPLICATION] = "standalone"};
-
 	watched_count = 0;
-	rig_next(kind, "%s: %s", names[kind], heading);
+	rig_next(kind, "%s", heading);
 	streams_start();
 	streams.on_tick = note_changes;
 }

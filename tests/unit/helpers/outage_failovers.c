@@ -188,10 +188,22 @@ static void advance_failover(void)
 	}
 }
 
+/* A Sentinel goes by the roles and priorities of its last poll. */
+int rig_sentinel_choice(int sentinel)
+{
+	struct outage believed = rig.o;
+
+	for (int i = 0; i < believed.count; i++) {
+		believed.servers[i].upstream = state.seen[i].server.upstream;
+		believed.servers[i].setup.priority = state.seen[i].server.setup.priority;
+	}
+	return outage_select_replica(&believed, believed.servers[sentinel].setup.forgotten);
+}
+
 static const char *start_failover(const struct rig_command *c)
 {
 	const struct outage_setup *leader = &rig.o.servers[c->server].setup;
-	int best = outage_select_replica(&rig.o, leader->forgotten);
+	int best = rig_sentinel_choice(c->server);
 	char epoch[16];
 
 	if (state.phase != IDLE)
@@ -450,6 +462,11 @@ void failovers_tick(void)
 		finish_handover();
 }
 
+void rig_hasten_sentinels(void)
+{
+	state.polled_ms = rig.o.w.now + 3 * OUTAGE_TICK_MS - INFO_MS;
+}
+
 void failovers_note_settings(void)
 {
 	for (int i = VOTER; rig.o.kind == KIND_SENTINEL && i < OUTAGE_SERVERS; i++)
@@ -468,4 +485,5 @@ void failovers_reset(void)
 		state.sentinels[i].parallel_syncs = 1;
 	}
 	poll_members();
+	rig_hasten_sentinels();
 }

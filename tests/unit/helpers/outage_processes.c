@@ -12,7 +12,6 @@
 #include <unistd.h>
 
 #include "app/switchover/guard.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "outage_rig_private.h"
@@ -77,13 +76,7 @@ struct rig_process *processes_current(void)
 
 static void add_output_line(struct process *p, const char *line)
 {
-	char time[CLOCK_ISO_BYTES];
-	size_t len = strcspn(line, " ");
-	int64_t wall_ms;
-
-	text_format(time, sizeof(time), "%.*s", (int)len, line);
-	if (clock_parse_iso(time, &wall_ms))
-		line += len + strspn(line + len, " ");
+	line = without_time(line);
 	buf_addf(&p->public.output, "%s\n", line);
 	transcript_add(p->public.name, "%s", line);
 }
@@ -261,7 +254,11 @@ int seam_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 		self->awaited_count = count;
 		self->deadline_ms = timeout_ms < 0 ? INT64_MAX : rig.o.w.now + timeout_ms;
 		switch_to(choose_next());
+	}
+	/* The test may have closed descriptors that libev has not yet removed from `fds`. */
+	if (self->is_poked) {
 		self->is_poked = false;
+		return 0;
 	}
 	return poll_now(fds, count);
 }
@@ -454,14 +451,16 @@ static int run_guard(void *arg)
 	return guard_main();
 }
 
-pid_t seam_process_start(char *const *argv, int input)
+pid_t seam_process_start(char *const *argv, char *const *env, int input, int output)
 {
 	struct rig_process *guard;
 
-	if (strcmp(argv[0], GUARD_NAME) != 0 || is_ending || rig.refuses_processes) {
+	if (is_ending || rig.refuses_processes) {
 		errno = EAGAIN;
 		return -1;
 	}
+	if (strcmp(argv[0], GUARD_NAME) != 0)
+		return children_start(argv, env, output);
 	guard = processes_start("guard", run_guard, NULL, input);
 	transcript_add(guard->name, "starts");
 	return guard->pid;

@@ -259,6 +259,18 @@ static void client_id(struct wire *c, const struct rig_command *command)
 	buf_addf(&c->public.out, ":%d\r\n", c->public.id);
 }
 
+static void auth(struct wire *c, const struct rig_command *command)
+{
+	c->has_logged_in =
+	    rig.password && strcmp(command->argv[command->argc - 1], rig.password) == 0;
+	buf_addstr(&c->public.out,
+		   c->has_logged_in ? "+OK\r\n"
+		   : rig.password
+		       ? "-WRONGPASS invalid username-password pair or user is disabled.\r\n"
+		       : "-ERR AUTH <password> called without any password configured for the "
+			 "default user\r\n");
+}
+
 static void set_name(struct wire *c, const struct rig_command *command)
 {
 	text_format(c->public.name, sizeof(c->public.name), "%s", command->argv[command->argc - 1]);
@@ -418,10 +430,13 @@ static const struct entry {
     {"CLIENT LIST TYPE master", READS, list_master_link, NULL},
     {"CLIENT LIST TYPE replica", READS, NULL, "$0\r\n"},
     {"CLIENT LIST*", READS, client_list, NULL},
+    {"AUTH *", READS, auth, NULL},
+    {"RESET", READS, NULL, "+RESET"},
     {"CLIENT ID", READS, client_id, NULL},
     {"CLIENT SETNAME *", READS, set_name, NULL},
     {"HELLO 2 SETNAME *", READS, set_name, NULL},
     {"CLIENT KILL * *", SHOWN, client_kill, NULL},
+    {"UNSUBSCRIBE", READS, NULL, "*3\r\n$11\r\nunsubscribe\r\n$-1\r\n:0"},
     {"*SUBSCRIBE *", READS, subscribe, NULL},
     {"PUBSUB NUMSUB *", READS, count_subscribers, NULL},
     {"PUBLISH redoubt*", READS, NULL, ":0"},
@@ -441,6 +456,17 @@ static const struct entry {
     {"*", CHANGES, NULL, NULL},
 };
 
+/* A server reports a size in bytes. */
+static void set_setting(const struct rig_command *c)
+{
+	char *unit, bytes[24];
+	long long number = strtoll(c->argv[3], &unit, 10);
+	int shift = strcmp(unit, "mb") == 0 ? 20 : strcmp(unit, "gb") == 0 ? 30 : 0;
+
+	text_format(bytes, sizeof(bytes), "%lld", number << shift);
+	rig_set(c->server, c->argv[2], shift > 0 ? bytes : c->argv[3]);
+}
+
 /* Returns the error, or NULL. */
 static const char *change_server(const struct rig_command *c)
 {
@@ -450,7 +476,7 @@ static const char *change_server(const struct rig_command *c)
 	const char *error = outage_try_command(&rig.o, c->server, c->argv);
 
 	if (error == outage_unknown_command && matches("CONFIG SET * *", c->line)) {
-		rig_set(c->server, c->argv[2], c->argv[3]);
+		set_setting(c);
 		return NULL;
 	}
 	s->is_linked &= s->upstream == upstream;
@@ -478,6 +504,9 @@ static void execute_elsewhere(const struct rig_command *c, struct buf *out)
 
 static const char *refusal_of(const struct rig_command *c)
 {
+	if (rig.password && !((const struct wire *)c->from)->has_logged_in &&
+	    !matches("AUTH *", c->line) && !matches("RESET", c->line))
+		return "NOAUTH Authentication required.";
 	for (int i = 0; i < rule_count; i++)
 		if (rules[i].pattern &&
 		    (rules[i].server == ANY_SERVER || rules[i].server == c->server) &&
@@ -524,7 +553,9 @@ static void dispatch(struct wire *c, const struct rig_command *command, const st
 	if (e->effect == CHANGES && rig.on_change)
 		rig.on_change(command);
 	rig.changes += e->effect == CHANGES;
-	if (e->run)
+	if (e->effect == CHANGES && rig.changes == rig.refused_change)
+		buf_addstr(&c->public.out, "-ERR refused by the test\r\n");
+	else if (e->run)
 		e->run(c, command);
 	else if (e->reply)
 		buf_addf(&c->public.out, "%s\r\n", e->reply);
@@ -555,7 +586,7 @@ bool replies_execute(struct wire *c, struct rig_command *command)
 	} else {
 		dispatch(c, command, e);
 	}
-	if (e->effect != READS)
+	if (e->effect != READS || getenv("TRACE_POLLS"))
 		note_command(command, buf_str(out) + before);
 	has_arrived |= awaited && matches(awaited, command->line);
 	return true;

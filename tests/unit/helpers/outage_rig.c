@@ -9,6 +9,7 @@
 
 #include "app/cli/run_lost_writes.h"
 #include "app/switchover/guard.h"
+#include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "outage_rig_private.h"
@@ -17,6 +18,7 @@ enum { KEYS = 100, SYNC_MS = 2000, ARGUMENTS_MAX = 32, LONGEST_RUN_MS = 20 * 60 
 
 struct rig rig;
 static int64_t started_ms;
+static size_t scenario_start; /* in the transcript */
 static bool is_running, is_muted;
 
 /* --- the transcript --------------------------------------------------------------------------- */
@@ -24,18 +26,41 @@ static bool is_running, is_muted;
 /* The last line without its time. A command that is repeated is listed once. */
 static struct buf last_line;
 
+static const char *skip_digits(const char *text)
+{
+	return text + strspn(text, "0123456789");
+}
+
+/* Leaves out the directory, the version, and the ids of actions, which count on from earlier tests. */
+static void add_masked(struct buf *line, const char *text)
+{
+	static const char version[] = "redoubt " PACKAGE_VERSION, action[] = "action ";
+
+	while (*text) {
+		if (text_starts_with(text, rig.directory)) {
+			buf_addstr(line, "~");
+			text += strlen(rig.directory);
+		} else if (text_starts_with(text, version)) {
+			buf_addstr(line, "redoubt VERSION");
+			text += strlen(version);
+		} else if (text_starts_with(text, action) &&
+			   *skip_digits(text + strlen(action)) == ',') {
+			buf_addstr(line, "action N");
+			text = skip_digits(text + strlen(action));
+		} else {
+			buf_addch(line, *text++);
+		}
+	}
+}
+
 static void add_line(const char *who, const char *format, va_list ap)
 {
 	struct buf text = BUF_INIT, line = BUF_INIT;
 	int64_t ms = rig.o.w.now - started_ms;
-	const char *rest, *directory;
 
 	buf_vaddf(&text, format, ap);
 	buf_addf(&line, "%-15s ", who);
-	for (rest = buf_str(&text); (directory = strstr(rest, rig.directory));
-	     rest = directory + strlen(rig.directory))
-		buf_addf(&line, "%.*s~", (int)(directory - rest), rest);
-	buf_addstr(&line, rest);
+	add_masked(&line, buf_str(&text));
 	while (line.len > 0 && line.data[line.len - 1] == ' ')
 		line.data[--line.len] = '\0';
 	if (!is_muted && strcmp(buf_str(&line), buf_str(&last_line)) != 0)
@@ -44,6 +69,16 @@ static void add_line(const char *who, const char *format, va_list ap)
 	buf_free(&last_line);
 	last_line = line;
 	buf_free(&text);
+}
+
+const char *without_time(const char *line)
+{
+	char time[CLOCK_ISO_BYTES];
+	size_t len = strcspn(line, " ");
+	int64_t wall_ms;
+
+	text_format(time, sizeof(time), "%.*s", (int)len, line);
+	return clock_parse_iso(time, &wall_ms) ? line + len + strspn(line + len, " ") : line;
 }
 
 void transcript_add(const char *who, const char *format, ...)
@@ -62,6 +97,12 @@ void rig_note(const char *format, ...)
 	va_start(ap, format);
 	add_line("--", format, ap);
 	va_end(ap);
+}
+
+void rig_drop_lines(void)
+{
+	rig.transcript.len = scenario_start;
+	rig.transcript.data[scenario_start] = '\0';
 }
 
 static void describe_member(int index, struct buf *text)
@@ -87,25 +128,24 @@ static void describe_member(int index, struct buf *text)
 		buf_addf(text, ", min-replicas %d", s->min_replicas);
 }
 
+bool rig_master_has_all_writes(void)
+{
+	uint64_t written = (UINT64_C(1) << rig.o.write_count) - 1;
+
+	return (written & ~outage_contents(&rig.o, rig.o.master).writes) == 0;
+}
+
 void rig_note_servers(void)
 {
 	struct buf text = BUF_INIT;
-	uint64_t written = (UINT64_C(1) << rig.o.write_count) - 1;
 
 	for (int i = 0; i < rig.o.count; i++)
 		describe_member(i, &text);
-	if (written & ~outage_contents(&rig.o, rig.o.master).writes)
+	if (!rig_master_has_all_writes())
 		buf_addf(&text, "; %s lacks writes", outage_name(&rig.o, rig.o.master));
 	rig_note("%s", buf_str(&text));
 	buf_free(&text);
 	failovers_note_settings();
-}
-
-static void fail_with_transcript(const char *format, const char *detail)
-{
-	fputs(buf_str(&rig.transcript), stderr);
-	print_error(format, detail);
-	fail();
 }
 
 static void write_text(const char *path, const char *text)
@@ -162,6 +202,26 @@ void rig_write_file(const char *name, const char *text)
 
 	text_format(path, sizeof(path), "%s/%s", rig.directory, name);
 	write_text(path, text);
+	chmod(path, 0600);
+}
+
+void rig_note_file(const char *pattern)
+{
+	char path[4096], line[4096];
+	glob_t found;
+
+	text_format(path, sizeof(path), "%s/%s", rig.directory, pattern);
+	glob(path, 0, NULL, &found);
+	for (size_t i = 0; i < found.gl_pathc; i++) {
+		FILE *f = fopen(found.gl_pathv[i], "r");
+
+		assert_non_null(f);
+		while (fgets(line, sizeof(line), f))
+			transcript_add("file", "%.*s", (int)strcspn(without_time(line), "\n"),
+				       without_time(line));
+		fclose(f);
+	}
+	globfree(&found);
 }
 
 int rig_count_files(const char *pattern)
@@ -199,7 +259,7 @@ static void make_environment(void)
 	setenv("USER", "anna", 1);
 	setenv("TZ", "UTC0", 1);
 	tzset();
-	rig_write_file("redoubt.conf", "");
+	rig_write_file("redoubt.conf", "[ui]\nhistory-from = no\n");
 }
 
 /* --- scenarios -------------------------------------------------------------------------------- */
@@ -216,6 +276,7 @@ static void stop(void)
 	is_muted = true;
 	wire_end();
 	processes_end();
+	children_end();
 	nftw(rig.directory, remove_entry, 8, FTW_DEPTH | FTW_PHYS);
 	buf_free(&last_line);
 	is_running = is_muted = false;
@@ -239,6 +300,7 @@ static void start(enum deployment_kind kind)
 	outage_pass(o, 98);
 	o->sync_ms = SYNC_MS;
 	started_ms = o->w.now;
+	scenario_start = rig.transcript.len;
 	replies_reset();
 	failovers_reset();
 	is_running = true;
@@ -253,12 +315,15 @@ void rig_start(enum deployment_kind kind)
 
 void rig_next(enum deployment_kind kind, const char *heading, ...)
 {
+	static const char *const names[] = {[KIND_SENTINEL] = "Sentinel",
+					    [KIND_CLUSTER] = "cluster",
+					    [KIND_REPLICATION] = "standalone"};
 	va_list ap;
 
 	if (!is_running)
 		buf_free(&rig.transcript);
 	stop();
-	buf_addstr(&rig.transcript, rig.transcript.len > 0 ? "\n== " : "== ");
+	buf_addf(&rig.transcript, "%s== %s: ", rig.transcript.len > 0 ? "\n" : "", names[kind]);
 	va_start(ap, heading);
 	buf_vaddf(&rig.transcript, heading, ap);
 	va_end(ap);
@@ -274,6 +339,27 @@ void rig_end(const char *name)
 	buf_free(&rig.transcript);
 }
 
+int rig_teardown(void **state)
+{
+	(void)state;
+	if (is_running)
+		fputs(buf_str(&rig.transcript) + scenario_start, stderr);
+	rig_end(NULL);
+	return 0;
+}
+
+void rig_use_hosts(void)
+{
+	for (int i = 0; i < OUTAGE_SERVERS; i++) {
+		struct outage_setup *setup = &rig.o.servers[i].setup;
+
+		/* A cluster's other masters stay off the first host. */
+		setup->host = (i + (rig.o.kind == KIND_CLUSTER && i >= VOTER)) % OUTAGE_MEMBERS;
+		text_format(setup->ip, sizeof(setup->ip), "10.0.0.%d", setup->host + 1);
+	}
+	rig.targets = rig.o.kind == KIND_SENTINEL ? "10.0.0.2:7005" : "10.0.0.2:7002";
+}
+
 /* --- time ------------------------------------------------------------------------------------- */
 
 void rig_pass(int64_t ms)
@@ -284,7 +370,7 @@ void rig_pass(int64_t ms)
 static void wait_until(int64_t next_ms, int64_t until_ms, const char *condition)
 {
 	if (rig.o.w.now >= until_ms)
-		fail_with_transcript("waited in vain for %s\n", condition);
+		fail_msg("waited in vain for %s", condition);
 	processes_run(next_ms < until_ms ? next_ms : until_ms, true);
 }
 
@@ -468,13 +554,11 @@ struct action *rig_open(struct rig_process *p, const struct action_kind *kind,
 	return a;
 }
 
+static const char *const marks[] = {
+    [HEALTH_OK] = "", [HEALTH_UNKNOWN] = "? ", [HEALTH_WARNING] = "! ", [HEALTH_CRITICAL] = "!! "};
+
 void rig_note_dialog(const struct sheet *dialog)
 {
-	static const char *const marks[] = {[HEALTH_OK] = "",
-					    [HEALTH_UNKNOWN] = "? ",
-					    [HEALTH_WARNING] = "! ",
-					    [HEALTH_CRITICAL] = "!! "};
-
 	transcript_add("dialog", "%s", dialog->title);
 	for (const struct sheet_line *l = dialog->lines; l < dialog->lines + dialog->line_count;
 	     l++)
@@ -482,6 +566,32 @@ void rig_note_dialog(const struct sheet *dialog)
 			       l->label[0] ? ": " : "", l->text);
 	if (dialog->outcome[0] != '\0')
 		transcript_add("dialog", "  => %s", dialog->outcome);
+}
+
+void rig_note_summary(const struct rig_process *p, const struct action *a)
+{
+	struct sheet_summary *s = mem_alloc(sizeof(*s));
+	struct buf line = BUF_INIT;
+
+	action_summarize(a, p->app->model, rig.o.w.now, s);
+	buf_addf(&line, "%s -> %s", s->from, s->to);
+	for (size_t i = 0; i < s->mode_count; i++)
+		buf_addf(&line, s->modes[i] == s->mode ? " [%s]" : " %s", s->modes[i]);
+	for (size_t i = 0; i < s->check_count; i++)
+		buf_addf(&line, "; %s%s", marks[s->checks[i].health], s->checks[i].text);
+	for (size_t i = 0; i < s->step_count; i++)
+		buf_addf(&line, "; %s%s", s->steps[i].text, s->steps[i].is_done ? " (done)" : "");
+	transcript_add("summary", "%s", buf_str(&line));
+	for (size_t i = 0; i < SUMMARY_ROWS; i++)
+		if (s->rows[i].text[0] != '\0')
+			transcript_add("summary", "  %s%s", marks[s->rows[i].health],
+				       s->rows[i].text);
+	for (const struct summary_result *r = s->results; r < s->results + s->result_count; r++)
+		transcript_add("summary", "  %s%s: %s", marks[r->health], r->label, r->text);
+	if (s->verdict[0] != '\0')
+		transcript_add("summary", "  => %s%s", marks[s->verdict_health], s->verdict);
+	buf_free(&line);
+	free(s);
 }
 
 void rig_await(const struct action *a)

@@ -10,10 +10,12 @@
  * while all of them wait. Between two calls, a test may therefore read and change anything.
  * Commands, output, exits and remaining journals go into one transcript, which rig_end compares
  * with a file in tests/transcripts. With UPDATE_TRANSCRIPTS=1 it writes that file.
+ * TRACE_POLLS=1 adds all other commands to the transcript, for debugging.
  *
  * One file of the test program includes outage_seams.h, which replaces the system's functions.
  * outage_processes.c has the clock and the threads, outage_wire.c the connections,
- * outage_replies.c the commands, and outage_failovers.c the failovers that take time.
+ * outage_replies.c the commands, outage_failovers.c the failovers that take time, and
+ * outage_children.c the other programs that redoubt starts.
  */
 #ifndef TESTS_OUTAGE_RIG_H
 #define TESTS_OUTAGE_RIG_H
@@ -43,6 +45,7 @@ struct rig_connection {
 	char name[160];        /* of CLIENT SETNAME */
 	char replica_name[64]; /* of REPLCONF ip-address */
 	bool is_replica;       /* it has sent PSYNC, so the server lists it */
+	int64_t held_until_ms; /* `out` is not sent before */
 	struct rig_process *owner;
 };
 
@@ -77,7 +80,15 @@ struct rig {
 	const char *targets;    /* on each command line; at first the address of one server */
 	char directory[200];    /* the home, state and runtime directory */
 	struct buf transcript;
-	int changes; /* commands so far that change a server */
+	int changes;          /* commands so far that change a server */
+	int refused_change;   /* the command with that number gets an error */
+	const char *password; /* of all servers; NULL: none */
+	/* What the commands do that redoubt starts. The transcript has their REDOUBT_ variables. */
+	struct {
+		const char *output;
+		int status;
+		bool hangs;
+	} child;
 
 	/* Hooks run in any thread, so they must not assert. */
 	bool (*serve)(struct rig_command *c); /* true: it has replied in place of the server */
@@ -87,21 +98,35 @@ struct rig {
 
 extern struct rig rig;
 
+#define FOR_EACH_RIG_KIND(kind)                                                                    \
+	for (enum deployment_kind kind = KIND_SENTINEL; (kind) <= KIND_REPLICATION; (kind)++)
+#define RIG_SWITCHOVER "--switchover 127.0.0.1:7001 --to 127.0.0.1:7002 --yes"
+#define RIG_NOPERM     "NOPERM this user has no permissions to run this command"
+
 /* --- a scenario ------------------------------------------------------------------------------- */
 
 /* Starts a master and two replicas with data, whose snapshots lack the last writes. */
 void rig_start(enum deployment_kind kind);
 /* Compares the transcript with tests/transcripts/NAME.txt unless `name` is NULL, and frees all. */
 void rig_end(const char *name);
-/* Ends this scenario and starts another, which continues the transcript under a heading. */
+/* Ends this scenario and starts another, which continues the transcript under a heading.
+ * The heading starts with the kind of deployment. */
 void rig_next(enum deployment_kind kind, const char *heading, ...)
     __attribute__((format(printf, 2, 3)));
+/* For the list of tests. After a failure, it prints the transcript and ends the scenario. */
+#define RIG_TEST(function) cmocka_unit_test_teardown(function, rig_teardown)
+int rig_teardown(void **state);
 /* Adds a line to the transcript. */
 void rig_note(const char *format, ...) __attribute__((format(printf, 1, 2)));
+/* Removes the lines of this scenario so far, which another transcript has already. */
+void rig_drop_lines(void);
 /* Notes each member's role, each setting that has changed, and any writes that the master lacks. */
 void rig_note_servers(void);
+bool rig_master_has_all_writes(void);
 /* Writes a file in rig.directory. redoubt.conf is the configuration file. */
 void rig_write_file(const char *name, const char *text);
+/* Notes each line of the files that match a pattern. */
+void rig_note_file(const char *pattern);
 /* Returns the number of files that match a pattern such as "redoubt/switchover-*". */
 int rig_count_files(const char *pattern);
 
@@ -149,14 +174,22 @@ void rig_confirm(struct rig_process *p, struct action *a);
 /* The second half of that, after app_action_send. */
 void rig_await(const struct action *a);
 void rig_note_dialog(const struct sheet *dialog);
+/* Notes the summary that the screen shows at the top of the action's dialog. */
+void rig_note_summary(const struct rig_process *p, const struct action *a);
 
 /* --- servers; outage.h has their failures ----------------------------------------------------- */
 
 /* From now on, matching commands get this error. Returns a rule that rig_allow ends. */
 int rig_refuse(int server, const char *pattern, const char *error);
 void rig_allow(int rule);
+/* Gives members 0 to 2 and the voters the addresses 10.0.0.1 to 10.0.0.3, in turn. */
+void rig_use_hosts(void);
 /* Changes what CONFIG GET returns. */
 void rig_set(int server, const char *name, const char *value);
+/* Lets the Sentinels poll the members in 0.3 s, which a switchover would await for up to 10 s. */
+void rig_hasten_sentinels(void);
+/* Returns the replica that SENTINEL FAILOVER would promote now, or -1. */
+int rig_sentinel_choice(int sentinel);
 /* Closes the server's connections, as a proxy might. */
 void rig_disconnect(int server);
 /* Calls `visit` for each open connection. */

@@ -10,6 +10,8 @@
 enum { WIRES_MAX = 256 };
 
 /* --- outage_rig.c --- */
+/* Skips an ISO time at the start of a line. */
+const char *without_time(const char *line);
 void transcript_add(const char *who, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* --- outage_processes.c --- */
@@ -34,11 +36,18 @@ ssize_t seam_recvmsg(int fd, struct msghdr *message, int flags);
 int seam_flock(int fd, int operation);
 int seam_isatty(int fd);
 pid_t seam_getpid(void);
-pid_t seam_process_start(char *const *argv, int input);
+pid_t seam_process_start(char *const *argv, char *const *env, int input, int output);
 struct ev_loop *seam_default_loop(void);
 void seam_watch_signal(ev_signal *w, bool is_on);
 /* Returns the C library's own function. */
 void *system_function(const char *name);
+
+/* --- outage_children.c --- */
+pid_t children_start(char *const *argv, char *const *env, int output);
+void children_end(void);
+void seam_watch_child(struct ev_loop *loop, ev_child *w, bool is_on);
+int seam_kill(pid_t pid, int number);
+pid_t seam_waitpid(pid_t pid);
 
 /* --- outage_wire.c --- */
 struct wire {
@@ -47,7 +56,7 @@ struct wire {
 	struct buf in, queued; /* queued: the commands of a transaction, as they were sent */
 	int queued_count;
 	bool is_in_transaction, transaction_has_failed, transaction_writes;
-	bool is_subscribed, is_blocked, was_cut_off;
+	bool has_logged_in, is_subscribed, is_blocked, was_cut_off;
 	int64_t opened_ms, used_ms;
 	int64_t due_ms; /* when the server reads what has arrived; 0: nothing has */
 	char last_command[32];

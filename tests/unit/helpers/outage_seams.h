@@ -10,7 +10,10 @@
 
 #include <errno.h>
 #include <netdb.h>
+#include <pwd.h>
 #include <sys/file.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/mem.h"
@@ -99,6 +102,14 @@ int gethostname(char *name, size_t size)
 	return 0;
 }
 
+/* Redoubt then takes the user's name from $USER, whoever runs the test. */
+int getpwuid_r(uid_t uid, struct passwd *entry, char *strings, size_t size, struct passwd **found)
+{
+	(void)uid, (void)entry, (void)strings, (void)size;
+	*found = NULL;
+	return 0;
+}
+
 int getentropy(void *bytes, size_t size)
 {
 	memset(bytes, 0x11, size);
@@ -113,9 +124,23 @@ int isatty(int fd)
 /* The process ids are made up, so no signal may reach the system. */
 int kill(pid_t pid, int number)
 {
-	(void)pid, (void)number;
-	errno = ESRCH;
-	return -1;
+	return seam_kill(pid, number);
+}
+
+pid_t waitpid(pid_t pid, int *status, int options)
+{
+	(void)status, (void)options;
+	return seam_waitpid(pid);
+}
+
+void ev_child_start(struct ev_loop *loop, ev_child *w)
+{
+	seam_watch_child(loop, w, true);
+}
+
+void ev_child_stop(struct ev_loop *loop, ev_child *w)
+{
+	seam_watch_child(loop, w, false);
 }
 
 struct ev_loop *ev_default_loop(unsigned flags)
@@ -145,8 +170,8 @@ bool process_find(const char *const *names, size_t count, char *out, size_t size
 
 pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output)
 {
-	(void)path, (void)env, (void)output;
-	return seam_process_start(argv, input);
+	(void)path;
+	return seam_process_start(argv, env, input, output);
 }
 
 pid_t process_fork(int input, int output, int errors)
@@ -243,12 +268,19 @@ void writer_free(struct writer *w)
 	free(w);
 }
 
+/* The history reads the time of a file's last change, which must be virtual too. */
 int writer_put(int fd, const struct buf *data, size_t *done)
 {
 	ssize_t written = write(fd, data->data, data->len);
+	struct timespec times[2];
 
 	*done = written > 0 ? (size_t)written : 0;
-	return written < 0 ? errno : 0;
+	if (written < 0)
+		return errno;
+	clock_gettime(CLOCK_REALTIME, &times[0]);
+	times[1] = times[0];
+	futimens(fd, times);
+	return 0;
 }
 
 /* NOLINTEND(readability-inconsistent-declaration-parameter-name) */

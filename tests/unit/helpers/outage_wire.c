@@ -282,7 +282,7 @@ void wire_serve(void)
 		bool is_reached = !is_cut_off(c->public.server);
 
 		connections[i] = NULL;
-		if (is_reached)
+		if (is_reached && rig.o.w.now >= c->public.held_until_ms)
 			send_replies(c);
 		if (is_reached && c->public.is_closing)
 			free_connection(c);

@@ -2,21 +2,10 @@
 #include "tests/unit/helpers/lost_writes_run.h"
 #include "tests/unit/helpers/outage_seams.h"
 
-#include <pwd.h>
-
 #include "app/lost_writes/conflict_tracker.h"
 #include "app/lost_writes/peer_writes.h"
 
 static struct rig_process *keeper, *late;
-
-/* Readers of a stream are then named after $USER, whoever runs this test. */
-/* NOLINTNEXTLINE(readability-inconsistent-declaration-parameter-name,readability-non-const-parameter) */
-int getpwuid_r(uid_t uid, struct passwd *entry, char *strings, size_t size, struct passwd **found)
-{
-	(void)uid, (void)entry, (void)strings, (void)size;
-	*found = NULL;
-	return 0;
-}
 
 /* Key b cannot go back. */
 static void keep_and_start_another(const char *heading, const char *arguments)

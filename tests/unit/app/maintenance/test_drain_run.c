@@ -1,0 +1,199 @@
+/* --drain, and the dashboard's :drain and :home. */
+#include "app/maintenance/drain.h"
+#include "tests/unit/helpers/outage_seams.h"
+
+#define DRAIN "--drain 10.0.0.1 --yes"
+
+static void next(enum deployment_kind kind, const char *heading)
+{
+	rig_next(kind, "%s", heading);
+	rig_use_hosts();
+}
+
+static void drain(const char *arguments)
+{
+	rig_run(arguments);
+	rig_note_servers();
+}
+
+static void a_script_learns_whether_it_can_reboot(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		next(kind, "hosts without a master, then the master's");
+		rig_run("--drain 10.0.0.9 --yes");
+		rig_run("--drain host2.example --yes --format json");
+		drain(DRAIN);
+		next(kind, "no replica has a link");
+		rig.targets = "10.0.0.1:7001 10.0.0.2:7002 10.0.0.3:7003";
+		rig.o.servers[NEW].is_blocked = rig.o.servers[OTHER].is_blocked = true;
+		rig_pass(3000);
+		drain(DRAIN);
+	}
+	next(KIND_REPLICATION, "a replica shares the master's host");
+	strcpy(rig.o.servers[NEW].setup.ip, "10.0.0.1");
+	rig.targets = "10.0.0.1:7001";
+	drain(DRAIN " --format json --rewrite-config never");
+	next(KIND_REPLICATION, "the replicas would evict keys");
+	rig.servers[OLD].info = "used_memory:900000000\r\nmaxmemory:0\r\n";
+	rig.servers[NEW].info = rig.servers[OTHER].info =
+	    "used_memory:900000000\r\nmaxmemory:100000000\r\nmaxmemory_policy:allkeys-lru\r\n";
+	drain(DRAIN);
+	rig_run("--switchover 10.0.0.1:7001 --yes");
+	drain("--switchover 10.0.0.1:7001 --yes --anyway");
+	next(KIND_REPLICATION, "an endpoint does not follow");
+	drain(DRAIN " --endpoint 10.0.0.1:7001");
+	rig_end("maintenance/drain");
+}
+
+static void a_failed_switchover_ends_the_drain(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
+	next(KIND_REPLICATION, "the pause is refused");
+	rig.refused_change = 1;
+	drain(DRAIN);
+	next(KIND_SENTINEL, "only a mode that loses writes is permitted");
+	rig_refuse(OLD, "CLIENT PAUSE*", RIG_NOPERM);
+	drain(DRAIN);
+	next(KIND_REPLICATION, "a file cannot be rewritten");
+	rig.o.servers[OTHER].setup.has_full_disk = true;
+	drain(DRAIN " --rewrite-config require");
+	for (int count = 1; count <= 3; count += 2) {
+		next(KIND_REPLICATION, "SIGTERM");
+		p = rig_spawn(DRAIN);
+		rig_until_change(count, p);
+		rig_signal(p, SIGTERM);
+		rig_wait(p);
+	}
+	next(KIND_SENTINEL, "two signals");
+	p = rig_spawn(DRAIN);
+	rig_until_command("SENTINEL FAILOVER mymaster");
+	rig_drop_lines();
+	rig_signal(p, SIGTERM);
+	rig_pass(10);
+	rig_signal(p, SIGTERM);
+	rig_wait(p);
+	next(KIND_CLUSTER, "the new master crashes");
+	p = rig_spawn(DRAIN);
+	rig_until_command("CLIENT UNPAUSE");
+	outage_fail(&rig.o, rig.o.master, IS_STOPPED);
+	rig_wait(p);
+	rig_end("maintenance/drain_failures");
+}
+
+static void the_plan_may_be_outdated_at_the_confirmation(void **state)
+{
+	(void)state;
+	for (int change = 0; change < 3; change++) {
+		struct rig_process *p;
+
+		next(KIND_REPLICATION, (const char *[]){"a wrong name", "the master has moved",
+							"the candidate has died"}[change]);
+		rig.has_terminal = true;
+		rig.targets = "10.0.0.1:7001";
+		p = rig_spawn("--drain 10.0.0.1");
+		rig_pass(1500);
+		if (change > 0)
+			rig_drop_lines();
+		if (change == 1)
+			outage_promote(&rig.o, OTHER);
+		if (change == 2)
+			outage_fail(&rig.o, NEW, IS_STOPPED);
+		rig_pass(4000);
+		rig_type(p, change == 0 ? "10.0.0.2" : "10.0.0.1");
+		rig_wait(p);
+	}
+	rig_end("maintenance/drain_prompt");
+}
+
+/* --- the dashboard ---------------------------------------------------------------------------- */
+
+static void note_drain(const struct app *app)
+{
+	static struct sheet dialog;
+
+	dialog = (struct sheet){0};
+	drain_fill_dialog(app, &dialog);
+	rig_note_dialog(&dialog);
+	rig_note("state %d, confirmation '%s', keys '%s'", dialog.state, dialog.confirm,
+		 dialog.keys ? dialog.keys : "");
+}
+
+static void move(struct app *app, struct drain *(*open)(struct app *, const char *, char *, size_t))
+{
+	char why[SENTENCE_BYTES];
+
+	if (!open(app, "10.0.0.1", why, sizeof(why))) {
+		rig_note("%s", why);
+		return;
+	}
+	note_drain(app);
+	if (!drain_start(app))
+		return;
+	rig_pass(50);
+	note_drain(app);
+	assert_null(open(app, "10.0.0.1", why, sizeof(why)));
+	app->leave_asked_ms = 0;
+	assert_true(app_actions_hold(app));
+	RIG_UNTIL(!drain_is_moving(app), 60000);
+	rig_pass(2000);
+	note_drain(app);
+}
+
+static void reboot(struct app *app, int upstream)
+{
+	rig_note("10.0.0.1 reboots");
+	for (int i = 0; i < OUTAGE_SERVERS; i++)
+		if (rig.o.servers[i].state != IS_ABSENT && rig.o.servers[i].setup.host == 0)
+			outage_stop(&rig.o, i);
+	rig_pass(7000);
+	note_drain(app);
+	outage_start(&rig.o, OLD, upstream);
+	if (rig.o.kind == KIND_SENTINEL)
+		outage_start(&rig.o, VOTER, AS_MASTER);
+	rig_pass(12000);
+	note_drain(app);
+}
+
+static void a_dashboard_follows_the_host_until_its_masters_are_home(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		next(kind, "drain, reboot and home");
+		p = rig_dashboard("");
+		rig_pass(2000);
+		move(p->app, drain_open_return);
+		move(p->app, drain_open);
+		move(p->app, drain_open_return);
+		move(p->app, drain_open);
+		reboot(p->app, AS_CONFIGURED);
+		assert_int_equal(drain_count_moved(p->app, "10.0.0.1"), 1);
+		assert_int_equal(drain_count_moved(p->app, "10.0.0.2"), 0);
+	}
+	next(KIND_REPLICATION, "the old master returns as a master");
+	p = rig_dashboard("");
+	rig_pass(2000);
+	move(p->app, drain_open);
+	rig_drop_lines();
+	reboot(p->app, AS_MASTER);
+	move(p->app, drain_open_return);
+	rig_end("maintenance/drain_dashboard");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    RIG_TEST(a_script_learns_whether_it_can_reboot),
+	    RIG_TEST(a_failed_switchover_ends_the_drain),
+	    RIG_TEST(the_plan_may_be_outdated_at_the_confirmation),
+	    RIG_TEST(a_dashboard_follows_the_host_until_its_masters_are_home),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,421 @@
+/* What a session reads, keeps and starts: history, acknowledgements, recordings, files and commands. */
+#include "analysis/replies/reply_sources.h"
+#include "app/history/app_recordings.h"
+#include "app/net/secret_reload.h"
+#include "app/replies/last_replies.h"
+#include "app/replies/reply_feed.h"
+#include "model/host_names.h"
+#include "model/inventory/node_labels.h"
+#include "tests/unit/helpers/outage_seams.h"
+
+#define NO_SHARED_HISTORY "[ui]\nhistory-from = no\n"
+
+static struct rig_process *p;
+
+static void next(enum deployment_kind kind, const char *heading)
+{
+	rig_next(kind, "%s", heading);
+	rig_use_hosts();
+	rig.keeps_history = true;
+}
+
+static void watch_for(int64_t ms, const char *arguments)
+{
+	p = rig_dashboard(arguments);
+	rig_pass(ms);
+}
+
+static void quit(void)
+{
+	rig_signal(p, SIGTERM);
+	rig_wait(p);
+}
+
+static const char *path_of(const char *name)
+{
+	static char paths[2][400];
+	static int turn;
+
+	turn = !turn;
+	snprintf(paths[turn], sizeof(paths[turn]), "%s/%s", rig.directory, name);
+	return paths[turn];
+}
+
+static void note_events(void)
+{
+	struct event_stream stream = {.next_seq = 1};
+	struct buf text = BUF_INIT;
+
+	event_stream_pump(&stream, p->app->model, FORMAT_TEXT, rig.o.w.now, true, &text);
+	for (char *rest = text.data; rest && *rest;)
+		rig_note("%s", strsep(&rest, "\n"));
+	buf_free(&text);
+}
+
+/* --- the history ------------------------------------------------------------------------------ */
+
+static void fail_over(void)
+{
+	outage_write(&rig.o, OLD, 10);
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig.o.fails_over = true;
+	rig_pass(9000);
+}
+
+static void note_past(void)
+{
+	rig_note("the past is %s; no history: '%s'; files: %d",
+		 p->app->looked_ms != 0 ? "loaded" : "not loaded", p->app->no_history,
+		 rig_count_files("redoubt/*.rec"));
+}
+
+static void the_next_session_has_the_events_of_the_last(void **state)
+{
+	(void)state;
+	for (int is_killed = 0; is_killed <= 1; is_killed++) {
+		next(KIND_SENTINEL, is_killed ? "the session is killed" : "the session ends");
+		watch_for(3000, "");
+		note_past();
+		fail_over();
+		rig_pass(is_killed ? 20000 : 0);
+		rig_signal(p, is_killed ? SIGKILL : SIGTERM);
+		rig_pass(30000);
+		watch_for(3000, "");
+		note_past();
+		note_events();
+		rig_run("--once");
+		quit();
+		watch_for(1000, "--no-history");
+		note_past();
+	}
+	next(KIND_REPLICATION, "the history is off, or cannot be written");
+	rig_write_file("redoubt.conf", NO_SHARED_HISTORY "history = no\n");
+	watch_for(1000, "");
+	note_past();
+	quit();
+	rig_write_file("redoubt.conf", NO_SHARED_HISTORY);
+	setenv("XDG_STATE_HOME", path_of("redoubt.conf"), 1);
+	watch_for(1000, "");
+	note_past();
+	rig_end("session/history");
+}
+
+static void a_dead_target_is_replaced_by_a_remembered_member(void **state)
+{
+	static const char *const changes[] = {"the target is down", "all members were replaced",
+					      "a week later", "a member was promoted"};
+
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	for (int change = 0; change < (kind == KIND_REPLICATION ? 4 : 2); change++) {
+		int target = kind == KIND_SENTINEL ? VOTER + 1 : NEW;
+
+		next(kind, changes[change]);
+		watch_for(5000, "");
+		quit();
+		if (change == 0)
+			rig_note_file("redoubt/members.json");
+		outage_fail(&rig.o, target, IS_STOPPED);
+		for (int i = 0; change == 1 && i < OUTAGE_SERVERS; i++)
+			if (i != target && rig.o.servers[i].state == IS_RUNNING) {
+				outage_fail(&rig.o, i, IS_STOPPED);
+				outage_wipe(&rig.o, i);
+				if (kind != KIND_CLUSTER)
+					outage_start(&rig.o, i, AS_MASTER);
+			}
+		rig.o.w.now += change == 2 ? INT64_C(8) * 86400 * 1000 : 0;
+		if (change == 3)
+			outage_replicaof(&rig.o, OTHER, AS_MASTER);
+		watch_for(7000, "");
+		rig_note("%zu nodes", model_node_count(p->app->model));
+		rig_run("--ok-to-stop 7001");
+	}
+	rig_end("session/fallback");
+}
+
+/* --- acknowledgements and alerts -------------------------------------------------------------- */
+
+static void watch_and_note_acks(int64_t ms)
+{
+	watch_for(ms, "");
+	rig_note_file("redoubt/*.acks");
+}
+
+static void an_acknowledgement_outlasts_its_session(void **state)
+{
+	(void)state;
+	next(KIND_SENTINEL, "a replica is down");
+	rig_write_file(
+	    "redoubt.conf", NO_SHARED_HISTORY
+	    "[alerts]\non-alert = /bin/page\nwarning-for-seconds = 5\ncritical-for-seconds = 5\n");
+	outage_fail(&rig.o, OTHER, IS_STOPPED);
+	watch_for(8000, "");
+	app_ack(p->app, rig_node(p, OTHER)->id, 3600);
+	quit();
+	watch_and_note_acks(12000);
+	note_events();
+	app_ack(p->app, rig_node(p, OTHER)->id, 0);
+	rig_pass(2000);
+	assert_int_equal(rig_count_files("redoubt/*.acks"), 0);
+	app_ack(p->app, rig_node(p, OTHER)->id, 3600);
+	rig_pass(2000);
+	quit();
+	rig_note("the replica returns between two sessions");
+	outage_start(&rig.o, OTHER, AS_CONFIGURED);
+	rig_pass(3000);
+	watch_and_note_acks(50000);
+	rig_pass(15000);
+	assert_int_equal(rig_count_files("redoubt/*.acks"), 0);
+	rig_end("session/acks");
+}
+
+static void the_alert_command_runs_for_each_change(void **state)
+{
+	(void)state;
+	next(KIND_REPLICATION, "the command works, fails and hangs");
+	rig_write_file("redoubt.conf", NO_SHARED_HISTORY
+		       "[alerts]\non-alert = /bin/page --team 'a b'\ncritical-for-seconds = 2\n"
+		       "warning-for-seconds = 2\non-alert-timeout-seconds = 3\n");
+	watch_for(2000, "--log ~/audit.log");
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(6000);
+	rig.child.output = "first line\nno route to the pager\n\n";
+	rig.child.status = 3;
+	outage_start(&rig.o, OLD, AS_MASTER);
+	rig_pass(15000);
+	rig.child.status = 0;
+	RIG_UNTIL(!p->app->errors.fails[SERVICE_ON_ALERT], 120000);
+	rig.child.output = "waiting";
+	rig.child.hangs = true;
+	outage_fail(&rig.o, OTHER, IS_STOPPED);
+	RIG_UNTIL(strstr(p->app->notice, "killed"), 60000);
+	rig_note("the next run is cut short");
+	size_t len = rig.transcript.len;
+
+	RIG_UNTIL(rig.transcript.len > len, 120000);
+	quit();
+	rig_note_file("audit.log");
+	rig_end("session/alerts");
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+static void a_recording_replays_and_rotates(void **state)
+{
+	static const char *const replays[] = {"--replay ~/old.rec --events",
+					      "--replay ~/old.rec --once --at +1",
+					      "--replay ~/old.rec --once --at -1",
+					      "--replay ~/old.rec --events --at +4",
+					      "--replay ~/old.rec --once --at 09:00",
+					      "--replay ~/old.rec --once --at soon",
+					      "--replay ~/run.rec --once",
+					      "--replay ~/none.rec --once"};
+
+	(void)state;
+	next(KIND_SENTINEL, "a failover");
+	rig.keeps_history = false;
+	rig_run("--once --record ~/missing/run.rec");
+	rig_run("--once --log ~/missing/audit.log");
+	watch_for(2000, "--record ~/run.rec");
+	app_record_reopen(p->app);
+	app_note(p->app, rig_node(p, OLD)->id, "mymaster", "pulling the plug");
+	app_set_interval(p->app, 500);
+	fail_over();
+	assert_int_equal(rename(path_of("run.rec"), path_of("old.rec")), 0);
+	app_record_reopen(p->app);
+	app_record_reopen(p->app);
+	rig_pass(2000);
+	quit();
+	rig.targets = "";
+	rig.keeps_history = true; /* --replay rejects --no-history */
+	for (size_t i = 0; i < sizeof(replays) / sizeof(replays[0]); i++)
+		rig_run(replays[i]);
+	rig_end("session/recording");
+}
+
+static void events_and_snapshots_go_to_standard_output(void **state)
+{
+	(void)state;
+	next(KIND_CLUSTER, "--events and --once");
+	p = rig_spawn("--events");
+	rig_pass(2000);
+	outage_fail(&rig.o, OTHER, IS_HUNG);
+	rig_run("--once --interval 5");
+	fail_over();
+	quit();
+	p = rig_spawn("--once");
+	rig_pass(500);
+	quit();
+	rig_end("session/outputs");
+}
+
+static void note_names(void)
+{
+	struct buf names = BUF_INIT;
+
+	rig_pass(2500);
+	FOR_EACH_MODEL_NODE(n, p->app->model)
+		buf_addf(&names, " %s (%s)", node_display_name(n, (char[ENDPOINT_TEXT_BYTES]){0}),
+			 node_host_name(n) ? node_host_name(n) : "-");
+	rig_note("names:%s", buf_str(&names));
+	buf_free(&names);
+}
+
+static void names_follow_the_nodes_file_and_the_resolver(void **state)
+{
+	(void)state;
+	next(KIND_REPLICATION, "the nodes file changes");
+	rig_run("--once --nodes-file ~/nodes");
+	rig_write_file("nodes", "10.0.0.1:7001 name=cache-0\n");
+	watch_for(0, "--nodes-file ~/nodes");
+	note_names();
+	rig_write_file(
+	    "nodes",
+	    "10.0.0.2 name=cache-1\n10.0.0.7:7001 target=yes\nwarning=\"the list is stale\"\n");
+	note_names();
+	rig_write_file("nodes", "10.0.0.2 colour=red\n");
+	note_names();
+	rig_write_file("nodes", "");
+	note_names();
+	quit();
+	rig_write_file("redoubt.conf", NO_SHARED_HISTORY "reverse-dns = no\n");
+	watch_for(0, "--no-history");
+	note_names();
+	rig_end("session/names");
+}
+
+static void note_logins(void)
+{
+	size_t count = 0;
+
+	FOR_EACH_MODEL_NODE(n, p->app->model)
+		count += node_is_connected(n);
+	rig_note("%zu connected; the secret %s", count,
+		 p->app->errors.fails[SERVICE_SECRET] ? "fails" : "was read");
+}
+
+static void rotate_password(const char *password)
+{
+	rig_note("the servers now need '%s'", password);
+	rig.password = password;
+	for (int i = OLD; i <= OTHER; i++)
+		rig_disconnect(i);
+	rig_pass(7000);
+	note_logins();
+}
+
+static void a_refused_password_is_read_again(void **state)
+{
+	(void)state;
+	next(KIND_REPLICATION, "the password file changes");
+	rig.password = "first";
+	rig_run("--once --pass-file ~/password");
+	rig_write_file("password", "");
+	rig_run("--once --pass-file ~/password");
+	rig_write_file("password", "first\r\n");
+	watch_for(1000, "--pass-file ~/password");
+	note_logins();
+	rig_write_file("password", "second\n");
+	rotate_password("second");
+	assert_int_equal(unlink(path_of("password")), 0);
+	rotate_password("third");
+	rig_write_file("password", "third");
+	secret_reload_request(p->app->secret_reload);
+	rig_pass(1500);
+	note_logins();
+	rig_end("session/passwords");
+}
+
+static void the_log_command_fills_the_time_before_the_start(void **state)
+{
+	(void)state;
+	next(KIND_REPLICATION, "the command prints a restart");
+	rig.keeps_history = false;
+	rig.child.output = "7:M 20 Nov 2026 10:31:07.100 * Running mode=standalone, "
+			   "port=7001.\n"
+			   "7:M 20 Nov 2026 10:31:07.120 * Ready to accept connections\n";
+	rig.targets = "";
+	rig_write_file("redoubt.conf", "[deployment shop]\ntargets = 10.0.0.2:7002\nlog-command = "
+				       "ssh {host} cat {port}.log\n");
+	watch_for(6000, "");
+	note_events();
+	next(KIND_REPLICATION, "the command fails, and a file is missing");
+	rig.child.output = "ssh: Permission denied (publickey).\n";
+	rig.child.status = 255;
+	watch_for(6000, "--log-command ssh");
+	watch_for(6000, "--server-logs ~/missing.log");
+	next(KIND_REPLICATION, "the command hangs");
+	rig.child.hangs = true;
+	watch_for(70000, "--log-command ssh");
+	rig_end("session/server_logs");
+}
+
+/* --- the Replies screen ----------------------------------------------------------------------- */
+
+static void follow_replies(struct reply_feed *feed, const struct reply_set *set, int turns,
+			   bool is_frozen)
+{
+	struct reply_moment shown = {.app = p->app,
+				     .model = p->app->model,
+				     .deployment_id = rig_node(p, OLD)->deployment_id,
+				     .is_frozen = is_frozen,
+				     .question = ASK_SENTINEL_SENTINELS};
+
+	while (turns-- > 0) {
+		shown.at_ms = app_now_ms(p->app);
+		shown.wall_ms = app_wall_ms(p->app);
+		reply_feed_follow(feed, &shown);
+		rig_pass(200);
+	}
+	for (const struct reply_slot *s = set->slots; s < set->slots + set->count; s++)
+		rig_note("slot %d of %d: last %lld ms, previous %lld ms ago%s%s",
+			 (int)(s - set->slots), s->source.port,
+			 s->last.text ? (long long)(rig.o.w.now - s->last.at_ms) : -1,
+			 s->previous.text ? (long long)(rig.o.w.now - s->previous.at_ms) : -1,
+			 s->is_polled ? ", polled" : "", s->error.text ? ", error" : "");
+}
+
+static void replies_come_from_memory_recordings_and_polls(void **state)
+{
+	(void)state;
+	for (int has_recording = 0; has_recording <= 1; has_recording++) {
+		struct reply_set set = {0};
+		struct reply_feed *feed;
+
+		next(KIND_SENTINEL, has_recording ? "with --record" : "without a recording");
+		rig.keeps_history = false;
+		watch_for(15000, has_recording ? "--record ~/run.rec" : "");
+		p->app->last_replies = last_replies_new();
+		rig_pass(2000);
+		set.subject = reply_subject_of(p->app->model, rig_node(p, VOTER), NULL);
+		feed = reply_feed_new(p->app, &set);
+		follow_replies(feed, &set, 1, true);
+		follow_replies(feed, &set, 15, false);
+		rig_refuse(VOTER, "SENTINEL SENTINELS *", RIG_NOPERM);
+		follow_replies(feed, &set, 10, false);
+		p->app->reply_feed = NULL;
+		reply_feed_reset(feed);
+		reply_feed_free(feed);
+		last_replies_free(p->app->last_replies);
+		p->app->last_replies = NULL;
+	}
+	rig_end("session/replies");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    RIG_TEST(the_next_session_has_the_events_of_the_last),
+	    RIG_TEST(a_dead_target_is_replaced_by_a_remembered_member),
+	    RIG_TEST(an_acknowledgement_outlasts_its_session),
+	    RIG_TEST(the_alert_command_runs_for_each_change),
+	    RIG_TEST(a_recording_replays_and_rotates),
+	    RIG_TEST(events_and_snapshots_go_to_standard_output),
+	    RIG_TEST(names_follow_the_nodes_file_and_the_resolver),
+	    RIG_TEST(a_refused_password_is_read_again),
+	    RIG_TEST(the_log_command_fills_the_time_before_the_start),
+	    RIG_TEST(replies_come_from_memory_recordings_and_polls),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
