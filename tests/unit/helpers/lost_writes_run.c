@@ -345,14 +345,15 @@ static void note_saved_file(const char *path)
 {
 	FILE *file = fopen(path, "r");
 	struct buf text = BUF_INIT;
-	char line[4096];
+	char line[4096], clean[60];
 	struct stat st;
 
 	assert_int_equal(stat(path, &st), 0);
-	while (fgets(line, sizeof(line), file) && text.len < 400)
+	while (fgets(line, sizeof(line), file) && text.len < 400) {
+		text_clean(clean, sizeof(clean), line, strcspn(line, "\r"));
 		if (line[0] != '$')
-			buf_addf(&text, " %.*s", (int)strcspn(line, "\r"),
-				 line[0] == '*' ? "|\r" : line);
+			buf_addf(&text, " %s", line[0] == '*' ? "|" : clean);
+	}
 	rig_note("%s, mode %o, %d bytes:%.400s", path, st.st_mode & 0777, (int)st.st_size,
 		 buf_str(&text));
 	buf_free(&text);

@@ -40,6 +40,11 @@ static void fill_to(struct replid_stream *h, int offset)
 {
 	int missing = offset - (int)h->bytes.len;
 
+	if (missing >= PUBLISH_MIN_BYTES && h->db > 0) {
+		stream_add(&h->bytes, "SELECT 0");
+		h->db = 0;
+		missing = offset - (int)h->bytes.len;
+	}
 	if (missing >= PUBLISH_MIN_BYTES) {
 		static const char head[] = "*3\r\n$7\r\nPUBLISH\r\n$18\r\n__sentinel__:hello\r\n";
 		int rest = missing - (int)strlen(head) - (int)strlen("$\r\n\r\n");

@@ -4,6 +4,8 @@
 
 #include <unistd.h>
 
+#include "app/lost_writes/dialog_state.h"
+
 static struct rig_process *p;
 
 /* Key b cannot go back. */
@@ -99,6 +101,16 @@ static void requests_are_checked(void **state)
 	memset(too_long, 'x', sizeof(too_long) - 1);
 	control_request(p, too_long);
 
+	rig_note("the dashboard's operator closes the give-back");
+	fd = control_connect(p);
+	dprintf(fd, "give\ttext\tmymaster\n");
+	rig_pass(1000);
+	control_discard_replies(fd);
+	close_give_back(p);
+	rig_pass(300);
+	control_send(fd, "yes");
+	close(fd);
+
 	rig_note("a give-back is open");
 	fd = control_connect(p);
 	control_send(fd, "save text mymaster  ~");
@@ -160,7 +172,8 @@ static void a_give_back_ends_with_its_client(void **state)
 
 static void a_dashboards_requests_are_checked(void **state)
 {
-	static const char *const endings[] = {"start give-back", "page", "undo"};
+	static const char *const endings[] = {"start give-back", "page", "undo",
+					      "start save-writes"};
 	char request[100];
 
 	(void)state;
@@ -185,8 +198,49 @@ static void a_dashboards_requests_are_checked(void **state)
 		close(fd);
 		rig_pass(200);
 	}
-	assert_true(has_state(p, LOST_WRITES_ALL_KEPT));
+	note_saved_files("");
 	scenarios_end("dialog_requests");
+}
+
+static bool parses(const char *stage, const char *to, const char *lines)
+{
+	struct dialog_state *parsed = mem_alloc(sizeof(*parsed));
+	char text[400];
+	bool is_valid;
+
+	text_format(text, sizeof(text),
+		    "{\"requests\":1,\"stage\":2,\"planned\":3,\"given\":4,\"stopping\":true,%s"
+		    "\"to\":\"%s\",\"outcome\":\"a\\u001b\",\"lines\":%s}",
+		    stage, to, lines);
+	is_valid = dialog_state_parse(text, strlen(text), parsed);
+	if (is_valid) {
+		assert_true(parsed->requests == 1 && parsed->planned == 3 && parsed->given == 4);
+		assert_true(parsed->stopping);
+		assert_null(strchr(parsed->outcome, '\033'));
+	}
+	free(parsed);
+	return is_valid;
+}
+
+static void a_dialogs_state_is_checked(void **state)
+{
+	static const char *const numbers[] = {"\"requests\":-1,",
+					      "\"planned\":-1,",
+					      "\"given\":-1,",
+					      "\"stage\":-1,",
+					      "\"stage\":7,",
+					      "\"stage\":\"2\",",
+					      ","};
+	static const char *const lines[] = {"5", "[5]", "[[0,\"a\"]]", "[[-1,\"a\",\"b\"]]",
+					    "[[9,\"a\",\"b\"]]"};
+
+	(void)state;
+	assert_true(parses("", "h:1", "[[0,\"a\",\"b\"]]"));
+	assert_false(parses("", "h:port", "[]"));
+	for (size_t i = 0; i < sizeof(numbers) / sizeof(numbers[0]); i++)
+		assert_false(parses(numbers[i], "h:1", "[]"));
+	for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
+		assert_false(parses("", "h:1", lines[i]));
 }
 
 int main(void)
@@ -196,6 +250,7 @@ int main(void)
 	    SCENARIOS(requests_are_checked),
 	    SCENARIOS(a_give_back_ends_with_its_client),
 	    SCENARIOS(a_dashboards_requests_are_checked),
+	    cmocka_unit_test(a_dialogs_state_is_checked),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -170,27 +170,74 @@ static void a_flagged_master_is_read_for_a_minute(void **state)
 	scenarios_end("flagged_master");
 }
 
-static void distance_and_speed_change_the_timing(void **state)
+/* 100 kB per second, so steadily that each poll finds the replicas further on. */
+static void load_steadily(int64_t ms)
+{
+	for (; ms > 0; ms -= 20) {
+		client_write_many(OLD, "key", 2, VALUE_BYTES);
+		rig_pass(20);
+	}
+}
+
+static void a_distant_master_is_asked_as_soon_as_the_flow_stops(void **state)
+{
+	(void)state;
+	for (int latency_ms = 30; latency_ms <= 130; latency_ms += 100) {
+		struct rig_process *p;
+
+		scenario(KIND_SENTINEL, "the backlog lasts for a second");
+		rig.latency_ms = latency_ms;
+		streams.backlog_bytes = SMALL_BACKLOG;
+		p = dashboard("");
+		load_steadily(4000);
+		rig_note("the clients pause; a round trip takes %d ms", latency_ms);
+		rig_pass(300);
+		rig_note("a handshake %s", is_reading(p) ? "has begun" : "is not needed yet");
+		rig_pass(700);
+		assert_false(is_reading(p));
+		load_steadily(latency_ms > 100 ? 15000 : 1000);
+		rig_note("the replicas are cut off");
+		block_replicas(true);
+		load_steadily(1500);
+		promote();
+		load_steadily(1000);
+		demote();
+		rig_pass(3000);
+		assert_true(has_state(p, LOST_WRITES_ALL_KEPT));
+		assert_int_equal(newest_set(p)->facts.writes, 250);
+	}
+	scenarios_end("distant_master");
+}
+
+static void early_writes_outlast_their_master(void **state)
 {
 	struct rig_process *p;
 
 	(void)state;
-	for (int latency_ms = 30; latency_ms <= 130; latency_ms += 100) {
-		scenario(KIND_SENTINEL, "a distant master with a backlog of one second");
-		rig.latency_ms = latency_ms;
-		streams.backlog_bytes = SMALL_BACKLOG;
-		p = dashboard("");
-		load(2 * BUSY, 5000);
-		rig_note("the replicas are cut off, %d ms away", latency_ms);
-		block_replicas(true);
-		load(2 * BUSY, 2000);
-		promote();
-		load(2 * BUSY, 2000);
-		demote();
-		rig_pass(4000);
-		note_sets(p);
+	p = watch_load(KIND_REPLICATION, "it crashes before a replica is promoted", BUSY);
+	block_replicas(true);
+	load(BUSY, 1500);
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(1000);
+	promote();
+	rig_pass(13000);
+	assert_int_equal(newest_set(p)->facts.writes, 15 * BUSY);
+
+	p = watch_load(KIND_SENTINEL, "a replica is promoted that was not expected to be", 0);
+	rig.o.servers[NEW].setup.priority = 0;
+	rig.o.servers[NEW].is_blocked = true;
+	rig.o.servers[OLD].noticed_ms = INT64_MAX;
+	for (int i = 0; i < 8; i++) {
+		client_write(OLD, "INCR a");
+		rig_pass(1000);
 	}
-	scenarios_end("distant_master");
+	assert_true(is_reading(p));
+	promote();
+	rig_pass(2000);
+	demote();
+	rig_pass(3000);
+	assert_int_equal(newest_set(p)->facts.writes, 8);
+	scenarios_end("early_writes");
 }
 
 /* The stream of a demoted master cannot be requested. */
@@ -267,7 +314,8 @@ int main(void)
 	    SCENARIOS(only_a_stall_of_all_candidates_is_a_sign),
 	    SCENARIOS(silent_replicas_are_a_sign_if_the_voters_are_silent_too),
 	    SCENARIOS(a_flagged_master_is_read_for_a_minute),
-	    SCENARIOS(distance_and_speed_change_the_timing),
+	    SCENARIOS(a_distant_master_is_asked_as_soon_as_the_flow_stops),
+	    SCENARIOS(early_writes_outlast_their_master),
 	    SCENARIOS(writes_are_read_before_a_pending_demotion),
 	    SCENARIOS(only_a_forced_failover_is_a_sign),
 	};

@@ -89,6 +89,12 @@ static void stop_after_this_batch(void)
 	streams.before_exec = NULL;
 }
 
+static void drop_connection(void)
+{
+	touch_first_key();
+	streams.drops_exec_reply = true;
+}
+
 static void batches_adapt_to_the_new_master(void **state)
 {
 	(void)state;
@@ -104,6 +110,32 @@ static void batches_adapt_to_the_new_master(void **state)
 	streams.drops_exec_reply = true;
 	open_and_confirm(GIVE_TO_MASTER);
 	assert_int_equal(streams.transactions, 1);
+
+	keep_many("the connection keeps failing", 1, 1);
+	streams.before_exec = drop_connection;
+	await_plan(p);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	assert_int_equal(streams.transactions, 0);
+
+	keep_many("all keys change after the plan", 2, 1);
+	await_plan(p);
+	client_write(NEW, "SET k0 newer|SET k1 newer");
+	confirm_give_back(p, GIVE_TO_MASTER);
+
+	scenario(KIND_SENTINEL, "the check takes so long that a key might expire first");
+	rig.o.is_redis_6 = true;
+	p = dashboard("");
+	lose_writes_quietly("SET a 1|PEXPIREAT b 32503680000001|LPOP b");
+	await_plan(p);
+	streams.is_stalled[NEW] = streams.is_stalled[OTHER] = true;
+	client_write(NEW, "SET other 1");
+	assert_true(give_back_start(p->app));
+	rig_pass(11000);
+	close_give_back(p);
+	streams.is_stalled[NEW] = streams.is_stalled[OTHER] = false;
+	open_give_back(p);
+	await_give_back(p);
 
 	keep_many("the operator turns pages, stops and continues", 450, 1);
 	open_give_back(p);
@@ -239,6 +271,18 @@ static void only_a_gapless_stream_proves_that_a_key_is_unchanged(void **state)
 	client_write(OTHER, "SET c 2");
 	open_and_confirm(GIVE_TO_MASTER);
 
+	keep(KIND_SENTINEL, "a second failover undoes a change", "SET a 1|SET b 1");
+	client_write(NEW, "SET other 1");
+	rig_pass(1000);
+	rig.o.servers[OLD].is_blocked = true;
+	client_write(NEW, "SET b 2");
+	rig_pass(1000);
+	outage_fail(&rig.o, NEW, IS_STOPPED);
+	outage_fail(&rig.o, OTHER, IS_STOPPED);
+	outage_promote(&rig.o, OLD);
+	rig_pass(3000);
+	rig_run("--give-back 127.0.0.1:7001 --dry-run");
+
 	scenario(KIND_SENTINEL, "COMMAND is refused at first");
 	p = dashboard("");
 	rule = rig_refuse(NEW, "COMMAND", "NOPERM no permission");
@@ -269,6 +313,10 @@ static void the_new_master_may_fail(void **state)
 	rig_pass(2000);
 	confirm_give_back(p, GIVE_TO_MASTER);
 	assert_int_equal(streams.transactions, 1);
+
+	keep(KIND_SENTINEL, "it is demoted before the plan", "SET a 1");
+	outage_replicaof(&rig.o, NEW, OTHER);
+	open_give_back(p);
 
 	keep(KIND_SENTINEL, "it is demoted after the plan", "SET a 1");
 	await_plan(p);
@@ -313,6 +361,31 @@ static void saving_never_replaces_a_file(void **state)
 	scenarios_end("saving");
 }
 
+static void an_older_master_gets_no_command_that_it_may_lack(void **state)
+{
+	static const char *const versions[][2] = {
+	    {"7.0", "redis_version:7.0.15\r\n"},
+	    {"7.2", "redis_version:7.2.4\r\n"},
+	    {"7.4", "redis_version:7.4.0\r\n"},
+	    {"Valkey", "redis_version:7.2.4\r\nserver_name:valkey\r\nvalkey_version:8.1.0\r\n"}};
+	static const int pairs[][2] = {{0, 1}, {1, 0}, {1, 3}, {2, 3}, {3, 2}};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(pairs) / sizeof(pairs[0]); i++) {
+		char heading[40];
+
+		text_format(heading, sizeof(heading), "from %s to %s", versions[pairs[i][0]][0],
+			    versions[pairs[i][1]][0]);
+		scenario(KIND_SENTINEL, heading);
+		streams.info[OLD] = versions[pairs[i][0]][1];
+		streams.info[NEW] = versions[pairs[i][1]][1];
+		p = dashboard("");
+		lose_writes_quietly("SET a 1|INCR a");
+		rig_run("--give-back mymaster --dry-run");
+	}
+	scenarios_end("versions");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -323,6 +396,7 @@ int main(void)
 	    SCENARIOS(only_a_gapless_stream_proves_that_a_key_is_unchanged),
 	    SCENARIOS(the_new_master_may_fail),
 	    SCENARIOS(saving_never_replaces_a_file),
+	    SCENARIOS(an_older_master_gets_no_command_that_it_may_lack),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,8 @@
 #include "tests/unit/helpers/lost_writes_run.h"
 #include "tests/unit/helpers/outage_seams.h"
 
+#include "app/lost_writes/old_stream.h"
+
 /* The old master goes on as a second master. */
 static struct rig_process *split_brain(enum deployment_kind kind, const char *heading)
 {
@@ -174,6 +176,32 @@ static void unread_writes_are_reported_as_lost(void **state)
 	write_and_pass("SET late 1", 2000);
 	demote_and_note(p);
 
+	p = split_brain(KIND_SENTINEL, "it has more gaps than are listed");
+	streams.backlog_bytes = 16384;
+	write_and_pass("SET early 1", 2000);
+	for (int i = 0; i < OLD_STREAM_GAPS + 2; i++) {
+		rig_disconnect(OLD);
+		client_write_many(OLD, "missed", 1, 20000);
+		rig_pass(300);
+		write_and_pass("SET late 1", 300);
+	}
+	demote_and_note(p);
+
+	p = split_brain(KIND_SENTINEL, "redoubt reads too slowly, and stays away for a while");
+	streams.info[OLD] = "maxmemory:10000000\r\nused_memory:9000000\r\n";
+	write_and_pass("SET early 1", 3000);
+	streams.is_stalled[OLD] = true;
+	for (int i = 0; i < 4; i++) {
+		client_write_many(OLD, "large", 1, 1100000);
+		rig_pass(500);
+	}
+	rig_pass(2000);
+	streams.is_stalled[OLD] = false;
+	note_sets(p);
+	rig_pass(30000);
+	write_and_pass("SET late 1", 1000);
+	demote_and_note(p);
+
 	for (int crashes = 0; crashes <= 1; crashes++) {
 		p = split_brain(KIND_SENTINEL, crashes
 						   ? "it crashes before the last writes arrive"
@@ -304,6 +332,64 @@ static void undecided_writes_are_wiped_after_a_day(void **state)
 	scenarios_end("expiry");
 }
 
+/* The backlog no longer has the SELECT that preceded the lost writes. */
+static void the_database_of_the_first_writes_must_be_proven(void **state)
+{
+	static const struct {
+		enum deployment_kind kind;
+		const char *heading, *info;
+	} examples[] = {
+	    {KIND_REPLICATION, "only one database has keys", ""},
+	    {KIND_REPLICATION, "two have keys", "# Keyspace\r\ndb4:keys=1,expires=0,avg_ttl=0\r\n"},
+	    {KIND_SENTINEL, "its messages go to database 0",
+	     "# Keyspace\r\ndb4:keys=1,expires=0,avg_ttl=0\r\n"},
+	    {KIND_CLUSTER, "there is only one", "# Keyspace\r\ndb4:keys=1,expires=0,avg_ttl=0\r\n"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(examples) / sizeof(examples[0]); i++) {
+		struct rig_process *p;
+
+		scenario(examples[i].kind, examples[i].heading);
+		streams.backlog_bytes = 16384;
+		streams.info[OLD] = examples[i].info;
+		client_write_many(OLD, "old", 20, 1000);
+		p = dashboard("");
+		lose_writes_quietly("SET a 1|SELECT 4|SET b 1");
+		note_sets(p);
+		rig_run("--give-back 127.0.0.1:7001 --dry-run");
+	}
+	scenarios_end("databases");
+}
+
+static void each_failover_has_its_own_write_set(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
+	scenario(KIND_SENTINEL, "db3 replaces db2 too");
+	p = dashboard("");
+	lose_writes_quietly("SET a 1|SET b 1");
+	client_write(NEW, "SET b 2");
+	rig_pass(1000);
+	outage_elect(&rig.o, OTHER);
+	client_write(NEW, "SET c 1");
+	rig_pass(3000);
+	rig_run("--give-back mymaster --dry-run");
+	outage_replicaof(&rig.o, NEW, OTHER);
+	rig_pass(4000);
+	assert_int_equal(write_store_count_undecided(p->app->write_store), 2);
+	rig_run("--lost-writes");
+	open_give_back(p);
+	close_give_back(p);
+	for (int i = 0; i < 3; i++)
+		rig_run("--give-back mymaster --yes");
+	assert_int_equal(write_store_count_undecided(p->app->write_store), 1);
+	rig_signal(p, SIGTERM);
+	rig_wait(p);
+	scenarios_end("two_failovers");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -314,6 +400,8 @@ int main(void)
 	    SCENARIOS(only_writes_of_clients_count),
 	    SCENARIOS(a_manual_promotion_is_read_until_the_sentinels_decide),
 	    SCENARIOS(undecided_writes_are_wiped_after_a_day),
+	    SCENARIOS(the_database_of_the_first_writes_must_be_proven),
+	    SCENARIOS(each_failover_has_its_own_write_set),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

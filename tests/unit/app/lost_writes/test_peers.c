@@ -1,4 +1,5 @@
 /* Several redoubts report the same about lost writes, whichever of them keeps the writes. */
+#include "tests/unit/helpers/live.h"
 #include "tests/unit/helpers/lost_writes_run.h"
 #include "tests/unit/helpers/outage_seams.h"
 
@@ -37,6 +38,16 @@ static void a_later_dashboard_decides_through_the_keeper(void **state)
 	note_sets(keeper);
 	note_sets(late);
 
+	keep_and_start_another("it stops the give-back, and continues", "");
+	await_plan(late);
+	rig.latency_ms = 100;
+	streams.drops_exec_reply = true;
+	assert_true(give_back_start(late->app));
+	rig_pass(50);
+	give_back_stop(late->app);
+	await_give_back(late);
+	confirm_give_back(late, GIVE_TO_MASTER);
+
 	keep_and_start_another("it is read-only", "--read-only");
 	await_plan(late);
 	confirm_give_back(late, GIVE_TO_MASTER);
@@ -62,6 +73,11 @@ static void the_keeper_may_hang_or_exit(void **state)
 	await_plan(late);
 	keeper->is_frozen = true;
 	confirm_give_back(late, GIVE_TO_MASTER);
+
+	keep_and_start_another("it has exited just before", "");
+	rig_signal(keeper, SIGTERM);
+	rig_wait(keeper);
+	open_give_back(late);
 
 	keep_and_start_another("it exits while the dialog is open", "");
 	await_plan(late);
@@ -158,6 +174,20 @@ static void a_detached_dashboard_keeps_the_writes_for_an_hour(void **state)
 	demote();
 	rig_pass(12000);
 	note_sets(next);
+
+	scenario(KIND_SENTINEL, "it has read no write yet, and leaves the slot to the next one");
+	keeper = dashboard("");
+	lose_writes_quietly("SET a 1");
+	outage_elect(&rig.o, OTHER);
+	rig.o.servers[NEW].noticed_ms = INT64_MAX;
+	rig_pass(2000);
+	rig_signal(keeper, SIGHUP);
+	rig_pass(1000);
+	next = dashboard("");
+	client_write(NEW, "SET b 1");
+	rig_pass(3000);
+	note_sets(keeper);
+	note_sets(next);
 	scenarios_end("detached");
 }
 
@@ -193,7 +223,75 @@ static void the_next_session_knows_that_the_writes_are_gone(void **state)
 	rig_pass(3000);
 	open_give_back(late);
 	confirm_give_back(late, GIVE_DISCARD);
+	rig_signal(late, SIGTERM);
+	rig_wait(late);
+	late = dashboard("");
+	rig_pass(3000);
+	assert_int_equal(write_store_count(late->app->write_store), 0);
+
+	scenario(KIND_SENTINEL, "the old master still has them in its backlog");
+	rig.keeps_history = true;
+	keeper = dashboard("");
+	promote();
+	rig.o.servers[OLD].noticed_ms = INT64_MAX;
+	client_write(OLD, "SET a 1");
+	rig_pass(2000);
+	rig_signal(keeper, SIGTERM);
+	rig_wait(keeper);
+	outage_fail(&rig.o, OLD, IS_HUNG);
+	late = dashboard("");
+	rig_pass(3000);
+	outage_reconnect(&rig.o, OLD);
+	rig_pass(3000);
+	note_sets(late);
+	assert_non_null(newest_set(late)->buffer);
 	scenarios_end("next_session");
+}
+
+/* Its port is real, and varies, so the transcript leaves out the start. */
+static struct rig_process *start_service(const char *options)
+{
+	size_t len = rig.transcript.len;
+	struct rig_process *service;
+	char arguments[80];
+
+	text_format(arguments, sizeof(arguments), "--serve=127.0.0.1:%u %s", live_free_port(),
+		    options);
+	service = rig_spawn(arguments);
+	rig_pass(100);
+	rig.transcript.data[rig.transcript.len = len] = '\0';
+	assert_false(service->has_exited);
+	return service;
+}
+
+static void a_service_and_a_dashboard_both_keep_the_writes(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		struct rig_process *service;
+
+		scenario(KIND_SENTINEL, i == 0 ? "the dashboard decides" : "the dashboard exits");
+		service = start_service(i == 0 ? "" : "--read-only");
+		keeper = dashboard("");
+		lose_writes_quietly("SET a 1");
+		control_request(service, "known");
+		if (i == 0) {
+			await_plan(keeper);
+			confirm_give_back(keeper, GIVE_DISCARD);
+			rig_pass(11000);
+			control_request(service, "list text");
+			continue;
+		}
+		service->is_frozen = true; /* so the next dashboard mirrors the first one */
+		late = dashboard("");
+		service->is_frozen = false;
+		rig_pass(2000);
+		note_sets(late);
+		rig_signal(keeper, SIGTERM);
+		rig_pass(4000);
+		note_sets(late);
+	}
+	scenarios_end("service");
 }
 
 /* --- the reaction to each kind of report ------------------------------------------------------ */
@@ -298,6 +396,7 @@ int main(void)
 	    SCENARIOS(a_give_back_on_another_host_is_noticed),
 	    SCENARIOS(the_next_session_knows_that_the_writes_are_gone),
 	    cmocka_unit_test(stored_writes_are_wiped_only_for_a_decision_that_covers_them),
+	    SCENARIOS(a_service_and_a_dashboard_both_keep_the_writes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
