@@ -192,7 +192,7 @@ static void open_switchover(struct ui *ui, const struct action_context *on)
 	ui_open_dialog(ui, &action_failover, on, false);
 	const struct action *a = ui->dialog.action;
 
-	if (!a || a->stage != ACTION_NONE || !a->loses_writes)
+	if (!a || a->stage != ACTION_NONE || !a->failover.loses_writes)
 		return;
 	app_notice(ui->app, HEALTH_WARNING, "no switchover is possible without data loss%s%s",
 		   a->failover.instead[0] ? ": " : "", a->failover.instead);

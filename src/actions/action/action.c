@@ -196,7 +196,7 @@ void action_reopen_in_mode(struct action *a, const struct model *m, const struct
 	    .kind = a->kind,
 	    .on = a->on,
 	    .refusal = a->refusal,
-	    .mode = mode, .failover = { .anyway = a->failover.anyway},
+	    .failover = {.mode = mode,  .anyway = a->failover.anyway},
 	    .declines_rewrite = a->declines_rewrite,
 	    .has_value = a->has_value,
 	    .value = a->value,
@@ -294,7 +294,7 @@ bool action_choose_candidate(struct action *a, const struct model *m, bool backw
 	    !action_accepts_choice(a, m, now_ms) || !a->kind->next_candidate(a, m, backwards, &node_id))
 		return false;
 	a->on.node_id = node_id;
-	a->on.mode = switchover_is_direct(a) ? a->mode->id : FAILOVER_ANY;
+	a->on.mode = switchover_is_direct(a) ? a->failover.mode->id : FAILOVER_ANY;
 	action_reopen(a, m, now_ms);
 	return true;
 }

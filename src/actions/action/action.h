@@ -221,9 +221,6 @@ struct action {
 	struct withdrawal withdrawal;
 	void *plan;                     /* the kind's own; owned, one block */
 	struct failover_action failover;
-	const struct failover_mode *mode;
-	bool loses_writes;
-	struct failover_effect effect;
 	struct switchover *switchover;  /* owned; NULL unless this is a failover in several commands */
 	struct client_impact *felt;              /* what clients feel of a move; owned; NULL: it is none, or not yet */
 	struct action_wording {

@@ -110,7 +110,7 @@ bool action_compare(struct action *a, const struct model *m, const char *prefix,
 	struct action *again = mem_alloc(sizeof(*again));
 	again->kind = a->kind;
 	again->on = a->on;
-	again->mode = a->mode;
+	again->failover.mode = a->failover.mode;
 	again->failover.anyway = a->failover.anyway;
 	again->has_value = a->has_value;
 	again->value = a->value;
@@ -137,7 +137,7 @@ bool action_compare(struct action *a, const struct model *m, const char *prefix,
 		changed = words;
 	} else if (ready && target_is_silent(a, again, m))
 		changed = "the server that it would go to no longer answers";
-	else if (ready && again->mode != a->mode) {
+	else if (ready && again->failover.mode != a->failover.mode) {
 		text_format(words, sizeof(words), "%s: open it again", again->failover.instead);
 		changed = words;
 	} else if (ready && !same_command(a, again))

@@ -24,7 +24,7 @@ static uint32_t replaced_id(const struct action *a)
 /* A mode without loss gives up nothing until the candidate has all writes (steps_require_all_writes). */
 static bool promises_no_loss(const struct action *a)
 {
-	if (!a->switchover || a->switchover->cluster || a->loses_writes)
+	if (!a->switchover || a->switchover->cluster || a->failover.loses_writes)
 		return false;
 	return switchover_is_graceful(a) || switchover_is_direct(a);
 }
@@ -53,7 +53,8 @@ static void recall_history(struct action *a, const struct model *m)
 void action_consent_begin(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct group *g = model_group(m, a->on.group_id);
-	uint32_t candidate_id = a->candidate_id != 0 ? a->candidate_id : a->effect.candidate_id;
+	uint32_t candidate_id =
+	    a->candidate_id != 0 ? a->candidate_id : a->failover.effect.candidate_id;
 
 	if (!a->kind->changes_roles)
 		return;

@@ -102,7 +102,7 @@ void shown_report_restart(struct action *a, const struct endpoint *addr, int64_t
 
 static void compare_candidate(struct action *a, const struct model *m, int64_t now_ms)
 {
-	const struct node *n = model_node(m, a->effect.candidate_id);
+	const struct node *n = model_node(m, a->failover.effect.candidate_id);
 	struct shown *shown = &a->shown;
 
 	if (!n)
@@ -119,7 +119,8 @@ static void compare_candidate(struct action *a, const struct model *m, int64_t n
 static enum health stated_loss(const struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct sheet_summary *summary = mem_alloc(sizeof(*summary));
-	bool is_conditional = a->effect.loss_condition && !a->loses_writes && !action_overwrites(a);
+	bool is_conditional =
+	    a->failover.effect.loss_condition && !a->failover.loses_writes && !action_overwrites(a);
 
 	action_summarize(a, m, now_ms, summary);
 	enum health loss = summary->rows[SUMMARY_LOSS].health;

@@ -71,7 +71,7 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 	bool is_rescue = is_failover && master && node_says_master(master) &&
 			 failover_is_rescue(m, g, &emptied) && !has_stream_of(m, candidate, master);
 	/* A mode without loss waits until the candidate has all writes of a stalled master. */
-	bool will_sync = is_failover && !failover_mode_has(a->mode, MODE_SKIPS_SYNC) &&
+	bool will_sync = is_failover && !failover_mode_has(a->failover.mode, MODE_SKIPS_SYNC) &&
 			 failover_awaits_master(a, m) && server_is_linked(candidate);
 	bool keeps_master = will_sync || (is_failover && has_stream_of(m, candidate, master));
 	struct overwrite o = {.kept = copy_of(m, keeps_master ? master : candidate)};
@@ -84,7 +84,8 @@ static struct overwrite ask_promotion(const struct action *a, const struct model
 		    stays_master(m, g, n) || (is_rescue && has_stream_of(m, n, master)) ||
 		    obsolete_of(m, n) != OBSOLETE_NO)
 			continue;
-		if (!is_failover || a->loses_writes || !is_ordinary_resync(m, n, &o.kept)) {
+		if (!is_failover || a->failover.loses_writes ||
+		    !is_ordinary_resync(m, n, &o.kept)) {
 			overwrite_add(m, n, &o);
 		} else if (o.loss == OVERWRITE_NONE) {
 			o.loss = OVERWRITE_UNSEEN;
@@ -101,7 +102,7 @@ static struct overwrite ask(const struct action *a, const struct model *m)
 	const struct node *target = model_node(m, a->target_ids[0]);
 	const struct node *master = model_node(m, a->old_master_id);
 	const struct node *candidate =
-	    model_node(m, a->candidate_id != 0 ? a->candidate_id : a->effect.candidate_id);
+	    model_node(m, a->candidate_id != 0 ? a->candidate_id : a->failover.effect.candidate_id);
 
 	if (a->on.step.intent == INTENT_DETACH)
 		return (struct overwrite){0};

@@ -96,14 +96,14 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 static bool ask(const struct action *a, const struct model *m, size_t questions, struct action_command *out)
 {
-	if (a->mode == NULL || model_deployment(m, a->on.deployment_id) == NULL)
+	if (a->failover.mode == NULL || model_deployment(m, a->on.deployment_id) == NULL)
 		return false;
-	return a->mode->check_permission(a, m, questions, out);
+	return a->failover.mode->check_permission(a, m, questions, out);
 }
 
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	a->mode->follow(a, m, now_ms);
+	a->failover.mode->follow(a, m, now_ms);
 }
 
 static bool heard(struct action *a, const struct action_reply *reply, int64_t now_ms)
@@ -130,7 +130,7 @@ static void preview(const struct action *a, struct menu_entry *out)
 {
 	if (!switchover_is_sentinel(a) && !switchover_is_direct(a))
 		return;
-	text_format(out->command, sizeof(out->command), "a %s switchover of %s", a->mode->name, a->subject);
+	text_format(out->command, sizeof(out->command), "a %s switchover of %s", a->failover.mode->name, a->subject);
 	text_format(out->target, sizeof(out->target), "%s",
 		    switchover_is_direct(a) ? "all servers of the group" : "the master, its replicas and one Sentinel");
 }
@@ -156,7 +156,7 @@ bool action_goes_beside(const struct action_kind *kind, const struct action *run
 {
 	return kind == &action_demote && running->kind == &action_failover &&
 	       running->new_master_id != 0 &&
-	       (!running->by_commands || failover_mode_has(running->mode, MODE_DEMOTES_LATER));
+	       (!running->by_commands || failover_mode_has(running->failover.mode, MODE_DEMOTES_LATER));
 }
 
 const struct action_kind action_failover = {

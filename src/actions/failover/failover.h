@@ -56,7 +56,7 @@ bool failover_can_demote(const struct model *m, const struct node *master);
 bool failover_writes_fail(const struct action *a, const struct model *m);
 
 /* --- failover_sentinel.c, failover_cluster.c, failover_plain.c --- */
-/* These three list the usual modes in a->failover.offered, and return the entry to prepare: a->mode if that can be kept, else
+/* These three list the usual modes in a->failover.offered, and return the entry to prepare: a->failover.mode if that can be kept, else
  * the wanted mode or its replacement. NULL: no mode can work, and the action is blocked. */
 const struct failover_mode *failover_choose_sentinel(struct action *a, const struct model *m, const struct group *g,
 						     enum failover_mode_id wanted);

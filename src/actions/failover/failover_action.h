@@ -19,11 +19,13 @@ struct failover_effect {
 
 struct failover_action {
 	/* Set by prepare. A mode (mode_table.h) that is set before it overrides on.mode. */
+	const struct failover_mode *mode;
 	const struct failover_mode *offered[SUMMARY_MODES_MAX]; /* the dialog's tabs; may be none */
 	size_t offered_count;
 	char instead[SENTENCE_BYTES]; /* why the requested mode was replaced */
 	char worse
 	    [SENTENCE_BYTES]; /* what clients would lose with the new master, while the old one answers */
+	bool loses_writes; /* it does not wait for the replica to catch up */
 	int64_t
 	    stall_allowance_ms; /* extends each wait for a master that has stalled recently; else 0 */
 
@@ -31,6 +33,7 @@ struct failover_action {
 	bool anyway;           /* the operator wants it despite `worse` */
 	bool lacks_permission; /* for the usual mode, so it has taken the fallback */
 	bool opened_in_stall;
+	struct failover_effect effect;
 	struct rejoin_login login;
 	int64_t linked_ms, node_timeout_ms; /* as a cluster's candidate reports them; 0: unknown */
 	int64_t risk_bytes;                 /* not replicated at the last poll */

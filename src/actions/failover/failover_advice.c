@@ -77,8 +77,8 @@ static void advise_in_outage(const struct failover_situation *t, const struct he
 {
 	const struct failover_state *r = &t->automatic;
 	bool is_unconfirmed = !h->promotes && peers_reach_master(t);
-	bool can_take_over = t->a->mode && t->a->mode->id == FAILOVER_TAKEOVER && !t->is_blocked &&
-			     t->candidate && !t->candidate_is_empty;
+	bool can_take_over = t->a->failover.mode && t->a->failover.mode->id == FAILOVER_TAKEOVER &&
+			     !t->is_blocked && t->candidate && !t->candidate_is_empty;
 
 	if (h->about.kind == PROBLEM_SCRIPT_RUNS)
 		ADVISE(s, WARNING,
@@ -147,7 +147,7 @@ static void advise_with_master(const struct failover_situation *t, const struct 
 	else if (t->is_graceful && a->failover.stall_allowance_ms > 0 && !t->candidate_lags)
 		ADVISE(s, WARNING,
 		       "CHECK FIRST: the master stalls; the switchover waits for its replies");
-	else if (a->mode->id == FAILOVER_IMMEDIATE && !has_graceful &&
+	else if (a->failover.mode->id == FAILOVER_IMMEDIATE && !has_graceful &&
 		 failover_offers(a, FAILOVER_FORCE))
 		ADVISE(
 		    s, WARNING, "NOT ADVISED: FORCE demotes the master first, and loses less (%s)",

@@ -54,7 +54,7 @@ bool failover_ask_cluster(const struct action *a, const struct model *m, size_t 
 bool failover_may_fall_back(const struct action *a)
 {
 	return a->by_commands && a->stage == ACTION_NONE && a->may.state == MAY_NO &&
-	       a->mode != NULL && a->mode->fallback != NULL &&
+	       a->failover.mode != NULL && a->failover.mode->fallback != NULL &&
 	       (a->may.questions > 1 || switchover_is_standalone(a));
 }
 
@@ -72,7 +72,7 @@ bool failover_fall_back(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->sheet.state != SHEET_CONFIRM || !action_still_holds(a, m, "", now_ms))
 		return false;
 	a->on.mode = FAILOVER_ANY;
-	action_reopen_in_mode(a, m, a->mode->fallback, now_ms);
+	action_reopen_in_mode(a, m, a->failover.mode->fallback, now_ms);
 	memcpy(a->failover.instead, why, sizeof(a->failover.instead));
 	a->failover.lacks_permission = true;
 	if (a->sheet.state == SHEET_CONFIRM)

@@ -49,7 +49,7 @@ static void brief_ready(struct action *a, const struct model *m, const struct gr
 		else
 			sheet_line_add(&a->sheet, ready_health(why->verdict), "", "%s", why->text);
 	}
-	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && !is_about_crash && a->mode != &mode_sentinel_coordinated && !switchover_is_direct(a))
+	if (kind == KIND_SENTINEL && r->verdict > READY_UNKNOWN && !is_about_crash && a->failover.mode != &mode_sentinel_coordinated && !switchover_is_direct(a))
 		sheet_line_add(&a->sheet, HEALTH_OK, "manual",
 			       "works without a quorum: the Sentinel that gets the command leads it");
 }
@@ -186,9 +186,9 @@ static void brief_sick_master(struct action *a, const struct model *m, const str
 	bool is_locked_out = writes.why == DENIED_FULL && !node_answers(old);
 	bool may_answer_later = master_runs_script(old) || node_hangs(old) || is_locked_out;
 	/* Its connected clients would write there until the Sentinels demote it, 8 to 20 s later. */
-	a->effect.demotes_later = a->on.is_attended && a->mode == &mode_sentinel_immediate && !group_manager(m, g) &&
+	a->failover.effect.demotes_later = a->on.is_attended && a->failover.mode == &mode_sentinel_immediate && !group_manager(m, g) &&
 				  may_answer_later && (a->blocked[0] == '\0' || a->is_only_refused);
-	if (a->effect.demotes_later)
+	if (a->failover.effect.demotes_later)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master", "keep redoubt running: it demotes that server if it answers");
 }
 
@@ -200,7 +200,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d == NULL || d->id != a->on.deployment_id || failover_is_elsewhere(m, g, (char[SENTENCE_BYTES]){ 0 }))
 		return;
 	const struct node *old = model_node(m, a->old_master_id);
-	a->effect = (struct failover_effect){ .candidate_id = a->effect.candidate_id,
+	a->failover.effect = (struct failover_effect){ .candidate_id = a->failover.effect.candidate_id,
 					    .master_is_reported = !failover_node_is_up(old) && failover_node_serves(m, old) };
 	struct data_loss loss;
 	bool rescue = failover_is_rescue(m, g, &loss);
@@ -211,7 +211,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d->kind == KIND_SENTINEL)
 		brief_no_safe_form(a, m, g);
 	brief_sick_master(a, m, g);
-	a->effect.demotes_later |= failover_mode_has(a->mode, MODE_DEMOTES_LATER) && !group_manager(m, g);
+	a->failover.effect.demotes_later |= failover_mode_has(a->failover.mode, MODE_DEMOTES_LATER) && !group_manager(m, g);
 	endpoint_warn_of_delay(&a->sheet, m, g);
 	if (a->on.is_attended && a->blocked[0] == '\0')
 		manager_risk_add(&a->sheet, m, g);

@@ -108,7 +108,7 @@ static void add_mode_warning(struct action *a, const struct model *m, const stru
 				    "until it hears of it";
 	const struct node *master = model_node(m, g->master_id);
 	char addr[ENDPOINT_TEXT_BYTES], old[ENDPOINT_TEXT_BYTES] = "the old master";
-	if (a->mode == &mode_cluster_force) {
+	if (a->failover.mode == &mode_cluster_force) {
 		sheet_detail_add(&a->sheet, HEALTH_CRITICAL, "FORCE", "%s", force);
 		return;
 	}

@@ -146,7 +146,7 @@ static void say_chosen(struct action *a, const struct model *m, const struct gro
 
 static bool is_safe(const struct action *a)
 {
-	return a->mode != &mode_sentinel_immediate && !failover_forces_cluster(a);
+	return a->failover.mode != &mode_sentinel_immediate && !failover_forces_cluster(a);
 }
 
 /* Of the candidate; where the rules do not tell which, the worst of those that it may be. */
@@ -247,7 +247,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
 		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
-	if (n->id != a->effect.candidate_id || replica_is_cut_off(m, n) || !server_acts_as_master(model_node(m, a->old_master_id)))
+	if (n->id != a->failover.effect.candidate_id || replica_is_cut_off(m, n) || !server_acts_as_master(model_node(m, a->old_master_id)))
 		hide_unless_critical(&a->sheet);
 }
 
@@ -329,21 +329,21 @@ static void expect_candidate(struct action *a, const struct model *m, const stru
 			     const struct forecast *f, const struct node *candidate, int64_t now_ms)
 {
 	struct forecast crash;
-	uint32_t shown_id = a->effect.candidate_id;
-	bool master_runs = a->effect.master_is_reported || failover_can_demote(m, model_node(m, a->old_master_id));
+	uint32_t shown_id = a->failover.effect.candidate_id;
+	bool master_runs = a->failover.effect.master_is_reported || failover_can_demote(m, model_node(m, a->old_master_id));
 	if (a->candidate_id == 0 && shown_id != 0 && model_node(m, shown_id) != candidate &&
 	    master_runs && may_still_be_chosen(m, f, shown_id)) {
-		a->effect.is_tie = true;
+		a->failover.effect.is_tie = true;
 		return;
 	}
-	a->effect.candidate_id = candidate != NULL ? candidate->id : 0;
-	a->effect.is_tie = a->effect.master_is_reported && f->eligible > 1 && f->replicas[0].priority == f->replicas[1].priority;
+	a->failover.effect.candidate_id = candidate != NULL ? candidate->id : 0;
+	a->failover.effect.is_tie = a->failover.effect.master_is_reported && f->eligible > 1 && f->replicas[0].priority == f->replicas[1].priority;
 	if (candidate != NULL || g->view_count == 0 || f->eligible == 0)
 		return;
 	forecast_group(m, g, FORECAST_CRASH, now_ms, &crash, NULL);
 	const struct forecast_replica *r = forecast_find(f, crash.candidate_id);
-	a->effect.candidate_id = r != NULL && forecast_may_choose(f, r) ? r->node_id : f->replicas[0].node_id;
-	a->effect.is_tie = true;
+	a->failover.effect.candidate_id = r != NULL && forecast_may_choose(f, r) ? r->node_id : f->replicas[0].node_id;
+	a->failover.effect.is_tie = true;
 }
 
 static void say_writes_until_demotion(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
@@ -405,10 +405,10 @@ void failover_brief_whom(struct action *a, const struct model *m, const struct g
 		say_safe(a, kind);
 	else if (kind != KIND_CLUSTER || answers) /* else what it lacks is said with its data */
 		say_risk(a, m, g, &f, candidate != NULL ? candidate->id : 0);
-	if (a->mode == &mode_sentinel_immediate && !answers)
+	if (a->failover.mode == &mode_sentinel_immediate && !answers)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "after it",
 			       "if the old master comes back, WRITES TO IT ARE LOST until the Sentinels demote it");
-	else if (a->mode == &mode_sentinel_immediate)
+	else if (a->failover.mode == &mode_sentinel_immediate)
 		say_writes_until_demotion(a, m, g, now_ms);
 	/* What the others need is nothing against that. */
 	if (rescue)

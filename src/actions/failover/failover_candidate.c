@@ -172,7 +172,7 @@ uint32_t failover_required_replica(const struct action *a, const struct model *m
 /* True for a planned switchover, which is safe to refuse because the old master still works. */
 static bool is_planned(const struct action *a)
 {
-	return !a->loses_writes && a->mode != &mode_sentinel_immediate;
+	return !a->failover.loses_writes && a->failover.mode != &mode_sentinel_immediate;
 }
 
 /* Only the current master's label counts, so a switchover back to the fixed master is allowed. */
@@ -254,7 +254,7 @@ static void add_old_master_warning(struct action *a, const struct model *m, cons
 	bool is_writable = successor_leaves_writable(m, g, text, sizeof(text));
 
 	if (is_writable || may_leave_writable(m, g))
-		a->effect.loss_condition = "unless clients write to the demoted master";
+		a->failover.effect.loss_condition = "unless clients write to the demoted master";
 	if (is_writable)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master", "%s", text);
 	else if (may_leave_writable(m, g))

@@ -5,7 +5,7 @@
  * for that choice has forced the immediate mode, the operator can still undo the choice. */
 static bool sentinel_accepts_choice(const struct action *a, uint32_t selected)
 {
-	return !failover_mode_has(a->mode, MODE_SENTINEL_CHOOSES) ||
+	return !failover_mode_has(a->failover.mode, MODE_SENTINEL_CHOOSES) ||
 	       (a->failover.lacks_permission && selected != 0);
 }
 
@@ -52,7 +52,7 @@ bool failover_select_mode(struct action *a, const struct model *m, size_t index,
 {
 	bool open = action_accepts_choice(a, m, now_ms);
 	if (a->stage != ACTION_NONE || index >= a->failover.offered_count ||
-	    a->failover.offered[index]->id == a->mode->id || !open)
+	    a->failover.offered[index]->id == a->failover.mode->id || !open)
 		return false;
 	a->on.mode = a->failover.offered[index]->id;
 	action_reopen(a, m, now_ms);

@@ -22,7 +22,7 @@ static const struct node *replica_above(const struct model *m, const struct node
 
 bool failover_forces_cluster(const struct action *a)
 {
-	return failover_mode_fits(a->mode, KIND_CLUSTER) && failover_mode_has(a->mode, MODE_SKIPS_SYNC);
+	return failover_mode_fits(a->failover.mode, KIND_CLUSTER) && failover_mode_has(a->failover.mode, MODE_SKIPS_SYNC);
 }
 
 int64_t failover_hand_over_ms(const struct model *m, uint32_t candidate_id, uint32_t master_id)
@@ -87,27 +87,27 @@ const struct failover_mode *failover_choose_cluster(struct action *a, const stru
 	}
 	offer_modes(a, m, g, safest_mode(a, m, g, candidate));
 	/* An open dialog keeps its mode, even if another one would fit by now. */
-	if (failover_mode_fits(a->mode, KIND_CLUSTER))
-		return a->mode;
+	if (failover_mode_fits(a->failover.mode, KIND_CLUSTER))
+		return a->failover.mode;
 	return a->failover.offered_count == 2 && a->failover.offered[1]->id == wanted ? a->failover.offered[1] : a->failover.offered[0];
 }
 
 static void name_command(struct action *a, const char *addr)
 {
-	const char *option = cluster_failover_option(a->mode->id);
+	const char *option = cluster_failover_option(a->failover.mode->id);
 	const char *const argv[] = { "CLUSTER", "FAILOVER", option };
-	a->loses_writes = failover_mode_has(a->mode, MODE_SKIPS_SYNC);
-	action_set_argv(a, a->loses_writes ? 3 : 2, argv);
+	a->failover.loses_writes = failover_mode_has(a->failover.mode, MODE_SKIPS_SYNC);
+	action_set_argv(a, a->failover.loses_writes ? 3 : 2, argv);
 	snprintf(a->subject, sizeof(a->subject), "%s", addr);
 	/* What may lose writes is typed differently. */
-	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s%s", option, a->loses_writes ? " " : "", addr);
-	a->sheet.confirm_what = a->loses_writes ? NULL : "the new master";
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s%s%s", option, a->failover.loses_writes ? " " : "", addr);
+	a->sheet.confirm_what = a->failover.loses_writes ? NULL : "the new master";
 }
 
 /* Blocks an open dialog whose mode no longer fits. */
 static bool still_fits(struct action *a, enum failover_mode_id safest)
 {
-	enum failover_mode_id mode = a->mode->id;
+	enum failover_mode_id mode = a->failover.mode->id;
 	if (safest == FAILOVER_TAKEOVER && mode != FAILOVER_TAKEOVER)
 		return action_block(a, "most masters are lost now: only TAKEOVER can do it. Open this again");
 	if (mode == FAILOVER_TAKEOVER && safest != FAILOVER_TAKEOVER)
@@ -122,7 +122,7 @@ static bool still_fits(struct action *a, enum failover_mode_id safest)
 static bool refuse_takeover(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
 	const struct group *needy = manual_failover_first_shard(m, model_deployment(m, g->deployment_id), now_ms);
-	if (a->mode->id == FAILOVER_TAKEOVER)
+	if (a->failover.mode->id == FAILOVER_TAKEOVER)
 		return action_block(a, "its master works again: no need for TAKEOVER");
 	if (needy == NULL)
 		return action_block(a, "its master works, and too few masters can vote: start the lost masters");
@@ -138,7 +138,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	enum failover_mode_id safest = safest_mode(a, m, g, chosen);
 	char addr[ENDPOINT_TEXT_BYTES], above[ENDPOINT_TEXT_BYTES];
 	name_command(a, endpoint_format(&chosen->addr, addr));
-	if (a->mode == &mode_cluster_graceful)
+	if (a->failover.mode == &mode_cluster_graceful)
 		cluster_switchover_plan(a);
 	a->candidate_id = chosen->id;
 	a->deadline_ms = failover_hand_over_ms(m, chosen->id, g->master_id) + RESULT_SPREADS_MS;
@@ -151,7 +151,7 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 	if (replica_above(m, chosen) != NULL)
 		return action_block(a, "%s replicates from a replica, %s, and cannot be promoted: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));
-	if (must_overrule(m, g, safest) && a->mode != &mode_cluster_overrule)
+	if (must_overrule(m, g, safest) && a->failover.mode != &mode_cluster_overrule)
 		return refuse_takeover(a, m, g, now_ms);
 	return still_fits(a, safest);
 }

@@ -103,7 +103,8 @@ bool failover_end_coordinated(struct action *a, const struct failover_record *f,
 
 int64_t failover_coordinated_paused_ms(const struct action *a)
 {
-	const struct coordinated *c = a->mode == &mode_sentinel_coordinated ? a->plan : NULL;
+	const struct coordinated *c =
+	    a->failover.mode == &mode_sentinel_coordinated ? a->plan : NULL;
 
 	return c ? c->paused_ms : 0;
 }

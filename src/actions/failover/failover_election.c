@@ -67,7 +67,7 @@ static int64_t election_cooldown_ms(const struct model *m, const struct node *ca
 
 static bool may_have_to_wait(const struct action *a, const struct model *m, const struct node *n)
 {
-	return n && a->mode->id != FAILOVER_TAKEOVER && election_cooldown_ms(m, n, 1) > 0;
+	return n && a->failover.mode->id != FAILOVER_TAKEOVER && election_cooldown_ms(m, n, 1) > 0;
 }
 
 size_t failover_election_questions(const struct action *a, const struct model *m)

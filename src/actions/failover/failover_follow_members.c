@@ -150,7 +150,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 		return;
 	if (client_impact_format(a, m, felt, sizeof(felt)))
 		text_format(waited, sizeof(waited), "; %s", felt);
-	if (g != NULL && a->loses_writes) {
+	if (g != NULL && a->failover.loses_writes) {
 		data_loss_verdict(m, g, felt);
 		text_append(waited, sizeof(waited), "; %s", felt);
 	}

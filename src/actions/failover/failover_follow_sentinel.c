@@ -60,7 +60,7 @@ static void look(const struct action *a, const struct model *m, const struct gro
 	p->naming = failover_sentinels_naming(m, g, p->master, &p->asked);
 	p->attached = failover_attached(a, m, g, p->master, &p->replicas);
 	enum role role = failover_node_is_up(p->old) ? server_last_role(p->old) : failover_reported_role(m, p->old, a->sent_ms);
-	p->is_reported = p->old != NULL && !failover_node_is_up(p->old) && (p->old->is_hidden || a->effect.master_is_reported);
+	p->is_reported = p->old != NULL && !failover_node_is_up(p->old) && (p->old->is_hidden || a->failover.effect.master_is_reported);
 	/* A failover interrupts the Sentinels' reports, even if the old master still runs. */
 	p->runs = failover_node_is_up(p->old) || role != ROLE_UNKNOWN ||
 		  (p->is_reported && !p->old->said_down &&
@@ -80,7 +80,7 @@ static void format_demotion(const struct action *a, const struct model *m, const
 			    const struct progress *p, int64_t now_ms, char out[SENTENCE_BYTES])
 {
 	const char *obstacle = sentinel_demotion_obstacle(m, g, p->old, a->failover.promoted_ms, now_ms);
-	bool is_demoting = a->loses_writes || (a->effect.demotes_later && failover_node_is_up(p->old));
+	bool is_demoting = a->failover.loses_writes || (a->failover.effect.demotes_later && failover_node_is_up(p->old));
 	if (obstacle != NULL)
 		text_format(out, SENTENCE_BYTES, "%s, because %s: press Esc, then ! for the plan",
 			    is_demoting ? "redoubt demotes it now; should that fail, demote it yourself" : "Demote it yourself", obstacle);
@@ -150,7 +150,7 @@ static void say_all(struct action *a, const struct model *m, const struct group 
 		    const struct progress *p, int64_t now_ms)
 {
 	say_writes(a, m, g, p, now_ms);
-	if (a->mode == &mode_sentinel_coordinated && !p->promoted)
+	if (a->failover.mode == &mode_sentinel_coordinated && !p->promoted)
 		failover_describe_coordinated(a, m, g, p->record, p->old, now_ms);
 	say_master(a, p);
 	say_sentinels(a, m, g, p);
@@ -256,7 +256,7 @@ static void end_aborted(struct action *a, const struct progress *p, int64_t now_
 	const struct failover_record *f = p->record;
 	char what[SENTENCE_BYTES], still[SENTENCE_BYTES] = "", addr[ENDPOINT_TEXT_BYTES], waited[40] = "", took[UNITS_BYTES];
 	int64_t paused_ms = failover_coordinated_paused_ms(a);
-	if (a->mode == &mode_sentinel_coordinated && failover_end_coordinated(a, f, p->old, now_ms))
+	if (a->failover.mode == &mode_sentinel_coordinated && failover_end_coordinated(a, f, p->old, now_ms))
 		return;
 	snprintf(what, sizeof(what), "%s", abort_cause_text(f->abort_cause));
 	if (f->abort_cause == ABORT_SLAVE_TIMEOUT && f->new_master[0] != '\0')

@@ -33,7 +33,7 @@ bool failover_offers(const struct action *a, enum failover_mode_id id)
 
 size_t failover_next_tab(const struct action *a)
 {
-	return (index_of(a, a->mode->id) + 1) % a->failover.offered_count;
+	return (index_of(a, a->failover.mode->id) + 1) % a->failover.offered_count;
 }
 
 /* Dry runs reach this from the checks, so group_writes_state would recurse. */
@@ -61,9 +61,9 @@ bool failover_can_demote(const struct model *m, const struct node *master)
 bool failover_owes_demotion(const struct action *a)
 {
 	bool may_have_promoted =
-	    failover_mode_has(a->mode, MODE_DEMOTES_LATER) && a->stage == ACTION_UNKNOWN;
+	    failover_mode_has(a->failover.mode, MODE_DEMOTES_LATER) && a->stage == ACTION_UNKNOWN;
 
-	return a->effect.demotes_later && (a->new_master_id != 0 || may_have_promoted);
+	return a->failover.effect.demotes_later && (a->new_master_id != 0 || may_have_promoted);
 }
 
 /* --- preparing a mode ------------------------------------------------------------------------- */
@@ -85,9 +85,9 @@ static bool check_graceful(struct action *a, const struct model *m, const struct
 
 static bool prepare(struct action *a, const struct model *m, const struct group *g, int64_t now_ms)
 {
-	bool is_ready = a->mode->prepare(a, m, g, now_ms);
+	bool is_ready = a->failover.mode->prepare(a, m, g, now_ms);
 
-	if (a->on.is_attended && a->mode->id == FAILOVER_GRACEFUL) {
+	if (a->on.is_attended && a->failover.mode->id == FAILOVER_GRACEFUL) {
 		if (failover_awaits_master(a, m) &&
 		    model_node(m, a->old_master_id)->info_at_ms == 0)
 			return action_block(a,
@@ -104,7 +104,7 @@ static struct action *new_trial(const struct action *a, const struct failover_mo
 
 	trial->kind = a->kind;
 	trial->on = a->on;
-	trial->mode = mode;
+	trial->failover.mode = mode;
 	trial->old_master_id = a->old_master_id;
 	return trial;
 }
@@ -161,7 +161,7 @@ static void offer_direct_modes(struct action *a, const struct model *m, const st
 		if (mode != wanted && (is_redundant || !direct_works(a, m, g, mode, now_ms)))
 			continue;
 		if (a->failover.offered_count == 0)
-			failover_offer_mode(a, usual->mode);
+			failover_offer_mode(a, usual->failover.mode);
 		failover_offer_mode(a, mode);
 	}
 }
@@ -203,13 +203,14 @@ static const struct failover_mode *preselect(const struct action *a, const struc
 	    (lacks_sentinel || master_lacks_connections(master)))
 		return &mode_direct;
 	if (!failover_offers(a, FAILOVER_TAKEOVER))
-		return usual->mode;
+		return usual->failover.mode;
 	if (master_runs_script(master))
 		return &mode_direct_takeover;
 	FOR_EACH_MEMBER(n, m, g)
 		if (n->upstream_id == master->id && server_is_linked(n) && !answer_is_off(master))
-			return usual->mode;
-	return lacks_sentinel && !node_replies(master) ? &mode_direct_takeover : usual->mode;
+			return usual->failover.mode;
+	return lacks_sentinel && !node_replies(master) ? &mode_direct_takeover
+						       : usual->failover.mode;
 }
 
 static bool master_is_sick(const struct action *a, const struct model *m)
@@ -220,11 +221,11 @@ static bool master_is_sick(const struct action *a, const struct model *m)
 	       (server_acts_as_master(master) && failover_writes_fail(a, m));
 }
 
-/* Tries the usual mode in a->mode, offers the direct ones if it is in doubt, and may take one. */
+/* Tries the usual mode in a->failover.mode, offers the direct ones if it is in doubt, and may take one. */
 static void consider_direct_modes(struct action *a, const struct model *m, const struct group *g,
 				  const struct failover_mode *wanted, int64_t now_ms)
 {
-	struct action *usual = new_trial(a, a->mode);
+	struct action *usual = new_trial(a, a->failover.mode);
 	bool wants_direct = failover_mode_has(wanted, MODE_IS_DIRECT);
 
 	usual->failover.anyway = a->failover.anyway;
@@ -240,12 +241,12 @@ static void consider_direct_modes(struct action *a, const struct model *m, const
 	    !can_prepare(a, m, g, a->failover.offered[0], now_ms))
 		put_direct_modes_second(a);
 	if (wants_direct)
-		a->mode = wanted;
+		a->failover.mode = wanted;
 	else if (!wanted && !is_ready)
-		a->mode = preselect(a, m, g, usual);
+		a->failover.mode = preselect(a, m, g, usual);
 	else if (!wanted && failover_offers(a, FAILOVER_DIRECT) &&
 		 sentinels_are_cut_off(usual, m, g, now_ms))
-		a->mode = &mode_direct;
+		a->failover.mode = &mode_direct;
 	action_free(usual);
 }
 
@@ -253,14 +254,14 @@ bool failover_prepare_mode(struct action *a, const struct model *m, const struct
 			   int64_t now_ms)
 {
 	enum deployment_kind kind = model_deployment(m, g->deployment_id)->kind;
-	enum failover_mode_id wanted = a->mode ? a->mode->id : a->on.mode;
+	enum failover_mode_id wanted = a->failover.mode ? a->failover.mode->id : a->on.mode;
 
-	a->mode = choose_usual(a, m, g, wanted, now_ms);
+	a->failover.mode = choose_usual(a, m, g, wanted, now_ms);
 	if (a->on.is_attended && kind != KIND_CLUSTER)
 		consider_direct_modes(a, m, g, failover_mode_find(kind, wanted), now_ms);
 	if (a->on.is_attended && master_may_stall(m, model_node(m, a->old_master_id)))
 		a->failover.stall_allowance_ms = STALL_ALLOWANCE_MS;
-	return a->mode && prepare(a, m, g, now_ms);
+	return a->failover.mode && prepare(a, m, g, now_ms);
 }
 
 /* --- the next mode ---------------------------------------------------------------------------- */
@@ -272,9 +273,9 @@ static const struct failover_mode *try_mode(const struct action *a, const struct
 	struct action *trial = new_trial(a, NULL);
 
 	trial->on = *on;
-	bool works = action_would_work(trial, m, now_ms) && trial->mode->id == on->mode &&
+	bool works = action_would_work(trial, m, now_ms) && trial->failover.mode->id == on->mode &&
 		     trial->old_master_id == a->old_master_id;
-	const struct failover_mode *mode = works ? trial->mode : NULL;
+	const struct failover_mode *mode = works ? trial->failover.mode : NULL;
 
 	action_free(trial);
 	return mode;
@@ -320,7 +321,7 @@ const struct failover_mode *failover_next_mode(const struct action *a, const str
 	*on = a->on;
 	on->lists_all_modes |= has_failed;
 	if (has_failed)
-		on->failed_modes |= 1u << a->mode->id;
+		on->failed_modes |= 1u << a->failover.mode->id;
 	return find_safest(a, m, now_ms, on);
 }
 

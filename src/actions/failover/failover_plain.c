@@ -23,8 +23,8 @@ const struct failover_mode *failover_choose_plain(const struct action *a, const 
 		return &mode_standalone_immediate;
 	if (t.method == PROMOTION_SWITCHOVER && client_pause_can_stick(model_node(m, g->master_id)))
 		return &mode_standalone_no_pause;
-	if (a->mode == &mode_standalone_handover || a->mode == &mode_standalone_bare)
-		return a->mode;
+	if (a->failover.mode == &mode_standalone_handover || a->failover.mode == &mode_standalone_bare)
+		return a->failover.mode;
 	return &mode_standalone_graceful;
 }
 
@@ -46,7 +46,7 @@ bool failover_prepare_plain(struct action *a, const struct model *m, const struc
 	FOR_EACH_MEMBER(n, m, g)
 		if (failover_node_is_up(n) && !action_check_address(a, m, model_node(m, t.candidate_id), n))
 			return false;
-	if (a->mode == &mode_standalone_no_pause)
+	if (a->failover.mode == &mode_standalone_no_pause)
 		text_format(a->failover.instead, sizeof(a->failover.instead),
 			    "not possible: Redis %s can go on with a pause for ever, 6.2.6 or later can not",
 			    master->info.version);

@@ -97,7 +97,7 @@ static bool prepare_command(struct action *a, const struct model *m, const struc
 	const struct sentinel_view *best = group_best_view(g);
 	const struct node *sentinel = acting_sentinel(a, m, g);
 	const char *const argv[] = { "SENTINEL", "FAILOVER", g->name, "COORDINATED" };
-	action_set_argv(a, a->mode == &mode_sentinel_coordinated ? 4 : 3, argv);
+	action_set_argv(a, a->failover.mode == &mode_sentinel_coordinated ? 4 : 3, argv);
 	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
 	a->sheet.confirm_what = "the master's name";
 	a->epoch = best != NULL ? best->facts.config_epoch : 0;
@@ -147,6 +147,6 @@ bool failover_prepare_sentinel_immediate(struct action *a, const struct model *m
 		sentinel_switchover_possible(a, m, g, a->failover.instead, sizeof(a->failover.instead));
 	if (!prepare_command(a, m, g))
 		return false;
-	a->loses_writes = is_rescue;
+	a->failover.loses_writes = is_rescue;
 	return !is_rescue || failover_rescue_fits(a, m, g);
 }

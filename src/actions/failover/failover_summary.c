@@ -21,9 +21,9 @@
 static bool is_graceful(const struct action *a, const struct deployment *d)
 {
 	if (switchover_is_direct(a))
-		return !a->loses_writes;
+		return !a->failover.loses_writes;
 	if (d->kind == KIND_SENTINEL)
-		return a->mode != &mode_sentinel_immediate;
+		return a->failover.mode != &mode_sentinel_immediate;
 	return switchover_is_graceful(a);
 }
 
@@ -64,7 +64,7 @@ static bool firewall_may_hide_master(const struct failover_situation *t)
 /* No write of the master is lost, so only other copies can be. */
 static void set_lossless(const struct action *a, struct sheet_summary *s)
 {
-	const char *condition = a->effect.loss_condition;
+	const char *condition = a->failover.effect.loss_condition;
 	bool is_verified = a->loss.level == OVERWRITE_NONE;
 
 	summary_set(s, SUMMARY_LOSS, condition ? HEALTH_WARNING : HEALTH_OK, "%s%s%s%s%s",
@@ -129,10 +129,10 @@ static void set_clients(const struct failover_situation *t, struct sheet_summary
 			    "writes pause, for seconds if the master stalls");
 	else if (t->is_graceful && t->master_serves && root_cause_in_network(t->m, t->d))
 		text_format(writes, sizeof(writes), "writes pause, possibly for seconds");
-	else if (t->is_graceful && t->master_serves && a->effect.pause_ms > 0)
+	else if (t->is_graceful && t->master_serves && a->failover.effect.pause_ms > 0)
 		text_format(writes, sizeof(writes), "writes pause for about %.1f s",
-			    (double)a->effect.pause_ms / 1000.);
-	else if (a->mode == &mode_direct_force)
+			    (double)a->failover.effect.pause_ms / 1000.);
+	else if (a->failover.mode == &mode_direct_force)
 		text_format(writes, sizeof(writes), "writes get READONLY until the promotion");
 	else if (t->master_serves && !node_says_replica(t->master))
 		text_format(writes, sizeof(writes), "%s",
@@ -232,8 +232,8 @@ static void set_candidate(const struct failover_situation *t, struct sheet_summa
 		how = "chosen by the Sentinel";
 	} else if (a->candidate_id == 0) {
 		format_node(t->candidate, "expected new master", s->to, sizeof(s->to));
-		how = a->effect.is_tie ? "ranks first; Sentinel may pick another"
-				       : "chosen by the Sentinel";
+		how = a->failover.effect.is_tie ? "ranks first; Sentinel may pick another"
+						: "chosen by the Sentinel";
 	} else {
 		format_node(t->candidate, "new master", s->to, sizeof(s->to));
 		if (selected == t->candidate)
@@ -275,7 +275,7 @@ static void describe_decision(const struct failover_situation *t, struct sheet_s
 	} else {
 		set_loss(t, s);
 		set_clients(t, s);
-		s->mode = t->a->mode->name;
+		s->mode = t->a->failover.mode->name;
 	}
 	if (!t->is_blocked)
 		check_candidate(t, s);
@@ -357,7 +357,7 @@ static void list_modes(const struct action *a, struct sheet_summary *s)
 {
 	if (a->failover.offered_count < 2)
 		return;
-	s->mode = a->mode->name;
+	s->mode = a->failover.mode->name;
 	s->mode_count = a->failover.offered_count;
 	for (size_t i = 0; i < a->failover.offered_count; i++)
 		s->modes[i] = a->failover.offered[i]->name;
@@ -373,7 +373,7 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	    .g = model_group(m, a->on.group_id),
 	    .now_ms = now_ms,
 	    .master = model_node(m, a->old_master_id),
-	    .candidate = model_node(m, a->effect.candidate_id),
+	    .candidate = model_node(m, a->failover.effect.candidate_id),
 	};
 
 	list_modes(a, s);

@@ -21,7 +21,7 @@ static bool allows_config_get(const struct node *n)
 /* Returns NULL unless the master can be demoted now, and its successor may require a login. */
 static const struct node *guarded_successor(const struct action *a, const struct model *m)
 {
-	const struct node *n = model_node(m, a->effect.candidate_id);
+	const struct node *n = model_node(m, a->failover.effect.candidate_id);
 
 	if (!n || !node_answers(n) || n->link.open ||
 	    !server_acts_as_master(model_node(m, a->old_master_id)))

@@ -24,7 +24,7 @@ enum action_urgency preflight_urgency(const struct action *a, const struct model
 	if (!g || !master || (!node_answers(master) && !failover_awaits_master(a, m)) ||
 	    server_was_loading(master) || failover_is_rescue(m, g, &loss))
 		return URGENCY_EMERGENCY;
-	if (switchover_is_graceful(a) || a->mode == &mode_sentinel_coordinated)
+	if (switchover_is_graceful(a) || a->failover.mode == &mode_sentinel_coordinated)
 		return URGENCY_PLANNED;
 	return URGENCY_IMMEDIATE;
 }

@@ -182,9 +182,9 @@ static void describe_pause(struct action *a, const struct model *m, const struct
 		      !cluster_switchover_redirects(master);
 	int round_trips = !pauses ? 0 : PAUSE_ROUND_TRIPS + (master->info.blocked_clients > 0);
 
-	a->effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips);
+	a->failover.effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, round_trips);
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes", "wait %.1f s",
-		       (double)a->effect.pause_ms / 1000.);
+		       (double)a->failover.effect.pause_ms / 1000.);
 }
 
 void cluster_switchover_describe(struct action *a, const struct model *m, const struct group *g)

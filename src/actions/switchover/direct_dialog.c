@@ -19,10 +19,11 @@ static void describe_takeover(struct action *a, const struct node *old)
 		risk = "it accepts writes again if it starts as a master";
 	else if (node_rejects_us(old))
 		risk = "it runs, and connected clients can write: stop it first";
-	sheet_line_add(
-	    &a->sheet, HEALTH_CRITICAL, "old master", "cannot be demoted now; %s. %s", risk,
-	    a->effect.demotes_later ? "Keep redoubt running: it demotes that server when it answers"
-				    : "redoubt leaves its demotion to the failover manager");
+	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master", "cannot be demoted now; %s. %s",
+		       risk,
+		       a->failover.effect.demotes_later
+			   ? "Keep redoubt running: it demotes that server when it answers"
+			   : "redoubt leaves its demotion to the failover manager");
 }
 
 void direct_switchover_describe(struct action *a, const struct model *m)
@@ -31,9 +32,10 @@ void direct_switchover_describe(struct action *a, const struct model *m)
 
 	if (a->blocked[0] && !a->is_only_refused)
 		return;
-	if (a->mode == &mode_direct)
-		a->effect.pause_ms = steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
-	if (a->mode == &mode_direct_takeover)
+	if (a->failover.mode == &mode_direct)
+		a->failover.effect.pause_ms =
+		    steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
+	if (a->failover.mode == &mode_direct_takeover)
 		describe_takeover(a, model_node(m, a->old_master_id));
 	else
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "no guard",
@@ -56,9 +58,10 @@ static const char *step_text(const struct action *a, enum direct_step step)
 	case DIRECT_PROBE:
 		return has_sentinels ? "Reach most Sentinels" : NULL;
 	case DIRECT_SYNC:
-		return a->mode == &mode_direct ? "Pause writes and sync the replica" : NULL;
+		return a->failover.mode == &mode_direct ? "Pause writes and sync the replica"
+							: NULL;
 	case DIRECT_DEMOTE:
-		return a->mode != &mode_direct_takeover ? "Demote the old master" : NULL;
+		return a->failover.mode != &mode_direct_takeover ? "Demote the old master" : NULL;
 	case DIRECT_PROMOTE:
 		return "Promote the replica";
 	case DIRECT_RELEASE:
@@ -132,20 +135,21 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 
 	a->failover.agreed_ms = d->run.done_ms[DIRECT_RELEASE] = now_ms;
 	/* The copies are compared only after the old master's next polls. */
-	if (a->loses_writes && node_presence(model_node(m, d->run.old_id)) != PRESENCE_REFUSED)
+	if (a->failover.loses_writes &&
+	    node_presence(model_node(m, d->run.old_id)) != PRESENCE_REFUSED)
 		text_format(text, sizeof(text),
 			    "any writes that only the old master has are lost unless given back");
-	else if (a->loses_writes)
+	else if (a->failover.loses_writes)
 		data_loss_verdict(m, model_group(m, n->group_id), text);
 	else
 		steps_format_loss(a, m, text, sizeof(text));
-	a->checked.has_loss = !a->loses_writes;
+	a->checked.has_loss = !a->failover.loses_writes;
 	a->checked.loss.kind =
 	    a->switchover->claim == CLAIM_NO_LOSS ? PROOF_NO_LOSS : PROOF_UNKNOWN;
 	if (d->sentinels_needed == 0)
 		text_append(text, sizeof(text),
 			    ". Point DNS, proxy, virtual IP or applications at the new master");
-	if (a->effect.demotes_later)
+	if (a->failover.effect.demotes_later)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "old master",
 			       "redoubt demotes %s when it answers; keep clients away until then",
 			       address_of(m, d->run.old_id, addr));

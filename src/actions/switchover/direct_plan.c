@@ -35,14 +35,14 @@ static bool check_master(struct action *a, const struct model *m, const struct g
 		return action_block(a, "%s", fixed);
 	if (server_is_replica(master))
 		return action_block(a, "the master is a replica now: press ! for the plan");
-	if (a->mode == &mode_direct_takeover)
+	if (a->failover.mode == &mode_direct_takeover)
 		return !server_acts_as_master(master) ||
 		       action_block(a, "the master answers again, so a safer mode can demote it");
 	if (!failover_can_demote(m, master))
 		return action_block(a, "the master does not answer, so it cannot be demoted");
 	if (successor_leaves_writable(m, g, why, sizeof(why)))
 		return action_block(a, "%s", why);
-	if (a->mode == &mode_direct &&
+	if (a->failover.mode == &mode_direct &&
 	    (!node_version_from(master, 6, 2) || client_pause_can_stick(master)))
 		return action_block(a, "pausing writes needs Redis 6.2.6 or later");
 	return true;
@@ -57,8 +57,8 @@ static bool check_candidate(struct action *a, const struct model *m, const struc
 		return action_block(a, "%s is loading its data", ADDRESS(n));
 	if (ranking_is_barred(n))
 		return action_block(a, "%s has replica-priority 0", ADDRESS(n));
-	if (a->mode == &mode_direct && (n->upstream_id != a->old_master_id ||
-					!server_is_linked(n) || replica_is_cut_off(m, n)))
+	if (a->failover.mode == &mode_direct && (n->upstream_id != a->old_master_id ||
+						 !server_is_linked(n) || replica_is_cut_off(m, n)))
 		return action_block(a, FAILOVER_CUT_OFF, ADDRESS(n));
 	return true;
 }
@@ -183,7 +183,8 @@ static bool add_commands(struct action *a, const struct model *m, const struct g
 			 const struct node *master, const struct node *candidate)
 {
 	struct direct_switchover *d = a->switchover->direct;
-	bool demotes = a->mode != &mode_direct_takeover, pauses = a->mode == &mode_direct;
+	bool demotes = a->failover.mode != &mode_direct_takeover,
+	     pauses = a->failover.mode == &mode_direct;
 
 	if (demotes)
 		add_demotion(d, master, pauses);
@@ -228,18 +229,20 @@ static const struct node *choose_candidate(const struct action *a, const struct 
 
 	if (n && !n->is_sentinel && n->id != a->old_master_id)
 		return n;
-	return ranking_candidate(m, g, a->loses_writes ? RANK_FOR_RECOVERY : RANK_FOR_SWITCHOVER);
+	return ranking_candidate(
+	    m, g, a->failover.loses_writes ? RANK_FOR_RECOVERY : RANK_FOR_SWITCHOVER);
 }
 
 static void set_confirmation(struct action *a, const struct group *g)
 {
 	struct sheet *s = &a->sheet;
 
-	if (a->loses_writes)
-		text_format(s->confirm, sizeof(s->confirm), "%s %s", a->mode->name, g->name);
+	if (a->failover.loses_writes)
+		text_format(s->confirm, sizeof(s->confirm), "%s %s", a->failover.mode->name,
+			    g->name);
 	else
 		text_format(s->confirm, sizeof(s->confirm), "%s", g->name);
-	if (a->mode == &mode_direct_takeover)
+	if (a->failover.mode == &mode_direct_takeover)
 		s->confirm_what = "you confirm that no client can write to the old master";
 }
 
@@ -254,7 +257,7 @@ bool direct_switchover_plan(struct action *a, const struct model *m, const struc
 	switchover_new(a, &direct_switchover_ops, &d->run)->direct = d;
 	a->switchover->is_graceful = false;
 	a->by_commands = a->sheet.lists_commands = true;
-	a->loses_writes = failover_mode_has(a->mode, MODE_SKIPS_SYNC);
+	a->failover.loses_writes = failover_mode_has(a->failover.mode, MODE_SKIPS_SYNC);
 	set_confirmation(a, g);
 	action_set_argv(a, 3, (const char *const[]){"REPLICAOF", "NO", "ONE"});
 	const struct node *candidate = choose_candidate(a, m, g);

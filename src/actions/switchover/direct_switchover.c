@@ -101,7 +101,7 @@ static void await_sync(struct action *a, const struct model *m, int64_t now_ms)
 	struct direct_switchover *d = a->switchover->direct;
 
 	steps_record_offset(a, m);
-	if (a->loses_writes) {
+	if (a->failover.loses_writes) {
 		complete_step(d, now_ms);
 	} else if (steps_has_all_writes(&d->run, model_node(m, d->run.new_id))) {
 		steps_require_all_writes(a);
@@ -249,7 +249,7 @@ static void check_servers(struct action *a, const struct model *m, int64_t now_m
 		return;
 	else if (sentinels_promote(a, m))
 		roll_back(a, "another failover has started", now_ms);
-	else if (a->mode == &mode_direct_takeover &&
+	else if (a->failover.mode == &mode_direct_takeover &&
 		 server_acts_as_master(model_node(m, d->run.old_id)))
 		roll_back(a, "the master answers again", now_ms);
 }

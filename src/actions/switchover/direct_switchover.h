@@ -15,7 +15,7 @@
 
 #include "actions/switchover/switchover.h"
 
-/* Plans a->mode. Returns false, and blocks the action, if that cannot work. */
+/* Plans a->failover.mode. Returns false, and blocks the action, if that cannot work. */
 bool direct_switchover_plan(struct action *a, const struct model *m, const struct group *g,
 			    int64_t now_ms);
 /* Lists the commands that change a server. Returns false past the last one. */

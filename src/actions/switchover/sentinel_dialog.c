@@ -60,9 +60,9 @@ static void describe_fence(struct action *a, const struct model *m)
 	sentinel_fence_describe(a, m);
 	if (a->sheet.line_count == at || lines[at].health != HEALTH_WARNING)
 		return;
-	a->effect.loss_condition = "as long as redoubt stays connected";
+	a->failover.effect.loss_condition = "as long as redoubt stays connected";
 	text_append(lines[at - 1].text, sizeof(lines[at - 1].text), " %s",
-		    a->effect.loss_condition);
+		    a->failover.effect.loss_condition);
 }
 
 const char *sentinel_switchover_start_text(const struct action *a, const struct model *m)
@@ -86,11 +86,12 @@ void sentinel_switchover_describe(struct action *a, const struct model *m)
 
 	if (!sentinel_switchover_is_planned(a))
 		return;
-	a->effect.pause_ms = steps_predict_pause_ms(m, model_group(m, a->on.group_id),
-						    PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
+	a->failover.effect.pause_ms = steps_predict_pause_ms(m, model_group(m, a->on.group_id),
+							     PAUSE_BASE_MS, PAUSE_ROUND_TRIPS);
 	sheet_line_add(&a->sheet, HEALTH_OK, "writes",
 		       "wait %.1f s (%.1f s at most if redoubt dies); none is lost",
-		       (double)a->effect.pause_ms / 1000., (double)s->run.limit_ms / 1000.);
+		       (double)a->failover.effect.pause_ms / 1000.,
+		       (double)s->run.limit_ms / 1000.);
 	describe_fence(a, m);
 	sheet_line_add(&a->sheet, HEALTH_OK, "clients",
 		       "see one closed connection, and query the Sentinels again");

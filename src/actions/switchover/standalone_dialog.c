@@ -75,10 +75,11 @@ static void describe_clients(struct action *a, const struct model *m, const stru
 {
 	const struct standalone_switchover *t = a->switchover->standalone;
 
-	a->effect.pause_ms = t->method == METHOD_PAUSE
-				 ? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
-				 : FAILOVER_PAUSE_MS;
-	double pause_s = (double)a->effect.pause_ms / 1000.;
+	a->failover.effect.pause_ms =
+	    t->method == METHOD_PAUSE
+		? steps_predict_pause_ms(m, g, PAUSE_BASE_MS, PAUSE_ROUND_TRIPS)
+		: FAILOVER_PAUSE_MS;
+	double pause_s = (double)a->failover.effect.pause_ms / 1000.;
 
 	if (t->method == METHOD_PAUSE && t->run.down.how != STEP_DOWN_BARE)
 		sheet_line_add(&a->sheet, HEALTH_OK, "writes",

@@ -118,7 +118,8 @@ static enum standalone_method method_of(const struct action *a,
 	case PROMOTION_MASTER_EMPTY:
 		return METHOD_EMPTIED;
 	default:
-		return failover_mode_has(a->mode, MODE_HANDS_OVER) ? METHOD_HANDOVER : METHOD_PAUSE;
+		return failover_mode_has(a->failover.mode, MODE_HANDS_OVER) ? METHOD_HANDOVER
+									    : METHOD_PAUSE;
 	}
 }
 
@@ -134,7 +135,7 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 	*t = (struct standalone_switchover){
 	    .method = method_of(a, promotion),
 	    .run.down.how =
-		a->mode == &mode_standalone_bare ? STEP_DOWN_BARE : STEP_DOWN_TRANSACTION,
+		a->failover.mode == &mode_standalone_bare ? STEP_DOWN_BARE : STEP_DOWN_TRANSACTION,
 	    .had_no_master = group_has_only_replicas(m, g),
 	    .run.new_id = new->id,
 	    .loss_bytes = promotion->loss_bytes,
@@ -155,7 +156,7 @@ void standalone_switchover_plan(struct action *a, const struct model *m, const s
 	switchover_new(a, &standalone_switchover_ops, &t->run)->standalone = t;
 	a->switchover->is_graceful = t->method == METHOD_PAUSE || t->method == METHOD_HANDOVER;
 	a->by_commands = true;
-	a->loses_writes = t->method == METHOD_DEAD || t->method == METHOD_EMPTIED;
+	a->failover.loses_writes = t->method == METHOD_DEAD || t->method == METHOD_EMPTIED;
 }
 
 /*

@@ -29,7 +29,7 @@ static bool is_rescue_by_sentinels(const struct app *app, const struct action *a
 {
 	const struct deployment *d = model_deployment(app->model, a->on.deployment_id);
 
-	return d && d->kind == KIND_SENTINEL && !a->switchover && a->loses_writes &&
+	return d && d->kind == KIND_SENTINEL && !a->switchover && a->failover.loses_writes &&
 	       a->stage == ACTION_ACCEPTED && action_goes_beside(&action_demote, a);
 }
 

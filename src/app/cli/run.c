@@ -139,7 +139,7 @@ bool run_should_continue(struct run *r, struct action *a)
 static void print_start(struct run *r, const struct action *a)
 {
 	const struct sheet *s = &a->sheet;
-	const char *mode = a->failover.offered_count > 0 ? a->mode->name : NULL;
+	const char *mode = a->failover.offered_count > 0 ? a->failover.mode->name : NULL;
 	const struct group *g = model_group(r->app->model, a->on.group_id);
 	char text[sizeof(s->command) + sizeof(s->target) + 64];
 

@@ -65,7 +65,8 @@ static bool promotes_requested_replica(const struct run *r, const struct action 
  * mode of standalone replication loses none. */
 static bool needs_consent(const struct run *r, const struct action *a)
 {
-	return (a->loses_writes || (a->failover.instead[0] && !switchover_is_standalone(a))) &&
+	return (a->failover.loses_writes ||
+		(a->failover.instead[0] && !switchover_is_standalone(a))) &&
 	       r->app->options->yes && !r->app->options->may_lose_writes;
 }
 
@@ -107,8 +108,8 @@ static int prepare(struct run *r, struct action *a)
 	}
 	if (needs_consent(r, a)) {
 		text_format(text, sizeof(text), "%s%s can lose writes, and needs --may-lose-writes",
-			    a->loses_writes ? a->sheet.command : a->failover.instead,
-			    a->loses_writes ? "" : "; the other mode");
+			    a->failover.loses_writes ? a->sheet.command : a->failover.instead,
+			    a->failover.loses_writes ? "" : "; the other mode");
 		return run_end(r, EXIT_REFUSED, 0, text);
 	}
 	if (r->app->options->yes)

@@ -70,7 +70,7 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = k->app->actions[i].action;
 
-		if (a && switchover_is_direct(a) && a->loses_writes)
+		if (a && switchover_is_direct(a) && a->failover.loses_writes)
 			continue; /* the old master's writes must be kept */
 		if (a && a->by_commands && a->on.group_id == group_id && a->stage != ACTION_NONE)
 			return true;
@@ -83,7 +83,7 @@ bool write_store_expects_force(const struct write_store *k, uint32_t group_id)
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = k->app->actions[i].action;
 
-		if (a && a->mode == &mode_direct_force && a->on.group_id == group_id &&
+		if (a && a->failover.mode == &mode_direct_force && a->on.group_id == group_id &&
 		    (a->sheet.state == SHEET_CONFIRM || a->sheet.state == SHEET_SENT) &&
 		    a->new_master_id == 0)
 			return true;

@@ -52,7 +52,7 @@ bool drain_choose_graceful(const struct app *app, struct action *a)
 bool drain_is_safe(const struct app *app, const struct drain_switchover *switchover,
 		   const struct action *a)
 {
-	return !a->loses_writes && !a->loss.is_reachable &&
+	return !a->failover.loses_writes && !a->loss.is_reachable &&
 	       (drain_kind(app, switchover) != KIND_SENTINEL || a->by_commands);
 }
 

@@ -108,7 +108,7 @@ static void find_broken_replicas(struct supervisor *s)
 	const struct model *m = s->app->model;
 	const struct group *g = model_group(m, s->action->on.group_id);
 	const struct node *master = g ? model_node(m, g->master_id) : NULL;
-	const struct node *candidate = model_node(m, s->action->effect.candidate_id);
+	const struct node *candidate = model_node(m, s->action->failover.effect.candidate_id);
 	bool is_partitioned = replica_is_cut_off(m, candidate) ||
 			      (switchover_is_direct(s->action) && server_is_unlinked(candidate));
 

@@ -54,7 +54,7 @@ static inline struct run begin(void)
 	set_info_refresh(&r.w, RIGHT_MOMENT);
 
 	r.a = open_on(&r.w, &action_failover, MASTER);
-	assert_string_equal(r.a->mode->name, "graceful");
+	assert_string_equal(r.a->failover.mode->name, "graceful");
 	r.a->switchover->demotion.state =
 	    SAFEGUARD_IMPOSSIBLE; /* tests of the queued demotion override this */
 	sent(r.a, &r.w);

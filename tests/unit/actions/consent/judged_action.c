@@ -245,10 +245,10 @@ void judged_open(const struct action_kind *kind, enum failover_mode_id mode)
 	if (a->sheet.state != SHEET_CONFIRM)
 		fail_msg("%s", a->sheet.outcome);
 	if (mode != FAILOVER_ANY)
-		assert_int_equal(a->mode->id, mode);
+		assert_int_equal(a->failover.mode->id, mode);
 	judged.is_graceful = switchover_is_graceful(a);
 	judged.promised = writes_of(NEW);
-	if (a->loses_writes || (kind != &action_failover && !kind->adds_member))
+	if (a->failover.loses_writes || (kind != &action_failover && !kind->adds_member))
 		judged.given_up = writes_of(OLD) & ~writes_of(NEW);
 }
 

@@ -134,7 +134,7 @@ static void a_restarted_master_or_candidate_needs_a_new_confirmation(void **stat
 			rig_pass(3000);
 			assert_asks_again(victim == OLD ? "7001 has restarted"
 							: "7002 has restarted");
-			assert_int_equal(judged.a->effect.candidate_id,
+			assert_int_equal(judged.a->failover.effect.candidate_id,
 					 rig_node(judged.dashboard, NEW)->id);
 			confirm_and_run();
 			assert_int_equal(judged.a->stage, ACTION_VERIFIED);
@@ -221,7 +221,7 @@ static void a_condition_on_no_loss_is_no_change(void **state)
 	start(KIND_REPLICATION);
 	judged_open(&action_failover, FAILOVER_GRACEFUL);
 	rig_pass(2000);
-	judged.a->effect.loss_condition = "as long as redoubt stays connected";
+	judged.a->failover.effect.loss_condition = "as long as redoubt stays connected";
 	shown_compare(judged.a, judged_world()->m, rig.o.w.now);
 	assert_unchanged();
 	rig_end(NULL);

@@ -193,10 +193,10 @@ static void cluster_forced(void **state)
 	link_lost(&w, 7001);
 	struct action *a = open_on(&w, &action_failover, 7004);
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER");
-	assert_false(a->loses_writes);
+	assert_false(a->failover.loses_writes);
 	assert_true(failover_select_mode(a, w.m, 1, w.now));
 	assert_string_equal(a->sheet.command, "CLUSTER FAILOVER FORCE");
-	assert_true(a->loses_writes);
+	assert_true(a->failover.loses_writes);
 	action_free(a);
 	lists_as_failed(&w);
 	a = open_on(&w, &action_failover, 7004);
@@ -212,7 +212,7 @@ static void cluster_forced(void **state)
 	link_up(&w, 7001);
 	assert_true(action_recheck(a, w.m, w.now));
 	assert_int_equal(a->failover.offered_count, 2);
-	assert_string_equal(a->mode->name, "FORCE");
+	assert_string_equal(a->failover.mode->name, "FORCE");
 	action_free(a);
 	/* and the other way round */
 	a = open_on(&w, &action_failover, 7004);

@@ -164,7 +164,7 @@ static void coordinated_is_a_choice(void **state)
 		assert_int_equal(failover_select_mode(a, w.m, 2, w.now), cases[i].forms > 2);
 		if (cases[i].forms > 2) {
 			assert_string_equal(a->sheet.command, "SENTINEL FAILOVER mymaster COORDINATED");
-			assert_string_equal(a->mode->name, "COORDINATED");
+			assert_string_equal(a->failover.mode->name, "COORDINATED");
 			assert_true(has_line(a, "at risk", "nothing: the master pauses writes"));
 			assert_false(has_line(a, "after it", ""));
 			assert_true(action_recheck(a, w.m, w.now));

@@ -16,7 +16,7 @@
 
 static const char *mode_of(const struct action *a)
 {
-	return failover_offers(a, a->mode->id) ? a->mode->name : "";
+	return failover_offers(a, a->failover.mode->id) ? a->failover.mode->name : "";
 }
 
 /* Returns the health of the first dialog line that contains `part`. */

@@ -27,7 +27,7 @@ static void assert_ready(const struct run *r, enum failover_mode_id mode)
 {
 	assert_string_equal(r->a->sheet.outcome, "");
 	assert_int_equal(r->a->sheet.state, SHEET_CONFIRM);
-	assert_int_equal(r->a->mode->id, mode);
+	assert_int_equal(r->a->failover.mode->id, mode);
 }
 
 static const char *keys(const struct run *r)
@@ -124,7 +124,7 @@ static void hang_blocks_the_dialog_until_the_master_answers(void **state)
 	stall(&r.w, 15);
 	action_watch(r.a, r.w.m, r.w.now);
 	assert_int_equal(r.a->sheet.state, SHEET_BLOCKED);
-	assert_int_equal(r.a->mode->id, FAILOVER_GRACEFUL);
+	assert_int_equal(r.a->failover.mode->id, FAILOVER_GRACEFUL);
 	link_up(&r.w, OLD);
 	r.w = with_info(r.w, IN_SYNC);
 	action_watch(r.a, r.w.m, r.w.now);
@@ -196,8 +196,8 @@ static void moving_offsets_do_not_change_the_shown_candidate(void **state)
 
 	report_offsets(&r.w, OTHER);
 	action_watch(r.a, r.w.m, r.w.now);
-	assert_int_equal(r.a->effect.candidate_id, id_at(&w, NEW));
-	assert_true(r.a->effect.is_tie);
+	assert_int_equal(r.a->failover.effect.candidate_id, id_at(&w, NEW));
+	assert_true(r.a->failover.effect.is_tie);
 	finish(&r);
 }
 
@@ -568,7 +568,7 @@ static void stopped_sentinels_allow_the_direct_mode_but_unreachable_ones_do_not(
 				link_state(&w, id_at(&w, port), LINK_FAILED, "No route to host");
 		struct run r = open_dialog(with_info(w, FULL), OLD, FAILOVER_ANY);
 
-		assert_int_equal(r.a->mode->id == FAILOVER_DIRECT, are_stopped);
+		assert_int_equal(r.a->failover.mode->id == FAILOVER_DIRECT, are_stopped);
 		finish(&r);
 	}
 }

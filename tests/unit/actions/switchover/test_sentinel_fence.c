@@ -112,7 +112,7 @@ static void dialog_shows_whether_the_master_is_fenced(void **state)
 	assert_true(has_line(r.a, "no fence", FENCE_PERMISSIONS));
 	assert_true(has_line(r.a, "writes", "none is lost as long as redoubt stays connected"));
 	assert_int_equal(r.a->sheet.state, SHEET_CONFIRM);
-	assert_string_equal(r.a->mode->name, "graceful");
+	assert_string_equal(r.a->failover.mode->name, "graceful");
 	finish(&r);
 	r = dialog("min-replicas-to-write 0 min-replicas-max-lag 0", NULL);
 	assert_true(has_line(r.a, "no fence", "min-replicas-max-lag 0"));

@@ -353,7 +353,7 @@ static void a_resync_from_a_master_that_restarted_empty_needs_consent(void **sta
 		outage_run(&o, 2);
 		struct action *a = open_on(&o.w, &action_failover, OUTAGE_PORT + 1);
 
-		assert_true(a->loses_writes || a->loss.is_reachable);
+		assert_true(a->failover.loses_writes || a->loss.is_reachable);
 		action_free(a);
 	}
 }

@@ -56,7 +56,7 @@ static void check_dialog(const struct outage *o, const struct outage_case *c,
 {
 	const struct group *g = model_group(o->w.m, a->on.group_id);
 	const struct node *candidate =
-	    model_node(o->w.m, a->candidate_id ? a->candidate_id : a->effect.candidate_id);
+	    model_node(o->w.m, a->candidate_id ? a->candidate_id : a->failover.effect.candidate_id);
 	struct sheet_summary s;
 
 	if (a->sheet.state != SHEET_CONFIRM || !candidate)
@@ -72,7 +72,7 @@ static void check_dialog(const struct outage *o, const struct outage_case *c,
 	lossless += says_none;
 	warnings += action_overwrites(a);
 	expect(!says_none || loser < 0, c, index, "\"data loss none\" is false");
-	expect(running < 0 || a->loss.is_reachable || a->loses_writes, c, index,
+	expect(running < 0 || a->loss.is_reachable || a->failover.loses_writes, c, index,
 	       "--yes would overwrite a running copy");
 	expect(loser < 0 || !c->is_watched || action_overwrites(a) || is_rescue, c, index,
 	       "a better copy is not named");
@@ -136,7 +136,7 @@ static void check_candidates(const struct outage *o, const struct outage_case *c
 	struct action *a = action_open(&action_failover, &on, m, NULL, o->w.now);
 
 	if (a->sheet.state == SHEET_CONFIRM && (a->candidate_id != 0 || a->by_commands)) {
-		expect(a->effect.candidate_id == best->id, c, index,
+		expect(a->failover.effect.candidate_id == best->id, c, index,
 		       "the dialog has another candidate");
 		check_drain(o, c, g->master_id, best);
 	}

@@ -70,7 +70,7 @@ static void assert_drain_and_dialog_choose(const struct outage *o, int index)
 
 	assert_int_equal(host_plan_switchovers(o->w.m, &stopping, o->w.now, &drain), 1);
 	assert_int_equal(drain->to_id, outage_node(o, index)->id);
-	assert_int_equal(a->effect.candidate_id, drain->to_id);
+	assert_int_equal(a->failover.effect.candidate_id, drain->to_id);
 	free(drain);
 	action_free(a);
 }

@@ -331,9 +331,9 @@ static void one_tab_opens_force_for_a_cut_off_master(void **state)
 	(void)state;
 	assert_string_equal(failover_keys(a, n.w.m, n.w.now), "Tab: FORCE");
 	assert_true(failover_select_mode(a, n.w.m, failover_next_tab(a), n.w.now));
-	assert_int_equal(a->mode->id, FAILOVER_FORCE);
+	assert_int_equal(a->failover.mode->id, FAILOVER_FORCE);
 	assert_true(failover_select_mode(a, n.w.m, failover_next_tab(a), n.w.now));
-	assert_int_equal(a->mode->id, FAILOVER_IMMEDIATE);
+	assert_int_equal(a->failover.mode->id, FAILOVER_IMMEDIATE);
 	action_free(a);
 	world_end(&n.w);
 }

@@ -297,7 +297,7 @@ static void only_a_forced_failover_is_a_sign(void **state)
 	on.mode = mode_direct_force.id;
 	on.lists_all_modes = true;
 	a = rig_open(p, &action_failover, on);
-	assert_ptr_equal(a->mode, &mode_direct_force);
+	assert_ptr_equal(a->failover.mode, &mode_direct_force);
 	load(1, 1500);
 	assert_true(is_reading(p));
 	app_action_close(p->app, a);
