@@ -92,7 +92,6 @@ static void requests_are_checked(void **state)
 	    "replicas text other",
 	};
 	static char too_long[9000];
-	int fd, fds[8];
 
 	(void)state;
 	keep("single requests", "");
@@ -101,6 +100,18 @@ static void requests_are_checked(void **state)
 	memset(too_long, 'x', sizeof(too_long) - 1);
 	control_request(p, too_long);
 
+	keep("a read-only dashboard", "--read-only");
+	control_request(p, "give text mymaster");
+	control_request(p, "plan text mymaster");
+	scenarios_end("requests");
+}
+
+static void clients_are_limited_in_number_and_time(void **state)
+{
+	int fd, fds[8];
+
+	(void)state;
+	keep("several clients", "");
 	rig_note("the dashboard's operator closes the give-back");
 	fd = control_connect(p);
 	dprintf(fd, "give\ttext\tmymaster\n");
@@ -132,11 +143,7 @@ static void requests_are_checked(void **state)
 	control_send(fds[0], "list text");
 	for (size_t i = 0; i < 8; i++)
 		close(fds[i]);
-
-	keep("a read-only dashboard", "--read-only");
-	control_request(p, "give text mymaster");
-	control_request(p, "plan text mymaster");
-	scenarios_end("requests");
+	scenarios_end("clients");
 }
 
 static void a_give_back_ends_with_its_client(void **state)
@@ -248,6 +255,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    SCENARIOS(the_command_line_lists_and_gives_back),
 	    SCENARIOS(requests_are_checked),
+	    SCENARIOS(clients_are_limited_in_number_and_time),
 	    SCENARIOS(a_give_back_ends_with_its_client),
 	    SCENARIOS(a_dashboards_requests_are_checked),
 	    cmocka_unit_test(a_dialogs_state_is_checked),

@@ -212,7 +212,7 @@ static void the_new_master_is_asked_about_expiry(void **state)
 	lose_writes_quietly(
 	    "HINCRBY never f 1|HINCRBY soon f 1|HINCRBY late f 1|HINCRBY absent f 1|"
 	    "HINCRBY expired f 1|HINCRBY large f 1|HINCRBY odd f 1");
-	text_format(soon, sizeof(soon), "*1\r\n:%lld", (long long)(clock_wall_ms() + 10000));
+	text_format(soon, sizeof(soon), "*1\r\n:%lld", (long long)clock_wall_ms() + 10000);
 	keys_reply("HPEXPIRETIME soon *", soon);
 	keys_reply("HPEXPIRETIME late *", "*1\r\n:32503680000000");
 	keys_reply("HPEXPIRETIME absent *", "*1\r\n:-2");

@@ -166,7 +166,14 @@ static void unread_writes_are_reported_as_lost(void **state)
 	rig_run("--lost-writes --format json");
 	open_give_back(p);
 	confirm_give_back(p, GIVE_TO_MASTER);
+	scenarios_end("limits");
+}
 
+static void missed_parts_of_the_stream_are_counted(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
 	p = split_brain(KIND_SENTINEL, "the stream has a gap");
 	streams.backlog_bytes = 16384;
 	write_and_pass("SET early 1", 3000);
@@ -201,7 +208,14 @@ static void unread_writes_are_reported_as_lost(void **state)
 	rig_pass(30000);
 	write_and_pass("SET late 1", 1000);
 	demote_and_note(p);
+	scenarios_end("gaps");
+}
 
+static void the_last_writes_are_awaited_briefly(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
 	for (int crashes = 0; crashes <= 1; crashes++) {
 		p = split_brain(KIND_SENTINEL, crashes
 						   ? "it crashes before the last writes arrive"
@@ -226,7 +240,7 @@ static void unread_writes_are_reported_as_lost(void **state)
 	streams.is_stalled[OLD] = false;
 	rig_pass(3000);
 	note_sets(p);
-	scenarios_end("limits");
+	scenarios_end("last_writes");
 }
 
 /* The server's own deletions leave its counter of changes as it is. */
@@ -397,6 +411,8 @@ int main(void)
 	    SCENARIOS(a_second_master_is_read_until_it_stops),
 	    SCENARIOS(a_silent_master_may_have_more_writes),
 	    SCENARIOS(unread_writes_are_reported_as_lost),
+	    SCENARIOS(missed_parts_of_the_stream_are_counted),
+	    SCENARIOS(the_last_writes_are_awaited_briefly),
 	    SCENARIOS(only_writes_of_clients_count),
 	    SCENARIOS(a_manual_promotion_is_read_until_the_sentinels_decide),
 	    SCENARIOS(undecided_writes_are_wiped_after_a_day),

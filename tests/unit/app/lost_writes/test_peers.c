@@ -158,7 +158,14 @@ static void a_detached_dashboard_keeps_the_writes_for_an_hour(void **state)
 	lose_writes_quietly("SET redoubt:probe:1 x|DEL redoubt:probe:1");
 	rig_signal(keeper, SIGHUP);
 	rig_wait(keeper);
+	scenarios_end("detached");
+}
 
+static void a_detached_dashboard_keeps_its_slot_only_with_writes(void **state)
+{
+	struct rig_process *next;
+
+	(void)state;
 	scenario(KIND_SENTINEL,
 		 "the old master still accepts writes when the next dashboard starts");
 	keeper = dashboard("");
@@ -188,7 +195,7 @@ static void a_detached_dashboard_keeps_the_writes_for_an_hour(void **state)
 	rig_pass(3000);
 	note_sets(keeper);
 	note_sets(next);
-	scenarios_end("detached");
+	scenarios_end("detached_slot");
 }
 
 /* The marker key shows in the new master's stream that the writes were given back. */
@@ -393,6 +400,7 @@ int main(void)
 	    SCENARIOS(the_keeper_may_hang_or_exit),
 	    SCENARIOS(a_server_feeds_only_one_dashboard),
 	    SCENARIOS(a_detached_dashboard_keeps_the_writes_for_an_hour),
+	    SCENARIOS(a_detached_dashboard_keeps_its_slot_only_with_writes),
 	    SCENARIOS(a_give_back_on_another_host_is_noticed),
 	    SCENARIOS(the_next_session_knows_that_the_writes_are_gone),
 	    cmocka_unit_test(stored_writes_are_wiped_only_for_a_decision_that_covers_them),
