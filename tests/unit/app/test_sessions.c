@@ -1,7 +1,9 @@
 /* What a session reads, keeps and starts: history, acknowledgements, recordings, files and commands. */
+#include "actions/membership/accept_replicas.h"
 #include "analysis/replies/reply_sources.h"
 #include "app/history/app_recordings.h"
 #include "app/net/secret_reload.h"
+#include "app/recording/replay.h"
 #include "app/replies/last_replies.h"
 #include "app/replies/reply_feed.h"
 #include "model/host_names.h"
@@ -9,6 +11,12 @@
 #include "tests/unit/helpers/outage_seams.h"
 
 #define NO_SHARED_HISTORY "[ui]\nhistory-from = no\n"
+#define RESTART(minute)                                                                            \
+	"5:M " minute ":02.000 # User requested shutdown...\n"                                     \
+	"5:M " minute ":02.010 # Redis is now ready to exit, bye bye...\n"                         \
+	"7:C " minute ":07.100 # oO0OoO0OoO0Oo Redis is starting oO0OoO0OoO0Oo\n"                  \
+	"7:M " minute ":07.110 * Running mode=standalone, port=7001.\n"                            \
+	"7:M " minute ":07.120 * Ready to accept connections\n"
 
 static struct rig_process *p;
 
@@ -331,9 +339,7 @@ static void the_log_command_fills_the_time_before_the_start(void **state)
 	(void)state;
 	next(KIND_REPLICATION, "the command prints a restart");
 	rig.keeps_history = false;
-	rig.child.output = "7:M 20 Nov 2026 10:31:07.100 * Running mode=standalone, "
-			   "port=7001.\n"
-			   "7:M 20 Nov 2026 10:31:07.120 * Ready to accept connections\n";
+	rig.child.output = RESTART("20 Nov 2026 10:31");
 	rig.targets = "";
 	rig_write_file("redoubt.conf", "[deployment shop]\ntargets = 10.0.0.2:7002\nlog-command = "
 				       "ssh {host} cat {port}.log\n");
@@ -348,6 +354,157 @@ static void the_log_command_fills_the_time_before_the_start(void **state)
 	rig.child.hangs = true;
 	watch_for(70000, "--log-command ssh");
 	rig_end("session/server_logs");
+}
+
+static void explain_selects_a_period(void **state)
+{
+	static const char *const periods[] = {"",
+					      "--since 10:20",
+					      "--until 10:20",
+					      "--since 2026-11-19 --until 2026-11-19T23:59:00Z",
+					      "--since 23:00 --until 10:15",
+					      "--since 20m",
+					      "--since 2026-11-20T10:30 --until 2026-11-20T10:00",
+					      "--since soon",
+					      "~/missing.log"};
+	char arguments[200];
+
+	(void)state;
+	next(KIND_REPLICATION, "three restarts");
+	rig.targets = "";
+	rig_write_file("db1.log", RESTART("19 Nov 2026 23:30") RESTART("20 Nov 2026 10:10")
+				      RESTART("20 Nov 2026 10:30"));
+	for (size_t i = 0; i < sizeof(periods) / sizeof(periods[0]); i++) {
+		snprintf(arguments, sizeof(arguments), "--explain ~/db1.log --events %s",
+			 periods[i]);
+		rig_run(arguments);
+	}
+	rig_end("session/explain");
+}
+
+static void note_replay(const char *what)
+{
+	const struct replay *r = p->app->replay;
+
+	rig_note("%s: at %lld ms, %s, %u jumps, %s", what,
+		 (long long)(r->now_ms - player_begin_ms(r->player)),
+		 r->playing ? "playing" : "paused", r->jumps,
+		 health_name(fleet_health(p->app->model, r->now_ms)));
+}
+
+static void a_replay_plays_and_seeks(void **state)
+{
+	struct replay *r;
+	int64_t begin_ms;
+
+	(void)state;
+	next(KIND_SENTINEL, "a failover after 3 s");
+	watch_for(3000, "--record ~/run.rec");
+	fail_over();
+	quit();
+	rig.targets = "";
+	p = rig_spawn("--replay ~/run.rec --at +1 --speed 2");
+	rig_pass(100);
+	r = p->app->replay;
+	begin_ms = player_begin_ms(r->player);
+	note_replay("at the start");
+	replay_set_playing(r, true);
+	for (int speed = 2; speed <= 8; speed *= 2) {
+		rig_pass(1500);
+		assert_true(replay_play(p->app, 0));
+		note_replay("1.5 s later");
+		replay_set_speed(r, 2 * speed);
+	}
+	for (int64_t ms = 16000; ms > -8000; ms -= 6000) {
+		assert_true(replay_go(p->app, begin_ms + ms, 0));
+		note_replay("after a seek");
+	}
+	assert_null(app_action_open(p->app, &action_ping, &(struct action_context){0}));
+	rig_pass(100);
+	rig_end("session/replay");
+}
+
+static void a_service_shares_its_history(void **state)
+{
+	char config[600];
+
+	(void)state;
+	next(KIND_SENTINEL, "another account has recorded a failover");
+	watch_for(3000, "");
+	fail_over();
+	quit();
+	assert_int_equal(rename(path_of("redoubt"), path_of("shared")), 0);
+	snprintf(config, sizeof(config), "[ui]\nhistory-from = %s\n", path_of("shared"));
+	rig_write_file("redoubt.conf", config);
+	for (int turn = 0; turn < 3; turn++) {
+		if (turn < 2)
+			assert_int_equal(chmod(path_of("shared"), turn == 0 ? 0750 : 0770), 0);
+		else
+			assert_int_equal(rename(path_of("shared"), path_of("gone")), 0);
+		rig.targets =
+		    (const char *[]){"10.0.0.1:7004", "10.0.0.3:7006", "10.0.0.2:7005"}[turn];
+		watch_for(3000, "");
+		note_past();
+		note_events();
+		quit();
+	}
+	rig_end("session/shared_history");
+}
+
+static void the_wanted_number_of_replicas_is_configured_or_accepted(void **state)
+{
+	struct action *a;
+
+	(void)state;
+	next(KIND_SENTINEL, "three replicas are wanted");
+	rig.targets = "";
+	rig_write_file("redoubt.conf", NO_SHARED_HISTORY
+		       "[deployment shop]\ntargets = 10.0.0.2:7005\n"
+		       "replicas = 1\nreplicas = mymaster=3\nreplicas = other=5\nreplicas = 2\n");
+	watch_for(3000, "");
+	assert_int_equal(
+	    model_group(p->app->model, rig_node(p, OLD)->group_id)->redundancy.is_configured, true);
+	a = rig_open(p, &action_accept_replicas, rig_selection(p, OLD));
+	rig_note_dialog(&a->sheet);
+	rig_confirm(p, a);
+	outage_fail(&rig.o, OTHER, IS_STOPPED);
+	rig_pass(8000);
+	rig_run("--accept-replicas shop");
+	rig_run("--accept-replicas 10.0.0.2:7002");
+	rig_run("--accept-replicas nobody");
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(2000);
+	rig_run("--accept-replicas mymaster");
+	rig_end("session/wanted_replicas");
+}
+
+static void labels_name_hosts_and_zones_in_all_modes(void **state)
+{
+	char config[600];
+
+	(void)state;
+	next(KIND_REPLICATION, "the nodes file overrides the configuration");
+	rig.targets = "";
+	rig_write_file(
+	    "nodes",
+	    "10.0.0.1:7001 name=alpha host=worker-1\r\n10.0.0.2:7002 name=beta host=worker-1\r\n"
+	    "10.0.0.3:7003 name=gamma host=worker-2 zone=west\r\n");
+	snprintf(config, sizeof(config),
+		 NO_SHARED_HISTORY "[deployment cache]\ntargets = 10.0.0.1:7001\n"
+				   "node = 10.0.0.1 zone=\"east 1\"\nnode = 10.0.0.1:7001 "
+				   "name=overridden\nnodes-file = %s\n",
+		 path_of("nodes"));
+	rig_write_file("redoubt.conf", config);
+	watch_for(1000, "--record ~/run.rec");
+	assert_string_equal(node_label(rig_node(p, OLD), NODE_ZONE), "east 1");
+	assert_string_equal(node_label(rig_node(p, OTHER), NODE_ZONE), "west");
+	rig_run("--drain worker-1 --yes");
+	assert_int_equal(rig.o.master, OTHER);
+	outage_fail(&rig.o, NEW, IS_STOPPED);
+	rig_pass(3000);
+	quit();
+	rig_run("--replay ~/run.rec --once");
+	rig_end("session/labels");
 }
 
 /* --- the Replies screen ----------------------------------------------------------------------- */
@@ -415,6 +572,11 @@ int main(void)
 	    RIG_TEST(a_refused_password_is_read_again),
 	    RIG_TEST(the_log_command_fills_the_time_before_the_start),
 	    RIG_TEST(replies_come_from_memory_recordings_and_polls),
+	    RIG_TEST(explain_selects_a_period),
+	    RIG_TEST(a_replay_plays_and_seeks),
+	    RIG_TEST(a_service_shares_its_history),
+	    RIG_TEST(the_wanted_number_of_replicas_is_configured_or_accepted),
+	    RIG_TEST(labels_name_hosts_and_zones_in_all_modes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -513,6 +513,7 @@ void processes_end(void)
 	FOR_EACH_PROCESS(p)
 	{
 		p->public.has_exited = true;
+		p->is_poked = p->public.app != NULL;
 		if (!p->has_returned)
 			release_descriptors(p);
 	}

@@ -279,9 +279,12 @@ static void set_name(struct wire *c, const struct rig_command *command)
 
 static void client_kill(struct wire *c, const struct rig_command *command)
 {
-	const char *which = command->argv[3];
-	int count = 0;
+	const char *which = command->argv[3], *extra = extras_of(command->server)->clients;
+	char id[32];
+	int count;
 
+	text_format(id, sizeof(id), "id=%s ", which);
+	count = extra && strstr(extra, id);
 	FOR_EACH_CONNECTION(other, command->server)
 	{
 		const char *type = other->public.is_replica ? "replica"

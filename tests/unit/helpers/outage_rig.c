@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "app/cli/run_explain.h"
 #include "app/cli/run_lost_writes.h"
 #include "app/switchover/guard.h"
 #include "base/clock.h"
@@ -481,6 +482,8 @@ static int run_redoubt(void *command_line)
 		fprintf(stderr, "redoubt: %s\n", buf_str(&err));
 	else if (o.mode == RUN_KEPT)
 		status = run_lost_writes(&o);
+	else if (o.explain)
+		status = run_explain(&o);
 	else if (!network_build(&network, &o, NULL, &err))
 		fprintf(stderr, "redoubt: %s\n", buf_str(&err));
 	else

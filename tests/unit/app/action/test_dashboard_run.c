@@ -185,6 +185,63 @@ static void commands_repair_a_group(void **state)
 	rig_end("action/repairs");
 }
 
+static void a_verification_yields_to_the_next_action(void **state)
+{
+	struct action *a;
+
+	(void)state;
+	start(KIND_REPLICATION, "a replica cannot log in to the new master", "--no-keep-writes");
+	a = open_failover(FAILOVER_DIRECT);
+	app_action_send(p->app, a);
+	rig_until_command("REPLICAOF NO ONE");
+	rig.o.servers[OTHER].is_blocked = true;
+	RIG_UNTIL(a->awaits_replicas, 30000);
+	rig_drop_lines();
+	struct action *next = rig_open(p, &action_failover, rig_selection(p, OLD));
+
+	assert_ptr_not_equal(next, a);
+	rig_pass(1000);
+	app_action_send(p->app, next);
+	assert_true(action_is_over(a));
+	rig_await(a);
+	start(KIND_REPLICATION, "REPLICAOF is denied after the dialog has opened", "");
+	a = open_failover(FAILOVER_DIRECT);
+	rig_refuse(ANY_SERVER, "REPLICAOF *", RIG_NOPERM);
+	rig_confirm(p, a);
+	rig_note_servers();
+	rig_end("action/verification");
+}
+
+static void a_client_is_listed_again_before_it_is_disconnected(void **state)
+{
+	(void)state;
+	for (int change = 0; change < 3; change++) {
+		struct action_context on;
+		struct action *a;
+
+		start(KIND_REPLICATION,
+		      (const char *[]){"it stays", "another client has its address",
+				       "CLIENT LIST is denied"}[change],
+		      "");
+		rig.servers[OLD].clients = "id=900 addr=10.1.1.1:5000 name=worker age=9 idle=1 "
+					   "flags=N db=0 cmd=keys user=default\n";
+		on = rig_selection(p, OLD);
+		on.aim = (struct action_target){.kind = ACTION_TARGET_CONNECTION,
+						.name = "worker",
+						.host = "10.1.1.1",
+						.port = 5000,
+						.client_id = 900};
+		a = rig_open(p, &action_disconnect, on);
+		if (change == 1)
+			rig.servers[OLD].clients = "id=901 addr=10.1.1.1:5000 name=other age=0 "
+						   "idle=0 flags=N db=0 cmd=get user=default\n";
+		if (change == 2)
+			rig_refuse(OLD, "CLIENT LIST*", RIG_NOPERM);
+		run(a);
+	}
+	rig_end("action/disconnect");
+}
+
 /* --- leaving ---------------------------------------------------------------------------------- */
 
 static struct action *start_switchover(const char *heading, const char *command)
@@ -412,6 +469,8 @@ int main(void)
 	    RIG_TEST(a_pending_demotion_runs_when_the_old_master_answers),
 	    RIG_TEST(a_rescue_demotes_the_emptied_master),
 	    RIG_TEST(the_pause_of_a_last_backup_ends_with_its_purpose),
+	    RIG_TEST(a_verification_yields_to_the_next_action),
+	    RIG_TEST(a_client_is_listed_again_before_it_is_disconnected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -186,6 +186,79 @@ static void a_dashboard_follows_the_host_until_its_masters_are_home(void **state
 	rig_end("maintenance/drain_dashboard");
 }
 
+static void a_drain_waits_for_a_save_and_for_the_endpoint(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
+	next(KIND_REPLICATION, "the master saves, and an endpoint stays with it");
+	for (int server = NEW; server <= OTHER; server++) {
+		outage_stop(&rig.o, server);
+		outage_start(&rig.o, server, AS_CONFIGURED);
+	}
+	rig.o.servers[OLD].setup.save_s = 10;
+	outage_begin_save(&rig.o, OLD);
+	rig_pass(3000);
+	rig_run("--roll --since 30s");
+	p = rig_dashboard("--endpoint 10.0.0.1:7001");
+	rig_pass(2000);
+	move(p->app, drain_open);
+	assert_int_equal(rig_run("--ok-to-stop 10.0.0.1 --endpoint 10.0.0.1:7001"), 2);
+	rig_run("--ok-to-stop 10.0.0.1");
+	rig_end("maintenance/drain_waits");
+}
+
+static struct rig_process *plan_drain(enum deployment_kind kind, const char *heading)
+{
+	char why[SENTENCE_BYTES];
+	struct rig_process *p;
+
+	next(kind, heading);
+	p = rig_dashboard("");
+	rig_pass(2000);
+	assert_non_null(drain_open(p->app, "10.0.0.1", why, sizeof(why)));
+	return p;
+}
+
+static void run_plan(struct app *app)
+{
+	assert_true(drain_start(app));
+	RIG_UNTIL(!drain_is_moving(app), 60000);
+	note_drain(app);
+}
+
+static void each_switchover_starts_from_a_current_poll(void **state)
+{
+	struct rig_process *p;
+
+	(void)state;
+	p = plan_drain(KIND_REPLICATION, "the master has died");
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(1000);
+	run_plan(p->app);
+	p = plan_drain(KIND_REPLICATION, "redoubt was suspended while the master moved");
+	p->is_frozen = true;
+	rig_pass(30000);
+	outage_promote(&rig.o, OTHER);
+	p->is_frozen = false;
+	rig_pass(0);
+	run_plan(p->app);
+	move(p->app, drain_open_return);
+	p = plan_drain(KIND_SENTINEL, "both replicas have died");
+	outage_fail(&rig.o, NEW, IS_STOPPED);
+	outage_fail(&rig.o, OTHER, IS_STOPPED);
+	rig_pass(1000);
+	run_plan(p->app);
+	p = plan_drain(KIND_REPLICATION, "the operator quits");
+	assert_true(drain_start(p->app));
+	rig_until_change(2, p);
+	rig_signal(p, SIGINT);
+	rig_pass(1);
+	rig_signal(p, SIGINT);
+	rig_wait(p);
+	rig_end("maintenance/drain_outdated");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -193,6 +266,8 @@ int main(void)
 	    RIG_TEST(a_failed_switchover_ends_the_drain),
 	    RIG_TEST(the_plan_may_be_outdated_at_the_confirmation),
 	    RIG_TEST(a_dashboard_follows_the_host_until_its_masters_are_home),
+	    RIG_TEST(a_drain_waits_for_a_save_and_for_the_endpoint),
+	    RIG_TEST(each_switchover_starts_from_a_current_poll),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -106,6 +106,21 @@ static void changes_during_the_wait_end_it(void **state)
 	rig.servers[OLD].info = NULL;
 	rig_hasten_sentinels();
 	rig_until_change(2, p);
+	rig_next(KIND_SENTINEL, "that save outlasts --within");
+	p = rig_spawn(RIG_SWITCHOVER " --within 2");
+	rig_until_change(1, p);
+	rig.servers[OLD].info = SAVES;
+	rig_wait(p);
+	rig_next(KIND_SENTINEL, "the candidate restarts during that save");
+	p = rig_spawn(RIG_SWITCHOVER);
+	rig_until_change(1, p);
+	rig.servers[OLD].info = SAVES;
+	rig_pass(1000);
+	outage_stop(&rig.o, NEW);
+	outage_start(&rig.o, NEW, AS_CONFIGURED);
+	rig_pass(2000);
+	rig.servers[OLD].info = NULL;
+	rig_wait(p);
 	rig_end("preflight/changes");
 }
 

@@ -107,6 +107,15 @@ static void a_mode_that_can_lose_writes_needs_its_option(void **state)
 		rig_run("--repair 127.0.0.1:7001 --yes");
 		run_and_note(SWITCHOVER_OF_7001 " --yes --may-lose-writes");
 	}
+	rig_next(KIND_REPLICATION, "the master has crashed, and the other replica has more writes");
+	rig.targets = "127.0.0.1:7002 127.0.0.1:7003";
+	rig.o.servers[NEW].is_blocked = true;
+	outage_write(&rig.o, OLD, 50);
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(3000);
+	rig_run(RIG_SWITCHOVER);
+	rig.o.servers[NEW].is_blocked = false;
+	run_and_note(RIG_SWITCHOVER " --may-lose-writes");
 	rig_end("switchover/failed_master");
 }
 
