@@ -99,8 +99,11 @@ static bool matches(const char *pattern, const char *words)
 	return fnmatch(pattern, words, 0) == 0;
 }
 
+/* A reply that is queued behind a held one arrives in the same millisecond, and so has no order. */
 static bool note_poll(struct rig_command *c)
 {
+	if (c->from->held_until_ms != 0 && c->from->out.len > 0)
+		return false;
 	if (judged.promotion.writes != 0 && judged.promotion.polled_ms == 0 &&
 	    c->server == judged.promotion.server &&
 	    (matches("ROLE", c->line) || matches("INFO", c->line)))

@@ -3,7 +3,7 @@
  * :replicate and the recovery. judged_action.c judges the commands and the result.
  *
  * Each round gets a few of the 18 pairs of fault and victim, in turn. OUTAGE_CASES=all tries every
- * pair at every round, which takes minutes.
+ * pair at every round, which takes minutes, and OUTAGE_CASES=2/5 the second of five parts.
  */
 #include "actions/failover/mode_table.h"
 #include "actions/membership/newcomer.h"
@@ -205,17 +205,23 @@ static int run(const struct procedure *p, struct trial t)
 	return judged.rounds;
 }
 
+static bool is_selected(long stride)
+{
+	static long turn;
+	const char *wanted = getenv("OUTAGE_CASES"), *slash = wanted ? strchr(wanted, '/') : NULL;
+
+	if (slash)
+		return turn++ % strtol(slash + 1, NULL, 10) + 1 == strtol(wanted, NULL, 10);
+	return (wanted && strcmp(wanted, "all") == 0) || turn++ % stride == 0;
+}
+
 static void strike_at_each_round(const struct procedure *p, struct trial t, int stride)
 {
-	static int turn;
-	const char *wanted = getenv("OUTAGE_CASES");
 	int last = run(p, t);
 
-	if (wanted && strcmp(wanted, "all") == 0)
-		stride = 1;
 	for (t.fault_at = t.kill_at; t.fault_at <= last; t.fault_at++)
 		for (t.pair = 0; t.pair < PAIRS; t.pair++)
-			if (turn++ % stride == 0)
+			if (is_selected(stride))
 				run(p, t);
 }
 
