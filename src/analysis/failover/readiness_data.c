@@ -94,9 +94,15 @@ static struct currency of_unlinked(const struct readiness_ctx *w, const struct n
 	if (down_s < 0)
 		return (struct currency){.sync = is_linking && n->info.keys > 0 ? SYNC_CONNECTING
 										: SYNC_NEVER};
-	struct currency c = behind_by(missed_ms(w, n->info_at_ms - down_s * 1000), SYNC_CURRENT);
+	/* A silent link breaks only at repl-timeout, so the data can be much older than the break. */
+	int64_t lag_ms = unlinked_replica_lag_ms(w->m, n);
+	int64_t unlinked_ms = missed_ms(w, n->info_at_ms - down_s * 1000);
+	struct currency c = behind_by(max_i64(lag_ms, unlinked_ms),
+				      lag_ms == FACT_UNKNOWN ? SYNC_CONNECTING : SYNC_CURRENT);
 
-	return c.sync == SYNC_BEHIND && is_linking ? (struct currency){.sync = SYNC_CONNECTING} : c;
+	if (c.sync == SYNC_BEHIND && is_linking && lag_ms < LAG_WARNING_MS)
+		c.sync = SYNC_CONNECTING;
+	return c;
 }
 
 /* For a replica that does not answer redoubt: the Sentinels' last INFO, and its master's list. */

@@ -343,6 +343,19 @@ int64_t replica_lag_ms(const struct model *m, const struct node *n)
 	return lag.current && lag.delay_ms > 0 ? lag.delay_ms : 0;
 }
 
+int64_t unlinked_replica_lag_ms(const struct model *m, const struct node *n)
+{
+	struct lag lag;
+
+	lag_without_trend(m, n, &lag);
+	if (lag.bytes <= 0 || n->info.slave_repl_offset > lag.offset)
+		return 0;
+	if (lag.delay_ms == FACT_UNKNOWN)
+		return lag.current ? FACT_UNKNOWN : 0;
+	/* Within the last poll interval, the delay is only interpolated. */
+	return lag.delay_ms > n->lag_meter.period_ms ? lag.delay_ms : 0;
+}
+
 static int64_t count_linked_replicas(const struct model *m, const struct node *master)
 {
 	int64_t count = 0;

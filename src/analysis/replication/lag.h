@@ -53,6 +53,8 @@ int64_t lag_bytes_of(const struct model *m, const struct node *replica);
 int64_t lag_records_of(const struct model *m, const struct node *replica);
 /* The delay for which there is proof, as the warning uses it; else 0. */
 int64_t replica_lag_ms(const struct model *m, const struct node *n);
+/* The same for a replica without a link, as of its master's last poll; FACT_UNKNOWN if it lacks writes of unknown age. */
+int64_t unlinked_replica_lag_ms(const struct model *m, const struct node *n);
 /* True if the master has closed n's link, and n has not noticed, as when a firewall forgets the connection. */
 bool replica_has_half_open_link(const struct model *m, const struct node *n);
 

@@ -411,6 +411,40 @@ static void the_data_decides_about_a_standalone_replica_without_a_link(void **st
 	}
 }
 
+/* A replica dates the loss of its link by repl-timeout, a minute after its last data. */
+static void a_lag_outlasts_the_timeout_of_the_link(void **state)
+{
+	struct world w = standalone_world(INFO_LINKED);
+
+	(void)state;
+	for (int second = 0; second <= 60; second++) {
+		tick(&w, 1000);
+		info_master(&w, 21001, 5000 + second * 100, "");
+		replica(&w, 21002, second < 60 ? INFO_LINKED : UNLINKED_FOR(0));
+	}
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "has a lag of 1 m");
+	link_refused(&w, 21001);
+	tick(&w, 1000);
+	replica(&w, 21002, UNLINKED_FOR(1));
+	assert_condition(&w, 21001, CONDITION_DATA, READY_DOUBTFUL, "has a lag of 1 m");
+	world_end(&w);
+}
+
+static void one_poll_does_not_date_the_writes_that_a_replica_lacks(void **state)
+{
+	struct world w = world_new();
+
+	(void)state;
+	target(&w, 21002);
+	link_up(&w, 21002);
+	replica(&w, 21002, UNLINKED_FOR(2));
+	link_up(&w, 21001);
+	info_master(&w, 21001, 9000, "");
+	replica(&w, 21002, UNLINKED_FOR(2));
+	assert_condition(&w, 21001, CONDITION_DATA, READY_UNKNOWN, "is connecting");
+	world_end(&w);
+}
+
 static void a_master_that_rejects_the_login_still_gets_writes(void **state)
 {
 	struct world worlds[] = {standalone_world(INFO_LINKED), listed_world()};
@@ -461,6 +495,8 @@ int main(void)
 	    cmocka_unit_test(only_the_replicas_login_must_be_let_in),
 	    cmocka_unit_test(nobody_demotes_a_standalone_second_master),
 	    cmocka_unit_test(the_data_decides_about_a_standalone_replica_without_a_link),
+	    cmocka_unit_test(a_lag_outlasts_the_timeout_of_the_link),
+	    cmocka_unit_test(one_poll_does_not_date_the_writes_that_a_replica_lacks),
 	    cmocka_unit_test(a_master_that_rejects_the_login_still_gets_writes),
 	    cmocka_unit_test(candidate_must_have_ended_its_own_failover),
 	};
