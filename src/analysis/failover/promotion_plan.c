@@ -107,7 +107,7 @@ static bool refuse_linked(const struct replica_reports *w, const struct node *ma
 	int64_t silence_s = server_config_silence_s(master);
 
 	out->is_silent = w->silent_s > RECENT_IO_S;
-	out->lacks_insight = !out->is_silent;
+	out->lacks_insight = true; /* an idle master is silent too */
 	if (!out->is_silent)
 		return refuse(
 		    out,
@@ -146,7 +146,7 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 	if (out->lacks_insight)
 		return refuse(out, "the master is there, but does not answer redoubt: %s",
 			      master->link.reason[0] ? master->link.reason : "no INFO from it");
-	out->unsure = master->link.lost_ms == 0;
+	out->lacks_insight = out->unsure = master->link.lost_ms == 0;
 	if (out->unsure)
 		return refuse(out, "it is not known yet whether the master answers");
 	w = collect_replica_reports(m, g, master);
@@ -157,7 +157,7 @@ static bool is_dead(const struct model *m, const struct group *g, const struct n
 		return refuse_hanging(master, now_ms, out);
 	if (w.linked > 0)
 		return refuse_linked(&w, master, out);
-	out->unsure = w.unpolled > 0;
+	out->lacks_insight = out->unsure = w.unpolled > 0;
 	if (out->unsure)
 		return refuse(out, "checking whether its replicas reach it: try again");
 	return true;

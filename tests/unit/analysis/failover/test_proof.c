@@ -445,6 +445,23 @@ static void one_poll_does_not_date_the_writes_that_a_replica_lacks(void **state)
 	world_end(&w);
 }
 
+/* An idle master sends a ping every 10 s, and nothing in between. */
+static void an_unreachable_master_with_a_linked_replica_leaves_the_verdict_unknown(void **state)
+{
+	struct world w = standalone_world(INFO_LINKED);
+
+	(void)state;
+	link_refused(&w, 21001);
+	assert_string_equal(ready_name(look(&w, 21001).verdict), "unknown");
+	tick(&w, 1000);
+	replica(&w, 21002, INFO_LINKED "master_last_io_seconds_ago:1\r\n");
+	assert_string_equal(ready_name(look(&w, 21001).verdict), "unknown");
+	tick(&w, 5000);
+	replica(&w, 21002, INFO_LINKED "master_last_io_seconds_ago:6\r\n");
+	assert_string_equal(ready_name(look(&w, 21001).verdict), "unknown");
+	world_end(&w);
+}
+
 static void a_master_that_rejects_the_login_still_gets_writes(void **state)
 {
 	struct world worlds[] = {standalone_world(INFO_LINKED), listed_world()};
@@ -497,6 +514,8 @@ int main(void)
 	    cmocka_unit_test(the_data_decides_about_a_standalone_replica_without_a_link),
 	    cmocka_unit_test(a_lag_outlasts_the_timeout_of_the_link),
 	    cmocka_unit_test(one_poll_does_not_date_the_writes_that_a_replica_lacks),
+	    cmocka_unit_test(
+		an_unreachable_master_with_a_linked_replica_leaves_the_verdict_unknown),
 	    cmocka_unit_test(a_master_that_rejects_the_login_still_gets_writes),
 	    cmocka_unit_test(candidate_must_have_ended_its_own_failover),
 	};
