@@ -290,10 +290,10 @@ void prove_cluster_candidate(struct readiness_ctx *w)
 /* --- standalone replication ------------------------------------------------------------------- */
 
 /*
- * A switchover needs a replica that is linked to the master, but a promotion after a crash does not.
- * Returns true if a running replica lacks only that link. The condition of the data then judges it.
+ * A switchover needs a linked replica and Redis 6.2, but a promotion after a crash needs neither.
+ * Returns true if a running replica can be promoted then. The condition of the data judges it.
  */
-static bool select_unlinked_candidate(struct readiness_ctx *w)
+static bool select_crash_candidate(struct readiness_ctx *w)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
 	const struct node *n = ranking_candidate(w->m, w->g, RANK_FOR_RECOVERY);
@@ -301,12 +301,9 @@ static bool select_unlinked_candidate(struct readiness_ctx *w)
 	if (!n || !master || !node_replies(master) || server_last_role(master) == ROLE_REPLICA)
 		return false;
 	forecast_group(w->m, w->g, FORECAST_MANUAL, w->now_ms, &w->f, NULL);
-	bool lists_none = node_answers(master) && master->info.replica_count == 0;
-
-	if (!w->f.known || (w->f.eligible > 0 && !lists_none))
-		return false;
-	w->f.candidate_id = n->id;
-	return true;
+	if (w->f.candidate_id == 0)
+		w->f.candidate_id = n->id;
+	return w->f.known;
 }
 
 void prove_standalone_candidate(struct readiness_ctx *w)
@@ -316,16 +313,16 @@ void prove_standalone_candidate(struct readiness_ctx *w)
 
 	check_addresses(w);
 	promotion_plan_of(w->m, w->g, 0, w->now_ms, &plan);
-	bool is_unlinked = plan.method == PROMOTION_IMPOSSIBLE && select_unlinked_candidate(w);
+	bool awaits_crash = plan.method == PROMOTION_IMPOSSIBLE && select_crash_candidate(w);
 
 	/* Where the master itself is to lead again, no replica need be fit for it. */
-	if (!is_unlinked && !group_has_only_replicas(w->m, w->g))
+	if (!awaits_crash && !group_has_only_replicas(w->m, w->g))
 		select_candidate(w, FORECAST_MANUAL);
-	if (!is_unlinked)
+	if (!awaits_crash)
 		w->f.candidate_id = plan.candidate_id;
 	w->r->by_hand = w->r->is_plain = true;
 	w->r->is_managed = deployment_manager(w->m, w->d) != NULL;
-	if (plan.method == PROMOTION_IMPOSSIBLE && (!is_unlinked || plan.lacks_insight)) {
+	if (plan.method == PROMOTION_IMPOSSIBLE && (!awaits_crash || plan.lacks_insight)) {
 		if (w->r->verdict != READY_NO)
 			readiness_object(w, plan.lacks_insight ? READY_UNKNOWN : READY_NO, NULL,
 					 "%s", plan.why);
@@ -333,5 +330,5 @@ void prove_standalone_candidate(struct readiness_ctx *w)
 	}
 	check_own_problems(w);
 	readiness_prove(w, "%s can be promoted manually%s", readiness_candidate_name(w, name),
-			is_unlinked ? ", once the master is down" : "");
+			awaits_crash ? ", once the master is down" : "");
 }

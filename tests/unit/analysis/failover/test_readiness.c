@@ -434,15 +434,15 @@ static void plain_set(void **state)
 	world_end(&w);
 }
 
-/* The server itself knows FAILOVER only since 6.2. */
+/* A switchover needs Redis 6.2, but a promotion after a crash does not. */
 static void plain_set_of_old(void **state)
 {
 	static const struct {
 		const char *version;
-		enum ready verdict;
-	} cases[] = { { "redis_version:5.0.14", READY_NO }, { "redis_version:6.0.20", READY_NO },
-		      { "redis_version:6.2.0", READY_YES }, { "redis_version:10.0.1", READY_YES },
-		      { "redis_version:7.2.4\r\nvalkey_version:8.0.1", READY_YES } };
+		bool can_switch_over;
+	} cases[] = { { "redis_version:5.0.14", false }, { "redis_version:6.0.20", false },
+		      { "redis_version:6.2.0", true }, { "redis_version:10.0.1", true },
+		      { "redis_version:7.2.4\r\nvalkey_version:8.0.1", true } };
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct world w = world_new();
@@ -454,9 +454,9 @@ static void plain_set_of_old(void **state)
 		link_up(&w, 21002);
 		info_replica(&w, 21002, 21001, 5000);
 		struct readiness r = look(&w);
-		assert_int_equal(r.verdict, cases[i].verdict);
-		if (r.verdict == READY_NO)
-			assert_has(r.text, "and only Redis 6.2 or later can hand over");
+		assert_int_equal(r.verdict, READY_YES);
+		assert_int_equal(!strstr(r.conditions[CONDITION_CANDIDATE].evidence, "once the master is down"),
+				 cases[i].can_switch_over);
 		world_end(&w);
 	}
 }
