@@ -49,6 +49,7 @@ struct trends {
 	struct totals totals; /* its nodes are valid only during the rebuild */
 	bool has_limit;       /* memory is a share of maxmemory */
 	char figures[GRAPHS][UNITS_BYTES];
+	double current[GRAPHS]; /* those figures in their graph's unit; negative: unknown */
 	struct outages outages;
 };
 
@@ -82,11 +83,31 @@ static void read_cells(struct trends *t, const struct view_context *c, const str
 	t->last_cell = totals_last_cell(c);
 }
 
-static const char *worst_lag_text(const struct view_context *c, const struct deployment *d,
-				  char out[static UNITS_BYTES])
+static bool is_sum(const struct trends *t, enum graph graph)
+{
+	return graph == OPS || graph == CLIENTS || (graph == MEMORY && !t->has_limit);
+}
+
+static void set_figure(struct trends *t, enum graph graph, double value, const char *text)
+{
+	t->current[graph] = value;
+	text_format(t->figures[graph], UNITS_BYTES, "%s%s",
+		    is_sum(t, graph) ? totals_bound(&t->totals) : "", text);
+}
+
+static void set_count(struct trends *t, enum graph graph, int64_t count)
+{
+	char text[UNITS_BYTES];
+
+	set_figure(t, graph, (double)count, units_count(count, text));
+}
+
+static void set_worst_lag(struct trends *t, const struct view_context *c,
+			  const struct deployment *d)
 {
 	const struct node *worst = NULL;
 	bool has_replica = false;
+	char text[UNITS_BYTES];
 	struct lag lag;
 
 	for (size_t i = 0; i < d->group_count; i++) {
@@ -97,35 +118,42 @@ static const char *worst_lag_text(const struct view_context *c, const struct dep
 			    (!worst || n->lag_meter.delay_ms > worst->lag_meter.delay_ms))
 				worst = n;
 	}
+	set_figure(t, LAG, -1, has_replica ? "?" : "-");
 	if (!worst)
-		return has_replica ? "?" : "-";
+		return;
 	lag_shown(c->model, worst, c->now_ms, &lag);
 	const struct lag_cells cells = lag_cells_of(c, worst, &lag);
 
-	return cells.stale || lag.delay_ms == FACT_UNKNOWN ? "?" : lag_delay_text(&cells, out);
+	if (!cells.stale && lag.delay_ms != FACT_UNKNOWN)
+		set_figure(t, LAG, (double)lag.delay_ms / 1000, lag_delay_text(&cells, text));
 }
 
-static const char *reply_text(const struct node *slowest, char out[static UNITS_BYTES])
+static void set_reply(struct trends *t)
 {
-	if (!slowest)
-		return "?";
-	if (slowest->link.rtt_us < 1000)
-		return "<1 ms";
-	if (slowest->link.rtt_us >= 1000000)
-		return units_duration(slowest->link.rtt_us / 1000, out);
-	text_format(out, UNITS_BYTES, "%d ms", (int)units_calm(slowest->link.rtt_us / 1000));
-	return out;
+	const struct node *slowest = t->totals.slowest;
+	int64_t ms = slowest ? slowest->link.rtt_us / 1000 : -1;
+	char text[UNITS_BYTES];
+
+	if (ms < 1) {
+		set_figure(t, REPLY, (double)ms, slowest ? "<1 ms" : "?");
+	} else if (ms >= 1000) {
+		set_figure(t, REPLY, (double)ms, units_duration(ms, text));
+	} else {
+		text_format(text, sizeof(text), "%d ms", (int)units_calm(ms));
+		set_figure(t, REPLY, (double)units_calm(ms), text);
+	}
 }
 
-static bool is_sum(const struct trends *t, enum graph graph)
+static void set_memory(struct trends *t)
 {
-	return graph == OPS || graph == CLIENTS || (graph == MEMORY && !t->has_limit);
-}
+	double percent = totals_memory_percent(t->totals.fullest);
+	int64_t bytes = t->totals.memory_bytes;
+	char text[UNITS_BYTES];
 
-static void set_figure(struct trends *t, enum graph graph, const char *text)
-{
-	text_format(t->figures[graph], UNITS_BYTES, "%s%s",
-		    is_sum(t, graph) ? totals_bound(&t->totals) : "", text);
+	if (t->totals.fullest)
+		set_figure(t, MEMORY, percent, totals_percent_text(percent, text));
+	else
+		set_figure(t, MEMORY, (double)bytes, units_bytes(bytes, text));
 }
 
 static bool has_limit(const struct trends *t)
@@ -161,7 +189,6 @@ static void trends_rebuild(struct view *v, const struct view_context *c)
 {
 	const struct deployment *d = model_deployment(c->model, c->deployment_id);
 	struct trends *t = trends_of(v);
-	char text[UNITS_BYTES];
 
 	if (!d) {
 		t->deployment_id = 0;
@@ -170,14 +197,11 @@ static void trends_rebuild(struct view *v, const struct view_context *c)
 	read_cells(t, c, d);
 	t->totals = totals_now(c);
 	t->has_limit = has_limit(t);
-	set_figure(t, OPS, units_count(units_calm(t->totals.ops), text));
-	set_figure(t, REPLY, reply_text(t->totals.slowest, text));
-	set_figure(t, LAG, worst_lag_text(c, d, text));
-	set_figure(t, MEMORY,
-		   t->totals.fullest
-		       ? totals_percent_text(totals_memory_percent(t->totals.fullest), text)
-		       : units_bytes(t->totals.memory_bytes, text));
-	set_figure(t, CLIENTS, units_count(t->totals.clients, text));
+	set_count(t, OPS, units_calm(t->totals.ops));
+	set_reply(t);
+	set_worst_lag(t, c, d);
+	set_memory(t);
+	set_count(t, CLIENTS, t->totals.clients);
 	outages_free(&t->outages);
 	outages_of(c->model, d, c->now_ms - (int64_t)SERIES_CELLS * SERIES_STEP_MS, c->now_ms,
 		   &t->outages);
@@ -208,17 +232,19 @@ static void plot_column(const struct trends *t, enum graph graph, const struct t
 	out->is_partial[x] = false;
 	for (int64_t i = first < 0 ? 0 : first; i < first + axis->cells && i < CELLS; i++) {
 		double value = (double)t->cells[i].values[line];
+		bool is_partial = is_sum(t, graph) && t->cells[i].reporting < t->totals.masters;
 
 		if (isnan(value))
 			continue;
 		known++;
 		sum += value;
-		out->first = out->least < 0 ? value : out->first;
+		if (out->first < 0 && !is_partial) /* or the discovery would look like a rise */
+			out->first = value;
 		out->last = value;
 		most = larger(most, value);
 		if (out->least < 0 || value < out->least)
 			out->least = value;
-		out->is_partial[x] |= is_sum(t, graph) && t->cells[i].reporting < t->totals.masters;
+		out->is_partial[x] |= is_partial;
 	}
 	if (known > 0)
 		out->peak = larger(out->peak, most);
@@ -252,20 +278,26 @@ static void draw_plot(const struct pane *p, const struct view_context *c, enum g
 	}
 }
 
-/* Below the current figure: the peak, or where a level that is near its peak has risen from. */
-static void draw_range(const struct pane *p, enum graph graph, enum series_unit unit,
-		       const struct plot *plot)
+/*
+ * Below the current figure: the peak, or where a level that is near its peak has risen from. That
+ * figure is newer than the cells and is no average, so it may be the peak itself.
+ */
+static void draw_range(const struct trends *t, const struct pane *p, enum graph graph,
+		       enum series_unit unit, const struct plot *plot)
 {
+	double current = t->current[graph], peak = larger(plot->peak, current);
 	bool is_level = graph == MEMORY || graph == CLIENTS;
-	bool is_high = is_level && plot->last >= NEAR_SHARE * plot->peak;
+	bool is_high =
+	    is_level && plot->first >= 0 && larger(plot->last, current) >= NEAR_SHARE * peak;
 	char text[UNITS_BYTES];
 
-	if (plot->peak < graphs[graph].least_top / 2 ||
-	    (is_high && plot->first >= NEAR_SHARE * plot->peak))
+	if (plot->peak < 0 || peak < graphs[graph].least_top / 2 ||
+	    (is_high && plot->first >= NEAR_SHARE * peak))
 		return;
+	series_value_text(unit, is_high ? plot->first : peak, text);
 	pane_text(p, 1, 1, -1, STYLE_DIM, is_high ? "from" : "peak");
 	pane_text_right(p, 1, 6, LABEL_COLUMNS - 7, STYLE_DIM,
-			series_value_text(unit, is_high ? plot->first : plot->peak, text));
+			is_high || peak > current ? text : t->figures[graph]);
 }
 
 static void draw_graph(const struct trends *t, const struct view_context *c, const struct pane *p,
@@ -273,14 +305,14 @@ static void draw_graph(const struct trends *t, const struct view_context *c, con
 {
 	const struct pane area = pane_sub(p, 0, LABEL_COLUMNS, p->height, axis->columns);
 	enum series_unit unit = graph == MEMORY && t->has_limit ? UNIT_PERCENT : graphs[graph].unit;
-	struct plot plot = {.least = -1, .peak = -1};
+	struct plot plot = {.least = -1, .peak = -1, .first = -1};
 
 	for (int x = 0; x < axis->columns; x++)
 		plot_column(t, graph, axis, x, &plot);
 	pane_text(p, 0, 0, -1, STYLE_TEXT, graphs[graph].label);
 	pane_text_right(p, 0, 7, LABEL_COLUMNS - 8, STYLE_STRONG, t->figures[graph]);
 	if (p->height > 1)
-		draw_range(p, graph, unit, &plot);
+		draw_range(t, p, graph, unit, &plot);
 	draw_plot(&area, c, graph, &plot, top_of(graph, unit, &plot));
 }
 

@@ -237,6 +237,47 @@ static void a_fact_covers_no_figure(void **state)
 	model_free(w.m);
 }
 
+/* The newest reply is in no complete cell yet. */
+static void the_peak_is_not_below_the_current_figure(void **state)
+{
+	struct world w = hot_cluster();
+
+	(void)state;
+	w.now += (int64_t)SERIES_CELLS * SERIES_STEP_MS;
+	for (int i = 0; i < 6; i++, w.now += 1000)
+		for (int shard = 0; shard < 3; shard++)
+			shard_says(&w, shard, 102, 10, 100);
+	char *text = draw_fresh(&trends_view, &w, "", 30, 80);
+
+	assert_has(text, "ops/s      310"); /* rounded from 306 */
+	assert_has(text, " peak      310");
+	free(text);
+	shard_says(&w, 0, 50000, 90, 100);
+	text = draw_fresh(&trends_view, &w, "", 30, 80);
+	assert_has(text, "ops/s      50k");
+	assert_has(text, " peak      50k");
+	free(text);
+	model_free(w.m);
+}
+
+/* At the start, the masters are found one by one. */
+static void a_sum_that_lacks_masters_is_no_rise(void **state)
+{
+	struct world w = hot_cluster();
+
+	(void)state;
+	w.now += (int64_t)(SERIES_CELLS + 1) * SERIES_STEP_MS;
+	for (int i = 0; i < 10; i++, w.now += 1000)
+		for (int shard = 0; shard < (i < 4 ? 1 : 3); shard++)
+			shard_says(&w, shard, 100, 10, 0);
+	char *text = draw_fresh(&trends_view, &w, "", 30, 80);
+
+	assert_has(text, "clients     30");
+	assert_lacks(text, "from");
+	free(text);
+	model_free(w.m);
+}
+
 static void load_lists_a_hot_master_first(void **state)
 {
 	struct world w = hot_cluster();
@@ -259,6 +300,8 @@ int main(void)
 	    cmocka_unit_test(unwatched_time_is_a_gap),
 	    cmocka_unit_test(kept_cells_equal_fresh_ones),
 	    cmocka_unit_test(a_fact_covers_no_figure),
+	    cmocka_unit_test(the_peak_is_not_below_the_current_figure),
+	    cmocka_unit_test(a_sum_that_lacks_masters_is_no_rise),
 	    cmocka_unit_test(load_lists_a_hot_master_first),
 	};
 
