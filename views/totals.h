@@ -10,7 +10,6 @@
 #include "views/view.h"
 
 #define TRAFFIC_SCALE_MIN 50 /* ops/s: the traffic of Sentinels and monitoring stays flat */
-#define MEMORY_NOTABLE    50 /* percent of maxmemory, from which a figure is kept in sight */
 
 /* A figure is FACT_UNKNOWN, or NULL, if no master reports it. */
 struct totals {

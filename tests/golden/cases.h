@@ -159,6 +159,7 @@ static const struct golden_case golden_cases[] = {
 	{ "cluster-down-100", "cluster-crash", "+cluster-down", 1, 340, 100, 30, COLOUR, "", 0 },
 	{ "cluster-down-40", "cluster-crash", "+cluster-down", 1, 340, 40, 10, COLOUR, "", 0 },
 	{ "cluster-moved-120", "cluster-crash", "+slots-moved", 1, 1000, 120, 36, COLOUR, "", 0 },
+	{ "cluster-moved-112", "cluster-crash", "+slots-moved", 1, 1000, 112, 36, COLOUR, "", 0 },
 	{ "cluster-after-80", "cluster-crash", "-node-fail", 1, 3000, 80, 24, COLOUR, "", 0 },
 	{ "cluster-slots-80", "cluster-crash", "+cluster-down", 1, 340, 80, 24, COLOUR, "4", 0 },
 	{ "cluster-slots-80-mono", "cluster-crash", "+cluster-down", 1, 340, 80, 24, MONO, "4", 0 },

@@ -7,9 +7,10 @@
 #include "views/parts.h"
 #include "views/totals.h"
 
-#define OWN_ROW_FROM  14 /* rows of the dashboard */
-#define COUNT_COLUMNS 4  /* "1.4k": a figure that changes moves nothing beside it */
-#define WIDE_COLUMNS  110
+#define OWN_ROW_FROM   14 /* rows of the dashboard */
+#define COUNT_COLUMNS  4  /* "1.4k": a figure that changes moves nothing beside it */
+#define WIDE_COLUMNS   110
+#define MEMORY_NOTABLE 50 /* percent of maxmemory, from which the fullest master is named */
 
 struct row {
 	const struct pane *p;

@@ -207,7 +207,7 @@ static enum command command_of(const struct headline *h)
 	return h->note_screen != HEADLINE_NO_SCREEN ? screens[h->note_screen] : steps[h->key];
 }
 
-/* `below` may have no height. Returns true if the second row has a text. */
+/* `below` may have no height. Returns true if the note is shown. */
 static bool draw_headline(const struct pane *line, const struct pane *below, const struct view_context *c,
 			  const struct headline *h)
 {
@@ -235,7 +235,7 @@ static bool draw_headline(const struct pane *line, const struct pane *below, con
 		x -= rows.padding;
 	pane_text(line, 0, x, -1, role, rows.text[0]);
 	pane_text(below, 0, x + text_width(rows.text[1]) <= below->width ? x : 1, -1, role, rows.text[1]);
-	return below->height > 0 && rows.text[1][0];
+	return rows.shows_note;
 }
 
 /* While the replies after a change are arriving, the previous status stays: model/change.h. */

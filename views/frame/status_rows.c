@@ -244,9 +244,12 @@ static void cut_statement(struct status_rows *r, const struct forms *statements)
 static bool fit_wait(struct status_rows *r, const struct forms *statements,
 		     const struct forms *waits)
 {
-	for (size_t i = 0; i < waits->count; i++)
-		if (fit(r, statements, waits->text[i]))
-			return true;
+	for (size_t i = 0; i < waits->count; i++) {
+		if (!fit(r, statements, waits->text[i]))
+			continue;
+		r->shows_note = i + 1 < waits->count; /* the shortest form lacks it */
+		return true;
+	}
 	return false;
 }
 

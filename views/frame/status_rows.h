@@ -17,6 +17,7 @@ struct status_rows {
 	int padding;              /* after the state: more room for the first row, if it needs it */
 	const char *mark;         /* ends a text that was cut */
 	char text[2][STATUS_ROW_BYTES];
+	bool shows_note; /* the headline's note has found room */
 };
 
 /* Fills rows->text with all but the state. `key` names the key of the step or note, or is NULL. */

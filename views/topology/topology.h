@@ -73,7 +73,9 @@ struct topo_row {
 	enum question refused; /* its state begins with that one's name: "info: BUSY Redis is ..." */
 	const char *state;
 	const char *fact;   /* of a healthy server, or of a member of a folded group; NULL: none */
-	int before_fact;    /* the columns of `state` without its facts */
+	bool is_fact_urgent; /* clients probably notice it now, so it may cover figures */
+	bool names_candidate;
+	int before_fact;    /* the columns of `state` without its facts; folded: of a replica's name in `fact` */
 	const char *more;   /* headings: a second fact, where there is room */
 	bool more_is_bad;
 	char version[24];

@@ -75,6 +75,9 @@ static void cell_text(const struct topo_row *row, enum column column, double mem
 #define BESIDE_NAME    43 /* columns for role, state, lag and bar; longer names are cut to keep them */
 #define SHARD_WIDTH    13 /* "A  5461 slots" */
 #define STATE_LEAST    14 /* "no answer 12 s" */
+#define FACT_LEAST     25 /* "refused 1.2k connections…" */
+#define URGENT_LEAST   30 /* with fewer columns, an urgent fact is left to the status line */
+#define NO_REPLICA     "no replica"
 #define NOTE_ROWS      2  /* kept free, so that the notes of an incident move no pane */
 
 struct layout {
@@ -156,6 +159,13 @@ static int draw_fact(const struct pane *p, int y, int x, int room, enum style_ro
 	return sentence_draw(p, y, x, room, style, fact);
 }
 
+/* Writes the state of a narrow row with a fact, which takes the place of "up" and of the slots. */
+static const char *fact_state(const struct topo_row *row, char out[static SENTENCE_BYTES])
+{
+	text_format(out, SENTENCE_BYTES, "%s%s", row->names_candidate ? "candidate, " : "", row->fact);
+	return out;
+}
+
 /* What is worse comes first in it: where there is no room for all, the rest goes. */
 static int draw_state(const struct pane *p, int y, int x, int room, enum style_role style,
 		       const struct topo_row *row)
@@ -164,9 +174,8 @@ static int draw_state(const struct pane *p, int y, int x, int room, enum style_r
 	char text[SENTENCE_BYTES];
 	size_t clause;
 
-	/* A fact covers no figure. In a narrow row, it takes the place of "up". */
 	if (row->fact && room >= STATE_LEAST && row->before_fact + (int)strlen(", ") + text_width(row->fact) > room)
-		return draw_fact(p, y, x, room, style, row->fact);
+		return draw_fact(p, y, x, room, style, fact_state(row, text));
 	/* Cut at its colon "info: BUSY Redis is ..." would say nothing. */
 	if (row->refused != ASK_NONE && text_width(state) > room)
 		state += strlen(question_name(row->refused)) + 2;
@@ -191,6 +200,10 @@ static int essential_width(const struct topo_row *row)
 {
 	char text[SENTENCE_BYTES];
 
+	if (row->is_fact_urgent)
+		return text_width(fact_state(row, text));
+	if (row->fact && row->names_candidate)
+		return text_width(fact_state(row, text)) - max_int(text_width(row->fact) - FACT_LEAST, 0);
 	if (row->health < HEALTH_WARNING || row->lag.syncing)
 		return 0;
 	if (row->odd_role || row->lag.bytes == FACT_UNKNOWN || row->refused != ASK_NONE ||
@@ -286,7 +299,7 @@ static int room_beside_marks(int room, int marks, int least)
 	return max_int(room - marks, min_int(room, least));
 }
 
-/* Returns how much of a state matters more than a mark's reason: a whole fault, or only "up". */
+/* Returns how much of a state matters more than a mark's reason or a figure: a whole fault, or only "up". */
 static int width_before_marks(const struct topo_row *row)
 {
 	return row->health == HEALTH_OK ? (int)strcspn(row->state, ",") : text_width(row->state);
@@ -305,9 +318,9 @@ static void draw_node(const struct pane *p, int y, const struct topo_row *row, c
 	draw_letter(p, y, 0, row);
 	int marks_room = p->width - l->state - width_before_marks(row);
 	int marks = master_marks_width(&row->marks, marks_room);
-	int state_width = row->fact ? row->before_fact : text_width(row->state);
+	int state_width = max_int(essential_width(row), marks > 0 ? width_before_marks(row) : 0);
 
-	end = draw_cells(p, y, l->state + (marks > 0 ? state_width + marks : essential_width(row)), row, l);
+	end = draw_cells(p, y, l->state + state_width + marks, row, l);
 	int least = row->health == HEALTH_OK ? width_before_marks(row) : STATE_LEAST;
 
 	x = draw_state(p, y, l->state, room_beside_marks(end - l->state, marks, least), topology_state_style(row), row);
@@ -344,16 +357,40 @@ static const char *folded_problem(const struct topo_row *row)
 	return row->state;
 }
 
-/* Returns the columns that a folded row needs for its problem, or else for its first replica. */
+static bool says_no_replica(const struct topo_row *row)
+{
+	return !folded_problem(row)[0] && row->member_count == 1 && !row->is_spread && !row->marks.has[MARK_NO_FAILOVER];
+}
+
+static bool shows_fact(const struct topo_row *row)
+{
+	return row->health == HEALTH_OK && row->fact;
+}
+
+/* Returns the columns of a folded row's fact that matter more than its lag. */
+static int fact_essential(const struct topo_row *row)
+{
+	return row->is_fact_urgent ? text_width(row->fact) : min_int(text_width(row->fact), row->before_fact + FACT_LEAST);
+}
+
+/* Returns the columns that a folded row needs for its problem, its fact, or else its first replica. */
 static int folded_essential(const struct topo_row *row)
 {
 	const struct topo_member *replica = &row->members[1];
 
 	if (folded_problem(row)[0])
 		return text_width(folded_problem(row));
+	if (shows_fact(row))
+		return (says_no_replica(row) ? text_width(NO_REPLICA) + 2 : 0) + fact_essential(row);
 	if (!replica->name)
 		return 0;
 	return 2 + text_width(replica->name) + (replica->health != HEALTH_OK ? 1 + STATE_LEAST : 0);
+}
+
+/* Beside a fact, a mark drops its reason before a figure is covered. */
+static int folded_marks_room(const struct topo_row *row, int width, const struct layout *l)
+{
+	return (shows_fact(row) ? l->x[COL_OPS] : width) - l->replicas - folded_essential(row);
 }
 
 size_t topology_replicas_fitting(const struct topology *t, const struct view_context *c, const struct topo_row *row)
@@ -361,7 +398,7 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 	const struct layout l = layout_for(t, c, t->width);
 	const char *problem = folded_problem(row);
 	int room = problem[0] ? t->width - l.replicas - text_width(problem) - 2 : l.x[COL_BYTES] - l.replicas;
-	int marks = master_marks_width(&row->marks, t->width - l.replicas - folded_essential(row));
+	int marks = master_marks_width(&row->marks, folded_marks_room(row, t->width, &l));
 	size_t count = 0;
 
 	room -= marks;
@@ -380,34 +417,35 @@ size_t topology_replicas_fitting(const struct topology *t, const struct view_con
 	return count;
 }
 
-/* Returns the column at which the fact of a healthy folded row ends; 0: it is not shown. The row has no
- * column for a state, so a fact takes the place of figures, except those of a hot or full master. */
-static int folded_fact_end(const struct topo_row *row, int x, int width, const struct layout *l)
+/*
+ * Draws the replicas of a healthy folded row, and then its fact. If both do not fit, the fact takes the place
+ * of their names, and is then shortened.
+ */
+static void draw_replicas_and_fact(const struct pane *p, int x, const struct topo_row *row)
 {
-	bool is_full = totals_memory_percent(measured_node(l->context, row)) >= MEMORY_NOTABLE;
+	const struct pane names = pane_sub(p, 0, 0, 1, max_int(p->width - text_width(row->fact) - 2, 0));
 
-	if (!row->fact || row->health != HEALTH_OK)
-		return 0;
-	if (row->member_count == 1)
-		x += (int)strlen("no replica") + 2;
-	for (size_t i = 1; i < row->member_count && i < FOLD_MEMBERS && row->members[i].name; i++)
-		x += 2 + text_width(row->members[i].name) + 2;
-	x += text_width(row->fact);
-	if (x >= width)
-		return 0;
-	return is_full || is_hot(row, l) ? min_int(x, l->x[COL_OPS]) : x;
+	if (p->width - x < min_int(text_width(row->fact), row->is_fact_urgent ? URGENT_LEAST : STATE_LEAST)) {
+		draw_replicas(p, x, row);
+		return;
+	}
+	if (names.width - x >= (int)strlen("+1"))
+		x = draw_replicas(&names, x, row);
+	draw_fact(p, 0, x, p->width - x, STYLE_TEXT, row->fact);
 }
 
 static void draw_folded(const struct pane *p, int y, const struct topo_row *row, const struct layout *l)
 {
 	const struct topo_member *master = &row->members[0];
 	const char *problem = folded_problem(row);
-	int marks_room = p->width - l->replicas - folded_essential(row);
+	int marks_room = folded_marks_room(row, p->width, l);
 	int marks = master_marks_width(&row->marks, marks_room);
-	int cells_from = marks > 0 ? l->replicas + marks + folded_essential(row) : 0;
-	bool has_cells = !problem[0] && cells_from <= l->x[COL_DELAY];
-	int fact_end = folded_fact_end(row, l->replicas + marks, p->width, l);
-	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, fact_end, row, l) : p->width);
+	int cells_from = marks > 0 || shows_fact(row) ? l->replicas + marks + folded_essential(row) : 0;
+	bool has_cells = !problem[0] && (row->health == HEALTH_OK || cells_from <= l->x[COL_DELAY]);
+
+	if (shows_fact(row) && !row->is_fact_urgent)
+		cells_from = min_int(cells_from, max_int(l->x[COL_OPS], l->replicas + marks));
+	struct pane line = pane_sub(p, y, 0, 1, has_cells ? draw_cells(p, y, cells_from, row, l) : p->width);
 	int x = pane_glyph(p, y, 0, health_style(row->health), health_glyph(row->health)) + 1;
 
 	draw_letter(p, y, x, row);
@@ -421,11 +459,12 @@ static void draw_folded(const struct pane *p, int y, const struct topo_row *row,
 	if (problem[0])
 		x = sentence_draw(p, y, x, room_beside_marks(p->width - x, marks, STATE_LEAST), health_style(row->health), problem) + 2;
 	x = master_marks_draw(p, y, x, &row->marks, marks_room);
-	if (!problem[0] && row->member_count == 1 && !row->is_spread && !row->marks.has[MARK_NO_FAILOVER])
-		x = pane_text(&line, 0, x, -1, STYLE_DIM, "no replica") + 2;
-	x = draw_replicas(&line, x, row);
-	if (fact_end > 0)
-		sentence_draw(&line, 0, x, -1, STYLE_TEXT, row->fact);
+	if (says_no_replica(row))
+		x = pane_text(&line, 0, x, -1, STYLE_DIM, NO_REPLICA) + 2;
+	if (shows_fact(row))
+		draw_replicas_and_fact(&line, x, row);
+	else
+		draw_replicas(&line, x, row);
 	if (row->health >= HEALTH_WARNING)
 		pane_tint(p, y, health_tint(row->health));
 }

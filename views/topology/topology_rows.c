@@ -397,6 +397,7 @@ static void say_facts(struct topo_row *row, const struct view_context *c, const 
 		server_fact_text(&format, &facts.items[i], text);
 		if (i == 0) {
 			row->fact = view_copy_with_names(c, row->texts, text);
+			row->is_fact_urgent = server_fact_is_urgent(&facts.items[0]);
 			row->before_fact = text_width(view_copy_with_names(c, row->texts, row->state));
 		}
 		say(row, HEALTH_OK, "%s", text);
@@ -438,7 +439,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 	if (t && g && row->role == ROLE_REPLICA && !row->silent && !group_failover_running(c->model, g, c->now_ms) &&
 	    !status_names_candidate(c, n)) {
 		find_chance(t, c, g);
-		say(row, HEALTH_OK, "%s", t->chance.candidate_id == row->node_id ? "candidate" : "");
+		row->names_candidate = t->chance.candidate_id == row->node_id;
+		say(row, HEALTH_OK, "%s", row->names_candidate ? "candidate" : "");
 	}
 	if (t && row->owner != NONE && row->health == HEALTH_OK) /* in place of the shard's heading */
 		say(row, HEALTH_OK, "%zu slots%s", t->owned[row->owner].slots,
@@ -471,8 +473,11 @@ static void fold_replica(struct topo_row *row, const struct view_context *c, con
 	if (at < FOLD_MEMBERS)
 		row->members[at] = member_of(c, n, &own);
 	row->member_count++;
-	if (own.fact && !row->fact)
+	if (own.fact && (!row->fact || (own.is_fact_urgent && !row->is_fact_urgent))) {
 		row->fact = arena_format(row->texts, "%s: %s", node_short_name(c->model, n), own.fact);
+		row->is_fact_urgent = own.is_fact_urgent;
+		row->before_fact = text_width(row->fact) - text_width(own.fact);
+	}
 	/* The lag must be that of the replica whose problem the row states. */
 	if (at == 1 || (row->members[1].health == HEALTH_OK && own.lag.delay_ms > row->lag.delay_ms))
 		row->lag = own.lag;
@@ -495,6 +500,7 @@ static void fill_folded(struct topo_row *row, const struct view_context *c)
 		row->node_id = master->id;
 		fill_node(NULL, row, c);
 		row->node_id = 0;
+		row->before_fact = 0;
 		row->members[0] = member_of(c, master, row);
 	}
 	FOR_EACH_MEMBER(n, c->model, g)

@@ -295,6 +295,52 @@ static void test_quorum_above_the_sentinels(void **state)
 	world_end(&w);
 }
 
+/* Returns how often the status line and the Topology pane name the candidate. */
+static int count_candidate(struct world *w, int width)
+{
+	struct shown_status status = {0};
+	struct view_context c = context(w);
+
+	c.status = &status;
+	c.dashboard = true;
+	char *text = draw_dashboard(&c, 24, width, false, "candidate");
+	int count = (strstr(text, "If it fails, 10.0.0.") != NULL) + (strstr(text, "candidate") != NULL);
+
+	free(text);
+	return count;
+}
+
+/* Lets the replicas be in sync, and the one with the best priority report these further lines. */
+static void best_replica_says(struct world *w, const char *more)
+{
+	char lines[300];
+
+	snprintf(lines, sizeof(lines), LINK_OK "%s", more);
+	for (int i = 0; i < 30; i++) {
+		w->now += 1000;
+		data_nodes_say(w, 6000000 + w->now, 0);
+		shown_replica(w, id_of(w, "10.0.0.3", 6379), "standalone", 3, "10.0.0.1", 6379,
+			      6000000 + w->now, lines);
+		sentinels_say(w, 0);
+		all_list_replicas(w);
+		model_tick(w->m, w->now, WALL);
+	}
+}
+
+static void test_the_candidate_is_named_once(void **state)
+{
+	struct world w = agreeing_world();
+
+	(void)state;
+	best_replica_says(&w, "");
+	for (int width = 42; width <= 130; width++)
+		assert_int_equal(count_candidate(&w, width), 1);
+	best_replica_says(&w, "maxclients:400\r\nconnected_clients:383\r\n");
+	for (int width = 60; width <= 130; width++)
+		assert_int_equal(count_candidate(&w, width), 1);
+	model_free(w.m);
+}
+
 static void test_head_of_the_tree(void **state)
 {
 	struct world w = agreeing_world();
@@ -483,6 +529,7 @@ int main(void)
 	    cmocka_unit_test(test_a_setting_is_no_split),
 	    cmocka_unit_test(test_a_vote_is_no_disagreement),
 	    cmocka_unit_test(test_silent_ones_are_old),
+	    cmocka_unit_test(test_the_candidate_is_named_once),
 	    cmocka_unit_test(test_head_of_the_tree),
 	    cmocka_unit_test(test_quorum_above_the_sentinels),
 	    cmocka_unit_test(test_a_sentinels_whole_word),

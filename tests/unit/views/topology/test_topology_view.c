@@ -365,9 +365,9 @@ static void test_a_folded_row_shows_a_fact(void **state)
 	link_up(&w, 22001);
 	info_replica_as(&w, id_at(&w, 22001), "standalone", 22001, HOST, 21001, 100,
 			INFO_LINKED "rejected_connections:7\r\n");
-	text = draw_fresh(&topology_view, &w, "", 18, 120);
+	text = draw_fresh(&topology_view, &w, "", 18, 200);
 	assert_has(line_with(text, "set-00"), "has 383 of 400 connections");
-	assert_has(line_with(text, "set-01"), "22001: refused 7 connections since its start");
+	assert_has(line_with(text, "set-01"), "22001: refused 7 connections");
 	assert_lacks(line_with(text, "set-02"), "connections");
 	free(text);
 	for (int width = 40; width <= 100; width++) { /* a cut figure would be a wrong one */
@@ -393,6 +393,58 @@ static void test_evictions_do_not_hide_the_figures_of_a_full_cache(void **state)
 	assert_has(line_with(text, "set-00"), " 77 ");
 	assert_has(line_with(text, "set-00"), "97 %");
 	free(text);
+	world_end(&w);
+}
+
+/* Gives set-00 a replica. Each of the two reports these further lines. */
+static void first_set_says(struct world *w, const char *of_master, const char *of_replica)
+{
+	char more[400];
+
+	w->now += 1000;
+	snprintf(more, sizeof(more),
+		 "slave0:ip=127.0.0.1,port=22000,state=online,offset=100,lag=0\r\n"
+		 "instantaneous_ops_per_sec:77\r\nused_memory:970\r\nmaxmemory:1000\r\n%s",
+		 of_master);
+	info_master(w, 21000, 100, more);
+	link_up(w, 22000);
+	snprintf(more, sizeof(more), INFO_LINKED "%s", of_replica);
+	info_replica_as(w, id_at(w, 22000), "standalone", 22000, HOST, 21000, 100, more);
+}
+
+static void test_an_old_fact_covers_no_figure_of_a_folded_row(void **state)
+{
+	struct world w = twelve_masters();
+
+	(void)state;
+	first_set_says(&w, "", "rejected_connections:7\r\n");
+	for (int width = 80; width <= 160; width++) {
+		char *text = draw_fresh(&topology_view, &w, "", 14, width);
+
+		assert_has(line_with(text, "set-00"), width < 120 ? "22000: refused" : "22000: refused 7 connections");
+		assert_has(line_with(text, "set-00"), " 77 ");
+		assert_has(line_with(text, "set-00"), "97 %");
+		free(text);
+	}
+	world_end(&w);
+}
+
+/* The master is full and has an older fact, and neither may hide that of its replica. */
+static void test_an_urgent_fact_stays_whole_in_a_folded_row(void **state)
+{
+	struct world w = twelve_masters();
+
+	(void)state;
+	first_set_says(&w, "rejected_connections:7\r\n", "maxclients:40000\r\nconnected_clients:38300\r\n");
+	for (int width = 72; width <= 160; width++) {
+		char *text = draw_fresh(&topology_view, &w, "", 14, width);
+
+		assert_has(line_with(text, "set-00"), "22000: has 38300 of 40000 connections");
+		assert_has(line_with(text, "set-00"), "no failover");
+		if (width >= 140)
+			assert_has(line_with(text, "set-00"), " 77 ");
+		free(text);
+	}
 	world_end(&w);
 }
 
@@ -498,6 +550,8 @@ int main(void)
 	    cmocka_unit_test(test_a_folded_row_shows_the_largest_lag),
 	    cmocka_unit_test(test_a_folded_row_shows_a_fact),
 	    cmocka_unit_test(test_evictions_do_not_hide_the_figures_of_a_full_cache),
+	    cmocka_unit_test(test_an_old_fact_covers_no_figure_of_a_folded_row),
+	    cmocka_unit_test(test_an_urgent_fact_stays_whole_in_a_folded_row),
 	    cmocka_unit_test(test_a_fact_has_no_colour),
 	    cmocka_unit_test(test_a_broken_link_precedes_its_resync),
 	    cmocka_unit_test(test_a_folded_row_never_cuts_a_problem_to_one_word),
