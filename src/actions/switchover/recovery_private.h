@@ -72,7 +72,7 @@ bool recovery_sentinel_is_busy(const struct recovery *r);
 
 /* Checks links and files once r->result.master is settled. Returns true when the result is final. */
 bool recovery_verify(struct recovery *r);
-/* Handles a node's reply to the CONFIG REWRITE that saves its role. `error` is "" for OK. */
+/* Handles a node's reply to the CONFIG REWRITE that saves its role. */
 void recovery_role_file_replied(struct recovery *r, size_t node, const struct action_reply *reply);
 
 /* --- recovery_settings.c --- */

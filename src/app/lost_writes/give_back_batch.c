@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "base/number.h"
 #include "base/text.h"
+#include "io/redis/parse.h"
 #include "model/cluster/slots.h"
 #include "actions/lost_writes/command_words.h"
 #include "app/lost_writes/give_back_private.h"
@@ -276,7 +277,7 @@ static void send_slice(struct give_back *g)
 
 static void fail(struct give_back *g, const char *error)
 {
-	if (g->given == 0 && strncmp(error, "NOPERM ", 7) == 0)
+	if (g->given == 0 && error_classify(error, strlen(error)) == ERROR_NOPERM)
 		give_end(g, GIVE_FAILED,
 			 "nothing was changed: the user lacks the give-back permissions "
 			 "(docs/acl.md): %s",
@@ -375,9 +376,10 @@ static void read_error(struct give_back *g, enum give_request request, size_t en
 	bool has_moved = text_starts_with(error->str, "MOVED ") ||
 			 text_starts_with(error->str, "ASK ") ||
 			 text_starts_with(error->str, "TRYAGAIN ");
+	bool is_denied = error_classify(error->str, error->len) == ERROR_NOPERM;
 	bool is_refused = text_starts_with(error->str, "ERR ") ||
 			  text_starts_with(error->str, "WRONGTYPE ") ||
-			  (text_starts_with(error->str, "NOPERM ") && request != GIVE_REQ_WATCH);
+			  (is_denied && request != GIVE_REQ_WATCH);
 
 	if (request != GIVE_REQ_OTHER && (has_moved || is_refused)) {
 		bool is_limit = request == GIVE_REQ_LIMIT && text_starts_with(error->str, "ERR ");

@@ -17,6 +17,7 @@
 #include "model/server_config.h"
 #include "io/net/psync.h"
 #include "model/majority.h"
+#include "io/redis/parse.h"
 #include "io/redis/reply.h"
 #include "model/server_timing.h"
 #include "analysis/state/server_state.h"
@@ -239,6 +240,14 @@ static void handle_master_role(struct watched_master *w, const struct reply *rol
 	replica_progress_master_at(&w->progress, role->elements[1]->integer, now_ms);
 }
 
+static bool denies_command(const struct reply *reply)
+{
+	enum server_error error =
+	    reply->type == REPLY_ERROR ? error_classify(reply->str, reply->len) : ERROR_NONE;
+
+	return error == ERROR_NOPERM || error == ERROR_UNKNOWN_COMMAND;
+}
+
 static void on_role(uint32_t node_id, const struct reply *role, const char *why, void *owner)
 {
 	const struct app *app = owner;
@@ -251,17 +260,15 @@ static void on_role(uint32_t node_id, const struct reply *role, const char *why,
 	int64_t now_ms = clock_mono_ms();
 	int *pending;
 
+	(void)why;
 	if (!w)
 		return;
 	r = node_id == w->stream->node_id ? NULL : replica_progress_of(&w->progress, node_id);
 	pending = r ? &r->pending : &w->pending;
 	*pending -= *pending > 0;
-	if (role && role->type == REPLY_ERROR)
-		why = role->str;
-	if (why && (strstr(why, "NOPERM") || strstr(why, "unknown command")))
-		w->refuses_role = true;
 	if (!role)
 		return;
+	w->refuses_role |= denies_command(role);
 	if (r)
 		handle_replica_role(w, n, r, role, now_ms);
 	else if (node_id == w->stream->node_id)

@@ -13,6 +13,7 @@
 #include "analysis/maintenance/roll_peers.h"
 #include "app/maintenance/roll_record.h"
 #include "io/redis/client_list_parse.h"
+#include "io/redis/parse.h"
 #include "io/redis/reply.h"
 #include "io/redis/resp.h"
 
@@ -154,7 +155,8 @@ static void on_client_list(uint32_t deployment_id, const struct reply *reply, co
 	struct client_list_reply client_list = {0};
 
 	(void)why;
-	if (session && reply && reply->type == REPLY_ERROR && strncmp(reply->str, "NOPERM", 6) == 0)
+	if (session && reply && reply->type == REPLY_ERROR &&
+	    error_classify(reply->str, reply->len) == ERROR_NOPERM)
 		session->next_peer_poll_ms = clock_mono_ms() + NOPERM_RETRY_MS;
 	else if (session && reply && reply->type == REPLY_STRING &&
 		 watch_read_clients(app->watch, session->named_id, reply, &client_list))
