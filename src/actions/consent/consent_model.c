@@ -84,7 +84,7 @@ static bool is_newly_promoted(const struct node *n, int64_t replica_ms)
 		return false;
 	if (!n->copy.held.is_original)
 		return true;
-	return n->info_at_ms < replica_ms && replica_ms < n->role_fast_at_ms;
+	return n->info_at_ms <= replica_ms && replica_ms < n->role_fast_at_ms;
 }
 
 /* Adds what ROLE has reported since the last INFO. */

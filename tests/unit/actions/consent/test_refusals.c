@@ -70,6 +70,25 @@ static void nothing_is_rolled_back_after_another_promotion(void **state)
 	rig_end(NULL);
 }
 
+/* The confirmation follows a poll, so that INFO and the demotion are answered in one millisecond. */
+static void a_parked_master_that_somebody_promotes_keeps_its_writes(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	rig.o.servers[NEW].is_blocked = rig.o.servers[OTHER].is_blocked = true;
+	outage_write(&rig.o, OLD, 10);
+	rig_pass(2000);
+	rig.o.servers[NEW].is_blocked = rig.o.servers[OTHER].is_blocked = false;
+	judged_open(&action_failover, FAILOVER_FORCE);
+	judged_confirm();
+	judged_until_command("REPLICAOF NO ONE");
+	judged_strike(IS_PROMOTED, OLD);
+	judged_finish();
+	assert_int_equal(rig.o.servers[OLD].upstream, AS_MASTER);
+	assert_has(judged.a->outcome, "7001 has become a master meanwhile");
+	rig_end(NULL);
+}
+
 static void copies_are_detached_from_a_promoted_candidate_that_restarts(void **state)
 {
 	(void)state;
@@ -252,6 +271,7 @@ int main(void)
 	    RIG_TEST(a_stale_candidate_is_rolled_back),
 	    RIG_TEST(a_stranger_at_the_candidates_address_is_rolled_back),
 	    RIG_TEST(nothing_is_rolled_back_after_another_promotion),
+	    RIG_TEST(a_parked_master_that_somebody_promotes_keeps_its_writes),
 	    RIG_TEST(copies_are_detached_from_a_promoted_candidate_that_restarts),
 	    RIG_TEST(the_plan_promotes_the_parked_master),
 	    RIG_TEST(under_sentinel_the_old_master_stays_parked_for_the_plan),
