@@ -6,7 +6,7 @@
 #include "base/text.h"
 
 enum { KEYS = 100, UNRELATED_SERVER = 5, HELD_MS = 50, LIMIT_MS = 10 * 60 * 1000 };
-enum { HELLO_PORT_FIELD = 6 };
+enum { HELLO_PORT_FIELD = 6, DEFAULT_PRIORITY = 100 };
 
 struct judged judged;
 
@@ -88,8 +88,11 @@ void judged_strike(enum member_fault fault, int victim)
 		outage_replicaof(&rig.o, victim, UNRELATED_SERVER);
 		rig.o.servers[victim].is_blocked = true;
 	}
-	if (is_replaced)
+	if (is_replaced) {
 		judged.foreign = writes_of(victim);
+		/* The simulator keeps settings across a restart, but this is another server. */
+		rig.o.servers[victim].setup.priority = DEFAULT_PRIORITY;
+	}
 }
 
 /* --- the judge -------------------------------------------------------------------------------- */

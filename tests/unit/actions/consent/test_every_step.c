@@ -4,8 +4,6 @@
  *
  * Each round gets a few of the 18 pairs of fault and victim, in turn. OUTAGE_CASES=all tries every
  * pair at every round, which takes minutes, and OUTAGE_CASES=2/5 the second of five parts.
- * Those runs still report one defect: a foreign server that takes the address of the candidate
- * before the recovery first polls it gets CONFIG SET replica-priority and then CONFIG REWRITE.
  */
 #include "actions/failover/mode_table.h"
 #include "actions/membership/newcomer.h"
