@@ -100,7 +100,7 @@ void cluster_votes_of(const struct model *m, const struct deployment *d, const s
 		if (!n)
 			continue;
 		out->voting++;
-		if (!peer_report_is_up(m, n))
+		if (!node_counts_for_failover(m, n))
 			continue;
 		out->disputed += n->member->claim_count > 0;
 		out->up +=
@@ -147,7 +147,7 @@ enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct nod
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = cluster_voter_of(m, d->groups[i]);
 
-		if (!n || d->groups[i]->id == replica->group_id || !peer_report_is_up(m, n))
+		if (!n || d->groups[i]->id == replica->group_id || !node_counts_for_failover(m, n))
 			continue;
 		running++;
 		if (lacks_entry(n, replica) || lacks_entry(replica, n))
@@ -170,7 +170,7 @@ static size_t count_doubters(const struct model *m, const struct node *voter,
 	for (size_t i = 0; i < voter->member->claim_count; i++) {
 		const struct node *by = model_node(m, voter->member->claims[i].by);
 
-		count += by != master && node_has_slots(by) && peer_report_is_up(m, by);
+		count += by != master && node_has_slots(by) && node_counts_for_failover(m, by);
 	}
 	return count > 0 && server_awaits_peers(m, voter) ? 0 : count;
 }
@@ -186,7 +186,7 @@ size_t cluster_count_witnesses(const struct model *m, const struct deployment *d
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *n = cluster_voter_of(m, d->groups[i]);
 
-		witnesses += n && n != master && peer_report_is_up(m, n) &&
+		witnesses += n && n != master && node_counts_for_failover(m, n) &&
 			     !lacks_entry(n, master) &&
 			     running >= votes.needed + count_doubters(m, n, master);
 	}

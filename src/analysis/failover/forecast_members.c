@@ -96,7 +96,8 @@ static void evaluate_replica(const struct model *m, const struct node *n, bool i
 				       .info_age_ms = n->info_at_ms != 0 ? now_ms - n->info_at_ms
 									 : FACT_UNKNOWN};
 	text_format(r->run_id, sizeof(r->run_id), "%s", n->run_id);
-	if (node_is_connected(n) ? n->info_at_ms == 0 && !n->is_hidden : !peer_report_is_up(m, n))
+	if (node_is_connected(n) ? n->info_at_ms == 0 && !n->is_hidden
+				 : !node_counts_for_failover(m, n))
 		r->passed_over |= PASS_UNREACHABLE;
 	else if (!lag.link_up && (lag.link_known || n->info_at_ms != 0))
 		r->passed_over |= PASS_OFFLINE;

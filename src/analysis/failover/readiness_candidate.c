@@ -23,7 +23,7 @@ bool readiness_master_is_gone(const struct readiness_ctx *w)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
 
-	return !master || !peer_report_is_up(w->m, master);
+	return !master || !node_counts_for_failover(w->m, master);
 }
 
 const struct node *readiness_next_candidate(const struct readiness_ctx *w, size_t *cursor)

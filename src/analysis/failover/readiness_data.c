@@ -163,7 +163,7 @@ static bool has_synced_replica(const struct readiness_ctx *w)
 {
 	FOR_EACH_MEMBER(n, w->m, w->g)
 		if (!node_is_master_of(w->m, n, w->g) &&
-		    (node_answers(n) || peer_report_is_up(w->m, n)) &&
+		    (node_answers(n) || node_counts_for_failover(w->m, n)) &&
 		    currency_of(w, n).sync <= SYNC_MASTER)
 			return true;
 	return false;

@@ -418,7 +418,7 @@ void prove_cluster_voters(struct readiness_ctx *w)
 	const struct node *master = model_node(w->m, w->g->master_id);
 	const struct node *replica =
 	    w->f.count > 0 ? model_node(w->m, w->f.replicas[0].node_id) : NULL;
-	bool is_up = node_has_slots(master) && peer_report_is_up(w->m, master);
+	bool is_up = node_has_slots(master) && node_counts_for_failover(w->m, master);
 	struct cluster_votes v = cluster_votes_shared(w->m, w->d);
 
 	if (!is_up && replica)

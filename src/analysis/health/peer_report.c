@@ -233,6 +233,16 @@ bool peer_report_is_up(const struct model *m, const struct node *n)
 	return report.state == PEER_REPORT_UP;
 }
 
+bool node_counts_for_failover(const struct model *m, const struct node *n)
+{
+	struct peer_report report;
+
+	if (!node_rejects_login(n))
+		return peer_report_is_up(m, n);
+	peer_report_of(m, n, &report);
+	return report.state != PEER_REPORT_DOWN;
+}
+
 bool node_is_out_of_reach(const struct node *n)
 {
 	return node_connect_fails(n) && n->link.last_reply_ms == 0 && n->info_at_ms == 0;

@@ -37,6 +37,8 @@ void peer_report_of(const struct model *m, const struct node *n, struct peer_rep
  * redoubt is not connected, the other servers must report n as up.
  */
 bool peer_report_is_up(const struct model *m, const struct node *n);
+/* Like peer_report_is_up, but a data node that rejects the login counts until a peer reports it down. */
+bool node_counts_for_failover(const struct model *m, const struct node *n);
 /*
  * True if redoubt cannot connect to n and has never had a reply from it, not even an error. n may
  * still be healthy.

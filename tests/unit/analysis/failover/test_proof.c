@@ -128,6 +128,22 @@ static void nothing_is_known_if_all_nodes_reject_the_login(void **state)
 	world_end(&w);
 }
 
+/* The newest list of nodes can be from a node that rejects the login by now. */
+static void a_password_rotation_does_not_rule_out_a_failover(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	for (int port = 7001; port <= 7005; port++) {
+		reject_login(&w, port);
+		for (int master = 7001; master <= 7003; master++) {
+			assert_condition(&w, master, CONDITION_VOTERS, READY_YES, "2 of 2 other");
+			assert_condition(&w, master, CONDITION_CANDIDATE, READY_YES, "is known");
+		}
+	}
+	world_end(&w);
+}
+
 #define SLOTS_1 " 0-5460"
 #define SLOTS_2 " 5461-10922"
 #define SLOTS_3 " 10923-16383"
@@ -477,6 +493,21 @@ static void a_master_that_rejects_the_login_still_gets_writes(void **state)
 	}
 }
 
+static void nothing_is_known_if_all_standalone_members_reject_the_login(void **state)
+{
+	struct world w = standalone_world(INFO_LINKED);
+
+	(void)state;
+	reject_login(&w, 21001);
+	reject_login(&w, 21002);
+	assert_string_equal(ready_name(look(&w, 21001).verdict), "unknown");
+	tick(&w, 60000);
+	assert_string_equal(ready_name(look(&w, 21001).verdict), "unknown");
+	link_refused(&w, 21002);
+	assert_string_equal(ready_name(look(&w, 21001).verdict), "no");
+	world_end(&w);
+}
+
 static void candidate_must_have_ended_its_own_failover(void **state)
 {
 	struct world w = listed_world();
@@ -497,6 +528,7 @@ int main(void)
 	    cmocka_unit_test(sentinels_must_reach_each_other),
 	    cmocka_unit_test(voter_that_rejects_the_login_counts),
 	    cmocka_unit_test(nothing_is_known_if_all_nodes_reject_the_login),
+	    cmocka_unit_test(a_password_rotation_does_not_rule_out_a_failover),
 	    cmocka_unit_test(voters_must_know_the_master),
 	    cmocka_unit_test(voters_must_notice_in_time),
 	    cmocka_unit_test(voters_must_know_the_candidate),
@@ -517,6 +549,7 @@ int main(void)
 	    cmocka_unit_test(
 		an_unreachable_master_with_a_linked_replica_leaves_the_verdict_unknown),
 	    cmocka_unit_test(a_master_that_rejects_the_login_still_gets_writes),
+	    cmocka_unit_test(nothing_is_known_if_all_standalone_members_reject_the_login),
 	    cmocka_unit_test(candidate_must_have_ended_its_own_failover),
 	};
 
