@@ -472,12 +472,31 @@ static size_t count_followers(const struct model *m, const struct deployment *d,
 	return count;
 }
 
-/* Of a ring of replicas above n: the one that the most follow, who was the master; of equal ones n. */
+static bool has_stepped_down(const struct model *m, const struct node *n)
+{
+	return m->rules >= RULES_1_8 && strcmp(n->info.failover_state, "failover-in-progress") == 0;
+}
+
+/* FAILOVER accepts only a replica as its target. It counts as one until it reports, or another server follows it. */
+static void infer_failover_targets(struct model *m, const struct deployment *d)
+{
+	for (size_t i = 0; i < d->member_count; i++) {
+		const struct node *n = member_at(m, d, i);
+		struct node *target = has_stepped_down(m, n) ? node_get(m, n->upstream_id) : NULL;
+		if (target != NULL && target->info_at_ms == 0 && target->upstream_id == 0 &&
+		    count_followers(m, d, target) == 1)
+			target->upstream_id = n->id;
+	}
+}
+
+/* Finds the former master in a ring of replicas above n: the one in a FAILOVER, else the most followed; of equal ones n. */
 static struct node *ring_head(const struct model *m, const struct deployment *d, struct node *n)
 {
 	struct node *head = n, *up = n;
 	size_t most = 0;
 	for (int step = 0; step < 2 * CHAIN_MAX && up != NULL && up->group_id == 0; step++) {
+		if (step >= CHAIN_MAX && has_stepped_down(m, up))
+			return up;
 		size_t count = step < CHAIN_MAX ? 0 : 2 * count_followers(m, d, up) + (up == n);
 		if (count > most) {
 			head = up;
@@ -530,6 +549,7 @@ static bool is_outdated_root(const struct model *m, const struct deployment *d, 
 /* Roots of the replication trees lead; a node whose master nobody can name leads itself. */
 static void regroup_replication(struct model *m, struct deployment *d, const uint32_t *old_groups)
 {
+	infer_failover_targets(m, d);
 	for (enum lead_rank rank = LEADS_OTHERS; rank < LEAD_RANKS; rank++) {
 		for (size_t i = 0; i < d->member_count; i++) {
 			struct node *n = member_at(m, d, i);

@@ -561,6 +561,48 @@ static void nobody_repoints_an_old_master_that_is_stuck_in_failover(void **state
 	world_end(&w);
 }
 
+/* 21001 has stepped down for 21002, which has never replied to redoubt. */
+static struct world late_start_in_failover(int first_port)
+{
+	struct world w = world_new();
+
+	target(&w, first_port);
+	target(&w, 21001);
+	link_up(&w, 21001);
+	info_replica_as(&w, id_at(&w, 21001), "standalone", 21001, HOST, 21002, 5000,
+			UNLINKED "master_failover_state:failover-in-progress\r\n");
+	link_refused(&w, 21002);
+	tick(&w, 1000);
+	return w;
+}
+
+static void a_late_start_finds_a_stuck_failover(void **state)
+{
+	(void)state;
+	for (int first_port = 21001; first_port <= 21002; first_port++) {
+		struct world w = late_start_in_failover(first_port);
+
+		assert_has(printed_plan(&w), "FAILOVER ABORT");
+		assert_lacks(printed_plan(&w), "promote");
+		assert_int_equal(group_of(&w, 21002)->master_id, id_at(&w, 21001));
+		world_end(&w);
+	}
+}
+
+static void a_failover_is_not_aborted_if_its_target_may_be_master(void **state)
+{
+	struct world w = late_start_in_failover(21001);
+
+	(void)state;
+	target(&w, 21003);
+	link_up(&w, 21003);
+	info_replica(&w, 21003, 21002, 5000);
+	tick(&w, 1000);
+	assert_int_equal(group_of(&w, 21001)->master_id, id_at(&w, 21002));
+	assert_lacks(printed_plan(&w), "FAILOVER ABORT");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -582,6 +624,8 @@ int main(void)
 	    cmocka_unit_test(a_restarted_replica_is_promoted_once_the_sentinel_has_polled_it),
 	    cmocka_unit_test(the_wait_for_the_sentinels_poll_ends),
 	    cmocka_unit_test(nobody_repoints_an_old_master_that_is_stuck_in_failover),
+	    cmocka_unit_test(a_late_start_finds_a_stuck_failover),
+	    cmocka_unit_test(a_failover_is_not_aborted_if_its_target_may_be_master),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
