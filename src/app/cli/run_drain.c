@@ -33,6 +33,13 @@ static void print_blocked(struct run *r, const struct drain *d)
 					 "cannot be moved: ", d->moves[i].text);
 }
 
+static const char *failure_prefix(const struct drain_switchover *switchover)
+{
+	if (switchover->moved_ms == 0)
+		return "not moved: ";
+	return text_starts_with(switchover->text, "not finished") ? "" : "not finished: ";
+}
+
 /* Prints the newly finished switchovers, which finish in the order of the plan. */
 static void print_ended(struct run *r, const struct drain *d, size_t *printed)
 {
@@ -44,9 +51,7 @@ static void print_ended(struct run *r, const struct drain *d, size_t *printed)
 		if (switchover->stage == MOVE_DONE)
 			print_switchover(r, switchover, RUN_MOVED, "", switchover->text);
 		else if (switchover->stage == MOVE_FAILED)
-			print_switchover(r, switchover, RUN_WARNING,
-					 switchover->moved_ms != 0 ? "not finished: "
-								   : "not moved: ",
+			print_switchover(r, switchover, RUN_WARNING, failure_prefix(switchover),
 					 switchover->text);
 		else if (switchover->stage == MOVE_SKIPPED)
 			print_switchover(r, switchover, RUN_WARNING, "not tried", "");
