@@ -91,7 +91,10 @@ static void take_action_reply(struct watch *w, uint32_t token, const struct repl
 			    failure == ANSWER_TIMEOUT ? "no reply in time" : "connection lost");
 		return;
 	}
-	reply_text(reply, text, sizeof(text));
+	/* If the first command of a transaction has failed, the replies of the others are noise. */
+	bool starts_with_error = reply->element_count > 0 && reply->elements[0]->type == REPLY_ERROR;
+
+	reply_text(starts_with_error ? reply->elements[0] : reply, text, sizeof(text));
 	if (reply->type == REPLY_ERROR)
 		action_done(w, token, ANSWER_REFUSED, error_classify(reply->str, reply->len), text);
 	else
