@@ -200,13 +200,18 @@ void guard_update(struct guard *g, const struct journal_progress *progress, bool
 		fail(g, "it has ended");
 }
 
-void guard_end(struct guard *g, enum guard_verdict verdict)
+void guard_end(struct guard *g, enum guard_verdict verdict, char orphan[static JOURNAL_PATH_BYTES])
 {
+	orphan[0] = '\0';
 	if (!g)
 		return;
 	g->last.verdict = verdict;
-	if (g->fd >= 0 && g->job_sent == g->job.len)
-		channel_send(g->fd, &g->last, sizeof(g->last), -1);
+	bool is_told =
+	    g->fd >= 0 && g->job_sent == g->job.len &&
+	    channel_send(g->fd, &g->last, sizeof(g->last), -1) == (ssize_t)sizeof(g->last);
+
+	if (!is_told && g->reply_read == sizeof(g->reply))
+		text_format(orphan, JOURNAL_PATH_BYTES, "%s", g->reply.journal_path);
 	disconnect(g);
 	mem_wipe_free(g->job.data, g->job.cap);
 	free(g);

@@ -7,6 +7,7 @@
 #ifndef SWITCHOVER_GUARD_H
 #define SWITCHOVER_GUARD_H
 
+#include "app/switchover/journal_file.h"
 #include "io/net/link.h"
 #include "io/net/tls.h"
 #include "actions/switchover/journal.h"
@@ -65,7 +66,7 @@ const char *guard_error(const struct guard *g);
 void guard_update(struct guard *g, const struct journal_progress *progress, bool demotion_is_queued,
 		  int demotion_fd);
 /* Tells the guard process what to do from now on (`verdict`), disconnects from it, and frees g.
- * Accepts NULL. */
-void guard_end(struct guard *g, enum guard_verdict verdict);
+ * Accepts NULL. If the guard has died, `orphan` gets the path of its journal, and otherwise "". */
+void guard_end(struct guard *g, enum guard_verdict verdict, char orphan[static JOURNAL_PATH_BYTES]);
 
 #endif

@@ -211,6 +211,8 @@ static void serve(struct process *p, const char *job, size_t len)
 	reply.state =
 	    guard_setup_decode(&p->setup, job, len, &why) ? acquire_journal(p, &why) : GUARD_FAILED;
 	text_clean(reply.why, sizeof(reply.why), buf_str(&why), why.len);
+	if (reply.state == GUARD_READY && p->lock_fd >= 0)
+		text_format(reply.journal_path, sizeof(reply.journal_path), "%s", p->path);
 	buf_free(&why);
 	channel_send(STDIN_FILENO, &reply, sizeof(reply), -1);
 	if (reply.state == GUARD_READY || reply.state == GUARD_NO_JOURNAL)

@@ -36,6 +36,7 @@ void guard_setup_done(struct guard_setup *setup);
 struct guard_reply {
 	enum guard_state state;
 	char why[GUARD_ERROR_BYTES];
+	char journal_path[JOURNAL_PATH_BYTES]; /* "": it holds no journal */
 };
 
 /* A progress message from redoubt to the guard. Every message after the initial job has this

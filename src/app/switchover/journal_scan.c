@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "app/app.h"
 #include "base/background_job.h"
@@ -24,8 +25,9 @@ struct listing {
 struct journal_scan {
 	struct app *app;
 	struct listing known;
-	struct listing read;           /* written by the background job */
-	struct background_job *reader; /* NULL if no scan is running */
+	struct listing read;            /* written by the background job */
+	struct background_job *reader;  /* NULL if no scan is running */
+	struct background_job *deleter; /* NULL if no file is being deleted */
 	bool has_read;
 	int64_t read_ms;
 	/* A repaired journal that the guard may not have deleted yet. */
@@ -79,6 +81,8 @@ static void free_scan(void *data)
 
 void journal_scan_free(struct journal_scan *s)
 {
+	if (s)
+		background_job_cancel(s->deleter, CLOSE_MS, free);
 	if (s && s->reader)
 		background_job_cancel(s->reader, CLOSE_MS, free_scan);
 	else if (s)
@@ -171,6 +175,39 @@ void journal_scan_forget(struct journal_scan *s, const char *path)
 {
 	if (s)
 		text_format(s->repaired, sizeof(s->repaired), "%s", path);
+}
+
+struct deletion {
+	struct journal_scan *scan; /* only for the event loop */
+	char path[JOURNAL_PATH_BYTES];
+};
+
+static void delete_file(void *data)
+{
+	const struct deletion *d = data;
+
+	unlink(d->path);
+}
+
+static void on_deleted(void *data)
+{
+	struct deletion *d = data;
+
+	d->scan->deleter = NULL;
+	free(d);
+}
+
+void journal_scan_delete(struct journal_scan *s, const char *path)
+{
+	if (!s)
+		return;
+	struct deletion *d = mem_alloc(sizeof(*d));
+
+	d->scan = s;
+	text_format(d->path, sizeof(d->path), "%s", path);
+	journal_scan_forget(s, path);
+	background_job_cancel(s->deleter, 0, free);
+	s->deleter = background_job_start(s->app->loop, delete_file, on_deleted, d);
 }
 
 bool journal_scan_is_handed_over(struct journal_scan *s, uint32_t group_id,

@@ -24,6 +24,8 @@ const struct stored_journal *journal_scan_find(struct journal_scan *s, uint32_t 
 					       bool is_locked);
 /* Stops reporting the journal at `path` as an unfinished switchover. Call after it was repaired. */
 void journal_scan_forget(struct journal_scan *s, const char *path);
+/* Also deletes the file, in place of a guard that has died. */
+void journal_scan_delete(struct journal_scan *s, const char *path);
 /* True if the group's unfinished switchover needs the recovery plan first, and is therefore not
  * reported. Writes the reason. */
 bool journal_scan_is_handed_over(struct journal_scan *s, uint32_t group_id,

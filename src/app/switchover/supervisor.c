@@ -70,8 +70,12 @@ static void enter(struct supervisor *s, enum phase phase)
 
 static void end_guard(struct supervisor *s, enum guard_verdict verdict)
 {
-	guard_end(s->guard, verdict);
+	char orphan[JOURNAL_PATH_BYTES];
+
+	guard_end(s->guard, verdict, orphan);
 	s->guard = NULL;
+	if (verdict == GUARD_FINISHED && orphan[0] != '\0')
+		journal_scan_delete(s->app->journals, orphan);
 }
 
 static void warn_of_guard(struct supervisor *s)
