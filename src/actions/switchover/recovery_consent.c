@@ -81,8 +81,9 @@ static void update_server(struct recovery *r, size_t node)
 	if (s->is_sentinel || r->nodes[node].reach != REACH_ANSWERED)
 		return;
 	struct server_report report = consent_report_of(f);
+	size_t upstream = journal_find_addr(j, &f->master);
 
-	report.names_member |= journal_find_addr(j, &f->master) != JOURNAL_NONE;
+	report.names_member |= upstream != JOURNAL_NONE && !j->nodes[upstream].is_sentinel;
 	consent_update(&r->consent, node, &report);
 	s->may_be_promoted =
 	    j->kind == KIND_REPLICATION && node == j->candidate && !j->progress.spared_candidate;

@@ -59,6 +59,16 @@ static bool has_clean_file(const struct recovery *r, size_t node)
 }
 
 /*
+ * A member that restarts without its replication history cannot be told from another application's
+ * server, unless it replicates from the group.
+ */
+static bool may_be_foreign(const struct recovery *r, size_t node)
+{
+	return recovery_identify(r, node).verdict == CONSENT_STRANGER &&
+	       !r->consent.servers[node].latest.names_member;
+}
+
+/*
  * True if the configuration file may hold the temporary value. Sentinels send CONFIG REWRITE
  * whenever they change a node's role or master.
  */
@@ -102,10 +112,18 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 	if (value != FACT_UNKNOWN ? !journal_is_temporary(s, value) : is_confirmed) {
 		if (!file_may_have_value(r, setting))
 			return true;
-		if (r->journal->rewrite == REWRITE_NEVER)
+		if (r->journal->rewrite == REWRITE_NEVER || may_be_foreign(r, s->node))
 			warn_of_file(r, setting);
 		else if (!(r->fresh_files & NODE_BIT(s->node)))
 			r->stale_files |= NODE_BIT(s->node);
+		return true;
+	}
+	/* Only a master that shows the temporary value may be the member, with its saved file. */
+	if (may_be_foreign(r, s->node) &&
+	    (value == FACT_UNKNOWN || !recovery_has_role(r, s->node, ROLE_MASTER))) {
+		recovery_add_remark(r, "%s is an unknown process, and was not changed: %s was %lld",
+				    RECOVERY_ADDR(r, s->node), setting_key_name(s->key),
+				    (long long)s->before);
 		return true;
 	}
 	if (may_restore && r->nodes[s->node].reach == REACH_ANSWERED) {
@@ -129,7 +147,7 @@ static bool restore(struct recovery *r, size_t setting, bool may_restore)
 static bool rewrite_files(struct recovery *r, uint64_t unready)
 {
 	for (size_t i = 0; i < r->journal->node_count; i++) {
-		if (has_clean_file(r, i))
+		if (has_clean_file(r, i) || may_be_foreign(r, i))
 			r->stale_files &= ~NODE_BIT(i);
 		if (!(r->stale_files & NODE_BIT(i)))
 			continue;
