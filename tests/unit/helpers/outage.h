@@ -205,6 +205,8 @@ struct outage_case {
 void outage_enumerate(int sample, void (*check)(struct outage *o, const struct outage_case *c));
 void outage_enumerate_hosts(int sample,
 			    void (*check)(struct outage *o, const struct outage_case *c));
+/* True if `wanted`, a value of $OUTAGE_CASES, is "all", that name, or a part such as "2/5" with it. */
+bool outage_case_is_wanted(const char *name, const char *wanted);
 /* Appends the scenario that outage_stage executes. */
 void outage_case_script(const struct outage_case *c, struct buf *out);
 void outage_stage(struct outage *o, const struct outage_case *c);

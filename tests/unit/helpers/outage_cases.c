@@ -106,19 +106,24 @@ void outage_stage(struct outage *o, const struct outage_case *c)
 	buf_free(&script);
 }
 
+bool outage_case_is_wanted(const char *name, const char *wanted)
+{
+	const char *slash = strchr(wanted, '/');
+	unsigned long parts = slash ? strtoul(slash + 1, NULL, 10) : 0;
+
+	if (parts > 0)
+		return hash_field(HASH_INIT, name) % parts + 1 == strtoul(wanted, NULL, 10);
+	return strcmp(wanted, "all") == 0 || strcmp(wanted, name) == 0;
+}
+
 static bool is_selected(int number, int sample)
 {
 	const char *wanted = getenv("OUTAGE_CASES");
 	char text[16];
 
 	text_format(text, sizeof(text), "%d", number);
-	const char *slash = wanted ? strchr(wanted, '/') : NULL;
-	unsigned long parts = slash ? strtoul(slash + 1, NULL, 10) : 0;
-
-	if (parts > 0)
-		return hash_field(HASH_INIT, text) % parts + 1 == strtoul(wanted, NULL, 10);
 	if (wanted)
-		return strcmp(wanted, "all") == 0 || strcmp(wanted, text) == 0;
+		return outage_case_is_wanted(text, wanted);
 	return (int)(hash_field(HASH_INIT, text) % (CASES + 1)) < sample;
 }
 

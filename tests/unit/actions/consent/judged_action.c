@@ -4,9 +4,10 @@
 
 #include "actions/failover/mode_table.h"
 #include "base/text.h"
+#include "io/poll/schedule.h"
 
 enum { KEYS = 100, UNRELATED_SERVER = 5, HELD_MS = 50, LIMIT_MS = 10 * 60 * 1000 };
-enum { HELLO_PORT_FIELD = 6, DEFAULT_PRIORITY = 100 };
+enum { HELLO_PORT_FIELD = 6 };
 
 struct judged judged;
 
@@ -60,6 +61,14 @@ static void write_alone(int index)
 	server->changes++;
 }
 
+/* An action must poll the roles that often, so a lack of polls excuses nothing after this time. */
+static int64_t next_poll_ms(int server)
+{
+	int64_t held_ms = judged.held_until_ms[server];
+
+	return (held_ms > rig.o.w.now ? held_ms : rig.o.w.now) + POLL_MOVE_EVERY_MS;
+}
+
 void judged_strike(enum member_fault fault, int victim)
 {
 	static const char *const names[] = {"restarts empty",
@@ -83,16 +92,15 @@ void judged_strike(enum member_fault fault, int victim)
 	if (fault == IS_PROMOTED) {
 		judged.promotion.server = victim;
 		judged.promotion.writes = UINT64_C(1) << (rig.o.write_count - 1);
+		judged.promotion.known_ms = next_poll_ms(victim);
 	}
 	if (fault == FOREIGN_REPLICA) {
 		outage_replicaof(&rig.o, victim, UNRELATED_SERVER);
 		rig.o.servers[victim].is_blocked = true;
 	}
-	if (is_replaced) {
+	/* It keeps the member's settings, so that they do not tell the two apart. */
+	if (is_replaced)
 		judged.foreign = writes_of(victim);
-		/* The simulator keeps settings across a restart, but this is another server. */
-		rig.o.servers[victim].setup.priority = DEFAULT_PRIORITY;
-	}
 }
 
 /* --- the judge -------------------------------------------------------------------------------- */
@@ -107,20 +115,17 @@ static bool note_poll(struct rig_command *c)
 {
 	if (c->from->held_until_ms != 0 && c->from->out.len > 0)
 		return false;
-	if (judged.promotion.writes != 0 && judged.promotion.polled_ms == 0 &&
-	    c->server == judged.promotion.server &&
+	if (c->server == judged.promotion.server && rig.o.w.now < judged.promotion.known_ms &&
 	    (matches("ROLE", c->line) || matches("INFO", c->line)))
-		judged.promotion.polled_ms = rig.o.w.now;
+		judged.promotion.known_ms = rig.o.w.now;
 	return false;
 }
 
 /* A command may have been on its way when the poll was answered. */
 static uint64_t unknowable_writes(void)
 {
-	int64_t polled_ms = judged.promotion.polled_ms;
-
-	return polled_ms == 0 || rig.o.w.now <= polled_ms + rig.latency_ms ? judged.promotion.writes
-									   : 0;
+	return rig.o.w.now <= judged.promotion.known_ms + rig.latency_ms ? judged.promotion.writes
+									 : 0;
 }
 
 static void judge_overwrite(int copy, int master, const char *words)
@@ -195,7 +200,7 @@ static void on_change(const struct rig_command *c)
 	judged.round_ms = rig.o.w.now;
 	if (judged.rounds == judged.held_round ||
 	    (judged.held_command && matches(judged.held_command, c->line)))
-		c->from->held_until_ms = rig.o.w.now + HELD_MS;
+		judged.held_until_ms[c->server] = c->from->held_until_ms = rig.o.w.now + HELD_MS;
 	judge(c);
 }
 

@@ -27,7 +27,7 @@ extern struct judged {
 	struct {
 		int server;
 		uint64_t writes;
-		int64_t polled_ms;
+		int64_t known_ms; /* when a poll has shown it, or should have */
 	} promotion;
 	bool is_graceful;
 	int rounds; /* of commands that arrived together */
@@ -35,6 +35,7 @@ extern struct judged {
 	/* The replies to these are late, so that redoubt sees a fault first. */
 	int held_round;
 	const char *held_command;
+	int64_t held_until_ms[OUTAGE_SERVERS];
 	char violation[SENTENCE_BYTES]; /* the first one, or "" */
 } judged;
 

@@ -2,16 +2,19 @@
  * Lets a fault strike a member after each round of commands of every mode, of :repoint, :demote,
  * :replicate and the recovery. judged_action.c judges the commands and the result.
  *
- * Each round gets a few of the 18 pairs of fault and victim, in turn. OUTAGE_CASES=all tries every
- * pair at every round, which takes minutes, and OUTAGE_CASES=2/5 the second of five parts.
+ * A sample of the cases runs by default. OUTAGE_CASES=all tries every pair of fault and victim at
+ * every round, OUTAGE_CASES=2/5 the second of five parts, and OUTAGE_CASES=NAME the case that a
+ * report has named.
  */
 #include "actions/failover/mode_table.h"
 #include "actions/membership/newcomer.h"
+#include "base/hash.h"
+#include "base/text.h"
 #include "tests/unit/actions/consent/judged_action.h"
 #include "tests/unit/helpers/outage_seams.h"
 
-enum { REPORTS_MAX = 5, PAIRS = MEMBER_FAULTS * OUTAGE_MEMBERS };
-/* One in so many runs is tried. These are prime to PAIRS, so that every pair has its turn. */
+enum { REPORTS_MAX = 5, CASE_BYTES = 64, PAIRS = MEMBER_FAULTS * OUTAGE_MEMBERS };
+/* One in so many cases is tried. */
 enum { ACTION_STRIDE = 11, RECOVERY_STRIDE = 59 };
 
 struct procedure {
@@ -183,6 +186,21 @@ static void judge_end(const struct trial *t)
 		snprintf(judged.violation, sizeof(judged.violation), "it fails without a fault");
 }
 
+static const char *name_of(const struct procedure *p, struct trial t, char out[static CASE_BYTES])
+{
+	text_format(out, CASE_BYTES, "%td.%d.%d.%d.%d", p - procedures, t.successor, t.kill_at,
+		    t.fault_at, t.pair);
+	return out;
+}
+
+static void report(const struct procedure *p, struct trial t)
+{
+	char name[CASE_BYTES];
+
+	fprintf(stderr, "case %s (%s): %s\n%s", name_of(p, t, name), p->name, judged.violation,
+		violations++ < REPORTS_MAX ? buf_str(&rig.transcript) : "");
+}
+
 /* Returns the number of rounds. */
 static int run(const struct procedure *p, struct trial t)
 {
@@ -198,30 +216,30 @@ static int run(const struct procedure *p, struct trial t)
 	if (t.fault_at >= 0 && judged_until_round(t.fault_at, has_ended))
 		judged_strike((enum member_fault)(t.pair % MEMBER_FAULTS), t.pair / MEMBER_FAULTS);
 	judge_end(&t);
-	if (judged.violation[0] != '\0' && violations++ < REPORTS_MAX)
-		fprintf(stderr, "%s, mode %d: %s\n%s", p->name, p->mode, judged.violation,
-			buf_str(&rig.transcript));
+	if (judged.violation[0] != '\0')
+		report(p, t);
 	rig_end(NULL);
 	return judged.rounds;
 }
 
-static bool is_selected(long stride)
+/* A case stays in the sample when other cases come or go. */
+static bool is_selected(const struct procedure *p, struct trial t, unsigned stride)
 {
-	static long turn;
-	const char *wanted = getenv("OUTAGE_CASES"), *slash = wanted ? strchr(wanted, '/') : NULL;
+	const char *wanted = getenv("OUTAGE_CASES");
+	char name[CASE_BYTES];
 
-	if (slash)
-		return turn++ % strtol(slash + 1, NULL, 10) + 1 == strtol(wanted, NULL, 10);
-	return (wanted && strcmp(wanted, "all") == 0) || turn++ % stride == 0;
+	name_of(p, t, name);
+	return wanted ? outage_case_is_wanted(name, wanted)
+		      : hash_field(HASH_INIT, name) % stride == 0;
 }
 
-static void strike_at_each_round(const struct procedure *p, struct trial t, int stride)
+static void strike_at_each_round(const struct procedure *p, struct trial t, unsigned stride)
 {
 	int last = run(p, t);
 
 	for (t.fault_at = t.kill_at; t.fault_at <= last; t.fault_at++)
 		for (t.pair = 0; t.pair < PAIRS; t.pair++)
-			if (is_selected(stride))
+			if (is_selected(p, t, stride))
 				run(p, t);
 }
 

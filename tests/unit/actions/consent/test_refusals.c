@@ -206,6 +206,69 @@ static void the_guard_rewrites_no_file_of_a_server_that_has_taken_an_address(voi
 	rig_end(NULL);
 }
 
+/* The candidate has the temporary replica-priority when redoubt dies and the fault strikes. */
+static void leave_to_guard(enum member_fault fault)
+{
+	start(KIND_SENTINEL);
+	judged_open(&action_failover, FAILOVER_GRACEFUL);
+	judged_confirm();
+	judged_until_command("CONFIG SET min-replicas-to-write 2");
+	rig_signal(judged.dashboard, SIGKILL);
+	rig_drop_lines();
+	judged_strike(fault, NEW);
+	rig_wait_for_guards();
+	rig_note_file("redoubt/switchovers/guard.log");
+	assert_string_equal(judged.violation, "");
+}
+
+static void the_guard_changes_no_setting_of_a_foreign_replica(void **state)
+{
+	(void)state;
+	leave_to_guard(FOREIGN_REPLICA);
+	assert_null(strstr(buf_str(&rig.transcript), "> db2"));
+	assert_has(buf_str(&rig.transcript), "7002 is an unknown process, and was not changed");
+	rig_end(NULL);
+}
+
+/* The member would look the same after a restart from a file that a Sentinel has rewritten. */
+static void an_unknown_master_loses_the_temporary_value_but_keeps_its_file(void **state)
+{
+	(void)state;
+	leave_to_guard(FOREIGN_MASTER);
+	assert_has(buf_str(&rig.transcript), "db2     CONFIG SET replica-priority 100");
+	assert_int_equal(rig.servers[NEW].rewrites, 0);
+	assert_has(buf_str(&rig.transcript), "set \"replica-priority 100\" for 127.0.0.1:7002");
+	rig_end(NULL);
+}
+
+static void the_guard_restores_a_member_that_has_restarted(void **state)
+{
+	(void)state;
+	for (enum member_fault fault = RESTARTS_EMPTY; fault <= RESTARTS_STALE; fault++) {
+		leave_to_guard(fault);
+		assert_has(buf_str(&rig.transcript), "db2     CONFIG SET replica-priority 100");
+		assert_has(buf_str(&rig.transcript), "db2     CONFIG REWRITE");
+		rig_end(NULL);
+	}
+}
+
+static void repoint_notices_a_promotion_between_its_commands(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL);
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(3000);
+	outage_replicaof(&rig.o, NEW, AS_MASTER);
+	rig_pass(3000);
+	judged_open(&action_repoint, FAILOVER_ANY);
+	judged_confirm();
+	judged_until_round(1, judged_is_over);
+	judged_strike(IS_PROMOTED, OTHER);
+	judged_finish();
+	assert_has(judged.a->outcome, "7003 has become a master meanwhile");
+	rig_end(NULL);
+}
+
 static bool ignore_hello(struct rig_command *c)
 {
 	if (strncmp(c->line, "PUBLISH __sentinel__", strlen("PUBLISH __sentinel__")) != 0)
@@ -279,6 +342,10 @@ int main(void)
 	    RIG_TEST(a_restarted_bystander_with_our_data_is_repointed),
 	    RIG_TEST(a_restart_during_the_verification_voids_the_result),
 	    RIG_TEST(the_guard_rewrites_no_file_of_a_server_that_has_taken_an_address),
+	    RIG_TEST(the_guard_changes_no_setting_of_a_foreign_replica),
+	    RIG_TEST(an_unknown_master_loses_the_temporary_value_but_keeps_its_file),
+	    RIG_TEST(the_guard_restores_a_member_that_has_restarted),
+	    RIG_TEST(repoint_notices_a_promotion_between_its_commands),
 	    RIG_TEST(direct_stops_if_no_sentinel_adopts_the_hello),
 	    RIG_TEST(repair_restores_the_old_master_after_an_ignored_hello),
 	    RIG_TEST(repoint_stops_if_no_sentinel_adopts_the_hello),
