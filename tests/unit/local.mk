@@ -302,7 +302,7 @@ EXHAUSTIVE_TESTS = tests/unit/output/test_outputs_agree \
 	tests/unit/io/recording/test_keyframe tests/unit/io/recording/test_recording_damage \
 	tests/unit/model/test_large
 check_PROGRAMS += $(UNIT_TESTS) $(EXHAUSTIVE_TESTS)
-TESTS += $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
+TESTS += tests/unit/actions/consent/more_steps.sh $(EXHAUSTIVE_TESTS) $(UNIT_TESTS)
 check_LIBRARIES = libunit.a
 libunit_a_SOURCES = \
 	tests/unit/actions/commands/aimed.h \
