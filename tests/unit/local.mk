@@ -243,6 +243,8 @@ UNIT_TESTS += \
 	tests/unit/app/preflight/test_preflight_run \
 	tests/unit/app/test_sessions \
 	tests/unit/app/remedy/test_remedy_line \
+	tests/unit/app/switchover/test_failover_progress \
+	tests/unit/app/switchover/test_failover_states \
 	tests/unit/app/switchover/test_guard \
 	tests/unit/app/switchover/test_switchover_faults \
 	tests/unit/app/switchover/test_switchover_run \
