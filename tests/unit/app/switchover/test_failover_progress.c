@@ -144,6 +144,79 @@ static void the_operator_may_cancel(void **state)
 	after_each_round(cancel, true, "failover/fault_cancel");
 }
 
+/* --- servers that do not cooperate ------------------------------------------------------------ */
+
+static unsigned deaf_sentinels; /* a bit for each server */
+
+static bool ignore_hello(struct rig_command *c)
+{
+	if (!(deaf_sentinels & (1U << c->server)) || !text_starts_with(c->line, "PUBLISH ") ||
+	    strstr(c->line, "redoubt-asks"))
+		return false;
+	buf_addstr(&c->from->out, ":1\r\n");
+	return true;
+}
+
+static void confirm_and_note(const char *event)
+{
+	passage_begin();
+	app_action_send(p->app, action);
+	note_end(p, action);
+	passage_end(scenario, event);
+}
+
+static void a_direct_switchover_reports_what_the_servers_did_not_do(void **state)
+{
+	static const struct mode_case direct = {KIND_SENTINEL, FAILOVER_DIRECT, IS_RUNNING, 0};
+	static const struct {
+		const char *name;
+		unsigned deaf_sentinels;
+		int server;
+		const char *refused[2];
+	} faults[] = {
+	    {"one Sentinel ignores the hello", 1U << VOTER, OLD, {NULL}},
+	    {"all Sentinels ignore the hello", 7U << VOTER, OLD, {NULL}},
+	    {"no Sentinel accepts the probe", 0, ANY_SERVER, {"PUBLISH *"}},
+	    {"the other replica refuses", 0, OTHER, {"REPLICAOF 127.*"}},
+	    {"the old master refuses to rejoin", 0, OLD, {"REPLICAOF * 7002"}},
+	    {"the old master keeps its clients", 0, OLD, {"CLIENT KILL *", "CLIENT UNPAUSE"}},
+	    {"the demotion and the rollback fail", 0, OLD, {"REPLICAOF * 0", "CLIENT UNPAUSE"}},
+	    {"the promotion and the rollback fail", 0, ANY_SERVER, {"REPLICAOF NO ONE"}},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < COUNT_OF(faults); i++) {
+		open_dialog(&direct, faults[i].name);
+		deaf_sentinels = faults[i].deaf_sentinels;
+		rig.serve = ignore_hello;
+		for (size_t k = 0; k < 2 && faults[i].refused[k]; k++)
+			rig_refuse(faults[i].server, faults[i].refused[k], "ERR not now");
+		confirm_and_note(faults[i].name);
+	}
+	passages_end("failover/fault_direct");
+}
+
+static void the_sentinel_with_the_fewest_clients_leads(void **state)
+{
+	static const struct mode_case graceful = {KIND_SENTINEL, FAILOVER_GRACEFUL, IS_RUNNING, 0};
+	static const char subscriber[] = "id=900 addr=10.1.1.1:5000 name=web age=90 idle=1 flags=P "
+					 "db=0 sub=1 psub=0 cmd=subscribe user=default\n";
+
+	(void)state;
+	for (int busy = 1; busy <= 3; busy++) {
+		char event[48];
+
+		text_format(event, sizeof(event), "Sentinels with a subscriber: %d", busy);
+		open_dialog(&graceful, event);
+		for (int i = 0; i < busy; i++)
+			rig.servers[VOTER + i].clients = subscriber;
+		app_action_close(p->app, action);
+		action = open_mode(p, OLD, FAILOVER_GRACEFUL);
+		confirm_and_note(event);
+	}
+	passages_end("failover/leader");
+}
+
 /* --- before the confirmation ------------------------------------------------------------------ */
 
 static void an_open_dialog_follows_a_failover_by_others(void **state)
@@ -171,6 +244,8 @@ int main(void)
 	    RIG_TEST(the_candidate_may_crash),
 	    RIG_TEST(somebody_else_may_promote_another_replica),
 	    RIG_TEST(the_operator_may_cancel),
+	    RIG_TEST(a_direct_switchover_reports_what_the_servers_did_not_do),
+	    RIG_TEST(the_sentinel_with_the_fewest_clients_leads),
 	    RIG_TEST(an_open_dialog_follows_a_failover_by_others),
 	};
 
