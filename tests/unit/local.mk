@@ -31,6 +31,11 @@ UNIT_TESTS += \
 	tests/unit/actions/action/test_fitting \
 	tests/unit/actions/action/test_replies_and_probes \
 	tests/unit/actions/membership/test_newcomer_check \
+	tests/unit/actions/membership/test_newcomer_transcripts \
+	tests/unit/actions/setting/test_setting_transcripts \
+	tests/unit/actions/commands/test_command_failures \
+	tests/unit/actions/commands/test_member_transcripts \
+	tests/unit/actions/commands/test_slot_transcripts \
 	tests/unit/actions/setting/test_set_setting \
 	tests/unit/app/alert/test_on_alert \
 	tests/unit/analysis/alert/test_saved_acks \
