@@ -172,68 +172,68 @@ static void note_dialog(struct rig_process *p, const struct action_kind *kind, i
 	app_action_close(p->app, a);
 }
 
+static const struct {
+	enum deployment_kind kind;
+	const char *name;
+	void (*stage)(void);
+	int selected;
+	const struct action_kind *actions[6];
+} damages[] = {
+    {KIND_SENTINEL,
+     "the master hangs",
+     hung_master,
+     OLD,
+     {&action_reset, &action_bgsave, &action_rewrite, &action_ping}},
+    {KIND_SENTINEL,
+     "a Sentinel is down",
+     dead_sentinel,
+     OLD,
+     {&action_reset, &action_ckquorum, &action_flushconfig, &action_unmonitor}},
+    {KIND_SENTINEL,
+     "a replica has just stopped",
+     dead_replica,
+     OTHER,
+     {&action_reset, &action_demote}},
+    {KIND_SENTINEL,
+     "a replica is long gone",
+     long_dead_replica,
+     OTHER,
+     {&action_reset, &action_clear_ghost}},
+    {KIND_SENTINEL, "the new master is selected", second_master, NEW, {&action_demote}},
+    {KIND_REPLICATION,
+     "a replica was detached",
+     detached_replica,
+     OTHER,
+     {&action_demote, &action_repoint, &action_rewrite}},
+    {KIND_REPLICATION,
+     "a manual promotion",
+     manual_promotion,
+     NEW,
+     {&action_repoint, &action_reset, &action_forget}},
+    {KIND_CLUSTER,
+     "the master is down",
+     dead_master,
+     OLD,
+     {&action_forget, &action_meet, &action_replicate}},
+    {KIND_CLUSTER,
+     "a running replica is selected",
+     dead_replica,
+     NEW,
+     {&action_forget, &action_meet, &action_replicate, &action_demote}},
+};
+
 static void dialogs_describe_a_damaged_group(void **state)
 {
-	static const struct {
-		enum deployment_kind kind;
-		const char *name;
-		void (*stage)(void);
-		int selected;
-		const struct action_kind *actions[6];
-	} cases[] = {
-	    {KIND_SENTINEL,
-	     "the master hangs",
-	     hung_master,
-	     OLD,
-	     {&action_reset, &action_bgsave, &action_rewrite, &action_ping}},
-	    {KIND_SENTINEL,
-	     "a Sentinel is down",
-	     dead_sentinel,
-	     OLD,
-	     {&action_reset, &action_ckquorum, &action_flushconfig, &action_unmonitor}},
-	    {KIND_SENTINEL,
-	     "a replica has just stopped",
-	     dead_replica,
-	     OTHER,
-	     {&action_reset, &action_demote}},
-	    {KIND_SENTINEL,
-	     "a replica is long gone",
-	     long_dead_replica,
-	     OTHER,
-	     {&action_reset, &action_clear_ghost}},
-	    {KIND_SENTINEL, "the new master is selected", second_master, NEW, {&action_demote}},
-	    {KIND_REPLICATION,
-	     "a replica was detached",
-	     detached_replica,
-	     OTHER,
-	     {&action_demote, &action_repoint, &action_rewrite}},
-	    {KIND_REPLICATION,
-	     "a manual promotion",
-	     manual_promotion,
-	     NEW,
-	     {&action_repoint, &action_reset, &action_forget}},
-	    {KIND_CLUSTER,
-	     "the master is down",
-	     dead_master,
-	     OLD,
-	     {&action_forget, &action_meet, &action_replicate}},
-	    {KIND_CLUSTER,
-	     "a running replica is selected",
-	     dead_replica,
-	     NEW,
-	     {&action_forget, &action_meet, &action_replicate, &action_demote}},
-	};
-
 	(void)state;
-	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		rig_next(cases[i].kind, "%s", cases[i].name);
+	for (size_t i = 0; i < sizeof(damages) / sizeof(damages[0]); i++) {
+		rig_next(damages[i].kind, "%s", damages[i].name);
 		struct rig_process *p = rig_dashboard("--no-keep-writes");
 
 		rig_pass(1000);
-		cases[i].stage();
+		damages[i].stage();
 		rig_drop_lines();
-		for (size_t k = 0; cases[i].actions[k]; k++)
-			note_dialog(p, cases[i].actions[k], cases[i].selected);
+		for (size_t k = 0; damages[i].actions[k]; k++)
+			note_dialog(p, damages[i].actions[k], damages[i].selected);
 	}
 	rig_end("action/damaged_groups");
 }

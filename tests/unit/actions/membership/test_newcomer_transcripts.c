@@ -5,74 +5,72 @@
 
 #include "actions/membership/accept_replicas.h"
 
-#define DENIED(command) "-NOPERM this user has no permissions to run the '" command "' command"
-#define RENAMED         "-ERR unknown command 'config'"
+#define RENAMED "-ERR unknown command 'config'"
 #define CLIENT(id, name)                                                                           \
 	"id=" #id " addr=10.1.1.1:500" #id " name=" name                                           \
 	" age=9 idle=1 flags=N db=0 cmd=get user=default\n"
 #define OLDER_COPY REPLID(1) "master_repl_offset:10\r\n"
 #define NO_FILE    "config_file:\r\n"
 
+static const struct join_case refusals[] = {
+    {"INFO is denied", .replies[QUERY_INFO] = "-NOPERM no permissions to run the 'info' command"},
+    {"INFO fails", .replies[QUERY_INFO] = "-BUSY running a script"},
+    {"INFO is no text", .replies[QUERY_INFO] = "(none)"},
+    {"a Sentinel", .info = "redis_mode:sentinel\r\n"},
+    {"a cluster node", .info = "redis_mode:cluster\r\n"},
+    {"a standalone server", AS_CLUSTER_MASTER, .info = "redis_mode:standalone\r\n"},
+    {"the master", .info = "run_id:0000000000000000000000000000000000021001\r\n"},
+    {"it is loading", .info = "loading:1\r\n"},
+    {"no run id", .replies[QUERY_INFO] = "role:master\r\nconnected_slaves:0\r\n# Keyspace\r\n"},
+    {"no role", .replies[QUERY_INFO] = "run_id:" NEW_ID "\r\nconnected_slaves:0\r\n# Keyspace\r\n"},
+    {"no keyspace",
+     .replies[QUERY_INFO] = "run_id:" NEW_ID "\r\nrole:master\r\nconnected_slaves:0\r\n"},
+    {"no count of replicas",
+     .replies[QUERY_INFO] = "run_id:" NEW_ID "\r\nrole:master\r\n# Keyspace\r\n"},
+    {"PUBSUB is denied",
+     .replies[QUERY_PEERS] = "-NOPERM no permissions to run the 'pubsub|numsub' command"},
+    {"PUBSUB is malformed", .replies[QUERY_PEERS] = "(none)"},
+    {"CLUSTER NODES is malformed", AS_CLUSTER_MASTER,
+     .replies[QUERY_PEERS] = NEW_MASTER("myself,", "") "x y\n"},
+    {"a replica already", .info = FOLLOWS(21001) INFO_LINKED},
+    {"another master's replica", .info = FOLLOWS(21008) INFO_LINKED},
+    {"it has a replica", .info = "connected_slaves:1\r\n"},
+    {"it has a disconnected replica", AS_CLUSTER_REPLICA,
+     .replies[QUERY_PEERS] =
+	 NEW_MASTER("myself,", "") LINE_SLAVE(CID("8888"), 7010, "", "", NEW_ID, 1)},
+    {"another cluster", AS_CLUSTER_MASTER,
+     .replies[QUERY_PEERS] =
+	 NEW_MASTER("myself,", "") LINE_MASTER(CID("8888"), 7010, "", "", 1, "")},
+    {"a handshake with a stranger", AS_CLUSTER_MASTER,
+     .replies[QUERY_PEERS] =
+	 NEW_MASTER("myself,", "") LINE_MASTER(CID("8888"), 7010, "", ",handshake", 1, "")},
+    {"it has a slot", AS_CLUSTER_MASTER, .replies[QUERY_PEERS] = NEW_MASTER("myself,", " 5")},
+    {"it imports a slot", AS_CLUSTER_MASTER,
+     .replies[QUERY_PEERS] = NEW_MASTER("myself,", " [5-<-" CID1 "]")},
+    {"one key", .info = KEYS(1)},
+    {"functions", .info = "number_of_functions:2\r\n"},
+    {"a cluster node with keys", AS_CLUSTER_REPLICA, .info = OLDER_COPY KEYS(5)},
+    {"a writable replica", .info = FOLLOWS(21008) LINK_DOWN OLDER_COPY KEYS(5),
+     .replies[QUERY_READ_ONLY] = "no"},
+    {"too few databases", .master_info = "db3:keys=1\r\n", .replies[QUERY_DATABASES] = "3"},
+    {"MEET is denied", AS_CLUSTER_MASTER,
+     .replies[QUERY_MAY_MEET] = "-NOPERM no permissions to run the 'cluster|meet' command"},
+    {"REPLICAOF is denied",
+     .replies[QUERY_MAY_ATTACH] = "-NOPERM no permissions to run the 'replicaof' command"},
+    {"masterauth cannot be set", .user = "default", .replies[QUERY_MAY_CONFIGURE] = RENAMED},
+    {"the priority cannot be set", .is_never_promoted = true,
+     .replies[QUERY_MAY_CONFIGURE] = "-NOPERM no permissions to run the 'config|set' command"},
+    {"no-failover cannot be set", AS_CLUSTER_REPLICA, .is_never_promoted = true,
+     .replies[QUERY_MAY_CONFIGURE] = RENAMED},
+};
+
 static void unfit_servers_are_refused(void **state)
 {
-	static const struct join_case cases[] = {
-	    {"INFO is denied", .replies[QUERY_INFO] = DENIED("info")},
-	    {"INFO fails", .replies[QUERY_INFO] = "-BUSY running a script"},
-	    {"INFO is no text", .replies[QUERY_INFO] = "(none)"},
-	    {"a Sentinel", .info = "redis_mode:sentinel\r\n"},
-	    {"a cluster node", .info = "redis_mode:cluster\r\n"},
-	    {"a standalone server", AS_CLUSTER_MASTER, .info = "redis_mode:standalone\r\n"},
-	    {"the master", .info = "run_id:0000000000000000000000000000000000021001\r\n"},
-	    {"it is loading", .info = "loading:1\r\n"},
-	    {"no run id",
-	     .replies[QUERY_INFO] = "role:master\r\nconnected_slaves:0\r\n# Keyspace\r\n"},
-	    {"no role",
-	     .replies[QUERY_INFO] = "run_id:" NEW_ID "\r\nconnected_slaves:0\r\n# Keyspace\r\n"},
-	    {"no keyspace",
-	     .replies[QUERY_INFO] = "run_id:" NEW_ID "\r\nrole:master\r\nconnected_slaves:0\r\n"},
-	    {"no count of replicas",
-	     .replies[QUERY_INFO] = "run_id:" NEW_ID "\r\nrole:master\r\n# Keyspace\r\n"},
-	    {"PUBSUB is denied", .replies[QUERY_PEERS] = DENIED("pubsub|numsub")},
-	    {"PUBSUB is malformed", .replies[QUERY_PEERS] = "(none)"},
-	    {"CLUSTER NODES is malformed", AS_CLUSTER_MASTER,
-	     .replies[QUERY_PEERS] = NEW_MASTER("myself,", "") "x y\n"},
-	    {"a replica already", .info = FOLLOWS(21001) INFO_LINKED},
-	    {"another master's replica", .info = FOLLOWS(21008) INFO_LINKED},
-	    {"it has a replica", .info = "connected_slaves:1\r\n"},
-	    {"it has a disconnected replica", AS_CLUSTER_REPLICA,
-	     .replies[QUERY_PEERS] =
-		 NEW_MASTER("myself,", "") LINE_SLAVE(CID("8888"), 7010, "", "", NEW_ID, 1)},
-	    {"another cluster", AS_CLUSTER_MASTER,
-	     .replies[QUERY_PEERS] =
-		 NEW_MASTER("myself,", "") LINE_MASTER(CID("8888"), 7010, "", "", 1, "")},
-	    {"a handshake with a stranger", AS_CLUSTER_MASTER,
-	     .replies[QUERY_PEERS] =
-		 NEW_MASTER("myself,", "") LINE_MASTER(CID("8888"), 7010, "", ",handshake", 1, "")},
-	    {"it has a slot", AS_CLUSTER_MASTER,
-	     .replies[QUERY_PEERS] = NEW_MASTER("myself,", " 5")},
-	    {"it imports a slot", AS_CLUSTER_MASTER,
-	     .replies[QUERY_PEERS] = NEW_MASTER("myself,", " [5-<-" CID1 "]")},
-	    {"one key", .info = KEYS(1)},
-	    {"functions", .info = "number_of_functions:2\r\n"},
-	    {"a cluster node with keys", AS_CLUSTER_REPLICA, .info = OLDER_COPY KEYS(5)},
-	    {"a writable replica", .info = FOLLOWS(21008) LINK_DOWN OLDER_COPY KEYS(5),
-	     .replies[QUERY_READ_ONLY] = "no"},
-	    {"too few databases", .master_info = "db3:keys=1\r\n", .replies[QUERY_DATABASES] = "3"},
-	    {"MEET is denied", AS_CLUSTER_MASTER,
-	     .replies[QUERY_MAY_MEET] = DENIED("cluster|meet")},
-	    {"REPLICAOF is denied", .replies[QUERY_MAY_ATTACH] = DENIED("replicaof")},
-	    {"masterauth cannot be set", .user = "default",
-	     .replies[QUERY_MAY_CONFIGURE] = RENAMED},
-	    {"the priority cannot be set", .is_never_promoted = true,
-	     .replies[QUERY_MAY_CONFIGURE] = DENIED("config|set")},
-	    {"no-failover cannot be set", AS_CLUSTER_REPLICA, .is_never_promoted = true,
-	     .replies[QUERY_MAY_CONFIGURE] = RENAMED},
-	};
 	const struct join_case *c;
 	struct joining j;
 
 	(void)state;
-	FOR_EACH_CASE(c, cases) {
+	FOR_EACH_CASE(c, refusals) {
 		inspect(&j, c);
 		note_dialog(&j.w, j.a);
 		assert_int_equal(j.a->sheet.state, SHEET_BLOCKED);
@@ -81,55 +79,52 @@ static void unfit_servers_are_refused(void **state)
 	assert_transcript("action/newcomer_refusals");
 }
 
+static const struct join_case dialogs[] = {
+    {"an empty server", .lists_queries = true, .is_open = true},
+    {"a cluster replica", AS_CLUSTER_REPLICA, .lists_queries = true},
+    {"a cluster master", AS_CLUSTER_MASTER, .lists_queries = true,
+     .info = "maxmemory:1000000\r\nconnected_clients:5\r\n"},
+    {"a handshake with a member", AS_CLUSTER_MASTER,
+     .replies[QUERY_PEERS] =
+	 NEW_MASTER("myself,", "") LINE_MASTER(CID("8888"), 7002, "", ",handshake", 1, "")},
+    {"no password at all", .user = "default", .is_open = true},
+    {"the right masterauth, and no CONFIG SET", .user = "default",
+     .replies = {[QUERY_MASTERAUTH] = "secret", [QUERY_MAY_CONFIGURE] = RENAMED}},
+    {"its own replication user", .user = "default",
+     .replies = {[QUERY_MASTERUSER] = "repl", [QUERY_MASTERAUTH] = "other"}},
+    {"masteruser without masterauth", .user = "default", .replies[QUERY_MASTERUSER] = "repl"},
+    {"an ACL user, and no masterauth", .user = "alice"},
+    {"an ACL user, and some masterauth", .user = "alice", .replies[QUERY_MASTERAUTH] = "other"},
+    {"masterauth is denied", .user = "default",
+     .replies[QUERY_MASTERAUTH] = "-NOPERM no permissions to run the 'config|get' command"},
+    {"masterauth is not reported", .user = "default", .replies[QUERY_MASTERAUTH] = "(none)"},
+    {"masterauth is not reported, nor needed", .replies[QUERY_MASTERAUTH] = "(none)"},
+    {"two of four clients are applications", .info = "connected_clients:4\r\n",
+     .replies[QUERY_CLIENTS] = CLIENT(1, "a") CLIENT(2, "b")},
+    {"CLIENT LIST is denied", .info = "connected_clients:4\r\n",
+     .replies[QUERY_CLIENTS] = "-NOPERM no permissions to run the 'client|list' command"},
+    {"too many clients to list", .info = "connected_clients:33\r\n"},
+    {"little memory", .info = "maxmemory:2000000\r\n"},
+    {"enough memory", .info = "maxmemory:5000000\r\n"},
+    {"the master's limit", .info = "maxmemory:2000000\r\n", .master_info = "maxmemory:2000000\r\n"},
+    {"an older copy", .info = FOLLOWS(21001) LINK_DOWN OLDER_COPY KEYS(1)},
+    {"an empty writable server with priority 0",
+     .replies = {[QUERY_PROMOTION] = "0", [QUERY_READ_ONLY] = "no"}},
+    {"never promoted already", AS_CLUSTER_REPLICA, .is_never_promoted = true,
+     .replies[QUERY_PROMOTION] = "yes"},
+    {"never promoted", .is_never_promoted = true},
+    {"no file", .info = NO_FILE},
+    {"the rewrite is declined", .declines_rewrite = true},
+    {"rewrites are forbidden", .forbids_rewrite = true},
+};
+
 static void the_dialog_shows_what_the_inspection_found(void **state)
 {
-	static const struct join_case cases[] = {
-	    {"an empty server", .lists_queries = true, .is_open = true},
-	    {"a cluster replica", AS_CLUSTER_REPLICA, .lists_queries = true},
-	    {"a cluster master", AS_CLUSTER_MASTER, .lists_queries = true,
-	     .info = "maxmemory:1000000\r\nconnected_clients:5\r\n"},
-	    {"a handshake with a member", AS_CLUSTER_MASTER,
-	     .replies[QUERY_PEERS] =
-		 NEW_MASTER("myself,", "") LINE_MASTER(CID("8888"), 7002, "", ",handshake", 1, "")},
-	    {"no password at all", .user = "default", .is_open = true},
-	    {"the right masterauth, and no CONFIG SET", .user = "default",
-	     .replies = {[QUERY_MASTERAUTH] = "secret", [QUERY_MAY_CONFIGURE] = RENAMED}},
-	    {"its own replication user", .user = "default",
-	     .replies = {[QUERY_MASTERUSER] = "repl", [QUERY_MASTERAUTH] = "other"}},
-	    {"masteruser without masterauth", .user = "default",
-	     .replies[QUERY_MASTERUSER] = "repl"},
-	    {"an ACL user, and no masterauth", .user = "alice"},
-	    {"an ACL user, and some masterauth", .user = "alice",
-	     .replies[QUERY_MASTERAUTH] = "other"},
-	    {"masterauth is denied", .user = "default",
-	     .replies[QUERY_MASTERAUTH] = DENIED("config|get")},
-	    {"masterauth is not reported", .user = "default",
-	     .replies[QUERY_MASTERAUTH] = "(none)"},
-	    {"masterauth is not reported, nor needed", .replies[QUERY_MASTERAUTH] = "(none)"},
-	    {"two of four clients are applications", .info = "connected_clients:4\r\n",
-	     .replies[QUERY_CLIENTS] = CLIENT(1, "a") CLIENT(2, "b")},
-	    {"CLIENT LIST is denied", .info = "connected_clients:4\r\n",
-	     .replies[QUERY_CLIENTS] = DENIED("client|list")},
-	    {"too many clients to list", .info = "connected_clients:33\r\n"},
-	    {"little memory", .info = "maxmemory:2000000\r\n"},
-	    {"enough memory", .info = "maxmemory:5000000\r\n"},
-	    {"the master's limit", .info = "maxmemory:2000000\r\n",
-	     .master_info = "maxmemory:2000000\r\n"},
-	    {"an older copy", .info = FOLLOWS(21001) LINK_DOWN OLDER_COPY KEYS(1)},
-	    {"an empty writable server with priority 0",
-	     .replies = {[QUERY_PROMOTION] = "0", [QUERY_READ_ONLY] = "no"}},
-	    {"never promoted already", AS_CLUSTER_REPLICA, .is_never_promoted = true,
-	     .replies[QUERY_PROMOTION] = "yes"},
-	    {"never promoted", .is_never_promoted = true},
-	    {"no file", .info = NO_FILE},
-	    {"the rewrite is declined", .declines_rewrite = true},
-	    {"rewrites are forbidden", .forbids_rewrite = true},
-	};
 	const struct join_case *c;
 	struct joining j;
 
 	(void)state;
-	FOR_EACH_CASE(c, cases) {
+	FOR_EACH_CASE(c, dialogs) {
 		inspect(&j, c);
 		note_dialog(&j.w, j.a);
 		assert_int_equal(j.a->sheet.state, SHEET_CONFIRM);
@@ -138,65 +133,60 @@ static void the_dialog_shows_what_the_inspection_found(void **state)
 	assert_transcript("action/newcomer_dialogs");
 }
 
+static const struct join_case endings[] = {
+    {"all steps", .user = "default", .is_never_promoted = true, .is_rewrite_required = true,
+     .attached_info = INFO_LINKED REPLID(1) KEYS(1) "slave_priority:0\r\n"},
+    {"no file", .user = "default", .is_never_promoted = true,
+     .info = NO_FILE "slave_priority:0\r\n"},
+    {"the rewrite is declined", .declines_rewrite = true},
+    {"the rewrite fails", .command_replies[1] = "-ERR Permission denied"},
+    {"a required rewrite is denied", .is_rewrite_required = true,
+     .command_replies[1] = "-NOPERM no permissions to run the 'config|rewrite' command"},
+    {"the first command is refused", .user = "default", .command_replies[0] = RENAMED},
+    {"the third command is refused", .user = "default", .is_never_promoted = true,
+     .command_replies[2] = "-ERR not now"},
+    {"REPLICAOF times out", .command_replies[0] = "timeout"},
+    {"the connection ends at once", .mishap = CONNECTION_ENDS},
+    {"it ends before a reply", .command_replies[0] = "pending", .mishap = CONNECTION_ENDS,
+     .mishap_after = 1},
+    {"it ends after the last command", .mishap = CONNECTION_ENDS, .mishap_after = 2},
+    {"the server falls silent", .user = "default", .mishap = SERVER_FALLS_SILENT,
+     .mishap_after = 1},
+    {"it gets keys meanwhile", .user = "default", .mishap = SERVER_GETS_KEYS, .mishap_after = 1},
+    {"the master stops", .mishap = MASTER_STOPS},
+    {"the master is demoted", .mishap = MASTER_IS_DEMOTED},
+    {"the master is replaced at once", .mishap = MASTER_IS_REPLACED},
+    {"the master is replaced later", .mishap = MASTER_IS_REPLACED, .mishap_after = 1},
+    {"no link", .attached_info = LINK_DOWN REPLID(1)},
+    {"no link, no masterauth", .user = "alice", .attached_info = LINK_DOWN},
+    {"no link, unknown masterauth", .replies[QUERY_MASTERAUTH] = "(none)",
+     .attached_info = LINK_DOWN},
+    {"no link, its own user", .replies[QUERY_MASTERUSER] = "repl", .attached_info = LINK_DOWN},
+    {"a link to another history", .attached_info = INFO_LINKED},
+    {"a long transfer", .attached_info = LINK_DOWN "master_sync_in_progress:1\r\n"},
+    {"a long load", .attached_info = INFO_LINKED REPLID(1) "loading:1\r\n"},
+    {"a long fork", .attached_info = LINK_DOWN,
+     .master_info = "slave0:ip=" HOST ",port=7009,state=wait_bgsave,offset=0,lag=0\r\n"},
+    {"resyncs fail", .attached_info = LINK_DOWN "master_sync_in_progress:1\r\n",
+     .mishap = RESYNCS_REPEAT, .mishap_after = 2},
+    {"a cluster replica", .role = AS_CLUSTER_REPLICA},
+    {"one that is never promoted", AS_CLUSTER_REPLICA, .is_never_promoted = true, .info = NO_FILE},
+    {"one that was never promoted before", AS_CLUSTER_REPLICA, .replies[QUERY_PROMOTION] = "yes"},
+    {"no handshake", AS_CLUSTER_REPLICA, .mishap = HANDSHAKE_FAILS},
+    {"a cluster master", .role = AS_CLUSTER_MASTER},
+    {"one without functions", AS_CLUSTER_MASTER, .user = "default",
+     .info = NO_FILE "number_of_functions:0\r\n", .master_info = "number_of_functions:2\r\n"},
+    {"a master without a handshake", AS_CLUSTER_MASTER, .mishap = HANDSHAKE_FAILS},
+    {"the other masters stop", AS_CLUSTER_MASTER, .mishap = OTHER_MASTERS_STOP, .mishap_after = 1},
+};
+
 static void each_ending_says_what_has_changed(void **state)
 {
-	static const struct join_case cases[] = {
-	    {"all steps", .user = "default", .is_never_promoted = true, .is_rewrite_required = true,
-	     .attached_info = INFO_LINKED REPLID(1) KEYS(1) "slave_priority:0\r\n"},
-	    {"no file", .user = "default", .is_never_promoted = true,
-	     .info = NO_FILE "slave_priority:0\r\n"},
-	    {"the rewrite is declined", .declines_rewrite = true},
-	    {"the rewrite fails", .command_replies[1] = "-ERR Permission denied"},
-	    {"a required rewrite is denied", .is_rewrite_required = true,
-	     .command_replies[1] = DENIED("config|rewrite")},
-	    {"the first command is refused", .user = "default", .command_replies[0] = RENAMED},
-	    {"the third command is refused", .user = "default", .is_never_promoted = true,
-	     .command_replies[2] = "-ERR not now"},
-	    {"REPLICAOF times out", .command_replies[0] = "timeout"},
-	    {"the connection ends at once", .mishap = CONNECTION_ENDS},
-	    {"it ends before a reply", .command_replies[0] = "pending", .mishap = CONNECTION_ENDS,
-	     .mishap_after = 1},
-	    {"it ends after the last command", .mishap = CONNECTION_ENDS, .mishap_after = 2},
-	    {"the server falls silent", .user = "default", .mishap = SERVER_FALLS_SILENT,
-	     .mishap_after = 1},
-	    {"it gets keys meanwhile", .user = "default", .mishap = SERVER_GETS_KEYS,
-	     .mishap_after = 1},
-	    {"the master stops", .mishap = MASTER_STOPS},
-	    {"the master is demoted", .mishap = MASTER_IS_DEMOTED},
-	    {"the master is replaced at once", .mishap = MASTER_IS_REPLACED},
-	    {"the master is replaced later", .mishap = MASTER_IS_REPLACED, .mishap_after = 1},
-	    {"no link", .attached_info = LINK_DOWN REPLID(1)},
-	    {"no link, no masterauth", .user = "alice", .attached_info = LINK_DOWN},
-	    {"no link, unknown masterauth", .replies[QUERY_MASTERAUTH] = "(none)",
-	     .attached_info = LINK_DOWN},
-	    {"no link, its own user", .replies[QUERY_MASTERUSER] = "repl",
-	     .attached_info = LINK_DOWN},
-	    {"a link to another history", .attached_info = INFO_LINKED},
-	    {"a long transfer", .attached_info = LINK_DOWN "master_sync_in_progress:1\r\n"},
-	    {"a long load", .attached_info = INFO_LINKED REPLID(1) "loading:1\r\n"},
-	    {"a long fork", .attached_info = LINK_DOWN,
-	     .master_info = "slave0:ip=" HOST ",port=7009,state=wait_bgsave,offset=0,lag=0\r\n"},
-	    {"resyncs fail", .attached_info = LINK_DOWN "master_sync_in_progress:1\r\n",
-	     .mishap = RESYNCS_REPEAT, .mishap_after = 2},
-	    {"a cluster replica", .role = AS_CLUSTER_REPLICA},
-	    {"one that is never promoted", AS_CLUSTER_REPLICA, .is_never_promoted = true,
-	     .info = NO_FILE},
-	    {"one that was never promoted before", AS_CLUSTER_REPLICA,
-	     .replies[QUERY_PROMOTION] = "yes"},
-	    {"no handshake", AS_CLUSTER_REPLICA, .mishap = HANDSHAKE_FAILS},
-	    {"a cluster master", .role = AS_CLUSTER_MASTER},
-	    {"one without functions", AS_CLUSTER_MASTER, .user = "default",
-	     .info = NO_FILE "number_of_functions:0\r\n",
-	     .master_info = "number_of_functions:2\r\n"},
-	    {"a master without a handshake", AS_CLUSTER_MASTER, .mishap = HANDSHAKE_FAILS},
-	    {"the other masters stop", AS_CLUSTER_MASTER, .mishap = OTHER_MASTERS_STOP,
-	     .mishap_after = 1},
-	};
 	const struct join_case *c;
 	struct joining j;
 
 	(void)state;
-	FOR_EACH_CASE(c, cases) {
+	FOR_EACH_CASE(c, endings) {
 		inspect(&j, c);
 		join(&j);
 		joining_end(&j);
