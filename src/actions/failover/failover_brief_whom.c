@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "actions/failover/failover.h"
+#include "analysis/health/liveness.h"
 #include "analysis/state/group_state.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "actions/switchover/standalone_switchover.h"
@@ -212,11 +213,17 @@ static bool writes_go_on(const struct action *a, const struct model *m)
 	return !is_safe(a) && failover_node_serves(m, master);
 }
 
-/* The part of a line that says how the replica would go on. */
-static const char *resync_words(const struct node *candidate, const struct node *n, bool writes)
+/* A replica that is down may return without its data, or after the backlog has moved on. */
+static enum resync expected_resync(const struct model *m, const struct node *candidate, const struct node *n)
 {
 	enum resync how =
 	    candidate != NULL && candidate != n ? forecast_resync(candidate, n) : RESYNC_UNKNOWN;
+	return how == RESYNC_PARTIAL && !node_is_running(m, n) ? RESYNC_UNKNOWN : how;
+}
+
+/* The part of a line that says how the replica would go on. */
+static const char *resync_words(enum resync how, bool writes)
+{
 	if (how == RESYNC_PARTIAL)
 		return writes ? "" : ", partial resync";
 	return how == RESYNC_FULL ? ", full resync" : "";
@@ -231,6 +238,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 	/* Where the mode may lose writes, its data has a line of its own. */
 	if (n == NULL || (n == candidate && failover_forces_cluster(a)))
 		return;
+	const char *resync = resync_words(expected_resync(m, candidate, n), writes);
 	health_node(m, n, now_ms, &verdict);
 	if (r->priority > 0 && !node_is_unresponsive(n))
 		snprintf(priority, sizeof(priority), ", priority %lld", (long long)r->priority);
@@ -240,12 +248,12 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 		sheet_detail_add(&a->sheet, wanted ? HEALTH_OK : HEALTH_WARNING, "replica",
 			       "%s  cannot be promoted: %s%s", endpoint_format(&n->addr, addr),
 			       forecast_reasons(r, why),
-			       resync_words(candidate, n, writes));
+			       resync);
 		return;
 	}
 	sheet_line_add(&a->sheet, verdict.health, "replica", "%s  %s at risk%s%s%s%s",
 		       endpoint_format(&n->addr, addr), units_bytes(r->loss_bytes, bytes), priority,
-		       resync_words(candidate, n, writes), verdict.text[0] != '\0' ? ", " : "", verdict.text);
+		       resync, verdict.text[0] != '\0' ? ", " : "", verdict.text);
 	/* In an outage every replica has lost its link. */
 	if (n->id != a->failover.effect.candidate_id || replica_is_cut_off(m, n) || !server_acts_as_master(model_node(m, a->old_master_id)))
 		hide_unless_critical(&a->sheet);
@@ -284,7 +292,7 @@ static void say_resync(struct action *a, const struct model *m, const struct for
 		const struct node *n = model_node(m, f->replicas[i].node_id);
 		if (n == NULL || n == candidate)
 			continue;
-		enum resync how = forecast_resync(candidate, n);
+		enum resync how = expected_resync(m, candidate, n);
 		partial += how == RESYNC_PARTIAL;
 		full += how == RESYNC_FULL;
 	}

@@ -203,9 +203,14 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	if (switchover_is_sentinel(a)) {
 		bool missed = sentinel_switchover_format_mismatch(a, m, p->master, old, sizeof(old));
 		bool is_proved = sentinel_switchover_format_outcome(a, m, proof, sizeof(proof));
+		size_t sentinels = group_sentinels_known(m, g);
+		char agreeing[48] = "all";
+		if (p->naming < sentinels)
+			text_format(agreeing, sizeof(agreeing), "%zu of %zu", p->naming, sentinels);
 		action_end(a, p->writes || !is_proved ? ACTION_UNKNOWN : missed ? ACTION_FAILED : ACTION_VERIFIED,
-			   "%s is master%s, all Sentinels agree; %s%s",
-			   endpoint_format(&p->master->addr, addr), old, p->writes ? FAILOVER_STILL_WRITES "; " : "", proof);
+			   "%s is master%s, %s Sentinels agree; %s%s",
+			   endpoint_format(&p->master->addr, addr), old, agreeing,
+			   p->writes ? FAILOVER_STILL_WRITES "; " : "", proof);
 		return;
 	}
 	if (group_sentinels_known(m, g) > p->asked)

@@ -159,13 +159,15 @@ static void add_unlinked(const struct result *r, const struct node *n)
 
 static void add_replicas(const struct result *r)
 {
-	size_t linked = 0, unlinked = 0;
+	size_t linked = 0, chained = 0, unlinked = 0;
 
 	FOR_EACH_MEMBER(n, r->m, r->g) {
 		if (n == r->master)
 			continue;
-		if (replicates(r, n))
+		if (replicates(r, n) && n->upstream_id == r->master->id)
 			linked++;
+		else if (replicates(r, n))
+			chained++;
 		else if (consent_is_refusal(action_skipped(r->a, r->m, n->id)))
 			continue;
 		else if (++unlinked <= REPLICA_ROWS_MAX)
@@ -174,6 +176,10 @@ static void add_replicas(const struct result *r)
 	if (unlinked > REPLICA_ROWS_MAX)
 		summary_add_result(r->s, HEALTH_WARNING, "replicas", "%zu more without a link",
 				   unlinked - REPLICA_ROWS_MAX);
+	else if (unlinked == 0 && chained > 0)
+		summary_add_result(r->s, HEALTH_OK, "replicas",
+				   "%zu linked to the new master, %zu to another replica", linked,
+				   chained);
 	else if (unlinked == 0 && linked > 0)
 		summary_add_result(r->s, HEALTH_OK, "replicas", "%zu linked to the new master",
 				   linked);

@@ -224,15 +224,21 @@ static void await_restore(struct action *a, const struct model *m, struct tally 
 }
 
 /* A pause that cannot be ended expires. */
-static void await_resume(struct action *a, const struct model *m, int64_t now_ms)
+static void await_resume(struct action *a, const struct model *m, struct tally t, int64_t now_ms)
 {
 	const struct direct_switchover *d = a->switchover->direct;
+	const struct steps *r = &d->run;
+	char pause[SENTENCE_BYTES] = "";
 
-	if (d->run.renewed_ms == 0 || !direct_step_is_pending(d, m, DIRECT_RESUME) ||
-	    is_overdue(a, REPLY_MS, now_ms))
-		action_end(a, ACTION_FAILED, "%s: %s",
-			   d->run.maybe_demoted ? "rolled back" : "nothing was changed",
-			   d->run.why);
+	if (r->renewed_ms != 0 && direct_step_is_pending(d, m, DIRECT_RESUME) &&
+	    !is_overdue(a, REPLY_MS, now_ms))
+		return;
+	if (t.refused > 0 && r->paused_ms != 0 && now_ms - r->paused_ms < r->limit_ms)
+		text_format(pause, sizeof(pause),
+			    "; CLIENT UNPAUSE was refused, so writes wait for up to %d s",
+			    (int)(r->limit_ms / 1000));
+	action_end(a, ACTION_FAILED, "%s: %s%s",
+		   r->maybe_demoted ? "rolled back" : "nothing was changed", r->why, pause);
 }
 
 /* Checks what may have changed since the confirmation. Call only between two commands. */
@@ -282,7 +288,7 @@ static void advance(struct action *a, const struct model *m, int64_t now_ms)
 		await_restore(a, m, t, now_ms);
 		break;
 	case DIRECT_RESUME:
-		await_resume(a, m, now_ms);
+		await_resume(a, m, t, now_ms);
 		break;
 	default:
 		break;

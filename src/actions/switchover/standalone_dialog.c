@@ -42,14 +42,16 @@ static void describe_repoint_commands(struct action *a, const struct model *m,
 			       "%zu more replicas must be reconfigured manually", t->more);
 }
 
-static void describe_loss(struct action *a, const struct standalone_switchover *t)
+static void describe_loss(struct action *a, const struct standalone_switchover *t,
+			  const struct node *old)
 {
+	bool was_polled = old && old->info_at_ms != 0;
 	char bytes[UNITS_BYTES];
 
 	if (t->loss_bytes == FACT_UNKNOWN)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "lost",
-				 "writes that were not replicated. Size unknown: redoubt never "
-				 "reached the master");
+				 "writes that were not replicated. Size unknown%s",
+				 was_polled ? "" : ": redoubt never reached the master");
 	else if (t->loss_bytes == 0)
 		sheet_detail_add(
 		    &a->sheet, HEALTH_OK, "lost",
@@ -117,7 +119,7 @@ static void describe_dead_master(struct action *a, const struct model *m, const 
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "not dead",
 			       "the master accepts connections, so it only hangs. When it goes on, "
 			       "there are TWO MASTERS: stop it before you promote");
-	describe_loss(a, t);
+	describe_loss(a, t, old);
 	if (old && node_hangs(old))
 		return;
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "dead?",
