@@ -19,30 +19,31 @@ static const struct {
 	bool needs_random_name; /* a Sentinel that had a master of that name would fail it over */
 } probes[ACL_PROBE_COUNT] = {
     /* syntax error */
-    [ACL_PROBE_BGSAVE] = {{"BGSAVE", INVALID}},
-    [ACL_PROBE_CLIENT_LIST] = {{"CLIENT", "LIST", INVALID}},
-    [ACL_PROBE_CLUSTER_FAILOVER] = {{"CLUSTER", "FAILOVER", INVALID}},
-    [ACL_PROBE_FAILOVER] = {{"FAILOVER", INVALID}},
-    [ACL_PROBE_REPLCONF] = {{"REPLCONF", INVALID}},
+    [ACL_PROBE_BGSAVE] = {.words = {"BGSAVE", INVALID}},
+    [ACL_PROBE_CLIENT_LIST] = {.words = {"CLIENT", "LIST", INVALID}},
+    [ACL_PROBE_CLUSTER_FAILOVER] = {.words = {"CLUSTER", "FAILOVER", INVALID}},
+    [ACL_PROBE_FAILOVER] = {.words = {"FAILOVER", INVALID}},
+    [ACL_PROBE_REPLCONF] = {.words = {"REPLCONF", INVALID}},
     /* the timeout, slot or port is not a number */
-    [ACL_PROBE_CLIENT_PAUSE] = {{"CLIENT", "PAUSE", INVALID}},
-    [ACL_PROBE_CLUSTER_ADDSLOTS] = {{"CLUSTER", "ADDSLOTS", INVALID}},
-    [ACL_PROBE_CLUSTER_ADDSLOTSRANGE] = {{"CLUSTER", "ADDSLOTSRANGE", INVALID, INVALID}},
-    [ACL_PROBE_CLUSTER_MEET] = {{"CLUSTER", "MEET", INVALID, INVALID}},
-    [ACL_PROBE_CLUSTER_SETSLOT] = {{"CLUSTER", "SETSLOT", INVALID, INVALID}},
-    [ACL_PROBE_REPLICAOF] = {{"REPLICAOF", INVALID, INVALID}},
+    [ACL_PROBE_CLIENT_PAUSE] = {.words = {"CLIENT", "PAUSE", INVALID}},
+    [ACL_PROBE_CLUSTER_ADDSLOTS] = {.words = {"CLUSTER", "ADDSLOTS", INVALID}},
+    [ACL_PROBE_CLUSTER_ADDSLOTSRANGE] = {.words = {"CLUSTER", "ADDSLOTSRANGE", INVALID, INVALID}},
+    [ACL_PROBE_CLUSTER_MEET] = {.words = {"CLUSTER", "MEET", INVALID, INVALID}},
+    [ACL_PROBE_CLUSTER_SETSLOT] = {.words = {"CLUSTER", "SETSLOT", INVALID, INVALID}},
+    [ACL_PROBE_REPLICAOF] = {.words = {"REPLICAOF", INVALID, INVALID}},
     /* no such client type, node, setting or master */
-    [ACL_PROBE_CLIENT_KILL] = {{"CLIENT", "KILL", "TYPE", INVALID}, .is_optional = true},
-    [ACL_PROBE_CLUSTER_FORGET] = {{"CLUSTER", "FORGET", INVALID_ID}},
-    [ACL_PROBE_CLUSTER_REPLICATE] = {{"CLUSTER", "REPLICATE", INVALID_ID}},
-    [ACL_PROBE_CONFIG_SET] = {{"CONFIG", "SET", INVALID, INVALID}},
-    [ACL_PROBE_SENTINEL_FAILOVER] = {{"SENTINEL", "FAILOVER", INVALID}, .needs_random_name = true},
-    [ACL_PROBE_SENTINEL_REMOVE] = {{"SENTINEL", "REMOVE", INVALID_ID}},
-    [ACL_PROBE_SENTINEL_SET] = {{"SENTINEL", "SET", INVALID_ID, INVALID, INVALID}},
+    [ACL_PROBE_CLIENT_KILL] = {.words = {"CLIENT", "KILL", "TYPE", INVALID}, .is_optional = true},
+    [ACL_PROBE_CLUSTER_FORGET] = {.words = {"CLUSTER", "FORGET", INVALID_ID}},
+    [ACL_PROBE_CLUSTER_REPLICATE] = {.words = {"CLUSTER", "REPLICATE", INVALID_ID}},
+    [ACL_PROBE_CONFIG_SET] = {.words = {"CONFIG", "SET", INVALID, INVALID}},
+    [ACL_PROBE_SENTINEL_FAILOVER] = {.words = {"SENTINEL", "FAILOVER", INVALID},
+				     .needs_random_name = true},
+    [ACL_PROBE_SENTINEL_REMOVE] = {.words = {"SENTINEL", "REMOVE", INVALID_ID}},
+    [ACL_PROBE_SENTINEL_SET] = {.words = {"SENTINEL", "SET", INVALID_ID, INVALID, INVALID}},
     /* 0, because no master matches */
-    [ACL_PROBE_SENTINEL_RESET] = {{"SENTINEL", "RESET", INVALID}},
+    [ACL_PROBE_SENTINEL_RESET] = {.words = {"SENTINEL", "RESET", INVALID}},
     /* 1; a Sentinel ignores a malformed hello */
-    [ACL_PROBE_HELLO] = {{"PUBLISH", SENTINEL_HELLO_CHANNEL, INVALID}},
+    [ACL_PROBE_HELLO] = {.words = {"PUBLISH", SENTINEL_HELLO_CHANNEL, INVALID}},
 };
 
 bool acl_probe_command(enum acl_probe probe, uint32_t node_id, struct action_command *out)
