@@ -14,6 +14,7 @@ static struct sheet_line *new_line(struct sheet *s, enum sheet_line_kind kind, e
 	line->kind = kind;
 	line->health = health;
 	line->before = false; /* lines are written anew in their places */
+	line->is_pinned = false;
 	text_format(line->label, sizeof(line->label), "%s", label);
 	return line;
 }

@@ -385,6 +385,19 @@ static char *draw_sheet(const struct sheet *sheet, const char *typed, int height
 	return out.data;
 }
 
+/* An open dialog rewrites its lines at each poll. */
+static void test_rewritten_line_is_not_pinned(void **state)
+{
+	struct sheet s = {.state = SHEET_CONFIRM};
+
+	(void)state;
+	sheet_line_add(&s, HEALTH_OK, "files", "no configuration file");
+	s.lines[0].is_pinned = true;
+	s.line_count = 0;
+	sheet_line_add(&s, HEALTH_OK, "clients", "12 connected");
+	assert_false(s.lines[0].is_pinned);
+}
+
 static void test_sheet(void **state)
 {
 	struct sheet s = {.state = SHEET_CONFIRM,
@@ -475,6 +488,7 @@ int main(void)
 	    cmocka_unit_test(test_keys),
 	    cmocka_unit_test(test_help_lists_every_key),
 	    cmocka_unit_test(test_sheet),
+	    cmocka_unit_test(test_rewritten_line_is_not_pinned),
 	};
 
 	if (!setlocale(LC_ALL, "C.UTF-8"))
