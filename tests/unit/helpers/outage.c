@@ -181,6 +181,11 @@ void outage_write(struct outage *o, int index, int key_change)
 	add_to_batch(o, &o->servers[index], o->write_count++, key_change);
 }
 
+uint64_t outage_all_writes(const struct outage *o)
+{
+	return o->write_count < OUTAGE_BATCHES ? (UINT64_C(1) << o->write_count) - 1 : UINT64_MAX;
+}
+
 /* Batches are few, so one grows for as long as every copy of it receives the new writes too. */
 static void write_as_client(struct outage *o, int index)
 {

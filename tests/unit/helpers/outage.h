@@ -131,6 +131,8 @@ bool outage_lists(const struct outage *o, int index, int other);
 
 /* Writes a batch that changes the number of keys; linked replicas receive it. */
 void outage_write(struct outage *o, int index, int key_change);
+/* Returns a bit for each batch that was ever written. */
+uint64_t outage_all_writes(const struct outage *o);
 void outage_save(struct outage *o, int index);
 /* BGSAVE, which takes save_s. */
 void outage_begin_save(struct outage *o, int index);

@@ -399,11 +399,6 @@ uint64_t outage_recoverable(const struct outage *o)
 	return writes;
 }
 
-static uint64_t all_writes(const struct outage *o)
-{
-	return o->write_count < OUTAGE_BATCHES ? (UINT64_C(1) << o->write_count) - 1 : UINT64_MAX;
-}
-
 static uint64_t take_from(uint64_t *rest, uint64_t writes)
 {
 	writes &= *rest;
@@ -415,7 +410,7 @@ static void judge(struct follower *f)
 {
 	struct follow_result *r = &f->result;
 	const struct outage *o = f->o;
-	uint64_t rest = all_writes(o);
+	uint64_t rest = outage_all_writes(o);
 
 	r->is_healthy = is_healthy(o);
 	if (outage_is_serving(o, o->master))
@@ -437,7 +432,7 @@ struct follow_result outage_follow(struct outage *o, struct follow_options optio
 	uint64_t surviving = outage_recoverable(o);
 	int idle_s = 0, healthy_s = 0;
 
-	f.result.lost_before = all_writes(o) & ~surviving;
+	f.result.lost_before = outage_all_writes(o) & ~surviving;
 	for (int i = 0; i < o->count; i++)
 		if (!o->servers[i].setup.is_destroyed && outage_contents(o, i).writes == surviving)
 			f.result.missed = surviving;

@@ -131,9 +131,7 @@ static void describe_member(int index, struct buf *text)
 
 bool rig_master_has_all_writes(void)
 {
-	uint64_t written = (UINT64_C(1) << rig.o.write_count) - 1;
-
-	return (written & ~outage_contents(&rig.o, rig.o.master).writes) == 0;
+	return (outage_all_writes(&rig.o) & ~outage_contents(&rig.o, rig.o.master).writes) == 0;
 }
 
 void rig_note_servers(void)

@@ -168,6 +168,7 @@ static int close_dialog(void **state)
 	ui_close(app.ui);
 	write_store_free(app.write_store);
 	drain_free(&app);
+	app_actions_free(&app);
 	options_free(&options);
 	return world_end(&world);
 }
