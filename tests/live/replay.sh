@@ -136,7 +136,9 @@ wait_screen "$STATE_OK" 60 || bail "the set is on the screen"
 kill_node "$M"
 wait_screen "$STATE_FAILOVER|$STATE_RECOVERED" 120 || bail "the failover is on the screen"
 for moment in "${MOMENTS[@]}"; do freeze "$moment"; done
+screen_keys 5 # the dashboard shows this event only until the next one
 wait_screen '\+failover-end' 120 || bail "the failover ends"
+screen_keys 1
 type_line 'note looked at the log, disk was full'
 check "a remark is an event" wait_screen '\+note .*looked at the log' 60
 screen_keys q
