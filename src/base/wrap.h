@@ -6,7 +6,7 @@
 
 #include "base/span.h"
 
-/* What happens to a word that is wider than a whole row. */
+/* The treatment of a word that is wider than a whole row. */
 enum wrap_long_word {
 	WRAP_OVERFLOW, /* it stays whole, so that an address or a path can be copied */
 	WRAP_SPLIT,    /* it continues in the next row, because a pane would hide the rest */

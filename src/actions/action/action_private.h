@@ -1,4 +1,4 @@
-/* What the files of the engine share. */
+/* Declarations shared by the files of the engine. */
 #ifndef ACTION_ACTION_PRIVATE_H
 #define ACTION_ACTION_PRIVATE_H
 

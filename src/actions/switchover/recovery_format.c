@@ -160,7 +160,7 @@ enum action_stage recovery_outcome(const struct recovery *r, char *out, size_t s
 	return add_verification(r, format_roles(r, out, size), false, out, size);
 }
 
-/* What the action has proved about the data holds only for the previous process. */
+/* The action's proof about the data holds only for the previous process. */
 static enum action_stage format_restart(const struct recovery *r, char *out, size_t size)
 {
 	char loss[PROOF_TEXT_BYTES];

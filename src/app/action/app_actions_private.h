@@ -1,4 +1,4 @@
-/* What the files behind app_actions.h share. */
+/* Declarations shared by the files that implement app_actions.h. */
 #ifndef ACTION_APP_ACTIONS_PRIVATE_H
 #define ACTION_APP_ACTIONS_PRIVATE_H
 

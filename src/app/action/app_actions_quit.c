@@ -92,7 +92,7 @@ static void say_left(const struct app *app, const struct action *a)
 	fputc('\n', stderr);
 }
 
-/* What is on its way has an outcome that nobody here will see: the log must not end with "sent". */
+/* This process will not see a pending command's outcome; the log must not end with "sent". */
 void app_actions_leave(struct app *app)
 {
 	const struct node *paused = app->options->mode == RUN_SCREEN && app->model != NULL

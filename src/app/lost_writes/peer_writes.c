@@ -143,7 +143,7 @@ static void add_remote_set(struct app *app, const struct peer_writes_report *r)
 	write_store_add(app->write_store, s);
 }
 
-/* What this process has of the lost writes. With the kind of report, it decides the reaction. */
+/* This process's copy of the lost writes. With the kind of report, it decides the reaction. */
 enum holding {
 	HOLDS_STREAM,    /* it is still reading the old master's writes */
 	HOLDS_WRITES,    /* it stores them, and no operator has decided */
