@@ -139,7 +139,7 @@ static enum client_kind kind_of(const struct span f[FIELDS])
 		return CLIENT_MONITOR;
 	if (has_flag(f[FIELD_FLAGS], "SMgoEi"))
 		return CLIENT_REPLICA;
-	if (span_starts_with(f[FIELD_NAME], "sentinel-"))
+	if (span_starts_with(f[FIELD_NAME], SENTINEL_CLIENT_PREFIX))
 		return CLIENT_SENTINEL;
 	return is_redoubt(f) ? CLIENT_REDOUBT : CLIENT_APPLICATION;
 }

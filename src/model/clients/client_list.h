@@ -12,6 +12,8 @@
 
 /* The name of a polling connection. Connections with another job are named "redoubt-...". */
 #define POLL_CLIENT_NAME "redoubt"
+/* The names of a Sentinel's connections start with this. */
+#define SENTINEL_CLIENT_PREFIX "sentinel-"
 
 #define CLIENT_NAME_BYTES 64
 #define CLIENT_HOST_BYTES 64

@@ -212,9 +212,11 @@ bool slow_calls_find_series(const struct load *l, int64_t now_ms, struct slow_ca
 
 /* --- repeated slow calls ---------------------------------------------------------------------- */
 
+/* A Sentinel sends CONFIG REWRITE in every failover, and that waits for the disk. */
 static bool is_from_application(const struct slow_call *c)
 {
-	return strncmp(c->client, POLL_CLIENT_NAME, strlen(POLL_CLIENT_NAME)) != 0 &&
+	return !text_starts_with(c->client, POLL_CLIENT_NAME) &&
+	       !text_starts_with(c->client, SENTINEL_CLIENT_PREFIX) &&
 	       strcmp(c->command, "?") != 0 && !command_forks(c->command);
 }
 

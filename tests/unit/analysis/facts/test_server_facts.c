@@ -200,6 +200,7 @@ static void test_repeated_slow_calls(void **state)
 			    "runs slow KEYS calls of up to 70 ms");
 	assert_string_equal(fact_after_calls("recommend", 2), "");
 	assert_string_equal(fact_after_calls("redoubt", 4), "");
+	assert_string_equal(fact_after_calls("sentinel-0f3a9c1e-cmd", 4), "");
 }
 
 static void test_slow_calls_lead_to_their_client(void **state)
