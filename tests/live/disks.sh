@@ -18,7 +18,7 @@ start_node "$M"
 # watch_with ARG...: on a screen, until the server is seen.
 watch_with() {
 	screen_start 120x30 "${NOTE_STATUS[@]}" "$REDOUBT" --pass-file "$PASS_FILE" "$@" "127.0.0.1:$M"
-	wait_screen "$M +master +up" 60 || bail "the server is seen"
+	wait_screen "$(node_row "$M" master)" 60 || bail "the server is seen"
 }
 
 # lost_links FILE: how many there are in a log.

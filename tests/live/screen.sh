@@ -93,10 +93,6 @@ linked() {
 	[ "$(info_field "$1" replication master_link_status)" = up ]
 }
 
-row() {
-	echo "\b$1 +$2 +${3:-up}" # a narrow pane leaves out the host
-}
-
 # --- a Sentinel set ----------------------------------------------------------------------------------
 
 free_ports 6
@@ -118,8 +114,8 @@ TARGET=127.0.0.1:${S[0]}
 
 for size in 80x24 200x60; do
 	screen_redoubt "$size" "$TARGET"
-	check "$size: the master" wait_screen "$(row "$M" master)" 30
-	check "$size: both replicas" eval 'wait_screen "$(row "$R1" replica)" 30 && wait_screen "$(row "$R2" replica)" 30'
+	check "$size: the master" wait_screen "$(node_row "$M" master)" 30
+	check "$size: both replicas" eval 'wait_screen "$(node_row "$R1" replica)" 30 && wait_screen "$(node_row "$R2" replica)" 30'
 	check "$size: the Sentinels answer" wait_screen 'Sentinels +3 of 3' 30
 	check "$size: it can fail over" wait_screen "$CAN_FAIL_OVER" 30
 	wait_check 30 "$size: panes for topology, lag and events" in_order '┌ Topology ' ' s ······' '┌ Events '
@@ -158,7 +154,7 @@ new_master() {
 	[ -n "$new" ] && [ "$new" != "$M" ] && all_name "$new"
 }
 wait_for 60 "all Sentinels name the new one" new_master || bail "the Sentinels agree on a new master"
-check "the new master is in the tree without a key" wait_screen "$(row "$new" master)" 30
+check "the new master is in the tree without a key" wait_screen "$(node_row "$new" master)" 30
 screen_keys 5
 wait_check 30 "the events are in order" in_order '\+link-lost' '\+sdown' '\+odown' '\+promoted-slave' '\+switch-master'
 check "steps of the failover are only counted" eval 'screen_lacks "\+selected-slave" && wait_screen "[0-9]+ more, press e" 30'
@@ -168,7 +164,7 @@ screen_keys 1
 check "the old master is labelled as such, and down" \
 	wait_screen "\b$M +old master +(down|not reach|refus|subj|gone)" 60
 restart_node "$M"
-check "the old master is back as a replica" wait_screen "$(row "$M" replica)" 120
+check "the old master is back as a replica" wait_screen "$(node_row "$M" replica)" 120
 check "and linked" wait_for 60 "linked" linked "$M"
 
 # From here on nothing dies, and a busy machine must not bring about a failover of its own.
@@ -216,7 +212,7 @@ equal "nothing was sent: epochs as before" "$before" "$(epochs)"
 equal "nothing was sent: master as before" "127.0.0.1:$new" "$(sentinel_master "${S[0]}")"
 
 screen_redoubt 80x24 --log "$WORK/log" "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 wait_screen "$CAN_FAIL_OVER" 30
 check "80x24: the sheet opens" open_sheet
 answer mymaster
@@ -231,14 +227,14 @@ no_write_was_lost() {
 ! server_has 602 || wait_check 30 "and no write was lost" no_write_was_lost
 close_sheet
 new=${said##*:}
-check "the tree has the new master" wait_screen "$(row "$new" master)" 60
+check "the tree has the new master" wait_screen "$(node_row "$new" master)" 60
 check "the log has the action, its operator and outcome" \
 	logged 'action.*failover verified: SENTINEL FAILOVER mymaster.*by '
 wait_for 180 "the set is quiet" set_is_quiet || bail "the set settles after the failover"
 
 before=$(epochs)
 screen_redoubt 80x24 --read-only "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 check "--read-only has a badge" wait_screen READ-ONLY 30
 screen_keys f
 check "--read-only refuses" wait_screen 'read-only: ' 30
@@ -454,7 +450,7 @@ shell() {
 try() {
 	screen_keys -l "try $REDOUBT ${PASSWORDS[*]} $*"
 	screen_keys Enter
-	wait_screen "$(row "$new" master)" 30
+	wait_screen "$(node_row "$new" master)" 30
 }
 
 redoubt_pid() {
@@ -503,7 +499,7 @@ shell_is_usable() {
 check "the shell can be used meanwhile" shell_is_usable
 screen_keys -l fg
 screen_keys Enter
-check "fg brings the dashboard back" wait_screen "$(row "$new" master)" 30
+check "fg brings the dashboard back" wait_screen "$(node_row "$new" master)" 30
 equal "and the alternate screen" 1 "$(pane alternate_on)"
 screen_keys '?'
 check "and the keys" wait_screen "$CLOSE_HINT" 30
@@ -516,7 +512,7 @@ screen_keys -l fg
 screen_keys Enter
 # Drawn anew: the shell's words were on the same screen.
 wait_lacks Stopped 30
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 screen_keys '?'
 check "and fg brings the dashboard back" wait_screen "$CLOSE_HINT" 30
 screen_keys Escape
@@ -533,9 +529,9 @@ check "its shell killed: it ends" wait_for 60 "end" is_gone "$pid"
 
 screen_start 80x24 env TERM=nosuchterm "$REDOUBT" "${PASSWORDS[@]}" "$TARGET"
 check "TERM=nosuchterm: it is said" wait_screen "nosuchterm' is unknown here" 30
-check "TERM=nosuchterm: drawn all the same" wait_screen "$(row "$new" master)" 30
+check "TERM=nosuchterm: drawn all the same" wait_screen "$(node_row "$new" master)" 30
 screen_start 80x24 env TERM=vt100 "$REDOUBT" "${PASSWORDS[@]}" "$TARGET"
-check "TERM=vt100" wait_screen "$(row "$new" master)" 30
+check "TERM=vt100" wait_screen "$(node_row "$new" master)" 30
 screen_start 80x24 env TERM=dumb "${NOTE_STATUS[@]}" "$REDOUBT" "${PASSWORDS[@]}" "$TARGET"
 check "TERM=dumb is refused" [ "$(screen_status)" -eq 64 ]
 check "TERM=dumb: --once and --events are named" wait_for 30 "named" \
@@ -545,10 +541,10 @@ ascii_only() {
 	! screen_text | LC_ALL=C grep -q '[^ -~]'
 }
 screen_start 80x24 env -u LC_ALL -u LC_CTYPE LANG=C "$REDOUBT" "${PASSWORDS[@]}" "$TARGET"
-check "LANG=C: drawn" wait_screen "$(row "$new" master)" 30
+check "LANG=C: drawn" wait_screen "$(node_row "$new" master)" 30
 check "LANG=C: ASCII only" ascii_only
 screen_redoubt 80x24 --ascii "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 check "--ascii: ASCII only" ascii_only
 
 colored() {
@@ -558,13 +554,13 @@ not_colored() {
 	! colored
 }
 screen_redoubt 80x24 "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 check "colours are used" wait_for 30 "colour" colored
 screen_start 80x24 env NO_COLOR=1 "$REDOUBT" "${PASSWORDS[@]}" "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 check "NO_COLOR=1: no colour" not_colored
 screen_redoubt 80x24 --no-color "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 check "--no-color: no colour" not_colored
 screen_stop
 
@@ -646,7 +642,7 @@ exec 4>&-
 new=$(sentinel_master "${S[0]}")
 new=${new##*:}
 screen_redoubt 80x24 --log "$WORK/log2" "$TARGET"
-wait_screen "$(row "$new" master)" 30
+wait_screen "$(node_row "$new" master)" 30
 wait_screen "$CAN_FAIL_OVER" 60
 check "the sheet opens once more" open_sheet
 type_answer mymaster

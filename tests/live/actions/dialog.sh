@@ -20,7 +20,7 @@ literal() {
 
 # wait_node PORT ROLE: the dashboard lists the node as up. A narrow pane omits the host.
 wait_node() {
-	wait_screen "\b$1 +$2 +up" 60
+	wait_screen "$(node_row "$1" "$2")" 60
 }
 
 # wait_sentinels COUNT: the dashboard has reached that many Sentinels.

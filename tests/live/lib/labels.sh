@@ -60,8 +60,9 @@ prompted_name() {
 }
 
 # node_row PORT ROLE [STATUS]: prints a regex for the node's row. On loopback, its name is its port.
+# On a busy machine any command can be slow, and in a narrow pane that fact takes the place of "up".
 node_row() {
-	printf '%s\n' "\\b$1 +$2 +${3:-up}"
+	printf '%s\n' "\\b$1 +$2 +${3:-(up|runs slow )}"
 }
 
 # switch_row PORT PORT: prints a regex for the event of a change of master between the two.
