@@ -13,7 +13,6 @@
 #include "app/switchover/journal_scan.h"
 #include "app/switchover/supervisor.h"
 #include "base/clock.h"
-#include "base/mem.h"
 
 static void permission_answered(uint32_t action_id, enum answer answer, enum server_error error,
 				const char *text, void *owner)
@@ -174,8 +173,7 @@ bool app_action_update_dialog(struct app *app, struct app_action *slot)
 {
 	struct action *a = slot->action;
 	enum action_stage stage = a->stage;
-	struct sheet *before = mem_alloc(sizeof(*before));
-	*before = a->sheet;
+	struct sheet before = a->sheet;
 	watch_dialog(app, a);
 	if (action_follow(a, app->model, clock_mono_ms()))
 		app_action_report_change(app, slot, stage);
@@ -184,7 +182,5 @@ bool app_action_update_dialog(struct app *app, struct app_action *slot)
 	if (slot->supervisor != NULL || a->kind == &action_failover)
 		a->sheet.keys = keys_of(app, slot);
 	/* NOLINTNEXTLINE: a difference in the padding only costs a redraw */
-	bool changed = memcmp(before, &a->sheet, sizeof(*before)) != 0;
-	free(before);
-	return changed;
+	return memcmp(&before, &a->sheet, sizeof(before)) != 0;
 }
