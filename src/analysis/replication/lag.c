@@ -19,6 +19,8 @@
 #define FORECAST_MIN    1000
 /* A measured lag varies by this many seconds of writes without having a trend. */
 #define JITTER_S        0.2
+/* The slave_repl_offset of a replica without a cached master, as while it loads a snapshot. */
+#define NO_OFFSET       1
 
 /* The samples since the last gap that are recent enough, oldest first. Slow polls have few samples in
  * any ten seconds: their window is longer. */
@@ -106,7 +108,7 @@ static void sync_of(const struct model *m, const struct node *n, struct lag *out
  * know it, against the master's. Only where both speak of one history. */
 static int64_t unlisted_bytes(const struct node *replica, const struct node *upstream, int64_t offset)
 {
-	if (upstream == NULL || offset == FACT_UNKNOWN || upstream->info_at_ms == 0 ||
+	if (upstream == NULL || offset == FACT_UNKNOWN || offset == NO_OFFSET || upstream->info_at_ms == 0 ||
 	    upstream->info.master_repl_offset < offset || replica->info.replid[0] == '\0' ||
 	    strcmp(replica->info.replid, upstream->info.replid) != 0)
 		return FACT_UNKNOWN;
@@ -207,10 +209,9 @@ void lag_without_trend(const struct model *m, const struct node *replica, struct
 	out->current = node_answers(upstream);
 }
 
-/* A replica without a cached master reports a slave_repl_offset of 1. */
 static int64_t own_offset(const struct info_facts *f)
 {
-	return f->role == ROLE_REPLICA && f->slave_repl_offset != 1 ? f->slave_repl_offset : f->master_repl_offset;
+	return f->role == ROLE_REPLICA && f->slave_repl_offset != NO_OFFSET ? f->slave_repl_offset : f->master_repl_offset;
 }
 
 /* How far n has got in the history `replid`; a promoted replica keeps that as its second id. */

@@ -243,6 +243,21 @@ static void reconnected_replica_without_an_offset_has_unknown_lag(void **state)
 	world_end(&w);
 }
 
+/* A replica that loads a snapshot keeps its replication id, and reports the placeholder offset 1. */
+static void loading_replica_has_unknown_lag(void **state)
+{
+	struct world w = plain_world();
+	(void)state;
+	w.now += 1000;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 1,
+			"master_link_status:down\r\nmaster_sync_in_progress:1\r\nloading:1\r\n");
+	master_says(&w, 8000000, 0);
+	assert_int_equal(look(&w).bytes, FACT_UNKNOWN);
+	assert_int_equal(lag_bytes_of(w.m, node_at(&w, 21002)), FACT_UNKNOWN);
+	assert_int_equal(lag_bytes_since(w.m, node_at(&w, 21002), w.now), FACT_UNKNOWN);
+	world_end(&w);
+}
+
 /* The link is down, the backlog goes on: bytes out of it mean a full synchronisation. */
 static void off_backlog(void **state)
 {
@@ -315,6 +330,7 @@ int main(void)
 		cmocka_unit_test(history),
 		cmocka_unit_test(reconnected_replica_lags_by_its_own_offset),
 		cmocka_unit_test(reconnected_replica_without_an_offset_has_unknown_lag),
+		cmocka_unit_test(loading_replica_has_unknown_lag),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
