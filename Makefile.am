@@ -119,7 +119,8 @@ examplesdir = $(docdir)
 nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/ansible/roll.yml \
 	contrib/compose/cluster.yaml contrib/compose/sentinel.yaml contrib/grafana/redoubt.json \
 	contrib/kubernetes/pre-stop.yaml contrib/kubernetes/redoubt.yaml contrib/kubernetes/roll-hook.yaml \
-	contrib/prometheus/redoubt.rules.yml contrib/prometheus/redoubt.test.yml contrib/prometheus/hit-rate.test.yml \
+	contrib/prometheus/redoubt.rules.yml contrib/prometheus/redoubt.test.yml \
+	contrib/prometheus/absent.test.yml contrib/prometheus/hit-rate.test.yml \
 	contrib/systemd/redoubt.service contrib/systemd/shared-history.conf
 nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail contrib/kubernetes/forward \
 	contrib/kubernetes/pre-stop contrib/kubernetes/roll-hook scripts/demo-break

@@ -37,12 +37,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No server of {{ $labels.deployment }} answers"
+      # No redoubt is scraped, or one of several. A failed target is a redoubt if it has had redoubt's metrics, or has this alert.
       - alert: RedoubtAbsent
-        expr: absent(redoubt_health)
+        expr: >-
+          absent(redoubt_health)
+          or up == 0 and on () redoubt_health
+          and on (job, instance) (last_over_time(redoubt_health[1d]) or ALERTS{alertname="RedoubtAbsent"})
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "redoubt is not scraped: no other alert here can fire"
+          summary: "redoubt{{ with $labels.instance }} at {{ . }}{{ end }} is not scraped: none of its alerts can fire"
       - alert: RedoubtServiceError
         expr: redoubt_service_error == 1
         for: 1m
@@ -52,7 +56,7 @@ groups:
           description: "`journalctl -u redoubt` shows the cause. After the repair, run `systemctl reload redoubt`."
       - alert: RedisSlotsUncovered
         expr: >-
-          redoubt_cluster_slots_down > 0
+          (redoubt_cluster_slots_down or redoubt_cluster_slots_uncovered) > 0
           unless on (deployment) (
             redoubt_muted{problem=~"slots-(uncovered|lost)|cluster-down|master"}
             unless on (deployment) redoubt_problem{severity="critical"})
