@@ -278,36 +278,79 @@ static bool plan_still_holds(const struct action *a, const struct model *m, cons
 
 /* --- the steps -------------------------------------------------------------------------------- */
 
+/* Returns the first error reply of the steps from `first` to `last`, or "". */
+static const char *first_error(const struct repoint *r, enum repoint_step first,
+			       enum repoint_step last)
+{
+	while (first < last && r->errors[first][0] == '\0')
+		first++;
+	return r->errors[first];
+}
+
 static void end_failed(struct action *a, const char *subject, const char *why)
 {
 	const struct repoint *r = a->plan;
+	const char *error = first_error(r, REPOINT_PROBE, REPOINT_PERSIST);
 
 	action_end(a, ACTION_FAILED, "%s: %s %s%s%s",
 		   r->is_changing ? "not finished" : "nothing was changed", subject, why,
-		   r->error[0] ? "; " : "", r->error);
+		   error[0] ? "; " : "", error);
+}
+
+static bool has_skipped_replica(const struct action *a, const struct model *m)
+{
+	const struct repoint_plan *p = &((const struct repoint *)a->plan)->plan;
+
+	for (size_t i = 0; i < p->replica_count; i++)
+		if (consent_is_refusal(action_skipped(a, m, p->replicas[i])))
+			return true;
+	return false;
+}
+
+/*
+ * The polls have confirmed the role of each server that was not skipped, even if its command failed:
+ * the Sentinels reconfigure servers too. After a whole :repoint that succeeds, the verification
+ * rewrites the files again, and reports them.
+ */
+static void append_errors(const struct action *a, const struct model *m, bool is_partial,
+			  char out[static SENTENCE_BYTES])
+{
+	const struct repoint *r = a->plan;
+	bool reports_files = is_partial || a->on.step.intent;
+	const char *of_roles = first_error(r, REPOINT_PROMOTE, REPOINT_ATTACH);
+	const char *of_cleanup =
+	    first_error(r, REPOINT_DISCONNECT, reports_files ? REPOINT_PERSIST : REPOINT_RESET);
+
+	if (of_roles[0] && has_skipped_replica(a, m))
+		text_append(out, SENTENCE_BYTES, "; but %s", of_roles);
+	else if (of_roles[0])
+		text_append(out, SENTENCE_BYTES,
+			    "; %s, but that server is configured correctly now", of_roles);
+	if (of_cleanup[0])
+		text_append(out, SENTENCE_BYTES, "; but %s", of_cleanup);
 }
 
 static void finish(struct action *a, const struct model *m)
 {
 	const struct repoint *r = a->plan;
 	const struct repoint_plan *p = &r->plan;
-	bool is_partial = r->rewrite_failed && action_rewrite_policy(a, m) == REWRITE_REQUIRE;
-	char addr[ENDPOINT_TEXT_BYTES], others[80] = "";
-	size_t replicas = 0;
+	bool is_partial =
+	    r->errors[REPOINT_PERSIST][0] && action_rewrite_policy(a, m) == REWRITE_REQUIRE;
+	char addr[ENDPOINT_TEXT_BYTES], details[SENTENCE_BYTES] = "";
+	size_t sentinels = p->sentinel_count - r->refusals[REPOINT_ANNOUNCE];
+	size_t replicas = p->replica_count - r->refusals[REPOINT_ATTACH];
 
-	for (size_t i = 0; i < p->replica_count; i++)
-		replicas += !consent_is_refusal(action_skipped(a, m, p->replicas[i]));
-	is_partial |= replicas < p->replica_count;
+	is_partial |= has_skipped_replica(a, m);
 	if (p->sentinel_count + p->replica_count > 0)
-		text_format(others, sizeof(others), "; re-pointed %zu Sentinel%s and %zu replica%s",
-			    p->sentinel_count, p->sentinel_count == 1 ? "" : "s", replicas,
-			    replicas == 1 ? "" : "s");
+		text_format(details, sizeof(details),
+			    "; re-pointed %zu Sentinel%s and %zu replica%s", sentinels,
+			    sentinels == 1 ? "" : "s", replicas, replicas == 1 ? "" : "s");
 	else if (a->on.step.intent == INTENT_PROMOTE_ONLY && a->old_master_id != a->candidate_id)
-		text_format(others, sizeof(others),
+		text_format(details, sizeof(details),
 			    ", but writes still fail until the Sentinels name it: type :repoint");
-	action_end(a, is_partial ? ACTION_FAILED : ACTION_VERIFIED, "%s is master%s%s%s",
-		   endpoint_format(&a->candidate.addr, addr), others, r->error[0] ? "; but " : "",
-		   r->error);
+	append_errors(a, m, is_partial, details);
+	action_end(a, is_partial ? ACTION_FAILED : ACTION_VERIFIED, "%s is master%s",
+		   endpoint_format(&a->candidate.addr, addr), details);
 }
 
 /* Starts the next step if the current one is confirmed. Returns true if it did. */
@@ -379,22 +422,23 @@ static void replied(struct action *a, const struct model *m, size_t index,
 	struct repoint *r = a->plan;
 	struct action_command c = {0};
 	char name[NODE_NAMES_BYTES], words[SENTENCE_BYTES], why[SENTENCE_BYTES];
+	char *error = r->errors[r->step];
 
 	r->answered++;
 	r->step_ms = now_ms;
 	if (reply->answer == ANSWER_OK || reply->detail == DETAIL_NO_CONFIG_FILE)
 		return;
 	repoint_command(a, m, r->step, index - (a->command_count - r->sent), &c);
-	r->rewrite_failed |= r->step == REPOINT_PERSIST;
+	r->refusals[r->step] += reply->answer == ANSWER_REFUSED;
 	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
 			  reply->text);
-	if (!r->error[0])
-		text_format(r->error, sizeof(r->error), "%s %s failed at %s: %s", c.argv[0],
+	if (!error[0])
+		text_format(error, sizeof(r->errors[0]), "%s %s failed at %s: %s", c.argv[0],
 			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)),
 			    reply->error == ERROR_NOPERM ? why : reply->text);
 	if (r->step == REPOINT_PROBE ||
 	    (r->step == REPOINT_PROMOTE && reply->answer == ANSWER_REFUSED))
-		action_end(a, ACTION_FAILED, "nothing was changed: %s", r->error);
+		action_end(a, ACTION_FAILED, "nothing was changed: %s", error);
 }
 
 /* Once a server has changed, redoubt sends the remaining commands before it quits. */

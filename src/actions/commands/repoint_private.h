@@ -23,9 +23,9 @@ struct repoint {
 	int64_t step_ms;       /* when the step began, or had its last reply */
 	bool demotes;          /* plan.monitored_id has clients that must find the new master */
 	bool is_alone;         /* no Sentinel knows a peer */
-	bool rewrite_failed;
-	bool is_changing;                   /* a command that changes a server was sent */
-	char error[WITH_ADDRESSES(1, 200)]; /* the first error reply */
+	bool is_changing;      /* a command that changes a server was sent */
+	size_t refusals[REPOINT_DONE];                     /* of each step */
+	char errors[REPOINT_DONE][WITH_ADDRESSES(2, 200)]; /* the first error reply of each step */
 };
 
 /* Plans for the step of the recovery plan in `on`, if any; else as repoint_plan_of. */
