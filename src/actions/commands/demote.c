@@ -56,8 +56,8 @@ static const struct node *demote_find_second_master(const struct model *m,
 /* --- the dialog ------------------------------------------------------------------------------- */
 
 /*
- * Describes the lost writes, measured by the replication offset since the two masters diverged.
- * After a restart, the offsets are not comparable.
+ * The replication offset since the two masters diverged is only an upper bound, because PINGs and
+ * the Sentinels' hello messages advance it too. After a restart, the offsets are not comparable.
  */
 static void describe_loss(struct action *a, const struct model *m, const struct node *n,
 			  const struct node *master)
@@ -66,21 +66,25 @@ static void describe_loss(struct action *a, const struct model *m, const struct 
 	int64_t bytes = stray_bytes(n, master), changes = n->info.rdb_changes_since_last_save;
 	char text[UNITS_BYTES], age[UNITS_BYTES];
 
-	if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
+	if (bytes != FACT_UNKNOWN && overwrite_node(m, n, master).loss < OVERWRITE_MAYBE)
+		sheet_line_add(&a->sheet, HEALTH_OK, "lost",
+			       "nothing so far: no write was seen that only this server has");
+	else if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
 		sheet_line_add(&a->sheet, HEALTH_OK, "kept",
-			       "%s%swrites there since the failover: :give-back brings them to it",
+			       "%s%swrites that only this server has: :give-back restores them",
 			       bytes == FACT_UNKNOWN ? "" : units_bytes(bytes, text),
 			       bytes == FACT_UNKNOWN ? "" : " of ");
-	else if (bytes != FACT_UNKNOWN)
-		sheet_line_add(&a->sheet, bytes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
-			       "%s of writes there since the failover", units_bytes(bytes, text));
+	else if (bytes > 0)
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "lost",
+			       "up to %s of writes that only this server has",
+			       units_bytes(bytes, text));
 	else if (changes != FACT_UNKNOWN && n->info.uptime_s != FACT_UNKNOWN)
 		sheet_line_add(&a->sheet, changes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
 			       "changes there since its start %s ago or its last save: %s",
 			       units_age(n->info.uptime_s * 1000, age), units_count(changes, text));
 	else
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "lost",
-			       "what was written there since the failover (size unknown)");
+			       "any writes that only this server has (size unknown)");
 }
 
 static void describe_data(struct action *a, const struct node *n, const struct node *master)
@@ -475,13 +479,24 @@ static void append_warnings(struct action *a, const struct model *m)
 	const struct group *g = model_group(m, a->on.group_id);
 	char verdict[SENTENCE_BYTES] = "", staying[SENTENCE_BYTES] = "";
 
-	if (g)
-		data_loss_verdict(m, g, verdict);
+	/* A certain loss is in the outcome already: see action_loss_conclude. */
+	if (g && (a->loss.level != OVERWRITE_BETTER || a->loss.is_saved))
+		action_loss_verdict(a, m, g, verdict);
 	if (client_impact_format_staying(a, m, staying, sizeof(staying)))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "clients", "%s", staying);
-	text_append(a->outcome, sizeof(a->outcome), "%s%s%s%s", g ? "; " : "", verdict,
+	text_append(a->outcome, sizeof(a->outcome), "%s%s%s%s", verdict[0] ? "; " : "", verdict,
 		    staying[0] ? "; " : "", staying);
 	text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", a->outcome);
+}
+
+/* The writes may have been stored only after the confirmation. */
+static bool has_kept_writes(const struct action *a, const struct model *m)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct kept_writes *k = g ? lost_writes_latest_open(g, NULL) : NULL;
+
+	return k && model_node_resolve(m, k->facts.old_master_id) ==
+			model_node_resolve(m, a->target_ids[0]);
 }
 
 static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
@@ -492,6 +507,7 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 		d->linked_ms = now_ms;
 	if (d->step == DEMOTE_VERIFY && !client_impact_is_over(a, now_ms))
 		return;
+	a->loss.is_saved |= has_kept_writes(a, m);
 	attached_follow(a, m, d->linked_ms != 0 ? d->linked_ms : now_ms);
 	if (a->stage == ACTION_VERIFIED)
 		append_warnings(a, m);

@@ -212,6 +212,19 @@ void action_loss_summarize(const struct action *a, bool keeps_advice, struct she
 	}
 }
 
+enum loss_verdict action_loss_verdict(const struct action *a, const struct model *m,
+				      const struct group *g, char text[static SENTENCE_BYTES])
+{
+	enum loss_verdict verdict = data_loss_verdict(m, g, text);
+
+	if (verdict == VERDICT_LOST || !action_overwrites(a) || a->loss.is_saved)
+		return verdict;
+	text_format(text, SENTENCE_BYTES,
+		    verdict == VERDICT_NO_LOSS ? "the new master's data replaces the other copies"
+					       : "not known whether the last writes were lost");
+	return VERDICT_NOT_KNOWN;
+}
+
 /* A switchover ends a second time after its recovery, which may repeat the first outcome. */
 void action_loss_conclude(struct action *a)
 {

@@ -151,7 +151,7 @@ void failover_follow_cluster(struct action *a, const struct model *m, const stru
 	if (client_impact_format(a, m, felt, sizeof(felt)))
 		text_format(waited, sizeof(waited), "; %s", felt);
 	if (g != NULL && a->failover.loses_writes) {
-		data_loss_verdict(m, g, felt);
+		action_loss_verdict(a, m, g, felt);
 		text_append(waited, sizeof(waited), "; %s", felt);
 	}
 	action_end(a, a->failover.unconsented ? ACTION_FAILED : ACTION_VERIFIED,

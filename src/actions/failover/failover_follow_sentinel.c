@@ -96,7 +96,7 @@ static void say_writes(struct action *a, const struct model *m, const struct gro
 	if (!p->writes)
 		return;
 	format_demotion(a, m, g, p, now_ms, demotion);
-	if (p->stray.bytes != FACT_UNKNOWN)
+	if (p->stray.is_written && p->stray.bytes != FACT_UNKNOWN)
 		snprintf(bytes, sizeof(bytes), ", %s", units_bytes(p->stray.bytes, text));
 	sheet_line_add(&a->sheet, HEALTH_CRITICAL, "old master",
 		       "%s %s writes that WILL BE LOST: for %s%s. %s", endpoint_format(&p->old->addr, addr),
@@ -107,17 +107,15 @@ static void say_writes(struct action *a, const struct model *m, const struct gro
 static void say_old(struct action *a, const struct progress *p)
 {
 	const struct failover_record *f = p->record;
-	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES], bytes[UNITS_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], took[UNITS_BYTES];
 	if (!p->promoted || p->writes || p->loads || p->old == NULL)
 		return;
 	endpoint_format(&p->old->addr, addr);
 	if (!p->runs)
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "old master", "%s does not answer", addr);
 	else if (f != NULL && f->demoted_ms != 0)
-		sheet_line_add(&a->sheet, HEALTH_OK, "old master",
-			       "%s was demoted %s after the promotion. Writes to it that were LOST: %s",
-			       addr, units_duration(f->demoted_ms - a->failover.promoted_ms, took),
-			       units_bytes(f->stray_bytes, bytes));
+		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s was demoted %s after the promotion",
+			       addr, units_duration(f->demoted_ms - a->failover.promoted_ms, took));
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "old master", "%s is a replica", addr);
 }
@@ -222,7 +220,7 @@ static void end_verified(struct action *a, const struct model *m, const struct g
 	else if (f != NULL && f->demoted_ms != 0)
 		snprintf(old, sizeof(old), "; old master demoted after %s",
 			 units_duration(f->demoted_ms - a->sent_ms, took));
-	data_loss_verdict(m, g, proof);
+	action_loss_verdict(a, m, g, proof);
 	if (p->runs && !p->loads && (p->is_reported || p->master->info_at_ms == 0))
 		text_format(proof, sizeof(proof), "any writes to the old master since the promotion are LOST");
 	if (p->master->is_hidden && p->attached < p->replicas)

@@ -85,7 +85,7 @@ static enum health describe_verdict(const struct result *r, char out[SENTENCE_BY
 {
 	const struct node *old = failover_old_master(r->a, r->m, r->g->deployment_id);
 	bool is_unseen = r->a->failover.effect.master_is_reported || r->master->info_at_ms == 0;
-	enum loss_verdict verdict = data_loss_verdict(r->m, r->g, out);
+	enum loss_verdict verdict = action_loss_verdict(r->a, r->m, r->g, out);
 
 	if (verdict == VERDICT_LOST)
 		return HEALTH_CRITICAL;

@@ -152,6 +152,13 @@ static void detached_replica(void)
 	rig_pass(2000);
 }
 
+/* The Sentinels' hello messages advance the old master's offset. */
+static void idle_second_master(void)
+{
+	outage_elect(&rig.o, NEW);
+	rig_pass(4000);
+}
+
 static void dead_master(void)
 {
 	outage_fail(&rig.o, OLD, IS_STOPPED);
@@ -200,6 +207,7 @@ static const struct {
      OTHER,
      {&action_reset, &action_clear_ghost}},
     {KIND_SENTINEL, "the new master is selected", second_master, NEW, {&action_demote}},
+    {KIND_SENTINEL, "nobody writes to the old master", idle_second_master, OLD, {&action_demote}},
     {KIND_REPLICATION,
      "a replica was detached",
      detached_replica,

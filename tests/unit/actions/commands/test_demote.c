@@ -66,7 +66,7 @@ static void dialog_shows_buffered_writes_as_kept(void **state)
 	o.u.kept = &facts;
 	apply(&w, &o);
 	a = open_on(&w, &action_demote, NEW);
-	assert_true(has_line(a, "kept", "writes there since the failover"));
+	assert_true(has_line(a, "kept", "writes that only this server has"));
 	assert_false(has_line(a, "lost", ""));
 	action_free(a);
 	world_end(&w);
@@ -81,7 +81,7 @@ static void dialog_shows_data_loss_and_client_impact(void **state)
 	assert_string_equal(a->sheet.command, "REPLICAOF 127.0.0.1 21002");
 	assert_has(a->sheet.target, "127.0.0.1:21001  (master)");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
-	assert_true(has_line(a, "lost", "what was written there since the failover"));
+	assert_true(has_line(a, "lost", "any writes that only this server has"));
 	assert_true(has_line(a, "after it", "it is a replica of 127.0.0.1:21002"));
 	assert_true(has_line(a, "clients", "each sees one closed connection"));
 	assert_true(has_line(a, "commands", "MULTI; REPLICAOF 127.0.0.1 21002; CLIENT KILL"));

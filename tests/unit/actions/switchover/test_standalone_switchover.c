@@ -471,7 +471,7 @@ static void demote_old_master(struct world *w)
 	assert_string_equal(a->sheet.command, "REPLICAOF 127.0.0.1 21002");
 	assert_has(a->sheet.target, "127.0.0.1:21001  (master)");
 	assert_string_equal(a->sheet.confirm, "127.0.0.1:21001");
-	assert_true(has_line(a, "lost", "what was written there since the failover"));
+	assert_true(has_line(a, "lost", "any writes that only this server has"));
 	sent(a, w);
 	r.w = *w;
 	no_command(&r);
