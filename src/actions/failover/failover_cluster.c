@@ -148,6 +148,9 @@ bool failover_prepare_cluster(struct action *a, const struct model *m, const str
 		return action_block(a, "%s does not answer: start it, or choose another replica", addr);
 	if (server_last_role(chosen) != ROLE_REPLICA)
 		return action_block(a, "%s is no replica: select one", addr);
+	/* Every version answers CLUSTER FAILOVER with LOADING then, also with FORCE or TAKEOVER. */
+	if (server_is_loading(chosen))
+		return action_block(a, "%s is loading its data: wait, or choose another replica", addr);
 	if (replica_above(m, chosen) != NULL)
 		return action_block(a, "%s replicates from a replica, %s, and cannot be promoted: choose that one", addr,
 				    endpoint_format(&replica_above(m, chosen)->addr, above));
