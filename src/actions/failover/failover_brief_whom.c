@@ -213,14 +213,6 @@ static bool writes_go_on(const struct action *a, const struct model *m)
 	return !is_safe(a) && failover_node_serves(m, master);
 }
 
-/* A replica that is down may return without its data, or after the backlog has moved on. */
-static enum resync expected_resync(const struct model *m, const struct node *candidate, const struct node *n)
-{
-	enum resync how =
-	    candidate != NULL && candidate != n ? forecast_resync(candidate, n) : RESYNC_UNKNOWN;
-	return how == RESYNC_PARTIAL && !node_is_running(m, n) ? RESYNC_UNKNOWN : how;
-}
-
 /* The part of a line that says how the replica would go on. */
 static const char *resync_words(enum resync how, bool writes)
 {
@@ -238,7 +230,7 @@ static void say_replica(struct action *a, const struct model *m, const struct fo
 	/* Where the mode may lose writes, its data has a line of its own. */
 	if (n == NULL || (n == candidate && failover_forces_cluster(a)))
 		return;
-	const char *resync = resync_words(expected_resync(m, candidate, n), writes);
+	const char *resync = resync_words(forecast_resync(m, candidate, n), writes);
 	health_node(m, n, now_ms, &verdict);
 	if (r->priority > 0 && !node_is_unresponsive(n))
 		snprintf(priority, sizeof(priority), ", priority %lld", (long long)r->priority);
@@ -292,7 +284,7 @@ static void say_resync(struct action *a, const struct model *m, const struct for
 		const struct node *n = model_node(m, f->replicas[i].node_id);
 		if (n == NULL || n == candidate)
 			continue;
-		enum resync how = expected_resync(m, candidate, n);
+		enum resync how = forecast_resync(m, candidate, n);
 		partial += how == RESYNC_PARTIAL;
 		full += how == RESYNC_FULL;
 	}

@@ -99,7 +99,7 @@ void forecast_group(const struct model *m, const struct group *g, enum forecast_
 /* True if n replicates from another replica instead of the group's master. */
 bool node_is_sub_replica(const struct model *m, const struct group *g, const struct node *n);
 /* What n would need to follow the candidate, should that be promoted. */
-enum resync forecast_resync(const struct node *candidate, const struct node *n);
+enum resync forecast_resync(const struct model *m, const struct node *candidate, const struct node *n);
 const struct forecast_replica *forecast_find(const struct forecast *f, uint32_t node_id); /* or NULL */
 /* It cannot take over with its master's consent: they have no link. */
 bool forecast_needs_force(const struct forecast_replica *r);

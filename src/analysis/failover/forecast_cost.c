@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "model/replication/rdb_version.h"
+#include "analysis/health/liveness.h"
 #include "analysis/state/server_state.h"
 
 /* An estimated loss of more than a year of writes only means that the write rate is almost zero. */
@@ -13,8 +14,11 @@
 /* Predicts whether replica n can resync partially from the promoted candidate. That needs the same
  * replication id, and an offset within the candidate's backlog
  * (replication.c:masterTryPartialResync). */
-enum resync forecast_resync(const struct node *candidate, const struct node *n)
+enum resync forecast_resync(const struct model *m, const struct node *candidate,
+			    const struct node *n)
 {
+	if (candidate == NULL || candidate == n)
+		return RESYNC_UNKNOWN;
 	const struct info_facts *c = &candidate->info, *f = &n->info;
 	if (candidate->info_at_ms == 0 || n->info_at_ms == 0 || c->backlog_active == FACT_UNKNOWN ||
 	    f->slave_repl_offset == FACT_UNKNOWN || c->slave_repl_offset == FACT_UNKNOWN)
@@ -29,7 +33,8 @@ enum resync forecast_resync(const struct node *candidate, const struct node *n)
 		return RESYNC_UNKNOWN;
 	if (f->slave_repl_offset + 1 < c->backlog_first_byte_offset)
 		return RESYNC_FULL;
-	return RESYNC_PARTIAL;
+	/* A replica that is down may return without its data, or after the backlog has moved on. */
+	return node_is_running(m, n) ? RESYNC_PARTIAL : RESYNC_UNKNOWN;
 }
 
 void forecast_cost(const struct model *m, const struct group *g, struct forecast *out)
@@ -42,7 +47,7 @@ void forecast_cost(const struct model *m, const struct group *g, struct forecast
 		const struct node *n = model_node(m, r->node_id);
 		if (n == NULL || n == candidate)
 			continue;
-		r->resync = forecast_resync(candidate, n);
+		r->resync = forecast_resync(m, candidate, n);
 		r->cannot_load = !rdb_can_load(n, candidate);
 		/* A replica also needs a full resync if both the forecast's offsets and INFO show
 		 * it ahead of the candidate. */
