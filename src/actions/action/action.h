@@ -384,6 +384,8 @@ bool action_main_command(const struct action *a, uint32_t node_id, struct action
 bool action_command_at(const struct action *a, const struct model *m, size_t index, struct action_command *out);
 bool action_set_main_command(struct action *a, const struct model *m, size_t index);
 void action_describe_commands(struct action *a, const struct model *m);
+/* Names the targets in the dialog. */
+void action_describe_targets(struct action *a, const struct model *m);
 /* For kind->next and kind->command_replied: one command at a time, until the first error. */
 bool action_next_command(struct action *a, const struct model *m, int64_t now_ms, struct action_command *out);
 void action_command_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms);

@@ -8,8 +8,6 @@
 enum comparison { AS_OPENED, AS_FOLLOWED };
 
 /* --- action.c --- */
-/* Names the targets in the dialog. */
-void action_describe_targets(struct action *a, const struct model *m);
 /* Adds the kind's lines to the dialog, and the warnings that all actions share. */
 void action_brief(struct action *a, const struct model *m, int64_t now_ms);
 

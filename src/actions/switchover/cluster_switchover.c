@@ -276,10 +276,12 @@ static void begin(struct action *a, const struct model *m, int64_t now_ms)
 static void finish(struct action *a, int64_t now_ms)
 {
 	struct cluster_switchover *v = a->switchover->cluster;
+	char note[ROLLBACK_NOTE_BYTES];
 
 	enter(a, SHARD_END, now_ms);
 	if (v->run.why[0] != '\0')
-		action_end(a, v->refused ? ACTION_REFUSED : ACTION_FAILED, "%s", v->run.why);
+		action_end(a, v->refused ? ACTION_REFUSED : ACTION_FAILED, "%s%s", v->run.why,
+			   rollback_pause_note(a, note));
 }
 
 /* True if the old master has reported the replica role after since_ms. */

@@ -140,12 +140,18 @@ static void finish(struct action *a, const struct model *m, int64_t now_ms)
 		text_format(text, sizeof(text),
 			    "any writes that only the old master has are lost unless given back");
 	else if (a->failover.loses_writes)
-		data_loss_verdict(m, model_group(m, n->group_id), text);
+		action_loss_verdict(a, m, model_group(m, n->group_id), text);
 	else
 		steps_format_loss(a, m, text, sizeof(text));
 	a->checked.has_loss = !a->failover.loses_writes;
 	a->checked.loss.kind =
 	    a->switchover->claim == CLAIM_NO_LOSS ? PROOF_NO_LOSS : PROOF_UNKNOWN;
+	if (direct_release_is_refused(d, "REPLICAOF"))
+		text_append(text, sizeof(text), "; the old master refused redoubt's REPLICAOF");
+	if (direct_release_is_refused(d, "CLIENT"))
+		text_append(text, sizeof(text),
+			    "; the old master refused to release its clients: they may wait, or "
+			    "get READONLY");
 	if (d->sentinels_needed == 0)
 		text_append(text, sizeof(text),
 			    ". Point DNS, proxy, virtual IP or applications at the new master");

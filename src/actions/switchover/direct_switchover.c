@@ -39,6 +39,15 @@ bool direct_step_is_pending(const struct direct_switchover *d, const struct mode
 	return false;
 }
 
+bool direct_release_is_refused(const struct direct_switchover *d, const char *name)
+{
+	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++)
+		if (c->step == DIRECT_RELEASE && c->state == DIRECT_REFUSED &&
+		    strcmp(c->command.argv[0], name) == 0)
+			return true;
+	return false;
+}
+
 static bool awaits_reply(const struct direct_switchover *d)
 {
 	for (const struct direct_command *c = d->commands; c < d->commands + d->count; c++)
@@ -423,6 +432,8 @@ static int64_t waited_ms(const struct action *a)
 {
 	const struct steps *r = a->switchover->steps;
 
+	if (direct_release_is_refused(a->switchover->direct, "CLIENT"))
+		return FACT_UNKNOWN;
 	return r->paused_ms != 0 && r->released_ms != 0 ? r->released_ms - r->paused_ms
 							: FACT_UNKNOWN;
 }

@@ -42,6 +42,8 @@ extern const struct switchover_ops direct_switchover_ops;
 /* True if a connected server has not yet answered a command of this step. */
 bool direct_step_is_pending(const struct direct_switchover *d, const struct model *m,
 			    enum direct_step step);
+/* True if the old master has refused a command of that name after the promotion. */
+bool direct_release_is_refused(const struct direct_switchover *d, const char *name);
 /* Ends the action, and returns true, if the Sentinels have ignored the hello. */
 bool direct_end_if_hello_is_ignored(struct action *a, const struct model *m, int64_t now_ms);
 void direct_switchover_checklist(const struct action *a, struct sheet_summary *out);

@@ -92,3 +92,15 @@ bool rollback_replied(struct action *a, size_t index, enum answer answer, int64_
 	}
 	return true;
 }
+
+const char *rollback_pause_note(const struct action *a, char out[static ROLLBACK_NOTE_BYTES])
+{
+	const struct steps *r = a->switchover->steps;
+
+	out[0] = '\0';
+	if (r->rollback.may_remain_paused)
+		text_format(out, ROLLBACK_NOTE_BYTES,
+			    "; when the master answers again, writes may wait there for %d s",
+			    (int)((r->limit_ms + 999) / 1000));
+	return out;
+}

@@ -27,4 +27,8 @@ bool rollback_next(struct action *a, int64_t now_ms, struct action_command *out)
 /* Returns false if the command with this index is not part of the rollback. */
 bool rollback_replied(struct action *a, size_t index, enum answer answer, int64_t now_ms);
 
+#define ROLLBACK_NOTE_BYTES 80
+/* Returns the end of an outcome if the master has not confirmed CLIENT UNPAUSE, or "". */
+const char *rollback_pause_note(const struct action *a, char out[static ROLLBACK_NOTE_BYTES]);
+
 #endif

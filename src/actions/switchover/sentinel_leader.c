@@ -122,5 +122,6 @@ void sentinel_leader_choose(struct action *a, const struct model *m, const struc
 	if (best == NULL || best->id == s->sentinel_id)
 		return;
 	s->sentinel_id = a->target_ids[0] = best->id;
+	action_describe_targets(a, m);
 	sentinel_timeout_plan(&s->timeout, group_view_of(m, g, best->id));
 }

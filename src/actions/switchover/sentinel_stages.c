@@ -14,7 +14,12 @@
 /* --- before writes are paused --------------------------------------------------------------------
  */
 
-#define LOST_WRITES_WARNING "; writes to the old master are lost until the Sentinels demote it"
+static const char *lost_writes_warning(const struct node *old)
+{
+	return server_is_replica(old)
+		   ? ""
+		   : "; writes to the old master are lost until the Sentinels demote it";
+}
 
 /* Aborts and returns true if another failover has started, or the fence no longer works. */
 static bool abort_if_group_changed(struct action *a, const struct model *m, const struct group *g,
@@ -22,17 +27,19 @@ static bool abort_if_group_changed(struct action *a, const struct model *m, cons
 {
 	struct sentinel_switchover *s = a->switchover->sentinel;
 	const struct node *master = model_node(m, g->master_id);
+	const struct node *old = model_node(m, s->run.old_id);
+	bool is_replaced = master != NULL && master != old;
+	bool is_running = group_failover_running(m, g, now_ms);
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if (master != NULL && master->id != model_node_resolve(m, s->run.old_id))
-		switchover_abort(
-		    a, now_ms,
-		    "nothing was sent: %s is master now, by another failover" LOST_WRITES_WARNING,
-		    endpoint_format(&master->addr, addr));
-	else if (group_failover_running(m, g, now_ms))
-		switchover_abort(
-		    a, now_ms,
-		    "nothing was sent: another failover has started" LOST_WRITES_WARNING);
+	s->is_overtaken |= is_replaced || is_running;
+	if (is_replaced)
+		switchover_abort(a, now_ms,
+				 "nothing was sent: %s is master now, by another failover%s",
+				 endpoint_format(&master->addr, addr), lost_writes_warning(old));
+	else if (is_running)
+		switchover_abort(a, now_ms, "nothing was sent: another failover has started%s",
+				 lost_writes_warning(old));
 	else if (s->fence_obstacle)
 		switchover_abort(a, now_ms,
 				 "nothing was changed: the master could not be fenced: %s",
@@ -281,6 +288,7 @@ static void end_aborted(struct action *a, const struct model *m)
 {
 	const struct sentinel_switchover *s = a->switchover->sentinel;
 	char unrestored[SENTENCE_BYTES], waited[SENTENCE_BYTES] = "", took[UNITS_BYTES];
+	char note[ROLLBACK_NOTE_BYTES];
 	int64_t waited_ms = s->is_overtaken ? FACT_UNKNOWN : sentinel_switchover_waited_ms(a);
 
 	sentinel_switchover_format_unrestored(a, m, unrestored, sizeof(unrestored));
@@ -288,8 +296,8 @@ static void end_aborted(struct action *a, const struct model *m)
 	if (waited_ms != FACT_UNKNOWN)
 		snprintf(waited, sizeof(waited), "; no write was lost, writes waited %s",
 			 units_duration(waited_ms, took));
-	action_end(a, s->in_doubt ? ACTION_UNKNOWN : ACTION_FAILED, "%s%s%s", s->run.why, waited,
-		   unrestored);
+	action_end(a, s->in_doubt ? ACTION_UNKNOWN : ACTION_FAILED, "%s%s%s%s", s->run.why, waited,
+		   rollback_pause_note(a, note), unrestored);
 }
 
 static void wait_for_cleanup(struct action *a, const struct model *m, int64_t now_ms)

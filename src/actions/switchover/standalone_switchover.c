@@ -506,12 +506,11 @@ static void handle_promotion_reply(struct action *a, const struct action_reply *
 static void rolled_back(struct action *a, int64_t now_ms)
 {
 	const struct steps *r = a->switchover->steps;
+	char note[ROLLBACK_NOTE_BYTES];
 
 	(void)now_ms;
 	if (r->rollback.may_remain_paused)
-		action_end(a, ACTION_UNKNOWN,
-			   "%s; when it answers again, writes may wait there for %d s", r->why,
-			   (int)(r->limit_ms / 1000));
+		action_end(a, ACTION_UNKNOWN, "%s%s", r->why, rollback_pause_note(a, note));
 	else
 		action_end(a, ACTION_FAILED, "%s%s", r->why,
 			   r->paused_ms == 0 && r->renewed_ms != 0
@@ -589,6 +588,8 @@ static void standalone_switchover_replied(struct action *a, const struct model *
 	case STANDALONE_UNPAUSE:
 		t->run.released_ms = now_ms;
 		standalone_step_done(t, now_ms);
+		if (reply->answer != ANSWER_OK) /* the pause expires by itself */
+			t->run.done_ms[STANDALONE_UNPAUSE] = 0;
 		break;
 	case STANDALONE_REPOINT:
 		handle_repoint_reply(t, t->run.commands[index].part, reply, now_ms);

@@ -307,6 +307,9 @@ static void add_listing(int sentinel, int server, uint32_t kind, struct buf *out
 		item.role_reported =
 		    seen->server.upstream == AS_MASTER ? ROLE_MASTER : ROLE_REPLICA;
 		item.role_reported_time_ms = rig.o.w.now - seen->server.role_ms;
+		/* A switch of masters gives the old master a new entry. */
+		if (item.role_reported == ROLE_MASTER && outage_is_serving(&rig.o, server))
+			item.role_reported_time_ms = rig.o.w.now - rig.o.servers[server].role_ms;
 		item.priority = seen->server.setup.priority;
 	}
 	if (state.phase != IDLE && sentinel == state.leader)

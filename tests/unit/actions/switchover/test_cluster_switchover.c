@@ -164,6 +164,24 @@ static void refused_failover_unpauses_before_ending(void **state)
 	finish(&r);
 }
 
+/* A hung master may still read CLIENT PAUSE when it resumes. */
+static void unanswered_unpause_is_reported(void **state)
+{
+	struct run r = begun();
+	size_t list = expect_command(&r, MASTER, "CLIENT LIST");
+	size_t pause = expect_command(&r, MASTER, "CLIENT PAUSE 1000 WRITE");
+
+	(void)state;
+	reply_client_list(&r, list);
+	reply_to(&r, pause, ANSWER_TIMEOUT, "");
+	action_stop(r.a, r.w.now);
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	r.w.now += 15100;
+	command_is(&r, MASTER, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
+	assert_has(r.a->outcome, "when the master answers again, writes may wait there for 1 s");
+	finish(&r);
+}
+
 /*
  * In Redis 6.2, CLIENT PAUSE and CLUSTER FAILOVER share one pause, which must last while the
  * replica can still be promoted.
@@ -367,6 +385,7 @@ int main(void)
 	    cmocka_unit_test(refused_failover_unpauses_before_ending),
 	    cmocka_unit_test(failed_failover_unpauses_only_after_its_timeout),
 	    cmocka_unit_test(unanswered_failover_sends_no_unpause),
+	    cmocka_unit_test(unanswered_unpause_is_reported),
 	    cmocka_unit_test(refused_pause_disconnects_no_client),
 	    cmocka_unit_test(silent_master_does_not_delay_the_failover),
 	    cmocka_unit_test(expired_pause_restarts_the_switchover),

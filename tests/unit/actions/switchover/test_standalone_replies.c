@@ -292,7 +292,7 @@ static void unanswered_pause_is_followed_by_unpause(void **state)
 	r.w.now += 15100;
 	command_is(&r, OLD, "CLIENT UNPAUSE", ANSWER_LOST, NULL);
 	assert_int_equal(r.a->stage, ACTION_UNKNOWN);
-	assert_has(r.a->outcome, "when it answers again, writes may wait there for 3 s");
+	assert_has(r.a->outcome, "when the master answers again, writes may wait there for 3 s");
 	finish(&r);
 }
 

@@ -168,6 +168,8 @@ static void confirm_and_note(const char *event)
 static void a_direct_switchover_reports_what_the_servers_did_not_do(void **state)
 {
 	static const struct mode_case direct = {KIND_SENTINEL, FAILOVER_DIRECT, IS_RUNNING, 0};
+	static const struct mode_case standalone = {KIND_REPLICATION, FAILOVER_DIRECT, IS_RUNNING,
+						    0};
 	static const struct {
 		const char *name;
 		unsigned deaf_sentinels;
@@ -193,6 +195,10 @@ static void a_direct_switchover_reports_what_the_servers_did_not_do(void **state
 			rig_refuse(faults[i].server, faults[i].refused[k], "ERR not now");
 		confirm_and_note(faults[i].name);
 	}
+	/* Above, the Sentinels reconfigure the old master. Here nobody does. */
+	open_dialog(&standalone, "the old master refuses to rejoin");
+	rig_refuse(OLD, "REPLICAOF * 7002", "ERR not now");
+	confirm_and_note("the old master refuses to rejoin");
 	passages_end("failover/fault_direct");
 }
 
