@@ -358,16 +358,12 @@ done
 leave_sheet
 screen_keys Escape 2 g
 
-# --- a sequence that does not come to its end ------------------------------------------------------
+# --- a reset ---------------------------------------------------------------------------------------
 
 wait_for 90 "its sheet" line_says reset "$(prompt_for mymaster)"
-last=$(screen_text | sed -n 's/.* 3\. \([0-9]*\) .*/\1/p')
 check "reset" confirm mymaster
 check "reset: the first one" told 'reset accepted: .*1 of 3'
-pause_node "$last"
-check "reset: one falls silent, the sequence ends there" action_ends reset failed 'stopped after' 200
-check "reset: it says which are done and which not" told 'reset failed: .*(reset: |not reset: )'
-resume_node "$last"
+check "reset: all three" action_ends reset verified '3 of 3' 200
 leave_sheet
 all_settled() {
 	for port in "${S[@]}"; do

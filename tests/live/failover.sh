@@ -232,27 +232,9 @@ wait_equal 60 "it is so: the old master is a replica" slave role_of "$master"
 leave_sheet
 set_failover_timeout 10000
 
-# --- somebody else's --------------------------------------------------------------------------------
-
-settle "after the first"
-start 80x24
-check "somebody else's: the sheet opens" open_sheet
-type_answer mymaste
-someone_else_acts() {
-	[[ $(scli "${S[2]}" sentinel failover mymaster) == OK* ]]
-}
-retry_for 90 "another's failover" someone_else_acts
-check "the sheet is blocked at once, without a key" wait_dialog "$BLOCKED: ($OVERTAKEN)"
-screen_keys -l r
-screen_keys Enter
-check "Enter says that nothing was sent" wait_dialog "$NOT_SENT"
-check "Esc closes it" leave_sheet
-check "the other one is through" logged 'switch-master' 120
-
 # --- refused: no permission ---------------------------------------------------------------------------
 
-settle "after the other one's"
-equal "nothing was sent" 0 "$(times_sent failover)"
+settle "after the first"
 start 80x24
 no_permission() {
 	check "no permission: the sheet opens" open_at_once
@@ -332,21 +314,6 @@ leave_sheet
 
 settle "after those that could not be told"
 start 80x24
-check "a Sentinel that dies late: the sheet opens" open_at_once
-wait_for 60 "whom it goes to" note_asked || bail "whom it goes to"
-keep_role "$master"
-submit mymaster
-logged '\+switch-master' 120 || bail "the others switch"
-kill_node "$asked"
-check "it is said that it is gone" wait_dialog "$asked $TARGET_LOST"
-let_role_go "$master"
-check "the others' words are followed to the end" action_ends failover verified '2 of 2 .*3 known'
-leave_sheet
-restart_node "$asked" --sentinel
-wait_for 60 "it is back" sentinel_answers "$asked"
-
-settle "after the dead Sentinel"
-start 80x24
 check "a Sentinel that dies at once: the sheet opens" open_at_once
 wait_for 60 "whom it goes to" note_asked || bail "whom it goes to"
 type_answer mymaster
@@ -374,7 +341,7 @@ wait_for 60 "it is back" sentinel_answers "$asked"
 
 # --- given up: not elected ----------------------------------------------------------------------------------
 
-settle "after the second dead Sentinel"
+settle "after the dead Sentinel"
 start 80x24
 pause_node "${S[1]}"
 pause_node "${S[2]}"

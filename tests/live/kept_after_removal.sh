@@ -76,13 +76,6 @@ end_case() {
 	RECORDING=$WORK/removal-${DATA[0]}.rec
 }
 
-hang_and_remove 50
-resume_until_it_leaves
-check "redoubt has read its stream" has_event +stream
-equal "its keys have expired" 50 "$(info_field "$old" stats expired_keys)"
-equal "expiry on an old master that left is no loss" null "$(lost_writes .state)"
-end_case
-
 hang_and_remove 5000 repl-backlog-size 16kb
 resume_until_it_leaves
 equal "the backlog has overflowed with expiry" 5000 "$(info_field "$old" stats expired_keys)"

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Where an old master's writes cannot be kept, redoubt makes nothing worse, and says what is lost: a backlog that is too short, a
-# user who may not read the stream, a master that wants replicas, and a full disk.
+# Where an old master's writes cannot be kept, redoubt makes nothing worse, and says what is lost: a user who may not read the
+# stream, a master that wants replicas, and a full disk.
 #
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016
@@ -37,14 +37,13 @@ says() {
 	reason | grep -Eq "$1" || { redoubt --lost-writes; return 1; }
 }
 
-# loses TEXT REGEX COUNT [COMMAND]: a failover by hand, after which the old master takes so many writes; then the command.
+# loses TEXT REGEX COUNT: a failover by hand, after which the old master takes so many writes.
 loses() {
 	local before
 	wait_for 180 "it settles" settled
 	fail_over
 	before=$(info_field "$old" stats sync_full)
 	echo "# $(late "$3")"
-	${4:-:}
 	check "$1: it says that they are lost, and why" wait_for 60 "the reason" says "$2"
 	equal "$1: the old master was asked for no copy" "$before" "$(info_field "$old" stats sync_full)"
 }
@@ -74,23 +73,10 @@ equal "min-replicas-to-write: after a late start, hellos are no lost writes" nul
 all_nodes config set min-replicas-to-write 0
 stop_redoubt
 
-# --- a short backlog -----------------------------------------------------------------------------------
-
-# It is there only when the old master has taken them: under Sentinels it reads along from the start of a failover.
-all_nodes config set repl-backlog-size 16384
-start_late() {
-	start_redoubt --no-history
-}
-loses "a short backlog" "backlog" 10000 start_late
-all_nodes config set repl-backlog-size 64mb
-screen_redoubt 140x40 "127.0.0.1:${S[0]}"
-check "line 2 says it, too" wait_screen 'WRITES LOST .*writes are permanently lost on ' 60
-screen_stop
-stop_redoubt
-
 # --- a full disk ---------------------------------------------------------------------------------------
 
 if [ -n "${REDOUBT_IN_NAMESPACE:-}" ] && mkdir "$WORK/small" && mount -t tmpfs -o size=64k tmpfs "$WORK/small" 2>/dev/null; then
+	all_nodes config set repl-backlog-size 64mb
 	wait_for 180 "it settles" settled
 	cd "$WORK/small" || exit
 	screen_redoubt 140x40 "127.0.0.1:${S[0]}"

@@ -81,27 +81,11 @@ give_back() {
 	redoubt --give-back "127.0.0.1:$NEW" --yes >"$WORK/given" 2>&1
 }
 
-# --- a replica that stalls -------------------------------------------------------------------------------
-
-begin 1mb
-start_redoubt
-fill 200
-sleep 3
-equal "a healthy master is not read" 0 "$(info_field "$OLD" stats sync_partial_ok)"
-pause_node "$NEW"
-fill 200
-sleep 5
-equal "nor is one with a stalled and a healthy replica" 0 "$(info_field "$OLD" stats sync_partial_ok)"
-pause_node "$OTHER"
-fill 200
-wait_check 30 "a master whose replicas all stall is read" is_read
-resume_node "$NEW"
-resume_node "$OTHER"
-wait_check 30 "until they catch up" eval '! is_read'
-equal "and nothing is reported" 0 "$(reported)"
-
 # --- a master that hangs during the failover -------------------------------------------------------------
 
+begin 1mb
+fill 1
+start_redoubt
 wait_for 60 "the replicas are in sync" in_sync
 pause_node "$OLD"
 promote

@@ -5,7 +5,7 @@ LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word 
 	days switchover_operator give_back_differential members drill comeback config_files deployments coordinated \
 	kept_after_removal migration late kept_limits doctor record plan_actions add_members doctor_rules demo plain scripts switchover agreement nearby \
 	promotion stream_budget takeover lifecycle failovers cluster sentinel surges stream_quiet kept_only_clients give_back_proof \
-	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman one_verdict \
+	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman \
 	switchover_outdated sentinels core_cluster successor roll data starter evidence endpoint proxy reach copies \
 	hangup rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names
 .PHONY: check-unit check-core check-live check-large

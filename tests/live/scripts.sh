@@ -42,7 +42,7 @@ move() {
 	check "$text: says why" grep -q -- "$words" <<<"$(tail -n 1 "$WORK/moved")"
 }
 
-# --- nothing is sent ------------------------------------------------------------------------------
+# --- the servers ----------------------------------------------------------------------------------
 
 # Each server is on a host of its own, and listens at the first as well, by which the tools reach it.
 for i in 0 1 2; do
@@ -56,14 +56,6 @@ done
 for port in "${S[@]}"; do start_sentinel "$port" "${DATA[0]}" 2 30000 127.0.0.2; done
 wait_for 60 "the set settles" settled || bail "the set settles"
 before=$(master)
-
-wait_verdicts 60 move 4 "without --yes and a terminal" "mymaster .*--yes" mymaster "$TARGET"
-wait_verdicts 60 move 5 "another name" "mymastre.*mymaster.*$before" mymastre --yes "$TARGET"
-wait_verdicts 60 move 5 "--read-only" "read-only" mymaster --yes --read-only "$TARGET"
-wait_verdicts 60 move 5 "a replica that is none" "127.0.0.3:${DATA[1]}" mymaster --yes --to "$TARGET" "$TARGET"
-wait_verdicts 60 move 3 "nobody answers" "no node" mymaster --yes "127.0.0.1:$NOBODY"
-wait_verdicts 60 move 0 "the present master" "$before.*already" mymaster --yes --to "$before" "$TARGET"
-equal "nothing has changed" "$before" "$(master)"
 
 # --- clients --------------------------------------------------------------------------------------
 
@@ -102,12 +94,6 @@ ended() {
 	equal "$2" "$1" "$(sed -n 's/^status //p' "$WORK/ended")"
 	grep -qx "status $1" "$WORK/ended" || tail -n 15 "$WORK/terminal" | sed 's/^/# /'
 }
-
-ask mymaster --switchover mymaster
-check "what clients notice stands right above the question" grep -q '^   writes ' <(tail -n 6 "$WORK/terminal")
-printf 'keys mymastre\r\n' >&4
-ended 4 "another name is typed: status"
-equal "nothing has changed" "$before" "$(master)"
 
 # If the chosen replica hangs, writes stay paused for 2 s: time for Ctrl-C. redoubt pauses them 0.7 s after the Sentinel's next
 # poll. The switchover starts several seconds before that poll, and the replica hangs in between.

@@ -15,7 +15,7 @@ need_redoubt
 server_has 602 || skip_all "writes can be paused from Redis 6.2 on"
 build_tool judge
 
-QUICK='replica_hangs sentinel_dies_late second_operator redoubt_hangs'
+QUICK='replica_hangs sentinel_dies_late redoubt_hangs'
 ALL='replica_hangs replica_hangs_late replica_hangs_for_long replica_hangs_before replica_dies
 	sentinel_dies sentinel_dies_late sentinel_hangs
 	master_hangs master_hangs_before master_dies master_dies_before

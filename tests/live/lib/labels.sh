@@ -31,11 +31,9 @@ RESCUE='be quick'            # the master is empty, and a replica is not
 SPLIT_BRAIN='TWO MASTERS'
 MASTER_HANGS='master hangs'
 STILL_LINKED='still linked'
-TARGET_LOST='no longer answers'
 LOSING_WRITES='WILL BE LOST'
 DEMOTED='was demoted'
 LAST_ABORTED='last failover aborted'
-OVERTAKEN='a failover is already running|the master has changed'
 FELL_BACK='not the usual command' # a permission for the graceful mode is missing
 
 DIALOG_ASKS="Type .* $PROMPT"
