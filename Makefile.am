@@ -70,15 +70,16 @@ SH_LOG_DRIVER = env AM_TAP_AWK='$(AWK)' $(SHELL) $(top_srcdir)/build-aux/tap-dri
 AM_SH_LOG_DRIVER_FLAGS = --comments
 SH_LOG_COMPILER = $(top_srcdir)/tests/run-script
 
-include tests/live/local.mk
+# Tests start in this order. The recorded routines take longest, and must not run alone at the end.
+include tests/routines/local.mk
+include tests/golden/local.mk
+include tools/gendocs/local.mk
+include tests/fuzz/local.mk
 include tests/unit/local.mk
+include tests/live/local.mk
 include tests/tools/local.mk
 include tests/sim/local.mk
-include tests/fuzz/local.mk
-include tests/golden/local.mk
-include tests/routines/local.mk
 include bench/local.mk
-include tools/gendocs/local.mk
 
 # Runs the live test ONE_TEST, with only the programs that live tests use. `make check` would first link every unit test.
 .PHONY: check-one
