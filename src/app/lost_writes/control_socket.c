@@ -150,8 +150,8 @@ static void send_result(struct control_client *c, const struct give_back *g)
 		buf_addstr(&text, buf_str(&g->outcome));
 	else if (c->request == REQUEST_PLAN)
 		buf_addf(&text,
-			 "dry run: %zu writes would be given back, %zu left for the operator",
-			 g->planned, give_back_remaining(g));
+			 "dry run: %zu write%s would be given back, %zu left for the operator",
+			 g->planned, g->planned == 1 ? "" : "s", give_back_remaining(g));
 	else
 		buf_addstr(&text,
 			   "none of the writes can be given back; --save writes them to a file");
@@ -222,7 +222,8 @@ static void report_progress(struct control_client *c, const struct give_back *g)
 		return;
 	c->reported_given = g->given;
 	c->reported_ms = c->active_ms = now_ms;
-	text_format(text, sizeof(text), "%zu of %zu writes given back", g->given, g->planned);
+	text_format(text, sizeof(text), "%zu of %zu write%s given back", g->given, g->planned,
+		    g->planned == 1 ? "" : "s");
 	send_event(c, (struct run_line){.event = RUN_STEP, .detail = text});
 }
 

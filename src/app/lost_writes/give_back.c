@@ -100,6 +100,12 @@ void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
 	app_redraw(g->app);
 }
 
+void give_fail_midway(struct give_back *g, const char *event, const char *detail)
+{
+	give_end(g, GIVE_FAILED, "%zu %s given back, then %s: %s", g->given,
+		 g->given == 1 ? "write was" : "writes were", event, detail);
+}
+
 void give_settle_rest(struct give_back *g, enum lost_writes_state state)
 {
 	struct write_set *s = give_set(g);
@@ -146,10 +152,7 @@ static void resume_if_caught_up(void *data)
 	else if (!failure)
 		give_batch_commit(g);
 	else
-		give_end(
-		    g, GIVE_FAILED,
-		    "%zu writes were given back, then the stream of the new master was lost: %s",
-		    g->given, failure);
+		give_fail_midway(g, "the stream of the new master was lost", failure);
 }
 
 static void read_info(struct give_back *g, const struct reply *reply)
@@ -172,9 +175,7 @@ static void read_info(struct give_back *g, const struct reply *reply)
 		if (g->stage == GIVE_CHECKING)
 			give_end(g, GIVE_BLOCKED, "the new master refuses: %s", why);
 		else
-			give_end(g, GIVE_FAILED,
-				 "%zu writes were given back, then the new master refused: %s",
-				 g->given, why);
+			give_fail_midway(g, "the new master refused", why);
 	}
 	info_done(&facts);
 }
@@ -229,9 +230,7 @@ static void on_lost(struct give_back *g, const char *reason)
 	if (g->stage == GIVE_CHECKING)
 		give_end(g, GIVE_BLOCKED, "the new master cannot be reached: %s", reason);
 	else if (uses_connection(g) && w->disconnects >= DISCONNECTS_MAX)
-		give_end(g, GIVE_FAILED,
-			 "%zu writes were given back, then the connection kept failing: %s",
-			 g->given, reason);
+		give_fail_midway(g, "the connection kept failing", reason);
 }
 
 static void on_state(struct link *l, enum link_state state, enum server_error error,
@@ -472,8 +471,8 @@ void give_back_tick(struct app *app)
 	if (uses_connection(g) && !w->link)
 		connect_to_master(g);
 	if (uses_connection(g) && w->lost_ms != 0 && clock_mono_ms() - w->lost_ms > WAIT_MAX_MS)
-		give_end(g, GIVE_FAILED, "The new master cannot be reached, after %zu writes",
-			 g->given);
+		give_end(g, GIVE_FAILED, "The new master cannot be reached, after %zu write%s",
+			 g->given, g->given == 1 ? "" : "s");
 }
 
 /* --- closing ---------------------------------------------------------------------------------- */

@@ -149,7 +149,8 @@ void give_batch_next(struct give_back *g)
 	give_batch_clear(&w->batch);
 	app_redraw(g->app);
 	if (g->stopping) {
-		give_end(g, GIVE_STOPPED, "Stopped after %zu writes", g->given);
+		give_end(g, GIVE_STOPPED, "Stopped after %zu write%s", g->given,
+			 g->given == 1 ? "" : "s");
 		return;
 	}
 	if (w->batch_limit == 0)
@@ -283,9 +284,7 @@ static void fail(struct give_back *g, const char *error)
 			 "(docs/acl.md): %s",
 			 error);
 	else
-		give_end(g, GIVE_FAILED,
-			 "%zu writes were given back, then the new master refused: %s", g->given,
-			 error);
+		give_fail_midway(g, "the new master refused", error);
 }
 
 void give_batch_commit(struct give_back *g)

@@ -216,8 +216,9 @@ static void set_state(const struct give_back *g, struct sheet *out)
 		text_format(out->outcome, sizeof(out->outcome),
 			    "Checking what the new master has changed");
 	} else if (g->stage == GIVE_RUNS && g->mode == GIVE_TO_MASTER) {
-		text_format(out->outcome, sizeof(out->outcome), "%zu of %zu writes given back%s",
-			    g->given, g->planned, g->stopping ? ", then it stops" : "");
+		text_format(out->outcome, sizeof(out->outcome), "%zu of %zu write%s given back%s",
+			    g->given, g->planned, plural(g->planned),
+			    g->stopping ? ", then it stops" : "");
 		out->keys = g->stopping ? NULL : "s: stop between two transactions";
 	} else if (g->stage != GIVE_PLANNED) {
 		text_format(out->outcome, sizeof(out->outcome), "%s", buf_str(&g->outcome));

@@ -82,8 +82,11 @@ static void present_plan(struct give_back *g)
 	g->planned = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
 	if (g->before > 0 && t->writes[PLAN_GIVE] + t->writes[PLAN_LEAVE] == 0) {
 		write_set_change_state(give_set(g), LOST_WRITES_RESTORED, 0, "");
-		give_end(g, GIVE_DONE, "All %zu writes were given back before",
-			 g->before + g->planned);
+		if (g->before + g->planned == 1)
+			give_end(g, GIVE_DONE, "The only write was given back before");
+		else
+			give_end(g, GIVE_DONE, "All %zu writes were given back before",
+				 g->before + g->planned);
 		return;
 	}
 	if (t->writes[PLAN_GIVE] == 0 && t->writes[PLAN_LEAVE] > 0) {

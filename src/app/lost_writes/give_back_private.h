@@ -100,6 +100,8 @@ struct conflict_tracker *give_conflict_tracker(const struct give_back *g);
 int64_t give_server_now_ms(const struct give_back *g);
 void give_end(struct give_back *g, enum give_stage stage, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
+/* Fails with the number of writes that were given back before the event. */
+void give_fail_midway(struct give_back *g, const char *event, const char *detail);
 /* Records that the writes were saved or dismissed, apart from those that were given back. */
 void give_settle_rest(struct give_back *g, enum lost_writes_state state);
 /* Sends one command with binary-safe arguments to the new master. A lost connection is reported

@@ -49,9 +49,9 @@ static void format_text(const struct write_set *s, struct buf *out)
 			 endpoint_format(&s->old_master, old), s->facts.why);
 		return;
 	}
-	buf_addf(out, "%s  %s  %s: %lld writes, %s", s->name, endpoint_format(&s->old_master, old),
+	buf_addf(out, "%s  %s  %s: %lld write%s, %s", s->name, endpoint_format(&s->old_master, old),
 		 lost_writes_state_name(s->facts.state), (long long)s->facts.writes,
-		 units_bytes(s->facts.bytes, bytes));
+		 s->facts.writes == 1 ? "" : "s", units_bytes(s->facts.bytes, bytes));
 	if (s->first_wall_ms != 0)
 		buf_addf(out, ", %s to %s", clock_format_iso(s->first_wall_ms, from),
 			 clock_format_iso(s->last_wall_ms, to));

@@ -303,8 +303,9 @@ void drain_print_unfinished(const struct app *app)
 {
 	const struct drain *d = app->drain;
 	if (drain_is_moving(app) && app->options->mode == RUN_SCREEN)
-		fprintf(stderr, "redoubt: %zu of %zu masters were moved %s %s, the others stay\n",
-			d->done, d->count, d->is_return ? "back to" : "off", d->host);
+		fprintf(stderr, "redoubt: %zu of %zu %s moved %s %s, the others stay\n", d->done,
+			d->count, d->count == 1 ? "master was" : "masters were",
+			d->is_return ? "back to" : "off", d->host);
 }
 
 bool drain_is_moving(const struct app *app)
@@ -337,15 +338,26 @@ void drain_free(struct app *app)
 
 /* --- the host --------------------------------------------------------------------------------- */
 
+char *drain_back_text(const struct drain *d, char out[static SENTENCE_BYTES])
+{
+	if (d->nodes == 1)
+		text_format(out, SENTENCE_BYTES, "%s is back, its node in sync", d->host);
+	else
+		text_format(out, SENTENCE_BYTES, "%s is back, all %zu nodes in sync", d->host,
+			    d->nodes);
+	return out;
+}
+
 static void notify_host_back(struct app *app, const struct drain *d)
 {
 	size_t away = drain_count_moved(app, d->host);
+	char back[SENTENCE_BYTES];
+	drain_back_text(d, back);
 	if (away > 0)
-		app_notice(app, HEALTH_OK,
-			   "%s is back, all %zu nodes in sync.  :home moves %zu master%s back",
-			   d->host, d->nodes, away, away == 1 ? "" : "s");
+		app_notice(app, HEALTH_OK, "%s.  :home moves %zu master%s back", back, away,
+			   away == 1 ? "" : "s");
 	else
-		app_notice(app, HEALTH_OK, "%s is back, all %zu nodes in sync", d->host, d->nodes);
+		app_notice(app, HEALTH_OK, "%s", back);
 }
 
 static void count_ready_nodes(const struct app *app, const struct host *h, struct drain *d)

@@ -69,8 +69,8 @@ static void describe_host(struct sheet *s, const struct drain *d)
 	bool masters_below = here->masters > 0 && d->state <= DRAIN_MOVING;
 	if (d->was_down)
 		sheet_line_add(s, d->back ? HEALTH_OK : HEALTH_WARNING, "back",
-			       "%zu of %zu nodes%s%s", d->nodes_ready, d->nodes,
-			       d->waits[0] ? "; " : "", d->waits);
+			       "%zu of %zu node%s%s%s", d->nodes_ready, d->nodes,
+			       d->nodes == 1 ? "" : "s", d->waits[0] ? "; " : "", d->waits);
 	else
 		sheet_line_add(s, stop_answer_health(v->answer), "reboot now?", "%s",
 			       d->verdict.answer);
@@ -120,11 +120,12 @@ static void describe_end(const struct app *app, struct sheet *s, const struct dr
 {
 	bool can_move_back = !d->is_return && drain_count_moved(app, d->host) > 0;
 	enum stop_answer answer = d->verdict.stop.answer;
+	char back[SENTENCE_BYTES];
 	if (d->is_return)
 		set_outcome(s, d->state == DRAIN_DONE ? SHEET_DONE : SHEET_FAILED, "%s.",
 			    d->outcome);
 	else if (d->back)
-		set_outcome(s, SHEET_DONE, "%s is back, all %zu nodes in sync.", d->host, d->nodes);
+		set_outcome(s, SHEET_DONE, "%s.", drain_back_text(d, back));
 	else if (d->was_down)
 		set_outcome(s, SHEET_UNKNOWN, "%s is not back yet.", d->host);
 	else if (answer < STOP_UNKNOWN && needs_config_check(d))

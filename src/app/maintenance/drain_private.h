@@ -26,5 +26,7 @@ void drain_remove_moved(struct drain *d, const struct endpoint *home);
 bool drain_is_second_master(const struct app *app, const struct moved_master *away);
 /* Rechecks whether the drained host can be rebooted or is back, at most once a second. */
 void drain_check_host(struct app *app);
+/* Writes that the host is back with all its nodes in sync, and returns out. */
+char *drain_back_text(const struct drain *d, char out[static SENTENCE_BYTES]);
 
 #endif

@@ -185,7 +185,7 @@ bool logfile_trouble(struct logfile *l, char *out, size_t size)
 	if (error != 0)
 		snprintf(out, size, "log: %s", strerror(error));
 	else if (lost > 0)
-		snprintf(out, size, "log: %zu lines lost", lost);
+		snprintf(out, size, "log: %zu line%s lost", lost, lost == 1 ? "" : "s");
 	return error != 0 || lost > 0;
 }
 
