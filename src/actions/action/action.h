@@ -202,6 +202,7 @@ struct action {
 	bool declines_rewrite;          /* the operator wants no CONFIG REWRITE this time */
 	size_t command_count;           /* of those, sent so far */
 	size_t answered, agreed;        /* replies so far, and those that were OK */
+	size_t missing;                 /* those of `answered` that timed out, or were lost with the connection */
 	int64_t reply_ms[ACTION_TARGETS_MAX]; /* when it said OK; 0: it did not */
 	int32_t rtt_us[ACTION_TARGETS_MAX];   /* of that reply, by whoever hands it over */
 	bool has_value;

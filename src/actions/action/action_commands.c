@@ -108,10 +108,10 @@ void action_command_replied(struct action *a, const struct model *m, size_t inde
 	action_command_at(a, m, index, &c);
 	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
 			  reply->text);
-	action_end(a, reply->answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN,
-		   "%s: %s failed at %s: %s",
-		   index == 0 && reply->answer == ANSWER_REFUSED ? "nothing was changed"
-								 : "not finished",
-		   words, node_names(m, &c.node_id, 1, name, sizeof(name)),
-		   reply->error == ERROR_NOPERM ? why : reply->text);
+	action_end(
+	    a, reply->answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN,
+	    "%s: %s %s at %s: %s",
+	    index == 0 && reply->answer == ANSWER_REFUSED ? "nothing was changed" : "not finished",
+	    words, action_reply_verb(reply), node_names(m, &c.node_id, 1, name, sizeof(name)),
+	    reply->error == ERROR_NOPERM ? why : reply->text);
 }

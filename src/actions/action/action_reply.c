@@ -39,6 +39,16 @@ struct action_reply action_reply_of(enum answer answer, const char *text)
 	return reply;
 }
 
+bool action_reply_is_missing(const struct action_reply *reply)
+{
+	return reply->answer != ANSWER_OK && reply->answer != ANSWER_REFUSED;
+}
+
+const char *action_reply_verb(const struct action_reply *reply)
+{
+	return action_reply_is_missing(reply) ? "is unconfirmed" : "failed";
+}
+
 bool action_reply_denies_command(const struct action_reply *reply)
 {
 	return reply->error == ERROR_NOPERM || reply->error == ERROR_UNKNOWN_COMMAND;

@@ -24,6 +24,10 @@ struct action_reply {
 
 /* Classifies a reply. `text` may be NULL or empty if the reply is missing. */
 struct action_reply action_reply_of(enum answer answer, const char *text);
+/* True if no reply has arrived. The command may have run, so it has neither failed nor succeeded. */
+bool action_reply_is_missing(const struct action_reply *reply);
+/* Returns the words that follow the name of a command without an OK: "failed" or "is unconfirmed". */
+const char *action_reply_verb(const struct action_reply *reply);
 /* True if the user may not send the command, or the server lacks it. The command has not run. */
 bool action_reply_denies_command(const struct action_reply *reply);
 /* True if the command itself has raised the error, so that the ACL has let it pass. */

@@ -173,6 +173,7 @@ static void deliver(struct action *a, const struct model *m, size_t index,
 	}
 	a->answered++;
 	a->agreed += reply->answer == ANSWER_OK;
+	a->missing += action_reply_is_missing(reply);
 	if (reply->answer == ANSWER_OK && index < a->target_count)
 		a->reply_ms[index] = now_ms;
 	if (a->kind->replied != NULL)

@@ -95,9 +95,10 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 	if (a->stage != ACTION_ACCEPTED)
 		return;
 	if (slots >= p->slots_after && failover_says_master_since(n, a->replied_ms))
-		action_end(a, ACTION_VERIFIED, "%s is master of %zu slots", a->subject, slots);
+		action_end(a, ACTION_VERIFIED, "%s is master of %zu slot%s", a->subject, slots,
+			   slots == 1 ? "" : "s");
 	else if (now_ms - a->replied_ms > VERIFY_MS)
-		action_end(a, ACTION_FAILED, "%s has not taken the slots: see its log", a->subject);
+		cluster_end_without_slots(a, n);
 }
 
 const struct action_kind action_assign_slots = {

@@ -8,6 +8,7 @@
 #include "actions/action/acl_probe.h"
 #include "actions/commands/nodes.h"
 #include "analysis/copies/copies.h"
+#include "analysis/maintenance/host.h"
 #include "analysis/remedy/cli_name.h"
 #include "base/units.h"
 #include "base/text.h"
@@ -26,6 +27,7 @@ struct plan {
 	int64_t paused_ms;        /* when the pause was last sent */
 	size_t save_index;        /* BGSAVE's index among the sent commands; 0: not sent yet */
 	bool seen_running;
+	bool was_ok;              /* the status before this save */
 };
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -102,6 +104,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "copied %s", a->subject);
 	plan->saves = n->info.rdb_saves;
 	plan->save_time = n->info.rdb_last_save_time;
+	plan->was_ok = strcmp(n->info.rdb_last_bgsave_status, "ok") == 0;
 	if (server_was_loading(n))
 		return action_block(a, "it is loading its data set");
 	a->needs_dialog |= has_child(n);
@@ -142,6 +145,24 @@ static void describe_backup(struct action *a, const struct model *m, const struc
 	action_describe_commands(a, m);
 }
 
+static const struct node *ready_replica(const struct model *m, const struct node *master)
+{
+	char why[SENTENCE_BYTES];
+	FOR_EACH_NODE(n, m, master->deployment_id)
+		if (n->upstream_id == master->id && host_replica_is_ready(m, n, why, sizeof(why)))
+			return n;
+	return NULL;
+}
+
+static void describe_master(struct action *a, const struct model *m, const struct node *n)
+{
+	const struct node *replica = ready_replica(m, n);
+	char addr[ENDPOINT_TEXT_BYTES], advice[SENTENCE_BYTES] = "";
+	if (replica != NULL)
+		text_format(advice, sizeof(advice), ": save on its replica %s instead", endpoint_format(&replica->addr, addr));
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "master", "it stalls for about 10 ms per GB, and its disk is busy%s", advice);
+}
+
 static void brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = action_node(m, &a->on);
@@ -149,9 +170,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (n == NULL || n->deployment_id != a->on.deployment_id || n->info_at_ms == 0)
 		return;
 	const struct info_facts *f = &n->info;
-	sheet_line_add(&a->sheet, HEALTH_OK, "to be saved", "%s key%s, %s in memory, %s changes since the last save",
+	sheet_line_add(&a->sheet, HEALTH_OK, "to be saved", "%s key%s, %s in memory, %s change%s since the last save",
 		       units_count(f->keys, keys), f->keys == 1 ? "" : "s", units_bytes(f->used_memory_bytes, used),
-		       units_count(f->rdb_changes_since_last_save, changes));
+		       units_count(f->rdb_changes_since_last_save, changes), f->rdb_changes_since_last_save == 1 ? "" : "s");
 	bool failed = f->rdb_last_bgsave_status[0] != '\0' && strcmp(f->rdb_last_bgsave_status, "ok") != 0;
 	sheet_line_add(&a->sheet, failed ? HEALTH_CRITICAL : HEALTH_OK, "last save", "status %s%s",
 		       f->rdb_last_bgsave_status[0] != '\0' ? f->rdb_last_bgsave_status : "not known",
@@ -169,9 +190,7 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	else if (node_role(m, n) == ROLE_MASTER && failed)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "master", "it stalls for about 10 ms per GB; only a save here clears the failed status");
 	else if (node_role(m, n) == ROLE_MASTER)
-		sheet_line_add(&a->sheet, HEALTH_WARNING, "master",
-			       "it stalls for about 10 ms per GB, and its disk is busy: save on a replica instead, "
-			       "which has the same data");
+		describe_master(a, m, n);
 }
 
 static void tell_progress(struct action *a, const struct info_facts *f, int64_t now_ms)
@@ -197,6 +216,13 @@ static bool was_saved(const struct plan *plan, const struct info_facts *f)
 	       (f->rdb_last_save_time != FACT_UNKNOWN && f->rdb_last_save_time != plan->save_time);
 }
 
+/* Without a reply, BGSAVE may never have run, and a failed status may be that of an earlier save. */
+static bool status_is_new(const struct action *a)
+{
+	const struct plan *plan = a->plan;
+	return a->stage == ACTION_ACCEPTED || plan->seen_running || plan->was_ok;
+}
+
 static void describe_result(struct action *a, const struct node *n)
 {
 	char file[SENTENCE_BYTES];
@@ -216,12 +242,12 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->target_ids[0]);
 	struct plan *plan = a->plan;
-	char took[UNITS_BYTES];
+	char took[UNITS_BYTES], changes[UNITS_BYTES];
 	int64_t since = a->replied_ms != 0 ? a->replied_ms : a->sent_ms;
 	units_duration(now_ms - a->sent_ms, took);
 	if (!action_bound_is(m, &a->targets[0], n) ||
 	    (a->targets[0].run_id[0] != '\0' && strcmp(a->targets[0].run_id, n->run_id) != 0)) {
-		action_end(a, ACTION_FAILED, "the server was restarted after %s, which ended the save", took);
+		action_end(a, ACTION_UNKNOWN, "the server was restarted after %s, and the end of the save was not seen", took);
 		return;
 	}
 	if (a->by_commands && a->stage != ACTION_ACCEPTED) {
@@ -239,10 +265,10 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	}
 	bool good = strcmp(n->info.rdb_last_bgsave_status, "ok") == 0;
 	if (up && n->info.rdb_bgsave_in_progress == 0 && was_saved(plan, &n->info) && good)
-		action_end(a, ACTION_VERIFIED, "saved after %s: last save ok, %lld changes since",
-			   took, (long long)(n->info.rdb_changes_since_last_save != FACT_UNKNOWN
-						     ? n->info.rdb_changes_since_last_save : 0));
-	else if (up && n->info.rdb_bgsave_in_progress == 0 && !good)
+		action_end(a, ACTION_VERIFIED, "saved after %s: last save ok, %s change%s since", took,
+			   units_exact(n->info.rdb_changes_since_last_save, changes),
+			   n->info.rdb_changes_since_last_save == 1 ? "" : "s");
+	else if (up && n->info.rdb_bgsave_in_progress == 0 && !good && status_is_new(a))
 		action_end(a, ACTION_FAILED, "the save failed after %s with status %s; its log has the reason",
 			   took, n->info.rdb_last_bgsave_status);
 	else if (now_ms - (plan->heard_ms > since ? plan->heard_ms : since) > SILENCE_MS ||

@@ -144,10 +144,14 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 		add_verdict(s, m, g, HEALTH_CRITICAL, count, now_ms);
 	else if (a->answered < a->target_count)
 		sheet_line_add(s, HEALTH_UNKNOWN, "", "Waiting for the Sentinels' replies.");
-	else if (a->agreed < a->answered)
+	else if (a->agreed + a->missing < a->answered)
 		sheet_line_add(s, HEALTH_CRITICAL, "",
 			       "Quorum not confirmed: CKQUORUM failed on %zu of %zu Sentinels.",
-			       a->answered - a->agreed, a->answered);
+			       a->answered - a->agreed - a->missing, a->answered);
+	else if (a->missing > 0)
+		sheet_line_add(s, HEALTH_UNKNOWN, "",
+			       "Quorum not confirmed: no reply from %zu of %zu Sentinels.",
+			       a->missing, a->answered);
 	else
 		add_verdict(s, m, g, v.usable < v.known ? HEALTH_WARNING : HEALTH_OK, count,
 			    now_ms);
@@ -294,6 +298,13 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	add_voters(a, m, g, now_ms);
 }
 
+static enum action_stage stage_of(enum health verdict)
+{
+	if (verdict == HEALTH_UNKNOWN)
+		return ACTION_UNKNOWN;
+	return verdict == HEALTH_CRITICAL ? ACTION_FAILED : ACTION_VERIFIED;
+}
+
 static void replied(struct action *a, const struct model *m, size_t index,
 		    const struct action_reply *reply, int64_t now_ms)
 {
@@ -306,8 +317,7 @@ static void replied(struct action *a, const struct model *m, size_t index,
 	if (!a->sheet.is_check)
 		action_end(a, ACTION_FAILED, "no Sentinel watches this master");
 	else if (a->answered == a->target_count)
-		action_end(a, verdict->health == HEALTH_CRITICAL ? ACTION_FAILED : ACTION_VERIFIED,
-			   "%s", verdict->text);
+		action_end(a, stage_of(verdict->health), "%s", verdict->text);
 }
 
 const struct action_kind action_ckquorum = {

@@ -47,3 +47,12 @@ bool cluster_add_slots_command(const struct node *n, struct slot_range slots, si
 	add_slot(out, last);
 	return true;
 }
+
+void cluster_end_without_slots(struct action *a, const struct node *n)
+{
+	if (n && node_answers(n))
+		action_end(a, ACTION_FAILED, "%s has not taken the slots: see its log", a->subject);
+	else
+		action_end(a, ACTION_UNKNOWN, "%s accepted the commands, but no longer answers",
+			   a->subject);
+}

@@ -16,5 +16,7 @@ void cluster_set_subject(struct action *a, const struct node *n);
  */
 bool cluster_add_slots_command(const struct node *n, struct slot_range slots, size_t *index,
 			       struct action_command *out);
+/* Ends an action whose new owner n, which may be NULL, has not reported its slots in time. */
+void cluster_end_without_slots(struct action *a, const struct node *n);
 
 #endif

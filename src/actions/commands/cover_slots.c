@@ -202,7 +202,7 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 	if (is_done)
 		action_end(a, ACTION_VERIFIED, "%s is master of these slots", a->subject);
 	else if (now_ms - a->replied_ms > VERIFY_MS)
-		action_end(a, ACTION_FAILED, "%s has not taken the slots: see its log", a->subject);
+		cluster_end_without_slots(a, model_node(m, a->on.node_id));
 }
 
 const struct action_kind action_cover_slots = {

@@ -158,7 +158,8 @@ static void replied(struct action *a, const struct model *m, size_t index,
 	if (index == f->count && reply->answer != ANSWER_OK &&
 	    action_rewrite_policy(a, m) != REWRITE_REQUIRE) {
 		text_format(f->rewrite_error, sizeof(f->rewrite_error),
-			    ", but only until a restart: %s", reply->text);
+			    ", but %sonly until a restart: %s",
+			    action_reply_is_missing(reply) ? "perhaps " : "", reply->text);
 		reply = &accepted;
 	}
 	action_command_replied(a, m, index, reply, now_ms);

@@ -2,8 +2,6 @@
  *
  * The reply is the proof, there is no command that reads the file back: sentinel.c answers after fsync
  * and rename, since 7.0 with an error when that failed. Older ones say OK whatever came of it. */
-#include <string.h>
-
 #include "actions/commands/sentinels.h"
 
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
@@ -43,16 +41,13 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
 	size_t sure = 0;
-	char words[sizeof(a->outcome)];
 	(void)now_ms;
 	if (!sentinels_replied(a, m, index, reply))
 		return;
 	for (size_t i = 0; i < a->target_count; i++)
 		sure += a->reply_ms[i] != 0 && tells_failure(model_node(m, a->target_ids[i]));
-	memcpy(words, a->outcome, sizeof(words));
 	if (a->agreed < a->target_count)
-		action_end(a, ACTION_FAILED, "written by %zu of %zu Sentinels; %s", a->agreed,
-			   a->target_count, words);
+		sentinels_end_incomplete(a, sure == a->agreed ? "written by" : "OK from");
 	else if (sure < a->agreed)
 		action_end(a, ACTION_UNKNOWN, "OK from %zu of %zu, but %zu of them answer OK even if it failed: "
 				"see their logs", a->agreed, a->target_count, a->agreed - sure);

@@ -301,7 +301,7 @@ static void replied(struct action *a, const struct model *m, size_t index,
 	(void)m;
 	if (!t || t->replied)
 		return;
-	if (reply->answer != ANSWER_OK && reply->answer != ANSWER_REFUSED) {
+	if (action_reply_is_missing(reply)) {
 		t->retry_ms = now_ms + RETRY_MS;
 		p->retries_due++;
 		return;
@@ -342,26 +342,44 @@ static bool has_forgotten(const struct action *a, const struct model *m, const s
 	       (n->member->self_ms > d->cluster->dead_id_ms && n->member->self_ms > a->sent_ms);
 }
 
+/* True if a recipient has refused, or still lists the dead node after its reply. */
+static bool has_failed(const struct model *m, const struct recipient *t)
+{
+	const struct node *n = model_node(m, t->id);
+
+	return t->refused || (t->replied && n && cluster_node_responds(n));
+}
+
+/* The recipients that are not known to have forgotten the dead node. */
+struct remaining {
+	uint32_t ids[LEFT_NAMED_MAX]; /* the first few */
+	size_t failed;
+};
+
 static void end_incomplete(struct action *a, const struct model *m, size_t forgot,
-			   const uint32_t *remaining)
+			   const struct remaining *remaining)
 {
 	const struct plan *p = a->plan;
 	size_t count = p->count - forgot;
 	char names[NODE_NAMES_BYTES];
 
-	node_names(m, remaining, count < LEFT_NAMED_MAX ? count : LEFT_NAMED_MAX, names,
+	node_names(m, remaining->ids, count < LEFT_NAMED_MAX ? count : LEFT_NAMED_MAX, names,
 		   sizeof(names));
+	if (remaining->failed == 0) {
+		action_end(a, ACTION_UNKNOWN,
+			   "%zu of %zu nodes forgot it; no reply from %s, which may bring it back: "
+			   "repeat this",
+			   forgot, p->count, names);
+		return;
+	}
 	action_end(a, forgot == 0 && p->refusal[0] != '\0' ? ACTION_REFUSED : ACTION_FAILED,
 		   "%zu of %zu nodes forgot it; not %s%s%s, which would bring it back: repeat this",
 		   forgot, p->count, names, p->refusal[0] != '\0' ? ": " : "", p->refusal);
 }
 
-/*
- * Returns how many nodes have forgotten the dead node. Stores the ids of the first few others in
- * `remaining`.
- */
+/* Returns how many nodes have forgotten the dead node. */
 static size_t count_forgot(const struct action *a, const struct model *m,
-			   const struct deployment *d, uint32_t remaining[LEFT_NAMED_MAX])
+			   const struct deployment *d, struct remaining *remaining)
 {
 	const struct node *gone = cluster_member_of_id(m, d, a->argv[2]);
 	enum node_listing *listings = gone ? node_listing_by_all(m, d, gone) : NULL;
@@ -369,10 +387,13 @@ static size_t count_forgot(const struct action *a, const struct model *m,
 	size_t forgot = 0;
 
 	for (size_t i = 0; i < p->count; i++) {
-		if (has_forgotten(a, m, d, &p->nodes[i], listings))
+		if (has_forgotten(a, m, d, &p->nodes[i], listings)) {
 			forgot++;
-		else if (i - forgot < LEFT_NAMED_MAX)
-			remaining[i - forgot] = p->nodes[i].id;
+			continue;
+		}
+		remaining->failed += has_failed(m, &p->nodes[i]);
+		if (i - forgot < LEFT_NAMED_MAX)
+			remaining->ids[i - forgot] = p->nodes[i].id;
 	}
 	free(listings);
 	return forgot;
@@ -382,8 +403,8 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 {
 	const struct deployment *d = model_deployment(m, a->on.deployment_id);
 	const struct plan *p = a->plan;
-	uint32_t remaining[LEFT_NAMED_MAX] = {0};
-	size_t forgot = d && d->cluster ? count_forgot(a, m, d, remaining) : 0;
+	struct remaining remaining = {0};
+	size_t forgot = d && d->cluster ? count_forgot(a, m, d, &remaining) : 0;
 	int64_t timeout_ms = p->replied == p->count
 				 ? READ_BACK_MS + READ_BACK_NODE_MS * (int64_t)p->count
 				 : RETRY_LIMIT_MS;
@@ -394,7 +415,7 @@ static void check_progress(struct action *a, const struct model *m, int64_t now_
 		action_end(a, ACTION_VERIFIED, "%zu of %zu nodes no longer list it after %s",
 			   forgot, p->count, took);
 	else if (now_ms - a->sent_ms > timeout_ms)
-		end_incomplete(a, m, forgot, remaining);
+		end_incomplete(a, m, forgot, &remaining);
 	else
 		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
 			 "%zu of %zu nodes have forgotten it", forgot, p->count);

@@ -89,9 +89,35 @@ static struct connectivity connectivity_of(const struct model *m, const struct n
 	return c;
 }
 
+/* True if both nodes respond, and have been polled on their current connections. */
+static bool lists_are_known(const struct model *m, const struct node *n, const struct node *seed)
+{
+	return n && seed && node_listing_of(m, n, seed) != LISTED_UNKNOWN &&
+	       node_listing_of(m, seed, n) != LISTED_UNKNOWN;
+}
+
 static bool has_joined(const struct connectivity *c)
 {
 	return !c->is_sought && is_majority(c->connected, c->seed_peers);
+}
+
+/* Counts the nodes besides n that have not joined the seed's part of the cluster either. */
+static size_t count_other_lost(const struct model *m, const struct node *n, const struct node *seed)
+{
+	const struct deployment *d = model_deployment(m, seed->deployment_id);
+	enum node_listing *seed_listings = node_listing_by_all(m, d, seed);
+	size_t lost = 0;
+
+	FOR_EACH_NODE(other, m, d->id) {
+		if (other == n || other == seed || !lists_are_known(m, other, seed) ||
+		    reach_each_other(m, d, seed, seed_listings, other))
+			continue;
+		struct connectivity c = connectivity_of(m, other, seed);
+
+		lost += !has_joined(&c);
+	}
+	free(seed_listings);
+	return lost;
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
@@ -203,16 +229,19 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 static void describe(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = cluster_selected_member(m, &a->on);
+	const struct node *seed = model_node(m, a->target_ids[0]);
+	struct connectivity c = connectivity_of(m, n, seed);
 
-	if (!n || a->argc < 4 || !cluster_node_responds(n))
+	if (!n || !seed || a->argc < 4 || !cluster_node_responds(n) || has_joined(&c))
 		return;
-	struct connectivity c = connectivity_of(m, n, model_node(m, a->target_ids[0]));
+	size_t lost = count_other_lost(m, n, seed);
+
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "lost",
-		       "it answers, but it and %zu of %zu other nodes do not know each other",
-		       c.seed_peers - c.connected, c.seed_peers);
-	if (c.seed_peers < c.others)
+		       "it answers, but it and %zu of %zu other node%s do not know each other",
+		       c.seed_peers - c.connected, c.seed_peers, c.seed_peers == 1 ? "" : "s");
+	if (lost > 0)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "lost, too",
-			       "%zu more: repeat this for each of them", c.others - c.seed_peers);
+			       "%zu more: repeat this for each of them", lost);
 	sheet_line_add(
 	    &a->sheet, HEALTH_OK, "address", "%s, port %s, cluster bus %u", a->argv[2], a->argv[3],
 	    n->member->bus_port != 0 ? n->member->bus_port : n->addr.port + BUS_PORT_OFFSET);
@@ -241,29 +270,40 @@ static int64_t verify_timeout_ms(const struct node *n, const struct connectivity
 	return fact_add(gossip_ms, server_config_of(n, CONFIG_NODE_TIMEOUT, NULL));
 }
 
+static void report_joined(struct action *a, const struct model *m, const char *progress,
+			  const char *took)
+{
+	const struct node *n = model_node(m, a->on.node_id);
+	size_t lost = count_other_lost(m, n, model_node(m, a->target_ids[0]));
+	char rest[60] = "";
+
+	if (lost > 0)
+		snprintf(rest, sizeof(rest), ". %zu more %s lost: repeat this there", lost,
+			 lost == 1 ? "is" : "are");
+	action_end(a, ACTION_VERIFIED, "%s after %s%s%s", progress, took, rest,
+		   follow_up_advice(m, n));
+}
+
 static void check_progress(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *n = model_node(m, a->on.node_id);
-	struct connectivity c = connectivity_of(m, n, model_node(m, a->target_ids[0]));
-	char took[UNITS_BYTES], lost[60] = "";
+	const struct node *seed = model_node(m, a->target_ids[0]);
+	struct connectivity c = connectivity_of(m, n, seed);
+	char took[UNITS_BYTES], progress[100];
 
 	units_duration(now_ms - a->sent_ms, took);
-	if (c.seed_peers < c.others)
-		snprintf(lost, sizeof(lost), ". %zu more %s lost: repeat this there",
-			 c.others - c.seed_peers, c.others - c.seed_peers == 1 ? "is" : "are");
-	if (n && has_joined(&c))
-		action_end(a, ACTION_VERIFIED,
-			   "it and %zu of %zu others know each other after %s%s%s", c.connected,
-			   c.seed_peers, took, lost, follow_up_advice(m, n));
-	else if (now_ms - a->sent_ms > verify_timeout_ms(n, &c))
-		action_end(
-		    a, ACTION_FAILED,
-		    "it and only %zu of %zu others know each other after %s: do they reach its "
-		    "cluster bus port?",
-		    c.connected, c.seed_peers, took);
+	snprintf(progress, sizeof(progress), "it and %zu of %zu other%s know each other",
+		 c.connected, c.seed_peers, c.seed_peers == 1 ? "" : "s");
+	if (n && seed && has_joined(&c))
+		report_joined(a, m, progress, took);
+	else if (now_ms - a->sent_ms <= verify_timeout_ms(n, &c))
+		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome), "%s", progress);
+	else if (lists_are_known(m, n, seed))
+		action_end(a, ACTION_FAILED, "%s after %s: do they reach its cluster bus port?",
+			   progress, took);
 	else
-		snprintf(a->sheet.outcome, sizeof(a->sheet.outcome),
-			 "it and %zu of %zu others know each other", c.connected, c.seed_peers);
+		action_end(a, ACTION_UNKNOWN, "not known after %s: %s does not answer", took,
+			   n && cluster_node_responds(n) ? "the node that got CLUSTER MEET" : "it");
 }
 
 const struct action_kind action_meet = {

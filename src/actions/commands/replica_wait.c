@@ -54,7 +54,14 @@ void attached_follow(struct action *a, const struct model *m, int64_t now_ms)
 	}
 	if (now_ms - node_free_since(m, n, node_free_since(m, master, a->sent_ms)) < LINK_MS)
 		return;
-	if (was_polled && server_last_role(n) == ROLE_REPLICA) {
+	if (was_polled && server_is_linked(n) && !master) {
+		action_end(a, ACTION_UNKNOWN,
+			   "it replicates from %s, but its new master was restarted or has left",
+			   endpoint_format(&n->info.master, to));
+	} else if (was_polled && server_is_linked(n)) {
+		action_end(a, ACTION_FAILED, "it replicates from another master, %s, after %s",
+			   endpoint_format(&n->info.master, to), took);
+	} else if (was_polled && server_last_role(n) == ROLE_REPLICA) {
 		replication_fault_text(m, n, now_ms, why, &since_ms);
 		action_end(a, ACTION_FAILED, "it is a replica, but not linked yet: %s", why);
 	} else if (was_polled) {

@@ -28,6 +28,7 @@ struct plan {
 	struct roll roll;
 	int64_t took_ms[ACTION_TARGETS_MAX]; /* until it knew all again */
 	char lost_names[NODE_NAMES_BYTES];   /* those servers can leave the model before the end */
+	const char *last_reply;              /* what a reply that ended the sequence means; NULL: none did */
 };
 
 /* --- whether it may be done -------------------------------------------------------------------- */
@@ -186,7 +187,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 		return false;
 	size_t sighted = sighted_without(m, g, &plan->roll, a->target_ids[0], 0, why);
 	return sighted >= sighted_needed(a) ||
-	       action_block(a, "only %zu others know all members (%s)", sighted, why);
+	       action_block(a, "only %zu %s all members (%s)", sighted, sighted == 1 ? "other knows" : "others know", why);
 }
 
 /* --- what is said before ----------------------------------------------------------------------- */
@@ -252,8 +253,9 @@ static void brief(struct action *a, const struct model *m, int64_t now_ms)
 	brief_forgotten(a, m, g, now_ms);
 	sheet_line_add(&a->sheet, HEALTH_WARNING, "blind",
 		       "each for 2 to 10 s, one at a time: it knows only the master until it has found the %zu "
-		       "Sentinels and %zu replicas again",
-		       plan->roll.sentinel_count, plan->roll.replica_count);
+		       "Sentinel%s and %zu replica%s again",
+		       plan->roll.sentinel_count, plan->roll.sentinel_count == 1 ? "" : "s",
+		       plan->roll.replica_count, plan->roll.replica_count == 1 ? "" : "s");
 	sheet_detail_add(&a->sheet, HEALTH_OK, "in turn",
 			 "the next one is reset when the one before lists everything again. Stops if that takes "
 			 "more than %d s, or if a failover starts", KNOWS_AGAIN_MS / 1000);
@@ -297,6 +299,9 @@ static void say_turns(struct action *a, const struct model *m, const char *why, 
 		if (learnt)
 			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  reset, complete again after %s%s",
 				       i + 1, addr, units_duration(plan->took_ms[i], took), silent);
+		else if (i + 1 == a->due && plan->last_reply != NULL)
+			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  %s%s", i + 1, addr,
+				       plan->last_reply, silent);
 		else if (a->reply_ms[i] != 0)
 			sheet_line_add(&a->sheet, health, "Sentinel", "%zu. %s  reset %s ago: %s", i + 1, addr,
 				       units_age(now_ms - a->reply_ms[i], took), why);
@@ -311,24 +316,29 @@ static void say_turns(struct action *a, const struct model *m, const char *why, 
 
 static void replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply, int64_t now_ms)
 {
+	struct plan *plan = a->plan;
 	char addr[ENDPOINT_TEXT_BYTES], words[SENTENCE_BYTES];
 	if (index + 1 != a->due)
 		return;
 	target_name(a, m, index, addr);
 	progress(a, m, index, index + 1, words);
-	if (reply->answer == ANSWER_REFUSED)
+	if (reply->answer == ANSWER_REFUSED) {
+		plan->last_reply = "refused, not reset";
 		action_end(a, index == 0 ? ACTION_REFUSED : ACTION_FAILED, "%s refused: %s; %s", addr,
 			   reply->text, index == 0 ? "none was reset" : words);
-	else if (reply->answer != ANSWER_OK)
+	} else if (action_reply_is_missing(reply)) {
+		plan->last_reply = "no reply, may have been reset";
 		action_end(a, ACTION_UNKNOWN, "%s: %s, but it may have been reset; %s", addr, reply->text,
 			   words);
-	else if (strcmp(reply->text, "1") != 0)
+	} else if (strcmp(reply->text, "1") != 0) {
 		/* sentinel.c:sentinelResetMastersByPattern counts what it has reset. */
+		plan->last_reply = "did not reset exactly one master";
 		action_end(a, ACTION_FAILED, "%s reset %s masters instead of one; %s", addr,
 			   reply->text, words);
-	else
+	} else {
 		action_go_on(a, ACTION_ACCEPTED, "%s is reset (%zu of %zu)", addr, index + 1,
 			     a->target_count);
+	}
 	say_turns(a, m, "it has not been polled since", now_ms);
 }
 
@@ -358,10 +368,10 @@ static void finish(struct action *a, const struct model *m, const struct group *
 			   a->target_count, node_names(m, still, still_count, names, sizeof(names)));
 	else
 		action_end(a, ACTION_VERIFIED,
-			   "%zu of %zu Sentinels were reset and know %zu replicas and %zu Sentinels again, each "
+			   "%zu of %zu Sentinels were reset and know %zu replica%s and %zu Sentinels again, each "
 			   "within %s; forgotten: %s",
 			   a->target_count, a->target_count, plan->roll.replica_count,
-			   plan->roll.sentinel_count, slowest, plan->lost_names);
+			   plan->roll.replica_count == 1 ? "" : "s", plan->roll.sentinel_count, slowest, plan->lost_names);
 }
 
 /* Why the sequence cannot go on; NULL: it can. */
@@ -407,17 +417,18 @@ static void follow_turn(struct action *a, const struct model *m, size_t index, c
 	if (a->reply_ms[index] == 0)
 		return;
 	target_name(a, m, index, addr);
+	const struct sentinel_view *v = g != NULL ? group_view_of(m, g, a->target_ids[index]) : NULL;
+	int64_t blind_ms = now_ms - a->reply_ms[index];
+	bool is_complete = v != NULL && roll_is_known_to(&plan->roll, m, v, a->reply_ms[index], why);
+	if (is_complete && plan->took_ms[index] == 0)
+		plan->took_ms[index] = blind_ms;
 	const char *stop = g != NULL ? stop_reason(a, m, g, now_ms) : "the group is gone";
 	if (stop != NULL) {
 		action_end(a, ACTION_FAILED, "stopped, %s; %s", stop,
 			   progress(a, m, index + 1, index + 1, words));
 		return;
 	}
-	const struct sentinel_view *v = group_view_of(m, g, a->target_ids[index]);
-	int64_t blind_ms = now_ms - a->reply_ms[index];
-	if (v != NULL && roll_is_known_to(&plan->roll, m, v, a->reply_ms[index], why)) {
-		if (plan->took_ms[index] == 0)
-			plan->took_ms[index] = blind_ms;
+	if (is_complete) {
 		if (index + 1 == a->target_count)
 			finish(a, m, g);
 		else
@@ -437,7 +448,7 @@ static void follow_turn(struct action *a, const struct model *m, size_t index, c
 
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
-	char why[SENTENCE_BYTES] = "it is no longer polled";
+	char why[SENTENCE_BYTES] = "its lists are not known";
 	follow_turn(a, m, a->due > 0 ? a->due - 1 : 0, why, now_ms);
 	say_turns(a, m, why, now_ms);
 }

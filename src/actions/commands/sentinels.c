@@ -158,8 +158,8 @@ bool roll_is_known_to(const struct roll *r, const struct model *m, const struct 
 	else if (v->facts.flags & (DOWN | SFLAG_DISCONNECTED))
 		snprintf(why, SENTENCE_BYTES, "it has no connection to the master");
 	else if (replicas < r->replica_count || sentinels < r->sentinel_count)
-		snprintf(why, SENTENCE_BYTES, "it knows %zu of %zu replicas and %zu of %zu Sentinels", replicas,
-			 r->replica_count, sentinels, r->sentinel_count);
+		snprintf(why, SENTENCE_BYTES, "it knows %zu of %zu replica%s and %zu of %zu Sentinels", replicas,
+			 r->replica_count, r->replica_count == 1 ? "" : "s", sentinels, r->sentinel_count);
 	else
 		return true;
 	return false;
@@ -221,26 +221,46 @@ void sentinels_brief_missed(struct action *a, const struct model *m, const struc
 	}
 }
 
+static size_t refusals(const struct action *a)
+{
+	return a->answered - a->agreed - a->missing;
+}
+
 bool sentinels_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply)
 {
 	const struct node *n = index < a->target_count ? model_node(m, a->target_ids[index]) : NULL;
 	char addr[ENDPOINT_TEXT_BYTES] = "(unknown)";
 	if (n != NULL)
 		endpoint_format(&n->addr, addr);
-	sheet_line_add(&a->sheet, reply->answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply", "%s  %s",
-		       addr, reply->text);
-	/* The first that would not is what the outcome tells. */
-	if (reply->answer != ANSWER_OK && a->answered - a->agreed == 1)
+	if (action_reply_is_missing(reply))
+		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "no reply", "%s  %s", addr, reply->text);
+	else
+		sheet_line_add(&a->sheet, reply->answer == ANSWER_OK ? HEALTH_OK : HEALTH_CRITICAL, "reply",
+			       "%s  %s", addr, reply->text);
+	/* The outcome has the first refusal, or else the first missing reply. */
+	if (reply->answer == ANSWER_REFUSED && refusals(a) == 1)
 		text_format(a->outcome, sizeof(a->outcome), "%s: %s", addr, reply->text);
+	else if (action_reply_is_missing(reply) && refusals(a) == 0 && a->missing == 1)
+		text_format(a->outcome, sizeof(a->outcome), "no reply from %s", addr);
 	if (a->answered < a->target_count)
 		return false;
-	if (a->agreed == 0 && reply->answer == ANSWER_REFUSED) {
+	if (refusals(a) == a->target_count) {
 		char words[sizeof(a->outcome)];
 		memcpy(words, a->outcome, sizeof(words));
 		action_end(a, ACTION_REFUSED, "refused by all: %s", words);
 		return false;
 	}
 	return true;
+}
+
+void sentinels_end_incomplete(struct action *a, const char *done)
+{
+	char cause[sizeof(a->outcome)], unknown[40] = "";
+	memcpy(cause, a->outcome, sizeof(cause));
+	if (a->missing > 0)
+		snprintf(unknown, sizeof(unknown), ", and unknown for %zu", a->missing);
+	action_end(a, refusals(a) > 0 ? ACTION_FAILED : ACTION_UNKNOWN, "%s %zu of %zu Sentinels%s; %s", done,
+		   a->agreed, a->target_count, unknown, cause);
 }
 
 /* The argument is a pattern: util.c:stringmatchlen takes what follows a backslash as it is. */

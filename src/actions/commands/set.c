@@ -47,11 +47,12 @@ static void warn_quorum(struct action *a, const struct model *m, const struct gr
 	int64_t answer = (int64_t)group_sentinels_reachable(m, g), majority = (int64_t)majority_of((size_t)known);
 	if (a->value > known)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "quorum",
-			       "more than the %lld Sentinels there are: NO automatic failover at all", (long long)known);
+			       "more than the %lld Sentinel%s: NO automatic failover at all", (long long)known,
+			       known == 1 ? " there is" : "s there are");
 	else if (a->value > answer)
 		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "quorum",
-			       "more than the %lld Sentinels that are up: no automatic failover until others are back",
-			       (long long)answer);
+			       "more than the %lld Sentinel%s up: no automatic failover until others are back",
+			       (long long)answer, answer == 1 ? " that is" : "s that are");
 	else if (a->value == known && known > 1)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "quorum",
 			       "all %lld Sentinels would have to agree: no automatic failover while one is down",
@@ -105,7 +106,10 @@ static void warn_failover_timeout(struct action *a, const struct model *m, const
 static void warn_parallel_syncs(struct action *a, const struct model *m, const struct group *g)
 {
 	(void)m;
-	if (g->replica_count > 1 && a->value >= (int64_t)g->replica_count - 1)
+	if (g->replica_count == 2)
+		sheet_line_add(&a->sheet, HEALTH_WARNING, "parallel-syncs",
+			       "the only other replica cannot be read during a full resync, whatever the value");
+	else if (g->replica_count > 2 && a->value >= (int64_t)g->replica_count - 1)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "parallel-syncs",
 			       "all %zu other replicas switch to the new master in parallel: during a full resync "
 			       "none of them can be read", g->replica_count - 1);

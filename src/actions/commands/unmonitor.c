@@ -30,9 +30,13 @@ static void replied(struct action *a, const struct model *m, size_t index,
 		    const struct action_reply *reply, int64_t now_ms)
 {
 	(void)now_ms;
-	if (sentinels_replied(a, m, index, reply))
-		action_end(a, a->agreed == a->target_count ? ACTION_VERIFIED : ACTION_FAILED,
-			   "removed by %zu of %zu Sentinels", a->agreed, a->target_count);
+	if (!sentinels_replied(a, m, index, reply))
+		return;
+	if (a->agreed < a->target_count)
+		sentinels_end_incomplete(a, "removed by");
+	else
+		action_end(a, ACTION_VERIFIED, "removed by %zu of %zu Sentinels", a->agreed,
+			   a->target_count);
 }
 
 const struct action_kind action_unmonitor = {

@@ -54,6 +54,7 @@ struct newcomer {
 	int64_t listed_ms;    /* when the model first had it as a cluster node; 0: not yet */
 	int64_t full_resyncs; /* the master's count before the first command */
 	char rewrite_error[NEWCOMER_ERROR_BYTES];
+	bool is_rewrite_unknown; /* that error is a missing reply */
 };
 
 static inline bool newcomer_attaches(const struct action *a)

@@ -183,10 +183,11 @@ void newcomer_command_replied(struct action *a, const struct model *m, size_t in
 			    reply->error == ERROR_UNKNOWN_COMMAND ? "it is renamed or disabled"
 								  : reply->text);
 	if (p->step == JOIN_REWRITE) {
-		text_format(p->rewrite_error, sizeof(p->rewrite_error), "CONFIG REWRITE failed: %s",
-			    why);
+		p->is_rewrite_unknown = action_reply_is_missing(reply);
+		text_format(p->rewrite_error, sizeof(p->rewrite_error), "CONFIG REWRITE %s: %s",
+			    action_reply_verb(reply), why);
 		return;
 	}
-	text_append(words, sizeof(words), " failed: %s", why);
+	text_append(words, sizeof(words), " %s: %s", action_reply_verb(reply), why);
 	newcomer_abort(a, reply->answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN, words);
 }

@@ -53,17 +53,18 @@ static void append_missing_lines(const struct action *a, char out[static SENTENC
 
 static void succeed(struct action *a, const struct model *m, const char *result)
 {
+	const struct newcomer *p = a->plan;
 	const char *obstacle = file_obstacle(a, m);
+	enum action_stage stage = ACTION_VERIFIED;
 	char note[SENTENCE_BYTES] = "";
 
 	if (obstacle) {
 		text_format(note, sizeof(note), "%s", obstacle);
 		append_missing_lines(a, note);
 	}
-	action_end(a,
-		   obstacle && action_rewrite_policy(a, m) == REWRITE_REQUIRE ? ACTION_FAILED
-									      : ACTION_VERIFIED,
-		   "%s%s%s", result, obstacle ? "; but " : "", note);
+	if (obstacle && action_rewrite_policy(a, m) == REWRITE_REQUIRE)
+		stage = p->is_rewrite_unknown ? ACTION_UNKNOWN : ACTION_FAILED;
+	action_end(a, stage, "%s%s%s", result, obstacle ? "; but " : "", note);
 }
 
 /* --- membership in a cluster ------------------------------------------------------------------ */
@@ -198,6 +199,26 @@ static void report_no_link(struct action *a, const struct node *master, bool has
 	newcomer_abort(a, ACTION_FAILED, why);
 }
 
+/* The replication id of a master changes with its first replica, so an old poll proves nothing. */
+static void report_foreign_link(struct action *a, const struct node *master)
+{
+	char addr[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES];
+
+	endpoint_format(&master->addr, addr);
+	if (!node_answers(master)) {
+		text_format(why, sizeof(why),
+			    "%s has a link, but its master %s does not answer redoubt", a->subject,
+			    addr);
+		newcomer_abort(a, ACTION_UNKNOWN, why);
+		return;
+	}
+	text_format(why, sizeof(why),
+		    "%s has a link, but not the replication id of %s: check which server it "
+		    "reaches at that address",
+		    a->subject, addr);
+	newcomer_abort(a, ACTION_FAILED, why);
+}
+
 static void follow_replica(struct action *a, const struct model *m, const struct node *master,
 			   int64_t now_ms)
 {
@@ -211,10 +232,13 @@ static void follow_replica(struct action *a, const struct model *m, const struct
 	} else if (is_current && is_syncing(p, master) && resyncs <= RESYNCS_MAX) {
 		p->advanced_ms = now_ms;
 		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "full resync");
-	} else if (now_ms - p->advanced_ms <= CONNECT_MS) {
-		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for its link");
-	} else if (!is_current) {
+	} else if (!is_current && now_ms - p->advanced_ms > CONNECT_MS) {
 		newcomer_abort(a, ACTION_UNKNOWN, "the new server no longer answers");
+	} else if (p->server.info_at_ms - p->advanced_ms <= CONNECT_MS) {
+		/* Only a reply from after the deadline shows that the server has missed it. */
+		text_format(a->sheet.outcome, sizeof(a->sheet.outcome), "waiting for its link");
+	} else if (p->server.info.master_link_up == 1 && newcomer_follows_master(a, m)) {
+		report_foreign_link(a, master);
 	} else {
 		report_no_link(a, master, resyncs > 0);
 	}

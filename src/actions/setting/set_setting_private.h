@@ -15,6 +15,7 @@ enum member_progress {
 	MEMBER_READ,
 	MEMBER_SENT, /* it may have the new value */
 	MEMBER_VERIFIED,
+	MEMBER_REWRITE_SENT, /* its file may have the new value */
 	MEMBER_REWRITTEN,
 };
 
@@ -83,7 +84,10 @@ void setting_describe_result(struct action *a, const struct model *m);
 void setting_append_old_values(const struct action *a, const struct model *m, char *out,
 			       size_t size);
 
-/* --- setting_run.c: the functions of struct action_kind --- */
+/* --- setting_run.c --- */
+/* Counts the members whose CONFIG REWRITE got no reply. */
+size_t setting_unknown_rewrites(const struct setting_plan *p);
+/* The functions of struct action_kind. */
 bool setting_command_at(const struct action *a, const struct model *m, size_t index,
 			struct action_command *out);
 bool setting_next_query(struct action *a, const struct model *m, int64_t now_ms,

@@ -126,6 +126,10 @@ static enum health write_result(const struct action *a, const struct model *m,
 		text_format(out, size, "not verified; was %s", old);
 		return HEALTH_UNKNOWN;
 	}
+	if (member->progress == MEMBER_REWRITE_SENT) {
+		text_format(out, size, "%s, perhaps only until a restart; was %s", value, old);
+		return HEALTH_UNKNOWN;
+	}
 	text_format(out, size, "%s, %s; was %s", value,
 		    member->progress == MEMBER_REWRITTEN ? "also in its file" : "until a restart",
 		    old);
@@ -189,10 +193,10 @@ void setting_describe_result(struct action *a, const struct model *m)
 
 	a->sheet.line_count = 0;
 	list_members(a, m, write_result);
-	if (p->rewrite_errors > 0)
+	if (p->rewrite_errors > 0 || setting_unknown_rewrites(p) > 0)
 		WARN(a, "config files", "correct the cause, then repeat :set or type :rewrite");
 	for (size_t i = 0; i < p->count; i++) {
-		if (p->members[i].progress == MEMBER_REWRITTEN) {
+		if (p->members[i].progress >= MEMBER_REWRITE_SENT) {
 			describe_restart(a, m);
 			break;
 		}
@@ -290,8 +294,9 @@ static void describe_files(struct action *a, const struct model *m)
 		     "included file can override the value");
 	if (files < p->count)
 		WARN(a, "config files",
-		     "%zu of %zu servers run without a file: a restart undoes this there",
-		     p->count - files, p->count);
+		     "%zu of %zu server%s run%s without a file: a restart undoes this there",
+		     p->count - files, p->count, p->count == 1 ? "" : "s",
+		     p->count - files == 1 ? "s" : "");
 	describe_restart(a, m);
 }
 

@@ -70,10 +70,30 @@ static void stop_at_error(struct action *a, const struct model *m, enum action_s
 	setting_describe_result(a, m);
 }
 
+size_t setting_unknown_rewrites(const struct setting_plan *p)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < p->count; i++)
+		count += p->members[i].progress == MEMBER_REWRITE_SENT;
+	return count;
+}
+
+static enum action_stage final_stage(const struct action *a, const struct model *m)
+{
+	const struct setting_plan *p = a->plan;
+
+	if (action_rewrite_policy(a, m) != REWRITE_REQUIRE)
+		return ACTION_VERIFIED;
+	if (p->rewrite_errors > 0)
+		return ACTION_FAILED;
+	return setting_unknown_rewrites(p) > 0 ? ACTION_UNKNOWN : ACTION_VERIFIED;
+}
+
 static void finish(struct action *a, const struct model *m)
 {
 	const struct setting_plan *p = a->plan;
-	bool is_partial = p->rewrite_errors > 0 && action_rewrite_policy(a, m) == REWRITE_REQUIRE;
+	size_t unknown = setting_unknown_rewrites(p);
 	char text[SENTENCE_BYTES], value[SETTING_TEXT_MAX];
 
 	text_format(text, sizeof(text), "%s is %s on %zu of %zu server%s; it was ",
@@ -85,9 +105,12 @@ static void finish(struct action *a, const struct model *m)
 		text_append(text, sizeof(text), ". %zu file%s not rewritten (%s)",
 			    p->rewrite_errors, p->rewrite_errors == 1 ? " was" : "s were",
 			    p->rewrite_error);
+	if (unknown > 0)
+		text_append(text, sizeof(text), ". CONFIG REWRITE got no reply at %zu server%s",
+			    unknown, unknown == 1 ? "" : "s");
 	if (p->absent_count > 0)
 		text_append(text, sizeof(text), ". Not changed: %s (no reply)", p->absent);
-	action_end(a, is_partial ? ACTION_FAILED : ACTION_VERIFIED, "%s", text);
+	action_end(a, final_stage(a, m), "%s", text);
 	setting_describe_result(a, m);
 }
 
@@ -237,7 +260,8 @@ static void set_replied(struct action *a, const struct model *m, struct setting_
 		p->phase = SETTING_VERIFIES;
 		return;
 	}
-	text_format(why, sizeof(why), "CONFIG SET failed at %s: %s%s", NAME_OF(m, member->node_id),
+	text_format(why, sizeof(why), "CONFIG SET %s at %s: %s%s", action_reply_verb(reply),
+		    NAME_OF(m, member->node_id),
 		    reply->error == ERROR_NOPERM ? "the user lacks +config|set: " : "",
 		    reply->text);
 	stop_at_error(a, m, reply->answer == ANSWER_REFUSED ? ACTION_REFUSED : ACTION_UNKNOWN, why);
@@ -256,6 +280,8 @@ void setting_command_replied(struct action *a, const struct model *m, size_t ind
 		set_replied(a, m, member, reply);
 	else if (member && reply->answer == ANSWER_OK)
 		member->progress = MEMBER_REWRITTEN;
+	else if (member && action_reply_is_missing(reply))
+		member->progress = MEMBER_REWRITE_SENT;
 	else if (member && p->rewrite_errors++ == 0)
 		text_format(p->rewrite_error, sizeof(p->rewrite_error), "%s: %s%s",
 			    NAME_OF(m, member->node_id),

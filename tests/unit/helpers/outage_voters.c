@@ -167,6 +167,14 @@ static void fail_over(struct outage *o)
 		o->retry_ms = o->w.now + RETRY_MS;
 }
 
+/* A cluster leaves a node where CLUSTER REPLICATE has put it. */
+static bool serves_other_shard(const struct outage *o, int index)
+{
+	int upstream = o->servers[index].upstream;
+
+	return o->kind == KIND_CLUSTER && (upstream == o->owners[0] || upstream == o->owners[1]);
+}
+
 static void reconfigure(struct outage *o)
 {
 	bool is_sane = is_reached(o, o->master) && o->servers[o->master].upstream == AS_MASTER;
@@ -178,7 +186,8 @@ static void reconfigure(struct outage *o)
 			? is_sane || is_listed
 			: is_sane && is_listed && o->w.now - o->servers[i].role_ms > CONVERT_MS;
 
-		if (i != o->master && is_reached(o, i) && !outage_is_loading(o, i) && is_due)
+		if (i != o->master && is_reached(o, i) && !outage_is_loading(o, i) && is_due &&
+		    !serves_other_shard(o, i))
 			outage_replicaof(o, i, o->master);
 	}
 }

@@ -208,6 +208,11 @@ static void read_only(void **state)
 
 static void ckquorum_all(void **state)
 {
+	static const struct { enum action_stage stage; const char *outcome; } results[] = {
+		{ ACTION_VERIFIED, "Quorum reached: 3 of 3 Sentinels can vote, 2 needed." },
+		{ ACTION_FAILED, "Quorum not confirmed: CKQUORUM failed on 1 of 3 Sentinels." },
+		{ ACTION_UNKNOWN, "Quorum not confirmed: no reply from 1 of 3 Sentinels." },
+	};
 	(void)state;
 	for (int bad = 0; bad < 3; bad++) {
 		struct world w = sentinel_world();
@@ -222,9 +227,8 @@ static void ckquorum_all(void **state)
 		assert_false(action_is_over(a));
 		action_replied(a, w.m, 2, bad == 2 ? ANSWER_TIMEOUT : ANSWER_OK, bad == 2 ? NULL : "OK 3",
 			       w.now);
-		assert_int_equal(a->stage, bad ? ACTION_FAILED : ACTION_VERIFIED);
-		assert_string_equal(a->outcome, bad ? "Quorum not confirmed: CKQUORUM failed on 1 of 3 Sentinels." :
-						      "Quorum reached: 3 of 3 Sentinels can vote, 2 needed.");
+		assert_int_equal(a->stage, results[bad].stage);
+		assert_string_equal(a->outcome, results[bad].outcome);
 		if (bad)
 			assert_true(has_line(a, "", bad == 1 ? "NOQUORUM" : "no reply in time"));
 		action_free(a);

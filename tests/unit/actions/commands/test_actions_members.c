@@ -292,7 +292,7 @@ static void meet_rejoins_isolated_nodes_one_by_one(void **state)
 		lists_only_itself(&w, port);
 	assert_true(action_follow(a, w.m, w.now));
 	assert_int_equal(a->stage, ACTION_VERIFIED);
-	assert_has(a->outcome, "it and 1 of 1 others know each other after 0.1 s. 4 more are lost");
+	assert_has(a->outcome, "it and 1 of 1 other know each other after 0.1 s. 4 more are lost");
 	action_free(a);
 	blocked(&w, &action_meet, 7002, "most others know it");
 	world_end(&w);
@@ -373,7 +373,7 @@ static void meet_allows_for_a_long_node_timeout(void **state)
 	assert_false(action_follow(a, w.m, w.now));
 	w.now += 30000;
 	assert_true(action_follow(a, w.m, w.now));
-	assert_has(a->outcome, "it and only 1 of 5 others");
+	assert_has(a->outcome, "it and 1 of 5 others");
 	buf_free(&text);
 	action_free(a);
 	world_end(&w);

@@ -149,6 +149,7 @@ static void bgsave_fails(void **state)
 			break;
 		case 1:
 			says(&w, 999, s);
+			stage = ACTION_UNKNOWN;
 			words = "the server was restarted";
 			break;
 		case 2:
@@ -167,6 +168,27 @@ static void bgsave_fails(void **state)
 		action_free(a);
 		world_end(&w);
 	}
+}
+
+/* The status of an earlier save says nothing about a command that may never have arrived. */
+static void bgsave_without_reply_ignores_an_old_failure(void **state)
+{
+	const struct saving failed = { .time = 100, .status = "err", .saves = 3 };
+	struct world w = saved_world();
+	(void)state;
+	says(&w, 21001, failed);
+	struct action *a = open_on(&w, &action_bgsave, 21001);
+	sent(a, &w);
+	action_replied(a, w.m, 0, ANSWER_LOST, NULL, w.now);
+	w.now += 1000;
+	says(&w, 21001, failed);
+	assert_false(action_follow(a, w.m, w.now));
+	w.now += 120000;
+	says(&w, 21001, failed);
+	assert_true(action_follow(a, w.m, w.now));
+	assert_int_equal(a->stage, ACTION_UNKNOWN);
+	action_free(a);
+	world_end(&w);
 }
 
 /* --- the connection ---------------------------------------------------------------------------- */
@@ -320,7 +342,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(bgsave_sheet), cmocka_unit_test(bgsave_refused),
 		cmocka_unit_test(bgsave_followed), cmocka_unit_test(bgsave_quick),
-		cmocka_unit_test(bgsave_fails), cmocka_unit_test(round_trips),
+		cmocka_unit_test(bgsave_fails),
+		cmocka_unit_test(bgsave_without_reply_ignores_an_old_failure), cmocka_unit_test(round_trips),
 		cmocka_unit_test(ping_fails),	cmocka_unit_test(rewrite), cmocka_unit_test(preview),
 		cmocka_unit_test(table),	cmocka_unit_test(exclusive),
 	};

@@ -81,7 +81,7 @@ static void refused_before(void **state)
 			/* Two know nobody: the one that is left would be blind next. */
 			knows_nobody(&w, 26001);
 			knows_nobody(&w, 26002);
-			why = "only 1 others know all members (127.0.0.1:2600";
+			why = "only 1 other knows all members (127.0.0.1:2600";
 			break;
 		case 8:
 			infof(&w, id_at(&w, 26003),

@@ -58,7 +58,7 @@ static void warnings(void **state)
 		{ &action_set_failover_timeout, "4999", "failover-timeout", "shorter than down-after (5000 ms)" },
 		{ &action_set_failover_timeout, "9999", "failover-timeout", "below 10000 ms" },
 		{ &action_set_failover_timeout, "600001", "failover-timeout", "the next one starts 20 m" },
-		{ &action_set_parallel_syncs, "2", "parallel-syncs", "in parallel" },
+		{ &action_set_parallel_syncs, "2", "parallel-syncs", "the only other replica cannot be read" },
 	};
 	static const struct { const struct action_kind *kind; const char *value, *label; } fine[] = {
 		{ &action_set_quorum, "2", "quorum" },

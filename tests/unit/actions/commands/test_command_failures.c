@@ -85,7 +85,7 @@ static void run_case(void)
 	rig.serve = fail_command;
 	rig_confirm(p, a);
 	rig.serve = NULL;
-	if (c->action->in_turn && fault == IS_DROPPED)
+	if (c->action->in_turn)
 		rig_note_dialog(&a->sheet);
 	app_action_close(p->app, a);
 }
@@ -110,6 +110,11 @@ static void each_failed_command_has_its_closing_line(void **state)
 	     ALL_FAULTS},
 	    {KIND_SENTINEL, NULL, &action_flushconfig, OLD, "SENTINEL FLUSHCONFIG", VOTER,
 	     IS_REFUSED | IS_DROPPED},
+	    {KIND_SENTINEL, NULL, &action_flushconfig, OLD, "SENTINEL FLUSHCONFIG", ANY_SERVER,
+	     IS_DROPPED},
+	    {KIND_SENTINEL, NULL, &action_ckquorum, OLD, "SENTINEL CKQUORUM *", VOTER, IS_DROPPED},
+	    {KIND_CLUSTER, NULL, &action_replicate, OTHER, "CLUSTER REPLICATE 0*", OTHER,
+	     IS_DROPPED},
 	    {KIND_CLUSTER, dead_replica, &action_forget, OTHER, "CLUSTER FORGET 0*", NEW,
 	     ALL_FAULTS},
 	    {KIND_CLUSTER, dead_replica, &action_forget, OTHER, "CLUSTER FORGET 0*", ANY_SERVER,
@@ -212,7 +217,7 @@ static const struct {
      "a replica was detached",
      detached_replica,
      OTHER,
-     {&action_demote, &action_repoint, &action_rewrite}},
+     {&action_demote, &action_repoint, &action_rewrite, &action_bgsave}},
     {KIND_REPLICATION,
      "a manual promotion",
      manual_promotion,

@@ -11,6 +11,8 @@ struct meet_case {
 	int last_informed; /* the nodes up to this port list it afterwards */
 	int stopped;       /* a port */
 	bool has_second_lost;
+	bool stops_midway; /* 7006 does, after the command */
+	bool has_unpolled; /* 7005 has just reconnected */
 };
 
 #define ALONE(slots) LINE_MASTER(CID6, 7006, "myself,", "", 0, slots)
@@ -23,6 +25,8 @@ static void follow_meet(struct world *w, struct action *a, const struct meet_cas
 	reply_with(w, a, 0, "OK");
 	action_follow(a, w->m, w->now);
 	note_state(a);
+	if (c->stops_midway)
+		link_lost(w, 7006);
 	while (!action_is_over(a) && seconds++ < 60) {
 		w->now += 1000;
 		for (int port = 7001; port <= 7005; port++)
@@ -47,6 +51,9 @@ static void a_lost_node_has_joined_when_most_nodes_know_it(void **state)
 	    {"it has slots and keys", ALONE(" 0-99"), .keys = 5},
 	    {"it has only slots", ALONE(" 0-99"), .last_informed = 7005},
 	    {"another node is lost too", ALONE(""), .last_informed = 7005, .has_second_lost = true},
+	    {"another node has not been polled yet", ALONE(""), .last_informed = 7005,
+	     .has_unpolled = true},
+	    {"it stops after the command", ALONE(""), .stops_midway = true},
 	    {"it is down", ALONE(""), .stopped = 7006},
 	};
 	const struct meet_case *c;
@@ -62,6 +69,10 @@ static void a_lost_node_has_joined_when_most_nodes_know_it(void **state)
 		if (c->has_second_lost) {
 			info_master_as(&w, id_at(&w, 7005), "cluster", 7005, 0, "");
 			cluster_nodes(&w, 7005, LINE_MASTER(CID5, 7005, "myself,", "", 0, ""));
+		}
+		if (c->has_unpolled) {
+			link_lost(&w, 7005);
+			link_state(&w, id_at(&w, 7005), LINK_UP, NULL);
 		}
 		text_format(keys, sizeof(keys), "# Keyspace\r\ndb0:keys=%d,expires=0\r\n", c->keys);
 		info_master_as(&w, id_at(&w, 7006), "cluster", 7006, 0, keys);
@@ -99,11 +110,14 @@ static struct action *open_unmonitor(struct world *w)
 
 static void a_name_is_removed_only_if_all_sentinels_agree(void **state)
 {
-	static const char *const replies[][3] = {
-	    {"OK", "OK", "OK"}, {"OK", "-ERR no", "OK"}, {"-ERR no", "-ERR no", "-ERR no"}};
+	static const char *const replies[][3] = {{"OK", "OK", "OK"},
+						 {"OK", "-ERR no", "OK"},
+						 {"-ERR no", "-ERR no", "-ERR no"},
+						 {"OK", "timeout", "OK"},
+						 {"timeout", "-ERR no", "-ERR no"}};
 
 	(void)state;
-	for (size_t i = 0; i < 3; i++) {
+	for (size_t i = 0; i < sizeof(replies) / sizeof(replies[0]); i++) {
 		struct world w = known_world();
 		struct action *a = open_unmonitor(&w);
 

@@ -22,6 +22,7 @@ enum new_role { AS_REPLICA, AS_CLUSTER_REPLICA, AS_CLUSTER_MASTER };
 enum mishap {
 	NO_MISHAP,
 	SERVER_FALLS_SILENT,
+	SERVER_FALLS_SILENT_LATER, /* after five seconds */
 	CONNECTION_ENDS,
 	MASTER_STOPS,
 	MASTER_IS_REPLACED,
@@ -252,7 +253,8 @@ static inline void join(struct joining *j)
 		poll_members(j);
 		if (suffers(j, CONNECTION_ENDS))
 			newcomer_handle_loss(a, "connection reset");
-		else if (!suffers(j, SERVER_FALLS_SILENT))
+		else if (!suffers(j, SERVER_FALLS_SILENT) &&
+			 !(suffers(j, SERVER_FALLS_SILENT_LATER) && seconds > 5))
 			answer_round(j);
 		answer_command(j);
 		action_follow(a, j->w.m, j->w.now);

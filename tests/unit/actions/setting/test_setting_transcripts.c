@@ -261,6 +261,8 @@ static void each_ending_says_what_each_server_has(void **state)
 	    {"a rewrite is denied", RAISE, .replies[10] = "-NOPERM no"},
 	    {"required rewrites fail", RAISE, .is_rewrite_required = true,
 	     .replies = {[9] = "-ERR disk full", [11] = "timeout"}},
+	    {"a required rewrite times out", RAISE, .is_rewrite_required = true,
+	     .replies[11] = "timeout"},
 	};
 	const struct set_case *c;
 	struct run r;
