@@ -8,11 +8,18 @@ LONG_LIVE_TESTS = playbooks acl kubernetes failover switchover_faults same_word 
 	preflight dashboard moved late_strangers many_masters uncounted load writes one_place watchman \
 	switchover_outdated sentinels core_cluster successor roll data starter evidence endpoint proxy reach copies \
 	hangup rescue fresh_once grafana_tiles client_errors names slow contact bastion gates tls_probe core_crash replay replies long_hosts service_names host_names
-.PHONY: check-unit check-core check-live check-large
+.PHONY: check-unit check-core check-idle check-rest check-live check-large
 check-unit:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="tests/golden/golden $(ROUTINES_TESTS) $(UNIT_TESTS)"
 check-core:
 	@$(MAKE) $(AM_MAKEFLAGS) check TEST_SUITE_LOG=core-suite.log TESTS="`cd $(srcdir) && echo tests/live/core_*.sh`"
+# The full tier runs `make check` in two parts. These long tests have no deadlines, so they can wait for an idle core.
+IDLE_TESTS = $(ROUTINES_TESTS) $(EXHAUSTIVE_TESTS)
+check-idle:
+	@$(MAKE) $(AM_MAKEFLAGS) check TEST_SUITE_LOG=idle-suite.log TESTS="$(IDLE_TESTS)"
+check-rest:
+	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`printf '%s\n' $(TESTS) | \
+		$(AWK) -v idle=' $(IDLE_TESTS) ' '!index(idle, " " $$0 " ") { printf "%s ", $$0 }'`"
 # The guards test starts 40 dashboards at once, which would starve the other tests; check-core runs it.
 check-live:
 	@$(MAKE) $(AM_MAKEFLAGS) check TESTS="`cd $(srcdir) && \
