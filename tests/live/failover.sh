@@ -215,7 +215,8 @@ submit mymaster
 check "the steps, in ms" wait_dialog 'elected [0-9]+ ms .*selected [0-9]+ ms' 120
 check "the progress has outgrown the dialog" wait_dialog 'PgDn|PgUp'
 check "it is shown from the top, although the confirmation was scrolled" screen_lacks PgUp
-check "the old master still takes writes, counted" wait_dialog "$master .*$LOSING_WRITES.* [0-9.]+ k?B"
+# Nobody writes here, and the Sentinels' messages are not counted as writes.
+check "the old master still accepts writes" wait_dialog "$master .*$LOSING_WRITES: for [0-9]+ s\. "
 check "left while it is followed" leave_sheet
 expect_fact "the old master raises an alert" "any(.alerts[]; .problem == \"second-master\" and .addr == ($master | address))"
 screen_keys f
