@@ -16,6 +16,7 @@
 #include "actions/consent/action_consent.h"
 #include "base/text.h"
 #include "base/units.h"
+#include "analysis/copies/copy_text.h"
 #include "analysis/drift/resync_check.h"
 #include "analysis/replication/data_loss.h"
 #include "actions/failover/failover.h"
@@ -64,20 +65,20 @@ static void describe_loss(struct action *a, const struct model *m, const struct 
 {
 	const struct group *g = model_group(m, master->group_id);
 	int64_t bytes = stray_bytes(n, master), changes = n->info.rdb_changes_since_last_save;
-	char text[UNITS_BYTES], age[UNITS_BYTES];
+	const struct overwrite o = overwrite_node(m, n, master);
+	char text[UNITS_BYTES], age[UNITS_BYTES], amount[COPY_TEXT_BYTES];
 
-	if (bytes != FACT_UNKNOWN && overwrite_node(m, n, master).loss < OVERWRITE_MAYBE)
+	if (bytes != FACT_UNKNOWN && o.loss < OVERWRITE_MAYBE)
 		sheet_line_add(&a->sheet, HEALTH_OK, "lost",
-			       "nothing so far: no write was seen that only this server has");
+			       "no write was seen that only this server has");
 	else if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
 		sheet_line_add(&a->sheet, HEALTH_OK, "kept",
 			       "%s%swrites that only this server has: :give-back restores them",
 			       bytes == FACT_UNKNOWN ? "" : units_bytes(bytes, text),
 			       bytes == FACT_UNKNOWN ? "" : " of ");
 	else if (bytes > 0)
-		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "lost",
-			       "up to %s of writes that only this server has",
-			       units_bytes(bytes, text));
+		sheet_line_add(&a->sheet, HEALTH_CRITICAL, "lost", "%s that only this server has",
+			       copy_loss_text(&o.lost.survives, &o.kept.survives, amount));
 	else if (changes != FACT_UNKNOWN && n->info.uptime_s != FACT_UNKNOWN)
 		sheet_line_add(&a->sheet, changes > 0 ? HEALTH_CRITICAL : HEALTH_OK, "lost",
 			       "changes there since its start %s ago or its last save: %s",

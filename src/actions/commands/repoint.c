@@ -433,8 +433,9 @@ static void replied(struct action *a, const struct model *m, size_t index,
 	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
 			  reply->text);
 	if (!error[0])
-		text_format(error, sizeof(r->errors[0]), "%s %s failed at %s: %s", c.argv[0],
-			    c.argv[1], node_names(m, &c.node_id, 1, name, sizeof(name)),
+		text_format(error, sizeof(r->errors[0]), "%s %s %s at %s: %s", c.argv[0], c.argv[1],
+			    action_reply_verb(reply),
+			    node_names(m, &c.node_id, 1, name, sizeof(name)),
 			    reply->error == ERROR_NOPERM ? why : reply->text);
 	if (r->step == REPOINT_PROBE ||
 	    (r->step == REPOINT_PROMOTE && reply->answer == ANSWER_REFUSED))
