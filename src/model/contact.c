@@ -203,6 +203,15 @@ int64_t contact_gap_start(const struct deployment *d, int64_t at_ms)
 	return 0;
 }
 
+bool contact_has_gap_between(const struct deployment *d, int64_t from_ms, int64_t to_ms)
+{
+	for (size_t i = 0; i < d->gap_count; i++)
+		if (d->gaps[i].from_ms < to_ms)
+			return d->gaps[i].to_ms > from_ms;
+	/* A full list may have dropped an earlier gap. */
+	return d->gap_count == GAPS_MAX;
+}
+
 bool contact_watched_period(const struct deployment *d, int64_t from_ms, int64_t to_ms)
 {
 	return d && deployment_saw_since(d, from_ms) != 0 &&

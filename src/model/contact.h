@@ -36,6 +36,8 @@ size_t contact_count_servers(const struct model *m, const struct deployment *d, 
 
 /* Returns the start of the gap that contains at_ms, or 0 if that time was watched. d may be NULL. */
 int64_t contact_gap_start(const struct deployment *d, int64_t at_ms);
+/* True if a gap may overlap the time between from_ms and to_ms. */
+bool contact_has_gap_between(const struct deployment *d, int64_t from_ms, int64_t to_ms);
 /*
  * True if redoubt was watching before a state that it found at from_ms, and until after to_ms.
  * Otherwise the state lasted at least that long. d may be NULL.

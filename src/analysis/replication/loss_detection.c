@@ -177,13 +177,27 @@ static bool predates_cutover(const struct loss *l, const struct data_set *set)
 	return data_set_reach(set, l->cutover_stream) != NULL;
 }
 
+/*
+ * True if an earlier master process may have accepted writes during a gap. A restart is judged only
+ * after the load, but no gap can hide such writes once a poll has shown the new process.
+ */
+static bool was_replaced_unwatched(const struct model *m, const struct group *g,
+				   const struct node *master)
+{
+	const struct loss *l = &g->loss;
+	bool has_restarted = l->master_id == master->id && master->restarts.last_ms > l->at_ms;
+
+	return contact_has_gap_between(model_deployment(m, g->deployment_id), l->at_ms,
+				       has_restarted ? master->restarts.last_ms : m->now_ms);
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	const struct data_set *kept = &master->copy.held;
 	const struct node *old = node_get(m, l->master_id);
 	bool is_restart = old == master;
-	bool has_gap = model_deployment(m, g->deployment_id)->gaps[0].to_ms > l->at_ms;
+	bool has_gap = was_replaced_unwatched(m, g, master);
 	struct loss_evidence e = {
 	    .lasting_keys = l->ttl_ms > 4 * (m->now_ms - l->at_ms) ? l->served.expiring : 0,
 	    .may_be_copied = is_cutover(l, master, is_restart),

@@ -247,6 +247,42 @@ static void a_crash_with_everything_saved_needs_no_rescue(void **state)
 	}
 }
 
+/* An idle master crashes, and loads a snapshot. Its replicas are ahead by heartbeats. */
+static void reload_with_gaps(int gap_before_s, int gaps_in_load)
+{
+	start(KIND_REPLICATION, PERSISTS_SNAPSHOTS);
+	outage_save(&o, 0);
+	outage_run(&o, 30);
+	world_end(&o.w);
+	outage_watch(&o);
+	model_set_interval(o.w.m, 1000);
+	outage_run(&o, 15);
+	outage_pass(&o, gap_before_s);
+	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
+	o.servers[0].setup.load_s = 20 * gaps_in_load;
+	restart(0, AS_CONFIGURED);
+	for (int i = 0; i < gaps_in_load; i++) {
+		outage_run(&o, 5);
+		outage_pass(&o, 10);
+		outage_run(&o, 5);
+	}
+	outage_run(&o, 5);
+}
+
+static void a_gap_hides_writes_only_before_the_restart_is_seen(void **state)
+{
+	(void)state;
+	reload_with_gaps(0, 1);
+	assert_int_equal(verdict(), VERDICT_NO_LOSS);
+	assert_false(status_line()->promotes);
+	/* The later gaps must not displace the one that matters. */
+	for (int gaps = 0; gaps <= GAPS_MAX; gaps++) {
+		reload_with_gaps(10, gaps);
+		assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+		assert_true(status_line()->promotes);
+	}
+}
+
 static void promote_lagging_replica(enum lost_writes_state stored, int delay_s)
 {
 	o.servers[1].is_blocked = o.servers[2].is_blocked = true;
@@ -472,6 +508,7 @@ int main(void)
 	    cmocka_unit_test(the_history_keeps_a_doubt),
 	    cmocka_unit_test(a_silent_replica_is_still_reconnected_after_a_hangup),
 	    cmocka_unit_test(a_crash_with_everything_saved_needs_no_rescue),
+	    cmocka_unit_test(a_gap_hides_writes_only_before_the_restart_is_seen),
 	    cmocka_unit_test(only_captured_writes_lower_the_alert),
 	    cmocka_unit_test(captured_writes_decide_the_verdict_after_a_late_start),
 	    cmocka_unit_test(captured_writes_do_not_replace_an_earlier_loss),
