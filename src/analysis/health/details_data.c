@@ -129,7 +129,7 @@ static void restart_cause(const struct detail *d)
 static void restart_remedy(const struct detail *d)
 {
 	if (d->n->restart_cause == RESTART_LOADING)
-		WRITE(d, "check its health check's timeout, its memory limit and its log");
+		WRITE(d, "check its log, health check timeout and memory limit");
 	else if (d->n->restart_cause == RESTART_DISK)
 		WRITE(d, "check its log and disk space");
 	else

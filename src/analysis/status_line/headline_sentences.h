@@ -9,7 +9,8 @@
 
 LINE(PROBLEM, .text = NULL) /* the templates of the problem's kind */
 LINE(MASTER_LOADS, .state = "NO SERVICE", .brief = "{node} is loading[: {progress}]",
-     .text = "{node} is loading its data[: {progress}], which triggers no failover")
+     .text = "{node} is loading its data[: {progress}], which triggers no failover",
+     .shortest = "{node} is loading")
 LINE(UNWITNESSED, .state = "PARTIAL VIEW",
      .text = "the cluster's state is unknown: redoubt reaches only {node}, which is "
 	     "[{silence}|loading[: {progress}]]",

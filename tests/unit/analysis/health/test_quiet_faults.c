@@ -41,7 +41,7 @@ static void rewrites_end_with(struct world *w, const char *status)
 static void a_lasting_problem_is_in_the_log(void **state)
 {
 	struct world w = listed_world();
-	const struct event *e;
+	const struct event *e = NULL;
 
 	(void)state;
 	rewrites_end_with(&w, "err");
@@ -230,6 +230,21 @@ static void restarts_have_their_likely_cause(void **state)
 		restart(&w, 21002, run);
 	}
 	assert_has(line_of(&w).text, "5 times in 32 s: it cannot write to its disk");
+	world_end(&w);
+}
+
+static void restarts_during_a_load_have_a_short_step(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	for (int run = 1; run <= 3; run++) {
+		tick(&w, 8000);
+		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
+				"loading:1\r\n");
+	}
+	assert_string_equal(line_of(&w).todo,
+			    "21002: check its log, health check timeout and memory limit");
 	world_end(&w);
 }
 
@@ -474,6 +489,7 @@ int main(void)
 	    cmocka_unit_test(keys_evicted_by_replica_are_reported),
 	    cmocka_unit_test(restarts_are_counted),
 	    cmocka_unit_test(restarts_have_their_likely_cause),
+	    cmocka_unit_test(restarts_during_a_load_have_a_short_step),
 	    cmocka_unit_test(a_save_that_fails_later_explains_the_restarts),
 	    cmocka_unit_test(failed_saves_are_counted),
 	    cmocka_unit_test(lost_links_are_counted),

@@ -123,6 +123,7 @@ static void loading_master_gets_advice_to_wait_or_stop(void **state)
 			"21001 is loading its data: 2 %, 50 s left, which triggers no failover",
 			"wait about 50 s for 21001 to load, or stop it and promote 21002");
 	assert_has(line_of(&w).brief, "21001 is loading");
+	assert_string_equal(line_of(&w).least, "21001 is loading");
 	health_node(w.m, node_at(&w, 21002), w.now, &v);
 	assert_string_equal(v.text, "waits for its master, which loads its data");
 	world_end(&w);
