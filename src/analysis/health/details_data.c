@@ -162,6 +162,15 @@ static void loss_summary(const struct detail *d)
 		WRITE(d, "%s", loss.summary);
 }
 
+/* A replica can be ahead of its master by heartbeats or expiry alone, which proves no loss. */
+static void loss_claim(const struct detail *d)
+{
+	char text[SENTENCE_BYTES];
+	bool is_proved = data_loss_verdict(d->m, d->g, text) == VERDICT_LOST;
+
+	WRITE(d, "%s", is_proved ? "lost its data" : "may have lost data");
+}
+
 static void kept_writes(const struct detail *d)
 {
 	const struct kept_writes *k = group_data_state(d->g).kept;
@@ -218,6 +227,7 @@ const struct placeholder data_placeholders[] = {
     {"failed saves", failed_saves, NODE},
     {"loss", loss_text, GROUP},
     {"lost", loss_summary, GROUP},
+    {"lost its data", loss_claim, GROUP},
     {"kept writes", kept_writes, GROUP},
     {"kept advice", kept_advice, GROUP},
     {"bound", lag_bound, 0},

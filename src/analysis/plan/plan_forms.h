@@ -24,11 +24,11 @@
 
 FORM(STEP_RESCUE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said} NOW: {it has|they have} the data",
-     .reason = "the master lost its data, and the next resync erases this copy",
+     .reason = "the master {lost its data}, and the next resync erases this copy",
      .provides = GATE_RESYNC)
 FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said} NOW: {it has|they have} the data",
-     .reason = "the master lost its data, and the Sentinels may choose another replica",
+     .reason = "the master {lost its data}, and the Sentinels may choose another replica",
      .provides = GATE_RESYNC)
 FORM(STEP_CHECK_FORWARDS, PLAN_FIX, WHEN_REPORTED,
      .text = "check redoubt's port forwarding: all ports closed together",
