@@ -58,9 +58,10 @@ prompted_name() {
 }
 
 # node_row PORT ROLE [STATUS]: prints a regex for the node's row. On loopback, its name is its port.
-# On a busy machine any command can be slow, and in a narrow pane that fact takes the place of "up".
+# In a narrow pane, a fact takes the place of "up". These appear by chance, on a busy machine or after several failovers.
 node_row() {
-	printf '%s\n' "\\b$1 +$2 +${3:-(up|runs slow )}"
+	local facts='runs slow |served [0-9]+ full|had [0-9]+ replica|lost its replicas'
+	printf '%s\n' "\\b$1 +$2 +${3:-(up|$facts)}"
 }
 
 # switch_row PORT PORT: prints a regex for the event of a change of master between the two.
