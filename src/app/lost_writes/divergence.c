@@ -107,7 +107,7 @@ static bool has_replaced(const struct model *m, const struct node *n, const stru
 	if (g->view_count > 0)
 		return g->master_id == n->id || group_promotes(m, g, n);
 	if (n->member)
-		return node_has_slots(n);
+		return node_has_slots(n) && !divergence_has_left_shard(n, old);
 	return n->role_ms >= old->info_at_ms || old->upstream_id == n->id;
 }
 
@@ -262,7 +262,8 @@ static bool claim_same_slots(const struct node *a, const struct node *b)
 }
 
 /* CLUSTER RESET also turns a replica into a master, which may import keys and slots later. A
- * promotion sets the master flag and the slots together. */
+ * promotion sets the master flag and the slots together. A master that has lost its slots stays in
+ * the group of the node that replaced it. */
 bool divergence_has_left_shard(const struct node *successor, const struct node *old)
 {
 	const struct cluster_member *own = successor->member;
@@ -270,7 +271,9 @@ bool divergence_has_left_shard(const struct node *successor, const struct node *
 	if (!node_has_slots(successor))
 		return successor->was_reset || successor->info.keys == 0 ||
 		       (own && (own->flags & CFLAG_MASTER));
-	return node_has_slots(old) && !claim_same_slots(successor, old);
+	if (!node_has_slots(old))
+		return successor->group_id != old->group_id;
+	return !claim_same_slots(successor, old);
 }
 
 /* True if `old` may have migrated its last slots to a node that has long been a master. */
@@ -301,6 +304,20 @@ bool divergence_is_false(const struct model *m, struct divergence *p, int64_t si
 	       strcmp(next->info.replid, p->replid) == 0 && next->info_at_ms > since_ms;
 }
 
+/* A former replica that was reset has the same replid2 as the one that replaced `old`. */
+static void check_successors(const struct search *f, const struct node *old,
+			     const struct node *const *successors, size_t count)
+{
+	for (size_t i = 0; i < count; i++) {
+		const struct node *successor = successors[i];
+		const struct group *g = model_group(f->m, successor->group_id);
+
+		if (g && strcmp(successor->info.replid2, old->info.replid) == 0 &&
+		    !divergence_has_left_shard(successor, old) && !may_be_resharded(successor, old))
+			check_pair(f, g, old, successor);
+	}
+}
+
 /* Finds replaced cluster masters by replication id, because the old and the new master may be
  * listed in different shards by now. Apart from CLUSTER RESET, a replica becomes a master only by
  * replacing its own master. */
@@ -316,19 +333,11 @@ static void check_cluster(const struct search *f, const struct deployment *d)
 			successors[count++] = n;
 	qsort(successors, count, sizeof(const struct node *), compare_by_replid2);
 	for (cursor = 0; count > 0 && (n = model_next_member(f->m, d->id, &cursor));) {
-		const struct node *const *successor;
-		const struct group *g;
-
 		if (!node_says_master(n) && !divergence_master_is_unreachable(n, n->info.replid))
 			continue;
-		successor = bsearch(n->info.replid, successors, count, sizeof(const struct node *),
-				    compare_with_replid2);
-		g = successor && !divergence_has_left_shard(*successor, n) &&
-			    !may_be_resharded(*successor, n)
-			? model_group(f->m, (*successor)->group_id)
-			: NULL;
-		if (g)
-			check_pair(f, g, n, *successor);
+		if (bsearch(n->info.replid, successors, count, sizeof(const struct node *),
+			    compare_with_replid2))
+			check_successors(f, n, successors, count);
 	}
 	free(successors);
 }

@@ -6,8 +6,9 @@
 #include "base/mem.h"
 #include "tests/unit/helpers/observe.h"
 
-#define OLD_HISTORY 1
-#define NEW_HISTORY 2
+#define OLD_HISTORY    1
+#define NEW_HISTORY    2
+#define REUSED_HISTORY 3
 
 struct found {
 	size_t count;
@@ -154,6 +155,89 @@ static void replica_reused_as_a_shard_is_withdrawn(void **state)
 	world_end(&w);
 }
 
+/* Feeds a list in which 7005, once a replica of 7001, is a shard with some of 7002's slots. */
+static void list_beside_reused_replica(struct world *w, const char *first_shard)
+{
+	char text[2048];
+
+	snprintf(text, sizeof(text), "%s%s%s%s%s", first_shard,
+		 LINE_MASTER(CID2, 7002, "myself,", "", 2, " 5500-10922"),
+		 LINE_MASTER(CID3, 7003, "", "", 3, " 10923-16383"),
+		 LINE_MASTER(CID5, 7005, "", "", 4, " 5461-5499"),
+		 LINE_SLAVE(CID6, 7006, "", "", CID3, 3));
+	w->now += 1000;
+	cluster_nodes(w, 7002, text);
+}
+
+/* CLUSTER RESET has left 7001's replication id on 7005, with an early offset. */
+static struct world world_with_reused_replica(void)
+{
+	struct world w = cluster_world();
+
+	w.now += 1000;
+	infof(&w, id_at(&w, 7005),
+	      INFO_HEAD "# Replication\r\nrole:master\r\nmaster_replid:%040d\r\n"
+			"master_replid2:%040d\r\nmaster_repl_offset:300\r\n"
+			"second_repl_offset:101\r\n",
+	      "cluster", 7005, REUSED_HISTORY, OLD_HISTORY);
+	list_beside_reused_replica(&w, LINE_MASTER(CID1, 7001, "", "", 1, " 0-5460")
+					   LINE_SLAVE(CID4, 7004, "", "", CID1, 1));
+	w.now += 60000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5000, "");
+	assert_int_equal(find(&w).count, 0);
+	return w;
+}
+
+static void list_failover_beside_reused_replica(struct world *w)
+{
+	list_beside_reused_replica(w, LINE_MASTER(CID1, 7001, "", ",fail", 1, "")
+					  LINE_MASTER(CID4, 7004, "", "", 5, " 0-5460"));
+}
+
+static void reused_replica_does_not_replace_a_hung_master(void **state)
+{
+	struct world w = world_with_reused_replica();
+
+	(void)state;
+	link_state(&w, id_at(&w, 7001), LINK_SILENT, "no reply");
+	list_failover_beside_reused_replica(&w);
+	assert_int_equal(find(&w).count, 0);
+	promoted(&w, 7004, "cluster");
+	assert_diverged(&w, 7001, 7004);
+	world_end(&w);
+}
+
+static void reused_replica_does_not_hide_a_second_master(void **state)
+{
+	struct world w = world_with_reused_replica();
+
+	(void)state;
+	list_failover_beside_reused_replica(&w);
+	promoted(&w, 7004, "cluster");
+	w.now += 1000;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 5100, "");
+	assert_diverged(&w, 7001, 7004);
+	world_end(&w);
+}
+
+static void reused_replica_does_not_replace_a_dead_master(void **state)
+{
+	struct world w = world_with_reused_replica();
+	const struct node *old = node_at(&w, 7001);
+	struct divergence p;
+
+	(void)state;
+	link_refused(&w, 7001);
+	assert_false(divergence_of_gone_master(w.m, old->id, old->info.replid, &p));
+	list_failover_beside_reused_replica(&w);
+	assert_false(divergence_of_gone_master(w.m, old->id, old->info.replid, &p));
+	promoted(&w, 7004, "cluster");
+	assert_true(divergence_of_gone_master(w.m, old->id, old->info.replid, &p));
+	assert_int_equal(p.new_id, id_at(&w, 7004));
+	assert_int_equal(p.offset, 5001);
+	world_end(&w);
+}
+
 static void hung_cluster_master_diverges_until_known_dead(void **state)
 {
 	struct world w = cluster_world();
@@ -235,6 +319,9 @@ int main(void)
 	    cmocka_unit_test(old_master_diverges_after_cluster_failover),
 	    cmocka_unit_test(cluster_reset_of_replica_is_no_divergence),
 	    cmocka_unit_test(replica_reused_as_a_shard_is_withdrawn),
+	    cmocka_unit_test(reused_replica_does_not_replace_a_hung_master),
+	    cmocka_unit_test(reused_replica_does_not_hide_a_second_master),
+	    cmocka_unit_test(reused_replica_does_not_replace_a_dead_master),
 	    cmocka_unit_test(hung_cluster_master_diverges_until_known_dead),
 	    cmocka_unit_test(unreachable_sentinel_master_diverges_until_known_dead),
 	    cmocka_unit_test(deliberately_detached_replica_is_no_divergence),
