@@ -13,12 +13,16 @@
 #include "analysis/replication/self_replication.h"
 #include "model/contact.h"
 #include "model/copies/change_counter.h"
+#include "model/replication/full_resync.h"
 #include "model/replication/second_master.h"
 #include "model/sentinel/reconcile.h"
+#include "model/server_timing.h"
 #include "model/switchover/unfinished_switchover.h"
 
 /* A shorter load ends before an operator could stop it. */
 #define SLOW_LOAD_S 3
+/* A replica whose link broke before the master failed has retried after this time. */
+#define RETRIED_MS (3 * REPL_CRON_MS)
 
 static enum standing unresponsive_standing(const struct model *m, const struct node *n)
 {
@@ -265,16 +269,22 @@ static bool has_likely_saved_more(const struct chain *c, const struct copy *copy
 	       !l->dump_unread && copy->may_have_saved && copy->held.keys > master->info.keys;
 }
 
+/* True if n's data would be lost with the master's, unless n is promoted. */
+static bool can_rescue(const struct chain *c, const struct node *master, const struct node *n)
+{
+	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
+		return false;
+	/* A full resync has already erased its data. */
+	return standing_of(c->p->m, n) != STANDING_LOADING || n->info.sync_in_progress != 1;
+}
+
 /* After an ordinary failover the old master has a few more writes, which justify no outage. */
 static bool has_lost_data_of(const struct chain *c, const struct node *master, const struct node *n)
 {
 	const struct model *m = c->p->m;
 	struct copy theirs = copy_of(m, n);
 
-	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
-		return false;
-	/* A full resync has already erased its data. */
-	if (standing_of(m, n) == STANDING_LOADING && n->info.sync_in_progress == 1)
+	if (!can_rescue(c, master, n))
 		return false;
 	/* It has neither restarted nor been promoted since n replicated from it. */
 	if (c->g->loss.since_ms == 0 &&
@@ -328,6 +338,27 @@ bool lacks_master(const struct chain *c)
 		   : standing != STANDING_LOADING && standing != STANDING_OPAQUE;
 }
 
+bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)
+{
+	bool was_broken = prefer(c->p->m, find_best(c, STANDING_OFF, master), n) > 0;
+	int64_t span_ms = was_broken ? RETRIED_MS : REPL_RELINK_MS;
+
+	return c->p->now_ms - n->link.since_ms > span_ms &&
+	       c->p->now_ms - master->link.since_ms > span_ms &&
+	       !full_resync_is_running(c->p->m, n);
+}
+
+/* A replica that is about to resync is promoted at once. Otherwise there is time for a newer copy. */
+static const struct node *choose_rescuer(const struct chain *c, const struct node *master,
+					 const struct node *running)
+{
+	const struct node *best = find_best(c, STANDING_OFF, master);
+
+	if (!best || !is_newer(c->p->m, best, running) || !cannot_resync(c, running, master))
+		return running;
+	return can_rescue(c, master, best) ? best : running;
+}
+
 const struct node *choose_future_master(const struct chain *c)
 {
 	const struct model *m = c->p->m;
@@ -342,7 +373,7 @@ const struct node *choose_future_master(const struct chain *c)
 		return master;
 	if (data_loss_is_imminent(m, c->g, c->p->now_ms, &loss) &&
 	    answer_of(model_node(m, loss.holder_id)) != ANSWER_DISCARD)
-		return model_node(m, loss.holder_id);
+		return choose_rescuer(c, master, model_node(m, loss.holder_id));
 	holder = find_best(c, STANDING_OFF, master);
 	return holder && node_says_master(master) && has_lost_data_of(c, master, holder) ? holder
 											 : master;

@@ -5,7 +5,6 @@
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
-#include "model/replication/full_resync.h"
 #include "analysis/state/transition.h"
 #include "model/server_timing.h"
 #include "analysis/failover/manual_failover.h"
@@ -14,9 +13,6 @@
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/failover/latest_failover.h"
 #include "model/failover/manager.h"
-
-/* A replica whose link broke before the master failed has retried after this time. */
-#define RETRIED_MS (3 * REPL_CRON_MS)
 
 /* --- the best copy ---------------------------------------------------------------------------- */
 
@@ -385,16 +381,6 @@ static void plan_outage(struct chain *c, const struct node *master)
 
 /* --- a master that has lost its data ---------------------------------------------------------- */
 
-static bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)
-{
-	bool was_broken = prefer(c->p->m, find_best(c, STANDING_OFF, master), n) > 0;
-	int64_t span_ms = was_broken ? RETRIED_MS : REPL_RELINK_MS;
-
-	return c->p->now_ms - n->link.since_ms > span_ms &&
-	       c->p->now_ms - master->link.since_ms > span_ms &&
-	       !full_resync_is_running(c->p->m, n);
-}
-
 static void plan_rescue(struct chain *c, const struct node *master, const struct node *holder)
 {
 	bool is_direct = c->g->view_count > 0 && !sentinels_would_keep(c);
@@ -419,11 +405,10 @@ static void plan_stop_for_rescue(struct chain *c, const struct node *master,
 
 	c->isolated = holder;
 	if (answer_of(holder) != ANSWER_RECOVER && answer_is_possible(holder, ANSWER_RECOVER)) {
-		/* A resync does not wait for the operator's decision. */
+		/* A resync does not wait for the operator's decision, and the holder may be lost. */
 		FOR_EACH_MEMBER(n, m, c->g)
-			if (standing_of(m, n) == STANDING_RUNNING && needs_backup(c, n, master) &&
-			    needs_backup(c, n, holder))
-				add_backup(c, n, master);
+			if (standing_of(m, n) == STANDING_RUNNING && needs_backup(c, n, master))
+				add_backup(c, n, NULL);
 		state_cost(c, chain_then(c, STEP_CONFIRM_RETURN, holder, master), holder);
 	}
 

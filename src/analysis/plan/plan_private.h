@@ -184,6 +184,8 @@ bool may_resume(const struct model *m, const struct node *n);
 int prefer(const struct model *m, const struct node *a, const struct node *b);
 /* Returns the best server that takes no more effort than `most`, apart from `except`; or NULL. */
 const struct node *find_best(const struct chain *c, enum standing most, const struct node *except);
+/* True if the replica n has had the time to begin a resync from that master, and has not. */
+bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master);
 /* True if n may evict any key, and has no persistence: its data justifies no interruption. */
 bool is_disposable_cache(const struct node *n);
 /* True if the master was down when redoubt started, and has returned as a replica without a link. */

@@ -634,7 +634,13 @@ static void rescue_from_a_long_broken_replica_has_time_for_a_backup(void **state
 	outage_run(&o, 1);
 	outage_write(&o, 0, 10);
 	outage_run(&o, 5);
-	assert_has(printed_plan(&o.w), "1. back up 127.0.0.1:7001");
+	assert_has(printed_plan(&o.w), "1. back up 127.0.0.1:7002");
+	assert_null(strstr(printed_plan(&o.w), "To keep this one instead"));
+	assert_has(printed_plan(&o.w), "save and stop 127.0.0.1:7001");
+	assert_has(printed_plan(&o.w), "promote 127.0.0.1:7003");
+	answer(&o, 2, ANSWER_GONE);
+	outage_run(&o, 15);
+	assert_has(printed_plan(&o.w), "1. stop writes to 127.0.0.1:7001, and back it up");
 	assert_has(printed_plan(&o.w), "after step 1: promote 127.0.0.1:7002");
 	world_end(&o.w);
 }
