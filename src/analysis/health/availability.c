@@ -544,15 +544,22 @@ static void check_without_master(const struct model *m, const struct deployment 
 		}
 }
 
+static bool counts_as_master(const struct model *m, const struct group *g)
+{
+	return !server_is_down_without_role(m, model_node(m, g->master_id));
+}
+
 void availability_of_all_writes(const struct model *m, const struct deployment *d,
 				const struct group *subject, struct availability *out)
 {
-	size_t refused = 0, alike = 0;
+	size_t masters = 0, refused = 0, alike = 0;
 
 	if (d->group_count == 0) {
 		check_without_master(m, d, out);
 		return;
 	}
+	if (subject && !counts_as_master(m, subject))
+		subject = NULL;
 	if (subject)
 		availability_of_writes(m, subject, out);
 	if (!subject || out->state != AVAILABILITY_REFUSED)
@@ -561,6 +568,9 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 	for (size_t i = 0; i < d->group_count; i++) {
 		struct availability s;
 		double sum = out->refused_per_s;
+		if (!counts_as_master(m, d->groups[i]))
+			continue;
+		masters++;
 		availability_of_writes_undated(m, d->groups[i], &s);
 		sum = sum < 0 || s.refused_per_s < 0 ? FACT_UNKNOWN_DOUBLE : sum + s.refused_per_s;
 		refused += s.state == AVAILABILITY_REFUSED;
@@ -570,15 +580,17 @@ void availability_of_all_writes(const struct model *m, const struct deployment *
 		alike += s.state == AVAILABILITY_REFUSED && s.why == out->why;
 		out->refused_per_s = sum;
 	}
-	if (refused == 0 || d->group_count == 1)
+	if (masters == 0)
+		check_without_master(m, d, out);
+	if (refused == 0 || masters == 1)
 		return;
 	char reason[sizeof(out->reason)];
 	text_format(reason, sizeof(reason), "%s", out->reason);
 	if (out->why == DENIED_DOWN)
-		REASON(out, "%zu of %zu masters %s down", alike, d->group_count,
+		REASON(out, "%zu of %zu masters %s down", alike, masters,
 		       alike == 1 ? "is" : "are");
 	else
-		REASON(out, "%zu of %zu masters: %s", alike, d->group_count, reason);
+		REASON(out, "%zu of %zu masters: %s", alike, masters, reason);
 	if (refused > alike)
 		text_append(out->reason, sizeof(out->reason), "; writes fail on %zu more",
 			    refused - alike);

@@ -210,7 +210,9 @@ void problems_of_node(const struct model *m, const struct node *n, int64_t now_m
 	if (is_master)
 		find_data_loss(m, g, n, now_ms, list);
 	if (!node_is_connected(n)) {
-		find_link_problems(m, n, is_master && !node_is_former_master(n), now_ms, list);
+		bool is_known_master = is_master && !node_is_former_master(n) && !server_is_down_without_role(m, n);
+
+		find_link_problems(m, n, is_known_master, now_ms, list);
 	} else if (other != NULL) {
 		problem_add(list, PROBLEM_WRONG_WAY, n, 0)->other_id = other->id;
 	} else if (n->is_sentinel) {

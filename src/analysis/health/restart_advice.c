@@ -60,7 +60,8 @@ bool restart_retirement_warning(const struct model *m, const struct node *n,
 {
 	const struct deployment *d = model_deployment(m, n->deployment_id);
 	bool was_master = node_was_master(n) || node_was_lost_as_master(m, n) ||
-			  node_is_master_of(m, n, model_group(m, n->group_id));
+			  (node_is_master_of(m, n, model_group(m, n->group_id)) &&
+			   !server_is_presumed_master(m, n));
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (!d || d->kind == KIND_CLUSTER || n->is_sentinel ||

@@ -95,6 +95,8 @@ void count_master(const struct model *m, const struct deployment *d, const struc
 
 	if (n && (node_is_former_master(n) || master_has_no_clients(m, n)))
 		return;
+	if (server_is_down_without_role(m, n))
+		return;
 	s->masters++;
 	if (node_is_confirmed_down(m, n))
 		count_dead_master(m, g, n, s);

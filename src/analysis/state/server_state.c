@@ -71,6 +71,11 @@ bool server_is_presumed_master(const struct model *m, const struct node *n)
 	return model_deployment(m, g->deployment_id)->kind == KIND_REPLICATION;
 }
 
+bool server_is_down_without_role(const struct model *m, const struct node *n)
+{
+	return server_is_presumed_master(m, n) && answer_is_off(n);
+}
+
 enum role node_role(const struct model *m, const struct node *n)
 {
 	if (!n)

@@ -33,6 +33,8 @@ enum role node_role(const struct model *m, const struct node *n);
  * It has a group of its own, but its role is unknown.
  */
 bool server_is_presumed_master(const struct model *m, const struct node *n);
+/* True if the operator says that such a target is off. It is missing, but proves no outage. */
+bool server_is_down_without_role(const struct model *m, const struct node *n);
 /* These hold only while the server responds. A master that still loads is not acting as one. */
 bool server_is_loading(const struct node *n);
 bool server_acts_as_master(const struct node *n);
