@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "model/failover/failovers.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/store.h"
 
@@ -209,6 +210,17 @@ static void copy_node_address(const struct model *m, uint32_t *node_id,
 		text_format(out, ENDPOINT_TEXT_BYTES, "%s", endpoint_format(&n->addr, addr));
 }
 
+/* The old master may have left the deployment before the store reports its writes. */
+static void recall_old_master(const struct model *m, struct kept_writes *k)
+{
+	for (size_t i = 0; k->facts.old_master_id != 0 && i < model_failover_count(m); i++) {
+		const struct failover_record *f = model_failover_at(m, i);
+
+		if (f->old_master_id == k->facts.old_master_id)
+			text_format(k->old_master, sizeof(k->old_master), "%s", f->old_master);
+	}
+}
+
 void apply_kept(struct model *m, const struct observation *obs)
 {
 	const struct kept_facts *f = obs->u.kept;
@@ -227,6 +239,8 @@ void apply_kept(struct model *m, const struct observation *obs)
 		k->facts.lost_bytes = 0;
 	copy_node_address(m, &k->facts.old_master_id, k->old_master);
 	copy_node_address(m, &k->facts.new_master_id, k->new_master);
+	if (k->old_master[0] == '\0')
+		recall_old_master(m, k);
 	if (needs_event(m, k))
 		log_event(m, g, k);
 }

@@ -305,26 +305,44 @@ static void each_failover_has_its_own_entry(void **state)
 	world_end(&w);
 }
 
+static void remove_old_master(struct world *w)
+{
+	struct endpoint old = at_host(HOST, 21001);
+
+	for (int hour = 0; hour < 3; hour++) {
+		tick(w, 3600000);
+		for (int port = 26001; port <= 26003; port++) {
+			struct sentinel_instance r = instance("b", 21003, SFLAG_SLAVE);
+
+			masters(w, port, 21002, 1, 0);
+			listed(w, ASK_SENTINEL_REPLICAS, id_at(w, port), "mymaster", &r, 1);
+		}
+		info_master(w, 21002, 6000, LISTED(0, 21003, 6000));
+		info_replica(w, 21003, 21002, 6000);
+	}
+	assert_null(model_find_node(w->m, 0, &old));
+}
+
+static void first_report_names_an_old_master_that_has_left(void **state)
+{
+	struct world w = replaced_world();
+	const struct kept_facts facts = facts_of(&w, LOST_WRITES_GONE, 0);
+
+	(void)state;
+	remove_old_master(&w);
+	apply_lost_writes_facts(&w, &facts);
+	assert_string_equal(only_deployment(&w)->groups[0]->kept[0].old_master, HOST ":21001");
+	world_end(&w);
+}
+
 static void entry_survives_removal_of_old_master(void **state)
 {
 	struct world w = replaced_world();
 	struct headline h;
-	struct endpoint old = at_host(HOST, 21001);
 
 	(void)state;
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
-	for (int hour = 0; hour < 3; hour++) {
-		tick(&w, 3600000);
-		for (int port = 26001; port <= 26003; port++) {
-			struct sentinel_instance r = instance("b", 21003, SFLAG_SLAVE);
-
-			masters(&w, port, 21002, 1, 0);
-			listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, port), "mymaster", &r, 1);
-		}
-		info_master(&w, 21002, 6000, LISTED(0, 21003, 6000));
-		info_replica(&w, 21003, 21002, 6000);
-	}
-	assert_null(model_find_node(w.m, 0, &old));
+	remove_old_master(&w);
 	apply_local_facts(&w, ASK_REPLICAS, id_at(&w, 21002),
 			  (union local_facts){.replicas = {1, false}});
 	assert_has(status_line(&w, &h), "311 writes of the old one are kept");
@@ -456,6 +474,7 @@ int main(void)
 	    cmocka_unit_test(stored_writes_of_second_master_are_not_called_lost),
 	    cmocka_unit_test(only_significant_changes_are_logged),
 	    cmocka_unit_test(each_failover_has_its_own_entry),
+	    cmocka_unit_test(first_report_names_an_old_master_that_has_left),
 	    cmocka_unit_test(entry_survives_removal_of_old_master),
 	    cmocka_unit_test(lost_writes_have_separate_alert),
 	    cmocka_unit_test(lost_writes_observation_survives_recording),
