@@ -81,8 +81,12 @@ static bool may_be_older(const struct model *m, const struct problem *p)
 	const struct deployment *d = m ? model_deployment(m, p->deployment_id) : NULL;
 	const struct problem_row *row = problem_row(p->kind);
 
-	if (!d || deployment_saw_since(d, p->since_ms) != 0 || row->category == CATEGORY_NO_CONTACT)
+	if (!d || row->category == CATEGORY_NO_CONTACT)
 		return false;
+	/* The peers' timers restart, so their date can be after redoubt's start. */
+	if (deployment_saw_since(d, p->since_ms) != 0)
+		return row->family == FAMILY_DOWN &&
+		       node_failed_unwatched(model_node(m, p->node_id));
 	if (p->kind == PROBLEM_CLUSTER_DOWN || p->kind == PROBLEM_HOT_SHARD ||
 	    row->alert == ALERT_SLOW)
 		return true;

@@ -642,7 +642,7 @@ NODE_PROBLEM(SILENT, .name = "silent", .event = EVENT_LINK_LOST, .alert = ALERT_
 	     .brief = "[{silence}|no reply]{waited}", .family = FAMILY_DOWN,
 	     .relation = RELATION_SYMPTOM)
 NODE_PROBLEM(LOST, .name = "lost", .event = EVENT_LINK_LOST, .alert = ALERT_NO_MASTER,
-	     .health = HEALTH_CRITICAL, .words = "{down or lost} {time}: {reason}",
+	     .health = HEALTH_CRITICAL, .words = "{down or lost}{age}: {reason}",
 	     .brief = "{down or lost}{age}", .family = FAMILY_DOWN, .relation = RELATION_SYMPTOM)
 NODE_PROBLEM(UNREACHABLE, .name = "unreachable", .alert = ALERT_NO_MASTER,
 	     .health = HEALTH_CRITICAL, .words = "not reachable{age}: {reason}",
@@ -1028,7 +1028,7 @@ PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no 
 PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica",
 	.evidence = EVIDENCE_REPLICAS)
 PROBLEM(NOT_PROMOTABLE, .name = "not-promotable", .ready = READY_NO,
-	.words = "{node} cannot be promoted: {said}",
+	.words = "{node} cannot be promoted[: {said}]",
 	.todo = "[`CONFIG SET replica-priority 100` at {barred}]", .action = "fix",
 	.remedies = {REMEDY_SET_PRIORITY, REMEDY_CONFIG_FILE})
 PROBLEM(NEEDS_FORCE, .name = "needs-force", .ready = READY_DOUBTFUL,
