@@ -291,6 +291,7 @@ UNIT_TESTS += \
 	tests/unit/views/frame/test_fixed_places \
 	tests/unit/views/frame/test_header \
 	tests/unit/views/test_filter \
+	tests/unit/views/test_incident \
 	tests/unit/views/test_keymap \
 	tests/unit/views/dialogs/test_menu_view \
 	tests/unit/views/test_mono \

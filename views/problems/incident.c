@@ -118,6 +118,25 @@ static void add_copy(const struct collector *k, const struct copy *copy,
 	cells[COPY_NOTE] = note;
 }
 
+/* Where the history proves no best copy, only a count can be stated. An older copy can have more. */
+static const char *qualify_note(const struct model *m, const struct group *g,
+				const struct data_set *best, const char *note)
+{
+	bool needs_choice = false, has_most_keys = true;
+
+	FOR_EACH_COPY(n, m, g) {
+		const struct copy copy = copy_of(m, n);
+
+		needs_choice |= copy_needs_choice(&copy.survives, best);
+		if (copy.survives.kind == DATA_KEYS && copy.survives.keys > best->keys &&
+		    copy_compare(&copy.survives, best) != COPY_EQUAL)
+			has_most_keys = false;
+	}
+	if (!needs_choice)
+		return note;
+	return has_most_keys ? "most keys" : "";
+}
+
 /* The best copies come first. They are marked only if there are others. */
 static void add_group(const struct collector *k, const struct group *g)
 {
@@ -139,12 +158,7 @@ static void add_group(const struct collector *k, const struct group *g)
 		if (seen > 0 && order != 0)
 			note = best.kind == DATA_KEYS ? "best copy" : "";
 	}
-	for (size_t at = 0; (n = copies_next(m, g, &at));) {
-		const struct copy copy = copy_of(m, n);
-
-		if (copy_needs_choice(&copy.survives, &best))
-			note = "most keys";
-	}
+	note = qualify_note(m, g, &best, note);
 	for (int is_best = 1; is_best >= 0; is_best--)
 		for (size_t at = 0; (n = copies_next(m, g, &at));) {
 			const struct copy copy = copy_of(m, n);

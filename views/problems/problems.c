@@ -160,11 +160,13 @@ static void draw_margins(const struct page *p, const struct problems_view *s, si
 	const struct plan_step *step = &s->steps[row];
 	int x = (p->width < PHASE_COLUMN ? p->width : PHASE_COLUMN) - 1 -
 		text_width(goals[step->phase]);
+	/* For these kinds, the phase only sets the order. */
+	bool serves_goal = step->kind != PLAN_FIX && step->kind != PLAN_RESTORE;
 	char number[24];
 
 	text_format(number, sizeof(number), "%zu", row + 1);
 	pane_text(p->pane, p->y, LABEL_COLUMNS, -1, STYLE_STRONG, number);
-	if (step->kind != PLAN_FIX && (row == 0 || step[-1].phase != step->phase) &&
+	if (serves_goal && (row == 0 || step[-1].phase != step->phase) &&
 	    x >= STEP_INDENT + text_width(title) + 2)
 		pane_text(p->pane, p->y, x, -1, STYLE_DIM, goals[step->phase]);
 }

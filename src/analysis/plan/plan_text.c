@@ -97,6 +97,38 @@ static const char *loss_amount(const struct model *m, const struct plan_server *
 	return copy_loss_text(&theirs.survives, &ours.survives, amount);
 }
 
+/* Orders the losses of one copy. One that cannot be measured may be the largest. */
+static int64_t loss_size(const struct model *m, const struct plan_server *server)
+{
+	const struct node *kept = model_node(m, server->kept_id);
+
+	if (!loss_amount(m, server, (char[COPY_TEXT_BYTES]){0}))
+		return 0;
+	if (!kept)
+		return INT64_MAX;
+	const struct copy theirs = copy_of(m, model_node(m, server->lost_id)),
+			  ours = copy_of(m, kept);
+	int64_t bytes = copy_gap_of(&theirs.survives, &ours.survives).bytes;
+
+	return bytes != FACT_UNKNOWN ? bytes : INT64_MAX;
+}
+
+/* True if another server of the step risks more of the same copy, or as much and comes first. */
+static bool has_worse_outcome(const struct model *m, const struct plan_step *step, size_t index)
+{
+	const struct plan_server *ours = &step->servers[index];
+
+	for (size_t i = 0; i < step->server_count; i++) {
+		if (i == index || step->servers[i].lost_id != ours->lost_id)
+			continue;
+		int64_t their_size = loss_size(m, &step->servers[i]), our_size = loss_size(m, ours);
+
+		if (their_size > our_size || (their_size == our_size && i < index))
+			return true;
+	}
+	return false;
+}
+
 /* Writes the loss from carrying out the step, or from giving its servers up. */
 static void describe_losses(const struct format_ctx *s, const struct plan_step *step, bool gives_up,
 			    char *out)
@@ -117,7 +149,7 @@ static void describe_losses(const struct format_ctx *s, const struct plan_step *
 			server.lost_may_be_ahead = false;
 		}
 		amount = loss_amount(s->m, &server, text);
-		if (!amount)
+		if (!amount || (!gives_up && has_worse_outcome(s->m, step, i)))
 			continue;
 		/* A figure is repeated, or it would read as the total. */
 		bool is_same = amount == previous && amount != text;
@@ -379,11 +411,16 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		return;
 	const struct copy theirs = copy_of(s->m, n), ours = copy_of(s->m, other);
 
-	if (copy_needs_choice(&theirs.survives, &ours.survives) && answer_of(n) != ANSWER_DISCARD)
-		PUT(out->reason,
-		    "the replication history does not order this copy and that of %s. To keep this "
-		    "one instead, back up %s and type :answer %s discard",
-		    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
+	if (!copy_needs_choice(&theirs.survives, &ours.survives) || answer_of(n) == ANSWER_DISCARD)
+		return;
+	PUT(out->reason, "the replication history does not order ");
+	if (step->server_count == 1)
+		ADD(out->reason, "this copy");
+	else
+		ADD(out->reason, "the copy of %s", NAME(s, n->id));
+	ADD(out->reason,
+	    " and that of %s. To keep this one instead, back up %s and type :answer %s discard",
+	    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
 }
 
 bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step)
