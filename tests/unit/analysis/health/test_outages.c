@@ -152,7 +152,7 @@ static void lost_writes_are_logged_once(void **state)
 {
 	struct world w = after_partition(311);
 	const struct verdict well = {.health = HEALTH_OK};
-	const struct event *e;
+	const struct event *e = NULL;
 	struct headline h;
 
 	(void)state;

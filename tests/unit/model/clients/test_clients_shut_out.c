@@ -50,7 +50,7 @@ static void rejections_without_password_suggest_protected_mode(void **state)
 {
 	struct world w = listed_world();
 	struct observation open = observe(&w, ASK_LINK, id_at(&w, 21001));
-	const struct event *refused;
+	const struct event *refused = NULL;
 
 	(void)state;
 	link_state(&w, open.node_id, LINK_FAILED, "closed");
