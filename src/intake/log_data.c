@@ -121,12 +121,12 @@ static bool had_stream(const struct logged_data *d)
 	return d->request && d->request->number > 1;
 }
 
+/* Not every server logs the id and offset of a full resync. */
 static bool kept_replication_id(const struct logged_data *d)
 {
-	return d->request && d->request->id == d->full->id;
+	return d->request && d->full->id && d->request->id == d->full->id;
 }
 
-/* Not every server logs the id and offset of a full resync. */
 static bool got_lower_offset(const struct logged_data *d)
 {
 	return had_stream(d) && d->full->id && d->full->number < d->request->number;

@@ -220,6 +220,26 @@ static void a_separate_channel_is_a_full_resync(void **state)
 	expect("discarded any writes that only the former master", "had all writes");
 }
 
+/* Neither line about the resync has a replication id. */
+static void unknown_replication_ids_are_not_equal(void **state)
+{
+	(void)state;
+	first_sync();
+	line("500:M", 190, "User requested shutdown...");
+	fail_over(200);
+	line("501:S", 210, "Server initialized");
+	line("501:S", 210, "Done loading RDB, keys loaded: 28, keys expired: 0.");
+	line("501:S", 210, "DB loaded from disk: 0.000 seconds");
+	line("501:S", 210, "Ready to accept connections tcp");
+	line("501:S", 210, "Connecting to MASTER db2:1");
+	line("501:S", 210, "Partial resynchronization not possible (no cached master)");
+	line("501:S", 210, "PSYNC is not possible, initialize RDB channel.");
+	line("600:M", 210, "Replica db1:1 asks for synchronization");
+	line("501:S", 211, "Done loading RDB, keys loaded: 136, keys expired: 0.");
+	line("501:S", 211, "MASTER <-> REPLICA sync: Finished with success");
+	expect("discarded any writes that only the former master db1:1 had", "erased");
+}
+
 static void a_repointed_replica_was_never_master(void **state)
 {
 	(void)state;
@@ -768,6 +788,7 @@ int main(void)
 	    cmocka_unit_test(an_empty_master_erases_its_replica),
 	    cmocka_unit_test(heartbeats_are_no_lost_writes),
 	    cmocka_unit_test(a_separate_channel_is_a_full_resync),
+	    cmocka_unit_test(unknown_replication_ids_are_not_equal),
 	    cmocka_unit_test(a_repointed_replica_was_never_master),
 	    cmocka_unit_test(a_detached_replica_leaves_its_master_in_service),
 	    cmocka_unit_test(a_late_message_in_a_cluster_moves_no_clock),
