@@ -175,6 +175,8 @@ static void apply_sentinel_event(struct log_replay *r)
 	if (r->logs->writers[e->writer].id)
 		text_format(r->self->sentinel_id, ID_BYTES, "%s", r->logs->writers[e->writer].id);
 	place_in_group(r);
+	if (log_failovers_is_repeated_switch(r))
+		return;
 	log_failovers_prepare(r);
 	apply_message(r->m, &(struct observation){.u.message = &msg}, r->self);
 }

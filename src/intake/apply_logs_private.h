@@ -95,6 +95,8 @@ void log_data_apply(struct log_replay *r);
 void log_data_demotion(struct log_replay *r, struct logged_node *n);
 
 /* --- log_failovers.c --- */
+/* A leader that cannot resolve the new master's name logs +switch-master again with each attempt. */
+bool log_failovers_is_repeated_switch(const struct log_replay *r);
 /* Call before and after a Sentinel's event is applied as a message. */
 void log_failovers_prepare(struct log_replay *r);
 void log_failovers_apply(struct log_replay *r, uint32_t last_id_before);

@@ -407,6 +407,32 @@ static struct failover_replica *replica_of(struct log_replay *r, struct failover
 	return replica;
 }
 
+/* The first +switch-master of a failover follows the writer's +failover-end or +config-update-from. */
+static bool is_about_switch(const struct log_entry *e)
+{
+	return e->event == EVENT_SWITCH_MASTER || e->event == EVENT_FAILOVER_END ||
+	       e->event == EVENT_CONFIG_UPDATE_FROM;
+}
+
+bool log_failovers_is_repeated_switch(const struct log_replay *r)
+{
+	const struct log_entry *e = r->e;
+
+	if (e->event != EVENT_SWITCH_MASTER)
+		return false;
+	for (size_t i = (size_t)(e - r->logs->entries); i-- > 0;) {
+		const struct log_entry *before = &r->logs->entries[i];
+
+		if (e->at_ms - before->at_ms > FAILOVER_LATE_MS)
+			break;
+		if (before->writer == e->writer && before->name == e->name &&
+		    is_about_switch(before))
+			return before->event == EVENT_SWITCH_MASTER && before->addr == e->addr &&
+			       before->master == e->master;
+	}
+	return false;
+}
+
 /* A Sentinel can announce the latest failover of a group at any time, but no earlier one again. */
 static void prepare_switch(struct log_replay *r)
 {

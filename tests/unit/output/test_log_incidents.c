@@ -240,6 +240,26 @@ static void unknown_replication_ids_are_not_equal(void **state)
 	expect("discarded any writes that only the former master db1:1 had", "erased");
 }
 
+static void a_repeated_switch_is_no_promotion(void **state)
+{
+	(void)state;
+	fail_over(0);
+	for (int at = 2; at < 150; at++)
+		line("900:X", at, "+switch-master m db1 1 db2 1");
+	expect("db2:1 was promoted", "Failover 2");
+	fail_over(0);
+	line("800:X", 10, "+switch-master m db1 1 db3 1");
+	line("900:X", 11, "+switch-master m db1 1 db2 1");
+	expect("Failover 2", "Failover 3");
+	fail_over(0);
+	line("900:X", 10, "+switch-master m db2 1 db1 1");
+	line("900:X", 20, "+switch-master m db1 1 db2 1");
+	expect("Failover 3", "Failover 4");
+	fail_over(0);
+	line("900:X", 200, "+switch-master m db1 1 db2 1");
+	expect("Failover 2", "Failover 3");
+}
+
 static void a_repointed_replica_was_never_master(void **state)
 {
 	(void)state;
@@ -789,6 +809,7 @@ int main(void)
 	    cmocka_unit_test(heartbeats_are_no_lost_writes),
 	    cmocka_unit_test(a_separate_channel_is_a_full_resync),
 	    cmocka_unit_test(unknown_replication_ids_are_not_equal),
+	    cmocka_unit_test(a_repeated_switch_is_no_promotion),
 	    cmocka_unit_test(a_repointed_replica_was_never_master),
 	    cmocka_unit_test(a_detached_replica_leaves_its_master_in_service),
 	    cmocka_unit_test(a_late_message_in_a_cluster_moves_no_clock),
