@@ -21,6 +21,18 @@ def seconds(text):
     return datetime.fromisoformat(text.replace("Z", "+00:00")).timestamp()
 
 
+def stray_masters(directory):
+    """Returns the servers that ended as masters beside those that the oracle's client used.
+
+    The drill's verdict counts the masters by their ROLE, and names the servers that are no current replica. If it
+    names more than the surplus, it does not show which of them are masters.
+    """
+    defects = json.loads(Path(directory, "result.json").read_text())["failures"].get("UNRESOLVED", "")
+    surplus = sum(int(count) - 1 for count in re.findall(r"has (\d+) masters", defects))
+    strays = re.findall(r"(\S+) is no current replica", defects)
+    return strays if len(strays) == surplus else []
+
+
 class Run:
     def __init__(self, redoubt, directory):
         self.oracle = oracle = json.loads(Path(directory, "facts.json").read_text())
@@ -35,6 +47,7 @@ class Run:
                        "addr": self.resolve(fact["addr"])}
                       for deployment in report["deployments"] for incident in deployment["incidents"]
                       for aspect in ("outage", "cause", "action", "data", "at_end") for fact in incident[aspect]]
+        self.stray_masters = stray_masters(directory)
         self.periods = [(one["since"], after["since"], one["master"]) for shard in oracle["writable"].values()
                         for one, after in zip(shard, [*shard[1:], {"since": oracle["ended"]}])]
 
@@ -74,7 +87,7 @@ class Run:
         if kind == "kept":
             return any(write["accepted_by"] == address for write in missing)
         if kind == "master":
-            return all(masters) and address not in masters
+            return all(masters) and address not in masters + self.stray_masters
         return kind in ("down", "unlinked", "replica") and address in masters
 
     def failures(self):
