@@ -106,6 +106,8 @@ lags_under_ok() {
 }
 wait_check 60 "a spare replica lags a little, under OK" lags_under_ok
 wait_check 60 "the memory meter fills" screen_has 'memory [■·]+ [2-6][0-9] %'
+wait_check 60 "the doctor says that they are on one host" recording_holds "$WORK/demo.rec" 'finding("one-host")'
+check "and has nothing against their backlog" recording_holds "$WORK/demo.rec" 'all(.findings[]; tostring | contains("backlog") | not)'
 
 check "demo-break status lists the nodes" grep -q "$master .*running" <("$BREAK" status)
 check "demo-break kill" "$BREAK" kill "$master"
@@ -123,8 +125,6 @@ comes_back() {
 	[ "$("$BREAK" cli "$master" role | head -n 1)" = slave ]
 }
 check "the killed node comes back as a replica" wait_for 120 "replica" comes_back
-wait_check 60 "the doctor says that they are on one host" recording_holds "$WORK/demo.rec" 'finding("one-host")'
-check "and has nothing against their backlog" recording_holds "$WORK/demo.rec" 'all(.findings[]; tostring | contains("backlog") | not)'
 replica=$(port_of replica)
 check "demo-break pause" "$BREAK" pause "$replica"
 wait_equal 60 "the paused node is paused" paused node_state "$replica"
