@@ -37,8 +37,8 @@ const struct group *sentinels_prepare(struct action *a, const struct model *m);
 /* A line for each Sentinel that is known and does not answer: what it misses. */
 void sentinels_brief_missed(struct action *a, const struct model *m, const struct group *g,
 			    const char *what);
-/* Replies of several that were asked at once. True when all are there; the ones that refused are on
- * the sheet. Ends the action when all have refused the command. */
+/* Replies of several that were asked at once. True when all are there; the ones that refused are in
+ * the dialog. Ends the action when all have refused the command. */
 bool sentinels_replied(struct action *a, const struct model *m, size_t index, const struct action_reply *reply);
 /* Ends an action whose only proof is the reply, if some Sentinel has not answered OK. The result is unknown unless
  * one has refused. `done` precedes the count, as in "written by". */
