@@ -109,7 +109,7 @@ static void start_keeper(struct app *app)
 {
 	const struct options *o = app->options;
 	struct buf err = BUF_INIT;
-	bool keeps_writes = o->keep_writes && !o->no_keep_writes;
+	bool keeps_writes = o->keep_writes != KEEP_NEVER;
 	doctor_set_session((struct doctor_session){ keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
 	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
 		return;

@@ -129,10 +129,12 @@ const char *const *config_words(enum ui_key_type type)
 	static const char *const truecolor[] = { "terminfo", "auto", "yes", "no", NULL };
 	static const char *const notify[] = { "no", "osc9", "osc777", NULL };
 	static const char *const graph[] = { "auto", "braille", "block", "ascii", NULL };
+	static const char *const keep[] = { [KEEP_ASK] = "ask", [KEEP_ALWAYS] = "yes", [KEEP_NEVER] = "no", NULL };
 	switch (type) {
 	case UI_TRUECOLOR: return truecolor;
 	case UI_NOTIFY: return notify;
 	case UI_GRAPH: return graph;
+	case UI_KEEP: return keep;
 	default: return NULL;
 	}
 }
@@ -148,6 +150,16 @@ static bool parse_word(enum ui_key_type type, const char *value, int *out, struc
 	for (int i = 0; words[i] != NULL; i++)
 		buf_addf(err, "%s%s", i == 0 ? "" : words[i + 1] == NULL ? " or " : ", ", words[i]);
 	return false;
+}
+
+/* Takes every spelling of a flag, too. */
+static bool parse_keep(const char *value, int *out, struct buf *err)
+{
+	bool flag;
+	if (!settings_parse_flag(value, &flag))
+		return parse_word(UI_KEEP, value, out, err);
+	*out = flag ? KEEP_ALWAYS : KEEP_NEVER;
+	return true;
 }
 
 static const struct ui_key {
@@ -213,6 +225,7 @@ static bool set_ui(struct config *c, const char *key, const char *value, int lin
 		case UI_TEXT: return take_text(value, field, err);
 		case UI_COLUMNS: return take_names(value, check_column, field, err);
 		case UI_FINDINGS: return take_names(value, check_finding, field, err);
+		case UI_KEEP: return parse_keep(value, field, err);
 		case UI_TRUECOLOR:
 		case UI_NOTIFY:
 		case UI_GRAPH: return parse_word(ui_keys[i].type, value, field, err);

@@ -9,6 +9,7 @@
 #include "base/argv.h"
 #include "config/settings.h"
 #include "model/alert/alerts.h"
+#include "model/lost_writes/keep_policy.h"
 #include "views/keymap.h"
 
 #define CONFIG_SYSTEM_FILE     "/etc/redoubt/redoubt.conf"
@@ -16,11 +17,11 @@
 #define CONFIG_FILE_BYTES_MAX  (1024 * 1024)
 #define CONFIG_NAME_BYTES      1024
 
-enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRAPH, UI_COLUMNS, UI_FINDINGS };
+enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRAPH, UI_KEEP, UI_COLUMNS, UI_FINDINGS };
 
 /* Keys of [ui]: X(type, key, member, default, help). member is the name in struct config and in
  * struct options alike: int64_t and int64_t, int and bool, char * in both, or int in both, which is
- * then the place in config_words of the type: an enum of tui/screen.h or tui/graph.h. The parser,
+ * then the place in config_words of the type: an enum of tui/screen.h, tui/graph.h or keep_policy.h. The parser,
  * --print-config, the merge with the options and the man page come from here. default: "" none. */
 #define UI_KEYS(X)                                                                                 \
 	X(UI_SECONDS, "interval", interval_ms, "1", "seconds between two polls, 0.1 to 60")        \
@@ -41,7 +42,7 @@ enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRA
 	X(UI_TEXT, "history", history, "256M", "how much history to keep for time travel with <: a size, a time (24h, 7d), both (7d, 2G) or no; without a size 256M, without a time 24h; redoubt --serve: 1G and 7d") \
 	X(UI_TEXT, "history-group", history_group, "", "a group, by name or number, that may read the history: for redoubt --serve") \
 	X(UI_TEXT, "history-from", history_from, "/var/lib/redoubt", "read the history that redoubt --serve on this host keeps in this directory; no: disabled") \
-	X(UI_FLAG, "keep-writes", keep_writes, "yes", "keep writes that an old master accepts after a failover, to give them back") \
+	X(UI_KEEP, "keep-writes", keep_writes, "ask", "read replication streams, to give back an old master's writes: ask (only after a confirmation), yes (at every failover) or no") \
 	X(UI_FLAG, "reverse-dns", reverse_dns, "yes", "show host names in place of numeric addresses, from reverse lookups") \
 	X(UI_TEXT, "log", log_file, "", "append events and operator actions to this file")
 

@@ -53,9 +53,10 @@ struct options {
 	bool from_file[UI_KEY_COUNT]; /* a text of [ui] that the command line did not say */
 	char *config_file;
 	bool askpass;
-	bool no_history, no_keep_writes;
+	bool no_history, always_keep_writes, no_keep_writes;
+	int keep_writes; /* enum keep_policy, from those two and the file */
 	struct history_limits history_limits;
-	bool low_bandwidth, read_only, keep_writes, reverse_dns, probe, ascii, no_color, color, mouse, title, bell;
+	bool low_bandwidth, read_only, reverse_dns, probe, ascii, no_color, color, mouse, title, bell;
 	int truecolor, notify, graph; /* enum truecolor, screen_notify, graph_style */
 	char *log_file, *theme, *node_columns, *muted_findings, *history, *history_group, *history_from;
 	enum demo_kind demo;

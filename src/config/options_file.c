@@ -67,6 +67,7 @@ static bool merge_ui(struct options *o, const struct ui_setting *u)
 	case UI_TRUECOLOR:
 	case UI_NOTIFY:
 	case UI_GRAPH:
+	case UI_KEEP:
 		*(int *)field = *(const int *)file_value < 0 ? 0 : *(const int *)file_value;
 		break;
 	case UI_TEXT:
@@ -152,6 +153,8 @@ bool options_load_config(struct options *o, struct buf *err)
 	apply_low_bandwidth_interval(o);
 	for (size_t i = 0; i < UI_SETTING_COUNT; i++)
 		o->from_file[i] = merge_ui(o, &ui_settings[i]);
+	if (o->always_keep_writes || o->no_keep_writes)
+		o->keep_writes = o->no_keep_writes ? KEEP_NEVER : KEEP_ALWAYS;
 	return check_themes(o, err) && check_history(o, err);
 }
 
@@ -169,6 +172,7 @@ static void print_ui(const struct options *o, const struct ui_setting *u, struct
 	case UI_TRUECOLOR:
 	case UI_NOTIFY:
 	case UI_GRAPH:
+	case UI_KEEP:
 		buf_addf(out, "%s = %s\n", u->name, config_words(u->type)[*(const int *)field]);
 		break;
 	case UI_TEXT:

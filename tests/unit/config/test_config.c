@@ -467,24 +467,49 @@ static void a_service_records_for_days(void **state)
 	buf_free(&err);
 }
 
-/* The interval in force, by a file and an option. */
-static int64_t interval_of(const char *text, const char *option)
+/* The options in force, by a file and an option. */
+static void load_with(struct options *o, const char *text, const char *option)
 {
 	char path[] = "/tmp/redoubt-test-XXXXXX", program[] = "redoubt", config[] = "-c", said[32];
 	char *argv[] = { program, config, path, said, NULL };
-	struct options o;
 	struct buf err = BUF_INIT;
 	int fd = mkstemp(path);
 	assert_true(fd >= 0);
 	assert_int_equal(write(fd, text, strlen(text)), strlen(text));
 	close(fd);
 	snprintf(said, sizeof(said), "%s", option);
-	assert_true(options_parse(&o, 4, argv, &err) && options_load_config(&o, &err));
-	int64_t interval_ms = o.interval_ms;
-	options_free(&o);
+	assert_true(options_parse(o, 4, argv, &err) && options_load_config(o, &err));
 	buf_free(&err);
 	unlink(path);
+}
+
+static int64_t interval_of(const char *text, const char *option)
+{
+	struct options o;
+	load_with(&o, text, option);
+	int64_t interval_ms = o.interval_ms;
+	options_free(&o);
 	return interval_ms;
+}
+
+static int keep_policy_of(const char *text, const char *option)
+{
+	struct options o;
+	load_with(&o, text, option);
+	int policy = o.keep_writes;
+	options_free(&o);
+	return policy;
+}
+
+static void streams_need_a_confirmation_by_default(void **state)
+{
+	(void)state;
+	assert_int_equal(keep_policy_of("", "--ascii"), KEEP_ASK);
+	assert_int_equal(keep_policy_of("[ui]\nkeep-writes = ask\n", "--ascii"), KEEP_ASK);
+	assert_int_equal(keep_policy_of("[ui]\nkeep-writes = yes\n", "--ascii"), KEEP_ALWAYS);
+	assert_int_equal(keep_policy_of("[ui]\nkeep-writes = off\n", "--ascii"), KEEP_NEVER);
+	assert_int_equal(keep_policy_of("", "--keep-writes"), KEEP_ALWAYS);
+	assert_int_equal(keep_policy_of("[ui]\nkeep-writes = yes\n", "--no-keep-writes"), KEEP_NEVER);
 }
 
 static void low_bandwidth_asks_less_often(void **state)
@@ -615,6 +640,7 @@ int main(void)
 		cmocka_unit_test(targets), cmocka_unit_test(failover_manager),
 		cmocka_unit_test(a_service_records_for_days),
 		cmocka_unit_test(low_bandwidth_asks_less_often),
+		cmocka_unit_test(streams_need_a_confirmation_by_default),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
