@@ -28,7 +28,7 @@ static const char *remaining_task(const struct app *app)
 		return "keeps lost writes";
 	if (app_actions_paused_node(app))
 		return "waits to end a write pause";
-	if (app_demotion_any_pending(app))
+	if (app_demotion_any_promised(app))
 		return "waits to demote an old master";
 	return NULL;
 }
@@ -73,10 +73,11 @@ static void detach(struct app *app)
 	app->prober = NULL;
 }
 
+/* Nobody could fetch kept writes without the socket, but a demotion needs none. */
 static bool may_continue(const struct app *app)
 {
 	return (app->signal_number == 0 || app->signal_number == SIGHUP) &&
-	       control_socket_exists(app->control_socket);
+	       (control_socket_exists(app->control_socket) || app_demotion_any_promised(app));
 }
 
 static void run_detached(struct app *app)
@@ -88,6 +89,7 @@ static void run_detached(struct app *app)
 		bool is_overdue, has_writes;
 
 		ev_run(app->loop, EVRUN_ONCE);
+		app_demotion_detach(app);
 		is_overdue = clock_mono_ms() >= deadline_ms;
 		/* Only an open give-back keeps writes beyond the deadline. */
 		has_writes = write_store_count_valuable(app->write_store) > 0;

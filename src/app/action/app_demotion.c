@@ -1,6 +1,7 @@
 #include "app/action/app_demotion.h"
 
 #include "actions/failover/failover.h"
+#include "app/action/app_actions_private.h"
 #include "app/action/detached_demotions.h"
 #include "app/app.h"
 #include "app/lost_writes/write_store.h"
@@ -29,8 +30,19 @@ static bool is_rescue_by_sentinels(const struct app *app, const struct action *a
 {
 	const struct deployment *d = model_deployment(app->model, a->on.deployment_id);
 
-	return d && d->kind == KIND_SENTINEL && !a->switchover && a->failover.loses_writes &&
-	       a->stage == ACTION_ACCEPTED && action_goes_beside(&action_demote, a);
+	return d && d->kind == KIND_SENTINEL && !a->switchover && a->failover.loses_writes;
+}
+
+bool app_demotion_any_promised(const struct app *app)
+{
+	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
+		const struct action *a = app->actions[i].action;
+
+		if (app_action_is_running(a) && !app->actions[i].demotion.is_over &&
+		    (a->failover.effect.demotes_later || is_rescue_by_sentinels(app, a)))
+			return true;
+	}
+	return app_demotion_any_pending(app);
 }
 
 /* The new :demote notes the servers as they are now, so call only with the failover's consent. */
@@ -140,7 +152,8 @@ void app_demotion_follow(struct app *app, struct app_action *slot)
 	else if (app_demotion_is_pending(slot))
 		follow_old_master(app, slot);
 	else if (a && slot->demotion.attempts == 0 && !slot->demotion.is_over &&
-		 is_rescue_by_sentinels(app, a))
+		 is_rescue_by_sentinels(app, a) && a->stage == ACTION_ACCEPTED &&
+		 action_goes_beside(&action_demote, a))
 		follow_rescue(app, slot);
 	/* The slot outlasts its demotion if the dialog was open at the hangup. */
 	if (!app_demotion_is_pending(slot)) {
@@ -155,7 +168,7 @@ void app_demotion_detach(struct app *app)
 	     slot++) {
 		const struct action *a = slot->action;
 
-		if (app_demotion_is_pending(slot))
+		if (app_demotion_is_pending(slot) && !slot->demotion.file)
 			slot->demotion.file =
 			    demotion_file_create(a->id, model_node(app->model, a->old_master_id),
 						 pending_demotion_master(a, app->model));

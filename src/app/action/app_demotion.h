@@ -9,9 +9,12 @@
 /* True from the promotion until its old master is a replica, or must be left alone. */
 bool app_demotion_is_pending(const struct app_action *slot);
 bool app_demotion_any_pending(const struct app *app);
+/* Also true while a failover that has announced a demotion has not promoted yet. */
+bool app_demotion_any_promised(const struct app *app);
 /* Starts :demote if that is due and possible. */
 void app_demotion_follow(struct app *app, struct app_action *slot);
-/* After a hangup: lets the next dashboard show and cancel the pending demotions. */
+/* After a hangup: lets the next dashboard show and cancel the pending demotions. Call repeatedly,
+ * because a running failover can add one. */
 void app_demotion_detach(struct app *app);
 
 /*

@@ -390,6 +390,48 @@ static void a_pending_demotion_runs_when_the_old_master_answers(void **state)
 	rig_end("action/pending_demotion");
 }
 
+static void hang_up_after(const char *command, enum failover_mode_id mode)
+{
+	app_action_send(p->app, open_failover(mode));
+	rig_until_command(command);
+	rig_signal(p, SIGHUP);
+}
+
+static void a_hangup_before_the_promotion_keeps_the_demotion(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		if (kind == KIND_CLUSTER)
+			continue;
+		start(kind, "the master hangs", "--no-keep-writes");
+		rig.o.down_after_ms = 600000;
+		outage_fail(&rig.o, OLD, IS_HUNG);
+		rig_pass(12000);
+		if (kind == KIND_SENTINEL)
+			hang_up_after("SENTINEL FAILOVER *", FAILOVER_IMMEDIATE);
+		else
+			hang_up_after("REPLICAOF NO ONE", FAILOVER_TAKEOVER);
+		rig_pass(20000);
+		assert_false(p->has_exited);
+		assert_int_equal(rig_count_files("redoubt/demotion-*"), 1);
+		outage_reconnect(&rig.o, OLD);
+		RIG_UNTIL(rig.o.servers[OLD].upstream != AS_MASTER, 3000);
+		rig_wait(p);
+	}
+	start(KIND_SENTINEL, "the master restarts empty", "--no-keep-writes");
+	rig.o.sync_ms = 20000;
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	outage_wipe(&rig.o, OLD);
+	outage_start(&rig.o, OLD, AS_MASTER);
+	rig_pass(1500);
+	rig.o.sync_ms = 1000;
+	hang_up_after("SENTINEL FAILOVER *", FAILOVER_ANY);
+	RIG_UNTIL(rig.o.servers[OLD].upstream != AS_MASTER, 3000);
+	rig_wait(p);
+	rig_end(NULL);
+}
+
 /* Sentinels would demote the emptied master only after 8 s. */
 static void a_rescue_demotes_the_emptied_master(void **state)
 {
@@ -467,6 +509,7 @@ int main(void)
 	    RIG_TEST(an_action_outlasts_its_dialog),
 	    RIG_TEST(quitting_finishes_a_switchover_or_leaves_it_to_the_guard),
 	    RIG_TEST(a_pending_demotion_runs_when_the_old_master_answers),
+	    RIG_TEST(a_hangup_before_the_promotion_keeps_the_demotion),
 	    RIG_TEST(a_rescue_demotes_the_emptied_master),
 	    RIG_TEST(the_pause_of_a_last_backup_ends_with_its_purpose),
 	    RIG_TEST(a_verification_yields_to_the_next_action),
