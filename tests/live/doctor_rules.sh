@@ -53,6 +53,8 @@ rule sentinels-even env_of_server LD_PRELOAD="$WORK/ahead.so" start_sentinel "$L
 wait_check 60 "clocks-apart is found" found clocks-apart
 
 wait_check 60 "memory-unlimited is found" found memory-unlimited
+rule switchover-priority cli "${R[0]}" config set replica-priority 1
+cli "${R[0]}" config set replica-priority 100 >/dev/null
 rule replica-writable cli "${R[0]}" config set replica-read-only no
 # Of each twenty values one stays, and keeps the others' memory.
 fragment() {

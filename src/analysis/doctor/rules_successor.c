@@ -10,6 +10,7 @@
 #include "model/replication/link_age.h"
 #include "model/replication/full_resync.h"
 #include "model/replication/rdb_version.h"
+#include "model/switchover/unfinished_switchover.h"
 #include "analysis/state/server_state.h"
 
 #define SMALLER_PERCENT 97 /* "1gb" and "1050m" are meant to be the same */
@@ -74,6 +75,26 @@ static bool evicts_by_itself(const struct doctor_ctx *e, const struct node *n, c
 		    "replica-ignore-maxmemory is no: above %s it evicts keys that its master has",
 		    units_bytes(n->info.maxmemory_bytes, limit));
 	return true;
+}
+
+/* Where this host has the switchover's journal, the problem switchover-unfinished reports it. */
+static bool has_switchover_priority(const struct doctor_ctx *e, const struct node *n, char *text)
+{
+	const struct group *g = group_if_promotable(e, n);
+
+	if (!g || e->d->kind != KIND_SENTINEL || n->info.priority != 1 ||
+	    group_has_unfinished_switchover(e->m, g))
+		return false;
+	FOR_EACH_MEMBER(other, e->m, g) {
+		if (!group_if_promotable(e, other) || other->info.priority <= 1)
+			continue;
+		text_format(
+		    text, FINDING_TEXT_BYTES,
+		    "its replica-priority is 1, as during a switchover; another replica has %lld",
+		    (long long)other->info.priority);
+		return true;
+	}
+	return false;
 }
 
 /* --- roles after a restart -------------------------------------------------------------------- */
@@ -156,6 +177,14 @@ static const struct doctor_rule rules[] = {
 	       "CONFIG REWRITE",
      .source = "evict.c:isSafeToPerformEvictions",
      .of_node = has_smaller_maxmemory},
+    {.id = "switchover-priority",
+     .severity = FINDING_INFO,
+     .what = "one replica has replica-priority 1, which an interrupted switchover can leave behind",
+     .why = "The Sentinels promote it even if another replica has more data.",
+     .advice = "type :repair on the host that ran the switchover, or :set replica-priority to its "
+	       "former value; or mute this finding if the value is deliberate",
+     .source = "sentinel.c:compareSlavesForPromotion",
+     .of_node = has_switchover_priority},
     {.id = "role-not-kept",
      .severity = FINDING_INFO,
      .what = "a server of a replication group has no configuration file, or cannot write it",

@@ -100,6 +100,7 @@ static const struct {
     {"replica-writable", {REMEDY_READ_ONLY}},
     {"min-replicas-many", {REMEDY_NEW_SERVER, REMEDY_ADD_REPLICA}},
     {"min-replicas-unset", {REMEDY_MIN_REPLICAS, REMEDY_CONFIG_FILE}},
+    {"switchover-priority", {REMEDY_CONFIG_FILE, REMEDY_SET_PRIORITY}},
     {"successor-worse", {REMEDY_CONFIG_FILE, REMEDY_SET_PRIORITY, REMEDY_SET_NO_FAILOVER}},
     {"replica-evicts", {REMEDY_IGNORE_MAXMEMORY}},
     {"maxmemory-smaller", {REMEDY_SET_MAXMEMORY}},
