@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define PATH_BYTES 4096
 
@@ -43,4 +44,29 @@ bool state_dir(char *out, size_t size, struct buf *err)
 	if (!state_dir_path(out, size))
 		buf_addstr(err, "neither XDG_STATE_HOME nor HOME is set");
 	return err->len == 0 && make_directory(out, err);
+}
+
+void fallback_dir_path(char *out, size_t size)
+{
+	const char *temporary = getenv("TMPDIR");
+
+	snprintf(out, size, "%s/redoubt-run-%lu",
+		 temporary && temporary[0] == '/' ? temporary : "/tmp", (unsigned long)geteuid());
+}
+
+bool private_dir_exists(const char *path)
+{
+	struct stat st;
+
+	return lstat(path, &st) == 0 && S_ISDIR(st.st_mode) && st.st_uid == geteuid() &&
+	       (st.st_mode & (S_IRWXG | S_IRWXO)) == 0;
+}
+
+bool private_dir_make(const char *path, struct buf *err)
+{
+	if ((mkdir(path, 0700) != 0 && errno != EEXIST) || access(path, W_OK) != 0)
+		buf_addf(err, "%s: %s", path, strerror(errno));
+	else if (!private_dir_exists(path))
+		buf_addf(err, "%s: others may use it", path);
+	return err->len == 0;
 }

@@ -15,4 +15,12 @@ bool state_dir(char *out, size_t size, struct buf *err);
  * neither XDG_STATE_HOME nor HOME is an absolute path. */
 bool state_dir_path(char *out, size_t size);
 
+/* Writes the path of the directory that stands in for a read-only or missing home: redoubt-run-UID in
+ * $TMPDIR or /tmp. Anybody could have created it, so check it with one of the next two functions. */
+void fallback_dir_path(char *out, size_t size);
+/* True for a directory, not a link, that only this user can use. Blocks. */
+bool private_dir_exists(const char *path);
+/* Creates such a directory if it is missing. Blocks. Returns false with the reason in err. */
+bool private_dir_make(const char *path, struct buf *err);
+
 #endif

@@ -41,8 +41,10 @@ void guard_set_program(const char *argv0)
 {
 	const char *const names[] = {"/proc/self/exe", argv0};
 
-	if (!argv0 || !process_find(names, 2, program_path, sizeof(program_path)))
-		program_path[0] = '\0';
+	for (size_t i = 0; argv0 && i < sizeof(names) / sizeof(names[0]); i++)
+		if (process_find(&names[i], 1, program_path, sizeof(program_path)))
+			return;
+	program_path[0] = '\0';
 }
 
 static bool start_process(int input)
@@ -64,16 +66,16 @@ static void disconnect(struct guard *g)
 	g->fd = -1;
 }
 
-static void fail(struct guard *g, const char *why)
+static void fail(struct guard *g, enum guard_state state, const char *why)
 {
-	g->reply.state = GUARD_FAILED;
+	g->reply.state = state;
 	text_format(g->reply.why, sizeof(g->reply.why), "%s", why);
 	disconnect(g);
 }
 
-static void report_failure(struct guard *g, const char *why)
+static void report_failure(struct guard *g, enum guard_state state, const char *why)
 {
-	fail(g, why);
+	fail(g, state, why);
 	g->ready(g->owner);
 }
 
@@ -82,8 +84,10 @@ static void on_start_timeout(struct ev_loop *loop, ev_timer *t, int events)
 	struct guard *g = t->data;
 
 	(void)loop, (void)events;
-	report_failure(g, g->fd < 0 ? "the program could not be started"
-				    : "it did not get ready in time");
+	if (g->fd < 0)
+		report_failure(g, GUARD_FAILED, "the program could not be started");
+	else
+		report_failure(g, GUARD_TOO_SLOW, "it did not get ready in time");
 }
 
 static ssize_t send_job(struct guard *g)
@@ -111,12 +115,19 @@ static ssize_t read_reply(struct guard *g)
 static void on_io(struct ev_loop *loop, ev_io *w, int events)
 {
 	struct guard *g = w->data;
+
+	/* The guard sends nothing after its reply, so this is the end of the connection. */
+	if (guard_is_running(g)) {
+		report_failure(g, GUARD_FAILED, "it has ended");
+		return;
+	}
 	ssize_t transferred = events & EV_WRITE ? send_job(g) : read_reply(g);
 
 	if (transferred == 0 || (transferred < 0 && errno != EAGAIN && errno != EINTR)) {
-		report_failure(g, "it exited immediately");
+		report_failure(g, GUARD_FAILED, "it exited immediately");
 	} else if (g->reply_read == sizeof(g->reply)) {
-		ev_io_stop(loop, &g->io);
+		if (!guard_is_running(g))
+			ev_io_stop(loop, &g->io);
 		ev_timer_stop(loop, &g->start_timer);
 		g->ready(g->owner);
 	}
@@ -167,7 +178,7 @@ const char *guard_error(const struct guard *g)
 	return g->reply.why;
 }
 
-static bool is_listening(const struct guard *g)
+bool guard_is_running(const struct guard *g)
 {
 	return g->fd >= 0 && (guard_state(g) == GUARD_READY || guard_state(g) == GUARD_NO_JOURNAL);
 }
@@ -188,16 +199,16 @@ void guard_update(struct guard *g, const struct journal_progress *progress, bool
 	int passed_fd = demotion_is_queued && !g->has_demotion_fd ? demotion_fd : -1;
 	int64_t now_ms = clock_mono_ms();
 
-	if (!is_listening(g) || (is_same_progress(progress, &g->last.progress) &&
-				 demotion_is_queued == g->last.demotion_is_queued &&
-				 passed_fd < 0 && now_ms - g->last_ms < GUARD_HEARTBEAT_MS))
+	if (!guard_is_running(g) || (is_same_progress(progress, &g->last.progress) &&
+				     demotion_is_queued == g->last.demotion_is_queued &&
+				     passed_fd < 0 && now_ms - g->last_ms < GUARD_HEARTBEAT_MS))
 		return;
 	g->last.progress = *progress;
 	g->last.demotion_is_queued = demotion_is_queued;
 	g->last_ms = now_ms;
 	g->has_demotion_fd |= passed_fd >= 0;
 	if (channel_send(g->fd, &g->last, sizeof(g->last), passed_fd) != (ssize_t)sizeof(g->last))
-		fail(g, "it has ended");
+		fail(g, GUARD_FAILED, "it has ended");
 }
 
 void guard_end(struct guard *g, enum guard_verdict verdict, char orphan[static JOURNAL_PATH_BYTES])

@@ -35,6 +35,8 @@ enum guard_state {
 	GUARD_READY,
 	GUARD_NO_JOURNAL, /* the guard runs, but could not write the journal */
 	GUARD_FAILED,     /* the guard does not run */
+	GUARD_NO_TLS,     /* nor here: it could not load the TLS files */
+	GUARD_TOO_SLOW,   /* nor here: it did not reply, probably because the disk hangs */
 	GUARD_BUSY,       /* another guard works on the same servers */
 };
 
@@ -51,11 +53,12 @@ void guard_set_program(const char *argv0);
 /* The main function of the guard. Returns its exit status. */
 int guard_main(void);
 
-/* Starts the guard process. The event loop calls `ready` once, when the guard has started or failed
- * to start; guard_state tells which. */
+/* Starts the guard process. The event loop calls `ready` when the guard has started or failed to
+ * start, and again if it ends early; guard_state tells which. */
 struct guard *guard_start(struct ev_loop *loop, const struct guard_job *job,
 			  void (*ready)(void *owner), void *owner);
 enum guard_state guard_state(const struct guard *g);
+bool guard_is_running(const struct guard *g);
 /* Returns the reason for a state other than GUARD_READY. */
 const char *guard_error(const struct guard *g);
 /*

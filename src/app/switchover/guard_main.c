@@ -22,6 +22,7 @@
 /* Longest wait for a hung old master to run its queued demotion. */
 #define HUNG_MASTER_MS 300000
 #define LOG_MS         5000
+#define LOG_NAME       "guard.log"
 
 struct process {
 	struct guard_setup setup;
@@ -113,6 +114,17 @@ static enum guard_verdict wait_for_verdict(struct process *p)
 
 /* --- recovery after redoubt has stopped ------------------------------------------------------- */
 
+/* The log is beside the journal. A guard without a journal tries the directory of the first choice. */
+static bool default_log_path(const struct process *p, char path[JOURNAL_PATH_BYTES])
+{
+	const char *slash = strrchr(p->path, '/');
+
+	if (p->lock_fd < 0 || !slash)
+		return journal_file_path(LOG_NAME, path);
+	text_format(path, JOURNAL_PATH_BYTES, "%.*s/" LOG_NAME, (int)(slash - p->path), p->path);
+	return true;
+}
+
 static void log_outcome(const struct process *p, const struct recovery *r)
 {
 	static const char *const stages[] = {[ACTION_VERIFIED] = "verified",
@@ -124,7 +136,7 @@ static void log_outcome(const struct process *p, const struct recovery *r)
 	struct buf line = BUF_INIT, err = BUF_INIT;
 	struct logfile *log = job->log_path ? logfile_open(job->log_path, &err) : NULL;
 
-	if (!log && journal_file_path("guard.log", path, &err))
+	if (!log && default_log_path(p, path))
 		log = logfile_open(path, &err);
 	buf_addf(&line, "%s  " GUARD_NAME "  %s of %s by %s: %s: %s%s%s\n",
 		 clock_format_iso(clock_wall_ms(), time),
@@ -208,8 +220,10 @@ static void serve(struct process *p, const char *job, size_t len)
 	struct buf why = BUF_INIT;
 
 	memset(&reply, 0, sizeof(reply));
-	reply.state =
-	    guard_setup_decode(&p->setup, job, len, &why) ? acquire_journal(p, &why) : GUARD_FAILED;
+	if (guard_setup_decode(&p->setup, job, len, &why))
+		reply.state = acquire_journal(p, &why);
+	else
+		reply.state = p->setup.lacks_tls ? GUARD_NO_TLS : GUARD_FAILED;
 	text_clean(reply.why, sizeof(reply.why), buf_str(&why), why.len);
 	if (reply.state == GUARD_READY && p->lock_fd >= 0)
 		text_format(reply.journal_path, sizeof(reply.journal_path), "%s", p->path);

@@ -124,6 +124,7 @@ static void get_route(struct reader *in, struct guard_setup *setup, struct link_
 		setup->proxy = (struct socks_proxy){route.proxy, proxy_user, proxy_password};
 	if (route.is_tls && !setup->tls && err->len == 0)
 		setup->tls = tls_context_new(&setup->job.tls, err);
+	setup->lacks_tls |= route.is_tls && !setup->tls;
 	*c = (struct link_config){.addr = route.addr,
 				  .identity = route.identity,
 				  .credential_kind = route.kind,

@@ -25,6 +25,7 @@ struct guard_setup {
 	struct link_config routes[JOURNAL_NODES_MAX];
 	struct socks_proxy proxy;
 	struct tls_context *tls;
+	bool lacks_tls; /* the TLS files could not be loaded */
 };
 
 /* Decodes the job that redoubt sent to the guard. Returns false with the reason in err. Free

@@ -20,6 +20,7 @@
 #define DIRECTORY    "switchovers"
 #define SUFFIX       ".json"
 #define FILE_MAX     (256 * 1024)
+#define PLACE_BYTES  (JOURNAL_PATH_BYTES - 100)
 #define RETENTION_MS (INT64_C(30) * 24 * 3600 * 1000)
 
 /* --- the format ------------------------------------------------------------------------------- */
@@ -170,9 +171,29 @@ bool journal_decode(const char *text, size_t len, struct journal *out)
 
 /* --- the files -------------------------------------------------------------------------------- */
 
-bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct buf *err)
+enum place { IN_STATE_DIR, IN_FALLBACK_DIR, PLACES };
+
+static bool make_place(enum place place, char path[JOURNAL_PATH_BYTES], struct buf *err)
 {
-	if (!state_dir(path, JOURNAL_PATH_BYTES - 100, err))
+	if (place == IN_STATE_DIR)
+		return state_dir(path, PLACE_BYTES, err);
+	fallback_dir_path(path, PLACE_BYTES);
+	return private_dir_make(path, err);
+}
+
+/* A journal in a directory that others can write could make a repair change any setting. */
+static bool find_place(enum place place, char path[JOURNAL_PATH_BYTES])
+{
+	if (place == IN_STATE_DIR)
+		return state_dir_path(path, PLACE_BYTES);
+	fallback_dir_path(path, PLACE_BYTES);
+	return private_dir_exists(path);
+}
+
+static bool make_path(enum place place, const char *name, char path[JOURNAL_PATH_BYTES],
+		      struct buf *err)
+{
+	if (!make_place(place, path, err))
 		return false;
 	text_append(path, JOURNAL_PATH_BYTES, "/" DIRECTORY);
 	if (mkdir(path, 0700) != 0 && errno != EEXIST) {
@@ -181,6 +202,15 @@ bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct b
 	}
 	text_append(path, JOURNAL_PATH_BYTES, "/%s", name);
 	return true;
+}
+
+bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES])
+{
+	struct buf err = BUF_INIT;
+	bool ok = make_path(IN_STATE_DIR, name, path, &err);
+
+	buf_free(&err);
+	return ok;
 }
 
 /* Returns 0 or errno. Readers skip the file until it is complete, and it is locked by then. */
@@ -198,14 +228,15 @@ static int write_locked(int fd, const struct journal *j)
 	return error != 0 || fsync(fd) == 0 ? error : errno;
 }
 
-int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], struct buf *err)
+static int create_in(enum place place, const struct journal *j, char path[JOURNAL_PATH_BYTES],
+		     struct buf *err)
 {
 	char name[64];
 	int fd, error;
 
 	snprintf(name, sizeof(name), "%lld-%ld" SUFFIX, (long long)j->started_wall_ms,
 		 (long)getpid());
-	if (!journal_file_path(name, path, err))
+	if (!make_path(place, name, path, err))
 		return -1;
 	fd = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	error = fd >= 0 ? write_locked(fd, j) : errno;
@@ -219,6 +250,24 @@ int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], 
 		close(fd);
 	}
 	return -1;
+}
+
+int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], struct buf *err)
+{
+	struct buf first = BUF_INIT, second = BUF_INIT;
+	char fallback[JOURNAL_PATH_BYTES];
+	int fd = create_in(IN_STATE_DIR, j, path, &first);
+
+	if (fd < 0) {
+		fd = create_in(IN_FALLBACK_DIR, j, fallback, &second);
+		if (fd >= 0)
+			memcpy(path, fallback, sizeof(fallback));
+		else
+			buf_addstr(err, buf_str(&first));
+	}
+	buf_free(&first);
+	buf_free(&second);
+	return fd;
 }
 
 static int open_locked(const char *path, int lock)
@@ -267,36 +316,61 @@ size_t journal_file_list(struct stored_journal **out)
 	return journal_file_list_checked(out, unreadable);
 }
 
-size_t journal_file_list_checked(struct stored_journal **out,
-				 char unreadable[static JOURNAL_PATH_BYTES])
-{
-	char directory[JOURNAL_PATH_BYTES];
-	struct dirent **names = NULL;
-	size_t count = 0, cap = 0;
-	int found = -1;
+struct listing {
+	struct stored_journal *items;
+	size_t count, cap;
+};
 
-	*out = NULL;
-	unreadable[0] = '\0';
-	if (state_dir_path(directory, sizeof(directory))) {
-		text_append(directory, sizeof(directory), "/" DIRECTORY);
-		found = scandir(directory, &names, is_journal, alphasort);
-		if (found < 0 && errno != ENOENT && errno != ENOTDIR)
-			memcpy(unreadable, directory, JOURNAL_PATH_BYTES);
-	}
+static void list_directory(const char *directory, struct listing *l,
+			   char unreadable[static JOURNAL_PATH_BYTES])
+{
+	struct dirent **names = NULL;
+	int found = scandir(directory, &names, is_journal, alphasort);
+
+	if (found < 0 && errno != ENOENT && errno != ENOTDIR)
+		text_format(unreadable, JOURNAL_PATH_BYTES, "%s", directory);
 	while (found-- > 0) {
-		if (count < JOURNAL_FILES_MAX) {
-			*out = mem_grow(*out, &cap, count + 1, sizeof(**out));
-			text_format((*out)[count].path, JOURNAL_PATH_BYTES, "%s/%s", directory,
+		if (l->count < JOURNAL_FILES_MAX) {
+			l->items = mem_grow(l->items, &l->cap, l->count + 1, sizeof(*l->items));
+			struct stored_journal *s = &l->items[l->count];
+
+			text_format(s->path, sizeof(s->path), "%s/%s", directory,
 				    names[found]->d_name);
-			if (read_stored(&(*out)[count]))
-				count++;
-			else if (access((*out)[count].path, F_OK) == 0)
-				memcpy(unreadable, (*out)[count].path, JOURNAL_PATH_BYTES);
+			if (read_stored(s))
+				l->count++;
+			else if (access(s->path, F_OK) == 0)
+				memcpy(unreadable, s->path, JOURNAL_PATH_BYTES);
 		}
 		free(names[found]);
 	}
 	free(names);
-	return count;
+}
+
+static int newest_first(const void *a, const void *b)
+{
+	const struct stored_journal *x = a, *y = b;
+
+	return (x->journal.started_wall_ms < y->journal.started_wall_ms) -
+	       (x->journal.started_wall_ms > y->journal.started_wall_ms);
+}
+
+size_t journal_file_list_checked(struct stored_journal **out,
+				 char unreadable[static JOURNAL_PATH_BYTES])
+{
+	struct listing l = {.items = NULL};
+	char directory[JOURNAL_PATH_BYTES];
+
+	unreadable[0] = '\0';
+	for (enum place place = IN_STATE_DIR; place < PLACES; place++) {
+		if (!find_place(place, directory))
+			continue;
+		text_append(directory, sizeof(directory), "/" DIRECTORY);
+		list_directory(directory, &l, unreadable);
+	}
+	if (l.count > 1)
+		qsort(l.items, l.count, sizeof(*l.items), newest_first);
+	*out = l.items;
+	return l.count;
 }
 
 void journal_file_prune(int64_t now_wall_ms)

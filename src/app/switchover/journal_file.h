@@ -1,6 +1,6 @@
 /* Stores switchover journals (journal.h) as JSON files in the directory `switchovers` of the state
- * directory. The guard of a switchover holds a lock on its file, so a file without a lock is an
- * unfinished switchover. All functions block. */
+ * directory, or else of the fallback directory (base/state_dir.h). The guard of a switchover holds a
+ * lock on its file, so a file without a lock is an unfinished switchover. All functions block. */
 #ifndef SWITCHOVER_JOURNAL_FILE_H
 #define SWITCHOVER_JOURNAL_FILE_H
 
@@ -22,9 +22,9 @@ void journal_encode(const struct journal *j, struct buf *out);
  * version. */
 bool journal_decode(const char *text, size_t len, struct journal *out);
 
-/* Sets `path` to the full path of the file `name` in the journals' directory. Creates the directory
- * if it is missing. Returns false with the reason in err. */
-bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES], struct buf *err);
+/* Sets `path` to the full path of the file `name` in the state directory's `switchovers`. Returns
+ * false if that directory cannot be created. */
+bool journal_file_path(const char *name, char path[JOURNAL_PATH_BYTES]);
 /* Writes the journal to a new, locked file, and sets `path` to the file's path. Returns the
  * descriptor that holds the lock, or -1 with the reason in err. */
 int journal_file_create(const struct journal *j, char path[JOURNAL_PATH_BYTES], struct buf *err);

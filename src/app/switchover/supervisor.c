@@ -41,6 +41,7 @@ struct supervisor {
 	struct link_config routes[JOURNAL_NODES_MAX];
 	struct guard *guard;
 	bool has_guard_reply;
+	bool began_with_guard; /* and with its journal */
 	char warning[GUARD_ERROR_BYTES + 80];
 	struct recovery *recovery;
 	struct recovery_run *run;
@@ -78,15 +79,44 @@ static void end_guard(struct supervisor *s, enum guard_verdict verdict)
 		journal_scan_delete(s->app->journals, orphan);
 }
 
-static void warn_of_guard(struct supervisor *s)
+/* Returns what the operator can do about a missing guard or journal; NULL if both are there. */
+static const char *guard_remedy(const struct supervisor *s)
 {
-	enum guard_state state = guard_state(s->guard);
+	switch (guard_state(s->guard)) {
+	case GUARD_NO_JOURNAL:
+		return "Set XDG_STATE_HOME to a writable directory";
+	case GUARD_TOO_SLOW:
+		return "Try again, or set XDG_STATE_HOME to a directory on another disk";
+	case GUARD_NO_TLS:
+		return "It reads the TLS files again, so they must be valid regular files";
+	case GUARD_FAILED:
+		return "Check this host's memory and process limit, then start redoubt again";
+	default:
+		return NULL;
+	}
+}
 
-	if (state != GUARD_NO_JOURNAL && state != GUARD_FAILED)
+/*
+ * A repair and the end of an outage are worth more than the guard. A cluster completes its
+ * failover by itself, and has no setting to restore.
+ */
+static bool needs_guard(const struct supervisor *s)
+{
+	const struct action *a = s->action;
+	const struct model *m = s->app->model;
+
+	return !is_repair(s) && !a->switchover->cluster && !failover_writes_fail(a, m) &&
+	       !failover_awaits_master(a, m);
+}
+
+static void note_missing_guard(struct supervisor *s)
+{
+	if (!guard_remedy(s))
 		return;
 	text_format(s->warning, sizeof(s->warning), "no %s: %s",
-		    state == GUARD_FAILED ? "guard" : "journal", guard_error(s->guard));
-	action_step(s->action, clock_mono_ms(), "%s", s->warning);
+		    guard_is_running(s->guard) ? "journal" : "guard", guard_error(s->guard));
+	if (s->phase != GUARDING)
+		action_step(s->action, clock_mono_ms(), "%s", s->warning);
 }
 
 static void end_unsent(struct supervisor *s, const char *why)
@@ -450,7 +480,7 @@ void supervisor_report_progress(struct supervisor *s, int demotion_fd)
 		w->ops->progress(s->action, &s->journal);
 	guard_update(s->guard, &s->journal.progress, w && w->demotion.state == SAFEGUARD_PLACED,
 		     demotion_fd);
-	warn_of_guard(s);
+	note_missing_guard(s);
 }
 
 /* --- before the first command ----------------------------------------------------------------- */
@@ -460,7 +490,7 @@ static void on_guard_ready(void *owner)
 	struct supervisor *s = owner;
 
 	s->has_guard_reply = true;
-	warn_of_guard(s);
+	note_missing_guard(s);
 	app_actions_follow(s->app); /* may free s */
 }
 
@@ -627,6 +657,31 @@ static void start_action(struct supervisor *s, enum phase phase)
 	app_action_started(s->app, s->action);
 }
 
+static void start_guarded(struct supervisor *s)
+{
+	char why[sizeof(s->action->outcome)];
+
+	s->action->has_rival = guard_state(s->guard) == GUARD_BUSY;
+	if (s->action->has_rival) {
+		refuse(s, "another redoubt or its guard is working on these servers");
+	} else if (guard_remedy(s) && needs_guard(s)) {
+		text_format(why, sizeof(why), "%s. %s", s->warning, guard_remedy(s));
+		refuse(s, why);
+	} else if (is_repair(s) || plan_holds(s)) {
+		s->began_with_guard = !guard_remedy(s);
+		if (!s->began_with_guard)
+			action_step(s->action, clock_mono_ms(), "%s", s->warning);
+		start_action(s, RUNNING);
+	}
+}
+
+/* Once writes are paused, finishing is the shortest way to a safe state. */
+static void stop_without_guard(struct supervisor *s)
+{
+	if (s->began_with_guard && guard_remedy(s) && needs_guard(s))
+		switchover_abort(s->action, clock_mono_ms(), "nothing was changed: %s", s->warning);
+}
+
 static void advance(struct supervisor *s)
 {
 	if (s->phase == PREFLIGHT) {
@@ -643,11 +698,7 @@ static void advance(struct supervisor *s)
 		else
 			start_action(s, UNGUARDED);
 	} else if (s->phase == GUARDING && s->has_guard_reply) {
-		s->action->has_rival = guard_state(s->guard) == GUARD_BUSY;
-		if (s->action->has_rival)
-			refuse(s, "another redoubt or its guard is working on these servers");
-		else if (is_repair(s) || plan_holds(s))
-			start_action(s, RUNNING);
+		start_guarded(s);
 	}
 }
 
@@ -671,6 +722,7 @@ void supervisor_prepare(struct supervisor *s)
 		a->switchover->must_wait = !apply_preflight(s);
 		if (has_waited && !a->switchover->must_wait)
 			recheck_candidate(s);
+		stop_without_guard(s);
 		supervisor_check_end(s, before);
 	} else {
 		preflight_run_stop(s->preflight);
@@ -737,5 +789,5 @@ bool supervisor_is_busy(const struct supervisor *s)
 
 bool supervisor_has_guard(const struct supervisor *s)
 {
-	return s && s->guard && s->phase >= RUNNING && guard_state(s->guard) != GUARD_FAILED;
+	return s && s->guard && s->phase >= RUNNING && guard_is_running(s->guard);
 }

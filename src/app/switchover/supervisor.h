@@ -4,7 +4,8 @@
  *   PREFLIGHT   The action waits for its lock and for busy servers (preflight_run.h). The checks
  *               continue through the next phases, until the first role change or write pause.
  *   PREPARING   The action is suspended until every server involved has been polled recently.
- *   GUARDING    The action waits until the guard runs and the journal is on disk.
+ *   GUARDING    The action waits until the guard runs and the journal is on disk. Without them,
+ *               a planned switchover outside a cluster is refused.
  *   RUNNING     The action sends its own commands.
  *   RECOVERING  The action is suspended permanently, and a recovery runs. This phase begins when
  *               the action ends, or as soon as no server has answered for a moment, because the

@@ -16,48 +16,30 @@
 #define LISTEN_BACKLOG    8
 #define SERVICE_DIRECTORY "/run/redoubt" /* as in contrib/systemd/redoubt.service */
 
-static bool is_private_directory(const char *path)
-{
-	struct stat st;
-
-	return lstat(path, &st) == 0 && S_ISDIR(st.st_mode) && st.st_uid == geteuid() &&
-	       (st.st_mode & (S_IRWXG | S_IRWXO)) == 0;
-}
-
-static bool make_directory(const char *path, struct buf *err)
-{
-	if ((mkdir(path, 0700) != 0 && errno != EEXIST) || access(path, W_OK) != 0)
-		buf_addf(err, "%s: %s", path, strerror(errno));
-	else if (!is_private_directory(path))
-		buf_addf(err, "%s: others may use it", path);
-	return err->len == 0;
-}
-
 bool local_socket_dir(char *out, size_t size, struct buf *err)
 {
-	const char *runtime = getenv("XDG_RUNTIME_DIR"), *temporary = getenv("TMPDIR");
+	const char *runtime = getenv("XDG_RUNTIME_DIR");
 	char state[4000];
 
 	if (runtime && runtime[0] == '/') {
 		snprintf(out, size, "%s/redoubt", runtime);
-		if (make_directory(out, err))
+		if (private_dir_make(out, err))
 			return true;
 		buf_reset(err);
 	}
 	/* Under sudo, the service's user has none of the service's environment. */
 	snprintf(out, size, SERVICE_DIRECTORY);
-	if (is_private_directory(out))
+	if (private_dir_exists(out))
 		return true;
 	if (state_dir(state, sizeof(state), err)) {
 		snprintf(out, size, "%s/run", state);
-		if (make_directory(out, err))
+		if (private_dir_make(out, err))
 			return true;
 	}
 	/* The home directory is read-only or missing. */
 	buf_reset(err);
-	snprintf(out, size, "%s/redoubt-run-%lu",
-		 temporary && temporary[0] == '/' ? temporary : "/tmp", (unsigned long)geteuid());
-	return make_directory(out, err);
+	fallback_dir_path(out, size);
+	return private_dir_make(out, err);
 }
 
 const char *local_socket_variable(void)

@@ -244,7 +244,8 @@ static int remove_entry(const char *path, const struct stat *st, int type, struc
 /* The path of a Unix socket is short, so this ignores TMPDIR. */
 static void make_environment(void)
 {
-	static const char *const directories[] = {"HOME", "XDG_STATE_HOME", "XDG_RUNTIME_DIR"};
+	static const char *const directories[] = {"HOME", "XDG_STATE_HOME", "XDG_RUNTIME_DIR",
+						  "TMPDIR"};
 	static const char *const unset[] = {
 	    "SUDO_USER",      "SSH_CONNECTION",        "REDISCLI_AUTH",
 	    "VALKEYCLI_AUTH", "REDOUBT_SENTINEL_AUTH", "KUBERNETES_SERVICE_HOST"};

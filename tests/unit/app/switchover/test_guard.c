@@ -1,4 +1,6 @@
 /* The guard's start, its locks and its journal, and what the next redoubt makes of that journal. */
+#include <sys/stat.h>
+
 #include "app/switchover/journal_scan.h"
 #include "tests/unit/helpers/outage_seams.h"
 
@@ -26,22 +28,117 @@ static void finish(struct rig_process *p)
 	rig_note_file(GUARD_LOG);
 }
 
-static void a_switchover_continues_without_its_guard(void **state)
+static const char *fallback_name(void)
+{
+	static char name[64];
+
+	text_format(name, sizeof(name), "redoubt-run-%lu", (unsigned long)geteuid());
+	return name;
+}
+
+static void a_planned_switchover_needs_its_guard_and_its_journal(void **state)
 {
 	struct rig_process *p;
 
 	(void)state;
 	rig_next(KIND_REPLICATION, "no process can be started");
 	rig.refuses_processes = true;
-	rig_run(RIG_SWITCHOVER);
-	rig_next(KIND_REPLICATION, "the state directory is a file");
+	assert_int_not_equal(rig_run(RIG_SWITCHOVER), 0);
+	assert_int_equal(rig.changes, 0);
+	rig_next(KIND_SENTINEL, "no directory can be written");
 	rig_write_file("redoubt", "");
-	rig_run(RIG_SWITCHOVER);
-	p = start_until(KIND_SENTINEL, "the guard is killed", RIG_SWITCHOVER,
-			"CONFIG SET replica-priority 1");
+	rig_write_file(fallback_name(), "");
+	assert_int_not_equal(rig_run(RIG_SWITCHOVER), 0);
+	assert_int_equal(rig.changes, 0);
+	rig_next(KIND_SENTINEL, "the guard is killed before the pause");
+	p = rig_spawn(RIG_SWITCHOVER);
+	rig_until_command("CONFIG SET replica-priority 1");
+	rig_drop_lines();
 	rig_signal(rig_guard(), SIGKILL);
 	finish(p);
+	assert_int_not_equal(p->status, 0);
+	p = start_until(KIND_SENTINEL, "the guard is killed during the pause", RIG_SWITCHOVER,
+			"SENTINEL FAILOVER mymaster");
+	rig_signal(rig_guard(), SIGKILL);
+	finish(p);
+	assert_int_equal(p->status, 0);
 	rig_end("switchover/guard_missing");
+}
+
+static void an_outage_or_a_cluster_needs_no_guard(void **state)
+{
+	(void)state;
+	rig_start(KIND_CLUSTER);
+	rig.refuses_processes = true;
+	assert_int_equal(rig_run(RIG_SWITCHOVER), 0);
+	rig_next(KIND_SENTINEL, "the master is out of memory");
+	rig.refuses_processes = true;
+	rig.servers[OLD].info =
+	    "used_memory:9000000\r\nmaxmemory:1000000\r\nmaxmemory_policy:noeviction\r\n";
+	assert_int_equal(rig_run(RIG_SWITCHOVER), 0);
+	rig_end(NULL);
+}
+
+static void kill_both_at(const char *command)
+{
+	struct rig_process *p = rig_spawn(RIG_SWITCHOVER);
+
+	rig_until_command(command);
+	rig_signal(rig_guard(), SIGKILL);
+	rig_signal(p, SIGKILL);
+	rig_pass(500);
+}
+
+static bool once_reports(const char *text)
+{
+	struct rig_process *p = rig_spawn("--once --format json");
+
+	rig_wait(p);
+	return strstr(buf_str(&p->output), text) != NULL;
+}
+
+static void the_journal_survives_an_unusable_home(void **state)
+{
+	(void)state;
+	rig_start(KIND_SENTINEL);
+	rig_write_file("redoubt", "");
+	kill_both_at("CONFIG SET replica-priority 1");
+	assert_true(once_reports("switchover-unfinished"));
+	assert_int_equal(rig_run(REPAIR), 0);
+	assert_false(once_reports("switchover-"));
+	assert_int_equal(rig_count_files("redoubt-run-*/switchovers/*.json"), 0);
+	rig_pass(11000);
+	assert_int_equal(rig_run(RIG_SWITCHOVER), 0);
+	rig_end(NULL);
+}
+
+static void a_journal_that_others_could_have_written_is_ignored(void **state)
+{
+	char path[300];
+
+	(void)state;
+	rig_start(KIND_SENTINEL);
+	rig_write_file("redoubt", "");
+	kill_both_at("CONFIG SET replica-priority 1");
+	text_format(path, sizeof(path), "%s/%s", rig.directory, fallback_name());
+	assert_int_equal(chmod(path, 0777), 0);
+	assert_false(once_reports("switchover-unfinished"));
+	rig_end(NULL);
+}
+
+static void another_host_reports_a_leftover_priority(void **state)
+{
+	char other_home[300];
+
+	(void)state;
+	rig_start(KIND_SENTINEL);
+	assert_false(once_reports("switchover-priority"));
+	kill_both_at("CONFIG SET replica-priority 1");
+	assert_false(once_reports("switchover-priority"));
+	text_format(other_home, sizeof(other_home), "%s/other", rig.directory);
+	setenv("XDG_STATE_HOME", other_home, 1);
+	assert_true(once_reports("switchover-priority"));
+	rig_end(NULL);
 }
 
 static void the_guard_takes_over_from_a_redoubt_that_hangs_or_leaves(void **state)
@@ -138,7 +235,11 @@ static void the_next_redoubt_finds_the_journal(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    RIG_TEST(a_switchover_continues_without_its_guard),
+	    RIG_TEST(a_planned_switchover_needs_its_guard_and_its_journal),
+	    RIG_TEST(an_outage_or_a_cluster_needs_no_guard),
+	    RIG_TEST(the_journal_survives_an_unusable_home),
+	    RIG_TEST(a_journal_that_others_could_have_written_is_ignored),
+	    RIG_TEST(another_host_reports_a_leftover_priority),
 	    RIG_TEST(the_guard_takes_over_from_a_redoubt_that_hangs_or_leaves),
 	    RIG_TEST(the_next_redoubt_finds_the_journal),
 	};

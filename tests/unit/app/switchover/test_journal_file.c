@@ -32,7 +32,8 @@ static int set_up(void **state)
 	snprintf(path, sizeof(path), "%s/tests/data/journal-format-1.json", srcdir ? srcdir : ".");
 	return !file_read(path, 65536, &sample, NULL) ||
 	       !journal_decode(buf_str(&sample), sample.len, &journal) || !mkdtemp(state_home) ||
-	       setenv("XDG_STATE_HOME", state_home, 1) != 0;
+	       setenv("XDG_STATE_HOME", state_home, 1) != 0 ||
+	       setenv("TMPDIR", "/dev/null", 1) != 0;
 }
 
 static int tear_down(void **state)
