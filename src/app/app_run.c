@@ -357,6 +357,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 					     .subscribe = subscribe,
 					     .finds_virtual_ips = o->mode == RUN_SCREEN,
 					     .low_bandwidth = o->low_bandwidth,
+					     .drops_key_prefixes = o->mode == RUN_SERVE,
 					     .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,
 					     .sink = app_sink,
 					     .owner = app };

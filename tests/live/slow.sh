@@ -5,11 +5,12 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/prometheus/http.sh"
 need_redoubt
 REDOUBT=$(realpath "$REDOUBT")
 
-free_ports 1
-M=${PORTS[0]}
+free_ports 2
+M=${PORTS[0]} HTTP=${PORTS[1]}
 OUT=$WORK/out
 EVENTS=$OUT/events
 mkdir "$OUT"
@@ -70,7 +71,26 @@ has_log() {
 	[ "$(everything_in "$1" | grep -ac 'user:')" -gt 0 ]
 }
 
+served_slow_log() {
+	[ "$(everything_in "$WORK/served.rec" | grep -ac $'\tSET\t.*\treport\t')" -gt 0 ]
+}
+
+# Its pages show only the model, which gets what is recorded.
+use_service() {
+	XDG_STATE_HOME=$WORK/service "$REDOUBT" --pass-file "$PASS_FILE" --serve="127.0.0.1:$HTTP" \
+		--record "$WORK/served.rec" "127.0.0.1:$M" >"$WORK/serve" 2>&1 </dev/null &
+	local service=$!
+	OTHER_PIDS+=("$service")
+	wait_check 60 "--serve reads the slow log" served_slow_log
+	http_get "$HTTP" /snapshot >"$WORK/served"
+	check "and names the client" grep -q 'DEBUG.* report' "$WORK/served"
+	equal "but has no part of a key" 0 \
+		"$({ cat "$WORK/served" && everything_in "$WORK/served.rec"; } | grep -ac -e 'user:' -e 'cart:')"
+	signal_child TERM "$service"
+}
+
 build_tool unpack
+if can_serve; then use_service; else skip "--serve: built without libmicrohttpd"; fi
 if command -v tmux >/dev/null; then use_screen; else skip "the screen: no tmux here"; fi
 signal_child TERM "$SENDER"
 wait_check 60 "it is over by itself" detail -slow 'DEBUG.*report'

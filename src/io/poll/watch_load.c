@@ -132,6 +132,8 @@ const struct reply *watch_strip_log(struct entry *e, const struct reply *reply, 
 		return reply;
 	buf_reset(lines);
 	slow_log_strip(lines, reply, l ? l->commands : NULL, l ? l->command_count : 0);
+	if (e->watch->config.drops_key_prefixes)
+		slow_log_drop_prefixes(lines);
 	*out = (struct reply){.type = REPLY_STRING, .str = buf_str(lines), .len = lines->len};
 	return out;
 }

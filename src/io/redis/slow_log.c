@@ -14,6 +14,8 @@ enum { ENTRY_ID, ENTRY_TIME, ENTRY_AMOUNT, ENTRY_ARGV, ENTRY_ADDR, ENTRY_NAME, E
 #define MAX_ARG_BYTES   128
 #define TRUNCATION_MARK "... ("
 
+#define PREFIX_FIELD 7 /* the index of the key's prefix in a line of add_entry */
+
 static bool has_word(const char *list, const struct reply *word)
 {
 	while (*list) {
@@ -205,6 +207,22 @@ void slow_log_strip(struct buf *out, const struct reply *log, const struct comma
 		keys[i] = name ? key_of(e->elements[ENTRY_ARGV]) : NULL;
 		add_entry(out, e, name ? name : "?", keys[i], key_number(keys, i));
 	}
+}
+
+void slow_log_drop_prefixes(struct buf *lines)
+{
+	size_t kept = 0, field = 0;
+
+	for (size_t i = 0; i < lines->len; i++) {
+		char c = lines->data[i];
+
+		if (field != PREFIX_FIELD || c == '\t')
+			lines->data[kept++] = c;
+		field = c == '\n' ? 0 : field + (c == '\t');
+	}
+	if (kept < lines->len)
+		lines->data[kept] = '\0';
+	lines->len = kept;
 }
 
 /* --- parsing the stripped lines --------------------------------------------------------------- */

@@ -12,6 +12,8 @@
  * renamed command under its secret name. */
 void slow_log_strip(struct buf *out, const struct reply *log, const struct command_stat *known,
 		    size_t known_count);
+/* Removes the prefixes of keys from the lines that slow_log_strip wrote. */
+void slow_log_drop_prefixes(struct buf *lines);
 /* Parses the slow log lines that slow_log_strip wrote, and skips any other line. */
 void slow_log_parse(struct slow_log_facts *out, const char *text, size_t len);
 /* Returns the key name in the slow log entry `id`, or NULL if that entry is missing or has no key.
