@@ -109,11 +109,13 @@ libio_a_SOURCES += \
 	src/io/redis/credentials.c src/io/redis/credentials.h \
 	src/io/redis/culprits.c src/io/redis/culprits.h \
 	src/io/redis/error.c \
+	src/io/redis/error_words.c src/io/redis/error_words.h \
 	src/io/redis/field.c src/io/redis/field.h \
 	src/io/redis/hot_keys.c src/io/redis/hot_keys.h \
 	src/io/redis/info.c src/io/redis/info.h \
 	src/io/redis/migrations.c src/io/redis/migrations.h \
 	src/io/redis/parse.c src/io/redis/parse.h \
+	src/io/redis/public_names.c src/io/redis/public_names.h \
 	src/io/redis/reply.c src/io/redis/reply.h \
 	src/io/redis/reply_text.c src/io/redis/reply_text.h \
 	src/io/redis/resp.c src/io/redis/resp.h \

@@ -14,6 +14,7 @@
 #include "io/recording/recording_entry.h"
 #include "io/recording/recording_writer.h"
 #include "io/redis/credentials.h"
+#include "io/redis/error_words.h"
 #include "io/redis/reply.h"
 #include "io/redis/sentinel.h"
 
@@ -64,6 +65,33 @@ static void blot(void *owner, char *data, size_t len)
 		credentials_blot(r->secrets[i], data, len);
 }
 
+static void note_name(const struct recorder *r, const char *name)
+{
+	for (size_t i = 0; name && i < r->secret_count; i++)
+		credentials_note_name(r->secrets[i], name);
+}
+
+static void note_address(const struct recorder *r, const struct endpoint *addr)
+{
+	char text[ENDPOINT_TEXT_BYTES];
+
+	note_name(r, endpoint_format(addr, text));
+}
+
+/* Some names come from the configuration or the history, and were in no reply. */
+static void note_names_of(const struct recorder *r, const struct model *m)
+{
+	FOR_EACH_DEPLOYMENT(d, m) {
+		note_name(r, d->name);
+		for (size_t i = 0; i < d->group_count; i++)
+			note_name(r, d->groups[i]->name);
+		FOR_EACH_NODE(n, m, d->id) {
+			note_address(r, &n->addr);
+			note_name(r, n->host_name);
+		}
+	}
+}
+
 static bool can_be_kept_out(const struct recorder_config *c)
 {
 	for (size_t i = 0; i < c->secret_count; i++)
@@ -87,6 +115,7 @@ struct recorder *recorder_new(const struct recorder_config *c, struct buf *err)
 	r->secrets = c->secrets;
 	r->secret_count = c->secret_count;
 	r->entries = entry_writer_new();
+	note_name(r, c->operator_name);
 	return r;
 }
 
@@ -181,6 +210,7 @@ static void give_state(struct recorder *r, const struct model *m, int64_t now_ms
 	struct buf bytes = BUF_INIT;
 	bool is_large = entry_writer_sources(r->entries) > MANY_SOURCES;
 
+	note_names_of(r, m);
 	give_entries(r);
 	give_events(r, m, now_ms, wall_ms);
 	entry_writer_restart(r->entries);
@@ -283,12 +313,16 @@ static void encode_blotted(struct recorder *r, const struct reply *reply)
 
 	buf_reset(&r->raw);
 	reply_encode(reply, NULL, NULL, &r->raw);
-	for (size_t i = 0; i < r->secret_count && !may_blot; i++)
-		may_blot = credentials_may_blot(r->secrets[i], r->raw.data, r->raw.len);
-	if (!may_blot)
+	for (size_t i = 0; i < r->secret_count; i++) {
+		if (!credentials_may_blot(r->secrets[i], r->raw.data, r->raw.len))
+			continue;
+		credentials_note_names(r->secrets[i], reply);
+		may_blot = true;
+	}
+	if (!may_blot && !error_words_are_in(r->raw.data, r->raw.len))
 		return;
 	buf_reset(&r->raw);
-	reply_encode(reply, blot, r, &r->raw);
+	error_words_encode_hidden(reply, blot, r, &r->raw);
 }
 
 /* The reply's bytes into r->raw, without secrets. */
@@ -320,6 +354,10 @@ void recorder_add(struct recorder *r, const struct model *m, const struct observ
 	if (has_ended(r))
 		return;
 	before_entry(r, m, obs->recv_ms, obs->wall_ms);
+	if (obs->question == ASK_TARGET) {
+		note_address(r, &obs->u.target->addr);
+		note_name(r, obs->u.target->name);
+	}
 	copy.text = blotted(r, 0, obs->text);
 	copy.arg = blotted(r, 1, obs->arg);
 	if (obs->question == ASK_ACTION) {

@@ -7,7 +7,8 @@
  * At least every 60 s a key frame of the model goes along.
  *
  * No secret is written: passwords in force are blotted out of every reply, and so is the value of
- * an auth-pass that an old Sentinel publishes in clear. */
+ * an auth-pass that an old Sentinel publishes in clear. Nor is a word by which INFO counts a script's
+ * errors (io/redis/error_words.h). */
 #ifndef RECORDING_RECORDER_H
 #define RECORDING_RECORDER_H
 

@@ -7,6 +7,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "io/redis/parse.h"
+#include "io/redis/public_names.h"
 #include "io/redis/reply.h"
 #include "io/redis/resp.h"
 
@@ -22,6 +23,7 @@ struct pair {
 	char *password; /* NULL: nothing to try */
 	struct endpoint *refused_by; /* targets that got it before their kind was known */
 	size_t refused_count, refused_cap;
+	bool is_public; /* the password was seen in a name (public_names.h), so it is not masked */
 };
 
 struct target_pair {
@@ -435,7 +437,7 @@ static const char vocabulary[] =
     "localhost 127.0.0.1 6379 26379 16379 info message pmessage none true false yes no on off up down ok fail "
     "handshake noaddr noflags pfail flags quorum epoch failover link status state slots lag myself "
     "keys expires cause vote auth config command error set get ping runid run_id mode uptime loading sync "
-    "PONG OK QUEUED linux epoll noeviction jemalloc libc tcp unix user ";
+    "PONG OK QUEUED linux epoll noeviction jemalloc libc tcp unix user password ";
 
 /* WHERE_ERROR: an error's words. WHERE_FILE: what is written down for later. WHERE_REPLY: what the program
  * goes by as well: names, addresses, ports. */
@@ -516,12 +518,46 @@ static bool is_plain(const char *s)
 	return *s == '\0';
 }
 
-/* A number of five digits may be a port; one or two bytes, anything. */
-static bool is_left_alone(const char *password, size_t len, enum where where)
+/* Only masking reads the mark, so setting it changes nothing that a const promises to a login. */
+static void mark_public(const struct pair *pair)
 {
+	((struct pair *)pair)->is_public = true;
+}
+
+static bool is_secret(const struct pair *pair)
+{
+	return pair->password && !pair->is_public;
+}
+
+void credentials_note_name(const struct credentials *c, const char *name)
+{
+	const struct pair *pair;
+
+	for (size_t i = 0; (pair = pair_at(c, i)) != NULL; i++)
+		if (is_secret(pair) && public_name_has(name, pair->password))
+			mark_public(pair);
+}
+
+void credentials_note_names(const struct credentials *c, const struct reply *r)
+{
+	const struct pair *pair;
+
+	for (size_t i = 0; (pair = pair_at(c, i)) != NULL; i++) {
+		if (pair->user)
+			credentials_note_name(c, pair->user);
+		if (is_secret(pair) && public_names_have(r, pair->password))
+			mark_public(pair);
+	}
+}
+
+/* A number of five digits may be a port; one or two bytes, anything. */
+static bool is_left_alone(const struct pair *pair, size_t len, enum where where)
+{
+	const char *password = pair->password;
+
 	if (where == WHERE_ERROR)
 		return false;
-	if (is_vocabulary(password, len))
+	if (pair->is_public || is_vocabulary(password, len))
 		return true;
 	return where == WHERE_REPLY && (len < MENTION_MIN_BYTES || (len <= 5 && is_number(password, len)));
 }
@@ -538,7 +574,7 @@ static void blot_pair(const struct pair *pair, char *data, size_t data_len, enum
 	char *clean;
 
 	/* Nearly always it is not there. */
-	if (len == 0 || !may_contain(pair->password, data, data_len) || is_left_alone(pair->password, len, where))
+	if (len == 0 || !may_contain(pair->password, data, data_len) || is_left_alone(pair, len, where))
 		return;
 	blot_word(pair->password, len, data, data_len, where);
 	if (is_plain(pair->password))
@@ -662,6 +698,7 @@ void credentials_hide(const struct credentials *c, struct reply *r, char text[CR
 
 	if (least == SIZE_MAX)
 		return;
+	credentials_note_names(c, r);
 	if (r->type != REPLY_ERROR)
 		hide_in(c, r, least, false);
 	else if (credentials_mentions(c, r->str, r->len) && !text_starts_with(r->str, "MOVED ") &&

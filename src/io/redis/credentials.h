@@ -101,6 +101,10 @@ void credentials_hide(const struct credentials *c, struct reply *r, char text[CR
  * words of the protocol. From 6 bytes on it may be a part of a word; a number is never a part of a longer
  * one. Allocates nothing where all are plain. */
 void credentials_blot(const struct credentials *c, char *data, size_t len);
+/* A password that is a public name (public_names.h), or a part of one, counts as a word of the protocol from now on. The
+ * second function takes the names of a reply and of the users; credentials_hide calls it. */
+void credentials_note_name(const struct credentials *c, const char *name);
+void credentials_note_names(const struct credentials *c, const struct reply *r);
 /* False if credentials_blot would change no part of the data. */
 bool credentials_may_blot(const struct credentials *c, const char *data, size_t len);
 /* One of them is too short for that: stars would be everywhere. */

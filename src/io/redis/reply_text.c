@@ -6,11 +6,11 @@
 #include "base/mem.h"
 #include "base/span.h"
 #include "io/redis/bus_secret.h"
+#include "io/redis/error_words.h"
 #include "io/redis/reply.h"
 #include "io/redis/sentinel.h"
 
 #define TEXT_MAX_BYTES ((size_t)2 * 1024 * 1024)
-#define ERROR_PREFIX   "errorstat_"
 #define ESCAPE_BYTES   4 /* "\x1b" */
 
 struct converter {
@@ -42,33 +42,21 @@ static void add_clean(struct converter *c, struct span s)
 	out->len += text_clean(out->data + out->len, room, s.at, s.len);
 }
 
-/* Asterisks are left by a masked password. */
-static bool is_error_code(struct span word)
-{
-	for (size_t i = 0; i < word.len; i++) {
-		bool is_capital = word.at[i] >= 'A' && word.at[i] <= 'Z';
-
-		if (!is_capital && word.at[i] != '_' && word.at[i] != '*')
-			return false;
-	}
-	return true;
-}
-
-/* INFO counts errors by their first word, which a script may have built from application data. A
- * short hash replaces such a word, so that the counters can still be compared. */
+/* A short hash replaces a word that is no error code, so that the counters can still be compared. */
 static void add_error_counter(struct converter *c, struct span line)
 {
-	struct span value = {line.at + strlen(ERROR_PREFIX), line.len - strlen(ERROR_PREFIX)};
+	struct span value = {line.at + strlen(ERROR_COUNTER_PREFIX),
+			     line.len - strlen(ERROR_COUNTER_PREFIX)};
 	struct span word = span_cut(&value, ':');
 	uint64_t hash = HASH_INIT;
 
-	if (is_error_code(word)) {
+	if (error_word_is_code(word) || span_is(word, ERROR_WORD_HIDDEN)) {
 		add_clean(c, line);
 		return;
 	}
 	for (size_t i = 0; i < word.len; i++)
 		hash = hash_add(hash, (unsigned char)word.at[i]);
-	buf_addf(&c->text, ERROR_PREFIX "(hidden %04x):", (unsigned)(hash & UINT16_MAX));
+	buf_addf(&c->text, ERROR_COUNTER_PREFIX "(hidden %04x):", (unsigned)(hash & UINT16_MAX));
 	add_clean(c, value);
 }
 
@@ -79,7 +67,7 @@ static void add_lines(struct converter *c, struct span rest)
 
 		if (line.len > 0 && line.at[line.len - 1] == '\r')
 			line.len--;
-		if (span_starts_with(line, ERROR_PREFIX))
+		if (span_starts_with(line, ERROR_COUNTER_PREFIX))
 			add_error_counter(c, line);
 		else
 			add_clean(c, line);

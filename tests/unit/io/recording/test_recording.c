@@ -382,6 +382,50 @@ static void words_are_no_secrets(void **state)
 	run_end(&run);
 }
 
+static void public_names_are_no_secrets(void **state)
+{
+	struct run run;
+	struct buf all;
+
+	(void)state;
+	run_begin(&run, path_of("names"), 0);
+	credentials_set(run.credentials, CREDENTIAL_DATA, NULL, "sessions");
+	begin_world(&run);
+	message(&run, 2, "+monitor", "master sessions 127.0.0.1 7000 quorum 1");
+	for (int i = 0; i < 70; i++)
+		second(&run);
+	run_close(&run);
+	all = everything_in(path_of("names"));
+	assert_true(holds(&all, "master sessions"));
+	assert_false(holds(&all, "********"));
+	buf_free(&all);
+	run_end(&run);
+}
+
+/* A Sentinel's INFO-CACHE has the same text inside a list. */
+static void words_of_scripts_are_not_written(void **state)
+{
+	struct run run;
+	struct buf all;
+
+	(void)state;
+	run_begin(&run, path_of("errors"), 0);
+	begin_world(&run);
+	info(&run, 1, "standalone", 1,
+	     "# Errorstats\r\nerrorstat_alice@example.com:count=2\r\nerrorstat_OOM:count=7\r\n"
+	     "errorstat_4111:count=3\r\nerrorstat_ID:alice:count=1\r\n# Keyspace\r\n");
+	answer_line(&run, ASK_INFO_CACHE, 2, "mymaster",
+		    "*1\r\n*1\r\n$28\r\n#\r\nerrorstat_alice:count=9\r\n\r\n");
+	run_close(&run);
+	all = everything_in(path_of("errors"));
+	assert_true(holds(&all, "errorstat_(hidden):count=5\r\nerrorstat_OOM:count=7\r\n# Keyspace"));
+	assert_true(holds(&all, "errorstat_(hidden):count=9"));
+	assert_false(holds(&all, "alice"));
+	assert_false(holds(&all, "4111"));
+	buf_free(&all);
+	run_end(&run);
+}
+
 /* Digits that stand in a row in any table are no word of the protocol. */
 static void digits_are_secrets(void **state)
 {
@@ -488,6 +532,8 @@ int main(void)
 		cmocka_unit_test(large_key_frames_are_read_back),
 		cmocka_unit_test(refusals_of_before_are_known),
 		cmocka_unit_test(words_are_no_secrets),
+		cmocka_unit_test(public_names_are_no_secrets),
+		cmocka_unit_test(words_of_scripts_are_not_written),
 		cmocka_unit_test(digits_are_secrets),
 		cmocka_unit_test(frames_hold_together),
 		cmocka_unit_test(many_masters_with_a_history_share_a_key_frame),

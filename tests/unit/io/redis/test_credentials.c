@@ -243,6 +243,56 @@ static void hidden_where_it_comes_in(void **state)
 	credentials_free(c);
 }
 
+static void assert_masked_after(const char *name, const char *text, bool is_masked)
+{
+	struct credentials *c = credentials_new();
+	struct reply key = { .type = REPLY_STRING, .str = name, .len = name ? strlen(name) : 0 };
+	struct reply value = { .type = REPLY_STRING, .str = text, .len = strlen(text) };
+	struct reply id = { .type = REPLY_STRING, .str = "id", .len = 2 };
+	struct reply *fields[] = { &id, &id, &key, &value };
+	const struct reply map = { .type = REPLY_ARRAY, .elements = fields, .element_count = 4 };
+
+	credentials_set(c, CREDENTIAL_DATA, NULL, "sessions");
+	credentials_note_names(c, name ? &map : &value);
+	assert_blotted(c, "+sdown sessions", is_masked ? "+sdown ********" : "+sdown sessions");
+	assert_hidden(c, "-ERR what is 'sessions'?\r\n", "-ERR" HIDDEN);
+	credentials_free(c);
+}
+
+static void stars_would_reveal_a_public_name(void **state)
+{
+	(void)state;
+	assert_masked_after("name", "sessions", false);
+	assert_masked_after("ip", "db1.sessions.example", false);
+	assert_masked_after(NULL, "# Sentinel\r\nmaster0:name=sessions-eu,status=ok\r\n", false);
+	assert_masked_after(NULL, "# Replication\r\nmaster_host:sessions\r\n", false);
+	assert_masked_after(NULL, "# Server\r\nconfig_file:/etc/redis/sessions.conf\r\n", false);
+	assert_masked_after(NULL, "# Stats\r\ntotal_sessions:1\r\n", false);
+	assert_masked_after(NULL, "id 10.0.0.1:6379@16379,sessions-0 master", false);
+	assert_masked_after(NULL, "id=7 name= user=sessions", false);
+	assert_masked_after("masterauth", "sessions", true);
+	assert_masked_after("username", "sessions", true);
+	assert_masked_after("name", "mysessions", true);
+	assert_masked_after(NULL, "id=7 name=sessions user=default", true);
+	assert_masked_after(NULL, "# Errorstats\r\nerrorstat_sessions:count=1\r\n", true);
+}
+
+static void a_users_name_and_a_hello_are_public(void **state)
+{
+	static const char hello[] = "*3\r\n$7\r\nmessage\r\n$18\r\n__sentinel__:hello\r\n"
+				    "$25\r\nh,1,id,0,sessions,h,6,123\r\n";
+	struct credentials *c = credentials_new();
+
+	(void)state;
+	credentials_set(c, CREDENTIAL_DATA, "billing", "billing");
+	credentials_set(c, CREDENTIAL_SENTINEL, NULL, "sessions");
+	assert_hidden(c, "+billing sessions\r\n", "+billing ********\r\n");
+	assert_hidden(c, hello, hello);
+	credentials_set(c, CREDENTIAL_SENTINEL, NULL, "s3cret");
+	assert_blotted(c, "s3cret", "******");
+	credentials_free(c);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -255,6 +305,8 @@ int main(void)
 		cmocka_unit_test(blotted),
 		cmocka_unit_test(too_short_for_a_file),
 		cmocka_unit_test(hidden_where_it_comes_in),
+		cmocka_unit_test(stars_would_reveal_a_public_name),
+		cmocka_unit_test(a_users_name_and_a_hello_are_public),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
