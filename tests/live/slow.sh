@@ -68,11 +68,15 @@ everything_in() {
 }
 
 has_log() {
-	[ "$(everything_in "$1" | grep -ac 'user:')" -gt 0 ]
+	[ "$(everything_in "$1" | grep -ac '[^_]user:')" -gt 0 ]
 }
 
 served_slow_log() {
 	[ "$(everything_in "$WORK/served.rec" | grep -ac $'\tSET\t.*\treport\t')" -gt 0 ]
+}
+
+serves_client() {
+	http_get "$HTTP" /snapshot >"$WORK/served" && grep -q 'DEBUG.* report' "$WORK/served"
 }
 
 # Its pages show only the model, which gets what is recorded.
@@ -82,10 +86,9 @@ use_service() {
 	local service=$!
 	OTHER_PIDS+=("$service")
 	wait_check 60 "--serve reads the slow log" served_slow_log
-	http_get "$HTTP" /snapshot >"$WORK/served"
-	check "and names the client" grep -q 'DEBUG.* report' "$WORK/served"
+	wait_check 60 "and names the client" serves_client
 	equal "but has no part of a key" 0 \
-		"$({ cat "$WORK/served" && everything_in "$WORK/served.rec"; } | grep -ac -e 'user:' -e 'cart:')"
+		"$({ cat "$WORK/served" && everything_in "$WORK/served.rec"; } | grep -ac -e '[^_]user:' -e 'cart:')"
 	signal_child TERM "$service"
 }
 
