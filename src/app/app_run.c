@@ -29,9 +29,9 @@
 #include "app/lost_writes/write_store.h"
 #include "app/maintenance/drain.h"
 #include "app/maintenance/roll_session.h"
+#include "app/net/default_target.h"
 #include "app/net/name_lookups.h"
 #include "app/net/secret_reload.h"
-#include "io/net/listens.h"
 #include "output/report_save.h"
 #include "io/probe/prober.h"
 #include "app/recording/replay.h"
@@ -172,6 +172,7 @@ static void tick_world(struct app *app)
 	app_alerts_tick(app->alerts);
 	app_logs_tick(app->server_logs);
 	target_fallback_tick(app->fallback);
+	default_target_report(app, false);
 	app_recordings_tick(app);
 	if (app->log != NULL && (app->options->mode == RUN_SERVE || app->options->mode == RUN_EVENTS))
 		service_errors_check_log(&app->errors, app->log, clock_mono_ms());
@@ -272,13 +273,8 @@ static void add_targets(struct app *app, const struct demo *demo)
 	}
 	for (size_t i = 0; demo != NULL && i < demo->target_count; i++, added++)
 		watch_add_target(app->watch, &demo->targets[i], 0, NULL);
-	if (added > 0)
-		return;
-	/* Without targets: a Sentinel on this host, else a server. */
-	struct endpoint sentinel, server;
-	endpoint_parse(&sentinel, "127.0.0.1:26379", 0);
-	endpoint_parse(&server, "127.0.0.1:6379", 0);
-	watch_add_target(app->watch, listens_on(&sentinel) ? &sentinel : &server, 0, NULL);
+	if (added == 0)
+		default_target_add(app);
 }
 
 /* Modes that do not display the topology have no use for the destinations of their targets. */
@@ -407,6 +403,7 @@ static void app_stop(struct app *app)
 	app_alerts_free(app->alerts);
 	app_logs_free(app->server_logs);
 	target_fallback_free(app->fallback);
+	default_target_report(app, true);
 	ack_store_free(app->ack_store);
 	app_rolls_free(app);
 	inventory_watch_stop(app);

@@ -106,6 +106,7 @@ libapp_a_SOURCES += \
 	src/app/net/cli_call.c src/app/net/cli_call.h \
 	src/app/net/name_lookups.c src/app/net/name_lookups.h \
 	src/app/net/network.c src/app/net/network.h \
+	src/app/net/default_target.c src/app/net/default_target.h \
 	src/app/net/password_request.c src/app/net/password_request.h \
 	src/app/net/password_source.c src/app/net/password_source.h \
 	src/app/net/secret_reload.c src/app/net/secret_reload.h

@@ -144,6 +144,7 @@ static bool add_target(struct connection_string *c, struct target t,
 	t.user = mem_strdup(s->user);
 	t.password = mem_strdup(s->password);
 	t.tls = s->tls;
+	t.is_for_data = s->port == SENTINEL_PORT || s->names_master;
 	*MEM_APPEND(c->targets, c->count, c->cap) = t;
 	return true;
 }

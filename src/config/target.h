@@ -14,6 +14,7 @@ struct target {
 	struct endpoint addr;
 	char *user, *password; /* of a URI; owned, wiped when freed */
 	bool tls;              /* rediss:// */
+	bool is_for_data;      /* it names a Sentinel, in a form whose password is the data nodes' */
 };
 
 /* Reads an absolute path. False with the reason in err. */

@@ -49,6 +49,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_link_age.c \
 	src/io/poll/watch_load.c \
 	src/io/poll/watch_observe.c \
+	src/io/poll/watch_credentials.c \
 	src/io/poll/watch_password.c \
 	src/io/poll/watch_poll.c \
 	src/io/poll/watch_private.h \

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/text.h"
+#include "base/wrap.h"
 #include "ui/ui_private.h"
 #include "ui/ui_theme.h"
 
@@ -34,19 +35,37 @@ static bool find_request(const struct ui *ui, bool only_missing, struct password
 	return find_lone_target(ui, only_missing, out);
 }
 
+static bool has_remembered(const struct ui *ui)
+{
+	struct buf list = BUF_INIT;
+	bool has_any = password_request_list_remembered(ui->app, &list);
+
+	buf_free(&list);
+	return has_any;
+}
+
 static bool open_dialog(struct ui *ui, bool only_missing)
 {
 	struct password_request request;
 
-	if (ui->replay || !find_request(ui, only_missing, &request))
+	if (ui->replay)
 		return false;
-	ui->password = (struct password_dialog){.is_open = true, .request = request};
+	if (has_remembered(ui))
+		ui->password = (struct password_dialog){.is_open = true, .is_agreement = true};
+	else if (find_request(ui, only_missing, &request))
+		ui->password = (struct password_dialog){.is_open = true, .request = request};
+	else
+		return false;
 	ui->dirty = true;
 	return true;
 }
 
 void ui_password_tick(struct ui *ui)
 {
+	if (ui->password.is_agreement) {
+		ui->password.is_open = ui->password.is_agreement = has_remembered(ui);
+		ui->dirty = true;
+	}
 	if (ui->headless || ui->password.is_open || ui->password.was_dismissed ||
 	    ui_has_dialog(ui) || ui->prompting || ui->lining || ui->help.is_open ||
 	    ui_theme_picking(ui) || clock_mono_ms() - ui->key_frame_ms < IDLE_MS)
@@ -85,15 +104,59 @@ bool ui_password_key(struct ui *ui, uint32_t key)
 
 	if (!d->is_open)
 		return false;
-	if (key == KEYC_ENTER) {
+	if (key == KEYC_ENTER && d->is_agreement) {
+		password_request_agree(ui->app);
+		mem_wipe(d, sizeof(*d));
+	} else if (key == KEYC_ENTER) {
 		submit(d);
 	} else if (key == KEYC_ESC) {
 		mem_wipe(d, sizeof(*d));
 		d->was_dismissed = true;
-	} else {
+	} else if (!d->is_agreement) {
 		prompt_key(&d->typed, key);
 	}
 	return true;
+}
+
+/* Returns the number of rows. p may be NULL, to count them. */
+static int draw_wrapped(const struct pane *p, int row, int columns, const char *text)
+{
+	int rows = 0;
+
+	for (; *text != '\0'; rows++) {
+		struct span line = wrap_next(&text, columns, WRAP_SPLIT);
+		struct buf copy = BUF_INIT;
+
+		buf_add(&copy, line.at, line.len);
+		if (p)
+			pane_text(p, row + rows, 1, -1, STYLE_TEXT, buf_str(&copy));
+		buf_free(&copy);
+	}
+	return rows;
+}
+
+static void draw_agreement(const struct ui *ui, const struct pane *whole)
+{
+	struct buf text = BUF_INIT, list = BUF_INIT;
+	int columns = whole->width > 5 ? whole->width - 4 : 1;
+
+	password_request_list_remembered(ui->app, &list);
+	buf_addf(&text,
+		 "A password is needed for%s(seen in an earlier session). Another server may have "
+		 "such an address by now, and would receive it.",
+		 buf_str(&list));
+	int rows = draw_wrapped(NULL, 0, columns, buf_str(&text)) + 3;
+
+	rows = rows < whole->height ? rows : whole->height;
+	struct pane p = pane_sub(whole, whole->height - rows, 0, rows, whole->width);
+
+	pane_fill(&p, STYLE_TEXT);
+	p = pane_box(&p, "Send the password to remembered members?", true);
+	pane_text(&p, 0, 1, -1, STYLE_DIM,
+		  "Enter sends it to all. Esc closes; :password opens this dialog again.");
+	draw_wrapped(&p, 1, columns, buf_str(&text));
+	buf_free(&text);
+	buf_free(&list);
 }
 
 void ui_password_draw(const struct ui *ui, const struct pane *whole)
@@ -105,6 +168,10 @@ void ui_password_draw(const struct ui *ui, const struct pane *whole)
 
 	if (!d->is_open)
 		return;
+	if (d->is_agreement) {
+		draw_agreement(ui, whole);
+		return;
+	}
 	pane_fill(&p, STYLE_TEXT);
 	if (rows == ROWS) {
 		p = pane_box(&p, d->request.title, true);

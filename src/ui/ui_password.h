@@ -1,5 +1,5 @@
 /* The dialog that asks for a password. It opens by itself when servers that redoubt has never
- * polled need one that is not configured. Only a key closes it, so that no part of a password can
+ * polled need one that is not configured, or that only the operator may send them. Only a key closes it, so that no part of a password can
  * be taken for commands. */
 #ifndef UI_UI_PASSWORD_H
 #define UI_UI_PASSWORD_H
@@ -11,6 +11,7 @@ struct ui;
 
 struct password_dialog {
 	bool is_open;
+	bool is_agreement; /* it asks whether remembered addresses may have the known password */
 	struct password_request request;
 	struct prompt typed;
 	bool was_dismissed; /* it no longer opens by itself */

@@ -25,6 +25,11 @@ quit_screen() {
 	wait_for 30 "the dashboard ends" screen_ended
 }
 
+agree() {
+	wait_for 30 "the question about remembered members" screen_has 'Send the password'
+	screen_keys Enter
+}
+
 hint() {
 	redoubt --once "$TARGET" 2>&1 >/dev/null | grep -c "127.0.0.1:${S[1]}"
 	echo "${PIPESTATUS[0]}"
@@ -76,6 +81,7 @@ equal "a file without a usable line is an error" $'1\n64' \
 
 REMEMBERS=1 screen_redoubt 80x24 --log "$LOG" --record "$WORK/late.rec" --server-logs "$WORK/leader.gz" \
 	--log-command "cat '$WORK/{port}/node.log'" "$TARGET"
+agree
 wait_check 30 "the dashboard finds the new master without its target" screen_has "$(node_row "$NEW" master)"
 check "and reports the remembered member" screen_has 'remembered member'
 wait_check 60 "the logs replace the inferred failover" recording_holds "$WORK/late.rec" "$(failover logs "$OLD" "$NEW")"
@@ -90,6 +96,7 @@ wait_check 60 "a Sentinel that was replaced is recognised" has_stale_entry "${S[
 for port in "${S[@]:1}" "${PORTS[0]}"; do kill_node "$port"; done
 start_sentinel "${S[1]}" "$NEW" 2 3000
 REMEMBERS=1 screen_redoubt 80x24 "$TARGET"
+agree
 check "another server at a remembered address is rejected" wait_screen 'no longer the same deployment' 30
 check "and not shown" screen_lacks "$(node_row "$NEW" master)"
 quit_screen
@@ -117,6 +124,7 @@ wait_for 30 "the members are remembered" grep -q "127.0.0.1:$NEW" "$MEMBERS"
 quit_screen
 kill_node "$OLD"
 REMEMBERS=1 screen_redoubt 80x24 --record "$WORK/standalone.rec" "127.0.0.1:$OLD"
+agree
 wait_check 30 "a dead target is no master of its own" recording_holds "$WORK/standalone.rec" "[.masters[].addr] == [$NEW | address]"
 quit_screen
 

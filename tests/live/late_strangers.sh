@@ -14,6 +14,11 @@ quit_screen() {
 	wait_for 30 "the dashboard ends" screen_ended
 }
 
+agree() {
+	wait_for 60 "the question about remembered members" screen_has 'Send the password'
+	screen_keys Enter
+}
+
 # start_remembering SECONDS_AGO PORT...
 start_remembering() {
 	jq -n --arg key "127.0.0.1:$DEAD [] " --arg id "$REPLID" --argjson seen "$(($(date +%s) - $1))000" \
@@ -33,12 +38,13 @@ REPLID=$(info_field "$MASTER" replication master_replid)
 cli "$DETACHED" replicaof no one >/dev/null
 
 cli "$MASTER" config resetstat >/dev/null
-start_remembering 7200 "$MASTER"
-check "a member of two hours ago is only suggested" wait_screen "try 127.0.0.1:$MASTER" 30
-quit_screen
-equal "the only login is that of this test" calls=1 "$(info_field "$MASTER" commandstats cmdstat_auth | cut -d, -f1)"
-
 start_remembering 60 "$DETACHED" "$MASTER"
+check "the dialog names a remembered member" wait_screen "needed for.* 127.0.0.1:$MASTER" 30
+screen_keys Escape
+check "after Esc, it is only suggested" wait_screen "type :password to use remembered member" 30
+equal "the only login is that of this test" calls=1 "$(info_field "$MASTER" commandstats cmdstat_auth | cut -d, -f1)"
+screen_keys :password Enter
+agree
 check "a detached replica is named, but not used" wait_screen "$DETACHED was promoted or detached.* member 127.0.0.1:$MASTER" 30
 quit_screen
 
@@ -46,6 +52,7 @@ signal_child STOP "${NODE_PID[$DETACHED]}"
 start_remembering 60 "$DETACHED"
 check "a silent member is reported" wait_screen 'no longer the same deployment' 30
 signal_child CONT "${NODE_PID[$DETACHED]}"
+agree
 check "and tried again" wait_screen "member 127.0.0.1:$DETACHED .promoted or detached" 60
 quit_screen
 

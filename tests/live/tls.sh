@@ -98,6 +98,11 @@ for target in "$MASTER" "$SENTINEL"; do
 	wait_check 90 "tls = data, from $([ "$target" = "$MASTER" ] && echo the master || echo a Sentinel): all are up" is_whole
 done
 
+section "$MASTER"
+sed -i 's/^pass-file.*/password = outdated/' "$WORK/set.conf"
+chmod 600 "$WORK/set.conf"
+wait_check 30 "tls = data: after a refused login, the Sentinels' password is not tried in clear" says "refuses our password" -c "$WORK/set.conf"
+
 # One that starts when it is known what the others of its section are, and that none of them lists.
 section "$MASTER 127.0.0.1:$LATE"
 "$REDOUBT" -c "$WORK/set.conf" --events --format json >events 2>&1 </dev/null &

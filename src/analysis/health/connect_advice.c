@@ -2,6 +2,7 @@
 
 #include "analysis/health/health.h"
 #include "base/loopback.h"
+#include "model/history/import_copies.h"
 
 static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_WANTS_TLS] = "add --tls --cacert FILE, and for mutual TLS --cert FILE --key FILE",
@@ -13,7 +14,7 @@ static const char *const tls_advice[LINK_CAUSE_COUNT] = {
     [LINK_CAUSE_OWN_CERTIFICATE] = "give a valid client certificate with --cert FILE --key FILE",
 };
 
-static bool has_passwords, has_quotes;
+static bool has_passwords, has_quotes, has_guessed;
 
 static const char *login_advice(enum role role, bool is_missing)
 {
@@ -44,6 +45,10 @@ const char *connect_advice(const struct model *m, const struct node *n)
 {
 	const struct node_link *link = &n->link;
 
+	if (link->error == ERROR_NOAUTH && has_passwords &&
+	    (import_copies_is_remembered(m, n) || (has_guessed && n->is_target)))
+		return "if it is your server, name it as a target, or type :password in the "
+		       "dashboard";
 	if (link->error == ERROR_NOAUTH || link->error == ERROR_WRONGPASS)
 		return login_advice(node_role(m, n), link->error == ERROR_NOAUTH);
 	if (tls_advice[link->cause])
@@ -67,6 +72,11 @@ const char *connect_advice(const struct model *m, const struct node *n)
 void connect_advice_note_quotes(void)
 {
 	has_quotes = true;
+}
+
+void connect_advice_note_guess(void)
+{
+	has_guessed = true;
 }
 
 void connect_advice_set_has_passwords(bool value)

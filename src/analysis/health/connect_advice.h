@@ -8,6 +8,8 @@
 void connect_advice_set_has_passwords(bool value);
 /* Call if a password file has quotes or spaces, which may not be meant as part of the password. */
 void connect_advice_note_quotes(void);
+/* Call if the only target is guessed, and so is denied the data nodes' password. */
+void connect_advice_note_guess(void);
 /* Returns "" if no option is known to help. */
 const char *connect_advice(const struct model *m, const struct node *n);
 /* After a target's TLS error: the options that the next attempt may need too. Otherwise "". */

@@ -4,13 +4,10 @@
 #include <string.h>
 
 #include "app/app.h"
-#include "base/clock.h"
 #include "base/mem.h"
 #include "io/redis/credentials.h"
 #include "io/redis/reply.h"
 #include "io/redis/resp.h"
-
-#define PASSWORD_MS 3600000 /* after this time, an address is too likely to have a new owner */
 
 struct member_check {
 	struct model *model; /* has only the addresses and their connections */
@@ -76,13 +73,6 @@ static unsigned on_observation(const struct observation *obs, void *owner)
 	return 0;
 }
 
-/* Before the login, only a certificate can identify a server. */
-static bool may_send_password(const struct member_check *c, const struct settings *s)
-{
-	return (c->profile.tls_data && c->profile.tls_sentinel && !s->insecure) ||
-	       llabs(clock_wall_ms() - c->known.seen_wall_ms) <= PASSWORD_MS;
-}
-
 struct member_check *member_check_new(const struct app *app, uint32_t profile,
 				      const struct known_members *known)
 {
@@ -90,7 +80,7 @@ struct member_check *member_check_new(const struct app *app, uint32_t profile,
 
 	c->known = *known;
 	c->profile = app->network->profiles[profile];
-	if (!may_send_password(c, app->network->settings[profile]))
+	if (credentials_doubt_remembered(c->profile.credentials))
 		c->profile.credentials = c->no_credentials = credentials_new();
 	c->model = model_new(1);
 	c->watch = watch_new(&(struct watch_config){.loop = app->loop,
@@ -121,6 +111,16 @@ bool member_check_is_done(const struct member_check *c)
 bool member_check_is_anonymous(const struct member_check *c)
 {
 	return c->no_credentials != NULL;
+}
+
+const struct endpoint *member_check_next_locked(const struct member_check *c, size_t *cursor)
+{
+	const struct node *n;
+
+	while ((n = model_next_node(c->model, cursor)))
+		if (n->link.error == ERROR_NOAUTH)
+			return &n->addr;
+	return NULL;
 }
 
 const struct endpoint *member_check_branched(const struct member_check *c)

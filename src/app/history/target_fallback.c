@@ -225,19 +225,19 @@ static void report_member(struct app *app, const struct endpoint *member,
 	app->notice_until_ms = clock_mono_ms() + NOTICE_MS;
 }
 
-/* Prefers a member on another host than the target's. */
-static void suggest_member(struct app *app, const struct known_members *l,
-			   const struct node *target)
+static const struct endpoint *first_locked(const struct member_check *check)
 {
-	const struct endpoint *best = &target->addr;
+	return member_check_next_locked(check, &(size_t){0});
+}
+
+static void report_locked(struct app *app, const struct member_check *check)
+{
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	for (size_t i = 0; i < l->count && strcmp(best->host, target->addr.host) == 0; i++)
-		if (!endpoint_equal(&l->items[i].addr, &target->addr))
-			best = &l->items[i].addr;
 	app_notice(app, HEALTH_WARNING,
-		   "try %s (remembered, but too long ago to send it a password)",
-		   endpoint_format(best, addr));
+		   member_check_is_anonymous(check) ? "type :password to use remembered member %s"
+						    : "try %s (remembered; it needs a password)",
+		   endpoint_format(first_locked(check), addr));
 	app->notice_until_ms = clock_mono_ms() + NOTICE_MS;
 }
 
@@ -250,8 +250,8 @@ static void end_check(struct target_fallback *f, size_t index, const struct node
 	if (target && member) {
 		report_member(f->app, member, member_check_branched(t->check));
 		add_member(f->app, target, member);
-	} else if (target && member_check_is_anonymous(t->check)) {
-		suggest_member(f->app, &f->lists[index], target);
+	} else if (target && first_locked(t->check)) {
+		report_locked(f->app, t->check);
 	} else if (target) {
 		app_say_trouble(f->app, "remembered members",
 				"unreachable, or no longer the same deployment");
@@ -265,15 +265,46 @@ static bool has_others(const struct known_members *l, const struct node *target)
 	return l->count > 1 || (l->count == 1 && !endpoint_equal(&l->items[0].addr, &target->addr));
 }
 
+/* The check goes on meanwhile, because a member that needs no password may return. */
+static bool awaits_agreement(const struct target_fallback *f, size_t index)
+{
+	const struct member_check *check = f->targets[index].check;
+
+	return check && member_check_is_anonymous(check) && first_locked(check) &&
+	       !member_check_result(check) && dead_target(f, index);
+}
+
+void target_fallback_each_locked(const struct target_fallback *f, locked_address_fn *fn, void *arg)
+{
+	const struct endpoint *addr;
+
+	for (size_t i = 0; f && i < f->count; i++)
+		for (size_t at = 0; awaits_agreement(f, i) &&
+				    (addr = member_check_next_locked(f->targets[i].check, &at));)
+			fn(f->targets[i].profile, addr, arg);
+}
+
 static void fall_back(struct target_fallback *f, size_t index)
 {
 	struct target_state *t = &f->targets[index];
 	const struct node *n = dead_target(f, index);
 
-	if (t->check &&
-	    (member_check_is_done(t->check) ||
-	     clock_mono_ms() - t->checked_ms > CHECK_TIMEOUTS * f->app->options->timeout_ms))
+	if (t->check && member_check_is_anonymous(t->check) &&
+	    !credentials_doubt_remembered(f->app->network->profiles[t->profile].credentials)) {
+		member_check_free(t->check);
+		t->check = NULL;
+		t->retry_ms = 0;
+	}
+	if (awaits_agreement(f, index)) {
+		if (clock_mono_ms() >= t->retry_ms) {
+			report_locked(f->app, t->check);
+			t->retry_ms = clock_mono_ms() + RETRY_MS;
+		}
+	} else if (t->check && (member_check_is_done(t->check) ||
+				clock_mono_ms() - t->checked_ms >
+				    CHECK_TIMEOUTS * f->app->options->timeout_ms)) {
 		end_check(f, index, n);
+	}
 	if (t->check || clock_mono_ms() < t->retry_ms || !n || !has_others(&f->lists[index], n))
 		return;
 	t->checked_ms = clock_mono_ms();

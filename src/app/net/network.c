@@ -103,6 +103,13 @@ static bool defers_secret(struct network *n, const struct options *o, struct buf
 	return true;
 }
 
+/* True if only the environment's standard variable is left. */
+static bool is_exported(const struct source *s)
+{
+	return !s->ask && s->password == NULL && s->origin.file == NULL && s->origin.command == NULL &&
+	       s->variable == NULL && from_environment(s->fallback_variable) != NULL;
+}
+
 /* To the last profile. */
 static bool add_pair(struct network *n, const struct options *o, const struct source *s, struct buf *err)
 {
@@ -113,6 +120,8 @@ static bool add_pair(struct network *n, const struct options *o, const struct so
 		credentials_set_master(c, s->origin.master, s->user, password);
 	else if (is_set)
 		credentials_set(c, s->origin.kind, s->user, password);
+	if (is_exported(s))
+		credentials_mark_exported(c, s->origin.kind);
 	password_free(password);
 	return err->len == 0;
 }
@@ -130,22 +139,17 @@ static bool targets_share_credentials(const struct settings *s)
  * the same; but where the targets differ in it, one's secret is not shown to another. */
 static void add_uri_passwords(struct credentials *c, const struct settings *s)
 {
-	bool shared = targets_share_credentials(s);
-	/* Beside the Sentinels' own password, it is the data nodes': a Sentinel would refuse it. */
-	bool for_data = shared && s->sentinel_password != NULL && !credentials_have(c, CREDENTIAL_DATA);
 	for (size_t i = 0; i < s->target_count; i++) {
 		const struct target *t = &s->targets[i];
 		if (t->password == NULL)
 			continue;
-		if (!for_data)
-			credentials_set_for(c, &t->addr, t->user, t->password);
-		if (!shared)
-			continue;
-		if (!credentials_have(c, CREDENTIAL_DATA))
-			credentials_set(c, CREDENTIAL_DATA, t->user, t->password);
-		if (!credentials_have(c, CREDENTIAL_SENTINEL))
-			credentials_set(c, CREDENTIAL_SENTINEL, t->user, t->password);
+		credentials_set_for(c, &t->addr, t->user, t->password);
+		/* Beside the Sentinels' own password, it is the data nodes': a Sentinel would refuse it. */
+		if (t->is_for_data || s->sentinel_password != NULL)
+			credentials_mark_for_data(c, &t->addr);
 	}
+	if (s->target_count > 0 && s->targets[0].password != NULL && targets_share_credentials(s))
+		credentials_share_targets(c);
 }
 
 /* Sets under the same Sentinels may have different passwords, as auth-pass there is of one master. */
@@ -269,6 +273,9 @@ static bool add_profile(struct network *n, const struct options *o, const struct
 					   defers_secret(n, o, &why) && add_tls(p, &without_key, &why)));
 	if (!ok)
 		say_where(s, config_file_of(&o->config, s), buf_str(&why), err);
+	/* Before the login, only a certificate can identify a server. */
+	if (p->tls_data != NULL && p->tls_sentinel != NULL && !s->insecure)
+		credentials_trust_remembered(c);
 	buf_free(&why);
 	return ok;
 }

@@ -1,5 +1,8 @@
 #include "app/net/password_request.h"
 
+#include <string.h>
+
+#include "app/history/target_fallback.h"
 #include "base/text.h"
 #include "io/net/link.h"
 
@@ -16,10 +19,15 @@ static bool has_unknown_kind(const struct app *app, const struct node *n)
 	return n->is_target && node_role(app->model, n) == ROLE_UNKNOWN;
 }
 
+static enum withheld withheld_from(const struct app *app, const struct node *n)
+{
+	return credentials_withheld(profile_of(app, n)->credentials, node_dial(n));
+}
+
 /* If only one kind uses TLS, a wrong guess of the kind would send the password unencrypted. */
 static bool can_ask_for(const struct app *app, const struct node *n)
 {
-	return node_rejects_login(n) &&
+	return node_rejects_login(n) && withheld_from(app, n) != WITHHELD_REMEMBERED &&
 	       (n->link.error == ERROR_NOAUTH || n->link.error == ERROR_WRONGPASS) &&
 	       (!has_unknown_kind(app, n) ||
 		profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel);
@@ -67,9 +75,10 @@ bool password_request_find(const struct app *app, uint32_t deployment_id, bool o
 			continue;
 		out->credentials = profile_of(app, n)->credentials;
 		out->kind = kind_for(app, n);
-		out->can_borrow = !has_unknown_kind(app, n) &&
-				  credentials_can_borrow(out->credentials, out->kind) &&
-				  profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel;
+		out->can_borrow =
+		    (!has_unknown_kind(app, n) || withheld_from(app, n) == WITHHELD_GUESSED) &&
+		    credentials_can_borrow(out->credentials, out->kind) &&
+		    profile_of(app, n)->tls_data == profile_of(app, n)->tls_sentinel;
 		if (only_missing && out->can_borrow && n->is_sentinel &&
 		    app_now_ms(app) - n->joined_ms < LOAN_MS)
 			continue;
@@ -83,4 +92,53 @@ void password_request_answer(const struct password_request *r, const char *passw
 {
 	credentials_type(r->credentials, r->kind, password);
 	link_retry_logins(r->credentials);
+}
+
+/* --- remembered addresses --------------------------------------------------------------------- */
+
+static void each_locked(const struct app *app, locked_address_fn *fn, void *arg)
+{
+	target_fallback_each_locked(app->fallback, fn, arg);
+	FOR_EACH_MODEL_NODE(n, app->model)
+		if (node_rejects_login(n) && withheld_from(app, n) == WITHHELD_REMEMBERED)
+			fn(model_deployment(app->model, n->deployment_id)->profile, node_dial(n),
+			   arg);
+}
+
+struct listing {
+	const struct app *app;
+	struct buf *out;
+};
+
+/* Several targets can remember the same member. */
+static void list_address(uint32_t profile, const struct endpoint *addr, void *arg)
+{
+	const struct listing *l = arg;
+	char word[ENDPOINT_TEXT_BYTES + 2];
+
+	text_format(word, sizeof(word), " %s ",
+		    endpoint_format(addr, (char[ENDPOINT_TEXT_BYTES]){0}));
+	if (credentials_doubt_remembered(l->app->network->profiles[profile].credentials) &&
+	    !strstr(buf_str(l->out), word))
+		buf_addstr(l->out, word + (l->out->len > 0));
+}
+
+bool password_request_list_remembered(const struct app *app, struct buf *out)
+{
+	each_locked(app, list_address, &(struct listing){app, out});
+	return out->len > 0;
+}
+
+static void trust_profile(uint32_t profile, const struct endpoint *addr, void *arg)
+{
+	const struct app *app = arg;
+
+	(void)addr;
+	credentials_trust_remembered(app->network->profiles[profile].credentials);
+	link_retry_logins(app->network->profiles[profile].credentials);
+}
+
+void password_request_agree(struct app *app)
+{
+	each_locked(app, trust_profile, app);
 }

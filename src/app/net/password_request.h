@@ -17,4 +17,9 @@ bool password_request_find(const struct app *app, uint32_t deployment_id, bool o
 			   struct password_request *out);
 void password_request_answer(const struct password_request *r, const char *password);
 
+/* Lists the remembered addresses that need a password, with spaces around each. False: there are none. */
+bool password_request_list_remembered(const struct app *app, struct buf *out);
+/* Lets all remembered addresses of their deployments have the passwords, for this session. */
+void password_request_agree(struct app *app);
+
 #endif

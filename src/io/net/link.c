@@ -158,6 +158,7 @@ void link_drop(struct link *l, enum link_state state, enum server_error error,
 	if (l->up_us != 0 && clock_mono_us() - l->up_us >= UP_LONG_ENOUGH_US)
 		l->attempts = 0;
 	l->up_us = 0;
+	l->kind_asked = false;
 	if (l->config.credentials && (error == ERROR_WRONGPASS || error == ERROR_NOAUTH || error == ERROR_TLS))
 		credentials_note_refusal(l->config.credentials);
 	close_connection(l);

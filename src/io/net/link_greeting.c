@@ -69,14 +69,15 @@ static bool append_candidate(const struct link *l, struct buf *out)
 }
 
 /* Servers count failed logins, and monitoring alerts on them, so avoid guessing between two passwords. RESET needs no login and
- * changes nothing on a new connection. Data nodes have it since 6.2, and Sentinels do not. It is sent only once, because some
- * proxies close the connection on an unknown command. */
+ * changes nothing on a new connection. Data nodes have it since 6.2, and Sentinels do not. Some proxies close the connection
+ * on an unknown command, so the attempt right after that omits it. */
 static bool ask_kind(struct link *l)
 {
 	if (!l->guise.both || l->kind_asked || !l->config.credentials ||
-	    !credentials_depend_on_kind(l->config.credentials, link_identity(l)))
+	    !credentials_depend_on_kind(l->config.credentials, link_identity(l), l->candidate))
 		return false;
 	l->kind_asked = l->awaits_kind = true;
+	l->seems_sentinel = false;
 	RESP_ADD_COMMAND(&l->out, "RESET");
 	link_push_request(l, REQUEST_KIND, ASK_NONE, NULL, 0);
 	return true;
@@ -256,6 +257,11 @@ void link_on_auth_reply(struct link *l, const struct reply *reply)
 	}
 	l->candidate++;
 	note_refusal(l, error, reply);
+	/* The owner has learnt its kind meanwhile, and that outranks the reply to RESET. */
+	if (l->kind_asked && guise_now(l).kind != l->guise.kind) {
+		l->guise = guise_now(l);
+		l->candidate = 0;
+	}
 	/* Of a node whose kind is not known, the other kind's user may have been tried on a server
 	 * that asks for none: PING tells. */
 	if (!more_candidates(l) && !l->guise.both &&
@@ -273,14 +279,14 @@ void link_on_kind_reply(struct link *l, const struct reply *reply)
 	l->awaits_kind = false;
 	if (link_turned_away(l, error, reply))
 		return;
-	/* A Valkey 9.1 Sentinel and a Redis 6.2.6 data node both want a login. Only the latter checks the arguments first. */
-	if (error == ERROR_NOAUTH && !l->seems_sentinel) {
+	/* Data nodes up to 6.2.6 refuse RESET as Sentinels do. But only they call SENTINEL an unknown command. */
+	if ((error == ERROR_NOAUTH || error == ERROR_UNKNOWN_COMMAND) && !l->seems_sentinel) {
 		l->seems_sentinel = l->awaits_kind = true;
-		buf_addstr(&l->out, "*2\r\n$5\r\nRESET\r\n$1\r\nx\r\n");
+		RESP_ADD_COMMAND(&l->out, "SENTINEL");
 		link_push_request(l, REQUEST_KIND, ASK_NONE, NULL, 0);
 		return;
 	}
-	l->seems_sentinel = error == ERROR_UNKNOWN_COMMAND || error == ERROR_NOAUTH;
+	l->seems_sentinel &= error != ERROR_UNKNOWN_COMMAND;
 	l->guise = guise_now(l);
 	send_greeting(l);
 }
@@ -301,6 +307,19 @@ static bool borrow_login(struct link *l)
 
 	return from && !from->asked_nothing && l->config.credentials && link_is_tls(l) >= link_is_tls(from) &&
 	       credentials_lend(l->config.credentials, link_identity(l), from->login);
+}
+
+static void report_missing_password(struct link *l, const struct reply *reply)
+{
+	const struct credentials *c = l->config.credentials;
+	enum withheld why = c ? credentials_withheld(c, link_identity(l)) : WITHHELD_NO;
+
+	if (why == WITHHELD_NO)
+		auth_error(l, ERROR_NOAUTH, "needs a password: ", reply);
+	else
+		link_drop(l, LINK_AUTH_ERROR, ERROR_NOAUTH,
+			  why == WITHHELD_GUESSED ? "needs a password, which a guessed address does not get"
+						  : "needs a password, which a remembered address does not get");
 }
 
 void link_on_ping_reply(struct link *l, const struct reply *reply)
@@ -330,7 +349,7 @@ void link_on_ping_reply(struct link *l, const struct reply *reply)
 	else if (error == ERROR_NOAUTH && borrow_login(l))
 		send_greeting(l);
 	else if (error == ERROR_NOAUTH)
-		auth_error(l, error, "needs a password: ", reply);
+		report_missing_password(l, reply);
 	else
 		authenticated(l); /* LOADING, MASTERDOWN, BUSY, NOPERM: it answers */
 }

@@ -73,7 +73,7 @@ struct link {
 	bool was_reset;          /* the last attempt was reset, which has not been reported */
 	bool answered;           /* this connection was up */
 	bool paused;             /* this one had an answer to the trial, and none to the greeting yet */
-	bool kind_asked;         /* RESET was sent once, to choose the first password */
+	bool kind_asked;         /* RESET was sent in this attempt, to choose the password */
 	bool awaits_kind;        /* ... on this connection, and has no reply yet */
 	bool seems_sentinel;     /* ... and was rejected */
 	bool asked_nothing;      /* this one was served without a password */

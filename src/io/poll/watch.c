@@ -132,7 +132,7 @@ static bool has_others_in_group(const struct watch *w, const struct node *n, con
 }
 
 /* A target that nobody has listed yet: it may be a Sentinel or a data node, whatever others of its section are. */
-static bool kind_is_open(const struct watch *w, const struct node *n)
+bool watch_kind_is_open(const struct watch *w, const struct node *n)
 {
 	const struct deployment *d = model_deployment(w->config.model, n->deployment_id);
 
@@ -147,7 +147,7 @@ static bool must_guess(const struct watch *w, const struct node *n)
 {
 	const struct net_profile *p = profile_of(w, n);
 
-	return kind_is_open(w, n) && p->tls_data != p->tls_sentinel;
+	return watch_kind_is_open(w, n) && p->tls_data != p->tls_sentinel;
 }
 
 static enum credential_kind kind_of(const struct entry *e, const struct node *n)
@@ -169,7 +169,8 @@ static const struct tls_context *tls_of(const struct entry *e, const struct node
 }
 
 /* What failed was the encrypted way with its credentials; the other one is next. Never after a
- * refused certificate: whoever shows a wrong one must not be given anything in clear. */
+ * refused certificate: whoever shows a wrong one must not be given anything in clear. Nor after a
+ * refused login, which shows that the way was right. */
 void watch_try_other_way(struct entry *e, enum server_error error)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -177,6 +178,10 @@ void watch_try_other_way(struct entry *e, enum server_error error)
 	if (!n || !e->link || error == ERROR_TLS || !link_reached(e->link) ||
 	    !must_guess(e->watch, n))
 		return;
+	if (error == ERROR_WRONGPASS || error == ERROR_NOAUTH) {
+		e->ways_failed = 2;
+		return;
+	}
 	e->other_way = !e->other_way;
 	e->ways_failed++;
 	link_set_tls(e->link, tls_of(e, n));
@@ -196,7 +201,7 @@ static struct link *new_link(struct entry *e, const struct node *n, bool events)
 		.addr = dial_address(e->watch, n),
 		.identity = endpoint_is_set(&n->dial) ? n->dial : n->addr,
 		.credential_kind = kind_of(e, n),
-		.try_both_credentials = kind_is_open(e->watch, n) && !must_guess(e->watch, n),
+		.try_both_credentials = watch_kind_is_open(e->watch, n) && !must_guess(e->watch, n),
 		.timeout_ms = c->timeout_ms,
 		.subscribe = events,
 		.is_brief = !c->subscribe,
@@ -314,7 +319,7 @@ static void follow_node(struct watch *w, const struct node *n)
 	if (!e->link)
 		e->link = new_link(e, n, false);
 	kind = kind_of(e, n);
-	if (kind_is_open(w, n))
+	if (watch_kind_is_open(w, n))
 		w->kinds_open = true;
 	else
 		link_set_credential_kind(e->link, kind);
@@ -337,6 +342,7 @@ static void follow_nodes(struct watch *w)
 {
 	w->nodes_dirty = w->kinds_open = false;
 	w->generation++;
+	watch_update_credentials(w);
 	FOR_EACH_MODEL_NODE(n, w->config.model)
 		follow_node(w, n);
 	for (size_t i = w->entry_count; i-- > 0;)

@@ -189,6 +189,7 @@ struct entry *watch_find_entry(const struct watch *w, uint32_t node_id);
 /* The entry whose command link can be asked, or NULL. */
 struct entry *watch_find_up(const struct watch *w, uint32_t node_id);
 enum server_mode watch_entry_mode(const struct entry *e);
+bool watch_kind_is_open(const struct watch *w, const struct node *n);
 void watch_try_other_way(struct entry *e, enum server_error error);
 /* A data node of a set that no Sentinel is known to watch, or too few for their quorum. */
 bool watch_is_plain(const struct entry *e);
@@ -260,6 +261,10 @@ bool watch_compared_is_pending(const struct entry *e);
 
 /* --- watch_connect_probe.c --- */
 void watch_knock(struct entry *e); /* after each INFO */
+
+/* --- watch_credentials.c --- */
+
+void watch_update_credentials(struct watch *w); /* before links to new nodes are made */
 
 /* --- watch_password.c --- */
 /* Reconnects at once to a server that refused our login, if its peers have just lost it. */

@@ -24,11 +24,14 @@ struct pair {
 	struct endpoint *refused_by; /* targets that got it before their kind was known */
 	size_t refused_count, refused_cap;
 	bool is_public; /* the password was seen in a name (public_names.h), so it is not masked */
+	bool is_expected; /* the operator has given a source, which may not be readable yet */
+	bool is_exported;
 };
 
 struct target_pair {
 	struct endpoint target;
 	struct pair pair;
+	bool is_for[2]; /* by kind, as far as that is known */
 };
 
 struct master_pair {
@@ -43,6 +46,12 @@ struct known_login {
 	bool is_lent;
 };
 
+struct limited_address {
+	struct endpoint node;
+	bool is_remembered;
+	bool has_uri[2]; /* by kind: its deployment has such a password in a URI */
+};
+
 struct credentials {
 	struct pair kinds[2];
 	struct pair previous[2]; /* before a rotation, which servers may not have completed */
@@ -53,6 +62,11 @@ struct credentials {
 	size_t master_count, master_cap;
 	struct known_login *known;
 	size_t known_count, known_cap;
+	struct limited_address *limited;
+	size_t limited_count, limited_cap;
+	struct endpoint guessed;
+	bool shares_targets; /* all have the pair of targets[0] */
+	bool trusts_remembered;
 	bool borrows[2]; /* a server of this kind accepted the other kind's pair */
 	unsigned generation, refusals;
 };
@@ -85,7 +99,7 @@ static void pair_set(struct pair *pair, const char *user, const char *password)
 	wipe_string(&pair->user);
 	wipe_string(&pair->password);
 	free(pair->refused_by);
-	*pair = (struct pair){ .user = new_user, .password = new_password };
+	*pair = (struct pair){ .user = new_user, .password = new_password, .is_expected = pair->is_expected };
 }
 
 struct credentials *credentials_new(void)
@@ -104,6 +118,7 @@ void credentials_free(struct credentials *c)
 	free(c->targets);
 	free(c->masters);
 	free(c->known);
+	free(c->limited);
 	free(c);
 }
 
@@ -111,6 +126,7 @@ void credentials_set(struct credentials *c, enum credential_kind kind, const cha
 		     const char *password)
 {
 	pair_set(&c->kinds[kind], user, password);
+	c->kinds[kind].is_expected = true;
 }
 
 void credentials_set_for(struct credentials *c, const struct endpoint *target, const char *user,
@@ -165,6 +181,152 @@ static bool pairs_equal(const struct pair *a, const struct pair *b)
 	return text_equal(a->user, b->user) && text_equal(a->password, b->password);
 }
 
+/* --- a URI's password and an exported one ------------------------------------------------------- */
+
+static struct target_pair *find_target(const struct credentials *c, const struct endpoint *node)
+{
+	for (size_t i = 0; i < c->target_count; i++)
+		if (endpoint_equal(&c->targets[i].target, node))
+			return &c->targets[i];
+	return NULL;
+}
+
+/* The first one stands for all that share it, and for a remembered member that replaces them. */
+static struct target_pair *uri_of(const struct credentials *c, const struct endpoint *target)
+{
+	return c->shares_targets ? &c->targets[0] : find_target(c, target);
+}
+
+static struct limited_address *find_limited(const struct credentials *c, const struct endpoint *node)
+{
+	for (size_t i = 0; i < c->limited_count; i++)
+		if (endpoint_equal(&c->limited[i].node, node))
+			return &c->limited[i];
+	return NULL;
+}
+
+static struct limited_address *obtain_limited(struct credentials *c, const struct endpoint *node)
+{
+	if (!find_limited(c, node))
+		*MEM_APPEND(c->limited, c->limited_count, c->limited_cap) = (struct limited_address){ .node = *node };
+	return find_limited(c, node);
+}
+
+static void set_flag(struct credentials *c, bool *flag, bool value)
+{
+	c->generation += *flag != value;
+	*flag = value;
+}
+
+void credentials_mark_for_data(struct credentials *c, const struct endpoint *target)
+{
+	find_target(c, target)->is_for[CREDENTIAL_DATA] = true;
+}
+
+void credentials_share_targets(struct credentials *c)
+{
+	c->shares_targets = true;
+	for (struct pair *pair = c->kinds; pair < c->kinds + 2; pair++)
+		if (!pair->is_expected)
+			pair_set(pair, c->targets[0].pair.user, c->targets[0].pair.password);
+}
+
+void credentials_mark_exported(struct credentials *c, enum credential_kind kind)
+{
+	c->kinds[kind].is_exported = true;
+}
+
+bool credentials_have_rivals(const struct credentials *c)
+{
+	return c->target_count > 0 && (c->kinds[CREDENTIAL_DATA].is_exported || c->kinds[CREDENTIAL_SENTINEL].is_exported);
+}
+
+bool credentials_is_from_uri(const struct credentials *c, const struct endpoint *target, size_t login)
+{
+	const struct target_pair *uri = uri_of(c, target);
+
+	return uri && (login == CREDENTIALS_NO_LOGIN || pairs_equal(&uri->pair, pair_at(c, login)));
+}
+
+void credentials_note_uri(struct credentials *c, const struct endpoint *target, enum credential_kind kind)
+{
+	set_flag(c, &uri_of(c, target)->is_for[kind], true);
+}
+
+void credentials_note_member(struct credentials *c, const struct endpoint *target, const struct endpoint *member)
+{
+	const struct target_pair *uri = c->shares_targets ? NULL : find_target(c, target);
+
+	for (int kind = 0; uri && kind < 2; kind++)
+		if (uri->is_for[kind] && !text_equal(uri->pair.password, c->kinds[kind].password))
+			obtain_limited(c, member)->has_uri[kind] = true;
+}
+
+/* The kind's pair, unless it is exported and a URI's replaces it at that address. May be NULL. */
+static const struct pair *pair_of_kind(const struct credentials *c, const struct endpoint *node,
+				       enum credential_kind kind, bool try_both)
+{
+	const struct pair *pair = &c->kinds[kind];
+	const struct target_pair *uri = uri_of(c, node);
+	const struct limited_address *limited = find_limited(c, node);
+
+	if (!pair->is_exported)
+		return pair;
+	if (!uri)
+		return limited && limited->has_uri[kind] ? NULL : pair;
+	if (uri->is_for[kind] || (kind == CREDENTIAL_DATA && find_target(c, node)))
+		return &uri->pair;
+	if (uri->is_for[!kind])
+		return pair;
+	/* Either may be the wrong one. Only a server that stands for the target can settle that. */
+	return try_both ? &uri->pair : NULL;
+}
+
+/* --- addresses that nobody has named ------------------------------------------------------------ */
+
+static bool has_any_password(const struct credentials *c)
+{
+	for (size_t i = 0; pair_at(c, i); i++)
+		if (pair_at(c, i)->password)
+			return true;
+	return false;
+}
+
+void credentials_mark_guessed(struct credentials *c, const struct endpoint *node)
+{
+	c->guessed = *node;
+}
+
+void credentials_mark_remembered(struct credentials *c, const struct endpoint *node, bool is_remembered)
+{
+	if (is_remembered || find_limited(c, node))
+		set_flag(c, &obtain_limited(c, node)->is_remembered, is_remembered);
+}
+
+void credentials_trust_remembered(struct credentials *c)
+{
+	set_flag(c, &c->trusts_remembered, true);
+}
+
+bool credentials_doubt_remembered(const struct credentials *c)
+{
+	return !c->trusts_remembered && has_any_password(c);
+}
+
+enum withheld credentials_withheld(const struct credentials *c, const struct endpoint *node)
+{
+	const struct limited_address *limited = find_limited(c, node);
+
+	if (limited && limited->is_remembered && credentials_doubt_remembered(c))
+		return WITHHELD_REMEMBERED;
+	if (endpoint_is_set(&c->guessed) && endpoint_equal(&c->guessed, node) &&
+	    c->kinds[CREDENTIAL_DATA].is_expected && !c->borrows[CREDENTIAL_SENTINEL])
+		return WITHHELD_GUESSED;
+	return WITHHELD_NO;
+}
+
+/* --- the candidates ----------------------------------------------------------------------------- */
+
 /* A pair that was refused once is not sent a second time under another name: servers log and
  * count failed AUTHs. */
 static size_t add_candidate(const struct pair **list, size_t count, const struct pair *pair)
@@ -186,6 +348,15 @@ static void append_auth(struct buf *out, const struct pair *pair)
 		RESP_ADD_COMMAND(out, "AUTH", pair->password);
 }
 
+/* A connection string's password is also tried at its Sentinels, unless the operator has named one for those. */
+static bool target_takes(const struct credentials *c, const struct target_pair *t, enum credential_kind kind)
+{
+	const struct pair *own = &c->kinds[CREDENTIAL_SENTINEL];
+
+	return kind == CREDENTIAL_DATA || t->is_for[kind] || !t->is_for[CREDENTIAL_DATA] || !own->is_expected ||
+	       own->is_exported;
+}
+
 /* Candidate number `index`; NULL behind the last one. */
 static const struct pair *candidate(const struct credentials *c, const struct endpoint *node,
 				    const char *master, enum credential_kind kind, bool try_both,
@@ -196,21 +367,31 @@ static const struct pair *candidate(const struct credentials *c, const struct en
 	enum credential_kind other =
 	    kind == CREDENTIAL_DATA ? CREDENTIAL_SENTINEL : CREDENTIAL_DATA;
 	const struct master_pair *set = kind == CREDENTIAL_DATA ? find_master(c, master) : NULL;
+	enum withheld withheld = credentials_withheld(c, node);
+	const bool may_get[2] = { [CREDENTIAL_DATA] = withheld != WITHHELD_GUESSED, [CREDENTIAL_SENTINEL] = true };
 	size_t count = 0;
 
+	if (withheld == WITHHELD_REMEMBERED)
+		return NULL;
 	if (known)
 		count = add_candidate(list, count, pair_at(c, known->login));
 	for (size_t i = 0; i < c->target_count; i++)
-		if (endpoint_equal(&c->targets[i].target, node))
+		if (endpoint_equal(&c->targets[i].target, node) && target_takes(c, &c->targets[i], kind))
 			count = add_candidate(list, count, &c->targets[i].pair);
-	count = add_candidate(list, count, set ? &set->pair : &c->kinds[kind]);
-	count = add_candidate(list, count, &c->typed[kind]);
-	count = add_candidate(list, count, set ? &set->previous : &c->previous[kind]);
-	if (try_both || c->borrows[kind]) {
-		count = add_candidate(list, count, &c->kinds[other]);
-		count = add_candidate(list, count, &c->typed[other]);
+	if (may_get[kind]) {
+		count = add_candidate(list, count, set ? &set->pair : pair_of_kind(c, node, kind, try_both));
+		count = add_candidate(list, count, &c->typed[kind]);
+		count = add_candidate(list, count, set ? &set->previous : &c->previous[kind]);
+	}
+	bool has_own = may_get[kind] && (set || c->kinds[kind].is_expected || find_target(c, node));
+
+	if (may_get[other] && !has_own && (c->borrows[kind] || (try_both && count == 0))) {
+		count = add_candidate(list, count, pair_of_kind(c, node, other, try_both));
 		count = add_candidate(list, count, &c->previous[other]);
 	}
+	/* The operator cannot tell the kind of a target, and so types its password for either. */
+	if (may_get[other] && (try_both || c->borrows[kind]))
+		count = add_candidate(list, count, &c->typed[other]);
 	return index < count ? list[index] : NULL;
 }
 
@@ -272,7 +453,7 @@ void credentials_note_wrong_guess(struct credentials *c, const struct endpoint *
 
 bool credentials_lend(struct credentials *c, const struct endpoint *node, size_t login)
 {
-	if (was_refused(pair_at(c, login), node))
+	if (c->kinds[CREDENTIAL_SENTINEL].is_expected || was_refused(pair_at(c, login), node))
 		return false;
 	if (!find_known(c, node))
 		set_known(c, (struct known_login){ *node, login, true });
@@ -291,16 +472,21 @@ bool credentials_end_loan(struct credentials *c, const struct endpoint *node, si
 
 bool credentials_can_borrow(const struct credentials *c, enum credential_kind kind)
 {
-	return !c->borrows[kind] && !credentials_have(c, kind) && credentials_have(c, !kind);
+	return !c->borrows[kind] && !c->kinds[kind].is_expected && !credentials_have(c, kind) && credentials_have(c, !kind);
 }
 
 void credentials_remember(struct credentials *c, const struct endpoint *node, const char *master,
 			  enum credential_kind kind, size_t login)
 {
+	bool is_borrowed = login < KIND_PAIRS && login % 2 != kind;
+
+	/* A Sentinel that took a loan stands for the guessed target, whose login the others would get. */
+	if (is_borrowed && kind == CREDENTIAL_SENTINEL && endpoint_is_set(&c->guessed))
+		set_flag(c, &c->borrows[kind], true);
 	if (is_tried(c, node, master, kind, login))
 		return;
 	set_known(c, (struct known_login){ *node, login, false });
-	c->borrows[kind] |= login < KIND_PAIRS && login % 2 != kind;
+	c->borrows[kind] |= is_borrowed;
 	c->generation++;
 }
 
@@ -357,12 +543,18 @@ unsigned credentials_generation(const struct credentials *c)
 	return c->generation;
 }
 
-bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node)
+bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node, size_t index)
 {
-	const struct pair *data = candidate(c, node, NULL, CREDENTIAL_DATA, false, 0);
-	const struct pair *sentinel = candidate(c, node, NULL, CREDENTIAL_SENTINEL, false, 0);
+	const struct pair *at[2];
 
-	return data && sentinel && !pairs_equal(data, sentinel);
+	for (enum credential_kind kind = CREDENTIAL_DATA; kind <= CREDENTIAL_SENTINEL; kind++) {
+		bool is_unread = c->kinds[kind].is_expected && !c->kinds[kind].password;
+
+		if (!is_unread && !candidate(c, node, NULL, kind, false, 0))
+			return false;
+		at[kind] = candidate(c, node, NULL, kind, false, index);
+	}
+	return at[0] && at[1] ? !pairs_equal(at[0], at[1]) : at[0] != at[1];
 }
 
 bool credentials_candidate(const struct credentials *c, const struct endpoint *node, const char *master,

@@ -1,6 +1,11 @@
 /* The only place where passwords live. Two pairs: one for data nodes, one for Sentinels; one
  * per target that came with a URI; and one per master whose set has its own. Passwords leave it in one way only: as the bytes of a
- * command (AUTH, or a new replica's masterauth) in a link's output buffer. They are wiped when freed. */
+ * command (AUTH, or a new replica's masterauth) in a link's output buffer. They are wiped when freed.
+ *
+ * This file alone decides which login an address may get; every connection, and the guard, takes its candidates from here.
+ * - A server with a password of its own kind is never offered the other kind's.
+ * - A password in a URI replaces the exported one of the same kind. Only the target can show which kind that is.
+ * - An address that is only remembered gets no password, and a guessed one not the data nodes', until the operator agrees. */
 #ifndef REDIS_CREDENTIALS_H
 #define REDIS_CREDENTIALS_H
 
@@ -24,16 +29,43 @@ void credentials_free(struct credentials *c);
 void credentials_set(struct credentials *c, enum credential_kind kind, const char *user, const char *password);
 /* Adds a pair for one address. All such pairs must be added before the first login. */
 void credentials_set_for(struct credentials *c, const struct endpoint *target, const char *user, const char *password);
+/* The password of that address comes from a connection string in which it is the data nodes'. */
+void credentials_mark_for_data(struct credentials *c, const struct endpoint *target);
+/* Every target has the same pair, so the members get it too. Call after all other pairs are set. */
+void credentials_share_targets(struct credentials *c);
+/* The kind's pair comes from a variable that the operator has not named for this deployment. */
+void credentials_mark_exported(struct credentials *c, enum credential_kind kind);
 /* For the data nodes of the set that Sentinels know by this name, in the place of the kind's own pair. */
 void credentials_set_master(struct credentials *c, const char *master, const char *user, const char *password);
 bool credentials_have(const struct credentials *c, enum credential_kind kind);
-/* True if the first login at this node differs between a data node and a Sentinel, and both have one. */
-bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node);
+/* True if candidate number `index` at this node differs between a data node and a Sentinel, and both have a password. */
+bool credentials_depend_on_kind(const struct credentials *c, const struct endpoint *node, size_t index);
 /* The same name for as long as the credentials are there; NULL where the set has no pair of its own. */
 const char *credentials_own_master(const struct credentials *c, const char *master);
 
-/* Candidates to try on a node, in order: a remembered one, the target's own, its master's or else the kind's own pair, then
- * (kind not yet known: try_both) the other pair. Appends the AUTH command of candidate number `index` to out;
+/* True if both a URI and the environment have a password. The next three functions then decide between them. */
+bool credentials_have_rivals(const struct credentials *c);
+/* True if that target's password comes from a URI; unless `login` is CREDENTIALS_NO_LOGIN, it must be that login's too. */
+bool credentials_is_from_uri(const struct credentials *c, const struct endpoint *target, size_t login);
+/* The URI's password of that target is for servers of this kind. */
+void credentials_note_uri(struct credentials *c, const struct endpoint *target, enum credential_kind kind);
+/* Call after that for each discovered member of the target's deployment. */
+void credentials_note_member(struct credentials *c, const struct endpoint *target, const struct endpoint *member);
+
+/* Why an address is denied a password that others get. */
+enum withheld { WITHHELD_NO, WITHHELD_REMEMBERED, WITHHELD_GUESSED };
+enum withheld credentials_withheld(const struct credentials *c, const struct endpoint *node);
+/* redoubt has guessed that a Sentinel listens there. credentials_type with "" is the operator's agreement. */
+void credentials_mark_guessed(struct credentials *c, const struct endpoint *node);
+/* Sets whether only an earlier session knows that address: nobody has named it, and no running server announces it. */
+void credentials_mark_remembered(struct credentials *c, const struct endpoint *node, bool is_remembered);
+/* Call if certificates identify all servers, or the operator has agreed. */
+void credentials_trust_remembered(struct credentials *c);
+/* True if there is a password, and remembered addresses do not get it. */
+bool credentials_doubt_remembered(const struct credentials *c);
+
+/* Candidates to try on a node, in order: one that it has accepted, the target's own, its master's or else the kind's own pair;
+ * without any (kind not yet known: try_both) the other pair. Appends the AUTH command of candidate number `index` to out;
  * false when there is no such candidate. master: the name of its set, or NULL. The caller wipes out after writing. */
 bool credentials_append_auth(const struct credentials *c, const struct endpoint *node, const char *master,
 			     enum credential_kind kind, bool try_both, size_t index, struct buf *out);

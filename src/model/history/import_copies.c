@@ -32,7 +32,15 @@ struct old_master {
 	struct member_view entry;
 };
 
+/* A node that this file has added. */
+struct remembered_node {
+	uint32_t id;
+	int64_t claimed_ms; /* changes when a running server lists it */
+};
+
 struct imported_copies {
+	struct remembered_node *remembered; /* until somebody names or announces them */
+	size_t remembered_count, remembered_cap;
 	struct old_master *old_masters; /* until the group's master has replied */
 	size_t old_master_count, old_master_cap;
 	struct promotion *promotions; /* until both servers are known */
@@ -168,6 +176,52 @@ static void adopt_record(struct model *m, struct node *n)
 	*place = 0;
 }
 
+static struct node *obtain_remembered(struct model *m, uint32_t deployment_id,
+				      const struct endpoint *addr)
+{
+	struct imported_copies *all = m->imported_copies;
+	bool is_new = !node_by_addr(m, addr);
+	struct node *n = node_obtain(m, deployment_id, addr, false);
+
+	if (n && is_new)
+		*MEM_APPEND(all->remembered, all->remembered_count, all->remembered_cap) =
+		    (struct remembered_node){.id = n->id};
+	return n;
+}
+
+static void drop_announced(struct model *m, struct imported_copies *all)
+{
+	for (size_t i = all->remembered_count; i-- > 0;) {
+		const struct remembered_node *r = &all->remembered[i];
+		const struct node *n = node_get(m, r->id);
+
+		if (n && n->id == r->id && !n->is_target && n->claimed_ms == r->claimed_ms)
+			continue;
+		all->remembered[i] = all->remembered[--all->remembered_count];
+		m->changed |= TOPIC_NODES;
+	}
+}
+
+/* The claims that this file makes are no announcement. */
+static void note_claims(const struct model *m, struct imported_copies *all)
+{
+	for (size_t i = 0; i < all->remembered_count; i++) {
+		const struct node *n = node_get(m, all->remembered[i].id);
+
+		all->remembered[i].claimed_ms = n ? n->claimed_ms : 0;
+	}
+}
+
+bool import_copies_is_remembered(const struct model *m, const struct node *n)
+{
+	const struct imported_copies *all = m->imported_copies;
+
+	for (size_t i = 0; all && i < all->remembered_count; i++)
+		if (all->remembered[i].id == n->id)
+			return true;
+	return false;
+}
+
 /* Returns true once the promotion is restored, or somebody has changed the roles since. */
 static bool restore_promotion(struct model *m, const struct promotion *p)
 {
@@ -176,7 +230,7 @@ static bool restore_promotion(struct model *m, const struct promotion *p)
 	bool may_add = m->adopted && m->now_ms - p->claimed_ms < OLD_MASTER_MS;
 
 	if (old && !promoted && m->adopted && node_says_master(old)) {
-		promoted = node_obtain(m, old->deployment_id, &p->promoted, false);
+		promoted = obtain_remembered(m, old->deployment_id, &p->promoted);
 		m->log_imports++;
 	}
 	if (!promoted || (promoted->info_at_ms == 0 && promoted->link.lost_ms == 0) ||
@@ -189,7 +243,7 @@ static bool restore_promotion(struct model *m, const struct promotion *p)
 	if (model_deployment(m, (old && old->info_at_ms != 0 ? old : promoted)->deployment_id)
 		->kind != KIND_REPLICATION)
 		return false;
-	old = node_obtain(m, promoted->deployment_id, &p->old, false);
+	old = obtain_remembered(m, promoted->deployment_id, &p->old);
 	if (!old)
 		return true;
 	old->claimed_ms = old->info_at_ms == 0 && may_add ? p->claimed_ms : old->claimed_ms;
@@ -216,7 +270,7 @@ static bool restore_old_master(struct model *m, const struct old_master *o, cons
 	if (known && (known == n || known->info.role == ROLE_REPLICA ||
 		      (known->monitored_ms != 0 && known->group_id != g->id)))
 		return true;
-	struct node *old = node_obtain(m, n->deployment_id, &o->addr, false);
+	struct node *old = obtain_remembered(m, n->deployment_id, &o->addr);
 
 	if (!old)
 		return true;
@@ -242,6 +296,8 @@ void import_copies_observe(struct model *m, const struct observation *obs)
 	struct imported_copies *all = m->imported_copies;
 	struct node *n = all ? node_get(m, obs->node_id) : NULL;
 
+	if (all)
+		drop_announced(m, all);
 	if (!n || n->is_sentinel)
 		return;
 	if (obs->question == ASK_LINK && n->copy.held.at_ms == 0)
@@ -254,6 +310,7 @@ void import_copies_observe(struct model *m, const struct observation *obs)
 		if (all->old_masters[i].profile == m->scope &&
 		    restore_old_master(m, &all->old_masters[i], n))
 			all->old_masters[i] = all->old_masters[--all->old_master_count];
+	note_claims(m, all);
 	/* A sibling's first reply and the failure of this connection come in either order. */
 	if (obs->question == ASK_INFO && n->role_ms == m->now_ms)
 		place_siblings(m, n);
@@ -271,6 +328,7 @@ void import_copies_free(struct model *m)
 	if (m->imported_copies) {
 		string_map_free(m->imported_copies->places);
 		free(m->imported_copies->records);
+		free(m->imported_copies->remembered);
 		free(m->imported_copies->promotions);
 		free(m->imported_copies->old_masters);
 	}

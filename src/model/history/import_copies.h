@@ -14,6 +14,8 @@
 bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, int64_t gap_ms);
 /* Call after each observation. */
 void import_copies_observe(struct model *m, const struct observation *obs);
+/* True if only the history has led to this node: nobody has named it, and no server has listed it. */
+bool import_copies_is_remembered(const struct model *m, const struct node *n);
 void import_copies_free(struct model *m);
 
 #endif

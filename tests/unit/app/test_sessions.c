@@ -1,7 +1,9 @@
 /* What a session reads, keeps and starts: history, acknowledgements, recordings, files and commands. */
 #include "actions/membership/accept_replicas.h"
+#include "analysis/health/connect_advice.h"
 #include "analysis/replies/reply_sources.h"
 #include "app/history/app_recordings.h"
+#include "app/net/password_request.h"
 #include "app/net/secret_reload.h"
 #include "app/recording/replay.h"
 #include "app/replies/last_replies.h"
@@ -139,6 +141,83 @@ static void a_dead_target_is_replaced_by_a_remembered_member(void **state)
 		rig_run("--ok-to-stop 7001");
 	}
 	rig_end("session/fallback");
+}
+
+static int logins[OUTAGE_SERVERS];
+
+static bool count_login(struct rig_command *c)
+{
+	logins[c->server] += strcmp(c->argv[0], "AUTH") == 0;
+	return false;
+}
+
+static void count_logins(void)
+{
+	memset(logins, 0, sizeof(logins));
+	rig.serve = count_login;
+}
+
+static bool asks_for(const char *addresses)
+{
+	struct buf list = BUF_INIT;
+
+	password_request_list_remembered(p->app, &list);
+	bool is_equal = strcmp(buf_str(&list), addresses) == 0;
+
+	buf_free(&list);
+	return is_equal;
+}
+
+static void remembered_members_get_the_password_after_one_agreement(void **state)
+{
+	(void)state;
+	next(KIND_REPLICATION, "the target is down");
+	rig.password = "secret";
+	watch_for(5000, "-a secret");
+	quit();
+	outage_fail(&rig.o, NEW, IS_STOPPED);
+	count_logins();
+	watch_for(40000, "-a secret");
+	assert_int_equal(logins[OLD] + logins[OTHER], 0);
+	assert_true(asks_for(" 10.0.0.1:7001 10.0.0.3:7003 "));
+	password_request_agree(p->app);
+	rig_pass(2000);
+	assert_true(node_is_connected(rig_node(p, OLD)) && node_is_connected(rig_node(p, OTHER)));
+	assert_true(asks_for(""));
+	rig_end(NULL);
+}
+
+/* Only the history knows the old master, which runs again. */
+static void watch_after_a_promotion(void)
+{
+	next(KIND_REPLICATION, "a replica was promoted");
+	rig.password = "secret";
+	watch_for(3000, "-a secret");
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(3000);
+	outage_replicaof(&rig.o, NEW, AS_MASTER);
+	outage_replicaof(&rig.o, OTHER, NEW);
+	rig_pass(5000);
+	quit();
+	outage_start(&rig.o, OLD, AS_MASTER);
+	count_logins();
+	watch_for(20000, "-a secret");
+	assert_int_equal(logins[OLD], 0);
+	assert_true(asks_for(" 10.0.0.1:7001 "));
+}
+
+static void an_imported_node_gets_the_password_once_agreed_or_announced(void **state)
+{
+	(void)state;
+	watch_after_a_promotion();
+	rig_note("%s", rig_node(p, OLD)->link.reason);
+	rig_note("%s", connect_advice(p->app->model, rig_node(p, OLD)));
+	password_request_agree(p->app);
+	RIG_UNTIL(node_is_connected(rig_node(p, OLD)), 1000);
+	watch_after_a_promotion();
+	outage_replicaof(&rig.o, OLD, NEW);
+	RIG_UNTIL(node_is_connected(rig_node(p, OLD)), 5000);
+	rig_end("session/imported_login");
 }
 
 /* --- acknowledgements and alerts -------------------------------------------------------------- */
@@ -564,6 +643,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    RIG_TEST(the_next_session_has_the_events_of_the_last),
 	    RIG_TEST(a_dead_target_is_replaced_by_a_remembered_member),
+	    RIG_TEST(remembered_members_get_the_password_after_one_agreement),
+	    RIG_TEST(an_imported_node_gets_the_password_once_agreed_or_announced),
 	    RIG_TEST(an_acknowledgement_outlasts_its_session),
 	    RIG_TEST(the_alert_command_runs_for_each_change),
 	    RIG_TEST(a_recording_replays_and_rotates),

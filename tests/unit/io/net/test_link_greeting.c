@@ -27,7 +27,7 @@ static void candidates_in_turn(void **state)
 
 	f.script = script;
 	credentials_set(o.credentials, CREDENTIAL_DATA, NULL, "first");
-	credentials_set(o.credentials, CREDENTIAL_SENTINEL, NULL, "second");
+	credentials_type(o.credentials, CREDENTIAL_SENTINEL, "second");
 	dial_as(&o, &(struct dialling){ .port = f.port, .both = true });
 	RUN_UNTIL(&o, is_in(&o, LINK_UP));
 	assert_int_equal(f.accepted, 1);
@@ -37,7 +37,7 @@ static void candidates_in_turn(void **state)
 /* The replies are those of a Redis 6.2.6 data node and a Valkey 9.1 Sentinel. */
 static void reset_needs_a_login(void **state)
 {
-	static const char *const replies[] = { "-ERR wrong number of arguments for 'reset' command\r\n",
+	static const char *const replies[] = { "-ERR unknown command `SENTINEL`\r\n",
 					       "-NOAUTH Authentication required.\r\n" };
 
 	for (size_t i = 0; i < 2; i++) {

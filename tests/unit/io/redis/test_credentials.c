@@ -60,8 +60,8 @@ static void candidates_in_order(void **state)
 	assert_auth(c, "h:1", CREDENTIAL_DATA, false, 1, AUTH1("4", "data"));
 	assert_auth(c, "h:1", CREDENTIAL_DATA, false, 2, NULL);
 	assert_auth(c, "h:2", CREDENTIAL_DATA, true, 0, AUTH1("4", "data"));
-	assert_auth(c, "h:2", CREDENTIAL_DATA, true, 1, AUTH2("7", "watcher", "4", "sent"));
-	assert_auth(c, "h:2", CREDENTIAL_DATA, true, 2, NULL);
+	assert_auth(c, "h:2", CREDENTIAL_DATA, true, 1, NULL);
+	assert_auth(c, "h:2", CREDENTIAL_SENTINEL, true, 1, NULL);
 	assert_auth(c, "h:2", CREDENTIAL_SENTINEL, false, 0, AUTH2("7", "watcher", "4", "sent"));
 	credentials_free(c);
 }

@@ -1,0 +1,102 @@
+#!/bin/bash
+# A password goes only where the operator sent it. Each server's ACL LOG shows whether it got a wrong one.
+#
+# Functions are called through check and wait_for.
+# shellcheck disable=SC2317
+# shellcheck source-path=SCRIPTDIR source=lib.sh
+
+# The default ports are free here.
+. "$(dirname "$0")/containers/namespace.sh" --net
+. "$(dirname "$0")/lib.sh"
+need_redoubt
+server_has 602 || skip_all "Sentinels have an ACL LOG from Redis 6.2 on"
+[ -n "${REDOUBT_IN_NAMESPACE:-}" ] || skip_all "no network namespace here"
+ip link set lo up || skip_all "no loopback interface here"
+command -v tmux >/dev/null || skip_all "no tmux here"
+
+M=6379 R=6380 S=26379 PEER=26380 OTHER=7000 OTHER_REPLICA=7001
+DATA=$PASSWORD EXPORTED=exported-secret
+start_node "$M"
+start_node "$R" "replicaof 127.0.0.1 $M"
+PASSWORD=$EXPORTED start_node "$OTHER"
+PASSWORD=$EXPORTED start_node "$OTHER_REPLICA" "replicaof 127.0.0.1 $OTHER"
+wait_for 30 "the replica is linked" cluster_is_linked "$R"
+PASSWORD=$EXPORTED wait_for 30 "the other replica is linked" cluster_is_linked "$OTHER_REPLICA"
+
+start_sentinels() {
+	for port in "$S" "$PEER"; do start_sentinel "$port" "$M" 2 30000; done
+	sentinels_hurry "$S" "$PEER"
+	for port in "$S" "$PEER"; do wait_for 60 "the Sentinels have met" sentinel_is_settled "$port" 1 1; done
+}
+
+# Prints the number of refused logins at each data node and Sentinel, and resets them.
+refusals() {
+	local port ask
+	for port in "$M" "$R" "$S" "$PEER"; do
+		ask=cli
+		[ "$port" -lt "$S" ] || ask=scli
+		"$ask" "$port" acl log | awk 'last == "count" { sum += $0 } { last = $0 } END { print sum + 0 }'
+		"$ask" "$port" acl log reset >/dev/null
+	done | paste -sd' '
+}
+
+# look [VARIABLE=VALUE]... -- ARGUMENT...: prints the number of servers that are up, and the refusals.
+look() {
+	local variables=()
+	while [ "$1" != -- ]; do variables+=("$1") && shift; done
+	env "${variables[@]}" timeout 60 "$REDOUBT" -c /dev/null --once --format json "${@:2}" >"$WORK/out" 2>"$WORK/err" </dev/null
+	echo "$(jq -s '[.. | objects | select(.status? == "up" and .addr) | .addr] | unique | length' "$WORK/out") up; $(refusals)"
+}
+
+ALL="4 up; 0 0 0 0"
+start_sentinels
+BOTH=("REDISCLI_AUTH=$EXPORTED" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD")
+equal "a data node's URI replaces the exported password" "$ALL" "$(look "${BOTH[@]}" -- "redis://:$DATA@127.0.0.1:$M")"
+equal "also if it is refused" "0 up; 1 0 0 0" "$(look "${BOTH[@]}" -- "redis://:outdated@127.0.0.1:$M")"
+# The targets differ, so the first one's replica gets no password.
+equal "another target's deployment keeps the exported one" "5 up; 0 0 0 0" \
+	"$(look "${BOTH[@]}" -- "redis://:$DATA@127.0.0.1:$M" "127.0.0.1:$OTHER")"
+equal "a Sentinel's URI leaves the exported password to the data nodes" "$ALL" \
+	"$(look "REDISCLI_AUTH=$DATA" -- "redis://:$SENTINEL_PASSWORD@127.0.0.1:$S")"
+equal "and to an endpoint, and replaces the Sentinels' exported one" "$ALL" \
+	"$(look "REDISCLI_AUTH=$DATA" "REDOUBT_SENTINEL_AUTH=$EXPORTED" -- --endpoint "localhost:$M" "redis://:$SENTINEL_PASSWORD@127.0.0.1:$S")"
+equal "a connection string has the data nodes' password" "$ALL" \
+	"$(look "REDISCLI_AUTH=$EXPORTED" -- --sentinel-pass-file "$SENTINEL_PASS_FILE" "redis+sentinel://:$DATA@127.0.0.1/mymaster/0")"
+
+ONCE="0 up; 0 0 1 0"
+equal "a Sentinel that refuses its password gets no other" "$ONCE" \
+	"$(look "REDISCLI_AUTH=$DATA" REDOUBT_SENTINEL_AUTH=outdated -- "127.0.0.1:$S")"
+equal "nor after its URI's" "$ONCE" "$(look "${BOTH[@]}" -- --pass-file "$PASS_FILE" "redis://:outdated@127.0.0.1:$S")"
+equal "a data node does not get the Sentinels'" "0 up; 1 0 0 0" "$(look "${BOTH[@]}" -- "127.0.0.1:$M")"
+if can_serve; then
+	timeout --foreground 2 "$REDOUBT" --serve=127.0.0.1:9000 --pass-file "$PASS_FILE" --sentinel-pass-file "$WORK/missing" \
+		"127.0.0.1:$M" "127.0.0.1:$S" >/dev/null 2>&1 </dev/null
+	equal "nor does a Sentinel whose password file is missing get another" "124 0 0 0 0" "$? $(refusals)"
+fi
+equal "without a target, port 26379 gets the Sentinels' password" "$ALL" \
+	"$(look "REDISCLI_AUTH=$DATA" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD" --)"
+equal "but not one that port 6379 refuses" "0 up; 1 0 0 0" "$(look "REDISCLI_AUTH=$EXPORTED" --)"
+check "and a script is told so" grep -q "26379 needs a password" "$WORK/err"
+
+# --- one password for all, and no target ---
+for port in "$S" "$PEER"; do kill_node "$port"; done
+SENTINEL_PASSWORD=$DATA SENTINEL_SECRETS=("requirepass $DATA")
+start_sentinels
+equal "a Sentinel that a data node announces gets its password" "$ALL" "$(look "REDISCLI_AUTH=$DATA" --)"
+check "without a message" test ! -s "$WORK/err"
+equal "so does one in a connection string, beside an exported password" "$ALL" \
+	"$(look "REDISCLI_AUTH=$EXPORTED" -- "127.0.0.1:$S,serviceName=mymaster,password=$DATA")"
+for port in "$S" "$PEER"; do scli "$port" acl setuser default nopass >/dev/null; done
+equal "the URI of a Sentinel that needs none has the data nodes' password" "$ALL" \
+	"$(look "REDISCLI_AUTH=$EXPORTED" -- "redis://:$DATA@127.0.0.1:$S" 2>/dev/null)"
+equal "such a Sentinel stays the default target" "$ALL" "$(look "REDISCLI_AUTH=$DATA" -- 2>/dev/null)"
+for port in "$S" "$PEER"; do scli "$port" acl setuser default ">$DATA" >/dev/null 2>&1; done
+kill_node "$M"
+REDISCLI_AUTH=$DATA timeout 60 "$REDOUBT" -c /dev/null --once >"$WORK/out" </dev/null
+equal "without a data node on port 6379, a script is told to name the Sentinel" "3 1" "$? $(grep -c "name it as a target" "$WORK/out")"
+screen_start 80x24 env "REDISCLI_AUTH=$DATA" "$REDOUBT" -c /dev/null --no-history
+check "the dashboard asks" wait_screen "Enter alone tries the password" 30
+screen_keys Enter
+check "and connects after one key" wait_screen "2/2 sentinels" 30
+screen_stop
+finish
