@@ -17,7 +17,7 @@ command -v tmux >/dev/null || skip_all "no tmux here"
 M=6379 R=6380 S=26379 PEER=26380 OTHER=7000 OTHER_REPLICA=7001
 DATA=$PASSWORD EXPORTED=exported-secret
 start_node "$M"
-start_node "$R" "replicaof 127.0.0.1 $M"
+start_node "$R" "replicaof 127.0.0.1 $M" 'rename-command RESET ""' # as before Redis 6.2
 PASSWORD=$EXPORTED start_node "$OTHER"
 PASSWORD=$EXPORTED start_node "$OTHER_REPLICA" "replicaof 127.0.0.1 $OTHER"
 wait_for 30 "the replica is linked" cluster_is_linked "$R"
@@ -35,8 +35,8 @@ refusals() {
 	for port in "$M" "$R" "$S" "$PEER"; do
 		ask=cli
 		[ "$port" -lt "$S" ] || ask=scli
-		"$ask" "$port" acl log | awk 'last == "count" { sum += $0 } { last = $0 } END { print sum + 0 }'
-		"$ask" "$port" acl log reset >/dev/null
+		"$ask" "$port" --user default acl log | awk 'last == "count" { sum += $0 } { last = $0 } END { print sum + 0 }'
+		"$ask" "$port" --user default acl log reset >/dev/null
 	done | paste -sd' '
 }
 
@@ -68,6 +68,8 @@ equal "a Sentinel that refuses its password gets no other" "$ONCE" \
 	"$(look "REDISCLI_AUTH=$DATA" REDOUBT_SENTINEL_AUTH=outdated -- "127.0.0.1:$S")"
 equal "nor after its URI's" "$ONCE" "$(look "${BOTH[@]}" -- --pass-file "$PASS_FILE" "redis://:outdated@127.0.0.1:$S")"
 equal "a data node does not get the Sentinels'" "0 up; 1 0 0 0" "$(look "${BOTH[@]}" -- "127.0.0.1:$M")"
+equal "one without RESET is not taken for a Sentinel" "$ALL" \
+	"$(look "REDISCLI_AUTH=$DATA" "REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD" -- "127.0.0.1:$R")"
 if can_serve; then
 	timeout --foreground 2 "$REDOUBT" --serve=127.0.0.1:9000 --pass-file "$PASS_FILE" --sentinel-pass-file "$WORK/missing" \
 		"127.0.0.1:$M" "127.0.0.1:$S" >/dev/null 2>&1 </dev/null
@@ -88,9 +90,9 @@ equal "so does one in a connection string, beside an exported password" "$ALL" \
 	"$(look "REDISCLI_AUTH=$EXPORTED" -- "127.0.0.1:$S,serviceName=mymaster,password=$DATA")"
 for port in "$S" "$PEER"; do scli "$port" acl setuser default nopass >/dev/null; done
 equal "the URI of a Sentinel that needs none has the data nodes' password" "$ALL" \
-	"$(look "REDISCLI_AUTH=$EXPORTED" -- "redis://:$DATA@127.0.0.1:$S" 2>/dev/null)"
-equal "such a Sentinel stays the default target" "$ALL" "$(look "REDISCLI_AUTH=$DATA" -- 2>/dev/null)"
-for port in "$S" "$PEER"; do scli "$port" acl setuser default ">$DATA" >/dev/null 2>&1; done
+	"$(look "REDISCLI_AUTH=$EXPORTED" -- "redis://:$DATA@127.0.0.1:$S")"
+equal "such a Sentinel stays the default target" "$ALL" "$(look "REDISCLI_AUTH=$DATA" --)"
+for port in "$S" "$PEER"; do scli "$port" --user default acl setuser default ">$DATA" >/dev/null; done
 kill_node "$M"
 REDISCLI_AUTH=$DATA timeout 60 "$REDOUBT" -c /dev/null --once >"$WORK/out" </dev/null
 equal "without a data node on port 6379, a script is told to name the Sentinel" "3 1" "$? $(grep -c "name it as a target" "$WORK/out")"
