@@ -337,7 +337,7 @@ static const struct option_info options[] = {
 	{ 0, "may-lose-writes", OPTION_FLAG, NULL, false, AT(may_lose_writes), 0, 0, NULL,
 	  "with --switchover and --yes: proceed even if writes can be lost" },
 	{ 0, "anyway", OPTION_FLAG, NULL, false, AT(anyway), 0, 0, NULL,
-	  "with --switchover: accept a replica that would lose keys or refuse writes as master; with --drain too: override fixed roles" },
+	  "with --switchover: accept a replica that would lose keys or refuse writes as master; with --drain too: override fixed roles; with --give-back: include the keys that are not proven" },
 	{ 0, "serve", OPTION_SPECIAL, "ADDRESS:PORT", true, 0, 0, 0, set_serve,
 	  "run without a screen, and serve http://ADDRESS:PORT/metrics, /snapshot and /healthz; default 127.0.0.1:9379" },
 	{ 0, "format", OPTION_SPECIAL, FORMAT_WORDS, false, 0, 0, 0, set_format,
@@ -627,8 +627,10 @@ static void check_moves(const struct options *o, struct buf *err)
 		buf_addf(err, "--%s: requires --give-back", o->dry_run ? "dry-run" : "save");
 	else if (o->dry_run && o->save)
 		buf_addstr(err, "--dry-run: cannot be used with --save");
-	else if (o->anyway && o->mode != RUN_SWITCHOVER && o->mode != RUN_DRAIN)
-		buf_addstr(err, "--anyway: requires --switchover or --drain");
+	else if (o->anyway && o->save)
+		buf_addstr(err, "--anyway: cannot be used with --save");
+	else if (o->anyway && o->mode != RUN_SWITCHOVER && o->mode != RUN_DRAIN && o->give_back == NULL)
+		buf_addstr(err, "--anyway: requires --switchover, --drain or --give-back");
 	else if (moves && o->replay_file != NULL)
 		buf_addf(err, "--%s: cannot be used with --replay, nothing is sent",
 			 o->mode == RUN_DRAIN  ? "drain"

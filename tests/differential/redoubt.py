@@ -31,6 +31,7 @@ class GiveBack:
 class Redoubt:
     def __init__(self, sandbox, program, pair, label):
         self.sandbox, self.pair, self.label, self.runs = sandbox, pair, label, 0
+        self.includes_unproven = False
         home = sandbox.directory / label
         home.mkdir(mode=0o700)
         self.environment = {name: value for name, value in os.environ.items() if not name.endswith("_AUTH")}
@@ -70,4 +71,5 @@ class Redoubt:
         self.runs += 1
         output = f"{self.label}.give-back-{self.runs}"
         command = self.command + ["--give-back", self.pair.name, "--format", "json", *options]
+        command += ["--anyway"] * self.includes_unproven
         return GiveBack(self.sandbox.start(command, output, self.environment), self.sandbox.directory / output)

@@ -41,6 +41,7 @@ class Scenario:
         self.keyless = 2 if self.mode == "keyless" else int(self.mode == "file" and sometimes(0.3))
         self.lazy_expiry = sometimes(0.6 if self.base_expiry else 0.3)  # as in a large database
         self.dry_run = sometimes(0.7)  # not always, because its reads make a server notice expired keys
+        self.anyway = sometimes(0.5) and self.mode != "file"  # includes the keys that a deletion may have missed
         self.is_quiet = not self.writes_before and self.mode != "writes-during"
 
     def __str__(self):
@@ -64,6 +65,8 @@ class Trial:
         self.pair = TOPOLOGIES[result.topology](sandbox, options.server)
         labels = ("first", "second") if self.scenario.mode == "sigkill" else ("first",)
         self.redoubts = [Redoubt(sandbox, options.redoubt, self.pair, label) for label in labels]
+        for redoubt in self.redoubts:
+            redoubt.includes_unproven = self.scenario.anyway and not options.legacy
 
     def generator(self, connection, label):
         return Generator(random.Random(f"{label} {self.result.seed}"), connection, self.pair.databases,
@@ -73,6 +76,8 @@ class Trial:
         self.lose_writes()
         if self.scenario.after_expiry:
             self.wait_for_short_ttls()
+        if self.scenario.writes_before and not self.scenario.anyway and not self.options.legacy:
+            self.delete_missing_keys()
         worker = self.sandbox.connect(self.pair.new_port)
         worker.send(["BLPOP", *workload.QUEUES, 0])
         prediction = self.dry_run() if self.scenario.dry_run and not self.options.legacy else None
@@ -123,6 +128,12 @@ class Trial:
             self.pair.new.pipeline(generator.step())
         if self.scenario.overflow:
             client.overflow_backlog()
+
+    def delete_missing_keys(self):
+        """A client deletes keys that only the old master has. They must not appear."""
+        for key in sorted(self.oracle.lost - self.oracle.untouched.keys())[:5]:
+            self.pair.new.pipeline([["SELECT", key[0]], ["DEL", key[1].encode("latin-1")]])
+            self.oracle.protected.add(key)
 
     def wait_for_short_ttls(self):
         time.sleep(max(0, self.short_ttls_end - time.monotonic()))

@@ -82,6 +82,24 @@ equal "no marker stays behind" 0 "$(cli "$(master_port)" keys 'redoubt:*' | grep
 equal "the rest is saved" "session changed, text changed, 8" "$(give_back --save --yes)"
 equal "for review only" 1/1 "$(find "$WORK" -name '*.review.resp' | wc -l)/$(find "$WORK" -name '*.resp' | wc -l)"
 
+# --- deletions that found nothing ---------------------------------------------------------------------
+
+wait_for 180 "the servers settle" settled
+printf '%s\n' "hset cart old 1" "hset profile name a" "set replicated 1" "del replicated" | cli "$(master_port)" >/dev/null
+lose "set login 1" "incr stock" "hset cart new 1" "hset profile name b"
+printf '%s\n' "set found 1" "del found" "set brief 1 px 1" | cli "$new" >/dev/null
+wait_equal 10 "a key expires" 0 cli "$new" exists brief
+equal "deletions that found their key, and expiry, leave all keys proven" \
+	"login give-back, stock give-back, cart give-back, profile give-back, 0" "$(give_back --dry-run)"
+cli "$new" eval "return redis.call('unlink', KEYS[1])" 1 login >/dev/null
+equal "a script's deletion that found nothing makes a new key unproven" \
+	"login deletion, stock give-back, cart give-back, profile give-back, 8" "$(give_back --dry-run)"
+cli "$new" hdel cart new >/dev/null
+equal "HDEL does so for a new field" "login deletion, cart deletion, 8" "$(give_back --yes)"
+equal "only what existed is changed" ",100 0 b" "$(values login stock) $(cli "$new" hexists cart new) $(cli "$new" hget profile name)"
+equal "--anyway applies the rest" 0 "$(give_back --yes --anyway)"
+equal "and nothing twice" "1,100 1" "$(values login stock) $(cli "$new" hexists cart new)"
+
 # --- the new master's stream has a gap ----------------------------------------------------------------
 
 lose "set account renewed"

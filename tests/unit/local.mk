@@ -141,6 +141,7 @@ UNIT_TESTS += \
 	tests/unit/app/lost_writes/test_give_back \
 	tests/unit/app/lost_writes/test_early_reading \
 	tests/unit/app/lost_writes/test_keeping \
+	tests/unit/actions/lost_writes/test_deletions \
 	tests/unit/actions/lost_writes/test_key_changes \
 	tests/unit/actions/lost_writes/test_key_rules \
 	tests/unit/model/lost_writes/test_lost_writes \

@@ -29,8 +29,10 @@ struct key_changes {
 	bool is_narrow, all_changed, has_unknown_db;
 	uint8_t *flushed; /* bitmap of flushed databases; NULL if none was flushed */
 	size_t known_writes, give_backs;
+	struct deletion_tally *deletions;
 	/* State of the replication stream parser. */
 	struct reply_reader *reader;
+	int64_t position; /* bytes of all complete commands */
 	int db;
 	bool in_transaction, is_give_back;
 	struct command_arg *args;
@@ -147,6 +149,11 @@ size_t key_changes_give_backs(const struct key_changes *c)
 	return c->give_backs;
 }
 
+const struct deletion_tally *key_changes_deletions(const struct key_changes *c)
+{
+	return c->deletions;
+}
+
 size_t key_changes_known_writes(const struct key_changes *c)
 {
 	return c->known_writes;
@@ -161,6 +168,13 @@ static void record_flush(struct key_changes *c, int db)
 	c->flushed[db / 8] |= (uint8_t)(1u << db % 8);
 }
 
+static bool names_marker(const struct key_changes *c, const struct buffered_write *w)
+{
+	size_t len = strlen(c->marker);
+
+	return w->argc > 1 && w->argv[1].len >= len && memcmp(w->argv[1].data, c->marker, len) == 0;
+}
+
 static void record_write(struct key_changes *c, const struct buffered_write *w)
 {
 	struct footprint *f = &c->footprint;
@@ -168,6 +182,7 @@ static void record_write(struct key_changes *c, const struct buffered_write *w)
 
 	if (arg_is(&w->argv[0], "DEL") || arg_is(&w->argv[0], "UNLINK"))
 		flags |= DELETED;
+	deletion_tally_add(c->deletions, w, c->position, c->is_give_back && !names_marker(c, w));
 	footprint_find(f, c->rules, w);
 	c->all_changed |= f->kind == FOOTPRINT_EVERYTHING;
 	for (size_t i = 0; i < f->count; i++)
@@ -181,11 +196,10 @@ static void record_write(struct key_changes *c, const struct buffered_write *w)
  * number of lost writes that the sending redoubt had stored. */
 static bool read_marker(struct key_changes *c, const struct buffered_write *w)
 {
-	size_t len = strlen(c->marker);
 	int64_t writes;
 
 	if (!c->in_transaction || w->argc < 3 || !arg_is(&w->argv[0], "SET") ||
-	    w->argv[1].len < len || memcmp(w->argv[1].data, c->marker, len) != 0 ||
+	    !names_marker(c, w) ||
 	    !number_parse(w->argv[2].data, w->argv[2].len, 0, UINT32_MAX, &writes))
 		return false;
 	if ((size_t)writes < c->known_writes)
@@ -197,6 +211,14 @@ static bool is_control_command(const struct command_arg *name)
 {
 	return arg_is(name, "PING") || arg_is(name, "REPLCONF") || arg_is(name, "PUBLISH") ||
 	       arg_is(name, "SPUBLISH");
+}
+
+/* Returns the length of a RESP header such as "$12\r\n". */
+static int64_t header_bytes(size_t number)
+{
+	char digits[NUMBER_BYTES];
+
+	return (int64_t)number_format(digits, number) + 3;
 }
 
 static bool read_command(struct key_changes *c, const struct reply *r)
@@ -211,7 +233,9 @@ static bool read_command(struct key_changes *c, const struct reply *r)
 		if (r->elements[i]->type != REPLY_STRING)
 			return false;
 		c->args[i] = (struct command_arg){r->elements[i]->str, r->elements[i]->len};
+		c->position += header_bytes(c->args[i].len) + (int64_t)c->args[i].len + 2;
 	}
+	c->position += header_bytes(w.argc);
 	w.argv = c->args;
 	if (arg_is(&w.argv[0], "SELECT")) {
 		if (w.argc != 2 ||
@@ -268,6 +292,7 @@ struct key_changes *key_changes_new(const struct key_rules *rules, const char *m
 	c->rules = rules;
 	c->marker = mem_strdup(marker);
 	c->known_writes = SIZE_MAX;
+	c->deletions = deletion_tally_new(rules);
 	for (size_t i = 0; i < SHARDS; i++)
 		grow(c, &c->shards[i]);
 	key_hash_seed(c->seed);
@@ -280,6 +305,7 @@ void key_changes_free(struct key_changes *c)
 	if (!c)
 		return;
 	reader_free(c->reader);
+	deletion_tally_free(c->deletions);
 	footprint_done(&c->footprint);
 	free(c->args);
 	free(c->flushed);

@@ -10,7 +10,7 @@
  * database number, so that it cannot collide with a real key. */
 #define COMMAND_DBS (STREAM_DB_MAX + 2)
 
-enum { HAS_EXPIRY = 1, HAS_FIELDS = 2, GROWS_STRING = 4, IS_COMPOUND = 8 };
+enum { HAS_EXPIRY = 1, HAS_FIELDS = 2, GROWS_STRING = 4, IS_COMPOUND = 8, DELETES = 16 };
 
 struct builder {
 	struct plan *plan;
@@ -21,6 +21,7 @@ struct builder {
 	uint8_t *flushed; /* bitmap of flushed or swapped databases */
 	bool all_flushed, has_unknown_db;
 	size_t *command_counts;
+	bool *is_deleting; /* by key_rules_number */
 };
 
 static struct key_ref plan_key_ref(const struct plan *p, uint32_t key)
@@ -167,8 +168,10 @@ static void add_writes(struct builder *b, size_t count)
 		transaction = w.transaction;
 		b->key_of[i] = add_write(b, &w, (uint32_t)i);
 		command = key_rules_number(b->plan->rules, &w);
-		if (command != SIZE_MAX)
+		if (command != SIZE_MAX) {
 			b->command_counts[command]++;
+			b->traits[i] |= b->is_deleting[command] ? DELETES : 0;
+		}
 		if (begins) {
 			join_transaction(b, from, i);
 			from = i;
@@ -270,6 +273,7 @@ static void count_members(struct builder *b, size_t writes)
 		g->has_expiry |= (b->traits[i] & HAS_EXPIRY) != 0;
 		g->has_fields |= (b->traits[i] & HAS_FIELDS) != 0;
 		g->grows_string |= (b->traits[i] & GROWS_STRING) != 0;
+		g->deletes |= (b->traits[i] & DELETES) != 0;
 	}
 }
 
@@ -338,8 +342,12 @@ struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules 
 	    .traits = mem_alloc(writes),
 	    .flushed = mem_alloc(STREAM_DB_MAX / 8 + 1),
 	    .command_counts = mem_alloc(key_rules_count(rules) * sizeof(*b.command_counts)),
+	    .is_deleting = mem_alloc(key_rules_count(rules) * sizeof(*b.is_deleting)),
 	};
 
+	for (size_t i = 0; i < key_rules_count(rules); i++)
+		b.is_deleting[i] = deletions_count_command(rules, key_rules_name(rules, i));
+	p->lacks_end = options->lacks_end;
 	p->buffer = buffer;
 	p->rules = rules;
 	p->table = key_table_new();
@@ -352,6 +360,7 @@ struct plan *plan_new(const struct write_buffer *buffer, const struct key_rules 
 		check_group_limits(&p->groups[i], options);
 	list_commands(p, b.command_counts);
 	footprint_done(&b.footprint);
+	free(b.is_deleting);
 	free(b.command_counts);
 	free(b.flushed);
 	free(b.traits);
@@ -395,6 +404,8 @@ static const struct {
     [REASON_MOVED] = {"moved", "the slot has moved to another shard"},
     [REASON_REFUSED] = {"refused", "refused by the new master"},
     [REASON_DAMAGED] = {"damaged", "PARTLY APPLIED: the new master refused a write half-way"},
+    [REASON_DELETION] = {"deletion", "may bring back data that a client has deleted"},
+    [REASON_INCOMPLETE] = {"incomplete", "the old master's last writes are missing"},
 };
 
 const char *plan_reason_name(enum plan_reason reason)
@@ -437,7 +448,7 @@ static void check_key(struct plan_key *key, enum key_change change, int64_t now_
 void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms)
 {
-	bool given = false, left = false, all_same = true;
+	bool given = false, left = false, all_same = true, is_in_doubt = p->lacks_end;
 
 	if (g->action == PLAN_GIVEN)
 		return;
@@ -454,6 +465,7 @@ void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *
 		given |= change == KEY_GIVEN && g->last_write < key_changes_known_writes(changes);
 		left |= key->reason != REASON_NONE;
 		all_same &= key->is_same;
+		is_in_doubt |= (key->creates & p->missed_kinds) != 0;
 	}
 	if (g->reason == REASON_GAP || g->reason == REASON_DAMAGED)
 		g->action = PLAN_LEAVE;
@@ -463,18 +475,31 @@ void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *
 		g->action = PLAN_SAME;
 	else
 		g->action = left || g->reason != REASON_NONE ? PLAN_LEAVE : PLAN_GIVE;
+	g->is_unproven = g->action == PLAN_GIVE && is_in_doubt;
+	if (g->is_unproven && !p->includes_unproven)
+		g->action = PLAN_LEAVE;
+}
+
+void plan_include_unproven(struct plan *p, bool includes)
+{
+	p->includes_unproven = includes;
+	for (struct plan_group *g = p->groups; g < p->groups + p->group_count; g++)
+		if (g->is_unproven && g->action != PLAN_GIVEN)
+			g->action = includes ? PLAN_GIVE : PLAN_LEAVE;
 }
 
 void plan_leave(struct plan_group *g, enum plan_reason reason)
 {
 	g->action = PLAN_LEAVE;
+	g->is_unproven = false;
 	if (g->reason == REASON_NONE || reason == REASON_DAMAGED)
 		g->reason = (uint8_t)reason;
 }
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
-static enum plan_reason reason_of(const struct plan_key *key, const struct plan_group *g)
+static enum plan_reason reason_of(const struct plan *p, const struct plan_key *key,
+				  const struct plan_group *g)
 {
 	if (key->is_command)
 		return REASON_KEYLESS;
@@ -482,6 +507,10 @@ static enum plan_reason reason_of(const struct plan_key *key, const struct plan_
 		return g->reason;
 	if (key->reason != REASON_NONE)
 		return key->reason;
+	if (g->is_unproven && (key->creates & p->missed_kinds))
+		return REASON_DELETION;
+	if (g->is_unproven && p->lacks_end)
+		return REASON_INCOMPLETE;
 	return g->reason != REASON_NONE ? g->reason : REASON_TIED;
 }
 
@@ -490,11 +519,12 @@ static struct plan_row row_of(const struct plan *p, uint32_t index)
 	const struct plan_key *key = &p->keys[index];
 	const struct plan_group *g = &p->groups[key->group];
 	enum plan_action action = g->action == PLAN_GIVE && key->is_same ? PLAN_SAME : g->action;
+	bool has_reason = action == PLAN_LEAVE || (action == PLAN_GIVE && g->is_unproven);
 
 	return (struct plan_row){.key = plan_key_ref(p, index),
 				 .is_command = key->is_command,
 				 .action = action,
-				 .reason = action == PLAN_LEAVE ? reason_of(key, g) : REASON_NONE,
+				 .reason = has_reason ? reason_of(p, key, g) : REASON_NONE,
 				 .writes = key->writes,
 				 .last_write = key->last_write};
 }
@@ -514,6 +544,8 @@ static void add_rows(struct plan *p, bool left)
 		p->rows[p->row_count++] = i;
 		p->totals.keys[row.action]++;
 		p->totals.left_keys[row.reason] += left;
+		p->totals.unproven_keys +=
+		    p->groups[p->keys[i].group].is_unproven && row.reason != REASON_NONE;
 	}
 }
 

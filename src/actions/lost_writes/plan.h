@@ -4,6 +4,10 @@
  * in one transaction, or is left to the operator. Its writes give the old master's result only if
  * none of its keys has changed on the new master.
  *
+ * A group is unproven if its only fault is a doubt: a client may have tried to delete what it would
+ * create (deletions.h), or the end of the old master's stream is missing. The operator can include
+ * such groups.
+ *
  * MULTI has no rollback, so a group that the new master might refuse half-way is not sent. */
 #ifndef LOST_WRITES_PLAN_H
 #define LOST_WRITES_PLAN_H
@@ -46,6 +50,8 @@ enum plan_reason {
 	REASON_MOVED,
 	REASON_REFUSED,
 	REASON_DAMAGED,
+	REASON_DELETION,
+	REASON_INCOMPLETE,
 	PLAN_REASONS,
 };
 
@@ -61,6 +67,7 @@ struct plan_key {
 	/* Why the key cannot be given back, as enum plan_reason. `fixed` follows from the lost
 	 * writes alone. `reason` is the result of the last plan_check. */
 	uint8_t fixed, reason;
+	uint8_t creates; /* bits of enum item_kind that its writes add on the new master */
 	/* is_command: the entry is a command without keys. is_listed: the entry is shown to the
 	 * operator; false for an argument that may not be a key. */
 	bool is_command, is_listed;
@@ -80,14 +87,16 @@ struct plan_group {
 	/* `action` is an enum plan_action. `reason` is an enum plan_reason that rules out the whole
 	 * group for good, or REASON_NONE. */
 	uint8_t action, reason;
-	bool has_expiry, has_fields, grows_string;
+	bool has_expiry, has_fields, grows_string, deletes;
+	bool is_unproven;
 	bool is_compound; /* the group needs several commands, so it could fail half-way */
 };
 
 struct plan_options {
 	/* Returns a key's hash slot; NULL if the deployment is not a cluster. */
 	unsigned (*slot_of)(const char *key, size_t len);
-	bool has_gap;
+	/* Writes are missing before some of the stored ones, or only after all of them. */
+	bool has_gap, lacks_end;
 	/* The new master runs an older version, so it may refuse options that the old master
 	 * accepted. */
 	bool target_is_older;
@@ -96,6 +105,7 @@ struct plan_options {
 struct plan_totals {
 	size_t writes[PLAN_ACTIONS], keys[PLAN_ACTIONS];
 	size_t left_keys[PLAN_REASONS];
+	size_t unproven_keys; /* whether they are included or not */
 };
 
 #define PLAN_COMMANDS_MAX 8
@@ -108,6 +118,9 @@ struct plan {
 	size_t key_room;
 	struct plan_group *groups; /* key groups, in the order in which they are applied */
 	size_t group_count;
+	bool lacks_end;
+	unsigned missed_kinds; /* bits of enum item_kind that a deletion may have missed */
+	bool includes_unproven;
 	/* Indexes of the writes in `buffer`, and of the keys in `keys`. Both are sorted by
 	 * group. */
 	uint32_t *writes, *members;
@@ -137,6 +150,8 @@ struct key_ref plan_member(const struct plan *p, const struct plan_group *g, siz
 void plan_check(struct plan *p, struct plan_group *g, const struct key_changes *changes,
 		bool is_current, int64_t now_ms);
 void plan_leave(struct plan_group *g, enum plan_reason reason);
+/* Sets whether the unproven groups are given back. */
+void plan_include_unproven(struct plan *p, bool includes);
 void plan_summarize(struct plan *p);
 
 struct plan_row {

@@ -262,12 +262,22 @@ static void format_request(const struct options *o, const struct settings *s, co
 	buf_addch(out, '\n');
 }
 
+static const char *verb_of(const struct options *o)
+{
+	if (!o->give_back)
+		return "list";
+	if (o->save)
+		return "save";
+	if (o->dry_run)
+		return o->anyway ? "plan-anyway" : "plan";
+	return o->anyway ? "give-anyway" : "give";
+}
+
 static int run_for(const struct options *o, const struct settings *s)
 {
 	char socket_dir[PATH_MAX_BYTES];
 	struct buf request = BUF_INIT, err = BUF_INIT;
 	bool applies = o->give_back && !o->dry_run && !o->save;
-	const char *verb = applies ? "give" : o->dry_run ? "plan" : o->save ? "save" : "list";
 	int found = 0, status;
 
 	if (applies && (o->read_only || s->read_only))
@@ -285,7 +295,7 @@ static int run_for(const struct options *o, const struct settings *s)
 				      "several deployments have this name; add a target, or use "
 				      "the old master's address");
 	} else {
-		format_request(o, s, o->accept_replicas ? "replicas" : verb, &request);
+		format_request(o, s, o->accept_replicas ? "replicas" : verb_of(o), &request);
 		status = query_processes(o, socket_dir, buf_str(&request), &found);
 	}
 	/* Prints who keeps the writes instead. A process of release 1.2 answers with a usage error. */

@@ -153,8 +153,11 @@ static void send_result(struct control_client *c, const struct give_back *g)
 			 "dry run: %zu write%s would be given back, %zu left for the operator",
 			 g->planned, g->planned == 1 ? "" : "s", give_back_remaining(g));
 	else
-		buf_addstr(&text,
-			   "none of the writes can be given back; --save writes them to a file");
+		buf_addf(&text, "none of the writes %s; --save writes them to a file",
+			 g->unproven_keys > 0 ? "is proven" : "can be given back");
+	if (g->unproven_keys > 0 && !g->includes_unproven && c->request != REQUEST_SAVE)
+		buf_addf(&text, "; --anyway includes %zu unproven key%s", g->unproven_keys,
+			 g->unproven_keys == 1 ? "" : "s");
 	if (g->plan && g->plan->totals.left_keys[REASON_UNPROVEN] > 0 && g->unproven[0])
 		buf_addf(&text, " (the new master's changes are not known: %s)", g->unproven);
 	finish_request(c, status_of(g), buf_str(&text));
@@ -307,6 +310,7 @@ static void open_give_back(struct control_client *c, enum request request, const
 	} else {
 		if (args[4][0] == '/')
 			app->give_back->directory = mem_strdup(args[4]);
+		give_back_include_unproven(app, strstr(args[0], "-anyway") != NULL);
 		c->request = request;
 		c->set_id = s->id;
 		c->stage = GIVE_CHECKING;
@@ -440,11 +444,11 @@ static void handle_request(struct control_client *c, char *line)
 			handle_peer_request(c);
 		else if (strcmp(args[0], "dialog") == 0)
 			open_dialog(c, args[2], args[4]);
-		else if (strcmp(args[0], "give") == 0)
+		else if (strcmp(args[0], "give") == 0 || strcmp(args[0], "give-anyway") == 0)
 			open_give_back(c, REQUEST_GIVE, args);
 		else if (strcmp(args[0], "save") == 0)
 			open_give_back(c, REQUEST_SAVE, args);
-		else if (strcmp(args[0], "plan") == 0)
+		else if (strcmp(args[0], "plan") == 0 || strcmp(args[0], "plan-anyway") == 0)
 			open_give_back(c, REQUEST_PLAN, args);
 		else if (strcmp(args[0], "locate") == 0)
 			open_give_back(c, REQUEST_LOCATE, args);

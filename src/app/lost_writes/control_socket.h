@@ -21,12 +21,14 @@
  *   dismiss FORMAT NAME TARGET            if the writes are gone
  *   save FORMAT NAME TARGET DIRECTORY
  *   plan FORMAT NAME TARGET               a dry run
+ *   give-anyway, plan-anyway              the same, with the unproven keys
  *   replicas FORMAT NAME TARGET           --accept-replicas
  *   master FORMAT NAME                    prints the run id of each master with that name
  *   known                                 from another redoubt (peer_poller.h)
  *   dialog json DIVERGENCE_ID "" DIRECTORY   from another dashboard (control_dialog.h)
  *
- * A dialog continues with "mode MODE", "page next|previous", "start MODE" and "stop".
+ * A dialog continues with "mode MODE", "unproven include|skip", "page next|previous",
+ * "start MODE" and "stop".
  * While any other give-back is open, the client may send "yes" or "stop". FORMAT is text or json. TARGET is
  * any member of the deployment, or empty for all deployments. The reply to "known" is a JSON list
  * with the divergence_id of each write set. */

@@ -17,7 +17,8 @@
 #include "actions/lost_writes/plan.h"
 #include "app/lost_writes/write_set.h"
 
-#define GIVE_BACK_IN_USE "somebody else is deciding about kept writes right now"
+#define GIVE_BACK_IN_USE      "somebody else is deciding about kept writes right now"
+#define GIVE_BACK_INCLUDE_KEY "Ctrl-P"
 
 struct give_back_work;
 struct give_remote;
@@ -52,8 +53,10 @@ struct give_back {
 	/* Numbers of lost writes. planned: the plan can give them back. given: given back under
 	 * this plan. before: already given back when the plan was made. */
 	size_t planned, given, before;
-	char refused[160]; /* the new master's error for the first refused write */
-	char *directory;   /* directory for saved writes; NULL: the working directory */
+	size_t unproven_keys;   /* keys that are given back only if includes_unproven is set */
+	bool includes_unproven; /* has no effect on saving */
+	char refused[160];      /* the new master's error for the first refused write */
+	char *directory;        /* directory for saved writes; NULL: the working directory */
 	/* Paths of the saved files: [0] has the writes that are safe to load, and [1] has those
 	 * that need a review. A path is empty if its file was not written. */
 	struct buf files[2];
@@ -75,6 +78,9 @@ struct give_back *give_back_open(struct app *app, const struct write_set *s, cha
 /* Chooses whether the lost writes are given back, saved or discarded. Has no effect while the
  * give-back is running. */
 void give_back_choose(struct app *app, enum give_mode mode);
+/* Chooses whether the unproven keys (plan.h) are given back too. Including them also chooses
+ * GIVE_TO_MASTER. Has an effect only until the give-back is confirmed. */
+void give_back_include_unproven(struct app *app, bool includes);
 /* Starts or resumes the give-back. Returns false if that is not possible now. */
 bool give_back_start(struct app *app);
 /* Stops a running give-back before its next transaction. */

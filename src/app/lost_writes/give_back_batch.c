@@ -1,7 +1,9 @@
 /* Applies lost writes to the new master, one batch of key groups per transaction:
  *
- * 1. Send WATCH, the other key checks, INFO and MULTI. INFO has the new master's offset.
- * 2. Wait until the conflict tracker reaches that offset. Skip groups whose keys have changed.
+ * 1. Send WATCH, the other key checks, INFO and MULTI. INFO has the new master's offset and
+ *    commandstats.
+ * 2. Wait until the conflict tracker reaches that offset. Skip groups whose keys have changed, or
+ *    that a deletion has made unproven.
  * 3. If MULTI was accepted, send the marker key, the groups' commands and EXEC.
  *
  * If a key changes after WATCH, EXEC does nothing, and a smaller batch is tried. After a disconnect
@@ -116,6 +118,7 @@ static void finish(struct give_back *g)
 		text_format(rest, sizeof(rest), "; %zu left for the operator%s", left,
 			    g->plan->totals.left_keys[REASON_DAMAGED] ? ", some PARTLY APPLIED"
 								      : "");
+	g->unproven_keys = g->plan->totals.unproven_keys;
 	write_set_change_state(s, LOST_WRITES_RESTORED, (int64_t)left, "");
 	give_end(g, GIVE_DONE, "%zu write%s given back to %s%s", g->given, g->given == 1 ? "" : "s",
 		 endpoint_format(&g->to, to), rest);
@@ -134,6 +137,7 @@ static void send_checks(struct give_back *g)
 		send_name(g, GIVE_REQ_OTHER, "UNWATCH");
 	for (size_t i = 0; i < b->count; i++)
 		give_probe_send(g, i);
+	give_request_sample(g, GIVE_REQ_SAMPLE);
 	give_send(g, GIVE_REQ_INFO, 0, 2,
 		  (struct command_arg[]){arg_of("INFO"), arg_of("replication")});
 	if (g->mode == GIVE_TO_FILE)
@@ -235,6 +239,25 @@ static void queue_marker(struct give_back *g)
 	give_set(g)->own_transactions++;
 }
 
+static void queue_sample(struct give_back *g)
+{
+	give_request_sample(g, GIVE_REQ_OTHER);
+	add_owner(&g->work->batch, SIZE_MAX);
+}
+
+/* True if the batch may run a deletion that finds nothing, or make a key expire. That must not be
+ * taken for a client's deletion, so the transaction measures what it adds to the counters. */
+static bool needs_samples(const struct give_back_work *w)
+{
+	if (w->doubt.kinds == ITEM_ANY)
+		return false;
+	for (const struct batch_entry *e = w->batch.entries; e < w->batch.entries + w->batch.count;
+	     e++)
+		if (e->rewrite && (e->group->deletes || e->group->has_expiry))
+			return true;
+	return false;
+}
+
 /* If sending took too long, excludes the groups whose keys or fields might expire before EXEC.
  * Returns true if any group was excluded. */
 static bool exclude_overdue_groups(struct give_back *g)
@@ -270,6 +293,8 @@ static void send_slice(struct give_back *g)
 			b->next_entry++;
 	}
 	b->is_sending = false;
+	if (b->sample_at != 0)
+		queue_sample(g);
 	if (exclude_overdue_groups(g))
 		give_disconnect(g);
 	else
@@ -287,6 +312,12 @@ static void fail(struct give_back *g, const char *error)
 		give_fail_midway(g, "the new master refused", error);
 }
 
+static void end_empty_transaction(struct give_back *g)
+{
+	if (g->mode == GIVE_TO_MASTER)
+		send_name(g, GIVE_REQ_OTHER, "EXEC");
+}
+
 void give_batch_commit(struct give_back *g)
 {
 	struct give_batch *b = &g->work->batch;
@@ -294,6 +325,12 @@ void give_batch_commit(struct give_back *g)
 
 	if (b->error[0]) {
 		fail(g, b->error);
+		return;
+	}
+	g->plan->missed_kinds = g->work->doubt.kinds;
+	if (g->plan->missed_kinds != 0 && !g->work->survey.is_done) {
+		end_empty_transaction(g);
+		give_survey_begin(g, give_batch_next);
 		return;
 	}
 	for (size_t i = 0; i < b->count; i++) {
@@ -308,12 +345,15 @@ void give_batch_commit(struct give_back *g)
 		e->rewrite = NULL;
 	}
 	if (!any || g->mode == GIVE_TO_FILE) {
-		if (g->mode == GIVE_TO_MASTER)
-			send_name(g, GIVE_REQ_OTHER, "EXEC"); /* ends the empty transaction */
+		end_empty_transaction(g);
 		advance(g);
 		return;
 	}
 	queue_marker(g);
+	if (needs_samples(g->work)) {
+		b->sample_at = b->owner_count;
+		queue_sample(g);
+	}
 	send_slice(g);
 }
 
@@ -340,6 +380,18 @@ static void record_group_result(struct give_back *g, const struct batch_entry *e
 	}
 }
 
+static void read_samples(struct give_back *g, const struct reply *first, const struct reply *last)
+{
+	struct call_sample start = {0}, end = {0};
+
+	if (first->type == REPLY_STRING && call_sample_parse(&start, first->str, first->len) &&
+	    last->type == REPLY_STRING && call_sample_parse(&end, last->str, last->len))
+		conflict_tracker_note_own_calls(give_conflict_tracker(g), &start.counts,
+						&end.counts);
+	call_counts_done(&start.counts);
+	call_counts_done(&end.counts);
+}
+
 static void read_exec(struct give_back *g, const struct reply *reply)
 {
 	struct give_batch *b = &g->work->batch;
@@ -355,6 +407,9 @@ static void read_exec(struct give_back *g, const struct reply *reply)
 		for (size_t i = 0; i < b->count; i++)
 			if (b->entries[i].rewrite)
 				record_group_result(g, &b->entries[i]);
+		if (b->sample_at != 0 && b->sample_at < reply->element_count)
+			read_samples(g, reply->elements[b->sample_at],
+				     reply->elements[reply->element_count - 1]);
 		advance(g);
 	} else if (b->error[0]) {
 		fail(g, b->error);

@@ -90,8 +90,8 @@ static void add_key(const struct give_back *g, size_t index, struct sheet *out)
 	if (write_buffer_at(g->plan->buffer, row.last_write, &w))
 		format_write(&w, last, sizeof(last));
 	sheet_line_add(out, is_left ? HEALTH_WARNING : HEALTH_OK, labels[row.action],
-		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason), is_left ? "; " : "",
-		       row.writes > 1 ? "last " : "", last);
+		       "%s%s: %s%s%s%s", key, db, plan_reason_name(row.reason),
+		       row.reason != REASON_NONE ? "; " : "", row.writes > 1 ? "last " : "", last);
 }
 
 static size_t page_count(const struct give_back *g)
@@ -127,6 +127,32 @@ void give_back_add_keys(const struct give_back *g, struct sheet *out)
 		add_key(g, i, out);
 }
 
+static void add_reason(const struct give_back *g, enum plan_reason reason, struct sheet *out)
+{
+	size_t keys = g->plan->totals.left_keys[reason];
+	char cause[SENTENCE_BYTES] = "";
+
+	if (reason == REASON_UNPROVEN && g->unproven[0])
+		text_format(cause, sizeof(cause), ": %s", g->unproven);
+	else if (reason == REASON_DELETION)
+		text_format(cause, sizeof(cause), ": the new master %s", g->work->doubt.why);
+	sheet_line_add(out, reason == REASON_DAMAGED ? HEALTH_CRITICAL : HEALTH_WARNING, "",
+		       "%zu key%s, \"%s\": %s%s", keys, plural(keys), plan_reason_name(reason),
+		       plan_reason_text(reason), cause);
+}
+
+static void add_unproven(const struct give_back *g, struct sheet *out)
+{
+	size_t keys = g->plan->totals.unproven_keys;
+
+	if (keys == 0 || g->plan->includes_unproven || !write_set_is_undecided(give_set(g)))
+		return;
+	sheet_line_add(out, HEALTH_WARNING, "not proven", "%zu key%s; %s %s", keys, plural(keys),
+		       g->stage == GIVE_PLANNED ? GIVE_BACK_INCLUDE_KEY " or --anyway includes"
+						: "another give-back can include",
+		       keys == 1 ? "it" : "them");
+}
+
 static void add_plan(const struct give_back *g, struct sheet *out)
 {
 	const struct plan_totals *t = &g->plan->totals;
@@ -147,13 +173,19 @@ static void add_plan(const struct give_back *g, struct sheet *out)
 			       t->keys[PLAN_LEAVE], plural(t->keys[PLAN_LEAVE]));
 	for (enum plan_reason reason = 0; reason < PLAN_REASONS; reason++)
 		if (t->left_keys[reason] > 0)
-			sheet_line_add(out,
-				       reason == REASON_DAMAGED ? HEALTH_CRITICAL : HEALTH_WARNING,
-				       "", "%zu key%s, \"%s\": %s%s%s", t->left_keys[reason],
-				       plural(t->left_keys[reason]), plan_reason_name(reason),
-				       plan_reason_text(reason),
-				       reason == REASON_UNPROVEN && g->unproven[0] ? ": " : "",
-				       reason == REASON_UNPROVEN ? g->unproven : "");
+			add_reason(g, reason, out);
+	add_unproven(g, out);
+}
+
+static void add_inclusion(const struct give_back *g, struct sheet *out)
+{
+	bool may_revive = g->plan->missed_kinds != 0;
+
+	sheet_line_add(out, HEALTH_WARNING, "risk", "%zu unproven key%s included: %s%s%s",
+		       g->unproven_keys, g->unproven_keys == 1 ? " is" : "s are",
+		       may_revive ? "data that a client has deleted may reappear" : "",
+		       may_revive && g->plan->lacks_end ? ", and " : "",
+		       g->plan->lacks_end ? "the old master's last writes are missing" : "");
 }
 
 void give_back_add_risks(const struct give_back *g, struct sheet *out)
@@ -162,9 +194,8 @@ void give_back_add_risks(const struct give_back *g, struct sheet *out)
 
 	if (!s || g->stage != GIVE_PLANNED || g->planned == 0 || g->mode == GIVE_DISCARD)
 		return;
-	sheet_line_add(out, HEALTH_WARNING, "risk",
-		       "redoubt cannot see later commands that had no effect, such as DEL of a "
-		       "missing key: that key would reappear");
+	if (g->plan && g->plan->includes_unproven && g->unproven_keys > 0)
+		add_inclusion(g, out);
 	support_warning_add(out, g->app->model,
 			    &(struct action_context){.deployment_id = s->divergence.deployment_id,
 						     .group_id = s->divergence.group_id});
@@ -242,6 +273,8 @@ static void summarize_plan(const struct give_back *g, struct sheet_summary *s)
 		return;
 	if (g->mode == GIVE_DISCARD)
 		summary_set(s, SUMMARY_LOSS, HEALTH_CRITICAL, "ALL KEPT WRITES");
+	else if (g->mode == GIVE_TO_MASTER && g->includes_unproven && g->unproven_keys > 0)
+		summary_set(s, SUMMARY_LOSS, HEALTH_WARNING, "unproven keys are included");
 	else
 		summary_set(s, SUMMARY_LOSS, HEALTH_OK, "no newer value is overwritten");
 	if (g->mode == GIVE_TO_MASTER)

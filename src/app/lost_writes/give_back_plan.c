@@ -52,7 +52,8 @@ void give_plan_parse_info(struct give_back *g, const char *info)
 	w->clock_ahead_ms = (server_ms > 0 ? server_ms : clock_wall_ms()) - clock_mono_ms();
 	w->options =
 	    (struct plan_options){.slot_of = d && d->kind == KIND_CLUSTER ? slot_of_key : NULL,
-				  .has_gap = s->facts.state == LOST_WRITES_PARTLY_GONE,
+				  .has_gap = write_set_has_gap(s),
+				  .lacks_end = s->facts.lost_bytes != 0,
 				  .target_is_older = target && source && is_older(target, source)};
 	w->target = (struct rewrite_target){
 	    .now_ms = give_server_now_ms(g),
@@ -66,20 +67,34 @@ void give_plan_parse_info(struct give_back *g, const char *info)
 
 void give_plan_begin(struct give_back *g)
 {
-	if (!g->work->job && !g->work->draft)
-		give_send(g, GIVE_REQ_INFO, 0, 1, (struct command_arg[]){arg_of("INFO")});
+	if (g->work->job || g->work->draft)
+		return;
+	give_request_sample(g, GIVE_REQ_SAMPLE);
+	give_send(g, GIVE_REQ_INFO, 0, 1, (struct command_arg[]){arg_of("INFO")});
 }
 
 /* --- key groups ------------------------------------------------------------------------------- */
+
+void give_plan_apply_choices(struct give_back *g)
+{
+	const struct plan_totals *t = &g->plan->totals;
+	bool can_give;
+
+	plan_include_unproven(g->plan, g->includes_unproven && g->mode == GIVE_TO_MASTER);
+	plan_summarize(g->plan);
+	can_give = t->writes[PLAN_GIVE] > 0 || t->writes[PLAN_LEAVE] == 0;
+	g->unproven_keys = t->unproven_keys;
+	if (g->stage == GIVE_CHECKING || g->stage == GIVE_PLANNED)
+		g->planned = can_give ? t->writes[PLAN_GIVE] + t->writes[PLAN_SAME] : 0;
+}
 
 static void present_plan(struct give_back *g)
 {
 	const struct plan_totals *t = &g->work->draft->totals;
 
 	g->plan = g->work->draft;
-	plan_summarize(g->plan);
+	give_plan_apply_choices(g);
 	g->before = t->writes[PLAN_GIVEN];
-	g->planned = t->writes[PLAN_GIVE] + t->writes[PLAN_SAME];
 	if (g->before > 0 && t->writes[PLAN_GIVE] + t->writes[PLAN_LEAVE] == 0) {
 		write_set_change_state(give_set(g), LOST_WRITES_RESTORED, 0, "");
 		if (g->before + g->planned == 1)
@@ -89,12 +104,16 @@ static void present_plan(struct give_back *g)
 				 g->before + g->planned);
 		return;
 	}
-	if (t->writes[PLAN_GIVE] == 0 && t->writes[PLAN_LEAVE] > 0) {
-		g->planned = 0;
+	if (t->writes[PLAN_GIVE] == 0 && t->writes[PLAN_LEAVE] > 0)
 		g->mode = GIVE_TO_FILE;
-	}
 	g->stage = GIVE_PLANNED;
 	app_redraw(g->app);
+}
+
+static void check_again(struct give_back *g)
+{
+	g->work->checked = 0;
+	ev_timer_start(g->app->loop, &g->work->check_more);
 }
 
 static void check_more(struct ev_loop *loop, ev_timer *timer, int events)
@@ -115,6 +134,8 @@ static void check_more(struct ev_loop *loop, ev_timer *timer, int events)
 	}
 	if (w->checked < w->draft->group_count)
 		ev_timer_start(loop, timer);
+	else if (w->doubt.kinds != 0 && !w->survey.is_done)
+		give_survey_begin(g, check_again);
 	else
 		present_plan(g);
 }
@@ -142,6 +163,7 @@ static void on_plan_built(void *data)
 	struct give_back *g = data;
 
 	g->work->job = NULL;
+	g->work->draft->missed_kinds = g->work->doubt.kinds;
 	ev_timer_init(&g->work->check_more, check_more, 0., 0.);
 	g->work->check_more.data = g;
 	ev_timer_start(g->app->loop, &g->work->check_more);

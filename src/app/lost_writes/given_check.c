@@ -75,7 +75,7 @@ void given_check_tick(struct write_set *s, int64_t now_ms)
 		c->due_ms = now_ms + QUIET_MS;
 	} else if (c->due_ms != 0 && now_ms >= c->due_ms && !s->busy && write_set_is_undecided(s) &&
 		   transactions > s->own_transactions && s->facts.state != LOST_WRITES_GROWING &&
-		   s->facts.state != LOST_WRITES_PARTLY_GONE) {
+		   !write_set_has_gap(s)) {
 		*c = (struct given_check){transactions, .buffer = s->buffer,
 					  .rules = conflict_tracker_rules(s->tracker)};
 		s->busy = true;

@@ -36,6 +36,11 @@ bool write_set_is_undecided(const struct write_set *s)
 			     (state == LOST_WRITES_RESTORED && s->facts.left > 0));
 }
 
+bool write_set_has_gap(const struct write_set *s)
+{
+	return s->facts.state == LOST_WRITES_PARTLY_GONE && !s->lacks_only_end;
+}
+
 bool write_set_is_kept_by_peer(const struct write_set *s)
 {
 	return !s->buffer && s->socket_name[0] && s->facts.writes > 0 &&
@@ -179,6 +184,7 @@ static void count_loss(struct write_set *s, bool is_over)
 	if (!s->has_client_writes)
 		return;
 	f->lost_bytes = old_stream_skipped(stream) + (is_over ? old_stream_unread(stream) : 0);
+	s->lacks_only_end = old_stream_skipped(stream) == 0;
 	f->lost_at_least = f->lost_bytes > 0 && !stream->is_final;
 	text_format(f->why, sizeof(f->why), "%s", f->lost_bytes > 0 ? stream->why : "");
 }

@@ -41,6 +41,7 @@ struct write_set {
 	uint32_t other_peer_round;
 	/* Another redoubt has the old master's stream (LOST_WRITES_ELSEWHERE): when a server last listed it. 0: none has. */
 	int64_t keeper_seen_ms;
+	bool lacks_only_end;    /* no missing write precedes a stored one */
 	bool has_client_writes; /* the stream has more than heartbeats, expiry and eviction */
 	int64_t counted_offset; /* of the old master's last poll in that stream */
 	int64_t idle_offset;    /* the same, if polls rule out writes since diverging; else 0 */
@@ -97,6 +98,8 @@ void write_set_change_state(struct write_set *s, enum lost_writes_state state, i
 bool write_set_is_reportable(const struct write_set *s);
 /* True if the lost writes are stored in this process and await an operator's decision. */
 bool write_set_is_undecided(const struct write_set *s);
+/* True if a write is missing that precedes a stored one. */
+bool write_set_has_gap(const struct write_set *s);
 /* True if they await the decision in the process at s->socket_name. */
 bool write_set_is_kept_by_peer(const struct write_set *s);
 /* True if writes are stored here, and all are those of a write probe. */

@@ -64,7 +64,8 @@ static void switchover_and_drain_options_are_validated(void **state)
 	       "--may-lose-writes: requires --switchover and --yes");
 	PARSES("--switchover a --anyway", NULL);
 	PARSES("--drain a --anyway", NULL);
-	PARSES("--once --anyway", "--anyway: requires --switchover or --drain");
+	PARSES("--once --anyway", "--anyway: requires --switchover, --drain or --give-back");
+	PARSES("--give-back m --save --anyway", "--anyway: cannot be used with --save");
 	PARSES("--switchover a --drain h", "only one of --once, --events, --dump, --serve, "
 					   "--switchover, --repair, --drain, --roll, "
 					   "--ok-to-stop, --wait-ready, --lost-writes "

@@ -269,7 +269,9 @@ static void only_a_gapless_stream_proves_that_a_key_is_unchanged(void **state)
 	outage_promote(&rig.o, OTHER);
 	rig_pass(3000);
 	client_write(OTHER, "SET c 2");
-	open_and_confirm(GIVE_TO_MASTER);
+	open_give_back(p);
+	give_back_include_unproven(p->app, true);
+	confirm_give_back(p, GIVE_TO_MASTER);
 
 	keep(KIND_SENTINEL, "a second failover undoes a change", "SET a 1|SET b 1");
 	client_write(NEW, "SET other 1");
@@ -281,7 +283,7 @@ static void only_a_gapless_stream_proves_that_a_key_is_unchanged(void **state)
 	outage_fail(&rig.o, OTHER, IS_STOPPED);
 	outage_promote(&rig.o, OLD);
 	rig_pass(3000);
-	rig_run("--give-back 127.0.0.1:7001 --dry-run");
+	rig_run("--give-back 127.0.0.1:7001 --dry-run --anyway");
 
 	scenario(KIND_SENTINEL, "COMMAND is refused at first");
 	p = dashboard("");
@@ -293,6 +295,138 @@ static void only_a_gapless_stream_proves_that_a_key_is_unchanged(void **state)
 	rig_allow(rule);
 	open_give_back(p);
 	scenarios_end("conflicts");
+}
+
+#define CREATING_WRITES "SET new 1|INCR old|HSET hash new 1|HSET fields old 1|SET brief 1|DEL brief"
+
+/* The new master has all keys but `new`, and the field `old`. */
+static void keep_creating_writes(enum deployment_kind kind, const char *heading)
+{
+	keep(kind, heading, CREATING_WRITES);
+	keys_reply("EXISTS old", ":1");
+	keys_reply("EXISTS hash", ":1");
+	keys_reply("EXISTS fields", ":1");
+	keys_reply("HEXISTS fields old", ":1");
+}
+
+static void expect_unproven_keys(size_t count)
+{
+	open_give_back(p);
+	assert_int_equal(p->app->give_back->unproven_keys, count);
+	close_give_back(p);
+}
+
+static void miss_a_deletion(void)
+{
+	streams.missed_dels[NEW]++;
+	streams.before_exec = NULL;
+}
+
+static void a_deletion_that_found_nothing_makes_new_keys_unproven(void **state)
+{
+	(void)state;
+	keep_creating_writes(KIND_SENTINEL,
+			     "DEL found nothing; the operator includes the key later");
+	miss_a_deletion();
+	open_and_confirm(GIVE_TO_MASTER);
+	assert_int_equal(newest_set(p)->facts.left, 1);
+	open_give_back(p);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	give_back_include_unproven(p->app, true);
+	note_give_back(p);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	assert_int_equal(newest_set(p)->facts.left, 0);
+
+	keep_creating_writes(KIND_SENTINEL, "the safe file never has an unproven key");
+	miss_a_deletion();
+	await_plan(p);
+	give_back_include_unproven(p->app, true);
+	confirm_give_back(p, GIVE_TO_FILE);
+	note_saved_files("");
+
+	keep_creating_writes(KIND_SENTINEL, "from a script, and from another dashboard");
+	streams.stats[NEW] = "cmdstat_hdel:calls=1\r\n";
+	rig_run("--give-back mymaster --dry-run");
+	rig_run("--give-back mymaster --dry-run --anyway");
+	rig_run("--give-back mymaster --yes");
+	p = dashboard("");
+	rig_pass(3000);
+	open_give_back(p);
+	give_back_include_unproven(p->app, true);
+	rig_pass(1000);
+	note_give_back(p);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	assert_int_equal(streams.transactions, 2);
+
+	keep_creating_writes(KIND_SENTINEL, "the deletion follows the dialog");
+	await_plan(p);
+	miss_a_deletion();
+	confirm_give_back(p, GIVE_TO_MASTER);
+	assert_int_equal(newest_set(p)->facts.left, 1);
+
+	keep_many("it comes between two transactions", 250, 1);
+	streams.before_exec = miss_a_deletion;
+	await_plan(p);
+	confirm_give_back(p, GIVE_TO_MASTER);
+	assert_int_equal(newest_set(p)->facts.left, 50);
+
+	keep_creating_writes(KIND_SENTINEL, "the statistics were reset");
+	streams.stats[NEW] = "cmdstat_config|resetstat:calls=1\r\n";
+	expect_unproven_keys(2);
+
+	keep_creating_writes(KIND_SENTINEL, "commandstats are denied");
+	rig_refuse(NEW, "INFO * commandstats", "NOPERM no permission");
+	expect_unproven_keys(2);
+
+	FOR_EACH_KIND(kind)
+	{
+		scenario(kind, "deletions before and after the failover have found their keys");
+		p = dashboard("");
+		client_write(OLD, "SET a 1|DEL a|SET b 1|DEL b");
+		lose_writes("SET new 1");
+		client_write(NEW, "SET c 1|DEL c");
+		expect_unproven_keys(0);
+		miss_a_deletion();
+		expect_unproven_keys(1);
+	}
+	scenarios_end("deletions");
+}
+
+static void only_a_missing_end_of_the_stream_can_be_overridden(void **state)
+{
+	(void)state;
+	scenario(KIND_SENTINEL, "the old master's last write never arrives");
+	p = dashboard("");
+	promote();
+	client_write(OLD, "SET a 1|SET b 1");
+	rig_pass(3000);
+	streams.is_stalled[OLD] = true;
+	client_write(OLD, "SET a 2");
+	rig_pass(2000);
+	demote();
+	RIG_UNTIL(has_state(p, LOST_WRITES_PARTLY_GONE), 10000);
+	client_write(NEW, "SET b 2");
+	expect_unproven_keys(1);
+	rig_run("--give-back mymaster --yes");
+	assert_int_equal(streams.transactions, 0);
+	rig_run("--give-back mymaster --yes --anyway");
+	assert_int_equal(streams.transactions, 1);
+	expect_unproven_keys(0);
+
+	scenario(KIND_SENTINEL, "earlier writes are missing");
+	streams.backlog_bytes = 16384;
+	p = dashboard("");
+	block_replicas(true);
+	client_write_many(OLD, "early", 40, 1000);
+	outage_elect(&rig.o, NEW);
+	rig_pass(3000);
+	client_write(OLD, "INCR a");
+	rig_pass(2000);
+	demote();
+	RIG_UNTIL(has_state(p, LOST_WRITES_PARTLY_GONE), 10000);
+	rig_run("--give-back mymaster --yes --anyway");
+	assert_int_equal(streams.transactions, 0);
+	scenarios_end("incomplete");
 }
 
 static void the_new_master_may_fail(void **state)
@@ -394,6 +528,8 @@ int main(void)
 	    SCENARIOS(a_refusal_affects_one_key_or_ends_the_give_back),
 	    SCENARIOS(the_new_master_is_asked_about_expiry),
 	    SCENARIOS(only_a_gapless_stream_proves_that_a_key_is_unchanged),
+	    SCENARIOS(a_deletion_that_found_nothing_makes_new_keys_unproven),
+	    SCENARIOS(only_a_missing_end_of_the_stream_can_be_overridden),
 	    SCENARIOS(the_new_master_may_fail),
 	    SCENARIOS(saving_never_replaces_a_file),
 	    SCENARIOS(an_older_master_gets_no_command_that_it_may_lack),

@@ -397,7 +397,7 @@ static void each_failover_has_its_own_write_set(void **state)
 	open_give_back(p);
 	close_give_back(p);
 	for (int i = 0; i < 3; i++)
-		rig_run("--give-back mymaster --yes");
+		rig_run("--give-back mymaster --yes --anyway");
 	assert_int_equal(write_store_count_undecided(p->app->write_store), 1);
 	rig_signal(p, SIGTERM);
 	rig_wait(p);
