@@ -91,7 +91,7 @@ class Bench:
         def redoubt(*arguments: str) -> list[str]:
             home = tempfile.mkdtemp(dir=self.options.work)
             return ["nice", "env", f"HOME={home}", f"XDG_RUNTIME_DIR={home}", f"XDG_STATE_HOME={home}",
-                    self.options.redoubt, *arguments, self.target]
+                    self.options.redoubt, "--keep-writes", *arguments, self.target]
 
         def start(command: list[str]) -> None:
             process = subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

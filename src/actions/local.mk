@@ -33,6 +33,7 @@ libactions_a_SOURCES += \
 	src/actions/commands/forget.c \
 	src/actions/commands/hot_keys.c \
 	src/actions/commands/inspect_key.c \
+	src/actions/commands/keep_writes.c \
 	src/actions/commands/meet.c \
 	src/actions/commands/nodes.c src/actions/commands/nodes.h \
 	src/actions/commands/ping.c \
@@ -70,6 +71,7 @@ libactions_a_SOURCES += \
 	src/actions/consent/consent_text.c \
 	src/actions/consent/shown.c src/actions/consent/shown.h \
 	src/actions/consent/withdrawal.c src/actions/consent/withdrawal.h \
+	src/actions/copies/action_keeping.c src/actions/copies/action_keeping.h \
 	src/actions/copies/action_loss.c src/actions/copies/action_loss.h \
 	src/actions/endpoint/dialog.c src/actions/endpoint/dialog.h
 

@@ -154,7 +154,9 @@ libanalysis_a_SOURCES += \
 	src/analysis/load/stalls.c src/analysis/load/stalls.h
 
 libanalysis_a_SOURCES += \
-	src/analysis/lost_writes/advice.c src/analysis/lost_writes/advice.h
+	src/analysis/lost_writes/advice.c src/analysis/lost_writes/advice.h \
+	src/analysis/lost_writes/divergence.c src/analysis/lost_writes/divergence.h \
+	src/analysis/lost_writes/keepable.c src/analysis/lost_writes/keepable.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/maintenance/fault_domains.c src/analysis/maintenance/fault_domains.h \

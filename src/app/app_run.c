@@ -111,7 +111,7 @@ static void start_keeper(struct app *app)
 	const struct options *o = app->options;
 	struct buf err = BUF_INIT;
 	bool keeps_writes = o->keep_writes != KEEP_NEVER;
-	doctor_set_session((struct doctor_session){ keeps_writes, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
+	doctor_set_session((struct doctor_session){ o->keep_writes == KEEP_ALWAYS, !app->demo && getenv("KUBERNETES_SERVICE_HOST") });
 	if (o->mode != RUN_SCREEN && o->mode != RUN_SERVE)
 		return;
 	if (keeps_writes) {
@@ -346,6 +346,7 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 	app->model = model_new(subscribe ? EVENT_RING_DEFAULT : EVENT_RING_ONE_LOOK);
 	model_set_interval(app->model, o->interval_ms);
 	model_set_alerts(app->model, &o->config.alerts);
+	model_set_keep_policy(app->model, o->keep_writes);
 	network_configure_model(network, app->model, o->mode == RUN_SCREEN);
 	bool only_watches = o->mode == RUN_SCREEN || o->mode == RUN_EVENTS || o->mode == RUN_SERVE;
 	const struct watch_config config = { .loop = app->loop,

@@ -17,6 +17,7 @@ libapp_a_SOURCES += \
 	src/app/action/app_backup_pause.c \
 	src/app/action/app_advice.c src/app/action/app_advice.h \
 	src/app/action/app_demotion.c src/app/action/app_demotion.h \
+	src/app/action/app_keeping.c src/app/action/app_keeping.h \
 	src/app/action/app_query.c src/app/action/app_query.h \
 	src/app/action/detached_demotions.c src/app/action/detached_demotions.h
 
@@ -70,7 +71,6 @@ libapp_a_SOURCES += \
 	src/app/lost_writes/control_dialog.c src/app/lost_writes/control_dialog.h \
 	src/app/lost_writes/control_socket.c src/app/lost_writes/control_socket.h \
 	src/app/lost_writes/dialog_state.c src/app/lost_writes/dialog_state.h \
-	src/app/lost_writes/divergence.c src/app/lost_writes/divergence.h \
 	src/app/lost_writes/give_back.c src/app/lost_writes/give_back.h \
 	src/app/lost_writes/give_back_batch.c \
 	src/app/lost_writes/give_back_dialog.c \
@@ -82,6 +82,7 @@ libapp_a_SOURCES += \
 	src/app/lost_writes/give_back_save.c \
 	src/app/lost_writes/give_back_survey.c \
 	src/app/lost_writes/given_check.c src/app/lost_writes/given_check.h \
+	src/app/lost_writes/keep_permits.c src/app/lost_writes/keep_permits.h \
 	src/app/lost_writes/old_stream.c src/app/lost_writes/old_stream.h \
 	src/app/lost_writes/peer_poller.c src/app/lost_writes/peer_poller.h \
 	src/app/lost_writes/peer_writes.c src/app/lost_writes/peer_writes.h \

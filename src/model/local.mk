@@ -142,7 +142,8 @@ libmodel_a_SOURCES += \
 
 libmodel_a_SOURCES += \
 	src/model/lost_writes/apply_lost_writes.c \
-	src/model/lost_writes/keep_policy.h \
+	src/model/lost_writes/keep_policy.c src/model/lost_writes/keep_policy.h \
+	src/model/lost_writes/psync_rules.c src/model/lost_writes/psync_rules.h \
 	src/model/lost_writes/lost_writes.c src/model/lost_writes/lost_writes.h \
 	src/model/lost_writes/stream_readers.c src/model/lost_writes/stream_readers.h \
 	src/model/lost_writes/lost_writes_facts.h

@@ -21,6 +21,7 @@ struct model *store_new(size_t event_capacity, const struct store_listener *list
 	m->events = event_log_new(event_capacity);
 	m->leave_after_ms = LEAVE_AFTER_MS;
 	m->rules = RULES_CURRENT;
+	m->keep_policy = KEEP_ALWAYS;
 	m->alerts = ALERTS_DEFAULT;
 	return m;
 }

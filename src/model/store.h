@@ -5,6 +5,7 @@
 
 #include <uthash.h>
 
+#include "model/lost_writes/keep_policy.h"
 #include "model/model.h"
 
 /* Finds nodes by any text that names them: "host:port", "run:<id>", "sentinel:<id>",
@@ -88,6 +89,7 @@ struct model {
 	struct client_endpoint *endpoints; /* model/endpoint/client_endpoint.h; owned */
 	size_t endpoint_count;
 	int64_t leave_after_ms;
+	enum keep_policy keep_policy;
 	enum model_rules rules;
 	struct retired_target *retired; /* model/retired_targets.h; owned */
 	size_t retired_count, retired_cap;

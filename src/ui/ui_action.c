@@ -260,6 +260,8 @@ static bool handle_key(struct ui *ui, uint32_t key)
 	/* The letter may also be part of the name, so the prompt still gets it. */
 	if (key == 'p' && a->offered_cost > a->accepted_cost)
 		a->accepted_cost = a->offered_cost;
+	if (key == (KEYC_CTRL | 'k'))
+		return action_toggle_keeping(a, ui->app->model, clock_mono_ms());
 	if (key == (KEYC_CTRL | 'f'))
 		toggle_rewrite(ui, a);
 	else if (key == KEYC_TAB)

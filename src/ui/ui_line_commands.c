@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
+#include "ui/ui_keep_writes.h"
 #include "ui/ui_members.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_offer.h"
@@ -380,6 +381,8 @@ static const struct line_command line_commands[] = {
 	{ "home", "[HOST]", "switch masters back to a drained host", KEYS_LIVE, ui_drain_home, ui_drain_complete },
 	{ "give-back", "[NAME]", "replay or save an old master's lost writes",
 	  KEYS_LIVE, ui_give_back_open, ui_give_back_complete },
+	{ "keep-writes", "[MASTER] [off]", "read an old master's writes, or stop reading",
+	  KEYS_LIVE, ui_keep_writes, ui_keep_writes_complete },
 	{ "ack", "TIME", "acknowledge alerts: 30m, 2h or off", KEYS_LIVE, ui_ack, NULL },
 	{ "probe", "[on|off]", "measure availability with test writes", KEYS_LIVE, run_probe, complete_probe },
 	{ "set", "NAME [VALUE]", "change a setting (CONFIG SET, SENTINEL SET)", KEYS_ALWAYS, ui_set, ui_set_complete },

@@ -123,7 +123,7 @@ sentinel_crash() {
 kept() {
 	free_ports 1
 	MODE=("--serve=127.0.0.1:${PORTS[0]}")
-	start_recording kept --demo=sentinel
+	start_recording kept --demo=sentinel --keep-writes
 	MODE=(--events --format json)
 	await_well kept
 	local master sentinel n=0

@@ -119,7 +119,7 @@ def run(spec):
     redoubt = Command(spec, deployment)
     require("the deployment is ready", lambda: topology.is_ready(deployment), interval=0.5)
     with open("serve.out", "w") as output:
-        subprocess.Popen(on(redoubt.host, *redoubt.command("--log", LOG, "--serve", "127.0.0.1:9121")),
+        subprocess.Popen(on(redoubt.host, *redoubt.command("--keep-writes", "--log", LOG, "--serve=127.0.0.1:9121")),
                          stdin=subprocess.DEVNULL, stdout=output, stderr=output)
     start_dashboards(spec, deployment)
     streams = StreamCounter(deployment.groups[0])

@@ -41,6 +41,7 @@ cli "$(master_port)" set before 1 >/dev/null # an empty master raises a warning 
 {
 	sed -n "/^\[ui\]/,/^\`\`\`/ { /\`\`\`/d; s/^targets = .*/targets = 127.0.0.1:${S[0]}/; p; }" "$SRC/docs/bastion.md"
 	echo "sentinel-pass-file = /etc/redoubt/sentinel.pass"
+	printf '%s\n' '[ui]' 'keep-writes = yes'
 } >/etc/redoubt/redoubt.conf
 chmod 644 /etc/redoubt/redoubt.conf
 

@@ -35,7 +35,7 @@ values() {
 
 start_set
 cli "$(master_port)" mset stock 100 session old >/dev/null
-watcher_start --no-history "127.0.0.1:${S[0]}"
+watcher_start --no-history --keep-writes "127.0.0.1:${S[0]}"
 expect_fact "all is well" '.health == "ok" and (.nodes | length) == 6'
 
 fail_over

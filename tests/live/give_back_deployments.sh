@@ -23,7 +23,7 @@ start_set
 free_ports 1
 mkdir "$XDG_CONFIG_HOME/redoubt"
 printf '[deployment %s]\ntargets = 127.0.0.1:%s\n' production "${S[0]}" staging "${PORTS[0]}" >"$XDG_CONFIG_HOME/redoubt/redoubt.conf"
-watcher_start --no-history --deployment production --deployment staging
+watcher_start --no-history --keep-writes --deployment production --deployment staging
 expect_fact "production is well" '.health == "ok" and (.nodes | length) == 6'
 fail_over
 cli "$old" set order paid >/dev/null

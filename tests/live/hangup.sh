@@ -22,7 +22,7 @@ keepers() {
 
 # dashboard ARG...: hangs up the previous one, and sets DASHBOARD to the new process id.
 dashboard() {
-	screen_redoubt 120x40 --interval 0.2 "$@" "127.0.0.1:$MASTER" "127.0.0.1:$REPLICA"
+	screen_redoubt 120x40 --interval 0.2 --keep-writes "$@" "127.0.0.1:$MASTER" "127.0.0.1:$REPLICA"
 	DASHBOARD=$(tm display-message -p '#{pane_pid}')
 	OTHER_PIDS+=("$DASHBOARD")
 	wait_node "$REPLICA" replica
@@ -100,7 +100,7 @@ wait_check 20 "and the exit" logged ' -detached '
 
 # After a hangup, bash sends SIGTERM to its stopped jobs.
 screen_start 120x40 env HISTFILE= bash --norc
-screen_keys "$(printf '%q ' "$REDOUBT" --pass-file "$PASS_FILE" --no-history --interval 0.2 "127.0.0.1:$MASTER" "127.0.0.1:$REPLICA")" Enter
+screen_keys "$(printf '%q ' "$REDOUBT" --pass-file "$PASS_FILE" --no-history --interval 0.2 --keep-writes "127.0.0.1:$MASTER" "127.0.0.1:$REPLICA")" Enter
 wait_node "$REPLICA" replica
 lose_write suspended live
 screen_keys C-z

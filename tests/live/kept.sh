@@ -242,7 +242,7 @@ XDG_RUNTIME_DIR=$WORK/run2 stop_redoubt
 if command -v tmux >/dev/null; then
 	wait_for 180 "it settles" settled
 	cd "$WORK" || exit
-	screen_redoubt 140x50 --log "$LOG" "127.0.0.1:${S[0]}"
+	screen_redoubt 140x50 --keep-writes --log "$LOG" "127.0.0.1:${S[0]}"
 	wait_sentinels 3
 	fail_over_without_demotion
 	set_keys 1 300 file | pipe_to "$old" >/dev/null

@@ -66,7 +66,7 @@ wait_for 60 "it has a replica" replicates
 wait_for 60 "the cluster settles" is_ok || bail "the cluster settles" "$(cli "$N1" cluster nodes)"
 
 SERVED=${PORTS[4]}
-"$REDOUBT" --pass-file "$PASS_FILE" --no-history --map "$THERE=$THEIRS" --serve "127.0.0.1:$SERVED" --log "$LOG" "$HERE:$N1" \
+"$REDOUBT" --pass-file "$PASS_FILE" --no-history --keep-writes --map "$THERE=$THEIRS" --serve "127.0.0.1:$SERVED" --log "$LOG" "$HERE:$N1" \
 	>"$WORK/serve" 2>&1 </dev/null &
 OTHER_PIDS+=($!)
 disown

@@ -79,7 +79,7 @@ if [ -n "${REDOUBT_IN_NAMESPACE:-}" ] && mkdir "$WORK/small" && mount -t tmpfs -
 	all_nodes config set repl-backlog-size 64mb
 	wait_for 180 "it settles" settled
 	cd "$WORK/small" || exit
-	screen_redoubt 140x40 "127.0.0.1:${S[0]}"
+	screen_redoubt 140x40 --keep-writes "127.0.0.1:${S[0]}"
 	wait_sentinels 3
 	fail_over
 	echo "# $(late 3000)"

@@ -45,7 +45,7 @@ knows_both() {
 }
 
 start_redoubt() {
-	"$REDOUBT" --pass-file "$PASS_FILE" --no-history --serve "127.0.0.1:$SERVED" "127.0.0.1:$OLD" "127.0.0.1:$NEW" \
+	"$REDOUBT" --pass-file "$PASS_FILE" --no-history --keep-writes --serve "127.0.0.1:$SERVED" "127.0.0.1:$OLD" "127.0.0.1:$NEW" \
 		>"$WORK/serve" 2>&1 </dev/null &
 	SERVE=$!
 	OTHER_PIDS+=("$SERVE")

@@ -52,7 +52,7 @@ start_sentinel "$SENTINEL" "$PORT_A" 1 30000 "$A"
 sentinels_hurry "$SENTINEL"
 wait_for 60 "the Sentinel knows the replica" sentinel_is_settled "$SENTINEL" 1 0 || bail "the Sentinel settles"
 cli "$PORT_A" set stock 100 >/dev/null
-watcher_start --no-history "$TARGET"
+watcher_start --no-history --keep-writes "$TARGET"
 expect_fact "both servers are up" '[.nodes[] | select(.status == "up")] | length == 3'
 
 for format in text json; do

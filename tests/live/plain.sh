@@ -388,7 +388,7 @@ cli "$now" replicaof no one >/dev/null
 cli "$third" replicaof 127.0.0.1 "$now" >/dev/null
 wait_for 60 "one follows" follows "$third" "$now"
 cli "$old" set stray 1 >/dev/null
-open_screen "${PATIENT[@]}" "127.0.0.1:$old" "127.0.0.1:$now"
+open_screen --keep-writes "${PATIENT[@]}" "127.0.0.1:$old" "127.0.0.1:$now"
 expect_recorded "the old master is a second one by its history" "alert(\"data-loss\"; $old) and node($old).role == \"master\""
 wait_for 60 "its writes are kept" recording_holds "$LOG.rec" 'master.kept_writes.bytes > 0'
 check "the sheet says what is kept" retry_for 60 "the dialog of demote" line_says demote 'kept +[0-9]+ B'

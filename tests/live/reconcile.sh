@@ -36,7 +36,7 @@ start_group() {
 	for port in "${S[@]}"; do start_sentinel "$port" "$A" 2 3000; done
 	sentinels_hurry "${S[@]}"
 	for port in "${S[@]}"; do wait_for 90 "$port settles" sentinel_is_settled "$port" 2 2 || bail "the Sentinels settle"; done
-	screen_redoubt "${SIZE:-140x50}" --log "$LOG" --record "$REC" "127.0.0.1:${S[0]}"
+	screen_redoubt "${SIZE:-140x50}" --keep-writes --log "$LOG" --record "$REC" "127.0.0.1:${S[0]}"
 	wait_for 90 "redoubt sees all servers" recording_holds "$REC" '.health == "ok" and (.nodes | length) == 6' || bail "redoubt starts"
 }
 
@@ -106,7 +106,7 @@ forgotten_target() {
 	local nodes=("${PORTS[@]}") gone=${PORTS[5]} rec=$WORK/forgotten.rec
 	start_cluster "${nodes[@]}"
 	id=$(cli "$gone" cluster myid)
-	screen_redoubt 140x50 --record "$rec" "${nodes[@]/#/127.0.0.1:}"
+	screen_redoubt 140x50 --keep-writes --record "$rec" "${nodes[@]/#/127.0.0.1:}"
 	wait_for 60 "redoubt sees all nodes" recording_holds "$rec" '.health == "ok" and (.nodes | length) == 6' || bail "redoubt starts"
 	pause_node "$gone"
 	for port in "${nodes[@]:0:5}"; do cli "$port" cluster forget "$id"; done >/dev/null

@@ -30,7 +30,7 @@ raises_alert() {
 start_set
 free_ports 1
 HTTP=${PORTS[0]}
-printf '%s\n' '[deployment production]' "targets = 127.0.0.1:${S[0]}" "pass-file = $PASS_FILE" \
+printf '%s\n' '[ui]' 'keep-writes = yes' '[deployment production]' "targets = 127.0.0.1:${S[0]}" "pass-file = $PASS_FILE" \
 	"sentinel-pass-file = $SENTINEL_PASS_FILE" >"$WORK/redoubt.conf"
 read -ra options < <(sed -nE "s,/(etc|var/log)/redoubt,$WORK,g; s/--serve/&=127.0.0.1:$HTTP/; s/^ExecStart=redoubt//p" \
 	"$SRC/contrib/systemd/redoubt.service")

@@ -55,7 +55,7 @@ start_node "$OLD" "maxclients 3000"
 for port in "$NEW" "$OTHER"; do start_node "$port" "replicaof 127.0.0.1 $OLD"; done
 wait_for 60 "the replicas are in sync" in_sync "$OLD" "$NEW" "$OTHER"
 cli "$OLD" set before 1 >/dev/null
-for user in a b c d; do as $user watcher_start --no-history "127.0.0.1:$OLD" "127.0.0.1:$NEW" && PID_OF[$user]=$WATCHER_PID; done
+for user in a b c d; do as $user watcher_start --no-history --keep-writes "127.0.0.1:$OLD" "127.0.0.1:$NEW" && PID_OF[$user]=$WATCHER_PID; done
 
 lose_write "$OLD" "$NEW" first
 wait_equal 30 "two redoubts keep the write, and two know of it" "complete complete elsewhere elsewhere" states
@@ -84,7 +84,7 @@ for user in a b c d; do WATCHER_PID=${PID_OF[$user]} watcher_stop; done
 for ((i = 0; i < 1100; i++)); do
 	exec {client}<>"/dev/tcp/127.0.0.1/$NEW"
 done
-for user in a b c d; do as $user watcher_start --no-history "127.0.0.1:$NEW"; done
+for user in a b c d; do as $user watcher_start --no-history --keep-writes "127.0.0.1:$NEW"; done
 sleep 5 # for the requests that follow a start
 cli "$NEW" config set slowlog-log-slower-than 0 >/dev/null
 cli "$NEW" config set slowlog-max-len 5000 >/dev/null

@@ -16,7 +16,7 @@ claims() { cli "$OLD" pubsub numsub redoubt:stream:dashboard | tail -n 1; }
 dashboard() {
 	mkdir -m 700 "$WORK/$1"
 	tm new-session -d -s "$1" -x 200 -y 40 env XDG_RUNTIME_DIR="$WORK/$1" XDG_STATE_HOME="$WORK/$1" HISTFILE= bash --norc
-	tm send-keys -t "$1:" "$(printf '%q ' "$REDOUBT" --pass-file "$PASS_FILE" --no-history "${@:2}" "127.0.0.1:$OLD" "127.0.0.1:$NEW")" Enter
+	tm send-keys -t "$1:" "$(printf '%q ' "$REDOUBT" --pass-file "$PASS_FILE" --no-history --keep-writes "${@:2}" "127.0.0.1:$OLD" "127.0.0.1:$NEW")" Enter
 	wait_for 60 "the dashboard of $1" shows "$1" 'replica'
 }
 

@@ -57,7 +57,7 @@ for port in "$MASTER" "$SHARD"; do
 	cli "$port" config set repl-diskless-sync-delay 5 repl-backlog-size 1mb >/dev/null
 	write_to "$port"
 done
-watcher_start --no-history "127.0.0.1:$SHARD" "127.0.0.1:$SENTINEL"
+watcher_start --no-history --keep-writes "127.0.0.1:$SHARD" "127.0.0.1:$SENTINEL"
 sleep 5
 
 start=$(now_ms) first_polls=$(polls "$SHARD") first_offset=$(offset "$SHARD")

@@ -33,11 +33,11 @@ status_of() {
 start_set
 TARGET=127.0.0.1:${S[0]}
 set -m # the kernel discards SIGTSTP without job control
-watcher_start --no-history "$TARGET"
+watcher_start --no-history --keep-writes "$TARGET"
 set +m
 expect_fact "all is well" '.health == "ok" and (.nodes | length) == 6'
 KUBERNETES_SERVICE_HOST=127.0.0.1 wait_check 30 "stream-on-kubernetes is found in a pod" \
-	once_holds 'any(.findings[]; .id == "stream-on-kubernetes")' "$TARGET"
+	once_holds 'any(.findings[]; .id == "stream-on-kubernetes")' --keep-writes "$TARGET"
 fail_over
 printf 'set %s lost\n' a b c | cli "$old" >/dev/null
 wait_equal 60 "the old master's writes are kept" 3 kept writes

@@ -135,11 +135,12 @@ UNIT_TESTS += \
 	tests/unit/analysis/load/test_slow \
 	tests/unit/model/load/test_slow_calls \
 	tests/unit/analysis/load/test_slow_hints \
-	tests/unit/app/lost_writes/test_divergence \
+	tests/unit/analysis/lost_writes/test_divergence \
 	tests/unit/app/lost_writes/test_control_socket \
 	tests/unit/app/lost_writes/test_peers \
 	tests/unit/app/lost_writes/test_give_back \
 	tests/unit/app/lost_writes/test_early_reading \
+	tests/unit/app/lost_writes/test_keep_permits \
 	tests/unit/app/lost_writes/test_keeping \
 	tests/unit/actions/lost_writes/test_deletions \
 	tests/unit/actions/lost_writes/test_key_changes \

@@ -9,6 +9,7 @@
 #include "views/frame/header_private.h"
 #include "model/contact.h"
 #include "analysis/health/liveness.h"
+#include "analysis/lost_writes/keepable.h"
 
 #define LABEL_COLUMNS  16
 #define REPLAY_COLUMNS 30
@@ -80,6 +81,7 @@ struct member_counts members_count(const struct view_context *c)
 		} else {
 			n.nodes++;
 			n.nodes_up += up;
+			n.has_stream |= keepable_reader(node) != NULL;
 		}
 	}
 	return n;
@@ -372,6 +374,8 @@ static void line_top(const struct pane *p, const struct view_context *c, const s
 	int left, x, name_at = p->width < PROGRAM_LEAST || crowded ? 0 : (int)strlen(PROGRAM_NAME) + 2;
 	size_t count = parts_of_time(c, &n, parts);
 
+	if (n.has_stream)
+		badge_add(parts, &count, 8, " STREAM ", " S ");
 	count += parts_of_settings(c, d, p->width, screen_is_ascii(p->screen), parts + count);
 	count += parts_of_numbers(c, &n, parts + count);
 	pane_fill(&line, role);

@@ -9,6 +9,7 @@
 struct member_counts {
 	size_t sentinels, sentinels_up, nodes, nodes_up;
 	enum health sentinels_health, nodes_health; /* the worst of those that are not up */
+	bool has_stream;                            /* a redoubt reads a replication stream */
 	int64_t heard_ms; /* the newest fact of any data node; of any Sentinel where there are none */
 };
 struct member_counts members_count(const struct view_context *c);

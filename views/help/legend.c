@@ -44,6 +44,8 @@ const struct legend_entry legend_entries[] = {
     {NULL, "•", "o", STYLE_NOTICE, "changed since the previous reply"},
 
     {"Header badges", "READ-ONLY RO", NULL, STYLE_BADGE, "actions are disabled"},
+    {NULL, "STREAM S", NULL, STYLE_BADGE,
+     "a redoubt reads as a replica; :keep-writes off stops it"},
     {NULL, "PROBE P", NULL, STYLE_BADGE, "redoubt writes a test key to each master"},
     {NULL, "REC", NULL, STYLE_BADGE, "--record is writing a file"},
     {NULL, "FROZEN PAST", NULL, STYLE_BADGE, "the panes show an earlier moment"},

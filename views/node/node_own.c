@@ -5,6 +5,8 @@
 
 #include "base/text.h"
 #include "analysis/replication/lag.h"
+#include "analysis/lost_writes/keepable.h"
+#include "model/lost_writes/stream_readers.h"
 #include "model/phase.h"
 #include "views/node/node_private.h"
 #include "views/lag_cells.h"
@@ -110,6 +112,15 @@ static void add_replica_facts(struct node_facts *f, const struct view_context *c
 		  i->priority == 0 ? "0: never promoted" : units_exact(i->priority, b));
 }
 
+static void add_stream_reader(struct node_facts *f, const struct node *n)
+{
+	char who[READER_TEXT_BYTES];
+
+	if (keepable_reader(n))
+		facts_add(f, "stream", STYLE_TEXT, "read by %s",
+			  reader_describe(keepable_reader(n), who));
+}
+
 static void add_replication(struct node_facts *f, const struct view_context *c,
 			    const struct node *n)
 {
@@ -127,6 +138,7 @@ static void add_replication(struct node_facts *f, const struct view_context *c,
 		add_replica_facts(f, c, n);
 	else if (i->role == ROLE_MASTER)
 		add_master_facts(f, n);
+	add_stream_reader(f, n);
 	facts_add(f, "offset", facts_own_role(f), "%s", units_exact(i->master_repl_offset, a));
 	facts_add_id(f, "replid", i->replid);
 	facts_add(f, "syncs", facts_own_role(f), "%s full, %s partial, %s refused",

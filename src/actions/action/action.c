@@ -107,6 +107,7 @@ void action_brief(struct action *a, const struct model *m, int64_t now_ms)
 	a->kind->brief(a, m, now_ms);
 	shown_describe_departures(a);
 	action_loss_of(a, m, &a->loss);
+	action_keeping_describe(a, m);
 	preflight_check_model(a, m, &result);
 	if (result.verdict == PREFLIGHT_DELAY || result.verdict == PREFLIGHT_WAIT)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "waits", "%s%s", result.reason,
@@ -198,6 +199,7 @@ void action_reopen_in_mode(struct action *a, const struct model *m, const struct
 	    .refusal = a->refusal,
 	    .failover = {.mode = mode,  .anyway = a->failover.anyway},
 	    .declines_rewrite = a->declines_rewrite,
+	    .keeping = {.is_declined = a->keeping.is_declined},
 	    .has_value = a->has_value,
 	    .value = a->value,
 	    .shown = {.changed_ms = a->shown.changed_ms},

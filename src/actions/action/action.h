@@ -16,6 +16,7 @@
 #include "actions/commands/action_kinds.h"
 #include "actions/consent/shown.h"
 #include "actions/consent/withdrawal.h"
+#include "actions/copies/action_keeping.h"
 #include "actions/copies/action_loss.h"
 #include "actions/failover/failover_action.h"
 #include "actions/inventory/operator_warning.h"
@@ -228,6 +229,7 @@ struct action {
 		const char *label, *help, *impact, *data_loss;
 	} words;                        /* those of its kind, unless `brief` has replaced them */
 	struct action_loss loss;        /* as the dialog last showed it */
+	struct action_keeping keeping;  /* likewise */
 	struct action_may may;
 	bool awaits_replicas;           /* only its verification still runs, which yields to the next action */
 	enum busy_cost offered_cost, accepted_cost;

@@ -9,6 +9,7 @@
 const struct action_kind *const action_kinds[] = {
     &action_failover,
     &action_repair,
+    &action_keep_writes,
     &action_demote,
     &action_repoint,
     &action_replicate,

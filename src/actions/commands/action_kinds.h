@@ -12,7 +12,7 @@ extern const struct action_kind action_failover, action_ckquorum, action_reset, 
     action_demote, action_repoint, action_forget, action_replicate, action_meet, action_repair,
     action_close_slot, action_disconnect, action_end_monitor, action_stop_script,
     action_disconnect_stuck, action_look_at_key, action_hot_keys, action_to_copy,
-    action_assign_slots, action_unmonitor, action_cover_slots, action_fix;
+    action_assign_slots, action_unmonitor, action_cover_slots, action_fix, action_keep_writes;
 
 /* In the order of the menu. */
 extern const struct action_kind *const action_kinds[];

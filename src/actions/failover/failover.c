@@ -154,6 +154,8 @@ int64_t failover_waited_ms(const struct action *a)
 
 bool action_goes_beside(const struct action_kind *kind, const struct action *running)
 {
+	if (kind == &action_keep_writes)
+		return true;
 	return kind == &action_demote && running->kind == &action_failover &&
 	       running->new_master_id != 0 &&
 	       (!running->by_commands || failover_mode_has(running->failover.mode, MODE_DEMOTES_LATER));

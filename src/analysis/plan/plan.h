@@ -17,6 +17,7 @@
 	X(WAIT, "wait")                                                                            \
 	X(RECONNECT, "reconnect")                                                                  \
 	X(BACKUP, "backup")                                                                        \
+	X(KEEP_WRITES, "keep-writes")                                                              \
 	X(STOP, "stop")                                                                            \
 	X(START, "start")                                                                          \
 	X(PROMOTE, "promote")                                                                      \

@@ -33,6 +33,10 @@ FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
 FORM(STEP_CHECK_FORWARDS, PLAN_FIX, WHEN_REPORTED,
      .text = "check redoubt's port forwarding: all ports closed together",
      .reason = "if only the tunnel has ended, the servers still run and need no further step")
+FORM(STEP_KEEP_WRITES, PLAN_KEEP_WRITES, WHEN_MASTER, .action = "keep-writes", .is_typed = true,
+     .text = "keep the writes of {said} NOW",
+     .reason = "[{other}|the master] lacks them, and a dashboard can read them only while they "
+	       "are in the backlog")
 FORM(STEP_BACK_UP, PLAN_BACKUP, WHEN_MEMBER, .action = "bgsave", .text = "back up {said} NOW",
      .line = "back up {said} NOW: {it has|they have} data that the master may lack",
      .reason = "{it has|they have} data that [{other}|the master] may lack",

@@ -7,6 +7,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
+#include "analysis/lost_writes/keepable.h"
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/reach/cause.h"
 #include "analysis/membership/membership.h"
@@ -60,6 +61,13 @@ static bool is_in_progress(const struct chain *c, enum problem_kind kind, const 
 	return p && p->is_progress;
 }
 
+/* No later step waits for this one: the operator may lack the permission, or want no stream. */
+static void offer_to_keep_writes(struct chain c, const struct node *n)
+{
+	if (loss_of(&c, n, c.future) >= OVERWRITE_MAYBE && keepable_is_advised(c.p->m, c.g, n))
+		chain_first(&c, STEP_KEEP_WRITES, n, c.future)->phase = PLAN_PROTECT;
+}
+
 static void plan_second_master(struct chain c, const struct node *n, const struct node *master)
 {
 	const struct sentinel_view *by;
@@ -67,6 +75,7 @@ static void plan_second_master(struct chain c, const struct node *n, const struc
 	/* It is the only server that accepts writes until the master is repaired. */
 	if (node_says_replica(master) && chain_is_ready(&c))
 		return;
+	offer_to_keep_writes(c, n);
 	/* redoubt may be about to capture the writes. */
 	if (c.p->now_ms - master->changed_ms >= RECONNECTS_WITHIN_MS ||
 	    !group_failover_running(c.p->m, c.g, c.p->now_ms))

@@ -3,6 +3,7 @@
 #include "actions/membership/accept_replicas.h"
 #include "app/action/app_actions_private.h"
 #include "app/action/app_demotion.h"
+#include "app/action/app_keeping.h"
 #include "app/action/app_query.h"
 #include "app/action/detached_demotions.h"
 #include "app/alert/wanted_replicas.h"
@@ -122,6 +123,7 @@ void app_actions_follow(struct app *app)
 		if (app_action_update_dialog(app, slot))
 			app_redraw(app);
 		extend_timeouts(app, slot->action);
+		app_keeping_follow(app, slot);
 		preflight_find_rival(app, slot->action);
 		supervisor_prepare(slot->supervisor);
 		if (!slot->action->suspended)
@@ -169,6 +171,7 @@ void app_action_send(struct app *app, struct action *a)
 		return;
 	}
 	action_sent(a, clock_mono_ms());
+	app_keeping_start(app, app_action_slot(app, a->id));
 	if (a->kind->urgency != URGENCY_NONE)
 		app_action_slot(app, a->id)->supervisor = supervisor_new(app, a);
 	else

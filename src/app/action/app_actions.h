@@ -34,6 +34,10 @@ struct app_action {
 		int64_t answered_ms, offset; /* of the old master's first reply */
 		bool is_over;
 	} demotion;             /* app_demotion.h */
+	struct {
+		int64_t since_ms; /* when the streams were permitted; 0: they were not */
+		int64_t offset;   /* of the old master, at that time */
+	} keeping;              /* app_keeping.h */
 	bool is_reported;       /* the operator has seen its result */
 	uint32_t inquirer_id;   /* the action's id when it sent the pending inquiry, which a rebuilt dialog drops; 0: none */
 };

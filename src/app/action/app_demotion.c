@@ -9,7 +9,6 @@
 #include "base/text.h"
 
 #define RETRY_MS     3000
-#define READ_MS      1500
 #define ATTEMPTS_MAX 5
 
 bool app_demotion_is_pending(const struct app_action *slot)
@@ -87,8 +86,8 @@ static bool awaits_new_master(struct app *app, struct app_action *slot, const st
 static bool awaits_lost_writes(const struct app *app, const struct app_action *slot,
 			       const struct node *old)
 {
-	return app->write_store && clock_mono_ms() - slot->demotion.answered_ms < READ_MS &&
-	       !write_store_has_read(app->write_store, old->info.replid, slot->demotion.offset);
+	return write_store_is_catching_up(app->write_store, old->info.replid, slot->demotion.offset,
+					  slot->demotion.answered_ms);
 }
 
 static void give_up(struct app *app, struct app_action *slot, const char *outcome)

@@ -317,6 +317,10 @@ static void open_tail(struct conflict_tracker *f)
 
 	if (f->is_broken)
 		return;
+	if (!f->set->may_read) {
+		text_format(f->error, sizeof(f->error), STREAM_STOPPED_TEXT);
+		return;
+	}
 	if (!source || !node_answers(source) || !can_serve(f, source, true))
 		source = find_replica(f);
 	if (source)
@@ -412,6 +416,8 @@ void conflict_tracker_tick(struct conflict_tracker *f)
 		give_up(f, "some of the old master's writes are missing");
 		return;
 	}
+	if (!f->set->may_read)
+		close_tail(f, STREAM_STOPPED_TEXT);
 	switch_to_new_master(f);
 	if (f->tail)
 		reconsider_source(f, clock_mono_ms());

@@ -410,6 +410,22 @@ static void accept_replicas(struct control_client *c, const char *name, const ch
 	buf_free(&out);
 }
 
+/* `member` is the address of a server of the deployment. An empty name means all of its groups. */
+static void stop_streams(struct app *app, const char *name, const char *member)
+{
+	struct endpoint addr;
+
+	if (!endpoint_parse(&addr, member, 0))
+		return;
+	FOR_EACH_DEPLOYMENT(d, app->model) {
+		if (!model_find_node(app->model, d->id, &addr))
+			continue;
+		for (size_t i = 0; i < d->group_count; i++)
+			if (name[0] == '\0' || strcmp(d->groups[i]->name, name) == 0)
+				write_store_stop(app->write_store, d->id, d->groups[i]->id);
+	}
+}
+
 static void handle_request(struct control_client *c, char *line)
 {
 	const char *args[REQUEST_ARGS_MAX] = {"", "", "", "", ""};
@@ -440,6 +456,8 @@ static void handle_request(struct control_client *c, char *line)
 			send_line(c, CONTROL_END, "-2"); /* this redoubt keeps no writes */
 		else if (strcmp(args[0], "list") == 0)
 			handle_list(c, args[2]);
+		else if (strcmp(args[0], "stop-streams") == 0)
+			stop_streams(c->server->app, args[2], args[3]);
 		else if (strcmp(args[0], "known") == 0)
 			handle_peer_request(c);
 		else if (strcmp(args[0], "dialog") == 0)

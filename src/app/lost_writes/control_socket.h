@@ -24,6 +24,7 @@
  *   give-anyway, plan-anyway              the same, with the unproven keys
  *   replicas FORMAT NAME TARGET           --accept-replicas
  *   master FORMAT NAME                    prints the run id of each master with that name
+ *   stop-streams "" NAME TARGET           :keep-writes off in another dashboard; no reply
  *   known                                 from another redoubt (peer_poller.h)
  *   dialog json DIVERGENCE_ID "" DIRECTORY   from another dashboard (control_dialog.h)
  *

@@ -9,7 +9,7 @@
 #include "base/number.h"
 #include "base/text.h"
 #include "actions/lost_writes/db_proof.h"
-#include "app/lost_writes/divergence.h"
+#include "analysis/lost_writes/divergence.h"
 #include "app/lost_writes/write_store.h"
 #include "io/net/psync.h"
 #include "io/net/tail.h"
@@ -25,8 +25,6 @@
 #define BACKOFF_MAX_MS 600000
 #define HEAD_START_MS  1500 /* others see the same evidence within one default poll interval */
 
-#define TOO_SMALL "the replication backlog is too small for this write rate"
-
 /* --- offsets reported by servers -------------------------------------------------------------- */
 
 void old_stream_record_offset(struct old_stream *s, int64_t offset)
@@ -37,6 +35,10 @@ void old_stream_record_offset(struct old_stream *s, int64_t offset)
 	for (size_t i = 0; i < OLD_STREAM_BOUNDARIES; i++)
 		if (s->boundaries[i] == offset + 1)
 			return;
+	size_t last = (s->boundary_count + OLD_STREAM_BOUNDARIES - 1) % OLD_STREAM_BOUNDARIES;
+
+	if (s->spacing > 0 && s->boundary_count > 0 && offset - s->boundaries[last] < s->spacing)
+		return;
 	s->boundaries[s->boundary_count++ % OLD_STREAM_BOUNDARIES] = offset + 1;
 }
 
@@ -112,7 +114,8 @@ static int64_t choose_offset(const struct info_facts *f, int64_t earliest, void 
 
 	if (s->attach_after == OLD_STREAM_NOW)
 		s->attach_after = s->reached + REPL_PING_BYTES;
-	if (s->next == 0 && f->master_repl_offset <= s->attach_after)
+	s->awaits_write = s->next == 0 && f->master_repl_offset <= s->attach_after;
+	if (s->awaits_write)
 		return 0;
 	if (s->next > 0 && s->next >= earliest)
 		return s->next;
@@ -130,6 +133,14 @@ static bool has_one_database(const struct old_stream *s)
 	const struct node *n = model_node(s->app->model, s->node_id);
 
 	return n && n->info.mode == MODE_CLUSTER && !(n->info.valkey && node_version_from(n, 9, 0));
+}
+
+/* Boundaries are spaced only while a replaced master is not read. */
+static const char *gap_reason(const struct old_stream *s)
+{
+	if (s->spacing > 0 && s->gap_count == 0)
+		return "they had left the replication backlog when reading began";
+	return "the replication backlog is too small for this write rate";
 }
 
 static void add_gap(struct old_stream *s, int64_t end)
@@ -173,7 +184,8 @@ static bool on_data(const char *data, size_t len, void *owner)
 			    write_buffer_error(s->buffer)[0] ? write_buffer_error(s->buffer)
 							     : "more than redoubt keeps");
 	else if (s->backoff_ms == 0 || s->why[0] == '\0')
-		text_format(s->why, sizeof(s->why), "%s", old_stream_skipped(s) ? TOO_SMALL : "");
+		text_format(s->why, sizeof(s->why), "%s",
+			    old_stream_skipped(s) ? gap_reason(s) : "");
 	return !s->is_full;
 }
 
@@ -224,6 +236,19 @@ void old_stream_close(struct old_stream *s, const char *reason)
 	s->has_ended = false;
 }
 
+void old_stream_stop(struct old_stream *s, const char *reason)
+{
+	old_stream_close(s, reason);
+	s->is_stopped = true;
+	text_format(s->why, sizeof(s->why), "%s", reason);
+}
+
+void old_stream_resume(struct old_stream *s)
+{
+	s->is_stopped = false;
+	s->failures = 0;
+}
+
 void old_stream_detach(struct old_stream *s)
 {
 	s->reader = write_store_reader(s->app->write_store);
@@ -244,7 +269,7 @@ void old_stream_stand_by(struct old_stream *s, bool is_wanted)
  * when it resumes: a cluster demotes it moments later. */
 static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms)
 {
-	if (now_ms < s->resume_ms)
+	if (s->is_stopped || now_ms < s->resume_ms)
 		return;
 	if (node_answers(n) &&
 	    !stream_readers_admit(&n->info, (struct reader_counts){0}, s->reader->name)) {
@@ -340,12 +365,12 @@ void old_stream_diverges_at(struct old_stream *s, int64_t offset)
 	old_stream_await_write(s, offset - 1);
 	write_buffer_discard_before(s->buffer, offset);
 	if (old_stream_skipped(s) > 0 && !s->is_full && (s->backoff_ms == 0 || s->why[0] == '\0'))
-		text_format(s->why, sizeof(s->why), TOO_SMALL);
+		text_format(s->why, sizeof(s->why), "%s", gap_reason(s));
 }
 
 bool old_stream_is_stuck(const struct old_stream *s)
 {
-	return s->is_full ||
+	return s->is_full || s->is_stopped ||
 	       (s->failures > STUCK_FAILURES && (s->was_admitted || !s->lacks_slot)) ||
 	       clock_mono_ms() < s->resume_ms;
 }

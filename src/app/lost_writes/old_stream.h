@@ -33,6 +33,7 @@ struct old_stream {
 	/* Ring buffer of replication offsets at which a command begins. */
 	int64_t boundaries[OLD_STREAM_BOUNDARIES];
 	size_t boundary_count;
+	int64_t spacing;    /* the least distance between two of them; 0: any */
 	int64_t info_at_ms; /* time of the last INFO that was read from the model */
 	int64_t reached;    /* the master's last known offset */
 	bool is_final;      /* the master was demoted at `reached` */
@@ -57,6 +58,8 @@ struct old_stream {
 	size_t gap_count;
 	const char *reason; /* why the stream is read; static */
 	bool has_ended, is_full;
+	bool awaits_write; /* the master has nothing after `attach_after` */
+	bool is_stopped;   /* by the operator */
 	bool was_admitted; /* this process has had one of the server's slots */
 	bool lacks_slot;   /* other redoubts have the slots */
 	int failures;      /* number of connections in a row that delivered no data */
@@ -91,13 +94,16 @@ void old_stream_diverges_at(struct old_stream *s, int64_t offset);
 void old_stream_tick(struct old_stream *s, int64_t now_ms);
 /* Closes the connection. The next tick reopens it. */
 void old_stream_close(struct old_stream *s, const char *reason);
+/* Closes the connection, and opens none until old_stream_resume. */
+void old_stream_stop(struct old_stream *s, const char *reason);
+void old_stream_resume(struct old_stream *s);
 /* After a hangup: reconnects as a detached reader, which keeps no other redoubt out. */
 void old_stream_detach(struct old_stream *s);
 /* Stops reading the stream, closes the connection, and forgets the read position. */
 void old_stream_reset(struct old_stream *s, const char *reason);
 
-/* True if the remaining bytes are not expected to arrive: memory is full, or reconnects keep
- * failing. */
+/* True if the remaining bytes are not expected to arrive: memory is full, reconnects keep failing,
+ * or the operator has stopped the stream. */
 bool old_stream_is_stuck(const struct old_stream *s);
 /* Returns the number of bytes that were missed in gaps of the stream since the masters diverged. */
 int64_t old_stream_skipped(const struct old_stream *s);

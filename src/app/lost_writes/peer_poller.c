@@ -47,8 +47,9 @@ struct scan_result {
 /* A background job lists the sockets and connects to them, because their directory may be on a slow
  * disk. */
 struct scan {
-	struct peer_poller *poller;      /* must not be used in the background thread */
-	char shared[HISTORY_PATH_BYTES]; /* directory of a shared history; "": none */
+	struct peer_poller *poller;          /* must not be used in the background thread */
+	char shared[HISTORY_PATH_BYTES];     /* directory of a shared history; "": none */
+	char request[WITH_ADDRESSES(2, 32)]; /* one that needs no reply; "": a round of polls */
 	bool is_listed;
 	struct scan_result *items;
 	size_t count, cap, connected;
@@ -57,6 +58,7 @@ struct scan {
 struct peer_poller {
 	struct app *app;
 	struct background_job *job;                 /* NULL: no scan runs */
+	struct background_job *stop_job;            /* of peer_poller_stop_streams, or NULL */
 	struct peer_connection *pending[PEERS_MAX]; /* peers that have not replied yet */
 	size_t count;
 	uint32_t round;
@@ -346,6 +348,44 @@ void peer_poller_tick(struct peer_poller *poller)
 	}
 }
 
+/* --- stopping streams ------------------------------------------------------------------------- */
+
+static void tell_all(void *data)
+{
+	struct scan *s = data;
+
+	connect_all(s);
+	for (size_t i = 0; i < s->count; i++)
+		if (s->items[i].fd >= 0)
+			dprintf(s->items[i].fd, "%s", s->request);
+}
+
+static void end_stop(void *data)
+{
+	struct scan *s = data;
+
+	s->poller->stop_job = NULL;
+	free_scan(s);
+}
+
+void peer_poller_stop_streams(struct peer_poller *poller, const struct deployment *d,
+			      const struct group *g)
+{
+	const struct group *any = g || d->group_count == 0 ? g : d->groups[0];
+	const struct node *master =
+	    poller && any ? model_node(poller->app->model, any->master_id) : NULL;
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	if (!master || poller->stop_job)
+		return;
+	struct scan *s = mem_alloc(sizeof(*s));
+
+	s->poller = poller;
+	text_format(s->request, sizeof(s->request), "stop-streams\t\t%s\t%s\n", g ? g->name : "",
+		    endpoint_format(&master->addr, addr));
+	poller->stop_job = background_job_start(poller->app->loop, tell_all, end_stop, s);
+}
+
 /* --- setup and cleanup ------------------------------------------------------------------------ */
 
 bool peer_poller_all_replied(const struct peer_poller *poller)
@@ -367,6 +407,7 @@ void peer_poller_free(struct peer_poller *poller)
 	if (!poller)
 		return;
 	background_job_cancel(poller->job, 0, free_scan);
+	background_job_cancel(poller->stop_job, 0, free_scan);
 	while (poller->count > 0)
 		close_peer(poller->pending[--poller->count]);
 	free(poller);

@@ -7,6 +7,8 @@
 #include <stdbool.h>
 
 struct app;
+struct deployment;
+struct group;
 struct peer_poller;
 
 struct peer_poller *peer_poller_new(struct app *app);
@@ -15,5 +17,10 @@ void peer_poller_tick(struct peer_poller *poller);
 /* True once every other redoubt process has replied at least once. */
 bool peer_poller_all_replied(const struct peer_poller *poller);
 void peer_poller_free(struct peer_poller *poller);
+
+/* Asks the user's other redoubts on this host to stop their streams of g, or without g of d. Accepts
+ * NULL for the poller. */
+void peer_poller_stop_streams(struct peer_poller *poller, const struct deployment *d,
+			      const struct group *g);
 
 #endif

@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/cpu_cache.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "io/redis/resp.h"
 #include "model/failover/group_failover.h"
 #include "app/lost_writes/replica_progress.h"
@@ -28,6 +29,7 @@ struct watched_master {
 	struct old_stream *stream;
 	struct progress progress;
 	int64_t seen_ms;        /* when the node was last seen as its group's master */
+	int64_t replaced_ms;    /* when it was last seen as a replaced master; 0: never */
 	uint64_t idle_revision; /* a tick has nothing to do at this group_revision; 0: not idle */
 	int64_t info_at_ms;     /* time of the last INFO that was processed */
 	int64_t failover_ms;    /* since when a failover has been imminent; 0: none is */
@@ -84,6 +86,16 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms);
 static const struct model *model_of(const struct watched_master *w)
 {
 	return w->prefetch->app->model;
+}
+
+static struct keep_permits *permits_of(const struct watched_master *w)
+{
+	return write_store_permits(w->prefetch->app->write_store);
+}
+
+static bool may_read(const struct watched_master *w)
+{
+	return keep_permits_allow(permits_of(w), w->stream->replid);
 }
 
 /* --- offsets from the model ------------------------------------------------------------------- */
@@ -382,7 +394,7 @@ static void prefetch_adjust_polls(struct watched_master *w, int64_t now_ms)
 	double every_ms = surge_backlog_ms(master) / POLLS_PER_BACKLOG;
 	bool is_short = lasts_ms > 0 && lasts_ms < (double)(SHORT_BACKLOG_POLLS * interval_ms);
 
-	if (w->seen_ms != now_ms || w->refuses_role) {
+	if (w->seen_ms != now_ms || w->refuses_role || !may_read(w)) {
 		prefetch_stop_polls(w);
 	} else if (is_short) {
 		w->poll_until_ms = now_ms + POLL_HOLD_MS;
@@ -534,10 +546,13 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	bool is_master = master && g && server_last_role(master) == ROLE_MASTER &&
 			 strcmp(master->info.replid, w->stream->replid) == 0;
 	struct replica_progress_summary sum = {0};
+	bool is_confirmed = keep_permits_of(permits_of(w), w->stream->replid) == PERMIT_CONFIRMED;
 	bool has_stalled = false, is_early = false;
 
 	if (is_master) {
 		sum = summarize_replicas(w, now_ms - detection_ms(g, master));
+		if (is_confirmed)
+			read_until(w, now_ms + AFTER_FAILOVER_MS, "an operator has confirmed that");
 		if (is_being_replaced(w, g, master, now_ms))
 			read_until(w, now_ms + AFTER_FAILOVER_MS,
 				   failover_phase_is_running(&g->failover, now_ms)
@@ -562,7 +577,10 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	}
 	w->idle_revision = 0;
 	w->expects_failover = is_early || now_ms < w->read_until_ms;
-	if (!w->expects_failover || write_store_is_switching_over(app->write_store, w->group_id) ||
+	if (w->expects_failover && !may_read(w))
+		keep_permits_renew(permits_of(w), w->stream->replid);
+	if (!w->expects_failover || !may_read(w) ||
+	    write_store_is_switching_over(app->write_store, w->group_id) ||
 	    write_store_is_reading(app->write_store, w->stream->replid)) {
 		w->read_until_ms = 0;
 		stop_reading(w, "there is no sign of a failover any more");
@@ -571,7 +589,9 @@ static void prefetch_decide(struct watched_master *w, int64_t now_ms)
 	} else if (is_master && master->link.cause != LINK_CAUSE_REFUSED) {
 		start_reading(w, sum.least_offset);
 	}
-	if (w->stream->buffer && is_early)
+	if (w->stream->buffer && is_confirmed && sum.least_offset > 0)
+		old_stream_await_write(w->stream, sum.least_offset);
+	else if (w->stream->buffer && is_early)
 		old_stream_await_write(w->stream,
 				       sum.least_offset + w->progress.backlog_bytes / 16);
 	else if (w->stream->buffer && has_stalled)
@@ -601,15 +621,12 @@ static void forget(struct watched_master *w)
 	old_stream_free(unwatch(w));
 }
 
-static void watch_master(struct prefetch *p, const struct group *g, int64_t now_ms)
+/* Returns NULL while an earlier stream of n is watched. */
+static struct watched_master *find_or_add(struct prefetch *p, const struct node *n)
 {
-	const struct node *n = model_node(p->app->model, g->master_id);
 	size_t old_count = p->node_count;
 	struct watched_master *w;
 
-	if (!n || server_last_role(n) != ROLE_MASTER || n->info.backlog_active != 1 ||
-	    g->member_count < 2)
-		return;
 	p->by_node = mem_grow(p->by_node, &p->node_count, (size_t)n->id + 1,
 			      sizeof(struct watched_master *));
 	for (size_t i = old_count; i < p->node_count; i++)
@@ -620,8 +637,21 @@ static void watch_master(struct prefetch *p, const struct group *g, int64_t now_
 		w->prefetch = p;
 		w->stream = old_stream_new(p->app, n->id, n->info.replid);
 	}
-	if (strcmp(w->stream->replid, n->info.replid) != 0)
+	return strcmp(w->stream->replid, n->info.replid) == 0 ? w : NULL;
+}
+
+static void watch_master(struct prefetch *p, const struct group *g, int64_t now_ms)
+{
+	const struct node *n = model_node(p->app->model, g->master_id);
+
+	if (!n || server_last_role(n) != ROLE_MASTER || n->info.backlog_active != 1 ||
+	    g->member_count < 2)
 		return;
+	struct watched_master *w = find_or_add(p, n);
+
+	if (!w)
+		return;
+	w->stream->spacing = 0;
 	w->group_id = g->id;
 	w->seen_ms = now_ms;
 }
@@ -658,7 +688,8 @@ static void tick_master(struct watched_master *w, int64_t now_ms)
 	/* Remember a replaced master for a while: its command boundaries are needed to read its
 	 * lost writes. */
 	if (!w->stream->buffer && w->seen_ms != now_ms &&
-	    (now_ms - w->seen_ms >= AFTER_FAILOVER_MS || w->stream->is_final))
+	    (now_ms - max_i64(w->seen_ms, w->replaced_ms) >= AFTER_FAILOVER_MS ||
+	     w->stream->is_final))
 		forget(w);
 }
 
@@ -719,6 +750,52 @@ struct old_stream *prefetch_take(struct prefetch *p, const struct divergence *di
 	    w->stream->reached - divergence->offset < old->info.backlog_size_bytes / 2)
 		stop_reading(w, "an earlier offset is needed");
 	return unwatch(w);
+}
+
+void prefetch_note_replaced(struct prefetch *p, const struct divergence *divergence)
+{
+	const struct node *old = model_node(p->app->model, divergence->old_id);
+	struct watched_master *w = old ? find_or_add(p, old) : NULL;
+
+	if (!w)
+		return;
+	w->replaced_ms = clock_mono_ms();
+	w->stream->spacing = old->info.backlog_size_bytes / OLD_STREAM_BOUNDARIES;
+}
+
+/* --- the operator's decisions ----------------------------------------------------------------- */
+
+void prefetch_wake(struct prefetch *p)
+{
+	for (size_t i = 0; i < p->node_count; i++)
+		if (p->by_node[i])
+			p->by_node[i]->idle_revision = 0;
+}
+
+bool prefetch_stop(struct prefetch *p, uint32_t deployment_id, uint32_t group_id)
+{
+	bool was_reading = false;
+
+	for (size_t i = 0; i < READING_MAX(p); i++) {
+		struct watched_master *w = p->reading[i];
+		const struct node *n = w ? model_node(model_of(w), w->stream->node_id) : NULL;
+
+		if (!n || n->deployment_id != deployment_id ||
+		    (group_id && w->group_id != group_id))
+			continue;
+		keep_permits_set(permits_of(w), w->stream->replid, PERMIT_STOPPED);
+		stop_reading(w, STREAM_STOPPED_TEXT);
+		was_reading = true;
+	}
+	return was_reading;
+}
+
+const struct old_stream *prefetch_stream(const struct prefetch *p, const char *replid)
+{
+	for (size_t i = 0; i < READING_MAX(p); i++)
+		if (p->reading[i] && strcmp(p->reading[i]->stream->replid, replid) == 0)
+			return p->reading[i]->stream;
+	return NULL;
 }
 
 void prefetch_detach(struct prefetch *p)

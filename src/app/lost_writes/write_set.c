@@ -399,7 +399,7 @@ void write_set_reopen(struct write_set *s)
 	    s->keeper_seen_ms != 0 && clock_mono_ms() - s->keeper_seen_ms > TAKE_OVER_MS &&
 	    (s->facts.state == LOST_WRITES_ELSEWHERE || s->facts.state == LOST_WRITES_GONE);
 
-	if (!s->stream || s->busy || s->socket_name[0] ||
+	if (!s->stream || !s->may_read || s->busy || s->socket_name[0] ||
 	    (s->facts.state != LOST_WRITES_NONE && s->facts.state != LOST_WRITES_ALL_KEPT &&
 	     !takes_over) ||
 	    !is_still_master(s, model_node(s->app->model, s->divergence.old_id)))
@@ -411,6 +411,19 @@ void write_set_reopen(struct write_set *s)
 	s->facts.writes = s->facts.bytes = 0;
 	old_stream_reset(s->stream, "");
 	read_stream(s);
+}
+
+void write_set_stop(struct write_set *s)
+{
+	s->may_read = false;
+	old_stream_stop(s->stream, STREAM_STOPPED_TEXT);
+	conflict_tracker_tick(s->tracker);
+}
+
+void write_set_resume(struct write_set *s)
+{
+	s->may_read = true;
+	old_stream_resume(s->stream);
 }
 
 void write_set_discard(struct write_set *s, const char *why)
@@ -510,7 +523,7 @@ void write_set_tick(struct write_set *s, int64_t now_ms)
 
 /* --- setup and cleanup ------------------------------------------------------------------------ */
 
-struct write_set *write_set_new(struct app *app, struct write_store *store, uint32_t id,
+static struct write_set *create(struct app *app, struct write_store *store, uint32_t id,
 				const struct divergence *p)
 {
 	struct write_set *s = mem_alloc(sizeof(*s));
@@ -527,9 +540,29 @@ struct write_set *write_set_new(struct app *app, struct write_store *store, uint
 				       .new_master_id = p->new_id};
 	copy_name_and_addresses(s);
 	note_client_writes(s, model_node(app->model, p->old_id));
+	return s;
+}
+
+struct write_set *write_set_new(struct app *app, struct write_store *store, uint32_t id,
+				const struct divergence *p)
+{
+	struct write_set *s = create(app, store, id, p);
+
+	s->may_read = true;
 	s->stream = prefetch_take(write_store_prefetch(store), p);
 	read_stream(s);
 	update_tracker(s);
+	return s;
+}
+
+struct write_set *write_set_new_elsewhere(struct app *app, struct write_store *store, uint32_t id,
+					  const struct divergence *p)
+{
+	struct write_set *s = create(app, store, id, p);
+
+	s->stream = old_stream_new(app, p->old_id, p->replid);
+	s->facts.state = LOST_WRITES_ELSEWHERE;
+	s->keeper_seen_ms = clock_mono_ms();
 	return s;
 }
 

@@ -4,11 +4,12 @@
 #define LOST_WRITES_WRITE_SET_H
 
 #include "base/buf.h"
-#include "app/lost_writes/divergence.h"
+#include "analysis/lost_writes/divergence.h"
 #include "model/lost_writes/lost_writes_facts.h"
 #include "actions/lost_writes/write_buffer.h"
 
 #define CONTROL_SOCKET_NAME_BYTES 40
+#define STREAM_STOPPED_TEXT       "an operator has stopped the stream"
 #define SERVICE_COMMAND_BYTES     WITH_ADDRESSES(1, 1200)
 
 struct app;
@@ -67,6 +68,8 @@ struct write_set {
 	int64_t reported_ms;
 	/* Deadline for the operator's decision, at which the writes are wiped; 0: not set yet. */
 	int64_t decide_by_ms;
+	bool
+	    may_read; /* false once the operator has stopped its streams, or if nobody permitted them */
 	bool busy; /* the writes are being given back or saved, and must not be changed */
 };
 
@@ -74,6 +77,9 @@ struct write_set {
  * the old master's replication stream. */
 struct write_set *write_set_new(struct app *app, struct write_store *store, uint32_t id,
 				const struct divergence *p);
+/* Creates a write set that opens no stream, for an old master that another redoubt reads. */
+struct write_set *write_set_new_elsewhere(struct app *app, struct write_store *store, uint32_t id,
+					  const struct divergence *p);
 /* Creates a write set for lost writes that this process does not store. The set holds only the
  * status that another process or an earlier session reported. */
 struct write_set *write_set_new_remote(struct app *app, struct write_store *store, uint32_t id,
@@ -83,6 +89,10 @@ void write_set_free(struct write_set *s);
 /* Resumes reading the old master's writes after they seemed complete. This is needed if the old
  * master was only unreachable, and accepts writes again. */
 void write_set_reopen(struct write_set *s);
+/* Closes both streams. The writes that were read stay. */
+void write_set_stop(struct write_set *s);
+/* Continues them, as far as the backlogs allow. */
+void write_set_resume(struct write_set *s);
 /* Notes what the old master's latest poll shows about client writes. */
 void write_set_note_last_poll(struct write_set *s);
 /* Reconnects the old master's replication stream if it broke, and closes it once it is complete.

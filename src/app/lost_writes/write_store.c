@@ -6,9 +6,11 @@
 #include <string.h>
 
 #include "actions/failover/mode_table.h"
+#include "analysis/lost_writes/keepable.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "app/lost_writes/conflict_tracker.h"
 #include "model/lost_writes/lost_writes.h"
 #include "app/lost_writes/peer_writes.h"
@@ -17,6 +19,8 @@
 
 #define SCAN_INTERVAL_MS   1000 /* between scans for replaced masters */
 #define REPORT_INTERVAL_MS 1000
+#define STALL_MS           1500 /* a demotion waits this long for a stream's next bytes */
+#define CATCH_UP_MAX_MS    6000 /* and this long in all; Sentinels demote after 8 s */
 #define SETS_MAX           64
 #define DEBOUNCE_MS        40 /* changes of the model come in bursts */
 
@@ -25,6 +29,7 @@ struct write_store {
 	struct write_set *sets[SETS_MAX]; /* oldest first */
 	size_t count;
 	struct prefetch *prefetch;
+	struct keep_permits permits;
 	struct stream_log log;
 	uint32_t last_id;
 	ev_timer scan_timer;
@@ -54,15 +59,29 @@ bool write_store_is_reading(const struct write_store *k, const char *replid)
 	return false;
 }
 
-bool write_store_has_read(const struct write_store *k, const char *replid, int64_t offset)
+static const struct old_stream *find_stream(const struct write_store *k, const char *replid)
 {
-	for (size_t i = 0; i < write_store_count(k); i++) {
-		const struct old_stream *stream = k->sets[i]->stream;
+	for (size_t i = 0; i < k->count; i++) {
+		const struct write_set *s = k->sets[i];
 
-		if (stream && strcmp(stream->replid, replid) == 0 && stream->next > offset)
-			return true;
+		if (s->buffer && s->stream && strcmp(s->stream->replid, replid) == 0)
+			return s->stream;
 	}
-	return false;
+	return prefetch_stream(k->prefetch, replid);
+}
+
+bool write_store_is_catching_up(const struct write_store *k, const char *replid, int64_t offset,
+				int64_t since_ms)
+{
+	const struct old_stream *s = k ? find_stream(k, replid) : NULL;
+	int64_t now_ms = clock_mono_ms();
+
+	if (!s) /* the next scan may start one */
+		return k && keep_permits_allow(&k->permits, replid) && now_ms - since_ms < STALL_MS;
+	if (s->next > offset || s->is_stopped || (s->awaits_write && offset <= s->attach_after))
+		return false;
+	return now_ms - max_i64(since_ms, s->read_ms) < STALL_MS &&
+	       now_ms - since_ms < CATCH_UP_MAX_MS;
 }
 
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id)
@@ -70,7 +89,8 @@ bool write_store_is_switching_over(const struct write_store *k, uint32_t group_i
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
 		const struct action *a = k->app->actions[i].action;
 
-		if (a && switchover_is_direct(a) && a->failover.loses_writes)
+		if (a && (action_keeps_writes(a) ||
+			  (switchover_is_direct(a) && a->failover.loses_writes)))
 			continue; /* the old master's writes must be kept */
 		if (a && a->by_commands && a->on.group_id == group_id && a->stage != ACTION_NONE)
 			return true;
@@ -130,25 +150,53 @@ static bool make_room(struct write_store *k)
 	return k->count < SETS_MAX;
 }
 
+static bool may_add_set(struct write_store *k, const struct divergence *p)
+{
+	const struct group *g = model_group(k->app->model, p->group_id);
+
+	return !(g && lost_writes_were_dismissed(g, divergence_id(p))) && make_room(k);
+}
+
+/* A set that awaits a decision continues its streams by itself. Else this process only watches. */
+static void follow_without_permit(struct write_store *k, struct write_set *s,
+				  const struct divergence *p)
+{
+	const struct node *old = model_node(k->app->model, p->old_id);
+
+	if (s && s->facts.state != LOST_WRITES_NONE)
+		write_set_reopen(s);
+	if (!s || !s->buffer)
+		prefetch_note_replaced(k->prefetch, p);
+	if (!s && keepable_reader(old) && may_add_set(k, p)) {
+		s = write_set_new_elsewhere(k->app, k, ++k->last_id, p);
+		k->sets[k->count++] = s;
+	}
+}
+
 static void on_divergence(const struct divergence *p, void *owner)
 {
 	struct write_store *k = owner;
-	const struct group *g = model_group(k->app->model, p->group_id);
 	const struct node *old = model_node(k->app->model, p->old_id);
 	struct write_set *s = write_store_by_divergence(k, divergence_id(p));
 
+	keep_permits_renew(&k->permits, p->replid);
 	if (write_store_is_switching_over(k, p->group_id) &&
 	    divergence_last_offset(old) < p->offset)
 		return;
+	if (!keep_permits_allow(&k->permits, p->replid)) {
+		follow_without_permit(k, s, p);
+		return;
+	}
 	if (s && write_set_is_remote(s) && lost_writes_are_undecided(&s->facts) &&
 	    node_says_master(old))
 		s = drop_remote_set(k, s);
-	if (s)
+	keep_permits_set(&k->permits, p->replid, PERMIT_NONE);
+	if (s) {
 		write_set_reopen(s);
-	if (s || (g && lost_writes_were_dismissed(g, divergence_id(p))) || !make_room(k))
-		return;
-	s = write_set_new(k->app, k, ++k->last_id, p);
-	k->sets[k->count++] = s;
+	} else if (may_add_set(k, p)) {
+		s = write_set_new(k->app, k, ++k->last_id, p);
+		k->sets[k->count++] = s;
+	}
 }
 
 /* --- reports to the model --------------------------------------------------------------------- */
@@ -241,6 +289,7 @@ void write_store_tick(struct write_store *k)
 
 	if (!k)
 		return;
+	keep_permits_tick(&k->permits, now_ms);
 	if (prefetch_is_reading(k->prefetch) || now_ms - k->scanned_ms >= SCAN_INTERVAL_MS)
 		scan(k, now_ms);
 	prefetch_tick(k->prefetch, now_ms);
@@ -248,6 +297,51 @@ void write_store_tick(struct write_store *k)
 		write_set_tick(k->sets[i], now_ms);
 	stream_log_flush(&k->log, k->app);
 	report_changes(k, now_ms);
+}
+
+/* --- the operator's decisions ----------------------------------------------------------------- */
+
+struct keep_permits *write_store_permits(struct write_store *k)
+{
+	return &k->permits;
+}
+
+void write_store_permit(struct write_store *k, const char *replid)
+{
+	for (size_t i = k->count; i-- > 0;) {
+		struct write_set *s = k->sets[i];
+
+		if (!s->stream || strcmp(s->divergence.replid, replid) != 0)
+			continue;
+		if (s->buffer)
+			write_set_resume(s);
+		else if (!s->busy) /* the next scan starts anew */
+			drop(k, i);
+	}
+	keep_permits_set(&k->permits, replid, PERMIT_CONFIRMED);
+	prefetch_wake(k->prefetch);
+	write_store_model_changed(k);
+}
+
+bool write_store_stop(struct write_store *k, uint32_t deployment_id, uint32_t group_id)
+{
+	bool was_reading = k && prefetch_stop(k->prefetch, deployment_id, group_id);
+
+	for (size_t i = write_store_count(k); i-- > 0;) {
+		struct write_set *s = k->sets[i];
+		const struct divergence *p = &s->divergence;
+
+		if (!s->may_read || p->deployment_id != deployment_id ||
+		    (group_id != 0 && p->group_id != group_id))
+			continue;
+		was_reading |= s->buffer != NULL;
+		keep_permits_set(&k->permits, p->replid, PERMIT_STOPPED);
+		write_set_stop(s);
+		/* Without any write, the offsets and keys must judge the loss. */
+		if (!s->is_reported && !s->busy && s->facts.writes == 0)
+			drop(k, i);
+	}
+	return was_reading;
 }
 
 /* --- after a hangup --------------------------------------------------------------------------- */
@@ -435,6 +529,7 @@ struct write_store *write_store_new(struct app *app)
 
 	k->app = app;
 	stream_log_init(&k->log, app->options->mode == RUN_SERVE);
+	k->permits.policy = model_keep_policy(app->model);
 	k->prefetch = prefetch_new(app);
 	ev_timer_init(&k->scan_timer, on_scan_timer, 0., 0.);
 	k->scan_timer.data = k;
@@ -450,5 +545,6 @@ void write_store_free(struct write_store *k)
 	while (k->count > 0)
 		drop(k, k->count - 1);
 	stream_log_done(&k->log);
+	keep_permits_done(&k->permits);
 	free(k);
 }

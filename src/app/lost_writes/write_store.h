@@ -1,5 +1,5 @@
 /* Stores lost writes, which old masters accepted after they were replaced, until an operator
- * decides on them. The store starts automatically, and writes to no server.
+ * decides on them. The store reads only with a permit (keep_permits.h), and writes to no server.
  *
  * * The data exists only here, in memory that is excluded from core dumps: at most
  * WRITE_STORE_BYTES for all write sets together, and for at most WRITE_STORE_HOURS. The model
@@ -7,6 +7,7 @@
 #ifndef LOST_WRITES_WRITE_STORE_H
 #define LOST_WRITES_WRITE_STORE_H
 
+#include "app/lost_writes/keep_permits.h"
 #include "app/lost_writes/write_set.h"
 
 #define WRITE_STORE_BYTES ((size_t)256 * 1024 * 1024)
@@ -24,14 +25,23 @@ void write_store_note_last_polls(struct write_store *k);
 /* Call when masters or their health have changed in the model. */
 void write_store_model_changed(struct write_store *k);
 
+struct keep_permits *write_store_permits(struct write_store *k);
+/* Starts to keep the writes of the master with that replication id, or continues after a stop. */
+void write_store_permit(struct write_store *k, const char *replid);
+/* Stops the streams of a group, or with group_id 0 of a deployment. Returns true if there were any.
+ * Accepts NULL. */
+bool write_store_stop(struct write_store *k, uint32_t deployment_id, uint32_t group_id);
+
 /* Returns the store's prefetch, which reads masters' streams ahead of a failover; NULL if k is
  * NULL. */
 struct prefetch *write_store_prefetch(const struct write_store *k);
 const struct tail_reader *write_store_reader(const struct write_store *k);
 /* True if lost writes are still being read from the stream with the replication id `replid`. */
 bool write_store_is_reading(const struct write_store *k, const char *replid);
-/* True if the lost writes of that stream have been read up to `offset`. */
-bool write_store_has_read(const struct write_store *k, const char *replid, int64_t offset);
+/* True while a demotion should wait for that stream to be read up to `offset`. The wait, which began
+ * at since_ms, is short, and ends if the stream stalls. Accepts NULL. */
+bool write_store_is_catching_up(const struct write_store *k, const char *replid, int64_t offset,
+				int64_t since_ms);
 /* True while this redoubt performs a graceful switchover of the group, which loses no writes. */
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id);
 /* True while a dialog is about to demote the master first. Its stream cannot be requested afterwards. */

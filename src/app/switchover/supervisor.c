@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "app/action/app_keeping.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -551,14 +552,14 @@ static bool any_is_stale(const struct model *m, const struct group *g, int64_t b
 }
 
 /*
- * True while a permission check is pending, or a server's state is stale. The wait for stale
- * servers ends after the timeout.
+ * True while a permission check is pending, an old master's writes are being read, or a server's
+ * state is stale. The wait for stale servers ends after the timeout.
  */
 static bool must_wait(struct supervisor *s)
 {
 	const struct app *app = s->app;
 
-	if (s->action->may.state == MAY_ASKED)
+	if (s->action->may.state == MAY_ASKED || app_keeping_delays(s->app, s->action))
 		return true;
 	if (switchover_is_graceful(s->action) && failover_awaits_master(s->action, app->model))
 		return clock_mono_ms() - s->since_ms < MASTER_STALL_MAX_MS;

@@ -1,25 +1,15 @@
-/* Decides from INFO whether PSYNC is safe, and from which offset. */
+/* Decides from INFO from which offset PSYNC is safe. */
 #ifndef NET_PSYNC_H
 #define NET_PSYNC_H
 
-#include "model/model.h"
+#include "model/lost_writes/psync_rules.h"
 
-#define PSYNC_SHUTTING_DOWN "the server is shutting down"
-#define PSYNC_COUNTED_AS_REPLICA                                                                   \
-	"min-replicas-to-write is set, and it would be counted as a replica"
-
-bool psync_counts_as_replica(const struct info_facts *f);
-/* Returns the first offset that no longer belongs to `replid`, or 0 if the server does not know
- * that id. See replication.c:masterTryPartialResynchronization. */
-int64_t psync_history_end(const struct info_facts *f, const char *replid);
 int64_t psync_lag_limit(const struct node *n, const struct info_facts *f);
 /* Returns the first byte that is still in the backlog when PSYNC arrives, one round trip after that
  * INFO. While a replica lags, the backlog can exceed its size. The server
  * drops the excess as soon as that replica catches up or disconnects
  * (replication.c:incrementalTrimReplicationBacklog). */
 int64_t psync_earliest_byte(const struct node *n, const struct info_facts *f, int64_t rtt_us);
-/* Returns why the stream of `replid` cannot be read, or NULL if it can. */
-const char *psync_stream_error(const struct info_facts *f, const char *replid);
 const char *psync_offset_error(const struct info_facts *f, const char *replid, int64_t offset,
 			       int64_t earliest);
 /* True if the server's replication stream can be read from `offset` on, judging by its last INFO.

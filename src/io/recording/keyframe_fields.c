@@ -137,6 +137,7 @@ static const struct state_field fields_model[] = {
 	{ MEMBER(model, late_after_ms), .type = STATE_INT, .high = STATE_LIMIT },
 	{ MEMBER(model, poll_lag_ms), .type = STATE_INT, .high = INT32_MAX },
 	{ MEMBER(model, leave_after_ms), .type = STATE_INT, .high = STATE_LIMIT, .fallback = 30000 },
+	{ MEMBER(model, keep_policy), .type = STATE_INT, .high = KEEP_NEVER, .fallback = KEEP_ALWAYS },
 	INT_AS("keeps_nodes_in_gaps", model, rules, RULES_1_4, RULES_CURRENT),
 	LIST(model, retired, retired_count, retired_cap, retired_target),
 	LIST(model, relations, relation_count, relation_cap, relation),

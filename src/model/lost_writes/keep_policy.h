@@ -9,4 +9,10 @@ enum keep_policy {
 	KEEP_NEVER,
 };
 
+struct model;
+
+/* The plan and the dialogs offer streams only under KEEP_ASK. A new model has KEEP_ALWAYS. */
+void model_set_keep_policy(struct model *m, enum keep_policy policy);
+enum keep_policy model_keep_policy(const struct model *m);
+
 #endif

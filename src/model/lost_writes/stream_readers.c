@@ -158,6 +158,12 @@ const char *stream_readers_other(const struct info_facts *f, const char *own)
 				has_second ? f->second_reader : NULL);
 }
 
+const char *stream_readers_keeper(const struct info_facts *f)
+{
+	return reader_preferred(has_identity(f->first_reader) ? f->first_reader : NULL,
+				has_identity(f->second_reader) ? f->second_reader : NULL);
+}
+
 /* Half of the budget is left for the writes that arrive until the server sees the disconnect. */
 int64_t stream_lag_limit(const struct info_facts *f, bool shares_backlog)
 {

@@ -38,6 +38,8 @@ bool stream_readers_admit(const struct info_facts *f, struct reader_counts conne
 			  const char *name);
 /* Returns the preferred reader other than `own`, or NULL. */
 const char *stream_readers_other(const struct info_facts *f, const char *own);
+/* Returns the preferred reader, or NULL. The placeholders of a switchover's fence do not count. */
+const char *stream_readers_keeper(const struct info_facts *f);
 
 /* Returns how many bytes a reader may lag behind this server. `shares_backlog` is true from Redis
  * 7.0 on, where a lag within the backlog costs no memory. */

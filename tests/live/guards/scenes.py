@@ -40,10 +40,10 @@ class Scene:
             server.wait("INFO", "sentinels=3")
         return sentinels
 
-    def watch(self, settings="", claims_new_version=False, forms=FORMS, targets=()):
+    def watch(self, settings="", claims_new_version=False, forms=FORMS, targets=(), keeps_writes=False):
         settings += "\ntargets = " + " ".join(server.addr for server in targets or self.servers)
         for form in forms:
-            self.operators.append(Operator(form, self.names, settings, claims_new_version))
+            self.operators.append(Operator(form, self.names, settings, claims_new_version, keeps_writes))
         self.writer, *self.readers = self.operators
         for operator in self.operators:
             wait_for("the first poll", lambda: is_discovered(operator.press("7")["screen"]))
@@ -166,17 +166,32 @@ def emptied_master(scene):
     scene.watch(forms=FORMS[:1])
 
 
-def two_masters(scene, forms=FORMS):
+def two_masters(scene, forms=FORMS, keeps_writes=False):
     old, new, other = group = scene.add_group("replica", "other")
-    scene.watch(forms=forms, targets=group)
+    scene.watch(forms=forms, targets=group, keeps_writes=keeps_writes)
     new.call("REPLICAOF NO ONE")
     other.call(f"REPLICAOF {new.words}")
     return old, new
 
 
+def busy_old_master(scene):
+    old, new = two_masters(scene)
+    scene.wait_until_seen(old, new)
+    old.call("SET order paid")
+    scene.wait_until_seen(old)
+
+    def restage():
+        """Otherwise the dashboard would keep asking for the stream."""
+        scene.writer.stop()
+        scene.writer.start()
+        scene.writer.wait_for_poll(old, new)
+        old.call("INCR orders")
+    scene.restage = restage
+
+
 def lost_writes(scene):
     """Only one dashboard at a time reads a server's stream, so each has its own servers."""
-    pairs = [two_masters(scene, [form]) for form in FORMS]
+    pairs = [two_masters(scene, [form], keeps_writes=True) for form in FORMS]
     for operator, (old, new) in zip(scene.operators, pairs):
         old.call("SET order paid")
         wait_for(f"the write is kept with {operator.form}",
@@ -186,7 +201,7 @@ def lost_writes(scene):
 
 def unread_lost_writes(scene):
     """The old master refuses to send its replication stream, so its resync loses the write."""
-    pairs = [two_masters(scene, [form]) for form in FORMS[:2]]
+    pairs = [two_masters(scene, [form], keeps_writes=True) for form in FORMS[:2]]
     for operator, (old, new) in zip(scene.operators, pairs):
         old.call("ACL SETUSER default -psync")
         old.call("CLIENT KILL TYPE replica")
@@ -310,7 +325,7 @@ def replaced_node(scene):
 
 
 def many_lost_writes(scene):
-    old, new = two_masters(scene, FORMS[:1])
+    old, new = two_masters(scene, FORMS[:1], keeps_writes=True)
     old.add_client("webshop", "\r\n".join(f"SET order{i} paid" for i in range(3000)))
     wait_for("the writes are kept",
              lambda: '"writes":3000' in scene.writer.run(["--lost-writes", "--format=json"], str)[1])

@@ -34,9 +34,9 @@ def in_parallel(function, items):
 class Operator:
     """A user with a configuration, a running dashboard, and a recorder of all that either sends."""
 
-    def __init__(self, form, names, settings, claims_new_version):
+    def __init__(self, form, names, settings, claims_new_version, keeps_writes):
         options, file, lines = READ_ONLY.get(form, WRITABLE)
-        self.form, self.recorder, self.view = form, Recorder(claims_new_version), {"screen": ""}
+        self.form, self.recorder, self.view = form, Recorder(claims_new_version, keeps_writes), {"screen": ""}
         self.names = dict(names)
         home = self.home = tempfile.mkdtemp(dir=os.environ["WORK"])
         path = pathlib.Path(home, "redoubt", file)
@@ -44,7 +44,7 @@ class Operator:
         path.write_text(f"[deployment shop]\nproxy = {self.recorder.uri}\n{settings}\n{lines}\n")
         self.environment = dict(os.environ, HOME=home, XDG_CONFIG_HOME=home, XDG_RUNTIME_DIR=home,
                                 SYSTEM_CONFIG=f"{home}/redoubt/system.conf")
-        self.options = [*options, "--deployment", "shop", "--timeout", "20"]
+        self.options = [*options, "--deployment", "shop", "--timeout", "20", *["--keep-writes"] * keeps_writes]
         self.program = KEYBOARD if file == "system.conf" else REDOUBT
         self.start()
 

@@ -19,7 +19,7 @@ USED_PORTS = multiprocessing.get_context("fork").Value("i", 0)
 VIRTUAL_HOSTS = {}  # the server to which the recorders connect instead
 DIES_WITH_THREAD = ["setpriv", "--pdeathsig", "KILL"]
 # Every other command counts as a change. A permission check has an argument that makes the server reject it.
-READS = re.compile(r"""(AUTH|HELLO|PING|ECHO|INFO|ROLE|TIME|SELECT|QUIT|P?(UN)?SUBSCRIBE|PUBSUB|PSYNC|REPLCONF|COMMAND
+READS = re.compile(r"""(AUTH|HELLO|PING|ECHO|INFO|ROLE|TIME|SELECT|QUIT|P?(UN)?SUBSCRIBE|PUBSUB|REPLCONF|COMMAND
     |(UN)?WATCH|MULTI|EXEC|DISCARD|EXISTS|TYPE|CONFIG\ GET|MODULE\ LIST|FUNCTION\ STATS|(SLOW|COMMAND)LOG\ (GET|LEN)
     |LATENCY\ (LATEST|HISTORY)|ACL\ (WHOAMI|LIST|USERS|DRYRUN)|CLIENT\ (SETNAME|SETINFO|LIST|INFO|ID|NO-TOUCH|NO-EVICT)
     |HOTKEYS\ GET|CLUSTER\ (INFO|NODES|MYID|SHARDS|LINKS|COUNT\S+|GETSLOTMIGRATIONS|MIGRATION\ STATUS)
@@ -102,7 +102,8 @@ def in_background(function, *arguments):
 class Recorder:
     """Unless `forwards` is set, the server gets an invalid command for each change, so the situation lasts."""
 
-    def __init__(self, claims_new_version):
+    def __init__(self, claims_new_version, keeps_writes):
+        self.keeps_writes = keeps_writes  # else PSYNC counts as a change
         self.changes, self.forwards, self.claims_new_version = [], False, claims_new_version
         self.gate = threading.Lock()  # holding it delays the changing commands
         self.listener = socket.create_server(("127.0.0.1", 0))
@@ -138,7 +139,7 @@ class Recorder:
         words = command.split() if isinstance(command, str) else command
         if self.claims_new_version and words == ["HOTKEYS", "GET"]:
             return b"GET nothing\r\n"
-        if words and not READS.match(" ".join(words)):
+        if words and not READS.match(" ".join(words)) and not (self.keeps_writes and words[0] == "PSYNC"):
             with self.gate:
                 self.changes.append(" ".join(words))
             if not self.forwards and "redoubt:order" not in words:  # the preflight's message to other operators

@@ -131,7 +131,7 @@ start_redoubt() {
 	free_ports 1
 	SERVED=${PORTS[0]}
 	"$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" --serve "127.0.0.1:$SERVED" \
-		--log "$LOG" "$@" "127.0.0.1:${S[0]}" >"$WORK/serve" 2>&1 </dev/null &
+		--keep-writes --log "$LOG" "$@" "127.0.0.1:${S[0]}" >"$WORK/serve" 2>&1 </dev/null &
 	SERVE=$!
 	OTHER_PIDS+=("$SERVE")
 	disown

@@ -126,12 +126,18 @@ bool has_state(const struct rig_process *p, enum lost_writes_state state)
 
 /* --- scenarios -------------------------------------------------------------------------------- */
 
-void scenario(enum deployment_kind kind, const char *heading)
+void default_scenario(enum deployment_kind kind, const char *heading)
 {
 	watched_count = 0;
 	rig_next(kind, "%s", heading);
 	streams_start();
 	streams.on_tick = note_changes;
+}
+
+void scenario(enum deployment_kind kind, const char *heading)
+{
+	default_scenario(kind, heading);
+	rig_write_file("redoubt.conf", "[ui]\nhistory-from = no\nkeep-writes = yes\n");
 }
 
 void scenarios_end(const char *name)

@@ -10,6 +10,8 @@
 	for (enum deployment_kind kind = KIND_SENTINEL; (kind) <= KIND_REPLICATION; (kind)++)
 
 /* Starts the transcript's next scenario. The heading gets the kind of deployment. */
+void default_scenario(enum deployment_kind kind, const char *heading);
+/* The same with keep-writes = yes. */
 void scenario(enum deployment_kind kind, const char *heading);
 /* Compares the transcript with tests/transcripts/lost_writes/NAME.txt, unless `name` is NULL. */
 void scenarios_end(const char *name);

@@ -358,7 +358,7 @@ static void a_pending_demotion_runs_when_the_old_master_answers(void **state)
 	assert_true(app_actions_hold(p->app));
 	resume_old_master(8000);
 	note_pending();
-	take_over("its writes are requested first", "");
+	take_over("its writes are requested first", "--keep-writes");
 	outage_write(&rig.o, OLD, 10);
 	resume_old_master(8000);
 	take_over("it refuses", "--no-keep-writes");

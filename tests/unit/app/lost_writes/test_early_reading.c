@@ -273,7 +273,8 @@ static void writes_are_read_before_a_pending_demotion(void **state)
 		rig_pass(5000);
 		note_sets(p);
 		assert_int_equal(newest_set(p)->facts.writes, is_stalled ? 0 : 2);
-		assert_false(write_store_has_read(p->app->write_store, "another id", 0));
+		assert_false(
+		    write_store_is_catching_up(p->app->write_store, "another id", 0, resumed_ms));
 	}
 	scenarios_end("pending_demotion");
 }

@@ -23,7 +23,7 @@ static void a_later_dashboard_decides_through_the_keeper(void **state)
 {
 	(void)state;
 	keep_and_start_another("it gives the writes back, and discards the rest", "");
-	assert_false(write_store_has_read(late->app->write_store, "", 0));
+	assert_null(newest_set(late)->stream);
 	rig_run("--lost-writes");
 	open_give_back(late);
 	open_give_back(keeper);

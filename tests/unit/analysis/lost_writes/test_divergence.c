@@ -2,7 +2,7 @@
  * they diverged. */
 #include "config.h"
 
-#include "app/lost_writes/divergence.h"
+#include "analysis/lost_writes/divergence.h"
 #include "base/mem.h"
 #include "tests/unit/helpers/observe.h"
 

@@ -1,4 +1,4 @@
-#include "app/lost_writes/divergence.h"
+#include "analysis/lost_writes/divergence.h"
 
 #include <inttypes.h>
 #include <stdio.h>
