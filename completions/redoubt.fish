@@ -36,7 +36,7 @@ complete -c redoubt -l nodes-file -r -F -d 'read names, hosts and zones of nodes
 complete -c redoubt -l endpoint -x -d 'check that this address, which applications write to, leads to the master; repeatable'
 complete -c redoubt -l proxy -x -d 'connect to all servers through socks5://[USER:PASSWORD@]HOST[:PORT], such as ssh -D'
 complete -c redoubt -l read-only -d 'disable every action; the screen shows READ-ONLY'
-complete -c redoubt -l rewrite-config -x -a 'try require never' -d 'whether CONFIG REWRITE saves new roles; default try, or never under a failover manager'
+complete -c redoubt -l rewrite-config -x -a 'try require never' -d 'whether CONFIG REWRITE saves new roles and settings; a standalone switchover needs this choice'
 complete -c redoubt -l failover-manager -x -d 'the tool that manages failovers, such as Pacemaker or keepalived'
 complete -c redoubt -l probe -d 'write a small expiring key to each master every 100 ms, as a client would: shows outages'
 complete -c redoubt -l once -d 'poll once, print a snapshot, exit: 0 ok, 1 warning, 2 critical, 3 unknown'

@@ -16,6 +16,10 @@
     # One member of each deployment; more of them if the first may be on the host that is away. Of a set without
     # Sentinels name every server: who is not connected is not missed otherwise.
     targets: [10.0.0.1:26379, 10.0.0.2:26379]
+    # Standalone replication needs try (CONFIG REWRITE saves the new roles) or never (you correct replicaof before the
+    # restart). Read "Configuration files" in failover.md first.
+    rewrite_config: ""
+    rewrite_option: "{{ ['--rewrite-config', rewrite_config] if rewrite_config else [] }}"
     # How long the host may take until its servers are in sync again.
     back_within_seconds: 900
     # In a delegated task a bare ansible_host is that of localhost.
@@ -30,7 +34,7 @@
 
     - name: Move every master off the host
       ansible.builtin.command:
-        argv: "{{ [redoubt, '--drain', host, '--yes'] + targets }}"
+        argv: "{{ [redoubt, '--drain', host, '--yes'] + rewrite_option + targets }}"
       delegate_to: localhost
       when: not ansible_check_mode
       register: drained

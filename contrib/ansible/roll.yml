@@ -20,6 +20,10 @@
     restart_command: >-
       {{ 'apt-get update && apt-get install -y --only-upgrade redis-server redis-sentinel' if version is defined
          else 'systemctl restart redis-server redis-sentinel' }}
+    # Standalone replication needs try (CONFIG REWRITE saves the new roles) or never (you correct replicaof before the
+    # restart). Read "Configuration files" in failover.md first.
+    rewrite_config: ""
+    rewrite_option: "{{ ['--rewrite-config', rewrite_config] if rewrite_config else [] }}"
     # How long to wait until a host may stop, and until its servers are in sync again.
     within_seconds: 900
     # false: a warning ends the playbook too. Then it needs five Sentinels, and two replicas for each master.
@@ -71,14 +75,14 @@
       block:
         - name: Move every master off the host
           ansible.builtin.command:
-            argv: "{{ [redoubt, '--drain', host, '--yes'] + targets }}"
+            argv: "{{ [redoubt, '--drain', host, '--yes'] + rewrite_option + targets }}"
           delegate_to: localhost
           register: drained
           changed_when: "'  moved: ' in drained.stdout"
 
         - name: Wait until it may stop
           ansible.builtin.command:
-            argv: "{{ [redoubt, '--ok-to-stop', host, '--within', within_seconds | string] + to + targets }}"
+            argv: "{{ [redoubt, '--ok-to-stop', host, '--within', within_seconds | string] + rewrite_option + to + targets }}"
           delegate_to: localhost
           register: gate
           changed_when: false

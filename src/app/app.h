@@ -101,6 +101,7 @@ struct app {
 	struct app_logs *server_logs;  /* NULL: none are read */
 	struct target_fallback *fallback; /* NULL in a replay or a demo */
 	int64_t sentinel_due_ms;          /* net/default_target.h: when port 6379 should have led to one; 0: not awaited */
+	char unsaved_newcomer[ID_BYTES]; /* run id of a new replica that is no node yet; or "" */
 	struct drain *drain;           /* the last host that was emptied, or is being; NULL none */
 	struct roll_session *rolls;     /* of rolling restarts, a list; NULL none */
 	struct write_store *write_store;         /* of old masters' writes; NULL: none are kept */

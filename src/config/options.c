@@ -294,7 +294,7 @@ static const struct option_info options[] = {
 	{ 0, "read-only", OPTION_FLAG, NULL, false, AT(read_only), 0, 0, NULL,
 	  "disable every action; the screen shows READ-ONLY" },
 	{ 0, "rewrite-config", OPTION_SETTING, "try|require|never", false, 0, 0, 0, NULL,
-	  "whether CONFIG REWRITE saves new roles; default try, or never under a failover manager" },
+	  "whether CONFIG REWRITE saves new roles and settings; a standalone switchover needs this choice" },
 	{ 0, "failover-manager", OPTION_SETTING, "NAME", false, 0, 0, 0, NULL,
 	  "the tool that manages failovers, such as Pacemaker or keepalived" },
 	{ 0, "probe", OPTION_FLAG, NULL, false, AT(probe), 0, 0, NULL,

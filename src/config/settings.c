@@ -327,7 +327,7 @@ static const struct setting_info infos[] = {
 	  "[MASTER=]HOST:PORT: an address that applications write to; redoubt checks where it leads" },
 	{ "read-only", SETTING_FLAG, AT(read_only), NULL, "yes: disable actions" },
 	{ "rewrite-config", SETTING_SPECIAL, 0, set_rewrite_config,
-	  "try, require or never: whether CONFIG REWRITE saves new roles" },
+	  "try, require or never: whether CONFIG REWRITE saves new roles and settings" },
 	{ "failover-manager", SETTING_SPECIAL, 0, set_failover_manager,
 	  "name of the tool that manages failovers, such as Pacemaker or keepalived" },
 	{ "compare-acls", SETTING_FLAG, AT(compare_acls), NULL,
@@ -620,7 +620,7 @@ void settings_print(const struct settings *s, struct buf *out)
 	}
 	if (s->failover_manager != NULL)
 		settings_print_text("failover-manager", s->failover_manager, out);
-	if (s->rewrite_config != REWRITE_TRY || (s->has_rewrite_config && s->failover_manager != NULL))
+	if (s->has_rewrite_config)
 		buf_addf(out, "rewrite-config = %s\n", rewrite_words[s->rewrite_config]);
 	if (s->tls != TLS_USE_NONE)
 		for (size_t i = 0; i < sizeof(tls_words) / sizeof(tls_words[0]); i++)

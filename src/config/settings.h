@@ -59,7 +59,7 @@ struct settings {
 	bool read_only;
 	bool compare_acls;
 	enum rewrite_policy rewrite_config;
-	bool has_rewrite_config; /* otherwise the default depends on the failover manager */
+	bool has_rewrite_config; /* otherwise actions/action/config_files.h decides */
 	char *failover_manager;
 	char *theme, *label;
 	char *restart_command;   /* shown by a rolling restart, never run */

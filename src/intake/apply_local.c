@@ -34,6 +34,13 @@ static void log_detached(struct model *m, const union local_facts *f)
 			   .kind = kind, .subject = "redoubt", .detail = f->detached.detail});
 }
 
+static void log_stream(struct model *m, const union local_facts *f, struct node *n)
+{
+	if (n)
+		model_node_event_by(m, f->stream.is_start ? EVENT_STREAM : EVENT_STREAM_OVER, n,
+				    f->stream.reason, NULL);
+}
+
 bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 {
 	const union local_facts *f = obs->u.local;
@@ -64,10 +71,7 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 		redundancy_set(m, n, f);
 		return true;
 	case ASK_STREAM:
-		if (n)
-			model_node_event_by(m,
-					    f->stream.is_start ? EVENT_STREAM : EVENT_STREAM_OVER,
-					    n, f->stream.reason, NULL);
+		log_stream(m, f, n);
 		return true;
 	case ASK_BACKUP_PAUSE:
 		if (n)
@@ -77,6 +81,9 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 	case ASK_POLL_LAG:
 		m->poll_lag_ms = f->poll_lag_ms;
 		m->changed |= TOPIC_HEALTH;
+		return true;
+	case ASK_SAVED_ROLE:
+		saved_role_apply(m, n, (enum saved_role_news)f->saved_role);
 		return true;
 	case ASK_HOST_NAME:
 		apply_host_name(m, f, n);

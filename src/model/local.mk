@@ -170,6 +170,7 @@ libmodel_a_SOURCES += \
 	src/model/replication/lag_meter.c src/model/replication/lag_meter.h \
 	src/model/replication/lineage.c \
 	src/model/replication/shared_history.c src/model/replication/shared_history.h \
+	src/model/replication/saved_role.c src/model/replication/saved_role.h \
 	src/model/replication/stale_replica.c src/model/replication/stale_replica.h \
 	src/model/replication/link_age.c src/model/replication/link_age.h \
 	src/model/replication/rdb_version.c src/model/replication/rdb_version.h \

@@ -82,6 +82,8 @@ union local_facts {
 		int64_t kind, other_id;
 		const char *by;
 	} relation;
+	/* ASK_SAVED_ROLE: an enum saved_role_news of model/replication/saved_role.h. */
+	int64_t saved_role;
 	/* ASK_HOST_NAME: the name of the node's numeric address (host_names.h); "": it has none. */
 	const char *host_name;
 };

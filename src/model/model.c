@@ -59,7 +59,7 @@ enum rewrite_policy model_rewrite_policy(const struct model *m, uint32_t deploym
 
 	if (d && d->profile < m->rewrite_policy_count && m->rewrite_policies[d->profile] != POLICY_UNSET)
 		return m->rewrite_policies[d->profile];
-	return deployment_manager(m, d) ? REWRITE_NEVER : REWRITE_TRY;
+	return deployment_manager(m, d) ? REWRITE_NEVER : REWRITE_UNSET;
 }
 
 const struct zone *model_zones(const struct model *m, size_t *count)

@@ -80,7 +80,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_DETACHED, "detached")                     /* since format 9 */ \
 	X(ASK_HOST_NAME, "host name")                   /* since format 10 */ \
 	X(ASK_COMMAND_INFO, "command info")             /* arg: a command; model/clients/command_traits.h */ \
-	X(ASK_RELATION, "relation")                     /* a local fact, since format 11 */
+	X(ASK_RELATION, "relation")                     /* a local fact, since format 11 */ \
+	X(ASK_SAVED_ROLE, "saved role")                 /* a local fact, since format 12 */
 
 enum question {
 #define X(id, name) id,
@@ -232,7 +233,10 @@ struct observation {
 		const char *function;         /* its name; "": none runs */
 		const struct settings_facts *settings;
 		const char *acl_rules;        /* io/redis/acl_rules.h */
-		bool rewrites_fail;
+		struct {
+			bool all_fail;
+			int64_t successes;
+		} rewrites;
 		const struct certificate_facts *certificate;
 	} u;
 };

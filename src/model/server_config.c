@@ -337,7 +337,8 @@ bool server_config_needs_rewrite_check(const struct node *n, int64_t errors)
 
 void apply_rewrites(struct model *m, const struct observation *obs, struct node *n)
 {
-	if (n->rewrites_fail != obs->u.rewrites_fail)
+	if (n->rewrites_fail != obs->u.rewrites.all_fail)
 		m->changed |= TOPIC_HEALTH;
-	n->rewrites_fail = obs->u.rewrites_fail;
+	n->rewrites_fail = obs->u.rewrites.all_fail;
+	saved_role_apply_count(m, n, obs->u.rewrites.successes);
 }

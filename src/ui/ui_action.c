@@ -278,6 +278,10 @@ static bool handle_key(struct ui *ui, uint32_t key)
 static void confirm(struct ui *ui, const char *typed)
 {
 	struct action *a = ui->dialog.action;
+	if (a->sheet.needs_files_choice) {
+		dialog_reject(&ui->dialog, "not sent: " FILES_CHOICE_IS_MISSING);
+		return;
+	}
 	if (!action_confirmed(a, typed)) {
 		dialog_reject(&ui->dialog, "not sent: the name does not match");
 		return;

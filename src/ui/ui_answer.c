@@ -16,14 +16,14 @@
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
 
-#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|recover|none"
+#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|recover|configured|none"
 #define SEPARATORS  " ,"
 #define NAMES_SHOWN 12
 
 struct answer_dialog {
 	struct sheet *content; /* NULL until the dialog is open */
 	uint32_t deployment_id;
-	bool offers[ANSWER_SEPARATE + 1];
+	bool offers[ANSWER_CONFIGURED + 1];
 	enum { PAGE_ANSWER, PAGE_STEP, PAGE_GIVE_UP } page; /* Tab switches between the last two */
 	enum plan_kind kind;                                /* of the step */
 	uint32_t *ids;                                      /* the servers; owned */
@@ -225,7 +225,7 @@ static void describe(const struct ui *ui, struct answer_dialog *a)
 		add_relation(ui->app->model, a);
 	else
 		add_names(ui->app->model, a);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_SEPARATE; answer++) {
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_CONFIGURED; answer++) {
 		if (!accepts(a, answer))
 			continue;
 		text_append(s->confirm, sizeof(s->confirm), "%s%s", s->confirm[0] ? " or " : "",
@@ -307,7 +307,7 @@ void ui_answer_backup(struct ui *ui, const struct action_context *on)
 
 static bool parse_answer(const char *word, enum operator_answer *out)
 {
-	for (*out = ANSWER_NONE; *out <= ANSWER_SEPARATE; ++*out)
+	for (*out = ANSWER_NONE; *out <= ANSWER_CONFIGURED; ++*out)
 		if (strcasecmp(word, answer_name(*out)) == 0)
 			return true;
 	return false;
@@ -453,7 +453,7 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 	const struct model *m = ui->app->model;
 
 	out->start += (size_t)(word - typed);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_SEPARATE; answer++)
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_CONFIGURED; answer++)
 		if (space || (word[0] && answer_is_relation(answer)))
 			line_candidates_add(out, answer_name(answer), word, strlen(word));
 	FOR_EACH_NODE(n, m, ui->deployment_id)

@@ -104,6 +104,10 @@ static void fill(struct ui *ui, struct view_context *c)
 
 static void confirm(struct ui *ui, const char *typed)
 {
+	if (ui->dialog.shown.needs_files_choice) {
+		dialog_reject(&ui->dialog, "Not sent: " FILES_CHOICE_IS_MISSING);
+		return;
+	}
 	if (!sheet_accepts(&ui->dialog.shown, typed)) {
 		dialog_reject(&ui->dialog, "Not sent: the name does not match");
 		return;
@@ -121,6 +125,18 @@ static void open_return(struct ui *ui)
 	buf_free(&err);
 }
 
+/* The next key may come before the next frame. */
+static void toggle_rewrite(struct ui *ui)
+{
+	struct sheet *s = &ui->dialog.shown;
+
+	if (!s->files_key)
+		return;
+	ui->app->drain->files_choice = s->files_choice;
+	s->outcome[0] = '\0';
+	drain_fill_dialog(ui->app, s);
+}
+
 static bool handle_key(struct ui *ui, uint32_t key)
 {
 	const struct sheet *s = &ui->dialog.shown;
@@ -129,7 +145,7 @@ static bool handle_key(struct ui *ui, uint32_t key)
 	if (s->state == SHEET_CONFIRM && key != (KEYC_CTRL | 'f'))
 		return false;
 	if (s->state == SHEET_CONFIRM)
-		d->declines_rewrite = !d->declines_rewrite;
+		toggle_rewrite(ui);
 	else if (key == 's')
 		drain_stop(ui->app);
 	else if (key == 'h' && s->keys && d->state != DRAIN_MOVING)

@@ -105,6 +105,10 @@ static void add_rewrite_caveats(const struct model *m, const struct remedy *r,
 			return;
 		}
 	}
+	if (r->rewrites && servers->count > 0 &&
+	    model_rewrite_policy(m, servers->nodes[0]->deployment_id) == REWRITE_UNSET)
+		add_line(s, HEALTH_OK, "  restart", "undoes this, unless you then type :rewrite",
+			 LOOK_PLAIN);
 }
 
 static void add_client(const struct model *m, const struct action_target *client,

@@ -51,6 +51,12 @@ class Dashboard:
     def keys(self, *keys):
         self.tmux("send-keys", "-t", self.session, *keys)
 
+    def choose_rewrite(self):
+        """Lets the open dialog save the new standalone roles."""
+        if re.search("choose with Ctrl-F|a restart would undo this", self.text()):
+            self.keys("C-f")
+            self.shows("will be rewritten", 3)
+
     def confirm(self, word=None):
         """Confirms the dialog that is opening, in the mode that it offers. Returns whether it was accepted."""
         asked, is_sent = self.shows(ASKS, 6), False
@@ -62,6 +68,7 @@ class Dashboard:
         for _ in range(3):  # a dialog asks again if its facts have changed
             if asked and not is_sent:
                 time.sleep(DEAF_S)
+                self.choose_rewrite()
                 if asked[1]:
                     self.keys("C-u")
                     self.keys("-l", word or asked[1])

@@ -32,7 +32,7 @@ class Command:
     def command(self, *options):
         home = Path(self.home).resolve()
         return ["env", f"HOME={home}", f"XDG_RUNTIME_DIR={home}/run", "LC_ALL=C.UTF-8", self.spec.redoubt,
-                "--config", "/dev/null", *credentials.redoubt_options(self.spec),
+                "--config", "/dev/null", "--rewrite-config", "try", *credentials.redoubt_options(self.spec),
                 *self.options, *map(str, options), self.deployment.target]
 
     def run(self, name, *options, seconds=120):

@@ -27,7 +27,7 @@ start_node "$MASTER"
 start_node "$REPLICA" "replicaof 127.0.0.1 $MASTER" "replica-priority 0"
 wait_for 60 "the replica is in sync" cluster_is_linked "$REPLICA"
 start_sentinel "$SENTINEL" "$MASTER" 1 30000
-COMMAND=("$REDOUBT" --no-history --timeout 20 --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "127.0.0.1:$SENTINEL")
+COMMAND=("$REDOUBT" --no-history --rewrite-config try --timeout 20 --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "127.0.0.1:$SENTINEL")
 
 screen_start 80x24 env -u TMUX "${COMMAND[@]}"
 tm set -s set-clipboard on

@@ -7,6 +7,7 @@
 
 . "$(dirname "$0")/containers/namespace.sh" --net --mount
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 . "$(dirname "$0")/containers/far.sh"
 
 EVENTS=$WORK/events

@@ -50,7 +50,7 @@ as() {
 }
 
 switch_over() {
-	exit_status=$(as "$1" --switchover "127.0.0.1:$MASTER" --yes)
+	exit_status=$(as "$1" --switchover "127.0.0.1:$MASTER" --yes --rewrite-config try)
 }
 
 for authority in ca other; do certificate "$authority" || bail "an authority is made"; done
@@ -76,7 +76,7 @@ switch_over redoubt
 equal "the watching user may not switch over" "5 master slave" "$exit_status $(role "$MASTER") $(role "$REPLICA")"
 expect_transcript standalone-refusal steps_text out
 await_transcript standalone-dialog prompt_text env "REDISCLI_AUTH=user-$PASSWORD" "$REDOUBT" --user redoubt-operator --no-history \
-	--tls --cacert ca.crt --cert node.crt --key node.key --switchover "127.0.0.1:$MASTER" "127.0.0.1:$MASTER"
+	--tls --cacert ca.crt --cert node.crt --key node.key --rewrite-config try --switchover "127.0.0.1:$MASTER" "127.0.0.1:$MASTER"
 unhurried out switch_over redoubt-operator
 equal "the operator may" "0 slave master" "$exit_status $(role "$MASTER") $(role "$REPLICA")"
 expect_transcript standalone-steps steps_text out

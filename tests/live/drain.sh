@@ -6,6 +6,7 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
 server_has 602 || skip_all "writes can be paused from Redis 6.2 on"

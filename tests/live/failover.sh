@@ -6,6 +6,7 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 # shellcheck source=actions/dialog.sh
 . "$SRC/tests/live/actions/dialog.sh"
 need_redoubt

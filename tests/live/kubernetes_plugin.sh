@@ -106,7 +106,7 @@ screen_stop
 
 # act ARG...: prints the exit status and the role of the chart's master.
 act() {
-	"$PLUGIN" cache -- --yes --timeout 10 "$@" >"$WORK/steps" 2>&1 </dev/null
+	"$PLUGIN" cache -- --yes --timeout 10 --rewrite-config try "$@" >"$WORK/steps" 2>&1 </dev/null
 	echo "$? $(info_field "${PORTS[0]}" replication role)"
 }
 

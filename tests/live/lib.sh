@@ -609,6 +609,11 @@ sim_do() {
 
 # --- redoubt -------------------------------------------------------------------------------------
 
+# A test that sets REWRITE gets that as --rewrite-config, wherever servers are polled.
+with_rewrite() {
+	[ -n "${REWRITE:-}" ] && [[ " $* " != *" --replay"* && " $* " != *" --explain"* ]]
+}
+
 need_redoubt() {
 	[ -x "$REDOUBT" ] || bail "redoubt is built" "no program at $REDOUBT"
 	[ -n "$REDIS_SERVER" ] || skip_all "no redis-server and no valkey-server here"
@@ -617,6 +622,7 @@ need_redoubt() {
 
 # redoubt ARG...: with both passwords.
 redoubt() {
+	with_rewrite "$@" && set -- --rewrite-config "$REWRITE" "$@"
 	timeout 60 "$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "$@"
 }
 
@@ -691,6 +697,7 @@ screen_redoubt() {
 	local size=$1
 	shift
 	[ -n "${REMEMBERS:-}" ] || set -- --no-history "$@"
+	with_rewrite "$@" && set -- --rewrite-config "$REWRITE" "$@"
 	screen_start "$size" "$REDOUBT" --pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE" "$@"
 	[ -n "${REMEMBERS:-}" ] || once_follows screen "$@" # the history shows past faults
 }

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 need_redoubt
 server_has 700 || skip_all "needs Redis 7.0"
 command -v python3 >/dev/null || skip_all "no python3 here"

@@ -5,6 +5,7 @@
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 need_redoubt
 
 free_ports 4

@@ -9,6 +9,7 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 # shellcheck source=failovers/steps.sh
 . "$(dirname "$0")/failovers/steps.sh"
 # shellcheck source=actions/dialog.sh
@@ -79,7 +80,7 @@ all_follow() {
 
 # start_switch_over MASTER [OPTION...]: without a screen, in the background. Sets SWITCHING.
 start_switch_over() {
-	"$REDOUBT" --pass-file "$PASS_FILE" --switchover "127.0.0.1:$1" --yes "${@:2}" "${DATA[@]/#/127.0.0.1:}" \
+	"$REDOUBT" --pass-file "$PASS_FILE" --switchover "127.0.0.1:$1" --yes --rewrite-config try "${@:2}" "${DATA[@]/#/127.0.0.1:}" \
 		>"$WORK/steps" 2>&1 </dev/null &
 	SWITCHING=$!
 	OTHER_PIDS+=("$SWITCHING")

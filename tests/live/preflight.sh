@@ -5,6 +5,7 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 need_redoubt
 server_has 700 || skip_all "the test denies single subcommands, which needs Redis 7.0"
 

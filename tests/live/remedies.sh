@@ -18,7 +18,7 @@ line_of() {
 
 # list PORT TARGET NAME: writes the commands about that server, and succeeds if NAME applies.
 list() {
-	SERVER=$1 timeout 60 "$LISTER" "${LOGIN[@]}" --dump 80x24 "127.0.0.1:$2" >"$WORK/lines" && [ "$(line_of "$3")" ]
+	SERVER=$1 timeout 60 "$LISTER" --rewrite-config try "${LOGIN[@]}" --dump 80x24 "127.0.0.1:$2" >"$WORK/lines" && [ "$(line_of "$3")" ]
 }
 
 # runs NAME [INPUT...]: its line succeeds with those answers to its prompts, has no password, and prints no error.

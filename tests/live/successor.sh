@@ -6,6 +6,7 @@
 # shellcheck disable=SC2317
 # shellcheck source-path=SCRIPTDIR source=lib.sh
 . "$(dirname "$0")/lib.sh"
+REWRITE=try
 need_redoubt
 server_has 602 || skip_all "a master hands over from Redis 6.2 on"
 

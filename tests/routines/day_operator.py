@@ -115,6 +115,7 @@ class Operator:
         """Confirms the open dialog, and returns its text and its result; None if it takes no confirmation."""
         if not (asked := re.search(ASKS, self._summary())):
             return None
+        self.dashboard.choose_rewrite()
         self.dashboard.keys("-l", asked[1])
         time.sleep(0.5)
         dialog, confirmed = self._summary(), time.time()

@@ -244,6 +244,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/status_line/test_headline_steps \
 	tests/unit/actions/switchover/test_cluster_switchover \
 	tests/unit/app/switchover/test_journal_file \
+	tests/unit/app/action/test_config_files \
 	tests/unit/app/action/test_dashboard_run \
 	tests/unit/app/maintenance/test_drain_run \
 	tests/unit/app/maintenance/test_gates_run \

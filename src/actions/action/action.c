@@ -104,6 +104,8 @@ bool action_would_work(struct action *a, const struct model *m, int64_t now_ms)
 void action_brief(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct preflight_result result;
+	a->sheet.files_key = NULL;
+	a->sheet.needs_files_choice = false;
 	a->kind->brief(a, m, now_ms);
 	shown_describe_departures(a);
 	action_loss_of(a, m, &a->loss);
@@ -114,7 +116,7 @@ void action_brief(struct action *a, const struct model *m, int64_t now_ms)
 			       result.progress);
 	if (a->kind->urgency != URGENCY_NONE && a->kind != &action_fix && a->kind != &action_set_setting &&
 	    !a->kind->adds_member && a->blocked[0] == '\0')
-		config_files_describe(&a->sheet, m, a->on.group_id, a->declines_rewrite);
+		config_files_describe(a, m);
 	if (a->kind->changes_roles && a->blocked[0] == '\0')
 		manager_warning_add(&a->sheet, m, model_group(m, a->on.group_id));
 	operator_warning_add(&a->sheet, m, a->on.group_id, a->kind->undoable);
@@ -198,8 +200,8 @@ void action_reopen_in_mode(struct action *a, const struct model *m, const struct
 	    .on = a->on,
 	    .refusal = a->refusal,
 	    .failover = {.mode = mode,  .anyway = a->failover.anyway},
-	    .declines_rewrite = a->declines_rewrite,
 	    .keeping = {.is_declined = a->keeping.is_declined},
+	    .files_choice = a->files_choice,
 	    .has_value = a->has_value,
 	    .value = a->value,
 	    .shown = {.changed_ms = a->shown.changed_ms},
@@ -273,7 +275,8 @@ bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_
 {
 	if (a->sheet.state != SHEET_CONFIRM || a->sheet.files_key == NULL)
 		return false;
-	a->declines_rewrite = !a->declines_rewrite;
+	a->files_choice = a->sheet.files_choice;
+	a->sheet.outcome[0] = '\0';
 	a->sheet.line_count = 0;
 	action_brief(a, m, now_ms);
 	return true;

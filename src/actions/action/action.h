@@ -200,7 +200,7 @@ struct action {
 	bool by_commands;               /* several different ones, as the kind says, and not argv to each target */
 	bool needs_dialog;              /* its commands are unsafe on their own, and are not offered for copying */
 	bool has_paused;                /* a backup has paused writes at its target, and has not ended */
-	bool declines_rewrite;          /* the operator wants no CONFIG REWRITE this time */
+	enum rewrite_choice files_choice; /* whether the operator wants CONFIG REWRITE this time */
 	size_t command_count;           /* of those, sent so far */
 	size_t answered, agreed;        /* replies so far, and those that were OK */
 	size_t missing;                 /* those of `answered` that timed out, or were lost with the connection */
@@ -280,7 +280,7 @@ void action_preview(const struct action_kind *kind, const struct action_context 
 /* The value that was typed, while the sheet waits for one: the sheet is made anew with it. False: it
  * stays as it is and says why. */
 bool action_set_value(struct action *a, const struct model *m, const char *typed, int64_t now_ms);
-/* Declines the rewrite of configuration files, or accepts it again. False: the dialog has no such choice. */
+/* Chooses the rewrite of configuration files, or declines it. False: the dialog has no such choice. */
 bool action_toggle_rewrite(struct action *a, const struct model *m, int64_t now_ms);
 /* True if everything that the operator read on the sheet still holds. If not, the sheet says what changed, behind the prefix. */
 bool action_still_holds(struct action *a, const struct model *m, const char *prefix, int64_t now_ms);

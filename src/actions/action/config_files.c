@@ -3,14 +3,164 @@
 #include <string.h>
 
 #include "actions/action/action.h"
+#include "actions/failover/failover.h"
+#include "actions/membership/newcomer.h"
+#include "actions/preflight/preflight.h"
+#include "analysis/failover/acl_rights.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
 #include "model/failover/manager.h"
+#include "model/node_settings.h"
+
+#define CONFIG_RULES "@all @admin @slow @dangerous config config|"
+
+/* What a dialog would change, as far as that decides about the files. */
+struct change {
+	const struct deployment *d;
+	const struct group *g;
+	const struct node *only; /* the one server whose role changes; NULL: any member */
+	bool is_of_role;         /* else of a setting */
+	bool is_attended;        /* an operator reads the dialog, and the plan afterwards */
+	enum rewrite_choice choice;
+};
+
+enum rule { RULE_NEVER, RULE_IF_CHOSEN, RULE_NEEDS_CHOICE, RULE_UNLESS_DECLINED };
+
+/* --- the decision ----------------------------------------------------------------------------- */
+
+static struct change change_of(const struct action *a, const struct model *m)
+{
+	struct change c = {.d = model_deployment(m, a->on.deployment_id),
+			   .g = model_group(m, a->on.group_id),
+			   .is_of_role = a->kind->changes_roles || a->kind == &action_repair,
+			   .is_attended = a->on.is_attended,
+			   .choice = a->files_choice};
+
+	if (a->kind->adds_member) {
+		c.only = newcomer_server(a);
+		c.is_of_role = newcomer_changes_role(a);
+	} else if (a->kind == &action_demote) {
+		c.only = model_node(m, a->target_ids[0]);
+	} else if (a->kind == &action_repoint && a->on.step.intent == INTENT_ATTACH) {
+		c.only = model_node(m, a->on.step.node_id);
+	}
+	return c;
+}
+
+static bool any_server(const struct model *m, const struct change *c,
+		       bool (*test)(const struct node *n))
+{
+	if (c->only || !c->g)
+		return c->only && test(c->only);
+	FOR_EACH_MEMBER(n, m, c->g)
+		if (n->info_at_ms != 0 && test(n))
+			return true;
+	return false;
+}
+
+static bool has_file(const struct node *n)
+{
+	return !server_role_persistence_error(n);
+}
+
+static bool can_save_role(const struct node *n)
+{
+	return has_file(n) && n->config_refused != ERROR_UNKNOWN_COMMAND;
+}
+
+static bool allows_config(const struct node *n)
+{
+	return has_file(n) && n->config_refused == ERROR_NONE;
+}
+
+/* CONFIG REWRITE has no harmless probe, and a user without CONFIG GET may still have it. */
+static bool may_allow_rewrite(const struct node *n)
+{
+	const char *rules = node_settings_of(n)->acl_rules;
+	char user[SETTING_VALUE_BYTES];
+
+	if (n->config_refused != ERROR_NOPERM || !rules || !rules[0])
+		return can_save_role(n);
+	while (acl_next_user(&rules, user))
+		if (acl_allows(rules, CONFIG_RULES "rewrite") &&
+		    !acl_allows(rules, CONFIG_RULES "get"))
+			return has_file(n);
+	return false;
+}
+
+static bool is_unset(const struct model *m, const struct change *c)
+{
+	return c->d && model_rewrite_policy(m, c->d->id) == REWRITE_UNSET;
+}
+
+static enum rule rule_of(const struct model *m, const struct change *c)
+{
+	if (!c->d)
+		return RULE_NEVER;
+	if (rewrite_is_configured(model_rewrite_policy(m, c->d->id)))
+		return RULE_UNLESS_DECLINED;
+	if (!is_unset(m, c) || deployment_manager(m, c->d))
+		return RULE_NEVER;
+	if (!c->is_of_role || c->d->kind == KIND_CLUSTER)
+		return RULE_IF_CHOSEN;
+	if (c->d->kind == KIND_SENTINEL)
+		return RULE_UNLESS_DECLINED;
+	return any_server(m, c, can_save_role) ? RULE_NEEDS_CHOICE : RULE_NEVER;
+}
+
+static bool rewrites(const struct model *m, const struct change *c)
+{
+	enum rule rule = rule_of(m, c);
+
+	if (rule == RULE_UNLESS_DECLINED)
+		return c->choice != FILES_KEEP;
+	return rule != RULE_NEVER && c->choice == FILES_REWRITE;
+}
 
 enum rewrite_policy action_rewrite_policy(const struct action *a, const struct model *m)
 {
-	return a->declines_rewrite ? REWRITE_NEVER : model_rewrite_policy(m, a->on.deployment_id);
+	const struct change c = change_of(a, m);
+
+	if (!rewrites(m, &c))
+		return REWRITE_NEVER;
+	return is_unset(m, &c) ? REWRITE_TRY : model_rewrite_policy(m, c.d->id);
 }
+
+bool action_spares_file(const struct action *a, const struct model *m, const struct node *n)
+{
+	const struct change c = change_of(a, m);
+	const struct node *master = model_node(m, a->candidate_id);
+
+	if (!is_unset(m, &c))
+		return false;
+	if (c.only)
+		return n != c.only;
+	if (n == master)
+		return node_says_master(n);
+	return master && node_says_replica(n) && n->upstream_id == master->id;
+}
+
+/* A detached server has most likely got back the role that its file has. */
+bool action_tracks_role(const struct action *a, const struct model *m, const struct node *n)
+{
+	const struct change c = change_of(a, m);
+
+	return rule_of(m, &c) == RULE_NEEDS_CHOICE && a->on.step.intent != INTENT_DETACH &&
+	       (c.only ? n == c.only : node_answers(n)) && can_save_role(n);
+}
+
+/* Apart from a failover, only a promotion in an outage and a repair change several servers. */
+static bool is_in_outage(const struct action *a, const struct model *m, const struct change *c)
+{
+	if (failover_writes_fail(a, m))
+		return true;
+	if (a->kind != &action_failover)
+		return !c->only;
+	return preflight_urgency(a, m) == URGENCY_EMERGENCY ||
+	       (a->on.is_attended && failover_awaits_master(a, m));
+}
+
+/* --- dialogs ---------------------------------------------------------------------------------- */
 
 static void add_once(struct sheet *s, enum health health, const char *label, const char *text)
 {
@@ -44,39 +194,87 @@ static enum deployment_kind kind_of(const struct model *m, const struct group *g
 	return d ? d->kind : KIND_UNKNOWN;
 }
 
-static bool has_files(const struct model *m, const struct group *g)
+/* In a drain, a group that needs a choice decides what the key does. */
+static void offer(struct sheet *s, const struct model *m, const struct change *c, bool may_wait)
 {
-	FOR_EACH_MEMBER(n, m, g)
-		if (n->info_at_ms != 0 && !server_role_persistence_error(n))
-			return true;
-	return false;
+	enum rule rule = rule_of(m, c);
+
+	if (rule == RULE_NEVER || s->needs_files_choice)
+		return;
+	s->needs_files_choice =
+	    rule == RULE_NEEDS_CHOICE && c->choice == FILES_UNCHOSEN && may_wait &&
+	    any_server(m, c, c->is_attended ? allows_config : may_allow_rewrite);
+	s->files_choice = rewrites(m, c) ? FILES_KEEP : FILES_REWRITE;
+	s->files_key = s->needs_files_choice           ? "choose"
+		       : s->files_choice == FILES_KEEP ? "do not rewrite"
+						       : "rewrite files";
+	if (s->needs_files_choice)
+		add_once(s, HEALTH_WARNING, "config files",
+			 "choose with Ctrl-F: without a rewrite, a restart undoes this; with one, "
+			 "a server may fail to start");
 }
 
-void config_files_describe(struct sheet *s, const struct model *m, uint32_t group_id,
-			   bool is_declined)
+void config_files_offer(struct action *a, const struct model *m)
 {
-	const struct group *g = model_group(m, group_id);
-	enum deployment_kind kind = kind_of(m, g);
+	const struct change c = change_of(a, m);
+
+	offer(&a->sheet, m, &c, !is_in_outage(a, m, &c));
+}
+
+static const char *files_text(const struct model *m, const struct change *c, bool changes_all)
+{
+	if (rewrites(m, c))
+		return changes_all || !is_unset(m, c)
+			   ? "will be rewritten on every member (CONFIG REWRITE)"
+			   : "will be rewritten where the role changes (CONFIG REWRITE)";
+	if (c->d->kind == KIND_SENTINEL)
+		return "not rewritten by redoubt; Sentinel still rewrites some";
+	if (group_manager(m, c->g))
+		return "not rewritten: the failover manager sets the roles";
+	return rule_of(m, c) == RULE_NEVER ? "not rewritten: correct replicaof in them afterwards"
+					   : "not rewritten: a restart would undo this";
+}
+
+static void describe(struct sheet *s, const struct model *m, const struct change *c,
+		     bool changes_all, bool may_wait)
+{
+	const struct change of_group = {.g = c->g};
 	char modules[SENTENCE_BYTES] = "";
 
-	if (!g || (kind != KIND_SENTINEL && kind != KIND_REPLICATION))
+	if (!c->d || !c->g || (c->d->kind != KIND_SENTINEL && c->d->kind != KIND_REPLICATION) ||
+	    !any_server(m, is_unset(m, c) ? c : &of_group, has_file))
 		return;
-	if (!has_files(m, g))
-		return;
-	bool may_rewrite = model_rewrite_policy(m, g->deployment_id) != REWRITE_NEVER;
-	bool rewrites = may_rewrite && !is_declined;
-
-	if (may_rewrite)
-		s->files_key = is_declined ? "rewrite files" : "do not rewrite";
-	add_once(s, HEALTH_OK, "config files",
-		 rewrites                ? "will be rewritten on every member (CONFIG REWRITE)"
-		 : kind == KIND_SENTINEL ? "not rewritten by redoubt; Sentinel still rewrites some"
-		 : group_manager(m, g)   ? "not rewritten: the failover manager sets the roles"
-					 : "not rewritten: correct replicaof in them afterwards");
-	if (rewrites || kind == KIND_SENTINEL)
-		warn_of_modules(m, g, modules);
+	offer(s, m, c, may_wait);
+	if (!s->needs_files_choice)
+		add_once(s, HEALTH_OK, "config files", files_text(m, c, changes_all));
+	if (rewrites(m, c) && rule_of(m, c) == RULE_NEEDS_CHOICE)
+		add_once(s, HEALTH_WARNING, "restart", REWRITE_RISK);
+	if (rewrites(m, c) || c->d->kind == KIND_SENTINEL)
+		warn_of_modules(m, c->g, modules);
 	add_once(s, HEALTH_WARNING, "restart", modules);
 }
+
+void config_files_describe(struct action *a, const struct model *m)
+{
+	const struct change c = change_of(a, m);
+
+	describe(&a->sheet, m, &c, a->kind == &action_failover || a->kind == &action_repair,
+		 !is_in_outage(a, m, &c));
+}
+
+void config_files_describe_planned(struct sheet *s, const struct model *m, uint32_t group_id,
+				   enum rewrite_choice choice)
+{
+	const struct group *g = model_group(m, group_id);
+	const struct change c = {.d = g ? model_deployment(m, g->deployment_id) : NULL,
+				 .g = g,
+				 .is_of_role = true,
+				 .choice = choice};
+
+	describe(s, m, &c, true, true);
+}
+
+/* --- results ---------------------------------------------------------------------------------- */
 
 static void add_if_absent(const struct node *n, char *names, size_t size)
 {

@@ -1,4 +1,16 @@
-/* Decides whether an action rewrites configuration files, and tells the operator what follows. */
+/*
+ * Decides whether an action rewrites configuration files, and tells the operator what follows.
+ *
+ * redoubt cannot see includes, command lines or file modes, so a rewrite may keep a server from
+ * starting. Unless rewrite-config is set:
+ *
+ *   a setting                        is saved only if the operator asks for it
+ *   a role under Sentinel            is saved, as Sentinel itself would
+ *   a standalone role                needs a choice, because a restart undoes an unsaved one
+ *   the same in an outage            is saved only if the operator asks for it
+ *   under a failover manager, or
+ *   a standalone role without CONFIG is never saved
+ */
 #ifndef ACTION_CONFIG_FILES_H
 #define ACTION_CONFIG_FILES_H
 
@@ -7,6 +19,8 @@
 
 struct action;
 
+#define FILES_CHOICE_IS_MISSING "first choose with Ctrl-F whether to rewrite the files"
+
 /* Warnings about a later restart, each empty if it does not apply. They never fail an action. */
 struct restart_notes {
 	char absent[SENTENCE_BYTES]; /* members that missed the change */
@@ -14,11 +28,21 @@ struct restart_notes {
 	bool has_rewritten; /* REWRITE_CAVEAT applies */
 };
 
-/* Returns the deployment's policy, or REWRITE_NEVER if the operator has declined. */
+/* Returns what this action does, which is never REWRITE_UNSET. */
 enum rewrite_policy action_rewrite_policy(const struct action *a, const struct model *m);
-/* Adds to a dialog what a change of the group's master does to the files. Repeats no line. */
-void config_files_describe(struct sheet *s, const struct model *m, uint32_t group_id,
-			   bool is_declined);
+/* Before the first command: true if n has its final role already, and so keeps its file. */
+bool action_spares_file(const struct action *a, const struct model *m, const struct node *n);
+/* True if the plan must report it when the action changes the role of n, and does not save it. */
+bool action_tracks_role(const struct action *a, const struct model *m, const struct node *n);
+
+/* For an action with a file to rewrite: offers the key, and adds a line if a choice is missing. */
+void config_files_offer(struct action *a, const struct model *m);
+/* The same for a change of the group's roles, with what that does to the files. */
+void config_files_describe(struct action *a, const struct model *m);
+/* The same for one of a drain's switchovers. Repeats no line. */
+void config_files_describe_planned(struct sheet *s, const struct model *m, uint32_t group_id,
+				   enum rewrite_choice choice);
+
 /* `master` is the new master, and has_rewritten tells whether redoubt has rewritten any file. */
 void restart_notes_of(const struct model *m, const struct action *a, const struct node *master,
 		      bool has_rewritten, struct restart_notes *out);

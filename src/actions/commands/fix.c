@@ -138,8 +138,8 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	if (a->on.step.problem == PROBLEM_ANNOUNCES_OLD && n->member)
 		sheet_line_add(&a->sheet, HEALTH_OK, "runs at", "%s, which receives the commands",
 			       n->member->peer_addr.host);
-	if (f->can_rewrite && model_rewrite_policy(m, a->on.deployment_id) != REWRITE_NEVER)
-		a->sheet.files_key = a->declines_rewrite ? "rewrite files" : "do not rewrite";
+	if (f->can_rewrite)
+		config_files_offer(a, m);
 	if (f->can_rewrite && action_rewrite_policy(a, m) == REWRITE_NEVER)
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "config file",
 			       "not rewritten: a restart undoes this");

@@ -92,7 +92,8 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 
 	a->plan = r;
 	a->by_commands = a->sheet.lists_commands = true;
-	a->declines_rewrite |= a->on.step.intent == INTENT_DETACH;
+	if (a->on.step.intent == INTENT_DETACH && a->files_choice == FILES_UNCHOSEN)
+		a->files_choice = FILES_KEEP;
 	repoint_plan_for(m, g, &a->on, &r->plan);
 	complete_plan(r, m, g);
 	if (g) {
@@ -120,6 +121,24 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 /* --- commands --------------------------------------------------------------------------------- */
 
 #define COMMAND(...) ACTION_COMMAND(out, __VA_ARGS__)
+
+static bool rewrite_command(const struct action *a, const struct model *m,
+			    const struct node *master, size_t index, struct action_command *out)
+{
+	const struct repoint *r = a->plan;
+	bool saves_master =
+	    r->plan.kind == MISMATCH_FORGOTTEN ||
+	    (a->on.step.intent != INTENT_ATTACH && !action_spares_file(a, m, master));
+
+	if (action_rewrite_policy(a, m) == REWRITE_NEVER)
+		return false;
+	if (saves_master && index-- == 0)
+		return COMMAND(master->id, "CONFIG", "REWRITE");
+	for (size_t i = 0; i < r->plan.replica_count; i++)
+		if (!r->has_refused[i] && index-- == 0)
+			return COMMAND(r->plan.replicas[i], "CONFIG", "REWRITE");
+	return false;
+}
 
 /* Writes command number `index` of a step. Returns false if the step has no more. */
 static bool repoint_command(const struct action *a, const struct model *m, enum repoint_step step,
@@ -158,9 +177,7 @@ static bool repoint_command(const struct action *a, const struct model *m, enum 
 		return index < p->sentinel_count && r->is_alone &&
 		       COMMAND(p->sentinels[index], "SENTINEL", "RESET", g->name);
 	case REPOINT_PERSIST:
-		index += a->on.step.intent == INTENT_ATTACH; /* the master has not changed */
-		return index <= p->replica_count && action_rewrite_policy(a, m) != REWRITE_NEVER &&
-		       COMMAND(index ? p->replicas[index - 1] : master->id, "CONFIG", "REWRITE");
+		return rewrite_command(a, m, master, index, out);
 	default:
 		return false;
 	}
@@ -428,7 +445,10 @@ static void replied(struct action *a, const struct model *m, size_t index,
 	r->step_ms = now_ms;
 	if (reply->answer == ANSWER_OK || reply->detail == DETAIL_NO_CONFIG_FILE)
 		return;
-	repoint_command(a, m, r->step, index - (a->command_count - r->sent), &c);
+	index -= a->command_count - r->sent;
+	repoint_command(a, m, r->step, index, &c);
+	if (r->step == REPOINT_ATTACH && index < r->plan.replica_count)
+		r->has_refused[index] = reply->answer == ANSWER_REFUSED;
 	r->refusals[r->step] += reply->answer == ANSWER_REFUSED;
 	permission_format(why, sizeof(why), action_words(c.argc, c.argv, words, sizeof(words)),
 			  reply->text);

@@ -24,6 +24,7 @@ struct repoint {
 	bool demotes;          /* plan.monitored_id has clients that must find the new master */
 	bool is_alone;         /* no Sentinel knows a peer */
 	bool is_changing;      /* a command that changes a server was sent */
+	bool has_refused[REPOINT_SERVERS_MAX];             /* REPLICAOF, by plan.replicas */
 	size_t refusals[REPOINT_DONE];                     /* of each step */
 	char errors[REPOINT_DONE][WITH_ADDRESSES(2, 200)]; /* the first error reply of each step */
 };

@@ -1,7 +1,5 @@
 /*
- * rewrite: sends CONFIG REWRITE. Sentinels, clusters and :failover persist role changes; a
- * restart undoes any other REPLICAOF. On any data node, the action also
- * preserves CONFIG SET changes across a restart.
+ * rewrite: sends CONFIG REWRITE. Without that, a restart undoes REPLICAOF and CONFIG SET.
  */
 
 #include "actions/commands/nodes.h"
@@ -26,7 +24,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	action_set_argv(a, 2, argv);
 	if (!n)
 		return false;
-	if (action_rewrite_policy(a, m) == REWRITE_NEVER)
+	if (model_rewrite_policy(m, a->on.deployment_id) == REWRITE_NEVER)
 		return action_block(a, "rewrite-config is never%s: another tool owns its file",
 				    deployment_manager(m, model_deployment(m, n->deployment_id))
 					? ", the default under a failover manager"

@@ -215,7 +215,7 @@ static void add_next_step(const struct result *r)
 		bool is_elsewhere = step->about.group_id != 0 && step->about.group_id != r->g->id;
 
 		if (!step->is_ready || is_elsewhere || step->about.is_access ||
-		    step->form == STEP_REDIRECT)
+		    step->form == STEP_REDIRECT || step->form == STEP_SAVE_ROLE)
 			continue;
 		plan_outline(&format, step, &text);
 		summary_add_todo(r->s, text.text);

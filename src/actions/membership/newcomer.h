@@ -26,6 +26,13 @@ const char *newcomer_parse_address(const char *typed, struct endpoint *out);
 /* Returns the newcomer's node if the model has it in this cluster, or NULL. */
 const struct node *newcomer_cluster_member(const struct action *a, const struct model *m);
 
+/* Returns what the newcomer has reported, or NULL. It is no node of the model. */
+const struct node *newcomer_server(const struct action *a);
+/* True if the action makes the newcomer a replica. */
+bool newcomer_changes_role(const struct action *a);
+/* True if the newcomer has confirmed CONFIG REWRITE. */
+bool newcomer_is_saved(const struct action *a);
+
 /* --- for the connection --- */
 
 /* A round ends with its INFO. */

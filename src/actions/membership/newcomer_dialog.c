@@ -157,7 +157,6 @@ static void describe_memory(struct action *a, const struct node *master)
 static void describe_file(struct action *a, const struct model *m)
 {
 	const struct newcomer *p = a->plan;
-	bool may_rewrite = model_rewrite_policy(m, a->on.deployment_id) != REWRITE_NEVER;
 
 	if (!newcomer_has_step(p, JOIN_REWRITE))
 		return;
@@ -165,9 +164,10 @@ static void describe_file(struct action *a, const struct model *m)
 		WARN("config file", "it has none, so a restart undoes its new settings");
 		return;
 	}
-	if (may_rewrite)
-		a->sheet.files_key = a->declines_rewrite ? "rewrite its file" : "do not rewrite";
-	if (!may_rewrite || a->declines_rewrite) {
+	config_files_offer(a, m);
+	if (a->sheet.needs_files_choice)
+		return;
+	if (action_rewrite_policy(a, m) == REWRITE_NEVER) {
 		WARN("config file", "not rewritten: the result lists what to add to it");
 		return;
 	}

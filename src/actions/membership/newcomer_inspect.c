@@ -275,6 +275,7 @@ void newcomer_handle_reply(struct action *a, const struct model *m, enum newcome
 	}
 	if (a->stage != ACTION_NONE)
 		return;
+	p->server.config_refused = p->errors[QUERY_READ_ONLY][0] ? ERROR_NOPERM : ERROR_NONE;
 	newcomer_choose_steps(a, m);
 	if (newcomer_is_fit(a, m))
 		targeted_resume(a);

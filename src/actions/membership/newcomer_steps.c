@@ -42,6 +42,25 @@ void newcomer_choose_steps(struct action *a, const struct model *m)
 		p->steps |= 1U << JOIN_REWRITE;
 }
 
+const struct node *newcomer_server(const struct action *a)
+{
+	const struct newcomer *p = a->plan;
+
+	return p ? &p->server : NULL;
+}
+
+bool newcomer_changes_role(const struct action *a)
+{
+	return a->plan && newcomer_has_step(a->plan, JOIN_ATTACH);
+}
+
+bool newcomer_is_saved(const struct action *a)
+{
+	const struct newcomer *p = a->plan;
+
+	return p && p->done >> JOIN_REWRITE & 1;
+}
+
 bool newcomer_step_command(const struct newcomer *p, enum join_step step,
 			   struct action_command *out)
 {

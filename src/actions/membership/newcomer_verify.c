@@ -18,7 +18,7 @@
 /* --- the configuration file ------------------------------------------------------------------- */
 
 /* Returns NULL if the file has all changes. */
-static const char *file_obstacle(const struct action *a, const struct model *m)
+static const char *file_obstacle(const struct action *a)
 {
 	const struct newcomer *p = a->plan;
 
@@ -26,8 +26,8 @@ static const char *file_obstacle(const struct action *a, const struct model *m)
 		return NULL;
 	if (p->rewrite_error[0])
 		return p->rewrite_error;
-	return action_rewrite_policy(a, m) == REWRITE_NEVER ? "its file was not rewritten"
-							    : "it has no configuration file";
+	return p->server.info.has_config_file == 0 ? "it has no configuration file"
+						   : "its file was not rewritten";
 }
 
 static void append_missing_lines(const struct action *a, char out[static SENTENCE_BYTES])
@@ -54,7 +54,7 @@ static void append_missing_lines(const struct action *a, char out[static SENTENC
 static void succeed(struct action *a, const struct model *m, const char *result)
 {
 	const struct newcomer *p = a->plan;
-	const char *obstacle = file_obstacle(a, m);
+	const char *obstacle = file_obstacle(a);
 	enum action_stage stage = ACTION_VERIFIED;
 	char note[SENTENCE_BYTES] = "";
 

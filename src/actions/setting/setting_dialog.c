@@ -280,12 +280,13 @@ static void describe_files(struct action *a, const struct model *m)
 
 	for (size_t i = 0; i < p->count; i++)
 		files += p->members[i].has_file;
-	if (files > 0 && model_rewrite_policy(m, a->on.deployment_id) != REWRITE_NEVER)
-		a->sheet.files_key = a->declines_rewrite ? "rewrite files" : "do not rewrite";
-	if (!rewrites) {
+	if (files > 0)
+		config_files_offer(a, m);
+	if (!rewrites && files > 0) {
 		WARN(a, "config files",
-		     "not rewritten: put \"%s %s\" there, or a restart undoes this", a->argv[2],
-		     a->argv[3]);
+		     "not rewritten: the value lasts until a restart, unless you put \"%s %s\" "
+		     "there",
+		     a->argv[2], a->argv[3]);
 		return;
 	}
 	if (files > 0)

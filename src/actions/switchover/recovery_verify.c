@@ -224,7 +224,8 @@ bool recovery_verify(struct recovery *r)
 		if (recovery_identify(r, i).verdict != CONSENT_GIVEN ||
 		    recovery_identify(r, master).verdict != CONSENT_GIVEN)
 			continue;
-		if (j->kind == KIND_CLUSTER || (r->role_files & NODE_BIT(i)) ||
+		if (j->kind == KIND_CLUSTER || j->nodes[i].keeps_file ||
+		    (r->role_files & NODE_BIT(i)) ||
 		    (i == JOURNAL_OLD_MASTER && j->progress.has_saved_demotion))
 			continue;
 		/* A chained replica keeps its master, so its configuration is still right. */

@@ -37,6 +37,10 @@ enum restart_role restart_role_of(const struct model *m, const struct node *n, c
 {
 	const struct role_commands *c = &node_settings_of(n)->role_commands;
 
+	if (role_is_unsaved(n)) {
+		*why = "no CONFIG REWRITE has saved that";
+		return RESTART_ROLE_UNSAVED;
+	}
 	/* The target of FAILOVER is promoted without a command of its own. */
 	if (n->info.mode != MODE_STANDALONE || (c->changes == 0 && !node_was_promoted(n)))
 		return RESTART_ROLE_UNCHANGED;

@@ -12,6 +12,8 @@
 #define REWRITE_CAVEAT                                                                             \
 	"CONFIG REWRITE does not change includes or the command line. At the next restart, "       \
 	"replicaof there can restore an old role, and a user line there prevents the start"
+#define REWRITE_RISK                                                                               \
+	"a server with a user or module in an include or on its command line may not start again"
 
 enum restart_role {
 	RESTART_ROLE_UNCHANGED, /* no change since the start is known, or the cluster saves it */

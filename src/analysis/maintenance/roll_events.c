@@ -125,15 +125,22 @@ static void record_rewrite(const struct roll_goal *g, const struct node *n)
 		g->marks[i]->rewritten |= g->marks[i] == found;
 }
 
+static bool saves_role(const struct observation *obs)
+{
+	if (obs->question == ASK_ANSWER)
+		return obs->u.local->answer.kind == ANSWER_CONFIGURED;
+	return obs->question == ASK_ACTION && obs->u.action->stage == ACTION_VERIFIED &&
+	       strcmp(obs->u.action->name, "rewrite") == 0;
+}
+
 void roll_observe(struct model *m, const struct observation *obs)
 {
-	const struct action_facts *a = obs->question == ASK_ACTION ? obs->u.action : NULL;
-	const struct node *n =
-	    a || obs->question == ASK_ROLL_LINE ? model_node(m, obs->node_id) : NULL;
+	bool is_line = obs->question == ASK_ROLL_LINE;
+	const struct node *n = is_line || saves_role(obs) ? model_node(m, obs->node_id) : NULL;
 	struct deployment *d = n ? deployment_get(m, n->deployment_id) : NULL;
 
-	if (d && !a)
+	if (d && is_line)
 		apply_line(m, d, obs->u.local);
-	else if (d && d->roll && a->stage == ACTION_VERIFIED && strcmp(a->name, "rewrite") == 0)
+	else if (d && d->roll)
 		record_rewrite(d->roll, n);
 }

@@ -11,6 +11,7 @@
 #include "analysis/replication/redundancy.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
+#include "model/rewrite_policy.h"
 #include "model/server_kind.h"
 
 /* No server tells a standalone group's clients about their new master. */
@@ -90,6 +91,19 @@ static void restore_min_replicas(struct chain c)
 		chain_add(&c, STEP_RESTORE_MIN_REPLICAS, c.future, NULL);
 }
 
+/* A server that still has to change its role gets that step first. */
+static void save_roles(struct chain c)
+{
+	c.phase = PLAN_CLEANUP;
+	if (c.p->d->kind != KIND_REPLICATION || !node_says_master(c.future) ||
+	    model_rewrite_policy(c.p->m, c.p->d->id) == REWRITE_NEVER)
+		return;
+	FOR_EACH_MEMBER(n, c.p->m, c.g)
+		if (node_answers(n) && role_is_unsaved(n) &&
+		    (n == c.future || (node_says_replica(n) && n->upstream_id == c.future->id)))
+			chain_add(&c, STEP_SAVE_ROLE, n, NULL);
+}
+
 /* A provider looks after its own cluster, and a new cluster is not complete yet. */
 static bool operator_tends_cluster(const struct planner *p)
 {
@@ -109,6 +123,7 @@ void plan_follow_ups(struct planner *p)
 			continue;
 		redirect_clients(c);
 		restore_min_replicas(c);
+		save_roles(c);
 		if (tends_cluster) {
 			move_spare_replica(c);
 			forget_replaced_replica(c);

@@ -344,6 +344,12 @@ FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED
 
 /* --- cleaning up --- */
 
+FORM(STEP_SAVE_ROLE, PLAN_CONFIRM, WHEN_NOT_STOPPED, .action = "rewrite",
+     .text = "save the new {role|roles} of {said}: a restart would undo {it|them}",
+     .brief = "a restart would undo the {role|roles} of {said}",
+     .reason = "no file was rewritten. Use :rewrite, or correct replicaof yourself and type "
+	       ":answer SERVER configured",
+     .question = "Does its configuration have this role?", .answers = {ANSWER_CONFIGURED})
 FORM(STEP_FORGET, PLAN_FORGET, WHEN_LISTED, .action = "forget",
      .text = "make the cluster forget {said}",
      .reason = "cluster nodes list a dead member for ever")

@@ -220,6 +220,10 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 					  : "each keeps its master, and gets its own plan");
 		return;
 	}
+	if (answer == ANSWER_CONFIGURED) {
+		PUT(out, "if configured: redoubt takes your word, and changes no file");
+		return;
+	}
 	if (answer == ANSWER_RECOVER) {
 		PUT(out, "if recovered: you stop the master, and clients fail until that copy is "
 			 "promoted");

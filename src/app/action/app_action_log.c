@@ -63,6 +63,8 @@ void app_action_report(struct app *app, const struct action *a)
 	if (waited_ms != FACT_UNKNOWN)
 		app_observe_local(app, ASK_WRITE_PAUSE, action_target_now(a),
 				  (union local_facts){.write_pause = {a->subject, waited_ms}});
+	if (a->kind->adds_member && a->stage == ACTION_VERIFIED)
+		app_action_note_newcomer(app, a);
 	action_facts_fill(a, &facts);
 	facts.command = action_command_text(a, command, sizeof(command));
 	if (a->sheet.is_cancelled && a->stage == ACTION_FAILED)

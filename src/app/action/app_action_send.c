@@ -35,6 +35,8 @@ static void take_reply(struct app *app, uint32_t tag, enum answer answer, const 
 		int64_t took_us = clock_mono_us() - slot->sent_us[index];
 		a->rtt_us[index] = took_us > INT32_MAX ? INT32_MAX : (int32_t)took_us;
 	}
+	if (answer == ANSWER_OK)
+		app_action_note_success(app, slot, tag);
 	if (answer == ANSWER_REFUSED)
 		action_refused(a, app->model, index, text, clock_mono_ms());
 	else
@@ -60,6 +62,7 @@ static void send_command(struct app *app, const struct action_command *command, 
 	const char *argv[ACTION_ARGV_MAX];
 	for (int i = 0; i < command->argc; i++)
 		argv[i] = command->argv[i];
+	app_action_await_rewrite(action_of_tag(app, tag), command, tag);
 	if (command->node_id == NEWCOMER_ID
 		? !newcomer_link_send(action_of_tag(app, tag)->newcomer, command, tag,
 				      app_action_on_reply)

@@ -142,6 +142,7 @@ void app_actions_follow(struct app *app)
 	}
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++)
 		app_demotion_follow(app, &app->actions[i]);
+	app_action_find_newcomer(app);
 	follow_roles(app);
 	drain_advance(app);
 }

@@ -15,6 +15,12 @@
 struct app;
 
 /* One slot: an action, whether its sheet is on the screen, and when each target was sent to. */
+#define APP_REWRITES_MAX 64
+
+struct sent_rewrite {
+	uint32_t tag, node_id;
+};
+
 struct app_action {
 	struct action *action;
 	bool open; /* on the screen as a sheet */
@@ -38,6 +44,8 @@ struct app_action {
 		int64_t since_ms; /* when the streams were permitted; 0: they were not */
 		int64_t offset;   /* of the old master, at that time */
 	} keeping;              /* app_keeping.h */
+	struct sent_rewrite rewrites[APP_REWRITES_MAX];
+	size_t rewrite_count;
 	bool is_reported;       /* the operator has seen its result */
 	uint32_t inquirer_id;   /* the action's id when it sent the pending inquiry, which a rebuilt dialog drops; 0: none */
 };
@@ -71,6 +79,10 @@ bool app_action_stop(struct app *app, struct action *a);
 void app_action_cancel(struct app *app, struct action *a);
 /* The sheet was left: an action on its way is followed to its end all the same. */
 void app_action_close(struct app *app, struct action *a);
+
+/* For the plan's reminder of unsaved roles: call before the first command, and after a CONFIG REWRITE has succeeded. */
+void app_action_note_roles(struct app *app, const struct action *a);
+void app_action_note_rewrite(struct app *app, uint32_t node_id);
 
 /* An operator's remark on the deployment of a node, into the log, the recording and the report. */
 void app_note(struct app *app, uint32_t node_id, const char *subject, const char *text);

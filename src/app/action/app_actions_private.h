@@ -41,6 +41,15 @@ void app_action_report(struct app *app, const struct action *a);
 /* The same if the stage has changed. A switchover is over only when its supervisor has checked the servers. */
 void app_action_report_change(struct app *app, struct app_action *slot, enum action_stage before);
 
+/* --- app_saved_roles.c --- */
+/* Call the first when the action has attached its newcomer, and the second after each poll. */
+void app_action_note_newcomer(struct app *app, const struct action *a);
+void app_action_find_newcomer(struct app *app);
+/* Call these two for each command, and for each reply that is no error. */
+void app_action_await_rewrite(struct app_action *slot, const struct action_command *c,
+			      uint32_t tag);
+void app_action_note_success(struct app *app, const struct app_action *slot, uint32_t tag);
+
 /* --- app_backup_pause.c --- */
 void app_action_note_pause(struct app *app, const struct node *n, bool is_paused);
 void app_action_follow_pause(struct app *app, struct action *a);

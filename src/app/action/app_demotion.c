@@ -61,7 +61,7 @@ static void demote(struct app *app, struct app_action *slot, const struct node *
 
 	if (!a)
 		return;
-	a->declines_rewrite = slot->action->declines_rewrite;
+	a->files_choice = slot->action->files_choice;
 	if (a->target_ids[0] == on->node_id &&
 	    model_node(app->model, a->old_master_id) ==
 		pending_demotion_master(slot->action, app->model))

@@ -54,7 +54,7 @@ int run_stopped(struct run *r)
 	return run_end(r, 128 + r->app->signal_number, 0, "nothing was sent");
 }
 
-void run_print_warnings(struct run *r, const struct sheet *s)
+static void print_warnings(struct run *r, const struct sheet *s)
 {
 	char text[sizeof(s->lines[0].label) + sizeof(s->lines[0].text) + 2];
 
@@ -80,10 +80,19 @@ void run_print_to_do(struct run *r, const char *unverified, const struct restart
 		run_print(r, RUN_STEP, 0, REWRITE_CAVEAT);
 }
 
+#define FILES_NEED_OPTION                                                                          \
+	"choose whether to save the new roles. With --rewrite-config never, a restart restores "   \
+	"the old roles until you correct the files. With --rewrite-config try, redoubt runs "      \
+	"CONFIG REWRITE: then " REWRITE_RISK
+
 int run_confirmed(struct run *r, const struct sheet *dialog)
 {
-	if (r->app->options->yes)
+	if (dialog->needs_files_choice)
+		return run_end(r, EXIT_REFUSED, 0, FILES_NEED_OPTION);
+	if (r->app->options->yes) {
+		print_warnings(r, dialog);
 		return 0;
+	}
 	const struct deployment *d = model_deployment(r->app->model, r->deployment_id);
 
 	if (d && d->named)

@@ -38,12 +38,10 @@ void run_print(struct run *r, enum run_event event, uint32_t node_id, const char
 int run_end(struct run *r, int status, uint32_t node_id, const char *detail);
 /* Ends a run that a signal stopped before anything was sent. Returns the exit status. */
 int run_stopped(struct run *r);
-/* Prints the dialog's warnings, for a run in which the dialog is not shown. */
-void run_print_warnings(struct run *r, const struct sheet *s);
 /* Prints what an action has left to the operator. */
 void run_print_to_do(struct run *r, const char *unverified, const struct restart_notes *notes);
-/* Asks for confirmation on the terminal, unless --yes was given. Returns 0 to proceed; otherwise
- * the run has ended, and the result is its exit status. */
+/* Asks for confirmation on the terminal; with --yes, prints the dialog's warnings instead. Returns 0
+ * to proceed; otherwise the run has ended, and the result is its exit status. */
 int run_confirmed(struct run *r, const struct sheet *dialog);
 
 /* Makes SIGINT, SIGTERM and SIGHUP increment r->signals instead of ending the program. Exiting in

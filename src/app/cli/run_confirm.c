@@ -84,7 +84,9 @@ enum confirm run_prompt(struct app *app, uint32_t deployment_id, const struct sh
 	sheet_use_short_names(&shown, app->model, deployment_id);
 	print_dialog(&shown);
 	if (dialog->files_key)
-		fprintf(stderr, "With --rewrite-config never, redoubt rewrites no file.\n");
+		fprintf(stderr, "With --rewrite-config %s.\n",
+			dialog->files_choice == FILES_KEEP ? "never, redoubt rewrites no file"
+							   : "try, redoubt rewrites the files");
 	/* Discards input that was typed before the prompt. */
 	tcflush(STDIN_FILENO, TCIFLUSH);
 	fprintf(stderr, "Type %s to go ahead, Ctrl-C leaves: ", sheet_confirmation(&shown));

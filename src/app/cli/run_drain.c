@@ -167,15 +167,13 @@ static int execute_drain(struct run *r)
 	if (!d)
 		return run_end(r, EXIT_REFUSED, 0, why);
 	r->several = true;
-	if (r->app->options->yes) {
+	if (r->app->options->yes)
 		drain_add_warnings(r->app, &dialog);
-		run_print_warnings(r, &dialog);
-	} else if (d->movable > 0) {
+	else if (d->movable > 0)
 		drain_fill_dialog(r->app, &dialog);
-		status = run_confirmed(r, &dialog);
-		if (status != 0)
-			return status;
-	}
+	status = r->app->options->yes || d->movable > 0 ? run_confirmed(r, &dialog) : 0;
+	if (status != 0)
+		return status;
 	print_blocked(r, d);
 	run_catch_signals(r);
 	if (d->movable > 0 && drain_start(r->app))

@@ -58,8 +58,6 @@ static int repair_group(struct run *r, const struct action_context *on)
 	a = app_action_open(r->app, &action_repair, on);
 	if (!a || a->sheet.state != SHEET_CONFIRM)
 		return run_end(r, EXIT_REFUSED, 0, a ? a->sheet.outcome : r->app->notice);
-	if (r->app->options->yes)
-		run_print_warnings(r, &a->sheet);
 	status = run_confirmed(r, &a->sheet);
 	return status != 0 ? status : send_and_follow(r, a);
 }

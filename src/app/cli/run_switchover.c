@@ -112,8 +112,6 @@ static int prepare(struct run *r, struct action *a)
 			    a->failover.loses_writes ? "" : "; the other mode");
 		return run_end(r, EXIT_REFUSED, 0, text);
 	}
-	if (r->app->options->yes)
-		run_print_warnings(r, &a->sheet);
 	return run_confirmed(r, &a->sheet);
 }
 

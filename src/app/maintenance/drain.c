@@ -78,7 +78,7 @@ static void send_failover(struct app *app, const struct drain *d,
 	if (a->may.state == MAY_ASKED) /* the ACL check is still running */
 		return;
 	switchover->worse = a->failover.worse[0] != '\0';
-	a->declines_rewrite = d->declines_rewrite;
+	a->files_choice = d->files_choice;
 	if (a->sheet.state != SHEET_CONFIRM)
 		fail_switchover(app, switchover, a->sheet.outcome);
 	else if (!drain_is_safe(app, switchover, a))

@@ -76,7 +76,7 @@ struct drain {
 	bool is_return;
 	enum drain_state state;
 	bool stopping;
-	bool declines_rewrite;
+	enum rewrite_choice files_choice;
 	struct drain_switchover *moves;
 	size_t count, movable, done;
 	/* Result, such as "3 of 4 masters moved"; "" until the drain ends. */

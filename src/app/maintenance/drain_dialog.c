@@ -179,7 +179,8 @@ static void describe_planned(const struct app *app, const struct drain_switchove
 {
 	if (switchover->text[0] != '\0')
 		sheet_line_add(s, HEALTH_WARNING, "waits", "%s", switchover->text);
-	config_files_describe(s, app->model, switchover->group_id, app->drain->declines_rewrite);
+	config_files_describe_planned(s, app->model, switchover->group_id,
+				      app->drain->files_choice);
 	manager_warning_add(s, app->model, model_group(app->model, switchover->group_id));
 	if (app->ui)
 		manager_risk_add(s, app->model, model_group(app->model, switchover->group_id));
@@ -208,6 +209,7 @@ void drain_fill_dialog(const struct app *app, struct sheet *s)
 		    d->is_return ? "Move masters back to %s" : "Move all masters off %s", d->host);
 	s->own_words = true;
 	s->keys = s->files_key = NULL;
+	s->needs_files_choice = false;
 	s->line_count = 0;
 	s->summary = (struct sheet_summary){0};
 	if (!d->is_return)

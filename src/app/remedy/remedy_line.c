@@ -72,7 +72,7 @@ static bool may_rewrite(const struct model *m, const struct node *n)
 {
 	char warning[SENTENCE_BYTES];
 
-	return model_rewrite_policy(m, n->deployment_id) != REWRITE_NEVER &&
+	return rewrite_is_configured(model_rewrite_policy(m, n->deployment_id)) &&
 	       n->info.has_config_file == 1 && !restart_module_warning(n, warning);
 }
 

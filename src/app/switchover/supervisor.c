@@ -7,6 +7,7 @@
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "model/replication/full_resync.h"
 #include "io/net/link_route.h"
@@ -38,6 +39,8 @@ struct supervisor {
 	struct journal journal;
 	uint32_t broken_ids[JOURNAL_NODES_MAX]; /* replicas that had no link before the action */
 	size_t broken_count;
+	uint32_t spared_ids[JOURNAL_NODES_MAX]; /* members whose files need no rewrite */
+	size_t spared_count;
 	char stored_path[JOURNAL_PATH_BYTES]; /* the journal file being repaired, or "" */
 	struct link_config routes[JOURNAL_NODES_MAX];
 	struct guard *guard;
@@ -162,6 +165,19 @@ static void find_broken_replicas(struct supervisor *s)
 	}
 }
 
+static void find_spared_files(struct supervisor *s)
+{
+	const struct model *m = s->app->model;
+	const struct group *g = model_group(m, s->action->on.group_id);
+
+	for (size_t i = 0; g && i < g->member_count && i < JOURNAL_NODES_MAX; i++) {
+		const struct node *n = model_node(m, g->member_ids[i]);
+
+		if (n && action_spares_file(s->action, m, n))
+			s->spared_ids[s->spared_count++] = n->id;
+	}
+}
+
 /* Adds what the verification needs beyond the stored part of the journal. */
 static void set_expectations(struct supervisor *s)
 {
@@ -170,6 +186,9 @@ static void set_expectations(struct supervisor *s)
 	s->journal.rewrite = action_rewrite_policy(s->action, m);
 	s->journal.has_manager =
 	    deployment_manager(m, model_deployment(m, s->action->on.deployment_id)) != NULL;
+	for (size_t i = 0; i < s->journal.node_count; i++)
+		s->journal.nodes[i].keeps_file =
+		    ids_contain(s->spared_ids, s->spared_count, s->journal.nodes[i].node_id);
 	for (size_t i = 0; i < s->broken_count; i++) {
 		size_t node = journal_find_node(&s->journal, s->broken_ids[i]);
 
@@ -261,6 +280,15 @@ static void add_restart_notes(struct supervisor *s)
 	restart_notes_describe(&a->restart, &a->sheet);
 }
 
+static void note_rewrites(struct supervisor *s)
+{
+	uint64_t saved = s->recovery->role_files & ~s->recovery->failed_files;
+
+	for (size_t i = 0; i < s->journal.node_count; i++)
+		if (saved >> i & 1)
+			app_action_note_rewrite(s->app, s->journal.nodes[i].node_id);
+}
+
 static void keep_findings(struct supervisor *s)
 {
 	const struct recovery_result *result = &s->recovery->result;
@@ -316,6 +344,7 @@ static void apply_result(struct supervisor *s)
 	if (a->unverified[0] != '\0')
 		sheet_detail_add(&a->sheet, HEALTH_WARNING, "to do", "%s", a->unverified);
 	keep_findings(s);
+	note_rewrites(s);
 	add_restart_notes(s);
 	if (result->note[0] != '\0') {
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "note", "%s", result->note);
@@ -650,6 +679,7 @@ static void recheck_candidate(struct supervisor *s)
 
 static void start_action(struct supervisor *s, enum phase phase)
 {
+	app_action_note_roles(s->app, s->action);
 	if (is_repair(s))
 		start_recovery(s, RECOVERY_REPAIR);
 	else
@@ -692,6 +722,7 @@ static void advance(struct supervisor *s)
 	if (s->phase == PREPARING && !must_wait(s) && is_permitted(s) && plan_holds(s)) {
 		if (s->action->kind == &action_failover || s->action->kind == &action_demote)
 			find_broken_replicas(s);
+		find_spared_files(s);
 		if (write_journal(s))
 			start_guard(s);
 		else if (is_repair(s))

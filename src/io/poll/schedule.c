@@ -20,7 +20,7 @@ const struct poll polls[] = {
 	{ ASK_MIGRATIONS, POLL_IN_DOUBT, 1, false, "INFO or CLUSTER INFO shows one: how far is it, and how did it end?" },
 	{ ASK_SLOT_KEYS, POLL_IN_DOUBT, 1, false, "a slot is open: how many keys are left, and for how long?" },
 	{ ASK_SLOT_STATS, POLL_IN_DOUBT, 1, false, "somebody looks at the map: a part of its slots, every 20 s" },
-	{ ASK_REWRITES, POLL_IN_DOUBT, 1, false, "INFO counts new errors: can it write down its role? Once a minute" },
+	{ ASK_REWRITES, POLL_IN_DOUBT, 1, false, "INFO counts new errors: can it write down its role? Once a minute; more often while a role is unsaved" },
 	{ ASK_COMMANDS, POLL_IN_DOUBT, 1, false, "a master is busy or late: with which command? Else up to a minute apart" },
 	{ ASK_SLOW_LOG, POLL_IN_DOUBT, 5, false, "calls are long, or somebody looks at the load: whose are they? Else once a minute, up to 100 nodes" },
 	{ ASK_LARGE_REPLIES, POLL_IN_DOUBT, 5, false, "a Valkey master is busy with large replies: whose are they?" },

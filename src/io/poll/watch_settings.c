@@ -14,6 +14,7 @@
 #define COMPARED_INTERVAL_MS       30000
 #define COMPARED_LARGE_INTERVAL_MS 600000
 #define REWRITES_INTERVAL_MS       60000
+#define UNSAVED_INTERVAL_MS        3000
 #define DENIED_RETRY_MS            600000 /* each denial adds to the server's ACL LOG */
 
 static bool send_request(struct entry *e, enum question q, const char *name)
@@ -67,9 +68,11 @@ static void request_rewrite_stats(struct entry *e, const struct node *n, int64_t
 {
 	bool is_due = !(e->asked & QUESTION_BIT(ASK_REWRITES)) || n->role_ms > e->rewrites_ms ||
 		      now_ms - e->rewrites_ms >= REWRITES_INTERVAL_MS;
+	bool is_needed =
+	    (is_due && server_config_needs_rewrite_check(n, e->rewrites_errors)) ||
+	    (saved_role_needs_count(n) && now_ms - e->rewrites_ms >= UNSAVED_INTERVAL_MS);
 
-	if (!is_due || !server_config_needs_rewrite_check(n, e->rewrites_errors) ||
-	    !watch_ask_once(e, ASK_REWRITES))
+	if (!is_needed || !watch_ask_once(e, ASK_REWRITES))
 		return;
 	e->rewrites_ms = now_ms;
 	e->rewrites_errors = n->info.errors_err;

@@ -9,6 +9,7 @@
 #include "io/redis/parse.h"
 #include "model/acl_users.h"
 #include "model/clients/client_errors.h"
+#include "model/rewrite_policy.h"
 
 #define POLL_INTERVAL_MS     30000
 #define MISMATCH_INTERVAL_MS 3000   /* an operator may be adding the missing user */
@@ -58,6 +59,9 @@ static bool may_list_acl(const struct entry *e, const struct node *n, const stru
 
 	if (e->acl_list_refused || !node_version_from(n, 6, 0))
 		return false;
+	if (c->moves_masters && d->kind == KIND_REPLICATION && n->config_refused == ERROR_NOPERM &&
+	    model_rewrite_policy(c->model, d->id) == REWRITE_UNSET)
+		return true;
 	return (d->profile < c->profile_count && c->profiles[d->profile].compares_acls) ||
 	       (n->config_refused != ERROR_NOPERM && strcmp(link_user(e->link), "default") == 0);
 }

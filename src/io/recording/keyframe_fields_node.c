@@ -470,6 +470,14 @@ static const struct state_field fields_data_set[] = {
 };
 RECORD_OF(data_set, data_set, NULL);
 
+static const struct state_field fields_saved_role[] = {
+	BOOL(saved_role, is_noted),
+	RECORD(saved_role, master, endpoint),
+	TEXT(saved_role, run_id),
+	FACT(saved_role, rewrites),
+};
+RECORD_OF(saved_role, saved_role, NULL);
+
 static const struct state_field fields_copy_record[] = {
 	RECORD(copy_record, held, data_set),
 	RECORD(copy_record, snapshot, data_set),
@@ -480,6 +488,7 @@ static const struct state_field fields_copy_record[] = {
 	TIME(copy_record, current_until_ms),
 	INT(copy_record, change_bytes, 0, STATE_LIMIT),
 	INT(copy_record, rewrites_needed, 0, STATE_LIMIT),
+	RECORD(copy_record, saved_role, saved_role),
 	INT(copy_record, loads, 0, LOADS_AOF),
 	TEXT(copy_record, run_id),
 	TEXT(copy_record, replid),

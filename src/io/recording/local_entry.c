@@ -46,10 +46,11 @@ static const struct {
     [ASK_LABEL] = FIELDS(TEXT(label.key), TEXT(label.value)),
     [ASK_ADD_TARGET] = FIELDS(TEXT(target.host), NUMBER(target.port, UINT16_MAX)),
     [ASK_DROP_TARGET] = FIELDS({LOCAL_END, 0, 0}),
-    [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_RECOVER), TEXT(answer.by)),
+    [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_CONFIGURED), TEXT(answer.by)),
     [ASK_HOST_NAME] = FIELDS(TEXT(host_name)),
     [ASK_RELATION] = FIELDS(NUMBER(relation.kind, ANSWER_SEPARATE),
 			    NUMBER(relation.other_id, UINT32_MAX), TEXT(relation.by)),
+    [ASK_SAVED_ROLE] = FIELDS(NUMBER(saved_role, SAVED_ROLE_IS_CURRENT)),
 };
 
 const struct local_field *local_fields(enum question q)

@@ -511,8 +511,10 @@ static void parse_link_age(struct parser *p, const struct reply *r, struct obser
 
 static void parse_rewrites(struct parser *p, const struct reply *r, struct observation *obs)
 {
-	if (expect_text(p, r, obs, "INFO text"))
-		obs->u.rewrites_fail = settings_rewrites_fail(r->str, r->len);
+	if (!expect_text(p, r, obs, "INFO text"))
+		return;
+	obs->u.rewrites.all_fail = settings_rewrites_fail(r->str, r->len);
+	obs->u.rewrites.successes = settings_count_rewrites(r->str, r->len);
 }
 
 static void parse_certificate(struct parser *p, const struct reply *r, struct observation *obs)

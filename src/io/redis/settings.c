@@ -200,6 +200,11 @@ static int64_t successes_of(struct span all, const char *command)
 	return failed >= 0 && calls > failed && calls <= INT32_MAX ? calls - failed : 0;
 }
 
+int64_t settings_count_rewrites(const char *text, size_t len)
+{
+	return successes_of((struct span){text, len}, "cmdstat_config|rewrite");
+}
+
 static int64_t failures_of(struct span all, const char *command)
 {
 	const struct span counts = counts_of(all, command);
@@ -220,7 +225,7 @@ void settings_parse_unwritten(struct settings_facts *out, const char *text, size
 	out->role_commands = (struct role_commands){
 	    .changes = successes_of(all, "cmdstat_replicaof") +
 		       successes_of(all, "cmdstat_slaveof") + successes_of(all, "cmdstat_failover"),
-	    .rewrites = successes_of(all, "cmdstat_config|rewrite"),
+	    .rewrites = settings_count_rewrites(text, len),
 	    .failed_rewrites = failures_of(all, "cmdstat_config|rewrite"),
 	};
 	if (out->role_commands.rewrites > 0)

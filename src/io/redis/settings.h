@@ -23,5 +23,7 @@ bool settings_parse_users(struct settings_facts *out, const struct reply *r);
 void settings_parse_unwritten(struct settings_facts *out, const char *text, size_t len);
 /* True if INFO commandstats shows that CONFIG REWRITE was called, and has failed every time. */
 bool settings_rewrites_fail(const char *text, size_t len);
+/* Returns how often it has succeeded. */
+int64_t settings_count_rewrites(const char *text, size_t len);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "model/action/sheet_summary.h"
 #include "model/model.h"
+#include "model/rewrite_policy.h"
 
 #define SHEET_LINES_MAX 64
 
@@ -58,6 +59,8 @@ struct sheet {
 	char outcome[SENTENCE_BYTES]; /* the verdict in one sentence; "" until there is one */
 	const char *keys;         /* static; what else can be pressed once nothing is asked; NULL: nothing */
 	const char *files_key;    /* static; what Ctrl-F does to the rewrite of files; NULL: nothing */
+	enum rewrite_choice files_choice; /* what that key chooses */
+	bool needs_files_choice;  /* nothing can be confirmed before */
 	bool is_check;            /* the first line is a verdict, which replaces the outcome */
 	bool is_cancelled;        /* by the operator, before any role changed */
 	bool own_words;           /* the outcome needs none before it */

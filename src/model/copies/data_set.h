@@ -9,6 +9,7 @@
 #define COPIES_DATA_SET_H
 
 #include "model/facts.h"
+#include "model/replication/saved_role.h"
 
 /* As long as the answer `saved` is valid for a running master. */
 #define BACKUP_PAUSE_MS 600000
@@ -58,6 +59,7 @@ struct copy_record {
 	int64_t change_bytes;     /* replication bytes per change, under its last steady load */
 	/* After CONFIG SET appendonly: the count of CONFIG REWRITE that makes it last; else 0. */
 	int64_t rewrites_needed;
+	struct saved_role saved_role;
 	enum restart_source loads;
 	char run_id[ID_BYTES], replid[ID_BYTES]; /* when `held` was seen */
 	int64_t family;                /* the last stream that it shared with another server */

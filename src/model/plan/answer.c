@@ -19,6 +19,7 @@ static const struct {
     [ANSWER_RECOVER] = {"recover", "it can return; interrupt the service for its data"},
     [ANSWER_SAME] = {"same", "the two are one deployment"},
     [ANSWER_SEPARATE] = {"separate", "the two are separate deployments"},
+    [ANSWER_CONFIGURED] = {"configured", "it will start in its present role"},
 };
 
 enum operator_answer answer_of(const struct node *n)
@@ -97,7 +98,8 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 	enum operator_answer answer = (enum operator_answer)f->answer.kind;
 	char detail[SENTENCE_BYTES];
 
-	if (!n || answer == answer_of(n) || !answer_is_possible(n, answer))
+	if (!n || answer == answer_of(n) || answer_is_relation(answer) ||
+	    !answer_is_possible(n, answer))
 		return;
 	if (answer == ANSWER_NONE)
 		text_format(detail, sizeof(detail), "%s: withdrawn by %s",
@@ -105,6 +107,11 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 	else
 		text_format(detail, sizeof(detail), "%s (%s), by %s", answer_name(answer),
 			    answer_meaning(answer), f->answer.by);
+	if (answer == ANSWER_CONFIGURED) {
+		saved_role_apply(m, n, SAVED_ROLE_IS_CURRENT);
+		model_node_event(m, EVENT_ANSWER, n, detail);
+		return;
+	}
 	if (answer < ANSWER_SAVED)
 		n->link.was_off = means_off(answer);
 	set_answer(m, n, answer, detail);

@@ -22,6 +22,8 @@ enum operator_answer {
 	/* These are about two deployments (relation.h), so no node has them. */
 	ANSWER_SAME,
 	ANSWER_SEPARATE,
+	/* Its configuration has its present role. This only ends the reminder of saved_role.h. */
+	ANSWER_CONFIGURED,
 };
 
 /* An answer, and the state of the server that it refers to. */

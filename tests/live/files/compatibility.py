@@ -11,7 +11,7 @@ from deployment import Deployment, run_tests, wait_for
 
 HERE = pathlib.Path(__file__).parent
 STEPS = ("stop-master", "stop-replica", "roll", "drain", "stop-drained", "wait-ready", "switchover", "repair")
-LACKS_OPTION = 64
+REFUSED, LACKS_OPTION = 5, 64
 TOLERATES_STALLS = ("--timeout", "20")
 DATA_BLOCK = {"standalone": "replication", "sentinel": "data", "cluster": "cluster"}
 
@@ -70,7 +70,16 @@ def skip_election_cooldown(d):
     d.settle()
 
 
-def run_steps(kind, setup):
+def act(d, refusals, *arguments):
+    """Repeats an action that was refused for lack of a choice, with the default of the releases before 2.0."""
+    result = d.run(*arguments)
+    if result.returncode != REFUSED or "--rewrite-config" not in result.stdout:
+        return result
+    refusals.append(arguments[0])
+    return d.run(*arguments, "--rewrite-config", "try")
+
+
+def run_steps(kind, setup, refusals):
     with Deployment(kind, setup) as d:
         watcher, operator = create_users(d, setup[6:]) if setup.startswith("users-") else ((), ())
         watcher, operator = watcher + TOLERATES_STALLS, operator + TOLERATES_STALLS
@@ -79,18 +88,18 @@ def run_steps(kind, setup):
         yield d.run("--ok-to-stop", first.addr, *watcher)
         yield d.run("--ok-to-stop", d.nodes[1].addr, "--within", "30", *watcher)
         yield d.run("--roll", *watcher)
-        yield d.run("--drain", first.host, "--yes", *operator)
+        yield act(d, refusals, "--drain", first.host, "--yes", *operator)
         finish_manually(d)
         yield d.run("--ok-to-stop", first.host, "--within", "30", *watcher)
         yield d.run("--wait-ready", first.host, "--within", "30", *watcher)
         skip_election_cooldown(d)
-        yield d.run("--switchover", d.master().addr, "--yes", *operator)
+        yield act(d, refusals, "--switchover", d.master().addr, "--yes", *operator)
         finish_manually(d)
         yield d.run("--repair", d.master().addr, "--yes", *operator)
 
 
 def record(kind, setup):
-    statuses = " ".join(str(result.returncode) for result in run_steps(kind, setup))
+    statuses = " ".join(str(result.returncode) for result in run_steps(kind, setup, []))
     with open(HERE / "statuses.txt", "a") as file:
         file.write(f"{kind + '/' + setup:24}{os.environ['RELEASE']:6}{statuses}\n")
 
@@ -106,7 +115,10 @@ def expected_status(scenario, release, step, released):
 def compare(kind, setup):
     releases = [row for row in rows("statuses.txt") if row[0] == f"{kind}/{setup}"]
     assert releases, "no release was recorded"
-    results = list(run_steps(kind, setup))
+    refusals: list[str] = []
+    results = list(run_steps(kind, setup, refusals))
+    needs_choice = expected_status(f"{kind}/{setup}", releases[0][1], "without-choice", "0") == REFUSED
+    assert bool(refusals) == needs_choice, refusals
     differences = [f"{step}: {result.returncode}, but {release} had {status}: {result.stdout[-500:]}{result.stderr}"
                    for scenario, release, *statuses in releases
                    for step, status, result in zip(STEPS, statuses, results)

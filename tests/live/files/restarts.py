@@ -8,6 +8,7 @@ from deployment import Deployment, run_tests, wait_for
 
 MODULE = [f"loadmodule {os.environ['WORK']}/tiny.so"]
 USER = ["user app on nopass +@all"]
+TRY = ("--rewrite-config", "try")
 # Layout, its lines, the phrase that must name the risk, and the gate's reason with its verdict.
 LAYOUTS = {
     "a plain file": ("file", [], None, ("rewritten", "yes")),
@@ -28,7 +29,8 @@ def expect(result, status):
 
 
 def switch_over(d, *options):
-    return d.run("--switchover", d.nodes[0].addr, "--to", d.nodes[1].addr, "--yes", *options)
+    choice = TRY if d.kind == "standalone" else ()
+    return d.run("--switchover", d.nodes[0].addr, "--to", d.nodes[1].addr, "--yes", *choice, *options)
 
 
 def warnings(result):
@@ -60,6 +62,24 @@ def restart_after_switchover(layout, lines, risk, reason):
         else:
             assert (roles, warnings(result), found) == (["replica", "master", "replica"], "", {reason}), (roles, found)
         return "after the restart: " + " ".join(roles)
+
+
+def default_breaks_no_file():
+    with Deployment("standalone", "include", USER) as d:
+        files = [node.file.read_text() for node in d.nodes]
+        expect(d.run("--switchover", d.nodes[0].addr, "--yes"), 5)
+        assert d.nodes[0].is_master()
+        d.nodes[0].stop()
+        assert "old role" in warnings(expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--may-lose-writes"), 0))
+        assert files == [node.file.read_text() for node in d.nodes]
+        assert d.nodes[0].start() and "failed" not in restart_all(d)
+
+
+def user_without_config_get(rules, status):
+    with Deployment("standalone") as d:
+        for node in d.nodes:
+            node.call("ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", "-config", *rules)
+        expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--user", "op", "-a", "secret"), status)
 
 
 def never_prints_a_line_that_works():
@@ -161,8 +181,8 @@ def other_password():
     with Deployment("standalone") as d:
         d.nodes[1].call("CONFIG", "SET", "requirepass", "other")
         d.targets = [d.nodes[0].addr]
-        expect(d.run("--switchover", d.nodes[0].addr, "--yes"), 5)
-        expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--anyway"), 0)
+        expect(d.run("--switchover", d.nodes[0].addr, "--yes", *TRY), 5)
+        expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--anyway", *TRY), 0)
         assert d.nodes[2].is_master()
 
 
@@ -216,6 +236,9 @@ run_tests({
     "of two equal replicas the idle one is promoted": functools.partial(saving_replica, 100),
     "only the shard's own open slots refuse its switchover": open_slots,
     "never sends no rewrite under Sentinel": never_under_sentinel,
+    "by default, neither a switchover nor an outage breaks a file": default_breaks_no_file,
+    "a denied CONFIG needs no choice": functools.partial(user_without_config_get, [], 0),
+    "a user with only its REWRITE does": functools.partial(user_without_config_get, ["+config|rewrite"], 5),
     "never prints a line that works": never_prints_a_line_that_works,
     "never advises no rewrite": never_advises_no_rewrite,
     "a rewrite before the switchover proves nothing": earlier_rewrite,

@@ -49,7 +49,7 @@ class Site(scenes.Scene, Operator):
         path = pathlib.Path(self.home, "conf")
         path.write_text("\n".join(["[deployment shop]", f"targets = {target.addr} {also}", "pass-env = DATA",
                                    "sentinel-pass-env = WATCH", *lines]))
-        self.options = ["-c", str(path), "--timeout", "20"]
+        self.options = ["-c", str(path), "--timeout", "20", "--rewrite-config", "try"]
         self.start()
         self.wait_for_poll(*(server for server in self.servers if "--sentinel" not in server.arguments))
 

@@ -73,7 +73,7 @@ class Site(scenes.Scene, Operator):
             "[deployment shop]", "targets = " + " ".join(server.addr for server in self.servers), "tls = yes",
             f"cacert = {CERT}", f"cert = {CERT}", f"key = {KEY}", "user = operator", "pass-env = DATA",
             "sentinel-user = operator", "sentinel-pass-env = WATCH", "restart-command = service redis-{port} start"]))
-        self.options = ["-c", str(path), "--timeout", "20"]
+        self.options = ["-c", str(path), "--timeout", "20", "--rewrite-config", "try"]
         self.start()
         self.shows(" up ", "7")
         self.wait_until_seen(*self.running())

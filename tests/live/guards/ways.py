@@ -44,7 +44,8 @@ class Operator:
         path.write_text(f"[deployment shop]\nproxy = {self.recorder.uri}\n{settings}\n{lines}\n")
         self.environment = dict(os.environ, HOME=home, XDG_CONFIG_HOME=home, XDG_RUNTIME_DIR=home,
                                 SYSTEM_CONFIG=f"{home}/redoubt/system.conf")
-        self.options = [*options, "--deployment", "shop", "--timeout", "20", *["--keep-writes"] * keeps_writes]
+        self.options = [*options, "--deployment", "shop", "--timeout", "20", "--rewrite-config", "try",
+                        *["--keep-writes"] * keeps_writes]
         self.program = KEYBOARD if file == "system.conf" else REDOUBT
         self.start()
 

@@ -288,6 +288,7 @@ static void start(enum deployment_kind kind)
 
 	rig = (struct rig){.latency_ms = 1,
 			   .targets = kind == KIND_SENTINEL ? HOST ":7004" : HOST ":7001",
+			   .rewrite_config = kind == KIND_REPLICATION ? "try" : NULL,
 			   .transcript = rig.transcript};
 	make_environment();
 	guard_set_program("redoubt");
@@ -501,6 +502,9 @@ struct rig_process *rig_spawn(const char *arguments)
 
 	buf_addf(&line, "redoubt --config %s/redoubt.conf %s %s ", rig.directory,
 		 rig.keeps_history ? "" : "--no-history", rig.targets);
+	if (rig.rewrite_config && !strstr(arguments, "--rewrite-config") &&
+	    !strstr(arguments, "--replay"))
+		buf_addf(&line, "--rewrite-config %s ", rig.rewrite_config);
 	for (const char *c = arguments; *c; c++)
 		if (*c == '~')
 			buf_addstr(&line, rig.directory);

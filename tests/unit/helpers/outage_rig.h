@@ -78,7 +78,9 @@ struct rig {
 	bool refuses_processes; /* no guard can be started */
 	bool keeps_history;     /* otherwise each command line has --no-history */
 	const char *targets;    /* on each command line; at first the address of one server */
-	char directory[200];    /* the home, state and runtime directory */
+	/* That option, unless the arguments have it. At first "try" if standalone, else NULL. */
+	const char *rewrite_config;
+	char directory[200]; /* the home, state and runtime directory */
 	struct buf transcript;
 	int changes;          /* commands so far that change a server */
 	int refused_change;   /* the command with that number gets an error */

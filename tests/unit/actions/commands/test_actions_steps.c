@@ -107,6 +107,7 @@ static void test_fix_of_a_priority(void **state)
 	    {PROBLEM_NOT_PROMOTABLE, 0, "", REWRITE_TRY, SET_PRIORITY},
 	    {PROBLEM_NOT_PROMOTABLE, 0, "", REWRITE_NEVER, SET_PRIORITY},
 	    {PROBLEM_NOT_PROMOTABLE, 0, "/r.conf", REWRITE_NEVER, SET_PRIORITY},
+	    {PROBLEM_NOT_PROMOTABLE, 0, "/r.conf", REWRITE_UNSET, SET_PRIORITY},
 	    {PROBLEM_NO_CANDIDATE, 1, "/r.conf", REWRITE_TRY, NO_FIX},
 	    {PROBLEM_PAUSED, 0, "/r.conf", REWRITE_TRY, NO_FIX},
 	};
@@ -121,8 +122,12 @@ static void test_fix_of_a_priority(void **state)
 
 		assert_string_equal(commands_of(&w, a), cases[i].commands);
 		assert_int_equal(has_line(a, "config file", "not rewritten"),
-				 cases[i].policy == REWRITE_NEVER && cases[i].file[0]);
-		assert_int_equal(action_toggle_rewrite(a, w.m, w.now), i == 0);
+				 !rewrite_is_configured(cases[i].policy) && cases[i].file[0]);
+		assert_int_equal(action_toggle_rewrite(a, w.m, w.now),
+				 i == 0 || cases[i].policy == REWRITE_UNSET);
+		if (cases[i].policy == REWRITE_UNSET)
+			assert_string_equal(commands_of(&w, a),
+					    SET_PRIORITY "; 21002 CONFIG REWRITE");
 		if (i == 0)
 			assert_string_equal(commands_of(&w, a), SET_PRIORITY);
 		action_free(a);
@@ -153,6 +158,7 @@ static void test_fix_of_each_problem(void **state)
 	for (size_t i = 0; i < COUNT(cases); i++) {
 		struct world w = known_world();
 
+		model_set_rewrite_policy(w.m, 0, REWRITE_TRY);
 		if (cases[i].lost_port)
 			link_lost(&w, cases[i].lost_port);
 		struct action *a =

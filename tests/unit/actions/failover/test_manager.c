@@ -214,7 +214,10 @@ static void only_an_operator_reads_of_the_risk(void **state)
 {
 	(void)state;
 	for (int is_attended = 0; is_attended <= 1; is_attended++) {
-		struct run r = open_dialog(standalone_world(), is_attended, FAILOVER_ANY);
+		struct world w = standalone_world();
+
+		model_set_rewrite_policy(w.m, 0, REWRITE_TRY);
+		struct run r = open_dialog(w, is_attended, FAILOVER_ANY);
 
 		assert_advice(&r, "READY");
 		assert_int_equal(has_line(r.a, "manager", "none known"), is_attended);

@@ -204,9 +204,10 @@ static inline void inspect(struct joining *j, const struct join_case *c)
 	NOTE("# %s", c->name);
 	if (c->user)
 		credentials_set(j->credentials, CREDENTIAL_DATA, c->user, "secret");
-	if (c->is_rewrite_required || c->forbids_rewrite)
-		model_set_rewrite_policy(j->w.m, only_deployment(&j->w)->profile,
-					 c->forbids_rewrite ? REWRITE_NEVER : REWRITE_REQUIRE);
+	model_set_rewrite_policy(j->w.m, only_deployment(&j->w)->profile,
+				 c->forbids_rewrite       ? REWRITE_NEVER
+				 : c->is_rewrite_required ? REWRITE_REQUIRE
+							  : REWRITE_TRY);
 	poll_members(j);
 	const struct action_context on = {.deployment_id = only_deployment(&j->w)->id,
 					  .node_id = id_at(&j->w, j->master),

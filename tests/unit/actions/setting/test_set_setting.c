@@ -58,6 +58,7 @@ static struct servers group_with(const char *value)
 {
 	struct servers s = {.w = known_world()};
 
+	model_set_rewrite_policy(s.w.m, 0, REWRITE_TRY);
 	for (int port = MASTER; port <= OTHER_REPLICA; port++) {
 		report_memory(&s.w, port, 10 * MB, 32 * MB);
 		text_format(s.values[port % 10], SETTING_VALUE_BYTES, "%s", value);

@@ -131,9 +131,10 @@ static void set_up_servers(struct run *r)
 		if (c->stopped >> i & 1)
 			link_lost(&r->w, 21001 + i);
 	}
-	if (c->is_rewrite_required || c->forbids_rewrite)
-		model_set_rewrite_policy(r->w.m, only_deployment(&r->w)->profile,
-					 c->forbids_rewrite ? REWRITE_NEVER : REWRITE_REQUIRE);
+	model_set_rewrite_policy(r->w.m, only_deployment(&r->w)->profile,
+				 c->forbids_rewrite       ? REWRITE_NEVER
+				 : c->is_rewrite_required ? REWRITE_REQUIRE
+							  : REWRITE_TRY);
 }
 
 static void open_dialog(struct run *r, const struct set_case *c)

@@ -161,7 +161,7 @@ static void unwritable_config_file_is_reported(void **state)
 	assert_false(server_config_needs_rewrite_check(node_at(&w, 21001), 0));
 	assert_false(server_config_needs_rewrite_check(node_at(&w, 21002), 1));
 	assert_true(server_config_needs_rewrite_check(node_at(&w, 21002), 0));
-	o.u.rewrites_fail = true;
+	o.u.rewrites.all_fail = true;
 	apply(&w, &o);
 	assert_finding(&w, "role-not-kept", "it cannot write its configuration file");
 	world_end(&w);

@@ -498,6 +498,8 @@ static void commands_save_standalone_roles_if_allowed(void **state)
 	watch_with_data(&o, KIND_REPLICATION, PERSISTS_NOTHING);
 	outage_fail(&o, 0, IS_STOPPED);
 	outage_run(&o, 6);
+	assert_lacks(printed_plan(&o.w), "REWRITE");
+	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_TRY);
 	assert_has(printed_plan(&o.w), " && (e=0; -p 7002 CONFIG REWRITE || e=1; "
 				       "-p 7003 CONFIG REWRITE || e=1; exit $e)");
 	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_NEVER);

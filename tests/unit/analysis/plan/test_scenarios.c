@@ -1,6 +1,7 @@
 /* Runs the files of tests/scenarios; see the README there. Usage: [--update | --print] [FILE...] */
 #include <glob.h>
 
+#include "model/rewrite_policy.h"
 #include "tests/unit/helpers/outage.h"
 
 #define SEPARATOR "----\n"
@@ -39,6 +40,8 @@ static struct buf run_lines(const char *line)
 	while (*line) {
 		buf_reset(&output);
 		buf_addf(&actual, "%.*s\n", line_length(line), line);
+		if (o.w.m) /* the commands of the steps then save each role */
+			model_set_rewrite_policy(o.w.m, 0, REWRITE_TRY);
 		outage_execute(&o, line, &output);
 		line = next_line(line);
 		if (strncmp(line, SEPARATOR, strlen(SEPARATOR)) == 0)

@@ -29,6 +29,7 @@ static void each_remedy_has_its_line(void **state)
 	FOR_EACH_RIG_KIND(kind)
 	{
 		rig_next(kind, "a replica is selected");
+		rig.rewrite_config = "try";
 		rig_use_hosts();
 		p = rig_dashboard("");
 		rig_pass(1000);
@@ -68,6 +69,7 @@ static void a_line_logs_in_as_redoubt_did(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(logins) / sizeof(logins[0]); i++) {
 		rig_next(KIND_SENTINEL, "%s", logins[i].heading);
+		rig.rewrite_config = "try";
 		setenv("SHOP_PASSWORD", "secret", 1);
 		rig.password = "secret";
 		rig_write_file("password", logins[i].file);

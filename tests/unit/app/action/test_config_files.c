@@ -1,0 +1,329 @@
+/* Without rewrite-config, a file is rewritten only on request, or where a Sentinel would do it. */
+#include "actions/membership/newcomer.h"
+#include "actions/plan/step_commands.h"
+#include "actions/setting/set_setting.h"
+#include "app/remedy/remedy_line.h"
+#include "tests/unit/helpers/outage_seams.h"
+
+#define BIT(server) (1 << (server))
+#define ALL_MEMBERS (BIT(OLD) | BIT(NEW) | BIT(OTHER))
+#define DRAIN       "--drain 10.0.0.1 --yes"
+#define NO_CONFIG   "ERR unknown command 'CONFIG', with args beginning with: "
+
+enum { REFUSED = 5 };
+
+static struct rig_process *p;
+static int rewritten; /* a bit for each server to which redoubt has sent CONFIG REWRITE */
+
+static void note_rewrite(const struct rig_command *c)
+{
+	rewritten |= strcmp(c->line, "CONFIG REWRITE") == 0 ? BIT(c->server) : 0;
+}
+
+static void start(enum deployment_kind kind)
+{
+	rig_start(kind);
+	rig.rewrite_config = NULL;
+	rig.on_change = note_rewrite;
+	rewritten = 0;
+}
+
+static void watch(void)
+{
+	rig.has_terminal = true;
+	p = rig_dashboard("--no-keep-writes");
+	rig_pass(2000);
+}
+
+static struct action *open_on(const struct action_kind *kind, int server)
+{
+	return rig_open(p, kind, rig_selection(p, server));
+}
+
+/* Presses Ctrl-F so many times, and confirms. */
+static void confirm(struct action *a, int presses)
+{
+	while (presses-- > 0)
+		assert_true(action_toggle_rewrite(a, p->app->model, rig.o.w.now));
+	assert_int_equal(a->sheet.state, SHEET_CONFIRM);
+	assert_false(a->sheet.needs_files_choice);
+	rig_confirm(p, a);
+	app_action_close(p->app, a);
+	rig_pass(3000);
+}
+
+/* Returns a bit for each server whose role the plan wants to have saved. */
+static int reminded(void)
+{
+	const struct model *m = p->app->model;
+	const struct recovery_plan *plan =
+	    recovery_plan_of(m, model_deployment(m, rig_node(p, NEW)->deployment_id), rig.o.w.now);
+	int servers = 0;
+
+	for (const struct plan_step *s = plan->steps; s < plan->steps + plan->step_count; s++)
+		for (size_t i = 0; s->form == STEP_SAVE_ROLE && i < s->server_count; i++)
+			servers |=
+			    BIT(model_node(m, s->servers[i].node_id)->addr.port - OUTAGE_PORT);
+	return servers;
+}
+
+/* --- scripts ---------------------------------------------------------------------------------- */
+
+static void a_standalone_script_is_told_both_ways(void **state)
+{
+	(void)state;
+	for (int is_drain = 0; is_drain <= 1; is_drain++) {
+		start(KIND_REPLICATION);
+		if (is_drain)
+			rig_use_hosts();
+		assert_int_equal(rig_run(is_drain ? DRAIN : RIG_SWITCHOVER), REFUSED);
+		assert_has(buf_str(&rig.transcript), "--rewrite-config never");
+		assert_has(buf_str(&rig.transcript), "--rewrite-config try");
+		assert_int_equal(rig.changes, 0);
+		rig_end(NULL);
+	}
+}
+
+static void expect_switchover(const char *arguments, int servers)
+{
+	assert_int_equal(rig_run(arguments), 0);
+	assert_int_equal(rewritten, servers);
+	rig_end(NULL);
+}
+
+static void other_scripts_need_no_choice(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL);
+	expect_switchover(RIG_SWITCHOVER, ALL_MEMBERS);
+	start(KIND_CLUSTER);
+	expect_switchover(RIG_SWITCHOVER, 0);
+	start(KIND_REPLICATION);
+	expect_switchover(RIG_SWITCHOVER " --failover-manager keepalived", 0);
+	start(KIND_REPLICATION);
+	for (int server = OLD; server <= OTHER; server++)
+		rig.servers[server].info = "config_file:\r\n";
+	expect_switchover(RIG_SWITCHOVER, 0);
+	start(KIND_REPLICATION);
+	rig_refuse(ANY_SERVER, "CONFIG *", NO_CONFIG);
+	expect_switchover(RIG_SWITCHOVER, 0);
+	start(KIND_REPLICATION);
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(3000);
+	rig.targets = "127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003";
+	expect_switchover(RIG_SWITCHOVER " --may-lose-writes", 0);
+}
+
+static void a_guard_keeps_the_choice(void **state)
+{
+	(void)state;
+	for (int rewrites = 0; rewrites <= 1; rewrites++) {
+		start(KIND_REPLICATION);
+		watch();
+		struct action *a = open_on(&action_failover, NEW);
+
+		for (int presses = rewrites ? 1 : 2; presses > 0; presses--)
+			action_toggle_rewrite(a, p->app->model, rig.o.w.now);
+		app_action_send(p->app, a);
+		rig_until_command("REPLICAOF NO ONE");
+		rig_signal(p, SIGKILL);
+		rig_wait_for_guards();
+		assert_int_equal(rewritten, rewrites ? ALL_MEMBERS : 0);
+		rig_end(NULL);
+	}
+}
+
+/* --- standalone dialogs ----------------------------------------------------------------------- */
+
+static void a_switchover_needs_a_choice(void **state)
+{
+	(void)state;
+	for (int presses = 1; presses <= 2; presses++) {
+		start(KIND_REPLICATION);
+		watch();
+		struct action *a = open_on(&action_failover, NEW);
+
+		assert_true(a->sheet.needs_files_choice);
+		confirm(a, presses);
+		assert_int_equal(rewritten, presses == 1 ? ALL_MEMBERS : 0);
+		assert_int_equal(reminded(), ALL_MEMBERS & ~rewritten);
+		rig_end(NULL);
+	}
+}
+
+static void an_outage_offers_the_rewrite_and_a_demotion_needs_a_choice(void **state)
+{
+	(void)state;
+	for (int presses = 0; presses <= 1; presses++) {
+		start(KIND_REPLICATION);
+		watch();
+		outage_fail(&rig.o, OLD, IS_STOPPED);
+		rig_pass(5000);
+		confirm(open_on(&action_failover, NEW), presses);
+		assert_int_equal(rewritten, presses ? BIT(NEW) | BIT(OTHER) : 0);
+		assert_int_equal(reminded(), presses ? 0 : BIT(NEW) | BIT(OTHER));
+		rewritten = 0;
+		outage_start(&rig.o, OLD, AS_MASTER);
+		rig_pass(8000);
+		struct action *a = open_on(&action_demote, OLD);
+
+		assert_true(a->sheet.needs_files_choice);
+		confirm(a, 1);
+		assert_int_equal(rewritten, BIT(OLD));
+		rig_end(NULL);
+	}
+}
+
+static void a_new_replica_needs_a_choice(void **state)
+{
+	(void)state;
+	for (int presses = 1; presses <= 2; presses++) {
+		start(KIND_REPLICATION);
+		outage_fail(&rig.o, OTHER, IS_STOPPED);
+		outage_wipe(&rig.o, OTHER);
+		outage_start(&rig.o, OTHER, AS_MASTER);
+		watch();
+		struct action_context on = rig_selection(p, OLD);
+
+		on.newcomer.addr = at_host(HOST, OUTAGE_PORT + OTHER);
+		struct action *a = rig_open(p, &action_add_replica, on);
+
+		assert_true(a->sheet.needs_files_choice);
+		confirm(a, presses);
+		assert_int_equal(rewritten, presses == 1 ? BIT(OTHER) : 0);
+		assert_int_equal(reminded(), BIT(OTHER) & ~rewritten);
+		rig_end(NULL);
+	}
+}
+
+/* --- the plan's reminder ---------------------------------------------------------------------- */
+
+static void switch_over_unsaved(void)
+{
+	watch();
+	confirm(open_on(&action_failover, NEW), 2);
+	assert_int_equal(reminded(), ALL_MEMBERS);
+}
+
+static void the_reminder_ends_with_a_rewrite_or_an_answer(void **state)
+{
+	(void)state;
+	for (int is_redis_6 = 0; is_redis_6 <= 1; is_redis_6++) {
+		start(KIND_REPLICATION);
+		rig.o.is_redis_6 = is_redis_6;
+		rig.servers[OTHER].rewrites = 3;
+		switch_over_unsaved();
+		confirm(open_on(&action_rewrite, NEW), 0);
+		assert_int_equal(reminded(), BIT(OLD) | BIT(OTHER));
+		app_observe_local(p->app, ASK_ANSWER, rig_node(p, OLD)->id,
+				  (union local_facts){.answer = {ANSWER_CONFIGURED, "root"}});
+		rig_pass(1000);
+		assert_int_equal(reminded(), BIT(OTHER));
+		rig.servers[OTHER].rewrites++;
+		rig_pass(10000);
+		assert_int_equal(reminded(), is_redis_6 ? BIT(OTHER) : 0);
+		rig_end(NULL);
+	}
+}
+
+static void the_reminder_ends_with_the_old_roles(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	switch_over_unsaved();
+	confirm(open_on(&action_failover, OLD), 2);
+	assert_int_equal(reminded(), 0);
+	rig_end(NULL);
+}
+
+static void the_reminder_outlasts_the_session(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	rig.keeps_history = true;
+	switch_over_unsaved();
+	rig_signal(p, SIGTERM);
+	rig_wait(p);
+	watch();
+	rig_pass(3000);
+	assert_int_equal(reminded(), ALL_MEMBERS);
+	rig_end(NULL);
+}
+
+/* --- Sentinel and settings -------------------------------------------------------------------- */
+
+static void a_demotion_saves_only_the_demoted_server(void **state)
+{
+	(void)state;
+	start(KIND_SENTINEL);
+	watch();
+	outage_elect(&rig.o, NEW);
+	rig_pass(2000);
+	confirm(open_on(&action_demote, OLD), 0);
+	assert_int_equal(rewritten, BIT(OLD));
+	assert_int_equal(reminded(), 0);
+	rig_end(NULL);
+}
+
+static void repoint_saves_only_what_it_has_changed(void **state)
+{
+	(void)state;
+	for (int refuses = 0; refuses <= 1; refuses++) {
+		start(KIND_SENTINEL);
+		watch();
+		outage_fail(&rig.o, OLD, IS_STOPPED);
+		rig_pass(3000);
+		outage_replicaof(&rig.o, NEW, AS_MASTER);
+		rig_pass(3000);
+		if (refuses)
+			rig_refuse(OTHER, "REPLICAOF 127*", "ERR unknown command 'REPLICAOF'");
+		struct action *a = open_on(&action_repoint, NEW);
+
+		app_action_send(p->app, a);
+		rig_pass(1500);
+		assert_int_equal(rewritten, refuses ? 0 : BIT(OTHER));
+		rig_end(NULL);
+	}
+}
+
+static void a_setting_is_saved_only_on_request(void **state)
+{
+	(void)state;
+	FOR_EACH_RIG_KIND(kind)
+	{
+		start(kind);
+		watch();
+		for (int presses = 0; presses <= 1; presses++) {
+			struct action_context on = rig_selection(p, NEW);
+
+			on.setting = (struct setting_request){
+			    "repl-timeout", SETTING_SCOPE_GROUP, true, {{120 + presses}}};
+			confirm(rig_open(p, &action_set_setting, on), presses);
+			assert_int_equal(rewritten, presses ? ALL_MEMBERS : 0);
+		}
+		for (enum remedy_id id = REMEDY_NONE + 1; id < REMEDY_COUNT; id++)
+			assert_false(
+			    remedy_line_rewrites(p->app->model, remedy_row(id), rig_node(p, NEW)));
+		rig_end(NULL);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+	    RIG_TEST(a_standalone_script_is_told_both_ways),
+	    RIG_TEST(other_scripts_need_no_choice),
+	    RIG_TEST(a_guard_keeps_the_choice),
+	    RIG_TEST(a_switchover_needs_a_choice),
+	    RIG_TEST(an_outage_offers_the_rewrite_and_a_demotion_needs_a_choice),
+	    RIG_TEST(a_new_replica_needs_a_choice),
+	    RIG_TEST(the_reminder_ends_with_a_rewrite_or_an_answer),
+	    RIG_TEST(the_reminder_ends_with_the_old_roles),
+	    RIG_TEST(the_reminder_outlasts_the_session),
+	    RIG_TEST(a_demotion_saves_only_the_demoted_server),
+	    RIG_TEST(repoint_saves_only_what_it_has_changed),
+	    RIG_TEST(a_setting_is_saved_only_on_request),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
