@@ -40,7 +40,7 @@ static void add_stored_writes(const struct give_back *g, const struct write_set 
 	const struct node *old = model_node(g->app->model, s->divergence.old_id);
 	char commands[160] = "";
 
-	sheet_line_add(out, HEALTH_OK, "kept", "%zu write%s (%s), %s to %s",
+	sheet_line_add(out, HEALTH_OK, "kept", "%zu write%s (%s), read %s to %s",
 		       write_buffer_count(s->buffer), write_buffer_count(s->buffer) == 1 ? "" : "s",
 		       units_bytes(s->facts.bytes, bytes),
 		       clock_format_dated(s->first_wall_ms, app_wall_ms(g->app), from),

@@ -60,8 +60,8 @@ static void format_text(const struct write_set *s, struct buf *out)
 	if (s->facts.deadline_wall_ms != 0)
 		buf_addf(out, ", kept until %s", clock_format_iso(s->facts.deadline_wall_ms, to));
 	if (lost_bytes(s) > 0)
-		buf_addf(out, ", %s%s permanently lost", s->facts.lost_at_least ? "at least " : "",
-			 units_bytes(lost_bytes(s), bytes));
+		buf_addf(out, ", %s%s %s", s->facts.lost_at_least ? "at least " : "",
+			 units_bytes(lost_bytes(s), bytes), lost_writes_gone_text(&s->facts));
 	buf_addf(out, "%s%s\n", s->facts.why[0] ? ": " : "", s->facts.why);
 }
 

@@ -107,17 +107,23 @@ static void format_count(int64_t writes, const char *old_master, const char *ver
 		    writes == 1 ? "" : "s", old_master, verb);
 }
 
+const char *lost_writes_gone_text(const struct kept_facts *f)
+{
+	return f->state == LOST_WRITES_GROWING ? "unread" : "permanently lost";
+}
+
 static void format_gone(const struct kept_facts *f, const char *old_master, char *out)
 {
 	char bytes[UNITS_BYTES], rest[60];
 	bool known = f->lost_bytes != FACT_UNKNOWN && f->lost_bytes > 0;
 
-	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes are permanently lost on %s%s%s",
+	text_format(out, LOST_WRITES_TEXT_BYTES, "%s%s%s writes are %s on %s%s%s",
 		    known && f->lost_at_least ? "at least " : "",
 		    known                                 ? units_bytes(f->lost_bytes, bytes)
 		    : f->state == LOST_WRITES_PARTLY_GONE ? "some"
 							  : "the",
-		    known ? " of" : "", old_master, f->why[0] ? ": " : "", f->why);
+		    known ? " of" : "", lost_writes_gone_text(f), old_master, f->why[0] ? ": " : "",
+		    f->why);
 	snprintf(rest, sizeof(rest), "; %lld %s kept", (long long)f->writes,
 		 f->writes == 1 ? "is" : "are");
 	if (f->writes > 0)
