@@ -39,9 +39,9 @@ install -m 640 -g redoubt "$SENTINEL_PASS_FILE" /etc/redoubt/sentinel.pass
 start_set
 cli "$(master_port)" set before 1 >/dev/null # an empty master raises a warning of its own
 {
-	sed -n "/^\[ui\]/,/^\`\`\`/ { /\`\`\`/d; s/^targets = .*/targets = 127.0.0.1:${S[0]}/; p; }" "$SRC/docs/bastion.md"
+	sed -n "/^\[ui\]/,/^\`\`\`/ { /\`\`\`/d; s/^targets = .*/targets = 127.0.0.1:${S[0]}/; p; }" "$SRC/docs/bastion.md" |
+		sed '/^\[ui\]/a keep-writes = yes'
 	echo "sentinel-pass-file = /etc/redoubt/sentinel.pass"
-	printf '%s\n' '[ui]' 'keep-writes = yes'
 } >/etc/redoubt/redoubt.conf
 chmod 644 /etc/redoubt/redoubt.conf
 

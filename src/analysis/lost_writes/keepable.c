@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "analysis/state/server_state.h"
 #include "model/lost_writes/keep_policy.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/lost_writes/psync_rules.h"
@@ -45,7 +46,7 @@ bool keepable_find(const struct model *m, uint32_t group_id, uint32_t node_id,
 
 const char *keepable_obstacle(const struct node *old)
 {
-	if (!node_says_master(old) && !divergence_master_is_unreachable(old, old->info.replid))
+	if (server_last_role(old) != ROLE_MASTER || node_presence(old) == PRESENCE_REFUSED)
 		return "it does not run as a master";
 	return psync_stream_error(&old->info, old->info.replid);
 }

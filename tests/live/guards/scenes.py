@@ -180,14 +180,6 @@ def busy_old_master(scene):
     old.call("SET order paid")
     scene.wait_until_seen(old)
 
-    def restage():
-        """Otherwise the dashboard would keep asking for the stream."""
-        scene.writer.stop()
-        scene.writer.start()
-        scene.writer.wait_for_poll(old, new)
-        old.call("INCR orders")
-    scene.restage = restage
-
 
 def lost_writes(scene):
     """Only one dashboard at a time reads a server's stream, so each has its own servers."""

@@ -97,8 +97,8 @@ TABLE = [
     (scenes.blocked_master, [Row("failover", "REPLICAOF NO ONE", [Keys("f, with TAKEOVER", "f")])]),
     (scenes.dead_master, [Row("failover", "REPLICAOF NO ONE", [*FAILOVER, PLAN])]),
     (scenes.emptied_master, [Row("failover", SWITCHES, [Overwrite("--switchover {master} --to {replica} --yes")])]),
-    (scenes.busy_old_master, [Row("keep-writes", "PSYNC", [PLAN, *USUAL])]),
-    (scenes.two_masters, [Row("demote", SWITCHES, [*USUAL, PLAN])]),
+    (scenes.busy_old_master, [Row("keep-writes", "PSYNC", [PLAN, *USUAL], never_ends=True)]),
+    (scenes.two_masters, [Row("demote", SWITCHES, [*USUAL, PLAN], never_ends=True)]),
 ]
 
 # Actions and `:` commands that change no server, or only open the dialog of a row.
