@@ -48,7 +48,9 @@ const char *keepable_obstacle(const struct node *old)
 {
 	if (server_last_role(old) != ROLE_MASTER || node_presence(old) == PRESENCE_REFUSED)
 		return "it does not run as a master";
-	return psync_stream_error(&old->info, old->info.replid);
+	if (old->info.backlog_active != 1)
+		return "it has no backlog";
+	return psync_setup_error(&old->info);
 }
 
 const char *keepable_reader(const struct node *old)

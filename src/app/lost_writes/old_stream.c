@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/failover/master_contact.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -271,6 +272,11 @@ static void reconnect(struct old_stream *s, const struct node *n, int64_t now_ms
 {
 	if (s->is_stopped || now_ms < s->resume_ms)
 		return;
+	/* Every attempt would get BUSY, and delay the one after the script. */
+	if (master_runs_script(n)) {
+		s->failures = 0;
+		return;
+	}
 	if (node_answers(n) &&
 	    !stream_readers_admit(&n->info, (struct reader_counts){0}, s->reader->name)) {
 		s->lacks_slot = true;

@@ -12,8 +12,6 @@ bool psync_counts_as_replica(const struct info_facts *f)
 
 static const char *server_state_error(const struct info_facts *f)
 {
-	if (psync_counts_as_replica(f))
-		return PSYNC_COUNTED_AS_REPLICA;
 	/* At offset 0 the tail would count as up to date, and FAILOVER could choose it. */
 	if (f->role == ROLE_MASTER && f->master_repl_offset <= 0)
 		return "the server has written nothing yet";
@@ -36,14 +34,21 @@ int64_t psync_history_end(const struct info_facts *f, const char *replid)
 									    : 0;
 }
 
-const char *psync_stream_error(const struct info_facts *f, const char *replid)
+const char *psync_setup_error(const struct info_facts *f)
 {
-	const char *why = server_state_error(f);
-
-	if (why)
-		return why;
+	if (psync_counts_as_replica(f))
+		return PSYNC_COUNTED_AS_REPLICA;
 	if (program_counts_records(f->program) || f->is_active_replica)
 		return "the server has another replication protocol";
+	return NULL;
+}
+
+const char *psync_stream_error(const struct info_facts *f, const char *replid)
+{
+	if (psync_setup_error(f))
+		return psync_setup_error(f);
+	if (server_state_error(f))
+		return server_state_error(f);
 	if (psync_history_end(f, replid) == 0)
 		return "the server has another replication id now";
 	if (f->backlog_active != 1 || f->backlog_first_byte_offset == FACT_UNKNOWN ||
