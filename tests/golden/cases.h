@@ -254,6 +254,7 @@ static const struct golden_case golden_cases[] = {
 	{ "kept-open-80", "kept", "+writes-kept", 2, 2000, 80, 24, COLOUR, "", 0 },
 	{ "kept-open-120", "kept", "+writes-kept", 2, 2000, 120, 36, COLOUR, "", 0 },
 	{ "kept-200", "kept", "+writes-kept", 1, 5000, 200, 60, COLOUR, "", 0 },
+	{ "unread-80", "unread", "+switch-master", 1, 3000, 80, 24, COLOUR, "!", 0 },
 	{ "drill-later-80", "after", NULL, 0, 5000, 80, 24, COLOUR, "", 0 },
 	{ "drill-later-120", "after", NULL, 0, 5000, 120, 36, COLOUR, "", 0 },
 	{ "drill-later-200", "after", NULL, 0, 5000, 200, 60, COLOUR, "", 0 },

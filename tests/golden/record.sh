@@ -137,6 +137,19 @@ kept() {
 	end_recording kept
 }
 
+# The same with default settings: the plan offers to keep the writes, and nobody confirms.
+unread() {
+	start_recording unread --demo=sentinel
+	await_well unread
+	local master n=0
+	master=$(demo_port master)
+	wait_for 60 "a manual failover" is_ok "$(demo_port sentinel)" sentinel failover mymaster || bail "a manual failover"
+	while is_ok "$master" set "order:$n" paid; do n=$((n + 1)); done
+	await +writes-lost 60
+	let_pass 2
+	end_recording unread
+}
+
 has_kept() {
 	"$REDOUBT" --replay "$WORK/kept.rec" --once --format json 2>/dev/null | grep -q lost-writes
 }
@@ -801,7 +814,7 @@ fi
 for name; do
 	case $name in
 	sentinel-crash | sentinel-manual | sentinel-lag | sentinel-split | cluster-crash | plain-chain | fleet | refused | \
-		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired | stray)
+		valkey-crash | valkey-cluster | drills | after | shard | migration | heat | open-slot | kept | slow | roll | endpoint | operator | outage | discarded | retired | stray | unread)
 		"${name//-/_}"
 		;;
 	hosts/kubernetes | hosts/named | hosts/ipv4 | hosts/ipv6) "${name/\//_}" ;;

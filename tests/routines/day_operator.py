@@ -102,6 +102,8 @@ class Operator:
             self.dialogs.append((time.time(), re.split(" Commands | Details ", text)[0]))
 
     def open(self, key):
+        if "remembered members?" in self.dashboard.text():
+            self.dashboard.keys("Enter")
         self.dashboard.keys(key)
         time.sleep(2.5)
         self._note_dialog()

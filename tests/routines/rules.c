@@ -483,6 +483,7 @@ const struct rule rules[] = {
     {"needless promotion", IN_ORDER, ORDER("promote|fail over|press f"),
      .is_true = needs_promotion},
     {"needless backup", IN_ORDER | IN_PLAN, "back up( @)?|backup @", .is_true = needs_backup},
+    {"needless stream", IN_ORDER, "keep the writes of @", .is_true = needs_backup},
     {"needless stop or demotion", IN_ORDER,
      ORDER("stop|fence|demote|repoint|make @ a replica") "|:repoint|:demote",
      .is_true = needs_stop},

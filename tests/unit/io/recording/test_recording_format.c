@@ -201,7 +201,8 @@ static void heads(void **state)
 static void samples(void **state)
 {
 	static const char *const names[] = {"sentinel-crash.rec", "migration.rec", "kept.rec", "endpoint.rec", "operator.rec",
-					    "outage.rec", "discarded.rec", "limited.rec", "retired.rec", "hosts/named.rec", "stray.rec"};
+					    "outage.rec", "discarded.rec", "limited.rec", "retired.rec", "hosts/named.rec", "stray.rec",
+					    "unread.rec"};
 	const char *srcdir = getenv("REDOUBT_SRCDIR");
 
 	(void)state;
