@@ -29,7 +29,7 @@ class GiveBack:
 
 
 class Redoubt:
-    def __init__(self, sandbox, program, pair, label):
+    def __init__(self, sandbox, program, pair, label, is_legacy):
         self.sandbox, self.pair, self.label, self.runs = sandbox, pair, label, 0
         self.includes_unproven = False
         home = sandbox.directory / label
@@ -41,7 +41,8 @@ class Redoubt:
         self.port = sandbox.reserve_port()
         self.process = sandbox.start(
             self.command + ["--serve", f"127.0.0.1:{self.port}", "--log", f"{label}.events",
-                            f"127.0.0.1:{pair.target_port}"], f"{label}.log", self.environment)
+                            f"127.0.0.1:{pair.target_port}"] + ["--keep-writes"] * (not is_legacy),
+            f"{label}.log", self.environment)
 
     def wait_until_watching(self):
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))

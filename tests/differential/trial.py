@@ -64,7 +64,7 @@ class Trial:
         self.random, self.failures = random.Random(f"trial {result.seed}"), result.failures
         self.pair = TOPOLOGIES[result.topology](sandbox, options.server)
         labels = ("first", "second") if self.scenario.mode == "sigkill" else ("first",)
-        self.redoubts = [Redoubt(sandbox, options.redoubt, self.pair, label) for label in labels]
+        self.redoubts = [Redoubt(sandbox, options.redoubt, self.pair, label, options.legacy) for label in labels]
         for redoubt in self.redoubts:
             redoubt.includes_unproven = self.scenario.anyway and not options.legacy
 

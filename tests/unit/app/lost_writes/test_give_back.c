@@ -369,7 +369,12 @@ static void a_deletion_that_found_nothing_makes_new_keys_unproven(void **state)
 	await_plan(p);
 	confirm_give_back(p, GIVE_TO_MASTER);
 	assert_int_equal(newest_set(p)->facts.left, 50);
+	scenarios_end("deletions");
+}
 
+static void only_complete_statistics_rule_out_a_deletion(void **state)
+{
+	(void)state;
 	keep_creating_writes(KIND_SENTINEL, "the statistics were reset");
 	streams.stats[NEW] = "cmdstat_config|resetstat:calls=1\r\n";
 	expect_unproven_keys(2);
@@ -389,7 +394,7 @@ static void a_deletion_that_found_nothing_makes_new_keys_unproven(void **state)
 		miss_a_deletion();
 		expect_unproven_keys(1);
 	}
-	scenarios_end("deletions");
+	scenarios_end("deletion_evidence");
 }
 
 static void only_a_missing_end_of_the_stream_can_be_overridden(void **state)
@@ -529,6 +534,7 @@ int main(void)
 	    SCENARIOS(the_new_master_is_asked_about_expiry),
 	    SCENARIOS(only_a_gapless_stream_proves_that_a_key_is_unchanged),
 	    SCENARIOS(a_deletion_that_found_nothing_makes_new_keys_unproven),
+	    SCENARIOS(only_complete_statistics_rule_out_a_deletion),
 	    SCENARIOS(only_a_missing_end_of_the_stream_can_be_overridden),
 	    SCENARIOS(the_new_master_may_fail),
 	    SCENARIOS(saving_never_replaces_a_file),
