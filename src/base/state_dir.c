@@ -50,8 +50,10 @@ void fallback_dir_path(char *out, size_t size)
 {
 	const char *temporary = getenv("TMPDIR");
 
-	snprintf(out, size, "%s/redoubt-run-%lu",
-		 temporary && temporary[0] == '/' ? temporary : "/tmp", (unsigned long)geteuid());
+	/* A container with a read-only root still has /dev/shm. */
+	if (!temporary || temporary[0] != '/')
+		temporary = access("/tmp", W_OK) == 0 ? "/tmp" : "/dev/shm";
+	snprintf(out, size, "%s/redoubt-run-%lu", temporary, (unsigned long)geteuid());
 }
 
 bool private_dir_exists(const char *path)

@@ -16,7 +16,8 @@ bool state_dir(char *out, size_t size, struct buf *err);
 bool state_dir_path(char *out, size_t size);
 
 /* Writes the path of the directory that stands in for a read-only or missing home: redoubt-run-UID in
- * $TMPDIR or /tmp. Anybody could have created it, so check it with one of the next two functions. */
+ * $TMPDIR, /tmp or /dev/shm. Anybody could have created it, so check it with one of the next two
+ * functions. */
 void fallback_dir_path(char *out, size_t size);
 /* True for a directory, not a link, that only this user can use. Blocks. */
 bool private_dir_exists(const char *path);

@@ -159,6 +159,19 @@ equal "nothing has changed" "$before" "$(master)"
 check "the master is stopped: another one takes over first" unhurried "$WORK/moved" to_moved pre_stop "$before"
 check "it has moved" [ "$(master)" != "$before" ]
 
+# Of a container with a read-only root, only /dev/shm can be written.
+pre_stop_read_only() {
+	SRC=$SRC WORK=$WORK NOBODY=$NOBODY TARGET=$TARGET PASSWORD=$PASSWORD SENTINEL_PASSWORD=$SENTINEL_PASSWORD \
+		env -u TMPDIR -u XDG_STATE_HOME -u XDG_RUNTIME_DIR HOME=/dev/null/home unshare --mount bash -c "$(declare -f pre_stop)"'
+		mount --bind /tmp /tmp && mount -o remount,bind,ro /tmp && mount -t tmpfs tmpfs /dev/shm && pre_stop "$1"' bash "$1"
+}
+if [[ $WORK != /dev/shm/* ]] && unshare --mount true 2>/dev/null; then
+	wait_for 60 "the set settles" settled
+	before=$(master)
+	check "also with a read-only root" unhurried "$WORK/moved" to_moved pre_stop_read_only "$before"
+	check "it has moved again" [ "$(master)" != "$before" ]
+fi
+
 # --- a host -------------------------------------------------------------------------------------
 
 wait_for 60 "the set settles" settled
