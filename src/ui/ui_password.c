@@ -104,7 +104,12 @@ bool ui_password_key(struct ui *ui, uint32_t key)
 
 	if (!d->is_open)
 		return false;
-	if (key == KEYC_ENTER && d->is_agreement) {
+	/* The Enter that ends a typed command, or "no", must not count as an agreement. */
+	if (d->is_agreement && key != KEYC_ENTER) {
+		*d = (struct password_dialog){.was_dismissed = true};
+		return key == KEYC_ESC;
+	}
+	if (d->is_agreement) {
 		password_request_agree(ui->app);
 		mem_wipe(d, sizeof(*d));
 	} else if (key == KEYC_ENTER) {
@@ -112,7 +117,7 @@ bool ui_password_key(struct ui *ui, uint32_t key)
 	} else if (key == KEYC_ESC) {
 		mem_wipe(d, sizeof(*d));
 		d->was_dismissed = true;
-	} else if (!d->is_agreement) {
+	} else {
 		prompt_key(&d->typed, key);
 	}
 	return true;
@@ -153,7 +158,7 @@ static void draw_agreement(const struct ui *ui, const struct pane *whole)
 	pane_fill(&p, STYLE_TEXT);
 	p = pane_box(&p, "Send the password to remembered members?", true);
 	pane_text(&p, 0, 1, -1, STYLE_DIM,
-		  "Enter sends it to all. Esc closes; :password opens this dialog again.");
+		  "Enter sends it to all. Any other key closes; :password reopens this.");
 	draw_wrapped(&p, 1, columns, buf_str(&text));
 	buf_free(&text);
 	buf_free(&list);

@@ -124,6 +124,12 @@ wait_for 30 "the members are remembered" grep -q "127.0.0.1:$NEW" "$MEMBERS"
 quit_screen
 kill_node "$OLD"
 REMEMBERS=1 screen_redoubt 80x24 --record "$WORK/standalone.rec" "127.0.0.1:$OLD"
+wait_for 30 "the question about remembered members" screen_has 'Send the password'
+screen_keys -l ':note no'
+screen_keys Enter
+check "the Enter after typed text is no agreement" wait_screen 'noted' 30
+screen_keys -l ':password'
+screen_keys Enter
 agree
 wait_check 30 "a dead target is no master of its own" recording_holds "$WORK/standalone.rec" "[.masters[].addr] == [$NEW | address]"
 quit_screen
