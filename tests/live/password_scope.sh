@@ -62,6 +62,8 @@ equal "and to an endpoint, and replaces the Sentinels' exported one" "$ALL" \
 	"$(look "REDISCLI_AUTH=$DATA" "REDOUBT_SENTINEL_AUTH=$EXPORTED" -- --endpoint "localhost:$M" "redis://:$SENTINEL_PASSWORD@127.0.0.1:$S")"
 equal "a connection string has the data nodes' password" "$ALL" \
 	"$(look "REDISCLI_AUTH=$EXPORTED" -- --sentinel-pass-file "$SENTINEL_PASS_FILE" "redis+sentinel://:$DATA@127.0.0.1/mymaster/0")"
+equal "which a Sentinel with an exported one does not get" "$ALL" \
+	"$(look "${BOTH[@]}" -- "127.0.0.1:$S,serviceName=mymaster,password=$DATA")"
 
 ONCE="0 up; 0 0 1 0"
 equal "a Sentinel that refuses its password gets no other" "$ONCE" \

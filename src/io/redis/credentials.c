@@ -348,13 +348,12 @@ static void append_auth(struct buf *out, const struct pair *pair)
 		RESP_ADD_COMMAND(out, "AUTH", pair->password);
 }
 
-/* A connection string's password is also tried at its Sentinels, unless the operator has named one for those. */
+/* A connection string's password is also tried at its Sentinels, unless those have their own. */
 static bool target_takes(const struct credentials *c, const struct target_pair *t, enum credential_kind kind)
 {
 	const struct pair *own = &c->kinds[CREDENTIAL_SENTINEL];
 
-	return kind == CREDENTIAL_DATA || t->is_for[kind] || !t->is_for[CREDENTIAL_DATA] || !own->is_expected ||
-	       own->is_exported;
+	return kind == CREDENTIAL_DATA || t->is_for[kind] || !t->is_for[CREDENTIAL_DATA] || !own->is_expected;
 }
 
 /* Candidate number `index`; NULL behind the last one. */
