@@ -67,7 +67,7 @@ void action_keeping_describe(struct action *a, const struct model *m)
 	const struct node *old = a->on.is_attended && !a->blocked[0] ? find_old_master(a, m) : NULL;
 
 	a->keeping = (struct action_keeping){.is_declined = a->keeping.is_declined};
-	if (!keepable_on_request(m, old))
+	if (!old || !keepable_on_request(m, old))
 		return;
 	a->keeping.old_id = old->id;
 	text_format(a->keeping.replid, sizeof(a->keeping.replid), "%s", old->info.replid);

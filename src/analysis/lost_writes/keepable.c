@@ -60,8 +60,7 @@ const char *keepable_reader(const struct node *old)
 
 bool keepable_on_request(const struct model *m, const struct node *old)
 {
-	return model_keep_policy(m) == KEEP_ASK && old && !keepable_obstacle(old) &&
-	       !keepable_reader(old);
+	return model_keep_policy(m) == KEEP_ASK && !keepable_obstacle(old) && !keepable_reader(old);
 }
 
 /* True if reading was tried, whether it has failed or the operator has stopped it. */
