@@ -308,6 +308,9 @@ static void add_no_failover(struct headline_ctx *t)
 		return;
 	headline_word_no_failover(t, t->unprotected, warning);
 	headline_append(t, t->h->brief, NULL, warning);
+	/* A wait is less important than this warning, but an order is not. */
+	if (t->h->waits || !t->h->todo[0])
+		headline_append(t, t->h->least, NULL, warning);
 }
 
 /* --- the whole line --------------------------------------------------------------------------- */
