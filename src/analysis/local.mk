@@ -82,6 +82,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/failover/forecast_members.c \
 	src/analysis/failover/forecast_private.h \
 	src/analysis/failover/latest_failover.c src/analysis/failover/latest_failover.h \
+	src/analysis/failover/logins.c src/analysis/failover/logins.h \
 	src/analysis/failover/manual_failover.c src/analysis/failover/manual_failover.h \
 	src/analysis/failover/mode_id.h \
 	src/analysis/failover/master_contact.c src/analysis/failover/master_contact.h \

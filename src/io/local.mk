@@ -48,6 +48,7 @@ libio_a_SOURCES += \
 	src/io/poll/watch_initiator.c \
 	src/io/poll/watch_link_age.c \
 	src/io/poll/watch_load.c \
+	src/io/poll/watch_logins.c \
 	src/io/poll/watch_observe.c \
 	src/io/poll/watch_credentials.c \
 	src/io/poll/watch_password.c \
@@ -122,6 +123,7 @@ libio_a_SOURCES += \
 	src/io/redis/resp.c src/io/redis/resp.h \
 	src/io/redis/sentinel.c src/io/redis/sentinel.h \
 	src/io/redis/settings.c src/io/redis/settings.h \
+	src/io/redis/sha256.c src/io/redis/sha256.h \
 	src/io/redis/slot_stats.c src/io/redis/slot_stats.h \
 	src/io/redis/slow_log.c src/io/redis/slow_log.h
 

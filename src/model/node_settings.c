@@ -177,6 +177,8 @@ void node_settings_free(struct node_settings *s)
 		return;
 	free(s->values);
 	free(s->acl_rules);
+	free(s->replication_login);
+	free(s->missing_commands);
 	free(s->users);
 	free(s->items);
 	free(s);
@@ -239,6 +241,29 @@ static void store_numbers(struct model *m, const struct observation *obs, struct
 	}
 }
 
+static void store_acl(const struct model *m, const struct observation *obs, struct node_settings *s)
+{
+	const char *text = obs->answer == ANSWER_OK ? obs->u.acl_rules : "";
+	const char *arg = obs->arg ? obs->arg : "";
+	bool is_login = strcmp(arg, ARG_REPLICATION_LOGIN) == 0;
+	char **stored = is_login ? &s->replication_login : &s->acl_rules;
+
+	if (strcmp(arg, ARG_ROLE_COMMANDS) == 0) {
+		replace_text(&s->missing_commands, text);
+		return;
+	}
+	if (strcmp(*stored ? *stored : "", text) != 0)
+		s->logins_changed_ms = m->now_ms;
+	replace_text(stored, text);
+	if (is_login)
+		s->login_ms = m->now_ms;
+	else
+		s->rules_ms = m->now_ms;
+	/* The login is not read again without the rules. */
+	if (!s->acl_rules)
+		replace_text(&s->replication_login, "");
+}
+
 /* A refusal deletes what the request had reported before. ACL USERS is sent last, so its reply
  * completes a read of all settings; it may also be sent alone. */
 static void store_texts(struct model *m, const struct observation *obs, struct node_settings *s)
@@ -259,7 +284,7 @@ static void store_texts(struct model *m, const struct observation *obs, struct n
 		s->sets = is_ok ? f->sets : 0;
 		s->user_sets = is_ok ? f->user_sets : 0;
 	} else if (obs->question == ASK_ACL_RULES) {
-		replace_text(&s->acl_rules, is_ok ? obs->u.acl_rules : "");
+		store_acl(m, obs, s);
 	} else if (is_ok) {
 		node_settings_merge(s, f->items, f->count);
 	} else {

@@ -11,6 +11,9 @@
  * Every reply updates the numbers that checks read (server_config_of). Only the last two scopes
  * update the text, because they are requested from all members of a group together. Otherwise a
  * change on all members, or a switchover's temporary value, would look like a difference.
+ *
+ * ASK_ACL_RULES is ACL LIST, or with one of the arguments below a request that follows it.
+ * io/redis/acl_rules.h reduces each of these replies to a text without a secret.
  */
 #ifndef MODEL_NODE_SETTINGS_H
 #define MODEL_NODE_SETTINGS_H
@@ -21,6 +24,9 @@
 #define SETTING_NAME_BYTES  40
 #define SETTING_VALUE_BYTES 112
 #define USERS_BYTES         480
+
+#define ARG_REPLICATION_LOGIN "login"    /* CONFIG GET of masteruser and masterauth */
+#define ARG_ROLE_COMMANDS     "commands" /* COMMAND INFO of the commands that change a role */
 
 struct setting {
 	char name[SETTING_NAME_BYTES], value[SETTING_VALUE_BYTES];
@@ -45,7 +51,11 @@ struct settings_facts {
 struct node_settings {
 	/* The values in the order of settings_name, such as "0;noeviction;?;". Owned; NULL: none. */
 	char *values;
-	char *acl_rules; /* see io/redis/acl_rules.h. Owned; NULL: unknown */
+	char *acl_rules;            /* see io/redis/acl_rules.h. Owned; NULL: unknown */
+	char *replication_login;    /* the same */
+	char *missing_commands;     /* the same; NULL: none, or unknown */
+	int64_t rules_ms, login_ms; /* when acl_rules and replication_login were last read */
+	int64_t logins_changed_ms;  /* when either last had a new value */
 	/* ACL user names, separated by spaces; "": not reported, or too many. Owned. */
 	char *users;
 	/* `sets` counts CONFIG SET calls, and `user_sets` counts ACL user changes. Each is 0 if the

@@ -58,4 +58,8 @@ wait_equal 30 "unless compare-acls is set" "$ALL" configured_items
 cli "$MASTER" tiny.touch >/dev/null
 wait_check 30 "a skipped command makes the module a problem" once_holds \
 	'.health == "warning" and any(.todo[]; contains("loadmodule"))' "$TARGET"
+kill_node "$REPLICA"
+restart_node "$REPLICA" --rename-command REPLICAOF hidden
+wait_check 30 "a renamed command is a doubt" once_holds \
+	'any(.masters[].readiness.reasons[]; contains("has no command REPLICAOF"))' "$TARGET"
 finish

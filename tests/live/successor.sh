@@ -14,8 +14,9 @@ KEYS=20000
 # No field says in which way a replica is worse, so these words are matched, besides addresses and names of settings.
 REFUSES='would refuse' EVICTS='would evict'
 A=127.0.0.1 B=127.0.0.2
-free_ports 15
+free_ports 18
 PLAIN=("${PORTS[@]:0:2}") DATA=("${PORTS[@]:2:3}") S=("${PORTS[@]:5:3}") SHARDS=("${PORTS[@]:8:6}")
+ROTATED=("${PORTS[@]:15:3}")
 
 # fill PORT: writes some 22 MB.
 fill() {
@@ -119,6 +120,44 @@ set_of "$new" stop-writes-on-bgsave-error no
 plain
 is_moved "once it is mended" "$new"
 
+# --- a new password, behind open replication links -------------------------------------------------
+
+# redoubt's password is a part of masterauth, which must be compared unmasked.
+FIRST=second-secret.before SECOND=second-secret
+old=${ROTATED[0]}
+start_node "$old" "min-replicas-to-write 1"
+for port in "${ROTATED[@]:1}"; do
+	start_node "$port" "replicaof $A $old" "min-replicas-to-write 1"
+	wait_for 60 "the replica is linked" cluster_is_linked "$port" || bail "the replica is linked"
+done
+for port in "${ROTATED[@]}"; do
+	set_of "$port" masterauth "$FIRST"
+	cli "$port" acl setuser default ">$PASSWORD" ">$FIRST" ">$SECOND" >/dev/null
+done
+
+# readiness_says WORDS TARGET
+readiness_says() {
+	redoubt --once --format json "$2" | query '.masters[0].readiness | .verdict + ": " + .message' | grep -E "$1"
+}
+rotated() {
+	REDISCLI_AUTH=$SECOND "$REDOUBT" "$@" "$A:$old" >"$WORK/steps" 2>&1 </dev/null
+}
+wait_check 30 "both passwords are accepted: no doubt" readiness_says '^yes' "$A:$old"
+rotated --once --format json
+equal "nor with the second password" yes "$(query '.masters[0].readiness.verdict' <"$WORK/steps")"
+for port in "${ROTATED[@]}"; do cli "$port" acl setuser default "<$FIRST" >/dev/null; done
+wait_check 30 "an outdated masterauth is a doubt" readiness_says '^doubtful.*log in' "$A:$old"
+rotated --switchover "$A:$old" --rewrite-config never --yes --record "$WORK/rotated.rec"
+equal "a switchover that leaves nothing writable is refused" 9 "$?"
+build_tool unpack
+"$TOOL" "$WORK/rotated.rec" >"$WORK/unpacked"
+check "the recording has the number of masterauth" grep -aq 'secret-[0-9]' "$WORK/unpacked"
+equal "but no part of it" 0 "$(cat "$WORK/unpacked" "$WORK/steps" | grep -acF .before)"
+set_of "$old" masterauth "$SECOND"
+rotated --switchover "$A:$old" --rewrite-config never --yes
+check "if one replica remains, a script only warns" grep -q 'wrong .*auth.*correct that first' "$WORK/steps"
+equal "and switches over" slave "$(role_of "$old")"
+
 # --- Sentinels, which would take either ------------------------------------------------------------
 
 master=${DATA[0]} small=${DATA[1]} fit=${DATA[2]}
@@ -134,6 +173,10 @@ all_settled() {
 	has_all "$small" && has_all "$fit"
 }
 wait_for 120 "the set settles" all_settled || bail "the set settles"
+
+for port in "${S[@]}"; do scli "$port" acl setuser default -publish >/dev/null; done
+wait_check 30 "Sentinels that refuse each other are a doubt" readiness_says 'refuse each other' "$A:${S[0]}"
+for port in "${S[@]}"; do scli "$port" acl setuser default +publish >/dev/null; done
 
 watched() {
 	unhurried "$WORK/steps" move --switchover mymaster --yes "$@" "$A:${S[0]}"

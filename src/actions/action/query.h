@@ -20,7 +20,6 @@ enum query_parser {
 	READS_SLOW_KEY,
 	READS_HOT_KEYS,
 	READS_SETTING,
-	READS_IS_SET, /* for secrets: `number` is 0 if the setting is empty, else 1 */
 };
 
 struct action_query {

@@ -181,6 +181,4 @@ const struct action_kind action_failover = {
     .summarize = failover_summarize,
     .next_candidate = failover_next_candidate,
     .follow = follow,
-    .inquire = rejoin_login_inquire,
-    .informed = rejoin_login_informed,
 };

@@ -2,7 +2,6 @@
 #ifndef FAILOVER_FAILOVER_ACTION_H
 #define FAILOVER_FAILOVER_ACTION_H
 
-#include "actions/failover/rejoin_login.h"
 #include "model/action/sheet.h"
 
 struct failover_mode;
@@ -34,7 +33,6 @@ struct failover_action {
 	bool lacks_permission; /* for the usual mode, so it has taken the fallback */
 	bool opened_in_stall;
 	struct failover_effect effect;
-	struct rejoin_login login;
 	int64_t linked_ms, node_timeout_ms; /* as a cluster's candidate reports them; 0: unknown */
 	int64_t risk_bytes;                 /* not replicated at the last poll */
 

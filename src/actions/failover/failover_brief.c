@@ -1,6 +1,7 @@
 /* What the sheet says before anything is sent, the most important first. */
 
 #include "actions/failover/failover.h"
+#include "actions/failover/rejoin_login.h"
 #include "actions/endpoint/dialog.h"
 #include "actions/switchover/sentinel_switchover.h"
 #include "base/units.h"
@@ -221,7 +222,7 @@ void failover_brief(struct action *a, const struct model *m, int64_t now_ms)
 	if (d->kind == KIND_CLUSTER)
 		failover_brief_cluster(a, m, g, now_ms);
 	failover_brief_whom(a, m, g, d->kind, now_ms);
-	rejoin_login_describe(a, m);
+	rejoin_login_warn(&a->sheet, m, g, model_node(m, a->failover.effect.candidate_id));
 	if (!rescue)
 		brief_master(a, m, g, now_ms);
 	if (d->kind == KIND_CLUSTER)

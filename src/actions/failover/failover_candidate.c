@@ -225,6 +225,7 @@ static void add_candidate_line(struct action *a, const struct node *n, const str
 	    [SUCCESSOR_PENDING] = HEALTH_UNKNOWN,
 	    [SUCCESSOR_UNSURE] = HEALTH_WARNING,
 	    [SUCCESSOR_HAS_DRAWBACK] = HEALTH_WARNING,
+	    [SUCCESSOR_DOUBTFUL] = HEALTH_WARNING,
 	    [SUCCESSOR_WORSE] = HEALTH_CRITICAL,
 	};
 	char text[SUCCESSOR_TEXT_BYTES];

@@ -124,6 +124,9 @@ static bool refuse_takeover(struct action *a, const struct model *m, const struc
 	const struct group *needy = manual_failover_first_shard(m, model_deployment(m, g->deployment_id), now_ms);
 	if (a->failover.mode->id == FAILOVER_TAKEOVER)
 		return action_block(a, "its master works again: no need for TAKEOVER");
+	if (cluster_has_old_epoch(m, model_node(m, a->candidate_id)))
+		return action_block(a, "its master works, and the replica has an old config epoch: restore the "
+				       "cluster bus between them");
 	if (needy == NULL)
 		return action_block(a, "its master works, and too few masters can vote: start the lost masters");
 	return action_block(a, "its master works, and too few masters can vote: help the shard of %s first",

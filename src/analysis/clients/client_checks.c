@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "analysis/health/health.h"
+#include "analysis/failover/logins.h"
 #include "model/acl_users.h"
 #include "model/hooks.h"
 #include "model/store.h"
@@ -101,7 +102,8 @@ static void update_unread(struct model *m, struct node *n)
 
 /* --- users that a replica lacks --------------------------------------------------------------- */
 
-/* The master's CLIENT LIST shows whether any client uses an ACL user that a replica lacks. */
+/* The master's CLIENT LIST shows whether any client uses an ACL user that a replica lacks, or
+ * has with another password. */
 enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n)
 {
 	const struct clients *c = node_clients(n);
@@ -109,7 +111,7 @@ enum client_list_need client_list_need_for_users(const struct model *m, const st
 	if (server_last_role(n) != ROLE_MASTER ||
 	    (c && c->total == n->info.connected_clients &&
 	     n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
-	    !acl_users_need_poll(m, n) || !acl_users_differ(m, n))
+	    !acl_users_need_poll(m, n) || !(acl_users_differ(m, n) || logins_lack_password(m, n)))
 		return NEEDS_NO_LIST;
 	return NEEDS_LIST_AGAIN;
 }

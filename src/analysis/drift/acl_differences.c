@@ -55,6 +55,8 @@ static void split_rules(const struct user *u, struct buf parts[static PARTS])
 	enum part part = PART_LOGIN;
 
 	for (const char *at = u->rules; at < u->end; at = skip_word(at)) {
+		if (text_starts_with(at, "secret-")) /* "password-N" stands for all of them */
+			continue;
 		if (part != PART_SELECTORS) /* selectors come last */
 			part = part_of(*at);
 		if (parts[part].len > 0)

@@ -35,8 +35,7 @@ const char *acl_rules_of(const struct node *n, const char *user)
 	return NULL;
 }
 
-/* Returns false at the end of the user's rules. */
-static bool next_rule(const char **rules, char word[static SETTING_VALUE_BYTES])
+bool acl_next_rule(const char **rules, char word[static SETTING_VALUE_BYTES])
 {
 	return acl_users_next(rules, word) && strcmp(word, "user") != 0;
 }
@@ -47,7 +46,7 @@ bool acl_allows(const char *rules, const char *matching)
 	char word[SETTING_VALUE_BYTES];
 	bool is_allowed = false;
 
-	while (next_rule(&rules, word)) {
+	while (acl_next_rule(&rules, word)) {
 		if (word[0] == '(')
 			return true;
 		if ((word[0] == '+' || word[0] == '-') && acl_users_contain(matching, word + 1))
@@ -56,11 +55,11 @@ bool acl_allows(const char *rules, const char *matching)
 	return is_allowed;
 }
 
-static bool has_rule(const char *rules, const char *rule)
+bool acl_has_rule(const char *rules, const char *rule)
 {
 	char word[SETTING_VALUE_BYTES];
 
-	while (next_rule(&rules, word))
+	while (acl_next_rule(&rules, word))
 		if (strcmp(word, rule) == 0)
 			return true;
 	return false;
@@ -71,9 +70,9 @@ static bool loses_keys(const char *before, const char *after)
 {
 	char word[SETTING_VALUE_BYTES];
 
-	while (!has_rule(after, "~*") && next_rule(&before, word))
+	while (!acl_has_rule(after, "~*") && acl_next_rule(&before, word))
 		if ((word[0] == '~' || (word[0] == '%' && word[1] == 'W')) &&
-		    !has_rule(after, word))
+		    !acl_has_rule(after, word))
 			return true;
 	return false;
 }
@@ -83,25 +82,29 @@ static bool loses_command(const char *before, const char *after, const char *mat
 	return acl_allows(before, matching) && !acl_allows(after, matching);
 }
 
+bool acl_may_write(const char *rules)
+{
+	for (size_t i = 0; i < sizeof(writes) / sizeof(writes[0]); i++)
+		if (acl_allows(rules, writes[i].matching))
+			return true;
+	return false;
+}
+
 static const char *lost_write(const char *before, const char *after)
 {
-	bool can_write = false;
-
-	for (size_t i = 0; i < sizeof(writes) / sizeof(writes[0]); i++) {
+	for (size_t i = 0; i < sizeof(writes) / sizeof(writes[0]); i++)
 		if (loses_command(before, after, writes[i].matching))
 			return writes[i].what;
-		can_write |= acl_allows(before, writes[i].matching);
-	}
-	if (!can_write)
+	if (!acl_may_write(before))
 		return NULL;
-	if (has_rule(after, "off"))
+	if (acl_has_rule(after, "off"))
 		return "log in";
-	if (has_rule(before, "nopass") && !has_rule(after, "nopass"))
+	if (acl_has_rule(before, "nopass") && !acl_has_rule(after, "nopass"))
 		return "log in without a password";
 	return loses_keys(before, after) ? "write the same keys" : NULL;
 }
 
-static bool rules_differ(const struct node *master, const struct node *replica)
+bool acl_rules_differ(const struct node *master, const struct node *replica)
 {
 	const char *a = node_settings_of(master)->acl_rules,
 		   *b = node_settings_of(replica)->acl_rules;
@@ -114,12 +117,12 @@ bool acl_find_lost_write(const struct node *master, const struct node *replica,
 {
 	const char *before = node_settings_of(master)->acl_rules;
 
-	while (rules_differ(master, replica) && acl_next_user(&before, out->user)) {
+	while (acl_rules_differ(master, replica) && acl_next_user(&before, out->user)) {
 		const char *after = acl_rules_of(replica, out->user);
 		bool is_used =
 		    strcmp(out->user, "default") == 0 || acl_user_client(master, out->user);
 
-		if (after && is_used && has_rule(before, "on") &&
+		if (after && is_used && acl_has_rule(before, "on") &&
 		    (out->what = lost_write(before, after)))
 			return true;
 	}
@@ -127,15 +130,16 @@ bool acl_find_lost_write(const struct node *master, const struct node *replica,
 }
 
 /* Without REPLCONF a replica acknowledges nothing, so it never counts as a good one. */
-static bool may_replicate(const char *rules)
+bool acl_may_replicate(const char *rules)
 {
-	return has_rule(rules, "on") && acl_allows(rules, "@all @admin @slow @dangerous psync") &&
+	return acl_has_rule(rules, "on") &&
+	       acl_allows(rules, "@all @admin @slow @dangerous psync") &&
 	       acl_allows(rules, "@all @admin @slow @dangerous replconf");
 }
 
 static bool loses_replication(const char *before, const char *after)
 {
-	return after && may_replicate(before) && !may_replicate(after);
+	return after && acl_may_replicate(before) && !acl_may_replicate(after);
 }
 
 bool acl_denies_replicas(const struct node *master, const struct node *replica)
@@ -143,10 +147,10 @@ bool acl_denies_replicas(const struct node *master, const struct node *replica)
 	const char *before = acl_rules_of(master, "default");
 	char user[SETTING_VALUE_BYTES];
 
-	if (!rules_differ(master, replica))
+	if (!acl_rules_differ(master, replica) || node_settings_of(replica)->replication_login)
 		return false;
-	/* redoubt does not read masteruser, so it assumes the default wherever that can work. */
-	if (before && may_replicate(before))
+	/* Without masteruser, redoubt assumes the default wherever that can work. */
+	if (before && acl_may_replicate(before))
 		return loses_replication(before, acl_rules_of(replica, "default"));
 	for (before = node_settings_of(master)->acl_rules; acl_next_user(&before, user);)
 		if (loses_replication(before, acl_rules_of(replica, user)))

@@ -10,6 +10,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/edges.h"
 #include "analysis/state/transition.h"
+#include "model/change.h"
 #include "model/cluster/bus_reports.h"
 #include "model/majority.h"
 #include "model/store.h"
@@ -161,6 +162,44 @@ enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct nod
 	if (running < votes.needed || reached >= votes.needed)
 		return VOTES_AVAILABLE;
 	return acquainted < votes.needed ? VOTES_STRANGERS : VOTES_UNREACHED;
+}
+
+/* A replica learns that epoch only from its master, within moments if it hears from it. */
+static bool misses_its_master(const struct model *m, const struct node *replica,
+			      const struct node *master)
+{
+	const struct cluster_info_facts *f = &replica->cluster_info;
+
+	return f->slots_pfail > 0 || f->slots_fail > 0 || flags_as_down(replica, master) ||
+	       reach_bus_is_lost(m, replica, master);
+}
+
+/* A master that failed right after it raised its epoch may have told nobody. */
+static bool voters_know_epoch(const struct model *m, const struct node *master)
+{
+	const struct deployment *d = model_deployment(m, master->deployment_id);
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct node *n = cluster_voter_of(m, d->groups[i]);
+
+		if (n && n != master &&
+		    n->cluster_info.current_epoch >= master->member->config_epoch)
+			return true;
+	}
+	return master->member->claimed_by != master->id;
+}
+
+bool cluster_has_old_epoch(const struct model *m, const struct node *replica)
+{
+	const struct node *master = replica ? model_node(m, replica->upstream_id) : NULL;
+
+	if (!master || !node_has_slots(master) || !server_is_replica(replica) ||
+	    replica->cluster_info_at_ms <= replica->repointed_ms ||
+	    !report_is_current(replica, replica->cluster_info_at_ms))
+		return false;
+	return replica->cluster_info.my_epoch >= 0 &&
+	       replica->cluster_info.my_epoch < master->member->config_epoch &&
+	       misses_its_master(m, replica, master) && voters_know_epoch(m, master);
 }
 
 /* Counts the other voters that do not know or reach this one. */

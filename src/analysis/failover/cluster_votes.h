@@ -20,6 +20,9 @@ enum vote_obstacle {
 	VOTES_STRANGERS, /* too few know it, or it knows too few; CLUSTER MEET ends that */
 };
 enum vote_obstacle cluster_vote_obstacle(const struct model *m, const struct node *replica);
+/* True if the voters know a newer config epoch of its master than the replica does, and so deny it
+ * their votes. Only TAKEOVER promotes it. */
+bool cluster_has_old_epoch(const struct model *m, const struct node *replica);
 /*
  * Counts the other masters that would report a failure of the running voter `master`, and whose reports reach a
  * majority (cluster_legacy.c:markNodeAsFailingIfNeeded).

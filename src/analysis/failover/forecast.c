@@ -92,6 +92,8 @@ char *forecast_reasons(const struct forecast_replica *r, char out[FORECAST_REASO
 		add_words(out, "it and the voting masters do not know each other");
 	if (r->passed_over & PASS_NO_BUS)
 		add_words(out, "it and the voting masters do not reach each other");
+	if (r->passed_over & PASS_OLD_EPOCH)
+		add_words(out, "it has an old config epoch of its master, so it gets no votes");
 	if (r->passed_over & PASS_NOFAILOVER)
 		add_words(out, "cluster-replica-no-failover is set");
 	if (r->passed_over & PASS_UNREACHABLE)
@@ -107,7 +109,7 @@ char *forecast_main_reason(const struct forecast_replica *r, char out[FORECAST_R
 	/* In the order in which they are said. */
 	static const unsigned order[] = { PASS_UNRESOLVED, PASS_DOWN, PASS_DISCONNECTED, PASS_NO_PING, PASS_PRIORITY_0,
 					  PASS_OLD_INFO, PASS_LINK_DOWN, PASS_NEVER_LINKED, PASS_SUB_REPLICA,
-					  PASS_FORGOTTEN, PASS_NO_BUS, PASS_NOFAILOVER, PASS_UNREACHABLE, PASS_OFFLINE };
+					  PASS_FORGOTTEN, PASS_NO_BUS, PASS_OLD_EPOCH, PASS_NOFAILOVER, PASS_UNREACHABLE, PASS_OFFLINE };
 	for (size_t i = 0; i < sizeof(order) / sizeof(order[0]); i++)
 		if (r->passed_over & order[i]) {
 			first.passed_over = order[i];
@@ -188,6 +190,14 @@ static bool is_asked_anew(const struct sentinel_view *by, const struct member_vi
 	return v->at_ms - down_ms >= ASKED_ANEW_MS;
 }
 
+/* True if the replica has answered the Sentinel's PING long after an INFO was due. It then refuses
+ * INFO, also after a crash. */
+static bool withholds_info(const struct forecast_replica *r)
+{
+	return r->info_age_ms != FACT_UNKNOWN && r->ping_age_ms <= PING_AGE_MAX_MS &&
+	       r->info_age_ms - r->ping_age_ms > SENTINEL_INFO_MS + ASKED_ANEW_MS;
+}
+
 /* The link to a silent master stays up until repl-timeout. A crash closes it. */
 static bool has_silent_master(const struct model *m, const struct node *n)
 {
@@ -218,7 +228,10 @@ static void judge_listed(const struct model *m, const struct group *g, const str
 		.link_down_allowed_ms = link_down_allowed(master, which),
 	};
 	text_format(r->run_id, sizeof(r->run_id), "%s", f->run_id);
-	r->passed_over = pass_over(r, f, which == FORECAST_MANUAL || is_asked_anew(by, v));
+	bool lacks_info = which == FORECAST_CRASH && withholds_info(r);
+	if (lacks_info)
+		r->info_allowed_ms = INFO_AGE_MAX_DOWN_MS;
+	r->passed_over = pass_over(r, f, which == FORECAST_MANUAL || lacks_info || is_asked_anew(by, v));
 	if (n == NULL)
 		return;
 	if (which == FORECAST_CRASH && priority_was_raised(n, v)) {

@@ -25,7 +25,8 @@
 	X(PASS_SUB_REPLICA, "replica-of-replica") /* its own master has no slots, or cannot hand over */ \
 	X(PASS_UNRESOLVED, "unresolved")       /* the Sentinel has no address for its name */      \
 	X(PASS_FORGOTTEN, "unknown-to-voters") /* cluster: cluster_votes.h */                      \
-	X(PASS_NO_BUS, "cut-off-from-voters")
+	X(PASS_NO_BUS, "cut-off-from-voters")                                                      \
+	X(PASS_OLD_EPOCH, "old-config-epoch")
 
 enum pass_reason_index {
 #define X(id, name) id##_INDEX,
@@ -40,7 +41,7 @@ enum pass_reason {
 };
 
 /* Of a cluster's replica: an operator's command goes past these. */
-#define PASS_BY_HAND ((unsigned)PASS_NOFAILOVER | PASS_LINK_DOWN | PASS_NEVER_LINKED | PASS_NO_BUS)
+#define PASS_BY_HAND ((unsigned)PASS_NOFAILOVER | PASS_LINK_DOWN | PASS_NEVER_LINKED | PASS_NO_BUS | PASS_OLD_EPOCH)
 
 enum resync { RESYNC_UNKNOWN, RESYNC_PARTIAL, RESYNC_FULL };
 

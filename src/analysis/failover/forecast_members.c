@@ -60,6 +60,8 @@ static void check_votes(const struct model *m, const struct node *n, struct fore
 
 	if (obstacle != VOTES_AVAILABLE)
 		r->passed_over |= obstacle == VOTES_STRANGERS ? PASS_FORGOTTEN : PASS_NO_BUS;
+	if (cluster_has_old_epoch(m, n))
+		r->passed_over |= PASS_OLD_EPOCH;
 }
 
 /* Applies the cluster's election rules. A manual failover ignores the data age and

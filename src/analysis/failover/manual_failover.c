@@ -48,7 +48,7 @@ enum failover_mode_id cluster_failover_mode_for(const struct model *m, const str
 	if (!d)
 		return FAILOVER_GRACEFUL;
 	cluster_votes_of(m, d, replica, &votes);
-	if (votes.up < votes.needed)
+	if (votes.up < votes.needed || cluster_has_old_epoch(m, replica))
 		return FAILOVER_TAKEOVER;
 	return needs_force(model_node(m, g->master_id), replica) ? FAILOVER_FORCE
 								 : FAILOVER_GRACEFUL;

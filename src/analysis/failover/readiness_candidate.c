@@ -10,6 +10,7 @@
 #include "analysis/health/health_checks.h"
 #include "analysis/health/liveness.h"
 #include "analysis/sentinel/faults.h"
+#include "analysis/sentinel/promotion_acl.h"
 #include "analysis/health/availability.h"
 #include "analysis/state/transition.h"
 #include "base/text.h"
@@ -128,8 +129,10 @@ static void judge_unelected(struct readiness_ctx *w)
 		    (readiness_master_is_gone(w) || forecast_needs_force(one)))
 			mode = FAILOVER_FORCE;
 		w->r->by_hand = true;
-		READINESS_REASON(w, forecast_reasons(one, why), PROBLEM_NEEDS_FORCE,
-				 .node_id = n->id, .what = mode);
+		forecast_reasons(one, why);
+		if (manual_failover_replica_is_empty(w->m, w->g, n))
+			text_append(why, sizeof(why), "; it is empty");
+		READINESS_REASON(w, why, PROBLEM_NEEDS_FORCE, .node_id = n->id, .what = mode);
 	}
 }
 
@@ -218,19 +221,34 @@ static void check_own_problems(struct readiness_ctx *w)
 	readiness_take_problems(w, &list, false);
 }
 
+/* A Sentinel does not report the new names that it knows, so a missing command is only a doubt. */
+static void check_commands(struct readiness_ctx *w)
+{
+	const struct node *n;
+
+	for (size_t at = 0; (n = readiness_next_candidate(w, &at));) {
+		const char *command = promotion_missing_command(w->m, n);
+
+		if (command && w->r->is_plain)
+			readiness_object(w, READY_DOUBTFUL, n,
+					 "has no command %s, which a promotion needs", command);
+		else if (command)
+			READINESS_REASON(w, command, PROBLEM_CONFIG_RENAMED, .node_id = n->id);
+	}
+}
+
 /* --- Sentinel --------------------------------------------------------------------------------- */
 
 /*
  * The promotion is one transaction with CONFIG REWRITE (sentinel.c:sentinelSendSlaveOf). Sentinels
- * use one login and one set of command names for the whole group, so these cannot fit both servers.
+ * use one login for the whole group, so it cannot fit both servers.
  */
 static bool lacks_config_unlike_master(const struct node *n, const struct node *master)
 {
 	if (!master || !node_settings_of(master)->values || master->config_refused != ERROR_NONE)
 		return false;
 	/* With its rules known, the master has accepted redoubt as an administrator. */
-	return n->config_refused == ERROR_UNKNOWN_COMMAND ||
-	       (n->config_refused == ERROR_NOPERM && node_settings_of(master)->acl_rules);
+	return n->config_refused == ERROR_NOPERM && node_settings_of(master)->acl_rules;
 }
 
 static void check_promotion(struct readiness_ctx *w)
@@ -268,6 +286,7 @@ void prove_sentinel_candidate(struct readiness_ctx *w)
 	if (!select_candidate(w, FORECAST_CRASH))
 		return;
 	check_promotion(w);
+	check_commands(w);
 	check_own_problems(w);
 	readiness_prove(w, "%s is known and reached by every Sentinel that answers",
 			readiness_candidate_name(w, name));
@@ -328,6 +347,7 @@ void prove_standalone_candidate(struct readiness_ctx *w)
 					 "%s", plan.why);
 		return;
 	}
+	check_commands(w);
 	check_own_problems(w);
 	readiness_prove(w, "%s can be promoted manually%s", readiness_candidate_name(w, name),
 			awaits_crash ? ", once the master is down" : "");

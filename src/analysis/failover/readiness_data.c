@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "analysis/failover/manual_failover.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/health/peer_report.h"
@@ -181,21 +182,28 @@ static void object_unsynced(struct readiness_ctx *w, const struct node *n, const
 
 static void object(struct readiness_ctx *w, const struct node *n, struct currency c)
 {
-	char age[UNITS_BYTES];
+	static const char *const texts[] = {
+	    [SYNC_CONNECTING] = "is connecting to its master",
+	    [SYNC_BEHIND] = "has a lag of ",
+	    [SYNC_FOREIGN] = "replicates from another master",
+	    [SYNC_MASTER] = "runs as a second master",
+	    [SYNC_COPYING] = "has not finished its sync",
+	    [SYNC_NEVER] = "has not synced with this master",
+	};
+	bool is_empty = node_answers(n) && !server_was_loading(n) && n->info.keys == 0 &&
+			manual_failover_master_keys(w->m, w->g) > 0;
+	char age[UNITS_BYTES], said[SENTENCE_BYTES];
 
-	if (c.sync == SYNC_CONNECTING)
-		readiness_object(w, READY_UNKNOWN, n, "is connecting to its master");
-	else if (c.sync == SYNC_BEHIND)
-		readiness_object(w, READY_DOUBTFUL, n, "has a lag of %s",
-				 units_age(c.behind_ms, age));
-	else if (c.sync == SYNC_FOREIGN)
-		readiness_object(w, READY_DOUBTFUL, n, "replicates from another master");
-	else if (c.sync == SYNC_MASTER)
-		readiness_object(w, READY_DOUBTFUL, n, "runs as a second master");
-	else if (c.sync == SYNC_COPYING)
-		object_unsynced(w, n, "has not finished its sync");
-	else if (c.sync == SYNC_NEVER)
-		object_unsynced(w, n, "has not synced with this master");
+	if (c.sync < SYNC_CONNECTING)
+		return;
+	text_format(said, sizeof(said), "%s%s%s", texts[c.sync],
+		    c.sync == SYNC_BEHIND ? units_age(c.behind_ms, age) : "",
+		    is_empty ? ", and is empty" : "");
+	if (c.sync >= SYNC_COPYING)
+		object_unsynced(w, n, said);
+	else
+		readiness_object(w, c.sync == SYNC_CONNECTING ? READY_UNKNOWN : READY_DOUBTFUL, n,
+				 "%s", said);
 }
 
 /* The servers choose by priority first, and only among the replicas that they reach. */

@@ -15,6 +15,7 @@
 #include "analysis/health/prior_failover.h"
 #include "analysis/health/health_checks.h"
 #include "analysis/sentinel/agreement_verdict.h"
+#include "model/clients/client_errors.h"
 #include "model/clients/clients.h"
 #include "model/majority.h"
 #include "model/sentinel/agreement.h"
@@ -194,9 +195,21 @@ static void check_votes(struct readiness_ctx *w, const struct votes *v)
 		add_vote_problem(w, v, PROBLEM_CKQUORUM_FAILS, v->ckquorum_bad);
 }
 
-/* A peer that monitors no master at this address still answers PING, but gives no vote. */
+/* The requirements for a peer's vote. Each includes those before it. */
+enum vote_test { VOTER_REACHED, VOTER_SAME_ADDRESS, VOTER_PERMITS };
+
+/* A peer finds the master by its resolved address (sentinel.c:sentinelAddrOrHostnameEqual). Only
+ * that peer knows how a name resolves. */
+static bool may_be_same_address(const struct endpoint *a, const struct endpoint *b)
+{
+	if (endpoint_is_numeric(a) && endpoint_is_numeric(b))
+		return endpoint_equal(a, b);
+	return a->port == b->port;
+}
+
+/* A peer that answers PING can still give no vote. */
 static bool grants_vote(const struct readiness_ctx *w, const struct sentinel_view *asker,
-			const struct member_view *entry)
+			const struct member_view *entry, enum vote_test test)
 {
 	const struct node *n = model_node(w->m, entry->node_id);
 
@@ -206,15 +219,20 @@ static bool grants_vote(const struct readiness_ctx *w, const struct sentinel_vie
 		return !node_is_down(w->m, n);
 	const struct sentinel_view *own = group_view_of(w->m, w->g, n->id);
 
-	return own && (model_same_node(w->m, w->d->id, &own->facts.addr, &asker->facts.addr) ||
-		       agreement_is_switching(w->m, w->g, w->now_ms));
+	if (!own || (test >= VOTER_PERMITS && culprit_of(n, FAULT_NO_HELLO)))
+		return false;
+	if (model_same_node(w->m, w->d->id, &own->facts.addr, &asker->facts.addr) &&
+	    (test < VOTER_SAME_ADDRESS ||
+	     may_be_same_address(&own->facts.addr, &asker->facts.addr)))
+		return true;
+	return agreement_is_switching(w->m, w->g, w->now_ms);
 }
 
 /*
  * Returns the most votes that one Sentinel can collect from the peers that it knows and reaches, if
  * they elect it (sentinel.c:sentinelGetLeader); else 0. A peer that is not listed yet counts.
  */
-static size_t count_leader_votes(const struct readiness_ctx *w)
+static size_t count_leader_votes(const struct readiness_ctx *w, enum vote_test test)
 {
 	size_t most = 0;
 
@@ -224,11 +242,22 @@ static size_t count_leader_votes(const struct readiness_ctx *w)
 		size_t votes = known;
 
 		for (size_t i = 0; i < v->peer_count; i++)
-			votes -= !grants_vote(w, v, &v->peers[i]);
+			votes -= !grants_vote(w, v, &v->peers[i], test);
 		if (votes >= sentinel_votes_needed(known, v->facts.quorum) && votes > most)
 			most = votes;
 	}
 	return most;
+}
+
+static const char *why_no_leader(const struct readiness_ctx *w)
+{
+	if (count_leader_votes(w, VOTER_SAME_ADDRESS) > 0)
+		return "the Sentinels refuse each other's commands, so they may get no votes: see "
+		       "their ACL LOG";
+	if (count_leader_votes(w, VOTER_REACHED) > 0)
+		return "the Sentinels monitor this master at different addresses, so they get too "
+		       "few votes";
+	return "no Sentinel reaches enough others that monitor this master";
 }
 
 static void check_agreement(struct readiness_ctx *w, const struct votes *votes)
@@ -257,7 +286,7 @@ static void object_undetected(struct readiness_ctx *w, enum problem_kind kind)
 
 void prove_sentinel_voters(struct readiness_ctx *w)
 {
-	size_t reached = count_leader_votes(w);
+	size_t reached = count_leader_votes(w, VOTER_PERMITS);
 	struct votes v;
 
 	readiness_count_votes(w->m, w->g, NULL, 0, w->now_ms, &v);
@@ -273,8 +302,7 @@ void prove_sentinel_voters(struct readiness_ctx *w)
 				reached < v.usable ? reached : v.usable, v.known, v.needed,
 				v.needed == 1 ? "is" : "are");
 	else if (w->worst[CONDITION_VOTERS] == READY_YES && group_best_answering(w->m, w->g))
-		readiness_object(w, READY_DOUBTFUL, NULL,
-				 "no Sentinel reaches enough others that monitor this master");
+		readiness_object(w, READY_DOUBTFUL, NULL, "%s", why_no_leader(w));
 }
 
 /* After a successful failover, Sentinels can start the next one without a delay

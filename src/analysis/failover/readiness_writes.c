@@ -69,12 +69,12 @@ static void check_settings(struct readiness_ctx *w, const struct node *n, const 
 	enum condition_id condition = s->lacks_data ? CONDITION_DATA : CONDITION_WRITES;
 	char addr[ENDPOINT_TEXT_BYTES];
 
-	if ((s->state != SUCCESSOR_WORSE && !s->refuses_writes) || !master ||
+	if ((s->state < SUCCESSOR_DOUBTFUL && !s->refuses_writes) || !master ||
 	    w->worst[condition] > READY_UNKNOWN ||
 	    (successor_may_be_fenced(master, n) && agreement_is_switching(w->m, w->g, w->now_ms)))
 		return;
 	w->condition = condition;
-	if (w->r->is_plain || readiness_master_is_gone(w))
+	if (w->r->is_plain || readiness_master_is_gone(w) || s->state == SUCCESSOR_DOUBTFUL)
 		readiness_object(w, READY_DOUBTFUL, NULL, "once promoted, %s %s",
 				 endpoint_format(&n->addr, addr), s->text);
 	else
@@ -82,6 +82,15 @@ static void check_settings(struct readiness_ctx *w, const struct node *n, const 
 				 .other_id = master->id,
 				 .count = w->f.candidate_id ? 1 : (int64_t)w->f.eligible);
 	w->condition = CONDITION_WRITES;
+}
+
+/* Without min-replicas-to-write it would accept writes, but they would have no copy. */
+static void check_followers(struct readiness_ctx *w, const struct node *n)
+{
+	char text[SUCCESSOR_TEXT_BYTES];
+
+	if (successor_refused_follower(w->m, w->g, n, false, text))
+		readiness_object(w, READY_DOUBTFUL, NULL, "%s", text);
 }
 
 /* The old master may return some day. That is worth knowing, but no reason against a failover. */
@@ -143,6 +152,7 @@ void prove_writes(struct readiness_ctx *w)
 		check_cluster_state(w, n);
 		successor_of(w->m, w->g, n, false, &s);
 		check_settings(w, n, &s);
+		check_followers(w, n);
 		state_evidence(w, n, &s);
 	}
 	check_versions(w);

@@ -9,6 +9,7 @@
 #include "analysis/drift/resync_check.h"
 #include "analysis/failover/acl_rights.h"
 #include "analysis/failover/distance.h"
+#include "analysis/failover/logins.h"
 #include "analysis/health/availability.h"
 #include "analysis/sentinel/promotion_acl.h"
 #include "model/replication/catch_up.h"
@@ -157,6 +158,43 @@ static void report_nearly_full(const struct info_facts *master, const struct inf
 	       before > 0 ? units_bytes(before, old) : "");
 }
 
+/* From the policy that evicts the fewest keys to the one that evicts the most. */
+enum eviction { EVICTS_NOTHING, EVICTS_EXPIRING, EVICTS_ALL };
+
+static enum eviction eviction_of(const struct info_facts *f, const struct info_facts *data)
+{
+	if (maxmemory_evicts_any_key(f))
+		return EVICTS_ALL;
+	if (!text_starts_with(f->maxmemory_policy, "volatile-") || data->volatile_keys == 0)
+		return EVICTS_NOTHING;
+	return data->volatile_keys >= data->keys ? EVICTS_ALL : EVICTS_EXPIRING;
+}
+
+/* Near its limit, a replica must treat the data as its master does. */
+static void check_eviction(const struct info_facts *master, const struct info_facts *f,
+			   int64_t used, struct successor *out)
+{
+	enum eviction before = eviction_of(master, master), after = eviction_of(f, master);
+	/* The master keeps accepting writes only because it evicts. */
+	bool is_certain = after == EVICTS_NOTHING && master->evicted_keys > 0 &&
+			  is_as_full(master, f, used) &&
+			  used >= f->maxmemory_bytes / 100 * (100 - CACHE_PERCENT);
+	char limit[UNITS_BYTES];
+
+	if (before == after || !master->maxmemory_policy[0] || !f->maxmemory_policy[0] ||
+	    used < f->maxmemory_bytes / 100 * NEAR_PERCENT)
+		return;
+	/* report_nearly_full covers a limit that the master does not have. */
+	if (after > before && master->maxmemory_bytes <= 0)
+		return;
+	report(out, is_certain ? SUCCESSOR_WORSE : SUCCESSOR_DOUBTFUL,
+	       "give it the master's maxmemory-policy",
+	       "%s %s at its maxmemory of %s: its policy is %s, the master's %s",
+	       is_certain ? "would soon" : "may", after < before ? "refuse writes" : "evict keys",
+	       units_bytes(f->maxmemory_bytes, limit), f->maxmemory_policy,
+	       master->maxmemory_policy);
+}
+
 /* Checks that the data fits in the replica's maxmemory, which is enforced only after the
  * promotion. */
 static void check_memory(const struct model *m, const struct group *g, const struct node *n,
@@ -169,8 +207,10 @@ static void check_memory(const struct model *m, const struct group *g, const str
 	if (used == FACT_UNKNOWN || f->maxmemory_bytes <= 0)
 		return;
 	if (used <= f->maxmemory_bytes) {
-		if (master)
+		if (master) {
 			report_nearly_full(master, f, used, out);
+			check_eviction(master, f, used, out);
+		}
 		return;
 	}
 	text_format(why, sizeof(why), "its maxmemory is %s (%s%s), the data %s",
@@ -225,6 +265,20 @@ static void check_rights(const struct node *master, const struct node *n, struct
 	if (acl_find_lost_write(master, n, &lost))
 		report(out, SUCCESSOR_WORSE, "give that user the master's rules with ACL SETUSER",
 		       "would refuse writes: its user %s may not %s", lost.user, lost.what);
+}
+
+static void check_user_passwords(const struct node *master, const struct node *n,
+				 struct successor *out)
+{
+	struct lost_password lost;
+
+	if (logins_find_lost_password(master, n, &lost) &&
+	    report(out, lost.is_certain ? SUCCESSOR_WORSE : SUCCESSOR_DOUBTFUL,
+		   "add that password with ACL SETUSER",
+		   "%s refuse logins: its user %s lacks a password that the master accepts",
+		   lost.is_certain ? "would" : "may", lost.user) &&
+	    lost.is_certain)
+		out->harm = "refuse logins";
 }
 
 /* A server without a password replies to AUTH with an error, which client libraries treat as
@@ -299,7 +353,7 @@ static void check_keys(const struct model *m, const struct node *source, const s
 	     "raise its maxmemory, and restart it without its data files"}};
 	bool evicted = f->evicted_keys > 0;
 	int64_t offset_gap, missing;
-	char has[UNITS_BYTES], all[UNITS_BYTES], gone[UNITS_BYTES], why[SENTENCE_BYTES] = "";
+	char has[UNITS_BYTES + 24], all[UNITS_BYTES], gone[UNITS_BYTES], why[SENTENCE_BYTES] = "";
 
 	/* The keys of an atomic migration appear and vanish at once, on one node after the other. */
 	if (migrations_involve(m, source, n->info_at_ms - MIGRATION_ENDS_MS))
@@ -308,19 +362,23 @@ static void check_keys(const struct model *m, const struct node *source, const s
 	    master->master_repl_offset == FACT_UNKNOWN || f->slave_repl_offset == FACT_UNKNOWN)
 		return;
 	offset_gap = master->master_repl_offset - f->slave_repl_offset;
-	missing = evicted ? master->keys - f->keys : persistent_keys(master) - persistent_keys(f);
+	missing = evicted || f->keys == 0 ? master->keys - f->keys
+					  : persistent_keys(master) - persistent_keys(f);
 	missing -= (offset_gap < 0 ? -offset_gap : offset_gap) / MIN_BYTES_PER_KEY;
 	if (missing <= master->keys / 100 * KEYS_PERCENT)
 		return;
 	if (evicted)
 		text_format(why, sizeof(why), ": it evicted %s for its own maxmemory",
 			    units_count(f->evicted_keys, gone));
+	if (f->keys == 0)
+		text_format(has, sizeof(has), "is empty, and has none");
+	else
+		text_format(has, sizeof(has), "has only %s", units_count(f->keys, all));
 	if (report(out, SUCCESSOR_WORSE,
 		   resync_check(n, source, OBSTACLE_NONE, remedy)
 		       ? remedy
 		       : remedies[f->mode == MODE_CLUSTER][evicted],
-		   "has only %s of %s keys%s", units_count(f->keys, has),
-		   units_count(master->keys, all), why))
+		   "%s of %s keys%s", has, units_count(master->keys, all), why))
 		out->harm = "lack keys";
 }
 
@@ -362,26 +420,56 @@ static bool would_follow(const struct model *m, const struct group *g, const str
 	       server_is_linking(m, n, model_now_ms(m));
 }
 
-/* Counts the replicas that the new master would have. */
+/* True if n would try to replicate from `replica` after its promotion. */
+static bool is_follower(const struct model *m, const struct group *g, const struct node *n,
+			const struct node *replica, bool with_master)
+{
+	if (n == replica)
+		return false;
+	if (n->id == model_node_resolve(m, g->master_id))
+		return with_master && node_answers(n);
+	return with_master ? server_is_replica(n) && server_is_linked(n) : would_follow(m, g, n);
+}
+
+/* Counts the replicas that the new master would have, and those whose login it would refuse. */
 static int64_t replicas_left(const struct model *m, const struct group *g,
-			     const struct node *replica, bool with_master)
+			     const struct node *replica, bool with_master, int64_t *refused)
 {
 	const struct node *master = model_node(m, g->master_id);
 	int64_t count = 0;
 
+	*refused = 0;
 	if (master && acl_denies_replicas(master, replica))
 		return 0;
 	FOR_EACH_MEMBER(n, m, g) {
-		if (n == replica)
+		if (!is_follower(m, g, n, replica, with_master))
 			continue;
-		if (n->id == model_node_resolve(m, g->master_id))
-			count += with_master && node_answers(n);
-		else if (with_master)
-			count += server_is_replica(n) && server_is_linked(n);
+		if (logins_of_replica(n, replica) == REPLICA_LOGIN_PLAUSIBLE)
+			count++;
 		else
-			count += would_follow(m, g, n);
+			++*refused;
 	}
 	return count;
+}
+
+const struct node *successor_refused_follower(const struct model *m, const struct group *g,
+					      const struct node *replica, bool with_master,
+					      char out[static SUCCESSOR_TEXT_BYTES])
+{
+	const struct node *master = model_node(m, g->master_id), *first = NULL;
+	char addr[ENDPOINT_TEXT_BYTES], to[ENDPOINT_TEXT_BYTES], why[SENTENCE_BYTES];
+
+	FOR_EACH_MEMBER(n, m, g)
+		if ((!first || n == master) && n != replica &&
+		    logins_of_replica(n, replica) != REPLICA_LOGIN_PLAUSIBLE &&
+		    is_follower(m, g, n, replica, with_master) && !node_is_sub_replica(m, g, n))
+			first = n;
+	if (first)
+		text_format(out, SUCCESSOR_TEXT_BYTES, "%s %s, so it cannot replicate from %s",
+			    endpoint_format(&first->addr, addr),
+			    logins_refusal_text(first, logins_of_replica(first, replica), why),
+			    endpoint_format(&replica->addr, to));
+	return first;
 }
 
 /* Checks min-replicas-to-write like replication.c:checkGoodReplicasStatus. INFO has a count of good
@@ -390,13 +478,15 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 			   bool with_master, struct successor *out)
 {
 	bool is_known;
-	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known), left;
-	char why[SENTENCE_BYTES], count[40];
+	int64_t wanted = server_config_of(n, CONFIG_MIN_REPLICAS, &is_known), left, refused;
+	char why[SENTENCE_BYTES], count[80];
 
 	if (n->info.good_replicas == FACT_UNKNOWN)
 		return;
-	left = out->replicas_left = replicas_left(m, g, n, with_master);
-	if (left == 0)
+	left = out->replicas_left = replicas_left(m, g, n, with_master, &refused);
+	if (left == 0 && refused > 0)
+		text_format(count, sizeof(count), "no replica could log in to it");
+	else if (left == 0)
 		text_format(count, sizeof(count), "no replica is left");
 	else
 		text_format(count, sizeof(count), "%lld replica%s left", (long long)left,
@@ -410,7 +500,11 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 				      : "our user may not read its min-replicas-to-write",
 			    count);
 	if (is_known ? left < wanted : left == 0)
-		report_refused_writes(m, g, out, "start or add replicas", why);
+		report_refused_writes(m, g, out,
+				      refused > 0
+					  ? "set a masterauth that it accepts on all members"
+					  : "start or add replicas",
+				      why);
 	else if (!is_known)
 		report_unknown_setting(n, out, "its min-replicas-to-write is being read", why);
 	else if (with_master && wanted > 1) /* the other replicas connect a moment later */
@@ -576,6 +670,7 @@ void successor_of(const struct model *m, const struct group *g, const struct nod
 		check_password(m, g, replica, out);
 		check_users(master, replica, out);
 		check_rights(master, replica, out);
+		check_user_passwords(master, replica, out);
 		check_notifications(master, replica, out);
 	}
 	check_replicas(m, g, replica, with_master, out);

@@ -16,6 +16,7 @@ enum successor_state {
 	SUCCESSOR_PENDING, /* not known yet: redoubt is still reading a setting of the replica */
 	SUCCESSOR_UNSURE,  /* unknown: redoubt's user may not read a setting that decides it */
 	SUCCESSOR_HAS_DRAWBACK, /* clients keep working, with some drawback */
+	SUCCESSOR_DOUBTFUL,     /* it is unlike its master in a way that may harm clients */
 	SUCCESSOR_WORSE, /* as master, the replica would harm clients: refuse writes, lose keys */
 };
 
@@ -42,6 +43,11 @@ struct successor {
  * master will become its replica, as in every switchover. */
 void successor_of(const struct model *m, const struct group *g, const struct node *replica,
 		  bool with_master, struct successor *out);
+/* Writes why a server that is to replicate from `replica` could not log in there, and returns that
+ * server; or NULL. The old master comes first. */
+const struct node *successor_refused_follower(const struct model *m, const struct group *g,
+					      const struct node *replica, bool with_master,
+					      char out[static SUCCESSOR_TEXT_BYTES]);
 /* True if the replica, which may be NULL, would serve the clients that its master refuses. */
 bool successor_ends_refusal(const struct model *m, const struct group *g,
 			    const struct node *replica);

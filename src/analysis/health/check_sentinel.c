@@ -149,6 +149,4 @@ void find_promotion_obstacle(const struct model *m, const struct group *g, const
 		problem_add(list,
 			    is_gone ? PROBLEM_PROMOTION_REFUSED : PROBLEM_PROMOTION_WAS_REFUSED,
 			    next, 0);
-	else if (next->config_refused == ERROR_UNKNOWN_COMMAND)
-		problem_add(list, PROBLEM_CONFIG_RENAMED, next, 0);
 }

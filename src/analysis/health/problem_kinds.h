@@ -1037,8 +1037,8 @@ PROBLEM(FAILOVER_EXTERNAL, .name = "failover-external", .ready = READY_UNKNOWN,
 	.words = "failovers are up to {said}")
 /* Any other reason against a condition. The proof gives its words and its severity. */
 PROBLEM(UNPROVEN, .name = "choice-unknown", .ready = READY_UNKNOWN, .words = "{said}")
-PROBLEM(CONFIG_RENAMED, .name = "config-renamed",
-	.words = "{node} has no command CONFIG, so the Sentinels can promote it only if they know "
+PROBLEM(CONFIG_RENAMED, .name = "config-renamed", .ready = READY_DOUBTFUL,
+	.words = "{node} has no command {said}, so the Sentinels can promote it only if they know "
 		 "its new name")
 PROBLEM(WORSE_COPY_NEXT, .name = "worse-copy-next", .ready = READY_DOUBTFUL,
 	.words = "{node} would be promoted, but {other} has newer data")

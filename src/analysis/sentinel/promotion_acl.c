@@ -1,5 +1,7 @@
 #include "analysis/sentinel/promotion_acl.h"
 
+#include <string.h>
+
 #include "analysis/failover/acl_rights.h"
 #include "model/clients/client_errors.h"
 #include "model/failover/group_failover.h"
@@ -63,6 +65,29 @@ void find_denied_promotion(const struct model *m, const struct node *n, struct p
 {
 	if (promotion_is_denied(n) && is_sentinel_replica(m, n))
 		problem_add(list, PROBLEM_PROMOTION_DENIED, n, 0);
+}
+
+static bool lacks_command(const struct node *n, const char *name)
+{
+	const char *missing = node_settings_of(n)->missing_commands;
+
+	if (strcmp(name, "CONFIG") == 0 && n->config_refused == ERROR_UNKNOWN_COMMAND)
+		return true;
+	return missing && acl_users_contain(missing, name);
+}
+
+const char *promotion_missing_command(const struct model *m, const struct node *n)
+{
+	static const char *const transaction[] = {"SLAVEOF", "CONFIG", "CLIENT", "EXEC"};
+	enum deployment_kind kind = model_deployment(m, n->deployment_id)->kind;
+	size_t count = lacks_command(n, "MULTI") ? 1 : sizeof(transaction) / sizeof(transaction[0]);
+
+	if (kind == KIND_REPLICATION && lacks_command(n, "REPLICAOF"))
+		return "REPLICAOF";
+	for (size_t i = 0; kind == KIND_SENTINEL && i < count; i++)
+		if (lacks_command(n, transaction[i]))
+			return transaction[i];
+	return NULL;
 }
 
 bool promotion_acl_needs_clients(const struct model *m, const struct node *n)

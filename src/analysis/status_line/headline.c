@@ -48,8 +48,7 @@ static bool report_healthy_master(struct headline_ctx *t)
 	const struct failover_state *failover = headline_failover(t, t->g);
 	const struct readiness *r = &failover->readiness;
 
-	if (failover->outlook != FAILOVER_READY || !r->has_next ||
-	    readiness_reason(r, PROBLEM_CONFIG_RENAMED))
+	if (failover->outlook != FAILOVER_READY || !r->has_next)
 		return headline_choose(t, LINE_MASTER_WELL);
 	t->about.other_id = failover->successor ? failover->successor->id : 0;
 	return headline_choose(t, LINE_MASTER_GUARDED);

@@ -134,6 +134,9 @@ static void watch_dialog(struct app *app, struct action *a)
 {
 	uint32_t id = a->id;
 	int64_t changed_ms = a->shown.changed_ms;
+	if (a->kind == &action_failover && a->on.is_attended && a->stage == ACTION_NONE &&
+	    app->watch != NULL)
+		watch_want_logins(app->watch, a->on.group_id);
 	action_watch(a, app->model, clock_mono_ms());
 	if ((a->id != id || a->shown.changed_ms != changed_ms) && app->ui != NULL)
 		app->screen->action_changed(app->ui, a);

@@ -62,8 +62,6 @@ static void handle_reply(struct app *app, struct app_action *slot, const struct 
 		hot_keys_parse(&hot_keys, reply);
 	} else if (q->parser == READS_SETTING) {
 		parse_setting(&settings, reply);
-	} else if (q->parser == READS_IS_SET) {
-		answer.number = is_one_setting(reply) ? reply->elements[1]->len > 0 : FACT_UNKNOWN;
 	} else if (q->parser != READS_CLIENTS) {
 		parse_value(&answer, q->parser == READS_VALUE
 					 ? reply

@@ -3,6 +3,9 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "actions/failover/rejoin_login.h"
+#include "analysis/failover/successor.h"
+#include "analysis/sentinel/promotion_acl.h"
 #include "app/app.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -174,11 +177,36 @@ static void describe_progress(struct sheet *s, const struct drain *d)
 		s->keys = "s: stop after this one";
 }
 
+/* The failover dialog's doubts about the new master. None of them blocks the switchover. */
+static void describe_doubts(const struct model *m, const struct drain_switchover *switchover,
+			    struct sheet *s)
+{
+	const struct group *g = model_group(m, switchover->group_id);
+	const struct node *to = model_node(m, switchover->to_id);
+	char text[SUCCESSOR_TEXT_BYTES];
+	struct successor successor;
+
+	if (!g || !to)
+		return;
+	const char *command = promotion_missing_command(m, to);
+
+	if (command)
+		sheet_line_add(s, HEALTH_WARNING, "new master",
+			       "%s has no command %s, so its promotion may fail",
+			       endpoint_format(&to->addr, text), command);
+	successor_of(m, g, to, true, &successor);
+	if (successor.state >= SUCCESSOR_DOUBTFUL)
+		sheet_line_add(s, HEALTH_WARNING, "new master", "%s",
+			       successor_text(to, &successor, text, sizeof(text)));
+	rejoin_login_warn(s, m, g, to);
+}
+
 static void describe_planned(const struct app *app, const struct drain_switchover *switchover,
 			     struct sheet *s)
 {
 	if (switchover->text[0] != '\0')
 		sheet_line_add(s, HEALTH_WARNING, "waits", "%s", switchover->text);
+	describe_doubts(app->model, switchover, s);
 	config_files_describe_planned(s, app->model, switchover->group_id,
 				      app->drain->files_choice);
 	manager_warning_add(s, app->model, model_group(app->model, switchover->group_id));

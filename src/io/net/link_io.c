@@ -10,6 +10,7 @@
 #include "base/text.h"
 #include "io/redis/bus_secret.h"
 #include "io/redis/parse.h"
+#include "model/node_settings.h"
 
 #define READ_BYTES          (64 * 1024)
 #define READS_PER_TURN      4          /* then other links have their turn */
@@ -24,12 +25,21 @@ void link_reason_from_reply(char out[REASON_BYTES], const char *what, const stru
 	text_clean(out + n, REASON_BYTES - (size_t)n, reply->str, reply->len);
 }
 
+/* The asker replaces that password by a number at once. With stars in it, it would seem wrong. */
+static bool is_replication_login(const struct link *l, const struct reply *reply)
+{
+	const struct request *first = l->ring_count > l->unsent ? &l->ring[l->ring_head] : NULL;
+
+	return first && reply->type == REPLY_ARRAY && first->question == ASK_ACL_RULES &&
+	       strcmp(first->arg, ARG_REPLICATION_LOGIN) == 0;
+}
+
 /* The one place where a server's words come in: from here on no password is in them, however they are cut,
  * shown, logged or recorded. */
 static void hide_passwords(struct link *l, const struct reply *reply)
 {
 	/* What the reader hands out is its own copy, good until the next one. */
-	if (l->config.credentials)
+	if (l->config.credentials && !is_replication_login(l, reply))
 		credentials_hide(l->config.credentials, (struct reply *)reply, l->hidden);
 }
 

@@ -37,7 +37,7 @@ const struct poll polls[] = {
 	{ ASK_UNWRITTEN, POLL_IN_DOUBT, 5, false, "restarts are planned: was anything set, and never written?" },
 	{ ASK_USERS, POLL_IN_DOUBT, 5, false, "does a replica lack a user of its master? Which does a restart lose?" },
 	{ ASK_COMPARED_SETTINGS, POLL_IN_DOUBT, 30, false, "do a replica's settings differ from its master's?" },
-	{ ASK_ACL_RULES, POLL_IN_DOUBT, 30, false, "do its ACL rules differ?" },
+	{ ASK_ACL_RULES, POLL_IN_DOUBT, 30, false, "do its ACL rules differ? Would the others accept its masterauth? Does it lack a command?" },
 	{ ASK_LINK_AGE, POLL_IN_DOUBT, 1, false, "INFO shows an earlier promotion or full resync: when was it? Only at the start" },
 	{ ASK_STARTERS, POLL_AT_FAILOVER, 1, false, "who started it, while that client is still there" },
 };

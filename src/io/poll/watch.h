@@ -108,6 +108,8 @@ void watch_want_load(struct watch *w, uint32_t node_id);
 void watch_want_settings(struct watch *w, uint32_t deployment_id);
 /* Polls that deployment's data nodes and their settings now, because redoubt has changed one. */
 void watch_reread_settings(struct watch *w, uint32_t deployment_id);
+/* Keeps the ACL rules and logins of that group current; to be called while its failover dialog is open. */
+void watch_want_logins(struct watch *w, uint32_t group_id);
 /* Gives our connection to that node a name for CLIENT LIST; "": none. One that names a failover's operator stays. */
 void watch_call_link(struct watch *w, uint32_t node_id, const char *name);
 /* Asks a cluster node for CLUSTER NODES ahead of its turn; the answer counts even if it is unchanged. False: not sent. */

@@ -13,6 +13,8 @@
 #define REPEAT_MS          5000
 #define WATCHERS_REPEAT_MS 30000
 #define SENTINEL_USER_MS   60000
+#define PEER_ERRORS_MIN    20 /* a Sentinel repeats a refused hello ten times a second */
+#define PEER_ERRORS_MS     3000
 #define DENIED_RETRY_MS    600000 /* each denial adds to the server's ACL LOG */
 
 /* A replica always has two clients: its master and redoubt. */
@@ -39,13 +41,30 @@ static void request_if_due(struct entry *e, enum question q, int64_t *due_ms, in
 		*due_ms = now_ms + interval_ms;
 }
 
+/* A Sentinel's INFO counts all errors together; its ACL LOG shows whether it refuses its peers. */
+static void ask_sentinel(struct entry *e, const struct node *n)
+{
+	int64_t errors = n->info.error_replies, now_ms = clock_mono_ms();
+	bool has_news = errors != FACT_UNKNOWN && errors - e->sentinel_errors >= PEER_ERRORS_MIN;
+
+	if ((!has_news && !culprit_of(n, FAULT_NO_HELLO)) || now_ms < e->acl_log_ms ||
+	    !watch_ask_once(e, ASK_ACL_LOG))
+		return;
+	e->acl_log_ms = now_ms + PEER_ERRORS_MS;
+	e->sentinel_errors = errors;
+}
+
 void watch_ask_culprits(struct entry *e)
 {
 	const struct model *m = e->watch->config.model;
 	const struct node *n = model_node(m, e->id);
 
-	if (!n || !node_answers(n) || n->is_sentinel)
+	if (!n || !node_answers(n))
 		return;
+	if (n->is_sentinel) {
+		ask_sentinel(e, n);
+		return;
+	}
 	if (client_errors_are_growing(n, FAULT_WRONG_PASSWORD))
 		watch_ask_users(e); /* before ACL LOG, which needs the names */
 	/* The event for a new error names the client, so send these requests immediately. */
@@ -89,6 +108,10 @@ static void pick_acl_log(struct entry *e, const struct reply *reply)
 	const struct group *g = n ? model_group(m, n->group_id) : NULL;
 	struct buf users = BUF_INIT;
 
+	if (n && n->is_sentinel) {
+		culprits_extract_refused_peer(&e->watch->picked, reply);
+		return;
+	}
 	FOR_EACH_MEMBER(member, m, g)
 		if (node_settings_of(n)->users[0])
 			buf_addf(&users, "%s ", node_settings_of(member)->users);

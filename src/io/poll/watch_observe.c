@@ -193,6 +193,8 @@ static void ask_further(struct entry *e, const struct observation *obs)
 	}
 	if (may_have_errors || q == ASK_ACL_RULES)
 		watch_ask_culprits(e);
+	if (q == ASK_ACL_RULES)
+		watch_note_logins(e, obs);
 	watch_note_culprits(e, q, is_barred(obs));
 	if (q == ASK_INFO)
 		watch_look_for_monitor(e);
@@ -268,7 +270,7 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 		if (q == ASK_FUNCTION)
 			reply = watch_pick_function(reply, &picked);
 		if (q == ASK_ACL_RULES)
-			reply = watch_strip_acl_rules(e, reply, &picked);
+			reply = watch_strip_acl_rules(e, arg, reply, &picked);
 		obs.raw = reply;
 		parse_reply(w->parser, obs.again ? watch_own_line(reply, &picked) : reply, &obs);
 	}
@@ -372,7 +374,8 @@ static void on_state(struct link *l, enum link_state state, enum server_error er
 	e->asked = 0;
 	e->has_name = false;
 	e->users_ms = 0;
-	e->compared_round = 0;
+	e->compared_round = e->sentinel_errors = 0;
+	e->has_asked_commands = false;
 	e->acl_list_refused = e->relay_refused = e->knock_cannot_resume = false;
 	e->done = 0;
 	e->nodes_applied_ms = 0; /* another process may answer now */

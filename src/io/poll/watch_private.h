@@ -85,6 +85,10 @@ struct entry { /* a node that is watched */
 	int64_t compared_round;  /* watch_settings.c; 0: none yet on this connection */
 	bool was_compared;       /* on any connection */
 	bool acl_list_refused, relay_refused;
+	int64_t logins_ms;       /* watch_logins.c sent ACL LIST last */
+	bool logins_differ;      /* in its group, at the last reply */
+	bool has_asked_commands; /* on this connection */
+	int64_t sentinel_errors; /* a Sentinel's count of errors at its last ACL LOG */
 	int64_t culprits_ms, acl_log_ms, rivals_ms; /* watch_culprits.c asks not before these */
 	int64_t connections;     /* total_connections_received when commandstats were asked for last */
 	bool listened;           /* to the hellos itself, when it last counted who does */
@@ -272,9 +276,15 @@ void watch_recheck_rejection(struct entry *e);
 void watch_look_for_password(struct entry *e); /* after each INFO */
 
 /* --- watch_users.c --- */
+
+/* --- watch_logins.c --- */
 void watch_ask_acl_rules(struct entry *e, const struct node *n, const struct deployment *d);
 /* Returns ACL LIST without password hashes, in *out; or the reply itself if it is an error. */
-const struct reply *watch_strip_acl_rules(struct entry *e, const struct reply *reply, struct reply *out);
+const struct reply *watch_strip_acl_rules(struct entry *e, const char *arg, const struct reply *reply, struct reply *out);
+/* Call after a reply to ASK_ACL_RULES has been applied. */
+void watch_note_logins(struct entry *e, const struct observation *obs);
+/* Polls more often while the logins in n's group differ. */
+void watch_recheck_logins(struct entry *e, const struct node *n);
 void watch_ask_users(struct entry *e);
 void watch_note_users(struct entry *e, bool is_barred); /* after each answer */
 

@@ -186,6 +186,7 @@ void watch_ask_settings(struct entry *e, enum question answered)
 	if (answered == ASK_INFO || answered == ASK_INFO_BRIEF)
 		request_all(e, n, now_ms);
 	request_compared(e, n, now_ms);
+	watch_recheck_logins(e, n);
 }
 
 void watch_note_settings(struct entry *e, const struct observation *obs, bool is_barred)

@@ -1,15 +1,9 @@
-/* Polls the ACL user names and rules of a master and its replicas: see model/acl_users.h. */
+/* Polls the ACL user names of a master and its replicas: see model/acl_users.h. */
 #include "io/poll/watch_private.h"
 
-#include <string.h>
-
 #include "base/clock.h"
-#include "base/mem.h"
-#include "io/redis/acl_rules.h"
-#include "io/redis/parse.h"
 #include "model/acl_users.h"
 #include "model/clients/client_errors.h"
-#include "model/rewrite_policy.h"
 
 #define POLL_INTERVAL_MS     30000
 #define MISMATCH_INTERVAL_MS 3000   /* an operator may be adding the missing user */
@@ -49,44 +43,4 @@ void watch_note_users(struct entry *e, bool is_barred)
 			watch_ask_users(other);
 	if ((other = watch_find_up(w, g->master_id)))
 		watch_ask_applications(other);
-}
-
-/* Predicts whether ACL LIST is allowed. Trying it, or querying the user's permissions, could add a
- * denial to the server's ACL LOG. */
-static bool may_list_acl(const struct entry *e, const struct node *n, const struct deployment *d)
-{
-	const struct watch_config *c = &e->watch->config;
-
-	if (e->acl_list_refused || !node_version_from(n, 6, 0))
-		return false;
-	if (c->moves_masters && d->kind == KIND_REPLICATION && n->config_refused == ERROR_NOPERM &&
-	    model_rewrite_policy(c->model, d->id) == REWRITE_UNSET)
-		return true;
-	return (d->profile < c->profile_count && c->profiles[d->profile].compares_acls) ||
-	       (n->config_refused != ERROR_NOPERM && strcmp(link_user(e->link), "default") == 0);
-}
-
-void watch_ask_acl_rules(struct entry *e, const struct node *n, const struct deployment *d)
-{
-	if (may_list_acl(e, n, d))
-		watch_ask_once(e, ASK_ACL_RULES);
-}
-
-const struct reply *watch_strip_acl_rules(struct entry *e, const struct reply *reply,
-					  struct reply *out)
-{
-	struct watch *w = e->watch;
-
-	if (reply->type == REPLY_ERROR) {
-		enum server_error error = error_classify(reply->str, reply->len);
-
-		e->acl_list_refused = error != ERROR_BUSY && error != ERROR_LOADING;
-		return reply;
-	}
-	if (!w->password_numbers)
-		w->password_numbers = mem_alloc(sizeof(*w->password_numbers));
-	acl_rules_strip(&w->picked, reply, w->password_numbers);
-	*out =
-	    (struct reply){.type = REPLY_STRING, .str = buf_str(&w->picked), .len = w->picked.len};
-	return out;
 }

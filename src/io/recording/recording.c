@@ -1,13 +1,12 @@
 #include "io/recording/recording.h"
 
-#define OPENSSL_SUPPRESS_DEPRECATED
-#include <openssl/sha.h>
 #include <stdlib.h>
 #include <string.h>
 #include <zstd.h>
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "io/redis/sha256.h"
 
 #define MAGIC        "redoubt-record\r\n" /* a transfer as text changes it */
 #define MAGIC_BYTES  16
@@ -139,20 +138,12 @@ enum recording_verdict recording_judge_head(const char *data, size_t len, uint32
 	return *format > RECORDING_FORMAT ? RECORDING_LATER : RECORDING_GOOD;
 }
 
-/* SHA256() and EVP load OpenSSL 3's providers first: 2 MB, and milliseconds before the first data. */
 uint64_t recording_check(const char *data, size_t len)
 {
-	unsigned char digest[SHA256_DIGEST_LENGTH];
+	unsigned char digest[SHA256_BYTES];
 	const char *at = (const char *)digest;
-#ifdef OPENSSL_NO_DEPRECATED_3_0
-	SHA256((const unsigned char *)data, len, digest);
-#else
-	SHA256_CTX ctx;
 
-	SHA256_Init(&ctx);
-	SHA256_Update(&ctx, data, len);
-	SHA256_Final(digest, &ctx);
-#endif
+	sha256_of(data, len, digest);
 	return fixed_get(&at, 8);
 }
 

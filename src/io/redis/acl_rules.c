@@ -5,6 +5,9 @@
 
 #include "base/hash.h"
 #include "base/mem.h"
+#include "io/redis/resp.h"
+#include "io/redis/sha256.h"
+#include "model/acl_users.h"
 
 /* Returns 0 if the table is full. */
 static size_t password_number(struct password_numbers *t, uint64_t user, uint64_t passwords)
@@ -21,6 +24,17 @@ static size_t password_number(struct password_numbers *t, uint64_t user, uint64_
 	t->seen[t->count].user = user;
 	t->seen[t->count++].passwords = passwords;
 	return number;
+}
+
+/* Numbers one password, given as "#" and its hash. Sets of passwords are numbered separately. */
+static bool add_secret(struct buf *out, const char *user, const char *hash,
+		       struct password_numbers *numbers)
+{
+	size_t number =
+	    password_number(numbers, hash_field(HASH_INIT, user), hash_text(HASH_INIT, hash));
+
+	buf_addf(out, "secret-%zu ", number);
+	return number > 0;
 }
 
 /* An allowlist, because an unknown word might be a secret. Also drops words that restate a default,
@@ -72,6 +86,8 @@ static bool add_user(struct buf *out, char **words, size_t count, struct passwor
 			buf_addf(out, "%s ", words[i]);
 		if (i == 2 && number > 0)
 			buf_addf(out, "password-%zu ", number);
+		if (words[i][0] == '#' && !add_secret(out, words[1], words[i], numbers))
+			return false;
 	}
 	return out->len < ACL_RULES_BYTES;
 }
@@ -102,4 +118,68 @@ void acl_rules_strip(struct buf *out, const struct reply *list, struct password_
 			buf_reset(out);
 			return;
 		}
+}
+
+/* --- the login for replication ---------------------------------------------------------------- */
+
+/* Hashes a password like acl.c:ACLHashPassword. */
+static bool add_password(struct buf *out, const char *user, const struct reply *password,
+			 struct password_numbers *numbers)
+{
+	unsigned char digest[SHA256_BYTES];
+	char hash[2 * SHA256_BYTES + 2] = "#";
+
+	sha256_of(password->str, password->len, digest);
+	for (size_t i = 0; i < SHA256_BYTES; i++)
+		text_append(hash, sizeof(hash), "%02x", digest[i]);
+	bool ok = add_secret(out, user, hash, numbers);
+
+	mem_wipe(digest, sizeof(digest));
+	mem_wipe(hash, sizeof(hash));
+	return ok;
+}
+
+void acl_login_strip(struct buf *out, const struct reply *settings, const char *known_users,
+		     struct password_numbers *numbers)
+{
+	const struct reply *password = reply_value(settings, "masterauth");
+	const struct reply *user = reply_value(settings, "masteruser");
+	char name[SETTING_VALUE_BYTES] = "";
+
+	buf_reset(out);
+	if (!password || !user || user->len >= sizeof(name))
+		return;
+	if (password->len == 0) {
+		buf_addstr(out, "none");
+		return;
+	}
+	if (user->len > 0)
+		text_clean(name, sizeof(name), user->str, user->len);
+	if (!add_password(out, name[0] ? name : "default", password, numbers))
+		buf_reset(out);
+	else if (name[0])
+		buf_addstr(out, acl_users_contain(known_users, name) ? name : UNNAMED_USER);
+	mem_wipe(name, sizeof(name));
+}
+
+/* --- commands that are renamed or disabled ---------------------------------------------------- */
+
+static const char *const command_info[] = {"COMMAND", "INFO",   "REPLICAOF", "SLAVEOF",
+					   "MULTI",   "CONFIG", "CLIENT",    "EXEC"};
+#define COMMAND_INFO_WORDS (sizeof(command_info) / sizeof(command_info[0]))
+#define FIRST_NAME         2
+
+void acl_commands_request(struct buf *out)
+{
+	resp_add_command(out, COMMAND_INFO_WORDS, command_info);
+}
+
+void acl_commands_strip(struct buf *out, const struct reply *descriptions)
+{
+	buf_reset(out);
+	if (descriptions->element_count != COMMAND_INFO_WORDS - FIRST_NAME)
+		return;
+	for (size_t i = 0; i < descriptions->element_count; i++)
+		if (descriptions->elements[i]->type == REPLY_NIL)
+			buf_addf(out, "%s ", command_info[FIRST_NAME + i]);
 }

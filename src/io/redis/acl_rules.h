@@ -1,17 +1,20 @@
-/* Reduces ACL LIST to one line that has no secret, and that is equal on servers with equal rules:
- * "user app on password-1 ~app:* -@all +get +set user default on nopass ~* &* +@all ".
- * The number only tells a user's different sets of passwords apart; it is not derived from them. */
+/*
+ * Reduces ACL LIST to one line that has no secret, and that is equal on servers with equal rules:
+ * "user app on password-1 secret-1 secret-2 ~app:* -@all +set user default on nopass ~* &* +@all ".
+ * "password-1" stands for the user's set of passwords, and each "secret-N" for one of them. The
+ * numbers only tell a user's passwords apart; they are not derived from them.
+ */
 #ifndef REDIS_ACL_RULES_H
 #define REDIS_ACL_RULES_H
 
 #include "base/buf.h"
 #include "io/redis/reply.h"
 
-#define ACL_RULES_BYTES      16000
-#define PASSWORD_NUMBERS_MAX 2048
+#define ACL_RULES_BYTES      20000
+#define PASSWORD_NUMBERS_MAX 4096
 
-/* The sets of passwords that this process has seen, as checksums. Starts zeroed; never written to a
- * file. */
+/* The passwords and sets of passwords that this process has seen, as checksums. Starts zeroed; never
+ * written to a file. */
 struct password_numbers {
 	size_t count;
 	struct {
@@ -19,7 +22,19 @@ struct password_numbers {
 	} seen[PASSWORD_NUMBERS_MAX];
 };
 
-/* Replaces the contents of `out`. Leaves it empty if the reply is malformed or exceeds a limit. */
+/* Each function replaces the contents of `out`, and leaves it empty if the reply is malformed or
+ * exceeds a limit. */
+
 void acl_rules_strip(struct buf *out, const struct reply *list, struct password_numbers *numbers);
+/*
+ * Reduces masterauth and masteruser to "none", "secret-2" or "secret-2 USER", with the numbers of
+ * that user's rules. A name may be a misplaced password, so one that is not among the space-separated
+ * `known_users` becomes UNNAMED_USER.
+ */
+void acl_login_strip(struct buf *out, const struct reply *settings, const char *known_users,
+		     struct password_numbers *numbers);
+/* Appends the COMMAND INFO whose reply the next function reduces to the names that the server lacks. */
+void acl_commands_request(struct buf *out);
+void acl_commands_strip(struct buf *out, const struct reply *descriptions);
 
 #endif

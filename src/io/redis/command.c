@@ -5,6 +5,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "io/redis/acl_rules.h"
 #include "io/redis/resp.h"
 #include "model/node_settings.h"
 #include "model/server_config.h"
@@ -113,6 +114,14 @@ void command_append(struct buf *out, enum question q, const char *arg)
 	}
 	if ((q == ASK_SETTINGS || q == ASK_COMPARED_SETTINGS) && !(arg && arg[0])) {
 		append_settings(out, q == ASK_SETTINGS ? settings_name : compared_setting_name);
+		return;
+	}
+	if (q == ASK_ACL_RULES && arg && arg[0]) {
+		/* Before 7.0, only a pattern gets both settings. Valkey keeps their names. */
+		if (strcmp(arg, ARG_REPLICATION_LOGIN) == 0)
+			RESP_ADD_COMMAND(out, "CONFIG", "GET", "master*");
+		else
+			acl_commands_request(out);
 		return;
 	}
 	if (q == ASK_MIGRATIONS && arg && arg[0]) {

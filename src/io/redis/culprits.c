@@ -11,6 +11,7 @@
 
 /* Clients idle for longer, and older ACL LOG entries, did not cause the current errors. */
 #define RECENT_S         30
+#define PEER_RECENT_S    3 /* a Sentinel repeats a refused command within a second */
 #define VALUE_BYTES      64
 #define SHORT_NAME_BYTES 3
 
@@ -217,6 +218,29 @@ void culprits_extract_acl_log(struct buf *out, const struct reply *log, const ch
 
 	for (size_t i = 0; i < log->element_count; i++)
 		rank_log_entry(suspects, log->elements[i], known_users);
+	add_lines(out, suspects);
+}
+
+/* Only Sentinels send these commands to a Sentinel. Their connections may have no name. */
+static bool is_peer_command(struct span command)
+{
+	return span_is(command, "publish") || span_is(command, "sentinel|is-master-down-by-addr");
+}
+
+void culprits_extract_refused_peer(struct buf *out, const struct reply *log)
+{
+	struct suspect suspects[FAULT_COUNT] = {0};
+
+	for (size_t i = 0; i < log->element_count; i++) {
+		const struct reply *entry = log->elements[i];
+		struct suspect peer = {1, text_in(entry, "client-info"), text_in(entry, "username"),
+				       text_in(entry, "object")};
+		int64_t age_s = number_of(text_in(entry, "age-seconds"));
+
+		if (span_is(text_in(entry, "reason"), "command") && is_peer_command(peer.command) &&
+		    age_s >= 0 && age_s < PEER_RECENT_S)
+			keep_worst(&suspects[FAULT_NO_HELLO], peer);
+	}
 	add_lines(out, suspects);
 }
 

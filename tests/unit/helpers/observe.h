@@ -371,7 +371,7 @@ static inline void cluster_nodes(struct world *w, int port, const char *text)
 
 static inline void cluster_info(struct world *w, int port, bool ok, int64_t epoch)
 {
-	struct cluster_info_facts facts = { .state_ok = ok, .size = 3, .current_epoch = epoch };
+	struct cluster_info_facts facts = { .state_ok = ok, .size = 3, .current_epoch = epoch, .my_epoch = FACT_UNKNOWN };
 	struct observation o = observe(w, ASK_CLUSTER_INFO, id_at(w, port));
 	o.u.cluster_info = &facts;
 	apply(w, &o);

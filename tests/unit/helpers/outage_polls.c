@@ -327,7 +327,8 @@ void outage_cluster_nodes(const struct outage *o, int index, struct buf *text)
 
 struct cluster_info_facts outage_cluster_info(const struct outage *o)
 {
-	struct cluster_info_facts facts = {.state_ok = true, .current_epoch = o->epoch};
+	struct cluster_info_facts facts = {
+	    .state_ok = true, .current_epoch = o->epoch, .my_epoch = FACT_UNKNOWN};
 
 	for (int i = 0; i < OUTAGE_SERVERS; i++) {
 		bool has_slots = i == o->master || i == o->owners[0] || i == o->owners[1];

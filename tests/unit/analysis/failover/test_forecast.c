@@ -64,7 +64,9 @@ static void old_info(void **state)
 	a.info_refresh_ms = 41000;
 	assert_int_equal(why_not(a, FORECAST_MANUAL, words), PASS_OLD_INFO);
 	assert_string_equal(words, "no INFO for 41 s (30 s allowed)");
-	/* After a crash it is asked again before the choice. */
+	/* After a crash it is asked again before the choice, which does not help if it refuses INFO. */
+	assert_int_equal(why_not(a, FORECAST_CRASH, words), PASS_OLD_INFO);
+	a.info_refresh_ms = 11000;
 	assert_int_equal(why_not(a, FORECAST_CRASH, words), 0);
 	a.info_refresh_ms = 0;
 	assert_int_equal(why_not(a, FORECAST_MANUAL, words), PASS_OLD_INFO);

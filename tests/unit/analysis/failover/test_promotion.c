@@ -121,7 +121,7 @@ static void promotion_is_not_promised_if_config_is_renamed(void **state)
 	assert_healthy(&w);
 	assert_lacks(line_of(&w).text, "is promoted");
 	readiness_of(w.m, only_deployment(&w)->groups[0], w.now, &r);
-	assert_int_equal(r.verdict, READY_YES);
+	assert_int_equal(r.verdict, READY_DOUBTFUL);
 	assert_non_null(readiness_reason(&r, PROBLEM_CONFIG_RENAMED));
 	assert_non_null(find_finding(&w, "config-renamed"));
 	world_end(&w);

@@ -2,7 +2,9 @@
 #include "tests/unit/helpers/candidates.h"
 
 #include "analysis/failover/readiness.h"
+#include "analysis/failover/manual_failover.h"
 #include "model/store.h"
+#include "tests/unit/helpers/acl_said.h"
 #include "tests/unit/helpers/client_lines.h"
 #include "tests/unit/helpers/config_said.h"
 
@@ -592,6 +594,242 @@ static void candidate_must_have_ended_its_own_failover(void **state)
 	world_end(&w);
 }
 
+/* --- a candidate that is unlike its master ---------------------------------------------------- */
+
+#define OLD              " #" HASH_OF_OLD
+#define NEW              " #" HASH_OF_NEW
+#define USER(name, pass) "user " name " on" pass " ~* &* +@all;"
+#define OPEN             USER("default", " nopass")
+
+/* Without `words`, the failover must be ok. Frees the world. */
+static void assert_doubt(struct world *w, enum condition_id id, const char *words)
+{
+	if (words)
+		assert_condition(w, 21001, id, READY_DOUBTFUL, words);
+	else
+		assert_int_equal(look(w, 21001).verdict, READY_YES);
+	world_end(w);
+}
+
+static void assert_passwords(const char *master, const char *candidate, const char *words)
+{
+	struct world w = listed_world();
+
+	apply_acl_list(&w, 21001, master);
+	apply_acl_list(&w, 21002, candidate);
+	assert_doubt(&w, CONDITION_WRITES, words);
+}
+
+static void candidate_must_accept_the_passwords(void **state)
+{
+	(void)state;
+	assert_passwords(USER("app", NEW), USER("app", OLD), "its user app lacks a password");
+	assert_passwords(USER("app", OLD NEW), USER("app", OLD), "its user app lacks a password");
+	assert_passwords(USER("app", NEW), USER("app", OLD NEW), NULL);
+	assert_passwords(USER("app", NEW), USER("app", " nopass"), NULL);
+	assert_passwords("user probe on" NEW " -@all +info", "user probe on" OLD " -@all +info",
+			 NULL);
+}
+
+static void a_rotation_between_two_reads_is_no_difference(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	apply_acl_list(&w, 21001, USER("app", OLD));
+	apply_acl_list(&w, 21002, USER("app", OLD));
+	tick(&w, 100);
+	apply_acl_list(&w, 21001, USER("app", NEW));
+	assert_int_equal(look(&w, 21001).verdict, READY_YES);
+	apply_acl_list(&w, 21002, USER("app", OLD));
+	assert_doubt(&w, CONDITION_WRITES, "lacks a password");
+}
+
+static struct world with_login(const char *rules, const char *user, const char *password)
+{
+	struct world w = listed_world();
+
+	for (int port = 21001; port <= 21003; port++)
+		apply_acl_list(&w, port, rules);
+	apply_replication_login(&w, 21003, user, password);
+	return w;
+}
+
+static void assert_login(const char *rules, const char *user, const char *password,
+			 const char *words)
+{
+	struct world w = with_login(rules, user, password);
+
+	assert_doubt(&w, CONDITION_WRITES, words);
+}
+
+static void candidate_must_accept_the_other_replicas(void **state)
+{
+	(void)state;
+	assert_login(USER("default", NEW), "", "new", NULL);
+	assert_login(USER("default", OLD NEW), "", "old", NULL);
+	assert_login(USER("default", NEW), "", "old", "21003 has a wrong masterauth");
+	assert_login(USER("default", NEW), "", "", "21003 has no masterauth");
+	assert_login(OPEN, "", "", NULL);
+	assert_login(OPEN, "", "old", "wrong masterauth");
+	assert_login(OPEN, "default", "old", NULL);
+	assert_login(OPEN USER("repl", NEW), "repl", "new", NULL);
+	assert_login(USER("default", OLD) USER("repl", NEW), "repl", "old", "wrong masterauth");
+	assert_login(OPEN "user repl off" NEW " +@all", "repl", "new", "wrong masterauth or user");
+	assert_login(OPEN "user repl on" NEW " -@all +ping", "repl", "new", "may not replicate");
+}
+
+static void an_unknown_masteruser_is_not_stored(void **state)
+{
+	struct world w = with_login(OPEN, "misplaced", "new");
+
+	(void)state;
+	assert_null(strstr(node_settings_of(node_at(&w, 21003))->replication_login, "misplaced"));
+	assert_doubt(&w, CONDITION_WRITES, "wrong masterauth or user");
+}
+
+static void refused_replicas_do_not_count_for_the_minimum(void **state)
+{
+	struct world w = with_login(USER("default", NEW), "", "old");
+
+	(void)state;
+	replica(&w, 21002, GUARDED);
+	apply_config_reply(&w, 21002, "min-replicas-to-write", "1");
+	assert_doubt(&w, CONDITION_WRITES,
+		     "would refuse every write: its min-replicas-to-write is "
+		     "1, and no replica could log in");
+}
+
+#define MEMORY(used, policy)                                                                       \
+	"maxmemory:100000000\r\nused_memory:" #used "000000\r\nmem_not_counted_for_evict:0\r\n"    \
+	"maxmemory_policy:" policy "\r\ndb0:keys=900,expires=10\r\n"
+
+static void assert_data(const char *master, const char *candidate, enum condition_id id,
+			const char *words)
+{
+	struct world w = listed_world();
+
+	info_master(&w, 21001, 5000, master);
+	replica(&w, 21002, candidate);
+	assert_doubt(&w, id, words);
+}
+
+static void candidate_must_evict_like_its_master_near_the_limit(void **state)
+{
+	(void)state;
+	assert_data(MEMORY(99, "allkeys-lru") "evicted_keys:5\r\n",
+		    INFO_LINKED MEMORY(99, "noeviction"), CONDITION_WRITES,
+		    "would soon refuse writes");
+	assert_data(MEMORY(92, "allkeys-lru"), INFO_LINKED MEMORY(92, "volatile-lru"),
+		    CONDITION_WRITES, "may refuse writes");
+	assert_data(MEMORY(92, "noeviction"), INFO_LINKED MEMORY(92, "allkeys-lru"),
+		    CONDITION_WRITES, "may evict keys");
+	assert_data(MEMORY(99, "allkeys-lru"), INFO_LINKED MEMORY(99, "allkeys-lfu"),
+		    CONDITION_WRITES, NULL);
+	assert_data(MEMORY(50, "allkeys-lru"), INFO_LINKED MEMORY(50, "noeviction"),
+		    CONDITION_WRITES, NULL);
+}
+
+static void an_empty_candidate_is_called_empty(void **state)
+{
+	(void)state;
+	assert_data("db0:keys=900,expires=900\r\n", INFO_LINKED "# Keyspace\r\n", CONDITION_DATA,
+		    "is empty");
+	assert_data("db0:keys=900,expires=0\r\n", NEVER_LINKED "# Keyspace\r\n", CONDITION_DATA,
+		    "is empty");
+}
+
+static void assert_commands(const char *missing, const char *words)
+{
+	struct world w = listed_world();
+
+	apply_stripped(&w, 21002, ARG_ROLE_COMMANDS, missing);
+	assert_doubt(&w, CONDITION_CANDIDATE, words);
+}
+
+static void candidate_must_have_the_commands_of_a_promotion(void **state)
+{
+	(void)state;
+	assert_commands("SLAVEOF ", "21002 has no command SLAVEOF");
+	assert_commands("CLIENT ", "21002 has no command CLIENT");
+	assert_commands("REPLICAOF ", NULL);
+	assert_commands("MULTI CLIENT ", NULL);
+}
+
+static void sentinels_must_get_info_from_the_candidate(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance first = good(21002), second = good(21003);
+
+	(void)state;
+	first.info_refresh_ms = second.info_refresh_ms = 15000;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, first, second);
+	assert_condition(&w, 21001, CONDITION_CANDIDATE, READY_NO, "no INFO for 15 s");
+	world_end(&w);
+}
+
+static void sentinels_must_accept_each_others_commands(void **state)
+{
+	struct world w = listed_world();
+	const struct culprits_facts peer = {.items = {{.fault = FAULT_NO_HELLO}}, .count = 1};
+
+	(void)state;
+	for (int port = 26001; port <= 26003; port++) {
+		struct sentinel_instance others[2];
+
+		for (int i = 0; i < 2; i++)
+			others[i] =
+			    instance("peer", 26001 + (port - 26000 + i) % 3, SFLAG_SENTINEL);
+		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", others, 2);
+	}
+	for (int port = 26001; port <= 26003; port++) {
+		struct observation o = observe(&w, ASK_ACL_LOG, id_at(&w, port));
+
+		assert_int_equal(look(&w, 21001).verdict, READY_YES);
+		o.u.culprits = &peer;
+		apply(&w, &o);
+	}
+	assert_doubt(&w, CONDITION_VOTERS, "refuse each other's commands");
+}
+
+static void replica_reports_epoch(struct world *w, int64_t epoch, int64_t suspected_slots)
+{
+	struct cluster_info_facts f = {.state_ok = true,
+				       .slots_assigned = 16384,
+				       .slots_pfail = suspected_slots,
+				       .known_nodes = 6,
+				       .size = 3,
+				       .current_epoch = 3};
+
+	tick(w, 100);
+	for (int port = 7003; port <= 7005; port += 2) {
+		struct observation o = observe(w, ASK_CLUSTER_INFO, id_at(w, port));
+
+		f.my_epoch = port == 7005 ? epoch : 3;
+		o.u.cluster_info = &f;
+		apply(w, &o);
+	}
+}
+
+static void an_old_epoch_needs_takeover(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 7005), "cluster", 7005, HOST, 7002, 100, INFO_LINKED);
+	/* While it hears from its master, it learns the new epoch within moments. */
+	replica_reports_epoch(&w, 1, 0);
+	assert_false(cluster_has_old_epoch(w.m, node_at(&w, 7005)));
+	replica_reports_epoch(&w, 2, 5462);
+	assert_false(cluster_has_old_epoch(w.m, node_at(&w, 7005)));
+	replica_reports_epoch(&w, 1, 5462);
+	assert_condition(&w, 7002, CONDITION_CANDIDATE, READY_DOUBTFUL, "old config epoch");
+	assert_int_equal(cluster_failover_mode_for(w.m, group_of(&w, 7002), node_at(&w, 7005)),
+			 FAILOVER_TAKEOVER);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -627,6 +865,17 @@ int main(void)
 	    cmocka_unit_test(a_master_that_rejects_the_login_still_gets_writes),
 	    cmocka_unit_test(nothing_is_known_if_all_standalone_members_reject_the_login),
 	    cmocka_unit_test(candidate_must_have_ended_its_own_failover),
+	    cmocka_unit_test(candidate_must_accept_the_passwords),
+	    cmocka_unit_test(a_rotation_between_two_reads_is_no_difference),
+	    cmocka_unit_test(candidate_must_accept_the_other_replicas),
+	    cmocka_unit_test(an_unknown_masteruser_is_not_stored),
+	    cmocka_unit_test(refused_replicas_do_not_count_for_the_minimum),
+	    cmocka_unit_test(candidate_must_evict_like_its_master_near_the_limit),
+	    cmocka_unit_test(an_empty_candidate_is_called_empty),
+	    cmocka_unit_test(candidate_must_have_the_commands_of_a_promotion),
+	    cmocka_unit_test(sentinels_must_get_info_from_the_candidate),
+	    cmocka_unit_test(sentinels_must_accept_each_others_commands),
+	    cmocka_unit_test(an_old_epoch_needs_takeover),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -228,7 +228,8 @@ static void missing_keys_are_reported(void **state)
 	assert_successor_for(DATA, "# Stats\r\nevicted_keys:10000\r\n" KEYS(20000, 0),
 			     SUCCESSOR_WORSE,
 			     "has only 20k of 30k keys: it evicted 10k for its own maxmemory");
-	assert_successor_for(DATA, KEYS(0, 0), SUCCESSOR_WORSE, "has only 0 of 30k keys");
+	assert_successor_for(DATA, KEYS(0, 0), SUCCESSOR_WORSE,
+			     "is empty, and has none of 30k keys");
 	assert_successor_for(DATA, KEYS(29900, 0), SUCCESSOR_FINE, "");
 	assert_successor_for(DATA, KEYS(31000, 0), SUCCESSOR_FINE, "");
 	/* A difference in keys with a TTL is ignored, unless the replica has evicted keys. */

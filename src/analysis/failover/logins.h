@@ -1,0 +1,44 @@
+/*
+ * Decides whether a promoted replica would accept the passwords of its master's users, and the
+ * masterauth of the other members. Open connections hide a wrong one until the failover.
+ *
+ * The members are read at different times. So a difference counts only once each of the two servers
+ * has been read after the other's last change.
+ */
+#ifndef FAILOVER_LOGINS_H
+#define FAILOVER_LOGINS_H
+
+#include "model/acl_users.h"
+
+struct lost_password {
+	char user[SETTING_VALUE_BYTES];
+	bool is_certain; /* clients have that user, and the replica has none of its passwords */
+};
+/* Finds a user with a password that only the master accepts. It must have a client, or may write. */
+bool logins_find_lost_password(const struct node *master, const struct node *replica,
+			       struct lost_password *out);
+
+enum replica_login {
+	REPLICA_LOGIN_PLAUSIBLE, /* accepted, or unknown */
+	REPLICA_LOGIN_MISSING,   /* it has no masterauth */
+	REPLICA_LOGIN_WRONG,
+	REPLICA_LOGIN_DENIED, /* its user may not replicate */
+};
+/* Judges whether n could replicate from `successor`. */
+enum replica_login logins_of_replica(const struct node *n, const struct node *successor);
+/* Writes why not, as in "has no masterauth". Returns out. */
+const char *logins_refusal_text(const struct node *n, enum replica_login login,
+				char out[static SENTENCE_BYTES]);
+
+/* --- for the poller; these include differences that do not count yet --- */
+
+/* True if any user of this master has a password that a replica lacks. */
+bool logins_lack_password(const struct model *m, const struct node *master);
+/* True if a replica lacks a password of its master, or would refuse another replica. */
+bool logins_differ(const struct model *m, const struct group *g);
+/* True if a replica would refuse the present master. */
+bool logins_refuse_master(const struct model *m, const struct group *g);
+/* Returns when the rules or the login of another member than n last changed. */
+int64_t logins_last_change_ms(const struct model *m, const struct group *g, const struct node *n);
+
+#endif
