@@ -495,6 +495,7 @@ enum loss_cause {
 	LOSS_FAILOVER, /* the new master did not have them */
 	LOSS_DELETED,  /* by a command */
 	LOSS_HINT,     /* empty since a restart, when we came; a replica has held much */
+	LOSS_DOUBT,    /* a second master may have taken writes before redoubt came */
 };
 
 /* The verdict on the latest restart, failover or resync. A loss stays until it is acknowledged. */
@@ -531,7 +532,7 @@ struct loss {
 	struct loss_record record;
 	enum loss_cause cause;
 	int64_t since_ms;                  /* of the alert; 0: there is none */
-	int64_t before;                    /* keys */
+	int64_t before;                    /* keys; for LOSS_DOUBT, bytes */
 	int64_t drop_ms;                   /* they fell then, and slots may have moved; 0: no */
 	int64_t full_ms;                   /* of the last INFO before they fell */
 	int64_t drop_slots;                /* that it had before */

@@ -573,6 +573,9 @@ PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALT
 	.todo = "check whether data is lost[{in full}, and whether the replica was meant to "
 		"replicate from it]",
 	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
+PROBLEM(WRITES_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{lost}[: {todo}]", .todo = "check whether the last writes are missing",
+	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
 CRITICAL(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true,
 	 .words = "clients are redirected to no address: {version} and {other version} share this "
 		  "cluster[; {todo}]",

@@ -14,7 +14,8 @@
 
 const char *loss_cause_name(enum loss_cause c)
 {
-	static const char *const names[] = {"none", "restart", "failover", "deleted", "hint"};
+	static const char *const names[] = {"none",    "restart", "failover",
+					    "deleted", "hint",    "hint"};
 	return names[c];
 }
 
@@ -178,6 +179,14 @@ static void write_text(const struct model *m, const struct group *g, const char 
 			    out->summary);
 		return;
 	}
+	if (out->cause == LOSS_DOUBT) {
+		text_format(out->summary, sizeof(out->summary),
+			    "the old master's demotion %s ago may have lost up to %s of writes",
+			    age, units_bytes(g->loss.before, amount));
+		text_format(out->text, sizeof(out->text), "%s: redoubt started after the failover",
+			    out->summary);
+		return;
+	}
 	if (out->cause == LOSS_DELETED) {
 		text_format(
 		    out->text, sizeof(out->text),
@@ -334,7 +343,7 @@ static enum loss_verdict judge_changes(const struct model *m, const struct group
 	}
 	if (has_alert) {
 		text_format(text, SENTENCE_BYTES, "%s", loss.text);
-		return loss.cause == LOSS_HINT ? VERDICT_NOT_KNOWN : VERDICT_LOST;
+		return loss.cause >= LOSS_HINT ? VERDICT_NOT_KNOWN : VERDICT_LOST;
 	}
 	if (r->verdict == VERDICT_NOT_KNOWN && data_set_reach(&r->lost, g->loss.cutover_stream)) {
 		text_format(text, SENTENCE_BYTES,
@@ -371,7 +380,7 @@ bool data_loss_of(const struct model *m, const struct group *g, int64_t now_ms,
 		return false;
 	out->cause = l->cause;
 	out->since_ms = l->since_ms;
-	if (l->cause != LOSS_HINT)
+	if (l->cause < LOSS_HINT)
 		out->before = l->cause != LOSS_DELETED && l->record.verdict == VERDICT_LOST
 				  ? l->record.lost.keys
 				  : l->before;

@@ -242,6 +242,22 @@ static bool has_returned_alone(const struct node *old, const struct node *master
 	       node_started_ms(old) > node_started_ms(master);
 }
 
+/* If redoubt came after the promotion, no poll can tell updates of keys from other traffic. */
+static void report_doubt(struct model *m, struct group *g, const struct node *old,
+			 const struct data_set *set)
+{
+	const struct node *master = node_get(m, g->master_id);
+	int64_t bytes = copy_gap_of(set, &master->copy.held).bytes;
+
+	if (node_said_since(master, master->role_ms) != 0 || g->loss.since_ms != 0 || bytes <= 0)
+		return;
+	for (size_t i = 0; i < g->kept_count; i++)
+		if (model_node_resolve(m, g->kept[i].facts.old_master_id) == old->id)
+			return;
+	g->loss.before = bytes;
+	loss_alert_begin(m, g, master, LOSS_DOUBT, m->now_ms);
+}
+
 /* The old master's data is final once it is demoted. A partial resync proves that none is lost. */
 static void judge_old_master(struct model *m, struct group *g, const struct node *master)
 {
@@ -268,8 +284,11 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
 		record_failover(m, g, set, verdict);
 	g->loss.record.is_after_return |= has_only_those && g->loss.record.at_ms == m->now_ms;
-	if (!set->is_original || set == &old->copy.replaced)
-		g->loss.old_master_id = 0;
+	if (set->is_original && set != &old->copy.replaced)
+		return;
+	g->loss.old_master_id = 0;
+	if (verdict == VERDICT_NOT_KNOWN)
+		report_doubt(m, g, old, set);
 }
 
 /* An old master can return from its file, and accept new writes after its verdict. */
@@ -278,7 +297,8 @@ static void watch_second_master(struct model *m, struct group *g, const struct n
 	struct stray_master stray;
 
 	if (n->id == g->master_id || !node_says_master(n) || g->loss.old_master_id == n->id ||
-	    !stray_master_of(m, g, &stray) || stray.node_id != n->id || !stray.is_written)
+	    !stray_master_of(m, g, &stray) || stray.node_id != n->id ||
+	    !(stray.is_written || stray.may_be_written))
 		return;
 	g->loss.old_master_id = n->id;
 	record_failover(m, g, &n->copy.held, VERDICT_NOT_KNOWN);

@@ -40,7 +40,7 @@ void loss_alert_begin(struct model *m, struct group *g, const struct node *maste
 	g->loss.since_ms = since_ms;
 	m->changed |= TOPIC_HEALTH;
 	/* A hint is only a suspicion, so it gets no event. */
-	if (cause != LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
+	if (cause < LOSS_HINT && data_loss_of(m, g, m->now_ms, &loss))
 		model_event_of(m, master,
 			       (struct event_args){
 				   .kind = cause == LOSS_DELETED ? EVENT_FLUSHED : EVENT_DATA_LOST,

@@ -32,7 +32,7 @@ ENUM_NAMES(failover_phase, PHASE_ABORTED + 1, "none", "try", "elected", "select"
 ENUM_NAMES(failover_cause, CAUSE_REDOUBT + 1, "unknown", "crash", "manual", "redoubt");
 ENUM_NAMES(starter_state, STARTER_SILENT + 1, "none", "sought", "found", "gone", "refused", "crowded",
 	   "silent");
-ENUM_NAMES(loss_cause, LOSS_HINT + 1, "none", "restart", "failover", "deleted", "hint");
+ENUM_NAMES(loss_cause, LOSS_DOUBT + 1, "none", "restart", "failover", "deleted", "hint", "doubt");
 ENUM_NAMES(kept_state, LOST_WRITES_ELSEWHERE + 1, "nothing", "growing", "complete", "partly", "lost", "given-back",
 	   "saved", "dismissed", "elsewhere");
 #define X(id, name) name,

@@ -124,6 +124,13 @@ static bool exceeds_own_traffic(const struct model *m, const struct group *g, co
 					model_now_ms(m) - s->since_ms + (may_be_hellos ? SENTINEL_DOWN_AFTER_MS : 0));
 }
 
+static bool may_have_unseen_writes(const struct model *m, const struct node *n, const struct stray_master *s)
+{
+	return s->since_ms != 0 && s->since_ms < n->role_ms &&
+	       (n->info.rdb_changes_since_last_save != 0 || n->copy.snapshot.at_ms > s->since_ms) &&
+	       copy_record_exceeds_idle(s->bytes, model_now_ms(m) - s->since_ms);
+}
+
 /* A poll dates a change only as later than the previous poll, which may have preceded the promotion. */
 static bool change_follows_fork(const struct node *n, const struct node *master, const struct stray_master *s)
 {
@@ -163,12 +170,13 @@ bool stray_master_of(const struct model *m, const struct group *g, struct stray_
 			since = n->link.since_ms;
 		since = node_free_since(m, n, since);
 		*out = (struct stray_master){ n->id, master->id, known_since(m, g, n, since),
-					      stray_bytes(n, master), false, false, false };
+					      stray_bytes(n, master), false, false, false, false };
 		out->is_far_ahead = exceeds_own_traffic(m, g, n, out);
 		/* Offsets are weaker evidence than the change counter, so they count only for the time before the first poll. */
 		if (out->bytes == FACT_UNKNOWN || out->bytes > REPL_PING_BYTES || n->info.backlog_active == 0)
 			out->is_written = (n->copy.changed_ms > since && change_follows_fork(n, master, out)) ||
 					  (out->since_ms < n->role_ms && out->is_far_ahead);
+		out->may_be_written = may_have_unseen_writes(m, n, out);
 		out->refuses = n->info.good_replicas == 0 && out->bytes <= 0;
 		return true;
 	}

@@ -15,6 +15,7 @@ struct stray_master {
 	bool refuses;       /* it has no replica and min-replicas-to-write: nothing is written there */
 	bool is_far_ahead;  /* heartbeats and expiry cannot explain so many bytes */
 	bool is_written;    /* clients were seen to write there since then */
+	bool may_be_written; /* before the first poll: only a flood of hellos explains so many bytes */
 };
 
 /* Whom the last failover of a group left behind: until the Sentinels list it as a replica it is in no group. */
