@@ -60,7 +60,8 @@ static void stop_streams(struct app *app, const struct deployment *d, const stru
 
 	peer_poller_stop_streams(app->peer_poller, d, g);
 	if (had_own)
-		app_notice(app, HEALTH_OK, "streams stopped; writes that were read stay kept");
+		app_notice(app, HEALTH_OK,
+			   "streams stopped; writes stay kept, and :keep-writes continues");
 	else if (reader)
 		app_notice(app, HEALTH_UNKNOWN, "%s reads; it stops if it runs as you on this host",
 			   reader_describe(reader, who));

@@ -73,7 +73,7 @@ static void describe_loss(struct action *a, const struct model *m, const struct 
 			       "no write was seen that only this server has");
 	else if (bytes != 0 && g && lost_writes_growing_at(m, g, n->id))
 		sheet_line_add(&a->sheet, HEALTH_OK, "kept",
-			       "%s%swrites that only this server has: :give-back restores them",
+			       "%s%swrites that only this server has, for :give-back",
 			       bytes == FACT_UNKNOWN ? "" : units_bytes(bytes, text),
 			       bytes == FACT_UNKNOWN ? "" : " of ");
 	else if (bytes > 0)

@@ -16,13 +16,27 @@
 /* A report of missing bytes may date from before a stopped stream was continued. */
 #define FRESH_MS 1500
 
+/* True if writes of the group are kept, but nobody reads what its master changes. */
+static bool has_stopped_streams(const struct model *m, const struct group *g)
+{
+	const struct kept_writes *k = g ? lost_writes_latest_open(g, NULL) : NULL;
+
+	if (!k || k->facts.writes == 0 || !model_node(m, g->master_id))
+		return false;
+	FOR_EACH_MEMBER(n, m, g)
+		if (node_answers(n) && stream_readers_other(&n->info, ""))
+			return false;
+	return true;
+}
+
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)
 {
 	struct divergence p;
 
 	(void)now_ms;
 	return model_keep_policy(m) != KEEP_NEVER &&
-	       keepable_find(m, on->group_id, on->node_id, &p);
+	       (keepable_find(m, on->group_id, on->node_id, &p) ||
+		has_stopped_streams(m, model_group(m, on->group_id)));
 }
 
 static bool can_read(struct action *a, const struct model *m, const struct node *old,
@@ -42,6 +56,27 @@ static bool can_read(struct action *a, const struct model *m, const struct node 
 	return true;
 }
 
+static void set_target(struct action *a, const struct group *g, uint32_t node_id)
+{
+	a->on.group_id = g->id;
+	a->on.node_id = a->target_ids[a->target_count++] = node_id;
+	text_format(a->subject, sizeof(a->subject), "%s", g->name);
+	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
+	action_set_argv(a, 1, (const char *const[]){"PSYNC"});
+}
+
+/* After the demotion, a give-back still needs the new master's stream. */
+static bool prepare_resumption(struct action *a, const struct model *m)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+
+	if (!has_stopped_streams(m, g))
+		return action_block(a, "no replaced master still has writes of its own");
+	set_target(a, g, g->master_id);
+	a->keeping.resumes = true;
+	return true;
+}
+
 static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 {
 	struct divergence *p = a->plan = mem_alloc(sizeof(*p));
@@ -51,15 +86,10 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (model_keep_policy(m) == KEEP_NEVER)
 		return action_block(a, "--no-keep-writes or keep-writes = no forbids streams");
 	if (!keepable_find(m, a->on.group_id, a->on.node_id, p))
-		return action_block(a, "no replaced master still has writes of its own");
-	const struct group *g = model_group(m, p->group_id);
-
-	a->on.group_id = g->id;
-	a->on.node_id = a->target_ids[a->target_count++] = a->keeping.old_id = p->old_id;
+		return prepare_resumption(a, m);
+	set_target(a, model_group(m, p->group_id), p->old_id);
+	a->keeping.old_id = p->old_id;
 	text_format(a->keeping.replid, sizeof(a->keeping.replid), "%s", p->replid);
-	text_format(a->subject, sizeof(a->subject), "%s", g->name);
-	text_format(a->sheet.confirm, sizeof(a->sheet.confirm), "%s", g->name);
-	action_set_argv(a, 1, (const char *const[]){"PSYNC"});
 	return can_read(a, m, model_node(m, p->old_id), p);
 }
 
@@ -104,7 +134,12 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *old = model_node(m, p->old_id);
 
 	(void)now_ms;
-	if (a->blocked[0] || !old)
+	if (a->keeping.resumes)
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "servers",
+		    "one server counts redoubt as a replica until :give-back, which must "
+		    "know what changed since the failover");
+	if (a->blocked[0] || a->keeping.resumes || !old)
 		return;
 	describe_old_backlog(a, m, old);
 	if (!p->is_tentative && !keepable_has_new_writes(m, p))
@@ -154,6 +189,16 @@ static void end_with_report(struct action *a, const struct kept_writes *k)
 	action_end(a, f->writes > 0 ? ACTION_VERIFIED : ACTION_FAILED, "%s", text);
 }
 
+static void follow_resumption(struct action *a, const struct model *m, int64_t now_ms)
+{
+	if (!has_stopped_streams(m, model_group(m, a->on.group_id)))
+		action_end(a, ACTION_VERIFIED, "the stream continues: type :give-back");
+	else if (now_ms - a->sent_ms >= REPORT_MS)
+		action_end(
+		    a, ACTION_FAILED,
+		    "no stream continues: type :give-back for the reason, and to save the writes");
+}
+
 static void follow(struct action *a, const struct model *m, int64_t now_ms)
 {
 	const struct node *old = model_node(m, a->target_ids[0]);
@@ -162,6 +207,10 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	bool is_current = k && (k->facts.lost_bytes == 0 || waited_ms > FRESH_MS);
 	char addr[ENDPOINT_TEXT_BYTES];
 
+	if (a->keeping.resumes) {
+		follow_resumption(a, m, now_ms);
+		return;
+	}
 	if (old && node_says_master(old) && waited_ms < REPORT_MS &&
 	    !(is_current && keepable_reader(old)))
 		return;

@@ -41,7 +41,17 @@ static const struct node *find_old_master(const struct action *a, const struct m
 	return has_successor(m, model_group(m, a->on.group_id), master) ? master : NULL;
 }
 
-static void add_line(struct action *a, const struct node *old)
+/* True if a backlog has already dropped writes that a give-back needs. */
+static bool lacks_start(const struct model *m, const struct node *old)
+{
+	struct divergence p;
+
+	if (!keepable_find(m, 0, old->id, &p) || p.old_id != old->id || p.is_tentative)
+		return false;
+	return keepable_missing_bytes(m, &p) > 0 || !keepable_has_new_writes(m, &p);
+}
+
+static void add_line(struct action *a, const struct model *m, const struct node *old)
 {
 	char addr[ENDPOINT_TEXT_BYTES];
 	size_t at = a->sheet.line_count;
@@ -51,6 +61,12 @@ static void add_line(struct action *a, const struct node *old)
 		sheet_line_add(
 		    &a->sheet, HEALTH_WARNING, "stream",
 		    "not read, so the writes of %s cannot be given back. Ctrl-K reads it", addr);
+	else if (lacks_start(m, old))
+		sheet_line_add(
+		    &a->sheet, HEALTH_WARNING, "stream",
+		    "redoubt attaches to %s as a replica. The first writes have left a "
+		    "backlog, so the rest can be saved, but not given back. Ctrl-K omits this",
+		    addr);
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "stream",
 			       "redoubt attaches to both masters as a replica, to keep the writes "
@@ -71,7 +87,7 @@ void action_keeping_describe(struct action *a, const struct model *m)
 		return;
 	a->keeping.old_id = old->id;
 	text_format(a->keeping.replid, sizeof(a->keeping.replid), "%s", old->info.replid);
-	add_line(a, old);
+	add_line(a, m, old);
 }
 
 bool action_keeps_writes(const struct action *a)
@@ -84,6 +100,11 @@ bool action_demotes_at_once(const struct action *a)
 {
 	return attaches_target(a) || a->failover.mode == &mode_direct_force ||
 	       failover_mode_fits(a->failover.mode, KIND_CLUSTER);
+}
+
+bool action_needs_stream(const struct action *a)
+{
+	return action_keeps_writes(a) && attaches_target(a) && a->loss.level >= OVERWRITE_MAYBE;
 }
 
 bool action_toggle_keeping(struct action *a, const struct model *m, int64_t now_ms)

@@ -13,6 +13,7 @@ struct action_keeping {
 	uint32_t old_id;       /* the master whose writes the action can lose; 0: no stream */
 	char replid[ID_BYTES]; /* of its stream */
 	bool is_declined;      /* by the operator, in this dialog */
+	bool resumes;          /* continues the group's stopped streams instead */
 };
 
 /* Fills a->keeping, and adds its line to the dialog. Call after the action has described itself. */
@@ -21,6 +22,8 @@ void action_keeping_describe(struct action *a, const struct model *m);
 bool action_keeps_writes(const struct action *a);
 /* True if the old master becomes a replica within moments, so its writes must be read first. */
 bool action_demotes_at_once(const struct action *a);
+/* True if the action does nothing but discard the writes that its dialog promises to keep. */
+bool action_needs_stream(const struct action *a);
 /* Omits the streams, or includes them again. False: the dialog has no such choice. */
 bool action_toggle_keeping(struct action *a, const struct model *m, int64_t now_ms);
 

@@ -7,6 +7,7 @@
 #include "model/lost_writes/lost_writes.h"
 #include "model/lost_writes/psync_rules.h"
 #include "model/lost_writes/stream_readers.h"
+#include "model/plan/answer.h"
 
 struct search {
 	const struct model *m;
@@ -44,9 +45,16 @@ bool keepable_find(const struct model *m, uint32_t group_id, uint32_t node_id,
 	return s.best_rank > 0;
 }
 
+bool keepable_will_not_return(const struct node *old)
+{
+	return !node_answers(old) &&
+	       (answer_of(old) == ANSWER_GONE || answer_of(old) == ANSWER_OFF);
+}
+
 const char *keepable_obstacle(const struct node *old)
 {
-	if (server_last_role(old) != ROLE_MASTER || node_presence(old) == PRESENCE_REFUSED)
+	if (server_last_role(old) != ROLE_MASTER || node_presence(old) == PRESENCE_REFUSED ||
+	    keepable_will_not_return(old))
 		return "it does not run as a master";
 	if (old->info.backlog_active != 1)
 		return "it has no backlog";

@@ -9,6 +9,8 @@
  * stream nobody reads. */
 bool keepable_find(const struct model *m, uint32_t group_id, uint32_t node_id,
 		   struct divergence *out);
+/* True if the operator has declared the silent master gone or switched off. */
+bool keepable_will_not_return(const struct node *old);
 /* Returns why the stream of that master cannot be read, or NULL. */
 const char *keepable_obstacle(const struct node *old);
 /* Returns the name of the redoubt that reads it already, or NULL. */

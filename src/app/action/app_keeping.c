@@ -11,6 +11,8 @@ void app_keeping_start(struct app *app, struct app_action *slot)
 	const struct action *a = slot->action;
 	const struct node *old = model_node(app->model, a->keeping.old_id);
 
+	if (app->write_store && a->keeping.resumes)
+		write_store_resume(app->write_store, a->on.group_id);
 	if (!app->write_store || !action_keeps_writes(a) || !old)
 		return;
 	slot->keeping.since_ms = clock_mono_ms();
@@ -36,4 +38,11 @@ bool app_keeping_delays(struct app *app, const struct action *a)
 		return false;
 	return write_store_is_catching_up(app->write_store, a->keeping.replid, slot->keeping.offset,
 					  slot->keeping.since_ms);
+}
+
+const char *app_keeping_obstacle(struct app *app, const struct action *a)
+{
+	if (!action_needs_stream(a))
+		return NULL;
+	return write_store_refusal(app->write_store, a->keeping.replid);
 }

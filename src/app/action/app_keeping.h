@@ -11,5 +11,8 @@ void app_keeping_start(struct app *app, struct app_action *slot);
 void app_keeping_follow(struct app *app, const struct app_action *slot);
 /* True while the action must not start, because it would discard writes that are being read. */
 bool app_keeping_delays(struct app *app, const struct action *a);
+/* Returns why the action must not start: the server refuses a stream that the dialog has promised.
+ * Else NULL. */
+const char *app_keeping_obstacle(struct app *app, const struct action *a);
 
 #endif

@@ -341,12 +341,16 @@ static void connect_to_master(struct give_back *g)
 static const char *refusal_reason(const struct app *app, const struct write_set *s,
 				  const struct node *to)
 {
+	const struct node *old = model_node(app->model, s->divergence.old_id);
+
 	if (app->give_back || s->busy)
 		return GIVE_BACK_IN_USE;
 	if (write_set_is_kept_by_peer(s))
 		return NULL; /* that process checks the rest */
 	if (!write_set_is_undecided(s))
 		return s->facts.writes > 0 ? "these writes are no longer kept" : NULL;
+	if (s->facts.state == LOST_WRITES_GROWING && old && !node_answers(old))
+		return "the old master is silent: wait for it, or type :answer ADDRESS gone";
 	if (s->facts.state == LOST_WRITES_GROWING)
 		return "the old master still accepts writes: make it a replica first";
 	if (!to || !node_says_master(to))

@@ -199,13 +199,15 @@ static void on_ended(const char *why, void *owner)
 	enum tail_end cause = tail_end_cause(s->tail);
 
 	s->has_ended = true;
+	s->is_refused = cause == TAIL_REFUSED;
 	s->lacks_slot |= cause == TAIL_NO_SLOT;
 	if (cause == TAIL_TOO_SLOW) {
 		if (s->backoff_ms < BACKOFF_MAX_MS / 2)
 			s->backoff_ms = max_i64(2 * s->backoff_ms, BACKOFF_MS);
 		s->resume_ms = clock_mono_ms() + s->backoff_ms;
 	}
-	if (cause != TAIL_FAILED || (s->failures > 0 && n && node_says_master(n) && !s->is_final))
+	if (cause == TAIL_NO_SLOT || cause == TAIL_TOO_SLOW ||
+	    ((s->failures > 0 || s->is_refused) && n && node_says_master(n) && !s->is_final))
 		text_format(s->why, sizeof(s->why), "%s", why);
 }
 
@@ -246,7 +248,7 @@ void old_stream_stop(struct old_stream *s, const char *reason)
 
 void old_stream_resume(struct old_stream *s)
 {
-	s->is_stopped = false;
+	s->is_stopped = s->is_refused = false;
 	s->failures = 0;
 }
 

@@ -60,6 +60,7 @@ struct old_stream {
 	bool has_ended, is_full;
 	bool awaits_write; /* the master has nothing after `attach_after` */
 	bool is_stopped;   /* by the operator */
+	bool is_refused;   /* by the server, in the last attempt */
 	bool was_admitted; /* this process has had one of the server's slots */
 	bool lacks_slot;   /* other redoubts have the slots */
 	int failures;      /* number of connections in a row that delivered no data */

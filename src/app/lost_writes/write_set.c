@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "actions/lost_writes/command_words.h"
+#include "analysis/lost_writes/keepable.h"
 #include "app/app.h"
 #include "base/clock.h"
 #include "base/mem.h"
@@ -361,7 +362,8 @@ static int64_t read_timeout_ms(const struct write_set *s, const struct node *old
 {
 	const struct old_stream *stream = s->stream;
 
-	if (!old || (stream->is_final && old_stream_unread(stream) == 0))
+	if (!old || keepable_will_not_return(old) ||
+	    (stream->is_final && old_stream_unread(stream) == 0))
 		return 0;
 	if (divergence_master_is_unreachable(old, s->divergence.replid) &&
 	    (node_hangs(old) || !lost_writes_are_undecided(&s->facts)))

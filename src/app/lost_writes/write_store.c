@@ -84,6 +84,13 @@ bool write_store_is_catching_up(const struct write_store *k, const char *replid,
 	       now_ms - since_ms < CATCH_UP_MAX_MS;
 }
 
+const char *write_store_refusal(const struct write_store *k, const char *replid)
+{
+	const struct old_stream *s = k ? find_stream(k, replid) : NULL;
+
+	return s && s->is_refused && s->next == 0 ? s->why : NULL;
+}
+
 bool write_store_is_switching_over(const struct write_store *k, uint32_t group_id)
 {
 	for (size_t i = 0; i < APP_ACTIONS_MAX; i++) {
@@ -321,6 +328,16 @@ void write_store_permit(struct write_store *k, const char *replid)
 	keep_permits_set(&k->permits, replid, PERMIT_CONFIRMED);
 	prefetch_wake(k->prefetch);
 	write_store_model_changed(k);
+}
+
+void write_store_resume(struct write_store *k, uint32_t group_id)
+{
+	for (size_t i = 0; i < k->count; i++) {
+		struct write_set *s = k->sets[i];
+
+		if (s->stream && s->buffer && s->divergence.group_id == group_id)
+			write_set_resume(s);
+	}
 }
 
 bool write_store_stop(struct write_store *k, uint32_t deployment_id, uint32_t group_id)

@@ -28,6 +28,8 @@ void write_store_model_changed(struct write_store *k);
 struct keep_permits *write_store_permits(struct write_store *k);
 /* Starts to keep the writes of the master with that replication id, or continues after a stop. */
 void write_store_permit(struct write_store *k, const char *replid);
+/* Continues the stopped streams of the group's kept writes. */
+void write_store_resume(struct write_store *k, uint32_t group_id);
 /* Stops the streams of a group, or with group_id 0 of a deployment. Returns true if there were any.
  * Accepts NULL. */
 bool write_store_stop(struct write_store *k, uint32_t deployment_id, uint32_t group_id);
@@ -38,6 +40,8 @@ struct prefetch *write_store_prefetch(const struct write_store *k);
 const struct tail_reader *write_store_reader(const struct write_store *k);
 /* True if lost writes are still being read from the stream with the replication id `replid`. */
 bool write_store_is_reading(const struct write_store *k, const char *replid);
+/* Returns the error with which the master has refused that stream, or NULL. Accepts NULL. */
+const char *write_store_refusal(const struct write_store *k, const char *replid);
 /* True while a demotion should wait for that stream to be read up to `offset`. The wait, which began
  * at since_ms, is short, and ends if the stream stalls. Accepts NULL. */
 bool write_store_is_catching_up(const struct write_store *k, const char *replid, int64_t offset,

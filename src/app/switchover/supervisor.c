@@ -665,6 +665,20 @@ static bool is_permitted(struct supervisor *s)
 	return false;
 }
 
+static bool can_keep_writes(struct supervisor *s)
+{
+	const char *obstacle = app_keeping_obstacle(s->app, s->action);
+	char why[SENTENCE_BYTES];
+
+	if (!obstacle)
+		return true;
+	text_format(why, sizeof(why),
+		    "to go on without keeping its writes, press Ctrl-K in the dialog; %s",
+		    obstacle);
+	refuse(s, why);
+	return false;
+}
+
 /* The switchover has changed priorities by now, so its dialog cannot be prepared again. */
 static void recheck_candidate(struct supervisor *s)
 {
@@ -719,7 +733,8 @@ static void advance(struct supervisor *s)
 		enter(s, PREPARING);
 		app_action_ask(s->app, s->action);
 	}
-	if (s->phase == PREPARING && !must_wait(s) && is_permitted(s) && plan_holds(s)) {
+	if (s->phase == PREPARING && !must_wait(s) && is_permitted(s) && can_keep_writes(s) &&
+	    plan_holds(s)) {
 		if (s->action->kind == &action_failover || s->action->kind == &action_demote)
 			find_broken_replicas(s);
 		find_spared_files(s);

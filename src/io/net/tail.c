@@ -363,12 +363,14 @@ static void on_reply(struct link *l, enum question q, const char *arg, uint32_t 
 	(void)recv_us;
 	if (!reply || tag == REQUEST_PING) /* on_state reports a failure */
 		return;
-	if (reply->type == REPLY_ERROR)
+	if (reply->type == REPLY_ERROR) {
+		t->end_cause = TAIL_REFUSED;
 		finish_with_reply(t, "the server refuses: ", reply);
-	else if (tag == REQUEST_INFO)
+	} else if (tag == REQUEST_INFO) {
 		handle_info(t, reply, clock_mono_us() - sent_us);
-	else if (tag == REQUEST_PSYNC)
+	} else if (tag == REQUEST_PSYNC) {
 		handle_psync_reply(t, reply);
+	}
 }
 
 static bool was_working(const struct tail *t)

@@ -41,7 +41,7 @@ struct tail_info {
 	size_t len;
 };
 
-enum tail_end { TAIL_FAILED, TAIL_NO_SLOT, TAIL_TOO_SLOW };
+enum tail_end { TAIL_FAILED, TAIL_REFUSED, TAIL_NO_SLOT, TAIL_TOO_SLOW };
 
 /* The process that reads. */
 struct tail_reader {

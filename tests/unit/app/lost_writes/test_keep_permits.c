@@ -3,6 +3,7 @@
 #include "tests/unit/helpers/outage_seams.h"
 
 #include "analysis/plan/plan.h"
+#include "analysis/replication/data_loss.h"
 #include "app/lost_writes/peer_poller.h"
 #include "model/lost_writes/lost_writes.h"
 
@@ -42,13 +43,28 @@ static struct rig_process *start(enum deployment_kind kind, const char *heading,
 	return p;
 }
 
-static void write_beside_new_master(void)
+static void promote_beside_old_master(void)
 {
 	promote();
 	rig.o.servers[OLD].noticed_ms = INT64_MAX;
 	rig_pass(1500);
+}
+
+static void write_beside_new_master(void)
+{
+	promote_beside_old_master();
 	client_write(OLD, "SET a 1|SET b 1");
 	rig_pass(3000);
+}
+
+static void overflow_backlog(void)
+{
+	streams.backlog_bytes = 16384;
+	write_beside_new_master();
+	for (int i = 0; i < 80; i++) {
+		client_write_many(OLD, "later", 1, 300);
+		rig_pass(1000);
+	}
 }
 
 static bool plan_starts_with_keeping(const struct rig_process *p)
@@ -120,12 +136,7 @@ static void the_plan_offers_to_keep_writes(void **state)
 	assert_int_equal(most_streams, 0);
 
 	p = start(KIND_SENTINEL, "the first writes have left the backlog", "");
-	streams.backlog_bytes = 16384;
-	write_beside_new_master();
-	for (int i = 0; i < 80; i++) {
-		client_write_many(OLD, "later", 1, 300);
-		rig_pass(1000);
-	}
+	overflow_backlog();
 	keep_writes(p);
 	finish(p);
 	assert_true(has_state(p, LOST_WRITES_PARTLY_GONE));
@@ -227,6 +238,23 @@ static void a_demotion_reads_the_writes_first(void **state)
 	rig_confirm(p, rig_open(p, &action_demote, rig_selection(p, NEW)));
 	rig_pass(3000);
 	assert_true(has_state(p, LOST_WRITES_GONE));
+
+	p = start(KIND_SENTINEL, "the server refuses the stream", "");
+	write_beside_new_master();
+	rig_refuse(OLD, "REPLCONF*",
+		   "NOPERM this user has no permissions to run the 'replconf' command");
+	rig_confirm(p, rig_open(p, &action_demote, rig_selection(p, NEW)));
+	rig_pass(3000);
+	assert_true(node_says_master(rig_node(p, OLD)));
+	a = rig_open(p, &action_demote, rig_selection(p, NEW));
+	assert_true(action_toggle_keeping(a, p->app->model, rig.o.w.now));
+	rig_confirm(p, a);
+	rig_pass(3000);
+	assert_true(node_says_replica(rig_node(p, OLD)));
+
+	p = start(KIND_SENTINEL, "the first writes have left the backlog", "");
+	overflow_backlog();
+	open_on_new_master(p, &action_demote);
 	scenarios_end("demotion");
 }
 
@@ -308,7 +336,57 @@ static void streams_can_be_stopped_and_continued(void **state)
 		assert_int_equal(newest_set(p)->facts.writes, 3);
 		assert_int_equal(rig_run("--give-back mymaster --yes"), 0);
 	}
+	p = start(KIND_SENTINEL, "a stop after the demotion", "");
+	write_beside_new_master();
+	keep_writes(p);
+	finish(p);
+	stop_streams(p);
+	rig_pass(5000);
+	keep_writes(p);
+	assert_int_equal(rig_run("--give-back mymaster --yes"), 0);
 	scenarios_end("stopped");
+}
+
+static void streams_end_if_the_old_master_is_declared_gone(void **state)
+{
+	struct rig_process *p = start(KIND_SENTINEL, "the old master hangs for good", "");
+
+	(void)state;
+	outage_fail(&rig.o, OLD, IS_HUNG);
+	rig_pass(4000);
+	promote();
+	rig_pass(4000);
+	keep_writes(p);
+	rig_pass(20000);
+	assert_true(open_streams() > 0);
+	app_observe_local(p->app, ASK_ANSWER, rig_node(p, OLD)->id,
+			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
+	rig_pass(5000);
+	assert_int_equal(open_streams(), 0);
+	scenarios_end(NULL);
+}
+
+static void a_late_start_reports_a_possible_loss(void **state)
+{
+	(void)state;
+	for (int updates = 0; updates <= 600; updates += 600) {
+		struct data_loss loss;
+
+		default_scenario(KIND_SENTINEL, "redoubt starts after the failover");
+		rig_pass(1000);
+		promote_beside_old_master();
+		for (int i = 0; i < updates; i++)
+			client_write(OLD, "SET lock 1|DEL lock");
+		const struct rig_process *p = dashboard("");
+
+		rig_pass(3000);
+		finish(p);
+		const struct model *m = p->app->model;
+
+		data_loss_of(m, model_group(m, rig_node(p, NEW)->group_id), rig.o.w.now, &loss);
+		assert_int_equal(loss.cause, updates ? LOSS_DOUBT : LOSS_NONE);
+	}
+	scenarios_end(NULL);
 }
 
 static void another_redoubt_may_keep_the_writes(void **state)
@@ -343,6 +421,8 @@ int main(void)
 	    SCENARIOS(a_demotion_reads_the_writes_first),
 	    SCENARIOS(a_failover_reads_only_if_it_can_lose_writes),
 	    SCENARIOS(streams_can_be_stopped_and_continued),
+	    SCENARIOS(streams_end_if_the_old_master_is_declared_gone),
+	    SCENARIOS(a_late_start_reports_a_possible_loss),
 	    SCENARIOS(another_redoubt_may_keep_the_writes),
 	};
 
