@@ -224,7 +224,7 @@ void find_data_loss(const struct model *m, const struct group *g, const struct n
 						  [LOSS_FAILOVER] = PROBLEM_DATA_LOST,
 						  [LOSS_DELETED] = PROBLEM_KEYS_DELETED,
 						  [LOSS_HINT] = PROBLEM_DATA_DOUBTED,
-						  [LOSS_DOUBT] = PROBLEM_WRITES_DOUBTED};
+						  [LOSS_DOUBT] = PROBLEM_DATA_DOUBTED};
 	struct data_loss loss;
 	enum problem_kind kind;
 

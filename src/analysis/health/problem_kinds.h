@@ -570,11 +570,7 @@ PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = 
 	.words = "{loss}", .evidence = EVIDENCE_DATA, .has_past_evidence = true)
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{lost}[: {todo}]",
-	.todo = "check whether data is lost[{in full}, and whether the replica was meant to "
-		"replicate from it]",
-	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
-PROBLEM(WRITES_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "{lost}[: {todo}]", .todo = "check whether the last writes are missing",
+	.todo = "check whether data is lost",
 	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
 CRITICAL(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true,
 	 .words = "clients are redirected to no address: {version} and {other version} share this "
