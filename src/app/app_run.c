@@ -358,7 +358,6 @@ static bool app_start(struct app *app, const struct options *o, const struct net
 					     .timeout_ms = o->timeout_ms,
 					     .subscribe = subscribe,
 					     .finds_virtual_ips = o->mode == RUN_SCREEN,
-					     .moves_masters = o->mode == RUN_SWITCHOVER || o->mode == RUN_DRAIN,
 					     .low_bandwidth = o->low_bandwidth,
 					     .drops_key_prefixes = o->mode == RUN_SERVE,
 					     .brief_from = only_watches ? WATCH_BRIEF_FROM_NODES : 0,

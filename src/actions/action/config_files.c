@@ -6,13 +6,9 @@
 #include "actions/failover/failover.h"
 #include "actions/membership/newcomer.h"
 #include "actions/preflight/preflight.h"
-#include "analysis/failover/acl_rights.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
 #include "model/failover/manager.h"
-#include "model/node_settings.h"
-
-#define CONFIG_RULES "@all @admin @slow @dangerous config config|"
 
 /* What a dialog would change, as far as that decides about the files. */
 struct change {
@@ -20,7 +16,6 @@ struct change {
 	const struct group *g;
 	const struct node *only; /* the one server whose role changes; NULL: any member */
 	bool is_of_role;         /* else of a setting */
-	bool is_attended;        /* an operator reads the dialog, and the plan afterwards */
 	enum rewrite_choice choice;
 };
 
@@ -33,7 +28,6 @@ static struct change change_of(const struct action *a, const struct model *m)
 	struct change c = {.d = model_deployment(m, a->on.deployment_id),
 			   .g = model_group(m, a->on.group_id),
 			   .is_of_role = a->kind->changes_roles || a->kind == &action_repair,
-			   .is_attended = a->on.is_attended,
 			   .choice = a->files_choice};
 
 	if (a->kind->adds_member) {
@@ -63,29 +57,21 @@ static bool has_file(const struct node *n)
 	return !server_role_persistence_error(n);
 }
 
-static bool can_save_role(const struct node *n)
-{
-	return has_file(n) && n->config_refused != ERROR_UNKNOWN_COMMAND;
-}
-
+/* CONFIG GET stands for all of CONFIG, because a trial of CONFIG REWRITE would change the file. */
 static bool allows_config(const struct node *n)
 {
-	return has_file(n) && n->config_refused == ERROR_NONE;
+	return n->config_refused == ERROR_NONE;
 }
 
-/* CONFIG REWRITE has no harmless probe, and a user without CONFIG GET may still have it. */
-static bool may_allow_rewrite(const struct node *n)
+static bool can_save_role(const struct node *n)
 {
-	const char *rules = node_settings_of(n)->acl_rules;
-	char user[SETTING_VALUE_BYTES];
+	return has_file(n) && allows_config(n);
+}
 
-	if (n->config_refused != ERROR_NOPERM || !rules || !rules[0])
-		return can_save_role(n);
-	while (acl_next_user(&rules, user))
-		if (acl_allows(rules, CONFIG_RULES "rewrite") &&
-		    !acl_allows(rules, CONFIG_RULES "get"))
-			return has_file(n);
-	return false;
+/* Where CONFIG does not even exist, the file is most likely a provider's. */
+static bool has_editable_file(const struct node *n)
+{
+	return has_file(n) && n->config_refused != ERROR_UNKNOWN_COMMAND;
 }
 
 static bool is_unset(const struct model *m, const struct change *c)
@@ -104,7 +90,7 @@ static enum rule rule_of(const struct model *m, const struct change *c)
 	if (!c->is_of_role || c->d->kind == KIND_CLUSTER)
 		return RULE_IF_CHOSEN;
 	if (c->d->kind == KIND_SENTINEL)
-		return RULE_UNLESS_DECLINED;
+		return any_server(m, c, allows_config) ? RULE_UNLESS_DECLINED : RULE_NEVER;
 	return any_server(m, c, can_save_role) ? RULE_NEEDS_CHOICE : RULE_NEVER;
 }
 
@@ -145,8 +131,9 @@ bool action_tracks_role(const struct action *a, const struct model *m, const str
 {
 	const struct change c = change_of(a, m);
 
-	return rule_of(m, &c) == RULE_NEEDS_CHOICE && a->on.step.intent != INTENT_DETACH &&
-	       (c.only ? n == c.only : node_answers(n)) && can_save_role(n);
+	return c.is_of_role && is_unset(m, &c) && c.d->kind == KIND_REPLICATION &&
+	       !deployment_manager(m, c.d) && a->on.step.intent != INTENT_DETACH &&
+	       (c.only ? n == c.only : node_answers(n)) && has_editable_file(n);
 }
 
 /* Apart from a failover, only a promotion in an outage and a repair change several servers. */
@@ -202,8 +189,7 @@ static void offer(struct sheet *s, const struct model *m, const struct change *c
 	if (rule == RULE_NEVER || s->needs_files_choice)
 		return;
 	s->needs_files_choice =
-	    rule == RULE_NEEDS_CHOICE && c->choice == FILES_UNCHOSEN && may_wait &&
-	    any_server(m, c, c->is_attended ? allows_config : may_allow_rewrite);
+	    rule == RULE_NEEDS_CHOICE && c->choice == FILES_UNCHOSEN && may_wait;
 	s->files_choice = rewrites(m, c) ? FILES_KEEP : FILES_REWRITE;
 	s->files_key = s->needs_files_choice           ? "choose"
 		       : s->files_choice == FILES_KEEP ? "do not rewrite"

@@ -9,7 +9,7 @@
  *   a standalone role                needs a choice, because a restart undoes an unsaved one
  *   the same in an outage            is saved only if the operator asks for it
  *   under a failover manager, or
- *   a standalone role without CONFIG is never saved
+ *   a role without CONFIG GET        is never saved
  */
 #ifndef ACTION_CONFIG_FILES_H
 #define ACTION_CONFIG_FILES_H

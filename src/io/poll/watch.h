@@ -38,7 +38,6 @@ struct watch_config {
 	int64_t timeout_ms;
 	bool subscribe;                        /* false for --once: no pub/sub links */
 	bool finds_virtual_ips;                /* model/endpoint/virtual_ip.h */
-	bool moves_masters;                    /* for --switchover and --drain, which must know whether CONFIG REWRITE is denied */
 	bool low_bandwidth;                    /* long answers from few at a time, also in small clusters */
 	bool drops_key_prefixes;               /* for --serve, whose port has no login: the model gets no part of a key */
 	size_t brief_from;                     /* from so many nodes on, healthy ones get a brief INFO; 0: never */

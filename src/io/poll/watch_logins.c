@@ -10,7 +10,6 @@
 #include "io/redis/acl_rules.h"
 #include "io/redis/parse.h"
 #include "model/load/load.h"
-#include "model/rewrite_policy.h"
 
 #define MISMATCH_INTERVAL_MS 5000 /* an operator may be changing the passwords */
 #define DIALOG_INTERVAL_MS   2000
@@ -23,9 +22,6 @@ static bool may_list_acl(const struct entry *e, const struct node *n, const stru
 
 	if (e->acl_list_refused || !node_version_from(n, 6, 0))
 		return false;
-	if (c->moves_masters && d->kind == KIND_REPLICATION && n->config_refused == ERROR_NOPERM &&
-	    model_rewrite_policy(c->model, d->id) == REWRITE_UNSET)
-		return true;
 	return (d->profile < c->profile_count && c->profiles[d->profile].compares_acls) ||
 	       (n->config_refused != ERROR_NOPERM && strcmp(link_user(e->link), "default") == 0);
 }

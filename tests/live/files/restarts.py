@@ -75,11 +75,15 @@ def default_breaks_no_file():
         assert d.nodes[0].start() and "failed" not in restart_all(d)
 
 
-def user_without_config_get(rules, status):
-    with Deployment("standalone") as d:
+def user_without_config_get(kind, *rules):
+    with Deployment(kind) as d:
         for node in d.nodes:
             node.call("ACL", "SETUSER", "op", "on", ">secret", "~*", "&*", "+@all", "-config", *rules)
-        expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--user", "op", "-a", "secret"), status)
+        result = expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--user", "op", "-a", "secret"), 0)
+        assert "redoubt has rewritten no file" in warnings(result), result.stdout
+        for node in d.nodes:
+            assert "cmdstat_acl|list" not in node.client.info("commandstats")
+            assert "config|rewrite" not in str(node.call("ACL", "LOG"))
 
 
 def never_prints_a_line_that_works():
@@ -237,8 +241,9 @@ run_tests({
     "only the shard's own open slots refuse its switchover": open_slots,
     "never sends no rewrite under Sentinel": never_under_sentinel,
     "by default, neither a switchover nor an outage breaks a file": default_breaks_no_file,
-    "a denied CONFIG needs no choice": functools.partial(user_without_config_get, [], 0),
-    "a user with only its REWRITE does": functools.partial(user_without_config_get, ["+config|rewrite"], 5),
+    "a denied CONFIG means never": functools.partial(user_without_config_get, "standalone", "-acl"),
+    "so does a denied CONFIG GET": functools.partial(user_without_config_get, "standalone", "+config|rewrite"),
+    "a denied CONFIG means never under Sentinel": functools.partial(user_without_config_get, "sentinel"),
     "never prints a line that works": never_prints_a_line_that_works,
     "never advises no rewrite": never_advises_no_rewrite,
     "a rewrite before the switchover proves nothing": earlier_rewrite,
