@@ -64,7 +64,7 @@ static void describe(struct action *a, const struct model *m, int64_t now_ms)
 		return;
 	if (restart_module_warning(n, module))
 		sheet_line_add(&a->sheet, HEALTH_WARNING, "restart", "%s", module);
-	sheet_line_add(&a->sheet, HEALTH_OK, "restart", REWRITE_CAVEAT);
+	sheet_line_add(&a->sheet, HEALTH_WARNING, "restart", REWRITE_CAVEAT);
 	if (settings_are_read(n)) {
 		describe_settings(a, m, n);
 		return;

@@ -96,13 +96,16 @@ static struct action *prepare_action(const struct model *m, const struct plan_st
 	return NULL;
 }
 
-/* A dialog tolerates a missing file, and warns of a module; a list of commands cannot. */
-static bool is_doubtful_rewrite(const struct action_command *c, const struct node *n)
+/* A dialog tolerates a missing file, and warns of the risks; a list of commands cannot. */
+static bool is_doubtful_rewrite(const struct model *m, const struct action *a,
+				const struct action_command *c, const struct node *n)
 {
+	bool is_unasked = a->kind == &action_rewrite &&
+			  !rewrite_is_configured(model_rewrite_policy(m, n->deployment_id));
 	char warning[SENTENCE_BYTES];
 
 	return strcmp(c->argv[1], "REWRITE") == 0 &&
-	       (n->info.has_config_file != 1 || restart_module_warning(n, warning));
+	       (is_unasked || n->info.has_config_file != 1 || restart_module_warning(n, warning));
 }
 
 static void list_action(const struct model *m, const struct plan_step *step,
@@ -117,7 +120,7 @@ static void list_action(const struct model *m, const struct plan_step *step,
 	for (size_t i = 0; a && !a->needs_dialog && action_command_at(a, m, i, &c); i++) {
 		const struct node *n = model_node(m, c.node_id);
 
-		if (n && !is_doubtful_rewrite(&c, n))
+		if (n && !is_doubtful_rewrite(m, a, &c, n))
 			visit(owner, &(struct step_command){n, (size_t)c.argc, argv});
 		/* Ends the pause of its backup, as the dashboard does at a demotion. */
 		if (answer_of(n) == ANSWER_SAVED && node_says_master(n) &&

@@ -344,11 +344,14 @@ FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED
 
 /* --- cleaning up --- */
 
+#define REWRITE_HARM                                                                               \
+	"then a server with a user or module in an include or on its command line may not start"
 FORM(STEP_SAVE_ROLE, PLAN_CONFIRM, WHEN_NOT_STOPPED, .action = "rewrite",
-     .text = "save the new {role|roles} of {said}: a restart would undo {it|them}",
+     .text = "save the new {role|roles} of {said}: a restart would undo {it|them}"
+	     "[{on screen}|. Correct replicaof in the configuration, or use :rewrite: " REWRITE_HARM "]",
      .brief = "a restart would undo the {role|roles} of {said}",
-     .reason = "no file was rewritten. Use :rewrite, or correct replicaof yourself and type "
-	       ":answer SERVER configured",
+     .reason = "correct replicaof in the configuration, and type :answer SERVER configured. Or "
+	       "use :rewrite: " REWRITE_HARM,
      .question = "Does its configuration have this role?", .answers = {ANSWER_CONFIGURED})
 FORM(STEP_FORGET, PLAN_FORGET, WHEN_LISTED, .action = "forget",
      .text = "make the cluster forget {said}",
