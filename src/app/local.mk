@@ -16,6 +16,7 @@ libapp_a_SOURCES += \
 	src/app/action/app_actions_quit.c \
 	src/app/action/app_backup_pause.c \
 	src/app/action/app_saved_roles.c \
+	src/app/action/role_store.c src/app/action/role_store.h \
 	src/app/action/app_advice.c src/app/action/app_advice.h \
 	src/app/action/app_demotion.c src/app/action/app_demotion.h \
 	src/app/action/app_keeping.c src/app/action/app_keeping.h \

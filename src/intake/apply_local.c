@@ -83,7 +83,7 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 		m->changed |= TOPIC_HEALTH;
 		return true;
 	case ASK_SAVED_ROLE:
-		saved_role_apply(m, n, (enum saved_role_news)f->saved_role);
+		saved_role_apply_facts(m, n, f);
 		return true;
 	case ASK_HOST_NAME:
 		apply_host_name(m, f, n);

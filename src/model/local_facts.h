@@ -83,7 +83,12 @@ union local_facts {
 		const char *by;
 	} relation;
 	/* ASK_SAVED_ROLE: an enum saved_role_news of model/replication/saved_role.h. */
-	int64_t saved_role;
+	struct {
+		int64_t news;
+		/* Only for SAVED_ROLE_IS_SHARED; see struct saved_role. */
+		const char *master; /* "": none */
+		int64_t has_rewrites, rewrites;
+	} saved_role;
 	/* ASK_HOST_NAME: the name of the node's numeric address (host_names.h); "": it has none. */
 	const char *host_name;
 };

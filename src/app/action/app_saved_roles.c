@@ -7,7 +7,8 @@
 
 static void observe(struct app *app, uint32_t node_id, enum saved_role_news news)
 {
-	app_observe_local(app, ASK_SAVED_ROLE, node_id, (union local_facts){.saved_role = news});
+	app_observe_local(app, ASK_SAVED_ROLE, node_id,
+			  (union local_facts){.saved_role = {.news = news, .master = ""}});
 }
 
 void app_action_note_roles(struct app *app, const struct action *a)

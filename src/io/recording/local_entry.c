@@ -50,7 +50,9 @@ static const struct {
     [ASK_HOST_NAME] = FIELDS(TEXT(host_name)),
     [ASK_RELATION] = FIELDS(NUMBER(relation.kind, ANSWER_SEPARATE),
 			    NUMBER(relation.other_id, UINT32_MAX), TEXT(relation.by)),
-    [ASK_SAVED_ROLE] = FIELDS(NUMBER(saved_role, SAVED_ROLE_IS_CURRENT)),
+    [ASK_SAVED_ROLE] =
+	FIELDS(NUMBER(saved_role.news, SAVED_ROLE_IS_SHARED), TEXT(saved_role.master),
+	       NUMBER(saved_role.has_rewrites, 1), NUMBER(saved_role.rewrites, INT32_MAX)),
 };
 
 const struct local_field *local_fields(enum question q)

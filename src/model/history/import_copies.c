@@ -171,11 +171,11 @@ static void adopt_record(struct model *m, struct node *n)
 	size_t *place = string_map_put(
 	    &all->places, key_of(model_deployment(m, n->deployment_id)->profile, &n->addr, key));
 
-	/* A replica that its master has listed first has a newer record of its data already. */
-	if (*place != 0 && n->copy.held.at_ms == 0)
+	/* The history may be older than what other sessions know of the saved role. */
+	if (*place != 0) {
+		all->records[*place - 1].saved_role = n->copy.saved_role;
 		n->copy = all->records[*place - 1];
-	else if (*place != 0 && !n->copy.saved_role.is_noted)
-		n->copy.saved_role = all->records[*place - 1].saved_role;
+	}
 	*place = 0;
 }
 
@@ -303,7 +303,7 @@ void import_copies_observe(struct model *m, const struct observation *obs)
 		drop_announced(m, all);
 	if (!n || n->is_sentinel)
 		return;
-	if (obs->question == ASK_LINK)
+	if (obs->question == ASK_LINK && n->copy.held.at_ms == 0)
 		adopt_record(m, n);
 	for (size_t i = all->promotion_count; i-- > 0;)
 		if (all->promotions[i].profile == m->scope &&

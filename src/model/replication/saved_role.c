@@ -43,6 +43,24 @@ void saved_role_apply(struct model *m, struct node *n, enum saved_role_news news
 	m->changed |= TOPIC_HEALTH;
 }
 
+void saved_role_apply_facts(struct model *m, struct node *n, const union local_facts *f)
+{
+	if (!n || f->saved_role.news != SAVED_ROLE_IS_SHARED) {
+		saved_role_apply(m, n, (enum saved_role_news)f->saved_role.news);
+		return;
+	}
+	struct saved_role *s = &n->copy.saved_role;
+	struct endpoint master;
+
+	*s = (struct saved_role){.is_noted = true, .rewrites = FACT_UNKNOWN};
+	if (f->saved_role.has_rewrites)
+		s->rewrites = f->saved_role.rewrites;
+	if (endpoint_parse(&master, f->saved_role.master, 0))
+		s->master = master;
+	memcpy(s->run_id, n->run_id, sizeof(s->run_id));
+	m->changed |= TOPIC_HEALTH;
+}
+
 void saved_role_apply_count(struct model *m, struct node *n, int64_t rewrites)
 {
 	struct saved_role *s = &n->copy.saved_role;

@@ -9,12 +9,14 @@
 
 struct model;
 struct node;
+union local_facts;
 
 /* Recordings store these numbers. */
 enum saved_role_news {
 	SAVED_ROLE_WILL_CHANGE,
 	SAVED_ROLE_WAS_MASTER, /* a new server has become a replica */
 	SAVED_ROLE_IS_CURRENT,
+	SAVED_ROLE_IS_SHARED, /* another session has noted the role */
 };
 
 struct saved_role {
@@ -31,6 +33,7 @@ bool saved_role_needs_count(const struct node *n);
 
 /* For intake. n may be NULL. */
 void saved_role_apply(struct model *m, struct node *n, enum saved_role_news news);
+void saved_role_apply_facts(struct model *m, struct node *n, const union local_facts *f);
 void saved_role_apply_count(struct model *m, struct node *n, int64_t rewrites);
 
 #endif

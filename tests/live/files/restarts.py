@@ -75,6 +75,20 @@ def default_breaks_no_file():
         assert d.nodes[0].start() and "failed" not in restart_all(d)
 
 
+def plan_after_an_outage():
+    with Deployment("standalone") as d:
+        d.nodes[0].stop()
+        expect(d.run("--switchover", d.nodes[0].addr, "--yes", "--may-lose-writes"), 0)
+        d.targets = [node.addr for node in d.nodes[1:]]
+        plan = d.run("--once", "--format", "text").stdout
+        assert "a restart would undo them" in plan and "may not start" in plan, plan
+        assert "CONFIG REWRITE ||" not in plan, plan
+        assert "CONFIG REWRITE ||" in d.run("--once", "--format", "text", *TRY).stdout
+        for node in d.nodes[1:]:
+            node.call("CONFIG", "REWRITE")
+        assert "would undo" not in d.run("--once", "--format", "text").stdout
+
+
 def user_without_config_get(kind, *rules):
     with Deployment(kind) as d:
         for node in d.nodes:
@@ -241,6 +255,7 @@ run_tests({
     "only the shard's own open slots refuse its switchover": open_slots,
     "never sends no rewrite under Sentinel": never_under_sentinel,
     "by default, neither a switchover nor an outage breaks a file": default_breaks_no_file,
+    "after an outage, the plan shows both ways to save the roles": plan_after_an_outage,
     "a denied CONFIG means never": functools.partial(user_without_config_get, "standalone", "-acl"),
     "so does a denied CONFIG GET": functools.partial(user_without_config_get, "standalone", "+config|rewrite"),
     "a denied CONFIG means never under Sentinel": functools.partial(user_without_config_get, "sentinel"),

@@ -250,6 +250,58 @@ static void the_reminder_outlasts_the_session(void **state)
 	rig_end(NULL);
 }
 
+static void a_script_reminds_every_dashboard(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	rig.keeps_history = true;
+	rig.targets = "127.0.0.1:7001 127.0.0.1:7002 127.0.0.1:7003";
+	watch();
+	struct rig_process *first = p;
+
+	outage_fail(&rig.o, OLD, IS_STOPPED);
+	rig_pass(3000);
+	assert_int_equal(rig_run(RIG_SWITCHOVER " --may-lose-writes"), 0);
+	rig_pass(6000);
+	assert_int_equal(reminded(), BIT(NEW) | BIT(OTHER));
+	rig.targets = "127.0.0.1:7002 127.0.0.1:7003";
+	watch();
+	assert_int_equal(reminded(), BIT(NEW) | BIT(OTHER));
+	app_observe_local(p->app, ASK_ANSWER, rig_node(p, NEW)->id,
+			  (union local_facts){.answer = {ANSWER_CONFIGURED, "root"}});
+	rig_pass(6000);
+	p = first;
+	assert_int_equal(reminded(), BIT(OTHER));
+	rig_end(NULL);
+}
+
+static void the_dialog_of_a_rewrite_warns(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	switch_over_unsaved();
+	const struct sheet *s = &open_on(&action_rewrite, NEW)->sheet;
+
+	assert_has(s->lines[0].text, "prevents the start");
+	assert_int_equal(s->lines[0].health, HEALTH_WARNING);
+	rig_end(NULL);
+}
+
+static void a_denied_config_leaves_no_choice(void **state)
+{
+	(void)state;
+	start(KIND_REPLICATION);
+	rig_refuse(ANY_SERVER, "CONFIG GET*", "NOPERM this user has no permissions");
+	watch();
+	struct action *a = open_on(&action_failover, NEW);
+
+	assert_null(a->sheet.files_key);
+	confirm(a, 0);
+	assert_int_equal(rewritten, 0);
+	assert_int_equal(reminded(), ALL_MEMBERS);
+	rig_end(NULL);
+}
+
 /* --- Sentinel and settings -------------------------------------------------------------------- */
 
 static void a_demotion_saves_only_the_demoted_server(void **state)
@@ -320,6 +372,9 @@ int main(void)
 	    RIG_TEST(the_reminder_ends_with_a_rewrite_or_an_answer),
 	    RIG_TEST(the_reminder_ends_with_the_old_roles),
 	    RIG_TEST(the_reminder_outlasts_the_session),
+	    RIG_TEST(a_script_reminds_every_dashboard),
+	    RIG_TEST(the_dialog_of_a_rewrite_warns),
+	    RIG_TEST(a_denied_config_leaves_no_choice),
 	    RIG_TEST(a_demotion_saves_only_the_demoted_server),
 	    RIG_TEST(repoint_saves_only_what_it_has_changed),
 	    RIG_TEST(a_setting_is_saved_only_on_request),
