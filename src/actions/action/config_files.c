@@ -63,6 +63,17 @@ static bool allows_config(const struct node *n)
 	return n->config_refused == ERROR_NONE;
 }
 
+static bool denies_config(const struct node *n)
+{
+	return !allows_config(n);
+}
+
+/* False also if the group has gone, as it may during an action. */
+static bool is_config_denied(const struct model *m, const struct change *c)
+{
+	return any_server(m, c, denies_config) && !any_server(m, c, allows_config);
+}
+
 static bool can_save_role(const struct node *n)
 {
 	return has_file(n) && allows_config(n);
@@ -90,7 +101,7 @@ static enum rule rule_of(const struct model *m, const struct change *c)
 	if (!c->is_of_role || c->d->kind == KIND_CLUSTER)
 		return RULE_IF_CHOSEN;
 	if (c->d->kind == KIND_SENTINEL)
-		return any_server(m, c, allows_config) ? RULE_UNLESS_DECLINED : RULE_NEVER;
+		return is_config_denied(m, c) ? RULE_NEVER : RULE_UNLESS_DECLINED;
 	return any_server(m, c, can_save_role) ? RULE_NEEDS_CHOICE : RULE_NEVER;
 }
 

@@ -348,7 +348,8 @@ FORM(STEP_AWAIT_SYNC, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED
 	"then a server with a user or module in an include or on its command line may not start"
 FORM(STEP_SAVE_ROLE, PLAN_CONFIRM, WHEN_NOT_STOPPED, .action = "rewrite",
      .text = "save the new {role|roles} of {said}: a restart would undo {it|them}"
-	     "[{on screen}|. Correct replicaof in the configuration, or use :rewrite: " REWRITE_HARM "]",
+	     "[{on screen}|. Correct replicaof in the configuration, or use :rewrite: " REWRITE_HARM
+	     "]",
      .brief = "a restart would undo the {role|roles} of {said}",
      .reason = "correct replicaof in the configuration, and type :answer SERVER configured. Or "
 	       "use :rewrite: " REWRITE_HARM,

@@ -1,8 +1,11 @@
 /* Without rewrite-config, a file is rewritten only on request, or where a Sentinel would do it. */
+#include <sys/stat.h>
+
 #include "actions/membership/newcomer.h"
 #include "actions/plan/step_commands.h"
 #include "actions/setting/set_setting.h"
 #include "app/remedy/remedy_line.h"
+#include "base/state_dir.h"
 #include "tests/unit/helpers/outage_seams.h"
 
 #define BIT(server) (1 << (server))
@@ -275,6 +278,30 @@ static void a_script_reminds_every_dashboard(void **state)
 	rig_end(NULL);
 }
 
+static void a_file_of_format_1_is_read(void **state)
+{
+	char path[512];
+	struct buf err = BUF_INIT;
+
+	(void)state;
+	start(KIND_REPLICATION);
+	watch();
+	assert_true(state_dir(path, sizeof(path), &err));
+	text_append(path, sizeof(path), "/unsaved-roles");
+	FILE *file = fopen(path, "w");
+
+	assert_non_null(file);
+	fprintf(file, "redoubt unsaved roles 1\n%s -1 127.0.0.1:7002\ndamaged\n%s 0 master\n",
+		rig_node(p, OLD)->run_id, rig_node(p, NEW)->run_id);
+	fprintf(file, "%s -1 current\n", rig_node(p, OTHER)->run_id);
+	fclose(file);
+	assert_int_equal(chmod(path, 0600), 0);
+	rig.keeps_history = true;
+	watch();
+	assert_int_equal(reminded(), BIT(OLD) | BIT(NEW));
+	rig_end(NULL);
+}
+
 static void the_dialog_of_a_rewrite_warns(void **state)
 {
 	(void)state;
@@ -373,6 +400,7 @@ int main(void)
 	    RIG_TEST(the_reminder_ends_with_the_old_roles),
 	    RIG_TEST(the_reminder_outlasts_the_session),
 	    RIG_TEST(a_script_reminds_every_dashboard),
+	    RIG_TEST(a_file_of_format_1_is_read),
 	    RIG_TEST(the_dialog_of_a_rewrite_warns),
 	    RIG_TEST(a_denied_config_leaves_no_choice),
 	    RIG_TEST(a_demotion_saves_only_the_demoted_server),
