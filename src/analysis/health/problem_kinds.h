@@ -569,8 +569,7 @@ PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .ev
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}", .evidence = EVIDENCE_DATA, .has_past_evidence = true)
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "{lost}[: {todo}]",
-	.todo = "check whether data is lost",
+	.words = "{lost}[: {todo}]", .todo = "check whether data is lost",
 	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
 CRITICAL(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true,
 	 .words = "clients are redirected to no address: {version} and {other version} share this "
