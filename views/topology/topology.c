@@ -94,6 +94,14 @@ static void loose_add(struct topology *t, const struct view_context *c, bool sen
 
 #define WEIGHED_MAX 16 /* masters: of more the heads alone say whether they can fail over */
 
+/* The server's own row shows that already, and with its true severity. */
+static bool repeats_second_master(const struct model *m, const struct group *g, const struct problem *p)
+{
+	const struct node *n = model_node(m, p->node_id);
+
+	return p->kind == PROBLEM_UNPROVEN && n && !n->is_sentinel && n->id != g->master_id && node_says_master(n);
+}
+
 /* The first reason, or where there is room all of them. What stands against a shard or a plain set its rows
  * show themselves; that our own user may not, they do not. */
 static void reasons_add(struct topology *t, const struct view_context *c, const struct group *g,
@@ -112,7 +120,8 @@ static void reasons_add(struct topology *t, const struct view_context *c, const 
 			if (r->reasons[i].verdict != (enum ready)pass ||
 			    (!sentinels && r->reasons[i].problem.kind != PROBLEM_REFUSED_BY_HAND) ||
 			    (problem_is_demotion(&verdict.lead) && r->reasons[i].problem.kind == PROBLEM_DISAGREEMENT) ||
-			    (ckquorum && r->reasons[i].problem.kind == PROBLEM_CKQUORUM_FAILS))
+			    (ckquorum && r->reasons[i].problem.kind == PROBLEM_CKQUORUM_FAILS) ||
+			    repeats_second_master(c->model, g, &r->reasons[i].problem))
 				continue;
 			if (shown++ > 0 && t->form != FORM_FULL)
 				return;
