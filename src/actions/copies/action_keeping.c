@@ -69,9 +69,7 @@ static void add_line(struct action *a, const struct model *m, const struct node 
 		    addr);
 	else
 		sheet_line_add(&a->sheet, HEALTH_OK, "stream",
-			       "redoubt attaches to both masters as a replica, to keep the writes "
-			       "of %s for :give-back. Ctrl-K omits this",
-			       addr);
+			       "attaches as a replica, for :give-back; Ctrl-K omits this");
 	if (at < a->sheet.line_count)
 		a->sheet.lines[at].is_pinned = true;
 }

@@ -134,6 +134,11 @@ static void brief_master(struct action *a, const struct model *m, const struct g
 				 verdict.text);
 		return;
 	}
+	if (verdict.health == HEALTH_CRITICAL) {
+		sheet_line_add(&a->sheet, verdict.health, "master", "%s  %.*s", endpoint_format(&master->addr, addr),
+			       (int)strcspn(verdict.text, ";"), verdict.text);
+		return;
+	}
 	sheet_line_add(&a->sheet, verdict.health, "master", "%s  %s, clients connected: %s",
 		       endpoint_format(&master->addr, addr),
 		       verdict.text[0] != '\0' ? verdict.text : "up",
