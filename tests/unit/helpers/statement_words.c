@@ -108,7 +108,9 @@ bool outage_in(const char *text, int64_t *ms)
 {
 	static const char *const begins[] = {"down ", "down (", "from here (",
 					     "lost ", "(for ",  NULL};
-	static const char *const other_things[] = {"link ", "report it ", "reports it ", NULL};
+	/* "A failover 3 s ago lost 8 s of writes" gives an amount, and no age. */
+	static const char *const other_things[] = {"link ", "report it ", "reports it ", "ago ",
+						   NULL};
 
 	for (const char *const *begin = begins; *begin; begin++)
 		for (const char *hit = strstr(text, *begin); hit; hit = strstr(hit + 1, *begin))
