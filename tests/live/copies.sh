@@ -7,7 +7,8 @@ need_redoubt
 
 # switch_to PORT [OPTION...]
 switch_to() {
-	redoubt --switchover "127.0.0.1:$MASTER" --to "127.0.0.1:$1" --yes "${@:2}" "${TARGETS[@]}" >"$WORK/steps" 2>&1
+	redoubt --switchover "127.0.0.1:$MASTER" --to "127.0.0.1:$1" --yes --rewrite-config try "${@:2}" \
+		"${TARGETS[@]}" >"$WORK/steps" 2>&1
 }
 
 free_ports 3

@@ -63,7 +63,7 @@ round() {
 }
 
 start_set
-screen_redoubt 140x60 --log "$LOG" "127.0.0.1:${S[0]}"
+screen_redoubt 140x60 --keep-writes --log "$LOG" "127.0.0.1:${S[0]}"
 wait_sentinels 3
 for ((i = 0; i < ${DEMOTE_ROUNDS:-1}; i++)); do round; done
 for port in "${DATA[@]}"; do
