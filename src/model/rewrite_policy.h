@@ -17,7 +17,7 @@ enum rewrite_policy {
 	REWRITE_UNSET,   /* only if the operator asks for it, or where a Sentinel would */
 };
 
-/* What the operator has chosen in one dialog. */
+/* The operator's choice in one dialog. */
 enum rewrite_choice { FILES_UNCHOSEN, FILES_REWRITE, FILES_KEEP };
 
 void model_set_rewrite_policy(struct model *m, uint32_t profile, enum rewrite_policy policy);

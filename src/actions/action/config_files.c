@@ -10,7 +10,7 @@
 #include "base/text.h"
 #include "model/failover/manager.h"
 
-/* What a dialog would change, as far as that decides about the files. */
+/* The facts about an action that decide whether it rewrites files. */
 struct change {
 	const struct deployment *d;
 	const struct group *g;

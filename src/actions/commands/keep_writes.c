@@ -14,7 +14,7 @@
 /* The write store reports an old master's writes, or why it cannot read them, within this time. */
 #define REPORT_MS 5000
 /* A report of missing bytes may date from before a stopped stream was continued. */
-#define FRESH_MS 1500
+#define RESUME_MS 1500
 
 /* True if writes of the group are kept, but nobody reads what its master changes. */
 static bool has_stopped_streams(const struct model *m, const struct group *g)
@@ -204,7 +204,7 @@ static void follow(struct action *a, const struct model *m, int64_t now_ms)
 	const struct node *old = model_node(m, a->target_ids[0]);
 	const struct kept_writes *k = find_report(a, m);
 	int64_t waited_ms = now_ms - a->sent_ms;
-	bool is_current = k && (k->facts.lost_bytes == 0 || waited_ms > FRESH_MS);
+	bool is_current = k && (k->facts.lost_bytes == 0 || waited_ms > RESUME_MS);
 	char addr[ENDPOINT_TEXT_BYTES];
 
 	if (a->keeping.resumes) {

@@ -6,7 +6,7 @@
 
 #define FAMILY_NAMES_MAX 32
 
-/* What else leaves a family's commands in the stream. */
+/* The command that expiry or another family also leaves in the stream. */
 enum lookalike { LOOKALIKE_NONE, LOOKALIKE_DEL, LOOKALIKE_HDEL };
 
 /* Commands that are counted together, because one is replicated as another: GETDEL as DEL, BLPOP as

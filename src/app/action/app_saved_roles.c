@@ -33,7 +33,7 @@ void app_action_note_newcomer(struct app *app, const struct action *a)
 		memcpy(app->unsaved_newcomer, n->info.run_id, ID_BYTES);
 }
 
-/* It becomes a node only when its master lists it, perhaps under another address. */
+/* Finds an attached server by its run id, because its master may list it under another address. */
 void app_action_find_newcomer(struct app *app)
 {
 	const struct node *n;

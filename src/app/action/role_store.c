@@ -33,7 +33,7 @@ struct table {
 	struct entry entries[ENTRIES_MAX];
 };
 
-/* One visit to the file, made by a background job. */
+/* A background job that reads the file, and writes the changes to it. */
 struct visit {
 	struct role_store *store; /* must not be used in the job's thread */
 	char path[HISTORY_PATH_BYTES];

@@ -379,7 +379,7 @@ void network_configure_model(const struct network *n, struct model *m, bool is_d
 
 		if (s->failover_manager != NULL)
 			model_name_manager(m, (uint32_t)i, s->failover_manager);
-		/* What a gate reports must not depend on whether it happens to recognise a manager. */
+		/* Outside the dashboard, the policy must not depend on a manager that was merely detected. */
 		if (s->has_rewrite_config || (!is_dashboard && s->failover_manager == NULL))
 			model_set_rewrite_policy(m, (uint32_t)i,
 						 s->has_rewrite_config ? s->rewrite_config : REWRITE_UNSET);

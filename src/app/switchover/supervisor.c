@@ -673,7 +673,7 @@ static bool can_keep_writes(struct supervisor *s)
 	if (!obstacle)
 		return true;
 	text_format(why, sizeof(why),
-		    "to go on without keeping its writes, press Ctrl-K in the dialog; %s",
+		    "its writes cannot be kept (%s). To discard them, repeat with Ctrl-K",
 		    obstacle);
 	refuse(s, why);
 	return false;
