@@ -264,7 +264,7 @@ static void make_environment(void)
 
 /* --- scenarios -------------------------------------------------------------------------------- */
 
-static void stop(void)
+static void stop_rig(void)
 {
 	int journals;
 
@@ -309,7 +309,7 @@ static void start(enum deployment_kind kind)
 
 void rig_start(enum deployment_kind kind)
 {
-	stop(); /* after a test that has failed */
+	stop_rig(); /* after a test that has failed */
 	buf_free(&rig.transcript);
 	start(kind);
 }
@@ -323,7 +323,7 @@ void rig_next(enum deployment_kind kind, const char *heading, ...)
 
 	if (!is_running)
 		buf_free(&rig.transcript);
-	stop();
+	stop_rig();
 	buf_addf(&rig.transcript, "%s== %s: ", rig.transcript.len > 0 ? "\n" : "", names[kind]);
 	va_start(ap, heading);
 	buf_vaddf(&rig.transcript, heading, ap);
@@ -334,7 +334,7 @@ void rig_next(enum deployment_kind kind, const char *heading, ...)
 
 void rig_end(const char *name)
 {
-	stop();
+	stop_rig();
 	if (name)
 		compare_transcript(name);
 	buf_free(&rig.transcript);

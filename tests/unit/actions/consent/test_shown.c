@@ -18,7 +18,7 @@ static void start_with_aof(enum deployment_kind kind)
 	rig_pass(2000);
 }
 
-static void stop(int index)
+static void stop_server(int index)
 {
 	outage_stop(&rig.o, index);
 	rig_pass(3000);
@@ -71,9 +71,9 @@ static void a_replica_that_restarts_before_the_confirmation_is_attached(void **s
 	(void)state;
 	for (int is_down = 0; is_down <= 1; is_down++) {
 		start_with_aof(KIND_REPLICATION);
-		stop(OLD);
+		stop_server(OLD);
 		if (is_down)
-			stop(OTHER);
+			stop_server(OTHER);
 		judged_open(&action_failover, FAILOVER_ANY);
 		restart(OTHER);
 		assert_unchanged();
@@ -88,7 +88,7 @@ static void a_script_confirms_the_dialog_that_it_has_printed(void **state)
 {
 	(void)state;
 	start_with_aof(KIND_REPLICATION);
-	stop(OLD);
+	stop_server(OLD);
 	judged_open(&action_failover, FAILOVER_ANY);
 	judged.a->on.is_attended = false;
 	restart(OTHER);
@@ -179,7 +179,7 @@ static void repoint_attaches_a_restarted_replica_too(void **state)
 {
 	(void)state;
 	start_with_aof(KIND_SENTINEL);
-	stop(OLD);
+	stop_server(OLD);
 	outage_replicaof(&rig.o, NEW, AS_MASTER);
 	rig_pass(3000);
 	judged_open(&action_repoint, FAILOVER_ANY);
@@ -299,7 +299,7 @@ static void a_replica_that_restarts_afterwards_is_left_to_the_plan(void **state)
 	for (int is_dead = 0; is_dead <= 1; is_dead++) {
 		start_with_aof(KIND_REPLICATION);
 		if (is_dead)
-			stop(OLD);
+			stop_server(OLD);
 		judged_open(&action_failover, FAILOVER_ANY);
 		judged_confirm();
 		rig.o.servers[OTHER].is_blocked = true;

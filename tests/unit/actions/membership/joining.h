@@ -263,7 +263,7 @@ static inline void join(struct joining *j)
 			continue;
 		text_format(shown, sizeof(shown), "%s", a->sheet.outcome);
 		NOTE("  %d s: %s%s", seconds, shown,
-		     a->kind->stop(a, j->w.now) ? " (quitting waits)" : "");
+		     (*a->kind->stop)(a, j->w.now) ? " (quitting waits)" : "");
 	}
 	NOTE("  after %d s", seconds);
 	note_summary(&j->w, a);

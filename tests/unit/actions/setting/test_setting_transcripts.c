@@ -272,7 +272,7 @@ static void each_ending_says_what_each_server_has(void **state)
 	FOR_EACH_CASE(c, cases) {
 		open_dialog(&r, c);
 		sent(r.a, &r.w);
-		assert_true(r.a->kind->stop(r.a, r.w.now));
+		assert_true((*r.a->kind->stop)(r.a, r.w.now));
 		answer_all(&r);
 		note_lines(r.a);
 		note_state(r.a);
