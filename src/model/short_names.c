@@ -504,7 +504,7 @@ const char *host_name_to_address(const struct model *m, uint32_t deployment_id, 
 	for (size_t i = 0; t && i < t->named_count; i++) {
 		const struct named_address *a = &t->named[i];
 
-		if (strcasecmp(name, a->name) != 0 && strcmp(name, t->hosts[a->host]) != 0)
+		if (strcasecmp(name, a->name) != 0 && strcasecmp(name, t->hosts[a->host]) != 0)
 			continue;
 		text_format(out, ENDPOINT_TEXT_BYTES,
 			    port[0] && strchr(a->address, ':') ? "[%s]%s" : "%s%s", a->address,
@@ -614,7 +614,7 @@ const struct node *node_by_short_name(const struct model *m, const char *typed, 
 	const struct node *n, *found = NULL;
 
 	for (size_t cursor = 0; (n = model_next_node(m, &cursor));) {
-		if (strcmp(of_host ? node_short_host(m, n) : node_short_name(m, n), typed) != 0)
+		if (strcasecmp(of_host ? node_short_host(m, n) : node_short_name(m, n), typed) != 0)
 			continue;
 		if (found && (!of_host || strcmp(node_host(found), node_host(n)) != 0))
 			return NULL;

@@ -151,11 +151,20 @@ static const struct node *find_node_by_host_name(const struct model *m, const ch
 	return fallback ? fallback : node_by_host_name(m, typed);
 }
 
+/* True for "db-1" and "db-1.example". */
+static bool is_first_label(const char *typed, const char *host)
+{
+	size_t len = strlen(typed);
+	return host && strncasecmp(host, typed, len) == 0 && host[len] == '.';
+}
+
 const char *name_lookup_failure(const struct model *m, const char *typed)
 {
 	FOR_EACH_MODEL_NODE(n, m)
-		if (strcmp(node_short_name(m, n), typed) == 0 ||
-		    strcmp(node_short_host(m, n), typed) == 0)
+		if (strcasecmp(node_short_name(m, n), typed) == 0 ||
+		    strcasecmp(node_short_host(m, n), typed) == 0 ||
+		    (isalpha((unsigned char)typed[0]) &&
+		     is_first_label(typed, node_short_host(m, n))))
 			return " is ambiguous: give the full address";
 	if (isalpha((unsigned char)typed[0]))
 		return " is in none of the deployments under that name: try its IP address";

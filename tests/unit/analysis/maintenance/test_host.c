@@ -262,9 +262,29 @@ static void replica_counts_as_ready_only_when_in_sync(void **state)
 	world_end(&w);
 }
 
+static void host_names_ignore_case_and_may_be_ambiguous(void **state)
+{
+	static const char *const names[] = {"db-1.prod.example", "db-1.dr.example", "DB3.example"};
+	static const char *const hosts[] = {B, A, C};
+	struct world w = sentinel_group_at(&SPREAD);
+	struct host h;
+	(void)state;
+	for (int i = 0; i < 3; i++)
+		apply_local_facts(&w, ASK_HOST_NAME, find_at(&w, hosts[i], 21001 + i)->id,
+				  (union local_facts){.host_name = names[i]});
+	assert_true(host_by_name(w.m, "db3", &h));
+	assert_true(host_has_name(&h, C));
+	host_free(&h);
+	assert_false(host_by_name(w.m, "db-1", &h));
+	assert_has(name_lookup_failure(w.m, "db-1"), "ambiguous");
+	assert_has(name_lookup_failure(w.m, "db-2"), "none of the deployments");
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(host_names_ignore_case_and_may_be_ambiguous),
 	    cmocka_unit_test(master_host_needs_switchover_before_reboot),
 	    cmocka_unit_test(reboot_that_loses_sentinel_majority_is_refused),
 	    cmocka_unit_test(switchover_needs_replica_on_another_host),
