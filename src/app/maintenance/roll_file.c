@@ -232,7 +232,11 @@ static void on_updated(void *data)
 
 	f->job = NULL;
 	f->has_result = true;
-	if (f->update.lines.len > 0 || f->update.change != APPEND)
+	/* A file that could not be created is missing for that first reason. */
+	bool repeats_error =
+	    f->error != 0 && f->update.change == APPEND && f->update.error == ENOENT;
+
+	if ((f->update.lines.len > 0 || f->update.change != APPEND) && !repeats_error)
 		f->error = f->update.error;
 	start_pending(f);
 }
