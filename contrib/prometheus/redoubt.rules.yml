@@ -9,7 +9,7 @@ groups:
         expr: redoubt_problem == 1
         for: 1m
         annotations:
-          summary: "{{ $labels.id }}: {{ $labels.subject }} of {{ $labels.deployment }} ({{ $labels.problem }})"
+          summary: "{{ $labels.deployment }}{{ if ne $labels.subject $labels.deployment }}, {{ $labels.subject }}{{ end }}: {{ $labels.problem }}{{ with $labels.server }} at {{ . }}{{ end }}"
           description: "`redoubt --once` shows the cause and the next step. For lost-writes, see docs/bastion.md#kept-writes."
       - alert: RedisCertificateExpires
         expr: redoubt_finding{id=~"(own-)?certificate-ends"} > 0
