@@ -102,6 +102,31 @@ static bool is_over(const struct model *m, const struct logged_problem *e)
 	return m->now_ms - e->last_ms >= DEBOUNCE_MS && (!n || node_answers(n));
 }
 
+static enum problem_family family_named(const char *name)
+{
+	for (enum problem_kind kind = PROBLEM_NONE + 1; kind < PROBLEM_COUNT; kind++)
+		if (strcmp(problem_row(kind)->name, name) == 0)
+			return problem_row(kind)->family;
+	return FAMILY_NONE;
+}
+
+/* True if the server now has a critical problem, or another stage of the same fault, in its place. */
+static bool has_become_worse(const struct model *m, const struct logged_problem *e,
+			     const struct problems *found)
+{
+	for (size_t i = 0; e->is_told && e->node_id != 0 && i < found->count; i++) {
+		const struct problem *p = &found->items[i];
+		enum problem_family family = problem_row(p->kind)->family;
+
+		if (p->node_id != model_node_resolve(m, e->node_id) || p->is_progress)
+			continue;
+		if (p->health == HEALTH_CRITICAL ||
+		    (family != FAMILY_NONE && family == family_named(e->name)))
+			return true;
+	}
+	return false;
+}
+
 /* Compares what was found with the log, and frees the list. */
 static void update(struct model *m, struct problem_log *log, struct problems *found)
 {
@@ -112,6 +137,9 @@ static void update(struct model *m, struct problem_log *log, struct problems *fo
 		    found->items[i].health >= HEALTH_WARNING)
 			record_problem(m, log, found, &found->items[i]);
 	for (size_t i = 0; i < log->count; i++) {
+		if (log->items[i].last_ms != m->now_ms &&
+		    has_become_worse(m, &log->items[i], found))
+			log->items[i].last_ms = m->now_ms;
 		if (!is_over(m, &log->items[i]))
 			log->items[kept++] = log->items[i];
 		else if (log->items[i].is_told)

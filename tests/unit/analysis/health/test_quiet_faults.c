@@ -477,9 +477,38 @@ static void single_wrongpass_does_not_hide_noauth_errors(void **state)
 	world_end(&w);
 }
 
+static void memory_is_at(struct world *w, int used)
+{
+	char lines[100];
+
+	snprintf(lines, sizeof(lines),
+		 "used_memory:%d\r\nmaxmemory:1000\r\nmaxmemory_policy:noeviction\r\n", used);
+	for (int i = 0; i < 6; i++) {
+		master_info_with(w, lines);
+		tick(w, 1000);
+	}
+}
+
+static void a_problem_that_gets_worse_has_not_ended(void **state)
+{
+	struct world w = listed_world();
+	const struct event *e = NULL;
+
+	(void)state;
+	memory_is_at(&w, 950);
+	assert_int_equal(count_events(&w, EVENT_PROBLEM, &e), 1);
+	memory_is_at(&w, 1010);
+	assert_int_equal(count_events(&w, EVENT_WRITES_REFUSED, &e), 1);
+	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 0);
+	memory_is_at(&w, 500);
+	assert_int_equal(count_events(&w, EVENT_PROBLEM_OVER, &e), 1);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_problem_that_gets_worse_has_not_ended),
 	    cmocka_unit_test(failed_aof_rewrite_is_reported),
 	    cmocka_unit_test(a_lasting_problem_is_in_the_log),
 	    cmocka_unit_test(full_disk_is_named_as_failover_blocker),
