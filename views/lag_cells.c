@@ -1,5 +1,6 @@
 #include "views/lag_cells.h"
 
+#include "base/number.h"
 #include "base/text.h"
 #include "views/meter.h"
 
@@ -37,6 +38,33 @@ struct lag_cells lag_cells_of(const struct view_context *c, const struct node *r
 		l.trend = (int8_t)((lag->trend_bytes_s >= TREND_MIN_BYTES_S) -
 				   (lag->trend_bytes_s <= -TREND_MIN_BYTES_S));
 	return l;
+}
+
+int64_t lag_cells_rank(const struct lag_cells *l)
+{
+	if (l->syncing)
+		return INT64_MAX;
+	if (l->in_records)
+		return l->records;
+	if (l->bytes == FACT_UNKNOWN || l->basis == LAG_BEST || l->basis == LAG_BEHIND_BEST)
+		return -1;
+	return l->bytes == 0 ? 0 : max_i64(l->delay_ms, 1);
+}
+
+void lag_cells_find_worst(const struct view_context *c, const struct group *g,
+			  struct lag_cells *worst)
+{
+	FOR_EACH_MEMBER(n, c->model, g) {
+		struct lag lag;
+
+		if (node_role(c->model, n) != ROLE_REPLICA)
+			continue;
+		lag_shown(c->model, n, c->now_ms, &lag);
+		const struct lag_cells own = lag_cells_of(c, n, &lag);
+
+		if (lag_cells_rank(&own) > lag_cells_rank(worst))
+			*worst = own;
+	}
 }
 
 const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTES])

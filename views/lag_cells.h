@@ -22,9 +22,16 @@ struct lag_cells {
 	int64_t records;
 };
 
+#define LAG_CELLS_NONE ((struct lag_cells){.bytes = FACT_UNKNOWN, .delay_ms = FACT_UNKNOWN})
+
 /* `lag` comes from lag_shown. */
 struct lag_cells lag_cells_of(const struct view_context *c, const struct node *replica,
 			      const struct lag *lag);
+/* Orders lags, with a full resync as the largest. Negative: none is known. */
+int64_t lag_cells_rank(const struct lag_cells *l);
+/* Replaces *worst, which starts as LAG_CELLS_NONE, by the lag of a replica of g that is further behind. */
+void lag_cells_find_worst(const struct view_context *c, const struct group *g,
+			  struct lag_cells *worst);
 /* "1.4 s"; "<1.4 s", ">1.4 s" or "~1.4 s" if inexact; "-" or "behind" without a master. */
 const char *lag_delay_text(const struct lag_cells *l, char out[static UNITS_BYTES]);
 /* The lag as a share of the replication backlog; negative: unknown. */

@@ -33,6 +33,8 @@ void view_use_names(const struct view_context *c, char *text, size_t size);
 const char *view_copy_with_names(const struct view_context *c, struct arena *a, const char *text);
 /* For details and confirmations, where a server without a configured name or a host name keeps its address. */
 void view_use_configured_names(const struct view_context *c, char *text, size_t size);
+/* Returns the time of day that the event log has for a moment, even if the clock was set since. */
+int64_t view_logged_wall_ms(const struct view_context *c, int64_t at_ms);
 /* Raises *width to that of the indented text. */
 void widen_to(int *width, const char *text, int indent);
 

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "analysis/health/availability.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "model/failover/failovers.h"
@@ -33,7 +34,8 @@ double totals_memory_percent(const struct node *n)
 {
 	if (!n || n->info.maxmemory_bytes <= 0 || n->info.used_memory_bytes < 0)
 		return -1;
-	return units_percent((double)n->info.used_memory_bytes, (double)n->info.maxmemory_bytes);
+	return units_percent(larger((double)maxmemory_counted_bytes(&n->info), 0),
+			     (double)n->info.maxmemory_bytes);
 }
 
 const char *totals_percent_text(double percent, char out[static UNITS_BYTES])
@@ -59,21 +61,16 @@ static void add_master(struct totals *t, const struct node *n)
 		t->slowest = n;
 }
 
-/* Estimates the reads per second, from the traffic and the share of reads since the start. */
+/* Returns the reads per second to which the hit rate refers; 0 if there were none lately. */
 static double read_rate(const struct view_context *c, const struct node *n)
 {
-	const struct info_facts *f = &n->info;
 	float recent;
 
-	if (n->hit_rate < 0 || f->keyspace_hits < 0 || f->keyspace_misses < 0)
+	if (n->hit_rate < 0)
 		return 0;
 	series_read(n->series, SERIES_HIT_RATE, c->now_ms, READS_RECENT_MS + c->interval_ms, 1,
 		    &recent, 1);
-	if (isnan(recent))
-		return 0;
-	return larger((double)f->ops_per_sec, 1) *
-	       ((double)f->keyspace_hits + (double)f->keyspace_misses) /
-	       larger((double)f->commands_processed, 1);
+	return isnan(recent) ? 0 : n->reads_per_s;
 }
 
 /*

@@ -25,7 +25,7 @@ struct totals totals_now(const struct view_context *c);
 double totals_hit_percent(const struct view_context *c);
 /* Returns the sign before a sum: ">" if it lacks a master, else "". */
 const char *totals_bound(const struct totals *t);
-/* Returns n's used memory in percent of its maxmemory; negative: it has none. n may be NULL. */
+/* Returns the share of maxmemory that n counts as used; negative: it has none. n may be NULL. */
 double totals_memory_percent(const struct node *n);
 /* Formats such a share, also far above a limit that was lowered. */
 const char *totals_percent_text(double percent, char out[static UNITS_BYTES]);

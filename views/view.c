@@ -368,6 +368,16 @@ const char *view_copy_with_names(const struct view_context *c, struct arena *a, 
 	return arena_copy(a, copy);
 }
 
+int64_t view_logged_wall_ms(const struct view_context *c, int64_t at_ms)
+{
+	const struct event_log *log = model_events(c->model);
+	int64_t wall_ms = model_wall_ms(c->model, at_ms);
+
+	for (size_t i = event_log_count(log); i-- > 0 && event_log_at(log, i)->mono_ms >= at_ms;)
+		wall_ms = event_log_at(log, i)->wall_ms - (event_log_at(log, i)->mono_ms - at_ms);
+	return wall_ms;
+}
+
 void widen_to(int *width, const char *text, int indent)
 {
 	int needed = indent + text_width(text);

@@ -268,6 +268,7 @@ static void apply_rates(struct node *n, const struct info_facts *f, int64_t now_
 	if (reads <= 0)
 		return;
 	n->hit_rate = (double)hits / reads;
+	n->reads_per_s = reads * 1000 / (double)(span_ms > 0 ? span_ms : 1);
 	series_add(n, SERIES_HIT_RATE, n->hit_rate * 100, now_ms);
 }
 

@@ -347,6 +347,7 @@ struct node {
 
 	/* derived from consecutive INFOs */
 	double hit_rate;              /* 0..1, of the last interval with reads; negative unknown */
+	double reads_per_s;           /* in that interval; 0: unknown */
 	double repl_rate_bytes_s;     /* growth of master_repl_offset; negative unknown */
 	struct history lag_bytes;     /* replica: the results of lag_meter */
 	struct lag_meter lag_meter;

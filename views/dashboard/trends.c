@@ -105,27 +105,20 @@ static void set_count(struct trends *t, enum graph graph, int64_t count)
 static void set_worst_lag(struct trends *t, const struct view_context *c,
 			  const struct deployment *d)
 {
-	const struct node *worst = NULL;
+	struct lag_cells worst = LAG_CELLS_NONE;
 	bool has_replica = false;
 	char text[UNITS_BYTES];
-	struct lag lag;
 
 	for (size_t i = 0; i < d->group_count; i++) {
 		has_replica |= d->groups[i]->member_count > 1;
-		FOR_EACH_MEMBER(n, c->model, d->groups[i])
-			if (n->lag_meter.known && node_says_replica(n) &&
-			    n->info.master_link_up == 1 &&
-			    (!worst || n->lag_meter.delay_ms > worst->lag_meter.delay_ms))
-				worst = n;
+		lag_cells_find_worst(c, d->groups[i], &worst);
 	}
-	set_figure(t, LAG, -1, has_replica ? "?" : "-");
-	if (!worst)
-		return;
-	lag_shown(c->model, worst, c->now_ms, &lag);
-	const struct lag_cells cells = lag_cells_of(c, worst, &lag);
-
-	if (!cells.stale && lag.delay_ms != FACT_UNKNOWN)
-		set_figure(t, LAG, (double)lag.delay_ms / 1000, lag_delay_text(&cells, text));
+	if (worst.syncing)
+		set_figure(t, LAG, -1, "resync");
+	else if (worst.delay_ms != FACT_UNKNOWN)
+		set_figure(t, LAG, (double)worst.delay_ms / 1000, lag_delay_text(&worst, text));
+	else
+		set_figure(t, LAG, -1, has_replica ? "?" : "-");
 }
 
 static void set_reply(struct trends *t)

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "model/failover/failovers.h"
 #include "model/series.h"
+#include "views/parts.h"
 
 #define WIDTH_MAX    4  /* columns for one cell, while there are few */
 #define TICK_COLUMNS 12 /* at least, from one time label to the next */
@@ -101,7 +102,7 @@ static void label_promotion(struct drawing *d, const struct failover_record *f, 
 {
 	char time[CLOCK_ISO_BYTES];
 
-	clock_format_hms(model_wall_ms(d->c->model, failover_replaced_ms(f)), time);
+	clock_format_hms(view_logged_wall_ms(d->c, failover_replaced_ms(f)), time);
 	put_label_beside(&d->names, x, STYLE_STRONG,
 			 failover_is_switchover(f) ? "switchover" : "failover");
 	put_label_beside(&d->times, x, STYLE_STRONG, time);

@@ -129,7 +129,7 @@ static int draw_outages(const struct unseen *u, const struct view_context *c, co
 		const struct outage *o = &u->outages.items[i];
 		int x = pane_text(
 		    p, y, 0, -1, STYLE_DIM,
-		    clock_format_dated(model_wall_ms(c->model, o->from_ms), c->wall_ms, at));
+		    clock_format_dated(view_logged_wall_ms(c, o->from_ms), c->wall_ms, at));
 
 		outage_describe(c->model, o, text);
 		pane_textf(p, y, x + 1, -1, STYLE_STRONG, "outage: %s", text);

@@ -147,7 +147,7 @@ static void rows_fill(struct failovers *f, const struct view_context *c)
 			f->total++;
 			f->count += row_matches(&f->view, c, &f->rows[f->count]);
 		}
-	if (f->sort != BY_TIME || f->reversed)
+	if (f->count > 0 && (f->sort != BY_TIME || f->reversed))
 		port_sort(f->rows, f->count, sizeof(*f->rows), row_compare, f);
 }
 

@@ -11,6 +11,7 @@
 #include "views/node/node_private.h"
 #include "views/lag_cells.h"
 #include "views/outlook.h"
+#include "views/totals.h"
 
 /* The title of what it says of itself: with its age where that is more than a poll's. */
 static void own_section(struct node_facts *f, const struct view_context *c, const struct node *n,
@@ -155,11 +156,15 @@ static void add_memory(struct node_facts *f, const struct view_context *c, const
 	facts_add(f, "used", facts_own_role(f), "%s", facts_bytes(facts_rounded(f, i->used_memory_bytes), a));
 	if (i->maxmemory_bytes > 0 && i->used_memory_bytes >= 0)
 		facts_add(f, "maxmemory", facts_own_role(f), "%s, %.0f %% used",
-			  facts_bytes(i->maxmemory_bytes, b),
-			  units_percent((double)i->used_memory_bytes, (double)i->maxmemory_bytes));
+			  facts_bytes(i->maxmemory_bytes, b), totals_memory_percent(n));
 	else
 		facts_add(f, "maxmemory", facts_own_role(f), "%s",
 			  i->maxmemory_bytes == 0 ? "none" : "?");
+	/* The server reports the difference between its resident and its used memory. */
+	if (i->used_memory_bytes >= 0 && i->fragmentation_bytes != FACT_UNKNOWN && i->fragmentation >= 0)
+		facts_add(f, "RSS", facts_own_role(f), "%s, fragmentation %.1f",
+			  facts_bytes(facts_rounded(f, fact_add(i->used_memory_bytes, i->fragmentation_bytes)), a),
+			  i->fragmentation);
 	facts_add(f, "evicted", facts_own_role(f), "%s key%s", units_exact(i->evicted_keys, a), i->evicted_keys == 1 ? "" : "s");
 }
 

@@ -7,8 +7,8 @@
 #include "views/node/node_private.h"
 
 static const char *const summary_labels[] = {
-    "headroom", "lag",       "ready",    "promotion", "replica of", "replicas", "writes",
-    "slots",    "connected", "commands", "used",      "maxmemory",  "master",   "last RDB",
+    "headroom",  "lag",      "ready", "promotion", "replica of", "replicas", "writes",   "slots",
+    "connected", "commands", "used",  "maxmemory", "RSS",        "master",   "last RDB",
 };
 #define SUMMARY_LABELS (sizeof(summary_labels) / sizeof(summary_labels[0]))
 

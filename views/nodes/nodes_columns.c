@@ -10,6 +10,7 @@
 #include "analysis/replication/lag.h"
 #include "views/nodes/nodes_private.h"
 #include "views/topology/topology.h"
+#include "views/totals.h"
 #include "analysis/state/server_state.h"
 
 /* --- values -------------------------------------------------------------------------------- */
@@ -71,8 +72,7 @@ static int64_t share_value(const struct view_context *c, const struct node *n)
 	(void)c;
 	if (used < 0 || most < 0)
 		return used < most ? used : most;
-	return most == 0 ? VALUE_NONE
-			 : (int64_t)(units_percent((double)used, (double)most) + 0.5);
+	return most == 0 ? VALUE_NONE : (int64_t)(totals_memory_percent(n) + 0.5);
 }
 
 static int64_t hit_rate_value(const struct view_context *c, const struct node *n)

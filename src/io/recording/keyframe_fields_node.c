@@ -669,6 +669,7 @@ static const struct state_field fields_node[] = {
 #undef X
 	OPTIONAL(node, member, member),
 	DOUBLE(node, hit_rate),
+	DOUBLE(node, reads_per_s),
 	DOUBLE(node, repl_rate_bytes_s),
 	{ MEMBER(node, lag_bytes), .type = STATE_BYTES, .hook = &state_hook_history },
 	RECORD(node, lag_meter, lag_meter),

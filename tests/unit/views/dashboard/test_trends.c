@@ -7,6 +7,7 @@
 
 #include "views/dashboard/vitals.h"
 #include "views/load/load.h"
+#include "views/parts.h"
 #include "views/totals.h"
 
 #define MB (1 << 20)
@@ -290,9 +291,64 @@ static void load_lists_a_hot_master_first(void **state)
 	model_free(w.m);
 }
 
+static void shard_reports(struct world *w, int shard, const char *lines)
+{
+	shown_master(w, id_of(w, "127.0.0.1", 7000 + shard), "cluster", 100 + shard, 500000, lines);
+}
+
+/* The first master has served reads for a long time. The second was a replica until now. */
+static void the_hit_rate_is_that_of_the_current_reads(void **state)
+{
+	struct world w = shown_cluster("master", " 5461-10922", true);
+
+	(void)state;
+	w.now += 1000;
+	shard_reports(&w, 0, "keyspace_hits:400000\r\nkeyspace_misses:0\r\n");
+	shard_reports(&w, 1, "keyspace_hits:0\r\nkeyspace_misses:0\r\n");
+	w.now += 1000;
+	shard_reports(&w, 0, "keyspace_hits:400300\r\nkeyspace_misses:0\r\n");
+	shard_reports(&w, 1, "keyspace_hits:0\r\nkeyspace_misses:100\r\n");
+	const struct view_context c = context(&w);
+
+	assert_int_equal((int)(totals_hit_percent(&c) + 0.5), 75);
+	world_end(&w);
+}
+
+static void buffers_of_replicas_do_not_fill_the_meter(void **state)
+{
+	const struct node n = {
+	    .info = {.used_memory_bytes = 1480, .not_evicted_bytes = 980, .maxmemory_bytes = 1000}};
+
+	(void)state;
+	assert_int_equal((int)totals_memory_percent(&n), 50);
+}
+
+static void a_clock_step_does_not_move_a_logged_moment(void **state)
+{
+	struct world w = shown_set();
+
+	(void)state;
+	kill_master(&w);
+	const struct event *first = event_log_at(model_events(w.m), 0);
+	struct observation o = observe(&w, ASK_ROLE, id_of(&w, "10.0.0.2", 6379));
+
+	o.wall_ms += 3600000;
+	o.answer = ANSWER_REFUSED;
+	o.text = "ERR no";
+	apply(&w, &o);
+	const struct view_context c = context(&w);
+
+	assert_true(model_wall_ms(w.m, first->mono_ms) - first->wall_ms >= 3600000);
+	assert_int_equal(view_logged_wall_ms(&c, first->mono_ms), first->wall_ms);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(the_hit_rate_is_that_of_the_current_reads),
+	    cmocka_unit_test(buffers_of_replicas_do_not_fill_the_meter),
+	    cmocka_unit_test(a_clock_step_does_not_move_a_logged_moment),
 	    cmocka_unit_test(vitals_sum_the_masters_and_show_the_fullest),
 	    cmocka_unit_test(a_narrow_screen_names_the_busiest_and_the_fullest),
 	    cmocka_unit_test(a_silent_master_is_not_zero),
