@@ -24,9 +24,9 @@ enum { COL_TIME, COL_SEVERITY, COL_TEXT, COL_SEEN, COLUMNS };
 
 struct drawing {
 	const struct view_context *context;
-	const uint64_t *seqs; /* the ids of the rows */
-	struct short_names names;
-	bool shows_master_name; /* the Sentinels monitor several masters */
+	const uint64_t *seqs;        /* the ids of the rows */
+	const struct digest *digest; /* that has these rows; or NULL */
+	bool is_of_all;              /* each row names its deployment */
 	bool wide, brief;
 	int name_width;
 	const struct event *event; /* of the row that is drawn */
@@ -85,31 +85,62 @@ void event_seen_by(const struct event *e, const struct view_context *c, bool bri
 	seen_by_several(e, c, over, out, size);
 }
 
-static void format_description(const struct drawing *d, const struct event *e, bool subject_only,
-			       char *out)
+/* Writes "us/billing: ", "billing: " or nothing, as far as the rows have different subjects. */
+static void format_subject(const struct drawing *d, const struct event *e, char *out)
 {
+	const struct deployment *of = model_deployment(d->context->model, e->deployment_id);
+	bool has_master = of && of->kind == KIND_SENTINEL && e->servers <= 1 && e->group_id != 0 &&
+			  e->subject[0] && strcmp(e->subject, e->addr) != 0 &&
+			  !event_describe_summary(e, out);
+
+	out[0] = '\0';
+	if (d->is_of_all && of && (of->named || !has_master))
+		text_format(out, EVENT_DESCRIPTION_BYTES, "%s%s", of->name,
+			    has_master ? "/" : ": ");
+	if (has_master && (d->is_of_all || of->group_count > 1))
+		text_append(out, EVENT_DESCRIPTION_BYTES, "%s: ", e->subject);
+}
+
+static void use_names(const struct drawing *d, const struct event *e, char *text, size_t size)
+{
+	uint32_t deployment_id = d->is_of_all ? e->deployment_id : d->context->deployment_id;
+
+	short_names_apply(&(struct short_names){d->context->model, deployment_id}, text, size);
+}
+
+static void format_failover(const struct failover_record *f, char *out)
+{
+	int64_t outage_ms = failover_unwritable_ms(f);
+	char time[UNITS_BYTES];
+
+	text_format(out, EVENT_DESCRIPTION_BYTES, "%s replaced %s", f->new_master, f->old_master);
+	if (outage_ms > 0 && !failover_is_switchover(f) && !failover_unwritable_is_limit(f))
+		text_append(out, EVENT_DESCRIPTION_BYTES, " after %s",
+			    units_duration(outage_ms, time));
+}
+
+static void format_description(const struct drawing *d, size_t row, bool subject_only, char *out)
+{
+	const struct failover_record *folded = d->digest ? d->digest->folded[row] : NULL;
+	const struct event *e = d->event;
 	char description[EVENT_DESCRIPTION_BYTES];
 
-	if (event_describe_summary(e, out)) {
-		short_names_apply(&d->names, out, EVENT_DESCRIPTION_BYTES);
-		return;
-	}
-	if (!(d->is_over && event_describe_past(d->context->model, e, description)) &&
-	    !(subject_only && event_describe_subject(d->context->model, e, description)))
+	if (folded && folded->new_master[0] && folded->old_master[0])
+		format_failover(folded, description);
+	else if (!event_describe_summary(e, description) &&
+		 !(d->is_over && event_describe_past(d->context->model, e, description)) &&
+		 !(subject_only && event_describe_subject(d->context->model, e, description)))
 		event_describe(d->context->model, e, description);
-	short_names_apply(&d->names, description, sizeof(description));
-	if (d->shows_master_name && e->servers <= 1 && e->group_id != 0 && e->subject[0] &&
-	    strcmp(e->subject, e->addr) != 0)
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s: %s", e->subject, description);
-	else
-		text_format(out, EVENT_DESCRIPTION_BYTES, "%s", description);
+	use_names(d, e, description, sizeof(description));
+	format_subject(d, e, out);
+	text_append(out, EVENT_DESCRIPTION_BYTES, "%s", description);
 }
 
 static void seen_text(const struct drawing *d, const struct event *e, bool brief, char *out,
 		      size_t size)
 {
 	event_seen_by(e, d->context, brief, out, size);
-	short_names_apply(&d->names, out, size);
+	use_names(d, e, out, size);
 }
 
 /* --- cells ----------------------------------------------------------------------------------- */
@@ -135,7 +166,7 @@ static void paint_severity(void *owner, size_t row, const struct pane *cell)
 	enum severity s = d->severity;
 
 	(void)row;
-	if (s >= SEVERITY_WARNING && !(d->is_over && d->context->dashboard))
+	if (s >= SEVERITY_WARNING && !(d->is_over && (d->context->dashboard || d->digest)))
 		pane_glyph(cell, 0, 0, d->is_over ? STYLE_DIM : severity_style(s),
 			   s == SEVERITY_CRITICAL ? GLYPH_DOWN : GLYPH_WARNING);
 }
@@ -150,6 +181,12 @@ static void paint_sources(const struct drawing *d, const struct pane *cell, int 
 		pane_text_right(cell, 0, 0, cell->width, STYLE_DIM, seen);
 }
 
+/* These names only look like those of Sentinel's events. */
+static bool needs_no_name(const struct event *e)
+{
+	return e->kind == EVENT_BEFORE || e->kind == EVENT_PROBLEM || e->kind == EVENT_PROBLEM_OVER;
+}
+
 /* Draws the event's name and description. A long name shifts the description to the right. */
 static void paint_description(void *owner, size_t row, const struct pane *cell)
 {
@@ -157,15 +194,16 @@ static void paint_description(void *owner, size_t row, const struct pane *cell)
 	const struct event *e = d->event;
 	enum style_role role = d->is_over ? STYLE_STRONG : severity_style(d->severity);
 	char description[EVENT_DESCRIPTION_BYTES];
-	int x = pane_text(cell, 0, 0, NAME_MAX_WIDTH, role, e->name);
+	int x = 0;
 
-	(void)row;
-	x = (x > d->name_width ? x : d->name_width) + 1 + d->wide;
+	if (!d->digest || !needs_no_name(e))
+		x = max_int(pane_text(cell, 0, 0, NAME_MAX_WIDTH, role, e->name), d->name_width) +
+		    1 + d->wide;
 	if (cell->width - x < TEXT_MIN_WIDTH)
 		return;
-	format_description(d, e, false, description);
+	format_description(d, row, false, description);
 	if (text_width(description) > cell->width - x)
-		format_description(d, e, true, description);
+		format_description(d, row, true, description);
 	x = sentence_draw(cell, 0, x, -1, role == STYLE_CRITICAL ? role : STYLE_TEXT, description);
 	if (!d->wide)
 		paint_sources(d, cell, cell->width - x - 2);
@@ -255,13 +293,24 @@ static void lay_out(struct drawing *d, struct list *l, int height, int width)
 void event_rows_draw(const struct view_context *c, struct list *l, const struct pane *p,
 		     bool focused)
 {
-	const struct deployment *shown = model_deployment(c->model, c->deployment_id);
 	struct drawing d = {.context = c, .seqs = l->ids};
 
-	if (shown) {
-		short_names_of(c->model, shown, &d.names);
-		d.shows_master_name = shown->kind == KIND_SENTINEL && shown->group_count > 1;
-	}
 	lay_out(&d, l, p->height, p->width);
 	table_draw(&d.table, l, p, focused);
+}
+
+bool event_rows_draw_digest(const struct view_context *c, uint32_t deployment_id, int64_t seen_ms,
+			    const struct pane *p)
+{
+	struct digest digest;
+
+	digest_of(c->model, deployment_id, (size_t)max_int(p->height, 0), seen_ms, c->now_ms,
+		  &digest);
+	struct list rows = {.ids = digest.seqs, .count = digest.count};
+	struct drawing d = {
+	    .context = c, .seqs = digest.seqs, .digest = &digest, .is_of_all = deployment_id == 0};
+
+	lay_out(&d, &rows, p->height, p->width);
+	table_draw(&d.table, &rows, p, false);
+	return digest.count > 0;
 }

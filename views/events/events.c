@@ -10,7 +10,6 @@
 #include "views/labelled_lines.h"
 #include "views/events/event_rows.h"
 #include "views/events/unseen_events.h"
-#include "analysis/events/digest.h"
 
 /* An event may still gain sources, and so begin to match, for this long (the widest merge window).
  */
@@ -355,20 +354,11 @@ static void say_none(const struct pane *in, const struct view *v, const struct v
 static void draw_following(struct events *ev, const struct view_context *c, const struct pane *p)
 {
 	struct pane in = ev->filter[0] ? *p : unseen_draw(&ev->unseen, c, &ev->view.list, p);
-	size_t rows = (size_t)in.height;
-	struct digest digest;
-	struct list shown = {.ids = digest.seqs};
+	size_t count = ev->rows.count < (size_t)in.height ? ev->rows.count : (size_t)in.height;
 
-	if (!ev->filter[0]) {
-		digest_of(c->model, c->deployment_id, rows, ev->unseen.seen_ms, c->now_ms, &digest);
-		shown.count = digest.count;
-	} else if (ev->rows.count > 0) {
-		shown.count = ev->rows.count < rows ? ev->rows.count : rows;
-		shown.ids = ev->rows.seqs + ev->rows.count - shown.count;
-	}
-	if (shown.count > 0)
-		event_rows_draw(c, &shown, &in, false);
-	else
+	if (ev->filter[0] && count > 0)
+		event_rows_draw(c, &(struct list){.ids = ev->rows.seqs + ev->rows.count - count, .count = count}, &in, false);
+	else if (ev->filter[0] || !event_rows_draw_digest(c, c->deployment_id, ev->unseen.seen_ms, &in))
 		say_none(&in, &ev->view, c);
 	pane_hot_part(p, HOT_LIST, (uintptr_t)&ev->view.list, 1); /* a click only focuses */
 }

@@ -1,7 +1,5 @@
 #include "analysis/events/digest.h"
 
-#include <stdlib.h>
-
 #include "analysis/health/health.h"
 #include "analysis/health/peer_report.h"
 #include "base/text.h"
@@ -9,7 +7,7 @@
 
 #define MOMENT_MS    60000  /* an event that nothing ends is over after this long */
 #define AFTERMATH_MS 10000  /* a change of role or a restart has settled after this long */
-#define INCIDENT_MS  300000 /* milestones further apart belong to different incidents */
+#define INCIDENT_MS  300000 /* for this long, the last failover stays in sight */
 #define POLL_LAG_MS  2000   /* a master can report a resync this long before its replica does */
 #define RECENT_MAX   256    /* bounds the searches during a flood of events */
 
@@ -108,14 +106,20 @@ enum severity event_shown_severity(const struct model *m, const struct event *e,
 	return problem_is_demotion(&lead) ? SEVERITY_WARNING : e->severity;
 }
 
-/* --- the choice ------------------------------------------------------------------------------- */
+/* --- what matters ----------------------------------------------------------------------------- */
+
+struct entry {
+	const struct event *event;
+	const struct failover_record *failover; /* of which it is a step; or NULL */
+	bool is_milestone, is_outcome; /* the outcome is the newest report of the promotion */
+	bool is_chosen;
+};
 
 struct choice {
 	const struct model *m;
-	const struct event_log *log;
-	const struct deployment *d;
-	size_t rows;
-	struct digest *out;
+	uint32_t deployment_id;
+	struct entry entries[RECENT_MAX]; /* newest first */
+	size_t count, rows_left;
 };
 
 static bool is_bookkeeping(const struct event *e)
@@ -132,16 +136,11 @@ static bool is_bookkeeping(const struct event *e)
 	       (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity < SEVERITY_WARNING);
 }
 
-static bool belongs(const struct choice *c, const struct event *e)
-{
-	return (e->deployment_id == 0 || e->deployment_id == c->d->id) && e->what != WHAT_SAME_LOSS;
-}
-
 /* The Sentinels report a restart seconds after redoubt does, which would read as a second one. */
-static bool repeats_restart(const struct choice *c, const struct event *e, size_t at)
+static bool repeats_restart(const struct event_log *log, const struct event *e, size_t at)
 {
 	for (size_t back = 1; e->kind == EVENT_REBOOT && back <= at && back <= RECENT_MAX; back++) {
-		const struct event *before = event_log_at(c->log, at - back);
+		const struct event *before = event_log_at(log, at - back);
 
 		if (before->kind == EVENT_RESTARTED && before->node_id == e->node_id)
 			return e->mono_ms - before->mono_ms <= MOMENT_MS;
@@ -149,210 +148,186 @@ static bool repeats_restart(const struct choice *c, const struct event *e, size_
 	return false;
 }
 
-/* Returns the newest event for the dashboard below the index *at, or NULL. */
-static const struct event *previous(const struct choice *c, size_t *at)
+static bool matters(const struct choice *c, const struct event *e, size_t at)
 {
-	while (*at > 0) {
-		const struct event *e = event_log_at(c->log, --*at);
-
-		if (belongs(c, e) && event_is_notable(e) && !access_explains(c->m, e) &&
-		    !is_bookkeeping(e) && !repeats_restart(c, e, *at))
-			return e;
-	}
-	return NULL;
+	if (c->deployment_id != 0 && e->deployment_id != 0 && e->deployment_id != c->deployment_id)
+		return false;
+	return e->what != WHAT_SAME_LOSS && event_is_notable(e) && !access_explains(c->m, e) &&
+	       !is_bookkeeping(e) && !repeats_restart(model_events(c->m), e, at);
 }
 
-static void choose(struct choice *c, const struct event *e)
-{
-	for (size_t i = 0; i < c->out->count; i++)
-		if (c->out->seqs[i] == e->seq)
-			return;
-	if (c->out->count < c->rows)
-		c->out->seqs[c->out->count++] = e->seq;
-}
+/* --- the steps of a failover ------------------------------------------------------------------ */
 
-static bool is_promotion(const struct choice *c, const struct event *e)
+static bool is_promotion(const struct failover_record *f, const struct event *e)
 {
-	if (c->d->kind == KIND_SENTINEL)
+	if (f->kind == KIND_SENTINEL)
 		return e->kind == EVENT_PROMOTED_SLAVE || e->kind == EVENT_SWITCH_MASTER;
 	return e->kind == EVENT_OWN_ROLE_CHANGED && e->what == WHAT_PROMOTION;
 }
 
-static bool is_failure(const struct choice *c, const struct event *e)
+static bool is_failure(const struct failover_record *f, const struct event *e)
 {
 	return e->kind == EVENT_ODOWN || e->kind == EVENT_NODE_FAIL ||
 	       (e->kind == EVENT_SDOWN && e->what == WHAT_ELSE) ||
-	       (e->kind == EVENT_LINK_LOST && c->d->kind == KIND_REPLICATION);
+	       (e->kind == EVENT_LINK_LOST && f->kind == KIND_REPLICATION);
 }
 
-/* Returns the index after the last promotion and its aftermath, or 0. A cluster's promotion can be
- * polled before the failure. */
-static size_t end_of_failover(const struct choice *c)
+static bool is_step_of(const struct failover_record *f, const struct event *e)
 {
-	size_t at = event_log_count(c->log);
-	const struct event *e, *later;
+	bool is_of_old_master = e->node_id == f->old_master_id;
 
-	do
-		e = previous(c, &at);
-	while (e && !is_promotion(c, e));
-	while (e && (later = event_log_at(c->log, ++at)) && c->d->kind == KIND_CLUSTER)
-		if (later->mono_ms - e->mono_ms > AFTERMATH_MS)
-			break;
-	return at;
-}
-
-/* Lists the milestones of the last incident with a promotion, newest first. */
-static size_t find_milestones(const struct choice *c, const struct event **out)
-{
-	const struct event *e;
-	size_t count = 0;
-
-	for (size_t at = end_of_failover(c); count < DIGEST_ROWS_MAX && (e = previous(c, &at));) {
-		bool is_repeated = false, is_replaced = c->d->kind != KIND_SENTINEL;
-
-		if (count > 0 && out[count - 1]->mono_ms - e->mono_ms > INCIDENT_MS)
-			break;
-		if (!is_promotion(c, e) && !is_failure(c, e))
-			continue;
-		for (size_t i = 0; i < count; i++) {
-			is_replaced |= out[i]->group_id == e->group_id;
-			is_repeated |= out[i]->group_id == e->group_id && out[i]->kind == e->kind;
-		}
-		if (is_repeated && is_promotion(c, e))
-			break;
-		if (!is_repeated && (is_replaced || is_promotion(c, e)))
-			out[count++] = e;
-	}
-	return count;
-}
-
-/* Where several masters failed together, one whole failover tells more than the ends of many. */
-static void choose_milestones(struct choice *c, const struct event *const *milestones, size_t count)
-{
-	for (size_t i = 0; i < count; i++)
-		for (size_t k = 0; k < count && is_promotion(c, milestones[i]); k++)
-			if (milestones[k]->group_id == milestones[i]->group_id)
-				choose(c, milestones[k]);
-	for (size_t i = 0; i < count; i++)
-		choose(c, milestones[i]);
-}
-
-/* True if the server was already reported down: the Sentinels repeat that after a failover. */
-static bool is_still_down(const struct choice *c, const struct event *e, size_t at)
-{
-	const struct event *before;
-
-	for (int i = 0; e->kind == EVENT_SDOWN && e->what != WHAT_ELSE && i < RECENT_MAX &&
-			(before = previous(c, &at));
-	     i++)
-		if (before->node_id == e->node_id &&
-		    (before->kind == EVENT_LINK_LOST || before->kind == EVENT_SDOWN ||
-		     before->kind == EVENT_SDOWN_OVER))
-			return before->kind != EVENT_SDOWN_OVER;
-	return false;
-}
-
-static void choose_faults(struct choice *c, const struct event *failover, int64_t now_ms)
-{
-	size_t at = event_log_count(c->log);
-	const struct event *e;
-
-	/* The newest event always has a row, unless the failover needs it. */
-	for (int i = 0; i < RECENT_MAX && c->out->count + 1 < c->rows && (e = previous(c, &at)) &&
-			e != failover;
-	     i++) {
-		bool is_new = !failover || e->mono_ms - failover->mono_ms > AFTERMATH_MS;
-
-		if (e->kind == EVENT_NOTE && now_ms - e->mono_ms <= MOMENT_MS)
-			choose(c, e);
-		/* A replaced master always returns as a second one. */
-		if (failover && e->kind == EVENT_DISAGREEMENT && e->node_id == failover->node_id)
-			continue;
-		if ((e->severity == SEVERITY_CRITICAL ||
-		     (is_new && reports_down(e) && !is_still_down(c, e, at))) &&
-		    e->kind != EVENT_WRITES_LOST && !event_is_over(c->m, e, now_ms))
-			choose(c, e);
-	}
-}
-
-/* True if redoubt had lost the server of e by the end of the failover. */
-static bool was_lost_in(const struct choice *c, const struct event *failover, const struct event *e,
-			size_t at)
-{
-	for (size_t back = 1; back <= at && back <= RECENT_MAX; back++) {
-		const struct event *before = event_log_at(c->log, at - back);
-
-		if (before->kind == EVENT_LINK_LOST && before->node_id == e->node_id)
-			return before->mono_ms - failover->mono_ms <= AFTERMATH_MS;
-	}
-	return e->node_id == failover->node_id;
-}
-
-/* The return of the servers that failed still belongs to the failover. */
-static bool starts_news(const struct choice *c, const struct event *failover, const struct event *e,
-			size_t at)
-{
-	if (e->mono_ms - failover->mono_ms > INCIDENT_MS || e->what == WHAT_CHANGE)
-		return true;
-	if (event_is_of_link(e) && e->n[LINK_SERVERS] > 0)
-		return true;
-	if (e->mono_ms - failover->mono_ms <= AFTERMATH_MS)
+	if (e->deployment_id != f->deployment_id ||
+	    (f->over && e->mono_ms > f->over_ms + AFTERMATH_MS))
 		return false;
-	if (e->kind == EVENT_LINK_LOST) /* one connection of redoubt's own is no incident */
+	if (e->mono_ms < failover_begin_ms(f) - POLL_LAG_MS)
 		return false;
-	if (e->kind == EVENT_RESTARTED || reports_down(e))
-		return !was_lost_in(c, failover, e, at);
-	return e->kind == EVENT_NO_CONTACT;
+	if (reports_down(e))
+		return is_of_old_master;
+	if (e->kind == EVENT_CLUSTER_DOWN || e->kind == EVENT_CLUSTER_UP)
+		return true;
+	if (e->kind == EVENT_OWN_ROLE_CHANGED || e->kind == EVENT_SLOTS_MOVED)
+		return is_of_old_master || e->node_id == f->new_master_id;
+	return e->group_id == f->group_id && (e->kind == EVENT_TRY_FAILOVER ||
+					      e->kind == EVENT_FAILOVER_END || is_promotion(f, e));
 }
 
-/* The events of a later incident displace the failover, even when that incident is over. */
-static void choose_news(struct choice *c, const struct event *failover)
+/* A failover that ended without a promotion has no outcome that could stand for its events. */
+static const struct failover_record *failover_of(const struct model *m, const struct event *e)
 {
-	const struct event *later[RECENT_MAX], *e;
-	size_t at = event_log_count(c->log), count = 0, news = 0;
+	for (size_t i = model_failover_count(m); i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
 
-	while (failover && count < RECENT_MAX && (e = previous(c, &at)) && e != failover) {
-		later[count++] = e;
-		if (starts_news(c, failover, e, at))
-			news = count;
+		if (is_step_of(f, e) && (!f->over || failover_replaced_ms(f) != 0) &&
+		    !failover_lost_race(m, f))
+			return f;
 	}
-	for (size_t i = 0; i < news; i++)
-		choose(c, later[i]);
+	return NULL;
 }
 
-static int by_seq(const void *left, const void *right)
+static void add_entry(struct choice *c, const struct event *e)
 {
-	const uint64_t *a = left, *b = right;
+	const struct failover_record *f = failover_of(c->m, e);
+	struct entry entry = {.event = e, .failover = f};
 
-	return (*a > *b) - (*a < *b);
+	if (f) {
+		entry.is_outcome = is_promotion(f, e);
+		entry.is_milestone = entry.is_outcome || is_failure(f, e);
+	}
+	for (const struct entry *newer = c->entries; f && newer < c->entries + c->count; newer++) {
+		if (newer->failover != f || !newer->is_milestone)
+			continue;
+		entry.is_outcome &= !newer->is_outcome;
+		entry.is_milestone &= newer->event->kind != e->kind;
+	}
+	c->entries[c->count++] = entry;
+}
+
+/* --- the choice ------------------------------------------------------------------------------- */
+
+static void choose(struct choice *c, struct entry *entry)
+{
+	if (entry->is_chosen || c->rows_left == 0)
+		return;
+	entry->is_chosen = true;
+	c->rows_left--;
+}
+
+/* False for a step that its failover's outcome stands for. */
+static bool has_own_row(const struct choice *c, const struct entry *entry)
+{
+	for (const struct entry *other = c->entries;
+	     entry->failover && other < c->entries + c->count; other++)
+		if (other->failover == entry->failover && other->is_outcome)
+			return other == entry;
+	return true;
+}
+
+static bool stays_in_sight(const struct choice *c, const struct entry *entry, int64_t seen_ms,
+			   int64_t now_ms)
+{
+	const struct event *e = entry->event;
+
+	if (e->kind == EVENT_WRITES_LOST || e->kind == EVENT_DATA_LOST)
+		return e->mono_ms > seen_ms;
+	if (e->kind == EVENT_NOTE)
+		return now_ms - e->mono_ms <= MOMENT_MS;
+	return !entry->failover && e->severity == SEVERITY_CRITICAL &&
+	       !event_is_over(c->m, e, now_ms);
+}
+
+/* Returns the newest step of the last failover, if that is recent; else NULL. */
+static struct entry *last_failover_step(struct choice *c, int64_t now_ms)
+{
+	for (struct entry *entry = c->entries; entry < c->entries + c->count; entry++)
+		if (entry->is_milestone)
+			return now_ms - entry->event->mono_ms <= INCIDENT_MS ? entry : NULL;
+	return NULL;
+}
+
+/* True if that step's failover runs, or if all its milestones fit beside the newer events. */
+static bool can_unfold(const struct choice *c, const struct entry *last)
+{
+	size_t wanted = 0;
+
+	for (const struct entry *entry = c->entries; entry < c->entries + c->count; entry++)
+		if (entry->failover == last->failover)
+			wanted += entry->is_milestone && !entry->is_chosen;
+		else
+			wanted += entry < last && !entry->failover && !entry->is_chosen;
+	return !last->failover->over || wanted <= c->rows_left;
+}
+
+/* Returns the last failover if its steps get rows of their own; else NULL. */
+static const struct failover_record *choose_last_failover(struct choice *c, int64_t now_ms)
+{
+	const struct entry *last = last_failover_step(c, now_ms);
+	bool unfolds = last && can_unfold(c, last);
+
+	for (struct entry *entry = c->entries; last && entry < c->entries + c->count; entry++)
+		if (entry->failover == last->failover &&
+		    (unfolds ? entry->is_milestone : entry->is_outcome))
+			choose(c, entry);
+	for (struct entry *entry = c->entries; unfolds && entry < last; entry++)
+		if (!entry->failover)
+			choose(c, entry);
+	return unfolds ? last->failover : NULL;
 }
 
 void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64_t seen_ms,
 	       int64_t now_ms, struct digest *out)
 {
-	struct choice c = {m, model_events(m), model_deployment(m, deployment_id),
-			   rows < DIGEST_ROWS_MAX ? rows : DIGEST_ROWS_MAX, out};
-	const struct event *milestones[DIGEST_ROWS_MAX] = {NULL}, *e;
+	const struct event_log *log = model_events(m);
+	struct choice c = {.m = m, .deployment_id = deployment_id};
+	struct entry *entry;
 
+	for (size_t at = event_log_count(log); at-- > 0 && c.count < RECENT_MAX;)
+		if (matters(&c, event_log_at(log, at), at))
+			add_entry(&c, event_log_at(log, at));
+	struct entry *end = c.entries + c.count;
+
+	rows = c.rows_left = rows < DIGEST_ROWS_MAX ? rows : DIGEST_ROWS_MAX;
+	for (entry = c.entries; entry < end && c.rows_left == rows; entry++)
+		if (has_own_row(&c, entry))
+			choose(&c, entry);
+	for (entry = c.entries; entry < end && c.rows_left > (rows - 1) / 2; entry++)
+		if (stays_in_sight(&c, entry, seen_ms, now_ms))
+			choose(&c, entry);
+	const struct failover_record *unfolded = choose_last_failover(&c, now_ms);
+
+	for (entry = c.entries; entry < end && c.rows_left > rows / 2; entry++)
+		if (entry->event->severity == SEVERITY_CRITICAL &&
+		    entry->event->mono_ms > seen_ms && has_own_row(&c, entry))
+			choose(&c, entry);
+	for (entry = c.entries; entry < end && c.rows_left > 0; entry++)
+		if (has_own_row(&c, entry) || entry->failover == unfolded)
+			choose(&c, entry);
 	out->count = 0;
-	if (!c.d)
-		return;
-	for (size_t at = event_log_count(c.log); at-- > 0;) {
-		e = event_log_at(c.log, at);
-		if ((e->kind == EVENT_WRITES_LOST || e->kind == EVENT_DATA_LOST) &&
-		    belongs(&c, e) && e->mono_ms > seen_ms && out->count < c.rows / 2)
-			choose(&c, e);
+	for (size_t i = c.count; i-- > 0;) {
+		entry = &c.entries[i];
+		if (!entry->is_chosen)
+			continue;
+		out->seqs[out->count] = entry->event->seq;
+		out->folded[out->count++] =
+		    entry->is_outcome && entry->failover != unfolded ? entry->failover : NULL;
 	}
-	size_t count = find_milestones(&c, milestones);
-
-	choose_faults(&c, milestones[0], now_ms);
-	choose_news(&c, milestones[0]);
-	choose_milestones(&c, milestones, count);
-	for (size_t at = event_log_count(c.log);
-	     out->count < c.rows / 2 && (e = previous(&c, &at));)
-		if (e->severity == SEVERITY_CRITICAL && e->mono_ms > seen_ms)
-			choose(&c, e);
-	for (size_t at = event_log_count(c.log); out->count < c.rows && (e = previous(&c, &at));)
-		choose(&c, e);
-	qsort(out->seqs, out->count, sizeof(out->seqs[0]), by_seq);
 }

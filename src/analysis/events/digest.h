@@ -2,20 +2,24 @@
 #ifndef EVENTS_DIGEST_H
 #define EVENTS_DIGEST_H
 
+#include "model/failover/failovers.h"
 #include "model/model.h"
 
 #define DIGEST_ROWS_MAX 128
 
+/* The rows, oldest first. */
 struct digest {
-	uint64_t seqs[DIGEST_ROWS_MAX]; /* oldest first */
+	uint64_t seqs[DIGEST_ROWS_MAX];
+	/* The failover for which a row stands; NULL: only for its event. Valid until the model changes. */
+	const struct failover_record *folded[DIGEST_ROWS_MAX];
 	size_t count;
 };
 
 /*
- * Fills `rows` rows in this order: data loss after seen_ms, faults that began after the last
- * failover and still last, the events of later incidents, the milestones of that failover,
- * critical events after seen_ms, and the newest other events.
- * redoubt's own bookkeeping is left out.
+ * Fills `rows` rows, for one deployment or with 0 for all. The last row is always the newest event
+ * that matters. A failover has a row for each milestone while it runs, and afterwards as long as
+ * newer events leave room; then it folds into one. Faults that last, and critical events after
+ * seen_ms, stay in sight. redoubt's own bookkeeping is left out.
  */
 void digest_of(const struct model *m, uint32_t deployment_id, size_t rows, int64_t seen_ms,
 	       int64_t now_ms, struct digest *out);

@@ -155,9 +155,30 @@ static void only_the_demo_suggests_a_kill(void **state)
 	world_end(&w);
 }
 
+static void a_newer_event_folds_the_failover(void **state)
+{
+	struct world w = sentinel_world();
+
+	(void)state;
+	message(&w, 26001, "+sdown", ABOUT_MASTER);
+	message(&w, 26001, "+odown", ABOUT_MASTER " #quorum 2/2");
+	message(&w, 26001, "+try-failover", ABOUT_MASTER);
+	message(&w, 26001, "+promoted-slave", ABOUT_REPLICA);
+	message(&w, 26001, "+switch-master", "mymaster 127.0.0.1 21001 127.0.0.1 21002");
+	message(&w, 26001, "+failover-end", ABOUT_MASTER);
+	assert_int_equal(on_dashboard(&w, "+odown") + on_dashboard(&w, "+promoted-slave"), 2);
+	w.now += 6000;
+	message(&w, 26002, "+reset-master", ABOUT_MASTER);
+	assert_int_equal(on_dashboard(&w, "+reset-master"), 1);
+	assert_int_equal(on_dashboard(&w, "21002 replaced 21001"), 1);
+	assert_int_equal(on_dashboard(&w, "+odown") + on_dashboard(&w, "+promoted-slave"), 0);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(a_newer_event_folds_the_failover),
 	    cmocka_unit_test(only_the_first_login_is_minor),
 	    cmocka_unit_test(login_through_a_forwarded_port_is_minor),
 	    cmocka_unit_test(failed_tunnel_has_one_row),
