@@ -116,6 +116,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/health/details_client.c \
 	src/analysis/health/details_cluster.c \
 	src/analysis/health/details_data.c \
+	src/analysis/health/details_facts.c \
 	src/analysis/health/details_group.c \
 	src/analysis/health/details_link.c \
 	src/analysis/health/details_private.h \

@@ -4,9 +4,10 @@
 #include "model/clients/clients.h"
 #include "model/store.h"
 
-#define CLIENT_RETRY_MS 1200   /* time for a timed-out client to retry */
-#define CLIENT_LIST_MS  800    /* minimum interval of CLIENT LIST */
-#define DENIED_RETRY_MS 600000 /* each denial adds to the server's ACL LOG */
+#define CLIENT_RETRY_MS 1200    /* time for a timed-out client to retry */
+#define CLIENT_LIST_MS  800     /* minimum interval of CLIENT LIST */
+#define DENIED_RETRY_MS 600000  /* each denial adds to the server's ACL LOG */
+#define BLOCKED_PEAK_MS 3600000 /* how long a peak of blocked clients is kept */
 /* Approximately how many optional commands redoubt tries on each server at startup. */
 #define MAX_OPTIONAL_COMMANDS 8
 
@@ -103,6 +104,16 @@ static void update_pause(struct node *n, const struct info_facts *f, int64_t now
 			    now_ms); /* the same clients still wait; no list has to confirm that */
 }
 
+/* Workers that wait on a queue are blocked clients, so a fall shows that they have gone or are busy. */
+static void update_most_blocked(struct node_denials *d, const struct info_facts *f, int64_t now_ms)
+{
+	if (d->paused_ms != 0 || f->blocked_clients == FACT_UNKNOWN ||
+	    (f->blocked_clients < d->most_blocked && now_ms - d->most_blocked_ms < BLOCKED_PEAK_MS))
+		return;
+	d->most_blocked = f->blocked_clients;
+	d->most_blocked_ms = now_ms;
+}
+
 static bool shows_pause(const struct node *n, const struct clients_facts *f)
 {
 	for (size_t i = 0; i < f->unlisted_count; i++) {
@@ -149,6 +160,7 @@ void denials_info(struct node *n, const struct info_facts *f, int64_t now_ms)
 	}
 	d->own = 0;
 	update_pause(n, f, now_ms);
+	update_most_blocked(d, f, now_ms);
 	if (f->good_replicas == FACT_UNKNOWN)
 		n->config[CONFIG_MIN_REPLICAS] = FACT_UNKNOWN;
 	/* Forget the PING result once the server is healthy, so that a later failure does not reuse

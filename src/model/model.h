@@ -206,6 +206,8 @@ struct node_denials {
 	/* CLIENT LIST, of servers whose INFO has no word on pauses */
 	int64_t clients_ms;      /* not before that again */
 	int64_t waiting;         /* so many blocked clients were found to wait by themselves */
+	int64_t most_blocked;    /* the recent peak of blocked clients, outside a pause */
+	int64_t most_blocked_ms; /* when it was last reached */
 	bool moved, still;       /* it took writes since then; none between the last two INFOs */
 	int64_t own;             /* refusals of our own questions since the last INFO: it counts them, too */
 	int64_t own_forbidden;   /* the same for want of a permission */

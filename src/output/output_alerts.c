@@ -30,7 +30,7 @@ static void append(void *owner, const struct active_alert *t)
 		return;
 	alert_subject_text(l->m, &t->subject, subject, sizeof(subject));
 	alert_headline_text(&t->headline, text);
-	headline_todo(&t->headline, NULL, todo, sizeof(todo));
+	active_alert_advice(t, todo, sizeof(todo));
 	o = json_object();
 	json_object_set_new(o, "id", value_string(alert_kind_name(t->kind)));
 	json_object_set_new(o, "problem", value_string(problem_row(t->problem)->name));

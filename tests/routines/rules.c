@@ -494,7 +494,7 @@ const struct rule rules[] = {
     {"needless repair", IN_ORDER,
      "masterauth|password|--cluster fix|close-slot|finish the migration|runbook|open port",
      .is_true = never},
-    {"needless network check", IN_ORDER, "firewall|power|check the network",
+    {"needless network check", IN_ORDER, "firewall|power|restore the (network|connection|link)",
      .is_true = has_network_fault},
 
     {"no status", IN_STATUS, "^[a-z]", .is_due = always},
@@ -511,7 +511,7 @@ const struct rule rules[] = {
      .pattern = "(@ |" ROLE ")(down|lost|no answer|unreachable)"},
     {"a dead server is not shown", IN_HEADER | IN_STATUS | IN_ORDER,
      " down([^-a-z]|$)|is (saving|stopping)|stale entry|start (sentinels? )?(@|[0-9])|"
-     "not (answer|respond|reach)|no (answer|reply)|unreachable|silent| hang|check power|"
+     "not (answer|respond|reach)|no (answer|reply)|unreachable|silent| hang|"
      "refuses? connections|cut off|unblock|reconnect @",
      .is_due = has_death_to_show, .within_ms = TRAIL_MS},
     {"the second master is not shown", IN_STATUS,

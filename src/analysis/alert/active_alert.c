@@ -130,6 +130,23 @@ static bool is_overshadowed(const struct model *m, const struct problem *p,
 	       problem_row(p->kind)->of_node;
 }
 
+static void write_facts(const struct model *m, const struct problem *p, int64_t now_ms,
+			char out[static SENTENCE_BYTES])
+{
+	const struct format_ctx ctx = {.m = m, .now_ms = now_ms};
+
+	problem_format_facts(&ctx, p, out, SENTENCE_BYTES);
+	if (!out[0] && !p->is_progress && p->health >= HEALTH_WARNING)
+		problem_format(&ctx, p, SCOPE_ROLE, NULL, out, SENTENCE_BYTES);
+}
+
+void active_alert_advice(const struct active_alert *t, char *out, size_t size)
+{
+	headline_todo(&t->headline, NULL, out, size);
+	if (!out[0])
+		text_format(out, size, "%s", t->facts);
+}
+
 void active_alert_of(const struct model *m, const struct deployment *d, const struct verdict *v,
 		     int64_t now_ms, struct active_alert *out)
 {
@@ -140,6 +157,7 @@ void active_alert_of(const struct model *m, const struct deployment *d, const st
 	headline_of_alert(m, d, v, now_ms, &out->headline);
 	if (is_overshadowed(m, &v->lead, &out->headline))
 		describe_alone(m, &v->lead, now_ms, &out->headline);
+	write_facts(m, &v->lead, now_ms, out->facts);
 	out->fault = fault_of(m, &v->lead);
 	out->can_mask = fault_can_mask(&v->lead);
 	out->is_silent = !fault_needs_operator(m, &v->lead);

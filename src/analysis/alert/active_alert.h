@@ -28,6 +28,7 @@ struct active_alert {
 	bool can_mask;      /* see fault_can_mask */
 	bool is_silent;     /* no operator is needed, so this is no real alert */
 	struct headline headline;
+	char facts[SENTENCE_BYTES]; /* the advice, if the headline has no step */
 };
 
 const char *alert_kind_name(enum alert_kind kind);
@@ -41,6 +42,9 @@ void alert_subject_text(const struct model *m, const struct alert_subject *s, ch
 #define ALERT_TEXT_BYTES SENTENCE_BYTES
 /* Writes an alert's text, "NO MASTER for 8 s: 10.0.0.1:6379 is down", like the headline in JSON. */
 void alert_headline_text(const struct headline *h, char out[static ALERT_TEXT_BYTES]);
+
+/* Writes the next step, or without one the facts that the operator decides by. */
+void active_alert_advice(const struct active_alert *t, char *out, size_t size);
 
 /* Converts a verdict of health_deployment or health_group into an alert. */
 void active_alert_of(const struct model *m, const struct deployment *d, const struct verdict *v,

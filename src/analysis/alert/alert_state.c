@@ -116,7 +116,7 @@ static void update_content(struct alert *a, const struct model *m, const struct 
 	w->since_ms = t->headline.since_ms;
 	w->problem = t->fault.name;
 	alert_headline_text(&t->headline, w->text);
-	headline_todo(&t->headline, NULL, w->todo, sizeof(w->todo));
+	active_alert_advice(t, w->todo, sizeof(w->todo));
 	w->addr[0] = '\0';
 	if (n)
 		endpoint_format(&n->addr, w->addr);

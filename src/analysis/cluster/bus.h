@@ -7,7 +7,8 @@
 
 #include "model/model.h"
 
-#define BUS_VERSIONS_ADVICE "check the versions: 6.x may not understand 7.2 or later on the bus"
+#define BUS_VERSIONS_ADVICE                                                                        \
+	"upgrade the older nodes: 6.x may not understand 7.2 or later on the bus"
 
 enum bus_fault_kind {
 	BUS_NO_PONG,      /* the peer answers redoubt, but not the node's ping */

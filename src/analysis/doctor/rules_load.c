@@ -20,7 +20,7 @@ static bool has_long_fork(const struct node *master, const struct failure_timeou
 {
 	char took[UNITS_BYTES], limit[UNITS_BYTES];
 
-	if (!master || master->info.fork_us / 1000 <= p->ms / 2)
+	if (master->info.fork_us / 1000 <= p->ms / 2)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES, "its last fork stalled it for %s (%s %s)",
 		    units_duration(master->info.fork_us / 1000, took), p->brief,
@@ -28,18 +28,21 @@ static bool has_long_fork(const struct node *master, const struct failure_timeou
 	return true;
 }
 
-static bool has_long_stall(const struct doctor_ctx *e, const struct group *g, char *text)
+static bool has_long_stall(const struct doctor_ctx *e, const struct node *n, char *text)
 {
-	const struct node *n = NULL;
-	const struct past_stop *stall = stalls_longest_in_group(e->m, g, &n);
+	const struct group *g = model_group(e->m, n->group_id);
+	const struct node *stalled = NULL;
+	const struct past_stop *stall = g ? stalls_longest_in_group(e->m, g, &stalled) : NULL;
 	char took[UNITS_BYTES], ago[UNITS_BYTES], limit[UNITS_BYTES], cause[STALL_TEXT_BYTES],
 	    period[STALL_TEXT_BYTES];
 	struct failure_timeout p;
 
-	if (!failure_timeout_of(e->m, g, &p))
+	if (!g || !failure_timeout_of(e->m, g, &p))
 		return false;
 	if (!stall || stall->ms <= p.ms / 2)
-		return has_long_fork(doctor_master_of(e, g), &p, text);
+		return n == doctor_master_of(e, g) && has_long_fork(n, &p, text);
+	if (n != stalled)
+		return false;
 	stalls_period_text(e->m, n, period, sizeof(period));
 	text_format(text, FINDING_TEXT_BYTES, "stalled for %s%s (%s %s), %s ago%s%s",
 		    units_duration(stall->ms, took), stall_cause_text(stall, cause), p.brief,
@@ -184,7 +187,7 @@ static const struct doctor_rule rules[] = {
      .advice = "fix the cause of the stalls (press L); else raise that setting to twice the "
 	       "longest stall",
      .source = "sentinel.c:sentinelCheckSubjectivelyDown, cluster_legacy.c:clusterCron",
-     .of_group = has_long_stall},
+     .of_node = has_long_stall},
     {.id = "fsync-late",
      .severity = FINDING_WARNING,
      .topic = FINDING_PAST,

@@ -82,9 +82,8 @@ static void report_unknown_setting(const struct node *n, struct successor *out,
 {
 	bool refused = n->config_refused != ERROR_NONE || n->denials.ping == ERROR_NOPERM;
 
-	report(out, refused ? SUCCESSOR_UNSURE : SUCCESSOR_PENDING,
-	       refused ? "check that node first" : "", "may refuse every write: %s",
-	       refused ? denied_text : pending_text);
+	report(out, refused ? SUCCESSOR_UNSURE : SUCCESSOR_PENDING, "",
+	       "may refuse every write: %s", refused ? denied_text : pending_text);
 }
 
 /* --- memory ----------------------------------------------------------------------------------- */
@@ -547,13 +546,13 @@ static void check_disk(const struct node *n, struct successor *out)
 	bool is_known, stops;
 
 	if (f->aof_enabled == 1 && status_failed(f->aof_last_write_status))
-		report_disk_error(out, "check its log and disk space",
+		report_disk_error(out, "let it write to its disk again",
 				  "it cannot write its append-only file");
 	if (!status_failed(f->rdb_last_bgsave_status))
 		return;
 	stops = stops_writes(n, &is_known);
 	if (is_known && stops)
-		report_disk_error(out, "check its log and disk space, then BGSAVE",
+		report_disk_error(out, "BGSAVE once it can write to its disk again",
 				  "its last save to disk failed");
 	else if (!is_known)
 		report_unknown_setting(
@@ -589,11 +588,11 @@ static const char *wait_advice(const struct model *m, const struct node *n, char
 	char time[UNITS_BYTES];
 
 	if (progress.stalled_ms != 0)
-		text_format(out, size, "check its log, disk and network");
+		out[0] = '\0';
 	else if (progress.left_ms >= 1000)
 		text_format(out, size, "wait about %s", units_age(progress.left_ms, time));
 	else
-		text_format(out, size, "wait while it advances; check its log if it stalls");
+		text_format(out, size, "wait while it advances");
 	return out;
 }
 

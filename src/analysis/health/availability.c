@@ -149,8 +149,8 @@ static bool cannot_save(const struct node *n, struct availability *s)
 	}
 	/* The server retries AOF writes by itself, but the next RDB save can be an hour away. */
 	refuse_with_advice(s, DENIED_DISK,
-			   aof_works ? "check its log and disk space, then BGSAVE"
-				     : "check its log and disk space");
+			   aof_works ? "BGSAVE once it can write to its disk again"
+				     : "let it write to its disk again");
 	REASON(s,
 	       aof_works ? "its last save to disk failed" : "it cannot write its append-only file");
 	return true;
@@ -202,7 +202,7 @@ static void advise_timed_pause(const struct node *n, struct availability *s)
 	int64_t left_ms = n->info.pause_left_ms;
 	char time[UNITS_BYTES];
 
-	refuse_with_advice(s, DENIED_PAUSE, "check its log: the pause is overdue");
+	refuse_with_advice(s, DENIED_PAUSE, "");
 	if (age_ms > CLUSTER_FAILOVER_PAUSE_MS)
 		return;
 	if (left_ms <= 0)
@@ -372,7 +372,8 @@ static void check_disconnected(const struct model *m, const struct group *g, con
 		/*
 		 * CLIENT UNPAUSE would wait as well, and after a restart the master may be empty.
 		 */
-		refuse_with_advice(s, DENIED_PAUSE, "ask who paused it, and for how long");
+		refuse_with_advice(s, DENIED_PAUSE,
+				   "do not restart it: the pause ends at its timeout");
 		s->reads_too = true;
 		REASON(s, "all commands are paused by CLIENT PAUSE ALL");
 		return;

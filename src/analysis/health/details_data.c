@@ -126,16 +126,6 @@ static void restart_cause(const struct detail *d)
 		WRITE(d, "it cannot write to its disk");
 }
 
-static void restart_remedy(const struct detail *d)
-{
-	if (d->n->restart_cause == RESTART_LOADING)
-		WRITE(d, "check its log, health check timeout and memory limit");
-	else if (d->n->restart_cause == RESTART_DISK)
-		WRITE(d, "check its log and disk space");
-	else
-		WRITE(d, "find out what kills it");
-}
-
 static void failed_saves(const struct detail *d)
 {
 	const struct streak *s = &d->n->failed_saves;
@@ -223,7 +213,6 @@ const struct placeholder data_placeholders[] = {
     {"missing keys", missing_keys, NODE | GROUP},
     {"cure of that", missing_keys_remedy, NODE | GROUP},
     {"why it ends", restart_cause, NODE},
-    {"what keeps it up", restart_remedy, NODE},
     {"failed saves", failed_saves, NODE},
     {"loss", loss_text, GROUP},
     {"lost", loss_summary, GROUP},

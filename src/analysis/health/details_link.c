@@ -64,6 +64,13 @@ static void next_connect_options(const struct detail *d)
 	WRITE(d, "%s", connect_advice_next(d->n));
 }
 
+/* redoubt cannot know whether a server that it has never reached is still wanted. */
+static void may_be_retired(const struct detail *d)
+{
+	if (d->n->info_at_ms == 0)
+		WRITE(d, "retired");
+}
+
 static void former_master(const struct detail *d)
 {
 	if (d->n->group_id == 0 && node_is_former_master(d->n))
@@ -94,13 +101,6 @@ static void down_or_lost(const struct detail *d)
 		WRITE(d, "down");
 	else
 		WRITE(d, "lost");
-}
-
-/* Writes the node's name if its load or transfer has stopped advancing. */
-static void stalled_node(const struct detail *d)
-{
-	if (node_phase_progress(d->m, d->n).stalled_ms != 0)
-		WRITE(d, "%s", NAME(d, d->n));
 }
 
 static void cause_of_silence(const struct detail *d)
@@ -251,11 +251,11 @@ const struct placeholder link_placeholders[] = {
     {"witness", witness, NODE},
     {"options", connect_options, NODE},
     {"next options", next_connect_options, NODE},
+    {"retired", may_be_retired, NODE},
     {"former", former_master, NODE},
     {"progress", progress, NODE},
     {"hung", not_responding, NODE},
     {"down or lost", down_or_lost, NODE},
-    {"stalled", stalled_node, NODE},
     {"silence", cause_of_silence, NODE},
     {"reported", reported_phase, NODE},
     {"reporters", reporters, 0},

@@ -37,5 +37,6 @@ extern const struct placeholder client_placeholders[];
 extern const struct placeholder data_placeholders[];
 extern const struct placeholder group_placeholders[];
 extern const struct placeholder cluster_placeholders[];
+extern const struct placeholder fact_placeholders[];
 
 #endif

@@ -78,7 +78,8 @@ struct problem_row {
 	const char *brief; /* a short form of the text, for narrow screens */
 	/* Texts for the effect on clients or on the next failover; problem.what selects one. */
 	const char *means[3];
-	const char *todo;        /* a simple fix; changes of the topology are left to plan.h */
+	const char *todo;        /* the cure of a proven cause; plan.h changes the topology */
+	const char *facts;       /* the measurements that stand in for a missing `todo` */
 	const char *action;      /* the action that carries out `todo` (advice_check.h) */
 	const char *action_does; /* for ADVICE_MENU, what its entry does */
 	enum precondition when;  /* of `todo` */

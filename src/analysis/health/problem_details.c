@@ -5,7 +5,7 @@
 
 static const struct placeholder *const tables[] = {
     link_placeholders,  client_placeholders,  data_placeholders,
-    group_placeholders, cluster_placeholders,
+    group_placeholders, cluster_placeholders, fact_placeholders,
 };
 
 static const struct placeholder *find_placeholder(const char *word)

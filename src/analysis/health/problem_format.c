@@ -373,3 +373,13 @@ void problem_format_brief(const struct format_ctx *s, const struct problem *p,
 	/* Beside a line of its own, the brief form has the server's name as well. */
 	problem_format(s, p, row->line && row->brief ? SCOPE_ROW : scope, row->brief, out, size);
 }
+
+void problem_format_facts(const struct format_ctx *s, const struct problem *p, char *out,
+			  size_t size)
+{
+	const struct problem_row *row = problem_row(p->kind);
+
+	if (p->is_progress ||
+	    !problem_expand_template(s, p, row->facts ? row->facts : row->detail, out, size))
+		out[0] = '\0';
+}

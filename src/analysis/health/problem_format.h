@@ -57,6 +57,10 @@ void problem_format(const struct format_ctx *s, const struct problem *p, enum pr
 void problem_format_brief(const struct format_ctx *s, const struct problem *p,
 			  enum problem_scope scope, char *out, size_t size);
 
+/* Writes the measurements that stand in for a step: the kind's `facts`, or its `detail`; or "". */
+void problem_format_facts(const struct format_ctx *s, const struct problem *p, char *out,
+			  size_t size);
+
 /* The buffer size for problem_node_name. */
 #define PROBLEM_NAME_BYTES NAME_BYTES
 /*

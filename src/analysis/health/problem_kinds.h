@@ -32,21 +32,19 @@
 	"that may change servers]"
 #define UNOWNED_SLOTS    "see \"Slots without an owner\" in the runbook"
 #define FINISH_MIGRATION "finish the migration[{in full} (:to-copy shows the command)]"
-#define STALLED          "[check the log, disk and network of {stalled}]"
+#define SAVE_AGAIN       "BGSAVE once it can write to its disk again[{in full} ({disk facts})]"
 #define NAME_REPLICA     "{needed} of {of} Sentinels {sends|send} clients to replica {other}"
-#define LINK_CAUSES      "[{in full} for the cause: output buffer limit, timeout or network]"
-#define MORE_MEMORY      "raise maxmemory or UNLINK keys"
+#define MORE_MEMORY      "raise maxmemory[{in full} ({memory facts})]"
 #define MEMORY_CAUSES                                                                              \
 	.when = WHEN_KEYS_FILL_MEMORY, .causes = {PROBLEM_BUFFERS, PROBLEM_BUS_BUFFERS}
 #define COVER_SLOTS                                                                                \
 	"give the {slot|slots} to the master that has {its|their} keys[{in full}; " UNOWNED_SLOTS  \
 	"]"
-#define LIMIT_BUS                                                                                  \
-	"set cluster-link-sendbuf-limit[{in full}; CLUSTER LINKS shows the slow link. Publish "    \
-	"less, or use SPUBLISH]"
+#define LIMIT_BUS "set cluster-link-sendbuf-limit"
 
 /* --- redoubt itself seems to be cut off: model/contact.h --- */
 
+#define UNCONFIRMED "change no server until another host confirms the outage"
 #define CONTACT_PROBLEM(id, ...)                                                                   \
 	PROBLEM(id, .name = "no-contact", .event = EVENT_NO_CONTACT,                               \
 		.category = CATEGORY_NO_CONTACT, .state = "NO CONTACT", .alert = ALERT_UNKNOWN,    \
@@ -58,20 +56,17 @@ CONTACT_PROBLEM(
     .line = "redoubt's network or the whole deployment is down: none of {count} servers "
 	    "answers{for}, so their "
 	    "state is unknown",
-    .brief = "redoubt's network or all servers are down{for}",
-    .todo = "check the network here, then the servers from another host",
-    .remedies = {REMEDY_OWN_NETWORK, REMEDY_PROCESS})
+    .brief = "redoubt's network or all servers are down{for}", .todo = UNCONFIRMED)
 CONTACT_PROBLEM(
     NO_CONTACT_WITH_HOST,
     .words = "redoubt's network or the servers' host is down: none of {count} servers answers{for}",
     .line = "redoubt's network or the servers' host is down: none of {count} servers answers{for}, "
 	    "so their state is unknown",
-    .brief = "redoubt's network or the servers' host is down{for}",
-    .todo = "check the servers' host, and the network of this one",
-    .remedies = {REMEDY_PROCESS, REMEDY_OWN_NETWORK})
+    .brief = "redoubt's network or the servers' host is down{for}", .todo = UNCONFIRMED)
 CONTACT_PROBLEM(RECONNECTING, .words = "redoubt is reconnecting to the servers",
 		.line = "redoubt is reconnecting to the servers")
 #undef CONTACT_PROBLEM
+#undef UNCONFIRMED
 NODE_PROBLEM(OUT_OF_CONTACT, .name = "no-contact", .health = HEALTH_UNKNOWN,
 	     .words = "no contact{for}", .brief = "no contact")
 
@@ -114,13 +109,13 @@ PROBLEM(DATA_AT_OLD_MASTER, .name = "data-at-old-master", .event = EVENT_DATA_LO
 	.health = HEALTH_CRITICAL, .words = "{loss}",
 	.line = "{lost}; old master {other} still has them", .brief = "only {other} has the keys",
 	.evidence = EVIDENCE_ROLES)
-CLUSTER_OUTAGE(
-    CLUSTER_UNCREATED, .name = "cluster-down",
-    .words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
-    .line = "all keys are refused: this node is empty, and has joined no cluster",
-    .todo = "run {cli} --cluster create with all nodes[{in full}, or --cluster add-node if "
-	    "the cluster exists]",
-    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_NEW_CLUSTER, REMEDY_OWN_SETTINGS})
+CLUSTER_OUTAGE(CLUSTER_UNCREATED, .name = "cluster-down",
+	       .words = "cluster down: this node is empty, and has joined no cluster[; {todo}]",
+	       .line = "all keys are refused: this node is empty, and has joined no cluster",
+	       .todo =
+		   "run {cli} --cluster create with all nodes[{in full}, or --cluster add-node if "
+		   "the cluster exists]",
+	       .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_OWN_SETTINGS})
 CLUSTER_OUTAGE(CLUSTER_FORMS, .name = "cluster-down", .words = "cluster down: it is being created",
 	       .line = "the cluster is being created")
 CLUSTER_OUTAGE(CLUSTER_DOWN, .name = "cluster-down", .words = "cluster down{age}{cause}",
@@ -141,7 +136,7 @@ CLUSTER_OUTAGE(PARTS_OVERLAP, .name = "cluster-down",
 	       .todo =
 		   "stop the former replica[{in full}, {node} or {other} (see their logs): CLUSTER "
 		   "MEET could erase the newer copy]",
-	       .remedies = {REMEDY_BOTH_LOGS, REMEDY_STOP})
+	       .remedies = {REMEDY_STOP})
 CRITICAL(REPLICA_MONITORED, .name = "replica-watched", .is_logged = true, .state = "NO WRITES",
 	 .ready = READY_NO,
 	 .words = "Sentinel {node} sends clients to {master}, a replica in {other set}",
@@ -151,7 +146,7 @@ NODE_CRITICAL(
     .words = "is listed twice[ ({entries})], so the Sentinels make it replicate from itself",
     .brief = "is listed as its own replica",
     .todo = "[end the failover that {other} leads|reset all Sentinels at once]", .action = "fix",
-    .remedies = {REMEDY_RESET, REMEDY_SENTINEL_LOGS})
+    .remedies = {REMEDY_RESET})
 PROBLEM(
     OWNER_REPLACED, .name = "owner-replaced", .is_logged = true, .state = "NO MASTER",
     .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
@@ -171,7 +166,7 @@ NODE_PROBLEM(HANDOVER_STUCK, .name = "failover-stuck", .is_logged = true, .state
 	     .brief = "the FAILOVER of {node} is stuck",
 	     .todo = "[{in full}if [{other}|the target] is still a replica, run `FAILOVER ABORT` "
 		     "on {node}|run `FAILOVER ABORT` if its target is a replica]",
-	     .action = "fix", .evidence = EVIDENCE_LINK, .remedies = {REMEDY_BOTH_LOGS})
+	     .action = "fix", .evidence = EVIDENCE_LINK)
 PROBLEM(ORPHANED, .name = "orphaned", .is_repairable = true, .state = "NO MASTER",
 	.alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
 	.words = "no master: all nodes are replicas, and refuse writes",
@@ -181,7 +176,7 @@ NODE_CRITICAL(MASTER_OF_ITSELF, .name = "not-master", .is_logged = true, .state 
 	      .words = "replicates from itself and refuses writes[; {todo}]",
 	      .line = "{node} should be master, but replicates from itself",
 	      .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
-	      .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
+	      .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR})
 NODE_CRITICAL(MASTER_OF_ITSELF_STALE, .name = "not-master", .state = "NO WRITES",
 	      .words = "replicates from itself, and lacks the data of its replicas",
 	      .brief = "{node} replicates from itself")
@@ -190,7 +185,7 @@ NODE_CRITICAL(
     .words = "refuses our password, and the Sentinels report it down[: {replacement}]",
     .line = "{node} refuses our password, and the Sentinels report it down[: {replacement}]",
     .brief = "{node} refuses our password",
-    .todo = "check the password that redoubt and the Sentinels have",
+    .todo = "give redoubt and the Sentinels its new password",
     .remedies = {REMEDY_ENTER_PASSWORD, REMEDY_AUTH_PASS})
 PROBLEM(MASTER_UNMONITORED, .name = "master-unmonitored", .is_repairable = true, .is_logged = true,
 	.state = "WRONG MASTER", .alert = ALERT_NO_MASTER, .health = HEALTH_CRITICAL,
@@ -218,8 +213,8 @@ REFUSAL(BLOCKED, .name = "blocked", .state = "NO SERVICE",
 	.action = "stop-script", .remedies = {REMEDY_STOP_SCRIPT, REMEDY_STOP})
 REFUSAL(LOADING, .name = "loading", .state = "NO SERVICE", .words = "loading[ {progress}]",
 	.line = "{node} is loading its data[: {progress}]",
-	.brief = "{node} is loading[: {progress}]", .todo = STALLED, .family = FAMILY_REPLICATION,
-	.evidence = EVIDENCE_LOADING, .remedies = {REMEDY_LOG, REMEDY_DISK_LOAD, REMEDY_LINK})
+	.brief = "{node} is loading[: {progress}]", .family = FAMILY_REPLICATION,
+	.evidence = EVIDENCE_LOADING)
 REFUSAL(OUT_OF_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} is out of memory{for}",
@@ -233,24 +228,26 @@ REFUSAL(BUS_FILLS_MEMORY, .name = "out-of-memory", .state = "NO WRITES",
 REFUSAL(CANNOT_SAVE, .name = "cannot-save", .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}", .brief = "{node} cannot save to disk",
-	.todo = "{cure}", .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
+	.todo = "{cure}[{in full} ({disk facts})]", .evidence = EVIDENCE_PERSISTENCE,
+	.remedies = {REMEDY_DISK, REMEDY_SAVE})
 REFUSAL(REPLICAS_FEW, .name = "replicas-few", .is_repairable = true, .state = "NO WRITES",
 	.words = "refuses writes{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses writes{for}: {refusal}",
 	.brief = "{node} has too few replicas{for}", .todo = "bring a replica in sync, or add one",
 	.relation = RELATION_CONSEQUENCE, .evidence = EVIDENCE_REPLICAS,
-	.remedies = {REMEDY_PEER_LOGS, REMEDY_ADD_REPLICA})
+	.remedies = {REMEDY_ADD_REPLICA})
 REFUSAL(PAUSED, .name = "paused", .is_repairable = true, .state = "PAUSED",
-	.words = "{what waits} paused{age}: {cure}", .line = "{node} pauses writes{for}: {refusal}",
-	.brief = "{node} pauses {what waits}{for}", .todo = "{cure}", .action = "fix",
-	.evidence = EVIDENCE_CONNECTIONS, .remedies = {REMEDY_CLIENT_LIST, REMEDY_LOG})
+	.words = "{what waits} paused{age}: [{cure}|{refusal}]",
+	.line = "{node} pauses writes{for}: {refusal}", .brief = "{node} pauses {what waits}{for}",
+	.todo = "{cure}", .action = "fix", .evidence = EVIDENCE_CONNECTIONS,
+	.remedies = {REMEDY_CLIENT_LIST})
 REFUSAL(FULL, .name = "full", .state = "FULL",
 	.words = "refuses new clients{age}: {refusal}[: {todo}]",
 	.line = "{node} refuses new clients{for}: {refusal}",
 	.brief = "{node} has reached maxclients", .causes = {PROBLEM_LEAK},
-	.todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
-	.remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST,
-		     REMEDY_CONNECTIONS})
+	.todo = "raise maxclients[{in full} ({connection facts})]",
+	.evidence = EVIDENCE_CONNECTIONS,
+	.remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST})
 NODE_CRITICAL(
     CERTIFICATE_EXPIRED, .name = "certificate-expired", .is_logged = true, .state = "EXPIRED",
     .words = "accepts no new clients: its certificate expired[ {left} ago][; {todo}]",
@@ -272,8 +269,7 @@ NODE_CRITICAL(ANNOUNCES_WRONG, .name = "announces-wrong", .is_logged = true,
 	      .words = "is up, but its replica does not reach it at the port that it announces, "
 		       "where clients are sent too[; {todo}]",
 	      .brief = "announces a wrong port",
-	      .todo = "check cluster-announce-port[{in full} there, and the firewall]",
-	      .remedies = {REMEDY_ANNOUNCE})
+	      .todo = "make it reachable at that port[{in full} (cluster-announce-port)]")
 NODE_WARNING(
     ANNOUNCES_OLD, .name = "announces-old-address", .is_logged = true, .affects_clients = true,
     .words =
@@ -281,7 +277,7 @@ NODE_WARNING(
     .brief = "announces its old address",
     .todo = "[{in full}connect to {real host}, and run `CONFIG SET cluster-announce-ip "
 	    "{real host}`|set cluster-announce-ip to {real host}]",
-    .action = "fix", .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
+    .action = "fix", .remedies = {REMEDY_CONFIG_FILE})
 NODE_DATA_LOSS(
     SECOND_MASTER, .name = "second-master", .is_repairable = true, .state = "DATA LOSS",
     .words = "is {second or old} master{for}: loses [{bytes} of|its] writes",
@@ -382,10 +378,7 @@ CRITICAL(SLOTS_UNCOVERED, .name = "slots-uncovered", .is_logged = true,
 CRITICAL(PROBE_FAILS, .name = "probe-fails", .event = EVENT_CLIENT_OUTAGE,
 	 .words = "clients cannot write: {probe}", .brief = "clients cannot write",
 	 .is_maskable = true)
-#define COOL_SHARD                                                                                 \
-	"[slow down client {likely by}[{in full}, or find the hot keys (press L)]|find its hot "   \
-	"keys[{in "                                                                                \
-	"full} (press L)]]"
+#define COOL_SHARD "find its hot keys[{in full} (press L)]"
 /*
  * In the rows SLOW_SHARD and HOT_SHARD, {count} is the percentage of time that the shard's master
  * is busy. {of} is the median of the other masters, and {needed} is the number of the hot slot.
@@ -413,13 +406,13 @@ PROBLEM(SWITCHOVER_UNFINISHED, .name = "switchover-unfinished", .is_logged = tru
 	.health = HEALTH_WARNING, .words = "a switchover was not finished[; {todo}]",
 	.line = "a switchover was not finished[ (started {duration} ago)]",
 	.brief = "a switchover was not finished", .todo = REPAIR, .action = "repair",
-	.remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
+	.remedies = {REMEDY_REPAIR})
 NODE_WARNING(REPLICA_OF_ITSELF, .name = "replicates-from-itself", .condition = CONDITION_DATA,
 	     .is_logged = true, .is_repairable = true, .ready = READY_DOUBTFUL,
 	     .words = "replicates from itself, so its data is stale",
 	     .line = "{node} replicates from itself, so its data is stale",
 	     .brief = "{node} replicates from itself", .todo = REPAIR, .action = "repair",
-	     .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR, REMEDY_BOTH_LOGS})
+	     .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_REPAIR})
 
 /* --- Sentinels that cannot do their work; JSON lists these names as faults --- */
 
@@ -429,7 +422,7 @@ CRITICAL(
     .words =
 	"[{means}: ]{node} is listed in {other set} as well, and both reconfigure it[. {todo}]",
     .todo = "reset the group that it left[{in full}[{can reset} (select it, and type :reset)]]",
-    .remedies = {REMEDY_RESET, REMEDY_SENTINEL_LOGS})
+    .remedies = {REMEDY_RESET})
 CRITICAL(REPLICA_WATCHED, .name = "replica-watched", .is_repairable = true, .is_logged = true,
 	 .ready = READY_NO, .means = {"no writes"},
 	 .words = "[{means}: ]the Sentinels send clients to {node}, a replica[ of {other}]",
@@ -459,21 +452,16 @@ PROBLEM(QUORUM_TOO_HIGH, .name = "no-quorum", .is_logged = true, .health = HEALT
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
 	.words = "[{means}: ]the quorum is {needed}, but there {is|are} {count} "
 		 "{Sentinel|Sentinels}[. {todo}]",
-	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels[{in full}, or see why "
-		"they do not find each other]]",
-	.action = "set-quorum", .evidence = EVIDENCE_CKQUORUM,
-	.remedies = {REMEDY_NEW_SENTINEL, REMEDY_SENTINEL_LINKS, REMEDY_SET_QUORUM})
+	.todo = "[`SENTINEL SET {group} quorum {of}`|start more Sentinels]", .action = "set-quorum",
+	.evidence = EVIDENCE_CKQUORUM, .remedies = {REMEDY_NEW_SENTINEL, REMEDY_SET_QUORUM})
 PROBLEM(SENTINELS_CUT_OFF, .name = "master-unreachable", .alert = ALERT_CRITICAL, .is_logged = true,
 	.health = HEALTH_WARNING, .ready = READY_NO,
 	.means = {"no automatic failover", "a vote is missing"},
 	.words =
 	    "[{means}: ][the master has a new address, {other}, which Sentinels do not know|no "
 	    "Sentinel reaches {node}, which answers us][, so {undiscoverable}][. {todo}]",
-	.todo = "[Point the Sentinels at {other}|Check the Sentinels' tls-replication, the "
-		"master's address and the network "
-		"between them]",
-	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_SENTINELS,
-	.remedies = {REMEDY_SENTINEL_LINKS, REMEDY_SENTINEL_LOGS})
+	.todo = "[Point the Sentinels at {other}]", .relation = RELATION_SYMPTOM,
+	.evidence = EVIDENCE_SENTINELS, .facts = "{replica beside}")
 PROBLEM(CHANNEL_FORBIDDEN, .name = "channel-forbidden", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
 	.words = "[{means}: ]the Sentinels' user may not use the channel by which they find each "
@@ -491,18 +479,13 @@ NODE_WARNING(
     .remedies = {REMEDY_ACL_LOG})
 PROBLEM(CHANNEL_DOUBTED, .name = "channel-doubted", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_NO, .means = {"no automatic failover"},
-	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands[. "
-		 "{todo}]",
-	.todo = "[{in full}If the Sentinels use the denied user: ACL SETUSER it "
-		"&__sentinel__:hello at each data "
-		"node|check the ACL for &__sentinel__:hello]",
-	.remedies = {REMEDY_ACL_LOG})
+	.words = "[{means}: ]no Sentinel hears of another, and {node} refuses a user's commands",
+	.remedies = {REMEDY_ACL_LOG},
+	.facts = "Sentinels find each other only if their user may use &__sentinel__:hello")
 PROBLEM(SENTINELS_APART, .name = "no-quorum", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL, .means = {"no automatic failover"},
-	.words = "[{means}: ]the Sentinels do not reach each other[. {todo}]",
-	.todo = "Check sentinel-pass and the ports between the Sentinels",
-	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_SENTINELS,
-	.remedies = {REMEDY_SENTINEL_LINKS, REMEDY_SENTINEL_LOGS})
+	.words = "[{means}: ]the Sentinels do not reach each other", .relation = RELATION_SYMPTOM,
+	.evidence = EVIDENCE_SENTINELS)
 PROBLEM(
     TIMEOUT_SHORT, .name = "failover-timeout-short", .is_logged = true, .is_repairable = true,
     .health = HEALTH_WARNING, .ready = READY_DOUBTFUL, .means = {"failovers may abort"},
@@ -536,18 +519,15 @@ PROBLEM(FAILOVERS_NEEDLESS, .name = "failovers-needless", .is_logged = true,
 	.words = "{count} failovers in {time}, and no master had crashed[; {todo}]",
 	.brief = "{count} failovers in {time}, and no crash",
 	.todo = "raise {patience}[{in full}: the masters stall or are cut off for longer]",
-	.remedies = {REMEDY_SET_DOWN_AFTER, REMEDY_NODE_TIMEOUT, REMEDY_SEE_LOAD, REMEDY_LOG})
+	.remedies = {REMEDY_SET_DOWN_AFTER, REMEDY_NODE_TIMEOUT, REMEDY_SEE_LOAD})
 PROBLEM(FAILOVERS_BEFORE, .name = "failovers-needless", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "commands stalled {node} {count} times in {time} for longer than down-after, "
 		 "which starts a failover[; {todo}]",
-	.brief = "{count} stalls above down-after in {time}",
-	.todo = "raise down-after[{in full}, or stop the slow commands (SLOWLOG GET)]",
+	.brief = "{count} stalls above down-after in {time}", .todo = "raise down-after",
 	.remedies = {REMEDY_SLOWLOG, REMEDY_SET_DOWN_AFTER})
 PROBLEM(FAILOVERS_REPEAT, .name = "failovers-repeat", .is_logged = true,
 	.event = EVENT_SWITCH_MASTER, .health = HEALTH_WARNING,
-	.words = "{count} failovers in {time}[; {todo}]",
-	.todo = "see why each master was lost (screen 9)",
-	.remedies = {REMEDY_SEE_FAILOVERS, REMEDY_PEER_LOGS, REMEDY_LOG})
+	.words = "{count} failovers in {time}")
 NODE_WARNING(SECOND_MASTER_REFUSES, .name = "second-master-refuses", .alert = ALERT_DATA_LOSS,
 	     .words = "is {second or old} master{for}: refuses writes",
 	     .line = "{node} is a second master, and [is {paused}|refuses writes]: {other} is "
@@ -569,8 +549,7 @@ PROBLEM(MASTER_DISPUTED, .name = "master-disputed", .alert = ALERT_CRITICAL, .ev
 PROBLEM(KEYS_DELETED, .name = "keys-deleted", .event = EVENT_FLUSHED, .health = HEALTH_WARNING,
 	.words = "{loss}", .evidence = EVIDENCE_DATA, .has_past_evidence = true)
 PROBLEM(DATA_DOUBTED, .name = "data-doubted", .is_logged = true, .health = HEALTH_WARNING,
-	.words = "{lost}[: {todo}]", .todo = "check whether data is lost",
-	.evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE, REMEDY_BOTH_LOGS})
+	.words = "{lost}", .evidence = EVIDENCE_DATA, .remedies = {REMEDY_KEYSPACE})
 CRITICAL(VERSIONS_CLASH, .name = "redis-with-valkey", .is_logged = true,
 	 .words = "clients are redirected to no address: {version} and {other version} share this "
 		  "cluster[; {todo}]",
@@ -618,16 +597,17 @@ PROBLEM(NODE_DOUBTED, .name = "node-doubted", .health = HEALTH_WARNING, .words =
 /* --- a single node: its own state, and redoubt's connection to it --- */
 
 NODE_WARNING(RESTARTS, .name = "restarts", .is_logged = true, .event = EVENT_RESTARTED,
-	     .words = "restarted {count} times in {time}[: {why it ends}][; {todo}]",
-	     .brief = "restarted {count} times", .todo = "{what keeps it up}",
-	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_LOG})
-NODE_WARNING(HIDDEN, .name = "hidden", .is_logged = true,
-	     .words = "[not reachable at this address, which {several} replicas "
-		      "announce|replicates, but is not reachable at "
-		      "this address][: {todo}]",
-	     .brief = "is not reachable at its address",
-	     .todo = "set replica-announce-ip and -port", .evidence = EVIDENCE_PEER_FLAGS,
-	     .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
+	     .words = "restarted {count} times in {time}[: {why it ends}]",
+	     .brief = "restarted {count} times", .evidence = EVIDENCE_DATA)
+NODE_WARNING(
+    HIDDEN, .name = "hidden", .is_logged = true,
+    .words = "[not reachable at this address, which {several} replicas "
+	     "announce|replicates, but is not reachable at "
+	     "this address][: {todo}]",
+    .brief = "is not reachable at its address",
+    .todo = "[give the {several} replicas their own replica-announce-ip and -port]",
+    .evidence = EVIDENCE_PEER_FLAGS, .remedies = {REMEDY_CONFIG_FILE},
+    .facts = "its master lists it, but its peers do not reach that address (replica-announce-ip)")
 NODE_WARNING(STRANDED, .name = "stranded", .is_logged = true,
 	     .words = "still replicates from {other}, which is down, and no Sentinel lists it",
 	     .brief = "missed the failover", .evidence = EVIDENCE_LINK)
@@ -672,9 +652,9 @@ NODE_WARNING(OUT_OF_REACH, .name = "out-of-reach",
 	     .words = "not reachable from here: {reason}[; {way}]",
 	     .brief = "not reachable from here",
 	     .todo = "[{options}|{way}][{in full}. {next options}]", .relation = RELATION_SYMPTOM,
-	     .remedies = {REMEDY_OWN_SETTINGS, REMEDY_OWN_NETWORK})
-NODE_WARNING(WRONG_WAY, .name = "wrong-way", .words = "this address leads to {other}[: {todo}]",
-	     .todo = "check --map, NAT or proxy", .remedies = {REMEDY_OWN_SETTINGS})
+	     .remedies = {REMEDY_OWN_SETTINGS})
+NODE_WARNING(WRONG_WAY, .name = "wrong-way", .words = "this address leads to {other}",
+	     .remedies = {REMEDY_OWN_SETTINGS})
 NODE_PROBLEM(NOT_ASKED, .name = "not-asked", .health = HEALTH_UNKNOWN, .words = "{link}")
 NODE_PROBLEM(NO_INFO, .name = "no-info", .health = HEALTH_UNKNOWN, .words = "no INFO yet")
 NODE_WARNING(NO_INFO_AGAIN, .name = "no-info-again", .words = "connected again, no INFO yet",
@@ -700,7 +680,7 @@ NODE_WARNING(
     DISK_BARS, .name = "disk-bars", .is_logged = true, .ready = READY_NO,
     .words = "cannot write to its disk[ ({failed saves})], and the Sentinels report it down",
     .line = "{node} cannot write to its disk[ ({failed saves})]",
-    .todo = "[{in full}check the disk and log of {node}|check the disk of {node}]",
+    .todo = "let {node} write to its disk again[{in full} ({disk facts})]",
     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
 NODE_CRITICAL(CALLED_DOWN, .name = "called-down", .is_repairable = true,
 	      .words = "is reported down{for}, but redoubt reaches it", .brief = "is reported down",
@@ -727,11 +707,10 @@ NODE_WARNING(
     .brief = "lacks the module[ {module}]",
     .todo = "load the missing module[{in full} at {node} (loadmodule) before any full resync]",
     .remedies = {REMEDY_VERSIONS})
-NODE_WARNING(RESYNC_FAILS, .name = "resync-fails",
-	     .todo = "[{sync advice}|read its log and its master's]", .event = EVENT_REPLICA_STUCK,
-	     .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
+NODE_WARNING(RESYNC_FAILS, .name = "resync-fails", .todo = "{sync advice}",
+	     .event = EVENT_REPLICA_STUCK, .category = CATEGORY_CANNOT_SYNC, .words = "{sync}",
 	     .brief = "[{resync repeats}|full resync fails]", .family = FAMILY_REPLICATION,
-	     .evidence = EVIDENCE_RESYNCS, .remedies = {REMEDY_BOTH_LOGS})
+	     .evidence = EVIDENCE_RESYNCS, .facts = "{link facts}")
 NODE_WARNING(SHARED_HISTORY, .name = "shared-history", .is_logged = true,
 	     .words = "is a second master: it shares its history with {other}, and their writes "
 		      "do not reach each other[; {todo}]",
@@ -745,20 +724,18 @@ NODE_WARNING(HALF_OPEN, .name = "link-half-open", .is_logged = true,
 	     .words = "gets no data{for}: its master has dropped the link[; {todo}]",
 	     .brief = "was dropped by its master",
 	     .todo = "`CLIENT KILL TYPE master` on {node}[{in full}, so that it reconnects]",
-	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_RECONNECT_REPLICA, REMEDY_LINK})
+	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_RECONNECT_REPLICA})
 NODE_WARNING(AWAITS_MANAGER, .name = "awaits-manager",
-	     .words = "waits for {manager} to name its master",
-	     .todo = "check why {manager} names no master for {node}", .remedies = {REMEDY_MANAGER})
+	     .words = "waits for {manager} to name its master")
 NODE_WARNING(CUT_OFF, .name = "cut-off", .event = EVENT_REPLICA_STUCK,
 	     .category = CATEGORY_CANNOT_SYNC, .words = "{sync}[: {todo}]",
 	     .brief = "[{login fault}|can't reach its master]",
 	     .causes = {PROBLEM_FULL, PROBLEM_CANNOT_SAVE}, .todo = "{sync advice}",
 	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
-	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LOG, REMEDY_LINK})
+	     .evidence = EVIDENCE_LINK, .facts = "{link facts}")
 NODE_WARNING(RESYNC_RUNS, .name = "resync-runs",
-	     .words = "full resync[: {silence}| {progress}| running]", .todo = STALLED,
-	     .family = FAMILY_REPLICATION, .evidence = EVIDENCE_RESYNCS,
-	     .remedies = {REMEDY_LOG, REMEDY_DISK_LOAD, REMEDY_LINK})
+	     .words = "full resync[: {silence}| {progress}| running]", .family = FAMILY_REPLICATION,
+	     .evidence = EVIDENCE_RESYNCS)
 NODE_WARNING(
     DATABASES_FEW, .name = "databases-few", .condition = CONDITION_DATA, .is_logged = true,
     .words = "has {count} databases, and its master uses number {of}: its data differs[; {todo}]",
@@ -778,11 +755,11 @@ NODE_WARNING(
     .brief = "skipped commands of its master",
     .todo = "fix the error in its log, [and {before resync}|then restart {node} without its data "
 	    "files]",
-    .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
+    .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(DISK_FAILS, .name = "disk-fails",
 	     .words = "its last save to disk failed[ ({failed saves})]; it accepts writes",
-	     .brief = "failed its last save", .todo = "check its log and disk space",
-	     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
+	     .brief = "failed its last save", .todo = SAVE_AGAIN, .evidence = EVIDENCE_PERSISTENCE,
+	     .remedies = {REMEDY_DISK, REMEDY_SAVE})
 NODE_WARNING(CERTIFICATE_REFUSED, .name = "certificate-refused", .is_logged = true,
 	     .words = "has a new certificate that we refuse: new clients may fail too[; {todo}]",
 	     .brief = "has a certificate that we refuse",
@@ -792,32 +769,29 @@ NODE_WARNING(
     REPLICA_DISK, .name = "replica-disk", .condition = CONDITION_WRITES, .ready = READY_DOUBTFUL,
     .words =
 	"cannot write to its disk[ ({failed saves})]: promoted, it may refuse writes[; {todo}]",
-    .brief = "cannot write to its disk", .todo = "check its log and disk space",
-    .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK, REMEDY_SAVE})
+    .brief = "cannot write to its disk", .todo = SAVE_AGAIN, .evidence = EVIDENCE_PERSISTENCE,
+    .remedies = {REMEDY_DISK, REMEDY_SAVE})
 NODE_WARNING(SAVES_FAIL, .name = "saves-fail", .event = EVENT_SAVE_FAILED,
-	     .words = "failed to save {count} times in {time}[; {todo}]",
-	     .brief = "failed to save {count} times",
-	     .todo = "check its disk[{in full}, and that the host has memory for a fork]",
-	     .evidence = EVIDENCE_PERSISTENCE,
-	     .remedies = {REMEDY_DISK, REMEDY_MEMORY, REMEDY_SAVE})
+	     .words = "failed to save {count} times in {time}",
+	     .brief = "failed to save {count} times", .evidence = EVIDENCE_PERSISTENCE,
+	     .remedies = {REMEDY_DISK, REMEDY_SAVE}, .facts = "{disk facts}")
 NODE_WARNING(RELINKS, .name = "relinks", .event = EVENT_LINK_FLAPS,
-	     .words = "lost its replicas {count} times in {time}[; {todo}]",
-	     .brief = "lost its replicas {count} times", .todo = "read its log" LINK_CAUSES,
-	     .evidence = EVIDENCE_RESYNCS, .remedies = {REMEDY_BOTH_LOGS})
+	     .words = "lost its replicas {count} times in {time}",
+	     .brief = "lost its replicas {count} times", .evidence = EVIDENCE_RESYNCS,
+	     .facts = "{link facts}")
 NODE_WARNING(RELINKS_BEFORE, .name = "relinks", .is_logged = true,
 	     .words = "lost its replicas {count} times since its start {time} ago[, and {other} "
-		      "was just restarted][; {todo}]",
-	     .brief = "lost its replicas {count} times",
-	     .todo = "[find out what kills {other}|read its log" LINK_CAUSES "]",
-	     .evidence = EVIDENCE_RESYNCS, .remedies = {REMEDY_BOTH_LOGS})
+		      "was just restarted]",
+	     .brief = "lost its replicas {count} times", .evidence = EVIDENCE_RESYNCS,
+	     .facts = "{link facts}")
 NODE_WARNING(RECONNECTS, .name = "relinks", .is_logged = true,
-	     .words = "reconnected to its master at least {count} times in {time}[; {todo}]",
-	     .brief = "reconnected {count} times", .todo = "read its master's log" LINK_CAUSES,
-	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_BOTH_LOGS})
+	     .words = "reconnected to its master at least {count} times in {time}",
+	     .brief = "reconnected {count} times", .evidence = EVIDENCE_LINK,
+	     .facts = "{link facts}")
 NODE_WARNING(KEYS_MISSING, .name = "keys-missing", .condition = CONDITION_DATA, .is_logged = true,
 	     .ready = READY_DOUBTFUL, .words = "{missing keys}[; {todo}]",
 	     .brief = "lacks keys of its master", .todo = "{cure of that}",
-	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
+	     .evidence = EVIDENCE_DATA, .remedies = {REMEDY_CONFIG_FILE})
 PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEALTH_WARNING,
 	.ready = READY_DOUBTFUL,
 	.words = "if {other} fails, {node} {is|may be} promoted, but {its flaw}[; {todo}]",
@@ -827,7 +801,7 @@ PROBLEM(NEXT_IS_WORSE, .name = "next-is-worse", .is_logged = true, .health = HEA
 NODE_WARNING(REWRITE_FAILS, .name = "rewrite-fails", .is_logged = true,
 	     .words = "cannot rewrite its append-only file, which grows[: {bytes} now][; {todo}]",
 	     .brief = "cannot rewrite its append-only file",
-	     .todo = "check its log, its disk space and the owner of its directory",
+	     .todo = "BGREWRITEAOF once it can write to its disk again[{in full} ({disk facts})]",
 	     .remedies = {REMEDY_DISK})
 #include "analysis/health/problem_kinds_clients.h"
 NODE_WARNING(BUS_BUFFERS, .name = "bus-buffers", .is_logged = true,
@@ -854,11 +828,10 @@ NODE_WARNING(RESYNC_RISK, .name = "resync-risk",
 	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_OFFSETS)
 NODE_WARNING(STALE, .name = "stale", .is_logged = true,
 	     .words = "lags by [{bound} ]{left}: its reads are stale, and promoting it would lose "
-		      "those writes[; {todo}]",
-	     .brief = "lags by [{bound} ]{left}",
-	     .todo = "check its network and CPU[{in full}, and for a forgotten CLIENT PAUSE]",
-	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
-	     .evidence = EVIDENCE_LINK, .remedies = {REMEDY_LINK, REMEDY_CPU, REMEDY_SLOWLOG})
+		      "those writes",
+	     .brief = "lags by [{bound} ]{left}", .family = FAMILY_REPLICATION,
+	     .relation = RELATION_REPLICA_SYMPTOM, .evidence = EVIDENCE_LINK,
+	     .remedies = {REMEDY_SLOWLOG}, .facts = "{lag facts}")
 NODE_WARNING(UNACKNOWLEDGED, .name = "unacknowledged", .words = "no acknowledgement for {count} s",
 	     .family = FAMILY_REPLICATION, .relation = RELATION_REPLICA_SYMPTOM,
 	     .evidence = EVIDENCE_OFFSETS)
@@ -882,20 +855,17 @@ PROBLEM(BUS_CLOSED, .name = "bus-closed", .is_logged = true, .health = HEALTH_WA
 	.words = "{node} gets no reply on the cluster bus port {count}[ of {bus peer}][; {todo}]",
 	.brief = "no reply on cluster bus port {count}",
 	.todo = "[{bus versions}|open bus port {count}[{in full} between the nodes]]",
-	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS, .remedies = {REMEDY_BUS})
+	.relation = RELATION_SYMPTOM, .evidence = EVIDENCE_PEER_FLAGS)
 PROBLEM(
     BUS_HANDSHAKE, .name = "bus-closed", .is_logged = true, .health = HEALTH_WARNING,
     .words =
 	"{node} cannot join[ {bus peer}]: no handshake on the cluster bus port {count}[; {todo}]",
     .brief = "no handshake on cluster bus port {count}",
     .todo = "open bus port {count}[{in full} between the nodes, then repeat CLUSTER MEET]",
-    .evidence = EVIDENCE_CLUSTER_NODES, .remedies = {REMEDY_BUS})
-PROBLEM(
-    BUS_UNUSED, .name = "not-joined", .is_logged = true, .health = HEALTH_WARNING,
-    .words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
-    .todo =
-	"check bus port {count}[{in full} and those of the other nodes, then CLUSTER MEET them]",
-    .remedies = {REMEDY_BUS})
+    .evidence = EVIDENCE_CLUSTER_NODES)
+PROBLEM(BUS_UNUSED, .name = "not-joined", .is_logged = true, .health = HEALTH_WARNING,
+	.words = "{node} knows no other node[; {todo}]", .brief = "{node} knows no other node",
+	.todo = "CLUSTER MEET the other nodes[{in full}; that needs bus port {count}]")
 NODE_WARNING(ENTRY_REPLACED, .name = "stale-entry", .event = EVENT_LINK_LOST,
 	     .words = "down{age}: a stale entry, as a new server has joined since",
 	     .brief = "is a stale entry", .evidence = EVIDENCE_CLUSTER_NODES)
@@ -916,14 +886,14 @@ PROBLEM(FAILOVER_ENDS, .name = "failover-ends", .health = HEALTH_WARNING, .ready
 	.family = FAMILY_MASTER, .relation = RELATION_CONSEQUENCE)
 PROBLEM(TWO_NAMES, .name = "two-names", .health = HEALTH_WARNING, .ready = READY_DOUBTFUL,
 	.words = "its master is watched as {other set} as well, and its replicas are shown there")
-PROBLEM(RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
-	.ready = READY_DOUBTFUL,
-	.words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
-		 "replace it by their own rules[; {todo}]",
-	.brief = "other Sentinels watch {node} as {rival name}",
-	.todo = "see which Sentinels the clients use[{in full}, and retire the other name ({rival "
-		"name} is at {rival})]",
-	.remedies = {REMEDY_SENTINEL_FILES})
+PROBLEM(
+    RIVALS, .name = "rival-sentinels", .is_logged = true, .health = HEALTH_WARNING,
+    .ready = READY_DOUBTFUL,
+    .words = "other Sentinels watch {node} too, as {rival name} instead of {group}, and "
+	     "replace it by their own rules[; {todo}]",
+    .brief = "other Sentinels watch {node} as {rival name}",
+    .todo = "retire the other name[{in full} ({rival name} is at {rival}), unless clients use it]",
+    .remedies = {REMEDY_SENTINEL_FILES})
 PROBLEM(REPLICA_REPLACED, .name = "replica-replaced", .is_logged = true, .health = HEALTH_WARNING,
 	.words = "{node} has lost its replica: a new node runs at that address",
 	.brief = "{node} has lost its replica")
@@ -976,13 +946,12 @@ PROBLEM(
 NODE_WARNING(
     NODE_UNJOINED, .name = "alone", .words = "is empty, and belongs to no cluster",
     .todo = "add it with {cli} --cluster add-node[{in full}, or remove it from the targets]",
-    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_NEW_CLUSTER, REMEDY_OWN_SETTINGS})
+    .evidence = EVIDENCE_CLUSTER_STATE, .remedies = {REMEDY_OWN_SETTINGS})
 PROBLEM(NOT_ALL_WATCHED, .name = "not-all-watched", .health = HEALTH_WARNING,
 	.words = "more than {count} nodes listed: the rest is not watched")
 PROBLEM(WRITES_KEPT, .name = "writes-kept", .event = EVENT_WRITES_KEPT, .alert = ALERT_LOST_WRITES,
 	.health = HEALTH_WARNING, .words = "{kept writes}", .todo = "{kept advice}",
-	.action = ADVICE_GIVE_BACK, .evidence = EVIDENCE_ROLES,
-	.remedies = {REMEDY_GIVE_BACK, REMEDY_BOTH_LOGS})
+	.action = ADVICE_GIVE_BACK, .evidence = EVIDENCE_ROLES, .remedies = {REMEDY_GIVE_BACK})
 PROBLEM(SEEN_FROM_OUTSIDE, .name = "seen-from-outside",
 	.words = "{count} of {of} members report that all is well; {out of reach} can't be reached "
 		 "from here: use --map, or name ports that lead there as targets")
@@ -1004,7 +973,7 @@ PROBLEM(PROMOTION_REFUSED, .name = "promotion-refused", .ready = READY_NO,
 PROBLEM(PROMOTION_WAS_REFUSED, .name = "promotion-refused", .ready = READY_DOUBTFUL,
 	.words = "{node} refused the Sentinels' commands in the last failover: one is renamed, or "
 		 "forbidden to their user",
-	.todo = "see `ACL LOG` at {node}", .remedies = {REMEDY_ACL_LOG})
+	.remedies = {REMEDY_ACL_LOG})
 PROBLEM(NEXT_LOADS, .name = "next-loads", .ready = READY_NO,
 	.words = "{node} cannot be promoted while it loads its data[: {progress}]")
 PROBLEM(REPLICA_PROTECTED, .name = "replica-protected", .ready = READY_NO,
@@ -1012,15 +981,16 @@ PROBLEM(REPLICA_PROTECTED, .name = "replica-protected", .ready = READY_NO,
 	.todo = "on the host of {node}: set a password, or CONFIG SET protected-mode no",
 	.remedies = {REMEDY_CONFIG_FILE})
 PROBLEM(REPLICAS_LOCKED, .name = "replicas-locked", .ready = READY_NO,
-	.words = "the replicas refuse the password", .todo = "check the password of the replicas",
-	.remedies = {REMEDY_ENTER_PASSWORD, REMEDY_PEER_LOGS, REMEDY_OWN_SETTINGS})
+	.words = "the replicas refuse the password",
+	.todo = "give redoubt the password of the replicas",
+	.remedies = {REMEDY_ENTER_PASSWORD, REMEDY_OWN_SETTINGS})
 PROBLEM(REPLICA_UNLISTED, .name = "replica-unlisted", .ready = READY_NO,
 	.words = "the Sentinels do not list the replica {node}")
 PROBLEM(LISTS_EMPTY, .name = "lists-empty", .ready = READY_NO,
 	.words = "the Sentinels know no replica and no peer, as after SENTINEL RESET",
 	.todo = "find the replicas[{in full}: name them and all Sentinels as targets before you "
 		"start {master}]",
-	.remedies = {REMEDY_OWN_SETTINGS, REMEDY_SENTINEL_LOGS})
+	.remedies = {REMEDY_OWN_SETTINGS})
 PROBLEM(REPLICAS_DOWN, .name = "replicas-down", .ready = READY_NO, .words = "no replica is up",
 	.evidence = EVIDENCE_REPLICAS)
 PROBLEM(NO_REPLICA, .name = "no-replica", .ready = READY_NO, .words = "there is no replica",
@@ -1072,10 +1042,9 @@ PROBLEM(REFUSED_BY_HAND, .name = "refused-by-hand", .ready = READY_DOUBTFUL,
 #undef CRITICAL
 #undef NODE_DATA_LOSS
 #undef REPAIR
-#undef STALLED
+#undef SAVE_AGAIN
 #undef UNOWNED_SLOTS
 #undef FINISH_MIGRATION
-#undef LINK_CAUSES
 #undef MORE_MEMORY
 #undef MEMORY_CAUSES
 #undef COVER_SLOTS

@@ -50,9 +50,8 @@ NODE_WARNING(LEAK, .name = "connection-leak", .is_logged = true,
 	     .line = "{application} has {count} connections to {node}[, {more connections}], "
 		     "mostly unused: likely a leak",
 	     .brief = "{its name} likely leaks connections ({count})",
-	     .todo = "restart {its name}[{in full}, and let it close or reuse its connections]",
-	     .load = LOAD_SURVIVES_FAILOVER, .cause = "the connections of {its name}",
-	     .evidence = EVIDENCE_CONNECTIONS,
+	     .todo = "close the unused connections of {its name}", .load = LOAD_SURVIVES_FAILOVER,
+	     .cause = "the connections of {its name}", .evidence = EVIDENCE_CONNECTIONS,
 	     .remedies = {REMEDY_DISCONNECT, REMEDY_APPLICATION, REMEDY_IDLE_TIMEOUT})
 NODE_WARNING(MONITORED, .name = "monitored", .is_logged = true,
 	     .words =

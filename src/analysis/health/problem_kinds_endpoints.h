@@ -10,28 +10,24 @@
 #define REPOINT "point the endpoint at [{other}|this deployment]"
 ENDPOINT_PROBLEM(ENDPOINT_OLD_MASTER, ": writes there can be lost", .name = "endpoint-old-master",
 		 .state = "WRONG MASTER", .health = HEALTH_CRITICAL, .brief = "endpoint {leads}",
-		 .todo = REPOINT, .remedies = {REMEDY_PROXY})
+		 .todo = REPOINT, .remedies = {REMEDY_CLIENT_ADDRESS})
 ENDPOINT_PROBLEM(ENDPOINT_FOREIGN, "", .name = "endpoint-foreign", .state = "WRONG MASTER",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to a foreign server",
-		 .todo = REPOINT, .remedies = {REMEDY_PROXY})
+		 .todo = REPOINT, .remedies = {REMEDY_CLIENT_ADDRESS})
 ENDPOINT_PROBLEM(ENDPOINT_READ_ONLY, "", .name = "endpoint-read-only", .state = "NO WRITES",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint {leads}", .todo = REPOINT,
-		 .remedies = {REMEDY_PROXY})
-ENDPOINT_PROBLEM(
-    ENDPOINT_UNREACHABLE, "", .name = "endpoint-unreachable", .state = "NO SERVICE",
-    .health = HEALTH_CRITICAL, .brief = "endpoint leads to no server{for}",
-    .todo = "[check that the endpoint leads to {other}|check the backends of {endpoint}]",
-    .remedies = {REMEDY_PROXY})
+		 .remedies = {REMEDY_CLIENT_ADDRESS})
+ENDPOINT_PROBLEM(ENDPOINT_UNREACHABLE, "", .name = "endpoint-unreachable", .state = "NO SERVICE",
+		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to no server{for}",
+		 .todo = REPOINT, .remedies = {REMEDY_CLIENT_ADDRESS})
 ENDPOINT_PROBLEM(ENDPOINT_SEVERAL, "; some writes miss the master", .name = "endpoint-several",
 		 .health = HEALTH_CRITICAL, .brief = "endpoint leads to several servers",
-		 .todo = REPOINT " only", .remedies = {REMEDY_PROXY})
-ENDPOINT_PROBLEM(ENDPOINT_INTERMITTENT, "", .name = "endpoint-intermittent",
-		 .health = HEALTH_WARNING, .brief = "endpoint fails for some connections",
-		 .todo = "check the backends of {endpoint}", .remedies = {REMEDY_PROXY})
-ENDPOINT_PROBLEM(ENDPOINT_UNCHECKED, "", .name = "endpoint-unchecked", .health = HEALTH_WARNING,
-		 .brief = "endpoint cannot be checked",
-		 .todo = "check redoubt's settings for {endpoint}",
-		 .remedies = {REMEDY_OWN_SETTINGS})
+		 .todo = REPOINT " only", .remedies = {REMEDY_CLIENT_ADDRESS})
+ENDPOINT_PROBLEM(ENDPOINT_INTERMITTENT, , .name = "endpoint-intermittent", .health = HEALTH_WARNING,
+		 .brief = "endpoint fails for some connections",
+		 .remedies = {REMEDY_CLIENT_ADDRESS})
+ENDPOINT_PROBLEM(ENDPOINT_UNCHECKED, , .name = "endpoint-unchecked", .health = HEALTH_WARNING,
+		 .brief = "endpoint cannot be checked", .remedies = {REMEDY_OWN_SETTINGS})
 #undef ENDPOINT_PROBLEM
 #undef REPOINT
 PROBLEM(TARGET_SEVERAL, .name = "target-several", .event = EVENT_ENDPOINT_WRONG,
@@ -73,11 +69,11 @@ LOOPBACK_PROBLEM(LOOPBACK_CLUSTER, .affects_clients = true,
 			  "with a loopback address[; {todo}]",
 		 .brief = "clients are redirected to loopback",
 		 .todo = "set cluster-announce-ip[{in full} on each node]",
-		 .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
+		 .remedies = {REMEDY_CONFIG_FILE})
 LOOPBACK_PROBLEM(LOOPBACK_REPLICA, .ready = READY_DOUBTFUL,
 		 .words = "the Sentinels announce replica {node} with a loopback address, which "
 			  "other hosts cannot use after a failover[; {todo}]",
 		 .brief = "a replica has a loopback address",
 		 .todo = "set replica-announce-ip[{in full} at {node}]",
-		 .remedies = {REMEDY_ANNOUNCE, REMEDY_CONFIG_FILE})
+		 .remedies = {REMEDY_CONFIG_FILE})
 #undef LOOPBACK_PROBLEM

@@ -25,10 +25,8 @@ NODE_WARNING(
 NODE_WARNING(
     NO_NEW_CONNECTIONS, .name = "no-new-connections", .is_logged = true, .affects_clients = true,
     .words = "accepts no new connection from here{for}, and counts none of others; old ones "
-	     "work[; {todo}]",
-    .brief = "accepts no new connections",
-    .todo = "check its firewall[{in full}, bind, port and limit of open files]",
-    .remedies = {REMEDY_LOG})
+	     "work",
+    .brief = "accepts no new connections")
 NODE_WARNING(WRITES_TO_REPLICA, .name = "writes-to-replica", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} writes in {time}: [{client}|a client] treats it as the "
@@ -59,15 +57,13 @@ NODE_WARNING(SCRIPTS_UNKNOWN, .name = "scripts-unknown", .event = EVENT_CLIENT_E
 	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client calls a script that it does "
 		      "not have[; {todo}]",
-	     .brief = "lacks a client's script",
-	     .todo = "SCRIPT LOAD the missing script[{in full}, or restart that client]",
+	     .brief = "lacks a client's script", .todo = "SCRIPT LOAD the missing script",
 	     .evidence = EVIDENCE_ERRORS, .remedies = {REMEDY_CLIENT_LIST, REMEDY_APPLICATION})
 NODE_WARNING(GROUP_UNKNOWN, .name = "group-unknown", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client reads a stream or consumer "
 		      "group that it does not have[; {todo}]",
-	     .brief = "lacks a client's consumer group",
-	     .todo = "restart that client[{in full}, or XGROUP CREATE it]",
+	     .brief = "lacks a client's consumer group", .todo = "XGROUP CREATE the missing group",
 	     .remedies = {REMEDY_CLIENT_LIST, REMEDY_APPLICATION})
 NODE_WARNING(
     DATABASE_GONE, .name = "database-gone", .is_logged = true, .affects_clients = true,
@@ -89,11 +85,9 @@ NODE_WARNING(PASSWORD_GONE, .name = "password-gone", .event = EVENT_CLIENT_ERROR
 	     .todo = "set requirepass there[{in full}, also in its file]",
 	     .remedies = {REMEDY_REQUIREPASS, REMEDY_CONFIG_FILE})
 NODE_WARNING(COMMANDS_FAIL, .name = "commands-fail", .event = EVENT_CLIENT_ERRORS,
-	     .affects_clients = true,
-	     .words = "failed {count} commands in {time} with ERR[; {todo}]",
-	     .brief = "fails commands with ERR",
-	     .todo = "see the clients' logs[{in full}, and failed_calls in its INFO commandstats]",
-	     .evidence = EVIDENCE_ERRORS, .remedies = {REMEDY_COMMANDSTATS, REMEDY_APPLICATION})
+	     .affects_clients = true, .words = "failed {count} commands in {time} with ERR",
+	     .brief = "fails commands with ERR", .evidence = EVIDENCE_ERRORS,
+	     .remedies = {REMEDY_COMMANDSTATS, REMEDY_APPLICATION})
 NODE_WARNING(USER_MISSING, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} logins in {time}: [{client}|a client] logs in as [user "
@@ -106,18 +100,15 @@ NODE_WARNING(
     USER_GONE, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
     .words =
 	"refused {count} logins in {time}: [{client}|a client] has a wrong password, or a user "
-	"that only the old master had[; {todo}]",
-    .brief = "refuses logins",
-    .todo = "see `ACL LOG` there[{in full}, and add its user with ACL SETUSER]",
-    .remedies = {REMEDY_ACL_LOG, REMEDY_CONFIG_FILE})
+	"that only the old master had",
+    .brief = "refuses logins", .remedies = {REMEDY_ACL_LOG, REMEDY_CONFIG_FILE})
 NODE_WARNING(WRONG_LOGINS, .name = "wrong-logins", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} logins in {time}: [{client}|a client] has a wrong "
 		      "password[; {todo}]",
 	     .brief = "refuses logins with a wrong password",
-	     .todo = "[{in full}correct the password of {client}|see `ACL LOG` there[{in full}, "
-		     "which names the client]]",
-	     .evidence = EVIDENCE_ERRORS, .remedies = {REMEDY_ACL_LOG, REMEDY_APPLICATION})
+	     .todo = "[correct the password of {client}]", .evidence = EVIDENCE_ERRORS,
+	     .remedies = {REMEDY_ACL_LOG, REMEDY_APPLICATION})
 NODE_WARNING(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .affects_clients = true,
 	     .words = "refused {count} commands in {time}: a client has no password[; {todo}]",
 	     .brief = "refuses a client without a password", .todo = "give the client the password",
@@ -125,9 +116,9 @@ NODE_WARNING(NO_LOGINS, .name = "no-logins", .event = EVENT_CLIENT_ERRORS, .affe
 NODE_WARNING(COMMANDS_FORBIDDEN, .name = "commands-forbidden", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "refused {count} commands in {time}: [{client}|a client] lacks a "
-		      "permission[ for {its command}][; {todo}]",
-	     .brief = "forbids a client's commands", .todo = "see `ACL LOG` there",
-	     .evidence = EVIDENCE_ERRORS, .remedies = {REMEDY_ACL_LOG, REMEDY_APPLICATION})
+		      "permission[ for {its command}]",
+	     .brief = "forbids a client's commands", .evidence = EVIDENCE_ERRORS,
+	     .remedies = {REMEDY_ACL_LOG, REMEDY_APPLICATION})
 NODE_WARNING(PROTECTED, .name = "protected-mode", .event = EVENT_CLIENTS_REFUSED,
 	     .affects_clients = true,
 	     .words = "refused {count} {connection|connections} in {time}: it has no password, so "
@@ -139,19 +130,16 @@ NODE_WARNING(
     REJECTS_CLIENTS, .name = "turns-away", .event = EVENT_CLIENTS_REFUSED, .affects_clients = true,
     .words = "refused {count} {connection|connections} in {time}: maxclients was reached[; {todo}]",
     .brief = "refuses connections", .causes = {PROBLEM_LEAK},
-    .todo = "raise maxclients or close connections", .evidence = EVIDENCE_CONNECTIONS,
+    .todo = "raise maxclients[{in full} ({connection facts})]", .evidence = EVIDENCE_CONNECTIONS,
     .remedies = {REMEDY_SET_MAXCLIENTS, REMEDY_SEE_LOAD, REMEDY_CLIENT_LIST})
 NODE_WARNING(CLOSES_CLIENTS, .name = "closes-clients", .event = EVENT_CLIENT_ERRORS,
 	     .affects_clients = true,
 	     .words = "closed {count} {connection|connections} in {time}: their {oversized} passed "
-		      "{size limit}[; {todo}]",
-	     .brief = "closes clients with large {oversized}",
-	     .todo = "see its log[{in full} for who they are, or raise that limit]",
-	     .remedies = {REMEDY_LOG, REMEDY_CONFIG_FILE})
+		      "{size limit}",
+	     .brief = "closes clients with large {oversized}", .remedies = {REMEDY_CONFIG_FILE})
 NODE_WARNING(CLIENTS_MISSING, .name = "clients-missing", .is_logged = true, .affects_clients = true,
 	     .words = "has had no write in the {time} since [it replaced {other}|its "
 		      "outage][: {count} of {of} clients {is|are} back][; {todo}]",
 	     .brief = "has had no write for {time}",
-	     .todo = "[send clients from {other} to {node}|check the clients[{in full}: they may "
-		     "need a restart]]",
-	     .evidence = EVIDENCE_CONNECTIONS, .remedies = {REMEDY_CLIENT_LIST, REMEDY_APPLICATION})
+	     .todo = "[send clients from {other} to {node}]", .evidence = EVIDENCE_CONNECTIONS,
+	     .remedies = {REMEDY_CLIENT_LIST, REMEDY_APPLICATION})

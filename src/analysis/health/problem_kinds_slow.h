@@ -51,15 +51,14 @@ SLOW(BIG_KEY, "big-key", OF_KEY BY " takes {count} % of its time",
      .remedies = {REMEDY_LOOK_AT_KEY, REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_BIGKEYS})
 SLOW(FSYNC, "fsync", "its disk cannot keep up, an fsync exceeds 2 s",
      "the disk of {node} cannot keep up, an fsync exceeds 2 s", "the disk of {node} cannot keep up",
-     "check its disk[{in full}, and what else writes to it]", .load = LOAD_ENDS_WITH_FAILOVER,
-     .cause = "its disk",
+     NULL, .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
      .detail = "slow disk: an fsync of {node} exceeds 2 s[, and stalls it for up to {wait}]",
-     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK_LOAD, REMEDY_NO_FSYNC_IN_SAVES})
+     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_NO_FSYNC_IN_SAVES})
 SLOW(DISK, "disk", "it waits for its disk {count} % of the time",
-     "{node} waits for its disk {count} % of the time", "{node} waits for its disk",
-     "check its disk[{in full}, and appendfsync]", .load = LOAD_ENDS_WITH_FAILOVER,
-     .cause = "its disk", .detail = "slow disk: {node} waits for it {count} % of the time",
-     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_DISK_LOAD, REMEDY_FSYNC_EVERYSEC})
+     "{node} waits for its disk {count} % of the time", "{node} waits for its disk", NULL,
+     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
+     .detail = "slow disk: {node} waits for it {count} % of the time",
+     .evidence = EVIDENCE_PERSISTENCE, .remedies = {REMEDY_FSYNC_EVERYSEC})
 SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
      "forks for saves[ {or rewrites}] stall {node}[, {rhythm}]",
      "forks stall {node}[ up to {wait}]",
@@ -70,21 +69,19 @@ SLOW(FORK, "fork", "forks for saves[ {or rewrites}] take {count} % of its time",
      .remedies = {REMEDY_CONFIG_FILE, REMEDY_NO_SAVES})
 SLOW(EVICTION, "eviction", "it evicts {rate} keys/s to get below maxmemory",
      "{node} evicts {rate} keys/s to get below maxmemory", "{node} evicts {rate} keys/s",
-     "raise maxmemory[{in full}; to shrink it, go in small steps]", MEMORY_CAUSES,
-     .load = LOAD_SURVIVES_FAILOVER, .cause = "eviction",
+     "raise maxmemory[{in full} ({memory facts})]", MEMORY_CAUSES, .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "eviction",
      .detail = "full memory: {node} evicts {rate} keys/s, and is {count} % busy",
      .evidence = EVIDENCE_MEMORY, .remedies = {REMEDY_SET_MAXMEMORY, REMEDY_MEMKEYS})
 SLOW(EXPIRY, "expiry", "{rate} keys expire each second", "{rate} keys expire each second on {node}",
-     "{rate} keys/s expire on {node}",
-     "spread expiry times[{in full} in the application, this wave ends by itself]",
-     .load = LOAD_SURVIVES_FAILOVER, .cause = "expiry",
+     "{rate} keys/s expire on {node}", NULL, .load = LOAD_SURVIVES_FAILOVER, .cause = "expiry",
      .detail = "expiry: {rate} keys expire each second, and {node} is {count} % busy",
      .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
 SLOW(CONNECTIONS, "connections", "{rate} new connections/s" LIKELY " keep it {count} % busy",
      "{rate} new connections/s" LIKELY " keep {node} {count} % busy",
      "{node} gets {rate} [{costly} ]connections/s",
-     "use a pool[{in full} of connections][ in client {likely by}| in the clients]",
-     .load = LOAD_SURVIVES_FAILOVER, .cause = "new connections",
+     "use a pool[{in full} of connections] in the clients", .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "new connections",
      .detail = "new connections: {rate} per second keep {node} {count} % busy[; each is {costly}, "
 	       "likely a TLS handshake]",
      .evidence = EVIDENCE_CONNECTIONS, .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
@@ -92,10 +89,8 @@ SLOW(
     REPLIES, "replies", "it sends {speed}[, up to {reply} a reply]" TO_WHOM,
     "{node} sends {speed}[, up to {reply} a reply]" TO_WHOM ", and is {count} % busy",
     "{node} sends {speed}[ to {name}]",
-    "[stop client {name}[{in full} ({addr}), or let it read less]|make [client {likely "
-    "by}|clients] read "
-    "less[{in full}: smaller values, or from replicas]]",
-    .load = LOAD_SURVIVES_FAILOVER, .cause = "big replies[ to {sender}]",
+    "[stop client {name}[{in full} ({addr}), or let it read less]]", .load = LOAD_SURVIVES_FAILOVER,
+    .cause = "big replies[ to {sender}]",
     .detail =
 	"big replies[ to {sender}]: {speed}[, up to {reply} each][, for {command} of a {key}* key]",
     .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
@@ -107,39 +102,34 @@ SLOW(SYNC, "full-sync", "it sends all its data to [{taker}|a replica]",
 	 "full resync: {node} sends all its data to [{taker}|a replica], and is {count} % busy")
 SLOW(SWAP, "swap", "{swapped} of its memory are likely swapped out",
      "{swapped} of the memory of {node} are likely swapped out", "{node} likely swaps {swapped}",
-     "free memory on its host[{in full}, or fail over; a restart needs the same memory]",
-     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "swap",
+     NULL, .load = LOAD_ENDS_WITH_FAILOVER, .cause = "swap",
      .detail = "likely swap: {node} has {swapped} outside RAM; busy {count} %, on a CPU {of} %",
-     .remedies = {REMEDY_MEMORY, REMEDY_SWITCH_OVER})
+     .remedies = {REMEDY_SWITCH_OVER})
 SLOW(HOST, "host", "busy {count} % of the time, but on a CPU for only {of} %",
      "{node} is busy {count} % of the time, but on a CPU for only {of} %",
-     "{node} gets too little CPU time", "check its host[{in full}: other processes, a CPU limit]",
-     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "a host short of CPU",
+     "{node} gets too little CPU time", NULL, .load = LOAD_ENDS_WITH_FAILOVER,
+     .cause = "a host short of CPU",
      .detail = "host short of CPU: {node} was busy for {count} % of the time, and ran for {of} %",
-     .remedies = {REMEDY_CPU, REMEDY_SWITCH_OVER})
+     .remedies = {REMEDY_SWITCH_OVER})
 SLOW(BUSY, "busy", "busy {count} % of the time, with long stalls",
      "{node} is busy {count} % of the time, with long stalls",
-     "{node} is busy[ and up to {wait} late]", "check SLOWLOG GET[{in full} there]",
-     .load = LOAD_SURVIVES_FAILOVER, .cause = "its work",
+     "{node} is busy[ and up to {wait} late]", NULL, .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "its work",
      .detail =
 	 "{node} is busy {count} % of the time, with long stalls; no single command explains it",
      .remedies = {REMEDY_SLOWLOG, REMEDY_SEE_LOAD})
-SLOW(
-    LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
-    "{rate} [{mostly}|commands]/s overload {node}",
-    "[slow down client {likely by}[{in full}, or add a shard]|add a shard][{in full}, or read from "
-    "replicas][{in full}; give it more than {cpu given}]",
-    .load = LOAD_SURVIVES_FAILOVER, .cause = "too many commands",
-    .detail =
-	"too many commands[, mostly {mostly}]: {rate} per second [queue at {node}, which gets "
-	"{cpu given}|keep {node} {count} % busy]",
-    .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
+SLOW(LIMIT, "limit", "at its limit" AT_LIMIT LIKELY, "{node} is at its limit" AT_LIMIT LIKELY,
+     "{rate} [{mostly}|commands]/s overload {node}", NULL, .load = LOAD_SURVIVES_FAILOVER,
+     .cause = "too many commands",
+     .detail =
+	 "too many commands[, mostly {mostly}]: {rate} per second [queue at {node}, which gets "
+	 "{cpu given}|keep {node} {count} % busy]",
+     .remedies = {REMEDY_SEE_LOAD, REMEDY_APPLICATION})
 SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late again and again",
-     "{node} answers[ up to {wait}] late",
-     "check its host[{in full}, the network to it, and SLOWLOG GET]",
-     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its host or the network",
+     "{node} answers[ up to {wait}] late", NULL, .load = LOAD_ENDS_WITH_FAILOVER,
+     .cause = "its host or the network",
      .detail = "{node} answers[ up to {wait}] late, and has little to do",
-     .remedies = {REMEDY_CPU, REMEDY_SLOWLOG, REMEDY_OWN_NETWORK})
+     .remedies = {REMEDY_SLOWLOG})
 
 /* A master that is stalled now. `suspect` is the likely cause, by its earlier activity. */
 #define STILL(id, row_name, suspect, ...)                                                          \
@@ -149,33 +139,29 @@ SLOW(STOPS, "stops", "it answers late again and again", "{node} answers late aga
 	    .words = "stalled{for}, likely " suspect "[; {todo}]",                                 \
 	    .line = "{node} stalled{for}, likely " suspect, .cause = (suspect), __VA_ARGS__)
 
-STILL(AGAIN, "again", "{command}[ by {name}]", .todo = STOP_THEM,
+STILL(AGAIN, "again", "{command}[ by {name}]",
       .remedies = {REMEDY_APPLICATION, REMEDY_DISCONNECT, REMEDY_SLOWLOG})
 STILL(SCRIPT, "script", "a script",
       .todo = "stop its script once it answers BUSY[{in full}, by default after 5 s]",
-      .remedies = {REMEDY_STOP_SCRIPT, REMEDY_LOG})
+      .remedies = {REMEDY_STOP_SCRIPT})
 
 NODE_WARNING(
     SLOW_NETWORK, .name = "slow-network", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,
     .cause = "the network",
-    .words =
-	"answers after {way}{for}, though it is {count} % busy: the network[ {or disk}][; {todo}]",
+    .words = "answers after {way}{for}, though it is {count} % busy: the network[ {or disk}]",
     .line = "[for {duration}: ]the network to {node}[ {or disk}] takes {way}; the server is only "
 	    "{count} % busy",
     .brief = "the network to {node}[ {or disk}] takes {way}",
-    .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy",
-    .todo = "check [{both}|the network][{in full}, and that its host has a free CPU]",
-    .remedies = {REMEDY_OWN_NETWORK})
+    .detail = "network[ {or disk}]: each answer takes {way}, and {node} is only {count} % busy")
 
 /* Replies probably wait for fsync. problem.needed is the longest delay, in ms. */
-NODE_WARNING(
-    SLOW_DISK_LIKELY, .name = "slow-disk", .affects_clients = true, .load = LOAD_ENDS_WITH_FAILOVER,
-    .cause = "its disk", .words = "likely waits for its disk{for}, up to {way} at a time[; {todo}]",
-    .line = "[for {duration}: ]{node} likely waits for its disk, up to {way} at a time",
-    .brief = "{node} likely waits for its disk, up to {way}",
-    .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
-    .todo = "check its disk[{in full}, or set appendfsync everysec, which risks 1 s of writes]",
-    .remedies = {REMEDY_DISK_LOAD, REMEDY_FSYNC_EVERYSEC})
+NODE_WARNING(SLOW_DISK_LIKELY, .name = "slow-disk", .affects_clients = true,
+	     .load = LOAD_ENDS_WITH_FAILOVER, .cause = "its disk",
+	     .words = "likely waits for its disk{for}, up to {way} at a time",
+	     .line = "[for {duration}: ]{node} likely waits for its disk, up to {way} at a time",
+	     .brief = "{node} likely waits for its disk, up to {way}",
+	     .detail = "likely a slow disk: with appendfsync always, answers take up to {way}",
+	     .remedies = {REMEDY_FSYNC_EVERYSEC})
 
 #undef STILL
 #undef SLOW

@@ -31,8 +31,8 @@ FORM(STEP_RESCUE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .reason = "the master {lost its data}, and the Sentinels may choose another replica",
      .provides = GATE_RESYNC)
 FORM(STEP_CHECK_FORWARDS, PLAN_FIX, WHEN_REPORTED,
-     .text = "check redoubt's port forwarding: all ports closed together",
-     .reason = "if only the tunnel has ended, the servers still run and need no further step")
+     .text = "change no server until redoubt's port forwarding works",
+     .reason = "all ports closed together. If only the tunnel has ended, the servers still run")
 FORM(STEP_KEEP_WRITES, PLAN_KEEP_WRITES, WHEN_MASTER, .action = "keep-writes", .is_typed = true,
      .text = "keep the writes of {said} NOW",
      .reason = "[{other}|the master] lacks them, and a dashboard can read them only while they "
@@ -55,10 +55,11 @@ FORM(STEP_BACK_UP_ALL, PLAN_BACKUP, WHEN_MEMBER, .text = "back up {said}",
 	.reason = "it may be about to act, or undo your change. Continue only if it is stuck or "  \
 		  "suspended"
 FORM(STEP_MANAGER_PROMOTES, PLAN_FIX, WHEN_REPORTED,
-     .text = "check {manager} before you promote {said}", MANAGER_REASON)
+     .text = "do not promote {said} while {manager} may act", MANAGER_REASON)
 FORM(STEP_MANAGER_CHOOSES, PLAN_FIX, WHEN_REPORTED,
-     .text = "check whether {manager} wants {said} as master",
-     .reason = "it may be changing the master. The next steps assume that it does not")
+     .text = "do not demote {said} if {manager} wants it as master",
+     .reason = "it may be changing the master. The next steps assume that it does not",
+     .brief = "do not demote {said} if {manager} wants it")
 FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM, WHEN_MEMBER,
      .text = "decide whether to interrupt the service for the data on {said}",
      .brief = "decide whether to recover the data of {said} (!)",
@@ -66,7 +67,7 @@ FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM, WHEN_MEMBER,
 	       "data can return",
      .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
 FORM(STEP_MANAGER_STARTS, PLAN_FIX, WHEN_REPORTED,
-     .text = "check {manager} before you start {said}",
+     .text = "do not start {said} while {manager} may act",
      .reason = "it may start {said} by itself, or choose its role")
 FORM(STEP_STOP_MASTER, PLAN_STOP, WHEN_NOT_STOPPED,
      .text = "stop {said}[, to recover the data on {other}]",
@@ -209,9 +210,10 @@ FORM(STEP_UNLOCK, PLAN_FIX, WHEN_SILENT, .text = "restore access to {said}[{in f
      .brief = "give redoubt access to {said}",
      .reason = "it may have the best data, but redoubt cannot query it",
      .question = "Continue without its data?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
-FORM(STEP_CHECK_FAILOVER, PLAN_FIX, WHEN_SILENT, .text = "check whether a replica replaces {said}",
-     .reason = "redoubt reaches no replica; look on their hosts, or use --proxy or --map")
-FORM(STEP_ASK_PROVIDER, PLAN_FIX, WHEN_REPORTED, .text = "check the {who} console",
+FORM(STEP_CHECK_FAILOVER, PLAN_FIX, WHEN_SILENT,
+     .text = "let redoubt reach the replicas of {said}[{in full}: --proxy or --map]",
+     .reason = "redoubt reaches none of them, and one may have replaced it")
+FORM(STEP_ASK_PROVIDER, PLAN_FIX, WHEN_REPORTED, .text = "leave the repair to {who}",
      .reason = "the provider operates these servers")
 FORM(STEP_REPAIR_NETWORK, PLAN_RECONNECT, WHEN_REPORTED, .text = NULL)
 FORM(STEP_ASSIGN_SLOTS, PLAN_ASSIGN_SLOTS, WHEN_DOWN, .action = "assign-slots",
@@ -224,15 +226,16 @@ FORM(STEP_REDIRECT, PLAN_FIX, WHEN_MASTER, .text = "point the applications at {s
      .reason = "it has had no write since it replaced [{other}|the old master], and standalone "
 	       "replication redirects no client")
 FORM(STEP_CHECK_ELECTION, PLAN_FIX, WHEN_REPORTED,
-     .text = "check why the failover of {said} is stuck[{in full}: see the logs of its peers]",
-     .reason = "it is overdue, or cannot finish. If clients cannot write there, fail over "
-	       "manually")
+     .text = "do not count on the failover of {said}: it is overdue",
+     .reason = "it may never finish. If clients cannot write there, fail over manually",
+     .brief = "the failover of {said} is overdue")
 FORM(STEP_CHECK_TILT, PLAN_FIX, WHEN_REPORTED,
-     .text = "find out what stalls the Sentinels: TILT recurs",
+     .text = "do not count on the Sentinels: their TILT mode recurs",
      .reason = "each stall or jump of the clock suspends failovers for another 30 s")
 FORM(STEP_CHECK_STALLED, PLAN_FIX, WHEN_NOT_STOPPED,
-     .text = "check the log, disk and network of {said}[{in full}, or stop it and promote {other}]",
-     .reason = "{its|their} load, resync or shutdown shows no progress")
+     .text = "do not count on {said}: {it makes|they make} no progress[{in full}; stop it, and "
+	     "promote {other}]",
+     .reason = "{its|their} load, resync or shutdown has stalled")
 FORM(STEP_AWAIT_FAILOVER, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the failover of {said}",
      .reason = "{actor} should complete it[ in {time limit} at most]")
@@ -276,12 +279,13 @@ FORM(STEP_BACK_UP_ISOLATED, PLAN_BACKUP, WHEN_MEMBER,
      .reason = "[{other}|the master] may lack its last writes. With its network blocked, boot or "
 	       "resume it if needed, and copy its data. If it is lost for good, answer gone",
      .question = "Is the backup done?", .answers = {ANSWER_SAVED, ANSWER_GONE})
-FORM(STEP_START_SENTINEL, PLAN_START, WHEN_DOWN, .text = "start {Sentinel|Sentinels} {said}",
+FORM(STEP_START_SENTINEL, PLAN_START, WHEN_DOWN,
+     .text = "start {Sentinel|Sentinels} {said}[{in full}, unless {it was|they were} {retired}]",
      .reason = SEE_LOG "an automatic failover needs most Sentinels"
 		       "[{on screen}; if removed on purpose, answer gone (Enter, Tab)]",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_MANAGER_CHANGES, PLAN_FIX, WHEN_REPORTED,
-     .text = "check {manager} before you change {said}", MANAGER_REASON)
+     .text = "do not change {said} while {manager} may act", MANAGER_REASON)
 FORM(STEP_REPLICATE, PLAN_REPLICATE, WHEN_NOT_STOPPED, .action = "repoint", .is_typed = true,
      .text = "make {said} {a replica|replicas}[ of {other}][, but {before resync}]",
      .reason = "{it does|they do} not replicate from the master")
@@ -294,33 +298,36 @@ FORM(STEP_START, PLAN_START, WHEN_DOWN, .text = "start {said}[, but {before resy
      "{it rejoins as a replica|they rejoin as replicas}; if removed on purpose, "
      "[{on screen}answer gone (Enter, Tab)|run redoubt --accept-replicas {group}|answer gone]",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
-FORM(STEP_RECONNECT, PLAN_RECONNECT, WHEN_SILENT, .text = "check power and network of {said}",
+FORM(STEP_RECONNECT, PLAN_RECONNECT, WHEN_SILENT, .text = "power on or reconnect {said}",
      .reason = "the {server does|servers do} not respond", .question = CAN_RETURN,
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
-FORM(STEP_CHECK_HIDDEN, PLAN_RECONNECT, WHEN_SILENT, .text = "check the process and host of {said}",
+FORM(STEP_CHECK_HIDDEN, PLAN_RECONNECT, WHEN_SILENT, .text = "start or reconnect {said}",
      .reason = "from here, a crash, a hang and a lost host look the same", .question = CAN_RETURN,
      .answers = {ANSWER_GONE}, .needs = GATE_SETTLED)
 FORM(STEP_RESUME, PLAN_RECONNECT, WHEN_SILENT,
-     .text = "check why {said} {hangs|hang}[{in full}: clients may hang on {it|them}]",
+     .text = "unblock {said}[{in full}: clients may hang on {it|them}]",
      .reason = "the process is suspended, swapping or in a long command, or its port is blocked",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_FIX, PLAN_FIX, WHEN_REPORTED, .text = NULL)
 FORM(STEP_START_UNKNOWN, PLAN_START, WHEN_DOWN,
-     .text = "check the address of {said}; if all is down, start replicas before masters",
-     .brief = "check the address of {said}, or start the servers",
+     .text =
+	 "start {said}, replicas before masters, unless {its address is|their addresses are} wrong",
+     .brief = "start {said}, unless {its address is|they are} wrong",
      .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
 FORM(STEP_START_STRANGER, PLAN_START, WHEN_DOWN,
-     .text = "start {said}, or check {its address|their addresses}", .brief = "start {said}",
-     .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
-     .answers = {ANSWER_GONE})
+     .text = "start {said}, unless {its address is|their addresses are} wrong",
+     .brief = "start {said}", .reason = "redoubt has never reached {it|them}",
+     .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_CHECK_TARGET, PLAN_FIX, WHEN_SILENT,
-     .text = "if {said} {was|were} retired, remove {it|them} from redoubt's targets; else check "
-	     "{its address|their addresses} and start {it|them}",
-     .brief = "check whether {said} {was|were} retired",
+     .text = "if {said} {was|were} retired, remove {it|them} from redoubt's targets; else start "
+	     "{it|them}",
+     .brief = "decide whether {said} {was|were} retired",
      .reason = "redoubt has never reached {it|them}, and no server lists {it|them}",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
-FORM(STEP_FIND, PLAN_RECONNECT, WHEN_SILENT, .text = "check address, power and network of {said}",
+FORM(STEP_FIND, PLAN_RECONNECT, WHEN_SILENT,
+     .text = "power on or reconnect {said}[{in full}, unless {its address is|their addresses are} "
+	     "wrong]",
      .reason = "redoubt has never reached {it|them}", .question = CAN_RETURN,
      .answers = {ANSWER_GONE})
 FORM(STEP_REATTACH, PLAN_REPLICATE, WHEN_MASTER, .action = "repoint",

@@ -352,8 +352,6 @@ static void plan_cause(struct planner *p, const struct root_cause *cause,
 	    node_presence(model_node(p->m, cause->subject.node_ids[0])) == PRESENCE_REFUSED &&
 	    root_causes_of(p->m, p->d)->host_count < 2)
 		return;
-	if (cause->is_only_replication && lead->kind == PROBLEM_CUT_OFF)
-		return;
 	step =
 	    chain_add(&c, STEP_REPAIR_NETWORK, model_node(p->m, cause->subject.node_ids[0]), NULL);
 	step->about.kind = PROBLEM_NETWORK;

@@ -89,8 +89,6 @@ static bool supersedes(const struct planner *p, const struct draft *step,
 		       (has_node || answer_of(model_node(p->m, about->node_id)) == ANSWER_SAVED);
 	if (about->kind == PROBLEM_SCRIPT_UNKILLABLE)
 		return step->server.form == STEP_REPLACE_BLOCKED;
-	if (about->kind == PROBLEM_LOADING || about->kind == PROBLEM_RESYNC_RUNS)
-		return has_node && step->server.form == STEP_CHECK_STALLED;
 	if (about->kind == PROBLEM_OUT_OF_REACH)
 		return has_node && step->server.form == STEP_RESOLVE;
 	/* Priority 0 is usually deliberate, and another replica is on its way. */

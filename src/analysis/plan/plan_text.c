@@ -331,7 +331,7 @@ static void describe_network(const struct format_ctx *s, const struct plan_step 
 	    root_causes_of(s->m, model_deployment(s->m, step->about.deployment_id));
 	struct cause_text cause;
 
-	PUT(out->text, "check the network");
+	PUT(out->text, "restore the network");
 	for (size_t i = 0; i < all->count; i++)
 		if (all->items[i].kind == step->about.what) {
 			cause_describe(s, &all->items[i], &cause);
@@ -401,7 +401,7 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		    ". Copy the old file FIRST: it may hold keys that the server lacks");
 	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
 	    status_failed(n->info.rdb_last_bgsave_status)) {
-		PUT(out->reason, "the last save of %s failed: first check its log and disk space",
+		PUT(out->reason, "the last save of %s failed, so first let it write to its disk",
 		    NAME(s, n->id));
 		return;
 	}

@@ -1,6 +1,6 @@
 /*
  * Adds every wait of the plan. A wait needs an expectation that holds (state/expectation.h); else a
- * check takes its place.
+ * step says that waiting is in vain, and holds the later ones back.
  */
 #include "analysis/plan/plan_private.h"
 

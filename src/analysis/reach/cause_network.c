@@ -26,6 +26,7 @@ struct network {
 	struct pair *pairs;
 	size_t *parents;           /* a union-find forest of the hosts that reach each other */
 	bool *subject, *others;    /* for each host */
+	bool *has_own_fault;       /* for each member: a neighbour reaches what it has lost */
 	int64_t first_ms, last_ms; /* when the first and the last pair was lost */
 	bool has_old_report;
 	struct root_cause cause;
@@ -90,8 +91,42 @@ static bool is_withdrawn(const struct reach_edge *e)
 	       node_is_unresponsive(e->to);
 }
 
+static bool *own_fault_of(const struct network *w, const struct node *n)
+{
+	return &w->has_own_fault[deployment_member_place(w->s->d, n->id)];
+}
+
+struct neighbour_search {
+	const struct network *w;
+	const struct reach_edge *lost;
+};
+
+static void read_neighbour(void *owner, const struct reach_edge *e)
+{
+	const struct neighbour_search *search = owner;
+	const struct reach_hosts *hosts = &search->w->s->hosts;
+	const struct reach_edge *lost = search->lost;
+	/* A replica reports whole seconds. */
+	bool is_newer = e->since_ms > lost->since_ms + PROOF_MARGIN_MS + 1000;
+
+	if (e->source == REACH_UPSTREAM && e->state == REACH_OK && is_newer &&
+	    reach_host_index(hosts, e->from) == reach_host_index(hosts, lost->from))
+		*own_fault_of(search->w, lost->from) = true;
+}
+
+/* A Sentinel's losses say nothing about its host, if a replica there reaches the same port. */
+static void read_own_fault(struct network *w, const struct reach_edge *e, size_t from, size_t to)
+{
+	(void)from;
+	(void)to;
+	if (e->source == REACH_SENTINEL && e->state == REACH_LOST)
+		reach_edges_to(w->s->m, e->to, read_neighbour, &(struct neighbour_search){w, e});
+}
+
 static bool is_lost(const struct network *w, const struct reach_edge *e)
 {
+	if (e->source == REACH_SENTINEL && *own_fault_of(w, e->from))
+		return false;
 	if (e->state == REACH_OK || reach_edge_is_excused(e) || is_withdrawn(e) ||
 	    leads_to_stopped_server(w->s->m, e))
 		return false;
@@ -385,9 +420,11 @@ void cause_find_network(struct cause_search *s)
 			    .parents = mem_alloc(s->hosts.count * sizeof(*w.parents)),
 			    .subject = mem_alloc(s->hosts.count),
 			    .others = mem_alloc(s->hosts.count),
+			    .has_own_fault = mem_alloc(s->d->member_count + 1),
 			    .cause = {.is_bus = true, .is_only_replication = true}};
 	struct pair *p;
 
+	read_edges(&w, read_own_fault);
 	read_edges(&w, read_loss);
 	if (w.pairs)
 		explain(&w);
@@ -402,4 +439,5 @@ void cause_find_network(struct cause_search *s)
 	free(w.parents);
 	free(w.subject);
 	free(w.others);
+	free(w.has_own_fault);
 }

@@ -81,11 +81,9 @@ static void describe_split(const struct root_cause *c, const char *others, struc
 	else if (c->kind == ROOT_PARTITION && c->count > 2)
 		ADD(t->brief, " (%zu sides)", c->count);
 	ADD(t->brief, "%s", may_be(c, ROOT_PORT_BLOCKED) ? ", or only a port is blocked" : "");
+	PUT(t->todo, "restore the network between %s and %s", t->subject, others);
 	if (may_be(c, ROOT_PORT_BLOCKED))
-		PUT(t->todo, "ping between %s and %s: if that works, port %u is blocked",
-		    t->subject, others, c->ports[1]);
-	else
-		PUT(t->todo, "check routes and firewalls between %s and %s", t->subject, others);
+		ADD(t->todo, ", at least for port %u", c->ports[1]);
 }
 
 static void describe_ports(const struct root_cause *c, const char *others, struct cause_text *t)
@@ -102,16 +100,14 @@ static void describe_ports(const struct root_cause *c, const char *others, struc
 		PUT(t->brief, "%s cannot reach each other on %s%s", t->subject, bus, ports);
 	else
 		PUT(t->brief, "%s cannot reach %s%s on %s", others, bus, ports, t->subject);
-	PUT(t->todo, "open %s in the firewall of %s; if open, check TLS and the announced address",
-	    ports, t->subject);
+	PUT(t->todo, "restore the connection to %s%s on %s", bus, ports, t->subject);
 }
 
 static void describe_replication(const char *others, struct cause_text *t)
 {
 	PUT(t->brief, "no replication between %s and %s: network, port, TLS or address", others,
 	    t->subject);
-	PUT(t->todo, "read the replica's log: it says why the connection between %s and %s fails",
-	    others, t->subject);
+	PUT(t->todo, "restore the connection between %s and %s", others, t->subject);
 }
 
 static void describe_refusal(const struct root_cause *c, struct cause_text *t)
@@ -134,15 +130,14 @@ static void describe_own_loss(const struct root_cause *c, struct cause_text *t)
 {
 	if (c->subject.count == 0) {
 		PUT(t->brief, "redoubt is cut off, or all hosts are down");
-		PUT(t->todo, "check from another host whether the servers run");
+		PUT(t->todo, "change no server until another host confirms the outage");
 	} else if (may_be(c, ROOT_PORT_BLOCKED)) {
 		PUT(t->brief, "redoubt cannot reach %s, but other servers can", t->subject);
-		PUT(t->todo,
-		    "try %s from an application's host: if that fails too, the port is blocked",
+		PUT(t->todo, "restore the connection from here to %s; clients may lack it too",
 		    t->subject);
 	} else {
 		PUT(t->brief, "only redoubt cannot reach %s", t->subject);
-		PUT(t->todo, "check the network from here to %s", t->subject);
+		PUT(t->todo, "restore the connection from here to %s", t->subject);
 	}
 }
 
@@ -167,19 +162,15 @@ static void advise_on_versions(const struct model *m, const struct root_cause *c
 	    !bus_outdated_node(m, model_deployment(m, n->deployment_id), &newer))
 		return;
 	PUT(t->todo, BUS_VERSIONS_ADVICE);
-	PUT(t->todo_brief, "check the versions of the nodes");
+	PUT(t->todo_brief, "upgrade the older nodes");
 }
 
-static void advise_briefly(const struct root_cause *c, const char *others, struct cause_text *t)
+static void advise_briefly(const struct root_cause *c, struct cause_text *t)
 {
 	if (c->subject.count == 0)
-		PUT(t->todo_brief, "check the network of this host");
-	else if (c->is_only_replication)
-		PUT(t->todo_brief, "read the logs of %s and %s", others, t->subject);
-	else if (c->kind == ROOT_PORT_BLOCKED)
-		PUT(t->todo_brief, "check the firewall of %s", t->subject);
+		PUT(t->todo_brief, "%s", t->todo);
 	else
-		PUT(t->todo_brief, "check the network to %s", t->subject);
+		PUT(t->todo_brief, "restore the link to %s", t->subject);
 }
 
 static void add_servers(const struct root_cause *c, char *out)
@@ -232,7 +223,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	} else {
 		describe_own_loss(c, out);
 	}
-	advise_briefly(c, others, out);
+	advise_briefly(c, out);
 	advise_on_proxy_error(s->m, c, out);
 	advise_on_versions(s->m, c, out);
 	PUT(out->full, "%s", out->brief);

@@ -79,20 +79,6 @@ static const struct node *scanned_node(const struct model *m, const struct group
 	return replica ? replica : n;
 }
 
-static void add_link(const struct model *m, const struct problem *p, const struct node *n,
-		     struct remedy_servers *out)
-{
-	const struct node *other = n ? model_node(m, n->upstream_id) : NULL;
-
-	/* A fault of the network names both of its sides. */
-	if (!other || (p->kind == PROBLEM_NETWORK && p->other_id != 0))
-		other = model_node(m, p->other_id);
-	if (!other && out->group)
-		other = ranking_candidate(m, out->group, RANK_FOR_SWITCHOVER);
-	add(out, n);
-	add(out, other != n ? other : NULL);
-}
-
 static void add_group(const struct model *m, struct remedy_servers *out)
 {
 	const struct node *master = master_of(m, out->group);
@@ -215,9 +201,6 @@ static void add_servers(const struct model *m, const struct problem *p, enum rem
 		break;
 	case AT_SCANNED:
 		add(out, scanned_node(m, out->group, data));
-		break;
-	case AT_LINK:
-		add_link(m, p, n ? n : data, out);
 		break;
 	case AT_GROUP:
 		if (out->group)

@@ -1,6 +1,6 @@
 /*
  * A remedy is something that the operator can do about a step or a finding: open one of redoubt's
- * dialogs, run a complete command, or check a named host. remedy_table.h lists them, and leads.h
+ * dialogs, run a complete command, or work on a named host. remedy_table.h lists them, and leads.h
  * decides which ones a step leads to. redoubt never runs the commands itself.
  */
 #ifndef REMEDY_REMEDY_H
@@ -26,7 +26,6 @@ enum remedy_place {
 	AT_REPLICA,       /* that server if it is a replica, else the candidate of a switchover */
 	AT_NAMED_REPLICA, /* that server, if it is a replica */
 	AT_SCANNED,       /* where a scan of the keys disturbs least */
-	AT_LINK,          /* that server, and its master or the problem's other server */
 	AT_GROUP,         /* each data node of the group that responds, the master last */
 	AT_SENTINELS,     /* each Sentinel of the group that responds */
 	AT_ALL_NODES,     /* each node of a cluster that responds, the masters last */

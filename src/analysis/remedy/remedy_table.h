@@ -91,16 +91,13 @@ TYPED(SEE_LOAD, WHEN_REPORTED, "screen load", "see the commands and clients on t
       .risk = NULL)
 TYPED(SEE_QUORUM, WHEN_REPORTED, "screen quorum", "compare the members on the Quorum screen",
       .risk = NULL)
-TYPED(SEE_FAILOVERS, WHEN_REPORTED, "screen failovers", "see each failover and its cause",
-      .risk = NULL)
 TYPED(ROLL, WHEN_REPORTED, "roll", "restart or upgrade the servers, replicas first", .risk = NULL)
 
 /* --- commands that only read --- */
 
 COMMAND(MEMKEYS, AT_SCANNED, WHEN_KEYS_FILL_MEMORY, "memkeys",
 	"find the keys that use the most memory", .words = "memory usage largest keys",
-	.command = "{cli} --memkeys -i 0.01",
-	.risk = SCANS ". Delete a key (UNLINK, on the master) only if it can be rebuilt")
+	.command = "{cli} --memkeys -i 0.01", .risk = SCANS)
 COMMAND(BIGKEYS, AT_SCANNED, WHEN_NOT_STOPPED, "bigkeys", "find the keys with the most elements",
 	.words = "big large keys scan", .command = "{cli} --bigkeys -i 0.01", .risk = SCANS)
 COMMAND(SLOWLOG, AT_DATA_NODE, WHEN_NOT_STOPPED, "slowlog",
@@ -279,45 +276,22 @@ SETTING(ENDPOINTS_BY_IP, AT_ALL_NODES, WHEN_NOT_STOPPED, "cluster-preferred-endp
 	"redirect clients to IP addresses",
 	"clients that verify host names in certificates then fail")
 
-/* --- checks and work on a host --- */
+/* --- work on a host --- */
 
+/* No list has this row: it names the host of a step or finding that has no other remedy. */
 CHECK(LOG, AT_SERVER, WHEN_REPORTED, "read the end of the server's log", .command = NULL)
-CHECK(BOTH_LOGS, AT_LINK, WHEN_REPORTED, "read the end of both servers' logs", .command = NULL)
-CHECK(SENTINEL_LOGS, AT_SENTINELS, WHEN_REPORTED, "read the Sentinels' logs", .command = NULL)
-CHECK(PEER_LOGS, AT_GROUP, WHEN_REPORTED, "read the logs of the group's other servers",
-      .command = NULL)
-CHECK(PROCESS, AT_SERVER, WHEN_SILENT,
-      "check that the host and the server's process run, and read its log", .command = NULL)
-CHECK(DISK, AT_SERVER, WHEN_REPORTED,
-      "check the free space and the owner of its data directory, and its log",
+CHECK(DISK, AT_SERVER, WHEN_REPORTED, "show the free space and the owner of its data directory",
       .command = "df -h {dir} && ls -la {dir}")
-CHECK(MASTER_DISK, AT_MASTER, WHEN_REPORTED, "check the free space of the master's data directory",
+CHECK(MASTER_DISK, AT_MASTER, WHEN_REPORTED, "show the free space of the master's data directory",
       .command = "df -h {dir} && ls -la {dir}")
-CHECK(DISK_LOAD, AT_SERVER, WHEN_REPORTED, "see what else keeps its disk busy",
-      .command = "cat /proc/pressure/io")
-CHECK(CPU, AT_SERVER, WHEN_REPORTED, "check for other processes and a CPU limit",
-      .command = "cat /proc/pressure/cpu && {own client} --intrinsic-latency 10")
-CHECK(MEMORY, AT_SERVER, WHEN_REPORTED,
-      "check the host's memory and swap, and the service's memory limit", .command = "free -m")
-CHECK(CONNECTIONS, AT_SERVER, WHEN_NOT_STOPPED,
-      "if redoubt cannot connect either, find the clients' hosts",
-      .command = "ss -tn state established sport = :{port}")
 CHECK(CLOCK, AT_SERVER, WHEN_REPORTED, "start a time service, here and on the other hosts",
       .command = NULL)
-CHECK(LINK, AT_LINK, WHEN_REPORTED, "check the firewalls, rate limits and network between them",
-      .command = NULL)
-CHECK(SENTINEL_LINKS, AT_SENTINELS, WHEN_REPORTED,
-      "check their firewalls, and that they reach each other and the master", .command = NULL)
-CHECK(BUS, AT_LINK, WHEN_REPORTED,
-      "check the firewall for the cluster bus port (by default the port + 10000)", .command = NULL)
 CHECK(CONFIG_FILE, AT_SERVER, WHEN_REPORTED, "make that change in the server's configuration file",
       .command = NULL)
 CHECK(SENTINEL_FILES, AT_SENTINELS, WHEN_REPORTED,
       "make that change in each Sentinel's configuration file", .command = NULL)
 CHECK(SENTINEL_HOSTS, AT_SENTINELS, WHEN_REPORTED,
       "add that name and its last address to /etc/hosts", .command = NULL)
-CHECK(ANNOUNCE, AT_SERVER, WHEN_REPORTED,
-      "compare the address that the server announces with that of its host", .command = NULL)
 CHECK(VERSIONS, AT_SERVER, WHEN_REPORTED,
       "install the version or module that it needs, and restart the server", .command = NULL)
 CHECK(CERTIFICATE, AT_SERVER, WHEN_REPORTED,
@@ -327,34 +301,18 @@ CHECK(DATA_FILES, AT_SERVER, WHEN_REPORTED,
 CHECK(RESTORE, AT_SERVER, WHEN_REPORTED,
       "load the backup into a separate server, and copy the missing keys from there",
       .command = NULL)
-CHECK(APPLICATION_WRITES, AT_MASTER, WHEN_REPORTED,
-      "compare the applications' own records with this master", .command = NULL)
 CHECK(STOP, AT_SERVER, WHEN_NOT_STOPPED,
       "if you decide so, stop its service, so that no supervisor restarts it", .command = NULL)
 CHECK(NEW_SERVER, AT_MASTER, WHEN_NO_SPARE_REPLICA,
       "start the new server on another host than this one", .builds_up = true)
-CHECK(NEW_CLUSTER, AT_SERVER, WHEN_REPORTED,
-      "check that it is the right server; then :meet it from the cluster, or create a new cluster",
-      .command = NULL)
 CHECK(NEW_SENTINEL, AT_SENTINELS, WHEN_REPORTED,
       "copy one's settings, without its myid, to a new Sentinel on another host", .builds_up = true)
 CHECK(APPLICATION, AT_DATA_NODE, WHEN_REPORTED, "correct, stop or restart the client",
       .is_at_client = true)
-CHECK(UNLISTED_SERVER, AT_SERVER, WHEN_REPORTED,
-      "if a data node runs there, start redoubt with its address as a further target",
-      .command = NULL)
-CHECK(PROXY, AT_MASTER, WHEN_REPORTED,
-      "check that the proxy, virtual IP or DNS name leads to this master", .is_on_route = true)
 CHECK(CLIENT_ADDRESS, AT_MASTER, WHEN_REPORTED,
       "make the address that the applications use lead to this master", .is_on_route = true)
-CHECK(OWN_NETWORK, AT_REDOUBT, WHEN_REPORTED,
-      "check the network, DNS and any tunnel to the servers", .command = NULL)
 CHECK(OWN_SETTINGS, AT_REDOUBT, WHEN_REPORTED,
       "change redoubt's targets, options or configuration file", .command = NULL)
-CHECK(PROVIDER, AT_SERVER, WHEN_REPORTED, "look up this server in the provider's console",
-      .command = NULL)
-CHECK(MANAGER, AT_SERVER, WHEN_REPORTED, "read the status and the log of the failover manager",
-      .command = NULL)
 
 #undef ACTION
 #undef TYPED

@@ -32,7 +32,6 @@ struct line {
 	const char *text;                    /* if set, replaces brief + more as the full text */
 	const char *shortest;                /* if even `brief` does not fit */
 	const char *note, *note_brief;       /* what the servers do next */
-	const char *todo;                    /* the step, if the plan has none */
 	bool names_old_master;               /* the text reports it as down */
 	bool is_outage;                      /* writes have failed since h->since_ms */
 	bool counts_servers, counts_masters; /* the text has a count, and names no group */

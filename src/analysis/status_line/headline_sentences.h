@@ -43,10 +43,8 @@ HEALTHY(MASTERS_REPORTED, .text = "all masters are up, their peers report",
 HEALTHY(CLIENTS_RETRY, .state = "RECOVERING", .text = "[{master} is master|all masters are up]",
 	.note = RECONNECTING)
 #define HAVE_LEFT ": {count} of {of} clients {has|have} left"
-HEALTHY(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT,
-	.todo = "if unwanted, check the clients")
-HEALTHY(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT,
-	.todo = "if unwanted, check the clients")
+HEALTHY(QUIET, .state = "QUIET", .brief = "no write to {master} for {time}" HAVE_LEFT)
+HEALTHY(SOME_QUIET, .state = "QUIET", .brief = "no write to some masters for {time}" HAVE_LEFT)
 HEALTHY(CLUSTER_WELL, .text = "all keys are served by {count} {master|masters}")
 
 /* --- a change of master; {other} is the old master --- */

@@ -453,21 +453,11 @@ static void write_note(struct headline_ctx *t)
 		add_wait(t, &t->about, "[wait {how long}]");
 }
 
-/* Gives the statement's own advice where the plan has none. */
+/* A past loss has no step in the plan. */
 static void write_default_step(const struct headline_ctx *t)
 {
-	if (t->h->todo[0])
-		return;
-	if (t->subject == SUBJECT_LOSS)
+	if (!t->h->todo[0] && t->subject == SUBJECT_LOSS)
 		headline_advise_acknowledging(t);
-	else
-		headline_expand(t, &t->about, t->line.todo, t->h->todo);
-}
-
-static bool states_broken_link(const struct headline_ctx *t)
-{
-	return t->h->quotes_lead &&
-	       (t->about.kind == PROBLEM_CUT_OFF || t->about.kind == PROBLEM_LINK_DOWN);
 }
 
 /* True if the statement is about a dead replica that its master can do without. */
@@ -520,8 +510,9 @@ static void fill_second_row(struct headline_ctx *t)
 		headline_expand(t, &t->about, "[{demotion}]", h->note);
 	} else if (states_dead_spare(t)) {
 		PUT(h->note, "its master has enough other replicas");
-	} else if (states_broken_link(t)) {
-		PUT(h->note, "if this lasts, read the replica's log");
+	} else if (t->verdict->health >= HEALTH_WARNING &&
+		   problem_row(t->verdict->lead.kind)->facts) {
+		problem_format_facts(&t->format, &t->verdict->lead, h->note, sizeof(h->note));
 	} else if (h->health == HEALTH_OK && t->unprotected && !h->adds_no_failover) {
 		/* The counterpart of "if it fails, 6380 is promoted". */
 		headline_word_no_failover(t, t->unprotected, h->note);

@@ -143,16 +143,12 @@ static void add_placeholder(struct writer *w, const char *name)
 		add_call(w, w->n, true);
 	else if (strcmp(name, "address") == 0)
 		add_address(w);
-	else if (strcmp(name, "own client") == 0)
-		buf_addstr(w->out, w->n->info.valkey ? "valkey-cli" : "redis-cli");
 	else if (strcmp(name, "secret") == 0)
 		buf_addstr(w->out, "printf %s \"$p\"");
 	else if (strcmp(name, "auth") == 0)
 		add_auth(w, false);
 	else if (strcmp(name, "prepare auth") == 0)
 		add_auth(w, true);
-	else if (strcmp(name, "port") == 0)
-		buf_addf(w->out, "%u", w->n->addr.port);
 	else if (strcmp(name, "other port") == 0)
 		buf_addf(w->out, "%u", w->servers.target->addr.port);
 	else if (strcmp(name, "slot") == 0)

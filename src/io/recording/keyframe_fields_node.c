@@ -338,6 +338,8 @@ static const struct state_field fields_node_denials[] = {
 	TIME(node_denials, paused_seen_ms),
 	TIME(node_denials, clients_ms),
 	INT(node_denials, waiting, 0, STATE_LIMIT),
+	INT(node_denials, most_blocked, 0, STATE_LIMIT),
+	TIME(node_denials, most_blocked_ms),
 	BOOL(node_denials, moved),
 	BOOL(node_denials, still),
 	INT(node_denials, own, 0, STATE_LIMIT),

@@ -185,7 +185,6 @@ static void explain_link(const struct node *n, const struct node *master, int64_
 {
 	bool has_retried = n->repointed_ms == 0 || now_ms - n->repointed_ms >= ADVICE_MS;
 
-	out->advice = "check its log and the network";
 	if (!has_retried || !replica_login_fails(n, master))
 		return;
 	/* The master counts refused logins, but does not tell whose they are. */
@@ -245,13 +244,11 @@ static void explain_failures(const struct node *n, const struct node *master,
 	} else if (n->sync.has_timed_out) {
 		cause = "the transfer stalled";
 		out->cause = LINK_FAULT_TIMEOUT;
-		out->advice = "check the network and the disks, or raise repl-timeout";
+		out->advice = "raise repl-timeout";
 	} else if (master && status_failed(master->info.rdb_last_bgsave_status)) {
 		cause = "its master cannot save the snapshot";
 		out->cause = LINK_FAULT_MASTER_DISK;
 		out->advice = "free the master's disk, or set repl-diskless-sync yes";
-	} else {
-		out->advice = "read its log and its master's: output buffer limit, timeout or disk";
 	}
 	if (full_resync_repeats(n))
 		text_format(out->text, sizeof(out->text), "needed %lld full resyncs in a row; %s",

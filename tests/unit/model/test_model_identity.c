@@ -172,7 +172,7 @@ static void leads_to(struct world *w, int port, int other)
 	struct verdict v;
 	char words[96];
 	health_node(w->m, node_at(w, port), w->now, &v);
-	snprintf(words, sizeof(words), "this address leads to %s:%d: check --map, NAT or proxy", HOST, other);
+	snprintf(words, sizeof(words), "this address leads to %s:%d", HOST, other);
 	assert_string_equal(v.text, words);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_int_equal(node_status(node_at(w, port)), STATUS_UNREACHABLE);

@@ -86,7 +86,7 @@ static void failover_is_not_advised_for_managed_or_untested_servers(void **state
 	assert_int_equal(after_crash("# KeyDB\r\n").key, HEADLINE_NO_KEY);
 	assert_int_equal(managed.key, HEADLINE_NO_KEY);
 	assert_int_equal(managed.health, HEALTH_CRITICAL);
-	assert_string_equal(managed.todo, "check the ElastiCache console");
+	assert_string_equal(managed.todo, "leave the repair to ElastiCache");
 }
 
 static void assert_actions_warn(const char *info, const char *warning)

@@ -151,7 +151,7 @@ static void promotion_waits_for_a_check_of_the_manager(void **state)
 	(void)state;
 	group_failover_state(w.m, group_of(&w, OLD), w.now, &failover);
 	assert_int_equal(failover.outlook, FAILOVER_MANAGED);
-	assert_has(printed_plan(&w), "check keepalived before you promote " HOST ":21002");
+	assert_has(printed_plan(&w), "do not promote " HOST ":21002 while keepalived may act");
 	for (size_t i = 1; i < plan->step_count; i++) {
 		assert_false(plan->steps[i].is_ready);
 		promotions += plan->steps[i].kind == PLAN_PROMOTE;

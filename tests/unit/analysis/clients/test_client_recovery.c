@@ -403,7 +403,7 @@ static void hung_old_master_prolongs_recovering_state(void **state)
 	fail_over(&s, true, 3);
 	run_seconds(&s, 200);
 	assert_state(&s, "RECOVERING");
-	assert_string_equal(line_of(&s.w).todo, "check why 21001 hangs: clients may hang on it");
+	assert_string_equal(line_of(&s.w).todo, "unblock 21001: clients may hang on it");
 	link_refused(&s.w, 21001);
 	run_seconds(&s, 5);
 	assert_state(&s, "RECOVERING");

@@ -167,7 +167,7 @@ static void cluster_endpoint_may_lead_to_any_node(void **state)
 	assert_int_equal(endpoint(&w)->state, LEADS_TO_CLUSTER);
 	assert_healthy(&w);
 	leads_to(&w, 0);
-	assert_critical(&w, "NO SERVICE", "endpoint db:6379", "check the backends of db:6379");
+	assert_critical(&w, "NO SERVICE", "endpoint db:6379", "point the endpoint at");
 	world_end(&w);
 }
 
@@ -178,8 +178,7 @@ static void a_mistyped_master_is_reported(void **state)
 	(void)state;
 	snprintf(spec.master, sizeof(spec.master), "typo");
 	leads_to(&w, 21001);
-	assert_warning(&w, "endpoint db:6379 cannot be checked: no Sentinel monitors typo",
-		       "check redoubt's settings for db:6379");
+	assert_warning(&w, "endpoint db:6379 cannot be checked: no Sentinel monitors typo", "");
 	world_end(&w);
 }
 

@@ -386,7 +386,7 @@ static void syncing_or_loading_replica_is_not_ready(void **state)
 		     "master_sync_total_bytes:1000\r\nmaster_sync_read_bytes:10\r\n",
 		     KEYS(0, 0));
 	assert_successor(&w, SUCCESSOR_WORSE, "still copies its master's data");
-	assert_has(evaluate(&w, true).remedy, "check its log if it stalls");
+	assert_has(evaluate(&w, true).remedy, "wait while it advances");
 	w.now += 1000;
 	replica_info(&w, 21002, "master_link_status:down\r\nmaster_sync_in_progress:0\r\n",
 		     "loading:1\r\nloading_loaded_perc:40.00\r\nloading_eta_seconds:30\r\n");

@@ -213,10 +213,9 @@ static void ping_shows_whether_failed_save_blocks_writes(void **state)
 	assert_int_equal(writes(&w).state, AVAILABILITY_UNKNOWN);
 	assert_int_equal(health(&w).health, HEALTH_OK);
 	ping(&w, 21001, ERROR_MISCONF);
-	assert_refused(
-	    &w, DENIED_DISK,
-	    "refuses writes 0 s: its last save to disk failed: check its log and disk space, then "
-	    "BGSAVE");
+	assert_refused(&w, DENIED_DISK,
+		       "refuses writes 0 s: its last save to disk failed: BGSAVE once it can write "
+		       "to its disk again");
 	assert_int_equal(node_at(&w, 21001)->refused, ASK_NONE);
 	ping(&w, 21001, ERROR_NONE);
 	assert_int_equal(writes(&w).state, AVAILABILITY_OK);
@@ -239,7 +238,7 @@ static void aof_write_error_refuses_writes(void **state)
 	assert_served(&w);
 	apply_master_info(&w, "aof_enabled:1\r\naof_last_write_status:err\r\n");
 	assert_refused(&w, DENIED_DISK,
-		       "it cannot write its append-only file: check its log and disk space");
+		       "it cannot write its append-only file: let it write to its disk again");
 	world_end(&w);
 }
 
@@ -374,7 +373,7 @@ static void pause_all_blocks_reads_and_writes(void **state)
 	o.text = "no reply to any command: CLIENT PAUSE ALL";
 	o.u.link = &silent;
 	apply(&w, &o);
-	assert_refused(&w, DENIED_PAUSE, "reads and writes paused 4 s: ask who paused it");
+	assert_refused(&w, DENIED_PAUSE, "reads and writes paused 4 s: do not restart it");
 	world_end(&w);
 }
 

@@ -343,19 +343,19 @@ static void replica_troubles(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:12\r\n");
 	verdict_is(of_node(&w, 21002), HEALTH_WARNING,
-		   "can't reach its master for 12 s: check its log and the network");
+		   "can't reach its master for 12 s");
 	w.now += 3000;
 	verdict_is(of_node(&w, 21002), HEALTH_WARNING,
-		   "can't reach its master for 15 s: check its log and the network");
+		   "can't reach its master for 15 s");
 	assert_int_equal(of_node(&w, 21002).lead.since_ms, T0 - 11000);
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n");
 	verdict_is(of_node(&w, 21002), HEALTH_WARNING,
-		   "no contact with its master yet: check its log and the network");
+		   "no contact with its master yet");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
 			"uptime_in_seconds:2\r\nmaster_link_status:down\r\nmaster_link_down_since_seconds:-1\r\n");
 	verdict_is(of_node(&w, 21002), HEALTH_WARNING,
-		   "no contact with its master since its restart: check its log and the network");
+		   "no contact with its master since its restart");
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
 			"master_link_status:down\r\nmaster_sync_in_progress:1\r\n"
 			"master_sync_total_bytes:0\r\n");

@@ -203,12 +203,13 @@ static void full_replica_disk_appears_in_all_outputs(void **state)
 	health_deployment(w.m, d, w.now, &v);
 	assert_int_equal(v.health, HEALTH_WARNING);
 	assert_int_equal(v.lead.kind, PROBLEM_REPLICA_DISK);
-	assert_string_equal(v.text, "mymaster: replica 127.0.0.1:21002 cannot write to its disk: "
-				    "promoted, it may refuse writes; check its log and disk space");
+	assert_string_equal(
+	    v.text, "mymaster: replica 127.0.0.1:21002 cannot write to its disk: "
+		    "promoted, it may refuse writes; BGSAVE once it can write to its disk again");
 	headline_of(w.m, d, &v, w.now, true, &line);
 	assert_string_equal(
 	    line.text, "replica 21002 cannot write to its disk: promoted, it may refuse writes");
-	assert_string_equal(line.todo, "21002: check its log and disk space");
+	assert_string_equal(line.todo, "21002: BGSAVE once it can write to its disk again");
 	readiness_of(w.m, d->groups[0], w.now, &ready);
 	assert_int_equal(ready.verdict, READY_DOUBTFUL);
 	assert_has(ready.text, "replica 127.0.0.1:21002 cannot write to its disk");

@@ -25,7 +25,7 @@ static void failed_aof_rewrite_is_reported(void **state)
 	    &w, "aof_enabled:1\r\naof_last_bgrewrite_status:err\r\naof_current_size:5000000\r\n");
 	assert_warning(&w,
 		       "master 21001 cannot rewrite its append-only file, which grows: 4.8 MB now",
-		       "21001: check its log, its disk space and the owner of its directory");
+		       "21001: BGREWRITEAOF once it can write to its disk again");
 	world_end(&w);
 }
 
@@ -79,8 +79,8 @@ static void full_disk_is_named_as_failover_blocker(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	assert_has(line_of(&w).text, "no automatic failover: 21002 cannot write to its disk");
-	assert_string_equal(line_of(&w).todo, "check the disk and log of 21002");
-	assert_string_equal(line_of(&w).todo_brief, "check the disk of 21002");
+	assert_string_equal(line_of(&w).todo, "let 21002 write to its disk again");
+	assert_string_equal(line_of(&w).todo_brief, "let 21002 write to its disk again");
 	world_end(&w);
 }
 
@@ -106,13 +106,10 @@ static void narrow_status_line_keeps_no_failover_warning(void **state)
 		replicas(&w, port, 21002, SFLAG_S_DOWN, 21003, SFLAG_S_DOWN);
 	}
 	assert_drawn(&w, 80,
-		     "21001 is down; no failover.\n              to do: check the disk and "
-		     "log of 21002");
+		     "21001 is down; no failover.\n              to do: let 21002 write to its "
+		     "disk again");
 	assert_drawn(&w, 66,
-		     "21001 is down; no failover.\n to do: check the disk and log of 21002");
-	assert_drawn(
-	    &w, 60,
-	    "21001 is down; no failover.\n to do: check the disk of 21002; do not start 21001 yet");
+		     "21001 is down; no failover.\n to do: let 21002 write to its disk again");
 	world_end(&w);
 }
 
@@ -203,8 +200,7 @@ static void restarts_are_counted(void **state)
 	assert_healthy(&w);
 	restart(&w, 21002, 3);
 	tick(&w, 1000);
-	assert_warning(&w, "replica 21002 restarted 3 times in 17 s",
-		       "21002: find out what kills it");
+	assert_warning(&w, "replica 21002 restarted 3 times in 17 s", "");
 	/* The warning ends once the replica has stayed up. */
 	tick(&w, RESTARTS_GAP_MS);
 	restart(&w, 21002, 3);
@@ -223,7 +219,7 @@ static void restarts_have_their_likely_cause(void **state)
 				INFO_LINKED "aof_last_write_status:err\r\n");
 	}
 	assert_warning(&w, "replica 21002 restarted 3 times in 16 s: it cannot write to its disk",
-		       "21002: check its log and disk space");
+		       "21002: BGSAVE once it can write to its disk again");
 	/* A server can fail to save and exit between two polls. */
 	for (int run = 4; run <= 5; run++) {
 		tick(&w, 8000);
@@ -243,8 +239,7 @@ static void restarts_during_a_load_have_a_short_step(void **state)
 		info_replica_as(&w, id_at(&w, 21002), "standalone", run, HOST, 21001, 5000,
 				"loading:1\r\n");
 	}
-	assert_string_equal(line_of(&w).todo,
-			    "21002: check its log, health check timeout and memory limit");
+	assert_has(line_of(&w).todo, "wait for 21002 to load");
 	world_end(&w);
 }
 
@@ -262,7 +257,7 @@ static void a_save_that_fails_later_explains_the_restarts(void **state)
 	info_replica_as(&w, id_at(&w, 21002), "standalone", 3, HOST, 21001, 5000,
 			INFO_LINKED "rdb_saves:1\r\nrdb_last_bgsave_status:err\r\n");
 	assert_warning(&w, "replica 21002 restarted 3 times in 11 s: it cannot write to its disk",
-		       "21002: check its log and disk space");
+		       "21002: BGSAVE once it can write to its disk again");
 	world_end(&w);
 }
 
@@ -280,8 +275,7 @@ static void failed_saves_are_counted(void **state)
 		if (saves == 4)
 			assert_healthy(&w);
 	}
-	assert_warning(&w, "replica 21002 failed to save 3 times in 50 s",
-		       "21002: check its disk, and that the host has memory for a fork");
+	assert_warning(&w, "replica 21002 failed to save 3 times in 50 s", "");
 	assert_int_equal(events_of(&w, EVENT_SAVE_FAILED), 3);
 	world_end(&w);
 }
@@ -299,9 +293,7 @@ static void lost_links_are_counted(void **state)
 		master_info_with(&w, lines);
 		tick(&w, 4000);
 	}
-	assert_warning(
-	    &w, "master 21001 lost its replicas 4 times in 16 s",
-	    "21001: read its log for the cause: output buffer limit, timeout or network");
+	assert_warning(&w, "master 21001 lost its replicas 4 times in 16 s", "");
 	assert_int_equal(events_of(&w, EVENT_LINK_FLAPS), 1);
 	world_end(&w);
 }
@@ -401,11 +393,9 @@ static void prior_link_failures_are_inferred_from_counters(void **state)
 
 	(void)state;
 	master_info_with(&w, "uptime_in_seconds:40\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
-	assert_warning(
-	    &w, "master 21001 lost its replicas 8 times since its start 40 s ago",
-	    "21001: read its log for the cause: output buffer limit, timeout or network");
+	assert_warning(&w, "master 21001 lost its replicas 8 times since its start 40 s ago", "");
 	replica_info_with(&w, "uptime_in_seconds:3\r\n");
-	assert_has(line_of(&w).todo, "find out what kills 21002");
+	assert_has(line_of(&w).text, "21002 was just restarted");
 	tick(&w, 15000);
 	master_info_with(&w, "uptime_in_seconds:55\r\nsync_full:2\r\nsync_partial_ok:16\r\n");
 	assert_healthy(&w);

@@ -208,7 +208,7 @@ static void change_to_wrong_announced_port_is_reported(void **state)
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7009, 100, CUT_OFF);
 	infof(&w, master, INFO_HEAD "role:master\r\nconnected_slaves:0\r\n", "cluster", 7001);
 	assert_has(line_of(&w).text, "master 7009 is up, but its replica does not reach it");
-	assert_has(line_of(&w).todo, "check cluster-announce-port");
+	assert_has(line_of(&w).todo, "cluster-announce-port");
 	assert_string_equal(line_of(&w).effect, "requests may fail");
 	world_end(&w);
 }
@@ -226,7 +226,7 @@ static void wrong_announced_port_at_discovery_is_critical(void **state)
 	link_up(&w, 7006);
 	info_replica_as(&w, id_at(&w, 7006), "cluster", 7006, HOST, 7009, 100, CUT_OFF);
 	assert_critical(&w, "CRITICAL", "master 7009 is up, but its replica does not reach it",
-			"check cluster-announce-port");
+			"cluster-announce-port");
 	world_end(&w);
 }
 

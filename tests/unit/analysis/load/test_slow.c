@@ -190,21 +190,15 @@ static void delays_of_old_server_with_aof_suggest_disk(void **state)
 	}
 }
 
-static void advice_names_likely_client_from_client_list(void **state)
+static void statement_names_likely_client_from_client_list(void **state)
 {
 	static const struct {
 		struct second second;
-		const char *fields, *todo;
+		const char *fields, *blame;
 	} cases[] = {
-	    {{.cpu = 600, .connections = 8000, .commands = 9000},
-	     "age=0",
-	     "21001: use a pool in client feed"},
-	    {{.cpu = 600, .connections = 8000, .commands = 9000},
-	     "",
-	     "21001: use a pool in the clients"},
-	    {{.cpu = 400, .commands = 470, .sent_mb = 900},
-	     "omem=5000000",
-	     "21001: make client feed read less"},
+	    {{.cpu = 600, .connections = 8000, .commands = 9000}, "age=0", "likely by feed"},
+	    {{.cpu = 600, .connections = 8000, .commands = 9000}, "", NULL},
+	    {{.cpu = 400, .commands = 470, .sent_mb = 900}, "omem=5000000", "likely to feed"},
 	    {{.cpu = 400,
 	      .commands = 470,
 	      .sent_mb = 900,
@@ -212,9 +206,9 @@ static void advice_names_likely_client_from_client_list(void **state)
 	      .calls = 400,
 	      .command_ms = 200},
 	     "cmd=hget",
-	     "21001: make client feed read less"},
-	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000000", "21001: slow down client feed"},
-	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000", "21001: add a shard"},
+	     "likely to feed"},
+	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000000", "likely by feed"},
+	    {{.cpu = 940, .commands = 81000}, "tot-cmds=2000", NULL},
 	};
 
 	(void)state;
@@ -227,7 +221,11 @@ static void advice_names_likely_client_from_client_list(void **state)
 		add_clients(&list, 1, 20, "web", "");
 		add_clients(&list, 100, 4, "feed", cases[i].fields);
 		apply_client_list(&s.w, MASTER, NULL, &list);
-		assert_string_equal(line_of(&s).todo_brief, cases[i].todo);
+		if (cases[i].blame)
+			assert_has(line_of(&s).text, cases[i].blame);
+		else
+			assert_lacks(line_of(&s).text, "feed");
+		assert_lacks(line_of(&s).todo, "feed");
 		world_end(&s.w);
 	}
 }
@@ -479,7 +477,7 @@ int main(void)
 	    cmocka_unit_test(each_slowness_cause_is_named_in_status_line),
 	    cmocka_unit_test(latency_reveals_slowness_without_commandstats),
 	    cmocka_unit_test(queued_replies_reveal_saturation_of_old_server),
-	    cmocka_unit_test(advice_names_likely_client_from_client_list),
+	    cmocka_unit_test(statement_names_likely_client_from_client_list),
 	    cmocka_unit_test(delays_of_old_server_with_aof_suggest_disk),
 	    cmocka_unit_test(high_load_or_busy_host_is_not_reported_as_slow),
 	    cmocka_unit_test(latency_alone_is_ignored_in_large_fleet),

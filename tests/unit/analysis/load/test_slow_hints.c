@@ -13,9 +13,8 @@ static const struct second flood = {
 
 static void the_only_sender_of_the_top_command_is_named(void **state)
 {
-	static const char *const cases[][2] = {{"", "21001: slow down client feed"},
-					       {"cmd=hget idle=9", "21001: slow down client feed"},
-					       {"cmd=hget", "21001: add a shard"}};
+	static const char *const cases[][2] = {
+	    {"", "likely by feed"}, {"cmd=hget idle=9", "likely by feed"}, {"cmd=hget", NULL}};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -27,7 +26,11 @@ static void the_only_sender_of_the_top_command_is_named(void **state)
 		add_clients(&list, 1, 20, "web", cases[i][0]);
 		add_clients(&list, 100, 4, "feed", "cmd=hget");
 		apply_client_list(&s.w, MASTER, NULL, &list);
-		assert_string_equal(line_of(&s).todo_brief, cases[i][1]);
+		if (cases[i][1])
+			assert_has(line_of(&s).text, cases[i][1]);
+		else
+			assert_lacks(line_of(&s).text, "feed");
+		assert_string_equal(line_of(&s).todo, "");
 		world_end(&s.w);
 	}
 }

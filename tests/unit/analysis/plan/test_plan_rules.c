@@ -87,6 +87,15 @@ static void crash_of_the_only_replica_is_one_step_after_a_late_start(void **stat
 	}
 }
 
+static bool lead_is_progress(const struct world *w)
+{
+	struct verdict v;
+
+	health_deployment(w->m, only_deployment(w), w->now, &v);
+	assert_int_equal(v.health, HEALTH_WARNING);
+	return v.lead.is_progress;
+}
+
 static void restarted_replica_gets_time_to_connect(void **state)
 {
 	struct outage o;
@@ -98,9 +107,9 @@ static void restarted_replica_gets_time_to_connect(void **state)
 	outage_start(&o, 1, AS_CONFIGURED);
 	o.servers[1].is_blocked = true;
 	outage_run(&o, 1);
-	assert_lacks(printed_plan(&o.w), "check its log");
+	assert_true(lead_is_progress(&o.w));
 	outage_run(&o, 5);
-	assert_has(printed_plan(&o.w), "check its log");
+	assert_false(lead_is_progress(&o.w));
 	world_end(&o.w);
 }
 
@@ -175,7 +184,7 @@ static void master_that_was_never_reached_has_a_step(void **state)
 	outage_watch(&o);
 	o.servers[2].is_linked = true;
 	outage_poll(&o);
-	assert_has(printed_plan(&o.w), "1. check address, power and network of 127.0.0.1:7001");
+	assert_has(printed_plan(&o.w), "1. power on or reconnect 127.0.0.1:7001");
 	assert_has(printed_plan(&o.w), "do not start 127.0.0.1:7001 yet");
 	world_end(&o.w);
 }
@@ -731,15 +740,16 @@ static void host_names_stay_text_in_a_shell(void **state)
 }
 
 /* Reports the shard of `port` in cluster_world. Only the replica is certain to have keys. */
+/* The master refuses its replica's login, which gives the link a step. */
 static void poll_shard(struct world *w, int port, bool is_emptied, int link_down_s)
 {
 	const char *keys = "db0:keys=1000,expires=0,avg_ttl=0\r\n";
 
 	infof(w, id_at(w, port),
 	      INFO_HEAD "role:master\r\nconnected_slaves:0\r\nmaster_replid:%040d\r\n"
-			"master_repl_offset:%d\r\n# Keyspace\r\n%s",
+			"master_repl_offset:%d\r\nerrorstat_NOAUTH:count=%d\r\n# Keyspace\r\n%s",
 	      "cluster", is_emptied ? 9 : port, is_emptied ? 9 : 1, is_emptied ? 0 : 100,
-	      is_emptied ? "" : keys);
+	      is_emptied ? 0 : link_down_s, is_emptied ? "" : keys);
 	infof(w, id_at(w, port + 3),
 	      INFO_HEAD "role:slave\r\nmaster_host:" HOST "\r\nmaster_port:%d\r\n"
 			"master_link_status:down\r\nmaster_link_down_since_seconds:%d\r\n"

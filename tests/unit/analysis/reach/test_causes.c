@@ -303,7 +303,7 @@ static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
 		strcpy(node_get(n.w.m, id_in(&n.w, hosts[i], 7001 + i))->info.version,
 		       i ? "6.2.7" : "7.2.4");
 	tick(&n.w, 100);
-	assert_has(line_of(&n.w).todo, "check the versions");
+	assert_has(line_of(&n.w).todo, "upgrade the older nodes");
 	world_end(&n.w);
 }
 
@@ -350,7 +350,7 @@ static void broken_replication_alone_may_be_tls(void **state)
 		poll_data_node(&n, 2);
 	}
 	assert_has(line_of(&n.w).text, "TLS");
-	assert_has(line_of(&n.w).todo, "log");
+	assert_has(line_of(&n.w).todo, "restore the connection between");
 	world_end(&n.w);
 }
 
@@ -374,8 +374,8 @@ static void problems_screen_gives_the_advice_once(void **state)
 	lose_host(&n, 2);
 	run(&n, 12);
 	text = draw_fresh(&problems_view, &n.w, "", 40, 200);
-	assert_has(text, "check power");
-	assert_lacks(strstr(text, "check power") + 1, "check power");
+	assert_has(text, "power on");
+	assert_lacks(strstr(text, "power on") + 1, "power on");
 	free(text);
 	world_end(&n.w);
 }

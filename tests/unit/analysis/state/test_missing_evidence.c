@@ -162,7 +162,7 @@ static void replicas_that_joined_and_left_are_no_lost_links(void **state)
 	master_info_with(&w, "uptime_in_seconds:60\r\nsync_full:14\r\nsync_partial_ok:0\r\n");
 	assert_healthy(&w);
 	unlinked(&w, 21002, 50, TRANSFER "uptime_in_seconds:60\r\n");
-	assert_has(line_of(&w).todo, "output buffer limit");
+	assert_has(line_of(&w).text, "lost its replicas");
 	world_end(&w);
 }
 

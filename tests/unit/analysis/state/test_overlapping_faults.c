@@ -264,7 +264,7 @@ static void answer_ends_the_search_for_an_unlisted_replica(void **state)
 		tick(&w, 1000);
 		info_master(&w, 21001, 5000, "");
 	}
-	assert_has(printed_plan(&w), "check the process and host");
+	assert_has(printed_plan(&w), "start or reconnect");
 	apply_local_facts(&w, ASK_ANSWER, id_at(&w, 21002),
 			  (union local_facts){.answer = {ANSWER_GONE, "operator"}});
 	tick(&w, 1000);

@@ -76,7 +76,7 @@ static void loading_cluster_replica_stays_a_replica(void **state)
 	w.now += 30000;
 	loads(&w, 7004, 58, 70);
 	assert_has(line_of(&w).text, "58 %, stalled for 30 s");
-	assert_has(line_of(&w).todo, "check the log");
+	assert_has(line_of(&w).todo, "makes no progress");
 
 	/* The role changes a moment after the load. If it does not, the reply is believed. */
 	for (int poll = 0; poll < 2; poll++) {

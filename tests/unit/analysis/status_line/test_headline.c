@@ -121,7 +121,7 @@ static void clients_may_hang_on_the_replaced_master(void **state)
 	info_master(&w, 21002, 5100, "");
 	tick(&w, 1000);
 	assert_has(rendered(&w, true), "RECOVERING | ");
-	assert_has(rendered(&w, true), "| check why 21001 hangs: clients may hang on it");
+	assert_has(rendered(&w, true), "| unblock 21001: clients may hang on it");
 	world_end(&w);
 }
 

@@ -1,4 +1,5 @@
 /* Tests which step the headline gives for a fault. */
+#include "analysis/alert/active_alert.h"
 #include "tests/unit/helpers/headlines.h"
 
 /* A port forward closes while the master keeps running. */
@@ -21,7 +22,7 @@ static void master_reached_by_peers_advises_network_check(void **state)
 	}
 	assert_headline(
 	    &w, "NO ANSWER | master 21001 does not answer (8 s), but others reach it: Connection "
-		"refused | writes may fail | check the network from here to 21001");
+		"refused | writes may fail | restore the connection from here to 21001");
 	world_end(&w);
 }
 
@@ -45,6 +46,49 @@ static void proxy_error_replaces_network_advice(void **state)
 	world_end(&w);
 }
 
+static void poll_memory(struct world *w, int used, int blocked)
+{
+	tick(w, 1000);
+	infof(w, id_at(w, 21001),
+	      INFO_HEAD "blocked_clients:%d\r\nused_memory:%d\r\nmaxmemory:41943040\r\n"
+			"maxmemory_policy:noeviction\r\nrole:master\r\nconnected_slaves:0\r\n",
+	      "standalone", 1, blocked, used);
+}
+
+static void full_memory_comes_with_its_deciding_facts(void **state)
+{
+	struct world w = standalone_world();
+
+	(void)state;
+	info_replica_as(&w, id_at(&w, 21002), "standalone", 21002, HOST, 21001, 10,
+			INFO_LINKED "maxmemory:209715200\r\n");
+	poll_memory(&w, 1000000, 4);
+	poll_memory(&w, 2000000, 2);
+	poll_memory(&w, 42000000, 0);
+	assert_has(printed_plan(&w), "MB here, 200 MB on the replicas;");
+	assert_has(printed_plan(&w), "blocked clients fell from 4 to 0");
+	world_end(&w);
+}
+
+static void alert_without_a_step_carries_the_facts(void **state)
+{
+	struct world w = cluster_world();
+	struct active_alert alert;
+	char advice[SENTENCE_BYTES];
+	struct verdict v;
+
+	(void)state;
+	info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 10,
+		       "sync_full:1\r\nsync_partial_ok:0\r\n");
+	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 10,
+			"master_link_status:down\r\nmaster_link_down_since_seconds:12\r\n");
+	health_deployment(w.m, only_deployment(&w), w.now, &v);
+	active_alert_of(w.m, only_deployment(&w), &v, w.now, &alert);
+	active_alert_advice(&alert, advice, sizeof(advice));
+	assert_has(advice, "7001 answers, and has served 1 full and 0 partial resyncs");
+	world_end(&w);
+}
+
 static void full_memory_advises_raising_maxmemory(void **state)
 {
 	struct world w = standalone_world();
@@ -59,7 +103,7 @@ static void full_memory_advises_raising_maxmemory(void **state)
 	    "standalone", 1);
 	assert_has(rendered(&w, true), "NO WRITES | 21001 refuses writes");
 	assert_has(rendered(&w, true), "out of memory (maxmemory 977 kB, noeviction) | writes fail "
-				       "| 21001: raise maxmemory or UNLINK keys, or press f");
+				       "| 21001: raise maxmemory, or press f");
 	world_end(&w);
 }
 
@@ -97,7 +141,7 @@ static void advice_for_lost_replica_depends_on_link_state(void **state)
 	w.now += 4000;
 	assert_has(rendered(&w, true), "| start 21003");
 	link_state(&w, id_at(&w, 21003), LINK_SILENT, "no reply within 2 s");
-	assert_has(rendered(&w, true), "| check why 21003 hangs");
+	assert_has(rendered(&w, true), "| unblock 21003");
 	refuses_us(&w, 21003, ERROR_WRONGPASS);
 	assert_has(rendered(&w, true), "| 21003: check the password");
 	world_end(&w);
@@ -311,8 +355,7 @@ static void master_refusing_password_is_not_reported_dead(void **state)
 	w.now += 3000;
 	assert_has(rendered(&w, true),
 		   "CRITICAL | 21001 refuses our password, and the Sentinels report it down |");
-	assert_has(rendered(&w, true),
-		   "| 21001: check the password that redoubt and the Sentinels have");
+	assert_has(rendered(&w, true), "| 21001: give redoubt and the Sentinels its new password");
 	for (int port = 26001; port <= 26003; port++)
 		masters(&w, port, 21001, 0, SFLAG_S_DOWN | SFLAG_O_DOWN);
 	assert_has(
@@ -321,15 +364,15 @@ static void master_refusing_password_is_not_reported_dead(void **state)
 	world_end(&w);
 }
 
-static void advice_on_replication_link_names_the_replica(void **state)
+static void a_broken_link_without_a_cause_has_no_step(void **state)
 {
 	struct world w = cluster_world();
 
 	(void)state;
 	info_replica_as(&w, id_at(&w, 7004), "cluster", 7004, HOST, 7001, 10,
 			"master_link_status:down\r\nmaster_link_down_since_seconds:12\r\n");
-	assert_int_equal(plan_in(&w)->step_count, 1);
-	assert_has(printed_plan(&w), "127.0.0.1:7004: check its log");
+	assert_int_equal(plan_in(&w)->step_count, 0);
+	assert_has(rendered(&w, true), "7004");
 	world_end(&w);
 }
 
@@ -339,6 +382,8 @@ int main(void)
 	    cmocka_unit_test(master_reached_by_peers_advises_network_check),
 	    cmocka_unit_test(proxy_error_replaces_network_advice),
 	    cmocka_unit_test(full_memory_advises_raising_maxmemory),
+	    cmocka_unit_test(full_memory_comes_with_its_deciding_facts),
+	    cmocka_unit_test(alert_without_a_step_carries_the_facts),
 	    cmocka_unit_test(advice_for_lost_replica_depends_on_link_state),
 	    cmocka_unit_test(missing_password_advice_names_the_option),
 	    cmocka_unit_test(advice_list_covers_all_down_servers),
@@ -349,7 +394,7 @@ int main(void)
 	    cmocka_unit_test(hung_master_is_not_reported_as_network_fault),
 	    cmocka_unit_test(empty_restart_offers_failover_to_replica_with_data),
 	    cmocka_unit_test(master_refusing_password_is_not_reported_dead),
-	    cmocka_unit_test(advice_on_replication_link_names_the_replica),
+	    cmocka_unit_test(a_broken_link_without_a_cause_has_no_step),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

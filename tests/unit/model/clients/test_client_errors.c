@@ -218,7 +218,7 @@ static void errors_at_startup_are_reported_after_two_polls(void **state)
 	report_error_count(&w, 21001, "WRONGPASS", 509);
 	deny_request(&w, 21001, ASK_ACL_LOG);
 	assert_warning(&w, "master 21001 refused 9 logins in 1 s: a client has a wrong password",
-		       "21001: see ACL LOG there, which names the client");
+		       "");
 	reply_acl_log(&w, "auth", "AUTH", "default");
 	assert_string_equal(line_of(&w).todo,
 			    "21001: correct the password of a client at 10.0.0.7");
@@ -424,9 +424,8 @@ static void denied_hello_channel_gets_acl_advice(void **state)
 		tick(&w, 1000);
 		report_error_count(&w, 21001, "NOPERM", 10 * second);
 	}
-	assert_has(line_of(&w).todo,
-		   "If the Sentinels use the denied user: ACL SETUSER it &__sentinel__:hello");
-	assert_string_equal(line_of(&w).todo_brief, "check the ACL for &__sentinel__:hello");
+	assert_string_equal(line_of(&w).todo, "");
+	assert_has(line_of(&w).note, "&__sentinel__:hello");
 	reply_acl_log(&w, "channel", SENTINEL_HELLO_CHANNEL, "sen");
 	assert_string_equal(line_of(&w).todo,
 			    "ACL SETUSER sen &__sentinel__:hello at each data node");
@@ -495,9 +494,8 @@ static void disconnected_sentinel_gets_tls_advice(void **state)
 
 	(void)state;
 	assert_critical(&w, "CRITICAL",
-			"no Sentinel reaches 21001, which answers us, so clients cannot find",
-			"Check the Sentinels' tls-replication, the master's address and the "
-			"network between them");
+			"no Sentinel reaches 21001, which answers us, so clients cannot find", "");
+	assert_string_equal(line_of(&w).todo, "");
 	world_end(&w);
 }
 

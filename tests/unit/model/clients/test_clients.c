@@ -209,7 +209,7 @@ static void leak_is_reported_until_connections_close(void **state)
 	grow_clients(&w, &clients, 20, 50, 1, "idle=9");
 	assert_has(line_of(&w).text, "cart-api at 10.0.0.7 has ");
 	assert_has(line_of(&w).text, "connections to 21001, 50 more each second");
-	assert_has(line_of(&w).todo, "restart cart-api");
+	assert_has(line_of(&w).todo, "close the unused connections of cart-api");
 	for (int second = 0; second < 4; second++)
 		grow_clients(&w, &clients, 1, 50, 1, "idle=9");
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);
@@ -228,7 +228,7 @@ static void leak_without_a_name_is_called_a_client(void **state)
 	(void)state;
 	grow_clients(&w, &clients, 10, 0, 1, "");
 	grow_clients(&w, &clients, 20, 50, 1, "idle=9 name=");
-	assert_has(line_of(&w).todo, "restart the client at 10.0.0.7");
+	assert_has(line_of(&w).todo, "close the unused connections of the client at 10.0.0.7");
 	world_end(&w);
 }
 

@@ -39,7 +39,7 @@ static void rejected_connections_are_reported_below_maxclients(void **state)
 	grow_counter(&w, "rejected_connections:", 10,
 		     "connected_clients:20\r\nmaxclients:1000\r\n");
 	assert_warning(&w, "master 21001 refused 30 connections in 6 s: maxclients was reached",
-		       "21001: raise maxclients or close connections");
+		       "21001: raise maxclients");
 	assert_string_equal(line_of(&w).effect, "requests may fail");
 	assert_int_equal(count_events(&w, EVENT_CLIENTS_REFUSED, &refused), 1);
 	assert_int_equal(events_of(&w, EVENT_CLIENT_ERRORS), 0);

@@ -292,7 +292,8 @@ static void hot_shard_advice_names_client(void **state)
 	add_clients(&list, 1, 20, "web", "");
 	add_clients(&list, 100, 4, "ranking", "cmd=zrange");
 	apply_client_list(&s.w, 7003, NULL, &list);
-	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "7003: slow down client ranking");
+	assert_string_equal(work(&s, 1, 5, 60).todo_brief, "7003: find its hot keys");
+	assert_has(work(&s, 1, 5, 60).text, "likely by ranking");
 	assert_int_equal(client_list_need_for_load(node_at(&s.w, 7003)), NEEDS_NO_LIST);
 	world_end(&s.w);
 }

@@ -147,8 +147,7 @@ static void refused_attempts_are_not_logged_as_resyncs(void **state)
 				     : "master_link_status:down\r\nmaster_sync_in_progress:0\r\n"
 				       "master_link_down_since_seconds:-1\r\n");
 		assert_string_equal(replica_verdict(&w, 21002).text,
-				    "no contact with its master yet: "
-				    "check its log and the network");
+				    "no contact with its master yet");
 	}
 	assert_int_equal(events_of(&w, EVENT_RESYNC), 0);
 	assert_int_equal(events_of(&w, EVENT_REPLICA_STUCK), 1);
@@ -298,8 +297,8 @@ static void masterauth_is_named_only_if_logins_fail(void **state)
 			    &w, 21002,
 			    "master_link_status:down\r\nmaster_link_down_since_seconds:9\r\n");
 		}
-		assert_has(replica_verdict(&w, 21002).text,
-			   accepts ? "check its log" : "set masterauth");
+		assert_int_equal(strstr(replica_verdict(&w, 21002).text, "set masterauth") != NULL,
+				 !accepts);
 		world_end(&w);
 	}
 }
