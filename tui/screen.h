@@ -70,6 +70,10 @@ uint64_t screen_bytes_total(const struct screen *s);
 /* Ctrl-Z: gives the terminal back / takes it again. */
 void screen_suspend(struct screen *s);
 void screen_resume(struct screen *s);
+/* A blocking descriptor of the terminal, for a program that runs while the screen is suspended; or -1. */
+int screen_open_for_child(void);
+/* After that program: undoes the modes that it has left, and forgets the keys from before it. */
+void screen_reclaim(struct screen *s);
 
 /* What is said beside the frame; it leaves with the next one, through the same buffer, so a terminal
  * that does not read gets the last word and not all of them. Control bytes are left out. */

@@ -96,6 +96,20 @@ void screen_leave_modes(const struct screen *s)
 		tcsetattr(s->tty_fd, TCSANOW, &s->saved);
 }
 
+int screen_open_for_child(void)
+{
+	return open_terminal(O_RDWR | O_NOCTTY | O_CLOEXEC);
+}
+
+/* What was typed or pasted for the program must not act as keys, nor reach the shell. */
+void screen_reclaim(struct screen *s)
+{
+	screen_leave_modes(s);
+	if (has_terminal(s->tty_fd))
+		tcflush(s->tty_fd, TCIFLUSH);
+	buf_reset(&s->input);
+}
+
 /* A serial line knows none, and says 0. */
 static bool ask_window(const struct screen *s, struct winsize *size)
 {

@@ -8,6 +8,7 @@ const struct key_binding key_bindings[] = {
     {{'f'}, CMD_FAILOVER, "failover", "failover", "failover or switchover", "Actions", BOTH},
     {{'c'}, CMD_CKQUORUM, "ckquorum", "ckquorum", "check the failover quorum", "Actions", BOTH},
     {{'a'}, CMD_ACTIONS, "actions", "actions", "action menu for the selection", "Actions", BOTH},
+    {{'C'}, CMD_CLI, "cli", NULL, "open redis-cli on a server", "Actions", BOTH},
     {{'A'}, CMD_ACK, "ack", NULL, "acknowledge alerts for 1 hour", "Actions", KEYS_LIVE},
     {{0}, CMD_ROLL, "roll", NULL, "rolling restart or upgrade", "Actions", BOTH},
     {{'x'}, CMD_CANCEL_DEMOTION, "cancel-demotion", NULL, "cancel a pending demotion", "Actions", KEYS_LIVE},

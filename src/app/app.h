@@ -81,6 +81,8 @@ struct app {
 	struct demo_status demo_status; /* its servers; none without --demo */
 	const struct screen_ops *screen;
 	struct ui *ui;                 /* NULL without a screen */
+	struct client_process *client; /* redis-cli, while it has the terminal; else NULL */
+	int64_t client_ended_ms;       /* 0: none has run */
 	struct run *run;               /* --switchover, --drain; else NULL */
 	struct logfile *log;           /* --log; NULL without */
 	struct logfile *events_out;    /* --events: standard output */

@@ -18,6 +18,7 @@
 #include "app/cli/run_gate.h"
 #include "app/cli/run_roll.h"
 #include "app/cli/serve.h"
+#include "app/client/client_process.h"
 #include "io/endpoint/sampler.h"
 #include "app/hangup.h"
 #include "app/history/app_recordings.h"
@@ -228,7 +229,7 @@ static void on_signal(struct ev_loop *loop, ev_signal *w, int revents)
 {
 	struct app *app = w->data;
 	(void)loop, (void)revents;
-	if (w->signum == SIGINT && app->ui != NULL && app_actions_hold(app))
+	if (w->signum == SIGINT && app->ui != NULL && (client_process_takes_interrupt(app) || app_actions_hold(app)))
 		return;
 	app->has_left |= w->signum == SIGINT;
 	app_note_signal(app, w->signum == SIGTERM && hangup_explains_sigterm(app) ? SIGHUP : w->signum);

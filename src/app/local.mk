@@ -121,6 +121,10 @@ libapp_a_SOURCES += \
 	src/app/output/logfile.c src/app/output/logfile.h
 
 libapp_a_SOURCES += \
+	src/app/client/client_access.c src/app/client/client_access.h \
+	src/app/client/client_process.c src/app/client/client_process.h
+
+libapp_a_SOURCES += \
 	src/app/remedy/remedy_line.c src/app/remedy/remedy_line.h
 
 libapp_a_SOURCES += \

@@ -126,9 +126,10 @@ static void lower_descriptor_limit(void)
 /* Runs in the child, and avoids allocating: another thread may have held the allocator's lock at
  * the fork. The C library releases that lock, but a replacement such as AddressSanitizer's does
  * not. */
-static void prepare_child(const int standard[3])
+static void prepare_child(const int standard[3], bool detaches)
 {
-	setsid(); /* detach from the terminal; the process group can be killed as a whole */
+	if (detaches)
+		setsid(); /* detach from the terminal; the process group can be killed as a whole */
 	for (int fd = 0; fd < 3; fd++) {
 		if (standard[fd] >= 0)
 			dup2(standard[fd], fd);
@@ -142,7 +143,7 @@ static void prepare_child(const int standard[3])
 }
 
 /* Blocks signals until the child has reset the parent's handlers. */
-pid_t process_fork(int input, int output, int errors)
+static pid_t fork_child(const int standard[3], bool detaches)
 {
 	sigset_t all, before;
 	pid_t pid;
@@ -151,10 +152,20 @@ pid_t process_fork(int input, int output, int errors)
 	pthread_sigmask(SIG_SETMASK, &all, &before);
 	pid = fork();
 	if (pid == 0)
-		prepare_child((const int[]){input, output, errors});
+		prepare_child(standard, detaches);
 	else
 		pthread_sigmask(SIG_SETMASK, &before, NULL);
 	return pid;
+}
+
+pid_t process_fork(int input, int output, int errors)
+{
+	return fork_child((const int[]){input, output, errors}, true);
+}
+
+pid_t process_fork_on_terminal(int terminal)
+{
+	return fork_child((const int[]){terminal, terminal, terminal}, false);
 }
 
 pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output)

@@ -17,6 +17,8 @@ bool process_find(const char *const *names, size_t count, char *out, size_t size
 pid_t process_start(const char *path, char *const *argv, char *const *env, int input, int output);
 /* The same without a program: returns 0 in the child, which must not allocate memory. */
 pid_t process_fork(int input, int output, int errors);
+/* The same for a child that stays in this process group, and gets the terminal's signals. */
+pid_t process_fork_on_terminal(int terminal);
 
 /* Closes all descriptors above 2 except `keep`, so that a child holds no inherited lock, log or
  * connection. */

@@ -130,7 +130,9 @@ const char *const *config_words(enum ui_key_type type)
 	static const char *const notify[] = { "no", "osc9", "osc777", NULL };
 	static const char *const graph[] = { "auto", "braille", "block", "ascii", NULL };
 	static const char *const keep[] = { [KEEP_ASK] = "ask", [KEEP_ALWAYS] = "yes", [KEEP_NEVER] = "no", NULL };
+	static const char *const cli[] = { [CLI_AUTO] = "auto", [CLI_ALWAYS] = "yes", [CLI_NEVER] = "no", NULL };
 	switch (type) {
+	case UI_CLI: return cli;
 	case UI_TRUECOLOR: return truecolor;
 	case UI_NOTIFY: return notify;
 	case UI_GRAPH: return graph;
@@ -153,13 +155,12 @@ static bool parse_word(enum ui_key_type type, const char *value, int *out, struc
 }
 
 /* Takes every spelling of a flag, too. */
-static bool parse_keep(const char *value, int *out, struct buf *err)
+static bool parse_policy(enum ui_key_type type, const char *value, int *out, struct buf *err)
 {
 	bool flag;
-	if (!settings_parse_flag(value, &flag))
-		return parse_word(UI_KEEP, value, out, err);
-	*out = flag ? KEEP_ALWAYS : KEEP_NEVER;
-	return true;
+	if (settings_parse_flag(value, &flag))
+		value = flag ? "yes" : "no";
+	return parse_word(type, value, out, err);
 }
 
 static const struct ui_key {
@@ -225,7 +226,8 @@ static bool set_ui(struct config *c, const char *key, const char *value, int lin
 		case UI_TEXT: return take_text(value, field, err);
 		case UI_COLUMNS: return take_names(value, check_column, field, err);
 		case UI_FINDINGS: return take_names(value, check_finding, field, err);
-		case UI_KEEP: return parse_keep(value, field, err);
+		case UI_KEEP:
+		case UI_CLI: return parse_policy(ui_keys[i].type, value, field, err);
 		case UI_TRUECOLOR:
 		case UI_NOTIFY:
 		case UI_GRAPH: return parse_word(ui_keys[i].type, value, field, err);

@@ -17,7 +17,8 @@
 #define CONFIG_FILE_BYTES_MAX  (1024 * 1024)
 #define CONFIG_NAME_BYTES      1024
 
-enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRAPH, UI_KEEP, UI_COLUMNS, UI_FINDINGS };
+enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRAPH, UI_KEEP, UI_CLI, UI_COLUMNS, UI_FINDINGS };
+enum cli_policy { CLI_AUTO, CLI_ALWAYS, CLI_NEVER }; /* of two files, the later value wins */
 
 /* Keys of [ui]: X(type, key, member, default, help). member is the name in struct config and in
  * struct options alike: int64_t and int64_t, int and bool, char * in both, or int in both, which is
@@ -28,6 +29,7 @@ enum ui_key_type { UI_SECONDS, UI_FLAG, UI_TEXT, UI_TRUECOLOR, UI_NOTIFY, UI_GRA
 	X(UI_SECONDS, "timeout", timeout_ms, "2", "connect and reply timeout in seconds, 0.1 to 60") \
 	X(UI_FLAG, "low-bandwidth", low_bandwidth, "no", "poll and redraw less often, for slow connections and huge clusters: every 5 s unless interval is set") \
 	X(UI_FLAG, "read-only", read_only, "no", "disable actions in every deployment")   \
+	X(UI_CLI, "cli", cli_policy, "auto", "open redis-cli with :cli: auto (not under sudo or as an SSH command; it gets only a password that you typed or exported), yes or no") \
 	X(UI_FLAG, "ascii", ascii, "no", "draw with ASCII only")                                   \
 	X(UI_FLAG, "no-color", no_color, "no", "no colours")                                       \
 	X(UI_TEXT, "theme", theme, "default", "colours: a name or a file")                         \
@@ -61,7 +63,7 @@ struct config {
 	int ui_lines[UI_KEY_COUNT];   /* where a key of [ui] was set; 0: it was not */
 	/* [ui]: -1 or NULL where the file says nothing */
 	int64_t interval_ms, timeout_ms;
-	int low_bandwidth, read_only, keep_writes, reverse_dns, ascii, no_color, truecolor, mouse, title, bell, notify, graph;
+	int low_bandwidth, read_only, cli_policy, keep_writes, reverse_dns, ascii, no_color, truecolor, mouse, title, bell, notify, graph;
 	char *theme, *log_file, *node_columns, *muted_findings, *history, *history_group, *history_from;
 	struct alerts alerts;
 	char *on_alert;       /* as it stands in the file; NULL: none */

@@ -55,6 +55,8 @@ struct options {
 	bool askpass;
 	bool no_history, always_keep_writes, no_keep_writes;
 	int keep_writes; /* enum keep_policy, from those two and the file */
+	int cli_policy;  /* enum cli_policy, from the user's and the system's file */
+	bool has_invalid_system_file;
 	struct history_limits history_limits;
 	bool low_bandwidth, read_only, reverse_dns, probe, ascii, no_color, color, mouse, title, bell;
 	int truecolor, notify, graph; /* enum truecolor, screen_notify, graph_style */

@@ -68,6 +68,7 @@ static bool merge_ui(struct options *o, const struct ui_setting *u)
 	case UI_NOTIFY:
 	case UI_GRAPH:
 	case UI_KEEP:
+	case UI_CLI:
 		*(int *)field = *(const int *)file_value < 0 ? 0 : *(const int *)file_value;
 		break;
 	case UI_TEXT:
@@ -137,6 +138,20 @@ static void apply_low_bandwidth_interval(struct options *o)
 		o->interval_ms = LOW_BANDWIDTH_INTERVAL_MS;
 }
 
+/* No option evades the system's `cli = no`, and neither does a mistake elsewhere in that file. */
+static void apply_system_cli_policy(struct options *o)
+{
+	struct buf why = BUF_INIT;
+	struct config shared;
+
+	if (!config_load(&shared, CONFIG_SYSTEM_FILE, true, &why))
+		o->has_invalid_system_file = access(CONFIG_SYSTEM_FILE, R_OK) == 0;
+	else if (shared.cli_policy > o->cli_policy)
+		o->cli_policy = shared.cli_policy;
+	config_done(&shared);
+	buf_free(&why);
+}
+
 /* Precedence: the command line, then the configuration file, then the defaults. */
 bool options_load_config(struct options *o, struct buf *err)
 {
@@ -153,6 +168,8 @@ bool options_load_config(struct options *o, struct buf *err)
 	apply_low_bandwidth_interval(o);
 	for (size_t i = 0; i < UI_SETTING_COUNT; i++)
 		o->from_file[i] = merge_ui(o, &ui_settings[i]);
+	if (o->mode == RUN_SCREEN)
+		apply_system_cli_policy(o);
 	if (o->always_keep_writes || o->no_keep_writes)
 		o->keep_writes = o->no_keep_writes ? KEEP_NEVER : KEEP_ALWAYS;
 	return check_themes(o, err) && check_history(o, err);
@@ -173,6 +190,7 @@ static void print_ui(const struct options *o, const struct ui_setting *u, struct
 	case UI_NOTIFY:
 	case UI_GRAPH:
 	case UI_KEEP:
+	case UI_CLI:
 		buf_addf(out, "%s = %s\n", u->name, config_words(u->type)[*(const int *)field]);
 		break;
 	case UI_TEXT:

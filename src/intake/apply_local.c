@@ -34,11 +34,34 @@ static void log_detached(struct model *m, const union local_facts *f)
 			   .kind = kind, .subject = "redoubt", .detail = f->detached.detail});
 }
 
+/* The server may have left while the client ran. */
+static void log_cli(struct model *m, const union local_facts *f, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES] = "", detail[SENTENCE_BYTES];
+
+	text_format(detail, sizeof(detail), "%s %s %s%s%s", f->cli.by,
+		    f->cli.is_start ? "opened" : "closed", f->cli.client, n ? " on " : "",
+		    n ? endpoint_format(&n->addr, addr) : "");
+	model_event(m, &(struct event_args){.kind = f->cli.is_start ? EVENT_CLI : EVENT_CLI_OVER,
+					    .deployment_id = n ? n->deployment_id : 0,
+					    .node_id = n ? n->id : 0,
+					    .subject = n ? addr : "redoubt",
+					    .addr = addr,
+					    .detail = detail});
+}
+
 static void log_stream(struct model *m, const union local_facts *f, struct node *n)
 {
 	if (n)
 		model_node_event_by(m, f->stream.is_start ? EVENT_STREAM : EVENT_STREAM_OVER, n,
 				    f->stream.reason, NULL);
+}
+
+static void note_backup_pause(struct model *m, const union local_facts *f, struct node *n)
+{
+	if (n)
+		n->copy.paused_ms = f->is_paused ? m->now_ms : 0;
+	m->changed |= TOPIC_HEALTH;
 }
 
 bool apply_local(struct model *m, const struct observation *obs, struct node *n)
@@ -54,6 +77,9 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 		return true;
 	case ASK_DETACHED:
 		log_detached(m, f);
+		return true;
+	case ASK_CLI:
+		log_cli(m, f, n);
 		return true;
 	case ASK_WRITE_PAUSE:
 		failovers_waited(m, n, f->write_pause.master, f->write_pause.ms);
@@ -74,9 +100,7 @@ bool apply_local(struct model *m, const struct observation *obs, struct node *n)
 		log_stream(m, f, n);
 		return true;
 	case ASK_BACKUP_PAUSE:
-		if (n)
-			n->copy.paused_ms = f->is_paused ? m->now_ms : 0;
-		m->changed |= TOPIC_HEALTH;
+		note_backup_pause(m, f, n);
 		return true;
 	case ASK_POLL_LAG:
 		m->poll_lag_ms = f->poll_lag_ms;

@@ -61,6 +61,11 @@ union local_facts {
 		int64_t is_start;
 		const char *detail;
 	} detached;
+	/* ASK_CLI: an operator opens redis-cli on the node, or it exits. */
+	struct {
+		int64_t is_start;
+		const char *client, *by;
+	} cli;
 	/* ASK_POLL_LAG: see poll_lag.h. */
 	int64_t poll_lag_ms;
 	/* ASK_LABEL: sets a label of the node; an empty value removes it. */

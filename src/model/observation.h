@@ -81,7 +81,8 @@ struct settings_facts;     /* model/node_settings.h */
 	X(ASK_HOST_NAME, "host name")                   /* since format 10 */ \
 	X(ASK_COMMAND_INFO, "command info")             /* arg: a command; model/clients/command_traits.h */ \
 	X(ASK_RELATION, "relation")                     /* a local fact, since format 11 */ \
-	X(ASK_SAVED_ROLE, "saved role")                 /* a local fact, since format 12 */
+	X(ASK_SAVED_ROLE, "saved role")                 /* a local fact, since format 12 */ \
+	X(ASK_CLI, "cli")                               /* a local fact, since format 12 */
 
 enum question {
 #define X(id, name) id,

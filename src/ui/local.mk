@@ -10,6 +10,7 @@ libui_a_SOURCES = \
 	src/ui/screenshot_command.c \
 	src/ui/ui.c src/ui/ui.h \
 	src/ui/ui_action.c \
+	src/ui/ui_cli.c src/ui/ui_cli.h \
 	src/ui/ui_clients.c \
 	src/ui/ui_command.c \
 	src/ui/ui_answer.c \

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "app/action/app_demotion.h"
+#include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
 #include "ui/ui_private.h"
@@ -239,6 +240,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_WRITE] = write_report,
 	[CMD_COPY] = ui_copy,
 	[CMD_INFO] = ui_replies_open_selected,
+	[CMD_CLI] = ui_cli_open_selected,
 	[CMD_PICTURE] = save_picture,
 	[CMD_ACTIONS] = open_action,
 	[CMD_FAILOVER] = open_action,
@@ -267,7 +269,7 @@ static void program_command(struct ui *ui, enum command cmd)
 static bool acts_on_selection(enum command cmd)
 {
 	return cmd == CMD_ENTER || cmd == CMD_ACTIONS || cmd == CMD_FAILOVER || cmd == CMD_CKQUORUM ||
-	       cmd == CMD_ACK || cmd == CMD_WRITE || cmd == CMD_LINE || cmd == CMD_INFO;
+	       cmd == CMD_ACK || cmd == CMD_WRITE || cmd == CMD_LINE || cmd == CMD_INFO || cmd == CMD_CLI;
 }
 
 void ui_command(struct ui *ui, enum command cmd)

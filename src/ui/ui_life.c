@@ -7,6 +7,7 @@
 #include "analysis/status_line/discovery.h"
 #include "ui/crash.h"
 #include "ui/key_priority.h"
+#include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_private.h"
 #include "app/hangup.h"
@@ -25,6 +26,8 @@ void ui_suspend(struct ui *ui)
 	screen_suspend(ui->screen);
 	suspend_process(ui->app->loop, SIGTSTP);
 	hangup_note_resume(ui->app, screen_fd(ui->screen));
+	if (ui->app->client != NULL)
+		return;
 	screen_resume(ui->screen);
 	ui_all_stale(ui);
 	ui->dirty = true;
@@ -37,8 +40,10 @@ static void read_keys(struct ui *ui)
 	ev_timer_stop(ui->app->loop, &ui->rest);
 	do {
 		count = keys_read(ui->screen, keys, KEYS_A_TURN);
-		for (int i = 0; i < count; i++)
+		for (int i = 0; i < count && ui->app->client == NULL; i++)
 			ui_key(ui, keys[i]);
+		if (ui->app->client != NULL)
+			return;
 	} while (count == KEYS_A_TURN);
 	/* The terminal is gone: an end of file would wake us for ever. */
 	if (count < 0)
@@ -93,7 +98,7 @@ static void on_winch(struct ev_loop *loop, ev_signal *w, int revents)
 {
 	struct ui *ui = w->data;
 	(void)loop, (void)revents;
-	if (screen_check_size(ui->screen))
+	if (ui->app->client == NULL && screen_check_size(ui->screen))
 		ui->dirty = true;
 	ui_all_stale(ui);
 }
@@ -102,6 +107,8 @@ static void on_cont(struct ev_loop *loop, ev_signal *w, int revents)
 {
 	struct ui *ui = w->data;
 	(void)loop, (void)revents;
+	if (ui->app->client != NULL)
+		return;
 	screen_resume(ui->screen);
 	screen_check_size(ui->screen);
 	ui_all_stale(ui);
@@ -199,6 +206,7 @@ void ui_close(struct ui *ui)
 	if (ui == NULL)
 		return;
 	if (!ui->headless) {
+		ui_cli_close(ui);
 		stop_watchers(ui);
 		crash_restores_terminal(false);
 	}

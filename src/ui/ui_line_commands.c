@@ -18,6 +18,7 @@
 #include "ui/ui_set.h"
 #include "ui/ui_theme.h"
 #include "ui/ui_words.h"
+#include "ui/ui_cli.h"
 
 struct line_command {
 	const char *name, *argument, *help;
@@ -149,6 +150,17 @@ static void complete_node(struct ui *ui, const char *typed, struct line_candidat
 {
 	FOR_EACH_NODE(n, ui_model(ui), ui->deployment_id)
 		line_candidates_add(out, node_short_name(ui_model(ui), n), typed, strlen(typed));
+}
+
+static bool run_cli(struct ui *ui, const char *argument, struct buf *err)
+{
+	const struct node *n = argument[0] != '\0' ? node_named(ui, argument, err) : NULL;
+	const char *refusal = n != NULL ? ui_cli_open(ui, n->id, "") : NULL;
+	if (argument[0] == '\0')
+		ui_command(ui, CMD_CLI);
+	if (refusal != NULL)
+		buf_addstr(err, refusal);
+	return err->len == 0;
 }
 
 static const struct group *master_named(struct ui *ui, const char *name)
@@ -395,6 +407,7 @@ static const struct line_command line_commands[] = {
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
 	{ "node", "NAME", "show a node, by its name or address", KEYS_ALWAYS, run_node, complete_node },
 	{ "info", "[SERVER]", "raw replies: INFO, SENTINEL, CLUSTER NODES", KEYS_ALWAYS, run_info, complete_node },
+	{ "cli", "[SERVER]", "open redis-cli or valkey-cli on a server", KEYS_ALWAYS, run_cli, complete_node },
 	{ "slot", "KEY", "find a key, slot or shard in the slot map", KEYS_ALWAYS, run_slot, NULL },
 	{ "screen", "NAME", "go to a screen", KEYS_ALWAYS, run_screen, complete_screen },
 	{ "deployment", "NAME", "go to a deployment", KEYS_ALWAYS, run_deployment, complete_deployment },
@@ -520,10 +533,11 @@ static bool is_own_word(const char *word, const char *const *names, size_t count
 	return strcmp(word, "add") == 0;
 }
 
-/* ":i" and ":in" abbreviated other commands before there was :info. */
+/* ":i" and ":in" abbreviated other commands before there was :info, and ":cl" before :cli. */
 static bool yields_prefix(const char *name, const char *typed)
 {
-	return strcmp(name, "info") == 0 && (strcmp(typed, "i") == 0 || strcmp(typed, "in") == 0);
+	return (strcmp(name, "info") == 0 && (strcmp(typed, "i") == 0 || strcmp(typed, "in") == 0)) ||
+	       (strcmp(name, "cli") == 0 && strcmp(typed, "cl") == 0);
 }
 
 /* Operators' words for commands. They are no names, so they take no abbreviation away. */

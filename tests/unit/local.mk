@@ -127,6 +127,7 @@ UNIT_TESTS += \
 	tests/unit/analysis/health/test_suspicion \
 	tests/unit/model/history/test_history_import \
 	tests/unit/model/history/test_history_import_gap \
+	tests/unit/app/client/test_client_access \
 	tests/unit/app/history/test_history_sampling \
 	tests/unit/app/history/test_history_store \
 	tests/unit/model/history/test_past \

@@ -1,11 +1,14 @@
 #include "app/net/cli_call.h"
 
+#include <limits.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "analysis/remedy/cli_name.h"
 #include "app/app.h"
 #include "base/shell.h"
 #include "base/text.h"
+#include "model/presence.h"
 
 /* --- what redoubt's own connection uses ------------------------------------------------------- */
 
@@ -28,6 +31,12 @@ static void find_login(const struct app *app, uint32_t profile, const struct nod
 	const struct credentials *c = app->network->profiles[profile].credentials;
 	size_t login = login_at(app, c, n);
 
+	out->needs_password = login != CREDENTIALS_NO_LOGIN || node_rejects_login(n);
+	/* Unlike redoubt, the client does not check the name in a certificate. */
+	if (!node_rejects_login(n) && n->link.error != ERROR_TLS)
+		out->password = credentials_password(c, login);
+	out->is_operators = out->password && (credentials_was_typed(c, out->password) ||
+					      network_own_password(app->network, out->password));
 	if (login == CREDENTIALS_NO_LOGIN) {
 		out->hides_password = app->network->had_cli_password;
 		return;
@@ -64,6 +73,55 @@ bool cli_call_of(const struct app *app, const struct model *m, const struct node
 	if (out->at.port != 0 && (n->is_sentinel ? p->tls_sentinel : p->tls_data))
 		out->tls = s;
 	return true;
+}
+
+/* --- options ---------------------------------------------------------------------------------- */
+
+static void add_pair(struct argv_list *out, const char *option, const char *value)
+{
+	if (!value)
+		return;
+	argv_add(out, option);
+	argv_add(out, value);
+}
+
+/* The path must work in any directory. Links stay, because a rotation replaces their targets. */
+static void add_path(struct argv_list *out, const char *option, const char *path)
+{
+	char directory[PATH_MAX];
+	struct buf whole = BUF_INIT;
+
+	if (path && path[0] != '/' && getcwd(directory, sizeof(directory)))
+		buf_addf(&whole, "%s/%s", directory, path);
+	add_pair(out, option, whole.len > 0 ? buf_str(&whole) : path);
+	buf_free(&whole);
+}
+
+static void add_tls_options(const struct settings *s, const struct endpoint *at,
+			    struct argv_list *out)
+{
+	argv_add(out, "--tls");
+	if (s->insecure)
+		argv_add(out, "--insecure");
+	add_path(out, "--cacert", s->cacert);
+	add_path(out, "--cacertdir", s->cacertdir);
+	add_path(out, "--cert", s->cert);
+	add_path(out, "--key", s->key);
+	add_pair(out, "--sni", s->sni || endpoint_is_numeric(at) ? s->sni : at->host);
+}
+
+void cli_call_add_options(const struct cli_call *call, bool with_address, struct argv_list *out)
+{
+	char port[8];
+
+	add_pair(out, "--user", call->user);
+	if (call->tls)
+		add_tls_options(call->tls, &call->at, out);
+	if (!with_address)
+		return;
+	text_format(port, sizeof(port), "%u", call->at.port);
+	add_pair(out, call->at.port != 0 ? "-h" : "-s", call->at.host);
+	add_pair(out, "-p", call->at.port != 0 ? port : NULL);
 }
 
 /* --- writing ---------------------------------------------------------------------------------- */

@@ -31,16 +31,41 @@ static const char *from_environment(const char *name)
 	return value != NULL && value[0] != '\0' ? value : NULL;
 }
 
+static void note_own(struct network *n, const char *password, const char *variable)
+{
+	if (password != NULL)
+		*MEM_APPEND(n->own, n->own_count, n->own_cap) = (struct own_password){ mem_strdup(password), variable };
+}
+
+const struct own_password *network_own_password(const struct network *n, const char *password)
+{
+	const struct own_password *found = NULL;
+	for (size_t i = 0; i < n->own_count; i++)
+		if (text_equal(n->own[i].password, password) && (found == NULL || found->variable == NULL))
+			found = &n->own[i];
+	return found;
+}
+
+static void note_arguments(struct network *n, const struct settings *cli)
+{
+	note_own(n, cli->password, NULL);
+	note_own(n, cli->sentinel_password, NULL);
+	for (size_t i = 0; i < cli->target_count; i++)
+		note_own(n, cli->targets[i].password, NULL);
+}
+
 /* Stands in until run_command; --print-config neither prompts nor runs a command. */
 #define UNREAD_PASSWORD "unread"
 
-static char *ask(const struct network *n, const struct options *o, const struct source *s, struct buf *err)
+static char *ask(struct network *n, const struct options *o, const struct source *s, struct buf *err)
 {
 	const char *name = n->settings[n->count - 1]->name;
 	char question[NAME_BYTES + 32];
 	text_format(question, sizeof(question), "%s%s%s: ", s->origin.kind == CREDENTIAL_SENTINEL ? "Sentinel password" : "Password",
 		    name[0] != '\0' ? " for " : "", name);
-	return o->print_config ? mem_strdup(UNREAD_PASSWORD) : password_from_terminal(question, err);
+	char *password = o->print_config ? mem_strdup(UNREAD_PASSWORD) : password_from_terminal(question, err);
+	note_own(n, password, NULL);
+	return password;
 }
 
 static char *read_origin(struct network *n, const struct source *s, struct buf *err)
@@ -82,6 +107,7 @@ static char *find_password(struct network *n, const struct options *o, const str
 		return read_origin(n, s, err);
 	if (value != NULL) {
 		note_variable(n, s, variable);
+		note_own(n, value, variable);
 	} else if (s->variable != NULL) {
 		text_clean(name, sizeof(name), s->variable, strlen(s->variable));
 		buf_addf(err, "%spass-env: the environment has no %s", s->prefix, name);
@@ -285,6 +311,8 @@ static void add_demo(struct network *n, const struct demo *demo)
 	struct credentials *c = n->profiles[0].credentials;
 	credentials_set(c, CREDENTIAL_DATA, NULL, demo->data_password);
 	credentials_set(c, CREDENTIAL_SENTINEL, NULL, demo->sentinel_password);
+	note_own(n, demo->data_password, NULL);
+	note_own(n, demo->sentinel_password, NULL);
 }
 
 static void forget_variable(const char *name)
@@ -359,6 +387,7 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 		ok = add_profile(n, o, s, err);
 	if (n->count == 0)
 		ok = add_profile(n, o, &o->cli, err);
+	note_arguments(n, &o->cli);
 	if (ok && demo != NULL)
 		add_demo(n, demo);
 	n->had_cli_password = getenv("REDISCLI_AUTH") != NULL || getenv("VALKEYCLI_AUTH") != NULL;
@@ -401,6 +430,9 @@ void network_free(struct network *n)
 	}
 	for (size_t i = 0; i < n->origin_count; i++)
 		buf_free(&n->origins[i].reader);
+	for (size_t i = 0; i < n->own_count; i++)
+		password_free(n->own[i].password);
+	free(n->own);
 	free(n->origins);
 	free(n->profiles);
 	free(n->settings);

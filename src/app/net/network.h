@@ -17,12 +17,20 @@ struct password_origin {
 	struct buf reader;
 };
 
+/* A password that the operator typed or exported before the start. */
+struct own_password {
+	char *password;
+	const char *variable; /* NULL: it was typed */
+};
+
 struct network {
 	size_t count;
 	const struct settings **settings; /* by profile number; borrowed from the options */
 	struct net_profile *profiles;     /* owned, with all they point to but the maps */
 	struct password_origin *origins;
 	size_t origin_count, origin_cap;
+	struct own_password *own;
+	size_t own_count, own_cap;
 	bool lacks_secret; /* a service has started without one: see secret_reload.h */
 	bool had_cli_password; /* the environment had a password that redis-cli or valkey-cli would send */
 };
@@ -34,6 +42,8 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 		   struct buf *err);
 /* Returns a shell command that prints the password of that login (io/redis/credentials.h), or NULL. */
 const char *network_password_reader(const struct network *n, size_t profile, size_t login);
+/* Prefers an exported one. NULL: only a file or a command has supplied that password. */
+const struct own_password *network_own_password(const struct network *n, const char *password);
 struct tls_options network_tls_options(const struct settings *s);
 struct tls_context *network_tls(const struct net_profile *p); /* NULL without TLS */
 /* Gives the model each deployment's zones, failover manager and rewrite policy. */

@@ -42,6 +42,7 @@ static const struct {
     [ASK_STREAM] = FIELDS(NUMBER(stream.is_start, 1), TEXT(stream.reason)),
     [ASK_BACKUP_PAUSE] = FIELDS(NUMBER(is_paused, 1)),
     [ASK_DETACHED] = FIELDS(NUMBER(detached.is_start, 1), TEXT(detached.detail)),
+    [ASK_CLI] = FIELDS(NUMBER(cli.is_start, 1), TEXT(cli.client), TEXT(cli.by)),
     [ASK_POLL_LAG] = FIELDS(NUMBER(poll_lag_ms, INT32_MAX)),
     [ASK_LABEL] = FIELDS(TEXT(label.key), TEXT(label.value)),
     [ASK_ADD_TARGET] = FIELDS(TEXT(target.host), NUMBER(target.port, UINT16_MAX)),

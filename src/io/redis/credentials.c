@@ -602,6 +602,19 @@ size_t credentials_first_with_password(const struct credentials *c, size_t login
 	return login;
 }
 
+const char *credentials_password(const struct credentials *c, size_t login)
+{
+	const struct pair *pair = pair_at(c, login);
+
+	return pair ? pair->password : NULL;
+}
+
+bool credentials_was_typed(const struct credentials *c, const char *password)
+{
+	return text_equal(c->typed[CREDENTIAL_DATA].password, password) ||
+	       text_equal(c->typed[CREDENTIAL_SENTINEL].password, password);
+}
+
 bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len)
 {
 	const struct pair *pair = pair_at(c, login);

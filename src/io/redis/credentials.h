@@ -1,6 +1,6 @@
 /* The only place where passwords live. Two pairs: one for data nodes, one for Sentinels; one
- * per target that came with a URI; and one per master whose set has its own. Passwords leave it in one way only: as the bytes of a
- * command (AUTH, or a new replica's masterauth) in a link's output buffer. They are wiped when freed.
+ * per target that came with a URI; and one per master whose set has its own. Passwords leave it as the bytes of a
+ * command (AUTH, or a new replica's masterauth) in a link's output buffer, or for the guard or redis-cli. They are wiped when freed.
  *
  * This file alone decides which login an address may get; every connection, and the guard, takes its candidates from here.
  * - A server with a password of its own kind is never offered the other kind's.
@@ -110,6 +110,10 @@ bool credentials_is_configured_as(const struct credentials *c, size_t login, enu
 
 /* Returns the first login that has the same password as this one. */
 size_t credentials_first_with_password(const struct credentials *c, size_t login);
+
+/* For the environment of redis-cli; borrowed, and NULL if nothing is sent. */
+const char *credentials_password(const struct credentials *c, size_t login);
+bool credentials_was_typed(const struct credentials *c, const char *password); /* in the dashboard */
 
 /* True if the bytes are the password of that login. */
 bool credentials_is_password(const struct credentials *c, size_t login, const char *bytes, size_t len);

@@ -150,7 +150,9 @@ enum event_origin { ORIGIN_SENTINEL, ORIGIN_OWN };
 	X(EVENT_STREAM, "+stream", ORIGIN_OWN, SEVERITY_INFO, 0, "redoubt starts to read a server's replication stream") \
 	X(EVENT_STREAM_OVER, "-stream", ORIGIN_OWN, SEVERITY_INFO, 0, "redoubt stops reading that stream") \
 	X(EVENT_DETACHED, "+detached", ORIGIN_OWN, SEVERITY_NOTICE, 0, "a dashboard has lost its terminal, and continues in the background") \
-	X(EVENT_DETACHED_OVER, "-detached", ORIGIN_OWN, SEVERITY_NOTICE, 0, "that process exits")
+	X(EVENT_DETACHED_OVER, "-detached", ORIGIN_OWN, SEVERITY_NOTICE, 0, "that process exits") \
+	X(EVENT_CLI, "+cli", ORIGIN_OWN, SEVERITY_NOTICE, 0, "an operator opened redis-cli on a server (:cli); its commands are not logged") \
+	X(EVENT_CLI_OVER, "-cli", ORIGIN_OWN, SEVERITY_NOTICE, 0, "that client exited")
 
 /* X(id, its name in recordings). What an event tells where its kind leaves that open. */
 #define EVENT_WHATS(X)                                                                             \

@@ -181,6 +181,11 @@ pid_t process_fork(int input, int output, int errors)
 	return -1;
 }
 
+pid_t process_fork_on_terminal(int terminal)
+{
+	return process_fork(terminal, terminal, terminal);
+}
+
 /* Only the child of process_fork would call these three. */
 void process_close_others(const int *keep, size_t count)
 {
