@@ -498,7 +498,7 @@ enum loss_cause {
 	LOSS_FAILOVER, /* the new master did not have them */
 	LOSS_DELETED,  /* by a command */
 	LOSS_HINT,     /* empty since a restart, when we came; a replica has held much */
-	LOSS_DOUBT,    /* a second master may have taken writes before redoubt came */
+	LOSS_DOUBT,    /* an old master may have taken writes: before redoubt came, or as it resumed */
 };
 
 /* The verdict on the latest restart, failover or resync. A loss stays until it is acknowledged. */
@@ -539,6 +539,7 @@ struct loss {
 	int64_t drop_ms;                   /* they fell then, and slots may have moved; 0: no */
 	int64_t full_ms;                   /* of the last INFO before they fell */
 	int64_t drop_slots;                /* that it had before */
+	bool old_master_hung;              /* its process was stalled, not cut off, while it was replaced */
 	bool dumps_only;                   /* it had an RDB file, and no append-only file */
 	bool dump_unread;                  /* the restart that lost them switched the append-only file on */
 	int64_t dump_saved_s;              /* rdb_last_save_time right after that restart */

@@ -183,8 +183,10 @@ static void write_text(const struct model *m, const struct group *g, const char 
 		text_format(out->summary, sizeof(out->summary),
 			    "the old master's demotion %s ago may have lost up to %s of writes",
 			    age, units_bytes(g->loss.before, amount));
-		text_format(out->text, sizeof(out->text), "%s: redoubt started after the failover",
-			    out->summary);
+		text_format(out->text, sizeof(out->text), "%s: %s", out->summary,
+			    g->loss.old_master_hung
+				? "it ran them as it resumed, and their clients may have given up"
+				: "redoubt started after the failover");
 		return;
 	}
 	if (out->cause == LOSS_DELETED) {
@@ -266,7 +268,7 @@ static enum loss_verdict judge_members(const struct model *m, const struct group
 static bool is_master_judged(const struct group *g, const struct node *master)
 {
 	return master && node_says_master(master) && master->id == g->loss.master_id &&
-	       !server_was_loading(master);
+	       strcmp(master->info.run_id, g->loss.run_id) == 0 && !server_was_loading(master);
 }
 
 static bool is_still_master(const struct model *m, const struct group *g, uint32_t node_id)

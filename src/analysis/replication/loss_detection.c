@@ -3,6 +3,7 @@
 
 #include "analysis/copies/copies.h"
 #include "analysis/failover/latest_failover.h"
+#include "analysis/reach/edges.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/loss_flush.h"
 #include "analysis/replication/loss_record.h"
@@ -14,6 +15,7 @@
 #include "model/failover/failovers_store.h"
 #include "model/hooks.h"
 #include "model/lost_writes/lost_writes.h"
+#include "model/server_timing.h"
 #include "model/store.h"
 #include "model/replication/second_master.h"
 #include "analysis/state/server_state.h"
@@ -21,6 +23,8 @@
 
 /* Clients may delete this many keys unseen as they exit before a clean shutdown. */
 #define LAST_DELETIONS 10
+/* The commands that waited for a hung server show in a poll this soon after it has resumed. */
+#define QUEUED_MS 2000
 /* A smaller drop from peak memory does not suggest lost data: buffers and the backlog vary too. */
 #define HINT_BYTES (16 << 20)
 /* Allowance for several full resyncs of an empty data set, about 260 bytes each. */
@@ -221,6 +225,7 @@ static void judge_new_master(struct model *m, struct group *g, const struct node
 		l->doubt_ms = m->now_ms;
 	clear_if_restored(m, g, kept);
 	l->old_master_id = old && !is_restart ? old->id : 0;
+	l->old_master_hung = false;
 	/* A second master's data is judged at its demotion. */
 	if (!is_restart && loss_was_busy(&l->served) && old && node_says_master(old) &&
 	    kept->kind == DATA_KEYS && copy_fork(kept, &l->served))
@@ -258,6 +263,29 @@ static void report_doubt(struct model *m, struct group *g, const struct node *ol
 	loss_alert_begin(m, g, master, LOSS_DOUBT, m->now_ms);
 }
 
+/*
+ * A cluster master that resumes runs its queued commands, and then steps down. Their clients may
+ * have given up, so the loss is only possible. Returns true if that explains n's extra writes.
+ */
+static bool doubt_queued_writes(struct model *m, struct group *g, const struct node *n,
+				const struct data_set *set)
+{
+	const struct node *master = node_get(m, g->master_id);
+
+	if (!g->loss.old_master_hung || n->id != g->comeback.left_id ||
+	    n->link.resumed_ms <= master->role_ms || set->written_ms < n->link.resumed_ms ||
+	    set->written_ms - n->link.resumed_ms > QUEUED_MS ||
+	    node_may_have_started_since(n, master->role_ms) ||
+	    g->loss.record.verdict == VERDICT_LOST)
+		return false;
+	record_failover(m, g, set, VERDICT_NOT_KNOWN);
+	if (g->loss.since_ms == 0) {
+		g->loss.before = copy_gap_of(set, &master->copy.held).bytes;
+		loss_alert_begin(m, g, master, LOSS_DOUBT, m->now_ms);
+	}
+	return true;
+}
+
 /* The old master's data is final once it is demoted. A partial resync proves that none is lost. */
 static void judge_old_master(struct model *m, struct group *g, const struct node *master)
 {
@@ -265,6 +293,8 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 	const struct data_set *set;
 	enum loss_verdict verdict;
 
+	if (old && old->member && node_is_unresponsive(old) && !old->link.woke)
+		g->loss.old_master_hung = reach_own_state(m, old) == OWN_HUNG;
 	if (!old || (node_says_master(old) && old->copy.replaced.at_ms == 0))
 		return;
 	set = old->copy.replaced.at_ms != 0 ? &old->copy.replaced : &old->copy.held;
@@ -281,7 +311,8 @@ static void judge_old_master(struct model *m, struct group *g, const struct node
 			      has_returned_alone(old, master) &&
 			      (set->began_empty || master->info.second_repl_offset > 1);
 
-	if (verdict == VERDICT_LOST || (verdict == VERDICT_NO_LOSS && !set->is_original))
+	if (verdict == VERDICT_LOST ? !doubt_queued_writes(m, g, old, set)
+				    : verdict == VERDICT_NO_LOSS && !set->is_original)
 		record_failover(m, g, set, verdict);
 	g->loss.record.is_after_return |= has_only_those && g->loss.record.at_ms == m->now_ms;
 	if (set->is_original && set != &old->copy.replaced)
@@ -366,7 +397,8 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 	    (struct loss_evidence){.lacks_keys = is_from_file && lacks_keys_of(master, old),
 				   .may_be_copied = predates_cutover(&g->loss, old)});
 
-	if (is_drained_shard || loss_is_settled(g, old, kept))
+	if (is_drained_shard || loss_is_settled(g, old, kept) ||
+	    (verdict == VERDICT_LOST && doubt_queued_writes(m, g, n, old)))
 		return;
 	if ((is_related && second && second != n && node_says_master(second)) ||
 	    (is_stranger && !is_from_file && n->copy.backup_ms == 0))
@@ -603,6 +635,24 @@ static bool old_master_is_foreign(const struct model *m, const struct group *g)
 	return false;
 }
 
+/*
+ * A restarted cluster node calls itself master until it hears of its replacement. If redoubt reaches
+ * no peer that would report one, the verdict waits until the node must have heard from them.
+ */
+static bool may_be_replaced_unseen(const struct model *m, const struct group *g,
+				   const struct node *n)
+{
+	if (!n->member || g->member_count < 2 || g->loss.master_id != n->id ||
+	    is_known_process(&g->loss, n))
+		return false;
+	FOR_EACH_NODE(peer, m, n->deployment_id)
+		if (peer != n && peer->info_at_ms != 0)
+			return false;
+	return !n->cluster_info.state_ok ||
+	       n->info.uptime_s * 1000 <
+		   server_config_of(n, CONFIG_NODE_TIMEOUT, NULL) + PEERS_NOTICE_MS;
+}
+
 static void observe_master(struct model *m, struct group *g, const struct node *n)
 {
 	struct loss *l = &g->loss;
@@ -654,7 +704,8 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	    server_was_loading(master))
 		return;
 	if (obs->question == ASK_INFO && obs->answer == ANSWER_OK && n->info_at_ms == m->now_ms) {
-		if (n == master && server_last_role(n) == ROLE_MASTER)
+		if (n == master && server_last_role(n) == ROLE_MASTER &&
+		    !may_be_replaced_unseen(m, g, n))
 			observe_master(m, g, n);
 		if (node_says_master(master) && is_known_process(&g->loss, master)) {
 			judge_old_master(m, g, master);

@@ -226,6 +226,7 @@ static const struct state_field fields_loss[] = {
 	TIME(loss, drop_ms),
 	TIME(loss, full_ms),
 	INT(loss, drop_slots, 0, SLOT_COUNT),
+	BOOL(loss, old_master_hung),
 	BOOL(loss, dumps_only),
 	BOOL(loss, dump_unread),
 	FACT(loss, dump_saved_s),

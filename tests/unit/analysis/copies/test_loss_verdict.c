@@ -50,6 +50,33 @@ static void roll_back(enum deployment_kind kind, int key_change)
 	outage_run(&o, 3);
 }
 
+/* The cluster replaces its master, which then returns with one more write. */
+static void return_with_a_write(enum process_state fault)
+{
+	start(KIND_CLUSTER, PERSISTS_NOTHING);
+	o.fails_over = true;
+	outage_run(&o, 15);
+	outage_fail(&o, 0, fault);
+	outage_run(&o, 30);
+	assert_int_not_equal(o.master, 0);
+	o.servers[0].is_blocked = true;
+	outage_write(&o, 0, 100);
+	outage_reconnect(&o, 0);
+	outage_run(&o, 4);
+	o.servers[0].is_blocked = false;
+	outage_run(&o, 15);
+}
+
+static void writes_of_a_resumed_cluster_master_are_only_a_possible_loss(void **state)
+{
+	(void)state;
+	return_with_a_write(IS_HUNG);
+	assert_int_equal(verdict(), VERDICT_NOT_KNOWN);
+	assert_int_equal(health(), HEALTH_WARNING);
+	return_with_a_write(IS_CUT_OFF);
+	assert_int_equal(verdict(), VERDICT_LOST);
+}
+
 static void a_rollback_is_a_loss_at_any_key_count(void **state)
 {
 	(void)state;
@@ -497,6 +524,7 @@ static void a_change_in_a_stream_after_the_fork_is_lost(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(writes_of_a_resumed_cluster_master_are_only_a_possible_loss),
 	    cmocka_unit_test(a_rollback_is_a_loss_at_any_key_count),
 	    cmocka_unit_test(a_loss_outlasts_its_alert_until_it_is_acknowledged),
 	    cmocka_unit_test(a_clean_restart_of_a_drained_queue_is_no_loss),

@@ -293,7 +293,7 @@ static void a_resumed_cluster_master_is_not_backed_up_during_its_resync(void **s
 	outage_reconnect(&o, 0);
 	outage_run(&o, 4);
 	outage_execute(&o, "plan\n", &plan);
-	assert_has(buf_str(&plan), "cannot know whether clients saw the replies");
+	assert_has(buf_str(&plan), "of writes on db1");
 	assert_null(strstr(buf_str(&plan), "[backup"));
 	/* A resync that does not start leaves time for a backup. */
 	o.servers[0].awaits_rdb = false;
