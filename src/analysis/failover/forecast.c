@@ -154,7 +154,10 @@ static unsigned pass_over(const struct forecast_replica *r, const struct listed_
 static bool is_lost(const struct node *n, const struct member_view *v)
 {
 	int64_t heard_ms = v->at_ms - age_of(v->facts.last_ok_ping_reply_ms);
-	return node_is_unresponsive(n) && n->info_at_ms != 0 && heard_ms <= n->link.lost_ms + SENTINEL_PING_MS;
+	/* It can resume for a moment without answering redoubt, and hang again. */
+	bool hangs_again = node_hangs(n) && v->at_ms - heard_ms > 2 * (int64_t)SENTINEL_PING_MS;
+	return node_is_unresponsive(n) && n->info_at_ms != 0 &&
+	       (heard_ms <= n->link.lost_ms + SENTINEL_PING_MS || hangs_again);
 }
 
 /* How long the link to the master may be down. At a crash the Sentinels are sure only after down-after,

@@ -2,6 +2,8 @@
  * and whether an earlier attempt delays it. */
 #include "analysis/failover/readiness_private.h"
 
+#include <string.h>
+
 #include "analysis/health/liveness.h"
 #include "base/number.h"
 #include "base/text.h"
@@ -20,6 +22,7 @@
 #include "model/majority.h"
 #include "model/sentinel/agreement.h"
 #include "model/sentinel/sides.h"
+#include "model/server_timing.h"
 
 /* Older CKQUORUM replies are ignored. With N Sentinels, each is queried every 5 * N polls, so the
  * limit grows to 2 * N * leave_after_ms, which is at least 6 * N polls. */
@@ -207,6 +210,26 @@ static bool may_be_same_address(const struct endpoint *a, const struct endpoint 
 	return a->port == b->port;
 }
 
+/* Returns the run id that the Sentinel has read since the master's start, or "". */
+static const char *current_run_id(const struct node *master, const struct sentinel_view *v)
+{
+	bool is_current =
+	    master && node_started_ms(master) != 0 && v->facts.info_refresh_ms > 0 &&
+	    v->at_ms - v->facts.info_refresh_ms > node_started_ms(master) + PEERS_CONNECT_MS;
+
+	return is_current ? v->facts.run_id : "";
+}
+
+/* One name leads two Sentinels to different servers. */
+static bool reach_different_servers(const struct readiness_ctx *w, const struct sentinel_view *a,
+				    const struct sentinel_view *b)
+{
+	const struct node *master = model_node(w->m, w->g->master_id);
+	const char *ours = current_run_id(master, a), *theirs = current_run_id(master, b);
+
+	return ours[0] && theirs[0] && strcmp(ours, theirs) != 0;
+}
+
 /* A peer that answers PING can still give no vote. */
 static bool grants_vote(const struct readiness_ctx *w, const struct sentinel_view *asker,
 			const struct member_view *entry, enum vote_test test)
@@ -223,7 +246,8 @@ static bool grants_vote(const struct readiness_ctx *w, const struct sentinel_vie
 		return false;
 	if (model_same_node(w->m, w->d->id, &own->facts.addr, &asker->facts.addr) &&
 	    (test < VOTER_SAME_ADDRESS ||
-	     may_be_same_address(&own->facts.addr, &asker->facts.addr)))
+	     (may_be_same_address(&own->facts.addr, &asker->facts.addr) &&
+	      !reach_different_servers(w, own, asker))))
 		return true;
 	return agreement_is_switching(w->m, w->g, w->now_ms);
 }

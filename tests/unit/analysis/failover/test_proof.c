@@ -752,6 +752,7 @@ static void candidate_must_have_the_commands_of_a_promotion(void **state)
 	(void)state;
 	assert_commands("SLAVEOF ", "21002 has no command SLAVEOF");
 	assert_commands("CLIENT ", "21002 has no command CLIENT");
+	assert_commands("EXEC ", "21002 has no command EXEC");
 	assert_commands("REPLICAOF ", NULL);
 	assert_commands("MULTI CLIENT ", NULL);
 }
@@ -769,20 +770,25 @@ static void sentinels_must_get_info_from_the_candidate(void **state)
 	world_end(&w);
 }
 
-static void sentinels_must_accept_each_others_commands(void **state)
+static void list_peers(struct world *w)
 {
-	struct world w = listed_world();
-	const struct culprits_facts peer = {.items = {{.fault = FAULT_NO_HELLO}}, .count = 1};
-
-	(void)state;
 	for (int port = 26001; port <= 26003; port++) {
 		struct sentinel_instance others[2];
 
 		for (int i = 0; i < 2; i++)
 			others[i] =
 			    instance("peer", 26001 + (port - 26000 + i) % 3, SFLAG_SENTINEL);
-		listed(&w, ASK_SENTINEL_SENTINELS, id_at(&w, port), "mymaster", others, 2);
+		listed(w, ASK_SENTINEL_SENTINELS, id_at(w, port), "mymaster", others, 2);
 	}
+}
+
+static void sentinels_must_accept_each_others_commands(void **state)
+{
+	struct world w = listed_world();
+	const struct culprits_facts peer = {.items = {{.fault = FAULT_NO_HELLO}}, .count = 1};
+
+	(void)state;
+	list_peers(&w);
 	for (int port = 26001; port <= 26003; port++) {
 		struct observation o = observe(&w, ASK_ACL_LOG, id_at(&w, port));
 
@@ -791,6 +797,46 @@ static void sentinels_must_accept_each_others_commands(void **state)
 		apply(&w, &o);
 	}
 	assert_doubt(&w, CONDITION_VOTERS, "refuse each other's commands");
+}
+
+static void one_name_must_lead_the_sentinels_to_one_server(void **state)
+{
+	struct world w = listed_world();
+
+	(void)state;
+	infof(&w, id_at(&w, 21001), INFO_HEAD "role:master\r\nuptime_in_seconds:600\r\n",
+	      "standalone", 21001);
+	list_peers(&w);
+	for (int port = 26002; port <= 26003; port++) {
+		assert_int_equal(look(&w, 21001).verdict, READY_YES);
+		for (int at = 26001; at <= 26003; at++) {
+			struct sentinel_instance master = instance("mymaster", 21001, SFLAG_MASTER);
+
+			master.info_refresh_ms = 1000;
+			snprintf(master.run_id, sizeof(master.run_id), "%040d",
+				 at > 26001 && at <= port ? at : 21001);
+			listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, at), NULL, &master, 1);
+		}
+	}
+	assert_doubt(&w, CONDITION_VOTERS, "at different addresses");
+}
+
+static void a_replica_that_hangs_again_is_no_candidate(void **state)
+{
+	struct world w = listed_world();
+	struct sentinel_instance hung = good(21002), barred = good(21003);
+	struct forecast f;
+
+	(void)state;
+	link_state(&w, id_at(&w, 21002), LINK_SILENT, "no reply within 2 s");
+	tick(&w, 10000);
+	hung.last_ok_ping_reply_ms = 3000;
+	barred.priority = 0;
+	for (int port = 26001; port <= 26003; port++)
+		lists(&w, port, hung, barred);
+	forecast_group(w.m, group_of(&w, 21001), FORECAST_CRASH, w.now, &f, NULL);
+	assert_int_equal(f.candidate_id, 0);
+	world_end(&w);
 }
 
 static void replica_reports_epoch(struct world *w, int64_t epoch, int64_t suspected_slots)
@@ -875,6 +921,8 @@ int main(void)
 	    cmocka_unit_test(candidate_must_have_the_commands_of_a_promotion),
 	    cmocka_unit_test(sentinels_must_get_info_from_the_candidate),
 	    cmocka_unit_test(sentinels_must_accept_each_others_commands),
+	    cmocka_unit_test(one_name_must_lead_the_sentinels_to_one_server),
+	    cmocka_unit_test(a_replica_that_hangs_again_is_no_candidate),
 	    cmocka_unit_test(an_old_epoch_needs_takeover),
 	};
 
