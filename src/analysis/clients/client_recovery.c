@@ -265,9 +265,12 @@ static bool may_be_backing_off(const struct comeback *c, int64_t now_ms)
 	return was_just_freed || now_ms - c->ended_ms <= retry_ms(c);
 }
 
+/* A single client may be idle, and reconnect only when it is used. It counts while writes are missing. */
 static bool may_still_reconnect(const struct comeback *c, int64_t now_ms)
 {
-	return some_are_missing(c) && (c->is_held || now_ms - c->ended_ms <= MISSING_MS);
+	bool are_missed = some_are_missing(c) && (c->before - c->clients > 1 || c->awaits_write);
+
+	return are_missed && (c->is_held || now_ms - c->ended_ms <= MISSING_MS);
 }
 
 static bool had_outage(const struct comeback *c, int64_t now_ms)

@@ -393,6 +393,20 @@ static void missing_database_and_user_on_new_master_are_detected(void **state)
 	world_end(&s.w);
 }
 
+static void one_idle_client_does_not_prolong_recovering_state(void **state)
+{
+	(void)state;
+	for (int hangs = 0; hangs < 2; hangs++) {
+		struct fixture s = with_clients(4);
+
+		fail_over(&s, hangs, 3);
+		assert_state(&s, "RECOVERING");
+		run_seconds(&s, 20);
+		assert_state(&s, "RECOVERED");
+		world_end(&s.w);
+	}
+}
+
 static void hung_old_master_prolongs_recovering_state(void **state)
 {
 	struct fixture s = with_clients(4);
@@ -400,7 +414,7 @@ static void hung_old_master_prolongs_recovering_state(void **state)
 	(void)state;
 	s.extra_info = "# Keyspace\r\n";
 	run_seconds(&s, 1);
-	fail_over(&s, true, 3);
+	fail_over(&s, true, 2);
 	run_seconds(&s, 200);
 	assert_state(&s, "RECOVERING");
 	assert_string_equal(line_of(&s.w).todo, "unblock 21001: clients may hang on it");
@@ -603,17 +617,17 @@ static void publisher_on_old_master_is_reported(void **state)
 
 static void another_redoubt_is_no_client(void **state)
 {
-	struct fixture s = with_clients(3);
+	struct fixture s = with_clients(4);
 	struct buf list = BUF_INIT;
 
 	(void)state;
-	add_clients(&list, 1, 2, "shop", "");
-	add_clients(&list, 3, 2, "redoubt", "");
+	add_clients(&list, 1, 3, "shop", "");
+	add_clients(&list, 4, 2, "redoubt", "");
 	apply_client_list(&s.w, 21001, NULL, &list);
 	run_seconds(&s, 2);
 	fail_over(&s, false, 2);
 	run_seconds(&s, 20);
-	assert_has(line_of(&s.w).note, "1 of 2 clients");
+	assert_has(line_of(&s.w).note, "1 of 3 clients");
 	world_end(&s.w);
 }
 
@@ -748,6 +762,7 @@ int main(void)
 	    cmocka_unit_test(errors_that_predate_outage_are_ignored),
 	    cmocka_unit_test(high_error_rate_is_reported_without_outage),
 	    cmocka_unit_test(missing_database_and_user_on_new_master_are_detected),
+	    cmocka_unit_test(one_idle_client_does_not_prolong_recovering_state),
 	    cmocka_unit_test(hung_old_master_prolongs_recovering_state),
 	    cmocka_unit_test(hung_sentinel_leaves_client_recovery_in_doubt),
 	    cmocka_unit_test(dead_replica_with_writers_leaves_client_access_in_doubt),
