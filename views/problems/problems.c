@@ -208,8 +208,12 @@ static void format_problem(const struct view_context *c, const struct problem *p
 	const struct format_ctx format = {
 	    .m = c->model, .now_ms = c->now_ms, .names = names, .with_means = true};
 	bool has_groups = model_deployment(c->model, c->deployment_id)->group_count > 1;
+	char facts[SENTENCE_BYTES];
 
 	problem_format(&format, problem, has_groups ? SCOPE_ALL : SCOPE_ROLE, NULL, out, size);
+	problem_format_facts(&format, problem, facts, sizeof(facts));
+	if (problem_row(problem->kind)->facts && facts[0])
+		text_append(out, size, "; %s", facts);
 }
 
 static void draw_row(struct page *p, const struct problems_view *s, const struct view_context *c,

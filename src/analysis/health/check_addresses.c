@@ -128,6 +128,16 @@ static void find_wrong_port(const struct model *m, const struct group *g, const 
 		    is_unreachable ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
+/* Ending a failover at this stage would abort it, and the leader would demote the promoted server. */
+static bool leader_awaits_promotion(const struct model *m, const struct group *g)
+{
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (strcmp(v->facts.failover_state, "send_slaveof_noone") == 0 ||
+		    strcmp(v->facts.failover_state, "wait_promotion") == 0)
+			return true;
+	return false;
+}
+
 /*
  * Sentinels promote one entry, and make all others its replicas
  * (sentinel.c:sentinelFailoverReconfNextSlave).
@@ -139,7 +149,8 @@ static void find_duplicate(const struct model *m, const struct group *g, const s
 
 	if (node_answers(n) && !n->said_down && address_duplicate_of(m, g, n, true))
 		problem_add(list, PROBLEM_LISTED_TWICE, n, 0)->ready = READY_YES;
-	if ((!is_master && n->info.priority == 0) || !address_duplicate_of(m, g, n, false))
+	if ((!is_master && n->info.priority == 0) || !address_duplicate_of(m, g, n, false) ||
+	    (is_master && leader_awaits_promotion(m, g)))
 		return;
 
 	struct problem *p =

@@ -8,6 +8,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/health/prior_failover.h"
 #include "model/contact.h"
+#include "analysis/reach/cause.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/state/transition.h"
 #include "model/alias.h"
@@ -40,6 +41,14 @@ static bool is_remembered_old_master(const struct model *m, const struct node *n
 {
 	return model_deployment(m, n->deployment_id)->kind == KIND_SENTINEL &&
 	       n->replaced_by != 0 && report->state == PEER_REPORT_NONE;
+}
+
+/* After a failover, the Sentinels' new entry for the old master is not flagged at first. */
+static bool is_on_lost_host(const struct model *m, const struct node *n)
+{
+	const struct root_cause *cause = n->is_hidden ? NULL : root_cause_of_node(m, n);
+
+	return cause && cause->kind <= ROOT_HOST_DOWN;
 }
 
 static void find_lost(const struct model *m, const struct node *n, bool is_master, int64_t now_ms,
@@ -77,7 +86,7 @@ static void find_lost(const struct model *m, const struct node *n, bool is_maste
 		    expectation_if(reconnects, expectation_after(ACTOR_SERVER, n->link.since_ms,
 								 RECONNECTS_WITHIN_MS)));
 	else if (report.state == PEER_REPORT_DOWN || (!is_master && is_stopped_old_master(m, n)) ||
-		 is_remembered_old_master(m, n, &report))
+		 is_remembered_old_master(m, n, &report) || (!is_master && is_on_lost_host(m, n)))
 		add_loss(list, PROBLEM_UNREACHABLE, n, is_master, node_noticed_down_since(m, n));
 	else { /* redoubt never reached n, and no peer reports it down */
 		struct problem *p = problem_add(list, PROBLEM_OUT_OF_REACH, n, 0);

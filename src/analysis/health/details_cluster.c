@@ -2,6 +2,7 @@
 #include "analysis/health/details_private.h"
 
 #include "analysis/cluster/bus.h"
+#include "analysis/failover/cluster_votes.h"
 #include "analysis/cluster/dissent.h"
 #include "analysis/cluster/open_slots.h"
 #include "analysis/failover/manual_failover.h"
@@ -101,7 +102,14 @@ static void dissent(const struct detail *d)
 		}
 }
 
+static void old_epoch(const struct detail *d)
+{
+	if (cluster_has_old_epoch(d->m, d->n))
+		WRITE(d, "the masters refuse their votes for its old config epoch");
+}
+
 const struct placeholder cluster_placeholders[] = {
+    {"old epoch", old_epoch, NODE},
     {"owner", failed_owner, 0},
     {"cause", cluster_cause, 0},
     {"bus peer", bus_peer, 0},

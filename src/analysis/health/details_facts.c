@@ -129,8 +129,8 @@ static void replica_beside_sentinel(const struct detail *d)
 		FOR_EACH_ANSWERING_VIEW(v, d->m, d->g)
 			if (nodes_share_host(replica, model_node(d->m, v->sentinel_id))) {
 				WRITE(d,
-				      "%s reaches it from a Sentinel's host; bind and "
-				      "tls-replication are per process",
+				      "%s reaches it from a Sentinel's host, but has its own bind "
+				      "and tls-replication",
 				      NAME(d, replica));
 				return;
 			}

@@ -8,6 +8,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/access.h"
 #include "analysis/reach/cause_text.h"
+#include "analysis/reach/edges.h"
 #include "analysis/sentinel/tilt.h"
 #include "analysis/state/server_state.h"
 #include "base/loopback.h"
@@ -158,7 +159,7 @@ static void map_hint(const struct detail *d)
 	struct endpoint guess;
 
 	if (!endpoint_is_set(&n->addr) || n->info_at_ms != 0 || n->is_target ||
-	    !node_connect_fails(n) || !seed)
+	    !node_connect_fails(n) || !seed || reach_is_missed(d->m, n))
 		return;
 	guess = *node_dial(seed);
 	guess.port = n->addr.port;

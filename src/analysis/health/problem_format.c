@@ -379,7 +379,8 @@ void problem_format_facts(const struct format_ctx *s, const struct problem *p, c
 {
 	const struct problem_row *row = problem_row(p->kind);
 
-	if (p->is_progress ||
+	problem_expand_template(s, p, row->todo, out, size);
+	if (out[0] || p->is_progress ||
 	    !problem_expand_template(s, p, row->facts ? row->facts : row->detail, out, size))
 		out[0] = '\0';
 }

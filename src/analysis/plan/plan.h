@@ -54,6 +54,7 @@ struct plan_server {
 	/* The step can replace the copy on lost_id with that on kept_id. */
 	uint32_t lost_id, kept_id;
 	uint32_t fallback_id;        /* the best copy without this server */
+	uint32_t sentinel_id;        /* starts with this server, because their whole host is down */
 	struct expectation expected; /* of a wait; one that is not ready yet may lack a deadline */
 	bool has_own_data;           /* giving it up may lose data */
 	bool lost_may_be_ahead;      /* lost_id may have gone on replicating beyond a partition */

@@ -140,7 +140,7 @@ FORM(STEP_PROMOTE, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .reason = "no better copy is available, and the servers would not promote it")
 FORM(STEP_TAKEOVER, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said} with TAKEOVER", .brief = "promote {said}",
-     .reason = "no better copy is available, and too few masters can vote")
+     .reason = "no better copy is available, and [{old epoch}|too few masters can vote]")
 FORM(STEP_PROMOTE_DIRECTLY, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "repoint",
      .text = "promote {said}[{in full} without the Sentinels]",
      .reason = "no better copy is available, and the Sentinels would not promote it")

@@ -6,6 +6,9 @@
 
 #include <string.h>
 
+#include "analysis/maintenance/host.h"
+#include "analysis/reach/cause.h"
+
 /* A supervisor that takes longer has probably given up. */
 #define SUPERVISOR_MS 10000
 
@@ -169,6 +172,49 @@ static struct draft *find_earlier_twin(const struct planner *p, size_t index)
 	return NULL;
 }
 
+/* --- a host whose servers have all stopped ---------------------------------------------------- */
+
+static bool is_ready_start(const struct planner *p, const struct draft *step)
+{
+	const struct form_row *row = form_row(step->server.form);
+
+	return row->kind == PLAN_START && !row->is_hold && !step->is_dropped && step->is_first &&
+	       !(step->needs & p->provided) && server_of(p, step);
+}
+
+/* Moves the start of a Sentinel into that of its host's data node. It returns if it is left undone. */
+static void join_sentinel_start(const struct planner *p, struct draft *start)
+{
+	const struct node *sentinel = server_of(p, start);
+
+	if (start->server.form != STEP_START_SENTINEL || start->is_urgent ||
+	    !is_ready_start(p, start))
+		return;
+	for (size_t i = 0; i < p->count; i++) {
+		struct draft *step = p->drafts[i];
+
+		if (!is_ready_start(p, step) || server_of(p, step)->is_sentinel ||
+		    step->server.sentinel_id != 0 ||
+		    !nodes_share_host(sentinel, server_of(p, step)))
+			continue;
+		step->server.sentinel_id = sentinel->id;
+		start->twin = step;
+		start->is_dropped = true;
+		return;
+	}
+}
+
+/* A Sentinel that has stopped alone keeps the step, which then starts all of them. */
+static void join_sentinel_starts(const struct planner *p)
+{
+	for (size_t i = 0; i < p->count; i++)
+		if (p->drafts[i]->server.form == STEP_START_SENTINEL && !p->drafts[i]->is_dropped &&
+		    !host_has_stopped(p->m, server_of(p, p->drafts[i])))
+			return;
+	for (size_t i = 0; i < p->count; i++)
+		join_sentinel_start(p, p->drafts[i]);
+}
+
 /* --- removal ---------------------------------------------------------------------------------- */
 
 /* True if the step cannot be done before other members are back, and no step brings any back. */
@@ -233,5 +279,6 @@ void plan_require_reasons(struct planner *p)
 		step->twin = step->is_dropped ? NULL : find_earlier_twin(p, i);
 		step->is_dropped |= step->twin != NULL || waits_in_vain(p, step);
 	}
+	join_sentinel_starts(p);
 	remove_dropped(p);
 }

@@ -451,6 +451,17 @@ static void name_command(const struct format_ctx *s, const struct plan_step *ste
 	PUT(out->brief, "type :%s to %s", action, text);
 }
 
+static void name_sentinels(const struct format_ctx *s, const struct plan_step *step,
+			   struct plan_text *out)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < step->server_count; i++)
+		if (step->servers[i].sentinel_id != 0)
+			ADD(out->text, "%s %s", count++ == 0 ? ", and start Sentinel" : " and",
+			    NAME(s, step->servers[i].sentinel_id));
+}
+
 void plan_outline(const struct format_ctx *s, const struct plan_step *step, struct plan_text *out)
 {
 	const struct form_row *row = form_row(step->form);
@@ -463,6 +474,7 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 	else
 		describe_fix(s, step, out);
 	describe_backup(s, step, out);
+	name_sentinels(s, step, out);
 	name_command(s, step, out);
 }
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "analysis/failover/latest_failover.h"
+#include "analysis/maintenance/host.h"
 #include "base/mem.h"
 #include "base/text.h"
 #include "model/inventory/node_labels.h"
@@ -185,6 +186,17 @@ const struct root_cause *root_cause_of_node(const struct model *m, const struct 
 		if (all->items[i].kind == kind)
 			return &all->items[i];
 	return NULL;
+}
+
+bool host_has_stopped(const struct model *m, const struct node *n)
+{
+	const struct root_causes *all = root_causes_of(m, model_deployment(m, n->deployment_id));
+
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		if (nodes_share_host(n, other) &&
+		    member_of(all, other->id).kind != ROOT_PROCESS_DOWN)
+			return false;
+	return all->host_count > 1;
 }
 
 const struct root_cause *root_cause_in_network(const struct model *m, const struct deployment *d)

@@ -88,6 +88,8 @@ bool root_kind_is_network(enum root_kind kind);
 const struct root_cause *root_cause_in_network(const struct model *m, const struct deployment *d);
 /* Returns the cause that has n as its subject, or NULL. */
 const struct root_cause *root_cause_of_node(const struct model *m, const struct node *n);
+/* True if the processes of all servers on the host of n are down, and other hosts have servers. */
+bool host_has_stopped(const struct model *m, const struct node *n);
 /* Returns the cause of which p is a symptom or a consequence, or NULL. On a single host there is
  * none: the problem itself says which process is affected. */
 const struct root_cause *root_cause_of_problem(const struct model *m, const struct problem *p);

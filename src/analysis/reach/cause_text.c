@@ -7,6 +7,7 @@
 #include "model/inventory/node_labels.h"
 #include "analysis/cluster/bus.h"
 #include "analysis/health/down_since.h"
+#include "analysis/maintenance/host.h"
 
 #define PUT(text, ...) text_format(text, SENTENCE_BYTES, __VA_ARGS__)
 #define ADD(text, ...) text_append(text, SENTENCE_BYTES, __VA_ARGS__)
@@ -110,9 +111,29 @@ static void describe_replication(const char *others, struct cause_text *t)
 	PUT(t->todo, "restore the connection between %s and %s", others, t->subject);
 }
 
-static void describe_refusal(const struct root_cause *c, struct cause_text *t)
+/* True if the cause's servers are exactly those of n's host. */
+static bool is_whole_host(const struct model *m, const struct root_cause *c, const struct node *n)
 {
-	PUT(t->brief, "%s %s down%s", t->subject, is_singular(&c->subject) ? "is" : "are",
+	size_t count = 0;
+
+	if (!n || c->servers < 2 || !host_has_stopped(m, n))
+		return false;
+	FOR_EACH_NODE(other, m, n->deployment_id)
+		count += nodes_share_host(n, other);
+	return count == c->servers;
+}
+
+static void describe_refusal(const struct format_ctx *s, const struct root_cause *c,
+			     struct cause_text *t)
+{
+	const struct node *n = model_node(s->m, c->subject.node_ids[0]);
+
+	if (is_whole_host(s->m, c, n))
+		PUT(t->brief, "all servers on host %s are down",
+		    s->names ? node_short_host(s->m, n) : node_host(n));
+	else
+		PUT(t->brief, "%s %s down", t->subject, is_singular(&c->subject) ? "is" : "are");
+	ADD(t->brief, "%s",
 	    may_be(c, ROOT_PORT_BLOCKED) ? ", or a firewall rejects connections" : "");
 }
 
@@ -219,7 +240,7 @@ void cause_describe(const struct format_ctx *s, const struct root_cause *c, stru
 	} else if (c->kind == ROOT_PROCESS_HUNG) {
 		describe_hang(c, out);
 	} else if (c->kind == ROOT_PROCESS_DOWN) {
-		describe_refusal(c, out);
+		describe_refusal(s, c, out);
 	} else {
 		describe_own_loss(c, out);
 	}

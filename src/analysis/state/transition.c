@@ -136,6 +136,19 @@ bool server_returns_to_cluster(const struct model *m, const struct node *n)
 	       (n->said_down || has_returned(m, n, PEERS_CONNECT_MS));
 }
 
+/*
+ * Sentinels correct a replica only once it has been up, and has had that master, for failover-timeout
+ * (sentinel.c:sentinelRefreshInstanceInfo). True if that takes no longer than a demotion.
+ */
+static bool sentinels_repoint_soon(const struct model *m, const struct group *g)
+{
+	FOR_EACH_ANSWERING_VIEW(v, m, g)
+		if (v->facts.failover_timeout_ms != FACT_UNKNOWN &&
+		    v->facts.failover_timeout_ms + SENTINEL_INFO_MS <= SENTINEL_DEMOTION_MS)
+			return true;
+	return false;
+}
+
 /* Expects the Sentinels or the cluster to point n to the group's new master. */
 static struct expectation expect_repointing(const struct model *m, const struct node *n,
 					    int64_t now_ms)
@@ -155,9 +168,8 @@ static struct expectation expect_repointing(const struct model *m, const struct 
 	    expectation_later(expect_failover_end(m, g, now_ms),
 			      expectation_after(actor, master->changed_ms, PEERS_CONNECT_MS));
 
-	if (!group_replica_answering(m, g, n->id))
+	if (!group_replica_answering(m, g, n->id) || !sentinels_repoint_soon(m, g))
 		return e;
-	/* After its return or a load, the Sentinels repoint it as late as they demote a second master. */
 	return expectation_later(e, expectation_after(actor, node_free_since(m, n, n->returned_ms),
 						      SENTINEL_DEMOTION_MS));
 }
