@@ -92,6 +92,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/failover/readiness_candidate.c \
 	src/analysis/failover/readiness_data.c \
 	src/analysis/failover/readiness_list.c \
+	src/analysis/failover/past_obstacle.c src/analysis/failover/past_obstacle.h \
 	src/analysis/failover/readiness_private.h \
 	src/analysis/failover/readiness_votes.c src/analysis/failover/readiness_votes.h \
 	src/analysis/failover/readiness_writes.c \
@@ -201,6 +202,9 @@ libanalysis_a_SOURCES += \
 	src/analysis/plan/plan_follow_ups.c \
 	src/analysis/plan/plan_forms.h \
 	src/analysis/plan/plan_lookalike.c \
+	src/analysis/plan/plan_relatives.c \
+	src/analysis/plan/plan_additions.c \
+	src/analysis/copies/kept_files.c src/analysis/copies/kept_files.h \
 	src/analysis/plan/plan_manager.c \
 	src/analysis/plan/plan_master.c \
 	src/analysis/plan/plan_members.c \
@@ -255,6 +259,7 @@ libanalysis_a_SOURCES += \
 	src/analysis/replication/redundancy.c src/analysis/replication/redundancy.h \
 	src/analysis/replication/obsolete.c src/analysis/replication/obsolete.h \
 	src/analysis/membership/lookalike.c src/analysis/membership/lookalike.h \
+	src/analysis/membership/relatives.c src/analysis/membership/relatives.h \
 	src/analysis/membership/membership.c src/analysis/membership/membership.h \
 	src/analysis/membership/retention.c src/analysis/membership/retention.h \
 	src/analysis/membership/voters.c src/analysis/membership/voters.h \

@@ -1,4 +1,6 @@
 /* Time and the one way in: what is learnt is stored, then judged where a verdict has events. */
+#include "analysis/failover/past_obstacle.h"
+#include "analysis/sentinel/tilt.h"
 #include "analysis/copies/copies.h"
 #include "analysis/endpoint/tracking.h"
 #include "model/history/import_copies.h"
@@ -104,6 +106,8 @@ static void expire_all(struct model *m)
 			group_expire(m, d->groups[k]);
 			redundancy_learn(m, d->groups[k]);
 			availability_update_group(m, d->groups[k]);
+			past_obstacle_update(m, d->groups[k]);
+			blocked_lookup_update(m, d->groups[k]);
 			if (d->judge)
 				group_judge_agreement(m, d->groups[k]);
 		}

@@ -13,6 +13,7 @@
 #define INFO_NUMBERS(X)                                                                            \
 	X(COUNT, server_time_us, "server_time_usec") /* since 1970; 7.0+ */                        \
 	X(COUNT, uptime_s, "uptime_in_seconds")                                                    \
+	X(COUNT, process_id, "process_id")                                                         \
 	X(COUNT, connected_clients, "connected_clients")                                           \
 	X(COUNT, blocked_clients, "blocked_clients")                                               \
 	X(COUNT, pause_left_ms, "paused_timeout_milliseconds") /* Valkey 8.1+ */                   \

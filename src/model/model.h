@@ -575,6 +575,12 @@ struct problem_log {
 	size_t count;
 };
 
+/* A setting that prevented a failover, and is unchanged: analysis/failover/past_obstacle.h. */
+struct past_obstacle {
+	uint32_t barred_id; /* a replica that was not allowed to be promoted; 0: none */
+	int64_t quorum;     /* that a majority of the Sentinels did not reach; 0: none */
+};
+
 struct group {
 	uint32_t id;
 	uint32_t deployment_id;
@@ -613,6 +619,8 @@ struct group {
 	int64_t rival_ms;             /* of that hello; 0: none came */
 	struct group_writes writes;
 	struct comeback comeback;
+	struct past_obstacle past_obstacle;
+	uint32_t blocked_lookup_id;   /* the member whose name stalls the Sentinels: analysis/sentinel/tilt.h; 0: none */
 	int64_t usual_errors_ms;      /* its master last gave ERRs that its clients live with; 0: never */
 	struct problem_log problem_log;
 	/* The last verdict on it (health.c), for who asks again at the same moment: as long as nothing was applied. */

@@ -74,6 +74,8 @@ static const char *const names[] = {
     "dbfilename",
     "tls-cluster",
     "cluster-databases",
+    "appenddirname",
+    "appendfilename",
 };
 #define NAME_COUNT (sizeof(names) / sizeof(names[0]))
 _Static_assert(NAME_COUNT <= SETTINGS_MAX, "a node has room for each setting");
@@ -105,11 +107,14 @@ static const char *const compared[] = {
     "dir",
     "dbfilename",
     "cluster-databases",
+    "appenddirname",
+    "appendfilename",
 };
 
 bool setting_is_path(const char *name)
 {
-	return strcmp(name, "dir") == 0 || strcmp(name, "dbfilename") == 0;
+	return strcmp(name, "dir") == 0 || strcmp(name, "dbfilename") == 0 ||
+	       strcmp(name, "appenddirname") == 0 || strcmp(name, "appendfilename") == 0;
 }
 
 /* In a cluster, Redis 8 reports `databases` as 1, and other servers report the configured value. */

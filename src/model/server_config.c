@@ -141,6 +141,14 @@ static bool is_compared(const struct node *n, enum server_config c)
 					f->patterns > 0 || f->channels > 0);
 }
 
+static bool was_promoted_although_barred(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return g && g->past_obstacle.barred_id == n->id && n->info.role == ROLE_MASTER &&
+	       !n->member;
+}
+
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
 {
 	if (n->info_at_ms == 0 || n->is_sentinel)
@@ -184,6 +192,8 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		       n->info.valkey && node_version_from(n, 9, 2);
 	case CONFIG_SAVES:
 		return cannot_save(n) || (n->info.role == ROLE_MASTER && n->info.aof_enabled == 0);
+	case CONFIG_PRIORITY:
+		return was_promoted_although_barred(m, n);
 	case CONFIG_ENDPOINTS:
 		return is_cluster_master(n) && node_version_from(n, 7, 0);
 	case CONFIG_FSYNC_ALWAYS:
@@ -287,7 +297,8 @@ int64_t server_config_poll_interval_ms(const struct model *m, const struct node 
 				       enum server_config c)
 {
 	bool is_urgent =
-	    c == CONFIG_STOP_WRITES || (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
+	    c == CONFIG_STOP_WRITES || c == CONFIG_PRIORITY ||
+	    (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
 	    (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
 	    (c == CONFIG_BUFFER_HARD && full_resync_overflowed_at(m, n)) ||
 	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||

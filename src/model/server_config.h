@@ -48,7 +48,8 @@
 	X(CONFIG_NOTIFIES, "notify-keyspace-events", "", 0)           /* 1: any events */          \
 	X(CONFIG_FSYNC_ALWAYS, "appendfsync", "", 0)                  /* 1: always */              \
 	X(CONFIG_ENDPOINTS, "cluster-preferred-endpoint-type", "", 0) /* 1: host names; 7.0+ */    \
-	X(CONFIG_READ_ONLY, "replica-read-only", "", 1)
+	X(CONFIG_READ_ONLY, "replica-read-only", "", 1)                                            \
+	X(CONFIG_PRIORITY, "replica-priority", "", 100) /* a master's INFO lacks it */
 
 #define X(id, name, part, standard) id,
 enum server_config { SERVER_CONFIG(X) CONFIG_COUNT };

@@ -2,6 +2,7 @@
 
 #include "base/text.h"
 #include "actions/plan/step_commands.h"
+#include "analysis/copies/kept_files.h"
 #include "model/address.h"
 #include "model/inventory/node_labels.h"
 #include "output/output_values.h"
@@ -45,6 +46,28 @@ static void set_commands(json_t *o, const struct model *m, const struct plan_ste
 	}
 	json_object_set_new(o, "commands", list.items);
 	json_object_set_new(o, "start_options", options);
+}
+
+static json_t *kept_files_json(const struct model *m, const struct plan_step *step)
+{
+	json_t *list = json_array();
+	char text[SENTENCE_BYTES];
+
+	for (const struct plan_server *s = step->servers; s < step->servers + step->server_count;
+	     s++) {
+		const struct node *n = model_node(m, s->node_id);
+		struct buf line = BUF_INIT;
+
+		if (!n || s->kept_files == 0)
+			continue;
+		kept_files_line(n, s->kept_files, &line);
+		json_array_append_new(
+		    list, json_pack("{s:o, s:o, s:o}", "server", value_node(m, n->id), "shell",
+				    value_string(buf_str(&line)), "text",
+				    value_string(kept_files_text(n, s->kept_files, text))));
+		buf_free(&line);
+	}
+	return list;
 }
 
 static json_t *servers_json(const struct model *m, const struct plan_step *step, bool of_loss)
@@ -114,6 +137,7 @@ static json_t *step_json(const struct format_ctx *s, const struct plan_step *ste
 				: json_null());
 	json_object_set_new(o, "action", action ? value_string(action) : json_null());
 	set_commands(o, s->m, step);
+	json_object_set_new(o, "keep_files", kept_files_json(s->m, step));
 	json_object_set_new(o, "answers", answers_json(&text));
 	json_object_set_new(o, "problem",
 			    step->about.kind != PROBLEM_NONE
@@ -203,6 +227,27 @@ static void add_detail(struct text_page *p, const char *prefix, const char *text
 	text_page_verbatim(p, "to do", DETAIL_INDENT, line, false);
 }
 
+static void add_kept_files(struct text_page *p, const struct plan_step *step)
+{
+	char text[SENTENCE_BYTES];
+
+	if (!plan_step_keeps_files(step) || step->server_count > COMMAND_SERVERS_MOST)
+		return;
+	for (const struct plan_server *s = step->servers; s < step->servers + step->server_count;
+	     s++) {
+		const struct node *n = model_node(p->format.m, s->node_id);
+		struct buf line = BUF_INIT;
+
+		if (!n || s->kept_files == 0)
+			continue;
+		add_detail(p, "first run this ", kept_files_text(n, s->kept_files, text));
+		kept_files_line(n, s->kept_files, &line);
+		text_page_verbatim(p, "to do", DETAIL_INDENT, buf_str(&line), true);
+		buf_free(&line);
+	}
+	add_detail(p, "start only if that succeeds; ", KEPT_FILES_UNTIL);
+}
+
 static void add_details(struct text_page *p, const struct plan_step *step,
 			const struct plan_text *text, const char *commands)
 {
@@ -214,11 +259,12 @@ static void add_details(struct text_page *p, const struct plan_step *step,
 	add_detail(p, "can lose: ", text->loss);
 	for (size_t i = 0; is_urgent && i < text->answer_count; i++)
 		add_detail(p, "", text->answers[i].consequence);
+	add_kept_files(p, step);
 	if (commands[0])
 		buf_addf(&line, "%s: %s", step->kind == PLAN_START ? "add" : "run", commands);
 	else if (plan_action(p->format.m, step, p->format.now_ms))
 		add_detail(p, "how: ", "in the dashboard, press ! and then Enter on this step");
-	else if (step->kind == PLAN_STOP && step->form != STEP_SAVE_AND_STOP)
+	else if (step->kind == PLAN_STOP)
 		add_detail(p, "how: ", "stop the service, so that no supervisor restarts it");
 	text_page_verbatim(p, "to do", DETAIL_INDENT, buf_str(&line), true);
 	buf_free(&line);

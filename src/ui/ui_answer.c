@@ -6,6 +6,7 @@
 
 #include "analysis/health/restart_advice.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/membership/relatives.h"
 #include "analysis/plan/plan_text.h"
 #include "analysis/state/server_state.h"
 #include "base/mem.h"
@@ -16,18 +17,19 @@
 #include "ui/ui_private.h"
 #include "ui/ui_step.h"
 
-#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|recover|configured|none"
+#define USAGE       "type :answer SERVER-OR-HOST... off|gone|saved|discard|configured|only|intended|none"
 #define SEPARATORS  " ,"
 #define NAMES_SHOWN 12
 
 struct answer_dialog {
 	struct sheet *content; /* NULL until the dialog is open */
 	uint32_t deployment_id;
-	bool offers[ANSWER_CONFIGURED + 1];
+	bool offers[ANSWER_LAST + 1];
 	enum { PAGE_ANSWER, PAGE_STEP, PAGE_GIVE_UP } page; /* Tab switches between the last two */
 	enum plan_kind kind;                                /* of the step */
 	uint32_t *ids;                                      /* the servers; owned */
 	size_t count, cap;
+	size_t copied;     /* lines that keep a server's files */
 	bool is_relation;  /* the answer is about the deployment of the first server, and another */
 	uint32_t other_id; /* the master of that one; 0: the answer is withdrawn */
 };
@@ -225,7 +227,7 @@ static void describe(const struct ui *ui, struct answer_dialog *a)
 		add_relation(ui->app->model, a);
 	else
 		add_names(ui->app->model, a);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_CONFIGURED; answer++) {
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_LAST; answer++) {
 		if (!accepts(a, answer))
 			continue;
 		text_append(s->confirm, sizeof(s->confirm), "%s%s", s->confirm[0] ? " or " : "",
@@ -281,7 +283,7 @@ void ui_answer_step(struct ui *ui, const struct plan_step *step)
 		if (step->kind == PLAN_FIX || !plan_action_at(ui->app->model, &one, 0))
 			add_server(a, one.about.node_id);
 	}
-	if (step->form == STEP_CONFIRM_SAME) {
+	if (plan_form_asks_relation(step->form)) {
 		a->page = PAGE_ANSWER;
 		a->is_relation = true;
 		a->other_id = step->servers[0].target_id;
@@ -307,8 +309,8 @@ void ui_answer_backup(struct ui *ui, const struct action_context *on)
 
 static bool parse_answer(const char *word, enum operator_answer *out)
 {
-	for (*out = ANSWER_NONE; *out <= ANSWER_CONFIGURED; ++*out)
-		if (strcasecmp(word, answer_name(*out)) == 0)
+	for (*out = ANSWER_NONE; *out <= ANSWER_LAST; ++*out)
+		if (*out != ANSWER_RECOVER && strcasecmp(word, answer_name(*out)) == 0)
 			return true;
 	return false;
 }
@@ -355,33 +357,43 @@ static bool add_named(const struct model *m, struct answer_dialog *a, const char
 		buf_addf(err, "this deployment has no server or host %s", name);
 	else if (running && !is_server)
 		buf_addf(err, "%s responds, so it is not %s", node_short_name(m, running),
-			 answer == ANSWER_RECOVER ? "absent" : answer_name(answer));
+			 answer_name(answer));
 	return is_found && (!running || is_server);
 }
 
-/* Finds the plan's question about the master of that name, or with "" the first one. */
+static bool add_pair(const struct model *m, struct answer_dialog *a, const char *name,
+		     const struct node *ours, const struct node *theirs)
+{
+	if (!ours || !theirs || (name[0] && !is_named(m, ours, name) && !is_named(m, theirs, name)))
+		return false;
+	add_server(a, ours->id);
+	a->is_relation = true;
+	a->other_id = theirs->id;
+	return true;
+}
+
+/* Finds the plan's question, or else a relative, by the name of either master; "" is any. */
 static bool add_question(const struct ui *ui, struct answer_dialog *a, const char *name,
 			 struct buf *err)
 {
 	const struct model *m = ui->app->model;
-	const struct recovery_plan *plan =
-	    recovery_plan_of(m, model_deployment(m, a->deployment_id), app_now_ms(ui->app));
+	const struct deployment *d = model_deployment(m, a->deployment_id);
+	const struct recovery_plan *plan = recovery_plan_of(m, d, app_now_ms(ui->app));
 
 	for (size_t i = 0; i < plan->step_count; i++) {
 		const struct plan_server *s = plan->steps[i].servers;
 
-		if (s->form != STEP_CONFIRM_SAME)
-			continue;
-		const struct node *ours = model_node(m, s->node_id);
-		const struct node *theirs = model_node(m, s->target_id);
+		if (plan_form_asks_relation(s->form) &&
+		    add_pair(m, a, name, model_node(m, s->node_id), model_node(m, s->target_id)))
+			return true;
+	}
+	for (size_t i = 0; d && i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+		const struct node *relative = group_relative(m, g, NULL);
 
-		if (!ours || !theirs ||
-		    (name[0] && !is_named(m, ours, name) && !is_named(m, theirs, name)))
-			continue;
-		add_server(a, ours->id);
-		a->is_relation = true;
-		a->other_id = theirs->id;
-		return true;
+		if (relative && !relative_belongs_to(m, g, relative) &&
+		    add_pair(m, a, name, model_node(m, g->master_id), relative))
+			return true;
 	}
 	buf_addf(err, "the plan is in no doubt about %s", name[0] ? name : "another deployment");
 	return false;
@@ -453,8 +465,8 @@ void ui_answer_complete(struct ui *ui, const char *typed, struct line_candidates
 	const struct model *m = ui->app->model;
 
 	out->start += (size_t)(word - typed);
-	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_CONFIGURED; answer++)
-		if (space || (word[0] && answer_is_relation(answer)))
+	for (enum operator_answer answer = ANSWER_NONE; answer <= ANSWER_LAST; answer++)
+		if (space ? answer != ANSWER_RECOVER : word[0] && answer_is_relation(answer))
 			line_candidates_add(out, answer_name(answer), word, strlen(word));
 	FOR_EACH_NODE(n, m, ui->deployment_id)
 		line_candidates_add(out, node_short_name(m, n), word, strlen(word));
@@ -539,11 +551,36 @@ static bool turn_page(struct ui *ui, uint32_t key)
 	return true;
 }
 
+/* The lines are for different hosts, so each key press copies that of the next server. */
+static void copy_next_line(struct ui *ui, struct answer_dialog *a)
+{
+	const struct model *m = ui->app->model;
+	const struct recovery_plan *plan =
+	    recovery_plan_of(m, model_deployment(m, a->deployment_id), app_now_ms(ui->app));
+	uint32_t id = a->ids[a->copied++ % a->count];
+
+	for (size_t i = 0; i < plan->step_count; i++)
+		for (size_t k = 0; k < plan->steps[i].server_count; k++) {
+			const struct plan_step one = plan_step_at(&plan->steps[i], k);
+
+			if (one.about.node_id == id && plan_step_keeps_files(&one))
+				ui_copy_kept_files(ui, &one);
+		}
+}
+
 static bool handle_key(struct ui *ui, uint32_t key)
 {
-	if (key != KEYC_ENTER || ui->dialog.shown.state != SHEET_DONE)
+	struct answer_dialog *a = ui->dialog.state;
+
+	if (ui->dialog.shown.state != SHEET_DONE)
 		return false;
-	ui_dialog_close(ui);
+	if (key == KEYC_ENTER)
+		ui_dialog_close(ui);
+	else if (a->count > 0 && keymap_command(&ui->app->options->config.keys, key,
+						ui->replay != NULL) == CMD_COPY)
+		copy_next_line(ui, a);
+	else
+		return false;
 	return true;
 }
 

@@ -4,6 +4,7 @@
 
 #include "actions/action/dry_run.h"
 #include "actions/commands/nodes.h"
+#include "analysis/copies/kept_files.h"
 #include "analysis/failover/ranking.h"
 #include "analysis/maintenance/roll.h"
 #include "analysis/remedy/leads.h"
@@ -14,6 +15,7 @@
 #include "model/cluster/masterless.h"
 #include "model/inventory/node_labels.h"
 #include "model/replication/stale_replica.h"
+#include "model/short_names.h"
 #include "output/step_line.h"
 #include "ui/ui_private.h"
 #include "ui/ui_remedies.h"
@@ -329,24 +331,57 @@ bool ui_open_attachment(struct ui *ui, uint32_t node_id)
 void ui_copy_step(struct ui *ui, const struct plan_step *step, struct buf *out)
 {
 	const struct model *m = ui_model(ui);
+	const struct node *n = model_node(m, step->servers->node_id);
 	struct plan_text text;
 
-	step_line(m, step, out);
+	if (n && step->servers->kept_files != 0)
+		kept_files_line(n, step->servers->kept_files, out);
+	else
+		step_line(m, step, out);
 	plan_describe(&(struct format_ctx){.m = m, .now_ms = model_now_ms(m)}, step, &text);
 	if (out->len == 0)
 		shell_add_word(out, "", text.text);
+}
+
+void ui_copy_kept_files(struct ui *ui, const struct plan_step *step)
+{
+	const struct node *n = model_node(ui->app->model, step->servers->node_id);
+	struct buf line = BUF_INIT;
+
+	ui_copy_step(ui, step, &line);
+	if (n && ui_copy_line(ui, buf_str(&line)))
+		app_notice(ui->app, HEALTH_OK, "sent to the clipboard: the line for %s",
+			   node_short_name(ui->app->model, n));
+	else
+		app_notice(ui->app, HEALTH_UNKNOWN, "this terminal has no clipboard (OSC 52)");
+	buf_free(&line);
 }
 
 /* --- steps on a host -------------------------------------------------------------------------- */
 
 #define ADD_LINE(...) sheet_line_add(s, HEALTH_UNKNOWN, __VA_ARGS__)
 
+static void describe_kept_files(const struct plan_step *step, const struct node *n, struct sheet *s)
+{
+	struct buf line = BUF_INIT;
+	char text[SENTENCE_BYTES];
+
+	kept_files_line(n, step->servers->kept_files, &line);
+	ADD_LINE("keep files", "run this %s. If it fails, do not start the server",
+		 kept_files_text(n, step->servers->kept_files, text));
+	ADD_LINE("y copies", "%s", buf_str(&line));
+	buf_free(&line);
+}
+
 static void describe_start(const struct ui *ui, const struct plan_step *step, const struct node *n,
 			   struct sheet *s)
 {
 	const char *command = app_settings(ui->app, n->deployment_id)->restart_command;
+	bool keeps_files = plan_step_keeps_files(step);
 	struct buf text = BUF_INIT;
 
+	if (keeps_files)
+		describe_kept_files(step, n, s);
 	step_line(ui->app->model, step, &text);
 	if (text.len > 0 && step->form != STEP_START)
 		ADD_LINE("first set", "%s in its configuration file",
@@ -355,6 +390,8 @@ static void describe_start(const struct ui *ui, const struct plan_step *step, co
 	if (command)
 		restart_command_expand(&text, command, n);
 	ADD_LINE(command ? "run" : "how", "%s", command ? buf_str(&text) : "start its service");
+	if (keeps_files)
+		sheet_line_add_once(s, HEALTH_UNKNOWN, "later", KEPT_FILES_UNTIL);
 	buf_free(&text);
 }
 
@@ -394,8 +431,6 @@ void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, st
 		sheet_line_add(s, HEALTH_WARNING, "not yet", "an earlier step must come first");
 	else if (step->kind == PLAN_START)
 		describe_start(ui, step, n, s);
-	else if (step->form == STEP_SAVE_AND_STOP)
-		ADD_LINE("file", "%s", rdb_file_text(n, file));
 	else if (step->kind == PLAN_STOP)
 		ADD_LINE("how", "stop its service or container, so that no supervisor restarts it");
 	else if (step->kind == PLAN_BACKUP || step->kind == PLAN_RESTORE)

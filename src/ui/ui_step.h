@@ -31,6 +31,8 @@ bool ui_open_rescue(struct ui *ui, uint32_t group_id);
 bool ui_open_attachment(struct ui *ui, uint32_t node_id);
 /* Writes the step's commands, or else its text, for a shell. */
 void ui_copy_step(struct ui *ui, const struct plan_step *step, struct buf *out);
+/* Copies the line that keeps the files of the step's first server, and says so. */
+void ui_copy_kept_files(struct ui *ui, const struct plan_step *step);
 /* Adds to a dialog how to carry out the step on the host of its first server. */
 void ui_describe_host_step(const struct ui *ui, const struct plan_step *step, struct sheet *s);
 

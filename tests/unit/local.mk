@@ -120,6 +120,8 @@ UNIT_TESTS += \
 	tests/unit/analysis/plan/test_plan_rules \
 	tests/unit/analysis/plan/test_plan_states \
 	tests/unit/analysis/plan/test_reasons \
+	tests/unit/analysis/plan/test_relatives \
+	tests/unit/analysis/copies/test_kept_files \
 	tests/unit/analysis/plan/test_scenarios \
 	tests/unit/analysis/plan/test_waits \
 	tests/unit/analysis/health/test_shards \

@@ -106,4 +106,6 @@ void action_summarize(const struct action *a, const struct model *m, int64_t now
 			    kind->data_loss);
 	}
 	action_loss_summarize(a, is_partial, out);
+	if (kind == &action_repoint)
+		action_warn_of_relative(a, m, out);
 }

@@ -18,7 +18,9 @@
 #include "base/units.h"
 #include "analysis/copies/copy_text.h"
 #include "analysis/drift/resync_check.h"
+#include "analysis/membership/relatives.h"
 #include "analysis/replication/data_loss.h"
+#include "analysis/state/group_state.h"
 #include "actions/failover/failover.h"
 #include "model/lost_writes/lost_writes.h"
 #include "model/replication/rdb_version.h"
@@ -203,6 +205,19 @@ static const struct node *find_ungrouped_stray(const struct model *m, const stru
 	return NULL;
 }
 
+/* Only the operator knows which of two related masters is the second one. */
+static const struct node *find_with_relative(const struct model *m, const struct node *n,
+					     const struct node **master)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	if (!node_says_master(n) || !node_is_master_of(m, n, g) || g->view_count > 0 ||
+	    !master_with_shared_history(m, n))
+		return NULL;
+	*master = group_relative(m, g, NULL);
+	return *master ? n : NULL;
+}
+
 /* Returns the selected node if it is a second master, else the second master of its group, or NULL.
  * Sets *master to the master that it should replicate from. */
 static const struct node *demote_find_second_master(const struct model *m,
@@ -218,7 +233,9 @@ static const struct node *demote_find_second_master(const struct model *m,
 	if (!n || left_behind_by(m, n, master))
 		return n;
 	stray = stray_of(m, model_group(m, on->group_id), master);
-	return stray || n->group_id != 0 ? stray : find_ungrouped_stray(m, n, master);
+	if (!stray && n->group_id == 0)
+		stray = find_ungrouped_stray(m, n, master);
+	return stray ? stray : find_with_relative(m, n, master);
 }
 
 static bool applies(const struct model *m, const struct action_context *on, int64_t now_ms)

@@ -107,7 +107,7 @@ static bool prepare(struct action *a, const struct model *m, int64_t now_ms)
 	if (!n || (!node_answers(n) && kind != PROBLEM_MASTER_LISTED_TWICE))
 		return action_block(a, "the server does not respond");
 	if ((kind == PROBLEM_NO_CANDIDATE || kind == PROBLEM_NOT_PROMOTABLE) &&
-	    n->info.priority == 0)
+	    (n->info.priority == 0 || (g && g->past_obstacle.barred_id == n->id)))
 		add_setting(f, n, "replica-priority", "100",
 			    "let the Sentinels promote this replica");
 	else if (kind == PROBLEM_REPLICAS_BARRED)

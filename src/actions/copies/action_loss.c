@@ -4,6 +4,7 @@
 
 #include "actions/failover/failover.h"
 #include "analysis/copies/copy_text.h"
+#include "analysis/membership/relatives.h"
 #include "analysis/replication/obsolete.h"
 #include "analysis/replication/self_replication.h"
 #include "base/text.h"
@@ -191,6 +192,27 @@ void action_loss_of(const struct action *a, const struct model *m, struct action
 bool action_overwrites(const struct action *a)
 {
 	return a->loss.level >= OVERWRITE_MAYBE;
+}
+
+/* A switchover between two working servers adds no master. */
+void action_warn_of_relative(const struct action *a, const struct model *m, struct sheet_summary *s)
+{
+	const struct group *g = model_group(m, a->on.group_id);
+	const struct node *candidate =
+	    model_node(m, a->candidate_id != 0 ? a->candidate_id : a->failover.effect.candidate_id);
+	char addr[ENDPOINT_TEXT_BYTES], keys[COPY_TEXT_BYTES];
+
+	if (!candidate || node_says_master(candidate) ||
+	    has_stream_of(m, candidate, model_node(m, a->old_master_id)))
+		return;
+	const struct node *relative = group_relative(m, g, candidate);
+
+	if (relative)
+		summary_set(s, SUMMARY_ADVICE, HEALTH_CRITICAL,
+			    "CHECK FIRST: %s is already a master with this history (%s). Unless it "
+			    "is a clone, this makes a second master",
+			    endpoint_format(&relative->addr, addr),
+			    copy_keys_text(&relative->copy.held, keys));
 }
 
 void action_loss_summarize(const struct action *a, bool keeps_advice, struct sheet_summary *s)

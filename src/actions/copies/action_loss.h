@@ -25,6 +25,9 @@ void action_loss_of(const struct action *a, const struct model *m, struct action
 bool action_overwrites(const struct action *a);
 /* If so, replaces the summary's data loss and advice, or only extends the former. */
 void action_loss_summarize(const struct action *a, bool keeps_advice, struct sheet_summary *s);
+/* Replaces the advice of a promotion that would add a master beside a relative (relatives.h). */
+void action_warn_of_relative(const struct action *a, const struct model *m,
+			     struct sheet_summary *s);
 /* As data_loss_verdict, but never denies a loss beside the copy that the action has overwritten. */
 enum loss_verdict action_loss_verdict(const struct action *a, const struct model *m,
 				      const struct group *g, char text[static SENTENCE_BYTES]);

@@ -394,8 +394,10 @@ void failover_summarize(const struct action *a, const struct model *m, int64_t n
 	else
 		describe_decision(&t, s);
 	failover_advise(&t, s);
+	if (t.is_blocked || t.is_replaced || t.is_overtaken)
+		return;
 	/* A rescue cannot wait for a copy that is out of reach: the replicas resync in seconds. */
-	if (!t.is_blocked && !t.is_replaced && !t.is_overtaken)
-		action_loss_summarize(
-		    a, (t.is_rescue && !a->loss.is_reachable) || view_is_partial(m, t.d, t.g), s);
+	action_loss_summarize(
+	    a, (t.is_rescue && !a->loss.is_reachable) || view_is_partial(m, t.d, t.g), s);
+	action_warn_of_relative(a, m, s);
 }

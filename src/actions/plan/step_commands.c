@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "actions/commands/nodes.h"
-#include "analysis/copies/copies.h"
 #include "analysis/maintenance/restart_config.h"
 #include "base/text.h"
 #include "model/replication/stale_replica.h"
@@ -157,14 +156,9 @@ void step_commands_each(const struct model *m, const struct plan_step *step,
 
 	for (size_t i = 0; step->form < HOLD_START && i < count; i++) {
 		const struct plan_step one = plan_step_at(step, i);
-		const struct node *n = model_node(m, one.about.node_id);
 
 		if (one.kind == PLAN_START)
 			list_start_options(m, one.servers, visit, owner);
-		else if (one.form == STEP_SAVE_AND_STOP && one.is_ready && n &&
-			 !copy_file_may_be_better(n))
-			visit(owner, &(struct step_command){
-					 n, 2, (const char *const[]){"SHUTDOWN", "SAVE"}});
 		else if (one.is_ready && (i == 0 || one.kind != PLAN_FIX)) /* values may differ */
 			list_action(m, &one, visit, owner);
 	}

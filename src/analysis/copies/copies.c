@@ -7,6 +7,7 @@
 #include "base/number.h"
 #include "model/copies/copy_record.h"
 #include "model/node_settings.h"
+#include "model/plan/relation.h"
 #include "model/server_timing.h"
 #include "model/store.h"
 #include "analysis/health/peer_report.h"
@@ -213,10 +214,8 @@ struct copy copy_of(const struct model *m, const struct node *n)
 		c.held = copy_record_last_seen(m, &n->copy);
 		add_sentinel_report(m, &c);
 	}
-	c.may_have_saved =
-	    c.loads != LOADS_AOF &&
-	    (n->copy.saves_at_stop || (!n->copy.never_saves && n->config[CONFIG_SAVES] != 0)) &&
-	    c.state != COPY_RUNNING;
+	c.may_have_saved = c.loads != LOADS_AOF && !n->copy.never_saves &&
+			   n->config[CONFIG_SAVES] != 0 && c.state != COPY_RUNNING;
 	c.restarted = restarted_set(&c);
 	if (c.state == COPY_GONE)
 		c.survives.kind = DATA_EMPTY;
@@ -234,6 +233,10 @@ static bool are_related(const struct copy_record *a, const struct copy_record *b
 
 static bool shares_history(const struct model *m, const struct group *g, const struct node *n)
 {
+	const struct node *master = model_node(m, g->master_id);
+
+	if (master && relation_of_servers(m, master, n) == ANSWER_SEPARATE)
+		return false;
 	FOR_EACH_MEMBER(member, m, g)
 		if (are_related(&member->copy, &n->copy))
 			return true;
@@ -288,7 +291,7 @@ static int64_t last_possible_write_ms(const struct model *m, const struct node *
 void copies_observe(struct model *m, const struct node *source)
 {
 	const struct group *g = source ? model_group(m, source->group_id) : NULL;
-	struct node *master = g ? node_get(m, g->master_id) : NULL;
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
 
 	/* While the master serves, its own polls suffice. */
 	if (!master ||
@@ -297,9 +300,6 @@ void copies_observe(struct model *m, const struct node *source)
 	for (size_t i = 0; i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 
-		if (node_answers(master))
-			master->copy.saves_at_stop =
-			    (i > 0 && master->copy.saves_at_stop) || answer_of(n) == ANSWER_RECOVER;
 		if (n && (node_says_master(master) || n->copy.is_linked))
 			n->copy.current_until_ms = 0;
 		else if (n && n->info_at_ms == 0 && n->copy.current_until_ms == 0 &&
@@ -340,19 +340,10 @@ static bool was_current_longer(const struct copy *a, const struct copy *b)
 	       ours_ms > theirs_ms + SAME_TIME_MS;
 }
 
-/* Servers stopped for a recovery ran longer, but must not outrank the operator's chosen copy. */
-static bool is_chosen_over(const struct copy *a, const struct copy *b)
-{
-	return answer_of(a->node) == ANSWER_RECOVER && b->state == COPY_STOPPED &&
-	       !copy_covers(&b->survives, &a->survives);
-}
-
 int copy_rank(const struct model *m, const struct copy *a, const struct copy *b)
 {
 	int order = (answer_of(b->node) == ANSWER_DISCARD) - (answer_of(a->node) == ANSWER_DISCARD);
 
-	if (order == 0)
-		order = is_chosen_over(a, b) - is_chosen_over(b, a);
 	if (order == 0 && copy_needs_choice(&a->survives, &b->survives))
 		order = was_current_longer(a, b) - was_current_longer(b, a);
 	if (order == 0 && a->state == COPY_STOPPED && b->state == COPY_STOPPED &&

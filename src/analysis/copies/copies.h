@@ -42,7 +42,7 @@ struct copy copy_of(const struct model *m, const struct node *n);
 bool copy_was_replicated(const struct copy *c);
 /* True if a save may erase keys: n loaded its AOF instead of the RDB file, or most keys were deleted. */
 bool copy_file_may_be_better(const struct node *n);
-/* Call before each observation. Keeps what peers report of unseen servers, and which master must save. */
+/* Call before each observation. Keeps what peers report of unseen servers. */
 void copies_observe(struct model *m, const struct node *source);
 /*
  * Iterates over the servers that may have a copy of g's data: its members, then standalone servers

@@ -9,6 +9,7 @@
 #include "model/cluster/cluster_state.h"
 #include "model/failover/group_failover.h"
 #include "analysis/failover/promotion_plan.h"
+#include "analysis/membership/relatives.h"
 #include "analysis/replication/data_loss.h"
 #include "analysis/replication/stranger.h"
 #include "model/replication/full_resync.h"
@@ -25,7 +26,6 @@
 #include "analysis/state/group_state.h"
 #include "model/sentinel/sides.h"
 #include "model/failover/manager.h"
-#include "model/plan/relation.h"
 
 /* A group has no master for a moment during a switchover; report that only after this time. */
 #define ORPHANED_GRACE_MS 2000
@@ -328,28 +328,11 @@ void find_unlisted_old_master(const struct model *m, const struct group *g, stru
 		find_second_master(m, g, group_left_behind(m, g), list);
 }
 
-/* Of two masters with one history, the second lacks Sentinels, has fewer replicas, or came later. */
-static bool is_second_of(const struct model *m, const struct node *n, const struct node *peer)
-{
-	if (node_is_watched_master(m, n) || node_is_watched_master(m, peer))
-		return !node_is_watched_master(m, n);
-	if (n->info.connected_slaves != peer->info.connected_slaves)
-		return n->info.connected_slaves < peer->info.connected_slaves;
-	return n->id > peer->id;
-}
-
-/*
- * Reports two masters that are configured as one deployment, and had parted before redoubt came.
- * A parting that redoubt watched is a missing replica or a split group (find_split_group).
- */
 void find_shared_history(const struct model *m, const struct node *n, struct problems *list)
 {
-	const struct node *peer = master_with_shared_history(m, n);
+	const struct node *other = relative_in_conflict(m, n);
 
-	if (!peer || peer->deployment_id != n->deployment_id || n->repointed_ms != 0 ||
-	    peer->repointed_ms != 0)
-		return;
-	if (deployment_is_declared(m, model_deployment(m, n->deployment_id)) &&
-	    is_second_of(m, n, peer))
-		problem_add(list, PROBLEM_SHARED_HISTORY, n, 0)->other_id = peer->id;
+	if (other)
+		problem_add_pair(list, PROBLEM_SHARED_HISTORY, n, other->id)->what =
+		    !relatives_are_declared(m, n, other);
 }

@@ -712,14 +712,12 @@ NODE_WARNING(RESYNC_FAILS, .name = "resync-fails", .todo = "{sync advice}",
 	     .brief = "[{resync repeats}|full resync fails]", .family = FAMILY_REPLICATION,
 	     .evidence = EVIDENCE_RESYNCS, .facts = "{link facts}")
 NODE_WARNING(SHARED_HISTORY, .name = "shared-history", .is_logged = true,
-	     .words = "is a second master: it shares its history with {other}, and their writes "
-		      "do not reach each other[; {todo}]",
+	     .means = {"their writes do not reach each other",
+		       "clients write to both. If one is a clone, give each its own configuration "
+		       "section"},
+	     .words = "is a second master: it shares its history with {other}, and {means}",
 	     .line = "{node} and {other} are both masters, and share a history",
-	     .brief = "{node} and {other} are both masters",
-	     .todo = "find out which one clients should use[{in full}; back up the other before "
-		     "you make it a replica]",
-	     .evidence = EVIDENCE_ROLES,
-	     .remedies = {REMEDY_CLIENT_LIST, REMEDY_SAVE, REMEDY_APPLICATION})
+	     .brief = "{node} and {other} are both masters", .evidence = EVIDENCE_ROLES)
 NODE_WARNING(HALF_OPEN, .name = "link-half-open", .is_logged = true,
 	     .words = "gets no data{for}: its master has dropped the link[; {todo}]",
 	     .brief = "was dropped by its master",

@@ -9,6 +9,7 @@
 #include "analysis/failover/forecast.h"
 #include "analysis/health/health.h"
 #include "analysis/health/health_checks.h"
+#include "analysis/membership/relatives.h"
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
 #include "model/replication/full_resync.h"
@@ -203,11 +204,16 @@ static int64_t cluster_node(const struct model *m, const struct node *n)
 		   : 0;
 }
 
+static int64_t two_masters(const struct model *m, const struct node *n)
+{
+	return relative_may_conflict(m, n) ? RETRY_MS : 0;
+}
+
 static bool has_indication(const struct model *m, const struct node *n)
 {
 	const int64_t spans_ms[] = {refused_clients(n), failed_commands(n), lag(m, n),
 				    resyncs(n),         connection_leak(n), hot_shard(m, n),
-				    disagreement(m, n), cluster_node(m, n)};
+				    disagreement(m, n), cluster_node(m, n), two_masters(m, n)};
 	int64_t age_ms = n->info_at_ms - n->joined_ms;
 
 	for (size_t i = 0; i < sizeof(spans_ms) / sizeof(spans_ms[0]); i++)

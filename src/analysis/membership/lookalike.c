@@ -14,6 +14,14 @@ static const struct node *running_master(const struct model *m, const struct gro
 	return n && node_says_master(n) ? n : NULL;
 }
 
+/* A stray master that was stopped is a second master again as soon as it starts. */
+static const struct node *possible_master(const struct model *m, const struct group *g)
+{
+	bool is_alone = g && g->view_count > 0 && g->member_count == 1;
+
+	return is_alone ? model_node(m, g->master_id) : running_master(m, g);
+}
+
 /* Returns when n last answered redoubt or a Sentinel; 0: never. An entry gets its run id that way. */
 static int64_t last_seen_ms(const struct group *g, const struct node *n)
 {
@@ -34,10 +42,24 @@ static bool could_be(const struct model *m, const struct group *g, const struct 
 {
 	int64_t seen_ms = last_seen_ms(g, lost), down_ms = node_down_since(m, lost);
 
+	if (master->info_at_ms == 0)
+		return true;
 	if (seen_ms != 0)
 		return node_may_have_started_since(master, seen_ms);
 	return master->info.replica_count == 0 || down_ms == 0 ||
 	       node_may_have_started_since(master, down_ms - SENTINEL_FAILOVER_MS);
+}
+
+/* True for a lone master whose settings need servers that it lacks, as after all pods restarted. */
+static bool expects_others(const struct model *m, const struct group *g)
+{
+	const struct node *master = model_node(m, g->master_id);
+	const struct sentinel_view *v = group_best_view(g);
+
+	if (g->member_count > 1 || !master || !v)
+		return false;
+	return master->info.good_replicas == 0 ||
+	       v->facts.quorum > (int64_t)group_sentinels_known(m, g);
 }
 
 static bool lacks_member_like(const struct model *m, const struct group *g,
@@ -47,7 +69,8 @@ static bool lacks_member_like(const struct model *m, const struct group *g,
 		if (node_is_unresponsive(n) && !node_is_running(m, n) && could_be(m, g, n, master))
 			return true;
 	/* Nothing is known of a member that has left. */
-	return redundancy_wanted(g) >= (int64_t)g->member_count && master->info.replica_count == 0;
+	return master->info.replica_count == 0 &&
+	       (redundancy_wanted(g) >= (int64_t)g->member_count || expects_others(m, g));
 }
 
 static size_t count_running(const struct model *m, const struct group *g)
@@ -63,15 +86,16 @@ static bool is_in_doubt(const struct model *m, const struct group *g, const stru
 {
 	if (!running_master(m, other) || !groups_look_alike(m, g, other))
 		return false;
-	return lacks_member_like(m, g, running_master(m, other)) ||
-	       lacks_member_like(m, other, running_master(m, g));
+	if (running_master(m, g) && lacks_member_like(m, g, running_master(m, other)))
+		return true;
+	return lacks_member_like(m, other, possible_master(m, g));
 }
 
 struct lookalike lookalike_of(const struct model *m, const struct group *g)
 {
 	const struct group *found = NULL;
 
-	if (!running_master(m, g))
+	if (!possible_master(m, g))
 		return (struct lookalike){0};
 	const struct deployment *own = model_deployment(m, g->deployment_id);
 
@@ -105,7 +129,7 @@ bool lookalike_withholds(const struct model *m, const struct deployment *d, cons
 		return may_be_stray(m, g);
 	for (size_t i = 0; d && i < d->group_count; i++) {
 		/* That group may need the Sentinels to replace its master. */
-		if (!running_master(m, d->groups[i]))
+		if (!possible_master(m, d->groups[i]))
 			return false;
 		has_stray = has_stray || may_be_stray(m, d->groups[i]);
 	}

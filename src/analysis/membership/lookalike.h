@@ -1,7 +1,7 @@
 /*
  * Decides when the operator must say whether two deployments are one. They look alike
- * (model/plan/relation.h), both have a running master, and one lacks a member that the other's
- * master could be. That is a split brain if they are one, and harmless if they are not.
+ * (model/plan/relation.h), both have a running master or one has only a stopped one, and one lacks
+ * a member that the other's master could be. That is a split brain if they are one, and harmless if they are not.
  */
 #ifndef MEMBERSHIP_LOOKALIKE_H
 #define MEMBERSHIP_LOOKALIKE_H

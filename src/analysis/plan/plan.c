@@ -194,7 +194,9 @@ static void add_steps(struct planner *p)
 	check_overdue_failovers(p);
 	plan_follow_ups(p);
 	plan_require_reasons(p);
+	plan_relatives(p);
 	plan_lookalikes(p);
+	plan_additions(p);
 }
 
 static struct recovery_plan *derive(const struct model *m, const struct deployment *d,
@@ -211,6 +213,7 @@ static struct recovery_plan *derive(const struct model *m, const struct deployme
 		p.has_kind[p.problems.items[i].kind] = true;
 	add_steps(&p);
 	state_shared_losses(&p);
+	keep_files_before_starts(&p);
 	if (p.count > 0 && deployment_provider(m, d))
 		leave_to_provider(&p);
 	plan = plan_order(&p);

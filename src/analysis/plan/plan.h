@@ -56,6 +56,7 @@ struct plan_server {
 	uint32_t fallback_id;        /* the best copy without this server */
 	uint32_t sentinel_id;        /* starts with this server, because their whole host is down */
 	struct expectation expected; /* of a wait; one that is not ready yet may lack a deadline */
+	unsigned kept_files;         /* of a start: the enum kept_files to keep first; 0: none */
 	bool has_own_data;           /* giving it up may lose data */
 	bool lost_may_be_ahead;      /* lost_id may have gone on replicating beyond a partition */
 	bool withholds_steps;        /* the plan leaves out steps until this question is answered */

@@ -1,7 +1,9 @@
 /* Checks a copy against the future master: what a resync erases, and whether that needs a backup. */
 #include "analysis/plan/plan_private.h"
 
+#include "analysis/copies/kept_files.h"
 #include "analysis/failover/latest_failover.h"
+#include "analysis/failover/ranking.h"
 #include "analysis/health/down_since.h"
 #include "analysis/health/liveness.h"
 #include "analysis/maintenance/host.h"
@@ -68,15 +70,11 @@ static bool keeps_its_data(const struct model *m, const struct node *n)
 	       n->copy.held.lineage[0].stream == master->copy.held.lineage[0].stream;
 }
 
-/* True if a moved or stopped replica's data survives in its old group, or in its master's save. */
+/* True if a moved replica's data survives in its old group. */
 static bool is_kept_elsewhere(const struct chain *c, const struct copy *copy)
 {
-	const struct node *n = model_node(c->p->m, copy->node->upstream_id);
+	const struct node *n;
 
-	if (n && n != copy->node && n->copy.saves_at_stop && answer_of(n) != ANSWER_GONE &&
-	    copy->state == COPY_STOPPED && copy->node->copy.is_linked &&
-	    copy->node->copy.family == n->copy.held.lineage[0].stream)
-		return true;
 	/* A master that failed may have accepted more than redoubt saw. */
 	if (copy->held.is_original && copy->state != COPY_RUNNING)
 		return false;
@@ -208,6 +206,21 @@ static bool is_captured(const struct chain *c, const struct node *n)
 		 model_node_resolve(c->p->m, kept->facts.old_master_id) == n->id));
 }
 
+/* By its history, a flushed master has all writes of such a copy. */
+static bool may_predate_flush(const struct chain *c, const struct node *n)
+{
+	const struct loss *loss = c->g ? &c->g->loss : NULL;
+
+	if (!loss || loss->cause != LOSS_DELETED || loss->since_ms == 0 || n == chain_master(c) ||
+	    standing_of(c->p->m, n) == STANDING_GONE)
+		return false;
+	const struct copy copy = copy_of(c->p->m, n);
+
+	if (copy.survives.kind == DATA_EMPTY || (node_answers(n) && n->copy.is_linked))
+		return false;
+	return copy.held.kind == DATA_UNKNOWN || copy.held.keys > loss->before / 2;
+}
+
 bool needs_backup(const struct chain *c, const struct node *n, const struct node *master)
 {
 	/* Neither its own writes nor the purpose of a copy show in a replica's offset. */
@@ -217,7 +230,8 @@ bool needs_backup(const struct chain *c, const struct node *n, const struct node
 	if (master && n->member && node_says_replica(n) && has_moved_member(c) &&
 	    prefer(c->p->m, n, master) <= 0)
 		return false;
-	return is_at_risk(c, n, master) && !has_backup(c, n) && !is_captured(c, n);
+	return (is_at_risk(c, n, master) || may_predate_flush(c, n)) && !has_backup(c, n) &&
+	       !is_captured(c, n);
 }
 
 /* An old master that hangs or is cut off may have accepted writes long after it lost its replicas. */
@@ -234,7 +248,7 @@ static bool is_unseen_old_master(const struct chain *c, const struct node *n,
 	       copy_of(c->p->m, n).held.last_write.stream == 0;
 }
 
-static bool is_unstable(const struct node *n)
+bool is_unstable(const struct node *n)
 {
 	return n->link.resumed_ms != 0 && n->link.lost_ms != 0 &&
 	       n->link.lost_ms - n->link.resumed_ms < UNSTABLE_MS;
@@ -285,9 +299,18 @@ static bool has_twin(const struct model *m, const struct node *n)
 	return false;
 }
 
+/* That holds while a server loads them, and for a replica that keeps restarting without a link. */
+static bool has_only_its_files(const struct chain *c, const struct node *n)
+{
+	if (standing_of(c->p->m, n) == STANDING_LOADING)
+		return true;
+	return keeps_restarting(c, n) && server_was_unlinked(n) && n->info.master_link_down_s == -1;
+}
+
 struct draft *add_backup(struct chain *c, const struct node *n, const struct node *master)
 {
-	enum standing standing = standing_of(c->p->m, n);
+	enum standing standing =
+	    has_only_its_files(c, n) ? STANDING_STOPPED : standing_of(c->p->m, n);
 	unsigned needs = has_twin(c->p->m, n) ? GATE_TWIN : 0;
 	struct draft *step;
 
@@ -334,7 +357,51 @@ void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 	}
 }
 
-void state_shared_losses(const struct planner *p)
+static bool returns_host_of(const struct planner *p, const struct plan_server *step,
+			    const struct node *n)
+{
+	const struct form_row *row = form_row(step->form);
+
+	if (row->kind != PLAN_RECONNECT || row->is_hold || step->node_id == 0)
+		return false;
+	return step->form == STEP_REPAIR_NETWORK || step->node_id == n->id ||
+	       nodes_share_host(n, model_node(p->m, step->node_id));
+}
+
+/* Announces with the steps that bring `returning` back that `rival` may replace the copy on n. */
+static void state_election_loss(const struct planner *p, const struct node *returning,
+				const struct node *n, const struct node *rival)
+{
+	for (size_t i = 0; i < p->count; i++) {
+		struct plan_server *step = &p->drafts[i]->server;
+
+		if (step->lost_id != 0 || !p->drafts[i]->is_first ||
+		    !returns_host_of(p, step, returning))
+			continue;
+		step->lost_id = n->id;
+		step->kept_id = rival->id;
+	}
+}
+
+/* A silent replica that returns to a group without a master can be elected with worse data. */
+static void state_election_losses(const struct chain *c)
+{
+	const struct model *m = c->p->m;
+
+	FOR_EACH_MEMBER(rival, m, c->g) {
+		if (rival == chain_master(c) || !may_resume(m, rival) || ranking_is_barred(rival))
+			continue;
+		FOR_EACH_MEMBER(n, m, c->g) {
+			if (n->copy.held.at_ms == 0 || loss_of(c, n, rival) < OVERWRITE_MAYBE ||
+			    has_backup(c, n))
+				continue;
+			state_election_loss(c->p, n, n, rival);
+			state_election_loss(c->p, rival, n, rival);
+		}
+	}
+}
+
+void state_shared_losses(struct planner *p)
 {
 	for (size_t i = 0; i < p->count; i++) {
 		const struct plan_server *from = &p->drafts[i]->server;
@@ -346,15 +413,44 @@ void state_shared_losses(const struct planner *p)
 		for (size_t k = 0; k < p->count; k++) {
 			struct plan_server *to = &p->drafts[k]->server;
 
-			if (to->lost_id != 0 || to->node_id == 0 || to->form == from->form ||
-			    form_row(to->form)->kind != PLAN_RECONNECT ||
-			    form_row(to->form)->is_hold ||
-			    (to->form != STEP_REPAIR_NETWORK &&
-			     !nodes_share_host(n, model_node(p->m, to->node_id))))
+			if (to->lost_id != 0 || !returns_host_of(p, to, n))
 				continue;
 			to->lost_id = from->lost_id;
 			to->kept_id = from->kept_id;
 			to->lost_may_be_ahead = from->lost_may_be_ahead;
 		}
+	}
+	for (size_t i = 0; p->count > 0 && p->d->kind != KIND_REPLICATION && i < p->d->group_count;
+	     i++) {
+		const struct chain c = {.p = p, .g = p->d->groups[i]};
+
+		if (chain_master(&c) && !node_answers(chain_master(&c)) && lacks_master(&c))
+			state_election_losses(&c);
+	}
+}
+
+/* A copy of a large AOF takes minutes, so an outage waits only if a resync would erase writes. */
+static bool may_delay_start(const struct planner *p, const struct draft *step, const struct node *n)
+{
+	const struct group *g = model_group(p->m, step->server.group_id);
+	const struct node *master = g ? model_node(p->m, g->master_id) : NULL;
+
+	if (!step->is_urgent)
+		return true;
+	return step->server.lost_id == n->id && master && node_says_master(master);
+}
+
+void keep_files_before_starts(const struct planner *p)
+{
+	for (size_t i = 0; i < p->count; i++) {
+		struct draft *step = p->drafts[i];
+		const struct form_row *row = form_row(step->server.form);
+		const struct node *n = model_node(p->m, step->server.node_id);
+
+		if (row->kind != PLAN_START || row->is_hold || !n)
+			continue;
+		step->server.kept_files = kept_files_of(p->m, n);
+		if (!may_delay_start(p, step, n))
+			step->server.kept_files &= ~(unsigned)KEEPS_AOF;
 	}
 }

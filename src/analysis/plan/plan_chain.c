@@ -20,13 +20,14 @@ static bool repeats_hold(struct planner *p, const struct form_row *row, const st
 static void link_step(const struct chain *c, struct draft *step, const struct node *n)
 {
 	const struct form_row *row = form_row(step->server.form);
+	bool returns_host = row->kind == PLAN_RECONNECT && step->server.form != STEP_RESTORE_NAME;
 
 	step->phase = c->phase;
 	step->waits = c->waits;
 	step->is_first = chain_is_ready(c);
 	step->is_urgent = c->phase <= PLAN_WRITES;
 	step->isolated = step->server.form == STEP_BACK_UP_ISOLATED ? n : c->isolated;
-	step->needs = c->needs | row->needs | (row->kind == PLAN_RECONNECT ? GATE_HOST : 0);
+	step->needs = c->needs | row->needs | (returns_host ? GATE_HOST : 0);
 	step->provides = c->provides | row->provides | (step->isolated ? GATE_HOST : 0);
 	if (row->kind == PLAN_START || row->kind == PLAN_RECONNECT)
 		step->provides |= GATE_MEMBERS;
@@ -76,6 +77,15 @@ void chain_wait(struct chain *c, struct draft *step)
 
 	*wait = (struct wait){step, c->waits};
 	c->waits = wait;
+}
+
+void draft_wait(struct planner *p, struct draft *step, struct draft *awaited)
+{
+	struct chain c = {.p = p, .waits = step->waits};
+
+	chain_wait(&c, awaited);
+	step->waits = c.waits;
+	step->is_first = false;
 }
 
 struct draft *chain_then(struct chain *c, enum plan_form form, const struct node *n,
@@ -133,4 +143,38 @@ bool planner_claim(struct planner *p, const struct node *n)
 
 	*is_handled = true;
 	return !was_handled;
+}
+
+static bool is_listed(const struct wait *list, const struct draft *step)
+{
+	for (; list; list = list->next)
+		if (list->draft == step)
+			return true;
+	return false;
+}
+
+static bool waits_for_any(const struct draft *step, const struct wait *list)
+{
+	for (; list; list = list->next)
+		if (is_listed(step->waits, list->draft))
+			return true;
+	return false;
+}
+
+bool plan_withhold(struct planner *p, uint32_t group_id, draft_test *matches)
+{
+	struct chain withheld = {.p = p};
+	size_t kept = 0;
+
+	for (size_t i = 0; i < p->count; i++) {
+		struct draft *step = p->drafts[i];
+
+		if ((step->server.group_id == group_id && matches(step)) ||
+		    waits_for_any(step, withheld.waits))
+			chain_wait(&withheld, step);
+		else
+			p->drafts[kept++] = step;
+	}
+	p->count = kept;
+	return withheld.waits != NULL;
 }

@@ -21,8 +21,8 @@
 
 /* A shorter load ends before an operator could stop it. */
 #define SLOW_LOAD_S 3
-/* A replica whose link broke before the master failed has retried after this time. */
-#define RETRIED_MS (3 * REPL_CRON_MS)
+/* A replica that was detached earlier than this before a restart has another purpose. */
+#define DETACHED_BEFORE_MS 600000
 
 static enum standing unresponsive_standing(const struct model *m, const struct node *n)
 {
@@ -139,6 +139,8 @@ static bool is_wanted_for(const struct chain *c, const struct node *n, const str
 {
 	enum standing standing = standing_of(c->p->m, n);
 
+	if (n != best && keeps_restarting(c, n))
+		return false;
 	return n != chain_master(c) && standing != STANDING_RUNNING &&
 	       (n == best || may_be_better(c, n, best) ||
 		(ranking_is_barred(best) && standing == STANDING_STOPPED && n->info_at_ms == 0));
@@ -244,6 +246,27 @@ static const struct node *choose_successor(const struct chain *c, const struct n
 	return should_restart(c, master, best) || has_outlived(m, master, best) ? master : best;
 }
 
+bool keeps_restarting(const struct chain *c, const struct node *n)
+{
+	return chain_problem(c, PROBLEM_RESTARTS, n);
+}
+
+/* A restart undoes a promotion, so any other server is better unless it is known to lack writes. */
+static const struct node *prefer_steady(const struct chain *c, const struct node *best)
+{
+	const struct model *m = c->p->m;
+	const struct node *steady = NULL;
+
+	if (!best || best == chain_master(c) || node_says_master(best) ||
+	    !keeps_restarting(c, best))
+		return best;
+	FOR_EACH_COPY(n, m, c->g)
+		if (!keeps_restarting(c, n) && standing_of(m, n) != STANDING_GONE &&
+		    is_in_choice(m, n) && loss_of(c, best, n) != OVERWRITE_BETTER)
+			steady = better(c, steady, n);
+	return steady ? steady : best;
+}
+
 /* Servers do not report whether the snapshot that they load was saved by a clean shutdown. */
 static const struct node *choose_while_loading(const struct chain *c, const struct node *master)
 {
@@ -259,40 +282,20 @@ static const struct node *choose_while_loading(const struct chain *c, const stru
 		   : master;
 }
 
-/* A snapshot of unknown age beats an emptied master, unless that has left its own unread. */
-static bool has_likely_saved_more(const struct chain *c, const struct copy *copy,
-				  const struct node *master)
-{
-	const struct loss *l = &c->g->loss;
-
-	return l->since_ms != 0 && l->cause == LOSS_RESTART && l->record.keys_after == 0 &&
-	       !l->dump_unread && copy->may_have_saved && copy->held.keys > master->info.keys;
-}
-
-/* True if n's data would be lost with the master's, unless n is promoted. */
-static bool can_rescue(const struct chain *c, const struct node *master, const struct node *n)
-{
-	if (n->group_id != c->g->id || node_says_master(n) || !is_at_risk(c, n, master))
-		return false;
-	/* A full resync has already erased its data. */
-	return standing_of(c->p->m, n) != STANDING_LOADING || n->info.sync_in_progress != 1;
-}
-
 /* After an ordinary failover the old master has a few more writes, which justify no outage. */
 static bool has_lost_data_of(const struct chain *c, const struct node *master, const struct node *n)
 {
 	const struct model *m = c->p->m;
 	struct copy theirs = copy_of(m, n);
 
-	if (!can_rescue(c, master, n))
+	if (n->group_id != c->g->id || !node_says_replica(n) || !is_at_risk(c, n, master))
 		return false;
 	/* It has neither restarted nor been promoted since n replicated from it. */
 	if (c->g->loss.since_ms == 0 &&
 	    theirs.held.lineage[0].stream == master->copy.held.lineage[0].stream)
 		return false;
 	if (theirs.survives.kind != DATA_KEYS)
-		return (master->info.keys == 0 || has_likely_saved_more(c, &theirs, master)) &&
-		       standing_of(m, n) != STANDING_OPAQUE && may_have_restarted_alone(master);
+		return false;
 	/* The master has only loaded an older snapshot of this replica's history. */
 	if (theirs.held.is_live && copy_fork(&master->copy.held, &theirs.held) &&
 	    may_have_restarted_alone(master) && change_counter_is_clean(&master->info) &&
@@ -301,8 +304,7 @@ static bool has_lost_data_of(const struct chain *c, const struct node *master, c
 	if (prefer(m, n, master) <= 0)
 		return false;
 	return master->info.keys == 0 ||
-	       (data_loss_justifies_rescue(m, c->g, n) &&
-		(c->g->loss.cause == LOSS_RESTART || theirs.state != COPY_RUNNING));
+	       (data_loss_justifies_rescue(m, c->g, n) && c->g->loss.cause == LOSS_RESTART);
 }
 
 bool is_disposable_cache(const struct node *n)
@@ -340,41 +342,48 @@ bool lacks_master(const struct chain *c)
 
 bool cannot_resync(const struct chain *c, const struct node *n, const struct node *master)
 {
-	bool was_broken = prefer(c->p->m, find_best(c, STANDING_OFF, master), n) > 0;
-	int64_t span_ms = was_broken ? RETRIED_MS : REPL_RELINK_MS;
-
-	return c->p->now_ms - n->link.since_ms > span_ms &&
-	       c->p->now_ms - master->link.since_ms > span_ms &&
+	return c->p->now_ms - n->link.since_ms > REPL_RELINK_MS &&
+	       c->p->now_ms - master->link.since_ms > REPL_RELINK_MS &&
 	       !full_resync_is_running(c->p->m, n);
 }
 
-/* A replica that is about to resync is promoted at once. Otherwise there is time for a newer copy. */
-static const struct node *choose_rescuer(const struct chain *c, const struct node *master,
-					 const struct node *running)
+/* True if n was detached to save the data that the master has lost in a restart. */
+static bool was_detached_with_data(const struct chain *c, const struct node *master,
+				   const struct node *n)
 {
-	const struct node *best = find_best(c, STANDING_OFF, master);
+	const struct loss *loss = &c->g->loss;
 
-	if (!best || !is_newer(c->p->m, best, running) || !cannot_resync(c, running, master))
-		return running;
-	return can_rescue(c, master, best) ? best : running;
+	if (loss->since_ms == 0 || loss->cause != LOSS_RESTART || c->g->view_count > 0)
+		return false;
+	return node_says_master(n) && n->group_id != c->g->id &&
+	       loss_of(c, n, master) >= OVERWRITE_MAYBE && prefer(c->p->m, n, master) > 0 &&
+	       n->repointed_ms >= node_started_ms(master) - DETACHED_BEFORE_MS;
 }
 
-const struct node *choose_future_master(const struct chain *c)
+static const struct node *choose_by_data(const struct chain *c)
 {
 	const struct model *m = c->p->m;
 	const struct node *master = chain_master(c), *holder;
 	struct data_loss loss;
 
 	if (lacks_master(c))
-		return choose_successor(c, master);
+		return prefer_steady(c, choose_successor(c, master));
 	if (standing_of(m, master) == STANDING_LOADING)
 		return choose_while_loading(c, master);
 	if (is_disposable_cache(master))
 		return master;
 	if (data_loss_is_imminent(m, c->g, c->p->now_ms, &loss) &&
 	    answer_of(model_node(m, loss.holder_id)) != ANSWER_DISCARD)
-		return choose_rescuer(c, master, model_node(m, loss.holder_id));
-	holder = find_best(c, STANDING_OFF, master);
-	return holder && node_says_master(master) && has_lost_data_of(c, master, holder) ? holder
-											 : master;
+		return model_node(m, loss.holder_id);
+	holder = find_best(c, STANDING_RUNNING, master);
+	if (!holder || !node_says_master(master))
+		return master;
+	return has_lost_data_of(c, master, holder) || was_detached_with_data(c, master, holder)
+		   ? holder
+		   : master;
+}
+
+const struct node *choose_future_master(const struct chain *c)
+{
+	return choose_beside_relative(c, choose_by_data(c));
 }

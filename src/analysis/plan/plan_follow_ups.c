@@ -11,6 +11,7 @@
 #include "analysis/replication/redundancy.h"
 #include "model/cluster/cluster_state.h"
 #include "model/contact.h"
+#include "model/majority.h"
 #include "model/rewrite_policy.h"
 #include "model/server_kind.h"
 
@@ -104,6 +105,40 @@ static void save_roles(struct chain c)
 			chain_add(&c, STEP_SAVE_ROLE, n, NULL);
 }
 
+static void remind_of(const struct chain *c, enum plan_form form, const struct node *n,
+		      struct problem about)
+{
+	struct draft *step;
+
+	if (chain_problem(c, about.kind, NULL))
+		return; /* it has its own step */
+	step = chain_add(c, form, n, NULL);
+	about.deployment_id = step->about.deployment_id;
+	about.group_id = step->about.group_id;
+	about.node_id = n->id;
+	step->about = about;
+}
+
+static void end_past_obstacle(struct chain c)
+{
+	const struct past_obstacle *o = &c.g->past_obstacle;
+	const struct node *barred = model_node(c.p->m, o->barred_id);
+	int64_t majority = (int64_t)majority_of(group_sentinels_known(c.p->m, c.g));
+
+	c.phase = PLAN_CLEANUP;
+	if (!node_says_master(c.future))
+		return;
+	if (barred && node_answers(barred))
+		remind_of(&c, STEP_ALLOW_PROMOTION, barred,
+			  (struct problem){.kind = barred->member ? PROBLEM_REPLICAS_BARRED
+								  : PROBLEM_NO_CANDIDATE});
+	if (o->quorum > majority)
+		remind_of(&c, STEP_LOWER_QUORUM, c.future,
+			  (struct problem){.kind = PROBLEM_QUORUM_TOO_HIGH,
+					   .needed = o->quorum,
+					   .of = majority});
+}
+
 /* A provider looks after its own cluster, and a new cluster is not complete yet. */
 static bool operator_tends_cluster(const struct planner *p)
 {
@@ -124,6 +159,7 @@ void plan_follow_ups(struct planner *p)
 		redirect_clients(c);
 		restore_min_replicas(c);
 		save_roles(c);
+		end_past_obstacle(c);
 		if (tends_cluster) {
 			move_spare_replica(c);
 			forget_replaced_replica(c);

@@ -60,27 +60,20 @@ FORM(STEP_MANAGER_CHOOSES, PLAN_FIX, WHEN_REPORTED,
      .text = "do not demote {said} if {manager} wants it as master",
      .reason = "it may be changing the master. The next steps assume that it does not",
      .brief = "do not demote {said} if {manager} wants it")
-FORM(STEP_CONFIRM_RETURN, PLAN_CONFIRM, WHEN_MEMBER,
-     .text = "decide whether to interrupt the service for the data on {said}",
-     .brief = "decide whether to recover the data of {said} (!)",
-     .reason = "[{other}|the master] may have lost it. First check that {its host|their hosts} and "
-	       "data can return",
-     .question = "Can it return?", .answers = {ANSWER_RECOVER, ANSWER_DISCARD, ANSWER_GONE})
+FORM(STEP_CONFIRM_RELATIVE, PLAN_CONFIRM, WHEN_REPORTED,
+     .text = "decide whether {other} has replaced {said} as master",
+     .line = "decide whether {other}, a master with the same history, has replaced {said}",
+     .brief = "has {other} replaced {said}?",
+     .reason =
+	 "it shares a replication id with this group, so it is a promoted replica or a clone. "
+	 "Until you answer, no step makes another master",
+     .question = "Do both serve the same applications?", .answers = {ANSWER_SAME, ANSWER_SEPARATE})
 FORM(STEP_MANAGER_STARTS, PLAN_FIX, WHEN_REPORTED,
      .text = "do not start {said} while {manager} may act",
      .reason = "it may start {said} by itself, or choose its role")
-FORM(STEP_STOP_MASTER, PLAN_STOP, WHEN_NOT_STOPPED,
-     .text = "stop {said}[, to recover the data on {other}]",
-     .brief = "stop {said}[, to recover {other}]",
-     .reason =
-	 "a running master would erase that copy when it returns. Writes stop until it is promoted",
-     .provides = GATE_RESYNC)
-FORM(STEP_SAVE_AND_STOP, PLAN_STOP, WHEN_NOT_STOPPED,
-     .text = "save and stop {said}[, to recover the data on {other}]",
-     .brief = "save and stop {said}[, to recover {other}]",
-     .reason = "{it has|they have} newer writes. Disable automatic restarts, run SHUTDOWN SAVE, "
-	       "and copy the RDB file",
-     .provides = GATE_RESYNC)
+FORM(STEP_STOP_RELATIVE, PLAN_STOP, WHEN_NOT_STOPPED, .text = "stop the second master {said}",
+     .reason = "[{other}|another server] has better data, and its promotion beside a master would "
+	       "split the group")
 FORM(STEP_REPLACE_LOADING, PLAN_PROMOTE, WHEN_NOT_MASTER, .action = "failover",
      .text = "promote {said}: {it has|they have} the data",
      .reason = "the master refuses all clients until it has loaded its files",
@@ -172,7 +165,8 @@ FORM(STEP_CHOOSE_MASTER, PLAN_CONFIRM, WHEN_REPORTED,
      .brief = "decide whether to demote {said}",
      .reason =
 	 "{it|they} may have the data to keep, or serve another deployment. Before you agree, "
-	 "stop {its|their} writes and back {it|them} up",
+	 "stop {its|their} writes and back {it|them} up[. To keep this one instead, type :answer "
+	 "{other} discard]",
      .question = "May it be overwritten?", .answers = {ANSWER_SAVED, ANSWER_DISCARD})
 FORM(STEP_UNITE, PLAN_REPOINT, WHEN_MASTER, .action = "repoint",
      .text = "point all Sentinels at {said}",
@@ -249,21 +243,29 @@ FORM(STEP_AWAIT_SENTINELS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_TILT,
 FORM(STEP_AWAIT_PEERS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_ELECTION,
      .text = "wait [{how long} ]for the servers to reconnect",
      .reason = "their reports are out of date", .provides = GATE_SETTLED)
+FORM(STEP_AWAIT_CLEARED, PLAN_WAIT, WHEN_MASTER, .overdue = STEP_CHECK_ELECTION,
+     .text = "wait [{how long} ]until {said} is no longer flagged",
+     .reason = "it has returned, but a replica that reconnects now can be elected with older data")
 FORM(STEP_AWAIT_REPORTS, PLAN_WAIT, WHEN_REPORTED, .overdue = STEP_CHECK_FORWARDS,
      .text = "wait[ {how long}]: redoubt's own network may be failing",
      .reason = "servers on several hosts have timed out, but none of their peers has lost them")
 FORM(STEP_AWAIT_LOAD, PLAN_WAIT, WHEN_NOT_STOPPED, .overdue = STEP_CHECK_STALLED,
      .text = WAIT_UNTIL("load") "[{in full}, or stop it and promote {other}]",
      .reason = "a server that loads refuses all clients")
+FORM(STEP_CONFIRM_ONLY, PLAN_CONFIRM, WHEN_GUARD_MAY_STOP_OLD_MASTER, .is_last = true,
+     .text = "if writes cannot wait, confirm that no replica of {said} was promoted",
+     .brief = "was a replica of {said} promoted?",
+     .reason = "redoubt does not reach them all. If one is a master, min-replicas-to-write is all "
+	       "that prevents a split brain; if none is, the next step lowers it",
+     .question = "Is it the only master?", .answers = {ANSWER_ONLY})
 FORM(STEP_LOWER_MIN_REPLICAS, PLAN_FIX, WHEN_GUARD_STOPS_ONLY_MASTER, .is_last = true,
      .text = "if writes cannot wait, lower min-replicas-to-write on {said}, and risk losing them",
      .brief = "lower min-replicas-to-write on {said} (!)",
-     .reason = "a failover loses the writes that no replica has. Check the missing replicas first: "
-	       "one may be a master that redoubt cannot see")
+     .reason = "a failover loses the writes that no replica has")
 
 /* --- restoring redundancy --- */
 
-FORM(STEP_CONFIRM_SAME, PLAN_CONFIRM, WHEN_MASTER,
+FORM(STEP_CONFIRM_SAME, PLAN_CONFIRM, WHEN_REPORTED,
      .text = "decide whether the masters {said} and {other} are one deployment",
      .brief = "are {said} and {other} one deployment?",
      .reason = "they share a name or a history, and one may be a lost member of the other's group. "
@@ -317,11 +319,13 @@ FORM(STEP_START_UNKNOWN, PLAN_START, WHEN_DOWN,
      .answers = {ANSWER_GONE})
 FORM(STEP_START_STRANGER, PLAN_START, WHEN_DOWN,
      .text = "start {said}, unless {its address is|their addresses are} wrong",
-     .brief = "start {said}", .reason = "redoubt has never reached {it|them}",
+     .brief = "start {said}",
+     .reason =
+	 "redoubt has never reached {it|them}. A master that was replaced must start as a replica",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
 FORM(STEP_CHECK_TARGET, PLAN_FIX, WHEN_SILENT,
      .text = "if {said} {was|were} retired, remove {it|them} from redoubt's targets; else start "
-	     "{it|them}",
+	     "{it|them}[ as {a replica|replicas} of {other}]",
      .brief = "decide whether {said} {was|were} retired",
      .reason = "redoubt has never reached {it|them}, and no server lists {it|them}",
      .question = CAN_RETURN, .answers = {ANSWER_GONE})
@@ -361,6 +365,18 @@ FORM(STEP_SAVE_ROLE, PLAN_CONFIRM, WHEN_NOT_STOPPED, .action = "rewrite",
      .reason = "correct replicaof in the configuration, and type :answer SERVER configured. Or "
 	       "use :rewrite: " REWRITE_HARM,
      .question = "Does its configuration have this role?", .answers = {ANSWER_CONFIGURED})
+#define OR_INTENDED "[{on screen}, or type :answer {said} intended]"
+FORM(
+    STEP_ALLOW_PROMOTION, PLAN_FIX, WHEN_NOT_STOPPED,
+    .text = "allow the automatic promotion of {said}" OR_INTENDED,
+    .brief = "allow the automatic promotion of {said}",
+    .reason = "its replica-priority of 0, or cluster-replica-no-failover, has prevented a failover",
+    .question = "Should the setting stay?", .answers = {ANSWER_INTENDED})
+FORM(STEP_LOWER_QUORUM, PLAN_FIX, WHEN_REPORTED,
+     .text = "lower the quorum of {group} to {of}" OR_INTENDED,
+     .brief = "lower the Sentinels' quorum to {of}",
+     .reason = "the quorum of {needed} has prevented a failover, although most Sentinels agreed",
+     .question = "Should the setting stay?", .answers = {ANSWER_INTENDED})
 FORM(STEP_FORGET, PLAN_FORGET, WHEN_LISTED, .action = "forget",
      .text = "make the cluster forget {said}",
      .reason = "cluster nodes list a dead member for ever")
@@ -425,4 +441,5 @@ FORM(HOLD_UNDO, PLAN_START, WHEN_MEMBER, .is_hold = true, .text = "do not start 
 #undef REALLY_OFF
 #undef SEE_LOG
 #undef ACCEPT
+#undef OR_INTENDED
 #undef SAVE_IN_LOG

@@ -20,7 +20,7 @@ static bool fix_builds_up(enum problem_kind kind)
 	return false;
 }
 
-/* True if the step adds a replica or a Sentinel, or lowers what a write or a failover needs. */
+/* True if the step starts or adds a server, or lowers what a write or a failover needs. */
 static bool builds_up(const struct draft *step)
 {
 	switch (step->server.form) {
@@ -29,9 +29,11 @@ static bool builds_up(const struct draft *step)
 	case STEP_REPLICATE:
 	case STEP_REATTACH:
 	case STEP_START:
+	case STEP_START_MASTER:
 	case STEP_START_AS_REPLICA:
 	case STEP_START_SENTINEL:
 	case STEP_RESET:
+	case STEP_CONFIRM_ONLY:
 	case STEP_LOWER_MIN_REPLICAS:
 		return true;
 	default:
@@ -39,41 +41,13 @@ static bool builds_up(const struct draft *step)
 	}
 }
 
-static bool is_listed(const struct wait *list, const struct draft *step)
-{
-	for (; list; list = list->next)
-		if (list->draft == step)
-			return true;
-	return false;
-}
-
-static bool waits_for_any(const struct draft *step, const struct wait *list)
-{
-	for (; list; list = list->next)
-		if (is_listed(step->waits, list->draft))
-			return true;
-	return false;
-}
-
-/* Removes the steps that build up g, and those that follow them. Returns true if there were any. */
 static bool withhold_steps(struct planner *p, const struct group *g)
 {
-	bool includes_sentinels = lookalike_withholds(p->m, p->d, NULL);
-	struct chain withheld = {.p = p};
-	size_t kept = 0;
+	bool has_withheld = plan_withhold(p, g->id, builds_up);
 
-	for (size_t i = 0; i < p->count; i++) {
-		struct draft *step = p->drafts[i];
-		bool is_of_group = step->server.group_id == g->id ||
-				   (step->server.group_id == 0 && includes_sentinels);
-
-		if ((is_of_group && builds_up(step)) || waits_for_any(step, withheld.waits))
-			chain_wait(&withheld, step);
-		else
-			p->drafts[kept++] = step;
-	}
-	p->count = kept;
-	return withheld.waits != NULL;
+	if (lookalike_withholds(p->m, p->d, NULL))
+		has_withheld |= plan_withhold(p, 0, builds_up);
+	return has_withheld;
 }
 
 /* One answer covers all groups of the two deployments. */
@@ -82,7 +56,7 @@ static bool is_asked(const struct planner *p, const struct node *other)
 	for (size_t i = 0; i < p->count; i++) {
 		const struct plan_server *s = &p->drafts[i]->server;
 
-		if (s->form == STEP_CONFIRM_SAME &&
+		if (plan_form_asks_relation(s->form) &&
 		    model_node(p->m, s->target_id)->deployment_id == other->deployment_id)
 			return true;
 	}

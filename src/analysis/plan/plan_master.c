@@ -5,6 +5,7 @@
 #include "analysis/reach/cause.h"
 #include "analysis/reach/partial_view.h"
 #include "analysis/sentinel/repoint_plan.h"
+#include "analysis/sentinel/tilt.h"
 #include "analysis/state/transition.h"
 #include "model/server_timing.h"
 #include "analysis/failover/manual_failover.h"
@@ -208,7 +209,8 @@ static void fetch_replicas(struct chain *c)
 static void back_up_running(struct chain *c)
 {
 	FOR_EACH_COPY(n, c->p->m, c->g)
-		if (n->group_id == c->g->id && standing_of(c->p->m, n) == STANDING_RUNNING &&
+		if (n->group_id == c->g->id && n != c->future &&
+		    (standing_of(c->p->m, n) == STANDING_RUNNING || keeps_restarting(c, n)) &&
 		    needs_backup(c, n, c->future) && planner_claim(c->p, n))
 			add_backup(c, n, c->future);
 }
@@ -341,6 +343,43 @@ static bool plan_hidden(struct chain *c, const struct node *master)
 	return true;
 }
 
+static bool election_is_known_to_lose(const struct chain *c)
+{
+	FOR_EACH_COPY(n, c->p->m, c->g) {
+		if (loss_of(c, n, c->future) == OVERWRITE_BETTER)
+			return true;
+		if (node_says_replica(n) && loss_of(c, c->future, n) == OVERWRITE_BETTER &&
+		    may_elect_worse(c))
+			return true;
+	}
+	return false;
+}
+
+/*
+ * The lookups stall replicas too, and the reports of stalled servers are outdated. Other steps would
+ * follow those symptoms, so they count only if an election is known to lose data.
+ */
+static bool plan_blocked_lookup(struct chain *c, const struct node *master)
+{
+	const struct model *m = c->p->m;
+	const struct node *dead = group_blocked_lookup(m, c->g);
+	struct chain election = *c;
+
+	election.future = dead ? find_best(c, STANDING_SILENT, master) : NULL;
+	if (!election.future || node_says_master(election.future) ||
+	    node_presence(election.future) == PRESENCE_REFUSED ||
+	    election_is_known_to_lose(&election))
+		return false;
+	c->future = election.future;
+	c->phase = PLAN_WRITES;
+	chain_then(c, STEP_RESTORE_NAME, dead, NULL);
+	chain_add(c, HOLD_REBOOT, master, c->future);
+	FOR_EACH_MEMBER(n, m, c->g)
+		if (n != master && standing_of(m, n) == STANDING_HUNG)
+			planner_claim(c->p, n);
+	return true;
+}
+
 static void plan_outage(struct chain *c, const struct node *master)
 {
 	const struct model *m = c->p->m;
@@ -394,45 +433,6 @@ static void plan_rescue(struct chain *c, const struct node *master, const struct
 	step = chain_then(c, is_direct ? STEP_RESCUE_DIRECTLY : STEP_RESCUE, holder, NULL);
 	state_loss(c, step, master, holder);
 	planner_claim(c->p, master);
-}
-
-/* The holder can only return safely while no master runs, and no replica can be promoted. */
-static void plan_stop_for_rescue(struct chain *c, const struct node *master,
-				 const struct node *holder)
-{
-	const struct model *m = c->p->m;
-	bool must_save = is_at_risk(c, master, holder);
-
-	c->isolated = holder;
-	if (answer_of(holder) != ANSWER_RECOVER && answer_is_possible(holder, ANSWER_RECOVER)) {
-		/* A resync does not wait for the operator's decision, and the holder may be lost. */
-		FOR_EACH_MEMBER(n, m, c->g)
-			if (standing_of(m, n) == STANDING_RUNNING && needs_backup(c, n, master))
-				add_backup(c, n, NULL);
-		state_cost(c, chain_then(c, STEP_CONFIRM_RETURN, holder, master), holder);
-	}
-
-	size_t mark = c->p->count;
-
-	for (size_t i = c->g->member_count; i-- > 0;) {
-		const struct node *n = model_node(m, c->g->member_ids[i]);
-
-		if (!n || standing_of(m, n) != STANDING_RUNNING || !planner_claim(c->p, n) ||
-		    (n == master ? must_save : c->p->d->kind == KIND_REPLICATION))
-			continue;
-		state_loss(c, chain_add(c, STEP_STOP_MASTER, n, holder), n,
-			   must_save ? master : holder);
-	}
-	chain_add(c, copy_of(m, holder).state == COPY_STOPPED ? HOLD_REJOIN : HOLD_RECONNECT,
-		  holder, master);
-	chain_join(c, mark);
-	/* A master does not answer while it saves, so its replicas must be down by then. */
-	if (must_save)
-		chain_then(c, STEP_SAVE_AND_STOP, master, holder);
-	c->isolated = NULL;
-	fetch_future_master(c);
-	c->phase = PLAN_WRITES;
-	chain_then(c, STEP_PROMOTE, holder, NULL);
 }
 
 /* --- a group whose master runs ---------------------------------------------------------------- */
@@ -536,14 +536,39 @@ static bool plan_capture(struct chain *c)
 	return false;
 }
 
+static bool has_running_member(const struct chain *c)
+{
+	FOR_EACH_MEMBER(n, c->p->m, c->g)
+		if (node_answers(n))
+			return true;
+	return false;
+}
+
+/*
+ * True if the future master is outside the group, and is a master or is promoted by its own group.
+ * Under Sentinels, the step that points them at such a server moves the members too.
+ */
+static bool follows_outsider(const struct chain *c)
+{
+	const struct node *n = c->future;
+
+	if (!n || n->group_id == c->g->id || c->g->view_count > 0)
+		return false;
+	return node_says_master(n) ||
+	       (node_says_replica(n) && n->group_id != 0 && !has_running_member(c));
+}
+
 /* Returns the chain on which the other members continue. */
 static struct chain plan_master(struct chain c, const struct node *master)
 {
 	enum standing standing = standing_of(c.p->m, master);
 
 	c.future = choose_future_master(&c);
-	if (lacks_master(&c)) {
-		plan_outage(&c, master);
+	if (follows_outsider(&c)) {
+		plan_following(&c);
+	} else if (lacks_master(&c)) {
+		if (!plan_blocked_lookup(&c, master))
+			plan_outage(&c, master);
 	} else if (chain_problem(&c, PROBLEM_SCRIPT_UNKILLABLE, master) ||
 		   chain_problem(&c, PROBLEM_SCRIPT_OVERTAKEN, master)) {
 		plan_blocked_master(&c);
@@ -565,10 +590,8 @@ static struct chain plan_master(struct chain c, const struct node *master)
 	} else if (c.future == master) {
 		plan_partial_view(&c, NULL);
 		plan_repoint(&c, master);
-	} else if (standing_of(c.p->m, c.future) == STANDING_RUNNING) {
-		plan_rescue(&c, master, c.future);
 	} else {
-		plan_stop_for_rescue(&c, master, c.future);
+		plan_rescue(&c, master, c.future);
 	}
 	c.provides = 0;
 	c.isolated = NULL;

@@ -200,8 +200,54 @@ static struct draft *add_start(const struct chain *c, const struct node *n,
 	return chain_add(c, STEP_START_AS_REPLICA, n, master);
 }
 
+/*
+ * A cluster keeps the fail flag of a master that has returned for twice the node timeout
+ * (cluster.c:clearNodeFailureIfNeeded). A silent replica that returns meanwhile can be elected.
+ */
+static void await_cleared_flag(struct chain *c, const struct node *n)
+{
+	const struct model *m = c->p->m;
+	const struct node *master = c->future;
+
+	if (!n->member || !may_resume(m, n) || !master || master != chain_master(c) ||
+	    !node_says_master(master) || !(master->member->flags & CFLAG_FAIL))
+		return;
+	int64_t timeout_ms = server_config_of(master, CONFIG_NODE_TIMEOUT, NULL);
+	const struct expectation cleared = expectation_after(
+	    ACTOR_CLUSTER, master->member->fail_since_ms, 2 * timeout_ms + PEERS_CONNECT_MS);
+
+	if (!expectation_holds(cleared, c->p->now_ms))
+		return;
+	chain_wait(c, chain_await(c, STEP_AWAIT_CLEARED, master, NULL, cleared));
+	chain_add(c, HOLD_RECONNECT, n, master);
+}
+
+/*
+ * Returns the successor of a silent cluster master that has no higher config epoch, as after a
+ * TAKEOVER by a node with an old nodes.conf. The old master then gets its slots back.
+ */
+static const struct node *outranked_successor(const struct model *m, const struct node *n)
+{
+	const struct group *g = n->member && may_resume(m, n) ? node_former_group(m, n) : NULL;
+	const struct node *master = g ? model_node(m, g->master_id) : NULL;
+
+	if (!master || master == n || !node_is_former_master(n) || !node_says_master(master))
+		return NULL;
+	return n->member->config_epoch >= master->member->config_epoch ? master : NULL;
+}
+
+static void back_up_successor(struct chain *c, const struct node *n)
+{
+	const struct node *successor = outranked_successor(c->p->m, n);
+
+	if (successor && !answer_allows_resync(successor))
+		chain_then(c, STEP_BACK_UP, successor, n);
+}
+
 static void plan_return(struct chain c, const struct node *n)
 {
+	await_cleared_flag(&c, n);
+	back_up_successor(&c, n);
 	enum standing standing = standing_of(c.p->m, n);
 	const struct draft *backup =
 	    needs_backup_to_return(&c, n) ? add_backup(&c, n, c.future) : NULL;
@@ -250,6 +296,15 @@ static bool is_on_lost_host(const struct model *m, const struct node *n)
 	return node_connect_fails(n) && cause && cause->kind == ROOT_HOST_DOWN;
 }
 
+/* A replica resyncs as soon as it has loaded its own files. */
+static void plan_load(struct chain c, const struct node *n)
+{
+	if (n->info.sync_in_progress != 1 && c.future && node_says_master(c.future) &&
+	    loss_of(&c, n, c.future) == OVERWRITE_BETTER && needs_backup(&c, n, c.future))
+		add_backup(&c, n, c.future);
+	add_wait(&c, STEP_AWAIT_LOAD, n);
+}
+
 void plan_rejoin(struct chain c, const struct node *n)
 {
 	const struct node *master = c.future;
@@ -265,7 +320,7 @@ void plan_rejoin(struct chain c, const struct node *n)
 	else if (standing == STANDING_HUNG && node_is_busy(c.p->m, n))
 		await_phase(&c, STEP_AWAIT_EXIT, n, NULL);
 	else if (standing == STANDING_LOADING)
-		add_wait(&c, STEP_AWAIT_LOAD, n);
+		plan_load(c, n);
 	else if (standing == STANDING_RUNNING && master && c.g)
 		plan_running(c, n, master);
 	else if (standing == STANDING_OPAQUE ? is_on_lost_host(c.p->m, n)

@@ -126,6 +126,8 @@ void chain_join(struct chain *c, size_t mark);
 void chain_wait(struct chain *c, struct draft *step);
 /* True if the chain's next step has nothing to wait for. */
 bool chain_is_ready(const struct chain *c);
+/* Makes a step that was already added wait for another one. */
+void draft_wait(struct planner *p, struct draft *step, struct draft *awaited);
 /* Returns the group's present master. */
 const struct node *chain_master(const struct chain *c);
 /* Returns a problem of that kind in the chain's group, or NULL. With n, it must be about n. */
@@ -133,6 +135,10 @@ const struct problem *chain_problem(const struct chain *c, enum problem_kind kin
 				    const struct node *n);
 /* Marks n as handled. Returns false if it was already. */
 bool planner_claim(struct planner *p, const struct node *n);
+
+typedef bool draft_test(const struct draft *step);
+/* Removes the group's drafts that match, and those that follow them. Returns true if there were any. */
+bool plan_withhold(struct planner *p, uint32_t group_id, draft_test *matches);
 
 /* --- plan_manager.c --- */
 /* Returns the check of the failover manager that must precede that step, or NULL. A group has one. */
@@ -168,6 +174,8 @@ int64_t last_return_ms(const struct model *m, const struct node *n);
 /* --- plan_reasons.c --- */
 /* Removes the drafts that have no reason in the present state. Call it when all are added. */
 void plan_require_reasons(struct planner *p);
+/* Removes the drafts with is_dropped. The steps that waited for them no longer do. */
+void plan_remove_dropped(struct planner *p);
 
 /* --- plan_follow_ups.c --- */
 void plan_follow_ups(struct planner *p);
@@ -190,6 +198,8 @@ bool cannot_resync(const struct chain *c, const struct node *n, const struct nod
 bool is_disposable_cache(const struct node *n);
 /* True if the master was down when redoubt started, and has returned as a replica without a link. */
 bool was_started_to_compare(const struct node *master);
+/* True if something restarts n again and again, which undoes a promotion. */
+bool keeps_restarting(const struct chain *c, const struct node *n);
 /* True if the master is down, or has become a replica, and no other server has taken its place. */
 bool lacks_master(const struct chain *c);
 /* Returns the server whose copy the group continues with, or NULL if none is left. */
@@ -208,6 +218,8 @@ bool is_at_risk(const struct chain *c, const struct node *n, const struct node *
 bool needs_backup(const struct chain *c, const struct node *n, const struct node *master);
 /* The same against the future master, for a server that is down, and may have served clients unseen. */
 bool needs_backup_to_return(const struct chain *c, const struct node *n);
+/* True if redoubt's link to n failed again soon after it had recovered. */
+bool is_unstable(const struct node *n);
 /* Adds the backup that suits the state of n. */
 struct draft *add_backup(struct chain *c, const struct node *n, const struct node *master);
 /* True if n was backed up, but may still accept writes, also from clients that are cut off with it. */
@@ -216,7 +228,9 @@ bool may_outgrow_backup(const struct model *m, const struct node *n);
 void state_loss(const struct chain *c, struct draft *step, const struct node *n,
 		const struct node *master);
 /* A host returns with all of its servers, so each step that reconnects it announces their loss. */
-void state_shared_losses(const struct planner *p);
+void state_shared_losses(struct planner *p);
+/* Decides for each start which files the operator keeps first. */
+void keep_files_before_starts(const struct planner *p);
 /* True if this master started recently, and has had no master, nor any replica that is missing now. */
 bool may_have_restarted_alone(const struct node *master);
 /* True if `master` is known to have all the data of n after a restart. */
@@ -257,6 +271,18 @@ void plan_split_brain(struct chain c);
 /* --- plan_lookalike.c --- */
 /* Asks whether another deployment is part of this one, and withholds steps until then. Call it last. */
 void plan_lookalikes(struct planner *p);
+
+/* --- plan_relatives.c --- */
+/* Returns the relative that the group must follow instead of promoting `best`; else `best`. */
+const struct node *choose_beside_relative(const struct chain *c, const struct node *best);
+/* Attaches the running members to the future master, which is a master outside the group. */
+void plan_following(struct chain *c);
+/* Withholds or delays the steps that would make a second master, and plans the end of one. */
+void plan_relatives(struct planner *p);
+
+/* --- plan_additions.c --- */
+/* Removes or delays the steps that add a member. Call it when all others are final. */
+void plan_additions(struct planner *p);
 
 /* --- plan_strangers.c --- */
 /* Plans the return of a target of which nothing is known. Returns false for any other server. */

@@ -300,8 +300,11 @@ static void plan_problem(struct planner *p, const struct problem *about, bool is
 		plan_restore(&c, n);
 	else if (!about->is_progress && (is_first || !about->is_access))
 		plan_fix(p, about, is_first && !about->is_access);
-	if (about->kind == PROBLEM_REPLICAS_FEW && !about->is_progress && !replaces_master(&c))
+	if (about->kind == PROBLEM_REPLICAS_FEW && !about->is_progress && !replaces_master(&c)) {
+		/* Their preconditions leave at most one. */
+		chain_add(&c, STEP_CONFIRM_ONLY, n, NULL);
 		chain_add(&c, STEP_LOWER_MIN_REPLICAS, n, NULL);
+	}
 }
 
 /* --- obstacles and causes --------------------------------------------------------------------- */

@@ -241,7 +241,7 @@ static const struct wait *remaining_waits(struct planner *p, const struct wait *
 	return c.waits;
 }
 
-static void remove_dropped(struct planner *p)
+void plan_remove_dropped(struct planner *p)
 {
 	size_t kept = 0, count = p->count;
 
@@ -280,5 +280,5 @@ void plan_require_reasons(struct planner *p)
 		step->is_dropped |= step->twin != NULL || waits_in_vain(p, step);
 	}
 	join_sentinel_starts(p);
-	remove_dropped(p);
+	plan_remove_dropped(p);
 }

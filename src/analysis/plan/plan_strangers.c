@@ -53,6 +53,28 @@ void fetch_strangers(const struct chain *c)
 			add_fetch(c, n)->server.fallback_id = c->future->id;
 }
 
+/*
+ * Returns the master that n must not start beside. A server that is no target was listed in the only
+ * group, and standalone servers of one deployment have one master.
+ */
+static const struct node *find_only_master(const struct planner *p, const struct node *n)
+{
+	const struct node *found = NULL;
+
+	if (!n->is_target && p->d->group_count == 1)
+		return model_node(p->m, p->d->groups[0]->master_id);
+	if (p->d->kind != KIND_REPLICATION)
+		return NULL;
+	FOR_EACH_NODE(other, p->m, p->d->id) {
+		if (!node_says_master(other))
+			continue;
+		if (found)
+			return NULL;
+		found = other;
+	}
+	return found;
+}
+
 bool plan_stranger(struct planner *p, const struct node *n)
 {
 	struct chain c = {.p = p, .g = model_group(p->m, n->group_id), .phase = PLAN_REDUNDANCY};
@@ -83,14 +105,12 @@ bool plan_stranger(struct planner *p, const struct node *n)
 		chain_then(&c, is_stopped ? STEP_COPY_FILES : STEP_BACK_UP_ISOLATED, n, NULL)
 		    ->server.has_own_data = true;
 	}
+	const struct node *master = masters > 0 ? find_only_master(p, n) : NULL;
+
 	if (membership_may_be_retired(p->m, n) && (masters > 0 || down + running == 0)) {
-		chain_add(&c, STEP_CHECK_TARGET, n, NULL);
+		chain_add(&c, STEP_CHECK_TARGET, n, master);
 		return true;
 	}
-	/* A server that is no target was listed in the only group. */
-	const struct node *master = !n->is_target && p->d->group_count == 1 && masters > 0
-					? model_node(p->m, p->d->groups[0]->master_id)
-					: NULL;
 	enum plan_form start = master        ? STEP_START_AS_REPLICA
 			       : masters > 0 ? STEP_START_STRANGER
 					     : STEP_START_UNKNOWN;

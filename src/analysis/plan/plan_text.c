@@ -7,7 +7,9 @@
 #include "analysis/failover/ranking.h"
 #include "analysis/failover/successor.h"
 #include "analysis/health/advice_check.h"
+#include "analysis/health/restart_advice.h"
 #include "analysis/maintenance/host.h"
+#include "analysis/membership/relatives.h"
 #include "analysis/reach/cause_text.h"
 #include "analysis/replication/data_loss.h"
 #include "model/inventory/node_labels.h"
@@ -203,6 +205,24 @@ static const struct node *find_other_holder(const struct model *m, const struct 
 	return NULL;
 }
 
+static void describe_relation(const struct format_ctx *s, const struct plan_server *question,
+			      enum operator_answer answer, char *out)
+{
+	bool is_outage = question->form == STEP_CONFIRM_RELATIVE;
+
+	if (is_outage && answer == ANSWER_SAME)
+		PUT(out,
+		    "if same: the plan compares %s with %s, backs up first, and keeps one master",
+		    NAME(s, question->target_id), NAME(s, question->fallback_id));
+	else if (is_outage)
+		PUT(out, "if separate: %s becomes this group's master, and %s stays as it is",
+		    NAME(s, question->fallback_id), NAME(s, question->target_id));
+	else if (answer == ANSWER_SAME)
+		PUT(out, "if same: redoubt plans for both together; no server changes yet");
+	else
+		PUT(out, "if separate: each keeps its master, and gets its own plan");
+}
+
 static void describe_answer(const struct format_ctx *s, const struct plan_step *step,
 			    enum operator_answer answer, char *out)
 {
@@ -215,18 +235,16 @@ static void describe_answer(const struct format_ctx *s, const struct plan_step *
 		return;
 	}
 	if (answer_is_relation(answer)) {
-		PUT(out, "if %s: %s", answer_name(answer),
-		    answer == ANSWER_SAME ? "redoubt plans for both together; no server changes yet"
-					  : "each keeps its master, and gets its own plan");
+		describe_relation(s, first, answer, out);
 		return;
 	}
-	if (answer == ANSWER_CONFIGURED) {
-		PUT(out, "if configured: redoubt takes your word, and changes no file");
+	if (answer == ANSWER_CONFIGURED || answer == ANSWER_INTENDED) {
+		PUT(out, "if %s: redoubt takes your word, and changes no %s", answer_name(answer),
+		    answer == ANSWER_CONFIGURED ? "file" : "setting");
 		return;
 	}
-	if (answer == ANSWER_RECOVER) {
-		PUT(out, "if recovered: you stop the master, and clients fail until that copy is "
-			 "promoted");
+	if (answer == ANSWER_ONLY) {
+		PUT(out, "if only: the plan offers to lower min-replicas-to-write");
 		return;
 	}
 	describe_losses(s, step, true, loss);
@@ -396,15 +414,15 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		PUT(out->text, "finish the backup of %s; its writes are paused", NAME(s, n->id));
 		PUT(out->brief, "%s", out->text);
 	}
-	if (step->form == STEP_SAVE_AND_STOP && n && copy_file_may_be_better(n))
-		ADD(out->reason,
-		    ". Copy the old file FIRST: it may hold keys that the server lacks");
 	if (step->kind == PLAN_BACKUP && n && node_answers(n) &&
 	    status_failed(n->info.rdb_last_bgsave_status)) {
 		PUT(out->reason, "the last save of %s failed, so first let it write to its disk",
 		    NAME(s, n->id));
 		return;
 	}
+	if (step->kind == PLAN_BACKUP && step->form != STEP_BACK_UP_ISOLATED && n && is_unstable(n))
+		ADD(out->reason,
+		    ". Keep its link down meanwhile: whenever it is up, a resync can start");
 	if (step->form == STEP_BACK_UP && step->server_count == 1 && n &&
 	    n->stale.may_have_own_data)
 		PUT(out->reason,
@@ -415,6 +433,15 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 		return;
 	const struct copy theirs = copy_of(s->m, n), ours = copy_of(s->m, other);
 
+	if (node_says_master(other) && !node_answers(n)) {
+		if (g->loss.since_ms != 0)
+			PUT(out->reason,
+			    "%s has lost data that this server may have, and a resync erases it. "
+			    "To "
+			    "serve it again, see \"Serve an absent server's data\" in the runbook",
+			    NAME(s, other->id));
+		return;
+	}
 	if (!copy_needs_choice(&theirs.survives, &ours.survives) || answer_of(n) == ANSWER_DISCARD)
 		return;
 	PUT(out->reason, "the replication history does not order ");
@@ -425,6 +452,56 @@ static void describe_backup(const struct format_ctx *s, const struct plan_step *
 	ADD(out->reason,
 	    " and that of %s. To keep this one instead, back up %s and type :answer %s discard",
 	    NAME(s, other->id), NAME(s, other->id), NAME(s, other->id));
+}
+
+bool plan_step_keeps_files(const struct plan_step *step)
+{
+	for (size_t i = 0; i < step->server_count; i++)
+		if (step->servers[i].kept_files != 0)
+			return true;
+	return false;
+}
+
+/* In the status line, this clause would displace a fact. */
+static void mention_kept_files(const struct plan_step *step, struct plan_text *out)
+{
+	if (!plan_step_keeps_files(step))
+		return;
+	PUT(out->line, "%s", out->text);
+	ADD(out->text, "; keep %s files first", step->server_count > 1 ? "their" : "its");
+}
+
+/* After the reset, no Sentinel would demote it. */
+static void mention_service(const struct format_ctx *s, const struct plan_step *step,
+			    struct plan_text *out)
+{
+	char warning[SENTENCE_BYTES];
+
+	for (size_t i = 0; step->form == STEP_RESET && i < step->server_count; i++) {
+		const struct node *n = model_node(s->m, step->servers[i].node_id);
+
+		if (!n || !restart_retirement_warning(s->m, n, warning))
+			continue;
+		ADD(out->text, "; disable the service of %s first", NAME(s, n->id));
+		problem_shorten_addresses(s, warning, out->reason, sizeof(out->reason));
+		return;
+	}
+}
+
+/* The master of such a step may be a clone, which only the operator knows. */
+static void mention_relative(const struct format_ctx *s, const struct plan_step *step,
+			     struct plan_text *out)
+{
+	const struct group *g = model_group(s->m, step->about.group_id);
+	const struct node *target = plan_target(s->m, step);
+
+	if (step->form != STEP_REPLICATE || !target || target != group_relative(s->m, g, NULL) ||
+	    relative_belongs_to(s->m, g, target))
+		return;
+	PUT(out->reason,
+	    "%s is a master with all of this data, so it was promoted. If it serves other "
+	    "applications, type :answer separate",
+	    NAME(s, target->id));
 }
 
 bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step)
@@ -475,6 +552,9 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 		describe_fix(s, step, out);
 	describe_backup(s, step, out);
 	name_sentinels(s, step, out);
+	mention_kept_files(step, out);
+	mention_service(s, step, out);
+	mention_relative(s, step, out);
 	name_command(s, step, out);
 }
 
@@ -506,6 +586,11 @@ bool plan_form_is_on_host(enum plan_form form)
 	const struct form_row *row = form_row(form);
 
 	return row->answers[0] != ANSWER_NONE || row->kind == PLAN_STOP || form == STEP_REBUILD;
+}
+
+bool plan_form_asks_relation(enum plan_form form)
+{
+	return answer_is_relation(form_row(form)->answers[0]);
 }
 
 const char *plan_action_at(const struct model *m, const struct plan_step *step, size_t index)

@@ -32,6 +32,10 @@ void plan_outline(const struct format_ctx *s, const struct plan_step *step, stru
 bool plan_step_waits(const struct model *m, const struct plan_step *step);
 /* True if the form has instructions for a host, or a question that only the operator can answer. */
 bool plan_form_is_on_host(enum plan_form form);
+/* True if the form asks whether two masters belong together: `same` or `separate`. */
+bool plan_form_asks_relation(enum plan_form form);
+/* True if the operator must keep a server's files before the step starts it (kept_files.h). */
+bool plan_step_keeps_files(const struct plan_step *step);
 /* True if the step attaches a stale replica (stale_replica.h), so that :replicate opens it. */
 bool plan_attaches_stale_replica(const struct model *m, const struct plan_step *step);
 /* Returns the target that all servers of the step have, or NULL. */

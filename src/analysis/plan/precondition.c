@@ -7,14 +7,14 @@
 #include "analysis/maintenance/spare_replicas.h"
 #include "analysis/membership/lookalike.h"
 #include "analysis/membership/membership.h"
+#include "analysis/membership/relatives.h"
 #include "analysis/reach/partial_view.h"
+#include "analysis/replication/redundancy.h"
 #include "analysis/state/group_state.h"
 #include "model/server_timing.h"
 #include "model/endpoint/client_endpoint.h"
 #include "model/endpoint/virtual_ip.h"
 #include "model/failover/group_failover.h"
-#include "model/plan/relation.h"
-#include "model/replication/shared_history.h"
 #include "model/sentinel/sides.h"
 #include "model/switchover/unfinished_switchover.h"
 
@@ -55,21 +55,6 @@ static bool namesake_may_be_second(const struct model *m, const struct group *g)
 			 !server_acts_as_master(model_node(m, other->master_id)));
 }
 
-/* A copy of the same data is a second master, unless the operator has said otherwise. */
-static bool copy_may_be_second(const struct model *m, const struct node *master)
-{
-	const struct deployment *own = model_deployment(m, master->deployment_id);
-
-	FOR_EACH_MODEL_NODE(n, m) {
-		const struct deployment *d = model_deployment(m, n->deployment_id);
-
-		if (node_answers(n) && masters_share_history(master, n) &&
-		    (d == own || relation_between(m, own, d) != ANSWER_SEPARATE))
-			return true;
-	}
-	return false;
-}
-
 /* True if another server is, may be, or is about to become a master of g's data. */
 static bool second_master_is_in_sight(const struct model *m, const struct group *g,
 				      const struct node *master)
@@ -80,7 +65,7 @@ static bool second_master_is_in_sight(const struct model *m, const struct group 
 		if (n != master && server_last_role(n) == ROLE_MASTER &&
 		    node_presence(n) != PRESENCE_REFUSED && answer_of(n) != ANSWER_GONE)
 			return true;
-	if (group_second_master(m, g).node || copy_may_be_second(m, master))
+	if (group_second_master(m, g).node || group_relative(m, g, NULL))
 		return true;
 	if (group_has_sides(m, g) || namesake_may_be_second(m, g))
 		return true;
@@ -97,8 +82,7 @@ static bool has_just_become_master(const struct model *m, const struct node *n)
 }
 
 /* A switchover raises the setting on purpose. */
-static bool guard_stops_only_master(const struct model *m, const struct group *g,
-				    const struct node *n)
+static bool guard_stops_master(const struct model *m, const struct group *g, const struct node *n)
 {
 	struct availability writes;
 
@@ -108,6 +92,23 @@ static bool guard_stops_only_master(const struct model *m, const struct group *g
 	availability_of_writes_undated(m, g, &writes);
 	return writes.state == AVAILABILITY_REFUSED && writes.why == DENIED_REPLICAS &&
 	       !second_master_is_in_sight(m, g, n);
+}
+
+/* Sentinels and cluster nodes report a promotion, but a standalone master does not learn of one. */
+static bool may_be_replaced_unseen(const struct model *m, const struct group *g,
+				   const struct node *master)
+{
+	int64_t reached = 0;
+
+	if (g->view_count > 0 || master->member || answer_of(master) == ANSWER_ONLY)
+		return false;
+	FOR_EACH_MEMBER(n, m, g) {
+		if (n != master && !node_says_replica(n))
+			return true;
+		reached += n != master;
+	}
+	return reached == 0 || reached < redundancy_wanted(g) ||
+	       reached < server_config_of(master, CONFIG_MIN_REPLICAS, NULL);
 }
 
 bool precondition_holds(const struct model *m, enum precondition when, const struct node *n)
@@ -145,7 +146,9 @@ bool precondition_holds(const struct model *m, enum precondition when, const str
 	case WHEN_UNGUARDED:
 		return is_unguarded(m, g);
 	case WHEN_GUARD_STOPS_ONLY_MASTER:
-		return guard_stops_only_master(m, g, n);
+		return guard_stops_master(m, g, n) && !may_be_replaced_unseen(m, g, n);
+	case WHEN_GUARD_MAY_STOP_OLD_MASTER:
+		return guard_stops_master(m, g, n) && may_be_replaced_unseen(m, g, n);
 	}
 	return true;
 }

@@ -24,6 +24,8 @@ enum precondition {
 	WHEN_UNGUARDED, /* it has a replica, and min-replicas-to-write is not set */
 	/* min-replicas-to-write makes its writes fail, and no second master is in sight */
 	WHEN_GUARD_STOPS_ONLY_MASTER,
+	/* the same, but a standalone replica that redoubt does not reach may have been promoted */
+	WHEN_GUARD_MAY_STOP_OLD_MASTER,
 };
 
 /* Advice without a server (n is NULL) has nothing to check. */

@@ -695,8 +695,7 @@ void data_loss_observe(struct model *m, const struct observation *obs)
 	if (n && obs->question == ASK_ACK)
 		loss_acknowledge(m, model_deployment(m, n->deployment_id),
 				 obs->u.local->ack.seconds);
-	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF &&
-	    answer_of(n) != ANSWER_RECOVER)
+	if (n && obs->question == ASK_ANSWER && answer_of(n) != ANSWER_OFF)
 		n->copy.backup_ms = answer_of(n) == ANSWER_SAVED ? m->now_ms : 0;
 	g = n && !n->is_sentinel ? group_get(m, n->group_id) : NULL;
 	master = g ? node_get(m, g->master_id) : NULL;

@@ -90,18 +90,19 @@ const char *server_dns_name(const struct model *m, const struct node *n)
 }
 
 /*
- * True if the Sentinel has stalled and recovered since since_ms, and did so again just now. One
- * silence alone could be a partition.
+ * True if the Sentinel has stalled and recovered since `dead` failed, and did so again just now. One
+ * silence alone could be a partition. If redoubt's lookup fails too, the TILT mode is enough.
  */
-static bool keeps_stalling(const struct model *m, const struct node *n, int64_t since_ms)
+static bool keeps_stalling(const struct model *m, const struct node *n, const struct node *dead)
 {
 	int64_t now_ms = model_now_ms(m);
 
-	if (!n || n->tilt_seen_ms == 0 || last_stall_ms(n) < since_ms)
+	if (!n || n->tilt_seen_ms == 0 || last_stall_ms(n) < dead->link.last_reply_ms)
 		return false;
-	if (node_is_connected(n))
-		return now_ms - last_stall_ms(n) < CALM_MS;
-	return node_hangs(n) && now_ms - n->link.last_reply_ms < STALL_MOST_MS;
+	if (!node_is_connected(n))
+		return !node_connect_fails(n) && now_ms - n->link.last_reply_ms < STALL_MOST_MS;
+	return now_ms - last_stall_ms(n) < CALM_MS ||
+	       (dead->link.cause == LINK_CAUSE_LOOKUP && is_in_tilt(n));
 }
 
 /* Long lookups follow each other without a pause, so the Sentinel only accepts connections. */
@@ -116,7 +117,7 @@ static bool hangs_since_failure(const struct model *m, const struct node *n,
 
 static bool is_stalled_by(const struct model *m, const struct node *n, const struct node *dead)
 {
-	return keeps_stalling(m, n, dead->link.last_reply_ms) || hangs_since_failure(m, n, dead);
+	return keeps_stalling(m, n, dead) || hangs_since_failure(m, n, dead);
 }
 
 static bool stalls_most_sentinels(const struct model *m, const struct group *g,
@@ -129,18 +130,48 @@ static bool stalls_most_sentinels(const struct model *m, const struct group *g,
 	return is_majority(count, g->view_count);
 }
 
+static bool has_symptom(const struct node *sentinel)
+{
+	return node_is_connected(sentinel) ? is_in_tilt(sentinel) : node_hangs(sentinel);
+}
+
+static bool symptoms_last(const struct model *m, const struct group *g)
+{
+	for (size_t i = 0; i < g->view_count; i++) {
+		const struct node *n = model_node(m, g->views[i].sentinel_id);
+
+		if (n && has_symptom(n))
+			return true;
+	}
+	return false;
+}
+
+/* The stalls come and go, so a cause that was proven stays while any Sentinel has its symptoms. */
+static bool stalls_sentinels(const struct model *m, const struct group *g, const struct node *dead)
+{
+	return stalls_most_sentinels(m, g, dead) ||
+	       (g->blocked_lookup_id == dead->id && symptoms_last(m, g));
+}
+
 const struct node *group_blocked_lookup(const struct model *m, const struct group *g)
 {
 	FOR_EACH_MEMBER(n, m, g)
-		if (node_is_unresponsive(n) && stalls_most_sentinels(m, g, n) &&
-		    server_dns_name(m, n) && !node_is_running(m, n))
+		if (node_is_unresponsive(n) && stalls_sentinels(m, g, n) && server_dns_name(m, n) &&
+		    !node_is_running(m, n))
 			return n;
 	return NULL;
 }
 
+void blocked_lookup_update(const struct model *m, struct group *g)
+{
+	const struct node *dead = g->view_count > 0 ? group_blocked_lookup(m, g) : NULL;
+
+	g->blocked_lookup_id = dead ? dead->id : 0;
+}
+
 bool sentinel_stalls_on_lookup(const struct model *m, const struct node *n)
 {
-	if (!n->is_sentinel || (!node_hangs(n) && !keeps_stalling(m, n, 0)))
+	if (!n->is_sentinel || (!node_hangs(n) && n->tilt_seen_ms == 0))
 		return false;
 
 	const struct deployment *d = model_deployment(m, n->deployment_id);
@@ -148,7 +179,7 @@ bool sentinel_stalls_on_lookup(const struct model *m, const struct node *n)
 	for (size_t i = 0; i < d->group_count; i++) {
 		const struct node *dead = group_blocked_lookup(m, d->groups[i]);
 
-		if (dead && is_stalled_by(m, n, dead))
+		if (dead && (is_stalled_by(m, n, dead) || (n->tilt_seen_ms != 0 && has_symptom(n))))
 			return true;
 	}
 	return false;

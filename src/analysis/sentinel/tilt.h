@@ -19,6 +19,8 @@ int64_t group_tilt_ends_ms(const struct model *m, const struct group *g);
 const char *server_dns_name(const struct model *m, const struct node *n);
 /* Returns a dead member of g whose name probably stalls most Sentinels, or NULL. */
 const struct node *group_blocked_lookup(const struct model *m, const struct group *g);
+/* Remembers that result. Call it at each tick. */
+void blocked_lookup_update(const struct model *m, struct group *g);
 /* True if n is a Sentinel that such lookups stall. It runs, even while it does not reply. */
 bool sentinel_stalls_on_lookup(const struct model *m, const struct node *n);
 

@@ -55,7 +55,7 @@ struct master_state group_master_state(const struct model *m, const struct group
 enum master_condition group_master_condition(const struct model *m, const struct group *g,
 					     int64_t now_ms);
 struct second_master group_second_master(const struct model *m, const struct group *g);
-/* Returns a master that shares n's history, unless one is the other's second master; or NULL. */
+/* Returns a master that shares n's history, unless one is the other's second master, or Sentinels monitor both. */
 const struct node *master_with_shared_history(const struct model *m, const struct node *n);
 /* Decides whether n is a second master of g. Both may be NULL. */
 struct second_master second_master_of(const struct model *m, const struct group *g,

@@ -17,6 +17,7 @@
 #include "model/replication/shared_history.h"
 #include "model/sentinel/reconcile.h"
 #include "model/sentinel/sides.h"
+#include "model/sentinel/unlisted.h"
 
 /* --- the master ------------------------------------------------------------------------------- */
 
@@ -279,6 +280,8 @@ const struct node *master_with_shared_history(const struct model *m, const struc
 	const struct node *peer = shared_history_peer(m, n);
 
 	if (!peer || (peer->group_id == n->group_id && n->group_id != 0))
+		return NULL;
+	if (node_is_watched_master(m, n) && node_is_watched_master(m, peer))
 		return NULL;
 	return node_former_group(m, n) || node_former_group(m, peer) ? NULL : peer;
 }

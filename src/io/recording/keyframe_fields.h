@@ -101,7 +101,8 @@ extern const struct state_record state_record_sync, state_record_phase, state_re
     state_record_failover_starter, state_record_starter, state_record_alerts, state_record_zone, state_record_named_manager, state_record_ack, state_record_event,
     state_record_event_source;
 extern const struct state_record state_record_node_answer, state_record_retired_target, state_record_saved_role;
-extern const struct state_record state_record_stale_replica, state_record_relation, state_record_relation_side;
+extern const struct state_record state_record_stale_replica, state_record_relation, state_record_relation_side,
+    state_record_past_obstacle;
 extern const struct state_record state_record_bus_ping, state_record_bus_report, state_record_logged_cause;
 extern const struct state_record state_record_listed, state_record_logged_problem, state_record_problem_log;
 extern const struct state_record state_record_client_endpoint, state_record_endpoint_spec, state_record_destination;

@@ -144,6 +144,12 @@ static const struct state_field fields_group_writes[] = {
 };
 RECORD_OF(group_writes, group_writes, NULL);
 
+static const struct state_field fields_past_obstacle[] = {
+	NODE(past_obstacle, barred_id),
+	INT(past_obstacle, quorum, 0, INT32_MAX),
+};
+RECORD_OF(past_obstacle, past_obstacle, NULL);
+
 static const struct state_field fields_comeback[] = {
 	NODE(comeback, master_id),
 	NODE(comeback, left_id),
@@ -307,6 +313,8 @@ static const struct state_field fields_group[] = {
 	TIME(group, rival_ms),
 	RECORD(group, writes, group_writes),
 	RECORD(group, comeback, comeback),
+	RECORD(group, past_obstacle, past_obstacle),
+	NODE(group, blocked_lookup_id),
 	TIME(group, usual_errors_ms),
 	RECORD(group, problem_log, problem_log),
 	NOT_SAVED("judged judged_bytes judged_change judged_ms member_change", "worked out again"),

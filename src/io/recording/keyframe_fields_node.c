@@ -437,7 +437,7 @@ static const struct state_field fields_stale_replica[] = {
 RECORD_OF(stale_replica, stale_replica, NULL);
 
 static const struct state_field fields_node_answer[] = {
-	INT(node_answer, kind, 0, ANSWER_RECOVER),
+	INT(node_answer, kind, 0, ANSWER_ONLY),
 	INT(node_answer, wall_ms, 0, STATE_LIMIT),
 	BOOL(node_answer, was_refusing),
 	BOOL(node_answer, was_replicating),
@@ -500,7 +500,6 @@ static const struct state_field fields_copy_record[] = {
 	INT(copy_record, aof_offset, 0, STATE_LIMIT),
 	BOOL(copy_record, is_linked),
 	BOOL(copy_record, never_saves),
-	BOOL(copy_record, saves_at_stop),
 };
 RECORD_OF(copy_record, copy_record, NULL);
 

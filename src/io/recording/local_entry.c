@@ -47,7 +47,7 @@ static const struct {
     [ASK_LABEL] = FIELDS(TEXT(label.key), TEXT(label.value)),
     [ASK_ADD_TARGET] = FIELDS(TEXT(target.host), NUMBER(target.port, UINT16_MAX)),
     [ASK_DROP_TARGET] = FIELDS({LOCAL_END, 0, 0}),
-    [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_CONFIGURED), TEXT(answer.by)),
+    [ASK_ANSWER] = FIELDS(NUMBER(answer.kind, ANSWER_LAST), TEXT(answer.by)),
     [ASK_HOST_NAME] = FIELDS(TEXT(host_name)),
     [ASK_RELATION] = FIELDS(NUMBER(relation.kind, ANSWER_SEPARATE),
 			    NUMBER(relation.other_id, UINT32_MAX), TEXT(relation.by)),

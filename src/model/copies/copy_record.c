@@ -186,6 +186,8 @@ static struct data_set restarted_set(const struct model *m, const struct copy_re
 	struct data_set set = copy_record_reported_set(f);
 	bool is_master = f->role == ROLE_MASTER, has_parent = set.lineage[1].stream != 0;
 	bool has_position = has_parent || (!is_master && !set.is_untraced);
+	/* A replica counts even its master's refusals as replicated bytes. */
+	bool was_never_synced = is_master ? f->replicated_bytes == 0 : f->master_link_down_s == -1;
 
 	if (!has_position && has_same_aof(r, f))
 		return reloaded_set(m, r, f);
@@ -194,8 +196,7 @@ static struct data_set restarted_set(const struct model *m, const struct copy_re
 		set.is_untraced = false;
 	}
 	if (has_position || f->keys == 0 || set.began_empty) {
-		if (is_master && has_parent && f->replicated_bytes == 0 &&
-		    is_unchanged_since_start(m, f))
+		if (has_parent && was_never_synced && is_unchanged_since_start(m, f))
 			set.last_write = set.lineage[1];
 		data_set_inherit(&set, &r->held);
 		data_set_inherit(&set, &r->snapshot);
@@ -555,7 +556,6 @@ static void update_own(const struct model *m, const struct node *n, const struct
 	r->aof_bytes = f->aof_size_bytes > 0 ? f->aof_size_bytes : 0;
 	r->is_linked = receives_writes(n, f);
 	r->never_saves = n->config[CONFIG_SAVES] == 0;
-	r->saves_at_stop &= is_same_run;
 	if (r->held.depth > 0 &&
 	    (r->is_linked || f->master_link_down_s >= 0 || f->replica_count > 0))
 		r->family = r->held.lineage[0].stream;

@@ -67,7 +67,6 @@ struct copy_record {
 	int64_t aof_bytes, aof_offset; /* the size of the AOF at that replication offset */
 	bool is_linked;                /* it was a replica with its link up */
 	bool never_saves;              /* it has no save points, so a shutdown writes no snapshot */
-	bool saves_at_stop;            /* the plan advises SHUTDOWN SAVE, which always saves */
 };
 
 /* Returns a digest of a replication id; 0 for an empty id, or one of zeros. */

@@ -20,6 +20,8 @@ static const struct {
     [ANSWER_SAME] = {"same", "the two are one deployment"},
     [ANSWER_SEPARATE] = {"separate", "the two are separate deployments"},
     [ANSWER_CONFIGURED] = {"configured", "it will start in its present role"},
+    [ANSWER_ONLY] = {"only", "it is the only master: no replica was promoted"},
+    [ANSWER_INTENDED] = {"intended", "the setting stays, although it prevents a failover"},
 };
 
 enum operator_answer answer_of(const struct node *n)
@@ -40,8 +42,7 @@ bool answer_is_off(const struct node *n)
 bool answer_allows_resync(const struct node *n)
 {
 	return answer_of(n) == ANSWER_SAVED || answer_of(n) == ANSWER_DISCARD ||
-	       ((answer_of(n) == ANSWER_OFF || answer_of(n) == ANSWER_RECOVER) &&
-		n->copy.backup_ms != 0);
+	       (answer_of(n) == ANSWER_OFF && n->copy.backup_ms != 0);
 }
 
 bool answer_is_relation(enum operator_answer answer)
@@ -61,8 +62,7 @@ const char *answer_meaning(enum operator_answer answer)
 
 bool answer_is_possible(const struct node *n, enum operator_answer answer)
 {
-	return (!means_off(answer) && answer != ANSWER_RECOVER) ||
-	       !(node_replies(n) || n->link.woke);
+	return !means_off(answer) || !(node_replies(n) || n->link.woke);
 }
 
 /* Keeps what is unknown so far, for an answer that was imported before the first poll. */
@@ -93,6 +93,17 @@ static void set_answer(struct model *m, struct node *n, enum operator_answer ans
 	model_node_event(m, answer == ANSWER_NONE ? EVENT_ANSWER_OVER : EVENT_ANSWER, n, detail);
 }
 
+static void end_reminder(struct model *m, struct node *n, enum operator_answer answer)
+{
+	struct group *g = group_get(m, n->group_id);
+
+	if (answer == ANSWER_CONFIGURED)
+		saved_role_apply(m, n, SAVED_ROLE_IS_CURRENT);
+	else if (g)
+		g->past_obstacle = (struct past_obstacle){0};
+	m->changed |= TOPIC_HEALTH;
+}
+
 void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 {
 	enum operator_answer answer = (enum operator_answer)f->answer.kind;
@@ -107,8 +118,8 @@ void answer_apply(struct model *m, struct node *n, const union local_facts *f)
 	else
 		text_format(detail, sizeof(detail), "%s (%s), by %s", answer_name(answer),
 			    answer_meaning(answer), f->answer.by);
-	if (answer == ANSWER_CONFIGURED) {
-		saved_role_apply(m, n, SAVED_ROLE_IS_CURRENT);
+	if (answer == ANSWER_CONFIGURED || answer == ANSWER_INTENDED) {
+		end_reminder(m, n, answer);
 		model_node_event(m, EVENT_ANSWER, n, detail);
 		return;
 	}
@@ -127,6 +138,13 @@ static bool is_outdated(const struct model *m, const struct node *n)
 	return m->now_ms - since_ms > MASTER_SAVED_MS;
 }
 
+static bool refuses_writes(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return g && (g->writes.refused || !g->writes.looked);
+}
+
 /* Returns NULL while the answer is valid. */
 static const char *lapse_reason(const struct model *m, const struct node *n)
 {
@@ -142,14 +160,15 @@ static const char *lapse_reason(const struct model *m, const struct node *n)
 		return NULL;
 	/* A replica has what its files had until it resyncs. */
 	if (strcmp(a->run_id, n->run_id) != 0)
-		return (a->kind == ANSWER_DISCARD ||
-			(a->was_refusing && n->info.role == ROLE_REPLICA)) &&
+		return (a->kind == ANSWER_DISCARD || n->info.role == ROLE_REPLICA) &&
 			       n->info.master_link_up != 1
 			   ? NULL
 			   : "it restarted";
 	if ((a->replid[0] && strcmp(a->replid, n->info.replid) != 0) ||
 	    (n->info.master_link_up == 1 && !a->was_replicating))
 		return "it resynced or was promoted";
+	if (a->kind == ANSWER_ONLY)
+		return refuses_writes(m, n) ? NULL : "it accepts writes again";
 	if (node_says_master(n) && is_outdated(m, n))
 		return a->kind == ANSWER_SAVED ? "the backup of a running master is out of date"
 					       : "it is still a master";

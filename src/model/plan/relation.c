@@ -15,18 +15,23 @@ static bool may_be_joined(const struct deployment *d)
 	       (d->kind == KIND_SENTINEL || d->kind == KIND_REPLICATION);
 }
 
+bool deployments_may_be_one(const struct deployment *a, const struct deployment *b)
+{
+	return may_be_joined(a) && may_be_joined(b) && a->profile == b->profile;
+}
+
 bool groups_look_alike(const struct model *m, const struct group *a, const struct group *b)
 {
 	const struct deployment *ours = model_deployment(m, a->deployment_id);
 	const struct deployment *theirs = model_deployment(m, b->deployment_id);
 	const struct node *one = model_node(m, a->master_id), *other = model_node(m, b->master_id);
 
-	if (ours == theirs || !may_be_joined(ours) || !may_be_joined(theirs) ||
-	    ours->profile != theirs->profile)
+	if (ours == theirs || !deployments_may_be_one(ours, theirs))
 		return false;
 	if (a->view_count > 0 && b->view_count > 0 && strcmp(a->name, b->name) == 0)
 		return true;
-	return one && other && masters_share_history(one, other);
+	return (one && group_shares_history(m, b, one)) ||
+	       (other && group_shares_history(m, a, other));
 }
 
 /* --- finding an answer ------------------------------------------------------------------------ */
@@ -52,6 +57,30 @@ enum operator_answer relation_between(const struct model *m, const struct deploy
 	for (size_t i = 0; i < m->relation_count; i++)
 		if (concerns(m, &m->relations[i], a) && concerns(m, &m->relations[i], b))
 			return m->relations[i].kind;
+	return ANSWER_NONE;
+}
+
+/* True if the side's master was n, or another member of its group. */
+static bool side_has(const struct model *m, const struct relation_side *side, const struct node *n)
+{
+	const struct node *master = model_find_node(m, n->deployment_id, &side->master);
+
+	return master == n || (master && n->group_id != 0 && master->group_id == n->group_id);
+}
+
+enum operator_answer relation_of_servers(const struct model *m, const struct node *a,
+					 const struct node *b)
+{
+	if (a->deployment_id != b->deployment_id)
+		return relation_between(m, model_deployment(m, a->deployment_id),
+					model_deployment(m, b->deployment_id));
+	for (size_t i = 0; i < m->relation_count; i++) {
+		const struct relation *r = &m->relations[i];
+
+		if ((side_has(m, &r->one, a) && side_has(m, &r->other, b)) ||
+		    (side_has(m, &r->one, b) && side_has(m, &r->other, a)))
+			return r->kind;
+	}
 	return ANSWER_NONE;
 }
 
@@ -177,8 +206,8 @@ static void add(struct model *m, const struct node *n, const struct node *other,
 	enum operator_answer kind = (enum operator_answer)f->relation.kind;
 	char detail[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
 
-	if (ours == theirs || !may_be_joined(ours) || !may_be_joined(theirs) ||
-	    ours->profile != theirs->profile || relation_between(m, ours, theirs) != ANSWER_NONE)
+	if (n == other || (ours != theirs && !deployments_may_be_one(ours, theirs)) ||
+	    relation_of_servers(m, n, other) != ANSWER_NONE)
 		return;
 	*MEM_APPEND(m->relations, m->relation_count, m->relation_cap) =
 	    (struct relation){kind, ours->profile, side_of(m, n), side_of(m, other)};
@@ -186,7 +215,7 @@ static void add(struct model *m, const struct node *n, const struct node *other,
 		    kind == ANSWER_SAME ? "one deployment with" : "separate from",
 		    endpoint_format(&other->addr, addr), answer_name(kind), f->relation.by);
 	model_node_event(m, EVENT_ANSWER, n, detail);
-	if (kind == ANSWER_SAME)
+	if (kind == ANSWER_SAME && ours != theirs)
 		unite(m, ours->id, theirs->id);
 }
 

@@ -1,7 +1,7 @@
 /*
- * The operator's answers to whether two deployments are one. `same` merges them, as one section of
- * the configuration would, and `separate` ends the question. An answer names servers by address, so
- * that the next session can apply it.
+ * The operator's answers to whether two deployments, or two groups of one, belong together. `same`
+ * merges deployments, as one section of the configuration would, and `separate` ends the question.
+ * An answer names servers by address, so that the next session can apply it.
  */
 #ifndef PLAN_RELATION_H
 #define PLAN_RELATION_H
@@ -19,14 +19,19 @@ struct relation {
 	struct relation_side one, other;
 };
 
+/* False if a configuration section defines one of the two, or its discovery is incomplete. */
+bool deployments_may_be_one(const struct deployment *a, const struct deployment *b);
 /*
  * True if the groups are in two deployments that no configuration section defines, and share their
- * Sentinels' name for the master or a previous replication id. Other environments do that too.
+ * Sentinels' name for the master or a replication id. Other environments do that too.
  */
 bool groups_look_alike(const struct model *m, const struct group *a, const struct group *b);
 /* Returns the answer about two different deployments. */
 enum operator_answer relation_between(const struct model *m, const struct deployment *a,
 				      const struct deployment *b);
+/* Returns the answer about the groups of two servers, which may be in one deployment. */
+enum operator_answer relation_of_servers(const struct model *m, const struct node *a,
+					 const struct node *b);
 /* True if the operator has given an answer about d and any other deployment. */
 bool deployment_has_relation(const struct model *m, const struct deployment *d);
 /* True if a configuration section or the answer `same` says that the members belong together. */

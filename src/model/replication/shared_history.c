@@ -2,27 +2,41 @@
 
 #include <string.h>
 
-#include "model/sentinel/unlisted.h"
 #include "model/store.h"
 
 /* Shards that were filled from one snapshot share a history too, but serve different keys. */
 static bool may_share(const struct node *n)
 {
-	return !n->is_sentinel && n->info.role == ROLE_MASTER && n->info.mode != MODE_CLUSTER &&
-	       !n->info.is_active_replica && n->info_at_ms != 0;
+	return !n->is_sentinel && !n->member && n->info.mode != MODE_CLUSTER &&
+	       !n->info.is_active_replica;
 }
 
-/* A promotion, and from Redis 7.0 on a start from a snapshot, keep the previous id as replid2. */
-static bool continues(const struct info_facts *a, const struct info_facts *b)
+/* The lineage has the two ids of the last reply, and the earlier ones that redoubt has seen. */
+bool servers_share_history(const struct node *a, const struct node *b)
 {
-	return a->second_repl_offset > 0 && replid_is_set(a->replid2) &&
-	       (strcmp(a->replid2, b->replid) == 0 || strcmp(a->replid2, b->replid2) == 0);
+	const struct data_set *ours = &a->copy.held;
+	bool is_one_process = a == b || (a->run_id[0] && strcmp(a->run_id, b->run_id) == 0);
+
+	if (is_one_process || !may_share(a) || !may_share(b))
+		return false;
+	for (size_t i = 0; i < ours->depth; i++)
+		if (data_set_reach(&b->copy.held, ours->lineage[i].stream))
+			return true;
+	return false;
 }
 
-bool masters_share_history(const struct node *a, const struct node *b)
+static bool masters_share_history(const struct node *a, const struct node *b)
 {
-	return a != b && may_share(a) && may_share(b) &&
-	       (continues(&a->info, &b->info) || continues(&b->info, &a->info));
+	return a->info.role == ROLE_MASTER && b->info.role == ROLE_MASTER &&
+	       servers_share_history(a, b);
+}
+
+bool group_shares_history(const struct model *m, const struct group *g, const struct node *n)
+{
+	FOR_EACH_MEMBER(member, m, g)
+		if (servers_share_history(member, n))
+			return true;
+	return false;
 }
 
 /* A peer in the same deployment matters more than a copy elsewhere. */
@@ -36,7 +50,7 @@ static void offer_peer(const struct model *m, struct node *n, const struct node 
 
 void shared_history_observe(struct model *m, struct node *n)
 {
-	if (!may_share(n))
+	if (n->info.role != ROLE_MASTER || !may_share(n))
 		return;
 	for (size_t i = 0; i < m->node_count; i++) {
 		struct node *other = m->nodes[i];

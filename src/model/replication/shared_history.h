@@ -1,14 +1,16 @@
 /*
- * Relates two masters whose replication ids show that they once had the same data. One may be a
- * replica that was promoted or restarted without its master, or else a restored backup.
+ * Relates two servers outside a cluster whose replication ids show that they once had the same data.
+ * One may be a replica that was promoted or restarted without its master, or else a restored backup.
  */
 #ifndef REPLICATION_SHARED_HISTORY_H
 #define REPLICATION_SHARED_HISTORY_H
 
 #include "model/model.h"
 
-/* True if one of the two masters has the current or previous id of the other as its previous id. */
-bool masters_share_history(const struct node *a, const struct node *b);
+/* True if a current or previous replication id of one is such an id of the other. */
+bool servers_share_history(const struct node *a, const struct node *b);
+/* True if that holds for n and another member of g. */
+bool group_shares_history(const struct model *m, const struct group *g, const struct node *n);
 /* Call after n's role or replication ids have changed. */
 void shared_history_observe(struct model *m, struct node *n);
 /* Returns a responding master that shares the history of master n; or NULL. */

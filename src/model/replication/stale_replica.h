@@ -1,8 +1,8 @@
 /*
  * Outside a cluster, a stale replica has the current replication id of a running master, but its
  * upstream is dead or the replica itself. No other master has that id, so the replica is a member of
- * that master's group, unless a configuration section or Sentinels claim it. A previous id proves
- * nothing, because a restored backup has it too.
+ * that master's group, unless a configuration section or Sentinels claim it. A previous id only
+ * makes it a relative (analysis/membership/relatives.h), because a restored backup has it too.
  */
 #ifndef REPLICATION_STALE_REPLICA_H
 #define REPLICATION_STALE_REPLICA_H

@@ -282,7 +282,10 @@ bool node_may_be_foreign(const struct model *m, const struct node *n)
 
 bool side_needs_consent(const struct model *m, const struct group *g, const struct sentinel_view *v)
 {
-	if (!side_is_separate(m, g, v) || answer_allows_resync(group_named(m, g, v)))
+	const struct node *named = group_named(m, g, v);
+
+	if (!side_is_separate(m, g, v) || answer_allows_resync(named) ||
+	    answer_of(named) == ANSWER_GONE)
 		return false;
 	/* One of the group's own Sentinels may just have kept the address of a dead master. */
 	return !(v->facts.flags & SFLAG_S_DOWN) ||

@@ -92,6 +92,7 @@ struct outage {
 	bool is_valkey_9; /* only the versions differ */
 	bool has_clients; /* they write to `master` every second */
 	int down_after_ms;
+	int quorum;   /* that the Sentinels report; 0: a majority */
 	int notice_s; /* until the voters reach a server that has been reconnected */
 	int sync_ms;  /* the duration of a full resync */
 	int count;

@@ -1,6 +1,7 @@
 #include "outage_follower.h"
 
 #include "actions/plan/step_commands.h"
+#include "analysis/copies/kept_files.h"
 #include "base/text.h"
 
 enum { IDLE_MOST_S = 90, BACKUPS_MOST = (FOLLOW_STEPS_MOST + 1) * OUTAGE_SERVERS };
@@ -11,7 +12,7 @@ struct follower {
 	int64_t began_ms;
 	/* A bit for each server. */
 	unsigned no_start, no_stop, no_reconnect, no_promote, to_copy, copied_dumps;
-	uint64_t announced, backups[BACKUPS_MOST];
+	uint64_t announced, kept_files, backups[BACKUPS_MOST];
 	/* The current step. */
 	struct buf details;
 	int sent, upstream;
@@ -125,6 +126,17 @@ static bool awaits_replicas(const struct follower *f, const struct plan_step *on
 	return false;
 }
 
+static void keep_files(struct follower *f, const struct plan_step *one, int index)
+{
+	const struct outage_server *s = &f->o->servers[index];
+
+	if (one->servers->kept_files & KEEPS_RDB)
+		f->kept_files |= s->rdb.writes;
+	if ((one->servers->kept_files & KEEPS_AOF) && s->persistence == PERSISTS_AOF)
+		f->kept_files |= s->memory.writes;
+	f->o->closed_batches |= f->kept_files;
+}
+
 static bool start(struct follower *f, const struct plan_step *one, int index)
 {
 	if (f->o->servers[index].state != IS_STOPPED || (f->no_start & 1U << index) ||
@@ -133,8 +145,10 @@ static bool start(struct follower *f, const struct plan_step *one, int index)
 	f->upstream = AS_CONFIGURED;
 	f->has_failed = false;
 	step_commands_each(f->o->w.m, one, read_start_option, f);
-	if (!f->has_failed)
-		outage_start(f->o, index, f->upstream);
+	if (f->has_failed)
+		return true;
+	keep_files(f, one, index);
+	outage_start(f->o, index, f->upstream);
 	return true;
 }
 
@@ -142,8 +156,7 @@ static bool stop_service(struct follower *f, const struct plan_step *one, int in
 {
 	if (f->no_stop & 1U << index)
 		return false;
-	if (f->o->servers[index].state != IS_RUNNING || !send_commands(f, one) || !f->has_failed)
-		outage_stop(f->o, index);
+	outage_stop(f->o, index);
 	if (f->o->servers[index].state == IS_OFF)
 		answer(f, one, index, ANSWER_OFF);
 	return true;
@@ -239,6 +252,34 @@ static bool stays_stopped(const struct outage *o, int index)
 	return o->servers[index].role_ms < o->w.now && o->servers[index].restart_ms == 0;
 }
 
+static bool has_other_master(const struct outage *o, int index)
+{
+	for (int i = 0; i < o->count; i++)
+		if (i != index && o->servers[i].state < IS_STOPPED &&
+		    o->servers[i].upstream == AS_MASTER)
+			return true;
+	return false;
+}
+
+/* All simulated servers are one deployment. Of two diverged masters, the plan's choice is kept. */
+static bool confirm(struct follower *f, const struct plan_step *one, int index)
+{
+	if (plan_form_asks_relation(one->form)) {
+		buf_addstr(&f->details, "       :answer same\n");
+		apply_local_facts(
+		    &f->o->w, ASK_RELATION, one->servers->node_id,
+		    (union local_facts){
+			.relation = {ANSWER_SAME, one->servers->target_id, "operator"}});
+		return true;
+	}
+	if (one->form == STEP_CHOOSE_MASTER) {
+		outage_begin_save(f->o, index);
+		f->to_copy |= 1U << index;
+		return true;
+	}
+	return !has_other_master(f->o, index) && answer(f, one, index, ANSWER_ONLY);
+}
+
 static bool carry_out(struct follower *f, const struct plan_step *one)
 {
 	int index = index_of(f, one->servers->node_id);
@@ -248,7 +289,7 @@ static bool carry_out(struct follower *f, const struct plan_step *one)
 	if (index < 0 || one->kind == PLAN_WAIT)
 		return false;
 	if (f->o->servers[index].setup.is_destroyed && one->kind != PLAN_FORGET &&
-	    one->kind != PLAN_ASSIGN_SLOTS)
+	    !plan_form_asks_relation(one->form) && one->kind != PLAN_ASSIGN_SLOTS)
 		return answer(f, one, index, ANSWER_GONE) || answer(f, one, index, ANSWER_OFF);
 	switch (one->kind) {
 	case PLAN_RECONNECT:
@@ -256,7 +297,7 @@ static bool carry_out(struct follower *f, const struct plan_step *one)
 			return stays_stopped(f->o, index) && answer(f, one, index, ANSWER_OFF);
 		return reconnect(f, index);
 	case PLAN_CONFIRM:
-		return answer(f, one, index, ANSWER_RECOVER);
+		return confirm(f, one, index);
 	case PLAN_BACKUP:
 		return back_up(f, one, index);
 	case PLAN_STOP:
@@ -420,6 +461,7 @@ static void judge(struct follower *f)
 		r->needless_backups += !(rest & f->backups[i]);
 		r->in_backups |= take_from(&rest, f->backups[i]);
 	}
+	r->in_backups |= take_from(&rest, f->kept_files);
 	r->lost_before = take_from(&rest, r->lost_before);
 	r->on_others = take_from(&rest, outage_recoverable(o));
 	r->lost_announced = take_from(&rest, f->announced);

@@ -59,7 +59,8 @@ static void poll_setting(struct outage *o, enum server_config setting, const cha
 	struct reply name = bulk(server_config_name(setting)), text = bulk(value);
 	struct reply *pair[] = {&name, &text};
 
-	if (n->config[setting] == FACT_UNKNOWN && server_config_matters(o->w.m, n, setting))
+	if ((n->config[setting] == FACT_UNKNOWN || setting == CONFIG_PRIORITY) &&
+	    server_config_matters(o->w.m, n, setting))
 		apply_reply(
 		    o, ASK_CONFIG, name.str,
 		    (struct reply){.type = REPLY_ARRAY, .elements = pair, .element_count = 2});
@@ -218,6 +219,7 @@ static void poll_info(struct outage *o, int index)
 	buf_free(&text);
 	poll_setting(o, CONFIG_SAVES,
 		     o->servers[index].persistence == PERSISTS_SNAPSHOTS ? "3600 1" : "");
+	poll_setting(o, CONFIG_PRIORITY, o->servers[index].setup.priority != 0 ? "100" : "0");
 }
 
 static const char *master_name(const struct outage_setup *sentinel)
@@ -241,6 +243,8 @@ struct sentinel_instance outage_listing(const struct outage *o, const struct out
 	item.priority = s->setup.priority - s->is_preferred;
 	item.down_after_ms = sentinel->down_after_ms;
 	item.config_epoch = sentinel->config_epoch;
+	if (o->quorum != 0)
+		item.quorum = o->quorum;
 	item.num_slaves = __builtin_popcount(~(sentinel->forgotten | 1U << sentinel->monitored) &
 					     ((1U << o->count) - 1)) +
 			  __builtin_popcount(sentinel->duplicates);

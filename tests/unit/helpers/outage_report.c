@@ -1,5 +1,6 @@
 /* Prints plans and results as the scenarios expect them; see outage_follower.h. */
 #include "actions/plan/step_commands.h"
+#include "analysis/copies/kept_files.h"
 #include "base/text.h"
 #include "outage_follower.h"
 
@@ -64,6 +65,8 @@ static void add_plan(const struct outage *o, const struct recovery_plan *plan, s
 		for (size_t k = 0; k < step->server_count; k++) {
 			struct plan_step one = plan_step_at(step, k);
 
+			if (one.servers->kept_files & KEEPS_AOF)
+				buf_addstr(out, "     copies the AOF\n");
 			step_commands_each(o->w.m, &one, add_command, out);
 		}
 	}

@@ -235,8 +235,7 @@ static void execute_on(struct line *l, int index)
 		send_words(l, index);
 	else if (is(l, "answer"))
 		outage_answer(o, index,
-			      ANSWER_OFF +
-				  take_choice(l, "", "off gone saved discard recover", -1));
+			      ANSWER_OFF + take_choice(l, "", "off gone saved discard", -1));
 	else
 		fail_msg("%s: unknown command, or it takes no server", l->verb);
 }

@@ -73,8 +73,8 @@ static void backup_of_two_servers_names_the_unordered_copy(void **state)
 	struct outage o = {0};
 
 	(void)state;
-	stage(&o, STALE_REPLICA "send db2 REPLICAOF NO ONE; wait 2; restart db1 files=none; "
-				"wait 2; write db1 20; wait 15");
+	stage(&o,
+	      STALE_REPLICA "cut-off db2; restart db1 files=none; wait 2; write db1 20; wait 15");
 	assert_has(printed_plan(&o.w), "does not order the copy of 10.0.0.1:7001 and that of");
 	world_end(&o.w);
 }

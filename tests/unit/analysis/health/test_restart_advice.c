@@ -75,7 +75,7 @@ static void replica_restart_needs_no_replicaof(void **state)
 	tick(&w, 4000);
 	info_master(&w, 21002, 5100, "");
 	assert_string_equal(todo(&w), "start 21001 as a replica of 21002");
-	assert_has(printed_plan(&w), "2. start 127.0.0.1:21003\n");
+	assert_has(printed_plan(&w), "2. start 127.0.0.1:21003; keep its files first\n");
 	/* No master is left to replicate from. */
 	link_lost(&w, 21002);
 	assert_null(restart_needs_replicaof(w.m, node_at(&w, 21001)));

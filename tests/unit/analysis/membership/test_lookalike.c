@@ -221,8 +221,9 @@ static void a_separate_copy_does_not_keep_min_replicas_up(void **state)
 	      "standalone", MASTER, MASTER);
 	tick(&w, 6000);
 	assert_false(has_step(&w, MASTER, STEP_LOWER_MIN_REPLICAS));
+	assert_false(has_step(&w, MASTER, STEP_CONFIRM_ONLY));
 	answer(&w, ANSWER_SEPARATE);
-	assert_true(has_step(&w, MASTER, STEP_LOWER_MIN_REPLICAS));
+	assert_true(has_step(&w, MASTER, STEP_CONFIRM_ONLY));
 	world_end(&w);
 }
 

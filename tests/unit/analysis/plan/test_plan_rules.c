@@ -645,10 +645,9 @@ static void rescue_from_a_long_broken_replica_has_time_for_a_backup(void **state
 	outage_run(&o, 1);
 	outage_write(&o, 0, 10);
 	outage_run(&o, 5);
-	assert_has(printed_plan(&o.w), "1. back up 127.0.0.1:7002");
-	assert_null(strstr(printed_plan(&o.w), "To keep this one instead"));
-	assert_has(printed_plan(&o.w), "save and stop 127.0.0.1:7001");
-	assert_has(printed_plan(&o.w), "promote 127.0.0.1:7003");
+	assert_has(printed_plan(&o.w), "back up 127.0.0.1:7003");
+	assert_has(printed_plan(&o.w), "promote 127.0.0.1:7002 NOW");
+	assert_has(printed_plan(&o.w), "do not reconnect 127.0.0.1:7003 yet");
 	answer(&o, 2, ANSWER_GONE);
 	outage_run(&o, 15);
 	assert_has(printed_plan(&o.w), "1. stop writes to 127.0.0.1:7001, and back it up");
@@ -809,6 +808,84 @@ static void an_unfinished_switchover_leaves_roles_to_the_repair(void **state)
 	}
 }
 
+static void quorum_that_prevented_a_failover_stays_in_the_plan(void **state)
+{
+	(void)state;
+	for (int is_intended = 0; is_intended < 2; is_intended++) {
+		struct outage o;
+
+		watch_with_data(&o, KIND_SENTINEL, PERSISTS_AOF);
+		o.quorum = 3;
+		outage_run(&o, 5);
+		assert_int_equal(plan_in(&o.w)->step_count, 0);
+		outage_fail(&o, 0, IS_STOPPED);
+		outage_fail(&o, OUTAGE_MEMBERS, IS_STOPPED);
+		outage_run(&o, 12);
+		outage_promote(&o, 1);
+		outage_start(&o, OUTAGE_MEMBERS, AS_CONFIGURED);
+		outage_start(&o, 0, 1);
+		outage_run(&o, 60);
+		assert_has(printed_plan(&o.w), "lower the quorum of mymaster to 2");
+		if (is_intended)
+			answer(&o, 1, ANSWER_INTENDED);
+		else
+			o.quorum = 2;
+		outage_run(&o, 5);
+		assert_int_equal(plan_in(&o.w)->step_count, 0);
+		world_end(&o.w);
+	}
+}
+
+static void new_sentinel_waits_for_a_backup(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_SENTINEL, PERSISTS_AOF);
+	outage_fail(&o, OUTAGE_MEMBERS, IS_OFF);
+	outage_fail(&o, 2, IS_STOPPED);
+	outage_run(&o, 8);
+	answer(&o, OUTAGE_MEMBERS, ANSWER_GONE);
+	assert_lacks(printed_plan(&o.w), ": replace Sentinel");
+	outage_write(&o, 0, -1000);
+	outage_run(&o, 8);
+	assert_has(printed_plan(&o.w), "1. back up the data files of 127.0.0.1:7003");
+	assert_has(printed_plan(&o.w), "after step 1: replace Sentinel");
+	world_end(&o.w);
+}
+
+static void cluster_replica_waits_while_its_master_is_flagged(void **state)
+{
+	struct world w = cluster_world();
+
+	(void)state;
+	link_state(&w, id_at(&w, 7004), LINK_SILENT, "no reply within 2 s");
+	for (int second = 0; second < 4; second++) {
+		list_survivors(&w, "2 connected 5461-10922",
+			       LINE_MASTER(CID1, 7001, "", ",fail", 1, " 0-5460")
+				   LINE_SLAVE(CID4, 7004, "", ",fail", CID1, 1));
+		info_master_as(&w, id_at(&w, 7001), "cluster", 7001, 100, "");
+	}
+	assert_has(printed_plan(&w), "until 127.0.0.1:7001 is no longer flagged");
+	assert_has(printed_plan(&w), "do not reconnect 127.0.0.1:7004 yet");
+	world_end(&w);
+}
+
+static void former_master_is_disabled_before_its_reset(void **state)
+{
+	struct outage o;
+
+	(void)state;
+	watch_with_data(&o, KIND_SENTINEL, PERSISTS_AOF);
+	outage_fail(&o, 0, IS_STOPPED);
+	outage_run(&o, 6);
+	outage_promote(&o, 1);
+	outage_run(&o, 40);
+	answer(&o, 0, ANSWER_GONE);
+	assert_has(printed_plan(&o.w), "disable the service of 127.0.0.1:7001 first");
+	world_end(&o.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -845,6 +922,10 @@ int main(void)
 	    cmocka_unit_test(replica_that_hangs_during_its_promotion_is_unblocked),
 	    cmocka_unit_test(cut_off_replica_is_backed_up_before_a_dns_repair),
 	    cmocka_unit_test(host_names_stay_text_in_a_shell),
+	    cmocka_unit_test(quorum_that_prevented_a_failover_stays_in_the_plan),
+	    cmocka_unit_test(new_sentinel_waits_for_a_backup),
+	    cmocka_unit_test(cluster_replica_waits_while_its_master_is_flagged),
+	    cmocka_unit_test(former_master_is_disabled_before_its_reset),
 	    cmocka_unit_test(link_repair_does_not_wait_for_another_shards_rescue),
 	    cmocka_unit_test(an_unfinished_switchover_leaves_roles_to_the_repair),
 	};

@@ -50,7 +50,6 @@ static void lowering_min_replicas_comes_last_and_with_its_risk(void **state)
 
 	(void)state;
 	assert_has(printed_plan(&w), "a failover loses the writes that no replica has");
-	assert_has(printed_plan(&w), "may be a master that redoubt cannot see");
 	assert_int_equal(plan->step_count, 2);
 	assert_int_equal(plan->steps[0].kind, PLAN_START);
 	assert_int_equal(plan->steps[1].form, STEP_LOWER_MIN_REPLICAS);

@@ -250,11 +250,15 @@ static void blocked_lookups_are_named_until_the_stalls_end(void **state)
 	}
 	for (int port = 26001; port <= 26003; port++)
 		link_up(&w, port);
-	for (int second = 0; second <= 20; second++) {
+	/* A Sentinel retries every 15 s, after lookups that take several seconds more. */
+	for (int second = 0; second < 30; second++) {
 		tick(&w, 1000);
 		poll_sentinels(&w, second);
+		assert_int_equal(first_form(&w), STEP_RESTORE_NAME);
 	}
-	assert_has(printed_plan(&w), "1. wait about 10 s for the Sentinels");
+	tick(&w, 2000);
+	poll_sentinels(&w, -1);
+	assert_lacks(printed_plan(&w), "DNS");
 	world_end(&w);
 }
 

@@ -247,7 +247,7 @@ static void backup_is_advised_if_only_old_master_has_keys(void **state)
 	world_end(&w);
 }
 
-static void master_is_stopped_only_for_a_replica_that_loads_its_own_files(void **state)
+static void only_a_replica_that_loads_its_own_files_is_backed_up(void **state)
 {
 	(void)state;
 	for (int is_resync = 0; is_resync <= 1; is_resync++) {
@@ -271,7 +271,7 @@ static void master_is_stopped_only_for_a_replica_that_loads_its_own_files(void *
 				"\r\nmaster_port:21001\r\n" INFO_LINKED
 				"master_replid:%040d\r\n" KEYS(0),
 		      "standalone", 21003, 2);
-		assert_int_equal(strstr(line_of(&w).todo, "stop") != NULL, !is_resync);
+		assert_int_equal(strstr(line_of(&w).todo, "back up") != NULL, !is_resync);
 		world_end(&w);
 	}
 }
@@ -725,7 +725,10 @@ static void restart_is_preferred_to_promoting_old_master(void **state)
 	for (int port = 26001; port <= 26003; port++)
 		message(&w, port, "+vote-for-leader", "0000000000000000000000000000000000026001 1");
 	message(&w, 26001, "-failover-abort-no-good-slave", ABOUT_MASTER);
-	assert_critical(&w, "NO MASTER", "the last one failed", "start 21001");
+	assert_critical(&w, "NO MASTER", "the last one failed", "stop the second master 21002");
+	link_refused(&w, 21002);
+	tick(&w, 3000);
+	assert_lacks(line_of(&w).todo, "promote");
 	assert_int_equal(line_of(&w).key, HEADLINE_NO_KEY);
 	world_end(&w);
 }
@@ -821,7 +824,7 @@ int main(void)
 	    cmocka_unit_test(foreign_sentinels_are_reported_but_not_contacted),
 	    cmocka_unit_test(old_master_with_changed_password_is_critical),
 	    cmocka_unit_test(backup_is_advised_if_only_old_master_has_keys),
-	    cmocka_unit_test(master_is_stopped_only_for_a_replica_that_loads_its_own_files),
+	    cmocka_unit_test(only_a_replica_that_loads_its_own_files_is_backed_up),
 	    cmocka_unit_test(failback_to_resyncing_old_master_is_not_offered),
 	    cmocka_unit_test(promotion_is_not_offered_while_master_hangs),
 	    cmocka_unit_test(replication_from_foreign_master_is_data_loss),

@@ -61,7 +61,9 @@ static void saved_lasts_until_restart_resync_or_withdrawal(void **state)
 	link_refused(&w, SERVER);
 	assert_answer(&w, ANSWER_SAVED);
 	link_up(&w, SERVER);
-	report(&w, 7, down);
+	report(&w, 7, down); /* a replica restarts with no more than it had */
+	assert_answer(&w, ANSWER_SAVED);
+	report(&w, 8, INFO_LINKED);
 	assert_answer(&w, ANSWER_NONE);
 	give(&w, ANSWER_SAVED);
 	give(&w, ANSWER_NONE);

@@ -241,8 +241,9 @@ static void an_alert_names_only_its_own_shard(void **state)
 	for (int port = 7001; port <= 7002; port++) {
 		health_group(w.m, group_of(&w, port), w.now, &v);
 		headline_of_alert(w.m, only_deployment(&w), &v, w.now, &h);
-		assert_string_equal(h.todo, port == 7002 ? "start 127.0.0.1:7005"
-							 : "promote 127.0.0.1:7004 with TAKEOVER");
+		assert_string_equal(h.todo, port == 7002
+						? "start 127.0.0.1:7005; keep its files first"
+						: "promote 127.0.0.1:7004 with TAKEOVER");
 	}
 	world_end(&w);
 }
