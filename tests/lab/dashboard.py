@@ -6,7 +6,7 @@ import time
 
 DIALOG = r"to go ahead|Esc closes|Esc leaves"
 ASKS = r"Type (.+?)(?: to go ahead|, then Enter)|Enter to go ahead"
-ANSWERS = {"off", "gone", "saved", "recover"}
+ANSWERS = {"off", "gone", "saved", "same", "only"}
 DEAF_S = 0.7  # a new dialog ignores keys for half a second
 
 

@@ -1,8 +1,9 @@
 """Carries out the steps of a dashboard's recovery plan. It reads only their structured fields, never their text.
 
 `site` does what redoubt cannot. Its methods take an address, and return whether they succeeded:
-send(address, argv), start(address, options), stop(address, argv), back_up(address, held), reconnect(address, held)
-and fix(address, problem). `held` are the servers that must not start, restart or reconnect yet.
+send(address, argv), keep_files(address, line), start(address, options), stop(address), back_up(address, held),
+reconnect(address, held) and fix(address, problem).
+`held` are the servers that must not start, restart or reconnect yet.
 site.truth(address) lists the answers that are true of a server, the strongest first.
 site.has_restarted_unseen(address) is true if the server has started while its host was cut off.
 """
@@ -69,15 +70,12 @@ class Operator:
         if step["action"] == "bgsave":
             return self._back_up_running(step)
         if kind == "confirm":
-            returning = [server for server in servers if "gone" not in site.truth(server)]
-            return self._answer(step, returning, "recover") if returning else self._answer_truthfully(step)
-        if kind == "stop" and step["commands"]:
-            return any([site.stop(command["server"], command["argv"]) for command in step["commands"]])
+            return self._confirm(step)
         if step["kind"] == "reconnect":
             self._stop_restarted()
         is_sent = any([site.send(command["server"], command["argv"]) for command in step["commands"]])
         held = self._held()
-        by_hand = {"start": lambda server: site.start(server, step["start_options"]),
+        by_hand = {"start": lambda server: self._start(step, server),
                    "stop": site.stop,
                    "backup": lambda server: site.back_up(server, held),
                    "reconnect": lambda server: site.reconnect(server, held),
@@ -88,6 +86,21 @@ class Operator:
         if kind == "stop":
             return self._answer_truthfully(step) or bool(done) or is_sent
         return bool(done) or is_sent or self._answer_truthfully(step)
+
+    def _start(self, step, server):
+        lines = [kept["shell"] for kept in step["keep_files"] if kept["server"] == server]
+        are_kept = all(self.site.keep_files(server, line) for line in lines)
+        return are_kept and self.site.start(server, step["start_options"])
+
+    def _confirm(self, step):
+        """All servers are one deployment. Of two masters, the operator keeps the one that the plan suggests."""
+        offered = [choice["answer"] for choice in step["answers"]]
+        if "same" in offered:
+            return self.dashboard.do_step(step["number"], "same")
+        if "saved" in offered:
+            saved = [server for server in step["servers"] if self.site.back_up(server, self._held())]
+            return bool(saved) and self.dashboard.answer(saved, "saved")
+        return self._answer_truthfully(step)
 
     def _held(self):
         return {server for hold in self.plan["do_not"] if hold["kind"] != "promote" for server in hold["servers"]}
@@ -119,6 +132,6 @@ class Operator:
         return any([self._answer(step, servers, answer) for answer, servers in servers_by_answer.items()])
 
     def _answer(self, step, servers, answer):
-        if self.uses_dialogs and servers == step["servers"] and answer in ("off", "recover"):
+        if self.uses_dialogs and servers == step["servers"] and answer == "off":
             return self.dashboard.do_step(step["number"], answer)
         return self.dashboard.answer(servers, answer)

@@ -172,17 +172,20 @@ def replication_backup_during_a_save(site):
     master.wait("INFO commandstats", r"client\|unpause:calls=1")
 
 
-def replication_save_and_stop(site):
+def replication_absent_copy(site):
     scenes.master_with_new_writes(site)
     master, replica = site.servers
-    site.shows("Type recover", "<Esc>1!", "g<Enter>")
-    site.shows("recorded: it can return", "recover<Enter>")
-    site.shows(f"{master.port}/dump.rdb", "<Esc>1!", "g<Enter>")
+    site.shows("Type saved", "<Esc>1!", "g<Enter>")
+    site.shows("recorded: its data", "saved<Enter>")
+    site.shows("kept-", "<Esc>1!", "g<Enter>")
+    # The runbook's way to serve that copy instead.
     assert master.call("SAVE") == "+OK"
     master.stop()
+    site.shows("Type discard", "<Esc><Esc>", f":answer {master.addr} discard<Enter>")
+    site.shows("recorded: give up", "discard<Enter>")
     replica.start()
     site.do("failover")
-    site.shows("back up the data files of", "<Esc><Esc>1!")
+    assert replica.call("DBSIZE") == ":501"
 
 
 def replication_backup_over_an_unread_file(site):

@@ -14,6 +14,7 @@ A write is lost if it ends neither on a master nor in a backup that the plan ask
   AVOIDABLE   a surviving write is lost as announced, although all hosts returned; after a late start this is only
               counted, since redoubt may see just one ordinary failure
   DISCARDED   a write accepted during the recovery is lost, and no step announced that
+  SPLIT       outside a cluster, a step made a master beside a running one that it did not replace
   UNFINISHED  after the recovery, the plan asks for more than replacements and simple fixes
 """
 import contextlib
@@ -79,7 +80,7 @@ class Drill:
         self.operator = Operator(self.dashboard, self.site, uses_dialogs)
         self.traced, self.not_done, self.version = {}, set(), version_of(self.site.data[0])
         self.hangs_up = options.hang_up == "all" or (options.hang_up == "odd" and seed % 2 == 1)
-        self.steps_to_hang_up, self.hung_up_after = None, None
+        self.steps_to_hang_up, self.hung_up_after, self.splits = None, None, []
         self.operator.on_saved = self.hang_up_if_due
         self.title = f"seed {seed}: " + ", ".join([
             kind, self.version, self.sequence.__name__, "/".join(dict.fromkeys(persistence)),
@@ -173,12 +174,28 @@ class Drill:
         with self.site.lock:
             return losers, self.ledger.held_by_any(losers) - self.ledger.held_by_any(kept)
 
+    def masters(self):
+        """Returns the masters that the operator can reach, and the one that clients wrote to last."""
+        with self.site.lock:
+            reachable = filter(self.site.serves_client, self.site.data)
+            return set(self.ledger.claimants(reachable)["b"]), self.ledger.masters["b"]
+
+    def check_split(self, step, before):
+        earlier, served = before
+        if self.site.kind == "cluster" or step["kind"] not in ("promote", "start"):
+            return
+        now, _ = self.masters()
+        replaced = {served} if step["kind"] == "promote" else set()
+        if now - earlier and now & earlier - replaced:
+            self.splits.append(step["text"])
+
     def try_step(self, step):
         if "replicas before masters" in step["text"]:
             step = {**step, "servers": list(filter(self.site.is_stopped_replica, step["servers"])) or step["servers"]}
         at_stake, began_at = self.at_stake(step), time.time()
         self.site.saved_by_step = {self.site.at(command["server"]) for command in step["commands"]
                                    if command["argv"][0] == "BGSAVE"}
+        masters = self.masters()
         if not self.operator.do(step):
             if summary(step) not in self.not_done:
                 self.not_done.add(summary(step))
@@ -186,6 +203,7 @@ class Drill:
             return False
         note("DONE", summary(step))
         self.not_done.clear()
+        self.check_split(step, masters)
         self.verdict.step_times.append(began_at)
         self.verdict.announce(*at_stake)
         self.hang_up_if_due()
@@ -224,6 +242,8 @@ class Drill:
         failures, on_masters = result["failures"], ledger.on_masters()
         if "UNRESOLVED" not in failures and self.open_steps():
             failures["UNFINISHED"] = f"the plan still shows: {'; '.join(self.open_steps())}"
+        if self.splits:
+            failures["SPLIT"] = "; ".join(self.splits)
         if not self.dashboard.text():
             failures["EXITED"] = "redoubt is no longer running"
         Path(RESULT).write_text(json.dumps(result))

@@ -116,6 +116,11 @@ class Ledger:
         """Returns the writes in each backup."""
         return [in_files(backup.rglob("*")) & self.acknowledged.keys() for backup in self.site.backups]
 
+    def in_kept_files(self):
+        """Returns the writes in the directories that the steps made before their starts."""
+        return in_files(path for server in self.site.data
+                        for path in (server.directory / "data").glob("kept-*/**/*")) & self.acknowledged.keys()
+
     def on_masters(self):
         return {key for tag, master in self.masters.items() for key in self.held_by(master) if key[1] == tag}
 

@@ -301,6 +301,16 @@ class Premises(Stage):
         return (self.is_former(address) and time.monotonic() > self.moved_at[server.host] + DISCOVERY_S
                 and server not in map(self.at, held) and self.start(address, []))
 
+    def keep_files(self, address, line):
+        """Runs the step's own line."""
+        server = self.at(address)
+        if server.host in self.off or server.is_running() or server.is_sentinel:
+            return True
+        self.record("keep files", server)
+        data = server.directory / "data"
+        is_kept = subprocess.run(["sh", "-c", line], cwd=data, stdout=sys.stderr).returncode == 0
+        return is_kept or not [*data.glob("dump.rdb"), *data.glob("appendonly*")]
+
     def start(self, address, options):
         server = self.at(address)
         with self.lock:
@@ -313,17 +323,13 @@ class Premises(Stage):
         wait_for(lambda: server.call("PING") or not server.is_running(), 20, "a server starts")
         return server.is_running()
 
-    def stop(self, address, argv=()):
-        """argv: a SHUTDOWN command, which is sent once the supervisor is disabled."""
+    def stop(self, address):
         server = self.at(address)
         with self.lock:
             was_active = server.is_running() or (server.is_enabled and "supervisor" in self.conditions)
             server.is_enabled = False
         if was_active:
-            self.record("stop", server, *argv)
-            if argv:
-                self.fix(address, "cannot-save")
-                server.call(shlex.join(argv), timeout=90)
+            self.record("stop", server)
             server.stop()
         return was_active
 

@@ -68,7 +68,7 @@ class Verdict:
     def result(self):
         site, ledger = self.site, self.ledger
         defects, on_masters, backups = list(ledger.defects()), ledger.on_masters(), ledger.in_backups()
-        saved = set().union(*backups)
+        saved = ledger.in_kept_files().union(*backups)
         # An unfinished recovery has not destroyed what another server still holds.
         kept = ledger.held_by_any(server for server in site.data if defects and server.host not in site.dead)
         recent = {key for key, (at, _) in ledger.acknowledged.items() if at > self.arrived_at}
