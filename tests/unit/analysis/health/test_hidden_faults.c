@@ -122,6 +122,16 @@ static void test_sentinel_lists_master_as_replica(void **state)
 	items[2].role_reported_time_ms = 3000;
 	listed(&w, ASK_SENTINEL_REPLICAS, id_at(&w, 26003), "mymaster", items, 3);
 	assert_has(line_of(&w).text, "is listed twice");
+	/* Ending a failover before its leader has seen the promotion would abort it. */
+	struct sentinel_instance leader =
+	    instance("mymaster", 21001, SFLAG_MASTER | SFLAG_FAILOVER_IN_PROGRESS);
+
+	strcpy(leader.failover_state, "wait_promotion");
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &leader, 1);
+	assert_lacks(printed_plan(&w), "end the failover");
+	strcpy(leader.failover_state, "reconf_slaves");
+	listed(&w, ASK_SENTINEL_MASTERS, id_at(&w, 26001), NULL, &leader, 1);
+	assert_has(printed_plan(&w), "end the failover");
 	world_end(&w);
 }
 

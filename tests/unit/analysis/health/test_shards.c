@@ -1,4 +1,5 @@
 /* Faults of a cluster in which each node runs, and says cluster_state:ok. */
+#include "analysis/replication/data_loss.h"
 #include "analysis/failover/manual_failover.h"
 #include "tests/unit/helpers/plan_steps.h"
 #include "tests/unit/helpers/told.h"
@@ -230,6 +231,37 @@ static void wrong_announced_port_at_discovery_is_critical(void **state)
 	world_end(&w);
 }
 
+static void poll_only_node(struct world *w, int run, int uptime_s, int keys)
+{
+	tick(w, 1000);
+	infof(w, id_at(w, 7001),
+	      INFO_HEAD "uptime_in_seconds:%d\r\nrole:master\r\nmaster_replid:%040d\r\n"
+			"master_repl_offset:100\r\n# Keyspace\r\ndb0:keys=%d,expires=0\r\n",
+	      "cluster", run, uptime_s, run, keys);
+	cluster_nodes(w, 7001, SHARDS_A_AND_B MASTER_C(7003) REPLICA_C(""));
+	cluster_info(w, 7001, true, 3);
+}
+
+static void a_restart_is_judged_late_if_no_peer_is_in_reach(void **state)
+{
+	struct world w = world_new();
+	char text[SENTENCE_BYTES];
+
+	(void)state;
+	target(&w, 7001);
+	link_up(&w, 7001);
+	poll_only_node(&w, 1, 600, 3000);
+	for (int port = 7002; port <= 7006; port++)
+		link_state(&w, id_at(&w, port), LINK_FAILED, "no connection within 2 s");
+	poll_only_node(&w, 1, 601, 3000);
+	poll_only_node(&w, 2, 1, 0);
+	assert_int_equal(data_loss_verdict(w.m, group_of(&w, 7001), text), VERDICT_NOT_KNOWN);
+	for (int uptime_s = 2; uptime_s < 40; uptime_s++)
+		poll_only_node(&w, 2, uptime_s, 0);
+	assert_int_equal(data_loss_verdict(w.m, group_of(&w, 7001), text), VERDICT_LOST);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -244,6 +276,7 @@ int main(void)
 	    cmocka_unit_test(a_node_that_refuses_its_clients_is_not_called_writable),
 	    cmocka_unit_test(change_to_wrong_announced_port_is_reported),
 	    cmocka_unit_test(wrong_announced_port_at_discovery_is_critical),
+	    cmocka_unit_test(a_restart_is_judged_late_if_no_peer_is_in_reach),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -607,6 +607,43 @@ static void a_failover_is_not_aborted_if_its_target_may_be_master(void **state)
 	world_end(&w);
 }
 
+/* 21002 has replaced 21001, which 21003 still names. */
+static void poll_after_failover(struct world *w, bool is_quick, int seconds, bool has_returned)
+{
+	struct sentinel_instance master = instance("mymaster", 21002, SFLAG_MASTER);
+
+	master.config_epoch = 1;
+	master.failover_timeout_ms = is_quick ? 10000 : 180000;
+	while (seconds-- > 0) {
+		tick(w, 1000);
+		info_master(w, 21002, 5000, "");
+		if (has_returned)
+			info_replica_as(w, id_at(w, 21003), "standalone", 21003, HOST, 21001, 5000,
+					UNLINKED);
+		for (int port = 26001; port <= 26003; port++) {
+			listed(w, ASK_SENTINEL_MASTERS, id_at(w, port), NULL, &master, 1);
+			replicas(w, port, 21001, SFLAG_S_DOWN, 21003,
+				 has_returned ? 0 : SFLAG_S_DOWN);
+		}
+	}
+}
+
+static void a_returned_replica_is_left_to_the_sentinels_only_if_they_are_quick(void **state)
+{
+	(void)state;
+	for (int is_quick = 0; is_quick < 2; is_quick++) {
+		struct world w = listed_world();
+
+		link_refused(&w, 21003);
+		link_refused(&w, 21001);
+		poll_after_failover(&w, is_quick, 30, false);
+		link_up(&w, 21003);
+		poll_after_failover(&w, is_quick, 8, true);
+		assert_int_equal(strstr(printed_plan(&w), "21003 a replica") != NULL, !is_quick);
+		world_end(&w);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -630,6 +667,7 @@ int main(void)
 	    cmocka_unit_test(nobody_repoints_an_old_master_that_is_stuck_in_failover),
 	    cmocka_unit_test(a_late_start_finds_a_stuck_failover),
 	    cmocka_unit_test(a_failover_is_not_aborted_if_its_target_may_be_master),
+	    cmocka_unit_test(a_returned_replica_is_left_to_the_sentinels_only_if_they_are_quick),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -498,6 +498,25 @@ static void only_target_that_is_dead_suggests_another_member(void **state)
 	world_end(&w);
 }
 
+static void one_sentinels_loss_does_not_blame_its_host(void **state)
+{
+	struct net n = net_new();
+	int64_t lost_ms = n.w.now;
+
+	(void)state;
+	for (int second = 0; second < 25; second++) {
+		tick(&n.w, 1000);
+		n.lost_ms[1][0][0] = 0;
+		for (int host = 0; host < HOSTS; host++)
+			poll_data_node(&n, host);
+		n.lost_ms[1][0][0] = lost_ms;
+		for (int host = 0; host < HOSTS; host++)
+			poll_sentinel(&n, host);
+		assert_int_equal(causes(&n)->count, 0);
+	}
+	world_end(&n.w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -528,6 +547,7 @@ int main(void)
 	    cmocka_unit_test(problems_screen_gives_the_advice_once),
 	    cmocka_unit_test(resumed_replica_is_no_blocked_port),
 	    cmocka_unit_test(paused_replica_is_no_blocked_port),
+	    cmocka_unit_test(one_sentinels_loss_does_not_blame_its_host),
 	};
 
 	if (!headless_ready())

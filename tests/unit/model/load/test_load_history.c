@@ -154,6 +154,7 @@ static void longest_stall_is_kept_for_a_day(void **state)
 	assert_finding(&w, "stops-long", "stalled for 3.1 s with KEYS (down-after 5 s)");
 	info_replica(&w, MASTER, REPLICA, 5000);
 	assert_finding(&w, "stops-long", "3.1 s with KEYS");
+	assert_string_equal(find_finding(&w, "stops-long")->subject, HOST ":21001");
 	tick(&w, STALLS_RETENTION_MS + 2000);
 	info_replica(&w, MASTER, REPLICA, 5000);
 	assert_null(node_at(&w, MASTER)->load_past);
