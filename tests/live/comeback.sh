@@ -99,9 +99,7 @@ told() {
 }
 wait_check 30 "the log has it" told
 start_writer "$NEW"
-expect_fact "the first write ends it" "$(state_is RECOVERING) and $NEW_LEADS and $(clients_back 1)"
-start_writer "$NEW"
-expect_fact "and the last client the recovery" "$(state_is RECOVERED) and $NEW_LEADS"
+expect_fact "the first write ends it, because the other client may be idle" "$(state_is RECOVERED) and $NEW_LEADS"
 check "the log has the end of the warning" logged ' -problem .*has had no write'
 
 finish

@@ -8,6 +8,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
+#include "analysis/alert/active_alert.h"
 #include "analysis/plan/plan_text.h"
 #include "contradictions.h"
 #include "model/inventory/node_labels.h"
@@ -239,6 +241,32 @@ static bool advises(const struct moment *m, const json_t *alert, const json_t *l
 	return reads_as(m, advice, step);
 }
 
+struct facts_search {
+	const struct moment *m;
+	const char *advice;
+	bool is_found;
+};
+
+static void compare_facts(void *owner, const struct active_alert *t)
+{
+	struct facts_search *search = owner;
+	char facts[SENTENCE_BYTES];
+
+	text_format(facts, sizeof(facts), "%s", t->facts);
+	node_names_apply(search->m->model, search->m->deployment_id, facts, sizeof(facts));
+	search->is_found |= !t->headline.todo[0] && strcmp(facts, search->advice) == 0;
+}
+
+/* True if the advice is the facts of an alert that has no step. */
+static bool states_facts(const struct moment *m, const json_t *alert)
+{
+	struct facts_search search = {.m = m, .advice = json_text(alert, "advice")};
+
+	active_alerts_each(m->model, model_deployment(m->model, m->deployment_id), m->now_ms,
+			   compare_facts, &search);
+	return search.is_found;
+}
+
 static void advice_is_a_ready_step(const struct moment *m)
 {
 	const json_t *steps = plan_steps(m);
@@ -249,7 +277,8 @@ static void advice_is_a_ready_step(const struct moment *m)
 
 		while (k < json_array_size(steps) && !advises(m, alert, json_array_get(steps, k)))
 			k++;
-		if (json_text(alert, "advice")[0] && k == json_array_size(steps))
+		if (json_text(alert, "advice")[0] && k == json_array_size(steps) &&
+		    !states_facts(m, alert))
 			contradict(m, "an alert", json_text(alert, "message"),
 				   "advises no ready step", json_text(alert, "advice"));
 	}
@@ -288,7 +317,7 @@ const struct output_rule rules_of_sentences[] = {
     {"the headline is the same everywhere", headline_is_everywhere},
     {"--once has each clause of the headline", headline_is_in_snapshot},
     {"todo lists the ready steps of the plan", todo_is_the_ready_steps},
-    {"an alert's advice is a ready step", advice_is_a_ready_step},
+    {"an alert's advice is a ready step, or its facts", advice_is_a_ready_step},
     {"the first step is an alert's advice", first_step_is_advised},
     {"only who is down is to be started", start_is_not_advised_for_running_server},
     {NULL, NULL},
