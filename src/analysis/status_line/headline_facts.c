@@ -97,7 +97,8 @@ void headline_word_no_failover(struct headline_ctx *t, const struct group *g,
 
 	/* The line reports a change of master in a cluster, and g has no candidate left. */
 	bool has_used_replica = t->d->cluster && t->change && !failover->readiness.has_next;
-	bool lacks_replica = why->kind == PROBLEM_NO_HEALTHY_REPLICA || has_used_replica;
+	bool lacks_replica = why->kind == PROBLEM_NO_HEALTHY_REPLICA || has_used_replica ||
+			     headline_is_failing_resync(t, why);
 
 	if (lacks_replica && !is_other_group)
 		text_format(out, SENTENCE_BYTES, "no replica is ready");

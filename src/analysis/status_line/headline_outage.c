@@ -180,6 +180,13 @@ static bool is_lead_about_master(const struct headline_ctx *t)
 	       node_is_master_of(t->m, model_node(t->m, lead->node_id), t->g);
 }
 
+bool headline_is_failing_resync(const struct headline_ctx *t, const struct problem *obstacle)
+{
+	const struct problem *lead = &t->verdict->lead;
+
+	return lead->kind == PROBLEM_RESYNC_FAILS && obstacle->node_id == lead->node_id;
+}
+
 bool headline_no_failover(struct headline_ctx *t)
 {
 	if (t->d->kind != KIND_SENTINEL || !t->g || t->verdict->health != HEALTH_WARNING)
@@ -190,6 +197,8 @@ bool headline_no_failover(struct headline_ctx *t)
 	const struct readiness_reason *why = obstacle_to_state(failover);
 
 	if (!why)
+		return false;
+	if (headline_is_failing_resync(t, &why->problem))
 		return false;
 	why = prefer_lead(&t->verdict->lead, &failover->readiness, why);
 	t->about = why->problem;

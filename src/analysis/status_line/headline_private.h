@@ -176,6 +176,8 @@ bool headline_master_down(struct headline_ctx *t);
 void headline_set_countdown(struct headline_ctx *t, const struct group *g);
 /* The master is up, but the Sentinels could not replace it. */
 bool headline_no_failover(struct headline_ctx *t);
+/* True if the obstacle only describes the replica whose failing resync is the leading problem. */
+bool headline_is_failing_resync(const struct headline_ctx *t, const struct problem *obstacle);
 /* Sets t->unprotected, preferably to the statement's own group. */
 void headline_find_unprotected(struct headline_ctx *t);
 /* True if too few Sentinels can vote. */
