@@ -5,6 +5,7 @@ liboutput_a_SOURCES = \
 	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
+	src/output/report_page.c src/output/report_page.h \
 	src/output/step_line.c src/output/step_line.h \
 	src/output/output_plan.c src/output/output_plan.h \
 	src/output/output_causes.c src/output/output_causes.h \
@@ -32,7 +33,6 @@ liboutput_a_SOURCES = \
 	src/output/report.c src/output/report.h \
 	src/output/report_failovers.c \
 	src/output/report_load.c \
-	src/output/report_lost_writes.c \
 	src/output/report_private.h \
 	src/output/report_save.c src/output/report_save.h \
 	src/output/report_state.c \

@@ -2,7 +2,6 @@
 
 #include <stdlib.h>
 
-#include "analysis/events/event_format.h"
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/units.h"
@@ -13,13 +12,11 @@
 #include "output/report_private.h"
 
 #define TEXT_INCIDENTS 3
-#define TEXT_EVENTS    12
 #define TEXT_FILES     3
-#define TIME_COLUMNS   14
 
 static void report_sources(struct report *r, const struct server_logs *logs)
 {
-	buf_addstr(r->out, "\n## Logs\n\n| File | Lines | Recognised | Unknown, not shown |\n"
+	buf_addstr(r->out, "\n### Logs\n\n| File | Lines | Recognised | Unknown, not shown |\n"
 			   "| --- | ---: | ---: | ---: |\n");
 	for (size_t i = 0; i < logs->source_count; i++) {
 		const struct log_source *s = &logs->sources[i];
@@ -83,7 +80,7 @@ static void add_caveats(const struct model *m, const struct server_logs *logs, s
 		buf_addf(out, "%s %s", i == 0 ? "Skipped or unreliable:" : ",",
 			 logs->skipped.argv[i]);
 	if (logs->skipped.count > files)
-		buf_addf(out, " +%zu more", logs->skipped.count - files);
+		buf_addstr(out, " and others");
 	buf_addf(out, "%sTimes are UTC.", logs->skipped.count > 0 ? ". " : "");
 	if (!logs->has_zone)
 		buf_addstr(out, " The logs have no time zone, so this machine's (TZ) is assumed.");
@@ -135,28 +132,6 @@ static struct report_options options_of(const struct server_logs *logs)
 				       .logs = logs};
 }
 
-static void add_short_timeline(struct report *r, const struct incident *in, int columns)
-{
-	const struct event_log *log = model_events(r->m);
-	char time[16], text[EVENT_DESCRIPTION_BYTES];
-	size_t count = 0;
-
-	for (size_t i = 0; i < event_log_count(log); i++) {
-		const struct event *e = event_log_at(log, i);
-
-		if (e->deployment_id != r->d->id || e->mono_ms < in->from_ms ||
-		    e->mono_ms > in->to_ms + INCIDENT_GAP_MS || !report_is_moment(e) ||
-		    e->kind == EVENT_PROMOTED_SLAVE || e->kind == EVENT_FAILOVER_END ||
-		    count++ >= TEXT_EVENTS)
-			continue;
-		event_describe(r->m, e, text);
-		report_wrap(r->out, report_time(e->wall_ms, time), TIME_COLUMNS, text, columns);
-	}
-	if (count > TEXT_EVENTS)
-		buf_addf(r->out, "%*s+%zu more\n", TIME_COLUMNS, "", count - TEXT_EVENTS);
-	buf_addstr(r->out, count > 0 ? "\n" : "");
-}
-
 void output_logs_text(const struct model *m, const struct server_logs *logs, int columns,
 		      struct buf *out)
 {
@@ -169,12 +144,8 @@ void output_logs_text(const struct model *m, const struct server_logs *logs, int
 		struct incidents all;
 
 		report_incidents(&r, &all);
-		for (size_t k = 0; k < all.count && k < TEXT_INCIDENTS; k++) {
+		for (size_t k = 0; k < all.count && k < TEXT_INCIDENTS; k++)
 			report_incident_text(&r, &all, &all.items[k], columns);
-			buf_addch(out, '\n');
-			if (k == 0)
-				add_short_timeline(&r, all.items, columns);
-		}
 		total += all.total;
 		incidents_free(&all);
 	}

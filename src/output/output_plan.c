@@ -319,7 +319,7 @@ void output_plan_markdown(const struct model *m, const struct deployment *d, int
 {
 	if (recovery_plan_of(m, d, now_ms)->step_count == 0)
 		return;
-	buf_addstr(out, "\n## Recovery plan\n\n```\n");
+	buf_addstr(out, "\n### Recovery plan\n\n```\n");
 	output_plan_text(
 	    &(struct text_page){.format = {.m = m, .now_ms = now_ms}, .d = d, .out = out});
 	buf_addstr(out, "```\n");

@@ -1,4 +1,4 @@
-/* The incident report: its head, what happened when, and the log. */
+/* The incident report: its first page, and the sections of its appendix. */
 #include "output/report.h"
 
 #include <stdio.h>
@@ -12,8 +12,7 @@
 #include "output/report_private.h"
 
 #define EVENTS_MAX    2000 /* rows; the newest are kept */
-#define LINE_COLUMNS  60
-#define LINE_MARGIN_MS 1000
+#define AFTERMATH_MS  1000
 #define DAY_MS        86400000
 
 /* --- foreign words --------------------------------------------------------------------------------- */
@@ -76,36 +75,6 @@ bool report_tells(const struct report *r, const struct failover_record *f)
 	       failover_begin_ms(f) <= r->o->now_ms && !failover_lost_race(r->m, f);
 }
 
-static void widen(int64_t at_ms, int64_t *first_ms, int64_t *last_ms)
-{
-	if (*first_ms == 0 || at_ms < *first_ms)
-		*first_ms = at_ms;
-	if (at_ms > *last_ms)
-		*last_ms = at_ms;
-}
-
-/* First and last thing that went wrong; false: nothing did. */
-static bool report_trouble(const struct report *r, int64_t *first_ms, int64_t *last_ms)
-{
-	const struct event_log *log = model_events(r->m);
-	*first_ms = *last_ms = 0;
-	for (size_t i = 0; i < event_log_count(log); i++) {
-		const struct event *e = event_log_at(log, i);
-		if (!tells_event(r, e) || e->severity < SEVERITY_WARNING)
-			continue;
-		widen(e->mono_ms, first_ms, last_ms);
-		widen(e->last_ms, first_ms, last_ms);
-	}
-	for (size_t i = 0; i < model_failover_count(r->m); i++) {
-		const struct failover_record *f = model_failover_at(r->m, i);
-		if (!report_tells(r, f))
-			continue;
-		widen(failover_begin_ms(f), first_ms, last_ms);
-		widen(failover_end_ms(f), first_ms, last_ms);
-	}
-	return *first_ms != 0;
-}
-
 /* --- head ---------------------------------------------------------------------------------------- */
 
 static void head_row(struct report *r, const char *name, const char *value)
@@ -133,16 +102,10 @@ static void head_source(struct report *r, const struct report_options *o)
 	buf_addstr(r->out, "\nTimes are UTC, taken when the message or reply reached redoubt, on one clock.\n");
 }
 
-static void head(struct report *r)
+static void appendix(struct report *r, const struct report_options *o)
 {
 	char from[CLOCK_ISO_BYTES], to[CLOCK_ISO_BYTES], length[UNITS_BYTES], text[SENTENCE_BYTES];
-	buf_addstr(r->out, "# Incident report: ");
-	report_text(r, r->d->name);
-	buf_addch(r->out, '\n');
-	report_summary(r);
-	if (r->o->logs == NULL)
-		output_plan_markdown(r->m, r->d, r->o->now_ms, r->out);
-	buf_addstr(r->out, "\n| | |\n| --- | --- |\n");
+	buf_addstr(r->out, "\n## Appendix\n\n| | |\n| --- | --- |\n");
 	text_format(text, sizeof(text), "%s (%s, %zu nodes)", r->d->name, deployment_kind_name(r->d->kind),
 		 r->d->member_count);
 	head_row(r, "Deployment", text);
@@ -150,128 +113,10 @@ static void head(struct report *r)
 		 clock_format_iso(report_wall(r, r->from_ms), from), clock_format_iso(r->o->wall_ms, to),
 		 units_duration(r->o->now_ms - r->from_ms, length));
 	head_row(r, "Span", text);
-	head_source(r, r->o);
+	head_source(r, o);
 }
 
-static void verdict_row(struct report *r, const char *name, const struct verdict *v)
-{
-	buf_addstr(r->out, "- ");
-	report_text(r, name);
-	buf_addf(r->out, ": **%s**", health_name(v->health));
-	if (v->text[0] != '\0') {
-		buf_addstr(r->out, ", ");
-		report_text(r, v->text);
-	}
-	if (v->lead.since_ms != 0) {
-		char at[16];
-		buf_addf(r->out, " (since %s)", report_time(report_wall(r, v->lead.since_ms), at));
-	}
-	buf_addch(r->out, '\n');
-}
-
-static void verdict(struct report *r)
-{
-	struct verdict v;
-	char phase[SENTENCE_BYTES];
-	buf_addstr(r->out, "\n## Verdict\n\n");
-	health_deployment(r->m, r->d, r->o->now_ms, &v);
-	report_judge_lost(r, &v);
-	verdict_row(r, r->d->name, &v);
-	for (size_t i = 0; i < r->d->group_count; i++) {
-		const struct group *g = r->d->groups[i];
-		health_group(r->m, g, r->o->now_ms, &v);
-		if (v.health == HEALTH_OK)
-			continue;
-		/* A single master's is the deployment's own. */
-		if (r->d->group_count > 1)
-			verdict_row(r, g->name, &v);
-		group_failover_text(g, r->o->now_ms, phase, sizeof(phase));
-		if (phase[0] != '\0')
-			buf_addf(r->out, "  - failover: %s\n", phase);
-	}
-}
-
-/* What somebody did or noted. */
-static bool is_operators(const struct event *e)
-{
-	return e->kind == EVENT_ACTION || e->kind == EVENT_NOTE || e->kind == EVENT_ACK ||
-	       e->kind == EVENT_ANSWER;
-}
-
-/* --- time line ------------------------------------------------------------------------------------ */
-
-struct line {
-	int64_t from_ms, to_ms;
-	char lanes[4][LINE_COLUMNS + 1];
-};
-enum lane { LANE_CRITICAL, LANE_WARNING, LANE_FAILOVER, LANE_OPERATOR };
-
-static size_t column(const struct line *l, int64_t at_ms)
-{
-	int64_t span = l->to_ms - l->from_ms;
-	if (at_ms <= l->from_ms || span <= 0)
-		return 0;
-	if (at_ms >= l->to_ms)
-		return LINE_COLUMNS - 1;
-	return (size_t)((double)(at_ms - l->from_ms) / (double)span * (LINE_COLUMNS - 1));
-}
-
-static void draw_failover(struct line *l, const struct failover_record *f)
-{
-	size_t from = column(l, failover_begin_ms(f));
-	size_t to = f->over ? column(l, failover_end_ms(f)) : LINE_COLUMNS - 1;
-	memset(l->lanes[LANE_FAILOVER] + from, '=', to - from + 1);
-	l->lanes[LANE_FAILOVER][to] = !f->over ? '>' : f->step_ms[STEP_ABORTED] != 0 ? 'x' : 'M';
-	if (f->step_ms[STEP_ROLE_MASTER] != 0)
-		l->lanes[LANE_FAILOVER][column(l, f->step_ms[STEP_ROLE_MASTER])] = 'W';
-}
-
-static void draw_events(struct report *r, struct line *l)
-{
-	const struct event_log *log = model_events(r->m);
-	for (size_t i = 0; i < event_log_count(log); i++) {
-		const struct event *e = event_log_at(log, i);
-		if (!tells_event(r, e))
-			continue;
-		size_t at = column(l, e->mono_ms);
-		if (is_operators(e))
-			l->lanes[LANE_OPERATOR][at] = 'a';
-		else if (e->severity == SEVERITY_CRITICAL)
-			l->lanes[LANE_CRITICAL][at] = '#';
-		else if (e->severity == SEVERITY_WARNING)
-			l->lanes[LANE_WARNING][at] = '!';
-	}
-}
-
-static void overview(struct report *r, int64_t first_ms, int64_t last_ms)
-{
-	static const char *const names[] = { "critical", "warning", "failover", "operator" };
-	struct line l = { .from_ms = first_ms - LINE_MARGIN_MS, .to_ms = last_ms + LINE_MARGIN_MS };
-	char from[16], to[16], length[UNITS_BYTES];
-	memset(l.lanes, '.', sizeof(l.lanes));
-	for (size_t i = 0; i < model_failover_count(r->m); i++)
-		if (report_tells(r, model_failover_at(r->m, i)))
-			draw_failover(&l, model_failover_at(r->m, i));
-	draw_events(r, &l);
-	buf_addf(r->out, "```text\n          %s%*s\n", report_time(report_wall(r, l.from_ms), from),
-		 LINE_COLUMNS - 12, report_time(report_wall(r, l.to_ms), to));
-	for (size_t i = 0; i < 4; i++)
-		buf_addf(r->out, "%-9s %.*s\n", names[i], LINE_COLUMNS, l.lanes[i]);
-	buf_addf(r->out, "```\n\n%s from the first trouble to the last. `#` critical, `!` warning, `a` an "
-			"operator's action; a failover from its first symptom `=` through the writable master `W` to "
-			"its end `M` (`x` aborted, `>` running).\n\n",
-		 units_duration(last_ms - first_ms, length));
-}
-
-/* What made a difference: from warnings on, and what an operator did. */
-bool report_is_moment(const struct event *e)
-{
-	return e->severity >= SEVERITY_WARNING || is_operators(e) ||
-	       e->kind == EVENT_LINK_BACK || e->kind == EVENT_NODE_FAIL_OVER ||
-	       e->kind == EVENT_SDOWN_OVER || e->kind == EVENT_PROMOTED_SLAVE ||
-	       e->kind == EVENT_FAILOVER_END || e->kind == EVENT_CLUSTER_UP ||
-	       e->kind == EVENT_SLOTS_MOVED || e->kind == EVENT_CONVERT_TO_SLAVE;
-}
+/* --- the log -------------------------------------------------------------------------------------- */
 
 static void sources(struct report *r, const struct event *e)
 {
@@ -296,34 +141,6 @@ static void evidence(struct report *r, const struct event *e)
 	buf_addch(r->out, ')');
 }
 
-/* --- the log -------------------------------------------------------------------------------------- */
-
-static void actions(struct report *r)
-{
-	const struct event_log *log = model_events(r->m);
-	char at[16];
-	bool any = false;
-	buf_addstr(r->out, "\n## Operator actions\n\n");
-	for (size_t i = 0; i < event_log_count(log); i++) {
-		const struct event *e = event_log_at(log, i);
-		if (!tells_event(r, e) || !is_operators(e))
-			continue;
-		if (!any)
-			buf_addstr(r->out, "| Time | Of | Sent to | Command, operator and outcome |\n"
-					   "| --- | --- | --- | --- |\n");
-		any = true;
-		buf_addf(r->out, "| %s | ", report_time(e->wall_ms, at));
-		report_text(r, e->subject);
-		buf_addstr(r->out, " | ");
-		report_text(r, e->addr);
-		buf_addstr(r->out, " | ");
-		report_text(r, e->detail);
-		buf_addstr(r->out, " |\n");
-	}
-	if (!any)
-		buf_addstr(r->out, "None from this redoubt.\n");
-}
-
 static void event_row(struct report *r, const struct event *e)
 {
 	char at[CLOCK_ISO_BYTES], words[EVENT_DESCRIPTION_BYTES];
@@ -331,8 +148,6 @@ static void event_row(struct report *r, const struct event *e)
 	report_text(r, e->name);
 	buf_addstr(r->out, " | ");
 	report_text(r, e->subject);
-	buf_addstr(r->out, " | ");
-	report_text(r, e->addr);
 	buf_addstr(r->out, " | ");
 	event_describe(r->m, e, words);
 	if (event_kind_info(e->kind)->origin == ORIGIN_OWN && !text_contains(words, e->detail))
@@ -344,31 +159,25 @@ static void event_row(struct report *r, const struct event *e)
 	buf_addstr(r->out, " |\n");
 }
 
-/* An operator's events have a table of their own. */
-static bool is_row(const struct report *r, const struct event *e, bool only_moments)
+/* The steps of a failover have a table of their own. */
+static bool is_row(const struct report *r, const struct event *e)
 {
-	return tells_event(r, e) && !is_operators(e) && (!only_moments || report_is_moment(e));
+	return tells_event(r, e) && event_is_notable(e);
 }
 
-static void time_line(struct report *r)
+static void event_table(struct report *r)
 {
 	const struct event_log *log = model_events(r->m);
-	size_t all = 0, total = 0, seen = 0;
-	int64_t first_ms, last_ms;
+	size_t total = 0, seen = 0;
 	for (size_t i = 0; i < event_log_count(log); i++)
-		all += is_row(r, event_log_at(log, i), false);
+		total += is_row(r, event_log_at(log, i));
+	buf_addstr(r->out, "\n### Timeline of events\n\n");
+	if (total > EVENTS_MAX)
+		buf_addf(r->out, "Of %zu events, only the last %d are listed.\n\n", total, EVENTS_MAX);
+	buf_addstr(r->out, total == 0 ? "No events.\n" : "| Time | Severity | Event | Of | What | Reported by |\n"
+							 "| --- | --- | --- | --- | --- | --- |\n");
 	for (size_t i = 0; i < event_log_count(log); i++)
-		total += is_row(r, event_log_at(log, i), all > EVENTS_MAX);
-	buf_addstr(r->out, "\n## Timeline\n\n");
-	if (r->o->logs == NULL && report_trouble(r, &first_ms, &last_ms))
-		overview(r, first_ms, last_ms);
-	if (all > EVENTS_MAX)
-		buf_addf(r->out, "Of %zu events, only the last %zu important ones are listed.\n\n", all,
-			 total < EVENTS_MAX ? total : EVENTS_MAX);
-	buf_addstr(r->out, all == 0 ? "No events.\n" : "| Time | Severity | Event | Of | Address | What | Reported by |\n"
-						       "| --- | --- | --- | --- | --- | --- | --- |\n");
-	for (size_t i = 0; i < event_log_count(log); i++)
-		if (is_row(r, event_log_at(log, i), all > EVENTS_MAX) && total - seen++ <= EVENTS_MAX)
+		if (is_row(r, event_log_at(log, i)) && total - seen++ <= EVENTS_MAX)
 			event_row(r, event_log_at(log, i));
 }
 
@@ -404,24 +213,23 @@ static void write_sections(const struct model *m, const struct report_options *o
 		return;
 	}
 	r.from_ms = span_begin(&r);
-	head(&r);
-	if (o->logs != NULL) {
-		report_failovers(&r);
-		time_line(&r);
-		return;
-	}
-	verdict(&r);
+	buf_addstr(out, "# Incident report: ");
+	report_text(&r, r.d->name);
+	buf_addch(out, '\n');
+	report_summary(&r, NULL);
+	appendix(&r, o);
 	report_failovers(&r);
-	report_kept(&r);
-	report_clients(&r);
-	report_load(&r);
-	report_topology_before(&r);
-	report_topology_now(&r);
-	report_replication(&r);
-	report_slots(&r);
-	report_findings(&r);
-	actions(&r);
-	time_line(&r);
+	if (o->logs != NULL) {
+		report_citations(&r);
+	} else {
+		report_clients(&r);
+		report_load(&r);
+		report_topology_now(&r);
+		report_slots(&r);
+		report_findings(&r);
+		output_plan_markdown(m, r.d, o->now_ms, out);
+	}
+	event_table(&r);
 }
 
 void report_write(const struct model *m, const struct report_options *o, struct buf *out)
@@ -432,17 +240,6 @@ void report_write(const struct model *m, const struct report_options *o, struct 
 }
 
 /* --- one failover alone --------------------------------------------------------------------------- */
-
-static void failover_head(struct report *r, const struct failover_record *f, const struct report_options *o)
-{
-	char iso[CLOCK_ISO_BYTES], text[SENTENCE_BYTES];
-	buf_addstr(r->out, "# Failover: ");
-	report_text(r, f->name);
-	buf_addf(r->out, ", %s\n\n| | |\n| --- | --- |\n", clock_format_iso(f->wall_ms, iso));
-	text_format(text, sizeof(text), "%s (%s)", r->d->name, deployment_kind_name(r->d->kind));
-	head_row(r, "Deployment", text);
-	head_source(r, o);
-}
 
 bool report_write_failover(const struct model *m, const struct report_options *o, uint32_t failover_id,
 			   struct buf *out)
@@ -458,13 +255,20 @@ bool report_write_failover(const struct model *m, const struct report_options *o
 	int64_t end_ms = failover_end_ms(f) > f->demoted_ms ? failover_end_ms(f) : f->demoted_ms;
 	own.deployment_id = d->id;
 	own.from_ms = failover_begin_ms(f);
-	if (f->over && end_ms + LINE_MARGIN_MS < o->now_ms)
-		own.now_ms = end_ms + LINE_MARGIN_MS;
+	if (f->over && end_ms + AFTERMATH_MS < o->now_ms)
+		own.now_ms = end_ms + AFTERMATH_MS;
 	own.wall_ms = o->wall_ms - (o->now_ms - own.now_ms);
-	struct report r = { .m = m, .o = &own, .d = d, .from_ms = own.from_ms, .out = out };
-	failover_head(&r, f, o);
-	report_failover_alone(&r, f);
-	actions(&r);
-	time_line(&r);
+	struct report r = { .m = m, .o = o, .d = d, .from_ms = own.from_ms, .out = out };
+	char iso[CLOCK_ISO_BYTES];
+	buf_addstr(out, "# Failover: ");
+	report_text(&r, f->name);
+	buf_addf(out, ", %s\n", clock_format_iso(f->wall_ms, iso));
+	clock_display_utc(true);
+	report_summary(&r, f);
+	r.o = &own;
+	appendix(&r, o);
+	report_failover(&r, f, 1);
+	event_table(&r);
+	clock_display_utc(false);
 	return true;
 }

@@ -1,12 +1,10 @@
-/* The incident report: failovers step by step, and the group as it was before. */
+/* The incident report: failovers step by step. */
 #include <stdio.h>
 
 #include "base/clock.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
 #include "output/report_private.h"
-
-#define BAR_COLUMNS 60
 
 /* Milliseconds since the first step; "" for what was not seen. */
 static const char *since(const struct failover_record *f, int64_t at_ms, char out[UNITS_BYTES])
@@ -101,7 +99,7 @@ static void replicas(struct report *r, const struct failover_record *f)
 	char offset[UNITS_BYTES], lag[UNITS_BYTES], sent[UNITS_BYTES], done[UNITS_BYTES];
 	if (f->replica_count == 0)
 		return;
-	buf_addstr(r->out, "\n| Replica | Offset, last known | Lag before | Reconfigured | Replicating |\n"
+	buf_addstr(r->out, "\n| Replica | Offset, last known | Unacknowledged before | Reconfigured | Replicating |\n"
 			   "| --- | ---: | ---: | ---: | ---: |\n");
 	for (size_t i = 0; i < f->replica_count; i++) {
 		const struct failover_replica *p = &f->replicas[i];
@@ -316,9 +314,9 @@ static void summary(struct report *r, const struct failover_record *f)
 	client(r, f);
 }
 
-static void failover(struct report *r, const struct failover_record *f, size_t n)
+void report_failover(struct report *r, const struct failover_record *f, size_t number)
 {
-	buf_addf(r->out, "\n### Failover %zu: ", n);
+	buf_addf(r->out, "\n### Failover %zu: ", number);
 	report_text(r, f->name);
 	buf_addstr(r->out, "\n\n");
 	summary(r, f);
@@ -327,110 +325,10 @@ static void failover(struct report *r, const struct failover_record *f, size_t n
 	replicas(r, f);
 }
 
-static void bar(struct report *r, const char *label, int64_t from_ms, int64_t to_ms, int64_t span_ms)
-{
-	int from = (int)(from_ms * (BAR_COLUMNS - 1) / span_ms), to = (int)(to_ms * (BAR_COLUMNS - 1) / span_ms);
-	buf_addf(r->out, "%-17s %7lld  ", label, (long long)(to_ms - from_ms));
-	for (int i = 0; i < from; i++)
-		buf_addch(r->out, ' ');
-	for (int i = from; i < to; i++)
-		buf_addch(r->out, '=');
-	buf_addstr(r->out, "|\n");
-}
-
-/* Each step from the one before it, on one clock, for who reads the file as it is. */
-static void bars(struct report *r, const struct failover_record *f)
-{
-	enum failover_step order[STEP_COUNT];
-	size_t count = failover_steps_in_order(f, order);
-	int64_t begin = failover_begin_ms(f), before = 0, two = failover_two_masters_ms(f, r->o->now_ms);
-	int64_t last = failover_unwritable_from_ms(f), writable = f->step_ms[STEP_ROLE_MASTER];
-	int64_t span = failover_end_ms(f) - begin;
-	if (two != FACT_UNKNOWN && writable - begin + two > span)
-		span = writable - begin + two;
-	span = span > 0 ? span : 1;
-	buf_addf(r->out, "\n```text\n%-17s %7s  0 ms to %lld ms\n", "step", "took ms", (long long)span);
-	for (size_t i = 0; i < count; i++) {
-		bar(r, failover_step_words(f, order[i]), before, f->step_ms[order[i]] - begin, span);
-		before = f->step_ms[order[i]] - begin;
-	}
-	if (last != 0 && writable > last)
-		bar(r, "no master", last - begin, writable - begin, span);
-	if (two != FACT_UNKNOWN && two > 0)
-		bar(r, "two masters", writable - begin, writable - begin + two, span);
-	buf_addstr(r->out, "```\n");
-}
-
-void report_failover_alone(struct report *r, const struct failover_record *f)
-{
-	buf_addstr(r->out, "\n## What happened\n\n");
-	summary(r, f);
-	buf_addstr(r->out, "\n## Steps\n");
-	bars(r, f);
-	steps(r, f);
-	buf_addstr(r->out, "\n## Who took part\n");
-	observers(r, f);
-	replicas(r, f);
-}
-
 void report_failovers(struct report *r)
 {
 	size_t told = 0;
-	buf_addstr(r->out, "\n## Failovers\n");
 	for (size_t i = 0; i < model_failover_count(r->m); i++)
 		if (report_tells(r, model_failover_at(r->m, i)))
-			failover(r, model_failover_at(r->m, i), ++told);
-	if (told == 0)
-		buf_addstr(r->out, r->o->logs != NULL ? "\nNo failover is in these logs.\n" : "\nNone was seen.\n");
-}
-
-/* --- before ----------------------------------------------------------------------------------------- */
-
-static void tree(struct report *r, const struct failover_record *f)
-{
-	char offset[UNITS_BYTES], lag[UNITS_BYTES];
-	report_code(r, f->name);
-	buf_addstr(r->out, "\n");
-	report_code(r, f->old_master[0] != '\0' ? f->old_master : "(unknown)");
-	buf_addf(r->out, "  master  offset %s%s\n", units_exact(f->old_offset, offset),
-		 f->step_ms[STEP_LOST] != 0 ? "  (lost)" : "");
-	for (size_t i = 0; i < f->replica_count; i++) {
-		const struct failover_replica *p = &f->replicas[i];
-		buf_addstr(r->out, i + 1 < f->replica_count ? "|-- " : "'-- ");
-		report_code(r, p->addr);
-		buf_addf(r->out, "  replica  link %s  offset %s  lag %s%s\n",
-			 p->link_up < 0 ? "?" : p->link_up ? "up" : "down", units_exact(p->offset, offset),
-			 units_bytes(p->lag_bytes, lag), p->reachable ? "" : "  (not reachable from here)");
-	}
-	if (f->replica_total > f->replica_count)
-		buf_addf(r->out, "    and %zu more replicas\n", f->replica_total - f->replica_count);
-}
-
-static bool told_before(const struct report *r, size_t index)
-{
-	const struct failover_record *f = model_failover_at(r->m, index);
-	for (size_t i = 0; i < index; i++) {
-		const struct failover_record *o = model_failover_at(r->m, i);
-		if (report_tells(r, o) && o->group_id == f->group_id && o->origin == FAILOVER_OBSERVED)
-			return true;
-	}
-	return false;
-}
-
-void report_topology_before(struct report *r)
-{
-	bool any = false;
-	for (size_t i = 0; i < model_failover_count(r->m); i++) {
-		const struct failover_record *f = model_failover_at(r->m, i);
-		if (!report_tells(r, f) || told_before(r, i) || f->origin != FAILOVER_OBSERVED)
-			continue;
-		if (!any)
-			buf_addstr(r->out, "\n## Topology before the first failover\n\nLinks and lag as last "
-					"reported by the master; offsets as last reported by each node before "
-					"the failover.\n\n```text\n");
-		any = true;
-		tree(r, f);
-	}
-	if (any)
-		buf_addstr(r->out, "```\n");
+			report_failover(r, model_failover_at(r->m, i), ++told);
 }

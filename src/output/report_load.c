@@ -42,7 +42,7 @@ static void add_slow_master(struct report *r, const struct node *n, const struct
 
 void report_load(struct report *r)
 {
-	const char *heading = "\n## Slow masters\n";
+	const char *heading = "\n### Slow masters\n";
 	struct slow_causes c;
 
 	for (size_t i = 0; i < r->d->group_count; i++) {

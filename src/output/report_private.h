@@ -27,11 +27,14 @@ const char *report_time(int64_t wall_ms, char out[16]);
 const char *report_moment(const struct report *r, int64_t wall_ms, char out[32]);
 /* Writes the number with all its digits, or "?". out: UNITS_BYTES. */
 int64_t report_wall(const struct report *r, int64_t mono_ms);
-/* True for the events of a short timeline. */
-bool report_is_moment(const struct event *e);
 bool report_tells(const struct report *r, const struct failover_record *f);
 
-void report_summary(struct report *r);         /* report_summary.c */
+/* report_summary.c. only: NULL, or the failover whose incident is wanted. */
+void report_summary(struct report *r, const struct failover_record *only);
+void report_citations(struct report *r); /* the log line of each fact */
+/* Leaves out the date if it is that of `day_ms`. */
+void report_add_time(const struct report *r, int64_t ms, const int64_t *day_ms, struct buf *out);
+char *report_fact_text(const struct incident_fact *f, char out[static SENTENCE_BYTES]);
 #define REPORT_NOTHING_LOGGED "The recognised lines show no incident. Whether clients were affected is not known."
 void report_incidents(const struct report *r, struct incidents *out);
 void report_incident_text(struct report *r, const struct incidents *all, const struct incident *in, int columns);
@@ -40,16 +43,11 @@ json_t *report_incidents_json(const struct report *r);
 size_t report_wrap(struct buf *out, const char *label, int indent, const char *text, int columns);
 void report_log_caveats(struct report *r);     /* output_logs.c */
 void report_failovers(struct report *r);       /* report_failovers.c */
-void report_failover_alone(struct report *r, const struct failover_record *f);
-void report_topology_before(struct report *r);
+void report_failover(struct report *r, const struct failover_record *f, size_t number);
 void report_topology_now(struct report *r);    /* report_state.c */
-void report_replication(struct report *r);
 void report_slots(struct report *r);
 void report_clients(struct report *r);
 void report_load(struct report *r);
-void report_kept(struct report *r);            /* report_lost_writes.c */
-/* What is well now is not, if writes were thrown away meanwhile. */
-void report_judge_lost(const struct report *r, struct verdict *v);
 void report_findings(struct report *r);
 
 #endif

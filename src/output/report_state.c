@@ -1,4 +1,4 @@
-/* The incident report: who is what now, replication, slots, and what is wrong with whom. */
+/* The incident report: who is what now, slots, and what is wrong with whom. */
 #include <stdio.h>
 #include <string.h>
 
@@ -7,6 +7,7 @@
 #include "model/probe/probe.h"
 #include "model/cluster/cluster_state.h"
 #include "model/cluster/slots.h"
+#include "model/short_names.h"
 #include "output/report_private.h"
 #include "analysis/replication/lag.h"
 
@@ -15,14 +16,25 @@
 
 /* --- the tree ---------------------------------------------------------------------------------------- */
 
+/* The first page has the name, and the evidence the address. */
+static void add_names(struct report *r, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+	report_code(r, endpoint_format(&n->addr, addr));
+	if (strstr(addr, node_short_name(r->m, n)) != NULL)
+		return;
+	buf_addstr(r->out, "  ");
+	report_code(r, node_short_name(r->m, n));
+}
+
 static void node_line(struct report *r, const struct group *g, const struct node *n, const char *prefix)
 {
-	char addr[ENDPOINT_TEXT_BYTES], offset[UNITS_BYTES], lag_text[UNITS_BYTES], age[UNITS_BYTES];
+	char offset[UNITS_BYTES], lag_text[UNITS_BYTES], age[UNITS_BYTES];
 	const struct info_facts *f = &n->info;
 	struct lag lag;
 	bool master = node_is_master_of(r->m, n, g);
 	buf_addstr(r->out, prefix);
-	report_code(r, endpoint_format(&n->addr, addr));
+	add_names(r, n);
 	buf_addf(r->out, "  %s  %s", role_name(node_role(r->m, n)), node_status_name(node_status(n)));
 	if (n->info_at_ms != 0)
 		buf_addf(r->out, "  offset %s",
@@ -30,9 +42,9 @@ static void node_line(struct report *r, const struct group *g, const struct node
 				offset));
 	if (n->info_at_ms != 0 && !node_answers(n))
 		buf_addf(r->out, " %s ago", units_age(r->o->now_ms - n->info_at_ms, age));
-	lag_of_now(r->m, n, r->o->now_ms, &lag);
+	lag_shown(r->m, n, r->o->now_ms, &lag);
 	if (!master && lag.bytes != FACT_UNKNOWN)
-		buf_addf(r->out, "  lag %s", units_bytes(lag.bytes, lag_text));
+		buf_addf(r->out, "  lag %s%s", lag_qualifier(&lag), units_bytes(lag.bytes, lag_text));
 	if (!master && lag.link_known)
 		buf_addf(r->out, "  link %s", lag.link_up ? "up" : "down");
 	buf_addch(r->out, '\n');
@@ -100,14 +112,13 @@ static void group_tree(struct report *r, const struct group *g)
 
 static void loose(struct report *r, const char *heading, bool sentinels)
 {
-	char addr[ENDPOINT_TEXT_BYTES];
 	bool any = false;
 	FOR_EACH_NODE(n, r->m, r->d->id) {
 		if (n->group_id != 0 || n->is_sentinel != sentinels)
 			continue;
 		buf_addstr(r->out, any ? "  " : heading);
 		any = true;
-		report_code(r, endpoint_format(&n->addr, addr));
+		add_names(r, n);
 		buf_addf(r->out, "  %s  %s\n", role_name(node_role(r->m, n)),
 			 node_status_name(node_status(n)));
 	}
@@ -115,61 +126,12 @@ static void loose(struct report *r, const char *heading, bool sentinels)
 
 void report_topology_now(struct report *r)
 {
-	buf_addstr(r->out, "\n## Topology at the end\n\n```text\n");
+	buf_addstr(r->out, "\n### Topology at the end\n\n```text\n");
 	for (size_t i = 0; i < r->d->group_count; i++)
 		group_tree(r, r->d->groups[i]);
 	loose(r, "Sentinels\n  ", true);
 	loose(r, "in no group\n  ", false);
 	buf_addstr(r->out, "```\n");
-}
-
-/* --- replication --------------------------------------------------------------------------------------- */
-
-static void replica_row(struct report *r, const struct node *n)
-{
-	const struct node *up = model_node(r->m, n->upstream_id);
-	char text[ENDPOINT_TEXT_BYTES], bytes[UNITS_BYTES], seconds[UNITS_BYTES], room[UNITS_BYTES],
-	    loss[UNITS_BYTES];
-	struct lag lag;
-	lag_of_now(r->m, n, r->o->now_ms, &lag);
-	buf_addstr(r->out, "| ");
-	report_text(r, endpoint_format(&n->addr, text));
-	buf_addstr(r->out, " | ");
-	report_text(r, up != NULL ? endpoint_format(&up->addr, text) : "?");
-	units_bytes(lag.bytes, bytes);
-	if (lag_records_of(r->m, n) != FACT_UNKNOWN)
-		text_format(bytes, sizeof(bytes), "%s records", units_count(lag_records_of(r->m, n), room));
-	buf_addf(r->out, " | %s | %s | %s | ",
-		 lag.syncing ? "full resync" : !lag.link_known ? "?" : lag.link_up ? "up" : "down",
-		 bytes, units_exact(lag.seconds, seconds));
-	if (lag.off_backlog)
-		buf_addf(r->out, "none: full resync %s |\n", lag.link_up ? "if the link drops" : "when it reconnects");
-	else if (lag.backlog_off_ms != FACT_UNKNOWN)
-		buf_addf(r->out, "%s, used up in %s |\n", units_bytes(lag.backlog_headroom_bytes, room),
-			 units_duration(lag.backlog_off_ms, loss));
-	else
-		buf_addf(r->out, "%s |\n", units_bytes(lag.backlog_headroom_bytes, room));
-}
-
-void report_replication(struct report *r)
-{
-	bool any = false;
-	buf_addstr(r->out, "\n## Replication\n\n");
-	for (size_t i = 0; i < r->d->group_count; i++) {
-		const struct group *g = r->d->groups[i];
-		FOR_EACH_MEMBER(n, r->m, g) {
-			if (node_is_master_of(r->m, n, g))
-				continue;
-			if (!any)
-				buf_addstr(r->out, "| Replica | Master | Link | Lag | Seconds since it last "
-						"acknowledged | Room in the backlog |\n"
-						   "| --- | --- | --- | ---: | ---: | ---: |\n");
-			any = true;
-			replica_row(r, n);
-		}
-	}
-	if (!any)
-		buf_addstr(r->out, "There are no replicas.\n");
 }
 
 /* --- slots --------------------------------------------------------------------------------------------- */
@@ -205,7 +167,7 @@ void report_slots(struct report *r)
 	if (r->d->kind != KIND_CLUSTER || r->d->cluster == NULL)
 		return;
 	size_t uncovered = slot_uncovered(r->d, list, RANGES_MAX);
-	buf_addf(r->out, "\n## Slots\n\n%zu of %d have an owner; the cluster state is %s.\n",
+	buf_addf(r->out, "\n### Slots\n\n%zu of %d have an owner; the cluster state is %s.\n",
 		 r->d->cluster->assigned, SLOT_COUNT,
 		 cluster_reports_fail(r->m, r->d) ? "**down**" : "ok");
 	if (uncovered > 0) {
@@ -245,7 +207,7 @@ void report_clients(struct report *r)
 	}
 	if (!any)
 		return;
-	buf_addstr(r->out, "\n## Clients\n\nMeasured by the probe, which writes every 100 ms as a client would.\n\n");
+	buf_addstr(r->out, "\n### Clients\n\nMeasured by the probe, which writes every 100 ms as a client would.\n\n");
 	if (!rows) {
 		buf_addstr(r->out, "None failed, and none was lost.\n");
 		return;
@@ -264,7 +226,6 @@ void report_clients(struct report *r)
 void report_findings(struct report *r)
 {
 	bool any = false;
-	buf_addstr(r->out, "\n## Findings\n\n");
 	FOR_EACH_NODE(n, r->m, r->d->id) {
 		struct verdict v;
 		char addr[ENDPOINT_TEXT_BYTES];
@@ -272,7 +233,7 @@ void report_findings(struct report *r)
 		if (v.health == HEALTH_OK)
 			continue;
 		if (!any)
-			buf_addstr(r->out, "| Node | Role | Severity | What |\n| --- | --- | --- | --- |\n");
+			buf_addstr(r->out, "\n### Problems at the end\n\n| Node | Role | Severity | What |\n| --- | --- | --- | --- |\n");
 		any = true;
 		buf_addstr(r->out, "| ");
 		report_text(r, endpoint_format(&n->addr, addr));
@@ -280,6 +241,4 @@ void report_findings(struct report *r)
 		report_text(r, v.text);
 		buf_addstr(r->out, " |\n");
 	}
-	if (!any)
-		buf_addstr(r->out, "All nodes are ok.\n");
 }

@@ -108,16 +108,16 @@ static const char *lag_text(struct server_table *t, const struct node *n)
 	char bytes[UNITS_BYTES];
 	struct lag lag;
 
-	lag_of_now(t->s->m, n, t->s->now_ms, &lag);
+	lag_shown(t->s->m, n, t->s->now_ms, &lag);
 	if (lag.bytes == FACT_UNKNOWN)
 		return records == FACT_UNKNOWN
 			   ? "?"
 			   : arena_format(&t->texts, "%lld records", (long long)records);
 	units_bytes(lag.bytes, bytes);
 	/* Replicas acknowledge once a second. */
-	return lag.seconds > 1
-		   ? arena_format(&t->texts, "%s, %lld s", bytes, (long long)lag.seconds)
-		   : arena_copy(&t->texts, bytes);
+	return lag.seconds > 1 ? arena_format(&t->texts, "%s%s, %lld s", lag_qualifier(&lag), bytes,
+					      (long long)lag.seconds)
+			       : arena_format(&t->texts, "%s%s", lag_qualifier(&lag), bytes);
 }
 
 static const char *name_of(const struct snapshot *s, const struct node *n, char *addr)

@@ -2,6 +2,7 @@
 #include "analysis/events/incidents.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "analysis/events/event_format.h"
 #include "analysis/health/health.h"
@@ -11,6 +12,9 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "model/lost_writes/lost_writes.h"
+
+#define REVISION_MS  5000  /* a cause that is replaced so soon was only a first guess */
+#define SAME_LOSS_MS 10000 /* between two events about one loss */
 
 size_t incident_votes(const struct server_logs *logs, const struct failover_record *f)
 {
@@ -43,7 +47,8 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 	char how[SENTENCE_BYTES] = "";
 
 	if (f->cause >= CAUSE_MANUAL)
-		text_format(how, sizeof(how), " on request");
+		text_format(how, sizeof(how), " on request%s%s", f->operator_name[0] ? " of " : "",
+			    f->operator_name);
 	else if (by_sentinels)
 		text_format(how, sizeof(how), " by the Sentinels");
 	if (f->old_master[0] &&
@@ -66,6 +71,28 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 			  name_of(s, f->new_master), how);
 }
 
+/* Without the replication stream, only the old master's counters measure its last writes. */
+static bool add_stray_writes(const struct incident_scope *s, const struct failover_record *f,
+			     struct incident_fact fact, struct incident_facts *out)
+{
+	bool is_discarded = failover_discarded(s->m, f);
+	char amount[SENTENCE_BYTES];
+
+	if (is_discarded ? f->stray_changes <= 0 : f->discarded_ms != 0)
+		return false;
+	if (f->stray_changes > 0)
+		text_format(amount, sizeof(amount),
+			    "at least %lld write%s (counted as key changes)",
+			    (long long)f->stray_changes, f->stray_changes == 1 ? "" : "s");
+	else
+		failover_discarded_words(f, amount);
+	fact.from_ms = is_discarded ? f->discarded_ms : fact.from_ms;
+	incident_fact_add(out, as(fact, is_discarded ? IF_LOSS : IF_MAYBE_LOSS),
+			  "%s accepted %s after it was replaced, which %s", f->old_master, amount,
+			  is_discarded ? "its resync discarded" : "the new master lacks");
+	return true;
+}
+
 /* Lost writes that redoubt has captured or announced have events of their own. */
 static void add_observed_loss(const struct incident_scope *s, const struct failover_record *f,
 			      struct incident_fact fact, struct incident_facts *out)
@@ -75,6 +102,8 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 	const char *old = f->old_master[0] ? f->old_master : "the old master";
 	char size[UNITS_BYTES];
 
+	if (!kept && f->old_wrote && add_stray_writes(s, f, fact, out))
+		return;
 	if ((kept && kept->facts.state != LOST_WRITES_NONE) || failover_discarded(s->m, f) ||
 	    f->verdict == VERDICT_LOST)
 		return;
@@ -92,6 +121,14 @@ static void add_observed_loss(const struct incident_scope *s, const struct failo
 				  old);
 }
 
+static bool ends_outage(const struct incident_facts *all, int64_t promoted_ms)
+{
+	for (const struct incident_fact *f = all->items; f < all->items + all->count; f++)
+		if (f->kind <= IF_UNREACHABLE && f->to_ms == promoted_ms)
+			return true;
+	return false;
+}
+
 static void add_observed_failover(const struct incident_scope *s, const struct failover_record *f,
 				  struct incident_fact fact, struct incident_facts *out)
 {
@@ -100,7 +137,7 @@ static void add_observed_failover(const struct incident_scope *s, const struct f
 
 	add_observed_loss(s, f, fact, out);
 	incident_fact_add(out, as(fact, IF_MASTER), "%s is master", f->new_master)->node_id = 0;
-	if (ms == FACT_UNKNOWN && (f->origin != FAILOVER_OBSERVED || f->step_ms[STEP_LOST] == 0))
+	if (ms == FACT_UNKNOWN && !ends_outage(out, fact.from_ms))
 		incident_fact_add(out, as(fact, IF_PAUSE), "not known for the failover to %s",
 				  f->new_master);
 	else if (ms > 0 && f->waited_ms != FACT_UNKNOWN)
@@ -133,13 +170,11 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 	int64_t replaced_ms = failover_replaced_ms(f);
 	int64_t both_ms = replaced_ms != 0 ? failover_two_masters_ms(f, s->now_ms) : 0;
 	char place[LOG_PLACE_BYTES], length[UNITS_BYTES];
-	struct incident_fact fact = {.kind = IF_ATTEMPT,
-				     .node_id = f->new_master_id,
-				     .from_ms = replaced_ms != 0 ? replaced_ms : failover_end_ms(f),
-				     .evidence =
-					 lines ? server_logs_place(s->logs, last_step(lines), place)
-					 : failover_is_inferred(f) ? "inferred"
-								   : "see Failovers"};
+	struct incident_fact fact = {
+	    .kind = IF_ATTEMPT,
+	    .node_id = f->new_master_id,
+	    .from_ms = replaced_ms != 0 ? replaced_ms : failover_end_ms(f),
+	    .evidence = lines ? server_logs_place(s->logs, last_step(lines), place) : NULL};
 
 	if (replaced_ms != 0)
 		add_promotion(s, f, fact, out);
@@ -149,7 +184,7 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 	else if (lines && f->new_master[0])
 		incident_fact_add(out, fact, "a failover to %s started; its outcome is not known",
 				  name_of(s, f->new_master));
-	else
+	else if (f->cause != CAUSE_REDOUBT) /* the action's event has its outcome */
 		incident_fact_add(out, fact, "a failover started; %s",
 				  f->over ? "its outcome is not known" : "it is still running");
 	if (both_ms > 0)
@@ -157,39 +192,41 @@ static void add_failover(const struct incident_scope *s, const struct failover_r
 				  units_duration(both_ms, length));
 	if (!lines && replaced_ms != 0)
 		add_observed_failover(s, f, fact, out);
-	fact.from_ms = failover_begin_ms(f);
+	fact.from_ms =
+	    !lines && f->step_ms[STEP_TRY] != 0 ? f->step_ms[STEP_TRY] : failover_begin_ms(f);
 	if (lines && lines->cause) {
 		server_logs_place(s->logs, lines->cause, place);
 		fact.from_ms = lines->cause->at_ms;
 	}
-	if (f->cause >= CAUSE_MANUAL && (f->step_ms[STEP_SDOWN] | f->step_ms[STEP_ODOWN]) == 0 &&
-	    f->logged_fate == FATE_NONE)
+	/* A failed action of redoubt's has its own event. */
+	if (f->cause >= CAUSE_MANUAL && (lines || replaced_ms != 0 || f->cause == CAUSE_MANUAL) &&
+	    (f->step_ms[STEP_SDOWN] | f->step_ms[STEP_ODOWN]) == 0 && f->logged_fate == FATE_NONE)
 		incident_fact_add(out, as(fact, IF_REQUEST), "%s requested a failover",
 				  f->operator_name[0] ? f->operator_name : "an operator or a tool");
 }
 
 static void add_outages(const struct incident_scope *s, struct incident_facts *out)
 {
-	static const struct incident_fact kinds[] = {
-	    [OUTAGE_PROBE] = {.kind = IF_REFUSED, .evidence = "+client-outage"},
-	    [OUTAGE_NO_ANSWER] = {.kind = IF_UNREACHABLE, .evidence = "+link-lost"},
-	    [OUTAGE_REFUSED] = {.kind = IF_REFUSED, .evidence = "+writes-refused"},
-	    [OUTAGE_NO_MASTER] = {.kind = IF_NO_MASTER, .evidence = "see Timeline"},
-	    [OUTAGE_CLUSTER_DOWN] = {.kind = IF_CLUSTER_DOWN, .evidence = "+cluster-down"},
+	static const enum fact_kind kinds[] = {
+	    [OUTAGE_PROBE] = IF_REFUSED,
+	    [OUTAGE_NO_ANSWER] = IF_UNREACHABLE,
+	    [OUTAGE_REFUSED] = IF_REFUSED,
+	    [OUTAGE_NO_MASTER] = IF_NO_MASTER,
+	    [OUTAGE_CLUSTER_DOWN] = IF_CLUSTER_DOWN,
 	};
 	char text[OUTAGE_TEXT_BYTES];
 	struct outages all;
 
-	outages_of(s->m, s->d, s->since_ms, s->now_ms, &all);
+	outages_by_cause(s->m, s->d, s->since_ms, s->now_ms, &all);
 	for (size_t i = 0; i < all.count; i++) {
-		struct incident_fact fact = kinds[all.items[i].kind];
+		struct incident_fact fact = {.kind = kinds[all.items[i].kind]};
 
 		fact.from_ms = all.items[i].from_ms;
 		fact.to_ms = all.items[i].to_ms;
-		fact.is_open = all.items[i].is_ongoing;
+		fact.is_open = all.items[i].is_ongoing || all.items[i].may_be_longer;
 		outage_describe(s->m, &all.items[i], text);
 		incident_fact_add(out, fact, "%s", text);
-		if (!fact.is_open)
+		if (!all.items[i].is_ongoing)
 			incident_fact_add(
 			    out, (struct incident_fact){.kind = IF_STATE, .from_ms = fact.to_ms},
 			    "the outage is over");
@@ -197,11 +234,109 @@ static void add_outages(const struct incident_scope *s, struct incident_facts *o
 	outages_free(&all);
 }
 
+/* --- events ----------------------------------------------------------------------------------- */
+
+static bool is_about_kept_writes(const struct event *e)
+{
+	return e->kind >= EVENT_WRITES_KEPT && e->kind <= EVENT_WRITES_KEPT_OVER;
+}
+
+/* An action's detail starts with its number, up to a comma. */
+static bool is_same_action(const struct event *a, const struct event *b)
+{
+	return b->kind == EVENT_ACTION && strcmp(a->subject, b->subject) == 0 &&
+	       strncmp(a->detail, b->detail, strcspn(a->detail, ",") + 1) == 0;
+}
+
+static bool revises(const struct event *e, const struct event *later)
+{
+	int64_t after_ms = later->mono_ms - e->mono_ms;
+
+	if (e->kind == EVENT_CAUSE)
+		return later->kind == EVENT_CAUSE && after_ms < REVISION_MS;
+	if (e->kind == EVENT_ACTION)
+		return later->severity != SEVERITY_WARNING && after_ms < INCIDENT_GAP_MS &&
+		       is_same_action(e, later);
+	if (!is_about_kept_writes(later) || strcmp(e->addr, later->addr) != 0)
+		return false;
+	return e->kind == EVENT_WRITES_KEPT ||
+	       (later->kind != EVENT_WRITES_GIVEN_BACK && later->kind != EVENT_WRITES_SAVED);
+}
+
+/* True if a later event has the final figure or outcome. A new promotion starts a new count. */
+static bool is_interim(const struct incident_scope *s, const struct event *e)
+{
+	const struct event *later = e;
+
+	if (e->kind != EVENT_CAUSE && e->kind != EVENT_ACTION && e->kind != EVENT_WRITES_KEPT &&
+	    e->kind != EVENT_WRITES_LOST)
+		return false;
+	while ((later = event_log_from(model_events(s->m), later->seq + 1)) &&
+	       later->mono_ms <= s->now_ms) {
+		if (later->deployment_id != e->deployment_id)
+			continue;
+		if (revises(e, later))
+			return true;
+		if (is_about_kept_writes(e) && later->what == WHAT_PROMOTION &&
+		    strcmp(later->addr, e->addr) == 0)
+			break;
+	}
+	return false;
+}
+
+/* True if +data-lost has just reported the same loss. */
+static bool repeats_loss(const struct incident_scope *s, const struct event *e)
+{
+	const struct event *earlier = e;
+
+	while (e->kind == EVENT_WRITES_LOST && earlier->seq > 1 &&
+	       e->mono_ms - earlier->mono_ms < SAME_LOSS_MS) {
+		const struct event *before = event_log_from(model_events(s->m), earlier->seq - 1);
+
+		if (before == earlier)
+			break;
+		earlier = before;
+		if (earlier->kind == EVENT_DATA_LOST && earlier->group_id == e->group_id &&
+		    earlier->what != WHAT_SAME_LOSS)
+			return true;
+	}
+	return false;
+}
+
+/* Kept writes are logged only when their number has doubled. */
+static bool describe_kept(const struct model *m, const struct event *e, char *text)
+{
+	const struct group *g = model_group(m, e->group_id);
+
+	for (size_t i = 0; g && i < g->kept_count; i++) {
+		const struct kept_writes *k = &g->kept[i];
+
+		if (k->logged_ms == e->mono_ms && strcmp(k->old_master, e->addr) == 0 &&
+		    lost_writes_entry_is_open(k)) {
+			lost_writes_text(&k->facts, k->old_master, text);
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Keeps the action's name, stage and operator; its commands and outcome are in the appendix. */
+static void describe_action(const struct event *e, char text[static EVENT_DESCRIPTION_BYTES])
+{
+	const char *name = e->detail + strcspn(e->detail, ","), *by = strrchr(e->detail, ',');
+
+	name += strspn(name, ", ");
+	text_format(text, EVENT_DESCRIPTION_BYTES, "%s: %.*s%s", e->subject,
+		    (int)strcspn(name, ":"), name, by && by > name ? by : "");
+}
+
 /* The advice in an event is out of date by the time of a report. */
 static void describe_event(const struct model *m, const struct event *e,
 			   char text[static EVENT_DESCRIPTION_BYTES])
 {
-	if (e->kind == EVENT_CAUSE && e->n[CAUSE_BRIEF_BYTES] > 0)
+	if (e->kind == EVENT_ACTION)
+		describe_action(e, text);
+	else if (e->kind == EVENT_CAUSE && e->n[CAUSE_BRIEF_BYTES] > 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "%.*s", (int)e->n[CAUSE_BRIEF_BYTES],
 			    e->detail);
 	else if (e->kind == EVENT_DATA_LOST && e->n[LOSS_SUMMARY_BYTES] > 0)
@@ -210,7 +345,8 @@ static void describe_event(const struct model *m, const struct event *e,
 	else if (e->kind == EVENT_DATA_LOST && e->n[KEYS_BEFORE] > 0 && e->n[KEYS_AFTER] >= 0)
 		text_format(text, EVENT_DESCRIPTION_BYTES, "master %s had only %lld of %lld keys",
 			    e->addr, (long long)e->n[KEYS_AFTER], (long long)e->n[KEYS_BEFORE]);
-	else
+	else if (!(is_about_kept_writes(e) && describe_kept(m, e, text)) &&
+		 !(e->kind == EVENT_RESYNC && event_describe_past(m, e, text)))
 		event_describe(m, e, text);
 }
 
@@ -229,10 +365,27 @@ static bool is_unrecorded_promotion(const struct model *m, const struct event *e
 	return true;
 }
 
-static void add_event(const struct model *m, const struct event *e, struct incident_facts *out)
+/* A decision on kept writes belongs to their failover, however late it comes. Returns 0 otherwise. */
+static int64_t decided_failover_ms(const struct model *m, const struct event *e)
+{
+	bool is_decision = e->kind >= EVENT_WRITES_GIVEN_BACK && e->kind <= EVENT_WRITES_DISMISSED;
+
+	for (size_t i = model_failover_count(m); is_decision && i-- > 0;) {
+		const struct failover_record *f = model_failover_at(m, i);
+		int64_t at_ms = failover_replaced_ms(f);
+
+		if (at_ms != 0 && at_ms <= e->mono_ms && strcmp(f->old_master, e->addr) == 0)
+			return at_ms;
+	}
+	return 0;
+}
+
+static enum fact_kind kind_of(const struct model *m, const struct event *e)
 {
 	static const enum fact_kind kinds[EVENT_KIND_COUNT] = {
 	    [EVENT_NO_CONTACT] = IF_SUSPECTED,
+	    [EVENT_NO_CONTACT_OVER] = IF_PAUSE,
+	    [EVENT_UNWATCHED] = IF_PAUSE,
 	    [EVENT_CAUSE] = IF_FAULT,
 	    [EVENT_STOPPED] = IF_FAULT,
 	    [EVENT_WRITES_REFUSED] = IF_FAULT,
@@ -253,6 +406,8 @@ static void add_event(const struct model *m, const struct event *e, struct incid
 	    [EVENT_CLIENT_ERRORS] = IF_SYMPTOM,
 	    [EVENT_ACTION] = IF_OPERATOR,
 	    [EVENT_ANSWER] = IF_OPERATOR,
+	    [EVENT_CLI] = IF_OPERATOR,
+	    [EVENT_NOTE] = IF_NOTE,
 	    [EVENT_RESTARTED] = IF_RESTART,
 	    [EVENT_CONVERT_TO_SLAVE] = IF_REPOINT,
 	    [EVENT_RESYNC] = IF_RESYNC,
@@ -262,25 +417,44 @@ static void add_event(const struct model *m, const struct event *e, struct incid
 	    [EVENT_WRITES_DISMISSED] = IF_LOSS,
 	    [EVENT_EVICTIONS] = IF_MAYBE_LOSS,
 	    [EVENT_WRITES_KEPT] = IF_MAYBE_LOSS,
-	    [EVENT_WRITES_GIVEN_BACK] = IF_KEPT,
+	    [EVENT_WRITES_GIVEN_BACK] = IF_MAYBE_LOSS,
 	    [EVENT_WRITES_SAVED] = IF_MAYBE_LOSS,
 	};
-	struct incident_fact fact = {.kind = is_unrecorded_promotion(m, e) ? IF_PROMOTION
-									   : kinds[e->kind],
+
+	return is_unrecorded_promotion(m, e) ? IF_PROMOTION : kinds[e->kind];
+}
+
+static bool is_worth_stating(const struct incident_scope *s, const struct event *e,
+			     enum fact_kind kind)
+{
+	bool is_check = e->kind == EVENT_ACTION && e->n[CHECK_RESULT_AT] > 0;
+
+	if (kind == 0 || e->brief || is_check || e->what == WHAT_SAME_LOSS ||
+	    e->what == WHAT_CHANGE || e->severity == SEVERITY_INFO)
+		return false;
+	if (fact_kind_info(kind)->aspect == ASPECT_CAUSE && e->severity < SEVERITY_WARNING)
+		return false;
+	return (kind != IF_NOTE || e->mono_ms >= s->since_ms) && !is_interim(s, e) &&
+	       !repeats_loss(s, e);
+}
+
+static void add_event(const struct incident_scope *s, const struct event *e,
+		      struct incident_facts *out)
+{
+	int64_t failover_ms = decided_failover_ms(s->m, e);
+	struct incident_fact fact = {.kind = kind_of(s->m, e),
 				     .node_id = e->node_id,
-				     .from_ms = e->mono_ms,
-				     .evidence = e->evidence ? e->evidence : e->name};
+				     .from_ms = failover_ms != 0 ? failover_ms : e->mono_ms};
+	const char *prefix = failover_ms != 0 ? "later, " : "";
 	char text[EVENT_DESCRIPTION_BYTES];
 
-	if (fact.kind == 0 || e->brief || e->what == WHAT_SAME_LOSS ||
-	    (e->severity < SEVERITY_WARNING && fact_kind_info(fact.kind)->aspect == ASPECT_CAUSE) ||
-	    e->severity == SEVERITY_INFO)
+	if (!is_worth_stating(s, e, fact.kind))
 		return;
 	if (e->kind == EVENT_DATA_LOST || e->kind == EVENT_FLUSHED)
 		fact.extent = e->n[KEYS_BEFORE] - e->n[KEYS_AFTER];
-	describe_event(m, e, text);
+	describe_event(s->m, e, text);
 	incident_fact_add(out, fact, "%s%s",
-			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : "", text);
+			  e->kind == EVENT_WRITES_KEPT ? "lost unless given back: " : prefix, text);
 }
 
 /* A loss has its event, and a failover its record. This adds the verdict on a restart. */
@@ -327,6 +501,8 @@ void incident_facts_collect(const struct incident_scope *s, struct incident_fact
 		if (s->logs->facts.items[i].deployment_id == s->d->id)
 			incident_fact_add(out, s->logs->facts.items[i], "%s",
 					  s->logs->facts.items[i].text);
+	if (!s->logs)
+		add_outages(s, out);
 	for (size_t i = 0; i < model_failover_count(s->m); i++) {
 		const struct failover_record *f = model_failover_at(s->m, i);
 
@@ -336,11 +512,10 @@ void incident_facts_collect(const struct incident_scope *s, struct incident_fact
 	}
 	if (s->logs)
 		return;
-	add_outages(s, out);
 	for (size_t i = 0; i < event_log_count(log); i++)
 		if (event_log_at(log, i)->deployment_id == s->d->id &&
 		    event_log_at(log, i)->mono_ms <= s->now_ms)
-			add_event(s->m, event_log_at(log, i), out);
+			add_event(s, event_log_at(log, i), out);
 	for (size_t i = 0; i < s->d->group_count; i++)
 		add_restart_verdict(s->d->groups[i], out);
 	add_present(s, out);

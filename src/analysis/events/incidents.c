@@ -2,23 +2,21 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/mem.h"
 #include "base/number.h"
 
 #define UNNOTICED_MS 5000
-
-static int by_time(const void *a, const void *b)
-{
-	return COMPARE(((const struct incident *)a)->from_ms,
-		       ((const struct incident *)b)->from_ms);
-}
+#define SEPARATE_MS  20000 /* of service between two outages, which makes them two incidents */
+#define LEAD_MS      10000 /* by which a fault or a command may precede its outage or failover */
 
 static int by_importance(const void *a, const void *b)
 {
 	const struct incident *x = a, *y = b;
 
-	return x->weight != y->weight ? COMPARE(y->weight, x->weight) : by_time(y, x);
+	return x->weight != y->weight ? COMPARE(y->weight, x->weight)
+				      : COMPARE(y->from_ms, x->from_ms);
 }
 
 /* For ranking. A master fails before others notice, and an outage without an end may be long. */
@@ -62,41 +60,101 @@ static int by_text(const void *a, const void *b)
 	return x->text != y->text ? strcmp(x->text, y->text) : by_kind_and_time(x, y);
 }
 
-static void merge_periods(struct incidents *out)
+static bool is_outage_or_failover(const struct incident_fact *f)
 {
-	struct incident *last = out->items;
+	return f->kind <= IF_REFUSED || f->kind == IF_PROMOTION || f->kind == IF_ATTEMPT;
+}
 
-	qsort(out->items, out->count, sizeof(*last), by_time);
-	for (const struct incident *next = last + 1; next < out->items + out->count; next++) {
-		if (next->from_ms - last->to_ms > INCIDENT_GAP_MS) {
-			/* A state can change shortly before the first fact of an incident. */
-			last->until_ms = next->from_ms - INCIDENT_GAP_MS / 2;
-			*++last = *next;
+static int64_t onset_ms(const struct incident_fact *f)
+{
+	return f->from_ms - (is_outage_or_failover(f) ? LEAD_MS : 0);
+}
+
+static int by_onset(const void *a, const void *b)
+{
+	return COMPARE(onset_ms(a), onset_ms(b));
+}
+
+static bool is_harm(const struct incident_fact *f)
+{
+	return f->kind <= IF_REFUSED || f->kind == IF_LOSS || f->kind == IF_MAYBE_LOSS;
+}
+
+static bool leads_to_harm(const struct incident_fact *f, const struct incident_fact *end)
+{
+	for (const struct incident_fact *g = f; g < end && onset_ms(g) <= f->from_ms + SEPARATE_MS;
+	     g++)
+		if (is_harm(g))
+			return true;
+	return false;
+}
+
+struct period {
+	struct incident *in;
+	int64_t served_ms; /* the end of its last outage or failover; 0: it has none */
+	bool has_harm;
+};
+
+/* Returns the time at which the period ends, if the fact starts another one; else 0. A series of
+ * harmless failovers stays together. */
+static int64_t boundary_before(const struct period *p, const struct incident_fact *f,
+			       const struct incident_fact *end)
+{
+	/* A state can change shortly before the first fact of an incident. */
+	if (f->from_ms - p->in->to_ms > INCIDENT_GAP_MS)
+		return f->from_ms - INCIDENT_GAP_MS / 2;
+	bool is_new = is_outage_or_failover(f) && p->served_ms != 0 &&
+		      f->from_ms - p->served_ms > SEPARATE_MS &&
+		      (p->has_harm || leads_to_harm(f, end));
+
+	return is_new ? onset_ms(f) : 0;
+}
+
+static void extend(struct period *p, const struct incident_fact *f)
+{
+	p->in->from_ms = MIN(p->in->from_ms, f->from_ms);
+	p->in->to_ms = MAX(p->in->to_ms, f->to_ms);
+	p->in->weight = MAX(p->in->weight, fact_kind_info(f->kind)->weight);
+	p->has_harm |= is_harm(f);
+	if (is_outage_or_failover(f))
+		p->served_ms = MAX(p->served_ms, f->to_ms + (f->is_open ? INCIDENT_GAP_MS : 0));
+}
+
+static void divide(const struct incident_fact *facts, size_t count, struct incidents *out)
+{
+	struct period p = {0};
+
+	for (const struct incident_fact *f = facts; f < facts + count; f++) {
+		int64_t boundary_ms = p.in ? boundary_before(&p, f, facts + count) : INT64_MIN;
+
+		if (boundary_ms != 0) {
+			if (p.in)
+				p.in->until_ms = boundary_ms;
+			p = (struct period){.in = MEM_APPEND(out->items, out->total, out->cap)};
+			*p.in = (struct incident){.from_ms = f->from_ms,
+						  .to_ms = f->to_ms,
+						  .since_ms = boundary_ms,
+						  .until_ms = INT64_MAX};
 		}
-		last->to_ms = next->to_ms > last->to_ms ? next->to_ms : last->to_ms;
-		last->weight = next->weight > last->weight ? next->weight : last->weight;
+		extend(&p, f);
 	}
-	out->total = (size_t)(last - out->items) + 1;
-	out->count = out->total < INCIDENTS_MAX ? out->total : INCIDENTS_MAX;
-	qsort(out->items, out->total, sizeof(*last), by_importance);
 }
 
 static void find_periods(const struct incident_facts *all, int64_t since_ms, struct incidents *out)
 {
-	for (size_t i = 0; i < all->count; i++) {
-		const struct incident_fact *f = &all->items[i];
-		enum fact_weight weight = fact_kind_info(f->kind)->weight;
+	struct incident_fact *facts = mem_alloc((all->count + 1) * sizeof(*facts));
+	size_t count = 0;
 
-		if (weight == WEIGHT_CONTEXT || !f->text[0] || f->to_ms < since_ms)
-			continue;
-		*MEM_APPEND(out->items, out->count, out->cap) =
-		    (struct incident){.from_ms = f->from_ms,
-				      .to_ms = f->to_ms,
-				      .until_ms = INT64_MAX,
-				      .weight = weight};
-	}
-	if (out->count > 0)
-		merge_periods(out);
+	for (const struct incident_fact *f = all->items; f < all->items + all->count; f++)
+		if (fact_kind_info(f->kind)->weight != WEIGHT_CONTEXT && f->text[0] &&
+		    f->to_ms >= since_ms)
+			facts[count++] = *f;
+	qsort(facts, count, sizeof(*facts), by_onset);
+	divide(facts, count, out);
+	free(facts);
+	out->count = MIN(out->total, INCIDENTS_MAX);
+	if (out->total > 0)
+		qsort(out->items, out->total, sizeof(*out->items), by_importance);
 }
 
 /* `states` has the last state of each node, by its id. */
@@ -162,8 +220,12 @@ static size_t fold(struct incident_fact *facts, size_t count)
 
 static bool belongs(const struct incident_fact *f, const struct incident *in)
 {
-	return f->kind < IF_MASTER && f->text[0] && f->to_ms >= in->from_ms &&
-	       f->from_ms <= in->to_ms + INCIDENT_GAP_MS;
+	if (f->kind >= IF_MASTER || !f->text[0] || f->from_ms >= in->until_ms)
+		return false;
+	if (f->kind == IF_NOTE)
+		return f->from_ms >= in->since_ms;
+	return f->to_ms >= in->from_ms - (f->kind == IF_OPERATOR ? LEAD_MS : 0) &&
+	       f->to_ms >= in->since_ms && f->from_ms <= in->to_ms + INCIDENT_GAP_MS;
 }
 
 /* Leaves out what every failure of a master, request and election brings with it. */

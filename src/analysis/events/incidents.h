@@ -8,7 +8,7 @@
 
 struct incident {
 	int64_t from_ms, to_ms;
-	int64_t until_ms; /* before the next one, or INT64_MAX */
+	int64_t since_ms, until_ms; /* its share of all time, which ends before the next one */
 	enum fact_weight weight;
 	size_t first, count; /* in `facts`: by kind, then by time, with repetitions folded */
 };

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/failover/failovers.h"
@@ -48,13 +49,22 @@ static void read_failovers(const struct outage_scan *r)
 	for (size_t i = 0; i < model_failover_count(r->m); i++) {
 		const struct failover_record *f = model_failover_at(r->m, i);
 		int64_t from_ms = failover_unwritable_from_ms(f), ms = failover_unwritable_ms(f);
+		int64_t promoted_ms = f->step_ms[STEP_ROLE_MASTER], to_ms = from_ms + ms;
+		struct outage o = {
+		    .kind = OUTAGE_NO_MASTER, .from_ms = from_ms, .group_id = f->group_id};
 
-		if (f->deployment_id == r->d->id && from_ms != 0 && ms > 0 &&
-		    !failover_unwritable_is_limit(f))
-			add(r->out, &(struct outage){.kind = OUTAGE_NO_MASTER,
-						     .from_ms = from_ms,
-						     .to_ms = from_ms + ms,
-						     .group_id = f->group_id});
+		if (f->deployment_id != r->d->id || from_ms == 0 || ms <= 0 ||
+		    failover_unwritable_is_limit(f))
+			continue;
+		/* The new master may refuse writes at first. */
+		o.to_ms = f->served_ms != 0 && promoted_ms > from_ms && promoted_ms < to_ms
+			      ? promoted_ms
+			      : to_ms;
+		add(r->out, &o);
+		add(r->out, &(struct outage){.kind = OUTAGE_REFUSED,
+					     .from_ms = o.to_ms,
+					     .to_ms = to_ms,
+					     .group_id = f->group_id});
 	}
 }
 
@@ -252,6 +262,20 @@ static int by_begin(const void *a, const void *b)
 	return (x->from_ms > y->from_ms) - (x->from_ms < y->from_ms);
 }
 
+/* A master that does not answer is the same cause as no master. */
+static int compare_causes(const struct outage *x, const struct outage *y)
+{
+	enum outage_kind x_kind = x->kind == OUTAGE_NO_ANSWER ? OUTAGE_NO_MASTER : x->kind;
+	enum outage_kind y_kind = y->kind == OUTAGE_NO_ANSWER ? OUTAGE_NO_MASTER : y->kind;
+
+	return x_kind != y_kind ? COMPARE(x_kind, y_kind) : COMPARE(x->group_id, y->group_id);
+}
+
+static int by_cause(const void *a, const void *b)
+{
+	return compare_causes(a, b) != 0 ? compare_causes(a, b) : by_begin(a, b);
+}
+
 static void join(struct outage *o, const struct outage *later)
 {
 	if (later->kind == OUTAGE_CLUSTER_DOWN && o->kind == OUTAGE_NO_MASTER)
@@ -277,16 +301,17 @@ static bool is_partly_watched(const struct deployment *d, const struct outage *o
 
 /* Joins the outages that overlap, and keeps those that lasted beyond since_ms. */
 static void merge(const struct deployment *d, struct outages *list, int64_t since_ms,
-		  int64_t now_ms)
+		  int64_t now_ms, bool keeps_causes)
 {
 	size_t count = list->count;
 
 	if (count > 0)
-		qsort(list->items, count, sizeof(*list->items), by_begin);
+		qsort(list->items, count, sizeof(*list->items), keeps_causes ? by_cause : by_begin);
 	for (size_t i = list->count = 0; i < count;) {
 		struct outage o = list->items[i++];
 
-		while (i < count && list->items[i].from_ms <= o.to_ms)
+		while (i < count && list->items[i].from_ms <= o.to_ms &&
+		       !(keeps_causes && compare_causes(&o, &list->items[i]) != 0))
 			join(&o, &list->items[i++]);
 		if (o.to_ms <= since_ms || o.from_ms > now_ms)
 			continue;
@@ -297,8 +322,8 @@ static void merge(const struct deployment *d, struct outages *list, int64_t sinc
 	}
 }
 
-void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
-		struct outages *out)
+static void read_all(const struct model *m, const struct deployment *d, int64_t now_ms,
+		     struct outages *out)
 {
 	struct outage_scan r = {.m = m, .d = d, .out = out};
 
@@ -306,7 +331,20 @@ void outages_of(const struct model *m, const struct deployment *d, int64_t since
 	read_failovers(&r);
 	read_events(&r, now_ms);
 	free(r.open);
-	merge(d, out, since_ms, now_ms);
+}
+
+void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
+		struct outages *out)
+{
+	read_all(m, d, now_ms, out);
+	merge(d, out, since_ms, now_ms, false);
+}
+
+void outages_by_cause(const struct model *m, const struct deployment *d, int64_t since_ms,
+		      int64_t now_ms, struct outages *out)
+{
+	read_all(m, d, now_ms, out);
+	merge(d, out, since_ms, now_ms, true);
 }
 
 void outages_free(struct outages *list)

@@ -43,6 +43,9 @@ struct outages {
  */
 void outages_of(const struct model *m, const struct deployment *d, int64_t since_ms, int64_t now_ms,
 		struct outages *out);
+/* The same, but shards, refusals and a cluster that is down keep their own periods, which can overlap. */
+void outages_by_cause(const struct model *m, const struct deployment *d, int64_t since_ms,
+		      int64_t now_ms, struct outages *out);
 void outages_free(struct outages *list);
 
 #define OUTAGE_TEXT_BYTES (NAME_BYTES + 100)

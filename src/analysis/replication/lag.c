@@ -312,6 +312,11 @@ void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms
 	add_relayed(m, replica, out);
 }
 
+const char *lag_qualifier(const struct lag *lag)
+{
+	return lag->basis == LAG_UPPER_BOUND && lag->bytes > 0 ? "up to " : "";
+}
+
 int64_t lag_bytes_of(const struct model *m, const struct node *replica)
 {
 	struct lag lag;

@@ -47,6 +47,8 @@ void lag_without_trend(const struct model *m, const struct node *replica, struct
 /* The lag that every screen shows. While the master is down, it is the distance to the highest offset that the master
  * or any of its replicas reported. Outdated values are FACT_UNKNOWN. */
 void lag_shown(const struct model *m, const struct node *replica, int64_t now_ms, struct lag *out);
+/* Returns "up to " if the bytes are only unacknowledged, else "". */
+const char *lag_qualifier(const struct lag *lag);
 /* Only the bytes of lag_shown; cheaper. */
 int64_t lag_bytes_of(const struct model *m, const struct node *replica);
 /* The lag that a Dragonfly or Kvrocks master reports now, in records; FACT_UNKNOWN for other servers. */

@@ -96,6 +96,7 @@ static const struct state_field fields_failover_record[] = {
 	TIME(failover_record, old_silent_ms),
 	FACT(failover_record, old_changes),
 	TIME(failover_record, old_changes_ms),
+	FACT(failover_record, stray_changes),
 	BOOL(failover_record, old_wrote),
 	TIME(failover_record, discarded_ms),
 	BOOL(failover_record, loss_told),

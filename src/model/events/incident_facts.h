@@ -34,6 +34,7 @@ enum fact_weight { WEIGHT_CONTEXT, WEIGHT_MINOR, WEIGHT_MAJOR };
 	X(IF_REPOINT, "repoint", ACTION, CONTEXT)                                                  \
 	X(IF_RESYNC, "resync", ACTION, MINOR)                                                      \
 	X(IF_START, "start", ACTION, CONTEXT)                                                      \
+	X(IF_NOTE, "note", ACTION, CONTEXT)                                                        \
 	X(IF_LOSS, "loss", DATA, MAJOR)                                                            \
 	X(IF_MAYBE_LOSS, "possible-loss", DATA, MINOR)                                             \
 	X(IF_TWO_MASTERS, "two-masters", DATA, MINOR)                                              \
@@ -69,7 +70,7 @@ struct incident_fact {
 	int64_t from_ms, to_ms; /* on the model's clock */
 	int64_t extent;         /* keys of IF_LOSS, bytes of IF_MAYBE_LOSS; 0: not known */
 	const char *text;       /* "": withdrawn, or an unknown state */
-	const char *evidence;   /* "FILE:LINE", or the name of an event */
+	const char *evidence;   /* "FILE:LINE" of a server log, or "" */
 };
 
 struct incident_facts {

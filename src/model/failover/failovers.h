@@ -198,6 +198,7 @@ struct failover_record {
 	enum loss_verdict verdict; /* from analysis/replication/data_loss.h */
 	bool loss_told;           /* an event has said so, or none is needed */
 	int64_t stray_bytes;      /* written there since the promotion, which are lost; FACT_UNKNOWN */
+	int64_t stray_changes;    /* of keys there, between polls after the promotion; 0 or FACT_UNKNOWN: none were counted */
 	int64_t crash_bytes;      /* of a master that was lost: at most so much of its last writes the new one has
 				   * not; FACT_UNKNOWN */
 	/* By --probe, as clients felt it (model/probe/probe.h). 0 and FACT_UNKNOWN: not seen */

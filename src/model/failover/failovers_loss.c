@@ -1,6 +1,7 @@
 /* Estimates the writes lost in a failover: those that were never replicated, and those that the old
  * master accepted after the promotion. */
 #include <string.h>
+#include <sys/param.h>
 
 #include "base/text.h"
 #include "base/units.h"
@@ -91,8 +92,11 @@ static void detect_old_master_writes(struct failover_record *f, const struct nod
 	 * master's stream went past the promotion's offset. */
 	if (!has_restarted && f->old_changes != FACT_UNKNOWN && changes > f->old_changes &&
 	    !change_counter_may_be_expiry(old, f->old_changes_ms) &&
-	    (bytes == FACT_UNKNOWN ? f->old_changes_ms != 0 : bytes > REPL_PING_BYTES))
+	    (bytes == FACT_UNKNOWN ? f->old_changes_ms != 0 : bytes > REPL_PING_BYTES)) {
 		f->old_wrote = true;
+		if (f->old_changes_ms != 0 && change_counter_expiry(&old->info) == 0)
+			f->stray_changes = MAX(f->stray_changes, 0) + changes - f->old_changes;
+	}
 	if (bytes == FACT_UNKNOWN && promoted &&
 	    promoted->info_at_ms < f->step_ms[STEP_ROLE_MASTER])
 		return;

@@ -748,9 +748,8 @@ static void a_replica_is_not_taken_for_its_former_master(void **state)
 static void routines_have_no_faults(void **state)
 {
 	static const char *const cases[][2] = {
-	    {"sentinel-switchover", "**Cause:** an operator or a tool requested a failover ("},
-	    {"cluster-rolling-restart", "**Cause:** a replica was shut down, 6 times; an operator "
-					"or a tool requested a failover, 3 times\n"},
+	    {"sentinel-switchover", "**Cause:** none: a planned change"},
+	    {"cluster-rolling-restart", "**Cause:** none: a planned change"},
 	};
 
 	(void)state;

@@ -121,7 +121,7 @@ static void two_masters_in_the_span(void **state)
 		tick(&w, 1000);
 	write_report(&w, NULL, &text);
 	assert_has(buf_str(&text), "- **Cause:** ");
-	assert_has(buf_str(&text), ", +disagreement)");
+	assert_has(buf_str(&text), "- **Cause:** Sentinel 26003 ");
 	assert_has(buf_str(&text), "| critical | +disagreement | mymaster");
 	buf_free(&text);
 	world_end(&w);
@@ -200,9 +200,49 @@ static void planned_move(void **state)
 			   ours ? "- Writes waited **480 ms**\n" :
 				  "- Time without a writable master: not known, the old master answered all the time, "
 				  "but writes may have waited\n");
+		assert_has(buf_str(&text), "**Cause:** none: a planned change");
 		buf_free(&text);
 		world_end(&w);
 	}
+}
+
+static size_t count_before(const char *text, const char *part, const char *end)
+{
+	size_t count = 0;
+	for (; (text = strstr(text, part)) != NULL && text < end; text++)
+		count++;
+	return count;
+}
+
+/* The master is lost 30 times in a row, and the operator adds a note much later. */
+static void a_long_incident_fits_its_page(void **state)
+{
+	struct world w = sentinel_world();
+	struct buf text = BUF_INIT;
+	(void)state;
+	for (int i = 1; i <= 30; i++) {
+		link_lost(&w, 21001);
+		message(&w, 26001, "+sdown", ABOUT_MASTER);
+		w.now += 20000 + 1000 * i;
+		link_up(&w, 21001);
+		message(&w, 26001, "-sdown", ABOUT_MASTER);
+		w.now += 5000;
+	}
+	w.now += 600000;
+	struct observation o = observe(&w, ASK_NOTE, id_at(&w, 21001));
+	o.u.local = &(union local_facts){ .note = { "mymaster", "a bad switch port", "ann" } };
+	apply(&w, &o);
+	write_report(&w, NULL, &text);
+	const char *page = buf_str(&text), *end = strstr(page, "\n## Appendix");
+	assert_has(page, "**Outage:** 30 outages, 17 m 45 s seen in all: ");
+	assert_has(page, "no master for 50 s");
+	assert_has(page, "**Notes:** a bad switch port, by ann");
+	assert_int_equal(count_before(page, "\n### ", end), 1);
+	assert_in_range(count_before(page, " ", end) - count_before(page, "|", end), 50, 300);
+	assert_in_range(count_before(page, "\n| 1", end), 1, 10);
+	assert_int_equal(count_before(page, "127.0.0.1", end) + count_before(page, " more", end), 0);
+	buf_free(&text);
+	world_end(&w);
 }
 
 /* The Sentinels lost the master, and redoubt still reaches it: nobody did that by hand. */
@@ -217,7 +257,7 @@ static void cut_off_from_sentinels(void **state)
 	fail_over(&w);
 	write_report(&w, NULL, &text);
 	assert_has(buf_str(&text), "- Cause: the old master was cut off: it still answered redoubt\n");
-	assert_has(buf_str(&text), "**Cause:** 127.0.0.1:21001: the old master was cut off");
+	assert_has(buf_str(&text), "**Cause:** 21001: the old master was cut off");
 	assert_null(strstr(buf_str(&text), "manually"));
 	assert_has(buf_str(&text), "**Data:** not known");
 	buf_free(&text);
@@ -234,7 +274,7 @@ static void by_hand_with_link_lost(void **state)
 	fail_over(&w);
 	write_report(&w, NULL, &text);
 	assert_has(buf_str(&text), "- Cause: started manually by someone else");
-	assert_has(buf_str(&text), "was promoted on request to replace 127.0.0.1:21001");
+	assert_has(buf_str(&text), "was promoted on request to replace 21001");
 	buf_free(&text);
 	world_end(&w);
 }
@@ -259,7 +299,7 @@ static void alone(void **state)
 	assert_has(buf_str(&text), "by ann\\|x |");
 	assert_has(buf_str(&text), "aborted: the chosen replica was not promoted in time");
 	assert_has(buf_str(&text), "-failover-abort-slave-timeout");
-	assert_has(buf_str(&text), "```text\nstep ");
+	assert_has(buf_str(&text), "- **Action:** ");
 	assert_null(strstr(buf_str(&text), "+failover-end-for-timeout"));
 	buf_reset(&text);
 	assert_false(report_write_failover(p.w.m, &o, 4000, &text));
@@ -305,9 +345,8 @@ static void all_well(void **state)
 	(void)state;
 	write_report(&w, NULL, &text);
 	assert_has(buf_str(&text), "No incident was seen in this period.");
-	assert_has(buf_str(&text), "None was seen.");
-	assert_has(buf_str(&text), "None from this redoubt.");
-	assert_has(buf_str(&text), "All nodes are ok.");
+	assert_null(strstr(buf_str(&text), "### Failover"));
+	assert_null(strstr(buf_str(&text), "### Problems"));
 	assert_has(buf_str(&text), "| Written | ");
 	buf_free(&text);
 	/* a frozen screen */
@@ -531,7 +570,7 @@ int main(void)
 		cmocka_unit_test(all_well),	 cmocka_unit_test(span),
 		cmocka_unit_test(hostile_words), cmocka_unit_test(files),    cmocka_unit_test(full),
 		cmocka_unit_test(names),	 cmocka_unit_test(alone),
-		cmocka_unit_test(by_somebody_else),
+		cmocka_unit_test(by_somebody_else), cmocka_unit_test(a_long_incident_fits_its_page),
 		cmocka_unit_test(cut_off_from_sentinels), cmocka_unit_test(by_hand_with_link_lost),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -206,7 +206,7 @@ static struct world after_two_outages(void)
 	return w;
 }
 
-static void report_sums_outage_durations(void **state)
+static void report_separates_distant_outages(void **state)
 {
 	struct world w = after_two_outages();
 	const struct report_options o = {.deployment_id = only_deployment(&w)->id,
@@ -219,8 +219,9 @@ static void report_sums_outage_durations(void **state)
 	(void)state;
 	report_write(w.m, &o, &text);
 	assert_has(buf_str(&text), "**Action:** none seen");
-	assert_has(buf_str(&text), "**Outage:** 2 outages, 15 s seen in all");
-	assert_has(buf_str(&text), "no master for 6.0 s");
+	assert_has(buf_str(&text), "2 incidents");
+	assert_has(buf_str(&text), "**Outage:** no master for 9.0 s");
+	assert_has(buf_str(&text), "**Outage:** no master for 6.0 s");
 	buf_free(&text);
 	world_end(&w);
 }
@@ -290,7 +291,7 @@ int main(void)
 	    cmocka_unit_test(lost_election_is_not_counted_as_failover),
 	    cmocka_unit_test(lost_writes_are_logged_once),
 	    cmocka_unit_test(sentinel_messages_are_not_lost_writes),
-	    cmocka_unit_test(report_sums_outage_durations),
+	    cmocka_unit_test(report_separates_distant_outages),
 	    cmocka_unit_test(outages_stay_on_screen_until_seen),
 	    cmocka_unit_test(cluster_is_down_only_after_the_node_timeout),
 	};

@@ -162,17 +162,19 @@ static void report_warns_until_writes_are_given_back(void **state)
 
 	(void)state;
 	write_report(&w, &out);
-	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
-	assert_null(strstr(out.data, "## Writes to old masters"));
+	assert_null(strstr(out.data, "unless given back"));
+	report_lost_writes(&w, LOST_WRITES_GROWING, 90);
+	report_lost_writes(&w, LOST_WRITES_GROWING, 150);
+	write_report(&w, &out);
+	assert_has(out.data, "**Data:** lost unless given back: 150 writes of 21001 are kept");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 311);
 	write_report(&w, &out);
-	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, mymaster: 311 writes of "
-			     "127.0.0.1:21001 are kept");
-	assert_has(out.data, "| 311 writes of 127.0.0.1:21001 are kept | **to be decided** |");
+	assert_has(out.data, "**Data:** lost unless given back: 311 writes of 21001 are kept");
+	assert_null(strstr(out.data, "90 writes of 21001"));
 	report_lost_writes(&w, LOST_WRITES_RESTORED, 311);
 	write_report(&w, &out);
-	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
-	assert_has(out.data, "were given back to the new master | done |");
+	assert_has(out.data, "311 writes of 21001 were given back to the new master");
+	assert_null(strstr(out.data, "lost unless given back: "));
 	buf_free(&out);
 	world_end(&w);
 }
@@ -202,18 +204,16 @@ static void report_estimates_loss_if_writes_were_not_stored(void **state)
 	tick(&w, 400000);
 	report_new_master(&w);
 	write_report(&w, &out);
-	assert_has(out.data, "## Verdict\n\n- mymaster: **warning**, up to 3.9 kB of writes to "
-			     "127.0.0.1:21001 were lost in the failover of ");
+	assert_has(out.data, "the last writes to 21001 (up to 3.9 kB)");
 	assert_has(out.data, "in that time were LOST");
 	report_lost_writes(&w, LOST_WRITES_ALL_KEPT, 50);
 	write_report(&w, &out);
 	assert_has(out.data, "in that time are lost unless given back");
-	assert_has(out.data,
-		   "**Data:** lost unless given back: 50 writes of 127.0.0.1:21001 are kept");
+	assert_has(out.data, "**Data:** lost unless given back: 50 writes of 21001 are kept");
 	report_lost_writes(&w, LOST_WRITES_NONE, 0);
 	write_report(&w, &out);
 	assert_has(out.data, "no write to it was lost");
-	assert_has(out.data, "## Verdict\n\n- mymaster: **ok**");
+	assert_null(strstr(out.data, "lost unless given back: "));
 	buf_free(&out);
 	world_end(&w);
 }

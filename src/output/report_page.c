@@ -1,0 +1,403 @@
+#include "output/report_page.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "analysis/events/event_format.h"
+#include "analysis/health/outages.h"
+#include "base/mem.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "base/units.h"
+#include "model/short_names.h"
+
+#define ROW_FACTS_MAX   12
+#define MAIN_OUTAGES    4 /* the longest; the total includes the others */
+#define MOMENTS_MIN     6
+#define FRAME_WORDS     16    /* the heading and the labels */
+#define SAME_FAULT_MS   15000 /* between two signs of one fault */
+#define NOTICED_MS      5000  /* from a fault to its outage; logs show that only after down-after */
+#define LOGGED_MS       60000
+#define POLL_SLACK_MS   2000
+#define LOSS_FOLLOWS_MS 60000
+
+enum rank { RANK_ESSENTIAL, RANK_MAIN, RANK_FURTHER, RANK_MINOR, RANK_ROUTINE };
+
+struct item {
+	const struct incident_fact *fact; /* NULL: an event, which only the timeline has */
+	const char *text;
+	int64_t at_ms;
+	enum page_row row;
+	enum rank rank;
+	bool is_in_row, is_in_timeline;
+};
+
+struct choice {
+	const struct report *r;
+	const struct incident *in;
+	const struct incident_fact *facts, *end;
+	struct item *items;
+	size_t count, cap;
+	bool is_cut[ROW_COUNT];
+	char total[80]; /* of several outages */
+	struct report_page *page;
+};
+
+/* --- what a fact means for the incident ------------------------------------------------------- */
+
+/* True if a fact of a kind from `first` to `last` lasts into that period. */
+static bool has_fact(const struct choice *c, enum fact_kind first, enum fact_kind last,
+		     int64_t from_ms, int64_t to_ms)
+{
+	for (const struct incident_fact *f = c->facts; f < c->end; f++)
+		if (f->kind >= first && f->kind <= last && f->to_ms >= from_ms &&
+		    f->from_ms <= to_ms)
+			return true;
+	return false;
+}
+
+static bool has_any(const struct choice *c, enum fact_kind first, enum fact_kind last)
+{
+	return has_fact(c, first, last, INT64_MIN, INT64_MAX);
+}
+
+static bool is_near(const struct choice *c, const struct incident_fact *f, enum fact_kind first,
+		    enum fact_kind last)
+{
+	return has_fact(c, first, last, f->from_ms - SAME_FAULT_MS, f->to_ms + SAME_FAULT_MS);
+}
+
+/* A request during an outage is an attempt to end it. */
+static bool did_harm(const struct choice *c, const struct incident_fact *request)
+{
+	int64_t before_ms = request->from_ms - POLL_SLACK_MS;
+
+	return !has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms, before_ms) &&
+	       !has_fact(c, IF_MASTER_FAULT, IF_MASTER_FAULT, before_ms - SAME_FAULT_MS,
+			 request->to_ms + SAME_FAULT_MS) &&
+	       (has_fact(c, IF_NO_MASTER, IF_REFUSED, request->from_ms,
+			 request->to_ms + SAME_FAULT_MS) ||
+		has_fact(c, IF_LOSS, IF_MAYBE_LOSS, before_ms, request->to_ms + LOSS_FOLLOWS_MS));
+}
+
+/* If the outage was not seen, only its failover can date it. */
+static bool leads_to_outage(const struct choice *c, const struct incident_fact *f)
+{
+	int64_t from_ms = f->from_ms - POLL_SLACK_MS;
+
+	if (!has_any(c, IF_NO_MASTER, IF_REFUSED) && !has_any(c, IF_REQUEST, IF_REQUEST))
+		return has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, f->to_ms + LOGGED_MS);
+	return has_fact(c, IF_NO_MASTER, IF_REFUSED, from_ms,
+			f->to_ms + (c->r->o->logs ? LOGGED_MS : NOTICED_MS));
+}
+
+static enum page_row row_of(const struct choice *c, const struct incident_fact *f)
+{
+	static const enum page_row rows[] = {[ASPECT_OUTAGE] = ROW_OUTAGE,
+					     [ASPECT_CAUSE] = ROW_CAUSE,
+					     [ASPECT_ACTION] = ROW_ACTION,
+					     [ASPECT_DATA] = ROW_DATA,
+					     [ASPECT_END] = ROW_END};
+
+	if (f->kind == IF_REQUEST && !did_harm(c, f))
+		return ROW_ACTION;
+	return f->kind == IF_NOTE ? ROW_NOTES : rows[fact_kind_info(f->kind)->aspect];
+}
+
+static enum rank rank_of(const struct choice *c, const struct incident_fact *f, enum page_row row)
+{
+	static const enum rank ranks[IF_STATE + 1] = {
+	    [IF_SUSPECTED] = RANK_MAIN,      [IF_PAUSE] = RANK_FURTHER,
+	    [IF_MASTER_FAULT] = RANK_MAIN,   [IF_CONTEXT] = RANK_ROUTINE,
+	    [IF_PROMOTION] = RANK_ESSENTIAL, [IF_ATTEMPT] = RANK_FURTHER,
+	    [IF_OPERATOR] = RANK_MAIN,       [IF_RESTART] = RANK_MINOR,
+	    [IF_REPOINT] = RANK_ROUTINE,     [IF_RESYNC] = RANK_ROUTINE,
+	    [IF_START] = RANK_ROUTINE,       [IF_MAYBE_LOSS] = RANK_MAIN,
+	    [IF_TWO_MASTERS] = RANK_MINOR,   [IF_NOT_KNOWN] = RANK_MAIN,
+	    [IF_KEPT] = RANK_FURTHER,        [IF_MASTER] = RANK_MINOR,
+	    [IF_DOWN] = RANK_MAIN,           [IF_UNLINKED] = RANK_FURTHER,
+	    [IF_REPLICA] = RANK_MINOR,       [IF_STATE] = RANK_MAIN};
+	bool is_in_outage = leads_to_outage(c, f);
+
+	if (f->kind <= IF_REFUSED && f - c->facts >= MAIN_OUTAGES)
+		return RANK_FURTHER;
+	if (f->kind == IF_REQUEST && row == ROW_CAUSE)
+		return RANK_MAIN;
+	if (f->kind == IF_REQUEST)
+		return is_near(c, f, IF_PROMOTION, IF_PROMOTION) ? RANK_ROUTINE : RANK_MINOR;
+	if (f->kind == IF_LINK && is_near(c, f, IF_MASTER_FAULT, IF_FAULT))
+		return RANK_ROUTINE;
+	if (f->kind == IF_FAULT || f->kind == IF_LINK)
+		return is_in_outage ? RANK_MAIN : RANK_FURTHER;
+	if (f->kind == IF_SYMPTOM && !has_any(c, IF_MASTER_FAULT, IF_FAULT))
+		return RANK_FURTHER;
+	if (f->kind == IF_SYMPTOM)
+		return is_in_outage ? RANK_MINOR : RANK_ROUTINE;
+	return ranks[f->kind];
+}
+
+/* --- the candidates --------------------------------------------------------------------------- */
+
+static struct item *add_item(struct choice *c, int64_t at_ms, char text[static SENTENCE_BYTES])
+{
+	struct item *item = MEM_APPEND(c->items, c->count, c->cap);
+
+	if (!c->r->o->logs)
+		short_names_apply(&(struct short_names){c->r->m, c->r->d->id}, text,
+				  SENTENCE_BYTES);
+	*item = (struct item){.text = arena_copy(&c->page->texts, text),
+			      .at_ms = at_ms,
+			      .row = ROW_COUNT,
+			      .rank = RANK_MINOR,
+			      .is_in_timeline = true};
+	return item;
+}
+
+static void add_fact(struct choice *c, const struct incident_fact *f)
+{
+	char text[SENTENCE_BYTES];
+	struct item *item = add_item(c, f->from_ms, report_fact_text(f, text));
+	bool has_many_outages = c->in->count > 2 && c->facts[2].kind <= IF_REFUSED;
+
+	item->fact = f;
+	item->row = row_of(c, f);
+	item->rank = rank_of(c, f, item->row);
+	item->is_in_timeline = item->row != ROW_END && item->row != ROW_NOTES &&
+			       f->kind != IF_PAUSE && f->kind < IF_TWO_MASTERS &&
+			       !(f->kind <= IF_REFUSED && f > c->facts && has_many_outages) &&
+			       !(f->kind == IF_LINK && item->rank == RANK_ROUTINE);
+}
+
+static void add_milestones(struct choice *c)
+{
+	static const bool is_milestone[EVENT_KIND_COUNT] = {[EVENT_ODOWN] = true,
+							    [EVENT_NODE_FAIL] = true,
+							    [EVENT_SWITCH_MASTER] = true,
+							    [EVENT_CLUSTER_UP] = true,
+							    [EVENT_WRITES_REFUSED_OVER] = true};
+	const struct event_log *log = model_events(c->r->m);
+	char text[EVENT_DESCRIPTION_BYTES];
+
+	for (size_t i = 0; i < event_log_count(log); i++) {
+		const struct event *e = event_log_at(log, i);
+
+		if (e->deployment_id != c->r->d->id || !is_milestone[e->kind] ||
+		    e->mono_ms < c->in->from_ms || e->mono_ms >= c->in->until_ms ||
+		    e->mono_ms > c->in->to_ms + SAME_FAULT_MS)
+			continue;
+		event_describe(c->r->m, e, text);
+		add_item(c, e->mono_ms, text);
+	}
+}
+
+/* --- the choice ------------------------------------------------------------------------------- */
+
+/* Within a kind, the facts are in the order of their size already. */
+static int by_rank(const void *a, const void *b)
+{
+	const struct item *x = a, *y = b;
+
+	if (x->rank != y->rank)
+		return COMPARE(x->rank, y->rank);
+	if (x->fact && y->fact)
+		return COMPARE(x->fact, y->fact);
+	return x->fact || y->fact ? COMPARE(!x->fact, !y->fact) : COMPARE(x->at_ms, y->at_ms);
+}
+
+/* A cause precedes its effect. */
+static int by_time(const void *a, const void *b)
+{
+	const struct item *x = a, *y = b;
+
+	if (x->at_ms != y->at_ms)
+		return COMPARE(x->at_ms, y->at_ms);
+	return x->row != y->row && (x->row == ROW_CAUSE || y->row == ROW_CAUSE)
+		   ? COMPARE(x->row != ROW_CAUSE, y->row != ROW_CAUSE)
+		   : by_rank(x, y);
+}
+
+static bool is_harmless_change(const struct choice *c)
+{
+	return has_any(c, IF_REQUEST, IF_REQUEST) && !has_any(c, IF_NO_MASTER, IF_SUSPECTED) &&
+	       !has_any(c, IF_MASTER_FAULT, IF_MASTER_FAULT) &&
+	       !has_any(c, IF_ATTEMPT, IF_ATTEMPT) && !has_any(c, IF_LOSS, IF_MAYBE_LOSS);
+}
+
+/* `best` is the highest rank of its row. A fault at another time is not the cause of an outage. */
+static bool belongs_in_row(const struct choice *c, const struct item *i, enum rank best)
+{
+	bool needs_no_other_cause =
+	    has_any(c, IF_NO_MASTER, IF_REFUSED) || has_any(c, IF_PROMOTION, IF_PROMOTION);
+
+	if (i->row != ROW_CAUSE)
+		return i->rank != RANK_ROUTINE || best == RANK_ROUTINE;
+	return i->rank == best && (best == RANK_MAIN || c->r->o->logs || !needs_no_other_cause);
+}
+
+static void choose_by_rank(struct choice *c)
+{
+	size_t counts[ROW_COUNT] = {0}, moments = 0;
+	enum rank best[ROW_COUNT] = {0};
+
+	qsort(c->items, c->count, sizeof(*c->items), by_rank);
+	for (struct item *i = c->items; i < c->items + c->count; i++) {
+		i->is_in_timeline = i->is_in_timeline && moments++ < PAGE_MOMENTS_MAX;
+		if (!i->fact)
+			continue;
+		best[i->row] = counts[i->row] == 0 ? i->rank : best[i->row];
+		if (!belongs_in_row(c, i, best[i->row]))
+			continue;
+		i->is_in_row = counts[i->row]++ < ROW_FACTS_MAX || i->row == ROW_NOTES;
+		c->is_cut[i->row] |= !i->is_in_row;
+	}
+}
+
+static size_t count_words(const char *text)
+{
+	size_t words = 1;
+
+	while ((text = strchr(text + 1, ' ')))
+		words++;
+	return words;
+}
+
+static bool leads_its_row(const struct choice *c, const struct item *item)
+{
+	const struct item *first = c->items;
+
+	while (first->row != item->row)
+		first++;
+	return first == item;
+}
+
+/* Takes one mention off the page, from the timeline first. Returns false if all must stay. */
+static bool drop_least(struct choice *c)
+{
+	for (struct item *i = c->items + c->count; i-- > c->items;) {
+		if (i->is_in_timeline && c->page->moment_count > MOMENTS_MIN) {
+			i->is_in_timeline = false;
+			return true;
+		}
+		if (i->is_in_row && i->row != ROW_NOTES && i->fact->kind != IF_LOSS &&
+		    !leads_its_row(c, i)) {
+			i->is_in_row = false;
+			c->is_cut[i->row] |= i->rank <= RANK_FURTHER;
+			return true;
+		}
+	}
+	return false;
+}
+
+/* --- the words -------------------------------------------------------------------------------- */
+
+static const char *missing_text(const struct choice *c, enum page_row row)
+{
+	bool is_logged = c->r->o->logs;
+
+	if (row == ROW_OUTAGE && !is_logged)
+		return has_any(c, IF_PROMOTION, IF_PROMOTION) && !has_any(c, IF_REQUEST, IF_REQUEST)
+			   ? "not known"
+			   : "none seen";
+	if (row == ROW_DATA)
+		return is_logged || c->in->weight == WEIGHT_MAJOR
+			   ? "not known whether writes were lost"
+			   : "no loss seen";
+	if (row == ROW_CAUSE && is_harmless_change(c))
+		return "none: a planned change, with no sign of failed or lost writes";
+	return row == ROW_ACTION && !is_logged ? "none seen" : row == ROW_NOTES ? "" : "not known";
+}
+
+/* Only observed outages have exact lengths. Those of several shards or causes can overlap. */
+static void describe_total(struct choice *c)
+{
+	char length[UNITS_BYTES];
+	struct outages all;
+	int64_t ms = 0;
+	size_t count = 0;
+
+	outages_of(c->r->m, c->r->d, c->in->from_ms, c->r->o->now_ms, &all);
+	for (; count < all.count && all.items[count].from_ms <= c->in->to_ms; count++)
+		ms += all.items[count].to_ms - all.items[count].from_ms;
+	outages_free(&all);
+	text_format(c->total, sizeof(c->total), "%zu outage%s, %s seen in all: ", count,
+		    count == 1 ? "" : "s", units_duration(ms, length));
+}
+
+static void write_row(const struct choice *c, const struct item *items, size_t count,
+		      enum page_row row, struct buf *out)
+{
+	const char *separator = "";
+
+	buf_reset(out);
+	buf_addstr(out, row == ROW_OUTAGE ? c->total : "");
+	for (const struct item *i = items; i < items + count; i++) {
+		if (!i->is_in_row || i->row != row)
+			continue;
+		buf_addf(out, "%s%s", separator, i->text);
+		separator = "; ";
+		if (row != ROW_CAUSE && row != ROW_NOTES && i->fact->kind > IF_SUSPECTED)
+			continue;
+		buf_addstr(out, row == ROW_OUTAGE ? " (from " : " (");
+		report_add_time(c->r, i->at_ms, &c->in->from_ms, out);
+		buf_addch(out, ')');
+	}
+	if (!separator[0])
+		buf_addstr(out, missing_text(c, row));
+	if (c->is_cut[row])
+		buf_addstr(out, "; the appendix has the rest");
+}
+
+/* Returns the number of words. */
+static size_t write_page(const struct choice *c)
+{
+	struct item *shown = mem_alloc((c->count + 1) * sizeof(*shown));
+	struct report_page *p = c->page;
+	size_t count = 0, words = FRAME_WORDS;
+
+	for (size_t i = 0; i < c->count; i++)
+		if (c->items[i].is_in_row || c->items[i].is_in_timeline)
+			shown[count++] = c->items[i];
+	qsort(shown, count, sizeof(*shown), by_time);
+	for (enum page_row row = 0; row < ROW_COUNT; row++) {
+		/* The largest loss comes first; the other rows are in the order of time. */
+		if (row == ROW_DATA)
+			write_row(c, c->items, c->count, row, &p->rows[row]);
+		else
+			write_row(c, shown, count, row, &p->rows[row]);
+		words += p->rows[row].len > 0 ? count_words(p->rows[row].data) : 0;
+	}
+	p->moment_count = 0;
+	for (const struct item *i = shown; i < shown + count; i++) {
+		if (!i->is_in_timeline)
+			continue;
+		p->moments[p->moment_count++] = (struct page_moment){i->at_ms, i->text};
+		words += 1 + count_words(i->text);
+	}
+	free(shown);
+	return words;
+}
+
+void report_page_fill(const struct report *r, const struct incidents *all,
+		      const struct incident *in, struct report_page *out)
+{
+	const struct incident_fact *facts = all->facts.items + in->first;
+	struct choice c = {.r = r, .in = in, .facts = facts, .end = facts + in->count, .page = out};
+
+	*out = (struct report_page){0};
+	for (const struct incident_fact *f = c.facts; f < c.end; f++)
+		add_fact(&c, f);
+	if (!r->o->logs && in->count > 1 && facts[1].kind <= IF_REFUSED)
+		describe_total(&c);
+	add_milestones(&c);
+	choose_by_rank(&c);
+	while (write_page(&c) > PAGE_WORDS && drop_least(&c))
+		continue;
+	free(c.items);
+}
+
+void report_page_free(struct report_page *p)
+{
+	for (enum page_row row = 0; row < ROW_COUNT; row++)
+		buf_free(&p->rows[row]);
+	arena_clear(&p->texts);
+}
