@@ -132,9 +132,6 @@ struct app {
 	int64_t leave_asked_ms;        /* to leave, while an action was on its way; 0: not */
 };
 
-/* A step_client_writer (output/step_line.h); owner is the app. */
-bool app_write_cli_call(void *owner, const struct model *m, const struct node *n, struct buf *login,
-			struct buf *out);
 /* Runs the program as the options say on the network's targets and, with --demo, on the demo's.
  * Returns the exit status. */
 int app_run(const struct options *o, const struct network *network, const struct demo *demo,

@@ -32,6 +32,7 @@
 #include "app/lost_writes/write_store.h"
 #include "app/maintenance/drain.h"
 #include "app/maintenance/roll_session.h"
+#include "app/net/cli_call.h"
 #include "app/net/default_target.h"
 #include "app/net/name_lookups.h"
 #include "app/net/secret_reload.h"
@@ -459,7 +460,7 @@ int app_run(const struct options *o, const struct network *network, const struct
 	signal(SIGPIPE, SIG_IGN);
 	signal(SIGXFSZ, SIG_IGN); /* a limit on the size of files is an error of write() then */
 	advice_set_checker(app_check_advice, &app);
-	step_line_set_client(app_write_cli_call, &app);
+	step_line_set_client(app_describe_cli_call, &app);
 	if (app_start(&app, o, network, demo, subscribe))
 		status = modes[o->mode](&app);
 	else

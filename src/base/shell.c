@@ -1,10 +1,10 @@
 #include "base/shell.h"
 
-#include <limits.h>
+#include <ctype.h>
 #include <string.h>
-#include <unistd.h>
 
-#define SHELL_SAFE "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-+.,:/"
+#define SHELL_NAME "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
+#define SHELL_SAFE SHELL_NAME "-+.,:/"
 
 void shell_add_word(struct buf *out, const char *before, const char *word)
 {
@@ -19,23 +19,7 @@ void shell_add_word(struct buf *out, const char *before, const char *word)
 	buf_addstr(out, quote);
 }
 
-/* Keeps symbolic links, because a rotation of secrets replaces their targets. */
-void shell_add_path(struct buf *out, const char *before, const char *path)
+bool shell_is_name(const char *word)
 {
-	char directory[PATH_MAX];
-
-	if (path[0] != '/' && getcwd(directory, sizeof(directory))) {
-		shell_add_word(out, before, directory);
-		before = "/";
-	}
-	shell_add_word(out, before, path);
-}
-
-void shell_enclose(struct buf *line, const char *prologue)
-{
-	struct buf enclosed = BUF_INIT;
-
-	buf_addf(&enclosed, "(%s%s)", prologue, buf_str(line));
-	buf_free(line);
-	*line = enclosed;
+	return word[0] && !isdigit((unsigned char)word[0]) && !word[strspn(word, SHELL_NAME)];
 }

@@ -2,13 +2,13 @@
 #ifndef BASE_SHELL_H
 #define BASE_SHELL_H
 
+#include <stdbool.h>
+
 #include "base/buf.h"
 
 /* Appends `before` and the word, in quotes if a shell would interpret it. */
 void shell_add_word(struct buf *out, const char *before, const char *word);
-/* The same for a path, which then works in any directory. */
-void shell_add_path(struct buf *out, const char *before, const char *path);
-/* Puts the line into a subshell, after `prologue`, so that its variables end with it. */
-void shell_enclose(struct buf *line, const char *prologue);
+/* True if a variable can have this name. */
+bool shell_is_name(const char *word);
 
 #endif

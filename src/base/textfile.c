@@ -79,13 +79,6 @@ static size_t normalize_newlines(char *s, size_t len)
 	return used;
 }
 
-const char *textfile_utf16_name(const char *data, size_t len, size_t *bom_len)
-{
-	static const char *const names[] = {[UTF16_LITTLE] = "UTF-16LE", [UTF16_BIG] = "UTF-16BE"};
-
-	return names[find_encoding((const unsigned char *)data, len, bom_len)];
-}
-
 bool textfile_decode(const char *data, size_t len, struct buf *out, struct buf *err)
 {
 	const unsigned char *s = (const unsigned char *)data;

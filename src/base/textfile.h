@@ -8,10 +8,6 @@
 
 #include "base/buf.h"
 
-/* Returns iconv's name for the file's kind of UTF-16, or NULL for any other file. Sets *bom_len to
- * the length of its byte-order mark. */
-const char *textfile_utf16_name(const char *data, size_t len, size_t *bom_len);
-
 /* Decodes the contents of a text file, and appends them to `out`. Removes a byte-order mark,
  * converts UTF-16 to UTF-8, and converts each line ending to one newline. All other bytes are
  * unchanged, because passwords and paths need not be valid text. `out` grows only once, before the

@@ -5,6 +5,7 @@ liboutput_a_SOURCES = \
 	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \
+	src/output/cli_line.c src/output/cli_line.h \
 	src/output/report_page.c src/output/report_page.h \
 	src/output/step_line.c src/output/step_line.h \
 	src/output/output_plan.c src/output/output_plan.h \

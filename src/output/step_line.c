@@ -2,20 +2,18 @@
 
 #include <string.h>
 
-static step_client_writer *write_client;
+static step_client_finder *find_client;
 static void *client_owner;
 
 struct line {
 	const struct model *m;
-	struct buf *text, login;
-	struct buf rewrites; /* they come after all other commands */
-	size_t rewrite_count;
+	struct cli_line calls;
 	bool is_options, is_incomplete;
 };
 
-void step_line_set_client(step_client_writer *writer, void *owner)
+void step_line_set_client(step_client_finder *finder, void *owner)
 {
-	write_client = writer;
+	find_client = finder;
 	client_owner = owner;
 }
 
@@ -25,33 +23,25 @@ static bool is_rewrite(const struct step_command *c)
 	       strcmp(c->argv[1], "REWRITE") == 0;
 }
 
+/* A rewrite can leave a file that cannot start, and only a dialog checks for that. */
 static void add_command(void *owner, const struct step_command *c)
 {
 	struct line *l = owner;
-	struct buf *out = is_rewrite(c) ? &l->rewrites : l->text;
+	struct buf *out = l->calls.text;
+	struct cli_call call;
 
+	if (is_rewrite(c))
+		return;
 	if (l->is_options) {
 		buf_reset(out);
+	} else if (find_client && find_client(client_owner, l->m, c->server, &call)) {
+		buf_addstr(out, out->len > 0 ? " && " : "");
+		cli_line_add_call(&l->calls, &call, true);
 	} else {
-		if (out->len > 0)
-			buf_addstr(out, is_rewrite(c) ? " || e=1; " : " && ");
-		l->is_incomplete |=
-		    !write_client || !write_client(client_owner, l->m, c->server, &l->login, out);
+		l->is_incomplete = true;
 	}
-	l->rewrite_count += is_rewrite(c);
 	for (size_t i = 0; i < c->argc; i++)
 		shell_add_word(out, out->len > 0 ? " " : "", c->argv[i]);
-}
-
-/* A file that cannot be rewritten fails the line, but does not keep the other servers back. */
-static void add_rewrites(struct line *l)
-{
-	if (l->rewrite_count > 0 && l->text->len > 0)
-		buf_addstr(l->text, " && ");
-	if (l->rewrite_count > 1)
-		buf_addf(l->text, "(e=0; %s || e=1; exit $e)", buf_str(&l->rewrites));
-	else
-		buf_addstr(l->text, buf_str(&l->rewrites));
 }
 
 /* Copies the bare command in a problem's advice, which has names that servers have supplied. */
@@ -72,17 +62,13 @@ static void add_fix(const struct model *m, const struct problem *p, struct buf *
 
 void step_line(const struct model *m, const struct plan_step *step, struct buf *out)
 {
-	struct line l = {.m = m, .text = out, .is_options = step->kind == PLAN_START};
+	struct line l = {.m = m, .calls.text = out, .is_options = step->kind == PLAN_START};
 
 	if (!l.is_options || plan_target(m, step))
 		step_commands_each(m, step, add_command, &l);
-	add_rewrites(&l);
+	cli_line_end(&l.calls);
 	if (l.is_incomplete)
 		buf_reset(out);
-	else if (l.login.len > 0)
-		shell_enclose(out, buf_str(&l.login));
-	buf_free(&l.login);
-	buf_free(&l.rewrites);
 	if (step->kind == PLAN_FIX && out->len == 0)
 		add_fix(m, &step->about, out);
 }

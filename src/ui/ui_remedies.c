@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "analysis/maintenance/restart_config.h"
 #include "analysis/remedy/cli_name.h"
 #include "analysis/remedy/setting_names.h"
 #include "app/remedy/remedy_line.h"
@@ -13,15 +12,19 @@
 #include "model/inventory/node_labels.h"
 #include "model/short_names.h"
 #include "ui/copy_command.h"
+#include "ui/ui_cli.h"
 #include "ui/ui_private.h"
 
 struct remedy_dialog {
 	struct sheet *content;
 	char what[SENTENCE_BYTES], why[SENTENCE_BYTES];
-	char keys[128];
+	char keys[WITH_ADDRESSES(1, 128)];
 	struct remedy_choice choices[REMEDIES_SHOWN_MAX];
 	size_t count, selected;
-	struct buf shown; /* the command as it was last drawn, if it may be copied */
+	size_t visited;   /* how many of the selected command's servers have had the client */
+	struct buf typed; /* the command as it was last drawn, if it can be typed into the client */
+	struct buf copied; /* its line for a shell, if that is complete */
+	uint32_t next_id;  /* the server on which the client opens; 0: none */
 };
 
 static const struct dialog_kind remedy_dialog;
@@ -94,23 +97,6 @@ static void add_omitted(const struct remedy_choice *choice, const struct remedy_
 		add_line(s, HEALTH_OK, "  others", text, LOOK_PLAIN);
 }
 
-static void add_rewrite_caveats(const struct model *m, const struct remedy *r,
-				const struct remedy_servers *servers, struct sheet *s)
-{
-	for (size_t i = 0; i < servers->count; i++) {
-		const char *caveat = restart_user_caveat(servers->nodes[i]);
-
-		if (caveat && remedy_line_rewrites(m, r, servers->nodes[i])) {
-			add_line(s, HEALTH_OK, "  restart", caveat, LOOK_PLAIN);
-			return;
-		}
-	}
-	if (r->rewrites && servers->count > 0 &&
-	    model_rewrite_policy(m, servers->nodes[0]->deployment_id) == REWRITE_UNSET)
-		add_line(s, HEALTH_OK, "  restart", "undoes this, unless you then type :rewrite",
-			 LOOK_PLAIN);
-}
-
 static void add_client(const struct model *m, const struct action_target *client,
 		       const struct node *server, struct sheet *s)
 {
@@ -123,28 +109,23 @@ static void add_client(const struct model *m, const struct action_target *client
 	add_line(s, HEALTH_OK, "  on host", client->host[0] ? client->host : text, LOOK_PLAIN);
 }
 
-static void add_command(const struct ui *ui, struct remedy_dialog *d, const struct remedy *r)
+static void add_command(const struct ui *ui, struct remedy_dialog *d, const struct remedy *r,
+			const struct remedy_servers *servers)
 {
-	bool is_complete = remedy_line(ui->app, &d->choices[d->selected], &d->shown);
-	bool can_copy = d->shown.len < COPY_BYTES;
-	char text[SENTENCE_BYTES];
+	const struct remedy_choice *choice = &d->choices[d->selected];
+	bool can_be_typed = remedy_command(ui->app, choice, &d->typed);
 
-	/* Half a command must never reach a shell. */
-	if (d->shown.len >= SENTENCE_BYTES)
-		add_line(d->content, can_copy ? HEALTH_OK : HEALTH_WARNING, "  run",
-			 can_copy ? "the command is too long to show, but you can copy it"
-				  : "no command: it is too long for this many servers",
-			 can_copy ? LOOK_PLAIN : LOOK_FACT);
-	else if (d->shown.len > 0)
-		add_line(d->content, HEALTH_OK, "  run", buf_str(&d->shown), LOOK_COMMAND);
-	text_format(text, sizeof(text),
-		    "redoubt does not know how %s would reach the servers from here", cli_name());
-	if (!is_complete && r->kind == REMEDY_IS_COMMAND)
-		add_line(d->content, HEALTH_WARNING, "  incomplete", text, LOOK_FACT);
+	add_line(d->content, HEALTH_OK, "  run", buf_str(&d->typed), LOOK_COMMAND);
 	if (r->risk)
 		add_line(d->content, HEALTH_OK, "  risk", r->risk, LOOK_PLAIN);
-	if (!is_complete || !can_copy)
-		buf_reset(&d->shown);
+	if (r->is_setting)
+		add_line(d->content, HEALTH_OK, "  restart",
+			 "undoes this, unless you also change the configuration file", LOOK_PLAIN);
+	if (can_be_typed)
+		d->next_id = servers->nodes[d->visited % servers->count]->id;
+	/* Half a command must never reach a shell. */
+	if (!remedy_line(ui->app, choice, &d->copied) || d->copied.len >= COPY_BYTES)
+		buf_reset(&d->copied);
 }
 
 static struct remedy_choice copy_of_functions(const struct remedy_choice *choice)
@@ -195,8 +176,13 @@ static void add_details(const struct ui *ui, struct remedy_dialog *d)
 	if (r->moves_slots || servers.source)
 		warn_of_functions(ui->app->model, choice, d->content);
 	if (r->command)
-		add_command(ui, d, r);
-	add_rewrite_caveats(ui->app->model, r, &servers, d->content);
+		add_command(ui, d, r, &servers);
+}
+
+static char *next_hint(struct remedy_dialog *d)
+{
+	text_append(d->keys, sizeof(d->keys), "%s", d->keys[0] ? "   " : "");
+	return d->keys;
 }
 
 /* Names what Tab leads to, so that the operator knows it before pressing the key. */
@@ -208,22 +194,26 @@ static void describe_tab(const struct model *m, struct remedy_dialog *d)
 	if (!remedy_next_scope(m, &d->choices[d->selected], &next.scope) ||
 	    !remedy_servers_of(m, &next, &servers))
 		return;
-	text_append(d->keys, sizeof(d->keys), "%sTab: %zu server%s", d->keys[0] ? "   " : "",
-		    servers.count, servers.count == 1 ? "" : "s");
+	text_append(next_hint(d), sizeof(d->keys), "Tab: %zu server%s", servers.count,
+		    servers.count == 1 ? "" : "s");
 }
 
 static void describe_keys(const struct ui *ui, struct remedy_dialog *d)
 {
+	const struct keymap *keys = &ui->app->options->config.keys;
+	const struct node *next = model_node(ui->app->model, d->next_id);
 	char key[KEYMAP_HINT_BYTES];
 
 	text_format(d->keys, sizeof(d->keys), "%s", d->count > 1 ? "Up/Down chooses" : "");
-	const char *gap = d->count > 1 ? "   " : "";
-
 	if (opens_something(remedy_row(d->choices[d->selected].id)))
-		text_append(d->keys, sizeof(d->keys), "%sEnter opens it", gap);
-	else if (d->shown.len > 0)
-		text_append(d->keys, sizeof(d->keys), "%s%s copies the command", gap,
-			    keymap_hint(&ui->app->options->config.keys, CMD_COPY, key));
+		text_append(next_hint(d), sizeof(d->keys), "Enter opens it");
+	if (next && d->copied.len > 0 && !app_is_read_only(ui->app, next->deployment_id))
+		text_append(next_hint(d), sizeof(d->keys), "%s: %s on %s",
+			    keymap_hint(keys, CMD_CLI, key), cli_name_for(next->info.valkey),
+			    node_short_name(ui->app->model, next));
+	if (d->copied.len > 0)
+		text_append(next_hint(d), sizeof(d->keys), "%s copies",
+			    keymap_hint(keys, CMD_COPY, key));
 	describe_tab(ui->app->model, d);
 	d->content->keys = d->keys[0] ? d->keys : NULL;
 }
@@ -238,7 +228,9 @@ static void describe(const struct ui *ui, struct remedy_dialog *d)
 	char label[sizeof(s->lines[0].label)];
 
 	s->line_count = 0;
-	buf_reset(&d->shown);
+	d->next_id = 0;
+	buf_reset(&d->typed);
+	buf_reset(&d->copied);
 	if (d->what[0])
 		add_line(s, HEALTH_OK, "to do", d->what, LOOK_PLAIN);
 	if (d->why[0])
@@ -365,7 +357,8 @@ static void close_dialog(struct ui *ui)
 {
 	struct remedy_dialog *d = ui->dialog.state;
 
-	buf_free(&d->shown);
+	buf_free(&d->typed);
+	buf_free(&d->copied);
 	free(d);
 }
 
@@ -384,6 +377,7 @@ static void choose(struct ui *ui, size_t index)
 	if (index >= d->count)
 		return;
 	d->selected = index;
+	d->visited = 0;
 	d->content->scroll = 0;
 	report(d, SHEET_DONE, "");
 	describe(ui, d);
@@ -401,13 +395,26 @@ static void change_scope(struct ui *ui, struct remedy_dialog *d)
 
 static void copy(struct ui *ui, struct remedy_dialog *d)
 {
-	if (d->shown.len == 0)
-		report(d, SHEET_UNKNOWN, "nothing was copied: this entry has no complete command");
-	else if (ui_copy_line(ui, buf_str(&d->shown)))
+	if (d->copied.len == 0)
+		report(d, SHEET_UNKNOWN,
+		       "nothing was copied: redoubt has no line that is sure to work from here");
+	else if (ui_copy_line(ui, buf_str(&d->copied)))
 		report(d, SHEET_DONE, "sent to the clipboard; paste it into bash or zsh");
 	else
-		report(d, SHEET_UNKNOWN,
-		       "this terminal has no clipboard (OSC 52): type the command as one line");
+		report(d, SHEET_UNKNOWN, "this terminal has no clipboard (OSC 52)");
+}
+
+/* Each press leads to the command's next server. */
+static void open_client(struct ui *ui, struct remedy_dialog *d)
+{
+	const char *refusal = d->next_id == 0 ? "this entry is no command for its prompt"
+					      : ui_cli_open(ui, d->next_id, buf_str(&d->typed));
+	char text[SENTENCE_BYTES] = "";
+
+	if (refusal)
+		text_format(text, sizeof(text), "%s: %s", cli_name(), refusal);
+	d->visited += !refusal;
+	report(d, refusal ? SHEET_UNKNOWN : SHEET_DONE, text);
 }
 
 static bool handle_key(struct ui *ui, uint32_t key)
@@ -427,6 +434,8 @@ static bool handle_key(struct ui *ui, uint32_t key)
 		open_choice(ui, d->choices[d->selected]);
 	else if (cmd == CMD_COPY)
 		copy(ui, d);
+	else if (cmd == CMD_CLI)
+		open_client(ui, d);
 	else
 		return key == (KEYC_CTRL | 'o'); /* this dialog has no details to show */
 	return true;

@@ -45,9 +45,13 @@ dashboard() {
 	wait_screen "Clients can write"
 }
 
+last_line_is() {
+	[ "$(screen_text | grep . | tail -n 1)" = "$1" ]
+}
+
 leave() {
 	screen_keys q
-	wait_lacks "Clients can write"
+	wait_for 30 "the shell prompts" last_line_is 'shell$'
 }
 
 # says COMMAND REGEX
@@ -57,7 +61,7 @@ says() {
 }
 
 at_prompt() {
-	screen_lacks "Clients can write" && [ "$(screen_text | grep . | tail -n 1)" = "127.0.0.1:$1>" ]
+	screen_lacks "Clients can write" && last_line_is "127.0.0.1:$1>"
 }
 
 opens() {
@@ -117,6 +121,21 @@ returns C-d
 screen_keys -l $':cli\rSET typed ahead\r'
 wait_for 30 "the client prompts" at_prompt "$MASTER"
 check "keys for the dashboard do not reach the client" says "EXISTS typed" "integer\) 0"
+
+returns C-d
+type_line "set hz 17"
+check "advice shows the bare command" wait_screen "run +CONFIG SET hz 17"
+screen_keys C
+check "and its key opens the client on the first server" wait_for 30 "the client prompts" at_prompt "$REPLICA"
+equal "which has run nothing" 10 "$(cli "$REPLICA" "${TLS[@]}" config get hz | tail -n 1)"
+screen_keys C-d
+check "the dialog then offers the next server" wait_screen "C: [a-z]+-cli on $MASTER"
+screen_keys C
+wait_for 30 "the client prompts" at_prompt "$MASTER"
+screen_keys C-d
+wait_screen "C: [a-z]+-cli on $REPLICA"
+leave_sheet
+opens "$MASTER"
 
 # --- signals ---
 

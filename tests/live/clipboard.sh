@@ -34,7 +34,8 @@ tm set -s set-clipboard on
 check "the status has advice" wait_screen 'to do: CONFIG SET' 60
 screen_keys '!'
 check "! lists the problems" wait_screen '^┌ Problems +[1-9]' 60
-check "y copies the advised command" copies ".* redis-cli -e -h 127.0.0.1 -p $REPLICA CONFIG SET replica-priority 100 && .* CONFIG REWRITE\)"
+check "y copies the advised command" copies \
+	"\(unset REDISCLI_AUTH VALKEYCLI_AUTH; redis-cli -e --askpass -h 127.0.0.1 -p $REPLICA CONFIG SET replica-priority 100\)"
 type_line "node $REPLICA"
 check "and a server's full address" copies "127.0.0.1:$REPLICA"
 type_line "note disk ü full"

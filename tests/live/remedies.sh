@@ -10,7 +10,8 @@ LISTER=$(dirname "$REDOUBT")/tests/tools/remedies
 [ -x "$LISTER" ] || skip_all "tests/tools/remedies is not built"
 server_has 700 || skip_all "some of the commands need Redis 7.0"
 TERMINAL=(env)
-LOGIN=(--pass-file "$PASS_FILE" --sentinel-pass-file "$SENTINEL_PASS_FILE")
+LOGIN=()
+export REDISCLI_AUTH=$PASSWORD REDOUBT_SENTINEL_AUTH=$SENTINEL_PASSWORD
 
 line_of() {
 	sed -n "s/^$1\t//p" "$WORK/lines"
@@ -69,7 +70,7 @@ cli "$REPLICA" config set masterauth outdated >/dev/null
 check "an empty password is not sent" fails masterauth ""
 equal "so the setting stays" outdated "$(setting "$REPLICA" masterauth)"
 check masterauth runs masterauth "$PASSWORD"
-check "the typed password is in the file" grep -Eq "^(master|primary)auth \"?$PASSWORD" "$WORK/$REPLICA/node.conf"
+equal "the replica has the typed password" "$PASSWORD" "$(setting "$REPLICA" masterauth)"
 run_others
 equal "a value reaches the whole group unchanged" "\$E \$E" \
 	"$(setting "$MASTER" notify-keyspace-events) $(setting "$REPLICA" notify-keyspace-events)"
@@ -83,57 +84,41 @@ lists_setting() {
 	SETTING=$1 VALUE=$2 wait_for 60 "the line for $1 is listed" list "$REPLICA" "$MASTER" config-set
 }
 
-# Permissions would not stop root.
-mv "$WORK/$REPLICA" "$WORK/moved"
 lists_setting hz 21
-check "a file that cannot be rewritten fails the line" fails config-set
-mv "$WORK/moved" "$WORK/$REPLICA"
-check "its server is named" grep -q ":$REPLICA file: ERR" "$WORK/output"
+check "the line changes the group" runs config-set
 equal "all servers have the value" "21 21" "$(setting "$MASTER" hz) $(setting "$REPLICA" hz)"
-check "and so has the other file" grep -qx "hz 21" "$WORK/$MASTER/node.conf"
+equal "no file is rewritten" 0 "$(cat "$WORK/$MASTER/node.conf" "$WORK/$REPLICA/node.conf" | grep -c REWRITE)"
 lists_setting hz 22
-cli "$MASTER" acl setuser default '-config|set' >/dev/null
-check "a refused change fails the line" fails config-set
-cli "$MASTER" acl setuser default +@all >/dev/null
-equal "before any file is rewritten" "22 0" "$(setting "$REPLICA" hz) $(grep -cx "hz 22" "$WORK/$REPLICA/node.conf")"
+cli "$REPLICA" acl setuser default '-config|set' >/dev/null
+check "a replica's refusal fails the line" fails config-set
+cli "$REPLICA" acl setuser default +@all >/dev/null
+equal "before the master is changed" 21 "$(setting "$MASTER" hz)"
 
 # --- the sources of a password ---
 
-# logs_in [INPUT]: a line that redoubt wrote with $LOGIN works in another directory.
+# logs_in [INPUT]: a line that redoubt wrote with $LOGIN works.
 logs_in() {
-	wait_for 60 "the commands are listed" list "$REPLICA" "$MASTER" slowlog && (cd / && runs slowlog "$@")
+	wait_for 60 "the commands are listed" list "$REPLICA" "$MASTER" slowlog && runs slowlog "$@"
 }
 
 SPACED=" it's \$paced "
 for port in "$MASTER" "$REPLICA"; do cli "$port" acl setuser default ">$SPACED" >/dev/null; done
-pushd "$WORK" >/dev/null || bail "the work directory exists"
-LOGIN=(--pass-file saved)
-for encoding in UTF-8 UTF-16LE UTF-16BE; do
-	(umask 077 && printf '\xef\xbb\xbf%s\r\nnote\r\n' "$SPACED" | iconv -f UTF-8 -t $encoding >saved)
-	check "a relative path to a file from Windows, in $encoding" logs_in
-done
-echo "not on the servers yet" >saved
-check "a file that is ahead of the servers becomes a prompt" runs slowlog "$SPACED"
-printf '%s\n' "$SPACED" >saved
-LOGIN=(--pass-file /dev/stdin)
-SERVER=$REPLICA "$LISTER" "${LOGIN[@]}" --dump 80x24 "127.0.0.1:$MASTER" <saved >"$WORK/lines"
-check "a descriptor of redoubt's becomes a prompt" runs slowlog "$SPACED"
-popd >/dev/null || bail "the previous directory exists"
+(umask 077 && printf '%s\n' "$SPACED" >"$WORK/saved")
+cli "$REPLICA" acl log reset >/dev/null
+LOGIN=(--pass-file "$WORK/saved")
+REDISCLI_AUTH=other VALKEYCLI_AUTH=other check "a password from a file is prompted for" logs_in "$SPACED"
+REDISCLI_AUTH=other VALKEYCLI_AUTH=other check "several calls ask once" runs config-get "$SPACED"
+REDISCLI_AUTH=other VALKEYCLI_AUTH=other check "a secret has a prompt of its own" runs masterauth "$SPACED" "$PASSWORD"
+equal "the exported password was not sent" 0 "$(cli "$REPLICA" acl log | grep -cx auth)"
 
 LOGIN=()
 REDISCLI_AUTH=$SPACED VALKEYCLI_AUTH=outdated check "REDISCLI_AUTH, beside another VALKEYCLI_AUTH" logs_in
-check "a shell without that variable prompts" runs slowlog "$SPACED"
-VALKEYCLI_AUTH=$SPACED check "VALKEYCLI_AUTH" logs_in
-LOGIN=(--pass "$PASSWORD")
-check "a password that the shell cannot read is prompted for" logs_in "$PASSWORD"
-check "several calls ask once" runs masterauth "$PASSWORD" "$PASSWORD"
-SERVER=$REPLICA "$LISTER" --dump 80x24 "redis://:$PASSWORD@127.0.0.1:$MASTER" >"$WORK/lines"
-check "and so do a URI's target and the other members" runs config-get "$PASSWORD"
-LOGIN=()
+REDISCLI_AUTH='' VALKEYCLI_AUTH=$SPACED check "VALKEYCLI_AUTH" logs_in
+SERVER=$REPLICA REDISCLI_AUTH='' "$LISTER" --dump 80x24 "redis://:$PASSWORD@127.0.0.1:$MASTER" >"$WORK/lines"
+check "a URI's target and the other members share a prompt" runs config-get "$PASSWORD"
 cli "$MASTER" config set requirepass "" >/dev/null
-REDISCLI_AUTH=$PASSWORD wait_for 60 "the commands are listed for a server without a password" list "$MASTER" "$MASTER" slowlog
-REDISCLI_AUTH=$PASSWORD check "that server gets none" runs slowlog
-LOGIN=(--pass-file "$PASS_FILE")
+wait_for 60 "the commands are listed for a server without a password" list "$MASTER" "$MASTER" slowlog
+check "that server gets none" runs slowlog
 for port in "$SENTINEL" "$REPLICA" "$MASTER"; do kill_node "$port"; done
 
 # --- in a cluster -----------------------------------------------------------------------------------
@@ -181,8 +166,8 @@ ODD_PASSWORD="it's \"\$(exit)\" \\"
 for port in "${NODES[@]}"; do cli "$port" acl setuser default ">$ODD_PASSWORD" >/dev/null; done
 LOGIN=(--pass-file "$WORK/odd-password")
 wait_for 60 "the half-open slot is found" list "$B" "$A" resume-migration
-check "resume-migration, with quotes in the password" runs resume-migration
-LOGIN=(--pass-file "$PASS_FILE")
+check "resume-migration, with quotes in the password" runs resume-migration "$ODD_PASSWORD"
+LOGIN=()
 equal "no key of a half-open slot is lost" "35 2 4" "$(state_at "$A")"
 wait_check 60 "and that slot is closed too" cluster_is_consistent
 

@@ -55,11 +55,12 @@ struct remedy {
 	const char *action, *value; /* the action's name or the `:` line, and a value to propose */
 	const char *setting;        /* of a data node, for the action `set` */
 	const char *command, *risk;
+	const char *shown;   /* stands for a command that needs a shell */
 	const char *changes; /* what it changes, if that is not just the listed servers */
-	const char *prompt;  /* the command first asks for this secret */
+	const char *prompt;  /* the command's last argument is this secret */
 	bool needs_name;     /* the command needs remedy_choice.name */
 	bool sets_name;      /* the command changes the setting with that name */
-	bool rewrites;       /* CONFIG REWRITE follows, on the servers where that is safe */
+	bool is_setting;     /* a restart undoes the command */
 	bool only_reads;     /* matters only if the place has several servers */
 	bool moves_slots;    /* masters that lack functions must get those first */
 	bool builds_up;      /* it adds a replica or a Sentinel, or changes the quorum */

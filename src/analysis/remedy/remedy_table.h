@@ -22,7 +22,7 @@
 	       .title = (text), __VA_ARGS__)
 #define SETTING(id, where, precondition, setting, value, text, danger)                             \
 	COMMAND(id, where, precondition, setting, text,                                            \
-		.command = "{cli} CONFIG SET " setting " " value, .rewrites = true,                \
+		.command = "{cli} CONFIG SET " setting " " value, .is_setting = true,              \
 		.risk = (danger))
 
 #define READS          "none: it only reads"
@@ -115,7 +115,8 @@ COMMAND(COMMANDSTATS, AT_DATA_NODE, WHEN_NOT_STOPPED, "commandstats",
 	.risk = READS)
 COMMAND(KEYSPACE, AT_DATA_NODE, WHEN_NOT_STOPPED, "keyspace",
 	"show the keys, their lifetimes and the evictions",
-	.command = "{cli} INFO stats && {cli} INFO keyspace", .risk = READS)
+	.command = "{cli} INFO stats && {cli} INFO keyspace",
+	.shown = "{cli} INFO stats, then INFO keyspace", .risk = READS)
 COMMAND(CONFIG_GET, AT_GROUP, WHEN_NOT_STOPPED, "config-get", "show the setting",
 	.needs_name = true, .only_reads = true, .command = "{cli} CONFIG GET {name}", .risk = READS)
 COMMAND(CLUSTER_CHECK, AT_CLUSTER, WHEN_NOT_STOPPED, "check",
@@ -132,6 +133,7 @@ COMMAND(CLUSTER_LINKS, AT_CLUSTER, WHEN_NOT_STOPPED, "links",
 COMMAND(
     COPY_FUNCTIONS, AT_NO_FUNCTIONS, WHEN_NOT_STOPPED, "copy-functions",
     "copy the functions to a master that lacks them", .words = "fcall libraries",
+    .shown = "FUNCTION DUMP on another master, then FUNCTION RESTORE <payload> REPLACE",
     .command =
 	"{source cli} --raw -D '' FUNCTION DUMP | {cli} -X dump FUNCTION RESTORE dump REPLACE",
     .risk =
@@ -160,26 +162,32 @@ COMMAND(DEL_NODE, AT_EMPTY_MASTER, WHEN_NOT_STOPPED, "del-node",
 	"read -r n key; do printf '%s ' MIGRATE {other host} {other port} \"$key\" 0 60000 "       \
 	"REPLACE{auth}; echo; done) | {cli} | sort | uniq -c && {cli} CLUSTER SETSLOT {slot} "     \
 	"NODE {other id} && {other cli} CLUSTER SETSLOT {slot} NODE {other id}"
+#define FINISH_SHOWN                                                                               \
+	"MIGRATE for each key of CLUSTER GETKEYSINSLOT {slot}, then CLUSTER SETSLOT {slot} NODE "  \
+	"{other id} here and at the target"
 #define FINISH_RISK                                                                                \
 	"first make sure that the resharding tool has stopped. A large key stalls both masters. "  \
 	"It fails without loss while keys of the slot are left, as in another database"
 COMMAND(FINISH_MIGRATION, AT_MIGRATION, WHEN_NOT_STOPPED, "finish-migration",
 	"move the slot's remaining keys, and end the migration", .words = "stalled open slot fix",
-	.command = FINISH, .risk = FINISH_RISK)
+	.command = FINISH, .shown = FINISH_SHOWN, .risk = FINISH_RISK)
 COMMAND(RESUME_MIGRATION, AT_HALF_OPEN, WHEN_NOT_STOPPED, "resume-migration",
 	"reopen the slot, move its remaining keys, and end the migration",
 	.words = "half-open slot fix",
 	.command = "{other cli} CLUSTER SETSLOT {slot} IMPORTING {id} && {cli} CLUSTER SETSLOT "
 		   "{slot} MIGRATING {other id} && " FINISH,
+	.shown =
+	    "CLUSTER SETSLOT {slot} IMPORTING at the target and MIGRATING here, then " FINISH_SHOWN,
 	.risk = FINISH_RISK)
 #undef FINISH
+#undef FINISH_SHOWN
 #undef FINISH_RISK
 
 /* --- commands that change a server --- */
 
 COMMAND(CONFIG_SET, AT_GROUP, WHEN_NOT_STOPPED, "config-set", "change the setting",
 	.needs_name = true, .sets_name = true, .command = "{cli} CONFIG SET {name} {value}",
-	.rewrites = true,
+	.is_setting = true,
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
 COMMAND(SENTINEL_SET, AT_SENTINELS, WHEN_NOT_STOPPED, "sentinel-set",
 	"change the Sentinels' setting", .needs_name = true, .sets_name = true,
@@ -187,19 +195,19 @@ COMMAND(SENTINEL_SET, AT_SENTINELS, WHEN_NOT_STOPPED, "sentinel-set",
 	.risk = "redoubt has not checked this value, and it takes effect immediately")
 COMMAND(CONFIG_SET_SECRET, AT_GROUP, WHEN_NOT_STOPPED, "config-set-secret", "change the setting",
 	.needs_name = true, .sets_name = true, .prompt = "New value",
-	.command = "{secret} | {cli} -x CONFIG SET {name}",
+	.command = "{cli} CONFIG SET {name}",
 	.risk = "a wrong value locks out clients or replicas. Change the configuration file too")
 COMMAND(MASTERAUTH, AT_DATA_NODE, WHEN_NOT_STOPPED, "masterauth",
 	"give it the password of its master", .prompt = "Password of the master",
-	.command = "{secret} | {cli} -x CONFIG SET masterauth", .rewrites = true,
+	.command = "{cli} CONFIG SET masterauth", .is_setting = true,
 	.risk = "the replica then syncs, and its master's data replaces its own")
 COMMAND(REQUIREPASS, AT_DATA_NODE, WHEN_NOT_STOPPED, "requirepass", "set its password",
-	.prompt = "New password", .command = "{secret} | {cli} -x CONFIG SET requirepass",
+	.prompt = "New password", .command = "{cli} CONFIG SET requirepass",
 	.risk = "clients, replicas and Sentinels without that password are locked out. Add it to "
 		"the configuration file too")
 COMMAND(AUTH_PASS, AT_SENTINELS, WHEN_NOT_STOPPED, "auth-pass",
 	"give the Sentinels the password of the data nodes", .prompt = "Password of the data nodes",
-	.command = "{secret} | {cli} -x SENTINEL SET {group} auth-pass",
+	.command = "{cli} SENTINEL SET {group} auth-pass",
 	.risk = "with a wrong password, they take the master for down")
 COMMAND(ACL_DENY, AT_DATA_NODE, WHEN_NOT_STOPPED, "acl-deny",
 	"deny the command to that client's user", .needs_name = true,

@@ -9,7 +9,6 @@
 #include "app/net/password_source.h"
 #include "base/mem.h"
 #include "base/process.h"
-#include "base/shell.h"
 #include "base/text.h"
 #include "io/redis/credentials.h"
 #include "model/failover/manager.h"
@@ -33,8 +32,11 @@ static const char *from_environment(const char *name)
 
 static void note_own(struct network *n, const char *password, const char *variable)
 {
+	const char *preferred = getenv("VALKEYCLI_AUTH");
+	bool is_default = variable != NULL && strcmp(variable, "REDISCLI_AUTH") == 0 &&
+			  (preferred == NULL || text_equal(preferred, password));
 	if (password != NULL)
-		*MEM_APPEND(n->own, n->own_count, n->own_cap) = (struct own_password){ mem_strdup(password), variable };
+		*MEM_APPEND(n->own, n->own_count, n->own_cap) = (struct own_password){ mem_strdup(password), variable, is_default };
 }
 
 const struct own_password *network_own_password(const struct network *n, const char *password)
@@ -72,7 +74,7 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 {
 	struct password_origin origin = s->origin;
 	struct buf why = BUF_INIT;
-	char *password = origin.file != NULL ? password_from_file(origin.file, &origin.reader, &why) : mem_strdup(UNREAD_PASSWORD);
+	char *password = origin.file != NULL ? password_from_file(origin.file, &why) : mem_strdup(UNREAD_PASSWORD);
 	if (password == NULL)
 		buf_addf(err, "%spass-file: %s", s->prefix, buf_str(&why));
 	else if (origin.file != NULL && strpbrk(password, " \t\"'") != NULL)
@@ -83,14 +85,6 @@ static char *read_origin(struct network *n, const struct source *s, struct buf *
 		origin.command = NULL;
 	*MEM_APPEND(n->origins, n->origin_count, n->origin_cap) = origin;
 	return password;
-}
-
-static void note_variable(struct network *n, const struct source *s, const char *variable)
-{
-	struct password_origin origin = s->origin;
-	origin.profile = n->count - 1;
-	shell_add_word(&origin.reader, "printenv ", variable);
-	*MEM_APPEND(n->origins, n->origin_count, n->origin_cap) = origin;
 }
 
 /* NULL when there is none, or with the reason in err. */
@@ -106,7 +100,6 @@ static char *find_password(struct network *n, const struct options *o, const str
 	if (s->origin.file != NULL || s->origin.command != NULL)
 		return read_origin(n, s, err);
 	if (value != NULL) {
-		note_variable(n, s, variable);
 		note_own(n, value, variable);
 	} else if (s->variable != NULL) {
 		text_clean(name, sizeof(name), s->variable, strlen(s->variable));
@@ -216,15 +209,6 @@ static bool add_credentials(struct network *n, const struct options *o, const st
 		return false;
 	add_uri_passwords(n->profiles[n->count - 1].credentials, s);
 	return true;
-}
-
-const char *network_password_reader(const struct network *n, size_t profile, size_t login)
-{
-	const struct credentials *c = n->profiles[profile].credentials;
-	for (const struct password_origin *o = n->origins; o < n->origins + n->origin_count; o++)
-		if (o->profile == profile && o->reader.len > 0 && credentials_is_configured_as(c, login, o->kind, o->master))
-			return buf_str(&o->reader);
-	return NULL;
 }
 
 /* --- TLS --------------------------------------------------------------------------------------- */
@@ -390,7 +374,6 @@ bool network_build(struct network *n, const struct options *o, const struct demo
 	note_arguments(n, &o->cli);
 	if (ok && demo != NULL)
 		add_demo(n, demo);
-	n->had_cli_password = getenv("REDISCLI_AUTH") != NULL || getenv("VALKEYCLI_AUTH") != NULL;
 	cli_name_set_installed(is_installed("redis-cli"), is_installed("valkey-cli"));
 	forget_variables(o);
 	for (size_t i = 0; ok && i < n->origin_count; i++)
@@ -428,8 +411,6 @@ void network_free(struct network *n)
 		tls_context_free(network_tls(p));
 		credentials_free(p->credentials);
 	}
-	for (size_t i = 0; i < n->origin_count; i++)
-		buf_free(&n->origins[i].reader);
 	for (size_t i = 0; i < n->own_count; i++)
 		password_free(n->own[i].password);
 	free(n->own);

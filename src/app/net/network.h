@@ -7,20 +7,19 @@
 #include "io/net/tls.h"
 #include "io/poll/watch.h"
 
-/* A password from a file, a command or a variable; redoubt can read the first two again. The strings are borrowed from the options. */
+/* A password from a file or a command, which redoubt can read again. The strings are borrowed from the options. */
 struct password_origin {
 	size_t profile;
 	enum credential_kind kind;
 	const char *master; /* NULL: for all nodes of that kind */
 	const char *file, *command;
-	/* A shell command that prints it. Empty for a pipe, and for a command, whose arguments may hold a token. */
-	struct buf reader;
 };
 
 /* A password that the operator typed or exported before the start. */
 struct own_password {
 	char *password;
 	const char *variable; /* NULL: it was typed */
+	bool is_default;      /* redis-cli and valkey-cli both take it from there */
 };
 
 struct network {
@@ -32,7 +31,6 @@ struct network {
 	struct own_password *own;
 	size_t own_count, own_cap;
 	bool lacks_secret; /* a service has started without one: see secret_reload.h */
-	bool had_cli_password; /* the environment had a password that redis-cli or valkey-cli would send */
 };
 
 /* Reads password files, environment and certificates; asks on the terminal for --askpass. Profile 0
@@ -40,8 +38,6 @@ struct network {
  * in order. demo: NULL, or whose passwords are used. False with one line in err. */
 bool network_build(struct network *n, const struct options *o, const struct demo *demo,
 		   struct buf *err);
-/* Returns a shell command that prints the password of that login (io/redis/credentials.h), or NULL. */
-const char *network_password_reader(const struct network *n, size_t profile, size_t login);
 /* Prefers an exported one. NULL: only a file or a command has supplied that password. */
 const struct own_password *network_own_password(const struct network *n, const char *password);
 struct tls_options network_tls_options(const struct settings *s);

@@ -13,7 +13,6 @@
 #include "base/mem.h"
 #include "base/process.h"
 #include "base/process_capture.h"
-#include "base/shell.h"
 #include "base/text.h"
 #include "base/textfile.h"
 
@@ -81,33 +80,7 @@ static char *first_line_of_file(const char *bytes, size_t len, struct buf *err)
 	return password;
 }
 
-/* A pipe, or a name for one of this process's descriptors, means nothing to another process. */
-static bool others_can_read(const char *path, const struct stat *st)
-{
-	return S_ISREG(st->st_mode) && !text_starts_with(path, "/dev/fd/") &&
-	       !text_starts_with(path, "/proc/self/") && strcmp(path, "/dev/stdin") != 0;
-}
-
-/* Repeats the work of first_line_of_file, for a shell in any directory. */
-static void write_reader(const char *path, const char *bytes, size_t len, struct buf *out)
-{
-	struct buf filters = BUF_INIT;
-	size_t bom_len;
-	const char *utf16 = textfile_utf16_name(bytes, len, &bom_len);
-
-	if (bom_len > 0)
-		buf_addf(&filters, " | tail -c +%zu", bom_len + 1);
-	if (utf16 != NULL)
-		buf_addf(&filters, " | iconv -f %s -t UTF-8", utf16);
-	if (memchr(bytes, '\r', len) != NULL)
-		buf_addstr(&filters, " | tr '\\r' '\\n'");
-	shell_add_path(out, filters.len > 0 ? "cat " : "head -n 1 ", path);
-	if (filters.len > 0)
-		buf_addf(out, "%s | head -n 1", buf_str(&filters));
-	buf_free(&filters);
-}
-
-char *password_from_file(const char *path, struct buf *reader, struct buf *err)
+char *password_from_file(const char *path, struct buf *err)
 {
 	char line[2 * PASSWORD_MAX + 6]; /* the longest in UTF-16, its mark, CR and LF */
 	char name[1024];                 /* for messages: they go to a terminal */
@@ -129,8 +102,6 @@ char *password_from_file(const char *path, struct buf *reader, struct buf *err)
 	else
 		password = first_line_of_file(line, (size_t)len, &why);
 	close(fd);
-	if (password != NULL && reader != NULL && others_can_read(path, &st))
-		write_reader(path, line, (size_t)len, reader);
 	mem_wipe(line, sizeof(line));
 	if (password == NULL)
 		buf_addf(err, "%s: %s", name, buf_str(&why));

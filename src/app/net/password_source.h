@@ -9,8 +9,7 @@
 
 #define PASSWORD_MAX 4096 /* bytes, with the NUL */
 
-/* reader: NULL, or gets a shell command that prints the same password, if there is one. */
-char *password_from_file(const char *path, struct buf *reader, struct buf *err);
+char *password_from_file(const char *path, struct buf *err);
 /* shows_errors: the command writes to redoubt's standard error. */
 char *password_from_command(const char *command, bool shows_errors, struct buf *err);
 bool password_command_exists(const char *command, struct buf *err); /* does not run it */

@@ -76,7 +76,7 @@ static void read_all(void *data)
 		if (r->command)
 			r->password = password_from_command(r->command, false, &why);
 		else if (!is_stream(r->file))
-			r->password = password_from_file(r->file, NULL, &why);
+			r->password = password_from_file(r->file, &why);
 		keep_first_error(job, &why);
 	}
 	buf_free(&why);

@@ -1,4 +1,4 @@
-/* Writes the command of a remedy as one line that is safe to paste into bash or zsh. */
+/* Writes the command of a remedy to read, and as one line that is safe to paste into bash or zsh. */
 #ifndef REMEDY_REMEDY_LINE_H
 #define REMEDY_REMEDY_LINE_H
 
@@ -12,7 +12,7 @@ struct app;
  * if the line must not be copied, because it has a <placeholder> for what redoubt does not know.
  */
 bool remedy_line(const struct app *app, const struct remedy_choice *choice, struct buf *out);
-/* True if the remedy's line also rewrites n's configuration file. */
-bool remedy_line_rewrites(const struct model *m, const struct remedy *r, const struct node *n);
+/* Writes the command without its connection, or nothing. True if it can be typed at the client's prompt. */
+bool remedy_command(const struct app *app, const struct remedy_choice *choice, struct buf *out);
 
 #endif

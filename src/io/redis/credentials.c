@@ -584,24 +584,6 @@ const char *credentials_user(const struct credentials *c, size_t login)
 	return pair && pair->user ? pair->user : "default";
 }
 
-bool credentials_is_configured_as(const struct credentials *c, size_t login, enum credential_kind kind, const char *master)
-{
-	const struct master_pair *m = find_master(c, master);
-	const struct pair *pair = pair_at(c, login), *configured = m ? &m->pair : &c->kinds[kind];
-
-	return pair && pair->password && text_equal(pair->password, configured->password);
-}
-
-size_t credentials_first_with_password(const struct credentials *c, size_t login)
-{
-	const struct pair *pair = pair_at(c, login);
-
-	for (size_t i = 0; pair && i < login; i++)
-		if (text_equal(pair_at(c, i)->password, pair->password))
-			return i;
-	return login;
-}
-
 const char *credentials_password(const struct credentials *c, size_t login)
 {
 	const struct pair *pair = pair_at(c, login);

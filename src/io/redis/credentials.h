@@ -105,12 +105,6 @@ bool credentials_candidate(const struct credentials *c, const struct endpoint *n
 /* The user of a login; "default" where none is named or nothing is sent. */
 const char *credentials_user(const struct credentials *c, size_t login);
 
-/* True if that login has the password that is configured now for a master, or with NULL for a kind. */
-bool credentials_is_configured_as(const struct credentials *c, size_t login, enum credential_kind kind, const char *master);
-
-/* Returns the first login that has the same password as this one. */
-size_t credentials_first_with_password(const struct credentials *c, size_t login);
-
 /* For the environment of redis-cli; borrowed, and NULL if nothing is sent. */
 const char *credentials_password(const struct credentials *c, size_t login);
 bool credentials_was_typed(const struct credentials *c, const char *password); /* in the dashboard */

@@ -7,13 +7,16 @@
 #include "output/output_plan.h"
 #include "output/step_line.h"
 
-static inline bool write_port(void *owner, const struct model *m, const struct node *n,
-			      struct buf *login, struct buf *out)
+static inline bool find_client(void *owner, const struct model *m, const struct node *n,
+			       struct cli_call *out)
 {
 	(void)owner;
 	(void)m;
-	(void)login;
-	buf_addf(out, "-p %u", n->addr.port);
+	*out = (struct cli_call){.client = "cli",
+				 .at = n->addr,
+				 .needs_password = true,
+				 .variable = "REDISCLI_AUTH",
+				 .is_default = true};
 	return true;
 }
 
@@ -28,7 +31,7 @@ static inline const char *printed_plan(const struct world *w)
 	static char text[4 * SENTENCE_BYTES];
 	struct buf out = BUF_INIT;
 
-	step_line_set_client(write_port, NULL);
+	step_line_set_client(find_client, NULL);
 	output_plan_text(&(struct text_page){
 	    .format = {.m = w->m, .now_ms = w->now}, .d = only_deployment(w), .out = &out});
 	text_format(text, sizeof(text), "%s", buf_str(&out));

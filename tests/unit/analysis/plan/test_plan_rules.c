@@ -499,7 +499,7 @@ static void stalled_cluster_master_keeps_its_step_and_state(void **state)
 	world_end(&w);
 }
 
-static void commands_save_standalone_roles_if_allowed(void **state)
+static void a_copied_line_rewrites_no_file(void **state)
 {
 	struct outage o;
 
@@ -509,8 +509,8 @@ static void commands_save_standalone_roles_if_allowed(void **state)
 	outage_run(&o, 6);
 	assert_lacks(printed_plan(&o.w), "REWRITE");
 	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_TRY);
-	assert_has(printed_plan(&o.w), " && (e=0; -p 7002 CONFIG REWRITE || e=1; "
-				       "-p 7003 CONFIG REWRITE || e=1; exit $e)");
+	assert_has(printed_plan(&o.w), " && cli -e ");
+	assert_null(strstr(printed_plan(&o.w), "REWRITE"));
 	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_NEVER);
 	assert_lacks(printed_plan(&o.w), "REWRITE");
 	world_end(&o.w);
@@ -583,7 +583,7 @@ static void pause_has_a_command_to_copy(void **state)
 			       "paused_reason:client_pause\r\npaused_actions:write\r\n");
 	}
 	step_line(w.m, plan_in(&w)->steps, &line);
-	assert_string_equal(buf_str(&line), "-p 7001 CLIENT UNPAUSE");
+	assert_string_equal(buf_str(&line), "cli -e -h 127.0.0.1 -p 7001 CLIENT UNPAUSE");
 	buf_free(&line);
 	world_end(&w);
 }
@@ -909,7 +909,7 @@ int main(void)
 	    cmocka_unit_test(forgotten_master_needs_takeover),
 	    cmocka_unit_test(plan_advances_when_a_lost_shard_is_forgotten),
 	    cmocka_unit_test(stalled_cluster_master_keeps_its_step_and_state),
-	    cmocka_unit_test(commands_save_standalone_roles_if_allowed),
+	    cmocka_unit_test(a_copied_line_rewrites_no_file),
 	    cmocka_unit_test(server_is_held_back_once),
 	    cmocka_unit_test(lost_sentinel_is_replaced),
 	    cmocka_unit_test(unseen_old_master_needs_no_port_mapping),

@@ -576,8 +576,8 @@ static void changed_addresses_advise_cluster_meet(void **state)
 		cluster_info(&w, port, false, 3);
 	assert_critical(&w, "CLUSTER DOWN", "masters have new addresses",
 			"rejoin 7002 and 7003 with CLUSTER MEET");
-	assert_has(printed_plan(&w),
-		   "-p 7001 CLUSTER MEET 127.0.0.1 7002 && -p 7001 CLUSTER MEET 127.0.0.1 7003");
+	assert_has(printed_plan(&w), "-p 7001 CLUSTER MEET 127.0.0.1 7002 && cli -e -h 127.0.0.1 "
+				     "-p 7001 CLUSTER MEET 127.0.0.1 7003");
 	for (int second = 0; second < 4; second++)
 		tick(&w, 1000);
 	assert_int_equal(events_of(&w, EVENT_PROBLEM), 1);

@@ -4,7 +4,6 @@
 #include "actions/membership/newcomer.h"
 #include "actions/plan/step_commands.h"
 #include "actions/setting/set_setting.h"
-#include "app/remedy/remedy_line.h"
 #include "base/state_dir.h"
 #include "tests/unit/helpers/outage_seams.h"
 
@@ -380,9 +379,6 @@ static void a_setting_is_saved_only_on_request(void **state)
 			confirm(rig_open(p, &action_set_setting, on), presses);
 			assert_int_equal(rewritten, presses ? ALL_MEMBERS : 0);
 		}
-		for (enum remedy_id id = REMEDY_NONE + 1; id < REMEDY_COUNT; id++)
-			assert_false(
-			    remedy_line_rewrites(p->app->model, remedy_row(id), rig_node(p, NEW)));
 		rig_end(NULL);
 	}
 }

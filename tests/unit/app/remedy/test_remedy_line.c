@@ -15,11 +15,14 @@ static void note_line(enum remedy_id id, int server, enum remedy_scope scope)
 	    .about = {.deployment_id = n->deployment_id, .group_id = n->group_id, .node_id = n->id},
 	    .name = "hz",
 	    .value = "a b"};
-	struct buf line = BUF_INIT;
+	struct buf line = BUF_INIT, command = BUF_INIT;
 	bool can_copy = remedy_line(p->app, &choice, &line);
 
+	remedy_command(p->app, &choice, &command);
 	if (line.len > 0)
-		rig_note("%s%s", can_copy ? "" : "(not copied) ", line.data);
+		rig_note("%s\n    %s%s", command.data, can_copy ? "" : "(not copied) ", line.data);
+	assert_null(strstr(buf_str(&line), "REWRITE"));
+	buf_free(&command);
 	buf_free(&line);
 }
 
@@ -54,15 +57,13 @@ static void a_line_logs_in_as_redoubt_did(void **state)
 		const char *heading, *arguments, *section, *file;
 	} logins[] = {
 	    {"a file", "--pass-file ~/password", NULL, "secret\n"},
-	    {"a user, and a file from Windows", "--user ops --pass-file ~/password", NULL,
-	     "\xef\xbb\xbfsecret\r\n"},
+	    {"a user", "--user ops --pass-file ~/password", NULL, "secret\n"},
 	    {"an argument", "-a secret", NULL, ""},
 	    {"a URI", "redis://ops:secret@127.0.0.1:7004", NULL, ""},
 	    {"a variable", "", "pass-env = SHOP_PASSWORD\nsentinel-password = secret", ""},
 	    {"one master's password", "",
 	     "master-password = mymaster=secret\nsentinel-pass-env = SHOP_PASSWORD", ""},
 	    {"a map", "--pass-file ~/password --map 127.0.0.1:7003=127.0.0.1:7003", NULL, "secret"},
-	    {"no rewrite", "-a secret --rewrite-config never", NULL, ""},
 	};
 	char config[300];
 
@@ -93,14 +94,10 @@ static void a_line_logs_in_as_redoubt_did(void **state)
 
 static bool line_uses_tls(int server)
 {
-	struct buf login = BUF_INIT, line = BUF_INIT;
+	struct cli_call call;
 
-	assert_true(app_write_cli_call(p->app, p->app->model, rig_node(p, server), &login, &line));
-	bool uses_tls = strstr(buf_str(&line), " --tls") != NULL;
-
-	buf_free(&login);
-	buf_free(&line);
-	return uses_tls;
+	assert_true(cli_call_of(p->app, p->app->model, rig_node(p, server), &call));
+	return call.tls != NULL;
 }
 
 static void a_line_has_the_tls_setting_of_its_kind_of_server(void **state)
