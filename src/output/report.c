@@ -222,10 +222,8 @@ static void write_sections(const struct model *m, const struct report_options *o
 	if (o->logs != NULL) {
 		report_citations(&r);
 	} else {
-		report_clients(&r);
 		report_load(&r);
 		report_topology_now(&r);
-		report_slots(&r);
 		report_findings(&r);
 		output_plan_markdown(m, r.d, o->now_ms, out);
 	}

@@ -87,8 +87,10 @@ static bool leads_to_outage(const struct choice *c, const struct incident_fact *
 
 	if (!has_any(c, IF_NO_MASTER, IF_REFUSED) && !has_any(c, IF_REQUEST, IF_REQUEST))
 		return has_fact(c, IF_PROMOTION, IF_PROMOTION, from_ms, f->to_ms + LOGGED_MS);
+	bool may_be_late = c->r->o->logs && !has_any(c, IF_MASTER_FAULT, IF_MASTER_FAULT);
+
 	return has_fact(c, IF_NO_MASTER, IF_REFUSED, from_ms,
-			f->to_ms + (c->r->o->logs ? LOGGED_MS : NOTICED_MS));
+			f->to_ms + (may_be_late ? LOGGED_MS : NOTICED_MS));
 }
 
 static enum page_row row_of(const struct choice *c, const struct incident_fact *f)
@@ -231,6 +233,8 @@ static bool belongs_in_row(const struct choice *c, const struct item *i, enum ra
 
 	if (i->row != ROW_CAUSE)
 		return i->rank != RANK_ROUTINE || best == RANK_ROUTINE;
+	if (is_harmless_change(c) && has_any(c, IF_PROMOTION, IF_PROMOTION))
+		return false;
 	return i->rank == best && (best == RANK_MAIN || c->r->o->logs || !needs_no_other_cause);
 }
 
@@ -239,7 +243,8 @@ static void choose_by_rank(struct choice *c)
 	size_t counts[ROW_COUNT] = {0}, moments = 0;
 	enum rank best[ROW_COUNT] = {0};
 
-	qsort(c->items, c->count, sizeof(*c->items), by_rank);
+	if (c->count > 0)
+		qsort(c->items, c->count, sizeof(*c->items), by_rank);
 	for (struct item *i = c->items; i < c->items + c->count; i++) {
 		i->is_in_timeline = i->is_in_timeline && moments++ < PAGE_MOMENTS_MAX;
 		if (!i->fact)

@@ -45,8 +45,6 @@ void report_log_caveats(struct report *r);     /* output_logs.c */
 void report_failovers(struct report *r);       /* report_failovers.c */
 void report_failover(struct report *r, const struct failover_record *f, size_t number);
 void report_topology_now(struct report *r);    /* report_state.c */
-void report_slots(struct report *r);
-void report_clients(struct report *r);
 void report_load(struct report *r);
 void report_findings(struct report *r);
 

@@ -95,6 +95,9 @@ void report_summary(struct report *r, const struct failover_record *only)
 
 	report_incidents(r, &all);
 	buf_addstr(r->out, "\n## Summary\n");
+	if (!r->o->logs && !only)
+		add_period(r, &(struct incident){.from_ms = r->from_ms, .to_ms = r->o->now_ms},
+			   "\nThis report covers ", ".\n");
 	if (all.total == 0)
 		buf_addf(r->out, "\n%s\n",
 			 r->o->logs ? REPORT_NOTHING_LOGGED

@@ -108,11 +108,12 @@ static const char *lag_text(struct server_table *t, const struct node *n)
 	char bytes[UNITS_BYTES];
 	struct lag lag;
 
-	lag_shown(t->s->m, n, t->s->now_ms, &lag);
+	lag_of_now(t->s->m, n, t->s->now_ms, &lag);
 	if (lag.bytes == FACT_UNKNOWN)
 		return records == FACT_UNKNOWN
 			   ? "?"
 			   : arena_format(&t->texts, "%lld records", (long long)records);
+	lag_shown(t->s->m, n, t->s->now_ms, &lag);
 	units_bytes(lag.bytes, bytes);
 	/* Replicas acknowledge once a second. */
 	return lag.seconds > 1 ? arena_format(&t->texts, "%s%s, %lld s", lag_qualifier(&lag), bytes,

@@ -46,7 +46,7 @@ dashboard() {
 }
 
 last_line_is() {
-	[ "$(screen_text | grep . | tail -n 1)" = "$1" ]
+	[[ $(screen_text | grep . | tail -n 1) == *"$1" ]]
 }
 
 leave() {

@@ -241,11 +241,15 @@ static bool is_about_kept_writes(const struct event *e)
 	return e->kind >= EVENT_WRITES_KEPT && e->kind <= EVENT_WRITES_KEPT_OVER;
 }
 
-/* An action's detail starts with its number, up to a comma. */
-static bool is_same_action(const struct event *a, const struct event *b)
+static bool is_check(const struct event *e)
 {
-	return b->kind == EVENT_ACTION && strcmp(a->subject, b->subject) == 0 &&
-	       strncmp(a->detail, b->detail, strcspn(a->detail, ",") + 1) == 0;
+	return e->kind == EVENT_ACTION && e->n[CHECK_RESULT_AT] > 0;
+}
+
+/* One action runs on a subject at a time, and only its start is a warning. */
+static bool is_action_on(const char *subject, const struct event *e)
+{
+	return e->kind == EVENT_ACTION && !is_check(e) && strcmp(subject, e->subject) == 0;
 }
 
 static bool revises(const struct event *e, const struct event *later)
@@ -255,8 +259,7 @@ static bool revises(const struct event *e, const struct event *later)
 	if (e->kind == EVENT_CAUSE)
 		return later->kind == EVENT_CAUSE && after_ms < REVISION_MS;
 	if (e->kind == EVENT_ACTION)
-		return later->severity != SEVERITY_WARNING && after_ms < INCIDENT_GAP_MS &&
-		       is_same_action(e, later);
+		return is_action_on(e->subject, later) && later->severity != SEVERITY_WARNING;
 	if (!is_about_kept_writes(later) || strcmp(e->addr, later->addr) != 0)
 		return false;
 	return e->kind == EVENT_WRITES_KEPT ||
@@ -277,6 +280,8 @@ static bool is_interim(const struct incident_scope *s, const struct event *e)
 			continue;
 		if (revises(e, later))
 			return true;
+		if (e->kind == EVENT_ACTION && is_action_on(e->subject, later))
+			break;
 		if (is_about_kept_writes(e) && later->what == WHAT_PROMOTION &&
 		    strcmp(later->addr, e->addr) == 0)
 			break;
@@ -427,9 +432,7 @@ static enum fact_kind kind_of(const struct model *m, const struct event *e)
 static bool is_worth_stating(const struct incident_scope *s, const struct event *e,
 			     enum fact_kind kind)
 {
-	bool is_check = e->kind == EVENT_ACTION && e->n[CHECK_RESULT_AT] > 0;
-
-	if (kind == 0 || e->brief || is_check || e->what == WHAT_SAME_LOSS ||
+	if (kind == 0 || e->brief || is_check(e) || e->what == WHAT_SAME_LOSS ||
 	    e->what == WHAT_CHANGE || e->severity == SEVERITY_INFO)
 		return false;
 	if (fact_kind_info(kind)->aspect == ASPECT_CAUSE && e->severity < SEVERITY_WARNING)

@@ -34,10 +34,17 @@ struct run {
 	const char *source; /* of its last full resync, so not its own address */
 };
 
+/* How other logs call one server, in all its runs. */
+struct known_as {
+	const char *name, *numeric;
+	bool is_ambiguous;
+};
+
 struct search {
 	struct server_logs *logs;
 	struct run *runs;
-	size_t *run_of; /* by entry */
+	size_t *run_of;         /* by entry */
+	struct known_as *known; /* by writer */
 };
 
 /* A line of a server, and a line of another server that names its address at about that time. */
@@ -158,12 +165,26 @@ static void learn_id(struct server_logs *logs, const struct log_entry *e)
 		server_logs_set_address(logs, e->id, e->addr);
 }
 
+static void note_form(struct known_as *known, const char *text)
+{
+	struct endpoint addr;
+
+	if (!endpoint_parse(&addr, text, 0))
+		return;
+	const char **form = endpoint_is_numeric(&addr) ? &known->numeric : &known->name;
+
+	known->is_ambiguous |= *form && *form != text;
+	*form = text;
+}
+
 static void propose(struct search *s, const struct log_entry *e, const char *addr, enum proof proof)
 {
 	struct run *run = &s->runs[s->run_of[e - s->logs->entries]];
 
 	if (e->kind == LOG_FULL_SYNC)
 		run->source = e->master;
+	if (addr && addr != run->source && (proof >= PROOF_LIKELY || proof == PROOF_SOCKET))
+		note_form(&s->known[e->writer], addr);
 	if (addr && proof > run->proof && (addr != run->source || proof == PROOF_ID))
 		*run = (struct run){addr, proof, run->source};
 }
@@ -279,6 +300,30 @@ static void assign(struct search *s, size_t index)
 		server_logs_set_address(s->logs, server->id, server->addr);
 }
 
+static bool sentinels_use(const struct server_logs *logs, const char *addr)
+{
+	for (const struct log_entry *e = logs->entries; e < logs->entries + logs->count; e++)
+		if (e->kind == LOG_SENTINEL_EVENT && (e->addr == addr || e->master == addr))
+			return true;
+	return false;
+}
+
+/* A replica's file may have the master's host name, while the Sentinels use its address. */
+static void replace_name(struct search *s, const struct known_as *known)
+{
+	if (!known->name || !known->numeric || known->is_ambiguous ||
+	    sentinels_use(s->logs, known->name) || !sentinels_use(s->logs, known->numeric))
+		return;
+	for (size_t i = 0; i < s->logs->count; i++) {
+		struct log_entry *e = &s->logs->entries[i];
+		const char **uses[] = {&e->addr, &e->master, &s->runs[i].addr};
+
+		for (size_t k = 0; k < sizeof(uses) / sizeof(uses[0]); k++)
+			if (*uses[k] == known->name)
+				*uses[k] = known->numeric;
+	}
+}
+
 static void name_cluster_nodes(struct server_logs *logs)
 {
 	for (struct log_entry *e = logs->entries; e < logs->entries + logs->count; e++)
@@ -290,7 +335,8 @@ void log_addresses_find(struct server_logs *logs)
 {
 	struct search s = {.logs = logs,
 			   .runs = mem_alloc(logs->count * sizeof(*s.runs)),
-			   .run_of = mem_alloc(logs->count * sizeof(*s.run_of))};
+			   .run_of = mem_alloc(logs->count * sizeof(*s.run_of)),
+			   .known = mem_alloc(logs->writer_count * sizeof(*s.known))};
 
 	number_runs(&s);
 	for (struct log_entry *e = logs->entries; e < logs->entries + logs->count; e++)
@@ -307,6 +353,8 @@ void log_addresses_find(struct server_logs *logs)
 	name_cluster_nodes(logs);
 	for (size_t i = 0; i < logs->count; i++)
 		identify(&s, &logs->entries[i]);
+	for (size_t i = 0; i < logs->writer_count; i++)
+		replace_name(&s, &s.known[i]);
 	for (size_t i = logs->count; i-- > 0;)
 		assign(&s, i);
 	for (size_t i = 0; i < logs->count; i++)
@@ -314,4 +362,5 @@ void log_addresses_find(struct server_logs *logs)
 	name_cluster_nodes(logs);
 	free(s.runs);
 	free(s.run_of);
+	free(s.known);
 }

@@ -128,6 +128,14 @@ static void check_output(const struct playback *p, const char *what, struct buf 
 	buf_free(out);
 }
 
+/* A report also has the screen's names, which end after the first label. */
+static void hide_short_names(struct buf *out)
+{
+	for (char *at = out->data; (at = strstr(at, FIRST_LABEL)); at++)
+		if (at[strlen(FIRST_LABEL)] != '.')
+			*at = '-';
+}
+
 static void check_outputs(struct playback *p)
 {
 	struct buf out = BUF_INIT;
@@ -150,6 +158,7 @@ static void check_outputs(struct playback *p)
 						       .version = ""};
 
 		report_write(p->m, &options, &out);
+		hide_short_names(&out);
 		check_output(p, "report", &out);
 	}
 }

@@ -187,6 +187,23 @@ static void first_sync(void)
 	line("600:S", 101, "MASTER <-> REPLICA sync: Finished with success");
 }
 
+static void a_host_name_and_an_address_can_be_one_master(void **state)
+{
+	(void)state;
+	line("500:M", 0, "Server initialized");
+	line("600:S", 100, "Connecting to MASTER db1:1");
+	line("600:S", 100, "Trying a partial resynchronization (request " CID4 ":7).");
+	line("500:M", 100, "Replica 10.0.0.2:1 asks for synchronization");
+	line("500:M", 200, "Redis is now ready to exit, bye bye...");
+	line("600:S", 200, "Connection with master lost.");
+	line("900:X", 205, "+sdown master m 10.0.0.1 1");
+	line("500:M", 230, "Server initialized");
+	line("500:M", 230, "Ready to accept connections");
+	line("900:X", 230.5, "+reboot master m 10.0.0.1 1");
+	line("900:X", 230.5, "-sdown master m 10.0.0.1 1");
+	expect("master 10.0.0.1:1 was down", "db1");
+}
+
 static void an_empty_master_erases_its_replica(void **state)
 {
 	(void)state;
@@ -828,6 +845,7 @@ int main(void)
 	    cmocka_unit_test(a_switch_alone_has_no_duration),
 	    cmocka_unit_test(causes_are_named_without_their_text),
 	    cmocka_unit_test(a_kill_belongs_to_its_process),
+	    cmocka_unit_test(a_host_name_and_an_address_can_be_one_master),
 	    cmocka_unit_test(an_empty_master_erases_its_replica),
 	    cmocka_unit_test(heartbeats_are_no_lost_writes),
 	    cmocka_unit_test(a_separate_channel_is_a_full_resync),

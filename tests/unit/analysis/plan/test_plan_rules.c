@@ -510,7 +510,7 @@ static void a_copied_line_rewrites_no_file(void **state)
 	assert_lacks(printed_plan(&o.w), "REWRITE");
 	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_TRY);
 	assert_has(printed_plan(&o.w), " && cli -e ");
-	assert_null(strstr(printed_plan(&o.w), "REWRITE"));
+	assert_lacks(printed_plan(&o.w), "REWRITE");
 	model_set_rewrite_policy(o.w.m, only_deployment(&o.w)->profile, REWRITE_NEVER);
 	assert_lacks(printed_plan(&o.w), "REWRITE");
 	world_end(&o.w);
