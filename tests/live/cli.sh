@@ -51,7 +51,7 @@ last_line_is() {
 
 leave() {
 	screen_keys q
-	wait_for 30 "the shell prompts" last_line_is 'shell$'
+	wait_lacks "Clients can write"
 }
 
 # says COMMAND REGEX
@@ -219,6 +219,7 @@ if start_sshd; then
 	dashboard "$SSH cd $WORK '&&'" "${FROM_FILE[@]}"
 	check "as the command of an SSH session" refuses "over SSH"
 	leave
+	wait_for 30 "ssh has exited" last_line_is 'shell$'
 	says "clear; $SSH cd $WORK '&&' PS1=remote: HISTFILE=/dev/null bash --norc" "^remote:"
 else
 	skip "over SSH" "no usable sshd"

@@ -160,7 +160,9 @@ static const char *outage_subject(const struct moment *m, const struct statement
 		return "cluster";
 	if (strstr(s->text, " is cut off from ") && !strstr(s->text, "cause: "))
 		return "network";
-	return named[0] || strcmp(s->output, "line 2") == 0 ? named : only_master(m);
+	bool has_short_names = strcmp(s->output, "line 2") == 0 || strcmp(s->output, "report") == 0;
+
+	return named[0] || has_short_names ? named : only_master(m);
 }
 
 /* Returns the first statement that gives an age for the same outage. */
