@@ -215,7 +215,7 @@ static const struct node *find_with_relative(const struct model *m, const struct
 	    !master_with_shared_history(m, n))
 		return NULL;
 	*master = group_relative(m, g, NULL);
-	return *master ? n : NULL;
+	return *master && node_says_master(*master) ? n : NULL;
 }
 
 /* Returns the selected node if it is a second master, else the second master of its group, or NULL.

@@ -79,8 +79,8 @@ void kept_files_line(const struct node *n, unsigned files, struct buf *out)
 		add_if_present(out, "ln", rdb ? rdb : "dump.rdb");
 	if (files & KEEPS_AOF)
 		add_aof(n, out);
-	/* Without a file, the operator may be in the wrong directory. */
-	buf_addstr(out, dir || !(files & KEEPS_AOF) ? " && du -sh $k)" : " && du -sh $k/*)");
+	/* With guessed paths, the line fails if it has found no file. */
+	buf_addstr(out, dir && rdb ? " && du -sh $k)" : " && du -sh $k/*)");
 }
 
 static void write_place(const struct node *n, char *out)

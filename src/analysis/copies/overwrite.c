@@ -4,6 +4,8 @@
 
 /* The allowance for writes in flight is at least one packet, even at an unknown write rate. */
 #define PACKET_BYTES 1500
+/* Smaller data sets change by half in ordinary use. */
+#define FLUSHED_KEYS_MIN 100
 
 /* True if `kept` has the whole stream from which the replica `copy` may have received more. */
 static bool has_whole_stream(const struct copy *kept, const struct copy *copy)
@@ -70,6 +72,18 @@ static bool differ_in_flight(const struct copy *kept, const struct copy *copy)
 	       copy->replicated_until_ms <= kept->replicated_until_ms + SAME_TIME_MS;
 }
 
+bool overwrite_may_follow_flush(const struct copy *kept, const struct copy *copy)
+{
+	const struct data_set *theirs = &copy->survives;
+	int64_t lasting = theirs->keys - theirs->expiring;
+
+	if (copy->state != COPY_RUNNING || copy->node->copy.is_linked ||
+	    !node_says_master(kept->node) || kept->state != COPY_RUNNING)
+		return false;
+	return theirs->kind == DATA_KEYS && lasting >= FLUSHED_KEYS_MIN &&
+	       kept->survives.keys < lasting / 2;
+}
+
 enum overwrite_loss overwrite_loss_of(const struct copy *kept, const struct copy *copy)
 {
 	const struct data_set *ours = &kept->survives, *theirs = &copy->survives;
@@ -77,6 +91,8 @@ enum overwrite_loss overwrite_loss_of(const struct copy *kept, const struct copy
 	if (copy->node == kept->node || replicates_from(copy, kept))
 		return OVERWRITE_NONE;
 	if (copy_covers(ours, theirs)) {
+		if (overwrite_may_follow_flush(kept, copy))
+			return OVERWRITE_MAYBE;
 		bool is_proved = !theirs->is_open && copy_covers_exactly(ours, theirs);
 
 		return is_proved || has_whole_stream(kept, copy) ? OVERWRITE_NONE

@@ -23,6 +23,8 @@ struct overwrite {
 	struct copy lost; /* the best copy with that loss; unset for OVERWRITE_NONE */
 };
 
+/* True if `copy` runs without a link and has twice the keys of the master `kept`: offsets hide a flush. */
+bool overwrite_may_follow_flush(const struct copy *kept, const struct copy *copy);
 /* Returns what is lost if `copy` is replaced with the surviving data of `kept`. */
 enum overwrite_loss overwrite_loss_of(const struct copy *kept, const struct copy *copy);
 /* Adds the copy on n to an answer whose `kept` is set. */

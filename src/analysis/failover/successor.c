@@ -501,7 +501,7 @@ static void check_replicas(const struct model *m, const struct group *g, const s
 	if (is_known ? left < wanted : left == 0)
 		report_refused_writes(m, g, out,
 				      refused > 0
-					  ? "set a masterauth that it accepts on all members"
+					  ? "let the members log in to it and replicate"
 					  : "start or add replicas",
 				      why);
 	else if (!is_known)

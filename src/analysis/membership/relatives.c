@@ -3,7 +3,9 @@
 #include "analysis/copies/copies.h"
 #include "analysis/failover/latest_failover.h"
 #include "analysis/state/group_state.h"
+#include "model/plan/answer.h"
 #include "model/plan/relation.h"
+#include "model/presence.h"
 #include "model/replication/shared_history.h"
 #include "model/sentinel/sides.h"
 #include "model/sentinel/unlisted.h"
@@ -40,6 +42,17 @@ static bool has_better_data(const struct model *m, const struct node *a, const s
 	return copy_rank(m, &ours, &theirs) > 0;
 }
 
+/* A relative that has outlived the group's master still counts while it is stalled or cut off. */
+static bool may_serve(const struct model *m, const struct node *n, const struct node *master)
+{
+	if (node_answers(n))
+		return node_says_master(n);
+	if (n->info.role != ROLE_MASTER || node_presence(n) == PRESENCE_REFUSED)
+		return false;
+	return !answer_is_off(n) && answer_of(n) != ANSWER_GONE &&
+	       n->info_at_ms > master->info_at_ms + model_late_after(m);
+}
+
 const struct node *group_relative(const struct model *m, const struct group *g,
 				  const struct node *except)
 {
@@ -48,7 +61,7 @@ const struct node *group_relative(const struct model *m, const struct group *g,
 	if (!master || master->member)
 		return NULL;
 	FOR_EACH_MODEL_NODE(n, m) {
-		if (n == master || n == except || !node_says_master(n))
+		if (n == master || n == except || !may_serve(m, n, master))
 			continue;
 		if (group_shares_history(m, g, n) && !are_kept_apart(m, master, n) &&
 		    (!best || has_better_data(m, n, best)))

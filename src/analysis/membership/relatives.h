@@ -9,7 +9,10 @@
 
 #include "model/model.h"
 
-/* Returns the relative with the best data, other than g's master and `except`; or NULL. Both may be NULL. */
+/*
+ * Returns the relative with the best data, other than g's master and `except`; or NULL. Both may be
+ * NULL. The relative may have fallen silent since.
+ */
 const struct node *group_relative(const struct model *m, const struct group *g,
 				  const struct node *except);
 /* True if the relative is a member of g, or the operator has answered `same`. */

@@ -111,8 +111,10 @@ enum overwrite_loss loss_of(const struct chain *c, const struct node *n, const s
 	/* An empty master is no sign of a loss if the unseen server has been its peer. */
 	kept.survives.is_live |= copy.held.at_ms == 0 && master->info.keys == 0 &&
 				 node_says_master(master) && !may_have_restarted_alone(master);
-	if (copy_covers(&kept.survives, &copy.survives) || is_kept_elsewhere(c, &copy) ||
-	    is_ahead_by_expiry(c, &copy, &kept))
+	bool is_covered = copy_covers(&kept.survives, &copy.survives) &&
+			  !overwrite_may_follow_flush(&kept, &copy);
+
+	if (is_covered || is_kept_elsewhere(c, &copy) || is_ahead_by_expiry(c, &copy, &kept))
 		return OVERWRITE_NONE;
 	if (n != master && is_hidden(c->p->m, master) &&
 	    (n->info_at_ms == 0 || node_is_master_of(c->p->m, master, c->g)))

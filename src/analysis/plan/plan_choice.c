@@ -360,6 +360,16 @@ static bool was_detached_with_data(const struct chain *c, const struct node *mas
 	       n->repointed_ms >= node_started_ms(master) - DETACHED_BEFORE_MS;
 }
 
+/* A copy that was saved replaces no master that was itself promoted to rescue the data. */
+static bool is_settled(const struct node *master, const struct node *holder)
+{
+	bool was_promoted = master->info.keys > 0 && data_stream_of(master->info.replid2) != 0 &&
+			    !may_have_restarted_alone(master);
+
+	return answer_of(holder) == ANSWER_DISCARD ||
+	       (answer_of(holder) == ANSWER_SAVED && was_promoted);
+}
+
 static const struct node *choose_by_data(const struct chain *c)
 {
 	const struct model *m = c->p->m;
@@ -373,10 +383,10 @@ static const struct node *choose_by_data(const struct chain *c)
 	if (is_disposable_cache(master))
 		return master;
 	if (data_loss_is_imminent(m, c->g, c->p->now_ms, &loss) &&
-	    answer_of(model_node(m, loss.holder_id)) != ANSWER_DISCARD)
+	    !is_settled(master, model_node(m, loss.holder_id)))
 		return model_node(m, loss.holder_id);
 	holder = find_best(c, STANDING_RUNNING, master);
-	if (!holder || !node_says_master(master))
+	if (!holder || !node_says_master(master) || is_settled(master, holder))
 		return master;
 	return has_lost_data_of(c, master, holder) || was_detached_with_data(c, master, holder)
 		   ? holder

@@ -173,6 +173,9 @@ static void plan_running(struct chain c, const struct node *n, const struct node
 	    standing_of(c.p->m, master) == STANDING_RUNNING && !mirrors_old_master(&c, n) &&
 	    !is_past_saving(&c, n, master))
 		back_up_first(&c, n);
+	/* Its next restart would undo any step. */
+	if (keeps_restarting(&c, n))
+		return;
 	if (is_astray(&c, n, master) && !is_in_progress(&c, PROBLEM_CUT_OFF, n) &&
 	    !is_in_progress(&c, PROBLEM_AWAITS_MANAGER, n))
 		add_repointing(&c, n);

@@ -15,7 +15,8 @@ static bool is_covered_by(const struct model *m, const struct node *n, const str
 {
 	const struct copy theirs = copy_of(m, n), ours = copy_of(m, master);
 
-	return copy_covers(&ours.survives, &theirs.survives);
+	return copy_covers(&ours.survives, &theirs.survives) &&
+	       !overwrite_may_follow_flush(&ours, &theirs);
 }
 
 /* The group's own master is left out if it has restarted: its writes since then are in no history. */
@@ -58,7 +59,9 @@ const struct node *choose_beside_relative(const struct chain *c, const struct no
 		return best;
 	const struct node *relative = group_relative(m, c->g, NULL);
 
-	if (!relative || (best && best->group_id == c->g->id && node_says_master(best)))
+	if (!relative || !node_says_master(relative))
+		return best;
+	if (best && best->group_id == c->g->id && node_says_master(best))
 		return best;
 	/* The Sentinels know which of their servers was promoted last. */
 	if (relative->group_id == c->g->id && c->g->view_count > 0)

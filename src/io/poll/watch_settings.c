@@ -153,18 +153,22 @@ static void request_compared(struct entry *e, const struct node *n, int64_t now_
 	    !node_answers(n))
 		return;
 	has_values = e->was_compared && node_settings_of(n)->values;
-	if (n->info.role != ROLE_REPLICA && n->info.connected_slaves <= 0 && !has_values &&
-	    n->returned_ms == 0)
+	bool is_alone = n->info.role != ROLE_REPLICA && n->info.connected_slaves <= 0 &&
+			!has_values && n->returned_ms == 0;
+
+	/* A lone server is asked once, for the paths of its files. */
+	if (is_alone && e->compared_round != 0)
 		return;
 	e->compared_round = round_of(m, n, now_ms);
 	d = model_deployment(m, n->deployment_id);
 	if (!d || deployment_provider(m, d) || program_counts_records(n->info.program))
 		return;
-	e->was_compared = true;
+	e->was_compared = !is_alone;
 	if ((n->config_refused == ERROR_NONE || has_values) && !reads_all(e, n, now_ms) &&
 	    !link_has_pending(e->link, ASK_COMPARED_SETTINGS))
 		request_scope(e, n, ASK_COMPARED_SETTINGS);
-	watch_ask_acl_rules(e, n, d);
+	if (!is_alone)
+		watch_ask_acl_rules(e, n, d);
 }
 
 /* --- entry points ----------------------------------------------------------------------------- */
