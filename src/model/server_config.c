@@ -149,6 +149,15 @@ static bool was_promoted_although_barred(const struct model *m, const struct nod
 	       !n->member;
 }
 
+static bool shapes_sync_buffer(const struct node *n, enum server_config c)
+{
+	if (c == CONFIG_DISKLESS)
+		return n->info.role == ROLE_MASTER;
+	if (c == CONFIG_SYNC_BUFFER)
+		return n->info.role == ROLE_REPLICA && !n->info.valkey;
+	return c == channel_setting(n);
+}
+
 bool server_config_matters(const struct model *m, const struct node *n, enum server_config c)
 {
 	if (n->info_at_ms == 0 || n->is_sentinel)
@@ -180,11 +189,9 @@ bool server_config_matters(const struct model *m, const struct node *n, enum ser
 		       may_buffer_at_replica(n);
 	case CONFIG_RDB_CHANNEL:
 	case CONFIG_DUAL_CHANNEL:
-		return may_buffer_at_replica(n) && c == channel_setting(n);
 	case CONFIG_DISKLESS:
-		return may_buffer_at_replica(n) && n->info.role == ROLE_MASTER;
 	case CONFIG_SYNC_BUFFER:
-		return may_buffer_at_replica(n) && n->info.role == ROLE_REPLICA && !n->info.valkey;
+		return may_buffer_at_replica(n) && shapes_sync_buffer(n, c);
 	case CONFIG_IGNORES_MAXMEMORY:
 		return n->info.role == ROLE_REPLICA && n->info.maxmemory_bytes > 0;
 	case CONFIG_CLUSTER_PRIORITY:
