@@ -106,11 +106,11 @@ dist_man1_MANS = docs/redoubt.1
 dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.
 nobase_dist_doc_DATA = LICENSE NEWS README.md \
-	docs/README.md docs/acl.md docs/actions.md docs/alerts.md docs/annotated.svg docs/architecture.md docs/config.md \
+	docs/README.md docs/acl.md docs/actions.md docs/alerts.md docs/annotated.svg docs/config.md \
 	docs/connecting.md docs/dashboard.svg docs/deployments.md docs/doctor.md docs/failover.md docs/failover.svg docs/glossary.md \
 	docs/install.md docs/json.md docs/kubernetes.md docs/lost-writes.md docs/maintenance.md docs/managers.md docs/options.md \
 	docs/recording.md docs/redoubt.schema.json docs/runbook.md docs/screens.md docs/scripting.md docs/security.md \
-	docs/limits.md docs/recovery.md \
+	docs/limits.md docs/problems.md docs/recovery.md \
 	docs/bastion.md docs/dialog.svg docs/endpoints.md docs/lag.svg docs/partition.svg docs/plan.svg docs/servers.md docs/slots.svg \
 	docs/slow.md docs/themes.md docs/troubleshooting.md docs/tutorial.md docs/dev/architecture.md docs/dev/benchmarks.md \
 	docs/dev/contributing.md docs/dev/formats.md docs/dev/heuristics.md docs/dev/packaging.md \
@@ -125,7 +125,7 @@ nobase_examples_DATA = contrib/Containerfile contrib/ansible/reboot.yml contrib/
 	contrib/systemd/redoubt.service contrib/systemd/shared-history.conf
 nobase_examples_SCRIPTS = contrib/alerts/chat contrib/alerts/mail contrib/kubernetes/forward \
 	contrib/kubernetes/pre-stop contrib/kubernetes/roll-hook scripts/demo-break
-EXTRA_DIST += completions contrib docs/dashboard.rec docs/failover.rec docs/partition.rec docs/plan.rec docs/slots.rec docs/options.md.in docs/redoubt.1.in
+EXTRA_DIST += completions contrib docs/dashboard.rec docs/failover.rec docs/partition.rec docs/plan.rec docs/slots.rec docs/options.md.in docs/problems.md.in docs/redoubt.1.in
 TESTS += tests/build.sh tests/install.sh tests/progress.sh tests/sources.sh
 
 # Each shell looks for a name and in a folder of its own; `make install zshcompdir=...` for another.

@@ -81,9 +81,8 @@ done < <(grep -ohE '"[A-Z][A-Z ]+"' "$src"/src/analysis/status_line/*.[ch] "$src
 
 # --- links -----------------------------------------------------------------------------------------
 
-# anchors FILE: those of its headings, and those that keep links to former headings working.
+# anchors FILE: those of its headings.
 anchors() {
-	grep -oE '<a id="[a-z-]+">' "$1" | cut -d '"' -f 2
 	grep '^#' "$1" | sed 's/^#* //' | tr '[:upper:]' '[:lower:]' | tr -cd 'a-z0-9 _\n-' | tr ' ' '-'
 }
 
@@ -101,22 +100,19 @@ for file in README.md docs/*.md docs/dev/*.md; do
 		fi
 	done < <(cd "$src" && grep -o '](\([^)]*\))' "$file" | sed 's/^](//; s/)$//')
 done
-# The index lists every page, except itself and the one that only keeps a released link working.
+# The index lists every page but itself.
 for file in docs/*.md docs/dev/*.md; do
-	case $file in docs/README.md | docs/architecture.md) continue ;; esac
+	[ "$file" != docs/README.md ] || continue
 	grep -Fq "](${file#docs/})" docs/README.md || fail "docs/README.md does not list $file"
 done
-# Links that earlier releases print still work, and so do those in the current sources.
+# Each page and heading that the program, an example or NEWS names is there.
 while IFS='#' read -r page anchor; do
 	if [ ! -f "$page" ]; then
 		fail "a program or an example refers to $page, which is missing"
 	elif [ -n "$anchor" ] && ! anchors "$page" | grep -Fqx -e "$anchor"; then
 		fail "a program or an example refers to $page#$anchor, which is missing"
 	fi
-done < <({
-	grep -v '^#' tests/released-links.txt
-	grep -rIohE 'docs/[a-z/-]+\.md(#[a-z0-9-]+)?' src views tui contrib docs/redoubt.1 docs/redoubt.schema.json
-} | sort -u)
+done < <(grep -rIohE 'docs/[a-z/-]+\.md(#[a-z0-9-]+)?' src views tui contrib NEWS docs/redoubt.1 docs/redoubt.schema.json | sort -u)
 
 # --- size and screenshots --------------------------------------------------------------------------
 

@@ -2,6 +2,7 @@
  *
  *   redoubt-docs man docs/redoubt.1.in                 the man page
  *   redoubt-docs options docs/options.md.in            the page of options
+ *   redoubt-docs problems docs/problems.md.in          the page of problems
  *   redoubt-docs bash|zsh|fish themes/NAME.theme...    a completion
  *   redoubt-docs doctor                                the page of the doctor's rules
  *   redoubt-docs screen --replay FILE --dump WxH ...   a screenshot without the replay controls
@@ -291,6 +292,8 @@ static bool make(int argc, char **argv, struct buf *out)
 		return man_page(argv[2], out);
 	if (argc == 3 && strcmp(argv[1], "options") == 0)
 		return docs_options_page(argv[2], out);
+	if (argc == 3 && strcmp(argv[1], "problems") == 0)
+		return docs_problems_page(argv[2], out);
 	if (argc == 2 && strcmp(argv[1], "doctor") == 0) {
 		docs_doctor_page(out);
 		return true;
@@ -307,7 +310,7 @@ static bool make(int argc, char **argv, struct buf *out)
 	}
 	bool ok = argc > 2 && docs_completion(argv[1], buf_str(&themes), out);
 	if (!ok)
-		fprintf(stderr, "usage: redoubt-docs man|options FILE | bash|zsh|fish THEME... | doctor | lists | names | screen|dialog OPTION...\n");
+		fprintf(stderr, "usage: redoubt-docs man|options|problems FILE | bash|zsh|fish THEME... | doctor | lists | names | screen|dialog OPTION...\n");
 	buf_free(&themes);
 	return ok;
 }

@@ -36,5 +36,7 @@ void docs_markdown_text(struct buf *out, const char *s);
 
 /* docs/options.md from its template; false with a line on standard error. */
 bool docs_options_page(const char *path, struct buf *out);
+/* docs/problems.md likewise; it fails unless the template has each problem once. */
+bool docs_problems_page(const char *path, struct buf *out);
 
 #endif

@@ -6,6 +6,7 @@ redoubt_docs_SOURCES = \
 	tools/gendocs/docs_doctor.c \
 	tools/gendocs/docs_lists.c \
 	tools/gendocs/docs_markdown.c \
+	tools/gendocs/docs_problems.c \
 	tools/gendocs/docs_screen.c \
 	tools/gendocs/docs_shells.c
 redoubt_docs_LDADD = $(redoubt_LDADD)
