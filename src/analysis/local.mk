@@ -74,7 +74,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/facts/server_facts_text.c
 
 libanalysis_a_SOURCES += \
-	src/analysis/failover/acl_rights.c src/analysis/failover/acl_rights.h \
 	src/analysis/failover/cluster_votes.c src/analysis/failover/cluster_votes.h \
 	src/analysis/failover/distance.c src/analysis/failover/distance.h \
 	src/analysis/failover/forecast.c src/analysis/failover/forecast.h \
@@ -82,7 +81,6 @@ libanalysis_a_SOURCES += \
 	src/analysis/failover/forecast_members.c \
 	src/analysis/failover/forecast_private.h \
 	src/analysis/failover/latest_failover.c src/analysis/failover/latest_failover.h \
-	src/analysis/failover/logins.c src/analysis/failover/logins.h \
 	src/analysis/failover/manual_failover.c src/analysis/failover/manual_failover.h \
 	src/analysis/failover/mode_id.h \
 	src/analysis/failover/master_contact.c src/analysis/failover/master_contact.h \

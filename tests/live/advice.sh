@@ -137,6 +137,19 @@ cli "$MASTER" config set masterauth "$PASSWORD" >/dev/null
 check "its rows follow the servers" wait_screen "replicas +1 linked"
 leave_sheet
 
+# --- a replica sends a password to a master that has none ------------------------------------------------
+
+free_ports 2
+OPEN=${PORTS[0]} REFUSED=${PORTS[1]}
+start_node "$OPEN" 'requirepass ""'
+start_node "$REFUSED" "replicaof 127.0.0.1 $OPEN"
+advises_to_clear_masterauth() {
+	timeout 30 "$REDOUBT" --no-history --pass-file "$PASS_FILE" --once "127.0.0.1:$REFUSED" | grep -q 'clear its masterauth'
+}
+check "the master counts no refused login, but the cure is known" wait_for 60 "the advice" advises_to_clear_masterauth
+kill_node "$REFUSED"
+kill_node "$OPEN"
+
 # --- a script that has written blocks the master ---------------------------------------------------------
 
 cli "$REPLICA" eval 'redis.call("set", "k", 1) while true do end' 0 >/dev/null 2>&1 &

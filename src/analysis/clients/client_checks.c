@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "analysis/health/health.h"
-#include "analysis/failover/logins.h"
+#include "model/logins.h"
 #include "model/acl_users.h"
 #include "model/hooks.h"
 #include "model/store.h"

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "analysis/failover/acl_rights.h"
+#include "model/acl_rights.h"
 #include "model/clients/client_errors.h"
 #include "model/failover/group_failover.h"
 

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "analysis/failover/acl_rights.h"
-#include "analysis/failover/logins.h"
+#include "model/acl_rights.h"
+#include "model/logins.h"
 #include "base/mem.h"
 #include "io/redis/acl_rules.h"
 #include "io/redis/parse.h"

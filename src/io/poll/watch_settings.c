@@ -142,6 +142,14 @@ static bool reads_all(const struct entry *e, const struct node *n, int64_t now_m
 	       e->asked & QUESTION_BIT(ASK_SETTINGS) && e->settings_ms <= now_ms + ALL_INTERVAL_MS;
 }
 
+static bool has_peers(const struct model *m, const struct node *n)
+{
+	const struct group *g = model_group(m, n->group_id);
+
+	return n->info.role == ROLE_REPLICA || n->info.connected_slaves > 0 ||
+	       (g && g->member_count > 1);
+}
+
 /* Waits for the first CONFIG GET, which shows whether that command is allowed. */
 static void request_compared(struct entry *e, const struct node *n, int64_t now_ms)
 {
@@ -153,13 +161,12 @@ static void request_compared(struct entry *e, const struct node *n, int64_t now_
 	    !node_answers(n))
 		return;
 	has_values = e->was_compared && node_settings_of(n)->values;
-	bool is_alone = n->info.role != ROLE_REPLICA && n->info.connected_slaves <= 0 &&
-			!has_values && n->returned_ms == 0;
+	bool is_alone = !has_peers(m, n) && !has_values && n->returned_ms == 0;
 
-	/* A lone server is asked once, for the paths of its files. */
+	/* A lone server is asked once, for the paths of its files. No round has the number -1. */
 	if (is_alone && e->compared_round != 0)
 		return;
-	e->compared_round = round_of(m, n, now_ms);
+	e->compared_round = is_alone ? -1 : round_of(m, n, now_ms);
 	d = model_deployment(m, n->deployment_id);
 	if (!d || deployment_provider(m, d) || program_counts_records(n->info.program))
 		return;

@@ -6,6 +6,7 @@
 
 #include "base/text.h"
 #include "base/units.h"
+#include "model/logins.h"
 #include "model/store.h"
 #include "model/replication/rdb_version.h"
 #include "model/replication/stale_replica.h"
@@ -185,11 +186,22 @@ static void explain_link(const struct node *n, const struct node *master, int64_
 {
 	bool has_retried = n->repointed_ms == 0 || now_ms - n->repointed_ms >= ADVICE_MS;
 
-	if (!has_retried || !replica_login_fails(n, master))
+	if (!has_retried)
+		return;
+	enum replica_login login = logins_of_replica(n, master);
+
+	if (login == REPLICA_LOGIN_DENIED) {
+		text_format(out->text, sizeof(out->text), "has a user that may not replicate");
+		out->advice = "grant its user +psync +replconf on its master";
+		return;
+	}
+	if (login == REPLICA_LOGIN_PLAUSIBLE && !replica_login_fails(n, master))
 		return;
 	/* The master counts refused logins, but does not tell whose they are. */
-	text_format(out->text, sizeof(out->text), "likely cannot log in to its master");
-	out->advice = "set masterauth to its master's password";
+	text_format(out->text, sizeof(out->text), "%scannot log in to its master",
+		    login == REPLICA_LOGIN_PLAUSIBLE ? "likely " : "");
+	out->advice = master->link.open ? "clear its masterauth: its master has no password"
+					: "set masterauth to its master's password";
 	out->cause = LINK_FAULT_LOGIN;
 }
 

@@ -1,4 +1,4 @@
-#include "analysis/failover/acl_rights.h"
+#include "model/acl_rights.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* Evaluates a server's ACL rules, in the form of io/redis/acl_rules.h. Rules are not replicated. */
-#ifndef FAILOVER_ACL_RIGHTS_H
-#define FAILOVER_ACL_RIGHTS_H
+#ifndef MODEL_ACL_RIGHTS_H
+#define MODEL_ACL_RIGHTS_H
 
 #include "model/acl_users.h"
 

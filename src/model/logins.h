@@ -5,8 +5,8 @@
  * The members are read at different times. So a difference counts only once each of the two servers
  * has been read after the other's last change.
  */
-#ifndef FAILOVER_LOGINS_H
-#define FAILOVER_LOGINS_H
+#ifndef MODEL_LOGINS_H
+#define MODEL_LOGINS_H
 
 #include "model/acl_users.h"
 

@@ -1,8 +1,8 @@
-#include "analysis/failover/logins.h"
+#include "model/logins.h"
 
 #include <string.h>
 
-#include "analysis/failover/acl_rights.h"
+#include "model/acl_rights.h"
 #include "base/number.h"
 #include "base/text.h"
 
