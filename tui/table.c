@@ -185,16 +185,22 @@ void table_layout(struct table *t, struct list *l, int height, int width)
 
 /* --- drawing ------------------------------------------------------------------------------- */
 
-static void draw_title(const struct table *t, size_t i, const struct pane *p)
+/* The arrow of a right-aligned title may take the gap on its left. */
+static void draw_title(const struct table *t, size_t i, const struct pane *p, int from)
 {
 	const struct table_column *column = &t->columns[i];
 	bool sorted = t->sorted == column;
-	int used = text_width(column->title) + sorted, x = t->x[i];
+	int used = text_width(column->title), x = t->x[i], room = t->width[i] - sorted;
 
-	if (column->right && used < t->width[i])
-		x += t->width[i] - used;
-	x = pane_text(p, 0, x, t->width[i] - sorted, sorted ? STYLE_TITLE : STYLE_DIM,
-		      column->title);
+	if (column->right && used <= t->width[i]) {
+		x += t->width[i] - used - sorted;
+		room = used;
+	}
+	if (from > 0 && (x <= from || used == 0))
+		return;
+	if (from > 0)
+		pane_textf(p, 0, x - 1, -1, STYLE_DIM, "%*s", used + sorted + 2, "");
+	x = pane_text(p, 0, x, room, sorted ? STYLE_TITLE : STYLE_DIM, column->title);
 	if (sorted)
 		pane_glyph(p, 0, x, STYLE_TITLE, t->descending ? GLYPH_MORE_DOWN : GLYPH_MORE_UP);
 }
@@ -235,7 +241,7 @@ static void tint_row(const struct table *t, size_t row, const struct pane *p)
 		pane_tint(p, y, role);
 }
 
-static void draw_titles(const struct table *t, const struct list *l, const struct pane *p)
+void table_draw_titles(const struct table *t, const struct list *l, const struct pane *p, int from)
 {
 	struct pane line = pane_sub(p, 0, 0, 1, p->width);
 
@@ -248,7 +254,7 @@ static void draw_titles(const struct table *t, const struct list *l, const struc
 		if (t->columns[i].paint_title)
 			t->columns[i].paint_title(&title);
 		else
-			draw_title(t, i, p);
+			draw_title(t, i, p, from);
 		pane_hot_part(&title, HOT_TITLE, (uintptr_t)l, t->columns[i].sort);
 	}
 }
@@ -259,9 +265,9 @@ void table_draw(const struct table *t, const struct list *l, const struct pane *
 	int lines = lines_of(t);
 
 	if (t->titled)
-		draw_titles(t, l, p);
+		table_draw_titles(t, l, p, 0);
 	for (int i = 0; i < l->page && l->top + (size_t)i < l->count; i++) {
-		size_t row = l->top + (size_t)i;
+		size_t row = list_row_at(l, i * lines);
 		struct pane room = pane_sub(&rows, i * lines, 0, lines, rows.width);
 
 		draw_row(t, row, &room);

@@ -83,6 +83,9 @@ struct table {
 /* Computes the layout for a pane of that size. The pane's last column is reserved for scroll marks;
  * a TABLE_REST column may use it while all rows are visible. */
 void table_layout(struct table *t, struct list *l, int height, int width);
+/* Draws only the titles, for an untitled table. With `from` above 0 they stand on a frame, to the right
+ * of that column. */
+void table_draw_titles(const struct table *t, const struct list *l, const struct pane *p, int from);
 /* Draws the titles, the rows, the selection bar if focused, and the scroll marks. Call table_layout
  * first. */
 void table_draw(const struct table *t, const struct list *l, const struct pane *p, bool focused);

@@ -1,5 +1,6 @@
 #include "views/lag_cells.h"
 
+#include "analysis/health/liveness.h"
 #include "base/number.h"
 #include "base/text.h"
 #include "views/meter.h"
@@ -57,7 +58,9 @@ void lag_cells_find_worst(const struct view_context *c, const struct group *g,
 	FOR_EACH_MEMBER(n, c->model, g) {
 		struct lag lag;
 
-		if (node_role(c->model, n) != ROLE_REPLICA)
+		/* A replica that hangs falls behind; one that is gone would hide the others. */
+		if (node_role(c->model, n) != ROLE_REPLICA ||
+		    (n->link.state != LINK_SILENT && node_is_down(c->model, n)))
 			continue;
 		lag_shown(c->model, n, c->now_ms, &lag);
 		const struct lag_cells own = lag_cells_of(c, n, &lag);
@@ -175,7 +178,8 @@ void lag_draw_bar(const struct pane *cell, const struct lag_cells *l)
 	else if (l->syncing)
 		meter_draw_marks(cell, l->sync_percent / 100.0, STYLE_BAR, is_ascii ? ">" : "▸");
 	else if (l->basis == LAG_BEST)
-		pane_text(cell, 0, 0, -1, number_style(l), cell->width < 9 ? "best" : "most data");
+		pane_text(cell, 0, 0, -1, number_style(l),
+			  cell->width < 9 ? "newest" : "most data");
 	else if (l->bytes == 0 || (l->bytes != FACT_UNKNOWN && l->delay_ms != FACT_UNKNOWN))
 		meter_draw(cell, scale_position((double)l->delay_ms / 1000),
 			   l->stale ? STYLE_STALE : style);

@@ -7,6 +7,7 @@ libviews_a_SOURCES = \
 	views/keytable.c \
 	views/lag_cells.c views/lag_cells.h \
 	views/labelled_lines.c views/labelled_lines.h \
+	views/master_name.c views/master_name.h \
 	views/meter.c views/meter.h \
 	views/outlook.c views/outlook.h \
 	views/parts.h \
@@ -51,9 +52,7 @@ libviews_a_SOURCES += \
 	views/failovers/failovers_text.c views/failovers/failovers_text.h
 
 libviews_a_SOURCES += \
-	views/fleet/fleet.c \
-	views/fleet/fleet_draw.c \
-	views/fleet/fleet_private.h
+	views/fleet/fleet.c
 
 libviews_a_SOURCES += \
 	views/frame/alert.c \
@@ -128,8 +127,12 @@ libviews_a_SOURCES += \
 	views/topology/map.c views/topology/map.h \
 	views/topology/map_draw.c \
 	views/topology/master_marks.c views/topology/master_marks.h \
+	views/topology/master_row.c \
+	views/topology/server_table.h \
+	views/topology/table_columns.c \
+	views/topology/table_order.c \
+	views/topology/table_words.c \
 	views/topology/topology.c views/topology/topology.h \
 	views/topology/topology_draw.c \
 	views/topology/topology_rows.c \
-	views/topology/topology_spread.c \
 	views/topology/topology_tree.c

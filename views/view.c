@@ -54,6 +54,16 @@ void view_rebuild(struct view *v, const struct view_context *c)
 	v->ops->rebuild(v, c);
 	if (filter_choose_mode(&v->filter_state))
 		v->ops->rebuild(v, c);
+	if (v->is_sorted)
+		list_hold(&v->list);
+}
+
+void view_order_changed(struct view *v, bool is_sorted)
+{
+	if (v->list.held || !v->list.chosen)
+		list_forget(&v->list);
+	v->is_sorted = is_sorted;
+	v->stale = true;
 }
 
 bool view_matches_servers(struct view *v, const struct view_context *c, uint32_t deployment_id, const char *text)

@@ -89,6 +89,7 @@ struct view_context {
 	enum graph_style graph;    /* of [ui] */
 	const char *muted_findings; /* of the doctor; or NULL */
 	bool dashboard;            /* several panes: Tab and zoom do something */
+	bool is_fleet;             /* the screen shows all deployments */
 	bool has_selection;        /* the operator has selected a node */
 	bool zoomed;               /* one of them alone */
 };
@@ -156,6 +157,7 @@ struct view {
 	struct arena texts;        /* the strings of its rows; a rebuild that uses it clears it first */
 	char filter[PROMPT_BYTES]; /* "" none; a leading '!' inverts */
 	struct filter_state filter_state;
+	bool is_sorted;            /* by the operator: the cursor then stays with its row, moved or not */
 	bool stale;                /* rebuild before the next draw */
 	uint32_t opens;            /* with EFFECT_OPEN_NODE: this node; 0: the selection's */
 };
@@ -163,6 +165,8 @@ struct view {
 struct view *view_new(const struct view_ops *ops);
 void view_free(struct view *v);
 void view_set_filter(struct view *v, const char *filter);
+/* The operator has chosen another order. A cursor that nobody has moved returns to the first row. */
+void view_order_changed(struct view *v, bool is_sorted);
 /* Rebuilds the rows; twice if the filter changes between phrase and words. */
 void view_rebuild(struct view *v, const struct view_context *c);
 /* True when text passes the view's filter. A server or host that it mentions is found by its name and by its
@@ -203,9 +207,7 @@ uint32_t failovers_view_selected(const struct view *v);
 struct tab {
 	char key;
 	const char *name, *short_name;
-	int spare; /* the highest is left out, if that leaves room for the names of the others; 0: never */
-	size_t warnings; /* on that screen; the tab shows their number */
-	bool has_critical;
+	bool has_count; /* of the problems and the doctor's warnings */
 };
 /* What is watched, the headline and the tabs: returns the lines used (fewer when the
  * screen is low). */

@@ -71,7 +71,8 @@ libanalysis_a_SOURCES += \
 
 libanalysis_a_SOURCES += \
 	src/analysis/facts/server_facts.c src/analysis/facts/server_facts.h \
-	src/analysis/facts/server_facts_text.c
+	src/analysis/facts/server_facts_text.c \
+	src/analysis/facts/write_stop.c src/analysis/facts/write_stop.h
 
 libanalysis_a_SOURCES += \
 	src/analysis/failover/cluster_votes.c src/analysis/failover/cluster_votes.h \

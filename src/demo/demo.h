@@ -29,6 +29,7 @@ struct demo_status {
 	struct demo_server {
 		uint16_t port;
 		enum demo_state state;
+		char name[16]; /* for screens */
 	} servers[DEMO_MAX_NODES];
 	size_t count;
 	char outcome[160]; /* of a demo_request; "": the report has another cause */

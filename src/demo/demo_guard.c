@@ -74,8 +74,12 @@ static void send_status(const struct guard *guard, const char *outcome)
 	const struct demo_plan *plan = &guard->plan;
 	struct demo_message message = { .type = DEMO_MESSAGE_STATUS, .status.count = plan->node_count };
 
-	for (size_t i = 0; i < plan->node_count; i++)
-		message.status.servers[i] = (struct demo_server){ plan->nodes[i].port, plan->nodes[i].state };
+	for (size_t i = 0; i < plan->node_count; i++) {
+		struct demo_server *server = &message.status.servers[i];
+
+		*server = (struct demo_server){ .port = plan->nodes[i].port, .state = plan->nodes[i].state };
+		text_format(server->name, sizeof server->name, "%s", plan->nodes[i].name);
+	}
 	text_format(message.status.outcome, sizeof message.status.outcome, "%s", outcome);
 	(void)!send(guard->socket_fd, &message, sizeof message, MSG_NOSIGNAL | MSG_DONTWAIT);
 }

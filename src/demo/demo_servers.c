@@ -31,22 +31,23 @@ struct node_pattern {
 	enum demo_role role;
 	uint16_t usual_port;
 	int shard;
+	const char *name;
 };
 
 static const struct node_pattern NODE_PATTERNS[] = {
-	{ DEMO_SENTINEL, DEMO_ROLE_MASTER,          6379,  -1 },
-	{ DEMO_SENTINEL, DEMO_ROLE_REPLICA,         6380,  -1 },
-	{ DEMO_SENTINEL, DEMO_ROLE_REPLICA,         6381,  -1 },
-	{ DEMO_SENTINEL, DEMO_ROLE_REPLICA,         6382,  -1 },
-	{ DEMO_SENTINEL, DEMO_ROLE_SENTINEL,        26379, -1 },
-	{ DEMO_SENTINEL, DEMO_ROLE_SENTINEL,        26380, -1 },
-	{ DEMO_SENTINEL, DEMO_ROLE_SENTINEL,        26381, -1 },
-	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_MASTER,  7000,  0 },
-	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_MASTER,  7001,  1 },
-	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_MASTER,  7002,  2 },
-	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_REPLICA, 7003,  0 },
-	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_REPLICA, 7004,  1 },
-	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_REPLICA, 7005,  2 },
+	{ DEMO_SENTINEL, DEMO_ROLE_MASTER,          6379,  -1, "redis-1" },
+	{ DEMO_SENTINEL, DEMO_ROLE_REPLICA,         6380,  -1, "redis-2" },
+	{ DEMO_SENTINEL, DEMO_ROLE_REPLICA,         6381,  -1, "redis-3" },
+	{ DEMO_SENTINEL, DEMO_ROLE_REPLICA,         6382,  -1, "redis-4" },
+	{ DEMO_SENTINEL, DEMO_ROLE_SENTINEL,        26379, -1, "sentinel-1" },
+	{ DEMO_SENTINEL, DEMO_ROLE_SENTINEL,        26380, -1, "sentinel-2" },
+	{ DEMO_SENTINEL, DEMO_ROLE_SENTINEL,        26381, -1, "sentinel-3" },
+	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_MASTER,  7000,  0, "node-1" },
+	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_MASTER,  7001,  1, "node-2" },
+	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_MASTER,  7002,  2, "node-3" },
+	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_REPLICA, 7003,  0, "node-4" },
+	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_REPLICA, 7004,  1, "node-5" },
+	{ DEMO_CLUSTER,  DEMO_ROLE_CLUSTER_REPLICA, 7005,  2, "node-6" },
 };
 #define NODE_PATTERN_COUNT (sizeof NODE_PATTERNS / sizeof NODE_PATTERNS[0])
 
@@ -320,6 +321,7 @@ static bool plan_group(struct demo_plan *plan, enum demo_kind kind, struct buf *
 			.role = pattern->role,
 			.port = (uint16_t)(pattern->usual_port + tries * PORT_STEP),
 			.shard = pattern->shard,
+			.name = pattern->name,
 		};
 	}
 	return true;

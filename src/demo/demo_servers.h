@@ -30,6 +30,7 @@ enum demo_role {
 struct demo_node {
 	enum demo_role role;
 	enum demo_state state;
+	const char *name;
 	uint16_t port;
 	pid_t pid;            /* also its process group; 0 while down */
 	int shard;            /* 0..DEMO_SHARDS-1 in the cluster, -1 elsewhere */

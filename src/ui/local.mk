@@ -41,5 +41,6 @@ libui_a_SOURCES = \
 	src/ui/ui_screens.c \
 	src/ui/ui_selection.c \
 	src/ui/ui_step.c src/ui/ui_step.h \
+	src/ui/ui_tabs.c src/ui/ui_tabs.h \
 	src/ui/ui_target.c \
 	src/ui/ui_theme.c src/ui/ui_theme.h

@@ -17,6 +17,7 @@
 #include "views/replies/replies.h"
 #include "views/roll/roll.h"
 
+#define DEMO_MUTED_FINDINGS "one-host" /* which is how the demo is meant to run */
 #define FRAME_MS         33   /* at most 30 frames a second */
 #define VALUES_GATHER_MS 60   /* the replies of one poll make one frame */
 /* All deployments are judged so often, for title and bell: with what got worse, with each frame that has new
@@ -110,9 +111,10 @@ struct view_context ui_context(struct ui *ui)
 		.keys = &app->options->config.keys,
 		.typed_command_at = ui_line_command_at,
 		.dashboard = ui_has_panes(ui),
+		.is_fleet = ui->current == SCREEN_FLEET,
 		.has_selection = ui->selection.node_id != 0,
 		.zoomed = ui_has_panes(ui) && ui->zoomed,
-		.muted_findings = app->options->muted_findings,
+		.muted_findings = app->demo != NULL ? DEMO_MUTED_FINDINGS : app->options->muted_findings,
 	};
 }
 
@@ -154,6 +156,8 @@ static void rebuild_view(struct ui *ui, struct view *v, const struct view_contex
 static bool is_of_another(const struct ui *ui, const struct view *v, const struct view_context *c)
 {
 	size_t i = view_index(ui, v);
+	if (v->ops->of_all)
+		return ui->built_for[i].deployment_id == 0;
 	return ui->built_for[i].deployment_id != c->deployment_id ||
 	       ((i == SCREEN_NODE || i > SCREEN_LOAD_PANES) && ui->built_for[i].node_id != c->node_id);
 }
@@ -233,8 +237,7 @@ static void want_visible_nodes(struct ui *ui, struct view *v)
 	v->list.selected = selected;
 }
 
-static void draw_view(struct ui *ui, struct view *v, const struct view_context *c,
-		      const struct pane *p, bool focused)
+void ui_draw_view(struct ui *ui, struct view *v, const struct view_context *c, const struct pane *p, bool focused)
 {
 	ui_refresh_view(ui, v, c);
 	view_draw(v, c, p, focused);
@@ -255,7 +258,7 @@ static void draw_dashboard(struct ui *ui, const struct view_context *frame, cons
 	own.node_id = ui->dashboard_node = ui_dashboard_node(ui, frame);
 	for (size_t i = 0; i < count; i++) {
 		struct pane p = pane_sub(body, rects[i].y, rects[i].x, rects[i].height, rects[i].width);
-		draw_view(ui, ui->views[rects[i].view], c, &p, rects[i].view == ui->focus);
+		ui_draw_view(ui, ui->views[rects[i].view], c, &p, rects[i].view == ui->focus);
 	}
 	if (count > 0)
 		vitals_draw(body, c, &rects[0]);
@@ -267,8 +270,10 @@ static void draw_body(struct ui *ui, const struct view_context *c, const struct 
 		ui_load_draw(ui, c, body);
 	else if (ui->current == SCREEN_DASHBOARD && !ui->zoomed)
 		draw_dashboard(ui, c, body);
+	else if (ui_partner_of(ui->current) != ui->current)
+		ui_draw_with_partner(ui, c, body);
 	else
-		draw_view(ui, ui_focused_view(ui), c, body, true);
+		ui_draw_view(ui, ui_focused_view(ui), c, body, true);
 }
 
 #define HELP_WIDTH  160
@@ -336,8 +341,9 @@ static void update_doctor_summary(struct ui *ui, const struct view_context *c)
 
 static void draw_screen(struct ui *ui)
 {
+	ui_follow_fleet(ui);
 	struct view_context c = ui_context(ui);
-	struct tab tabs[SCREEN_COUNT];
+	struct tab tabs[TABS_MAX];
 	c.judged = &ui->judged;
 	c.status = &ui->status;
 	c.doctor = &ui->doctor;
@@ -517,7 +523,7 @@ void ui_frame(struct ui *ui, unsigned pending)
 
 static void want_slot_stats(struct ui *ui)
 {
-	size_t slots = ui_screen_of(CMD_SCREEN_4);
+	size_t slots = SCREEN_SLOTS;
 	if (slots_view_counts(ui->views[slots]) && ui_shows(ui, slots))
 		app_want_slot_stats(ui->app, ui->deployment_id);
 }
@@ -531,11 +537,12 @@ static bool is_due_by_time(const struct ui *ui, int64_t now_ms)
 	return now_ms - ui->frame_ms >= every_ms - 100;
 }
 
-/* Of equally bad deployments, the first target's is shown. */
+/* Of equally bad deployments, the first target's is shown. The demo starts with the panes of its first. */
 void ui_open_on_worst(struct ui *ui)
 {
 	const struct model *m = ui->app->model;
 	enum health worst = HEALTH_OK;
+	size_t in_trouble = 0;
 	struct verdict v;
 	if (!ui->opens_on_worst)
 		return;
@@ -545,7 +552,10 @@ void ui_open_on_worst(struct ui *ui)
 		if (v.health > worst)
 			ui_show_deployment(ui, d->id);
 		worst = health_worse(worst, v.health);
+		in_trouble += v.health != HEALTH_OK;
 	}
+	if (model_deployment_count(m) > 1 && in_trouble != 1 && ui->app->demo == NULL)
+		ui_go_to(ui, SCREEN_FLEET);
 }
 
 /* Discovery ends once: a server that joins later does not bring it back. */

@@ -33,7 +33,7 @@ struct selection ui_selected(struct ui *ui)
 	return s;
 }
 
-/* A row of the fleet is a deployment: its name, badges and theme stand above the dialog. */
+/* The deployment of a row of the fleet: its name, badges and theme stand above the dialog. */
 static void show_fleet_selection(struct ui *ui)
 {
 	struct selection s = { 0 };
@@ -49,7 +49,7 @@ struct action_context ui_action_context(struct ui *ui)
 {
 	show_fleet_selection(ui);
 	struct selection s = ui_selected(ui);
-	if (s.group_id == 0 && s.node_id == 0)
+	if (s.group_id == 0 && s.node_id == 0 && ui->current != SCREEN_FLEET)
 		ui_selection_get(ui, &s);
 	const struct deployment *d = model_deployment(ui->app->model, ui->deployment_id);
 	/* With one master there is nothing to choose. */
@@ -149,6 +149,13 @@ void ui_open_failover(struct ui *ui)
 
 /* --- the open dialog --------------------------------------------------------------------------- */
 
+/* In the fleet, neighbouring rows belong to different deployments, so a confirmation begins with "deployment/". */
+static const char *deployment_to_confirm(const struct ui *ui)
+{
+	const struct action *a = ui->dialog.action;
+	return ui->current == SCREEN_FLEET && a->sheet.confirm[0] != '\0' ? app_section_name(ui->app, a->on.deployment_id) : "";
+}
+
 static void fill(struct ui *ui, struct view_context *c)
 {
 	const struct action *a = ui->dialog.action;
@@ -158,6 +165,12 @@ static void fill(struct ui *ui, struct view_context *c)
 	action_summarize(a, ui->app->model, app_now_ms(ui->app), &shown->summary);
 	ui_aim_tell(ui, shown);
 	text_format(shown->title, sizeof(shown->title), "%s%s%s", name, name[0] != '\0' ? ": " : "", a->sheet.title);
+	if (deployment_to_confirm(ui)[0] != '\0') {
+		text_format(shown->confirm_short, sizeof(shown->confirm_short), "%s/%s", name, sheet_confirmation(&a->sheet));
+		shown->confirm_what = NULL;
+	}
+	if (a->kind == &action_ckquorum)
+		shown->keys = "Tab voters and candidates";
 	c->deployment_id = a->on.deployment_id;
 }
 
@@ -250,6 +263,15 @@ static bool handle_enter(struct ui *ui, struct action *a)
 	return true;
 }
 
+static void show_quorum_details(struct ui *ui, struct action_context on)
+{
+	ui_dialog_close(ui);
+	ui->selection = (struct selection){ .deployment_id = on.deployment_id, .group_id = on.group_id };
+	for (size_t i = 0; i < SCREEN_COUNT; i++)
+		ui->built_for[i].has_selection = false;
+	ui_open_screen(ui, on.deployment_id, SCREEN_QUORUM);
+}
+
 static bool handle_key(struct ui *ui, uint32_t key)
 {
 	struct action *a = ui->dialog.action;
@@ -264,6 +286,8 @@ static bool handle_key(struct ui *ui, uint32_t key)
 		return action_toggle_keeping(a, ui->app->model, clock_mono_ms());
 	if (key == (KEYC_CTRL | 'f'))
 		toggle_rewrite(ui, a);
+	else if (key == KEYC_TAB && a->kind == &action_ckquorum)
+		show_quorum_details(ui, a->on);
 	else if (key == KEYC_TAB)
 		next_mode(ui, a);
 	else if (key == 'x' && a->sheet.state == SHEET_SENT)
@@ -275,6 +299,15 @@ static bool handle_key(struct ui *ui, uint32_t key)
 	return true;
 }
 
+/* Returns what follows "deployment/", or "" if that is missing. */
+static const char *after_deployment(const char *typed, const char *name)
+{
+	size_t len = strlen(name);
+	if (len == 0)
+		return typed;
+	return strncmp(typed, name, len) == 0 && typed[len] == '/' ? typed + len + 1 : "";
+}
+
 static void confirm(struct ui *ui, const char *typed)
 {
 	struct action *a = ui->dialog.action;
@@ -282,7 +315,7 @@ static void confirm(struct ui *ui, const char *typed)
 		dialog_reject(&ui->dialog, "not sent: " FILES_CHOICE_IS_MISSING);
 		return;
 	}
-	if (!action_confirmed(a, typed)) {
+	if (!action_confirmed(a, after_deployment(typed, deployment_to_confirm(ui)))) {
 		dialog_reject(&ui->dialog, "not sent: the name does not match");
 		return;
 	}

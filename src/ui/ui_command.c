@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "app/action/app_demotion.h"
+#include "app/demo/app_demo.h"
 #include "ui/ui_cli.h"
 #include "ui/ui_menu.h"
 #include "ui/ui_mouse.h"
@@ -17,6 +18,7 @@ static void prompt_filter(struct ui *ui, uint32_t key)
 	if (key == KEYC_ENTER) {
 		ui->prompting = false;
 		ui_selection_take_found(ui, v);
+		ui_search_fleet(ui);
 		return;
 	}
 	if (key == KEYC_ESC) {
@@ -136,7 +138,7 @@ static void refuse_to_sort(struct ui *ui, enum command cmd)
 /* The pane of events may be on the dashboard without the focus. */
 static void toggle_events(struct ui *ui, enum command cmd)
 {
-	size_t events = ui_screen_of(CMD_SCREEN_5);
+	size_t events = SCREEN_EVENTS;
 	struct view_context c = ui_context(ui);
 	if (ui_shows(ui, events))
 		ui->views[events]->ops->act(ui->views[events], &c, cmd);
@@ -149,8 +151,10 @@ static void toggle_map(struct ui *ui, enum command cmd)
 	(void)cmd;
 	if (ui->current == SCREEN_MAP || ui->current == SCREEN_TREE)
 		ui_show(ui, ui->current == SCREEN_MAP ? SCREEN_TREE : SCREEN_MAP);
+	else if (ui_focused_view(ui)->ops == &topology_view)
+		ui_open_screen(ui, ui->deployment_id, SCREEN_NODES);
 	else
-		app_notice(ui->app, HEALTH_UNKNOWN, "%s cannot be grouped: go to Nodes or Slots", ui_focused_view(ui)->ops->title);
+		app_notice(ui->app, HEALTH_UNKNOWN, "%s cannot be grouped", ui_focused_view(ui)->ops->title);
 }
 
 static void pick_theme(struct ui *ui, enum command cmd)
@@ -177,6 +181,8 @@ static void open_action(struct ui *ui, enum command cmd)
 		ui_menu_open(ui);
 	else if (cmd == CMD_FAILOVER)
 		ui_open_failover(ui);
+	else if (ui->replay != NULL) /* no Sentinel can be asked */
+		ui_open_screen(ui, ui->deployment_id, SCREEN_QUORUM);
 	else
 		ui_check_quorum(ui);
 }
@@ -196,6 +202,18 @@ static void cancel_demotion(struct ui *ui, enum command cmd)
 		app_demotion_cancel_shown(ui->app, ui->deployment_id);
 		app_notice(ui->app, HEALTH_OK, "the pending demotion is cancelled");
 	}
+}
+
+static void crash_demo_master(struct ui *ui, enum command cmd)
+{
+	struct action_context on = ui_action_context(ui);
+	const struct deployment *d = model_deployment(ui->app->model, on.deployment_id);
+	(void)cmd;
+	on.node_id = 0;
+	if (on.group_id == 0 && d != NULL && d->group_count > 0)
+		on.group_id = d->groups[0]->id;
+	if (!ui_refuses_past(ui) && !app_demo_run(ui->app, app_demo_port(ui->app, &on), "kill"))
+		app_notice(ui->app, HEALTH_UNKNOWN, "only a master of the demo can be crashed");
 }
 
 static void redraw(struct ui *ui, enum command cmd)
@@ -248,6 +266,7 @@ static void (*const program_commands[CMD_COUNT])(struct ui *, enum command) = {
 	[CMD_ACK] = ui_ack_key,
 	[CMD_ROLL] = ui_roll_command,
 	[CMD_CANCEL_DEMOTION] = cancel_demotion,
+	[CMD_DEMO_CRASH] = crash_demo_master,
 	[CMD_REDRAW] = redraw,
 	[CMD_SUSPEND] = suspend,
 	[CMD_BACK] = go_back,
@@ -363,7 +382,7 @@ static void take_key(struct ui *ui, uint32_t key)
 /* Whoever leaves the screen of events has seen them. */
 void ui_key(struct ui *ui, uint32_t key)
 {
-	size_t events = ui_screen_of(CMD_SCREEN_5);
+	size_t events = SCREEN_EVENTS;
 	bool was_shown = ui->current == events;
 	take_key(ui, key);
 	memset(ui->advice, 0, sizeof(ui->advice));

@@ -158,8 +158,8 @@ static void stop_watchers(struct ui *ui)
 static void show_demo_hint(struct app *app)
 {
 	char key[KEYMAP_HINT_BYTES];
-	app_notice(app, HEALTH_OK, "Demo: select a server and press %s to kill, hang or restart it",
-		   keymap_hint(&app->options->config.keys, CMD_ACTIONS, key));
+	app_notice(app, HEALTH_OK, "Demo: press %s to crash the master",
+		   keymap_hint(&app->options->config.keys, CMD_DEMO_CRASH, key));
 }
 
 struct ui *ui_open(struct app *app, struct buf *err)

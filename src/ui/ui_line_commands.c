@@ -19,6 +19,7 @@
 #include "ui/ui_theme.h"
 #include "ui/ui_words.h"
 #include "ui/ui_cli.h"
+#include "views/master_name.h"
 
 struct line_command {
 	const char *name, *argument, *help;
@@ -43,7 +44,7 @@ static bool is_former_name(const char *word, enum command screen)
 	static const struct {
 		const char *name;
 		enum command screen;
-	} former[] = { { "lag", CMD_SCREEN_3 }, { "log", CMD_SCREEN_5 }, { "failover", CMD_SCREEN_9 }, { "history", CMD_SCREEN_9 } };
+	} former[] = { { "topo", CMD_SCREEN_2 }, { "repl", CMD_SCREEN_3 }, { "log", CMD_SCREEN_5 }, { "failover", CMD_SCREEN_9 }, { "history", CMD_SCREEN_9 } };
 	for (size_t i = 0; i < sizeof(former) / sizeof(former[0]); i++)
 		if (former[i].screen == screen && strcasecmp(word, former[i].name) == 0)
 			return true;
@@ -101,7 +102,8 @@ static void complete_deployment(struct ui *ui, const char *typed, struct line_ca
 /* The whole address, or a part of it: a port will mostly do. Counts who could be meant. */
 static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const char *wanted, size_t *count)
 {
-	const struct node *found = NULL;
+	const struct node *found = NULL, *on_port = NULL;
+	size_t on_port_count = 0;
 	char addr[ENDPOINT_TEXT_BYTES], text[ENDPOINT_TEXT_BYTES];
 	const char *as_address = host_name_to_address(ui_model(ui), deployment_id, wanted, text);
 	*count = 0;
@@ -116,8 +118,14 @@ static const struct node *find_node(struct ui *ui, uint32_t deployment_id, const
 			continue;
 		found = n;
 		(*count)++;
+		if (strrchr(addr, ':') != NULL && strcmp(strrchr(addr, ':') + 1, wanted) == 0) {
+			on_port = n;
+			on_port_count++;
+		}
 	}
-	return found;
+	if (on_port_count == 1) /* 6380 does not mean 26380 */
+		*count = 1;
+	return on_port_count == 1 ? on_port : found;
 }
 
 static const struct node *node_named(struct ui *ui, const char *argument, struct buf *err)
@@ -135,10 +143,21 @@ static const struct node *node_named(struct ui *ui, const char *argument, struct
 	return n;
 }
 
+/* NULL without a message: no master has that name. */
+static const struct group *master_named(struct ui *ui, const char *name, struct buf *err)
+{
+	size_t count;
+	const struct group *g = master_by_name(ui_model(ui), ui->deployment_id, name, &count);
+	if (count > 1)
+		buf_addf(err, "%s could be more than one: type DEPLOYMENT/%s", name, name);
+	return count == 1 ? g : NULL;
+}
+
 static bool run_node(struct ui *ui, const char *argument, struct buf *err)
 {
-	const struct node *n = node_named(ui, argument, err);
-	if (n == NULL)
+	const struct group *g = master_named(ui, argument, err);
+	const struct node *n = g != NULL ? model_node(ui_model(ui), g->master_id) : NULL;
+	if (n == NULL && (err->len > 0 || (n = node_named(ui, argument, err)) == NULL))
 		return false;
 	if (n->deployment_id != ui->deployment_id)
 		ui_show_deployment(ui, n->deployment_id);
@@ -163,13 +182,12 @@ static bool run_cli(struct ui *ui, const char *argument, struct buf *err)
 	return err->len == 0;
 }
 
-static const struct group *master_named(struct ui *ui, const char *name)
+static void complete_node_or_master(struct ui *ui, const char *typed, struct line_candidates *out)
 {
-	const struct deployment *d = model_deployment(ui_model(ui), ui->deployment_id);
-	for (size_t i = 0; d != NULL && d->kind == KIND_SENTINEL && i < d->group_count; i++)
-		if (strcmp(d->groups[i]->name, name) == 0)
-			return d->groups[i];
-	return NULL;
+	complete_node(ui, typed, out);
+	FOR_EACH_DEPLOYMENT(d, ui_model(ui))
+		for (size_t i = 0; d->kind == KIND_SENTINEL && typed[0] != '\0' && i < d->group_count; i++)
+			line_candidates_add(out, d->groups[i]->name, typed, strlen(typed));
 }
 
 static bool run_info(struct ui *ui, const char *argument, struct buf *err)
@@ -178,8 +196,10 @@ static bool run_info(struct ui *ui, const char *argument, struct buf *err)
 		ui_command(ui, CMD_INFO);
 		return true;
 	}
-	const struct group *g = master_named(ui, argument);
-	const struct node *n = g == NULL ? node_named(ui, argument, err) : NULL;
+	const struct group *g = master_named(ui, argument, err);
+	if (g != NULL && model_deployment(ui_model(ui), g->deployment_id)->kind == KIND_REPLICATION && strchr(argument, ':'))
+		g = NULL; /* that is the address of a server */
+	const struct node *n = g == NULL && err->len == 0 ? node_named(ui, argument, err) : NULL;
 	if (n == NULL && g == NULL)
 		return false;
 	ui_replies_open(ui, n, g);
@@ -202,7 +222,7 @@ static bool run_filter(struct ui *ui, const char *argument, struct buf *err)
 
 static bool run_slot(struct ui *ui, const char *argument, struct buf *err)
 {
-	size_t slots = ui_screen_of(CMD_SCREEN_4);
+	size_t slots = SCREEN_SLOTS;
 	if (!ui_view_applies(ui, ui->views[slots])) {
 		buf_addstr(err, "only a cluster has slots");
 		return false;
@@ -225,13 +245,21 @@ static bool run_sort(struct ui *ui, const char *argument, struct buf *err)
 	return false;
 }
 
+/* The dashboard's table becomes the list of all servers for what only that can do. */
+static struct view *arranged_view(struct ui *ui)
+{
+	if (ui_focused_view(ui)->ops == &topology_view)
+		ui_open_screen(ui, ui->deployment_id, SCREEN_NODES);
+	return ui_focused_view(ui);
+}
+
 static bool run_by(struct ui *ui, const char *argument, struct buf *err)
 {
-	struct view *v = ui_focused_view(ui);
+	struct view *v = arranged_view(ui);
 	if (v->ops->by != NULL && v->ops->by(v, argument))
 		return true;
 	if (v->ops->by == NULL)
-		buf_addf(err, "%s cannot be grouped: go to Nodes or Slots", v->ops->title);
+		buf_addf(err, "%s cannot be grouped", v->ops->title);
 	else
 		buf_addf(err, "%s cannot be shown by %s", v->ops->title, argument);
 	return false;
@@ -260,7 +288,7 @@ static const char *unknown_column(const struct view_ops *ops, const char *list, 
 
 static bool run_columns(struct ui *ui, const char *argument, struct buf *err)
 {
-	struct view *v = ui_focused_view(ui);
+	struct view *v = arranged_view(ui);
 	size_t len = 0;
 	if (v->ops->choose == NULL || v->ops->columns == NULL) {
 		buf_addf(err, "those of %s cannot be chosen", v->ops->title);
@@ -405,8 +433,8 @@ static const struct line_command line_commands[] = {
 	  KEYS_LIVE, ui_answer_open, ui_answer_complete },
 	{ "at", "TIME", "time travel: show an earlier moment", KEYS_ALWAYS, ui_history_at, NULL },
 	{ "speed", "N", "set the replay speed", KEYS_REPLAY, ui_replay_speed, NULL },
-	{ "node", "NAME", "show a node, by its name or address", KEYS_ALWAYS, run_node, complete_node },
-	{ "info", "[SERVER]", "raw replies: INFO, SENTINEL, CLUSTER NODES", KEYS_ALWAYS, run_info, complete_node },
+	{ "node", "NAME", "show a server or master, by name or address", KEYS_ALWAYS, run_node, complete_node_or_master },
+	{ "info", "[SERVER]", "raw replies: INFO, SENTINEL, CLUSTER NODES", KEYS_ALWAYS, run_info, complete_node_or_master },
 	{ "cli", "[SERVER]", "open redis-cli or valkey-cli on a server", KEYS_ALWAYS, run_cli, complete_node },
 	{ "slot", "KEY", "find a key, slot or shard in the slot map", KEYS_ALWAYS, run_slot, NULL },
 	{ "screen", "NAME", "go to a screen", KEYS_ALWAYS, run_screen, complete_screen },
@@ -434,6 +462,10 @@ static bool run_demo(struct ui *ui, const char *command, const char *operation, 
 {
 	struct action_context on = ui_action_context(ui);
 	const struct node *n = node_by_name_or_address(ui->app->model, on.deployment_id, name, 0);
+	char addr[ENDPOINT_TEXT_BYTES];
+	text_format(addr, sizeof(addr), DEMO_HOST ":%s", name);
+	if (n == NULL) /* a port will do */
+		n = node_by_name_or_address(ui->app->model, on.deployment_id, addr, 0);
 	if (name[0] != '\0')
 		on = (struct action_context){ .node_id = n != NULL ? n->id : 0 };
 	if (name[0] == '\0' && app_demo_port(ui->app, &on) == 0) {
@@ -503,7 +535,7 @@ static size_t all_names(const struct ui *ui, const char *out[NAMES_MAX])
 	for (size_t i = 0; action_at(i) != NULL && count < NAMES_MAX; i++)
 		out[count++] = action_at(i)->name;
 	for (size_t i = 0; i < key_binding_count && count < NAMES_MAX; i++)
-		if (has_use(ui, key_bindings[i].use))
+		if (has_use(ui, key_bindings[i].use) && (key_bindings[i].command != CMD_DEMO_CRASH || ui->app->demo != NULL))
 			out[count++] = key_bindings[i].name;
 	return count;
 }

@@ -37,6 +37,8 @@ static void focus_pane(struct ui *ui, size_t screen)
 {
 	if (ui->current == SCREEN_LOAD && screen >= SCREEN_LOAD_PANES)
 		ui->load.focus = (enum load_pane)(screen - SCREEN_LOAD_PANES);
+	if (screen != ui->current && screen == ui_partner_of(ui->current))
+		ui_show(ui, screen);
 	if (ui->current != SCREEN_DASHBOARD || ui->zoomed || ui->focus == screen)
 		return;
 	ui->focus = ui->focus_chosen = screen;

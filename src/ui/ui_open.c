@@ -43,8 +43,7 @@ void ui_open_node(struct ui *ui, uint32_t node_id)
 	ui_show(ui, SCREEN_NODE);
 }
 
-/* Like ui_go_to, but Esc returns to the current screen. */
-static void open_screen(struct ui *ui, uint32_t deployment_id, size_t screen)
+void ui_open_screen(struct ui *ui, uint32_t deployment_id, size_t screen)
 {
 	struct ui_place from;
 
@@ -131,9 +130,25 @@ void ui_open_wished(struct ui *ui, unsigned effect)
 	if ((effect & EFFECT_LIST_CLIENTS) && !ui->past)
 		app_want_clients(ui->app, raw_selection(ui).node_id, true);
 	if (effect & EFFECT_OPEN_FAILOVERS)
-		open_screen(ui, ui->deployment_id, ui_screen_of(CMD_SCREEN_9));
-	if ((effect & EFFECT_OPEN_DEPLOYMENT) && model_deployment(ui_model(ui), deployment_id))
-		open_screen(ui, deployment_id, SCREEN_DASHBOARD);
+		ui_open_screen(ui, ui->deployment_id, SCREEN_FAILOVERS);
+	if ((effect & EFFECT_OPEN_DEPLOYMENT) && model_deployment(ui_model(ui), deployment_id)) {
+		ui_selection_take(ui, ui_focused_view(ui));
+		ui_open_screen(ui, deployment_id, SCREEN_DASHBOARD);
+	}
+}
+
+void ui_search_fleet(struct ui *ui)
+{
+	struct view *own = ui_focused_view(ui), *fleet = ui->views[SCREEN_FLEET];
+	const struct view_context c = ui_context(ui);
+
+	if (own->ops != &topology_view || own->list.count > 0 || c.deployment_count < 2)
+		return;
+	view_set_filter(fleet, own->filter);
+	ui_refresh_view(ui, fleet, &c);
+	view_set_filter(fleet->list.count > 0 ? own : fleet, "");
+	if (fleet->list.count > 0)
+		ui_open_screen(ui, ui->deployment_id, SCREEN_FLEET);
 }
 
 void ui_go_back(struct ui *ui)

@@ -19,13 +19,22 @@
 #include "ui/ui_password.h"
 #include "ui/ui_replay.h"
 #include "ui/ui_replies.h"
+#include "ui/ui_tabs.h"
 #include "views/view.h"
 
 /* Rows of the table of screens; the one of a key is found by ui_screen_of. */
 enum {
 	SCREEN_DASHBOARD = 0,
 	SCREEN_TREE,
-	SCREEN_NODE = 10,
+	SCREEN_LAG,
+	SCREEN_SLOTS,
+	SCREEN_EVENTS,
+	SCREEN_QUORUM,
+	SCREEN_NODES,
+	SCREEN_DOCTOR,
+	SCREEN_FAILOVERS,
+	SCREEN_FLEET,
+	SCREEN_NODE,
 	SCREEN_ROLL = 13,
 	SCREEN_MAP, /* shares the tab of SCREEN_TREE, and is shown first */
 	SCREEN_PROBLEMS,
@@ -36,7 +45,7 @@ enum {
 };
 
 struct ui_screen {
-	char key;                    /* of its tab; none: it has no tab */
+	char key;                    /* none: only another screen leads to it */
 	enum command command;
 	const char *name, *short_name;
 	const struct view_ops *ops;  /* NULL: a screen of several panes, or a screen that is not there yet */
@@ -97,6 +106,7 @@ struct ui {
 	int64_t frozen_at_ms;
 	struct model *frozen_model; /* a copy of then: sorting, filters and other screens work on it */
 	uint32_t deployment_id;
+	uint32_t followed_id;     /* the deployment to which the cursor of the fleet has last led the header */
 	/* the frame step */
 	bool dirty, key_dirty;
 	int header_rows;          /* in the last frame */
@@ -160,6 +170,7 @@ void ui_unfreeze(struct ui *ui);
 bool ui_has_dialog(const struct ui *ui); /* or the menu of actions */
 
 void ui_draw(struct ui *ui); /* within a frame */
+void ui_draw_view(struct ui *ui, struct view *v, const struct view_context *c, const struct pane *p, bool focused);
 void ui_send_frame(struct ui *ui);
 
 /* --- ui_screens.c --- */
@@ -167,7 +178,6 @@ bool ui_has_panes(const struct ui *ui); /* the screen that is shown: Tab and zoo
 size_t ui_screen_of(enum command cmd); /* SCREEN_COUNT: of none */
 void ui_screens_open(struct ui *ui);
 void ui_screens_close(struct ui *ui);
-size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active);
 /* Rects of the dashboard; their views are screens. */
 size_t ui_dashboard_panes(struct ui *ui, const struct view_context *c, int height, int width,
 			  struct rect out[SCREEN_COUNT]);
@@ -181,6 +191,8 @@ uint32_t ui_dashboard_node(const struct ui *ui, const struct view_context *c);
 void ui_show(struct ui *ui, size_t screen); /* and nothing else */
 void ui_show_deployment(struct ui *ui, uint32_t deployment_id);
 void ui_move_deployment(struct ui *ui, int step);
+/* On the fleet, the header is about the deployment of the selected master, or of the worst one. */
+void ui_follow_fleet(struct ui *ui);
 
 /* --- ui_selection.c --- */
 /* Returns the operator's selection in the shown deployment. False: there is none. */
@@ -204,6 +216,10 @@ void ui_open_wished(struct ui *ui, unsigned effect);
 /* It had nothing to open: the selection's node, else its master, else the reason why not. */
 void ui_open_anything(struct ui *ui, enum command cmd);
 void ui_go_back(struct ui *ui);
+/* Like ui_go_to, but Esc returns to the current screen. */
+void ui_open_screen(struct ui *ui, uint32_t deployment_id, size_t screen);
+/* A filter that finds nothing on the dashboard continues in the fleet, if it finds a master there. */
+void ui_search_fleet(struct ui *ui);
 /* The one whose tab is lit: that under a node's screen. */
 size_t ui_screen_below(const struct ui *ui);
 
@@ -248,7 +264,7 @@ struct action_context ui_action_context(struct ui *ui);
 /* True: the history is shown, and it says so. Its ids mean other servers now, and nothing is done to them. */
 bool ui_refuses_past(struct ui *ui);
 void ui_open_action(struct ui *ui, const struct action_kind *kind);
-/* Shows the deployment with the worst health, if opens_on_worst is still set. */
+/* Shows the only deployment in trouble, or else the fleet, if opens_on_worst is still set. */
 void ui_open_on_worst(struct ui *ui);
 /* The key of a failover, which follows line 2. */
 void ui_open_failover(struct ui *ui);

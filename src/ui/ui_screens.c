@@ -1,4 +1,4 @@
-/* Which screens there are, which is shown, and what has the focus. Keys, tabs, the dashboard's panes
+/* Which screens there are, which is shown, and what has the focus. Keys, the dashboard's panes
  * and the views themselves all come from the table: a screen is one line here. */
 #include "ui/ui_private.h"
 #include "views/replies/replies.h"
@@ -6,8 +6,8 @@
 
 const struct ui_screen ui_screens[] = {
 	{ '1', CMD_SCREEN_1, "Dashboard", "Dash", NULL, false },
-	{ '2', CMD_SCREEN_2, "Topology", "Topo", &topology_view, true },
-	{ '3', CMD_SCREEN_3, "Replication", "Repl", &replication_view, false },
+	{ '2', CMD_SCREEN_2, "Hosts", "Hosts", &topology_view, true },
+	{ '3', CMD_SCREEN_3, "Lag", "Lag", &replication_view, false },
 	{ '4', CMD_SCREEN_4, "Slots", "Slots", &slots_view, true },
 	{ '5', CMD_SCREEN_5, "Events", "Events", &events_view, true },
 	{ '6', CMD_SCREEN_6, "Quorum", "Quorum", &agreement_view, false },
@@ -19,7 +19,7 @@ const struct ui_screen ui_screens[] = {
 	{ '\0', CMD_NONE, "Last failover", "Failover", &last_failover_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Trends", "Trends", &trends_view, true }, /* a pane alone */
 	{ '\0', CMD_NONE, "Rolling restart", "Roll", &roll_view, false }, /* SCREEN_ROLL */
-	{ '\0', CMD_NONE, "Topology", "Topo", &map_view, false }, /* SCREEN_MAP */
+	{ '\0', CMD_NONE, "Hosts", "Hosts", &map_view, false }, /* SCREEN_MAP */
 	{ '!', CMD_PROBLEMS, "Problems", "Problems", &problems_view, true }, /* SCREEN_PROBLEMS */
 	{ '\0', CMD_NONE, "Replies", "Replies", &replies_view, false }, /* SCREEN_REPLIES */
 	{ 'L', CMD_SCREEN_LOAD, "Load", "Load", NULL, false }, /* SCREEN_LOAD, and its panes */
@@ -61,49 +61,6 @@ void ui_screens_close(struct ui *ui)
 {
 	for (size_t i = 0; i < SCREEN_COUNT; i++)
 		view_free(ui->views[i]);
-}
-
-static bool tab_applies(const struct ui *ui, size_t screen)
-{
-	const struct deployment *d = model_deployment(ui_model(ui), ui->deployment_id);
-	const struct view_ops *ops = ui_screens[screen].ops;
-	if (ops == &fleet_view)
-		return model_deployment_count(ui_model(ui)) > 1;
-	return ops == NULL || ops->applies == NULL || ops->applies(d != NULL ? d->kind : KIND_UNKNOWN);
-}
-
-/* Where there is no room, the highest value loses its tab first. Dashboard, Topology, Slots and Problems keep theirs. */
-static int tab_spare(enum command cmd)
-{
-	static const int spare[CMD_COUNT] = { [CMD_SCREEN_5] = 1, [CMD_SCREEN_3] = 2, [CMD_SCREEN_6] = 3, [CMD_SCREEN_0] = 4,
-					      [CMD_SCREEN_8] = 5, [CMD_SCREEN_LOAD] = 6, [CMD_SCREEN_7] = 7, [CMD_SCREEN_9] = 8 };
-	return spare[cmd];
-}
-
-/* A node's details belong to the tab that opened them, but the replies are a screen without a tab. */
-static size_t active_screen(const struct ui *ui)
-{
-	size_t shown = ui->current == SCREEN_REPLIES ? ui->current : ui_screen_below(ui);
-	return shown == SCREEN_MAP ? SCREEN_TREE : shown;
-}
-
-size_t ui_tabs(const struct ui *ui, struct tab out[SCREEN_COUNT], size_t *active)
-{
-	size_t count = 0, shown = active_screen(ui);
-	*active = SCREEN_COUNT;
-	for (size_t i = 0; i < SCREEN_COUNT; i++) {
-		const struct ui_screen *s = &ui_screens[i];
-		bool is_doctor = s->ops == &doctor_view;
-		if (s->key == '\0' || (i != shown && !tab_applies(ui, i)))
-			continue;
-		if (i == shown)
-			*active = count;
-		out[count++] = (struct tab){ .key = s->key, .name = s->name, .short_name = s->short_name,
-					     .spare = i == shown ? 0 : tab_spare(s->command),
-					     .warnings = is_doctor ? ui->doctor.steady_warnings : 0,
-					     .has_critical = is_doctor && ui->doctor.has_critical };
-	}
-	return count;
 }
 
 /* --- the panes of the dashboard ---------------------------------------------------------------- */
@@ -184,6 +141,8 @@ void ui_move_focus(struct ui *ui, int step)
 	/* In the order in which they stand on the screen. */
 	size_t count = ui_dashboard_panes(ui, &c, body_height(ui), screen_width(ui->screen),
 					  rects);
+	if (ui_partner_of(ui->current) != ui->current)
+		ui_show(ui, ui_partner_of(ui->current));
 	if (ui->current != SCREEN_DASHBOARD || count == 0)
 		return;
 	size_t at = 0;
@@ -230,7 +189,7 @@ void ui_go_to(struct ui *ui, size_t screen)
 	if (screen == SCREEN_LOAD && ui->current != SCREEN_LOAD)
 		ui_load_open(ui);
 	ui_show(ui, screen == SCREEN_TREE ? SCREEN_MAP : screen);
-	ui->node_id = 0;
+	ui->node_id = ui->followed_id = 0;
 	ui->back_count = 0;
 }
 
@@ -259,4 +218,22 @@ void ui_move_deployment(struct ui *ui, int step)
 		;
 	if (d != NULL)
 		ui_show_deployment(ui, d->id);
+}
+
+void ui_follow_fleet(struct ui *ui)
+{
+	struct view *v = ui->views[SCREEN_FLEET];
+	struct selection s = { 0 };
+	struct verdict verdict;
+	if (ui->current != SCREEN_FLEET || ui_has_dialog(ui))
+		return;
+	struct view_context c = ui_context(ui);
+	ui_refresh_view(ui, v, &c);
+	v->ops->selection(v, &s);
+	const struct deployment *d = model_deployment(c.model, s.deployment_id);
+	if (d == NULL || d->id == ui->followed_id)
+		return;
+	health_deployment(c.model, d, c.now_ms, &verdict);
+	if (v->list.chosen || v->filter[0] != '\0' || verdict.health != HEALTH_OK)
+		ui->deployment_id = ui->followed_id = d->id;
 }

@@ -16,13 +16,11 @@ bool ui_selection_get(const struct ui *ui, struct selection *out)
 
 static bool lists_servers(const struct view *v)
 {
-	return v->ops->selection && v->ops != &events_view && v->ops != &fleet_view;
+	return v->ops->selection && v->ops != &events_view;
 }
 
 void ui_selection_take(struct ui *ui, const struct view *v)
 {
-	if (v->ops == &fleet_view)
-		ui->selected_ms = app_now_ms(ui->app);
 	if (!lists_servers(v))
 		return;
 	ui->selection = (struct selection){0};
@@ -48,7 +46,8 @@ struct action_context ui_selection_context(struct ui *ui)
 {
 	struct action_context on = ui_action_context(ui);
 	bool has_own_subject = ui_is_detail_screen(ui->current) || ui->current == SCREEN_LOAD ||
-			       ui->current == SCREEN_ROLL || ui_focused_view(ui)->filter[0];
+			       ui->current == SCREEN_ROLL || ui->current == SCREEN_FLEET ||
+			       ui_focused_view(ui)->filter[0];
 	struct selection s;
 
 	if (!has_own_subject && ui_selection_get(ui, &s) && s.group_id != 0) {
@@ -61,7 +60,7 @@ struct action_context ui_selection_context(struct ui *ui)
 /* A plan and a rolling restart keep the cursor on their next step. ui_load_open serves the Load screen. */
 static bool follows_selection(const struct view *v, size_t screen)
 {
-	return (screen < SCREEN_NODE || screen == SCREEN_MAP) && lists_servers(v);
+	return (screen < SCREEN_FLEET || screen == SCREEN_MAP) && lists_servers(v);
 }
 
 void ui_selection_show(struct ui *ui, size_t screen, const struct view_context *c)

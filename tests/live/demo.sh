@@ -141,10 +141,10 @@ other_nodes() {
 }
 # Roles have changed since the start.
 screen_keys 3
-wait_screen '^│● [0-9]+ .* up ' 60
-lagging=$(screen_text | sed -En 's/^│● ([0-9]+) .* up .*/\1/p' | tail -n 1)
+wait_screen '^│● redis-[0-9] .* up ' 60
+lagging=$(screen_text | sed -En 's/^│● (redis-[0-9]) .* up .*/\1/p' | tail -n 1)
 type_line "node $lagging"
-replica=$lagging check "the menu offers a lag" menu_runs lag
+replica=$(awk -v n="${lagging#redis-}" 'NR == n { print $1 }' "$FOLDER/nodes.txt") check "the menu offers a lag" menu_runs lag
 screen_keys 3
 check "the replica's bar grows" wait_screen "^│. $lagging .*■■" 60
 others=$(other_nodes)
@@ -178,7 +178,12 @@ tm kill-server
 expect_gone "end of the terminal"
 
 demo_starts sentinel 7
-wait_screen "┌ Topology"
+check "the first screen offers to crash the master" wait_screen 'K crash the master' 60
+wait_screen "$CAN_FAIL_OVER" 60
+check "and has no warning" screen_lacks '[◐✖]'
+screen_keys K
+check "afterwards it has the outage and the loss" \
+	wait_screen 'writes failed for [0-9.]+ s; no data is known to be lost|(data|writes) lost' 90
 screen_keys q
 expect_gone "key q"
 

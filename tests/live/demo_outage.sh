@@ -34,11 +34,11 @@ check "the demo is healthy" wait_screen "$STATE_OK.*is master" 90
 REDOUBT_DEMO=$(echo "$XDG_RUNTIME_DIR"/redoubt-demo-*)
 export REDOUBT_DEMO
 demo_never_tilts
-master=$(screen_text | sed -En '2s/.* ([0-9]+) is master.*/\1/p')
+master=$(awk '$2 == "master" { print $1 }' "$REDOUBT_DEMO/nodes.txt")
 screen_keys a G
 check "the menu offers the outage" wait_screen '> Demo: stage outage' 30
 screen_keys Enter '!'
-check "the plan forbids starting the master" wait_screen "Do not start $master" 60
+check "the plan forbids starting the master" wait_screen "Do not start redis-1" 60
 check "the screen counts the problems" wait_screen 'Problems  [0-9]+' 30
 wait_screen "$STATE_NO_MASTER" 60
 check "the steps lead to a healthy deployment" wait_for 100 "the plan is done" follow_plan

@@ -303,6 +303,7 @@ screen_start 120x40 "${NOTE_STATUS[@]}" "$REDOUBT" --pass-file "$PASS_FILE" \
 	--sentinel-pass-file "$SENTINEL_PASS_FILE" --timeout 1 --log "$WORK/log" --record "$WORK/set.rec" \
 	"127.0.0.1:$M" nosuchhost.invalid:6379 \
 	"127.0.0.1:${HOSTILE_PORT[silent]}" "127.0.0.1:${HOSTILE_PORT[flood]}" "127.0.0.1:${HOSTILE_PORT[slow]}"
+open_dashboard
 check "the master is shown" wait_screen "$(node_row "$M" master)" 60
 wait_check 60 "the stopped node does not reply" recorded_node "127.0.0.1:$R1" "$IS_SILENT"
 check "its row says for how long" wait_screen "$(node_row "$R1" replica "[^│]*$AGE")" 60

@@ -68,7 +68,7 @@ opens() {
 }
 check "dashboard: a node of the tree" opens 'g j Enter' "$NODE_SCREEN"
 check "map: the node" opens '2 j Enter' "$NODE_SCREEN"
-check "topology: details, then the node" opens '2 b g j Enter Enter' "$NODE_SCREEN"
+check "topology: the node" opens '2 b g j Enter' "$NODE_SCREEN"
 check "replication: the replica" opens '3 g j Enter' "^┌ Node  127.0.0.1:$R"
 # A set that had settled before redoubt came has no event yet.
 scli "${PORTS[2]}" sentinel set mymaster parallel-syncs 1 >/dev/null
@@ -114,7 +114,7 @@ wait_for 60 "the first row" sleep_off
 check "a double click opens" eval 'click "$FOURTH" 0 twice; wait_screen "^┌ Node  127.0.0.1:$FOURTH" 60'
 screen_keys 2 b g
 wait_screen '^┌ Topology' 60
-check "topology cannot be sorted, and says so" eval 'click "node "; wait_screen "Topology cannot be sorted" 60'
+check "a click sorts the dashboard's table too" eval 'click "node "; wait_screen "node▲" 60'
 check "a click on a hint presses its key" eval 'click "a actions"; wait_screen "┌ Actions" 60'
 check "a click selects an action" eval 'click "Test the connection"; wait_screen "> Test the connection" 60'
 check "a double click opens its dialog" eval 'click "Set the quorum" 0 twice; wait_screen "┌ Set the quorum" 60'

@@ -85,6 +85,8 @@ wait_for 60 "replica is linked" linked "$B1" || bail "replica $B1 synchronises"
 
 if command -v tmux >/dev/null; then
 	screen_redoubt 110x34 --timeout 60 "127.0.0.1:$A" "127.0.0.1:$B"
+	check "two healthy deployments open on the fleet" wait_screen '^┌ Fleet' 60
+	screen_keys 1
 	wait_screen "$(node_row "$A1" replica)" 60
 	# The other one must be known as well before its sheet can be opened.
 	screen_keys ']'
@@ -131,6 +133,27 @@ if command -v tmux >/dev/null; then
 			[ "$(info_field "$A" replication master_failover_state)" = no-failover ]
 	}
 	wait_for 90 "the failover is over" eval "is_master_again || linked $A" || bail "the set settles"
+
+	printf '[deployment %s]\ntargets = 127.0.0.1:%s\npass-file = %s\n%s\n' \
+		eu "$A" "$PASS_FILE" 'read-only = yes' us "$B" "$PASS_FILE" 'label = PROD' >"$WORK/fleet.conf"
+	chmod 600 "$WORK/fleet.conf"
+	screen_start 110x34 "$REDOUBT" --no-history --rewrite-config never --timeout 60 -c "$WORK/fleet.conf"
+	open_dashboard
+	screen_keys 0
+	wait_screen "us +PROD +$B +1/1" 60
+	screen_keys / read-only Enter f
+	check "fleet: f obeys the row's read-only" wait_screen 'read-only: no action' 60
+	leave_sheet
+	screen_keys / C-u PROD Enter f
+	wait_screen "$DIALOG_ASKS" 60
+	equal "fleet: f asks for the deployment too" "us/$B" "$(prompted_name)"
+	sheet_listens
+	answer "127.0.0.1:$B"
+	check "fleet: the master's name is not enough" wait_screen 'the name does not match' 60
+	screen_keys C-u
+	answer "us/127.0.0.1:$B"
+	check "fleet: both names start the switchover" wait_for 60 "the old master follows" linked "$B"
+	screen_stop
 else
 	skip "no tmux here: keys in one read, actions on their way"
 fi

@@ -368,9 +368,9 @@ check "an unknown command: the one that was meant" wait_screen 'unknown command 
 type_line 'sort nonsense'
 check "an unknown column is refused" wait_screen 'Nodes has no column nonsense' 30
 screen_keys :
-screen_keys -l 'screen to'
+screen_keys -l 'screen ho'
 screen_keys Tab
-check "Tab completes" wait_screen '^:screen topology' 30
+check "Tab completes" wait_screen '^:screen hosts' 30
 screen_keys C-u
 screen_keys -l 'scr'
 screen_keys Escape

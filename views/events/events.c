@@ -340,8 +340,8 @@ static void say_none(const struct pane *in, const struct view *v, const struct v
 	if (v->filter[0])
 		snprintf(text, sizeof(text), "nothing matches the filter");
 	else if (c->is_demo && !c->replay && !c->read_only)
-		snprintf(text, sizeof(text), "For a failover, select a master, press %s and choose \"Demo: kill server\".",
-			 keymap_hint(c->keys, CMD_ACTIONS, key));
+		snprintf(text, sizeof(text), "Press %s to crash the master, and watch the failover.",
+			 keymap_hint(c->keys, CMD_DEMO_CRASH, key));
 	else if (((const struct events *)(const void *)v)->hidden.count + v->list.count > 0)
 		snprintf(text, sizeof(text), "nothing important");
 	else if (d && d->complete_ms != 0 && !c->replay)

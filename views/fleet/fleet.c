@@ -1,25 +1,40 @@
-/* All deployments, the worst first: which one needs somebody now. Everything a row says is worked
- * out in rebuild, in one pass over the members of each, so that a frozen fleet stays of its moment. */
+/* The fleet: the masters of all deployments in one table, the worst first, above one log.
+ *
+ * A deployment has a row of its own if its shards are too many, or if its masters' rows do not show what
+ * is wrong with it. What a master's row says is filled in when it is drawn. */
 #include <stdlib.h>
-#include <string.h>
 
-#include "base/mem.h"
-#include "base/port.h"
-#include "base/text.h"
-#include "analysis/status_line/headline.h"
-#include "analysis/health/peer_report.h"
-#include "analysis/replication/lag.h"
-#include "analysis/health/availability.h"
+#include "analysis/facts/write_stop.h"
+#include "analysis/health/liveness.h"
+#include "analysis/state/server_state.h"
 #include "analysis/status_line/discovery.h"
-#include "views/fleet/fleet_private.h"
-#include "analysis/state/group_state.h"
+#include "base/mem.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "views/events/event_rows.h"
+#include "views/master_name.h"
+#include "views/topology/server_table.h"
 
-#define SINCE_JITTER_MS 3000 /* servers count whole seconds: a "since" of theirs wobbles */
+#define WEIGHED_MAX 64 /* masters for which the order considers whether they can fail over */
+#define LOG_FROM    14 /* rows of the screen's body */
+#define LOG_LEAST   5
 
-/* Names for the `:` line. */
-static const char *const sort_columns[SORT_COUNT + 1] = {
-    [SORT_WORST] = "worst", [SORT_NAME] = "name", [SORT_KIND] = "kind",
-    [SORT_NODES] = "nodes", [SORT_LAG] = "lag",   [SORT_EVENT] = "event",
+/* A row before it has its place. */
+struct candidate {
+	const struct deployment *deployment;
+	const struct group *group; /* NULL: the deployment's own row */
+	const char *name;
+	enum health health;
+	double value; /* by which it is sorted */
+};
+
+struct fleet {
+	struct topology table;
+	struct candidate *candidates;
+	size_t candidate_count, candidate_cap;
+	size_t masters, weighed, steady_rows;
+	const char *fullest; /* the name of the master with the largest share of its maxmemory; or NULL */
+	double fullest_percent;
 };
 
 static struct fleet *fleet_of(const struct view *v)
@@ -27,362 +42,312 @@ static struct fleet *fleet_of(const struct view *v)
 	return (struct fleet *)(void *)v;
 }
 
+static void fleet_init(struct view *v)
+{
+	topology_of(v)->is_fleet = true;
+	topology_of(v)->form = FORM_FOLDED;
+}
+
 static void fleet_done(struct view *v)
 {
-	free(fleet_of(v)->rows);
+	free(topology_of(v)->rows);
+	free(fleet_of(v)->candidates);
 }
 
-/* --- what a row says ----------------------------------------------------------------------- */
-
-/* Where redoubt cannot reach the master the word of the others stands. */
-static bool is_served(const struct view_context *c, const struct group *g,
-		      const struct availability *service)
+static struct view_settings settings_of(const struct view_context *c, const struct deployment *d)
 {
-	const struct node *master = model_node(c->model, g->master_id);
-
-	if (service->state == AVAILABILITY_UNKNOWN && service->why == DENIED_NOT)
-		return master && peer_report_is_up(c->model, master);
-	return service->state == AVAILABILITY_OK || service->state == AVAILABILITY_DEGRADED;
+	return c->settings ? c->settings(c->settings_owner, d->id) : (struct view_settings){0};
 }
 
-static bool takes_writes(const struct view_context *c, const struct group *g)
-{
-	const struct writes_state writes = group_writes_state(c->model, g, c->now_ms);
+/* --- which rows there are ------------------------------------------------------------------ */
 
-	return is_served(c, g, &writes.service);
+static void add_server_names(struct buf *text, const struct model *m, const struct node *n)
+{
+	char addr[ENDPOINT_TEXT_BYTES];
+
+	buf_addf(text, "\n%s %s %s %s", node_short_name(m, n), endpoint_format(&n->addr, addr), node_host(n),
+		 n->host_name ? n->host_name : "");
 }
 
-static bool takes_reads(const struct view_context *c, const struct node *owner)
+static bool passes_filter(struct view *v, const struct view_context *c, const struct candidate *row, const char *problem)
 {
-	const struct group *g = owner ? model_group(c->model, owner->group_id) : NULL;
-	struct availability service;
+	const struct deployment *d = row->deployment;
+	struct view_settings settings = settings_of(c, d);
+	struct buf text = BUF_INIT;
 
-	if (!g)
+	if (!v->filter[0])
+		return true;
+	buf_addf(&text, "%s\n%s %s %s %s\n%s master %s", row->name, d->name, settings.label ? settings.label : "",
+		 settings.read_only ? "read-only" : "", deployment_kind_name(d->kind), health_name(row->health), problem);
+	if (row->group)
+		FOR_EACH_MEMBER(n, c->model, row->group)
+			add_server_names(&text, c->model, n);
+	bool passes = filter_matches(v->filter, &v->filter_state, buf_str(&text), "");
+
+	buf_free(&text);
+	return passes;
+}
+
+static void add_candidate(struct fleet *f, const struct view_context *c, struct candidate row, const char *problem)
+{
+	if (passes_filter(&f->table.view, c, &row, problem))
+		*MEM_APPEND(f->candidates, f->candidate_count, f->candidate_cap) = row;
+}
+
+/* True if the master cannot fail over, or is about to refuse writes. Its health may still be fine. */
+static bool is_at_risk(struct fleet *f, const struct view_context *c, const struct group *g, enum health health)
+{
+	if (write_stop_of(model_node(c->model, g->master_id), c->now_ms).cause != WRITE_STOP_NONE)
+		return true;
+	if (c->discovering || f->weighed == WEIGHED_MAX || (health == HEALTH_OK && f->masters > WEIGHED_MAX && g->member_count > 1))
 		return false;
-	availability_of_reads(c->model, g, &service);
-	return is_served(c, g, &service);
+	f->weighed++;
+	topology_weigh(&f->table, c, g);
+	return f->table.failover.is_missing;
 }
 
-static void count_members(struct fleet_row *row, const struct view_context *c)
+static void measure_master(struct fleet *f, const struct view_context *c, const struct candidate *row)
 {
-	row->lag.bytes = row->lag.delay_ms = row->lag_records = FACT_UNKNOWN;
-	FOR_EACH_NODE(n, c->model, row->id) {
-		bool up = node_is_connected(n);
-		struct lag lag;
+	const struct node *master = model_node(c->model, row->group->master_id);
 
-		if (n->is_sentinel) {
-			row->sentinels++;
-			row->sentinels_up += up;
-			continue;
-		}
-		row->nodes++;
-		row->nodes_up += up;
-		if (node_role(c->model, n) != ROLE_REPLICA)
-			continue;
-		row->has_replicas = true;
-		lag_without_trend(c->model, n, &lag);
-		if (lag.current && !lag.syncing && lag.delay_ms > row->lag.delay_ms) /* unknown is less than all */
-			row->lag = lag_cells_of(c, n, &lag);
-		if (lag_records_of(c->model, n) > row->lag_records)
-			row->lag_records = lag_records_of(c->model, n);
+	FOR_EACH_MEMBER(n, c->model, row->group) /* so that a failover moves no column */
+		widen_to(&f->table.server_width, node_short_name(c->model, n), 0);
+	if (!master || !node_answers(master))
+		return;
+	f->table.traffic_scale = larger(f->table.traffic_scale, (double)master->info.ops_per_sec);
+	if (totals_memory_percent(master) > f->fullest_percent) {
+		f->fullest = row->name;
+		f->fullest_percent = totals_memory_percent(master);
 	}
 }
 
-static void count_slots(struct fleet_row *row, const struct view_context *c,
-			const struct deployment *d)
+static const char *name_of(struct fleet *f, const struct master_names *names, const struct group *g)
 {
-	const struct cluster *cl = d->cluster;
-	bool *served;
+	char name[FULL_NAME_BYTES];
 
-	row->slots_known = cl && cl->mapped;
-	if (!row->slots_known)
-		return;
-	served = mem_alloc((cl->owner_count + 1) * sizeof(*served));
-	for (size_t i = 0; i < cl->owner_count; i++)
-		served[i] = takes_reads(c, model_node(c->model, cl->owners[i]));
-	for (unsigned slot = 0; slot < SLOT_COUNT; slot++)
-		row->slots += cl->owner[slot] < cl->owner_count && served[cl->owner[slot]];
-	free(served);
+	master_name_write(names, g, name);
+	return arena_copy(&f->table.view.texts, name);
 }
 
-/* The headline that the deployment has on its own screen; its health stands in a column already. */
-static void say_state(struct fleet_row *row, const struct headline *h)
+static bool is_folded(const struct deployment *d)
 {
-	headline_join(h, !h->is_health, row->verdict, sizeof(row->verdict));
+	return d->kind == KIND_CLUSTER && d->group_count > LETTERED_SHARDS;
 }
 
-static void row_fill(struct fleet_row *row, const struct view_context *c,
-		     const struct deployment *d)
+/* Returns its health. */
+static enum health add_master(struct fleet *f, const struct view_context *c, const struct master_names *names,
+			      const struct group *g)
 {
+	struct candidate row = {names->deployment, g, name_of(f, names, g), HEALTH_OK, 0};
+	struct verdict verdict;
+
+	health_group(c->model, g, c->now_ms, &verdict);
+	row.health = verdict.health;
+	row.value = 2 * (int)row.health + is_at_risk(f, c, g, row.health);
+	measure_master(f, c, &row);
+	widen_to(&f->table.group_width, row.name, 0);
+	if (is_folded(row.deployment) && row.value <= 0 && !f->table.view.filter[0])
+		return row.health;
+	if (f->table.order != ORDER_WORST)
+		row.value = table_order_of_group(&f->table, c, g).value;
+	add_candidate(f, c, row, verdict.text);
+	return row.health;
+}
+
+/* The largest value of its masters. */
+static double order_value_of_all(const struct fleet *f, const struct view_context *c, const struct deployment *d)
+{
+	double most = f->table.order == ORDER_NAME ? 0 : -1;
+
+	for (size_t i = 0; is_folded(d) && i < d->group_count; i++)
+		most = larger(most, table_order_of_group(&f->table, c, d->groups[i]).value);
+	return most;
+}
+
+static void add_deployment(struct fleet *f, const struct view_context *c, const struct deployment *d)
+{
+	struct master_names names = master_names_of(c->model, d);
+	struct view_settings settings = settings_of(c, d);
+	enum health worst = HEALTH_OK;
+	struct verdict verdict;
+
+	for (size_t i = 0; i < d->group_count; i++)
+		worst = health_worse(worst, add_master(f, c, &names, d->groups[i]));
+	health_deployment(c->model, d, c->now_ms, &verdict);
+	struct candidate row = {d, NULL, name_of(f, &names, NULL), verdict.health, 2 * (int)verdict.health - 0.5};
+	bool is_steady = is_folded(d) || d->group_count == 0;
+
+	master_names_free(&names);
+	row.value = f->table.order == ORDER_WORST ? larger(row.value, 0) : order_value_of_all(f, c, d);
+	f->steady_rows += is_steady ? 1 : d->group_count;
+	widen_to(&f->table.badge_width, settings.label ? settings.label : "", settings.read_only ? 2 + !!settings.label : 0);
+	if (is_steady || d->kind == KIND_CLUSTER)
+		widen_to(&f->table.group_width, row.name, 0);
+	if (is_folded(d))
+		widen_to(&f->table.server_width, "100 shards", 0);
+	if (is_steady || verdict.health > worst || (verdict.health != HEALTH_OK && verdict.lead.group_id == 0))
+		add_candidate(f, c, row, verdict.text);
+}
+
+/* --- a deployment's own row ---------------------------------------------------------------- */
+
+static void sum_shards(struct topo_row *row, const struct view_context *c, const struct deployment *d)
+{
+	const struct totals totals = totals_now(c);
+
+	row->server = arena_format(row->texts, "%zu shards", d->group_count);
+	row->silent = totals.reporting == 0;
+	row->ops = totals.ops;
+	row->clients = totals.clients;
+	row->memory_bytes = totals.memory_bytes;
+	row->memory_percent = totals_memory_percent(totals.fullest);
+	text_format(row->version, sizeof(row->version), "-");
+	for (size_t i = 0; i < d->group_count; i++) {
+		lag_cells_find_worst(c, d->groups[i], &row->lag);
+		FOR_EACH_MEMBER(n, c->model, d->groups[i]) {
+			row->replicas += n->id != d->groups[i]->master_id;
+			row->replicas_up += n->id != d->groups[i]->master_id && !node_is_down(c->model, n) && !server_is_unlinked(n);
+		}
+	}
+}
+
+static void fill_deployment(struct topo_row *row, const struct view_context *fleet, const struct deployment *d)
+{
+	struct view_context c = *fleet;
+	char text[SENTENCE_BYTES];
 	struct verdict verdict;
 	struct headline h;
 
-	health_deployment(c->model, d, c->now_ms, &verdict);
-	headline_of_row(c->model, d, &verdict, c->now_ms, &h);
-	row->health = verdict.health;
-	if (c->discovering && discovery_replace_headline(c->model, d, &h))
+	c.deployment_id = d->id;
+	row->filled = row->silent = true;
+	row->lag = LAG_CELLS_NONE;
+	if (is_folded(d))
+		sum_shards(row, &c, d);
+	if (row->health == HEALTH_OK)
+		return;
+	health_deployment(c.model, d, c.now_ms, &verdict);
+	headline_of_row(c.model, d, &verdict, c.now_ms, &h);
+	if (c.discovering && discovery_replace_headline(c.model, d, &h))
 		row->health = h.health;
-	row->since_ms = h.since_ms;
-	row->kind = d->kind;
-	text_format(row->name, sizeof(row->name), "%s", d->name);
-	assigned_names_apply(&(struct short_names){c->model, d->id}, row->name, sizeof(row->name));
-	if (c->settings) {
-		struct view_settings settings = c->settings(c->settings_owner, d->id);
-
-		row->read_only = settings.read_only;
-		if (settings.label)
-			text_format(row->badge, sizeof(row->badge), "%s", settings.label);
-	}
-	row->groups = d->group_count;
-	for (size_t i = 0; i < d->group_count; i++)
-		row->groups_ok += takes_writes(c, d->groups[i]);
-	count_members(row, c);
-	count_slots(row, c, d);
-	say_state(row, &h);
-}
-
-/* --- order --------------------------------------------------------------------------------- */
-
-/* Trouble that lasts longest first, so that what is new does not push down what one reads. */
-static int compare_since(int64_t a, int64_t b)
-{
-	if (a == 0 || b == 0)
-		return (a == 0) - (b == 0);
-	return (a > b) - (a < b);
-}
-
-static int compare_worst(const struct fleet_row *a, const struct fleet_row *b)
-{
-	if (a->health != b->health)
-		return a->health > b->health ? -1 : 1;
-	return compare_since(a->since_ms, b->since_ms);
-}
-
-static int compare_name(const struct fleet_row *a, const struct fleet_row *b)
-{
-	int order = strverscmp(a->name, b->name);
-
-	return order ? order : (a->id > b->id) - (a->id < b->id);
-}
-
-/* The larger, and the later, first: that is what one looks for. */
-static int compare_by(enum fleet_sort sort, const struct fleet_row *a, const struct fleet_row *b)
-{
-	switch (sort) {
-	case SORT_KIND:
-		return strcmp(deployment_kind_name(a->kind), deployment_kind_name(b->kind));
-	case SORT_NODES:
-		return (a->nodes < b->nodes) - (a->nodes > b->nodes);
-	case SORT_LAG:
-		return (a->lag.delay_ms < b->lag.delay_ms) - (a->lag.delay_ms > b->lag.delay_ms);
-	case SORT_EVENT:
-		return (a->event_ms < b->event_ms) - (a->event_ms > b->event_ms);
-	case SORT_NAME:
-		return compare_name(a, b);
-	case SORT_WORST:
-	case SORT_COUNT:
-		break;
-	}
-	return compare_worst(a, b);
-}
-
-static int row_compare(const void *x, const void *y, void *arg)
-{
-	const struct fleet *f = arg;
-	int order = compare_by(f->sort, x, y);
-
-	if (order)
-		return f->reversed ? -order : order;
-	order = f->sort == SORT_WORST ? 0 : compare_worst(x, y);
-	return order ? order : compare_name(x, y);
-}
-
-static int by_row_id(const void *x, const void *y)
-{
-	uint32_t a = ((const struct fleet_row *)x)->id, b = ((const struct fleet_row *)y)->id;
-
-	return (a > b) - (a < b);
-}
-
-static struct fleet_row *row_find(struct fleet_row *by_id, size_t count, uint32_t id)
-{
-	struct fleet_row key = {.id = id};
-
-	return count ? bsearch(&key, by_id, count, sizeof(*by_id), by_row_id) : NULL;
-}
-
-/* Rows trade places when something happened, not because a server rounded a second. */
-static void since_hold_still(struct fleet *f, struct fleet_row *before, size_t count)
-{
-	qsort(before, count, sizeof(*before), by_row_id);
-	for (size_t i = 0; i < f->count; i++) {
-		struct fleet_row *row = &f->rows[i], *was = row_find(before, count, row->id);
-		int64_t moved = was ? row->since_ms - was->since_ms : 0;
-
-		if (was && was->health == row->health && was->since_ms != 0 && row->since_ms != 0 &&
-		    moved < SINCE_JITTER_MS && moved > -SINCE_JITTER_MS)
-			row->since_ms = was->since_ms;
-	}
+	headline_join(&h, !h.is_health, text, sizeof(text));
+	row->state = arena_copy(row->texts, text);
 }
 
 /* --- rebuild ------------------------------------------------------------------------------- */
 
-static void events_find(struct fleet *f, const struct view_context *c)
+static void add_row(struct topology *t, const struct view_context *c, const struct candidate *from)
 {
-	const struct event_log *log = model_events(c->model);
-	size_t left = f->count;
+	const struct group *g = from->group;
+	struct topo_row *row = topology_row_add(t, g ? ID_GROUP | g->id : ID_DEPLOYMENT | from->deployment->id, ROW_GROUP);
 
-	qsort(f->rows, f->count, sizeof(*f->rows), by_row_id);
-	for (size_t i = event_log_count(log); i-- > 0 && left > 0;) {
-		const struct event *e = event_log_at(log, i);
-		struct fleet_row *row = row_find(f->rows, f->count, e->deployment_id);
-
-		if (!row || row->event_ms != 0)
-			continue;
-		row->event_ms = e->mono_ms;
-		left--;
+	row->deployment_id = from->deployment->id;
+	row->group_id = g ? g->id : 0;
+	row->name = from->name;
+	row->is_folded = true;
+	list_add(&t->view.list, row->id);
+	if (from->health == HEALTH_CRITICAL && t->order == ORDER_WORST && (int)t->count <= t->height / 2)
+		t->view.list.pinned = t->count;
+	if (!g) {
+		row->health = from->health;
+		fill_deployment(row, c, from->deployment);
 	}
 }
 
-static bool row_matches(struct view *v, const struct view_context *c, const struct fleet_row *row)
+static void add_sorted_rows(struct fleet *f, const struct view_context *c)
 {
-	char text[SENTENCE_BYTES];
+	struct order_entry *entries = mem_alloc((f->candidate_count + 1) * sizeof(*entries));
 
-	text_format(text, sizeof(text), "%s %s %s %s %s %s", row->name, row->badge,
-		    row->read_only ? "read-only" : "", deployment_kind_name(row->kind),
-		    health_name(row->health), row->verdict);
-	return view_matches_servers(v, c, row->id, text);
-}
-
-static void rows_filter(struct fleet *f, const struct view_context *c)
-{
-	size_t kept = 0;
-
-	for (size_t i = 0; i < f->count; i++) {
-		if (!row_matches(&f->view, c, &f->rows[i]))
-			continue;
-		if (kept != i)
-			f->rows[kept] = f->rows[i];
-		kept++;
-	}
-	f->count = kept;
-}
-
-static void rows_list(struct fleet *f)
-{
-	list_begin(&f->view.list);
-	for (size_t i = 0; i < f->count; i++)
-		list_add(&f->view.list, f->rows[i].id);
-	list_end(&f->view.list);
+	for (size_t i = 0; i < f->candidate_count; i++)
+		entries[i] = (struct order_entry){f->candidates[i].value, f->candidates[i].name, &f->candidates[i]};
+	table_order_sort(&f->table, entries, f->candidate_count);
+	list_begin(&f->table.view.list);
+	for (size_t i = 0; i < f->candidate_count; i++)
+		add_row(&f->table, c, entries[i].item);
+	list_end(&f->table.view.list);
+	free(entries);
 }
 
 static void fleet_rebuild(struct view *v, const struct view_context *c)
 {
 	struct fleet *f = fleet_of(v);
-	struct fleet_row *before = f->rows;
-	size_t before_count = f->count;
+	struct topology *t = &f->table;
 
-	f->rows = NULL;
-	f->count = f->cap = 0;
-	FOR_EACH_DEPLOYMENT(d, c->model) {
-		f->rows = mem_grow(f->rows, &f->cap, f->count + 1, sizeof(*f->rows));
-		f->rows[f->count] = (struct fleet_row){.id = d->id};
-		row_fill(&f->rows[f->count++], c, d);
-	}
-	if (before_count > 0)
-		since_hold_still(f, before, before_count);
-	free(before);
-	if (f->count > 0) {
-		events_find(f, c);
-		port_sort(f->rows, f->count, sizeof(*f->rows), row_compare, f);
-	}
-	if (v->filter[0])
-		rows_filter(f, c);
-	rows_list(f);
+	topology_clear(t);
+	t->traffic_scale = TRAFFIC_SCALE_MIN;
+	f->candidate_count = f->masters = f->weighed = f->steady_rows = 0;
+	f->fullest = NULL;
+	f->fullest_percent = -1;
+	FOR_EACH_DEPLOYMENT(d, c->model)
+		f->masters += d->group_count;
+	FOR_EACH_DEPLOYMENT(d, c->model)
+		add_deployment(f, c, d);
+	t->traffic_scale = totals_round_scale(t->traffic_scale);
+	add_sorted_rows(f, c);
 	v->stale = false;
 }
 
 /* --- the view ------------------------------------------------------------------------------ */
 
-/* Rows are all there: nothing is asked of the model, so a frozen fleet can be sorted as well. */
-static void fleet_resort(struct fleet *f)
+/* The log has what the masters and some rows of words leave, whatever their health. */
+static int log_height(const struct fleet *f, int height)
 {
-	if (f->count > 0)
-		port_sort(f->rows, f->count, sizeof(*f->rows), row_compare, f);
-	rows_list(f);
+	int rows = (int)min_i64((int64_t)f->steady_rows, height);
+
+	return height < LOG_FROM ? 0 : max_int(height - 3 - rows - max_int(rows / 2, 4), max_int(LOG_LEAST, height / 5));
 }
 
-static bool fleet_sort_by(struct view *v, const char *column)
+/* Among many masters, the fullest may be out of sight. */
+static void draw_summary(const struct fleet *f, const struct pane *p)
 {
-	struct fleet *f = fleet_of(v);
+	const struct pane frame = pane_sub(p, p->height - 1, 1, 1, p->width - 2);
+	int x = pane_textf(&frame, 0, 0, -1, STYLE_DIM, " %zu master%s ", f->masters, f->masters == 1 ? "" : "s");
+	char share[UNITS_BYTES];
 
-	for (size_t i = 0; i < SORT_COUNT; i++) {
-		if (strcmp(sort_columns[i], column) != 0)
-			continue;
-		f->reversed = f->sort == (enum fleet_sort)i && !f->reversed;
-		f->sort = (enum fleet_sort)i;
-		fleet_resort(f);
-		return true;
-	}
-	return false;
+	if (!f->fullest)
+		return;
+	x = pane_text(&frame, 0, x, -1, STYLE_DIM, " fullest ");
+	pane_textf(&frame, 0, x, -1, STYLE_TEXT, "%s %s ", f->fullest, totals_percent_text(f->fullest_percent, share));
+}
+
+static void fleet_draw(struct view *v, const struct view_context *c, const struct pane *p, bool focused)
+{
+	int rows = p->height - log_height(fleet_of(v), p->height);
+	const struct pane table = pane_sub(p, 0, 0, rows, p->width), log = pane_sub(p, rows, 0, p->height - rows, p->width);
+
+	topology_draw(v, c, &table, focused);
+	if (view_is_framed(table.height, table.width))
+		draw_summary(fleet_of(v), &table);
+	if (log.height <= 0)
+		return;
+	const struct pane in = pane_box(&log, "Events of all deployments", false);
+
+	if (!event_rows_draw_digest(c, 0, c->looked_ms, &in))
+		view_say(&in, STYLE_DIM, "nothing important");
 }
 
 static unsigned fleet_act(struct view *v, const struct view_context *c, enum command cmd)
 {
-	struct fleet *f = fleet_of(v);
-
 	(void)c;
-	switch (cmd) {
-	case CMD_ENTER:
-		return f->count > 0 ? EFFECT_OPEN_DEPLOYMENT : EFFECT_NONE;
-	case CMD_BACK:
-		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
-	case CMD_SORT_NEXT:
-		f->sort = (f->sort + 1) % SORT_COUNT;
-		f->reversed = false;
-		fleet_resort(f);
-		return EFFECT_REDRAW;
-	case CMD_SORT_REVERSE:
-		f->reversed = !f->reversed;
-		fleet_resort(f);
-		return EFFECT_REDRAW;
-	default:
-		return view_list_act(v, cmd);
-	}
+	return cmd == CMD_ENTER && v->list.count > 0 ? EFFECT_OPEN_DEPLOYMENT : table_act(v, cmd);
 }
 
 static const enum command fleet_takes[] = {CMD_ENTER, CMD_SORT_NEXT, CMD_SORT_REVERSE, CMD_NONE};
 
-static int fleet_wanted_height(const struct view *v, const struct view_context *c, int width)
-{
-	const struct fleet *f = fleet_of(v);
-
-	(void)c, (void)width;
-	return (int)(f->count < 1000 ? f->count : 1000) + 3;
-}
-
-static void fleet_selection(const struct view *v, struct selection *out)
-{
-	const struct fleet *f = fleet_of(v);
-
-	if (v->list.selected < f->count)
-		out->deployment_id = f->rows[v->list.selected].id;
-}
-
 const struct view_ops fleet_view = {
     .name = "fleet",
     .title = "Fleet",
-    .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_EVENTS | TOPIC_VALUES,
+    .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct fleet),
     .uses_filter = true,
     .takes = fleet_takes,
-    .columns = sort_columns,
-    .sort = fleet_sort_by,
+    .first_hints = {CMD_ENTER},
+    .columns = table_order_names,
+    .sort = table_order_choose,
+    .init = fleet_init,
     .done = fleet_done,
     .rebuild = fleet_rebuild,
     .draw = fleet_draw,
     .act = fleet_act,
-    .wanted_height = fleet_wanted_height,
     .of_all = true,
-    .selection = fleet_selection,
+    .selection = topology_selection,
 };

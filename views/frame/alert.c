@@ -8,6 +8,7 @@
 #include "analysis/status_line/discovery.h"
 #include "views/frame/header_private.h"
 #include "views/frame/status_rows.h"
+#include "views/master_name.h"
 #include "model/change.h"
 
 #define NOTICE_ROOM 12 /* rows; with fewer, a notice has one line, else up to half of them */
@@ -16,6 +17,7 @@
 #define FRAME_GAP_MS  1500 /* an older status is from before a jump in a replay */
 #define HINT_PLAIN 100 /* columns; below, what they are is left out */
 #define HINT_ROOM  42  /* columns that the hint and "to do:" need */
+#define HINT_NAME  20  /* columns for the name of a master */
 #define HINT_SHORT 72  /* columns; below, the hint is a few words */
 
 static enum style_role alert_style(enum health h)
@@ -89,8 +91,18 @@ static void judge(const struct view_context *live, const struct deployment *d, s
 		*judged = (struct judged){.deployment_id = d->id, .verdict = *out};
 }
 
-/* How the deployments are that are not shown. */
-static void elsewhere_count(const struct view_context *c, size_t counts[HEALTH_CRITICAL + 1])
+static void name_subject(const struct model *m, const struct deployment *d, const struct verdict *verdict,
+			 char out[static FULL_NAME_BYTES])
+{
+	struct master_names names = master_names_of(m, d);
+
+	master_name_write(&names, model_group(m, verdict->lead.group_id), out);
+	master_names_free(&names);
+}
+
+/* How the deployments are that are not shown, and the name of the first critical master. */
+static void elsewhere_count(const struct view_context *c, size_t counts[HEALTH_CRITICAL + 1],
+			    char name[static FULL_NAME_BYTES])
 {
 	FOR_EACH_DEPLOYMENT(d, c->model) {
 		struct verdict verdict;
@@ -98,11 +110,12 @@ static void elsewhere_count(const struct view_context *c, size_t counts[HEALTH_C
 		if (d->id == c->deployment_id)
 			continue;
 		health_deployment(c->model, d, c->now_ms, &verdict);
-		counts[verdict.health]++;
+		if (counts[verdict.health]++ == 0 && verdict.health == HEALTH_CRITICAL)
+			name_subject(c->model, d, &verdict, name);
 	}
 }
 
-/* "+2 other deployments critical (press 0)", with the key that shows them. Says nothing of those that are
+/* "us/billing +1 critical (press 0)", with the key that shows them. Says nothing of those that are
  * no worse than what is shown, unless they are critical as well. */
 static enum health hint_text(const struct view_context *c, enum health own, int columns, char *out,
 			     size_t size)
@@ -115,22 +128,32 @@ static enum health hint_text(const struct view_context *c, enum health own, int 
 	};
 	const struct keymap *keys = c->keys ? c->keys : keymap_builtin();
 	size_t counts[HEALTH_CRITICAL + 1] = {0};
-	char key[32] = "";
+	char key[32] = "", master[FULL_NAME_BYTES] = "", more[24] = "";
 	enum health worst = HEALTH_CRITICAL;
 
 	out[0] = '\0';
 	if (c->deployment_count < 2)
 		return HEALTH_OK;
-	elsewhere_count(c, counts);
+	elsewhere_count(c, counts, master);
 	while (worst > HEALTH_OK && counts[worst] == 0)
 		worst--;
 	if (worst == HEALTH_OK || ((worst <= own || c->discovering) && worst != HEALTH_CRITICAL))
 		return HEALTH_OK;
-	if (keys->keys[CMD_SCREEN_0][0] != KEYC_NONE) {
+	if (keys->keys[CMD_SCREEN_0][0] != KEYC_NONE && !c->is_fleet) {
 		char name[16];
 
 		key_name(keys->keys[CMD_SCREEN_0][0], name);
-		snprintf(key, sizeof(key), columns < HINT_SHORT ? " (%s)" : " (press %s)", name);
+		snprintf(key, sizeof(key), columns < (master[0] ? HINT_PLAIN : HINT_SHORT) ? " (%s)" : " (press %s)", name);
+	}
+	if (master[0] && columns >= HINT_SHORT) {
+		const char *end = master; /* where names differ */
+
+		while (text_width(end) > HINT_NAME)
+			text_next(&end);
+		if (counts[worst] > 1)
+			snprintf(more, sizeof(more), " +%zu", counts[worst] - 1);
+		text_format(out, size, " %s%s%s critical%s ", end == master ? "" : "~", end, more, key);
+		return worst;
 	}
 	text_format(out, size, " +%zu%s %s%s ", counts[worst],
 		    columns < HINT_SHORT   ? ""
@@ -144,7 +167,7 @@ static enum health hint_text(const struct view_context *c, enum health own, int 
 /* At the right end; returns what is left of the line. */
 static struct pane draw_hint(const struct pane *line, const struct view_context *c, enum health own)
 {
-	char text[96];
+	char text[128];
 	enum health worst = hint_text(c, own, line->width, text, sizeof(text));
 	int width = text_width(text), room = line->width - width;
 

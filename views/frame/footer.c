@@ -13,7 +13,7 @@ static const struct {
 } hints[] = {
     {CMD_PLAY, 2}, {CMD_NEXT_EVENT, 3}, {CMD_NEXT_CRITICAL, 4}, {CMD_FORWARD, 6},
     {CMD_PLAY_FASTER, 5},
-    {CMD_PROBLEMS, 1}, {CMD_COPY, 4},
+    {CMD_DEMO_CRASH, 0}, {CMD_PROBLEMS, 1}, {CMD_COPY, 4},
     {CMD_FAILOVER, 1}, {CMD_CKQUORUM, 2}, {CMD_ACTIONS, 1}, {CMD_INFO, 2}, {CMD_LINE, 2}, {CMD_ENTER, 4}, {CMD_BACK, 3},
     {CMD_FILTER, 4}, {CMD_SORT_NEXT, 5}, {CMD_BY, 7}, {CMD_NEXT_PANE, 4}, {CMD_ZOOM, 7}, {CMD_REWIND, 6},
     {CMD_FREEZE, 8}, {CMD_NEXT_DEPLOYMENT, 3}, {CMD_HELP, 0}, {CMD_QUIT, 1},
@@ -35,6 +35,8 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 	if (!key_binding_applies(key_binding_of(command), c->replay))
 		return false;
 	switch (command) {
+	case CMD_DEMO_CRASH:
+		return c->is_demo && !c->read_only && c->judged && c->judged->verdict.health == HEALTH_OK;
 	case CMD_ACTIONS:
 		return d && !c->replay && !c->past;
 	case CMD_FAILOVER:
@@ -56,7 +58,7 @@ static bool hint_applies(enum command command, const struct view_context *c, con
 	case CMD_SORT_NEXT:
 		return v && view_takes(v, command);
 	case CMD_BY:
-		return v && (view_takes(v, command) || (v->ops == &topology_view && !c->dashboard));
+		return v && (view_takes(v, command) || v->ops == &topology_view);
 	case CMD_BACK:
 		return (c->node_id != 0 && !c->dashboard) || (v && v->filter[0]);
 	case CMD_NEXT_PANE:
@@ -89,14 +91,13 @@ static const char *hint_label(enum command command, const struct view_context *c
 	if (command == CMD_ENTER && (v->ops == &doctor_view || load_view_leads_on(v)))
 		return "how to";
 	if (command == CMD_BY)
-		return v->ops->by_hint;
+		return v->ops == &topology_view && c->dashboard ? "all servers" : v->ops->by_hint;
 	if (command == CMD_ZOOM && c->zoomed)
 		return "all panes";
 	return key_binding_of(command)->label;
 }
 
-/* Counts what the Problems screen lists, once for each verdict. Like the verdict, the count is never frozen. */
-static size_t count_problems(const struct view_context *shown)
+size_t header_problem_count(const struct view_context *shown)
 {
 	const struct view_context c = live_context(shown);
 	const struct deployment *d = model_deployment(c.model, c.judged->deployment_id);
@@ -121,7 +122,7 @@ static struct hint hint_make(enum command command, const struct view_context *c,
 		return h;
 	key_name(keys->keys[command][0], h.key);
 	if (command == CMD_PROBLEMS)
-		text_format(h.label, sizeof(h.label), "%zu problem%s", count_problems(c), count_problems(c) == 1 ? "" : "s");
+		text_format(h.label, sizeof(h.label), "%zu problem%s", header_problem_count(c), header_problem_count(c) == 1 ? "" : "s");
 	else
 		text_format(h.label, sizeof(h.label), "%s", hint_label(command, c, v));
 	h.width = text_width(h.key) + 1 + text_width(h.label) + 2;
@@ -135,7 +136,7 @@ static int hint_rank(size_t index, const struct view_context *c, const struct vi
 	for (size_t i = 0; v && i < sizeof(v->ops->first_hints) / sizeof(v->ops->first_hints[0]); i++)
 		if (v->ops->first_hints[i] == command)
 			return 0;
-	if (c->zoomed && command == CMD_ZOOM) /* it leads back */
+	if ((c->zoomed && command == CMD_ZOOM) || (c->frozen && command == CMD_FREEZE)) /* it leads back */
 		return 2;
 	return hints[index].rank;
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "model/probe/probe.h"
@@ -405,67 +406,50 @@ static void line_top(const struct pane *p, const struct view_context *c, const s
 
 enum tab_form { TAB_NAMES, TAB_SHORT, TAB_DENSE, TAB_KEYS };
 
-/* Writes the number of warnings as "(!2)"; draw_tab_warnings replaces the mark by the symbol. */
-static void tab_warnings(const struct tab *tab, char out[static UNITS_BYTES])
-{
-	out[0] = '\0';
-	if (tab->warnings > 0)
-		snprintf(out, UNITS_BYTES, "(!%zu)", tab->warnings);
-}
-
-static void draw_tab_warnings(const struct pane *p, const struct tab *tab, const char *text, bool is_active)
-{
-	enum health health = tab->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING;
-	const char *mark = strchr(text, '(');
-
-	if (mark)
-		pane_glyph(p, 0, (int)(mark - text) + 1, is_active ? STYLE_TAB_ACTIVE : health_style(health),
-			   health_glyph(health));
-}
+#define COUNT_ROOM "    " /* "(!2)": kept free, so that a problem moves no tab */
 
 static int tab_text(const struct tab *tab, enum tab_form form, char *out, size_t size)
 {
-	char warnings[UNITS_BYTES];
+	const char *count = tab->has_count ? COUNT_ROOM : "";
 
-	tab_warnings(tab, warnings);
 	if (form == TAB_KEYS) /* which alone still say what the keys are */
 		snprintf(out, size, " %c ", tab->key);
 	else if (form == TAB_DENSE)
-		text_format(out, size, " %c %s%s", tab->key, tab->short_name, warnings);
+		text_format(out, size, " %c %s%s", tab->key, tab->short_name, count);
 	else
-		text_format(out, size, " %c %s%s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name, warnings);
+		text_format(out, size, " %c %s%s ", tab->key, form == TAB_NAMES ? tab->name : tab->short_name, count);
 	return text_width(out);
 }
 
-struct tab_layout {
-	enum tab_form form;
-	int spare; /* tabs with a higher value are left out */
-	int width; /* without the blank after the last tab */
-};
+/* Counts the problems and the doctor's warnings, which share a tab. */
+static void draw_count(const struct pane *p, int x, const struct view_context *c, enum style_role role)
+{
+	enum health health = c->judged ? c->judged->verdict.health : HEALTH_OK;
+	size_t count = health != HEALTH_OK && !c->discovering ? header_problem_count(c) : 0;
 
-static bool tabs_fit(const struct tab *tabs, size_t count, int columns, struct tab_layout *l)
+	if (c->doctor && c->doctor->steady_warnings > 0) {
+		count += c->doctor->steady_warnings;
+		health = health_worse(health, c->doctor->has_critical ? HEALTH_CRITICAL : HEALTH_WARNING);
+	}
+	if (count == 0)
+		return;
+	pane_textf(p, 0, x, -1, role, "( %c)", count > 9 ? '+' : (int)('0' + count));
+	pane_glyph(p, 0, x + 1, role == STYLE_TAB_ACTIVE ? role : health_style(health), health_glyph(health));
+}
+
+static enum tab_form fitting_form(const struct tab *tabs, size_t count, int columns)
 {
 	char text[48];
 
-	l->width = l->form == TAB_DENSE ? 0 : -1;
-	for (size_t i = 0; i < count; i++)
-		l->width += tabs[i].spare <= l->spare ? tab_text(&tabs[i], l->form, text, sizeof(text)) : 0;
-	return l->width - (l->form == TAB_DENSE) <= columns; /* the first blank may go, too */
-}
+	for (enum tab_form form = TAB_NAMES; form < TAB_KEYS; form++) {
+		int width = form == TAB_DENSE ? 0 : -1; /* the last tab needs no blank */
 
-/* Leaves out as few tabs as possible, so that the others keep their names. */
-static struct tab_layout tabs_layout(const struct tab *tabs, size_t count, int columns)
-{
-	struct tab_layout l;
-	int most = 0;
-
-	for (size_t i = 0; i < count; i++)
-		most = tabs[i].spare > most ? tabs[i].spare : most;
-	for (l.spare = most; l.spare >= 0; l.spare--)
-		for (l.form = TAB_NAMES; l.form < TAB_KEYS; l.form++)
-			if (tabs_fit(tabs, count, columns, &l))
-				return l;
-	return (struct tab_layout){.form = TAB_KEYS, .spare = most};
+		for (size_t i = 0; i < count; i++)
+			width += tab_text(&tabs[i], form, text, sizeof(text));
+		if (width <= columns)
+			return form;
+	}
+	return TAB_KEYS;
 }
 
 /* What is said behind the tabs; NULL: nothing. */
@@ -486,39 +470,33 @@ static void line_tabs(const struct pane *p, const struct view_context *c, const 
 	struct pane line = *p, tab;
 	enum style_role note_role;
 	const char *note = tabs_note(c, &note_role);
-	int room = note ? text_width(note) + 2 : 0, x = 0;
-	struct tab_layout layout;
-
-	if (room > p->width / 2)
-		room = p->width / 2;
-	layout = tabs_layout(tabs, tab_count, p->width - room);
+	int room = note && note_role == STYLE_CRITICAL ? min_int(text_width(note) + 2, p->width / 2) : 0, x = 0;
+	enum tab_form fitting = fitting_form(tabs, tab_count, p->width - room);
 
 	pane_fill(&line, STYLE_TAB);
 	for (size_t i = 0; i < tab_count; i++) {
 		enum style_role role = i == active ? STYLE_TAB_ACTIVE : STYLE_TAB;
 		/* The active tab always has its name. */
-		enum tab_form form = layout.form == TAB_KEYS && i == active ? TAB_SHORT : layout.form;
+		enum tab_form form = fitting == TAB_KEYS && i == active ? TAB_SHORT : fitting;
 		char text[48];
-		int skip = x == 0 && layout.width > p->width - room;
-		int width = tab_text(&tabs[i], form, text, sizeof(text)) - skip;
+		int width = tab_text(&tabs[i], form, text, sizeof(text));
 
-		if (tabs[i].spare > layout.spare)
-			continue;
 		if (x + width > p->width && text[width - 1] == ' ')
 			text[--width] = '\0';
 		if (x + width > p->width)
 			break;
-		pane_text(&line, 0, x, width, role, text + skip);
+		pane_text(&line, 0, x, width, role, text);
 		if (role == STYLE_TAB)
-			pane_restyle(&line, 0, x + 1 - skip, 1, STYLE_KEY);
+			pane_restyle(&line, 0, x + 1, 1, STYLE_KEY);
 		tab = pane_sub(&line, 0, x, 1, width);
-		draw_tab_warnings(&tab, &tabs[i], text + skip, i == active);
+		if (tabs[i].has_count && strstr(text, COUNT_ROOM))
+			draw_count(&tab, (int)(strstr(text, COUNT_ROOM) - text), c, role);
 		pane_hot(&tab, HOT_TAB, (uintptr_t)tabs[i].key);
 		x += width;
 	}
 	/* A badge by half says nothing. */
-	if (note && (note_role == STYLE_CRITICAL || x + room <= p->width))
-		pane_text(&line, 0, x + 2, -1, note_role, note);
+	if (note && (note_role == STYLE_CRITICAL || x + text_width(note) <= p->width))
+		pane_text(&line, 0, note_role == STYLE_CRITICAL ? x + 2 : min_int(x + 2, p->width - text_width(note)), -1, note_role, note);
 }
 
 int header_draw(const struct pane *p, const struct view_context *c, const struct tab *tabs,

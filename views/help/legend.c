@@ -22,7 +22,7 @@ const struct legend_entry legend_entries[] = {
     {NULL, "■■■·····", "###.....", STYLE_BAR, "lag; the thirds end at 1 s, 10 s and 1 min"},
     {NULL, "■■■····!", "###....!", STYLE_WARNING, "the lag is about to exceed the backlog"},
     {NULL, "▸▸▸·····", ">>>.....", STYLE_BAR, "progress of a full resync"},
-    {NULL, "most data", NULL, STYLE_TEXT, "no master, and no replica is ahead of this one"},
+    {NULL, "most data, newest", NULL, STYLE_TEXT, "no master, and no replica is ahead of this one"},
     {NULL, "<2 s >2 s ~2 s", NULL, STYLE_TEXT, "at most, at least, about"},
     {NULL, "↑ ↓", "+ -", STYLE_TEXT, "the lag is growing, or shrinking"},
     {NULL, "███▌", "####", STYLE_BAR, "load, or a share of the time"},

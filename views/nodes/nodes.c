@@ -159,7 +159,7 @@ static void list_rows(struct nodes *t)
 /* At once where the rows stand still, else with the next ones. */
 static void order_changed(struct nodes *t)
 {
-	t->view.stale = true;
+	view_order_changed(&t->view, true);
 	if (!t->filled_all || t->groups > 0)
 		return;
 	sort_rows(t, NULL);

@@ -274,7 +274,7 @@ static const enum command takes[] = {CMD_ENTER, CMD_NONE};
 
 const struct view_ops replication_view = {
     .name = "replication",
-    .title = "Replication",
+    .title = "Replication lag",
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct replication),
     .uses_filter = true,

@@ -359,7 +359,7 @@ static const enum command takes[] = {CMD_ENTER, CMD_BY, CMD_LEFT, CMD_RIGHT, CMD
 
 const struct view_ops map_view = {
     .name = "map",
-    .title = "Topology",
+    .title = "Topology by host",
     .topics = TOPIC_NODES | TOPIC_TOPOLOGY | TOPIC_HEALTH | TOPIC_VALUES,
     .state_size = sizeof(struct map),
     .uses_filter = true,

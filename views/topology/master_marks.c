@@ -1,8 +1,11 @@
 #include "views/topology/master_marks.h"
 
+#include <string.h>
+
 #include "analysis/health/liveness.h"
 #include "analysis/status_line/headline.h"
 #include "base/text.h"
+#include "base/units.h"
 #include "model/sentinel/sides.h"
 
 #define GAP 2
@@ -17,12 +20,13 @@ static const struct {
     [MARK_DATA_LOST] = {"data lost", STYLE_CRITICAL},
     [MARK_WRITES_LOST] = {"writes lost", STYLE_CRITICAL},
     [MARK_WRITES_KEPT] = {"writes missing", STYLE_WARNING},
+    [MARK_WRITE_STOP] = {NULL, STYLE_STRONG},
     [MARK_NO_FAILOVER] = {"no failover", STYLE_WARNING},
     [MARK_NEW_MASTER] = {"new master", STYLE_STRONG},
     [MARK_SAME_NAME] = {"name used twice", STYLE_STRONG},
 };
 
-/* Returns the mark with its reason in two words. Rarer reasons need the Quorum screen. */
+/* Returns the mark with its reason in two words, or NULL for a rarer one. */
 static const char *explain_no_failover(const struct failover_state *failover)
 {
 	switch (failover->blocker->problem.kind) {
@@ -46,8 +50,33 @@ static const char *explain_no_failover(const struct failover_state *failover)
 	case PROBLEM_REPLICAS_LATE:
 		return "no failover: replica unfit";
 	default:
-		return "no failover: see Quorum";
+		return NULL;
 	}
+}
+
+/* Says how long writes failed in a crash, and what is known to be lost unless another mark does. */
+static void explain_new_master(struct master_marks *marks, const struct failover_record *f,
+			       enum missing_data missing)
+{
+	int64_t outage_ms = failover_unwritable_ms(f);
+	char time[UNITS_BYTES];
+
+	if (outage_ms <= 0 || failover_is_switchover(f) || failover_unwritable_is_limit(f))
+		return;
+	text_format(marks->new_master, sizeof(marks->new_master),
+		    "new master: writes failed for %s", units_duration(outage_ms, time));
+	if (missing == MISSING_NOTHING)
+		text_append(marks->new_master, sizeof(marks->new_master), "; %s",
+			    f->verdict == VERDICT_LOST ? "accepted ones were lost"
+						       : "no data is known to be lost");
+}
+
+static void mark_write_stop(struct master_marks *marks, struct write_stop stop)
+{
+	marks->has[MARK_WRITE_STOP] = stop.cause != WRITE_STOP_NONE;
+	write_stop_text(stop, marks->write_stop);
+	text_format(marks->brief_write_stop, sizeof(marks->brief_write_stop), "%.*s",
+		    (int)strcspn(marks->write_stop, ":"), marks->write_stop);
 }
 
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
@@ -73,8 +102,19 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 	}
 	marks.has[MARK_NEW_MASTER] =
 	    headline_is_news(master.promotion, c->now_ms) && node_is_running(c->model, master.node);
+	if (marks.has[MARK_NEW_MASTER])
+		explain_new_master(&marks, master.promotion, missing);
 	marks.has[MARK_SAME_NAME] = !c->discovering && group_with_same_name(c->model, g);
+	mark_write_stop(&marks, write_stop_of(master.node, c->now_ms));
 	return marks;
+}
+
+bool master_marks_are_urgent(const struct master_marks *marks)
+{
+	for (enum master_mark mark = 0; mark < MARK_NO_FAILOVER; mark++)
+		if (marks->has[mark])
+			return true;
+	return false;
 }
 
 static const char *label_of(const struct master_marks *marks, enum master_mark mark,
@@ -88,6 +128,10 @@ static const char *label_of(const struct master_marks *marks, enum master_mark m
 
 	if (mark == MARK_NO_FAILOVER && marks->lacks_votes_if_it_fails)
 		return if_it_fails[length];
+	if (mark == MARK_WRITE_STOP)
+		return length == LENGTH_BRIEF ? marks->brief_write_stop : marks->write_stop;
+	if (mark == MARK_NEW_MASTER && length == LENGTH_FULL && marks->new_master[0])
+		return marks->new_master;
 	if (length == LENGTH_BRIEF)
 		return labels[mark].text;
 	if (mark == MARK_SAME_NAME)

@@ -5,6 +5,7 @@
 #ifndef VIEWS_MASTER_MARKS_H
 #define VIEWS_MASTER_MARKS_H
 
+#include "analysis/facts/write_stop.h"
 #include "analysis/state/group_state.h"
 #include "views/parts.h"
 
@@ -14,6 +15,7 @@ enum master_mark {
 	MARK_DATA_LOST,
 	MARK_WRITES_LOST,
 	MARK_WRITES_KEPT,
+	MARK_WRITE_STOP,
 	MARK_NO_FAILOVER,
 	MARK_NEW_MASTER,
 	MARK_SAME_NAME,
@@ -24,10 +26,14 @@ struct master_marks {
 	bool has[MASTER_MARK_COUNT];
 	const char *no_failover;      /* that mark with its reason; or NULL */
 	bool lacks_votes_if_it_fails; /* it runs, while another shard may be failing over */
+	char write_stop[WRITE_STOP_BYTES], brief_write_stop[WRITE_STOP_BYTES];
+	char new_master[96]; /* that mark with the cost of the failover; or "" */
 };
 
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
 				    const struct failover_state *failover);
+/* True if a mark says that data is at stake, or that writes are about to stop. */
+bool master_marks_are_urgent(const struct master_marks *marks);
 /* Returns the width with a gap after each mark. If that exceeds `room`, the reason is left out. */
 int master_marks_width(const struct master_marks *marks, int room);
 /* Draws the marks that fit into the pane. Returns the column after their last gap. */

@@ -16,16 +16,11 @@
 #include "model/cluster/slots.h"
 #include "analysis/health/peer_report.h"
 #include "analysis/reach/access.h"
-#include "views/topology/topology.h"
+#include "views/topology/server_table.h"
 #include "views/health_order.h"
 #include "analysis/failover/readiness_votes.h"
 #include "model/contact.h"
 #include "model/sentinel/sides.h"
-
-static struct topology *topology_of(const struct view *v)
-{
-	return (struct topology *)(void *)v;
-}
 
 static void topology_done(struct view *v)
 {
@@ -181,16 +176,13 @@ static void members_add(struct topology *t, const struct view_context *c, const 
 static void heading_add(struct topology *t, const struct view_context *c, const struct group *g)
 {
 	struct topo_row *row = topology_row_add(t, ID_GROUP | g->id, ROW_GROUP);
-	const struct node *master = model_node(c->model, g->master_id);
 
 	row->group_id = g->id;
-	row->name = arena_copy(&t->view.texts, g->name);
+	row->name = view_copy_with_names(c, &t->view.texts, g->name);
 	row->can_fold = t->form == FORM_FOLDED;
 	row->is_folded = row->can_fold && row->id != t->open_id;
-	if (row->can_fold && !t->owned)
-		widen_to(&t->group_width, row->name, 0);
-	if (row->can_fold && master) /* as wide as in a tree, so that opening one moves no column */
-		widen_to(&t->name_width, node_short_name(c->model, master), 4);
+	if (row->can_fold)
+		widen_to(&t->group_width, t->owned ? "A 16384" : row->name, 0);
 }
 
 static void group_add(struct topology *t, const struct view_context *c,
@@ -292,14 +284,28 @@ static bool a_sentinel_is_away(const struct view_context *c)
 	return false;
 }
 
-/* Where not all fit, those that need attention come first; else nothing moves. */
+static void sort_groups(const struct topology *t, const struct view_context *c, struct ranked_group *ranked, size_t count)
+{
+	struct order_entry *entries = mem_alloc((count + 1) * sizeof(*entries));
+
+	for (size_t i = 0; i < count; i++)
+		entries[i] = table_order_of_group(t, c, ranked[i].group);
+	table_order_sort(t, entries, count);
+	for (size_t i = 0; i < count; i++)
+		ranked[i] = (struct ranked_group){.group = entries[i].item};
+	free(entries);
+}
+
+/* Unless they are sorted, those that need attention come first where not all fit; else nothing moves. */
 static void groups_add(struct topology *t, const struct view_context *c, const struct deployment *d,
 		       const struct index_entry *owners, size_t owner_count)
 {
 	struct ranked_group *ranked = health_order_groups(c, d, t->crowded);
 	size_t count = d->group_count, sentinels_at = count;
 
-	if (t->crowded && a_sentinel_is_away(c))
+	if (t->order != ORDER_WORST)
+		sort_groups(t, c, ranked, count);
+	else if (t->crowded && a_sentinel_is_away(c))
 		while (sentinels_at > 0 && !ranked[sentinels_at - 1].is_bad)
 			sentinels_at--;
 	for (size_t i = 0; i <= count; i++) {
@@ -346,10 +352,21 @@ static void rows_add(struct topology *t, const struct view_context *c, const str
 	size_t owner_count = owners_index(t, c->model, d->cluster, &owners);
 
 	t->count = t->view.list.pinned = 0;
-	t->name_width = t->role_width = t->group_width = 0;
 	t->lettered = d->kind == KIND_CLUSTER && (t->form == FORM_TIGHT || t->form == FORM_BARE);
 	groups_add(t, c, d, owners, owner_count);
 	free(owners);
+}
+
+/* All servers count, with or without a row, so that no fault or failover moves a column. */
+static void measure_names(struct topology *t, const struct view_context *c)
+{
+	FOR_EACH_NODE(n, c->model, c->deployment_id) {
+		const char *name = node_short_name(c->model, n);
+
+		widen_to(&t->name_width, name, n->is_sentinel ? 2 : 4);
+		if (!n->is_sentinel)
+			widen_to(&t->server_width, name, 0);
+	}
 }
 
 /* Tries the forms in turn. A filter searches the whole trees, and a single tree is never folded. */
@@ -358,12 +375,12 @@ static void fitting_rows_add(struct topology *t, const struct view_context *c, c
 	enum topo_form last = t->view.filter[0] ? FORM_BRIEF : d->group_count > 1 ? FORM_FOLDED : FORM_BARE;
 	size_t height = t->height > 0 ? (size_t)t->height : SIZE_MAX;
 
+	measure_names(t, c);
 	t->crowded = false;
 	for (t->form = FORM_FULL; t->form <= last; t->form++) {
 		if (topology_steady_rows(c, t->form) > height)
 			continue;
 		rows_add(t, c, d);
-		topology_spread(t, c);
 		if (t->count <= height)
 			return;
 	}
@@ -372,12 +389,14 @@ static void fitting_rows_add(struct topology *t, const struct view_context *c, c
 	rows_add(t, c, d);
 }
 
-static void topology_selection(const struct view *v, struct selection *out)
+void topology_selection(const struct view *v, struct selection *out)
 {
 	const struct topology *t = topology_of(v);
 
 	if (v->list.selected >= t->count)
 		return;
+	if (t->is_fleet)
+		out->deployment_id = t->rows[v->list.selected].deployment_id;
 	out->group_id = t->rows[v->list.selected].group_id;
 	out->node_id = t->rows[v->list.selected].node_id;
 }
@@ -404,6 +423,16 @@ static void list_rows(struct topology *t, const struct view_context *c, uint32_t
 	}
 }
 
+void topology_clear(struct topology *t)
+{
+	t->view.list.selected_id &= ~ID_WORDS;
+	t->count = t->view.list.pinned = 0;
+	arena_clear(&t->view.texts);
+	t->filled_all = t->has_word_rows = false;
+	t->name_width = t->group_width = t->server_width = t->badge_width = 0;
+	t->weighed_id = 0;
+}
+
 static void topology_rebuild(struct view *v, const struct view_context *c)
 {
 	struct topology *t = topology_of(v);
@@ -414,10 +443,7 @@ static void topology_rebuild(struct view *v, const struct view_context *c)
 		topology_selection(v, &subject);
 	if (v->list.chosen && !v->list.held && subject.node_id != 0 && !t->rows[v->list.selected].is_folded)
 		topology_reveal(v, &subject);
-	t->count = v->list.pinned = 0;
-	arena_clear(&v->texts);
-	t->filled_all = false;
-	t->weighed_id = 0;
+	topology_clear(t);
 	if (d)
 		fitting_rows_add(t, c, d);
 	if (v->filter[0])
@@ -462,31 +488,12 @@ static unsigned topology_act(struct view *v, const struct view_context *c, enum 
 
 	if (topology_view_enter(v) && (cmd == CMD_ENTER || cmd == CMD_LEFT || cmd == CMD_RIGHT))
 		return set_open(t, c, cmd == CMD_ENTER ? t->rows[v->list.selected].is_folded : cmd == CMD_RIGHT);
-	if (cmd == CMD_ENTER) {
-		bool low = t->low && t->on_dashboard == c->dashboard;
-
-		/* On the dashboard the table has no spare rows: Enter opens the screen of the node. */
-		if (c->dashboard && !c->zoomed && v->list.selected < t->count && t->rows[v->list.selected].node_id)
-			return EFFECT_NONE;
-		if (t->details || low || v->list.selected >= t->count)
-			return EFFECT_NONE;
-		/* A heading has no details of its own: that of a group opens its master. */
-		if (t->rows[v->list.selected].kind == ROW_GROUP || t->rows[v->list.selected].kind == ROW_HEADING)
-			return EFFECT_NONE;
-		t->details = true;
-		return EFFECT_REDRAW;
-	}
-	if (cmd == CMD_BACK) {
-		if (t->details) {
-			t->details = false;
-			return EFFECT_REDRAW;
-		}
-		return view_drop_filter(v) ? EFFECT_REDRAW : EFFECT_NONE;
-	}
-	return view_list_act(v, cmd);
+	if (cmd == CMD_BACK && t->form == FORM_FOLDED && !v->filter[0] && list_select_id(&v->list, t->open_id))
+		return set_open(t, c, false);
+	return table_act(v, cmd);
 }
 
-static const enum command topology_takes[] = {CMD_ENTER, CMD_NONE};
+static const enum command topology_takes[] = {CMD_ENTER, CMD_SORT_NEXT, CMD_SORT_REVERSE, CMD_NONE};
 
 const struct view_ops topology_view = {
     .name = "topology",
@@ -498,6 +505,8 @@ const struct view_ops topology_view = {
     .rebuild = topology_rebuild,
     .draw = topology_draw,
     .takes = topology_takes,
+    .columns = table_order_names,
+    .sort = table_order_choose,
     .by_hint = "map",
     .act = topology_act,
     .wanted_height = topology_wanted_height,

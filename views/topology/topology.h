@@ -6,7 +6,10 @@
 #include "views/parts.h"
 #include "views/topology/master_marks.h"
 
-enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING };
+enum row_kind { ROW_GROUP, ROW_NOTE, ROW_NODE, ROW_HEADING, ROW_WORDS };
+
+/* In the order of the key that sorts. */
+enum table_order { ORDER_WORST, ORDER_LAG, ORDER_OPS, ORDER_MEMORY, ORDER_CLIENTS, ORDER_NAME, ORDER_COUNT };
 
 /* Each form is shorter than the one before. The pane uses the first that fits. */
 enum topo_form {
@@ -26,6 +29,8 @@ enum topo_form {
 #define ID_CLIENT   ((uint64_t)5 << 32) /* --probe */
 #define ID_KEPT     ((uint64_t)6 << 32) /* writes of an old master */
 #define ID_ENDPOINT ((uint64_t)7 << 32) /* with the index of a client endpoint */
+#define ID_DEPLOYMENT ((uint64_t)8 << 32)
+#define ID_WORDS    ((uint64_t)1 << 63) /* with the id of the row above */
 #define ID_REASON   ((uint64_t)16 << 32) /* and one more for each further reason */
 
 #define NONE UINT32_MAX
@@ -41,20 +46,12 @@ struct topo_chance {
 	uint32_t candidate_id;
 };
 
-#define FOLD_MEMBERS 6
-
-/* A server in the row of a folded group. */
-struct topo_member {
-	const char *name, *state;
-	enum health health;
-	struct lag_cells lag;
-	uint32_t node_id;
-};
-
 struct topo_row {
 	uint64_t id;
 	enum row_kind kind;
+	uint32_t deployment_id; /* 0: the one that is shown */
 	uint32_t group_id, node_id;
+	uint32_t measured_id; /* the server that has its figures */
 	uint8_t depth;
 	bool last;      /* no sibling below */
 	uint16_t lines; /* bit n: the ancestor at depth n has siblings below */
@@ -73,22 +70,22 @@ struct topo_row {
 	enum question refused; /* its state begins with that one's name: "info: BUSY Redis is ..." */
 	const char *state;
 	const char *fact;   /* of a healthy server, or of a member of a folded group; NULL: none */
-	bool is_fact_urgent; /* clients probably notice it now, so it may cover figures */
+	bool is_fact_urgent; /* clients probably notice it now */
+	bool continues;      /* the row below has the rest of its words */
 	bool names_candidate;
-	int before_fact;    /* the columns of `state` without its facts; folded: of a replica's name in `fact` */
 	const char *more;   /* headings: a second fact, where there is room */
 	bool more_is_bad;
 	char version[24];
 	struct topo_chance chance;
 	struct master_marks marks;
 	int64_t uptime_s, clients, ops, memory_bytes;
+	double memory_percent; /* negative: it has no maxmemory */
 	struct lag_cells lag;
 	bool can_fold, is_folded;
 	/* A folded group has its master's numbers, and the longest lag. */
-	struct topo_member members[FOLD_MEMBERS]; /* the master, then the worst replicas */
-	size_t member_count;                      /* including those that are not stored */
-	bool is_spread;                           /* some of its replicas have rows below */
-	bool is_replica;                          /* it continues the group above with one replica */
+	const char *server, *failover;
+	enum style_role failover_style;
+	size_t replicas, replicas_up;
 };
 
 struct topology {
@@ -96,19 +93,21 @@ struct topology {
 	struct topo_row *rows;
 	size_t count, cap;
 	int name_width; /* tree prefix with name */
-	int role_width; /* including the column gap */
+	int role_width; /* of a flat table, including the column gap */
 	bool filled_all;
 	struct owned *owned; /* cluster: by owner */
-	bool details;        /* Enter: everything about the selected row */
-	bool low;            /* no room for them beside the tree: the node's own screen has all */
-	bool on_dashboard;   /* where it was so: keys may be ahead of the frames */
+	bool is_fleet;
+	double traffic_scale; /* of the fleet */
+	enum table_order order;
+	bool is_reversed;
+	bool has_word_rows;  /* they are added when the rows are first drawn */
 	int height;          /* available for rows; 0: not drawn yet */
 	int width;
 	enum topo_form form;
 	bool crowded;        /* the rows scroll, so what is wrong comes first and is pinned */
 	bool lettered;       /* nodes are indented, and masters have their shard's letter */
 	uint64_t open_id;    /* of the row that is unfolded */
-	int group_width;     /* the longest name of a folded group */
+	int group_width, server_width, badge_width; /* the longest in a folded row */
 	/* Of the group that was asked for last. */
 	uint32_t weighed_id;
 	bool has_chance;
@@ -121,7 +120,15 @@ struct index_entry {
 	uint32_t id, at;
 };
 
-/* topology.c: the number of rows in that form, without those that come and go with problems. */
+static inline struct topology *topology_of(const struct view *v)
+{
+	return (struct topology *)(void *)v;
+}
+
+/* topology.c */
+void topology_clear(struct topology *t); /* begins a rebuild */
+void topology_selection(const struct view *v, struct selection *out);
+/* The number of rows in that form, without those that come and go with problems. */
 size_t topology_steady_rows(const struct view_context *c, enum topo_form form);
 
 /* topology_tree.c: rows in the order of who follows whom. */
@@ -148,13 +155,15 @@ struct topo_row topology_flat_row(struct topology *t, const struct view_context 
 /* Sets t->failover, which is cached until the next rebuild. */
 void topology_weigh(struct topology *t, const struct view_context *c, const struct group *g);
 void topology_fill_all(struct topology *t, const struct view_context *c);
+/* Without t, the state does not say whether the node is the candidate. */
+void topology_fill_node(struct topology *t, struct topo_row *row, const struct view_context *c);
+/* Also weighs the row's group. */
+void topology_fill_marks(struct topology *t, struct topo_row *row, const struct view_context *c);
 
-/* topology_spread.c */
-void topology_spread(struct topology *t, const struct view_context *c);
+/* master_row.c */
+void topology_fill_master(struct topology *t, struct topo_row *row, const struct view_context *c);
 
 /* topology_draw.c */
-/* Returns the number of replicas that a filled, folded row has room for. */
-size_t topology_replicas_fitting(const struct topology *t, const struct view_context *c, const struct topo_row *row);
 /* These draw one line of such a table. The titles begin after column `from`. */
 void topology_draw_flat_row(const struct topology *t, const struct view_context *c, const struct pane *p,
 			    const struct topo_row *row);

@@ -17,6 +17,7 @@
 #include "analysis/health/peer_report.h"
 #include "analysis/replication/lag.h"
 #include "views/topology/topology.h"
+#include "views/totals.h"
 #include "analysis/failover/readiness_votes.h"
 #include "analysis/reach/access.h"
 #include "model/failover/manager.h"
@@ -56,7 +57,7 @@ static void fill_sentinel_heading(struct topo_row *row, const struct model *m,
 		say(row, HEALTH_OK, "quorum %lld, but only %zu Sentinel%s", (long long)best->facts.quorum, known,
 		    known == 1 ? "" : "s");
 	else
-		say(row, HEALTH_OK, "quorum %lld of %zu", (long long)best->facts.quorum, known);
+		say(row, HEALTH_OK, "quorum %lld (%zu Sentinel%s)", (long long)best->facts.quorum, known, known == 1 ? "" : "s");
 	row->more_is_bad = asked && !asked->ok;
 	row->more = arena_format(row->texts, "ckquorum %s",
 		 !asked ? "?" : asked->ok ? "ok" : "NOT OK");
@@ -240,6 +241,8 @@ static void fill_values(struct topo_row *row, const struct view_context *c, cons
 	bool said = n->info_at_ms != 0;
 	struct lag lag = {.bytes = FACT_UNKNOWN};
 
+	row->measured_id = n->id;
+	row->memory_percent = totals_memory_percent(n);
 	row->uptime_s = said ? n->info.uptime_s : FACT_UNKNOWN;
 	row->clients = said ? n->info.connected_clients : FACT_UNKNOWN;
 	row->ops = said ? n->info.ops_per_sec : FACT_UNKNOWN;
@@ -398,7 +401,6 @@ static void say_facts(struct topo_row *row, const struct view_context *c, const 
 		if (i == 0) {
 			row->fact = view_copy_with_names(c, row->texts, text);
 			row->is_fact_urgent = server_fact_is_urgent(&facts.items[0]);
-			row->before_fact = text_width(view_copy_with_names(c, row->texts, row->state));
 		}
 		say(row, HEALTH_OK, "%s", text);
 	}
@@ -410,7 +412,7 @@ static bool status_names_candidate(const struct view_context *c, const struct no
 	return c->dashboard && !c->frozen && c->status && c->status->candidate_id == n->id;
 }
 
-static void fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
+void topology_fill_node(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct node *n = model_node(c->model, row->node_id);
 	const struct group *g = model_group(c->model, row->group_id);
@@ -453,80 +455,8 @@ static void fill_node(struct topology *t, struct topo_row *row, const struct vie
 		    units_age(c->now_ms - (n->is_sentinel ? n->link.last_reply_ms : n->info_at_ms), age));
 }
 
-/* --- a folded group ------------------------------------------------------------------------ */
-
-static struct topo_member member_of(const struct view_context *c, const struct node *n, const struct topo_row *row)
-{
-	return (struct topo_member){arena_copy(row->texts, node_short_name(c->model, n)),
-				    row->is_resyncing ? "resyncing" : view_copy_with_names(c, row->texts, row->state),
-				    row->health, row->lag, n->id};
-}
-
-static void fold_replica(struct topo_row *row, const struct view_context *c, const struct node *n)
-{
-	const struct topo_row own = topology_node_row(c, row->texts, n->id, row->group_id);
-	size_t at = row->member_count < FOLD_MEMBERS ? row->member_count : FOLD_MEMBERS;
-
-	for (; at > 1 && row->members[at - 1].health < own.health; at--)
-		if (at < FOLD_MEMBERS)
-			row->members[at] = row->members[at - 1];
-	if (at < FOLD_MEMBERS)
-		row->members[at] = member_of(c, n, &own);
-	row->member_count++;
-	if (own.fact && (!row->fact || (own.is_fact_urgent && !row->is_fact_urgent))) {
-		row->fact = arena_format(row->texts, "%s: %s", node_short_name(c->model, n), own.fact);
-		row->is_fact_urgent = own.is_fact_urgent;
-		row->before_fact = text_width(row->fact) - text_width(own.fact);
-	}
-	/* The lag must be that of the replica whose problem the row states. */
-	if (at == 1 || (row->members[1].health == HEALTH_OK && own.lag.delay_ms > row->lag.delay_ms))
-		row->lag = own.lag;
-}
-
-static void fill_folded(struct topo_row *row, const struct view_context *c)
-{
-	const struct group *g = model_group(c->model, row->group_id);
-	const struct node *master = g ? model_node(c->model, g->master_id) : NULL;
-	const struct node *old = g ? group_left_behind(c->model, g) : NULL;
-	struct verdict verdict;
-
-	row->members[0] = (struct topo_member){.name = "?", .state = "master unknown", .health = HEALTH_UNKNOWN};
-	row->member_count = 1;
-	row->lag.bytes = FACT_UNKNOWN;
-	row->silent = true;
-	if (!g)
-		return;
-	if (master) {
-		row->node_id = master->id;
-		fill_node(NULL, row, c);
-		row->node_id = 0;
-		row->before_fact = 0;
-		row->members[0] = member_of(c, master, row);
-	}
-	FOR_EACH_MEMBER(n, c->model, g)
-		if (n != master)
-			fold_replica(row, c, n);
-	if (old)
-		fold_replica(row, c, old);
-	health_group(c->model, g, c->now_ms, &verdict);
-	row->health = health_worse(row->health, verdict.health);
-	/* A faulty replica states its own problem, in this row or in one below. */
-	row->state = row->members[1].health != HEALTH_OK ? "" : view_copy_with_names(c, row->texts, verdict.text);
-}
-
-/* True if a mark says the same as the group's leading problem. */
-static bool marks_state_verdict(const struct master_marks *marks, const struct view_context *c, const struct group *g)
-{
-	struct verdict verdict;
-
-	health_group(c->model, g, c->now_ms, &verdict);
-	if (verdict.lead.kind == PROBLEM_WRITES_KEPT)
-		return marks->has[MARK_WRITES_KEPT] || marks->has[MARK_WRITES_LOST];
-	return verdict.lead.kind == PROBLEM_CKQUORUM_FAILS && marks->has[MARK_NO_FAILOVER];
-}
-
 /* Marks a folded group, or the master in a tree. */
-static void fill_marks(struct topology *t, struct topo_row *row, const struct view_context *c)
+void topology_fill_marks(struct topology *t, struct topo_row *row, const struct view_context *c)
 {
 	const struct group *g = model_group(c->model, row->group_id);
 	const struct node *master = g ? model_node(c->model, g->master_id) : NULL;
@@ -539,32 +469,36 @@ static void fill_marks(struct topology *t, struct topo_row *row, const struct vi
 	if (row->marks.has[MARK_DATA_LOST] && master &&
 	    problem_row(node_lead(c->model, master, c->now_ms).kind)->event == EVENT_DATA_LOST)
 		row->marks.has[MARK_DATA_LOST] = false; /* the state begins with these words */
-	if (row->is_folded) {
-		if (marks_state_verdict(&row->marks, c, g))
-			row->state = "";
+	if (row->is_folded)
 		return;
-	}
 	row->marks.has[MARK_TWO_MASTERS] = false; /* the second one has its own row */
 	if (!t->lettered)
 		row->marks.has[MARK_NO_FAILOVER] = false; /* the heading has that */
 }
 
-void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *c)
+void topology_fill_row(struct topology *t, struct topo_row *row, const struct view_context *shown)
 {
+	struct view_context own = *shown, *c = &own;
+
 	if (row->filled)
 		return;
 	row->filled = true;
-	if (row->kind == ROW_GROUP && row->is_folded)
-		fill_folded(row, c);
-	else if (row->kind == ROW_GROUP)
+	if (row->deployment_id != 0)
+		own.deployment_id = row->deployment_id;
+	if (row->kind == ROW_GROUP && row->is_folded) {
+		topology_fill_master(t, row, c);
+		return;
+	}
+	if (row->kind == ROW_GROUP)
 		fill_group(t, row, c);
 	else if (row->id >> 32 == ID_ENDPOINT >> 32)
 		fill_endpoint(row, c->model);
 	else if (row->kind == ROW_NOTE)
 		fill_note(t, row, c);
 	else if (row->kind == ROW_NODE)
-		fill_node(t, row, c);
-	fill_marks(t, row, c);
+		topology_fill_node(t, row, c);
+	topology_fill_marks(t, row, c);
+	row->state = view_copy_with_names(c, row->texts, row->state);
 }
 
 static struct topo_row node_row(struct topology *t, const struct view_context *c, struct arena *texts,
@@ -577,7 +511,7 @@ static struct topo_row node_row(struct topology *t, const struct view_context *c
 
 	row.old_master = former != NULL;
 	row.group_id = former ? former->id : group_id;
-	fill_node(t, &row, c);
+	topology_fill_node(t, &row, c);
 	return row;
 }
 
@@ -597,7 +531,8 @@ struct topo_row topology_flat_row(struct topology *t, const struct view_context 
 	if (master_name[0])
 		row.role_text = arena_format(texts, "%s of %s", row.role_text, master_name);
 	row.name = arena_copy(texts, node_short_name(c->model, n));
-	fill_marks(t, &row, c);
+	row.state = view_copy_with_names(c, texts, row.state);
+	topology_fill_marks(t, &row, c);
 	widen_to(&t->name_width, row.name, 2);
 	widen_to(&t->role_width, row.role_text, 2);
 	return row;

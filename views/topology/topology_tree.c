@@ -5,7 +5,7 @@
 #include "analysis/failover/latest_failover.h"
 #include "base/mem.h"
 #include "base/number.h"
-#include "views/topology/topology.h"
+#include "views/topology/server_table.h"
 #include "views/health_order.h"
 
 #define DEPTH_MAX 12 /* deeper chains are drawn at this depth */
@@ -20,7 +20,7 @@ struct topo_row *topology_row_add(struct topology *t, uint64_t id, enum row_kind
 	row->kind = kind;
 	row->owner = NONE;
 	row->texts = &t->view.texts;
-	row->name = row->state = row->more = row->role_text = "";
+	row->name = row->state = row->more = row->role_text = row->server = row->failover = "";
 	return row;
 }
 
@@ -36,7 +36,6 @@ void topology_row_add_node(struct topology *t, const struct model *m, const stru
 	row->lines = lines;
 	row->name = arena_copy(row->texts, node_short_name(m, n));
 	widen_to(&t->name_width, row->name, (int)depth * 2 + 2);
-	widen_to(&t->role_width, node_role_label(m, n), 1);
 }
 
 struct tree_node {
@@ -137,14 +136,28 @@ static void tree_link(const struct model *m, const struct group *g, struct tree_
 	}
 }
 
-static size_t members_of(const struct view_context *c, const struct group *g, bool worst_first,
+static void sort_members(const struct topology *t, const struct view_context *c, const struct node **members, size_t count)
+{
+	struct order_entry *entries = mem_alloc((count + 1) * sizeof(*entries));
+
+	for (size_t i = 0; i < count; i++)
+		entries[i] = table_order_of_node(t, c, members[i]);
+	table_order_sort(t, entries, count);
+	for (size_t i = 0; i < count; i++)
+		members[i] = entries[i].item;
+	free(entries);
+}
+
+static size_t members_of(const struct topology *t, const struct view_context *c, const struct group *g, bool worst_first,
 			 const struct node **out)
 {
 	size_t count = 0;
 
 	FOR_EACH_MEMBER(n, c->model, g)
 		out[count++] = n;
-	if (worst_first)
+	if (t->order != ORDER_WORST)
+		sort_members(t, c, out, count);
+	else if (worst_first)
 		health_order_members(c, out, count);
 	return count;
 }
@@ -166,7 +179,7 @@ void topology_tree_add(struct topology *t, const struct view_context *c, const s
 	index = mem_alloc(want * sizeof(*index));
 	stack = mem_alloc((want + 1) * sizeof(*stack));
 	members = mem_alloc(want * sizeof(const struct node *));
-	count = members_of(c, g, worst_first, members);
+	count = members_of(t, c, g, worst_first, members);
 	for (size_t i = 0; i < count; i++) {
 		nodes[i] = (struct tree_node){members[i]->id, members[i], NONE, NONE, NONE, false, false};
 		index[i] = (struct index_entry){members[i]->id, (uint32_t)i};

@@ -15,8 +15,9 @@
 #include "model/contact.h"
 #include "analysis/state/group_state.h"
 
-#define VOTERS_LISTED 30
-#define REPLY_BYTES   80
+#define VOTERS_LISTED  30
+#define MASTERS_LISTED 5
+#define REPLY_BYTES    80
 
 struct replies {
 	char texts[ACTION_TARGETS_MAX][REPLY_BYTES];
@@ -157,6 +158,36 @@ static void add_sentinel_verdict(struct action *a, const struct model *m, const 
 			    now_ms);
 }
 
+/* Names the other masters that have no failover or a doubtful one, and counts the rest. */
+static void add_other_masters(struct sheet *s, const struct model *m, const struct group *checked,
+			      int64_t now_ms)
+{
+	const struct deployment *d = model_deployment(m, checked->deployment_id);
+	size_t others = 0, ready = 0;
+	struct failover_state failover;
+	const struct readiness *r = &failover.readiness;
+
+	for (size_t i = 0; i < d->group_count; i++) {
+		const struct group *g = d->groups[i];
+
+		group_failover_state(m, g, now_ms, &failover);
+		if (g == checked || readiness_reason(r, PROBLEM_NO_SLOTS))
+			continue;
+		others++;
+		ready += r->verdict == READY_YES;
+		if (r->verdict == READY_YES || others - ready > MASTERS_LISTED)
+			continue;
+		if (failover.blocker)
+			sheet_line_add(s, HEALTH_WARNING, "", "%s cannot fail over: %s.", g->name,
+				       failover.blocker->text);
+		else
+			sheet_line_add(s, readiness_health(r), "", "%s: %s.", g->name, r->text);
+	}
+	if (others > 0)
+		sheet_line_add(s, ready == others ? HEALTH_OK : HEALTH_WARNING, "",
+			       "Other masters: %zu of %zu can fail over.", ready, others);
+}
+
 /* g may be NULL. */
 static void add_proof(struct sheet *s, const struct model *m, const struct group *g, int64_t now_ms)
 {
@@ -168,8 +199,12 @@ static void add_proof(struct sheet *s, const struct model *m, const struct group
 		return;
 	group_failover_outlook(m, g, now_ms, &failover);
 	size_t count = readiness_list(r, lines);
+	bool needs_heading =
+	    s->line_count < 2; /* else the verdict has said that there is no failover */
 
-	if (s->line_count < 2) /* else the verdict has said that there is no failover */
+	if (s->line_count > 0 && s->lines[0].health != HEALTH_CRITICAL)
+		add_other_masters(s, m, g, now_ms);
+	if (needs_heading)
 		sheet_line_add(s, readiness_health(r), "", "%s: %s.", g->name,
 			       readiness_heading(r));
 	for (size_t i = 0; i < count; i++)

@@ -186,6 +186,26 @@ static void on_timer(struct ev_loop *loop, ev_timer *timer, int events)
 
 /* --- start and stop --- */
 
+/* Only screens name the demo's servers. */
+static bool names_demo(const struct app *app)
+{
+	return app->demo && (app->options->mode == RUN_SCREEN || app->options->mode == RUN_DUMP);
+}
+
+static void add_demo_names(const struct demo_status *demo, struct inventory *inv)
+{
+	struct buf line = BUF_INIT, err = BUF_INIT;
+
+	for (size_t i = 0; i < demo->count; i++) {
+		buf_reset(&line);
+		buf_addf(&line, DEMO_HOST ":%d name=%s", demo->servers[i].port,
+			 demo->servers[i].name);
+		inventory_add(inv, buf_str(&line), &err);
+	}
+	buf_free(&line);
+	buf_free(&err);
+}
+
 static bool start_profile(struct app *app, uint32_t profile, const struct settings *s)
 {
 	struct inventory_watch *w = mem_alloc(sizeof(*w));
@@ -200,6 +220,8 @@ static bool start_profile(struct app *app, uint32_t profile, const struct settin
 	w->timer.data = w->relabel.data = w;
 	ev_timer_start(app->loop, &w->timer);
 	ev_prepare_start(app->loop, &w->relabel);
+	if (!s->nodes_file && names_demo(app))
+		add_demo_names(&app->demo_status, &w->file);
 	if (!s->nodes_file)
 		return true;
 	w->reading.path = mem_strdup(s->nodes_file);
@@ -217,7 +239,8 @@ bool inventory_watch_start(struct app *app)
 	for (uint32_t i = 0; i < app->network->count; i++) {
 		const struct settings *s = app->network->settings[i];
 
-		if ((s->nodes_file || s->nodes.count > 0) && !start_profile(app, i, s))
+		if ((s->nodes_file || s->nodes.count > 0 || names_demo(app)) &&
+		    !start_profile(app, i, s))
 			return false;
 	}
 	return true;

@@ -60,7 +60,7 @@ prompted_name() {
 # node_row PORT ROLE [STATUS]: prints a regex for the node's row. On loopback, its name is its port.
 # In a narrow pane, a fact takes the place of "up". These appear by chance, on a busy machine or after several failovers.
 node_row() {
-	local facts='runs slow |served [0-9]+ full|had [0-9]+ replica|lost its replicas'
+	local facts='runs slow |served [0-9]+ full|had [0-9]+ replica|lost its replicas|never promoted'
 	printf '%s\n' "\\b$1 +$2 +${3:-(up|$facts)}"
 }
 
@@ -85,6 +85,11 @@ selected_line() {
 
 selected_port() {
 	selected_line | cut -d: -f2
+}
+
+# Several deployments open on the fleet.
+open_dashboard() {
+	wait_screen '^ 1 Dash' 60 && screen_keys 1
 }
 
 shows_dashboard() {

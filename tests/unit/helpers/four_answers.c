@@ -218,32 +218,38 @@ static void compare_group_row(const struct comparison *c, const struct topo_row 
 		       "an impossible failover is not ready");
 }
 
+static bool warns_of_failover(const struct topo_row *row)
+{
+	return row->marks.has[MARK_NO_FAILOVER] ||
+	       (row->failover &&
+		(!strcmp(row->failover, "NO") || !strcmp(row->failover, "at risk")));
+}
+
 /* For the row of a master, or of a folded group. */
 static void compare_master_row(const struct comparison *c, const struct topo_row *row,
 			       const json_t *group)
 {
 	const bool *has = row->marks.has;
-	const char *state = row->is_folded ? row->members[0].state : row->state;
 	bool shows_loss = has[MARK_DATA_LOST] || has[MARK_WRITES_LOST] || has[MARK_WRITES_KEPT];
 
 	if (has[MARK_TWO_MASTERS])
 		expect(c, has_second_master(group), "the JSON has the row's second master");
-	if (has[MARK_NO_FAILOVER])
+	if (warns_of_failover(row))
 		expect(c, lacks_failover(group), "the row and the JSON lack the same failover");
 	if (shows_loss)
 		expect(c, lacks_data(group), "the JSON has the row's loss");
 	if (json_is_object(json_object_get(group, "kept_writes")))
-		expect(c, shows_loss || strstr(state, "DATA LOST"), "the row shows kept writes");
+		expect(c, shows_loss || strstr(row->state, "DATA LOST"),
+		       "the row shows kept writes");
 }
 
 static void compare_row(const struct comparison *c, const struct topo_row *row, const json_t *group)
 {
-	const struct node *n =
-	    model_node(c->m, row->is_folded ? row->members[0].node_id : row->node_id);
+	const struct node *n = model_node(c->m, row->is_folded ? row->measured_id : row->node_id);
 
 	if (row->kind == ROW_GROUP)
 		compare_group_row(c, row, group);
-	if (!n || row->is_replica)
+	if (!n || row->kind == ROW_WORDS)
 		return;
 	if (row->is_folded || row->marks.has[MARK_NEW_MASTER])
 		expect(c, has_master(group, n), "the row's master is the JSON's");
@@ -274,7 +280,7 @@ static void compare_rows(const struct comparison *c, int height)
 			if (row->group_id != c->d->groups[i]->id)
 				continue;
 			compare_row(c, row, group);
-			warns |= row->marks.has[MARK_NO_FAILOVER];
+			warns |= warns_of_failover(row);
 		}
 		if (height != 0)
 			compare_check(c, c->d->groups[i]->id, group, warns);

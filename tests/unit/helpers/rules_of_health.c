@@ -194,29 +194,14 @@ static void outputs_agree_on_age(const struct moment *m)
 	}
 }
 
-/* From one minute on, the Fleet screen shows only whole minutes. */
-static bool differs_in_fleet(int64_t ms, int64_t fleet_ms)
-{
-	return fleet_ms < 60000 ? differ(ms, fleet_ms) : ms / 60000 != fleet_ms / 60000;
-}
-
-/* Checks the separate age fields: an alert's age_ms, and the Fleet screen's "since" column. */
+/* Checks an alert's separate field age_ms. */
 static void age_field_matches_text(const struct moment *m)
 {
-	const struct statement *alert = first_statement(m, "alert"),
-			       *fleet = first_statement(m, "fleet");
-	bool found = false;
 	int64_t ms;
 
-	for (const struct statement *s = m->statements; s < m->statements + m->count; s++) {
+	for (const struct statement *s = m->statements; s < m->statements + m->count; s++)
 		if (s->age_ms != FACT_UNKNOWN && outage_in(s->text, &ms) && differ(ms, s->age_ms))
 			contradict_each_other(m, s, s);
-		found |= strcmp(s->output, "alert") == 0 && fleet &&
-			 (s->age_ms == FACT_UNKNOWN || !differs_in_fleet(s->age_ms, fleet->age_ms));
-	}
-	/* The age on the Fleet screen must match one of the alerts. */
-	if (alert && fleet && fleet->age_ms != FACT_UNKNOWN && !found)
-		contradict_each_other(m, alert, fleet);
 }
 
 /* --- affected server ------------------------------------------------------------------------- */

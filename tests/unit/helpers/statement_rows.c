@@ -6,6 +6,7 @@
 #include "headless.h"
 #include "model/short_names.h"
 #include "statement_words.h"
+#include "views/topology/topology.h"
 
 #define SCREEN_WIDTH  200
 #define SCREEN_HEIGHT 40
@@ -59,7 +60,7 @@ static void parse_row(struct moment *m, const char *output, const char *line)
 		add_row(m, output, addr, row, health);
 }
 
-/* Parses a group's heading, such as "mymaster  quorum 2 of 3  ckquorum ok". */
+/* Parses a group's heading, such as "mymaster  quorum 2 (3 Sentinels)  ckquorum ok". */
 static void parse_heading(struct moment *m, const char *line)
 {
 	const json_t *master;
@@ -84,39 +85,6 @@ static void parse_topology_row(struct moment *m, const char *output, const char 
 		parse_row(m, output, line);
 }
 
-/* Parses the "since" column, which follows the last event's age: "<1 m  5 s  CLUSTER DOWN". */
-static int64_t since_in(const char *row)
-{
-	int64_t ms;
-
-	for (const char *gap = strstr(row, "  "); gap; gap = strstr(gap + 2, "  ")) {
-		const char *event = gap + 2, *since = strstr(event, "  ");
-
-		if (since && (event[0] == '<' || duration_at(event, &ms)) &&
-		    duration_at(since + 2, &ms))
-			return ms;
-	}
-	return FACT_UNKNOWN;
-}
-
-/* In a Fleet row, the deployment's name follows the health. */
-static void parse_fleet_row(struct moment *m, const char *output, const char *line)
-{
-	const char *health, *row = skip_symbol(line, &health);
-	const char *name = json_text(m->deployment, "name");
-	struct statement *s;
-
-	if (!row)
-		return;
-	row += strcspn(row, " ");
-	row += strspn(row, " ");
-	if (strncmp(row, name, strlen(name)) != 0 || row[strlen(name)] != ' ')
-		return;
-	s = add_statement(m, output, "", row);
-	s->health = health;
-	s->age_ms = since_in(s->text);
-}
-
 struct screen *open_for_rows(bool is_wide)
 {
 	return open_headless(is_wide ? 2 * SCREEN_WIDTH : SCREEN_WIDTH, SCREEN_HEIGHT, false);
@@ -136,15 +104,13 @@ static const struct node *node_named(const struct moment *m, const char *word, s
 }
 
 /* Screens show short names, and the rules compare addresses. */
-static void dump_with_addresses(const struct moment *m, struct screen *s, struct buf *out)
+static void add_with_addresses(const struct moment *m, const char *drawn, struct buf *out)
 {
 	static const char name_bytes[] = "abcdefghijklmnopqrstuvwxyz0123456789.:-*[]";
 	char addr[ENDPOINT_TEXT_BYTES];
-	struct buf drawn = BUF_INIT;
 	size_t len;
 
-	screen_dump(s, &drawn, false);
-	for (const char *at = buf_str(&drawn); *at; at += len) {
+	for (const char *at = drawn; *at; at += len) {
 		len = strspn(at, name_bytes);
 		len -= len > 0 && strchr(".:", at[len - 1]);
 		const struct node *n = len > 0 ? node_named(m, at, len) : NULL;
@@ -156,7 +122,6 @@ static void dump_with_addresses(const struct moment *m, struct screen *s, struct
 		else
 			buf_add(out, at, len);
 	}
-	buf_free(&drawn);
 }
 
 static void collect_screen(struct moment *m, struct screen *s, const struct view_context *c,
@@ -164,14 +129,41 @@ static void collect_screen(struct moment *m, struct screen *s, const struct view
 {
 	struct view *v = view_new(ops);
 	struct pane whole = pane_whole(s);
-	struct buf drawn = BUF_INIT;
+	struct buf shown = BUF_INIT, drawn = BUF_INIT;
 
 	assert_true(screen_frame_begin(s));
 	v->ops->rebuild(v, c);
 	v->ops->draw(v, c, &whole, true);
-	dump_with_addresses(m, s, &drawn);
+	screen_dump(s, &shown, false);
+	add_with_addresses(m, buf_str(&shown), &drawn);
+	buf_free(&shown);
 	each_line(m, ops->name, buf_str(&drawn), handle);
 	buf_free(&drawn);
+	view_free(v);
+}
+
+/* A deployment's own row has its headline, and the worst of its rows has its health. */
+static void collect_fleet(struct moment *m, const struct view_context *c)
+{
+	struct view *v = view_new(&fleet_view);
+	struct topology *t = topology_of(v);
+	enum health worst = HEALTH_OK;
+
+	view_rebuild(v, c);
+	topology_fill_all(t, c);
+	for (const struct topo_row *row = t->rows; row < t->rows + t->count; row++) {
+		if (row->deployment_id != m->deployment_id)
+			continue;
+		worst = health_worse(worst, row->health);
+		if (row->group_id != 0 || !row->state[0])
+			continue;
+		struct buf text = BUF_INIT;
+
+		add_with_addresses(m, row->state, &text);
+		add_statement(m, "fleet", "", buf_str(&text));
+		buf_free(&text);
+	}
+	add_statement(m, "worst row of the fleet", "", "")->health = health_name(worst);
 	view_free(v);
 }
 
@@ -202,5 +194,5 @@ void collect_screens(struct moment *m, struct screen *s, const struct view_conte
 	collect_screen(m, s, c, &topology_view, parse_topology_row);
 	collect_screen(m, s, c, &replication_view, parse_row);
 	collect_screen(m, s, c, &nodes_view, parse_row);
-	collect_screen(m, s, c, &fleet_view, parse_fleet_row);
+	collect_fleet(m, c);
 }

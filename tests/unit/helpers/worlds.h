@@ -470,6 +470,20 @@ static inline const char *line_with(const char *text, const char *word)
 	return line;
 }
 
+/* The same for a table's row, with the words that it continues in the line below. */
+static inline const char *row_with(const char *text, const char *word)
+{
+	static char row[4096];
+	const char *line = line_with(text, word), *next = strchr(strstr(text, word), '\n');
+	const char *words = next ? next + 1 : "";
+	int indent = 0;
+
+	for (; *words == ' ' || strncmp(words, "│", strlen("│")) == 0; indent++)
+		words += *words == ' ' ? 1 : strlen("│");
+	snprintf(row, sizeof(row), "%s %.*s", line, indent > 4 && *words > 0 ? (int)strcspn(words, "\n") : 0, words);
+	return row;
+}
+
 static const int sizes[][2] = {{22, 80}, {24, 80}, {60, 200}, {10, 40}, {5, 20}, {2, 7}, {1, 1}};
 
 #define SIZES (sizeof(sizes) / sizeof(sizes[0]))

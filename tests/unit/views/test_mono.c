@@ -75,7 +75,7 @@ static bool stands_in(const struct screen *s, int y, size_t glyph)
 }
 
 /* A glyph of a state stands in the role of that state, and what is no good is said in a word of that
- * role beside it; for the cells of a map, once on the screen. */
+ * role beside or below it; for the cells of a map, once on the screen. */
 static void glyphs_have_words(const struct screen *s, const char *view)
 {
 	for (size_t g = 0; g < GLYPHS_OF_STATES; g++) {
@@ -83,7 +83,8 @@ static void glyphs_have_words(const struct screen *s, const char *view)
 		for (int y = 0; y < HEIGHT; y++) {
 			bool here = stands_in(s, y, g);
 			seen |= here;
-			said |= here && has_word(s, y, glyphs[g].role);
+			bool continues = y + 1 < HEIGHT && screen_code_at(s, y + 1, 1) == ' ';
+			said |= here && (has_word(s, y, glyphs[g].role) || (continues && has_word(s, y + 1, glyphs[g].role)));
 		}
 		if (glyphs[g].role != STYLE_OK && seen && !said)
 			fail_msg("%s: a glyph in role %s and no word", view, style_role_name(glyphs[g].role));

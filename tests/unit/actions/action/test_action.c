@@ -289,7 +289,7 @@ static void ckquorum_of_one(void **state)
 	a = open_on(&w, &action_ckquorum, 7001);
 	assert_int_equal(a->sheet.state, SHEET_DONE);
 	assert_has(a->sheet.lines[0].text, "Quorum reached: ");
-	assert_int_equal(a->sheet.line_count, 2 + 4 + 3); /* verdicts, conditions, voters */
+	assert_int_equal(a->sheet.line_count, 2 + 2 + 4 + 3); /* verdicts, other masters, conditions, voters */
 	assert_true(has_line(a, "voters", "other masters"));
 	link_lost(&w, 7002);
 	link_lost(&w, 7003);
@@ -554,9 +554,28 @@ static void quorum_with_a_spare_vote_still_warns_of_a_dead_master(void **state)
 	world_end(&w);
 }
 
+static void ckquorum_names_other_masters(void **state)
+{
+	struct world w = cluster_world();
+	size_t named = 0, counted = 0;
+	(void)state;
+	w.now += 2000;
+	link_refused(&w, 7004);
+	struct action *a = open_on(&w, &action_ckquorum, 7002);
+	for (size_t i = 0; i < a->sheet.line_count; i++) {
+		named += strstr(a->sheet.lines[i].text, "7001 cannot fail over") != NULL;
+		counted += strstr(a->sheet.lines[i].text, "Other masters: 1 of 2 can fail over") != NULL;
+	}
+	assert_int_equal(named, 1);
+	assert_int_equal(counted, 1);
+	action_free(a);
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(ckquorum_names_other_masters),
 		cmocka_unit_test(quorum_with_a_spare_vote_still_warns_of_a_dead_master),
 		cmocka_unit_test(short_name_confirms),
 		cmocka_unit_test(outdated_ckquorum_is_no_success),

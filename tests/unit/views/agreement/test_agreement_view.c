@@ -348,7 +348,7 @@ static void test_head_of_the_tree(void **state)
 
 	(void)state;
 	text = draw_fresh(&topology_view, &w, "", 20, 80);
-	assert_has(line_with(text, "mymaster"), "quorum 2 of 3  ckquorum ok  failover ok");
+	assert_has(line_with(text, "mymaster"), "quorum 2 (3 Sentinels)  ckquorum ok  failover ok");
 	assert_lacks(line_with(text, "mymaster"), "10.0.0.3");
 	assert_has(line_with(text, "─● 10.0.0.3"), "up, candidate");
 	assert_lacks(line_with(text, "─◐ 10.0.0.4"), "candidate");

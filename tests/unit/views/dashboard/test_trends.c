@@ -231,7 +231,7 @@ static void a_fact_covers_no_figure(void **state)
 	for (int width = 80; width <= 200; width += 10) {
 		char *text = draw_fresh(&topology_view, &w, "", 20, width);
 
-		assert_has(line_with(text, " master "), "refused 1.2M connections");
+		assert_has(row_with(text, " master "), "refused 1.2M connections");
 		assert_has(line_with(text, " master "), " 1.2k");
 		free(text);
 	}

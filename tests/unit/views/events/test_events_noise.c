@@ -149,9 +149,9 @@ static void only_the_demo_suggests_a_kill(void **state)
 	struct view_context c = context(&w);
 
 	(void)state;
-	assert_int_equal(count_in(c, 6, "Demo: kill server"), 0);
+	assert_int_equal(count_in(c, 6, "Press K to crash"), 0);
 	c.is_demo = true;
-	assert_int_equal(count_in(c, 6, "Demo: kill server"), 1);
+	assert_int_equal(count_in(c, 6, "Press K to crash"), 1);
 	world_end(&w);
 }
 

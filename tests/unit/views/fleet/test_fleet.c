@@ -1,7 +1,9 @@
-/* The fleet: all deployments, the worst first. */
+/* The fleet: the masters of all deployments, the worst first. */
 #include "config.h"
 
 #include "tests/unit/helpers/worlds.h"
+#include "views/master_name.h"
+#include "views/topology/topology.h"
 
 /* A plain set of one master and one replica, named by the master's address. */
 static void plain_set(struct world *w, int n)
@@ -66,6 +68,12 @@ static uint32_t selected_in(const struct view *v)
 	return s.deployment_id;
 }
 
+/* Returns the deployment of that row. */
+static uint32_t row_at(const struct view *v, size_t index)
+{
+	return topology_of(v)->rows[index].deployment_id;
+}
+
 static void test_every_size(void **state)
 {
 	static const int counts[] = {0, 1, 3, 256};
@@ -89,72 +97,36 @@ static void test_every_size(void **state)
 	}
 }
 
-/* Health, then who is in trouble for longest, then the name. */
+/* Health, then the name, so that rows hold still. */
 static void test_worst_first(void **state)
 {
+	static const int order[] = {1, 2, 0, 3};
 	struct world w = plain_world(4);
-	struct view_context c;
-	struct view *v;
-	char *text;
 
 	(void)state;
 	lose(&w, 2);
 	w.now += 7000;
 	lose(&w, 1);
 	w.now += 4000;
-	c = context(&w);
-	v = fleet_new(&c);
-	assert_int_equal(v->list.ids[0], deployment_of(&w, 2));
-	assert_int_equal(v->list.ids[1], deployment_of(&w, 1));
-	assert_int_equal(v->list.ids[2], deployment_of(&w, 0));
-	assert_int_equal(v->list.ids[3], deployment_of(&w, 3));
-	text = draw_view(v, &c, 24, 160, false);
-	assert_has(line_with(text, "10.1.2.1:6379"), "CRITICAL");
-	assert_has(line_with(text, "10.1.2.1:6379"), "11 s");
-	assert_has(line_with(text, "10.1.2.1:6379"), "NO ANSWER  writes may fail; master 10.1.2.1");
-	assert_has(line_with(text, "10.1.2.1:6379"), "0/1");
-	assert_has(line_with(text, "10.1.1.1:6379"), "4 s");
+	const struct view_context c = context(&w);
+	struct view *v = fleet_new(&c);
+
+	for (size_t i = 0; i < 4; i++)
+		assert_int_equal(row_at(v, i), deployment_of(&w, order[i]));
+	char *text = draw_view(v, &c, 24, 160, false);
+
+	assert_has(line_with(text, "✖ 10.1.2.1:6379"), "11 s");
+	assert_has(line_with(text, "✖ 10.1.1.1:6379"), "4 s");
 	assert_has(line_with(text, "10.1.0.1:6379"), "1/1");
+	assert_has(strstr(text, "Events of all deployments"), "10.1.1.1:6379: ");
 	free(text);
-	/* Narrower, what is the matter has a line of its own. */
+	/* Narrower, what is the matter has a row of its own, which the cursor passes. */
 	text = draw_view(v, &c, 24, 80, false);
-	assert_has(line_with(text, "CRITICAL 10.1.2.1:6379"), "0/1");
-	assert_has(strstr(text, "CRITICAL 10.1.2.1:6379"),
-		   "master 10.1.2.1 does not answer (11 s)");
-	assert_lacks(line_with(text, "CRITICAL 10.1.2.1:6379"), "NO ANSWER");
+	assert_lacks(line_with(text, "✖ 10.1.2.1:6379"), "11 s");
+	assert_has(strstr(text, "✖ 10.1.2.1:6379"), "11 s");
+	v->ops->act(v, &c, CMD_DOWN);
+	assert_int_equal(selected_in(v), deployment_of(&w, 2));
 	free(text);
-	/* And on a small screen it stands below the rows. */
-	text = draw_view(v, &c, 8, 40, false);
-	assert_has(text, "does not answer (11 s)");
-	free(text);
-	view_free(v);
-	model_free(w.m);
-}
-
-/* Servers count whole seconds: rows must not trade places for that. */
-static void test_rows_hold_still(void **state)
-{
-	struct world w = plain_world(2);
-	struct view_context c;
-	struct view *v;
-	uint32_t first;
-
-	(void)state;
-	lose(&w, 0);
-	w.now += 500;
-	lose(&w, 1);
-	w.now += 1000;
-	c = context(&w);
-	v = fleet_new(&c);
-	first = (uint32_t)v->list.ids[0];
-	assert_int_equal(first, deployment_of(&w, 0));
-	/* It answers and is gone again: a second later than the other, which is no news. */
-	w.now += 200;
-	link_state(&w, id_of(&w, "10.1.0.1", 6379), LINK_UP, NULL);
-	lose(&w, 0);
-	c = context(&w);
-	v->ops->rebuild(v, &c);
-	assert_int_equal(v->list.ids[0], first);
 	view_free(v);
 	model_free(w.m);
 }
@@ -173,9 +145,10 @@ static void test_selection_stays(void **state)
 	lose(&w, 4); /* it rises to the top */
 	c = context(&w);
 	v->ops->rebuild(v, &c);
-	assert_int_equal(v->list.ids[0], chosen);
+	assert_int_equal(row_at(v, 0), chosen);
 	assert_int_equal(selected_in(v), chosen);
 	v->ops->act(v, &c, CMD_SORT_NEXT);
+	view_rebuild(v, &c);
 	assert_int_equal(selected_in(v), chosen);
 	assert_int_equal(v->ops->act(v, &c, CMD_ENTER), EFFECT_OPEN_DEPLOYMENT);
 	view_free(v);
@@ -194,10 +167,12 @@ static void test_sort_and_filter(void **state)
 	c = context(&w);
 	v = fleet_new(&c);
 	assert_true(v->ops->sort(v, "name"));
-	assert_int_equal(v->list.ids[0], deployment_of(&w, 0));
-	assert_int_equal(v->list.ids[11], deployment_of(&w, 11)); /* 2 before 11 */
+	view_rebuild(v, &c);
+	assert_int_equal(row_at(v, 0), deployment_of(&w, 0));
+	assert_int_equal(row_at(v, 11), deployment_of(&w, 11)); /* 2 before 11 */
 	assert_true(v->ops->sort(v, "name"));                     /* again: the other way round */
-	assert_int_equal(v->list.ids[0], deployment_of(&w, 11));
+	view_rebuild(v, &c);
+	assert_int_equal(row_at(v, 0), deployment_of(&w, 11));
 	assert_false(v->ops->sort(v, "colour"));
 	for (size_t i = 0; v->ops->columns[i]; i++)
 		assert_true(v->ops->sort(v, v->ops->columns[i]));
@@ -232,10 +207,10 @@ static void test_settings_are_marked(void **state)
 	v = fleet_new(&c);
 	for (int width = 40; width <= 200; width += 40) {
 		text = draw_view(v, &c, 12, width, false);
-		assert_has(line_with(text, "10.1.1.1"), " RO ");
+		assert_has(line_with(text, "1.1:6379"), " RO ");
 		if (width >= 80)
-			assert_has(line_with(text, "10.1.1.1"), "PROD");
-		assert_lacks(line_with(text, "10.1.0.1"), " RO ");
+			assert_has(line_with(text, "1.1:6379"), "PROD");
+		assert_lacks(line_with(text, "0.1:6379"), " RO ");
 		free(text);
 	}
 	view_set_filter(v, "read-only");
@@ -245,46 +220,92 @@ static void test_settings_are_marked(void **state)
 	model_free(w.m);
 }
 
-/* A Sentinel deployment and a cluster beside it; then a failover runs. */
 static void test_kinds(void **state)
 {
 	struct world s = shown_set(), cl = shown_cluster("master,fail", " 5461-10922", false);
-	char *text = draw_fresh(&fleet_view, &s, "", 12, 160);
+	char *text = draw_fresh(&fleet_view, &s, "", 12, 80);
 
 	(void)state;
-	assert_has(line_with(text, "mymaster"), "sentinel");
-	assert_has(line_with(text, "mymaster"), "3/3 Sentinels");
-	assert_has(line_with(text, "mymaster"), "4/4");
+	assert_has(line_with(text, "mymaster"), "10.0.0.1");
+	assert_has(line_with(text, "mymaster"), "3/3  ok ");
 	assert_has(line_with(text, "mymaster"), "7.3 s");
 	free(text);
 	kill_master(&s);
-	text = draw_fresh(&fleet_view, &s, "", 12, 160);
-	assert_has(line_with(text, "mymaster"), "FAILOVER  writes fail (6 s); 10.0.0.1 is down");
-	assert_has(line_with(text, "mymaster"), "0/1");
-	assert_has(line_with(text, "mymaster"), "3/4");
-	assert_has(line_with(text, "mymaster"), "<1 m");
-	free(text);
-	/* What the line has no room for stands below, in full. */
-	text = draw_fresh(&fleet_view, &s, "", 12, 60);
-	assert_has(text, "FAILOVER");
-	assert_has(text, "writes fail (6 s)");
+	text = draw_fresh(&fleet_view, &s, "", 12, 80);
+	assert_has(line_with(text, "✖ mymaster"), "running");
 	free(text);
 	text = draw_fresh(&fleet_view, &cl, "", 12, 170);
-	/* the cluster is down: every key is refused */
-	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "0/3");
-	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "5/6");
-	assert_has(line_with(text, "cluster 127.0.0.1:7000"), " 0 slots");
-	assert_has(line_with(text, "cluster 127.0.0.1:7000"), "CLUSTER DOWN  writes fail (at least 1 s); all keys are refused");
+	assert_has(line_with(text, "cluster/A"), "7000");
+	assert_has(line_with(text, "✖ cluster/C"), "7002");
 	free(text);
 	model_free(s.m);
 	model_free(cl.m);
+}
+
+static void a_large_cluster_folds_except_for_its_faults(void **state)
+{
+	struct world w = many_shards(30, "");
+
+	(void)state;
+	for (int port = 20000; port < 20030; port++)
+		info_master_as(&w, id_at(&w, port), "cluster", port, 100, "");
+	char *text = draw_fresh(&fleet_view, &w, "", 12, 120);
+
+	assert_has(text, "30 shards");
+	assert_lacks(text, "cluster/");
+	free(text);
+	text = draw_fresh(&fleet_view, &w, "20021", 12, 120);
+	assert_has(text, "cluster/20021");
+	free(text);
+	link_refused(&w, 20007);
+	text = draw_fresh(&fleet_view, &w, "", 12, 120);
+	assert_has(text, "✖ cluster/20007");
+	assert_lacks(text, "cluster/20021");
+	free(text);
+	world_end(&w);
+}
+
+/* Nobody has moved the cursor, and another master becomes the busiest. */
+static void a_sorted_table_keeps_the_master_under_the_cursor(void **state)
+{
+	struct world w = plain_world(3);
+	const struct view_context c = context(&w);
+	struct view *v = fleet_new(&c);
+
+	(void)state;
+	assert_true(v->ops->sort(v, "ops"));
+	view_rebuild(v, &c);
+	uint32_t first = selected_in(v);
+
+	lose(&w, 0);
+	view_rebuild(v, &c);
+	assert_int_equal(first, deployment_of(&w, 0));
+	assert_int_equal(row_at(v, 2), first);
+	assert_int_equal(selected_in(v), first);
+	view_free(v);
+	model_free(w.m);
+}
+
+static void a_master_is_found_from_another_deployment(void **state)
+{
+	struct world w = shown_set();
+	size_t count;
+
+	(void)state;
+	plain_set(&w, 0);
+	assert_string_equal(master_by_name(w.m, deployment_of(&w, 0), "mymaster", &count)->name, "mymaster");
+	assert_int_equal(count, 1);
+	assert_null(master_by_name(w.m, deployment_of(&w, 0), "my", &count));
+	model_free(w.m);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(test_every_size),      cmocka_unit_test(test_worst_first),
-	    cmocka_unit_test(test_rows_hold_still), cmocka_unit_test(test_selection_stays),
+	    cmocka_unit_test(a_large_cluster_folds_except_for_its_faults),
+cmocka_unit_test(a_sorted_table_keeps_the_master_under_the_cursor),
+cmocka_unit_test(a_master_is_found_from_another_deployment), cmocka_unit_test(test_selection_stays),
 	    cmocka_unit_test(test_sort_and_filter), cmocka_unit_test(test_settings_are_marked),
 	    cmocka_unit_test(test_kinds),
 	};

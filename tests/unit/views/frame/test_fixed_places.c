@@ -17,9 +17,9 @@ static void assert_row(struct world *w, int height, const char *server, const ch
 	char *text = draw_fresh(&topology_view, w, "", height, 80);
 
 	if (is_shown)
-		assert_has(line_with(text, server), mark);
+		assert_has(row_with(text, server), mark);
 	else
-		assert_lacks(line_with(text, server), mark);
+		assert_lacks(row_with(text, server), mark);
 	free(text);
 }
 

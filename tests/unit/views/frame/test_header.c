@@ -41,14 +41,17 @@ static void test_header_and_footer(void **state)
 	assert_has(text, "q quit");
 	free(text);
 	c.read_only = true;
+	c.deployment_count = 3;
+	text = draw_chrome(&c, 12, 80);
+	assert_has(text, "] deployment");
+	free(text);
 	c.frozen = true;
 	c.frozen_at_ms = c.now_ms - 12000;
-	c.deployment_count = 3;
 	text = draw_chrome(&c, 12, 80);
 	assert_has(text, "READ-ONLY");
 	assert_has(text, "FROZEN 12 s ago");
 	assert_has(text, "deployment 1 of 3");
-	assert_has(text, "] deployment");
+	assert_has(text, "Space unfreeze ");
 	assert_lacks(text, "f failover");
 	free(text);
 	/* What is frozen is said before everything else. */
@@ -274,15 +277,15 @@ static void test_worse_elsewhere(void **state)
 	add_lost_set(&w, "10.9.9.1", 77);
 	c = first_context(&w, 2);
 	text = draw_top(&c, 80);
-	assert_has(text, "+1 other critical (press 0)");
+	assert_has(text, "10.9.9.1:6379 critical (0)");
 	free(text);
 	add_lost_set(&w, "10.9.9.2", 78);
 	c = first_context(&w, 3);
 	for (size_t i = 0; i < 4; i++) {
 		text = draw_top(&c, widths[i]);
 		assert_has(text,
-			   widths[i] == 200 ? "+2 other deployments critical (press 0)"
-			   : widths[i] == 80 ? "+2 others critical (press 0)" : "+2 critical (0)");
+			   widths[i] == 200 ? "10.9.9.1:6379 +1 critical (press 0)"
+			   : widths[i] == 80 ? "10.9.9.1:6379 +1 critical (0)" : "+2 critical (0)");
 		free(text);
 	}
 	/* It is down itself: what it says comes first, and the hint is still there. */
@@ -290,12 +293,12 @@ static void test_worse_elsewhere(void **state)
 	c = first_context(&w, 3);
 	text = draw_top(&c, 120);
 	assert_has(line_with(text, " FAILOVER     Writes fail (6 s). 10.0.0.1 is down."),
-		   "+2 other deployments critical (press 0)");
+		   "10.9.9.1:6379 +1 critical (press 0)");
 	free(text);
 	/* A notice does not hide it. */
 	c.notice = "interval 2 s";
 	text = draw_top(&c, 120);
-	assert_has(text, "+2 other deployments critical (press 0)");
+	assert_has(text, "10.9.9.1:6379 +1 critical (press 0)");
 	free(text);
 	model_free(w.m);
 }

@@ -104,14 +104,14 @@ static void test_a_full_resync_ahead_is_said(void **state)
 	for (int width = 80; width <= 200; width += 5)
 		for (size_t i = 0; i < 2; i++) {
 			text = draw_fresh(lists[i], &w, "", 20, width);
-			assert_has(line_with(text, "10.0.0.4"), "full resync if the link drops");
+			assert_has(row_with(text, "10.0.0.4"), "full resync if the link drops");
 			free(text);
 		}
 	c = context(&w);
 	for (int width = 80; width <= 200; width += 5) {
 		text = draw_dashboard(&c, 24, width, false, "a full resync ahead");
 		assert_has(text, "full resync if the link drops");
-		assert_has(text, "replica  full resync");
+		assert_has(row_with(text, "─◐ 10.0.0.4"), "full resync");
 		free(text);
 	}
 	model_free(w.m);

@@ -154,10 +154,11 @@ static void nine_nodes_are_sorted_and_fit_six_rows(void **state)
 	rows = draw_fresh(&topology_view, &w, "", 8, 80);
 	at = map = draw_fresh(&map_view, &w, "", 19, 80);
 	assert_lacks(rows, "+");
-	assert_lacks(line_with(rows, "20003"), "20006");
+	assert_has(line_with(rows, "20000"), "2/2");
 	for (int i = 0; i < 9; i++) {
 		snprintf(port, sizeof(port), "%d", 20000 + i);
-		assert_has(rows, port);
+		if (i < 3)
+			assert_has(rows, port);
 		assert_has(at, port);
 		at = strstr(at, port);
 	}

@@ -1,6 +1,8 @@
 /* The topology: who follows whom, and what is wrong with whom. */
 #include "config.h"
 
+#include "base/text.h"
+#include "model/node_settings.h"
 #include "tests/unit/helpers/worlds.h"
 #include "views/topology/topology.h"
 
@@ -15,7 +17,7 @@ static void test_down_master_has_word_and_role(void **state)
 	line = line_with(text, "10.0.0.1");
 	assert_has(line, "master");
 	assert_has(line, "up");
-	assert_has(line_with(text, "quorum"), "quorum 2 of 3");
+	assert_has(line_with(text, "quorum"), "quorum 2 (3 Sentinels)");
 	assert_has(line_with(text, "quorum"), "ckquorum ok");
 	free(text);
 	/* What one said that does not answer any more is no word of now. */
@@ -205,9 +207,9 @@ static void test_a_refusal_is_cut_behind_its_question(void **state)
 	o.text = "BUSY Redis is busy running a script";
 	apply(&w, &o);
 	text = draw_fresh(&topology_view, &w, "", 22, 160);
-	assert_has(line_with(text, "◐ 10.0.0.2"), "role: BUSY Redis");
+	assert_has(row_with(text, "◐ 10.0.0.2"), "role: BUSY Redis");
 	free(text);
-	text = draw_fresh(&topology_view, &w, "", 22, 70);
+	text = draw_fresh(&topology_view, &w, "", 8, 70);
 	assert_has(line_with(text, "◐ 10.0.0.2 "), "replica  BUSY Redis");
 	free(text);
 	model_free(w.m);
@@ -318,7 +320,7 @@ static void test_enter_opens_and_closes_a_folded_row(void **state)
 	for (int i = 0; i < 3; i++) {
 		char *text = redraw(v, &w);
 
-		assert_int_equal(strstr(text, "● 21005") != NULL, i == 1);
+		assert_int_equal(strstr(text, "● 21004") != NULL, i == 1);
 		assert_string_equal(topology_view_enter(v), i == 1 ? "close" : "open");
 		v->ops->act(v, &c, CMD_ENTER);
 		free(text);
@@ -389,7 +391,7 @@ static void test_evictions_do_not_hide_the_figures_of_a_full_cache(void **state)
 		    "evicted_keys:8300\r\ninstantaneous_ops_per_sec:77\r\n");
 	char *text = draw_fresh(&topology_view, &w, "", 18, 100);
 
-	assert_has(line_with(text, "set-00"), "evicted 8.3k keys");
+	assert_has(row_with(text, "set-00"), "evicted 8.3k keys");
 	assert_has(line_with(text, "set-00"), " 77 ");
 	assert_has(line_with(text, "set-00"), "97 %");
 	free(text);
@@ -419,9 +421,9 @@ static void test_an_old_fact_covers_no_figure_of_a_folded_row(void **state)
 	(void)state;
 	first_set_says(&w, "", "rejected_connections:7\r\n");
 	for (int width = 80; width <= 160; width++) {
-		char *text = draw_fresh(&topology_view, &w, "", 14, width);
+		char *text = draw_fresh(&topology_view, &w, "", 18, width);
 
-		assert_has(line_with(text, "set-00"), width < 120 ? "22000: refused" : "22000: refused 7 connections");
+		assert_has(row_with(text, "set-00"), "22000: refused 7 connections");
 		assert_has(line_with(text, "set-00"), " 77 ");
 		assert_has(line_with(text, "set-00"), "97 %");
 		free(text);
@@ -439,10 +441,9 @@ static void test_an_urgent_fact_stays_whole_in_a_folded_row(void **state)
 	for (int width = 72; width <= 160; width++) {
 		char *text = draw_fresh(&topology_view, &w, "", 14, width);
 
-		assert_has(line_with(text, "set-00"), "22000: has 38300 of 40000 connections");
-		assert_has(line_with(text, "set-00"), "no failover");
-		if (width >= 140)
-			assert_has(line_with(text, "set-00"), " 77 ");
+		assert_has(row_with(text, "set-00"), "22000: has 38300 of 40000 connections");
+		assert_has(line_with(text, "set-00"), " NO ");
+		assert_has(line_with(text, "set-00"), " 77 ");
 		free(text);
 	}
 	world_end(&w);
@@ -483,7 +484,7 @@ static void test_a_broken_link_precedes_its_resync(void **state)
 			      LINK_BROKEN);
 	}
 	text = draw_fresh(&topology_view, &w, "", 22, 80);
-	assert_has(line_with(text, "10.0.0.3"), "replica  can't reach its master for 12 s");
+	assert_has(row_with(text, "10.0.0.3"), "can't reach its master for 12 s");
 	free(text);
 	c = context(&w);
 	assert_has(topology_node_row(&c, &texts, n->id, n->group_id).state,
@@ -532,9 +533,118 @@ static void test_a_master_without_a_replica_says_so(void **state)
 	world_end(&w);
 }
 
+static int column_of(const char *text, const char *row, const char *word)
+{
+	const char *line = line_with(text, row);
+
+	assert_has(line, word);
+	return text_width(line) - text_width(strstr(line, word));
+}
+
+static void test_figures_keep_their_place_beside_any_words(void **state)
+{
+	struct world w = shown_set();
+
+	(void)state;
+	for (int width = 44; width <= 200; width++) {
+		char *text = draw_fresh(&topology_view, &w, "", 22, width);
+
+		assert_int_equal(column_of(text, "10.0.0.4", "7.3 s") + 5, column_of(text, " lag", "lag") + 3);
+		if (width >= 60)
+			assert_has(text, "full resync");
+		free(text);
+	}
+	world_end(&w);
+}
+
+static void test_s_sorts_the_replicas(void **state)
+{
+	struct world w = shown_set();
+	struct view_context c = context(&w);
+	struct view *v = view_new(&topology_view);
+
+	(void)state;
+	v->ops->act(v, &c, CMD_SORT_NEXT);
+	char *text = draw_view(v, &c, 22, 80, false);
+
+	assert_has(text, "lag▼");
+	assert_true(strstr(text, "10.0.0.4") < strstr(text, "10.0.0.2"));
+	free(text);
+	view_free(v);
+	world_end(&w);
+}
+
+/* For 20 s, set-00 grows by `growth` bytes a second from 40 MB, with a limit of 100 MB. */
+static char *draw_after_growth(const char *policy, int growth)
+{
+	struct world w = twelve_masters();
+	char lines[200];
+
+	for (int second = 1; second <= 20; second++) {
+		w.now += 1000;
+		snprintf(lines, sizeof(lines), "used_memory:%d\r\nmaxmemory:100000000\r\nmaxmemory_policy:%s\r\n",
+			 40000000 + second * growth, policy);
+		info_master(&w, 21000, 100, lines);
+	}
+	char *text = draw_fresh(&topology_view, &w, "set-00", 14, 80);
+
+	world_end(&w);
+	return text;
+}
+
+static void test_only_a_filling_master_without_eviction_has_a_forecast(void **state)
+{
+	char *text = draw_after_growth("noeviction", 1000000);
+
+	(void)state;
+	assert_has(text, "full in about 40 s");
+	free(text);
+	text = draw_after_growth("allkeys-lru", 1000000);
+	assert_lacks(text, "full in");
+	free(text);
+	text = draw_after_growth("noeviction", 1000);
+	assert_lacks(text, "full in");
+	free(text);
+}
+
+static void test_overdue_acknowledgements_count_down(void **state)
+{
+	static const struct setting settings[] = {{"min-replicas-to-write", "1"}, {"min-replicas-max-lag", "10"}};
+	static const struct {
+		int first_s, second_s, left_s;
+	} cases[] = {{0, 9, 0}, {2, 2, 0}, {3, 8, 8}, {10, 7, 4}, {11, 11, 0}};
+	struct world w = sentinel_world();
+	char lines[300];
+
+	(void)state;
+	node_settings_merge(node_settings_edit((struct node *)(uintptr_t)node_at(&w, 21001)), settings, 2);
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		w.now += 1000;
+		snprintf(lines, sizeof(lines),
+			 "min_slaves_good_slaves:2\r\n"
+			 "slave0:ip=127.0.0.1,port=21002,state=online,offset=100,lag=%d\r\n"
+			 "slave1:ip=127.0.0.1,port=21003,state=online,offset=100,lag=%d\r\n",
+			 cases[i].first_s, cases[i].second_s);
+		info_master(&w, 21001, 100, lines);
+		char *text = draw_fresh(&topology_view, &w, "", 22, 80);
+
+		snprintf(lines, sizeof(lines), "writes stop in %d s", cases[i].left_s);
+		if (cases[i].left_s > 0)
+			assert_has(text, lines);
+		else
+			assert_lacks(text, "writes stop");
+		free(text);
+	}
+	world_end(&w);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+	    cmocka_unit_test(test_figures_keep_their_place_beside_any_words),
+	    cmocka_unit_test(test_s_sorts_the_replicas),
+	    cmocka_unit_test(test_only_a_filling_master_without_eviction_has_a_forecast),
+	    cmocka_unit_test(test_overdue_acknowledgements_count_down),
 	    cmocka_unit_test(test_down_master_has_word_and_role),
 	    cmocka_unit_test(test_master_that_was_replaced_before_the_start),
 	    cmocka_unit_test(test_no_quorum_says_why),

@@ -1,0 +1,86 @@
+/*
+ * The table of servers and masters, for the dashboard, the fleet and a single host. Its columns
+ * depend on the width and the names, never on a state. Words get the room that the figures leave,
+ * or a row of their own.
+ */
+#ifndef VIEWS_SERVER_TABLE_H
+#define VIEWS_SERVER_TABLE_H
+
+#include "tui/table.h"
+#include "views/topology/topology.h"
+#include "views/totals.h"
+
+/* In the order of the screen. */
+enum table_part {
+	PART_NAME,
+	PART_BADGE,
+	PART_SERVER,
+	PART_REPLICAS,
+	PART_FAILOVER,
+	PART_WORDS,
+	PART_BYTES, /* the first figure */
+	PART_DELAY,
+	PART_BAR,
+	PART_OPS,
+	PART_TRAFFIC,
+	PART_MEMORY,
+	PART_METER,
+	PART_CLIENTS,
+	PART_VERSION,
+	PART_UPTIME,
+	PART_LAST_WORDS, /* the fleet has its words behind the figures */
+	TABLE_PARTS
+};
+
+/* The layout of one frame. It points into itself, so do not copy it. */
+struct server_table {
+	struct table table;
+	struct table_column columns[TABLE_PARTS];
+	const struct topology *topology;
+	int width;
+	int indent, role_x, state_x; /* in a server's row */
+	struct totals totals;        /* what a row's traffic is compared with */
+};
+
+/* --- table_columns.c --- */
+
+void server_table_lay_out(struct server_table *s, const struct topology *t,
+			  const struct view_context *c, int width);
+/* Returns the part of a row's line p that its words may use. */
+struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
+			       const struct pane *p);
+void server_table_draw_figures(const struct server_table *s, const struct view_context *c,
+			       const struct topo_row *row, const struct pane *p);
+
+/* --- table_words.c --- */
+
+/* Draws the words of a server or a master, as far as no row below has them. */
+void table_words_draw(const struct topo_row *row, const struct pane *room);
+/* Draws the rest, for a row whose own line has `used` columns for words. */
+void table_words_draw_rest(const struct topo_row *row, int used, const struct pane *room);
+/* Adds rows for words that do not fit, the most urgent first, while the pane has room. */
+void table_words_add_rows(struct topology *t, const struct server_table *s,
+			  const struct view_context *c, const struct pane *line);
+
+/* --- table_order.c --- */
+
+struct order_entry {
+	double value; /* negative: unknown */
+	const char *name;
+	const void *item;
+};
+
+extern const char *const table_order_names[ORDER_COUNT + 1];
+
+struct order_entry table_order_of_node(const struct topology *t, const struct view_context *c,
+				       const struct node *n);
+struct order_entry table_order_of_group(const struct topology *t, const struct view_context *c,
+					const struct group *g);
+/* Sorts the largest value first, unknown ones last, and equal ones by name. */
+void table_order_sort(const struct topology *t, struct order_entry *entries, size_t count);
+/* For view_ops.sort. */
+bool table_order_choose(struct view *v, const char *name);
+/* Handles the keys that sort, and those that move the cursor. */
+unsigned table_act(struct view *v, enum command cmd);
+
+#endif

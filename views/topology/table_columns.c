@@ -1,0 +1,228 @@
+/* The columns of the table: which ones a width has room for, and the figures in them. */
+#include <string.h>
+
+#include "base/number.h"
+#include "base/text.h"
+#include "views/meter.h"
+#include "views/topology/server_table.h"
+
+#define ROLE_WIDTH    9  /* "sentinel" and a gap */
+#define BESIDE_NAME   43 /* columns for role, state, lag and bar; longer names are cut */
+#define BESIDE_MASTER 41 /* for a master's replicas, failover, lag, traffic and memory */
+#define FIGURES       43 /* from a server's lag in bytes to its memory */
+#define STATE_WIDTH   16 /* "no reply for 4 s" */
+#define NAME_LEAST    10
+#define WIDE_COLUMNS  100
+
+/* A narrow table drops the highest rank first. */
+static const struct table_column all_columns[TABLE_PARTS] = {
+    [PART_NAME] = {.title = "  node", .sort = ORDER_NAME + 1},
+    [PART_BADGE] = {.title = ""},
+    [PART_SERVER] = {.title = "server", .rank = 1},
+    [PART_REPLICAS] = {.title = "replicas", .rank = 4, .right = true},
+    [PART_FAILOVER] = {.title = "failover", .sort = ORDER_WORST + 1},
+    [PART_WORDS] = {.title = "", .max_width = TABLE_REST},
+    [PART_BYTES] = {.title = "", .min_width = 7, .rank = 8, .right = true},
+    [PART_DELAY] = {.title = "lag", .min_width = 6, .right = true, .sort = ORDER_LAG + 1},
+    [PART_BAR] = {.title = "", .min_width = 6, .max_width = 18, .rank = 6, .right = true},
+    [PART_OPS] =
+	{.title = "ops/s", .min_width = 5, .rank = 2, .right = true, .sort = ORDER_OPS + 1},
+    [PART_TRAFFIC] = {.title = "", .min_width = 5, .max_width = 16, .rank = 7, .right = true},
+    [PART_MEMORY] =
+	{.title = "memory", .min_width = 7, .rank = 3, .right = true, .sort = ORDER_MEMORY + 1},
+    [PART_METER] = {.title = "", .min_width = 5, .max_width = 10, .rank = 10, .right = true},
+    [PART_CLIENTS] =
+	{.title = "clients", .min_width = 7, .rank = 9, .right = true, .sort = ORDER_CLIENTS + 1},
+    [PART_VERSION] = {.title = "version", .min_width = 8, .rank = 11, .right = true},
+    [PART_UPTIME] = {.title = "uptime", .min_width = 7, .rank = 12, .right = true},
+    [PART_LAST_WORDS] = {.title = "", .max_width = TABLE_REST, .rank = 5},
+};
+
+/* --- layout ----------------------------------------------------------------------------------- */
+
+static void size_for_servers(struct server_table *s)
+{
+	const struct topology *t = s->topology;
+	int width = s->width, words = width < WIDE_COLUMNS ? STATE_WIDTH : width / 4;
+	int name = min_int(t->name_width, width < 70 ? width / 2 : width - BESIDE_NAME);
+	int lag = all_columns[PART_DELAY].min_width + 1;
+
+	s->indent = t->lettered ? 2 : 0;
+	s->role_x = s->indent + name + (width < 60 ? 1 : 2);
+	s->state_x = s->role_x + max_int(ROLE_WIDTH, t->role_width);
+	int left = width - s->state_x - FIGURES;
+
+	if (left < STATE_WIDTH && left >= STATE_WIDTH - 3) /* a little less saves a column */
+		words = left;
+	s->columns[PART_NAME].min_width = s->role_x - 1;
+	if (t->form != FORM_FOLDED) /* a replica's lag says more than its traffic */
+		s->columns[PART_BAR].rank = 1;
+	s->columns[PART_WORDS].min_width =
+	    max_int(min_int(s->state_x + words, width - 1 - lag) - s->role_x, 1);
+}
+
+/* The names of a master and of its server share what the other columns leave. */
+static void size_for_masters(struct server_table *s)
+{
+	const struct topology *t = s->topology;
+	int badge = min_int(t->badge_width, s->width < 60 ? 2 : s->width / 10);
+	int room = max_int(s->width - BESIDE_MASTER - badge - (badge > 0), 2 * NAME_LEAST + 4);
+	int server = max_int(t->server_width, text_width(all_columns[PART_SERVER].title));
+	int name = min_int(max_int(t->group_width + 3, 8), max_int(room - server, room / 2));
+
+	s->columns[PART_NAME].title = t->owned ? "  slots" : "  master";
+	s->columns[PART_NAME].min_width = name;
+	s->columns[PART_BADGE].min_width = badge;
+	s->columns[PART_SERVER].min_width = min_int(server, room - name - 1);
+	s->columns[PART_REPLICAS].min_width = text_width(all_columns[PART_REPLICAS].title);
+	s->columns[PART_FAILOVER].min_width = text_width(all_columns[PART_FAILOVER].title);
+	s->columns[PART_BYTES].rank = all_columns[PART_UPTIME].rank;
+	s->columns[PART_WORDS].min_width = s->width < WIDE_COLUMNS ? 1 : s->width / 5;
+}
+
+static void size_for_fleet(struct server_table *s)
+{
+	static const enum table_part absent[] = {PART_WORDS, PART_BYTES, PART_BAR, PART_UPTIME};
+
+	for (size_t i = 0; i < sizeof(absent) / sizeof(absent[0]); i++)
+		s->columns[absent[i]].min_width = 0;
+	s->columns[PART_TRAFFIC].max_width = 8;
+	s->columns[PART_METER].rank = all_columns[PART_BYTES].rank;
+	s->columns[PART_LAST_WORDS].min_width = s->width < WIDE_COLUMNS ? 0 : s->width / 4;
+}
+
+void server_table_lay_out(struct server_table *s, const struct topology *t,
+			  const struct view_context *c, int width)
+{
+	*s = (struct server_table){.topology = t, .width = width};
+	memcpy(s->columns, all_columns, sizeof(s->columns));
+	s->table = (struct table){.columns = s->columns,
+				  .count = TABLE_PARTS,
+				  .untitled = true,
+				  .descending = (t->order != ORDER_NAME) != t->is_reversed};
+	size_for_servers(s);
+	if (t->form == FORM_FOLDED)
+		size_for_masters(s);
+	if (t->is_fleet)
+		size_for_fleet(s);
+	for (size_t i = 0; t->order != ORDER_WORST && i < TABLE_PARTS; i++)
+		if (s->columns[i].sort == (int)t->order + 1)
+			s->table.sorted = &s->columns[i];
+	table_layout(&s->table, &(struct list){0}, 1, width);
+	s->totals =
+	    t->is_fleet ? (struct totals){.traffic_scale = t->traffic_scale} : totals_now(c);
+}
+
+/* A silent node's numbers are outdated, except its lag, which its master still reports. */
+static bool has_figure(const struct topo_row *row, enum table_part part)
+{
+	if (part <= PART_BAR)
+		return row->lag.bytes != FACT_UNKNOWN || row->lag.syncing ||
+		       (part == PART_DELAY && row->lag.in_records);
+	return !row->silent && (row->role != ROLE_SENTINEL || part >= PART_VERSION);
+}
+
+struct pane server_table_words(const struct server_table *s, const struct topo_row *row,
+			       const struct pane *p)
+{
+	const struct table *table = &s->table;
+	enum table_part own = s->topology->is_fleet ? PART_LAST_WORDS : PART_WORDS;
+	int x = max_int(s->state_x, s->role_x + text_width(row->role_text) + 1), end = s->width - 1;
+
+	if (row->is_folded)
+		return pane_sub(p, 0, table->x[own], 1, table->width[own]);
+	for (enum table_part part = PART_UPTIME; part >= PART_BYTES; part--)
+		if (table->width[part] > 0 && has_figure(row, part))
+			end = table->x[part] - 1;
+	return pane_sub(p, 0, x, 1, end - x);
+}
+
+/* --- figures ---------------------------------------------------------------------------------- */
+
+static void uptime_text(int64_t seconds, char out[static UNITS_BYTES])
+{
+	const int64_t hour = 3600, day = 24 * hour;
+
+	if (seconds < 0)
+		text_format(out, UNITS_BYTES, "?");
+	else if (seconds < 60)
+		text_format(out, UNITS_BYTES, "<1 m");
+	else if (seconds < hour)
+		text_format(out, UNITS_BYTES, "%d m", (int)(seconds / 60));
+	else if (seconds < 2 * day)
+		text_format(out, UNITS_BYTES, "%d h", (int)(seconds / hour));
+	else
+		text_format(out, UNITS_BYTES, "%lld d", (long long)(seconds / day));
+}
+
+static const char *figure_text(const struct topo_row *row, enum table_part part,
+			       char out[static UNITS_BYTES])
+{
+	if (part == PART_VERSION)
+		return row->version[0] ? row->version : "?";
+	if (part == PART_MEMORY && row->memory_percent >= 0)
+		return totals_percent_text(row->memory_percent, out);
+	if (part == PART_UPTIME)
+		uptime_text(row->uptime_s, out);
+	else if (part == PART_MEMORY)
+		units_bytes(row->memory_bytes, out);
+	else
+		units_count(units_calm(part == PART_OPS ? row->ops : row->clients), out);
+	return out;
+}
+
+static enum style_role figure_style(const struct server_table *s, const struct topo_row *row,
+				    enum table_part part)
+{
+	if (row->stale)
+		return STYLE_STALE;
+	if (part == PART_OPS && row->role == ROLE_MASTER && totals_stands_out(&s->totals, row->ops))
+		return STYLE_STRONG;
+	return part >= PART_VERSION ? STYLE_DIM : STYLE_TEXT;
+}
+
+static void draw_traffic(const struct server_table *s, const struct view_context *c,
+			 const struct topo_row *row, const struct pane *cell)
+{
+	const struct node *n = model_node(c->model, row->measured_id);
+	float values[SPARKLINE_MAX];
+
+	if (!n)
+		return;
+	totals_read_node(c, n, SERIES_OPS, values, cell->width);
+	sparkline_draw(cell, values, s->totals.traffic_scale);
+}
+
+static void draw_figure(const struct server_table *s, const struct view_context *c,
+			const struct topo_row *row, enum table_part part, const struct pane *cell)
+{
+	char text[UNITS_BYTES];
+
+	if (part == PART_DELAY && !row->lag.in_records) {
+		lag_draw_delay(cell, &row->lag);
+	} else if (part <= PART_DELAY) {
+		lag_draw_bytes(cell, &row->lag);
+	} else if (part == PART_BAR) {
+		lag_draw_bar(cell, &row->lag);
+	} else if (part == PART_TRAFFIC) {
+		draw_traffic(s, c, row, cell);
+	} else if (part != PART_METER) {
+		pane_text_right(cell, 0, 0, cell->width, figure_style(s, row, part),
+				figure_text(row, part, text));
+	} else if (row->memory_percent >= 0) {
+		meter_draw(cell, row->memory_percent / 100, row->stale ? STYLE_STALE : STYLE_BAR);
+	}
+}
+
+void server_table_draw_figures(const struct server_table *s, const struct view_context *c,
+			       const struct topo_row *row, const struct pane *p)
+{
+	for (enum table_part part = PART_BYTES; part <= PART_UPTIME; part++) {
+		const struct pane cell = pane_sub(p, 0, s->table.x[part], 1, s->table.width[part]);
+
+		if (cell.width > 0 && has_figure(row, part))
+			draw_figure(s, c, row, part, &cell);
+		else if (row->is_folded && s->columns[part].sort != 0)
+			pane_text_right(&cell, 0, 0, cell.width, STYLE_DIM, "-");
+	}
+}

@@ -1,0 +1,216 @@
+/* Fits the words of a row, its state and its marks, beside the figures or into a row below. */
+#include <ctype.h>
+#include <string.h>
+
+#include "analysis/health/problem_format.h"
+#include "base/number.h"
+#include "base/text.h"
+#include "views/topology/server_table.h"
+
+#define GAP         2
+#define STATE_LEAST 14 /* "no answer 12 s" */
+
+/* How much the words that do not fit need a row. */
+enum need { NEED_NONE, NEED_SPARE_ROW, NEED_WARNING, NEED_CRITICAL, NEED_URGENT };
+
+enum style_role topology_state_style(const struct topo_row *row)
+{
+	return row->fact && row->health == HEALTH_OK ? STYLE_TEXT : health_style(row->health);
+}
+
+/* A text that is cut after its first word, or within "3 of 4 keys", can mean anything. */
+static bool fits_legibly(const char *text, int columns)
+{
+	char shorter[SENTENCE_BYTES];
+
+	text_shorten(text, columns, "~", shorter, sizeof(shorter));
+	const char *cut = strchr(shorter, '~');
+
+	return !cut || (cut > shorter && strchr(shorter, ' ') && !isdigit((unsigned char)cut[-1]) &&
+			!strstr(shorter, " of~"));
+}
+
+/* Returns the state for a room that may be too small. A fact then takes the place of "up". */
+static const char *state_within(const struct topo_row *row, int room,
+				char out[static SENTENCE_BYTES])
+{
+	const char *state = row->state;
+
+	if (text_width(state) <= room)
+		return state;
+	if (row->fact && row->health == HEALTH_OK && room >= STATE_LEAST) {
+		text_format(out, SENTENCE_BYTES, "%s%s", row->names_candidate ? "candidate, " : "",
+			    row->fact);
+		return out;
+	}
+	if (row->names_candidate && row->health == HEALTH_OK && !row->fact)
+		return "candidate";
+	/* Cut at its colon, "info: BUSY Redis is ..." would say nothing. */
+	if (row->refused != ASK_NONE && !row->is_folded)
+		state += strlen(question_name(row->refused)) + strlen(": ");
+	size_t clause = text_clause(state, room);
+
+	if (clause == 0 && !row->silent && !row->is_folded && row->resync.kind != PROBLEM_NONE)
+		problem_format_brief(&(struct format_ctx){0}, &row->resync, SCOPE_ROW, out,
+				     SENTENCE_BYTES);
+	else
+		text_format(out, SENTENCE_BYTES, "%.*s", (int)(clause ? clause : strlen(state)),
+			    state);
+	return out;
+}
+
+/* Returns the column for what follows. */
+static int draw_state(const struct topo_row *row, const char *state, int room, const struct pane *p)
+{
+	while (room > 0 && !fits_legibly(state, room))
+		room--;
+	if (room <= 0 || !state[0])
+		return 0;
+	return sentence_draw(p, 0, 0, room, topology_state_style(row), state) + GAP;
+}
+
+/* A mark gives up its reason for a whole fault, and displaces all but the start of a state. */
+static void draw_state_and_marks(const struct topo_row *row, const struct pane *p)
+{
+	bool is_well = row->health == HEALTH_OK;
+	int wanted = is_well ? (int)strcspn(row->state, ",") : text_width(row->state);
+	int marks_room = p->width + (wanted > 0 ? 0 : GAP) - wanted;
+	int marks = master_marks_width(&row->marks, marks_room);
+	int room = max_int(p->width - marks, min_int(p->width, min_int(wanted, STATE_LEAST)));
+	char text[SENTENCE_BYTES];
+	int x = draw_state(row, state_within(row, room, text), room, p);
+
+	master_marks_draw(p, 0, x, &row->marks, marks_room);
+}
+
+/* Beside a master's failover column, its fault matters more than the reason for that verdict. */
+static struct topo_row beside_columns(const struct topo_row *row, int room)
+{
+	struct topo_row brief = *row;
+
+	if (row->is_folded && row->health != HEALTH_OK && row->state[0] &&
+	    text_width(row->state) + master_marks_width(&row->marks, INT16_MAX) > room)
+		brief.marks.has[MARK_NO_FAILOVER] = false;
+	return brief;
+}
+
+/* Returns the bytes of the state that stay in the row's own line. */
+static size_t first_part(const struct topo_row *row, int room)
+{
+	if (text_width(row->state) <= room)
+		return strlen(row->state);
+	return row->is_folded || row->refused != ASK_NONE ? 0 : text_clause(row->state, room);
+}
+
+void table_words_draw(const struct topo_row *row, const struct pane *room)
+{
+	const struct topo_row brief = beside_columns(row, room->width);
+
+	if (row->continues)
+		pane_textf(room, 0, 0, -1, topology_state_style(row), "%.*s",
+			   (int)first_part(row, room->width), row->state);
+	else if (room->width > 1)
+		draw_state_and_marks(&brief, room);
+}
+
+void table_words_draw_rest(const struct topo_row *row, int used, const struct pane *room)
+{
+	struct topo_row rest = *row;
+
+	rest.state += first_part(row, used);
+	rest.state += strspn(rest.state, ":;,. ");
+	rest = beside_columns(&rest, room->width);
+	draw_state_and_marks(&rest, room);
+}
+
+static enum need need_of(const struct topo_row *row, int room)
+{
+	int marks = master_marks_width(&row->marks, INT16_MAX);
+	bool is_brief = row->is_folded && row->health != HEALTH_OK && row->state[0];
+	char text[SENTENCE_BYTES];
+
+	if (row->kind != ROW_NODE && !row->is_folded)
+		return NEED_NONE;
+	if (text_width(row->state) + marks <= room + (row->state[0] ? 0 : GAP))
+		return NEED_NONE;
+	/* Beside a master's columns, the first clause of a fault is enough. */
+	if (is_brief && text_clause(row->state, room - marks) > 0)
+		return NEED_NONE;
+	if (row->is_fact_urgent || master_marks_are_urgent(&row->marks))
+		return NEED_URGENT;
+	if (row->health == HEALTH_CRITICAL)
+		return NEED_CRITICAL;
+	if (row->health != HEALTH_OK || row->marks.has[MARK_NO_FAILOVER])
+		return NEED_WARNING;
+	if (marks > 0)
+		return NEED_SPARE_ROW;
+	if (!row->fact && !row->names_candidate)
+		return NEED_NONE;
+	if (row->fact && room < STATE_LEAST)
+		return NEED_SPARE_ROW;
+	return text_width(state_within(row, room, text)) > room ? NEED_SPARE_ROW : NEED_NONE;
+}
+
+static void insert_row(struct topology *t, size_t above)
+{
+	struct topo_row row = *topology_row_add(t, ID_WORDS | t->rows[above].id, ROW_WORDS);
+
+	row.deployment_id = t->rows[above].deployment_id;
+	row.group_id = t->rows[above].group_id;
+	row.node_id = t->rows[above].node_id;
+	row.filled = true;
+	memmove(&t->rows[above + 2], &t->rows[above + 1], (t->count - above - 2) * sizeof(row));
+	t->rows[above + 1] = row;
+	t->rows[above].continues = true;
+	t->view.list.pinned +=
+	    above < t->view.list.pinned && (int)t->view.list.pinned < t->height - 2;
+}
+
+/* The cursor stays on its row, even if nobody has chosen that. */
+static void list_again(struct topology *t)
+{
+	struct list *l = &t->view.list;
+	bool chosen = l->chosen;
+
+	l->chosen = true;
+	list_begin(l);
+	for (size_t i = 0; i < t->count; i++)
+		list_add(l, t->rows[i].id);
+	list_end(l);
+	l->chosen = chosen;
+}
+
+static bool is_above_open_row(const struct topology *t, size_t index)
+{
+	for (size_t i = index + 1; t->open_id != 0 && i < t->count; i++)
+		if (t->rows[i].id == t->open_id)
+			return t->count > (size_t)t->height;
+	return false;
+}
+
+void table_words_add_rows(struct topology *t, const struct server_table *s,
+			  const struct view_context *c, const struct pane *line)
+{
+	size_t before = t->count, height = (size_t)t->height;
+	/* A table that scrolls anyway can afford some rows for its faults. */
+	size_t most = before > height || t->form == FORM_FOLDED ? before + (height + 2) / 5 : 0;
+
+	for (enum need need = NEED_URGENT; need > NEED_NONE; need--) {
+		size_t limit = need > NEED_SPARE_ROW && most > height ? most : height;
+
+		for (size_t i = 0; i < t->count && i + 1 < height && t->count < limit; i++) {
+			struct topo_row *row = &t->rows[i];
+
+			if (i >= t->view.list.pinned && is_above_open_row(t, i))
+				continue; /* it would push that master's servers out of sight */
+			topology_fill_row(t, row, c);
+			int room = server_table_words(s, row, line).width;
+			const struct topo_row brief = beside_columns(row, room);
+
+			if (need_of(&brief, room) == need)
+				insert_row(t, i);
+		}
+	}
+	if (t->count > before)
+		list_again(t);
+}
