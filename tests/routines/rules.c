@@ -337,7 +337,8 @@ NAMED_SERVER(has_failed, x->role != IS_MASTER || x->failed_ms || x->is_flagged |
 #define ROLE           "@ (old master|master|replica|sentinel)[!?]? "
 #define NAMES_MASTER   "@ (is (now |the |new )*master|(has )?replaced|was promoted|became master)"
 #define NEW_MASTERS    "[0-9] (new masters|failovers|masters (were replaced|failed over))"
-#define NEW_MASTER_ROW "^[^@]*@( [^@]*)? (new master|promoted)( [^a-z]|$| $)"
+#define REPLICAS       "([0-9]+/[0-9]+|none) " /* that column of a master's row */
+#define NEW_MASTER_ROW "^[^@]*@(( [^@]*)? (new master|promoted)( [^a-z]|$| $)| new " REPLICAS ")"
 #define HEDGE          " (may|might|could|probably|possibly|perhaps|or) "
 #define ORDER(verbs)   "(^|[;,.] |then |or )(" verbs ")"
 
@@ -507,6 +508,7 @@ const struct rule rules[] = {
      "no (automatic |further )?failover|no replica|no quorum|cannot fail over",
      .is_due = is_unprotected, .within_ms = STEADY_MS},
     {"the missing failover is not shown", IN_PANES, .pattern = "no (automatic )?failover"},
+    {"the missing failover is not shown", IN_PANES, .pattern = "@ (new )?" REPLICAS "no "},
     {"a dead server is not shown", IN_PANES,
      .pattern = "(@ |" ROLE ")(down|lost|no answer|unreachable)"},
     {"a dead server is not shown", IN_HEADER | IN_STATUS | IN_ORDER,

@@ -22,7 +22,7 @@ static const struct {
     [MARK_WRITES_KEPT] = {"writes missing", STYLE_WARNING},
     [MARK_WRITE_STOP] = {NULL, STYLE_STRONG},
     [MARK_NO_FAILOVER] = {"no failover", STYLE_WARNING},
-    [MARK_NEW_MASTER] = {"new master", STYLE_STRONG},
+    [MARK_NEW_MASTER] = {NEW_MASTER, STYLE_STRONG},
     [MARK_SAME_NAME] = {"name used twice", STYLE_STRONG},
 };
 
@@ -64,7 +64,7 @@ static void explain_new_master(struct master_marks *marks, const struct failover
 	if (outage_ms <= 0 || failover_is_switchover(f) || failover_unwritable_is_limit(f))
 		return;
 	text_format(marks->new_master, sizeof(marks->new_master),
-		    "new master: writes failed for %s", units_duration(outage_ms, time));
+		    NEW_MASTER ": writes failed for %s", units_duration(outage_ms, time));
 	if (missing == MISSING_NOTHING)
 		text_append(marks->new_master, sizeof(marks->new_master), "; %s",
 			    f->verdict == VERDICT_LOST ? "accepted ones were lost"
@@ -109,6 +109,16 @@ struct master_marks master_marks_of(const struct view_context *c, const struct g
 	return marks;
 }
 
+void master_marks_omit_new_master(struct master_marks *marks)
+{
+	char *text = marks->new_master;
+	const char *outage = text[0] ? text + strlen(NEW_MASTER ": ") : text;
+
+	memmove(text, outage, strlen(outage) + 1);
+	marks->has[MARK_NEW_MASTER] = text[0] != '\0';
+	marks->omits_new_master = true;
+}
+
 bool master_marks_are_urgent(const struct master_marks *marks)
 {
 	for (enum master_mark mark = 0; mark < MARK_NO_FAILOVER; mark++)
@@ -132,6 +142,8 @@ static const char *label_of(const struct master_marks *marks, enum master_mark m
 		return length == LENGTH_BRIEF ? marks->brief_write_stop : marks->write_stop;
 	if (mark == MARK_NEW_MASTER && length == LENGTH_FULL && marks->new_master[0])
 		return marks->new_master;
+	if (mark == MARK_NEW_MASTER && marks->omits_new_master)
+		return "";
 	if (length == LENGTH_BRIEF)
 		return labels[mark].text;
 	if (mark == MARK_SAME_NAME)
@@ -146,7 +158,7 @@ static int width_of(const struct master_marks *marks, enum length length)
 	int width = 0;
 
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++)
-		if (marks->has[mark])
+		if (marks->has[mark] && label_of(marks, mark, length)[0])
 			width += text_width(label_of(marks, mark, length)) + GAP;
 	return width;
 }
@@ -171,7 +183,7 @@ int master_marks_draw(const struct pane *p, int y, int x, const struct master_ma
 	for (enum master_mark mark = 0; mark < MASTER_MARK_COUNT; mark++) {
 		const char *label = label_of(marks, mark, length);
 
-		if (marks->has[mark] && x + text_width(label) <= p->width)
+		if (marks->has[mark] && label[0] && x + text_width(label) <= p->width)
 			x = pane_text(p, y, x, -1, labels[mark].style, label) + GAP;
 	}
 	return x;

@@ -9,6 +9,8 @@
 #include "analysis/state/group_state.h"
 #include "views/parts.h"
 
+#define NEW_MASTER "new master"
+
 /* In the order of the row. */
 enum master_mark {
 	MARK_TWO_MASTERS,
@@ -28,10 +30,13 @@ struct master_marks {
 	bool lacks_votes_if_it_fails; /* it runs, while another shard may be failing over */
 	char write_stop[WRITE_STOP_BYTES], brief_write_stop[WRITE_STOP_BYTES];
 	char new_master[96]; /* that mark with the cost of the failover; or "" */
+	bool omits_new_master;
 };
 
 struct master_marks master_marks_of(const struct view_context *c, const struct group *g,
 				    const struct failover_state *failover);
+/* Leaves only the cost of the failover, for a row that has the mark beside the server. */
+void master_marks_omit_new_master(struct master_marks *marks);
 /* True if a mark says that data is at stake, or that writes are about to stop. */
 bool master_marks_are_urgent(const struct master_marks *marks);
 /* Returns the width with a gap after each mark. If that exceeds `room`, the reason is left out. */

@@ -125,6 +125,8 @@ void topology_fill_master(struct topology *t, struct topo_row *row, const struct
 	}
 	lag_cells_find_worst(c, g, &row->lag);
 	topology_fill_marks(t, row, c);
+	if (row->marks.has[MARK_NEW_MASTER])
+		master_marks_omit_new_master(&row->marks);
 	fill_words(row, c, g);
 	if (!c->discovering) /* voters and candidates are still being found */
 		fill_failover(row, &t->failover, !master || node_is_down(c->model, master),

@@ -57,6 +57,8 @@ static void size_for_servers(struct server_table *s)
 	s->columns[PART_NAME].min_width = s->role_x - 1;
 	if (t->form != FORM_FOLDED) /* a replica's lag says more than its traffic */
 		s->columns[PART_BAR].rank = 1;
+	if (width < WIDE_COLUMNS) /* words need the spare room more */
+		s->columns[PART_BAR].max_width = 0;
 	s->columns[PART_WORDS].min_width =
 	    max_int(min_int(s->state_x + words, width - 1 - lag) - s->role_x, 1);
 }

@@ -78,9 +78,18 @@ static void draw_state_and_marks(const struct topo_row *row, const struct pane *
 	int marks = master_marks_width(&row->marks, marks_room);
 	int room = max_int(p->width - marks, min_int(p->width, min_int(wanted, STATE_LEAST)));
 	char text[SENTENCE_BYTES];
-	int x = draw_state(row, state_within(row, room, text), room, p);
+	const char *state = state_within(row, room, text);
 
-	master_marks_draw(p, 0, x, &row->marks, marks_room);
+	if (!row->is_folded) {
+		master_marks_draw(p, 0, draw_state(row, state, room, p), &row->marks, marks_room);
+		return;
+	}
+	/* The state may name a replica, and a mark behind it would seem to be the replica's. */
+	const struct pane first = pane_sub(p, 0, 0, 1, state[0] ? p->width - room : p->width);
+	int x = master_marks_draw(&first, 0, 0, &row->marks, marks_room);
+	const struct pane rest = pane_sub(p, 0, x, 1, p->width - x);
+
+	draw_state(row, state, rest.width, &rest);
 }
 
 /* Beside a master's failover column, its fault matters more than the reason for that verdict. */
@@ -94,9 +103,17 @@ static struct topo_row beside_columns(const struct topo_row *row, int room)
 	return brief;
 }
 
+/* "new master" stays in the line of the server's name. */
+static bool keeps_new_master(const struct topo_row *row, int room)
+{
+	return !row->is_folded && row->marks.has[MARK_NEW_MASTER] && room >= text_width(NEW_MASTER);
+}
+
 /* Returns the bytes of the state that stay in the row's own line. */
 static size_t first_part(const struct topo_row *row, int room)
 {
+	if (keeps_new_master(row, room))
+		room = max_int(room - text_width(NEW_MASTER) - GAP, 0);
 	if (text_width(row->state) <= room)
 		return strlen(row->state);
 	return row->is_folded || row->refused != ASK_NONE ? 0 : text_clause(row->state, room);
@@ -106,11 +123,16 @@ void table_words_draw(const struct topo_row *row, const struct pane *room)
 {
 	const struct topo_row brief = beside_columns(row, room->width);
 
-	if (row->continues)
-		pane_textf(room, 0, 0, -1, topology_state_style(row), "%.*s",
+	if (!row->continues) {
+		if (room->width > 1)
+			draw_state_and_marks(&brief, room);
+		return;
+	}
+	int x = pane_textf(room, 0, 0, -1, topology_state_style(row), "%.*s",
 			   (int)first_part(row, room->width), row->state);
-	else if (room->width > 1)
-		draw_state_and_marks(&brief, room);
+
+	if (keeps_new_master(row, room->width))
+		pane_text(room, 0, x > 0 ? x + GAP : 0, -1, STYLE_STRONG, NEW_MASTER);
 }
 
 void table_words_draw_rest(const struct topo_row *row, int used, const struct pane *room)
@@ -119,6 +141,8 @@ void table_words_draw_rest(const struct topo_row *row, int used, const struct pa
 
 	rest.state += first_part(row, used);
 	rest.state += strspn(rest.state, ":;,. ");
+	if (keeps_new_master(row, used))
+		master_marks_omit_new_master(&rest.marks);
 	rest = beside_columns(&rest, room->width);
 	draw_state_and_marks(&rest, room);
 }

@@ -98,6 +98,8 @@ static void draw_master(const struct server_table *s, const struct view_context 
 		addr_draw(&name, 0, x, -1, STYLE_STRONG, row->name);
 	draw_badges(c, row, &badges);
 	addr_draw(&server, 0, 0, -1, STYLE_TEXT, row->server);
+	if (row->marks.omits_new_master)
+		pane_text(&replicas, 0, 0, -1, STYLE_STRONG, "new");
 	if (row->replicas > 0)
 		text_format(count, sizeof(count), "%zu/%zu", row->replicas_up, row->replicas);
 	if (row->server[0])
