@@ -106,14 +106,12 @@ dist_man1_MANS = docs/redoubt.1
 dist_pkgdata_SCRIPTS = scripts/demo-break
 # With their folder: README.md's links to them hold.
 nobase_dist_doc_DATA = LICENSE NEWS README.md \
-	docs/README.md docs/acl.md docs/actions.md docs/alerts.md docs/annotated.svg docs/config.md \
-	docs/connecting.md docs/dashboard.svg docs/deployments.md docs/doctor.md docs/failover.md docs/failover.svg docs/glossary.md \
-	docs/install.md docs/json.md docs/kubernetes.md docs/lost-writes.md docs/maintenance.md docs/managers.md docs/options.md \
-	docs/recording.md docs/redoubt.schema.json docs/runbook.md docs/screens.md docs/scripting.md docs/security.md \
-	docs/limits.md docs/problems.md docs/recovery.md \
-	docs/bastion.md docs/dialog.svg docs/endpoints.md docs/lag.svg docs/partition.svg docs/plan.svg docs/servers.md docs/slots.svg \
-	docs/slow.md docs/themes.md docs/troubleshooting.md docs/tutorial.md docs/dev/architecture.md docs/dev/benchmarks.md \
-	docs/dev/contributing.md docs/dev/formats.md docs/dev/heuristics.md docs/dev/packaging.md \
+	docs/README.md docs/administration.md docs/config.md docs/connecting.md docs/data-loss.md docs/doctor.md \
+	docs/failover.md docs/getting-started.md docs/history.md docs/kubernetes.md docs/latency.md docs/monitoring.md \
+	docs/options.md docs/problems.md docs/rare-cases.md docs/recovery.md docs/runbook.md docs/screens.md docs/security.md \
+	docs/themes.md docs/troubleshooting.md docs/annotated.svg docs/dashboard.svg docs/dialog.svg docs/failover.svg \
+	docs/lag.svg docs/partition.svg docs/plan.svg docs/slots.svg docs/redoubt.schema.json docs/dev/architecture.md \
+	docs/dev/benchmarks.md docs/dev/contributing.md docs/dev/formats.md docs/dev/heuristics.md docs/dev/packaging.md \
 	docs/dev/procedures.md docs/dev/testing.md docs/dev/validation.md
 # The examples lie beside the pages as they do in the source, so the paths in the pages hold there too.
 examplesdir = $(docdir)

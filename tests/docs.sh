@@ -34,7 +34,7 @@ keys_in() {
 }
 
 # Each option in docs/options.md, each key of the configuration in docs/config.md, each key in the tables of
-# docs/screens.md or docs/recording.md, each command of the `:` line on some page.
+# docs/screens.md or docs/history.md, each command of the `:` line on some page.
 names=$("$build/redoubt-docs" names) || fail "redoubt-docs names"
 # The demo's commands and the synonyms have tables of their own, which the help and the man page omit.
 names+=$'\n'$(sed -n '/ demo_commands\[\] = {$/,/^};/s/^[[:space:]]*{ *"\([a-z-]*\)".*/command \1/p' "$src/src/ui/ui_line_commands.c")
@@ -43,7 +43,7 @@ while read -r kind name; do
 	case $kind in
 	bound) continue ;;
 	key) file=docs/screens.md ;;
-	replay-key) file=docs/recording.md ;;
+	replay-key) file=docs/history.md ;;
 	command)
 		grep -Eq "\`:${name}[ \`]" "$src"/README.md "$src"/docs/*.md || fail "no page has the command :$name"
 		continue
@@ -165,7 +165,7 @@ done
 
 # --- examples --------------------------------------------------------------------------------------
 
-# Each example with jq in docs/scripting.md runs on recordings in place of a server, and finds something in one.
+# Each example with jq in docs/monitoring.md runs on recordings in place of a server, and finds something in one.
 recordings=(
 	"sentinel-crash.rec --at 2026-11-21T16:50:15Z"
 	"sentinel-split.rec --at 2026-11-21T20:27:30Z"
@@ -188,21 +188,14 @@ finds_something() {
 if command -v jq >/dev/null 2>&1; then
 	mkdir "$work/examples"
 	awk -v to="$work/examples/" '/^```/ { inside = !inside; block++; next } inside { print >(to block) }' \
-		docs/scripting.md
+		docs/monitoring.md
 	for example in $(grep -l 'jq ' "$work"/examples/*); do
 		if finds_something "$example"; then
-			echo "ok - an example of docs/scripting.md: $(sed -n '2s/^ *//p' "$example")"
+			echo "ok - an example of docs/monitoring.md: $(sed -n '2s/^ *//p' "$example")"
 		else
-			fail "docs/scripting.md: $(cat "$example"): ${said:-finds nothing}"
+			fail "docs/monitoring.md: $(cat "$example"): ${said:-finds nothing}"
 		fi
 	done
-	# Each field that is printed is explained.
-	while read -r field; do
-		grep -Fq "\`$field\`" docs/json.md || fail "docs/json.md does not explain the field $field"
-	done < <(for recording in tests/golden/*.rec; do
-		"$build/redoubt" -c /dev/null --replay "$recording" --once --format json |
-			jq -r 'paths[-1] | strings'
-	done | sort -u)
 else
 	echo "# skip jq is not here"
 fi

@@ -17,7 +17,7 @@
     # Sentinels name every server: who is not connected is not missed otherwise.
     targets: [10.0.0.1:26379, 10.0.0.2:26379]
     # Standalone replication needs try (CONFIG REWRITE saves the new roles) or never (you correct replicaof before the
-    # restart). Read "Configuration files" in failover.md first.
+    # restart). Read "Configuration files" in docs/data-loss.md first.
     rewrite_config: ""
     rewrite_option: "{{ ['--rewrite-config', rewrite_config] if rewrite_config else [] }}"
     # How long the host may take until its servers are in sync again.

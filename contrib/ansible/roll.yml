@@ -21,7 +21,7 @@
       {{ 'apt-get update && apt-get install -y --only-upgrade redis-server redis-sentinel' if version is defined
          else 'systemctl restart redis-server redis-sentinel' }}
     # Standalone replication needs try (CONFIG REWRITE saves the new roles) or never (you correct replicaof before the
-    # restart). Read "Configuration files" in failover.md first.
+    # restart). Read "Configuration files" in docs/data-loss.md first.
     rewrite_config: ""
     rewrite_option: "{{ ['--rewrite-config', rewrite_config] if rewrite_config else [] }}"
     # How long to wait until a host may stop, and until its servers are in sync again.

@@ -1,5 +1,5 @@
 # A cluster of three masters and three replicas with a password; its ports are published to this machine only.
-# docs/deployments.md says how to start it and how to watch it from outside.
+# docs/getting-started.md says how to start it and how to watch it from outside.
 # This recipe is untested with a container engine; the tests run its commands in network namespaces.
 name: redis-cluster
 

@@ -1,5 +1,5 @@
 # A master, three replicas and three Sentinels, all with passwords; their ports are published to this machine only.
-# docs/deployments.md says how to start it and how to watch it from outside.
+# docs/getting-started.md says how to start it and how to watch it from outside.
 # This recipe is untested with a container engine; the tests run its commands in network namespaces.
 name: redis-sentinel
 

@@ -10,7 +10,7 @@ groups:
         for: 1m
         annotations:
           summary: "{{ $labels.deployment }}{{ if ne $labels.subject $labels.deployment }}, {{ $labels.subject }}{{ end }}: {{ $labels.problem }}{{ with $labels.server }} at {{ . }}{{ end }}"
-          description: "`redoubt --once` shows the cause and the next step. For lost-writes, see docs/bastion.md#kept-writes."
+          description: "`redoubt --once` shows the cause and the next step. For lost-writes, see docs/monitoring.md#the-services-kept-writes."
       - alert: RedisCertificateExpires
         expr: redoubt_finding{id=~"(own-)?certificate-ends"} > 0
         for: 5m

@@ -183,7 +183,7 @@ static json_t *refusing_json(const struct model *m, const struct deployment *d)
 
 #define LISTED_MAX 256 /* of what is wrong between nodes */
 /* No command is safe without a count of the slot's keys on both nodes. Old scripts may pass this text to a shell. */
-#define HALF_OPEN_REMEDY "use :close-slot in the dashboard, or follow docs/runbook.md#a-stalled-migration"
+#define HALF_OPEN_REMEDY "use :close-slot in the dashboard, or follow docs/rare-cases.md#a-stalled-migration"
 
 static json_t *half_open_json(const struct model *m, const struct deployment *d)
 {

@@ -54,7 +54,7 @@ def redoubt_options(spec):
 
 
 def operator_rules(document, profile, server_type):
-    """The ACL rules from docs/acl.md for a server of the type sentinel, data, cluster or replication."""
+    """The ACL rules from docs/security.md for a server of the type sentinel, data, cluster or replication."""
     pattern = r"^```acl (\S+) (\S+)\nACL SETUSER \S+ (.*)\n```"
     blocks = {(name, where): text for name, where, text in re.findall(pattern, Path(document).read_text(), re.M)}
     rules = []

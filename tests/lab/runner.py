@@ -40,7 +40,7 @@ def option_parser(description, jobs):
                         help="redis-server or valkey-server, 7.0 or later, with TLS")
     parser.add_argument("--kinds", type=list_of(KINDS), default=KINDS, help=",".join(KINDS))
     parser.add_argument("--acl", choices=credentials.ACL_PROFILES, default="full",
-                        help="blocks of docs/acl.md for redoubt's user; default %(default)s; full is "
+                        help="blocks of docs/security.md for redoubt's user; default %(default)s; full is "
                         + ", ".join(credentials.ACL_PROFILES["full"]))
     parser.add_argument("--jobs", type=int, default=jobs, help=f"labs that run side by side; default {jobs}")
     parser.add_argument("--keep", action="store_true", help="keep the directories of passed runs too")
@@ -96,7 +96,7 @@ class Runner:
         self.common = {
             "shared": str(shared), "redoubt": str(redoubt), "python": python, "sshd": shutil.which("sshd", path=PATH),
             "server": os.path.abspath(shutil.which(options.server)), "acl": options.acl,
-            "tls": True, "passwords": "acl", "acl_document": shutil.copy(SOURCE / "docs/acl.md", shared),
+            "tls": True, "passwords": "acl", "acl_document": shutil.copy(SOURCE / "docs/security.md", shared),
             "can_repair": b"--repair" in subprocess.check_output([redoubt, "--help"])}
         print("#", subprocess.check_output([options.server, "--version"], text=True).strip())
 

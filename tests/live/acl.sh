@@ -1,5 +1,5 @@
 #!/bin/bash
-# The ACLs of docs/acl.md: its very lines are applied to real servers, and nothing in them is missing
+# The ACLs of docs/security.md: its very lines are applied to real servers, and nothing in them is missing
 # and nothing too much. What is refused is said with the permission that would allow it.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016
@@ -9,7 +9,7 @@
 . "$SRC/tests/live/actions/dialog.sh"
 need_redoubt
 command -v tmux >/dev/null || skip_all "no tmux here"
-DOC=$SRC/docs/acl.md
+DOC=$SRC/docs/security.md
 JSON=$WORK/snapshot.json
 ACL_PASSWORD=live-acl-$$-$RANDOM
 ACL_PASS_FILE=$WORK/acl-pass
@@ -58,13 +58,13 @@ permissions_of() {
 for line in 'reset sentinel' 'set sentinel' 'flushconfig sentinel' 'rewrite data' 'bgsave data' 'probe data' \
 	'close-slot cluster' 'meet cluster' 'replicate cluster' 'forget cluster'; do
 	# shellcheck disable=SC2086
-	equal "docs/acl.md has one line for $line" "1 ACL SETUSER" \
+	equal "docs/security.md has one line for $line" "1 ACL SETUSER" \
 		"$(acl_line $line | wc -l) $(acl_line $line | cut -d' ' -f1,2)"
 done
 
 for who in watch operate; do
 	for where in sentinel data cluster replication; do
-		equal "docs/acl.md has one line to $who: $where" "1 ACL SETUSER" \
+		equal "docs/security.md has one line to $who: $where" "1 ACL SETUSER" \
 			"$(acl_line "$who" "$where" | wc -l) $(acl_line "$who" "$where" | cut -d' ' -f1,2)"
 	done
 done
@@ -107,7 +107,7 @@ first_rule() {
 	grep -oE '[+~][a-z|]+' | head -n 1
 }
 
-# Ignores the optional commands of docs/acl.md. redoubt requests the slow log whenever a busy machine stalls a server.
+# Ignores the optional commands of docs/security.md. redoubt requests the slow log whenever a busy machine stalls a server.
 acl_log_is_empty() {
 	local port parents=()
 	server_has 700 || parents=(-e config -e acl -e sentinel -e slowlog) # its ACL LOG omits the subcommand

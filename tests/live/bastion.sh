@@ -1,5 +1,5 @@
 #!/bin/bash
-# On a host that is set up as docs/bastion.md describes, an operator who arrives after a failover recovers the service's kept
+# On a host that is set up as docs/monitoring.md describes, an operator who arrives after a failover recovers the service's kept
 # writes by following the advice of the screen or of the alert. The accounts and files exist only in a private mount namespace.
 #
 # Functions are called through check and wait_for.
@@ -32,14 +32,14 @@ for account in test-operator test-stranger; do
 	useradd --home-dir "$WORK/$account" --create-home "$account" || bail "accounts can be created"
 done
 echo 'test-operator ALL=(redoubt) NOPASSWD: ALL' >/etc/sudoers.d/test-operator
-sed -n '/^useradd/,/^```/ { /```/d; s/ACCOUNT/test-operator/; p; }' "$SRC/docs/bastion.md" | bash
+sed -n '/^useradd/,/^```/ { /```/d; s/ACCOUNT/test-operator/; p; }' "$SRC/docs/monitoring.md" | bash
 cat "$PASS_FILE" >/etc/redoubt/production.pass
 install -m 640 -g redoubt "$SENTINEL_PASS_FILE" /etc/redoubt/sentinel.pass
 
 start_set
 cli "$(master_port)" set before 1 >/dev/null # an empty master raises a warning of its own
 {
-	sed -n "/^\[ui\]/,/^\`\`\`/ { /\`\`\`/d; s/^targets = .*/targets = 127.0.0.1:${S[0]}/; p; }" "$SRC/docs/bastion.md" |
+	sed -n "/^\[ui\]/,/^\`\`\`/ { /\`\`\`/d; s/^targets = .*/targets = 127.0.0.1:${S[0]}/; p; }" "$SRC/docs/monitoring.md" |
 		sed '/^\[ui\]/a keep-writes = yes'
 	echo "sentinel-pass-file = /etc/redoubt/sentinel.pass"
 } >/etc/redoubt/redoubt.conf

@@ -1,5 +1,5 @@
 #!/bin/bash
-# What clients do to a master is named, and ended from the screen, by a user with the lines of docs/acl.md. No key and no
+# What clients do to a master is named, and ended from the screen, by a user with the lines of docs/security.md. No key and no
 # argument gets into the log.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -20,7 +20,7 @@ linked() {
 wait_for 60 "the replica is linked" linked || bail "the replica synchronises"
 
 for block in 'operate replication' 'load data' 'clients data' 'keys data'; do
-	read -ra words < <(grep -A 1 -Fx "\`\`\`acl $block" "$SRC/docs/acl.md" | tail -n 1 |
+	read -ra words < <(grep -A 1 -Fx "\`\`\`acl $block" "$SRC/docs/security.md" | tail -n 1 |
 		sed "s/PASSWORD/$PASSWORD/; s/SETUSER redoubt /SETUSER redoubt-operator /")
 	equal "the line for $block is taken" "OK OK" "$(cli "$M" "${words[@]}") $(cli "$R" "${words[@]}")"
 done

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Servers that accept only TLS with client certificates, and the users of docs/acl.md: one may watch, the other may switch over.
+# Servers that accept only TLS with client certificates, and the users of docs/security.md: one may watch, the other may switch over.
 #
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317
@@ -19,9 +19,9 @@ certificate() {
 		-keyout "$1.key" -out "$1.crt" "${@:2}" 2>/dev/null
 }
 
-# The line of that block of docs/acl.md, as a line of redis.conf.
+# The line of that block of docs/security.md, as a line of redis.conf.
 documented_user() {
-	grep -A 1 -xF "\`\`\`acl $1" "$SRC/docs/acl.md" | sed -n "s/^ACL SETUSER/user/; s/PASSWORD/user-$PASSWORD/p"
+	grep -A 1 -xF "\`\`\`acl $1" "$SRC/docs/security.md" | sed -n "s/^ACL SETUSER/user/; s/PASSWORD/user-$PASSWORD/p"
 }
 
 tls_cli() {

@@ -1,5 +1,5 @@
 #!/bin/bash
-# The set-ups of docs/deployments.md, as it has them: its lines are run, and the services of the compose files.
+# The set-ups of docs/getting-started.md, as it has them: its lines are run, and the services of the compose files.
 # Functions are called through check and wait_for.
 # shellcheck disable=SC2317,SC2016
 # shellcheck source-path=SCRIPTDIR source=lib.sh
@@ -9,11 +9,11 @@
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/containers/far.sh"
 . "$(dirname "$0")/containers/compose.sh"
-PAGE=$SRC/docs/deployments.md
+PAGE=$SRC/docs/getting-started.md
 
 # block HEADING NUMBER: the lines of that example below it.
 block() {
-	awk -v heading="## $1" -v number="$2" '/^## / { here = $0 == heading; count = 0 }
+	awk -v heading="### $1" -v number="$2" '/^##+ / { here = $0 == heading; count = 0 }
 		/^```/ { inside = !inside; count += inside; next } here && inside && count == number' "$PAGE"
 }
 

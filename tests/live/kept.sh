@@ -15,12 +15,12 @@ build_tool judge
 . "$SRC/tests/live/actions/give_back.sh"
 WRITERS=() # pids of four programs that write new keys: two ask the Sentinels for the master, two stay with theirs
 
-# redoubt runs as a user with no more than the permissions of docs/acl.md.
+# redoubt runs as a user with no more than the permissions of docs/security.md.
 acl_lines() {
 	awk -v kinds="watch keep give-back" '
 		BEGIN { split(kinds, kind); for (i in kind) wanted["```acl " kind[i] " data"] = 1 }
 		/^```/ { inside = $0 in wanted; next }
-		inside' "$SRC/docs/acl.md"
+		inside' "$SRC/docs/security.md"
 }
 
 allow_redoubt() {
@@ -124,7 +124,7 @@ has_kept() {
 }
 
 start_set
-check "the permissions of docs/acl.md are given" allow_redoubt
+check "the permissions of docs/security.md are given" allow_redoubt
 start_redoubt --user redoubt --no-history
 
 # --- SENTINEL FAILOVER by hand ----------------------------------------------------------------------

@@ -53,7 +53,7 @@ shows() {
 # add_user CLIENT KIND PASSWORD PORT...: the user "redoubt" with the permissions that the manual lists for watching.
 add_user() {
 	local port words
-	read -r -a words < <(sed -n "/^\`\`\`acl watch $2\$/{n;s/PASSWORD/$3/p;}" "$SRC/docs/acl.md")
+	read -r -a words < <(sed -n "/^\`\`\`acl watch $2\$/{n;s/PASSWORD/$3/p;}" "$SRC/docs/security.md")
 	for port in "${@:4}"; do "$1" "$port" "${words[@]}" >/dev/null; done
 }
 

@@ -12,7 +12,7 @@ static const char intro[] =
     "The doctor finds risks before they cause an outage. Findings appear on screen `8`,\n"
     "in `--once` and in JSON. They never change the health or the exit status.\n"
     "At equal severity, findings about the present precede advice on the setup.\n\n"
-    "Some checks need [`CONFIG GET`](acl.md#settings-of-the-servers). To hide a finding,\n"
+    "Some checks need [`CONFIG GET`](security.md#settings-of-the-servers). To hide a finding,\n"
     "add its id to [`mute-findings`](config.md#ui).\n";
 
 static void source(struct buf *out, const char *text)

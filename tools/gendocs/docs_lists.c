@@ -11,7 +11,6 @@
 #include "views/nodes/nodes_columns.h"
 
 #define COLUMN_ROW(id, name, title, shape, help) "| `" name "` | " title " | " help " |\n"
-#define FIELD_ROW(field, member, meaning)        "| `" field "` | " meaning " |\n"
 #define REQUIRED(field, member, meaning)         " \"" field "\","
 #define PROPERTY(field, member, meaning)                                                           \
 	"        \"" field "\": { \"description\": \"" meaning                                     \
@@ -22,7 +21,6 @@ static const struct list {
 	const char *text;
 } lists[] = {
     {"| `address` | node |", "\n", NODE_COLUMNS(COLUMN_ROW)},
-    {"| `uptime_seconds` |", "| `hit_rate` |", INFO_IN_JSON(FIELD_ROW)},
     {"        \"uptime_seconds\",", "        \"hit_rate\",", "       " INFO_IN_JSON(REQUIRED) "\n"},
     {"        \"uptime_seconds\":", "        \"hit_rate\":", INFO_IN_JSON(PROPERTY)},
 };

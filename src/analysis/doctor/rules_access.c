@@ -122,7 +122,7 @@ static const struct doctor_rule rules[] = {
      .what = "the settings of a server cannot be read",
      .why = "Rules that need these settings find nothing, even if something is wrong.",
      .advice = "ACL SETUSER <user> +config|get, or mute this finding",
-     .source = "docs/acl.md",
+     .source = "docs/security.md",
      .of_node = settings_hidden},
 };
 

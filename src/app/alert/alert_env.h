@@ -1,4 +1,4 @@
-/* Builds the environment of the on-alert command. docs/alerts.md lists the variables. */
+/* Builds the environment of the on-alert command. docs/monitoring.md lists the variables. */
 #ifndef ALERT_ALERT_ENV_H
 #define ALERT_ALERT_ENV_H
 

@@ -306,7 +306,7 @@ static void fail(struct give_back *g, const char *error)
 	if (g->given == 0 && error_classify(error, strlen(error)) == ERROR_NOPERM)
 		give_end(g, GIVE_FAILED,
 			 "nothing was changed: the user lacks the give-back permissions "
-			 "(docs/acl.md): %s",
+			 "(docs/security.md): %s",
 			 error);
 	else
 		give_fail_midway(g, "the new master refused", error);

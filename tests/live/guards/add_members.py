@@ -12,7 +12,8 @@ from ways import Operator
 from wire import Server, wait_for
 
 PASSWORD = "group-secret"
-ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", pathlib.Path(os.environ["SRC"], "docs/acl.md").read_text()))
+MANUAL = pathlib.Path(os.environ["SRC"], "docs/security.md").read_text()
+ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", MANUAL))
 CLUSTER = "cluster-enabled yes", "cluster-node-timeout 5000"
 
 

@@ -1,4 +1,4 @@
-"""Carries out steps of the plan in the dashboard, with TLS, the users of docs/acl.md and a separate Sentinel password.
+"""Carries out steps of the plan in the dashboard, with TLS, the manual's ACL users and a separate Sentinel password.
 
 Each action is first tried as the operator of the last release that lacked its permission. Prints TAP; ONLY selects
 cases by name.
@@ -21,7 +21,8 @@ from wire import Server, wait_for
 CERT, KEY = (f"{os.environ['WORK']}/node.{suffix}" for suffix in ("crt", "key"))
 TLS = ssl.create_default_context(cafile=CERT)
 TLS.load_cert_chain(CERT, KEY)
-ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", pathlib.Path(os.environ["SRC"], "docs/acl.md").read_text()))
+MANUAL = pathlib.Path(os.environ["SRC"], "docs/security.md").read_text()
+ACL = dict(re.findall(r"```acl (.*)\nACL SETUSER \S+ (.*)", MANUAL))
 BLOCKS = {"sentinel": [f"{name} sentinel" for name in ("operate", "repoint", "reset", "unmonitor", "set")],
           "data": ["operate data", "bgsave data", "fix data"],
           "replication": ["operate replication", "bgsave data", "config data", "clients data", "keep data",
