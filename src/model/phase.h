@@ -1,6 +1,11 @@
 /*
  * Follows a server through the phases whose length depends on its data, by its own replies. Such a
  * phase is overdue when it stops advancing. analysis/state/server_state.h adds the peers' reports.
+ *
+ * INFO shows a SHUTDOWN only while it waits for replicas, so a replica's last save looks like a
+ * hang. One poll shows a stalled transfer, and a snapshot without a saved key, because the servers
+ * date them; other stalls need several. A load has a time left only once it has advanced. A resync
+ * has no percentage while it waits for its snapshot, or loads one without a size from the socket.
  */
 #ifndef MODEL_PHASE_H
 #define MODEL_PHASE_H

@@ -1,10 +1,15 @@
-/* Decides when an alert found by active_alert.h fires and when it is resolved. There is no queue: a
+/*
+ * Decides when an alert found by active_alert.h fires and when it is resolved. There is no queue: a
  * notification that could not be sent in time is replaced by the current state once the rate limit
  * allows.
  *
- * * An alert fires when it has lasted for its `for` time, and again if it gets worse. An alert that
+ * An alert fires when it has lasted for its `for` time, and again if it gets worse. An alert that
  * is only masked by an equally severe one does not count as resolved. The resolution is reported
- * after a delay that quadruples each time the alert returns, so a flapping problem is one alert. */
+ * after a delay that quadruples each time the alert returns, so a flapping problem is one alert.
+ *
+ * The command runs for each fault, but reports "resolved" only for the last one with the same id
+ * and subject.
+ */
 #ifndef ALERT_ALERT_STATE_H
 #define ALERT_ALERT_STATE_H
 

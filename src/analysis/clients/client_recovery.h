@@ -2,6 +2,11 @@
  * Decides whether the clients have recovered after an outage, by comparing INFO's counts of clients
  * and writes before and after. It is not enough that the master accepts writes again: a client
  * library may sleep between retries, wait on a hung server, or still use the old master's address.
+ *
+ * A write proves one client. While the probe runs, fewer than three writes per second go unnoticed.
+ * After a standalone promotion, the clients count as redirected after writes in three polls, or in
+ * one if a new client has stayed; also when clients that only read are back, or after a late start
+ * with any new client.
  */
 #ifndef CLIENTS_CLIENT_RECOVERY_H
 #define CLIENTS_CLIENT_RECOVERY_H

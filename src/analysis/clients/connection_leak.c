@@ -2,6 +2,10 @@
  * Detects an application that opens connections and never closes them. A filling pool looks the
  * same at first, so slower growth must last longer, and CLIENT LIST must show that one application
  * leaves its connections unused.
+ *
+ * A leak is one application with half of all connections, half of them idle, whose number keeps
+ * growing. Blocked clients and subscribers are not idle. It ends when half of its connections
+ * close, or their number stops growing.
  */
 #include "analysis/clients/client_checks.h"
 

@@ -1,6 +1,9 @@
 /*
  * Analyses open slots, which are migrating from one master to another. A slot is half-open if only
  * one of the two masters reports it, as after an aborted resharding.
+ *
+ * A migration has stalled if no key has left a master's open slots for a minute; or for 4 s, if
+ * they were open at redoubt's start and the master has counted TRYAGAIN.
  */
 #ifndef CLUSTER_OPEN_SLOTS_H
 #define CLUSTER_OPEN_SLOTS_H

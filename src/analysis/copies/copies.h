@@ -3,6 +3,15 @@
  * load after a restart. This is the only place that decides which of two copies is better.
  * Unknown data never counts as empty. overwrite.h applies the comparison to a change of master, and
  * copy_text.h formats the results.
+ *
+ * Servers are polled at different times, so a running replica that is in sync equals its master.
+ * Under a steady load, a silent replica is credited with two more poll intervals of writes, unless
+ * its master has stopped listing it, and any replica may lack the last 250 ms of its dead master,
+ * which were in flight.
+ *
+ * If neither copy contains the other, the order is only a suggestion. An AOF that was first seen
+ * after a restart ranks by the time until which peers saw its server replicate. Stopped replicas
+ * rank by their last known data, then by which ran longer. Otherwise the copy with more keys wins.
  */
 #ifndef COPIES_COPIES_H
 #define COPIES_COPIES_H

@@ -1,6 +1,21 @@
 /*
  * Answers the question before every change of roles: which copies are overwritten, now or when
  * their servers return, if they replicate from a given master?
+ *
+ * No loss is promised only if the future master contains every other copy without the allowances of
+ * copies.h. Otherwise these copies are presumed no better, and "could not be checked":
+ * - a replica that lost its master together with another, and is ahead only by writes in flight;
+ * - in a switchover, a replica that started after its master and is already resyncing from it;
+ * - beside a live copy: a server that this session never saw; a disconnected replica with an
+ *   unknown id, whose offset precedes the last failover; and one that restarted from an AOF, has no
+ *   more keys, and either lacks at most 10 % or is resyncing.
+ *
+ * A live copy is a master that has keys and has replicated, or a replica whose link lasted until
+ * its master failed. These are presumed possibly better:
+ * - an unseen replica that the Sentinels reached, like the master, after the candidate's link
+ *   broke;
+ * - a missing replica, if the master started in the last hour and has served no more resyncs than
+ *   it has replicas.
  */
 #ifndef COPIES_OVERWRITE_H
 #define COPIES_OVERWRITE_H

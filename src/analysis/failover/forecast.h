@@ -1,5 +1,12 @@
-/* Whom a failover would promote, by the servers' own rules, and what would be lost. A forecast is no
- * promise: it names a replica only where the rules leave no other. */
+/*
+ * Whom a failover would promote, by the servers' own rules, and what would be lost. A forecast is
+ * no promise: it names a replica only where the rules leave no other.
+ *
+ * Sentinel's rules are applied to each Sentinel's own data. A cluster replica stays eligible for
+ * cluster-node-timeout times cluster-replica-validity-factor, plus repl-ping-replica-period; a
+ * chained replica never is. Valkey 8 breaks ties by node id, and Redis arbitrarily. Differing or
+ * unreadable values of cluster-replica-priority (Valkey 9.2) leave the candidate unknown.
+ */
 #ifndef FAILOVER_FORECAST_H
 #define FAILOVER_FORECAST_H
 

@@ -1,6 +1,9 @@
 /*
  * Decides whether clients can write to a master and read from it. It uses only what the servers
  * report (INFO and its error counters) and how they reply to redoubt; it never sends a test write.
+ *
+ * min-replicas-to-write and cluster-allow-reads-when-down have no safe default. If they are
+ * unreadable, the availability is unknown until error counters prove it.
  */
 #ifndef HEALTH_AVAILABILITY_H
 #define HEALTH_AVAILABILITY_H

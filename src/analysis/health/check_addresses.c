@@ -1,4 +1,14 @@
-/* Finds addresses that mislead clients, peers or the next failover: see model/address.h. */
+/*
+ * Finds addresses that mislead clients, peers or the next failover: see model/address.h.
+ *
+ * Rules that rest on indirect evidence:
+ * - listed-twice: two entries of one Sentinel have the same run id, and both replied recently.
+ * - nodes-moved: a peer has no address for a running node, or gets no pong at another address than
+ *   the real one. That is where a peer has reached the node since its start; else where redoubt
+ *   reaches it, unless that is a tunnel or the announced address works too.
+ * - announces-old-address: a node names another host for itself than its peers do, and a test
+ *   connection to that host fails, or another member answers there.
+ */
 #include "analysis/health/health_checks.h"
 
 #include <string.h>

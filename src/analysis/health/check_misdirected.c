@@ -1,6 +1,9 @@
 /*
  * Finds writes that succeed but never reach the master: at a writable replica, at a second master,
  * or by PUBLISH at a replica.
+ *
+ * PUBLISH counts only for a while after a failover, if the master has subscribers; not in a
+ * cluster, nor from unnamed clients that could be Sentinels.
  */
 #include "analysis/health/health_checks.h"
 

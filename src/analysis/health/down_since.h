@@ -1,6 +1,8 @@
 /*
  * Determines since when a server or a whole cluster is down, so that every output gives an outage
  * the same age.
+ *
+ * A peer that lost the server over 3 s before the others does not date the failure.
  */
 #ifndef HEALTH_DOWN_SINCE_H
 #define HEALTH_DOWN_SINCE_H

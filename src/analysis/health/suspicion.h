@@ -1,6 +1,10 @@
 /*
- * Finds indications of problems that take several polls to prove. A snapshot keeps polling while there
- * is an indication, so that it reaches the same verdict as the interactive screen.
+ * Finds indications of problems that take several polls to prove. A snapshot keeps polling while
+ * there is an indication, so that it reaches the same verdict as the interactive screen.
+ *
+ * For errors, a server's uptime divided by its counter estimates when the next one is due. The
+ * counter is watched for that long if errors are seconds apart, and otherwise just long enough to
+ * catch a client that retries every second. Very few or very rare errors cause no wait.
  */
 #ifndef HEALTH_SUSPICION_H
 #define HEALTH_SUSPICION_H

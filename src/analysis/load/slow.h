@@ -1,6 +1,12 @@
 /*
  * Decides whether a responding master keeps its clients waiting, and why, by applying slow_rules.h
  * to several measurement intervals (struct load_span).
+ *
+ * Causes are ranked by the time that they explain. A stall is a delay that long calls, a late fsync
+ * or a fork confirm; an unexplained one counts only if another server replied meanwhile. The
+ * network is blamed only if most replies of an idle master are delayed evenly, so packet loss is
+ * not detected, and a proxy looks like the network. If appendfsync is always or unreadable, that
+ * rule starts at a lower delay and mentions the disk.
  */
 #ifndef LOAD_SLOW_H
 #define LOAD_SLOW_H

@@ -1,6 +1,11 @@
 /*
  * Guesses from CLIENT LIST which application causes a load that the slow log does not show: new
  * connections, big replies, many short commands, or a hot shard.
+ *
+ * A client is reported if it sent 75 % of the slow calls. Otherwise an application is only likely,
+ * if it alone fits the cause: by new connections, pending replies, half of the bytes or commands,
+ * or because it has just sent the dominant command. A BUSY server lists no clients, so the senders
+ * of scripts are sampled in advance.
  */
 #ifndef LOAD_SLOW_CLIENTS_H
 #define LOAD_SLOW_CLIENTS_H

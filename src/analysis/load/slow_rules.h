@@ -1,6 +1,12 @@
 /*
  * Defines one rule for each cause of a slow master. A rule tests the measurements of one interval
- * (struct load_span). docs/dev/heuristics.md explains the measurements.
+ * (struct load_span).
+ *
+ * The rules compare three shares of the main thread's time: busy, in commands (wall clock), and on
+ * a CPU. Before Redis 7.2, busy is the larger of the other two. Delay is the reply time above the
+ * minimum of the last five to ten minutes. In a large deployment it counts only during a stall or
+ * at 50 % busy, because redoubt's own work can cause it. Swapping is only likely, because pages
+ * that were never touched are not resident either.
  */
 #ifndef LOAD_SLOW_RULES_H
 #define LOAD_SLOW_RULES_H

@@ -5,6 +5,10 @@
  * therefore removed on purpose, if a majority answers and the master works (voters.h). Some servers
  * stay nevertheless (retention.h). A standalone master lists only the living, so there a server
  * leaves after a timeout, and a target never does.
+ *
+ * A master that is no longer monitored leaves with its replicas, unless one of them is a running
+ * target. A standalone replica that is down stays until it is replaced. A server that only peers
+ * report on, or whose master was down, leaves later than others.
  */
 #ifndef MEMBERSHIP_MEMBERSHIP_H
 #define MEMBERSHIP_MEMBERSHIP_H

@@ -1,4 +1,10 @@
-/* The servers that remain members although nobody lists them, because they matter for the data. */
+/*
+ * The servers that remain members although nobody lists them, because they matter for the data.
+ *
+ * A server stays if it claims slots that nobody has taken, may have a better copy than the master,
+ * or was last seen as master. The answer gone releases it. A new replica also releases an old
+ * master, except a target under Sentinels. A server that is in no group stays for an hour at most.
+ */
 #ifndef MEMBERSHIP_RETENTION_H
 #define MEMBERSHIP_RETENTION_H
 

@@ -1,4 +1,23 @@
-/* Judges each restart, failover and resync, and records the verdict that data_loss.h presents. */
+/*
+ * Judges each restart, failover and resync, and records the verdict that data_loss.h presents.
+ *
+ * Missing bytes alone prove no loss, because they can be heartbeats, expiry or eviction. The
+ * verdict is none if the master reaches the last write, and no later one can have gone unseen. It
+ * is lost if:
+ * - a poll in the missing part had more changes or keys, and more is missing than was in flight;
+ * - a restarted master lacks the last write, and had unsaved changes;
+ * - there is no common replication id, and keys without a TTL are missing, unless clients were
+ *   reducing the count or the server loaded more keys than its last snapshot had.
+ *
+ * It is unknown after a cutover to copied data, and for a change before the first poll. It is also
+ * unknown if clients wrote just before a failover, until the old master is seen as a replica with
+ * no more data, or if a busy master restarts from a snapshot that is newer than the last poll,
+ * unless a replica outlasted the restart. A later change without loss leaves unknown in place for
+ * an hour.
+ *
+ * If redoubt reaches only one cluster node, that master's restart is judged after
+ * cluster-node-timeout, when a replacement would be known.
+ */
 #include <string.h>
 
 #include "analysis/copies/copies.h"

@@ -1,6 +1,9 @@
 /*
  * Recognises lost writes that the write store reports, or that an operator has acknowledged.
  * They are identified by their branch of the replication history, which later failovers keep.
+ *
+ * A loss is recognised by its replication id and the offset of the promotion, so a session does not
+ * report it again after the next failover, or when another copy of it is overwritten.
  */
 #ifndef REPLICATION_LOSS_SETTLED_H
 #define REPLICATION_LOSS_SETTLED_H

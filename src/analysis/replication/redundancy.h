@@ -1,5 +1,11 @@
-/* Decides how many replicas a group should have: the configured number, or else a learned one. A
- * learned number rises by itself, and falls only when an operator accepts the reduction. */
+/*
+ * Decides how many replicas a group should have: the configured number, or else a learned one. A
+ * learned number rises by itself, and falls only when an operator accepts the reduction.
+ *
+ * The number moves with a replica that migrates between shards, and the history keeps it. The
+ * wanted number of Sentinels is the number that ran when the removed one failed, without recent
+ * additions. Fewer are a warning only if they tolerate fewer failures with the current quorum.
+ */
 #ifndef REPLICATION_REDUNDANCY_H
 #define REPLICATION_REDUNDANCY_H
 

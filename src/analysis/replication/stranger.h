@@ -1,6 +1,12 @@
 /*
  * Decides what became of the data of a standalone master that was made the replica of a foreign
  * server. The health checks and the loss verdict both read this.
+ *
+ * A master that is down is foreign if it is no target, and only one standalone replica names it,
+ * which was a master, has never synced, and has lost no replica of its own. The master of a
+ * restarted replica may still have the best data. A running foreign master from before redoubt's
+ * start is detectable for about an hour, if it is empty and the former master (Redis 7.0, no AOF)
+ * has about 100 unsaved writes.
  */
 #ifndef REPLICATION_STRANGER_H
 #define REPLICATION_STRANGER_H

@@ -1,4 +1,9 @@
-/* Checks whether a replica has the commands that promote it, and allows them to the Sentinels. */
+/*
+ * Checks whether a replica has the commands that promote it, and allows them to the Sentinels.
+ *
+ * The Sentinels' user is that of a connection named sentinel-*. ACL selectors and SENTINEL
+ * rename-command are not evaluated.
+ */
 #ifndef SENTINEL_PROMOTION_ACL_H
 #define SENTINEL_PROMOTION_ACL_H
 

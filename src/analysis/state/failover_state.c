@@ -1,4 +1,9 @@
-/* Decides whether an automatic failover will come, when, or why not. */
+/*
+ * Decides whether an automatic failover will come, when, or why not.
+ *
+ * The countdown to a failover uses the down-after that completes the quorum, or 1.5 times
+ * cluster-node-timeout plus 1 s. Once that estimate is missed, it counts down to the deadline.
+ */
 #include "analysis/state/state_private.h"
 
 #include <string.h>

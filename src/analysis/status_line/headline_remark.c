@@ -1,4 +1,9 @@
-/* Chooses what the status line's second row says while nothing is wrong. */
+/*
+ * Chooses what the status line's second row says while nothing is wrong.
+ *
+ * It prefers a current fact other than evictions, then a warning of the doctor that is news
+ * (doctor_summary.h), then evictions, undated counters and settings.
+ */
 #include "analysis/status_line/headline_private.h"
 
 #include <string.h>

@@ -1,5 +1,10 @@
-/* Optional requests that the minimal ACL does not allow. They find the client that causes errors,
- * and unknown Sentinels that also monitor a master. */
+/*
+ * Optional requests that the minimal ACL does not allow. They find the client that causes errors,
+ * and unknown Sentinels that also monitor a master.
+ *
+ * A failed login's user name may be a misplaced password, so it is kept only if a member of the
+ * group has that user, or if it has at most three bytes.
+ */
 #include "io/poll/watch_private.h"
 
 #include "base/clock.h"

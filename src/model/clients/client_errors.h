@@ -2,6 +2,9 @@
  * Tracks errors that a server returns to some clients while it serves redoubt and the other clients
  * normally. INFO counts the errors from Redis 6.2 on; CLIENT LIST and ACL LOG identify the client
  * (the culprit).
+ *
+ * Sentinels count only refused connections and, since 7.2, wrong passwords. Before 7.4, servers
+ * count closed clients only for maxmemory-clients.
  */
 #ifndef CLIENTS_CLIENT_ERRORS_H
 #define CLIENTS_CLIENT_ERRORS_H

@@ -2,6 +2,10 @@
  * Tracks atomic slot migrations (Valkey 9, Redis 8.4). A master sends whole slot ranges to another
  * master, which takes ownership of all of them at the end. Until then no slot is open, and CLUSTER
  * NODES shows nothing.
+ *
+ * A migration is failing if the same slots failed twice within 10 minutes, or Redis still retries
+ * one that is 10 s old. It is stuck if, for a minute, it has kept its state and its counters, and
+ * its target has grown by less than 1 MB.
  */
 #ifndef CLUSTER_MIGRATIONS_H
 #define CLUSTER_MIGRATIONS_H

@@ -1,6 +1,19 @@
 /*
  * Tracks each server's data and snapshot from poll to poll. A server forgets its replication ids
- * when it restarts from an AOF or creates a backlog, and reports at most two; the record keeps them.
+ * when it restarts from an AOF or creates a backlog, and reports at most two; the record keeps
+ * them.
+ *
+ * Assumptions:
+ * - A poll shows a write if rdb_changes_since_last_save has grown, or the key count has changed
+ *   without expiry or eviction. On a replica, offset growth above the idle rate counts too. A poll
+ *   after a save may assume a write. Writes to a writable replica are not tracked.
+ * - A second master's writes count once they provably follow the promotion. A change that is first
+ *   seen after a silence may be older.
+ * - Files outlast the server. A full resync may leave an RDB file even without save points, and
+ *   with them a stopped server may have saved at its shutdown. An AOF that redoubt saw being
+ *   enabled counts only after a CONFIG REWRITE.
+ * - A restarted server has loaded its own AOF if the file has not shrunk. At the same size, only
+ *   keys with a TTL may be missing.
  */
 #ifndef COPIES_COPY_RECORD_H
 #define COPIES_COPY_RECORD_H

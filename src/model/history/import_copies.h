@@ -1,6 +1,9 @@
 /*
  * Gives each node the record of its data (copy_record.h) from the previous session. Unlike
  * history_import.h, this does not wait for a reply: the record matters most if the server is down.
+ *
+ * An old master that no Sentinel lists is restored only from a session that ended less than an hour
+ * ago, if the master continues the same history, and never for a snapshot.
  */
 #ifndef HISTORY_IMPORT_COPIES_H
 #define HISTORY_IMPORT_COPIES_H

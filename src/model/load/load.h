@@ -1,6 +1,10 @@
 /*
  * Measures how a master spends its time, from the deltas of its INFO counters and the latency of
  * its replies. slow.h evaluates the measurements.
+ *
+ * Before Redis 7.2, queued replies stand in for a counter of saturation. A reply is queued if it
+ * takes 2 ms more than twice the usual time while another server needs half as long. A busy master
+ * is then sampled five times as often, if the interval is at most 1.5 s; --once does not use this.
  */
 #ifndef LOAD_LOAD_H
 #define LOAD_LOAD_H

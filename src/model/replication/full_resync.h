@@ -1,6 +1,10 @@
 /*
  * Tracks full resyncs. They are counted by the master's sync_full, because a replica's
  * master_sync_in_progress is also briefly 1 during each attempt that the master refuses.
+ *
+ * A failed resync is reported immediately if the writes during it exceeded
+ * client-output-buffer-limit, or if it had stalled; otherwise after three attempts. After a late
+ * start, only a replica that has had no link since its own start shows earlier attempts.
  */
 #ifndef REPLICATION_FULL_RESYNC_H
 #define REPLICATION_FULL_RESYNC_H

@@ -1,9 +1,14 @@
-/* Measures replication lag from the offsets that a replica and its master report themselves.
+/*
+ * Measures replication lag from the offsets that a replica and its master report themselves.
  *
  * The offset that a master lists for a replica is acknowledged only once a second, so it overstates
  * the lag by up to one second of writes. The replica's own offset is exact, but is sampled at
  * another time than the master's. The meter pairs each replica sample with the nearest master
- * sample, and corrects for the writes in between. Read the result with lag_measured (lag.h). */
+ * sample, and corrects for the writes in between. Read the result with lag_measured (lag.h).
+ *
+ * A delay from before the first poll is a lower bound. Once it has hardly shrunk for two polls, or
+ * has lasted 5 s, it is extrapolated from the write rate, by at most 10 minutes.
+ */
 #ifndef REPLICATION_LAG_METER_H
 #define REPLICATION_LAG_METER_H
 

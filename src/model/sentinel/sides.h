@@ -3,6 +3,12 @@
  * present or lost, joins two sides in one deployment, because a Sentinel id can be copied with a
  * configuration file. This module also decides whether their data nodes belong together. Those of a
  * separate side are in no group, so they are never promoted, demoted or compared with its master.
+ *
+ * A master has returned with its Sentinel if that Sentinel has a lower epoch and knows no peer or
+ * replica, both processes started after the other Sentinels lost its id, and those still miss a
+ * data node. An id that is in use on two sides together is a copy. Without a common server, two
+ * targets are joined only if the master's name is the same, a data node and that id are lost, no id
+ * runs twice, and the peers did not reach the original after both processes had started.
  */
 #ifndef SENTINEL_SIDES_H
 #define SENTINEL_SIDES_H
