@@ -8,16 +8,24 @@
 
 #include "base/buf.h"
 
-/* Decodes the contents of a text file, and appends them to `out`. Removes a byte-order mark,
- * converts UTF-16 to UTF-8, and converts each line ending to one newline. All other bytes are
+#define TEXTFILE_REPLACEMENT "\xef\xbf\xbd" /* U+FFFD */
+/* The reason for rejecting a NUL, whose usual cause is UTF-16 without a byte-order mark. */
+#define TEXTFILE_HAS_NUL                                                                           \
+	"contains a NUL byte: save it as UTF-8, or as UTF-16 with a byte-order mark"
+
+/* Returns iconv's name for the UTF-16 whose byte-order mark starts the data, or NULL. */
+const char *textfile_utf16_name(const char *data, size_t len);
+/* Appends the data as UTF-8. Returns false if it is invalid in that encoding. */
+bool textfile_convert(const char *encoding, const char *data, size_t len, struct buf *out);
+
+/* Decodes the contents of a text file into the empty `out`. Removes a byte-order mark, converts
+ * UTF-16 that has one to UTF-8, and converts each line ending to one newline. All other bytes are
  * unchanged, because passwords and paths need not be valid text. `out` grows only once, before the
  * text is copied. Returns false with the reason in err if the UTF-16 is invalid. */
 bool textfile_decode(const char *data, size_t len, struct buf *out, struct buf *err);
 
-/* Converts text to UTF-8 for display. Text that is not UTF-8 already is read in the locale's
- * encoding. In a UTF-8 locale it is read as Windows-1252 (a superset of Latin-1), if that is
- * plausible. Returns false if the encoding cannot be guessed. */
-bool textfile_to_utf8(const char *text, struct buf *out);
+/* Appends the text with U+FFFD for each byte that is not UTF-8. Returns true if there was none. */
+bool textfile_add_utf8(const char *text, struct buf *out);
 
 /* Returns the length in bytes of the white space character at s, including Unicode spaces; 0 for
  * any other character. */

@@ -450,12 +450,15 @@ static void tidy_names(char *line)
 	memmove(line + used, line + end, len - end + 1);
 }
 
-/* A deployment's name is shown: one of another code page as the letters that it means. */
+/* A deployment's name is typed and names its history, so it cannot have replacement characters. */
 static void convert_section(char *line, size_t size)
 {
 	struct buf text = BUF_INIT;
-	if (line[0] == '[' && textfile_to_utf8(line, &text) && text.len < size)
-		memcpy(line, buf_str(&text), text.len + 1);
+	if (line[0] == '[' && !textfile_add_utf8(line, &text)) {
+		buf_reset(&text);
+		if (textfile_convert("WINDOWS-1252", line, strlen(line), &text) && text.len < size)
+			memcpy(line, text.data, text.len + 1);
+	}
 	buf_free(&text);
 }
 
@@ -485,7 +488,7 @@ static bool begins_list(const struct parsing *p)
 static void say_bad_line(struct parsing *p, bool too_long)
 {
 	if (!too_long)
-		buf_addstr(&p->why, "the line contains a NUL byte");
+		buf_addstr(&p->why, "the file " TEXTFILE_HAS_NUL);
 	else if (begins_list(p))
 		buf_addstr(&p->why, "the line is too long: repeat the key on another line");
 	else

@@ -347,16 +347,13 @@ static bool is_text(enum setting_type type)
 	return type == SETTING_TEXT || type == SETTING_PATH || type == SETTING_LABEL || type == SETTING_COMMAND;
 }
 
-/* It is shown, not compared: the letters count, whatever the file's encoding. */
 static bool set_label(char **out, const char *value, struct buf *err)
 {
 	struct buf text = BUF_INIT;
-	bool ok = textfile_to_utf8(value, &text);
-	if (!ok)
-		buf_addstr(err, "is not UTF-8: save the file in that encoding");
+	textfile_add_utf8(value, &text);
 	mem_replace(out, buf_str(&text));
 	buf_free(&text);
-	if (ok && value[0] == '\0')
+	if (value[0] == '\0')
 		buf_addstr(err, "must not be empty");
 	return err->len == 0;
 }

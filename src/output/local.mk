@@ -1,7 +1,6 @@
 # Text, JSON, metrics and reports.
 
 liboutput_a_SOURCES = \
-	src/output/json_text.c src/output/json_text.h \
 	src/output/metric_writer.c src/output/metric_writer.h \
 	src/output/output.c src/output/output.h \
 	src/output/output_alerts.c src/output/output_alerts.h \

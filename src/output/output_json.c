@@ -9,7 +9,6 @@
 #include "output/output.h"
 #include "base/clock.h"
 #include "base/mem.h"
-#include "output/json_text.h"
 #include "output/output_alerts.h"
 #include "output/output_copies.h"
 #include "output/output_endpoints.h"
@@ -483,13 +482,6 @@ static json_t *deployment_json(const struct model *m, const struct deployment *d
 	return o;
 }
 
-static void append_dump(json_t *o, struct buf *out, size_t indent)
-{
-	json_text_add(o, indent, out);
-	buf_addch(out, '\n');
-	json_decref(o);
-}
-
 void output_snapshot_json(const struct model *m, int64_t now_ms, int64_t wall_ms, const char *muted,
 			  struct buf *out)
 {
@@ -500,7 +492,8 @@ void output_snapshot_json(const struct model *m, int64_t now_ms, int64_t wall_ms
 	json_object_set_new(o, "time", value_time(wall_ms));
 	json_object_set_new(o, "health", value_string(health_name(fleet_health(m, now_ms))));
 	json_object_set_new(o, "deployments", deployments);
-	append_dump(o, out, 2);
+	value_add(o, JSON_INDENT(2), out);
+	buf_addch(out, '\n');
 }
 
 /* For every line the same keys. */
@@ -535,12 +528,12 @@ void output_event_json(const struct event *e, struct buf *out)
 		json_object_set_new(o, "servers", json_integer(e->servers));
 		json_object_set_new(o, "others", value_string(e->others));
 	}
-	append_dump(o, out, 0);
+	value_add_line(o, out);
 }
 
 void output_lost_json(const struct event *gap, uint64_t lost, struct buf *out)
 {
 	json_t *o = event_json(gap, json_array());
 	json_object_set_new(o, "lost", json_integer((json_int_t)lost));
-	append_dump(o, out, 0);
+	value_add_line(o, out);
 }

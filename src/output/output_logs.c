@@ -5,7 +5,6 @@
 #include "base/clock.h"
 #include "base/mem.h"
 #include "base/units.h"
-#include "output/json_text.h"
 #include "output/output.h"
 #include "output/output_failovers.h"
 #include "output/output_values.h"
@@ -247,9 +246,8 @@ static json_t *deployments_json(const struct model *m, const struct server_logs 
 static void add_member(const char *name, json_t *value, struct buf *out)
 {
 	buf_addf(out, "\"%s\": ", name);
-	json_text_add(value, 2, out);
+	value_add(value, JSON_INDENT(2), out);
 	buf_addstr(out, ",\n");
-	json_decref(value);
 }
 
 /* The events are written one by one, because a tree of all would need too much memory. */

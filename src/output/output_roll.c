@@ -171,7 +171,7 @@ void output_roll_json(const struct roll_plan *p, const char *restart_command, st
 	const struct roll_goal *g = p->goal;
 	const char *number = strrchr(g->to, ' ');
 	json_t *all = json_object(), *steps = json_array();
-	char since[CLOCK_ISO_BYTES], *text;
+	char since[CLOCK_ISO_BYTES];
 
 	for (const struct roll_step *s = p->steps; s < p->steps + p->step_count; s++) {
 		json_t *o = g->by_hosts ? host_json(p, s) : member_json(s->members);
@@ -191,8 +191,5 @@ void output_roll_json(const struct roll_plan *p, const char *restart_command, st
 	set(all, "total", value_number((int64_t)p->step_count));
 	set(all, "status", value_number(output_roll_status(p)));
 	set(all, "steps", steps);
-	text = json_dumps(all, JSON_COMPACT);
-	buf_addf(out, "%s\n", text ? text : "null");
-	free(text);
-	json_decref(all);
+	value_add_line(all, out);
 }

@@ -75,11 +75,20 @@ json_t *value_time(int64_t wall_ms)
 	return value_string(clock_format_iso(wall_ms, iso));
 }
 
+static int add_chunk(const char *chunk, size_t len, void *out)
+{
+	buf_add(out, chunk, len);
+	return 0;
+}
+
+void value_add(json_t *value, size_t flags, struct buf *out)
+{
+	json_dump_callback(value, add_chunk, out, flags | JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
+	json_decref(value);
+}
+
 void value_add_line(json_t *o, struct buf *out)
 {
-	char *text = json_dumps(o, JSON_COMPACT);
-
-	buf_addf(out, "%s\n", text ? text : "{}");
-	free(text);
-	json_decref(o);
+	value_add(o, JSON_COMPACT, out);
+	buf_addch(out, '\n');
 }

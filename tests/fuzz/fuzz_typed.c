@@ -15,15 +15,13 @@ void fuzz_textfile(const uint8_t *data, size_t size)
 	bool ok = textfile_decode(text, size, &out, &err);
 
 	FUZZ_ASSERT(ok == (err.len == 0));
-	FUZZ_ASSERT(out.len <= size + size / 2 && out.data[out.len] == '\0');
-	FUZZ_ASSERT(!memchr(out.data, '\r', out.len));
+	FUZZ_ASSERT(out.len <= size + size / 2 && buf_str(&out)[out.len] == '\0');
+	FUZZ_ASSERT(!ok || !memchr(out.data, '\r', out.len));
 	shown = fuzz_string(data, size);
-	if (textfile_to_utf8(shown, &again)) {
-		FUZZ_ASSERT(strlen(buf_str(&again)) == again.len);
-		buf_reset(&out);
-		FUZZ_ASSERT(textfile_to_utf8(buf_str(&again), &out));
-		FUZZ_ASSERT(strcmp(buf_str(&out), buf_str(&again)) == 0);
-	}
+	ok = textfile_add_utf8(shown, &again);
+	FUZZ_ASSERT(ok == (strcmp(shown, buf_str(&again)) == 0));
+	buf_reset(&out);
+	FUZZ_ASSERT(textfile_add_utf8(buf_str(&again), &out));
 	free(shown);
 	free(text);
 	buf_free(&out);

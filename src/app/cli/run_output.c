@@ -81,12 +81,7 @@ static void format_json(const struct run_line *line, const char *iso, struct buf
 	json_object_set_new(o, "outcome",
 			    end ? value_string(run_outcome(line->status)) : json_null());
 	json_object_set_new(o, "status", end ? json_integer(line->status) : json_null());
-
-	char *text = json_dumps(o, JSON_COMPACT);
-
-	json_decref(o);
-	buf_addf(out, "%s\n", text ? text : "{}");
-	free(text);
+	value_add_line(o, out);
 }
 
 void run_line_format(const struct run_line *line, enum output_format format, struct buf *out)

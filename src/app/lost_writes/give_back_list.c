@@ -29,7 +29,6 @@ static void format_json(const struct give_back *g, const struct plan_row *row, c
 {
 	const struct command_arg *raw = &row->key.name;
 	json_t *o = json_object();
-	char *text;
 
 	json_object_set_new(o, "event", value_string("key"));
 	json_object_set_new(o, "subject", value_text(g->name));
@@ -42,10 +41,7 @@ static void format_json(const struct give_back *g, const struct plan_row *row, c
 	json_object_set_new(o, "action", value_string(plan_action_name(row->action)));
 	json_object_set_new(o, "reason", value_text(plan_reason_name(row->reason)));
 	json_object_set_new(o, "writes", json_integer((json_int_t)row->writes));
-	text = json_dumps(o, JSON_COMPACT);
-	json_decref(o);
-	buf_addf(out, "%s\n", text ? text : "{}");
-	free(text);
+	value_add_line(o, out);
 }
 
 static void format_text(const struct plan_row *row, const char *name, struct buf *out)

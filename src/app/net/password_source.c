@@ -26,9 +26,7 @@ void password_free(char *password)
 /* True if the first line is complete. UTF-16 is read to the end: its 0x0a may be half a character. */
 static bool has_line(const char *line, size_t len)
 {
-	bool wide =
-	    len >= 2 && (line[0] == '\0' || line[1] == '\0' || (unsigned char)line[0] >= 0xfe);
-	return !wide && memchr(line, '\n', len) != NULL;
+	return !textfile_utf16_name(line, len) && memchr(line, '\n', len) != NULL;
 }
 
 /* Reads up to a newline, the end of the file or `size`. Returns the length, or -1 with errno set. */
@@ -61,7 +59,7 @@ static char *first_line(const char *line, size_t len, struct buf *err)
 		buf_addstr(err, newline && newline + 1 < line + len ? "starts with a blank line"
 								    : "is empty");
 	else if (memchr(line, '\0', end) != NULL)
-		buf_addstr(err, "contains a NUL byte");
+		buf_addstr(err, TEXTFILE_HAS_NUL);
 	if (err->len > 0)
 		return NULL;
 	char *password = mem_alloc(end + 1);

@@ -1,11 +1,14 @@
 #include "io/logs/log_bytes.h"
 
 #define ZLIB_CONST
+#include <errno.h>
+#include <iconv.h>
 #include <string.h>
 #include <zlib.h>
 #include <zstd.h>
 
 #include "base/mem.h"
+#include "base/textfile.h"
 
 #define GZIP_MAGIC  "\x1f\x8b"
 #define ZSTD_MAGIC  "\x28\xb5\x2f\xfd"
@@ -19,6 +22,8 @@ struct log_bytes {
 	bool is_gzip, is_in_frame, is_after_cr;
 	z_stream gzip;
 	ZSTD_DStream *zstd;
+	iconv_t utf16;          /* NULL without a byte-order mark */
+	struct buf unconverted; /* the start of a character */
 	size_t magic_len, head_len, len;
 	char magic[4], head[264]; /* the first bytes, before and after decompression */
 	char line[LOG_LINE_MAX + 1];
@@ -41,8 +46,7 @@ static void pass_on(struct log_bytes *b, bool ends_line)
 	b->len = 0;
 }
 
-/* Leaves out NUL bytes. This decodes ASCII in UTF-16, and skips the holes that a power failure or
- * logrotate's copytruncate leaves in a file. */
+/* Skips the NULs that a power failure or logrotate's copytruncate leaves in a file. */
 static void add_byte(struct log_bytes *b, char c)
 {
 	if (c == '\0')
@@ -91,8 +95,6 @@ static void split(struct log_bytes *b, const char *data, size_t len)
 {
 	bool is_plain = !b->is_after_cr && !memchr(data, '\0', len) && !memchr(data, '\r', len);
 
-	if (b->head_len < sizeof(b->head))
-		check_head(b, data, len);
 	for (const char *end = data + len; data < end && b->state == BYTES_TEXT;) {
 		const char *newline = is_plain ? memchr(data, '\n', (size_t)(end - data)) : NULL;
 
@@ -106,6 +108,40 @@ static void split(struct log_bytes *b, const char *data, size_t len)
 				add_byte(b, *data++);
 		}
 	}
+}
+
+static void add_utf16(struct log_bytes *b, const char *data, size_t len)
+{
+	char *from, text[4096];
+
+	buf_add(&b->unconverted, data, len);
+	from = b->unconverted.data;
+	len = b->unconverted.len;
+	for (int error = E2BIG; error == E2BIG || error == EILSEQ;) {
+		char *to = text;
+		size_t room = sizeof(text);
+
+		error = iconv(b->utf16, &from, &len, &to, &room) == (size_t)-1 ? errno : 0;
+		split(b, text, sizeof(text) - room);
+		if (error == EILSEQ) {
+			split(b, TEXTFILE_REPLACEMENT, strlen(TEXTFILE_REPLACEMENT));
+			from += 2;
+			len -= 2;
+		}
+	}
+	buf_consume(&b->unconverted, b->unconverted.len - len);
+}
+
+static void add_text(struct log_bytes *b, const char *data, size_t len)
+{
+	const char *utf16 = b->head_len == 0 ? textfile_utf16_name(data, len) : NULL;
+	iconv_t converter = utf16 ? iconv_open("UTF-8", utf16) : (iconv_t)-1;
+
+	if (converter != (iconv_t)-1)
+		b->utf16 = converter;
+	if (b->head_len < sizeof(b->head))
+		check_head(b, data, len);
+	(b->utf16 ? add_utf16 : split)(b, data, len);
 }
 
 static void add_gzip(struct log_bytes *b, const char *data, size_t len)
@@ -124,7 +160,7 @@ static void add_gzip(struct log_bytes *b, const char *data, size_t len)
 		z->avail_out = sizeof(b->inflated);
 		status = inflate(z, Z_NO_FLUSH);
 		b->is_in_frame = status != Z_STREAM_END;
-		split(b, b->inflated, sizeof(b->inflated) - z->avail_out);
+		add_text(b, b->inflated, sizeof(b->inflated) - z->avail_out);
 		if (status != Z_OK && status != Z_STREAM_END)
 			b->state = BYTES_DAMAGED;
 	}
@@ -138,7 +174,7 @@ static void add_zstd(struct log_bytes *b, const char *data, size_t len)
 		size_t status = ZSTD_decompressStream(b->zstd, &out, &in);
 
 		b->is_in_frame = status != 0;
-		split(b, b->inflated, out.pos);
+		add_text(b, b->inflated, out.pos);
 		if (ZSTD_isError(status))
 			b->state = BYTES_DAMAGED;
 	}
@@ -146,7 +182,7 @@ static void add_zstd(struct log_bytes *b, const char *data, size_t len)
 
 static void decode(struct log_bytes *b, const char *data, size_t len)
 {
-	(b->is_gzip ? add_gzip : b->zstd ? add_zstd : split)(b, data, len);
+	(b->is_gzip ? add_gzip : b->zstd ? add_zstd : add_text)(b, data, len);
 }
 
 static void choose_decoder(struct log_bytes *b)
@@ -182,6 +218,9 @@ enum log_bytes_state log_bytes_end(struct log_bytes *b)
 	if (b->is_gzip)
 		inflateEnd(&b->gzip);
 	ZSTD_freeDStream(b->zstd);
+	if (b->utf16)
+		iconv_close(b->utf16);
+	mem_wipe_free(b->unconverted.data, b->unconverted.cap);
 	mem_wipe_free(b, sizeof(*b));
 	return state;
 }

@@ -261,7 +261,7 @@ bool inventory_parse(struct inventory *inv, const char *data, size_t len, struct
 	bool ok = textfile_decode(data, len, &text, err);
 
 	if (ok && strlen(buf_str(&text)) != text.len) {
-		buf_addstr(err, "contains a NUL byte");
+		buf_addstr(err, TEXTFILE_HAS_NUL);
 		ok = false;
 	}
 	ok = ok && add_lines(inv, text.data, err);

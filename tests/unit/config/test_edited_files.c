@@ -64,8 +64,8 @@ static void all_encodings_and_line_endings_give_same_settings(void **state)
 	(void)state;
 	assert_standard_settings(plain, strlen(plain));
 	assert_standard_settings(plain, strlen(plain) - 1); /* no last newline */
-	for (int kind = 0; kind < 4; kind++) {
-		len = to_utf16(plain, kind & 1, kind & 2, text);
+	for (int big = 0; big < 2; big++) {
+		len = to_utf16(plain, big, true, text);
 		assert_standard_settings(text, len);
 	}
 	for (int kind = 0; kind < 2; kind++) { /* CRLF, CR */
@@ -140,27 +140,35 @@ static void hashes_and_quotes_inside_values_are_preserved(void **state)
 	assert_value(VALUE_KEYS, " ? # \"", "? # \"", NULL);
 }
 
-static void windows_1252_label_is_converted_to_utf8(void **state)
+static void windows_1252_keeps_a_name_and_marks_a_label(void **state)
 {
 	static const char text[] =
-	    "[deployment caf\xe9]\ntargets = h\nlabel = M\xdcNCHEN \x80\nlog = x\n";
-	static const char unknown[] = "[deployment a]\ntargets = h\nlabel = \xc7\xe8\xe2\xe0\n";
+	    "# \xc7\xe8\n[deployment caf\xe9]\ntargets = h\nlabel = M\xdcNCHEN\npassword = \xe9\n";
 	struct config c;
 	struct buf err = BUF_INIT;
 
 	(void)state;
-	assert_false(config_parse(&c, text, strlen(text), "f", &err));
-	assert_string_equal(buf_str(&err), "f:4: log: unknown key");
-	config_done(&c);
-	buf_reset(&err);
-	assert_true(config_parse(&c, text, strlen(text) - 8, "f", &err));
+	assert_true(config_parse(&c, text, strlen(text), "f", &err));
 	assert_string_equal(c.deployments[0].name, "caf\xc3\xa9");
-	assert_string_equal(c.deployments[0].label, "M\xc3\x9cNCHEN \xe2\x82\xac");
+	assert_string_equal(c.deployments[0].label, "M" TEXTFILE_REPLACEMENT "NCHEN");
+	assert_string_equal(c.deployments[0].password, "\xe9");
 	config_done(&c);
-	assert_false(config_parse(&c, unknown, strlen(unknown), "f", &err));
-	assert_string_equal(buf_str(&err),
-			    "f:3: label: is not UTF-8: save the file in that encoding");
-	config_done(&c);
+	buf_free(&err);
+}
+
+static void utf16_without_a_mark_is_rejected_with_the_cause(void **state)
+{
+	char text[1024];
+	struct config c;
+	struct buf err = BUF_INIT;
+
+	(void)state;
+	for (int big = 0; big < 2; big++) {
+		assert_false(config_parse(&c, text, to_utf16(plain, big, false, text), "f", &err));
+		assert_string_equal(buf_str(&err), "f:1: the file " TEXTFILE_HAS_NUL);
+		config_done(&c);
+		buf_reset(&err);
+	}
 	buf_free(&err);
 }
 
@@ -241,9 +249,9 @@ static void password_file_yields_its_first_line_in_any_encoding(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(files) / sizeof(*files); i++)
 		assert_password_sent(files[i].text, strlen(files[i].text), files[i].want);
-	for (int kind = 0; kind < 4; kind++)
-		assert_password_sent(
-		    text, to_utf16("s3cret\r\nsecond\r\n", kind & 1, kind & 2, text), "s3cret");
+	for (int big = 0; big < 2; big++)
+		assert_password_sent(text, to_utf16("s3cret\r\nsecond\r\n", big, true, text),
+				     "s3cret");
 	assert_password_sent(capital, sizeof(capital) - 1, "\xc4\x8ax");
 }
 
@@ -349,7 +357,8 @@ int main(void)
 	    cmocka_unit_test(all_encodings_and_line_endings_give_same_settings),
 	    cmocka_unit_test(case_quotes_and_comments_do_not_change_settings),
 	    cmocka_unit_test(hashes_and_quotes_inside_values_are_preserved),
-	    cmocka_unit_test(windows_1252_label_is_converted_to_utf8),
+	    cmocka_unit_test(windows_1252_keeps_a_name_and_marks_a_label),
+	    cmocka_unit_test(utf16_without_a_mark_is_rejected_with_the_cause),
 	    cmocka_unit_test(per_master_credentials_are_parsed_and_masked),
 	    cmocka_unit_test(password_file_yields_its_first_line_in_any_encoding),
 	    cmocka_unit_test(uri_password_may_contain_reserved_characters),

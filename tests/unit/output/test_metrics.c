@@ -5,7 +5,6 @@
 
 #include "tests/unit/helpers/candidates.h"
 #include "tests/unit/helpers/failover_records.h"
-#include "output/json_text.h"
 #include "output/output_metrics.h"
 
 static char *metrics(const struct world *w)
@@ -189,33 +188,9 @@ static void slots_of_a_dead_master_are_down_but_not_uncovered(void **state)
 	world_end(&w);
 }
 
-static void json_text_matches_jansson_output(void **state)
-{
-	json_t *all = json_loads(
-	    "{\"a\":[],\"b\":{},\"c\\n\":[0,-7,9223372036854775807,0.1234567890123,2.0,1e30],"
-	    "\"d\":[true,false,null,\"\",\"\\u00e4/\\u007f\",\"\\\"\",\"\\\\\",\"a\\u0001\"],"
-	    "\"e\":[[[[[[[[[[{\"deep\":1}]]]]]]]]]]}",
-	    0, NULL);
-
-	(void)state;
-	assert_non_null(all);
-	for (size_t indent = 0; indent <= 2; indent += 2) {
-		char *theirs = json_dumps(all, (indent ? JSON_INDENT(2) : JSON_COMPACT) |
-						   JSON_REAL_PRECISION(10));
-		struct buf ours = BUF_INIT;
-
-		json_text_add(all, indent, &ours);
-		assert_string_equal(buf_str(&ours), theirs);
-		buf_free(&ours);
-		free(theirs);
-	}
-	json_decref(all);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-	    cmocka_unit_test(json_text_matches_jansson_output),
 	    cmocka_unit_test(sentinel_deployment_exports_only_known_values),
 	    cmocka_unit_test(deployments_with_same_name_get_distinct_labels),
 	    cmocka_unit_test(failover_metrics_ignore_attempt_of_unelected_sentinel),

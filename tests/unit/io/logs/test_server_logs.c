@@ -490,6 +490,27 @@ static void encodings_and_unusable_files(void **state)
 	buf_free(&text);
 }
 
+static void collect_line(char *part, size_t len, bool ends_line, void *out)
+{
+	buf_add(out, part, len);
+	buf_addstr(out, ends_line ? "|" : "");
+}
+
+/* U+010A contains a newline's byte. Then come a pair of surrogates, half a pair, and a NUL. */
+static void utf16_is_decoded_across_reads(void **state)
+{
+	static const char bytes[] = "\xff\xfe\x0a\x01\x3d\xd8\x00\xde\x00\xdex\0\0\0\r\0\n\0";
+	struct buf text = BUF_INIT;
+	struct log_bytes *b = log_bytes_new(collect_line, &text);
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(bytes) - 1; i++)
+		assert_true(log_bytes_add(b, bytes + i, 1));
+	assert_int_equal(log_bytes_end(b), BYTES_TEXT);
+	assert_string_equal(text.data, "\xef\xbb\xbf\xc4\x8a\xf0\x9f\x98\x80\xef\xbf\xbdx|");
+	buf_free(&text);
+}
+
 static void the_newest_entries_are_kept(void **state)
 {
 	struct server_logs *logs = server_logs_new();
@@ -538,6 +559,7 @@ int main(void)
 	    cmocka_unit_test(unlinked_servers_are_reported),
 	    cmocka_unit_test(an_earlier_outage_is_no_cause),
 	    cmocka_unit_test(encodings_and_unusable_files),
+	    cmocka_unit_test(utf16_is_decoded_across_reads),
 	    cmocka_unit_test(the_newest_entries_are_kept),
 	    cmocka_unit_test(only_plain_hosts_enter_a_command),
 	};
