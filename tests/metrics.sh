@@ -94,7 +94,7 @@ END
     interval: 1m
     input_series:
 $(healthy a cluster 1 1)
-      - {series: 'redoubt_cluster_slots_uncovered{deployment="cluster"}', values: '7'}
+      - {series: 'redoubt_cluster_slots_down{deployment="cluster"}', values: '7'}
       - {series: 'redis_up{instance="former-master",deployment="cluster"}', values: '0'}
 $(healthy b standalone 0 1 | grep -v failover_possible)
 $(healthy c no-login 1 1 | grep -v failover_possible)
@@ -104,7 +104,7 @@ END
 	tile "Servers down" '.*' 0 1
 	tile "Masters without a successor" 'cluster|standalone' 0 0
 	tile "Masters without a successor" 'cluster|no-login' 0
-	tile "Slots down" cluster 0 7 # from redoubt 1.7
+	tile "Slots down" cluster 0 7
 } >"$work/tiles.yml"
 promtool test rules "$work/tiles.yml"
 echo "ok - a tile is 0 only if everything selected is known"

@@ -56,7 +56,7 @@ groups:
           description: "`journalctl -u redoubt` shows the cause. After the repair, run `systemctl reload redoubt`."
       - alert: RedisSlotsUncovered
         expr: >-
-          (redoubt_cluster_slots_down or redoubt_cluster_slots_uncovered) > 0
+          redoubt_cluster_slots_down > 0
           unless on (deployment) (
             redoubt_muted{problem=~"slots-(uncovered|lost)|cluster-down|master"}
             unless on (deployment) redoubt_problem{severity="critical"})

@@ -119,18 +119,14 @@ tests:
     promql_expr_test:
       - {expr: 'ALERTS{deployment="d"}', eval_time: 8m}
       - {expr: 'count(ALERTS{alertname="RedisWritesRefused",alertstate="firing"})', eval_time: 15m, exp_samples: [{value: 1}]}
-  # redoubt 1.7 has no redoubt_cluster_slots_down.
   - interval: 1m
     input_series:
-      - {series: 'redoubt_cluster_slots_uncovered{deployment="old"}', values: '1x5'}
       - {series: 'redoubt_cluster_slots_uncovered{deployment="new"}', values: '1x5'}
       - {series: 'redoubt_cluster_slots_down{deployment="new"}', values: '9x5'}
     alert_rule_test:
       - eval_time: 2m
         alertname: RedisSlotsUncovered
         exp_alerts:
-          - exp_labels: {severity: critical, deployment: old}
-            exp_annotations: {summary: "1 slots of old have no owner, or their master is down"}
           - exp_labels: {severity: critical, deployment: new}
             exp_annotations: {summary: "9 slots of new have no owner, or their master is down"}
   # redis_exporter's series neither fire nor suppress a rule, even with a label `deployment`.

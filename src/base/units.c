@@ -11,7 +11,6 @@ struct scale {
 
 /* Sizes count as in Redis, whose "32mb" is 32 * 1024 * 1024 bytes. */
 static const struct scale byte_scale = { 1024, " ", { "B", "kB", "MB", "GB", "TB", "PB", "EB" } };
-static const struct scale decimal_byte_scale = { 1000, " ", { "B", "kB", "MB", "GB", "TB", "PB", "EB" } };
 static const struct scale count_scale = { 1000, "", { "", "k", "M", "G", "T", "P", "E" } };
 
 /* value in the smallest unit that leaves at most three digits before the point. Rounded before the
@@ -43,13 +42,6 @@ char *units_bytes(int64_t bytes, char *out)
 	if (bytes == UNITS_UNKNOWN)
 		return units_unknown(out);
 	return units_scaled(fabs((double)bytes), bytes < 0 ? "-" : "", &byte_scale, "", out);
-}
-
-char *units_bytes_decimal(int64_t bytes, char *out)
-{
-	if (bytes == UNITS_UNKNOWN)
-		return units_unknown(out);
-	return units_scaled(fabs((double)bytes), bytes < 0 ? "-" : "", &decimal_byte_scale, "", out);
 }
 
 static char *signed_rate(const char *sign, double bytes_per_second, char *out)

@@ -9,7 +9,6 @@
 #define UNITS_UNKNOWN INT64_MIN
 
 char *units_bytes(int64_t bytes, char *out);                /* "0 B" "1.2 MB" "41 MB"; k is 1024 */
-char *units_bytes_decimal(int64_t bytes, char *out);        /* the same, but k is 1000 */
 char *units_rate(double bytes_per_second, char *out);       /* "+80 kB/s" "-1.2 MB/s" "0 B/s" */
 char *units_speed(double bytes_per_second, char *out);      /* "80 kB/s", of what only goes one way */
 char *units_count(int64_t count, char *out);                /* "950" "1.2k" "12M" */

@@ -25,7 +25,7 @@ static json_t *differences_json(const struct model *m, const struct deployment *
 	json_t *list = json_array();
 	struct differences all;
 
-	differences_for_scripts(m, d, &all);
+	differences_of(m, d, &all);
 	for (const struct difference *row = all.rows; row < all.rows + all.count; row++) {
 		json_t *o = json_object();
 

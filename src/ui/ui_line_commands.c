@@ -39,16 +39,10 @@ static void lower_name(const char *name, char *out, size_t size)
 	out[len] = '\0';
 }
 
+/* The screenshots in the manual of 1.8 show these tabs. */
 static bool is_former_name(const char *word, enum command screen)
 {
-	static const struct {
-		const char *name;
-		enum command screen;
-	} former[] = { { "topo", CMD_SCREEN_2 }, { "repl", CMD_SCREEN_3 }, { "log", CMD_SCREEN_5 }, { "failover", CMD_SCREEN_9 }, { "history", CMD_SCREEN_9 } };
-	for (size_t i = 0; i < sizeof(former) / sizeof(former[0]); i++)
-		if (former[i].screen == screen && strcasecmp(word, former[i].name) == 0)
-			return true;
-	return false;
+	return (screen == CMD_SCREEN_2 && strcasecmp(word, "topo") == 0) || (screen == CMD_SCREEN_3 && strcasecmp(word, "repl") == 0);
 }
 
 static bool names_screen(const char *word, const struct ui_screen *s)
@@ -565,13 +559,6 @@ static bool is_own_word(const char *word, const char *const *names, size_t count
 	return strcmp(word, "add") == 0;
 }
 
-/* ":i" and ":in" abbreviated other commands before there was :info, and ":cl" before :cli. */
-static bool yields_prefix(const char *name, const char *typed)
-{
-	return (strcmp(name, "info") == 0 && (strcmp(typed, "i") == 0 || strcmp(typed, "in") == 0)) ||
-	       (strcmp(name, "cli") == 0 && strcmp(typed, "cl") == 0);
-}
-
 /* Operators' words for commands. They are no names, so they take no abbreviation away. */
 static const struct synonym {
 	const char *word, *name;
@@ -596,10 +583,7 @@ static const char *name_in_full(const char *word, const char *const *names, size
 	if (synonym_of(word) != NULL)
 		return synonym_of(word);
 	for (size_t i = 0; i < count; i++)
-		if (!yields_prefix(names[i], word))
-			line_candidates_add(&begin, names[i], word, strlen(word));
-	if (strcmp(word, "repo") == 0) /* this abbreviation is older than :report */
-		return action_repoint.name;
+		line_candidates_add(&begin, names[i], word, strlen(word));
 	if (begin.count == 1)
 		for (size_t i = 0; i < count; i++)
 			if (strcmp(names[i], begin.words[0]) == 0)
@@ -735,8 +719,7 @@ static void list_commands(const struct ui *ui, const char *typed, struct line_ca
 	size_t count = all_names(ui, names);
 	for (size_t i = 0; i < count; i++) {
 		details[i] = detail_of(ui, names[i]);
-		if (!yields_prefix(names[i], typed))
-			line_candidates_add_command(out, names[i], &details[i], typed);
+		line_candidates_add_command(out, names[i], &details[i], typed);
 	}
 	for (size_t i = 0; strlen(typed) >= SYNONYM_LEAST && i < SYNONYMS; i++) {
 		struct line_detail detail = detail_of(ui, synonyms[i].name);

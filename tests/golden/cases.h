@@ -356,7 +356,6 @@ static const struct golden_case golden_cases[] = {
 	{ "words-status-80", "sentinel-crash", "+odown", 1, 10, 80, 24, COLOUR, ":status<Enter>", 0 },
 	{ "words-promote-80", "sentinel-crash", NULL, 0, 3000, 80, 24, COLOUR, ":promote", 0 },
 	{ "words-backup-80", "sentinel-crash", NULL, 0, 3000, 80, 24, COLOUR, ":backup", 0 },
-	{ "words-former-screen-80", "sentinel-crash", NULL, 0, 3000, 80, 24, COLOUR, ":screen log<Enter>", 0 },
 	{ "tabs-hidden-fleet-80", "sentinel-crash", NULL, 0, 3000, 80, 24, COLOUR, "0", 0 },
 	{ "heading-enter-80", "sentinel-crash", NULL, 0, 3000, 80, 24, COLOUR, "<Enter>", 0 },
 	{ "named-failovers-by-address-80", "hosts/named", "+switch-master", 1, 1500, 80, 24, COLOUR, "9/10.77.11.104<Enter>", 0 },

@@ -115,8 +115,6 @@ open_last_info() {
 
 REMEMBERS=yes screen_redoubt 100x24 --ascii --record "$WORK/crash.rec" "127.0.0.1:$S"
 wait_screen '2/2 nodes' 60
-type_line "in 0.5"
-check ":in still abbreviates :interval" wait_screen 'every 0.5 s' 30
 type_line "info $M"
 screen_keys /keys= Enter
 cli "$M" set other value >/dev/null

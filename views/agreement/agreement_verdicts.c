@@ -132,14 +132,13 @@ static void choices_add(struct agree_view *t, const struct view_context *c, cons
 
 	for (size_t i = 0, said = 0; i < g->view_count && said < CHOICES; i++) {
 		size_t same = 0;
-		char why[FORECAST_TEXT_BYTES];
 
 		if (!group_view_answers(c->model, &g->views[i]))
 			continue;
 		forecast_by_sentinel(c->model, g, &g->views[i], FORECAST_CRASH, c->now_ms, &f);
 		text_format(choices[count].text, CHOICE_BYTES, "would promote %s: %s",
 			    f.candidate_id ? ADDR(c, f.candidate_id) : f.tie ? "one of several" : "none",
-			    forecast_screen_text(&f, why));
+			    f.text);
 		choices[count].first_id = g->views[i].sentinel_id;
 		while (strcmp(choices[same].text, choices[count].text) != 0)
 			same++;
@@ -159,13 +158,12 @@ static void by_hand_add(struct agree_view *t, const struct view_context *c, cons
 			uint32_t after_crash)
 {
 	struct forecast f;
-	char why[FORECAST_TEXT_BYTES];
 
 	forecast_group(c->model, g, FORECAST_MANUAL, c->now_ms, &f, NULL);
 	if (f.known && f.candidate_id != after_crash && g->view_count > 0)
 		agree_text_add(t, ABOUT_FORECAST, g->id, 0, STYLE_TEXT, GLYPH_ARROW, 2, "manual: %s%s%s",
 			       f.candidate_id ? ADDR(c, f.candidate_id) : "",
-			       f.candidate_id ? ", " : "", forecast_screen_text(&f, why));
+			       f.candidate_id ? ", " : "", f.text);
 }
 
 static void drawbacks_add(struct agree_view *t, const struct view_context *c, const struct group *g,
@@ -183,11 +181,11 @@ static void drawbacks_add(struct agree_view *t, const struct view_context *c, co
 static void forecast_add(struct agree_view *t, const struct view_context *c, const struct group *g)
 {
 	struct forecast f;
-	char risk[SENTENCE_BYTES] = "", text[FORECAST_TEXT_BYTES];
+	char risk[SENTENCE_BYTES] = "";
 	bool differ;
 
 	forecast_group(c->model, g, FORECAST_CRASH, c->now_ms, &f, &differ);
-	const char *why = forecast_screen_text(&f, text);
+	const char *why = f.text;
 
 	if (f.candidate_id)
 		at_risk(&f, risk, sizeof(risk));

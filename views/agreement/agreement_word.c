@@ -96,12 +96,12 @@ static void forecast_add(struct agree_view *t, const struct view_context *c, con
 			 const struct sentinel_view *v)
 {
 	struct forecast *f = mem_alloc(sizeof(*f));
-	char addr[ENDPOINT_TEXT_BYTES], why[FORECAST_REASONS_BYTES], choice[FORECAST_TEXT_BYTES];
+	char addr[ENDPOINT_TEXT_BYTES], why[FORECAST_REASONS_BYTES];
 
 	forecast_by_sentinel(c->model, g, v, FORECAST_CRASH, c->now_ms, f);
 	say(t, STYLE_STRONG, -1, "would promote", "%s: %s",
 	    f->candidate_id ? address_of(c->model, f->candidate_id, addr) : "not certain",
-	    forecast_screen_text(f, choice));
+	    f->text);
 	for (size_t i = 0; i < f->count; i++)
 		if (f->replicas[i].passed_over)
 			say(t, STYLE_WARNING, -1, "excluded", "%s: %s",

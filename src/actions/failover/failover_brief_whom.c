@@ -49,7 +49,6 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 			 int64_t now_ms)
 {
 	char addr[ENDPOINT_TEXT_BYTES], by[ENDPOINT_TEXT_BYTES], ago[UNITS_BYTES];
-	char why[FORECAST_TEXT_BYTES];
 	if (!f->known)
 		sheet_line_add(&a->sheet, HEALTH_UNKNOWN, "promoted", "not known: %s", f->text);
 	else if (f->eligible == 0 && waits_for_info(f))
@@ -63,7 +62,7 @@ static void say_promoted(struct action *a, const struct model *m, const struct f
 		sheet_line_add(&a->sheet, promotion_health(f), "promoted",
 			       "%s%s%s (as Sentinel %s sees it, %s ago)",
 			       f->candidate_id != 0 ? address_of(m, f->candidate_id, addr) : "",
-			       f->candidate_id != 0 ? ": " : "", forecast_screen_text(f, why),
+			       f->candidate_id != 0 ? ": " : "", f->text,
 			       address_of(m, f->by, by), units_age(now_ms - f->at_ms, ago));
 	hide_unless_critical(&a->sheet);
 }
@@ -87,12 +86,11 @@ static void say_others(struct action *a, const struct model *m, const struct gro
 			same++;
 			continue;
 		}
-		char why[FORECAST_TEXT_BYTES];
 		sheet_line_add(&a->sheet, f.second_master ? HEALTH_CRITICAL : HEALTH_WARNING,
 			       "would differ", "%s would promote %s: %s",
 			       endpoint_format(&n->addr, addr),
 			       f.candidate_id != 0 ? address_of(m, f.candidate_id, whom) : "none for certain",
-			       forecast_screen_text(&f, why));
+			       f.text);
 		hide_unless_critical(&a->sheet);
 	}
 	if (same > 0)

@@ -74,11 +74,6 @@ static char *limit_text(int64_t bytes, char *out)
 	return bytes == 0 ? out : units_bytes(bytes, out);
 }
 
-static char *decimal_limit_text(int64_t bytes, char *out)
-{
-	return bytes == 0 ? limit_text(bytes, out) : units_bytes_decimal(bytes, out);
-}
-
 static void compare_numbers(const struct comparison *c, const char *item, int64_t at_master,
 			    int64_t at_replica, char *(*format)(int64_t, char *))
 {
@@ -93,7 +88,7 @@ static void compare_sizes(const struct comparison *c, const char *item, int64_t 
 {
 	if ((double)at_master * SAME_SIZE_RATIO > (double)at_replica ||
 	    (double)at_replica * SAME_SIZE_RATIO > (double)at_master)
-		compare_numbers(c, item, at_master, at_replica, c->format_size);
+		compare_numbers(c, item, at_master, at_replica, limit_text);
 }
 
 static void compare_modules(const struct comparison *c)
@@ -148,11 +143,9 @@ static bool may_be_promoted(const struct node *n)
 	return n->member ? !(n->member->flags & CFLAG_NOFAILOVER) : n->info.priority != 0;
 }
 
-static void compare_group(const struct model *m, const struct group *g,
-			  char *(*format_size)(int64_t, char *), struct differences *out)
+static void compare_group(const struct model *m, const struct group *g, struct differences *out)
 {
-	struct comparison c = {
-	    .master = model_node(m, g->master_id), .format_size = format_size, .out = out};
+	struct comparison c = {.master = model_node(m, g->master_id), .out = out};
 	struct version release;
 
 	if (!c.master || !node_answers(c.master))
@@ -177,22 +170,14 @@ static void compare_group(const struct model *m, const struct group *g,
 void differences_of_group(const struct model *m, const struct group *g, struct differences *out)
 {
 	out->count = out->more = 0;
-	compare_group(m, g, limit_text, out);
+	compare_group(m, g, out);
 }
 
 void differences_of(const struct model *m, const struct deployment *d, struct differences *out)
 {
 	out->count = out->more = 0;
 	for (size_t i = 0; i < d->group_count; i++)
-		compare_group(m, d->groups[i], limit_text, out);
-}
-
-void differences_for_scripts(const struct model *m, const struct deployment *d,
-			     struct differences *out)
-{
-	out->count = out->more = 0;
-	for (size_t i = 0; i < d->group_count; i++)
-		compare_group(m, d->groups[i], decimal_limit_text, out);
+		compare_group(m, d->groups[i], out);
 }
 
 const char *differences_cell(const struct model *m, const struct differences *d, size_t line,

@@ -23,9 +23,6 @@ struct differences {
 
 void differences_of_group(const struct model *m, const struct group *g, struct differences *out);
 void differences_of(const struct model *m, const struct deployment *d, struct differences *out);
-/* The same, but sizes count in 1000: scripts compare the values that earlier releases gave. */
-void differences_for_scripts(const struct model *m, const struct deployment *d,
-			     struct differences *out);
 
 /*
  * The table has the columns replica, item, value at the master and value at the replica. Line 0 has

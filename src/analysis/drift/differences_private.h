@@ -8,7 +8,6 @@ struct comparison {
 	const struct node *master, *replica;
 	/* Defaults and ACL categories change from one minor release to the next. */
 	bool same_release;
-	char *(*format_size)(int64_t bytes, char *out);
 	struct differences *out;
 };
 

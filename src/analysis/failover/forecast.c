@@ -399,15 +399,6 @@ static bool is_refreshed(const struct forecast_replica *r, int64_t at_ms, int64_
 	       r->info_age_ms + (now_ms - at_ms) > INFO_HURRY_MS + INFO_HURRY_SLACK_MS;
 }
 
-const char *forecast_screen_text(const struct forecast *f, char out[static FORECAST_TEXT_BYTES])
-{
-	if (f->candidate_id == 0 || f->priority_bytes == 0)
-		return f->text;
-	text_format(out, FORECAST_TEXT_BYTES, "best priority: %lld, the lowest number%s",
-		    (long long)f->replicas[0].priority, f->text + f->priority_bytes);
-	return out;
-}
-
 static void say_choice(struct forecast *out)
 {
 	const struct forecast_replica *first = &out->replicas[0], *second = &out->replicas[1];
@@ -415,7 +406,8 @@ static void say_choice(struct forecast *out)
 	if (out->eligible == 1)
 		text_format(out->text, sizeof(out->text), "the only one that can be promoted");
 	else if (first->priority != second->priority)
-		text_format(out->text, sizeof(out->text), "lowest priority: %lld", (long long)first->priority);
+		text_format(out->text, sizeof(out->text), "best priority: %lld, the lowest number",
+			    (long long)first->priority);
 	else if (first->offset != second->offset && second->offset == FACT_UNKNOWN)
 		text_format(out->text, sizeof(out->text), "most data");
 	else if (first->offset != second->offset)
@@ -424,8 +416,6 @@ static void say_choice(struct forecast *out)
 	else
 		text_format(out->text, sizeof(out->text),
 			    "a tie, Sentinel takes the lowest run id");
-	if (out->eligible > 1 && first->priority != second->priority)
-		out->priority_bytes = strlen(out->text);
 }
 
 static void add_name(const struct model *m, uint32_t node_id, const char *before, char *out, size_t size)

@@ -82,15 +82,12 @@ struct forecast {
 	int64_t loss_bytes, loss_ms; /* at risk with the candidate; FACT_UNKNOWN */
 	size_t eligible, count, more;
 	char text[FORECAST_TEXT_BYTES]; /* why this one: "most data", "highest offset, 1.2 MB ahead" */
-	size_t priority_bytes; /* of the first clause of text, if the priority decides; else 0 */
 	/* In the order of choice. This stays the last member: only `count` entries are initialised. */
 	struct forecast_replica replicas[FORECAST_REPLICAS_MAX];
 };
 
 /* Makes an empty forecast, in which nothing is known. */
 void forecast_clear(struct forecast *out);
-/* Returns f->text for people, to whom "lowest priority" suggests the worst replica. Scripts get f->text. */
-const char *forecast_screen_text(const struct forecast *f, char out[static FORECAST_TEXT_BYTES]);
 
 /* A manual failover acts on the data of one Sentinel as it is: offsets may be 10 s old. A crash is
  * judged after every replica was asked again. */

@@ -375,10 +375,6 @@ void health_ungrouped_node(const struct model *m, const struct node *n, int64_t 
 static void find_network_fault(const struct model *m, const struct deployment *d, struct problems *list)
 {
 	const struct root_cause *c = root_cause_in_network(m, d);
-	/* A blocked bus port has a more specific name, on which scripts rely. */
-	for (size_t i = 0; c != NULL && i < list->count; i++)
-		if (list->items[i].kind == PROBLEM_BUS_CLOSED)
-			return;
 	if (c != NULL)
 		problem_add(list, PROBLEM_NETWORK, NULL, c->since_ms);
 }

@@ -298,7 +298,7 @@ static int run_for(const struct options *o, const struct settings *s)
 		format_request(o, s, o->accept_replicas ? "replicas" : verb_of(o), &request);
 		status = query_processes(o, socket_dir, buf_str(&request), &found);
 	}
-	/* Prints who keeps the writes instead. A process of release 1.2 answers with a usage error. */
+	/* Prints who keeps the writes instead. */
 	if (status == WRITES_NOT_FOUND && found > 0 && o->give_back) {
 		format_request(o, s, "locate", &request);
 		if (query_processes(o, socket_dir, buf_str(&request), &found) == EXIT_REFUSED)

@@ -559,8 +559,6 @@ struct conflict_tracker *conflict_tracker_new(const struct write_set *s)
 	f->next = s->divergence.offset;
 	f->resolver = resolver_new(s->app->loop);
 	snprintf(f->replid, sizeof(f->replid), "%s", s->divergence.new_replid);
-	/* Release 1.0 gave writes back one by one, under another name. Its transactions count as
-	 * changes. */
 	snprintf(f->marker, sizeof(f->marker),
 		 "redoubt:given:keys:%llx:", (unsigned long long)divergence_id(&s->divergence));
 	if (!secure_pages_reserve(&f->early, EARLY_BYTES))

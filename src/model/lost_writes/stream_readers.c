@@ -32,7 +32,7 @@ void reader_name_format(bool is_service, uint16_t process, const char *user, con
 	keep_only(out + len, HOST_CHARACTERS);
 }
 
-/* Releases up to 1.2 and the placeholder replicas of a switchover announce only the prefix. */
+/* The placeholder replicas of a switchover's fence announce only the prefix. */
 static bool has_identity(const char *name)
 {
 	return strlen(name) >= IDENTITY_LEN;

@@ -71,14 +71,14 @@ static void setting_differences_are_listed(void **state)
 			      "");
 }
 
-static void json_keeps_the_decimal_sizes_of_earlier_releases(void **state)
+static void json_has_the_sizes_of_the_screen(void **state)
 {
 	struct world w = pair("maxmemory:4194304\r\n", "maxmemory:0\r\n");
 	json_t *findings = findings_json(w.m, only_deployment(&w), w.now, NULL);
 	char *text = json_dumps(findings, 0);
 
 	(void)state;
-	assert_has(text, "\"master_value\": \"4.2 MB\"");
+	assert_has(text, "\"master_value\": \"4.0 MB\"");
 	assert_has(text, "\"replica_value\": \"no limit\"");
 	free(text);
 	json_decref(findings);
@@ -221,7 +221,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 	    cmocka_unit_test(module_differences_are_listed),
 	    cmocka_unit_test(setting_differences_are_listed),
-	    cmocka_unit_test(json_keeps_the_decimal_sizes_of_earlier_releases),
+	    cmocka_unit_test(json_has_the_sizes_of_the_screen),
 	    cmocka_unit_test(read_of_all_settings_updates_differences_and_checks),
 	    cmocka_unit_test(a_cluster_has_its_own_databases_setting),
 	    cmocka_unit_test(setting_polled_on_one_member_is_no_difference),

@@ -210,7 +210,7 @@ static void priority_then_offset_then_run_id(void **state)
 	a.repl_offset = 9000;
 	snprintf(a.run_id, sizeof(a.run_id), "aaaa");
 	snprintf(b.run_id, sizeof(b.run_id), "BBBB");
-	assert_int_equal(chosen(a, b, "lowest priority: 50"), 21003);
+	assert_int_equal(chosen(a, b, "best priority: 50, the lowest number"), 21003);
 	b.priority = 100;
 	assert_int_equal(chosen(a, b, "4.9 kB more than the next"), 21002);
 	b.repl_offset = 9001;
@@ -430,7 +430,7 @@ static void not_announced(void **state)
 	assert_int_equal(f.count, 2);
 	assert_int_equal(port_of(&w, f.candidate_id), 21003);
 	assert_true(f.replicas[0].hidden);
-	assert_has(f.text, "lowest priority: 10");
+	assert_has(f.text, "best priority: 10,");
 	link_lost(&w, 21003);
 	f = by_first(&w, FORECAST_CRASH);
 	assert_int_equal(port_of(&w, f.candidate_id), 21002);
@@ -629,8 +629,7 @@ static void a_second_master_is_not_chosen_quietly(void **state)
 	f = of_all(&w, FORECAST_MANUAL, NULL);
 	assert_int_equal(port_of(&w, f.candidate_id), 21002);
 	assert_true(f.second_master);
-	assert_string_equal(f.text, "lowest priority: 1; it runs as a second master, and its data has diverged");
-	assert_string_equal(forecast_screen_text(&f, (char[FORECAST_TEXT_BYTES]){0}),
+	assert_string_equal(f.text,
 			    "best priority: 1, the lowest number; it runs as a second master, and its data has diverged");
 	/* Not chosen: nothing of it. */
 	info_replica(&w, 21002, 21001, 5000);

@@ -284,7 +284,7 @@ static void blocked_bus_names_the_common_host(void **state)
 	world_end(&n.w);
 }
 
-static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
+static void blocked_bus_between_hosts_is_a_network_fault(void **state)
 {
 	struct net n = {.w = world_new()};
 	struct verdict v;
@@ -297,8 +297,8 @@ static void blocked_bus_between_hosts_is_still_bus_closed(void **state)
 	}
 	assert_int_equal(causes(&n)->items[0].kind, ROOT_PORT_BLOCKED);
 	health_deployment(n.w.m, only_deployment(&n.w), n.w.now, &v);
-	assert_string_equal(problem_row(v.lead.kind)->name, "bus-closed");
-	assert_has(line_of(&n.w).todo, "open ");
+	assert_string_equal(problem_row(v.lead.kind)->name, "network");
+	assert_has(line_of(&n.w).todo, "bus ports 17001 and 17002");
 	for (int i = 0; i < 2; i++)
 		strcpy(node_get(n.w.m, id_in(&n.w, hosts[i], 7001 + i))->info.version,
 		       i ? "6.2.7" : "7.2.4");
@@ -540,7 +540,7 @@ int main(void)
 	    cmocka_unit_test(two_silent_pods_may_be_gone),
 	    cmocka_unit_test(symptoms_keep_their_events),
 	    cmocka_unit_test(blocked_bus_names_the_common_host),
-	    cmocka_unit_test(blocked_bus_between_hosts_is_still_bus_closed),
+	    cmocka_unit_test(blocked_bus_between_hosts_is_a_network_fault),
 	    cmocka_unit_test(cause_explains_only_problems_of_its_servers),
 	    cmocka_unit_test(broken_replication_alone_may_be_tls),
 	    cmocka_unit_test(three_blocked_ports_are_a_range),
