@@ -359,16 +359,23 @@ static void apply_warning(struct log_replay *r, struct logged_node *self)
 	self->warned_ms[e->warning] = fact->to_ms;
 }
 
+static bool had_history(const struct log_replay *r, const struct logged_node *replica)
+{
+	if (replica->data.request)
+		return replica->data.request->number > 1;
+	if (r->e->kind != LOG_SERVES_FULL)
+		return false;
+	if (r->e->warning || r->e->number)
+		return true;
+	return r->e->id && !replica->last && !r->nodes[r->self->id].is_new &&
+	       r->default_kind != KIND_CLUSTER;
+}
+
 /* A replica's first sync is no trouble. */
 static void log_resync(struct log_replay *r, const struct node *replica, const struct node *master)
 {
 	const struct logged_node *n = &r->nodes[replica->id];
-	bool has_history = n->data.request
-			       ? n->data.request->number > 1
-			       : r->e->kind == LOG_SERVES_FULL &&
-				     (r->e->warning || r->e->number ||
-				      (r->e->id && !n->last && !r->nodes[r->self->id].is_new &&
-				       r->default_kind != KIND_CLUSTER));
+	bool has_history = had_history(r, n);
 	bool is_first = !has_history && !n->has_restarted && !n->data.synced && n->resync_ms == 0 &&
 			(n->start || replica != r->self);
 	char detail[SENTENCE_BYTES], addr[ENDPOINT_TEXT_BYTES];
@@ -476,17 +483,23 @@ static void apply_replicaof(struct log_replay *r, struct logged_node *self)
 		log_fact(r, IF_REPOINT, self, e, "%s was made a replica of %s", self->name, master);
 }
 
-/* A cluster's replica starts with a master's letter. */
+/* The last line does not prove it, because a cluster's replica starts with a master's letter. */
+static bool was_cluster_master(const struct logged_node *n)
+{
+	bool awaits_demotion = n->replacement && !(n->demotion && n->demotion > n->replacement);
+
+	return n->is_master || awaits_demotion || n->last->kind == LOG_NEW_MASTER;
+}
+
 static void apply_new_link(struct log_replay *r, struct logged_node *self)
 {
 	const struct log_entry *e = r->e, *last = self->last;
 
 	if (e->kind == LOG_REPLICAOF)
 		apply_replicaof(r, self);
-	if (!last || last->role != ROLE_MASTER || e->role != ROLE_REPLICA ||
-	    (r->logs->writers[e->writer].is_cluster && !self->is_master &&
-	     (!self->replacement || (self->demotion && self->demotion > self->replacement)) &&
-	     last->kind != LOG_NEW_MASTER))
+	if (!last || last->role != ROLE_MASTER || e->role != ROLE_REPLICA)
+		return;
+	if (r->logs->writers[e->writer].is_cluster && !was_cluster_master(self))
 		return;
 	node_say_role(r->m, r->self, WHAT_ELSE);
 	log_fact(r, IF_REPOINT, self, e, "%s became a replica", self->name)->repeats = 0;

@@ -381,15 +381,21 @@ static bool implies_odown(const struct log_entry *e, const struct logged_node *n
 	       n->is_master && !n->back && !n->start && !n->outage.odown;
 }
 
+/* True if the line names another master than n, which has no log of its own. */
+static bool is_replaced_unlogged(const struct log_replay *r, const struct logged_node *n)
+{
+	return n->is_master && !n->last && r->master && r->master->id != n->id &&
+	       !r->nodes[r->master->id].replacement;
+}
+
 /* If a Sentinel names another master without +switch-master, the lines of a failover are missing. */
 static void note_named_master(struct log_replay *r, struct logged_node *self)
 {
 	struct logged_node *old = &r->nodes[self->named_id];
 
 	self->named_id = r->master->id;
-	if (!old->is_master || old->last || old->id == r->master->id ||
-	    r->e->event == EVENT_SWITCH_MASTER || r->e->event == EVENT_MONITOR ||
-	    r->nodes[r->master->id].replacement ||
+	if (r->e->event == EVENT_SWITCH_MASTER || r->e->event == EVENT_MONITOR ||
+	    !is_replaced_unlogged(r, old) ||
 	    model_node(r->m, old->id)->group_id != r->master->group_id)
 		return;
 	end_outage(r, old, old->outage.seen_ms, NOT_LOGGED);
@@ -419,9 +425,7 @@ static void read_about(struct log_replay *r, struct logged_node *n)
 	    e->kind == LOG_CONNECTING || (e->kind == LOG_FAIL_OVER && e->number == 1))
 		assume_master(n);
 	/* The lines about its failover are missing. */
-	if (e->about == ROLE_REPLICA && n->is_master && !n->last && r->master &&
-	    r->master->id != n->id && !r->nodes[r->master->id].replacement &&
-	    (o->sdown || o->odown)) {
+	if (e->about == ROLE_REPLICA && is_replaced_unlogged(r, n) && (o->sdown || o->odown)) {
 		end_outage(r, n, o->seen_ms, NOT_LOGGED);
 		n->is_master = false;
 	}
@@ -455,6 +459,7 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 {
 	enum warning_effect effect = log_warning_effect(r->e->warning);
 	enum log_kind kind = r->e->kind;
+	bool shows_sync = kind == LOG_SYNC_REQUEST || kind == LOG_SYNCED;
 	/* A dying master resets one replica's handshake while it refuses another's connection. */
 	bool has_replied = effect == IMPLIES_NO_SYNC &&
 			   !(master && master->outage.lost &&
@@ -469,8 +474,7 @@ static void read_link(struct log_replay *r, struct logged_node *self, struct log
 		note_down(r, master, &master->outage.retry);
 	/* The Sentinels can lose a master that its replicas still reach. */
 	else if (master && !master->outage.sdown && !master->outage.odown &&
-		 !master->outage.restart &&
-		 (kind == LOG_SYNC_REQUEST || kind == LOG_SYNCED || has_replied))
+		 !master->outage.restart && (shows_sync || has_replied))
 		note_up(r, master);
 	if (kind == LOG_SYNCED)
 		note_replica(r, self, master);
@@ -611,6 +615,15 @@ static void note_exit(struct log_replay *r, struct logged_node *n)
 		  NULL);
 }
 
+static bool shows_working_master(const struct log_entry *e)
+{
+	if (e->role != ROLE_MASTER)
+		return false;
+	if (e->kind == LOG_WARNING)
+		return e->warning != WARN_VOTE_DENIED && e->warning != WARN_UNCOVERED;
+	return e->kind == LOG_REPLICA_ASKS;
+}
+
 static void read_own(struct log_replay *r, struct logged_node *n)
 {
 	const struct log_entry *e = r->e;
@@ -656,10 +669,7 @@ static void read_own(struct log_replay *r, struct logged_node *n)
 	}
 	if (n->is_master && !n->failed_save && log_warning_effect(e->warning) == IMPLIES_NO_SAVE)
 		n->failed_save = e;
-	if (n->is_master && e->role == ROLE_MASTER && n->state != IF_DOWN && !n->is_loading &&
-	    ((e->kind == LOG_WARNING && e->warning != WARN_VOTE_DENIED &&
-	      e->warning != WARN_UNCOVERED) ||
-	     e->kind == LOG_REPLICA_ASKS))
+	if (n->is_master && n->state != IF_DOWN && !n->is_loading && shows_working_master(e))
 		set_state(r, n, IF_MASTER, " is master", NULL);
 	if (e->kind == LOG_SAVED)
 		end_refusal(r, n, e->at_ms, false);

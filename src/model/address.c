@@ -206,11 +206,13 @@ static bool announces_other_host(const struct model *m, const struct node *n)
 {
 	const struct cluster_member *cm = n->member;
 
-	return has_current_line(n) && endpoint_is_set(&cm->own_addr) &&
-	       endpoint_is_set(&cm->peer_addr) &&
-	       strcmp(cm->own_addr.host, cm->peer_addr.host) != 0 && !cm->hostname[0] &&
-	       (!model_is_seen_from_outside(m, n->deployment_id) ||
-		endpoint_equal(node_dial(n), &cm->peer_addr));
+	if (!has_current_line(n) || !endpoint_is_set(&cm->own_addr) ||
+	    !endpoint_is_set(&cm->peer_addr))
+		return false;
+	if (model_is_seen_from_outside(m, n->deployment_id) &&
+	    !endpoint_equal(node_dial(n), &cm->peer_addr))
+		return false;
+	return strcmp(cm->own_addr.host, cm->peer_addr.host) != 0 && !cm->hostname[0];
 }
 
 bool address_needs_probe(const struct model *m, const struct node *n)

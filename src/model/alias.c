@@ -105,6 +105,11 @@ static struct node *listing_master(const struct model *m, const struct node *rep
 		   : NULL;
 }
 
+static bool may_be_name_of(const struct endpoint *name, const struct endpoint *addr)
+{
+	return !endpoint_is_numeric(name) && endpoint_is_numeric(addr) && name->port == addr->port;
+}
+
 /*
  * If the master's replica list is unavailable, use the Sentinels' list, provided that the
  * replica and the Sentinels last heard from their masters at the same time.
@@ -116,10 +121,10 @@ static struct node *monitored_master(const struct model *m, const struct node *r
 	struct node *master = v ? node_by_addr(m, &v->facts.addr) : NULL;
 	const struct info_facts *f = &replica->info;
 
-	if (!master || !node_is_unresponsive(master) || master->info_at_ms != 0 ||
-	    v->switched_ms != 0 || v->facts.last_ok_ping_reply_ms < 0 ||
-	    !group_replica_view(g, replica->id) || endpoint_is_numeric(&f->master) ||
-	    !endpoint_is_numeric(&master->addr) || f->master.port != master->addr.port)
+	if (!master || !node_is_unresponsive(master) || master->info_at_ms != 0)
+		return NULL;
+	if (v->switched_ms != 0 || v->facts.last_ok_ping_reply_ms < 0 ||
+	    !group_replica_view(g, replica->id) || !may_be_name_of(&f->master, &master->addr))
 		return NULL;
 	/* The name could also belong to another member that redoubt does not reach. */
 	FOR_EACH_MEMBER(other, m, g)
@@ -394,10 +399,11 @@ struct node *alias_of_nameless(struct model *m, const struct group *g,
 	const struct node *n;
 
 	for (size_t i = 0; f->addr.port != 0 && (n = model_next_member(m, g->deployment_id, &i));) {
-		if ((n->group_id != g->id && !is_replaced_master(m, g, n)) ||
-		    !endpoint_is_set(&n->addr) || node_is_master_of(m, n, g) ||
-		    (n->addr.port != f->addr.port && !is_listed_nameless(g, n)) ||
-		    has_entry(m, list, n))
+		bool is_of_group = n->group_id == g->id || is_replaced_master(m, g, n);
+		bool fits_entry = n->addr.port == f->addr.port || is_listed_nameless(g, n);
+
+		if (!is_of_group || !fits_entry || !endpoint_is_set(&n->addr) ||
+		    node_is_master_of(m, n, g) || has_entry(m, list, n))
 			continue;
 		if (!node_says_replica(n) || (!endpoint_is_numeric(&n->addr) && n->listed_by != 0))
 			return node_get(m, n->id);
@@ -412,6 +418,17 @@ struct node *alias_of_nameless(struct model *m, const struct group *g,
 	return node_obtain_unplaced(m, g->deployment_id, g->id, f);
 }
 
+static bool may_take_address(const struct node *n, const struct endpoint *addr)
+{
+	if (!endpoint_is_set(&n->addr))
+		return true;
+	/* Only an old master is known to have had a name. */
+	if (n->info.role != ROLE_MASTER || !endpoint_is_numeric(&n->addr) ||
+	    n->addr.port != addr->port)
+		return false;
+	return endpoint_is_set(&n->dial) || (!n->is_target && !node_replies(n));
+}
+
 void alias_follow_entry(struct model *m, const struct group *g, const struct sentinel_instance *f)
 {
 	char text[ENDPOINT_TEXT_BYTES];
@@ -421,12 +438,7 @@ void alias_follow_entry(struct model *m, const struct group *g, const struct sen
 	for (size_t i = 0; i < g->member_count; i++) {
 		struct node *n = node_get(m, g->member_ids[i]);
 
-		/* Only an old master is known to have had a name. */
-		if (!n || !is_listed_nameless(g, n) ||
-		    (endpoint_is_set(&n->addr) &&
-		     (n->info.role != ROLE_MASTER || !endpoint_is_numeric(&n->addr) ||
-		      n->addr.port != f->addr.port ||
-		      (!endpoint_is_set(&n->dial) && (n->is_target || node_replies(n))))))
+		if (!n || !is_listed_nameless(g, n) || !may_take_address(n, &f->addr))
 			continue;
 		node_drop_key(m, n, "", endpoint_format(&n->addr, text));
 		n->addr = f->addr;

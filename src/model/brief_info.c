@@ -60,14 +60,20 @@ static bool has_same_master_state(const struct info_facts *known, const struct i
 		brief->rdb_changes_since_last_save != known->rdb_changes_since_last_save);
 }
 
-bool brief_info_is_unchanged(const struct info_facts *known, const struct info_facts *brief)
+static bool has_same_replication(const struct info_facts *known, const struct info_facts *brief)
 {
-	return brief_info_sections(known) && brief->role == known->role &&
-	       endpoint_equal(&brief->master, &known->master) &&
+	return brief->role == known->role && endpoint_equal(&brief->master, &known->master) &&
 	       brief->master_link_up == known->master_link_up &&
 	       brief->connected_slaves == known->connected_slaves &&
-	       brief->good_replicas == known->good_replicas && brief->keys >= known->keys / 2 &&
-	       has_same_texts(known, brief) && has_same_errors(known, brief) &&
+	       brief->good_replicas == known->good_replicas;
+}
+
+bool brief_info_is_unchanged(const struct info_facts *known, const struct info_facts *brief)
+{
+	if (!brief_info_sections(known) || !has_same_replication(known, brief))
+		return false;
+	return brief->keys >= known->keys / 2 && has_same_texts(known, brief) &&
+	       has_same_errors(known, brief) &&
 	       (known->role != ROLE_MASTER || has_same_master_state(known, brief));
 }
 

@@ -26,8 +26,10 @@ bool contact_is_lost(const struct deployment *d)
 /* True if the link is down, and nothing at all has come from that server since. */
 static bool has_timed_out(const struct node_link *l)
 {
-	return l->lost_ms != 0 && l->fell_silent && !l->woke && l->cause != LINK_CAUSE_REFUSED &&
-	       l->cause != LINK_CAUSE_HUNG && (l->error == ERROR_NONE || l->error == ERROR_OTHER);
+	bool is_silent = l->lost_ms != 0 && l->fell_silent && !l->woke;
+	bool is_reached = l->cause == LINK_CAUSE_REFUSED || l->cause == LINK_CAUSE_HUNG;
+
+	return is_silent && !is_reached && (l->error == ERROR_NONE || l->error == ERROR_OTHER);
 }
 
 static bool was_reachable(const struct node *n, int64_t at_ms)

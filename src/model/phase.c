@@ -49,10 +49,12 @@ static const struct node *responding_master(const struct model *m, const struct 
 static bool flushes_silently(const struct model *m, const struct node *n)
 {
 	const struct node *master = responding_master(m, n);
+	bool is_listed_online =
+	    master && n->lag_at_ms == master->info_at_ms && !n->sync.listed_busy;
+	bool has_old_keys = n->info.keys > 0 && n->info.loading_percent <= 0;
 
-	return n->info.master_link_up == 0 && n->info.keys > 0 && n->info.loading_percent <= 0 &&
-	       n->phase.advanced_ms != 0 && master && n->lag_at_ms == master->info_at_ms &&
-	       !n->sync.listed_busy && m->now_ms - n->info_at_ms < node_data_time_ms(n);
+	return n->info.master_link_up == 0 && has_old_keys && n->phase.advanced_ms != 0 &&
+	       is_listed_online && m->now_ms - n->info_at_ms < node_data_time_ms(n);
 }
 
 /* A replica does not announce its shutdown save, so assume one only during a rolling restart. */

@@ -75,8 +75,9 @@ void route_forget_identity(struct model *m, struct node *member)
 
 bool route_is_only_address(const struct node *n)
 {
-	return n != NULL && !n->is_target && n->info_at_ms == 0 && n->link.last_reply_ms == 0 &&
-	       !node_replies(n) && n->member == NULL && !n->is_sentinel;
+	if (n == NULL || n->is_target || n->member != NULL || n->is_sentinel)
+		return false;
+	return n->info_at_ms == 0 && n->link.last_reply_ms == 0 && !node_replies(n);
 }
 
 static bool loss_is_logged(const struct node *n)
@@ -264,14 +265,19 @@ static bool ran_beside(const struct model *m, const struct node *n, const struct
 	       m->now_ms - f->uptime_s * 1000 + START_SLACK_MS < n->info_at_ms;
 }
 
+static bool was_replica_of(const struct info_facts *f, const struct info_facts *master)
+{
+	return master->role == ROLE_MASTER && replid_is_set(master->replid) &&
+	       strcmp(f->role == ROLE_MASTER ? f->replid2 : f->replid, master->replid) == 0;
+}
+
 void route_note_promoted(struct model *m, const struct node *n, const struct info_facts *f)
 {
 	char key[NAME_BYTES];
 
-	if (has_run_id(n, f->run_id) || !ran_beside(m, n, f) || !replid_is_set(n->info.replid) ||
-	    strcmp(f->role == ROLE_MASTER ? f->replid2 : f->replid, n->info.replid) != 0 ||
-	    n->info.role != ROLE_MASTER || n->info.replica_count > PROMOTED_MAX ||
-	    node_by_key(m, "run:", f->run_id) != NULL ||
+	if (has_run_id(n, f->run_id) || !ran_beside(m, n, f) || !was_replica_of(f, &n->info))
+		return;
+	if (n->info.replica_count > PROMOTED_MAX || node_by_key(m, "run:", f->run_id) != NULL ||
 	    deployment_get(m, n->deployment_id)->kind != KIND_REPLICATION)
 		return;
 	for (size_t i = 0; i < n->info.replica_count; i++) {
@@ -316,9 +322,10 @@ static bool reaches_other_server(const struct model *m, const struct node *n,
 {
 	const int64_t refreshed_ms = f->info_refresh_ms > 0 ? m->now_ms - f->info_refresh_ms : 0;
 
-	return endpoint_is_set(&n->dial) && node_answers(n) && n->run_id[0] != '\0' &&
-	       n->info.uptime_s != FACT_UNKNOWN && refreshed_ms > 0 &&
-	       refreshed_ms + START_SLACK_MS < n->info_at_ms &&
+	if (!endpoint_is_set(&n->dial) || !node_answers(n) || n->run_id[0] == '\0' ||
+	    n->info.uptime_s == FACT_UNKNOWN)
+		return false;
+	return refreshed_ms > 0 && refreshed_ms + START_SLACK_MS < n->info_at_ms &&
 	       refreshed_ms > n->info_at_ms - n->info.uptime_s * 1000 + START_SLACK_MS;
 }
 
@@ -452,8 +459,9 @@ void route_follow_listing(struct model *m, struct node *n, const struct endpoint
 {
 	char text[ENDPOINT_TEXT_BYTES];
 
-	if (n->returned_ms == 0 || !endpoint_is_set(&n->dial) || endpoint_equal(&n->addr, addr) ||
-	    !endpoint_is_numeric(&n->addr) || endpoint_is_loopback(addr) ||
+	if (n->returned_ms == 0 || !endpoint_is_set(&n->dial) || !endpoint_is_numeric(&n->addr))
+		return;
+	if (endpoint_equal(&n->addr, addr) || endpoint_is_loopback(addr) ||
 	    route_is_former(n, addr) || alias_is_announced(m, n, &n->addr, true))
 		return;
 	alias_add(m, n, &n->addr);
@@ -507,6 +515,22 @@ static struct node *target_beside(const struct model *m, const struct node *sent
 		   : NULL;
 }
 
+/* True if the name no longer leads to the process of the Sentinel's entry. */
+static bool has_left_entry(const struct node *named, const struct sentinel_instance *f,
+			   bool had_name)
+{
+	if (node_answers(named))
+		return !has_run_id(named, f->run_id);
+	return had_name && named->link.cause == LINK_CAUSE_REFUSED;
+}
+
+static bool can_move_to(const struct model *m, const struct node *n, const struct endpoint *addr)
+{
+	const struct node *owner = node_by_addr(m, addr);
+
+	return endpoint_is_numeric(addr) && !endpoint_is_loopback(addr) && (!owner || owner == n);
+}
+
 struct node *route_follow_name(struct model *m, const struct node *sentinel, struct node *n,
 			       const struct sentinel_instance *f)
 {
@@ -525,17 +549,15 @@ struct node *route_follow_name(struct model *m, const struct node *sentinel, str
 		return n;
 
 	bool had_name = node_by_key(m, RESOLVED, endpoint_format(&f->addr, text)) == n;
-	struct node *named = had_name            ? n
-			     : is_unreachable(n) ? target_beside(m, sentinel, n, f)
-						 : NULL;
+	struct node *named = had_name ? n : NULL;
 
-	if (named == NULL ||
-	    (node_answers(named) ? has_run_id(named, f->run_id)
-				 : !had_name || named->link.cause != LINK_CAUSE_REFUSED) ||
-	    !endpoint_set(&now, named->host_addrs, strlen(named->host_addrs), f->addr.port) ||
-	    !endpoint_is_numeric(&now) || endpoint_is_loopback(&now) ||
-	    endpoint_equal(&now, &f->addr) ||
-	    (node_by_addr(m, &now) != NULL && node_by_addr(m, &now) != named))
+	if (!had_name && is_unreachable(n))
+		named = target_beside(m, sentinel, n, f);
+	if (named == NULL || !has_left_entry(named, f, had_name))
+		return n;
+	if (!endpoint_set(&now, named->host_addrs, strlen(named->host_addrs), f->addr.port))
+		return n;
+	if (endpoint_equal(&now, &f->addr) || !can_move_to(m, named, &now))
 		return n;
 	n = had_name ? n : merge_target(m, n, named);
 	node_add_key(m, n, FORMER, text);

@@ -106,10 +106,13 @@ static bool has_stalled_in_cluster(const struct node *n)
 bool server_started_with_empty_aof(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
+	bool is_alone =
+	    f->role == ROLE_MASTER && f->connected_slaves == 0 && f->mode != MODE_CLUSTER;
+	bool has_empty_aof =
+	    f->aof_enabled == 1 && f->aof_base_bytes == 0 && f->aof_rewrite_in_progress == 0;
 
-	return f->role == ROLE_MASTER && f->connected_slaves == 0 && f->mode != MODE_CLUSTER &&
-	       f->aof_enabled == 1 && f->aof_base_bytes == 0 && f->aof_rewrite_in_progress == 0 &&
-	       f->rdb_saves <= 0 && f->uptime_s >= 0 && f->uptime_s <= NEW_AOF_MAX_UPTIME_S;
+	return is_alone && has_empty_aof && f->rdb_saves <= 0 && f->uptime_s >= 0 &&
+	       f->uptime_s <= NEW_AOF_MAX_UPTIME_S;
 }
 
 enum server_config server_databases_setting(const struct node *n)
@@ -298,20 +301,31 @@ static bool may_redirect_nowhere(const struct model *m, const struct node *n)
 	       d->groups[(size_t)(model_now_ms(m) / 1000) % d->group_count]->id == n->group_id;
 }
 
+static bool is_urgent(const struct model *m, const struct node *n, enum server_config c)
+{
+	switch (c) {
+	case CONFIG_NOTIFIES:
+		return misses_notifications(m, n);
+	case CONFIG_READ_ONLY:
+		return n->config[c] == 0;
+	case CONFIG_BUFFER_HARD:
+		return full_resync_overflowed_at(m, n);
+	case CONFIG_ENDPOINTS:
+		return may_redirect_nowhere(m, n);
+	case CONFIG_MIN_REPLICAS:
+		return n->info.role == ROLE_MASTER || requires_too_many_replicas(m, n) ||
+		       may_be_fenced(m, n);
+	default:
+		return c == CONFIG_STOP_WRITES || c == CONFIG_PRIORITY;
+	}
+}
+
 /* Polls every second for settings that an operator may be fixing, so that the result shows
  * promptly. */
 int64_t server_config_poll_interval_ms(const struct model *m, const struct node *n,
 				       enum server_config c)
 {
-	bool is_urgent =
-	    c == CONFIG_STOP_WRITES || c == CONFIG_PRIORITY ||
-	    (c == CONFIG_NOTIFIES && misses_notifications(m, n)) ||
-	    (c == CONFIG_READ_ONLY && n->config[c] == 0) ||
-	    (c == CONFIG_BUFFER_HARD && full_resync_overflowed_at(m, n)) ||
-	    (c == CONFIG_ENDPOINTS && may_redirect_nowhere(m, n)) ||
-	    (c == CONFIG_MIN_REPLICAS && (n->info.role == ROLE_MASTER ||
-					  requires_too_many_replicas(m, n) || may_be_fenced(m, n)));
-	return is_urgent ? 900 : 60000;
+	return is_urgent(m, n, c) ? 900 : 60000;
 }
 
 /* Records whether CONFIG GET is forbidden. Temporary errors such as BUSY and LOADING are

@@ -76,8 +76,9 @@ struct version version_of(const struct node *n)
 
 bool version_matches(const struct version *own, const struct version *wanted)
 {
+	if (wanted->product != PRODUCT_EITHER && wanted->product != own->product)
+		return false;
 	return own->major != 0 && own->major == wanted->major &&
-	       (wanted->product == PRODUCT_EITHER || wanted->product == own->product) &&
 	       (wanted->minor == VERSION_ANY || wanted->minor == own->minor) &&
 	       (wanted->patch == VERSION_ANY || wanted->patch == own->patch);
 }

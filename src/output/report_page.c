@@ -155,19 +155,28 @@ static struct item *add_item(struct choice *c, int64_t at_ms, char text[static S
 	return item;
 }
 
+static bool belongs_in_timeline(const struct choice *c, const struct item *item)
+{
+	const struct incident_fact *f = item->fact;
+	bool has_many_outages = c->in->count > 2 && c->facts[2].kind <= IF_REFUSED;
+
+	if (item->row == ROW_END || item->row == ROW_NOTES || f->kind == IF_PAUSE ||
+	    f->kind >= IF_TWO_MASTERS)
+		return false;
+	if (f->kind <= IF_REFUSED && f > c->facts && has_many_outages)
+		return false;
+	return f->kind != IF_LINK || item->rank != RANK_ROUTINE;
+}
+
 static void add_fact(struct choice *c, const struct incident_fact *f)
 {
 	char text[SENTENCE_BYTES];
 	struct item *item = add_item(c, f->from_ms, report_fact_text(f, text));
-	bool has_many_outages = c->in->count > 2 && c->facts[2].kind <= IF_REFUSED;
 
 	item->fact = f;
 	item->row = row_of(c, f);
 	item->rank = rank_of(c, f, item->row);
-	item->is_in_timeline = item->row != ROW_END && item->row != ROW_NOTES &&
-			       f->kind != IF_PAUSE && f->kind < IF_TWO_MASTERS &&
-			       !(f->kind <= IF_REFUSED && f > c->facts && has_many_outages) &&
-			       !(f->kind == IF_LINK && item->rank == RANK_ROUTINE);
+	item->is_in_timeline = belongs_in_timeline(c, item);
 }
 
 static void add_milestones(struct choice *c)

@@ -85,14 +85,17 @@ static void add_causes(struct snapshot *s, const struct headline *h)
 static bool is_implied(const struct snapshot *s, const struct problem *p)
 {
 	const struct problem *lead = &s->verdict.lead;
+	bool has_own_row = problem_row(p->kind)->of_node ||
+			   problem_row(p->kind)->alert == ALERT_SLOW ||
+			   problem_row(p->kind)->alert == ALERT_ENDPOINT ||
+			   p->kind == PROBLEM_SLOT_HALF_OPEN || p->kind == PROBLEM_NODE_DOUBTED;
 
-	return problem_row(p->kind)->of_node || problem_row(p->kind)->alert == ALERT_SLOW ||
-	       problem_row(p->kind)->alert == ALERT_ENDPOINT || p->is_master_unresponsive ||
-	       p->kind == PROBLEM_NO_HEALTHY_REPLICA || p->kind == PROBLEM_SLOT_HALF_OPEN ||
-	       p->kind == PROBLEM_NODE_DOUBTED ||
-	       (problem_is_symptom(p) && root_cause_of_problem(s->m, p)) ||
-	       (p->kind != lead->kind && (lead->group_id == 0 || lead->group_id == p->group_id) &&
-		fault_explains(s->m, lead, p));
+	if (has_own_row || p->is_master_unresponsive || p->kind == PROBLEM_NO_HEALTHY_REPLICA)
+		return true;
+	if (problem_is_symptom(p) && root_cause_of_problem(s->m, p))
+		return true;
+	return p->kind != lead->kind && (lead->group_id == 0 || lead->group_id == p->group_id) &&
+	       fault_explains(s->m, lead, p);
 }
 
 /* Lost slots are part of the impact; the other problems follow the causes. */

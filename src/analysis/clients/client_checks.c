@@ -107,11 +107,11 @@ static void update_unread(struct model *m, struct node *n)
 enum client_list_need client_list_need_for_users(const struct model *m, const struct node *n)
 {
 	const struct clients *c = node_clients(n);
+	bool is_current = c && c->total == n->info.connected_clients &&
+			  n->info_at_ms - c->listed_ms < USERS_LIST_MS;
 
-	if (server_last_role(n) != ROLE_MASTER ||
-	    (c && c->total == n->info.connected_clients &&
-	     n->info_at_ms - c->listed_ms < USERS_LIST_MS) ||
-	    !acl_users_need_poll(m, n) || !(acl_users_differ(m, n) || logins_lack_password(m, n)))
+	if (server_last_role(n) != ROLE_MASTER || is_current || !acl_users_need_poll(m, n) ||
+	    !(acl_users_differ(m, n) || logins_lack_password(m, n)))
 		return NEEDS_NO_LIST;
 	return NEEDS_LIST_AGAIN;
 }

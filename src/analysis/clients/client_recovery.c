@@ -303,6 +303,13 @@ static bool may_miscount_redoubts(const struct comeback *c, int64_t now_ms)
 	       (some_are_missing(c) || c->listed_ms <= c->ended_ms);
 }
 
+static bool can_list(const struct model *m, const struct node *n)
+{
+	return n->info.connected_clients <= LISTED_MAX &&
+	       m->now_ms - n->link.since_ms >= LIST_AFTER_MS &&
+	       (!n->clients || n->clients->refused == ERROR_NONE);
+}
+
 bool client_recovery_needs_list(const struct model *m, const struct node *n)
 {
 	const struct group *g = model_group(m, n->group_id);
@@ -311,12 +318,9 @@ bool client_recovery_needs_list(const struct model *m, const struct node *n)
 			     ? m->now_ms - n->clients->answered_ms
 			     : INT64_MAX;
 
-	if (!c || !node_is_master_of(m, n, g) || c->clients + c->redoubts == 0 ||
-	    n->info.connected_clients > LISTED_MAX ||
-	    (n->info.connected_clients == c->listed_total &&
-	     !may_miscount_redoubts(c, m->now_ms)) ||
-	    m->now_ms - n->link.since_ms < LIST_AFTER_MS ||
-	    (n->clients && n->clients->refused != ERROR_NONE))
+	if (!c || !node_is_master_of(m, n, g) || c->clients + c->redoubts == 0 || !can_list(m, n))
+		return false;
+	if (n->info.connected_clients == c->listed_total && !may_miscount_redoubts(c, m->now_ms))
 		return false;
 	return age_ms >=
 	       (state_of(c, m->now_ms) == CLIENT_RECOVERY_PENDING ? LIST_AFTER_MS : LIST_EVERY_MS);
@@ -558,6 +562,14 @@ static bool clients_may_hang(const struct model *m, const struct group *g)
 	return false;
 }
 
+static bool is_out_of_reach(const struct model *m, const struct group *g, const struct node *master)
+{
+	if (master_is_undiscoverable(m, g) && !has_just_lost_a_sentinel(m, g))
+		return true;
+	return hangs(master) || (master && node_accepts_no_connections(master)) ||
+	       (is_lost(master) && m->now_ms - master->link.lost_ms >= OUTAGE_MIN_MS);
+}
+
 void client_recovery_update(struct model *m, struct group *g, bool refuses)
 {
 	const struct node *master = model_node(m, g->master_id);
@@ -567,10 +579,7 @@ void client_recovery_update(struct model *m, struct group *g, bool refuses)
 	bool had_failed = c->has_failed;
 	bool is_new = master && (strcmp(master->run_id, c->run_id) != 0 ||
 				 model_node(m, c->master_id) != master);
-	bool is_out = refuses ||
-		      (master_is_undiscoverable(m, g) && !has_just_lost_a_sentinel(m, g)) ||
-		      hangs(master) || (master && node_accepts_no_connections(master)) ||
-		      (is_lost(master) && m->now_ms - master->link.lost_ms >= OUTAGE_MIN_MS);
+	bool is_out = refuses || is_out_of_reach(m, g, master);
 
 	if (is_out || c->is_out || (is_new && c->counted_ms != 0))
 		record_outage(g, m->now_ms);

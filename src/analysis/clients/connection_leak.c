@@ -14,7 +14,6 @@
 #include "base/number.h"
 #include "model/store.h"
 
-#define CLIENTS_MIN       24  /* servers with fewer clients are not tracked */
 #define POOL_MAX          500 /* fewer connections are a pool, unless maxclients is near */
 #define POOL_FULL_MINUTES 30
 #define FULL_SOON_MINUTES 10
@@ -30,7 +29,7 @@
  */
 static const struct {
 	int64_t step_ms, steps, min_growth;
-} intervals[LEAK_INTERVALS] = {{1750, 5, 20}, {15000, 4, 100}, {150000, 4, 100}};
+} intervals[LEAK_INTERVALS] = {{1750, 5, LEAK_GROWTH_MIN}, {15000, 4, 100}, {150000, 4, 100}};
 
 static int64_t clients_now(const struct node *n)
 {
@@ -131,7 +130,7 @@ void leak_observe_info(struct model *m, struct node *n)
 	struct clients *c;
 	bool stepped[LEAK_INTERVALS + 1] = {false};
 
-	if (!n->clients && clients_now(n) < CLIENTS_MIN)
+	if (!n->clients && clients_now(n) < LEAK_CLIENTS_MIN)
 		return;
 	c = clients_obtain(n);
 	for (size_t interval = 0; interval < LEAK_INTERVALS; interval++) {

@@ -333,10 +333,14 @@ static bool was_current_longer(const struct copy *a, const struct copy *b)
 {
 	int64_t ours_ms = current_until_ms(a), theirs_ms = current_until_ms(b);
 
-	return (copy_was_replicated(a) || a->loads == LOADS_AOF) &&
-	       (a->held.is_untraced || b->held.is_untraced) && !a->held.is_original &&
-	       !b->held.is_original && (theirs_ms != 0 || b->held.is_untraced) &&
-	       (a->node->copy.current_until_ms != 0 || b->node->copy.current_until_ms != 0) &&
+	if (!copy_was_replicated(a) && a->loads != LOADS_AOF)
+		return false;
+	if (a->held.is_original || b->held.is_original ||
+	    (!a->held.is_untraced && !b->held.is_untraced))
+		return false;
+	bool is_dated = a->node->copy.current_until_ms != 0 || b->node->copy.current_until_ms != 0;
+
+	return is_dated && (theirs_ms != 0 || b->held.is_untraced) &&
 	       ours_ms > theirs_ms + SAME_TIME_MS;
 }
 

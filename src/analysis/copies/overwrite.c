@@ -66,8 +66,10 @@ static bool differ_in_flight(const struct copy *kept, const struct copy *copy)
 {
 	int64_t bytes = copy_gap_of(&copy->held, &kept->held).bytes;
 
-	return kept->held.is_live && copy->held.is_live && !copy->held.is_original &&
-	       !kept->held.is_original && bytes != FACT_UNKNOWN &&
+	if (!kept->held.is_live || !copy->held.is_live || copy->held.is_original ||
+	    kept->held.is_original)
+		return false;
+	return bytes != FACT_UNKNOWN &&
 	       bytes <= PACKET_BYTES + copy->held.rate * IN_FLIGHT_MS / 1000 &&
 	       copy->replicated_until_ms <= kept->replicated_until_ms + SAME_TIME_MS;
 }

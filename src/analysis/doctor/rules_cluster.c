@@ -101,9 +101,12 @@ static bool has_no_slots(const struct doctor_ctx *e, const struct group *g, char
 {
 	const struct node *n = e->d->cluster ? doctor_master_of(e, g) : NULL;
 
-	if (!n || !n->member || n->member->slot_count > 0 || n->member->open_count > 0 ||
-	    n->info.keys > 0 || n->cluster_info.migrations_running > 0 ||
-	    e->d->cluster->assigned != SLOT_COUNT || slot_count_of(e->d, n->id) > 0)
+	if (!n || !n->member || e->d->cluster->assigned != SLOT_COUNT)
+		return false;
+	bool has_slots = n->member->slot_count > 0 || slot_count_of(e->d, n->id) > 0;
+	bool is_migrating = n->member->open_count > 0 || n->cluster_info.migrations_running > 0;
+
+	if (has_slots || is_migrating || n->info.keys > 0)
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "this master has no slots: it serves no key, and has no vote");

@@ -40,11 +40,13 @@ static bool evicts_queue(const struct doctor_ctx *e, const struct node *n, char 
 static bool cache_never_evicts(const struct doctor_ctx *e, const struct node *n, char *text)
 {
 	double keys = (double)n->info.keys, expire = (double)n->info.volatile_keys;
+	bool refuses_when_full =
+	    n->info.maxmemory_bytes > 0 && strcmp(n->info.maxmemory_policy, "noeviction") == 0;
+	bool looks_like_cache = keys >= CACHE_LEAST_KEYS && expire * 100 >= keys * CACHE_PERCENT;
 
 	(void)e;
-	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_MASTER ||
-	    n->info.maxmemory_bytes <= 0 || strcmp(n->info.maxmemory_policy, "noeviction") != 0 ||
-	    keys < CACHE_LEAST_KEYS || expire * 100 < keys * CACHE_PERCENT || is_queue(n))
+	if (!doctor_is_data_node(n) || server_last_role(n) != ROLE_MASTER || !refuses_when_full ||
+	    !looks_like_cache || is_queue(n))
 		return false;
 	text_format(text, FINDING_TEXT_BYTES,
 		    "%.0f %% of its keys expire, as in a cache, but it refuses writes when full",

@@ -39,10 +39,11 @@ static enum event_kind ending_of(const struct event *e)
 
 static bool have_same_subject(const struct event *a, const struct event *b)
 {
+	bool is_about_group = a->severity == SEVERITY_CRITICAL && !reports_down(a) &&
+			      a->kind != EVENT_PROBLEM && a->kind != EVENT_TILT;
+
 	return a->deployment_id == b->deployment_id &&
-	       (a->node_id == b->node_id ||
-		(!reports_down(a) && a->kind != EVENT_PROBLEM && a->severity == SEVERITY_CRITICAL &&
-		 a->group_id == b->group_id && a->kind != EVENT_TILT));
+	       (a->node_id == b->node_id || (is_about_group && a->group_id == b->group_id));
 }
 
 static bool replaces_subject(const struct event *later, const struct event *e)
@@ -59,6 +60,14 @@ static bool was_replaced(const struct model *m, const struct event *e)
 	return false;
 }
 
+static bool resync_is_over(const struct node *n, const struct event *e, int64_t now_ms)
+{
+	if (!node_is_connected(n) && now_ms - e->mono_ms > MOMENT_MS)
+		return true;
+	return server_last_role(n) != ROLE_REPLICA || n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
+	       (server_was_linked(n) && n->info_at_ms >= e->mono_ms);
+}
+
 bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 {
 	if (e->severity < SEVERITY_WARNING || e->kind == EVENT_WRITES_LOST)
@@ -68,10 +77,7 @@ bool event_is_over(const struct model *m, const struct event *e, int64_t now_ms)
 	int open = 1; /* a server can have several problems at a time */
 
 	if (e->kind == EVENT_RESYNC && e->servers <= 1)
-		return !n || (!node_is_connected(n) && now_ms - e->mono_ms > MOMENT_MS) ||
-		       server_last_role(n) != ROLE_REPLICA ||
-		       n->sync.down_ms > e->mono_ms + POLL_LAG_MS ||
-		       (server_was_linked(n) && n->info_at_ms >= e->mono_ms);
+		return !n || resync_is_over(n, e, now_ms);
 	/* After a failover, -odown only means that the Sentinels have stopped voting. */
 	if (e->kind == EVENT_ODOWN && was_replaced(m, e))
 		ending = EVENT_SDOWN_OVER;
@@ -130,10 +136,11 @@ static bool is_bookkeeping(const struct event *e)
 	};
 
 	/* A switchover shortens failover-timeout, and lets it expire. */
-	return kinds[e->kind] ||
-	       (e->kind == EVENT_SET && text_contains(e->detail, "failover-timeout")) ||
-	       (e->kind == EVENT_UNWATCHED && e->what != WHAT_CHANGE) ||
-	       (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT && e->severity < SEVERITY_WARNING);
+	if (e->kind == EVENT_SET)
+		return text_contains(e->detail, "failover-timeout");
+	if (e->kind == EVENT_FAILOVER_END_FOR_TIMEOUT)
+		return e->severity < SEVERITY_WARNING;
+	return kinds[e->kind] || (e->kind == EVENT_UNWATCHED && e->what != WHAT_CHANGE);
 }
 
 /* The Sentinels report a restart seconds after redoubt does, which would read as a second one. */

@@ -36,6 +36,15 @@ static const char *name_of(const struct incident_scope *s, const char *addr)
 	return s->logs && addr[0] ? server_logs_short_name(s->logs, addr) : addr;
 }
 
+/* True if a replica became a master without replacing its own. */
+static bool was_only_detached(const struct incident_scope *s, const struct failover_record *f)
+{
+	if (f->kind == KIND_CLUSTER || (s->logs && f->step_ms[STEP_TRY] != 0))
+		return false;
+	return f->cause == CAUSE_MANUAL ||
+	       (s->logs && f->cause == CAUSE_UNKNOWN && f->step_ms[STEP_SWITCHED] == 0);
+}
+
 static void add_promotion(const struct incident_scope *s, const struct failover_record *f,
 			  struct incident_fact fact, struct incident_facts *out)
 {
@@ -51,10 +60,7 @@ static void add_promotion(const struct incident_scope *s, const struct failover_
 			    f->operator_name);
 	else if (by_sentinels)
 		text_format(how, sizeof(how), " by the Sentinels");
-	if (f->old_master[0] &&
-	    (f->cause == CAUSE_MANUAL ||
-	     (s->logs && f->cause == CAUSE_UNKNOWN && f->step_ms[STEP_SWITCHED] == 0)) &&
-	    !by_sentinels && f->kind != KIND_CLUSTER && !(s->logs && f->step_ms[STEP_TRY] != 0))
+	if (f->old_master[0] && !by_sentinels && was_only_detached(s, f))
 		text_append(how, sizeof(how), ", and left its master %s",
 			    name_of(s, f->old_master));
 	else if (f->old_master[0] && (f->cause != CAUSE_CRASH || f->kind == KIND_CLUSTER))

@@ -238,10 +238,10 @@ static void fill(const struct incident_facts *all, struct incident *in, bool is_
 	in->first = out->count;
 	for (const struct incident_fact *f = all->items; f < end; f++)
 		has[f->kind] |= belongs(f, in);
+	bool implies_links = has[IF_MASTER_FAULT] || (is_logged && has[IF_REQUEST]);
+
 	for (const struct incident_fact *f = all->items; f < end; f++)
-		if (belongs(f, in) &&
-		    !(f->kind == IF_LINK &&
-		      (has[IF_MASTER_FAULT] || (is_logged && has[IF_REQUEST]))) &&
+		if (belongs(f, in) && !(f->kind == IF_LINK && implies_links) &&
 		    !(f->kind == IF_CONTEXT && has[IF_PROMOTION]))
 			incident_fact_add(out, *f, "%s", f->text);
 	if (has[IF_TWO_MASTERS] && !has[IF_LOSS] && !has[IF_MAYBE_LOSS] && !has[IF_NOT_KNOWN] &&

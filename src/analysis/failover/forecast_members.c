@@ -197,13 +197,19 @@ static void suggest_manual_candidate(const struct model *m, const struct group *
 		    manual_failover_replica_is_empty(m, g, n) ? ", but it has NO KEYS" : "");
 }
 
+static bool needs_poll(const struct model *m, const struct group *g, const struct node *n,
+		       int64_t now_ms)
+{
+	return n->info_at_ms == 0 ||
+	       (n->id != g->master_id && now_ms - n->outdated_ms < SETTLING_MAX_MS &&
+		deployment_is_settling(model_deployment(m, g->deployment_id), now_ms));
+}
+
 static bool awaits_member(const struct model *m, const struct group *g, int64_t now_ms)
 {
 	FOR_EACH_MEMBER(n, m, g)
 		if (n->link.lost_ms == 0 && n->refusal_count == 0 && !n->said_down &&
-		    (n->info_at_ms == 0 ||
-		     (n->id != g->master_id && now_ms - n->outdated_ms < SETTLING_MAX_MS &&
-		      deployment_is_settling(model_deployment(m, g->deployment_id), now_ms))))
+		    needs_poll(m, g, n, now_ms))
 			return true;
 	return false;
 }

@@ -67,8 +67,9 @@ static bool reply_is_overdue(const struct model *m, const struct node *n)
 
 bool master_is_stalled(const struct model *m, const struct node *master)
 {
-	if (!master || !reply_is_overdue(m, master) || master->is_hidden || master->said_down ||
-	    answer_is_off(master) || server_was_loading(master) ||
+	if (!master || master->is_hidden || !reply_is_overdue(m, master))
+		return false;
+	if (master->said_down || answer_is_off(master) || server_was_loading(master) ||
 	    server_last_role(master) == ROLE_REPLICA)
 		return false;
 	const struct node_link *link = &master->link;

@@ -63,14 +63,18 @@ static const struct node *find_newer(const struct contest *c, const struct data_
 	return found;
 }
 
+static bool is_stopped_candidate(const struct node *n)
+{
+	return node_answers(n) && server_was_unlinked(n) && n->info.keys > 0 &&
+	       n->info.priority != 0;
+}
+
 /* Two replicas that lost the same stream know exactly where they stopped; a copy is only sampled. */
 static bool final_offsets_differ(const struct node *n, const struct node *rival)
 {
 	const struct info_facts *own = &n->info, *other = &rival->info;
 
-	return node_answers(n) && node_answers(rival) && server_was_unlinked(n) &&
-	       server_was_unlinked(rival) && own->keys > 0 && other->keys > 0 &&
-	       own->priority != 0 && other->priority != 0 &&
+	return is_stopped_candidate(n) && is_stopped_candidate(rival) &&
 	       strcmp(own->replid, other->replid) == 0 &&
 	       own->slave_repl_offset != other->slave_repl_offset;
 }

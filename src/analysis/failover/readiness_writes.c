@@ -54,9 +54,10 @@ static bool check_access(struct readiness_ctx *w, const struct node *n)
 static void check_cluster_state(struct readiness_ctx *w, const struct node *n)
 {
 	const struct node *master = model_node(w->m, w->g->master_id);
+	bool master_works =
+	    master && node_answers(master) && master->cluster_info.state_ok && !master->said_down;
 
-	if (n->member && master && node_answers(master) && master->cluster_info.state_ok &&
-	    !master->said_down && node_refuses_clients(n) && !server_is_starting(w->m, n) &&
+	if (n->member && master_works && node_refuses_clients(n) && !server_is_starting(w->m, n) &&
 	    n->cluster_info.slots_assigned < master->cluster_info.slots_assigned)
 		readiness_object(w, READY_DOUBTFUL, n,
 				 "would refuse every write: it knows no owner for some slots");

@@ -9,6 +9,7 @@
 #include "analysis/failover/forecast.h"
 #include "analysis/health/health.h"
 #include "analysis/health/health_checks.h"
+#include "analysis/load/hot_shard.h"
 #include "analysis/membership/relatives.h"
 #include "model/load/load_history.h"
 #include "model/replication/catch_up.h"
@@ -26,10 +27,6 @@
 #define FREQUENT_GAP_S 10
 #define RARE_GAP_S     3600
 #define REPEATS_LEAST  3
-#define ERRORS_MANY    20
-#define LEAK_CLIENTS   44 /* the fewest at which connection_leak.c reports a leak */
-#define HOT_COMMANDS   200
-#define HOT_PERCENT    50
 #define HOT_TIMES      2
 #define SAMPLE_MS      100
 #define COOL_PERCENT   20 /* still below HOT_PERCENT at twice the traffic */
@@ -114,7 +111,7 @@ static int64_t connection_leak(const struct node *n)
 	const struct info_facts *f = &n->info;
 	const struct client_growth *g = n->clients ? &n->clients->growth[0] : NULL;
 
-	if (!g || f->connected_clients < LEAK_CLIENTS)
+	if (!g || f->connected_clients < LEAK_CLIENTS_MIN + LEAK_GROWTH_MIN)
 		return 0;
 	/* Only growth that has lasted since the first poll can be proved in time. */
 	if (f->connected_clients > g->from + 1 && g->from_ms - n->joined_ms < RETRY_MS)
@@ -156,7 +153,7 @@ static int64_t hot_shard(const struct model *m, const struct node *n)
 	struct load_point now;
 	bool is_measured = load_history_current(n, &now);
 
-	if (!node_has_slots(n) || n->info.ops_per_sec < HOT_COMMANDS ||
+	if (!node_has_slots(n) || n->info.ops_per_sec < HOT_OPS_PER_S ||
 	    (is_measured ? load_point_busy(&now) < HOT_PERCENT : sample_excludes_hot_shard(n)) ||
 	    !has_most_traffic(m, model_deployment(m, n->deployment_id), n))
 		return 0;
@@ -271,6 +268,12 @@ static bool reports_missing_member(const struct model *m, const struct deploymen
 	return false;
 }
 
+static bool knows_too_few_members(const struct deployment *d, const struct node *n)
+{
+	return n->cluster_info_at_ms != 0 && n->cluster_info.known_nodes > 1 &&
+	       n->cluster_info.known_nodes < (int64_t)d->member_count;
+}
+
 /* A voter's first list may predate a member that it has forgotten. Only its next one names that. */
 static bool may_have_forgotten_member(const struct model *m, const struct deployment *d,
 				      int64_t now_ms)
@@ -278,36 +281,50 @@ static bool may_have_forgotten_member(const struct model *m, const struct deploy
 	if (!d->cluster || now_ms - d->complete_ms >= SUSPICION_MAX_MS)
 		return false;
 	FOR_EACH_NODE(n, m, d->id)
-		if (node_has_slots(n) && node_answers(n) && n->cluster_info_at_ms != 0 &&
-		    n->cluster_info.known_nodes > 1 &&
-		    n->cluster_info.known_nodes < (int64_t)d->member_count &&
+		if (node_has_slots(n) && node_answers(n) && knows_too_few_members(d, n) &&
 		    n->member->self_ms - d->complete_ms < RETRY_MS &&
 		    !reports_missing_member(m, d, n))
 			return true;
 	return false;
 }
 
-bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
+static bool has_suspect(const struct model *m, const struct deployment *d, int64_t now_ms)
 {
-	const struct node *n;
+	FOR_EACH_NODE(n, m, d->id) {
+		if (full_resync_seems_to_fail(m, n))
+			return true;
+		if (node_answers(n) && (lag_is_undecided(m, n) ||
+					(has_indication(m, n) && looks_healthy(m, n, now_ms))))
+			return true;
+	}
+	return false;
+}
+
+/* A replica that some nodes do not know is reported once gossip has had its time. */
+static bool awaits_gossip(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
+	return d->kind == KIND_CLUSTER &&
+	       cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, NULL, 0) != 0;
+}
+
+static enum health health_of(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
 	struct verdict v;
 
+	health_deployment(m, d, now_ms, &v);
+	return v.health;
+}
+
+bool suspicion_remains(const struct model *m, const struct deployment *d, int64_t now_ms)
+{
 	if (root_causes_of(m, d)->is_pending || deployment_is_settling(d, now_ms) ||
 	    may_have_resync_loop(m, d) || may_have_lost_owner(d) ||
 	    may_have_forgotten_member(m, d, now_ms))
 		return true;
-	FOR_EACH_NODE(loading, m, d->id)
-		if (awaits_load_progress(loading, now_ms))
+	FOR_EACH_NODE(n, m, d->id)
+		if (awaits_load_progress(n, now_ms))
 			return true;
-	for (size_t cursor = 0; (n = model_next_member(m, d->id, &cursor));)
-		if (full_resync_seems_to_fail(m, n) ||
-		    (node_answers(n) && (lag_is_undecided(m, n) ||
-					 (has_indication(m, n) && looks_healthy(m, n, now_ms)))))
-			break;
-	/* A replica that some nodes do not know is reported once gossip has had its time. */
-	if (!n && (d->kind != KIND_CLUSTER ||
-		   cluster_find_dissents(m, d, now_ms + SUSPICION_MAX_MS, NULL, 0) == 0))
-		return false;
-	health_deployment(m, d, now_ms, &v);
-	return n ? v.health != HEALTH_CRITICAL : v.health == HEALTH_OK;
+	if (has_suspect(m, d, now_ms))
+		return health_of(m, d, now_ms) != HEALTH_CRITICAL;
+	return awaits_gossip(m, d, now_ms) && health_of(m, d, now_ms) == HEALTH_OK;
 }

@@ -9,12 +9,10 @@
 #include "model/hooks.h"
 #include "model/store.h"
 
-#define HOT_PERCENT       50
 #define COOL_PERCENT      35 /* a shard stops being hot below this load */
 #define HOT_FACTOR        3  /* minimum ratio to the median load of the other masters */
 #define COOL_FACTOR       2
-#define CPU_PERCENT       15 /* with less CPU use, the host is the cause, not the traffic */
-#define OPS_PER_S_MIN     200
+#define CPU_PERCENT       15  /* with less CPU use, the host is the cause, not the traffic */
 #define LATE_MS           250 /* higher latency indicates stalls, which are reported separately */
 #define MEASURED_MIN_MS   7500
 #define SLOT_PERCENT      50
@@ -52,10 +50,14 @@ static int others_busy(const struct model *m, const struct node *n)
 /* With active I/O threads the main thread spins, so only event loop time proves that it is busy. */
 static bool is_busy_with_traffic(const struct node *n, const struct load_point *now, int percent)
 {
-	return load_point_busy(now) >= percent && now->ms >= MEASURED_MIN_MS &&
-	       now->late_ms < LATE_MS && (now->on_cpu < 0 || now->on_cpu >= CPU_PERCENT) &&
-	       (now->busy >= 0 || n->info.io_threads_active != 1) &&
-	       n->info.ops_per_sec >= OPS_PER_S_MIN && !n->load->had_long_calls;
+	bool is_measured =
+	    now->ms >= MEASURED_MIN_MS && (now->busy >= 0 || n->info.io_threads_active != 1);
+	bool is_starved = now->on_cpu >= 0 && now->on_cpu < CPU_PERCENT;
+
+	if (!is_measured || is_starved || now->late_ms >= LATE_MS)
+		return false;
+	return load_point_busy(now) >= percent && n->info.ops_per_sec >= HOT_OPS_PER_S &&
+	       !n->load->had_long_calls;
 }
 
 static bool is_hot(const struct model *m, const struct node *n, struct load_point *now)

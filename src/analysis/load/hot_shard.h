@@ -5,6 +5,10 @@
 #include "model/load/load_history.h"
 #include "analysis/load/slow_causes.h"
 
+/* The least load and traffic of a hot shard. */
+#define HOT_PERCENT   50
+#define HOT_OPS_PER_S 200
+
 /* True if n is a cluster master that is far busier than the others. Then fills in *out. */
 bool hot_shard_problem(const struct node *n, struct problem *out);
 /* Returns the interval at which to poll n's slot statistics; 0: do not poll. */

@@ -230,12 +230,13 @@ static bool by_expiry(const struct load_span *s)
 static bool by_handshakes(const struct load_span *s)
 {
 	int64_t ms = s->deltas[LOAD_CPU_MS] - s->deltas[LOAD_COMMANDS_MS] - in_expiry(s);
+	bool has_other_work = slow_per_second(s, LOAD_SENT_BYTES) >= BYTES_PER_S / 10 ||
+			      slow_per_second(s, LOAD_EVICTED) >= KEYS_PER_S || s->io_threads ||
+			      s->syncs || s->fork_ms != 0;
 
 	return slow_per_second(s, LOAD_CONNECTIONS) >= 25 && reaches_percent(ms, s->ms, 30) &&
 	       ms <= 25 * s->deltas[LOAD_CONNECTIONS] && s->deltas[LOAD_COMMANDS] / 25 <= ms / 2 &&
-	       slow_per_second(s, LOAD_SENT_BYTES) < BYTES_PER_S / 10 &&
-	       slow_per_second(s, LOAD_EVICTED) < KEYS_PER_S && !s->io_threads && !s->syncs &&
-	       s->fork_ms == 0;
+	       !has_other_work;
 }
 
 /*
@@ -357,13 +358,21 @@ static size_t insert_ranked(const struct load_span *s, const struct slow_rule *r
 	return count + 1;
 }
 
+/* Every rule requires one of these symptoms, and most spans have none. */
+static bool has_symptom(const struct load_span *s)
+{
+	bool has_stalled =
+	    s->late_ms >= LATE_MS || s->command_ms != 0 || s->fork_ms != 0 || s->command_stalled;
+
+	return has_stalled || is_busy(s, 15) || by_late_fsync(s) || by_expiry(s) ||
+	       s->above_maxmemory;
+}
+
 size_t slow_rules_of(const struct load_span *s, const struct slow_rule *out[static SLOW_RULES_MAX])
 {
 	size_t count = 0;
 
-	/* Fast path: every rule requires one of these symptoms, and most spans have none. */
-	if (!is_busy(s, 15) && s->late_ms < LATE_MS && s->command_ms == 0 && s->fork_ms == 0 &&
-	    !by_late_fsync(s) && !by_expiry(s) && !s->above_maxmemory && !s->command_stalled)
+	if (!has_symptom(s))
 		return 0;
 	for (const struct slow_rule *r = rules; r < rules + RULE_COUNT; r++)
 		if ((count == 0 || !r->is_vague) &&

@@ -242,8 +242,9 @@ static void check_sentinel(const struct model *m, const struct deployment *d, co
 static bool rejects_login(const struct node *n)
 {
 	enum server_error e = n->link.error;
-	return e == ERROR_NOAUTH || e == ERROR_WRONGPASS || e == ERROR_NO_PASSWORD_SET ||
-	       e == ERROR_DENIED || e == ERROR_TLS ||
+	bool is_password = e == ERROR_NOAUTH || e == ERROR_WRONGPASS || e == ERROR_NO_PASSWORD_SET;
+
+	return is_password || e == ERROR_DENIED || e == ERROR_TLS ||
 	       (node_is_connected(n) && node_refusal(n, ASK_INFO));
 }
 

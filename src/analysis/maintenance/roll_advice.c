@@ -132,11 +132,13 @@ static enum reason_section section_of(const struct stop_reason *r)
 		return SECTION_BLOCKERS;
 	if (r->kind == STOP_FULL_RESYNC || r->kind == STOP_ENDS_ROLLBACK)
 		return SECTION_NONE;
-	return r->answer == STOP_YES || r->kind == STOP_OLD_ROLE || r->kind == STOP_OWN_SETTINGS ||
-		       r->kind == STOP_NOTHING_SAVED || r->kind == STOP_VERSION_JUMP ||
-		       r->kind == STOP_CANNOT_COPY || r->kind == STOP_PROTECTED_BUS
-		   ? SECTION_PREPARATION
-		   : SECTION_RISKS;
+	bool is_about_files = r->kind == STOP_OLD_ROLE || r->kind == STOP_OWN_SETTINGS ||
+			      r->kind == STOP_NOTHING_SAVED;
+	bool is_about_versions = r->kind == STOP_VERSION_JUMP || r->kind == STOP_CANNOT_COPY ||
+				 r->kind == STOP_PROTECTED_BUS;
+
+	return r->answer == STOP_YES || is_about_files || is_about_versions ? SECTION_PREPARATION
+									    : SECTION_RISKS;
 }
 
 /* Returns the number of lines added. */

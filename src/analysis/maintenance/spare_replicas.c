@@ -27,10 +27,13 @@ bool shard_has_lost_replica(const struct model *m, const struct group *g)
 	const struct node *master = model_node(m, g->master_id);
 	const struct redundancy *r = &g->redundancy;
 
-	return shard_lacks_replica(m, g) &&
-	       (r->wanted > 0 || (!r->is_configured && r->accepted_ms == 0 &&
-				  (g->member_count > 1 || master->info.sync_full > 0 ||
-				   data_stream_of(master->info.replid2) != 0)));
+	if (!shard_lacks_replica(m, g))
+		return false;
+	if (r->wanted > 0)
+		return true;
+	return !r->is_configured && r->accepted_ms == 0 &&
+	       (g->member_count > 1 || master->info.sync_full > 0 ||
+		data_stream_of(master->info.replid2) != 0);
 }
 
 const struct group *largest_shard_without_replica(const struct model *m, const struct deployment *d)

@@ -63,10 +63,11 @@ static struct stop_reason *same_reason(struct stop_verdict *v, const struct stop
 {
 	for (size_t i = 0; i < v->count; i++) {
 		struct stop_reason *old = &v->reasons[i];
-		if (old->kind == r->kind && old->answer == r->answer &&
-		    old->node_id == r->node_id && old->other_id == r->other_id &&
-		    old->count == r->count && old->total == r->total &&
-		    old->group_id != r->group_id)
+		bool has_same_servers = old->node_id == r->node_id && old->other_id == r->other_id;
+		bool has_same_counts = old->count == r->count && old->total == r->total;
+
+		if (old->kind == r->kind && old->answer == r->answer && has_same_servers &&
+		    has_same_counts && old->group_id != r->group_id)
 			return old;
 	}
 	return NULL;

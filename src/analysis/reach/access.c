@@ -163,10 +163,11 @@ bool access_lacks_witness(const struct model *m, const struct node *n)
 		has_hidden |= member_at(m, d, i)->is_hidden;
 	if (!has_hidden && d && d->member_count > 1 && !model_is_seen_from_outside(m, d->id))
 		return false;
-	return node_presence(n) != PRESENCE_REFUSED &&
-	       (n->is_hidden || access_hides_votes(m, d) ||
-		(d && node_connect_fails(n) && n->link.last_reply_ms != 0 &&
-		 contact_count_servers(m, d, &(bool){0}) == 1));
+	if (node_presence(n) == PRESENCE_REFUSED)
+		return false;
+	return n->is_hidden || access_hides_votes(m, d) ||
+	       (d && node_connect_fails(n) && n->link.last_reply_ms != 0 &&
+		contact_count_servers(m, d, &(bool){0}) == 1);
 }
 
 bool access_hides_votes(const struct model *m, const struct deployment *d)

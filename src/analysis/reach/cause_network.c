@@ -64,13 +64,15 @@ static bool never_arrives(const struct reach_edge *e)
 	const struct info_facts *master = &e->to->info;
 	/* A master without a password answers each attempt with masterauth with a plain ERR. */
 	bool may_reject = e->to->link.open && master->errors_err >= (e->at_ms - e->since_ms) / 2000;
+	bool has_rejected = master->errors_noauth > 0 || master->errors_wrongpass > 0 ||
+			    master->errors_noperm > 0 || master->rejected_connections > 0;
+	bool has_arrived = e->from->info.sync_in_progress == 1 || e->from->sync.tries != 0 ||
+			   e->from->lag_at_ms >= e->at_ms - REPL_RELINK_MS;
 
-	return e->source == REACH_UPSTREAM && !may_reject && e->since_ms != 0 &&
-	       e->at_ms - e->since_ms > REPL_RELINK_MS && node_says_master(e->to) &&
-	       e->from->info.sync_in_progress != 1 && e->from->sync.tries == 0 &&
-	       e->from->lag_at_ms < e->at_ms - REPL_RELINK_MS && master->errors_noauth <= 0 &&
-	       master->errors_wrongpass <= 0 && master->errors_noperm <= 0 &&
-	       master->rejected_connections <= 0;
+	if (e->source != REACH_UPSTREAM || may_reject || has_rejected || has_arrived)
+		return false;
+	return e->since_ms != 0 && e->at_ms - e->since_ms > REPL_RELINK_MS &&
+	       node_says_master(e->to);
 }
 
 /* When a server restarts or resumes, the reports about it and by it change one at a time. */
@@ -78,10 +80,12 @@ static bool leads_to_stopped_server(const struct model *m, const struct reach_ed
 {
 	enum reach_own own = reach_own_state(m, e->to);
 
-	return own == OWN_HUNG || e->to->link.woke || node_presence(e->to) == PRESENCE_UNASKED ||
-	       (own == OWN_REFUSED && (!e->to->link.fell_silent || e->to->link.was_off) &&
-		node_lost_since(e->to) != 0) ||
-	       (node_hangs(e->to) && (e->source == REACH_BUS || node_is_busy(m, e->to)));
+	if (own == OWN_HUNG || e->to->link.woke || node_presence(e->to) == PRESENCE_UNASKED)
+		return true;
+	if (own == OWN_REFUSED && (!e->to->link.fell_silent || e->to->link.was_off) &&
+	    node_lost_since(e->to) != 0)
+		return true;
+	return node_hangs(e->to) && (e->source == REACH_BUS || node_is_busy(m, e->to));
 }
 
 /* -sdown can arrive before the next listing, and before redoubt has reconnected. */

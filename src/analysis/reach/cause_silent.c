@@ -129,16 +129,17 @@ static enum root_kind classify(const struct silence *w, size_t i)
 	const struct machine *host = &w->machines[index];
 	const struct server *server = &w->servers[i];
 	const struct node *n = member_at(w->s->m, w->s->d, i);
+	bool is_wide_outage =
+	    !is_up(host) && (host->timeouts >= 2 || w->s->out->silent_owners >= 2);
 
 	/* A flush, a last save or a failing resync explains its silence. */
 	if (node_is_busy(w->s->m, n) || full_resync_retries_silently(w->s->m, n))
 		return ROOT_NONE;
+	if (n->is_hidden && (n->hidden_lost_ms == 0 || w->s->is_running[i]))
+		return ROOT_NONE;
 	/* For a hidden server, timeouts count only if its peers lost a host or a majority. */
-	if (n->is_hidden &&
-	    (n->hidden_lost_ms == 0 || w->s->is_running[i] ||
-	     (server->own == OWN_TIMEOUT && node_lost_since(n) == 0 &&
-	      w->s->d->kind != KIND_REPLICATION &&
-	      (is_up(host) || (host->timeouts < 2 && w->s->out->silent_owners < 2)))))
+	if (n->is_hidden && server->own == OWN_TIMEOUT && node_lost_since(n) == 0 &&
+	    w->s->d->kind != KIND_REPLICATION && !is_wide_outage)
 		return ROOT_NONE;
 	if (w->s->is_running[i])
 		return ROOT_REDOUBT_CUT_OFF;

@@ -301,6 +301,13 @@ static bool may_block_in_first_sync(const struct node *n, const struct reach_edg
 		(n->info.keys == 0 && e->at_ms < n->role_ms + PERIOD_MS));
 }
 
+static bool was_starting(const struct node *n, int64_t at_ms)
+{
+	return (n->phase.ended_ms != 0 && at_ms < n->phase.ended_ms + STARTUP_MS) ||
+	       (n->info.uptime_s >= 0 &&
+		n->info.uptime_s <= (n->info_at_ms - at_ms + STARTUP_MS) / 1000);
+}
+
 static bool excuses(const struct node *n, const struct reach_edge *e)
 {
 	int64_t resumed_ms = n->link.resumed_ms;
@@ -329,11 +336,8 @@ static bool excuses(const struct node *n, const struct reach_edge *e)
 	if (!node_is_connected(n))
 		return n == e->to && e->source != REACH_BUS && node_rejects_us(n) &&
 		       !node_rejects_login(n);
-	return !node_answers(n) || server_was_loading(n) ||
-	       (n->phase.ended_ms != 0 && e->at_ms < n->phase.ended_ms + STARTUP_MS) ||
-	       n->link.last_reply_ms < e->since_ms + PERIOD_MS ||
-	       (n->info.uptime_s >= 0 &&
-		n->info.uptime_s <= (n->info_at_ms - e->at_ms + STARTUP_MS) / 1000);
+	return !node_answers(n) || server_was_loading(n) || was_starting(n, e->at_ms) ||
+	       n->link.last_reply_ms < e->since_ms + PERIOD_MS;
 }
 
 bool reach_edge_is_excused(const struct reach_edge *edge)

@@ -339,8 +339,9 @@ bool remedy_servers_of(const struct model *m, const struct remedy_choice *choice
 	const struct deployment *d = model_deployment(m, choice->about.deployment_id);
 
 	*out = (struct remedy_servers){.count = 0};
-	if (!d || (r->only_in != KIND_UNKNOWN && r->only_in != d->kind) ||
-	    (r->needs_name && !choice->name[0]) ||
+	if (!d || (r->only_in != KIND_UNKNOWN && r->only_in != d->kind))
+		return false;
+	if ((r->needs_name && !choice->name[0]) ||
 	    (r->needs_newcomer && !model_node(m, choice->about.other_id)) ||
 	    (r->needs_aim && !has_aim(m, &choice->about, choice->id)))
 		return false;

@@ -422,7 +422,11 @@ bool data_loss_is_imminent(const struct model *m, const struct group *g, int64_t
 			   struct data_loss *out)
 {
 	const struct node *master = model_node(m, g->master_id);
-	return g->loss.since_ms != 0 && now_ms - g->loss.since_ms < IMMINENT_MS && master != NULL &&
-	       node_answers(master) && data_loss_of(m, g, now_ms, out) && out->holder_id != 0 &&
-	       !out->at_master && data_loss_justifies_rescue(m, g, model_node(m, out->holder_id));
+	bool is_recent = g->loss.since_ms != 0 && now_ms - g->loss.since_ms < IMMINENT_MS;
+
+	if (!is_recent || master == NULL || !node_answers(master) ||
+	    !data_loss_of(m, g, now_ms, out))
+		return false;
+	return out->holder_id != 0 && !out->at_master &&
+	       data_loss_justifies_rescue(m, g, model_node(m, out->holder_id));
 }

@@ -85,6 +85,14 @@ static bool is_restored(const struct loss *l, const struct loss_record *r,
 	       copy_verdict(&r->lost, now, (struct loss_evidence){0}) != VERDICT_LOST;
 }
 
+static bool is_older_backup(const struct loss *l, const struct data_set *kept)
+{
+	if (kept->began_empty || l->record.fork.stream != 0 || copy_fork(kept, &l->served))
+		return false;
+	return kept->keys > l->keys && kept->keys < l->record.lost.keys &&
+	       copy_fork(kept, &l->record.lost);
+}
+
 static void clear_if_restored(struct model *m, struct group *g, const struct data_set *kept)
 {
 	struct loss *l = &g->loss;
@@ -97,10 +105,8 @@ static void clear_if_restored(struct model *m, struct group *g, const struct dat
 		   (l->record.is_acknowledged || !loss_return_to_earlier(l))) {
 		loss_alert_end(m, g, "the lost data is back");
 		l->record = l->earlier = (struct loss_record){0};
-	} else if (l->record.verdict == VERDICT_LOST && !copy_fork(kept, &l->served) &&
-		   !kept->began_empty && l->record.fork.stream == 0 && kept->keys > l->keys &&
-		   kept->keys < l->record.lost.keys && copy_fork(kept, &l->record.lost)) {
-		l->record.keys_after = kept->keys; /* an older backup has restored a part */
+	} else if (l->record.verdict == VERDICT_LOST && is_older_backup(l, kept)) {
+		l->record.keys_after = kept->keys; /* it has restored a part */
 	}
 }
 
@@ -214,24 +220,31 @@ static bool was_replaced_unwatched(const struct model *m, const struct group *g,
 				       has_restarted ? master->restarts.last_ms : m->now_ms);
 }
 
+static bool may_have_unseen_writes(const struct model *m, const struct group *g,
+				   const struct node *master, const struct node *old)
+{
+	bool has_gap = was_replaced_unwatched(m, g, master);
+	bool was_busy = loss_was_busy(&g->loss.served);
+
+	if (old == master)
+		return master->info.aof_enabled == 0 &&
+		       (has_gap || (was_busy && !has_witness(m, g)));
+	return has_gap || was_busy || (old && old->link.fell_silent);
+}
+
 static void judge_new_master(struct model *m, struct group *g, const struct node *master)
 {
 	struct loss *l = &g->loss;
 	const struct data_set *kept = &master->copy.held;
 	const struct node *old = node_get(m, l->master_id);
 	bool is_restart = old == master;
-	bool has_gap = was_replaced_unwatched(m, g, master);
 	struct loss_evidence e = {
 	    .lasting_keys = l->ttl_ms > 4 * (m->now_ms - l->at_ms) ? l->served.expiring : 0,
 	    .may_be_copied = is_cutover(l, master, is_restart),
 	    .is_unsaved = is_restart && l->unsaved > 0,
 	    .is_saved = is_restart && l->unsaved == 0,
 	    .lacks_keys = started_without_keys(l, master, is_restart),
-	    .is_unseen =
-		is_restart
-		    ? master->info.aof_enabled == 0 &&
-			  (has_gap || (loss_was_busy(&l->served) && !has_witness(m, g)))
-		    : has_gap || loss_was_busy(&l->served) || (old && old->link.fell_silent)};
+	    .is_unseen = may_have_unseen_writes(m, g, master, old)};
 	enum loss_verdict verdict = copy_verdict(&l->served, kept, e);
 
 	if (e.may_be_copied)
@@ -290,10 +303,12 @@ static bool doubt_queued_writes(struct model *m, struct group *g, const struct n
 				const struct data_set *set)
 {
 	const struct node *master = node_get(m, g->master_id);
+	bool wrote_on_resuming = set->written_ms >= n->link.resumed_ms &&
+				 set->written_ms - n->link.resumed_ms <= QUEUED_MS;
 
-	if (!g->loss.old_master_hung || n->id != g->comeback.left_id ||
-	    n->link.resumed_ms <= master->role_ms || set->written_ms < n->link.resumed_ms ||
-	    set->written_ms - n->link.resumed_ms > QUEUED_MS ||
+	if (!g->loss.old_master_hung || n->id != g->comeback.left_id || !wrote_on_resuming)
+		return false;
+	if (n->link.resumed_ms <= master->role_ms ||
 	    node_may_have_started_since(n, master->role_ms) ||
 	    g->loss.record.verdict == VERDICT_LOST)
 		return false;
@@ -346,8 +361,9 @@ static void watch_second_master(struct model *m, struct group *g, const struct n
 {
 	struct stray_master stray;
 
-	if (n->id == g->master_id || !node_says_master(n) || g->loss.old_master_id == n->id ||
-	    !stray_master_of(m, g, &stray) || stray.node_id != n->id ||
+	if (n->id == g->master_id || !node_says_master(n) || g->loss.old_master_id == n->id)
+		return;
+	if (!stray_master_of(m, g, &stray) || stray.node_id != n->id ||
 	    !(stray.is_written || stray.may_be_written))
 		return;
 	g->loss.old_master_id = n->id;
@@ -419,8 +435,9 @@ static void judge_replaced(struct model *m, struct group *g, struct node *n,
 	if (is_drained_shard || loss_is_settled(g, old, kept) ||
 	    (verdict == VERDICT_LOST && doubt_queued_writes(m, g, n, old)))
 		return;
-	if ((is_related && second && second != n && node_says_master(second)) ||
-	    (is_stranger && !is_from_file && n->copy.backup_ms == 0))
+	if (is_related && second && second != n && node_says_master(second))
+		return;
+	if (is_stranger && !is_from_file && n->copy.backup_ms == 0)
 		return;
 	if (verdict == VERDICT_LOST ||
 	    (verdict == VERDICT_NOT_KNOWN && g->loss.record.verdict < verdict &&

@@ -192,8 +192,9 @@ void find_missing_replicas(const struct model *m, const struct group *g, int64_t
 
 	if (wanted <= 0 && was_left_alone(m, g, master))
 		wanted = 1;
-	if (wanted <= 0 || !master || !runs_as_master(m, g, master) || has_no_slots(master) ||
-	    count_replicas(m, g, is_current) >= wanted ||
+	if (wanted <= 0 || !master || !runs_as_master(m, g, master) || has_no_slots(master))
+		return;
+	if (count_replicas(m, g, is_current) >= wanted ||
 	    (now_ms - master->joined_ms < SENTINEL_INFO_SEEN_MS &&
 	     master->info.connected_slaves >= wanted))
 		return;

@@ -18,8 +18,9 @@ static bool is_replica_despite_stalls(const struct model *m, const struct node *
 /* A node cannot sync with itself. If its link is up, the address leads to another server. */
 bool node_replicates_from_itself(const struct model *m, const struct node *n)
 {
-	return n && server_last_role(n) == ROLE_REPLICA && is_replica_despite_stalls(m, n) &&
-	       !server_was_linked(n) && n->info.sync_in_progress != 1 &&
+	if (!n || server_last_role(n) != ROLE_REPLICA || !is_replica_despite_stalls(m, n))
+		return false;
+	return !server_was_linked(n) && n->info.sync_in_progress != 1 &&
 	       (node_is_at(m, n, &n->info.master) || info_is_parked(&n->info));
 }
 

@@ -89,9 +89,9 @@ static bool accepted_client_writes(const struct node *n)
 const struct node *stranger_emptied_before(const struct model *m, const struct group *g)
 {
 	const struct node *master = model_node(m, g->master_id);
-	if (g->view_count > 0 || master == NULL || master->member != NULL ||
-	    !node_answers(master) || master->info.keys != 0 ||
-	    master->info.rdb_changes_since_last_save != 0 ||
+	if (g->view_count > 0 || master == NULL || master->member != NULL || !node_answers(master))
+		return NULL;
+	if (master->info.keys != 0 || master->info.rdb_changes_since_last_save != 0 ||
 	    master->info.master_repl_offset > YOUNG_STREAM_BYTES)
 		return NULL;
 	FOR_EACH_MEMBER(n, m, g)

@@ -337,8 +337,9 @@ static bool find_cut_off(const struct model *m, const struct group *g, struct pr
 	}
 	bool is_partial = misled > 0 && !route_is_former(master, &group_best_view(g)->facts.addr);
 	if (cut_off == 0 || (misled == 0 && !group_master_is_named(m, g)) ||
-	    !sentinels_master_is_reachable(m, g) ||
-	    (!is_partial && (connected > 0 || sentinels_may_replace_master(m, g))))
+	    !sentinels_master_is_reachable(m, g))
+		return false;
+	if (!is_partial && (connected > 0 || sentinels_may_replace_master(m, g)))
 		return false;
 	struct problem *p = problem_add(list, PROBLEM_SENTINELS_CUT_OFF, master, 0);
 	p->health = sentinels_hide_master(m, g) ? HEALTH_CRITICAL : HEALTH_WARNING;
@@ -493,9 +494,9 @@ static void find_unreplicated(const struct model *m, const struct group *g, stru
 {
 	const struct node *master = model_node(m, g->master_id);
 	const struct sentinel_view *v = group_best_answering(m, g);
-	if (g->member_count == 1 && master != NULL && node_says_master(master) &&
-	    master->info.keys > 0 && master->info.connected_slaves == 0 && v != NULL &&
-	    v->facts.num_slaves == 0)
+	if (g->member_count != 1 || master == NULL || v == NULL || !node_says_master(master))
+		return;
+	if (master->info.keys > 0 && master->info.connected_slaves == 0 && v->facts.num_slaves == 0)
 		problem_add(list, PROBLEM_UNREPLICATED, master, 0);
 }
 

@@ -481,10 +481,10 @@ static bool states_second_master(const struct headline_ctx *t)
 static bool has_room_for_remark(const struct headline_ctx *t)
 {
 	const struct headline *h = t->h;
+	bool is_ok = h->health == HEALTH_OK && h->is_health && h->topic == HEADLINE_HEALTHY;
+	bool is_under_way = h->is_unsettled || t->line.is_progress;
 
-	return h->health == HEALTH_OK && h->is_health && h->topic == HEADLINE_HEALTHY &&
-	       !h->is_unsettled && !h->todo[0] && !t->access[0] && !t->noted_node &&
-	       !t->line.is_progress;
+	return is_ok && !is_under_way && !h->todo[0] && !t->access[0] && !t->noted_node;
 }
 
 /* Uses the second row of the status line, if there is neither a step nor a note. */

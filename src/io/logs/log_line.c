@@ -242,8 +242,10 @@ static bool is_from_collector(const struct log_line *line, const char *word, con
 			(strncmp(next, "redis", 5) == 0 || strncmp(next, "valkey", 6) == 0 ||
 			 strncmp(next, "sentinel", 8) == 0);
 	bool is_loki = word - line->start >= 5 && strncmp(word - 5, "pod=\"", 5) == 0;
+	bool is_from_host = is_kernel || is_syslog || is_grep;
+	bool is_from_container = is_compose || is_kubectl || is_stern || is_loki;
 
-	return is_kernel || is_stern || is_loki || is_compose || is_kubectl || is_grep || is_syslog;
+	return is_from_host || is_from_container;
 }
 
 static const char *add_word(const struct log_line *line, const char *s, struct log_prefix *out)

@@ -190,10 +190,11 @@ static void detect_reused_pid(struct log_reader *r, struct process *p,
 			      const struct log_prefix *prefix, const struct log_entry *e)
 {
 	bool is_start = e->kind == LOG_PORT || e->kind == LOG_OWN_ID || e->kind == LOG_STARTED;
+	bool was_starting = p->previous_kind == LOG_PORT || p->previous_kind == LOG_OWN_ID;
 
-	if (is_start && p->key.pid > 1 && p->previous_kind != LOG_PORT &&
-	    p->previous_kind != LOG_OWN_ID &&
-	    e->at_ms - r->logs->writers[p->writer].last_ms > SECOND_MS &&
+	if (!is_start || was_starting || p->key.pid <= 1)
+		return;
+	if (e->at_ms - r->logs->writers[p->writer].last_ms > SECOND_MS &&
 	    p->writer + 1 < r->logs->writer_count && r->logs->writer_count < LOG_WRITERS_MAX)
 		add_writer(r, p, prefix, e->at_ms);
 }
@@ -226,14 +227,19 @@ static void detect_mixture(struct log_reader *r, struct process *p, const struct
 static bool precedes(enum log_kind kind, enum event_kind event, enum log_kind next_kind,
 		     enum event_kind next_event)
 {
-	return (kind == LOG_MASTER_LOST && next_kind == LOG_CONNECTING) ||
-	       (kind == LOG_OWN_REPLID && next_kind == LOG_PROMOTED) ||
-	       (kind == LOG_FAIL && next_kind == LOG_CLUSTER_DOWN) ||
-	       (kind >= LOG_STARTED && kind < next_kind && next_kind <= LOG_READY) ||
-	       (event == EVENT_NEW_EPOCH && next_event == EVENT_TRY_FAILOVER) ||
-	       (event == EVENT_ELECTED_LEADER && next_event == EVENT_FAILOVER_SELECT_SLAVE) ||
-	       ((event == EVENT_FAILOVER_END || event == EVENT_CONFIG_UPDATE_FROM) &&
-		next_event == EVENT_SWITCH_MASTER);
+	if (kind == LOG_MASTER_LOST)
+		return next_kind == LOG_CONNECTING;
+	if (kind == LOG_OWN_REPLID)
+		return next_kind == LOG_PROMOTED;
+	if (kind == LOG_FAIL)
+		return next_kind == LOG_CLUSTER_DOWN;
+	if (event == EVENT_NEW_EPOCH)
+		return next_event == EVENT_TRY_FAILOVER;
+	if (event == EVENT_ELECTED_LEADER)
+		return next_event == EVENT_FAILOVER_SELECT_SLAVE;
+	if (event == EVENT_FAILOVER_END || event == EVENT_CONFIG_UPDATE_FROM)
+		return next_event == EVENT_SWITCH_MASTER;
+	return kind >= LOG_STARTED && kind < next_kind && next_kind <= LOG_READY;
 }
 
 /* An export with the newest line first can have lines of equal time in either order. */
@@ -277,11 +283,14 @@ static unsigned fold_of(const struct log_entry *e)
 static bool repeats(const struct server_logs *logs, const struct log_entry *first,
 		    const struct log_entry *e)
 {
-	return first->writer == e->writer && first->kind == e->kind && first->event == e->event &&
-	       first->warning == e->warning && first->reason == e->reason &&
-	       first->number == e->number && strcmp(first->addr ? first->addr : "", e->addr) == 0 &&
-	       e->at_ms >= first->at_ms - INCIDENT_GAP_MS &&
-	       e->at_ms <= first->at_ms + first->span_ms + INCIDENT_GAP_MS &&
+	bool is_same_message = first->kind == e->kind && first->event == e->event &&
+			       first->warning == e->warning && first->reason == e->reason &&
+			       first->number == e->number &&
+			       strcmp(first->addr ? first->addr : "", e->addr) == 0;
+	bool is_near = e->at_ms >= first->at_ms - INCIDENT_GAP_MS &&
+		       e->at_ms <= first->at_ms + first->span_ms + INCIDENT_GAP_MS;
+
+	return first->writer == e->writer && is_same_message && is_near &&
 	       (e->at_ms > logs->until_ms) == (first->at_ms > logs->until_ms);
 }
 

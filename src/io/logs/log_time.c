@@ -84,9 +84,11 @@ static const char *parse_zone(const char *s, struct log_time *t)
 
 static const char *parse_iso(const char *s, struct log_time *t)
 {
-	if (digits(&s, 4, 1971, 2999, &t->year) && skip(&s, '-') &&
-	    digits(&s, 2, 1, 12, &t->month) && skip(&s, '-') && day_of_month(&s, &t->day) &&
-	    (skip(&s, 'T') || skip(&s, ' ')) && time_of_day(&s, &t->ms))
+	bool has_date = digits(&s, 4, 1971, 2999, &t->year) && skip(&s, '-') &&
+			digits(&s, 2, 1, 12, &t->month) && skip(&s, '-') &&
+			day_of_month(&s, &t->day);
+
+	if (has_date && (skip(&s, 'T') || skip(&s, ' ')) && time_of_day(&s, &t->ms))
 		return parse_zone(s, t);
 	return NULL;
 }

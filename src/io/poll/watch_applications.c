@@ -69,6 +69,18 @@ static void request_monitors(struct entry *e, const struct node *n)
 	}
 }
 
+static bool check_needs_list(const struct watch *w, const struct node *n)
+{
+	if (is_needed(n, client_list_need_for_growth(n)) ||
+	    is_needed(n, client_list_need_for_load(n)) ||
+	    is_needed(n, client_list_need_for_users(w->config.model, n)))
+		return true;
+	if (w->config.low_bandwidth)
+		return false;
+	return is_needed(n, client_list_need_for_scripts(n)) ||
+	       client_recovery_needs_list(w->config.model, n);
+}
+
 void watch_ask_applications(struct entry *e)
 {
 	const struct node *n = model_node(e->watch->config.model, e->id);
@@ -78,12 +90,7 @@ void watch_ask_applications(struct entry *e)
 		watch_ask_once(e, ASK_FUNCTION);
 	if (!n || n->is_sentinel || !node_answers(n) || !e->link)
 		return;
-	if (view_needs_refresh(e->watch, n) || is_needed(n, client_list_need_for_growth(n)) ||
-	    is_needed(n, client_list_need_for_load(n)) ||
-	    is_needed(n, client_list_need_for_users(e->watch->config.model, n)) ||
-	    (!e->watch->config.low_bandwidth &&
-	     (is_needed(n, client_list_need_for_scripts(n)) ||
-	      client_recovery_needs_list(e->watch->config.model, n))))
+	if (view_needs_refresh(e->watch, n) || check_needs_list(e->watch, n))
 		watch_ask_once(e, ASK_APPLICATIONS);
 	request_monitors(e, n);
 }

@@ -37,11 +37,12 @@ static bool is_recent(const struct watch *w, int64_t at_ms)
 static const char *sections_of(const struct entry *e, const struct node *n)
 {
 	const struct watch *w = e->watch;
+	bool is_large = w->config.brief_from != 0 && w->entry_count >= w->config.brief_from;
 	const struct group_entry *group;
 
-	if (w->config.brief_from == 0 || w->entry_count < w->config.brief_from || !n ||
-	    !e->accepts_sections || w->sliced_ms < e->full_until_ms || is_recent(w, w->acted_ms) ||
-	    !node_answers(n) || n->leads_to != 0 || is_full_round(e))
+	if (!is_large || !n || !e->accepts_sections || !node_answers(n) || n->leads_to != 0)
+		return NULL;
+	if (w->sliced_ms < e->full_until_ms || is_recent(w, w->acted_ms) || is_full_round(e))
 		return NULL;
 	group = watch_find_group(w, n->group_id);
 	return group && !watch_hurries(group, w->sliced_ms) ? brief_info_sections(&n->info) : NULL;

@@ -149,6 +149,13 @@ static bool repeats_last_parsed(const struct entry *e, const struct node *n,
 				      n->info.server_time_us / 1000 + now_ms - n->info_at_ms);
 }
 
+/* An open slot needs it, and so do the ping times. */
+static bool needs_unchanged_reply(const struct model *m, const struct node *n)
+{
+	return n && (open_slots_need_poll(n) ||
+		     bus_reports_are_wanted(m, model_deployment(m, n->deployment_id)));
+}
+
 bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observation *obs)
 {
 	const struct model *m = e->watch->config.model;
@@ -158,11 +165,8 @@ bool watch_knows_nodes(struct entry *e, const struct reply *reply, struct observ
 	if (reply->type != REPLY_STRING)
 		return false;
 	digest = watch_digest_nodes(reply->str, reply->len);
-	/* Skip an unchanged reply, unless it is needed for an open slot or for its ping times. */
 	if (digest.all == e->nodes.all && digest.own == e->nodes.own && e->nodes_applied_ms != 0 &&
-	    !(n && (open_slots_need_poll(n) ||
-		    bus_reports_are_wanted(m, model_deployment(m, n->deployment_id)))) &&
-	    obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
+	    !needs_unchanged_reply(m, n) && obs->recv_ms - e->nodes_applied_ms < NODES_FRESH_MS)
 		return true;
 	e->nodes = digest;
 	e->nodes_applied_ms = obs->recv_ms;

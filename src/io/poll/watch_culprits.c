@@ -25,10 +25,12 @@
 /* A replica always has two clients: its master and redoubt. */
 static bool needs_client_list(const struct node *n)
 {
-	return !client_list_is_long(n) &&
-	       ((client_errors_of(n, FAULT_WRITES_TO_REPLICA) && n->info.role != ROLE_MASTER) ||
-		node_buffers_percent(n) > 0 || client_writes_to_writable_replica(n) ||
-		(node_is_writable_replica(n) && n->info.connected_clients > 2));
+	if (client_list_is_long(n))
+		return false;
+	if (node_is_writable_replica(n) && n->info.connected_clients > 2)
+		return true;
+	return (client_errors_of(n, FAULT_WRITES_TO_REPLICA) && n->info.role != ROLE_MASTER) ||
+	       node_buffers_percent(n) > 0 || client_writes_to_writable_replica(n);
 }
 
 static bool needs_acl_log(const struct model *m, const struct node *n)

@@ -73,9 +73,11 @@ static bool stats_are_due(struct entry *e, const struct node *n, int64_t now_ms)
 
 	if (!n || !e->link)
 		return false;
-	return ((n->deployment_id == w->stats_of && now_ms < w->stats_until_ms) ||
-		hot_shard_poll_interval_ms(w->config.model, n) != 0) &&
-	       (e->stats_from > 0 || now_ms >= e->stats_ms) && slot_heat_is_supported(n) &&
+	bool is_shown = n->deployment_id == w->stats_of && now_ms < w->stats_until_ms;
+
+	if (!is_shown && hot_shard_poll_interval_ms(w->config.model, n) == 0)
+		return false;
+	return (e->stats_from > 0 || now_ms >= e->stats_ms) && slot_heat_is_supported(n) &&
 	       !link_has_pending(e->link, ASK_SLOT_STATS);
 }
 

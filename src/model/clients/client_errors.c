@@ -11,7 +11,6 @@
 /* Short bursts of errors, as from a failover or a mistyped command, are not reported. */
 #define MIN_DURATION_MS 900
 #define ERRORS_MIN      3
-#define ERRORS_MANY     20
 /* Time for a client library to reload its scripts or slot map after NOSCRIPT or MOVED. */
 #define LIBRARY_RECOVERY_MS 4000
 #define SLOT_MAP_REFRESH_MS 60000 /* some libraries reload it only periodically */
@@ -135,15 +134,18 @@ bool client_errors_are_growing(const struct node *n, enum client_fault fault)
 bool client_errors_need_second_poll(const struct node *n)
 {
 	const struct info_facts *f = &n->info;
+	bool is_misdirected =
+	    f->role == ROLE_REPLICA && (f->errors_readonly > 0 || f->errors_moved >= ERRORS_MANY);
+	bool lacks_objects = f->errors_noscript >= ERRORS_MANY || f->errors_nogroup >= ERRORS_MANY;
+	bool denies_access =
+	    counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
+	    (f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S);
+	bool drops_clients = f->rejected_connections >= ERRORS_MIN ||
+			     f->closed_for_output >= ERRORS_MIN ||
+			     f->closed_for_query >= ERRORS_MIN || f->evicted_clients >= ERRORS_MIN;
 
 	return node_answers(n) &&
-	       ((f->role == ROLE_REPLICA &&
-		 (f->errors_readonly > 0 || f->errors_moved >= ERRORS_MANY)) ||
-		f->errors_noscript >= ERRORS_MANY || f->errors_nogroup >= ERRORS_MANY ||
-		counter_of(f, FAULT_WRONG_PASSWORD) > 0 || f->errors_noauth > 0 ||
-		f->rejected_connections >= ERRORS_MIN || f->closed_for_output >= ERRORS_MIN ||
-		f->closed_for_query >= ERRORS_MIN || f->evicted_clients >= ERRORS_MIN ||
-		(f->errors_noperm > 0 && f->errors_noperm > f->uptime_s / OPTIONAL_EVERY_S));
+	       (is_misdirected || lacks_objects || denies_access || drops_clients);
 }
 
 int64_t clients_counted_for_maxclients(const struct info_facts *f)
@@ -517,11 +519,11 @@ static int64_t non_client_errors(const struct model *m, const struct node *n,
  */
 static bool has_other_cause(const struct info_facts *f, enum client_fault fault)
 {
-	return (fault == FAULT_TURNED_AWAY && f->mode != MODE_SENTINEL &&
-		clients_near_maxclients(f)) ||
-	       (fault == FAULT_WRITES_TO_REPLICA && f->role != ROLE_REPLICA &&
-		f->mode != MODE_CLUSTER) ||
-	       (fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER);
+	if (fault == FAULT_TURNED_AWAY)
+		return f->mode != MODE_SENTINEL && clients_near_maxclients(f);
+	if (fault == FAULT_WRITES_TO_REPLICA)
+		return f->role != ROLE_REPLICA && f->mode != MODE_CLUSTER;
+	return fault == FAULT_COMMAND_FAILS && f->role != ROLE_MASTER;
 }
 
 /* While slots move or lack their master, clients with cluster support get MOVED too. */

@@ -13,6 +13,7 @@
 
 /* Client libraries send up to this many optional commands on connect, and ignore their errors. */
 #define HANDSHAKE_ERRORS_MAX 3
+#define ERRORS_MANY          20 /* of a kind that healthy clients also cause now and then */
 
 /*
  * True if the server's error counters are already high, so that a second INFO is needed to see

@@ -9,6 +9,9 @@
 #include "model/clients/command_traits.h"
 #include "model/model.h"
 
+#define LEAK_CLIENTS_MIN 24 /* servers with fewer clients are not tracked */
+#define LEAK_GROWTH_MIN  20
+
 #define APPLICATIONS_MAX 64  /* the most applications stored; further ones are only counted */
 #define CONNECTIONS_MAX  256 /* the most connections stored, over all applications */
 /*

@@ -124,6 +124,7 @@ size_t slot_count_of(const struct deployment *d, uint32_t node_id)
 bool master_has_no_clients(const struct model *m, const struct node *n)
 {
 	const struct deployment *d = n ? model_deployment(m, n->deployment_id) : NULL;
-	return d && d->cluster && d->cluster->mapped && !cluster_reports_fail(m, d) &&
-	       slot_count_of(d, n->id) == 0 && (node_is_former_master(n) || node_is_connected(n));
+	if (!d || !d->cluster || !d->cluster->mapped || cluster_reports_fail(m, d))
+		return false;
+	return slot_count_of(d, n->id) == 0 && (node_is_former_master(n) || node_is_connected(n));
 }

@@ -46,6 +46,7 @@ struct data_set copy_record_reported_set(const struct info_facts *f)
 	struct data_set set = {0};
 	int64_t parent = f->second_repl_offset > 0 ? data_stream_of(f->replid2) : 0;
 	bool is_at_fork = parent != 0 && offset_of(f) < f->second_repl_offset && !lacks_backlog(f);
+	bool lacks_offset = offset_of(f) <= 1 || lacks_backlog(f) || has_offset_of_aof(f);
 
 	if (parent != 0)
 		data_set_advance(&set, parent, f->second_repl_offset - 1);
@@ -55,8 +56,7 @@ struct data_set copy_record_reported_set(const struct info_facts *f)
 			  (f->keys == 0 || (f->aof_enabled == 0 && f->keys_loaded == 0 &&
 					    f->replicated_bytes == 0));
 	set.is_untraced = !set.began_empty && f->keys != 0 && f->master_link_up != 1 &&
-			  parent == 0 &&
-			  (offset_of(f) <= 1 || lacks_backlog(f) || has_offset_of_aof(f));
+			  parent == 0 && lacks_offset;
 	return set;
 }
 
@@ -122,10 +122,11 @@ static bool is_unchanged_since_start(const struct model *m, const struct info_fa
 /* An AOF has no replication id. Its size shows whether it is the same file. */
 static bool has_same_aof(const struct copy_record *r, const struct info_facts *f)
 {
-	return r->loads == LOADS_AOF && r->held.kind == DATA_KEYS && f->aof_base_bytes != 0 &&
-	       f->aof_size_bytes >= r->aof_bytes &&
-	       (f->aof_size_bytes > r->aof_bytes ||
-		(f->keys <= r->held.keys && f->keys >= r->held.keys - r->held.expiring));
+	if (r->loads != LOADS_AOF || r->held.kind != DATA_KEYS || f->aof_base_bytes == 0)
+		return false;
+	if (f->aof_size_bytes != r->aof_bytes)
+		return f->aof_size_bytes > r->aof_bytes;
+	return f->keys <= r->held.keys && f->keys >= r->held.keys - r->held.expiring;
 }
 
 /* Returns the AOF's growth, less the DELs of expired keys unless there are many new keys. */
@@ -175,9 +176,11 @@ static struct data_set reloaded_set(const struct model *m, const struct copy_rec
 /* True if a master has begun a new AOF, and has only the keys that clients wrote since. */
 static bool has_new_aof(const struct copy_record *r, const struct info_facts *f)
 {
+	bool has_empty_base = f->aof_base_bytes >= 0 && f->aof_base_bytes < EMPTY_AOF_BYTES;
+	bool has_only_new_keys = f->keys_loaded <= 0 && f->keys <= f->commands_processed;
+
 	return r->loads == LOADS_AOF && !r->held.is_outdated && f->aof_size_bytes < r->aof_bytes &&
-	       f->aof_base_bytes >= 0 && f->aof_base_bytes < EMPTY_AOF_BYTES &&
-	       f->keys_loaded <= 0 && f->keys <= f->commands_processed;
+	       has_empty_base && has_only_new_keys;
 }
 
 static struct data_set restarted_set(const struct model *m, const struct copy_record *r,

@@ -35,8 +35,9 @@ static const enum merge_rule merge_rules[EVENT_KIND_COUNT] = {
 
 static bool can_merge(const struct event *e, const struct event_draft *d)
 {
-	return e->servers > 0 && !e->brief && e->kind == d->kind && e->severity == d->severity &&
-	       (merge_rules[d->kind] == ANY_VARIANT || (e->what == d->what && e->n[0] == d->n[0]));
+	if (e->servers == 0 || e->brief || e->kind != d->kind || e->severity != d->severity)
+		return false;
+	return merge_rules[d->kind] == ANY_VARIANT || (e->what == d->what && e->n[0] == d->n[0]);
 }
 
 struct event *event_crowd(struct event_log *log, const struct event_draft *d, bool *is_crowded)

@@ -37,10 +37,12 @@ static void estimate_crash_loss(const struct group *g, struct failover_record *f
 {
 	int64_t lost_ms = f->step_ms[STEP_LOST], bytes;
 	const struct info_facts *old_info = &old->info, *new_info = &promoted->info;
+	bool has_old_offset = old->info_at_ms != 0 && old->info_at_ms <= lost_ms &&
+			      old_info->master_repl_offset != FACT_UNKNOWN;
+	bool continues_old =
+	    new_info->second_repl_offset > 0 && strcmp(old_info->replid, new_info->replid2) == 0;
 
-	if (lost_ms == 0 || f->crash_bytes != FACT_UNKNOWN || old->info_at_ms == 0 ||
-	    old->info_at_ms > lost_ms || old_info->master_repl_offset == FACT_UNKNOWN ||
-	    new_info->second_repl_offset <= 0 || strcmp(old_info->replid, new_info->replid2) != 0)
+	if (lost_ms == 0 || f->crash_bytes != FACT_UNKNOWN || !has_old_offset || !continues_old)
 		return;
 	bytes = old_info->master_repl_offset - (new_info->second_repl_offset - 1);
 	if (bytes >= MISSED_MIN_BYTES && ((g && g->comeback.looks_before > 0) ||

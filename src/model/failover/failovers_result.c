@@ -61,10 +61,11 @@ int64_t failover_spread_ms(const struct failover_record *f, enum failover_step s
 bool failover_unwritable_is_limit(const struct failover_record *f)
 {
 	int64_t lost = f->step_ms[STEP_LOST], to = f->step_ms[STEP_ROLE_MASTER];
-	return f->waited_ms == FACT_UNKNOWN && f->kind != KIND_SENTINEL && to != 0 &&
-	       (lost == 0 || lost > to) &&
-	       (f->step_ms[STEP_LAST_REPLY] != 0 || f->step_ms[STEP_TRY] != 0) &&
-	       f->origin == FAILOVER_OBSERVED;
+	bool ran_until_promotion = to != 0 && (lost == 0 || lost > to);
+	bool has_start = f->step_ms[STEP_LAST_REPLY] != 0 || f->step_ms[STEP_TRY] != 0;
+
+	return f->origin == FAILOVER_OBSERVED && f->kind != KIND_SENTINEL &&
+	       f->waited_ms == FACT_UNKNOWN && ran_until_promotion && has_start;
 }
 
 bool failover_may_have_waited(const struct failover_record *f)
@@ -125,9 +126,10 @@ static bool old_kept_running(const struct failover_record *f)
 int64_t failover_two_masters_ms(const struct failover_record *f, int64_t now_ms)
 {
 	int64_t from = f->step_ms[STEP_ROLE_MASTER];
-	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->gap_ms != 0 ||
-	    (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN &&
-	     (f->demoted_ms == 0 || f->cause == CAUSE_CRASH)))
+	if (f->kind != KIND_SENTINEL || from == 0 || f->step_ms[STEP_LOST] != 0 || f->gap_ms != 0)
+		return FACT_UNKNOWN;
+	if (f->origin == FAILOVER_OBSERVED && f->old_offset == FACT_UNKNOWN &&
+	    (f->demoted_ms == 0 || f->cause == CAUSE_CRASH))
 		return FACT_UNKNOWN;
 	if (f->origin != FAILOVER_OBSERVED && !old_kept_running(f))
 		return FACT_UNKNOWN;

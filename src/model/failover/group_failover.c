@@ -33,13 +33,14 @@ bool group_promotion_was_aborted(const struct group *g, const struct node *n, in
 {
 	const struct failover *f = &g->failover;
 	bool waits = f->phase == PHASE_PROMOTION;
+	bool is_overdue = waits && now_ms - f->phase_ms > PROMOTED_WITHIN_MS;
 
 	if (f->role_master_ms != 0 || !node_says_replica(n) || n->info.errors_execabort <= 0)
 		return false;
-	return (waits && f->phase_found) ||
-	       ((f->phase == PHASE_ABORTED ||
-		 (waits && now_ms - f->phase_ms > PROMOTED_WITHIN_MS)) &&
-		n->denials.aborted_ms != 0 && n->denials.aborted_ms >= f->started_ms);
+	if (waits && f->phase_found)
+		return true;
+	return (f->phase == PHASE_ABORTED || is_overdue) && n->denials.aborted_ms != 0 &&
+	       n->denials.aborted_ms >= f->started_ms;
 }
 
 bool group_leader_waits_in_vain(const struct model *m, const struct group *g, int64_t now_ms)

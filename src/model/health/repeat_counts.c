@@ -48,13 +48,13 @@ static bool has_new_reader(const struct node *n, const struct info_facts *f)
 static void note_relinks(struct model *m, struct node *n, const struct info_facts *f)
 {
 	bool was_promoted = n->role_ms - n->joined_ms > FIRST_POLL_MS;
+	bool has_resynced =
+	    n->info.sync_partial_ok != FACT_UNKNOWN && f->sync_partial_ok > n->info.sync_partial_ok;
 	bool flapped = link_is_flapping(&n->relinks, m->now_ms);
 	char detail[80], took[UNITS_BYTES];
 
 	if (f->role != ROLE_MASTER || (was_promoted && m->now_ms - n->role_ms < RELINKS_GAP_MS) ||
-	    n->info.sync_partial_ok == FACT_UNKNOWN ||
-	    f->sync_partial_ok <= n->info.sync_partial_ok || has_new_reader(n, f) ||
-	    has_restarted_member(m, n))
+	    !has_resynced || has_new_reader(n, f) || has_restarted_member(m, n))
 		return;
 	streak_add(&n->relinks, RELINKS_GAP_MS, m->now_ms);
 	if (flapped || !link_is_flapping(&n->relinks, m->now_ms))

@@ -138,6 +138,11 @@ bool import_copies(struct model *m, const struct model *old, int64_t shift_ms, i
 	return true;
 }
 
+static bool is_unplaced_and_down(const struct node *n)
+{
+	return n && !n->gone && n->info_at_ms == 0 && n->link.lost_ms != 0 && n->listed_by == 0;
+}
+
 /* Nobody lists a standalone replica that is down, so as a target it would be a group of its own. */
 static void place_siblings(struct model *m, const struct node *n)
 {
@@ -151,8 +156,7 @@ static void place_siblings(struct model *m, const struct node *n)
 	for (size_t i = 0; i < m->node_count; i++) {
 		struct node *other = m->nodes[i];
 
-		if (!other || other->gone || other->copy.family != n->copy.family ||
-		    other->info_at_ms != 0 || other->link.lost_ms == 0 || other->listed_by != 0 ||
+		if (!is_unplaced_and_down(other) || other->copy.family != n->copy.family ||
 		    other->group_id == n->group_id ||
 		    model_deployment(m, other->deployment_id)->profile != profile)
 			continue;

@@ -92,6 +92,12 @@ static struct range around(const struct server_logs *logs, struct log_entry *e, 
 	return r;
 }
 
+static bool is_witness(const struct log_entry *e, const struct witness *w)
+{
+	return e->kind == w->kind && e->event == w->event &&
+	       (!w->role || !e->about || e->about == w->role);
+}
+
 /* Returns the address that the witnesses name, unless they name several, or another server fits. */
 static const char *witnessed_address(const struct server_logs *logs, struct log_entry *e,
 				     const struct witness *w, int64_t skew_ms)
@@ -109,9 +115,7 @@ static const char *witnessed_address(const struct server_logs *logs, struct log_
 			continue;
 		if (o->kind == e->kind && o->role == e->role)
 			return NULL;
-		if (o->kind != w->kind || o->event != w->event || !addr ||
-		    e->at_ms - o->at_ms > w->before_ms + skew_ms ||
-		    (w->role && o->about && o->about != w->role))
+		if (!is_witness(o, w) || !addr || e->at_ms - o->at_ms > w->before_ms + skew_ms)
 			continue;
 		if (found && found != addr)
 			return NULL;

@@ -141,11 +141,13 @@ static bool is_from(const struct server_logs *logs, const struct log_entry *e, i
 static bool is_resync_before(const struct server_logs *logs, const struct log_entry *e,
 			     int64_t at_ms)
 {
-	return logs->count >= LOG_ENTRIES_MAX / 10 && e->at_ms < at_ms &&
-	       ((e->kind >= LOG_CONNECTING && e->kind <= LOG_SYNCED) ||
-		(e->kind >= LOG_REPLICA_ASKS && e->kind <= LOG_SERVES_PARTIAL) ||
-		e->kind == LOG_RDB_AGE || e->kind == LOG_KEYS ||
-		(e->kind == LOG_WARNING && log_warning_effect(e->warning) != IMPLIES_EXIT));
+	bool is_from_replica = e->kind >= LOG_CONNECTING && e->kind <= LOG_SYNCED;
+	bool is_from_master = e->kind >= LOG_REPLICA_ASKS && e->kind <= LOG_SERVES_PARTIAL;
+
+	if (logs->count < LOG_ENTRIES_MAX / 10 || e->at_ms >= at_ms)
+		return false;
+	return is_from_replica || is_from_master || e->kind == LOG_RDB_AGE || e->kind == LOG_KEYS ||
+	       (e->kind == LOG_WARNING && log_warning_effect(e->warning) != IMPLIES_EXIT);
 }
 
 /* Entries outside the period are kept while there is room, because they identify the servers. */
@@ -228,12 +230,16 @@ void server_logs_set_address(struct server_logs *logs, const char *id, const cha
 static bool is_same_line(const struct server_logs *logs, const struct log_entry *a,
 			 const struct log_entry *b)
 {
-	return a->kind == b->kind && a->event == b->event && a->id == b->id && a->name == b->name &&
-	       a->addr == b->addr && a->number == b->number && a->warning == b->warning &&
-	       a->quorum == b->quorum &&
-	       (a->writer == b->writer || (a->self && a->self == b->self) ||
-		(logs->writers[a->writer].pid == logs->writers[b->writer].pid &&
-		 !log_pid_is_common(logs->writers[a->writer].pid)));
+	bool is_same_message = a->kind == b->kind && a->event == b->event &&
+			       a->warning == b->warning && a->number == b->number &&
+			       a->quorum == b->quorum;
+	bool is_same_subject = a->id == b->id && a->name == b->name && a->addr == b->addr;
+
+	if (!is_same_message || !is_same_subject)
+		return false;
+	return a->writer == b->writer || (a->self && a->self == b->self) ||
+	       (logs->writers[a->writer].pid == logs->writers[b->writer].pid &&
+		!log_pid_is_common(logs->writers[a->writer].pid));
 }
 
 /* Files and excerpts can overlap. */
@@ -331,8 +337,10 @@ bool log_is_manual(const struct log_entry *e)
 
 bool log_prevents_start(const struct log_entry *e)
 {
-	return e->warning == WARN_LISTEN || e->warning == WARN_PORT || e->warning == WARN_TLS ||
-	       e->warning == WARN_MODULE || e->warning == WARN_AOF_OPEN ||
+	bool cannot_listen =
+	    e->warning == WARN_LISTEN || e->warning == WARN_PORT || e->warning == WARN_TLS;
+
+	return cannot_listen || e->warning == WARN_MODULE || e->warning == WARN_AOF_OPEN ||
 	       e->warning == WARN_NODES_LOCKED || e->warning == WARN_NODES_FILE;
 }
 

@@ -193,8 +193,9 @@ enum lost_writes_aof lost_writes_in_aof(const struct model *m, const struct kept
 	const struct node *n = model_node(m, k->facts.old_master_id);
 
 	/* Once the old master is a replica, the resync overwrites its AOF. */
-	if (!n || n->info_at_ms == 0 || n->info.role != ROLE_MASTER || node_says_replica(n) ||
-	    n->info.aof_enabled != 1 || strcmp(n->info.aof_last_write_status, "ok") != 0 ||
+	if (!n || n->info_at_ms == 0 || n->info.role != ROLE_MASTER || node_says_replica(n))
+		return LOST_WRITES_NOT_IN_AOF;
+	if (n->info.aof_enabled != 1 || strcmp(n->info.aof_last_write_status, "ok") != 0 ||
 	    k->facts.lost_bytes == 0)
 		return LOST_WRITES_NOT_IN_AOF;
 	return node_answers(n) ? LOST_WRITES_IN_AOF : LOST_WRITES_MAYBE_IN_AOF;

@@ -223,7 +223,9 @@ static enum roll_change apply_goal(struct roll_goal **goal, const char *at)
 	if (!get_number(&at, 1, WALL_MS_MAX, &g.began_wall_ms) ||
 	    !get_number(&at, 0, WALL_MS_MAX, &g.since_wall_ms) ||
 	    !get_number(&at, 0, 1, &by_hosts) || !get_word(&at, g.to, sizeof(g.to)) ||
-	    !get_word(&at, g.from, sizeof(g.from)) || (g.since_wall_ms == 0 && g.to[0] == '\0'))
+	    !get_word(&at, g.from, sizeof(g.from)))
+		return ROLL_LINE_REFUSED;
+	if (g.since_wall_ms == 0 && g.to[0] == '\0')
 		return ROLL_LINE_REFUSED;
 	g.by_hosts = by_hosts;
 	replace(g.to, '_', ' ');

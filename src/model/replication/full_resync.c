@@ -175,9 +175,12 @@ bool replica_login_fails(const struct node *n, const struct node *master)
 	    n->info.master_link_down_s < 0 ? n->info.uptime_s : n->info.master_link_down_s;
 
 	errors = MAX(errors, 0) + MAX(f->errors_wrongpass, 0);
-	return node_refuses_logins(master) && n->info.sync_read_bytes <= 0 && errors > 0 &&
-	       (n->sync.tries == 0 || n->info_at_ms - n->sync.told_ms > STILL_REFUSED_MS) &&
-	       (master->denials.no_login_ms != 0 || errors >= MIN(down_s, f->uptime_s));
+	if (!node_refuses_logins(master) || errors == 0)
+		return false;
+	if (n->info.sync_read_bytes > 0 ||
+	    (n->sync.tries != 0 && n->info_at_ms - n->sync.told_ms <= STILL_REFUSED_MS))
+		return false;
+	return master->denials.no_login_ms != 0 || errors >= MIN(down_s, f->uptime_s);
 }
 
 /* Adds the cause and the advice for a link that is down although the master responds. */

@@ -331,6 +331,16 @@ static void track_received_resync(struct model *m, struct node *n, const struct 
 	}
 }
 
+static bool was_emptied_by_resync(const struct node *n, const struct info_facts *f)
+{
+	bool has_lost_keys =
+	    n->info_at_ms != 0 && n->info.keys > 0 && f->keys == 0 && f->loading != 1;
+
+	return has_lost_keys && f->role == ROLE_REPLICA && f->master_link_up == 0 &&
+	       strcmp(n->info.run_id, f->run_id) == 0 &&
+	       endpoint_equal(&n->info.master, &f->master);
+}
+
 /*
  * A failed full resync can leave the replica empty, because it flushes its data before loading the
  * snapshot (replication.c:readSyncBulkPayload).
@@ -343,9 +353,7 @@ static void track_emptied_replica(struct model *m, struct node *n, const struct 
 		s->emptied = 0;
 		model_node_event(m, EVENT_DATA_BACK, n, "in sync with its master");
 	}
-	if (s->emptied != 0 || n->info_at_ms == 0 || n->info.keys <= 0 || f->keys != 0 ||
-	    f->loading == 1 || f->role != ROLE_REPLICA || f->master_link_up != 0 ||
-	    strcmp(n->info.run_id, f->run_id) != 0 || !endpoint_equal(&n->info.master, &f->master))
+	if (s->emptied != 0 || !was_emptied_by_resync(n, f))
 		return;
 	s->emptied = n->info.keys;
 	text_format(text, sizeof(text),

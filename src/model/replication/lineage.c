@@ -23,10 +23,11 @@ bool succession_changes(const struct info_facts *a, const struct info_facts *b)
 static bool is_successor(const struct node *next, const struct node *old)
 {
 	const struct info_facts *a = &next->info, *b = &old->info;
+	bool continues = replid_is_set(a->replid2) && (strcmp(a->replid2, b->replid) == 0 ||
+						       strcmp(a->replid2, b->replid2) == 0);
 
-	return a->role == ROLE_MASTER && b->role == ROLE_MASTER && a->replica_count > 0 &&
-	       b->replica_count == 0 && replid_is_set(a->replid2) &&
-	       (strcmp(a->replid2, b->replid) == 0 || strcmp(a->replid2, b->replid2) == 0);
+	return a->role == ROLE_MASTER && b->role == ROLE_MASTER && continues &&
+	       a->replica_count > 0 && b->replica_count == 0;
 }
 
 static void set_successor(struct model *m, struct node *old, const struct node *next)

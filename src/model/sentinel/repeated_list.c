@@ -12,9 +12,12 @@
 
 static bool is_healthy(const struct listed_facts *f)
 {
-	return f->addr_digest != 0 &&
-	       !(f->flags & ~(uint32_t)(SFLAG_MASTER | SFLAG_SLAVE | SFLAG_SENTINEL)) &&
-	       f->last_ping_sent_ms <= PING_MAX_MS && f->last_ok_ping_reply_ms <= PING_MAX_MS &&
+	bool has_only_role_flags =
+	    !(f->flags & ~(uint32_t)(SFLAG_MASTER | SFLAG_SLAVE | SFLAG_SENTINEL));
+	bool answers_pings =
+	    f->last_ping_sent_ms <= PING_MAX_MS && f->last_ok_ping_reply_ms <= PING_MAX_MS;
+
+	return f->addr_digest != 0 && has_only_role_flags && answers_pings &&
 	       f->last_hello_message_ms <= HELLO_MAX_MS && f->info_refresh_ms != 0 &&
 	       f->info_refresh_ms <= INFO_MAX_MS;
 }

@@ -41,14 +41,18 @@ static bool is_copy_of(const struct node *master, const struct node *n)
 bool node_promoted_before_restart(const struct group *g, const struct node *n,
 				  const struct node *master)
 {
-	if (is_copy_of(master, n))
+	const struct info_facts *own = &n->info, *other = &master->info;
+	bool was_promoted =
+	    own->role == ROLE_MASTER && replid_is_set(own->replid2) && own->replicated_bytes != 0;
+	bool started_as_master = other->role == ROLE_MASTER && other->replicated_bytes <= 0;
+	bool is_related =
+	    strcmp(other->replid2, own->replid) == 0 || strcmp(other->replid, own->replid2) == 0;
+
+	if (!was_promoted || !started_as_master || is_related || is_copy_of(master, n) ||
+	    was_succeeded(g, n, master))
 		return false;
-	return n->info.role == ROLE_MASTER && replid_is_set(n->info.replid2) &&
-	       n->info.replicated_bytes != 0 && master->info.role == ROLE_MASTER &&
-	       master->info.replicated_bytes <= 0 && master->info.uptime_s >= 0 &&
-	       strcmp(master->info.replid2, n->info.replid) != 0 &&
-	       strcmp(master->info.replid, n->info.replid2) != 0 && !was_succeeded(g, n, master) &&
-	       (master->info_at_ms - master_since(g, n)) / 1000 > master->info.uptime_s;
+	return other->uptime_s >= 0 &&
+	       (master->info_at_ms - master_since(g, n)) / 1000 > other->uptime_s;
 }
 
 static bool may_replace_master(const struct model *m, const struct group *g, const struct node *n)
